@@ -48,7 +48,7 @@ const print = (text: string): void => {
 }
 
 /** Parses the command line. Errors: throws with a message for the user. */
-const optionsOf = (args: string[]): Options => {
+const parseOptions = (args: string[]): Options => {
   const { values, positionals } = parseArgs({
     args,
     allowPositionals: true,
@@ -83,7 +83,7 @@ const optionsOf = (args: string[]): Options => {
 }
 
 /** Loads or computes TLC's state graph of the election. Errors: the reason why it is not available. */
-const graphOf = async (): Promise<E.Either<string, TextGraph>> => {
+const loadElectionGraph = async (): Promise<E.Either<string, TextGraph>> => {
   const startedMs = performance.now()
   // The election's graph may be cached, but the Paxos check always runs TLC.
   const jar = await tla2toolsJar()
@@ -135,16 +135,16 @@ const collectRealTraces = async ({
     traces.push(trace.right)
   }
   if (directories.length > 0) return E.right(traces)
-  const real = await runRealQuorum()
-  if (E.isLeft(real)) return real
-  print(`a real quorum: ${real.right.story.join('; ')}`)
+  const realRun = await runRealQuorum()
+  if (E.isLeft(realRun)) return realRun
+  print(`a real quorum: ${realRun.right.story.join('; ')}`)
   if (keep !== undefined) {
     await mkdir(keep, { recursive: true })
-    for (const path of real.right.files.values()) await copyFile(path, join(keep, basename(path)))
+    for (const path of realRun.right.files.values()) await copyFile(path, join(keep, basename(path)))
   }
-  const trace = await loadTrace('a real quorum', real.right.files)
-  if (E.isRight(trace)) await real.right.remove()
-  return E.map((one: Trace) => [...traces, one])(trace)
+  const trace = await loadTrace('a real quorum', realRun.right.files)
+  if (E.isRight(trace)) await realRun.right.remove()
+  return E.map((realTrace: Trace) => [...traces, realTrace])(trace)
 }
 
 /** The results, and the traces for which a report can be written. */
@@ -221,7 +221,7 @@ const notChecked = (why: string): number => {
 }
 
 const main = async (options: Options): Promise<number> => {
-  const graph = options.hasGraph ? await graphOf() : E.right(null)
+  const graph = options.hasGraph ? await loadElectionGraph() : E.right(null)
   if (E.isLeft(graph)) return notChecked(`${graph.left}\n--no-graph checks without the model checker`)
   const tlcGraph = graph.right
   const results =
@@ -237,12 +237,12 @@ const main = async (options: Options): Promise<number> => {
     options,
     results.flatMap(({ checked }) => checked),
   )
-  const outcomes = results.flatMap((one) => one.outcomes)
+  const outcomes = results.flatMap((result) => result.outcomes)
   await writeResults(outcomes, options.hasGraph)
   const isGood = outcomes.every((outcome) => outcome.isGood)
   print(isGood ? `conforms${options.hasGraph ? '' : ', without the model checker'}` : 'DOES NOT CONFORM')
   return isGood ? 0 : 1
 }
 
-const options = E.tryCatch(() => optionsOf(process.argv.slice(2)), E.toError)
+const options = E.tryCatch(() => parseOptions(process.argv.slice(2)), E.toError)
 process.exitCode = E.isLeft(options) ? notChecked(options.left.message) : await main(options.right)

@@ -18,7 +18,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { tla2toolsJar } from './fetch-tla2tools.ts'
 import { type Model, readManifest } from './manifest.ts'
 import { modelHash } from './model-hash.ts'
-import { judge } from './model-run.ts'
+import { findMismatches } from './model-run.ts'
 import { parseTlcOutput } from './tlc-output.ts'
 import { overrideConfig, tlcArguments } from './tlc.ts'
 
@@ -102,7 +102,10 @@ const continueCheck = async ({
     return isStopped
       ? E.right(UNFINISHED)
       : E.left(`TLC exited early; the same command continues\n${result.verdict.message}`)
-  const problems = judge({ ...model, expect: 'ok', actions: [], witnesses: [] }, { ...result, elapsedMs: 0 })
+  const problems = findMismatches(
+    { ...model, expect: 'ok', actions: [], witnesses: [] },
+    { ...result, elapsedMs: 0 },
+  )
   const text =
     problems.length > 0
       ? `${problems.join('\n')}\nTo start over, remove ${directory}`
@@ -142,7 +145,9 @@ const main = async (): Promise<E.Either<string, undefined>> => {
   if (E.isLeft(manifest)) return manifest
   const models: Model[] = []
   for (const name of positionals.length > 0 ? positionals : DEFAULT_MODELS) {
-    const model = manifest.right.find((each) => each.name === name && each.properties === undefined)
+    const model = manifest.right.find(
+      (candidate) => candidate.name === name && candidate.properties === undefined,
+    )
     if (model === undefined) return E.left(`${name}: choose a safety model from spec/manifest.json`)
     models.push(model)
   }

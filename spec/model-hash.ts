@@ -9,8 +9,8 @@ const readModuleTexts = async (file: string): Promise<readonly string[]> => {
   // A missing file is a standard module, which is built into TLC.
   if (!existsSync(file)) return []
   const text = await readFile(file, 'utf8')
-  const names = [...text.matchAll(/^EXTENDS (.*)$|\bINSTANCE (\w+)/gm)].flatMap(([, list, one]) =>
-    (list ?? one ?? '').split(/, */),
+  const names = [...text.matchAll(/^EXTENDS (.*)$|\bINSTANCE (\w+)/gm)].flatMap(([, list, instance]) =>
+    (list ?? instance ?? '').split(/, */),
   )
   const dependencies = await Promise.all(
     names.map((name) => readModuleTexts(join(dirname(file), `${name}.tla`))),

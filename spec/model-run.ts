@@ -5,7 +5,7 @@ import { stepsText } from './steps.ts'
 import type { TlcOptions, TlcRun } from './tlc.ts'
 
 /** Compares a run with the manifest's expectations. Returns a message for each mismatch. */
-export const judge = (model: Model, run: TlcRun): readonly string[] => {
+export const findMismatches = (model: Model, run: TlcRun): readonly string[] => {
   const { verdict } = run
   const problems: string[] = []
   if (verdict._tag === 'Failed') problems.push(`TLC failed: ${verdict.message}`)

@@ -9,7 +9,7 @@
  */
 import { writeFile } from 'node:fs/promises'
 import * as E from 'fp-ts/lib/Either.js'
-import { judge, tlcOptionsOf } from './model-run.ts'
+import { findMismatches, tlcOptionsOf } from './model-run.ts'
 import { readManifest, type Model } from './manifest.ts'
 import { stepsText } from './steps.ts'
 import { runTlc, type TlcRun } from './tlc.ts'
@@ -40,7 +40,7 @@ const checkModel = async (model: Model, showsSteps: boolean): Promise<string | u
   const { verdict } = run.right
   if (showsSteps && model.expect !== 'ok' && verdict._tag === 'Violated')
     process.stdout.write(`${model.about}\n${stepsText(verdict.trace)}\n`)
-  return report(model.name, judge(model, run.right), summarizeRun(run.right))
+  return report(model.name, findMismatches(model, run.right), summarizeRun(run.right))
 }
 
 /** Returns a model that checks `witness` as an invariant, so that TLC prints the shortest trace to the witness state. */

@@ -26,12 +26,12 @@ const changeLines = (path: string, oldValue = '(none)', newValue = '(none)'): re
 
 /** Returns a line for each value that differs between two states. */
 export const changesText = (
-  oldValue: ReadonlyMap<string, string>,
-  newValue: ReadonlyMap<string, string>,
+  oldFields: ReadonlyMap<string, string>,
+  newFields: ReadonlyMap<string, string>,
 ): readonly string[] =>
-  [...new Set([...oldValue.keys(), ...newValue.keys()])]
-    .filter((path) => oldValue.get(path) !== newValue.get(path))
-    .flatMap((path) => changeLines(path, oldValue.get(path), newValue.get(path)))
+  [...new Set([...oldFields.keys(), ...newFields.keys()])]
+    .filter((path) => oldFields.get(path) !== newFields.get(path))
+    .flatMap((path) => changeLines(path, oldFields.get(path), newFields.get(path)))
 
 const changesOf = (before: string, after: string): readonly string[] =>
   changesText(leavesOfState(before), leavesOfState(after))

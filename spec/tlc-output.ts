@@ -64,7 +64,7 @@ const VIOLATIONS: readonly (readonly [number, RegExp])[] = [
   [2116, /(Temporal properties)/],
 ]
 
-const messagesOf = (output: string): readonly Message[] => {
+const parseMessages = (output: string): readonly Message[] => {
   const messages: Message[] = []
   let open: { code: number; severity: number; lines: string[] } | undefined
   for (const line of output.split('\n')) {
@@ -116,8 +116,8 @@ const coverageOf = (messages: readonly Message[]): ReadonlyMap<string, number> =
   const fired = new Map<string, number>()
   for (const { code, text } of messages) {
     if (code !== ACTION_COVERAGE) continue
-    const found = /^<(\w+)[^>]*>: [\d,]+:([\d,]+)/.exec(text)
-    if (found?.[1] !== undefined) fired.set(found[1], (fired.get(found[1]) ?? 0) + parseCount(found[2]))
+    const match = /^<(\w+)[^>]*>: [\d,]+:([\d,]+)/.exec(text)
+    if (match?.[1] !== undefined) fired.set(match[1], (fired.get(match[1]) ?? 0) + parseCount(match[2]))
   }
   return fired
 }
@@ -146,11 +146,11 @@ const printedStringsIn = (text: string): ReadonlySet<string> =>
 
 /** Whether the output so far shows that TLC has computed the initial states. */
 export const hasInitialStates = (output: string): boolean =>
-  messagesOf(output).some(({ code }) => INITIAL_STATES_COMPUTED.includes(code))
+  parseMessages(output).some(({ code }) => INITIAL_STATES_COMPUTED.includes(code))
 
 /** Parses the complete output of one TLC run. */
 export const parseTlcOutput = (output: string): TlcResult => {
-  const messages = messagesOf(output)
+  const messages = parseMessages(output)
   const statistics =
     messages
       .findLast(({ code }) => code === STATISTICS || code === PROGRESS)

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
 import type { Model } from '../../spec/manifest.ts'
-import { judge } from '../../spec/model-run.ts'
+import { findMismatches } from '../../spec/model-run.ts'
 import { parseState } from '../../spec/tla-value.ts'
 import { runTlc } from '../../spec/tlc.ts'
 import { expectDefined } from '../../src/base/assert.ts'
@@ -33,7 +33,7 @@ const CONSTANTS = {
 export type SpecName = keyof typeof CONSTANTS
 export const SPEC_NAMES: readonly SpecName[] = ['Election', 'Paxos', 'Lease', 'Quorum']
 
-const modelOf = (specName: SpecName): Model => ({
+const createModel = (specName: SpecName): Model => ({
   name: `Random${specName}`,
   module: `MCMon${specName}.tla`,
   config: `MCMon${specName}.cfg`,
@@ -47,7 +47,7 @@ const modelOf = (specName: SpecName): Model => ({
  * Replays a behaviour that TLC has written, and returns its number of steps. Errors: throws at the first step at which the code diverges.
  */
 export const replayBehaviour = (specName: SpecName, behaviour: string): number => {
-  const model = modelOf(specName)
+  const model = createModel(specName)
   const adapter = expectDefined(ADAPTERS[model.module], `the adapter of ${model.module}`)
   const { specText } = expectDefined(
     'specText' in adapter ? adapter : undefined,
@@ -83,7 +83,7 @@ export const generateBehaviours = async (
   specName: SpecName,
   { seed, count, depth }: SamplingOptions,
 ): Promise<E.Either<string, readonly string[]>> => {
-  const model = modelOf(specName)
+  const model = createModel(specName)
   const directory = await mkdtemp(join(tmpdir(), 'monclave-behaviours-'))
   try {
     const run = await runTlc({
@@ -98,7 +98,7 @@ export const generateBehaviours = async (
       simulation: { seed, depth, files: { prefix: join(directory, 'behaviour'), count } },
     })
     if (E.isLeft(run)) return run
-    const problems = judge(model, run.right)
+    const problems = findMismatches(model, run.right)
     if (problems.length > 0) return E.left(problems.join('\n'))
     const files = await readdir(directory)
     if (files.length !== count) return E.left(`TLC wrote ${files.length} behaviours instead of ${count}`)
@@ -111,9 +111,9 @@ export const generateBehaviours = async (
 /** Replays random behaviours and returns a summary. Errors: those of `generateBehaviours`, or the first step at which the code diverges. */
 export const checkBehaviours = async (
   specName: SpecName,
-  sample: SamplingOptions,
+  sampling: SamplingOptions,
 ): Promise<E.Either<string, string>> =>
-  E.flatMap(await generateBehaviours(specName, sample), (behaviours) =>
+  E.flatMap(await generateBehaviours(specName, sampling), (behaviours) =>
     E.tryCatch(() => {
       const steps = behaviours.reduce((sum, behaviour) => sum + replayBehaviour(specName, behaviour), 0)
       return `the code follows ${behaviours.length} behaviours with ${steps} steps`

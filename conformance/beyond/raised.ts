@@ -1,7 +1,7 @@
 /** Checks variants of the manifest's models, each with one bound raised by one, because a bound that is too small can hide violations. */
 import * as E from 'fp-ts/lib/Either.js'
 import type { Model } from '../../spec/manifest.ts'
-import { judge, tlcOptionsOf } from '../../spec/model-run.ts'
+import { findMismatches, tlcOptionsOf } from '../../spec/model-run.ts'
 import { runTlc, type TlcOptions, type TlcRun } from '../../spec/tlc.ts'
 import { constantsOf } from '../counterexample/file.ts'
 
@@ -21,12 +21,13 @@ const variantsOf = (model: Model): readonly Model[] =>
     // A model without losses also checks that each message is expected, which does not hold after a loss.
     .filter(([name, value]) => BOUND_NAME.test(name) && !(name === 'MaxLosses' && value === '0'))
     .map(([name, value]) => {
-      const raised = Number(value) + (name === 'MaxEpoch' && TWO_EPOCH_MODULES.includes(model.module) ? 2 : 1)
+      const raisedBound =
+        Number(value) + (name === 'MaxEpoch' && TWO_EPOCH_MODULES.includes(model.module) ? 2 : 1)
       const { distinct: _distinct, actions: _actions, witnesses: _witnesses, ...rest } = model
       return {
         ...rest,
-        name: `${model.name} ${name}=${raised}`,
-        constants: { ...model.constants, [name]: String(raised) },
+        name: `${model.name} ${name}=${raisedBound}`,
+        constants: { ...model.constants, [name]: String(raisedBound) },
       }
     })
 
@@ -46,7 +47,7 @@ export const raisedModels = (models: readonly Model[]): readonly Model[] => {
 
 const runAndJudge = async (model: Model, options: Partial<TlcOptions>): Promise<E.Either<string, TlcRun>> =>
   E.flatMap(await runTlc({ ...tlcOptionsOf(model), countsActions: false, ...options }), (run) => {
-    const problems = judge(model, run)
+    const problems = findMismatches(model, run)
     return problems.length > 0 ? E.left(problems.join('\n')) : E.right(run)
   })
 

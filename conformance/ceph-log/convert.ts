@@ -11,7 +11,14 @@
  *
  * Source: ceph src/mon/Monitor.cc ms_dispatch, wait_for_paxos_write, win_election, lose_election; Elector.cc; ElectionLogic.cc.
  */
-import { endpointsIn, isProcessStart, leaseEndIn, microsecondsOf, type Entry, type EntryOf } from './entry.ts'
+import {
+  endpointsIn,
+  isProcessStart,
+  leaseEndIn,
+  parseMicroseconds,
+  type Entry,
+  type EntryOf,
+} from './entry.ts'
 import { actionOpenedBy, recordStateBefore, recordPaxosLine } from './paxos-line.ts'
 import { LoggedStep, ranksIn } from './step.ts'
 import { monmapSizeIn, type LoggedQuorum, type Survey } from './survey.ts'
@@ -89,7 +96,7 @@ export class Converter {
       entry._tag === 'Paxos'
         ? isProcessStart(entry)
         : entry._tag === 'Election' && entry.text.startsWith(ELECTION_START_PREFIX)
-    return begins && microsecondsOf(entry.time) >= loggedAt
+    return begins && parseMicroseconds(entry.time) >= loggedAt
   }
 
   private add(machine: Machine, action: string, entry: Entry): LoggedStep {

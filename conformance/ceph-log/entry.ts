@@ -123,7 +123,7 @@ const parseMonitorBody = (text: string): Body | undefined => {
   return monitor === undefined ? undefined : { _tag: 'Monitor', ...prefix, text: rest.slice(monitor.length) }
 }
 
-const bodyOf = (text: string): Body | undefined => {
+const parseBody = (text: string): Body | undefined => {
   if (text.startsWith('-- ')) return parseMessengerBody(text)
   const [logic, epoch] = ELECTION_LOGIC.exec(text) ?? []
   return logic === undefined
@@ -134,7 +134,7 @@ const bodyOf = (text: string): Body | undefined => {
 /** Parses one log line; undefined for a line from any other component of the monitor. */
 const parseEntry = (text: string, place: LinePosition): Entry | undefined => {
   const [head, time = '', thread = '', level] = LINE_PREFIX.exec(text) ?? []
-  const body = head === undefined ? undefined : bodyOf(text.slice(head.length))
+  const body = head === undefined ? undefined : parseBody(text.slice(head.length))
   return body && Object.assign(body, { place, time, thread, level: Number(level) })
 }
 
@@ -185,7 +185,7 @@ export class EntryReader {
 }
 
 /** Parses a log timestamp to microseconds since 1970; returns NaN when `text` is not a time. */
-export const microsecondsOf = (text: string): number =>
+export const parseMicroseconds = (text: string): number =>
   Date.parse(text) * 1000 + Number(/\.\d{3}(\d{3})/.exec(text)?.[1] ?? 0)
 
 const LEASE = /^(?:extend_lease now\+\S+ \(|handle_lease on \d+ now )([^\s)]+)/
@@ -193,7 +193,7 @@ const LEASE = /^(?:extend_lease now\+\S+ \(|handle_lease on \d+ now )([^\s)]+)/
 /** The expiry time of the lease that the line grants or receives. All monitors log the same value for one lease. */
 export const leaseEndIn = ({ text }: EntryOf<'Paxos'>): number | undefined => {
   const end = LEASE.exec(text)?.[1]
-  return end === undefined ? undefined : microsecondsOf(end)
+  return end === undefined ? undefined : parseMicroseconds(end)
 }
 
 /** Whether this is the first Paxos line after the start of a process. */

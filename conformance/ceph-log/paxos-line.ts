@@ -36,7 +36,7 @@ type LineFields = Partial<
   Record<Parameters<LoggedStep['record']>[0] | 'next', Readonly<Record<string, unknown>>>
 >
 
-const sizeOf = (version = '', bytes = ''): LineFields => ({ size: { [version]: Number(bytes) } })
+const sizeFields = (version = '', bytes = ''): LineFields => ({ size: { [version]: Number(bytes) } })
 
 const RULES: readonly (readonly [RegExp, (...parts: readonly string[]) => LineFields])[] = [
   [/^is_readable = 1 /, () => ({ after: { mayRead: true } })],
@@ -63,14 +63,14 @@ const RULES: readonly (readonly [RegExp, (...parts: readonly string[]) => LineFi
     (uncommittedPn) => ({ args: { uncommittedPn } }),
   ],
   [/^they accepted our pn, we now have (\d+)/, (count) => ({ after: { answered: Number(count) } })],
-  [/^sharing (?:our accepted but uncommitted value for )?(\d+) \((\d+) bytes/, sizeOf],
+  [/^sharing (?:our accepted but uncommitted value for )?(\d+) \((\d+) bytes/, sizeFields],
   [
     /^store_state \[(\d+)\.\.(\d+)\]/,
     (next, lastCommitted) => ({ before: { next }, after: { lastCommitted } }),
   ],
   [
     /^(?:propose_pending|begin for) (\d+) (\d+) bytes/,
-    (next, bytes) => ({ after: { next }, ...sizeOf(next, bytes) }),
+    (next, bytes) => ({ after: { next }, ...sizeFields(next, bytes) }),
   ],
   [/^sending (?:begin|commit) to mon\.(\d+)/, (to) => ({ next: { to: Number(to) } })],
   [/^accepting value for (\d+) pn (\d+)/, (next, valuePn) => ({ after: { next, valuePn } })],
@@ -93,9 +93,9 @@ export const recordPaxosLine = (step: LoggedStep, entry: EntryOf<'Paxos'>): void
   if (text.startsWith('collect with pn') && step.after['valuePn'] === undefined)
     step.facts.push({ path: 'after.valuePn', value: undefined, place })
   for (const [pattern, fieldsOf] of RULES) {
-    const found = pattern.exec(text)
-    if (found === null) continue
-    const fields = fieldsOf(...found.slice(1))
+    const match = pattern.exec(text)
+    if (match === null) continue
+    const fields = fieldsOf(...match.slice(1))
     for (const part of ['args', 'before', 'after', 'during', 'size'] as const)
       step.record(part, fields[part] ?? {}, place)
     step.announce(fields.next ?? {}, place)

@@ -2,14 +2,21 @@
  * The first pass over a monitor's log. It finds the monitor's name, the rank at each address, and the detailed part of the log: the part
  * that was written with sufficient debug levels.
  */
-import { endpointsIn, isProcessStart, leaseEndIn, microsecondsOf, type Entry, type EntryOf } from './entry.ts'
+import {
+  endpointsIn,
+  isProcessStart,
+  leaseEndIn,
+  parseMicroseconds,
+  type Entry,
+  type EntryOf,
+} from './entry.ts'
 
 /** The minimum debug levels with which a log must have been written. */
 export const DEBUG_LEVELS = { debug_mon: 10, debug_paxos: 10, debug_ms: 1 } as const
 
 type Option = keyof typeof DEBUG_LEVELS
 
-const OPTION_OF: Readonly<Record<Entry['_tag'], Option>> = {
+const DEBUG_OPTION_BY_TAG: Readonly<Record<Entry['_tag'], Option>> = {
   Sent: 'debug_ms',
   Received: 'debug_ms',
   Messenger: 'debug_ms',
@@ -56,12 +63,12 @@ export class Survey {
   private hasStarted = false
 
   take(entry: Entry): void {
-    const option = OPTION_OF[entry._tag]
+    const option = DEBUG_OPTION_BY_TAG[entry._tag]
     if (entry.level >= DEBUG_LEVELS[option]) this.lastIndexByOption.set(option, this.count)
     if (entry._tag === 'Paxos') this.takePaxosEntry(entry)
     if (this.begin === undefined && this.lastIndexByOption.size === OPTION_COUNT) {
       this.begin = this.start ?? this.count
-      this.beginTime = microsecondsOf(entry.time)
+      this.beginTime = parseMicroseconds(entry.time)
       this.hasStarted = this.start !== undefined
     }
     this.count++
@@ -84,7 +91,7 @@ export class Survey {
     else if (entry.phase === 'leader' || entry.phase === 'peon') this.start = undefined
     if (this.begin === undefined || this.hasStarted || this.firstLease !== undefined) return
     const end = leaseEndIn(entry)
-    if (end !== undefined) this.firstLease = { end, loggedAt: microsecondsOf(entry.time) }
+    if (end !== undefined) this.firstLease = { end, loggedAt: parseMicroseconds(entry.time) }
   }
 
   private takeDetailed(entry: Entry): void {
@@ -121,7 +128,7 @@ export interface LoggedQuorum {
   readonly commonLease: LoggedLease | undefined
 }
 
-export const quorumOf = (surveys: readonly Survey[]): LoggedQuorum => {
+export const combineSurveys = (surveys: readonly Survey[]): LoggedQuorum => {
   // If the monmap changes during the logs, the oldest monmap is used.
   const newestFirst = surveys.toSorted((a, b) => b.beginTime - a.beginTime)
   const sizes = surveys.filter(({ firstLease }) => firstLease !== undefined).map(({ size }) => size)

@@ -57,12 +57,15 @@ const paxosCheck = (title: string, ...models: readonly PaxosModel[]): Check => (
 })
 
 const checkCharts = async (): Promise<CheckResult> => {
-  const stale: string[] = []
+  const stalePaths: string[] = []
   for (const [path, text] of await generateChartFiles())
-    if ((await readFile(join(ROOT, path), 'utf8')) !== text) stale.push(path)
-  return stale.length === 0
+    if ((await readFile(join(ROOT, path), 'utf8')) !== text) stalePaths.push(path)
+  return stalePaths.length === 0
     ? { summary: 'up to date' }
-    : { summary: 'stale', failure: `The specifications generate different content for ${stale.join(', ')}.` }
+    : {
+        summary: 'stale',
+        failure: `The specifications generate different content for ${stalePaths.join(', ')}.`,
+      }
 }
 
 const { LONG, ...SMALL_ELECTIONS } = ELECTION_MODELS

@@ -1,7 +1,7 @@
 /** The models of `make check`: for each specification, one that must hold and one with a bug that TLC must find. */
 import * as E from 'fp-ts/lib/Either.js'
 import { readManifest } from '../../spec/manifest.ts'
-import { judge, tlcOptionsOf } from '../../spec/model-run.ts'
+import { findMismatches, tlcOptionsOf } from '../../spec/model-run.ts'
 import { runTlc } from '../../spec/tlc.ts'
 import { expectDefined } from '../../src/base/assert.ts'
 import type { Check, CheckResult } from './contract.ts'
@@ -49,7 +49,7 @@ const checkModel = async (name: string): Promise<CheckResult> => {
   })
   if (E.isLeft(run)) throw new Error(run.left)
   const { verdict, distinctCount: states } = run.right
-  const problems = judge(model, run.right)
+  const problems = findMismatches(model, run.right)
   const summary =
     verdict._tag === 'Violated'
       ? `${verdict.property} violated in ${verdict.trace.length - 1} steps`
@@ -59,7 +59,7 @@ const checkModel = async (name: string): Promise<CheckResult> => {
     : { states, summary: summary ?? 'not as in spec/manifest.json', failure: problems.join('\n') }
 }
 
-const checksOf = (group: string, titles: Readonly<Record<string, string>>): readonly Check[] =>
+const createChecks = (group: string, titles: Readonly<Record<string, string>>): readonly Check[] =>
   Object.entries(titles).map(([name, title]) => ({
     group,
     title,
@@ -68,6 +68,6 @@ const checksOf = (group: string, titles: Readonly<Record<string, string>>): read
   }))
 
 export const MODEL_CHECKS: readonly Check[] = [
-  ...checksOf('TLC finds no error in the specifications', MUST_HOLD),
-  ...checksOf('TLC finds a bug that is put into each specification', MUST_FAIL),
+  ...createChecks('TLC finds no error in the specifications', MUST_HOLD),
+  ...createChecks('TLC finds a bug that is put into each specification', MUST_FAIL),
 ]

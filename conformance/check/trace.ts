@@ -36,8 +36,8 @@ const recordTrace = async (): Promise<E.Either<string, Trace>> => {
     perNode.map((lines) => electionLines(lines, rankOf)),
   )
   const paxos = walk(paxosAdapter(rankOf, trimsOf(perNode)), perNode)
-  const failed = [election, paxos].find(({ verdict }) => verdict !== 'conforms')
-  if (failed !== undefined) return E.left([...failed.explanation, ...files.values()].join('\n'))
+  const failedWalk = [election, paxos].find(({ verdict }) => verdict !== 'conforms')
+  if (failedWalk !== undefined) return E.left([...failedWalk.explanation, ...files.values()].join('\n'))
   await remove()
   return E.right({ lines: paxos.taken, rankOf })
 }
@@ -73,17 +73,17 @@ const checkTrace = async (trace: Trace): Promise<CheckResult> => {
 /** Removes the last ACCEPT before the last commit, so that the leader appears to commit a value that is not on every disk. */
 const checkCorruptedCopy = async ({ lines, rankOf }: Trace): Promise<CheckResult> => {
   const commit = lines.findLastIndex(({ action }) => action === 'CommitWritten')
-  const removed = expectDefined(
+  const removedLine = expectDefined(
     lines.slice(0, commit).findLast(({ action }) => action === 'HandleAccept'),
     'an ACCEPT before the last commit',
   )
   const { takenCount, lineCount, stateCount } = await checkWithTlc({
-    lines: lines.filter((line) => line !== removed),
+    lines: lines.filter((line) => line !== removedLine),
     rankOf,
   })
   return takenCount < lineCount
     ? { states: stateCount, summary: `refused at step ${takenCount + 1}` }
-    : { states: stateCount, summary: 'accepted', failure: `TLC does not miss ${lineText(removed)}` }
+    : { states: stateCount, summary: 'accepted', failure: `TLC does not miss ${lineText(removedLine)}` }
 }
 
 /** The checks of the real trace and of its corrupted copy. They share one run of the monitors if the same process runs both. */

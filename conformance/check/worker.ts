@@ -3,7 +3,7 @@ import { expectDefined } from '../../src/base/assert.ts'
 import { CHECKS } from './checks.ts'
 import type { CheckResult } from './contract.ts'
 
-const resultOf = async (index: number): Promise<CheckResult> => {
+const runCheck = async (index: number): Promise<CheckResult> => {
   try {
     return await expectDefined(CHECKS[index], `check ${index}`).run()
   } catch (error) {
@@ -12,5 +12,5 @@ const resultOf = async (index: number): Promise<CheckResult> => {
 }
 
 process.on('message', (index) => {
-  void resultOf(Number(index)).then((result) => process.send?.(result))
+  void runCheck(Number(index)).then((result) => process.send?.(result))
 })

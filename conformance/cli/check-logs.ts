@@ -6,8 +6,8 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { checkSteps, type LogVerdict, type RefusedStep } from '../logged/check.ts'
 import { Converter } from '../ceph-log/convert.ts'
-import { microsecondsOf, positionText } from '../ceph-log/entry.ts'
-import { quorumOf, type LoggedQuorum } from '../ceph-log/survey.ts'
+import { parseMicroseconds, positionText } from '../ceph-log/entry.ts'
+import { combineSurveys, type LoggedQuorum } from '../ceph-log/survey.ts'
 import { EXIT, progressReporter } from './check-result.ts'
 import { catchReadError } from './read-lines.ts'
 import { stepsOf, surveyLogs, type MonitorLog, type Period } from './read-logs.ts'
@@ -17,15 +17,15 @@ export interface CheckOptions {
   readonly until?: string
 }
 
-const periodOf = ({ since, until }: CheckOptions): E.Either<string, Period> => {
+const parsePeriod = ({ since, until }: CheckOptions): E.Either<string, Period> => {
   for (const [name, text] of Object.entries({ since, until }))
-    if (text !== undefined && (!/^\d{4}-/.test(text) || Number.isNaN(microsecondsOf(text))))
+    if (text !== undefined && (!/^\d{4}-/.test(text) || Number.isNaN(parseMicroseconds(text))))
       return E.left(
         `--${name} ${text}: not a time; write it as in the logs, such as 2026-03-01T12:00:00+0000`,
       )
   return E.right({
-    since: since === undefined ? -Infinity : microsecondsOf(since),
-    until: until === undefined ? Infinity : microsecondsOf(until),
+    since: since === undefined ? -Infinity : parseMicroseconds(since),
+    until: until === undefined ? Infinity : parseMicroseconds(until),
   })
 }
 
@@ -38,7 +38,7 @@ const countsText = (
 ): readonly string[] => {
   const paxos = (action: string): number => actions.paxos.get(action) ?? 0
   const leftOut = (kind: keyof Converter['leftOut']): number =>
-    sum(converters.map((one) => one.leftOut[kind]))
+    sum(converters.map((converter) => converter.leftOut[kind]))
   return [
     'checked:',
     row(sum(actions.election.values()), `steps of elections; quorums formed: ${paxos('LeaderInit')}`),
@@ -102,11 +102,11 @@ export const checkLogs = async (
   options: CheckOptions,
   print: (text: string) => void,
 ): Promise<E.Either<string, number>> => {
-  const period = periodOf(options)
+  const period = parsePeriod(options)
   if (E.isLeft(period)) return period
   const logs = await surveyLogs(paths, period.right, print)
   if (E.isLeft(logs)) return logs
-  const quorum = quorumOf(logs.right.map(({ survey }) => survey))
+  const quorum = combineSurveys(logs.right.map(({ survey }) => survey))
   const monitors = logs.right.map((log) => {
     const converter = new Converter(log.survey, quorum)
     return { ...log, converter, steps: stepsOf(log, period.right, converter) }

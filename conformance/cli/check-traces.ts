@@ -54,7 +54,7 @@ class TraceFile {
   }
 }
 
-async function* electionOf(
+async function* readElectionLines(
   file: TraceFile,
   rankOf: ReadonlyMap<string, number>,
 ): AsyncGenerator<readonly TraceLine[]> {
@@ -64,7 +64,7 @@ async function* electionOf(
 const trimsIn = async (files: readonly TraceFile[]): Promise<Trims> => {
   const trims: Trims[] = []
   for (const file of files) for await (const lines of file.lines(COMMIT_ACTIONS)) trims.push(trimsOf([lines]))
-  return new Map(trims.flatMap((some) => [...some]))
+  return new Map(trims.flatMap((chunkTrims) => [...chunkTrims]))
 }
 
 const VERDICT = {
@@ -93,7 +93,7 @@ const check = async (
       () =>
         longWalk(
           electionAdapter(rankOf),
-          files.map((file) => electionOf(file, rankOf)),
+          files.map((file) => readElectionLines(file, rankOf)),
         ),
     ],
     [

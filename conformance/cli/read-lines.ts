@@ -15,15 +15,15 @@ const GZIP_MAGIC = '1f8b'
 const DECOMPRESSORS = { fd377a585a00: 'unxz', '28b52ffd': 'unzstd', '425a68': 'bunzip2', '504b0304': 'unzip' }
 const MAGIC_BYTES = 6
 
-const magicOf = async (path: string): Promise<string> => {
+const readMagic = async (path: string): Promise<string> => {
   const file = await open(path)
   const { buffer } = await file.read(Buffer.alloc(MAGIC_BYTES), 0, MAGIC_BYTES, 0).finally(() => file.close())
   return buffer.toString('hex')
 }
 
 /** The contents of the file in chunks, decompressed if it is a gzip file. */
-const chunksOf = async (path: string): Promise<AsyncIterable<Buffer>> => {
-  const magic = await magicOf(path)
+const readChunks = async (path: string): Promise<AsyncIterable<Buffer>> => {
+  const magic = await readMagic(path)
   const [, decompressor] = Object.entries(DECOMPRESSORS).find(([first]) => magic.startsWith(first)) ?? []
   if (decompressor !== undefined)
     return Promise.reject(new Error(`only gzip is unpacked; use ${decompressor} first`))
@@ -37,10 +37,10 @@ const chunksOf = async (path: string): Promise<AsyncIterable<Buffer>> => {
  * by the zero byte in the first character, which is ASCII.
  */
 const decoderFor = ([first, second]: Buffer): ((chunk: Buffer) => string) => {
-  const isLittle = (first === 0xff && second === 0xfe) || (first !== 0 && second === 0)
-  const isBig = (first === 0xfe && second === 0xff) || (first === 0 && second !== 0)
-  if (isLittle || isBig) {
-    const utf16 = new TextDecoder(isLittle ? 'utf-16le' : 'utf-16be')
+  const isLittleEndian = (first === 0xff && second === 0xfe) || (first !== 0 && second === 0)
+  const isBigEndian = (first === 0xfe && second === 0xff) || (first === 0 && second !== 0)
+  if (isLittleEndian || isBigEndian) {
+    const utf16 = new TextDecoder(isLittleEndian ? 'utf-16le' : 'utf-16be')
     return (chunk) => utf16.decode(chunk, { stream: true })
   }
   const utf8 = new StringDecoder()
@@ -56,7 +56,7 @@ const decoderFor = ([first, second]: Buffer): ((chunk: Buffer) => string) => {
 export async function* linesOf(path: string): AsyncGenerator<readonly string[]> {
   let rest = ''
   let decode: ReturnType<typeof decoderFor> | undefined
-  for await (const chunk of await chunksOf(path)) {
+  for await (const chunk of await readChunks(path)) {
     const text =
       decode === undefined ? (decode = decoderFor(chunk))(chunk).replace(/^\ufeff/, '') : decode(chunk)
     const lines = text.split('\n')

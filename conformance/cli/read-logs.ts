@@ -3,7 +3,7 @@ import { readdir, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
 import type { Converter } from '../ceph-log/convert.ts'
-import { EntryReader, microsecondsOf, type Entry } from '../ceph-log/entry.ts'
+import { EntryReader, parseMicroseconds, type Entry } from '../ceph-log/entry.ts'
 import type { LoggedStep } from '../ceph-log/step.ts'
 import { DEBUG_LEVELS, Survey } from '../ceph-log/survey.ts'
 import { linesOf, catchReadError } from './read-lines.ts'
@@ -43,7 +43,7 @@ async function* entriesOf(
             `line ${reader.firstUnreadableLine} is not JSON with a field "log" or "MESSAGE"; save the log as plain text`,
           ),
         )
-      const times = isUnbounded ? [] : entries.map(({ time }) => microsecondsOf(time))
+      const times = isUnbounded ? [] : entries.map(({ time }) => parseMicroseconds(time))
       const begin: number = isUnbounded || hasBegun ? 0 : times.findIndex((time) => time >= since)
       const end = times.findIndex((time) => time > until)
       hasBegun = begin >= 0
@@ -64,7 +64,7 @@ interface LogFile {
 const identifyLogFile = async (file: string): Promise<LogFile | undefined> => {
   for await (const entries of entriesOf([file], { since: -Infinity, until: Infinity }))
     for (const entry of entries)
-      if ('name' in entry) return { file, name: entry.name, time: microsecondsOf(entry.time) }
+      if ('name' in entry) return { file, name: entry.name, time: parseMicroseconds(entry.time) }
   return undefined
 }
 
@@ -129,12 +129,12 @@ const surveyLog = async (
         )
       survey.take(entry)
     }
-  const [lacking, where] = [survey.missingOptions(), files.join(', ')]
+  const [missingOptions, where] = [survey.missingOptions(), files.join(', ')]
   if (survey.name === undefined)
     return E.left(`${where}: no lines between --since and --until; leave this log out`)
-  if (lacking.length > 0)
+  if (missingOptions.length > 0)
     return E.left(
-      `${where}: no lines of ${lacking.join(', ')} at the level needed; log with ${DEBUG_SETTINGS}`,
+      `${where}: no lines of ${missingOptions.join(', ')} at the level needed; log with ${DEBUG_SETTINGS}`,
     )
   if (survey.rank === undefined) return E.left(`${where}: mon.${name} has no rank in this log; omit it`)
   return E.right({ name, rank: survey.rank, files, survey })

@@ -12,7 +12,7 @@ import { stepPaxos } from '../../src/paxos/step.ts'
 import { specText, worldText } from '../election/text.ts'
 import { initialWorld, successors } from '../election/world.ts'
 import { enumerate } from '../graph/graph.ts'
-import { specVariablesOf, turnOf } from '../lease/code.ts'
+import { specVariablesOf, createLeaseTurn } from '../lease/code.ts'
 import { leaseSpecText, leaseText, rankOf } from '../lease/text.ts'
 import {
   monitorAt,
@@ -169,8 +169,8 @@ let readableStates: readonly PaxosState[] | undefined
 /** Finds the Paxos states that have an uncommitted value and would let a monitor with a strict lease read. */
 const findReadableStates = (): readonly PaxosState[] => {
   const found: PaxosState[] = []
-  const step: StepPaxos = (...given) => {
-    const [next, effects] = stepPaxos(...given)
+  const step: StepPaxos = (...args) => {
+    const [next, effects] = stepPaxos(...args)
     if (next.stored.accepted !== undefined && isReadable(next, 0)) found.push(next)
     return [next, effects]
   }
@@ -236,7 +236,11 @@ const READ: Adapter = {
         holds: ({ rest, read }) =>
           read.every(({ at: rank, knows, needs }) => {
             const { code, version } = monitorAt(rest, rank)
-            return version >= knows || !isConfirmed(turnOf(code).state, needs) || !paxosAllowsRead(rest, rank)
+            return (
+              version >= knows ||
+              !isConfirmed(createLeaseTurn(code).state, needs) ||
+              !paxosAllowsRead(rest, rank)
+            )
           }),
       },
       counterexample,

@@ -53,13 +53,15 @@ export const sourceHashOf = async ({
     ]),
   )
 
-export const fileOf = (module: string): string =>
+export const counterexamplePath = (module: string): string =>
   join(SPEC, 'counterexample', module.replace(/^MC(.*)\.tla$/, '$1.json'))
 
 /** Reads the counterexamples of a module, by model name. */
 export const readCounterexamples = (module: string): Readonly<Record<string, Counterexample>> => {
-  const found: unknown = existsSync(fileOf(module)) ? JSON.parse(readFileSync(fileOf(module), 'utf8')) : {}
-  if (!t.record(t.string, Counterexample).is(found))
-    throw new Error(`${fileOf(module)} is damaged: delete it, and run make generate`)
-  return found
+  const json: unknown = existsSync(counterexamplePath(module))
+    ? JSON.parse(readFileSync(counterexamplePath(module), 'utf8'))
+    : {}
+  if (!t.record(t.string, Counterexample).is(json))
+    throw new Error(`${counterexamplePath(module)} is damaged: delete it, and run make generate`)
+  return json
 }

@@ -37,13 +37,16 @@ export const RECOVER: Adapter = {
       0,
       mons.findIndex((mon, at) => formatValue(mon) !== old.map(formatValue)[at]),
     )
-    const [was, is] = [asRecord(old[rank]), asRecord(mons[rank])]
-    const logOf = (mon: typeof is): number => asItems(asRecord(mon.get('store')).get('log')).length
+    const [monBefore, monAfter] = [asRecord(old[rank]), asRecord(mons[rank])]
+    const logLengthOf = (mon: typeof monAfter): number =>
+      asItems(asRecord(mon.get('store')).get('log')).length
     const proposes =
-      [was, is].map((mon) => asString(mon.get('mode'))).join() === 'leader.active,leader.updating'
+      [monBefore, monAfter].map((mon) => asString(mon.get('mode'))).join() === 'leader.active,leader.updating'
     const elected =
-      asInt(is.get('epoch')) > asInt(was.get('epoch')) ? asItems(is.get('quorum')).map(asInt) : []
-    return [rank, Number(proposes), logOf(is) - logOf(was), ...elected]
+      asInt(monAfter.get('epoch')) > asInt(monBefore.get('epoch'))
+        ? asItems(monAfter.get('quorum')).map(asInt)
+        : []
+    return [rank, Number(proposes), logLengthOf(monAfter) - logLengthOf(monBefore), ...elected]
   },
   replay: ({ steps }) => {
     const quorum = new SimulatedQuorum({ size: 3, seed: 1 })
@@ -69,7 +72,7 @@ export const RECOVER: Adapter = {
         if (elected.length === 0) return
         quorum.partition(...elected)
         quorum.until(() =>
-          elected.every((one) => quorum.mon(one).state.quorum.ranks.join() === elected.join()),
+          elected.every((member) => quorum.mon(member).state.quorum.ranks.join() === elected.join()),
         )
       },
       // This action needs no replay: monitors ping each other continuously.

@@ -57,18 +57,19 @@ export const replayStates = <World>(
   code: Code<World>,
   { steps, shared = steps.length, instead = [] }: Counterexample,
 ): void => {
-  const after = (world: World, step: string): World | undefined => {
+  const worldAfter = (world: World, step: string): World | undefined => {
     for (const [, next] of code.moves(world)) if (step.endsWith(digest(code.text(next)))) return next
     return undefined
   }
   const take = (world: World, step: string): World =>
-    after(world, step) ?? assert.fail(`the code does not take the step ${step} from\n${code.text(world)}`)
+    worldAfter(world, step) ??
+    assert.fail(`the code does not take the step ${step} from\n${code.text(world)}`)
   const world = steps.slice(0, shared).reduce(take, code.initial)
-  const faulty = steps[shared]
-  if (faulty !== undefined && !(code.holds !== undefined && instead.includes(faulty)))
+  const faultyStep = steps[shared]
+  if (faultyStep !== undefined && !(code.holds !== undefined && instead.includes(faultyStep)))
     assert.ok(
-      after(world, faulty) === undefined,
-      `the code takes the faulty step ${faulty} from\n${code.text(world)}`,
+      worldAfter(world, faultyStep) === undefined,
+      `the code takes the faulty step ${faultyStep} from\n${code.text(world)}`,
     )
   for (const step of instead) take(world, step)
   checkRemainingSteps(code, world, steps.slice(shared))

@@ -34,8 +34,8 @@ const monsOf = (state: TlaState) => ['a', 'b', 'c'].map((name) => asFunction(sta
 export const REQUEST: Adapter = {
   parameters: (action, before, after) => {
     const [old, mons] = [monsOf(before).map(asRecord), monsOf(after).map(asRecord)]
-    const listOf = (of: typeof mons, rank: number, field: string) =>
-      asItems(of[rank]?.get(field)).map(formatValue)
+    const listOf = (monitors: typeof mons, rank: number, field: string) =>
+      asItems(monitors[rank]?.get(field)).map(formatValue)
     if (action === 'Elect')
       return RANKS.filter((rank) => asInt(mons[rank]?.get('epoch')) === asInt(after.get('epoch')))
     if (action === 'Restart')
@@ -85,8 +85,8 @@ export const REQUEST: Adapter = {
     const { services, replies } = quorum.leader()?.state ?? assert.fail('no leader')
     assert.equal(services.osdmap.map.osds.length, copies.size, 'EffectOnce')
     assert.equal(replies.byId.size, copies.size * COMMANDS.length, 'KeepsContract: a reply without a commit')
-    const removals = [...copies.values()].filter((all) =>
-      all.some((one) => one.replies(2n)[0]?.text === 'updated'),
+    const removals = [...copies.values()].filter((clients) =>
+      clients.some((client) => client.replies(2n)[0]?.text === 'updated'),
     )
     assert.equal(removals.length, 1, 'KeepsContract: one request removes the entity')
   },

@@ -23,13 +23,13 @@ const restoreStore = (
   [from, to, ...osds]: readonly [number, number, ...number[]],
   nowMs: number,
 ): StoreView => {
-  const all = osdmapSourceOf(lost, 'the vault')
+  const fullSource = osdmapSourceOf(lost, 'the vault')
   const full = (epoch: number): Buffer | undefined =>
-    epoch >= from && epoch <= to ? all.full(epoch) : undefined
-  const maps = { ...all, starts: [from], neededFrom: 0, last: to, full, incremental: () => undefined }
+    epoch >= from && epoch <= to ? fullSource.full(epoch) : undefined
+  const maps = { ...fullSource, starts: [from], neededFrom: 0, last: to, full, incremental: () => undefined }
   const history = joinHistories({ name: 'the backup', store: backup }, [maps], false)
-  const read = OSDS.filter((osd) => osds[osd] === REPLIES).map((osd) => ({ ...maps, osd }))
-  const guards = classifyOsds(backup, history, read, new Set(OSDS.filter((osd) => osds[osd] !== DOWN)))
+  const osdSources = OSDS.filter((osd) => osds[osd] === REPLIES).map((osd) => ({ ...maps, osd }))
+  const guards = classifyOsds(backup, history, osdSources, new Set(OSDS.filter((osd) => osds[osd] !== DOWN)))
   const order = {
     names: ['a'],
     lostOutsideMonmap: [],

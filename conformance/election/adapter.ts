@@ -7,7 +7,7 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { expectDefined } from '../../src/base/assert.ts'
-import { argsOf, outOf, projectElection } from '../../src/election/trace.ts'
+import { toTraceArgs, toTraceOutputs, projectElection } from '../../src/election/trace.ts'
 import { equalScores, type Scores } from '../../src/election/scores.ts'
 import type { ElectionState } from '../../src/election/state.ts'
 import { electionStep } from '../../src/election/step.ts'
@@ -114,7 +114,7 @@ const startsWithMessageAtHead = (
   { world, unsettled }: TracedWorld,
   line: TraceLine,
   node: number,
-  hidden: boolean,
+  mayAssumeLoss: boolean,
 ): readonly Start[] => {
   const receive = receiveActionOf(line)
   if (receive === null) return [{ world, consumed: 0 }]
@@ -128,7 +128,7 @@ const startsWithMessageAtHead = (
   const first = queue.findIndex(isReceived)
   const mayLose = unsettled.has(`${from}>${node}`)
   return queue.flatMap((message, at): readonly Start[] => {
-    if (!isReceived(message) || (at > 0 && !(mayLose && (hidden || first === 0)))) return []
+    if (!isReceived(message) || (at > 0 && !(mayLose && (mayAssumeLoss || first === 0)))) return []
     return [{ world: withLostMessages(world, from, node, at), consumed: at + 1 }]
   })
 }
@@ -170,17 +170,17 @@ const replayRefusedMessage = (
   state: ElectionState,
 ): LineResult<ElectionWorld> => {
   const projection = projectElection(state)
-  const compared = [
+  const comparisons = [
     compareFields('before', projection, line.before),
     compareFields('after', projection, line.after),
   ]
-  const problems = compared.flatMap(([differing]) => differing)
+  const problems = comparisons.flatMap(([differing]) => differing)
   return problems.length > 0 || line.out.length > 0
     ? { _tag: 'Rejects', reason: problems.join('; ') }
     : {
         _tag: 'Fits',
         worlds: [withLostMessages(world, Number(line.args['from']), node, 1)],
-        fieldCount: compared.reduce((sum, [, count]) => sum + count, 0),
+        fieldCount: comparisons.reduce((sum, [, count]) => sum + count, 0),
       }
 }
 
@@ -191,8 +191,8 @@ const replayLine = (
   node: number,
   step: ElectionStep,
 ): LineResult<ElectionWorld> => {
-  const impossible = whyImpossible(world, line, node)
-  if (impossible !== null) return { _tag: 'Rejects', reason: impossible }
+  const rejectionReason = whyImpossible(world, line, node)
+  if (rejectionReason !== null) return { _tag: 'Rejects', reason: rejectionReason }
   const state = expectDefined(world.mon[node], 'a monitor')
   if (line.action === 'LoseMessage') return replayRefusedMessage(world, line, node, state)
   const move = moveOf(line, node, world.mon.length)
@@ -205,19 +205,19 @@ const replayLine = (
     event,
     step: [next, effects],
   } = stepResult.right
-  const compared = [
-    compareFields('args', argsOf(event), line.args),
+  const comparisons = [
+    compareFields('args', toTraceArgs(event), line.args),
     compareFields('before', projectElection(state), line.before),
     compareFields('after', projectElection(next), line.after),
-    compareFields('out', indexedItems(effects.flatMap(outOf)), indexedItems(line.out)),
+    compareFields('out', indexedItems(effects.flatMap(toTraceOutputs)), indexedItems(line.out)),
   ]
-  const problems = compared.flatMap(([differing]) => differing)
+  const problems = comparisons.flatMap(([differing]) => differing)
   return problems.length > 0
     ? { _tag: 'Rejects', reason: problems.join('; ') }
     : {
         _tag: 'Fits',
         worlds: line.action === 'Shutdown' ? worldsAfterCrash(world, node) : [applyMove(world, move, step)],
-        fieldCount: compared.reduce((sum, [, count]) => sum + count, 0),
+        fieldCount: comparisons.reduce((sum, [, count]) => sum + count, 0),
       }
 }
 
@@ -231,9 +231,9 @@ const unsettledAfter = (
   const next = new Map(unsettled)
   if (receiveActionOf(line) !== null) {
     const connection = `${Number(line.args['from'])}>${node}`
-    const left = (next.get(connection) ?? 0) - consumed
-    if (left < 0) next.delete(connection)
-    else next.set(connection, left)
+    const remainingCount = (next.get(connection) ?? 0) - consumed
+    if (remainingCount < 0) next.delete(connection)
+    else next.set(connection, remainingCount)
   }
   if (line.action === 'Restart' && started.has(node))
     for (let other = 0; other < world.mon.length; other++) {
@@ -294,13 +294,13 @@ const successors = (
       const [next, effects] = step(state, event)
       return {
         action: event._tag,
-        args: argsOf(event),
+        args: toTraceArgs(event),
         after: projectElection(next),
-        out: effects.flatMap(outOf),
+        out: effects.flatMap(toTraceOutputs),
       }
     })
   // Remove duplicates: crashes that differ only in the writes on disk have the same description.
-  return [...new Map(steps.map((one) => [jsonText(one), one])).values()]
+  return [...new Map(steps.map((successor) => [jsonText(successor), successor])).values()]
 }
 
 /**
@@ -320,7 +320,7 @@ export const electionAdapter = (
     textOf: ({ world, unsettled }) => `${worldText(world)}\nunsettled ${jsonText([...unsettled].sort())}`,
     successors: ({ world }, line) =>
       successors(world, line, expectDefined(rankOf.get(line.node), `the rank of mon.${line.node}`), step),
-    accept: (traced, line, hidden) => {
+    accept: (traced, line, mayAssumeLoss) => {
       const reason = whyOutOfModel(line, size)
       if (reason !== null) return { _tag: 'OutOfModel', reason }
       const node = expectDefined(rankOf.get(line.node), `the rank of mon.${line.node}`)
@@ -328,7 +328,7 @@ export const electionAdapter = (
       const hasUntracedCrash = line.action === 'Restart' && isUp
       const starts = hasUntracedCrash
         ? worldsAfterCrash(traced.world, node).map((world): Start => ({ world, consumed: 0 }))
-        : startsWithMessageAtHead(traced, line, node, hidden)
+        : startsWithMessageAtHead(traced, line, node, mayAssumeLoss)
       if (starts.length === 0)
         return { _tag: 'Rejects', reason: 'no such message is under way, or others are before it' }
       const reasons: string[] = []

@@ -21,7 +21,7 @@ import type { TextGraph } from '../graph/graph.ts'
 import { graphChecker } from './graph-check.ts'
 import { NAMES, simulate } from './simulate.ts'
 import { parseTraceLines, type TraceLine } from '../../src/trace/line.ts'
-import { checkOf, type CheckedTrace } from '../trace/verdict.ts'
+import { toCheck, type CheckedTrace } from '../trace/verdict.ts'
 import { walk, type Adapter } from '../trace/walk.ts'
 import * as E from 'fp-ts/lib/Either.js'
 
@@ -39,8 +39,8 @@ const hasUntracedSteps = (
   if (line.action === 'Restart') return before.mon[node]?.mode !== 'down'
   const from = Number(line.args['from'])
   if (Number.isNaN(from)) return line.action === 'Shutdown'
-  const taken = (before.net[from]?.[node]?.length ?? 0) - (after.net[from]?.[node]?.length ?? 0)
-  return taken !== 1
+  const dequeuedCount = (before.net[from]?.[node]?.length ?? 0) - (after.net[from]?.[node]?.length ?? 0)
+  return dequeuedCount !== 1
 }
 
 /** The statechart transition of each trace line, as `mode -action-> mode`. */
@@ -82,7 +82,7 @@ export class ElectionCheck {
     }
     const lines = perNode.map((nodeLines) => electionLines(nodeLines, rankOf))
     const report = walk(adapter, lines)
-    const check = checkOf('election', report, perNode)
+    const check = toCheck('election', report, perNode)
     if (report.verdict !== 'conforms') {
       this.problems.push(`${title} ${report.verdict}\n${report.explanation.join('\n')}`)
       return check

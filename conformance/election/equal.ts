@@ -13,7 +13,7 @@ import { edgeCountOf, enumerate, graphDifference } from '../graph/graph.ts'
 
 const NODES_MAX = 5_000_000
 
-const numberOf = (args: readonly string[], name: string, defaultValue: number): number => {
+const numericOption = (args: readonly string[], name: string, defaultValue: number): number => {
   const at = args.indexOf(name)
   return at < 0 ? defaultValue : Number(args[at + 1])
 }
@@ -21,10 +21,10 @@ const numberOf = (args: readonly string[], name: string, defaultValue: number): 
 const main = async (args: readonly string[]): Promise<number> => {
   const bounds: WorldBounds = {
     size: 3,
-    maxEpoch: numberOf(args, '--epoch', 6),
-    maxFaults: numberOf(args, '--faults', numberOf(args, '--troubles', 2)),
-    maxQueue: numberOf(args, '--queue', 2),
-    maxWrites: numberOf(args, '--writes', 1),
+    maxEpoch: numericOption(args, '--epoch', 6),
+    maxFaults: numericOption(args, '--faults', numericOption(args, '--troubles', 2)),
+    maxQueue: numericOption(args, '--queue', 2),
+    maxWrites: numericOption(args, '--writes', 1),
   }
   const print = (text: string): boolean => process.stdout.write(`${text}\n`)
   const spec = await electionGraph(bounds)

@@ -11,15 +11,19 @@ import type { ElectionWorld } from './world.ts'
 
 const epochsOf = (world: ElectionWorld): readonly number[] => [
   ...world.disk,
-  ...world.mon.flatMap(({ mode, epoch: own, storedEpoch }) => (mode === 'down' ? [] : [own, storedEpoch])),
-  ...world.outbox.flatMap((box) => box.map(({ epoch: held }) => held)),
-  ...world.net.flatMap((queues) => queues.flatMap((queue) => queue.map(({ epoch: sent }) => sent))),
+  ...world.mon.flatMap(({ mode, epoch: currentEpoch, storedEpoch }) =>
+    mode === 'down' ? [] : [currentEpoch, storedEpoch],
+  ),
+  ...world.outbox.flatMap((box) => box.map(({ epoch: outboxEpoch }) => outboxEpoch)),
+  ...world.net.flatMap((queues) =>
+    queues.flatMap((queue) => queue.map(({ epoch: messageEpoch }) => messageEpoch)),
+  ),
 ]
 
 /** The even number by which a world's epochs can be lowered so that the smallest becomes 1 or 2; 0 when a store is empty. */
 export const epochBaseOf = (world: ElectionWorld): number => {
-  const least = Math.min(...epochsOf(world))
-  return least === 0 ? 0 : least % 2 === 1 ? least - 1 : least - 2
+  const minEpoch = Math.min(...epochsOf(world))
+  return minEpoch === 0 ? 0 : minEpoch % 2 === 1 ? minEpoch - 1 : minEpoch - 2
 }
 
 /** The world with every epoch lowered by `base`. */
@@ -27,7 +31,7 @@ export const lowerEpochs = (world: ElectionWorld, base: number): ElectionWorld =
   const lower = <A extends { readonly epoch: number }>(item: A): A => ({ ...item, epoch: item.epoch - base })
   return {
     ...world,
-    disk: world.disk.map((held) => held - base),
+    disk: world.disk.map((diskEpoch) => diskEpoch - base),
     mon: world.mon.map((state) =>
       state.mode === 'down'
         ? state

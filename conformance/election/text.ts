@@ -21,7 +21,7 @@ import {
 import type { ElectionMessage, ElectionWorld, Outgoing } from './world.ts'
 
 /** The state of one monitor in the spec. */
-export interface MonitorText {
+export interface MonitorFields {
   readonly mode: string
   readonly epoch: number
   readonly stored: number
@@ -34,7 +34,7 @@ export interface MonitorText {
 }
 
 const optionalRankText = (rank: number | null): string => (rank === null ? '-' : String(rank))
-const rankSetText = (of: readonly number[]): string => `{${[...of].sort(byNumber).join(',')}}`
+const rankSetText = (ranks: readonly number[]): string => `{${[...ranks].sort(byNumber).join(',')}}`
 
 const scoresText = (scores: readonly number[]): readonly string[] => {
   const nonZero = scores.flatMap((score, at) => (score === 0 ? [] : [`${at}:${score}`]))
@@ -50,7 +50,7 @@ const itemText = (item: Outgoing | ElectionMessage): string =>
     ...('scores' in item ? scoresText(item.scores) : []),
   ].join(' ')
 
-const monitorText = (mon: MonitorText, disk: number, outbox: readonly Outgoing[]): string =>
+const monitorText = (mon: MonitorFields, disk: number, outbox: readonly Outgoing[]): string =>
   [
     `${mon.mode} ${mon.epoch}/${mon.stored}/${disk}`,
     optionalRankText(mon.leaderAcked),
@@ -70,27 +70,27 @@ const queueTexts = (net: readonly (readonly (readonly ElectionMessage[])[])[]): 
   )
 
 const stateText = (
-  mon: readonly MonitorText[],
+  mon: readonly MonitorFields[],
   disk: readonly number[],
   outbox: readonly (readonly Outgoing[])[],
   net: readonly (readonly (readonly ElectionMessage[])[])[],
   faults: number,
 ): string =>
   [
-    ...mon.map((one, at) => monitorText(one, disk[at] ?? 0, outbox[at] ?? [])),
+    ...mon.map((monitor, at) => monitorText(monitor, disk[at] ?? 0, outbox[at] ?? [])),
     ...queueTexts(net),
     `faults ${faults}`,
   ].join('\n')
 
-const ourMonitor = (state: ElectionState): MonitorText => ({
+const implMonitorFields = (state: ElectionState): MonitorFields => ({
   ...state,
   stored: state.storedEpoch,
   ackedMe: [...state.ackedMe.keys()],
 })
 
 /** The text of one monitor's election state and the epoch on its disk, for models that include more than the election. */
-export const ourElectionText = (state: ElectionState, disk: number): string =>
-  monitorText(ourMonitor(state), disk, [])
+export const implElectionText = (state: ElectionState, disk: number): string =>
+  monitorText(implMonitorFields(state), disk, [])
 
 /** Formats a world as canonical text. Errors: asserts that the `persistedEpoch` of every running monitor equals the epoch on its disk. */
 export const worldText = (world: ElectionWorld): string => {
@@ -99,7 +99,7 @@ export const worldText = (world: ElectionWorld): string => {
       mode === 'down' || persistedEpoch === world.disk[at],
       `mon ${at} has persistedEpoch ${persistedEpoch}, but its disk has epoch ${world.disk[at] ?? 0}`,
     )
-  return stateText(world.mon.map(ourMonitor), world.disk, world.outbox, world.net, world.faults)
+  return stateText(world.mon.map(implMonitorFields), world.disk, world.outbox, world.net, world.faults)
 }
 
 const NONE = -1
@@ -114,7 +114,7 @@ const scoresOf = (value: TlaValue | undefined): readonly number[] => {
   return Array.from({ length: Math.max(-1, ...nonZero.keys()) + 1 }, (_, rank) => nonZero.get(rank) ?? 0)
 }
 
-const monitorOf = (value: TlaValue | undefined): MonitorText => {
+const monitorOf = (value: TlaValue | undefined): MonitorFields => {
   const record = asRecord(value)
   return {
     mode: asString(record.get('mode')),

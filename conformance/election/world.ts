@@ -61,12 +61,12 @@ export const viewsOf = ({
   connectedSets = [],
 }: WorldBounds): readonly Scores[] =>
   (strategy === 'connectivity' ? connectedSets : [[]]).map((connected) =>
-    equalScores(size).map((equal, at) =>
+    equalScores(size).map((baseScore, at) =>
       strategy !== undefined && disallowed.includes(at)
         ? MAY_NOT_LEAD
         : connected.includes(at)
-          ? equal + 1
-          : equal,
+          ? baseScore + 1
+          : baseScore,
     ),
   )
 

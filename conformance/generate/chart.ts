@@ -53,7 +53,7 @@ const transitionsIn = async <Model extends { readonly size: number }>(
   })
 }
 
-const chartOf = (
+const createChart = (
   name: Chart['name'],
   initial: string,
   undrawn: readonly string[],
@@ -68,7 +68,7 @@ const chartOf = (
 
 const modesOf = ({ arrows }: Chart): readonly string[] => unique(arrows.flatMap(({ from, to }) => [from, to]))
 
-const sourceOf = (chart: Chart): string => {
+const generateSource = (chart: Chart): string => {
   const { name, events, arrows } = chart
   const rows = modesOf(chart).map((mode) => {
     const targets: Record<string, string[]> = {}
@@ -85,7 +85,7 @@ export const ${name.toUpperCase()}_TRANSITIONS = ${JSON.stringify(Object.fromEnt
 `
 }
 
-const diagramOf = (chart: Chart): string => {
+const generateDiagram = (chart: Chart): string => {
   const modes = modesOf(chart)
   const id = (mode: string): string => mode.replace(/\W/g, '_')
   const events = (from: string, to: string): readonly string[] =>
@@ -125,13 +125,13 @@ mode. [verification.md](verification.md#the-specifications-generate-the-statecha
 /** Generates the content of each file, by path. Errors: rejects when TLC cannot run or finds an error. */
 export const generateChartFiles = async (): Promise<ReadonlyMap<string, string>> => {
   const charts = [
-    chartOf(
+    createChart(
       'Election',
       'down',
       ['Bootstrap', 'Shutdown'],
       await transitionsIn(ELECTION_MODELS, electionGraph, electionModeTransitions),
     ),
-    chartOf(
+    createChart(
       'Paxos',
       'electing',
       ['Restart'],
@@ -139,9 +139,9 @@ export const generateChartFiles = async (): Promise<ReadonlyMap<string, string>>
     ),
   ]
   const files = new Map(
-    charts.map((chart) => [`src/${chart.name.toLowerCase()}/transitions.ts`, sourceOf(chart)]),
+    charts.map((chart) => [`src/${chart.name.toLowerCase()}/transitions.ts`, generateSource(chart)]),
   )
-  files.set('docs/statecharts.md', [PAGE, ...charts.map(diagramOf)].join('\n'))
+  files.set('docs/statecharts.md', [PAGE, ...charts.map(generateDiagram)].join('\n'))
   for (const [filepath, text] of files)
     files.set(filepath, await format(text, { ...(await resolveConfig(join(ROOT, filepath))), filepath }))
   return files

@@ -5,7 +5,7 @@ import { basename, join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
 import { readStateGraph, type StateGraph } from '../../spec/dot.ts'
 import type { Model } from '../../spec/manifest.ts'
-import { judge, tlcOptionsOf } from '../../spec/model-run.ts'
+import { findMismatches, tlcOptionsOf } from '../../spec/model-run.ts'
 import { formatState, parseState, type TlaState } from '../../spec/tla-value.ts'
 import type { TraceState } from '../../spec/tlc-output.ts'
 import { runTlc } from '../../spec/tlc.ts'
@@ -18,7 +18,7 @@ export const findTrace = async (model: Model): Promise<readonly TraceState[]> =>
   const run = await runTlc({ ...tlcOptionsOf(model), workerCount: 1, countsActions: false })
   if (E.isLeft(run)) throw new Error(run.left)
   const { verdict } = run.right
-  const problems = judge(model, run.right)
+  const problems = findMismatches(model, run.right)
   if (verdict._tag !== 'Violated' || problems.length > 0)
     throw new Error(`${model.name}: ${problems.join('; ')}`)
   // The counterexample of a liveness property ends with an entry that has no state and only marks the loop.
@@ -62,7 +62,7 @@ const computeCorrectGraph = async (
   }
 }
 
-export const counterexampleOf = async (
+export const buildCounterexample = async (
   model: Model,
   adapter: Adapter,
   trace: readonly TraceState[],
@@ -84,13 +84,13 @@ export const counterexampleOf = async (
   const { nodes, edges } = await computeCorrectGraph(model, trace)
   const texts = nodes.map(formatState)
   const indexOf = (state: TlaState): number => texts.indexOf(formatState(state))
-  const faulty = moves.find(
+  const faultyMove = moves.find(
     ({ before, after }) => edges[indexOf(before)]?.some(({ to }) => to === indexOf(after)) !== true,
   )
-  const shared = faulty === undefined ? moves.length : moves.indexOf(faulty)
+  const shared = faultyMove === undefined ? moves.length : moves.indexOf(faultyMove)
   const last = stateAt(shared)
   const instead = expectDefined(edges[indexOf(last)], 'the initial state')
-    .filter(({ action }) => faulty === undefined || action === faulty.action)
+    .filter(({ action }) => faultyMove === undefined || action === faultyMove.action)
     .flatMap(({ action, to }) =>
       stepOf(action, nodes[to]) === stepOf(action, last) ? [] : [stepOf(action, nodes[to])],
     )

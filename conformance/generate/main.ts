@@ -7,9 +7,9 @@ import { join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
 import { readManifest } from '../../spec/manifest.ts'
 import { ADAPTERS } from '../counterexample/adapter.ts'
-import { fileOf, readCounterexamples, sourceHashOf } from '../counterexample/file.ts'
+import { counterexamplePath, readCounterexamples, sourceHashOf } from '../counterexample/file.ts'
 import { generateChartFiles, ROOT } from './chart.ts'
-import { counterexampleOf, findTrace } from './counterexample.ts'
+import { buildCounterexample, findTrace } from './counterexample.ts'
 
 console.log('the statecharts: TLC needs about a minute after a change of MonElection or MonPaxos')
 for (const [path, text] of await generateChartFiles()) await writeFile(join(ROOT, path), text)
@@ -21,12 +21,12 @@ for (const [module, adapter] of Object.entries(ADAPTERS)) {
   const models = manifest.right.filter((model) => model.module === module && model.expect !== 'ok')
   const lines: string[] = []
   for (const model of models) {
-    let found = old[model.name]
-    if (found?.source !== (await sourceHashOf(model))) {
+    let counterexample = old[model.name]
+    if (counterexample?.source !== (await sourceHashOf(model))) {
       console.log(`counterexample ${lines.length + 1}/${models.length}: ${model.name}`)
-      found = await counterexampleOf(model, adapter, await findTrace(model))
+      counterexample = await buildCounterexample(model, adapter, await findTrace(model))
     }
-    lines.push(`  "${model.name}": ${JSON.stringify(found)}`)
+    lines.push(`  "${model.name}": ${JSON.stringify(counterexample)}`)
   }
-  await writeFile(fileOf(module), `{\n${lines.join(',\n')}\n}\n`)
+  await writeFile(counterexamplePath(module), `{\n${lines.join(',\n')}\n}\n`)
 }

@@ -53,9 +53,9 @@ export const firstDifference = <World>(code: Code<World>, spec: TextGraph): stri
     return [...start, ...steps, ...end(steps.length + 1)].join('\n')
   }
   // Breadth first: a Map is iterated in the order of insertion, also over entries that are added meanwhile.
-  const waiting = new Map([[initial, code.initial]])
-  for (const [text, world] of waiting) {
-    waiting.delete(text)
+  const frontier = new Map([[initial, code.initial]])
+  for (const [text, world] of frontier) {
+    frontier.delete(text)
     let moves: readonly (readonly [action: string, text: string, world: World])[]
     try {
       moves = code.successors(world).map(([{ action }, next]) => [action, code.textOf(next), next])
@@ -72,7 +72,7 @@ export const firstDifference = <World>(code: Code<World>, spec: TextGraph): stri
     for (const [action, to, next] of moves) {
       if (predecessors.has(to)) continue
       predecessors.set(to, [text, action])
-      waiting.set(to, next)
+      frontier.set(to, next)
     }
   }
   return predecessors.size === spec.size

@@ -62,9 +62,9 @@ export const specGraph = async (
   const file = join(CACHE_DIRECTORY, `${await fingerprintOf(request, directory)}.json.gz`)
   const cached = await readCachedGraph(file)
   if (cached !== undefined) return E.right(textGraph(cached))
-  const temporary = await mkdtemp(join(tmpdir(), 'monclave-graph-'))
+  const dumpDirectory = await mkdtemp(join(tmpdir(), 'monclave-graph-'))
   try {
-    const dump = join(temporary, 'graph.dot')
+    const dump = join(dumpDirectory, 'graph.dot')
     const run = await runTlc({
       module: join(directory, `${request.module}.tla`),
       config: join(directory, `${request.module}.cfg`),
@@ -85,6 +85,6 @@ export const specGraph = async (
     await writeCachedGraph(file, graph)
     return E.right(textGraph(graph))
   } finally {
-    await rm(temporary, { recursive: true, force: true })
+    await rm(dumpDirectory, { recursive: true, force: true })
   }
 }

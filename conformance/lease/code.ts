@@ -80,7 +80,7 @@ const withFloat = (options: Options, name: string, value: number): Options => {
   return Object.create(options, { float: { value: float }, ms: { value: ms } }) as Options
 }
 
-const optionsOf = (name: string, drift: number, isOld: boolean): Options => {
+const createOptions = (name: string, drift: number, isOld: boolean): Options => {
   const defaults = Options.of({ cluster: 'ceph', type: 'mon', id: name, host: 'h', pid: 1, home: '/' })
   const { options } = defaults.withAll('override', [['monclave_strict_lease', String(!isOld)]])
   return withFloat(options, 'monclave_clock_drift', (drift - 1) / (drift + 1))
@@ -110,7 +110,7 @@ export const startMonitor = (
     movedFrom: undefined,
     hosts: [],
     location: undefined,
-    options: optionsOf(name, drift, old.includes(rank)),
+    options: createOptions(name, drift, old.includes(rank)),
     keyring: new Map(),
     metadata: new Map(),
     startedMs: NOW_MS,
@@ -127,7 +127,7 @@ export const startMonitor = (
   }
 }
 
-export const turnOf = ({
+export const createLeaseTurn = ({
   rest,
   lease,
   worldKind,
@@ -154,14 +154,14 @@ const leaseInfoOf = ({ latestValue }: MMonPaxos): LeaseInfo => {
   return expectDefined(E.isRight(info) ? info.right : undefined, 'the info of a lease')
 }
 
-const unitsUntil = ({ worldKind }: LeaseMonitor, untilMs: number, nowMs: number): number =>
+const ticksUntil = ({ worldKind }: LeaseMonitor, untilMs: number, nowMs: number): number =>
   Math.max(0, Math.ceil((untilMs - nowMs) / TICK_MS[worldKind]))
 
 const runTurn = (
   monitor: LeaseMonitor,
   act: (turn: Turn<'lease' | 'liveness'>) => unknown,
 ): readonly [LeaseMonitor, readonly SentMessage[]] => {
-  const turn = turnOf(monitor)
+  const turn = createLeaseTurn(monitor)
   act(turn)
   const sent = turn.effects.flatMap((effect) => {
     if (effect._tag !== 'SendToMon' || effect.message._tag !== 'MMonPaxos') return []
@@ -172,7 +172,7 @@ const runTurn = (
         message: effect.message,
         number,
         length: lengthMs / UNIT_MS,
-        time: unitsUntil(monitor, cautionMs, 0),
+        time: ticksUntil(monitor, cautionMs, 0),
       },
     ]
   })
@@ -225,11 +225,11 @@ export const countVotes = (
   const epoch = toEpoch(epochOf(count) - 1)
   const [next] = runTurn(candidate, (turn) => {
     for (const voter of voters)
-      recordVoteLeaseInfo(turn, voter.rest.rank, epoch, voteLeaseInfo(turnOf(voter)))
+      recordVoteLeaseInfo(turn, voter.rest.rank, epoch, voteLeaseInfo(createLeaseTurn(voter)))
   })
   const { election } = next.rest
   const ackedMe = new Map([next, ...voters].map(({ rest }) => [toRank(rest.rank), election.self]))
-  const turn = turnOf({
+  const turn = createLeaseTurn({
     ...next,
     rest: { ...next.rest, election: { ...election, mode: 'candidate', epoch, ackedMe } },
   })
@@ -257,7 +257,7 @@ export const joinQuorum = (
     monFeatures: 0n,
     release: 0,
   }
-  const [begun] = runTurn(member, (turn) =>
+  const [joinedMonitor] = runTurn(member, (turn) =>
     beginLeases(
       turn,
       leader === rest.rank
@@ -266,7 +266,7 @@ export const joinQuorum = (
     ),
   )
   // The leader's first LEASE is a step of its own in the specification, so its changes to `sent` and `readers` are undone here.
-  return { ...begun, lease: { ...begun.lease, sent: lease.sent, readers: lease.readers } }
+  return { ...joinedMonitor, lease: { ...joinedMonitor.lease, sent: lease.sent, readers: lease.readers } }
 }
 
 const afterStart = (monitor: LeaseMonitor): LeaseMonitor =>
@@ -275,7 +275,7 @@ const afterStart = (monitor: LeaseMonitor): LeaseMonitor =>
 export const restartMonitor = (monitor: LeaseMonitor, drift: number, isOld: boolean): LeaseMonitor => {
   const { rest } = monitor
   if (isOld !== supportsStrictLeases(rest.config.options)) return afterStart(monitor)
-  const options = optionsOf(rest.config.name, drift, isOld)
+  const options = createOptions(rest.config.name, drift, isOld)
   return afterStart({ ...monitor, rest: { ...rest, config: { ...rest.config, options } } })
 }
 
@@ -288,9 +288,9 @@ export const advanceClocks = (monitor: LeaseMonitor, count: number): LeaseMonito
 export const mayAccept = (monitor: LeaseMonitor): boolean => {
   const { leader, epoch, rest } = monitor
   return leader === rest.rank
-    ? !holdWritten(turnOf(monitor), { _tag: 'BeginWritten', epoch, version: version(1n) })
+    ? !holdWritten(createLeaseTurn(monitor), { _tag: 'BeginWritten', epoch, version: version(1n) })
     : !holdAccept(
-        turnOf(monitor),
+        createLeaseTurn(monitor),
         toRank(Math.max(leader, 0)),
         paxosMessage(epoch, PAXOS_OP.ACCEPT, NOW_MS, {}),
       )
@@ -321,8 +321,8 @@ export const acceptsBegin = (
 }
 
 /** The number of Ticks for which this grant would let the monitor read. */
-export const unitsOf = (monitor: LeaseMonitor, grant: MMonPaxos): number =>
-  unitsUntil(
+export const grantedTicks = (monitor: LeaseMonitor, grant: MMonPaxos): number =>
+  ticksUntil(
     monitor,
     grantedUntilMs({ ...monitor.lease, readUntilMs: 0 }, leaseInfoOf(grant)),
     BOOT_MS + monitor.ticks * TICK_MS[monitor.worldKind],
@@ -334,37 +334,37 @@ const specVariablesCache = new WeakMap<LeaseMonitor, SpecVariables>()
 
 /** The values of the specification's variables for this monitor. */
 export const specVariablesOf = (monitor: LeaseMonitor): SpecVariables => {
-  const found = specVariablesCache.get(monitor) ?? computeSpecVariables(monitor)
-  specVariablesCache.set(monitor, found)
-  return found
+  const variables = specVariablesCache.get(monitor) ?? computeSpecVariables(monitor)
+  specVariablesCache.set(monitor, variables)
+  return variables
 }
 
 const computeSpecVariables = (monitor: LeaseMonitor): SpecVariables => {
   const { lease, cephLease, rest, epoch, leader, quorum } = monitor
-  const turn = turnOf(monitor)
+  const turn = createLeaseTurn(monitor)
   const leads = leader === rest.rank
   const last = leads ? lease.sent.at(-1) : undefined
   return {
     epoch,
     quorum,
     leads,
-    lease: Math.max(cephLease, unitsUntil(monitor, lease.readUntilMs, turn.bootMs)),
+    lease: Math.max(cephLease, ticksUntil(monitor, lease.readUntilMs, turn.bootMs)),
     reads: readClockMs(turn) === (cephLease > 0 ? turn.now : 0),
     hold: rest.monmap.ranks.map((name, rank) =>
       rank === rest.rank
         ? 0
-        : unitsUntil(
+        : ticksUntil(
             monitor,
             Math.max(lease.readers.get(name) ?? 0, lease.unknownReadersUntilMs),
             turn.awakeMs,
           ),
     ),
     mayAccept: mayAccept(monitor),
-    asked: last === undefined ? 0 : unitsUntil(monitor, last.atMs + last.lengthMs, turn.bootMs),
+    asked: last === undefined ? 0 : ticksUntil(monitor, last.atMs + last.lengthMs, turn.bootMs),
     ackedBy: last === undefined ? [] : [rest.rank, ...lease.ackedBy.keys()].sort(),
     old: !supportsStrictLeases(rest.config.options),
     ceph: lease.rule === 'ceph',
     unsure: monitor.worldKind === 'mixed' && afterStart(monitor).lease.cautionUntilMs > 0,
-    caution: unitsUntil(monitor, lease.cautionUntilMs, turn.awakeMs),
+    caution: ticksUntil(monitor, lease.cautionUntilMs, turn.awakeMs),
   }
 }

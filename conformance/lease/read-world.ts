@@ -22,7 +22,7 @@ import {
   takeConfirmed,
 } from '../../src/monitor/lease/confirm.ts'
 import type { Turn } from '../../src/monitor/turn.ts'
-import { epochOf, learnRule, turnOf } from './code.ts'
+import { epochOf, learnRule, createLeaseTurn } from './code.ts'
 import { leaseSpecText, leaseText, rankOf } from './text.ts'
 import {
   monitorAt,
@@ -65,7 +65,7 @@ const runTurn = (
   act: (turn: Turn<'lease'>) => void,
   code = monitorAt(world.rest, m).code,
 ): ReadWorld => {
-  const turn = turnOf(code)
+  const turn = createLeaseTurn(code)
   act(turn)
   const notes = new Map(world.notes)
   for (const effect of turn.effects) {
@@ -86,7 +86,7 @@ export function* readMoves(world: ReadWorld, bounds: ReadBounds): Generator<Move
     const action = ACTIONS[move.action]
     if (action !== undefined) yield [{ action }, { ...world, rest: next }]
   }
-  const needs = nextConfirmation(turnOf(monitorAt(rest, bounds.reader).code).state)
+  const needs = nextConfirmation(createLeaseTurn(monitorAt(rest, bounds.reader).code).state)
   if (read.length === 0)
     yield [{ action: 'Arrive' }, { ...world, read: [{ at: bounds.reader, knows: rest.newest, needs }] }]
   for (const [m, { code }] of rest.mon.entries()) {
@@ -122,7 +122,7 @@ export const readText = ({ rest, notes, read }: ReadWorld): string =>
       m,
       knows,
       needs,
-      isConfirmed(turnOf(monitorAt(rest, m).code).state, needs),
+      isConfirmed(createLeaseTurn(monitorAt(rest, m).code).state, needs),
     ]),
   ])
 

@@ -21,7 +21,7 @@ import {
   receiveLeaseMessage,
   acceptsBegin,
   advanceClocks,
-  unitsOf,
+  grantedTicks,
 } from './code.ts'
 import type { SpecLeaseState, SpecMessage, SpecMonitor } from './text.ts'
 import type { MMonPaxos } from '../../src/message/mon-paxos.ts'
@@ -92,7 +92,7 @@ export const withMonitor = (world: LeaseWorld, rank: number, fields: Partial<Mon
 
 /** The `time` of a message in the specification. For a GRANT, it is the lease time that the receiver's code would derive from it. */
 const timeOf = (world: LeaseWorld, msg: Message): number =>
-  msg.op === 'GRANT' ? unitsOf(monitorAt(world, msg.to).code, msg.message) : msg.time
+  msg.op === 'GRANT' ? grantedTicks(monitorAt(world, msg.to).code, msg.message) : msg.time
 
 export const specStateOf = (world: LeaseWorld): SpecLeaseState => ({
   ...world,
@@ -111,7 +111,7 @@ const withUsefulMessages = (world: LeaseWorld, net = world.net): LeaseWorld => (
   }),
 })
 
-const isBusy = ({ net }: LeaseWorld, op: Message['op'], from: number, to: number): boolean =>
+const isInFlight = ({ net }: LeaseWorld, op: Message['op'], from: number, to: number): boolean =>
   net.some((msg) => msg.op === op && msg.from === from && msg.to === to)
 
 function* askLease(world: LeaseWorld, l: number, length: number): Generator<LeaseWorld> {
@@ -122,29 +122,35 @@ function* askLease(world: LeaseWorld, l: number, length: number): Generator<Leas
     (msg.from === l || msg.to === l) && msg.epoch === epoch ? { ...msg, isNewest: false } : msg,
   )
   const leases = sent
-    .filter(({ to }) => !isBusy(world, 'LEASE', l, to))
-    .map((one): Message => ({ ...one, op: 'LEASE', from: l, epoch, isNewest: true }))
+    .filter(({ to }) => !isInFlight(world, 'LEASE', l, to))
+    .map((sentMessage): Message => ({ ...sentMessage, op: 'LEASE', from: l, epoch, isNewest: true }))
   yield withUsefulMessages(withMonitor(world, l, { code }), [...before, ...leases])
 }
 
 function* grant(world: LeaseWorld, l: number, p: number): Generator<LeaseWorld> {
   const { code, again, heardNumbers } = monitorAt(world, l)
   const number = heardNumbers[p] ?? 0
-  if (again || number === 0 || isBusy(world, 'GRANT', l, p)) return
-  for (const one of grantMessages(code, p, number))
+  if (again || number === 0 || isInFlight(world, 'GRANT', l, p)) return
+  for (const sentMessage of grantMessages(code, p, number))
     yield withUsefulMessages(world, [
       ...world.net,
-      { ...one, op: 'GRANT', from: l, epoch: code.epoch, isNewest: false, time: 0 },
+      { ...sentMessage, op: 'GRANT', from: l, epoch: code.epoch, isNewest: false, time: 0 },
     ])
 }
 
 function* deliver(world: LeaseWorld, msg: Message): Generator<Move> {
   const { op, from, to } = msg
-  if (op === 'LEASE' && isBusy(world, 'LEASE_ACK', to, from)) return
+  if (op === 'LEASE' && isInFlight(world, 'LEASE_ACK', to, from)) return
   const receiver = monitorAt(world, to)
   const [code, sent] = receiveLeaseMessage(receiver.code, from, msg.message)
   const rest = world.net.filter((other) => other !== msg)
-  const acks = sent.map((one): Message => ({ ...msg, ...one, op: 'LEASE_ACK', from: to, time: 0 }))
+  const acks = sent.map((sentMessage): Message => ({
+    ...msg,
+    ...sentMessage,
+    op: 'LEASE_ACK',
+    from: to,
+    time: 0,
+  }))
   const heard =
     op === 'LEASE_ACK'
       ? {
@@ -193,7 +199,7 @@ function* elect(
   { size, lengths }: LeaseBounds,
 ): Generator<LeaseWorld> {
   const last = Math.max(...quorum.map((m) => monitorAt(world, m).version))
-  const top = Math.max(...quorum.map((m) => monitorAt(world, m).accepted))
+  const highestAccepted = Math.max(...quorum.map((m) => monitorAt(world, m).accepted))
   const epoch = world.epoch + 1
   const afterLeaving = (m: number): LeaseMonitor => leaveQuorum(monitorAt(world, m).code)
   const [candidate, usesFastTimeouts] = countVotes(
@@ -207,7 +213,7 @@ function* elect(
     const code = joinQuorum(m === l ? candidate : afterLeaving(m), epoch, l, quorum)
     const member = createMonitor(code, last, Math.max(monitor.accepted, last), size)
     const heard = member.heard.map((_, n) => (n !== l && quorum.includes(n) ? Math.max(...lengths) : 0))
-    return m === l ? { ...member, again: top > last, heard } : member
+    return m === l ? { ...member, again: highestAccepted > last, heard } : member
   })
   yield withUsefulMessages({ ...world, mon, epoch })
 }
@@ -216,7 +222,7 @@ function* elect(
  * Yields the moves for the LEASE messages of Paxos. Under Ceph's lease protocol these messages let a quorum read; under the strict lease
  * protocol they only announce that protocol.
  */
-function* leasesOfPaxos(world: LeaseWorld, l: number): Generator<Move> {
+function* paxosLeaseMoves(world: LeaseWorld, l: number): Generator<Move> {
   const { code: leader, again } = monitorAt(world, l)
   const peons = leader.quorum.filter((m) => m !== l && monitorAt(world, m).code.epoch === leader.epoch)
   if (leader.lease.rule === 'strict')
@@ -253,7 +259,7 @@ const tick = (world: LeaseWorld, rates: readonly number[], { lengths }: LeaseBou
 
 function* movesOfLeader(world: LeaseWorld, l: number, bounds: LeaseBounds): Generator<Move> {
   const { code, version } = monitorAt(world, l)
-  yield* leasesOfPaxos(world, l)
+  yield* paxosLeaseMoves(world, l)
   for (const length of bounds.lengths)
     for (const next of askLease(world, l, length)) yield [{ action: 'AskLease' }, next]
   for (const m of code.quorum) {

@@ -6,7 +6,7 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { expectDefined } from '../../src/base/assert.ts'
-import { microsecondsOf } from '../ceph-log/entry.ts'
+import { parseMicroseconds } from '../ceph-log/entry.ts'
 import { LoggedStep } from '../ceph-log/step.ts'
 import type { LoggedQuorum } from '../ceph-log/survey.ts'
 import { longWalk, type LongReport, type Chunks } from '../trace/long-walk.ts'
@@ -38,7 +38,7 @@ export interface LogVerdict {
 
 const byCause = (a: RefusedStep, b: RefusedStep): number =>
   Number(a.isWaiting) - Number(b.isWaiting) ||
-  microsecondsOf(a.step.entry.time) - microsecondsOf(b.step.entry.time)
+  parseMicroseconds(a.step.entry.time) - parseMicroseconds(b.step.entry.time)
 
 /**
  * When every monitor is blocked, chooses the monitor that may continue by assuming a message that no log shows as sent. A message
@@ -67,7 +67,7 @@ export const checkSteps = async (
   const refused = new Map<string, RefusedStep>()
   const unfinished = new Set(rankOf.values())
 
-  const take = (step: LoggedStep, node: number, hidden: boolean): LineResult<null> => {
+  const take = (step: LoggedStep, node: number, mayAssume: boolean): LineResult<null> => {
     if (step.action === 'LogEnd') {
       if (step.args['isLast'] === true) unfinished.delete(node)
       election.endProcess(node)
@@ -81,10 +81,10 @@ export const checkSteps = async (
       return { _tag: 'OutOfModel', reason }
     }
     const machine = step.machine === 'paxos' ? paxos : election
-    const assumes = hidden && monitorToUnblock(refused.values(), unfinished) === step.node
+    const assumes = mayAssume && monitorToUnblock(refused.values(), unfinished) === step.node
     const assumedStepsBefore = assumed.electionSteps
-    const taken = E.tryCatch(() => machine.take(step, node, assumes), String)
-    const problem = E.isLeft(taken) ? refusal(step, taken.left) : taken.right
+    const stepResult = E.tryCatch(() => machine.take(step, node, assumes), String)
+    const problem = E.isLeft(stepResult) ? refusal(step, stepResult.left) : stepResult.right
     if (problem !== undefined) {
       refused.set(step.node, { ...problem, step })
       return { _tag: 'Rejects', reason: problem.reason }
@@ -100,11 +100,11 @@ export const checkSteps = async (
     initial: null,
     textOf: () => '',
     successors: () => [],
-    accept: (_, line, hidden) =>
+    accept: (_, line, mayAssume) =>
       take(
         expectDefined(line instanceof LoggedStep ? line : undefined, 'a step of a log'),
         expectDefined(rankOf.get(line.node), 'a rank'),
-        hidden,
+        mayAssume,
       ),
   }
   const { verdict, fieldCount } = await longWalk(

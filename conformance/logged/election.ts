@@ -12,7 +12,7 @@ import type { ElectionEvent } from '../../src/election/event.ts'
 import { equalScores } from '../../src/election/scores.ts'
 import type { ElectionState } from '../../src/election/state.ts'
 import { downElection, electionStep } from '../../src/election/step.ts'
-import { outOf, projectElection } from '../../src/election/trace.ts'
+import { toTraceOutputs, projectElection } from '../../src/election/trace.ts'
 import { messageEvent, type ElectionMessage } from '../election/world.ts'
 import { itemAt } from '../paxos/traced.ts'
 import {
@@ -75,7 +75,7 @@ export class LoggedElection {
   }
 
   /** Applies a step, or returns why it is refused and changes nothing. Throws when the step violates an assertion of the handlers. */
-  take(step: LoggedStep, node: number, hidden: boolean): Refusal | undefined {
+  take(step: LoggedStep, node: number, mayAssume: boolean): Refusal | undefined {
     const monitor = itemAt(this.nodes, node)
     if (!this.isClassic || monitor.state === undefined) return void this.adoptState(step, node)
     if (monitor.state.mode === 'down' && step.action === 'Bootstrap') return undefined
@@ -86,7 +86,7 @@ export class LoggedElection {
     const index = inbox?.findIndex(
       (message) => message.kind === step.args['kind'] && message.epoch === step.args['epoch'],
     )
-    if (index === -1 && !(hidden && this.mayBeUnlogged(step)))
+    if (index === -1 && !(mayAssume && this.mayBeUnlogged(step)))
       return waitingRefusal(
         step,
         `rank ${String(step.args['from'])} has not sent this message`,
@@ -96,10 +96,10 @@ export class LoggedElection {
     if (event === undefined) return refusal(step, `the model has no such step in mode ${before.mode}`)
     const [after, effects] = electionStep(before, event)
     const isReminder = event._tag === 'ReceivePropose' && after === before
-    const out = isReminder ? [] : effects.flatMap(outOf).filter(({ kind }) => kind !== 'write')
+    const out = isReminder ? [] : effects.flatMap(toTraceOutputs).filter(({ kind }) => kind !== 'write')
     const lastSeen = [before.storedEpoch, step.args['epoch']]
-    const shown = { before: projectElection(before), after: projectElection(after) }
-    const problem = findContradiction(step, { args: step.args, ...shown, during: { lastSeen }, out })
+    const modelFields = { before: projectElection(before), after: projectElection(after) }
+    const problem = findContradiction(step, { args: step.args, ...modelFields, during: { lastSeen }, out })
     if (problem !== undefined) return problem
     if (after.mode !== before.mode && step.after['mode'] === undefined && step.action !== 'Bootstrap')
       return refusal(step, `the model becomes ${after.mode}`)
@@ -159,16 +159,16 @@ export class LoggedElection {
   /** Initializes the monitor's state from a step that shows all of it, without a check. */
   private adoptState(step: LoggedStep, node: number): void {
     this.assumed.electionSteps++
-    const { mode, epoch: shown, leader, leaderAcked, quorum } = step.after
-    if (!this.isClassic || shown === undefined) return
+    const { mode, epoch: loggedEpoch, leader, leaderAcked, quorum } = step.after
+    if (!this.isClassic || loggedEpoch === undefined) return
     if (mode !== 'candidate' && mode !== 'deferring' && mode !== 'peon' && mode !== 'leader') return
     const state: ElectionState = {
       ...downElection,
       mode,
       rank: rank(node),
       size: this.nodes.length,
-      epoch: epoch(Number(shown)),
-      storedEpoch: epoch(Number(shown)),
+      epoch: epoch(Number(loggedEpoch)),
+      storedEpoch: epoch(Number(loggedEpoch)),
       leaderAcked: leaderAcked === undefined ? null : rank(Number(leaderAcked)),
       ackedMe: new Map(mode === 'candidate' ? [[rank(node), downElection.self]] : []),
       leader: leader === undefined ? null : rank(Number(leader)),

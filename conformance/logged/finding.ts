@@ -74,7 +74,7 @@ const PART_TEXT = {
 const describeMismatch = (path: string, value: unknown, model: ModelStep): string | undefined => {
   const [part, name = '', field = ''] = path.split('.')
   const differs = (what: string, allowed: readonly unknown[]): string | undefined =>
-    allowed.some((one) => isEqual(one, value))
+    allowed.some((candidate) => isEqual(candidate, value))
       ? undefined
       : `${what} is ${valueText(value)}, the model has ${[...new Set(allowed.map(valueText))].join(' or ')}`
   switch (part) {

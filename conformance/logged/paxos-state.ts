@@ -80,9 +80,9 @@ export const withLoggedParts = (
     stored = { ...stored, acceptedPn: proposalNumber(promise) }
   if (step.action === 'Propose' && stillUnknown.delete('lastPn'))
     stored = { ...stored, lastPn: stored.acceptedPn }
-  const created = numberIn(step.after['lastPn'])
-  if (created >= PROPOSAL_NUMBER_STEP && stillUnknown.delete('lastPn'))
-    stored = { ...stored, lastPn: proposalNumber(created - PROPOSAL_NUMBER_STEP) }
+  const createdPn = numberIn(step.after['lastPn'])
+  if (createdPn >= PROPOSAL_NUMBER_STEP && stillUnknown.delete('lastPn'))
+    stored = { ...stored, lastPn: proposalNumber(createdPn - PROPOSAL_NUMBER_STEP) }
   const pn = acceptedIn(step, stored.lastCommitted)
   // A value that is known to be accepted is kept, so that the check fails if the monitor has lost it.
   if (pn !== undefined && stillUnknown.delete('accepted') && pn !== 0n && pn !== stored.accepted?.pn)

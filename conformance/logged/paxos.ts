@@ -18,7 +18,7 @@ import { checkPaxosState } from '../../src/paxos/invariant.ts'
 import { paxosMessage, type PaxosMessage } from '../../src/paxos/message.ts'
 import { PAXOS_OPTIONS, type PaxosState } from '../../src/paxos/state.ts'
 import { stepPaxos } from '../../src/paxos/step.ts'
-import { outOf } from '../../src/paxos/trace.ts'
+import { toTraceOutputs } from '../../src/paxos/trace.ts'
 import { NOW_MS, localEvent } from '../paxos/event.ts'
 import { itemAt } from '../paxos/traced.ts'
 import {
@@ -80,7 +80,7 @@ const checkAsCeph = (state: PaxosState): void =>
   checkPaxosState({ ...state, stored: { ...state.stored, accepted: undefined } })
 
 const fieldsOf = (message: PaxosMessage): Readonly<Record<string, unknown>> =>
-  outOf({ _tag: 'Send', to: rank(0), message })[0] ?? {}
+  toTraceOutputs({ _tag: 'Send', to: rank(0), message })[0] ?? {}
 
 export class LoggedPaxos {
   private readonly nodes: readonly MonitorModel[]
@@ -109,13 +109,13 @@ export class LoggedPaxos {
   }
 
   /** Applies a step, or returns why it is refused and changes nothing. Throws when the step violates an assertion of the handlers. */
-  take(step: LoggedStep, node: number, hidden: boolean): Refusal | undefined {
+  take(step: LoggedStep, node: number, mayAssume: boolean): Refusal | undefined {
     if (step.action === 'ProcessStart' || step.action === 'StoreReplaced')
-      return this.load(step, node, hidden)
+      return this.load(step, node, mayAssume)
     const monitor = itemAt(this.nodes, node)
     if (monitor.bootstrapReason !== undefined && step.action !== 'Restart')
       return refusal(step, `the model has left the quorum: ${monitor.bootstrapReason}`)
-    const arrival = step.action.startsWith('Handle') ? this.arrival(step, monitor, hidden) : undefined
+    const arrival = step.action.startsWith('Handle') ? this.arrival(step, monitor, mayAssume) : undefined
     if (arrival !== undefined && 'reason' in arrival) return arrival
     const knownState =
       monitor.state ?? firstState(step, node, this.nodes.length, arrival?.sent.message.epoch ?? FIRST_EPOCH)
@@ -139,7 +139,7 @@ export class LoggedPaxos {
     if (step.action === 'Propose') this.assumed.values++
     if (arrival?.count === 0) this.assumed.messages++
     monitor.inbox[Number(step.args['from'])]?.splice(0, arrival?.count ?? 0)
-    for (const [of, value] of commits(after)) this.values.commit(of, value)
+    for (const [v, value] of commits(after)) this.values.commit(v, value)
     const isAcceptedReplaced = after.stored.accepted !== before.stored.accepted || commits(after).length > 0
     monitor.unknown = new Set([...unknown].filter((part) => part !== 'accepted' || !isAcceptedReplaced))
     if (commitsForeignValue) monitor.unknown = new Set(monitor.unknown).add('firstCommitted')
@@ -151,14 +151,14 @@ export class LoggedPaxos {
    * Applies a step that loads a store. Unless the store is new or emptied, it must not have lost anything, and a synced store may contain
    * only versions that some monitor has committed.
    */
-  private load(step: LoggedStep, node: number, hidden: boolean): Refusal | undefined {
+  private load(step: LoggedStep, node: number, mayAssume: boolean): Refusal | undefined {
     const monitor = itemAt(this.nodes, node)
     const state = loadedStateIn(step)
     const { lastCommitted, acceptedPn, lastPn } = state.stored
     const old = lastCommitted === 0n && acceptedPn === 0n ? undefined : monitor.state?.stored
-    const shown = loggedFieldsOf(state)
-    const during = { firstCommitted: [shown['firstCommitted']], lastCommitted: [shown['lastCommitted']] }
-    const problem = findContradiction(step, { args: {}, before: {}, after: shown, during, out: [] })
+    const fields = loggedFieldsOf(state)
+    const during = { firstCommitted: [fields['firstCommitted']], lastCommitted: [fields['lastCommitted']] }
+    const problem = findContradiction(step, { args: {}, before: {}, after: fields, during, out: [] })
     if (problem !== undefined) return problem
     if (old !== undefined && lastCommitted < old.lastCommitted)
       return refusal(step, `its store has lost versions: it had committed ${old.lastCommitted}`)
@@ -171,7 +171,11 @@ export class LoggedPaxos {
         `its store has lost numbers: it had promised ${monitor.promised} and created ${old.lastPn}`,
       )
     const mayBeUnlogged = this.nodes.some(({ gaps }, other) => other !== node && gaps.isOpen)
-    if (step.action === 'StoreReplaced' && lastCommitted > this.values.highest && !(hidden && mayBeUnlogged))
+    if (
+      step.action === 'StoreReplaced' &&
+      lastCommitted > this.values.highest &&
+      !(mayAssume && mayBeUnlogged)
+    )
       return waitingRefusal(step, `no monitor has committed version ${lastCommitted}`, mayBeUnlogged)
     const accepted = old?.lastCommitted === lastCommitted ? old.accepted : undefined
     monitor.state = { ...state, stored: { ...state.stored, accepted } }
@@ -186,7 +190,7 @@ export class LoggedPaxos {
   /**
    * Finds the received message: the oldest in the monitor's current epoch or, for a log's first step, the lease with which the log begins.
    */
-  private arrival(step: LoggedStep, { state, inbox }: MonitorModel, hidden: boolean): Arrival | Refusal {
+  private arrival(step: LoggedStep, { state, inbox }: MonitorModel, mayAssume: boolean): Arrival | Refusal {
     const { from, leaseEnd, kind } = step.args
     const [queue, sender] = [inbox[Number(from)], this.nodes[Number(from)]]
     if (queue === undefined || sender === undefined || kind === undefined)
@@ -196,19 +200,19 @@ export class LoggedPaxos {
     )
     const sent = queue[index]
     if (sent !== undefined) return { sent, count: index + 1 }
-    const of = state?.term.epoch ?? FIRST_EPOCH
+    const termEpoch = state?.term.epoch ?? FIRST_EPOCH
     // A lease that precedes the first logged lease may be acknowledged late.
-    const isLate = of === FIRST_EPOCH && kind === 'LEASE_ACK'
-    const mayBeUnlogged = state === undefined ? sender.gaps.isOpen : isLate || sender.gaps.has(of)
+    const isLate = termEpoch === FIRST_EPOCH && kind === 'LEASE_ACK'
+    const mayBeUnlogged = state === undefined ? sender.gaps.isOpen : isLate || sender.gaps.has(termEpoch)
     const last = state?.stored.lastCommitted ?? numberIn(step.before['lastCommitted'])
-    const message = hidden && mayBeUnlogged ? this.assumedMessage(step, of, last) : undefined
+    const message = mayAssume && mayBeUnlogged ? this.assumedMessage(step, termEpoch, last) : undefined
     return message === undefined
-      ? waitingRefusal(step, `rank ${String(from)} has not sent this message`, mayBeUnlogged && !hidden)
+      ? waitingRefusal(step, `rank ${String(from)} has not sent this message`, mayBeUnlogged && !mayAssume)
       : { sent: { message, place: step.entry.place, leaseEnd }, count: 0 }
   }
 
   /** Reconstructs a message from the log of its receiver; `last` is the receiver's last committed version. */
-  private assumedMessage({ args }: LoggedStep, of: number, last: bigint): PaxosMessage | undefined {
+  private assumedMessage({ args }: LoggedStep, termEpoch: number, last: bigint): PaxosMessage | undefined {
     const op = Object.entries(PAXOS_OP).find(([name]) => name === args['kind'])?.[1]
     const lastCommitted = version(numberIn(args['lastCommitted']))
     const uncommittedPn = proposalNumber(numberIn(args['uncommittedPn']))
@@ -218,7 +222,7 @@ export class LoggedPaxos {
       for (let v = last + 1n; v <= lastCommitted; v++) values.set(version(v), this.values.read(version(v)))
     if (op === PAXOS_OP.BEGIN || uncommittedPn > 0n)
       values.set(version(lastCommitted + 1n), this.values.createForeign())
-    return paxosMessage(epoch(of), op, NOW_MS, {
+    return paxosMessage(epoch(termEpoch), op, NOW_MS, {
       firstCommitted: version(numberIn(args['firstCommitted'])),
       lastCommitted,
       pn: proposalNumber(numberIn(args['pn'])),
@@ -275,11 +279,11 @@ export class LoggedPaxos {
   /** Runs the handler, and at once completes the leader's write of a proposed value, if the handler has started one. */
   private run(state: PaxosState, event: PaxosEvent): PaxosStep {
     const { firstCommitted } = state.stored
-    const read = (of: Version): Buffer | undefined => (of < firstCommitted ? undefined : this.values.read(of))
+    const read = (v: Version): Buffer | undefined => (v < firstCommitted ? undefined : this.values.read(v))
     const context = { log: { read }, options: PAXOS_OPTIONS }
     const isAlone = event._tag === 'LeaderInit' && event.term.quorum.length === 1
-    const begun = isAlone ? { ...state, stored: { ...state.stored, accepted: undefined } } : state
-    const [next, effects] = stepPaxos(begun, event, context, checkAsCeph)
+    const startState = isAlone ? { ...state, stored: { ...state.stored, accepted: undefined } } : state
+    const [next, effects] = stepPaxos(startState, event, context, checkAsCeph)
     const then = effects.flatMap((effect) => (effect._tag === 'Store' ? (effect.then ?? []) : []))[0]
     return [
       then?._tag === 'BeginWritten' ? stepPaxos(next, { ...then, now: NOW_MS }, context)[0] : next,
@@ -293,20 +297,20 @@ export class LoggedPaxos {
     [after, effects]: PaxosStep,
     arrival?: Arrival,
   ): Refusal | undefined {
-    const [was, is] = [loggedFieldsOf(before), loggedFieldsOf(after)]
+    const [oldFields, newFields] = [loggedFieldsOf(before), loggedFieldsOf(after)]
     const isLocalCompletion = step.action === 'CommitWritten' || step.action === 'RefreshDone'
     if (isLocalCompletion && after === before)
       return refusal(step, `the model has no such step in mode ${before.mode}`)
     const problem = findContradiction(step, {
       args:
         arrival === undefined ? step.args : { ...fieldsOf(arrival.sent.message), from: step.args['from'] },
-      before: was,
-      after: is,
+      before: oldFields,
+      after: newFields,
       during: {
-        firstCommitted: [was['firstCommitted'], is['firstCommitted']],
-        lastCommitted: [was['lastCommitted'], is['lastCommitted']],
+        firstCommitted: [oldFields['firstCommitted'], newFields['firstCommitted']],
+        lastCommitted: [oldFields['lastCommitted'], newFields['lastCommitted']],
       },
-      out: effects.flatMap((effect) => (effect._tag === 'Send' ? outOf(effect) : [])),
+      out: effects.flatMap((effect) => (effect._tag === 'Send' ? toTraceOutputs(effect) : [])),
     })
     return problem === undefined || arrival === undefined || arrival.count === 0
       ? problem
@@ -323,23 +327,24 @@ export class LoggedPaxos {
     effects: readonly PaxosEffect[],
     commits: readonly (readonly [Version, Buffer])[],
   ): Refusal | undefined {
-    const [conflictingVersion] = commits.find(([of, value]) => this.values.conflicts(of, value)) ?? []
+    const [conflictingVersion] = commits.find(([v, value]) => this.values.conflicts(v, value)) ?? []
     if (conflictingVersion !== undefined)
       return refusal(step, `another monitor has committed another value as version ${conflictingVersion}`)
     for (const { path, value: size, place } of step.facts) {
       if (!path.startsWith('size.')) continue
-      const of = version(BigInt(path.slice('size.'.length)))
+      const valueVersion = version(BigInt(path.slice('size.'.length)))
       const sent = effects.flatMap((effect) =>
-        effect._tag === 'Send' ? (effect.message.values.get(of) ?? []) : [],
+        effect._tag === 'Send' ? (effect.message.values.get(valueVersion) ?? []) : [],
       )
-      const value = sent[0] ?? (of === stored.lastCommitted + 1n ? stored.accepted?.value : undefined)
+      const value =
+        sent[0] ?? (valueVersion === stored.lastCommitted + 1n ? stored.accepted?.value : undefined)
       // Version 1 is exempt: its value grows each time that it is proposed.
-      const modelSize = value && (of === 1n ? size : this.values.sizeOf(value, Number(size)))
+      const modelSize = value && (valueVersion === 1n ? size : this.values.sizeOf(value, Number(size)))
       const modelSizeText = typeof modelSize === 'number' ? `has one of ${modelSize}` : 'passes on none'
       if (modelSize !== size)
         return {
           place,
-          reason: `version ${of} has ${String(size)} bytes, the model ${modelSizeText}`,
+          reason: `version ${valueVersion} has ${String(size)} bytes, the model ${modelSizeText}`,
           isWaiting: false,
         }
     }
@@ -371,8 +376,8 @@ const committedBy = (
   after: PaxosState,
   message: PaxosMessage | undefined,
 ): readonly (readonly [Version, Buffer])[] => {
-  const [was, is] = [before.stored.lastCommitted, after.stored.lastCommitted]
-  if (was === is) return []
-  if (before.proposing !== undefined) return [[is, before.proposing.value]]
-  return [...(message?.values ?? [])].filter(([of]) => was < of && of <= is)
+  const [oldLast, newLast] = [before.stored.lastCommitted, after.stored.lastCommitted]
+  if (oldLast === newLast) return []
+  if (before.proposing !== undefined) return [[newLast, before.proposing.value]]
+  return [...(message?.values ?? [])].filter(([v]) => oldLast < v && v <= newLast)
 }

@@ -14,7 +14,7 @@ import type { PaxosStep } from '../../src/paxos/effect.ts'
 import { messageEvent, type PaxosEvent } from '../../src/paxos/event.ts'
 import { PAXOS_OPTIONS, paxosLog } from '../../src/paxos/state.ts'
 import { stepPaxos } from '../../src/paxos/step.ts'
-import { argsOf, outOf, projectPaxos, valueName } from '../../src/paxos/trace.ts'
+import { toTraceArgs, toTraceOutputs, projectPaxos, valueFingerprint } from '../../src/paxos/trace.ts'
 import { applyStoreDropped, applyStoreReplaced } from './store-sync.ts'
 import { NOW_MS, localEvent, TIMER_OF } from './event.ts'
 import { isTrim, NO_TRIMS, type Trims } from './trims.ts'
@@ -87,8 +87,8 @@ interface StepInput {
 const inputsForReceive = (world: TracedPaxos, line: TraceLine, node: number): readonly StepInput[] => {
   const from = Number(line.args['from'])
   const queue = world.net[from]?.[node] ?? []
-  const own = itemAt(world.nodes, node).state.term.epoch
-  const index = queue.findIndex(({ message }) => message.epoch === own)
+  const termEpoch = itemAt(world.nodes, node).state.term.epoch
+  const index = queue.findIndex(({ message }) => message.epoch === termEpoch)
   const sent = queue[index]
   if (sent === undefined) return []
   const event = messageEvent(rank(from), sent.message, Buffer.alloc(0), NOW_MS)
@@ -110,8 +110,8 @@ const inputsForProposal = (world: TracedPaxos, line: TraceLine, trims: Trims): r
   const name = String(line.args['value'])
   const old = world.values.get(world.names.modelOf.get(name) ?? '')
   const value = old ?? proposedValue(nextValueNumber(world), trims.get(name))
-  const worldWithValue = old === undefined ? withValue(world, valueName(value), value) : world
-  const names = matchNames(worldWithValue.names, valueName(value), name)
+  const worldWithValue = old === undefined ? withValue(world, valueFingerprint(value), value) : world
+  const names = matchNames(worldWithValue.names, valueFingerprint(value), name)
   return names === null
     ? []
     : [{ world: { ...worldWithValue, names }, event: { _tag: 'Propose', value, now: NOW_MS } }]
@@ -126,49 +126,52 @@ const possibleInputs = (
   const { action, args } = line
   if (action === 'Propose') return inputsForProposal(world, line, trims)
   if (action.startsWith('Handle')) return inputsForReceive(world, line, node)
-  const own = itemAt(world.nodes, node)
-  if (TERM_START_ACTIONS.has(action) && !isElected(own, line)) return []
-  const event = localEvent(action, args, own.state, node, world.nodes.length)
+  const monitor = itemAt(world.nodes, node)
+  if (TERM_START_ACTIONS.has(action) && !isElected(monitor, line)) return []
+  const event = localEvent(action, args, monitor.state, node, world.nodes.length)
   if (event === undefined) return []
   if (action !== 'BeginWritten') return [{ world, event }]
   return [
-    { world: { ...world, nodes: withItem(world.nodes, node, withDurable(own, awaitedCount(own))) }, event },
+    {
+      world: { ...world, nodes: withItem(world.nodes, node, withDurable(monitor, awaitedCount(monitor))) },
+      event,
+    },
   ]
 }
 
 /** The cluster state after a step: the step's writes are queued, and its messages are in flight. */
 const worldAfter = (world: TracedPaxos, node: number, [state, effects]: PaxosStep): TracedPaxos => {
   const hasTimedOut = effects.some((effect) => effect._tag === 'CallBootstrap' && effect.reason in TIMER_OF)
-  let own: TracedMonitor = { ...itemAt(world.nodes, node), state, hasTimedOut }
+  let monitor: TracedMonitor = { ...itemAt(world.nodes, node), state, hasTimedOut }
   let queues = itemAt(world.net, node)
   for (const effect of effects)
-    if (effect._tag === 'Store') own = withWrite(own, effect.ops, effect.durable)
+    if (effect._tag === 'Store') monitor = withWrite(monitor, effect.ops, effect.durable)
     else if (effect._tag === 'Send') {
-      const sent = { message: effect.message, writeCount: awaitedCount(own) }
+      const sent = { message: effect.message, writeCount: awaitedCount(monitor) }
       queues = withItem(queues, effect.to, [...itemAt(queues, effect.to), sent])
     }
-  const nodes = withItem(world.nodes, node, own)
-  return { ...world, nodes, net: withItem(world.net, node, queues), log: logWith(world.log, own) }
+  const nodes = withItem(world.nodes, node, monitor)
+  return { ...world, nodes, net: withItem(world.net, node, queues), log: logWith(world.log, monitor) }
 }
 
 const replay = ({ world, event }: StepInput, line: TraceLine, node: number): LineResult<TracedPaxos> => {
-  const own = itemAt(world.nodes, node)
-  if (own.hasTimedOut === true && own.state.mode !== 'electing' && event._tag !== 'Restart')
+  const monitor = itemAt(world.nodes, node)
+  if (monitor.hasTimedOut === true && monitor.state.mode !== 'electing' && event._tag !== 'Restart')
     return { _tag: 'Rejects', reason: 'only Restart can follow a timeout' }
-  const context = { log: paxosLog(own.view), options: PAXOS_OPTIONS }
-  const stepResult = E.tryCatch(() => stepPaxos(own.state, event, context), String)
+  const context = { log: paxosLog(monitor.view), options: PAXOS_OPTIONS }
+  const stepResult = E.tryCatch(() => stepPaxos(monitor.state, event, context), String)
   if (E.isLeft(stepResult)) return { _tag: 'Rejects', reason: stepResult.left }
-  const done = stepResult.right
+  const paxosStep = stepResult.right
   const initialComparison: Comparison = { names: world.names, problems: [], fieldCount: 0 }
   const { names, problems, fieldCount } = [
-    ['args', argsOf(event), line.args] as const,
-    ['before', projectPaxos(own.state), line.before] as const,
-    ['out', done[1].flatMap(outOf), line.out] as const,
-    ['after', projectPaxos(done[0]), line.after] as const,
+    ['args', toTraceArgs(event), line.args] as const,
+    ['before', projectPaxos(monitor.state), line.before] as const,
+    ['out', paxosStep[1].flatMap(toTraceOutputs), line.out] as const,
+    ['after', projectPaxos(paxosStep[0]), line.after] as const,
   ].reduce((comparison, [path, model, trace]) => unify(comparison, path, model, trace), initialComparison)
   return problems.length > 0
     ? { _tag: 'Rejects', reason: problems.join('; ') }
-    : { _tag: 'Fits', worlds: [{ ...worldAfter(world, node, done), names }], fieldCount }
+    : { _tag: 'Fits', worlds: [{ ...worldAfter(world, node, paxosStep), names }], fieldCount }
 }
 
 // The text omits the matched value names: all candidate states have taken the same proposals, so they have the same names.
@@ -182,7 +185,7 @@ const textOf = ({ nodes, net }: TracedPaxos): string =>
       queues.flatMap((queue, to) =>
         queue.map(
           ({ message }) =>
-            `${from}>${to} ${JSON.stringify(argsOf(messageEvent(rank(from), message, Buffer.alloc(0), NOW_MS)))}`,
+            `${from}>${to} ${JSON.stringify(toTraceArgs(messageEvent(rank(from), message, Buffer.alloc(0), NOW_MS)))}`,
         ),
       ),
     ),
@@ -226,9 +229,9 @@ export const paxosAdapter = (
         _tag: 'OutOfModel',
         reason: "versions are trimmed, but no leader's trace shows which proposals trimmed them",
       }
-    const found = E.tryCatch(() => possibleInputs(world, line, node, trims), String)
-    if (E.isLeft(found)) return { _tag: 'Rejects', reason: found.left }
-    const results = found.right.map((input) => replay(input, line, node))
+    const inputs = E.tryCatch(() => possibleInputs(world, line, node, trims), String)
+    if (E.isLeft(inputs)) return { _tag: 'Rejects', reason: inputs.left }
+    const results = inputs.right.map((input) => replay(input, line, node))
     const fits = results.flatMap((result) => (result._tag === 'Fits' ? result.worlds : []))
     const [first] = results
     if (first === undefined) return { _tag: 'Rejects', reason: whyImpossible(world, line, node) }

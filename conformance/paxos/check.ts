@@ -19,7 +19,7 @@ import { PAXOS_ACTIONS, paxosAdapter } from './adapter.ts'
 import { checkTraceWithTlc, type TlcTraceResult } from './tlc-check.ts'
 import { trimsOf } from './trims.ts'
 import type { TraceLine } from '../../src/trace/line.ts'
-import { checkOf } from '../trace/verdict.ts'
+import { toCheck } from '../trace/verdict.ts'
 import { walk } from '../trace/walk.ts'
 
 const tlcResultText = (title: string, tlcResult: TlcTraceResult): readonly string[] => [
@@ -50,7 +50,7 @@ export class PaxosCheck {
     const rankOf = new Map(names.map((name, at) => [name, at]))
     const adapter = paxosAdapter(rankOf, trimsOf(perNode))
     const report = walk(adapter, perNode)
-    const check = checkOf('paxos', report, perNode)
+    const check = toCheck('paxos', report, perNode)
     if (report.verdict !== 'conforms') {
       this.problems.push(`${title} ${report.verdict}\n${report.explanation.join('\n')}`)
       return check
@@ -65,10 +65,10 @@ export class PaxosCheck {
 
   private async crossCheck(
     title: string,
-    taken: readonly TraceLine[],
+    acceptedLines: readonly TraceLine[],
     rankOf: ReadonlyMap<string, number>,
   ): Promise<void> {
-    const tlcResult = await checkTraceWithTlc(taken, rankOf)
+    const tlcResult = await checkTraceWithTlc(acceptedLines, rankOf)
     if (E.isLeft(tlcResult)) this.problems.push(`${title}: no cross-check: ${tlcResult.left}`)
     else {
       const { takenCount, lineCount, beyond } = tlcResult.right

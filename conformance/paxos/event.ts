@@ -32,9 +32,9 @@ export const localEvent = (
   switch (action) {
     case 'LeaderInit':
     case 'PeonInit': {
-      const { epoch: of, leader, quorum } = args
+      const { epoch: termEpoch, leader, quorum } = args
       const term = {
-        epoch: epoch(Number(of)),
+        epoch: epoch(Number(termEpoch)),
         rank: rank(node),
         leader: rank(Number(leader)),
         quorum: (Array.isArray(quorum) ? quorum : []).map((member) => rank(Number(member))),

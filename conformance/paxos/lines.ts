@@ -82,10 +82,10 @@ class Converter {
   /** By epoch, the held-back lines of each term that some members have yet to begin. */
   private readonly pending = new Map<unknown, TraceLine[]>()
 
-  constructor(rankOf: ReadonlyMap<string, number>, taken: readonly TraceLine[]) {
+  constructor(rankOf: ReadonlyMap<string, number>, acceptedLines: readonly TraceLine[]) {
     this.rankOf = rankOf
-    this.trims = trimsOf([taken])
-    this.termStarts = taken.filter(({ action }) => TERM_START_ACTIONS.has(action))
+    this.trims = trimsOf([acceptedLines])
+    this.termStarts = acceptedLines.filter(({ action }) => TERM_START_ACTIONS.has(action))
   }
 
   private rank(line: TraceLine): number {
@@ -226,10 +226,13 @@ class Converter {
  *
  * Pre: `acceptedLines` begins with the start of all monitors on empty stores.
  */
-export const paxosLines = (taken: readonly TraceLine[], rankOf: ReadonlyMap<string, number>): PaxosLines => {
-  const converter = new Converter(rankOf, taken)
-  for (const line of taken) converter.take(line)
+export const paxosLines = (
+  acceptedLines: readonly TraceLine[],
+  rankOf: ReadonlyMap<string, number>,
+): PaxosLines => {
+  const converter = new Converter(rankOf, acceptedLines)
+  for (const line of acceptedLines) converter.take(line)
   const converted = converter.end()
-  invariant(converted.lines.length <= taken.length, 'more lines than the trace has')
+  invariant(converted.lines.length <= acceptedLines.length, 'more lines than the trace has')
   return converted
 }

@@ -8,7 +8,7 @@ import { expectsEvent } from '../../src/paxos/machine.ts'
 import { PAXOS_OPTIONS, paxosLog } from '../../src/paxos/state.ts'
 import { stepPaxos } from '../../src/paxos/step.ts'
 import { armedTimers } from '../../src/paxos/timer.ts'
-import { argsOf, outOf, projectPaxos } from '../../src/paxos/trace.ts'
+import { toTraceArgs, toTraceOutputs, projectPaxos } from '../../src/paxos/trace.ts'
 import type { Successor } from '../../src/report/page-data.ts'
 import { NOW_MS } from './event.ts'
 import { proposedValue } from './value.ts'
@@ -62,7 +62,11 @@ export const paxosNext = (world: TracedPaxos, node: number): readonly Successor[
     const stepResult = E.tryCatch(() => stepPaxos(state, event, context), String)
     if (E.isLeft(stepResult)) return []
     const [next, effects] = stepResult.right
-    const fields = { args: argsOf(event), after: projectPaxos(next), out: effects.flatMap(outOf) }
+    const fields = {
+      args: toTraceArgs(event),
+      after: projectPaxos(next),
+      out: effects.flatMap(toTraceOutputs),
+    }
     return [{ action: event._tag, ...withTraceNames(fields, world) }]
   })
 }

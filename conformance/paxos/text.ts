@@ -23,13 +23,13 @@ import {
   type TlaState,
   type TlaValue,
 } from '../../spec/tla-value.ts'
-import { logOf, nameIn, namesIn, trimOf } from './value.ts'
+import { logOf, valueNumberIn, valueNumbersIn, firstKeptVersionOf } from './value.ts'
 import { hasLease, type Outgoing, type PaxosWorld } from './world.ts'
 
 const list = (items: readonly (number | string)[]): string => items.join(',')
 const set = (items: readonly number[]): string => `{${list([...items].sort(byNumber))}}`
 
-interface StoreText {
+interface StoreFields {
   readonly first: number
   readonly last: number
   readonly lastPn: number
@@ -39,15 +39,15 @@ interface StoreText {
   readonly accepted: { readonly pn: number; readonly value: number }
 }
 
-const storeText = (s: StoreText): string =>
+const storeText = (s: StoreFields): string =>
   `[${s.first}..${s.last} ${list(s.values)} pn ${s.lastPn} ${s.acceptedPn} accepted ${s.accepted.value}@${s.accepted.pn}]`
 
-interface MonitorText {
+interface MonitorFields {
   readonly mode: string
   readonly epoch: number
   readonly leader: number
   readonly quorum: readonly number[]
-  readonly store: StoreText
+  readonly store: StoreFields
   readonly lasts: readonly number[]
   readonly peers: readonly number[]
   readonly uncommitted: { readonly version: number; readonly pn: number; readonly value: number }
@@ -56,7 +56,7 @@ interface MonitorText {
   readonly lease: boolean
 }
 
-const monitorText = (m: MonitorText): string =>
+const monitorText = (m: MonitorFields): string =>
   [
     m.mode,
     m.epoch,
@@ -71,7 +71,7 @@ const monitorText = (m: MonitorText): string =>
     m.lease ? 'lease' : '-',
   ].join(' ')
 
-interface MessageText {
+interface MessageFields {
   readonly op: string
   readonly epoch: number
   readonly first: number
@@ -82,7 +82,7 @@ interface MessageText {
   readonly values: readonly number[]
 }
 
-const messageText = (m: MessageText): string =>
+const messageText = (m: MessageFields): string =>
   `${m.op} ${m.epoch} ${m.first}..${m.last} pn ${m.pn} ${m.uncommittedPn} ${m.start}:${list(m.values)}`
 
 const worldLines = (
@@ -100,17 +100,17 @@ const worldLines = (
 
 const NO_RANK = -1
 
-const ourStore = (stored: PersistentState, view: StoreView): StoreText => ({
+const ourStore = (stored: PersistentState, view: StoreView): StoreFields => ({
   ...logOf(stored, view),
   lastPn: Number(stored.lastPn),
   acceptedPn: Number(stored.acceptedPn),
   accepted:
     stored.accepted === undefined
       ? { pn: 0, value: 0 }
-      : { pn: Number(stored.accepted.pn), value: nameIn(stored.accepted.value) },
+      : { pn: Number(stored.accepted.pn), value: valueNumberIn(stored.accepted.value) },
 })
 
-const ourMonitor = (state: PaxosState, view: StoreView, size: number, lease: boolean): MonitorText => {
+const ourMonitor = (state: PaxosState, view: StoreView, size: number, lease: boolean): MonitorFields => {
   const { collecting, term } = state
   const uncommitted = collecting?.uncommitted
   return {
@@ -129,7 +129,7 @@ const ourMonitor = (state: PaxosState, view: StoreView, size: number, lease: boo
         : {
             version: Number(uncommitted.version),
             pn: Number(uncommitted.pn),
-            value: nameIn(uncommitted.value),
+            value: valueNumberIn(uncommitted.value),
           },
     acceptedBy: state.proposing?.acceptedBy ?? [],
     leaseAckedBy: state.leaseAckedBy,
@@ -137,7 +137,7 @@ const ourMonitor = (state: PaxosState, view: StoreView, size: number, lease: boo
   }
 }
 
-const ourMessage = (m: PaxosMessage): MessageText => {
+const ourMessage = (m: PaxosMessage): MessageFields => {
   const versions = [...m.values.keys()]
   return {
     op: expectDefined(
@@ -150,7 +150,7 @@ const ourMessage = (m: PaxosMessage): MessageText => {
     pn: Number(m.pn),
     uncommittedPn: Number(m.uncommittedPn),
     start: Number(versions[0] ?? 0n),
-    values: [...m.values.values()].map(nameIn),
+    values: [...m.values.values()].map(valueNumberIn),
   }
 }
 
@@ -162,9 +162,9 @@ const ourWrite = (ops: readonly Op[], epoch: number): string => {
   const pendingPn = keys.get('pending_pn')
   if (pendingPn !== undefined) {
     const value = expectDefined(keys.get(u64Of(keys.get('pending_v')).toString()), 'the accepted value')
-    return `accept ${u64Of(pendingPn)} ${nameIn(value)} ${epoch}`
+    return `accept ${u64Of(pendingPn)} ${valueNumberIn(value)} ${epoch}`
   }
-  if (keys.has('last_committed')) return `learn ${list(namesIn(ops))}`
+  if (keys.has('last_committed')) return `learn ${list(valueNumbersIn(ops))}`
   return `promise ${u64Of(keys.get('accepted_pn'))} ${keys.has('last_pn') ? 'own' : 'given'}`
 }
 
@@ -174,7 +174,7 @@ const ourItem = (item: Outgoing): string =>
     : ourWrite(item.ops, item.then?.epoch ?? 0)
 
 /** Formatters for the implementation's monitors, stores, messages and writes; also used by models that include more than Paxos. */
-export const ourTexts = {
+export const implFormatters = {
   monitor: (...of: Parameters<typeof ourMonitor>): string => monitorText(ourMonitor(...of)),
   store: (stored: PersistentState, view: StoreView): string => storeText(ourStore(stored, view)),
   message: (message: PaxosMessage): string => messageText(ourMessage(message)),
@@ -187,15 +187,15 @@ export const paxosWorldText = (world: PaxosWorld): string =>
     world.mon.map((state, node) => {
       const disk = expectDefined(world.disk[node], 'a disk')
       const outbox = expectDefined(world.outbox[node], 'an outbox').map(ourItem)
-      const own = ourTexts.monitor(
+      const own = implFormatters.monitor(
         state,
         expectDefined(world.view[node], 'a view'),
         world.mon.length,
         hasLease(world, node),
       )
-      return `${own} / ${ourTexts.store(loadPaxos(disk).stored, disk)} | ${outbox.join('; ')}`
+      return `${own} / ${implFormatters.store(loadPaxos(disk).stored, disk)} | ${outbox.join('; ')}`
     }),
-    world.net.map((queues) => queues.map((queue) => queue.map(ourTexts.message))),
+    world.net.map((queues) => queues.map((queue) => queue.map(implFormatters.message))),
     [
       world.elections,
       world.proposals,
@@ -210,12 +210,12 @@ export const paxosWorldText = (world: PaxosWorld): string =>
 
 const ints = (value: TlaValue | undefined): readonly number[] => asItems(value).map(asInt)
 
-const specStore = (value: TlaValue | undefined, mode: string): StoreText => {
+const specStore = (value: TlaValue | undefined, mode: string): StoreFields => {
   const record = asRecord(value)
   const log = ints(record.get('log'))
   const first = asInt(record.get('first'))
   const accepted = asRecord(record.get('accepted'))
-  const trimmed = mode.startsWith('leader.writing') ? trimOf(asInt(accepted.get('value'))) : 0
+  const trimmed = mode.startsWith('leader.writing') ? firstKeptVersionOf(asInt(accepted.get('value'))) : 0
   return {
     first,
     last: log.length,
@@ -226,7 +226,7 @@ const specStore = (value: TlaValue | undefined, mode: string): StoreText => {
   }
 }
 
-const specMonitor = (value: TlaValue | undefined): MonitorText => {
+const specMonitor = (value: TlaValue | undefined): MonitorFields => {
   const record = asRecord(value)
   const uncommitted = asRecord(record.get('uncommitted'))
   return {
@@ -248,7 +248,7 @@ const specMonitor = (value: TlaValue | undefined): MonitorText => {
   }
 }
 
-const specMessage = (record: ReadonlyMap<string, TlaValue>): MessageText => ({
+const specMessage = (record: ReadonlyMap<string, TlaValue>): MessageFields => ({
   op: asString(record.get('op')),
   epoch: asInt(record.get('epoch')),
   first: asInt(record.get('first')),
@@ -274,7 +274,7 @@ const specItem = (value: TlaValue): string => {
 }
 
 /** The same formatters as `ourTexts`, for TLA+ values. */
-export const specTexts = {
+export const specFormatters = {
   monitor: (value: TlaValue | undefined): string => monitorText(specMonitor(value)),
   store: (value: TlaValue | undefined): string => storeText(specStore(value, 'disk')),
   item: specItem,
@@ -287,7 +287,7 @@ export const paxosSpecText = (state: TlaState): string => {
   return worldLines(
     byRank(state.get('mon')).map((mon, node) => {
       const outbox = asItems(outboxes[node]).map(specItem)
-      return `${specTexts.monitor(mon)} / ${specTexts.store(disks[node])} | ${outbox.join('; ')}`
+      return `${specFormatters.monitor(mon)} / ${specFormatters.store(disks[node])} | ${outbox.join('; ')}`
     }),
     byRank(state.get('net')).map((queues) =>
       byRank(queues).map((queue) => asItems(queue).map((m) => messageText(specMessage(asRecord(m))))),

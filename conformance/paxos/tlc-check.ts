@@ -25,7 +25,7 @@ export interface TlcTraceResult {
 }
 
 /** Returns TLC's configuration, with bounds that are too large to restrict a trace. */
-const configOf = (size: number): string => `CONSTANTS
+const generateConfig = (size: number): string => `CONSTANTS
   Size = ${size}
   MaxProposals = ${VALUES_MAX}
   MaxCrashes = ${VALUES_MAX}
@@ -44,11 +44,11 @@ INVARIANTS
   Progress
 `
 
-const moduleOf = (lines: readonly PaxosLine[], elections: readonly string[]): string =>
+const generateModule = (lines: readonly PaxosLine[], elections: readonly string[]): string =>
   [
     '---- MODULE RealTrace ----',
     'EXTENDS TraceMonPaxos',
-    `RealElections == <<${elections.map((decided) => `{${decided}}`).join(', ')}>>`,
+    `RealElections == <<${elections.map((election) => `{${election}}`).join(', ')}>>`,
     `Recorded == <<\n${lines.map(({ text }) => text).join(',\n')}\n>>`,
     // TLC evaluates a definition that overrides a constant at every use, but other definitions only once.
     'RealLines == Recorded',
@@ -62,16 +62,16 @@ const moduleOf = (lines: readonly PaxosLine[], elections: readonly string[]): st
  * Errors: a message when the model checker cannot be run, or reports an error.
  */
 export const checkTraceWithTlc = async (
-  taken: readonly TraceLine[],
+  acceptedLines: readonly TraceLine[],
   rankOf: ReadonlyMap<string, number>,
 ): Promise<E.Either<string, TlcTraceResult>> => {
-  const { lines, elections, beyond } = paxosLines(taken, rankOf)
+  const { lines, elections, beyond } = paxosLines(acceptedLines, rankOf)
   const directory = await mkdtemp(join(tmpdir(), 'monclave-trace-'))
   try {
     for (const module of ['MonPaxos.tla', 'TraceMonPaxos.tla'])
       await copyFile(join(SPEC, module), join(directory, module))
-    await writeFile(join(directory, 'RealTrace.tla'), moduleOf(lines, elections))
-    await writeFile(join(directory, 'RealTrace.cfg'), configOf(rankOf.size))
+    await writeFile(join(directory, 'RealTrace.tla'), generateModule(lines, elections))
+    await writeFile(join(directory, 'RealTrace.cfg'), generateConfig(rankOf.size))
     const run = await runTlc({
       module: join(directory, 'RealTrace.tla'),
       workerCount: 1,

@@ -111,12 +111,12 @@ export const awaitedCount = ({ durableCount, writes }: TracedMonitor): number =>
 
 /** Returns the monitor with its first `count` writes marked as being on disk. */
 export const withDurable = (monitor: TracedMonitor, count: number): TracedMonitor => {
-  const done = count - monitor.durableCount
-  if (done <= 0) return monitor
+  const newDurableCount = count - monitor.durableCount
+  if (newDurableCount <= 0) return monitor
   return {
     ...monitor,
-    base: itemAt(monitor.writes, done - 1).view,
-    writes: monitor.writes.slice(done),
+    base: itemAt(monitor.writes, newDurableCount - 1).view,
+    writes: monitor.writes.slice(newDurableCount),
     durableCount: count,
   }
 }

@@ -29,27 +29,27 @@ const TRIM_UNIT = 10_000
 export const valueNumber = (id: number, firstKept: number): number => firstKept * TRIM_UNIT + id
 
 /** The store operation that embeds a value's number in its transaction. */
-export const nameOp = (name: number): Op => put(PREFIX, 'name', encodeStoredU64(BigInt(name)))
+export const valueNumberOp = (number: number): Op => put(PREFIX, 'name', encodeStoredU64(BigInt(number)))
 
 /** The bytes of the value that is proposed as number `id`. */
 export const proposedValue = (id: number, trim: Trim | undefined): Buffer =>
   transactionBytes(
     transactionOf([
-      nameOp(valueNumber(id, Number(trim?.end ?? 0n))),
+      valueNumberOp(valueNumber(id, Number(trim?.end ?? 0n))),
       ...(trim === undefined ? [] : trimOps(trim)),
     ]),
   )
 
 /** The value numbers that are embedded in these store operations. */
-export const namesIn = (ops: readonly Op[]): readonly number[] =>
+export const valueNumbersIn = (ops: readonly Op[]): readonly number[] =>
   ops.flatMap((op) => (op.type === 'put' && op.prefix === PREFIX ? [Number(u64Of(op.value))] : []))
 
 /** The first version that the value with this number keeps, 0 when it trims nothing. */
-export const trimOf = (name: number): number => Math.trunc(name / TRIM_UNIT)
+export const firstKeptVersionOf = (number: number): number => Math.trunc(number / TRIM_UNIT)
 
 /** Extracts the value number from an encoded Paxos value. */
-export const nameIn = (value: Buffer): number =>
-  expectDefined(namesIn(acceptedTransaction(value).ops)[0], 'the name of a value')
+export const valueNumberIn = (value: Buffer): number =>
+  expectDefined(valueNumbersIn(acceptedTransaction(value).ops)[0], 'the name of a value')
 
 /** The committed values of a store, as value numbers. */
 export interface Log {
@@ -64,6 +64,6 @@ export const logOf = (stored: PersistentState, view: StoreView): Log => {
   const values: number[] = []
   const firstKept = version(view.u64(PAXOS_PREFIX, 'first_committed'))
   for (let v = firstKept; v > 0n && v <= stored.lastCommitted; v = version(v + 1n))
-    values.push(nameIn(expectDefined(view.get(PAXOS_PREFIX, v.toString()), `version ${v.toString()}`)))
+    values.push(valueNumberIn(expectDefined(view.get(PAXOS_PREFIX, v.toString()), `version ${v.toString()}`)))
   return { first: Number(stored.firstCommitted), last: Number(stored.lastCommitted), values }
 }

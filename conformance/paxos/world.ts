@@ -196,8 +196,8 @@ const deliveryMoves = (world: PaxosWorld, step: StepPaxos): readonly PaxosMove[]
       const state = expectDefined(world.mon[to], 'a monitor')
       const event = messageEvent(rank(from), message, Buffer.alloc(0), NOW_MS)
       const isHandled = expectsEvent(state.mode, event._tag) && message.epoch === state.term.epoch
-      const taken = { ...world, net: withItem(world.net, from, withItem(queues, to, queue.slice(1))) }
-      const next = run(taken, to, event, step)
+      const afterDequeue = { ...world, net: withItem(world.net, from, withItem(queues, to, queue.slice(1))) }
+      const next = run(afterDequeue, to, event, step)
       const action = isHandled ? expectDefined(ACTION_OF[message.op], 'an action') : 'Ignore'
       return [[{ action, node: to }, next]]
     }),
@@ -251,9 +251,9 @@ const crashMoves = (world: PaxosWorld, node: number, bounds: PaxosBounds): reado
   const idle = world.mon[node]?.mode === 'electing' && outbox.length === 0
   if (world.crashes >= bounds.maxCrashes || idle) return []
   const writes = outbox.filter((item) => item._tag === 'Store')
-  return Array.from({ length: writes.length + 1 }, (_, kept): PaxosMove => {
+  return Array.from({ length: writes.length + 1 }, (_, keptCount): PaxosMove => {
     const disk = writes
-      .slice(0, kept)
+      .slice(0, keptCount)
       .reduce(
         (current, { ops }) => current.apply(transactionOf(ops)),
         expectDefined(world.disk[node], 'a disk'),
@@ -283,9 +283,9 @@ const electionMoves = (world: PaxosWorld, bounds: PaxosBounds, step: StepPaxos):
       monCount: bounds.size,
     })
     const next = quorum.reduce((current, member): PaxosWorld => {
-      const left = run(current, member, { _tag: 'Restart', now: NOW_MS }, step)
+      const afterRestart = run(current, member, { _tag: 'Restart', now: NOW_MS }, step)
       const _tag = member === leader ? 'LeaderInit' : 'PeonInit'
-      return run(left, member, { _tag, term: term(member), now: NOW_MS }, step)
+      return run(afterRestart, member, { _tag, term: term(member), now: NOW_MS }, step)
     }, world)
     return [
       { action: 'Elect', node: leader },

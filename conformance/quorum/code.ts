@@ -23,12 +23,12 @@ import { monitorOf } from '../../tools/harness/simulated/simulated-mon.ts'
 import { monPeer } from '../../tools/harness/simulated/simulated-peer.ts'
 import { SimulatedQuorum } from '../../tools/harness/simulated/simulated-quorum.ts'
 import { stampAt } from '../../tools/harness/simulated/stamp.ts'
-import { nameOp, namesIn, proposedValue } from '../paxos/value.ts'
+import { valueNumberOp, valueNumbersIn, proposedValue } from '../paxos/value.ts'
 
 const CEPH_LEASE_OPTIONS = { monclave_strict_lease: 'false' }
 const STAMP = stampAt(Date.UTC(2027, 0))
 /** How far the clock advances when the `readers` timer fires: enough for every old lease to expire. */
-const READERS_MS = 1.1 * LEASE_MS_MAX
+const LEASE_EXPIRY_WAIT_MS = 1.1 * LEASE_MS_MAX
 const MODELLED_MESSAGES: ReadonlySet<Message['_tag']> = new Set(['MMonProbe', 'MMonElection', 'MMonPaxos'])
 const TIMERS: ReadonlySet<TimerName> = new Set([
   'probe',
@@ -104,7 +104,7 @@ export const downMonitor = (
 
 const connectionTo = (rank: number): number => rank + 1
 
-const sentOf = (to: number, message: Message): readonly SentMessage[] => {
+const toSentMessages = (to: number, message: Message): readonly SentMessage[] => {
   if (!MODELLED_MESSAGES.has(message._tag)) return []
   const raw = encodeMessage(message, { tid: 0n })
   const decoded = decodeMessage(raw)
@@ -112,24 +112,24 @@ const sentOf = (to: number, message: Message): readonly SentMessage[] => {
   return [{ _tag: 'Sent', to, raw, message: decoded.right }]
 }
 
-const itemsOf = ({ monmap }: MonitorState, effect: MonitorEffect): Monitor['outbox'] => {
+const outboxItemsOf = ({ monmap }: MonitorState, effect: MonitorEffect): Monitor['outbox'] => {
   invariant(effect._tag !== 'Exit', 'a monitor has exited')
-  if (effect._tag === 'Send') return sentOf(effect.connection - connectionTo(0), effect.message)
+  if (effect._tag === 'Send') return toSentMessages(effect.connection - connectionTo(0), effect.message)
   if (effect._tag === 'SendToMon') {
     invariant(
       effect.overtakes !== true || !MODELLED_MESSAGES.has(effect.message._tag),
       'a modelled message must not be sent ahead of pending writes',
     )
-    return sentOf(rankOfAddrs(monmap, effect.addrs), effect.message)
+    return toSentMessages(rankOfAddrs(monmap, effect.addrs), effect.message)
   }
   return effect._tag === 'Write' ? [effect] : []
 }
 
 /** Adds the specification's value number to the value that a new leader is about to propose. */
 const withValueNumber = (state: MonitorState): MonitorState =>
-  state.extraOps.length === 0 || namesIn(state.extraOps).length > 0
+  state.extraOps.length === 0 || valueNumbersIn(state.extraOps).length > 0
     ? state
-    : { ...state, extraOps: [...state.extraOps, nameOp(10 * state.quorum.epoch + state.rank)] }
+    : { ...state, extraOps: [...state.extraOps, valueNumberOp(10 * state.quorum.epoch + state.rank)] }
 
 const handleEvent = (monitor: Monitor, unstamped: UnstampedEvent): Monitor => {
   const [state, effects] = new Jobs().runToCompletion(expectDefined(monitor.state, 'a running monitor'), {
@@ -142,7 +142,7 @@ const handleEvent = (monitor: Monitor, unstamped: UnstampedEvent): Monitor => {
   for (const effect of effects)
     if (effect._tag === 'StopTimer') timers.delete(effect.timer)
     else if (effect._tag === 'StartTimer' && TIMERS.has(effect.timer)) timers.add(effect.timer)
-  const outbox = [...monitor.outbox, ...effects.flatMap((effect) => itemsOf(state, effect))]
+  const outbox = [...monitor.outbox, ...effects.flatMap((effect) => outboxItemsOf(state, effect))]
   return { ...monitor, state: withValueNumber(state), outbox, timers }
 }
 
@@ -154,8 +154,8 @@ const releaseMessages = (monitor: Monitor): Outcome => {
   const { outbox } = monitor
   const firstDurable = outbox.some(isDurable) ? outbox.findIndex(isDurable) : outbox.length
   const ahead = outbox.slice(0, firstDurable)
-  const leaving = ahead.flatMap((item) => (isWrite(item) ? [] : [item]))
-  return [{ ...monitor, outbox: [...ahead.filter(isWrite), ...outbox.slice(firstDurable)] }, leaving]
+  const released = ahead.flatMap((item) => (isWrite(item) ? [] : [item]))
+  return [{ ...monitor, outbox: [...ahead.filter(isWrite), ...outbox.slice(firstDurable)] }, released]
 }
 
 const outcomes = new WeakMap<Monitor, Map<unknown, Outcome>>()
@@ -195,14 +195,18 @@ export const receiveMessage = (monitor: Monitor, from: number, sent: SentMessage
 
 export const fireTimer = (monitor: Monitor, timer: TimerName): Outcome =>
   memoizeOutcome(monitor, timer, () => {
-    const awakeMs = monitor.awakeMs + (timer === 'readers' ? READERS_MS : 0)
+    const awakeMs = monitor.awakeMs + (timer === 'readers' ? LEASE_EXPIRY_WAIT_MS : 0)
     return handleEvent({ ...monitor, awakeMs }, { _tag: 'TimerFired', timer })
   })
 
 /** Makes the leader propose a value with this number, as if a service had a pending change. */
 export const proposeValue = (monitor: Monitor, name: number): Outcome =>
   memoizeOutcome(monitor, name, () => {
-    const state = { ...expectDefined(monitor.state, 'a leader'), extraOps: [nameOp(name)], mustPropose: true }
+    const state = {
+      ...expectDefined(monitor.state, 'a leader'),
+      extraOps: [valueNumberOp(name)],
+      mustPropose: true,
+    }
     return handleEvent({ ...monitor, state }, { _tag: 'Resume', runnable: 'requests' })
   })
 

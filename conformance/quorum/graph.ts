@@ -46,7 +46,9 @@ export const compareQuorum = async (
   )
   const model = models.find((candidate) => candidate.name === name)
   if (model === undefined)
-    return E.left(`${name} cannot be compared; choose from ${models.map((one) => one.name).join(', ')}`)
+    return E.left(
+      `${name} cannot be compared; choose from ${models.map((candidate) => candidate.name).join(', ')}`,
+    )
   const { constants = {}, distinct = 0 } = model
   print(`${name}: running the model checker`)
   const specResult = await specGraph({

@@ -26,8 +26,8 @@ import {
   type TlaState,
   type TlaValue,
 } from '../../spec/tla-value.ts'
-import { ourElectionText, specElectionText } from '../election/text.ts'
-import { ourTexts, specTexts } from '../paxos/text.ts'
+import { implElectionText, specElectionText } from '../election/text.ts'
+import { implFormatters, specFormatters } from '../paxos/text.ts'
 import { isWrite, type Monitor, type SentMessage, type Write } from './code.ts'
 import type { QuorumWorld } from './world.ts'
 
@@ -54,7 +54,7 @@ const leaseText = (l: LeaseParts): string =>
         ...(['strict', 'told', 'owed', 'caution'] as const).filter((flag) => l[flag]),
       ].join(' ')
 
-interface Parts {
+interface MonitorParts {
   readonly phase: string
   readonly outside: readonly number[]
   readonly owes: boolean
@@ -66,7 +66,17 @@ interface Parts {
   readonly outbox: readonly string[]
 }
 
-const monitorText = ({ phase, outside, owes, timers, election, paxos, lease, disk, outbox }: Parts): string =>
+const monitorText = ({
+  phase,
+  outside,
+  owes,
+  timers,
+  election,
+  paxos,
+  lease,
+  disk,
+  outbox,
+}: MonitorParts): string =>
   `${phase}${owes ? ' owes' : ''} ${set(outside)} ${set(timers)} / ${election} / ${paxos} / ${leaseText(lease)} / ${disk} | ${outbox.join('; ')}`
 
 const worldText = (
@@ -100,33 +110,36 @@ const leaseInfoIn = (bytes: Buffer): LeaseInfo | undefined =>
   E.getOrElseW(() => undefined)(decodeFrom(decodeLeaseInfo, bytes))
 const cautionIn = (bytes: Buffer): string => ((leaseInfoIn(bytes)?.cautionMs ?? 0) > 0 ? ' caution' : '')
 
-const ourPaxos = (m: PaxosMessage): string => {
+const implPaxosMessageText = (m: PaxosMessage): string => {
   if ((leaseInfoIn(m.latestValue)?.number ?? 0) > 0)
     return `${m.op === PAXOS_OP.LEASE ? 'lease' : 'leaseAck'} ${m.epoch}${cautionIn(m.latestValue)}`
   const isPacked = (m.op === PAXOS_OP.COMMIT || m.op === PAXOS_OP.ACCEPT) && m.leaseTimestamp.sec > 0
-  return `${ourTexts.message(m)}${isPacked ? ' packed' : ''}`
+  return `${implFormatters.message(m)}${isPacked ? ' packed' : ''}`
 }
 
-const ourSent = memoized(({ to, message: m }: SentMessage): string => {
+const implMessageText = memoized(({ to, message: m }: SentMessage): string => {
   if (m._tag === 'MMonProbe')
     return m.op === PROBE_OP.PROBE ? `>${to} probe` : `>${to} reply ${set(m.quorum)}`
   if (m._tag === 'MMonElection')
     return `>${to} ${ELECTION_KINDS.get(m.op) ?? m.op} ${m.epoch} ${set(m.quorum)}${m.op === ELECTION_OP.ACK ? cautionIn(m.sharing) : ''}`
-  return `>${to} ${m._tag === 'MMonPaxos' && isPaxosMessage(m) ? ourPaxos(m) : m._tag}`
+  return `>${to} ${m._tag === 'MMonPaxos' && isPaxosMessage(m) ? implPaxosMessageText(m) : m._tag}`
 })
 
 /** The text of a pending write. The specification omits a service's local writes, for which nothing waits. */
-const ourWrite = ({ state }: Monitor, { write, transaction: { ops }, durable }: Write): readonly string[] => {
+const implWriteTexts = (
+  { state }: Monitor,
+  { write, transaction: { ops }, durable }: Write,
+): readonly string[] => {
   const epoch = ops.find(({ prefix, key }) => prefix === 'monitor' && key === 'election_epoch')
   const then = state?.writes.find((pending) => pending.write === write)?.then
   if (epoch?.type === 'put') return [`write ${u64Of(epoch.value)}`]
   const rule = ops.find(({ key }) => key === 'strict_lease_epoch')
   if (rule?.type === 'put' && durable) return [`rule ${u64Of(rule.value)}`]
   if (!ops.some(({ prefix }) => prefix === 'paxos')) return durable ? ['another durable write'] : []
-  return [ourTexts.write(ops, then?.machine === 'paxos' ? then.event.epoch : 0)]
+  return [implFormatters.write(ops, then?.machine === 'paxos' ? then.event.epoch : 0)]
 }
 
-const ourLease = ({ state, rank, disk, awakeMs }: Monitor): LeaseParts => {
+const implLease = ({ state, rank, disk, awakeMs }: Monitor): LeaseParts => {
   const lease = state?.lease ?? NO_LEASES
   const mayRead = (name: string): boolean =>
     Math.max(lease.readers.get(name) ?? 0, lease.unknownReadersUntilMs) > awakeMs
@@ -144,7 +157,7 @@ const ourLease = ({ state, rank, disk, awakeMs }: Monitor): LeaseParts => {
   }
 }
 
-const ourMonitor = memoized((monitor: Monitor): string => {
+const implMonitorText = memoized((monitor: Monitor): string => {
   const { state, disk, size, timers, outbox } = monitor
   const onDisk = loadPaxos(disk)
   const paxos = state?.paxos ?? onDisk
@@ -156,21 +169,23 @@ const ourMonitor = memoized((monitor: Monitor): string => {
     owes: state !== undefined && state.extraOps.length > 0,
     // The specification has no `readers` timer; it corresponds to the action ReadersExpire.
     timers: [...timers].filter((timer) => timer !== 'readers'),
-    lease: ourLease(monitor),
-    election: ourElectionText(
+    lease: implLease(monitor),
+    election: implElectionText(
       state?.election ?? DOWN_ELECTION,
       Number(disk.u64('monitor', 'election_epoch')),
     ),
-    paxos: ourTexts.monitor(paxos, state?.store ?? disk, size, paxos.leaseExpireMs > 0),
-    disk: ourTexts.store(onDisk.stored, disk),
-    outbox: outbox.flatMap((item) => (isWrite(item) ? ourWrite(monitor, item) : [ourSent(item)])),
+    paxos: implFormatters.monitor(paxos, state?.store ?? disk, size, paxos.leaseExpireMs > 0),
+    disk: implFormatters.store(onDisk.stored, disk),
+    outbox: outbox.flatMap((item) =>
+      isWrite(item) ? implWriteTexts(monitor, item) : [implMessageText(item)],
+    ),
   })
 })
 
 export const quorumText = ({ mon, net, faults, chosen }: QuorumWorld): string =>
   worldText(
-    mon.map(ourMonitor),
-    net.map((queues) => queues.map((queue) => queue.map(ourSent))),
+    mon.map(implMonitorText),
+    net.map((queues) => queues.map((queue) => queue.map(implMessageText))),
     faults,
     chosen,
   )
@@ -180,9 +195,9 @@ const ints = (value: TlaValue | undefined): readonly number[] => asItems(value).
 const specItem = (value: TlaValue): string => {
   const field = asRecord(value)
   const kind = asString(field.get('kind'))
-  if (kind === 'packed') return `${specTexts.item(value)} packed`
+  if (kind === 'packed') return `${specFormatters.item(value)} packed`
   if (kind === 'write' || kind === 'rule') return `${kind} ${asInt(field.get('epoch'))}`
-  if (kind === 'message' || !field.has('to')) return specTexts.item(value)
+  if (kind === 'message' || !field.has('to')) return specFormatters.item(value)
   const epoch = field.has('epoch') ? [asInt(field.get('epoch'))] : []
   const quorum = field.has('quorum') ? [set(ints(field.get('quorum')))] : []
   return [
@@ -222,9 +237,9 @@ export const quorumSpecText = (state: TlaState): string => {
         owes: asBool(node.get('owes')),
         timers: asItems(node.get('timers')).map(asString),
         election: specElectionText(elections?.[rank], asInt(epochs?.[rank])),
-        paxos: specTexts.monitor(terms?.[rank]),
+        paxos: specFormatters.monitor(terms?.[rank]),
         lease: specLease(state, rank),
-        disk: specTexts.store(disks?.[rank]),
+        disk: specFormatters.store(disks?.[rank]),
         outbox: asItems(outboxes?.[rank]).map(specItem),
       }),
     )

@@ -48,7 +48,7 @@ const withOutcome = (world: QuorumWorld, [monitor, sent]: Outcome): QuorumWorld 
   const row = expectDefined(world.net[rank], 'the queues of a monitor').map((queue, to) =>
     mon[to]?.state === undefined || sent.length === 0
       ? queue
-      : [...queue, ...sent.filter((one) => one.to === to)],
+      : [...queue, ...sent.filter((message) => message.to === to)],
   )
   const hasNewCommit = state !== undefined && state.paxos.stored.lastCommitted > world.chosen.length
   const chosen = hasNewCommit ? logOf(state.paxos.stored, state.store).values : world.chosen

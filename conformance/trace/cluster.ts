@@ -20,14 +20,14 @@ import * as E from 'fp-ts/lib/Either.js'
 import { expectDefined } from '../../src/base/assert.ts'
 import {
   createCluster,
-  creationOptions,
+  mkfsOptions,
   portsOf,
   type LocalCluster,
   type LocalMonitor,
 } from '../../src/launch/local-cluster.ts'
 import { cephCommand } from '../../src/client/ceph-command.ts'
 import { stopProcess } from '../../src/launch/child-process.ts'
-import { portProblem, statusOf } from '../../src/launch/monitor-process.ts'
+import { portProblem, queryMonitorStatus } from '../../src/launch/monitor-process.ts'
 
 const execFileAsync = promisify(execFile)
 
@@ -67,7 +67,7 @@ export interface RealRun {
 const monitorProgram = (): string =>
   process.env['MONCLAVE_MON'] ?? join(import.meta.dirname, '../../bin/ceph-mon')
 
-const traceOf = (cluster: LocalCluster, { name }: LocalMonitor): string =>
+const tracePathOf = (cluster: LocalCluster, { name }: LocalMonitor): string =>
   join(cluster.directory, `${name}.trace.ndjson`)
 
 const freePort = async (): Promise<number | null> => {
@@ -79,7 +79,7 @@ const freePort = async (): Promise<number | null> => {
   return null
 }
 
-type Client = (args: readonly string[], through?: LocalMonitor) => Promise<E.Either<string, void>>
+type Client = (args: readonly string[], target?: LocalMonitor) => Promise<E.Either<string, void>>
 
 const hasStockClient = async (): Promise<boolean> => {
   try {
@@ -101,8 +101,8 @@ class Quorum {
 
   start(monitor: LocalMonitor): void {
     const options = [
-      ...['-f', '-i', monitor.name, '-c', this.cluster.conf, ...creationOptions(this.cluster)],
-      ...['--monclave-trace', traceOf(this.cluster, monitor)],
+      ...['-f', '-i', monitor.name, '-c', this.cluster.conf, ...mkfsOptions(this.cluster)],
+      ...['--monclave-trace', tracePathOf(this.cluster, monitor)],
       ...['--paxos-max-join-drift', String(JOIN_DRIFT_MAX)],
       ...['--paxos-min', String(VERSIONS_MIN), '--paxos-trim-min', String(TRIM_MIN)],
       ...['--paxos-propose-interval', '0.1', '--mon-sync-max-payload-keys', '1'],
@@ -130,7 +130,7 @@ class Quorum {
   async awaitQuorum(monitors: readonly LocalMonitor[]): Promise<E.Either<string, string>> {
     let states = ''
     for (let waitedMs = 0; waitedMs < QUORUM_MS_MAX; waitedMs += POLL_MS) {
-      const statuses = await Promise.all(monitors.map(statusOf))
+      const statuses = await Promise.all(monitors.map(queryMonitorStatus))
       if (statuses.every((status) => status?.quorum.length === monitors.length)) {
         const leader = statuses.find((status) => status?.state === 'leader')
         if (leader !== undefined) {
@@ -145,18 +145,18 @@ class Quorum {
   }
 
   /** Writes `count` config keys. Ceph's CLI connects to `target` if given; Monclave's client ignores it. Errors: the client's message. */
-  async write(key: string, count: number, through?: LocalMonitor): Promise<E.Either<string, void>> {
+  async write(key: string, count: number, target?: LocalMonitor): Promise<E.Either<string, void>> {
     const client = (await hasStockClient()) ? this.stockClient : this.ownClient
     for (let at = 0; at < count; at++) {
-      const done = await client(['config-key', 'set', `${key}/${at}`, `value ${at}`], through)
-      if (E.isLeft(done)) return done
+      const result = await client(['config-key', 'set', `${key}/${at}`, `value ${at}`], target)
+      if (E.isLeft(result)) return result
     }
-    this.story.push(`wrote ${count} keys${through === undefined ? '' : ` through mon.${through.name}`}`)
+    this.story.push(`wrote ${count} keys${target === undefined ? '' : ` through mon.${target.name}`}`)
     return E.right(undefined)
   }
 
-  private readonly stockClient: Client = async (args, through) => {
-    const address = through === undefined ? [] : ['-m', `v2:127.0.0.1:${through.port}`]
+  private readonly stockClient: Client = async (args, target) => {
+    const address = target === undefined ? [] : ['-m', `v2:127.0.0.1:${target.port}`]
     try {
       await execFileAsync('ceph', ['-c', this.cluster.conf, ...address, ...args], { timeout: CLIENT_MS_MAX })
       return E.right(undefined)
@@ -183,11 +183,11 @@ class Quorum {
   /** Kills a monitor that has begun a full store sync. Returns whether the sync was still in progress. */
   async killDuringSync(monitor: LocalMonitor): Promise<E.Either<string, boolean>> {
     const actions = (): readonly string[] =>
-      readFileSync(traceOf(this.cluster, monitor), 'utf8').match(/"action":"Store\w+"/g) ?? []
+      readFileSync(tracePathOf(this.cluster, monitor), 'utf8').match(/"action":"Store\w+"/g) ?? []
     const before = actions().length
     for (let waitedMs = 0; waitedMs < QUORUM_MS_MAX; waitedMs += SYNC_POLL_MS) {
-      const [begun] = actions().slice(before)
-      if (begun?.includes('StoreDropped') === true) {
+      const [firstAction] = actions().slice(before)
+      if (firstAction?.includes('StoreDropped') === true) {
         await this.kill(monitor.name)
         return E.right(actions().length === before + 1)
       }
@@ -204,10 +204,14 @@ class Quorum {
     const writes = rest.map(({ name }) =>
       this.ownClient(['config-key', 'set', `stalled/${name}`, `${this.story.length}`]),
     )
-    const smaller = await this.awaitQuorum(rest)
+    const smallerQuorum = await this.awaitQuorum(rest)
     child.kill('SIGCONT')
-    const results = [smaller, ...(await Promise.all(writes)), await this.awaitQuorum(this.cluster.monitors)]
-    const traces = rest.map((monitor) => readFileSync(traceOf(this.cluster, monitor), 'utf8'))
+    const results = [
+      smallerQuorum,
+      ...(await Promise.all(writes)),
+      await this.awaitQuorum(this.cluster.monitors),
+    ]
+    const traces = rest.map((monitor) => readFileSync(tracePathOf(this.cluster, monitor), 'utf8'))
     return (
       results.find(E.isLeft) ?? E.right(traces.some((text) => text.includes('"leader.writing-previous"')))
     )
@@ -229,15 +233,15 @@ const loseLeader = async (
 ): Promise<E.Either<string, string>> => {
   await quorum.kill(leader)
   const rest = monitorsExcept(monitors, leader)
-  const second = await quorum.awaitQuorum(rest)
-  if (E.isLeft(second)) return second
-  const during = await quorum.write('during', KEYS)
-  if (E.isLeft(during)) return during
+  const secondLeader = await quorum.awaitQuorum(rest)
+  if (E.isLeft(secondLeader)) return secondLeader
+  const writesDuring = await quorum.write('during', KEYS)
+  if (E.isLeft(writesDuring)) return writesDuring
   quorum.startAgain(leader)
-  const third = await quorum.awaitQuorum(monitors)
-  if (E.isLeft(third)) return third
-  const after = await quorum.write('after', KEYS)
-  return E.isLeft(after) ? after : third
+  const thirdLeader = await quorum.awaitQuorum(monitors)
+  if (E.isLeft(thirdLeader)) return thirdLeader
+  const writesAfter = await quorum.write('after', KEYS)
+  return E.isLeft(writesAfter) ? writesAfter : thirdLeader
 }
 
 /** Kills a peon, writes `count` keys to the others, and restarts the peon. */
@@ -245,13 +249,13 @@ const missWrites = async (
   quorum: Quorum,
   monitors: readonly LocalMonitor[],
   peon: LocalMonitor,
-  what: string,
+  keyPrefix: string,
   count: number,
 ): Promise<E.Either<string, void>> => {
   await quorum.kill(peon.name)
   const rest = await quorum.awaitQuorum(monitorsExcept(monitors, peon.name))
   if (E.isLeft(rest)) return rest
-  const missed = await quorum.write(what, count)
+  const missed = await quorum.write(keyPrefix, count)
   if (E.isRight(missed)) quorum.startAgain(peon.name)
   return missed
 }
@@ -314,21 +318,21 @@ const runScenario = async (
   scenario: Scenario,
 ): Promise<E.Either<string, void>> => {
   quorum.startAll()
-  const first = await quorum.awaitQuorum(monitors)
-  if (E.isLeft(first)) return first
-  const before = await quorum.write('before', KEYS)
-  if (E.isLeft(before)) return before
-  const peon = expectDefined(monitorsExcept(monitors, first.right)[0], 'a peon')
+  const firstLeader = await quorum.awaitQuorum(monitors)
+  if (E.isLeft(firstLeader)) return firstLeader
+  const writesBefore = await quorum.write('before', KEYS)
+  if (E.isLeft(writesBefore)) return writesBefore
+  const peon = expectDefined(monitorsExcept(monitors, firstLeader.right)[0], 'a peon')
   const forwarded = await quorum.write('forwarded', 1, peon)
   if (E.isLeft(forwarded)) return forwarded
-  const again = await loseLeader(quorum, monitors, first.right)
-  if (E.isLeft(again)) return again
+  const finalLeader = await loseLeader(quorum, monitors, firstLeader.right)
+  if (E.isLeft(finalLeader)) return finalLeader
   if (scenario === 'lostLeader') return E.right(undefined)
-  const caughtUp = await losePeon(quorum, monitors, again.right)
+  const caughtUp = await losePeon(quorum, monitors, finalLeader.right)
   if (E.isLeft(caughtUp)) return caughtUp
-  const copied = await losePeonDuringSync(quorum, monitors, again.right)
+  const copied = await losePeonDuringSync(quorum, monitors, finalLeader.right)
   if (E.isLeft(copied)) return copied
-  return recoverValue(quorum, monitors, again.right)
+  return recoverValue(quorum, monitors, finalLeader.right)
 }
 
 /** Creates a cluster and runs the scenario. Errors: a message with the reason and the cluster's directory, which is then kept. */
@@ -350,7 +354,7 @@ export const runRealQuorum = async (scenario: Scenario = 'whole'): Promise<E.Eit
     await quorum.stopAll()
   }
   return E.right({
-    files: new Map(monitors.map((monitor) => [monitor.name, traceOf(cluster.right, monitor)])),
+    files: new Map(monitors.map((monitor) => [monitor.name, tracePathOf(cluster.right, monitor)])),
     story: quorum.story,
     remove: () => rm(join(directory, '..'), { recursive: true, force: true }),
   })

@@ -42,26 +42,28 @@ const withCandidateLists = <World>(
   textOf: (worlds) => worlds.slice(0, 1).map(adapter.textOf).join(),
   successors: (worlds, line) => worlds.slice(0, 1).flatMap((world) => adapter.successors(world, line)),
   onEdge: (_before, _line, after) => onTaken(after),
-  accept: (worlds, line, hidden): LineResult<readonly World[]> => {
+  accept: (worlds, line, mayAssumeLoss): LineResult<readonly World[]> => {
     if (line === END_OF_WINDOW) {
       onPause()
       return { _tag: 'OutOfModel', reason: 'the window ends' }
     }
-    const found: World[] = []
+    const nextWorlds: World[] = []
     let fieldCount = 0
     let reason = 'no candidate'
     for (const world of worlds) {
-      const result = adapter.accept(world, line, hidden)
+      const result = adapter.accept(world, line, mayAssumeLoss)
       if (result._tag === 'OutOfModel') return result
       if (result._tag === 'Rejects') reason = result.reason
       else {
-        found.push(...result.worlds)
+        nextWorlds.push(...result.worlds)
         fieldCount = result.fieldCount
       }
     }
-    if (found.length === 0) return { _tag: 'Rejects', reason }
+    if (nextWorlds.length === 0) return { _tag: 'Rejects', reason }
     const distinct =
-      found.length === 1 ? found : new Map(found.map((one) => [adapter.textOf(one), one])).values()
+      nextWorlds.length === 1
+        ? nextWorlds
+        : new Map(nextWorlds.map((world) => [adapter.textOf(world), world])).values()
     return { _tag: 'Fits', worlds: [[...distinct]], fieldCount }
   },
 })
@@ -100,12 +102,12 @@ export const longWalk = async <World>(
       lineCount += report.lineCount
       fieldCount += report.fieldCount
       if (!pauseState.isPaused) return { ...report, lineCount, fieldCount }
-      const taken = new Set(report.taken)
-      for (const window of windows) window.lines = window.lines.filter((line) => !taken.has(line))
+      const acceptedLines = new Set(report.taken)
+      for (const window of windows) window.lines = window.lines.filter((line) => !acceptedLines.has(line))
       // `walk` prefers the first monitor, so the order is rotated. The traces must advance together: the model discards old Paxos values,
       // to which a lagging monitor's lines would still refer.
       windows.push(...windows.splice(0, 1))
-      takenCount += taken.size
+      takenCount += acceptedLines.size
       onProgress(takenCount)
     }
   } finally {

@@ -6,7 +6,7 @@ import type { TraceLine } from '../../src/trace/line.ts'
 
 const jsonText = (value: unknown): string => JSON.stringify(value)
 
-const isStart = (line: TraceLine | undefined): boolean =>
+const isProcessBoundary = (line: TraceLine | undefined): boolean =>
   line === undefined || (line.machine === 'election' && line.action === 'Restart')
 
 /** Whether the line leaves the monitor's state unchanged; it may still have sent a reply. */
@@ -22,20 +22,20 @@ export const whyStillValid = ({ kind, at, what }: Corruption, lines: readonly Tr
   const [previous, line, next] = [lines[at - 1], lines[at], lines[at + 1]]
   if (line === undefined) return null
   const nextOfMachine = lines.slice(at + 1).find(({ machine }) => machine === line.machine)
-  if (kind === 'drop' && (isStart(next) || isStart(nextOfMachine)))
+  if (kind === 'drop' && (isProcessBoundary(next) || isProcessBoundary(nextOfMachine)))
     return 'it is the last line of its process, which may have died before'
   if (kind === 'drop' && line.action.endsWith('Timeout') && nextOfMachine?.action === 'Restart')
     return 'a monitor may leave its quorum without a timeout'
-  if (kind === 'drop' && isStart(line) && jsonText(previous?.after) === jsonText(line.after))
+  if (kind === 'drop' && isProcessBoundary(line) && jsonText(previous?.after) === jsonText(line.after))
     return 'the process before it was in the state in which this one starts'
   if (
     kind === 'swap' &&
-    isStart(line) &&
+    isProcessBoundary(line) &&
     next !== undefined &&
     jsonText(next.before) === jsonText(next.after)
   )
     return 'the process before it ignores the message as well'
-  if (kind === 'swap' && isStart(next) && jsonText(line.before) === jsonText(line.after))
+  if (kind === 'swap' && isProcessBoundary(next) && jsonText(line.before) === jsonText(line.after))
     return 'the process after it ignores the message as well'
   if (
     kind === 'swap' &&

@@ -22,7 +22,7 @@ export interface CheckedTrace {
 const MONCLAVE = join(import.meta.dirname, '../../bin/monclave')
 
 /** Converts the checker's report for one state machine to a `Check`. `perNode` holds all lines, as in the files. */
-export const checkOf = (
+export const toCheck = (
   machine: Check['machine'],
   report: WalkReport,
   perNode: CheckedTrace['perNode'],

@@ -28,7 +28,7 @@ export interface Adapter<World> {
   /** A canonical text: two worlds have equal texts exactly when they are equal. */
   readonly textOf: (world: World) => string
   /** Applies a line to a world. With `mayAssumeLoss`, the model may assume that earlier messages were lost, which no trace shows. */
-  readonly accept: (world: World, line: TraceLine, hidden: boolean) => LineResult<World>
+  readonly accept: (world: World, line: TraceLine, mayAssumeLoss: boolean) => LineResult<World>
   /** The steps that the line's monitor can take in this world instead. */
   readonly successors: (world: World, line: TraceLine) => readonly Successor[]
   /** Called for every edge taken, in order. */
@@ -66,10 +66,10 @@ const SHOWN_CHARS_MAX = 400
 
 /** A short description of a line: its event, the fields of the state that it changed, and its output. */
 export const lineText = ({ node, n, action, args, before, after, out }: TraceLine): string => {
-  const [was, is] = [before, after].map((fields) => (name: string) => JSON.stringify(fields[name]))
+  const [oldText, newText] = [before, after].map((fields) => (name: string) => JSON.stringify(fields[name]))
   const changed = Object.keys(after)
-    .filter((name) => was?.(name) !== is?.(name))
-    .map((name) => `${name} ${was?.(name) ?? ''} -> ${is?.(name) ?? ''}`)
+    .filter((name) => oldText?.(name) !== newText?.(name))
+    .map((name) => `${name} ${oldText?.(name) ?? ''} -> ${newText?.(name) ?? ''}`)
   const sent = out.map((item) => JSON.stringify(item))
   return [
     `${node}#${n} ${action} ${JSON.stringify(args)}`,
@@ -101,13 +101,13 @@ const takeLine = <World>(
   adapter: Adapter<World>,
   candidates: readonly World[],
   line: TraceLine,
-  hidden: boolean,
+  mayAssumeLoss: boolean,
 ): Step<World> => {
   const next: World[] = []
   let reason = 'no candidate'
   let fieldCount = 0
   for (const world of candidates) {
-    const result = adapter.accept(world, line, hidden)
+    const result = adapter.accept(world, line, mayAssumeLoss)
     if (result._tag === 'OutOfModel') return { _tag: 'OutOfModel', reason: result.reason }
     if (result._tag === 'Rejects') reason = result.reason
     else {
@@ -134,7 +134,7 @@ export const walk = <World>(
 ): WalkReport => {
   const startedMs = performance.now()
   let candidates: readonly World[] = [adapter.initial]
-  const at = perNode.map(() => 0)
+  const positions = perNode.map(() => 0)
   const taken: TraceLine[] = []
   const actionCount = new Map<string, number>()
   const sizes = new Map<number, number>([[1, 1]])
@@ -175,10 +175,10 @@ export const walk = <World>(
     ...[...reasons].map(([line, reason]) => `  ${lineText(line)}\n    ${reason}`),
   ]
 
-  const advance = (node: number, hidden: boolean): 'taken' | 'not' | 'outOfModel' => {
-    const line = perNode[node]?.[at[node] ?? 0]
+  const advance = (node: number, mayAssumeLoss: boolean): 'taken' | 'not' | 'outOfModel' => {
+    const line = perNode[node]?.[positions[node] ?? 0]
     if (line === undefined) return 'not'
-    const step = takeLine(adapter, candidates, line, hidden)
+    const step = takeLine(adapter, candidates, line, mayAssumeLoss)
     if (step._tag !== 'Taken') {
       // When a trace leaves the model, only the line that does so is reported.
       if (step._tag === 'OutOfModel') reasons.clear()
@@ -187,7 +187,7 @@ export const walk = <World>(
     }
     candidates = step.candidates
     fieldCount += step.fieldCount
-    at[node] = expectDefined(at[node], 'a position') + 1
+    positions[node] = expectDefined(positions[node], 'a position') + 1
     taken.push(line)
     if (line.machine === adapter.machine)
       actionCount.set(line.action, (actionCount.get(line.action) ?? 0) + 1)
@@ -197,16 +197,16 @@ export const walk = <World>(
 
   while (taken.length < total) {
     reasons = new Map()
-    let moved = false
-    for (const hidden of [false, true]) {
-      for (let node = 0; node < perNode.length && !moved; node++) {
-        const outcome = advance(node, hidden)
+    let hasAdvanced = false
+    for (const mayAssumeLoss of [false, true]) {
+      for (let node = 0; node < perNode.length && !hasAdvanced; node++) {
+        const outcome = advance(node, mayAssumeLoss)
         if (outcome === 'outOfModel') return report('outOfModel', explainFailure())
-        moved = outcome === 'taken'
+        hasAdvanced = outcome === 'taken'
       }
-      if (moved) break
+      if (hasAdvanced) break
     }
-    if (!moved) return report('violates', explainFailure())
+    if (!hasAdvanced) return report('violates', explainFailure())
   }
   reasons = new Map()
   return report('conforms', [])

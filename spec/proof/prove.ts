@@ -14,11 +14,11 @@ import { parseArgs } from 'node:util'
 import * as E from 'fp-ts/lib/Either.js'
 import * as t from 'io-ts'
 import {
-  ACCEPTED,
+  ACCEPTED_FILE,
   type Bug,
   hashesOf,
   hasTheorems,
-  placeOf,
+  findLemma,
   PROOFS,
   readSources,
   type Sources,
@@ -50,7 +50,7 @@ interface Run {
 }
 
 /** Copies the sources into one directory, so that tlapm checks exactly the texts whose hashes are recorded. */
-const copy = (name: string, sources: Sources): string => {
+const copySources = (name: string, sources: Sources): string => {
   const directory = join(CACHE, name)
   mkdirSync(directory, { recursive: true })
   for (const [path, text] of sources) writeFileSync(join(directory, basename(path)), text)
@@ -58,7 +58,7 @@ const copy = (name: string, sources: Sources): string => {
 }
 
 /** Checks lines `first` to `last` of a module, or all if both are 0. In toolbox mode, tlapm prints `@!!key:value` lines for each step. */
-const tlapm = async (directory: string, path: string, first = 0, last = 0): Promise<Run> => {
+const runTlapm = async (directory: string, path: string, first = 0, last = 0): Promise<Run> => {
   const file = basename(path)
   const limits = ['--stretch', options.stretch, '--threads', options.threads]
   const child = spawn(
@@ -71,10 +71,10 @@ const tlapm = async (directory: string, path: string, first = 0, last = 0): Prom
       env: { OCAMLRUNPARAM: 's=4M,o=400', ...process.env },
     },
   )
-  const ended = new Promise<number | null>((done) => child.on('close', done))
+  const exitCodePromise = new Promise<number | null>((done) => child.on('close', done))
   const output: string[] = []
   const block = new Map<string, string>()
-  const proved = new Set<string | undefined>()
+  const provedIds = new Set<string | undefined>()
   const failedLines = new Set<number>()
   for await (const line of createInterface(child.stderr)) {
     output.push(line)
@@ -82,34 +82,34 @@ const tlapm = async (directory: string, path: string, first = 0, last = 0): Prom
     block.set(key, value)
     if (key !== 'status') continue
     if (value === 'failed') failedLines.add(Number.parseInt(block.get('loc') ?? '', 10))
-    if ((value === 'proved' || value === 'trivial') && !proved.has(block.get('id'))) {
-      proved.add(block.get('id'))
-      if (proved.size % PROGRESS_EVERY === 0)
-        process.stdout.write(`     ${file}: ${proved.size} of ${block.get('count') ?? '?'}\n`)
+    if ((value === 'proved' || value === 'trivial') && !provedIds.has(block.get('id'))) {
+      provedIds.add(block.get('id'))
+      if (provedIds.size % PROGRESS_EVERY === 0)
+        process.stdout.write(`     ${file}: ${provedIds.size} of ${block.get('count') ?? '?'}\n`)
     }
   }
   const log = join(directory, `${file}.log`)
   writeFileSync(log, output.join('\n'))
-  return { exitCode: await ended, provedCount: proved.size, failedLines: [...failedLines], log }
+  return { exitCode: await exitCodePromise, provedCount: provedIds.size, failedLines: [...failedLines], log }
 }
 
-const report = (isRight: boolean, text: string): boolean => {
-  process.stdout.write(`${isRight ? 'ok  ' : 'FAIL'} ${text}\n`)
-  return isRight
+const report = (isOk: boolean, text: string): boolean => {
+  process.stdout.write(`${isOk ? 'ok  ' : 'FAIL'} ${text}\n`)
+  return isOk
 }
 
 /** Proves a module unless it is unchanged since its last proof. tlapm does not cache its checks of cited facts, most of its work. */
-const isProved = async (directory: string, path: string): Promise<boolean> => {
+const proveModule = async (directory: string, path: string): Promise<boolean> => {
   const files = [...readSources([basename(path, '.tla')]).keys()].map((file) =>
     join(directory, basename(file)),
   )
   const texts = files.map((file) => readFileSync(file, 'utf8')).join('')
-  const proved = join(directory, `${basename(path)}.proved`)
-  if (existsSync(proved) && readFileSync(proved, 'utf8') === texts)
+  const cacheFile = join(directory, `${basename(path)}.proved`)
+  if (existsSync(cacheFile) && readFileSync(cacheFile, 'utf8') === texts)
     return report(true, `spec/${path}: unchanged since it was proved`)
-  const run = await tlapm(directory, path)
+  const run = await runTlapm(directory, path)
   if (run.exitCode === 0 && run.provedCount > 0) {
-    writeFileSync(proved, texts)
+    writeFileSync(cacheFile, texts)
     return report(true, `spec/${path}: ${run.provedCount} obligations`)
   }
   const why =
@@ -119,29 +119,29 @@ const isProved = async (directory: string, path: string): Promise<boolean> => {
   return report(false, `spec/${path}: ${why}; see ${run.log}`)
 }
 
-const failsWith = async (sources: Sources, { id, lemma }: Bug): Promise<boolean> => {
-  const place = placeOf(sources, lemma)
+const failsWithBug = async (sources: Sources, { id, lemma }: Bug): Promise<boolean> => {
+  const place = findLemma(sources, lemma)
   if (place === undefined) return report(false, `${id}: there is no lemma ${lemma}`)
-  const directory = copy(id, withBug(sources, id))
+  const directory = copySources(id, withBug(sources, id))
   // The steps that do not depend on the bug need no second check.
   cpSync(join(CACHE, 'proofs', '.tlacache'), join(directory, '.tlacache'), { recursive: true })
-  const run = await tlapm(directory, place.path, place.first, place.last)
+  const run = await runTlapm(directory, place.path, place.first, place.last)
   return run.exitCode === STEP_FAILED
     ? report(true, `with the bug ${id}, ${lemma} fails in line ${run.failedLines.join(', ')}`)
     : report(false, `with the bug ${id}, a step of ${lemma} must fail, but none did; see ${run.log}`)
 }
 
 /** Writes the hashes of `sources` to accepted.json, and keeps the hashes that are recorded for the other proofs. */
-const record = (sources: Sources): void => {
-  const present = readSources()
-  const before = t.record(t.string, t.string).decode(JSON.parse(readFileSync(ACCEPTED, 'utf8')))
-  const hashes = Object.entries({ ...(E.isRight(before) ? before.right : {}), ...hashesOf(sources) })
-    .filter(([path]) => present.has(path))
+const recordHashes = (sources: Sources): void => {
+  const allSources = readSources()
+  const oldHashes = t.record(t.string, t.string).decode(JSON.parse(readFileSync(ACCEPTED_FILE, 'utf8')))
+  const hashes = Object.entries({ ...(E.isRight(oldHashes) ? oldHashes.right : {}), ...hashesOf(sources) })
+    .filter(([path]) => allSources.has(path))
     .sort(([a], [b]) => (a < b ? -1 : 1))
-  writeFileSync(ACCEPTED, `${JSON.stringify(Object.fromEntries(hashes), undefined, 2)}\n`)
+  writeFileSync(ACCEPTED_FILE, `${JSON.stringify(Object.fromEntries(hashes), undefined, 2)}\n`)
 }
 
-const isAccepted = async (name: string): Promise<boolean> => {
+const checkAndRecordProof = async (name: string): Promise<boolean> => {
   const proof = PROOFS[name]
   if (proof === undefined)
     return report(false, `there is no proof ${name}; choose one of ${Object.keys(PROOFS).join(', ')}`)
@@ -151,14 +151,14 @@ const isAccepted = async (name: string): Promise<boolean> => {
   )
   if (unproved.length > 0)
     return report(false, `a proof may take nothing for granted: ${unproved.join('; ')}`)
-  const directory = copy('proofs', sources)
+  const directory = copySources('proofs', sources)
   const results: boolean[] = []
-  for (const [path, text] of sources) if (hasTheorems(text)) results.push(await isProved(directory, path))
+  for (const [path, text] of sources) if (hasTheorems(text)) results.push(await proveModule(directory, path))
   // A proof that fails anyway says nothing about a bug.
   if (results.includes(false)) return false
-  for (const bug of proof.bugs) results.push(await failsWith(sources, bug))
+  for (const bug of proof.bugs) results.push(await failsWithBug(sources, bug))
   if (results.includes(false)) return false
-  record(sources)
+  recordHashes(sources)
   return report(true, `the proof of ${name} is accepted, and recorded in spec/proof/accepted.json`)
 }
 
@@ -170,12 +170,12 @@ const main = async (): Promise<boolean> => {
     const sources = readSources([options.module])
     const path = `proof/${options.module}.tla`
     return sources.has(path)
-      ? isProved(copy('proofs', sources), path)
+      ? proveModule(copySources('proofs', sources), path)
       : report(false, `there is no spec/${path}`)
   }
   const results: boolean[] = []
   for (const name of options.proof === undefined ? Object.keys(PROOFS) : [options.proof])
-    results.push(await isAccepted(name))
+    results.push(await checkAndRecordProof(name))
   return !results.includes(false)
 }
 

@@ -7,7 +7,7 @@ import { basename, join } from 'node:path'
 export type Sources = ReadonlyMap<string, string>
 
 export const SPEC = join(import.meta.dirname, '..')
-export const ACCEPTED = join(import.meta.dirname, 'accepted.json')
+export const ACCEPTED_FILE = join(import.meta.dirname, 'accepted.json')
 
 /** The only assumptions that a proof may use; docs/verification.md states them. */
 const ASSUMPTIONS = ['Assumptions', 'ReadersAreMonitors', 'PaxosAssumptions']
@@ -57,10 +57,10 @@ export const readSources = (modules = proofModules()): Sources => {
     const path = [`proof/${name}.tla`, `${name}.tla`].find((file) => existsSync(join(SPEC, file)))
     if (path === undefined || sources.has(path)) return
     const text = readFileSync(join(SPEC, path), 'utf8')
-    for (const [, list, one] of withoutComments(text).matchAll(
+    for (const [, list, instance] of withoutComments(text).matchAll(
       /\bEXTENDS\s+(\w+(?:\s*,\s*\w+)*)|\bINSTANCE\s+(\w+)/g,
     ))
-      for (const other of (list ?? one ?? '').split(',')) add(other.trim())
+      for (const other of (list ?? instance ?? '').split(',')) add(other.trim())
     sources.set(path, text)
   }
   modules.forEach(add)
@@ -74,12 +74,12 @@ export const hasTheorems = (text: string): boolean =>
 export const unprovedIn = (text: string): readonly string[] => {
   const code = withoutComments(text)
   const count = (pattern: RegExp): number => code.match(pattern)?.length ?? 0
-  const named = [...code.matchAll(/\bASSUME\s+(\w+)\s*==/g)].map(([, name = '']) => name)
+  const assumptionNames = [...code.matchAll(/\bASSUME\s+(\w+)\s*==/g)].map(([, name = '']) => name)
   // Every other ASSUME begins the hypotheses of a lemma or step, which PROVE ends.
-  const hasUnnamed = count(/\bASSUME\b/g) > named.length + count(/\bPROVE\b/g)
+  const hasUnnamed = count(/\bASSUME\b/g) > assumptionNames.length + count(/\bPROVE\b/g)
   return [
     ...(code.match(/\b(OMITTED|AXIOM|ASSUMPTION)\b/g) ?? []),
-    ...named.filter((name) => !ASSUMPTIONS.includes(name)).map((name) => `the assumption ${name}`),
+    ...assumptionNames.filter((name) => !ASSUMPTIONS.includes(name)).map((name) => `the assumption ${name}`),
     ...(hasUnnamed ? ['an assumption without a name'] : []),
   ]
 }
@@ -89,7 +89,7 @@ export const hashesOf = (sources: Sources): Readonly<Record<string, string>> =>
     [...sources].map(([path, text]) => [path, createHash('sha256').update(text).digest('hex')]),
   )
 
-export interface Place {
+export interface LemmaLocation {
   readonly path: string
   /** The first and last line number, counted from 1. */
   readonly first: number
@@ -97,7 +97,7 @@ export interface Place {
 }
 
 /** Finds the file and line range of a lemma and its proof, which ends at the next empty line. */
-export const placeOf = (sources: Sources, lemma: string): Place | undefined => {
+export const findLemma = (sources: Sources, lemma: string): LemmaLocation | undefined => {
   for (const [path, text] of sources) {
     const lines = [...text.split('\n'), '']
     const at = lines.findIndex((line) => line.startsWith(`LEMMA ${lemma} ==`))

@@ -80,6 +80,6 @@ const restoreFullBlocks = (key: Buffer, encrypted: Buffer): Buffer => {
   const lastBlockStart = encrypted.length + missing - BLOCK_BYTES
   const decipher = createDecipheriv('aes-256-ecb', key, null)
   decipher.setAutoPadding(false)
-  const before = decipher.update(encrypted.subarray(lastBlockStart - BLOCK_BYTES, lastBlockStart))
-  return swapLastTwoBlocks(Buffer.concat([encrypted, before.subarray(-missing)]))
+  const previousBlock = decipher.update(encrypted.subarray(lastBlockStart - BLOCK_BYTES, lastBlockStart))
+  return swapLastTwoBlocks(Buffer.concat([encrypted, previousBlock.subarray(-missing)]))
 }

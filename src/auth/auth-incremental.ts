@@ -26,7 +26,7 @@ export type AuthChange =
   | { readonly _tag: 'Keys'; readonly change: KeyServerIncremental }
 
 /** Converts a change to the record that is committed. */
-export const incrementalOf = (change: AuthChange): AuthIncremental =>
+export const toAuthIncremental = (change: AuthChange): AuthIncremental =>
   change._tag === 'GlobalId'
     ? change
     : {
@@ -36,7 +36,7 @@ export const incrementalOf = (change: AuthChange): AuthIncremental =>
       }
 
 /** Decodes the key server change in the data of an AuthData record. */
-export const keyServerIncrementalOf = (data: Buffer): ReturnType<typeof decodeFrom<KeyServerIncremental>> =>
+export const decodeAuthData = (data: Buffer): ReturnType<typeof decodeFrom<KeyServerIncremental>> =>
   decodeFrom(decodeKeyServerIncremental, data)
 
 export const encodeAuthIncremental = (w: Writer, incremental: AuthIncremental): void =>

@@ -347,9 +347,9 @@ const sharedSecretOf =
     const service = entityTypeName(serviceId)
     if (secretId !== SECRET_ID_SHARED)
       return E.left(`key ${secretId} of service ${service}, not with the key that all monitors share`)
-    const shared = serviceId === ENTITY_TYPE.mon ? monKeyOf(keys, options) : undefined
-    return shared !== undefined && isUsableKey(shared)
-      ? E.right(shared)
+    const sharedKey = serviceId === ENTITY_TYPE.mon ? monKeyOf(keys, options) : undefined
+    return sharedKey !== undefined && isUsableKey(sharedKey)
+      ? E.right(sharedKey)
       : E.left(`the shared key of service ${service}, which this monitor does not have`)
   }
 

@@ -15,7 +15,7 @@ import {
   type AuthIncremental,
   decodeAuthIncremental,
   encodeAuthIncremental,
-  keyServerIncrementalOf,
+  decodeAuthData,
 } from './auth-incremental.ts'
 import {
   applyKeyServerIncrementals,
@@ -82,7 +82,7 @@ export const applyAuthVersions = (
         maxGlobalId = incremental.maxGlobalId
         continue
       }
-      const change = keyServerIncrementalOf(unshare(incremental.data))
+      const change = decodeAuthData(unshare(incremental.data))
       if (E.isLeft(change)) return change
       changes.push(change.right)
     }

@@ -61,7 +61,7 @@ export const seal = (key: CryptoKey, usage: Usage, body: (w: Writer) => void): B
   invariant(isUsableKey(key), `crypto key of type ${key.type} cannot encrypt`)
   const plaintext = encodeEnvelope(body)
   return key.type === CRYPTO_TYPE.aes256k
-    ? encryptAes256k(key.secret, usage, confounderOf(key, usage, plaintext), plaintext)
+    ? encryptAes256k(key.secret, usage, deriveConfounder(key, usage, plaintext), plaintext)
     : encryptAes(key.secret, plaintext)
 }
 
@@ -79,7 +79,7 @@ const encryptAes = (secret: Buffer, plaintext: Buffer): Buffer => {
 
 // Derives the confounder from the secret and the plaintext, where Ceph uses random bytes. The result is still unpredictable without the
 // secret, and differs for different plaintexts.
-const confounderOf = ({ secret }: CryptoKey, usage: Usage, plaintext: Buffer): Buffer =>
+const deriveConfounder = ({ secret }: CryptoKey, usage: Usage, plaintext: Buffer): Buffer =>
   createHmac('sha256', secret)
     .update(Buffer.of(usage))
     .update(plaintext)

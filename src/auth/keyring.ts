@@ -104,8 +104,8 @@ function* parseText(text: string): Work<E.Either<KeyringError, KeyMap>> {
     const lineNumber = nextLineNumber
     nextLineNumber += line.split('\n').length
     const joinedLine = line.replace(CONTINUATION, '')
-    const comment = indexOfUnescaped(joinedLine, '#;')
-    const content = (comment < 0 ? joinedLine : joinedLine.slice(0, comment)).trimEnd()
+    const commentStart = indexOfUnescaped(joinedLine, '#;')
+    const content = (commentStart < 0 ? joinedLine : joinedLine.slice(0, commentStart)).trimEnd()
     if (content === '') continue
     if (index === lines.length - 1) return keyringError('cannot parse buffer')
     const next: E.Either<KeyringError, CurrentSection> = readLine(content, current, sections)
@@ -150,17 +150,17 @@ const readHeading = (
 }
 
 const readSetting = (section: Section, name: string, raw: string): E.Either<KeyringError, Section> => {
-  const type = unescapeText(name).replaceAll(/[\s_]+/g, ' ')
+  const settingName = unescapeText(name).replaceAll(/[\s_]+/g, ' ')
   const value = readValue(raw)
   if (value === undefined) return keyringError('cannot parse buffer')
   const errorPrefix = `error setting modifier for [${printEntityName(section.name)}]`
-  if (type === 'auid') return E.right(section)
-  if (type === 'key' || type === 'pending key') {
+  if (settingName === 'auid') return E.right(section)
+  if (settingName === 'key' || settingName === 'pending key') {
     const key = parseCryptoKey(value)
-    if (key === undefined) return keyringError(`${errorPrefix} type=${type}`)
-    return E.right({ ...section, [type === 'key' ? 'key' : 'pendingKey']: key, isSet: true })
+    if (key === undefined) return keyringError(`${errorPrefix} type=${settingName}`)
+    return E.right({ ...section, [settingName === 'key' ? 'key' : 'pendingKey']: key, isSet: true })
   }
-  const service = /^caps (.+)$/.exec(type)?.[1]
+  const service = /^caps (.+)$/.exec(settingName)?.[1]
   if (service === undefined) return keyringError(`${errorPrefix}: neither its key nor its capabilities`)
   section.caps.set(service, capsBytes(value))
   return E.right({ ...section, isSet: true })

@@ -60,7 +60,9 @@ export const startLogin = (
   if (E.isLeft(hello))
     return refuse(server, refusal('Malformed', AUTH_ERRNO.EINVAL, 'truncated entity name or global_id'))
   const { methods, entityName } = hello.right
-  const method = methodsForType(server.options, entityName.type).find((wanted) => methods.includes(wanted))
+  const method = methodsForType(server.options, entityName.type).find((allowedMethod) =>
+    methods.includes(allowedMethod),
+  )
   if (method === undefined) {
     const why = `none of the methods ${methods.slice(0, METHODS_SHOWN_MAX).join()} is allowed`
     return refuse(server, refusal('MethodNotAllowed', AUTH_ERRNO.EOPNOTSUPP, why), entityName)

@@ -49,8 +49,8 @@ export interface MAuthOutcome {
 }
 
 const EMPTY_BUFFER = Buffer.alloc(0)
-const errorOutcome = (...what: Parameters<typeof refusal>): MAuthOutcome =>
-  refusalOutcome(refusal(...what), EMPTY_BUFFER)
+const errorOutcome = (...refusalArgs: Parameters<typeof refusal>): MAuthOutcome =>
+  refusalOutcome(refusal(...refusalArgs), EMPTY_BUFFER)
 const refusalOutcome = (refused: Refusal, payload: Buffer): MAuthOutcome => ({
   result: refused.result,
   payload,
@@ -134,19 +134,19 @@ const fetchRotatingKeys = ({ entityName, proved }: AuthIdentity, { keys }: MAuth
   const auth = entryOf(keys.data.secrets, entityName)
   // Prefer the key that the session authenticated with: a daemon that has used its pending key no longer has its old key.
   const key = auth !== undefined && proved !== undefined && isKeyOf(auth, proved.key) ? proved.key : auth?.key
-  const rotating = keys.data.rotating.get(entityName.type)
-  const canSendKeys = key !== undefined && isUsableKey(key) && rotating !== undefined
+  const rotatingSecrets = keys.data.rotating.get(entityName.type)
+  const canSendKeys = key !== undefined && isUsableKey(key) && rotatingSecrets !== undefined
   const payload = toBytes((w) => {
     encodeResponseHeader(w, { requestType: CEPHX_GET_ROTATING_KEY, status: 0 })
     if (canSendKeys)
-      writeSealedBlob(w, key, USAGE.rotatingSecrets, (body) => encodeRotatingSecrets(body, rotating))
+      writeSealedBlob(w, key, USAGE.rotatingSecrets, (body) => encodeRotatingSecrets(body, rotatingSecrets))
   })
   if (canSendKeys) return { result: 0, payload }
-  const why = refusalOfRotatingKey(key, rotating !== undefined)
+  const why = rotatingKeyRefusal(key, rotatingSecrets !== undefined)
   return refusalOutcome(why, payload)
 }
 
-const refusalOfRotatingKey = (key: CryptoKey | undefined, hasService: boolean): Refusal => {
+const rotatingKeyRefusal = (key: CryptoKey | undefined, hasService: boolean): Refusal => {
   if (!hasService) return refusal('NoServiceKeys', AUTH_ERRNO.EACCES, 'its entity type has no rotating keys')
   return key === undefined
     ? refusal('UnknownEntity', AUTH_ERRNO.EACCES, 'no rotating keys: the entity no longer exists')

@@ -87,9 +87,9 @@ export const pickConMode = (
   options: AuthOptions,
   peerType: number,
   method: number,
-  preferred: readonly number[],
+  preferredModes: readonly number[],
 ): number | undefined => {
   const { modes } = advertisedMethodsAndModes(options, peerType)
-  const allowed = method === AUTH_METHOD.none ? modes.filter((mode) => mode === CON_MODE.crc) : modes
-  return preferred.find((mode) => allowed.includes(mode))
+  const allowedModes = method === AUTH_METHOD.none ? modes.filter((mode) => mode === CON_MODE.crc) : modes
+  return preferredModes.find((mode) => allowedModes.includes(mode))
 }

@@ -88,11 +88,11 @@ const withNewSecret = (
   generate: (id: bigint) => CryptoKey,
 ): RotatingSecrets => {
   const keys = secretsOldestFirst(rotating)
-  const newest = keys.at(-1)?.[1].expiration
-  const base = newest === undefined ? now : laterOf(addSeconds(now, ttlSeconds), newest)
+  const newestExpiration = keys.at(-1)?.[1].expiration
+  const base = newestExpiration === undefined ? now : laterOf(addSeconds(now, ttlSeconds), newestExpiration)
   const id = rotating.maxId + 1n
-  const added = [id, { key: generate(id), expiration: addSeconds(base, ttlSeconds) }] as const
-  return { secrets: new Map([...keys, added].slice(-KEY_ROTATE_NUM)), maxId: id }
+  const newEntry = [id, { key: generate(id), expiration: addSeconds(base, ttlSeconds) }] as const
+  return { secrets: new Map([...keys, newEntry].slice(-KEY_ROTATE_NUM)), maxId: id }
 }
 
 const laterOf = (a: Utime, b: Utime): Utime => (compareUtime(a, b) >= 0 ? a : b)

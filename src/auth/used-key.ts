@@ -18,7 +18,7 @@ interface UsedKey {
 /** The keys that entities have logged in with, indexed by `entityNameKey`. */
 export type UsedKeys = ReadonlyMap<string, UsedKey>
 
-export const usedKeysOf = (used: Iterable<UsedKey>): UsedKeys =>
+export const indexUsedKeys = (used: Iterable<UsedKey>): UsedKeys =>
   new Map([...used].map((usedKey) => [entityNameKey(usedKey.name), usedKey]))
 
 const isPending = (auth: EntityAuth | undefined, key: CryptoKey): auth is EntityAuth => {

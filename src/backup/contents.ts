@@ -23,14 +23,14 @@ export interface StoreContents {
   readonly maxGlobalId: bigint
 }
 
-export const contentsOf = (store: StoreView): StoreContents => {
+export const readStoreContents = (store: StoreView): StoreContents => {
   const monmap = getOrThrow(loadMonmap(store))
   const { keys, maxGlobalId } = readAuth({ store }, INITIAL_AUTH_STATE)
-  const fsMap = store.get('mdsmap', store.u64('mdsmap', 'last_committed').toString())
+  const encodedFsMap = store.get('mdsmap', store.u64('mdsmap', 'last_committed').toString())
   return {
     monmap,
     osdmap: readOsdmap({ store }, INITIAL_OSDMAP_STATE).map,
-    fsMap: fsMap === undefined ? undefined : E.getOrElseW(() => undefined)(readFsMap(fsMap)),
+    fsMap: encodedFsMap === undefined ? undefined : E.getOrElseW(() => undefined)(readFsMap(encodedFsMap)),
     keys,
     maxGlobalId,
   }
@@ -44,7 +44,8 @@ export const readVerifiedContents = (store: StoreView, name: string): StoreConte
   try {
     const entries = store.after(undefined)
     while (entries.next().done !== true);
-    if (!isSyncIncomplete(store) && store.u64(PAXOS_PREFIX, 'last_committed') > 0n) return contentsOf(store)
+    if (!isSyncIncomplete(store) && store.u64(PAXOS_PREFIX, 'last_committed') > 0n)
+      return readStoreContents(store)
   } catch (error) {
     return rethrowWithPrefix(`${name} is damaged`)(error)
   }

@@ -44,15 +44,16 @@ export const queryMdsDaemons = async (
 const RANKS_MAX = 256
 
 /** Parses the values of --ranks into a map from file system name to rank count. */
-const parseRanks = (map: FsMap, given: readonly string[]): ReadonlyMap<string, number> =>
+const parseRanks = (map: FsMap, rankArguments: readonly string[]): ReadonlyMap<string, number> =>
   new Map(
-    given.map((text) => {
+    rankArguments.map((text) => {
       const [, name = '', digits] = /^([^=]+)=(\d+)$/.exec(text) ?? []
-      const all = [...map.filesystems.values()].map(({ mdsMap }) => mdsMap)
-      const storedRankCount = all.find(({ fsName }) => fsName === name)?.in.size
+      const mdsMaps = [...map.filesystems.values()].map(({ mdsMap }) => mdsMap)
+      const storedRankCount = mdsMaps.find(({ fsName }) => fsName === name)?.in.size
       if (storedRankCount !== undefined && Number(digits) >= storedRankCount && Number(digits) <= RANKS_MAX)
         return [name, Number(digits)]
-      const storedCounts = all.map((one) => `${one.fsName}=${one.in.size}`).join(' ') || 'no file system'
+      const storedCounts =
+        mdsMaps.map((mdsMap) => `${mdsMap.fsName}=${mdsMap.in.size}`).join(' ') || 'no file system'
       throw new Error(
         `--ranks ${text}: expected NAME=COUNT, with COUNT from the store's rank count (${storedCounts}) to ${RANKS_MAX}`,
       )
@@ -94,12 +95,12 @@ const withRanks = (map: FsMap, fs: Filesystem, count: number): FsMap => {
 
 /** Returns the pools that have a `cephfs` application tag for `use`, but that no file system in the fsmap uses. */
 const orphanedPools = (map: FsMap, osdmap: OsdMap, use: 'metadata' | 'data') => {
-  const used = new Set(
+  const usedPools = new Set(
     [...map.filesystems.values()].flatMap(({ mdsMap }) => [mdsMap.metadataPool, ...mdsMap.dataPools]),
   )
   return [...osdmap.pools].flatMap(([id, { applicationMetadata }]) => {
     const fs = applicationMetadata.get('cephfs')?.get(use)
-    return fs === undefined || used.has(id) ? [] : [{ fs, pool: osdmap.poolNames.get(id) ?? '' }]
+    return fs === undefined || usedPools.has(id) ? [] : [{ fs, pool: osdmap.poolNames.get(id) ?? '' }]
   })
 }
 
@@ -108,20 +109,20 @@ const orphanedPoolWarnings = (map: FsMap, osdmap: OsdMap): readonly string[] => 
   const notes = metadata.map(({ fs, pool }) => {
     const dataPoolNames = data.filter((one) => one.fs === fs).map((one) => one.pool)
     const name = shellQuote(fs)
-    const first = dataPoolNames.length === 1 ? shellQuote(dataPoolNames.join()) : 'FIRST_DATA_POOL'
-    const others =
+    const firstDataPool = dataPoolNames.length === 1 ? shellQuote(dataPoolNames.join()) : 'FIRST_DATA_POOL'
+    const addPoolsHint =
       dataPoolNames.length > 1
         ? `; ceph fs add_data_pool ${name} POOL, for each other data pool among ${dataPoolNames.map(shellQuote).join(', ')}`
         : ''
     return (
       `${fs} has pools, but is not in the fsmap. Unless you removed this file system, and if it had one active MDS, run: ` +
-      `ceph fs new ${name} ${shellQuote(pool)} ${first} --force --recover${others}; ceph fs set ${name} joinable true. Without --recover, the file system is emptied`
+      `ceph fs new ${name} ${shellQuote(pool)} ${firstDataPool} --force --recover${addPoolsHint}; ceph fs set ${name} joinable true. Without --recover, the file system is emptied`
     )
   })
-  const added = data.filter(({ fs }) => !metadata.some((one) => one.fs === fs))
+  const addedDataPools = data.filter(({ fs }) => !metadata.some((one) => one.fs === fs))
   return [
     ...notes,
-    ...added.map(
+    ...addedDataPools.map(
       ({ fs, pool }) =>
         `pool ${pool} is tagged for ${fs}, but is not in the fsmap. Unless you removed the pool from the file system, run: ceph fs add_data_pool ${shellQuote(fs)} ${shellQuote(pool)}`,
     ),
@@ -133,22 +134,22 @@ const orphanedPoolWarnings = (map: FsMap, osdmap: OsdMap): readonly string[] => 
  * because an earlier restore may have found more ranks.
  */
 export const reconcileFsMap = (
-  old: FsMap,
+  oldMap: FsMap,
   osdmap: OsdMap,
-  running: readonly RunningMds[],
+  runningDaemons: readonly RunningMds[],
   givenRanks: readonly string[],
   others: readonly FsMap[] = [],
 ): { readonly map: FsMap; readonly notes: readonly string[] } => {
-  const given = parseRanks(old, givenRanks)
-  const strayCount = orphanedPools(old, osdmap, 'metadata').length
-  const daemonsWithRank = running.filter(({ whoami }) => whoami >= 0)
+  const givenRankCounts = parseRanks(oldMap, givenRanks)
+  const orphanedFsCount = orphanedPools(oldMap, osdmap, 'metadata').length
+  const daemonsWithRank = runningDaemons.filter(({ whoami }) => whoami >= 0)
   const notes: string[] = []
   // Remove the daemons that are standbys in the old fsmap but hold a rank now: an MDS must respawn to become a standby again.
   let map = daemonsWithRank
     .map(({ gid }) => gid)
-    .filter((gid) => old.standbyDaemons.has(gid))
-    .reduce(withoutDaemon, old)
-  for (const { fscid, mdsMap, mirrorInfo } of old.filesystems.values()) {
+    .filter((gid) => oldMap.standbyDaemons.has(gid))
+    .reduce(withoutDaemon, oldMap)
+  for (const { fscid, mdsMap, mirrorInfo } of oldMap.filesystems.values()) {
     const { fsName, metadataPool, mdsInfo } = mdsMap
     const dataPools = mdsMap.dataPools.filter((pool) => osdmap.pools.has(pool))
     if (!osdmap.pools.has(metadataPool) || dataPools[0] !== mdsMap.dataPools[0]) {
@@ -157,15 +158,15 @@ export const reconcileFsMap = (
       continue
     }
     const fs = { fscid, mirrorInfo, mdsMap: { ...mdsMap, dataPools } }
-    const isOnlyFilesystem = old.filesystems.size + strayCount === 1
+    const isOnlyFilesystem = oldMap.filesystems.size + orphanedFsCount === 1
     const runningRankCounts = daemonsWithRank
       .filter(({ fs_name: name }) => isOnlyFilesystem || name === fsName)
       .map(({ whoami }) => whoami + 1)
     const laterRankCounts = others
-      .flatMap(({ epoch, filesystems }) => (epoch > old.epoch ? [...filesystems.values()] : []))
+      .flatMap(({ epoch, filesystems }) => (epoch > oldMap.epoch ? [...filesystems.values()] : []))
       .flatMap((one) => (one.mdsMap.metadataPool === metadataPool ? [one.mdsMap.in.size] : []))
     const count = Math.max(
-      given.get(fsName) ?? Math.max(mdsMap.in.size, ...laterRankCounts),
+      givenRankCounts.get(fsName) ?? Math.max(mdsMap.in.size, ...laterRankCounts),
       ...runningRankCounts,
     )
     const hasMoreRanks = count > mdsMap.in.size
@@ -177,6 +178,6 @@ export const reconcileFsMap = (
         `If the file system had more ranks when the monitors were lost, add --ranks ${shellQuote(`${fsName}=COUNT`)}; otherwise the files of the missing ranks are lost`,
     )
   }
-  const nextFilesystemId = map.nextFilesystemId + BigInt(strayCount)
+  const nextFilesystemId = map.nextFilesystemId + BigInt(orphanedFsCount)
   return { map: { ...map, nextFilesystemId }, notes: [...notes, ...orphanedPoolWarnings(map, osdmap)] }
 }

@@ -33,11 +33,11 @@ export const syncTree = async (directory: string): Promise<void> => {
 
 /** Like `mkdir -p`, but durable: fsyncs the parent of each directory that it creates. */
 export const makeDirectory = async (directory: string, mode: number): Promise<void> => {
-  const first = await fs.mkdir(resolve(directory), { recursive: true, mode })
-  if (first === undefined) return
+  const firstCreatedPath = await fs.mkdir(resolve(directory), { recursive: true, mode })
+  if (firstCreatedPath === undefined) return
   for (
     let createdDirectory = resolve(directory);
-    createdDirectory.length >= first.length;
+    createdDirectory.length >= firstCreatedPath.length;
     createdDirectory = dirname(createdDirectory)
   )
     await fsyncPath(dirname(createdDirectory))

@@ -33,10 +33,10 @@ export const osdmapSourceOf = (store: StoreView, name: string): OsdmapSource => 
       .flatMap((key) => pattern.exec(key)?.[1] ?? [])
       .map(Number)
       .sort((a, b) => a - b)
-  const fulls = epochsOf(/^full_(\d+)$/)
+  const fullEpochs = epochsOf(/^full_(\d+)$/)
   return {
     name,
-    starts: [...new Set([...fulls.slice(0, 1), ...fulls.slice(-1)])],
+    starts: [...new Set([...fullEpochs.slice(0, 1), ...fullEpochs.slice(-1)])],
     // OSDs that an earlier restore has held back need epochs before first_committed, so the oldest needed epoch is then unknown.
     neededFrom:
       markedOsds(store, HELD_OSD_PREFIX, 1).length > 0 ? 0 : Number(store.u64('osdmap', 'first_committed')),
@@ -56,8 +56,8 @@ const checksumAt = (maps: OsdmapSource, epoch: number): number | undefined => {
 /** Compares two sources at their newest common epoch. Returns that epoch if their osdmaps differ, otherwise undefined. */
 export const conflictingEpoch = (a: OsdmapSource, b: OsdmapSource): number | undefined => {
   const epoch = Math.min(a.last, b.last)
-  const [one, other] = [checksumAt(a, epoch), checksumAt(b, epoch)]
-  return one === undefined || other === undefined || one === other ? undefined : epoch
+  const [crcA, crcB] = [checksumAt(a, epoch), checksumAt(b, epoch)]
+  return crcA === undefined || crcB === undefined || crcA === crcB ? undefined : epoch
 }
 
 interface OsdmapEpoch {
@@ -102,7 +102,7 @@ export interface History {
  * Returns the gapless history that reaches the highest epoch. `stored` is the range of epochs that the store already contains; the range is
  * kept unless a gap would follow it.
  */
-export const historyOf = (
+export const buildOsdmapHistory = (
   sources: readonly OsdmapSource[],
   stored?: { readonly first: number; readonly last: number },
 ): History => {

@@ -44,18 +44,18 @@ export const readStoppedOsd = async (
   const map = getOrThrow(osdMapOf(bytes), (why) => `the osdmap in ${directory}: ${describeDecodeError(why)}`)
   if (map.fsid !== fsid)
     throw new Error(`the OSD in ${directory} belongs to cluster ${map.fsid}, but the monitor to ${fsid}`)
-  const all = await runObjectstoreTool(directory, 'update-mon-db', '--mon-store-path', scratch)
+  const extractedStore = await runObjectstoreTool(directory, 'update-mon-db', '--mon-store-path', scratch)
     .then(async () => StoreView.over((await scope.open(join(scratch, STORE))).disk))
     .catch((error: unknown) => {
       say(`only the newest osdmap in ${directory} can be read: ${messageOf(error)}`)
       return StoreView.empty
     })
   const maps = osdmapSourceOf(
-    all.apply(transactionOf([put('osdmap', `full_${map.epoch}`, bytes)])),
+    extractedStore.apply(transactionOf([put('osdmap', `full_${map.epoch}`, bytes)])),
     directory,
   )
   // An OSD never trims a map that the monitors still keep, so no OSD needs an epoch before this OSD's oldest map.
   // Source: ceph src/osd/OSD.cc OSD::trim_maps.
-  const neededFrom = all === StoreView.empty ? 0 : (maps.starts[0] ?? 0)
+  const neededFrom = extractedStore === StoreView.empty ? 0 : (maps.starts[0] ?? 0)
   return { ...maps, neededFrom, osd: Number(readFileSync(join(directory, 'whoami'), 'utf8')) }
 }

@@ -23,11 +23,17 @@ import { KV_PREFIX } from '../service/kv/state.ts'
 import { ABSENT_OSD_PREFIX, UNCONFIRMED_KEY } from '../service/osdmap/restored.ts'
 import type { StoreView } from '../store/view.ts'
 import { isListening } from './alive.ts'
-import { type StoreContents, contentsOf } from './contents.ts'
+import { type StoreContents, readStoreContents } from './contents.ts'
 import { daemonClient } from './daemon-link.ts'
 import { getOrThrow, type PrintLine } from './errors.ts'
 import { queryMdsDaemons, reconcileFsMap } from './file-systems.ts'
-import { conflictingEpoch, type History, historyOf, type OsdmapSource, osdmapSourceOf } from './history.ts'
+import {
+  conflictingEpoch,
+  type History,
+  buildOsdmapHistory,
+  type OsdmapSource,
+  osdmapSourceOf,
+} from './history.ts'
 import { readStoppedOsd } from './osd-directory.ts'
 import { queryOsds, listeningOsds, printOsdQueryResult, type OsdQueryResult } from './running-osds.ts'
 import type { Scope } from './scope.ts'
@@ -53,7 +59,11 @@ export interface CommandContext {
   readonly say: PrintLine
 }
 
-export const commandContextOf = (request: CommonOptions, scope: Scope, say: PrintLine): CommandContext => ({
+export const createCommandContext = (
+  request: CommonOptions,
+  scope: Scope,
+  say: PrintLine,
+): CommandContext => ({
   ...getOrThrow(loadOptions({ ...request, settings: [], problems: [] }, process.env)),
   request,
   scope,
@@ -88,9 +98,9 @@ export const checkCluster = async (
     throw new Error(
       `the cluster of ${name} has no mon.${request.id}; its monitors are ${monmap.ranks.join(', ')}`,
     )
-  const configured = await buildMonMap(options, conf, UTIME_ZERO)()
-  if (E.isLeft(configured)) {
-    const why = `the monitors of mon_host cannot be probed: ${configured.left}`
+  const configuredMonmap = await buildMonMap(options, conf, UTIME_ZERO)()
+  if (E.isLeft(configuredMonmap)) {
+    const why = `the monitors of mon_host cannot be probed: ${configuredMonmap.left}`
     if (!request.acceptLoss)
       throw new Error(
         `${why}. Correct mon_host, or make sure that no monitor is running and add --accept-loss`,
@@ -100,7 +110,7 @@ export const checkCluster = async (
   const knownEndpoints = new Set(
     [...monmap.mons.values()].flatMap(({ publicAddrs }) => publicAddrs.map(endpointOf)),
   )
-  const unknownMonitors = [other, E.isRight(configured) ? configured.right : undefined]
+  const unknownMonitors = [other, E.isRight(configuredMonmap) ? configuredMonmap.right : undefined]
     .flatMap((map) => [...(map?.mons.values() ?? [])])
     .filter(({ publicAddrs }) => !publicAddrs.some((addr) => knownEndpoints.has(endpointOf(addr))))
   for (const { publicAddrs } of unknownMonitors)
@@ -127,7 +137,7 @@ export interface Findings {
 export const examineCluster = async (
   { request, options, scope, say }: CommandContext,
   origin: OriginStore,
-  later: readonly StoreView[] = [],
+  laterStores: readonly StoreView[] = [],
 ): Promise<Findings & { readonly osdsEpoch: number; readonly rows: readonly Row[] }> => {
   const { osdmap, monmap, fsMap } = origin.contents
   const ask = daemonClient(origin.contents, options)
@@ -139,12 +149,12 @@ export const examineCluster = async (
   for (const directory of request.osd ?? [])
     osds.push(await readStoppedOsd(scope, directory, monmap.fsid, say))
   const history = joinHistories(origin, osds, request.acceptLoss)
-  const ahead = osds.find(({ last }) => last > history.newest.epoch)
-  if (ahead !== undefined && !request.acceptLoss)
+  const osdWithNewerMap = osds.find(({ last }) => last > history.newest.epoch)
+  if (osdWithNewerMap !== undefined && !request.acceptLoss)
     throw new Error(
-      `${ahead.name} has osdmap ${ahead.last}, but does not send the osdmaps after ${history.newest.epoch}. ${STOPPED_OSD_HINT}. To continue without these osdmaps, add --accept-loss`,
+      `${osdWithNewerMap.name} has osdmap ${osdWithNewerMap.last}, but does not send the osdmaps after ${history.newest.epoch}. ${STOPPED_OSD_HINT}. To continue without these osdmaps, add --accept-loss`,
     )
-  const fsMaps = later.flatMap((store) => contentsOf(store).fsMap ?? [])
+  const fsMaps = laterStores.flatMap((store) => readStoreContents(store).fsMap ?? [])
   const repaired = fsMap && reconcileFsMap(fsMap, history.newest, mdss, request.ranks ?? [], fsMaps)
   const listening = haveHalfReplied(survey) ? await listeningOsds(history.newest) : undefined
   const findings = { history, ...classifyOsds(origin.store, history, osds, listening), fsMap: repaired?.map }
@@ -167,23 +177,23 @@ export const joinHistories = (
       const epoch = conflictingEpoch(a, b)
       return epoch === undefined ? [] : [`${a.name} and ${b.name} have different osdmaps of epoch ${epoch}`]
     })[0]
-  const split = osds.map(conflictWith).find((text) => text !== undefined)
-  if (split !== undefined)
+  const osdConflict = osds.map(conflictWith).find((text) => text !== undefined)
+  if (osdConflict !== undefined)
     throw new Error(
-      `${split}: stop the OSDs of the timeline that you abandon, and leave these OSDs out of --osd`,
+      `${osdConflict}: stop the OSDs of the timeline that you abandon, and leave these OSDs out of --osd`,
     )
   const originMaps = osdmaps ?? osdmapSourceOf(store, name)
   const conflict = conflictWith(originMaps)
-  if (conflict !== undefined && acceptLoss) return historyOf(osds)
+  if (conflict !== undefined && acceptLoss) return buildOsdmapHistory(osds)
   if (conflict !== undefined)
     throw new Error(
       `${conflict}, so they belong to different timelines. To use only the maps of the OSDs, add --accept-loss`,
     )
-  const stored = {
+  const storedRange = {
     first: Number(store.u64('osdmap', 'first_committed')),
     last: Number(store.u64('osdmap', 'last_committed')),
   }
-  return historyOf([originMaps, ...osds], osdmaps === undefined ? stored : undefined)
+  return buildOsdmapHistory([originMaps, ...osds], osdmaps === undefined ? storedRange : undefined)
 }
 
 const osdsWithData = (map: OsdMap): readonly number[] =>
@@ -200,20 +210,23 @@ const haveHalfReplied = ({ asked, replies }: OsdQueryResult): boolean =>
 export const classifyOsds = (
   store: StoreView,
   history: History,
-  read: OsdQueryResult['replies'],
+  osdSources: OsdQueryResult['replies'],
   listening: ReadonlySet<number> | undefined,
 ): Pick<Findings, 'awaited' | 'absent' | 'held'> => {
   const map = history.newest
   const held = heldBackOsds(history)
   // An OSD that is held back cannot report its epoch, so the monitor must not wait for it.
-  const settled = new Set([...held, ...read.filter(({ last }) => last <= map.epoch).map(({ osd }) => osd)])
+  const exemptOsds = new Set([
+    ...held,
+    ...osdSources.filter(({ last }) => last <= map.epoch).map(({ osd }) => osd),
+  ])
   const awaited: number[] = []
   const absent = new Map<number, number>()
-  for (const osd of osdsWithData(map).filter((one) => !settled.has(one))) {
-    const earlier = store.get(KV_PREFIX, `${ABSENT_OSD_PREFIX}${osd}`)
+  for (const osd of osdsWithData(map).filter((one) => !exemptOsds.has(one))) {
+    const absentMarker = store.get(KV_PREFIX, `${ABSENT_OSD_PREFIX}${osd}`)
     const isExpected = listening?.has(osd) ?? (osdIsUp(map, osd) || osdIsIn(map, osd))
-    if (earlier !== undefined) absent.set(osd, Number(earlier.toString()))
-    else if (isExpected || read.some((one) => one.osd === osd)) awaited.push(osd)
+    if (absentMarker !== undefined) absent.set(osd, Number(absentMarker.toString()))
+    else if (isExpected || osdSources.some((one) => one.osd === osd)) awaited.push(osd)
     else if (osdOf(map, osd).info.upFrom > 0) absent.set(osd, map.epoch)
   }
   return { awaited, absent, held }
@@ -226,11 +239,13 @@ export const heldBackOsds = ({ isWhole, first, newest }: History): readonly numb
   })
 
 const osdmapText = (storedMap: OsdMap, { newest, first, sources }: History): string => {
-  const kept = `with the history since epoch ${first}`
-  if (newest.epoch === storedMap.epoch) return `epoch ${storedMap.epoch}, ${kept}`
-  const from = sources.find(({ last }) => last >= newest.epoch)?.name ?? ''
-  const added = [...newest.poolNames].filter(([pool]) => !storedMap.pools.has(pool)).map(([, name]) => name)
-  return `epoch ${newest.epoch} of ${from} instead of epoch ${storedMap.epoch}, ${kept}${added.length === 0 ? '' : `; pools that this adds: ${shortList(added)}`}`
+  const historyText = `with the history since epoch ${first}`
+  if (newest.epoch === storedMap.epoch) return `epoch ${storedMap.epoch}, ${historyText}`
+  const sourceName = sources.find(({ last }) => last >= newest.epoch)?.name ?? ''
+  const addedPools = [...newest.poolNames]
+    .filter(([pool]) => !storedMap.pools.has(pool))
+    .map(([, name]) => name)
+  return `epoch ${newest.epoch} of ${sourceName} instead of epoch ${storedMap.epoch}, ${historyText}${addedPools.length === 0 ? '' : `; pools that this adds: ${shortList(addedPools)}`}`
 }
 
 const STOPPED_OSD_HINT =
@@ -242,9 +257,13 @@ const osdRows = ({ keys }: StoreContents, { history, awaited, absent, held }: Fi
   const keyless = osdsWithData(history.newest).filter(
     (osd) => !keys.secrets.has(entityNameKey({ type: ENTITY_TYPE.osd, id: String(osd) })),
   )
-  const waiting = `no osdmap is committed until these OSDs have reported that they have no newer osdmap, or until you run ceph config-key rm ${UNCONFIRMED_KEY}`
+  const awaitedText = `no osdmap is committed until these OSDs have reported that they have no newer osdmap, or until you run ceph config-key rm ${UNCONFIRMED_KEY}`
   return [
-    ...rowOf('awaited', awaited, history.sources.length > 1 ? waiting : `${waiting}. ${STOPPED_OSD_HINT}`),
+    ...rowOf(
+      'awaited',
+      awaited,
+      history.sources.length > 1 ? awaitedText : `${awaitedText}. ${STOPPED_OSD_HINT}`,
+    ),
     ...rowOf(
       'absent',
       [...absent.keys()],

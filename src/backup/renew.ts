@@ -43,7 +43,7 @@ import {
 } from '../store/transaction.ts'
 import type { StoreView } from '../store/view.ts'
 import { newMonMapOps } from '../node/new-store.ts'
-import { contentsOf } from './contents.ts'
+import { readStoreContents } from './contents.ts'
 import { getOrThrow, type PrintLine } from './errors.ts'
 import { epochRangeOps, epochOps } from './history.ts'
 import type { Findings } from './preflight.ts'
@@ -82,16 +82,16 @@ export const renewStore = async (
   kv: Kv,
   store: StoreView,
   request: RenewalOptions,
-  first: readonly Op[],
+  leadingOps: readonly Op[],
   say: PrintLine,
 ): Promise<void> => {
-  const last = [...first, ...renewalOps(store, request)]
+  const finalOps = [...leadingOps, ...renewalOps(store, request)]
   let count = 0
   for (const ops of epochOps(request.history)) {
     getOrThrow(await kv.commit(transactionOf(ops), { sync: false })(), describeStoreError)
     if (++count % EPOCHS_PER_PROGRESS_LINE === 0) say(`${count} osdmaps written`)
   }
-  getOrThrow(await kv.commit(transactionOf(last), { sync: true })(), describeStoreError)
+  getOrThrow(await kv.commit(transactionOf(finalOps), { sync: true })(), describeStoreError)
 }
 
 /** Returns the version at which a store prefix continues after the jump. */
@@ -105,26 +105,29 @@ const maxOf = (numbers: readonly bigint[]): bigint => numbers.reduce((a, b) => (
  * global ids by a thousand per second.
  */
 export const renewalOps = (store: StoreView, request: RenewalOptions): readonly Op[] => {
-  const { monmap, osdmap, maxGlobalId } = contentsOf(store)
+  const { monmap, osdmap, maxGlobalId } = readStoreContents(store)
   const { history, otherStores, nowMs } = request
   const ageMs = BigInt(Math.floor(Math.min(Math.max(0, nowMs - msOfUtime(monmap.lastChanged)), AGE_MS_MAX)))
-  const ahead: NextVersion = (prefix, step = VERSIONS_AHEAD) =>
+  const nextVersion: NextVersion = (prefix, step = VERSIONS_AHEAD) =>
     step +
     maxOf([
       store.u64(prefix, 'last_committed') + ageMs / 1000n,
-      ...otherStores.map((one) => one.u64(prefix, 'last_committed')),
+      ...otherStores.map((otherStore) => otherStore.u64(prefix, 'last_committed')),
     ])
   return [
-    ...advancePaxosOps(ahead),
-    ...survivorsMonmapOps(monmap, request, ahead),
+    ...advancePaxosOps(nextVersion),
+    ...survivorsMonmapOps(monmap, request, nextVersion),
     ...epochRangeOps(store, history),
     ...(history.newest.epoch === osdmap.epoch ? [] : [markPoolsCreated(history.newest)]),
     ...restoreMarkerOps(store, request),
-    ...advanceMapsOps(store, request.fsMap, ahead),
-    ...advanceCountersOps(store, ahead),
+    ...advanceMapsOps(store, request.fsMap, nextVersion),
+    ...advanceCountersOps(store, nextVersion),
     ...advanceGlobalIdsOps(
       store,
-      maxOf([maxGlobalId + ageMs, ...otherStores.map((one) => contentsOf(one).maxGlobalId)]),
+      maxOf([
+        maxGlobalId + ageMs,
+        ...otherStores.map((otherStore) => readStoreContents(otherStore).maxGlobalId),
+      ]),
     ),
   ]
 }
@@ -135,13 +138,13 @@ const restoreMarkerOps = (
 ): readonly Op[] => {
   const putMarker = (key: string, value: number | bigint): Op =>
     put(KV_PREFIX, key, Buffer.from(String(value)))
-  const waiting =
+  const unconfirmedKeys =
     awaited.length === 0 ? [] : [UNCONFIRMED_KEY, ...awaited.map((osd) => `${UNCONFIRMED_OSD_PREFIX}${osd}`)]
   return [
     ...[UNCONFIRMED_KEY, ABSENT_OSD_PREFIX, HELD_OSD_PREFIX, FORK_KEY]
       .flatMap((start) => [...store.keys(KV_PREFIX, start)])
       .map((key) => erase(KV_PREFIX, key)),
-    ...waiting.map((key) => putMarker(key, history.newest.epoch)),
+    ...unconfirmedKeys.map((key) => putMarker(key, history.newest.epoch)),
     ...[...absent].map(([osd, epoch]) => putMarker(`${ABSENT_OSD_PREFIX}${osd}`, epoch)),
     ...held.map((osd) => putMarker(`${HELD_OSD_PREFIX}${osd}`, history.first)),
     ...(isOfVault ? [] : [putMarker(FORK_KEY, store.u64(PAXOS_PREFIX, 'last_committed'))]),
@@ -158,8 +161,8 @@ const singleVersionOps = (prefix: string, version: bigint, bytes: Buffer): reado
   putU64(prefix, 'last_committed', version),
 ]
 
-const advancePaxosOps = (ahead: NextVersion): readonly Op[] => [
-  ...singleVersionOps(PAXOS_PREFIX, ahead(PAXOS_PREFIX), transactionBytes(transactionOf([]))),
+const advancePaxosOps = (nextVersion: NextVersion): readonly Op[] => [
+  ...singleVersionOps(PAXOS_PREFIX, nextVersion(PAXOS_PREFIX), transactionBytes(transactionOf([]))),
   erase(PAXOS_PREFIX, 'pending_v'),
   erase(PAXOS_PREFIX, 'pending_pn'),
 ]
@@ -167,12 +170,12 @@ const advancePaxosOps = (ahead: NextVersion): readonly Op[] => [
 const survivorsMonmapOps = (
   monmap: MonMap,
   { names, lostOutsideMonmap, nowMs }: RenewalOptions,
-  ahead: NextVersion,
+  nextVersion: NextVersion,
 ): readonly Op[] => {
   const survivorsMonmap = { ...withOnlyMons(monmap, names), lastChanged: utimeOfMs(nowMs) }
   const lost = [...monmap.mons.values()].filter(({ name }) => !names.includes(name)).concat(lostOutsideMonmap)
   return [
-    ...newMonMapOps(survivorsMonmap, ahead('monmap')),
+    ...newMonMapOps(survivorsMonmap, nextVersion('monmap')),
     ...(lost.length === 0 ? [] : [lostMonitorsOp(lost, nowMs)]),
   ]
 }
@@ -187,8 +190,12 @@ const markPoolsCreated = (map: OsdMap): Op => {
   )
 }
 
-const advanceMapsOps = (store: StoreView, fsMap: FsMap | undefined, ahead: NextVersion): readonly Op[] => {
-  const [mds, mgr] = [ahead('mdsmap'), ahead('mgr')]
+const advanceMapsOps = (
+  store: StoreView,
+  fsMap: FsMap | undefined,
+  nextVersion: NextVersion,
+): readonly Op[] => {
+  const [mds, mgr] = [nextVersion('mdsmap'), nextVersion('mgr')]
   const mgrMap = decodeFrom(
     decodeMgrMap,
     store.get('mgr', store.u64('mgr', 'last_committed').toString()) ?? Buffer.alloc(0),
@@ -215,25 +222,27 @@ const withEpoch = (map: FsMap, epoch: number): FsMap => ({
 /**
  * Advances the versions of mgrstat, config and kv, because managers and clients receive only changes that are newer than their own version.
  */
-const advanceCountersOps = (store: StoreView, ahead: NextVersion): readonly Op[] => {
-  const config = store.u64('config', 'last_committed')
-  const kv = store.u64('kv', 'last_committed')
-  const stats = store.u64('mgrstat', 'last_committed')
-  const lastStats = store.get('mgrstat', stats.toString())
+const advanceCountersOps = (store: StoreView, nextVersion: NextVersion): readonly Op[] => {
+  const configVersion = store.u64('config', 'last_committed')
+  const kvVersion = store.u64('kv', 'last_committed')
+  const statsVersion = store.u64('mgrstat', 'last_committed')
+  const lastStats = store.get('mgrstat', statsVersion.toString())
   return [
-    ...(lastStats === undefined ? [] : singleVersionOps('mgrstat', ahead('mgrstat', STATS_AHEAD), lastStats)),
-    ...(config === 0n
+    ...(lastStats === undefined
       ? []
-      : ['first_committed', 'last_committed'].map((key) => putU64('config', key, ahead('config')))),
-    ...(kv === 0n ? [] : singleVersionOps('kv', ahead('kv'), deltaBytes(new Map()))),
+      : singleVersionOps('mgrstat', nextVersion('mgrstat', STATS_AHEAD), lastStats)),
+    ...(configVersion === 0n
+      ? []
+      : ['first_committed', 'last_committed'].map((key) => putU64('config', key, nextVersion('config')))),
+    ...(kvVersion === 0n ? [] : singleVersionOps('kv', nextVersion('kv'), deltaBytes(new Map()))),
   ]
 }
 
 const advanceGlobalIdsOps = (store: StoreView, maxGlobalId: bigint): readonly Op[] => {
   const version = store.u64('auth', 'last_committed') + 1n
-  const ahead = { _tag: 'GlobalId', maxGlobalId: maxGlobalId + GLOBAL_IDS_AHEAD } as const
+  const incremental = { _tag: 'GlobalId', maxGlobalId: maxGlobalId + GLOBAL_IDS_AHEAD } as const
   return [
-    put('auth', version.toString(), finishWork(encodeAuthIncrementalsWork([ahead]))),
+    put('auth', version.toString(), finishWork(encodeAuthIncrementalsWork([incremental]))),
     putU64('auth', 'last_committed', version),
   ]
 }

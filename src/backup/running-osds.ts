@@ -35,7 +35,7 @@ export interface OsdQueryResult {
   readonly listening: readonly number[]
 }
 
-const mapsOf = (osd: number, replies: readonly MOSDMap[]): OsdQueryResult['replies'][number] => {
+const toOsdmapSource = (osd: number, replies: readonly MOSDMap[]): OsdQueryResult['replies'][number] => {
   const fulls = new Map(replies.flatMap((reply) => [...reply.fulls]))
   const incrementals = new Map(replies.flatMap((reply) => [...reply.incrementals]))
   return {
@@ -51,14 +51,14 @@ const mapsOf = (osd: number, replies: readonly MOSDMap[]): OsdQueryResult['repli
 
 export const queryOsds = async (osdmap: OsdMap, ask: QueryDaemon): Promise<OsdQueryResult> => {
   const up = osdIds(osdmap).filter((osd) => osdIsUp(osdmap, osd))
-  const asked = up.filter((_, i) => i % Math.ceil(up.length / QUERIED_OSDS_MAX) === 0)
+  const sampledOsds = up.filter((_, i) => i % Math.ceil(up.length / QUERIED_OSDS_MAX) === 0)
   const addrsOf = (osd: number) => unpackAddrs(osdOf(osdmap, osd).clientAddrs)
   const fetchMapsSince = (osd: number, epoch: number): Promise<MOSDMap | undefined> =>
     ask({ type: ENTITY_TYPE.osd, addrs: addrsOf(osd) }, emptyReadMessage(epoch), (m) =>
       m._tag === 'MOSDMap' && m.fsid === osdmap.fsid ? m : undefined,
     )
-  const found = await Promise.all(
-    asked.map(async (osd) => {
+  const probeResults = await Promise.all(
+    sampledOsds.map(async (osd) => {
       const reply = await fetchMapsSince(osd, osdmap.epoch - 1)
       const isReachable = reply !== undefined || (await isListening(addrsOf(osd)))
       if (reply !== undefined || !isReachable) return { osd, reply, isReachable }
@@ -69,10 +69,10 @@ export const queryOsds = async (osdmap: OsdMap, ask: QueryDaemon): Promise<OsdQu
       }
     }),
   )
-  const replied = found.flatMap(({ osd, reply }) =>
+  const responders = probeResults.flatMap(({ osd, reply }) =>
     reply === undefined ? [] : [{ osd, reply, replies: [reply] }],
   )
-  const [best] = replied.toSorted((a, b) => b.reply.newest - a.reply.newest)
+  const [best] = responders.toSorted((a, b) => b.reply.newest - a.reply.newest)
   if (best !== undefined && best.reply.newest > osdmap.epoch) {
     const lastEpochOf = ({ fulls, incrementals }: MOSDMap): number =>
       Math.max(0, ...fulls.keys(), ...incrementals.keys())
@@ -87,10 +87,10 @@ export const queryOsds = async (osdmap: OsdMap, ask: QueryDaemon): Promise<OsdQu
     if (full !== undefined) best.replies.push(full)
   }
   return {
-    asked: asked.length,
-    replies: replied.map(({ osd, replies }) => mapsOf(osd, replies)),
-    unreachable: found.filter(({ isReachable }) => !isReachable).map(({ osd }) => osd),
-    listening: found
+    asked: sampledOsds.length,
+    replies: responders.map(({ osd, replies }) => toOsdmapSource(osd, replies)),
+    unreachable: probeResults.filter(({ isReachable }) => !isReachable).map(({ osd }) => osd),
+    listening: probeResults
       .filter(({ reply, isReachable }) => isReachable && reply === undefined)
       .map(({ osd }) => osd),
   }

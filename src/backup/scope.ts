@@ -27,10 +27,10 @@ export const inScope = async <A>(work: (scope: Scope) => Promise<A>): Promise<A>
     // The removal is retried because a background thread may still be creating files.
     for (const path of directories) rmSync(path, { recursive: true, force: true, maxRetries: 5 })
     for (const file of locks) closeSync(file)
-    for (const one of SIGNALS) process.off(one, cleanUp)
+    for (const signalName of SIGNALS) process.off(signalName, cleanUp)
     if (signal !== undefined) process.kill(process.pid, signal)
   }
-  for (const one of SIGNALS) process.on(one, cleanUp)
+  for (const signalName of SIGNALS) process.on(signalName, cleanUp)
   try {
     return await work({
       open: async (store, options) => {

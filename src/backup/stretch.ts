@@ -23,18 +23,18 @@ export const stretchRows = (monmap: MonMap, osdmap: OsdMap, names: readonly stri
 }
 
 const siteTexts = (monmap: MonMap, osdmap: OsdMap, names: readonly string[]): readonly string[] => {
-  const divider = dividingBucketTypeOf(osdmap)
+  const bucketType = dividingBucketTypeOf(osdmap)
   const sites = dataSites(osdmap)
   const sitesWithoutMonitor = sites.filter(
     (site) => !names.some((name) => siteOfMon(osdmap, monmap, name) === site),
   )
   if (sitesWithoutMonitor.length === sites.length)
     return [
-      `no ${divider} with OSDs has a monitor left. Add a monitor with --set-crush-location ${shellQuote(`${divider}=NAME`)} where OSDs are left: only then can that site continue by itself`,
+      `no ${bucketType} with OSDs has a monitor left. Add a monitor with --set-crush-location ${shellQuote(`${bucketType}=NAME`)} where OSDs are left: only then can that site continue by itself`,
     ]
   return sitesWithoutMonitor.map(
     (site) =>
-      `${divider} ${site} has no monitor left. If all its OSDs are down, the other site continues by itself. Add the monitors of ${site} with --set-crush-location ${shellQuote(`${divider}=${site}`)}`,
+      `${bucketType} ${site} has no monitor left. If all its OSDs are down, the other site continues by itself. Add the monitors of ${site} with --set-crush-location ${shellQuote(`${bucketType}=${site}`)}`,
   )
 }
 
@@ -49,11 +49,11 @@ const tiebreakerTexts = (monmap: MonMap, osdmap: OsdMap, names: readonly string[
 
 const degradedRows = (osdmap: OsdMap): readonly Row[] => {
   if (osdmap.stretchMode.degraded === 0) return []
-  const needed = new Set<number | undefined>(
+  const mandatorySiteIds = new Set<number | undefined>(
     [...osdmap.pools.values()].map((pool) => pool.peeringCrushMandatoryMember),
   )
   return dataSites(osdmap)
-    .filter((site) => needed.has(itemIdOfName(osdmap.crush, site)))
+    .filter((site) => mandatorySiteIds.has(itemIdOfName(osdmap.crush, site)))
     .map((site) => [
       'stretch',
       `${dividingBucketTypeOf(osdmap)} ${site} has continued by itself and has the newest data: no PG is active without its OSDs`,

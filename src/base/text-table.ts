@@ -30,17 +30,17 @@ const padCell = (text: string, width: number, align: Align): string => {
 
 /** Prints the table; every line ends in a newline. Each row must have one cell per column. */
 export const printTable = (columns: readonly Column[], rows: Rows): string =>
-  finishWork(tableOf(columns, rows))
+  finishWork(renderTable(columns, rows))
 
 /** Like `printTable`, but as interruptible `Work`, for thousands of rows. */
 export function* printTableWork<Read extends AnyRead = never>(
   columns: readonly Column[],
   rows: Work<Rows, Read>,
 ): Work<string, Read> {
-  return yield* tableOf(columns, yield* rows)
+  return yield* renderTable(columns, yield* rows)
 }
 
-function* tableOf(columns: readonly Column[], rows: Rows): Work<string> {
+function* renderTable(columns: readonly Column[], rows: Rows): Work<string> {
   const widths = columns.map(({ heading }, i) =>
     rows.reduce((width, row) => Math.max(width, widthOf(row[i] ?? '')), widthOf(heading)),
   )

@@ -39,7 +39,7 @@ export const textOf = (bytes: Buffer): string => {
 }
 
 /** Splits an option's value into list items. Source: ceph src/common/str_list.cc get_str_list. */
-export const listOf = (text: string): readonly string[] =>
+export const splitOptionList = (text: string): readonly string[] =>
   text.split(/[;,=\s]+/).filter((item) => item !== '')
 
 const UTF16_LE = Buffer.from([0xff, 0xfe])

@@ -19,10 +19,12 @@ export interface XmlNames {
 /** Prints the element for a scalar. */
 type PrintLeaf = (name: string, value: Json) => string
 
-const xmlLeaf: PrintLeaf = (name, value) => `<${elementName(name)}>${textOf(value)}</${elementName(name)}>`
+const xmlLeaf: PrintLeaf = (name, value) =>
+  `<${elementName(name)}>${escapedText(value)}</${elementName(name)}>`
 
 /** Source: ceph src/common/HTMLFormatter.cc HTMLFormatter::dump_template. */
-const htmlLeaf: PrintLeaf = (name, value) => `<li>${name}: ${withStreamPrecision(textOf(value), value)}</li>`
+const htmlLeaf: PrintLeaf = (name, value) =>
+  `<li>${name}: ${withStreamPrecision(escapedText(value), value)}</li>`
 
 // Rounds a float to six significant digits, as a C++ stream does. A number with six decimals is kept: Ceph has already formatted it as
 // text.
@@ -88,7 +90,8 @@ const isList = (value: object): value is readonly Json[] => Array.isArray(value)
 /** Prints a scalar without escaping it. */
 export const plainText = (value: Json): string => (typeof value === 'string' ? value : formatJson(value))
 
-const textOf = (value: Json): string => (typeof value === 'string' ? escapeXml(value) : formatJson(value))
+const escapedText = (value: Json): string =>
+  typeof value === 'string' ? escapeXml(value) : formatJson(value)
 
 const ESCAPES: ReadonlyMap<string, string> = new Map([
   ['<', '&lt;'],

@@ -10,7 +10,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { rocksdbLibrary } from '../node/rocksdb.ts'
 import { trySystemCall } from '../node/os/system-error.ts'
 import { readStartupProblem, launcherPidOf } from '../client/run-file.ts'
-import { screenOn, type Screen } from '../launch/screen.ts'
+import { createScreen, type Screen } from '../launch/screen.ts'
 
 /** The descriptor to which the background process writes its output until the cluster is ready. */
 const OUTPUT_FD = 3
@@ -55,7 +55,7 @@ export const runInBackground = async (
 export const createBackgroundScreen = (
   directory: string,
 ): { readonly screen: Screen; readonly onReady: () => void } => {
-  let foreground: Screen | undefined = screenOn(OUTPUT_FD, () => undefined)
+  let foreground: Screen | undefined = createScreen(OUTPUT_FD, () => undefined)
   return {
     screen: {
       print: (text) => {

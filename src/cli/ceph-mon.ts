@@ -16,11 +16,11 @@ import { createLogger } from '../node/log/logger.ts'
 import { MONCLAVE_VERSION } from '../node/version.ts'
 import { orReadError } from '../store/read-error.ts'
 import { reportFailure, problem } from './check-directory.ts'
-import { argumentsOf, type Environment } from '../client/find-conf.ts'
+import { mergeCephArgs, type Environment } from '../client/find-conf.ts'
 import { loadOptions, type LoadedOptions } from '../client/load-options.ts'
 import { parseMonArguments, type MonArguments } from '../client/mon-arguments.ts'
 import { hasStore, mkfs } from './mkfs.ts'
-import { locationOf, runMonitor, type ProcessContext } from './run-monitor.ts'
+import { parseCrushLocationArg, runMonitor, type ProcessContext } from './run-monitor.ts'
 import { runMonmapTool } from './run-monmap-tool.ts'
 import { CEPH_MON_USAGE } from './usage.ts'
 
@@ -38,7 +38,7 @@ export const cephMon = async (
   env: Environment,
   context: ProcessContext,
 ): Promise<number> => {
-  const allArguments = argumentsOf(env, argv)
+  const allArguments = mergeCephArgs(env, argv)
   if (allArguments.length === 0) return failWith('ceph-mon: -h or --help for usage')
   const args = parseMonArguments(allArguments)
   if (E.isLeft(args)) return failWith(args.left)
@@ -83,7 +83,7 @@ const checkArguments = (args: MonArguments, options: Options): string | undefine
       'are you SURE you want to force a sync?  this will erase local data and may\n' +
       'break your mon cluster.  pass --yes-i-really-mean-it if you do.'
     )
-  if (args.crushLocation !== undefined && locationOf(args.crushLocation).size === 0)
+  if (args.crushLocation !== undefined && parseCrushLocationArg(args.crushLocation).size === 0)
     return `--set-crush-location '${args.crushLocation}' is not a location: write TYPE=NAME, for example datacenter=east`
   if (options.string('mon_data') === '') return "must specify '--mon-data=foo' data path"
   return options.identity.id === '' ? 'must specify id (--id <id> or --name mon.<id>)' : undefined
@@ -94,9 +94,9 @@ const run = async (args: MonArguments, loaded: LoadedOptions, context: ProcessCo
   if (args.showConfig) return showConfig(options)
   if (args.showConfigValue !== undefined) return showConfigValue(options, args.showConfigValue)
   keepFilesPrivate()
-  const dropped = await becomeUser(options)
-  if (E.isLeft(dropped)) return failWith(dropped.left)
-  for (const warning of dropped.right) printLine(warning)
+  const privilegeDrop = await becomeUser(options)
+  if (E.isLeft(privilegeDrop)) return failWith(privilegeDrop.left)
+  for (const warning of privilegeDrop.right) printLine(warning)
   if (args.mkfs) return runMkfs(args, loaded)
   if (options.bool('monclave_mkfs') && !isMonmapTool(args) && !hasStore(options)) {
     const code = await runMkfs(args, loaded)

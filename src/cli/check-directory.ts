@@ -30,12 +30,16 @@ export const checkDirectory = (options: Options): StartProblem | undefined => {
   return checkSpace(directory, options.int('mon_data_avail_crit'), options.int('monclave_data_avail_enough'))
 }
 
-const checkSpace = (directory: string, percentCritical: number, enough: number): StartProblem | undefined => {
+const checkSpace = (
+  directory: string,
+  percentCritical: number,
+  sufficientBytes: number,
+): StartProblem | undefined => {
   const stats = trySystemCall(() => statfsSync(directory))
   if (E.isLeft(stats)) return problem(`error checking monitor data's fs stats: ${stats.left}`)
   const { bavail, blocks, bsize } = stats.right
   const percent = Math.floor((bavail / Math.max(blocks, 1)) * 100)
-  const isEnough = enough > 0 && bavail * bsize >= enough
+  const isEnough = sufficientBytes > 0 && bavail * bsize >= sufficientBytes
   return isEnough || percent > percentCritical
     ? undefined
     : problem(

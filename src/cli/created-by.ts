@@ -15,11 +15,14 @@ import { trySystemCall } from '../node/os/system-error.ts'
 export const CREATED_BY_FILES = ['ceph_version_when_created', 'created_at'] as const
 
 /** Returns the name and content of each file to write into a new data directory. */
-export const createdByFiles = (facts: ReleaseInfo, nowMs: number): readonly (readonly [string, string])[] =>
-  facts.release < RELEASE.reef
+export const createdByFiles = (
+  releaseInfo: ReleaseInfo,
+  nowMs: number,
+): readonly (readonly [string, string])[] =>
+  releaseInfo.release < RELEASE.reef
     ? []
     : [
-        ['ceph_version_when_created', `${printVersion(facts)}\n`],
+        ['ceph_version_when_created', `${printVersion(releaseInfo)}\n`],
         ['created_at', `${printUtimeZ(utimeOfMs(nowMs))}\n`],
       ]
 

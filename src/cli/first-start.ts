@@ -7,7 +7,7 @@
 import { pipe } from 'fp-ts/lib/function.js'
 import * as TE from 'fp-ts/lib/TaskEither.js'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { listOf } from '../base/text.ts'
+import { splitOptionList } from '../base/text.ts'
 import { msgr2Addr, printAddrvec, type EntityAddrvec } from '../codec/type/entity-addr.ts'
 import { utimeOfMs } from '../codec/type/utime.ts'
 import type { ConfFile } from '../config/conf-file.ts'
@@ -40,14 +40,14 @@ export const discoverCluster = (
 ): TE.TaskEither<string, KnownCluster> => {
   const name = options.identity.id
   const isNew = storedMonmap.epoch === 0 && store.u64('monitor', 'joined') === 0n
-  const members = listOf(options.string('mon_initial_members'))
+  const members = splitOptionList(options.string('mon_initial_members'))
   const namedMonmap = isNew ? nameMon(storedMonmap, name, addrs) : storedMonmap
   const { map: monmap, removed } =
     isNew && members.length > 0
       ? withInitialMembers(namedMonmap, members, name, addrs)
       : { map: namedMonmap, removed: [] }
   return pipe(
-    TE.fromTask(hostsOf(options, conf)),
+    TE.fromTask(resolveMonHosts(options, conf)),
     TE.map((hosts) => ({
       monmap,
       hosts: [...removed, ...hosts].filter((host) => msgr2Addr(host) !== undefined),
@@ -64,7 +64,7 @@ const LOOKUP_TIMEOUT_MS = 1000
 const lookupWithTimeout: Lookup = (name) =>
   Promise.race([systemLookup(name).catch(() => []), sleep(LOOKUP_TIMEOUT_MS, [], { ref: false })])
 
-const hostsOf = (options: Options, conf: ConfFile) => async (): Promise<readonly EntityAddrvec[]> => {
+const resolveMonHosts = (options: Options, conf: ConfFile) => async (): Promise<readonly EntityAddrvec[]> => {
   const built = await buildMonMap(options, conf, utimeOfMs(now()), lookupWithTimeout)()
   return built._tag === 'Right' ? [...built.right.mons.values()].map(({ publicAddrs }) => publicAddrs) : []
 }
@@ -89,10 +89,10 @@ const checkMayCreateCluster = (
     )
   if (owner === undefined) return TE.right(undefined)
   return async () => {
-    const found = await findNeighbours(options, monmap.fsid)()
+    const neighbours = await findNeighbours(options, monmap.fsid)()
     // A directory whose monmap also contains only this monitor is an earlier data directory of this same monitor.
     const hasOnlyThisMonitor = ({ mons }: MonMap): boolean => mons.size === 1 && mons.has(name)
-    const existing = found.find((other) => other.monmap.epoch > 0 && !hasOnlyThisMonitor(other.monmap))
+    const existing = neighbours.find((other) => other.monmap.epoch > 0 && !hasOnlyThisMonitor(other.monmap))
     return existing === undefined
       ? { _tag: 'Right', right: undefined }
       : {

@@ -15,8 +15,8 @@ import { trySystemCall } from '../node/os/system-error.ts'
 import { MONCLAVE_VERSION } from '../node/version.ts'
 import { ERRNO } from '../service/errno.ts'
 import { findCluster, type LocalCluster } from '../launch/local-cluster.ts'
-import { argumentsOf } from '../client/find-conf.ts'
-import { statusOf } from '../launch/monitor-process.ts'
+import { mergeCephArgs } from '../client/find-conf.ts'
+import { queryMonitorStatus } from '../launch/monitor-process.ts'
 import { newCommand } from './new-command.ts'
 import { recoverCommand } from '../backup/recover/command.ts'
 import { replayCommand } from './replay/command.ts'
@@ -162,7 +162,7 @@ const showStatus = async (directory: string): Promise<number> => {
   const cluster = clusterIn(directory)
   if (cluster === undefined) return 1
   const { monitors } = cluster
-  const statuses = await Promise.all(monitors.map(statusOf))
+  const statuses = await Promise.all(monitors.map(queryMonitorStatus))
   for (const [i, { name, port }] of monitors.entries()) {
     const monStatus = statuses[i]
     const state =
@@ -175,7 +175,7 @@ const showStatus = async (directory: string): Promise<number> => {
 }
 
 const runCeph = async (argv: readonly string[]): Promise<number> => {
-  const args = parseCephArguments(argumentsOf(process.env, argv))
+  const args = parseCephArguments(mergeCephArgs(process.env, argv))
   if (E.isLeft(args)) {
     write(args.left, STDERR)
     return ERRNO.EINVAL

@@ -29,17 +29,17 @@ interface Neighbour {
 export const findNeighbours =
   (options: Options, fsid: string): T.Task<readonly Neighbour[]> =>
   async () => {
-    const found: Neighbour[] = []
+    const neighbours: Neighbour[] = []
     for (const directory of directoriesBeside(options.string('mon_data')).slice(0, NEIGHBOURS_MAX)) {
       const monmap = await readMonmapIn(join(directory, STORE))
-      if (monmap?.fsid === fsid) found.push({ directory, monmap })
+      if (monmap?.fsid === fsid) neighbours.push({ directory, monmap })
     }
-    return found
+    return neighbours
   }
 
 /** The addresses that the neighbours' monmaps assign to monitors other than `name`. */
-export const addrsTaken = (found: readonly Neighbour[], name: string): EntityAddrvec =>
-  found.flatMap(({ monmap }) =>
+export const addrsTaken = (neighbours: readonly Neighbour[], name: string): EntityAddrvec =>
+  neighbours.flatMap(({ monmap }) =>
     [...monmap.mons.values()]
       .filter((mon) => mon.name !== name && !mon.name.startsWith(UNNAMED_PREFIX))
       .flatMap(({ publicAddrs }) => publicAddrs),

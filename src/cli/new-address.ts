@@ -43,13 +43,13 @@ export const detectNewAddrs = async (
   options: Options,
   isLocal: IsLocal = isLocalIp,
 ): Promise<EntityAddrvec | undefined> => {
-  const [old] = monmapAddrs
+  const [oldAddr] = monmapAddrs
   // With public_bind_addr, the monmap's address is not expected on this machine: its traffic is forwarded to the bind address.
   const bindsElsewhere = !['', '-'].includes(options.string('public_bind_addr'))
-  if (old === undefined || isBlankIp(old) || bindsElsewhere) return undefined
+  if (oldAddr === undefined || isBlankIp(oldAddr) || bindsElsewhere) return undefined
   const configuredAddrs = ownAddrs(options).filter((addr) => !isBlankIp(addr))
-  if ([...configuredAddrs, ...hosts.flat()].some((addr) => ipOf(addr) === ipOf(old))) return undefined
-  if (await isLocal(ipOf(old))) return undefined
+  if ([...configuredAddrs, ...hosts.flat()].some((addr) => ipOf(addr) === ipOf(oldAddr))) return undefined
+  if (await isLocal(ipOf(oldAddr))) return undefined
   const ports = new Set(monmapAddrs.map(portOf))
   const hostAddrs = hosts.flat().filter((addr) => ports.has(portOf(addr)))
   const ips: string[] = []

@@ -38,7 +38,7 @@ export const newCommand = (finish: (code: number) => void, print: (text: string)
 
 /** Writes the files and returns a message that lists them. Errors: a message for the user; an existing file is never overwritten. */
 const writeNewCluster = (directory: string, texts: readonly string[]): E.Either<string, string> => {
-  const mons = texts.map(monitorOf)
+  const mons = texts.map(parseMonitorArgument)
   const invalid = mons.find(E.isLeft)
   if (invalid !== undefined) return invalid
   const infos = mons.flatMap((mon) => (E.isRight(mon) ? [mon.right] : []))
@@ -68,7 +68,7 @@ const writeNewCluster = (directory: string, texts: readonly string[]): E.Either<
 }
 
 /** Parses an argument such as `a=192.0.2.1`; the monitor gets the standard ports. */
-const monitorOf = (text: string): E.Either<string, MonInfo> => {
+const parseMonitorArgument = (text: string): E.Either<string, MonInfo> => {
   const [, name, address = ''] = MONITOR.exec(text) ?? []
   const addr = parseAddr(address, 'any')
   return name === undefined || addr === undefined || portOf(addr) !== 0

@@ -14,7 +14,7 @@ import { expand } from '../config/expand.ts'
 import { EarlyPort } from '../net/early-port.ts'
 import { readLastPorts } from '../node/last-ports.ts'
 import {
-  argumentsOf,
+  mergeCephArgs,
   clusterOfConf,
   defaultDataDirectory,
   findConf,
@@ -30,17 +30,17 @@ export const openLastPorts = async (
   argv: readonly string[],
   env: Environment,
 ): Promise<readonly EarlyPort[]> => {
-  const args = argumentsOf(env, argv)
+  const args = mergeCephArgs(env, argv)
   const directory = args.some((arg) => ONE_SHOT_OPTION.test(splitArgument(arg).name))
     ? undefined
-    : dataDirectoryOf(args, env)
+    : findDataDirectory(args, env)
   const endpoints = directory === undefined ? [] : readLastPorts(directory)
   const ports = await Promise.all(endpoints.map(({ host, port }) => EarlyPort.open(host, port)))
   return ports.filter((port) => port !== undefined)
 }
 
 /** The data directory of the monitor that these arguments start. */
-export const dataDirectoryOf = (args: readonly string[], env: Environment): string | undefined => {
+export const findDataDirectory = (args: readonly string[], env: Environment): string | undefined => {
   const id = valueOf(args, '-i', '--id', '--user') ?? valueOf(args, '-n', '--name')?.replace(/^mon[.]/, '')
   const cluster = valueOf(args, '--cluster')
   const dataArgument = valueOf(args, '--mon_data')

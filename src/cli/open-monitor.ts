@@ -99,17 +99,21 @@ const checkStore = (store: StoreView): StartProblem | undefined => {
   if (magic !== STORE_MAGIC)
     return problem(`mon fs magic '${magic.trimEnd()}' != current '${STORE_MAGIC.trimEnd()}'`)
   const features = store.get('monitor', 'feature_set')
-  const written = features === undefined ? undefined : decodeFrom(decodeCompatSet, features)
-  if (written === undefined || E.isLeft(written) || isWriteableBy(written.right, SUPPORTED_COMPAT))
+  const onDiskFeatures = features === undefined ? undefined : decodeFrom(decodeCompatSet, features)
+  if (
+    onDiskFeatures === undefined ||
+    E.isLeft(onDiskFeatures) ||
+    isWriteableBy(onDiskFeatures.right, SUPPORTED_COMPAT)
+  )
     return undefined
   return problem(
-    `ERROR: on disk data includes unsupported features: ${printUnsupportedFeatures(written.right, SUPPORTED_COMPAT)}\n` +
+    `ERROR: on disk data includes unsupported features: ${printUnsupportedFeatures(onDiskFeatures.right, SUPPORTED_COMPAT)}\n` +
       'error checking features: the store was written by a newer release: (1) Operation not permitted',
   )
 }
 
 /** Collects everything that the runtime needs to start the monitor, except the logger. */
-export const setupOf = (
+export const loadMonitorSetup = (
   { kv, store }: OpenStore,
   options: Options,
   conf: ConfFile,
@@ -168,10 +172,10 @@ const checkMembership = (
 // Fails if the monmap's fsid differs from the store's, as when another cluster's monmap was injected. Source: ceph src/mon/Monitor.cc
 // Monitor::check_fsid.
 const checkFsid = (store: StoreView, { fsid }: MonMap): E.Either<StartProblem, void> => {
-  const [written] = store.get('monitor', 'cluster_uuid')?.toString().split('\n') ?? []
-  return written === undefined || written === fsid
+  const [storedFsid] = store.get('monitor', 'cluster_uuid')?.toString().split('\n') ?? []
+  return storedFsid === undefined || storedFsid === fsid
     ? E.right(undefined)
-    : E.left(problem(`error: cluster_uuid file exists with value ${written}, != our uuid ${fsid}`))
+    : E.left(problem(`error: cluster_uuid file exists with value ${storedFsid}, != our uuid ${fsid}`))
 }
 
 // Returns this monitor's addresses in the monmap; a monitor that is not in the monmap yet takes them from its options.

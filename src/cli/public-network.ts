@@ -9,7 +9,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { BlockList, isIP } from 'node:net'
 import type { NetworkInterfaceInfo } from 'node:os'
-import { listOf } from '../base/text.ts'
+import { splitOptionList } from '../base/text.ts'
 import { isBlankIp, parseAddr } from '../codec/type/entity-addr.ts'
 import type { Options } from '../config/options.ts'
 
@@ -29,18 +29,18 @@ const hasAddr = (options: Options): boolean => {
  * Errors: Ceph's message, when a network is malformed or this machine has no address in any.
  */
 export const withPublicAddr = (options: Options, interfaces: Interfaces): E.Either<string, Options> => {
-  const networks = listOf(options.string('public_network'))
+  const networks = splitOptionList(options.string('public_network'))
   if (networks.length === 0 || hasAddr(options) || options.string('public_addrv') !== '')
     return E.right(options)
   const allowed = new BlockList()
   for (const network of networks)
     if (!addNetwork(allowed, network)) return E.left(`unable to parse network: ${network}`)
-  const names = listOf(options.string('public_network_interface'))
-  const found = Object.entries(interfaces)
+  const names = splitOptionList(options.string('public_network_interface'))
+  const candidates = Object.entries(interfaces)
     .filter(([name]) => names.length === 0 || names.includes(name))
     .flatMap(([, addrs]) => addrs ?? [])
     .filter(({ address, family }) => !isLinkLocal(address) && allowed.check(address, familyOf(family)))
-  const chosen = found.find(({ internal }) => !internal) ?? found[0]
+  const chosen = candidates.find(({ internal }) => !internal) ?? candidates[0]
   return chosen === undefined
     ? E.left(
         `unable to find any IP address in networks '${options.string('public_network')}' interfaces '${options.string('public_network_interface')}'`,

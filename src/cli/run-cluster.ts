@@ -9,26 +9,26 @@ import { rocksdbLibrary } from '../node/rocksdb.ts'
 import { trySystemCall } from '../node/os/system-error.ts'
 import type { DaemonPlan } from '../launch/bring-up.ts'
 import { findPrograms } from '../launch/ceph-programs.ts'
-import { checkClusterLocation, unavailablePort } from '../launch/cluster-location.ts'
+import { checkClusterLocation, checkPortsFree } from '../launch/cluster-location.ts'
 import {
   createCluster,
-  creationOptions,
+  mkfsOptions,
   findCluster,
   portsOf,
   relocateCluster,
   TEMPORARY_OPTIONS,
-  type ClusterKind,
+  type ClusterSpec,
   type LocalCluster,
   type LocalMonitor,
 } from '../launch/local-cluster.ts'
 import { plannedDaemons, type DaemonCounts, type LocalDaemon } from '../launch/local-daemons.ts'
 import type { OsdStore } from '../launch/create-daemons.ts'
-import { freePorts, statusOf } from '../launch/monitor-process.ts'
+import { freePorts, queryMonitorStatus } from '../launch/monitor-process.ts'
 import { hasGateway } from '../launch/gateway.ts'
 import { saveSettings } from '../launch/settings.ts'
 import { launcherPidOf } from '../client/run-file.ts'
 import type { Screen } from '../launch/screen.ts'
-import { supervise, type Supervision } from './supervise.ts'
+import { supervise, type SuperviseOptions } from './supervise.ts'
 
 interface RunOptions {
   /** Absolute path of the cluster's directory. */
@@ -37,7 +37,7 @@ interface RunOptions {
   readonly monitors: number | undefined
   readonly port: number | undefined
   /** The properties of a new cluster; for an existing cluster only `settings` is used. */
-  readonly kind: ClusterKind
+  readonly kind: ClusterSpec
   readonly daemons: DaemonCounts
   /** `--ceph-root`: the root file system that contains the Ceph daemons to run. If undefined, the previous run's value is reused. */
   readonly cephRoot: string | undefined
@@ -49,11 +49,11 @@ interface RunOptions {
   readonly recorderDirectory: string | undefined
   readonly screen: Screen
   readonly isTemporary: boolean
-  readonly pools: Supervision['pools']
-  readonly command: Supervision['command']
-  readonly needsAll: Supervision['needsAll']
-  readonly onReady: Supervision['onReady']
-  readonly howToStop: Supervision['howToStop']
+  readonly pools: SuperviseOptions['pools']
+  readonly command: SuperviseOptions['command']
+  readonly needsAll: SuperviseOptions['needsAll']
+  readonly onReady: SuperviseOptions['onReady']
+  readonly howToStop: SuperviseOptions['howToStop']
 }
 
 const MONITORS_DEFAULT = 3
@@ -79,7 +79,7 @@ export const runCluster = async (options: RunOptions): Promise<number> => {
     screen.print(`${traceDirectory ?? ''}: ${traceDirectoryCreated.left}`)
     return 1
   }
-  const plan = await planOf(options, cluster.right, daemons.right)
+  const plan = await prepareDaemonPlan(options, cluster.right, daemons.right)
   if (typeof plan === 'string' && options.needsAll) {
     screen.print(plan)
     return 1
@@ -92,9 +92,9 @@ export const runCluster = async (options: RunOptions): Promise<number> => {
     cluster: cluster.right,
     startedMs,
     plan,
-    pages,
+    statusPageAddrs: pages,
     optionsOf: ({ name }) => [
-      ...creationOptions(cluster.right),
+      ...mkfsOptions(cluster.right),
       ...(options.isTemporary ? TEMPORARY_OPTIONS : []),
       ...['--monclave-metrics-addr', pages.get(name) ?? ''],
       ...(traceDirectory === undefined
@@ -108,7 +108,7 @@ export const runCluster = async (options: RunOptions): Promise<number> => {
 /**
  * Returns the plan for starting Ceph's daemons; undefined when there are no daemons, and an error message when their programs are missing.
  */
-const planOf = async (
+const prepareDaemonPlan = async (
   { cephRoot, store, daemons: counts }: RunOptions,
   cluster: LocalCluster,
   daemons: readonly LocalDaemon[],
@@ -142,7 +142,7 @@ const createNewCluster = async ({
 }: RunOptions): Promise<E.Either<string, LocalCluster>> => {
   const locationError = checkClusterLocation(directory, count, port)
   if (locationError !== undefined) return E.left(locationError)
-  const portError = await unavailablePort(portsOf(count, port).flat())
+  const portError = await checkPortsFree(portsOf(count, port).flat())
   if (portError !== undefined) return E.left(`${portError}; ${OTHER_PORTS_HINT}`)
   const created = createCluster(directory, count, port, kind)
   if (E.isLeft(created)) return created
@@ -168,7 +168,7 @@ const reuseCluster = async (
           ? `If it does not run in a terminal, stop it with: kill $(cat ${shellQuote(directory)}/mon.*.pid)`
           : `To stop it: monclave stop --dir ${shellQuote(directory)}`),
     )
-  const portError = await unavailablePort(cluster.monitors.flatMap(({ addrs }) => addrs.map(portOf)))
+  const portError = await checkPortsFree(cluster.monitors.flatMap(({ addrs }) => addrs.map(portOf)))
   if (portError !== undefined) return E.left(`${portError}; ${OTHER_PORTS_HINT}`)
   const formerDirectory = relocateCluster(cluster)
   if (E.isLeft(formerDirectory)) return formerDirectory
@@ -178,6 +178,6 @@ const reuseCluster = async (
 }
 
 const findRunningMonitor = async (cluster: LocalCluster): Promise<LocalMonitor | undefined> => {
-  const statuses = await Promise.all(cluster.monitors.map(statusOf))
+  const statuses = await Promise.all(cluster.monitors.map(queryMonitorStatus))
   return cluster.monitors.find((_, i) => statuses[i] !== undefined)
 }

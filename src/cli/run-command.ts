@@ -11,14 +11,14 @@ import { parseSize } from '../config/parse-number.ts'
 import { RELEASE_NAMES } from '../map/release.ts'
 import { createBackgroundScreen, runInBackground } from './background.ts'
 import { DEFAULT_DIRECTORY } from '../client/ceph-command.ts'
-import { freePort } from '../launch/cluster-location.ts'
-import { MONITORS_MAX, type ClusterKind } from '../launch/local-cluster.ts'
+import { findFreePortBase } from '../launch/cluster-location.ts'
+import { MONITORS_MAX, type ClusterSpec } from '../launch/local-cluster.ts'
 import type { OsdStore } from '../launch/create-daemons.ts'
 import { poolsProblem } from '../launch/pools.ts'
 import { parseSettings } from '../launch/settings.ts'
-import { simulatedKind } from '../launch/simulated-kind.ts'
+import { withSimulation } from '../launch/simulated-kind.ts'
 import { runCluster } from './run-cluster.ts'
-import { screenOn } from '../launch/screen.ts'
+import { createScreen } from '../launch/screen.ts'
 import { deleteOnExit } from '../launch/watchdog.ts'
 
 const STDOUT = 1
@@ -119,7 +119,8 @@ const runTemporary = async (args: RunArguments, userCommand: readonly string[]):
   const dir = mkdtempSync(resolve(tmpdir(), 'monclave-'))
   const onDeleted = deleteOnExit(dir)
   try {
-    const port = args.port ?? String(await freePort(numberOf(args.monitors) ?? MONITORS_MAX))
+    const port =
+      args.port ?? String(await findFreePortBase(parseOptionalNumber(args.monitors) ?? MONITORS_MAX))
     return await run({ ...args, dir, port }, userCommand, true)
   } finally {
     rmSync(dir, { recursive: true, force: true })
@@ -134,10 +135,10 @@ const run = async (
 ): Promise<number> => {
   const directory = resolve(args.dir)
   // With a user command, our own messages go to stderr, so that stdout has only that command's output.
-  const terminal = screenOn(userCommand === undefined ? STDOUT : STDERR, () => process.stdout.columns)
+  const terminal = createScreen(userCommand === undefined ? STDOUT : STDERR, () => process.stdout.columns)
   if (args.detach === true)
     return runInBackground(
-      process.argv.slice(2).map((one) => (one === '--detach' ? '--detached' : one)),
+      process.argv.slice(2).map((arg) => (arg === '--detach' ? '--detached' : arg)),
       directory,
       terminal,
     )
@@ -159,13 +160,13 @@ const run = async (
   const problem = poolsProblem(pools)
   if (problem !== undefined) return refuse(problem)
   const daemons = {
-    mgr: numberOf(args.managers),
-    osd: numberOf(args.osds),
-    mds: numberOf(args.metadataServers),
+    mgr: parseOptionalNumber(args.managers),
+    osd: parseOptionalNumber(args.osds),
+    mds: parseOptionalNumber(args.metadataServers),
     rgw: args.rgw === true,
   }
-  const simulation = { simulate: numberOf(args.simulate), like: args.like }
-  const fullKind = simulatedKind(directory, { ...kind, settings: settings.right }, simulation, daemons)
+  const simulation = { simulate: parseOptionalNumber(args.simulate), like: args.like }
+  const fullKind = withSimulation(directory, { ...kind, settings: settings.right }, simulation, daemons)
   if (E.isLeft(fullKind)) return refuse(fullKind.left)
   return runCluster({
     isTemporary,
@@ -176,8 +177,8 @@ const run = async (
     onReady,
     howToStop: args.detached === true ? `monclave stop --dir ${shellQuote(directory)}` : 'Ctrl-C',
     kind: fullKind.right,
-    monitors: numberOf(args.monitors),
-    port: numberOf(args.port),
+    monitors: parseOptionalNumber(args.monitors),
+    port: parseOptionalNumber(args.port),
     daemons,
     cephRoot: toAbsolutePath(args.cephRoot),
     store: { kind: args.osdStore, bytes: size.right },
@@ -188,7 +189,7 @@ const run = async (
 }
 
 /** Returns the release and key type of a new cluster; undefined if the release does not support the key type. */
-const kindOf = ({ release, keyType }: RunArguments): ClusterKind | undefined => {
+const kindOf = ({ release, keyType }: RunArguments): ClusterSpec | undefined => {
   const supportsAes256k = (releaseOfName(release ?? '') ?? RELEASE.unknown) >= RELEASE.tentacle
   const type = cryptoTypeOfName(keyType ?? '') ?? (supportsAes256k ? CRYPTO_TYPE.aes256k : CRYPTO_TYPE.aes)
   return type === CRYPTO_TYPE.aes256k && !supportsAes256k ? undefined : { release, keyType: type }
@@ -198,5 +199,5 @@ const toAbsolutePath = (path: string | undefined): string | undefined =>
   path === undefined || path === '' ? undefined : resolve(path)
 
 // Parses an optional numeric argument. Non-numeric text becomes NaN, which the command rejects later.
-const numberOf = (text: string | undefined): number | undefined =>
+const parseOptionalNumber = (text: string | undefined): number | undefined =>
   text === undefined ? undefined : Number(text)

@@ -3,7 +3,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
 import * as TE from 'fp-ts/lib/TaskEither.js'
 import { shellQuote } from '../base/shell-quote.ts'
-import { listOf } from '../base/text.ts'
+import { splitOptionList } from '../base/text.ts'
 import { ipOf, portOf, printAddrvec } from '../codec/type/entity-addr.ts'
 import { RELEASE, releaseName } from '../codec/type/release.ts'
 import { isKnownPlugin, replacementPluginOf } from '../service/osdmap/erasure/erasure-code.ts'
@@ -31,7 +31,7 @@ import { ReadError } from '../store/read-error.ts'
 import { checkDirectory, reportFailure, problem, type StartProblem } from './check-directory.ts'
 import type { LoadedOptions } from '../client/load-options.ts'
 import type { MonArguments } from '../client/mon-arguments.ts'
-import { openStore, setupOf, type OpenStore } from './open-monitor.ts'
+import { openStore, loadMonitorSetup, type OpenStore } from './open-monitor.ts'
 
 /** The pre-opened ports and lifecycle callbacks that the entry point passes to the monitor. */
 export interface ProcessContext {
@@ -102,16 +102,16 @@ const RESTART = 'again'
 /** Restricts the permissions of the data directory: Ceph creates data directories that every user of the machine can read. */
 const restrictDataDirectory = (directory: string, logger: Logger): void => {
   const { mode, openCount, problem } = makeDirectoryPrivate(directory)
-  const before = `mon_data '${directory}' had mode 0${mode.toString(8)}`
+  const oldModeText = `mon_data '${directory}' had mode 0${mode.toString(8)}`
   if (isOpenToOthers(mode) && openCount > 0)
     logger.error(
-      `${before}: other users of this machine may have read the keys in it; docs/keys.md says how to change them`,
+      `${oldModeText}: other users of this machine may have read the keys in it; docs/keys.md says how to change them`,
     )
   else if (isOpenToOthers(mode) || openCount > 0)
     logger.log(
       'mon',
       0,
-      `${before}, with ${openCount} open files in it: file modes are restricted now, and none of them was readable`,
+      `${oldModeText}, with ${openCount} open files in it: file modes are restricted now, and none of them was readable`,
     )
   if (problem !== undefined)
     logger.error(`WARNING: other users may read the keys in '${directory}': ${problem}`)
@@ -126,7 +126,7 @@ const runDaemon = async (
 ): Promise<number | typeof RESTART> => {
   const setup = await pipe(
     prepareStore(args, options, open, logger),
-    TE.flatMap((ready) => setupOf(ready, options, conf)),
+    TE.flatMap((ready) => loadMonitorSetup(ready, options, conf)),
     TE.tap(() => eraseNewerMonmap(open)),
   )()
   if (E.isLeft(setup)) {
@@ -145,7 +145,8 @@ const runDaemon = async (
   }
   const removePidFile = written.right
   const { earlyPorts = [], onRunning } = context
-  const location = args.crushLocation === undefined ? {} : { location: locationOf(args.crushLocation) }
+  const location =
+    args.crushLocation === undefined ? {} : { location: parseCrushLocationArg(args.crushLocation) }
   const logPosition = new LogPosition(options.string('mon_data'), open.store)
   const isSeedObsolete = open.store.u64('monmap', 'last_committed') > 0n && open.store.has('mkfs', 'monmap')
   const running = await startMonitor({ ...setup.right, ...location, logger, logPosition, earlyPorts })()
@@ -163,7 +164,7 @@ const runDaemon = async (
     reportReady()
     logger.detach()
   }
-  const ignoreSignals = handleSignals({
+  const removeSignalHandlers = handleSignals({
     onShutdown: (signal) => {
       logger.error(`received ${signal}, shutting down`)
       running.right.shutdown()
@@ -172,7 +173,7 @@ const runDaemon = async (
   })
   context.onSignals?.()
   const { code, reason, again } = await running.right.ended
-  ignoreSignals()
+  removeSignalHandlers()
   process.off('uncaughtException', running.right.crash)
   // A fatal error is on stderr already. Any other unrequested exit must be reported there too.
   logger.log('mon', code === 0 && !again && reason !== SHUTDOWN_REQUESTED ? -1 : 0, `stopped: ${reason}`)
@@ -202,7 +203,7 @@ const eraseSeedMonmap = ({ kv }: OpenStore): void =>
   void kv.commit(transactionOf([erase('mkfs', 'monmap')]), { sync: false })()
 
 /** Parses a CRUSH location: `datacenter=east`, or several pairs separated by spaces. The map is empty when the text has no pair. */
-export const locationOf = (text: string): ReadonlyMap<string, string> =>
+export const parseCrushLocationArg = (text: string): ReadonlyMap<string, string> =>
   parseLocation(text.split(/\s+/).filter((word) => word !== ''))
 
 /** Returns the advice that is appended to a startup error: a member's addresses are in the monmap, and only the cluster can change them. */
@@ -252,7 +253,7 @@ const logStartup = (
 
 /** The log lines about the erasure code plugins that Ceph's monitor would load at its start. */
 export const pluginLines = (option: string): readonly string[] => {
-  const names = listOf(option)
+  const names = splitOptionList(option)
   const warnings = names.flatMap((name) => {
     const start = `WARNING: osd_erasure_code_plugins contains plugin ${name}`
     if (!isKnownPlugin(name)) return [`${start}, which this monitor does not have: profiles cannot use it`]

@@ -15,10 +15,10 @@ export const awaitCluster = async (directory: string, seconds: number, print: Pr
   const deadlineMs = awakeMs() + seconds * 1000
   let wasRunning = false
   for (;;) {
-    const missing = readStartupProblem(directory)
-    if (missing === '') return 0
-    if (missing !== undefined) {
-      print(`the cluster in ${directory} is not complete: ${missing}`)
+    const startupProblem = readStartupProblem(directory)
+    if (startupProblem === '') return 0
+    if (startupProblem !== undefined) {
+      print(`the cluster in ${directory} is not complete: ${startupProblem}`)
       return 1
     }
     const isRunning = launcherPidOf(directory) !== undefined

@@ -11,7 +11,7 @@ import { printKeyring } from '../auth/keyring.ts'
 import { expectDefined } from '../base/assert.ts'
 import { cephCommand } from '../client/ceph-command.ts'
 import { loadOptions } from '../client/load-options.ts'
-import { targetsOf } from '../client/mon-target.ts'
+import { resolveMonTargets } from '../client/mon-target.ts'
 import { ENTITY_TYPE } from '../codec/type/entity-name.ts'
 import { ERRNO } from '../service/errno.ts'
 import { runControlCommand } from '../simulation/control.ts'
@@ -49,7 +49,7 @@ void pipe(
   TE.fromEither(
     loadOptions({ conf: join(directory, 'ceph.conf'), settings: [], problems: [] }, {}, 'client'),
   ),
-  TE.flatMap((loaded) => targetsOf(loaded, LOGIN_TIMEOUT_MS)),
+  TE.flatMap((loaded) => resolveMonTargets(loaded, LOGIN_TIMEOUT_MS)),
   TE.bindTo('targets'),
   TE.bindW('plan', () => TE.fromEither(readPlan(directory))),
   TE.flatMap(({ targets, plan }) => {

@@ -13,7 +13,7 @@ import { isInstalled } from '../launch/ceph-programs.ts'
 import { commandVariables, gatewayFile, hasGateway } from '../launch/gateway.ts'
 import { createPools } from '../launch/pools.ts'
 import type { LocalCluster, LocalMonitor } from '../launch/local-cluster.ts'
-import { startMonitorProcess, statusOf, type MonitorStatus } from '../launch/monitor-process.ts'
+import { startMonitorProcess, queryMonitorStatus, type MonitorStatus } from '../launch/monitor-process.ts'
 import { awaitShellExit } from './parent.ts'
 import { ProcessGroup } from '../launch/process-group.ts'
 import { markStopped, markIncomplete, markReady, markRunning, markStopping } from '../client/run-file.ts'
@@ -36,7 +36,7 @@ const STOPPED = 'stopped'
 const TERMINAL_POLL_MS = 500
 
 /** What to run, and how. */
-export interface Supervision {
+export interface SuperviseOptions {
   readonly cluster: LocalCluster
   readonly screen: Screen
   /** When `monclave run` began to start the cluster, as a value of `awakeMs()`. */
@@ -46,7 +46,7 @@ export interface Supervision {
   /** The pools to create, as NAME[:APPLICATION]. */
   readonly pools: readonly string[]
   /** Address of each monitor's status page and metrics, by the monitor's name. */
-  readonly pages: ReadonlyMap<string, string>
+  readonly statusPageAddrs: ReadonlyMap<string, string>
   /** Options of `ceph-mon` for one monitor. */
   readonly optionsOf: (monitor: LocalMonitor) => readonly string[]
   /** The user's command. The cluster stops when the command exits or, without a command, when a signal arrives. */
@@ -63,7 +63,7 @@ export interface Supervision {
  * Starts monitors and daemons, and runs until the user's command exits, a signal arrives or all monitors have exited; returns the
  * exit code: that of the user's command if one ran; otherwise 1 if all monitors exited or `needsAll` was not met, else 0.
  */
-export const supervise = async (supervision: Supervision): Promise<number> => {
+export const supervise = async (supervision: SuperviseOptions): Promise<number> => {
   const { cluster, screen, optionsOf, command } = supervision
   const group = new ProcessGroup(screen.print)
   markRunning(cluster.directory)
@@ -93,16 +93,16 @@ export const supervise = async (supervision: Supervision): Promise<number> => {
     awaitShellExit(watch.signal),
   ]
   const stopped = Promise.race(stopTriggers).then((why) => (why === 'SIGINT' ? why : 'SIGTERM'))
-  const missing = await Promise.race([stopped.then(() => STOPPED), bringUp(supervision, group)])
-  if (missing === undefined) {
+  const startupError = await Promise.race([stopped.then(() => STOPPED), bringUp(supervision, group)])
+  if (startupError === undefined) {
     markReady(cluster.directory)
     supervision.onReady()
-  } else if (missing !== STOPPED) {
-    markIncomplete(cluster.directory, missing)
-    if (supervision.needsAll) screen.print(missing)
+  } else if (startupError !== STOPPED) {
+    markIncomplete(cluster.directory, startupError)
+    if (supervision.needsAll) screen.print(startupError)
   }
   let code: number | undefined
-  if (missing !== undefined && supervision.needsAll) code = 1
+  if (startupError !== undefined && supervision.needsAll) code = 1
   else if (command === undefined) await stopped
   else {
     userCommand = startUserCommand(command, commandVariables(cluster), screen.print)
@@ -114,7 +114,7 @@ export const supervise = async (supervision: Supervision): Promise<number> => {
   const isRunning = group.running('mon').length > 0
   if (isRunning && command === undefined) screen.print('\nstopping')
   await group.stop()
-  signals.ignore()
+  signals.removeListeners()
   markStopped(cluster.directory)
   if (!isRunning) screen.print('every monitor has exited')
   return code ?? (isRunning ? 0 : 1)
@@ -126,7 +126,7 @@ export const supervise = async (supervision: Supervision): Promise<number> => {
  */
 const listenForStopSignals = (
   onRepeat: () => void,
-): { readonly first: Promise<NodeJS.Signals>; readonly ignore: () => void } => {
+): { readonly first: Promise<NodeJS.Signals>; readonly removeListeners: () => void } => {
   let resolveFirst: (signal: NodeJS.Signals) => void = () => undefined
   let firstSignalAtMs: number | undefined
   const first = new Promise<NodeJS.Signals>((resolve) => {
@@ -141,7 +141,7 @@ const listenForStopSignals = (
   for (const signal of signals) process.on(signal, onSignal)
   return {
     first,
-    ignore: () => {
+    removeListeners: () => {
       for (const signal of signals) process.off(signal, onSignal)
     },
   }
@@ -160,7 +160,7 @@ const awaitTerminalClose = async (signal: AbortSignal): Promise<void> => {
  * Waits for a quorum and starts the rest of the cluster. Returns a message about what is missing, or undefined when the cluster can be
  * used.
  */
-const bringUp = async (supervision: Supervision, group: ProcessGroup): Promise<string | undefined> => {
+const bringUp = async (supervision: SuperviseOptions, group: ProcessGroup): Promise<string | undefined> => {
   const { cluster, screen, plan, pools, needsAll } = supervision
   const hasDaemons = typeof plan === 'object'
   const bringUpRest = hasDaemons
@@ -187,7 +187,10 @@ const bringUp = async (supervision: Supervision, group: ProcessGroup): Promise<s
 }
 
 /** Shows the cluster's state, and how to use it. */
-const printUsageHints = ({ cluster, screen, pages }: Supervision, status: string): void => {
+const printUsageHints = (
+  { cluster, screen, statusPageAddrs: pages }: SuperviseOptions,
+  status: string,
+): void => {
   screen.print(`
 ${status.trimEnd()}
 
@@ -203,7 +206,7 @@ ${[...pages].map(([name, address]) => `  mon.${name}  http://${address}/\n`).joi
 
 /** Waits until all monitors are in the quorum, a monitor has exited, or the timeout has expired; returns whether there is a quorum. */
 const awaitQuorum = async (
-  { cluster: { monitors }, screen, startedMs }: Supervision,
+  { cluster: { monitors }, screen, startedMs }: SuperviseOptions,
   group: ProcessGroup,
 ): Promise<boolean> => {
   const deadlineMs = awakeMs() + QUORUM_WAIT_MS
@@ -211,7 +214,7 @@ const awaitQuorum = async (
   const isComplete = (): boolean => statuses.every((status) => status?.quorum.length === monitors.length)
   do {
     await sleep(POLL_MS)
-    statuses = await Promise.all(monitors.map(statusOf))
+    statuses = await Promise.all(monitors.map(queryMonitorStatus))
   } while (!isComplete() && group.running('mon').length === monitors.length && awakeMs() < deadlineMs)
   if (group.isStopping() || group.running('mon').length === 0) return false
   const seconds = ((awakeMs() - startedMs) / 1000).toFixed(1)

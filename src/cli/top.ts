@@ -12,7 +12,7 @@ import { queryAdminSocket } from '../admin/client.ts'
 import { awakeMs } from '../node/os/clock.ts'
 import { runQuorumCommand } from '../client/ceph-command.ts'
 import type { LocalCluster, LocalMonitor } from '../launch/local-cluster.ts'
-import { statusOf, type MonitorStatus } from '../launch/monitor-process.ts'
+import { queryMonitorStatus, type MonitorStatus } from '../launch/monitor-process.ts'
 
 const STDIN = 0
 const STDOUT = 1
@@ -41,7 +41,9 @@ export interface Sample {
   }[]
 }
 
-const countersOf = async ({ adminSocket }: LocalMonitor): Promise<t.TypeOf<typeof Counters> | undefined> => {
+const fetchCounters = async ({
+  adminSocket,
+}: LocalMonitor): Promise<t.TypeOf<typeof Counters> | undefined> => {
   const reply = await queryAdminSocket(adminSocket, { prefix: 'perf dump', format: 'json' })()
   if (E.isLeft(reply)) return undefined
   const json = E.tryCatch((): unknown => JSON.parse(reply.right.toString()), String)
@@ -50,17 +52,17 @@ const countersOf = async ({ adminSocket }: LocalMonitor): Promise<t.TypeOf<typeo
 }
 
 const takeSample = async ({ directory, monitors }: LocalCluster): Promise<Sample> => {
-  const [health, ...found] = await Promise.all([
+  const [health, ...monitorSamples] = await Promise.all([
     runQuorumCommand(directory, ['health'], { connectTimeoutS: HEALTH_WAIT_S }),
     ...monitors.map(async (monitor) => {
-      const [status, counters] = await Promise.all([statusOf(monitor), countersOf(monitor)])
+      const [status, counters] = await Promise.all([queryMonitorStatus(monitor), fetchCounters(monitor)])
       return { name: monitor.name, port: monitor.port, status, counters }
     }),
   ])
   return {
     atMs: awakeMs(),
     health: E.isRight(health) ? health.right.trim() : 'no quorum replies',
-    monitors: found,
+    monitors: monitorSamples,
   }
 }
 
@@ -68,19 +70,20 @@ const COLUMN_TITLES = ['MONITOR', 'PORT', 'STATE', 'QUORUM', 'COMMITS', 'PER SEC
 const COLUMN_GAP = '  '
 
 /** Returns the lines to display. Rates are computed since `previousSample`, if there is one. */
-export const topLines = (sample: Sample, before: Sample | undefined): readonly string[] => {
-  const seconds = before === undefined ? 0 : (sample.atMs - before.atMs) / 1000
+export const topLines = (sample: Sample, previousSample: Sample | undefined): readonly string[] => {
+  const seconds = previousSample === undefined ? 0 : (sample.atMs - previousSample.atMs) / 1000
   const rows = sample.monitors.map(({ name, port, status, counters }, i) => {
     const commits = counters?.paxos.commit
-    const earlier = before?.monitors[i]?.counters?.paxos.commit
-    const isGrowing = commits !== undefined && earlier !== undefined && commits >= earlier && seconds > 0
+    const previousCommits = previousSample?.monitors[i]?.counters?.paxos.commit
+    const hasRate =
+      commits !== undefined && previousCommits !== undefined && commits >= previousCommits && seconds > 0
     return [
       `mon.${name}`,
       String(port),
       status?.state ?? 'not running',
       status === undefined ? '' : `${status.quorum.length} of ${sample.monitors.length}`,
       String(commits ?? ''),
-      isGrowing ? ((commits - earlier) / seconds).toFixed(1) : '',
+      hasRate ? ((commits - previousCommits) / seconds).toFixed(1) : '',
       String(counters?.mon.num_elections ?? ''),
       String(counters?.mon.num_sessions ?? ''),
     ]
@@ -117,10 +120,10 @@ export const top = async (cluster: LocalCluster): Promise<number> => {
   if (isatty(STDOUT)) {
     const quit = listenForQuit()
     write(ENTER_ALTERNATE_SCREEN)
-    let before: Sample | undefined
+    let previousSample: Sample | undefined
     do {
-      draw(topLines(sample, before), cluster.directory)
-      before = sample
+      draw(topLines(sample, previousSample), cluster.directory)
+      previousSample = sample
       if (await quit.within(REFRESH_INTERVAL_MS)) break
       sample = await takeSample(cluster)
     } while (!quit.isRequested())
@@ -161,8 +164,8 @@ const listenForQuit = (): QuitListener => {
   }
   const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
   for (const signal of signals) process.on(signal, stop)
-  const hasKeys = isatty(STDIN)
-  if (hasKeys) {
+  const isStdinTty = isatty(STDIN)
+  if (isStdinTty) {
     process.stdin.setRawMode(true)
     process.stdin.on('data', onKey)
   }
@@ -181,7 +184,7 @@ const listenForQuit = (): QuitListener => {
     isRequested: () => quitController.signal.aborted,
     end: () => {
       for (const signal of signals) process.off(signal, stop)
-      if (!hasKeys) return
+      if (!isStdinTty) return
       process.stdin.setRawMode(false)
       process.stdin.pause()
     },

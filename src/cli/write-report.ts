@@ -33,7 +33,7 @@ const readTextFile = (path: string): E.Either<string, string> =>
   E.mapLeft((problem: string) => `${path}: ${problem}`)(trySystemCall(() => readFileSync(path, 'utf8')))
 
 /** Expands `paths` to a list of files: each directory is replaced by the traces in it. */
-const filesOf = async (paths: readonly string[]): Promise<E.Either<string, readonly string[]>> => {
+const findTraceFiles = async (paths: readonly string[]): Promise<E.Either<string, readonly string[]>> => {
   const files: string[] = []
   for (const path of paths) {
     const isDirectory = statSync(path, { throwIfNoEntry: false })?.isDirectory() === true
@@ -99,7 +99,7 @@ export const writeReport = async (
   out: string,
   print: (text: string) => void,
 ): Promise<E.Either<string, string>> => {
-  const files = await filesOf(paths)
+  const files = await findTraceFiles(paths)
   if (E.isLeft(files)) return files
   const traces = await readTraces(files.right, print)
   if (E.isLeft(traces)) return traces

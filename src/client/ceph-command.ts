@@ -23,7 +23,7 @@ import { commandOfArgv, commandUsage, type CommandJson } from './command-argv.ts
 import type { Environment } from './find-conf.ts'
 import { loadOptions, type ConfArguments } from './load-options.ts'
 import { sendMonCommand, fetchMonMap, type MonTarget } from './mon-client.ts'
-import { targetsOf, v2Only } from './mon-target.ts'
+import { resolveMonTargets, v2Only } from './mon-target.ts'
 import { isStopped } from './run-file.ts'
 
 export interface CommandOutput {
@@ -74,7 +74,7 @@ export const cephCommand = async (
   // A command that no release supports is rejected without contacting a monitor.
   const [oldest, newest] = [commandForRelease(RELEASE.pacific), commandForRelease(RELEASE.tentacle)]
   if (E.isLeft(oldest) && E.isLeft(newest)) return oldest.left
-  const targets = await targetsOf(loaded.right, timeoutMsOf(args))()
+  const targets = await resolveMonTargets(loaded.right, timeoutMsOf(args))()
   if (E.isLeft(targets)) return connectionErrorOutput(targets.left, args)
   const output = await sendCommand(targets.right, commandForRelease, input, isTell ? second : undefined)
   if (typeof output === 'string') return connectionErrorOutput(output, args)
@@ -87,7 +87,7 @@ export const targetsOfArguments = (
   env: Environment,
 ): TE.TaskEither<string, readonly MonTarget[]> =>
   TE.flatMap(TE.fromEither(loadOptions(confArguments(args), env, 'client')), (loaded) =>
-    targetsOf(loaded, timeoutMsOf(args)),
+    resolveMonTargets(loaded, timeoutMsOf(args)),
   )
 
 const timeoutMsOf = ({ connectTimeoutS }: CephArguments): number =>

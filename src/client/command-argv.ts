@@ -53,8 +53,8 @@ const partUsage = (part: string | Parameter): string => {
   const name = part.get('name') ?? ''
   const isFlag = part.get('type') === 'CephBool'
   const value = isFlag ? `--${name.replaceAll('_', '-')}` : `<${part.get('strings') ?? name}>`
-  const many = part.has('n') ? `${value}...` : value
-  return isFlag || part.get('req') === 'false' ? `[${many}]` : many
+  const syntax = part.has('n') ? `${value}...` : value
+  return isFlag || part.get('req') === 'false' ? `[${syntax}]` : syntax
 }
 
 const bindArguments = (

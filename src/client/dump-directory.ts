@@ -12,8 +12,8 @@ import { DUMP_NAMES, type Dumps } from '../whatif/dumps.ts'
 export const readDumps = (directory: string, option = '--from'): E.Either<string, Dumps> =>
   E.mapLeft((why: string) => `${option} ${directory}: ${why}`)(
     trySystemCall(() => {
-      const present = readdirSync(directory)
-      const names = DUMP_NAMES.filter((name) => present.includes(name))
+      const fileNames = readdirSync(directory)
+      const names = DUMP_NAMES.filter((name) => fileNames.includes(name))
       return Object.fromEntries(names.map((name) => [name, readFileSync(join(directory, name))]))
     }),
   )

@@ -84,13 +84,13 @@ export const defaultDataDirectory = (cluster = DEFAULT_CLUSTER, id = ''): string
  * Returns the arguments in CEPH_ARGS followed by the command line's. Arguments after `--`, from either source, come last.
  * Source: ceph src/common/ceph_argparse.cc env_to_vec.
  */
-export const argumentsOf = (env: Environment, argv: readonly string[]): readonly string[] => {
+export const mergeCephArgs = (env: Environment, argv: readonly string[]): readonly string[] => {
   const words = (env['CEPH_ARGS'] ?? '').split(' ').filter((word) => word !== '')
-  const [first, second] = [words, argv].map(splitAtDashes)
-  const afterDashes = [...(first?.afterDashes ?? []), ...(second?.afterDashes ?? [])]
+  const [envArgs, cliArgs] = [words, argv].map(splitAtDashes)
+  const afterDashes = [...(envArgs?.afterDashes ?? []), ...(cliArgs?.afterDashes ?? [])]
   return [
-    ...(first?.options ?? []),
-    ...(second?.options ?? []),
+    ...(envArgs?.options ?? []),
+    ...(cliArgs?.options ?? []),
     ...(afterDashes.length === 0 ? [] : ['--', ...afterDashes]),
   ]
 }

@@ -103,12 +103,12 @@ export const monAddrs = (addr: EntityAddr): EntityAddrvec => {
 }
 
 const findLocalMon = (map: MonMap, takenAddrs: EntityAddrvec): MonInfo | undefined => {
-  const local = new Set(
+  const localIps = new Set(
     Object.values(networkInterfaces()).flatMap((addrs) => (addrs ?? []).map((a) => a.address)),
   )
   const addrs = map.ranks.flatMap((name) => map.mons.get(name)?.publicAddrs ?? [])
   const ownAddress = addrs.find(
-    (addr) => local.has(ipOf(addr)) && !takenAddrs.some((other) => isSameIpAndPort(addr, other)),
+    (addr) => localIps.has(ipOf(addr)) && !takenAddrs.some((other) => isSameIpAndPort(addr, other)),
   )
   return ownAddress === undefined ? undefined : monOfAddr(map, ownAddress)
 }

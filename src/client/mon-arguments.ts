@@ -7,7 +7,7 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { splitArgument, type SplitArgument } from '../config/split-argument.ts'
-import { settingOf } from '../config/argument.ts'
+import { matchSetting } from '../config/argument.ts'
 
 export interface MonArguments {
   /** Configuration file, or a comma-separated list. */
@@ -179,7 +179,7 @@ const parseSetting = (
   next: string | undefined,
 ): ParseStep => {
   const { name, inline } = argumentParts
-  const found = settingOf(
+  const found = matchSetting(
     OPTION_ALIASES.get(name) ?? (name.startsWith('--') ? name.slice(2) : ''),
     inline,
     next,

@@ -17,7 +17,7 @@ import type { MonTarget } from './mon-client.ts'
 /**
  * Returns the monitors that a client can connect to, at least one; the client waits `timeoutMs` for each. Errors: a message for the user.
  */
-export const targetsOf = (
+export const resolveMonTargets = (
   { options, conf }: Pick<LoadedOptions, 'options' | 'conf'>,
   timeoutMs: number,
 ): TE.TaskEither<string, readonly MonTarget[]> =>

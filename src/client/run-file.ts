@@ -25,8 +25,8 @@ export const markReady = (directory: string): void => {
   trySystemCall(() => writeFileSync(readyFile(directory), ''))
 }
 
-export const markIncomplete = (directory: string, missing: string): void => {
-  trySystemCall(() => writeFileSync(readyFile(directory), missing))
+export const markIncomplete = (directory: string, startupProblem: string): void => {
+  trySystemCall(() => writeFileSync(readyFile(directory), startupProblem))
 }
 
 export const markStopping = (directory: string): void => {

@@ -31,11 +31,11 @@ const NEGATION_PREFIX = 'no_'
 /** Parses `arg` as an option setting; `next` is the following argument. Returns undefined if `arg` is not a known option. */
 export const findSetting = (arg: string, next: string | undefined): FoundSetting | undefined => {
   const { name, inline } = splitArgument(arg)
-  return name.startsWith('--') ? settingOf(name.slice('--'.length), inline, next) : undefined
+  return name.startsWith('--') ? matchSetting(name.slice('--'.length), inline, next) : undefined
 }
 
 /** Like `findSetting`, for an argument that is already split into the option's name and its inline value. */
-export const settingOf = (
+export const matchSetting = (
   name: string,
   inline: string | undefined,
   next: string | undefined,

@@ -94,13 +94,13 @@ const parseDebugLevel = (text: string): E.Either<string, OptionValue> => {
 
 const validateValue = (option: Option, value: OptionValue): E.Either<string, OptionValue> => {
   const { min, max, enumValues } = option
-  if (min !== undefined && isNumeric(value) && value < limitOf(option, min))
+  if (min !== undefined && isNumeric(value) && value < parseLimit(option, min))
     return E.left(
-      `Value '${printOptionValue(value)}' is below minimum ${printOptionValue(limitOf(option, min))}`,
+      `Value '${printOptionValue(value)}' is below minimum ${printOptionValue(parseLimit(option, min))}`,
     )
-  if (max !== undefined && isNumeric(value) && value > limitOf(option, max))
+  if (max !== undefined && isNumeric(value) && value > parseLimit(option, max))
     return E.left(
-      `Value '${printOptionValue(value)}' exceeds maximum ${printOptionValue(limitOf(option, max))}`,
+      `Value '${printOptionValue(value)}' exceeds maximum ${printOptionValue(parseLimit(option, max))}`,
     )
   if (enumValues !== undefined && option.type === 'str' && !enumValues.includes(String(value)))
     return E.left(`'${String(value)}' is not one of the permitted values: ${enumValues.join(', ')}`)
@@ -111,7 +111,7 @@ const isNumeric = (value: OptionValue): value is bigint | number =>
   typeof value === 'bigint' || typeof value === 'number'
 
 // Parses a limit, which the schema stores as text, according to the option's type.
-const limitOf = (option: Option, text: string): bigint | number =>
+const parseLimit = (option: Option, text: string): bigint | number =>
   option.type === 'float' ? Number(text) : BigInt(text)
 
 /** Returns the schema's default for a daemon. It is parsed, but not validated against the option's limits. */
@@ -156,6 +156,6 @@ export const printOptionValue = (value: OptionValue): string => {
 /** Returns the JSON that `config diff` prints. Source: ceph src/common/options.cc Option::dump_value. */
 export const optionValueJson = (option: Option, value: OptionValue): Json => {
   if (typeof value === 'number') return jsonFloat(value)
-  const isNumber = option.type === 'int' || option.type === 'uint' || option.type === 'bool'
-  return isNumber ? value : printOptionValue(value)
+  const isUnquoted = option.type === 'int' || option.type === 'uint' || option.type === 'bool'
+  return isUnquoted ? value : printOptionValue(value)
 }

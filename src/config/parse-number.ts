@@ -87,7 +87,7 @@ export const parseFloatValue = (text: string): Parsed<number> => {
   if (match === null) return E.left(`strict_strtod: expected double, got: '${text}'`)
   if (match[0].length < text.length) return E.left(`strict_strtod: garbage at end of string. got: '${text}'`)
   const token = match[0].trim().toLowerCase()
-  const value = hexadecimal === null ? decimalOf(token) : hexadecimalOf(hexadecimal)
+  const value = hexadecimal === null ? parseDecimal(token) : parseHexadecimal(hexadecimal)
   const isOutOfRange =
     !Number.isFinite(value) || (value === 0 && /^[^ep]*[1-9a-f]/.test(token.replace('0x', '')))
   return isOutOfRange && /\d/.test(token)
@@ -95,13 +95,13 @@ export const parseFloatValue = (text: string): Parsed<number> => {
     : E.right(value)
 }
 
-const decimalOf = (token: string): number => {
+const parseDecimal = (token: string): number => {
   if (token.includes('nan')) return NaN
   if (token.includes('inf')) return token.startsWith('-') ? -Infinity : Infinity
   return Number(token)
 }
 
-const hexadecimalOf = ([, sign, whole = '', fraction = '', exponent = '0']: readonly string[]): number => {
+const parseHexadecimal = ([, sign, whole = '', fraction = '', exponent = '0']: readonly string[]): number => {
   const digits = Number(`0x${whole}${fraction}`)
   return (sign === '-' ? -digits : digits) * 2 ** (Number(exponent) - 4 * fraction.length)
 }
@@ -152,14 +152,14 @@ export const parseSeconds = (text: string): Parsed<bigint> => {
   while (rest !== '') {
     const [whole = '', digits = '', unit = ''] = /^(\d*)\s*([A-Za-z]*)/.exec(rest) ?? []
     if (digits === '') return E.left('expected digit')
-    const after = rest.slice(whole.length)
-    if (unit === '' && after !== '') return E.left(`unexpected trailing '${after}'`)
+    const trailingText = rest.slice(whole.length)
+    if (unit === '' && trailingText !== '') return E.left(`unexpected trailing '${trailingText}'`)
     const seconds = unit === '' ? 1n : SECONDS_PER_UNIT.get(unit)
     if (seconds === undefined) return E.left(`unrecogized unit '${unit}'`)
     const number = parseInteger(digits)
     if (E.isLeft(number)) return number
     sum += number.right * seconds
-    rest = after.trimStart()
+    rest = trailingText.trimStart()
   }
   return E.right(sum)
 }

@@ -14,9 +14,12 @@ export const optionsOfRelease = (options: Options, release: number): Options => 
   const defaults = changedDefaults(release).filter(
     ([name]) => options.values.get(name)?.has('default') !== true,
   )
-  const changed = withStartupValues(options.withAll('default', defaults, optionsIn(release)).options, release)
-  releaseOptionsMemo.set(options, { release, options: changed })
-  return changed
+  const releaseOptions = withStartupValues(
+    options.withAll('default', defaults, optionsIn(release)).options,
+    release,
+  )
+  releaseOptionsMemo.set(options, { release, options: releaseOptions })
+  return releaseOptions
 }
 
 /**
@@ -35,14 +38,15 @@ const SYSLOG_LEVEL_DEFAULT = [['mon_cluster_log_to_syslog_level', 'debug']] as c
 
 const changedDefaults = memoizeByValue(
   (release: number): readonly (readonly [name: string, text: string])[] => {
-    const changed = [...optionsIn(release).values()].flatMap((option) => {
+    const defaults = [...optionsIn(release).values()].flatMap((option) => {
       const { name, type } = option
       const text = option.daemonDefault ?? option.default ?? ''
-      const before = OPTIONS.get(name)
-      return before?.type === type && (before.daemonDefault ?? before.default ?? '') === text
+      const pacificOption = OPTIONS.get(name)
+      return pacificOption?.type === type &&
+        (pacificOption.daemonDefault ?? pacificOption.default ?? '') === text
         ? []
         : [[name, text] as const]
     })
-    return release >= RELEASE.reef ? [...changed, ...SYSLOG_LEVEL_DEFAULT] : changed
+    return release >= RELEASE.reef ? [...defaults, ...SYSLOG_LEVEL_DEFAULT] : defaults
   },
 )

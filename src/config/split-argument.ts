@@ -16,10 +16,10 @@ const DASH_PREFIX_LENGTH = 2
 
 export const splitArgument = (arg: string): SplitArgument => {
   if (!arg.startsWith('-')) return { name: arg, inline: undefined }
-  const at = arg.indexOf('=')
-  const name = at < 0 ? arg : arg.slice(0, at)
+  const equalsIndex = arg.indexOf('=')
+  const name = equalsIndex < 0 ? arg : arg.slice(0, equalsIndex)
   return {
     name: name.slice(0, DASH_PREFIX_LENGTH) + name.slice(DASH_PREFIX_LENGTH).replaceAll('-', '_'),
-    inline: at < 0 ? undefined : arg.slice(at + 1),
+    inline: equalsIndex < 0 ? undefined : arg.slice(equalsIndex + 1),
   }
 }

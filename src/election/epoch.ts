@@ -4,7 +4,7 @@
 import { epoch, type Epoch } from '../base/brand.ts'
 
 /** Returns whether an election runs in this epoch. */
-export const isElecting = (of: Epoch): boolean => of % 2 === 1
+export const isElecting = (electionEpoch: Epoch): boolean => electionEpoch % 2 === 1
 
 /**
  * Returns the epoch with which a process begins after reading `persistedEpoch`.

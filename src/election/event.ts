@@ -10,7 +10,7 @@ import type { PeerInfo } from './state.ts'
 import type { ElectionAction } from './transitions.ts'
 
 /** The scores that accompany each event in which a monitor may become a candidate or vote. */
-interface Scored {
+interface EventWithScores {
   /** How this monitor scores each rank now. */
   readonly scores: Scores
 }
@@ -46,7 +46,7 @@ export interface Bootstrap {
  * Probing has found a quorum to join, or enough monitors to form a new quorum.
  * Source: ceph src/mon/Monitor.cc Monitor::start_election.
  */
-interface StartElection extends Scored {
+interface StartElection extends EventWithScores {
   readonly _tag: 'StartElection'
 }
 
@@ -58,7 +58,7 @@ interface StandaloneVictory {
   readonly _tag: 'StandaloneVictory'
 }
 
-export interface ReceivePropose extends Scored {
+export interface ReceivePropose extends EventWithScores {
   readonly _tag: 'ReceivePropose'
   readonly from: Rank
   readonly epoch: Epoch
@@ -72,7 +72,7 @@ export interface ReceiveAck extends PeerInfo {
   readonly epoch: Epoch
 }
 
-export interface ReceiveVictory extends Scored {
+export interface ReceiveVictory extends EventWithScores {
   readonly _tag: 'ReceiveVictory'
   readonly from: Rank
   readonly epoch: Epoch
@@ -88,7 +88,7 @@ export interface ReceiveVictory extends Scored {
 }
 
 /** The election timer, started by the effect `StartElectionTimer`, has expired. */
-interface ElectionTimeout extends Scored {
+interface ElectionTimeout extends EventWithScores {
   readonly _tag: 'ElectionTimeout'
   /** Whether this monitor was ever part of a quorum: if not, it probes again instead of becoming a candidate. */
   readonly hasEverJoined: boolean

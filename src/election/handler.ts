@@ -68,9 +68,16 @@ export const leave = (
 })
 
 /** Enters `newEpoch`. Source: ceph src/mon/ElectionLogic.cc ElectionLogic::bump_epoch. */
-const bumpEpoch = (context: ElectionContext, to: Epoch): ElectionContext => {
-  invariant(context.epoch <= to, `election epoch ${context.epoch} would decrease to ${to}`)
-  return { ...context, epoch: to, storedEpoch: to, ackedMe: OUTSIDE_QUORUM.ackedMe, leader: null, quorum: [] }
+const bumpEpoch = (context: ElectionContext, newEpoch: Epoch): ElectionContext => {
+  invariant(context.epoch <= newEpoch, `election epoch ${context.epoch} would decrease to ${newEpoch}`)
+  return {
+    ...context,
+    epoch: newEpoch,
+    storedEpoch: newEpoch,
+    ackedMe: OUTSIDE_QUORUM.ackedMe,
+    leader: null,
+    quorum: [],
+  }
 }
 
 /**
@@ -83,11 +90,11 @@ const bumpEpoch = (context: ElectionContext, to: Epoch): ElectionContext => {
 export const joinEpoch = (context: ElectionContext, propose: ReceivePropose): ElectionContext => {
   const { rank, leaderAcked, leaderScores } = context
   const { from, scores, senderScores } = propose
-  const joined = { ...bumpEpoch(context, propose.epoch), scores }
+  const nextContext = { ...bumpEpoch(context, propose.epoch), scores }
   const candidateScores = from === leaderAcked ? senderScores : leaderScores
   return leaderAcked !== null && prefers(scores, candidateScores, rank, leaderAcked)
-    ? { ...joined, ...NO_VOTE }
-    : joined
+    ? { ...nextContext, ...NO_VOTE }
+    : nextContext
 }
 
 /** Waits in the current epoch: no peer would vote for this monitor, and this monitor does not vote for the proposer. */
@@ -104,8 +111,8 @@ export const wait = (context: ElectionContext): ElectionContext => ({
  * Source: ceph src/mon/ElectionLogic.cc ElectionLogic::start; mutant `FirstEpochNotStored` in spec/MonElection.tla, which violates
  *         `SentIsStored`.
  */
-export const stand = (context: ElectionContext, seen: Epoch, scores: Scores): ElectionContext => ({
-  ...bumpEpoch(context, candidateEpoch(seen)),
+export const stand = (context: ElectionContext, lastSeenEpoch: Epoch, scores: Scores): ElectionContext => ({
+  ...bumpEpoch(context, candidateEpoch(lastSeenEpoch)),
   ...NO_VOTE,
   scores,
   ackedMe: new Map([[context.rank, context.self]]),
@@ -140,7 +147,7 @@ const peerInfoOf = (context: ElectionContext, member: Rank): PeerInfo =>
  * Result: features are those that every member has, the release is the oldest, the epoch is the even one after ours.
  * Source: ceph src/mon/Elector.cc Elector::message_victory.
  */
-export const victoryOf = (context: ElectionContext): Omit<WinElection, '_tag'> => {
+export const buildVictory = (context: ElectionContext): Omit<WinElection, '_tag'> => {
   invariant(isElecting(context.epoch), `victory in epoch ${context.epoch}, which is not an election`)
   const quorum = [...context.ackedMe.keys()].sort(byNumber)
   const infos = quorum.map((member) => peerInfoOf(context, member))
@@ -158,8 +165,8 @@ const ALL_BITS = 0xffff_ffff_ffff_ffffn
 
 /** Leads the quorum of the monitors that voted for this monitor. Source: ceph src/mon/ElectionLogic.cc declare_victory. */
 export const lead = (context: ElectionContext): ElectionContext => {
-  const { epoch: won, quorum } = victoryOf(context)
-  return { ...bumpEpoch(context, won), ...NO_CANDIDACY, leader: context.rank, quorum }
+  const { epoch: quorumEpoch, quorum } = buildVictory(context)
+  return { ...bumpEpoch(context, quorumEpoch), ...NO_CANDIDACY, leader: context.rank, quorum }
 }
 
 /**
@@ -179,12 +186,12 @@ export const leadAlone = (context: ElectionContext): ElectionContext => {
 }
 
 /** Builds the announcement of a standalone victory; called after `leadAlone`. Source: Monitor::win_standalone_election. */
-export const standaloneVictoryOf = ({
-  epoch: won,
+export const buildStandaloneVictory = ({
+  epoch: quorumEpoch,
   rank,
   self,
 }: ElectionContext): Omit<WinElection, '_tag'> => ({
-  epoch: won,
+  epoch: quorumEpoch,
   quorum: [rank],
   quorumFeatures: self.connectionFeatures,
   monFeatures: self.monFeatures,
@@ -201,7 +208,7 @@ export const follow = (context: ElectionContext, victory: ReceiveVictory): Elect
 })
 
 /** Builds the fields of the `LoseElection` effect from the winner's VICTORY message. */
-export const defeatOf = ({ from, ...victory }: ReceiveVictory): Omit<LoseElection, '_tag'> => ({
+export const buildDefeat = ({ from, ...victory }: ReceiveVictory): Omit<LoseElection, '_tag'> => ({
   epoch: victory.epoch,
   leader: from,
   quorum: [...victory.quorum].sort(byNumber),

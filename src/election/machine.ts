@@ -93,14 +93,14 @@ const machineSetup = setup({
         enqueue({ type: 'PersistEpoch', params: { epoch } })
     }),
     winAlone: enqueueActions(({ context, enqueue }) => {
-      enqueue({ type: 'WinElection', params: then.standaloneVictoryOf(context) })
+      enqueue({ type: 'WinElection', params: then.buildStandaloneVictory(context) })
     }),
     sendProposals: enqueueActions(({ context, enqueue }) => {
       const { epoch, scores } = context
       for (const to of peersOf(context)) enqueue({ type: 'SendPropose', params: { to, epoch, scores } })
     }),
     announceVictory: enqueueActions(({ context, enqueue }) => {
-      const victory = then.victoryOf(context)
+      const victory = then.buildVictory(context)
       const { metadata: _, ...announced } = victory
       enqueue('lead')
       enqueue('JoinElection')
@@ -141,7 +141,7 @@ const remind = {
 } as const
 const loseElection = {
   type: 'LoseElection',
-  params: (s: Scope) => then.defeatOf(eventAs(s, 'ReceiveVictory')),
+  params: (s: Scope) => then.buildDefeat(eventAs(s, 'ReceiveVictory')),
 } as const
 
 const CANDIDACY_ACTIONS = ['JoinElection', persistEpoch, 'sendProposals', startTimer] as const

@@ -35,7 +35,7 @@ export const beats = (scores: Scores, rank: Rank, other: Rank): boolean => {
  *          higher rank.
  * Source: mutant `OwnScoresDecide` in spec/MonElection.tla.
  */
-export const prefers = (mine: Scores, theirs: Scores, rank: Rank, other: Rank): boolean => {
-  const isBetter = beats(mine, rank, other)
-  return isBetter === beats(theirs, rank, other) ? isBetter : rank < other
+export const prefers = (ownScores: Scores, peerScores: Scores, rank: Rank, other: Rank): boolean => {
+  const isBetter = beats(ownScores, rank, other)
+  return isBetter === beats(peerScores, rank, other) ? isBetter : rank < other
 }

@@ -31,7 +31,7 @@ export const projectElection = (state: ElectionState): Fields => ({
 })
 
 /** Returns the fields of an event that the specification models. */
-export const argsOf = (event: ElectionEvent): Fields => {
+export const toTraceArgs = (event: ElectionEvent): Fields => {
   switch (event._tag) {
     case 'Restart':
       return { persistedEpoch: event.persistedEpoch, rank: event.rank, size: event.size }
@@ -66,7 +66,7 @@ export const argsOf = (event: ElectionEvent): Fields => {
 }
 
 /** Returns the trace representation of an effect's write or message. */
-export const outOf = (effect: ElectionEffect): readonly Fields[] => {
+export const toTraceOutputs = (effect: ElectionEffect): readonly Fields[] => {
   switch (effect._tag) {
     case 'PersistEpoch':
       return [{ kind: 'write', epoch: effect.epoch }]
@@ -102,13 +102,13 @@ export const electionTraceStep = (
   effects: readonly ElectionEffect[],
 ): TraceStep | null => {
   const projections = [projectElection(before), projectElection(after)] as const
-  const out = effects.flatMap(outOf)
-  const isIdle = out.length === 0 && JSON.stringify(projections[0]) === JSON.stringify(projections[1])
-  if (isIdle && !MESSAGE_EVENTS.includes(event._tag)) return null
+  const out = effects.flatMap(toTraceOutputs)
+  const isNoOp = out.length === 0 && JSON.stringify(projections[0]) === JSON.stringify(projections[1])
+  if (isNoOp && !MESSAGE_EVENTS.includes(event._tag)) return null
   return {
     machine: 'election',
     action: event._tag,
-    args: argsOf(event),
+    args: toTraceArgs(event),
     before: projections[0],
     after: projections[1],
     out,
@@ -126,7 +126,7 @@ export const electionDropStep = (event: ElectionEvent, state: ElectionState): Tr
   return {
     machine: 'election',
     action: 'LoseMessage',
-    args: { of: event._tag, ...argsOf(event) },
+    args: { of: event._tag, ...toTraceArgs(event) },
     before: projection,
     after: projection,
     out: [],

@@ -9,7 +9,7 @@ import {
   describeStep,
   isDone,
   simulationSteps,
-  stateOf,
+  queryClusterState,
   type StartupStep,
   stepsOf,
 } from './cluster-state.ts'
@@ -17,7 +17,7 @@ import { startGateway } from './gateway.ts'
 import { type ClusterFiles, disabledModules } from './local-cluster.ts'
 import type { DaemonKind, LocalDaemon } from './local-daemons.ts'
 import {
-  isComplete,
+  isProvisioned,
   runOptions,
   createOsdStore,
   registerDaemon,
@@ -56,7 +56,7 @@ const WAIT_MS = 180_000
 /** How long to wait for health warnings to clear once all startup steps are done. After that, the cluster counts as ready anyway. */
 const WARNING_WAIT_MS = 30_000
 const FILE_SYSTEM = 'cephfs'
-const PGS = '16'
+const FILE_SYSTEM_PG_NUM = '16'
 
 const secondsSince = (startedMs: number): string => `${((awakeMs() - startedMs) / 1000).toFixed(1)} s`
 
@@ -71,15 +71,15 @@ export const bringUpDaemons = (
   const { cluster, group, screen } = context
   const { programs, daemons, store, pools = [], rgw = false } = plan
   const osds = daemons.filter(({ kind }) => kind === 'osd')
-  const stores = new Map(osds.map((osd) => [osd, createOsdStore(programs, cluster, group, osd, store)]))
+  const mkfsPromises = new Map(osds.map((osd) => [osd, createOsdStore(programs, cluster, group, osd, store)]))
   const start = async (daemon: LocalDaemon): Promise<E.Either<string, void>> => {
-    const created = await stores.get(daemon)
-    if (created !== undefined && E.isLeft(created)) return created
-    const registered = await registerDaemon(cluster, daemon)
-    if (E.isLeft(registered) || group.isStopping()) return registered
+    const mkfsResult = await mkfsPromises.get(daemon)
+    if (mkfsResult !== undefined && E.isLeft(mkfsResult)) return mkfsResult
+    const registration = await registerDaemon(cluster, daemon)
+    if (E.isLeft(registration) || group.isStopping()) return registration
     const child = startDaemon(programs, cluster, daemon, runOptions(daemon))
     group.add({ name: daemon.name, log: daemon.log, child })
-    return registered
+    return registration
   }
   const serveS3 = async (): Promise<E.Either<string, void>> =>
     E.map((url: string) => screen.print(`S3 at ${url} after ${secondsSince(context.startedMs)}`))(
@@ -90,10 +90,10 @@ export const bringUpDaemons = (
     if (modules !== '')
       screen.print(`manager modules that are left out (--set mgr_disabled_modules= loads all): ${modules}`)
     screen.setStatus('creating and starting the daemons')
-    const isNew = osds.some((osd) => !isComplete(osd))
-    const poolSizeResult = isNew ? await setPoolSize(cluster, osds.length) : E.right(undefined)
+    const hasNewOsds = osds.some((osd) => !isProvisioned(osd))
+    const poolSizeResult = hasNewOsds ? await setPoolSize(cluster, osds.length) : E.right(undefined)
     if (E.isLeft(poolSizeResult)) return poolSizeResult
-    const simulationResult = await startSimulation(cluster.directory, group, !daemons.some(isComplete))
+    const simulationResult = await startSimulation(cluster.directory, group, !daemons.some(isProvisioned))
     if (E.isLeft(simulationResult)) return simulationResult
     const startResults = await Promise.all([...daemons.map(start), createPools(cluster, pools)])
     const failure =
@@ -113,10 +113,10 @@ const createFileSystem = async (
   const fileSystemList = await runQuorumCommand(directory, ['fs', 'ls'], { format: 'json' })
   if (E.isLeft(fileSystemList) || fileSystemList.right.trim() !== '[]') return fileSystemList
   const pools = [`${FILE_SYSTEM}.meta`, `${FILE_SYSTEM}.data`]
-  const created = await Promise.all(
-    pools.map((pool) => runQuorumCommand(directory, ['osd', 'pool', 'create', pool, PGS])),
+  const poolResults = await Promise.all(
+    pools.map((pool) => runQuorumCommand(directory, ['osd', 'pool', 'create', pool, FILE_SYSTEM_PG_NUM])),
   )
-  return created.find(E.isLeft) ?? runQuorumCommand(directory, ['fs', 'new', FILE_SYSTEM, ...pools])
+  return poolResults.find(E.isLeft) ?? runQuorumCommand(directory, ['fs', 'new', FILE_SYSTEM, ...pools])
 }
 
 /** The conditions under which a cluster counts as ready. */
@@ -129,7 +129,7 @@ interface ReadinessCheck {
   readonly pollMs: number
 }
 
-const readinessCheckOf = (
+const createReadinessCheck = (
   { cluster: { directory }, group }: BringUpContext,
   daemons: readonly LocalDaemon[],
 ): ReadinessCheck => {
@@ -161,17 +161,17 @@ const awaitHealth = async (
   daemons: readonly LocalDaemon[],
 ): Promise<E.Either<string, void>> => {
   const { cluster, group, screen, startedMs } = context
-  const goal = readinessCheckOf(context, daemons)
+  const readiness = createReadinessCheck(context, daemons)
   const announcedSteps = new Set<string>()
   const seconds = (): string => secondsSince(startedMs)
   let deadlineMs = awakeMs() + WAIT_MS
   let doneCount = 0
   let completeSinceMs: number | undefined
-  let missing = 'waiting for a reply from the monitors'
+  let statusText = 'waiting for a reply from the monitors'
   while (!group.isStopping() && awakeMs() < deadlineMs) {
-    const state = await stateOf(cluster.directory, daemons)
+    const state = await queryClusterState(cluster.directory, daemons)
     if (state !== undefined) {
-      const steps = await goal.stepsOf(state)
+      const steps = await readiness.stepsOf(state)
       for (const step of steps)
         if (isDone(step) && !announcedSteps.has(step.what)) {
           announcedSteps.add(step.what)
@@ -186,18 +186,18 @@ const awaitHealth = async (
         screen.print(`${state.health} after ${seconds()}`)
         return E.right(undefined)
       }
-      if (pendingSteps.length === 0 && !goal.needsHealth) return E.right(undefined)
-      missing = pendingSteps.length === 0 ? state.health : pendingSteps.map(describeStep).join(', ')
+      if (pendingSteps.length === 0 && !readiness.needsHealth) return E.right(undefined)
+      statusText = pendingSteps.length === 0 ? state.health : pendingSteps.map(describeStep).join(', ')
       completeSinceMs = pendingSteps.length === 0 ? (completeSinceMs ?? awakeMs()) : undefined
       if (awakeMs() - (completeSinceMs ?? awakeMs()) > WARNING_WAIT_MS) break
     }
-    screen.setStatus(`${seconds()}: ${missing}`)
-    const failure = goal.failure()
+    screen.setStatus(`${seconds()}: ${statusText}`)
+    const failure = readiness.failure()
     if (failure !== undefined) return E.left(failure)
-    await sleep(goal.pollMs)
+    await sleep(readiness.pollMs)
   }
   if (group.isStopping()) return E.right(undefined)
-  const message = `after ${seconds()}: ${missing}`
+  const message = `after ${seconds()}: ${statusText}`
   if (completeSinceMs === undefined) return E.left(message)
   screen.print(message)
   return E.right(undefined)

@@ -30,24 +30,25 @@ export const findPrograms = async (
 ): Promise<E.Either<string, CephPrograms>> => {
   const requiredPrograms = [...kinds.map((kind) => `ceph-${kind}`), ...(withGateway ? ['radosgw'] : [])]
   const versionOutputs = await Promise.all(
-    requiredPrograms.map((program) => runForOutput(commandFrom(root, [program, '--version']))),
+    requiredPrograms.map((program) => runForOutput(commandInRoot(root, [program, '--version']))),
   )
-  const programs = requiredPrograms.filter((_, i) => E.isLeft(versionOutputs[i] ?? E.left('')))
-  if (programs.length === 0) {
+  const missingPrograms = requiredPrograms.filter((_, i) => E.isLeft(versionOutputs[i] ?? E.left('')))
+  if (missingPrograms.length === 0) {
     const [first = E.right('')] = versionOutputs
     const version = E.isRight(first) ? /version (\S+)/.exec(first.right)?.[1] : undefined
     return E.right({ root, release: version ?? 'of an unknown release' })
   }
-  if (root === undefined) return E.left(`${subjectOf(programs)} not installed: ${installHint(programs)}`)
-  const [why] = versionOutputs.filter(E.isLeft)
-  return E.left(`${subjectOf(programs)} not usable from ${root}: ${why?.left ?? ''}`)
+  if (root === undefined)
+    return E.left(`${listWithVerb(missingPrograms)} not installed: ${installHint(missingPrograms)}`)
+  const [firstError] = versionOutputs.filter(E.isLeft)
+  return E.left(`${listWithVerb(missingPrograms)} not usable from ${root}: ${firstError?.left ?? ''}`)
 }
 
 /** Whether `program` exists in a directory on the PATH. */
 export const isInstalled = (program: string): boolean =>
   (process.env['PATH'] ?? '').split(delimiter).some((directory) => existsSync(join(directory, program)))
 
-const subjectOf = (programs: readonly string[]): string =>
+const listWithVerb = (programs: readonly string[]): string =>
   `${programs.join(', ')} ${programs.length === 1 ? 'is' : 'are'}`
 
 const installHint = (programs: readonly string[]): string => {
@@ -57,7 +58,7 @@ const installHint = (programs: readonly string[]): string => {
   return 'https://docs.ceph.com/en/latest/install/'
 }
 
-const commandFrom = (root: string | undefined, command: readonly string[]): readonly string[] =>
+const commandInRoot = (root: string | undefined, command: readonly string[]): readonly string[] =>
   root === undefined ? command : ['unshare', '--mount', 'sh', '-c', WITH_OTHER_USR, root, ...command]
 
 const runForOutput = ([program = '', ...args]: readonly string[]): Promise<E.Either<string, string>> =>
@@ -75,8 +76,8 @@ export const startDaemon = (
   options: readonly string[],
 ): ChildProcess => {
   // Disable --err-to-stderr: stderr is redirected to the log, so errors would appear there twice.
-  const common = ['-i', id, '-c', cluster.conf, '--keyring', keyring, '--err-to-stderr=false']
-  return startProgram(programs, [`ceph-${kind}`, ...common, ...options], log)
+  const commonArgs = ['-i', id, '-c', cluster.conf, '--keyring', keyring, '--err-to-stderr=false']
+  return startProgram(programs, [`ceph-${kind}`, ...commonArgs, ...options], log)
 }
 
 export const startProgram = (
@@ -85,7 +86,7 @@ export const startProgram = (
   log: string,
 ): ChildProcess => {
   const fd = trySystemCall(() => openSync(log, 'a'))
-  const command = commandFrom(root, commandLine)
+  const command = commandInRoot(root, commandLine)
   // Run in /, because Debian's daemons look for their plugins under the relative path lib/….
   const child = startProcess(command, ['ignore', 'ignore', E.isRight(fd) ? fd.right : 'ignore'], '/')
   if (E.isRight(fd)) closeSync(fd.right)

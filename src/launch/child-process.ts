@@ -56,7 +56,7 @@ export const stopProcess = async (child: Child, timeoutMs = 10_000): Promise<voi
   if (hasExited(child)) return
   const exited = new Promise((resolve) => void child.once('exit', resolve))
   child.kill('SIGTERM')
-  const killer = setTimeout(() => child.kill('SIGKILL'), timeoutMs)
+  const killTimer = setTimeout(() => child.kill('SIGKILL'), timeoutMs)
   await exited
-  clearTimeout(killer)
+  clearTimeout(killTimer)
 }

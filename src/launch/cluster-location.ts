@@ -35,7 +35,7 @@ const checkDirectory = (directory: string): string | undefined => {
 }
 
 /** Returns an error message about the first of `ports` that cannot be listened on; undefined if all are free. */
-export const unavailablePort = async (ports: readonly number[]): Promise<string | undefined> => {
+export const checkPortsFree = async (ports: readonly number[]): Promise<string | undefined> => {
   for (const port of ports) {
     const problem = await portProblem(port)
     if (problem !== undefined) return `port ${port} is not available: ${describeSystemError(problem)}`
@@ -44,11 +44,11 @@ export const unavailablePort = async (ports: readonly number[]): Promise<string 
 }
 
 /** The first port for a temporary cluster, chosen at random, so that clusters started at the same time rarely conflict. */
-export const freePort = async (monitors: number): Promise<number> => {
+export const findFreePortBase = async (monitors: number): Promise<number> => {
   let port = PORT_MIN
   for (let tries = 0; tries < PORT_TRIES; tries++) {
     port = randomInt(PORT_MIN, PORT_END - 2 * monitors)
-    if ((await unavailablePort(portsOf(monitors, port).flat())) === undefined) break
+    if ((await checkPortsFree(portsOf(monitors, port).flat())) === undefined) break
   }
   return port
 }

@@ -49,7 +49,7 @@ const PgStat = t.type({
     num_pg_by_state: t.array(t.type({ name: t.string, num: t.number })),
   }),
 })
-const Daemon = t.type({ state: t.string })
+const DaemonStatus = t.type({ state: t.string })
 
 const decodeJson = <A>(codec: t.Decoder<unknown, A>, text: string): A | undefined => {
   const json = E.tryCatch((): unknown => JSON.parse(text), String)
@@ -58,13 +58,13 @@ const decodeJson = <A>(codec: t.Decoder<unknown, A>, text: string): A | undefine
 }
 
 /** Queries monitors and daemons; returns undefined while there is no quorum. */
-export const stateOf = async (
+export const queryClusterState = async (
   directory: string,
   daemons: readonly LocalDaemon[],
 ): Promise<ClusterState | undefined> => {
   const [output, states] = await Promise.all([
     runQuorumCommand(directory, ['status'], { format: 'json' }),
-    Promise.all(daemons.map(daemonState)),
+    Promise.all(daemons.map(queryDaemonState)),
   ])
   const status = E.isRight(output) ? decodeJson(Status, output.right) : undefined
   if (status === undefined) return undefined
@@ -79,14 +79,14 @@ export const stateOf = async (
       mds: countInState('mds', (state) => state === 'up:active' || state.startsWith('up:standby')),
     },
     hasFileSystem: countInState('mds', (state) => state === 'up:active') > 0,
-    pgs: hasManager ? await pgsOf(directory) : undefined,
-    health: healthOf(status.health),
+    pgs: hasManager ? await queryPgCounts(directory) : undefined,
+    health: formatHealth(status.health),
     isSettled: Object.keys(status.health.checks).every((code) => code.startsWith('AUTH_INSECURE_')),
   }
 }
 
 // Queries the manager: the monitors' copy of the statistics may come from the previous manager.
-const pgsOf = async (directory: string): Promise<ClusterState['pgs']> => {
+const queryPgCounts = async (directory: string): Promise<ClusterState['pgs']> => {
   const options = { format: 'json', connectTimeoutS: MANAGER_TIMEOUT_S }
   const output = await runQuorumCommand(directory, ['pg', 'stat'], options)
   const stat = E.isRight(output) ? decodeJson(PgStat, output.right) : undefined
@@ -96,19 +96,19 @@ const pgsOf = async (directory: string): Promise<ClusterState['pgs']> => {
   return { total, clean: countOf(CLEAN), reported: total - countOf('unknown') }
 }
 
-const healthOf = ({ status, checks }: t.TypeOf<typeof Health>): string => {
+const formatHealth = ({ status, checks }: t.TypeOf<typeof Health>): string => {
   const messages = Object.values(checks).map(({ summary }) => summary.message)
   return messages.length === 0 ? status : `${status}: ${messages.join('; ')}`
 }
 
 /** The state that a daemon reports. Only the active manager has the command `mgr_status`. */
-const daemonState = async ({ kind, adminSocket }: LocalDaemon): Promise<string | undefined> => {
+const queryDaemonState = async ({ kind, adminSocket }: LocalDaemon): Promise<string | undefined> => {
   const prefix = kind === 'mgr' ? 'help' : 'status'
   const reply = await queryAdminSocket(adminSocket, { prefix, format: 'json' })()
   if (E.isLeft(reply)) return undefined
   const text = reply.right.toString()
   if (kind === 'mgr') return text.includes('mgr_status') ? 'active' : 'standby'
-  return decodeJson(Daemon, text)?.state
+  return decodeJson(DaemonStatus, text)?.state
 }
 
 /** The steps that a cluster with `counts` daemons waits for, in the order in which they usually complete. */

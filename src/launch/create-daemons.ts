@@ -33,7 +33,7 @@ const CAPS: Readonly<Record<DaemonKind, readonly string[]>> = {
   mds: ['mon', 'allow profile mds', 'mgr', 'allow profile mds', 'osd', 'allow *', 'mds', 'allow *'],
 }
 
-export const isComplete = ({ keyring }: LocalDaemon): boolean => existsSync(keyring)
+export const isProvisioned = ({ keyring }: LocalDaemon): boolean => existsSync(keyring)
 
 /** Creates the store of an OSD that has none; this does not need the monitors. Errors: a message for the user. */
 export const createOsdStore = async (
@@ -46,17 +46,17 @@ export const createOsdStore = async (
   if (existsSync(join(osd.directory, 'ready'))) return E.right(undefined)
   const uuid = trySystemCall(() => {
     // Keeps the UUID, as the osdmap may already contain the OSD with this UUID.
-    const osdUuid = uuidOf(osd)
+    const osdUuid = readOrGenerateUuid(osd)
     rmSync(osd.directory, { recursive: true, force: true })
     mkdirSync(osd.directory, { mode: DIRECTORY_MODE })
     writeFileSync(uuidFile(osd), `${osdUuid}\n`)
     return osdUuid
   })
   if (E.isLeft(uuid)) return E.left(`${osd.directory}: ${uuid.left}`)
-  const size = kind === 'bluestore' ? '--bluestore-block-size' : '--memstore-device-bytes'
+  const sizeOption = kind === 'bluestore' ? '--bluestore-block-size' : '--memstore-device-bytes'
   const child = startDaemon(programs, cluster, osd, [
     ...['--mkfs', '--no-mon-config', '--osd-uuid', uuid.right, '--osd-objectstore', kind],
-    ...[size, String(bytes), '--bluestore-fsck-on-mkfs=false'],
+    ...[sizeOption, String(bytes), '--bluestore-fsck-on-mkfs=false'],
   ])
   if (await group.run({ name: osd.name, log: osd.log, child })) return E.right(undefined)
   return E.left(
@@ -81,7 +81,7 @@ export const storeRemedy = ({ kind, bytes }: OsdStore): readonly string[] => {
 
 const uuidFile = ({ directory }: LocalDaemon): string => join(directory, 'fsid')
 
-const uuidOf = (osd: LocalDaemon): string =>
+const readOrGenerateUuid = (osd: LocalDaemon): string =>
   existsSync(uuidFile(osd)) ? readFileSync(uuidFile(osd), 'utf8').trim() : randomUUID()
 
 /**
@@ -116,10 +116,15 @@ export const registerDaemon = async (
   cluster: ClusterFiles,
   daemon: LocalDaemon,
 ): Promise<E.Either<string, void>> => {
-  if (isComplete(daemon)) return E.right(undefined)
+  if (isProvisioned(daemon)) return E.right(undefined)
   if (daemon.kind === 'osd') {
-    const added = await runQuorumCommand(cluster.directory, ['osd', 'new', uuidOf(daemon), daemon.id])
-    if (E.isLeft(added)) return added
+    const osdNewResult = await runQuorumCommand(cluster.directory, [
+      'osd',
+      'new',
+      readOrGenerateUuid(daemon),
+      daemon.id,
+    ])
+    if (E.isLeft(osdNewResult)) return osdNewResult
   }
   const key = await runQuorumCommand(cluster.directory, [
     'auth',

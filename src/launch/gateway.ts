@@ -13,7 +13,7 @@ import { awakeMs } from '../node/os/clock.ts'
 import { trySystemCall } from '../node/os/system-error.ts'
 import { type CephPrograms, startProgram } from './ceph-programs.ts'
 import { hasExited } from './child-process.ts'
-import { freePort, unavailablePort } from './cluster-location.ts'
+import { findFreePortBase, checkPortsFree } from './cluster-location.ts'
 import type { ClusterFiles } from './local-cluster.ts'
 import { createPools } from './pools.ts'
 import { exitLogLines, type ProcessGroup } from './process-group.ts'
@@ -75,8 +75,8 @@ export const clientVariables = (cluster: ClusterFiles, inherited = process.env):
 const chooseVariables = async (cluster: ClusterFiles) => {
   const previousVariables = gatewayVariables(cluster)
   const port = Number(previousVariables['AWS_ENDPOINT_URL']?.split(':').at(-1))
-  const isFree = port > 0 && (await unavailablePort([port])) === undefined
-  const url = `http://127.0.0.1:${isFree ? port : await freePort(1)}`
+  const isFree = port > 0 && (await checkPortsFree([port])) === undefined
+  const url = `http://127.0.0.1:${isFree ? port : await findFreePortBase(1)}`
   return {
     AWS_ACCESS_KEY_ID: previousVariables['AWS_ACCESS_KEY_ID'] ?? randomBytes(10).toString('hex'),
     AWS_SECRET_ACCESS_KEY: previousVariables['AWS_SECRET_ACCESS_KEY'] ?? randomBytes(20).toString('hex'),
@@ -96,14 +96,14 @@ export const writeClientFiles = async (cluster: ClusterFiles) => {
   const variables = await chooseVariables(cluster)
   const { AWS_ACCESS_KEY_ID: id, AWS_SECRET_ACCESS_KEY: secret } = variables
   const lines = Object.entries(variables).map(([name, value]) => `export ${name}=${value}\n`)
-  const written = trySystemCall(() => {
+  const writeResult = trySystemCall(() => {
     const profile = `[${PROFILE}]\naws_access_key_id = ${id}\naws_secret_access_key = ${secret}\n`
     writeFileSync(credentialsFile(cluster), profile, { mode: 0o600 })
     writeFileSync(gatewayFile(cluster), `${lines.join('')}unset ${PROFILE_VARIABLES.join(' ')}\n`, {
       mode: 0o600,
     })
   })
-  return E.isLeft(written) ? E.left(`${gatewayFile(cluster)}: ${written.left}`) : E.right(variables)
+  return E.isLeft(writeResult) ? E.left(`${gatewayFile(cluster)}: ${writeResult.left}`) : E.right(variables)
 }
 
 const isServing = (url: string): Promise<boolean> =>
@@ -119,7 +119,7 @@ export const startGateway = async (
   cluster: ClusterFiles,
   group: ProcessGroup,
 ): Promise<E.Either<string, string>> => {
-  const [data, log] = [join(cluster.directory, 'rgw'), join(cluster.directory, `${ENTITY}.log`)]
+  const [dataDirectory, log] = [join(cluster.directory, 'rgw'), join(cluster.directory, `${ENTITY}.log`)]
   const mayHaveUser = hasGateway(cluster)
   const [key, pools] = await Promise.all([
     runQuorumCommand(cluster.directory, ['auth', 'get-or-create', ENTITY, ...CAPS]),
@@ -131,11 +131,11 @@ export const startGateway = async (
   ])
   if (E.isLeft(key)) return key
   if (E.isLeft(pools)) return pools
-  const written = trySystemCall(() => {
-    mkdirSync(data, { recursive: true })
-    writeFileSync(join(data, 'keyring'), key.right, { mode: 0o600 })
+  const writeResult = trySystemCall(() => {
+    mkdirSync(dataDirectory, { recursive: true })
+    writeFileSync(join(dataDirectory, 'keyring'), key.right, { mode: 0o600 })
   })
-  if (E.isLeft(written)) return E.left(`${data}: ${written.left}`)
+  if (E.isLeft(writeResult)) return E.left(`${dataDirectory}: ${writeResult.left}`)
   const variables = await writeClientFiles(cluster)
   if (E.isLeft(variables)) return variables
   const start = (...command: readonly string[]) => ({
@@ -143,7 +143,7 @@ export const startGateway = async (
     log,
     child: startProgram(
       programs,
-      [...command, '-n', ENTITY, '-c', cluster.conf, '--keyring', join(data, 'keyring')],
+      [...command, '-n', ENTITY, '-c', cluster.conf, '--keyring', join(dataDirectory, 'keyring')],
       log,
     ),
   })
@@ -151,10 +151,10 @@ export const startGateway = async (
     E.left([`the S3 gateway has not started; from ${log}:`, ...exitLogLines(log)].join('\n  '))
   const { AWS_ENDPOINT_URL: url, AWS_ACCESS_KEY_ID: id, AWS_SECRET_ACCESS_KEY: secret } = variables.right
   const deadlineMs = awakeMs() + WAIT_MS
-  const user = ['--uid=test', '--display-name=test', `--access-key=${id}`, `--secret-key=${secret}`]
+  const userArgs = ['--uid=test', '--display-name=test', `--access-key=${id}`, `--secret-key=${secret}`]
   const runUserCommand = (verb: string): Promise<boolean> =>
     Promise.race([
-      group.run(start('radosgw-admin', 'user', verb, ...user)),
+      group.run(start('radosgw-admin', 'user', verb, ...userArgs)),
       sleep(WAIT_MS, false, { ref: false }),
     ])
   // radosgw-admin must finish before the gateway starts, since both would create the default zone.
@@ -166,7 +166,7 @@ export const startGateway = async (
     'radosgw',
     '-f',
     '--rgw-data',
-    data,
+    dataDirectory,
     '--rgw-frontends',
     `beast endpoint=${new URL(url).host}`,
   )

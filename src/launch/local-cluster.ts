@@ -53,7 +53,7 @@ export interface LocalCluster extends ClusterFiles {
 }
 
 /** Properties of a new cluster. */
-export interface ClusterKind {
+export interface ClusterSpec {
   /** The value of `monclave_release`; undefined for the default. */
   readonly release: string | undefined
   /** Type of the cluster's keys, one of CRYPTO_TYPE. */
@@ -94,7 +94,7 @@ export const findCluster = (directory: string): E.Either<string, LocalCluster | 
 }
 
 /** Options of `ceph-mon` with which a monitor of the cluster creates its data directory at its first start. */
-export const creationOptions = ({ monmap, directory }: LocalCluster): readonly string[] => {
+export const mkfsOptions = ({ monmap, directory }: LocalCluster): readonly string[] => {
   const osdmap = join(directory, FIRST_MAP_FILE)
   return ['--monclave-mkfs', '--monmap', monmap, ...(existsSync(osdmap) ? ['--osdmap', osdmap] : [])]
 }
@@ -127,7 +127,7 @@ const firstNames = (count: number): readonly string[] =>
   Array.from({ length: count }, (_, i) => String.fromCharCode('a'.charCodeAt(0) + i))
 
 /** The log files of the monitors of a new cluster. */
-export const logsOf = (directory: string, count: number): readonly string[] =>
+export const monitorLogPaths = (directory: string, count: number): readonly string[] =>
   firstNames(count).map((name) => logIn(directory, name))
 
 /** Ports of a new cluster of `count` monitors: one each for msgr v2, then one each for msgr v1. */
@@ -139,7 +139,7 @@ export const createCluster = (
   directory: string,
   count: number,
   port: number,
-  kind: ClusterKind = { release: undefined, keyType: CRYPTO_TYPE.aes },
+  kind: ClusterSpec = { release: undefined, keyType: CRYPTO_TYPE.aes },
 ): E.Either<string, LocalCluster> => {
   const ports = portsOf(count, port)
   const monitors = firstNames(count).map((name, i) => {
@@ -149,13 +149,13 @@ export const createCluster = (
   const cluster = clusterIn(directory, randomUUID(), monitors)
   const socketError = socketProblem(cluster)
   if (socketError !== undefined) return E.left(socketError)
-  const written = trySystemCall(() => writeCluster(cluster, kind))
-  if (E.isRight(written)) return E.right(cluster)
+  const writeResult = trySystemCall(() => writeCluster(cluster, kind))
+  if (E.isRight(writeResult)) return E.right(cluster)
   // Remove the partial files; otherwise the next run would refuse the directory, as it is not empty.
   const extraFiles = [...(kind.files?.keys() ?? [])].map((name) => join(directory, name))
   for (const path of [cluster.conf, cluster.keyring, cluster.monmap, ...extraFiles])
     trySystemCall(() => rmSync(path, { force: true }))
-  return E.left(`cannot write the cluster's files to ${directory}: ${written.left}`)
+  return E.left(`cannot write the cluster's files to ${directory}: ${writeResult.left}`)
 }
 
 /** The maximum length of a socket path: `sun_path` in sys/un.h has 108 bytes on Linux and 104 on macOS, including the final NUL. */
@@ -188,11 +188,11 @@ export const relocateCluster = (cluster: LocalCluster): E.Either<string, string 
     return E.left(`${conf} does not belong to a cluster of 'monclave run'; choose another directory`)
   if (previousDirectory === directory) {
     // A ceph.conf written by an earlier release may lack the quotes.
-    const quoted = withQuotes(text.right)
-    return quoted === text.right
+    const quotedConf = withQuotes(text.right)
+    return quotedConf === text.right
       ? E.right(undefined)
       : E.as(
-          trySystemCall(() => writeFileSync(conf, quoted)),
+          trySystemCall(() => writeFileSync(conf, quotedConf)),
           undefined,
         )
   }
@@ -208,14 +208,14 @@ export const relocateCluster = (cluster: LocalCluster): E.Either<string, string 
   )
 }
 
-const writeCluster = (cluster: LocalCluster, { release, keyType, settings, files }: ClusterKind): void => {
+const writeCluster = (cluster: LocalCluster, { release, keyType, settings, files }: ClusterSpec): void => {
   const time = utimeOfMs(now())
   const infos = cluster.monitors.map(({ name, addrs }) => monInfo(name, addrs))
   mkdirSync(dirname(cluster.directory), { recursive: true })
   if (!existsSync(cluster.directory)) mkdirSync(cluster.directory, { mode: DIRECTORY_MODE })
   writeFileSync(
     cluster.conf,
-    withSettings(confOf(cluster), [...releaseSetting(release), ...(settings ?? [])]),
+    withSettings(renderConf(cluster), [...releaseSetting(release), ...(settings ?? [])]),
   )
   writeFileSync(cluster.keyring, newKeyring(keyType), { mode: SECRET_MODE })
   for (const [name, bytes] of files ?? [])
@@ -231,7 +231,7 @@ const releaseSetting = (release: string | undefined): readonly (readonly [string
 export const disabledModules = ({ conf }: ClusterFiles): string =>
   /^mgr.disabled.modules = (.*)$/m.exec(readFileSync(conf, 'utf8'))?.[1] ?? ''
 
-const confOf = ({ directory, fsid, monitors }: LocalCluster): string => `[global]
+const renderConf = ({ directory, fsid, monitors }: LocalCluster): string => `[global]
 fsid = ${fsid}
 mon host = ${monitors.map(({ addrs }) => printAddrvec(addrs)).join(' ')}
 keyring = ${directory}/keyring
@@ -283,11 +283,11 @@ export const newKeyring = (keyType: number): string => {
       auth: { key: generateKey(entropy, text, time, keyType), caps: capsMapOf(caps) },
     },
   ]
-  const all = 'allow *'
+  const allowAll = 'allow *'
   return printKeyring(
     keyMapOf([
-      ...entry('mon.', { mon: all }),
-      ...entry('client.admin', { mds: all, mgr: all, mon: all, osd: all }),
+      ...entry('mon.', { mon: allowAll }),
+      ...entry('client.admin', { mds: allowAll, mgr: allowAll, mon: allowAll, osd: allowAll }),
     ]),
   )
 }

@@ -98,9 +98,9 @@ export const plannedIds = (names: readonly string[], counts: DaemonCounts): E.Ei
     (problem) => problem !== undefined,
   )
   if (countError !== undefined) return E.left(countError)
-  const planned = (kind: DaemonKind, leastCount: number): readonly string[] => {
+  const planned = (kind: DaemonKind, minCount: number): readonly string[] => {
     const existing = found(kind)
-    const count = counts[kind] ?? Math.max(existing.length, leastCount)
+    const count = counts[kind] ?? Math.max(existing.length, minCount)
     const free = KINDS[kind].ids.filter((id) => !existing.includes(id))
     return [...existing, ...free.slice(0, count - existing.length)]
   }

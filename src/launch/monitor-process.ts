@@ -23,10 +23,10 @@ export const startMonitorProcess = (
     [CEPH_MON, '-f', '-i', name, '-c', cluster.conf, ...options],
     ['ignore', 'ignore', 'pipe'],
   )
-  let rest = ''
+  let partialLine = ''
   child.stderr?.on('data', (chunk: Buffer) => {
-    const lines = (rest + chunk.toString()).split('\n')
-    rest = lines.pop() ?? ''
+    const lines = (partialLine + chunk.toString()).split('\n')
+    partialLine = lines.pop() ?? ''
     for (const line of lines) if (line !== '') onLine(line)
   })
   return child
@@ -43,8 +43,8 @@ export const portProblem = async (port: number): Promise<Error | undefined> => {
 /** Returns `count` ephemeral loopback ports that are currently free. */
 export const freePorts = async (count: number): Promise<readonly number[]> => {
   const servers = Array.from({ length: count }, () => createServer())
-  const opened = await Promise.all(servers.map((server) => listenAt(server, HOST, 0)))
-  const failure = opened.find(E.isLeft)
+  const listenResults = await Promise.all(servers.map((server) => listenAt(server, HOST, 0)))
+  const failure = listenResults.find(E.isLeft)
   if (failure !== undefined) return Promise.reject(failure.left)
   const ports = servers.map((server) => {
     const address = server.address()
@@ -65,7 +65,9 @@ const Status = t.type({
 export type MonitorStatus = t.TypeOf<typeof Status>
 
 /** Queries `mon_status` at the monitor's admin socket; undefined if there is no valid reply. */
-export const statusOf = async ({ adminSocket }: LocalMonitor): Promise<MonitorStatus | undefined> => {
+export const queryMonitorStatus = async ({
+  adminSocket,
+}: LocalMonitor): Promise<MonitorStatus | undefined> => {
   const reply = await queryAdminSocket(adminSocket, { prefix: 'mon_status', format: 'json' })()
   if (E.isLeft(reply)) return undefined
   const json = E.tryCatch((): unknown => JSON.parse(reply.right.toString()), String)

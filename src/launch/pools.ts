@@ -4,8 +4,8 @@ import { runQuorumCommand } from '../client/ceph-command.ts'
 import type { ClusterFiles } from './local-cluster.ts'
 
 export const poolsProblem = (pools: readonly string[]): string | undefined => {
-  const invalid = pools.find((pool) => !/^[^:]+(?::[^:]+)?$/.test(pool))
-  return invalid === undefined ? undefined : `the pool '${invalid}' is not NAME or NAME:APPLICATION`
+  const invalidPool = pools.find((pool) => !/^[^:]+(?::[^:]+)?$/.test(pool))
+  return invalidPool === undefined ? undefined : `the pool '${invalidPool}' is not NAME or NAME:APPLICATION`
 }
 
 /** Creates the pools; existing pools keep their data. Errors: a message for the user. */
@@ -20,8 +20,8 @@ export const createPools = async (
     pools.map(async (pool) => {
       const [name = '', application] = pool.split(':')
       // Turn the autoscaler off, because it would split the PGs while a test runs.
-      const created = await poolCommand('create', name, String(pgs), '--autoscale-mode=off')
-      const tags = E.isLeft(created) ? created : await poolCommand('application', 'get', name)
+      const createResult = await poolCommand('create', name, String(pgs), '--autoscale-mode=off')
+      const tags = E.isLeft(createResult) ? createResult : await poolCommand('application', 'get', name)
       if (E.isLeft(tags) || (application === undefined && tags.right.trim() !== '{}')) return tags
       // Always enable an application: a pool without one raises a health warning.
       return poolCommand('application', 'enable', name, application ?? 'rados')

@@ -88,8 +88,8 @@ export class ProcessGroup {
   }
 
   /** Kills all processes except those of `exceptKind`. */
-  killAll(spared?: string): void {
-    for (const { name, child } of this.members) if (kindOf(name) !== spared) child.kill('SIGKILL')
+  killAll(exceptKind?: string): void {
+    for (const { name, child } of this.members) if (kindOf(name) !== exceptKind) child.kill('SIGKILL')
   }
 }
 
@@ -110,8 +110,10 @@ export const exitLogLines = (path: string): readonly string[] => {
   })
   if (E.isLeft(text)) return [text.left]
   const lines = text.right.split('\n').filter((line) => line !== '')
-  const crash = CRASH_PATTERNS.map((pattern) => lines.findLastIndex((line) => pattern.test(line))).find(
+  const crashIndex = CRASH_PATTERNS.map((pattern) => lines.findLastIndex((line) => pattern.test(line))).find(
     (at) => at >= 0,
   )
-  return crash === undefined ? lines.slice(-EXIT_LOG_LINES) : lines.slice(crash, crash + EXIT_LOG_LINES)
+  return crashIndex === undefined
+    ? lines.slice(-EXIT_LOG_LINES)
+    : lines.slice(crashIndex, crashIndex + EXIT_LOG_LINES)
 }

@@ -10,7 +10,7 @@ interface ProcessEntry {
   readonly group: number
 }
 
-const entryOf = (...[pid, parent, group]: readonly string[]): ProcessEntry => ({
+const parseEntry = (...[pid, parent, group]: readonly string[]): ProcessEntry => ({
   pid: Number(pid),
   parent: Number(parent),
   group: Number(group),
@@ -24,31 +24,31 @@ export const processesInProc = (): readonly ProcessEntry[] =>
       const stat = trySystemCall(() => readFileSync(`/proc/${pid}/stat`, 'latin1'))
       if (E.isLeft(stat)) return []
       const afterState = stat.right.slice(stat.right.lastIndexOf(')')).split(' ').slice(2)
-      return [entryOf(pid, ...afterState)]
+      return [parseEntry(pid, ...afterState)]
     })
 
 /** Lists processes with `ps`, using only POSIX options. */
 export const processesOfPs = (): readonly ProcessEntry[] => {
-  const listed = spawnSync('/bin/ps', ['-A', '-o', 'pid=', '-o', 'ppid=', '-o', 'pgid='], {
+  const psResult = spawnSync('/bin/ps', ['-A', '-o', 'pid=', '-o', 'ppid=', '-o', 'pgid='], {
     encoding: 'utf8',
   })
-  const lines = listed.status === 0 ? listed.stdout.trim().split('\n') : []
-  return lines.map((line) => entryOf(...line.trim().split(/\s+/)))
+  const lines = psResult.status === 0 ? psResult.stdout.trim().split('\n') : []
+  return lines.map((line) => parseEntry(...line.trim().split(/\s+/)))
 }
 
-const processes = process.platform === 'linux' ? processesInProc : processesOfPs
+const listProcesses = process.platform === 'linux' ? processesInProc : processesOfPs
 
 /** Whether `pid` is in the process group of this process. */
 export const sharesGroup = (pid: number): boolean => {
-  const groups = new Map(processes().map((one) => [one.pid, one.group]))
+  const groups = new Map(listProcesses().map((entry) => [entry.pid, entry.group]))
   return groups.get(pid) === groups.get(process.pid)
 }
 
 /** Sends `signal` to the processes `roots` and to their descendants, parents first. */
 export const signalTrees = (roots: readonly number[], signal: NodeJS.Signals): void => {
-  const all = processes()
+  const entries = listProcesses()
   const tree = new Set(roots)
   // The loop also visits the entries that it adds.
-  for (const pid of tree) for (const one of all) if (one.parent === pid) tree.add(one.pid)
+  for (const pid of tree) for (const entry of entries) if (entry.parent === pid) tree.add(entry.pid)
   for (const pid of tree) trySystemCall(() => process.kill(pid, signal))
 }

@@ -26,7 +26,7 @@ const idleProcesses = new IdlePool<ChildProcess>()
 
 /** Prewarms the pool until it has one idle process per monitor. `logs` are the paths of the monitors' log files. */
 export const prepareProcesses = (logs: readonly string[]): void => {
-  for (const log of logs.slice(idleProcesses.size)) releaseProcess(startHost(log))
+  for (const log of logs.slice(idleProcesses.size)) releaseProcess(spawnMonitorProcess(log))
 }
 
 export class ReusedProcess extends EventEmitter implements Child {
@@ -85,10 +85,10 @@ const takeProcess = (log: string): ChildProcess => {
     idleProcess.channel?.ref()
     return idleProcess
   }
-  return startHost(log)
+  return spawnMonitorProcess(log)
 }
 
-const startHost = (log: string): ChildProcess => {
+const spawnMonitorProcess = (log: string): ChildProcess => {
   const fd = openSync(log, 'a', LOG_MODE)
   const host = startDetached(
     [process.execPath, ...nodeOptions(Number.parseInt(process.versions.node, 10)), PROGRAM, log],

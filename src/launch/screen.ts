@@ -12,7 +12,7 @@ export interface Screen {
 
 const COLUMNS_DEFAULT = 80
 
-export const screenOn = (fd: number, columns: () => number | undefined): Screen => {
+export const createScreen = (fd: number, columns: () => number | undefined): Screen => {
   let statusLength = 0
   // Ignore write errors: the reader may have closed the pipe, which must not crash this program.
   const write = (text: string): void => {

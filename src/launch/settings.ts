@@ -17,7 +17,7 @@ export const settingsProblem = (settings: Settings): string | undefined => {
     if (!OPTIONS.has(optionNameOf(name))) return `there is no option ${name}`
     if (/[\n\r]/.test(value)) return `the value of ${name} must be one line`
   }
-  const loaded = loadOptions(
+  const loadResult = loadOptions(
     {
       settings: [
         ...settings.map(([name, value]) => [optionNameOf(name), value] as const),
@@ -27,15 +27,15 @@ export const settingsProblem = (settings: Settings): string | undefined => {
     },
     {},
   )
-  return E.isLeft(loaded) ? loaded.left : loaded.right.warnings[0]?.trim()
+  return E.isLeft(loadResult) ? loadResult.left : loadResult.right.warnings[0]?.trim()
 }
 
 /** Parses the values of `--set`. */
 export const parseSettings = (texts: readonly string[]): E.Either<string, Settings> => {
   const settings: Settings[number][] = []
   for (const text of texts) {
-    const [, given, value = ''] = /^([^=]+)=(.*)$/s.exec(text) ?? []
-    const name = given?.replaceAll('-', '_')
+    const [, rawName, value = ''] = /^([^=]+)=(.*)$/s.exec(text) ?? []
+    const name = rawName?.replaceAll('-', '_')
     if (name === undefined) return E.left(`--set ${text}: expected NAME=VALUE`)
     if (RESERVED_OPTIONS.test(optionNameOf(name)))
       return E.left(`--set ${text}: monclave run chooses ${name} itself`)
@@ -59,11 +59,13 @@ export const withQuotes = (conf: string): string =>
  */
 export const withSettings = (conf: string, settings: Settings): string => {
   const values = new Map(settings.map(([name, value]) => [optionNameOf(name), [name, value] as const]))
-  const added = [...values.values()].map(([name, value]) => `${name} = ${value.replace(/[\\#;"']/g, '\\$&')}`)
+  const newLines = [...values.values()].map(
+    ([name, value]) => `${name} = ${value.replace(/[\\#;"']/g, '\\$&')}`,
+  )
   const lines = conf
     .split('\n')
     .filter((line) => !values.has(optionNameOf(line.replace(/=.*/, '').trim())))
-    .flatMap((line) => (line.trim() === '[global]' ? [line, ...added] : [line]))
+    .flatMap((line) => (line.trim() === '[global]' ? [line, ...newLines] : [line]))
   return withQuotes(lines.join('\n'))
 }
 

@@ -9,9 +9,9 @@ import { countOsds } from '../map/osd-map/osd-map.ts'
 import { NEWEST_TESTED_RELEASE } from '../map/release.ts'
 import { layoutLike } from '../simulation/like.ts'
 import { readPlan } from '../simulation/plan.ts'
-import { DUMP_NAMES, snapshotOf } from '../whatif/dumps.ts'
+import { DUMP_NAMES, decodeSnapshot } from '../whatif/dumps.ts'
 import { osdCountError, generatedLayout, type Layout } from '../simulation/layout.ts'
-import type { ClusterKind } from './local-cluster.ts'
+import type { ClusterSpec } from './local-cluster.ts'
 import { type DaemonCounts, needsOsds, NO_REAL_OSDS } from './local-daemons.ts'
 import type { Settings } from './settings.ts'
 import { hasSimulation, simulationFiles } from './simulation.ts'
@@ -34,10 +34,10 @@ const NO_DUMPS =
   'it has no dumps; make them with monclave whatif --save. A backup is refused: it has keys and addresses'
 
 /** The layout of the cluster whose dumps are in `directory`. `release` defaults to the release of the dumps. */
-const dumpedLayout = (directory: string, release: number | undefined): E.Either<string, Layout> => {
+const readDumpedLayout = (directory: string, release: number | undefined): E.Either<string, Layout> => {
   const dumps = readDumps(directory, '--like')
   if (E.isLeft(dumps)) return dumps
-  const snapshot = dumps.right.osdmap === undefined ? E.left(NO_DUMPS) : snapshotOf(dumps.right)
+  const snapshot = dumps.right.osdmap === undefined ? E.left(NO_DUMPS) : decodeSnapshot(dumps.right)
   const problem = E.isLeft(snapshot) ? snapshot.left : osdCountError(countOsds(snapshot.right.map))
   if (E.isLeft(snapshot) || problem !== undefined) return E.left(`--like ${directory}: ${problem ?? ''}`)
   const dumpedRelease = Math.min(
@@ -47,11 +47,11 @@ const dumpedLayout = (directory: string, release: number | undefined): E.Either<
   return E.right(layoutLike(snapshot.right, release ?? dumpedRelease))
 }
 
-const layoutOf = (
+const buildLayout = (
   { simulate = 0, like }: SimulationOptions,
   release: string | undefined,
 ): E.Either<string, Layout> => {
-  if (like !== undefined) return dumpedLayout(like, releaseOfName(release ?? ''))
+  if (like !== undefined) return readDumpedLayout(like, releaseOfName(release ?? ''))
   const problem = osdCountError(simulate)
   return problem === undefined
     ? E.right(generatedLayout(simulate, releaseOfName(release ?? '') ?? RELEASE.pacific))
@@ -59,7 +59,7 @@ const layoutOf = (
 }
 
 /** Identifies what a simulation is created from. Dumps are identified by a hash, because their directory may be overwritten. */
-const originOf = ({ simulate = 0, like }: SimulationOptions): E.Either<string, string> => {
+const computeOrigin = ({ simulate = 0, like }: SimulationOptions): E.Either<string, string> => {
   if (like === undefined) return E.right(`simulate ${simulate}`)
   const dumps = readDumps(like, '--like')
   if (E.isLeft(dumps)) return dumps
@@ -84,19 +84,19 @@ const checkExisting = (directory: string, origin: string): E.Either<string, void
 }
 
 /** `kind`, with the files and options of a simulation if a new one is requested. Errors: a message for the user. */
-export const simulatedKind = (
+export const withSimulation = (
   directory: string,
-  kind: ClusterKind,
+  kind: ClusterSpec,
   options: SimulationOptions,
   daemons: DaemonCounts,
-): E.Either<string, ClusterKind> => {
+): E.Either<string, ClusterSpec> => {
   const { simulate, like } = options
   if (simulate === undefined && like === undefined) return E.right(kind)
   if (simulate !== undefined && like !== undefined)
     return E.left('a simulation has a number of OSDs, or is like a cluster; name one of them')
   if (needsOsds(daemons)) return E.left(NO_REAL_OSDS)
   if (daemons.mgr === 0) return E.left('a simulation needs a manager')
-  const origin = originOf(options)
+  const origin = computeOrigin(options)
   if (E.isLeft(origin)) return origin
   if (existsSync(join(directory, 'monmap'))) return E.as(checkExisting(directory, origin.right), kind)
   return E.map((layout: Layout) => ({
@@ -104,5 +104,5 @@ export const simulatedKind = (
     release: releaseName(layout.map.requireOsdRelease),
     settings: [...SETTINGS, ...layout.settings, ...(kind.settings ?? [])],
     files: simulationFiles(layout, origin.right),
-  }))(layoutOf(options, kind.release))
+  }))(buildLayout(options, kind.release))
 }

@@ -5,7 +5,7 @@ import * as TE from 'fp-ts/lib/TaskEither.js'
 import type * as t from 'io-ts'
 import { loadOptions } from '../client/load-options.ts'
 import type { MonTarget } from '../client/mon-client.ts'
-import { targetsOf } from '../client/mon-target.ts'
+import { resolveMonTargets } from '../client/mon-target.ts'
 import { decodeFrom } from '../codec/reader.ts'
 import { decodeMonMap } from '../map/mon-map/mon-map.ts'
 import type { Message } from '../message/message.ts'
@@ -82,14 +82,14 @@ export const connect = async ({ conf, id, timeoutMs = TIMEOUT_MS }: ConnectOptio
   const targets = await unwrapTask(
     pipe(
       TE.fromEither(loadOptions({ conf, ...idOption, settings: [], problems: [] }, {}, 'client')),
-      TE.flatMap((loaded) => targetsOf(loaded, timeoutMs)),
+      TE.flatMap((loaded) => resolveMonTargets(loaded, timeoutMs)),
     ),
   )
   const client = new MonClient(targets, timeoutMs)
-  const opened = await client.open()
-  if (E.isRight(opened)) return client
+  const openResult = await client.open()
+  if (E.isRight(openResult)) return client
   await client.close()
-  return Promise.reject(new Error(`cannot connect to the cluster of ${conf}: ${opened.left}`))
+  return Promise.reject(new Error(`cannot connect to the cluster of ${conf}: ${openResult.left}`))
 }
 
 class MonClient implements Client {
@@ -107,7 +107,7 @@ class MonClient implements Client {
   constructor(targets: readonly MonTarget[], timeoutMs: number) {
     this.timeoutMs = timeoutMs
     this.session = new MonSession(targets, {
-      initialMessages: () => [...Object.values(this.feeds), this.logFeed].flatMap(subscriptionTo),
+      initialMessages: () => [...Object.values(this.feeds), this.logFeed].flatMap(subscribeMessages),
       onMessage: (message) => {
         for (const feed of [...Object.values(this.feeds), this.logFeed]) feed.receive(message)
       },
@@ -121,8 +121,8 @@ class MonClient implements Client {
       replyOf: (message) => (message._tag === 'MMonMap' ? message.monmapBytes : undefined),
       timeoutMs: this.timeoutMs,
     })()
-    const map = E.flatMap(bytes, (found) =>
-      E.mapLeft(() => 'the monmap cannot be decoded')(decodeFrom(decodeMonMap, found)),
+    const map = E.flatMap(bytes, (monmapBytes) =>
+      E.mapLeft(() => 'the monmap cannot be decoded')(decodeFrom(decodeMonMap, monmapBytes)),
     )
     if (E.isLeft(map)) return map
     this.fsid = map.right.fsid
@@ -135,7 +135,7 @@ class MonClient implements Client {
   ): Promise<ResultOf<P>> => {
     const format = hasTypedResult(prefix) ? { format: 'json' } : {}
     const reply = await this.sendCommand(prefix, { ...args, ...format }, NO_INPUT)
-    return unwrapTask(() => Promise.resolve(resultOf(prefix, reply)))
+    return unwrapTask(() => Promise.resolve(parseReply(prefix, reply)))
   }
 
   readonly commandBytes: Client['commandBytes'] = async (prefix, args = {}, input = NO_INPUT) =>
@@ -164,7 +164,7 @@ class MonClient implements Client {
     const feed: MapFeed<M> = this.feeds[map]
     const isNew = feed.wanted === undefined
     const channel = feed.subscribe()
-    if (isNew) for (const message of subscriptionTo(feed)) this.session.notify(message)
+    if (isNew) for (const message of subscribeMessages(feed)) this.session.notify(message)
     return channel
   }
 
@@ -173,7 +173,7 @@ class MonClient implements Client {
     const isNew = this.logFeed.wanted === undefined
     const channel = this.logFeed.subscribe(level)
     if (isNew || this.logFeed.name !== previousName)
-      for (const message of subscriptionTo(this.logFeed)) this.session.notify(message)
+      for (const message of subscribeMessages(this.logFeed)) this.session.notify(message)
     return channel
   }
 
@@ -200,7 +200,7 @@ class MonClient implements Client {
 }
 
 /** The message that subscribes to a feed; none for a feed without subscribers. */
-const subscriptionTo = ({ name, wanted }: Pick<LogFeed, 'name' | 'wanted'>): readonly Message[] => {
+const subscribeMessages = ({ name, wanted }: Pick<LogFeed, 'name' | 'wanted'>): readonly Message[] => {
   if (wanted === undefined) return []
   const what = new Map([[name, { start: wanted, onetime: false }]])
   return [{ _tag: 'MMonSubscribe', what, hostname: '' }]
@@ -208,7 +208,7 @@ const subscriptionTo = ({ name, wanted }: Pick<LogFeed, 'name' | 'wanted'>): rea
 
 const hasTypedResult = (prefix: string): prefix is keyof Results => Object.hasOwn(RESULTS, prefix)
 
-const resultOf = <P extends string>(
+const parseReply = <P extends string>(
   prefix: P,
   { text, data }: MMonCommandAck,
 ): E.Either<Error, ResultOf<P>> => {

@@ -15,7 +15,7 @@ const POLL_MS = 50
 const MAPS = ['monmap', 'osdmap', 'mgrmap', 'fsmap'] as const
 
 /** The stream of events. It begins with the current state, and ends when the reader stops iterating or the client is closed. */
-export const eventsOf = (
+export const createEventStream = (
   client: Client,
   readQuorum: () => Promise<Quorum | undefined>,
 ): AsyncIterableIterator<ClusterEvent> => {
@@ -42,6 +42,6 @@ export const eventsOf = (
       await sleep(POLL_MS)
     }
   }
-  for (const following of [followQuorum(), ...maps.map(followMap)]) following.catch(fail)
+  for (const task of [followQuorum(), ...maps.map(followMap)]) task.catch(fail)
   return channel
 }

@@ -5,14 +5,14 @@ import * as TE from 'fp-ts/lib/TaskEither.js'
 import { expectDefined } from '../base/assert.ts'
 import { clientVariables } from '../launch/gateway.ts'
 import type { LocalCluster, LocalMonitor } from '../launch/local-cluster.ts'
-import { statusOf } from '../launch/monitor-process.ts'
+import { queryMonitorStatus } from '../launch/monitor-process.ts'
 import { exitLogLines, ProcessGroup } from '../launch/process-group.ts'
 import { printAddrvec } from '../codec/type/entity-addr.ts'
 import { describeSystemError } from '../node/os/system-error.ts'
 import { connect, unwrapTask, type Client } from './client.ts'
-import { eventsOf, type ClusterEvent } from './cluster-event.ts'
+import { createEventStream, type ClusterEvent } from './cluster-event.ts'
 import { Member } from './member.ts'
-import { pollUntil, quorumOf, type Quorum } from './quorum.ts'
+import { pollUntil, queryQuorum, type Quorum } from './quorum.ts'
 import { type SimulatedOsds, simulatedOsdsIn } from './simulation.ts'
 import type { SimulationOptions } from '../launch/simulated-kind.ts'
 import { spawn, type ChildProcess } from 'node:child_process'
@@ -103,12 +103,12 @@ export const runCluster = async (
     void group.run({ name: 'directory', log: files.directory, child: removeOnExit(files.directory) })
   for (const member of members) member.start()
   const exitedMember = (): Member | undefined => members.find(({ isRunning }) => !isRunning)
-  const [first] = files.monitors
+  const [firstMonitor] = files.monitors
   // The other monitors are queried only after the first one reports a full quorum: each query delays a monitor that is starting.
   const hasFullQuorum = await pollUntil(
     async () =>
-      first !== undefined &&
-      (await statusOf(first))?.quorum.length === members.length &&
+      firstMonitor !== undefined &&
+      (await queryMonitorStatus(firstMonitor))?.quorum.length === members.length &&
       (await readQuorum(members))?.members.length === members.length,
     QUORUM_TIMEOUT_MS,
     () => exitedMember() !== undefined,
@@ -129,7 +129,7 @@ export const runCluster = async (
 }
 
 const readQuorum = (members: readonly Member[]): Promise<Quorum | undefined> =>
-  quorumOf(members.filter(({ canReply }) => canReply).map(({ monitor }) => monitor))
+  queryQuorum(members.filter(({ canReply }) => canReply).map(({ monitor }) => monitor))
 
 const describeNoQuorum = (monitor: LocalMonitor | undefined): string =>
   monitor === undefined
@@ -188,7 +188,7 @@ class RunningCluster implements Cluster {
     const { members } = this.parts
     const hasStopped = (): boolean => !member.isRunning
     const isResponding = await pollUntil(
-      async () => (await statusOf(member.monitor)) !== undefined,
+      async () => (await queryMonitorStatus(member.monitor)) !== undefined,
       QUORUM_TIMEOUT_MS,
       hasStopped,
     )
@@ -224,21 +224,21 @@ class RunningCluster implements Cluster {
   readonly heal = (): Promise<void> => this.partition()
 
   readonly quorum = async (members: readonly string[] = this.monitors): Promise<Quorum> => {
-    let found: Quorum | undefined
+    let quorum: Quorum | undefined
     const hasFormed = await pollUntil(async () => {
-      found = await readQuorum(this.parts.members)
-      const names = found?.members ?? []
+      quorum = await readQuorum(this.parts.members)
+      const names = quorum?.members ?? []
       return names.length === members.length && members.every((name) => names.includes(name))
     }, QUORUM_TIMEOUT_MS)
-    return hasFormed && found !== undefined
-      ? found
+    return hasFormed && quorum !== undefined
+      ? quorum
       : Promise.reject(
-          new Error(`no quorum of ${members.join()}; there is ${found?.members.join() ?? 'none'}`),
+          new Error(`no quorum of ${members.join()}; there is ${quorum?.members.join() ?? 'none'}`),
         )
   }
 
   readonly events = (): AsyncIterableIterator<ClusterEvent> =>
-    eventsOf(this.client, () => readQuorum(this.parts.members))
+    createEventStream(this.client, () => readQuorum(this.parts.members))
 
   readonly stop = async (): Promise<void> => {
     const { client, group, members, files, isTemporary } = this.parts
@@ -256,8 +256,8 @@ class RunningCluster implements Cluster {
   }
 
   private member(name: string): Member {
-    const found = this.parts.members.find(({ monitor }) => monitor.name === name)
-    return expectDefined(found, `a monitor called ${name}, one of ${this.monitors.join()}`)
+    const member = this.parts.members.find(({ monitor }) => monitor.name === name)
+    return expectDefined(member, `a monitor called ${name}, one of ${this.monitors.join()}`)
   }
 }
 

@@ -17,7 +17,7 @@ export interface LogLine {
   readonly text: string
 }
 
-const lineOf = ({ stamp, name, prio, channel, msg }: LogEntry): LogLine => ({
+const toLogLine = ({ stamp, name, prio, channel, msg }: LogEntry): LogLine => ({
   time: new Date(msOfUtime(stamp)),
   name: printEntityName(name),
   level: LEVEL_NAMES.get(prio) ?? 'error',
@@ -46,7 +46,7 @@ export class LogFeed {
   subscribe(level: LogLevel): Channel<LogLine> {
     const channel: Channel<LogLine> = new Channel(() => void this.subscribers.delete(channel))
     this.subscribers.set(channel, CLOG[level])
-    for (const entry of this.newest) if (entry.prio >= CLOG[level]) channel.push(lineOf(entry))
+    for (const entry of this.newest) if (entry.prio >= CLOG[level]) channel.push(toLogLine(entry))
     return channel
   }
 
@@ -55,7 +55,7 @@ export class LogFeed {
     this.version = message.version
     this.newest = message.entries
     for (const entry of message.entries)
-      for (const [channel, level] of this.subscribers) if (entry.prio >= level) channel.push(lineOf(entry))
+      for (const [channel, level] of this.subscribers) if (entry.prio >= level) channel.push(toLogLine(entry))
   }
 
   end(): void {

@@ -28,7 +28,7 @@ type ReadMaps<A> = (message: Message, last: A | undefined) => E.Either<DecodeErr
 const asList = <A>(map: E.Either<DecodeError, A>): E.Either<DecodeError, readonly A[]> =>
   E.map((found: A): readonly A[] => [found])(map)
 
-const osdMapsOf = (
+const decodeOsdMaps = (
   { fulls, incrementals }: MOSDMap,
   last: OsdMap | undefined,
 ): E.Either<DecodeError, readonly OsdMap[]> => {
@@ -55,7 +55,7 @@ const osdMapsOf = (
 }
 
 const READERS: { readonly [M in keyof Maps]: ReadMaps<Maps[M]> } = {
-  osdmap: (message, last) => (message._tag === 'MOSDMap' ? osdMapsOf(message, last) : undefined),
+  osdmap: (message, last) => (message._tag === 'MOSDMap' ? decodeOsdMaps(message, last) : undefined),
   monmap: (message) =>
     message._tag === 'MMonMap' ? asList(decodeFrom(decodeMonMap, message.monmapBytes)) : undefined,
   mgrmap: (message) => (message._tag === 'MMgrMap' ? E.right([message.map]) : undefined),

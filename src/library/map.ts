@@ -69,10 +69,10 @@ const valueOrThrow = <A>(what: string, result: E.Either<DecodeError, A>): A => {
   throw new MapError(`malformed ${what}: ${describeDecodeError(result.left)}`)
 }
 
-const bufferOf = (bytes: Uint8Array): Buffer => Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength)
+const toBuffer = (bytes: Uint8Array): Buffer => Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength)
 
 const decodeOrThrow = <A>(what: string, decode: (r: Reader) => A, bytes: Uint8Array): A =>
-  valueOrThrow(what, decodeFrom(decode, bufferOf(bytes)))
+  valueOrThrow(what, decodeFrom(decode, toBuffer(bytes)))
 
 /** Decodes the output of `ceph mon getmap`. */
 export const decodeMonMap = (bytes: Uint8Array): mon.MonMap =>
@@ -82,13 +82,13 @@ export const encodeMonMap = (map: mon.MonMap): Buffer => mon.monMapBytes(map)
 
 /** Decodes the output of `ceph osd getmap`, and verifies its checksum. */
 export const decodeOsdMap = (bytes: Uint8Array): OsdMap =>
-  valueOrThrow('osdmap', osd.osdMapOf(bufferOf(bytes)))
+  valueOrThrow('osdmap', osd.osdMapOf(toBuffer(bytes)))
 /** Encodes a map for `osdmaptool`. */
 export const encodeOsdMap = (map: OsdMap): Buffer => osd.osdMapBytes(map)
 
 /** Decodes an incremental: the changes in one epoch of the osdmap, which monitors send to peers that have the epoch before. */
 export const decodeIncremental = (bytes: Uint8Array): Incremental =>
-  valueOrThrow('incremental osdmap', incrementalOf(bufferOf(bytes)))
+  valueOrThrow('incremental osdmap', incrementalOf(toBuffer(bytes)))
 /** Encodes an incremental. `next` is the map that results from it; that map's checksum is part of the encoding. */
 export const encodeIncremental = (incremental: Incremental, next: OsdMap): Buffer =>
   incrementalBytes(incremental, osd.osdMapChecksum(next))

@@ -6,7 +6,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { queryAdminSocket } from '../admin/client.ts'
 import { hasExited, type Child } from '../launch/child-process.ts'
 import {
-  creationOptions,
+  mkfsOptions,
   TEMPORARY_OPTIONS,
   type LocalCluster,
   type LocalMonitor,
@@ -55,7 +55,7 @@ export class Member {
   start(): void {
     const { cluster, group, isTemporary, inProcess } = this.setup
     const { name, log } = this.monitor
-    const options = [...OPTIONS, ...creationOptions(cluster), ...(isTemporary ? TEMPORARY_OPTIONS : [])]
+    const options = [...OPTIONS, ...mkfsOptions(cluster), ...(isTemporary ? TEMPORARY_OPTIONS : [])]
     const request = { name, directory: cluster.directory, isTemporary, log, options }
     this.child = inProcess ? new MonitorThread(request) : new ReusedProcess(request)
     this.isPaused = false

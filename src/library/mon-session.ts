@@ -52,7 +52,7 @@ const SILENCE_TIMEOUT_MS = 3000
  * The reconnect backoff, which is needed because monitors accept no clients until there is a quorum. The delay is REDIAL_FRACTION
  * of the time since the connection was lost, clamped to these limits, so that it prolongs an outage only slightly.
  */
-const REDIAL_MS = 20
+const REDIAL_MS_MIN = 20
 const REDIAL_MS_MAX = 1000
 const REDIAL_FRACTION = 0.1
 
@@ -111,9 +111,9 @@ export class MonSession {
           timeoutMs,
         )
         const take = (reply: Message, replyTid: bigint): boolean => {
-          const found = replyOf(reply, replyTid === tid)
-          if (found !== undefined) finish(E.right(found))
-          return found !== undefined
+          const result = replyOf(reply, replyTid === tid)
+          if (result !== undefined) finish(E.right(result))
+          return result !== undefined
         }
         this.unsent.set(tid, { raw, take, fail })
         this.sendRequests()
@@ -173,8 +173,11 @@ export class MonSession {
       this.lastError = event.reason
       if (this.isReady) this.lostAtMs = awakeMs()
       this.isReady = false
-      const ms = Math.min(Math.max((awakeMs() - this.lostAtMs) * REDIAL_FRACTION, REDIAL_MS), REDIAL_MS_MAX)
-      this.redial = setTimeout(() => this.dial(), ms)
+      const delayMs = Math.min(
+        Math.max((awakeMs() - this.lostAtMs) * REDIAL_FRACTION, REDIAL_MS_MIN),
+        REDIAL_MS_MAX,
+      )
+      this.redial = setTimeout(() => this.dial(), delayMs)
     } else if (event._tag === 'ConnectionReady') {
       this.isReady = true
       this.lastError = 'the monitor is connected, but has not replied'
@@ -193,8 +196,8 @@ export class MonSession {
     if (request?.take(message, raw.tid) === true) return
     if (message._tag === 'MMonMap' && raw.tid !== 0n) {
       // This monmap is a redirect, which requires the request to be sent again; see monitor/request/forwarded-sender.ts.
-      const redirected = this.sent.get(raw.tid)
-      if (redirected !== undefined) this.messenger.send(this.connection, redirected.raw)
+      const redirectedRequest = this.sent.get(raw.tid)
+      if (redirectedRequest !== undefined) this.messenger.send(this.connection, redirectedRequest.raw)
     } else this.host.onMessage(message)
   }
 }

@@ -1,7 +1,7 @@
 /** Finds the quorum of a cluster on this machine, from the status of its monitors. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { LocalMonitor } from '../launch/local-cluster.ts'
-import { statusOf, type MonitorStatus } from '../launch/monitor-process.ts'
+import { queryMonitorStatus, type MonitorStatus } from '../launch/monitor-process.ts'
 import { awakeMs } from '../node/os/clock.ts'
 
 export interface Quorum {
@@ -17,7 +17,7 @@ const STATUS_TIMEOUT_MS = 1000
 const QUORUM_STATES: readonly string[] = ['leader', 'peon']
 
 /** The quorum of the last election, once all its members report it; undefined when there is none. */
-export const quorumOf = async (monitors: readonly LocalMonitor[]): Promise<Quorum | undefined> => {
+export const queryQuorum = async (monitors: readonly LocalMonitor[]): Promise<Quorum | undefined> => {
   const replies = await Promise.all(monitors.map(statusWithTimeout))
   const inQuorum = replies.filter(
     (status): status is MonitorStatus => status !== undefined && QUORUM_STATES.includes(status.state),
@@ -33,7 +33,7 @@ export const quorumOf = async (monitors: readonly LocalMonitor[]): Promise<Quoru
 }
 
 const statusWithTimeout = (monitor: LocalMonitor): Promise<MonitorStatus | undefined> =>
-  Promise.race([statusOf(monitor), sleep(STATUS_TIMEOUT_MS, undefined, { ref: false })])
+  Promise.race([queryMonitorStatus(monitor), sleep(STATUS_TIMEOUT_MS, undefined, { ref: false })])
 
 /** Polls `condition` until it is true; returns false after `timeoutMs`, or as soon as `shouldAbort` is true. */
 export const pollUntil = async (

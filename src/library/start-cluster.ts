@@ -3,13 +3,18 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
-import { checkClusterLocation, freePort, PORT_MIN, unavailablePort } from '../launch/cluster-location.ts'
+import {
+  checkClusterLocation,
+  findFreePortBase,
+  PORT_MIN,
+  checkPortsFree,
+} from '../launch/cluster-location.ts'
 import {
   createCluster,
   findCluster,
-  logsOf,
+  monitorLogPaths,
   portsOf,
-  type ClusterKind,
+  type ClusterSpec,
   type LocalCluster,
 } from '../launch/local-cluster.ts'
 import { prepareThreads } from '../launch/monitor-thread.ts'
@@ -48,10 +53,10 @@ export const startCluster = async (options: ClusterOptions = {}): Promise<Cluste
   for (let tries = 0; tries < (isTemporary && options.portBase === undefined ? START_ATTEMPTS : 1); tries++) {
     const directory = isTemporary ? mkdtempSync(join(tmpdir(), 'monclave-')) : resolve(options.folder)
     const files = await findOrCreateFiles(directory, options)
-    const started = E.isLeft(files) ? files : await runCluster(files.right, isTemporary, options)
-    if (E.isRight(started)) return started.right
+    const startResult = E.isLeft(files) ? files : await runCluster(files.right, isTemporary, options)
+    if (E.isRight(startResult)) return startResult.right
     if (isTemporary) rmSync(directory, { recursive: true, force: true })
-    lastError = started.left
+    lastError = startResult.left
     if (E.isLeft(files)) break
   }
   return Promise.reject(new Error(lastError))
@@ -62,7 +67,7 @@ const preloadMonitors = (
   directory: string,
   { monitors = MONITORS_DEFAULT, inProcess = false }: ClusterOptions,
 ): void => {
-  const logs = logsOf(directory, monitors)
+  const logs = monitorLogPaths(directory, monitors)
   if (inProcess) prepareThreads(logs.length)
   else prepareProcesses(logs)
 }
@@ -82,32 +87,33 @@ const findOrCreateFiles = async (
   const settings = Object.entries(options).map(([name, value]) => [name, String(value)] as const)
   const problem = settingsProblem(settings) ?? poolsProblem(clusterOptions.pools ?? [])
   if (problem !== undefined) return E.left(problem)
-  const kind = await kindOf(
+  const kind = await addSimulation(
     directory,
     { release: undefined, keyType: CRYPTO_TYPE.aes, settings },
     clusterOptions,
   )
   if (E.isLeft(kind)) return kind
-  const found = findCluster(directory)
-  if (E.isLeft(found)) return found
-  if (found.right !== undefined) return E.as(saveSettings(found.right.conf, settings), found.right)
+  const existingCluster = findCluster(directory)
+  if (E.isLeft(existingCluster)) return existingCluster
+  if (existingCluster.right !== undefined)
+    return E.as(saveSettings(existingCluster.right.conf, settings), existingCluster.right)
   const locationError = checkClusterLocation(directory, monitors, portBase ?? PORT_MIN)
   if (locationError !== undefined) return E.left(locationError)
   if (clusterOptions.folder === undefined) preloadMonitors(directory, clusterOptions)
-  const port = portBase ?? (await freePort(monitors))
-  const portError = portBase === undefined ? undefined : await unavailablePort(portsOf(monitors, port).flat())
+  const port = portBase ?? (await findFreePortBase(monitors))
+  const portError = portBase === undefined ? undefined : await checkPortsFree(portsOf(monitors, port).flat())
   if (portError !== undefined) return E.left(portError)
   return createCluster(directory, monitors, port, kind.right)
 }
 
 /** Adds the requested simulation to `kind`. The code for simulations is loaded only when needed. */
-const kindOf = async (
+const addSimulation = async (
   directory: string,
-  kind: ClusterKind,
+  kind: ClusterSpec,
   options: ClusterOptions,
-): Promise<E.Either<string, ClusterKind>> => {
+): Promise<E.Either<string, ClusterSpec>> => {
   const { simulate, like, osds: osd, managers: mgr, metadataServers: mds, rgw = false } = options
   if (simulate === undefined && like === undefined) return E.right(kind)
-  const { simulatedKind } = await import('../launch/simulated-kind.ts')
+  const { withSimulation: simulatedKind } = await import('../launch/simulated-kind.ts')
   return simulatedKind(directory, kind, options, { osd, mgr, mds, rgw })
 }

@@ -95,7 +95,7 @@ export const NEWEST_TESTED_RELEASE: number = RELEASE.tentacle
  * cluster's is older still. If `release` is newer than all of them, the monitor acts as the newest, and the quorum refuses it.
  */
 export const releaseInfoOf = (release: number): ReleaseInfo =>
-  RELEASES.find((facts) => facts.release >= release) ?? NEWEST_RELEASE
+  RELEASES.find((info) => info.release >= release) ?? NEWEST_RELEASE
 
 /** Names of the releases that a new cluster can have. */
 export const RELEASE_NAMES: readonly string[] = RELEASES.flatMap(({ release }) =>

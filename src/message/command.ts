@@ -56,7 +56,7 @@ export const MCommand = messageCodec<MCommand>({
   type: 97,
   version: 1,
   priority: PRIORITY.default,
-  decode: (r, parts) => ({ _tag: 'MCommand', ...decodeCommand(r, parts) }),
+  decode: (r, envelope) => ({ _tag: 'MCommand', ...decodeCommand(r, envelope) }),
   encode: encodeCommand,
   data: (m) => m.data,
 })
@@ -70,7 +70,7 @@ export const MCommandReply = messageCodec<MCommandReply>({
   name: 'MCommandReply',
   type: 98,
   version: 1,
-  decode: (r, parts) => ({ _tag: 'MCommandReply', ...decodeReply(r, parts) }),
+  decode: (r, envelope) => ({ _tag: 'MCommandReply', ...decodeReply(r, envelope) }),
   encode: encodeReply,
   data: (m) => m.data,
 })
@@ -84,7 +84,7 @@ export const MMgrCommand = messageCodec<MMgrCommand>({
   name: 'MMgrCommand',
   type: 0x709,
   version: 1,
-  decode: (r, parts) => ({ _tag: 'MMgrCommand', ...decodeCommand(r, parts) }),
+  decode: (r, envelope) => ({ _tag: 'MMgrCommand', ...decodeCommand(r, envelope) }),
   encode: encodeCommand,
   data: (m) => m.data,
 })
@@ -98,7 +98,7 @@ export const MMgrCommandReply = messageCodec<MMgrCommandReply>({
   name: 'MMgrCommandReply',
   type: 0x70a,
   version: 1,
-  decode: (r, parts) => ({ _tag: 'MMgrCommandReply', ...decodeReply(r, parts) }),
+  decode: (r, envelope) => ({ _tag: 'MMgrCommandReply', ...decodeReply(r, envelope) }),
   encode: encodeReply,
   data: (m) => m.data,
 })

@@ -30,8 +30,9 @@ export const decodeEmbedded = (r: Reader): EmbeddedMessage => {
   const { src, frontBytes, middleBytes, dataBytes, ...head } = decodeMessageHeader(r)
   decodeFooter(r)
   const [front, middle, data] = [r.blob(), r.blob(), r.blob()]
-  const fits = front.length === frontBytes && middle.length === middleBytes && data.length === dataBytes
-  if (!r.failed && !fits) r.bad('embedded message whose segments differ from its header')
+  const lengthsMatch =
+    front.length === frontBytes && middle.length === middleBytes && data.length === dataBytes
+  if (!r.failed && !lengthsMatch) r.bad('embedded message whose segments differ from its header')
   return { src, message: { ...head, front, middle, data } }
 }
 

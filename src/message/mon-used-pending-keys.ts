@@ -1,5 +1,5 @@
 import { decodeCryptoKey, encodeCryptoKey } from '../auth/crypto-key.ts'
-import { usedKeysOf, type UsedKeys } from '../auth/used-key.ts'
+import { indexUsedKeys, type UsedKeys } from '../auth/used-key.ts'
 import { byBytes, sortedEntries } from '../base/ordered.ts'
 import { decodeEntityName, encodeEntityName } from '../codec/type/entity-name.ts'
 import { messageCodec } from './codec.ts'
@@ -23,7 +23,7 @@ export const MMonUsedPendingKeys = messageCodec<MMonUsedPendingKeys>({
   decode: (r) => ({
     _tag: 'MMonUsedPendingKeys',
     version: decodePaxosPrefix(r),
-    used: usedKeysOf(r.array((item) => ({ name: decodeEntityName(item), key: decodeCryptoKey(item) }))),
+    used: indexUsedKeys(r.array((item) => ({ name: decodeEntityName(item), key: decodeCryptoKey(item) }))),
   }),
   encode: (w, m) => {
     encodePaxosPrefix(w, m.version)

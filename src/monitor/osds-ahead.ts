@@ -66,7 +66,7 @@ export const osdsAheadOf = ({ osdsAhead, services, config }: MonitorState): Osds
 }
 
 /** Why no new osdmap may be committed now; undefined when nothing prevents it. */
-export const whyNoOsdmap = (state: MonitorState): string | undefined => {
+export const osdmapBlockReason = (state: MonitorState): string | undefined => {
   const ahead = osdsAheadOf(state)
   if (ahead.size > 0)
     return `${olderOsdmapSummary(ahead, state.services.osdmap.map.epoch)}: see ceph health detail`

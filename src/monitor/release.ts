@@ -23,11 +23,11 @@ export const ownRelease = ({ monmap, config }: Pick<MonitorState, 'monmap' | 'co
 
 /** The metadata that this monitor sends with each vote, as shown by `ceph mon metadata`. */
 export const ownMetadata = (state: Pick<MonitorState, 'monmap' | 'config'>): ReadonlyMap<string, string> => {
-  const facts = ownRelease(state)
+  const releaseInfo = ownRelease(state)
   const versions = [
-    ['ceph_release', releaseName(facts.release)],
-    ['ceph_version', printVersion(facts)],
-    ['ceph_version_short', state.config.metadata.get('ceph_version_short') ?? facts.version],
+    ['ceph_release', releaseName(releaseInfo.release)],
+    ['ceph_version', printVersion(releaseInfo)],
+    ['ceph_version_short', state.config.metadata.get('ceph_version_short') ?? releaseInfo.version],
     // Not in Ceph; `mon set-min-release` checks it.
     [NEWEST_RELEASE_FIELD, releaseName(NEWEST_TESTED_RELEASE)],
   ] as const

@@ -76,8 +76,10 @@ const readMonmap = (bytes: Buffer): E.Either<string, MonMap> =>
 // Returns the saved map if it is newer than `map`. A monitor saves a map before it restarts because the map changed its addresses.
 const withSavedMonmap = (map: MonMap, store: StoreView): MonMap => {
   const savedBytes = store.get('mon_sync', 'temp_newer_monmap')
-  const newer = savedBytes === undefined ? undefined : readMonmap(savedBytes)
-  return newer !== undefined && E.isRight(newer) && newer.right.epoch > map.epoch ? newer.right : map
+  const savedMap = savedBytes === undefined ? undefined : readMonmap(savedBytes)
+  return savedMap !== undefined && E.isRight(savedMap) && savedMap.right.epoch > map.epoch
+    ? savedMap.right
+    : map
 }
 
 /** Loads the connectivity scores that this monitor last stored, or creates new scores if its rank has changed since. */

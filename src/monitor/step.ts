@@ -85,7 +85,7 @@ import {
 } from './sync/requester.ts'
 import type { Task } from './task.ts'
 import { handleAdminRequest } from './tell/tell.ts'
-import { withSamples, withCounted } from './tell/counter-values.ts'
+import { withSamples, withIncrements } from './tell/counter-values.ts'
 import { Turn } from './turn.ts'
 
 /** A turn that may change all parts of the state. */
@@ -103,7 +103,7 @@ export const step = (
   runTasksUntilIdle(turn)
   watchDisk(turn)
   const { counters, averages } = turn.state
-  if (turn.counted.length > 0) turn.update({ counters: withCounted(counters, turn.counted) })
+  if (turn.counted.length > 0) turn.update({ counters: withIncrements(counters, turn.counted) })
   if (turn.amounts.length > 0) turn.update({ averages: withSamples(averages, turn.amounts) })
   return [turn.state, packEffects(turn.state, turn.effects)]
 }
@@ -337,11 +337,11 @@ const handleWriteDone = (turn: FullTurn, write: number): void => {
   if (finishedWrite.then.machine === 'election')
     turn.defer({ _tag: 'Election', event: finishedWrite.then.event })
   else if (finishedWrite.then.machine === 'sync') applyValues(turn)
-  else if (!isHeld(turn, finishedWrite.then.event))
+  else if (!tryHoldWritten(turn, finishedWrite.then.event))
     turn.defer({ _tag: 'Paxos', event: { ...finishedWrite.then.event, now: turn.now } })
 }
 
-const isHeld = (turn: FullTurn, event: WrittenEvent): boolean =>
+const tryHoldWritten = (turn: FullTurn, event: WrittenEvent): boolean =>
   event._tag === 'BeginWritten' && holdWritten(turn, event)
 
 const releaseAccepts = (turn: FullTurn): void => {

@@ -189,8 +189,8 @@ export class Turn<O extends Owner = never> {
   rollback({ state, effectCount, taskCount }: TurnMark): void {
     this.state = state
     this.tasks.length = taskCount
-    const logged = this.effects.splice(effectCount).filter(({ _tag }) => _tag === 'Log')
-    append(this.effects, logged)
+    const logEffects = this.effects.splice(effectCount).filter(({ _tag }) => _tag === 'Log')
+    append(this.effects, logEffects)
   }
 
   /**

@@ -5,7 +5,7 @@
 import type { AuthIdentity, AuthReply } from '../auth/contract.ts'
 import type { EntityAddr, EntityAddrvec } from '../codec/type/entity-addr.ts'
 import { ENTITY_TYPE } from '../codec/type/entity-name.ts'
-import { Attempt, type AttemptHost } from './attempt.ts'
+import { HandshakeAttempt, type AttemptHost } from './attempt.ts'
 import type { ConnectionId, Peer } from './contract.ts'
 import type { Handshakes } from './handshakes.ts'
 import { Link } from './link.ts'
@@ -62,7 +62,7 @@ export class Acceptor {
   accept(socket: Socket): void {
     const { counts, limits, socketOptions } = this.net
     this.handshakes.add(
-      new Attempt({
+      new HandshakeAttempt({
         id: this.host.newId(),
         host: this.attemptHost,
         authClient: undefined,
@@ -77,7 +77,7 @@ export class Acceptor {
 
   authReply(id: ConnectionId, reply: AuthReply): void {
     const attempt = this.handshakes.get(id)
-    if (attempt instanceof Attempt) attempt.authReply(reply)
+    if (attempt instanceof HandshakeAttempt) attempt.authReply(reply)
   }
 
   private readonly attemptHost: AttemptHost = {
@@ -103,12 +103,12 @@ export class Acceptor {
     validateSession: (attempt, frame, peerType) => this.validate(attempt, frame, peerType),
     adopt: (attempt) => {
       this.handshakes.succeeded(attempt)
-      attempt.adoption?.()
+      attempt.handOverSocket?.()
     },
     failed: (attempt, reason) => this.handshakes.failed(attempt, reason),
   }
 
-  private validate(attempt: Attempt, frame: SessionFrame, peerType: number): HandshakeEvent {
+  private validate(attempt: HandshakeAttempt, frame: SessionFrame, peerType: number): HandshakeEvent {
     // Differs (refuses): A peer that declares itself a monitor in the msgr v2 HELLO frame must also have authenticated as one. Ceph trusts
     // HELLO, so a client could take over a monitor's session.
     if (this.host.isLossless(peerType) && !isMonitor(attempt.identity))
@@ -122,7 +122,11 @@ export class Acceptor {
       : this.validateReconnect(attempt, frame, peerType)
   }
 
-  private validateClientIdent(attempt: Attempt, ident: ClientIdent, peerType: number): HandshakeEvent {
+  private validateClientIdent(
+    attempt: HandshakeAttempt,
+    ident: ClientIdent,
+    peerType: number,
+  ): HandshakeEvent {
     // A client disconnects if SERVER_IDENT lacks the address that the client connected to. Source: ceph ProtocolV2::handle_server_ident.
     const isFormerAddr = !this.host.isLossless(peerType) && this.host.isFormerAddr(ident.target)
     const ownIdent = isFormerAddr
@@ -145,27 +149,31 @@ export class Acceptor {
       // The limit applies only to lossy peers, so that clients cannot keep monitors from reaching each other.
       if (this.host.lossyCount() >= this.net.limits.connectionsMax)
         return { type: 'SessionRefused', reason: 'too many connections' }
-      attempt.adoption = () => this.host.addLossy(attempt.id, peerType).establish(attempt.link, peer)
+      attempt.handOverSocket = () => this.host.addLossy(attempt.id, peerType).establish(attempt.link, peer)
       return { type: 'SessionAccepted', frame: lossyServerIdent(ownIdent, this.net.nextGlobalSeq()) }
     }
     const existing = this.host.losslessAt(ident.addrs)
     const freshIds = { globalSeq: this.net.nextGlobalSeq(), cookie: this.net.newCookie() }
     const verdict = validateIdent(existing?.session, ident, ownIdent, freshIds)
     if (verdict._tag === 'Accept') {
-      const identified = { num: ident.gid, features }
-      attempt.adoption = () => {
+      const peerIdent = { num: ident.gid, features }
+      attempt.handOverSocket = () => {
         const connection = existing ?? this.host.addLossless(attempt.id, peerType, ident.addrs)
-        this.adoptInto(connection, attempt, verdict, identified)
+        this.adoptInto(connection, attempt, verdict, peerIdent)
       }
     }
     return this.applyVerdict(verdict, existing)
   }
 
-  private validateReconnect(attempt: Attempt, reconnect: SessionReconnect, peerType: number): HandshakeEvent {
+  private validateReconnect(
+    attempt: HandshakeAttempt,
+    reconnect: SessionReconnect,
+    peerType: number,
+  ): HandshakeEvent {
     const existing = this.host.isLossless(peerType) ? this.host.losslessAt(reconnect.addrs) : undefined
     const verdict = validateReconnect(existing?.session, reconnect, this.net.own(peerType))
     if (verdict._tag === 'Accept' && existing !== undefined)
-      attempt.adoption = () => this.adoptInto(existing, attempt, verdict, undefined)
+      attempt.handOverSocket = () => this.adoptInto(existing, attempt, verdict, undefined)
     return this.applyVerdict(verdict, existing)
   }
 
@@ -183,7 +191,7 @@ export class Acceptor {
 
   private adoptInto(
     connection: LosslessConnection,
-    attempt: Attempt,
+    attempt: HandshakeAttempt,
     verdict: Extract<Verdict, { readonly _tag: 'Accept' }>,
     identified: { readonly num: bigint; readonly features: bigint } | undefined,
   ): void {

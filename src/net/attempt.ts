@@ -18,7 +18,7 @@ import { MSGR2_FEATURE_REVISION_1, type Banner } from './msgr2/banner.ts'
 import type { Frame } from './msgr2/frame.ts'
 import {
   authRepliedEvent,
-  handshakeEventOf,
+  toHandshakeEvent,
   type HandshakeEvent,
   type SessionFrame,
 } from './msgr2/handshake-event.ts'
@@ -30,20 +30,24 @@ type EffectOfType<Type extends HandshakeEffect['type']> = Extract<HandshakeEffec
 
 export interface AttemptHost {
   /** Server side: the peer has sent a valid banner or frame. */
-  readonly progressed: (attempt: Attempt) => void
+  readonly progressed: (attempt: HandshakeAttempt) => void
   /** Server side: the peer requests authentication; the host replies with `Attempt.authReply`. */
-  readonly askAuth: (attempt: Attempt, params: EffectOfType<'AskAuth'>['params']) => void
-  readonly askAuthMore: (attempt: Attempt, payload: Buffer) => void
+  readonly askAuth: (attempt: HandshakeAttempt, params: EffectOfType<'AskAuth'>['params']) => void
+  readonly askAuthMore: (attempt: HandshakeAttempt, payload: Buffer) => void
   /** Client side: the peer has reported our address as it sees it. */
   readonly learnAddr: (addr: EntityAddr) => void
   /** Client side: returns the event that opens or resumes the session. */
-  readonly openSession: (attempt: Attempt) => HandshakeEvent
-  readonly validateSession: (attempt: Attempt, frame: SessionFrame, peerType: number) => HandshakeEvent
-  readonly adopt: (attempt: Attempt) => void
-  readonly failed: (attempt: Attempt, reason: string) => void
+  readonly openSession: (attempt: HandshakeAttempt) => HandshakeEvent
+  readonly validateSession: (
+    attempt: HandshakeAttempt,
+    frame: SessionFrame,
+    peerType: number,
+  ) => HandshakeEvent
+  readonly adopt: (attempt: HandshakeAttempt) => void
+  readonly failed: (attempt: HandshakeAttempt, reason: string) => void
 }
 
-export class Attempt implements LinkHandler {
+export class HandshakeAttempt implements LinkHandler {
   readonly id: ConnectionId
   readonly link: Link
   /** Server side: the peer's authenticated identity, after AUTH_DONE. */
@@ -51,7 +55,7 @@ export class Attempt implements LinkHandler {
   /** Server side: the runtime was asked to authenticate the peer, and must be notified when the attempt ends. */
   isAuthRequested = false
   /** Server side: hands the socket to its connection, once the session is accepted. */
-  adoption: (() => void) | undefined
+  handOverSocket: (() => void) | undefined
   private readonly host: AttemptHost
   private readonly side: HandshakeInput['side']
   private snapshot
@@ -105,7 +109,7 @@ export class Attempt implements LinkHandler {
 
   frameReceived(frame: Frame): void {
     this.host.progressed(this)
-    this.feed(handshakeEventOf(frame))
+    this.feed(toHandshakeEvent(frame))
   }
 
   linkLost(reason: string): void {

@@ -51,18 +51,18 @@ export class BufferLimiter {
 
   private readonly check = (): void => {
     const { bufferedBytesMax, stallTimeoutMs } = this.limits
-    const held = [...this.holders].map((holder) => ({ holder, bytes: holder.bytes() }))
-    for (const { holder, bytes } of held) if (bytes === 0) this.holders.delete(holder)
-    let total = held.reduce((sum, { bytes }) => sum + bytes, 0)
+    const usages = [...this.holders].map((holder) => ({ holder, bytes: holder.bytes() }))
+    for (const { holder, bytes } of usages) if (bytes === 0) this.holders.delete(holder)
+    let total = usages.reduce((sum, { bytes }) => sum + bytes, 0)
     this.addedBytes = 0
-    this.largest = total > bufferedBytesMax ? held.sort((a, b) => b.bytes - a.bytes)[0]?.holder : undefined
+    this.largest = total > bufferedBytesMax ? usages.sort((a, b) => b.bytes - a.bytes)[0]?.holder : undefined
     if (!this.isFull || this.largest?.isBlocked?.() === true) this.fullSinceMs = undefined
     if (!this.isFull) return
     this.pump.retry('bulk', this.check)
     this.fullSinceMs ??= this.pump.awakeMs()
     const mustShrink =
       this.pump.awakeMs() - this.fullSinceMs >= stallTimeoutMs || total > this.closeFactor * bufferedBytesMax
-    for (const { holder, bytes } of held) {
+    for (const { holder, bytes } of usages) {
       if (!(mustShrink && total > bufferedBytesMax) && holder.isStalled?.() !== true) continue
       total -= bytes
       holder.close(`all sockets together buffer more than ${bufferedBytesMax} bytes, this one ${bytes} bytes`)

@@ -41,15 +41,15 @@ export class ByteQueue {
   }
 
   private pushSmall(chunk: Buffer): void {
-    const { coalesceBuffer: gatherer } = this
-    if (gatherer === undefined || this.coalescedBytes + chunk.length > gatherer.length) {
+    const { coalesceBuffer: buffer } = this
+    if (buffer === undefined || this.coalescedBytes + chunk.length > buffer.length) {
       this.coalesceBuffer = Buffer.allocUnsafeSlow(COALESCE_BUFFER_BYTES)
       this.coalescedBytes = chunk.copy(this.coalesceBuffer)
       this.chunks.push(this.coalesceBuffer.subarray(0, this.coalescedBytes))
       return
     }
-    this.coalescedBytes += chunk.copy(gatherer, this.coalescedBytes)
-    this.chunks[this.chunks.length - 1] = gatherer.subarray(
+    this.coalescedBytes += chunk.copy(buffer, this.coalescedBytes)
+    this.chunks[this.chunks.length - 1] = buffer.subarray(
       this.coalescedBytes - (expectDefined(this.chunks.at(-1), 'a chunk').length + chunk.length),
       this.coalescedBytes,
     )
@@ -116,12 +116,12 @@ export class ByteQueue {
   private parts(count: number): readonly Buffer[] {
     invariant(count <= this.bytes, `cannot read ${count} bytes: only ${this.bytes} have arrived`)
     const parts: Buffer[] = []
-    let left = count
+    let remainingBytes = count
     let { offset: at } = this
-    for (let i = this.first; left > 0; i++) {
-      const part = expectDefined(this.chunks[i], 'a chunk').subarray(at, at + left)
+    for (let i = this.first; remainingBytes > 0; i++) {
+      const part = expectDefined(this.chunks[i], 'a chunk').subarray(at, at + remainingBytes)
       parts.push(part)
-      left -= part.length
+      remainingBytes -= part.length
       at = 0
     }
     return parts

@@ -1,6 +1,6 @@
 /** Opens a socket to a peer and starts the handshake on it. */
 import { ipOf, portOf, type EntityAddr } from '../codec/type/entity-addr.ts'
-import { Attempt } from './attempt.ts'
+import { HandshakeAttempt } from './attempt.ts'
 import { Link } from './link.ts'
 import type { NetContext } from './net-context.ts'
 import type { SocketPool } from './socket-link.ts'
@@ -10,7 +10,7 @@ import type { Network, Socket } from './system.ts'
 export const createDialer =
   (ownType: number, network: Network, socketOptions: NetContext['socketOptions']): NetContext['dial'] =>
   ({ id, type, target }, authClient, host) =>
-    new Attempt({
+    new HandshakeAttempt({
       id,
       host,
       authClient,

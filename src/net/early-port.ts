@@ -60,8 +60,8 @@ export class EarlyPort {
 
   /** Opens the port. Returns undefined on failure; the monitor then tries again and reports the reason. */
   static async open(host: string, port: number): Promise<EarlyPort | undefined> {
-    const early = new EarlyPort(host, port)
-    return E.isRight(await listenAt(early.server, host, port)) ? early : undefined
+    const earlyPort = new EarlyPort(host, port)
+    return E.isRight(await listenAt(earlyPort.server, host, port)) ? earlyPort : undefined
   }
 
   /** Passes the waiting connections to `accept`, which has to resume them. All later connections are passed to it too. */

@@ -86,12 +86,12 @@ export class Handshakes {
   }
 
   private dropSilent(): boolean {
-    const dropped =
+    const silentHandshake =
       this.findSilent(BANNER_WAIT_MS, this.awaitingBanner) ??
       this.findSilent(SILENCE_TIMEOUT_MS, this.inProgress)
-    if (dropped === undefined) return false
-    dropped.abandon()
-    this.failed(dropped, 'too many handshakes: the most silent one is dropped')
+    if (silentHandshake === undefined) return false
+    silentHandshake.abandon()
+    this.failed(silentHandshake, 'too many handshakes: the most silent one is dropped')
     return true
   }
 

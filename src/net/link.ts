@@ -86,9 +86,10 @@ export class Link extends SocketLink<LinkHandler> {
   }
 
   protected push(chunk: Buffer): void {
-    const skipped = Math.min(this.bytesToSkip, chunk.length)
-    this.bytesToSkip -= skipped
-    if (skipped < chunk.length) this.reader.push(skipped === 0 ? chunk : chunk.subarray(skipped))
+    const skippedBytes = Math.min(this.bytesToSkip, chunk.length)
+    this.bytesToSkip -= skippedBytes
+    if (skippedBytes < chunk.length)
+      this.reader.push(skippedBytes === 0 ? chunk : chunk.subarray(skippedBytes))
   }
 
   protected get pendingBytes(): number {

@@ -6,7 +6,7 @@ import type { AuthIdentity } from '../auth/contract.ts'
 import { printAddrvec, type EntityAddr, type EntityAddrvec } from '../codec/type/entity-addr.ts'
 import { utimeOfMs } from '../codec/type/utime.ts'
 import type { RawMessage } from '../message/raw.ts'
-import type { Attempt, AttemptHost } from './attempt.ts'
+import type { HandshakeAttempt, AttemptHost } from './attempt.ts'
 import type { ConnectionId, Peer } from './contract.ts'
 import { peerMonitorAddr } from './msgr1/upgrade.ts'
 import type { Link, LinkHandler } from './link.ts'
@@ -27,7 +27,7 @@ import {
   takeWaiting,
   type Session,
 } from './msgr2/session.ts'
-import { openingParamsOf, type Connection, type NetContext } from './net-context.ts'
+import { createOpeningParams, type Connection, type NetContext } from './net-context.ts'
 import { isReadyFrame, messageFrame } from './ready-frame.ts'
 import type { Cancel } from './system.ts'
 
@@ -53,7 +53,7 @@ export class LosslessConnection implements Connection, LinkHandler {
   session: Session
   private readonly net: NetContext
   private link: Link | undefined
-  private attempt: Attempt | undefined
+  private attempt: HandshakeAttempt | undefined
   private cancelRedial: Cancel | undefined
   /** Cancels the timer that sends an ACK frame, unless a message has carried the acknowledgement by then. */
   private cancelAck: Cancel | undefined
@@ -310,16 +310,16 @@ export class LosslessConnection implements Connection, LinkHandler {
   }
 
   private connectingHost(target: EntityAddr): AttemptHost {
-    const opening = (): OpeningParams => openingParamsOf(this.net, this.peerType, target)
+    const openingParams = (): OpeningParams => createOpeningParams(this.net, this.peerType, target)
     return {
       progressed: () => undefined,
       askAuth: () => undefined,
       askAuthMore: () => undefined,
       learnAddr: this.net.learnAddr,
-      openSession: () => this.applyOutcome(requestSession(this.session, opening())),
+      openSession: () => this.applyOutcome(requestSession(this.session, openingParams())),
       validateSession: (_, frame) => {
         this.recordPeerIdent(frame)
-        return this.applyOutcome(applyReply(this.session, frame, opening()))
+        return this.applyOutcome(applyReply(this.session, frame, openingParams()))
       },
       adopt: ({ link }) => {
         this.attempt = undefined
@@ -355,16 +355,16 @@ export class LosslessConnection implements Connection, LinkHandler {
     const { peerAddrs: addrs } = this.session
     const isRefused = reason.includes('ECONNREFUSED')
     this.net.emit({ _tag: 'PeerLost', connection: this.id, addrs, isRefused }, true)
-    const [session, after] = applySocketLoss(this.session)
+    const [session, action] = applySocketLoss(this.session)
     this.session = session
     this.net.log.info('socket to a monitor lost', {
       connection: this.id,
       peer: printAddrvec(session.peerAddrs),
       reason,
-      ...after,
+      ...action,
     })
-    if (after._tag === 'Reconnect')
-      this.cancelRedial = this.net.scheduler.after(after.afterMs, () => this.dial())
+    if (action._tag === 'Reconnect')
+      this.cancelRedial = this.net.scheduler.after(action.afterMs, () => this.dial())
   }
 
   private dropSockets(): void {

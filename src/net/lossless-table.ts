@@ -21,11 +21,11 @@ export class LosslessTable {
   set(addrs: EntityAddrvec, connection: LosslessConnection): LosslessConnection | undefined {
     const former = this.get(addrs)
     this.byAddrs.set(peerKey(addrs), connection)
-    for (const [key, held] of this.byAddrs) if (held === former) this.byAddrs.set(key, connection)
+    for (const [key, entry] of this.byAddrs) if (entry === former) this.byAddrs.set(key, connection)
     return former === connection ? undefined : former
   }
 
   delete(connection: LosslessConnection): void {
-    for (const [key, held] of this.byAddrs) if (held === connection) this.byAddrs.delete(key)
+    for (const [key, entry] of this.byAddrs) if (entry === connection) this.byAddrs.delete(key)
   }
 }

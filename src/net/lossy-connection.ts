@@ -7,7 +7,7 @@ import { msgr2Addr, printAddrvec, type EntityAddr, type EntityAddrvec } from '..
 import { ENTITY_TYPE } from '../codec/type/entity-name.ts'
 import { utimeOfMs } from '../codec/type/utime.ts'
 import type { RawMessage } from '../message/raw.ts'
-import type { Attempt, AttemptHost } from './attempt.ts'
+import type { HandshakeAttempt, AttemptHost } from './attempt.ts'
 import type { ConnectionId, Peer } from './contract.ts'
 import type { SequenceNumbers } from './msgr1/legacy-attempt.ts'
 import type { LegacyLink } from './msgr1/legacy-link.ts'
@@ -17,7 +17,7 @@ import type { HandshakeEvent, SessionFrame } from './msgr2/handshake-event.ts'
 import type { MessageFrame } from './msgr2/message-frame.ts'
 import { messageBytes, beginConnect, newSession } from './msgr2/session.ts'
 import { requestSession, applyReply, type OpeningParams } from './msgr2/session-opening.ts'
-import { openingParamsOf, type Connection, type NetContext } from './net-context.ts'
+import { createOpeningParams, type Connection, type NetContext } from './net-context.ts'
 import { isReadyFrame, messageFrame } from './ready-frame.ts'
 
 export class LossyConnection implements Connection, LinkHandler {
@@ -25,7 +25,7 @@ export class LossyConnection implements Connection, LinkHandler {
   readonly peerType: number
   private readonly net: NetContext
   private link: Link | LegacyLink | undefined
-  private attempt: Attempt | undefined
+  private attempt: HandshakeAttempt | undefined
   private inSeq = 0n
   private outSeq = 0n
   /** Messages to send once a connection that we open is established. */
@@ -186,15 +186,15 @@ export class LossyConnection implements Connection, LinkHandler {
   private connectingHost(addrs: EntityAddrvec, target: EntityAddr): AttemptHost {
     let session = { ...beginConnect(newSession(addrs), this.net.nextGlobalSeq()), lossy: true }
     let peer: Peer | undefined
-    const opening = (): OpeningParams => openingParamsOf(this.net, this.peerType, target)
+    const openingParams = (): OpeningParams => createOpeningParams(this.net, this.peerType, target)
     return {
       progressed: () => undefined,
       askAuth: () => undefined,
       askAuthMore: () => undefined,
       learnAddr: this.net.learnAddr,
-      openSession: () => requestSession(session, opening()).event,
+      openSession: () => requestSession(session, openingParams()).event,
       validateSession: ({ link }, frame: SessionFrame): HandshakeEvent => {
-        const reply = applyReply(session, frame, opening())
+        const reply = applyReply(session, frame, openingParams())
         session = { ...reply.session, lossy: true }
         if (frame._tag === 'SERVER_IDENT') {
           peer = {

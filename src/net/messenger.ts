@@ -41,7 +41,7 @@ import { NetCounts } from './net-counts.ts'
 import { legacyAddrFor, Ports } from './ports.ts'
 import { Pump } from './pump.ts'
 import { NO_MEMBERSHIP, StaggeredAccept } from './staggered-accept.ts'
-import { socketPool } from './socket-link.ts'
+import { createSocketPool } from './socket-link.ts'
 import { type Cancel, NODE_NETWORK, NODE_SCHEDULER, type Socket } from './system.ts'
 
 /** How many times per idle timeout the messenger looks for idle connections. */
@@ -268,7 +268,7 @@ export class Messenger {
       gcm = NODE_GCM,
       network = NODE_NETWORK,
     } = this.options
-    const pool = { ...socketPool(this.pump, limits), limitSendQueue: this.options.limitSendQueue }
+    const pool = { ...createSocketPool(this.pump, limits), limitSendQueue: this.options.limitSendQueue }
     const socketOptions = { pool, gcm, optionalCrcs: limits.optionalCrcs }
     return {
       clock,
@@ -353,10 +353,10 @@ export class Messenger {
   }
 
   private dropIdle(): void {
-    const since = this.options.clock.awakeMs() - this.net.limits.idleTimeoutMs
+    const cutoffMs = this.options.clock.awakeMs() - this.net.limits.idleTimeoutMs
     for (const connection of [...this.connections.values()]) {
       const { lastReceivedMs } = connection
-      if (lastReceivedMs === undefined || lastReceivedMs >= since) continue
+      if (lastReceivedMs === undefined || lastReceivedMs >= cutoffMs) continue
       this.counts.idleTimeouts += 1
       connection.breakSocket('idle')
     }

@@ -2,7 +2,7 @@
 import type { AuthClient } from '../auth/contract.ts'
 import type { EntityAddr, EntityAddrvec } from '../codec/type/entity-addr.ts'
 import type { RawMessage } from '../message/raw.ts'
-import type { Attempt, AttemptHost } from './attempt.ts'
+import type { HandshakeAttempt, AttemptHost } from './attempt.ts'
 import type { AuthClientFor, ConnectionId, NetEvent } from './contract.ts'
 import {
   ACK_BYTES_MAX,
@@ -146,7 +146,7 @@ export interface NetContext {
     peer: { readonly id: ConnectionId; readonly type: number; readonly target: EntityAddr },
     authClient: AuthClient,
     host: AttemptHost,
-  ) => Attempt
+  ) => HandshakeAttempt
   /** Registers the session under the addresses that its peer has announced, and closes any other session with that peer. */
   readonly register: (connection: Connection, addrs: EntityAddrvec) => void
   /** Removes a permanently closed connection from the messenger, and emits ConnectionClosed. */
@@ -171,7 +171,11 @@ export interface Connection {
 }
 
 /** The parameters with which an outgoing connection to this peer requests its session. */
-export const openingParamsOf = (net: NetContext, peerType: number, target: EntityAddr): OpeningParams => ({
+export const createOpeningParams = (
+  net: NetContext,
+  peerType: number,
+  target: EntityAddr,
+): OpeningParams => ({
   own: net.own(peerType),
   target,
   cookie: net.newCookie(),

@@ -44,7 +44,7 @@ export interface SocketPool {
   readonly limitSendQueue?: ((socket: Socket) => void) | undefined
 }
 
-export const socketPool = (pump: Pump, limits: NetLimits): SocketPool => ({
+export const createSocketPool = (pump: Pump, limits: NetLimits): SocketPool => ({
   pump,
   bulkQueue: new BulkQueue(pump, limits.chunkBytes),
   input: new BufferLimiter(pump, limits),
@@ -254,14 +254,14 @@ export abstract class SocketLink<Handler extends ChunkHandler> {
 
   private readonly readNext = (): void => {
     const { requests } = this
-    let left = this.pressure === undefined ? 1 : READ_AHEAD_MAX - requests.length
-    while (left > 0 && !this.closed && this.readOne()) left--
+    let frameBudget = this.pressure === undefined ? 1 : READ_AHEAD_MAX - requests.length
+    while (frameBudget > 0 && !this.closed && this.readOne()) frameBudget--
     if (this.closed) return
     if (requests.length + this.pendingBytes > 0 && this.isBlocked()) return void this.retryRead()
     const request = requests.shift()
     this.requestBytes -= request?.bytes ?? 0
     request?.deliver()
-    if (request !== undefined || left === 0) {
+    if (request !== undefined || frameBudget === 0) {
       this.pool.input.remove(this.input)
       if (requests.length + this.pendingBytes > 0) this.scheduleRead()
       else this.awaitBytes()
@@ -324,10 +324,10 @@ export abstract class SocketLink<Handler extends ChunkHandler> {
     const { unsentBytes } = this.outbox
     if (this.isPeerMonitor || unsentBytes === 0) return
     // A large frame that other sockets are sending too takes memory only for one chunk.
-    const added =
+    const addedBytes =
       Math.max(0, this.outbox.memoryBytes - memoryBytes) + Math.min(unsentBytes, this.pool.limits.chunkBytes)
     if (unsentBytes > this.pool.limits.unsentBytesMax) this.failLink(`too many unsent bytes: ${unsentBytes}`)
-    else this.outputGroup.add(this.output, added)
+    else this.outputGroup.add(this.output, addedBytes)
   }
 }
 
@@ -335,8 +335,8 @@ const IPV4_MAPPED = '::ffff:'
 
 const socketAddr = ({ remoteAddress, remotePort }: Socket, type: AddrType): EntityAddr => {
   if (remoteAddress === undefined || remotePort === undefined) return BLANK_ADDR
-  const mapped = remoteAddress.startsWith(IPV4_MAPPED) && remoteAddress.includes('.')
-  const ip = mapped ? remoteAddress.slice(IPV4_MAPPED.length) : remoteAddress
+  const isIpv4Mapped = remoteAddress.startsWith(IPV4_MAPPED) && remoteAddress.includes('.')
+  const ip = isIpv4Mapped ? remoteAddress.slice(IPV4_MAPPED.length) : remoteAddress
   // A link-local IPv6 address carries its interface after a percent sign.
   return entityAddr(type, ip.split('%', 1)[0] ?? ip, remotePort)
 }

@@ -45,10 +45,10 @@ export const BACKOFF_MS = 3000
 /** Whether it is this monitor's turn to accept clients from `host`. Any three monitors of the monmap include a member that is accepting. */
 export const isAccepting = ({ index, members, absent }: Membership, host: string, nowMs: number): boolean => {
   if (index < 0) return true
-  const accepting = Math.max(1, members - (HUNT_PARALLEL - 1 - absent))
+  const acceptingCount = Math.max(1, members - (HUNT_PARALLEL - 1 - absent))
   let offset = index
   for (let i = 0; i < host.length; i++) offset += host.charCodeAt(i)
-  const isOwnSlot = (ms: number): boolean => (Math.floor(ms / SLOT_MS) + offset) % members < accepting
+  const isOwnSlot = (ms: number): boolean => (Math.floor(ms / SLOT_MS) + offset) % members < acceptingCount
   return isOwnSlot(nowMs) || isOwnSlot(nowMs - OVERLAP_MS)
 }
 

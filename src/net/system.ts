@@ -21,15 +21,15 @@ export interface Scheduler {
   readonly defer: (run: () => void) => void
 }
 
-const cancelOf =
+const createCancel =
   (timer: NodeJS.Timeout): Cancel =>
   () =>
     clearTimeout(timer)
 
 export const NODE_SCHEDULER: Scheduler = {
-  after: (ms, run) => cancelOf(setTimeout(run, ms)),
-  afterUnref: (ms, run) => cancelOf(setTimeout(run, ms).unref()),
-  every: (ms, run) => cancelOf(setInterval(run, ms).unref()),
+  after: (ms, run) => createCancel(setTimeout(run, ms)),
+  afterUnref: (ms, run) => createCancel(setTimeout(run, ms).unref()),
+  every: (ms, run) => createCancel(setInterval(run, ms).unref()),
   defer: (run) => void setImmediate(run),
 }
 

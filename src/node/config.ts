@@ -4,7 +4,7 @@ import type { MonitorConfig } from '../monitor/state.ts'
 import type { MonitorSetup } from './setup.ts'
 import type { System } from './system.ts'
 
-export const configOf = (
+export const createMonitorConfig = (
   { startOfClocks, limits }: System,
   { options, monmap, addrs, movedFrom, hosts, location, keyring, metadata }: MonitorSetup,
   trace: boolean,

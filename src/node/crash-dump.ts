@@ -41,18 +41,22 @@ interface Frame {
   readonly location: string
 }
 
-const framesOf = (stack: string): readonly Frame[] =>
+const parseStackFrames = (stack: string): readonly Frame[] =>
   stack.split('\n').flatMap((line) => {
     const [, name = 'anonymous', inner, bareLocation] = FRAME.exec(line) ?? []
     const location = inner ?? bareLocation
     return location === undefined ? [] : [{ name, location: location.replaceAll(' ', '_') }]
   })
 
-const metaOf = ({ error, entityName, cephVersion, timeMs }: Crash, id: string, timestamp: string): object => {
+const buildCrashMeta = (
+  { error, entityName, cephVersion, timeMs }: Crash,
+  id: string,
+  timestamp: string,
+): object => {
   const { message, stack = '' } = error instanceof Error ? error : new Error(String(error))
   const os = osRelease()
-  const frames = framesOf(stack)
-  const where = frames[0]?.location ?? ''
+  const frames = parseStackFrames(stack)
+  const topLocation = frames[0]?.location ?? ''
   return {
     crash_id: id,
     timestamp,
@@ -70,7 +74,7 @@ const metaOf = ({ error, entityName, cephVersion, timeMs }: Crash, id: string, t
     os_version_id: os.get('VERSION_ID'),
     os_version: os.get('VERSION'),
     assert_condition: message,
-    assert_msg: `${where} thread ${process.pid} time ${new Date(timeMs).toISOString()}\n: ${message}\n`,
+    assert_msg: `${topLocation} thread ${process.pid} time ${new Date(timeMs).toISOString()}\n: ${message}\n`,
     backtrace: frames.map(({ name, location }) => `(${name}) [${location}]`),
   }
 }
@@ -84,7 +88,7 @@ export const writeCrash = async (crashDir: string, crash: Crash): Promise<string
   await mkdir(directory, { recursive: true, mode: DIRECTORY_MODE })
   const write = (name: string, text: string): Promise<void> =>
     writeFile(join(directory, name), text, { mode: FILE_MODE })
-  await write('meta', `${JSON.stringify(metaOf(crash, id, timestamp), undefined, 4)}\n`)
+  await write('meta', `${JSON.stringify(buildCrashMeta(crash, id, timestamp), undefined, 4)}\n`)
   await write('log', crash.log)
   await write('done', '')
   return directory

@@ -28,8 +28,8 @@ export const cutOff = (
     return reply(ERRNO.EPERM, 'this needs a monitor started with monclave_allow_cut_off')
   const names = Names.decode(args.get('peers') ?? [])
   if (E.isLeft(names)) return reply(ERRNO.EINVAL, 'peers must be a list of names')
-  const unknown = names.right.filter((name) => !mons.has(name))
-  if (unknown.length > 0) return reply(ERRNO.ENOENT, `there is no monitor ${unknown.join()}`)
+  const unknownNames = names.right.filter((name) => !mons.has(name))
+  if (unknownNames.length > 0) return reply(ERRNO.ENOENT, `there is no monitor ${unknownNames.join()}`)
   cut(names.right.map((name) => mons.get(name)?.publicAddrs ?? []))
   return reply(0, '')
 }

@@ -41,7 +41,7 @@ const PARTIAL_CONTENT = 206
 const FILE_MODE = 0o644
 const DIRECTORY_MODE = 0o755
 
-const nameOf = ({ name, version }: Artifact): string => `${name}-${version}.jar`
+const jarFileName = ({ name, version }: Artifact): string => `${name}-${version}.jar`
 
 /** URL of the artifact's jar. */
 export const jarUrl = (artifact: Artifact, repository = MAVEN_CENTRAL): string =>
@@ -50,7 +50,7 @@ export const jarUrl = (artifact: Artifact, repository = MAVEN_CENTRAL): string =
     artifact.group.replaceAll('.', '/'),
     artifact.name,
     artifact.version,
-    nameOf(artifact),
+    jarFileName(artifact),
   ].join('/')
 
 /**
@@ -72,7 +72,7 @@ export const fetchJar = async (
   if (copied === undefined) return fetched
   return E.bimap(
     (why: string) => `${fetched.left}\n${why}`,
-    (file: Buffer) => partOf(file, part),
+    (file: Buffer) => sliceRange(file, part),
   )(copied)
 }
 
@@ -88,7 +88,7 @@ const withCredentials = (repository: string): string => {
   return url.href
 }
 
-const partOf = (file: Buffer, part: ByteRange | undefined): Buffer =>
+const sliceRange = (file: Buffer, part: ByteRange | undefined): Buffer =>
   part === undefined ? file : file.subarray(part.offset, part.offset + part.length)
 
 /** Fetches the jar with `mvn`; undefined when Maven is not installed. */
@@ -104,7 +104,7 @@ const copyWithMaven = async (artifact: Artifact): Promise<E.Either<string, Buffe
       `-DoutputDirectory=${directory}`,
     ]
     await run('mvn', args, { cwd: directory, timeout: FETCH_MS_MAX })
-    return E.right(await readFile(join(directory, nameOf(artifact))))
+    return E.right(await readFile(join(directory, jarFileName(artifact))))
   } catch (problem) {
     return isMissing(problem)
       ? undefined
@@ -126,7 +126,8 @@ export const fetchUrl = async (
   if (!URL.canParse(url)) return E.left(`${withoutCredentials(url)}: not a URL`)
   const parsedUrl = new URL(url)
   try {
-    if (parsedUrl.protocol === 'file:') return E.right(partOf(await readFile(fileURLToPath(parsedUrl)), part))
+    if (parsedUrl.protocol === 'file:')
+      return E.right(sliceRange(await readFile(fileURLToPath(parsedUrl)), part))
     if (!/^https?:$/.test(parsedUrl.protocol))
       return E.left(`${withoutCredentials(url)}: not an HTTP or file URL`)
     const range = part === undefined ? {} : { range: `bytes=${part.offset}-${part.offset + part.length - 1}` }
@@ -139,7 +140,7 @@ export const fetchUrl = async (
     }
     const content = await readBody(response, onProgress)
     // A server without range support sends the whole file, so the range is then cut out here.
-    return E.right(partOf(content, statusCode === PARTIAL_CONTENT ? undefined : part))
+    return E.right(sliceRange(content, statusCode === PARTIAL_CONTENT ? undefined : part))
   } catch (problem) {
     // With an @ in the path, what was parsed as the host is a part of the credentials, and must not be shown.
     const why = parsedUrl.pathname.includes('@')
@@ -216,11 +217,11 @@ export const saveInCache = async (
 
 /** Creates a directory, and its missing parent directories, that every user can read. */
 const createDirectory = async (path: string): Promise<void> => {
-  const first = await mkdir(path, { recursive: true })
-  if (first === undefined) return
+  const firstCreatedPath = await mkdir(path, { recursive: true })
+  if (firstCreatedPath === undefined) return
   for (
     let directory = resolve(path);
-    directory.length >= resolve(first).length;
+    directory.length >= resolve(firstCreatedPath).length;
     directory = dirname(directory)
   )
     await chmod(directory, DIRECTORY_MODE)

@@ -9,9 +9,9 @@ export class Encoder {
   private last: { readonly message: Message; readonly raw: RawMessage } | undefined
 
   encode(message: Message, tid: bigint): RawMessage {
-    const before = this.last?.message === message ? this.last.raw : this.largeEncodings.get(message)
-    const raw = before?.tid === tid ? before : encodeMessage(message, { tid })
-    if (raw !== before && raw.front.length >= BULK_BYTES_MIN) this.largeEncodings.set(message, raw)
+    const cachedRaw = this.last?.message === message ? this.last.raw : this.largeEncodings.get(message)
+    const raw = cachedRaw?.tid === tid ? cachedRaw : encodeMessage(message, { tid })
+    if (raw !== cachedRaw && raw.front.length >= BULK_BYTES_MIN) this.largeEncodings.set(message, raw)
     this.last = { message, raw }
     return raw
   }

@@ -227,9 +227,9 @@ const withLoadRecorded = (
     return { ...history, values: [...values, key], misses: loads === 0 ? misses : misses + 1 }
   }
   if (of !== 'range') return { ...history, misses: misses + 1 }
-  const read = rangeBytes + aheadBytes
-  const ahead = Math.min(2 * aheadBytes, rangeBytesMax - read)
-  return { misses: misses + 1, values, rangeBytes: read, aheadBytes: ahead }
+  const totalRangeBytes = rangeBytes + aheadBytes
+  const nextAheadBytes = Math.min(2 * aheadBytes, rangeBytesMax - totalRangeBytes)
+  return { misses: misses + 1, values, rangeBytes: totalRangeBytes, aheadBytes: nextAheadBytes }
 }
 
 const bytesBehind = ([, ...others]: readonly UnstampedEvent[]): number =>

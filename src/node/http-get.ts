@@ -18,11 +18,11 @@ const REDIRECT_STATUSES: readonly (number | undefined)[] = [301, 302, 303, 307, 
 /** Sends a GET and follows redirects. Rejects when there is no response; no error message contains a password. */
 export const httpGet = async (url: URL, headers: Headers, signal: AbortSignal): Promise<IncomingMessage> => {
   let target = url
-  let login = basicAuthHeaderOf(url)
+  let authHeader = basicAuthHeaderOf(url)
   for (let redirects = 0; ; redirects++) {
     const response = await getOnce(
       target,
-      login === undefined ? headers : { ...headers, authorization: login },
+      authHeader === undefined ? headers : { ...headers, authorization: authHeader },
       signal,
     )
     const { location } = response.headers
@@ -31,7 +31,7 @@ export const httpGet = async (url: URL, headers: Headers, signal: AbortSignal): 
     if (redirects === REDIRECTS_MAX) return Promise.reject(new Error('too many redirects'))
     const next = new URL(location, target)
     // Credentials are sent only to the origin that they were given for.
-    login = basicAuthHeaderOf(next) ?? (next.origin === target.origin ? login : undefined)
+    authHeader = basicAuthHeaderOf(next) ?? (next.origin === target.origin ? authHeader : undefined)
     target = next
   }
 }

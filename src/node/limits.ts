@@ -61,11 +61,14 @@ const constraintsOf = ({ monitor, net, store, events, outputBytes }: Limits): re
 
 /** Describes the first constraint that `limits` violate; undefined if all hold. */
 export const violatedConstraint = (limits: Limits): string | undefined => {
-  const broken = constraintsOf(limits).find(([, bytes, limit]) => bytes + limits.marginBytes > limit)
-  return broken && `the limits violate the constraint '${broken[0]}': ${broken[1]} of ${broken[2]} bytes`
+  const violation = constraintsOf(limits).find(([, bytes, limit]) => bytes + limits.marginBytes > limit)
+  return (
+    violation &&
+    `the limits violate the constraint '${violation[0]}': ${violation[1]} of ${violation[2]} bytes`
+  )
 }
 
 export const assertLimitConstraints = (limits: Limits): void => {
-  const broken = violatedConstraint(limits)
-  invariant(broken === undefined, broken ?? '')
+  const violation = violatedConstraint(limits)
+  invariant(violation === undefined, violation ?? '')
 }

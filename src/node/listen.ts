@@ -42,14 +42,14 @@ export const listenOn = (
   return async () => {
     if (v2 === undefined && monmap.ranks.length > 1) logger.error(V1_ONLY_WARNING)
     const listenAddrs = addrs.filter(({ type }) => type === v2?.type || type === v1?.type)
-    for (const early of earlyPorts) if (!listenAddrs.some(matchesPort(early))) await early.close()
+    for (const earlyPort of earlyPorts) if (!listenAddrs.some(matchesPort(earlyPort))) await earlyPort.close()
     // Binding is retried because, during boot, the address may appear after the monitor has started. Source: ceph
     // src/msg/async/AsyncMessenger.cc Processor::bind.
     const [attemptsMax, seconds] = [options.int('ms_bind_retry_count'), options.int('ms_bind_retry_delay')]
     for (const addr of listenAddrs) {
       const bind = messenger.bind(
         addr,
-        earlyPorts.find((one) => matchesPort(one)(addr)),
+        earlyPorts.find((port) => matchesPort(port)(addr)),
       )
       for (let attempt = 1, bound = await bind(); E.isLeft(bound); attempt++, bound = await bind()) {
         if (attempt >= attemptsMax) return E.left(describeNetError(bound.left))

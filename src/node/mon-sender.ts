@@ -41,8 +41,8 @@ export class MonSender {
   writeIssued({ write, durable, transaction }: OrderedWrite): void {
     this.pending.push({ write, bytes: Number(transaction.bytes), holds: durable })
     // Messages wait only until the unwritten bytes are within the limit. Waiting for all writes could outlast the timeout of a store sync.
-    let unwritten = 0
-    const excess = this.pending.findLast(({ bytes }) => (unwritten += bytes) > this.unwrittenBytesMax)
+    let unwrittenBytes = 0
+    const excess = this.pending.findLast(({ bytes }) => (unwrittenBytes += bytes) > this.unwrittenBytesMax)
     if (excess !== undefined) excess.holds = true
   }
 
@@ -55,7 +55,7 @@ export class MonSender {
 
   /** Called when a write, durable or not, and all writes before it have completed. */
   writeDone(write: number): void {
-    this.pending = this.pending.filter((one) => one.write > write)
+    this.pending = this.pending.filter((entry) => entry.write > write)
     const ready = this.deferredSends.filter(({ after }) => after <= write)
     if (ready.length === 0) return
     this.deferredSends = this.deferredSends.filter(({ after }) => after > write)

@@ -6,7 +6,7 @@ import { BlockList, isIP } from 'node:net'
 
 type Environment = Readonly<Record<string, string | undefined>>
 
-const valueOf = (env: Environment, name: string): string | undefined =>
+const readVariable = (env: Environment, name: string): string | undefined =>
   [env[name.toLowerCase()], env[name]].find((value) => value !== undefined && value !== '')
 
 const DEFAULT_PORTS: Readonly<Record<string, string>> = { 'http:': '80', 'https:': '443' }
@@ -18,10 +18,10 @@ const portOfUrl = ({ port, protocol }: URL): string => (port === '' ? (DEFAULT_P
  * value, which may contain a password.
  */
 export const proxyFor = (url: URL, env: Environment): URL | string | undefined => {
-  if (isDirect(url, valueOf(env, 'NO_PROXY') ?? '')) return undefined
+  if (isDirect(url, readVariable(env, 'NO_PROXY') ?? '')) return undefined
   const names = [url.protocol === 'https:' ? 'HTTPS_PROXY' : 'HTTP_PROXY', 'ALL_PROXY']
-  const name = names.find((one) => valueOf(env, one) !== undefined)
-  const value = name === undefined ? undefined : valueOf(env, name)
+  const name = names.find((candidate) => readVariable(env, candidate) !== undefined)
+  const value = name === undefined ? undefined : readVariable(env, name)
   if (name === undefined || value === undefined) return undefined
   // A proxy is often specified without a protocol, as in proxy:3128.
   const text = value.includes('://') ? value : `http://${value}`
@@ -50,10 +50,10 @@ const isDirect = (url: URL, list: string): boolean =>
   list
     .toLowerCase()
     .split(/[\s,]/)
-    .filter((one) => one !== '')
-    .some((one) => {
-      if (one === '*' || isInNetwork(url, one)) return true
-      const [, name = '', port] = /^\*?\.?(\[[^\]]*\]|[^:]*)(?::(\d+))?$/.exec(one) ?? []
-      const isPort = port === undefined || port === portOfUrl(url)
-      return isPort && name !== '' && (url.hostname === name || url.hostname.endsWith(`.${name}`))
+    .filter((entry) => entry !== '')
+    .some((entry) => {
+      if (entry === '*' || isInNetwork(url, entry)) return true
+      const [, name = '', port] = /^\*?\.?(\[[^\]]*\]|[^:]*)(?::(\d+))?$/.exec(entry) ?? []
+      const portMatches = port === undefined || port === portOfUrl(url)
+      return portMatches && name !== '' && (url.hostname === name || url.hostname.endsWith(`.${name}`))
     })

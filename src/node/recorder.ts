@@ -24,7 +24,7 @@ import { MONCLAVE_VERSION } from './version.ts'
 const FLUSH_MS = 500
 const BLOCK_BYTES_MAX = 96 << 10
 /** Blocks are buffered up to this total size, or for FLUSH_MS: the overhead of a write exceeds the cost of one block's bytes. */
-const UNSENT_BYTES_MAX = 1 << 20
+const UNFLUSHED_BYTES_MAX = 1 << 20
 const CHUNKS_PER_BLOCK = 4
 const PAUSE_MS = 60_000
 /**
@@ -96,7 +96,7 @@ export class Recorder {
   readonly step = (state: MonitorState, event: MonitorEvent): StepResult => {
     if (this.tape.length >= BLOCK_BYTES_MAX) {
       this.endBlock()
-      if (this.unsent.length >= Math.min(UNSENT_BYTES_MAX, this.snapshotBytesMax / 2)) this.flush()
+      if (this.unsent.length >= Math.min(UNFLUSHED_BYTES_MAX, this.snapshotBytesMax / 2)) this.flush()
       // Advancing the snapshot with each block keeps the steps from outgrowing it, however busy the monitor is.
       for (let i = 0; i < CHUNKS_PER_BLOCK; i++) this.addSnapshotChunk()
     }
@@ -217,7 +217,7 @@ export class Recorder {
     this.unsent = this.spare ?? new Writer()
     this.spare = undefined
     this.files.append([frames], () => {
-      if (frames.length <= 2 * UNSENT_BYTES_MAX) this.spare = unsent
+      if (frames.length <= 2 * UNFLUSHED_BYTES_MAX) this.spare = unsent
     })
   }
 

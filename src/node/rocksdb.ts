@@ -53,8 +53,8 @@ export const rocksdbFrom =
 export const rocksdbLibrary = rocksdbFrom(async (file) => {
   // The previous version is used if it is cached, as an upgraded monitor must start without network access. `monclave fetch` gets the
   // current one.
-  const former = previousLibraryPath(file)
-  if (former !== undefined && E.isRight(loadRocksdb(former))) return E.right(former)
+  const previousPath = previousLibraryPath(file)
+  if (previousPath !== undefined && E.isRight(loadRocksdb(previousPath))) return E.right(previousPath)
   // Imported lazily, to keep startup fast.
   const { fetchInChild } = await import('./fetch-in-child.ts')
   return fetchInChild(file)

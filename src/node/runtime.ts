@@ -28,7 +28,7 @@ import { PeerPoller } from '../watch/peer-poller.ts'
 import type { Watch } from '../watch/watch.ts'
 import { AdminRequests } from './admin-requests.ts'
 import { logInternalError } from './crash-dump.ts'
-import { configOf } from './config.ts'
+import { createMonitorConfig } from './config.ts'
 import { cutOff } from './cut-off.ts'
 import { Encoder } from './encoder.ts'
 import { EntropyPool } from './entropy-pool.ts'
@@ -103,7 +103,7 @@ class Runtime {
     this.trace = openTrace(options.string('monclave_trace'), options.identity.id, setup.logger.error)
     this.tasks = system.backgroundTasks(setup, (unstamped) => this.post(unstamped))
     this.clusterLog = new ClusterLog(() => optionsOf(this.state), logger, setup.logPosition)
-    const config = configOf(system, setup, this.trace.isOpen)
+    const config = createMonitorConfig(system, setup, this.trace.isOpen)
     const log = (text: string): void => logger.log('mon', 0, text)
     if (options.string('monclave_recorder') !== '')
       this.recorder = new Recorder(config, kv.disk, log, this.jobs)
@@ -208,11 +208,11 @@ class Runtime {
     const { options } = state.config
     if (options !== before.config.options) this.setup.logger.configure(options)
     this.state = state
-    const done = { before, after: state, event, endedAwakeMs: awakeMs() }
-    this.system.observer?.stepped(done, effects)
-    this.measurements.follow(done)
-    const proposal = this.poller.follow(done)
-    this.watch?.onStep(done, proposal)
+    const stepInfo = { before, after: state, event, endedAwakeMs: awakeMs() }
+    this.system.observer?.stepped(stepInfo, effects)
+    this.measurements.follow(stepInfo)
+    const proposal = this.poller.follow(stepInfo)
+    this.watch?.onStep(stepInfo, proposal)
     this.manager?.stepped(before, state)
     for (const effect of effects) this.run(effect)
   }

@@ -53,6 +53,6 @@ export const isDoneWithin = (
   { after } = NODE_SCHEDULER,
 ): Promise<boolean> => {
   let cancel: Cancel | undefined
-  const late = new Promise<boolean>((resolve) => (cancel = after(ms, () => resolve(false))))
-  return Promise.race([work.then(() => true), late]).finally(() => cancel?.())
+  const timeout = new Promise<boolean>((resolve) => (cancel = after(ms, () => resolve(false))))
+  return Promise.race([work.then(() => true), timeout]).finally(() => cancel?.())
 }

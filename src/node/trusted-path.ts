@@ -22,8 +22,8 @@ const isWritableByOthers = (stats: Stats): boolean =>
 /** Checks each directory from `/` down, and the target of each link: anyone who can change one of them can replace the file. */
 const firstProblem = (path: string): string | undefined => {
   const parent = dirname(path)
-  const above = parent === path ? undefined : firstProblem(parent)
-  if (above !== undefined) return above
+  const parentProblem = parent === path ? undefined : firstProblem(parent)
+  if (parentProblem !== undefined) return parentProblem
   const stats = lstatSync(path)
   if (!isTrustedUser(stats.uid)) return `${path} belongs to user ${stats.uid}`
   if (stats.isSymbolicLink()) return firstProblem(resolve(realpathSync(parent), readlinkSync(path)))

@@ -22,7 +22,7 @@ const heapUse = (): Pick<MemorySample, 'heapBytes' | 'heapLimitBytes'> => {
   return { heapBytes: heap.used_heap_size, heapLimitBytes: Math.floor(HEAP_USABLE * heap.heap_size_limit) }
 }
 
-const limitOf = (bytes: number): number => (bytes > 0 ? bytes : Infinity)
+const limitOrInfinity = (bytes: number): number => (bytes > 0 ? bytes : Infinity)
 
 const cpuTimeMs = (): number => {
   const { user, system } = process.cpuUsage()
@@ -36,7 +36,7 @@ export const watchMemory = (
   exit: (reason: string) => void,
 ): (() => void) => {
   const policy = new MemoryPolicy()
-  const optionBytes = limitOf(options.int('monclave_memory_limit'))
+  const optionBytes = limitOrInfinity(options.int('monclave_memory_limit'))
   const logFailure = (why: unknown): void => logger.log('mon', 1, `cannot release memory: ${String(why)}`)
   const tasks = {
     DropCaches: () => kv.dropCaches().then(E.mapLeft((error) => logFailure(describeStoreError(error)))),
@@ -47,7 +47,7 @@ export const watchMemory = (
   const running = new Set<keyof typeof tasks>()
   let [checks, cgroupBytes, usedMs] = [0, Infinity, cpuTimeMs()]
   const timer = setInterval(() => {
-    if (checks++ % CGROUP_CHECKS === 0) cgroupBytes = limitOf(cgroupLimitBytes())
+    if (checks++ % CGROUP_CHECKS === 0) cgroupBytes = limitOrInfinity(cgroupLimitBytes())
     const [beforeMs, { shortage }] = [usedMs, policy]
     usedMs = cpuTimeMs()
     const load = (usedMs - beforeMs) / CHECK_INTERVAL_MS

@@ -125,12 +125,13 @@ export const handleRefreshDone = (
   const { lastCommitted } = state.stored
   if (event.epoch !== state.term.epoch || event.version !== lastCommitted) return [state, []]
   const active: PaxosState = { ...state, mode: nextMode(state.mode, 'RefreshDone') }
-  const [next, lease] = state.term.quorum.length > 1 ? extendLease(active, event.now, options) : [active, []]
+  const [next, leaseEffects] =
+    state.term.quorum.length > 1 ? extendLease(active, event.now, options) : [active, []]
   return [
     next,
     [
       { _tag: 'ProposalCommitted', version: lastCommitted },
-      ...lease,
+      ...leaseEffects,
       { _tag: 'Active' },
       { _tag: 'Readable' },
       { _tag: 'Writeable' },

@@ -99,21 +99,21 @@ export const messageEvent = (
   featureMap: Buffer,
   now: number,
 ): PaxosEvent => {
-  const delivered = { from, message, now }
+  const payload = { from, message, now }
   switch (message.op) {
     case PAXOS_OP.COLLECT:
-      return { _tag: 'HandleCollect', ...delivered }
+      return { _tag: 'HandleCollect', ...payload }
     case PAXOS_OP.LAST:
-      return { _tag: 'HandleLast', ...delivered }
+      return { _tag: 'HandleLast', ...payload }
     case PAXOS_OP.BEGIN:
-      return { _tag: 'HandleBegin', ...delivered }
+      return { _tag: 'HandleBegin', ...payload }
     case PAXOS_OP.ACCEPT:
-      return { _tag: 'HandleAccept', ...delivered }
+      return { _tag: 'HandleAccept', ...payload }
     case PAXOS_OP.COMMIT:
-      return { _tag: 'HandleCommit', ...delivered }
+      return { _tag: 'HandleCommit', ...payload }
     case PAXOS_OP.LEASE:
-      return { _tag: 'HandleLease', featureMap, ...delivered }
+      return { _tag: 'HandleLease', featureMap, ...payload }
     case PAXOS_OP.LEASE_ACK:
-      return { _tag: 'HandleLeaseAck', ...delivered }
+      return { _tag: 'HandleLeaseAck', ...payload }
   }
 }

@@ -15,7 +15,7 @@ const PROPOSING_MODES: ReadonlySet<string> = new Set([
 /** Throws when `state` is inconsistent; called at the end of every step. Source: `TypeOK` and S7 in spec/README.md. */
 export const checkPaxosState = (state: PaxosState): void => {
   const { mode, stored, term, collecting, proposing, leaseAckedBy } = state
-  const leads = mode.startsWith('leader.')
+  const isLeader = mode.startsWith('leader.')
   invariant(stored.firstCommitted <= stored.lastCommitted, 'first committed version is above the last')
   invariant(
     stored.accepted === undefined || stored.accepted.pn <= stored.acceptedPn,
@@ -29,9 +29,12 @@ export const checkPaxosState = (state: PaxosState): void => {
     PROPOSING_MODES.has(mode) === (proposing !== undefined),
     `the field proposing does not fit mode ${mode}`,
   )
-  invariant(!leads || term.rank === term.leader, `mon.${term.rank} leads, but the leader is ${term.leader}`)
   invariant(
-    !leads || term.quorum.length === 1 || stored.lastPn === stored.acceptedPn,
+    !isLeader || term.rank === term.leader,
+    `mon.${term.rank} leads, but the leader is ${term.leader}`,
+  )
+  invariant(
+    !isLeader || term.quorum.length === 1 || stored.lastPn === stored.acceptedPn,
     'a leader uses a proposal number that it did not create',
   )
   for (const ranks of [leaseAckedBy, proposing?.acceptedBy ?? [], collecting?.lasts ?? []]) {

@@ -81,15 +81,15 @@ const countReply = (
       },
       refresh,
     ]
-  const done: PaxosState = { ...state, collecting: undefined }
+  const collectedState: PaxosState = { ...state, collecting: undefined }
   if (uncommitted?.version === state.stored.lastCommitted + 1n) {
     const mode = nextMode(state.mode, 'HandleLast', 'leader.updating-previous')
-    const [next, effects] = begin({ ...done, mode }, uncommitted.value, now, context)
+    const [next, effects] = begin({ ...collectedState, mode }, uncommitted.value, now, context)
     return [next, [...refresh, ...effects]]
   }
   const { epoch } = state.term
   return [
-    { ...done, mode: nextMode(state.mode, 'HandleLast', 'leader.refresh') },
+    { ...collectedState, mode: nextMode(state.mode, 'HandleLast', 'leader.refresh') },
     [{ _tag: 'Refresh', then: { _tag: 'RefreshDone', epoch, version: state.stored.lastCommitted } }],
   ]
 }
@@ -134,14 +134,14 @@ export const handleLast = (state: PaxosState, event: LastEvent, context: PaxosCo
   if (E.isLeft(commits))
     return [{ ...caughtUp, mode: unchangedMode }, [...writes, callBootstrap(commits.left)]]
   const refresh: readonly PaxosEffect[] = writes.length > 0 ? [{ _tag: 'Refresh', then: undefined }] : []
-  const before = [...writes, ...commits.right]
+  const catchUpEffects = [...writes, ...commits.right]
 
   const { acceptedPn } = caughtUp.stored
   if (message.pn > acceptedPn) {
     const [next, effects] = collect({ ...caughtUp, mode: unchangedMode }, now, message.pn, context)
-    return [next, [...before, ...refresh, ...effects]]
+    return [next, [...catchUpEffects, ...refresh, ...effects]]
   }
-  if (message.pn < acceptedPn) return [{ ...caughtUp, mode: unchangedMode }, [...before, ...refresh]]
+  if (message.pn < acceptedPn) return [{ ...caughtUp, mode: unchangedMode }, [...catchUpEffects, ...refresh]]
   const [next, effects] = countReply(caughtUp, event, refresh, context)
-  return [next, [...before, ...effects]]
+  return [next, [...catchUpEffects, ...effects]]
 }

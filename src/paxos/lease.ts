@@ -65,8 +65,8 @@ export const handleLease = (
   { options }: PaxosContext,
 ): PaxosStep => {
   const { firstCommitted, lastCommitted } = state.stored
-  const isOvertaken = state.mode === 'peon.updating' && state.stored.accepted !== undefined
-  if (message.lastCommitted !== lastCommitted || isOvertaken)
+  const isStaleLease = state.mode === 'peon.updating' && state.stored.accepted !== undefined
+  if (message.lastCommitted !== lastCommitted || isStaleLease)
     return [{ ...state, mode: nextMode(state.mode, 'HandleLease') }, []]
   const next: PaxosState = {
     ...state,

@@ -69,7 +69,7 @@ export const storeState = (
   const versions = newVersions(state.stored, message)
   const last = versions.at(-1)
   if (last === undefined) return E.right({ state, log, effects: [] })
-  const before = state.stored.lastCommitted
+  const oldLastCommitted = state.stored.lastCommitted
   const ops: Op[] = [putLastCommitted(last)]
   for (const v of versions) {
     const value = message.values.get(v)
@@ -94,7 +94,7 @@ export const storeState = (
       },
       collecting: isUncommittedObsolete ? { ...collecting, uncommitted: undefined } : collecting,
     },
-    log: { read: (v) => (v > before && v <= last ? message.values.get(v) : log.read(v)) },
+    log: { read: (v) => (v > oldLastCommitted && v <= last ? message.values.get(v) : log.read(v)) },
     effects: [{ _tag: 'Store', ops, durable: false, then: undefined }],
   })
 }

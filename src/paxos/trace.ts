@@ -16,7 +16,7 @@ import { PAXOS_PREFIX, type PaxosState } from './state.ts'
 type Fields = TraceStep['before']
 
 /** Identifies a value by its length and checksum. Equal results mean equal bytes, unless the checksums collide. */
-export const valueName = (value: Buffer): string => `${value.length}:${crc32c(CRC_SEED, value)}`
+export const valueFingerprint = (value: Buffer): string => `${value.length}:${crc32c(CRC_SEED, value)}`
 
 /** Projects the state onto the fields that a trace records. */
 export const projectPaxos = ({ mode, stored, term, ...state }: PaxosState): Fields => ({
@@ -32,7 +32,7 @@ export const projectPaxos = ({ mode, stored, term, ...state }: PaxosState): Fiel
   accepted:
     stored.accepted === undefined
       ? null
-      : { pn: stored.accepted.pn.toString(), value: valueName(stored.accepted.value) },
+      : { pn: stored.accepted.pn.toString(), value: valueFingerprint(stored.accepted.value) },
   lasts: [...(state.collecting?.lasts ?? [])],
   peers: (state.collecting?.peers ?? []).map((peer) => [peer.rank, peer.lastCommitted.toString()]),
   uncommitted:
@@ -41,7 +41,7 @@ export const projectPaxos = ({ mode, stored, term, ...state }: PaxosState): Fiel
       : {
           version: state.collecting.uncommitted.version.toString(),
           pn: state.collecting.uncommitted.pn.toString(),
-          value: valueName(state.collecting.uncommitted.value),
+          value: valueFingerprint(state.collecting.uncommitted.value),
         },
   acceptedBy: [...(state.proposing?.acceptedBy ?? [])],
   leaseAckedBy: [...state.leaseAckedBy],
@@ -57,11 +57,11 @@ const messageFields = (message: PaxosMessage): Fields => ({
   lastCommitted: message.lastCommitted.toString(),
   pn: message.pn.toString(),
   uncommittedPn: message.uncommittedPn.toString(),
-  values: [...message.values].map(([v, value]) => [v.toString(), valueName(value)]),
+  values: [...message.values].map(([v, value]) => [v.toString(), valueFingerprint(value)]),
 })
 
 /** Returns the fields of an event that the specification models. */
-export const argsOf = (event: PaxosEvent): Fields => {
+export const toTraceArgs = (event: PaxosEvent): Fields => {
   switch (event._tag) {
     case 'LeaderInit':
     case 'PeonInit':
@@ -73,7 +73,7 @@ export const argsOf = (event: PaxosEvent): Fields => {
         monCount: event.term.monCount,
       }
     case 'Propose':
-      return { value: valueName(event.value) }
+      return { value: valueFingerprint(event.value) }
     case 'BeginWritten':
     case 'CommitWritten':
     case 'RefreshDone':
@@ -104,12 +104,12 @@ const writtenKeys = (ops: readonly Op[]): Fields =>
   Object.fromEntries(
     ops.flatMap((op) => {
       if (op.prefix !== PAXOS_PREFIX || op.type !== 'put') return []
-      return [[op.key, VERSION_KEY.test(op.key) ? valueName(op.value) : u64Of(op.value).toString()]]
+      return [[op.key, VERSION_KEY.test(op.key) ? valueFingerprint(op.value) : u64Of(op.value).toString()]]
     }),
   )
 
 /** Returns the trace representation of an effect's write, message or commit notification. */
-export const outOf = (effect: PaxosEffect): readonly Fields[] => {
+export const toTraceOutputs = (effect: PaxosEffect): readonly Fields[] => {
   switch (effect._tag) {
     case 'Store':
       return [{ kind: 'write', durable: effect.durable, keys: writtenKeys(effect.ops) }]
@@ -153,7 +153,7 @@ export const paxosTraceStep = (
   effects: readonly PaxosEffect[],
 ): TraceStep | null => {
   const projections = [projectPaxos(before), projectPaxos(after)] as const
-  const out = effects.flatMap(outOf)
+  const out = effects.flatMap(toTraceOutputs)
   const isIdle = out.length === 0 && JSON.stringify(projections[0]) === JSON.stringify(projections[1])
   // A timeout changes nothing itself, but is the reason for the Restart that follows.
   const endsTerm = effects.some(({ _tag }) => _tag === 'CallBootstrap')
@@ -161,7 +161,7 @@ export const paxosTraceStep = (
   return {
     machine: 'paxos',
     action: event._tag,
-    args: argsOf(event),
+    args: toTraceArgs(event),
     before: projections[0],
     after: projections[1],
     out,

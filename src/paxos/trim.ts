@@ -22,11 +22,11 @@ export const trimOps = (state: PaxosState, options: PaxosOptions): readonly Op[]
   const maxEnd = first + options.trimMax
   const end = version(last - options.versionsMin < maxEnd ? last - options.versionsMin : maxEnd)
   if (first >= end) return []
-  const erased: Op[] = []
-  for (let v = first; v < end; v = version(v + 1n)) erased.push(erase(PAXOS_PREFIX, v.toString()))
+  const eraseOps: Op[] = []
+  for (let v = first; v < end; v = version(v + 1n)) eraseOps.push(erase(PAXOS_PREFIX, v.toString()))
   const key = (first - 1n).toString()
   return [
-    ...erased,
+    ...eraseOps,
     putU64(PAXOS_PREFIX, 'first_committed', end),
     { type: 'compact', prefix: PAXOS_PREFIX, key, endKey: end.toString() },
   ]

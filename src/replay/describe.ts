@@ -47,7 +47,7 @@ const printMessage = (message: Message): string =>
       })
     : printFields(message)
 
-const peerOf = (state: MonitorState | undefined, connection: number): string => {
+const printPeer = (state: MonitorState | undefined, connection: number): string => {
   const session = state?.sessions.get(connection)
   return session === undefined
     ? `connection ${connection}`
@@ -61,7 +61,7 @@ export const printCause = ({ number, cause, before }: ReplayedStep): string => {
   const { now, bootMs: _bootMs, awakeMs: _awakeMs, entropy: _entropy, ...unstamped } = cause
   const event =
     unstamped._tag === 'MessageReceived'
-      ? `from ${peerOf(before, unstamped.connection)}: ${printMessage(unstamped.message)}`
+      ? `from ${printPeer(before, unstamped.connection)}: ${printMessage(unstamped.message)}`
       : printFields(unstamped)
   return `step ${number}, ${printTime(now)}: ${oneLine(event, LINE_CHARS_MAX)}`
 }
@@ -76,7 +76,7 @@ const printOp = (op: Op): string =>
 const effectLines = (effect: MonitorEffect, state: MonitorState | undefined): readonly string[] => {
   switch (effect._tag) {
     case 'Send':
-      return [`to ${peerOf(state, effect.connection)}: ${printMessage(effect.message)}`]
+      return [`to ${printPeer(state, effect.connection)}: ${printMessage(effect.message)}`]
     case 'SendToMon':
       return [`to mon. ${printAddrvec(effect.addrs)}: ${printMessage(effect.message)}`]
     case 'Write':
@@ -89,7 +89,7 @@ const effectLines = (effect: MonitorEffect, state: MonitorState | undefined): re
 }
 
 const stateFieldLines = (state: MonitorState): readonly string[] =>
-  foldStateFields<readonly string[]>(state, [], (lines, fact, name) => [...lines, `state: ${name}=${fact}`])
+  foldStateFields<readonly string[]>(state, [], (lines, value, name) => [...lines, `state: ${name}=${value}`])
 
 /** Lists a step's changes to the hashed part of the state, and its effects, including log lines of every level. */
 export const outcomeLines = ({ before, after, effects }: ReplayedStep): readonly string[] => {

@@ -86,12 +86,12 @@ const mixName = (hash: number, name: string): number => {
   return mixWord(hash, nameHash)
 }
 
-const mixStateField = (hash: number, fact: StateField): number =>
-  typeof fact === 'number'
-    ? mixNumber(hash, fact)
-    : typeof fact === 'string'
-      ? mixName(hash, fact)
-      : mixBigint(hash, fact)
+const mixStateField = (hash: number, value: StateField): number =>
+  typeof value === 'number'
+    ? mixNumber(hash, value)
+    : typeof value === 'string'
+      ? mixName(hash, value)
+      : mixBigint(hash, value)
 
 /** Hashes an object's fields: numbers by value, nested objects down to `depth` levels, and everything else by size. */
 const mixFields = (hash: number, fields: object, depth: number): number => {
@@ -183,7 +183,7 @@ export class StateHasher {
 }
 
 /** Computes a step's digest. `state` is the `stateHashOf` of the state after the step. */
-export const digestOf = (state: number, effects: readonly MonitorEffect[]): Digest => {
+export const computeDigest = (state: number, effects: readonly MonitorEffect[]): Digest => {
   let writes = 0
   let messages = 0
   let timers = 0

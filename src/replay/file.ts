@@ -85,7 +85,7 @@ export const parseFile = (bytes: Buffer): E.Either<string, RecordingFile | undef
     return E.left(
       `its format is ${format} and this release reads ${FORMAT_VERSION}: replay it with the release that recorded it`,
     )
-  return E.flatMap(framesOf(bytes, line.length), (frames) => {
+  return E.flatMap(parseFrames(bytes, line.length), (frames) => {
     const payloadsOf = (kind: FrameKind): readonly Buffer[] => frames.get(kind) ?? []
     const [first] = payloadsOf(FRAME.head)
     if (first === undefined) return E.right(undefined)
@@ -99,7 +99,10 @@ export const parseFile = (bytes: Buffer): E.Either<string, RecordingFile | undef
   })
 }
 
-const framesOf = (bytes: Buffer, from: number): E.Either<string, ReadonlyMap<number, readonly Buffer[]>> => {
+const parseFrames = (
+  bytes: Buffer,
+  from: number,
+): E.Either<string, ReadonlyMap<number, readonly Buffer[]>> => {
   const frames = new Map<number, Buffer[]>()
   const r = new Reader(bytes)
   r.skip(from)

@@ -23,7 +23,7 @@ export const mayHaveSecret = (message: Message): boolean => {
 }
 
 /** Decoded buffers are views of `raw.front`; returns the corresponding part of the copy `front`. */
-const partOf = (front: Buffer, raw: RawMessage, view: Buffer): Buffer => {
+const viewInCopy = (front: Buffer, raw: RawMessage, view: Buffer): Buffer => {
   const offset = view.byteOffset - raw.front.byteOffset
   return view.length === 0 ? view : front.subarray(offset, offset + view.length)
 }
@@ -34,21 +34,21 @@ const hideValue = (value: Buffer): void => {
 
 /** Redacts the secrets in `copy`, which is a copy of the bytes of `raw`. `message` is the decoded form of `raw`. */
 export const hideInMessage = (message: Message, raw: RawMessage, copy: Segments): void => {
-  const copyOf = (view: Buffer): Buffer => partOf(copy.front, raw, view)
+  const inCopy = (view: Buffer): Buffer => viewInCopy(copy.front, raw, view)
   switch (message._tag) {
     case 'MMonPaxos':
-      for (const value of message.values.values()) hideValue(copyOf(value))
+      for (const value of message.values.values()) hideValue(inCopy(value))
       return
     case 'MMonSync':
-      hideValue(copyOf(message.chunk))
+      hideValue(inCopy(message.chunk))
       return
     case 'MMonUsedPendingKeys':
-      for (const { key } of message.used.values()) hideKey({ ...key, secret: copyOf(key.secret) })
+      for (const { key } of message.used.values()) hideKey({ ...key, secret: inCopy(key.secret) })
       return
     case 'MForward':
     case 'MRoute': {
       const inner = message.embedded?.message
-      if (inner !== undefined) hideInRaw(inner, { front: copyOf(inner.front), data: copyOf(inner.data) })
+      if (inner !== undefined) hideInRaw(inner, { front: inCopy(inner.front), data: inCopy(inner.data) })
       return
     }
     case 'MMonCommand':
@@ -131,10 +131,10 @@ const hideInInput = (input: Buffer): void => {
  */
 const hideFields = (bytes: Buffer, name: string): void => {
   for (let offset = findStringField(bytes, name); offset >= 0;) {
-    const string = findStringEnd(bytes, offset)
-    if (string === undefined) return
-    const { end } = string
-    if (string.hasEscapes) {
+    const stringEnd = findStringEnd(bytes, offset)
+    if (stringEnd === undefined) return
+    const { end } = stringEnd
+    if (stringEnd.hasEscapes) {
       const redacted = PLACEHOLDER.repeat(valueLength(bytes.subarray(offset - 1, end + 1)))
       bytes.write(`${redacted}"`.padEnd(end + 1 - offset), offset, 'latin1')
     } else hideRange(bytes, offset, end)
@@ -149,12 +149,12 @@ const valueLength = (quoted: Buffer): number => {
 
 /** Calls `hide` with one byte per character, because input may be UTF-16: see `fileText` in base/text.ts. */
 const asOneBytePerCharacter = (input: Buffer, hide: (bytes: Buffer) => void): void => {
-  const lowAt = input.length < 2 ? -1 : [0xfffe, 0xfeff].indexOf(input.readUInt16BE())
-  if (lowAt < 0) {
+  const lowByteOffset = input.length < 2 ? -1 : [0xfffe, 0xfeff].indexOf(input.readUInt16BE())
+  if (lowByteOffset < 0) {
     hide(input)
     return
   }
-  const low = Buffer.from(input.filter((_, offset) => offset % 2 === lowAt))
-  hide(low)
-  for (const [i, byte] of low.entries()) input[2 * i + lowAt] = byte
+  const lowBytes = Buffer.from(input.filter((_, offset) => offset % 2 === lowByteOffset))
+  hide(lowBytes)
+  for (const [i, byte] of lowBytes.entries()) input[2 * i + lowByteOffset] = byte
 }

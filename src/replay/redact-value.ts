@@ -8,7 +8,7 @@ import { textOf, wireBytes, wireLength } from '../base/text.ts'
 import type { RawMessage } from '../message/raw.ts'
 import type { ParsedCommand } from '../service/contract.ts'
 import { KV_PREFIX } from '../service/kv/state.ts'
-import { PLACEHOLDER, hideStored, redactedKey } from './redact.ts'
+import { PLACEHOLDER, hideInStoredValue, redactedKey } from './redact.ts'
 import { hasHiddenValue, redactCommand, hideInRaw } from './redact-message.ts'
 
 type Fields = Readonly<Record<string, unknown>>
@@ -42,7 +42,7 @@ export const redactObject = (o: Fields): Fields => {
 
 const redactStoredValue = (prefix: string, key: string, value: Buffer): Buffer => {
   const copy = Buffer.from(value)
-  hideStored(prefix, key, copy)
+  hideInStoredValue(prefix, key, copy)
   return copy
 }
 
@@ -58,6 +58,6 @@ const redactParsedCommand = (command: Fields & ParsedCommand): Fields => {
   const originalValue = fields.get('val')
   if (typeof originalValue !== 'string' || !hasHiddenValue(wireBytes(text))) return hidden
   const val = PLACEHOLDER.repeat(wireLength(originalValue))
-  const decoded = typeof args === 'object' ? { args: { ...args, val } } : {}
-  return { ...hidden, fields: new Map(fields).set('val', val), ...decoded }
+  const redactedArgs = typeof args === 'object' ? { args: { ...args, val } } : {}
+  return { ...hidden, fields: new Map(fields).set('val', val), ...redactedArgs }
 }

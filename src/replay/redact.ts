@@ -4,7 +4,7 @@
  * `hide…` functions modify the bytes in place, so callers must pass a copy.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { keyServerIncrementalOf } from '../auth/auth-incremental.ts'
+import { decodeAuthData } from '../auth/auth-incremental.ts'
 import { decodeAuthFull, decodeAuthIncrementals } from '../auth/auth-version.ts'
 import { type CryptoKey, parseCryptoKey, printCryptoKey } from '../auth/crypto-key.ts'
 import type { EntityAuth } from '../auth/entity-auth.ts'
@@ -66,7 +66,7 @@ const VERSION = /^\d+$/
 const FULL_VERSION = /^full_\d+$/
 
 /** Redacts the secrets in a store value, except base64 keys (see `hideKeyTexts`). An undecodable value is redacted entirely. */
-export const hideStored = (prefix: string, key: string, value: Buffer): void => {
+export const hideInStoredValue = (prefix: string, key: string, value: Buffer): void => {
   if (!tryHideSecrets(prefix, key, value)) value.fill(PLACEHOLDER)
 }
 
@@ -102,7 +102,7 @@ const hideChangedKeys = (value: Buffer): boolean => {
   if (E.isLeft(records)) return false
   return records.right.every((record) => {
     if (record._tag === 'GlobalId') return true
-    const change = keyServerIncrementalOf(record.data)
+    const change = decodeAuthData(record.data)
     if (E.isLeft(change)) return false
     if (change.right.op === 'setRotating') hideRotating(change.right.rotating)
     else hideEntity(change.right.auth)
@@ -135,7 +135,7 @@ const blobEnd = (bytes: Buffer, offset: number, end: number): number =>
 const envelopeEnd = (bytes: Buffer, offset: number, end: number): number =>
   (bytes[offset + 1] ?? 0) > COMPAT_MAX ? end + 1 : blobEnd(bytes, offset + 2, end)
 
-const isString = (bytes: Buffer, offset: number, end: number, text: string): boolean =>
+const isEncodedString = (bytes: Buffer, offset: number, end: number, text: string): boolean =>
   end - offset === LENGTH_BYTES + text.length && hasTextAt(bytes, offset + LENGTH_BYTES, text)
 
 /** Like `isHiddenKey`, for the key between the offsets `from` and `end`. */
@@ -177,14 +177,14 @@ const hideInOp = (bytes: Buffer, offset: number, end: number): boolean => {
   const from = valueAt + LENGTH_BYTES
   // Prefixes other than KV_PREFIX have secrets only in versions, whose keys end with a digit.
   const mayBeVersion = (bytes[valueAt - 1] ?? 0) <= LAST_DIGIT
-  if (isString(bytes, prefixAt, keyAt, KV_PREFIX)) {
+  if (isEncodedString(bytes, prefixAt, keyAt, KV_PREFIX)) {
     if (isHiddenKeyAt(bytes, keyAt + LENGTH_BYTES, valueAt)) hideRange(bytes, from, valueEnd)
-  } else if (mayBeVersion && isString(bytes, prefixAt, keyAt, 'kv')) {
+  } else if (mayBeVersion && isEncodedString(bytes, prefixAt, keyAt, 'kv')) {
     if (!hideDelta(bytes, from, valueEnd)) hideRange(bytes, from, valueEnd)
   } else if (mayBeVersion)
     for (const prefix of DECODED_PREFIXES)
-      if (isString(bytes, prefixAt, keyAt, prefix))
-        hideStored(
+      if (isEncodedString(bytes, prefixAt, keyAt, prefix))
+        hideInStoredValue(
           prefix,
           bytes.toString('latin1', keyAt + LENGTH_BYTES, valueAt),
           bytes.subarray(from, valueEnd),

@@ -17,7 +17,7 @@ import type { MonitorConfig, MonitorState } from '../monitor/state.ts'
 import type { step } from '../monitor/step.ts'
 import { ReadError } from '../store/read-error.ts'
 import { StoreView } from '../store/view.ts'
-import { type Digest, digestOf, mixWord, type DigestPart, DIGEST_PARTS, stateHashOf } from './digest.ts'
+import { type Digest, computeDigest, mixWord, type DigestPart, DIGEST_PARTS, stateHashOf } from './digest.ts'
 import type { RecordingFile } from './file.ts'
 import { RecordedDisk } from './recorded-disk.ts'
 import { firstDifference, restoreState } from './snapshot.ts'
@@ -80,7 +80,7 @@ const withDigest = (hash: number, digest: Digest): number =>
   DIGEST_PARTS.reduce((all, part) => mixWord(all, digest[part]), mixWord(hash, 1)) >>> 0
 
 /** Returns a recorder that replays a step's recorded results. A result that was not recorded is computed from redacted values. */
-const recordedResultsOf = (
+const createResultReplayer = (
   { tapped }: StepRecord,
   missedStepResults: ReadonlyMap<string, unknown>,
 ): ResultRecorder => {
@@ -184,7 +184,7 @@ export class MonitorReplay {
     this.disk.loadStep(record)
     if (record.outcome === 'missed')
       for (const [label, result] of record.tapped) this.missedStepResults.set(label, result)
-    this.tap = recordedResultsOf(record, this.missedStepResults)
+    this.tap = createResultReplayer(record, this.missedStepResults)
     return E.tryCatch(
       (): StepResult => {
         if (cause._tag !== 'Start') {
@@ -224,7 +224,7 @@ export class MonitorReplay {
       return undefined
     }
     const [state, effects] = stepResult.right
-    const digest = digestOf(stateHashOf(state), effects)
+    const digest = computeDigest(stateHashOf(state), effects)
     const { hash } = this.result
     hash.recorded = withDigest(hash.recorded, recorded)
     hash.replayed = withDigest(hash.replayed, digest)

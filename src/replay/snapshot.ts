@@ -43,7 +43,10 @@ export const isBetweenJobs = ({ jobs, encodingJob }: MonitorState): boolean =>
  * Encodes a snapshot in chunks. The state is immutable, so the monitor may handle other events in between. Grammar: u32 release, value of a
  * Snapshot.
  */
-export const snapshotOf = (fullState: MonitorState, unflushed: readonly Transaction[]): Generator<Buffer> => {
+export const encodeSnapshot = (
+  fullState: MonitorState,
+  unflushed: readonly Transaction[],
+): Generator<Buffer> => {
   Memo.clear('inputs')
   const { store: _store, leaderCommands, replies, logQueue, ...rest } = fullState
   const release = releaseOf(fullState)
@@ -91,10 +94,12 @@ const readSnapshot = (
 
 /** Fills in each sync provider's `newest` version, which older recordings lack. */
 const migrateSync = ({ sync, paxos }: RecordedState): MonitorState['sync'] => {
-  const older = { newest: paxos.stored.lastCommitted }
+  const defaults = { newest: paxos.stored.lastCommitted }
   return {
     ...sync,
-    providers: new Map([...sync.providers].map(([cookie, one]) => [cookie, { ...older, ...one }])),
+    providers: new Map(
+      [...sync.providers].map(([cookie, provider]) => [cookie, { ...defaults, ...provider }]),
+    ),
   }
 }
 
@@ -113,7 +118,10 @@ export const restoreState = (bytes: Buffer, disk: Disk): E.Either<string, Monito
         pings: { ...NO_PINGS, ...state.pings },
         ...(packedReplies && { replies: unpackReplies(packedReplies) }),
         ...(packedLog && { logQueue: unpackLog(packedLog) }),
-        store: snapshot.unflushed.reduce((view, one) => view.apply(one), StoreView.over(disk)),
+        store: snapshot.unflushed.reduce(
+          (view, transaction) => view.apply(transaction),
+          StoreView.over(disk),
+        ),
       }),
       String,
     )
@@ -121,18 +129,18 @@ export const restoreState = (bytes: Buffer, disk: Disk): E.Either<string, Monito
 
 /** The first field in which `state` differs from a snapshot, such as `paxos.stored.lastPn`. Options are not compared. */
 export const firstDifference = (state: MonitorState, recorded: Buffer): string | undefined => {
-  const [ours, theirs] = [Buffer.concat([...snapshotOf(state, [])]), recorded].map((bytes) =>
+  const [ours, theirs] = [Buffer.concat([...encodeSnapshot(state, [])]), recorded].map((bytes) =>
     E.getOrElseW(() => undefined)(readSnapshot(bytes, (_name, parts) => parts)),
   )
   if (ours === undefined || theirs === undefined) return 'the encoding'
   // The reply cache of an older recording is not compared, because its entries did not expire.
-  const ignored = {
+  const ignoredFields = {
     config: 0,
     ...(theirs[1].state.packedReplies?.ticks === undefined && { packedReplies: 0 }),
   }
   const seen = new Map<object, unknown>()
   const pairs: (readonly [path: string, unknown, unknown])[] = [
-    ['', { ...ours[1].state, ...ignored }, { ...theirs[1].state, ...ignored }],
+    ['', { ...ours[1].state, ...ignoredFields }, { ...theirs[1].state, ...ignoredFields }],
   ]
   for (let pair = pairs.pop(); pair !== undefined; pair = pairs.pop()) {
     const [path, a, b] = pair

@@ -20,7 +20,7 @@ import type { Queue } from '../monitor/run-queue.ts'
 import type { MonitorConfig } from '../monitor/state.ts'
 import { splitKey } from '../store/key.ts'
 import type { Digest } from './digest.ts'
-import { hideStored } from './redact.ts'
+import { hideInStoredValue } from './redact.ts'
 import { hideInMessage, mayHaveSecret } from './redact-message.ts'
 import { readValue, writeCopy, writeValue } from './value.ts'
 
@@ -92,7 +92,9 @@ const writeInputs = (w: Writer, { values, reads, tapped }: Inputs): void => {
   for (const [key, value] of values) {
     w.u8(TAG.value)
     w.string(key)
-    w.optional(value, (out, bytes) => writeCopy(out, bytes, (copy) => hideStored(...splitKey(key), copy)))
+    w.optional(value, (out, bytes) =>
+      writeCopy(out, bytes, (copy) => hideInStoredValue(...splitKey(key), copy)),
+    )
   }
   for (const [label, result] of tapped) {
     w.u8(TAG.tap)

@@ -17,8 +17,8 @@ import type { Disk, DiskEntry } from '../store/disk.ts'
 import type { Transaction } from '../store/transaction.ts'
 import { ReadError } from '../store/read-error.ts'
 import { StoreView } from '../store/view.ts'
-import { digestOf, StateHasher } from './digest.ts'
-import { snapshotOf } from './snapshot.ts'
+import { computeDigest, StateHasher } from './digest.ts'
+import { encodeSnapshot } from './snapshot.ts'
 import { hideKeyTexts } from './redact.ts'
 import {
   type Cause,
@@ -60,7 +60,7 @@ interface BufferedStep {
   stepped: StepResult | 'missed' | 'failed'
 }
 
-const inputsOf = (buffered: BufferedStep): StepInputs =>
+const ensureInputs = (buffered: BufferedStep): StepInputs =>
   (buffered.inputs ??= { values: [], reads: [], tapped: [] })
 
 /**
@@ -164,7 +164,7 @@ export class Tape {
     this.block = new Writer()
     this.length = 0
     this.knownKeys.clear()
-    return snapshotOf(state, this.unflushed)
+    return encodeSnapshot(state, this.unflushed)
   }
 
   private begin(cause: Cause): BufferedStep {
@@ -194,7 +194,7 @@ export class Tape {
         writeInputsAndOutcome(
           block,
           inputs,
-          isDone ? digestOf(this.hasher.next(stepped[0]), stepped[1]) : stepped,
+          isDone ? computeDigest(this.hasher.next(stepped[0]), stepped[1]) : stepped,
         )
       }
       this.length = block.length
@@ -209,7 +209,7 @@ export class Tape {
     this.current = undefined
     try {
       const result = compute()
-      if (current !== undefined) inputsOf(current).tapped.push([label, result])
+      if (current !== undefined) ensureInputs(current).tapped.push([label, result])
       return result
     } finally {
       this.current = current
@@ -217,7 +217,7 @@ export class Tape {
   }
 
   private addRecordedRead(read: RecordedRead): void {
-    if (this.current !== undefined) inputsOf(this.current).reads.push(read)
+    if (this.current !== undefined) ensureInputs(this.current).reads.push(read)
   }
 
   private recordingDisk(): Disk {
@@ -251,7 +251,7 @@ export class Tape {
     if (this.current === undefined || this.knownKeys.has(key)) return value
     if (this.knownKeys.size >= KNOWN_KEYS_MAX) this.knownKeys.clear()
     this.knownKeys.add(key)
-    inputsOf(this.current).values.push([key, value])
+    ensureInputs(this.current).values.push([key, value])
     this.bufferedBytes += value?.length ?? 0
     return value
   }

@@ -86,11 +86,11 @@ export class ValueWriter {
   }
 
   private finish(w: Writer, { value, tag, names, parts }: OpenObject): void {
-    const joined = `${names.length} ${names.join('\0')}`
-    let number = this.nameLists.get(joined)
+    const nameListKey = `${names.length} ${names.join('\0')}`
+    let number = this.nameLists.get(nameListKey)
     if (number === undefined) {
       number = this.nameLists.size
-      this.nameLists.set(joined, number)
+      this.nameLists.set(nameListKey, number)
       w.u8(TAG.names)
       w.array(names, (out, name) => out.string(name))
     }

@@ -14,7 +14,7 @@ const DEFINITION_START = /^(\w+)(\([^=]*\))? ==/
 const PREAMBLE_LINE = /^(\\\*|RECURSIVE )/
 
 /** Extracts the operators of a module, each with its preceding comment. */
-export const definitionsOf = (module: string, text: string): readonly Definition[] => {
+export const parseDefinitions = (module: string, text: string): readonly Definition[] => {
   const found: Definition[] = []
   let preamble: string[] = []
   let body: string[] | null = null
@@ -67,7 +67,7 @@ const SPEC_NAME: Readonly<Record<string, string>> = {
 }
 
 /** The index of an action's definition; -1 when there is none. */
-export const definitionOf = (
+export const findDefinitionIndex = (
   definitions: readonly Definition[],
   machine: Machine,
   action: string,

@@ -47,12 +47,11 @@ const lamportTimes = (perNode: PerNode, senders: readonly (LinePosition | undefi
     }
     return line - first
   }
-  const isDone = (): boolean =>
-    times.every((monitorEntries, monitor) => next[monitor] === monitorEntries.length)
+  const isDone = (): boolean => times.every((timeByLine, monitor) => next[monitor] === timeByLine.length)
   while (!isDone()) {
-    const taken = times.reduce((sum, _, monitor) => sum + advance(monitor, false), 0)
+    const assignedCount = times.reduce((sum, _, monitor) => sum + advance(monitor, false), 0)
     // Breaks a dependency cycle, which occurs only if lines contradict each other, as in a damaged trace.
-    if (taken === 0) times.some((_, monitor) => advance(monitor, true) > 0)
+    if (assignedCount === 0) times.some((_, monitor) => advance(monitor, true) > 0)
   }
   return times
 }
@@ -64,9 +63,9 @@ const delayStarts = (
   messages: readonly Message[],
   times: Times,
 ): void => {
-  const end = Math.max(0, ...times.map((monitorEntries) => monitorEntries.at(-1) ?? 0))
+  const end = Math.max(0, ...times.map((timeByLine) => timeByLine.at(-1) ?? 0))
   /** For each line, the earliest logical time at which a message that it sent is received. */
-  const firstReceived = times.map((monitorEntries) => new Int32Array(monitorEntries.length).fill(end + 1))
+  const firstReceived = times.map((timeByLine) => new Int32Array(timeByLine.length).fill(end + 1))
   for (const { sent, received } of messages) {
     const firstReceivedByLine = sent === undefined ? undefined : firstReceived[sent.monitor]
     if (firstReceivedByLine !== undefined && sent !== undefined && received !== undefined)
@@ -76,7 +75,7 @@ const delayStarts = (
       )
   }
   for (const [monitor, lines] of perNode.entries()) {
-    const monitorEntries = times[monitor] ?? new Int32Array()
+    const timeByLine = times[monitor] ?? new Int32Array()
     for (const [start, { n }] of lines.entries()) {
       if (n !== 0) continue
       let until = start
@@ -86,11 +85,11 @@ const delayStarts = (
         (until === start || lines[until]?.n !== 0)
       )
         until++
-      let delay = (monitorEntries[until] ?? end + 1) - 1 - (monitorEntries[until - 1] ?? 0)
+      let delay = (timeByLine[until] ?? end + 1) - 1 - (timeByLine[until - 1] ?? 0)
       for (let line = start; line < until; line++)
-        delay = Math.min(delay, (firstReceived[monitor]?.[line] ?? 0) - 1 - (monitorEntries[line] ?? 0))
+        delay = Math.min(delay, (firstReceived[monitor]?.[line] ?? 0) - 1 - (timeByLine[line] ?? 0))
       for (let line = start; line < until; line++)
-        monitorEntries[line] = (monitorEntries[line] ?? 0) + Math.max(0, delay)
+        timeByLine[line] = (timeByLine[line] ?? 0) + Math.max(0, delay)
     }
   }
 }

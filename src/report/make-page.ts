@@ -1,7 +1,7 @@
 /** Builds the data for the HTML report from the traces of a run. */
 import { invariant, expectDefined } from '../base/assert.ts'
 import type { TraceLine } from '../trace/line.ts'
-import { cephNames, definitionOf, definitionsOf, type SpecText } from './definition.ts'
+import { cephNames, findDefinitionIndex, parseDefinitions, type SpecText } from './definition.ts'
 import { orderEvents } from './event-order.ts'
 import { matchMessages, type Message, type LinePosition } from './match-messages.ts'
 import type {
@@ -76,7 +76,7 @@ const changeSummaryOf = ({ before, after }: TraceLine): string => {
 const modeOf = (election: string, paxos: string): string =>
   paxos.startsWith(`${election}.`) ? paxos : election === '' ? paxos : election
 
-const columnsOf = (
+const buildEventColumns = (
   events: readonly LinePosition[],
   perNode: Recording['perNode'],
 ): {
@@ -95,16 +95,18 @@ const columnsOf = (
     if (line.n === 0) monitorModes.paxos = ''
     monitorModes[line.machine] = String(line.after['mode'])
     // A killed process leaves no last line; the first line of the next process shows that the previous process has exited.
-    const isLast = lines[at + 1]?.n === 0
+    const isLastBeforeRestart = lines[at + 1]?.n === 0
     columns.monitor.push(monitor)
     columns.action.push(actions.indexOf(`${line.machine} ${line.action}`))
-    columns.mode.push(modes.indexOf(isLast ? 'down' : modeOf(monitorModes.election, monitorModes.paxos)))
+    columns.mode.push(
+      modes.indexOf(isLastBeforeRestart ? 'down' : modeOf(monitorModes.election, monitorModes.paxos)),
+    )
     columns.note.push(notes.indexOf(changeSummaryOf(line)))
   }
   return { columns, actions, modes, notes }
 }
 
-const messagesOf = (
+const buildMessageColumns = (
   messages: readonly Message[],
   numberOf: (place: LinePosition) => number,
 ): MessageColumns => {
@@ -131,18 +133,18 @@ const transitionCoverageOf = (
   arrows: Recording['arrows'],
   lines: readonly TraceLine[],
 ): readonly TransitionCoverage[] => {
-  const taken = new Map<string, { count: number; readonly first: number }>()
+  const hitsByTransition = new Map<string, { count: number; readonly first: number }>()
   for (const [event, { machine, before, action, after }] of lines.entries()) {
     const name = `${machine} ${String(before['mode'])} -${action}-> ${String(after['mode'])}`
-    const seen = taken.get(name)
-    if (seen === undefined) taken.set(name, { count: 1, first: event })
+    const seen = hitsByTransition.get(name)
+    if (seen === undefined) hitsByTransition.set(name, { count: 1, first: event })
     else seen.count++
   }
   return (['election', 'paxos'] as const).flatMap((machine) =>
     [...arrows[machine]].sort().map((text): TransitionCoverage => {
       const [, from = '', action = '', to = ''] = TRANSITION_PATTERN.exec(text) ?? []
       invariant(from !== '', `no arrow: ${text}`)
-      const { count, first } = taken.get(`${machine} ${text}`) ?? { count: 0, first: NONE }
+      const { count, first } = hitsByTransition.get(`${machine} ${text}`) ?? { count: 0, first: NONE }
       return { machine, from, action, to, count, first }
     }),
   )
@@ -152,7 +154,7 @@ const transitionCoverageOf = (
  * Returns the results of the checks, with event numbers instead of line numbers. The caller must make sure that the trace has these lines:
  * see `verdictFits`.
  */
-const checksOf = (
+const toCheckResults = (
   { verdict, monitors }: Recording,
   numberOf: (place: LinePosition) => number,
 ): readonly CheckResult[] =>
@@ -189,8 +191,8 @@ export const buildPage = (recording: Recording): Page => {
     expectDefined(numbers[monitor]?.[at], 'a line of the trace')
 
   const lines = events.map(({ monitor, at }) => expectDefined(perNode[monitor]?.[at], 'a line'))
-  const { columns, actions, modes, notes } = columnsOf(events, perNode)
-  const definitions = [...spec.modules].flatMap(([module, text]) => definitionsOf(module, text))
+  const { columns, actions, modes, notes } = buildEventColumns(events, perNode)
+  const definitions = [...spec.modules].flatMap(([module, text]) => parseDefinitions(module, text))
   const ceph = { election: cephNames(spec.names, 'election'), paxos: cephNames(spec.names, 'paxos') }
   return {
     lines,
@@ -200,14 +202,14 @@ export const buildPage = (recording: Recording): Page => {
       actions: actions.items.map((text): Action => {
         const [first, name = ''] = text.split(' ')
         const machine = first === 'election' ? 'election' : 'paxos'
-        const definition = definitionOf(definitions, machine, name)
+        const definition = findDefinitionIndex(definitions, machine, name)
         return { machine, name, definition, ceph: ceph[machine].get(name) ?? '' }
       }),
       modes: modes.items,
       notes: notes.items,
       events: columns,
-      messages: messagesOf(messages, numberOf),
-      checks: checksOf(recording, numberOf),
+      messages: buildMessageColumns(messages, numberOf),
+      checks: toCheckResults(recording, numberOf),
       definitions,
       arrows: transitionCoverageOf(recording.arrows, lines),
       linesPerBlock: LINES_PER_BLOCK,

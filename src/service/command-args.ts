@@ -119,9 +119,10 @@ export const decodeArguments = (
   const args: Record<string, unknown> = {}
   for (const parameter of parameters) {
     const name = parameter.get('name') ?? ''
-    const given = fields.get(name)
-    const value = given === undefined ? valueIfMissing(parameter) : { value: decodeValue(parameter, given) }
-    if (value === undefined || (given !== undefined && value.value === undefined))
+    const rawValue = fields.get(name)
+    const value =
+      rawValue === undefined ? valueIfMissing(parameter) : { value: decodeValue(parameter, rawValue) }
+    if (value === undefined || (rawValue !== undefined && value.value === undefined))
       return E.left(failed(ERRNO.EINVAL, `bad or missing field '${name}'`))
     args[name] = value.value
   }

@@ -70,12 +70,15 @@ const signatureJson = (
     return new Map(
       entries
         .filter(([key]) => knowsPositional || key !== 'positional')
-        .map(([key, value]) => [key, usesJsonBooleans && BOOLEANS.includes(key) ? value === 'true' : value]),
+        .map(([key, value]) => [
+          key,
+          usesJsonBooleans && BOOLEAN_KEYS.includes(key) ? value === 'true' : value,
+        ]),
     )
   })
 }
 
-const BOOLEANS = ['req', 'positional']
+const BOOLEAN_KEYS = ['req', 'positional']
 
 const withoutBool = (parameter: Parameter): Parameter => {
   if (parameter.get('type') !== 'CephBool') return parameter

@@ -40,8 +40,10 @@ const argumentsOf = (entry: Entry<HasSignature>): Arguments => {
   if (entry.arguments !== undefined) return entry.arguments
   const { parameters } = parseSignature(entry.command.signature)
   const names = new Set(parameters.map(nameOf))
-  const others = parseSignature(entry.source.signature).parameters.filter((one) => !names.has(nameOf(one)))
-  entry.arguments = { parameters: [...parameters, ...others], names }
+  const otherReleaseParameters = parseSignature(entry.source.signature).parameters.filter(
+    (one) => !names.has(nameOf(one)),
+  )
+  entry.arguments = { parameters: [...parameters, ...otherReleaseParameters], names }
   return entry.arguments
 }
 
@@ -111,9 +113,9 @@ export class CommandRegistry<C extends HasSignature> {
     // When several commands share a prefix, the nth occurrence of that prefix in `order` stands for the nth command.
     const counts = new Map<string, number>()
     const commands = this.order.flatMap((prefix) => {
-      const earlier = counts.get(prefix) ?? 0
-      counts.set(prefix, earlier + 1)
-      return byPrefix.get(prefix)?.[earlier]?.command ?? []
+      const occurrence = counts.get(prefix) ?? 0
+      counts.set(prefix, occurrence + 1)
+      return byPrefix.get(prefix)?.[occurrence]?.command ?? []
     })
     const table = { commands, byPrefix }
     this.tables.set(release, table)

@@ -30,19 +30,23 @@ export function* longStructured(
   work: StoreWork<Json>,
   end = '',
 ): StoreWork<CommandReply> {
-  return yield* outputOf(command, structuredChunks(command, yield* work), end)
+  return yield* joinOutput(command, structuredChunks(command, yield* work), end)
 }
 
 /** Formats `value` in the requested structured format, with line ends normalized as by `lines`. */
 export const streamedOutput = (command: ParsedCommand, value: Json): Work<CommandReply> =>
-  outputOf(command, lineChunks(structuredChunks(command, value)))
+  joinOutput(command, lineChunks(structuredChunks(command, value)))
 
 /** Adds a status text (for the user's stderr) to the reply that `work` produces, unless the reply is an error. */
 export const withText = (work: StoreWork<CommandReply>, text: string): StoreWork<CommandReply> =>
   mapWorkResult(work, (reply) => (reply.code === 0 ? { ...reply, text } : reply))
 
 /** Joins `fragments` and `end` into a reply; returns an error reply if the output exceeds OUTPUT_BYTES_MAX. */
-export function* outputOf(command: ParsedCommand, fragments: Iterable<string>, end = ''): Work<CommandReply> {
+export function* joinOutput(
+  command: ParsedCommand,
+  fragments: Iterable<string>,
+  end = '',
+): Work<CommandReply> {
   const chunks: Buffer[] = []
   let [text, bytes] = ['', 0]
   for (const fragment of fragments) {

@@ -66,7 +66,7 @@ export const MON_IDENTITY: AuthIdentity = {
 }
 
 /** Classifies a peer that has authenticated as `name`. */
-const senderOf = ({ type, num }: EntityNumber, name: EntityName): Sender => {
+const classifySender = ({ type, num }: EntityNumber, name: EntityName): Sender => {
   if (name.type === type) {
     // All monitors share one key, and are trusted with their rank.
     if (type === ENTITY_TYPE.mon && name.id === '') return { kind: 'mon', rank: Number(num) }
@@ -82,7 +82,7 @@ export const senderFieldsOf = <I extends AuthIdentity>(
   claimed: EntityNumber,
   identity: I,
 ): Pick<Session, 'sender' | 'claimed'> & { readonly identity: I } => ({
-  sender: senderOf(claimed, identity.entityName),
+  sender: classifySender(claimed, identity.entityName),
   claimed: claimOf(claimed),
   identity,
 })

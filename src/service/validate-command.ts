@@ -24,8 +24,8 @@ const parameterProblem = (parameter: Parameter, args: ReadonlyMap<string, unknow
     return isList || parameter.get('req') === 'false' ? undefined : `missing required parameter: '${name}'`
   if (isList !== Array.isArray(value)) return ''
   const values: readonly unknown[] = Array.isArray(value) ? value : [value]
-  for (const one of values) {
-    const problem = valueProblem(parameter, one)
+  for (const item of values) {
+    const problem = valueProblem(parameter, item)
     if (problem !== undefined) return problem
   }
   return undefined

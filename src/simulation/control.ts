@@ -57,11 +57,11 @@ const run = async (simulation: Simulation, request: SimulationRequest): Promise<
     return E.left('the simulation is still starting; see monclave wait')
   if (request.prefix === 'fill') return fillPool(simulation, map, table, request)
   if (request.prefix === 'rate')
-    return E.flatMap(bytesOf(request.size), (bytesPerSecond) => simulation.change({ bytesPerSecond }))
+    return E.flatMap(parseBytes(request.size), (bytesPerSecond) => simulation.change({ bytesPerSecond }))
   return stopOrStartOsds(simulation, map, request.names, request.prefix === 'stop')
 }
 
-const bytesOf = (size: string): E.Either<string, number> =>
+const parseBytes = (size: string): E.Either<string, number> =>
   E.bimap(() => `'${size}' is not a size, such as 500M or 20T`, Number)(parseSize(size))
 
 /** Stops or starts the named OSDs, and waits until the osdmap shows the change. */
@@ -82,10 +82,10 @@ const stopOrStartOsds = async (
       return E.left(`'${name}' is neither a simulated OSD nor a bucket that contains one; see ceph osd tree`)
     for (const { id } of osds) osdIds.add(id)
   }
-  const saved = simulation.change({
+  const saveResult = simulation.change({
     osds: simulation.plan.osds.map((osd) => (osdIds.has(osd.id) ? { ...osd, isStopped } : osd)),
   })
-  if (E.isLeft(saved)) return saved
+  if (E.isLeft(saveResult)) return saveResult
   const unchangedOsds = (): readonly number[] =>
     isStopped
       ? [...osdIds].filter((id) => osdIsUp(simulation.map ?? map, id))
@@ -98,7 +98,7 @@ const stopOrStartOsds = async (
           `${WAIT_MS / 1000} s; see ceph health for the quorum and the flag noup`,
       )
   }
-  return saved
+  return saveResult
 }
 
 /**
@@ -118,16 +118,16 @@ const fillPool = (
   const capacity = simulation.plan.osds.reduce((sum, { bytes }) => sum + bytes, 0)
   const bytesMax = (capacity * dataChunksOf(map, pool)) / pool.size
   const percent = /^(\d+(?:\.\d+)?)%$/.exec(size)?.[1]
-  const bytes = percent === undefined ? bytesOf(size) : E.right((bytesMax * Number(percent)) / 100)
+  const bytes = percent === undefined ? parseBytes(size) : E.right((bytesMax * Number(percent)) / 100)
   if (E.isLeft(bytes)) return bytes
   if (bytes.right > bytesMax)
     return E.left(
       `${size} does not fit: the OSDs have room for ${printBytes(BigInt(Math.floor(bytesMax)))} of pool '${name}'`,
     )
   const sizes = evenSizes(pool.pgNum, bytes.right)
-  const saved = simulation.change({ pools: { ...simulation.plan.pools, [String(id)]: sizes } })
+  const saveResult = simulation.change({ pools: { ...simulation.plan.pools, [String(id)]: sizes } })
   // Update the table first if the pool was created after the last tick.
   if (!table.pools.has(id)) table.applyMap(map)
-  if (E.isRight(saved)) table.setPoolSizes(id, sizes)
-  return saved
+  if (E.isRight(saveResult)) table.setPoolSizes(id, sizes)
+  return saveResult
 }

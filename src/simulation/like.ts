@@ -10,7 +10,7 @@ import type { Pool } from '../map/osd-map/pool.ts'
 import type { Snapshot } from '../whatif/dumps.ts'
 import { type Layout, OSD_BYTES, WEIGHT_PER_BYTE } from './layout.ts'
 import { type PgSize, PgTable } from './pg-table.ts'
-import { usageOf } from './usage.ts'
+import { computeUsage } from './usage.ts'
 
 const KEPT_STATE =
   OSD_STATE.EXISTS | OSD_STATE.DESTROYED | OSD_STATE.NOIN | OSD_STATE.NOOUT | OSD_STATE.NODOWN
@@ -82,26 +82,26 @@ const initialMap = (map: OsdMap, release: number): OsdMap => ({
 export const layoutLike = ({ map, statistics, settings = [] }: Snapshot, release: number): Layout => {
   const sizes = new Map(
     [...map.pools].map(([id, { pgNum }]) => {
-      const sizeOf = (_: unknown, seed: number): PgSize => {
+      const pgSizeOf = (_: unknown, seed: number): PgSize => {
         const size = statistics?.pgs.get(id)?.get(seed)
         return [size?.bytes ?? 0, size?.objects ?? 0]
       }
-      return [id, Array.from({ length: pgNum }, sizeOf)]
+      return [id, Array.from({ length: pgNum }, pgSizeOf)]
     }),
   )
   const weights = new Map(crushTree(map.crush).map(({ id, weight }) => [id, weight]))
-  const sizeOf = (id: number): number => {
+  const osdCapacityOf = (id: number): number => {
     const bytes =
       statistics?.osds.get(id)?.total ?? Math.round(((weights.get(id) ?? 0) * 0x10000) / WEIGHT_PER_BYTE)
     return bytes > 0 ? bytes : OSD_BYTES
   }
   const osds = osdIds(map).map((id) => ({
     id,
-    bytes: sizeOf(id),
+    bytes: osdCapacityOf(id),
     otherBytes: 0,
     isStopped: !osdIsUp(map, id),
   }))
-  const pgUsage = usageOf(osds, new PgTable(map, sizes))
+  const pgUsage = computeUsage(osds, new PgTable(map, sizes))
   return {
     map: initialMap(map, release),
     osds: osds.map((osd) => {

@@ -49,20 +49,20 @@ export const holdersAfterBackfill = (map: OsdMap, pool: Pool, up: OsdSet, holder
       isOsd(osd) ? osd : (holders[shard] ?? CRUSH_ITEM_NONE),
     )
   const others = holders.filter((osd) => !up.includes(osd))
-  const running = others.filter((osd) => osdIsUp(map, osd))
-  return [...new Set([...up, ...running, ...others])].slice(0, pool.size)
+  const liveStrays = others.filter((osd) => osdIsUp(map, osd))
+  return [...new Set([...up, ...liveStrays, ...others])].slice(0, pool.size)
 }
 
 type ActingAndTargets = Pick<Peering, 'acting' | 'targets'> & { readonly strays: number }
 
 const replicatedSets = (map: OsdMap, { size }: Pool, up: OsdSet, holders: OsdSet): ActingAndTargets => {
   const strays = holders.filter((osd) => !up.includes(osd) && osdIsUp(map, osd))
-  const placed = up.filter((osd) => holders.includes(osd))
-  const acting = [...placed, ...strays].slice(0, size)
+  const holdersInUpSet = up.filter((osd) => holders.includes(osd))
+  const acting = [...holdersInUpSet, ...strays].slice(0, size)
   return {
     acting,
     targets: up.filter((osd) => !holders.includes(osd)),
-    strays: acting.length - placed.length,
+    strays: acting.length - holdersInUpSet.length,
   }
 }
 
@@ -83,8 +83,8 @@ export const computePeering = (
   holders: OsdSet,
   isEmpty: boolean,
 ): Peering => {
-  const sets = pool.type === POOL_TYPE.replicated ? replicatedSets : erasureSets
-  const { acting, targets, strays } = sets(map, pool, up, holders)
+  const chooseActing = pool.type === POOL_TYPE.replicated ? replicatedSets : erasureSets
+  const { acting, targets, strays } = chooseActing(map, pool, up, holders)
   const copies = acting.filter(isOsd).length
   const degraded = Math.max(0, pool.size - copies)
   if (isEmpty && targets.length > 0)

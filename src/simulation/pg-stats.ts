@@ -56,15 +56,15 @@ export const objectSumOf = ({
 }: Pg): ObjectStatSum => {
   const { degraded, misplaced, targets } = peering
   // Backfill targets count against the degraded copies first, and any remaining targets against the misplaced copies.
-  const replaced = Math.min(degraded, targets.length)
+  const rebuildingCopies = Math.min(degraded, targets.length)
   return {
     ...NO_OBJECTS,
     numBytes: roundedBigint(bytes),
     numObjects: roundedBigint(objects),
     numObjectCopies: roundedBigint(objects * pool.size),
-    numObjectsDegraded: roundedBigint(objects * (degraded - replaced * progress)),
+    numObjectsDegraded: roundedBigint(objects * (degraded - rebuildingCopies * progress)),
     numObjectsMisplaced: roundedBigint(
-      objects * (misplaced - Math.min(misplaced, targets.length - replaced) * progress),
+      objects * (misplaced - Math.min(misplaced, targets.length - rebuildingCopies) * progress),
     ),
     numBytesRecovered: roundedBigint(recovered[0]),
     numObjectsRecovered: roundedBigint(recovered[1]),

@@ -63,20 +63,20 @@ export const evenSizes = (pgNum: number, bytes: number): readonly PgSize[] => {
 /** The sizes after splits or merges. A new PG takes half of its parent. Source: ceph pg_t::get_parent. */
 const resizePgs = (sizes: readonly PgSize[], pgNum: number): readonly PgSize[] => {
   const parentOf = (seed: number): number => seed - 2 ** (31 - Math.clz32(seed))
-  const all = sizes.length === 0 ? [NO_SIZE] : [...sizes]
-  while (all.length < pgNum) {
-    const [bytes, objects] = all[parentOf(all.length)] ?? NO_SIZE
+  const newSizes = sizes.length === 0 ? [NO_SIZE] : [...sizes]
+  while (newSizes.length < pgNum) {
+    const [bytes, objects] = newSizes[parentOf(newSizes.length)] ?? NO_SIZE
     const childObjects = Math.floor(objects / 2)
     const half: PgSize = [childObjects === 0 ? 0 : Math.floor(bytes / 2), childObjects]
-    all[parentOf(all.length)] = [bytes - half[0], objects - half[1]]
-    all.push(half)
+    newSizes[parentOf(newSizes.length)] = [bytes - half[0], objects - half[1]]
+    newSizes.push(half)
   }
-  while (all.length > pgNum) {
-    const [bytes, objects] = all.pop() ?? NO_SIZE
-    const parent = all[parentOf(all.length)] ?? NO_SIZE
-    all[parentOf(all.length)] = [parent[0] + bytes, parent[1] + objects]
+  while (newSizes.length > pgNum) {
+    const [bytes, objects] = newSizes.pop() ?? NO_SIZE
+    const parent = newSizes[parentOf(newSizes.length)] ?? NO_SIZE
+    newSizes[parentOf(newSizes.length)] = [parent[0] + bytes, parent[1] + objects]
   }
-  return all
+  return newSizes
 }
 
 export class PgTable {
@@ -145,8 +145,8 @@ export class PgTable {
       if (pg.progress === 0 && targets.some(isTooFull)) this.setBackfill(pg, BACKFILL.tooFull)
       else if (allowedBytes === 0) this.setBackfill(pg, BACKFILL.waiting)
       else {
-        const used = this.backfillPg(pg, allowedBytes)
-        for (const osd of targets) remainingBytes.set(osd, (remainingBytes.get(osd) ?? bytes) - used)
+        const copiedBytes = this.backfillPg(pg, allowedBytes)
+        for (const osd of targets) remainingBytes.set(osd, (remainingBytes.get(osd) ?? bytes) - copiedBytes)
       }
     }
   }
@@ -197,10 +197,10 @@ export class PgTable {
     this.pools.set(poolId, pgs)
   }
 
-  private newPg(poolId: bigint, pool: Pool, seed: number, inherited: OsdSet | undefined): Pg {
+  private newPg(poolId: bigint, pool: Pool, seed: number, parentHolders: OsdSet | undefined): Pg {
     const key = pgKey({ pool: poolId, seed })
     const temp = this.map.pgTemp.get(key)
-    const holders = inherited ?? (temp ? actingOfPgTemp(pool, temp) : mappedOsds(this.map, key).mapped)
+    const holders = parentHolders ?? (temp ? actingOfPgTemp(pool, temp) : mappedOsds(this.map, key).mapped)
     const peering = { up: [], holders, acting: [], targets: [], degraded: 0, misplaced: 0, state: 0 }
     const initialFields = { upPrimary: -1, backfill: 0, progress: 0, recovered: NO_SIZE }
     return { key, poolId, seed, pool, size: NO_SIZE, copyBytes: 0, peering, ...initialFields }

@@ -49,15 +49,15 @@ export type Plan = t.TypeOf<typeof Plan>
 export const readPlan = (directory: string): E.Either<string, Plan> => {
   const path = join(directory, PLAN_FILE)
   const text = trySystemCall(() => readFileSync(path, 'utf8'))
-  const json = E.flatMap(text, (found) =>
+  const json = E.flatMap(text, (content) =>
     E.tryCatch(
-      (): unknown => JSON.parse(found),
+      (): unknown => JSON.parse(content),
       () => 'it is not JSON',
     ),
   )
   return E.mapLeft((why: string) => `${path}: ${why}`)(
-    E.flatMap(json, (found) =>
-      E.mapLeft(() => `it is not a simulation of version ${PLAN_VERSION}`)(Plan.decode(found)),
+    E.flatMap(json, (value) =>
+      E.mapLeft(() => `it is not a simulation of version ${PLAN_VERSION}`)(Plan.decode(value)),
     ),
   )
 }

@@ -12,7 +12,7 @@ import type { SimulatedOsd } from './osd/simulated-osd.ts'
 import { pgStatsMessage } from './pg-stats.ts'
 import { type Pg, type PgTable, primaryOf } from './pg-table.ts'
 import type { PlannedOsd } from './plan.ts'
-import { FULLNESS, fullnessOf, type Usage, usageOf } from './usage.ts'
+import { FULLNESS_MASK, fullnessOf, type Usage, computeUsage } from './usage.ts'
 
 /** Ticks between the usage reports of an OSD. Source: ceph mgr_stats_period. */
 const USAGE_TICKS = 5
@@ -75,7 +75,7 @@ export class Reporter {
       else if (!this.lastClean.has(pg)) this.lastClean.set(pg, time)
     }
     table.changed.clear()
-    this.usage = usageOf(planned, table)
+    this.usage = computeUsage(planned, table)
     this.byPrimary = new Map([...this.osds.keys()].map((id) => [id, []]))
     for (const pg of table) this.byPrimary.get(primaryOf(pg))?.push(pg)
     this.servedPgs = [...this.byPrimary.values()].reduce((sum, { length }) => sum + length, 0)
@@ -103,6 +103,6 @@ const sendMapUpdates = (osd: SimulatedOsd, map: OsdMap, pgs: readonly Pg[], usag
       osd.sendToMonitor({ _tag: 'MOSDPGReadyToMerge', pg: pgOfKey(key), ...versions, ...epochs, ready: true })
     }
   const state = fullnessOf(map, usage)
-  if (state !== ((map.osds[osd.id]?.state ?? 0) & FULLNESS))
+  if (state !== ((map.osds[osd.id]?.state ?? 0) & FULLNESS_MASK))
     osd.sendToMonitor({ _tag: 'MOSDFull', version, mapEpoch: epoch, state })
 }

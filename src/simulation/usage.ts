@@ -13,15 +13,15 @@ export interface Usage {
   readonly byPool: Map<bigint, number>
 }
 
-export const usageOf = (osds: readonly PlannedOsd[], pgs: Iterable<Pg>): ReadonlyMap<number, Usage> => {
-  const all = new Map<number, Usage>(
+export const computeUsage = (osds: readonly PlannedOsd[], pgs: Iterable<Pg>): ReadonlyMap<number, Usage> => {
+  const usageByOsd = new Map<number, Usage>(
     osds.map(({ id, bytes, otherBytes }) => [
       id,
       { total: bytes, used: otherBytes, pgs: 0, byPool: new Map() },
     ]),
   )
   const add = (osd: number, pool: bigint, bytes: number): void => {
-    const usage = all.get(osd)
+    const usage = usageByOsd.get(osd)
     if (usage === undefined) return
     usage.used += bytes
     usage.pgs++
@@ -31,11 +31,11 @@ export const usageOf = (osds: readonly PlannedOsd[], pgs: Iterable<Pg>): Readonl
     for (const osd of peering.holders) add(osd, poolId, copyBytes)
     if (progress > 0) for (const osd of peering.targets) add(osd, poolId, copyBytes * progress)
   }
-  for (const usage of all.values()) usage.used = Math.max(0, usage.used)
-  return all
+  for (const usage of usageByOsd.values()) usage.used = Math.max(0, usage.used)
+  return usageByOsd
 }
 
-export const FULLNESS = OSD_STATE.FULL | OSD_STATE.BACKFILLFULL | OSD_STATE.NEARFULL
+export const FULLNESS_MASK = OSD_STATE.FULL | OSD_STATE.BACKFILLFULL | OSD_STATE.NEARFULL
 
 /**
  * Returns the OSD state flag in FULLNESS for this usage, or 0 if the OSD is not even nearfull. Source: ceph src/osd/OSD.cc

@@ -81,12 +81,12 @@ export const openRocksDb =
     const recovery = isStrict ? ';wal_recovery_mode=kAbsoluteConsistency' : ''
     const [base, options] = [library.optionsCreate(), library.optionsCreate()]
     const cache = library.addCache(base, STORE_LIMITS.blockCacheBytes)
-    const set = callSync(library, (error) => {
+    const parseResult = callSync(library, (error) => {
       library.optionsFromText(base, `${OPTIONS};create_if_missing=${create}${recovery}`, options, error)
     })
     library.optionsDestroy(base)
-    const db = E.isLeft(set)
-      ? set
+    const db = E.isLeft(parseResult)
+      ? parseResult
       : await callAsync<Pointer | null>(library, (error, done) => {
           if (readOnly) library.openReadOnly.async(options, path, 0, error, done)
           else library.open.async(options, path, error, done)
@@ -226,14 +226,14 @@ class RocksDb {
       this.spareBatch = undefined
       for (const op of ops) addToBatch(library, batch, op)
       const startMs = performance.now()
-      const written: E.Either<Error, void> = await callAsync(library, (error, done) => {
+      const writeResult: E.Either<Error, void> = await callAsync(library, (error, done) => {
         library.write.async(db, sync ? library.syncedWrite : library.plainWrite, batch, error, done)
       })
       this.recycleBatch(batch, ops)
       const { submit, submitSync } = this.measures
       const times = sync ? submitSync : submit
       times.add(performance.now() - startMs)
-      return written
+      return writeResult
     })
   }
 
@@ -309,9 +309,9 @@ class RocksDb {
     const { library, db } = this
     return this.trackOperation(async () => {
       const error: ErrorOut = [null]
-      const checkpoints = resultOrError(library, error, library.checkpointObjectCreate(db, error))
-      if (E.isLeft(checkpoints)) return checkpoints
-      const pointer = expectDefined(checkpoints.right ?? undefined, 'an object for checkpoints')
+      const checkpointObject = resultOrError(library, error, library.checkpointObjectCreate(db, error))
+      if (E.isLeft(checkpointObject)) return checkpointObject
+      const pointer = expectDefined(checkpointObject.right ?? undefined, 'an object for checkpoints')
       const result: E.Either<Error, void> = await callAsync(library, (failure, done) => {
         library.checkpoint.async(pointer, path, 0, failure, done)
       })

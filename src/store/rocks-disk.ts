@@ -22,24 +22,24 @@ interface RocksDisk extends Disk {
 export const rocksDisk = (
   db: Database,
   { ranges, names, small }: StoreCaches,
-  closed: () => StoreError | undefined,
-  failure: (cause: Error) => StoreError,
+  errorIfClosed: () => StoreError | undefined,
+  toStoreError: (cause: Error) => StoreError,
 ): RocksDisk => {
-  const read = <A>(key: string, from: () => E.Either<Error, A>): A => {
-    const closedError = closed()
+  const read = <A>(key: string, runRead: () => E.Either<Error, A>): A => {
+    const closedError = errorIfClosed()
     return mustRead(
       closedError !== undefined
         ? E.left(closedError)
         : E.mapLeft((cause: Error): StoreError | StoreMiss =>
-            isIncomplete(cause) ? { _tag: 'StoreMiss', key, of: 'value' } : failure(cause),
-          )(from()),
+            isIncomplete(cause) ? { _tag: 'StoreMiss', key, of: 'value' } : toStoreError(cause),
+          )(runRead()),
     )
   }
   const readCounts = { memory: 0, disk: 0 }
   /** Reads a value, and counts whether it was in memory. A read that may wait for the disk cannot tell, and is not counted. */
-  const countedRead = <A>(key: string, from: () => E.Either<Error, A>): A =>
+  const countedRead = <A>(key: string, runRead: () => E.Either<Error, A>): A =>
     read(key, () => {
-      const found = from()
+      const found = runRead()
       if (disk.wait) return found
       if (E.isRight(found)) readCounts.memory += 1
       else if (isIncomplete(found.left)) readCounts.disk += 1
@@ -54,10 +54,10 @@ export const rocksDisk = (
     get: (key) => countedRead(key, () => small.get(key, () => db.get(wireBytes(key), disk.wait))),
     has: (key) => countedRead(key, () => db.has(wireBytes(key), disk.wait)),
     keys: (prefix) => {
-      const listed = names.of(prefix)
-      return listed === undefined && !disk.wait
+      const cachedKeys = names.of(prefix)
+      return cachedKeys === undefined && !disk.wait
         ? mustRead(E.left({ _tag: 'StoreMiss', key: prefix, of: 'names' }))
-        : listed
+        : cachedKeys
     },
     *entries(from): Generator<DiskEntry> {
       let position = wireBytes(from)

@@ -64,7 +64,7 @@ export const openRocksKv = (
   options.create || existsSync(path)
     ? pipe(
         openRocksDb(library, path, options),
-        TE.bimap(toStoreError(path), (db) => kvOf(db, path, NODE_CLOCK, STORE_LIMITS)),
+        TE.bimap(toStoreError(path), (db) => createKv(db, path, NODE_CLOCK, STORE_LIMITS)),
       )
     : TE.left({ _tag: 'StoreMissing', path })
 
@@ -100,11 +100,11 @@ const settleGroup = (
 }
 
 /** Creates the store on top of an open database. */
-export const kvOf = (db: Database, path: string, time: Clock, limits: StoreLimits): Kv => {
+export const createKv = (db: Database, path: string, time: Clock, limits: StoreLimits): Kv => {
   const queue: QueuedCommit[] = []
   let isOpen = true
-  let writing: Promise<void> | undefined
-  let stopGathering: (() => void) | undefined
+  let activeDrain: Promise<void> | undefined
+  let cancelFlushTimer: (() => void) | undefined
   // After a failed write nothing more is written: the store must not have a transaction without the earlier ones.
   let writeFailure: E.Either<StoreError, void> | undefined
   const compactions = new Compactions((range) => db.compact(range)(), time.awakeMs, db.measures)
@@ -114,8 +114,8 @@ export const kvOf = (db: Database, path: string, time: Clock, limits: StoreLimit
     names: new KeyNames(),
     small: new SmallValues(),
   }
-  const closed: StoreError = { _tag: 'StoreClosed', path }
-  const disk = rocksDisk(db, caches, () => (isOpen ? undefined : closed), toStoreError(path))
+  const closedError: StoreError = { _tag: 'StoreClosed', path }
+  const disk = rocksDisk(db, caches, () => (isOpen ? undefined : closedError), toStoreError(path))
 
   const whenOpen =
     <A>(task: TE.TaskEither<Error, A>): TE.TaskEither<StoreError, A> =>
@@ -128,14 +128,14 @@ export const kvOf = (db: Database, path: string, time: Clock, limits: StoreLimit
   }
   const drain = async (): Promise<void> => {
     while (queue.length > 0) await write(takeGroup(queue, limits.groupBytesMax))
-    writing = undefined
+    activeDrain = undefined
   }
 
   const flush = (): Promise<void> => {
-    stopGathering?.()
-    stopGathering = undefined
+    cancelFlushTimer?.()
+    cancelFlushTimer = undefined
     // With an empty queue `drain` would reset `activeDrain` before it is assigned here, and no later commit would be written.
-    return queue.length > 0 ? (writing ??= drain()) : (writing ?? Promise.resolve())
+    return queue.length > 0 ? (activeDrain ??= drain()) : (activeDrain ?? Promise.resolve())
   }
 
   const commit: Kv['commit'] =
@@ -148,7 +148,7 @@ export const kvOf = (db: Database, path: string, time: Clock, limits: StoreLimit
         else {
           queue.push({ transaction, sync, settle })
           if (sync || transaction.bytes > GROUP_COMMIT_WAIT_BYTES_MAX) void flush()
-          else stopGathering ??= time.after(GROUP_COMMIT_WAIT_MS, () => void flush())
+          else cancelFlushTimer ??= time.after(GROUP_COMMIT_WAIT_MS, () => void flush())
         }
       })
 
@@ -164,10 +164,10 @@ export const kvOf = (db: Database, path: string, time: Clock, limits: StoreLimit
       await flush()
       return db.compact()()
     }),
-    checkpoint: (copy) =>
+    checkpoint: (targetPath) =>
       whenOpen(async () => {
         await flush()
-        return db.checkpoint(copy)()
+        return db.checkpoint(targetPath)()
       }),
     close: whenOpen(async () => {
       isOpen = false
@@ -202,7 +202,7 @@ const writeGroup = (
 
 const requestCompactions = (compactions: Compactions, group: readonly QueuedCommit[]): void => {
   for (const op of group.flatMap((queued) => queued.transaction.ops))
-    if (op.type === 'compact') compactions.request(op.prefix, compactRange(op))
+    if (op.type === 'compact') compactions.request(op.prefix, compactionRangeOf(op))
 }
 
 const batchOps = (op: Op): readonly BatchOp[] => {
@@ -228,7 +228,7 @@ const combinedBytes = (prefix: string, key: string): Buffer => wireBytes(combine
 
 // Returns the key range to compact. The range of a whole prefix ends at the prefix followed by byte 1, which is greater than all of its
 // keys.
-const compactRange = (op: Op & { readonly type: 'compact' }): KeyRange =>
+const compactionRangeOf = (op: Op & { readonly type: 'compact' }): KeyRange =>
   op.key === '' && op.endKey === ''
     ? [combinedBytes(op.prefix, ''), wireBytes(`${op.prefix}\x01`)]
     : [combinedBytes(op.prefix, op.key), combinedBytes(op.prefix, op.endKey)]

@@ -124,8 +124,8 @@ export const loadMissed = (
     case 'names':
       return names.load(key, (add) => {
         const start = combinedKey(key, '')
-        return db.walk(wireBytes(start), isUrgent, (found) => {
-          const name = textOf(found)
+        return db.walk(wireBytes(start), isUrgent, (keyBytes) => {
+          const name = textOf(keyBytes)
           return name.startsWith(start) && add(name)
         })()
       })
@@ -142,13 +142,13 @@ const loadRange = async (
   let bytes = 0
   let last: Buffer | undefined
   const end = ranges.nextAfter(from)
-  const walked = await db.walk(from, isUrgent, (key, valueBytes) => {
+  const walkResult = await db.walk(from, isUrgent, (key, valueBytes) => {
     // The entry at `from` may have been read already, so it does not count.
     if (!key.equals(from)) bytes += key.length + valueBytes
     const isEnough = bytes >= bytesMax || (end !== undefined && key.compare(end) >= 0)
     last = isEnough ? key : undefined
     return !isEnough
   })()
-  if (E.isRight(walked)) ranges.add({ from, last, bytes })
-  return walked
+  if (E.isRight(walkResult)) ranges.add({ from, last, bytes })
+  return walkResult
 }

@@ -115,7 +115,7 @@ interface BackupEngine {
   readonly restoreOptionsDestroy: (options: Pointer) => void
   /** Restores the newest backup into the directories for SST files and for the write-ahead log, which may be the same. */
   readonly restoreNewest: KoffiFunc<
-    (engine: Pointer, path: string, logPath: string, options: Pointer, error: ErrorOut) => void
+    (engine: Pointer, path: string, walDirectory: string, options: Pointer, error: ErrorOut) => void
   >
 }
 

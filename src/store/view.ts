@@ -83,12 +83,12 @@ export class StoreView {
 
   /** Yields the keys of `prefix` that start with `start`, in byte order. No value is copied. */
   *keys(prefix: string, start = ''): Generator<string> {
-    const all = start === '' ? this.disk?.keys?.(prefix) : undefined
+    const cachedKeys = start === '' ? this.disk?.keys?.(prefix) : undefined
     for (const { key: combined } of this.entriesBetween(
       prefix,
       start,
       undefined,
-      all && withoutValues(all),
+      cachedKeys && withoutValues(cachedKeys),
     )) {
       const [, key] = splitKey(combined)
       if (!key.startsWith(start)) return

@@ -77,21 +77,21 @@ class SequenceChecker {
  */
 export const parseTraceLines = (text: string): E.Either<string, readonly TraceLine[]> => {
   const lines: TraceLine[] = []
-  let sessions = new SequenceChecker()
+  let sequenceChecker = new SequenceChecker()
   const texts = text.split('\n')
-  for (const [at, lineText] of texts.entries()) {
+  for (const [index, lineText] of texts.entries()) {
     if (lineText === '') continue
     const line = parseTraceLine(lineText)
     if (E.isLeft(line)) {
-      if (at === texts.length - 1) break
-      return E.left(`line ${at + 1}: ${line.left}`)
+      if (index === texts.length - 1) break
+      return E.left(`line ${index + 1}: ${line.left}`)
     }
     const previous = lines.at(-1)?.n ?? -1
     if (line.right.n !== 0 && line.right.n !== previous + 1)
-      return E.left(`line ${at + 1} is numbered ${line.right.n} after ${previous}`)
-    if (line.right.n === 0) sessions = new SequenceChecker()
-    const problem = sessions.checkOrder(line.right)
-    if (problem !== undefined) return E.left(`line ${at + 1}: ${problem}`)
+      return E.left(`line ${index + 1} is numbered ${line.right.n} after ${previous}`)
+    if (line.right.n === 0) sequenceChecker = new SequenceChecker()
+    const problem = sequenceChecker.checkOrder(line.right)
+    if (problem !== undefined) return E.left(`line ${index + 1}: ${problem}`)
     lines.push(line.right)
   }
   return E.right(lines)

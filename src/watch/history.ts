@@ -106,7 +106,7 @@ export class History {
     const { before, after, event } = step
     this.recordProgress(step)
     const hasCommitted = after.paxos.stored.lastCommitted > before.paxos.stored.lastCommitted
-    const ended = hasCommitted ? this.endProposal(step) : undefined
+    const committedProposal = hasCommitted ? this.endProposal(step) : undefined
     if (hasCommitted) this.inProgress = undefined
     else if (before.quorum !== after.quorum && this.inProgress !== undefined) {
       this.inProgress = undefined
@@ -123,7 +123,7 @@ export class History {
           : instantOf(after.config, event).steadyMs - Math.min(...arrivalsMs)
       this.inProgress = { sinceMs: event.awakeMs, bytes: after.paxos.proposing?.value.length ?? 0, queueMs }
     }
-    return ended
+    return committedProposal
   }
 
   private recordProgress({ before, event }: Step): void {
@@ -146,13 +146,13 @@ export class History {
   private endProposal({ before, after, event, endedAwakeMs }: Step): Proposal | undefined {
     if (this.inProgress === undefined) return undefined
     const { sinceMs, bytes, queueMs, diskMs, peersMs } = this.inProgress
-    const changed = SERVICE_ORDER.filter(
+    const changedServices = SERVICE_ORDER.filter(
       (name) => after.services[name].lastCommitted > before.services[name].lastCommitted,
     )
     const proposal = {
       atMs: event.now,
       version: Number(after.paxos.stored.lastCommitted),
-      services: [...(before.proposal?.services ?? changed)],
+      services: [...(before.proposal?.services ?? changedServices)],
       bytes,
       queueMs,
       diskMs,
@@ -173,7 +173,7 @@ export class History {
     const fresh = (isFirst && retained.length > 0 ? retained : logm.fresh).filter(
       ({ channel, prio }) => (channel === CHANNEL || channel === '') && prio !== CLOG.debug,
     )
-    this.lines = appendBounded(this.lines, fresh.map(lineOf), LINES_MAX)
+    this.lines = appendBounded(this.lines, fresh.map(toLogLine), LINES_MAX)
   }
 
   /** Accumulates the counts of refused logins, which the monitor's state resets every minute. */
@@ -195,7 +195,7 @@ const quorumLossCause = ({ before, after, event }: Step): QuorumLossCause => {
   return { why: `mon.${before.monmap.ranks[rank] ?? '?'} called an election`, isHearsay: true }
 }
 
-const lineOf = ({ stamp, name, prio, msg }: LogEntry): LogLine => ({
+const toLogLine = ({ stamp, name, prio, msg }: LogEntry): LogLine => ({
   atMs: msOfUtime(stamp),
   who: printEntityName(name),
   level: levelLabelOf(prio),

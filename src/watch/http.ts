@@ -85,7 +85,7 @@ export const listenHttp = (options: HttpOptions): TE.TaskEither<Error, HttpServe
       server.maxConnections = CONNECTIONS_MAX
       const port = await listenOn(server, options.address)
       server.on('error', options.onError)
-      return serverOf(server, readers, port)
+      return toHttpServer(server, readers, port)
     },
     (cause) => (cause instanceof Error ? cause : new Error(String(cause))),
   )
@@ -100,7 +100,7 @@ const listenOn = (server: Server, { host, port }: WatchAddress): Promise<number>
     })
   })
 
-const serverOf = (server: Server, readers: Set<ServerResponse>, port: number): HttpServer => ({
+const toHttpServer = (server: Server, readers: Set<ServerResponse>, port: number): HttpServer => ({
   port,
   readerCount: () => readers.size,
   publish: (event) => {

@@ -103,8 +103,10 @@ export class Metrics {
   }
 
   /** Formats all metrics, as OpenMetrics if the request's Accept header lists that media type. */
-  async print(accepted: string): Promise<Document> {
-    const registry = accepted.includes('application/openmetrics-text') ? this.openMetricsRegistry : this.text
+  async print(acceptHeader: string): Promise<Document> {
+    const registry = acceptHeader.includes('application/openmetrics-text')
+      ? this.openMetricsRegistry
+      : this.text
     return { type: registry.contentType, text: await registry.metrics() }
   }
 
@@ -148,7 +150,7 @@ const register = (
       collect() {
         this.reset()
         const values = read(readInput())
-        for (const [value, of = {}] of values) this.set(of, value)
+        for (const [value, labelValues = {}] of values) this.set(labelValues, value)
         // Remove the sample of an unknown value: a gauge without labels would otherwise report 0.
         if (values.length === 0 && labels.length === 0) this.remove()
       },
@@ -158,7 +160,7 @@ const register = (
       ...options,
       collect() {
         this.reset()
-        for (const [value, of = {}] of read(readInput())) this.inc(of, value)
+        for (const [value, labelValues = {}] of read(readInput())) this.inc(labelValues, value)
       },
     })
 }

@@ -68,17 +68,17 @@ const osdRow = (map: OsdMap, { id, depth, weight }: TreeItem): OsdRow => ({
   reweight: weightFraction(map.osds[id]?.weight ?? 0),
 })
 
-export const osdTreeOf = (map: OsdMap): OsdTree => {
+export const buildOsdTree = (map: OsdMap): OsdTree => {
   const { crush } = map
   const items = crushTree(crush)
   const idsInTree = new Set(items.map(({ id }) => id))
   const strays = osdIds(map).filter((id) => !idsInTree.has(id))
-  const all = [...items, ...strays.map((id) => ({ id, parent: 0, depth: 0, weight: 0, children: [] }))]
+  const allItems = [...items, ...strays.map((id) => ({ id, parent: 0, depth: 0, weight: 0, children: [] }))]
   const isLarge = countOsds(map) > OSDS_SHOWN_MAX
   const rows: (BucketRow | OsdRow)[] = []
   /** The counts of the buckets above the current row, by depth. */
   const ancestorCounts: Mutable<Counts>[] = []
-  for (const item of all) {
+  for (const item of allItems) {
     ancestorCounts.length = item.depth
     if (item.id < 0) {
       const counts = { osds: 0, up: 0, in: 0 }
@@ -100,6 +100,6 @@ export const osdTreeOf = (map: OsdMap): OsdTree => {
   return {
     counts: { osds: countOsds(map), up: countUpOsds(map), in: countInOsds(map) },
     rows: shownRows,
-    hiddenCount: all.length - shownRows.length,
+    hiddenCount: allItems.length - shownRows.length,
   }
 }

@@ -306,11 +306,11 @@ const TRIMMING: readonly Reading[] = [
     labels: ['cause'],
     read: ({ state }) => {
       if (state.pendings === undefined) return []
-      const holds = explainUntrimmedMaps(
+      const blockers = explainUntrimmedMaps(
         { options: optionsOf(state), committed: state.services },
         state.pendings.osdmap.leaderState,
       )
-      return TRIM_BLOCKER_KINDS.map((cause) => [Number((holds[cause]?.length ?? 0) > 0), { cause }])
+      return TRIM_BLOCKER_KINDS.map((cause) => [Number((blockers[cause]?.length ?? 0) > 0), { cause }])
     },
   },
 ]

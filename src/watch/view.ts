@@ -80,7 +80,7 @@ interface View {
 }
 
 /** Builds the page's data. Lists of events have the newest first. */
-export const viewOf = (input: ViewInput): View => {
+export const buildView = (input: ViewInput): View => {
   const { state, history, replies, health, clocks } = input
   const { config, monmap, phase } = state
   const ownReport = peerReportOf(state, history)
@@ -132,7 +132,7 @@ const newestQuorum = ({ replies, history }: ViewInput, ownReport: PeerReport): P
   )
   const formedQuorums = [ownReport.quorum, ...others].filter(({ members }) => members.length > 0)
   return formedQuorums.reduce(
-    (newest, one) => (one.epoch > newest.epoch ? one : newest),
+    (newest, candidate) => (candidate.epoch > newest.epoch ? candidate : newest),
     formedQuorums[0] ?? ownReport.quorum,
   )
 }
@@ -188,15 +188,15 @@ const linkStateBetween = (
 const canReach = (
   { monmap, liveness, quorum, tracker }: MonitorState,
   reports: ReadonlyMap<string, PeerReport>,
-  by: number,
-  of: number,
+  fromRank: number,
+  toRank: number,
 ): boolean | undefined => {
-  const [listener = '', speaker = ''] = [monmap.ranks[by], monmap.ranks[of]]
+  const [listener = '', speaker = ''] = [monmap.ranks[fromRank], monmap.ranks[toRank]]
   const report = reports.get(listener)
   if (report !== undefined) return report.hears[speaker]
-  const isOld = liveness.unreachable.has(listener) || liveness.unreachable.has(speaker)
-  const isMember = quorum.ranks.some((member) => member === by)
-  return isOld || !isMember ? undefined : tracker.reports.get(by)?.current.get(of)
+  const isStale = liveness.unreachable.has(listener) || liveness.unreachable.has(speaker)
+  const isMember = quorum.ranks.some((member) => member === fromRank)
+  return isStale || !isMember ? undefined : tracker.reports.get(fromRank)?.current.get(toRank)
 }
 
 const healthView = (health: Health): View['health'] => ({

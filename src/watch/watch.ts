@@ -20,10 +20,10 @@ import { listenHttp, type Document, type HttpServer, type StreamEvent } from './
 import { LongSteps, type StepClocks } from './long-steps.ts'
 import type { PeerPoller } from './peer-poller.ts'
 import { Metrics } from './metrics.ts'
-import { osdTreeOf } from './osd-tree.ts'
+import { buildOsdTree } from './osd-tree.ts'
 import { readPage } from './page.ts'
 import { TrafficCounts, type Direction } from './traffic.ts'
-import { viewOf, type Clocks } from './view.ts'
+import { buildView, type Clocks } from './view.ts'
 import type { Proposal } from './peer-report.ts'
 
 const VIEW_MS = 1000
@@ -192,7 +192,7 @@ export class Watch {
       health: this.readHealth(state),
       clocks: clocks(),
     }
-    return { data: JSON.stringify(viewOf(input)) }
+    return { data: JSON.stringify(buildView(input)) }
   }
 
   /** The event with the OSD tree. It is rebuilt only when the OSDs or the CRUSH map have changed: there may be thousands of OSDs. */
@@ -200,7 +200,7 @@ export class Watch {
     const { map } = this.options.state().services.osdmap
     const { crush, osds } = map
     if (this.osds?.crush !== crush || this.osds.osds !== osds)
-      this.osds = { crush, osds, event: { name: 'osds', data: JSON.stringify(osdTreeOf(map)) } }
+      this.osds = { crush, osds, event: { name: 'osds', data: JSON.stringify(buildOsdTree(map)) } }
     return this.osds
   }
 

@@ -59,7 +59,7 @@ const allPoolsCreated = ({ epoch, pools }: OsdMap): CreatingPgs => ({
 })
 
 // Builds a minimal fsmap: commands on the osdmap only check which pools a file system uses.
-const fsMapOf = ({ fileSystems = [] }: Snapshot): FsMap => ({
+const buildFsMap = ({ fileSystems = [] }: Snapshot): FsMap => ({
   ...INITIAL_FS_MAP,
   filesystems: new Map(
     fileSystems.map(({ metadata_pool_id: metadata, data_pool_ids: data }, fscid) => {
@@ -69,7 +69,7 @@ const fsMapOf = ({ fileSystems = [] }: Snapshot): FsMap => ({
   ),
 })
 
-const digestOf = ({ statistics }: Snapshot): PgMapDigest => ({
+const buildDigest = ({ statistics }: Snapshot): PgMapDigest => ({
   ...EMPTY_PG_MAP_DIGEST,
   poolSums: new Map(
     [...(statistics?.pgs ?? [])].map(([pool, pgs]) => {
@@ -87,7 +87,7 @@ const digestOf = ({ statistics }: Snapshot): PgMapDigest => ({
 const IDENTITY = { cluster: 'ceph', type: 'mon', id: 'whatif', host: '', pid: 0, home: '' } as const
 
 /** Builds the service context of a single monitor that is leader and has committed `snapshot`. `settings` override its options. */
-export const copyOf = (snapshot: Snapshot, settings: readonly Setting[], now: number): Context => {
+export const createClusterCopy = (snapshot: Snapshot, settings: readonly Setting[], now: number): Context => {
   const { map, monmap = EMPTY_MON_MAP } = snapshot
   const release = releaseOfSnapshot(snapshot)
   const { connectionFeatures: conFeatures, monFeatures } = releaseInfoOf(release)
@@ -118,8 +118,8 @@ export const copyOf = (snapshot: Snapshot, settings: readonly Setting[], now: nu
       ...INITIAL_SERVICES,
       osdmap: { ...osdmap, ...versions, map, creatingPgs: allPoolsCreated(map) },
       monmap: { ...INITIAL_SERVICES.monmap, map: monmap },
-      mdsmap: { ...mdsmap, map: fsMapOf(snapshot) },
-      mgrstat: { ...mgrstat, digest: digestOf(snapshot) },
+      mdsmap: { ...mdsmap, map: buildFsMap(snapshot) },
+      mgrstat: { ...mgrstat, digest: buildDigest(snapshot) },
     },
     monmap: { ...monmap, minMonRelease: release },
     release,
@@ -153,7 +153,7 @@ const commitEpoch = (copy: Context, pending: OsdmapPending): Context => {
 export const withEpoch = (copy: Context, change: Partial<Incremental>): Context =>
   commitEpoch(copy, withInc(createPending(copy), change))
 
-const pendingsOf = (copy: Context): ServicePendings => ({
+const createPendings = (copy: Context): ServicePendings => ({
   mdsmap: SERVICES.mdsmap.createPending(copy),
   monmap: SERVICES.monmap.createPending(copy),
   osdmap: SERVICES.osdmap.createPending(copy),
@@ -234,7 +234,7 @@ const dispatch = (
   const { definition, request, command } = resolved
   const output = definition.query?.(copy, request, command)
   if (output !== undefined) return [leader, finishWorkOn(copy.store, completeReply(output))]
-  const before = leader.pendings ?? pendingsOf(copy)
+  const before = leader.pendings ?? createPendings(copy)
   const update = expectDefined(definition.update, `an update of ${command.prefix}`)
   const result = update(copy, before, request, command)
   const next = { copy, pendings: { ...before, ...result.pendings } }

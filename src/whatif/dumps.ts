@@ -45,7 +45,7 @@ const jsonFile = (value: unknown): Buffer => Buffer.from(`${JSON.stringify(value
 
 export const manifestFile = (): Buffer => jsonFile({ version: DUMPS_VERSION })
 
-const jsonOf =
+const jsonDecoder =
   <A>(type: t.Decoder<unknown, A>, what: string) =>
   (bytes: Buffer): E.Either<string, A> =>
     pipe(
@@ -56,7 +56,7 @@ const jsonOf =
       E.flatMap((json) => E.mapLeft(() => `it is not ${what}`)(type.decode(json))),
     )
 
-const configRowsOf = jsonOf(ConfigRows, 'a list of options with a name and a value')
+const parseConfigRows = jsonDecoder(ConfigRows, 'a list of options with a name and a value')
 
 /** The string options that commands on the osdmap read. Any other string option may be a secret. */
 const TEXT_OPTIONS: ReadonlySet<string> = new Set([
@@ -92,7 +92,7 @@ export const configFile = (
   configShow: Buffer | undefined,
 ): Buffer | undefined => {
   const [stored, running] = [configDump, configShow].map((bytes) =>
-    bytes === undefined ? undefined : E.toUnion(E.mapLeft(() => undefined)(configRowsOf(bytes))),
+    bytes === undefined ? undefined : E.toUnion(E.mapLeft(() => undefined)(parseConfigRows(bytes))),
   )
   if (stored === undefined && running === undefined) return undefined
   const localRows = (running ?? []).filter(
@@ -108,8 +108,8 @@ const binaryDecoder =
       (error: DecodeError) => `it is not the output of \`ceph ${command}\`: ${describeDecodeError(error)}`,
     )(decode(bytes))
 
-const versionOf = (bytes: Buffer): E.Either<string, number> =>
-  E.flatMap(jsonOf(Manifest, 'an object with a version')(bytes), ({ version }) =>
+const checkVersion = (bytes: Buffer): E.Either<string, number> =>
+  E.flatMap(jsonDecoder(Manifest, 'an object with a version')(bytes), ({ version }) =>
     version === DUMPS_VERSION
       ? E.right(version)
       : E.left(
@@ -118,7 +118,7 @@ const versionOf = (bytes: Buffer): E.Either<string, number> =>
   )
 
 /** Decodes the dump files. Errors: a message that begins with the name of a file. */
-export const snapshotOf = (dumps: Dumps): E.Either<string, Snapshot> => {
+export const decodeSnapshot = (dumps: Dumps): E.Either<string, Snapshot> => {
   const read = <A>(
     name: DumpName,
     decode: (bytes: Buffer) => E.Either<string, A>,
@@ -128,17 +128,19 @@ export const snapshotOf = (dumps: Dumps): E.Either<string, Snapshot> => {
       ? E.right(undefined)
       : E.mapLeft((why: string) => `${name} cannot be read: ${why}`)(decode(bytes))
   }
-  const monmapOf = binaryDecoder((bytes) => decodeFrom(decodeMonMap, bytes), 'mon getmap')
-  const statisticsOf = binaryDecoder((bytes) => decodeFrom(decodeStatistics, bytes), 'pg getmap')
+  const parseMonmap = binaryDecoder((bytes) => decodeFrom(decodeMonMap, bytes), 'mon getmap')
+  const parseStatistics = binaryDecoder((bytes) => decodeFrom(decodeStatistics, bytes), 'pg getmap')
   return pipe(
-    read('dumps.json', versionOf),
+    read('dumps.json', checkVersion),
     E.flatMap(() => read('osdmap', binaryDecoder(packedOsdMapOf, 'osd getmap'))),
     E.flatMap(E.fromNullable('osdmap is missing: `ceph osd getmap -o osdmap` writes it')),
     E.bindTo('map'),
-    E.bind('monmap', () => read('monmap', monmapOf)),
-    E.bind('statistics', () => read('pgmap', statisticsOf)),
-    E.bind('settings', () => read('config.json', (bytes) => E.map(settingsOf)(configRowsOf(bytes)))),
-    E.bind('fileSystems', () => read('fs.json', jsonOf(FileSystems, 'the output of `ceph fs ls -f json`'))),
+    E.bind('monmap', () => read('monmap', parseMonmap)),
+    E.bind('statistics', () => read('pgmap', parseStatistics)),
+    E.bind('settings', () => read('config.json', (bytes) => E.map(settingsOf)(parseConfigRows(bytes)))),
+    E.bind('fileSystems', () =>
+      read('fs.json', jsonDecoder(FileSystems, 'the output of `ceph fs ls -f json`')),
+    ),
     E.flatMap((snapshot) =>
       snapshot.monmap === undefined || snapshot.monmap.fsid === snapshot.map.fsid
         ? E.right(snapshot)

@@ -4,7 +4,7 @@ import { OSDMAP_FLAG, POOL_FLAG } from '../map/osd-map/constant.ts'
 import { osdExists, osdIsDestroyed, type OsdMap } from '../map/osd-map/osd-map.ts'
 import type { CommandReply } from '../service/contract.ts'
 import { caveatsOf } from './caveats.ts'
-import { copyOf, mapOf } from './copy.ts'
+import { createClusterCopy, mapOf } from './copy.ts'
 import type { Setting, Snapshot } from './dumps.ts'
 import { type OsdChange, osdChanges } from './fullness.ts'
 import { type HealthChange, healthChanges, sumOf, withFullness } from './health.ts'
@@ -42,16 +42,16 @@ export interface WhatifResult {
 
 const PAUSED = OSDMAP_FLAG.PAUSERD | OSDMAP_FLAG.PAUSEWR
 
-const unavailableIn = (change: Change, pools: readonly PoolChange[]): readonly string[] => {
+const unavailabilityReasons = (change: Change, pools: readonly PoolChange[]): readonly string[] => {
   const [before, after] = [mapOf(change.before), mapOf(change.after)]
   const keptPools = pools.filter(({ status }) => status === 'kept')
   const [down, inactive] = [
     sumOf(keptPools, ({ worse }) => worse.down),
     sumOf(keptPools, ({ worse }) => worse.inactive),
   ]
-  const isLasting = keptPools.some(({ before: old, inTheEnd }) => inTheEnd.inactive > old.inactive)
-  const describePools = (what: string, holds: (pool: PoolChange) => boolean): readonly string[] =>
-    pools.filter(holds).map(({ name }) => `pool ${name} ${what}`)
+  const staysInactive = keptPools.some(({ before: old, inTheEnd }) => inTheEnd.inactive > old.inactive)
+  const describePools = (what: string, predicate: (pool: PoolChange) => boolean): readonly string[] =>
+    pools.filter(predicate).map(({ name }) => `pool ${name} ${what}`)
   const gainsFlag = (flag: bigint) => (pool: PoolChange) =>
     pool.status === 'kept' &&
     ((after.pools.get(pool.id)?.flags ?? 0n) & ~(before.pools.get(pool.id)?.flags ?? 0n) & flag) !== 0n
@@ -59,7 +59,7 @@ const unavailableIn = (change: Change, pools: readonly PoolChange[]): readonly s
     ...(down === 0 ? [] : [`${down} PGs have too few copies left to be read or recovered`]),
     ...(inactive === 0
       ? []
-      : [`${inactive} PGs fall below min_size${isLasting ? '' : ' until they are recovered'}`]),
+      : [`${inactive} PGs fall below min_size${staysInactive ? '' : ' until they are recovered'}`]),
     ...describePools(
       'is deleted',
       ({ status, stored, counts }) => status === 'deleted' && (stored.objects > 0 || counts.unknown > 0),
@@ -79,7 +79,7 @@ const predict = (snapshot: Snapshot, initialChange: Change): Prediction => {
     pools,
     osds,
     health: healthChanges(change, pools, osds),
-    unavailable: unavailableIn(change, pools),
+    unavailable: unavailabilityReasons(change, pools),
     caveats: caveatsOf(snapshot, change, pools, osds),
   }
 }
@@ -92,7 +92,7 @@ export const evaluateWhatif = (
   snapshot: Snapshot,
   { steps, input, settings, now }: WhatifRequest,
 ): E.Either<string, WhatifResult> => {
-  const before = copyOf(snapshot, settings, now)
+  const before = createClusterCopy(snapshot, settings, now)
   const replies: WhatifResult['replies'][number][] = []
   const commonFields = { snapshot, release: before.release, replies }
   const wiped = new Set<number>()
@@ -103,9 +103,9 @@ export const evaluateWhatif = (
   let after = before
   for (const words of steps) {
     recordWiped(mapOf(after))
-    const replied = withStep(after, words, input)
-    if (E.isLeft(replied)) return E.left(`${words.join(' ')}: ${replied.left}`)
-    const { copy, reply } = replied.right
+    const stepResult = withStep(after, words, input)
+    if (E.isLeft(stepResult)) return E.left(`${words.join(' ')}: ${stepResult.left}`)
+    const { copy, reply } = stepResult.right
     replies.push({ words, reply })
     if (reply.code < 0) return E.right({ ...commonFields, prediction: undefined })
     after = copy

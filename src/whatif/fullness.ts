@@ -42,7 +42,7 @@ export interface OsdChange {
 }
 
 /** A pool's space amplification, in allocated bytes per byte of its copies: more with small objects, less with compression. */
-const allocationOf = ({ id, osds }: PoolChange, statistics: Statistics | undefined): number => {
+const spaceAmplificationOf = ({ id, osds }: PoolChange, statistics: Statistics | undefined): number => {
   let [allocated, held] = [0, 0]
   for (const [osd, bytes] of statistics?.allocated.get(id) ?? []) {
     if (statistics?.osds.has(osd) !== true) continue
@@ -71,7 +71,7 @@ const bytesPerWeight = (map: OsdMap, usages: ReadonlyMap<number, OsdUsage>): num
 /** The changes of all OSDs that exist before or after the change, by id. */
 export const osdChanges = (change: Change, pools: readonly PoolChange[]): readonly OsdChange[] => {
   const [before, after, { statistics }] = [mapOf(change.before), mapOf(change.after), change]
-  const allocations = pools.map((pool) => allocationOf(pool, statistics))
+  const amplifications = pools.map((pool) => spaceAmplificationOf(pool, statistics))
   const scale = statistics === undefined ? 0 : bytesPerWeight(before, statistics.osds)
   return [...Array(Math.max(before.osds.length, after.osds.length)).keys()].flatMap((id): OsdChange[] => {
     if (!osdExists(before, id) && !osdExists(after, id)) return []
@@ -79,9 +79,9 @@ export const osdChanges = (change: Change, pools: readonly PoolChange[]): readon
       pools.reduce((all, { osds }, i) => all + (osds[what][id] ?? 0) * (factors?.[i] ?? 1), 0)
     const reported = statistics?.osds.get(id)
     const total = reported?.total ?? Math.round(scale * crushWeightOf(after, id))
-    const used = reported?.used ?? sum('held', allocations)
-    const peak = (change.wiped.has(id) ? 0 : used) + sum('gained', allocations)
-    const finalUsed = Math.max(0, peak - sum('released', allocations))
+    const used = reported?.used ?? sum('held', amplifications)
+    const peak = (change.wiped.has(id) ? 0 : used) + sum('gained', amplifications)
+    const finalUsed = Math.max(0, peak - sum('released', amplifications))
     const usage = {
       total,
       isEstimated: reported === undefined,

@@ -21,7 +21,7 @@ const STATE_BIT_OF_LEVEL: Readonly<Record<Level, number>> = {
   backfillfull: OSD_STATE.BACKFILLFULL,
   full: OSD_STATE.FULL,
 }
-const FULLNESS = STATE_BIT_OF_LEVEL.nearfull | STATE_BIT_OF_LEVEL.backfillfull | STATE_BIT_OF_LEVEL.full
+const FULLNESS_MASK = STATE_BIT_OF_LEVEL.nearfull | STATE_BIT_OF_LEVEL.backfillfull | STATE_BIT_OF_LEVEL.full
 
 /** Whether the OSD would stop accepting backfill before it has all its copies. */
 const refusesBackfill = ({ gained, usage }: OsdChange): boolean =>
@@ -34,9 +34,10 @@ export const withFullness = (copy: Context, osds: readonly OsdChange[]): Context
   for (const osd of osds) {
     const { id, isUp, usage } = osd
     if (!isUp || usage === undefined || usage.levelAfter === usage.levelBefore) continue
-    const isStopped = refusesBackfill(osd) && levelOf(map, usage.before / usage.total) !== 'full'
+    const stopsAtBackfillfull = refusesBackfill(osd) && levelOf(map, usage.before / usage.total) !== 'full'
     const flips =
-      (osdOf(map, id).state & FULLNESS) ^ STATE_BIT_OF_LEVEL[isStopped ? 'backfillfull' : usage.levelAfter]
+      (osdOf(map, id).state & FULLNESS_MASK) ^
+      STATE_BIT_OF_LEVEL[stopsAtBackfillfull ? 'backfillfull' : usage.levelAfter]
     if (flips !== 0) newState.set(id, flips)
   }
   return newState.size === 0 ? copy : withEpoch(copy, { newState })

@@ -147,8 +147,8 @@ const countPart = ({ result, old, pool, chunks, serves }: Tally, part: PgPart): 
   const copies = Math.min(countOsds(live), pool.size)
   const conditionBefore = conditionOf(old, chunks, countOsds(before.acting))
   const atOnce = conditionOf(pool, chunks, copies)
-  const final = staysInPlace || atOnce === 'down' ? live : finalOsds(pool, up, live)
-  const inTheEnd = conditionOf(pool, chunks, countOsds(final))
+  const finalHolders = staysInPlace || atOnce === 'down' ? live : finalOsds(pool, up, live)
+  const inTheEnd = conditionOf(pool, chunks, countOsds(finalHolders))
   result.before[conditionBefore]++
   result.atOnce[atOnce]++
   result.inTheEnd[inTheEnd]++
@@ -157,17 +157,17 @@ const countPart = ({ result, old, pool, chunks, serves }: Tally, part: PgPart): 
   result.objects.degraded += (pool.size - copies) * part.objects
   addToEachOsd(result.osds.held, holders, bytes)
   addToEachOsd(result.osds.pgsBefore, before.acting, part.partBefore)
-  addToEachOsd(result.osds.pgsAfter, final, part.partAfter)
+  addToEachOsd(result.osds.pgsAfter, finalHolders, part.partAfter)
   if (before.acting !== before.up && conditionBefore !== 'down')
     addCopies(result.movingAlready, notIn(old, before.up, before.acting).length, part)
   if (staysInPlace && atOnce === conditionBefore && sameNumbers(before.up, up)) return
-  const targets = notIn(pool, final, live)
+  const targets = notIn(pool, finalHolders, live)
   addCopies(result.moved, targets.length, part)
   addToEachOsd(result.osds.gained, targets, bytes)
-  addToEachOsd(result.osds.released, notIn(pool, live, final), bytes)
-  const inPlace = countOsds(up) - notIn(pool, up, live).length
-  result.objects.misplaced += Math.max(0, copies - inPlace) * part.objects
-  if (atOnce !== 'down' && countOsds(final) > countOsds(up)) result.counts.stuck++
+  addToEachOsd(result.osds.released, notIn(pool, live, finalHolders), bytes)
+  const copiesInPlace = countOsds(up) - notIn(pool, up, live).length
+  result.objects.misplaced += Math.max(0, copies - copiesInPlace) * part.objects
+  if (atOnce !== 'down' && countOsds(finalHolders) > countOsds(up)) result.counts.stuck++
   result.pgs.push({ seed: part.seed, before, up, atOnce, inTheEnd, bytes: targets.length * bytes })
 }
 
@@ -242,20 +242,20 @@ const existingPoolChange = (change: Change, id: bigint, old: Pool): PoolChange =
   const pgNum = pool?.pgNum ?? old.pgNum
   const partCount = Math.max(old.pgNum, pgNum)
   for (let seed = 0; seed < partCount; seed++) {
-    const from = partCount === old.pgNum ? seed : stableMod(seed, old.pgNum)
-    const to = partCount === pgNum ? seed : stableMod(seed, pgNum)
-    const size = sizes?.get(from) ?? NO_SIZE
+    const seedBefore = partCount === old.pgNum ? seed : stableMod(seed, old.pgNum)
+    const seedAfter = partCount === pgNum ? seed : stableMod(seed, pgNum)
+    const size = sizes?.get(seedBefore) ?? NO_SIZE
     const partBefore =
-      partCount === old.pgNum ? 1 : hashFractionOf(seed, partCount) / hashFractionOf(from, old.pgNum)
+      partCount === old.pgNum ? 1 : hashFractionOf(seed, partCount) / hashFractionOf(seedBefore, old.pgNum)
     const part: PgPart = {
       seed,
-      before: placementsBefore[from] ?? NO_PLACEMENT,
-      holders: holderPlacements[from]?.acting ?? [],
-      up: placementsAfter[to]?.up ?? [],
+      before: placementsBefore[seedBefore] ?? NO_PLACEMENT,
+      holders: holderPlacements[seedBefore]?.acting ?? [],
+      up: placementsAfter[seedAfter]?.up ?? [],
       objects: size.objects * partBefore,
       bytes: (size.bytes * partBefore) / chunks,
       partBefore,
-      partAfter: partCount === pgNum ? 1 : hashFractionOf(seed, partCount) / hashFractionOf(to, pgNum),
+      partAfter: partCount === pgNum ? 1 : hashFractionOf(seed, partCount) / hashFractionOf(seedAfter, pgNum),
     }
     result.stored.pgs++
     result.stored.objects += part.objects

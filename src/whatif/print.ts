@@ -18,8 +18,8 @@ const OSDS_MAX = 5
 const NAMES_MAX = 5
 const CHECKS_MAX = 8
 
-const bytes = (count: number): string => printBytes(BigInt(Math.round(count)))
-const objects = (count: number): string => printCount(BigInt(Math.round(count)))
+const formatBytes = (count: number): string => printBytes(BigInt(Math.round(count)))
+const formatObjects = (count: number): string => printCount(BigInt(Math.round(count)))
 const percent = (ratio: number): string => `${(100 * ratio).toFixed(1)}%`
 
 const truncateLine = (text: string): string =>
@@ -30,9 +30,13 @@ const truncatedList = (names: readonly string[], separator = ', '): string =>
   (names.length > NAMES_MAX ? ` and ${names.length - NAMES_MAX} more` : '')
 
 /** Formats a table. The first `leftCount` columns are left-aligned, for names; the other columns are right-aligned, for numbers. */
-const table = (headings: readonly string[], left: number, rows: readonly (readonly string[])[]): string[] =>
+const table = (
+  headings: readonly string[],
+  leftCount: number,
+  rows: readonly (readonly string[])[],
+): string[] =>
   printTable(
-    headings.map((heading, i): Column => ({ heading, align: i < left ? 'left' : 'right' })),
+    headings.map((heading, i): Column => ({ heading, align: i < leftCount ? 'left' : 'right' })),
     rows,
   )
     .trimEnd()
@@ -52,13 +56,18 @@ const replyLines = ({ words, reply: { code, text, data } }: WhatifResult['replie
       ]),
 ]
 
-const inactiveIn = ({ worse }: PoolChange): number => worse.inactive + worse.down
+const countNewlyInactive = ({ worse }: PoolChange): number => worse.inactive + worse.down
 
 const poolLines = ({ pools }: Prediction, hasSizes: boolean): string[] => {
   const affectedPools = pools
-    .filter((pool) => pool.status !== 'kept' || pool.moved.pgs + pool.worse.degraded + inactiveIn(pool) > 0)
+    .filter(
+      (pool) => pool.status !== 'kept' || pool.moved.pgs + pool.worse.degraded + countNewlyInactive(pool) > 0,
+    )
     .sort(
-      (a, b) => inactiveIn(b) - inactiveIn(a) || b.moved.bytes - a.moved.bytes || b.moved.pgs - a.moved.pgs,
+      (a, b) =>
+        countNewlyInactive(b) - countNewlyInactive(a) ||
+        b.moved.bytes - a.moved.bytes ||
+        b.moved.pgs - a.moved.pgs,
     )
   if (affectedPools.length === 0) return ['No data moves, and no PG becomes degraded or inactive.']
   const row = (name: string, rowPools: readonly PoolChange[]): readonly string[] => [
@@ -67,12 +76,12 @@ const poolLines = ({ pools }: Prediction, hasSizes: boolean): string[] => {
     String(sumOf(rowPools, ({ moved }) => moved.pgs)),
     ...(hasSizes
       ? [
-          objects(sumOf(rowPools, ({ moved }) => moved.objects)),
-          bytes(sumOf(rowPools, ({ moved }) => moved.bytes)),
+          formatObjects(sumOf(rowPools, ({ moved }) => moved.objects)),
+          formatBytes(sumOf(rowPools, ({ moved }) => moved.bytes)),
         ]
       : []),
     String(sumOf(rowPools, ({ worse }) => worse.degraded)),
-    String(sumOf(rowPools, inactiveIn)),
+    String(sumOf(rowPools, countNewlyInactive)),
   ]
   const rest = affectedPools.length > POOLS_MAX ? affectedPools.slice(POOLS_MAX - 1) : []
   const sizes = hasSizes ? ['OBJECTS MOVED', 'BYTES MOVED'] : []
@@ -87,8 +96,8 @@ const poolLines = ({ pools }: Prediction, hasSizes: boolean): string[] => {
 
 const outcomeLines = ({ pools }: Prediction, hasSizes: boolean): string[] => {
   const alreadyMovingPgs = sumOf(pools, ({ movingAlready }) => movingAlready.pgs)
-  const size = hasSizes ? ` (${bytes(sumOf(pools, ({ movingAlready }) => movingAlready.bytes))})` : ''
-  const left = (['degraded', 'inactive', 'down'] as const)
+  const size = hasSizes ? ` (${formatBytes(sumOf(pools, ({ movingAlready }) => movingAlready.bytes))})` : ''
+  const unrecoveredCounts = (['degraded', 'inactive', 'down'] as const)
     .map((condition) => [sumOf(pools, ({ inTheEnd }) => inTheEnd[condition]), condition] as const)
     .filter(([count]) => count > 0)
   const stuck = sumOf(pools, ({ counts }) => counts.stuck)
@@ -96,9 +105,9 @@ const outcomeLines = ({ pools }: Prediction, hasSizes: boolean): string[] => {
     ...(alreadyMovingPgs === 0
       ? []
       : [`Without this change, ${alreadyMovingPgs} PGs${size} would move: they are remapped now.`]),
-    ...(left.length === 0
+    ...(unrecoveredCounts.length === 0
       ? []
-      : [`PGs that do not recover: ${left.map((pair) => pair.join(' ')).join(', ')}.`]),
+      : [`PGs that do not recover: ${unrecoveredCounts.map((pair) => pair.join(' ')).join(', ')}.`]),
     ...(stuck === 0 ? [] : [`${stuck} PGs stay remapped, because CRUSH finds too few OSDs that are up.`]),
   ]
 }
@@ -107,10 +116,12 @@ const usedFraction = (usage: Usage | undefined, when: 'before' | 'after'): numbe
   usage === undefined ? 0 : usage[when] / usage.total
 
 const osdLines = ({ osds, map }: Prediction, hasSizes: boolean): string[] => {
-  const up = osds.filter(({ isUp }) => isUp)
+  const upOsds = osds.filter(({ isUp }) => isUp)
   const fullest = (when: 'before' | 'after'): readonly OsdChange[] => {
     const pgs = when === 'before' ? 'pgsBefore' : 'pgsAfter'
-    return up.toSorted((a, b) => usedFraction(b.usage, when) - usedFraction(a.usage, when) || b[pgs] - a[pgs])
+    return upOsds.toSorted(
+      (a, b) => usedFraction(b.usage, when) - usedFraction(a.usage, when) || b[pgs] - a[pgs],
+    )
   }
   const sorted = fullest('after')
   const listedOsds = new Set([...sorted.slice(0, OSDS_MAX), ...fullest('before').slice(0, 1)])

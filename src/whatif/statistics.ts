@@ -45,7 +45,7 @@ const BYTES_BEFORE_SUM = 12 + 12 + 4 + 4 + 17 + 4 + 12 + 8
 /** The size of `last_osdmap_epoch`, `last_pg_scan` and `stamp`. */
 const BYTES_BEFORE_POOLS = 4 + 4 + 8
 /** The states `recovering`, `recovery_wait`, `recovery_toofull` and `recovery_unfound`; see map/pg-map-digest/pg-state.ts. */
-const RECOVERY = (1 << 14) | (1 << 22) | (1 << 28) | (1 << 5)
+const RECOVERY_STATES_MASK = (1 << 14) | (1 << 22) | (1 << 28) | (1 << 5)
 
 const COLLECTION_V = 2
 const SUM_V = 20
@@ -53,7 +53,7 @@ const SUM_V = 20
 const BYTES_BEFORE_OMAP = 31 * 8 + 4 * 4
 
 /** Decodes an i64 counter as a number. Negative values, caused by accounting errors, are clamped to 0. */
-const decodeAmount = (r: Reader): number => Math.max(0, r.u32() + r.i32() * 2 ** 32)
+const decodeCounter = (r: Reader): number => Math.max(0, r.u32() + r.i32() * 2 ** 32)
 
 // Decodes only the needed fields of a pg_stat_t: decoding all forty counters would take longer than mapping the PG with CRUSH.
 const decodePgSize = (r: Reader): PgSize =>
@@ -63,11 +63,11 @@ const decodePgSize = (r: Reader): PgSize =>
     r.skip(BYTES_BEFORE_SUM)
     return r.versioned(COLLECTION_V, () =>
       r.versioned(SUM_V, () => {
-        const data = decodeAmount(r)
-        const objects = decodeAmount(r)
+        const data = decodeCounter(r)
+        const objects = decodeCounter(r)
         r.skip(BYTES_BEFORE_OMAP)
-        const bytes = data + decodeAmount(r)
-        return { objects, bytes, isKnown: state !== 0, isRecovering: (state & RECOVERY) !== 0 }
+        const bytes = data + decodeCounter(r)
+        return { objects, bytes, isKnown: state !== 0, isRecovering: (state & RECOVERY_STATES_MASK) !== 0 }
       }),
     )
   })

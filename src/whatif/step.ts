@@ -19,7 +19,7 @@ import { type StepResult, type CommandJson, mapOf, withCommands, withEpoch } fro
 const SEPARATOR = 'then'
 
 /** Splits the arguments into steps at each `then`. */
-export const stepsOf = (words: readonly string[]): E.Either<string, readonly (readonly string[])[]> => {
+export const splitSteps = (words: readonly string[]): E.Either<string, readonly (readonly string[])[]> => {
   const steps: string[][] = words.length === 0 ? [] : [[]]
   for (const arg of words)
     if (arg === SEPARATOR) steps.push([])
@@ -44,7 +44,7 @@ const osdsNamed = (map: OsdMap, names: readonly string[]): E.Either<string, read
   return E.right([...osds])
 }
 
-const osdCount = ({ length }: readonly number[]): string => `${length} OSD${length === 1 ? '' : 's'}`
+const printOsdCount = ({ length }: readonly number[]): string => `${length} OSD${length === 1 ? '' : 's'}`
 
 /** Marks the OSDs up, and in where appropriate, as booting them would. */
 const markUp = (copy: Context, osds: readonly number[]): StepResult => {
@@ -65,7 +65,7 @@ const markUp = (copy: Context, osds: readonly number[]): StepResult => {
       newUpClient: new Map(osdsToMarkUp.map((osd) => [osd, NO_ADDRS])),
       newWeight: new Map(osdsToMarkIn.map((osd) => [osd, weightOf(osd)])),
     }),
-    reply: done(`marked up ${osdCount(osdsToMarkUp)}`),
+    reply: done(`marked up ${printOsdCount(osdsToMarkUp)}`),
   }
 }
 
@@ -99,17 +99,17 @@ const withHost = (copy: Context, words: readonly string[]): E.Either<string, Ste
     if (stepResult.reply.code < 0) return E.right(stepResult)
     next = stepResult.copy
   }
-  const text = `added ${type} ${name} with ${osdCount(ids)}: ${ids.join(', ')}`
+  const text = `added ${type} ${name} with ${printOsdCount(ids)}: ${ids.join(', ')}`
   return E.right({ copy: markUp(next, ids).copy, reply: done(text) })
 }
 
 /** The manager forwards these commands to the monitor, if it finds no data on the OSD. */
 const FORWARDED_COMMANDS = ['osd purge', 'osd destroy']
 
-const commandOf = (release: number, words: readonly string[]): E.Either<string, CommandJson> => {
-  const all = [...monCommands(release), ...mgrCommands(release)]
+const parseStepCommand = (release: number, words: readonly string[]): E.Either<string, CommandJson> => {
+  const allCommands = [...monCommands(release), ...mgrCommands(release)]
   const json = commandOfArgv(
-    all.map(({ signature }) => signature),
+    allCommands.map(({ signature }) => signature),
     words,
   )
   if (E.isLeft(json)) return E.left(`${json.left} (release ${releaseName(release)})`)
@@ -117,12 +117,12 @@ const commandOf = (release: number, words: readonly string[]): E.Either<string, 
   const text = String(prefix)
   if (FORWARDED_COMMANDS.includes(text))
     return E.right({ prefix: `${text}-actual`, id, yes_i_really_mean_it: true })
-  const isOfOsdmap = monCommands(release).some(
+  const isOsdmapCommand = monCommands(release).some(
     ({ service, signature }) =>
       service === 'osdmap' && (signature === text || signature.startsWith(`${text} name=`)),
   )
   const hint = text === 'config set' ? '; --set NAME=VALUE changes an option of the monitors' : ''
-  return isOfOsdmap
+  return isOsdmapCommand
     ? json
     : E.left(`only the monitors' commands on OSDs, pools, PGs and CRUSH can be rehearsed${hint}`)
 }
@@ -166,5 +166,5 @@ export const withStep = (
   return E.map((json: CommandJson): StepResult => {
     const stepResult = withCommands(copy, [json], input)
     return { copy: withTargetsReached(map, stepResult.copy), reply: stepResult.reply }
-  })(commandOf(copy.release, words))
+  })(parseStepCommand(copy.release, words))
 }

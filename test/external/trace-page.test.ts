@@ -10,7 +10,7 @@ import type { Browser, Page } from 'playwright-core'
 import { electionAdapter, electionLines } from '../../conformance/election/adapter.ts'
 import { paxosAdapter } from '../../conformance/paxos/adapter.ts'
 import { trimsOf } from '../../conformance/paxos/trims.ts'
-import { checkOf, writeReportPage } from '../../conformance/trace/verdict.ts'
+import { toCheck, writeReportPage } from '../../conformance/trace/verdict.ts'
 import { walk } from '../../conformance/trace/walk.ts'
 import { readTrace } from '../../src/cli/read-trace.ts'
 import type { TraceLine } from '../../src/trace/line.ts'
@@ -59,7 +59,7 @@ const checkedPage = async (title: string, perNode: PerNode, file: string): Promi
     perNode.map((lines) => electionLines(lines, rankOf)),
   )
   const paxos = walk(paxosAdapter(rankOf, trimsOf(perNode)), perNode)
-  const checks = [checkOf('election', election, perNode), checkOf('paxos', paxos, perNode)]
+  const checks = [toCheck('election', election, perNode), toCheck('paxos', paxos, perNode)]
   await writeReportPage({ title, names: NAMES, perNode, checks }, file)
 }
 

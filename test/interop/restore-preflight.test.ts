@@ -8,7 +8,7 @@ import { once } from 'node:events'
 import fs from 'node:fs'
 import { createServer } from 'node:net'
 import { dirname, join } from 'node:path'
-import { contentsOf } from '../../src/backup/contents.ts'
+import { readStoreContents } from '../../src/backup/contents.ts'
 import { getOrThrow } from '../../src/backup/errors.ts'
 import { readManifest, sha256Of } from '../../src/backup/make/manifest.ts'
 import { inScope } from '../../src/backup/scope.ts'
@@ -72,7 +72,7 @@ describe('monclave restore', () => {
     inScope(async ({ open }) => {
       const store = StoreView.over((await open(at('mon/a/store.db'))).disk)
       const values = new Map([...store.range(KV_PREFIX)].map(([key, value]) => [key, value.toString()]))
-      return { ...contentsOf(store), values, osdmaps: [...store.keys('osdmap', 'full_')].join() }
+      return { ...readStoreContents(store), values, osdmaps: [...store.keys('osdmap', 'full_')].join() }
     })
   /** Commits to the write-ahead log of a store. */
   const append = (store: string): Promise<void> =>

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import {
-  ACCEPTED,
+  ACCEPTED_FILE,
   hashesOf,
-  placeOf,
+  findLemma,
   PROOFS,
   readSources,
   unprovedIn,
@@ -17,7 +17,7 @@ describe('the proofs', () => {
     assert.ok(['MonLease.tla', 'MonRead.tla', 'MonPaxos.tla'].every((path) => sources.has(path)))
     assert.deepEqual(
       hashesOf(sources),
-      JSON.parse(readFileSync(ACCEPTED, 'utf8')),
+      JSON.parse(readFileSync(ACCEPTED_FILE, 'utf8')),
       'a proof or its specification has changed: run make prove, and commit spec/proof/accepted.json',
     )
   })
@@ -60,7 +60,7 @@ describe('the proofs', () => {
   it('have the bugs and lemmas that `make prove` names', () => {
     for (const { id, lemma } of Object.values(PROOFS).flatMap(({ bugs }) => bugs)) {
       assert.ok([...sources.values()].join('').includes(`Mutant("${id}")`), id)
-      assert.ok(placeOf(sources, lemma) !== undefined, lemma)
+      assert.ok(findLemma(sources, lemma) !== undefined, lemma)
       assert.notDeepEqual(withBug(sources, id), sources)
     }
   })

@@ -13,7 +13,7 @@ import { execFileSync, spawnSync } from 'node:child_process'
 import { resolve } from 'node:path'
 import { parseArgs } from 'node:util'
 import { runQuorumCommand } from '../../src/client/ceph-command.ts'
-import { freePort } from '../../src/launch/cluster-location.ts'
+import { findFreePortBase } from '../../src/launch/cluster-location.ts'
 import { sumOf } from '../../src/whatif/health.ts'
 import type { whatifResultJson } from '../../src/whatif/json.ts'
 import { Random } from '../harness/random.ts'
@@ -122,7 +122,7 @@ const release = cephReleases().find(({ version }) => version.startsWith(`${optio
 assert.ok(release !== undefined, `Ceph ${options.release} is not installed; see tools/ci/ceph-root`)
 console.log(`Ceph ${release.version}, seed ${options.seed}`)
 const random = new Random(Number(options.seed))
-const cluster = await startJudged(await freePort(1), release)
+const cluster = await startJudged(await findFreePortBase(1), release)
 for (const signal of ['SIGINT', 'SIGTERM'])
   process.on(signal, () => {
     cluster.stop()

@@ -13,7 +13,7 @@ import { placementsOf } from '../../src/map/osd-map/placement.ts'
 import { encodeObjectStatCollection, NO_OBJECTS } from '../../src/map/pg-map-digest/object-stat-sum.ts'
 import { encodeOsdStat, NO_OSD_STAT } from '../../src/map/pg-map-digest/osd-stat.ts'
 import { EMPTY_STORE_STATFS } from '../../src/map/pg-map-digest/store-statfs.ts'
-import { type CommandJson, copyOf, mapOf, withCommands } from '../../src/whatif/copy.ts'
+import { type CommandJson, createClusterCopy, mapOf, withCommands } from '../../src/whatif/copy.ts'
 import type { Dumps } from '../../src/whatif/dumps.ts'
 import { Random } from '../harness/random.ts'
 
@@ -61,7 +61,7 @@ const mapWith = (count: number): OsdMap => {
     ...{ epoch: 1, requireMinCompatClient: RELEASE.luminous, osds: Array.from({ length: count }, () => osd) },
   }
   const absent = { monmap: undefined, statistics: undefined, settings: undefined, fileSystems: undefined }
-  let copy = copyOf(
+  let copy = createClusterCopy(
     { map, ...absent },
     ['mon_max_pool_pg_num', 'mon_osd_max_initial_pgs'].map((name) => [name, String(2 ** 20)]),
     0,

@@ -7,7 +7,7 @@ import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { dirname, join, resolve } from 'node:path'
 import { runQuorumCommand } from '../../src/client/ceph-command.ts'
-import { freePort } from '../../src/launch/cluster-location.ts'
+import { findFreePortBase } from '../../src/launch/cluster-location.ts'
 import { startCluster } from '../../src/library/monclave.ts'
 import { expectDefined } from '../../src/base/assert.ts'
 import { cephReleases } from '../harness/real/ceph-release.ts'
@@ -38,7 +38,7 @@ const textOf = ({ pgid, state, up, acting, stat_sum: sum }: ReportedPg): string 
     sum.num_objects_misplaced,
   ])
 
-const real = await startJudged(await freePort(1), expectDefined(cephReleases()[0], "Ceph's programs"))
+const real = await startJudged(await findFreePortBase(1), expectDefined(cephReleases()[0], "Ceph's programs"))
 try {
   await settled(real, true)
   const dumps = join(real.quorum.directory, 'dumps')

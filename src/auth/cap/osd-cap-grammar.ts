@@ -91,7 +91,7 @@ const grant: Parser<OsdGrant> = map(
         match: scope,
         network,
       })),
-      map(seq(profile, optionalNetwork), ([scope, network]) => ({ ...scope, network })),
+      map(seq(profile, optionalNetwork), ([profileGrant, network]) => ({ ...profileGrant, network })),
     ),
     blanks,
   ),

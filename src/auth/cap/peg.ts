@@ -79,7 +79,7 @@ export const opt = <A>(parser: Parser<A>): Parser<A | undefined> =>
 
 /** Repeats `parser` as often as it matches; fails if it matches fewer than `minCount` times. */
 const many =
-  <A>(parser: Parser<A>, least = 0): Parser<readonly A[]> =>
+  <A>(parser: Parser<A>, minCount = 0): Parser<readonly A[]> =>
   (text, start) => {
     const values: A[] = []
     let at = start
@@ -87,7 +87,7 @@ const many =
       values.push(next[0])
       at = next[1]
     }
-    return values.length >= least ? [values, at] : undefined
+    return values.length >= minCount ? [values, at] : undefined
   }
 
 /** Matches `parser` one or more times, separated by `separator`; a trailing separator is not consumed. */

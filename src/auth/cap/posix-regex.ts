@@ -123,13 +123,13 @@ const BOUNDS: ReadonlyMap<string, Bounds> = new Map([
   ['?', [0, 1]],
 ])
 
-const boundsOf = ([, , , , sign = '', least, comma, most]: RegExpExecArray): Bounds | undefined => {
+const parseBounds = ([, , , , sign = '', least, comma, most]: RegExpExecArray): Bounds | undefined => {
   if (least === undefined) return BOUNDS.get(sign)
   if (comma === undefined) return [Number(least), Number(least)]
   return [Number(least), most === '' ? Infinity : Number(most)]
 }
 
-const stepOf = ([char, negation = '', items, escaped]: RegExpExecArray): Step | undefined => {
+const compileAtom = ([char, negation = '', items, escaped]: RegExpExecArray): Step | undefined => {
   if (items !== undefined) return compileBracket(negation, items)
   if (escaped !== undefined) return takeStep(escaped + escaped)
   if (char === '^') return { _tag: 'Begin' }
@@ -144,7 +144,7 @@ interface Group {
   readonly sequence: Steps[]
 }
 
-const stepsOf = ({ before, sequence }: Group): Steps => {
+const compileGroup = ({ before, sequence }: Group): Steps => {
   const last = sequence.flat()
   return before === undefined
     ? last
@@ -162,14 +162,14 @@ const compile = (expression: string): Steps | undefined => {
   let addedSteps = 0
   for (const token of expression.matchAll(TOKEN)) {
     const [char] = token
-    const bounds = boundsOf(token)
+    const bounds = parseBounds(token)
     if (char === '(') {
       outerGroups.push(group)
       group = { sequence: [] }
     } else if (char === '|') {
-      group = { before: stepsOf(group), sequence: [] }
+      group = { before: compileGroup(group), sequence: [] }
     } else if (char === ')') {
-      const inner = stepsOf(group)
+      const inner = compileGroup(group)
       const parent = outerGroups.pop()
       if (parent === undefined) return undefined
       parent.sequence.push(inner)
@@ -182,12 +182,12 @@ const compile = (expression: string): Steps | undefined => {
       if (addedSteps > STEPS_MAX) return undefined
       group.sequence.push(steps)
     } else {
-      const step = stepOf(token)
+      const step = compileAtom(token)
       if (step === undefined) return undefined
       group.sequence.push([step])
     }
     repeatable = !'(|^$'.includes(char)
   }
-  const steps = stepsOf(group)
+  const steps = compileGroup(group)
   return outerGroups.length > 0 || steps.length > STEPS_MAX ? undefined : steps
 }

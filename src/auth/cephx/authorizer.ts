@@ -66,9 +66,13 @@ export const openAuthorizer = (
 const unsealFailure = (what: string): E.Either<UnsealError, never> => E.left({ _tag: 'Unsealable', what })
 
 /** Writes the service's own proof: the nonce plus one, and in secure mode the connection secret. */
-export const writeAuthorizeReply = (w: Writer, opened: OpenedAuthorizer, connectionSecret: Buffer): void =>
-  writeSealedBlob(w, opened.info.sessionKey, USAGE.authorizeReply, (body) =>
-    encodeAuthorizeReply(body, { noncePlusOne: plusOne(opened.authorize.nonce), connectionSecret }),
+export const writeAuthorizeReply = (
+  w: Writer,
+  authorizer: OpenedAuthorizer,
+  connectionSecret: Buffer,
+): void =>
+  writeSealedBlob(w, authorizer.info.sessionKey, USAGE.authorizeReply, (body) =>
+    encodeAuthorizeReply(body, { noncePlusOne: plusOne(authorizer.authorize.nonce), connectionSecret }),
   )
 
 /** Encodes an authorizer for `ticket`. `serverChallenge` is undefined in the first round, before the server has sent a challenge. */

@@ -141,14 +141,14 @@ const verifyProof = (
       AUTH_ERRNO.EACCES,
       `keys of type ${cryptoTypeName(auth.key.type)} are not allowed`,
     )
-  const proved = allowedKeys.find(({ key }) =>
+  const provenEntity = allowedKeys.find(({ key }) =>
     recordedResult(entropy, 'proof', () =>
       sameProof(request.key, calcClientServerChallenge(key, serverChallenge, request.clientChallenge)),
     ),
   )
-  return proved === undefined
+  return provenEntity === undefined
     ? refuse('WrongKey', AUTH_ERRNO.EACCES, 'wrong key, or proof for a different challenge')
-    : E.right(proved)
+    : E.right(provenEntity)
 }
 
 interface GlobalIdReclaim {

@@ -44,23 +44,23 @@ export const backUp = async (setup: Setup, request: BackupRequest, now: number):
   const failedWith =
     (known: BackupOutcome) =>
     (why: string): BackupOutcome => ({ ...known, failure: `${directory}: ${why}` })
-  const before = await tryDiskIo(async () => {
+  const existingBackups = await tryDiskIo(async () => {
     if (make !== undefined) await makeDirectory(directory, DIRECTORY_MODE)
     return listOwnBackups(setup, directory)
   })()
-  if (E.isLeft(before)) return failedWith(EMPTY_OUTCOME)(before.left)
-  const newest = before.right.find(({ madeMs }) => madeMs <= now)
+  if (E.isLeft(existingBackups)) return failedWith(EMPTY_OUTCOME)(existingBackups.left)
+  const newest = existingBackups.right.find(({ madeMs }) => madeMs <= now)
   const newestMs = newest?.madeMs
   const hasOtherRanks = (newest?.manifest.ranks ?? '') !== ranks
   let outcome: BackupOutcome = { ...EMPTY_OUTCOME, newestMs }
   if (make !== undefined && (newestMs === undefined || newestMs <= make.unlessSinceMs || hasOtherRanks)) {
-    const made = await makeBackup(setup, request, now)()
-    if (E.isLeft(made)) return failedWith(outcome)(made.left)
-    outcome = { ...outcome, made: made.right, newestMs: now }
+    const newBackup = await makeBackup(setup, request, now)()
+    if (E.isLeft(newBackup)) return failedWith(outcome)(newBackup.left)
+    outcome = { ...outcome, made: newBackup.right, newestMs: now }
   }
   if (keep === undefined) return outcome
-  const cleaned = await tryDiskIo(() => removeOldBackups(setup, directory, keep))()
-  return E.isLeft(cleaned) ? failedWith(outcome)(cleaned.left) : { ...outcome, ...cleaned.right }
+  const pruneResult = await tryDiskIo(() => removeOldBackups(setup, directory, keep))()
+  return E.isLeft(pruneResult) ? failedWith(outcome)(pruneResult.left) : { ...outcome, ...pruneResult.right }
 }
 
 /** Lists this monitor's backups. Filters by fsid, because a monitor of another cluster may use the same name and directory. */
@@ -82,18 +82,18 @@ const makeBackup = (
 ): TE.TaskEither<string, CreatedBackup> => {
   const monitor = setup.options.identity.id
   const path = join(directory, backupName(monitor, now))
-  const unfinished = `${path}${UNFINISHED_SUFFIX}`
+  const stagingPath = `${path}${UNFINISHED_SUFFIX}`
   return pipe(
     tryDiskIo(() => removeUnfinished(monitor, directory)),
     TE.flatMap(() => tryDiskIo(() => fs.statfs(directory))),
     TE.flatMapEither(checkFreeSpace(availMin)),
-    TE.flatMap(() => tryDiskIo(() => fs.mkdir(unfinished, { mode: DIRECTORY_MODE }))),
-    TE.flatMap(() => TE.mapLeft(describeStoreError)(setup.kv.checkpoint(join(unfinished, 'store.db')))),
-    TE.flatMap(() => checkOpens(join(unfinished, 'store.db'))),
-    TE.flatMap(() => tryDiskIo(() => finalizeBackup(setup, unfinished, path, now, ranks))),
+    TE.flatMap(() => tryDiskIo(() => fs.mkdir(stagingPath, { mode: DIRECTORY_MODE }))),
+    TE.flatMap(() => TE.mapLeft(describeStoreError)(setup.kv.checkpoint(join(stagingPath, 'store.db')))),
+    TE.flatMap(() => checkOpens(join(stagingPath, 'store.db'))),
+    TE.flatMap(() => tryDiskIo(() => finalizeBackup(setup, stagingPath, path, now, ranks))),
     TE.orElse((why) =>
       pipe(
-        tryDiskIo(() => fs.rm(unfinished, { recursive: true, force: true })),
+        tryDiskIo(() => fs.rm(stagingPath, { recursive: true, force: true })),
         TE.flatMap(() => TE.left(why)),
       ),
     ),
@@ -133,17 +133,17 @@ const checkFreeSpace =
 /** Adds the other files of the data directory and the manifest, and renames the backup to its final name. */
 const finalizeBackup = async (
   setup: Setup,
-  unfinished: string,
+  stagingPath: string,
   path: string,
   now: number,
   ranks: string,
 ): Promise<CreatedBackup> => {
-  await copyFiles(setup, unfinished)
+  await copyFiles(setup, stagingPath)
   const files: Manifest['files'] = {}
   const sha256: Manifest['sha256'] = {}
-  for (const name of await filesIn(unfinished)) {
-    files[name] = (await fs.stat(join(unfinished, name))).size
-    if (!name.endsWith('.sst')) sha256[name] = await sha256Of(join(unfinished, name))
+  for (const name of await filesIn(stagingPath)) {
+    files[name] = (await fs.stat(join(stagingPath, name))).size
+    if (!name.endsWith('.sst')) sha256[name] = await sha256Of(join(stagingPath, name))
   }
   const [newest] = await listOwnBackups(setup, dirname(path))
   const manifest: Manifest = {
@@ -155,10 +155,10 @@ const finalizeBackup = async (
     files,
     sha256,
   }
-  await writePrivateFile(join(unfinished, MANIFEST), `${JSON.stringify(manifest, undefined, 2)}\n`)
+  await writePrivateFile(join(stagingPath, MANIFEST), `${JSON.stringify(manifest, undefined, 2)}\n`)
   // Sync every file: RocksDB before 9.4 may hard-link an unsynced write-ahead log (github.com/facebook/rocksdb/pull/12731).
-  await syncTree(unfinished)
-  await fs.rename(unfinished, path)
+  await syncTree(stagingPath)
+  await fs.rename(stagingPath, path)
   await fsyncPath(dirname(path))
   return { path, bytes: Object.values(files).reduce((sum, bytes) => sum + bytes, 0) }
 }

@@ -23,11 +23,11 @@ export const backupName = (monitor: string, ms: number): string =>
 export const backupsOf = (monitor: string, names: readonly string[]): readonly Backup[] =>
   names
     .filter((name) => name.startsWith(`${monitor}-`))
-    .map((name) => ({ name, madeMs: timeOf(name.slice(monitor.length + 1)) }))
+    .map((name) => ({ name, madeMs: parseBackupTime(name.slice(monitor.length + 1)) }))
     .filter(({ madeMs }) => !Number.isNaN(madeMs))
     .sort((a, b) => b.madeMs - a.madeMs)
 
-const timeOf = (text: string): number =>
+const parseBackupTime = (text: string): number =>
   TIME_PATTERN.test(text) ? Date.parse(text.replace(TIME_PATTERN, '$1T$2:$3:$4')) : NaN
 
 /**
@@ -39,20 +39,22 @@ export const backupsToKeep = (
   { last, hourly, daily }: RetentionRules,
 ): readonly Backup[] => {
   const newest = backups.slice(0, Math.max(last, 1))
-  const hours = newestOfEach(backups.slice(newest.length), HOUR_MS, hourly)
-  const oldest = hours.at(-1)
-  const days = newestOfEach(
+  const hourlyBackups = newestOfEach(backups.slice(newest.length), HOUR_MS, hourly)
+  const oldest = hourlyBackups.at(-1)
+  const dailyBackups = newestOfEach(
     backups.slice(oldest === undefined ? newest.length : backups.indexOf(oldest) + 1),
     DAY_MS,
     daily,
   )
-  return [...newest, ...hours, ...days]
+  return [...newest, ...hourlyBackups, ...dailyBackups]
 }
 
 const newestOfEach = (backups: readonly Backup[], spanMs: number, count: number): readonly Backup[] =>
   backups
     .filter(({ madeMs }, i) => {
-      const before = backups[i - 1]
-      return before === undefined || Math.floor(before.madeMs / spanMs) !== Math.floor(madeMs / spanMs)
+      const newerBackup = backups[i - 1]
+      return (
+        newerBackup === undefined || Math.floor(newerBackup.madeMs / spanMs) !== Math.floor(madeMs / spanMs)
+      )
     })
     .slice(0, count)

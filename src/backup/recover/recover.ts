@@ -15,7 +15,7 @@ import type { MonInfo, MonMap } from '../../map/mon-map/mon-map.ts'
 import { encodeMessage } from '../../message/message.ts'
 import { PROBE_OP } from '../../message/mon-probe.ts'
 import { readQuorumLoss } from '../../monitor/quorum/lost-majority.ts'
-import { probeOf } from '../../monitor/quorum/probe.ts'
+import { newProbe } from '../../monitor/quorum/probe.ts'
 import { openKv } from '../../node/open-kv.ts'
 import { now } from '../../node/os/clock.ts'
 import { loadPaxos, PAXOS_PREFIX } from '../../paxos/state.ts'
@@ -33,7 +33,7 @@ import {
   examineCluster,
   type CommonOptions,
   type CommandContext,
-  commandContextOf,
+  createCommandContext,
 } from '../preflight.ts'
 import { renewStore } from '../renew.ts'
 import { inScope } from '../scope.ts'
@@ -48,7 +48,7 @@ export type RecoverOptions = CommonOptions & Consent
 /** Runs `monclave recover`, and returns the final message for the user. */
 export const recover = (request: RecoverOptions, say: PrintLine): Promise<string> =>
   inScope(async (scope) => {
-    const context = commandContextOf(request, scope, say)
+    const context = createCommandContext(request, scope, say)
     const directory = context.options.string('mon_data')
     const kv = getOrThrow(await openKv(join(directory, STORE), { create: false })(), (error) =>
       error._tag === 'StoreLocked'
@@ -79,9 +79,9 @@ export const acceptedOps = (store: StoreView): readonly Op[] => {
 const recoverStore = async (kv: Kv, context: CommandContext, request: RecoverOptions): Promise<string> => {
   const { options, say } = context
   const { id: name } = request
-  const stored = StoreView.over(kv.disk)
-  const accepted = acceptedOps(stored)
-  const store = stored.apply(transactionOf(accepted))
+  const diskStore = StoreView.over(kv.disk)
+  const uncommittedOps = acceptedOps(diskStore)
+  const store = diskStore.apply(transactionOf(uncommittedOps))
   const origin = { name: `mon.${name}`, store, contents: readVerifiedContents(store, `mon.${name}`) }
   const { monmap, keys, osdmap } = origin.contents
   const keyring = getOrThrow(readMonKeyring(options))
@@ -104,26 +104,26 @@ const recoverStore = async (kv: Kv, context: CommandContext, request: RecoverOpt
     name,
     version,
     osdmapEpoch: osdmap.epoch,
-    left: readQuorumLoss(stored),
+    left: readQuorumLoss(diskStore),
     others,
     osdsEpoch: findings.osdsEpoch,
   }
   say(printRows([...factRows(facts), ...findings.rows]))
   const refusal = recoveryRefusal(facts, request)
   if (refusal !== undefined) throw new Error(refusal)
-  const names = [name, ...others.flatMap((one) => (one.is === 'alive' ? [one.name] : []))]
-  const stretch = stretchRows(monmap, findings.history.newest, names)
+  const survivorNames = [name, ...others.flatMap((peer) => (peer.is === 'alive' ? [peer.name] : []))]
+  const stretch = stretchRows(monmap, findings.history.newest, survivorNames)
   if (stretch.length > 0) say(printRows(stretch))
-  const copy = preservedPath(join(options.string('mon_data'), STORE))
+  const checkpointPath = preservedPath(join(options.string('mon_data'), STORE))
   say(
-    `The monmap will have only mon.${names.join(', mon.')}. Never start the removed monitors again with their old data directories.\nThe current store is kept as ${copy}.`,
+    `The monmap will have only mon.${survivorNames.join(', mon.')}. Never start the removed monitors again with their old data directories.\nThe current store is kept as ${checkpointPath}.`,
   )
   if (!request.yes) return DRY_RUN_TEXT
-  getOrThrow(await kv.checkpoint(copy)(), describeStoreError)
-  await syncTree(copy)
-  await fsyncPath(dirname(copy))
+  getOrThrow(await kv.checkpoint(checkpointPath)(), describeStoreError)
+  await syncTree(checkpointPath)
+  await fsyncPath(dirname(checkpointPath))
   // If the OSDs' history replaces the store's osdmaps, the osdmap in the accepted value must not overwrite an epoch of that history.
-  const first = accepted.filter(
+  const leadingOps = uncommittedOps.filter(
     ({ prefix }) => prefix !== 'osdmap' || findings.history.lastKeptEpoch !== undefined,
   )
   await renewStore(
@@ -131,13 +131,13 @@ const recoverStore = async (kv: Kv, context: CommandContext, request: RecoverOpt
     store,
     {
       ...findings,
-      names,
+      names: survivorNames,
       lostOutsideMonmap: unknownMonitors,
       otherStores: [],
       isOfVault: false,
       nowMs: now(),
     },
-    first,
+    leadingOps,
     say,
   )
   return `mon.${name} is recovered: start it, then add monitors with empty directories, as described in docs/operating.md`
@@ -150,7 +150,7 @@ const probePeer = async (
   monmap: MonMap,
 ): Promise<PeerStatus> => {
   const link = new PeerLink(caller, { type: ENTITY_TYPE.mon, addrs })
-  const probe = encodeMessage(probeOf(monmap.fsid, ownName, monmap.minMonRelease), { tid: 0n })
+  const probe = encodeMessage(newProbe(monmap.fsid, ownName, monmap.minMonRelease), { tid: 0n })
   const reply = await link.ask(probe, REPLY_MS_MAX, (m) =>
     m._tag === 'MMonProbe' && m.op === PROBE_OP.REPLY ? m : undefined,
   )

@@ -57,9 +57,10 @@ const writeLossWarning = ({ name, left, osdsEpoch, osdmapEpoch }: RecoveryFacts)
 /** Returns the reason to refuse the recovery; undefined when the monitor may continue. */
 export const recoveryRefusal = (facts: RecoveryFacts, { lost, acceptLoss }: Consent): string | undefined => {
   const { name, others, version } = facts
-  const peersThatAre = (is: PeerStatus['is']): readonly PeerStatus[] => others.filter((one) => one.is === is)
-  const unknown = lost.find((given) => !others.some((one) => one.name === given))
-  if (unknown !== undefined) return `--lost ${unknown}: the other monitors are ${namesOf(others)}`
+  const peersThatAre = (is: PeerStatus['is']): readonly PeerStatus[] =>
+    others.filter((peer) => peer.is === is)
+  const unknownName = lost.find((given) => !others.some((peer) => peer.name === given))
+  if (unknownName !== undefined) return `--lost ${unknownName}: the other monitors are ${namesOf(others)}`
   if (peersThatAre('in a quorum').length > 0)
     return `${namesOf(peersThatAre('in a quorum'))}: in a quorum. Start mon.${name}, and it will join that quorum.`
   if (peersThatAre('listening').length > 0)
@@ -67,24 +68,24 @@ export const recoveryRefusal = (facts: RecoveryFacts, { lost, acceptLoss }: Cons
   const alive = peersThatAre('alive')
   if (alive.length + 1 >= minQuorum(others.length + 1))
     return `a majority is left: start mon.${name}, and a quorum will form`
-  const aliveButListed = alive.filter((one) => lost.includes(one.name))
+  const aliveButListed = alive.filter((peer) => lost.includes(peer.name))
   if (aliveButListed.length > 0)
     return `${namesOf(aliveButListed)}: listed as lost, but replies. Stop such a monitor, or leave it out of --lost.`
-  const newer = alive.find((one) => one.is === 'alive' && one.version > version)
-  if (newer !== undefined)
-    return `mon.${newer.name} has newer data: start mon.${name} again, and recover with mon.${newer.name}`
-  const silentUnlisted = peersThatAre('silent').filter((one) => !lost.includes(one.name))
+  const newerPeer = alive.find((peer) => peer.is === 'alive' && peer.version > version)
+  if (newerPeer !== undefined)
+    return `mon.${newerPeer.name} has newer data: start mon.${name} again, and recover with mon.${newerPeer.name}`
+  const silentUnlisted = peersThatAre('silent').filter((peer) => !lost.includes(peer.name))
   if (silentUnlisted.length > 0)
     return (
       `${namesOf(silentUnlisted)}: no reply, so perhaps only unreachable from here, and two quorums would destroy the cluster. ` +
-      `Make sure that these monitors are permanently lost, then add --lost ${silentUnlisted.map((one) => shellQuote(one.name)).join(' ')}`
+      `Make sure that these monitors are permanently lost, then add --lost ${silentUnlisted.map((peer) => shellQuote(peer.name)).join(' ')}`
     )
   // More monitors are unreachable than are needed to lose the quorum, so one of them may be a survivor that was only stopped.
-  const stoppedUnlisted = peersThatAre('not running').filter((one) => !lost.includes(one.name))
+  const stoppedUnlisted = peersThatAre('not running').filter((peer) => !lost.includes(peer.name))
   if (stoppedUnlisted.length > 0 && alive.length + 2 < minQuorum(others.length + 1))
     return (
       `${namesOf(stoppedUnlisted)}: not running, but perhaps not lost, and two recoveries would create two quorums. ` +
-      `Start every other survivor, or make sure that these monitors are permanently lost and add --lost ${stoppedUnlisted.map((one) => shellQuote(one.name)).join(' ')}`
+      `Start every other survivor, or make sure that these monitors are permanently lost and add --lost ${stoppedUnlisted.map((peer) => shellQuote(peer.name)).join(' ')}`
     )
   const lossWarning = writeLossWarning(facts)
   return lossWarning === undefined || acceptLoss

@@ -18,7 +18,7 @@ export const isEngineBackup = (directory: string): boolean =>
   ['meta', 'private'].every((name) => existsSync(join(directory, name)))
 
 /** Extracts the newest backup in `backupDirectory` to the directory `path`, and returns that path. Fails with a message for the user. */
-export const extractBackup = (from: string, path: string): TE.TaskEither<string, string> =>
+export const extractBackup = (backupDirectory: string, path: string): TE.TaskEither<string, string> =>
   pipe(
     TE.fromEither(
       trySystemCall(() => {
@@ -29,19 +29,19 @@ export const extractBackup = (from: string, path: string): TE.TaskEither<string,
     TE.flatMap(() =>
       pipe(
         rocksdbLibrary,
-        TE.flatMap((library) => extractNewestBackup(library, from, join(path, STORE))),
+        TE.flatMap((library) => extractNewestBackup(library, backupDirectory, join(path, STORE))),
         TE.mapLeft(({ message }) => message),
       ),
     ),
     TE.flatMapEither(({ id, madeMs }) => {
       // The engine skips a backup whose metadata it cannot load, so a metadata file with a higher id means a damaged backup.
       // Source: rocksdb utilities/backup/backup_engine.cc Initialize.
-      const damaged = readdirSync(join(from, 'meta')).find((name) => Number(name) > id)
-      if (damaged !== undefined)
+      const damagedId = readdirSync(join(backupDirectory, 'meta')).find((name) => Number(name) > id)
+      if (damagedId !== undefined)
         return E.left(
-          `backup ${damaged} is damaged: to restore the previous backup, move meta/${damaged} away`,
+          `backup ${damagedId} is damaged: to restore the previous backup, move meta/${damagedId} away`,
         )
-      const keyring = join(from, `keyring.${id}`)
+      const keyring = join(backupDirectory, `keyring.${id}`)
       // Ceph reports a backup as successful even without the keyring, so the file may be missing.
       if (!existsSync(keyring)) return E.left(`${keyring} is missing: put the monitors' keyring there`)
       const manifest: Manifest = { monitor: '', fsid: '', made: new Date(madeMs).toISOString(), files: {} }
@@ -52,5 +52,5 @@ export const extractBackup = (from: string, path: string): TE.TaskEither<string,
         return path
       })
     }),
-    TE.mapLeft((why) => `${from}: ${why}`),
+    TE.mapLeft((why) => `${backupDirectory}: ${why}`),
   )

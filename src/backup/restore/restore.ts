@@ -24,7 +24,7 @@ import { KV_PREFIX } from '../../service/kv/state.ts'
 import { UNCONFIRMED_KEY } from '../../service/osdmap/restored.ts'
 import { StoreView } from '../../store/view.ts'
 import { reachableMonitors } from '../alive.ts'
-import { contentsOf, contentsText } from '../contents.ts'
+import { readStoreContents, contentsText } from '../contents.ts'
 import { rethrowWithPrefix, messageOf, getOrThrow, type PrintLine } from '../errors.ts'
 import {
   preservedPath,
@@ -41,7 +41,7 @@ import {
   type CommonOptions,
   type OriginStore,
   type CommandContext,
-  commandContextOf,
+  createCommandContext,
 } from '../preflight.ts'
 import { renewStore, type RenewalOptions } from '../renew.ts'
 import { inScope } from '../scope.ts'
@@ -62,19 +62,19 @@ const PARENT_MODE = 0o755
 
 /** Runs `monclave restore`, and returns the final message for the user. `location` is a backup, a directory of backups, or a vault. */
 export const restore = (
-  given: string | undefined,
+  location: string | undefined,
   request: RestoreOptions,
   say: PrintLine,
 ): Promise<string> =>
   inScope(async (scope) => {
-    const context = commandContextOf(request, scope, say)
+    const context = createCommandContext(request, scope, say)
     const target = resolveLinks(context.options.string('mon_data'))
     let workspacePromise: Promise<string> | undefined
     const workspace = (): Promise<string> => (workspacePromise ??= makeWorkspace(context, target))
-    const source = await sourceOf(
+    const source = await openSource(
       context,
       request,
-      given ?? context.options.string('mon_backup_path'),
+      location ?? context.options.string('mon_backup_path'),
       workspace,
     )
     const { monmap } = source.contents
@@ -83,9 +83,9 @@ export const restore = (
     await checkTarget(context, target, monmap, existingStore)
     const otherStores = [...source.later, ...(existingStore === undefined ? [] : [existingStore.store])]
     const findings = await examineCluster(context, source, otherStores)
-    const newerStoreWarning = existingStore && newerText(existingStore, source)
+    const newerStoreWarning = existingStore && describeNewerStore(existingStore, source)
     const preservedDirectory = existsSync(target) ? preservedPath(target) : undefined
-    const owner = ownerOf(target, source)
+    const owner = guessOwner(target, source)
     const age = `${printTime(source.madeMs)}, ${Math.round((now() - source.madeMs) / MINUTE_MS)} minutes ago`
     say(
       printRows([
@@ -147,19 +147,19 @@ const makeWorkspace = async ({ scope }: CommandContext, target: string): Promise
   return scope.temporary(path)
 }
 
-const sourceOf = async (
+const openSource = async (
   context: CommandContext,
   { key, timeline }: RestoreOptions,
-  from: string,
+  location: string,
   workspace: () => Promise<string>,
 ): Promise<Source> => {
   if (key !== undefined)
-    return openVaultSource(context, { where: from, key, timeline, fsid: context.options.string('fsid') })
+    return openVaultSource(context, { where: location, key, timeline, fsid: context.options.string('fsid') })
   if (timeline !== undefined)
     throw new Error('--timeline is for a vault, with --key: choose a backup by its directory')
-  if (!isEngineBackup(from)) return openDirectorySource(context, await findBackup(context, from))
-  const extracted = getOrThrow(await extractBackup(from, join(await workspace(), 'extracted'))())
-  return { ...(await openDirectorySource(context, extracted)), name: from, owner: statSync(from) }
+  if (!isEngineBackup(location)) return openDirectorySource(context, await findBackup(context, location))
+  const extracted = getOrThrow(await extractBackup(location, join(await workspace(), 'extracted'))())
+  return { ...(await openDirectorySource(context, extracted)), name: location, owner: statSync(location) }
 }
 
 /** Opens the existing store in the target directory; returns undefined if the store is missing or unreadable. */
@@ -170,7 +170,7 @@ const readExistingStore = async (
   if (!existsSync(join(target, STORE))) return undefined
   try {
     const store = StoreView.over((await scope.open(join(target, STORE))).disk)
-    return { name: target, store, contents: contentsOf(store) }
+    return { name: target, store, contents: readStoreContents(store) }
   } catch (error) {
     say(`the existing store cannot be read: ${messageOf(error)}`)
     return undefined
@@ -206,13 +206,13 @@ const checkTarget = async (
 const isUnconfirmed = (existingStore: OriginStore | undefined): boolean =>
   existingStore?.store.has(KV_PREFIX, UNCONFIRMED_KEY) === true
 
-const newerText = (existingStore: OriginStore, { store }: Source): string | undefined => {
-  const ahead =
+const describeNewerStore = (existingStore: OriginStore, { store }: Source): string | undefined => {
+  const commitsAhead =
     existingStore.store.u64(PAXOS_PREFIX, 'last_committed') - store.u64(PAXOS_PREFIX, 'last_committed')
-  if (ahead <= 0n) return undefined
+  if (commitsAhead <= 0n) return undefined
   const how =
     lineageOf(existingStore.store).join() === lineageOf(store).join()
-      ? `${ahead} commits newer than the backup`
+      ? `${commitsAhead} commits newer than the backup`
       : 'of a newer timeline than the backup'
   return `the store in ${existingStore.name} is ${how}. To keep its changes, start the monitor with that store, or use \`monclave recover\``
 }
@@ -226,7 +226,7 @@ const monitorsText = (monitor: string, monmap: MonMap): string => {
 }
 
 /** Guesses which user runs the monitor. Prefers any user to root, who may own a directory merely by having created or downloaded it. */
-const ownerOf = (target: string, source: Source): Owner => {
+const guessOwner = (target: string, source: Source): Owner => {
   const processOwner = { uid: process.getuid?.() ?? 0, gid: process.getgid?.() ?? 0 }
   let parent = dirname(target)
   while (!existsSync(parent)) parent = dirname(parent)

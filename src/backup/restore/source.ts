@@ -14,7 +14,7 @@ import { UUID_ZERO } from '../../codec/type/uuid.ts'
 import { describeStoreError } from '../../store/kv.ts'
 import { type Op, put, transactionOf } from '../../store/transaction.ts'
 import { StoreView } from '../../store/view.ts'
-import { readVerifiedContents, contentsOf } from '../contents.ts'
+import { readVerifiedContents, readStoreContents } from '../contents.ts'
 import { messageOf, getOrThrow } from '../errors.ts'
 import { DIRECTORY_MODE, FILE_MODE, type Owner } from '../files.ts'
 import { backupsIn, MANIFEST, type Manifest, readManifest, sha256Of } from '../make/manifest.ts'
@@ -35,30 +35,30 @@ export interface Source extends OriginStore {
 /** Returns `location` if it is a data directory, otherwise this monitor's newest backup under `location`. */
 export const findBackup = async (
   { request: { id }, options }: CommandContext,
-  from: string,
+  location: string,
 ): Promise<string> => {
-  if (existsSync(join(from, STORE))) return from
-  const names = from.includes('://') ? undefined : await fs.readdir(from)
+  if (existsSync(join(location, STORE))) return location
+  const names = location.includes('://') ? undefined : await fs.readdir(location)
   if (names === undefined || names.some((name) => name.endsWith('.age')))
-    throw new Error(`${from} is a vault: specify its private key with --key FILE`)
+    throw new Error(`${location} is a vault: specify its private key with --key FILE`)
   const fsid = options.string('fsid')
-  const { described, unreadable } = await backupsIn(from, id)
+  const { described, unreadable } = await backupsIn(location, id)
   const clusterBackups = described.filter(({ manifest }) => fsid === UUID_ZERO || manifest.fsid === fsid)
   const clusters = [...new Set(clusterBackups.map(({ manifest }) => manifest.fsid))]
   if (clusters.length > 1)
     throw new Error(
-      `${from} contains backups of several clusters (${clusters.join(', ')}): set fsid in ceph.conf to choose one`,
+      `${location} contains backups of several clusters (${clusters.join(', ')}): set fsid in ceph.conf to choose one`,
     )
   const [newest] = clusterBackups
   const damaged = unreadable.find(({ madeMs }) => madeMs > (newest?.madeMs ?? 0))
   if (damaged !== undefined)
     throw new Error(
-      `${damaged.why}${newest === undefined ? '' : `. To restore the previous backup, specify ${join(from, newest.name)}`}`,
+      `${damaged.why}${newest === undefined ? '' : `. To restore the previous backup, specify ${join(location, newest.name)}`}`,
     )
-  if (newest !== undefined) return join(from, newest.name)
+  if (newest !== undefined) return join(location, newest.name)
   const cluster = fsid === UUID_ZERO ? '' : ` of cluster ${fsid}`
   throw new Error(
-    `${from} has no backup of mon.${id}${cluster}; it contains: ${names.sort().join(' ') || 'nothing'}`,
+    `${location} has no backup of mon.${id}${cluster}; it contains: ${names.sort().join(' ') || 'nothing'}`,
   )
 }
 
@@ -96,8 +96,8 @@ const openStore = ({ scope, request, say }: CommandContext, store: string, isStr
   })
 
 /** Opens and verifies a backup, or a copy of a data directory. */
-export const openDirectorySource = async (context: CommandContext, given: string): Promise<Source> => {
-  const path = await fs.realpath(given)
+export const openDirectorySource = async (context: CommandContext, givenPath: string): Promise<Source> => {
+  const path = await fs.realpath(givenPath)
   const manifest = existsSync(join(path, MANIFEST)) ? getOrThrow(await readManifest(path)) : undefined
   if (manifest !== undefined) await checkFiles(path, manifest)
   checkKeyring(context, path)
@@ -155,7 +155,7 @@ export const openVaultSource = async (
     name: readOptions.where,
     store,
     osdmaps,
-    contents: contentsOf(store),
+    contents: readStoreContents(store),
     madeMs: mark.atMs,
     owner: undefined,
     later,

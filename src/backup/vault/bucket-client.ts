@@ -5,7 +5,7 @@ import { HttpsProxyAgent } from 'https-proxy-agent'
 import { createHash } from 'node:crypto'
 import { createSecureContext } from 'node:tls'
 import { proxyFor } from '../../node/proxy.ts'
-import { type BucketSettings, credentialsOf } from './bucket-settings.ts'
+import { type BucketSettings, loadCredentials } from './bucket-settings.ts'
 
 export interface RequestLimits {
   /** Limits the time until the reply begins, which includes sending the request's body, and each pause within the reply. */
@@ -13,7 +13,7 @@ export interface RequestLimits {
   readonly attempts: number
 }
 
-const agentsOf = ({ endpoint, region, authorities }: BucketSettings, env: NodeJS.ProcessEnv) => {
+const createAgents = ({ endpoint, region, authorities }: BucketSettings, env: NodeJS.ProcessEnv) => {
   const proxy = proxyFor(new URL(endpoint ?? `https://s3.${region}.amazonaws.com`), env)
   if (typeof proxy === 'string') throw new Error(proxy)
   const tls =
@@ -48,16 +48,16 @@ const redirectRegionOf = (error: unknown): string | undefined => {
 }
 
 /** Returns a function that creates clients for one bucket. */
-export const clientFactoryOf = (settings: BucketSettings, env: NodeJS.ProcessEnv) => {
+export const createClientFactory = (settings: BucketSettings, env: NodeJS.ProcessEnv) => {
   const { endpoint, forcePathStyle } = settings
-  const agents = agentsOf(settings, env)
+  const agents = createAgents(settings, env)
   let { region } = settings
   // Suppress the SDK's warning about the Node.js version: it concerns future SDK releases, and the SDK is bundled.
   process.env['AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED'] = 'true'
   return ({ timeoutMs, attempts }: RequestLimits): S3Client => {
     const client = new S3Client({
       // If any of the next three options is omitted, the client may query a cloud's metadata service.
-      credentials: () => credentialsOf(env),
+      credentials: () => loadCredentials(env),
       region: () => Promise.resolve(region),
       defaultsMode: 'standard',
       ...(endpoint === undefined ? { ignoreConfiguredEndpointUrls: true } : { endpoint }),

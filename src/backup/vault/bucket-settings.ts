@@ -57,7 +57,7 @@ type Profile = Awaited<ReturnType<typeof readProfile>>
  * Reads the credentials. They are marked as already expired, so that the SDK reloads them for each request: another program may renew the
  * session token.
  */
-export const credentialsOf = async (env: Environment) => {
+export const loadCredentials = async (env: Environment) => {
   const profile = valueOf(env, 'AWS_ACCESS_KEY_ID') === undefined ? await readProfile(env) : undefined
   const values =
     profile === undefined
@@ -125,25 +125,28 @@ const readBundle = async ({ source, value }: Setting): Promise<string> => {
  * Returns the CA certificates to trust, or undefined for the default. An explicit list replaces the default, so the result also includes
  * Node.js's root certificates and NODE_EXTRA_CA_CERTS.
  */
-const authoritiesOf = async (env: Environment, profile: Profile): Promise<readonly string[] | undefined> => {
+const loadCaCertificates = async (
+  env: Environment,
+  profile: Profile,
+): Promise<readonly string[] | undefined> => {
   const bundle = findVariable(env, 'AWS_CA_BUNDLE') ?? profile.setting('ca_bundle')
   if (bundle === undefined && valueOf(env, 'SSL_CERT_FILE') === undefined) return undefined
   // These variables are also set for other programs, so a missing file is not an error.
-  const shared = ['SSL_CERT_FILE', 'NODE_EXTRA_CA_CERTS']
+  const systemBundles = ['SSL_CERT_FILE', 'NODE_EXTRA_CA_CERTS']
     .flatMap((name) => valueOf(env, name) ?? [])
     .map((file) => readFile(file, 'utf8').catch(() => ''))
-  const texts = await Promise.all([...shared, ...(bundle === undefined ? [] : [readBundle(bundle)])])
+  const texts = await Promise.all([...systemBundles, ...(bundle === undefined ? [] : [readBundle(bundle)])])
   return [...rootCertificates, ...texts.filter((text) => text !== '')]
 }
 
-export const bucketSettings = async (where: string, env: Environment): Promise<BucketSettings> => {
-  const url = URL.canParse(where) ? new URL(where) : undefined
+export const bucketSettings = async (location: string, env: Environment): Promise<BucketSettings> => {
+  const url = URL.canParse(location) ? new URL(location) : undefined
   const isS3 = url?.protocol === 's3:'
   const path = `${isS3 ? url.host : ''}${url?.pathname ?? ''}`
   const [bucket, ...parts] = path.split('/').filter((part) => part !== '')
   if (url === undefined || bucket === undefined || !/^[\w./-]+$/.test(path))
     throw new Error(
-      `${where} is not s3://BUCKET/PATH or https://HOST/BUCKET/PATH, with only letters, digits and . _ - in the path`,
+      `${location} is not s3://BUCKET/PATH or https://HOST/BUCKET/PATH, with only letters, digits and . _ - in the path`,
     )
   const profile = await readProfile(env)
   const endpoint = isS3 ? endpointOf(env, profile) : url.origin
@@ -155,6 +158,6 @@ export const bucketSettings = async (where: string, env: Environment): Promise<B
       (findVariable(env, 'AWS_REGION', 'AWS_DEFAULT_REGION') ?? profile.setting('region'))?.value ??
       'us-east-1',
     forcePathStyle: isPathStyle(env, profile, endpoint),
-    authorities: endpoint?.startsWith('http:') === true ? undefined : await authoritiesOf(env, profile),
+    authorities: endpoint?.startsWith('http:') === true ? undefined : await loadCaCertificates(env, profile),
   }
 }

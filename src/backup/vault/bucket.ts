@@ -13,8 +13,8 @@ import {
 } from '@aws-sdk/client-s3'
 import { Upload } from '@aws-sdk/lib-storage'
 import { Readable } from 'node:stream'
-import { clientFactoryOf, type RequestLimits } from './bucket-client.ts'
-import { bucketSettings, credentialsOf } from './bucket-settings.ts'
+import { createClientFactory, type RequestLimits } from './bucket-client.ts'
+import { bucketSettings, loadCredentials } from './bucket-settings.ts'
 import type { StorageBackend } from './storage.ts'
 
 const SMALL_BYTES_MAX = 2 ** 20
@@ -58,8 +58,9 @@ async function* download(
   let [received, failures] = [0, 0]
   for (;;) {
     const receivedBefore = received
-    const rest = received === 0 || etag === undefined ? {} : { Range: `bytes=${received}-`, IfMatch: etag }
-    const reply = await clientFor(received).send(new GetObjectCommand({ ...location, ...rest }))
+    const resumeParams =
+      received === 0 || etag === undefined ? {} : { Range: `bytes=${received}-`, IfMatch: etag }
+    const reply = await clientFor(received).send(new GetObjectCommand({ ...location, ...resumeParams }))
     const body = reply.Body instanceof Readable ? reply.Body : Readable.from([])
     if (received > 0 && reply.ETag !== etag) {
       body.destroy()
@@ -85,7 +86,7 @@ async function* download(
 }
 
 /** Returns a small object as one buffer, and a large object as a stream. */
-const bodyOf = async (chunks: AsyncIterable<Uint8Array>): Promise<Uint8Array | Readable> => {
+const toUploadBody = async (chunks: AsyncIterable<Uint8Array>): Promise<Uint8Array | Readable> => {
   const iterator = chunks[Symbol.asyncIterator]()
   const head: Uint8Array[] = []
   for (let bytes = 0; bytes <= SMALL_BYTES_MAX;) {
@@ -121,15 +122,15 @@ const reasonOf = (error: unknown): string => {
   return isUntrusted ? `${why}; to trust its authority, set AWS_CA_BUNDLE=FILE` : why
 }
 
-export const bucketAt = async (where: string, env: NodeJS.ProcessEnv): Promise<StorageBackend> => {
+export const openBucket = async (where: string, env: NodeJS.ProcessEnv): Promise<StorageBackend> => {
   const settings = await bucketSettings(where, env)
   const { bucket: Bucket, prefix } = settings
-  await credentialsOf(env)
-  const clientOf = clientFactoryOf(settings, env)
+  await loadCredentials(env)
+  const createClient = createClientFactory(settings, env)
   const [client, uploader, downloader] = [
-    clientOf(SMALL_REQUEST),
-    clientOf(LARGE_UPLOAD),
-    clientOf(LARGE_DOWNLOAD),
+    createClient(SMALL_REQUEST),
+    createClient(LARGE_UPLOAD),
+    createClient(LARGE_DOWNLOAD),
   ]
   const locationOf = (name: string): Location => ({ Bucket, Key: prefix + name })
   const rethrowFailureTo =
@@ -138,7 +139,7 @@ export const bucketAt = async (where: string, env: NodeJS.ProcessEnv): Promise<S
       throw new Error(`cannot ${action} in bucket ${Bucket}: ${reasonOf(error)}`, { cause: error })
     }
   const write: StorageBackend['write'] = async (name, bytes) => {
-    const Body = bytes instanceof Uint8Array ? bytes : await bodyOf(bytes)
+    const Body = bytes instanceof Uint8Array ? bytes : await toUploadBody(bytes)
     const upload = new Upload({
       client: Body instanceof Readable || Body.length > SMALL_BYTES_MAX ? uploader : client,
       params: { ...locationOf(name), Body },

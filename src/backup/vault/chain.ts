@@ -18,7 +18,7 @@ const KEEP_RULES = { last: 3, hourly: 0, daily: 28 }
 /** A new chain begins after this many objects or after a day, because a restore must read every object of a chain. */
 const OBJECTS_MAX = 5000
 const DAY_MS = 86_400_000
-const READ_AT_ONCE = 16
+const READ_CONCURRENCY = 16
 /** The interval at which the writer lists its chain to verify that no object is missing. */
 const LIST_INTERVAL_MS = 30_000
 
@@ -67,8 +67,8 @@ export class ChainWriter {
     const timelines = timelinesOf(names)
     const current = expectDefined(timelines.at(-1), 'a timeline')
     const [newest] = chainsOf(names)
-    const added = lineage.filter((id) => !timelines.some((one) => one.id === id))
-    if (added.length === 0 && lineage.at(-1) !== current.id)
+    const newTimelineIds = lineage.filter((id) => !timelines.some((one) => one.id === id))
+    if (newTimelineIds.length === 0 && lineage.at(-1) !== current.id)
       throw new AbandonedTimelineError(
         `the monitor's timeline was abandoned by a restore or recovery, and the vault is on timeline ${current.number}: stop the monitor or, to keep using the abandoned timeline, use a new storage location for the vault`,
       )
@@ -78,7 +78,7 @@ export class ChainWriter {
       newest?.timeline === current.number &&
       [this.version, newest.version].some((storedVersion) => storedVersion > metadata.version + 1n)
     let timeline = Math.max(current.number, newest?.timeline ?? 0)
-    for (const id of added.length === 0 && isRolledBack ? [current.id] : added)
+    for (const id of newTimelineIds.length === 0 && isRolledBack ? [current.id] : newTimelineIds)
       await this.writeVerified(timelineName(fsid, { number: ++timeline, id }), Readable.from([]))
     const name = chainName({
       fsid,
@@ -112,17 +112,18 @@ export class ChainWriter {
    * from the earlier objects.
    */
   private async writeVerified(name: string, chunks: AsyncIterable<Uint8Array>): Promise<void> {
-    const [written, read] = [createHash('sha256'), createHash('sha256')]
+    const [writeHash, readBackHash] = [createHash('sha256'), createHash('sha256')]
     const hashChunks = async function* (): AsyncIterable<Uint8Array> {
       for await (const chunk of chunks) {
-        written.update(chunk)
+        writeHash.update(chunk)
         yield chunk
       }
     }
     await this.storage.write(name, hashChunks())
     try {
-      for await (const chunk of this.storage.read(name)) read.update(chunk)
-      if (!read.digest().equals(written.digest())) throw new Error(`${name} reads back with other contents`)
+      for await (const chunk of this.storage.read(name)) readBackHash.update(chunk)
+      if (!readBackHash.digest().equals(writeHash.digest()))
+        throw new Error(`${name} reads back with other contents`)
     } catch (error) {
       await this.storage.remove(name).catch(rethrowWithPrefix(messageOf(error)))
       throw error
@@ -167,7 +168,7 @@ export class ChainReader {
    */
   async read(
     { name, objects }: Chain,
-    take: (ops: readonly Op[], count: number) => void,
+    onOps: (ops: readonly Op[], count: number) => void,
   ): Promise<ObjectMetadata> {
     const missing = firstMissingObject(name, objects, objects.length)
     if (missing !== undefined)
@@ -175,14 +176,14 @@ export class ChainReader {
         `${missing} is missing: to restore the state before that object, move the later objects away`,
       )
     let metadata = await this.decryptObject(expectDefined(objects[0], 'the base of a chain'), (ops) =>
-      take(ops, 1),
+      onOps(ops, 1),
     )
-    for (let at = 1; at < objects.length; at += READ_AT_ONCE) {
-      const read = await Promise.all(
-        objects.slice(at, at + READ_AT_ONCE).map((one) => this.readWholeObject(one)),
+    for (let at = 1; at < objects.length; at += READ_CONCURRENCY) {
+      const batch = await Promise.all(
+        objects.slice(at, at + READ_CONCURRENCY).map((one) => this.readWholeObject(one)),
       )
-      for (const [i, object] of read.entries()) {
-        take(object.ops, at + i + 1)
+      for (const [i, object] of batch.entries()) {
+        onOps(object.ops, at + i + 1)
         metadata = object.metadata
       }
     }
@@ -202,7 +203,7 @@ export class ChainReader {
     return { ops: batches.flat(), metadata }
   }
 
-  private decryptObject(name: string, take: (ops: readonly Op[]) => void): Promise<ObjectMetadata> {
-    return decodeObject(this.decrypter, name, this.storage.read(name), take)
+  private decryptObject(name: string, onOps: (ops: readonly Op[]) => void): Promise<ObjectMetadata> {
+    return decodeObject(this.decrypter, name, this.storage.read(name), onOps)
   }
 }

@@ -76,8 +76,10 @@ export class Follower {
     // vault.
     const vaultAddrs = [withNonce(withType(BLANK_ADDR, 'any'), crc32c(1, Buffer.from(name)))]
     for (;;) {
-      const listed = [...(this.monmap?.mons.values() ?? [])].map(({ publicAddrs }) => publicAddrs)
-      for (const [text, addrs] of new Map([...listed, ...hosts].map((one) => [printAddrvec(one), one]))) {
+      const monmapAddrs = [...(this.monmap?.mons.values() ?? [])].map(({ publicAddrs }) => publicAddrs)
+      for (const [text, addrs] of new Map(
+        [...monmapAddrs, ...hosts].map((one) => [printAddrvec(one), one]),
+      )) {
         const link = new PeerLink(monitorCaller(key, vaultAddrs), { type: ENTITY_TYPE.mon, addrs })
         await this.follow(link, addrs).catch((error: unknown) =>
           this.sayOnce(text, `the monitor at ${text}: ${E.toError(error).message}`),

@@ -85,9 +85,9 @@ export async function* encodeObject(
   encrypter: Encrypter,
   name: string,
   ops: readonly Op[],
-  mark: ObjectMetadata,
+  objectMetadata: ObjectMetadata,
 ): Chunks {
-  const metadata = Object.entries({ ...mark, name, format: FORMAT }).map(([key, value]) =>
+  const metadata = Object.entries({ ...objectMetadata, name, format: FORMAT }).map(([key, value]) =>
     put(METADATA_PREFIX, key, Buffer.from(String(value))),
   )
   const plain = transactionChunks([...metadata, ...ops.filter(({ type }) => type !== 'compact')])
@@ -98,11 +98,11 @@ export async function* encodeObject(
  * Decrypts and decompresses an object. Read errors from `ciphertext` are rethrown unchanged; any other error is reported as damage or a
  * wrong key.
  */
-async function* plainChunks(decrypter: Decrypter, name: string, stored: Chunks): AsyncIterable<Buffer> {
+async function* plainChunks(decrypter: Decrypter, name: string, ciphertext: Chunks): AsyncIterable<Buffer> {
   let readError: unknown
   const source = (async function* () {
     try {
-      yield* stored
+      yield* ciphertext
     } catch (error) {
       readError = error
       throw error
@@ -122,7 +122,7 @@ async function* plainChunks(decrypter: Decrypter, name: string, stored: Chunks):
 /** Calls `onOps` with the operations that each chunk completes. Returns false if the chunks are not exactly one Transaction. */
 const decodeOps = async (
   chunks: AsyncIterable<Buffer>,
-  take: (ops: readonly Op[]) => void,
+  onOps: (ops: readonly Op[]) => void,
 ): Promise<boolean> => {
   const queue = new ByteQueue()
   let remaining: number | undefined
@@ -143,7 +143,7 @@ const decodeOps = async (
       // Copy the value, because a decoded value is a view that would keep its whole chunk in memory.
       ops.push(op.right.type === 'put' ? { ...op.right, value: copyOf(op.right.value) } : op.right)
     }
-    if (ops.length > 0) take(ops)
+    if (ops.length > 0) onOps(ops)
     if (remaining === 0 && queue.length > TRAILER_BYTES) return false
   }
   return remaining === 0 && queue.length === TRAILER_BYTES
@@ -156,14 +156,14 @@ const decodeOps = async (
 export const decodeObject = async (
   decrypter: Decrypter,
   name: string,
-  stored: Chunks,
-  take: (ops: readonly Op[]) => void,
+  ciphertext: Chunks,
+  onOps: (ops: readonly Op[]) => void,
 ): Promise<ObjectMetadata> => {
   const metadata = new Map<string, string>()
-  const isTransaction = await decodeOps(plainChunks(decrypter, name, stored), (ops) => {
+  const isTransaction = await decodeOps(plainChunks(decrypter, name, ciphertext), (ops) => {
     for (const op of ops)
       if (op.prefix === METADATA_PREFIX && op.type === 'put') metadata.set(op.key, op.value.toString())
-    take(ops.filter(({ prefix }) => prefix !== METADATA_PREFIX))
+    onOps(ops.filter(({ prefix }) => prefix !== METADATA_PREFIX))
   })
   if (!isTransaction || metadata.get('format') !== FORMAT)
     throw new Error(`${name} has a format that this version of Monclave does not know`)

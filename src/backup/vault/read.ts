@@ -10,7 +10,7 @@ import { KV_PREFIX } from '../../service/kv/state.ts'
 import { put, putU64, transactionOf } from '../../store/transaction.ts'
 import type { StoreView } from '../../store/view.ts'
 import { rethrowWithPrefix, messageOf, getOrThrow, type PrintLine } from '../errors.ts'
-import { epochRangeOps, historyOf, type OsdmapSource, osdmapSourceOf } from '../history.ts'
+import { epochRangeOps, buildOsdmapHistory, type OsdmapSource, osdmapSourceOf } from '../history.ts'
 import { printTime } from '../text.ts'
 import { FORK_KEY } from '../timeline.ts'
 import { type Chain, chainsOf } from './catalog.ts'
@@ -104,17 +104,17 @@ const readChosenTimeline = async (
     if (end !== undefined)
       say(`timeline ${head.timeline} ends at ${printTime(end.atMs)}, with commit ${end.version}`)
   }
-  const later =
+  const newestState =
     chosen === newest ? undefined : await readChainState(reader, newest, say).catch(reportUnreadable(newest))
-  const fork = Math.min(
+  const forkVersion = Math.min(
     Number(state.store.get(KV_PREFIX, FORK_KEY)?.toString() ?? Infinity),
     Number(newest.version),
   )
   const timelineAmbiguity =
-    timeline === undefined && fork < (ends[1]?.version ?? 0n)
+    timeline === undefined && forkVersion < (ends[1]?.version ?? 0n)
       ? `the cluster was set back: timeline ${newest.timeline} lacks the last changes of timeline ${previous.timeline}. Choose one with --timeline NUMBER`
       : undefined
-  return { ...state, later: later === undefined ? [] : [later.store], timelineAmbiguity }
+  return { ...state, later: newestState === undefined ? [] : [newestState.store], timelineAmbiguity }
 }
 
 const readChainState = async (reader: ChainReader, chain: Chain, say: PrintLine): Promise<ChainState> => {
@@ -124,7 +124,7 @@ const readChainState = async (reader: ChainReader, chain: Chain, say: PrintLine)
     if (count % OBJECTS_PER_PROGRESS_LINE === 0) say(`${count} of ${chain.objects.length} objects read`)
   })
   const osdmaps = osdmapSourceOf(replica.store, 'the vault')
-  const history = historyOf([osdmaps])
+  const history = buildOsdmapHistory([osdmaps])
   const { epoch } = history.newest
   if (epoch < osdmaps.last)
     say(`the osdmaps after ${epoch} cannot be rebuilt from the journal; the OSDs have these osdmaps`)

@@ -44,10 +44,10 @@ export class Replica {
     const changes = ops.flatMap((op) => this.changesFor(op))
     // Keep only the oldest and the newest full osdmap: the others can be computed from the oldest and the incrementals.
     // A trim writes the full map of the new first epoch.
-    const between = [...this.fulls].sort((a, b) => a - b).slice(1, -1)
-    for (const epoch of between) this.fulls.delete(epoch)
+    const intermediateEpochs = [...this.fulls].sort((a, b) => a - b).slice(1, -1)
+    for (const epoch of intermediateEpochs) this.fulls.delete(epoch)
     this.store = this.store.apply(
-      transactionOf([...changes, ...between.map((epoch) => erase('osdmap', `full_${epoch}`))]),
+      transactionOf([...changes, ...intermediateEpochs.map((epoch) => erase('osdmap', `full_${epoch}`))]),
     )
   }
 
@@ -67,9 +67,9 @@ export class Replica {
     const version = versionOf(op)
     if (version === undefined)
       return JOURNALED_PREFIXES.has(prefix) || BASE_ONLY_PREFIXES.has(prefix) ? [op] : []
-    const before = this.newest.get(prefix)
-    if (type !== 'put' || version < (before?.version ?? 0)) return []
+    const retainedEntry = this.newest.get(prefix)
+    if (type !== 'put' || version < (retainedEntry?.version ?? 0)) return []
     this.newest.set(prefix, { version, key })
-    return before === undefined ? [op] : [erase(prefix, before.key), op]
+    return retainedEntry === undefined ? [op] : [erase(prefix, retainedEntry.key), op]
   }
 }

@@ -75,11 +75,11 @@ interface StoreHandlers {
  */
 export const readStore = async (
   link: PeerLink,
-  since: bigint | undefined,
+  sinceVersion: bigint | undefined,
   handlers: StoreHandlers,
 ): Promise<bigint | undefined> => {
-  const first = since === undefined ? SYNC_OP.GET_COOKIE_FULL : SYNC_OP.GET_COOKIE_RECENT
-  let reply = await sendSyncRequest(link, first, { lastCommitted: since ?? 0n })
+  const cookieOp = sinceVersion === undefined ? SYNC_OP.GET_COOKIE_FULL : SYNC_OP.GET_COOKIE_RECENT
+  let reply = await sendSyncRequest(link, cookieOp, { lastCommitted: sinceVersion ?? 0n })
   const { cookie } = reply
   let version = reply.lastCommitted
   while (reply.op === SYNC_OP.COOKIE || reply.op === SYNC_OP.CHUNK) {

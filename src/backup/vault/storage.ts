@@ -18,25 +18,25 @@ export interface StorageBackend {
   readonly abortUploads?: (start: string) => Promise<void>
 }
 
-export const isBucket = (where: string): boolean => /^(?:https?|s3):\/\//i.test(where)
+export const isBucket = (location: string): boolean => /^(?:https?|s3):\/\//i.test(location)
 
-export const openStorage = async (where: string, env: NodeJS.ProcessEnv): Promise<StorageBackend> => {
+export const openStorage = async (location: string, env: NodeJS.ProcessEnv): Promise<StorageBackend> => {
   // The S3 client is large, so it is imported lazily.
-  if (isBucket(where)) return (await import('./bucket.ts')).bucketAt(where, env)
-  if (/^[^/:]+:/.test(where))
+  if (isBucket(location)) return (await import('./bucket.ts')).openBucket(location, env)
+  if (/^[^/:]+:/.test(location))
     throw new Error(
-      `${where} is neither s3://BUCKET/PATH nor https://HOST/BUCKET/PATH; for a local directory, write ./${where}`,
+      `${location} is neither s3://BUCKET/PATH nor https://HOST/BUCKET/PATH; for a local directory, write ./${location}`,
     )
-  return directoryStorage(where)
+  return directoryStorage(location)
 }
 
 const directoryStorage = (directory: string): StorageBackend => {
-  const path = join(directory, '.lock')
+  const lockPath = join(directory, '.lock')
   let heldLock: { readonly file: number; readonly stats: Stats } | undefined
   const lock = (): void => {
     if (heldLock !== undefined) closeSync(heldLock.file)
     heldLock = undefined
-    const file = tryLock(path)
+    const file = tryLock(lockPath)
     if (file === undefined)
       throw new Error(`another vault writes to ${directory}: give each a directory of its own`)
     heldLock = { file, stats: fstatSync(file) }
@@ -48,13 +48,13 @@ const directoryStorage = (directory: string): StorageBackend => {
       yield* createReadStream(join(directory, name))
     },
     write: async (name, bytes) => {
-      const found = statSync(path, { throwIfNoEntry: false })
-      if (found === undefined)
+      const lockStats = statSync(lockPath, { throwIfNoEntry: false })
+      if (lockStats === undefined)
         throw new Error(`${directory} was removed or unmounted: bring it back, or restart the vault`)
-      if (found.ino !== heldLock?.stats.ino || found.dev !== heldLock.stats.dev) lock()
-      const unfinished = join(directory, '.unfinished')
-      await writeFile(unfinished, bytes, { mode: FILE_MODE, flush: true })
-      await rename(unfinished, join(directory, name))
+      if (lockStats.ino !== heldLock?.stats.ino || lockStats.dev !== heldLock.stats.dev) lock()
+      const stagingPath = join(directory, '.unfinished')
+      await writeFile(stagingPath, bytes, { mode: FILE_MODE, flush: true })
+      await rename(stagingPath, join(directory, name))
       await fsyncPath(directory)
     },
     remove: (name) => rm(join(directory, name)),

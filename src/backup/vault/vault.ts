@@ -11,7 +11,7 @@ import { loadOptions } from '../../client/load-options.ts'
 import { utimeOfMs } from '../../codec/type/utime.ts'
 import { UUID_ZERO } from '../../codec/type/uuid.ts'
 import { now } from '../../node/os/clock.ts'
-import { contentsOf, contentsText } from '../contents.ts'
+import { readStoreContents, contentsText } from '../contents.ts'
 import { getOrThrow, type PrintLine } from '../errors.ts'
 import { fsyncPath } from '../files.ts'
 import { printTime } from '../text.ts'
@@ -76,6 +76,6 @@ export const checkVault = async (
 ): Promise<string> => {
   const { store, mark, timelineAmbiguity } = await readVault({ ...request, where, fsid: UUID_ZERO }, say)
   if (timelineAmbiguity !== undefined) say(timelineAmbiguity)
-  const contents = contentsOf(store)
+  const contents = readStoreContents(store)
   return `${contentsText(contents)}, osdmap ${contents.osdmap.epoch}, as of ${printTime(mark.atMs)}`
 }

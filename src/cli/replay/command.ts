@@ -8,7 +8,7 @@ export interface ReplayArguments {
   readonly traces?: string
 }
 
-const collect = (one: string, earlier: readonly string[] = []): readonly string[] => [...earlier, one]
+const collect = (value: string, earlier: readonly string[] = []): readonly string[] => [...earlier, value]
 
 /** Builds the command, which passes its exit code to `finish`. */
 export const replayCommand = (finish: (code: number) => void): Command =>

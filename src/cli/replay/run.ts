@@ -3,7 +3,7 @@ import { mkdirSync, writeFileSync } from 'node:fs'
 import { basename, join, resolve } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
 import { Options } from '../../config/options.ts'
-import { screenOn } from '../../launch/screen.ts'
+import { createScreen } from '../../launch/screen.ts'
 import { trySystemCall } from '../../node/os/system-error.ts'
 import { outcomeLines, printCause, printFinding, printResult } from '../../replay/describe.ts'
 import type { ReplayedStep, ReplayResult, ReplaySettings } from '../../replay/replay.ts'
@@ -17,14 +17,14 @@ const EXIT = { same: 0, differs: 1, error: 2 } as const
 const CHANGED_LINES_MAX = 8
 const STACK_LINES_MAX = 6
 
-const { print } = screenOn(1, () => undefined)
-const errors = screenOn(2, () => process.stderr.columns)
+const { print } = createScreen(1, () => undefined)
+const errors = createScreen(2, () => process.stderr.columns)
 
 type OptionTexts = ReadonlyMap<string, string>
 
 /** Replays the recording in `directory`, prints the result and returns the exit code. */
 export const runReplay = (directory: string, args: ReplayArguments): number => {
-  const code = E.flatMap(optionsOf(args.option ?? []), (options) =>
+  const code = E.flatMap(parseOptionOverrides(args.option ?? []), (options) =>
     E.flatMap(monitorsIn(directory), (monitors) =>
       args.show === undefined
         ? replayAll(basename(resolve(directory)), monitors, options, args)
@@ -35,7 +35,7 @@ export const runReplay = (directory: string, args: ReplayArguments): number => {
   return E.isLeft(code) ? EXIT.error : code.right
 }
 
-const optionsOf = (assignments: readonly string[]): E.Either<string, OptionTexts> => {
+const parseOptionOverrides = (assignments: readonly string[]): E.Either<string, OptionTexts> => {
   const options = new Map<string, string>()
   const defaults = Options.of({ cluster: 'ceph', type: 'mon', id: '', host: '', pid: 0 })
   for (const assignment of assignments) {
@@ -45,11 +45,11 @@ const optionsOf = (assignments: readonly string[]): E.Either<string, OptionTexts
       assignment.slice(0, at).trim().replace(/[ -]/g, '_'),
       assignment.slice(at + 1).trim(),
     ]
-    const set = defaults.with('override', name, text)
-    if (E.isLeft(set))
+    const validation = defaults.with('override', name, text)
+    if (E.isLeft(validation))
       return E.left(
-        set.left._tag === 'InvalidValue'
-          ? `--option ${assignment}: not a value of this option${set.left.why === '' ? '' : `: ${set.left.why}`}`
+        validation.left._tag === 'InvalidValue'
+          ? `--option ${assignment}: not a value of this option${validation.left.why === '' ? '' : `: ${validation.left.why}`}`
           : `--option ${assignment}: there is no such option; monclave ceph config ls lists them`,
       )
     options.set(name, text)
@@ -61,11 +61,11 @@ const optionsOf = (assignments: readonly string[]): E.Either<string, OptionTexts
 const replay = (
   { name, paths }: RecordedMonitor,
   settings: ReplaySettings,
-  last = Infinity,
+  lastStep = Infinity,
 ): E.Either<string, ReplayResult> => {
   const result = replayFiles(paths, settings, ({ stepCount }) => {
     errors.setStatus(`mon.${name}: step ${stepCount}`)
-    return stepCount <= last
+    return stepCount <= lastStep
   })
   errors.setStatus('')
   return result
@@ -169,8 +169,8 @@ const replayAll = (
     )
   const written = traces === undefined ? E.right(undefined) : writeTraces(traces, replays)
   if (E.isLeft(written)) return E.left(`${traces ?? ''}: ${written.left}`)
-  const changed = [...options].map(([name, text]) => `${name}=${text}`).join(' ')
-  const page = writeReplayPage(changed === '' ? title : `${title} with ${changed}`, replays, out)
+  const overridesText = [...options].map(([name, text]) => `${name}=${text}`).join(' ')
+  const page = writeReplayPage(overridesText === '' ? title : `${title} with ${overridesText}`, replays, out)
   return E.map(() => (replays.some(({ result }) => result.findingCount > 0) ? EXIT.differs : EXIT.same))(page)
 }
 
@@ -189,15 +189,18 @@ const explainFindings = (
     replay(monitor, { options: chosen, onStep }, Math.max(...numbers))
     return steps
   }
-  const [changed, unchanged] = [stepsWith(options), options.size === 0 ? undefined : stepsWith(new Map())]
+  const [replayedSteps, baselineSteps] = [
+    stepsWith(options),
+    options.size === 0 ? undefined : stepsWith(new Map()),
+  ]
   return findings.flatMap((finding) => {
     const { number } = finding
-    const step = changed.get(number)
+    const step = replayedSteps.get(number)
     const details =
       finding._tag === 'Fails'
         ? stackOf(finding.error)
         : finding._tag === 'Differs' && step !== undefined
-          ? diffEffects(unchanged?.get(number), step, `--show ${monitor.name}:${number}`)
+          ? diffEffects(baselineSteps?.get(number), step, `--show ${monitor.name}:${number}`)
           : []
     return [
       step === undefined ? `step ${number}` : printCause(step),
@@ -218,11 +221,11 @@ const stackOf = (error: unknown): readonly string[] =>
  * no baseline to compare with.
  */
 const diffEffects = (
-  unchanged: ReplayedStep | undefined,
-  changed: ReplayedStep,
+  baselineStep: ReplayedStep | undefined,
+  replayedStep: ReplayedStep,
   showHint: string,
 ): readonly string[] => {
-  const [before = [], after = []] = [unchanged, changed].map((step) =>
+  const [before = [], after = []] = [baselineStep, replayedStep].map((step) =>
     (step === undefined ? [] : outcomeLines(step)).filter((line) => !line.startsWith('log ')),
   )
   const formatUniqueLines = (

@@ -5,17 +5,17 @@ import * as TE from 'fp-ts/lib/TaskEither.js'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { type CephArguments, parseCephArguments } from '../../client/ceph-arguments.ts'
 import { targetsOfArguments } from '../../client/ceph-command.ts'
-import { argumentsOf } from '../../client/find-conf.ts'
+import { mergeCephArgs } from '../../client/find-conf.ts'
 import { splitArgument } from '../../config/split-argument.ts'
 import { optionNameOf } from '../../config/option.ts'
 import { parseSettings } from '../../launch/settings.ts'
 import { now } from '../../node/os/clock.ts'
 import { trySystemCall } from '../../node/os/system-error.ts'
-import { type Dumps, snapshotOf } from '../../whatif/dumps.ts'
+import { type Dumps, decodeSnapshot } from '../../whatif/dumps.ts'
 import { whatifResultJson } from '../../whatif/json.ts'
 import { printWhatifResult } from '../../whatif/print.ts'
 import { type WhatifRequest, type WhatifResult, evaluateWhatif } from '../../whatif/evaluate.ts'
-import { stepsOf } from '../../whatif/step.ts'
+import { splitSteps } from '../../whatif/step.ts'
 import { readDumps, saveDumps } from '../../client/dump-directory.ts'
 import { readCluster } from './read-cluster.ts'
 
@@ -44,7 +44,7 @@ const parseArguments = (argv: readonly string[]): E.Either<string, Arguments> =>
     optionValues.get('--save')?.at(-1),
     optionValues.get('--set'),
   ]
-  return E.flatMap(parseCephArguments(argumentsOf(process.env, rest)), (args) => {
+  return E.flatMap(parseCephArguments(mergeCephArgs(process.env, rest)), (args) => {
     if (!['plain', 'json', 'json-pretty'].includes(args.format ?? 'plain'))
       return E.left(`--format ${args.format ?? ''}: choose from plain, json, json-pretty`)
     return from !== undefined && save !== undefined
@@ -53,9 +53,9 @@ const parseArguments = (argv: readonly string[]): E.Either<string, Arguments> =>
   })
 }
 
-const requestOf = ({ words, set, inFile }: Arguments): E.Either<string, WhatifRequest> =>
+const buildRequest = ({ words, set, inFile }: Arguments): E.Either<string, WhatifRequest> =>
   pipe(
-    E.bindTo('steps')(stepsOf(words)),
+    E.bindTo('steps')(splitSteps(words)),
     E.bind('given', () => parseSettings(set)),
     E.bind('input', () =>
       E.mapLeft((why: string) => `-i ${inFile ?? ''}: ${why}`)(
@@ -78,7 +78,7 @@ const print = (stream: NodeJS.WriteStream, text: string): void => {
   stream.write(`${text}\n`)
 }
 
-const dumpsOf = (args: Arguments): TE.TaskEither<string, Dumps> =>
+const loadDumps = (args: Arguments): TE.TaskEither<string, Dumps> =>
   args.from === undefined
     ? pipe(
         targetsOfArguments(args, process.env),
@@ -94,23 +94,23 @@ const dumpsOf = (args: Arguments): TE.TaskEither<string, Dumps> =>
 
 const outputResult = (
   { format = 'plain', outFile }: Arguments,
-  rehearsal: WhatifResult,
+  whatifResult: WhatifResult,
 ): E.Either<string, number> => {
-  const { prediction, replies } = rehearsal
+  const { prediction, replies } = whatifResult
   const last = replies.at(-1)
-  let rehearsalToPrint = rehearsal
+  let resultToPrint = whatifResult
   if (outFile !== undefined && outFile !== '-' && last !== undefined && prediction !== undefined) {
     const written = trySystemCall(() => writeFileSync(outFile, last.reply.data))
     if (E.isLeft(written)) return E.left(`-o ${outFile}: ${written.left}`)
     const reply = { ...last.reply, data: Buffer.alloc(0) }
-    rehearsalToPrint = { ...rehearsal, replies: replies.with(-1, { ...last, reply }) }
+    resultToPrint = { ...whatifResult, replies: replies.with(-1, { ...last, reply }) }
   }
   const indent = format === 'json' ? undefined : 2
   print(
     process.stdout,
     format === 'plain'
-      ? printWhatifResult(rehearsalToPrint)
-      : JSON.stringify(whatifResultJson(rehearsalToPrint), undefined, indent),
+      ? printWhatifResult(resultToPrint)
+      : JSON.stringify(whatifResultJson(resultToPrint), undefined, indent),
   )
   if (prediction === undefined) return E.right(EXIT.refused)
   return E.right(prediction.unavailable.length === 0 ? EXIT.available : EXIT.unavailable)
@@ -122,17 +122,17 @@ const execute = async (args: Arguments, help: string): Promise<E.Either<string, 
     return E.right(EXIT.available)
   }
   if (args.words.length === 0 && args.save === undefined) return E.left(help.trimEnd())
-  const request = requestOf(args)
+  const request = buildRequest(args)
   if (E.isLeft(request)) return request
-  const dumps = await dumpsOf(args)()
+  const dumps = await loadDumps(args)()
   if (E.isLeft(dumps)) return dumps
   if (args.save !== undefined) print(process.stderr, `saved the dumps in ${args.save}`)
   if (args.words.length === 0) return E.right(EXIT.available)
   return pipe(
-    snapshotOf(dumps.right),
+    decodeSnapshot(dumps.right),
     E.mapLeft((why) => (args.from === undefined ? why : `--from ${args.from}: ${why}`)),
     E.flatMap((snapshot) => evaluateWhatif(snapshot, request.right)),
-    E.flatMap((rehearsal) => outputResult(args, rehearsal)),
+    E.flatMap((whatifResult) => outputResult(args, whatifResult)),
   )
 }
 

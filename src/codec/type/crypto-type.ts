@@ -17,7 +17,7 @@ export const cryptoTypeName = (type: number): string => NAMES.get(type) ?? Strin
 export const cryptoTypeOfName = (name: string): number | undefined => TYPES.get(name)
 
 /** Parses a list of cipher names, separated by commas or spaces. An unknown name gives an undefined element. */
-export const cryptoTypesOf = (text: string): readonly (number | undefined)[] =>
+export const parseCryptoTypes = (text: string): readonly (number | undefined)[] =>
   text
     .split(/[;,= \t]+/)
     .filter((name) => name !== '')

@@ -153,8 +153,8 @@ const CLIENT_FEATURES_BY_RELEASE: readonly (readonly [release: number, adds: big
  */
 export const releaseOfFeatures = (features: bigint, clusterRelease: number): number => {
   const candidates = CLIENT_FEATURES_BY_RELEASE.filter(([release]) => release <= clusterRelease)
-  const missing = candidates.findLastIndex(([, adds]) => !hasFeature(features, adds))
-  return candidates[missing + 1]?.[0] ?? RELEASE.unknown
+  const oldestUnsupportedIndex = candidates.findLastIndex(([, adds]) => !hasFeature(features, adds))
+  return candidates[oldestUnsupportedIndex + 1]?.[0] ?? RELEASE.unknown
 }
 
 /** Returns the features that a client must have to count as `release`. Source: ceph src/common/ceph_strings.cc ceph_release_features. */

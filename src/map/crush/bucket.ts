@@ -51,9 +51,9 @@ export const buildBucket = (
     case 'list':
       return { ...base, alg, itemWeights, sumWeights: runningSums(itemWeights) }
     case 'tree':
-      return { ...base, alg, nodeWeights: nodeWeightsOf(itemWeights) }
+      return { ...base, alg, nodeWeights: computeNodeWeights(itemWeights) }
     case 'straw':
-      return { ...base, alg, itemWeights, straws: strawsOf(itemWeights, strawCalcVersion) }
+      return { ...base, alg, itemWeights, straws: computeStraws(itemWeights, strawCalcVersion) }
   }
 }
 
@@ -91,7 +91,7 @@ const parentNode = (node: number): number => {
   return (node & (bit << 1)) === 0 ? node + bit : node - bit
 }
 
-const nodeWeightsOf = (weights: readonly number[]): readonly number[] => {
+const computeNodeWeights = (weights: readonly number[]): readonly number[] => {
   if (weights.length === 0) return []
   const depth = 1 + Math.ceil(Math.log2(weights.length))
   const nodes = Array.from({ length: 1 << depth }, () => 0)
@@ -110,7 +110,7 @@ const nodeWeightsOf = (weights: readonly number[]): readonly number[] => {
  * items. Version 0 of the calculation handles equal weights separately.
  * Units: 16.16 fixed point.
  */
-const strawsOf = (weights: readonly number[], version: number): readonly number[] => {
+const computeStraws = (weights: readonly number[], version: number): readonly number[] => {
   const straws = weights.map(() => 0)
   const order = [...weights.keys()].sort((a, b) => (weights[a] ?? 0) - (weights[b] ?? 0))
   const weightAt = (rank: number): number => weights[order[rank] ?? 0] ?? 0
@@ -125,12 +125,12 @@ const strawsOf = (weights: readonly number[], version: number): readonly number[
       continue
     }
     straws[position] = Math.trunc(straw * STRAW_ONE) >>> 0
-    const next = weightAt(rank + 1)
-    if (rank + 1 === order.length || (version === 0 && next === weight)) continue
+    const nextWeight = weightAt(rank + 1)
+    if (rank + 1 === order.length || (version === 0 && nextWeight === weight)) continue
     weightBelow += (weight - previousWeight) * remaining
     remaining -= version === 0 ? countEqualWeights(order, weightAt, rank + 1) : 1
     // Ceph multiplies in 32 bits.
-    const weightAbove = Math.imul(remaining, next - weight) >>> 0
+    const weightAbove = Math.imul(remaining, nextWeight - weight) >>> 0
     const share = weightBelow / (weightBelow + weightAbove)
     straw *= remaining === 0 ? 1 : Math.pow(1 / share, 1 / remaining)
     previousWeight = weight

@@ -117,16 +117,16 @@ const chooseByStraw2 = (
   const ids = arg !== undefined && arg.ids.length > 0 ? arg.ids : bucket.items
   const count = bucket.items.length
   if (hashes.length < count) hashes = new Uint16Array(count)
-  const hashed = hashes
+  const itemHashes = hashes
   const logarithms = crushLnTable()
-  hashEach(x, ids, r, hashed)
+  hashEach(x, ids, r, itemHashes)
   let best = 0
   let bestDraw = -Infinity
   for (let i = 0; i < count; i++) {
     const weight = weights[i] ?? 0
     if (weight === 0) continue
     // Truncation rounds a negative quotient up, so the truncated value exceeds `bestDraw` exactly when the quotient does.
-    const quotient = (logarithms[hashed[i] ?? 0] ?? 0) / weight
+    const quotient = (logarithms[itemHashes[i] ?? 0] ?? 0) / weight
     if (quotient > bestDraw) {
       best = i
       bestDraw = Math.ceil(quotient)

@@ -80,17 +80,17 @@ export const chooseFirstn = (
   outpos: number,
   count: number,
 ): number => {
-  let filled = outpos
+  let filledCount = outpos
   let freeSlots = count
   for (let rep = context.stable ? 0 : outpos; rep < call.numrep && freeSlots > 0; rep++) {
     if (exceedsWorkBudget(context)) break
-    const item = placeReplica(context, call, rep, filled, freeSlots)
+    const item = placeReplica(context, call, rep, filledCount, freeSlots)
     if (item === undefined) continue
-    call.out[filled] = item
-    filled++
+    call.out[filledCount] = item
+    filledCount++
     freeSlots--
   }
-  return filled
+  return filledCount
 }
 
 // Chooses the item for one replica; undefined when the search fails. `ftotal` counts all failures, `flocal` the failures since the
@@ -151,7 +151,7 @@ const isUsable = (
     const childBucket = bucketOf(context.map, item)
     if (item >= 0 || childBucket === undefined) call.leaves[outpos] = item
     else {
-      const leaf: FirstnCall = {
+      const leafCall: FirstnCall = {
         bucket: childBucket,
         numrep: context.stable ? 1 : outpos + 1,
         type: 0,
@@ -161,7 +161,7 @@ const isUsable = (
         recurseTries: 0,
         parentR: context.varyR > 0 ? r >> (context.varyR - 1) : 0,
       }
-      if (chooseFirstn(context, leaf, outpos, freeSlots) <= outpos) return false
+      if (chooseFirstn(context, leafCall, outpos, freeSlots) <= outpos) return false
     }
   }
   return item < 0 || !isOut(context, item)
@@ -187,15 +187,15 @@ export const chooseIndep = (context: ChooseContext, call: IndepCall, outpos: num
     out[rep] = CRUSH_ITEM_UNDEF
     if (leaves !== undefined) leaves[rep] = CRUSH_ITEM_UNDEF
   }
-  let left = count
-  for (let ftotal = 0; left > 0 && ftotal < call.tries && !exceedsWorkBudget(context); ftotal++)
+  let unfilledCount = count
+  for (let ftotal = 0; unfilledCount > 0 && ftotal < call.tries && !exceedsWorkBudget(context); ftotal++)
     for (let rep = outpos; rep < end; rep++) {
       if (out[rep] !== CRUSH_ITEM_UNDEF) continue
       const item = placeShard(context, call, rep, ftotal, outpos, end)
       if (item === undefined) continue
       out[rep] = item
       if (item === CRUSH_ITEM_NONE && leaves !== undefined) leaves[rep] = item
-      left--
+      unfilledCount--
     }
   for (let rep = outpos; rep < end; rep++) {
     if (out[rep] === CRUSH_ITEM_UNDEF) out[rep] = CRUSH_ITEM_NONE
@@ -248,7 +248,7 @@ const placeLeaf = (
     leaves[rep] = item
     return true
   }
-  const leaf: IndepCall = {
+  const leafCall: IndepCall = {
     bucket: childBucket,
     numrep: call.numrep,
     type: 0,
@@ -258,6 +258,6 @@ const placeLeaf = (
     recurseTries: 0,
     parentR: r,
   }
-  chooseIndep(context, leaf, rep, 1)
+  chooseIndep(context, leafCall, rep, 1)
   return leaves[rep] !== CRUSH_ITEM_NONE
 }

@@ -7,8 +7,8 @@ export const classIdOfName = (draft: CrushDraft, name: string): number | undefin
 
 /** Creates the class `name` unless it exists, and returns its id. */
 export const createClass = (draft: CrushDraft, name: string): number => {
-  const existing = classIdOfName(draft, name)
-  if (existing !== undefined) return existing
+  const existingId = classIdOfName(draft, name)
+  if (existingId !== undefined) return existingId
   const id = Math.max(-1, ...draft.classNames.keys()) + 1
   draft.classNames.set(id, name)
   return id

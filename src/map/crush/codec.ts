@@ -69,24 +69,28 @@ export const decodeCrushMap = (r: Reader): CrushMap => {
   }
 }
 
-const decodeSlots = <A>(r: Reader, count: number, slot: (r: Reader) => A | undefined): (A | undefined)[] => {
+const decodeSlots = <A>(
+  r: Reader,
+  count: number,
+  decodeSlot: (r: Reader) => A | undefined,
+): (A | undefined)[] => {
   if (count < 0 || count * BYTES_PER_SLOT_MIN > r.remaining) {
     r.fail({ _tag: 'TooManyElements', at: r.offset, count, have: r.remaining })
     return []
   }
   const out: (A | undefined)[] = []
-  for (let left = count; left > 0 && !r.failed; left--) out.push(slot(r))
+  for (let left = count; left > 0 && !r.failed; left--) out.push(decodeSlot(r))
   return out
 }
 
 // Decodes an array of numbers like `Reader.array`, but for a count that was read earlier.
-const decodeNumbers = (r: Reader, count: number, item: () => number): number[] => {
+const decodeNumbers = (r: Reader, count: number, readNumber: () => number): number[] => {
   if (count * BYTES_PER_WEIGHT > r.remaining) {
     r.fail({ _tag: 'TooManyElements', at: r.offset, count, have: r.remaining })
     return []
   }
   const numbers = new Array<number>(count)
-  for (let i = 0; i < count; i++) numbers[i] = item()
+  for (let i = 0; i < count; i++) numbers[i] = readNumber()
   return numbers
 }
 

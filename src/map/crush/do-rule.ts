@@ -126,7 +126,7 @@ const chooseStep = (
 ): readonly number[] => {
   const { localRetries, localFallbackRetries, varyR } = settings
   const numrep = step.arg1 > 0 ? step.arg1 : step.arg1 + resultMax
-  const toLeaves = step.op === RULE_OP.chooseleaf_firstn || step.op === RULE_OP.chooseleaf_indep
+  const isChooseleaf = step.op === RULE_OP.chooseleaf_firstn || step.op === RULE_OP.chooseleaf_indep
   const firstn = step.op === RULE_OP.choose_firstn || step.op === RULE_OP.chooseleaf_firstn
   const stable = settings.stable !== 0
   const context: ChooseContext = {
@@ -148,7 +148,7 @@ const chooseStep = (
     const bucket = bucketOf(map, id)
     if (numrep <= 0 || bucket === undefined) continue
     const out: number[] = []
-    const leaves: number[] | undefined = toLeaves ? [] : undefined
+    const leaves: number[] | undefined = isChooseleaf ? [] : undefined
     const tries = settings.chooseTries
     const call = { bucket, numrep, type: step.arg2, out, leaves, tries, recurseTries, parentR: 0 }
     const freeSlots = resultMax - next.length

@@ -141,8 +141,8 @@ export class CrushDraft {
 
   /** Adds a bucket in the first free slot and returns its id. `alg` defaults to the best allowed algorithm. The items get weight 0. */
   addBucket(type: number, items: readonly number[], alg = defaultAlg(this.tunables)): number {
-    const free = this.buckets.findIndex((bucket) => bucket === undefined)
-    const slot = free < 0 ? this.buckets.length : free
+    const freeSlot = this.buckets.findIndex((bucket) => bucket === undefined)
+    const slot = freeSlot < 0 ? this.buckets.length : freeSlot
     this.putBucket(-1 - slot, type, alg, { items, weights: items.map(() => 0) })
     if (items.length > 0)
       for (const args of this.chooseArgs.values()) {
@@ -208,15 +208,15 @@ export class CrushDraft {
   removeItem(bucketId: number, item: number): void {
     const bucket = expectDefined(this.bucket(bucketId), `CRUSH bucket ${bucketId}`)
     const position = bucket.items.indexOf(item)
-    const without = <A>(list: readonly A[]): readonly A[] => list.filter((_, i) => i !== position)
+    const withoutPosition = <A>(list: readonly A[]): readonly A[] => list.filter((_, i) => i !== position)
     this.replaceContent(
       bucketId,
-      ({ items, weights }) => ({ items: without(items), weights: without(weights) }),
+      ({ items, weights }) => ({ items: withoutPosition(items), weights: withoutPosition(weights) }),
       -Math.min(bucket.weight, itemWeight(bucket, position)),
     )
     this.updateChooseArgs(bucketId, ({ weightSet, ids }) => ({
-      weightSet: weightSet.map(without),
-      ids: without(ids),
+      weightSet: weightSet.map(withoutPosition),
+      ids: withoutPosition(ids),
     }))
   }
 
@@ -243,14 +243,14 @@ export class CrushDraft {
     const position = bucket?.items.indexOf(item) ?? -1
     if (bucket === undefined || position < 0) return false
     const isUniform = bucket.alg === 'uniform'
-    const change = (weight - itemWeight(bucket, position)) * (isUniform ? bucket.items.length : 1)
+    const weightDelta = (weight - itemWeight(bucket, position)) * (isUniform ? bucket.items.length : 1)
     this.replaceContent(
       bucketId,
       ({ items, weights }) => ({
         items,
         weights: weights.map((oldWeight, i) => (isUniform || i === position ? weight : oldWeight)),
       }),
-      change,
+      weightDelta,
     )
     if (weightSets)
       this.updateChooseArgs(bucketId, (arg) => ({

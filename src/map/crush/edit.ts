@@ -71,12 +71,12 @@ export const insertItem = (
   const existingId = draft.idOfName(name)
   if (existingId !== undefined && existingId !== item) return E.left('EEXIST')
   draft.itemNames.set(item, name)
-  const linked = linkUpwards(draft, item, location)
-  if (E.isLeft(linked)) return linked
-  const changed = [...location.values()].filter((bucketName) =>
+  const linkResult = linkUpwards(draft, item, location)
+  if (E.isLeft(linkResult)) return linkResult
+  const changedBuckets = [...location.values()].filter((bucketName) =>
     draft.setWeight(draft.idOfName(bucketName) ?? 0, item, weight, item >= 0 && weightSets),
   )
-  if (changed.length === 0) return E.left('EINVAL')
+  if (changedBuckets.length === 0) return E.left('EINVAL')
   draft.maxDevices = Math.max(draft.maxDevices, item + 1)
   rebuildShadows(draft)
   return EDIT_OK
@@ -117,8 +117,8 @@ export const createOrMoveItem = (
   const [parent] = draft.parentsOf(item)
   const currentWeight = parent === undefined ? weight : itemWeight(parent, parent.items.indexOf(item))
   if (parent !== undefined) {
-    const removed = removeItem(draft, item, true)
-    if (E.isLeft(removed)) return removed
+    const removeResult = removeItem(draft, item, true)
+    if (E.isLeft(removeResult)) return removeResult
   }
   return E.map(() => true)(insertItem(draft, item, currentWeight, name, location, weightSets))
 }
@@ -136,14 +136,14 @@ export const updateItem = (
   const currentWeight = weightAt(draft, item, location)
   if (currentWeight === undefined) {
     if (draft.itemNames.has(item)) {
-      const removed = removeItem(draft, item, true)
-      if (E.isLeft(removed) && removed.left !== 'ENOENT') return removed
+      const removeResult = removeItem(draft, item, true)
+      if (E.isLeft(removeResult) && removeResult.left !== 'ENOENT') return removeResult
     }
     return E.map(() => true)(insertItem(draft, item, weight, name, location))
   }
-  const renamed = draft.itemNames.get(item) !== name
-  if (renamed) draft.itemNames.set(item, name)
-  if (currentWeight === weight) return E.right(renamed)
+  const isRenamed = draft.itemNames.get(item) !== name
+  if (isRenamed) draft.itemNames.set(item, name)
+  if (currentWeight === weight) return E.right(isRenamed)
   for (const bucketName of location.values())
     draft.setWeight(draft.idOfName(bucketName) ?? 0, item, weight, true)
   rebuildShadows(draft)

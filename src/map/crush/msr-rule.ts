@@ -30,7 +30,7 @@ interface Block {
 const SETTING_OPS: readonly number[] = [RULE_OP.set_msr_descents, RULE_OP.set_msr_collision_tries]
 
 /** Splits the steps into blocks; undefined unless they are a sequence of take, choosemsr steps and emit. */
-const blocksOf = (steps: readonly CrushRuleStep[]): readonly Block[] | undefined => {
+const parseBlocks = (steps: readonly CrushRuleStep[]): readonly Block[] | undefined => {
   const blocks: Block[] = []
   for (let at = 0; at < steps.length;) {
     const take = steps[at]
@@ -72,7 +72,7 @@ const countOf = ({ arg1 }: CrushRuleStep, resultMax: number): number => (arg1 > 
 export const runMsrRule = (context: ChooseContext, rule: CrushRule, resultMax: number): readonly number[] => {
   const { map } = context
   const firstBlockStep = rule.steps.findIndex(({ op }) => !SETTING_OPS.includes(op))
-  const blocks = blocksOf(firstBlockStep < 0 ? [] : rule.steps.slice(firstBlockStep))
+  const blocks = parseBlocks(firstBlockStep < 0 ? [] : rule.steps.slice(firstBlockStep))
   if (blocks === undefined) return []
   const settingOf = (op: number, defaultValue: number): number =>
     rule.steps.slice(0, firstBlockStep).findLast((step) => step.op === op)?.arg1 ?? defaultValue
@@ -80,10 +80,10 @@ export const runMsrRule = (context: ChooseContext, rule: CrushRule, resultMax: n
   const collisionTries = settingOf(RULE_OP.set_msr_collision_tries, map.tunables.msrCollisionTries)
   const isFirstn = rule.type === MSR_RULE_TYPE.firstn
   const result = Array.from({ length: resultMax }, () => CRUSH_ITEM_NONE)
-  let placed = 0
+  let placedCount = 0
   const emit = (position: number, device: number): void => {
-    result[isFirstn ? placed : position] = device
-    placed++
+    result[isFirstn ? placedCount : position] = device
+    placedCount++
   }
   let start = 0
   for (const { root, steps } of blocks) {
@@ -92,13 +92,13 @@ export const runMsrRule = (context: ChooseContext, rule: CrushRule, resultMax: n
     const bucket = bucketOf(map, root)
     const taken = steps.map(() => Array.from({ length: resultMax }, () => CRUSH_ITEM_UNDEF))
     const state: BlockState = { context, steps, resultMax, collisionTries, taken, emit }
-    const targetCount = placed + end - start
-    if (root >= 0 && steps.length === 0 && placed < targetCount) emit(start, root)
-    for (let pass = 0; bucket !== undefined && pass < descents && placed < targetCount; pass++)
+    const targetCount = placedCount + end - start
+    if (root >= 0 && steps.length === 0 && placedCount < targetCount) emit(start, root)
+    for (let pass = 0; bucket !== undefined && pass < descents && placedCount < targetCount; pass++)
       fillRange(state, bucket, 0, { start, end, width }, pass)
     start = end
   }
-  return isFirstn ? result.slice(0, placed) : result
+  return isFirstn ? result.slice(0, placedCount) : result
 }
 
 /**
@@ -113,38 +113,38 @@ const fillRange = (
   pass: number,
 ): number => {
   const step = state.steps[depth]
-  const taken = state.taken[depth]
+  const chosenItems = state.taken[depth]
   const leaves = state.taken.at(-1)
-  if (step === undefined || taken === undefined || leaves === undefined) return 0
+  if (step === undefined || chosenItems === undefined || leaves === undefined) return 0
   const width = range.width / countOf(step, state.resultMax)
   const unusedPositions: number[] = []
-  let filled = 0
+  let filledCount = 0
   for (let start = range.start, index = 0; start < range.end; start += width, index++) {
     const subrange: Subrange = { start, end: Math.min(start + width, range.end), width, index, whole: range }
     if (!leaves.slice(start, subrange.end).includes(CRUSH_ITEM_UNDEF)) continue
-    const item = pickItem(state, bucket, step.arg2, taken, subrange, pass)
+    const item = pickItem(state, bucket, step.arg2, chosenItems, subrange, pass)
     if (item === undefined) continue
     if (step.arg2 === 0) {
       const isLast = width === 1 && depth + 1 === state.steps.length
       if (!isLast || isOut(state.context, item)) continue
-      taken[start] = item
+      chosenItems[start] = item
       state.emit(start, item)
-      filled++
+      filledCount++
       continue
     }
     const childBucket = bucketOf(state.context.map, item)
     if (childBucket === undefined || depth + 1 === state.steps.length) continue
     const filledBelow = fillRange(state, childBucket, depth + 1, subrange, pass)
-    filled += filledBelow
-    if (taken.slice(start, subrange.end).includes(item)) continue
-    const position = taken.indexOf(CRUSH_ITEM_UNDEF, start)
-    taken[position] = item
+    filledCount += filledBelow
+    if (chosenItems.slice(start, subrange.end).includes(item)) continue
+    const position = chosenItems.indexOf(CRUSH_ITEM_UNDEF, start)
+    chosenItems[position] = item
     if (filledBelow === 0) unusedPositions.push(position)
   }
   // Release the items that yielded no device. They were reserved until now so that no other subrange chose them, which minimizes the
   // data movement when an OSD is marked out.
-  for (const position of unusedPositions) taken[position] = CRUSH_ITEM_UNDEF
-  return filled
+  for (const position of unusedPositions) chosenItems[position] = CRUSH_ITEM_UNDEF
+  return filledCount
 }
 
 /** Picks an item of `type` that no other subrange of the same range has chosen. */
@@ -152,7 +152,7 @@ const pickItem = (
   state: BlockState,
   bucket: CrushBucket,
   type: number,
-  taken: readonly number[],
+  chosenItems: readonly number[],
   { start, end, index, whole }: Subrange,
   pass: number,
 ): number | undefined => {
@@ -160,7 +160,7 @@ const pickItem = (
     const r = (((pass * state.resultMax + index) << 16) + attempt) >>> 0
     const item = descend(state.context, bucket, type, r, index)
     if (item === undefined) return undefined
-    const position = taken.indexOf(item, whole.start)
+    const position = chosenItems.indexOf(item, whole.start)
     if (position < 0 || position >= whole.end || (position >= start && position < end)) return item
   }
   return undefined
@@ -169,12 +169,12 @@ const pickItem = (
 /** Descends from a bucket to an item of `type`, or to a device. */
 const descend = (
   context: ChooseContext,
-  from: CrushBucket,
+  startBucket: CrushBucket,
   type: number,
   r: number,
   index: number,
 ): number | undefined => {
-  let bucket: CrushBucket | undefined = from
+  let bucket: CrushBucket | undefined = startBucket
   while (
     bucket !== undefined &&
     bucket.items.length > 0 &&

@@ -11,9 +11,9 @@ import { rebuildShadows } from './shadow.ts'
 
 // Whether a rule has a `take` step for the bucket or for one of its shadow buckets.
 const isTakenByRule = (draft: CrushDraft, id: number): boolean => {
-  const shadows = new Set([id, ...(draft.classBuckets.get(id)?.values() ?? [])])
+  const bucketIds = new Set([id, ...(draft.classBuckets.get(id)?.values() ?? [])])
   return draft.rules.some(
-    (rule) => rule?.steps.some(({ op, arg1 }) => op === RULE_OP.take && shadows.has(arg1)) === true,
+    (rule) => rule?.steps.some(({ op, arg1 }) => op === RULE_OP.take && bucketIds.has(arg1)) === true,
   )
 }
 
@@ -67,9 +67,9 @@ export const removeItemUnder = (
   unlinkOnly: boolean,
 ): CrushEdit => {
   if (item < 0 && !unlinkOnly && isTakenByRule(draft, item)) return E.left('EBUSY')
-  const removed = removeBelow(draft, item, ancestor)
-  if (E.isLeft(removed)) return removed
-  if (!removed.right) return E.left('ENOENT')
+  const removeResult = removeBelow(draft, item, ancestor)
+  if (E.isLeft(removeResult)) return removeResult
+  if (!removeResult.right) return E.left('ENOENT')
   if (item < 0 && !unlinkOnly && draft.bucket(item)?.items.length !== 0) return E.left('ENOTEMPTY')
   dropLastInstance(draft, item, unlinkOnly)
   return EDIT_OK

@@ -33,7 +33,7 @@ const INDEP_TRIES = [
 
 /** Adds a rule that takes a bucket and chooses as many leaves as there are replicas; returns the rule's id. */
 export const addSimpleRule = (draft: CrushDraft, rule: SimpleRule): number =>
-  addRule(draft, rule.name, (id) => ruleOf(rule, id))
+  addRule(draft, rule.name, (id) => buildSimpleRule(rule, id))
 
 /** The maximum number of rules in a map. Source: ceph src/crush/crush.h CRUSH_MAX_RULES. */
 const RULES_MAX = 256
@@ -101,7 +101,10 @@ export const addMsrRule = (draft: CrushDraft, rule: MsrRule): number =>
     ],
   }))
 
-const ruleOf = ({ root, failureDomain, mode, poolType, ...rule }: SimpleRule, id: number): CrushRule => {
+const buildSimpleRule = (
+  { root, failureDomain, mode, poolType, ...rule }: SimpleRule,
+  id: number,
+): CrushRule => {
   const [minSize, maxSize] = rule.sizes ?? DEFAULT_SIZES[mode]
   const choose =
     failureDomain === 0

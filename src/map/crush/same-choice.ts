@@ -26,7 +26,7 @@ const straw2WeightsOf = (bucket: CrushBucket, arg: ChooseArg | undefined): reado
 
 // Creates the `ChoiceCheck` for a bucket. An item's straw depends only on that item's weight, and never gets shorter when the weight
 // rises. So the chosen item still wins if its weight has not fallen, and every item whose weight has risen still has a shorter straw.
-const choiceCheckOf = (old: MapInputs, next: MapInputs, bucket: CrushBucket): ChoiceCheck => {
+const createChoiceCheck = (old: MapInputs, next: MapInputs, bucket: CrushBucket): ChoiceCheck => {
   const changedBucket = bucketOf(next.map, bucket.id)
   const [oldArg, arg] = [old, next].map(({ chooseArgs }) => chooseArgs?.get(-1 - bucket.id))
   if (isEqual(bucket, changedBucket) && isEqual(oldArg, arg)) return ALWAYS_SAME_CHOICE
@@ -37,11 +37,11 @@ const choiceCheckOf = (old: MapInputs, next: MapInputs, bucket: CrushBucket): Ch
     new Set(items).size < items.length
   )
     return NEVER_SAME_CHOICE
-  const [before, after] = [straw2WeightsOf(bucket, oldArg), straw2WeightsOf(changedBucket, arg)]
-  if (before === undefined || after === undefined) return NEVER_SAME_CHOICE
-  const weights = new Map(items.map((item, i) => [item, after[i] ?? 0]))
-  const lighterItems = new Set(items.filter((_, i) => (after[i] ?? 0) < (before[i] ?? 0)))
-  const heavierItems = items.filter((_, i) => (after[i] ?? 0) > (before[i] ?? 0))
+  const [oldWeights, newWeights] = [straw2WeightsOf(bucket, oldArg), straw2WeightsOf(changedBucket, arg)]
+  if (oldWeights === undefined || newWeights === undefined) return NEVER_SAME_CHOICE
+  const weights = new Map(items.map((item, i) => [item, newWeights[i] ?? 0]))
+  const lighterItems = new Set(items.filter((_, i) => (newWeights[i] ?? 0) < (oldWeights[i] ?? 0)))
+  const heavierItems = items.filter((_, i) => (newWeights[i] ?? 0) > (oldWeights[i] ?? 0))
   const draw = (x: number, r: number, item: number): number => straw2Draw(x, item, r, weights.get(item) ?? 0)
   return (x, r, item) => {
     if (lighterItems.has(item)) return false
@@ -85,7 +85,7 @@ export const sameChoiceObserver = (
 ): (MappingObserver & { readonly verdict: () => boolean }) | undefined => {
   if (!hasSameShape(old.map, next.map, ruleId)) return undefined
   const choiceChecks = old.map.buckets.map((bucket) =>
-    bucket ? choiceCheckOf(old, next, bucket) : NEVER_SAME_CHOICE,
+    bucket ? createChoiceCheck(old, next, bucket) : NEVER_SAME_CHOICE,
   )
   let isSame = true
   return {

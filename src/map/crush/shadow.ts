@@ -104,10 +104,10 @@ interface RebuildState {
 const cloneForClass = (rebuild: RebuildState, originalId: number, deviceClass: number): number => {
   const { draft } = rebuild
   const name = `${draft.itemNames.get(originalId) ?? ''}~${draft.classNames.get(deviceClass) ?? ''}`
-  const existing = rebuild.copies.get(name)
-  if (existing !== undefined) return existing
+  const existingId = rebuild.copies.get(name)
+  if (existingId !== undefined) return existingId
   const original = expectDefined(draft.bucket(originalId), `CRUSH bucket ${originalId}`)
-  const content = contentOfCopy(rebuild, original, deviceClass)
+  const content = buildShadowContent(rebuild, original, deviceClass)
   const id = rebuild.before.get(originalId)?.get(deviceClass) ?? rebuild.unused.next().value
   // The items of a copy may have different weights, which a uniform bucket cannot store.
   draft.putBucket(
@@ -130,7 +130,11 @@ interface ShadowContent extends BucketContent {
   readonly positions: readonly number[]
 }
 
-const contentOfCopy = (rebuild: RebuildState, original: CrushBucket, deviceClass: number): ShadowContent => {
+const buildShadowContent = (
+  rebuild: RebuildState,
+  original: CrushBucket,
+  deviceClass: number,
+): ShadowContent => {
   const items: number[] = []
   const weights: number[] = []
   const positions: number[] = []
@@ -148,10 +152,13 @@ const contentOfCopy = (rebuild: RebuildState, original: CrushBucket, deviceClass
 }
 
 // Yields the free bucket ids, except those of former shadow buckets, which may need their ids again.
-function* generateUnusedIds(draft: CrushDraft, before: RebuildState['before']): Generator<number, never> {
-  const used = new Set<number>()
-  for (const classes of before.values()) for (const id of classes.values()) used.add(id)
-  for (let id = -1; ; id--) if (draft.bucket(id) === undefined && !used.has(id)) yield id
+function* generateUnusedIds(
+  draft: CrushDraft,
+  previousIds: RebuildState['before'],
+): Generator<number, never> {
+  const reservedIds = new Set<number>()
+  for (const classes of previousIds.values()) for (const id of classes.values()) reservedIds.add(id)
+  for (let id = -1; ; id--) if (draft.bucket(id) === undefined && !reservedIds.has(id)) yield id
 }
 
 const copyWeightSets = (

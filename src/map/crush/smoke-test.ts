@@ -33,8 +33,8 @@ const findBucketFault = (map: CrushMap, index: number, bucket: CrushBucket): str
   const { id, items, hash } = bucket
   if (id !== -1 - index) return `bucket ${id} is in the place of ${-1 - index}`
   if (hash !== CRUSH_HASH_RJENKINS1) return `bucket ${id} has the unknown hash ${hash}`
-  const missing = items.find((item) => item < 0 && map.buckets[-1 - item] === undefined)
-  if (missing !== undefined) return `bucket ${id} holds ${missing}, which does not exist`
+  const missingItem = items.find((item) => item < 0 && map.buckets[-1 - item] === undefined)
+  if (missingItem !== undefined) return `bucket ${id} holds ${missingItem}, which does not exist`
   const isShadow = isShadowItem(map, id)
   const mismatchedItem = items.find((item) => item < 0 && isShadowItem(map, item) !== isShadow)
   if (mismatchedItem !== undefined)
@@ -92,8 +92,8 @@ export const findHierarchyFault = ({ buckets }: CrushMap): string | undefined =>
   const ancestors = new Set<number>()
   const subtreeSize = (id: number): SubtreeSize => {
     if (id >= 0) return DEVICE_SIZE
-    const existing = sizes.get(id)
-    if (existing !== undefined) return existing
+    const cachedSize = sizes.get(id)
+    if (cachedSize !== undefined) return cachedSize
     if (ancestors.has(id) || ancestors.size > LEVELS_MAX) return UNBOUNDED_SIZE
     ancestors.add(id)
     let { paths, levels } = DEVICE_SIZE

@@ -24,11 +24,11 @@ export const swapBuckets = (draft: CrushDraft, a: number, b: number): E.Either<C
   if (!canGrow(first) || !canGrow(second)) return E.left('ENOTSUP')
   setWeightInParents(draft, a, second.weight)
   setWeightInParents(draft, b, first.weight)
-  const fromFirst = removeAllItems(draft, a)
-  const fromSecond = removeAllItems(draft, b)
-  for (const [item, weight] of fromSecond) draft.addItem(a, item, weight)
+  const firstItems = removeAllItems(draft, a)
+  const secondItems = removeAllItems(draft, b)
+  for (const [item, weight] of secondItems) draft.addItem(a, item, weight)
   // Ceph adds these items in the order of their ids.
-  for (const [item, weight] of [...fromFirst].sort(([x], [y]) => x - y)) draft.addItem(b, item, weight)
+  for (const [item, weight] of [...firstItems].sort(([x], [y]) => x - y)) draft.addItem(b, item, weight)
   const [firstName, secondName] = [draft.itemNames.get(a) ?? '', draft.itemNames.get(b) ?? '']
   draft.itemNames.set(a, secondName)
   draft.itemNames.set(b, firstName)

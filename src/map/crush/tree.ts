@@ -44,10 +44,10 @@ export const crushTree = (map: CrushMap, options: TreeOptions = {}): readonly Tr
  * Source: ceph src/crush/CrushWrapper.cc find_roots, find_nonshadow_roots.
  */
 const rootsOf = (map: CrushMap, withShadow = false): readonly number[] => {
-  const contained = new Set(map.buckets.flatMap((bucket) => bucket?.items.filter((id) => id < 0) ?? []))
+  const childBucketIds = new Set(map.buckets.flatMap((bucket) => bucket?.items.filter((id) => id < 0) ?? []))
   return map.buckets
     .flatMap((bucket) => (bucket === undefined ? [] : [bucket.id]))
-    .filter((id) => !contained.has(id) && (withShadow || !isShadowItem(map, id)))
+    .filter((id) => !childBucketIds.has(id) && (withShadow || !isShadowItem(map, id)))
     .sort((a, b) => a - b)
 }
 

@@ -90,13 +90,13 @@ const satisfiesFailureDomains = (
   osds: readonly number[],
 ): boolean => {
   const type = step.arg2
-  const isLeaf = CHOOSELEAF_OPS.includes(step.op)
-  if (type === 0 || !(isLeaf || CHOOSE_OPS.includes(step.op))) return true
+  const isChooseleaf = CHOOSELEAF_OPS.includes(step.op)
+  if (type === 0 || !(isChooseleaf || CHOOSE_OPS.includes(step.op))) return true
   const domains = [...new Set(osds)].flatMap(
     (osd) => roots.map((root) => domainOf(map, root, type, osd)).find((id) => id !== undefined) ?? [],
   )
   const distinctCount = new Set(domains).size
-  return isLeaf ? distinctCount === domains.length : distinctCount <= countOf(step, poolSize)
+  return isChooseleaf ? distinctCount === domains.length : distinctCount <= countOf(step, poolSize)
 }
 
 /** Whether each OSD is under the right root: a rule with several `take` steps fills the result positions root by root. */

@@ -34,14 +34,14 @@ const FEATURES_SINCE_SQUID: CompatFeatures = new Map([
   [12n, 'quiesce subvolumes'],
 ])
 
-const compatSetOf = (ids: Iterable<bigint>): CompatSet => ({
+const createCompatSet = (ids: Iterable<bigint>): CompatSet => ({
   compat: new Map(),
   roCompat: new Map(),
   incompat: new Map([...ids].map((id) => [id, FEATURE_NAMES.get(id) ?? ''])),
 })
 
 /** The default compat set before Squid: all features in FEATURE_NAMES except inline data. See also `defaultCompatOf`. */
-export const MDS_COMPAT_DEFAULT = compatSetOf(
+export const MDS_COMPAT_DEFAULT = createCompatSet(
   [...FEATURE_NAMES.keys()].filter((id) => id !== MDS_FEATURE_INCOMPAT.inline),
 )
 

@@ -141,14 +141,14 @@ export const encodeOldMdsInfo = (w: Writer, info: MdsInfo): void =>
     encodeCommonFields(w, info, encodeOnlyLegacyAddr)
   })
 
-const encodeCommonFields = (w: Writer, info: MdsInfo, addrs: typeof encodeEntityAddrvec): void => {
+const encodeCommonFields = (w: Writer, info: MdsInfo, encodeAddrs: typeof encodeEntityAddrvec): void => {
   w.u64(info.gid)
   w.string(info.name)
   w.i32(info.rank)
   w.i32(info.inc)
   w.i32(info.state)
   w.u64(info.stateSeq)
-  addrs(w, info.addrs)
+  encodeAddrs(w, info.addrs)
   encodeUtime(w, info.laggySince)
   // standby_for_rank and standby_for_name; unused since Nautilus.
   w.i32(MDS_RANK_NONE)

@@ -195,7 +195,7 @@ const decodeRest = (r: Reader) => {
 const i32 = (w: Writer, n: number): void => w.i32(n)
 const encodeRanks = (w: Writer, set: ReadonlySet<number>): void => w.set(set, byNumber, i32)
 
-export const encodeMdsMap = (w: Writer, map: MdsMap, info = encodeMdsInfo): void =>
+export const encodeMdsMap = (w: Writer, map: MdsMap, encodeInfo = encodeMdsInfo): void =>
   w.versioned(STRUCT_V, COMPAT, () => {
     w.u32(map.epoch)
     w.u32(map.flags)
@@ -205,7 +205,7 @@ export const encodeMdsMap = (w: Writer, map: MdsMap, info = encodeMdsInfo): void
     w.u32(map.sessionAutocloseSec)
     w.u64(map.maxFileSize)
     w.i32(map.maxMds)
-    w.map(map.mdsInfo, byBigint, (out, gid) => out.u64(gid), info)
+    w.map(map.mdsInfo, byBigint, (out, gid) => out.u64(gid), encodeInfo)
     w.array(map.dataPools, (out, pool) => out.i64(pool))
     w.i64(map.casPool)
     w.u16(extendedVersion(map))

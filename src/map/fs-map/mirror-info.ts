@@ -35,8 +35,8 @@ const decodePeer = (r: Reader): MirrorPeer =>
 export const encodeMirrorInfo = (w: Writer, info: MirrorInfo): void =>
   w.versioned(1, 1, () => {
     w.bool(info.mirrored)
-    const byUuid = [...info.peers].sort((a, b) => byBytes(a.uuid, b.uuid))
-    w.array(byUuid, encodePeer)
+    const sortedPeers = [...info.peers].sort((a, b) => byBytes(a.uuid, b.uuid))
+    w.array(sortedPeers, encodePeer)
   })
 
 const encodePeer = (w: Writer, peer: MirrorPeer): void =>

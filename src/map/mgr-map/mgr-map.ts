@@ -141,7 +141,7 @@ export const initialMgrMap = (
   modules: Iterable<string> = INITIAL_MODULES,
   release: number = RELEASE.pacific,
 ): MgrMap =>
-  mgrMapOfRelease(
+  withReleaseDefaults(
     {
       ...EMPTY_MGR_MAP,
       epoch: 1,
@@ -152,7 +152,7 @@ export const initialMgrMap = (
   )
 
 /** Returns `map` with defaults for the fields that `release` requires and `map` lacks. */
-export const mgrMapOfRelease = (map: MgrMap, release: number): MgrMap =>
+export const withReleaseDefaults = (map: MgrMap, release: number): MgrMap =>
   release >= SINCE.mgrControlStored && map.control === undefined ? { ...map, control: NO_MGR_CONTROL } : map
 
 const STANDBY_V = 4
@@ -182,7 +182,7 @@ export const encodeMgrStandby = (w: Writer, standby: MgrStandby): void =>
     w.u64(standby.mgrFeatures)
   })
 
-const MAP_V = 12
+const MAP_V_CLIENT_NAMES = 12
 const MAP_V_OLDEST = 11
 const MAP_V_FLAGS = 13
 const MAP_V_CONTROL = 14
@@ -207,7 +207,7 @@ export const decodeMgrMap = (r: Reader): MgrMap =>
       lastFailureOsdEpoch: r.u32(),
     }
     const addrs = r.array(decodeEntityAddrvec)
-    const names = structV >= MAP_V ? r.array(r.string) : addrs.map(() => '')
+    const names = structV >= MAP_V_CLIENT_NAMES ? r.array(r.string) : addrs.map(() => '')
     if (names.length !== addrs.length) r.bad(`${names.length} names for ${addrs.length} mgr clients`)
     return {
       ...fields,
@@ -222,7 +222,7 @@ const decodeControl = (r: Reader, structV: number): MgrControl => ({
 })
 
 export const encodeMgrMap = (w: Writer, map: MgrMap): void =>
-  w.versioned(map.control === undefined ? MAP_V : MAP_V_CONTROL, MAP_COMPAT, () => {
+  w.versioned(map.control === undefined ? MAP_V_CLIENT_NAMES : MAP_V_CONTROL, MAP_COMPAT, () => {
     w.u32(map.epoch)
     encodeEntityAddrvec(w, map.activeAddrs)
     w.u64(map.activeGid)

@@ -79,10 +79,10 @@ export const printMonMapSummary = (map: MonMap): string => {
   const mons = sortedEntries(map.mons, byBytes).map(
     ([name, mon]) => `${name}=${printAddrvec(mon.publicAddrs)}`,
   )
-  const disallowed =
+  const disallowedText =
     map.minMonRelease >= RELEASE.reef ? ` disallowed_leaders: {${joinNames(map.disallowedLeaders)}}` : ''
-  const removed = [...map.removedRanks].join(',')
-  return `e${map.epoch}: ${map.mons.size} mons at {${mons.join(',')}} removed_ranks: {${removed}}${disallowed}`
+  const removedRanks = [...map.removedRanks].join(',')
+  return `e${map.epoch}: ${map.mons.size} mons at {${mons.join(',')}} removed_ranks: {${removedRanks}}${disallowedText}`
 }
 
 /** JSON of `ceph mon dump`, without the quorum that the command adds. */

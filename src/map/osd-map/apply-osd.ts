@@ -18,7 +18,7 @@ type OsdPart = Pick<OsdMap, 'osds' | 'hasPrimaryAffinity'>
 type MutableOsd = { -readonly [Field in keyof Osd]: Osd[Field] }
 
 // Copies an OSD. Copying field by field is several times faster than an object spread, and an epoch may change every OSD.
-const copyOf = (osd: Osd): MutableOsd => ({
+const copyOsd = (osd: Osd): MutableOsd => ({
   state: osd.state,
   weight: osd.weight,
   primaryAffinity: osd.primaryAffinity,
@@ -48,7 +48,7 @@ class OsdEdits {
     changes.forEach((value, id) => {
       const osd = this.osds[id]
       if (osd === undefined) this.firstInvalidId ??= id
-      else change((this.osds[id] = osd === (this.before[id] ?? NO_OSD) ? copyOf(osd) : osd), value, id)
+      else change((this.osds[id] = osd === (this.before[id] ?? NO_OSD) ? copyOsd(osd) : osd), value, id)
     })
   }
 

@@ -36,11 +36,11 @@ import { PackedPgMap } from './packed-pg-map.ts'
 export const applyIncremental = (
   map: OsdMap,
   inc: Incremental,
-  fullMapOf = osdMapOf,
+  decodeFullMap = osdMapOf,
 ): E.Either<DecodeError, OsdMap> => {
   invariant(inc.epoch === map.epoch + 1, `incremental ${inc.epoch} applied to osdmap ${map.epoch}`)
   if (inc.epoch !== 1 && inc.fsid !== map.fsid) return badValue(`incremental of cluster ${inc.fsid}`)
-  if (inc.fullmap.length > 0) return fullMapOf(inc.fullmap)
+  if (inc.fullmap.length > 0) return decodeFullMap(inc.fullmap)
   if (!purgesOnlyQueued(map, inc)) return badValue('purged snapshots that were not queued')
   const base: OsdMap = {
     ...map,
@@ -76,9 +76,9 @@ const withChanges = <K, V>(
   return next
 }
 
-const keysWhere = <K, V>(map: ReadonlyMap<K, V>, drop: (value: V) => boolean): K[] => {
+const keysWhere = <K, V>(map: ReadonlyMap<K, V>, predicate: (value: V) => boolean): K[] => {
   const keys: K[] = []
-  map.forEach((value, key) => drop(value) && keys.push(key))
+  map.forEach((value, key) => predicate(value) && keys.push(key))
   return keys
 }
 
@@ -96,10 +96,12 @@ const applyFlags = (map: OsdMap, inc: Incremental): Pick<OsdMap, 'flags' | 'requ
 }
 
 const applyPools = (map: OsdMap, inc: Incremental) => {
-  const changed = new Map([...inc.newPools].map(([id, pool]) => [id, { ...pool, lastChange: inc.epoch }]))
+  const changedPools = new Map(
+    [...inc.newPools].map(([id, pool]) => [id, { ...pool, lastChange: inc.epoch }]),
+  )
   return {
     poolMax: inc.newPoolMax === -1n ? map.poolMax : Number(inc.newPoolMax),
-    pools: withChanges(map.pools, changed, inc.oldPools),
+    pools: withChanges(map.pools, changedPools, inc.oldPools),
     poolNames: withChanges(map.poolNames, inc.newPoolNames, inc.oldPools),
     newRemovedSnaps: inc.newRemovedSnaps,
     newPurgedSnaps: inc.newPurgedSnaps,
@@ -109,11 +111,11 @@ const applyPools = (map: OsdMap, inc: Incremental) => {
 
 const purgesOnlyQueued = (map: OsdMap, inc: Incremental): boolean =>
   [...inc.newPurgedSnaps].every(([pool, purged]) => {
-    const queued = unionSnaps(
+    const queuedSnaps = unionSnaps(
       map.removedSnapsQueue.get(pool) ?? NO_SNAPS,
       inc.newRemovedSnaps.get(pool) ?? NO_SNAPS,
     )
-    return containsSnaps(queued, purged)
+    return containsSnaps(queuedSnaps, purged)
   })
 
 const nextSnapsQueue = (map: OsdMap, inc: Incremental): ReadonlyMap<bigint, SnapIntervals> => {
@@ -225,15 +227,15 @@ const withFlags = (
  * object identity, so each decoding must return the same object.
  */
 export const memoizeDecoder = <A>(decode: (bytes: Buffer) => A): ((bytes: Buffer) => A) => {
-  const decoded = new WeakMap<Buffer, A>()
+  const cache = new WeakMap<Buffer, A>()
   return (bytes) => {
-    const value = decoded.get(bytes) ?? decode(bytes)
-    decoded.set(bytes, value)
+    const value = cache.get(bytes) ?? decode(bytes)
+    cache.set(bytes, value)
     return value
   }
 }
 
-const crushOf = memoizeDecoder((bytes) => decodeFrom(decodeCrushMap, bytes))
+const decodeCrushCached = memoizeDecoder((bytes) => decodeFrom(decodeCrushMap, bytes))
 
 // Applies the new CRUSH map. This step comes last, because it deletes the flags of device classes that no longer exist.
 const applyCrush = (map: OsdMap, inc: Incremental): E.Either<DecodeError, OsdMap> => {
@@ -243,5 +245,5 @@ const applyCrush = (map: OsdMap, inc: Incremental): E.Either<DecodeError, OsdMap
     crush,
     crushVersion: map.requireOsdRelease >= RELEASE.luminous ? map.crushVersion + 1 : map.crushVersion,
     deviceClassFlags: new Map([...map.deviceClassFlags].filter(([id]) => crush.classNames.has(id))),
-  }))(crushOf(inc.crush))
+  }))(decodeCrushCached(inc.crush))
 }

@@ -69,7 +69,7 @@ export function* withCleanPrimaries(old: OsdMap, next: OsdMap, inc: Incremental)
   const mergingPools = new Set<bigint>()
   for (const pg of pgsToValidate(old, next, inc)) {
     const primary = next.pgUpmapPrimaries.get(pg)
-    if (isMerging(next, pg)) mergingPools.add(poolOfPgKey(pg))
+    if (isGoneOrMerging(next, pg)) mergingPools.add(poolOfPgKey(pg))
     else if (
       primary !== undefined &&
       (validUpmapItems(next, pg) === 'none' || mappedOsds(next, pg).raw.indexOf(primary) < 1)
@@ -83,7 +83,7 @@ export function* withCleanPrimaries(old: OsdMap, next: OsdMap, inc: Incremental)
 }
 
 /** Whether the PG no longer exists, or takes part in a merge. */
-const isMerging = (map: OsdMap, pg: PgKey): boolean => {
+const isGoneOrMerging = (map: OsdMap, pg: PgKey): boolean => {
   const { pool: id, seed } = pgOfKey(pg)
   const pool = map.pools.get(id)
   return pool === undefined || seed >= pool.pgNumPending || isMergeTarget(pool, seed)
@@ -92,7 +92,7 @@ const isMerging = (map: OsdMap, pg: PgKey): boolean => {
 /** The PG's pg_upmap_items pairs that still have an effect; `none` when all upmaps of the PG must be removed. */
 const validUpmapItems = (map: OsdMap, pg: PgKey): UpmapItems | 'none' => {
   const pool = map.pools.get(poolOfPgKey(pg))
-  if (pool === undefined || isMerging(map, pg)) return 'none'
+  if (pool === undefined || isGoneOrMerging(map, pg)) return 'none'
   const { raw, mapped } = mappedOsds(map, pg)
   const isOut = (osd: number): boolean => map.osds[osd]?.weight === OSD_WEIGHT_OUT
   if (mapped.some(isOut) || !allowsOsds(map.crush, pool.crushRule, pool.size, mapped)) return 'none'

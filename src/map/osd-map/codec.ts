@@ -63,12 +63,15 @@ const crcOfChunks = (chunks: readonly Buffer[]): number =>
 // The encoded map without its checksum, in chunks.
 const osdMapChunks = (map: OsdMap, features: bigint): readonly Buffer[] => {
   const columns = osdColumns(map.osds)
-  const peerForm = encodingOfFeatures(features)
+  const peerEncoding = encodingOfFeatures(features)
   // Existing upmap primaries are encoded for every client, because a client without them would use the wrong primary.
-  const form = { ...peerForm, hasUpmapPrimaries: peerForm.hasUpmapPrimaries || map.pgUpmapPrimaries.size > 0 }
-  const clientV = form.hasUpmapPrimaries ? CLIENT_V_REEF : CLIENT_V
+  const encoding = {
+    ...peerEncoding,
+    hasUpmapPrimaries: peerEncoding.hasUpmapPrimaries || map.pgUpmapPrimaries.size > 0,
+  }
+  const clientV = encoding.hasUpmapPrimaries ? CLIENT_V_REEF : CLIENT_V
   const sections = [
-    ...wrapVersionedChunks(clientV, 1, clientSection(map, columns, form)),
+    ...wrapVersionedChunks(clientV, 1, clientSection(map, columns, encoding)),
     ...wrapVersionedChunks(osdSectionVersion(map), 1, osdSection(map, columns)),
   ]
   return wrapVersionedChunks(8, 7, sections, CRC_BYTES)
@@ -101,9 +104,9 @@ const PLAIN_DECODING: DecodeOptions = { decodeTable: decodeOverrides, previous: 
 
 const decodeVerified = (bytes: Buffer, options: DecodeOptions): E.Either<DecodeError, OsdMap> =>
   E.flatMap((map: OsdMap): E.Either<DecodeError, OsdMap> => {
-    const actual = crc32c(CRC_SEED, bytes.subarray(0, bytes.length - CRC_BYTES))
-    const what = `OSDMap crc ${osdMapCrc(bytes)} instead of ${actual}`
-    return actual === osdMapCrc(bytes)
+    const actualCrc = crc32c(CRC_SEED, bytes.subarray(0, bytes.length - CRC_BYTES))
+    const what = `OSDMap crc ${osdMapCrc(bytes)} instead of ${actualCrc}`
+    return actualCrc === osdMapCrc(bytes)
       ? E.right(map)
       : E.left({ _tag: 'BadValue', at: bytes.length - CRC_BYTES, what })
   })(decodeWhole((r) => decodeWithOptions(r, options), bytes))
@@ -121,13 +124,13 @@ const encodeVector = (map: OsdMap, columns: Columns, name: ColumnName): readonly
   ...columns.map((run) => run[name]),
 ]
 
-const clientSection = (map: OsdMap, columns: Columns, form: MapEncoding): readonly Buffer[] => [
+const clientSection = (map: OsdMap, columns: Columns, encoding: MapEncoding): readonly Buffer[] => [
   toBytes((w) => {
     encodeUuid(w, map.fsid)
     w.u32(map.epoch)
     encodeUtime(w, map.created)
     encodeUtime(w, map.modified)
-    field.encodePools(w, map.pools, form)
+    field.encodePools(w, map.pools, encoding)
     field.encodePoolNames(w, map.poolNames)
     w.i32(map.poolMax)
     w.u32(map.flags)
@@ -152,7 +155,7 @@ const clientSection = (map: OsdMap, columns: Columns, form: MapEncoding): readon
     encodeUtime(w, map.lastUpChange)
     encodeUtime(w, map.lastInChange)
   }),
-  ...(form.hasUpmapPrimaries ? [overrideBytes(map.pgUpmapPrimaries, ONE_OSD)] : []),
+  ...(encoding.hasUpmapPrimaries ? [overrideBytes(map.pgUpmapPrimaries, ONE_OSD)] : []),
 ]
 
 const osdSection = (map: OsdMap, columns: Columns): readonly Buffer[] => [
@@ -352,7 +355,7 @@ const joinSections = (r: Reader, clientPart: ClientSection, osdPart: OsdSection)
   }))
   return {
     ...clientPart.map,
-    flags: flagsOfRelease(clientPart.map.flags, osdPart.more.requireOsdRelease),
+    flags: withReleaseFlags(clientPart.map.flags, osdPart.more.requireOsdRelease),
     osds,
     hasPrimaryAffinity,
     ...clientPart.placement,
@@ -364,7 +367,7 @@ const joinSections = (r: Reader, clientPart: ClientSection, osdPart: OsdSection)
 }
 
 // Adds the flags that require_osd_release implies, whatever is stored, and removes the legacy flags that it replaces.
-const flagsOfRelease = (flags: number, release: number): number => {
+const withReleaseFlags = (flags: number, release: number): number => {
   const withHardLimit = release >= RELEASE.nautilus ? flags | OSDMAP_FLAG.PGLOG_HARDLIMIT : flags
   if (release < RELEASE.luminous) return withHardLimit
   return (withHardLimit & ~OSDMAP_LEGACY_REQUIRE_FLAGS) | OSDMAP_FLAG.RECOVERY_DELETES

@@ -29,10 +29,11 @@ const recentByCrush = memoize((_: CrushMap): DeviceStates[] => [])
 const findDeviceStates = (map: OsdMap, recent: readonly DeviceStates[]): DeviceStates => {
   const weights = map.osds.map(({ weight }) => weight)
   const exist = map.osds.map((_, osd) => osdExists(map, osd))
-  const same = recent.find(
-    (other) => sameNumbers(other.weights, weights) && exist.every((is, osd) => other.exist[osd] === is),
+  const equalStates = recent.find(
+    (other) =>
+      sameNumbers(other.weights, weights) && exist.every((exists, osd) => other.exist[osd] === exists),
   )
-  return same ?? { weights, exist, isAnyIn: weights.some((weight) => weight !== OSD_WEIGHT_OUT) }
+  return equalStates ?? { weights, exist, isAnyIn: weights.some((weight) => weight !== OSD_WEIGHT_OUT) }
 }
 
 /** Returns the same object for maps whose OSDs have equal weights and existence, so that it can serve as a cache key. */

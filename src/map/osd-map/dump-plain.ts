@@ -22,7 +22,7 @@ import { printReadBalance, type ReadBalance, readBalances } from './read-balance
 /** Lines of `ceph osd dump` in a cluster of `release`, each ending in a newline. */
 export function* printOsdMap(map: OsdMap, release: number = RELEASE.pacific): Work<string> {
   const head = [...headLines(map), '', ...allPoolLines(map, release), '', `max_osd ${map.osds.length}`, '']
-  return `${head.join('\n')}${yield* printOsds(map)}\n${yield* placementLines(map)}`
+  return `${head.join('\n')}${yield* printOsds(map)}\n${yield* printOverridesAndBlocklists(map)}`
 }
 
 /** Prints one line for each OSD. */
@@ -114,7 +114,7 @@ export const printOsd = (map: OsdMap, id: number): string => {
   )
 }
 
-function* placementLines(map: OsdMap): Work<string> {
+function* printOverridesAndBlocklists(map: OsdMap): Work<string> {
   return [
     yield* printEach(
       sortedPgEntries(map.pgUpmap),

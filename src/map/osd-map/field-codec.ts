@@ -32,33 +32,33 @@ export const putString = (w: Writer, text: string): void => void w.string(text)
 export const encodeById = <V>(
   w: Writer,
   map: ReadonlyMap<number, V>,
-  value: (w: Writer, v: V) => void,
-): void => w.map(map, byNumber, putI32, value)
+  encodeValue: (w: Writer, v: V) => void,
+): void => w.map(map, byNumber, putI32, encodeValue)
 
 /** Encodes a map whose keys are i64 pool ids. */
 export const encodeByPool = <V>(
   w: Writer,
   map: ReadonlyMap<bigint, V>,
-  value: (w: Writer, v: V) => void,
-): void => w.map(map, byBigint, putI64, value)
+  encodeValue: (w: Writer, v: V) => void,
+): void => w.map(map, byBigint, putI64, encodeValue)
 
 /** Encodes a map whose keys are PGs (pg_t). */
 export const encodeByPg = <V>(
   w: Writer,
   map: ReadonlyMap<PgKey, V>,
-  value: (w: Writer, v: V) => void,
+  encodeValue: (w: Writer, v: V) => void,
 ): void => {
   w.u32(map.size)
   for (const [pg, entry] of sortedPgEntries(map)) {
     encodePgKey(w, pg)
-    value(w, entry)
+    encodeValue(w, entry)
   }
 }
 
 export const decodePools = (r: Reader): Map<bigint, Pool> => r.map(r.i64, decodePool)
-export const encodePools = (w: Writer, pools: ReadonlyMap<bigint, Pool>, form: MapEncoding): void =>
+export const encodePools = (w: Writer, pools: ReadonlyMap<bigint, Pool>, encoding: MapEncoding): void =>
   encodeByPool(w, pools, (out, pool) => {
-    encodePool(out, pool, form)
+    encodePool(out, pool, encoding)
   })
 
 export const decodePoolNames = (r: Reader): Map<bigint, string> => r.map(r.i64, r.string)

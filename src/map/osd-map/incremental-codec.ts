@@ -31,22 +31,22 @@ const CRC_BYTES = 4
 
 /** Encodes `inc`. `fullCrc` is the checksum of the resulting full map; see `osdMapCrc`. */
 export const incrementalBytes = (inc: Incremental, fullCrc: number): Buffer => {
-  const form = encodingOfFeatures(inc.encodeFeatures)
+  const encoding = encodingOfFeatures(inc.encodeFeatures)
   const bytes = toBytes((w) =>
     w.versioned(8, 7, () => {
-      w.versioned(form.hasUpmapPrimaries ? CLIENT_V_REEF : CLIENT_V, 1, () => {
-        encodeClientSection(w, inc, form)
+      w.versioned(encoding.hasUpmapPrimaries ? CLIENT_V_REEF : CLIENT_V, 1, () => {
+        encodeClientSection(w, inc, encoding)
       })
       w.versioned(osdSectionVersion(inc), 1, () => encodeOsdSection(w, inc))
       w.u32(0)
       w.u32(fullCrc)
     }),
   )
-  bytes.writeUInt32LE(crcOf(bytes), bytes.length - 2 * CRC_BYTES)
+  bytes.writeUInt32LE(computeIncCrc(bytes), bytes.length - 2 * CRC_BYTES)
   return bytes
 }
 
-const crcOf = (bytes: Buffer): number => {
+const computeIncCrc = (bytes: Buffer): number => {
   const crcAt = bytes.length - 2 * CRC_BYTES
   return crc32c(crc32c(CRC_SEED, bytes.subarray(0, crcAt)), bytes.subarray(crcAt + CRC_BYTES))
 }
@@ -62,10 +62,10 @@ export const fullCrcOf = (bytes: Buffer): number => bytes.readUInt32LE(bytes.len
 export const incrementalOf = (bytes: Buffer): E.Either<DecodeError, Incremental> =>
   E.flatMap((inc: Incremental): E.Either<DecodeError, Incremental> => {
     const at = bytes.length - 2 * CRC_BYTES
-    const stored = bytes.readUInt32LE(at)
-    const actual = crcOf(bytes)
-    if (stored === actual) return E.right(inc)
-    return E.left({ _tag: 'BadValue', at, what: `Incremental crc ${stored} instead of ${actual}` })
+    const storedCrc = bytes.readUInt32LE(at)
+    const actualCrc = computeIncCrc(bytes)
+    if (storedCrc === actualCrc) return E.right(inc)
+    return E.left({ _tag: 'BadValue', at, what: `Incremental crc ${storedCrc} instead of ${actualCrc}` })
   })(decodeWhole(decodeIncremental, bytes))
 
 const changesRangeBlocklist = (inc: Incremental): boolean =>
@@ -76,7 +76,7 @@ const osdSectionVersion = (inc: Incremental): number => {
   return inc.changeStretchMode ? OSD_V_STRETCH : OSD_V
 }
 
-const encodeClientSection = (w: Writer, inc: Incremental, form: MapEncoding): void => {
+const encodeClientSection = (w: Writer, inc: Incremental, encoding: MapEncoding): void => {
   encodeUuid(w, inc.fsid)
   w.u32(inc.epoch)
   encodeUtime(w, inc.modified)
@@ -85,7 +85,7 @@ const encodeClientSection = (w: Writer, inc: Incremental, form: MapEncoding): vo
   w.blob(inc.fullmap)
   w.blob(inc.crush)
   w.i32(inc.newMaxOsd)
-  field.encodePools(w, inc.newPools, form)
+  field.encodePools(w, inc.newPools, encoding)
   field.encodePoolNames(w, inc.newPoolNames)
   w.set(inc.oldPools, byBigint, field.putI64)
   field.encodeOsdAddrs(w, inc.newUpClient)
@@ -104,7 +104,7 @@ const encodeClientSection = (w: Writer, inc: Incremental, form: MapEncoding): vo
   field.encodePoolSnaps(w, inc.newPurgedSnaps)
   encodeUtime(w, inc.newLastUpChange)
   encodeUtime(w, inc.newLastInChange)
-  if (!form.hasUpmapPrimaries) return
+  if (!encoding.hasUpmapPrimaries) return
   field.encodePgOsd(w, inc.newPgUpmapPrimaries)
   field.encodePgSet(w, inc.oldPgUpmapPrimaries)
 }

@@ -75,19 +75,23 @@ export const recordChangedCopy = (osds: readonly Osd[], next: readonly Osd[]): v
 /** Encodes the columns of `osds`, without length prefixes, and returns one entry for each run. */
 export const osdColumns = (osds: readonly Osd[]): readonly ColumnBytes[] => {
   const chunks: ColumnBytes[] = []
-  const before = originals.get(osds)
-  for (let from = 0; from < osds.length; from += RUN_LENGTH) chunks.push(runBytes(osds, from, before?.[from]))
+  const originalOsds = originals.get(osds)
+  for (let from = 0; from < osds.length; from += RUN_LENGTH)
+    chunks.push(runBytes(osds, from, originalOsds?.[from]))
   originals.delete(osds)
   return chunks
 }
 
-const runBytes = (osds: readonly Osd[], from: number, before: Osd | undefined): ColumnBytes => {
+const runBytes = (osds: readonly Osd[], from: number, originalFirst: Osd | undefined): ColumnBytes => {
   const end = Math.min(from + RUN_LENGTH, osds.length)
   const first = osds[from]
   const cached = first === undefined ? undefined : cachedRuns.get(first)
   if (cached !== undefined && isSameRun(cached.osds, osds, from, end)) return cached.bytes
   const run = osds.slice(from, end)
-  const bytes = encodeRun(run, cached ?? (before === undefined ? undefined : cachedRuns.get(before)))
+  const bytes = encodeRun(
+    run,
+    cached ?? (originalFirst === undefined ? undefined : cachedRuns.get(originalFirst)),
+  )
   if (first !== undefined) cachedRuns.set(first, { osds: run, bytes })
   return bytes
 }
@@ -98,10 +102,10 @@ const isSameRun = (run: readonly Osd[], osds: readonly Osd[], from: number, end:
   return true
 }
 
-const encodeRun = (run: readonly Osd[], before: Run | undefined): ColumnBytes => {
+const encodeRun = (run: readonly Osd[], previousRun: Run | undefined): ColumnBytes => {
   const column = (name: ColumnName): Buffer =>
-    before !== undefined && isSameColumn(before.osds, run, name)
-      ? before.bytes[name]
+    previousRun !== undefined && isSameColumn(previousRun.osds, run, name)
+      ? previousRun.bytes[name]
       : COLUMN_ENCODERS[name](run)
   return {
     state: column('state'),
@@ -117,5 +121,5 @@ const encodeRun = (run: readonly Osd[], before: Run | undefined): ColumnBytes =>
   }
 }
 
-const isSameColumn = (before: readonly Osd[], run: readonly Osd[], name: ColumnName): boolean =>
-  before.length === run.length && run.every((osd, i) => osd[name] === before[i]?.[name])
+const isSameColumn = (previousOsds: readonly Osd[], run: readonly Osd[], name: ColumnName): boolean =>
+  previousOsds.length === run.length && run.every((osd, i) => osd[name] === previousOsds[i]?.[name])

@@ -44,7 +44,7 @@ export class PackedPgMap<V> extends Map<PgKey, V> {
    * Copies and indexes the encoded map at the start of `bytes`. Undefined when the encoding is malformed or not canonical, or when a
    * key is not a safe integer.
    */
-  static of<V>(value: PgValueCodec<V>, bytes: Buffer): PackedPgMap<V> | undefined {
+  static of<V>(codec: PgValueCodec<V>, bytes: Buffer): PackedPgMap<V> | undefined {
     const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
     const count = bytes.length < WORD_BYTES ? Infinity : view.getUint32(0, true)
     if (count * PG_BYTES > bytes.length) return undefined
@@ -62,11 +62,11 @@ export class PackedPgMap<V> extends Map<PgKey, V> {
       if (!isCanonical || numericKey <= previousKey || numericKey > Number.MAX_SAFE_INTEGER) return undefined
       numericKeys[entry] = previousKey = numericKey
       offsets[entry] = at
-      at += PG_BYTES + WORD_BYTES + (value.elementBytes ?? 0) * view.getUint32(at + PG_BYTES, true)
+      at += PG_BYTES + WORD_BYTES + (codec.elementBytes ?? 0) * view.getUint32(at + PG_BYTES, true)
     }
     if (at > bytes.length) return undefined
     offsets[count] = at
-    return new PackedPgMap(value, { bytes: Buffer.from(bytes.subarray(0, at)), numericKeys, offsets })
+    return new PackedPgMap(codec, { bytes: Buffer.from(bytes.subarray(0, at)), numericKeys, offsets })
   }
 
   get bytes(): Buffer {
@@ -119,7 +119,7 @@ export class PackedPgMap<V> extends Map<PgKey, V> {
           if (value === undefined) return
           numericKeys[count] = numericKey
           offsets[count++] = w.length
-          encodePgKey(w, keyOf(numericKey))
+          encodePgKey(w, toPgKey(numericKey))
           this.value.encode(w, value)
         })
         copyUntil(w, this.size)
@@ -136,7 +136,7 @@ export class PackedPgMap<V> extends Map<PgKey, V> {
   }
 
   override *keys(): MapIterator<PgKey> {
-    for (const numericKey of this.packed.numericKeys) yield keyOf(numericKey)
+    for (const numericKey of this.packed.numericKeys) yield toPgKey(numericKey)
   }
 
   override *values(): MapIterator<V> {
@@ -145,7 +145,7 @@ export class PackedPgMap<V> extends Map<PgKey, V> {
 
   override *entries(): MapIterator<[PgKey, V]> {
     let entry = 0
-    for (const numericKey of this.packed.numericKeys) yield [keyOf(numericKey), this.valueAt(entry++)]
+    for (const numericKey of this.packed.numericKeys) yield [toPgKey(numericKey), this.valueAt(entry++)]
   }
 
   override [Symbol.iterator](): MapIterator<[PgKey, V]> {
@@ -181,4 +181,4 @@ export class PackedPgMap<V> extends Map<PgKey, V> {
 const TYPICAL_ENTRY_BYTES = PG_BYTES + 4 * WORD_BYTES
 
 // Converts a numeric key back to a PgKey. The cast is safe: the number was converted from a PgKey without loss.
-const keyOf = (numericKey: number): PgKey => BigInt(numericKey) as PgKey
+const toPgKey = (numericKey: number): PgKey => BigInt(numericKey) as PgKey

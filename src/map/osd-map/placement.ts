@@ -59,7 +59,7 @@ export const placementOf = (map: OsdMap, pg: PgKey): Placement => {
 export const placementsOf = (map: OsdMap, poolId: bigint, later?: OsdMap): readonly Placement[] => {
   const pool = map.pools.get(poolId)
   if (pool === undefined) return []
-  const choose = chooserOf(map, pool, poolId, later)
+  const choose = createOsdChooser(map, pool, poolId, later)
   const overriddenSeeds = seedsWithOverrides(map).get(poolId)
   const isPlain = upWithDefaultAffinity(map.osds)
   return Array.from({ length: pool.pgNum }, (_, seed) => {
@@ -78,8 +78,8 @@ const upWithDefaultAffinity = memoize((osds: OsdMap['osds']): readonly boolean[]
 
 const seedsWithOverrides = memoize((map: OsdMap): ReadonlyMap<bigint, ReadonlySet<number>> => {
   const seeds = new Map([...map.pools.keys()].map((id) => [id, new Set<number>()]))
-  for (const kind of [map.pgTemp, map.primaryTemp, map.pgUpmap, map.pgUpmapItems, map.pgUpmapPrimaries])
-    for (const pg of kind.keys()) {
+  for (const table of [map.pgTemp, map.primaryTemp, map.pgUpmap, map.pgUpmapItems, map.pgUpmapPrimaries])
+    for (const pg of table.keys()) {
       const { pool, seed } = pgOfKey(pg)
       seeds.get(pool)?.add(seed)
     }
@@ -135,9 +135,9 @@ export const stableMod = (x: number, b: number): number => {
 
 /** CRUSH's input for a PG. Source: pg_pool_t::raw_pg_to_pps. */
 const placementSeedOf = (pool: Pool, poolId: bigint, seed: number): number => {
-  const folded = stableMod(seed, pool.pgpNum)
+  const pgpSeed = stableMod(seed, pool.pgpNum)
   const id = Number(BigInt.asUintN(32, poolId))
-  return (pool.flags & POOL_FLAG.HASHPSPOOL) === 0n ? (folded + id) >>> 0 : hash2(folded, id)
+  return (pool.flags & POOL_FLAG.HASHPSPOOL) === 0n ? (pgpSeed + id) >>> 0 : hash2(pgpSeed, id)
 }
 
 // Replicas can shift forward when one is missing; the shards of an erasure code are bound to their positions.
@@ -181,45 +181,48 @@ const laterMapping = (
 }
 
 /** Returns a caching function from a placement seed to the OSDs that CRUSH chooses and that exist. */
-const chooserOf = (
+const createOsdChooser = (
   map: OsdMap,
   pool: Pool,
   poolId: bigint,
   later?: OsdMap,
 ): ((seed: number) => readonly number[]) => {
-  const own = mappingOf(map, pool, poolId)
-  if (own === undefined) return () => []
-  const { rule, ruleKey, devices, results } = own
-  const other = later && laterMapping(own, pool, poolId, later)
+  const mapping = mappingOf(map, pool, poolId)
+  if (mapping === undefined) return () => []
+  const { rule, ruleKey, devices, results } = mapping
+  const nextMapping = later && laterMapping(mapping, pool, poolId, later)
   const inputOf = ({ crush }: OsdMap, { weights }: DeviceStates) => ({
     map: crush,
     weights,
     chooseArgs: chooseArgsOf(crush, poolId),
   })
   const comparison =
-    later && other && sameChoiceObserver(inputOf(map, devices), inputOf(later, other.devices), rule)
-  const existing = (osds: readonly number[], { exist }: DeviceStates): readonly number[] =>
+    later &&
+    nextMapping &&
+    sameChoiceObserver(inputOf(map, devices), inputOf(later, nextMapping.devices), rule)
+  const onlyExisting = (osds: readonly number[], { exist }: DeviceStates): readonly number[] =>
     filterOsds(pool, osds, (osd) => exist[osd] === true)
-  let recent: readonly CrushResults[] | undefined
+  let recentCaches: readonly CrushResults[] | undefined
   return (seed) => {
     // While all OSDs are out, no PG has an OSD, and CRUSH would spend milliseconds per PG to find that out. So only one seed is mapped.
     const x = devices.isAnyIn ? seed : 0
     const cached = results.get(x)
     if (cached !== undefined) return cached
-    recent ??= recentResultsOf(map.crush, poolId, ruleKey)
-    for (const source of recent) {
-      const adopted = results.adopt(x, source)
-      if (adopted !== undefined) return adopted
+    recentCaches ??= recentResultsOf(map.crush, poolId, ruleKey)
+    for (const source of recentCaches) {
+      const reusedOsds = results.adopt(x, source)
+      if (reusedOsds !== undefined) return reusedOsds
     }
     const chooseArgs = chooseArgsOf(map.crush, poolId)
     const tested: number[] = []
     const observer = outTestRecorder(tested, comparison)
     const input = { map: map.crush, x, weights: devices.weights, chooseArgs, workBudget: undefined, observer }
-    const all = runRule(input, rule, pool.size)
+    const chosenOsds = runRule(input, rule, pool.size)
     // A rule can emit the OSD of a `take` step without an `isOut` test, so all emitted OSDs are added to `tested`.
-    append(tested, all)
-    if (comparison?.verdict() === true) other?.results.set(x, existing(all, other.devices), tested)
-    const osds = existing(all, devices)
+    append(tested, chosenOsds)
+    if (comparison?.verdict() === true)
+      nextMapping?.results.set(x, onlyExisting(chosenOsds, nextMapping.devices), tested)
+    const osds = onlyExisting(chosenOsds, devices)
     results.set(x, osds, tested)
     return osds
   }
@@ -235,7 +238,7 @@ const outTestRecorder = (tested: number[], next: MappingObserver | undefined): M
 })
 
 const rawOsds = (map: OsdMap, pool: Pool, poolId: bigint, seed: number): readonly number[] =>
-  chooserOf(map, pool, poolId)(seed)
+  createOsdChooser(map, pool, poolId)(seed)
 
 /** Whether two maps have the same CRUSH map, weights and OSDs, so that CRUSH gives the same results. */
 export const hasSameCrushInputs = (a: OsdMap, b: OsdMap): boolean =>
@@ -245,9 +248,9 @@ export const hasSameCrushInputs = (a: OsdMap, b: OsdMap): boolean =>
 const isOutTarget = (map: OsdMap, osd: number): boolean => map.osds[osd]?.weight === OSD_WEIGHT_OUT
 
 const withUpmap = (map: OsdMap, pg: PgKey, raw: readonly number[]): readonly number[] => {
-  const explicit = map.pgUpmap.get(pg)
-  if (explicit?.some((osd) => isOutTarget(map, osd)) === true) return raw
-  const osds = [...(explicit ?? raw)]
+  const pgUpmap = map.pgUpmap.get(pg)
+  if (pgUpmap?.some((osd) => isOutTarget(map, osd)) === true) return raw
+  const osds = [...(pgUpmap ?? raw)]
   for (const [from, to] of map.pgUpmapItems.get(pg) ?? []) {
     const at = osds.indexOf(from)
     if (at >= 0 && !osds.includes(to) && !isOutTarget(map, to)) osds[at] = to

@@ -281,15 +281,15 @@ const decodeStretch = (r: Reader) => ({
 })
 
 export const encodePool = (w: Writer, pool: Pool, { hasNonprimaryShards }: MapEncoding): void => {
-  const stretch = isStretchPool(pool)
-  const version = stretch ? VERSION_STRETCH : VERSION_OLDEST
+  const isStretch = isStretchPool(pool)
+  const version = isStretch ? VERSION_STRETCH : VERSION_OLDEST
   w.versioned(hasNonprimaryShards ? VERSION_TENTACLE : version, COMPAT, () => {
     encodeHead(w, pool)
     encodeCaching(w, pool)
     encodeSinceHammer(w, pool, encodePoolOptions)
     encodeSinceMimic(w, pool)
-    if (hasNonprimaryShards) w.bool(stretch)
-    if (stretch) encodeStretch(w, pool)
+    if (hasNonprimaryShards) w.bool(isStretch)
+    if (isStretch) encodeStretch(w, pool)
     if (hasNonprimaryShards) encodeShardSet(w, pool.nonprimaryShards)
   })
 }
@@ -353,7 +353,7 @@ const encodeCaching = (w: Writer, pool: Pool): void => {
   w.string(pool.erasureCodeProfile)
 }
 
-const encodeSinceHammer = (w: Writer, pool: Pool, options: typeof encodePoolOptions): void => {
+const encodeSinceHammer = (w: Writer, pool: Pool, encodeOptions: typeof encodePoolOptions): void => {
   w.u32(pool.lastForceOpResendPreluminous)
   w.u32(pool.minReadRecencyForPromote)
   w.u64(pool.expectedNumObjects)
@@ -363,7 +363,7 @@ const encodeSinceHammer = (w: Writer, pool: Pool, options: typeof encodePoolOpti
   w.bool(pool.fastRead)
   w.u32(pool.hitSetGradeDecayRate)
   w.u32(pool.hitSetSearchLastN)
-  options(w, pool.options)
+  encodeOptions(w, pool.options)
   w.u32(pool.lastForceOpResendPrenautilus)
   w.map(pool.applicationMetadata, byBytes, (out, name) => void out.string(name), encodeStringMap)
 }

@@ -54,7 +54,7 @@ export const readBalances = (map: OsdMap, release: number): Balances => {
   const totalPgs = pools.reduce((sum, [, { pgNum }]) => sum + pgNum, 0)
   const balances = new Map(
     (totalPgs > SCORED_PGS_MAX ? [] : pools).flatMap(([id, pool]) => {
-      const balance = balanceOf(map, id, pool, release)
+      const balance = computeBalance(map, id, pool, release)
       return balance === undefined ? [] : [[id, balance] as const]
     }),
   )
@@ -82,7 +82,7 @@ interface PgDistribution {
   readonly zeroAffinityPg: PgKey | undefined
 }
 
-const distributionOf = (map: OsdMap, pool: bigint, pgNum: number): PgDistribution => {
+const countPgsByOsd = (map: OsdMap, pool: bigint, pgNum: number): PgDistribution => {
   const pgCounts = new Map<number, number>()
   const primaries = new Map<number, number>()
   const actingPrimaries = new Map<number, number>()
@@ -100,8 +100,8 @@ const distributionOf = (map: OsdMap, pool: bigint, pgNum: number): PgDistributio
   return { pgCounts, primaries, actingPrimaries, zeroAffinityPg }
 }
 
-const balanceOf = (map: OsdMap, id: bigint, pool: Pool, release: number): ReadBalance | undefined => {
-  const distribution = distributionOf(map, id, pool.pgNum)
+const computeBalance = (map: OsdMap, id: bigint, pool: Pool, release: number): ReadBalance | undefined => {
+  const distribution = countPgsByOsd(map, id, pool.pgNum)
   const readRatio = pool.options.get(poolOptionKey('read_ratio') ?? -1)
   if (release >= SINCE.readRatio && readRatio?.type === 'int')
     return balanceByLoad(map, id, pool, distribution, Number(readRatio.value))
@@ -125,7 +125,11 @@ interface RuleTotals {
   readonly hasZeroAffinityPrimary: boolean
 }
 
-const totalsOf = (map: OsdMap, pool: Pool, { primaries, actingPrimaries }: PgDistribution): RuleTotals => {
+const computeTotals = (
+  map: OsdMap,
+  pool: Pool,
+  { primaries, actingPrimaries }: PgDistribution,
+): RuleTotals => {
   let totals: RuleTotals = {
     weight: 0,
     affinity: 0,
@@ -161,7 +165,7 @@ const balanceByCount = (
   distribution: PgDistribution,
 ): ReadBalance | undefined => {
   const osdCount = distribution.pgCounts.size
-  const totals = totalsOf(map, pool, distribution)
+  const totals = computeTotals(map, pool, distribution)
   if (totals.affinity === 0) return createUnscored(`pool ${id} has primary_affinity set to zero on all OSDs`)
   if (f32(totals.weightedAffinity / totals.weight) < 1 / pool.size)
     return createUnscored(

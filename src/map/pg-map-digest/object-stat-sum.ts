@@ -63,15 +63,15 @@ const I32_FIELDS: ReadonlySet<string> = new Set([
 const STRUCT_V = 20
 const COMPAT = 14
 
-const sumOf = (value: (name: (typeof FIELDS)[number]) => bigint): ObjectStatSum =>
+const buildStatSum = (value: (name: (typeof FIELDS)[number]) => bigint): ObjectStatSum =>
   Object.fromEntries(FIELDS.map((name) => [name, value(name)])) as ObjectStatSum
 
-export const NO_OBJECTS: ObjectStatSum = sumOf(() => 0n)
+export const NO_OBJECTS: ObjectStatSum = buildStatSum(() => 0n)
 
 export const decodeObjectStatSum = (r: Reader): ObjectStatSum =>
   r.versioned(STRUCT_V, (structV) => {
     if (!r.failed && structV < STRUCT_V) r.bad(`unsupported object_stat_sum_t version ${structV}`)
-    return sumOf((name) => (I32_FIELDS.has(name) ? BigInt(r.i32()) : r.i64()))
+    return buildStatSum((name) => (I32_FIELDS.has(name) ? BigInt(r.i32()) : r.i64()))
   })
 
 export const encodeObjectStatSum = (w: Writer, sum: ObjectStatSum): void =>

@@ -122,12 +122,12 @@ const u64 = (w: Writer, n: bigint): void => w.u64(n)
 const encodeUnsorted = <K, V>(
   w: Writer,
   map: ReadonlyMap<K, V>,
-  key: (w: Writer, k: K) => void,
-  value: (w: Writer, v: V) => void,
+  encodeKey: (w: Writer, k: K) => void,
+  encodeValue: (w: Writer, v: V) => void,
 ): void =>
   w.array([...map], (out, [k, v]) => {
-    key(out, k)
-    value(out, v)
+    encodeKey(out, k)
+    encodeValue(out, v)
   })
 
 export const encodePgMapDigest = (w: Writer, digest: PgMapDigest): void =>
@@ -143,9 +143,9 @@ export const encodePgMapDigest = (w: Writer, digest: PgMapDigest): void =>
     encodeUnsorted(w, digest.numPgByOsd, i32, encodePgCount)
     w.map(digest.numPgByPool, byBigint, i64, i64)
     w.array(digest.osdLastSeq, u64)
-    encodeUnsorted(w, digest.poolSumDeltas, i64, (out, [delta, over]) => {
+    encodeUnsorted(w, digest.poolSumDeltas, i64, (out, [delta, period]) => {
       encodePoolStat(out, delta)
-      encodeUtime(out, over)
+      encodeUtime(out, period)
     })
     encodeUnsorted(w, digest.poolSumDeltaStamps, i64, encodeUtime)
     encodePoolStat(w, digest.pgSumDelta)

@@ -81,10 +81,10 @@ const startJob = (turn: Turn<'backup'>, { work }: BackupJob): void => {
   const { backup } = turn.state
   if (work !== 'cleanup')
     turn.update({ backup: { ...backup, triedMs: turn.now, ranks: mdsRankCountsOf(turn.state) } })
-  turn.emit({ _tag: 'Maintain', task: backupRequestOf(turn, work) })
+  turn.emit({ _tag: 'Maintain', task: buildBackupRequest(turn, work) })
 }
 
-const backupRequestOf = ({ state, now }: Turn, work: BackupWork): BackupRequest => {
+const buildBackupRequest = ({ state, now }: Turn, work: BackupWork): BackupRequest => {
   const options = optionsOf(state)
   const { backupMs, cleanupMs } = intervalsOf(state)
   const keep = {
@@ -105,9 +105,9 @@ const backupRequestOf = ({ state, now }: Turn, work: BackupWork): BackupRequest 
 /** Records and reports the outcome of the running job, which is the first in the queue, and starts the next job. */
 export const handleBackupEnded = (turn: Turn<'backup' | 'request'>, outcome: BackupOutcome): void => {
   const { backup } = turn.state
-  const [done, ...jobs] = backup.jobs
-  if (done === undefined) return
-  const isCleanup = done.work === 'cleanup'
+  const [finishedJob, ...jobs] = backup.jobs
+  if (finishedJob === undefined) return
+  const isCleanup = finishedJob.work === 'cleanup'
   turn.update({
     backup: {
       ...backup,
@@ -118,8 +118,9 @@ export const handleBackupEnded = (turn: Turn<'backup' | 'request'>, outcome: Bac
     },
   })
   if (!isCleanup) countOutcome(turn, outcome)
-  logOutcome(turn, done, outcome)
-  if (done.requester !== undefined) sendReply(turn, done.requester, replyOf(done.work, outcome))
+  logOutcome(turn, finishedJob, outcome)
+  if (finishedJob.requester !== undefined)
+    sendReply(turn, finishedJob.requester, toCommandReply(finishedJob.work, outcome))
   const [next] = jobs
   if (next !== undefined) startJob(turn, next)
 }
@@ -137,7 +138,7 @@ const logOutcome = (turn: Turn, { work }: BackupJob, { made, removed, failure }:
     turn.log(0, `${work === 'cleanup' ? 'removing old backups' : 'backup'} failed: ${failure}`)
 }
 
-const replyOf = (work: BackupWork, { made, kept, removed, failure }: BackupOutcome): CommandReply => {
+const toCommandReply = (work: BackupWork, { made, kept, removed, failure }: BackupOutcome): CommandReply => {
   if (failure !== undefined) return failed(ERRNO.EIO, failure)
   return output(formatJson(work === 'cleanup' ? { kept, removed } : { ...made }, true))
 }

@@ -67,12 +67,12 @@ const descriptionsReply = (turn: Turn, { session }: Request): CommandReply => {
   const { services, leaderCommands } = turn.state
   const release = releaseOf(turn.state)
   const knowsPositional = hasFeature(session.features, FEATURE.SERVER_QUINCY)
-  const of = [services.mgr.commandDescs, release, knowsPositional]
-  const last = descriptionCache.get(leaderCommands)
-  if (last?.of.every((part, i) => part === of[i]) === true) return last.reply
+  const cacheKey = [services.mgr.commandDescs, release, knowsPositional]
+  const cacheEntry = descriptionCache.get(leaderCommands)
+  if (cacheEntry?.of.every((part, i) => part === cacheKey[i]) === true) return cacheEntry.reply
   const commands = [...services.mgr.commandDescs, ...leaderCommands]
   const reply = output(formatJson(commandDescriptions(commands, release, { knowsPositional })))
-  return descriptionCache.set(leaderCommands, { of, reply }).reply
+  return descriptionCache.set(leaderCommands, { of: cacheKey, reply }).reply
 }
 
 /** Returns `request` with `command`, whose arguments are not decoded yet. `Object.assign` is several times faster here than a spread. */

@@ -17,11 +17,11 @@ const tellOnlyCommand = (
   perms: string,
   {
     flags = COMMAND_FLAG.noforward | COMMAND_FLAG.hidden,
-    ...offered
+    ...releaseRange
   }: ReleaseRange & { flags?: bigint } = {},
 ): MonitorCommand =>
   monitorCommand({
-    ...offered,
+    ...releaseRange,
     signature,
     help,
     module: 'mon',

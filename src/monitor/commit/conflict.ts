@@ -34,8 +34,8 @@ const DAEMON_GROUP = 'daemons'
 /** Every handler reads these services, through the options and the release. */
 const READ_BY_ALL: readonly ServiceName[] = ['monmap', 'config', 'kv']
 
-const keyOf = (share: BatchClass | undefined): string | undefined =>
-  share?.key === undefined ? undefined : `${share.group} ${share.key}`
+const keyOf = (batchClass: BatchClass | undefined): string | undefined =>
+  batchClass?.key === undefined ? undefined : `${batchClass.group} ${batchClass.key}`
 
 /** Returns the locks after a change by a client's write, a tick or a daemon's message. The append-only cluster log is never locked. */
 export const withLocks = (
@@ -77,17 +77,17 @@ export const runUnlessConflicting = <A>(
   pendings: ServicePendings,
   { service, share, run }: Write<A>,
 ): A | undefined => {
-  const locked = [...groups]
+  const lockedServices = [...groups]
     .filter(
       ([name, group]) =>
         share === undefined || (group !== share.group && !(name === 'osdmap' && group === DAEMON_GROUP)),
     )
     .map(([name]) => name)
   const key = keyOf(share)
-  if (blocked.has(service) || locked.includes(service) || (key !== undefined && keys.has(key)))
+  if (blocked.has(service) || lockedServices.includes(service) || (key !== undefined && keys.has(key)))
     return undefined
   if (READ_BY_ALL.some((name) => [NO_GROUP, DAEMON_GROUP].includes(groups.get(name) ?? ''))) return undefined
-  if (locked.length === 0) return run(context, pendings)
+  if (lockedServices.length === 0) return run(context, pendings)
   const readNames = new Set<string | symbol>()
   const trackReads = <T extends object>(target: T): T =>
     new Proxy(target, { get: (all, name) => (readNames.add(name), Reflect.get(all, name)) })
@@ -96,7 +96,7 @@ export const runUnlessConflicting = <A>(
     trackReads(pendings),
   )
   // The kv service keeps its data only in the store, so any read of the store counts as a read of kv.
-  return locked.some((name) => readNames.has(name) || (name === 'kv' && readNames.has('store')))
+  return lockedServices.some((name) => readNames.has(name) || (name === 'kv' && readNames.has('store')))
     ? undefined
     : result
 }

@@ -43,14 +43,14 @@ const batchingDelayMs = ({ state, now, steadyMs }: Turn): number => {
   if (pendings !== undefined && isEpochFull(pendings.osdmap.inc)) return 0
   if (isProposalAwaited || [...dirty].some((service) => !BATCHED_SERVICES.has(service))) return 0
   const { osds, modified } = services.osdmap.map
-  const apartMs = Math.min(osds.length * EPOCH_MS_PER_OSD, config.options.ms('paxos_propose_interval'))
+  const intervalMs = Math.min(osds.length * EPOCH_MS_PER_OSD, config.options.ms('paxos_propose_interval'))
   if (!dirty.has('osdmap'))
     return dirty.has('logm') && osds.length >= LOG_BATCHING_OSDS_MIN
-      ? Math.max(0, state.lastCommitMs + apartMs - steadyMs)
+      ? Math.max(0, state.lastCommitMs + intervalMs - steadyMs)
       : 0
-  const sinceMs = now - msOfUtime(modified)
+  const elapsedMs = now - msOfUtime(modified)
   // Do not wait if the osdmap's `modified` time is in the future: a leader whose clock is ahead may have set it.
-  return sinceMs < 0 ? 0 : Math.max(0, apartMs - sinceMs)
+  return elapsedMs < 0 ? 0 : Math.max(0, intervalMs - elapsedMs)
 }
 
 /** How long from now the leader waits for more changes. */
@@ -62,7 +62,7 @@ export const proposeDelayMs = (turn: Turn): number => {
   if (hasNewService || state.mustPropose || state.dirty.has('monmap')) return 0
   if (state.batchBytes >= limitsOf(state).batchBytesMax) return backPressureMs(turn)
   if (options.bool('monclave_propose_when_idle')) return Math.max(batchingDelayMs(turn), backPressureMs(turn))
-  const sinceMs = turn.steadyMs - state.lastCommitMs
+  const elapsedMs = turn.steadyMs - state.lastCommitMs
   const intervalMs = options.ms('paxos_propose_interval')
-  return sinceMs > intervalMs ? options.ms('paxos_min_wait') : intervalMs - sinceMs
+  return elapsedMs > intervalMs ? options.ms('paxos_min_wait') : intervalMs - elapsedMs
 }

@@ -26,7 +26,7 @@ import { sendPaxos, unpackMessage } from './packing.ts'
 import { rankOfConnection } from '../quorum/peer.ts'
 import { allowedSkew } from '../quorum/skew.ts'
 import type { AveragePath } from '../tell/counter-table.ts'
-import { countPaxos, latencyOf } from '../tell/paxos-counter.ts'
+import { countPaxos, latencyCounterOf } from '../tell/paxos-counter.ts'
 import { tracePaxos, traceStore } from '../log/trace.ts'
 import type { Turn } from '../turn.ts'
 import { optionsOf } from '../context.ts'
@@ -46,7 +46,7 @@ export const runPaxos = (turn: Turn<'commit' | 'lease'>, event: PaxosEvent, isPa
 
   for (const effect of effects)
     if (effect._tag === 'Store')
-      writeToStore(turn, withoutStoredValue(before, effect), latencyOf(event, effect))
+      writeToStore(turn, withoutStoredValue(before, effect), latencyCounterOf(event, effect))
     else if (effect._tag === 'Send') sendPaxos(turn, effect.to, effect.message, isPacked)
     else runEffect(turn, effect)
   // Restart the lease timeout: a busy leader may propose seconds after its last lease, and has its own timeout for the commit. No read
@@ -199,7 +199,7 @@ export const handlePaxos = (
     return
   }
   if (state.phase !== 'leader' && state.phase !== 'peon') return
-  const eventOf = (message: PaxosMessage): PaxosEvent =>
+  const toPaxosEvent = (message: PaxosMessage): PaxosEvent =>
     // The feature map is needed only for the LEASE_ACK that replies to a LEASE.
     messageEvent(
       rank(from),
@@ -208,10 +208,10 @@ export const handlePaxos = (
       turn.now,
     )
   const [first, second] = unpackMessage(m, state.paxos.stored) ?? [m]
-  if (!handleLeaseInfo(turn, from, first)) runPaxos(turn, eventOf(first))
+  if (!handleLeaseInfo(turn, from, first)) runPaxos(turn, toPaxosEvent(first))
   // Deferred, so that the services load the commit before the lease lets clients read.
   if (second !== undefined && !handleLeaseInfo(turn, from, second))
-    turn.defer({ _tag: 'Paxos', event: eventOf(second), isPacked: true })
+    turn.defer({ _tag: 'Paxos', event: toPaxosEvent(second), isPacked: true })
 }
 
 const NO_FEATURES = Buffer.alloc(0)

@@ -193,9 +193,9 @@ const proposeEncoded = (turn: Turn<'commit'>, outcome: E.Either<unknown, Encoded
   turn.defer({ _tag: 'Paxos', event: { _tag: 'Propose', value, now: turn.now } })
 }
 
-const dropPendings = (turn: Turn<'commit'>, why: ProposalFailure): void => {
+const dropPendings = (turn: Turn<'commit'>, failure: ProposalFailure): void => {
   const what = `encoding pending ${changedServices(turn).join(',')}`
-  turn.defer({ _tag: 'ProposalFailed', what, why, effects: fifoItems(turn.state.afterCommit) })
+  turn.defer({ _tag: 'ProposalFailed', what, why: failure, effects: fifoItems(turn.state.afterCommit) })
   turn.update({
     dirty: new Set(),
     locks: NO_LOCKS,
@@ -213,14 +213,14 @@ function* encodeServices<N extends ServiceName>(
   services: readonly N[],
   pendings: ServicePendings,
 ): StoreWork<EncodedServices> {
-  const all: EncodedServices = []
+  const encodedServices: EncodedServices = []
   for (const name of services) {
     const ops = yield* readLater((store) =>
       SERVICES[name].encodePending(store === context.store ? context : { ...context, store }, pendings[name]),
     )
-    all.push([name, 'next' in ops ? yield* ops : ops])
+    encodedServices.push([name, 'next' in ops ? yield* ops : ops])
   }
-  return all
+  return encodedServices
 }
 
 /** Discards all uncommitted changes when the quorum ends. */
@@ -268,16 +268,18 @@ export const renewPendingsAfterCommit = (turn: Turn<'commit'>, proposed: Readonl
 }
 
 const renewPendings = (turn: Turn<'commit'>, mustRenew: (name: ServiceName) => boolean): void => {
-  const { pendings: last, services, osdEpochsOfLastTerm } = turn.state
+  const { pendings: oldPendings, services, osdEpochsOfLastTerm } = turn.state
   const context = contextOf(turn)
   const pendingOf = <N extends ServiceName>(name: N): ServicePendings[N] =>
-    last === undefined || mustRenew(name) ? SERVICES[name].createPending(context, last?.[name]) : last[name]
+    oldPendings === undefined || mustRenew(name)
+      ? SERVICES[name].createPending(context, oldPendings?.[name])
+      : oldPendings[name]
   turn.update({
     pendings: {
       mdsmap: pendingOf('mdsmap'),
       monmap: pendingOf('monmap'),
       osdmap:
-        last === undefined
+        oldPendings === undefined
           ? withRetainedLeaderState(context, pendingOf('osdmap'), osdEpochsOfLastTerm)
           : pendingOf('osdmap'),
       logm: pendingOf('logm'),

@@ -82,27 +82,27 @@ export const replyOps = (
 const bytesOf = ({ text, data }: RememberedReply): number => text.length + data.length
 
 /** Returns the cache updated with the replies that `ops` write to the store. */
-export const withRepliesIn = (memory: ReplyCache, ops: readonly Op[]): ReplyCache =>
+export const withRepliesIn = (cache: ReplyCache, ops: readonly Op[]): ReplyCache =>
   ops.reduce((all, op) => {
     if (op.prefix !== REQUEST_PREFIX) return all
     if (op.type === 'eraseRange') return { ...all, storedFrom: BigInt(op.endKey) }
     return op.type === 'put' ? withVersions(all, [[op.key, op.value]]) : all
-  }, memory)
+  }, cache)
 
 /** Adds store entries, which must be in ascending order, to the cache. */
 const withVersions = (
-  memory: ReplyCache,
+  cache: ReplyCache,
   entries: Iterable<readonly [key: string, value: Buffer]>,
 ): ReplyCache => {
   const added: (readonly [bigint, CommittedReply])[] = []
   const versions: (readonly [bigint, readonly bigint[]])[] = []
-  let { bytes, storedFrom } = memory
+  let { bytes, storedFrom } = cache
   for (const [key, value] of entries) {
     const replies = decodeWhole(decodeRememberedReplies, value)
     const version = /^\d+$/.test(key) ? BigInt(key) : 0n
     // Skip entries that cannot be decoded: a later release wrote them. Their replies stay unknown, like the replies of Ceph's monitors.
-    if (E.isLeft(replies) || version === 0n || memory.versions.has(version)) continue
-    const newReplies = replies.right.filter(({ id }) => !memory.byId.has(id))
+    if (E.isLeft(replies) || version === 0n || cache.versions.has(version)) continue
+    const newReplies = replies.right.filter(({ id }) => !cache.byId.has(id))
     for (const { id, code, text, data } of newReplies) {
       // The fields are listed because a spread would use more memory.
       added.push([id, { id, code, text, data, version }])
@@ -111,26 +111,25 @@ const withVersions = (
     versions.push([version, newReplies.map(({ id }) => id)])
     if (storedFrom === 0n) storedFrom = version
   }
-  const tables = { byId: memory.byId.withAll(added), versions: memory.versions.withAll(versions) }
-  return withoutOldest(
-    { ...memory, ...tables, bytes, storedFrom },
-    REPLIES_MAX,
-    tables.versions.lastKey ?? 0n,
-  )
+  const tables = { byId: cache.byId.withAll(added), versions: cache.versions.withAll(versions) }
+  return withoutOldest({ ...cache, ...tables, bytes, storedFrom }, REPLIES_MAX, tables.versions.lastKey ?? 0n)
 }
 
 /** Ages the cache by one tick and expires old replies. Time outside a quorum does not count, because no client can get its reply then. */
-export const ageReplyCache = (memory: ReplyCache, tickMs: number): ReplyCache => {
-  const newest = memory.versions.lastKey ?? 0n
-  const [past, ticks] = fifoTake(fifoPush(memory.ticks, newest), memory.ticks.length - REPLY_TTL_MS / tickMs)
-  const [expired, unstored] = [past.at(-1) ?? 0n, newest - VERSIONS_KEPT]
-  const last = expired < unstored ? expired : unstored
-  return withoutOldest({ ...memory, ticks }, memory.byId.size - EXPIRED_PER_TICK_MAX, last)
+export const ageReplyCache = (cache: ReplyCache, tickMs: number): ReplyCache => {
+  const newest = cache.versions.lastKey ?? 0n
+  const [expiredTicks, ticks] = fifoTake(
+    fifoPush(cache.ticks, newest),
+    cache.ticks.length - REPLY_TTL_MS / tickMs,
+  )
+  const [lastExpiredVersion, lastEvictableVersion] = [expiredTicks.at(-1) ?? 0n, newest - VERSIONS_KEPT]
+  const last = lastExpiredVersion < lastEvictableVersion ? lastExpiredVersion : lastEvictableVersion
+  return withoutOldest({ ...cache, ticks }, cache.byId.size - EXPIRED_PER_TICK_MAX, last)
 }
 
 /** Evicts the oldest versions, up to `last`, while the cache exceeds `countMax` replies or the size limit. */
-const withoutOldest = (memory: ReplyCache, countMax: number, last: bigint): ReplyCache => {
-  let { byId, versions, bytes } = memory
+const withoutOldest = (cache: ReplyCache, countMax: number, last: bigint): ReplyCache => {
+  let { byId, versions, bytes } = cache
   while (byId.size > countMax || bytes > REPLY_BYTES_MAX) {
     const oldest = versions.entries().next().value
     // The replies of the newest value are always kept.
@@ -143,12 +142,12 @@ const withoutOldest = (memory: ReplyCache, countMax: number, last: bigint): Repl
     }
     versions = versions.without(version)
   }
-  return { ...memory, byId, versions, bytes }
+  return { ...cache, byId, versions, bytes }
 }
 
 /** Adds the stored replies of all versions after `version`. Needed after a store sync, whose values do not pass through Paxos. */
-export const withRepliesAfter = (memory: ReplyCache, store: StoreView, version: bigint): ReplyCache =>
-  withVersions(memory, [...store.range(REQUEST_PREFIX, keyOf(version + 1n))])
+export const withRepliesAfter = (cache: ReplyCache, store: StoreView, version: bigint): ReplyCache =>
+  withVersions(cache, [...store.range(REQUEST_PREFIX, keyOf(version + 1n))])
 
 /** Loads the cache from the store when the monitor starts. */
 export const loadReplies = (store: StoreView): ReplyCache => withRepliesAfter(NO_REPLIES, store, 0n)

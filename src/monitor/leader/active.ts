@@ -24,10 +24,14 @@ export const becomeActive = (turn: Turn<'commit' | 'request'>): void => {
   if (turn.state.phase !== 'leader' || turn.state.areServicesActive) return
   if (turn.state.pendings === undefined) createPendings(turn)
   const context = contextOf(turn)
-  const missing = servicesOf(context.release).filter((name) => context.committed[name].lastCommitted === 0n)
-  const first = missing.includes('monmap') ? (['monmap'] as const) : missing
-  for (const name of first) markDirty(turn, initialPending(context, name), [])
-  if (first.length > 0) return
+  const uninitializedServices = servicesOf(context.release).filter(
+    (name) => context.committed[name].lastCommitted === 0n,
+  )
+  const servicesToCreate = uninitializedServices.includes('monmap')
+    ? (['monmap'] as const)
+    : uninitializedServices
+  for (const name of servicesToCreate) markDirty(turn, initialPending(context, name), [])
+  if (servicesToCreate.length > 0) return
   // A rebuilt store has no max_global_id. Monitors assign only ids above the first maximum that they see, so an initial maximum is
   // committed before the auth service raises it on activation.
   if (context.committed.auth.maxGlobalId > 0n) activateServices(turn)

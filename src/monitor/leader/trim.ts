@@ -59,7 +59,7 @@ export const trimCount = (options: OptionsView, trimmableCount: bigint): bigint 
   if (count < min) return 0n
   if (max === 0 || count < max) return trimmableCount
   if (count < max * 1.5) return BigInt(max)
-  const more = Math.floor((max + count) / 2)
+  const catchUpCount = Math.floor((max + count) / 2)
   const multiplier = options.int('paxos_service_trim_max_multiplier')
-  return BigInt(multiplier === 0 ? more : Math.min(more, max * multiplier))
+  return BigInt(multiplier === 0 ? catchUpCount : Math.min(catchUpCount, max * multiplier))
 }

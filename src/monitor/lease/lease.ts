@@ -36,7 +36,7 @@ import { grantedUntilMs, LEASE_MS_MAX, provenUntilMs, waitMs, withSent } from '.
 import { NO_LEASES, type LeaseState } from './state.ts'
 
 /** How long a monitor that has lost its quorum may still serve reads under Ceph's lease protocol: two lease timeouts and an election. */
-const CEPH_CAUTION_MS = 15_000
+const CEPH_LEASE_WAIT_MS = 15_000
 
 const EMPTY_LEASE_INFO: LeaseInfo = {
   number: 0,
@@ -57,7 +57,7 @@ const driftOf = (turn: Turn): number => turn.state.config.options.float('monclav
  * Returns how much longer Ceph's timeouts apply. `rule` may still be the last quorum's, because a vote is sent before `endLeases` runs.
  */
 const cautionMs = ({ state: { lease }, awakeMs }: Turn): number =>
-  lease.rule === 'ceph' ? CEPH_CAUTION_MS : Math.ceil(Math.max(0, lease.cautionUntilMs - awakeMs))
+  lease.rule === 'ceph' ? CEPH_LEASE_WAIT_MS : Math.ceil(Math.max(0, lease.cautionUntilMs - awakeMs))
 
 /**
  * Initializes the lease state at process start. The monitor no longer knows which leases it acknowledged, so it assumes that any other
@@ -76,7 +76,7 @@ export const startLeases = (turn: Turn<'lease'>): void => {
     lease: {
       ...turn.state.lease,
       unknownReadersUntilMs: strictEpoch > 0n ? turn.awakeMs + waitMs(LEASE_MS_MAX, driftOf(turn)) : 0,
-      cautionUntilMs: mayHaveUsedCephLeases ? turn.awakeMs + CEPH_CAUTION_MS : 0,
+      cautionUntilMs: mayHaveUsedCephLeases ? turn.awakeMs + CEPH_LEASE_WAIT_MS : 0,
     },
   })
 }
@@ -113,7 +113,7 @@ const readLeaseInfo = (bytes: Buffer): LeaseInfo | undefined => {
 
 const withCaution = (turn: Turn, lease: LeaseState, info: LeaseInfo): LeaseState => ({
   ...lease,
-  cautionUntilMs: Math.max(lease.cautionUntilMs, turn.awakeMs + Math.min(info.cautionMs, CEPH_CAUTION_MS)),
+  cautionUntilMs: Math.max(lease.cautionUntilMs, turn.awakeMs + Math.min(info.cautionMs, CEPH_LEASE_WAIT_MS)),
 })
 
 /** Starts leases for a new quorum. The leader chooses the lease protocol; a peon learns the choice from its first LEASE. */
@@ -153,7 +153,7 @@ export const endLeases = (turn: Turn<'lease'>): void => {
       confirmations: { ...NO_LEASES.confirmations, started: lease.confirmations.started },
       readers: new Map([...readers].filter(([, untilMs]) => untilMs > turn.awakeMs)),
       unknownReadersUntilMs,
-      cautionUntilMs: lease.rule === 'ceph' ? turn.awakeMs + CEPH_CAUTION_MS : lease.cautionUntilMs,
+      cautionUntilMs: lease.rule === 'ceph' ? turn.awakeMs + CEPH_LEASE_WAIT_MS : lease.cautionUntilMs,
     },
   })
 }
@@ -349,9 +349,9 @@ const isAckedByMajority = ({ lease, monmap }: MonitorState): boolean =>
 
 /** Returns the LeaseInfo that Paxos puts into its own LEASE messages, so that a peon knows the lease protocol before it serves reads. */
 export const paxosLeaseInfo = (rule: LeaseState['rule']): Buffer =>
-  rule === 'strict' ? STRICT_NOTE_BYTES : NO_BYTES
+  rule === 'strict' ? STRICT_MARKER_BYTES : NO_BYTES
 
-const STRICT_NOTE_BYTES = leaseInfoBytes(EMPTY_LEASE_INFO)
+const STRICT_MARKER_BYTES = leaseInfoBytes(EMPTY_LEASE_INFO)
 const NO_BYTES = Buffer.alloc(0)
 
 /**
@@ -375,8 +375,8 @@ export const readClockMs = (turn: Turn): number => {
 const hasLostMajority = ({ state: { lease, quorum, monmap, config }, bootMs }: Turn): boolean => {
   if (lease.heardMs.size === 0) return false
   const sinceMs = bootMs - config.options.ms('mon_lease')
-  const silent = [...lease.heardMs.values()].filter((atMs) => atMs <= sinceMs)
-  return quorum.ranks.length - silent.length < minQuorum(monmap.ranks.length)
+  const staleContactTimes = [...lease.heardMs.values()].filter((atMs) => atMs <= sinceMs)
+  return quorum.ranks.length - staleContactTimes.length < minQuorum(monmap.ranks.length)
 }
 
 /**

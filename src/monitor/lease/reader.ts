@@ -14,10 +14,12 @@ import { NOTHING_HELD } from './state.ts'
 /** Returns how many more milliseconds a monitor outside the quorum may serve reads. */
 const outsideReadersMs = (turn: Turn): number => {
   const { lease, monmap, quorum } = turn.state
-  const inside = new Set(quorum.ranks.map((rank) => monmap.ranks[rank]))
-  const ends = [...lease.readers].flatMap(([name, untilMs]) => (inside.has(name) ? [] : [untilMs]))
-  if (monmap.ranks.some((name) => !inside.has(name))) ends.push(lease.unknownReadersUntilMs)
-  return Math.max(0, ...ends) - turn.awakeMs
+  const memberNames = new Set(quorum.ranks.map((rank) => monmap.ranks[rank]))
+  const expiryTimesMs = [...lease.readers].flatMap(([name, untilMs]) =>
+    memberNames.has(name) ? [] : [untilMs],
+  )
+  if (monmap.ranks.some((name) => !memberNames.has(name))) expiryTimesMs.push(lease.unknownReadersUntilMs)
+  return Math.max(0, ...expiryTimesMs) - turn.awakeMs
 }
 
 /** Delays an ACCEPT while a monitor outside the quorum may serve reads. Returns false if the ACCEPT may be sent now. */

@@ -44,6 +44,8 @@ export const grantedUntilMs = (
   { sent, readUntilMs }: Pick<LeaseState, 'sent' | 'readUntilMs'>,
   { lastAckedNumber, leftMs }: LeaseInfo,
 ): number => {
-  const from = sent.find(({ number }) => number === lastAckedNumber)
-  return from === undefined ? readUntilMs : Math.max(readUntilMs, from.atMs + Math.min(leftMs, LEASE_MS_MAX))
+  const sentAck = sent.find(({ number }) => number === lastAckedNumber)
+  return sentAck === undefined
+    ? readUntilMs
+    : Math.max(readUntilMs, sentAck.atMs + Math.min(leftMs, LEASE_MS_MAX))
 }

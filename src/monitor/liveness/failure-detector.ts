@@ -169,10 +169,10 @@ export const countSilence = (turn: Turn<'liveness'>): void => {
   const { phase, quorum, lease, liveness, monmap, writes } = turn.state
   const isLeader = phase === 'leader'
   // While this peon's messages wait for its disk, the leader cannot reply to them.
-  const isUnsent = writes.some(({ write }) => write === lease.noteWrite)
-  const watched = isLeader ? [...liveness.silentRounds.keys()] : isUnsent ? [] : [quorum.leader]
+  const isWaitingForDisk = writes.some(({ write }) => write === lease.noteWrite)
+  const watchedRanks = isLeader ? [...liveness.silentRounds.keys()] : isWaitingForDisk ? [] : [quorum.leader]
   const silentRounds = new Map(
-    watched.map((member) => [member, (liveness.silentRounds.get(member) ?? 0) + 1]),
+    watchedRanks.map((member) => [member, (liveness.silentRounds.get(member) ?? 0) + 1]),
   )
   updateLiveness(turn, { silentRounds })
   const areIdle = areRoundsIdle(turn)
@@ -181,12 +181,12 @@ export const countSilence = (turn: Turn<'liveness'>): void => {
   // two rounds can fall between two replies.
   const maxRounds = (member: number): number =>
     isLeader ? Math.max(areIdle ? 2 : 1, timeoutMs(turn, member) / roundLengthMs) : 1
-  const silent = watched.filter((member) => (silentRounds.get(member) ?? 0) > maxRounds(member))
-  if (silent.length === 0) {
+  const silentRanks = watchedRanks.filter((member) => (silentRounds.get(member) ?? 0) > maxRounds(member))
+  if (silentRanks.length === 0) {
     if (!isLeader) startLeaderTimer(turn, 0)
     return
   }
-  const names = silent.flatMap((member) => monmap.ranks[member] ?? [])
+  const names = silentRanks.flatMap((member) => monmap.ranks[member] ?? [])
   for (const name of names) markUnreachable(turn, name, turn.awakeMs)
   turn.defer({ _tag: 'Bootstrap', reason: `mon.${names.join()} is silent` })
 }
@@ -211,11 +211,11 @@ export const shortenVoteWait = (turn: Turn): void => {
   const areStrict = voters.every(
     (voter) => voter === rank || lease.strictVoters.get(voter) === election.epoch,
   )
-  const awaited = monmap.ranks.flatMap((name, other) =>
+  const awaitedRanks = monmap.ranks.flatMap((name, other) =>
     liveness.unreachable.has(name) || voters.some((v) => v === other) ? [] : [other],
   )
-  if (awaited.some((other) => liveness.lateVoters.has(other))) return
-  const areRestUnreachable = awaited.length === 0
+  if (awaitedRanks.some((other) => liveness.lateVoters.has(other))) return
+  const areRestUnreachable = awaitedRanks.length === 0
   const graceMs = turn.state.config.options.ms('monclave_vote_grace')
   if (areStrict && (areRestUnreachable || !isOverloaded(turn)))
     turn.emit({ _tag: 'StartTimer', timer: 'election', ms: areRestUnreachable ? GRACE_MS : graceMs })

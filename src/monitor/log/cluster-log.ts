@@ -33,12 +33,12 @@ const PRIO = { debug: 0, info: 1, sec: 2, warn: 3, error: 4 } as const
 /** Queues lines until the next flush. */
 export const appendClusterLog = (turn: Turn<'log'>, lines: readonly ClusterLogTask[]): void => {
   const { state } = turn
-  const added: ClusterLogTask[] = []
+  const newLines: ClusterLogTask[] = []
   for (const line of lines)
-    if (state.logQueue.length + added.length < (line.level === 'debug' ? DEBUG_QUEUE_MAX : LOG_QUEUE_MAX))
-      added.push(line)
-  if (added.length === 0) return
-  const entries = added.map(({ channel, level, text }, i): LogEntry => ({
+    if (state.logQueue.length + newLines.length < (line.level === 'debug' ? DEBUG_QUEUE_MAX : LOG_QUEUE_MAX))
+      newLines.push(line)
+  if (newLines.length === 0) return
+  const entries = newLines.map(({ channel, level, text }, i): LogEntry => ({
     name: { type: ENTITY_TYPE.mon, id: state.config.name },
     rank: { type: ENTITY_TYPE.mon, num: BigInt(state.rank) },
     addrs: state.config.addrs,
@@ -53,7 +53,7 @@ export const appendClusterLog = (turn: Turn<'log'>, lines: readonly ClusterLogTa
   if (state.logQueue.length === 0)
     turn.emit({ _tag: 'StartTimer', timer: 'log', ms: state.config.options.ms('mon_client_log_interval') })
   turn.update({
-    clusterLogSeq: state.clusterLogSeq + BigInt(added.length),
+    clusterLogSeq: state.clusterLogSeq + BigInt(newLines.length),
     logQueue: entries.reduce(fifoPush, state.logQueue),
   })
 }
@@ -68,10 +68,10 @@ export const flushClusterLog = (turn: Turn<'log'>): void => {
   turn.update({ logQueue })
   if (logQueue.length > 0)
     turn.emit({ _tag: 'StartTimer', timer: 'log', ms: options.ms('mon_client_log_interval') })
-  turn.defer({ _tag: 'Dispatch', request: mlogRequestOf(state, entries) })
+  turn.defer({ _tag: 'Dispatch', request: buildMLogRequest(state, entries) })
 }
 
-export const mlogRequestOf = (state: MonitorState, entries: readonly LogEntry[]): Request => ({
+export const buildMLogRequest = (state: MonitorState, entries: readonly LogEntry[]): Request => ({
   session: selfSession(state),
   tid: 0n,
   command: undefined,

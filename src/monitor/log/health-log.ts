@@ -49,18 +49,18 @@ export const logProposedHealth = (turn: Turn<'log'>, ops: readonly Op[]): void =
   const { store } = turn.state
   const changes = ops.filter((op) => isHealthChange(store, op))
   if (changes.length === 0 || !optionsOf(turn.state).bool('mon_health_to_clog')) return
-  const proposed = store.apply(transactionOf(changes))
+  const proposedStore = store.apply(transactionOf(changes))
   for (const name of SERVICE_ORDER)
     recordAndWriteLines(
       turn,
       logChange(
         turn.state.healthLog.checks,
         storedHealth(store, name),
-        storedHealth(proposed, name),
+        storedHealth(proposedStore, name),
         logTime(turn),
       ),
     )
-  if (gatherHealth({ store }).size > 0 && gatherHealth({ store: proposed }).size === 0)
+  if (gatherHealth({ store }).size > 0 && gatherHealth({ store: proposedStore }).size === 0)
     writeLines(turn, [HEALTHY_AGAIN])
 }
 

@@ -43,13 +43,19 @@ export const forwardToMgr = (
   }
   const { mgrClient } = turn.state
   const tid = mgrClient.nextTid
-  const proxied = { request, message, json: authorizedJson(command), sinceMs: turn.steadyMs, sendCount: 0 }
+  const proxiedCommand = {
+    request,
+    message,
+    json: authorizedJson(command),
+    sinceMs: turn.steadyMs,
+    sendCount: 0,
+  }
   turn.update({
-    mgrClient: { ...mgrClient, nextTid: tid + 1n, commands: mgrClient.commands.with(tid, proxied) },
+    mgrClient: { ...mgrClient, nextTid: tid + 1n, commands: mgrClient.commands.with(tid, proxiedCommand) },
   })
   const connection = mgrClient.session?.connection
   if (connection === undefined) turn.log(5, () => `mgr command ${tid} waits for an active manager`)
-  else sendCommand(turn, connection, tid, proxied)
+  else sendCommand(turn, connection, tid, proxiedCommand)
 }
 
 const hasRoom = ({ state }: Turn, request: Request): boolean => {
@@ -57,15 +63,15 @@ const hasRoom = ({ state }: Turn, request: Request): boolean => {
   const { commands } = state.mgrClient
   const bytesMax = options.int('mon_client_bytes') * options.float('mon_mgr_proxy_client_bytes_ratio')
   let bytes = bytesOf(request)
-  for (const { request: kept } of commands.values()) bytes += bytesOf(kept)
+  for (const { request: pendingRequest } of commands.values()) bytes += bytesOf(pendingRequest)
   return commands.size < COMMANDS_MAX && bytes <= bytesMax
 }
 
 // Sends a command to the manager. The fsid is zero, because the manager treats a command with the cluster's fsid as `ceph tell`.
 const sendCommand = (turn: Turn<'mgrClient'>, connection: number, tid: bigint, command: MgrCommand): void => {
   const { mgrClient, services } = turn.state
-  const sent = { ...command, sendCount: command.sendCount + 1 }
-  turn.update({ mgrClient: { ...mgrClient, commands: mgrClient.commands.with(tid, sent) } })
+  const sentCommand = { ...command, sendCount: command.sendCount + 1 }
+  turn.update({ mgrClient: { ...mgrClient, commands: mgrClient.commands.with(tid, sentCommand) } })
   const fields = { fsid: UUID_ZERO, cmd: [command.json], data: command.message.data }
   const knowsMgrCommand = hasFeature(services.mgr.map.activeMgrFeatures, FEATURE.SERVER_OCTOPUS)
   turn.log(10, () => `mgr command ${tid}: ${command.request.command?.prefix ?? ''}`)
@@ -142,6 +148,6 @@ export const dropRoutedCommands = (turn: Turn<'mgrClient'>): void => {
   const { mgrClient } = turn.state
   const routedCommands = [...mgrClient.commands].filter(([, { request }]) => request.session.isRouted)
   if (routedCommands.length === 0) return
-  const commands = routedCommands.reduce((left, [tid]) => left.without(tid), mgrClient.commands)
+  const commands = routedCommands.reduce((table, [tid]) => table.without(tid), mgrClient.commands)
   turn.update({ mgrClient: { ...mgrClient, commands } })
 }

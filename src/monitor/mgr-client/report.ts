@@ -33,7 +33,7 @@ export const configBytes = (state: MonitorState): Buffer => {
   const { config, services } = state
   const { options, name } = config
   const levelTexts = new Map([...options.levelTexts()].filter(([option]) => !UNREPORTED_OPTIONS.has(option)))
-  const ignored = [...ownConfig(services, name, optionsOf(state).string('host'))].filter(
+  const ignoredMonValues = [...ownConfig(services, name, optionsOf(state).string('host'))].filter(
     ([option]) => !UNREPORTED_OPTIONS.has(option) && levelTexts.get(option)?.has('mon') !== true,
   )
   return toBytes((w) => {
@@ -49,7 +49,7 @@ export const configBytes = (state: MonitorState): Buffer => {
           (value, text) => value.string(text),
         ),
     )
-    encodeStringMap(w, new Map(ignored))
+    encodeStringMap(w, new Map(ignoredMonValues))
   })
 }
 
@@ -68,7 +68,7 @@ export const openingMessage = (state: MonitorState, config: Buffer): MMgrOpen =>
 })
 
 /** The next report of a session, and the updated session. */
-export const reportOf = (
+export const buildMgrReport = (
   state: MonitorState,
   session: MgrSession,
   steadyMs: number,

@@ -12,7 +12,7 @@ import { MESSAGE_RULES } from '../../service/message-access.ts'
 import { ownMetadata, ownRelease } from '../release.ts'
 import type { Turn } from '../turn.ts'
 import { handleCommandReply, resendCommands } from './command.ts'
-import { configBytes, openingMessage, reportOf } from './report.ts'
+import { configBytes, openingMessage, buildMgrReport } from './report.ts'
 import type { MgrSession } from './state.ts'
 
 const REPORT_MS_MAX = 3_600_000
@@ -31,9 +31,9 @@ export const connectToMgr = (turn: Turn<'mgrClient'>): void => {
   const { available, activeAddrs } = services.mgr.map
   if (!available) return
   const retryMs = config.options.ms('mgr_connect_retry_interval')
-  const sinceMs = turn.steadyMs - mgrClient.connectedMs
-  if (sinceMs < retryMs) {
-    turn.emit({ _tag: 'StartTimer', timer: 'mgrConnect', ms: retryMs - sinceMs })
+  const elapsedMs = turn.steadyMs - mgrClient.connectedMs
+  if (elapsedMs < retryMs) {
+    turn.emit({ _tag: 'StartTimer', timer: 'mgrConnect', ms: retryMs - elapsedMs })
     return
   }
   const session: MgrSession = {
@@ -115,7 +115,7 @@ export const reportToMgr = (turn: Turn<'mgrClient'>): void => {
   const { mgrClient } = turn.state
   const { session } = mgrClient
   if (session?.connection === undefined || session.reportMs === 0) return
-  const [report, next] = reportOf(turn.state, session, turn.steadyMs)
+  const [report, next] = buildMgrReport(turn.state, session, turn.steadyMs)
   const { release } = ownRelease(turn.state)
   turn.update({ mgrClient: { ...mgrClient, session: next, sentRelease: release } })
   // MMgrUpdate is not sent in every session: a new manager fetches the metadata itself, and a manager before 16.2.11 cannot decode the

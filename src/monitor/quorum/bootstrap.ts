@@ -281,13 +281,13 @@ const startSyncIfBehind = (turn: Turn<'quorum'>, m: MMonProbe, addrs: EntityAddr
 /** Calls an election, or sends MMonJoin to the leader if the monmap lacks this monitor, its address or its new location. */
 const joinQuorum = (turn: Turn<'quorum'>, m: MMonProbe): void => {
   const { monmap, config, newLocation } = turn.state
-  const own = monmap.mons.get(config.name)
-  const isListed = own !== undefined && !own.publicAddrs.every(isBlankIp)
-  if (isListed && (newLocation === undefined || sameEntries(newLocation, own.crushLoc))) {
+  const ownEntry = monmap.mons.get(config.name)
+  const isListed = ownEntry !== undefined && !ownEntry.publicAddrs.every(isBlankIp)
+  if (isListed && (newLocation === undefined || sameEntries(newLocation, ownEntry.crushLoc))) {
     startElection(turn)
     return
   }
-  if (monmap.stretchModeEnabled && newLocation === undefined && own === undefined)
+  if (monmap.stretchModeEnabled && newLocation === undefined && ownEntry === undefined)
     turn.log(0, 'the cluster is in stretch mode: start this monitor with --set-crush-location TYPE=NAME')
   sendToRank(turn, m.leader, {
     _tag: 'MMonJoin',

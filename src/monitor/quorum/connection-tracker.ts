@@ -44,9 +44,9 @@ const updateScore = (
   seconds: number,
 ): ConnectionTracker => {
   const previousReport = ownReport(tracker)
-  const share = seconds / (2 * tracker.halfLife)
-  const decayed = (previousReport.history.get(peer) ?? FIRST_SCORE) * (1 - share)
-  const score = alive ? Math.min(1, decayed + share) : Math.max(0, decayed - share)
+  const weight = seconds / (2 * tracker.halfLife)
+  const decayed = (previousReport.history.get(peer) ?? FIRST_SCORE) * (1 - weight)
+  const score = alive ? Math.min(1, decayed + weight) : Math.max(0, decayed - weight)
   const version = tracker.version + 1n
   const updated: ConnectionReport = {
     ...previousReport,
@@ -127,12 +127,15 @@ export const receivePeerReport = (
   tracker: ConnectionTracker,
   other: ConnectionTracker,
 ): ConnectionTracker => {
-  const newer = [...other.reports.values()].filter((theirs) => {
+  const newerReports = [...other.reports.values()].filter((theirs) => {
     if (theirs.rank === tracker.rank) return false
     const ours = tracker.reports.get(theirs.rank)
     if (ours === undefined) return true
     return theirs.epoch > ours.epoch || (theirs.epoch === ours.epoch && theirs.version > ours.version)
   })
-  if (newer.length === 0) return tracker
-  return { ...tracker, reports: new Map([...tracker.reports, ...newer.map((r) => [r.rank, r] as const)]) }
+  if (newerReports.length === 0) return tracker
+  return {
+    ...tracker,
+    reports: new Map([...tracker.reports, ...newerReports.map((r) => [r.rank, r] as const)]),
+  }
 }

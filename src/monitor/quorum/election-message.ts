@@ -33,7 +33,7 @@ export const handleElection = (
   const from = rankOfConnection(turn, connection)
   if (state.participation === 'none' || m.fsid !== state.config.fsid || from < 0) return
   markPeerAlive(turn, from)
-  const event = m.op === ELECTION_OP.NAK ? undefined : eventOf(turn, from, connection, m)
+  const event = m.op === ELECTION_OP.NAK ? undefined : toElectionEvent(turn, from, connection, m)
   if (state.phase === 'probing' || state.phase === 'synchronizing') {
     // The election is idle in these phases and ignores the message; this call only records it in the trace.
     if (event !== undefined) runElection(turn, event)
@@ -50,7 +50,7 @@ export const handleElection = (
       `rank ${from} has monmap epoch ${peerMap.right.epoch}, mine is ${state.monmap.epoch}: adopting it`,
     )
     if (event !== undefined) traceRefusal(turn, event)
-    adoptMonmap(turn, m.monmapBytes, peerMap.right.epoch)
+    persistMonmap(turn, m.monmapBytes, peerMap.right.epoch)
     turn.update({ monmap: peerMap.right })
     turn.defer({ _tag: 'Bootstrap', reason: 'a newer monmap' })
     return
@@ -93,7 +93,7 @@ const exitForMissingFeatures = (turn: Turn, from: number): void =>
     reason: `rank ${from} says that this monitor lacks required features`,
   })
 
-const adoptMonmap = (turn: Turn, bytes: Buffer, epoch: number): void =>
+const persistMonmap = (turn: Turn, bytes: Buffer, epoch: number): void =>
   turn.write(
     [
       { type: 'put', prefix: 'monmap', key: String(epoch), value: bytes },
@@ -119,7 +119,7 @@ const isPlausible = (turn: Turn, from: number, m: MMonElection): boolean => {
  * Converts a message to an election event. Returns undefined for a message that a correct monitor never sends; some of those crash
  * ceph-mon.
  */
-const eventOf = (
+const toElectionEvent = (
   turn: Turn,
   rank: number,
   connection: number,

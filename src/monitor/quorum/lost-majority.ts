@@ -47,8 +47,8 @@ const timeOfDay = (turn: Turn, steadyMs: number): number =>
 export const recordPingReply = (turn: Turn<'backup'>, connection: number, m: MMonPing): void => {
   if (m.op !== MON_PING_OP.PING_REPLY || m.stamp.sec === 0) return
   const { backup, quorum } = turn.state
-  const peer = decodeFrom(decodeConnectionTracker, m.tracker)
-  if (E.isLeft(peer) || peer.right.epoch !== quorum.epoch) return
+  const peerTracker = decodeFrom(decodeConnectionTracker, m.tracker)
+  if (E.isLeft(peerTracker) || peerTracker.right.epoch !== quorum.epoch) return
   const repliedMs = new Map(backup.repliedMs).set(
     rankOfConnection(turn, connection),
     timeOfDay(turn, msOfUtime(m.stamp)),
@@ -56,7 +56,7 @@ export const recordPingReply = (turn: Turn<'backup'>, connection: number, m: MMo
   turn.update({ backup: { ...backup, repliedMs } })
 }
 
-const eraseRecord = (turn: Turn): void => {
+const eraseQuorumLoss = (turn: Turn): void => {
   if (turn.state.store.has('monitor', LEFT_AT_KEY)) turn.write([erase('monitor', LEFT_AT_KEY)], false)
 }
 
@@ -69,7 +69,7 @@ export const recordQuorumLoss = (turn: Turn): void => {
   const { quorum, paxos, store, participation, backup, rank } = turn.state
   // After `quorum exit` or a withdrawal the other monitors continue, so erase any record, including one from an earlier election.
   if (participation !== 'full' || isWithdrawn(turn.state)) {
-    eraseRecord(turn)
+    eraseQuorumLoss(turn)
     return
   }
   if (quorum.ranks.length < 2 || paxos.mode === 'electing' || paxos.mode.endsWith('.recovering')) return
@@ -93,7 +93,7 @@ export const recordQuorumLoss = (turn: Turn): void => {
 
 /** Erases the record if a probe reply shows a quorum without this monitor: this monitor is then not a survivor of the last quorum. */
 export const eraseRecordIfLeftBehind = (turn: Turn, m: MMonProbe): void => {
-  if (m.quorum.size > 0 && !m.quorum.has(turn.state.rank)) eraseRecord(turn)
+  if (m.quorum.size > 0 && !m.quorum.has(turn.state.rank)) eraseQuorumLoss(turn)
 }
 
 export interface QuorumLoss {

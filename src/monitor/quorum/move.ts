@@ -72,14 +72,15 @@ export const recordMove = (turn: Turn<'quorum'>, m: MMonProbe, addrs: EntityAddr
   const claimsMove = m.hasEverJoined && m.monmapBytes.equals(MOVED_MARKER) && owner === undefined
   const contradictsMove = owner === m.name && knownMove !== undefined && knownMove.disputedMs === undefined
   if (!claimsMove && !contradictsMove) return
-  const rival = claimsMove ? conflictingAddrsOf(turn, m.name, addrs) : knownMove?.to
+  const conflictingAddrs = claimsMove ? conflictingAddrsOf(turn, m.name, addrs) : knownMove?.to
   const to = claimsMove ? addrs : (knownMove?.to ?? addrs)
   const isStillDisputed =
     knownMove?.disputedMs !== undefined && turn.awakeMs - knownMove.disputedMs < DISPUTE_MS
-  const disputedMs = rival !== undefined ? turn.awakeMs : isStillDisputed ? knownMove.disputedMs : undefined
+  const disputedMs =
+    conflictingAddrs !== undefined ? turn.awakeMs : isStillDisputed ? knownMove.disputedMs : undefined
   turn.update({ addrChanges: withEntry(addrChanges, m.name, { from, to, disputedMs }) })
-  if (rival !== undefined && !isStillDisputed) {
-    const text = `two monitors are called mon.${m.name}, at ${printAddrvec(rival)} and ${printAddrvec(addrs)}`
+  if (conflictingAddrs !== undefined && !isStillDisputed) {
+    const text = `two monitors are called mon.${m.name}, at ${printAddrvec(conflictingAddrs)} and ${printAddrvec(addrs)}`
     turn.log(0, `${text}: its address is not changed; stop the one with the copied directory`)
   } else if (disputedMs === undefined && (knownMove === undefined || knownMove.disputedMs !== undefined))
     turn.log(0, `mon.${m.name} has moved from ${printAddrvec(from)} to ${printAddrvec(addrs)}`)

@@ -118,8 +118,8 @@ const recordRoundTrip = (turn: Turn<'quorum'>, rank: number, ms: number): void =
 export const handleMonPing = (turn: Turn<'quorum'>, connection: number, m: MMonPing): void => {
   const from = rankOfConnection(turn, connection)
   if (from < 0) return
-  const peer = learnScores(turn, from, m.tracker)
-  if (peer === undefined) return
+  const peerTracker = learnScores(turn, from, m.tracker)
+  if (peerTracker === undefined) return
   beginPing(turn, from)
   if (m.op === MON_PING_OP.PING) {
     turn.send(connection, {
@@ -134,6 +134,6 @@ export const handleMonPing = (turn: Turn<'quorum'>, connection: number, m: MMonP
   if (m.stamp.sec > 0) recordRoundTrip(turn, from, turn.steadyMs - msOfUtime(m.stamp))
   const { pings, election } = turn.state
   turn.update({ pings: { ...pings, lastAckMs: new Map(pings.lastAckMs).set(from, turn.steadyMs) } })
-  if (election.mode === 'deferring' && election.leaderAcked === from && peer.epoch > election.epoch)
+  if (election.mode === 'deferring' && election.leaderAcked === from && peerTracker.epoch > election.epoch)
     turn.defer({ _tag: 'Bootstrap', reason: `the vote for rank ${from} came after the end of its election` })
 }

@@ -13,7 +13,7 @@ import { sendToAddrs, sendToRank } from './peer.ts'
 
 const NO_BYTES = Buffer.alloc(0)
 
-export const probeOf = (fsid: string, name: string, release: number): MMonProbe => ({
+export const newProbe = (fsid: string, name: string, release: number): MMonProbe => ({
   _tag: 'MMonProbe',
   fsid,
   op: PROBE_OP.PROBE,
@@ -29,7 +29,7 @@ export const probeOf = (fsid: string, name: string, release: number): MMonProbe 
 })
 
 export const probeMessage = ({ state }: Turn, op: number, fields: Partial<MMonProbe> = {}): MMonProbe => ({
-  ...probeOf(state.config.fsid, state.config.name, ownRelease(state).release),
+  ...newProbe(state.config.fsid, state.config.name, ownRelease(state).release),
   op,
   hasEverJoined: state.hasEverJoined,
   // Lets the peer work out how much data this monitor is missing; see sync/missing-values.ts.

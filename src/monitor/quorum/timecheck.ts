@@ -140,19 +140,19 @@ const finishRound = (turn: Turn<'quorum'>): void => {
   const { state } = turn
   const { timecheck, quorum, lease, config } = state
   const allowed = allowedSkew(lease.rule, config.options)
-  const skewed = [...timecheck.skews.values()].some((skew) => Math.abs(skew) > allowed)
+  const hasSkew = [...timecheck.skews.values()].some((skew) => Math.abs(skew) > allowed)
   const roundNumber = timecheck.roundNumber + 1n
   turn.update({
     timecheck: {
       ...timecheck,
       roundNumber,
       round: undefined,
-      roundsSinceClean: skewed ? timecheck.roundsSinceClean + 1 : 0,
+      roundsSinceClean: hasSkew ? timecheck.roundsSinceClean + 1 : 0,
     },
   })
   const { skews, latencies } = timecheck
   for (const rank of quorum.ranks)
     if (rank !== state.rank)
       sendToRank(turn, rank, timecheckMessage(turn, TIME_CHECK_OP.REPORT, roundNumber, { skews, latencies }))
-  if (skewed) scheduleRound(turn)
+  if (hasSkew) scheduleRound(turn)
 }

@@ -25,7 +25,7 @@ import type { Request, Session } from '../../service/contract.ts'
 import { nextConfirmation } from '../lease/confirm.ts'
 import { countOsdRequest } from '../liveness/overload.ts'
 import { describeRequest } from '../log/audit.ts'
-import { mlogRequestOf } from '../log/cluster-log.ts'
+import { buildMLogRequest } from '../log/cluster-log.ts'
 import { rankOfConnection, sendToRank } from '../quorum/peer.ts'
 import { limitsOf } from '../limits.ts'
 import { enqueueReplies } from './reply-queue.ts'
@@ -68,7 +68,7 @@ const sendUnsent = (turn: Turn<'request'>, first: bigint): void => {
     if (barrier === undefined && 2 * unread >= forwardWindow) {
       barrier = { tid: turn.state.nextRoutedTid, weight: unread }
       turn.update({ nextRoutedTid: barrier.tid + 1n })
-      sendForward(turn, barrier.tid, mlogRequestOf(turn.state, []))
+      sendForward(turn, barrier.tid, buildMLogRequest(turn.state, []))
     }
     if (unread >= forwardWindow) {
       firstUnsent = tid
@@ -86,7 +86,7 @@ const sendUnsent = (turn: Turn<'request'>, first: bigint): void => {
 export const repeatBarrier = (turn: Turn): void => {
   const { barrier } = turn.state.forwarding
   if (turn.state.phase === 'peon' && barrier !== undefined)
-    sendForward(turn, barrier.tid, mlogRequestOf(turn.state, []))
+    sendForward(turn, barrier.tid, buildMLogRequest(turn.state, []))
 }
 
 /**
@@ -94,9 +94,9 @@ export const repeatBarrier = (turn: Turn): void => {
  * for once.ts.
  */
 const sendForward = (turn: Turn, tid: bigint, request: Request): void =>
-  sendToRank(turn, turn.state.quorum.leader, forwardOf(tid, request), request.session.identity.globalId)
+  sendToRank(turn, turn.state.quorum.leader, toMForward(tid, request), request.session.identity.globalId)
 
-const forwardOf = (tid: bigint, request: Request): MForward => {
+const toMForward = (tid: bigint, request: Request): MForward => {
   const { session } = request
   const src = claimToShow(session.claimed)
   return {

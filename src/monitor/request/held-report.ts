@@ -30,14 +30,14 @@ export const keepFailureReport = (
 ): Request | undefined => {
   const key = keyOf(target, osdOfRequest(request))
   const { heldReports } = turn.state
-  const earlier = heldReports.get(key)
+  const earlierReport = heldReports.get(key)
   if (
     bytesOf(request) > REPORT_BYTES_MAX ||
-    (earlier === undefined && heldReports.size >= FAILURE_REPORTS_MAX)
+    (earlierReport === undefined && heldReports.size >= FAILURE_REPORTS_MAX)
   )
     return request
   turn.update({ heldReports: heldReports.with(key, request) })
-  return earlier
+  return earlierReport
 }
 
 /** Removes and returns the requests whose reports the leader no longer remembers: the OSD is marked down, or responds again. */
@@ -45,12 +45,12 @@ export const takeEndedReports = (turn: Turn<'request'>): readonly Request[] => {
   const { heldReports, pendings } = turn.state
   const failures = pendings?.osdmap.leaderState.failures
   if (failures === undefined) return []
-  const ended: Request[] = []
-  const kept = heldReports.filter((request, key) => {
+  const endedReports: Request[] = []
+  const remainingReports = heldReports.filter((request, key) => {
     const isKept = failures.get(Math.floor(key / OSDS_MAX))?.has(key % OSDS_MAX) === true
-    if (!isKept) ended.push(request)
+    if (!isKept) endedReports.push(request)
     return isKept
   })
-  turn.update({ heldReports: kept })
-  return ended
+  turn.update({ heldReports: remainingReports })
+  return endedReports
 }

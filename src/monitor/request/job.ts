@@ -25,8 +25,8 @@ export const JOINED_BYTES_MAX = 2048
  */
 export const TELL_JOBS_MAX = 16
 
-export const mayStartJob = ({ state }: Turn, of: RequestJob['of'], max = JOBS_MAX): boolean =>
-  [...state.jobs.values()].filter((job) => job.of === of).length < max
+export const mayStartJob = ({ state }: Turn, kind: RequestJob['of'], max = JOBS_MAX): boolean =>
+  [...state.jobs.values()].filter((job) => job.of === kind).length < max
 
 /** Returns the running job that a request with this key can join. */
 export const jobWithKey = (
@@ -45,18 +45,20 @@ export const jobWithKey = (
 export const awaitJob = (
   turn: Turn<'request'>,
   request: Request,
-  of: RequestJob['of'],
+  kind: RequestJob['of'],
   { work, key }: { readonly work: StoreWork<unknown>; readonly key?: string },
 ): boolean => {
   const { jobs } = turn.state
   const joinableJob = jobWithKey(turn, request, key)
   const canWait = request.message._tag !== 'MCommand'
-  if (joinableJob === undefined && !mayStartJob(turn, of, canWait ? JOBS_MAX : TELL_JOBS_MAX)) {
-    if (canWait) wait(turn, { _tag: 'JobFree', of }, request)
+  if (joinableJob === undefined && !mayStartJob(turn, kind, canWait ? JOBS_MAX : TELL_JOBS_MAX)) {
+    if (canWait) wait(turn, { _tag: 'JobFree', of: kind }, request)
     return canWait
   }
   const requests = fifoPush(joinableJob?.[1].requests ?? EMPTY_FIFO, request)
-  turn.update({ jobs: new Map(jobs).set(joinableJob?.[0] ?? turn.startJob(work), { of, key, requests }) })
+  turn.update({
+    jobs: new Map(jobs).set(joinableJob?.[0] ?? turn.startJob(work), { of: kind, key, requests }),
+  })
   return true
 }
 

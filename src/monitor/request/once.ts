@@ -34,11 +34,11 @@ const identities = new Memo<Request, bigint>('inputs')
  */
 const identityOf = ({ entropy }: Turn, request: Request): bigint | undefined => {
   const content = writeContentOf(request)
-  const from = content === undefined ? undefined : processIdentityOf(request.session)
+  const processIdentity = content === undefined ? undefined : processIdentityOf(request.session)
   const name = request.session.identity.entityName
-  if (content === undefined || from === undefined || name === undefined || request.tid === 0n)
+  if (content === undefined || processIdentity === undefined || name === undefined || request.tid === 0n)
     return undefined
-  const processAndTid = `${from} ${request.tid}`
+  const processAndTid = `${processIdentity} ${request.tid}`
   const compute = (): bigint => fingerprint([printEntityName(name), processAndTid, ...content])
   return identities.get(request) ?? identities.set(request, recordedResult(entropy, processAndTid, compute))
 }
@@ -81,12 +81,18 @@ export const earlierOutcome = (turn: Turn, request: Request): ServiceEffect | 'P
   if (id === undefined) return undefined
   const storedReply = replies.byId.get(id)
   if (storedReply !== undefined)
-    return storedReply.version > paxos.stored.lastCommitted ? 'Pending' : effectOf(turn, request, storedReply)
+    return storedReply.version > paxos.stored.lastCommitted
+      ? 'Pending'
+      : toReplyEffect(turn, request, storedReply)
   if (prepared.has(id)) return 'Pending'
   return undefined
 }
 
-const effectOf = (turn: Turn, request: Request, { code, text, data }: RememberedReply): ServiceEffect => {
+const toReplyEffect = (
+  turn: Turn,
+  request: Request,
+  { code, text, data }: RememberedReply,
+): ServiceEffect => {
   if (request.message._tag !== 'MPoolOp')
     return { _tag: 'CommandReply', request, reply: { code, text, data } }
   const { config, services } = turn.state

@@ -43,7 +43,7 @@ export const NO_OP_HISTORY: OpHistory = { longest: [], slow: [] }
  * Differs (output): in lists of requests, such as `dump_historic_ops`, Ceph describes the contents of every kind of message; this monitor
  *          describes only commands, and shows other messages by name.
  */
-export const opOf = (request: Request, receivedMs: number, isForwarded = false): Op => {
+export const toTrackedOp = (request: Request, receivedMs: number, isForwarded = false): Op => {
   const { session, raw } = request
   return {
     description: describeRequest(request),
@@ -71,16 +71,16 @@ export const recordOpEnd = (turn: Turn<'request'>, request: Request, isForwarded
   const isSlow = ms >= options.ms('mon_op_history_slow_op_threshold')
   if (isSlow) turn.count('trackedop.slow_ops_count')
   if (!isLong && !isSlow) return
-  const op = { ...opOf(request, receivedMs, isForwarded), doneMs: steadyMs }
+  const op = { ...toTrackedOp(request, receivedMs, isForwarded), doneMs: steadyMs }
   turn.update({
     opHistory: {
       longest: isLong
-        ? lastOf(
+        ? takeLast(
             [...recent, op].sort((a, b) => durationMsOf(a) - durationMsOf(b)),
             size,
           )
         : recent,
-      slow: isSlow ? lastOf([...slow, op], options.int('mon_op_history_slow_op_size')) : slow,
+      slow: isSlow ? takeLast([...slow, op], options.int('mon_op_history_slow_op_size')) : slow,
     },
   })
 }
@@ -89,5 +89,5 @@ export const recordOpEnd = (turn: Turn<'request'>, request: Request, isForwarded
 export const recentOps = (ops: readonly DoneOp[], steadyMs: number, keepMs: number): readonly DoneOp[] =>
   ops.filter(({ receivedMs }) => steadyMs - receivedMs <= keepMs)
 
-const lastOf = <A>(items: readonly A[], count: number): readonly A[] =>
+const takeLast = <A>(items: readonly A[], count: number): readonly A[] =>
   items.slice(Math.max(0, items.length - count))

@@ -18,7 +18,7 @@ import { runServiceEffects } from './service-effect.ts'
 import { wait } from './waiter.ts'
 
 /** The effects that complete a request. */
-export const ENDING_EFFECTS: ReadonlySet<ServiceEffect['_tag']> = new Set([
+export const COMPLETING_EFFECTS: ReadonlySet<ServiceEffect['_tag']> = new Set([
   'CommandReply',
   'Reply',
   'NoReply',
@@ -29,11 +29,11 @@ export const ENDING_EFFECTS: ReadonlySet<ServiceEffect['_tag']> = new Set([
 export const runCommitEffects = (turn: Turn<'request'>, effects: readonly ServiceEffect[]): void => {
   runServiceEffects(
     turn,
-    effects.filter(({ _tag }) => !ENDING_EFFECTS.has(_tag)),
+    effects.filter(({ _tag }) => !COMPLETING_EFFECTS.has(_tag)),
   )
   enqueueReplies(
     turn,
-    effects.filter(({ _tag }) => ENDING_EFFECTS.has(_tag)),
+    effects.filter(({ _tag }) => COMPLETING_EFFECTS.has(_tag)),
   )
 }
 

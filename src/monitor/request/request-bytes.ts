@@ -7,7 +7,7 @@
  */
 import { limitsOf } from '../limits.ts'
 import type { MonitorState } from '../state.ts'
-import { limitOf, type LimitOption } from './request-table.ts'
+import { limitOptionOf, type LimitOption } from './request-table.ts'
 
 /** Returns the total size of the pending requests that count towards the limit `option`. */
 export const pendingBytes = ({ waiters, routed, mgrClient }: MonitorState, option: LimitOption): number =>
@@ -17,7 +17,7 @@ export const mustWait = (state: MonitorState, connection: number): boolean => {
   const { sessions, waiters, routed, config } = state
   const count = waiters.size + routed.size
   const session = count === 0 ? undefined : sessions.get(connection)
-  const option = session === undefined ? undefined : limitOf({ session })
+  const option = session === undefined ? undefined : limitOptionOf({ session })
   if (option === undefined) return false
   const sessionCount = waiters.countOfSession(connection) + routed.countOfSession(connection)
   const { requestsMax } = limitsOf(state)

@@ -12,7 +12,7 @@ export type LimitOption = 'mon_client_bytes' | 'mon_daemon_bytes'
  * Returns the option whose limit applies to a request. Returns undefined for this monitor's own requests, and for forwarded requests, which
  * the peon counts against its own limits.
  */
-export const limitOf = ({ session }: Pick<Request, 'session'>): LimitOption | undefined => {
+export const limitOptionOf = ({ session }: Pick<Request, 'session'>): LimitOption | undefined => {
   if (session.id < 0) return undefined
   return session.sender.kind === 'client' ? 'mon_client_bytes' : 'mon_daemon_bytes'
 }
@@ -53,13 +53,13 @@ export class RequestTable<K extends number | bigint, V extends { readonly reques
     const keys = new Map<number, (readonly [K, true])[]>()
     const bytes = { mon_client_bytes: 0, mon_daemon_bytes: 0 }
     for (const [key, { request }] of entries) {
-      const ofSession = keys.get(request.session.id)
-      if (ofSession === undefined) keys.set(request.session.id, [[key, true]])
-      else ofSession.push([key, true])
-      const option = limitOf(request)
+      const sessionKeys = keys.get(request.session.id)
+      if (sessionKeys === undefined) keys.set(request.session.id, [[key, true]])
+      else sessionKeys.push([key, true])
+      const option = limitOptionOf(request)
       if (option !== undefined) bytes[option] += bytesOf(request)
     }
-    const sessions = Table.of([...keys].map(([id, ofSession]) => [id, Table.of(ofSession)] as const))
+    const sessions = Table.of([...keys].map(([id, sessionKeys]) => [id, Table.of(sessionKeys)] as const))
     return new RequestTable<K, V>({ entries: Table.of(entries), sessions, bytes })
   }
 
@@ -134,7 +134,7 @@ export class RequestTable<K extends number | bigint, V extends { readonly reques
 }
 
 const withBytesOf = (bytes: Bytes, request: Request, sign: 1 | -1): Bytes => {
-  const option = limitOf(request)
+  const option = limitOptionOf(request)
   if (option === undefined) return bytes
   // In V8, an object literal with a computed key needs a runtime call, which is much slower than a copy and an assignment.
   const next = { ...bytes }

@@ -128,14 +128,14 @@ const replyWithoutCommit = (
 
 const execute = (turn: Turn<'request' | 'commit'>, request: Request, readable: Readable): void => {
   const { service } = readable
-  const earlier = earlierOutcome(turn, request)
-  if (earlier === 'Pending') {
+  const duplicateOutcome = earlierOutcome(turn, request)
+  if (duplicateOutcome === 'Pending') {
     wait(turn, { _tag: 'Committed', version: turn.state.paxos.stored.lastCommitted }, request)
     return
   }
-  if (earlier !== undefined) {
+  if (duplicateOutcome !== undefined) {
     turn.log(1, () => `${nameOf(request)} has taken effect before: its reply is repeated`)
-    runServiceEffects(turn, [earlier])
+    runServiceEffects(turn, [duplicateOutcome])
     return
   }
   const query = runQuery(contextOf(turn), service, request)
@@ -168,8 +168,8 @@ const prepare = (
     return
   }
   const isBlocked = isWrite(request) && locks.blocked.has(service)
-  const run = (context: Context, open: ServicePendings): UpdateResult =>
-    query._tag === 'Replied' ? query : runUpdate(context, service, open, request)
+  const run = (context: Context, openPendings: ServicePendings): UpdateResult =>
+    query._tag === 'Replied' ? query : runUpdate(context, service, openPendings, request)
   const update = isWrite(request)
     ? runUnlessConflicting(locks, contextOf(turn), pendings, { service, share: batchClassOf(request), run })
     : run(contextOf(turn), pendings)

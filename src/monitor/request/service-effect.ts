@@ -35,8 +35,8 @@ const runServiceEffect = (turn: Turn<'request'>, effect: ServiceEffect): void =>
       endWithoutReply(turn, effect.request)
       return
     case 'HoldReport': {
-      const ended = keepFailureReport(turn, effect.request, effect.target)
-      if (ended !== undefined) endWithoutReply(turn, ended)
+      const releasedRequest = keepFailureReport(turn, effect.request, effect.target)
+      if (releasedRequest !== undefined) endWithoutReply(turn, releasedRequest)
       return
     }
     case 'SendOsdmaps':

@@ -5,10 +5,10 @@ import { ERRNO } from '../../service/errno.ts'
 import { replied, failed } from '../../service/reply.ts'
 import { batchClassOf } from '../../service/batching.ts'
 import { withLocks } from '../commit/conflict.ts'
-import { ENDING_EFFECTS } from './reply-queue.ts'
+import { COMPLETING_EFFECTS } from './reply-queue.ts'
 import { awaitJob } from './job.ts'
 import { repliesIn, isDeduplicated, isWrite } from './once.ts'
-import { whyNoOsdmap } from '../osds-ahead.ts'
+import { osdmapBlockReason } from '../osds-ahead.ts'
 import { bytesOf } from './request-table.ts'
 import { runServiceEffects } from './service-effect.ts'
 import { wait } from './waiter.ts'
@@ -17,8 +17,9 @@ import { markProposalAwaited, markDirty } from '../commit/proposal.ts'
 
 /** Updates the pending values without causing a proposal, for changes to the leader's in-memory state. */
 const updatePendings = (turn: Turn<'commit'>, pendings: Partial<ServicePendings> | undefined): void => {
-  const now = turn.state.pendings
-  if (now !== undefined && pendings !== undefined) turn.update({ pendings: { ...now, ...pendings } })
+  const currentPendings = turn.state.pendings
+  if (currentPendings !== undefined && pendings !== undefined)
+    turn.update({ pendings: { ...currentPendings, ...pendings } })
 }
 
 const needsProposal = ({ _tag }: UpdateResult): boolean => _tag !== 'Replied' && _tag !== 'NeedsJob'
@@ -42,7 +43,7 @@ export const applyUpdate = (
   request: Request | undefined,
   result: UpdateResult,
 ): void => {
-  const holdReason = changesOsdmap(result) ? whyNoOsdmap(turn.state) : undefined
+  const holdReason = changesOsdmap(result) ? osdmapBlockReason(turn.state) : undefined
   if (holdReason !== undefined) {
     blockOsdmapUpdate(turn, request, holdReason)
     return
@@ -52,8 +53,8 @@ export const applyUpdate = (
     turn.update({ batchBytes: turn.state.batchBytes + bytesOf(request) })
   }
   if (needsProposal(result) && result.pendings !== undefined) {
-    const by = request !== undefined && isWrite(request) ? batchClassOf(request) : 'daemon'
-    turn.update({ locks: withLocks(turn.state.locks, result.pendings, by) })
+    const batchClass = request !== undefined && isWrite(request) ? batchClassOf(request) : 'daemon'
+    turn.update({ locks: withLocks(turn.state.locks, result.pendings, batchClass) })
   }
   switch (result._tag) {
     case 'Replied':
@@ -94,8 +95,8 @@ const splitEffectsAtCommit = (
   { effects, afterCommit }: Extract<UpdateResult, { readonly _tag: 'Prepared' }>,
 ): { readonly now: readonly ServiceEffect[]; readonly later: readonly ServiceEffect[] } => {
   if (request === undefined || mayBeLost(request.message._tag)) return { now: effects, later: afterCommit }
-  const now = effects.filter((effect) => !ENDING_EFFECTS.has(effect._tag))
-  const later = [...afterCommit, ...effects.filter((effect) => ENDING_EFFECTS.has(effect._tag))]
-  const isEnded = later.some((effect) => ENDING_EFFECTS.has(effect._tag))
+  const now = effects.filter((effect) => !COMPLETING_EFFECTS.has(effect._tag))
+  const later = [...afterCommit, ...effects.filter((effect) => COMPLETING_EFFECTS.has(effect._tag))]
+  const isEnded = later.some((effect) => COMPLETING_EFFECTS.has(effect._tag))
   return { now, later: isEnded ? later : [...later, { _tag: 'NoReply', request }] }
 }

@@ -101,12 +101,12 @@ export class WaiterTable {
 
   without(positions: readonly number[]): WaiterTable {
     let { requests, groups } = this.parts
-    for (const number of positions) {
-      const waiter = requests.get(number)
+    for (const position of positions) {
+      const waiter = requests.get(position)
       if (waiter === undefined) continue
-      requests = requests.without(number)
+      requests = requests.without(position)
       const key = keyOf(waiter.until)
-      const remainingGroup = groups.get(key)?.without(number)
+      const remainingGroup = groups.get(key)?.without(position)
       groups =
         remainingGroup === undefined || remainingGroup.size === 0
           ? withoutEntry(groups, key)

@@ -66,10 +66,12 @@ export const restartWaiters = (turn: Turn<'request'>): void => {
  */
 const restartedWaiters = (turn: Turn): WaiterTable => {
   const { waiters, heldReports } = turn.state
-  const underWay = requestsInProgress(turn.state)
-  if (underWay.length === 0 && heldReports.size === 0 && waiters.isRestarted) return waiters
-  const kept = [...waiters.values()].map(({ request }) => request)
-  const requests = [...underWay, ...kept, ...heldReports.values()].filter((r) => !r.session.isRouted)
+  const inFlightRequests = requestsInProgress(turn.state)
+  if (inFlightRequests.length === 0 && heldReports.size === 0 && waiters.isRestarted) return waiters
+  const waitingRequests = [...waiters.values()].map(({ request }) => request)
+  const requests = [...inFlightRequests, ...waitingRequests, ...heldReports.values()].filter(
+    (r) => !r.session.isRouted,
+  )
   return WaiterTable.of([...new Set(requests)].map((request) => waiterForQuorum(turn, request)))
 }
 

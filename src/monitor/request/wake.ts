@@ -1,7 +1,7 @@
 /** The queue `requests`: waiters whose condition holds are dispatched again, oldest first. Each waiter is handled in its own step. */
 import { isLockedByClient } from '../commit/conflict.ts'
 import { isWriteable, acceptsRequests } from '../commit/proposal.ts'
-import { whyNoOsdmap } from '../osds-ahead.ts'
+import { osdmapBlockReason } from '../osds-ahead.ts'
 import type { Turn } from '../turn.ts'
 import { mayStartJob } from './job.ts'
 import { isReadable } from './may-read.ts'
@@ -32,7 +32,7 @@ const isConditionMet = (turn: Turn, until: Condition): boolean => {
     case 'Committed':
       return paxos.stored.lastCommitted > until.version
     case 'OsdmapFree':
-      return whyNoOsdmap(turn.state) === undefined
+      return osdmapBlockReason(turn.state) === undefined
   }
 }
 

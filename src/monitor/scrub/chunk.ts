@@ -66,9 +66,9 @@ function* entriesAfter(
 ): Generator<readonly [prefix: string, key: string, value: Buffer]> {
   for (const prefix of PREFIXES) {
     if (byBytes(prefix, lastPrefix) < 0) continue
-    const isBegun = prefix === lastPrefix
-    for (const [key, value] of store.range(prefix, isBegun ? lastKey : ''))
-      if (!isBegun || key !== lastKey) yield [prefix, key, value]
+    const isResumedPrefix = prefix === lastPrefix
+    for (const [key, value] of store.range(prefix, isResumedPrefix ? lastKey : ''))
+      if (!isResumedPrefix || key !== lastKey) yield [prefix, key, value]
   }
 }
 

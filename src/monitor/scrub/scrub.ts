@@ -40,8 +40,10 @@ const positionAfter = ([prefix, key]: ScrubPosition): ScrubPosition => [prefix, 
 export const scheduleScrub = (turn: Turn): void => {
   const { phase, monmap, config } = turn.state
   const ms = config.options.ms('mon_scrub_interval')
-  const isDue = phase === 'leader' && monmap.ranks.length > 1 && ms > 0
-  turn.emit(isDue ? { _tag: 'StartTimer', timer: 'scrub', ms } : { _tag: 'StopTimer', timer: 'scrub' })
+  const shouldSchedule = phase === 'leader' && monmap.ranks.length > 1 && ms > 0
+  turn.emit(
+    shouldSchedule ? { _tag: 'StartTimer', timer: 'scrub', ms } : { _tag: 'StopTimer', timer: 'scrub' },
+  )
 }
 
 export const forgetScrub = (turn: Turn<'scrub'>): void => {
@@ -108,8 +110,8 @@ const compareChunkAfter = (turn: Turn<'scrub'>, place: ScrubPosition): void => {
   const results = new Map([[rank, result]])
   turn.update({ scrub: { _tag: 'Comparing', place, version, lastKey, isLast, results } })
   // In the last chunk, ask for more keys than this store has: a peon must report any extra ones.
-  const asked = scrubMessage(SCRUB_OP.SCRUB, version, isLast ? keysMax : keyCount, place)
-  for (const peon of peons) sendToRank(turn, peon, asked)
+  const scrubRequest = scrubMessage(SCRUB_OP.SCRUB, version, isLast ? keysMax : keyCount, place)
+  for (const peon of peons) sendToRank(turn, peon, scrubRequest)
   const [prefix, key] = lastKey
   // Read the next chunk from the disk while the peons check this one.
   if (!isLast) turn.emit({ _tag: 'ReadAhead', prefix, key, bytes: CHUNK_BYTES_MAX })
@@ -155,15 +157,15 @@ const sendChecksums = (turn: Turn<'scrub'>, connection: number, m: MMonScrub): v
 const handleResult = (turn: Turn<'scrub'>, from: number, { version, result }: MMonScrub): void => {
   const { scrub, quorum } = turn.state
   if (scrub?._tag !== 'Comparing' || version !== scrub.version || scrub.results.has(from)) return
-  const compared = { ...scrub, results: withEntry(scrub.results, from, result) }
-  turn.update({ scrub: compared })
-  if (compared.results.size < quorum.ranks.length) {
+  const comparison = { ...scrub, results: withEntry(scrub.results, from, result) }
+  turn.update({ scrub: comparison })
+  if (comparison.results.size < quorum.ranks.length) {
     startTimeout(turn)
     return
   }
-  logResults(turn, compared)
-  if (!compared.isLast) {
-    enqueue(turn, { _tag: 'Loading', place: positionAfter(compared.lastKey) })
+  logResults(turn, comparison)
+  if (!comparison.isLast) {
+    enqueue(turn, { _tag: 'Loading', place: positionAfter(comparison.lastKey) })
     return
   }
   forgetScrub(turn)
@@ -173,14 +175,16 @@ const handleResult = (turn: Turn<'scrub'>, from: number, { version, result }: MM
 const logResults = (turn: Turn, { results }: Comparison): void => {
   const { rank, quorum } = turn.state
   const leaderResult = expectDefined(results.get(rank), "the leader's own checksums")
-  const differing = sortedEntries(results, byNumber).filter(([, result]) => !sameResult(result, leaderResult))
-  for (const [peon, result] of differing)
+  const mismatches = sortedEntries(results, byNumber).filter(
+    ([, result]) => !sameResult(result, leaderResult),
+  )
+  for (const [peon, result] of mismatches)
     for (const text of [
       'scrub mismatch',
       ` mon.${rank} ${printResult(leaderResult)}`,
       ` mon.${peon} ${printResult(result)}`,
     ])
       turn.clusterLog('cluster', 'error', text)
-  if (differing.length === 0)
+  if (mismatches.length === 0)
     turn.clusterLog('cluster', 'debug', `scrub ok on ${quorum.ranks.join(',')}: ${printResult(leaderResult)}`)
 }

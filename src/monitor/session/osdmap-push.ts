@@ -20,8 +20,8 @@ export const sendOsdmaps = (turn: Turn<'session'>, connection: number, since: nu
   if (session === undefined) return
   const start = BigInt(Math.max(since, session.osdmapSent + 1))
   const messages = osdmapsFrom(turn, session, start)
-  const sent = { ...session, osdmapSent: newestOsdmapEpochIn(messages, session.osdmapSent) }
-  turn.update({ sessions: turn.state.sessions.with(connection, sent) })
+  const updatedSession = { ...session, osdmapSent: newestOsdmapEpochIn(messages, session.osdmapSent) }
+  turn.update({ sessions: turn.state.sessions.with(connection, updatedSession) })
   for (const message of messages) turn.send(connection, message)
 }
 
@@ -56,12 +56,15 @@ export const shareOsdmap = (turn: Turn): void => {
   const { sessions, services } = turn.state
   const { map } = services.osdmap
   // Start at a random session id, to avoid a scan of all sessions.
-  const from = publicBytes(turn.entropy, 'first session', 4).readUInt32LE() % ((sessions.lastKey ?? 0) + 1)
-  const up =
-    firstUpOsd(map, sessions.values(from)) ?? (from === 0 ? undefined : firstUpOsd(map, sessions.values()))
+  const firstSessionId =
+    publicBytes(turn.entropy, 'first session', 4).readUInt32LE() % ((sessions.lastKey ?? 0) + 1)
+  const upOsdSession =
+    firstUpOsd(map, sessions.values(firstSessionId)) ??
+    (firstSessionId === 0 ? undefined : firstUpOsd(map, sessions.values()))
   // `osdmapSent` is not updated, because the OSD may lack earlier maps.
-  for (const chosen of up === undefined ? justDownOsds(map, sessions.values()) : [up])
-    for (const message of osdmapsFrom(turn, chosen, BigInt(map.epoch - 1))) turn.send(chosen.id, message)
+  for (const recipient of upOsdSession === undefined ? justDownOsds(map, sessions.values()) : [upOsdSession])
+    for (const message of osdmapsFrom(turn, recipient, BigInt(map.epoch - 1)))
+      turn.send(recipient.id, message)
 }
 
 /** Sessions of OSDs that this epoch has marked down. */

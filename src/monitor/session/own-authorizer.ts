@@ -36,8 +36,8 @@ export const ownAuthorizer = (
   const isInQuorum = phase === 'leader' || phase === 'peon'
   // A monitor that was down during a key rotation can have the new key only in its keyring file. It cannot know which key its peers accept,
   // so it picks one at random for each attempt.
-  const mayBeOld = !isInQuorum && entropyU64(event.entropy, 'which mon key') % 2n === 0n
-  const key = (mayBeOld ? entryOf(keyring, MON_ENTITY)?.key : undefined) ?? monKeyOf(keys, auth)
+  const usesKeyringFile = !isInQuorum && entropyU64(event.entropy, 'which mon key') % 2n === 0n
+  const key = (usesKeyringFile ? entryOf(keyring, MON_ENTITY)?.key : undefined) ?? monKeyOf(keys, auth)
   return key === undefined
     ? undefined
     : monAuthorizerClient(key, auth.monClusterModes, auth.serviceTicketTtlSeconds, event)

@@ -8,7 +8,7 @@ import type { EntityAddrvec } from '../../codec/type/entity-addr.ts'
 import type { FeatureMap } from '../../codec/type/feature-map.ts'
 import type { Session, Subscription } from '../../service/contract.ts'
 import type { DigestHealth } from './mgr-digest.ts'
-import type { Subscribers, Unsent } from './subscribers.ts'
+import type { Subscribers, SubscriberBacklog } from './subscribers.ts'
 
 /** A client's or daemon's session, or a peer monitor's. */
 export interface SessionState extends Session {
@@ -34,7 +34,7 @@ export interface SessionsState {
   readonly sessions: Table<number, SessionState>
   readonly subscribers: Subscribers
   /** The subscribers that have not yet been sent the last commits; see subscription.ts. */
-  readonly subscribersToUpdate: Unsent
+  readonly subscribersToUpdate: SubscriberBacklog
   /** Features of the sessions, including this monitor but no other monitor. */
   readonly features: FeatureMap
   readonly monConnections: ReadonlyMap<number, MonConnection>

@@ -32,7 +32,7 @@ export const ruleOf = (what: string): SubscriptionRule | undefined =>
 export type Subscribers = { readonly [N in ServiceName]?: Table<number, true> }
 
 /** The subscribers that have not been sent all committed versions yet. */
-export interface Unsent {
+export interface SubscriberBacklog {
   /** The sessions that are affected by a commit and have not been checked yet, and the session id at which checking continues. */
   readonly to: Subscribers
   readonly next: number
@@ -41,7 +41,7 @@ export interface Unsent {
   readonly nextBehind: number
 }
 
-export const NOTHING_UNSENT: Unsent = { to: {}, next: 0, behind: Table.empty(), nextBehind: 0 }
+export const NOTHING_UNSENT: SubscriberBacklog = { to: {}, next: 0, behind: Table.empty(), nextBehind: 0 }
 
 const servicesOf = (names: Iterable<string>): ReadonlySet<ServiceName> =>
   new Set([...names].flatMap((what) => ruleOf(what)?.service ?? []))

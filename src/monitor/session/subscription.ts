@@ -47,10 +47,10 @@ export const handleSubscribe = (turn: Turn<'session'>, connection: number, m: MM
   const session = turn.state.sessions.get(connection)
   if (session === undefined) return
   const subscriptions = new Map(session.subscriptions)
-  const permitted = [...m.what].filter(
+  const permittedItems = [...m.what].filter(
     ([what]) => what.length <= NAME_CHARS_MAX && maySubscribe(turn, session, what),
   )
-  for (const [what, item] of permitted) {
+  for (const [what, item] of permittedItems) {
     // A session follows one level of the cluster log at a time.
     if (LOG_SUBSCRIPTION.test(what))
       for (const other of subscriptions.keys()) if (LOG_SUBSCRIPTION.test(other)) subscriptions.delete(other)
@@ -65,7 +65,7 @@ export const handleSubscribe = (turn: Turn<'session'>, connection: number, m: MM
     osdmapSent: needsResend ? 0 : session.osdmapSent,
   }
   storeSubscriptions(turn, updated)
-  const names = permitted.map(([what]) => what).filter((what) => subscriptions.has(what))
+  const names = permittedItems.map(([what]) => what).filter((what) => subscriptions.has(what))
   checkSubscriptions(turn, connection, names)
   // A manager waits for its first digest before it starts.
   if (m.what.has(MGR_DIGEST)) sendMgrDigests(turn)
@@ -151,16 +151,16 @@ const checkSubscription = (turn: Turn<'session'>, connection: number, what: stri
  */
 export const pushSubscriptions = (turn: Turn<'session'>, changed: ReadonlySet<ServiceName>): void => {
   const { subscribers, subscribersToUpdate } = turn.state
-  const due = [...changed].flatMap((service) => {
+  const dueSubscribers = [...changed].flatMap((service) => {
     const sessions = subscribers[service]
     turn.log(10, () => `check_subs ${service} for ${sessions?.size ?? 0} sessions`)
     return sessions === undefined || sessions.size === 0 ? [] : [[service, sessions] as const]
   })
-  if (due.length === 0) return
+  if (dueSubscribers.length === 0) return
   turn.update({
     subscribersToUpdate: {
       ...subscribersToUpdate,
-      to: { ...subscribersToUpdate.to, ...Object.fromEntries(due) },
+      to: { ...subscribersToUpdate.to, ...Object.fromEntries(dueSubscribers) },
     },
   })
   pushUnsent(turn)
@@ -173,26 +173,26 @@ export const pushUnsent = (turn: Turn<'session'>): void => {
     const { to, next } = turn.state.subscribersToUpdate
     const sessions = to[service]
     if (sessions === undefined) continue
-    const checked: number[] = []
+    const checkedIds: number[] = []
     for (const connection of roundRobinKeys(sessions, next)) {
       if (items >= STEP_ITEMS_MAX) break
-      checked.push(connection)
+      checkedIds.push(connection)
       const names = [...(turn.state.sessions.get(connection)?.subscriptions.keys() ?? [])]
-      const serviceNames = names.filter((what) => ruleOf(what)?.service === service)
-      items += Math.max(1, checkSubscriptions(turn, connection, serviceNames))
+      const subscriptionNames = names.filter((what) => ruleOf(what)?.service === service)
+      items += Math.max(1, checkSubscriptions(turn, connection, subscriptionNames))
     }
     const { subscribersToUpdate } = turn.state
     const { [service]: _, ...others } = to
-    if (checked.length === sessions.size) {
+    if (checkedIds.length === sessions.size) {
       turn.update({ subscribersToUpdate: { ...subscribersToUpdate, to: others, next: 0 } })
       continue
     }
-    const uncheckedSessions = sessions.withoutAll(checked)
+    const uncheckedSessions = sessions.withoutAll(checkedIds)
     turn.update({
       subscribersToUpdate: {
         ...subscribersToUpdate,
         to: { ...others, [service]: uncheckedSessions },
-        next: 1 + (checked.at(-1) ?? next - 1),
+        next: 1 + (checkedIds.at(-1) ?? next - 1),
       },
     })
     turn.schedule('subscribers')

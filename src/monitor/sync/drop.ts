@@ -9,7 +9,7 @@ import { PAXOS_PREFIX, type PersistentState } from '../../paxos/state.ts'
 import { erase, type Op, put, putU64 } from '../../store/transaction.ts'
 import type { StoreView } from '../../store/view.ts'
 import type { Turn } from '../turn.ts'
-import { ERASE_SYNCED } from './state.ts'
+import { ERASE_SYNC_PREFIX_OPS } from './state.ts'
 
 /** Whether a full store sync has started, or was requested by `sync_force`, and has not finished. */
 export const isSyncIncomplete = (store: StoreView): boolean =>
@@ -17,7 +17,7 @@ export const isSyncIncomplete = (store: StoreView): boolean =>
 
 /** The operations that empty a store, except for its monitor's Paxos promises. */
 export const dropOps = ({ lastPn, acceptedPn }: PersistentState): readonly Op[] => [
-  ...ERASE_SYNCED,
+  ...ERASE_SYNC_PREFIX_OPS,
   putU64(PAXOS_PREFIX, 'last_pn', lastPn),
   putU64(PAXOS_PREFIX, 'accepted_pn', acceptedPn),
 ]

@@ -103,10 +103,15 @@ export const handleGetChunk = (turn: Turn<'sync'>, connection: number, m: MMonSy
   const { sync, phase, store } = turn.state
   const provider = sync.providers.get(m.cookie)
   const { firstCommitted, lastCommitted } = versionsIn(store)
-  const trimmed = provider !== undefined && provider.lastCommitted < firstCommitted && firstCommitted > 1n
+  const isTrimmed = provider !== undefined && provider.lastCommitted < firstCommitted && firstCommitted > 1n
   const isLost = (version: bigint): boolean =>
     version <= lastCommitted && !store.has(PAXOS_PREFIX, String(version))
-  if (provider === undefined || phase === 'synchronizing' || trimmed || isLost(provider.lastCommitted + 1n)) {
+  if (
+    provider === undefined ||
+    phase === 'synchronizing' ||
+    isTrimmed ||
+    isLost(provider.lastCommitted + 1n)
+  ) {
     turn.update({ sync: { ...sync, providers: withoutEntry(sync.providers, m.cookie) } })
     sendReply(turn, connection, { op: SYNC_OP.NO_COOKIE, cookie: m.cookie })
     return

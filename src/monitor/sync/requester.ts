@@ -223,14 +223,14 @@ const abortForMissingValues = (turn: Turn, last: bigint): void =>
  * Undefined when a value is missing.
  */
 const valuesAfter = (
-  copied: StoreView,
+  store: StoreView,
   after: bigint,
   to: bigint,
   bytesMax: number,
 ): { readonly ops: readonly Op[]; readonly last: bigint } | undefined => {
   const ops: Op[] = []
   let [last, bytes] = [after, 0]
-  for (const [next, value] of paxosValues(copied, after + 1n, to)) {
+  for (const [next, value] of paxosValues(store, after + 1n, to)) {
     const decoded = decodeFrom(decodeTransaction, value)
     if (E.isLeft(decoded)) return undefined
     append(ops, decoded.right.ops)

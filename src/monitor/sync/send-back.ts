@@ -33,14 +33,17 @@ export const sendBackToProbing = (turn: Turn<'sync'>, connection: number, m: MMo
     !lacksSeveralVersions(m.lastCommitted, lastCommitted)
   )
     return false
-  const from = rankOfConnection(turn, connection)
-  const name = monmap.ranks[from]
-  if (name === undefined || sync.sentBack?.get(from) === m.lastCommitted) return false
+  const peerRank = rankOfConnection(turn, connection)
+  const name = monmap.ranks[peerRank]
+  if (name === undefined || sync.sentBack?.get(peerRank) === m.lastCommitted) return false
   if (!exceedsShareLimit(turn, m.lastCommitted + 1n)) return false
   const reason = `mon.${name} lacks the versions after ${m.lastCommitted}, which are too large for one message`
   turn.log(0, `${reason}: it must copy them first`)
   turn.update({
-    sync: { ...sync, sentBack: withEntry(sync.sentBack ?? new Map<number, bigint>(), from, m.lastCommitted) },
+    sync: {
+      ...sync,
+      sentBack: withEntry(sync.sentBack ?? new Map<number, bigint>(), peerRank, m.lastCommitted),
+    },
   })
   turn.send(connection, probeMessage(turn, PROBE_OP.PROBE, { paxosFirstVersion: lastCommitted }))
   if (isCephMon(turn.state, name) && isWithinDrift(turn, m.lastCommitted))

@@ -84,4 +84,6 @@ export const SYNC_PREFIXES: readonly string[] = [
 const PREFIX_END = '\udcff'
 
 /** The operations that erase all prefixes that a full sync replaces. */
-export const ERASE_SYNCED: readonly Op[] = SYNC_PREFIXES.map((prefix) => eraseRange(prefix, '', PREFIX_END))
+export const ERASE_SYNC_PREFIX_OPS: readonly Op[] = SYNC_PREFIXES.map((prefix) =>
+  eraseRange(prefix, '', PREFIX_END),
+)

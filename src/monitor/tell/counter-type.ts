@@ -39,7 +39,7 @@ export interface CounterType<Of extends 'sum' | 'average' = 'sum' | 'average'>
   readonly of: Of
 }
 
-const typeOf =
+const counterTypeFactory =
   <Of extends 'sum' | 'average'>(of: Of, kind: number) =>
   (description: string, options: CounterOptions = {}): CounterType<Of> => ({
     nick: '',
@@ -54,11 +54,11 @@ const typeOf =
 const { time, u64, average, counter } = COUNTER_KIND
 
 /** A counter that only increases. */
-export const count = typeOf('sum', u64 | counter)
-export const gauge = typeOf('sum', u64)
-export const duration = typeOf('sum', time)
-export const latency = typeOf('average', time | average)
-export const size = typeOf('average', u64 | average)
+export const count = counterTypeFactory('sum', u64 | counter)
+export const gauge = counterTypeFactory('sum', u64)
+export const duration = counterTypeFactory('sum', time)
+export const latency = counterTypeFactory('average', time | average)
+export const size = counterTypeFactory('average', u64 | average)
 
 export const addSample = ({ count: n, sum }: Average, amount: number): Average => ({
   count: n + 1,

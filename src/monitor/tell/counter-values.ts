@@ -25,7 +25,7 @@ export const INITIAL_COUNTERS: CounterState = {
 }
 
 /** Returns `counters` incremented once for each path in `counted`. */
-export const withCounted = (counters: Counters, counted: readonly CounterPath[]): Counters => {
+export const withIncrements = (counters: Counters, counted: readonly CounterPath[]): Counters => {
   const sums: Partial<Record<CounterPath, number>> = { ...counters }
   for (const path of counted) sums[path] = (sums[path] ?? 0) + 1
   return sums

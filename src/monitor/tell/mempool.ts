@@ -48,4 +48,4 @@ export const MEMPOOLS = new Map<string, ReleaseRange>([
 ])
 
 export const mempoolsOf = (release: number): readonly string[] =>
-  [...MEMPOOLS].filter(([, offered]) => isInReleaseRange(offered, release)).map(([name]) => name)
+  [...MEMPOOLS].filter(([, releaseRange]) => isInReleaseRange(releaseRange, release)).map(([name]) => name)

@@ -7,7 +7,7 @@ import type { JsonRecord } from '../../base/json.ts'
 import { mapItems, type Work } from '../../base/work.ts'
 import type { Request } from '../../service/contract.ts'
 import { MESSAGE_RULES } from '../../service/message-access.ts'
-import { opOf } from '../request/op-history.ts'
+import { toTrackedOp } from '../request/op-history.ts'
 import type { Condition } from '../request/state.ts'
 import { requestsInProgress } from '../request/in-progress.ts'
 import type { MonitorState } from '../state.ts'
@@ -23,10 +23,10 @@ interface WaitingOp {
 /** Lists the requests in flight, in the order of their arrival. */
 export const opsInFlight = (state: MonitorState, at: Instant): Work<JsonRecord[]> => {
   const { waiters, routed, mgrClient } = state
-  const waiting: readonly WaitingOp[] = [
+  const waitingOps: readonly WaitingOp[] = [
     ...[...waiters.values()].map(({ request, until, sinceMs }) => ({
       request,
-      event: eventOf(until, request),
+      event: waitEventName(until, request),
       sinceMs,
     })),
     ...requestsInProgress(state).map((request) => ({
@@ -48,10 +48,10 @@ export const opsInFlight = (state: MonitorState, at: Instant): Work<JsonRecord[]
   ]
   const receivedMs = ({ request, sinceMs }: WaitingOp): number => request.receivedMs ?? sinceMs
   return mapItems(
-    waiting.toSorted((a, b) => receivedMs(a) - receivedMs(b)),
+    waitingOps.toSorted((a, b) => receivedMs(a) - receivedMs(b)),
     (waitingOp) =>
       opJson(
-        opOf(waitingOp.request, receivedMs(waitingOp), waitingOp.isForwarded),
+        toTrackedOp(waitingOp.request, receivedMs(waitingOp), waitingOp.isForwarded),
         [[waitingOp.event, waitingOp.sinceMs]],
         at,
       ),
@@ -61,7 +61,7 @@ export const opsInFlight = (state: MonitorState, at: Instant): Work<JsonRecord[]
 const serviceOf = ({ command, message, definition }: Request): string =>
   (command === undefined ? MESSAGE_RULES[message._tag]?.service : definition?.service) ?? 'mon'
 
-const eventOf = (until: Condition, request: Request): string => {
+const waitEventName = (until: Condition, request: Request): string => {
   switch (until._tag) {
     case 'Quorum':
       return 'wait_for_quorum'

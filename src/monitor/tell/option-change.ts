@@ -38,7 +38,7 @@ export const changeText = (before: Options, after: Options, name: string): strin
  * The output of `config diff`.
  * Differs (output): `config diff` includes Monclave's own options, and omits `no_config_file` and `tmp_dir` unless they were set.
  */
-export const diffOf = (state: MonitorState, { format }: ParsedCommand): Json => {
+export const configDiffJson = (state: MonitorState, { format }: ParsedCommand): Json => {
   const release = releaseOf(state)
   const localOptions = withStartupValues(state.config.options, release)
   const isShown = (name: string): boolean =>

@@ -50,7 +50,7 @@ const writeCountersOf = (event: PaxosEvent['_tag'], { then, durable }: StoreEffe
 }
 
 /** The counter to which the duration of this write is added. */
-export const latencyOf = (event: PaxosEvent, effect: StoreEffect): AveragePath =>
+export const latencyCounterOf = (event: PaxosEvent, effect: StoreEffect): AveragePath =>
   writeCountersOf(event._tag, effect).latency
 
 const countWrite = (turn: Turn, event: PaxosEvent['_tag'], effect: StoreEffect): void => {
@@ -74,14 +74,14 @@ const countSent = (
 ): void => {
   const isReply = event === 'HandleCollect' && op === PAXOS_OP.LAST
   if (!isReply && !(event === 'HandleLast' && op === PAXOS_OP.COMMIT)) return
-  const shared = [...values].filter(([version]) => version <= lastCommitted)
-  if (isReply && shared.length < values.size) turn.count('paxos.collect_uncommitted')
-  if (shared.length === 0) return
+  const sharedValues = [...values].filter(([version]) => version <= lastCommitted)
+  if (isReply && sharedValues.length < values.size) turn.count('paxos.collect_uncommitted')
+  if (sharedValues.length === 0) return
   turn.count('paxos.share_state')
-  turn.measure('paxos.share_state_keys', shared.length)
+  turn.measure('paxos.share_state_keys', sharedValues.length)
   turn.measure(
     'paxos.share_state_bytes',
-    shared.reduce((sum, [, value]) => sum + value.length, 0),
+    sharedValues.reduce((sum, [, value]) => sum + value.length, 0),
   )
 }
 

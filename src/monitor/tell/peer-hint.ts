@@ -31,7 +31,7 @@ export const addPeerHint = (turn: Turn<'quorum'>, addrs: EntityAddrvec): Command
 }
 
 const byAddrs = (a: EntityAddrvec, b: EntityAddrvec): number => {
-  const at = a.findIndex((addr, i) => b[i] === undefined || compareAddr(addr, b[i]) !== 0)
-  const [one, other] = [a[at], b[at]]
-  return one === undefined ? a.length - b.length : other === undefined ? 1 : compareAddr(one, other)
+  const firstDifference = a.findIndex((addr, i) => b[i] === undefined || compareAddr(addr, b[i]) !== 0)
+  const [addrA, addrB] = [a[firstDifference], b[firstDifference]]
+  return addrA === undefined ? a.length - b.length : addrB === undefined ? 1 : compareAddr(addrA, addrB)
 }

@@ -16,7 +16,7 @@ interface Selection {
 type CounterRenderer = (counter: PerfCounter) => Json | undefined
 
 /** Returns a renderer that outputs each counter's value. */
-export const valuesOf =
+export const valueRenderer =
   (state: MonitorState) =>
   ({ kind, value }: PerfCounter): Json =>
     counterValueJson(kind, value(state))

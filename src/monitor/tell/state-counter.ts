@@ -34,10 +34,10 @@ const alwaysZero = (): number => 0
 const EMPTY_COUNTERS: readonly PerfCounter[] = [
   { path: 'cct.total_workers', ...gauge('Total workers', lowPriority), value: alwaysZero },
   { path: 'cct.unhealthy_workers', ...gauge('Unhealthy workers', lowPriority), value: alwaysZero },
-  ...[...MEMPOOLS].flatMap(([pool, offered]) =>
+  ...[...MEMPOOLS].flatMap(([pool, releaseRange]) =>
     ['bytes', 'items'].map((what) => ({
       path: `mempool.${pool}_${what}`,
-      ...gauge(`mempool ${pool} total ${what}`, { ...lowPriority, ...offered }),
+      ...gauge(`mempool ${pool} total ${what}`, { ...lowPriority, ...releaseRange }),
       value: alwaysZero,
     })),
   ),

@@ -74,8 +74,8 @@ const OUTPUT_FILE_REFUSAL =
 
 const runIfAuthorized = (turn: TellTurn, session: Session, parsed: ParsedCommand): TellOutcome => {
   const command = withDeclaredFields(parsed, TELL_COMMANDS)
-  const need = { service: 'mon', perms: 'rwx', command: command.prefix }
-  if (!isSessionCapable(session, need, capabilityArgs(command)))
+  const requiredCaps = { service: 'mon', perms: 'rwx', command: command.prefix }
+  if (!isSessionCapable(session, requiredCaps, capabilityArgs(command)))
     return failed(ERRNO.EACCES, 'insufficient caps')
   return parsed.fields.has('output-file')
     ? failed(ERRNO.EPERM, OUTPUT_FILE_REFUSAL)

@@ -79,14 +79,14 @@ const MONC_PROTOCOL_VERSION = 15
 /** Without these features, parts of the protocol have older forms, which no supported peer uses. */
 const FEATURES_REQUIRED = FEATURE.MSG_AUTH | FEATURE.RECONNECT_SEQ | FEATURE.MSGR_KEEPALIVE2
 /** Features that every userspace Ceph client announces, but the kernel client before Linux 5.11 does not. */
-const FEATURES_OF_CEPH = FEATURE.MONENC | FEATURE.MONNAMES
+const USERSPACE_FEATURES = FEATURE.MONENC | FEATURE.MONNAMES
 
 /**
  * Features that a peer needs to read our maps. Maps are encoded as in Nautilus, or for the kernel client of Linux 4.13 or newer.
  * Ceph before 14 would need yet another encoding.
  */
 const requiredMapFeatures = (peerFeatures: bigint): bigint =>
-  (peerFeatures & FEATURES_OF_CEPH) === 0n
+  (peerFeatures & USERSPACE_FEATURES) === 0n
     ? FEATURE.SERVER_LUMINOUS
     : FEATURE.SERVER_NAUTILUS | FEATURE.MONENC
 

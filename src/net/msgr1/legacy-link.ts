@@ -84,8 +84,8 @@ export class LegacyLink extends SocketLink<LegacyHandler> {
 
   private continueAccept(): boolean {
     const { length } = this.bytes
-    const isShort = this.accepting.phase === 'BANNER' && length > 0 && length <= UPGRADE.length
-    if (isShort && this.bytes.peek(length).equals(UPGRADE.subarray(0, length))) {
+    const mayBeUpgrade = this.accepting.phase === 'BANNER' && length > 0 && length <= UPGRADE.length
+    if (mayBeUpgrade && this.bytes.peek(length).equals(UPGRADE.subarray(0, length))) {
       if (length === UPGRADE.length && !this.hasEnded) this.login.upgraded(this.detach())
       return false
     }

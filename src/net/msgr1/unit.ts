@@ -87,7 +87,7 @@ export const createUnitReader = (optionalCrcs: OptionalCrcs = {}): UnitReader =>
     if (restBytes !== undefined) restBytes -= bytes.discard(restBytes)
     if (bytes.length < (restBytes ?? partsBytes(header)) + FOOTER_BYTES) return INCOMPLETE
     const message =
-      restBytes === undefined ? readParts(bytes, header, optionalCrcs) : endSkipped(bytes, header)
+      restBytes === undefined ? readParts(bytes, header, optionalCrcs) : finishSkippedMessage(bytes, header)
     header = undefined
     return message
   }
@@ -108,8 +108,8 @@ const readHeader = (
   bytesMax: number,
   optionalCrcs: OptionalCrcs,
 ): E.Either<StreamError, MessageHeader> => {
-  const isOmitted = optionalCrcs.header === true && bytes.readUInt32LE(bytes.length - 4) === 0
-  if (!isOmitted && !isHeaderIntact(bytes)) return E.left({ _tag: 'BadCrc', part: 'header' })
+  const isCrcOmitted = optionalCrcs.header === true && bytes.readUInt32LE(bytes.length - 4) === 0
+  if (!isCrcOmitted && !isHeaderIntact(bytes)) return E.left({ _tag: 'BadCrc', part: 'header' })
   const header = decodeMessageHeader(new Reader(bytes))
   const sum = partsBytes(header)
   return sum > bytesMax ? E.left({ _tag: 'MessageTooLarge', bytes: sum, bytesMax }) : E.right(header)
@@ -140,7 +140,7 @@ const readParts = (
 
 const NO_BYTES = Buffer.alloc(0)
 
-const endSkipped = (bytes: ByteQueue, header: MessageHeader): E.Either<StreamError, Unit> => {
+const finishSkippedMessage = (bytes: ByteQueue, header: MessageHeader): E.Either<StreamError, Unit> => {
   const { frontBytes, middleBytes, dataBytes, src, ...head } = header
   if ((bytes.take(FOOTER_BYTES).readUInt8(FOOTER_BYTES - 1) & FLAG_COMPLETE) === 0)
     return E.left({ _tag: 'MessageAborted' })

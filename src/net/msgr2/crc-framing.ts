@@ -44,7 +44,7 @@ export const crcFramer = (revision: Revision): Framer => (revision === 1 ? frame
 export const crcDeframer = (revision: Revision, isCrcOptional = false): Deframer => {
   const crcMatches: CrcCheck = (crc, segment) => (isCrcOptional && crc === 0) || crc === segmentCrc(segment)
   let preamble: Preamble | undefined
-  let skipping: MessageSkipper | undefined
+  let skipper: MessageSkipper | undefined
   const layout = revision === 1 ? REVISION_1_LAYOUT : REVISION_0_LAYOUT
   return (bytes, frameBytesMax, skippedBytesMax) => {
     for (;;) {
@@ -55,14 +55,14 @@ export const crcDeframer = (revision: Revision, isCrcOptional = false): Deframer
         preamble = read.right
       }
       if (revision === 0 && preamble.skippedBytes !== undefined) {
-        skipping ??= new MessageSkipper(preamble.skippedBytes, preamble.skippedBytes)
-        if (!skipping.isDone(bytes) || bytes.length < EPILOGUE_BYTES_REVISION_0) return E.right(undefined)
+        skipper ??= new MessageSkipper(preamble.skippedBytes, preamble.skippedBytes)
+        if (!skipper.isDone(bytes) || bytes.length < EPILOGUE_BYTES_REVISION_0) return E.right(undefined)
       } else if (bytes.length < layout.bodyBytes(preamble)) return E.right(undefined)
       const body =
-        skipping === undefined
+        skipper === undefined
           ? layout.readBody(bytes, preamble, crcMatches)
-          : endSkipped(bytes, skipping.frame, crcMatches)
-      preamble = skipping = undefined
+          : finishSkippedFrame(bytes, skipper.frame, crcMatches)
+      preamble = skipper = undefined
       if (E.isLeft(body) || body.right !== undefined) return body
     }
   }
@@ -103,9 +103,9 @@ const REVISION_1_LAYOUT: Layout = {
     for (const length of segmentBytes.slice(1)) segments.push(bytes.take(length))
     const epilogue = bytes.take(EPILOGUE_BYTES)
     const status = epilogue.readUInt8(0)
-    const validated = validateLateStatus(status)
-    if (validated === 'bad') return E.left({ _tag: 'BadLateStatus', status })
-    if (validated === 'aborted') return ABORTED
+    const lateStatus = validateLateStatus(status)
+    if (lateStatus === 'bad') return E.left({ _tag: 'BadLateStatus', status })
+    if (lateStatus === 'aborted') return ABORTED
     for (let i = 1; i < segments.length; i++)
       if (!crcMatches(epilogue.readUInt32LE(1 + (i - 1) * CRC_BYTES), segments[i]))
         return E.left({ _tag: 'BadSegmentCrc', segment: i })
@@ -126,7 +126,7 @@ const REVISION_0_LAYOUT: Layout = {
   },
 }
 
-const endSkipped = (
+const finishSkippedFrame = (
   bytes: ByteQueue,
   frame: WireFrame,
   crcMatches: CrcCheck,
@@ -179,9 +179,9 @@ class CoalescingWriter {
   private offset = 0
 
   constructor(out: Outgoing[], ownBytes: number, segments: readonly Buffer[]) {
-    const copied = sum(segments.map(({ length }) => (length < COPY_BYTES_MAX ? length : 0)))
+    const copiedBytes = sum(segments.map(({ length }) => (length < COPY_BYTES_MAX ? length : 0)))
     this.out = out
-    this.buffer = Buffer.allocUnsafe(ownBytes + copied)
+    this.buffer = Buffer.allocUnsafe(ownBytes + copiedBytes)
   }
 
   reserve(count: number): Buffer {

@@ -22,13 +22,13 @@ export class FrameWriter {
 
   /** Appends the frame's bytes to `out`. Errors: NonceExhausted. */
   write(frame: Frame, out: Outgoing[]): E.Either<FrameError, void> {
-    const from = out.length
+    const startIndex = out.length
     const written = this.framer(encodeFrame(frame), out)
     // Only encrypted frames have parts that are not buffers, and the transcript ends before the first such frame.
     if (this.record !== undefined)
       append(
         this.record,
-        out.slice(from).filter((part) => Buffer.isBuffer(part)),
+        out.slice(startIndex).filter((part) => Buffer.isBuffer(part)),
       )
     return written
   }

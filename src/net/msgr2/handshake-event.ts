@@ -80,7 +80,7 @@ export type HandshakeEvent =
   | { readonly type: 'HandshakeTimeout' }
 
 /** The event for a frame that arrived before the connection is established. */
-export const handshakeEventOf = (frame: Frame): HandshakeEvent =>
+export const toHandshakeEvent = (frame: Frame): HandshakeEvent =>
   frame._tag in EVENT_OF_FRAME
     ? // The cast is safe: the table pairs each tag with its event, but indexing loses that relation.
       ({ type: EVENT_OF_FRAME[frame._tag as keyof EventOfFrame], frame } as FrameEvent)

@@ -122,22 +122,22 @@ export const secureFramer = ({ key, nonce }: StreamKey, revision: Revision, gcm:
   const nonces = new NonceSequence(nonce, revision)
   const assemble = revision === 1 ? partsRevision1 : partsRevision0
   return ({ tag, segments }, out) => {
-    const seals = assemble(tag, trimSegments(segments))
+    const plaintexts = assemble(tag, trimSegments(segments))
     let frameBytes = 0
-    for (const plain of seals) frameBytes += bytesIn(plain) + TAG_BYTES
+    for (const plain of plaintexts) frameBytes += bytesIn(plain) + TAG_BYTES
     // A small frame is one buffer.
-    const whole = frameBytes < BULK_BYTES_MIN ? Buffer.allocUnsafe(frameBytes) : undefined
+    const frameBuffer = frameBytes < BULK_BYTES_MIN ? Buffer.allocUnsafe(frameBytes) : undefined
     let offset = 0
-    for (const plain of seals) {
+    for (const plain of plaintexts) {
       const iv = nonces.next()
       if (iv === undefined) return E.left({ _tag: 'NonceExhausted' })
-      if (whole !== undefined) offset = sealInto(whole, offset, plain, gcm.sealing(key, iv))
+      if (frameBuffer !== undefined) offset = sealInto(frameBuffer, offset, plain, gcm.sealing(key, iv))
       else {
         const ivCopy = Buffer.from(iv)
         out.push(new SealedBulk(plain, () => gcm.sealing(key, ivCopy)))
       }
     }
-    if (whole !== undefined) out.push(whole)
+    if (frameBuffer !== undefined) out.push(frameBuffer)
     return SUCCESS
   }
 }
@@ -235,20 +235,20 @@ const deframerRevision1 = ({ key, nonce }: StreamKey, gcm: Gcm): Deframer => {
     const firstBytes = segmentBytes[0] ?? 0
     let first = inline
     if (firstBytes > INLINE_BYTES) {
-      const whole = decrypt(bytes, roundUp(firstBytes) - INLINE_BYTES + TAG_BYTES, inline)
-      if (E.isLeft(whole)) return whole
-      first = whole.right
+      const firstSegment = decrypt(bytes, roundUp(firstBytes) - INLINE_BYTES + TAG_BYTES, inline)
+      if (E.isLeft(firstSegment)) return firstSegment
+      first = firstSegment.right
     }
     first = first.subarray(0, firstBytes)
     if (segmentBytes.length === 1) return E.right({ tag, segments: [first] })
-    const others = segmentBytes.slice(1)
-    const plain = decrypt(bytes, sum(others.map(roundUp)) + EPILOGUE_BYTES + TAG_BYTES)
+    const otherLengths = segmentBytes.slice(1)
+    const plain = decrypt(bytes, sum(otherLengths.map(roundUp)) + EPILOGUE_BYTES + TAG_BYTES)
     if (E.isLeft(plain)) return plain
     const status = plain.right.readUInt8(plain.right.length - EPILOGUE_BYTES)
-    const validated = validateLateStatus(status)
-    if (validated === 'bad') return E.left({ _tag: 'BadLateStatus', status })
-    if (validated === 'aborted') return E.right(undefined)
-    return E.right({ tag, segments: [first, ...splitPaddedSegments(plain.right, others)] })
+    const lateStatus = validateLateStatus(status)
+    if (lateStatus === 'bad') return E.left({ _tag: 'BadLateStatus', status })
+    if (lateStatus === 'aborted') return E.right(undefined)
+    return E.right({ tag, segments: [first, ...splitPaddedSegments(plain.right, otherLengths)] })
   }
 
   return (bytes, frameBytesMax, skippedBytesMax) => {
@@ -297,7 +297,7 @@ const restBytesRevision1 = ({ segmentBytes }: Preamble): number => {
 const deframerRevision0 = ({ key, nonce }: StreamKey): Deframer => {
   const nonces = new NonceSequence(nonce, 0)
   let currentFrame: { readonly preamble: Preamble; readonly decipher: DecipherGCM } | undefined
-  let skipping: MessageSkipper | undefined
+  let skipper: MessageSkipper | undefined
   return (bytes, frameBytesMax, skippedBytesMax) => {
     for (;;) {
       if (currentFrame === undefined) {
@@ -316,14 +316,14 @@ const deframerRevision0 = ({ key, nonce }: StreamKey): Deframer => {
       const { decipher } = currentFrame
       const { tag, segmentBytes, skippedBytes } = currentFrame.preamble
       const paddedBytes = sum(segmentBytes.map(roundUp))
-      if (skippedBytes !== undefined) skipping ??= new MessageSkipper(skippedBytes, paddedBytes)
-      if (skipping?.isDone(bytes, (part) => decipher.update(part)) === false) return E.right(undefined)
-      const bodyBytes = (skipping === undefined ? paddedBytes : 0) + EPILOGUE_BYTES
+      if (skippedBytes !== undefined) skipper ??= new MessageSkipper(skippedBytes, paddedBytes)
+      if (skipper?.isDone(bytes, (part) => decipher.update(part)) === false) return E.right(undefined)
+      const bodyBytes = (skipper === undefined ? paddedBytes : 0) + EPILOGUE_BYTES
       if (bytes.length < bodyBytes + TAG_BYTES) return E.right(undefined)
       const plain = decipher.update(bytes.take(bodyBytes))
       if (!verifyTag(decipher, bytes.take(TAG_BYTES))) return BAD_TAG
-      const skipped = skipping?.frame
-      currentFrame = skipping = undefined
+      const skipped = skipper?.frame
+      currentFrame = skipper = undefined
       if (isAbortedRevision0(plain.readUInt8(bodyBytes - EPILOGUE_BYTES))) continue
       return E.right(skipped ?? { tag, segments: splitPaddedSegments(plain, segmentBytes) })
     }

@@ -46,9 +46,13 @@ export const identProblem = (ident: ClientIdent, own: OwnIdent): Verdict | undef
   if (first === undefined || isBlankAddr(first)) return { _tag: 'Refuse', reason: 'peer has no address' }
   if (!own.addrs.some((addr) => sameAddr(addr, ident.target)))
     return { _tag: 'Refuse', reason: `peer connects to ${printAddr(ident.target)}, which is not our address` }
-  const features = own.featuresRequired & ~ident.supported
-  if (features === 0n) return undefined
-  return { _tag: 'Correct', frame: { _tag: 'IDENT_MISSING_FEATURES', features }, existing: undefined }
+  const missingFeatures = own.featuresRequired & ~ident.supported
+  if (missingFeatures === 0n) return undefined
+  return {
+    _tag: 'Correct',
+    frame: { _tag: 'IDENT_MISSING_FEATURES', features: missingFeatures },
+    existing: undefined,
+  }
 }
 
 /** SERVER_IDENT for a peer without a session: any peer but a monitor. */
@@ -84,9 +88,9 @@ export const validateIdent = (
   })
 
   if (existing === undefined || existing.lossy) return accept(newSession(ident.addrs))
-  const isOtherProgram =
+  const isReplacedByCeph =
     existing.peerGlobalSeq >= MONCLAVE_GLOBAL_SEQ_MIN && ident.globalSeq < MONCLAVE_GLOBAL_SEQ_MIN
-  if (existing.peerGlobalSeq > ident.globalSeq && !isOtherProgram)
+  if (existing.peerGlobalSeq > ident.globalSeq && !isReplacedByCeph)
     return { _tag: 'Refuse', reason: `stale: global_seq ${ident.globalSeq} < ${existing.peerGlobalSeq}` }
   if (existing.serverCookie !== 0n && existing.clientCookie !== 0n && existing.clientCookie !== ident.cookie)
     return accept(applyReset(existing, true), true)

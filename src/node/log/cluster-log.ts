@@ -69,7 +69,7 @@ export class ClusterLog {
 
   /** Writes a line that the quorum has committed. */
   write(entry: LogEntry): void {
-    const line = lineOf(entry)
+    const line = toLine(entry)
     const { channel, level } = line
     if (!isLevelWritten(level, this.channelOption('mon_cluster_log_level', line))) return
     const text = oneLine(printLogEntry(entry), LINE_CHARS_MAX)
@@ -82,7 +82,7 @@ export class ClusterLog {
 
   /** Writes one of this monitor's own lines to the `clog_to_*` outputs, without waiting for the quorum to commit it. */
   writeToClogOutputs(entry: LogEntry): void {
-    const line = lineOf(entry)
+    const line = toLine(entry)
     this.sendToSyslog('clog', line)
     this.sendToGraylog('clog', line, 'clog')
   }
@@ -152,7 +152,7 @@ const PRIORITY_NAMES: { readonly [L in LogLevel]: string } = {
 }
 
 // The default channel is `cluster`, and an unknown level counts as an error.
-const lineOf = (entry: LogEntry): Line => ({
+const toLine = (entry: LogEntry): Line => ({
   entry,
   channel: entry.channel === '' ? 'cluster' : entry.channel,
   level: LEVEL_NAMES.get(entry.prio) ?? 'error',

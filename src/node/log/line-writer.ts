@@ -154,10 +154,10 @@ export class LineWriter {
   }
 
   private drop(target: string, count: number, why: string): void {
-    const before = this.losses.get(target)
+    const previousLoss = this.losses.get(target)
     droppedTotal += count
-    this.losses.set(target, { why, count: (before?.count ?? 0) + count })
-    if (before?.why !== why) this.report(`problem writing to ${target}: ${why}`)
+    this.losses.set(target, { why, count: (previousLoss?.count ?? 0) + count })
+    if (previousLoss?.why !== why) this.report(`problem writing to ${target}: ${why}`)
     const [oldest = target] = this.losses.keys()
     if (this.losses.size > LOSS_TARGETS_MAX) this.reportLoss(oldest)
   }

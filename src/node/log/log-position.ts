@@ -13,7 +13,7 @@ import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { LogEntry } from '../../codec/type/log-entry.ts'
 import { entryKey } from '../../service/log/summary.ts'
-import { logValueOf } from '../../service/log/value.ts'
+import { readLogValue } from '../../service/log/value.ts'
 import type { StoreView } from '../../store/view.ts'
 import { trySystemCall } from '../os/system-error.ts'
 
@@ -74,10 +74,10 @@ export class LogPosition {
  * Returns the keys of the entries after version `written`. Versions up to the last full summary are skipped, as startup does not read them.
  */
 const keysAfter = (store: StoreView, written: bigint, last: bigint): ReadonlySet<string> => {
-  const full = store.u64('logm', 'full_latest')
+  const lastFullVersion = store.u64('logm', 'full_latest')
   const keys = new Set<string>()
-  for (let version = last; version > written && version > full; version--)
+  for (let version = last; version > written && version > lastFullVersion; version--)
     if (store.has('logm', version.toString()))
-      for (const entry of logValueOf(store, version).entries) keys.add(entryKey(entry))
+      for (const entry of readLogValue(store, version).entries) keys.add(entryKey(entry))
   return keys
 }

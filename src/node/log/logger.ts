@@ -80,7 +80,7 @@ export const createLogger = (initial: Options, socketPaths?: typeof SOCKET_PATHS
     log('none', -1, text)
     if (!options.bool('log_to_stderr') && !options.bool('err_to_stderr')) sink.toStderr(`${text}\n`)
   }
-  const sink = sinkOf(initial, report)
+  const sink = createSink(initial, report)
   const receivers = new Receivers(report, socketPaths)
   const recent: Entry[] = []
   let options = initial
@@ -101,7 +101,7 @@ export const createLogger = (initial: Options, socketPaths?: typeof SOCKET_PATHS
     sendToReceivers(receivers, options, entry, line)
   }
 
-  const gathered = (): readonly Entry[] => recent.slice(-options.int('log_max_recent'))
+  const recentEntries = (): readonly Entry[] => recent.slice(-options.int('log_max_recent'))
 
   const shouldGather = (subsystem: string, level: number): boolean =>
     level <= Math.max(...levelsOf(subsystem))
@@ -136,12 +136,12 @@ export const createLogger = (initial: Options, socketPaths?: typeof SOCKET_PATHS
       sink.configure(next)
     },
     dump: () => {
-      const entries = gathered()
+      const entries = recentEntries()
       error('--- begin dump of recent events ---')
       for (const entry of entries) write(entry)
       error('--- end dump of recent events ---')
     },
-    recent: () => gathered().map(print).concat('').join('\n'),
+    recent: () => recentEntries().map(print).concat('').join('\n'),
     close: () => receivers.close().then(sink.close),
   }
 }
@@ -186,7 +186,7 @@ interface Sink extends Pick<Logger, 'configure' | 'reopen' | 'detach' | 'toStder
   readonly write: (line: string, isError: boolean) => void
 }
 
-const sinkOf = (initial: Options, report: (text: string) => void): Sink => {
+const createSink = (initial: Options, report: (text: string) => void): Sink => {
   const stderr = new LineWriter(STDERR_OUTPUT, report)
   let options = initial
   let attached = true

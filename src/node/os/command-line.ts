@@ -16,17 +16,18 @@ const ARG_START = 45
  */
 export const setVisibleCommandLine = (program: string, argumentCount: number): void =>
   void trySystemCall(() => {
-    const before = readFileSync('/proc/self/cmdline')
-    const args = before.toString('latin1').split('\0').slice(0, -1)
+    const originalBytes = readFileSync('/proc/self/cmdline')
+    const args = originalBytes.toString('latin1').split('\0').slice(0, -1)
     const commandLine = `${[program, ...args.slice(args.length - argumentCount)].join('\0')}\0`
-    if (commandLine.length > before.length) return
+    if (commandLine.length > originalBytes.length) return
     const stat = readFileSync('/proc/self/stat', 'latin1')
     const address = Number(stat.slice(stat.lastIndexOf(')') + 2).split(' ')[ARG_START])
     const memory = openSync('/proc/self/mem', 'r+')
     try {
-      const found = Buffer.alloc(before.length)
-      readSync(memory, found, 0, found.length, address)
-      if (found.equals(before)) writeSync(memory, commandLine.padEnd(before.length, '\0'), address, 'latin1')
+      const bytesAtAddress = Buffer.alloc(originalBytes.length)
+      readSync(memory, bytesAtAddress, 0, bytesAtAddress.length, address)
+      if (bytesAtAddress.equals(originalBytes))
+        writeSync(memory, commandLine.padEnd(originalBytes.length, '\0'), address, 'latin1')
     } finally {
       closeSync(memory)
     }

@@ -36,16 +36,16 @@ interface Evp {
 }
 
 const loadEvp = (): Evp => {
-  const process = koffi.load(null)
+  const library = koffi.load(null)
   const p = 'void *'
   return {
-    newContext: process.func('EVP_CIPHER_CTX_new', p, []),
-    cipher: process.func('EVP_aes_128_gcm', p, []),
-    init: process.func('EVP_CipherInit_ex', 'int', [p, p, p, p, p, 'int']),
-    update: process.func('EVP_CipherUpdate', 'int', [p, p, p, p, 'int']),
-    final: process.func('EVP_CipherFinal_ex', 'int', [p, p, p]),
-    control: process.func('EVP_CIPHER_CTX_ctrl', 'int', [p, 'int', 'int', p]),
-    clearErrors: process.func('ERR_clear_error', 'void', []),
+    newContext: library.func('EVP_CIPHER_CTX_new', p, []),
+    cipher: library.func('EVP_aes_128_gcm', p, []),
+    init: library.func('EVP_CipherInit_ex', 'int', [p, p, p, p, p, 'int']),
+    update: library.func('EVP_CipherUpdate', 'int', [p, p, p, p, 'int']),
+    final: library.func('EVP_CipherFinal_ex', 'int', [p, p, p]),
+    control: library.func('EVP_CIPHER_CTX_ctrl', 'int', [p, 'int', 'int', p]),
+    clearErrors: library.func('ERR_clear_error', 'void', []),
   }
 }
 
@@ -107,7 +107,7 @@ class Context implements GcmRun {
   }
 }
 
-const gcmOf = (evp: Evp): Gcm => {
+const createOpensslGcm = (evp: Evp): Gcm => {
   const idle: Context[] = []
   idle.push(new Context(evp, idle))
   const context = (): Context => idle.pop() ?? new Context(evp, idle)
@@ -125,7 +125,7 @@ let cachedGcm: Gcm | undefined
  */
 export const fastestGcm = (): Gcm => {
   try {
-    cachedGcm ??= gcmOf(loadEvp())
+    cachedGcm ??= createOpensslGcm(loadEvp())
   } catch {
     cachedGcm = NODE_GCM
   }

@@ -58,11 +58,11 @@ const makeEntryPrivate = (path: string): RestrictedDirectory => {
   const restricted = isOpenToOthers(mode) ? trySystemCall(() => makePathPrivate(path)) : E.right(undefined)
   // A directory that this user cannot list belongs to another user and is already private, such as lost+found.
   const names = isDirectory ? trySystemCall(() => readdirSync(path)) : E.right([])
-  const inside = E.isLeft(names) ? [] : names.right.map((name) => makeEntryPrivate(join(path, name)))
+  const children = E.isLeft(names) ? [] : names.right.map((name) => makeEntryPrivate(join(path, name)))
   return {
     mode,
-    openCount: inside.reduce((sum, one) => sum + one.openCount + Number(isOpenToOthers(one.mode)), 0),
-    problem: E.isLeft(restricted) ? `${path}: ${restricted.left}` : inside.find(hasProblem)?.problem,
+    openCount: children.reduce((sum, child) => sum + child.openCount + Number(isOpenToOthers(child.mode)), 0),
+    problem: E.isLeft(restricted) ? `${path}: ${restricted.left}` : children.find(hasProblem)?.problem,
   }
 }
 

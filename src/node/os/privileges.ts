@@ -27,20 +27,20 @@ export const dropPrivileges = (options: Options): E.Either<string, readonly stri
       ignored.filter((name) => name !== '').map((name) => `ignoring ${name} since I am not root`),
     )
   }
-  const account = E.flatMap(accountOf(user), (found) => withGroup(found, group))
+  const account = E.flatMap(lookUpAccount(user), (found) => withGroup(found, group))
   if (E.isLeft(account)) return account
-  const match = options.string('setuser_match_path')
-  const owner = match === '' ? E.right(account.right) : ownerOf(match)
+  const matchPath = options.string('setuser_match_path')
+  const owner = matchPath === '' ? E.right(account.right) : ownerOf(matchPath)
   if (E.isLeft(owner)) return owner
   const [{ uid, gid }, requested] = [owner.right, account.right]
   if ((requested.uid !== 0 && requested.uid !== uid) || (requested.gid !== 0 && requested.gid !== gid))
     return E.right([
-      `WARNING: will not setuid/gid: ${match} owned by ${uid}:${gid} and not requested ${requested.uid}:${requested.gid}`,
+      `WARNING: will not setuid/gid: ${matchPath} owned by ${uid}:${gid} and not requested ${requested.uid}:${requested.gid}`,
     ])
   return switchTo(requested)
 }
 
-const accountOf = (user: string): E.Either<string, Account> => {
+const lookUpAccount = (user: string): E.Either<string, Account> => {
   if (user === '') return E.right({ uid: 0, gid: 0 })
   const [, , uid, gid, , home] = lookUpEntry('passwd', user) ?? []
   // A numeric user id need not have an account.

@@ -4,7 +4,7 @@
  */
 import { formatCount, el } from './dom.ts'
 import { drawScene } from './drawing.ts'
-import { geometryOf, ROW_HEIGHT, type Geometry } from './geometry.ts'
+import { computeGeometry, ROW_HEIGHT, type Geometry } from './geometry.ts'
 import type { Rows } from './rows.ts'
 import type { Trace } from './trace.ts'
 import { styleOfMode } from './mode-style.ts'
@@ -42,7 +42,7 @@ export class Chart {
     this.choose = choose
     // Only the first rejected event of each check is marked; the others are merely blocked by it.
     this.rejected = new Set(trace.data.checks.flatMap(({ rejected }) => rejected[0]?.event ?? []))
-    this.geometry = geometryOf(trace.eventsByMonitor.length, 0)
+    this.geometry = computeGeometry(trace.eventsByMonitor.length, 0)
     this.pills = trace.eventsByMonitor.map(() => el('span', { class: 'pill' }))
     this.heads.append(
       ...this.pills.map((pill, monitor) => el('div', {}, el('b', {}, trace.nameOf(monitor)), ' ', pill)),
@@ -112,7 +112,7 @@ export class Chart {
   }
 
   private measure(): void {
-    this.geometry = geometryOf(this.trace.eventsByMonitor.length, this.list.clientWidth)
+    this.geometry = computeGeometry(this.trace.eventsByMonitor.length, this.list.clientWidth)
     this.content.style.width = `${this.geometry.width}px`
     this.element.style.setProperty('--column', `${this.geometry.columnWidth}px`)
     for (const [event, row] of this.rowElements) this.positionLabel(event, row)

@@ -55,8 +55,8 @@ export class Details {
   }
 
   private loadBlock(number: number): Promise<readonly TraceLine[]> {
-    const old = this.blocks.get(number)
-    if (old !== undefined) return old
+    const cachedBlock = this.blocks.get(number)
+    if (cachedBlock !== undefined) return cachedBlock
     const unpacked = unpack<readonly TraceLine[]>(`block-${number}`)
     this.blocks.set(number, unpacked)
     const [first] = this.blocks.keys()

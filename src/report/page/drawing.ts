@@ -34,17 +34,17 @@ const drawBands = (scene: Scene): string => {
   for (let monitor = 0; monitor < trace.eventsByMonitor.length; monitor++) {
     const x = geometry.line(monitor)
     let from = first
-    let tone = styleOfMode(trace.modeAt(monitor, rows.event(first)))
+    let style = styleOfMode(trace.modeAt(monitor, rows.event(first)))
     for (let row = first + 1; row <= last; row++) {
       const next = row === last ? undefined : styleOfMode(trace.modeAt(monitor, rows.event(row)))
-      if (next === tone) continue
-      const { name, width } = tone
+      if (next === style) continue
+      const { name, width } = style
       paths.add(
         `band ${name}`,
         box(x - width / 2, rowCentreOf(scene, from), width, (row - from) * ROW_HEIGHT),
       )
       from = row
-      tone = next ?? tone
+      style = next ?? style
     }
   }
   return paths.svg

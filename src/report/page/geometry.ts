@@ -20,7 +20,7 @@ export interface Geometry {
   readonly label: (monitor: number) => { readonly isTurned: boolean; readonly from: number }
 }
 
-export const geometryOf = (monitorCount: number, availableWidth: number): Geometry => {
+export const computeGeometry = (monitorCount: number, availableWidth: number): Geometry => {
   const columnWidth = Math.max(COLUMN_MIN, Math.floor((availableWidth - GUTTER_WIDTH) / monitorCount))
   const column = (monitor: number): number => GUTTER_WIDTH + monitor * columnWidth
   const line = (monitor: number): number => column(monitor) + LINE_OFFSET

@@ -32,11 +32,11 @@ const KEY_BINDINGS: Readonly<Record<string, (cursor: Cursor) => number | undefin
 export const bindKeys = (list: HTMLElement, cursor: () => Cursor, choose: (event: number) => void): void => {
   list.addEventListener('keydown', (keyEvent) => {
     if (keyEvent.ctrlKey || keyEvent.altKey || keyEvent.metaKey) return
-    const key = KEY_BINDINGS[keyEvent.shiftKey ? `Shift ${keyEvent.key}` : keyEvent.key]
-    if (key === undefined) return
+    const binding = KEY_BINDINGS[keyEvent.shiftKey ? `Shift ${keyEvent.key}` : keyEvent.key]
+    if (binding === undefined) return
     keyEvent.preventDefault()
-    const at = cursor()
-    const event = key(at) ?? -1
-    if (event >= 0 && at.rows.count > 0) choose(event)
+    const position = cursor()
+    const event = binding(position) ?? -1
+    if (event >= 0 && position.rows.count > 0) choose(event)
   })
 }

@@ -34,7 +34,7 @@ const followLinks = (chosen: () => number, goToEvent: (event: number) => void): 
 const start = async (): Promise<void> => {
   const trace = new Trace(await unpack<PageData>('data'))
   const { title, checks } = trace.data
-  const marked = firstRejected(checks)
+  const rejectedEvent = firstRejected(checks)
   let rows = new Rows(trace, { monitors: new Set(trace.eventsByMonitor.keys()), kind: 'all' })
   let chosen = 0
 
@@ -58,7 +58,7 @@ const start = async (): Promise<void> => {
     rows = next
     updateStatus()
     chart.setRows(rows)
-    overview.setRows(rows, marked)
+    overview.setRows(rows, rejectedEvent)
   }
   const status = el('p', { role: 'status', class: 'quiet' })
 
@@ -95,7 +95,7 @@ const start = async (): Promise<void> => {
       chart.list.focus({ preventScroll: true })
     },
   )
-  goToEvent(eventInHash() ?? marked ?? 0)
+  goToEvent(eventInHash() ?? rejectedEvent ?? 0)
 }
 
 void start()

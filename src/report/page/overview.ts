@@ -6,7 +6,7 @@ import { styleOfMode } from './mode-style.ts'
 import type { Trace } from './trace.ts'
 
 /** The vertical resolution of the strip: the number of mode samples per monitor. */
-const STEPS = 500
+const SAMPLE_COUNT = 500
 
 export class Overview {
   readonly element: HTMLElement
@@ -19,7 +19,7 @@ export class Overview {
 
   constructor(trace: Trace, scrollTo: (part: number) => void) {
     this.trace = trace
-    this.bands.setAttribute('viewBox', `0 0 ${trace.eventsByMonitor.length} ${STEPS}`)
+    this.bands.setAttribute('viewBox', `0 0 ${trace.eventsByMonitor.length} ${SAMPLE_COUNT}`)
     this.bands.setAttribute('preserveAspectRatio', 'none')
     // Hidden from screen readers: the chart beside it has the same content, and can be scrolled with the keyboard.
     this.element = el('div', { class: 'overview', 'aria-hidden': 'true' }, this.bands, this.window, this.mark)
@@ -40,16 +40,17 @@ export class Overview {
     const paths = new Paths()
     for (let monitor = 0; monitor < this.trace.eventsByMonitor.length; monitor++) {
       let from = 0
-      const toneAt = (step: number): string =>
-        styleOfMode(this.trace.modeAt(monitor, rows.event(Math.floor(((step + 0.5) / STEPS) * rows.count))))
-          .name
-      let tone = toneAt(0)
-      for (let step = 1; step <= STEPS; step++) {
-        const next = step === STEPS ? '' : toneAt(step)
-        if (next === tone) continue
-        paths.add(`band ${tone}`, box(monitor + 0.1, from, 0.8, step - from))
+      const styleNameAt = (step: number): string =>
+        styleOfMode(
+          this.trace.modeAt(monitor, rows.event(Math.floor(((step + 0.5) / SAMPLE_COUNT) * rows.count))),
+        ).name
+      let styleName = styleNameAt(0)
+      for (let step = 1; step <= SAMPLE_COUNT; step++) {
+        const next = step === SAMPLE_COUNT ? '' : styleNameAt(step)
+        if (next === styleName) continue
+        paths.add(`band ${styleName}`, box(monitor + 0.1, from, 0.8, step - from))
         from = step
-        tone = next
+        styleName = next
       }
     }
     this.bands.innerHTML = rows.count === 0 ? '' : paths.svg

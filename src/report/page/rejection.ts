@@ -13,13 +13,13 @@ const successorView = (line: TraceLine, { action, args, after, out }: Successor)
       ` ${valueText(line.before[name] ?? null)} → ${valueText(after[name] ?? null)}`,
     ),
   )
-  const sent = out.map((item) => el('li', {}, el('b', {}, 'asks for'), ` ${fieldsText(item)}`))
+  const effectItems = out.map((item) => el('li', {}, el('b', {}, 'asks for'), ` ${fieldsText(item)}`))
   const isSame = action === line.action
   return el(
     'details',
     isSame ? { class: 'same', open: '' } : {},
     el('summary', {}, el('b', {}, action), ` ${fieldsText(args)}`, isSame ? ' (the same action)' : ''),
-    el('ul', {}, ...(changes.length === 0 ? [el('li', {}, 'changes nothing')] : changes), ...sent),
+    el('ul', {}, ...(changes.length === 0 ? [el('li', {}, 'changes nothing')] : changes), ...effectItems),
   )
 }
 

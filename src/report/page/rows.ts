@@ -14,23 +14,24 @@ export class Rows {
 
   constructor(trace: Trace, { monitors, kind }: Filter) {
     const { events, actions } = trace.data
-    const isKind = actions.map(
+    const isActionShown = actions.map(
       ({ machine, name }) => kind === 'all' || kind === machine || kind === `${machine} ${name}`,
     )
-    const last = trace.data.monitors.map(() => -1)
-    const isNew = (event: number, monitor: number): boolean => {
+    const lastModes = trace.data.monitors.map(() => -1)
+    const isModeChange = (event: number, monitor: number): boolean => {
       const mode = events.mode[event] ?? -1
-      const isChange = mode !== last[monitor]
-      last[monitor] = mode
+      const isChange = mode !== lastModes[monitor]
+      lastModes[monitor] = mode
       return isChange
     }
-    const found: number[] = []
+    const shownEvents: number[] = []
     for (let event = 0; event < trace.eventCount; event++) {
       const monitor = trace.monitorOf(event)
-      const isShown = kind === 'modes' ? isNew(event, monitor) : isKind[events.action[event] ?? 0] === true
-      if (isShown && monitors.has(monitor)) found.push(event)
+      const isShown =
+        kind === 'modes' ? isModeChange(event, monitor) : isActionShown[events.action[event] ?? 0] === true
+      if (isShown && monitors.has(monitor)) shownEvents.push(event)
     }
-    this.events = Int32Array.from(found)
+    this.events = Int32Array.from(shownEvents)
   }
 
   get count(): number {

@@ -108,13 +108,13 @@ const transitionItem = ({ from, action, to, count: times, first }: TransitionCov
 /** Creates the dialog that lists the transitions of both statecharts. Each covered transition links to its first event. */
 export const coverageView = (trace: Trace): readonly HTMLElement[] => {
   const { arrows } = trace.data
-  const isTaken = ({ first }: TransitionCoverage): boolean => first >= 0
+  const isCovered = ({ first }: TransitionCoverage): boolean => first >= 0
   return createDialog(
-    `Covered: ${arrows.filter(isTaken).length} of ${arrows.length} arrows`,
+    `Covered: ${arrows.filter(isCovered).length} of ${arrows.length} arrows`,
     el('p', {}, 'Each transition links to its first event in this trace.'),
     ...(['election', 'paxos'] as const).flatMap((machine) => {
       const machineTransitions = arrows.filter((arrow) => arrow.machine === machine)
-      const title = `${MACHINE_LABELS[machine]}: ${machineTransitions.filter(isTaken).length} of ${machineTransitions.length} arrows of its statechart`
+      const title = `${MACHINE_LABELS[machine]}: ${machineTransitions.filter(isCovered).length} of ${machineTransitions.length} arrows of its statechart`
       return [el('h2', {}, title), el('ul', { class: 'arrows' }, ...machineTransitions.map(transitionItem))]
     }),
   )

@@ -1,6 +1,6 @@
 /** Builds the peer authentication settings from config options and the monmap's cipher policy. */
 import { parseAuthMethods, parseConModes, type AuthOptions } from '../../auth/options.ts'
-import { CRYPTO_TYPE, cryptoTypesOf } from '../../codec/type/crypto-type.ts'
+import { CRYPTO_TYPE, parseCryptoTypes } from '../../codec/type/crypto-type.ts'
 import type { OptionsView } from '../../config/view.ts'
 import type { CipherPolicy } from '../../map/mon-map/cipher-policy.ts'
 import type { Context } from '../contract.ts'
@@ -39,7 +39,7 @@ const keyTypeOf = (cipher: number): number => (cipher === CRYPTO_TYPE.none ? CRY
 
 /** The key types in mon_auth_emergency_allowed_ciphers; undefined when the option lists none. */
 const emergencyCiphers = (options: OptionsView): ReadonlySet<number> | undefined => {
-  const types = cryptoTypesOf(options.string('mon_auth_emergency_allowed_ciphers')).flatMap(
+  const types = parseCryptoTypes(options.string('mon_auth_emergency_allowed_ciphers')).flatMap(
     (type) => type ?? [],
   )
   return types.length === 0 ? undefined : new Set(types)

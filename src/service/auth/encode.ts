@@ -3,7 +3,7 @@
  *
  * Source: ceph src/mon/AuthMonitor.cc encode_pending, encode_full.
  */
-import { type AuthChange, incrementalOf } from '../../auth/auth-incremental.ts'
+import { type AuthChange, toAuthIncremental } from '../../auth/auth-incremental.ts'
 import { encodeAuthFullWork, encodeAuthIncrementalsWork } from '../../auth/auth-version.ts'
 import { convertKeyChange, convertKeyServerData } from '../../auth/key-server-data.ts'
 import { mapItems } from '../../base/work.ts'
@@ -30,7 +30,7 @@ const mustStash = (context: Context): boolean =>
   context.committed.auth.lastCommitted > 0n && shouldStashFull(context, 'auth', trimTo(context))
 
 export function* encodePending(context: Context, preparedPending: AuthPending): StoreWork<readonly Op[]> {
-  const stash = yield* readLater((store) => mustStash({ ...context, store }))
+  const isStashDue = yield* readLater((store) => mustStash({ ...context, store }))
   const pending = yield* withNarrowedCaps(context, yield* withFirstKeys(context, preparedPending))
   const { lastCommitted, maxGlobalId, keys } = context.committed.auth
   const hasPendingKeys = context.release >= SINCE.pendingKeys
@@ -40,18 +40,18 @@ export function* encodePending(context: Context, preparedPending: AuthPending): 
     change._tag === 'Keys' && !keepsEncoding
       ? { ...change, change: convertKeyChange(change.change, hasPendingKeys) }
       : change
-  const full = stash
+  const full = isStashDue
     ? yield* encodeAuthFullWork({
         maxGlobalId,
         keys: keepsEncoding ? keys : yield* convertKeyServerData(keys, hasPendingKeys),
       })
     : undefined
-  const records = yield* mapItems(pending.changes, (change) => incrementalOf(inStoredEncoding(change)))
-  const version = yield* encodeAuthIncrementalsWork(records)
+  const records = yield* mapItems(pending.changes, (change) => toAuthIncremental(inStoredEncoding(change)))
+  const versionBytes = yield* encodeAuthIncrementalsWork(records)
   const health = putHealth('auth', yield* authHealth(context, pending))
   return [
     ...(full === undefined ? [] : putFull('auth', lastCommitted, full)),
-    ...putVersion(context, 'auth', lastCommitted + 1n, version),
+    ...putVersion(context, 'auth', lastCommitted + 1n, versionBytes),
     health,
     putU64('auth', 'format_version', FORMAT_VERSION),
   ]

@@ -32,11 +32,11 @@ export function* withFirstKeys(context: Context, pending: AuthPending): StoreWor
   const needsKeys = [...options.clusterMethods, ...options.serviceMethods].includes(AUTH_METHOD.cephx)
   const keys = needsKeys ? yield* parseMkfsKeyring(pending.mkfsKeyring) : undefined
   // This generates random keys, so like a store read it must run within a step, where it is recorded for replay.
-  const first = yield* readLater(() =>
+  const firstChanges = yield* readLater(() =>
     initialChanges(keys, options, utimeOfMs(context.now), context.entropy, ciphers?.preferred),
   )
-  yield first.length
-  return { changes: [...first, ...pending.changes] }
+  yield firstChanges.length
+  return { changes: [...firstChanges, ...pending.changes] }
 }
 
 function* parseMkfsKeyring(bytes: Buffer): Work<KeyMap> {

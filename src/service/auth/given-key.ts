@@ -30,8 +30,8 @@ export const parseClientKey = (context: Context, text: string): CryptoKey | unde
 export function* parseClientKeyring(context: Context, input: Buffer): Work<E.Either<string, KeyMap>> {
   const keyring = yield* parseKeyringWork(input)
   if (E.isLeft(keyring)) return E.left(keyring.left.what)
-  const unknown = [...keyring.right.values()].find(({ auth }) => !isSupportedType(context, auth.key))
-  return unknown === undefined
+  const unsupportedEntry = [...keyring.right.values()].find(({ auth }) => !isSupportedType(context, auth.key))
+  return unsupportedEntry === undefined
     ? keyring
-    : E.left(`error setting modifier for [${printEntityName(unknown.name)}] type=key`)
+    : E.left(`error setting modifier for [${printEntityName(unsupportedEntry.name)}] type=key`)
 }

@@ -10,13 +10,13 @@ import { HEALTH, type HealthCheck, type HealthCheckMap, NO_HEALTH_CHECKS } from 
 import type { Context } from '../contract.ts'
 import { ciphersOf } from '../monmap/ciphers.ts'
 import { cipherHealth } from './cipher-health.ts'
-import { findingsOf, type KeyFindings } from './key-findings.ts'
+import { computeFindings, type KeyFindings } from './key-findings.ts'
 import { type AuthPending, keyChanges } from './state.ts'
 import { printSender } from '../sender.ts'
 
 /** Computes the key health checks that apply once `pending` is committed. */
 export function* authHealth(context: Context, pending: AuthPending): Work<HealthCheckMap> {
-  const findings = yield* findingsOf(context, pending)
+  const findings = yield* computeFindings(context, pending)
   const policy = ciphersOf(context)
   if (policy === undefined) return badCapsHealth(findings)
   const rotations = keyChanges(pending).filter(({ op }) => op === 'setRotating')

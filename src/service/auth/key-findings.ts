@@ -52,20 +52,20 @@ const findingInputsOf = (context: Context): FindingInputs => ({
 const findingsCache = new Memo<KeyMap | AuthPending, CachedFindings>()
 
 function* cachedFindings(
-  of: KeyMap | AuthPending,
+  cacheKey: KeyMap | AuthPending,
   inputs: FindingInputs,
   work: Work<KeyFindings>,
 ): Work<KeyFindings> {
-  const cached = findingsCache.get(of)
+  const cached = findingsCache.get(cacheKey)
   const isCurrent =
     cached?.inputs.secrets === inputs.secrets &&
     cached.inputs.validatesAll === inputs.validatesAll &&
     cached.inputs.hasPolicy === inputs.hasPolicy
-  return findingsCache.set(of, { inputs, findings: isCurrent ? cached.findings : yield* work }).findings
+  return findingsCache.set(cacheKey, { inputs, findings: isCurrent ? cached.findings : yield* work }).findings
 }
 
 /** Returns the findings that apply once `pending` is committed. */
-export function* findingsOf(context: Context, pending: AuthPending): Work<KeyFindings> {
+export function* computeFindings(context: Context, pending: AuthPending): Work<KeyFindings> {
   const inputs = findingInputsOf(context)
   // The work items are counted here, because the count must not depend on whether the findings are cached.
   yield inputs.secrets.size + pending.changes.length
@@ -102,12 +102,12 @@ function* checkChangedEntities(
   const badCaps = before.badCaps.clone()
   const [weakClients, weakServices] = [before.weakClients.clone(), before.weakServices.clone()]
   // Parse results are cached, because thousands of daemons have the same capabilities.
-  const parsed = new Map<string, string | undefined>()
+  const errorByCaps = new Map<string, string | undefined>()
   const problemsOf = ({ name, auth }: KeyEntry): readonly string[] =>
     [...auth.caps].flatMap(([service, bytes]) => {
       const text = `${service.length} ${service}${bytes.toString('latin1')}`
-      if (!parsed.has(text)) parsed.set(text, capsErrorOf(service, bytes, validatesAll))
-      const problem = parsed.get(text)
+      if (!errorByCaps.has(text)) errorByCaps.set(text, capsErrorOf(service, bytes, validatesAll))
+      const problem = errorByCaps.get(text)
       return problem === undefined ? [] : `${printEntityName(name)} ${problem}`
     })
   for (const change of changes) {

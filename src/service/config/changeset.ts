@@ -30,12 +30,12 @@ export interface Changeset {
 /** Loads the changesets of the versions `from` to `last`, oldest first, because the store reads ahead only in this direction. */
 export function* loadChangesets(from: bigint, last: bigint): StoreWork<readonly Changeset[]> {
   const changesets: Changeset[] = []
-  for (let version = from; version <= last; version++) changesets.push(yield* changesetOf(version))
+  for (let version = from; version <= last; version++) changesets.push(yield* loadChangeset(version))
   return changesets
 }
 
 /** Loads the changeset of a version; it is empty if the version has no history. */
-export function* changesetOf(version: bigint): StoreWork<Changeset> {
+export function* loadChangeset(version: bigint): StoreWork<Changeset> {
   const prefix = `${HISTORY_PREFIX}${version}/`
   const diff = new Map<string, ChangedValue>()
   let head: Pick<Changeset, 'stamp' | 'description'> = { stamp: UTIME_ZERO, description: '' }

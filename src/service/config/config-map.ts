@@ -101,7 +101,9 @@ const byNameAndKey = (a: MaskedValue, b: MaskedValue): number =>
   byBytes(a.name, b.name) || byBytes(a.key, b.key)
 
 /** Builds the map from pairs of section and value, without validating them. */
-export const configMapOf = (entries: Iterable<readonly [section: string, value: MaskedValue]>): ConfigMap => {
+export const buildConfigMap = (
+  entries: Iterable<readonly [section: string, value: MaskedValue]>,
+): ConfigMap => {
   const [byType, byId] = [new Map<string, MaskedValue[]>(), new Map<string, MaskedValue[]>()]
   for (const [section, value] of entries) {
     const sections = section.includes('.') ? byId : byType

@@ -25,8 +25,10 @@ export const setBootstrapOptions = (
   context: Context,
   pendings: ServicePendings,
 ): UpdateResult | undefined => {
-  const changed = isNewCluster(context) ? pendingsWith(context, pendings, BOOTSTRAP_OPTIONS, '') : undefined
-  return changed === undefined
+  const nextPendings = isNewCluster(context)
+    ? pendingsWith(context, pendings, BOOTSTRAP_OPTIONS, '')
+    : undefined
+  return nextPendings === undefined
     ? undefined
-    : { _tag: 'Prepared', pendings: changed, effects: [], afterCommit: [] }
+    : { _tag: 'Prepared', pendings: nextPendings, effects: [], afterCommit: [] }
 }

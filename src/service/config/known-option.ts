@@ -50,11 +50,11 @@ const optionOfModule = (name: string, option: ModuleOption): Option => {
     level: MODULE_OPTION_LEVELS[option.level] ?? 'unknown',
   }
   // Parses a value that the module reported; text that is invalid for the option's type is ignored.
-  const value = (text: string): OptionValue | undefined => {
+  const parseValue = (text: string): OptionValue | undefined => {
     const parsed = text === '' ? undefined : parseOptionValue(baseOption, text)
     return parsed !== undefined && E.isRight(parsed) ? parsed.right : undefined
   }
-  const limits = [value(option.min), value(option.max)].filter(isNumeric)
+  const limits = [parseValue(option.min), parseValue(option.max)].filter(isNumeric)
   const [min, max] = limits.map(String)
   return {
     ...baseOption,
@@ -64,7 +64,7 @@ const optionOfModule = (name: string, option: ModuleOption): Option => {
     longDesc: option.longDesc,
     seeAlso: [...option.seeAlso],
     tags: [...option.tags],
-    ...(value(option.defaultValue) === undefined ? {} : { default: option.defaultValue }),
+    ...(parseValue(option.defaultValue) === undefined ? {} : { default: option.defaultValue }),
     ...(min === undefined || max === undefined ? {} : { min, max }),
     ...(option.enumAllowed.size === 0 ? {} : { enumValues: [...option.enumAllowed] }),
   }

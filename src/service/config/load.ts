@@ -15,7 +15,7 @@ import type { Context } from '../contract.ts'
 import { keysFrom } from '../kv/keys.ts'
 import { KV_PREFIX } from '../kv/state.ts'
 import {
-  configMapOf,
+  buildConfigMap,
   type MaskedValue,
   NO_MASK,
   parseTarget,
@@ -83,7 +83,7 @@ const loadAll = (context: Context): LoadedConfig => {
     for (const change of parsed.cleanup) cleanup.set(...change)
     if (parsed.entry !== undefined) entries.push(parsed.entry)
   }
-  return { map: configMapOf(entries), current, cleanup, release: context.release }
+  return { map: buildConfigMap(entries), current, cleanup, release: context.release }
 }
 
 interface ParsedEntry {

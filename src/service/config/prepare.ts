@@ -42,8 +42,11 @@ export const pendingsWith = (
   const versionCount = pendings.config.versionCount + 1
   const version = lastCommitted + BigInt(versionCount)
   const entries = changesetEntries(version, utimeOfMs(context.now), description, current, actualChanges)
-  const all = withAll(pendings.config.changes, [...actualChanges])
-  return { config: { ...pendings.config, changes: all, versionCount }, kv: withChanges(pendings.kv, entries) }
+  const mergedChanges = withAll(pendings.config.changes, [...actualChanges])
+  return {
+    config: { ...pendings.config, changes: mergedChanges, versionCount },
+    kv: withChanges(pendings.kv, entries),
+  }
 }
 
 /**
@@ -71,9 +74,9 @@ export const prepareChanges = (
   description = '',
 ): UpdateResult => {
   if (!mayJoinProposal(pendings.config, changes, description)) return { _tag: 'RetryAfterCommit' }
-  const changed = pendingsWith(context, pendings, changes, description)
-  if (changed === undefined) return replied(request, reply)
-  const actualChanges = [...changes.keys()].filter((key) => changed.config.changes.has(key))
+  const nextPendings = pendingsWith(context, pendings, changes, description)
+  if (nextPendings === undefined) return replied(request, reply)
+  const actualChanges = [...changes.keys()].filter((key) => nextPendings.config.changes.has(key))
   const refusal = refuseConfigKeys(request.session, actualChanges)
-  return refusal === undefined ? prepared(request, changed, reply) : replied(request, refusal)
+  return refusal === undefined ? prepared(request, nextPendings, reply) : replied(request, refusal)
 }

@@ -54,10 +54,10 @@ const NOTHING_PENDING: ConfigPending = { changes: new Map(), versionCount: 0 }
 const proposeCleanup = (context: Context, pendings: ServicePendings): UpdateResult | undefined => {
   const { cleanup } = context.committed.config
   if (cleanup.size === 0 || pendings.config.changes.size > 0) return undefined
-  const changed = pendingsWith(context, pendings, cleanup, '')
-  return changed === undefined
+  const nextPendings = pendingsWith(context, pendings, cleanup, '')
+  return nextPendings === undefined
     ? undefined
-    : { _tag: 'Prepared', pendings: changed, effects: [], afterCommit: [] }
+    : { _tag: 'Prepared', pendings: nextPendings, effects: [], afterCommit: [] }
 }
 
 export const configService: PaxosService<'config'> = {

@@ -37,17 +37,17 @@ const warningCheck = (code: string, summary: string, detail: readonly string[], 
 const monDownCheck = (context: Context): readonly Check[] => {
   const { monmap, quorum, now, options } = context
   if (now <= msOfUtime(monmap.created) + options.ms('mon_down_mkfs_grace')) return []
-  const down = [...monmap.ranks.keys()].filter(
+  const downRanks = [...monmap.ranks.keys()].filter(
     (rank) => !quorum.ranks.includes(rank) && !isWithinGrace(context, rank),
   )
-  if (down.length === 0) return []
+  if (downRanks.length === 0) return []
   const names = quorum.ranks.map((rank) => monmap.ranks[rank]).join(',')
-  const summary = `${down.length}/${monmap.ranks.length} mons down, quorum ${names}`
-  const detail = down.map((rank) => {
+  const summary = `${downRanks.length}/${monmap.ranks.length} mons down, quorum ${names}`
+  const detail = downRanks.map((rank) => {
     const addrs = printAddrvec(addrsOfRank(monmap, rank))
     return `mon.${monmap.ranks[rank]} (rank ${rank}) addr ${addrs} is down (out of quorum)`
   })
-  return [warningCheck('MON_DOWN', summary, detail, down.length)]
+  return [warningCheck('MON_DOWN', summary, detail, downRanks.length)]
 }
 
 // From release 18 on, MON_DOWN has a grace period: for all monitors while the quorum is new, and for a recently added monitor if the
@@ -59,10 +59,10 @@ const isWithinGrace = (
   rank: number,
 ): boolean => {
   if (release < SINCE.monDownGrace) return false
-  const added = monmap.mons.get(monmap.ranks[rank] ?? '')?.timeAdded
+  const addedTime = monmap.mons.get(monmap.ranks[rank] ?? '')?.timeAdded
   return (
     steadyMs - quorum.sinceMs < options.ms('mon_down_uptime_grace') ||
-    (added !== undefined && now - msOfUtime(added) < options.ms('mon_down_added_grace'))
+    (addedTime !== undefined && now - msOfUtime(addedTime) < options.ms('mon_down_added_grace'))
   )
 }
 
@@ -70,13 +70,13 @@ const isWithinGrace = (
 const unknownLocationsCheck = ({ monmap, committed, release }: Context): readonly Check[] => {
   if (release < SINCE.monLocationCheck || !monmap.stretchModeEnabled) return []
   const { crush } = committed.osdmap.map
-  const missing = sortedEntries(monmap.mons, byBytes)
+  const unknownLocations = sortedEntries(monmap.mons, byBytes)
     .flatMap(([name, { crushLoc }]) => (name === monmap.tiebreakerMon ? [] : [...crushLoc.values()]))
     .filter((name) => itemIdOfName(crush, name) === undefined)
-  if (missing.length === 0) return []
-  const detail = missing.map((name) => `CRUSH location ${name} does not exist`)
-  const summary = `${missing.length} monitor(s) have nonexistent CRUSH location`
-  return [warningCheck('NONEXISTENT_MON_CRUSH_LOC_STRETCH_MODE', summary, detail, missing.length)]
+  if (unknownLocations.length === 0) return []
+  const detail = unknownLocations.map((name) => `CRUSH location ${name} does not exist`)
+  const summary = `${unknownLocations.length} monitor(s) have nonexistent CRUSH location`
+  return [warningCheck('NONEXISTENT_MON_CRUSH_LOC_STRETCH_MODE', summary, detail, unknownLocations.length)]
 }
 
 const clockSkewCheck = ({ monmap, clocks }: Context): readonly Check[] => {

@@ -42,8 +42,10 @@ const noDownOutIntervalCheck = ({ options, self }: Context): readonly (readonly 
 export const quorumHealth = (checks: ReadonlyMap<number, HealthCheckMap>, monmap: MonMap): HealthCheckMap => {
   const inRankOrder = sortedEntries(checks, byNumber)
   return new Map(
-    [...mergeHealth(inRankOrder.map(([, of]) => of))].map(([code, check]) => {
-      const names = inRankOrder.filter(([, of]) => of.has(code)).map(([rank]) => monmap.ranks[rank] ?? '')
+    [...mergeHealth(inRankOrder.map(([, monChecks]) => monChecks))].map(([code, check]) => {
+      const names = inRankOrder
+        .filter(([, monChecks]) => monChecks.has(code))
+        .map(([rank]) => monmap.ranks[rank] ?? '')
       return [
         code,
         { ...check, summary: withPlaceholdersFilled(check.summary, names.sort(byBytes)) },
@@ -53,10 +55,10 @@ export const quorumHealth = (checks: ReadonlyMap<number, HealthCheckMap>, monmap
 }
 
 const withPlaceholdersFilled = (summary: string, names: readonly string[]): string => {
-  const many = names.length > 1
+  const isPlural = names.length > 1
   return summary
-    .replaceAll('%hasorhave%', many ? 'have' : 'has')
+    .replaceAll('%hasorhave%', isPlural ? 'have' : 'has')
     .replaceAll('%names%', () => names.join(','))
-    .replaceAll('%plurals%', many ? 's' : '')
-    .replaceAll('%isorare%', many ? 'are' : 'is')
+    .replaceAll('%plurals%', isPlural ? 's' : '')
+    .replaceAll('%isorare%', isPlural ? 'are' : 'is')
 }

@@ -19,10 +19,12 @@ const MONITORS_MIN = 3
 
 /** Returns the pairs that are currently disconnected; `before` itself if the pairs have not changed. */
 export const updateNetsplits = (context: Context, before: Netsplits): Netsplits => {
-  const now = new Map(
+  const netsplits = new Map(
     disconnectedPairs(context).map((pair) => [keyOf(pair), before.get(keyOf(pair)) ?? context.steadyMs]),
   )
-  return now.size === before.size && [...now.keys()].every((key) => before.has(key)) ? before : now
+  return netsplits.size === before.size && [...netsplits.keys()].every((key) => before.has(key))
+    ? before
+    : netsplits
 }
 
 const disconnectedPairs = ({ connections, monmap, quorum, release }: Context): readonly Pair[] => {
@@ -50,11 +52,11 @@ export const netsplitHealth = (
   netsplits: Netsplits,
 ): readonly (readonly [code: string, check: HealthCheck])[] => {
   const graceMs = context.options.ms('mon_netsplit_grace_period')
-  const lasting = disconnectedPairs(context).filter(
+  const pairsPastGrace = disconnectedPairs(context).filter(
     (pair) => context.steadyMs - (netsplits.get(keyOf(pair)) ?? context.steadyMs) > graceMs,
   )
-  if (lasting.length === 0) return []
-  const detail = [...new Set(lasting.map((pair) => describePair(context, lasting, pair)))]
+  if (pairsPastGrace.length === 0) return []
+  const detail = [...new Set(pairsPastGrace.map((pair) => describePair(context, pairsPastGrace, pair)))]
   const count = detail.length
   const summary = `${count} network partition${count === 1 ? '' : 's'} detected`
   return [['MON_NETSPLIT', { severity: HEALTH.WARN, summary, detail, count: BigInt(count) }]]
@@ -66,17 +68,19 @@ const describePair = ({ monmap }: Context, pairs: readonly Pair[], [a, b]: Pair)
       .get(monmap.ranks[rank] ?? '')
       ?.crushLoc.values()
       .next().value
-  const [one, other] = [locationOf(a), locationOf(b)]
+  const [locationA, locationB] = [locationOf(a), locationOf(b)]
   const splitPairKeys = new Set(pairs.map(keyOf))
   const ranksAt = (location: string | undefined): readonly number[] =>
     [...monmap.ranks.keys()].filter((rank) => locationOf(rank) === location)
   const areLocationsSplit =
-    one !== undefined &&
-    other !== undefined &&
-    one !== other &&
-    ranksAt(one).every((x) => ranksAt(other).every((y) => splitPairKeys.has(keyOf(x < y ? [x, y] : [y, x]))))
+    locationA !== undefined &&
+    locationB !== undefined &&
+    locationA !== locationB &&
+    ranksAt(locationA).every((x) =>
+      ranksAt(locationB).every((y) => splitPairKeys.has(keyOf(x < y ? [x, y] : [y, x]))),
+    )
   const names = areLocationsSplit
-    ? [one, other].sort()
+    ? [locationA, locationB].sort()
     : [a, b].map((rank) => `mon.${monmap.ranks[rank] ?? ''}`)
   return `Netsplit detected between ${names.join(' and ')}`
 }

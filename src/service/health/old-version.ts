@@ -53,11 +53,11 @@ const isCheckEnabled = (context: Context): boolean =>
 /** Whether `updateVersions` has anything to do. */
 export const areVersionsDue = (context: Context, before: Versions): boolean => {
   if (!isCheckEnabled(context)) return before.checkedMs !== 0 || before.scan !== undefined
-  const everyMs = Math.min(
+  const intervalMs = Math.min(
     CHECK_INTERVAL_MS_MAX,
     context.options.ms('mon_warn_older_version_delay') / CHECKS_PER_DELAY,
   )
-  return before.scan !== undefined || context.steadyMs - before.checkedMs >= everyMs
+  return before.scan !== undefined || context.steadyMs - before.checkedMs >= intervalMs
 }
 
 /** Advances the scan of the daemons' versions; returns `before` itself if no scan is due. */
@@ -89,7 +89,7 @@ const continueScan = (
   { from, osds, filestores: before }: OsdScan,
 ): Omit<OsdScan, 'from'> & { readonly from: string | undefined } => {
   const { map } = context.committed.osdmap
-  const found: Daemon[] = []
+  const upOsds: Daemon[] = []
   let next: string | undefined
   let count = 0
   let filestores = before
@@ -100,9 +100,9 @@ const continueScan = (
     }
     const fields = read()
     if (fields?.get('osd_objectstore') === 'filestore') filestores++
-    if (osdIsUp(map, Number(key))) found.push([`osd.${key}`, fields])
+    if (osdIsUp(map, Number(key))) upOsds.push([`osd.${key}`, fields])
   }
-  return { from: next, osds: mergeGroups(osds, groupByVersion(found)), filestores }
+  return { from: next, osds: mergeGroups(osds, groupByVersion(upOsds)), filestores }
 }
 
 const versionCollator = new Intl.Collator('en', { numeric: true })
@@ -115,9 +115,9 @@ const groupByVersion = (daemons: readonly Daemon[]): DaemonsByVersion => {
   for (const [name, fields] of daemons) {
     const version = fields?.get('ceph_version_short')
     if (version === undefined) continue
-    const same = names.get(version)
-    if (same === undefined) names.set(version, [name])
-    else same.push(name)
+    const versionNames = names.get(version)
+    if (versionNames === undefined) names.set(version, [name])
+    else versionNames.push(name)
   }
   return names
 }

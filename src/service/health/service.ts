@@ -44,10 +44,10 @@ import { vaultHealth } from './vault.ts'
 import { dispatchMessages } from '../message-handler.ts'
 import type { MMonHealthChecks } from '../../message/mon-health-checks.ts'
 
-const readHealthKey = <A>(context: Context, key: string, decode: (r: Reader) => A, none: A): A => {
+const readHealthKey = <A>(context: Context, key: string, decode: (r: Reader) => A, fallback: A): A => {
   const bytes = context.store.get('health', key)
   const value = bytes === undefined ? undefined : decodeFrom(decode, bytes)
-  return value !== undefined && E.isRight(value) ? value.right : none
+  return value !== undefined && E.isRight(value) ? value.right : fallback
 }
 
 const updateFromPaxos = (context: Context, state: HealthState): HealthState => {
@@ -108,11 +108,11 @@ const currentMemberChecks = (
 ): ReadonlyMap<number, HealthCheckMap> => {
   const { quorum, self } = context
   const ranksOutOfQuorum = [...checks.keys()].filter((rank) => !quorum.ranks.includes(rank))
-  const live = ranksOutOfQuorum.reduce(withoutEntry, checks)
+  const memberChecks = ranksOutOfQuorum.reduce(withoutEntry, checks)
   const ownChecks = memberHealth(context)
-  return sameChecks(live.get(self.rank) ?? NO_HEALTH_CHECKS, ownChecks)
-    ? live
-    : withEntry(live, self.rank, ownChecks)
+  return sameChecks(memberChecks.get(self.rank) ?? NO_HEALTH_CHECKS, ownChecks)
+    ? memberChecks
+    : withEntry(memberChecks, self.rank, ownChecks)
 }
 
 /** Runs the checks again; returns undefined if nothing changed. */
@@ -133,8 +133,9 @@ const refreshChecks = (context: Context, pendings: ServicePendings): UpdateResul
   ])
   const quorumChecks = currentMemberChecks(context, pending.quorumChecks)
   const { mutes, lines } = checkMutes(pending.mutes, gatherHealth(context), context.now)
-  const same = sameChecks(leaderChecks, pending.leaderChecks) && quorumChecks === pending.quorumChecks
-  if (same && mutes === pending.mutes)
+  const areChecksUnchanged =
+    sameChecks(leaderChecks, pending.leaderChecks) && quorumChecks === pending.quorumChecks
+  if (areChecksUnchanged && mutes === pending.mutes)
     return netsplits === pending.netsplits
       ? undefined
       : { _tag: 'Replied', effects: [], pendings: { health: { ...pending, netsplits } } }

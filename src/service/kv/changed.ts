@@ -28,14 +28,14 @@ export const readChangesBetween = (
   const changes = new Map<string, Buffer | undefined>()
   let [to, items] = [from - 1n, 0]
   while (to < last && items < itemsMax)
-    for (const [key, value] of deltaOf(store, ++to)) {
+    for (const [key, value] of readDelta(store, ++to)) {
       items += itemsInBytes(key.length + (value?.length ?? 0))
       if (key.startsWith(prefix)) changes.set(key, value)
     }
   return { changes, to, items }
 }
 
-const deltaOf = (store: StoreView, version: bigint): KvChanges => {
+const readDelta = (store: StoreView, version: bigint): KvChanges => {
   const bytes = store.get('kv', version.toString())
   invariant(bytes !== undefined, `kv version ${version} is committed, but missing in the store`)
   const delta = decodeWhole(decodeDelta, bytes)

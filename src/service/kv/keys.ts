@@ -2,7 +2,7 @@
 import type { StoreView } from '../../store/view.ts'
 import type { CommandReply, Command } from '../contract.ts'
 import { ERRNO } from '../errno.ts'
-import { outputOf } from '../long-reply.ts'
+import { joinOutput } from '../long-reply.ts'
 import { failed, structuredChunks } from '../reply.ts'
 import { KV_PREFIX } from './state.ts'
 import type { Json } from '../../base/json.ts'
@@ -48,7 +48,7 @@ export const readEntries = (store: StoreView, prefix: string): ReadonlyMap<strin
 
 /** Formats the output of config-key listings: indented JSON if no format was requested. Every format ends with exactly one newline. */
 export const listOutput = (command: Command, value: Json): Work<CommandReply> =>
-  outputOf(
+  joinOutput(
     command,
     withoutEmptyLine(structuredChunks(command, value)),
     /^(json|xml)$/.test(command.format) ? '\n' : '',

@@ -48,10 +48,10 @@ const summaryOps = ({ committed }: Context): readonly Op[] => {
 const encodeLines = (context: Context, entries: readonly LogEntry[]): readonly Op[] => {
   const { summary } = context.committed.logm
   // After an upgrade, the first version in this format moves the lines of the pre-Quincy summary to their own keys.
-  const earlier = sortedEntries(summary.tailByChannel, byBytes).flatMap(([, tail]) =>
+  const legacyEntries = sortedEntries(summary.tailByChannel, byBytes).flatMap(([, tail]) =>
     tail.map(([, entry]) => entry),
   )
-  const lines = sortByTime([...entries, ...earlier])
+  const lines = sortByTime([...entries, ...legacyEntries])
   const ends = new Map<string, bigint>()
   const lineOps = lines.map((entry) => {
     const { channel } = entry

@@ -11,7 +11,7 @@ import { decodeLogSummary, type LogEntry, type LogSummary } from '../../codec/ty
 import type { ServiceEffect, Context } from '../contract.ts'
 import type { LogState } from './state.ts'
 import { entryKey, entryKeys, withVersion } from './summary.ts'
-import { logValueOf } from './value.ts'
+import { readLogValue } from './value.ts'
 
 export const updateFromPaxos = (context: Context, state: LogState): LogState => {
   const { store, options } = context
@@ -23,7 +23,7 @@ export const updateFromPaxos = (context: Context, state: LogState): LogState => 
   let summary = loadLatestFullSummary(context, state.summary)
   const fresh: LogEntry[] = []
   while (summary.version < lastCommitted) {
-    const value = logValueOf(store, summary.version + 1n)
+    const value = readLogValue(store, summary.version + 1n)
     // The first version in the format of release 17 repeats the lines of the old summary; they must not be written twice.
     const oldKeys = value.keptFrom && summary.tailByChannel.size > 0 ? entryKeys(summary) : undefined
     summary = withVersion(summary, value, tailMax)

@@ -15,7 +15,7 @@ import { READ_MON } from '../access.ts'
 import type { Session, Subscription, SubscriptionReply, Context } from '../contract.ts'
 import { levelOfName } from './level.ts'
 import type { LogState } from './state.ts'
-import { logValueOf } from './value.ts'
+import { readLogValue } from './value.ts'
 
 const PREFIX = 'log-'
 
@@ -71,7 +71,7 @@ const readChunk = ({ committed, store, fsid }: Context, level: number, from: big
   let version = from === 0n ? 1n : from
   for (; version <= committed.logm.lastCommitted && items < STEP_ITEMS_MAX; version++) {
     items++
-    for (const entry of logValueOf(store, version).entries) {
+    for (const entry of readLogValue(store, version).entries) {
       items += itemsInBytes(entry.msg.length + entry.channel.length + entry.name.id.length)
       if (entry.prio >= level) entries.push(entry)
     }

@@ -44,7 +44,7 @@ const decodeLogValue = (r: Reader): LogValue => {
 }
 
 /** Reads the lines that a committed version added. */
-export const logValueOf = (store: StoreView, version: bigint): LogValue => {
+export const readLogValue = (store: StoreView, version: bigint): LogValue => {
   const bytes = store.get('logm', version.toString())
   invariant(bytes !== undefined, `log version ${version} is committed, but missing in the store`)
   const value = decodeWhole(decodeLogValue, bytes)

@@ -35,7 +35,7 @@ import { clusterLog, ignoreRequest, rejectAsInvalid } from '../effects.ts'
 import { beaconError } from './beacon-check.ts'
 import { withDaemonFailed, withDaemonsFailed } from './remove-daemon.ts'
 import { withFsMap } from './fs-command.ts'
-import { newPendings } from './outcome.ts'
+import { changedPendings } from './outcome.ts'
 import { changeState, type StateChange } from './rank-state.ts'
 import { mdsHealthBytes } from './reports.ts'
 import { mdsMapMessage } from './subscribe.ts'
@@ -58,30 +58,31 @@ export const prepareBeacon = (
   if (why !== undefined) return rejectAsInvalid(request, why)
   const received: ReceivedBeacon = { context, pendings, request, m }
   const info = daemonOf(context.committed.mdsmap.map, m.globalId)
-  const next = daemonOf(pendings.mdsmap.map, m.globalId)
-  if (next === undefined)
+  const pendingInfo = daemonOf(pendings.mdsmap.map, m.globalId)
+  if (pendingInfo === undefined)
     return m.state === MDS_STATE.BOOT ? handleBoot(received) : sendNullMap(received, pendings)
   // The daemon is only in the pending map so far; its beacons are ignored until that map is committed.
   if (info === undefined) return ignoreRequest(request)
-  return handleKnownDaemon(received, info, next)
+  return handleKnownDaemon(received, info, pendingInfo)
 }
 
-const handleKnownDaemon = (received: ReceivedBeacon, info: MdsInfo, next: MdsInfo): UpdateResult => {
+const handleKnownDaemon = (received: ReceivedBeacon, info: MdsInfo, pendingInfo: MdsInfo): UpdateResult => {
   const { context, m, request } = received
   // Differs (timing): an MDS that shuts down receives only an empty MDS map in reply. Ceph 20 also acknowledges its last beacon before the
   // commit.
   if (m.state === MDS_STATE.DNE) return evict(received)
   if (info.stateSeq > m.seq) return ignoreRequest(request)
   const epoch = epochFor(context.committed.mdsmap.map, m.globalId)
-  const isOutdated = BigInt(epoch) !== m.version || next.state !== info.state || next.rank !== info.rank
+  const isOutdated =
+    BigInt(epoch) !== m.version || pendingInfo.state !== info.state || pendingInfo.rank !== info.rank
   if (!isOutdated && m.state === MDS_STATE.BOOT && !isLaggy(info)) return ignoreRequest(request)
-  return isOutdated || !hasChanges(received, next)
+  return isOutdated || !hasChanges(received, pendingInfo)
     ? {
         _tag: 'Replied',
         effects: [{ _tag: 'Reply', request, message: beaconReply(received, epoch) }],
         pendings: { mdsmap: withBeaconTime(received).mdsmap },
       }
-    : applyBeacon(received, next)
+    : applyBeacon(received, pendingInfo)
 }
 
 /** Returns the epoch of the latest map that is relevant to a daemon. */
@@ -125,7 +126,7 @@ const sendNullMap = (
 ): UpdateResult => {
   const message = mdsMapMessage(context, { ...EMPTY_MDS_MAP, epoch: NULL_EPOCH }, request.session)
   const reply: ServiceEffect = { _tag: 'Reply', request, message }
-  const changes = newPendings(pendings, after)
+  const changes = changedPendings(pendings, after)
   return Object.keys(changes).length === 0
     ? { _tag: 'Replied', effects: [...effects, reply] }
     : { _tag: 'Prepared', pendings: changes, effects, afterCommit: [reply] }
@@ -144,7 +145,7 @@ const proposeAndAck = (
   const text = `mds.${m.name} ${printAddrvec(request.session.addrs)} ${mdsStateName(m.state)}`
   return {
     _tag: 'Prepared',
-    pendings: newPendings(pendings, after),
+    pendings: changedPendings(pendings, after),
     effects,
     afterCommit: [
       clusterLog('debug', text),
@@ -203,7 +204,9 @@ const applyBeacon = (received: ReceivedBeacon, info: MdsInfo): UpdateResult => {
   }
   const before = withBeaconTime(received)
   const { map, health } = before.mdsmap
-  const cleared = (health.get(info.gid) ?? []).filter((old) => m.health.every((one) => one.type !== old.type))
+  const clearedMetrics = (health.get(info.gid) ?? []).filter((old) =>
+    m.health.every((one) => one.type !== old.type),
+  )
   const withHealth = {
     ...before,
     mdsmap: { ...before.mdsmap, health: withEntry(health, info.gid, m.health) },
@@ -216,7 +219,9 @@ const applyBeacon = (received: ReceivedBeacon, info: MdsInfo): UpdateResult => {
   if (change._tag === 'Refused') return evict(received)
   // Differs (output): the cluster log line "MDS health message cleared" shows the daemon's name. Ceph prints its rank, or `?`.
   const effects = [
-    ...cleared.map((old) => clusterLog('info', `MDS health message cleared (mds.${m.name}): ${old.message}`)),
+    ...clearedMetrics.map((old) =>
+      clusterLog('info', `MDS health message cleared (mds.${m.name}): ${old.message}`),
+    ),
     ...change.log.map((text) => clusterLog('info', text)),
   ]
   return change._tag === 'Left'

@@ -17,7 +17,7 @@ interface Role {
   readonly rank: number
 }
 
-export const roleOf = (map: FsMap, text: string): E.Either<Outcome, Role> => {
+export const parseRole = (map: FsMap, text: string): E.Either<Outcome, Role> => {
   const colon = text.indexOf(':')
   const fs = colon < 0 ? map.filesystems.get(map.legacyClientFscid) : filesystemOf(map, text.slice(0, colon))
   if (fs === undefined)
@@ -40,7 +40,7 @@ const filesystemOf = (map: FsMap, text: string): Filesystem | undefined => {
 
 /** Looks up a daemon; if there is none, returns the error text, which is empty if the argument is a number. */
 export const daemonOfArg = (map: FsMap, text: string): E.Either<string, MdsInfo> => {
-  const role = roleOf(map, text)
+  const role = parseRole(map, text)
   const holder = E.isRight(role) ? daemonOfRank(role.right.fs.mdsMap, role.right.rank) : undefined
   if (holder !== undefined) return E.right(holder)
   const gid = parseInteger(text)

@@ -7,7 +7,7 @@ import { type CommandSource, serviceCommand, type ServiceCommand } from '../comm
 import { ERRNO } from '../errno.ts'
 import { mayChangeFilesystem, visibleFsMap } from './fs-access.ts'
 import type { FsCommandInput } from './fs-command.ts'
-import { updateResultOf, type Outcome, refuse } from './outcome.ts'
+import { toUpdateResult, type Outcome, refuse } from './outcome.ts'
 
 /** The input of a daemon command; `map` contains only what the session's capabilities allow it to see. */
 export interface DaemonChange extends FsCommandInput {
@@ -25,7 +25,7 @@ export const daemonCommand = <const S extends string>({ change, ...source }: Sou
     update: (context, pendings, request, { args }) => {
       const { session } = request
       const map = visibleFsMap(pendings.mdsmap.map, session)
-      return updateResultOf(pendings, request, change({ context, pendings, session, map }, args))
+      return toUpdateResult(pendings, request, change({ context, pendings, session, map }, args))
     },
   })
 

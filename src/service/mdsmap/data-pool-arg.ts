@@ -6,9 +6,9 @@ import type { Context } from '../contract.ts'
 import { ERRNO } from '../errno.ts'
 import { type Outcome, refuse } from './outcome.ts'
 
-export const dataPoolOf = ({ committed }: Context, text: string): E.Either<Outcome, bigint> => {
-  const named = poolIdOfName(committed.osdmap.map, text)
-  return named === undefined
+export const resolveDataPool = ({ committed }: Context, text: string): E.Either<Outcome, bigint> => {
+  const idByName = poolIdOfName(committed.osdmap.map, text)
+  return idByName === undefined
     ? E.mapLeft(() => refuse(ERRNO.ENOENT, `pool '${text}' does not exist`))(parseInteger(text))
-    : E.right(named)
+    : E.right(idByName)
 }

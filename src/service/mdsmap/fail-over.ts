@@ -15,7 +15,7 @@ import type { Context } from '../contract.ts'
 import { extraMgrMdsGraceMs } from '../grace.ts'
 import { withDaemonFailed } from './remove-daemon.ts'
 import { withFsMap } from './fs-command.ts'
-import { mapOf, foldFilesystems, withLogLine, type TickProgress, type TickStep } from './progress.ts'
+import { pendingFsMap, foldFilesystems, withLogLine, type TickProgress, type TickStep } from './progress.ts'
 
 /**
  * Returns the beacon timeout, normally mds_beacon_grace. A daemon's beacons may go to a monitor outside the quorum, so the timeout is at
@@ -42,7 +42,7 @@ export const replaceTimedOut: TickStep = (context, progress) => {
   const mayReplace =
     steadyMs - lastBeaconAtMs < Math.max(1000 * options.float('mds_beacon_interval'), graceMs / 2)
   const withLaggyMarked = silent.reduce((next, gid) => {
-    const map = mapOf(next)
+    const map = pendingFsMap(next)
     const info = daemonOf(map, gid)
     if (info === undefined || isLaggy(info)) return next
     const laggy = withDaemon(map, gid, { laggySince: utimeOfMs(now) })
@@ -51,7 +51,7 @@ export const replaceTimedOut: TickStep = (context, progress) => {
   if (!mayReplace) return withLaggyMarked
   // Silent daemons without their own rank are dropped first, so that none of them takes over a rank.
   const holdsRank = (gid: bigint): number => {
-    const info = daemonOf(mapOf(withLaggyMarked), gid)
+    const info = daemonOf(pendingFsMap(withLaggyMarked), gid)
     return info !== undefined && info.rank >= 0 && info.state !== MDS_STATE.STANDBY_REPLAY ? 1 : 0
   }
   return [...silent]
@@ -60,7 +60,7 @@ export const replaceTimedOut: TickStep = (context, progress) => {
 }
 
 const dropTimedOut = (context: Context, progress: TickProgress, gid: bigint): TickProgress => {
-  const map = mapOf(progress)
+  const map = pendingFsMap(progress)
   const info = daemonOf(map, gid)
   if (info === undefined || isFrozen(info)) return progress
   const dropped = replaceDaemon(context, progress, info, filesystemOfDaemon(map, gid))
@@ -83,12 +83,12 @@ export const replaceDaemon = (
   const { gid, name, rank, state } = info
   if (fs === undefined || state === MDS_STATE.STANDBY_REPLAY)
     return { ...progress, pendings: withDaemonFailed(context, progress.pendings, gid) }
-  const next = replacementFor(mapOf(progress), fs, rank)
+  const next = replacementFor(pendingFsMap(progress), fs, rank)
   if (next === undefined || !isJoinable(fs.mdsMap)) return progress
   const failed = withDaemonFailed(context, progress.pendings, gid)
-  const taken = withFsMap(failed, assignRank(failed.mdsmap.map, next.gid, fs.fscid, rank))
+  const withRankAssigned = withFsMap(failed, assignRank(failed.mdsmap.map, next.gid, fs.fscid, rank))
   const text = `Replacing daemon mds.${name} as rank ${rank} with standby daemon mds.${next.name}`
-  return withLogLine(progress, taken, text, 'warn')
+  return withLogLine(progress, withRankAssigned, text, 'warn')
 }
 
 /** Assigns standbys to failed ranks. */
@@ -96,7 +96,7 @@ export const assignFailedRanks: TickStep = (_context, progress) =>
   foldFilesystems(progress, (next, { fscid, mdsMap }) =>
     isJoinable(mdsMap)
       ? [...mdsMap.failed].sort(byNumber).reduce((before, rank) => {
-          const map = mapOf(before)
+          const map = pendingFsMap(before)
           const fs = map.filesystems.get(fscid)
           const standby = fs === undefined ? undefined : replacementFor(map, fs, rank)
           if (standby === undefined) return before

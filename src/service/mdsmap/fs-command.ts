@@ -15,7 +15,7 @@ import type { CommandSource, ServiceCommand } from '../command.ts'
 import type { Command, ServicePendings, Session, Context } from '../contract.ts'
 import { ERRNO } from '../errno.ts'
 import { mayChangeFilesystem, visibleFsMap } from './fs-access.ts'
-import { updateResultOf, type Outcome, refuse } from './outcome.ts'
+import { toUpdateResult, type Outcome, refuse } from './outcome.ts'
 
 export interface FsCommandInput {
   readonly context: Context
@@ -55,7 +55,7 @@ export const filesystemCommand = <const S extends SignatureWithFsName>({
         : mayChangeFilesystem(session, name)
           ? change({ context, pendings, session }, fs, args)
           : refuse(ERRNO.EPERM, `Permission denied: '${name}'`)
-    return updateResultOf(pendings, request, outcome)
+    return toUpdateResult(pendings, request, outcome)
   },
 })
 

@@ -151,8 +151,8 @@ const setDown = boolSetter((input, isDown) => {
   const { fsName, maxMds: max, oldMaxMds } = input.fs.mdsMap
   if (isDown) return setFields(input, max > 0 ? { maxMds: 0, oldMaxMds: max } : {}, `${fsName} marked down. `)
   if (max > 0 && input.context.release >= SINCE.upKeepsMaxMds) return noChange(`${fsName} is already online`)
-  const restored = oldMaxMds === 0 ? 1 : oldMaxMds
-  return setFields(input, { maxMds: restored }, `${fsName} marked up, max_mds = ${restored}`)
+  const restoredMaxMds = oldMaxMds === 0 ? 1 : oldMaxMds
+  return setFields(input, { maxMds: restoredMaxMds }, `${fsName} marked up, max_mds = ${restoredMaxMds}`)
 })
 
 const setJoinable = (input: VariableInput, isJoinable: boolean, warning = ''): Outcome => {
@@ -257,7 +257,7 @@ const setMaxXattrSize: Setter = (input) => {
 }
 
 /** The variables that were added in Ceph 18. */
-const NEWER_SETTERS: ReadonlyMap<string, Setter> = new Map([
+const REEF_SETTERS: ReadonlyMap<string, Setter> = new Map([
   ['refuse_client_session', setRefuseClientSession],
   ['refuse_standby_for_another_fs', setRefuseStandby],
   [
@@ -328,5 +328,5 @@ const SETTERS: ReadonlyMap<string, Setter> = new Map([
 
 export const setVariable = (input: VariableInput): Outcome =>
   SETTERS.get(input.name)?.(input) ??
-  (input.context.release >= SINCE.mdsMapExtras ? NEWER_SETTERS.get(input.name)?.(input) : undefined) ??
+  (input.context.release >= SINCE.mdsMapExtras ? REEF_SETTERS.get(input.name)?.(input) : undefined) ??
   refuse(ERRNO.EINVAL, `unknown variable ${input.name}`)

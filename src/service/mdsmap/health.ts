@@ -107,19 +107,19 @@ const filesystemFindings = (map: FsMap, fs: Filesystem): readonly Finding[] => {
 
 const standbyFindings = ({ filesystems, standbyDaemons }: FsMap): readonly Finding[] => {
   const standbyCount = standbyDaemons.size
-  const missing = Math.max(
+  const shortfall = Math.max(
     0,
     ...[...filesystems.values()].map((fs) => missingStandbys(fs.mdsMap, standbyCount)),
   )
   const summary = 'insufficient standby MDS daemons available'
-  return missing === 0
+  return shortfall === 0
     ? []
     : [
         finding(
           'MDS_INSUFFICIENT_STANDBY',
           HEALTH.WARN,
           summary,
-          `have ${standbyCount}; want ${missing} more`,
+          `have ${standbyCount}; want ${shortfall} more`,
         ),
       ]
 }

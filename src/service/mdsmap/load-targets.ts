@@ -9,7 +9,7 @@ import { daemonOf, filesystemOfDaemon } from '../../map/fs-map/fs-map-query.ts'
 import type { Context, Request, ServiceEffect, ServicePendings, UpdateResult } from '../contract.ts'
 import { rejectAsInvalid } from '../effects.ts'
 import { withFsMap } from './fs-command.ts'
-import { newPendings } from './outcome.ts'
+import { changedPendings } from './outcome.ts'
 import { daemonNameOf } from '../sender.ts'
 import type { MMDSLoadTargets } from '../../message/mds-load-targets.ts'
 
@@ -36,7 +36,7 @@ export const prepareLoadTargets = (
   const after = withFsMap(pendings, withDaemon(map, info.gid, { exportTargets: m.targets }))
   return {
     _tag: 'Prepared',
-    pendings: newPendings(pendings, after),
+    pendings: changedPendings(pendings, after),
     effects: [noReply],
     afterCommit: [],
   }

@@ -50,11 +50,11 @@ const NO_QUIESCE_DB: QuiesceDb = { leader: 0n, members: new Set() }
 /** Formats an MDSMap as JSON, with the fields that Ceph `release` prints. */
 export const mdsMapJson = (map: MdsMap, release: number): JsonRecord => {
   const { balRankMask, maxXattrSize, quiesceDb = NO_QUIESCE_DB } = extrasOf(map)
-  const [isReef, isSquid] = [release >= SINCE.mdsMapExtras, release >= SINCE.btimeAndQuiesce]
+  const [isReefOrLater, isSquidOrLater] = [release >= SINCE.mdsMapExtras, release >= SINCE.btimeAndQuiesce]
   return {
     epoch: map.epoch,
     flags: map.flags,
-    ...(isReef ? { flags_state: flagsState(map.flags) } : {}),
+    ...(isReefOrLater ? { flags_state: flagsState(map.flags) } : {}),
     ever_allowed_features: map.everAllowedFeatures,
     explicitly_allowed_features: map.explicitlyAllowedFeatures,
     created: printUtime(map.created),
@@ -65,7 +65,7 @@ export const mdsMapJson = (map: MdsMap, release: number): JsonRecord => {
     session_autoclose: map.sessionAutocloseSec,
     required_client_features: clientFeaturesJson(map.requiredClientFeatures),
     max_file_size: map.maxFileSize,
-    ...(isReef ? { max_xattr_size: maxXattrSize } : {}),
+    ...(isReefOrLater ? { max_xattr_size: maxXattrSize } : {}),
     last_failure: map.lastFailure,
     last_failure_osd_epoch: map.lastFailureOsdEpoch,
     compat: compatJson(map.compat),
@@ -83,9 +83,11 @@ export const mdsMapJson = (map: MdsMap, release: number): JsonRecord => {
     enabled: map.enabled,
     fs_name: map.fsName,
     balancer: map.balancer,
-    ...(isReef ? { bal_rank_mask: balRankMask } : {}),
+    ...(isReefOrLater ? { bal_rank_mask: balRankMask } : {}),
     standby_count_wanted: Math.max(0, map.standbyCountWanted),
-    ...(isSquid ? { qdb_leader: quiesceDb.leader, qdb_cluster: [...quiesceDb.members].sort(byBigint) } : {}),
+    ...(isSquidOrLater
+      ? { qdb_leader: quiesceDb.leader, qdb_cluster: [...quiesceDb.members].sort(byBigint) }
+      : {}),
   }
 }
 
@@ -107,12 +109,12 @@ const byRank = (a: MdsInfo, b: MdsInfo): number =>
 /** Formats an MDSMap as text, with the fields that Ceph `release` prints. */
 export const printMdsMap = (map: MdsMap, release: number): string => {
   const { balRankMask, maxXattrSize, quiesceDb = NO_QUIESCE_DB } = extrasOf(map)
-  const [isReef, isSquid] = [release >= SINCE.mdsMapExtras, release >= SINCE.btimeAndQuiesce]
+  const [isReefOrLater, isSquidOrLater] = [release >= SINCE.mdsMapExtras, release >= SINCE.btimeAndQuiesce]
   const members = [...quiesceDb.members].sort(byBigint).join(',')
   const fields: readonly (readonly [string, string | number | bigint])[] = [
     ['fs_name', map.fsName],
     ['epoch', map.epoch],
-    ['flags', map.flags.toString(16) + (isReef ? printFlags(map.flags) : '')],
+    ['flags', map.flags.toString(16) + (isReefOrLater ? printFlags(map.flags) : '')],
     ['created', printUtime(map.created)],
     ['modified', printUtime(map.modified)],
     ['tableserver', map.tableserver],
@@ -120,7 +122,7 @@ export const printMdsMap = (map: MdsMap, release: number): string => {
     ['session_timeout', map.sessionTimeoutSec],
     ['session_autoclose', map.sessionAutocloseSec],
     ['max_file_size', map.maxFileSize],
-    ...(isReef ? [['max_xattr_size', maxXattrSize] as const] : []),
+    ...(isReefOrLater ? [['max_xattr_size', maxXattrSize] as const] : []),
     ['required_client_features', printClientFeatures(map.requiredClientFeatures)],
     ['last_failure', map.lastFailure],
     ['last_failure_osd_epoch', map.lastFailureOsdEpoch],
@@ -140,9 +142,9 @@ export const printMdsMap = (map: MdsMap, release: number): string => {
     ['metadata_pool', map.metadataPool],
     ['inline_data', map.inlineDataEnabled ? 'enabled' : 'disabled'],
     ['balancer', map.balancer],
-    ...(isReef ? [['bal_rank_mask', balRankMask] as const] : []),
+    ...(isReefOrLater ? [['bal_rank_mask', balRankMask] as const] : []),
     ['standby_count_wanted', Math.max(0, map.standbyCountWanted)],
-    ...(isSquid ? [['qdb_cluster', `leader: ${quiesceDb.leader} members: ${members}`] as const] : []),
+    ...(isSquidOrLater ? [['qdb_cluster', `leader: ${quiesceDb.leader} members: ${members}`] as const] : []),
   ]
   return [
     ...fields.map(([name, value]) => `${name}\t${value}\n`),

@@ -38,8 +38,8 @@ export const reportedFindings = (map: FsMap, { health }: MdsReports): readonly F
       .filter(({ type }) => type !== DUMMY_METRIC)
       .map(({ type, severity, message, metadata }): Finding => {
         const [code, summary] = METRICS.get(type) ?? UNKNOWN_METRIC
-        const facts = sortedEntries(metadata, byBytes).map(([key, value]) => `${key}: ${value}`)
-        const detail = `mds.${name}(mds.${rank}): ${message}${facts.length === 0 ? '' : ' '}${facts.join(', ')}`
+        const metadataTexts = sortedEntries(metadata, byBytes).map(([key, value]) => `${key}: ${value}`)
+        const detail = `mds.${name}(mds.${rank}): ${message}${metadataTexts.length === 0 ? '' : ' '}${metadataTexts.join(', ')}`
         return { code, severity, summary, detail }
       }),
   )

@@ -29,12 +29,15 @@ export const propose = (pendings: ServicePendings, text = '', log: readonly stri
 })
 
 /** Returns the pending values of the mdsmap and the osdmap that differ between `before` and `after`. */
-export const newPendings = (before: ServicePendings, after: ServicePendings): Partial<ServicePendings> => ({
+export const changedPendings = (
+  before: ServicePendings,
+  after: ServicePendings,
+): Partial<ServicePendings> => ({
   ...(after.mdsmap === before.mdsmap ? {} : { mdsmap: after.mdsmap }),
   ...(after.osdmap === before.osdmap ? {} : { osdmap: after.osdmap }),
 })
 
-export const updateResultOf = (
+export const toUpdateResult = (
   before: ServicePendings,
   request: Request,
   { reply, pendings, log = [] }: Outcome,
@@ -44,7 +47,7 @@ export const updateResultOf = (
   const after = pendings ?? before
   return {
     _tag: 'Prepared',
-    pendings: { ...newPendings(before, after), mdsmap: after.mdsmap },
+    pendings: { ...changedPendings(before, after), mdsmap: after.mdsmap },
     effects,
     afterCommit: [replyEffect(request, reply)],
   }

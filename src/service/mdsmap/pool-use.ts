@@ -26,7 +26,7 @@ const poolInUseRefusal = (pool: Pool, name: string, mayShare: boolean): Outcome 
   const tags = pool.applicationMetadata.get(APPLICATION)
   if (tags === undefined)
     return refuse(ERRNO.EINVAL, `RADOS pool '${name}' has another non-CephFS application enabled.`)
-  const key = ['data', 'metadata'].find((one) => tags.has(one))
+  const key = ['data', 'metadata'].find((tagKey) => tags.has(tagKey))
   return key === undefined
     ? undefined
     : refuse(
@@ -68,10 +68,10 @@ export const checkPool = (
       ? ` ${poolLabel} has a non-CephFS application enabled.`
       : undefined)
   if (problem !== undefined) return { refusal: refuse(ERRNO.EINVAL, problem) }
-  const isAdvised =
+  const needsBulkAdvice =
     use !== 'metadata' && pool.pgAutoscaleMode === AUTOSCALE_ON && (pool.flags & POOL_FLAG.BULK) === 0n
   return {
-    advice: isAdvised
+    advice: needsBulkAdvice
       ? `  Pool '${name}' (id '${id}') has pg autoscale mode 'on' but is not marked as bulk.\n` +
         '  Consider setting the flag by running\n' +
         `    # ceph osd pool set ${name} bulk true\n`
@@ -138,9 +138,9 @@ export const withMetadataOptions = (
   id: bigint,
 ): ServicePendings => {
   const pool = nextPool(context, pendings.osdmap, id)
-  const added = METADATA_OPTIONS.map(
+  const metadataOptions = METADATA_OPTIONS.map(
     ([name, value]) => [expectDefined(poolOptionKey(name), `pool option ${name}`), value] as const,
   )
-  const options = new Map([...pool.options, ...added])
+  const options = new Map([...pool.options, ...metadataOptions])
   return { ...pendings, osdmap: withPool(pendings.osdmap, id, { ...pool, options }) }
 }

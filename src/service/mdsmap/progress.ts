@@ -17,13 +17,13 @@ export const withLogLine = (
   level: 'info' | 'warn' = 'info',
 ): TickProgress => ({ pendings, log: [...log, clusterLog(level, text)] })
 
-export const mapOf = ({ pendings }: TickProgress): FsMap => pendings.mdsmap.map
+export const pendingFsMap = ({ pendings }: TickProgress): FsMap => pendings.mdsmap.map
 
 export const foldFilesystems = (
   progress: TickProgress,
   run: (progress: TickProgress, fs: Filesystem) => TickProgress,
 ): TickProgress =>
-  [...mapOf(progress).filesystems.keys()].reduce((next, fscid) => {
-    const fs = mapOf(next).filesystems.get(fscid)
+  [...pendingFsMap(progress).filesystems.keys()].reduce((next, fscid) => {
+    const fs = pendingFsMap(next).filesystems.get(fscid)
     return fs === undefined ? next : run(next, fs)
   }, progress)

@@ -86,15 +86,15 @@ const withDamage = (context: Context, pendings: ServicePendings, { gid, rank }: 
     `file system of MDS ${gid}`,
   )
   const holder = daemonOfRank(mdsMap, rank)
-  const follower = standbyReplayOf(mdsMap, rank)
-  const withoutFollower =
-    follower === undefined ? pendings : withDaemonFailed(context, pendings, follower.gid)
-  const { map } = withoutFollower.mdsmap
+  const standbyReplay = standbyReplayOf(mdsMap, rank)
+  const withoutStandbyReplay =
+    standbyReplay === undefined ? pendings : withDaemonFailed(context, pendings, standbyReplay.gid)
+  const { map } = withoutStandbyReplay.mdsmap
   if (holder !== undefined) {
-    const osdmap = withAddrsBlocklisted(withoutFollower.osdmap, holder.addrs, blocklistExpiryOf(context))
-    return withFsMap({ ...withoutFollower, osdmap }, withDamagedRank(map, holder.gid, osdmap.inc.epoch))
+    const osdmap = withAddrsBlocklisted(withoutStandbyReplay.osdmap, holder.addrs, blocklistExpiryOf(context))
+    return withFsMap({ ...withoutStandbyReplay, osdmap }, withDamagedRank(map, holder.gid, osdmap.inc.epoch))
   }
   const { failed, damaged } = expectDefined(map.filesystems.get(fscid), `file system ${fscid}`).mdsMap
   const ranks = { failed: withoutItem(failed, rank), damaged: withItem(damaged, rank) }
-  return withFsMap(withoutFollower, withMdsMap(map, fscid, ranks))
+  return withFsMap(withoutStandbyReplay, withMdsMap(map, fscid, ranks))
 }

@@ -4,16 +4,16 @@ import type { Context, ServicePendings } from '../contract.ts'
 import { withMdsFields } from './fs-command.ts'
 import { withPoolTagged } from './pool-use.ts'
 
-export const withRenamed = (
+export const withFsRenamed = (
   context: Context,
   pendings: ServicePendings,
   fs: Filesystem,
   fsName: string,
 ): ServicePendings => {
   const { dataPools, metadataPool } = fs.mdsMap
-  const tagged = dataPools.reduce(
+  const withDataPoolsTagged = dataPools.reduce(
     (next, pool) => withPoolTagged(context, next, pool, 'data', fsName),
     withMdsFields(pendings, fs, { fsName }),
   )
-  return withPoolTagged(context, tagged, metadataPool, 'metadata', fsName)
+  return withPoolTagged(context, withDataPoolsTagged, metadataPool, 'metadata', fsName)
 }

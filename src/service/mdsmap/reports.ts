@@ -41,7 +41,7 @@ export const hasMdsMetadata = (store: StoreView): boolean => store.has(METADATA_
 export const mdsHealthBytes = (health: MdsHealth): Buffer => toBytes((w) => encodeMdsHealth(w, health))
 
 /** Keeps only the reports of daemons that are in the map. */
-export const reportsOf = ({ health, metadata }: MdsReports, { mdsRoles }: FsMap): MdsReports => ({
+export const pruneReports = ({ health, metadata }: MdsReports, { mdsRoles }: FsMap): MdsReports => ({
   health: new Map([...health].filter(([gid]) => mdsRoles.has(gid))),
   metadata: new Map([...metadata].filter(([gid]) => mdsRoles.has(gid))),
 })
@@ -51,8 +51,8 @@ export const putReports = (stored: MdsReports, next: MdsReports): readonly Op[] 
   const { health, metadata } = next
   return [
     ...sortedEntries(health, byBigint)
-      .filter(([gid, one]) => stored.health.get(gid) !== one)
-      .map(([gid, one]) => put(HEALTH_PREFIX, gid.toString(), mdsHealthBytes(one))),
+      .filter(([gid, report]) => stored.health.get(gid) !== report)
+      .map(([gid, report]) => put(HEALTH_PREFIX, gid.toString(), mdsHealthBytes(report))),
     ...[...stored.health.keys()]
       .filter((gid) => !health.has(gid))
       .map((gid) => erase(HEALTH_PREFIX, gid.toString())),

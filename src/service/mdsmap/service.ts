@@ -16,7 +16,7 @@ import { fsHealth } from './health.ts'
 import { prepareLoadTargets } from './load-targets.ts'
 import { reportedFindings } from './metric.ts'
 import { readFsMap } from './read-fs-map.ts'
-import { putReports, reportsOf, readStoredReports } from './reports.ts'
+import { putReports, pruneReports, readStoredReports } from './reports.ts'
 import { withTimestamps } from './stamp.ts'
 import {
   INITIAL_MDSMAP_STATE,
@@ -67,7 +67,7 @@ const createInitial = (context: Context): MdsmapPending => {
 
 const encodePending = (context: Context, pending: MdsmapPending): readonly Op[] => {
   const { map } = pending
-  const reports = reportsOf(pending, map)
+  const reports = pruneReports(pending, map)
   const bytes = fsMapBytes(withTimestamps(context, map))
   return [
     ...putVersion(context, 'mdsmap', BigInt(map.epoch), bytes),
@@ -100,8 +100,8 @@ export const mdsmapService: PaxosService<'mdsmap'> = {
   trimTo: ({ committed, options }) => {
     const epochsKept = BigInt(options.int('mon_max_mdsmap_epochs'))
     const { lastCommitted } = committed.mdsmap
-    const forced = BigInt(options.int('mon_mds_force_trim_to'))
-    const floor = forced > 0n && forced <= lastCommitted ? forced : 0n
+    const forceTrimTo = BigInt(options.int('mon_mds_force_trim_to'))
+    const floor = forceTrimTo > 0n && forceTrimTo <= lastCommitted ? forceTrimTo : 0n
     return lastCommitted - epochsKept > floor ? lastCommitted - epochsKept : floor
   },
 }

@@ -30,14 +30,14 @@ const withExtras = (release: number, map: MdsMap): MdsMap => {
   const extras = map.extras ?? DEFAULT_MDS_EXTRAS
   return {
     ...map,
-    extras: release >= SINCE.btimeAndQuiesce ? { ...extras, quiesceDb: quiesceDbOf(map) } : extras,
+    extras: release >= SINCE.btimeAndQuiesce ? { ...extras, quiesceDb: buildQuiesceDb(map) } : extras,
   }
 }
 
 /** Returns qdb_cluster and qdb_leader: all active daemons are members, and the daemon with the lowest rank is the leader. */
-const quiesceDbOf = ({ up, mdsInfo }: MdsMap): QuiesceDb => {
-  const active = sortedEntries(up, byNumber)
+const buildQuiesceDb = ({ up, mdsInfo }: MdsMap): QuiesceDb => {
+  const activeGids = sortedEntries(up, byNumber)
     .map(([, gid]) => gid)
     .filter((gid) => mdsInfo.get(gid)?.state === MDS_STATE.ACTIVE)
-  return { leader: active[0] ?? 0n, members: new Set(active) }
+  return { leader: activeGids[0] ?? 0n, members: new Set(activeGids) }
 }

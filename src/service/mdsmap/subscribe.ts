@@ -21,14 +21,19 @@ export const subscribeFsMap = (
   { what, start }: Subscription,
 ): SubscriptionReply | undefined => {
   const map = visibleFsMap(context.committed.mdsmap.map, session)
-  const message = messageOf(context, session, what, map)
+  const message = buildMapMessage(context, session, what, map)
   if (message === undefined || message.epoch === 0 || BigInt(message.epoch) < start) return undefined
   return { messages: [message], next: BigInt(message.epoch) + 1n }
 }
 
 type MapMessage = Extract<Message, { readonly _tag: 'MFSMap' | 'MFSMapUser' | 'MMDSMap' }>
 
-const messageOf = (context: Context, session: Session, what: string, map: FsMap): MapMessage | undefined => {
+const buildMapMessage = (
+  context: Context,
+  session: Session,
+  what: string,
+  map: FsMap,
+): MapMessage | undefined => {
   const { epoch, legacyClientFscid, filesystems } = map
   if (what === 'fsmap') return { _tag: 'MFSMap', epoch, fsmapBytes: fsMapBytes(map) }
   if (what === 'fsmap.user') {
@@ -52,7 +57,7 @@ export const mdsMapMessage = (
 })
 
 const mapForDaemon = (map: FsMap, { addrs }: Session): MdsMap => {
-  const info = allDaemons(map).findLast((one) => sameAddrvec(one.addrs, addrs))
+  const info = allDaemons(map).findLast((daemon) => sameAddrvec(daemon.addrs, addrs))
   if (info === undefined) return { ...EMPTY_MDS_MAP, epoch: map.epoch }
   return (
     filesystemOfDaemon(map, info.gid)?.mdsMap ?? {

@@ -83,23 +83,23 @@ const printFilesystems = (map: FsMap): string => {
 
 /** Formats the summary like `cephfs:1 {0=a=up:active} 1 up:standby`; empty if there are no file systems and no daemons. */
 export const mdsSummary = (map: FsMap): string => {
-  const served = assignedDaemons(map)
-  const holders = served.filter(({ info }) => info.state !== MDS_STATE.STANDBY_REPLAY)
-  const isNamed = holders.length > 0 && holders.length < DAEMONS_NAMED_BELOW
-  const hasSeveral = map.filesystems.size > 1
+  const fsDaemons = assignedDaemons(map)
+  const holders = fsDaemons.filter(({ info }) => info.state !== MDS_STATE.STANDBY_REPLAY)
+  const listsNames = holders.length > 0 && holders.length < DAEMONS_NAMED_BELOW
+  const isMultiFs = map.filesystems.size > 1
   const roleOf = ({ fs, info }: AssignedDaemon): string =>
-    hasSeveral ? `${fs.mdsMap.fsName}:${info.rank}` : `${info.rank}`
+    isMultiFs ? `${fs.mdsMap.fsName}:${info.rank}` : `${info.rank}`
   const roles = holders
-    .sort((a, b) => (hasSeveral ? byBytes(roleOf(a), roleOf(b)) : a.info.rank - b.info.rank))
+    .sort((a, b) => (isMultiFs ? byBytes(roleOf(a), roleOf(b)) : a.info.rank - b.info.rank))
     .map((holder) => `${roleOf(holder)}=${holder.info.name}=${printDaemonState(holder.info)}`)
-  const counted = isNamed ? served.filter((one) => !holders.includes(one)) : served
+  const unlistedDaemons = listsNames ? fsDaemons.filter((daemon) => !holders.includes(daemon)) : fsDaemons
   const byState = new Map<number, number>([[MDS_STATE.STANDBY, map.standbyDaemons.size]])
-  for (const { info } of counted) byState.set(info.state, (byState.get(info.state) ?? 0) + 1)
+  for (const { info } of unlistedDaemons) byState.set(info.state, (byState.get(info.state) ?? 0) + 1)
   const failed = countFailed(map)
   const damaged = countDamaged(map)
   return [
     printFilesystems(map),
-    isNamed ? ` {${roles.join(',')}}` : '',
+    listsNames ? ` {${roles.join(',')}}` : '',
     ...sortedEntries(byState, byNumber).map(([state, count]) =>
       count === 0 ? '' : ` ${count} ${mdsStateName(state)}`,
     ),

@@ -24,8 +24,8 @@ import {
 import type { ServicePendings, UpdateResult, Context } from '../contract.ts'
 import { replaceDaemon, replaceTimedOut, assignFailedRanks } from './fail-over.ts'
 import { withFsMap } from './fs-command.ts'
-import { newPendings } from './outcome.ts'
-import { mapOf, foldFilesystems, withLogLine, type TickProgress, type TickStep } from './progress.ts'
+import { changedPendings } from './outcome.ts'
+import { pendingFsMap, foldFilesystems, withLogLine, type TickProgress, type TickStep } from './progress.ts'
 import type { MdsmapPending } from './state.ts'
 
 export const tick = (context: Context, pendings: ServicePendings): UpdateResult => {
@@ -36,17 +36,17 @@ export const tick = (context: Context, pendings: ServicePendings): UpdateResult 
   })
   return after.mdsmap.map === pendings.mdsmap.map
     ? { _tag: 'Replied', effects: log, pendings: { mdsmap: after.mdsmap } }
-    : { _tag: 'Prepared', pendings: newPendings(pendings, after), effects: log, afterCommit: [] }
+    : { _tag: 'Prepared', pendings: changedPendings(pendings, after), effects: log, afterCommit: [] }
 }
 
 /** Updates the beacon times. After an election, or a stall of this monitor, the beacon timeout of every daemon starts again. */
 const withBeaconTimes = ({ steadyMs, options }: Context, pending: MdsmapPending): MdsmapPending => {
   const { map, leaderState } = pending
-  const pauseMs = 1000 * (options.float('mds_beacon_grace') - options.float('mds_beacon_interval'))
+  const stallThresholdMs = 1000 * (options.float('mds_beacon_grace') - options.float('mds_beacon_interval'))
   const sinceLastTickMs = steadyMs - leaderState.tickMs
-  const isPaused = sinceLastTickMs > pauseMs
+  const hasStalled = sinceLastTickMs > stallThresholdMs
   const beacons = [...map.mdsRoles.keys()].map(
-    (gid) => [gid, isPaused ? steadyMs : (leaderState.beacons.get(gid) ?? steadyMs)] as const,
+    (gid) => [gid, hasStalled ? steadyMs : (leaderState.beacons.get(gid) ?? steadyMs)] as const,
   )
   return { ...pending, leaderState: { tickMs: steadyMs, beacons: new Map(beacons) } }
 }
@@ -54,7 +54,7 @@ const withBeaconTimes = ({ steadyMs, options }: Context, pending: MdsmapPending)
 /** Sets an unset standby_count_wanted to 1 once an active file system has a standby. */
 const initStandbyCount: TickStep = (_context, progress) =>
   foldFilesystems(progress, (next, { fscid, mdsMap }) => {
-    const map = mapOf(next)
+    const map = pendingFsMap(next)
     const standbys = map.standbyDaemons.size + countInState(mdsMap, MDS_STATE.STANDBY_REPLAY)
     return mdsMap.standbyCountWanted === -1 && countInState(mdsMap, MDS_STATE.ACTIVE) > 0 && standbys > 0
       ? { ...next, pendings: withFsMap(next.pendings, withMdsMap(map, fscid, { standbyCountWanted: 1 })) }
@@ -70,16 +70,16 @@ const preferHigherAffinity: TickStep = (context, progress) =>
       (info) => info.joinFscid !== fscid && !isFrozen(info),
     )
     for (const info of lowAffinity.sort((a, b) => byBigint(a.gid, b.gid))) {
-      const isFollower = info.state === MDS_STATE.STANDBY_REPLAY
-      const other = isFollower
-        ? availableStandby(mapOf(next), fs)
-        : replacementFor(mapOf(next), fs, info.rank)
-      if (other === undefined) return next
+      const isStandbyReplay = info.state === MDS_STATE.STANDBY_REPLAY
+      const candidate = isStandbyReplay
+        ? availableStandby(pendingFsMap(next), fs)
+        : replacementFor(pendingFsMap(next), fs, info.rank)
+      if (candidate === undefined) return next
       const isBetter =
-        other.joinFscid === fscid || (info.joinFscid !== FSCID_NONE && other.joinFscid === FSCID_NONE)
+        candidate.joinFscid === fscid || (info.joinFscid !== FSCID_NONE && candidate.joinFscid === FSCID_NONE)
       if (!isBetter) continue
-      const what = isFollower ? 'standby-replay' : 'active'
-      const text = `Dropping low affinity ${what} daemon mds.${info.name} in favor of higher affinity standby.`
+      const roleText = isStandbyReplay ? 'standby-replay' : 'active'
+      const text = `Dropping low affinity ${roleText} daemon mds.${info.name} in favor of higher affinity standby.`
       return replaceDaemon(context, withLogLine(next, next.pendings, text), info, fs)
     }
     return next
@@ -93,15 +93,15 @@ const resizeFilesystems: TickStep = ({ committed }, progress) =>
     if (mdsMap.in.size < mdsMap.maxMds) return isJoinable(mdsMap) ? addRank(next, fs) : next
     const last = daemonOfRank(mdsMap, Math.max(...mdsMap.in))
     if (mdsMap.in.size <= mdsMap.maxMds || last?.state !== MDS_STATE.ACTIVE) return next
-    const stopping = withDaemon(mapOf(next), last.gid, { state: MDS_STATE.STOPPING })
-    return withLogLine(next, withFsMap(next.pendings, stopping), `stopping daemon mds.${last.name}`)
+    const withRankStopping = withDaemon(pendingFsMap(next), last.gid, { state: MDS_STATE.STOPPING })
+    return withLogLine(next, withFsMap(next.pendings, withRankStopping), `stopping daemon mds.${last.name}`)
   })
 
 const addRank = (progress: TickProgress, fs: Filesystem): TickProgress => {
   const { fscid, mdsMap } = fs
   let rank = 0
   while (mdsMap.in.has(rank)) rank++
-  const map = mapOf(progress)
+  const map = pendingFsMap(progress)
   const standby = replacementFor(map, fs, rank)
   if (standby === undefined) return progress
   const text =
@@ -117,7 +117,7 @@ const assignStandbyReplayDaemons: TickStep = (_context, progress) =>
       return next
     const ranks = [...mdsMap.in].filter((rank) => isFollowable(mdsMap, rank)).sort(byNumber)
     return ranks.reduce((before, rank) => {
-      const map = mapOf(before)
+      const map = pendingFsMap(before)
       const fs = map.filesystems.get(fscid)
       const standby = fs === undefined ? undefined : availableStandby(map, fs)
       return standby === undefined

@@ -57,12 +57,12 @@ export const beaconContentError = (m: MMgrBeacon): string | undefined => {
     const { length } = toBytes(parts[part])
     if (length > BYTES_MAX[part]) return `its ${part} take ${length} bytes, more than ${BYTES_MAX[part]}`
   }
-  const invalidIndex = m.commandDescs.findIndex((command) => !isCommand(command))
+  const invalidIndex = m.commandDescs.findIndex((command) => !isValidCommand(command))
   return invalidIndex < 0 ? undefined : `entry ${invalidIndex} of its command table is not a command`
 }
 
-const isCommand = ({ signature, module, perms }: MonCommand): boolean => {
+const isValidCommand = ({ signature, module, perms }: MonCommand): boolean => {
   const { prefix, parameters } = parseSignature(signature)
-  const areParameters = parameters.every((parameter) => parameter.has('name') && parameter.has('type'))
-  return prefix !== '' && areParameters && module !== '' && /^[rwx]*$/.test(perms)
+  const hasValidParameters = parameters.every((parameter) => parameter.has('name') && parameter.has('type'))
+  return prefix !== '' && hasValidParameters && module !== '' && /^[rwx]*$/.test(perms)
 }

@@ -43,8 +43,8 @@ export const prepareBeacon = (
       _tag: 'Replied',
       effects: [{ _tag: 'Reply', request, message: { _tag: 'MMgrMap', map: NULL_MAP } }],
     }
-  const restarted = dropPreviousInstance(context, pendings, m)
-  const { mgr, osdmap } = restarted.updated
+  const afterRestartCheck = dropPreviousInstance(context, pendings, m)
+  const { mgr, osdmap } = afterRestartCheck.updated
   const { updated, effects } = applyBeacon(context, mgr, m)
   const leaderState = {
     ...updated.leaderState,
@@ -58,7 +58,7 @@ export const prepareBeacon = (
   return {
     _tag: 'Prepared',
     pendings: { mgr: withBeaconTime, ...(osdmap === pendings.osdmap ? {} : { osdmap }) },
-    effects: [...restarted.effects, ...effects, { _tag: 'NoReply', request }],
+    effects: [...afterRestartCheck.effects, ...effects, { _tag: 'NoReply', request }],
     afterCommit: [],
   }
 }
@@ -77,11 +77,11 @@ const dropPreviousInstance = (
           effects: [clusterLog('info', `Active manager daemon ${m.name} restarted`)],
         }
       : { updated: { mgr, osdmap }, effects: [] }
-  const earlier = [...standbys.values()].find(({ name, gid }) => name === m.name && gid !== m.gid)
-  return earlier === undefined
+  const staleStandby = [...standbys.values()].find(({ name, gid }) => name === m.name && gid !== m.gid)
+  return staleStandby === undefined
     ? active
     : {
-        updated: { ...active.updated, mgr: dropStandby(active.updated.mgr, earlier.gid) },
+        updated: { ...active.updated, mgr: dropStandby(active.updated.mgr, staleStandby.gid) },
         effects: [...active.effects, clusterLog('debug', `Standby manager daemon ${m.name} restarted`)],
       }
 }
@@ -105,7 +105,7 @@ const applyActiveBeacon = (mgr: MgrPending, m: MMgrBeacon): BeaconResult<MgrPend
     sameModules(map.availableModules, m.modules)
   if (isSame) return { updated: mgr, effects: [] }
   const becomesAvailable = m.available && !map.available
-  const changed = withMap(mgr, {
+  const nextPending = withMap(mgr, {
     available: m.available,
     activeAddrs: m.serverAddrs,
     services: m.services,
@@ -115,7 +115,9 @@ const applyActiveBeacon = (mgr: MgrPending, m: MMgrBeacon): BeaconResult<MgrPend
   return {
     // The manager includes its command descriptions in each beacon until the mgrmap marks it as available.
     updated:
-      becomesAvailable && m.commandDescs.length > 0 ? { ...changed, commandDescs: m.commandDescs } : changed,
+      becomesAvailable && m.commandDescs.length > 0
+        ? { ...nextPending, commandDescs: m.commandDescs }
+        : nextPending,
     effects: becomesAvailable ? [clusterLog('info', `Manager daemon ${m.name} is now available`)] : [],
   }
 }
@@ -141,15 +143,15 @@ const applyStandbyBeacon = (mgr: MgrPending, m: MMgrBeacon): BeaconResult<MgrPen
   if (standby !== undefined && sameModules(standby.availableModules, m.modules))
     return { updated: mgr, effects: [] }
   const next = standby ?? { gid: m.gid, name: m.name, mgrFeatures: m.mgrFeatures }
-  const changed = withMap(mgr, {
+  const nextPending = withMap(mgr, {
     standbys: withEntry(standbys, m.gid, { ...next, availableModules: m.modules }),
   })
   return standby === undefined
     ? {
-        updated: { ...changed, metadata: withEntry(mgr.metadata, m.name, m.metadata) },
+        updated: { ...nextPending, metadata: withEntry(mgr.metadata, m.name, m.metadata) },
         effects: [clusterLog('debug', `Standby manager daemon ${m.name} started`)],
       }
-    : { updated: changed, effects: [] }
+    : { updated: nextPending, effects: [] }
 }
 
 const sameClients = (a: readonly MgrClientAddrs[], b: readonly MgrClientAddrs[]): boolean =>

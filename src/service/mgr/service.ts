@@ -11,7 +11,7 @@ import { byBytes, sortedEntries } from '../../base/ordered.ts'
 import { decodeFrom } from '../../codec/reader.ts'
 import { decodeStringMap, encodeStringMap } from '../../codec/type/string-map.ts'
 import { toBytes } from '../../codec/writer.ts'
-import { decodeMgrMap, initialMgrMap, mgrMapBytes, mgrMapOfRelease } from '../../map/mgr-map/mgr-map.ts'
+import { decodeMgrMap, initialMgrMap, mgrMapBytes, withReleaseDefaults } from '../../map/mgr-map/mgr-map.ts'
 import {
   COMMAND_FLAG,
   decodeMonCommand,
@@ -86,7 +86,7 @@ const createInitial = (context: Context): MgrPending => ({
 const createPending = (context: Context, previous?: MgrPending): MgrPending => {
   const { map } = context.committed.mgr
   return {
-    map: mgrMapOfRelease({ ...map, epoch: map.epoch + 1 }, context.release),
+    map: withReleaseDefaults({ ...map, epoch: map.epoch + 1 }, context.release),
     commandDescs: undefined,
     metadata: new Map(),
     leaderState: previous?.leaderState ?? newLeaderState(context),
@@ -113,12 +113,12 @@ const metadataOps = ({ metadata }: MgrPending): readonly Op[] => {
 
 const commandOps = ({ commandDescs }: MgrPending): readonly Op[] => {
   if (commandDescs === undefined) return []
-  const marked = commandDescs.map((row) => ({ ...row, flags: row.flags | COMMAND_FLAG.mgr }))
+  const flaggedCommands = commandDescs.map((row) => ({ ...row, flags: row.flags | COMMAND_FLAG.mgr }))
   return [
     put(
       COMMAND_DESCS,
       '',
-      toBytes((w) => w.array(marked, encodeMonCommand)),
+      toBytes((w) => w.array(flaggedCommands, encodeMonCommand)),
     ),
   ]
 }

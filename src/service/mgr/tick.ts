@@ -23,11 +23,11 @@ import type { MgrPending } from './state.ts'
 export const tick = (context: Context, pendings: ServicePendings): UpdateResult => {
   const timedPending = withBeaconTimes(context, pendings.mgr)
   const {
-    mgr: culled,
+    mgr: withoutTimedOut,
     osdmap,
     effects,
   } = dropTimedOut(context, { mgr: timedPending, osdmap: pendings.osdmap })
-  const mgr = dropRenamedModule(culled)
+  const mgr = dropRenamedModule(withoutTimedOut)
   if (mgr.map === pendings.mgr.map && !isFirstMgrOverdue(context, mgr))
     return { _tag: 'Replied', effects: [], pendings: { mgr } }
   return {
@@ -43,10 +43,10 @@ const withBeaconTimes = ({ steadyMs, options }: Context, mgr: MgrPending): MgrPe
   const { map, leaderState } = mgr
   const graceMs = options.ms('mon_mgr_beacon_grace')
   const sinceLastTickMs = steadyMs - leaderState.tickMs
-  const paused = sinceLastTickMs > graceMs - options.ms('mgr_tick_period')
+  const hasStalled = sinceLastTickMs > graceMs - options.ms('mgr_tick_period')
   const gids = [...(map.activeGid === 0n ? [] : [map.activeGid]), ...map.standbys.keys()]
   const lastBeaconMs = (gid: bigint): number =>
-    paused ? steadyMs : (leaderState.beacons.get(gid) ?? steadyMs)
+    hasStalled ? steadyMs : (leaderState.beacons.get(gid) ?? steadyMs)
   return {
     ...mgr,
     leaderState: { tickMs: steadyMs, beacons: new Map(gids.map((gid) => [gid, lastBeaconMs(gid)])) },
@@ -59,21 +59,21 @@ const dropTimedOut = (context: Context, managers: FailoverPendings): FailoverRes
   const { beacons } = managers.mgr.leaderState
   const cutoff =
     context.steadyMs - context.options.ms('mon_mgr_beacon_grace') - extraMgrMdsGraceMs(context.load)
-  const isSilent = (gid: bigint): boolean => (beacons.get(gid) ?? context.steadyMs) < cutoff
+  const hasTimedOut = (gid: bigint): boolean => (beacons.get(gid) ?? context.steadyMs) < cutoff
   // Standbys that have timed out are dropped first, so that none of them is promoted.
-  const silent = [...managers.mgr.map.standbys.keys()].filter(isSilent)
-  const mgr = silent.reduce(dropStandby, managers.mgr)
+  const timedOutStandbys = [...managers.mgr.map.standbys.keys()].filter(hasTimedOut)
+  const mgr = timedOutStandbys.reduce(dropStandby, managers.mgr)
   const { activeGid, activeName } = mgr.map
   if (activeGid === 0n) return { ...managers, ...withStandbyPromoted(context, mgr) }
-  if (!isSilent(activeGid)) return { ...managers, mgr, effects: [] }
-  const dropped = dropActive(context, { ...managers, mgr })
-  const next = promoteStandby(context, dropped.mgr)
+  if (!hasTimedOut(activeGid)) return { ...managers, mgr, effects: [] }
+  const withoutActive = dropActive(context, { ...managers, mgr })
+  const next = promoteStandby(context, withoutActive.mgr)
   const outcome =
     next.map.activeGid === 0n
       ? '.  No standby daemons available.'
       : `, replacing it with standby daemon ${next.map.activeName}`
   const text = `Manager daemon ${activeName} is unresponsive${outcome}`
-  return { ...dropped, mgr: next, effects: [clusterLog('info', text)] }
+  return { ...withoutActive, mgr: next, effects: [clusterLog('info', text)] }
 }
 
 const withStandbyPromoted = (context: Context, mgr: MgrPending): Pick<FailoverResult, 'mgr' | 'effects'> => {

@@ -39,7 +39,7 @@ export const updateAvailability = (
   if (!options.bool(TRACKING_OPTION))
     return before.size === 0 ? before : mapPools(before, (pool) => withoutElapsedTime(pool, now))
   const { map }: { readonly map: OsdMap } = committed.osdmap
-  const counted = [...unavailablePgs].flatMap(([id, pgs]) => {
+  const updatedEntries = [...unavailablePgs].flatMap(([id, pgs]) => {
     const name = map.poolNames.get(id)
     if (name === undefined) return []
     return [
@@ -49,7 +49,7 @@ export const updateAvailability = (
       ] as const,
     ]
   })
-  return new Map(counted)
+  return new Map(updatedEntries)
 }
 
 const mapPools = (
@@ -69,16 +69,16 @@ const advanceCounters = (pool: PoolAvailability, isAvailable: boolean, nowMs: nu
   const since = pool.isAvailable ? pool.lastUptime : pool.lastDowntime
   const seconds = secondsSince(since, nowMs)
   // As in Ceph, a pool that is available again counts as available since the last report.
-  const counted =
+  const counterUpdate =
     pool.isAvailable || isAvailable
       ? { uptimeSec: pool.uptimeSec + BigInt(seconds) }
       : { downtimeSec: pool.downtimeSec + BigInt(seconds) }
   if (pool.isAvailable === isAvailable) {
     const until = addSeconds(since, seconds)
-    return { ...pool, ...counted, ...(isAvailable ? { lastUptime: until } : { lastDowntime: until }) }
+    return { ...pool, ...counterUpdate, ...(isAvailable ? { lastUptime: until } : { lastDowntime: until }) }
   }
   const now = utimeOfMs(nowMs)
   return isAvailable
-    ? { ...pool, ...counted, isAvailable, lastUptime: now }
-    : { ...pool, ...counted, isAvailable, lastDowntime: now, failureCount: pool.failureCount + 1n }
+    ? { ...pool, ...counterUpdate, isAvailable, lastUptime: now }
+    : { ...pool, ...counterUpdate, isAvailable, lastDowntime: now, failureCount: pool.failureCount + 1n }
 }

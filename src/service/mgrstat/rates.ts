@@ -73,12 +73,16 @@ const clientRates = (digest: PgMapDigest, sum: ObjectStatSum): readonly Rate[] =
 }
 
 const recoveryRates = (digest: PgMapDigest, sum: ObjectStatSum): readonly Rate[] => {
-  const { numObjectsRecovered: objects, numBytesRecovered: byteRates, numKeysRecovered: keys } = sum
-  if (objects <= 0n && byteRates <= 0n && keys <= 0n) return []
+  const { numObjectsRecovered: objects, numBytesRecovered: recoveredBytes, numKeysRecovered: keys } = sum
+  if (objects <= 0n && recoveredBytes <= 0n && keys <= 0n) return []
   const rate = perSecond(digest)
   return [
     { key: 'recovering_objects_per_sec', value: rate(objects), text: '' },
-    { key: 'recovering_bytes_per_sec', value: rate(byteRates), text: `${printBytes(rate(byteRates))}/s` },
+    {
+      key: 'recovering_bytes_per_sec',
+      value: rate(recoveredBytes),
+      text: `${printBytes(rate(recoveredBytes))}/s`,
+    },
     {
       key: 'recovering_keys_per_sec',
       value: rate(keys),
@@ -89,7 +93,7 @@ const recoveryRates = (digest: PgMapDigest, sum: ObjectStatSum): readonly Rate[]
       value: clampToZero(objects),
       text: `${printCount(rate(objects))} objects/s`,
     },
-    { key: 'num_bytes_recovered', value: clampToZero(byteRates), text: '' },
+    { key: 'num_bytes_recovered', value: clampToZero(recoveredBytes), text: '' },
     { key: 'num_keys_recovered', value: clampToZero(keys), text: '' },
   ]
 }
@@ -102,12 +106,12 @@ const cacheRates = (digest: PgMapDigest, sum: ObjectStatSum): readonly Rate[] =>
     count > 0n ? [{ key, value: rate(kb * KB), text: `${printBytes(rate(kb * KB))}/s ${kind}` }] : []
   const pgCounts = (key: string, count: bigint, kind: string): readonly Rate[] =>
     count > 0n ? [{ key, value: count, text: `${printCount(count)} PGs ${kind}` }] : []
-  const promoted = rate(sum.numPromote)
+  const promoteRate = rate(sum.numPromote)
   return [
     ...byteRates('flush_bytes_sec', sum.numFlush, sum.numFlushKb, 'flush'),
     ...byteRates('evict_bytes_sec', sum.numEvict, sum.numEvictKb, 'evict'),
     ...(sum.numPromote > 0n
-      ? [{ key: 'promote_op_per_sec', value: promoted, text: `${printCount(promoted)} op/s promote` }]
+      ? [{ key: 'promote_op_per_sec', value: promoteRate, text: `${printCount(promoteRate)} op/s promote` }]
       : []),
     ...pgCounts('num_flush_mode_low', sum.numFlushModeLow, 'flushing'),
     ...pgCounts('num_flush_mode_high', sum.numFlushModeHigh, 'flushing (high)'),
@@ -118,7 +122,9 @@ const cacheRates = (digest: PgMapDigest, sum: ObjectStatSum): readonly Rate[] =>
 
 export const ratesJson = (digest: PgMapDigest): JsonRecord => {
   const { stats } = digest.pgSumDelta
-  const rates = [recoveryRates, clientRates, cacheRates].flatMap((of) => of(digest, stats))
+  const rates = [recoveryRates, clientRates, cacheRates].flatMap((computeRates) =>
+    computeRates(digest, stats),
+  )
   return Object.fromEntries(rates.map(({ key, value }) => [key, value]))
 }
 

@@ -64,13 +64,13 @@ const createPending = ({ committed, store }: Context): MgrstatPending => {
 }
 
 /** Returns the digest with the fields of `release`; managers of other releases report more or fewer fields. */
-const digestOf = (release: number, { unavailablePgs, ...digest }: PgMapDigest): PgMapDigest =>
+const digestForRelease = (release: number, { unavailablePgs, ...digest }: PgMapDigest): PgMapDigest =>
   release >= SINCE.poolAvailability ? { ...digest, unavailablePgs: unavailablePgs ?? new Map() } : digest
 
 const encodePending = (context: Context, pending: MgrstatPending): readonly Op[] => {
   const { release } = context
   const bytes = toBytes((w) => {
-    encodePgMapDigest(w, digestOf(release, pending.digest))
+    encodePgMapDigest(w, digestForRelease(release, pending.digest))
     encodeServiceMap(w, pending.serviceMap)
     encodeProgressEvents(w, pending.progressEvents)
     if (release >= SINCE.poolAvailability) encodePoolAvailabilities(w, pending.poolAvailability ?? new Map())

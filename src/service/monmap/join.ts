@@ -18,11 +18,11 @@ import { memberProblem } from './stretch.ts'
 
 export const preprocessJoin = (context: Context, request: Request, join: MMonJoin): QueryResult => {
   if (!hasNameAndAddrs(join) || isAlreadyMember(context.monmap, join)) return ignoreRequest(request)
-  const joined = withJoined(context.monmap, join, utimeOfMs(context.now))
-  const problem = memberProblem(context, joined, join.name)
+  const mapAfterJoin = withJoined(context.monmap, join, utimeOfMs(context.now))
+  const problem = memberProblem(context, mapAfterJoin, join.name)
   if (problem === undefined) return { _tag: 'NeedsUpdate' }
   const { name, addrs } = join
-  const hasNoLocation = joined.mons.get(name)?.crushLoc.size === 0
+  const hasNoLocation = mapAfterJoin.mons.get(name)?.crushLoc.size === 0
   const why = hasNoLocation ? 'lacks a crush_location for stretch mode' : problem
   const text = `${name} attempted to join from ${name} ${printAddrvec(addrs)}; but ${why}`
   return { _tag: 'Replied', effects: [clusterLog('info', text), ...ignoreRequest(request).effects] }
@@ -63,14 +63,14 @@ export const prepareJoin = (
 const withJoined = (map: MonMap, { name, addrs, crushLoc, forceLoc }: MMonJoin, now: Utime): MonMap => {
   const previousLocation =
     (monOfAddrs(map, addrs) ?? map.mons.get(name))?.crushLoc ?? new Map<string, string>()
-  const replaced = [...map.mons.values()].filter(
+  const replacedMons = [...map.mons.values()].filter(
     (mon) =>
       mon.name === name || mon.publicAddrs.some((monAddr) => addrs.some((addr) => sameAddr(monAddr, addr))),
   )
-  const vacated = replaced.reduce((rest, mon) => removeMon(rest, mon.name), map)
+  const withoutReplacedMons = replacedMons.reduce((rest, mon) => removeMon(rest, mon.name), map)
   const mon = {
     ...monInfo(name, addrs),
     crushLoc: forceLoc || previousLocation.size === 0 ? crushLoc : previousLocation,
   }
-  return addMon(vacated, mon, now)
+  return addMon(withoutReplacedMons, mon, now)
 }

@@ -44,7 +44,7 @@ const supportsFeature = (metadata: ReadonlyMap<string, string>, feature: bigint)
   return first !== undefined && isAtLeast(version, first)
 }
 
-const isAtLeast = (version: Version, least: Version): boolean => {
-  const at = least.findIndex((part, i) => part !== version[i])
-  return at < 0 || (version[at] ?? 0) > (least[at] ?? 0)
+const isAtLeast = (version: Version, minVersion: Version): boolean => {
+  const firstDifference = minVersion.findIndex((part, i) => part !== version[i])
+  return firstDifference < 0 || (version[firstDifference] ?? 0) > (minVersion[firstDifference] ?? 0)
 }

@@ -44,9 +44,9 @@ const readMoveRecord = (store: StoreView, now: number): MoveRecord | undefined =
   const bytes = store.get(KV_PREFIX, MOVED_KEY)
   if (bytes === undefined) return undefined
   const json = E.tryCatch((): unknown => JSON.parse(bytes.toString()), E.toError)
-  const moved = E.isRight(json) ? MoveRecord.decode(json.right) : undefined
-  return moved !== undefined && E.isRight(moved) && now < Date.parse(moved.right.until)
-    ? moved.right
+  const moveRecord = E.isRight(json) ? MoveRecord.decode(json.right) : undefined
+  return moveRecord !== undefined && E.isRight(moveRecord) && now < Date.parse(moveRecord.right.until)
+    ? moveRecord.right
     : undefined
 }
 
@@ -76,21 +76,21 @@ export const colocatedPreviousAddrs = (store: StoreView, name: string, now: numb
       .filter((addr) => ownIps.includes(ipOf(addr)))
   })
 
-const withMoveRecord = (pendings: ServicePendings, moved: MoveRecord): Pick<ServicePendings, 'kv'> => ({
-  kv: withChanges(pendings.kv, [[MOVED_KEY, Buffer.from(JSON.stringify(moved))]]),
+const withMoveRecord = (pendings: ServicePendings, moveRecord: MoveRecord): Pick<ServicePendings, 'kv'> => ({
+  kv: withChanges(pendings.kv, [[MOVED_KEY, Buffer.from(JSON.stringify(moveRecord))]]),
 })
 
 /** Commits new addresses, and removes reconnected OSDs from the record. Runs on the leader, at each tick and when it learns of a move. */
 export const proposeAddrChanges = (context: Context, pendings: ServicePendings): UpdateResult | undefined => {
   if (context.addrChanges.size > 0 && !pendings.monmap.isChanged) return commitMoves(context, pendings)
-  const moved = readMoveRecord(context.store, context.now)
-  if (moved === undefined || pendings.kv.changes.has(MOVED_KEY)) return undefined
-  const osds = osdsNotReconnected(context, pendings, moved.osds)
-  return osds.length === moved.osds.length
+  const moveRecord = readMoveRecord(context.store, context.now)
+  if (moveRecord === undefined || pendings.kv.changes.has(MOVED_KEY)) return undefined
+  const osds = osdsNotReconnected(context, pendings, moveRecord.osds)
+  return osds.length === moveRecord.osds.length
     ? undefined
     : {
         _tag: 'Prepared',
-        pendings: withMoveRecord(pendings, { ...moved, osds }),
+        pendings: withMoveRecord(pendings, { ...moveRecord, osds }),
         effects: [],
         afterCommit: [],
       }
@@ -106,17 +106,19 @@ const osdsNotReconnected = (
 
 const commitMoves = (context: Context, pendings: ServicePendings): UpdateResult => {
   const { addrChanges, monmap, quorum, committed, store, now } = context
-  const before = readMoveRecord(store, now)
+  const previousRecord = readMoveRecord(store, now)
   const { map } = committed.osdmap
   // As long as one member of the quorum keeps its address, all daemons and clients can still reach the quorum.
   const hasUnmovedMember = quorum.ranks.some((rank) => !addrChanges.has(monmap.ranks[rank] ?? ''))
-  const osds = hasUnmovedMember ? (before?.osds ?? []) : osdIds(map).filter((osd) => osdIsUp(map, osd))
-  const monmaps = [...(before?.monmaps ?? []), monmap.epoch].slice(-MONMAPS_MAX)
-  const moved = { until: new Date(now + RECORD_TTL_MS).toISOString(), monmaps, osds }
-  const changed = withMonmap(pendings.monmap, (next) => moveMons(next, addrChanges))
+  const osds = hasUnmovedMember
+    ? (previousRecord?.osds ?? [])
+    : osdIds(map).filter((osd) => osdIsUp(map, osd))
+  const monmaps = [...(previousRecord?.monmaps ?? []), monmap.epoch].slice(-MONMAPS_MAX)
+  const moveRecord = { until: new Date(now + RECORD_TTL_MS).toISOString(), monmaps, osds }
+  const pendingMonmap = withMonmap(pendings.monmap, (next) => moveMons(next, addrChanges))
   return {
     _tag: 'Prepared',
-    pendings: { monmap: changed, ...withMoveRecord(pendings, moved) },
+    pendings: { monmap: pendingMonmap, ...withMoveRecord(pendings, moveRecord) },
     effects: [...addrChanges].map(([name, addrs]) =>
       clusterLog('info', `mon.${name} moves to ${printAddrvec(addrs)}`),
     ),

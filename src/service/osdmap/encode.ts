@@ -127,7 +127,7 @@ const stampChanges = (map: OsdMap, inc: Incremental): Incremental => {
   const hasInChange = [...inc.newWeight].some(
     ([osd, weight]) => (weight !== 0) !== ((map.osds[osd]?.weight ?? 0) !== 0),
   )
-  const stamp = (changes: boolean, old: Utime): Utime => (changes ? inc.modified : old)
+  const stamp = (hasChanged: boolean, old: Utime): Utime => (hasChanged ? inc.modified : old)
   return {
     ...inc,
     newLastUpChange: stamp(hasUpChange, inc.newLastUpChange),
@@ -140,8 +140,8 @@ const clearCreatingFlags = (draftMap: OsdMap, creating: CreatingPgs, inc: Increm
   const newPools = new Map(inc.newPools)
   for (const [id, pool] of draftMap.pools) {
     if ((pool.flags & POOL_FLAG.CREATING) === 0n || stillCreatingPool(creating, id)) continue
-    const changed = newPools.get(id) ?? pool
-    newPools.set(id, { ...changed, flags: changed.flags & ~POOL_FLAG.CREATING })
+    const pendingPool = newPools.get(id) ?? pool
+    newPools.set(id, { ...pendingPool, flags: pendingPool.flags & ~POOL_FLAG.CREATING })
   }
   return { ...inc, newPools }
 }

@@ -16,8 +16,8 @@ import { type Osd, osdIsUp, type OsdMap } from '../../map/osd-map/osd-map.ts'
 import { upOsdFeatures } from '../../map/osd-map/up-features.ts'
 import { SINCE } from '../../map/release-rule.ts'
 import type { Context } from '../contract.ts'
-import { listOf } from '../../base/text.ts'
-import { areUneven, bucketsOfType, percentOf, weightDeltaMax } from './stretch/enable.ts'
+import { splitOptionList } from '../../base/text.ts'
+import { areUneven, bucketsOfType, formatPercent, weightDeltaMax } from './stretch/enable.ts'
 
 type Check = readonly [code: string, check: HealthCheck]
 
@@ -72,7 +72,7 @@ const checkSiteWeights = (context: Context, { crush, stretchMode }: OsdMap): rea
     ? createWarning('UNEVEN_WEIGHTS_STRETCH_MODE', 'Stretch mode buckets have different weights!')
     : createWarning(
         'STRETCH_MODE_BUCKET_WEIGHT_IMBALANCE',
-        `Stretch mode buckets differ in weight by more than ${percentOf(delta)}`,
+        `Stretch mode buckets differ in weight by more than ${formatPercent(delta)}`,
       )
 }
 
@@ -80,7 +80,7 @@ const checkSiteWeights = (context: Context, { crush, stretchMode }: OsdMap): rea
 const networkChecks = new Memo<Osd, { readonly networks: string; readonly isOutside: boolean }>()
 
 const checkUnreachableOsds = (networks: string, map: OsdMap): readonly Check[] => {
-  const networkList = listOf(networks)
+  const networkList = splitOptionList(networks)
   if (networkList.length === 0) return []
   const isInsideByHost = new Map<string, boolean>()
   const isInside = (addr: EntityAddr): boolean => {

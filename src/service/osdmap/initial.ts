@@ -10,7 +10,7 @@ import type { OsdMap } from '../../map/osd-map/osd-map.ts'
 import { releaseOfName } from '../../codec/type/release.ts'
 import type { Context } from '../contract.ts'
 import { DEFAULT_PROFILE_OPTION } from './erasure/default-profile.ts'
-import { profileOfText } from './erasure/erasure-profile.ts'
+import { parseProfile } from './erasure/erasure-profile.ts'
 import { createPending, ratioOption, withInc } from './pending.ts'
 import type { OsdmapPending } from './state.ts'
 
@@ -26,7 +26,7 @@ const initialMap = (context: Context, seed?: OsdMap): OsdMap => {
     nearfullRatio: ratioOption(options, 'mon_osd_nearfull_ratio'),
     // If the option is invalid, the map has no default profile, and `osd pool create` reports the error.
     erasureCodeProfile: E.toUnion(
-      E.mapLeft(() => undefined)(profileOfText(options.string(DEFAULT_PROFILE_OPTION))),
+      E.mapLeft(() => undefined)(parseProfile(options.string(DEFAULT_PROFILE_OPTION))),
     ),
   }
   return {

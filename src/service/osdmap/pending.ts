@@ -70,14 +70,14 @@ export const withLeaderState = (pending: OsdmapPending, leaderState: OsdLeaderSt
 export const withRetainedLeaderState = (
   { committed, steadyMs }: Context,
   pending: OsdmapPending,
-  former: RetainedLeaderState | undefined,
+  retainedState: RetainedLeaderState | undefined,
 ): OsdmapPending =>
-  former === undefined
+  retainedState === undefined
     ? pending
     : withLeaderState(
         pending,
         updateLeaderStateForMap(
-          { ...newOsdLeaderState(steadyMs), ...former },
+          { ...newOsdLeaderState(steadyMs), ...retainedState },
           committed.osdmap.map,
           steadyMs,
         ),

@@ -56,11 +56,11 @@ export const findCachedProposal = (map: OsdMap, bytes: Buffer): ProposedIncremen
   return proposed?.bytes.equals(bytes) === true ? proposed : undefined
 }
 
-const fullMapOf = memoizeDecoder(packedOsdMapOf)
+const decodeFullMap = memoizeDecoder(packedOsdMapOf)
 
 /** Applies `inc` to `map`. A failure is a bug and throws, because only monitors create these incrementals. */
 export const projectedMap = (map: OsdMap, inc: Incremental): OsdMap => {
-  const next = applyIncremental(map, inc, fullMapOf)
+  const next = applyIncremental(map, inc, decodeFullMap)
   invariant(E.isRight(next), `pending incremental ${inc.epoch} does not apply to osdmap ${map.epoch}`)
   return withPackedOverrides(next.right)
 }

@@ -13,7 +13,7 @@
  *
  * Source: spec/MonRestore.tla; ceph src/osd/OSD.cc OSD::_preboot, OSD::handle_osd_map.
  */
-import { listOf } from '../../base/text.ts'
+import { splitOptionList } from '../../base/text.ts'
 import { HEALTH, type HealthCheck } from '../../codec/type/health.ts'
 import type { OptionsView } from '../../config/view.ts'
 import { osdExists, osdIsDestroyed, osdOf } from '../../map/osd-map/osd-map.ts'
@@ -91,7 +91,7 @@ export const restoreMarkersOf = (stored: StoreAndMonmap, osd: number): readonly 
 
 /** The OSDs in monclave_accept_older_osdmap, whose newer maps the operator has agreed to discard. */
 export const acceptedOsds = (options: OptionsView): ReadonlySet<ReturnType<typeof parseOsdId>> =>
-  new Set(listOf(options.string('monclave_accept_older_osdmap')).map(parseOsdId))
+  new Set(splitOptionList(options.string('monclave_accept_older_osdmap')).map(parseOsdId))
 
 /** On the leader, at each tick: removes the markers that are no longer needed. See `Override` in spec/MonRestore.tla. */
 export const removeObsoleteMarkers = (
@@ -103,7 +103,7 @@ export const removeObsoleteMarkers = (
   const { map, firstCommitted } = committed.osdmap
   const isWaiting = hasRestoreMarker(context, UNCONFIRMED_KEY)
   const accepted = acceptedOsds(options)
-  const awaited = markedOsds(store, UNCONFIRMED_OSD_PREFIX, MARKERS_PER_TICK_MAX)
+  const unconfirmedOsds = markedOsds(store, UNCONFIRMED_OSD_PREFIX, MARKERS_PER_TICK_MAX)
   // An OSD that was never up has no map, and reports nothing until it gets a map, so its absent/ or held/ marker is dropped. Such an OSD
   // may have reused the id of a removed OSD.
   const isRemovedOrNeverUp = (osd: number): boolean =>
@@ -111,15 +111,15 @@ export const removeObsoleteMarkers = (
   // A held OSD may boot once the first epoch after the gap has been trimmed, because maps are trimmed only after all PGs were clean.
   const isReleased = (osd: number): boolean =>
     isRemovedOrNeverUp(osd) || firstCommitted > epochAt(store, `${HELD_OSD_PREFIX}${osd}`)
-  const absent = (isWaiting ? [] : awaited).filter(
+  const newlyAbsentOsds = (isWaiting ? [] : unconfirmedOsds).filter(
     (osd) =>
       !isRemovedOrNeverUp(osd) &&
       !accepted.has(osd) &&
       !hasRestoreMarker(context, `${ABSENT_OSD_PREFIX}${osd}`),
   )
   const keys = [
-    ...(isWaiting && awaited.length === 0 ? [UNCONFIRMED_KEY] : []),
-    ...awaited
+    ...(isWaiting && unconfirmedOsds.length === 0 ? [UNCONFIRMED_KEY] : []),
+    ...unconfirmedOsds
       .filter((osd) => !isWaiting || accepted.has(osd))
       .map((osd) => `${UNCONFIRMED_OSD_PREFIX}${osd}`),
     ...[
@@ -133,7 +133,7 @@ export const removeObsoleteMarkers = (
   if (keys.length === 0) return undefined
   const kv = withChanges(pendings.kv, [
     ...keys.map((key) => [key, undefined] as const),
-    ...absent.map(
+    ...newlyAbsentOsds.map(
       (osd) =>
         [`${ABSENT_OSD_PREFIX}${osd}`, store.get(KV_PREFIX, `${UNCONFIRMED_OSD_PREFIX}${osd}`)] as const,
     ),

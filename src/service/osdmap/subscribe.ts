@@ -131,7 +131,7 @@ const mapMessage = (context: Context, maps: Partial<Pick<MOSDMap, 'fulls' | 'inc
   }
 }
 
-const fullOf = ({ context, lacking }: MapSource, epoch: number): Buffer => {
+const readFullMap = ({ context, lacking }: MapSource, epoch: number): Buffer => {
   const { map } = context.committed.osdmap
   return reencodeFullMap(
     expectDefined(fullMapBytes(context.store, epoch, map), `osdmap full_${epoch}`),
@@ -140,14 +140,14 @@ const fullOf = ({ context, lacking }: MapSource, epoch: number): Buffer => {
   )
 }
 
-const incrementalTo = ({ context, lacking }: MapSource, epoch: number): Buffer | undefined => {
+const readIncremental = ({ context, lacking }: MapSource, epoch: number): Buffer | undefined => {
   const bytes = incrementalMapBytes(context.store, epoch)
   return bytes && reencodeIncremental(bytes, lacking)
 }
 
 const latestFullMessage = (source: MapSource): MOSDMap => {
   const epoch = Number(source.context.committed.osdmap.lastCommitted)
-  return mapMessage(source.context, { fulls: new Map([[epoch, fullOf(source, epoch)]]) })
+  return mapMessage(source.context, { fulls: new Map([[epoch, readFullMap(source, epoch)]]) })
 }
 
 /**
@@ -162,7 +162,7 @@ const mapsFrom = (source: MapSource, { start, pause }: MapRequest): readonly MOS
   const messages: MOSDMap[] = []
   let epoch = start
   if (epoch < first) {
-    messages.push(mapMessage(context, { fulls: new Map([[first, fullOf(source, first)]]) }))
+    messages.push(mapMessage(context, { fulls: new Map([[first, readFullMap(source, first)]]) }))
     epoch = first + 1
   }
   while (epoch <= last) {
@@ -185,8 +185,8 @@ const incrementalMessage = (source: MapSource, from: number, to: number): MOSDMa
   const fulls = new Map<number, Buffer>()
   let bytesLeft = source.context.options.int('osd_map_message_max_bytes')
   for (let epoch = from; epoch <= to && (bytesLeft > 0 || epoch <= from + 1); epoch++) {
-    const incremental = incrementalTo(source, epoch)
-    const bytes = incremental ?? fullOf(source, epoch)
+    const incremental = readIncremental(source, epoch)
+    const bytes = incremental ?? readFullMap(source, epoch)
     const maps = incremental === undefined ? fulls : incrementals
     maps.set(epoch, bytes)
     bytesLeft -= bytes.length
@@ -232,9 +232,9 @@ export const mapsOfRanges = (
   // Against osd_map_message_max_bytes, a pruned map counts once for each map that is read to rebuild it.
   const weightOf = (epoch: number): number =>
     1 + (readStoredMap(context.store, epoch)?.incrementals.length ?? 0)
-  const fulls = collect(full, (epoch) => fullOf(source, epoch), weightOf)
+  const fulls = collect(full, (epoch) => readFullMap(source, epoch), weightOf)
   return mapMessage(context, {
     fulls,
-    incrementals: collect(inc, (epoch) => incrementalTo(source, epoch)),
+    incrementals: collect(inc, (epoch) => readIncremental(source, epoch)),
   })
 }

@@ -64,15 +64,15 @@ const markSilentDown: Step = (context, { pending, effects }) => {
   const { leaderState, inc } = pending
   const timeoutSec = options.int('mon_osd_report_timeout')
   if (steadyMs - leaderState.sinceMs < timeoutSec * MS_PER_SECOND) return { pending, effects }
-  const withoutBeacon: number[] = []
+  const osdsWithoutBeacon: number[] = []
   const silentOsds: number[] = []
   const logEffects: ServiceEffect[] = []
-  let goingDown = countGoingDown(map, inc)
+  let pendingDownCount = countGoingDown(map, inc)
   for (const osd of osdIds(map)) {
     if (!osdIsUp(map, osd)) continue
     const beacon = leaderState.beacons.get(osd)
     if (beacon === undefined) {
-      withoutBeacon.push(osd)
+      osdsWithoutBeacon.push(osd)
       continue
     }
     const silentMs = steadyMs - beacon.atMs
@@ -81,8 +81,8 @@ const markSilentDown: Step = (context, { pending, effects }) => {
       Math.max(timeoutSec, 2 * beacon.intervalSec) * MS_PER_SECOND + extraOsdGraceMs(context.load)
     )
       continue
-    if (!canMarkDown(options, map, goingDown, osd)) continue
-    if (((inc.newState.get(osd) ?? 0) & OSD_STATE.UP) === 0) goingDown++
+    if (!canMarkDown(options, map, pendingDownCount, osd)) continue
+    if (((inc.newState.get(osd) ?? 0) & OSD_STATE.UP) === 0) pendingDownCount++
     silentOsds.push(osd)
     const text = `osd.${osd} marked down after no beacon for ${(silentMs / MS_PER_SECOND).toFixed(6)} seconds`
     logEffects.push(clusterLog('info', text))
@@ -90,10 +90,10 @@ const markSilentDown: Step = (context, { pending, effects }) => {
   const initialBeacon = { atMs: steadyMs, intervalSec: 0 }
   const beacons = withEntries(
     leaderState.beacons,
-    withoutBeacon.map((osd) => [osd, initialBeacon] as const),
+    osdsWithoutBeacon.map((osd) => [osd, initialBeacon] as const),
   )
   const pendingWithLeaderState =
-    withoutBeacon.length === 0 ? pending : withLeaderState(pending, { ...leaderState, beacons })
+    osdsWithoutBeacon.length === 0 ? pending : withLeaderState(pending, { ...leaderState, beacons })
   const newState = withEntries(
     inc.newState,
     silentOsds.map((osd) => [osd, OSD_STATE.UP] as const),
@@ -110,13 +110,13 @@ const markFailedDown: Step = (context, { pending: initialPending, effects }) => 
   const staleSec = options.int('osd_heartbeat_grace') + options.int('osd_heartbeat_stale')
   const logEffects: ServiceEffect[] = []
   let pending = initialPending
-  let goingDown = countGoingDown(map, initialPending.inc)
+  let pendingDownCount = countGoingDown(map, initialPending.inc)
   for (const [target, reports] of initialPending.leaderState.failures) {
     // The reports about an OSD that must not be marked down yet are kept, because OSDs do not resend them.
-    if (!canMarkDown(options, map, goingDown, target)) continue
+    if (!canMarkDown(options, map, pendingDownCount, target)) continue
     const failure = checkFailure(context, pending, target)
     if (failure !== undefined) {
-      if (failure.pending !== pending && osdIsUp(map, target)) goingDown++
+      if (failure.pending !== pending && osdIsUp(map, target)) pendingDownCount++
       pending = failure.pending
       append(logEffects, failure.effects)
       continue
@@ -134,20 +134,20 @@ const markLongDownOut: Step = (context, { pending, effects }) => {
   const { map } = context.committed.osdmap
   const { leaderState, inc } = pending
   const isWholeSubtreeDown = createSubtreeDownCheck(context, map)
-  const inDownSubtree: number[] = []
+  const osdsInDownSubtree: number[] = []
   const osdsToMarkOut: number[] = []
   const logEffects: ServiceEffect[] = []
-  let goingOut = countGoingOut(map, inc)
+  let pendingOutCount = countGoingOut(map, inc)
   for (const [osd, sinceMs] of leaderState.downSinceMs) {
-    if (inc.newWeight.has(osd) || !canMarkOut(options, map, goingOut, osd)) continue
+    if (inc.newWeight.has(osd) || !canMarkOut(options, map, pendingOutCount, osd)) continue
     if (isWholeSubtreeDown(osd)) {
-      inDownSubtree.push(osd)
+      osdsInDownSubtree.push(osd)
       continue
     }
     const downSec = (steadyMs - sinceMs) / MS_PER_SECOND
     const limitSec = outAfterSec(context, map, osd, downSec)
     if (limitSec === undefined || downSec < limitSec) continue
-    if (osdIsIn(map, osd)) goingOut++
+    if (osdIsIn(map, osd)) pendingOutCount++
     osdsToMarkOut.push(osd)
     logEffects.push(
       clusterLog('info', `Marking osd.${osd} out (has been down for ${Math.trunc(downSec)} seconds)`),
@@ -155,10 +155,10 @@ const markLongDownOut: Step = (context, { pending, effects }) => {
   }
   const downSinceMs = withEntries(
     leaderState.downSinceMs,
-    inDownSubtree.map((osd) => [osd, steadyMs] as const),
+    osdsInDownSubtree.map((osd) => [osd, steadyMs] as const),
   )
   const pendingWithLeaderState =
-    inDownSubtree.length === 0 ? pending : withLeaderState(pending, { ...leaderState, downSinceMs })
+    osdsInDownSubtree.length === 0 ? pending : withLeaderState(pending, { ...leaderState, downSinceMs })
   return {
     pending:
       osdsToMarkOut.length === 0

@@ -54,9 +54,9 @@ export const explainUntrimmedMaps = (
   if (creating.length > 0) return { creating }
   const oldestNeeded = minLastEpochClean(leaderState, map)
   if (oldestNeeded > Number(firstCommitted) + trimMin) return {}
-  const newestTrimmed = map.epoch - options.int('mon_min_osdmap_epochs') - trimMin
+  const trimHorizon = map.epoch - options.int('mon_min_osdmap_epochs') - trimMin
   return {
-    osd: describeLaggingOsds(leaderState, map, newestTrimmed),
+    osd: describeLaggingOsds(leaderState, map, trimHorizon),
     unreported: describeUnreportedPgs(leaderState, map),
     unclean: describeUncleanPools(leaderState, map, oldestNeeded),
   }

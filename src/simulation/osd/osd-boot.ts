@@ -17,7 +17,7 @@ export const OSDS_PER_HOST = 24
 const FIRST_PORT = 6800
 const PORTS_PER_OSD = 4
 /** The port offset at which an OSD rebinds after it was marked down. */
-const REBIND_PORTS = PORTS_PER_OSD * OSDS_PER_HOST
+const REBIND_PORT_OFFSET = PORTS_PER_OSD * OSDS_PER_HOST
 /** Source: ceph src/include/ceph_features.h CEPH_FEATURES_ALL, as 16.2.15 sends it. */
 const FEATURES_ALL = 4540138314316775423n
 
@@ -35,7 +35,7 @@ export const addrsOf = ({ settings, rebinds }: Pick<OsdState, 'settings' | 'rebi
   const addrsAtOffset = (offset: number): EntityAddrvec => [
     entityAddr('msgr2', `127.${1 + (host >> 8)}.${host & 255}.1`, port + offset, settings.pid),
   ]
-  const cluster = addrsAtOffset(1 + (rebinds % 2) * REBIND_PORTS)
+  const cluster = addrsAtOffset(1 + (rebinds % 2) * REBIND_PORT_OFFSET)
   return { client: addrsAtOffset(0), cluster, hbBack: addrsAtOffset(3), hbFront: addrsAtOffset(2) }
 }
 

@@ -242,9 +242,9 @@ const isUpAtOwnAddress = (state: OsdState, map: OsdMap, epoch: number): boolean 
 const dropReportsOfDownOsds = (state: OsdState, map: OsdMap): OsdState => {
   const { failureQueue, failurePending } = state
   if (failureQueue.size === 0 && failurePending.size === 0) return state
-  const up = (reports: ReadonlyMap<number, number>): ReadonlyMap<number, number> =>
+  const keepUpOsds = (reports: ReadonlyMap<number, number>): ReadonlyMap<number, number> =>
     new Map([...reports].filter(([osd]) => osdIsUp(map, osd)))
-  return { ...state, failureQueue: up(failureQueue), failurePending: up(failurePending) }
+  return { ...state, failureQueue: keepUpOsds(failureQueue), failurePending: keepUpOsds(failurePending) }
 }
 
 /**
@@ -262,10 +262,17 @@ const handleMarkedDown = (state: OsdState, map: OsdMap, nowMs: number, out: Effe
     out.push({ _tag: 'Log', prio: CLOG.debug, text: `map e${epoch} wrongly marked me down at e${downAt}` })
   }
   send(out, { _tag: 'MOSDMarkMeDead', version, fsid, targetOsd: id, epoch })
-  const recent = [...state.markdownsMs.filter((ms) => nowMs - ms < MARKDOWN_PERIOD_MS), nowMs]
-  const phase = recent.length > MARKDOWNS_MAX ? 'stopped' : 'waiting for healthy'
+  const recentMarkdownsMs = [...state.markdownsMs.filter((ms) => nowMs - ms < MARKDOWN_PERIOD_MS), nowMs]
+  const phase = recentMarkdownsMs.length > MARKDOWNS_MAX ? 'stopped' : 'waiting for healthy'
   subscribe(out, epochOf(state) + 1)
-  return { ...state, phase, markdownsMs: recent, upEpoch: 0, bindEpoch: epoch, rebinds: state.rebinds + 1 }
+  return {
+    ...state,
+    phase,
+    markdownsMs: recentMarkdownsMs,
+    upEpoch: 0,
+    bindEpoch: epoch,
+    rebinds: state.rebinds + 1,
+  }
 }
 
 const wantUpThru = (state: OsdState, epoch: number, out: EffectList): OsdState => {
@@ -331,13 +338,13 @@ const sendFailures = (state: OsdState, nowMs: number, out: EffectList): OsdState
 }
 
 const handlePeerHeard = (state: OsdState, osd: number, out: EffectList): OsdState => {
-  const without = (reports: ReadonlyMap<number, number>): ReadonlyMap<number, number> =>
+  const withoutPeer = (reports: ReadonlyMap<number, number>): ReadonlyMap<number, number> =>
     new Map([...reports].filter(([other]) => other !== osd))
   if (state.failurePending.has(osd)) sendFailure(state, osd, undefined, out)
   return {
     ...state,
-    failureQueue: without(state.failureQueue),
-    failurePending: without(state.failurePending),
+    failureQueue: withoutPeer(state.failureQueue),
+    failurePending: withoutPeer(state.failurePending),
   }
 }
 

@@ -55,8 +55,8 @@ const authReply = (
 ): AuthReply => {
   const allowedModes: readonly number[] = [CON_MODE.crc, CON_MODE.secure]
   const mode = modes.find((wanted) => allowedModes.includes(wanted))
-  const opened = openAuthorizer(new Reader(payload), secretOf, randomBytes(ENTROPY_BYTES))
-  if (method !== AUTH_METHOD.cephx || mode === undefined || E.isLeft(opened))
+  const authorizer = openAuthorizer(new Reader(payload), secretOf, randomBytes(ENTROPY_BYTES))
+  if (method !== AUTH_METHOD.cephx || mode === undefined || E.isLeft(authorizer))
     return {
       _tag: 'AuthBadMethod',
       method,
@@ -64,13 +64,13 @@ const authReply = (
       allowedMethods: [AUTH_METHOD.cephx],
       allowedModes,
     }
-  const { ticket, sessionKey } = opened.right.info
+  const { ticket, sessionKey } = authorizer.right.info
   const connectionSecret = randomBytes(mode === CON_MODE.secure ? CONNECTION_SECRET_BYTES : 0)
   return {
     _tag: 'AuthDone',
     globalId: ticket.globalId,
     mode,
-    payload: toBytes((w) => writeAuthorizeReply(w, opened.right, connectionSecret)),
+    payload: toBytes((w) => writeAuthorizeReply(w, authorizer.right, connectionSecret)),
     sessionKey: sessionKey.secret,
     connectionSecret,
     identity: {

@@ -5,7 +5,7 @@ import { toBytes } from '../../../src/codec/writer.ts'
 import { decodeLogSummary, encodeLogSummary } from '../../../src/codec/type/log-entry.ts'
 import { decodeMessage } from '../../../src/message/message.ts'
 import { decodeDelta, deltaBytes } from '../../../src/service/kv/delta.ts'
-import { logValueBytes, logValueOf } from '../../../src/service/log/value.ts'
+import { logValueBytes, readLogValue } from '../../../src/service/log/value.ts'
 import {
   decodeTransaction,
   put,
@@ -47,7 +47,7 @@ describe('values that monitors of 16.2.15 committed', () => {
     const lines = puts('logm', /^\d+$/)
     for (const { value } of lines) {
       const store = StoreView.empty.apply(transactionOf([put('logm', '1', value)]))
-      assert.deepEqual(logValueBytes(logValueOf(store, 1n)), value)
+      assert.deepEqual(logValueBytes(readLogValue(store, 1n)), value)
     }
     const summaries = puts('logm', /^full_\d+$/)
     for (const { value } of summaries) {

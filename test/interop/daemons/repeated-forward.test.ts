@@ -11,7 +11,7 @@ import { queryAdminSocket } from '../../../src/admin/client.ts'
 import { expectDefined } from '../../../src/base/assert.ts'
 import { loadOptions } from '../../../src/client/load-options.ts'
 import { sendMonCommand } from '../../../src/client/mon-client.ts'
-import { targetsOf } from '../../../src/client/mon-target.ts'
+import { resolveMonTargets } from '../../../src/client/mon-target.ts'
 import { type Client, connect, unwrapTask } from '../../../src/library/client.ts'
 import { DAEMON_SETTINGS, Daemons, until } from '../../../tools/harness/real/daemons.ts'
 import { type QuorumCluster, startQuorum, waitForQuorum } from '../../../tools/harness/real/quorum-cluster.ts'
@@ -59,7 +59,10 @@ describe('requests that a peon of Ceph forwards again after an election', () => 
     client = await connect({ conf, timeoutMs: TIMEOUT_MS })
     const loaded = loadOptions({ conf, settings: [], problems: [] }, {}, 'client')
     assert.ok(E.isRight(loaded))
-    const target = expectDefined((await unwrapTask(targetsOf(loaded.right, TIMEOUT_MS)))[0], 'the peon')
+    const target = expectDefined(
+      (await unwrapTask(resolveMonTargets(loaded.right, TIMEOUT_MS)))[0],
+      'the peon',
+    )
     await cluster.okAt('c', ['config-key', 'set', 'first', 'yes'])
 
     cluster.kill(['a', 'b'], 'SIGSTOP')

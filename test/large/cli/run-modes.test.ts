@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { isWaitingShell } from '../../../src/cli/parent.ts'
 import { until } from '../../unit/net/loopback.ts'
-import { freePort } from '../../../src/launch/cluster-location.ts'
+import { findFreePortBase } from '../../../src/launch/cluster-location.ts'
 
 const ONE = ['--monitors', '1']
 
@@ -45,7 +45,7 @@ describe('monclave run for scripts', () => {
       'c="$0 bin/monclave ceph"; $c osd pool ls detail; $c osd pool rm p p --yes-i-really-really-mean-it'
     const run = (...args: readonly string[]) =>
       monclave(['run', ...ONE, ...args, '--', 'sh', '-c', script, process.execPath])
-    const kept = ['--dir', join(directory, 'kept'), '--port', String(await freePort(1))]
+    const kept = ['--dir', join(directory, 'kept'), '--port', String(await findFreePortBase(1))]
     assert.match(run('--pool', 'p').stderr, /pool 'p' removed/)
     assert.match(run(...kept, '--pool', 'p:rbd', '--set', 'osd_pool_default_size=4').stderr, /EPERM/)
     const again = run(...kept, '--pool', 'p', '--pool', 'q', '--set', 'osd pool default size=5')
@@ -85,7 +85,7 @@ describe('monclave run for scripts', () => {
       cluster,
       ...ONE,
       '--port',
-      String(await freePort(1)),
+      String(await findFreePortBase(1)),
     ])
     assert.equal(started.status, 0, started.stdout + started.stderr)
     assert.match(started.stdout, /monclave stop --dir \S+ stops the monitors/)
@@ -114,7 +114,7 @@ describe('monclave run for scripts', () => {
   it('quotes the directory in each command that it prints', async () => {
     const dir = ['--dir', join(directory, "it's here")]
     const quoted = `--dir '${directory}/it'\\''s here'`
-    const port = String(await freePort(1))
+    const port = String(await findFreePortBase(1))
     const start = (): string => monclave(['run', '--detach', ...dir, ...ONE, '--port', port]).stdout
     const texts = [start(), start()]
     assert.equal(monclave(['stop', ...dir]).status, 0)

@@ -5,7 +5,7 @@ import { expectDefined } from '../../../src/base/assert.ts'
 import { finishWork } from '../../../src/base/work.ts'
 import { decodeWhole } from '../../../src/codec/reader.ts'
 import { ENTITY_TYPE, printEntityName } from '../../../src/codec/type/entity-name.ts'
-import { incrementalOf, keyServerIncrementalOf } from '../../../src/auth/auth-incremental.ts'
+import { toAuthIncremental, decodeAuthData } from '../../../src/auth/auth-incremental.ts'
 import {
   applyAuthVersions,
   encodeAuthFullWork,
@@ -81,7 +81,7 @@ describe('the first versions of the auth service', () => {
     const now = { ...first.expiration, sec: first.expiration.sec - 259200 }
     const keyring = withoutMonKey(right(parseKeyring(fixture('auth/fresh-keyring'))))
     const changes = initialChanges(keyring, DEFAULT_AUTH_OPTIONS, now, entropyFor('mkfs'))
-    const bytes = authIncrementalsBytes(changes.map(incrementalOf))
+    const bytes = authIncrementalsBytes(changes.map(toAuthIncremental))
     const ours = right(applyAuthVersion(NO_AUTH_VERSION, 1n, bytes))
     assert.equal(bytes.length, VALUE_1.length)
     assert.deepEqual(outline(ours, now.sec), outline(real, now.sec))
@@ -93,7 +93,7 @@ describe('the first versions of the auth service', () => {
     const now = { sec: 1000, nsec: 0 }
     const changes = initialChanges(new Map(), DEFAULT_AUTH_OPTIONS, now, entropyFor('mkfs'))
     const { keys } = right(
-      applyAuthVersion(NO_AUTH_VERSION, 1n, authIncrementalsBytes(changes.map(incrementalOf))),
+      applyAuthVersion(NO_AUTH_VERSION, 1n, authIncrementalsBytes(changes.map(toAuthIncremental))),
     )
     const secrets = [
       ...entriesInOrder(keys.secrets).map(({ auth }) => auth.key),
@@ -114,7 +114,7 @@ describe('the first versions of the auth service', () => {
   it('have a key rotation as the first record', () => {
     const [first] = right(decodeWhole(decodeAuthIncrementals, VALUE_1))
     assert(first?._tag === 'AuthData')
-    assert.equal(right(keyServerIncrementalOf(first.data)).op, 'setRotating')
+    assert.equal(right(decodeAuthData(first.data)).op, 'setRotating')
   })
 
   it('are refused when truncated anywhere', () => {

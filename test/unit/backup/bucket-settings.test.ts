@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { rootCertificates } from 'node:tls'
-import { bucketSettings, credentialsOf } from '../../../src/backup/vault/bucket-settings.ts'
+import { bucketSettings, loadCredentials } from '../../../src/backup/vault/bucket-settings.ts'
 
 const CERTIFICATE = 'test/fixture/tls/localhost.crt'
 const CONFIG = `
@@ -69,7 +69,7 @@ describe('the settings of a bucket', () => {
   })
 
   it('take keys from the configuration file', async () => {
-    assert.equal((await credentialsOf({ HOME, AWS_PROFILE: 'plain' })).accessKeyId, 'id')
+    assert.equal((await loadCredentials({ HOME, AWS_PROFILE: 'plain' })).accessKeyId, 'id')
   })
 
   it("add a profile's certificate authorities to those of Node.js", async () => {

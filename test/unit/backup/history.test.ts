@@ -1,11 +1,11 @@
 /** The osdmaps of a restored store, and how its monitor treats OSDs. Titles name the must-fail models of spec/MonRestore.tla. */
 import assert from 'node:assert/strict'
-import { contentsOf } from '../../../src/backup/contents.ts'
+import { readStoreContents } from '../../../src/backup/contents.ts'
 import { reconcileFsMap } from '../../../src/backup/file-systems.ts'
 import {
   epochOps,
   type History,
-  historyOf,
+  buildOsdmapHistory,
   type OsdmapSource,
   osdmapSourceOf,
 } from '../../../src/backup/history.ts'
@@ -119,7 +119,7 @@ describe('after a restore', () => {
     ]
     essence.applyOps([...trim, putU64('osdmap', 'first_committed', 2n)])
     assert.equal([...essence.store.keys('osdmap', 'full_')].length, 2)
-    const history = historyOf([osdmapSourceOf(essence.store, 'the vault')])
+    const history = buildOsdmapHistory([osdmapSourceOf(essence.store, 'the vault')])
     assert.ok(history.isWhole)
     restore(history)
     assert.deepEqual(epochsIn(store()), epochsIn(end.apply(transactionOf(trim))))
@@ -253,7 +253,7 @@ describe('after a restore', () => {
   it('global ids differ from those of an earlier restore that has left no store', () => {
     const [first = 0n, second = 0n] = [1, 2].map(() => {
       restore(join([]))
-      return contentsOf(store()).maxGlobalId
+      return readStoreContents(store()).maxGlobalId
     })
     assert.ok(second >= first + BigInt(TICKS_MS))
   })
@@ -263,7 +263,7 @@ describe('after a restore', () => {
     const poolNames = new Map([...map().poolNames].map(([id, name]) => [id, `my ${name}`]))
     assert.match(
       reconcileFsMap(
-        expectDefined(contentsOf(backup).fsMap, 'fsmap'),
+        expectDefined(readStoreContents(backup).fsMap, 'fsmap'),
         { ...map(), poolNames },
         [],
         [],
@@ -273,14 +273,14 @@ describe('after a restore', () => {
   })
 
   it('the fsmap follows the pools and the ranks of running MDSs', () => {
-    const fsMapOf = (view: StoreView) => expectDefined(contentsOf(view).fsMap, 'fsmap')
+    const fsMapOf = (view: StoreView) => expectDefined(readStoreContents(view).fsMap, 'fsmap')
     ok('fs new', { fs_name: 'home', metadata: 'meta', data: 'data' })
     assert.match(
       reconcileFsMap(fsMapOf(backup), map(), [], []).notes.join(),
       /ceph fs new home meta data --force --recover/,
     )
     const home = fsMapOf(store())
-    assert.equal(reconcileFsMap(home, contentsOf(backup).osdmap, [], []).map.filesystems.size, 0)
+    assert.equal(reconcileFsMap(home, readStoreContents(backup).osdmap, [], []).map.filesystems.size, 0)
     const given = reconcileFsMap(home, map(), [], ['home=2'])
     for (const mended of [
       reconcileFsMap(home, map(), [{ gid: 7n, whoami: 1 }], []),

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { argumentsOf, type Environment } from '../../../src/client/find-conf.ts'
+import { mergeCephArgs, type Environment } from '../../../src/client/find-conf.ts'
 import { loadOptions, type LoadedOptions } from '../../../src/client/load-options.ts'
 import { parseMonArguments } from '../../../src/client/mon-arguments.ts'
 
@@ -11,7 +11,7 @@ const directory = mkdtempSync(join(tmpdir(), 'load-options-'))
 const confPath = join(directory, 'blue.conf')
 
 const load = (argv: readonly string[], env: Environment = {}): E.Either<string, LoadedOptions> => {
-  const args = parseMonArguments(argumentsOf(env, argv))
+  const args = parseMonArguments(mergeCephArgs(env, argv))
   assert.ok(E.isRight(args))
   return loadOptions(args.right, env)
 }
@@ -82,7 +82,7 @@ describe('loading options', () => {
   })
 
   it('puts the arguments after -- after all others', () => {
-    assert.deepEqual(argumentsOf({ CEPH_ARGS: '-f -- x' }, ['-i', 'a']), ['-f', '-i', 'a', '--', 'x'])
+    assert.deepEqual(mergeCephArgs({ CEPH_ARGS: '-f -- x' }, ['-i', 'a']), ['-f', '-i', 'a', '--', 'x'])
   })
 
   it('takes the cluster name from the file name, unless --cluster is given', () => {

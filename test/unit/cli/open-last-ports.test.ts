@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import { loadOptions } from '../../../src/client/load-options.ts'
 import { parseMonArguments } from '../../../src/client/mon-arguments.ts'
 import { freePorts } from '../../../src/launch/monitor-process.ts'
-import { dataDirectoryOf, openLastPorts } from '../../../src/cli/open-last-ports.ts'
+import { findDataDirectory, openLastPorts } from '../../../src/cli/open-last-ports.ts'
 import { readLastPorts, writeLastPorts } from '../../../src/node/last-ports.ts'
 
 describe('the ports of a monitor’s previous process', () => {
@@ -38,7 +38,7 @@ describe('the ports of a monitor’s previous process', () => {
       assert.ok(E.isRight(parsed))
       const loaded = loadOptions(parsed.right, {})
       assert.ok(E.isRight(loaded))
-      assert.equal(dataDirectoryOf(args, {}), loaded.right.options.string('mon_data'))
+      assert.equal(findDataDirectory(args, {}), loaded.right.options.string('mon_data'))
     })
 
   it('are opened when the monitor starts, but not for --mkfs or --version', async () => {

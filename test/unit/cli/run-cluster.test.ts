@@ -6,7 +6,7 @@ import { createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { until } from '../net/loopback.ts'
-import { freePort } from '../../../src/launch/cluster-location.ts'
+import { findFreePortBase } from '../../../src/launch/cluster-location.ts'
 
 describe('monclave run', () => {
   const directory = mkdtempSync(join(tmpdir(), 'run-cluster-'))
@@ -40,7 +40,7 @@ describe('monclave run', () => {
   const dir = (name: string): readonly string[] => ['--dir', join(directory, name)]
 
   it('starts a quorum that replies to commands, and stops it on Ctrl-C', async () => {
-    const port = await freePort(3)
+    const port = await findFreePortBase(3)
     let status = ''
     let metrics = ''
     const { said, code } = await run([...dir('cluster'), '--port', String(port)], isUp, async (text) => {
@@ -92,7 +92,7 @@ describe('monclave run', () => {
   })
 
   it('names a port that is in use, and creates no cluster', async () => {
-    const port = await freePort(3)
+    const port = await findFreePortBase(3)
     const other = createServer()
     other.listen(port + 1, '127.0.0.1')
     await once(other, 'listening')

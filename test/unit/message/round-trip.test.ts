@@ -1,7 +1,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import assert from 'node:assert/strict'
 import { generateKey } from '../../../src/auth/crypto-key.ts'
-import { usedKeysOf } from '../../../src/auth/used-key.ts'
+import { indexUsedKeys } from '../../../src/auth/used-key.ts'
 import { entityAddr } from '../../../src/codec/type/entity-addr.ts'
 import { decodeMessage, encodeMessage, type Message } from '../../../src/message/message.ts'
 import { MESSAGE_TABLE } from '../../../src/message/table.ts'
@@ -58,7 +58,7 @@ const VALUES: readonly Message[] = [
   {
     _tag: 'MMonUsedPendingKeys',
     version: 3n,
-    used: usedKeysOf([
+    used: indexUsedKeys([
       { name: { type: 4, id: '0' }, key: generateKey(DATA, 'osd.0', { sec: 5, nsec: 0 }) },
       { name: { type: 8, id: 'admin' }, key: generateKey(DATA, 'admin', { sec: 6, nsec: 7 }) },
     ]),

@@ -8,7 +8,7 @@ import {
   SHARE_BYTES_MAX,
   VALUE_BYTES_MAX,
 } from '../../../src/monitor/commit/limit.ts'
-import { probeOf } from '../../../src/monitor/quorum/probe.ts'
+import { newProbe } from '../../../src/monitor/quorum/probe.ts'
 import { lastVersionFor } from '../../../src/monitor/sync/missing-values.ts'
 import { handleGetChunk, handleGetCookie } from '../../../src/monitor/sync/provider.ts'
 import { Turn } from '../../../src/monitor/turn.ts'
@@ -281,7 +281,7 @@ describe('the reply to a probe of a monitor of Ceph', () => {
         monmap: { ...services.monmap, metadata: new Map([[1, new Map<string, string>()]]) },
       },
     }
-    const told = lastVersionFor(new Turn(state, quorum.stampOf(mon)), probeOf(config.fsid, 'b', 16))
+    const told = lastVersionFor(new Turn(state, quorum.stampOf(mon)), newProbe(config.fsid, 'b', 16))
     return Number(last - told) + config.options.int('paxos_max_join_drift')
   }
 

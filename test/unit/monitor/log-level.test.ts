@@ -4,7 +4,7 @@ import { expectDefined } from '../../../src/base/assert.ts'
 import type { MonitorEffect } from '../../../src/monitor/effect.ts'
 import { step } from '../../../src/monitor/step.ts'
 import { Turn } from '../../../src/monitor/turn.ts'
-import { digestOf, stateHashOf } from '../../../src/replay/digest.ts'
+import { computeDigest, stateHashOf } from '../../../src/replay/digest.ts'
 import { type Life, livesOf } from '../../../tools/replay/recording.ts'
 import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
 
@@ -29,7 +29,7 @@ describe('a step with a highest log level', () => {
     for (const event of events) {
       const [quietState, quiet] = step(state, { ...event, logLevelMax: 5 })
       const [next, all] = step(state, event)
-      assert.deepEqual(digestOf(stateHashOf(quietState), quiet), digestOf(stateHashOf(next), all))
+      assert.deepEqual(computeDigest(stateHashOf(quietState), quiet), computeDigest(stateHashOf(next), all))
       if (next.config === state.config)
         assert.deepEqual(
           levelsIn(quiet),

@@ -6,7 +6,7 @@ import { replaceMon } from '../../../src/map/mon-map/edit.ts'
 import { monMapBytes } from '../../../src/map/mon-map/mon-map.ts'
 import { encodeMessage } from '../../../src/message/message.ts'
 import { MOVED_MARKER } from '../../../src/monitor/quorum/move.ts'
-import { probeOf } from '../../../src/monitor/quorum/probe.ts'
+import { newProbe } from '../../../src/monitor/quorum/probe.ts'
 import { previousAddrs, colocatedPreviousAddrs } from '../../../src/service/monmap/moved.ts'
 import { put, transactionOf } from '../../../src/store/transaction.ts'
 import { FSID } from '../../../tools/harness/service/context.ts'
@@ -51,7 +51,7 @@ const hasArrived = (quorum: SimulatedQuorum): boolean =>
 /** The question of a monitor called `name` at the address of index `at`, which says that it has moved there. */
 const claim = (quorum: SimulatedQuorum, to: number, name: string, at: number): void => {
   const [mon, connection] = [quorum.mon(to), 900_000 + at]
-  const message = { ...probeOf(FSID, name, mon.state.monmap.minMonRelease), monmapBytes: MOVED_MARKER }
+  const message = { ...newProbe(FSID, name, mon.state.monmap.minMonRelease), monmapBytes: MOVED_MARKER }
   if (!mon.state.sessions.has(connection))
     quorum.happen(mon, { _tag: 'ConnectionReady', connection, peer: monPeer(at) })
   quorum.happen(mon, {

@@ -1,6 +1,6 @@
 /** A store that `ceph-monstore-tool rebuild` has built from the OSDs: it has keys and osdmaps, and a monmap without a release. */
 import assert from 'node:assert/strict'
-import { incrementalOf } from '../../../src/auth/auth-incremental.ts'
+import { toAuthIncremental } from '../../../src/auth/auth-incremental.ts'
 import { encodeAuthIncrementalsWork } from '../../../src/auth/auth-version.ts'
 import { generateKey } from '../../../src/auth/crypto-key.ts'
 import { capsMapOf, capsText, entryOf } from '../../../src/auth/entity-auth.ts'
@@ -30,12 +30,12 @@ const KEYS: readonly (readonly [name: EntityName, given: string, expected: strin
 const authOps = (rotatingKeys: RotatingByService): readonly Op[] => {
   const key = generateKey(Buffer.alloc(32, 1), 'a key', UTIME_ZERO)
   const records = KEYS.map(([name, mon]) =>
-    incrementalOf({
+    toAuthIncremental({
       _tag: 'Keys',
       change: addEntity({ name, auth: { key, caps: capsMapOf({ mon, osd: 'allow *' }) } }),
     }),
   )
-  const rotating = incrementalOf({
+  const rotating = toAuthIncremental({
     _tag: 'Keys',
     change: { op: 'setRotating', rotatingVersion: 1n, rotating: rotatingKeys },
   })

@@ -8,7 +8,7 @@ import type { AuthClient } from '../../../src/auth/contract.ts'
 import { entityAddr, type EntityAddr } from '../../../src/codec/type/entity-addr.ts'
 import { ENTITY_TYPE } from '../../../src/codec/type/entity-name.ts'
 import type { RawMessage } from '../../../src/message/raw.ts'
-import { Attempt } from '../../../src/net/attempt.ts'
+import { HandshakeAttempt } from '../../../src/net/attempt.ts'
 import { Link } from '../../../src/net/link.ts'
 import { crcFramer } from '../../../src/net/msgr2/crc-framing.ts'
 import { encodeFrame, type Frame } from '../../../src/net/msgr2/frame.ts'
@@ -18,7 +18,7 @@ import type { WireFrame } from '../../../src/net/msgr2/wire-frame.ts'
 import { NET_LIMITS } from '../../../src/net/net-context.ts'
 import { Pump } from '../../../src/net/pump.ts'
 import { messageFrame } from '../../../src/net/ready-frame.ts'
-import { socketPool } from '../../../src/net/socket-link.ts'
+import { createSocketPool } from '../../../src/net/socket-link.ts'
 import { NODE_SCHEDULER } from '../../../src/net/system.ts'
 
 /** The bytes of a frame whose segments may be anything. */
@@ -58,7 +58,7 @@ export const openRawSession = (
       cookie: 1n,
       nextGlobalSeq: (above) => above + 1n,
     }
-    new Attempt({
+    new HandshakeAttempt({
       scheduler: NODE_SCHEDULER,
       id: 1,
       authClient,
@@ -73,7 +73,7 @@ export const openRawSession = (
       makeLink: (handler) =>
         new Link(socket, {
           handler,
-          pool: socketPool(new Pump(() => performance.now()), NET_LIMITS),
+          pool: createSocketPool(new Pump(() => performance.now()), NET_LIMITS),
           peerAddr: target,
         }),
       host: {

@@ -3,7 +3,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { Table } from '../../../src/base/table.ts'
 import type { MonitorState } from '../../../src/monitor/state.ts'
 import { RecordedDisk } from '../../../src/replay/recorded-disk.ts'
-import { firstDifference, snapshotOf, restoreState } from '../../../src/replay/snapshot.ts'
+import { firstDifference, encodeSnapshot, restoreState } from '../../../src/replay/snapshot.ts'
 import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
 import { claimToShow } from '../../../src/service/sender.ts'
 import { peerOf } from '../../../tools/harness/service/osds.ts'
@@ -17,7 +17,7 @@ describe('the state in a recording of an older version', () => {
     const provider = { connection: 3, full: false, lastCommitted: 1n, lastKey: undefined, deadlineMs: 9 }
     const sync = { ...state.sync, providers: new Map([[7n, provider]]) }
     const older = { ...state, unsent: { to: {}, next: 5 }, sync } as unknown as MonitorState
-    const read = restoreState(Buffer.concat([...snapshotOf(older, [])]), new RecordedDisk())
+    const read = restoreState(Buffer.concat([...encodeSnapshot(older, [])]), new RecordedDisk())
     assert.ok(E.isRight(read))
     const { next, behind, nextBehind } = read.right.subscribersToUpdate
     assert.deepEqual([next, behind.size, nextBehind], [5, 0, 0])
@@ -35,7 +35,7 @@ describe('the state in a recording of an older version', () => {
     const sameNames = { silentRounds: new Map([[1, 2]]), lateVoters: new Set([2]) }
     const unreachable = new Map([['b', 7]])
     const lease = { ...state.lease, ...sameNames, away: unreachable, stumbles: [8], rushPaidMs: 9 }
-    const recorded = Buffer.concat([...snapshotOf({ ...state, lease } as unknown as MonitorState, [])])
+    const recorded = Buffer.concat([...encodeSnapshot({ ...state, lease } as unknown as MonitorState, [])])
     const read = restoreState(recorded, new RecordedDisk())
     assert.ok(E.isRight(read))
     const liveness = { ...sameNames, unreachable, flapsMs: [8], overloadDrainedMs: 9 }
@@ -61,7 +61,7 @@ describe('the state in a recording of an older version', () => {
       }),
     )
     const older = { ...state, sessions } as unknown as MonitorState
-    const read = restoreState(Buffer.concat([...snapshotOf(older, [])]), new RecordedDisk())
+    const read = restoreState(Buffer.concat([...encodeSnapshot(older, [])]), new RecordedDisk())
     assert.ok(E.isRight(read))
     assert.deepEqual([...read.right.sessions], [...state.sessions])
     assert.deepEqual(

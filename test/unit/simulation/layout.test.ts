@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { expectDefined } from '../../../src/base/assert.ts'
 import { CRYPTO_TYPE } from '../../../src/codec/type/crypto-type.ts'
 import { unpackAddrs } from '../../../src/codec/type/packed-addrs.ts'
-import { simulatedKind, type SimulationOptions } from '../../../src/launch/simulated-kind.ts'
+import { withSimulation, type SimulationOptions } from '../../../src/launch/simulated-kind.ts'
 import { osdMapOf } from '../../../src/map/osd-map/codec.ts'
 import type { OsdMap } from '../../../src/map/osd-map/osd-map.ts'
 import { osdCountError, OSDS_MAX, OSDS_MIN } from '../../../src/simulation/layout.ts'
@@ -27,7 +27,7 @@ describe('a new simulation', () => {
   afterEach(() => rmSync(directory, { recursive: true }))
 
   const kindOf = (options: SimulationOptions, osd?: number) =>
-    simulatedKind(directory, { release: undefined, keyType: CRYPTO_TYPE.aes }, options, {
+    withSimulation(directory, { release: undefined, keyType: CRYPTO_TYPE.aes }, options, {
       ...NO_DAEMONS,
       osd,
     })

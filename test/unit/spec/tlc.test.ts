@@ -1,7 +1,7 @@
 import { deepEqual, equal, match, ok } from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
 import { readManifest } from '../../../spec/manifest.ts'
-import { judge } from '../../../spec/model-run.ts'
+import { findMismatches } from '../../../spec/model-run.ts'
 import { overrideConfig } from '../../../spec/tlc.ts'
 import { parseTlcOutput } from '../../../spec/tlc-output.ts'
 
@@ -70,21 +70,21 @@ describe('the check of a run against the manifest', () => {
 
   it('fails when the number of states has changed', () => {
     const good = run(SUCCESS + COVERAGE + STATISTICS)
-    deepEqual(judge({ ...model, distinct: 5 }, good), [])
-    deepEqual(judge({ ...model, distinct: 6 }, good), ['5 distinct states, expected 6'])
+    deepEqual(findMismatches({ ...model, distinct: 5 }, good), [])
+    deepEqual(findMismatches({ ...model, distinct: 6 }, good), ['5 distinct states, expected 6'])
   })
 
   it('fails when an action never fires', () => {
-    deepEqual(judge({ ...model, actions: ['Inc', 'Reset'] }, run(SUCCESS + COVERAGE + STATISTICS)), [
+    deepEqual(findMismatches({ ...model, actions: ['Inc', 'Reset'] }, run(SUCCESS + COVERAGE + STATISTICS)), [
       'action Reset never fires',
     ])
   })
 
   it('fails when the property that must be violated holds, or another one is violated', () => {
     const mutant = { ...model, expect: { violates: 'Big' } }
-    equal(judge(mutant, run(SUCCESS)).length, 1)
-    equal(judge(mutant, run(VIOLATION)).length, 1)
-    deepEqual(judge({ ...model, expect: { violates: 'Small' } }, run(VIOLATION)), [])
+    equal(findMismatches(mutant, run(SUCCESS)).length, 1)
+    equal(findMismatches(mutant, run(VIOLATION)).length, 1)
+    deepEqual(findMismatches({ ...model, expect: { violates: 'Small' } }, run(VIOLATION)), [])
   })
 })
 

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict'
 import { OSD_STATE } from '../../../src/map/osd-map/constant.ts'
 import { NO_OSD, type Osd } from '../../../src/map/osd-map/osd-map.ts'
-import { osdTreeOf } from '../../../src/watch/osd-tree.ts'
+import { buildOsdTree } from '../../../src/watch/osd-tree.ts'
 import { placementMap } from '../map/osd-map/placement-map.ts'
 
 describe('the tree of OSDs on the status page', () => {
   it('shows the state of each OSD, and the number of OSDs below each bucket', () => {
-    const { rows, counts, hiddenCount } = osdTreeOf(placementMap())
+    const { rows, counts, hiddenCount } = buildOsdTree(placementMap())
     assert.deepEqual([counts, hiddenCount], [{ osds: 11, up: 10, in: 10 }, 0])
     const osd = (id: number): unknown => {
       const row = rows.find(({ name }) => name === `osd.${id}`)
@@ -33,7 +33,7 @@ describe('the tree of OSDs on the status page', () => {
     const osds = Array.from({ length: 5000 }, (_, id) =>
       id % 1000 === 999 ? { ...healthy, state: OSD_STATE.EXISTS } : healthy,
     )
-    const { rows, counts, hiddenCount } = osdTreeOf({ ...placementMap(), osds })
+    const { rows, counts, hiddenCount } = buildOsdTree({ ...placementMap(), osds })
     assert.deepEqual(counts, { osds: 5000, up: 4995, in: 5000 })
     assert.deepEqual(
       rows.filter((row) => 'state' in row).map(({ name }) => name),

@@ -5,7 +5,7 @@ import type { Message } from '../../../src/message/message.ts'
 import type { MonitorState } from '../../../src/monitor/state.ts'
 import type { History } from '../../../src/watch/history.ts'
 import { PeerPoller } from '../../../src/watch/peer-poller.ts'
-import { viewOf, type Clocks } from '../../../src/watch/view.ts'
+import { buildView, type Clocks } from '../../../src/watch/view.ts'
 import type { Proposal } from '../../../src/watch/peer-report.ts'
 import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
 import { stampAt } from '../../../tools/harness/simulated/stamp.ts'
@@ -43,10 +43,10 @@ export class WatchedQuorum extends SimulatedQuorum {
   }
 
   /** The page of a monitor. */
-  view(index: number): ReturnType<typeof viewOf> {
+  view(index: number): ReturnType<typeof buildView> {
     const { history } = this.poller(index)
     const told = this.poller(index).replies()
-    return viewOf({
+    return buildView({
       state: this.mon(index).state,
       history,
       replies: told,

@@ -2,7 +2,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
-import { configFile, type Dumps, snapshotOf } from '../../../src/whatif/dumps.ts'
+import { configFile, type Dumps, decodeSnapshot } from '../../../src/whatif/dumps.ts'
 import { fixture } from '../../fixture/fixture.ts'
 import { predicted, recorded, recordedDumps, rehearsed } from './recorded.ts'
 
@@ -52,7 +52,7 @@ describe('the dumps of a cluster', () => {
   ]
   for (const [changes, why] of damaged)
     it(`are refused with ${why.source}`, () => {
-      const result = snapshotOf({ ...recordedDumps(), ...changes })
+      const result = decodeSnapshot({ ...recordedDumps(), ...changes })
       assert.match(E.isLeft(result) ? result.left : '', why)
     })
 })

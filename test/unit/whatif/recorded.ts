@@ -1,10 +1,16 @@
 /** Rehearsals on the dumps of test/fixture/whatif. */
 import * as E from 'fp-ts/lib/Either.js'
 import assert from 'node:assert/strict'
-import { DUMP_NAMES, type Dumps, type Setting, type Snapshot, snapshotOf } from '../../../src/whatif/dumps.ts'
+import {
+  DUMP_NAMES,
+  type Dumps,
+  type Setting,
+  type Snapshot,
+  decodeSnapshot,
+} from '../../../src/whatif/dumps.ts'
 import { whatifResultJson } from '../../../src/whatif/json.ts'
 import { type WhatifResult, evaluateWhatif } from '../../../src/whatif/evaluate.ts'
-import { stepsOf } from '../../../src/whatif/step.ts'
+import { splitSteps } from '../../../src/whatif/step.ts'
 import { fixture } from '../../fixture/fixture.ts'
 
 const right = <A>(result: E.Either<string, A>): A =>
@@ -14,7 +20,7 @@ export const recordedDumps = (release = 16): Dumps =>
   Object.fromEntries(DUMP_NAMES.map((name) => [name, fixture(`whatif/${release}/${name}`)]))
 
 export const recorded = (changes: Dumps = {}, release = 16): Snapshot =>
-  right(snapshotOf({ ...recordedDumps(release), ...changes }))
+  right(decodeSnapshot({ ...recordedDumps(release), ...changes }))
 
 interface Asked {
   readonly snapshot?: Snapshot
@@ -26,7 +32,7 @@ export const attempted = (
   line: string,
   { snapshot = recorded(), input = Buffer.alloc(0), settings = [] }: Asked = {},
 ): E.Either<string, WhatifResult> =>
-  E.flatMap(stepsOf(line.split(' ')), (steps) =>
+  E.flatMap(splitSteps(line.split(' ')), (steps) =>
     evaluateWhatif(snapshot, { steps, input, settings, now: 1e12 }),
   )
 

@@ -14,7 +14,7 @@ import type { MonitorSetup, RunningMonitor } from '../../../src/node/setup.ts'
 import type { Observer, System } from '../../../src/node/system.ts'
 import { getOrThrow } from '../../../src/backup/errors.ts'
 import type { Kv } from '../../../src/store/kv.ts'
-import { kvOf } from '../../../src/store/rocks-kv.ts'
+import { createKv } from '../../../src/store/rocks-kv.ts'
 import { StoreView } from '../../../src/store/view.ts'
 import type { Random } from '../../harness/random.ts'
 import { assertPure } from '../../harness/simulated/purity.ts'
@@ -176,7 +176,7 @@ export class Monitor {
   private async boot(process: Process): Promise<void> {
     const { limits, random, coverage } = this.around
     const db = new SimulatedDatabase({ disk: this.disk, process, random, coverage, limits: limits.store })
-    const kv = kvOf(db, `mon.${this.name}`, { ...process.clock, ...process.scheduler }, limits.store)
+    const kv = createKv(db, `mon.${this.name}`, { ...process.clock, ...process.scheduler }, limits.store)
     this.store = { db, kv }
     const store = StoreView.over(kv.disk)
     const { options, addrs, movedFrom, hosts, metadata } = this.state.config

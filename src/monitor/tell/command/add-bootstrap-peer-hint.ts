@@ -26,12 +26,12 @@ export const addBootstrapPeerHint = tellCommand({
       ignoredHintReply(turn) ??
       (addr === undefined
         ? output(`failed to parse addrs '${text}'; syntax is 'add_bootstrap_peer_hint ip[:port]'\n`)
-        : addPeerHint(turn, addrsOf(addr)))
+        : addPeerHint(turn, toProbeAddrs(addr)))
     )
   },
 })
 
-const addrsOf = (addr: EntityAddr): EntityAddrvec => {
+const toProbeAddrs = (addr: EntityAddr): EntityAddrvec => {
   const port = portOf(addr)
   if (port === 0)
     return [

@@ -3,11 +3,11 @@
  * Source: ceph src/common/ceph_context.cc CephContext::_do_command.
  */
 import { prettyOutput } from '../../../service/reply.ts'
-import { diffOf } from '../option-change.ts'
+import { configDiffJson } from '../option-change.ts'
 import { tellCommand } from '../tell-command.ts'
 
 export const configDiffGet = tellCommand({
   signature: 'config diff get name=var,type=CephString',
   help: 'dump diff get <field>: dump diff of current and default config setting <field>',
-  run: ({ state }, command) => prettyOutput(command, diffOf(state, command)),
+  run: ({ state }, command) => prettyOutput(command, configDiffJson(state, command)),
 })

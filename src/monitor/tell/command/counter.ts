@@ -5,20 +5,20 @@
  */
 import { RELEASE } from '../../../codec/type/release.ts'
 import { prettyOutput } from '../../../service/reply.ts'
-import { labelledGroups, valuesOf } from '../perf-group.ts'
+import { labelledGroups, valueRenderer } from '../perf-group.ts'
 import { tellCommand } from '../tell-command.ts'
-import { schemaOf } from './perf-schema.ts'
+import { counterSchemaJson } from './perf-schema.ts'
 
 export const counterDump = tellCommand({
   signature: 'counter dump',
   help: 'dump all labeled and non-labeled counters and their values',
   since: RELEASE.reef,
-  run: ({ state }, command) => prettyOutput(command, labelledGroups(state, valuesOf(state))),
+  run: ({ state }, command) => prettyOutput(command, labelledGroups(state, valueRenderer(state))),
 })
 
 export const counterSchema = tellCommand({
   signature: 'counter schema',
   help: 'dump all labeled and non-labeled counters schemas',
   since: RELEASE.reef,
-  run: ({ state }, command) => prettyOutput(command, labelledGroups(state, schemaOf)),
+  run: ({ state }, command) => prettyOutput(command, labelledGroups(state, counterSchemaJson)),
 })

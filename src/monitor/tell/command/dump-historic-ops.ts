@@ -17,7 +17,7 @@ const historicOpsHandler =
   (order: Order) =>
   ({ state, now, steadyMs }: TellTurn, command: Command): CommandReply => {
     const { options } = state.config
-    if (!options.bool('mon_enable_op_tracker')) return done(NOT_TRACKED)
+    if (!options.bool('mon_enable_op_tracker')) return done(TRACKING_DISABLED_TEXT)
     const keepMs = options.ms('mon_op_history_duration')
     const retainedOps = [...recentOps(state.opHistory.longest, steadyMs, keepMs)]
     return prettyOutput(command, {
@@ -43,6 +43,6 @@ export const dumpHistoricOpsByDuration = tellCommand({
 })
 
 /** The reply while op tracking is off. The run of spaces is in Ceph's text too. */
-export const NOT_TRACKED =
+export const TRACKING_DISABLED_TEXT =
   'op_tracker tracking is not enabled now, so no ops are tracked currently, even those get stuck.         ' +
   'please enable "mon_enable_op_tracker", and the tracker will start to track new ops received afterwards.'

@@ -8,7 +8,7 @@
 import { done, prettyOutput } from '../../../service/reply.ts'
 import { doneOpJson } from '../op-json.ts'
 import { tellCommand } from '../tell-command.ts'
-import { NOT_TRACKED } from './dump-historic-ops.ts'
+import { TRACKING_DISABLED_TEXT } from './dump-historic-ops.ts'
 
 export const dumpHistoricSlowOps = tellCommand({
   signature: 'dump_historic_slow_ops',
@@ -16,7 +16,7 @@ export const dumpHistoricSlowOps = tellCommand({
   audit: 'info',
   run: ({ state, now, steadyMs }, command) => {
     const { options } = state.config
-    if (!options.bool('mon_enable_op_tracker')) return done(NOT_TRACKED)
+    if (!options.bool('mon_enable_op_tracker')) return done(TRACKING_DISABLED_TEXT)
     return prettyOutput(command, {
       'num to keep': options.int('mon_op_history_slow_op_size'),
       'threshold to keep': options.ms('mon_op_history_slow_op_threshold') / 1000,

@@ -22,19 +22,20 @@ export const injectargs = tellCommand({
   run: (turn, command) => {
     const { settings, leftovers } = parseInjected(command.args.injected_args)
     const before = turn.state.config.options
-    const unparsed = leftovers.length === 0 ? '' : ` failed to parse arguments: ${leftovers.join(',')}\n`
+    const leftoversError =
+      leftovers.length === 0 ? '' : ` failed to parse arguments: ${leftovers.join(',')}\n`
     let options = before
     for (const { name, text, isDefault, word } of settings) {
       const next = text === undefined ? undefined : withChange(turn.state, options, { name, text, isDefault })
       if (next === undefined || E.isLeft(next)) {
         const why = `Parse error setting ${name} to '${text ?? ''}' using injectargs${refusalSuffix(word, next?.left)}.\n`
-        return next === undefined || unparsed !== ''
-          ? failed(ERRNO.EINVAL, why + unparsed)
+        return next === undefined || leftoversError !== ''
+          ? failed(ERRNO.EINVAL, why + leftoversError)
           : optionErrorReply(next.left, why)
       }
       options = next.right
     }
-    if (unparsed !== '') return failed(ERRNO.EINVAL, unparsed)
+    if (leftoversError !== '') return failed(ERRNO.EINVAL, leftoversError)
     adoptOptions(turn, options)
     const names = [...new Set(settings.map(({ name }) => name))].sort()
     const text = names.map((name) => changeText(before, options, name)).join('')

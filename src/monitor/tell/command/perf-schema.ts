@@ -11,7 +11,7 @@ const valueType = (kind: number): string => {
   return (kind & COUNTER_KIND.average) === 0 ? type : `${type}-integer-pair`
 }
 
-export const schemaOf = ({ kind, description, nick, priority, unit }: PerfCounter): Json => ({
+export const counterSchemaJson = ({ kind, description, nick, priority, unit }: PerfCounter): Json => ({
   type: kind,
   metric_type: (kind & COUNTER_KIND.counter) === 0 ? 'gauge' : 'counter',
   value_type: valueType(kind),
@@ -24,7 +24,7 @@ export const schemaOf = ({ kind, description, nick, priority, unit }: PerfCounte
 export const perfSchema = tellCommand({
   signature: 'perf schema',
   help: 'dump perfcounters schema',
-  run: ({ state }, command) => prettyOutput(command, perfGroups(state, schemaOf)),
+  run: ({ state }, command) => prettyOutput(command, perfGroups(state, counterSchemaJson)),
 })
 
 export const perfSchemaNumber = { ...perfSchema, signature: '2', help: '' }

@@ -8,7 +8,11 @@ export const version = tellCommand({
   signature: 'version',
   help: 'get ceph version',
   run: (turn, command) => {
-    const { version: short, release } = ownRelease(turn.state)
-    return prettyOutput(command, { version: short, release: releaseName(release), release_type: 'stable' })
+    const { version: shortVersion, release } = ownRelease(turn.state)
+    return prettyOutput(command, {
+      version: shortVersion,
+      release: releaseName(release),
+      release_type: 'stable',
+    })
   },
 })

@@ -26,8 +26,8 @@ export const authCaps = serviceCommand({
     const caps = validateCaps(context, capsPairs)
     if (E.isLeft(caps)) return caps
     const entry = { name, auth: { ...existing, caps: caps.right } }
-    const shown = context.release >= SINCE.printedCaps ? printEntityWithCaps(command, entry) : done()
-    const reply = { ...shown, text: `updated caps for ${printEntityName(name)}` }
+    const entityOutput = context.release >= SINCE.printedCaps ? printEntityWithCaps(command, entry) : done()
+    const reply = { ...entityOutput, text: `updated caps for ${printEntityName(name)}` }
     return prepared(request, { auth: withEntity(pending, entry) }, reply)
   },
 })

@@ -66,7 +66,9 @@ export const authDumpKeys = serviceCommand({
         version,
         rotating_version: rotatingVersion,
         secrets: entriesInOrder(secrets).map(secretJson),
-        rotating_secrets: sortedEntries(rotating, byNumber).map(([service, of]) => rotatingJson(service, of)),
+        rotating_secrets: sortedEntries(rotating, byNumber).map(([service, serviceKeys]) =>
+          rotatingJson(service, serviceKeys),
+        ),
       },
     })
     return streamed(reply)

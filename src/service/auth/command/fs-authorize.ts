@@ -30,11 +30,11 @@ interface Grant {
 }
 
 // A grant is two arguments, or three when the third is `root_squash`. A single argument left at the end is ignored.
-const grantsOf = (grantArgs: readonly string[]): readonly Grant[] => {
+const parseGrants = (grantArgs: readonly string[]): readonly Grant[] => {
   const [path, flags, third] = grantArgs
   if (path === undefined || flags === undefined) return []
   const rootSquash = third === 'root_squash'
-  return [{ path, flags, rootSquash }, ...grantsOf(grantArgs.slice(rootSquash ? 3 : 2))]
+  return [{ path, flags, rootSquash }, ...parseGrants(grantArgs.slice(rootSquash ? 3 : 2))]
 }
 
 // Differs (output): when `fs authorize` refuses permission flags such as `w`, `rs` or `rwpp`, the error message is that of
@@ -74,10 +74,10 @@ const requestedCaps = (
     ),
   )
   const writeFlagsPattern = context.release >= SINCE.starWritesObjects ? /^(rw|\*)/ : /^rw/
-  const bits = grants.some(({ flags }) => writeFlagsPattern.test(flags)) ? 'rw' : 'r'
+  const osdPerms = grants.some(({ flags }) => writeFlagsPattern.test(flags)) ? 'rw' : 'r'
   return validateCaps(context, [
     ...['mon', `allow r${fs.right}`],
-    ...['osd', `allow ${bits} tag cephfs data=${filesystem}`],
+    ...['osd', `allow ${osdPerms} tag cephfs data=${filesystem}`],
     ...['mds', mds.join(', ')],
   ])
 }
@@ -111,17 +111,17 @@ export const fsAuthorize = serviceCommand({
     if (E.isLeft(name)) return name
     const keyType = newKeyType(context, command.args.key_type)
     if (E.isLeft(keyType)) return keyType
-    const caps = requestedCaps(context, filesystem, grantsOf(grantArgs))
+    const caps = requestedCaps(context, filesystem, parseGrants(grantArgs))
     if (E.isLeft(caps)) return caps
     const auth = authOf(keysOf(context), name.right)
     if (auth !== undefined && context.release >= SINCE.mergedFsCaps) {
       const existing = new Map(capsTexts(auth.caps))
-      const added = withFsCaps(fsCapsOf(existing), fsCapsOf(new Map(capsTexts(caps.right))))
-      const all = validateCaps(context, [...existing, ...Object.entries(added)].flat())
-      if (E.isLeft(all)) return all
-      if (differingCap(auth.caps, all.right) === undefined)
+      const mergedFsCaps = withFsCaps(fsCapsOf(existing), fsCapsOf(new Map(capsTexts(caps.right))))
+      const mergedCaps = validateCaps(context, [...existing, ...Object.entries(mergedFsCaps)].flat())
+      if (E.isLeft(mergedCaps)) return mergedCaps
+      if (differingCap(auth.caps, mergedCaps.right) === undefined)
         return replied(request, done(`no update for caps of ${printEntityName(name.right)}`))
-      const entry = { name: name.right, auth: { ...auth, caps: all.right } }
+      const entry = { name: name.right, auth: { ...auth, caps: mergedCaps.right } }
       const text = `updated caps for ${printEntityName(name.right)}`
       return prepared(
         request,
@@ -130,9 +130,12 @@ export const fsAuthorize = serviceCommand({
       )
     }
     if (auth !== undefined) {
-      const same = differingCap(auth.caps, caps.right) === undefined
+      const hasSameCaps = differingCap(auth.caps, caps.right) === undefined
       const withoutPendingKey = { name: name.right, auth: { key: auth.key, caps: auth.caps } }
-      return replied(request, same ? printEntity(command, withoutPendingKey) : capsDifferError(name.right))
+      return replied(
+        request,
+        hasSameCaps ? printEntity(command, withoutPendingKey) : capsDifferError(name.right),
+      )
     }
     const key = generateEntityKey(context, name.right, keyType.right)
     const entry = { name: name.right, auth: { key, caps: caps.right } }

@@ -29,10 +29,10 @@ export const authImport = serviceCommand({
         return replied(request, tooManyChangesError(keyring.right.size, 'entities'))
       const entries = entriesInOrder(keyring.right)
       if (entries.some(({ auth }) => auth.caps.size === 0)) return refuse('auth import: no caps supplied')
-      const imported = done(legacyStatusText(context, 'imported keyring'))
+      const successReply = done(legacyStatusText(context, 'imported keyring'))
       return entries.length === 0
-        ? replied(request, imported)
-        : prepared(request, { auth: withKeyChanges(pending, entries.map(addEntity)) }, imported)
+        ? replied(request, successReply)
+        : prepared(request, { auth: withKeyChanges(pending, entries.map(addEntity)) }, successReply)
     })
   },
 })

@@ -24,8 +24,8 @@ export const authRm = serviceCommand({
         request,
         done(legacyStatusText(context, `entity ${printEntityName(entity.right)} does not exist`)),
       )
-    const changed = withKeyChanges(pending, [deleteEntity(entity.right)])
-    return prepared(request, { auth: changed }, done(legacyStatusText(context, 'updated')))
+    const nextPending = withKeyChanges(pending, [deleteEntity(entity.right)])
+    return prepared(request, { auth: nextPending }, done(legacyStatusText(context, 'updated')))
   },
 })
 

@@ -28,7 +28,7 @@ export const configAssimilateConf = serviceCommand({
   module: 'config',
   perms: 'rw',
   update: (context, pendings, request, { input }) =>
-    updateAfterLoading(context, request, sectionsOf(context, input), (sections) => {
+    updateAfterLoading(context, request, parseSections(context, input), (sections) => {
       if (E.isLeft(sections)) return replied(request, failed(ERRNO.EINVAL, sections.left))
       const { changes, rest } = assimilateSections(context, sections.right)
       if (changes.size > CHANGES_MAX)
@@ -47,7 +47,7 @@ interface FileOption {
 /** The sections of the file, sorted by name. */
 type Sections = readonly (readonly [name: string, readonly FileOption[]])[]
 
-function* sectionsOf(context: Context, input: Buffer): Work<E.Either<string, Sections>> {
+function* parseSections(context: Context, input: Buffer): Work<E.Either<string, Sections>> {
   const conf = yield* parseConfFileWork(fileText(input))
   if (E.isLeft(conf)) return conf
   const sections: Sections[number][] = []

@@ -8,7 +8,7 @@ import { serviceCommand } from '../../command.ts'
 import { ERRNO } from '../../errno.ts'
 import { updateAfterLoading } from '../../long-input.ts'
 import { replied, done, failed } from '../../reply.ts'
-import { changesetOf } from '../changeset.ts'
+import { loadChangeset } from '../changeset.ts'
 import { prepareChanges } from '../prepare.ts'
 import type { ConfigChanges } from '../state.ts'
 
@@ -32,9 +32,9 @@ export const configReset = serviceCommand({
       context,
       request,
       revertVersions({ changes: new Map(), until: version }, last),
-      (read) => {
+      (reversal) => {
         // Versions may have been committed while the history was read, so they are reverted too.
-        const { changes } = finishWorkOn(context.store, revertVersions(read, last))
+        const { changes } = finishWorkOn(context.store, revertVersions(reversal, last))
         return prepareChanges(context, pendings, request, changes, done(), `reset to ${version}`)
       },
     )
@@ -51,7 +51,7 @@ interface Reversal {
 function* revertVersions(before: Reversal, last: bigint): StoreWork<Reversal> {
   const changes = new Map(before.changes)
   for (let version = before.until + 1n; version <= last; version++)
-    for (const [key, value] of (yield* changesetOf(version)).diff)
+    for (const [key, value] of (yield* loadChangeset(version)).diff)
       if (!changes.has(key)) changes.set(key, value.before)
   return { changes, until: last }
 }

@@ -34,11 +34,11 @@ const readChangesAfter = (store: StoreView, prefix: string, version: bigint): Kv
 }
 
 function* dumpKeys(command: Command, prefix: string): StoreWork<CommandReply> {
-  const all = new Map<string, string>()
+  const textByKey = new Map<string, string>()
   const version = yield* readLater((store) => store.u64('kv', 'last_committed'))
   let bytes = 0
   const visit = (key: string, value: Buffer): boolean => {
-    all.set(key, printValue(value))
+    textByKey.set(key, printValue(value))
     bytes += replyBytesOf(key, value)
     return bytes <= REPLY_BYTES_MAX
   }
@@ -47,9 +47,12 @@ function* dumpKeys(command: Command, prefix: string): StoreWork<CommandReply> {
   const changes = yield* readLater((store) => readChangesAfter(store, prefix, version))
   if (changes === undefined) return yield* dumpKeys(command, prefix)
   for (const [key, value] of changes)
-    if (value === undefined) all.delete(key)
-    else all.set(key, printValue(value))
-  return yield* listOutput(command, changes.size === 0 ? all : new Map(sortedEntries(all, byBytes)))
+    if (value === undefined) textByKey.delete(key)
+    else textByKey.set(key, printValue(value))
+  return yield* listOutput(
+    command,
+    changes.size === 0 ? textByKey : new Map(sortedEntries(textByKey, byBytes)),
+  )
 }
 
 const replyTooLargeError = (prefix: string): CommandReply =>

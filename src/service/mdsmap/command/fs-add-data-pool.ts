@@ -1,6 +1,6 @@
 /** `fs add_data_pool NAME POOL`. Source: ceph src/mon/FSCommands.cc AddDataPoolHandler. */
 import * as E from 'fp-ts/lib/Either.js'
-import { dataPoolOf } from '../data-pool-arg.ts'
+import { resolveDataPool } from '../data-pool-arg.ts'
 import { filesystemCommand, withMdsFields } from '../fs-command.ts'
 import { propose, noChange } from '../outcome.ts'
 import { checkPool, withPoolTagged } from '../pool-use.ts'
@@ -11,7 +11,7 @@ export const fsAddDataPool = filesystemCommand({
   module: 'mds',
   perms: 'rw',
   change: ({ context, pendings }, fs, { pool }) => {
-    const poolId = dataPoolOf(context, pool)
+    const poolId = resolveDataPool(context, pool)
     if (E.isLeft(poolId)) return poolId.left
     const id = poolId.right
     const check = checkPool(context, id, 'more data')

@@ -24,7 +24,7 @@ export const fsCompat = filesystemCommand({
   perms: 'rw',
   absent: 'Invalid feature',
   change: ({ pendings }, fs, { subop: subopText, feature, feature_str: name = '' }) => {
-    const subop = SUBOPS.find((existingName) => existingName === subopText)
+    const subop = SUBOPS.find((candidate) => candidate === subopText)
     if (subop === undefined)
       return refuse(ERRNO.EINVAL, `subop \`${subopText}' not recognized. Must be one of: ${SUBOPS.join(',')}`)
     if (feature <= 0 || feature > FEATURE_MAX) return refuse(ERRNO.EINVAL, 'Invalid feature')

@@ -4,7 +4,7 @@ import { serviceCommand } from '../../command.ts'
 import type { ServicePendings } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
 import { withFsMap } from '../fs-command.ts'
-import { propose, updateResultOf, type Outcome, refuse } from '../outcome.ts'
+import { propose, toUpdateResult, type Outcome, refuse } from '../outcome.ts'
 import { parseBool } from '../flag-text.ts'
 
 export const fsFlagSet = serviceCommand({
@@ -15,7 +15,7 @@ export const fsFlagSet = serviceCommand({
   module: 'fs',
   perms: 'rw',
   update: (_context, pendings, request, { args: { flag_name: name, val } }) =>
-    updateResultOf(pendings, request, setFlag(pendings, name, val)),
+    toUpdateResult(pendings, request, setFlag(pendings, name, val)),
 })
 
 const setFlag = (pendings: ServicePendings, name: string, value: string): Outcome => {

@@ -23,7 +23,7 @@ import { ERRNO } from '../../errno.ts'
 import { type FsCommandInput, withFsMap } from '../fs-command.ts'
 import { fsNameRefusal } from '../fs-name.ts'
 import { setVariable } from '../fs-variable.ts'
-import { propose, updateResultOf, type Outcome, refuse, noChange } from '../outcome.ts'
+import { propose, toUpdateResult, type Outcome, refuse, noChange } from '../outcome.ts'
 import { checkPool, withMetadataOptions, withPoolTagged } from '../pool-use.ts'
 
 export const FILESYSTEMS_MAX = 256
@@ -48,20 +48,20 @@ export const fsNew = serviceCommand({
   module: 'fs',
   perms: 'rw',
   update: (context, pendings, request, { args }) => {
-    const pools = poolsOf(context, args)
-    if (E.isLeft(pools)) return updateResultOf(pendings, request, pools.left)
+    const pools = resolvePools(context, args)
+    if (E.isLeft(pools)) return toUpdateResult(pendings, request, pools.left)
     const { fs_name: name, fscid, recover = false } = args
     const requested: NewFilesystem = { name, ...pools.right, fscid, recover }
     const refusal = refusalOf(context, pendings.mdsmap.map, args, requested) ?? pairsProblem(args.set)
-    if (refusal !== undefined) return updateResultOf(pendings, request, refusal)
+    if (refusal !== undefined) return toUpdateResult(pendings, request, refusal)
     const change = { context, pendings, session: request.session }
     const created = createFilesystem(context, pendings, requested, args)
     const outcome = withVariables(change, created, args)
-    return updateResultOf(pendings, request, recover ? outcome : withRanksAssigned(outcome, name))
+    return toUpdateResult(pendings, request, recover ? outcome : withRanksAssigned(outcome, name))
   },
 })
 
-const poolsOf = (
+const resolvePools = (
   context: Context,
   { metadata: metadataName, data: dataName }: Args,
 ): E.Either<Outcome, { readonly metadata: bigint; readonly data: bigint }> => {
@@ -93,8 +93,8 @@ const refusalOf = (
     return existing.mdsMap.dataPools[0] === data && existing.mdsMap.metadataPool === metadata
       ? noChange(`filesystem '${name}' already exists`)
       : refuse(ERRNO.EINVAL, `filesystem already exists with name '${name}'`)
-  const objects = context.committed.mgrstat.digest.poolSums.get(Number(metadata))?.stats.numObjects ?? 0n
-  if (!force && objects > 0n)
+  const objectCount = context.committed.mgrstat.digest.poolSums.get(Number(metadata))?.stats.numObjects ?? 0n
+  if (!force && objectCount > 0n)
     return refuse(
       ERRNO.EINVAL,
       `pool '${args.metadata}' already contains some objects. Use an empty pool instead.`,

@@ -14,8 +14,8 @@ import { ERRNO } from '../../errno.ts'
 import { mayChangeFilesystem, visibleFsMap } from '../fs-access.ts'
 import type { FsCommandInput } from '../fs-command.ts'
 import { fsNameRefusal } from '../fs-name.ts'
-import { propose, updateResultOf, type Outcome, refuse, noChange } from '../outcome.ts'
-import { withRenamed } from '../rename.ts'
+import { propose, toUpdateResult, type Outcome, refuse, noChange } from '../outcome.ts'
+import { withFsRenamed } from '../rename.ts'
 
 const SIGNATURE =
   'fs rename name=fs_name,type=CephString name=new_fs_name,type=CephString,goodchars=[A-Za-z0-9-_.] name=yes_i_really_mean_it,type=CephBool,req=false'
@@ -28,7 +28,7 @@ export const fsRename = serviceCommand({
   module: 'mds',
   perms: 'rw',
   update: (context, pendings, request, { args }) =>
-    updateResultOf(
+    toUpdateResult(
       pendings,
       request,
       renameFilesystem({ context, pendings, session: request.session }, args),
@@ -80,7 +80,7 @@ const renameFilesystem = (
         ' See `ceph fs set`.',
     )
   return propose(
-    withRenamed(context, pendings, fs, newName),
+    withFsRenamed(context, pendings, fs, newName),
     'File system is renamed. cephx credentials authorized to old file system name need to be reauthorized to' +
       ' new file system name.',
   )

@@ -21,7 +21,7 @@ export const fsRequiredClientFeatures = filesystemCommand({
     if (subop !== 'add' && subop !== 'rm')
       return refuse(ERRNO.EINVAL, `Must either add or rm a feature; ${subop} is not recognized`)
     if (val === '') return refuse(ERRNO.EINVAL, 'Missing feature id/name')
-    const found = featureOf(val, context.release)
+    const found = parseFeature(val, context.release)
     if (E.isLeft(found)) return found.left
     const feature = found.right
     const { requiredClientFeatures: required } = fs.mdsMap
@@ -40,7 +40,7 @@ export const fsRequiredClientFeatures = filesystemCommand({
   },
 })
 
-const featureOf = (text: string, release: number): E.Either<Outcome, number> => {
+const parseFeature = (text: string, release: number): E.Either<Outcome, number> => {
   const named = clientFeatureOfName(text, release)
   if (named !== undefined) return E.right(named)
   const id = parseInteger(text)

@@ -1,7 +1,7 @@
 /** `fs rm_data_pool NAME POOL`. Source: ceph src/mon/FSCommands.cc RemoveDataPoolHandler. */
 import * as E from 'fp-ts/lib/Either.js'
 import { ERRNO } from '../../errno.ts'
-import { dataPoolOf } from '../data-pool-arg.ts'
+import { resolveDataPool } from '../data-pool-arg.ts'
 import { filesystemCommand, withMdsFields } from '../fs-command.ts'
 import { propose, refuse, noChange } from '../outcome.ts'
 
@@ -11,7 +11,7 @@ export const fsRmDataPool = filesystemCommand({
   module: 'mds',
   perms: 'rw',
   change: ({ context, pendings }, fs, { pool }) => {
-    const found = dataPoolOf(context, pool)
+    const found = resolveDataPool(context, pool)
     if (E.isLeft(found)) return found.left
     const id = found.right
     const { dataPools } = fs.mdsMap

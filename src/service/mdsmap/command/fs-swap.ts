@@ -14,8 +14,8 @@ import { serviceCommand } from '../../command.ts'
 import { ERRNO } from '../../errno.ts'
 import { mayChangeFilesystem, visibleFsMap } from '../fs-access.ts'
 import { type FsCommandInput, withFsMap } from '../fs-command.ts'
-import { propose, updateResultOf, type Outcome, refuse, noChange } from '../outcome.ts'
-import { withRenamed } from '../rename.ts'
+import { propose, toUpdateResult, type Outcome, refuse, noChange } from '../outcome.ts'
+import { withFsRenamed } from '../rename.ts'
 
 const SIGNATURE =
   'fs swap name=fs1_name,type=CephString name=fs1_id,type=CephInt,range=0 name=fs2_name,type=CephString name=fs2_id,type=CephInt,range=0 name=swap_fscids,type=CephChoices,strings=yes|no,req=true name=yes_i_really_mean_it,type=CephBool,req=false'
@@ -31,7 +31,7 @@ export const fsSwap = serviceCommand({
   module: 'mds',
   perms: 'rw',
   update: (context, pendings, request, { args }) =>
-    updateResultOf(pendings, request, swapFilesystems({ context, pendings, session: request.session }, args)),
+    toUpdateResult(pendings, request, swapFilesystems({ context, pendings, session: request.session }, args)),
 })
 
 const swapFilesystems = (change: FsCommandInput, args: Args): Outcome => {
@@ -51,14 +51,14 @@ const swapFilesystems = (change: FsCommandInput, args: Args): Outcome => {
 
   const refusal = idRefusal([one, other], args) ?? stateRefusal([one, other])
   if (refusal !== undefined) return refusal
-  const renamed = withRenamed(context, withRenamed(context, pendings, one, name2), other, name1)
-  const withIds = args.swap_fscids === 'yes'
-  const next = withIds
+  const renamed = withFsRenamed(context, withFsRenamed(context, pendings, one, name2), other, name1)
+  const swapsIds = args.swap_fscids === 'yes'
+  const next = swapsIds
     ? withFsMap(renamed, withSwappedIds(renamed.mdsmap.map, one.fscid, other.fscid))
     : renamed
   return propose(
     next,
-    `File system names ${withIds ? 'and FSCIDs ' : ''} have been swapped; cephx credentials may need an upgrade.`,
+    `File system names ${swapsIds ? 'and FSCIDs ' : ''} have been swapped; cephx credentials may need an upgrade.`,
   )
 }
 
@@ -76,10 +76,10 @@ const notFoundRefusal = (
   )
 
 const idRefusal = ([one, other]: Pair, { fs1_id: id1, fs2_id: id2 }: Args): Outcome | undefined => {
-  const wrong = [...(id1 === one.fscid ? [] : [one]), ...(id2 === other.fscid ? [] : [other])]
-  const [first] = wrong
+  const mismatches = [...(id1 === one.fscid ? [] : [one]), ...(id2 === other.fscid ? [] : [other])]
+  const [first] = mismatches
   if (first === undefined) return undefined
-  if (wrong.length === 1)
+  if (mismatches.length === 1)
     return refuse(ERRNO.EINVAL, `FSCID provided for '${first.mdsMap.fsName}' is incorrect.`)
   return id1 === other.fscid && id2 === one.fscid
     ? noChange(

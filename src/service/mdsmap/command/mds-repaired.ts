@@ -5,7 +5,7 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { withItem, withoutItem } from '../../../map/fs-map/fs-map-change.ts'
-import { roleOf } from '../daemon-arg.ts'
+import { parseRole } from '../daemon-arg.ts'
 import { daemonCommand, PERMISSION_DENIED } from '../daemon-command.ts'
 import { mayChangeFilesystem } from '../fs-access.ts'
 import { withMdsFields } from '../fs-command.ts'
@@ -17,7 +17,7 @@ export const mdsRepaired = daemonCommand({
   module: 'mds',
   perms: 'rw',
   change: ({ pendings, session, map }, args) => {
-    const role = roleOf(map, args.role)
+    const role = parseRole(map, args.role)
     if (E.isLeft(role)) return role.left
     const { fs, rank } = role.right
     const { fsName, damaged, failed } = fs.mdsMap

@@ -7,7 +7,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { withoutItem } from '../../../map/fs-map/fs-map-change.ts'
 import { COMMAND_FLAG } from '../../../codec/type/mon-command.ts'
 import { ERRNO } from '../../errno.ts'
-import { roleOf } from '../daemon-arg.ts'
+import { parseRole } from '../daemon-arg.ts'
 import { daemonCommand, PERMISSION_DENIED } from '../daemon-command.ts'
 import { mayChangeFilesystem } from '../fs-access.ts'
 import { withMdsFields } from '../fs-command.ts'
@@ -28,7 +28,7 @@ export const mdsRmfailed = daemonCommand({
         'WARNING: this can make your filesystem inaccessible!' +
           ' Add --yes-i-really-mean-it if you are sure you wish to continue.',
       )
-    const role = roleOf(map, text)
+    const role = parseRole(map, text)
     if (E.isLeft(role)) return refuse(ERRNO.EINVAL, `${role.left.reply.text}invalid role '${text}'`)
     const { fs, rank } = role.right
     if (!mayChangeFilesystem(session, fs.mdsMap.fsName)) return PERMISSION_DENIED

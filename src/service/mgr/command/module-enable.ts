@@ -20,11 +20,9 @@ export const mgrModuleEnable = serviceCommand({
   perms: 'rw',
   update: (_context, pendings, request, { args: { module, force } }) => {
     const { map } = pendings.mgr
-    const refusal = earlyReply(map, module, force === true)
-    if (refusal !== undefined)
-      return refusal.code === 0
-        ? prepared(request, { mgr: pendings.mgr }, refusal)
-        : replied(request, refusal)
+    const reply = earlyReply(map, module, force === true)
+    if (reply !== undefined)
+      return reply.code === 0 ? prepared(request, { mgr: pendings.mgr }, reply) : replied(request, reply)
     const forceDisabledModules = new Set(map.control?.forceDisabledModules)
     const change =
       map.control !== undefined && forceDisabledModules.delete(module)

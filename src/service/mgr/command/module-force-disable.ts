@@ -19,14 +19,14 @@ export const mgrModuleForceDisable = serviceCommand({
   help: 'force disable a always-on mgr module',
   module: 'mgr',
   perms: 'rw',
-  update: (_context, pendings, request, { args: { module, yes_i_really_mean_it: sure = false } }) => {
+  update: (_context, pendings, request, { args: { module, yes_i_really_mean_it: isConfirmed = false } }) => {
     const { map } = pendings.mgr
     const { control = NO_MGR_CONTROL } = map
     if (!alwaysOnModules(map).has(module))
       return replied(request, failed(ERRNO.EINVAL, `Always-on module named "${module}" does not exist`))
     if (control.forceDisabledModules.has(module))
       return replied(request, done(`Module "${module}" is already disabled`))
-    if (!sure)
+    if (!isConfirmed)
       return replied(
         request,
         failed(

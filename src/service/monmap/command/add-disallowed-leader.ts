@@ -19,9 +19,9 @@ export const monAddDisallowedLeader = serviceCommand({
     if (map.disallowedLeaders.has(name)) return replied(request, done(`mon.${name} is already disallowed`))
     if (map.disallowedLeaders.size === map.mons.size - 1)
       return replied(request, failed(ERRNO.EINVAL, `mon.${name} is the only remaining allowed leader!`))
-    return changeMonmap(pendings, request, done(), (changed) => ({
-      ...changed,
-      disallowedLeaders: new Set(changed.disallowedLeaders).add(name),
+    return changeMonmap(pendings, request, done(), (pendingMap) => ({
+      ...pendingMap,
+      disallowedLeaders: new Set(pendingMap.disallowedLeaders).add(name),
     }))
   },
 })

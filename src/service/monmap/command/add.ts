@@ -46,11 +46,11 @@ export const monAdd = serviceCommand({
             notALocationText(location).replace('We c', 'c'),
         ),
       )
-    const addrs = addrsAt(addr)
+    const addrs = expandMonAddr(addr)
     const existingReply = replyIfExists(context.monmap, name, addrs)
     if (existingReply !== undefined) return replied(request, existingReply)
-    const added = { ...monInfo(name, addrs), crushLoc }
-    const problem = memberProblem(context, addMon(context.monmap, added), name)
+    const newMon = { ...monInfo(name, addrs), crushLoc }
+    const problem = memberProblem(context, addMon(context.monmap, newMon), name)
     if (problem !== undefined) return replied(request, failed(ERRNO.EINVAL, problem))
     const reply = done(
       context.release < RELEASE.tentacle
@@ -58,12 +58,12 @@ export const monAdd = serviceCommand({
         : `adding mon.${name}(addrs ${printAddrvec(addrs)} priority 0 weight 0 crush_location ` +
             `${printLocation(crushLoc)} added ${printUtimeColon(utimeOfMs(context.now))})`,
     )
-    return changeMonmap(pendings, request, reply, (map) => addMon(map, added, utimeOfMs(context.now)))
+    return changeMonmap(pendings, request, reply, (map) => addMon(map, newMon, utimeOfMs(context.now)))
   },
 })
 
 /** Expands `addr` to a monitor's addresses. An address without a port, or with the legacy port, gets both the msgr2 and the legacy port. */
-const addrsAt = (addr: EntityAddr): EntityAddrvec => {
+const expandMonAddr = (addr: EntityAddr): EntityAddrvec => {
   const port = portOf(addr) === MON_PORT.legacy ? 0 : portOf(addr)
   if (port !== 0) return [port === MON_PORT.msgr2 ? withType(addr, 'msgr2') : addr]
   return [

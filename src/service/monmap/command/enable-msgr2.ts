@@ -21,14 +21,14 @@ export const monEnableMsgr2 = serviceCommand({
   update: ({ monmap, release }, pendings, request) => {
     if ((requiredMonFeatures(monmap) & MON_FEATURE.nautilus) === 0n)
       return replied(request, failed(ERRNO.EACCES, 'all monitors must be running nautilus to enable v2'))
-    const changed = [...monmap.mons.values()].flatMap(withMsgr2)
-    return changed.length === 0
+    const updatedMons = [...monmap.mons.values()].flatMap(withMsgr2)
+    return updatedMons.length === 0
       ? replied(
           request,
           // The misspelling in this message matches Ceph.
           done(release >= RELEASE.reef ? 'all monitors have already enabled msrg2' : ''),
         )
-      : changeMonmap(pendings, request, done(), (map) => changed.reduce(replaceMon, map))
+      : changeMonmap(pendings, request, done(), (map) => updatedMons.reduce(replaceMon, map))
   },
 })
 

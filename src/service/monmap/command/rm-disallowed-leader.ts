@@ -20,9 +20,9 @@ export const monRmDisallowedLeader = serviceCommand({
     const problem = areAllDisallowed ? undefined : leaderProblem(map, name)
     if (problem !== undefined) return replied(request, problem)
     if (!map.disallowedLeaders.has(name)) return replied(request, done(`mon.${name} is already allowed`))
-    return changeMonmap(pendings, request, done(), (changed) => ({
-      ...changed,
-      disallowedLeaders: new Set([...changed.disallowedLeaders].filter((other) => other !== name)),
+    return changeMonmap(pendings, request, done(), (pendingMap) => ({
+      ...pendingMap,
+      disallowedLeaders: new Set([...pendingMap.disallowedLeaders].filter((other) => other !== name)),
     }))
   },
 })

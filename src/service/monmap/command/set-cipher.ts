@@ -3,7 +3,7 @@
  *
  * Source: ceph src/mon/MonmapMonitor.cc MonmapMonitor::prepare_command (20).
  */
-import { cryptoTypesOf } from '../../../codec/type/crypto-type.ts'
+import { parseCryptoTypes } from '../../../codec/type/crypto-type.ts'
 import { RELEASE } from '../../../codec/type/release.ts'
 import type { CipherPolicy } from '../../../map/mon-map/cipher-policy.ts'
 import { serviceCommand } from '../../command.ts'
@@ -13,7 +13,7 @@ import { changeMonmap } from '../change.ts'
 import { ciphersOf, NO_CIPHERS } from '../ciphers.ts'
 
 /** Returns the policy fields that change when `name` is set to `types`; undefined if the value is invalid for that setting. */
-const changeOf = (name: string, types: readonly number[]): Partial<CipherPolicy> | undefined => {
+const toPolicyChange = (name: string, types: readonly number[]): Partial<CipherPolicy> | undefined => {
   if (name === 'auth_allowed_ciphers') return { allowed: new Set(types) }
   const [type, ...more] = types
   if (type === undefined || more.length > 0) return undefined
@@ -32,9 +32,9 @@ export const monSetCipher = serviceCommand({
   update: (context, pendings, request, { args }) => {
     const ciphers = ciphersOf(context)
     if (ciphers === undefined) return replied(request, failed(ERRNO.EOPNOTSUPP, NO_CIPHERS))
-    const types = cryptoTypesOf(args.value)
+    const types = parseCryptoTypes(args.value)
     const validTypes = types.flatMap((type) => type ?? [])
-    const change = validTypes.length === types.length ? changeOf(args.name, validTypes) : undefined
+    const change = validTypes.length === types.length ? toPolicyChange(args.name, validTypes) : undefined
     return change === undefined
       ? replied(request, failed(ERRNO.EINVAL, printErrno(ERRNO.EINVAL)))
       : changeMonmap(pendings, request, done(), (map) => ({ ...map, ciphers: { ...ciphers, ...change } }))

@@ -60,10 +60,10 @@ const upgradeError = (context: Context, release: number): string | undefined => 
     const outOfQuorum = monmap.ranks.filter((_, rank) => !quorum.ranks.includes(rank))
     return `not in quorum: ${outOfQuorum.map((name) => `mon.${name}`).join(', ')}; start or remove them first`
   }
-  const old = monmap.ranks.filter((_, rank) => newestReleaseOf(quorum.metadata.get(rank)) < release)
-  return old.length === 0
+  const tooOldMons = monmap.ranks.filter((_, rank) => newestReleaseOf(quorum.metadata.get(rank)) < release)
+  return tooOldMons.length === 0
     ? undefined
-    : `too old for ${releaseName(release)}: ${old.map((name) => `mon.${name}`).join(', ')}; replace or upgrade them first`
+    : `too old for ${releaseName(release)}: ${tooOldMons.map((name) => `mon.${name}`).join(', ')}; replace or upgrade them first`
 }
 
 // Returns the newest release that a monitor supports. A Ceph monitor has one release; a Monclave monitor can act as several.

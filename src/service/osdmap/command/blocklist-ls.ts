@@ -11,7 +11,7 @@ import { printUtime, type Utime } from '../../../codec/type/utime.ts'
 import { COMMAND_FLAG } from '../../../codec/type/mon-command.ts'
 import { serviceCommand } from '../../command.ts'
 import type { Command, CommandReply } from '../../contract.ts'
-import { longReply, outputOf, withText } from '../../long-reply.ts'
+import { longReply, joinOutput, withText } from '../../long-reply.ts'
 import { output, structuredChunks, wantsJson } from '../../reply.ts'
 
 type Entries = readonly (readonly [AddrKey, until: Utime])[]
@@ -33,7 +33,7 @@ function* structuredLists(command: Command, entries: Entries, ranges: Entries): 
     yield* structuredChunks(command, addrsJson, 'blocklist')
     yield* structuredChunks(command, rangesJson, 'range_blocklist')
   }
-  return yield* outputOf(command, chunks())
+  return yield* joinOutput(command, chunks())
 }
 
 // Differs (output): `osd blocklist ls` sorts the entries by address; Ceph lists them in the order of a hash table.

@@ -61,7 +61,7 @@ interface BlocklistTarget {
 
 const PREFIX_BITS_MAX = { ip4: 32, ip6: 128 }
 
-const targetOf = (range: string | undefined, text: string): E.Either<string, BlocklistTarget> => {
+const parseTarget = (range: string | undefined, text: string): E.Either<string, BlocklistTarget> => {
   if (range !== undefined && range !== 'range')
     return E.left('Did you mean to specify "osd blocklist range"?')
   const addr = parseAddr(text, 'any')
@@ -91,7 +91,7 @@ const changeBlocklist = (
   request: Request,
   { range, op, addr, expire }: BlocklistChange,
 ): UpdateResult => {
-  const target = targetOf(range, addr)
+  const target = parseTarget(range, addr)
   if (E.isLeft(target)) return replied(request, failed(ERRNO.EINVAL, target.left))
   if (op === 'rm') return removeFromBlocklist(context, pendings, request, target.right)
   if (op !== 'add') return replied(request, done())

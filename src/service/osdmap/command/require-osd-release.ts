@@ -65,13 +65,15 @@ export const osdRequireOsdRelease = serviceCommand({
     )
     if (refusal !== undefined) return replied(request, failed(ERRNO.EPERM, refusal))
     const osdmap = withInc(pendings.osdmap, { newRequireOsdRelease: release })
-    const accepted = prepared(request, { osdmap }, done())
-    if (context.release < SINCE.osdReleaseWindow) return accepted
+    const successResult = prepared(request, { osdmap }, done())
+    if (context.release < SINCE.osdReleaseWindow) return successResult
     const { epoch } = context.committed.osdmap.map
     const work = mapWorkResult(metadataOfOsds(context, 'ceph_release'), (metadata) => ({ epoch, metadata }))
     return updateAfterLoading(context, request, work, (osdMetadata) => {
       const olderOsdsError = checkOlderOsds(context, osdMetadata, release)
-      return olderOsdsError === undefined ? accepted : replied(request, failed(ERRNO.EPERM, olderOsdsError))
+      return olderOsdsError === undefined
+        ? successResult
+        : replied(request, failed(ERRNO.EPERM, olderOsdsError))
     })
   },
 })
@@ -112,13 +114,13 @@ const checkOlderOsds = (
   release: number,
 ): string | undefined => {
   const { map } = context.committed.osdmap
-  const older = map.osds.flatMap(({ info }, osd) => {
+  const olderOsds = map.osds.flatMap(({ info }, osd) => {
     if (!osdIsUp(map, osd)) return []
     const fields = info.upFrom > epoch ? metadataOfOsd(context, osd) : metadata.get(osd)
     const osdRelease = (fields && releaseOfMetadata(fields)) ?? release
     return osdRelease < release ? [[osd, osdRelease] as const] : []
   })
-  if (older.length === 0) return undefined
-  const list = older.map(([osd, osdRelease]) => `osd.${osd} (${releaseName(osdRelease)})`).join(', ')
+  if (olderOsds.length === 0) return undefined
+  const list = olderOsds.map(([osd, osdRelease]) => `osd.${osd} (${releaseName(osdRelease)})`).join(', ')
   return `these OSDs are up and older than ${releaseName(release)}: ${list}`
 }

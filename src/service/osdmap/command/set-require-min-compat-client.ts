@@ -22,13 +22,13 @@ export const osdSetRequireMinCompatClient = serviceCommand({
       return replied(request, failed(ERRNO.EINVAL, `version ${version} is not recognized`))
     const { map } = context.committed.osdmap
     const next = { ...projectedMap(map, pendings.osdmap.inc), crush: nextCrush(map, pendings.osdmap) }
-    const needed = minCompatClient(next)
-    if (release < needed)
+    const requiredRelease = minCompatClient(next)
+    if (release < requiredRelease)
       return replied(
         request,
         failed(
           ERRNO.EPERM,
-          `osdmap current utilizes features that require ${releaseName(needed)};` +
+          `osdmap current utilizes features that require ${releaseName(requiredRelease)};` +
             ` cannot set require_min_compat_client below that to ${releaseName(release)}`,
         ),
       )
@@ -51,19 +51,19 @@ const CLIENT_TYPES = ['client', 'mds', 'mgr'] as const
 
 // Describes this monitor's clients that lack features of the release, with one line for each type and feature set.
 const describeOldClients = (context: Context, release: number): readonly string[] => {
-  const needed = featuresOfRelease(release)
+  const requiredFeatures = featuresOfRelease(release)
   const sessions = [...context.sessions]
   return CLIENT_TYPES.flatMap((type) => {
     const counts = new Map<bigint, number>()
     for (const { sender, features } of sessions)
-      if (sender.kind === type && (~features & needed) !== 0n)
+      if (sender.kind === type && (~features & requiredFeatures) !== 0n)
         counts.set(features, (counts.get(features) ?? 0) + 1)
     return [...counts]
       .sort(([a], [b]) => (a < b ? -1 : 1))
       .map(
         ([features, count]) =>
           `${count} connected ${type}(s) look like ${releaseName(releaseOfFeatures(features, context.release))}` +
-          ` (missing 0x${(~features & needed).toString(16)})`,
+          ` (missing 0x${(~features & requiredFeatures).toString(16)})`,
       )
   })
 }

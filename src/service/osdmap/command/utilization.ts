@@ -25,7 +25,7 @@ export const osdUtilization = serviceCommand({
     return cacheReplyPerMap(map, command, () =>
       longReply(
         mapWorkResult(countPgsByOsd(map), (counts) => {
-          const utilization = utilizationOf(map, counts)
+          const utilization = computeUtilization(map, counts)
           if (utilization === undefined) return output('')
           const { average, deviation, expected, least, most } = utilization
           const printLoad = (name: string, { osd, pgs }: OsdLoad): string =>
@@ -68,7 +68,7 @@ interface Utilization {
 }
 
 /** Computes the distribution statistics from the PG count of each OSD. Returns undefined if no OSD is up and in. */
-const utilizationOf = (map: OsdMap, counts: ReadonlyMap<number, number>): Utilization | undefined => {
+const computeUtilization = (map: OsdMap, counts: ReadonlyMap<number, number>): Utilization | undefined => {
   const loads = osdIds(map)
     .filter((osd) => osdIsUp(map, osd) && osdIsIn(map, osd))
     .map((osd): OsdLoad => ({ osd, pgs: counts.get(osd) ?? 0 }))

@@ -12,7 +12,7 @@ import { failed } from '../../reply.ts'
 export const ruleIdOfName = (map: Pick<CrushMap, 'ruleNames'>, name: string): number | undefined =>
   [...map.ruleNames].find(([, candidate]) => candidate === name)?.[0]
 
-export interface RuleStart {
+export interface RulePlacement {
   readonly root: number
   readonly failureDomain: number
   readonly mode: 'firstn' | 'indep'
@@ -33,7 +33,10 @@ export const refuseMoreRules = (draft: CrushDraft): CommandReply | undefined =>
     : failed(ERRNO.ENOSPC, 'the CRUSH map has as many rules as it can hold: remove one that no pool uses')
 
 /** Resolves the root, failure domain and mode that the arguments specify, or returns the error reply. */
-export const parseRuleStart = (draft: CrushDraft, args: RuleArgs): E.Either<CommandReply, RuleStart> => {
+export const parseRulePlacement = (
+  draft: CrushDraft,
+  args: RuleArgs,
+): E.Either<CommandReply, RulePlacement> => {
   const { root: rootName = '', type: typeName = '', class: className = '', mode: requestedMode = '' } = args
   const noRoomReply = refuseMoreRules(draft)
   if (noRoomReply !== undefined) return E.left(noRoomReply)

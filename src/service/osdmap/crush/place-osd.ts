@@ -34,7 +34,7 @@ interface PlacementEdit {
 }
 
 /** Creates the update handler of a command that places an existing OSD; `describeMissing` builds the error message for an unknown OSD. */
-export const placeOsd =
+export const createPlaceHandler =
   (place: (edit: PlacementEdit) => UpdateResult, describeMissing = missingOsdText) =>
   (
     context: Context,

@@ -34,16 +34,16 @@ export const createRemoveHandler =
         request,
         failed(ERRNO.ENOENT, `ancestor item '${ancestor}' does not appear in the crush map`),
       )
-    const removed =
+    const removeResult =
       ancestorId !== undefined && ancestorId < 0
         ? removeItemUnder(draft, id, ancestorId, unlinkOnly)
         : removeItem(draft, id, unlinkOnly)
-    if (E.isLeft(removed))
+    if (E.isLeft(removeResult))
       return replied(
         request,
-        removed.left === 'ENOENT'
+        removeResult.left === 'ENOENT'
           ? done(`item ${id} does not appear in that position`)
-          : crushFailure(removed.left),
+          : crushFailure(removeResult.left),
       )
     const nextPending = withCrush(pendings.osdmap, draft)
     const osdmap = unlinkOnly

@@ -6,7 +6,7 @@ import { SINCE } from '../../../map/release-rule.ts'
 import type { Command, Context, Request, ServicePendings } from '../../contract.ts'
 import { replied, done, prepared } from '../../reply.ts'
 import { crushDraft, proposeCrush } from './crush-change.ts'
-import { ruleIdOfName, type RuleArgs, parseRuleStart } from './crush-rule-start.ts'
+import { ruleIdOfName, type RuleArgs, parseRulePlacement } from './crush-rule-start.ts'
 import type { CommandUpdate } from '../../command.ts'
 
 /** Adds the rule unless a rule with that name exists. */
@@ -23,7 +23,7 @@ export const addReplicatedRule = (
   const draft = crushDraft(context, pendings)
   if (ruleIdOfName(draft, name) !== undefined)
     return prepared(request, { osdmap: pendings.osdmap }, existsReply)
-  const start = parseRuleStart(draft, args)
+  const start = parseRulePlacement(draft, args)
   if (E.isLeft(start)) return start
   const sizes = context.release >= SINCE.rulesForAnySize ? ANY_SIZE : undefined
   addSimpleRule(draft, { name, poolType: POOL_TYPE.replicated, sizes, ...start.right })

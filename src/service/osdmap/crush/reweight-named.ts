@@ -32,8 +32,8 @@ export const createReweightHandler =
       return replied(request, failed(ERRNO.ENOENT, `device '${name}' does not appear in the crush map`))
     if (id >= 0 !== (kind === 'device'))
       return replied(request, failed(ERRNO.EINVAL, `device '${name}' is not a ${place} in the crush map`))
-    const weightSets = context.options.bool('osd_crush_update_weight_set')
-    const changed = change(draft, id, storedWeight(weight), weightSets)
+    const updateWeightSets = context.options.bool('osd_crush_update_weight_set')
+    const editResult = change(draft, id, storedWeight(weight), updateWeightSets)
     const text = `reweighted ${noun} id ${id} name '${name}' to ${printGeneral(weight)} in crush map`
-    return proposeEdit(request, pendings, draft, changed, text)
+    return proposeEdit(request, pendings, draft, editResult, text)
   }

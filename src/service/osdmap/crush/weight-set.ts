@@ -10,7 +10,10 @@ import { replied, done, failed } from '../../reply.ts'
 import { crushDraft, proposeCrush } from './crush-change.ts'
 
 /** Id of the pool called `name`, which is also the id of its weight set. */
-export const poolOfSet = ({ committed }: Context, name: string): E.Either<CommandReply, bigint> => {
+export const resolveWeightSetPool = (
+  { committed }: Context,
+  name: string,
+): E.Either<CommandReply, bigint> => {
   const id = poolIdOfName(committed.osdmap.map, name)
   return id === undefined ? E.left(failed(ERRNO.ENOENT, `pool '${name}' not found`)) : E.right(id)
 }

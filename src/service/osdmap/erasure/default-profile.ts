@@ -5,7 +5,7 @@ import { ERRNO } from '../../errno.ts'
 import { failed } from '../../reply.ts'
 import { withInc } from '../pending.ts'
 import type { OsdmapPending } from '../state.ts'
-import { profileOfText } from './erasure-profile.ts'
+import { parseProfile } from './erasure-profile.ts'
 import { printProfile, type Profile } from './profile-reader.ts'
 
 export const DEFAULT_PROFILE = 'default'
@@ -32,7 +32,7 @@ export const ensureDefaultProfile = (
   if (name !== DEFAULT_PROFILE || committed.osdmap.map.erasureCodeProfiles.has(name))
     return E.right(undefined)
   if (newErasureCodeProfiles.has(name)) return E.right({ _tag: 'RetryAfterCommit' })
-  const configuredProfile = profileOfText(options.string(DEFAULT_PROFILE_OPTION))
+  const configuredProfile = parseProfile(options.string(DEFAULT_PROFILE_OPTION))
   if (E.isLeft(configuredProfile)) return E.left(failed(ERRNO.EINVAL, configuredProfile.left))
   const profile = normalize(configuredProfile.right)
   if (E.isLeft(profile)) return profile

@@ -2,7 +2,7 @@
 import { SINCE } from '../../../map/release-rule.ts'
 import { ERRNO } from '../../errno.ts'
 import type { Plugin } from './erasure-code.ts'
-import { codeOfTechnique, type NumericFields, type Technique } from './technique.ts'
+import { buildErasureCode, type NumericFields, type Technique } from './technique.ts'
 
 // The alignment of chunks: Ceph's EC_ISA_ADDRESS_ALIGNMENT.
 const ALIGNMENT_BYTES = 32
@@ -59,7 +59,7 @@ export const isa: Plugin = (reader, _load, release) => {
   reader.profile.set('technique', name)
   const technique = TECHNIQUES.get(name)
   if (technique !== undefined)
-    return codeOfTechnique(reader, release >= SINCE.shardLimits ? withCodingLimit(technique) : technique)
+    return buildErasureCode(reader, release >= SINCE.shardLimits ? withCodingLimit(technique) : technique)
   reader.addErrors(
     `technique=${name} is not a valid coding technique.  Choose one of the following: reed_sol_van,cauchy`,
   )

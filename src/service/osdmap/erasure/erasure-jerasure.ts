@@ -5,7 +5,7 @@
  */
 import { ERRNO } from '../../errno.ts'
 import type { Plugin } from './erasure-code.ts'
-import { codeOfTechnique, type NumericFields, type Technique } from './technique.ts'
+import { buildErasureCode, type NumericFields, type Technique } from './technique.ts'
 
 // The units of chunk alignment: Ceph's LARGEST_VECTOR_WORDSIZE and sizeof(int).
 const VECTOR_BYTES = 16
@@ -155,7 +155,7 @@ export const jerasure: Plugin = (reader) => {
   const name = reader.profile.get('technique') ?? ''
   const technique = TECHNIQUES.get(name)
   if (technique !== undefined)
-    return codeOfTechnique(reader, technique, (chunks) =>
+    return buildErasureCode(reader, technique, (chunks) =>
       mappingErrors(reader.profile.get('mapping') ?? '', chunks),
     )
   reader.addErrors(

@@ -12,7 +12,7 @@ import { ERRNO } from '../../errno.ts'
 import type { ErasureCode, Plugin, RuleStep } from './erasure-code.ts'
 import { parseLayers, type Layer } from './lrc-layer.ts'
 import { LRC_ERROR } from './lrc-error.ts'
-import { ruleStepsOf } from './lrc-rule-step.ts'
+import { parseRuleSteps } from './lrc-rule-step.ts'
 import { CHUNKS_MAX, printProfile, type ProfileReader } from './profile-reader.ts'
 
 const UNSET = -1
@@ -26,7 +26,7 @@ export const lrc: Plugin = (reader, load) => {
   const { profile } = reader
   reader.text('crush-root', 'default')
   reader.text('crush-device-class', '')
-  const steps = ruleStepsOf(reader, defaultSteps.right)
+  const steps = parseRuleSteps(reader, defaultSteps.right)
   if (E.isLeft(steps)) return steps
   const layers = parseLayers(reader)
   if (E.isLeft(layers)) return layers

@@ -8,7 +8,7 @@ import type { CommandReply, ServicePendings, Context } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
 import { failed } from '../../reply.ts'
 import { DEFAULT_PROFILE, profileNameOf } from './default-profile.ts'
-import { erasureCodeOf, ensureErasureRule } from './erasure-rule.ts'
+import { loadCommittedErasureCode, ensureErasureRule } from './erasure-rule.ts'
 import type { NewPoolRequest } from '../pool/new-pool.ts'
 import type { OsdmapPending } from '../state.ts'
 
@@ -35,7 +35,7 @@ export const computeErasureSettings = (
   if (ruleResult.right.existed !== 'committed') return E.left({ first: ruleResult.right.osdmap })
   if (context.committed.osdmap.map.stretchMode.enabled)
     return E.left(failed(ERRNO.EINVAL, 'prepare_pool_size: we are in stretch mode; cannot create EC pools!'))
-  const erasureCode = erasureCodeOf(context, profileName)
+  const erasureCode = loadCommittedErasureCode(context, profileName)
   if (E.isLeft(erasureCode)) return erasureCode
   const { profile, dataChunks, codingChunks, chunkBytes } = erasureCode.right
   // Differs (safe): `osd pool create` refuses an erasure-coded pool whose profile has no coding chunks; Ceph crashes.

@@ -4,7 +4,7 @@ import type { Profile } from './profile-reader.ts'
 import { readSpiritJson, type SpiritJson, spiritType } from './spirit-json.ts'
 
 /** Parses pairs such as `['k=2', 'm=1', 'flag']`; a key without `=` has the empty value. */
-export const profileOfPairs = (pairs: readonly string[]): Profile =>
+export const parseProfilePairs = (pairs: readonly string[]): Profile =>
   new Map(
     pairs.map((pair) => {
       const at = pair.indexOf('=')
@@ -18,15 +18,15 @@ export const profileOfPairs = (pairs: readonly string[]): Profile =>
  * Differs (safe): an erasure code profile in JSON with a non-string value is refused; Ceph crashes.
  * Source: ceph src/common/str_map.cc get_json_str_map.
  */
-export const profileOfText = (text: string): E.Either<string, Profile> => {
+export const parseProfile = (text: string): E.Either<string, Profile> => {
   const json = readSpiritJson(text)
-  if (E.isLeft(json)) return E.right(profileOfPairs(text.split(/[\t\n ]+/).filter((pair) => pair !== '')))
+  if (E.isLeft(json)) return E.right(parseProfilePairs(text.split(/[\t\n ]+/).filter((pair) => pair !== '')))
   return isObject(json.right)
-    ? profileOfObject(json.right)
+    ? parseProfileObject(json.right)
     : E.left(`${text} must be a JSON object but is of type ${spiritType(json.right)} instead`)
 }
 
-export const profileOfObject = (fields: ReadonlyMap<string, SpiritJson>): E.Either<string, Profile> => {
+export const parseProfileObject = (fields: ReadonlyMap<string, SpiritJson>): E.Either<string, Profile> => {
   const profile = new Map<string, string>()
   for (const [name, value] of fields) {
     if (typeof value !== 'string') return E.left(`${name} must be a JSON string`)

@@ -23,13 +23,21 @@ import { ERRNO } from '../../errno.ts'
 import { failed } from '../../reply.ts'
 import { crushDraft, EMPTY_NAME_REPLY, refuseUnstorable, withCrush } from '../crush/crush-change.ts'
 import { checkClientCompat } from '../crush/client-support.ts'
-import { refuseMoreRules, ruleIdOfName, type RuleStart, parseRuleStart } from '../crush/crush-rule-start.ts'
+import {
+  refuseMoreRules,
+  ruleIdOfName,
+  type RulePlacement,
+  parseRulePlacement,
+} from '../crush/crush-rule-start.ts'
 import { type ErasureCode, loadErasureCode } from './erasure-code.ts'
 import { printProfile } from './profile-reader.ts'
 import type { OsdmapPending } from '../state.ts'
 
 /** Loads the erasure code for the committed profile `profileName`. */
-export const erasureCodeOf = (context: Context, profileName: string): E.Either<CommandReply, ErasureCode> => {
+export const loadCommittedErasureCode = (
+  context: Context,
+  profileName: string,
+): E.Either<CommandReply, ErasureCode> => {
   const profile =
     context.committed.osdmap.map.erasureCodeProfiles.get(profileName) ?? new Map<string, string>()
   if (!profile.has('plugin'))
@@ -71,7 +79,7 @@ export const ensureErasureRule = (
   const pendingRuleId = ruleIdOfName(draft, name)
   if (pendingRuleId !== undefined)
     return E.right({ id: draft.rules[pendingRuleId]?.ruleset ?? pendingRuleId, osdmap, existed: 'pending' })
-  const code = erasureCodeOf(context, profileName)
+  const code = loadCommittedErasureCode(context, profileName)
   if (E.isLeft(code)) return code
   const { dataChunks, codingChunks } = code.right
   const sizes: RuleSizes =
@@ -100,7 +108,7 @@ const addErasureRule = (
   if (ruleSteps !== undefined) {
     const noRoomReply = refuseMoreRules(draft)
     if (noRoomReply !== undefined) return E.left(noRoomReply)
-    const root = rootOf(draft, rootArgs)
+    const root = resolveLrcRoot(draft, rootArgs)
     if (E.isLeft(root)) return root
     const unknownTypeStep = ruleSteps.find(({ type }) => typeIdOfName(draft, type) === undefined)
     if (unknownTypeStep !== undefined)
@@ -116,8 +124,8 @@ const addErasureRule = (
     return E.left(
       failed(ERRNO.EINVAL, `${DOMAIN_COUNTS[0]} ${domains} must be >= 1 if ${DOMAIN_COUNTS[1]} specified`),
     )
-  const start = parseRuleStart(draft, { ...rootArgs, type, mode: 'indep' })
-  return E.map((rule: RuleStart) =>
+  const start = parseRulePlacement(draft, { ...rootArgs, type, mode: 'indep' })
+  return E.map((rule: RulePlacement) =>
     devicesInEach > 1
       ? addMsrRule(draft, { name, ...rule, domains, devicesInEach })
       : addSimpleRule(draft, { ...commonFields, ...rule, count: Math.max(0, domains) }),
@@ -131,7 +139,7 @@ const typeIdOfName = ({ typeNames }: CrushDraft, name: string): number | undefin
   [...typeNames].find(([, candidate]) => candidate === name)?.[0]
 
 // Resolves the root of an lrc rule. That plugin has its own error messages for a missing root or class.
-const rootOf = (
+const resolveLrcRoot = (
   draft: CrushDraft,
   { root, class: className }: { readonly root: string; readonly class: string },
 ): E.Either<CommandReply, number> => {

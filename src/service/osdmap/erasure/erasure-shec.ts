@@ -24,9 +24,9 @@ export const shec: Plugin = (reader) => {
     )
     return reader.failure(ERRNO.ENOENT)
   }
-  const chunks = chunksOf(profile)
+  const chunks = parseChunkCounts(profile)
   if (chunks === undefined) return reader.failure()
-  const wordBits = numberOf(profile, 'w') ?? DEFAULTS.w
+  const wordBits = parseIntField(profile, 'w') ?? DEFAULTS.w
   const alignment = chunks.k * (WORD_SIZES.includes(wordBits) ? wordBits : DEFAULTS.w) * INT_BYTES
   reader.readRule()
   return E.right({
@@ -37,15 +37,15 @@ export const shec: Plugin = (reader) => {
   })
 }
 
-const numberOf = (profile: Profile, name: string): number | undefined => {
+const parseIntField = (profile: Profile, name: string): number | undefined => {
   const number = parseInteger(profile.get(name) ?? '')
   return E.isRight(number) ? Number(number.right) : undefined
 }
 
 // Reads k, m and c, which must be given together or not at all. Returns undefined if they are invalid.
-const chunksOf = (profile: Profile): { readonly k: number; readonly m: number } | undefined => {
+const parseChunkCounts = (profile: Profile): { readonly k: number; readonly m: number } | undefined => {
   if (['k', 'm', 'c'].every((name) => !profile.has(name))) return DEFAULTS
-  const [k, m, c] = ['k', 'm', 'c'].map((name) => numberOf(profile, name))
+  const [k, m, c] = ['k', 'm', 'c'].map((name) => parseIntField(profile, name))
   if (k === undefined || m === undefined || c === undefined) return undefined
   const isValid = c > 0 && c <= m && m <= k && k <= LIMITS.dataChunks && k + m <= LIMITS.chunks
   return isValid ? { k, m } : undefined

@@ -6,7 +6,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import type { CommandReply } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
-import { isObject, profileOfObject, profileOfText } from './erasure-profile.ts'
+import { isObject, parseProfileObject, parseProfile } from './erasure-profile.ts'
 import { LRC_ERROR } from './lrc-error.ts'
 import { printProfile, type Profile, type ProfileReader } from './profile-reader.ts'
 import { isArray, readSpiritJson, type SpiritJson, spiritType, writeSpiritJson } from './spirit-json.ts'
@@ -45,7 +45,7 @@ export const parseLayers = (reader: ProfileReader): E.Either<CommandReply, reado
       return failWith(LRC_ERROR.STRING, typeErrorText('first', chunks, 'string'))
     if (typeof options !== 'string' && !isObject(options))
       return failWith(LRC_ERROR.CONFIG_OPTIONS, typeErrorText('second', options, 'string or object'))
-    const profile = typeof options === 'string' ? profileOfText(options) : profileOfObject(options)
+    const profile = typeof options === 'string' ? parseProfile(options) : parseProfileObject(options)
     if (E.isLeft(profile)) return failWith(ERRNO.EINVAL, profile.left)
     layers.push({ chunks, profile: withLayerDefaults(profile.right, chunks) })
   }

@@ -12,7 +12,7 @@ import type { ProfileReader } from './profile-reader.ts'
 import { isArray, type SpiritJson, spiritType, writeSpiritJson } from './spirit-json.ts'
 
 /** Returns the steps that the profile specifies, or `defaultSteps` if it has none. */
-export const ruleStepsOf = (
+export const parseRuleSteps = (
   reader: ProfileReader,
   defaultSteps: readonly RuleStep[],
 ): E.Either<CommandReply, readonly RuleStep[]> => {
@@ -29,7 +29,7 @@ export const ruleStepsOf = (
       )
       return reader.failure(LRC_ERROR.ARRAY)
     }
-    const step = ruleStepOf(reader, text, entry)
+    const step = parseRuleStep(reader, text, entry)
     if (E.isLeft(step)) return step
     steps.push(step.right)
   }
@@ -42,7 +42,7 @@ const STEP_ELEMENTS = [
   { type: 'bigint', name: 'int', errno: LRC_ERROR.RULE_N },
 ] as const
 
-const ruleStepOf = (
+const parseRuleStep = (
   reader: ProfileReader,
   text: string,
   entry: readonly SpiritJson[],

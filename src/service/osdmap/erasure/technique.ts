@@ -18,7 +18,7 @@ export interface Technique {
 }
 
 /** Validates a profile for `technique` and builds its erasure code. `mappingErrors` checks the `mapping` field against k + m. */
-export const codeOfTechnique = (
+export const buildErasureCode = (
   reader: ProfileReader,
   technique: Technique,
   mappingErrors: (chunks: number) => readonly string[] = () => [],

@@ -94,11 +94,11 @@ export const forEachOsd =
       hasChanged ||= outcome.change !== undefined || outcome.pending !== undefined
     }
     pending = withChanges(map, pending, changes)
-    const reply = replyOf(code, texts.join(''))
+    const reply = buildReply(code, texts.join(''))
     return hasChanged ? prepared(request, { osdmap: pending }, reply, { effects }) : replied(request, reply)
   }
 
-const replyOf = (code: number, text: string): CommandReply => ({
+const buildReply = (code: number, text: string): CommandReply => ({
   code,
   text: text === '' && code < 0 ? printErrno(code) : text,
   data: Buffer.alloc(0),

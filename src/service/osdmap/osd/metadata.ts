@@ -20,7 +20,7 @@ import { countMetadata } from '../../count-metadata.ts'
 const METADATA_PREFIX = 'osd_metadata'
 const NO_FIELDS: StringMap = new Map()
 
-const fieldsOf = (bytes: Buffer): StringMap | undefined => {
+const decodeMetadata = (bytes: Buffer): StringMap | undefined => {
   const fields = decodeFrom(decodeStringMap, bytes)
   return E.isRight(fields) ? fields.right : undefined
 }
@@ -28,7 +28,7 @@ const fieldsOf = (bytes: Buffer): StringMap | undefined => {
 /** Metadata of one OSD; undefined when it has never booted or the stored value cannot be decoded. */
 export const metadataOfOsd = (context: Context, osd: number): StringMap | undefined => {
   const bytes = context.store.get(METADATA_PREFIX, osd.toString())
-  return bytes && fieldsOf(bytes)
+  return bytes && decodeMetadata(bytes)
 }
 
 /** The stored metadata from `key` on, in key order. The fields in `names` are decoded on demand. */
@@ -104,7 +104,7 @@ export const releaseOfMetadata = (fields: StringMap): number | undefined =>
 /** All existing OSDs with their metadata. */
 export function* osdMetadataList(context: Context): StoreWork<readonly Json[]> {
   const osds = yield* readAllMetadata(context, (bytes) => bytes)
-  return yield* mapItems(osds, ([osd, bytes]) => osdMetadataJson(osd, bytes && fieldsOf(bytes)))
+  return yield* mapItems(osds, ([osd, bytes]) => osdMetadataJson(osd, bytes && decodeMetadata(bytes)))
 }
 
 export const osdMetadataJson = (id: number, fields: StringMap | undefined): Json =>

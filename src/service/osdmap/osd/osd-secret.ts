@@ -27,7 +27,7 @@ interface OsdSecrets {
 }
 
 /** The secrets among the parameters; undefined when there are none. */
-export const secretsOf = (params: OsdParams): E.Either<CommandReply, OsdSecrets | undefined> => {
+export const parseOsdSecrets = (params: OsdParams): E.Either<CommandReply, OsdSecrets | undefined> => {
   const { cephx_secret: osdKey, cephx_lockbox_secret: key, dmcrypt_key: diskKey } = params
   if (osdKey === undefined && key === undefined && diskKey === undefined) return E.right(undefined)
   if (osdKey === undefined) return E.left(failed(ERRNO.EINVAL, 'requires a cephx secret.'))

@@ -5,7 +5,7 @@ import { ERRNO } from '../../errno.ts'
 import { failed } from '../../reply.ts'
 
 // Whether a weight is non-negative and fits a C int. In Ceph, a larger weight becomes negative.
-export const isStoredWeight = (fixedPointWeight: number): boolean =>
+export const isStorableWeight = (fixedPointWeight: number): boolean =>
   fixedPointWeight >= 0 && fixedPointWeight <= 0x7fff_ffff
 
 export const missingOsdReply = (id: number): CommandReply => failed(ERRNO.ENOENT, `osd.${id} does not exist`)
@@ -16,6 +16,6 @@ export const checkOsdWeight = (
   id: number,
   fixedPointWeight: number,
 ): CommandReply | undefined => {
-  if (!isStoredWeight(fixedPointWeight)) return failed(ERRNO.EINVAL, 'weight must be >= 0')
+  if (!isStorableWeight(fixedPointWeight)) return failed(ERRNO.EINVAL, 'weight must be >= 0')
   return osdExists(committed.osdmap.map, id) ? undefined : missingOsdReply(id)
 }

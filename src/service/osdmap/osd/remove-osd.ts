@@ -73,9 +73,9 @@ export const purgeOsd = (
   id: number,
 ): UpdateResult => {
   const draft = crushDraft(context, pendings)
-  const removed = removeItem(draft, id, false)
-  if (E.isLeft(removed) && removed.left !== 'ENOENT')
-    return replied(request, crushFailure(removed.left, `error removing osd.${id} from crush`))
+  const removeResult = removeItem(draft, id, false)
+  if (E.isLeft(removeResult) && removeResult.left !== 'ENOENT')
+    return replied(request, crushFailure(removeResult.left, `error removing osd.${id} from crush`))
   const isDestroyed = osdIsDestroyed(context.committed.osdmap.map, id)
   const { osdmap, auth, kv } = isDestroyed ? pendings : destroyOsd(context, pendings, id)
   const pendingWithoutOsd = withCrush(withoutOsd(context, osdmap, id), draft)

@@ -2,11 +2,11 @@
 import type { ServiceCommand } from '../../command.ts'
 import { osdForceCreatePg } from './command/osd-force-create-pg.ts'
 import { osdMap } from './command/osd-map.ts'
-import { osdPgTemp, osdPgTempOf16 } from './command/osd-pg-temp.ts'
+import { osdPgTemp, osdPgTempPacific } from './command/osd-pg-temp.ts'
 import { osdPgUpmapItems } from './command/osd-pg-upmap-items.ts'
 import { osdPgUpmapPrimary } from './command/osd-pg-upmap-primary.ts'
 import { osdPgUpmap } from './command/osd-pg-upmap.ts'
-import { osdPrimaryTemp, osdPrimaryTempOf16 } from './command/osd-primary-temp.ts'
+import { osdPrimaryTemp, osdPrimaryTempPacific } from './command/osd-primary-temp.ts'
 import { osdRmPgUpmapItems } from './command/osd-rm-pg-upmap-items.ts'
 import { osdRmPgUpmapPrimaryAll } from './command/osd-rm-pg-upmap-primary-all.ts'
 import { osdRmPgUpmapPrimary } from './command/osd-rm-pg-upmap-primary.ts'
@@ -20,13 +20,13 @@ export const PG_COMMANDS: readonly ServiceCommand[] = [
   pgRepeer,
   osdMap,
   osdForceCreatePg,
-  osdPgTempOf16,
+  osdPgTempPacific,
   osdPgTemp,
   osdPgUpmap,
   osdRmPgUpmap,
   osdPgUpmapItems,
   osdRmPgUpmapItems,
-  osdPrimaryTempOf16,
+  osdPrimaryTempPacific,
   osdPrimaryTemp,
   osdPgUpmapPrimary,
   osdRmPgUpmapPrimary,

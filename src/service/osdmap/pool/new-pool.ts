@@ -127,16 +127,19 @@ const planReplicated = (
   const sizes = replicaCounts(context, args.size ?? 0)
   if (E.isLeft(sizes)) return sizes
   const shape = { type: POOL_TYPE.replicated, ...sizes.right, crushRule }
-  return poolOf(context, args, counts.right, shape, expectedNumObjects)
+  return buildPool(context, args, counts.right, shape, expectedNumObjects)
 }
 
-const replicaCounts = (context: Context, requested: number): PlanResult<Pick<Pool, 'size' | 'minSize'>> => {
+const replicaCounts = (
+  context: Context,
+  requestedSize: number,
+): PlanResult<Pick<Pool, 'size' | 'minSize'>> => {
   const { committed, options } = context
   if (committed.osdmap.map.stretchMode.enabled)
     return E.map((size: number) => ({ size, minSize: options.int('mon_stretch_pool_min_size') }))(
-      stretchSize(context, requested),
+      stretchSize(context, requestedSize),
     )
-  const size = requested === 0 ? options.int('osd_pool_default_size') : requested
+  const size = requestedSize === 0 ? options.int('osd_pool_default_size') : requestedSize
   return E.right({ size, minSize: defaultMinSize(options, size) })
 }
 
@@ -147,7 +150,7 @@ export const planErasure = (
   counts: PgCounts,
   { profileName, ...shape }: ErasurePoolSettings,
 ): PlanResult<Pool> =>
-  poolOf(
+  buildPool(
     context,
     args,
     counts,
@@ -162,7 +165,7 @@ export const planErasure = (
 
 type PoolLayout = Pick<Pool, 'type' | 'size' | 'minSize' | 'crushRule'> & Partial<Pool>
 
-const poolOf = (
+const buildPool = (
   context: Context,
   args: NewPoolRequest,
   { pgNum, pgpNum }: PgCounts,
@@ -220,11 +223,11 @@ export const resolvePgCounts = (context: Context, args: NewPoolRequest): PlanRes
 // The PG counts that a pool is created with. A large pool starts with mon_osd_max_initial_pgs PGs and is split once they are created.
 const initialPgCounts = (context: Context, pgNum: number, pgpNum: number) => {
   const max = context.options.int('mon_osd_max_initial_pgs')
-  const initial = max > 0 ? Math.min(pgNum, Math.max(1, max)) : pgNum
+  const initialPgNum = max > 0 ? Math.min(pgNum, Math.max(1, max)) : pgNum
   return {
-    pgNum: initial,
-    pgpNum: initial,
-    pgNumPending: initial,
+    pgNum: initialPgNum,
+    pgpNum: initialPgNum,
+    pgNumPending: initialPgNum,
     pgNumTarget: pgNum,
     pgpNumTarget: pgpNum,
   }

@@ -66,9 +66,9 @@ const checkPgNumOverall = (
   { id: pool, pgNum, size }: PoolShape,
 ): CommandReply | undefined => {
   const { map } = context.committed.osdmap
-  const perOsd = context.options.int('mon_max_pg_per_osd')
+  const perOsdMax = context.options.int('mon_max_pg_per_osd')
   const osdCount = Math.max(countInOsds(map), OSDS_MIN)
-  const max = perOsd * osdCount
+  const max = perOsdMax * osdCount
   const otherPgReplicas = [...map.pools]
     .filter(([id]) => id !== pool)
     .reduce((sum, [, p]) => sum + p.pgNumTarget * p.size, 0)
@@ -77,7 +77,7 @@ const checkPgNumOverall = (
   return failed(
     ERRNO.ERANGE,
     `${pool === undefined ? '' : `pool id ${pool}`} pg_num ${pgNum} size ${size} would mean ${totalPgReplicas}` +
-      ` total pgs, which exceeds max ${max} (mon_max_pg_per_osd ${perOsd} * num_in_osds ${osdCount})`,
+      ` total pgs, which exceeds max ${max} (mon_max_pg_per_osd ${perOsdMax} * num_in_osds ${osdCount})`,
   )
 }
 

@@ -72,7 +72,7 @@ const setMinSize: PoolSetter = (pool, input) => {
   )
 }
 
-const codeOfPool = (pool: Pool, context: Context): E.Either<CommandReply, ErasureCode> =>
+const loadPoolErasureCode = (pool: Pool, context: Context): E.Either<CommandReply, ErasureCode> =>
   loadErasureCode(
     context.committed.osdmap.map.erasureCodeProfiles.get(pool.erasureCodeProfile) ??
       new Map<string, string>(),
@@ -82,7 +82,7 @@ const codeOfPool = (pool: Pool, context: Context): E.Either<CommandReply, Erasur
 // The lowest valid min_size: 1, or for an erasure-coded pool the number of data chunks.
 const lowestMinSize = (pool: Pool, { context }: Pick<PoolVariableInput, 'context'>): number => {
   if (pool.type !== POOL_TYPE.erasure) return 1
-  const code = codeOfPool(pool, context)
+  const code = loadPoolErasureCode(pool, context)
   return E.isRight(code) ? code.right.dataChunks : 1
 }
 
@@ -263,7 +263,7 @@ const withEcOptimizations = (pool: Pool, context: Context): ReturnType<PoolSette
     return refuseInvalid(
       'All OSDs must be upgraded to tentacle or later before setting allow_ec_optimizations',
     )
-  const code = codeOfPool(pool, context)
+  const code = loadPoolErasureCode(pool, context)
   if (E.isLeft(code)) return refuseInvalid(`get_erasure_code failed: ${code.left.text}`)
   const { profile, chunkBytes, dataChunks } = code.right
   if (!supportsOptimizations(profile))

@@ -31,7 +31,7 @@ const VARIABLES_SINCE: ReadonlyMap<string, number> = new Map([
 ])
 
 /** Whether pools have a variable of this name in a release. */
-export const isVariableOf = (release: number, name: string): boolean =>
+export const releaseHasVariable = (release: number, name: string): boolean =>
   release >= (VARIABLES_SINCE.get(name) ?? 0)
 
 export type PoolChange = E.Either<CommandReply, Pool>

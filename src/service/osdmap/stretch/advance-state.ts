@@ -51,8 +51,8 @@ const checkSiteLoss = (context: Context, pendings: ServicePendings): Transition 
       devicesUnder(map.crush, bucket).every((osd) => osdIsDown(map, osd))
     )
   })
-  const [remaining, ...otherLiveSites] = [...liveSites(context)].filter((site) => site !== tiebreaker)
-  const bucket = remaining === undefined ? undefined : itemIdOfName(map.crush, remaining)
+  const [survivingSite, ...otherLiveSites] = [...liveSites(context)].filter((site) => site !== tiebreaker)
+  const bucket = survivingSite === undefined ? undefined : itemIdOfName(map.crush, survivingSite)
   return lostSites.length !== 1 || bucket === undefined || otherLiveSites.length > 0
     ? undefined
     : enterDegradedMode(
@@ -67,9 +67,9 @@ const checkSiteLoss = (context: Context, pendings: ServicePendings): Transition 
 const isLostSiteBack = ({ committed, options }: Context): boolean => {
   const { map } = committed.osdmap
   const osds = osdIds(map)
-  const up = osds.filter((osd) => osdIsUp(map, osd))
-  if (up.length / osds.length <= options.float('mon_stretch_cluster_recovery_ratio')) return false
-  return new Set(up.flatMap((osd) => siteOfOsd(map, osd) ?? [])).size >= map.stretchMode.bucketCount
+  const upOsds = osds.filter((osd) => osdIsUp(map, osd))
+  if (upOsds.length / osds.length <= options.float('mon_stretch_cluster_recovery_ratio')) return false
+  return new Set(upOsds.flatMap((osd) => siteOfOsd(map, osd) ?? [])).size >= map.stretchMode.bucketCount
 }
 
 const hasRecovered = ({ committed, steadyMs, options }: Context, { osdmap }: ServicePendings): boolean => {

@@ -53,7 +53,7 @@ export const weightDeltaMax = ({ release, options }: Context): number =>
 export const areUneven = (firstWeight: number, secondWeight: number, delta: number): boolean =>
   Math.abs(firstWeight - secondWeight) > delta * Math.min(firstWeight, secondWeight)
 
-export const percentOf = (fraction: number): string => `${Number((fraction * 100).toPrecision(6))}%`
+export const formatPercent = (fraction: number): string => `${Number((fraction * 100).toPrecision(6))}%`
 
 /** Stretches all pools over the two buckets of type `divider` with the CRUSH rule `rule`. */
 export const withStretchModeEnabled = (
@@ -77,7 +77,7 @@ export const withStretchModeEnabled = (
   const delta = weightDeltaMax(context)
   const requirementText =
     context.release >= SINCE.stretchWeightDelta
-      ? `the difference to be no greater than ${percentOf(delta)}`
+      ? `the difference to be no greater than ${formatPercent(delta)}`
       : 'they be the same!'
   if (areUneven(firstWeight, secondWeight, delta))
     return E.left(

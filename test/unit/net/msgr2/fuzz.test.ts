@@ -6,7 +6,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { entityAddr } from '../../../../src/codec/type/entity-addr.ts'
 import { decodeFrame, encodeFrame, TAG } from '../../../../src/net/msgr2/frame.ts'
 import { FrameReader } from '../../../../src/net/msgr2/frame-reader.ts'
-import { handshakeEventOf, type HandshakeEvent } from '../../../../src/net/msgr2/handshake-event.ts'
+import { toHandshakeEvent, type HandshakeEvent } from '../../../../src/net/msgr2/handshake-event.ts'
 import { handshake } from '../../../../src/net/msgr2/handshake-machine.ts'
 import type { HandshakeInput } from '../../../../src/net/msgr2/handshake-setup.ts'
 import { bytes, cut, frames, record } from './arbitrary.ts'
@@ -129,7 +129,7 @@ describe('input from a hostile peer', () => {
 
   it('never makes the handshake throw or continue forever', () => {
     const replies: fc.Arbitrary<HandshakeEvent> = fc.oneof(
-      frames.map(handshakeEventOf),
+      frames.map(toHandshakeEvent),
       record({
         type: fc.constant('BannerReceived' as const),
         banner: record({ supported: fc.bigInt(0n, 3n), required: fc.bigInt(0n, 1n) }),

@@ -5,7 +5,7 @@ import { ALLOW_ALL } from '../../../../src/auth/cap/mon-cap.ts'
 import type { ClientIdent, ControlFrame } from '../../../../src/net/msgr2/frame.ts'
 import {
   authRepliedEvent,
-  handshakeEventOf,
+  toHandshakeEvent,
   type HandshakeEvent,
 } from '../../../../src/net/msgr2/handshake-event.ts'
 import { handshake } from '../../../../src/net/msgr2/handshake-machine.ts'
@@ -28,7 +28,7 @@ const connecting: HandshakeInput = {
 }
 
 const banner: HandshakeEvent = { type: 'BannerReceived', banner: { supported: 1n, required: 0n } }
-const got = (frame: ControlFrame): HandshakeEvent => handshakeEventOf(frame)
+const got = (frame: ControlFrame): HandshakeEvent => toHandshakeEvent(frame)
 const hello = (entityType: number): HandshakeEvent => got({ _tag: 'HELLO', entityType, peerAddr: OWN })
 const request = got({ _tag: 'AUTH_REQUEST', method: 2, modes: [2], payload: Buffer.from('who') })
 const requestMore = got({ _tag: 'AUTH_REQUEST_MORE', payload: Buffer.from('proof') })

@@ -1,7 +1,7 @@
 /** What the auth service replies and writes in a cluster of release 20; texts and numbers are those of 20.2.4. */
 import assert from 'node:assert/strict'
 import { pendingKeyOf } from '../../../../src/auth/entity-auth.ts'
-import { usedKeysOf } from '../../../../src/auth/used-key.ts'
+import { indexUsedKeys } from '../../../../src/auth/used-key.ts'
 import { expectDefined } from '../../../../src/base/assert.ts'
 import { finishWork } from '../../../../src/base/work.ts'
 import { CRYPTO_TYPE } from '../../../../src/codec/type/crypto-type.ts'
@@ -112,12 +112,12 @@ describe('keys of a cluster of release 20', () => {
     assert.deepEqual([auth().key, pendingKeyOf(auth())], [first, undefined])
     create(11)
     const second = expectDefined(pendingKeyOf(auth()), 'a pending key')
-    const used = usedKeysOf([{ name: Q1, key: second }])
+    const used = indexUsedKeys([{ name: Q1, key: second }])
     harness.message({ _tag: 'MMonUsedPendingKeys', version: 0n, used }, testSession(loggedIn('mon', '')))
     assert.deepEqual([auth().key, pendingKeyOf(auth())], [second, undefined])
     create(12)
     const third = expectDefined(pendingKeyOf(auth()), 'a pending key')
-    harness.context = { ...harness.context, usedPendingKeys: usedKeysOf([{ name: Q1, key: third }]) }
+    harness.context = { ...harness.context, usedPendingKeys: indexUsedKeys([{ name: Q1, key: third }]) }
     harness.tick()
     assert.deepEqual(auth().key, third)
     create(13)

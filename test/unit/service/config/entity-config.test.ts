@@ -4,7 +4,7 @@ import type { CrushBucket, CrushMap } from '../../../../src/map/crush/crush-map.
 import { defaultCrushMap } from '../../../../src/map/crush/default-map.ts'
 import {
   configKey,
-  configMapOf,
+  buildConfigMap,
   parseTarget,
   splitConfigKey,
   type ConfigMap,
@@ -39,7 +39,7 @@ const CRUSH: CrushMap = {
 }
 
 const configOf = (entries: Readonly<Record<string, string>>): ConfigMap =>
-  configMapOf(
+  buildConfigMap(
     Object.entries(entries)
       .sort(([a], [b]) => (a < b ? -1 : 1))
       .map(([key, value]) => {

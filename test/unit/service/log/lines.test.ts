@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import { CLOG, type LogEntry } from '../../../../src/codec/type/log-entry.ts'
 import { RELEASE } from '../../../../src/codec/type/release.ts'
 import { logService } from '../../../../src/service/log/service.ts'
-import { logValueBytes, logValueOf } from '../../../../src/service/log/value.ts'
+import { logValueBytes, readLogValue } from '../../../../src/service/log/value.ts'
 import { put, transactionOf } from '../../../../src/store/transaction.ts'
 import { StoreView } from '../../../../src/store/view.ts'
 import { fixture } from '../../../fixture/fixture.ts'
@@ -36,7 +36,7 @@ describe('the log of release 17', () => {
     for (const name of ['logm-1', 'logm-3']) {
       const bytes = fixture(`map/release-20/${name}.bin`)
       const store = StoreView.empty.apply(transactionOf([put('logm', '1', bytes)]))
-      assert.deepEqual(logValueBytes(logValueOf(store, 1n)), bytes)
+      assert.deepEqual(logValueBytes(readLogValue(store, 1n)), bytes)
     }
   })
 

@@ -12,7 +12,7 @@ import { NO_OBJECTS } from '../../../../src/map/pg-map-digest/object-stat-sum.ts
 import { EMPTY_PG_MAP_DIGEST } from '../../../../src/map/pg-map-digest/pg-map-digest.ts'
 import { NO_POOL_STAT } from '../../../../src/map/pg-map-digest/pool-stat.ts'
 import { EMPTY_STORE_STATFS } from '../../../../src/map/pg-map-digest/store-statfs.ts'
-import { configMapOf, NO_MASK } from '../../../../src/service/config/config-map.ts'
+import { buildConfigMap, NO_MASK } from '../../../../src/service/config/config-map.ts'
 import { configService } from '../../../../src/service/config/service.ts'
 import { subscribeConfig } from '../../../../src/service/config/subscribe.ts'
 import { ERRNO } from '../../../../src/service/errno.ts'
@@ -114,7 +114,7 @@ describe('the usage of a pool', () => {
 
 describe('an option with the mask host:h1', () => {
   const mask = { ...NO_MASK, locationType: 'host', locationValue: 'h1' }
-  const map = configMapOf([['osd', { key: '', name: 'osd_max_backfills', value: '3', mask }]])
+  const map = buildConfigMap([['osd', { key: '', name: 'osd_max_backfills', value: '3', mask }]])
 
   it('reaches an OSD that has moved there with the next version, whatever that changes', () => {
     const harness = cluster()

@@ -33,9 +33,9 @@ export const crushAddBucket = serviceCommand({
     const location = parseLocation(args)
     if (location.size === 0) return proposeCrush(request, pendings, draft, `${addedText} to crush map`)
     const locationText = `location ${printCrushLocation(location)}`
-    const moved = moveBucket(draft, id, location)
-    return E.isLeft(moved)
-      ? replied(request, crushFailure(moved.left, `error moving bucket '${name}' to ${locationText}`))
+    const moveResult = moveBucket(draft, id, location)
+    return E.isLeft(moveResult)
+      ? replied(request, crushFailure(moveResult.left, `error moving bucket '${name}' to ${locationText}`))
       : proposeCrush(request, pendings, draft, `${addedText} to ${locationText}`)
   },
 })

@@ -2,7 +2,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { insertItem, updateItem, weightAt } from '../../../../map/crush/edit.ts'
 import { serviceCommand } from '../../../command.ts'
-import { placeOsd, finishPlacementEdit } from '../place-osd.ts'
+import { createPlaceHandler, finishPlacementEdit } from '../place-osd.ts'
 
 export const crushAdd = serviceCommand({
   service: 'osdmap',
@@ -11,7 +11,7 @@ export const crushAdd = serviceCommand({
   help: 'add or update crushmap position and weight for <name> with <weight> and location <args>',
   module: 'osd',
   perms: 'rw',
-  update: placeOsd((edit) => {
+  update: createPlaceHandler((edit) => {
     const { draft, id, weight, name, location } = edit
     if (weightAt(draft, id, location) !== undefined)
       return finishPlacementEdit(edit, 'set', updateItem(draft, id, weight, name, location))

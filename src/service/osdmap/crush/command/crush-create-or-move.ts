@@ -14,7 +14,7 @@ import { osdExists } from '../../../../map/osd-map/osd-map.ts'
 import { serviceCommand } from '../../../command.ts'
 import { replied, done } from '../../../reply.ts'
 import { crushFailure, proposeCrush } from '../crush-change.ts'
-import { placeOsd } from '../place-osd.ts'
+import { createPlaceHandler } from '../place-osd.ts'
 
 const describeItem = (name: string, weight: number, location: CrushLocation): string =>
   `item name '${name}' weight ${printGeneral(weight)} at location ${printCrushLocation(location)} to crush map`
@@ -46,10 +46,10 @@ export const crushCreateOrMove = serviceCommand({
       ? done(`create-or-move updated ${describeItem(`osd.${id}`, weight, location)}`)
       : undefined
   },
-  update: placeOsd(
+  update: createPlaceHandler(
     ({ context, pendings, request, draft, id, name, givenWeight, weight, location }) => {
-      const weightSets = context.options.bool('osd_crush_update_weight_set')
-      const changed = createOrMoveItem(draft, id, weight, name, location, weightSets)
+      const updateWeightSets = context.options.bool('osd_crush_update_weight_set')
+      const changed = createOrMoveItem(draft, id, weight, name, location, updateWeightSets)
       if (E.isLeft(changed)) return replied(request, crushFailure(changed.left))
       const itemText = describeItem(name, givenWeight, location)
       return changed.right

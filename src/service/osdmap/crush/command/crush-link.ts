@@ -20,9 +20,9 @@ export const crushLink = serviceCommand({
     const itemText = `item id ${id} name '${name}' to location ${printCrushLocation(location)}`
     if (weightAt(draft, id, location) !== undefined)
       return replied(request, done(`no need to move ${itemText} in crush map`))
-    const linked = linkBucket(draft, id, location)
-    return E.isLeft(linked)
-      ? replied(request, crushFailure(linked.left, `cannot link ${itemText}`))
+    const linkResult = linkBucket(draft, id, location)
+    return E.isLeft(linkResult)
+      ? replied(request, crushFailure(linkResult.left, `cannot link ${itemText}`))
       : proposeCrush(request, pendings, draft, `linked ${itemText} in crush map`)
   },
 })

@@ -27,9 +27,11 @@ export const crushMove = serviceCommand({
     const itemText = `item id ${id} name '${name}' to location ${printCrushLocation(location)} in crush map`
     if (weightAt(draft, id, location) !== undefined)
       return replied(request, done(`no need to move ${itemText}`))
-    const weightSets = context.options.bool('osd_crush_update_weight_set')
-    const moved: E.Either<CrushEditError, unknown> =
-      id >= 0 ? createOrMoveItem(draft, id, 0, name, location, weightSets) : moveBucket(draft, id, location)
-    return proposeEdit(request, pendings, draft, moved, `moved ${itemText}`)
+    const updateWeightSets = context.options.bool('osd_crush_update_weight_set')
+    const moveResult: E.Either<CrushEditError, unknown> =
+      id >= 0
+        ? createOrMoveItem(draft, id, 0, name, location, updateWeightSets)
+        : moveBucket(draft, id, location)
+    return proposeEdit(request, pendings, draft, moveResult, `moved ${itemText}`)
   },
 })

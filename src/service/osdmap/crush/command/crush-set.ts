@@ -3,7 +3,7 @@ import { updateItem } from '../../../../map/crush/edit.ts'
 import { serviceCommand } from '../../../command.ts'
 import { ERRNO } from '../../../errno.ts'
 import { replied, failed } from '../../../reply.ts'
-import { describePlacementEdit, placeOsd, finishPlacementEdit } from '../place-osd.ts'
+import { describePlacementEdit, createPlaceHandler, finishPlacementEdit } from '../place-osd.ts'
 
 export const crushSet = serviceCommand({
   service: 'osdmap',
@@ -12,7 +12,7 @@ export const crushSet = serviceCommand({
   help: 'update crushmap position and weight for <name> to <weight> with location <args>',
   module: 'osd',
   perms: 'rw',
-  update: placeOsd((edit) => {
+  update: createPlaceHandler((edit) => {
     const { context, request, draft, id, weight, name, location } = edit
     return context.committed.osdmap.map.crush.itemNames.has(id)
       ? finishPlacementEdit(edit, 'set', updateItem(draft, id, weight, name, location))

@@ -24,23 +24,26 @@ export const crushSwapBucket = serviceCommand({
     const draft = crushDraft(context, pendings)
     const refuse = (errno: typeof ERRNO.ENOENT | typeof ERRNO.EPERM, text: string): UpdateResult =>
       replied(request, failed(errno, text))
-    const from = draft.idOfName(source)
-    const to = draft.idOfName(dest)
-    if (from === undefined) return refuse(ERRNO.ENOENT, `source item ${source} does not exist`)
-    if (to === undefined) return refuse(ERRNO.ENOENT, `dest item ${dest} does not exist`)
-    if (isConfirmed !== true && draft.parentOf(from) !== undefined)
+    const sourceId = draft.idOfName(source)
+    const destId = draft.idOfName(dest)
+    if (sourceId === undefined) return refuse(ERRNO.ENOENT, `source item ${source} does not exist`)
+    if (destId === undefined) return refuse(ERRNO.ENOENT, `dest item ${dest} does not exist`)
+    if (isConfirmed !== true && draft.parentOf(sourceId) !== undefined)
       return refuse(ERRNO.EPERM, `source item ${source} is not an orphan bucket; ${OVERRIDE_HINT}`)
-    const algs = [algOf(draft, from), algOf(draft, to)] as const
+    const algs = [algOf(draft, sourceId), algOf(draft, destId)] as const
     if (isConfirmed !== true && algs[0] !== algs[1])
       return refuse(
         ERRNO.EPERM,
         `source bucket alg ${algs[0]} != dest bucket alg ${algs[1]}; ${OVERRIDE_HINT}`,
       )
-    const swapped = swapBuckets(draft, from, to)
-    return E.isLeft(swapped)
+    const swapResult = swapBuckets(draft, sourceId, destId)
+    return E.isLeft(swapResult)
       ? replied(
           request,
-          crushFailure(swapped.left, `failed to swap bucket contents: ${printErrno(ERRNO[swapped.left])}`),
+          crushFailure(
+            swapResult.left,
+            `failed to swap bucket contents: ${printErrno(ERRNO[swapResult.left])}`,
+          ),
         )
       : proposeCrush(request, pendings, draft, `swapped bucket of ${source} to ${dest}`)
   },

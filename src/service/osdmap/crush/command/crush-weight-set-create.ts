@@ -5,7 +5,7 @@ import { serviceCommand } from '../../../command.ts'
 import { ERRNO } from '../../../errno.ts'
 import { replied, failed } from '../../../reply.ts'
 import { crushDraft } from '../crush-change.ts'
-import { checkWeightSetSupport, poolOfSet, proposeWeightSet } from '../weight-set.ts'
+import { checkWeightSetSupport, resolveWeightSetPool, proposeWeightSet } from '../weight-set.ts'
 
 // Differs (safe): CRUSH buckets can be changed safely while weight sets exist; Ceph's monitor can abort on such a change.
 export const crushWeightSetCreate = serviceCommand({
@@ -30,7 +30,7 @@ export const crushWeightSetCreate = serviceCommand({
             "Try 'ceph osd set-require-min-compat-client luminous' before using the new interface",
         ),
       )
-    const pool = poolOfSet(context, name)
+    const pool = resolveWeightSetPool(context, name)
     if (E.isLeft(pool)) return pool
     if (mode !== 'flat' && mode !== 'positional')
       return replied(request, failed(ERRNO.EINVAL, `unrecognized weight-set mode '${mode}'`))

@@ -5,7 +5,7 @@ import { serviceCommand } from '../../../command.ts'
 import { ERRNO } from '../../../errno.ts'
 import { replied, failed } from '../../../reply.ts'
 import { crushDraft } from '../crush-change.ts'
-import { poolOfSet, reweightInSet } from '../weight-set.ts'
+import { resolveWeightSetPool, reweightInSet } from '../weight-set.ts'
 
 export const crushWeightSetReweight = serviceCommand({
   service: 'osdmap',
@@ -15,7 +15,7 @@ export const crushWeightSetReweight = serviceCommand({
   module: 'osd',
   perms: 'rw',
   update: (context, pendings, request, { args }) => {
-    const pool = poolOfSet(context, args.pool)
+    const pool = resolveWeightSetPool(context, args.pool)
     if (E.isLeft(pool)) return pool
     const draft = crushDraft(context, pendings)
     const set = draft.chooseArgs.get(pool.right)

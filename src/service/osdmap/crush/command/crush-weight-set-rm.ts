@@ -2,7 +2,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { serviceCommand } from '../../../command.ts'
 import { replied } from '../../../reply.ts'
-import { poolOfSet, removeWeightSet } from '../weight-set.ts'
+import { resolveWeightSetPool, removeWeightSet } from '../weight-set.ts'
 
 export const crushWeightSetRm = serviceCommand({
   service: 'osdmap',
@@ -11,7 +11,7 @@ export const crushWeightSetRm = serviceCommand({
   module: 'osd',
   perms: 'rw',
   update: (context, pendings, request, { args }) => {
-    const pool = poolOfSet(context, args.pool)
+    const pool = resolveWeightSetPool(context, args.pool)
     return E.isLeft(pool)
       ? replied(request, pool.left)
       : removeWeightSet(context, pendings, request, pool.right)

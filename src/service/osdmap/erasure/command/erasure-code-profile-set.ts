@@ -13,7 +13,7 @@ import { type ErasureCode, loadErasureCode, replacementPluginOf } from '../erasu
 import { mappingErrors } from '../erasure-jerasure.ts'
 import { DOMAIN_COUNTS } from '../erasure-rule.ts'
 import { DEFAULT_PROFILE_OPTION } from '../default-profile.ts'
-import { profileOfPairs, profileOfText } from '../erasure-profile.ts'
+import { parseProfilePairs, parseProfile } from '../erasure-profile.ts'
 import { printProfile, type Profile, ProfileReader } from '../profile-reader.ts'
 import { withInc } from '../../pending.ts'
 
@@ -82,10 +82,10 @@ const buildRequestedProfile = (
   pairs: readonly string[],
 ): E.Either<CommandReply, Profile> => {
   const { crush } = context.committed.osdmap.map
-  const defaultProfile = profileOfText(context.options.string(DEFAULT_PROFILE_OPTION))
+  const defaultProfile = parseProfile(context.options.string(DEFAULT_PROFILE_OPTION))
   if (E.isLeft(defaultProfile)) return invalidProfile(defaultProfile.left)
   const base = defaultProfile.right
-  const givenFields = profileOfPairs(pairs)
+  const givenFields = parseProfilePairs(pairs)
   const obsoleteKey = [...givenFields.keys()].find((key) => key.startsWith('ruleset-'))
   if (obsoleteKey !== undefined)
     return invalidProfile(

@@ -15,7 +15,7 @@ import { withInc } from '../../pending.ts'
 import type { OsdmapPending } from '../../state.ts'
 import { checkNewOsd, createdOsdReply, freeOsdId, refuseNewOsd, withNewOsd } from '../new-osd.ts'
 import { type OsdParams, readOsdParams } from '../osd-params.ts'
-import { addOsdSecrets, secretsOf } from '../osd-secret.ts'
+import { addOsdSecrets, parseOsdSecrets } from '../osd-secret.ts'
 
 export const osdNew = serviceCommand({
   service: 'osdmap',
@@ -58,7 +58,7 @@ const createOsd = (newOsd: NewOsdRequest, requestedId: number | undefined): Comm
   )
     return replied(request, failed(ERRNO.EINVAL, `OSD ${requestedId} has not yet been destroyed`))
   const id = existing.right ?? requestedId ?? freeOsdId(map, pendings.osdmap)
-  const secrets = secretsOf(params)
+  const secrets = parseOsdSecrets(params)
   if (E.isLeft(secrets)) return secrets
   const keys =
     secrets.right === undefined

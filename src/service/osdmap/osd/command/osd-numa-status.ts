@@ -37,7 +37,7 @@ const NUMA_COLUMNS: readonly Column[] = [
 const NUMA_NUMBERS = ['network_numa_node', 'objectstore_numa_node', 'numa_node'] as const
 const NUMA_LISTS = ['network_numa_nodes', 'objectstore_numa_nodes'] as const
 
-const integerOf = (text: string): number => Number.parseInt(text, 10) || 0
+const parseIntOrZero = (text: string): number => Number.parseInt(text, 10) || 0
 
 const numaJson = (osd: number, fields: StringMap): Json =>
   new Map<string, Json>([
@@ -45,11 +45,11 @@ const numaJson = (osd: number, fields: StringMap): Json =>
     ['host', fields.get('hostname') ?? ''],
     ...NUMA_NUMBERS.flatMap((name) => {
       const value = fields.get(name)
-      return value === undefined ? [] : [[name, integerOf(value)] as const]
+      return value === undefined ? [] : [[name, parseIntOrZero(value)] as const]
     }),
     ...NUMA_LISTS.flatMap((name) => {
       const value = fields.get(name)
-      return value === undefined ? [] : [[name, value.split(',').map(integerOf)] as const]
+      return value === undefined ? [] : [[name, value.split(',').map(parseIntOrZero)] as const]
     }),
     ...cpusJson(fields.get('numa_node_cpus')),
   ])
@@ -58,7 +58,7 @@ const numaJson = (osd: number, fields: StringMap): Json =>
 const cpusJson = (text: string | undefined): readonly (readonly [string, Json])[] => {
   if (text === undefined) return []
   const cpus = text.split(',').flatMap((part) => {
-    const [first = 0, last = first] = part.split('-').map(integerOf)
+    const [first = 0, last = first] = part.split('-').map(parseIntOrZero)
     return Array.from({ length: Math.max(0, last - first + 1) }, (_, i) => first + i)
   })
   return [['numa_node_cpus', cpus]]

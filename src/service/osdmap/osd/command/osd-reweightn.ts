@@ -8,7 +8,7 @@ import { serviceCommand } from '../../../command.ts'
 import { ERRNO } from '../../../errno.ts'
 import { replied, done, failed, prepared } from '../../../reply.ts'
 import { withInc } from '../../pending.ts'
-import { isStoredWeight } from '../osd-weight.ts'
+import { isStorableWeight } from '../osd-weight.ts'
 
 export const osdReweightn = serviceCommand({
   service: 'osdmap',
@@ -39,7 +39,7 @@ const parseWeights = (map: OsdMap, text: string): ReadonlyMap<number, number> | 
     if (Number.isNaN(osd)) return 'EINVAL'
     if (!osdExists(map, osd)) return 'ENOENT'
     const weight = typeof weightText === 'string' ? Number.parseInt(weightText, 10) : undefined
-    if (weight === undefined || !isStoredWeight(weight)) return 'EINVAL'
+    if (weight === undefined || !isStorableWeight(weight)) return 'EINVAL'
     weights.set(osd, weight)
   }
   return weights

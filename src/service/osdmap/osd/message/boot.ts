@@ -93,15 +93,15 @@ const bootRefusalOf = (
   { release }: Context,
   map: OsdMap,
   { osdFeatures, metadata }: MOSDBoot,
-  osd: string,
+  osdLabel: string,
 ): string | undefined => {
   const reason = whyDisallowed(release, map, osdFeatures) ?? whyTooOld(map, metadata)
-  if (reason !== undefined) return `disallowing boot of OSD ${osd} ${reason}`
+  if (reason !== undefined) return `disallowing boot of OSD ${osdLabel} ${reason}`
   if (metadata.get('osd_type') === 'crimson') return CRIMSON_REFUSAL
   const tooNewRelease = findTooNewRelease(release, map, osdFeatures)
   return tooNewRelease === undefined
     ? undefined
-    : `disallowing boot of ${releaseName(tooNewRelease)}+ OSD ${osd}` +
+    : `disallowing boot of ${releaseName(tooNewRelease)}+ OSD ${osdLabel}` +
         ` because require_osd_release < ${releaseName(tooNewRelease - OLDER_RELEASES_MAX)}`
 }
 
@@ -272,8 +272,8 @@ const bootXinfo = (context: Context, xinfo: OsdXinfo, m: MOSDBoot): OsdXinfo => 
 const shouldMarkIn = (context: Context, pending: OsdmapPending, osd: number): boolean => {
   const { map } = context.committed.osdmap
   const { options } = context
-  const committed = osdExists(map, osd) ? osdOf(map, osd).state : OSD_STATE.NEW
-  const state = committed ^ (pending.inc.newState.get(osd) ?? 0)
+  const committedState = osdExists(map, osd) ? osdOf(map, osd).state : OSD_STATE.NEW
+  const state = committedState ^ (pending.inc.newState.get(osd) ?? 0)
   const isAutoIn =
     (options.bool('mon_osd_auto_mark_auto_out_in') && (state & OSD_STATE.AUTOOUT) !== 0) ||
     (options.bool('mon_osd_auto_mark_new_in') && (state & OSD_STATE.NEW) !== 0) ||

@@ -44,7 +44,7 @@ export const osdPgTemp = serviceCommand({
   },
 })
 
-export const osdPgTempOf16: ServiceCommand = {
+export const osdPgTempPacific: ServiceCommand = {
   ...osdPgTemp,
   since: undefined,
   until: RELEASE.pacific,

@@ -14,7 +14,7 @@ export const osdPgUpmapItems = serviceCommand({
   perms: 'rw',
   update: changeUpmap<UpmapArgs>('UpmapItems', ({ map, inc, pg, args: { id: ids } }) => {
     if (ids.length % 2 !== 0) return invalidUpmap('you must specify pairs of osd ids to be remapped')
-    const pairs = pairsOf(ids)
+    const pairs = toPairs(ids)
     if (pairs.length > pg.pool.size)
       return invalidUpmap(`num of osd pairs (${pairs.length}) > pool size (${pg.pool.size})`)
     const items: (readonly [number, number])[] = []
@@ -41,5 +41,5 @@ export const osdPgUpmapItems = serviceCommand({
   }),
 })
 
-const pairsOf = (ids: readonly number[]): readonly (readonly [number, number])[] =>
+const toPairs = (ids: readonly number[]): readonly (readonly [number, number])[] =>
   ids.flatMap((from, i) => (i % 2 === 0 ? [[from, ids[i + 1] ?? CRUSH_ITEM_NONE] as const] : []))

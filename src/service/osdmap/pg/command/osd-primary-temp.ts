@@ -41,7 +41,7 @@ export const osdPrimaryTemp = serviceCommand({
   },
 })
 
-export const osdPrimaryTempOf16: ServiceCommand = {
+export const osdPrimaryTempPacific: ServiceCommand = {
   ...osdPrimaryTemp,
   since: undefined,
   until: RELEASE.pacific,

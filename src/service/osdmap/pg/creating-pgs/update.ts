@@ -32,13 +32,13 @@ interface CreatingPgsChange {
 
 /** The PGs to be created once `inc` is committed. */
 export const updateCreatingPgs = (context: Context, change: CreatingPgsChange): Work<CreatingPgs> => {
-  const scanned = scanPools(change)
-  const existing = {
-    ...scanned,
-    pgs: new Map([...scanned.pgs].filter(([pg]) => pgExists(change.next, pg))),
+  const afterScan = scanPools(change)
+  const withExistingPgs = {
+    ...afterScan,
+    pgs: new Map([...afterScan.pgs].filter(([pg]) => pgExists(change.next, pg))),
   }
   const creatingMax = Math.max(1, context.options.int('mon_osd_max_creating_pgs'))
-  return updatePlacements(drainQueue(existing, change.inc.epoch, creatingMax), change)
+  return updatePlacements(drainQueue(withExistingPgs, change.inc.epoch, creatingMax), change)
 }
 
 const pgExists = (map: OsdMap, pg: PgKey): boolean => {

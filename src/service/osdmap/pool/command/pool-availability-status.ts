@@ -39,7 +39,7 @@ export const poolAvailabilityStatus = serviceCommand({
       () =>
         printTable(
           COLUMNS,
-          pools.map(([, availability]) => cellsOf(availability)),
+          pools.map(([, availability]) => toTableRow(availability)),
         ),
     )
   },
@@ -75,7 +75,7 @@ const availabilityJson = (availability: PoolAvailability): JsonRecord => {
   }
 }
 
-const cellsOf = (availability: PoolAvailability): readonly string[] => {
+const toTableRow = (availability: PoolAvailability): readonly string[] => {
   const { mtbf, mttr, score } = meansOf(availability)
   const printSeconds = (seconds: bigint): string => printTimespan(Number(seconds) * 1000)
   return [

@@ -46,17 +46,19 @@ export const poolForceRemoveSnap = serviceCommand({
       return replied(request, failed(ERRNO.EINVAL, `at most ${SNAPS_MAX} snapshots can be removed at once`))
     const snaps = Array.from({ length: count }, (_, i) => BigInt(lower + i))
     const isPurged = (snap: bigint): boolean => purgedRangeOf(context.store, id, snap) !== undefined
-    const removed = snaps.filter((snap) => !isPurged(snap))
-    const purged = snaps.filter(isPurged)
+    const snapsToRemove = snaps.filter((snap) => !isPurged(snap))
+    const purgedSnaps = snaps.filter(isPurged)
     const reply = done(
       `${isDryRun ? 'Dry run: ' : ''}force removing snap ids in the range of [${lower},${end}) from pool ${id}. ` +
-        purged.map((snap) => `snapids: ${snap} was already marked as purged. `).join('') +
-        (removed.length === 0 ? 'no snapshots were removed' : `removed snapids: ${removed.join(',')}`),
+        purgedSnaps.map((snap) => `snapids: ${snap} was already marked as purged. `).join('') +
+        (snapsToRemove.length === 0
+          ? 'no snapshots were removed'
+          : `removed snapids: ${snapsToRemove.join(',')}`),
     )
-    if (isDryRun || removed.length === 0) return replied(request, reply)
+    if (isDryRun || snapsToRemove.length === 0) return replied(request, reply)
     const { osdmap } = pendings
     const next = { ...nextPool(context, osdmap, id), snapEpoch: osdmap.inc.epoch }
-    const nextPending = withRemovedSnaps(withPool(osdmap, id, next), id, removed)
+    const nextPending = withRemovedSnaps(withPool(osdmap, id, next), id, snapsToRemove)
     return prepared(request, { osdmap: nextPending }, reply)
   },
 })

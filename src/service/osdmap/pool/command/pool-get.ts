@@ -10,7 +10,7 @@ import { serviceCommand } from '../../../command.ts'
 import { ERRNO } from '../../../errno.ts'
 import { failed, formatted } from '../../../reply.ts'
 import { lookUpPool } from '../pool-name.ts'
-import { isVariableOf } from '../pool-variable.ts'
+import { releaseHasVariable } from '../pool-variable.ts'
 
 /** The output for one pool variable: its JSON fields and its lines of plain text. */
 interface VariableOutput {
@@ -209,7 +209,7 @@ export const poolGet = serviceCommand({
     if (E.isLeft(namedPool)) return namedPool.left
     const { id, pool } = namedPool.right
     const variables = [...VARIABLES, ...lastVariables(context.release)].filter((v) =>
-      isVariableOf(context.release, v.name),
+      releaseHasVariable(context.release, v.name),
     )
     const selected =
       name === 'all'

@@ -11,7 +11,7 @@ import type { OsdmapPending } from '../../state.ts'
 import { lookUpPool } from '../pool-name.ts'
 import { POOL_SETTERS } from '../pool-setter.ts'
 import { isPoolOption, setPoolOption } from '../pool-setter-option.ts'
-import { refuseInvalid, isVariableOf, type PoolSetter, parseVariableValue } from '../pool-variable.ts'
+import { refuseInvalid, releaseHasVariable, type PoolSetter, parseVariableValue } from '../pool-variable.ts'
 
 export const poolSet = serviceCommand({
   service: 'osdmap',
@@ -65,7 +65,7 @@ const withReorderedTemps = (
 
 const setterOf = (name: string, release: number): PoolSetter => {
   const setter = POOL_SETTERS.get(name) ?? (isPoolOption(name) ? setPoolOption : undefined)
-  return setter !== undefined && isVariableOf(release, name)
+  return setter !== undefined && releaseHasVariable(release, name)
     ? setter
     : () => refuseInvalid(`unrecognized variable '${name}'`)
 }

@@ -57,11 +57,11 @@ export const poolStretchSet = serviceCommand({
     if (overflowingArg !== undefined)
       return refuse(ERRNO.EINVAL, `${overflowingArg}=${args[overflowingArg]} must be <= ${COUNT_MAX}`)
     const pool = nextPool(context, pendings.osdmap, namedPool.right.id)
-    const shape = readStretchArgs(map.crush, pool, args)
-    if (E.isLeft(shape)) return shape
+    const ruleAndSizes = readStretchArgs(map.crush, pool, args)
+    if (E.isLeft(ruleAndSizes)) return ruleAndSizes
     const osdmap = withPool(pendings.osdmap, namedPool.right.id, {
       ...pool,
-      ...shape.right,
+      ...ruleAndSizes.right,
       peeringCrushBucketCount: args.peering_crush_bucket_count,
       peeringCrushBucketTarget: args.peering_crush_bucket_target,
       peeringCrushBucketBarrier: type,

@@ -24,11 +24,11 @@ export const poolStretchUnset = serviceCommand({
     const pool = nextPool(context, pendings.osdmap, namedPool.right.id)
     if (!isStretchPool(pool))
       return replied(request, failed(ERRNO.ENOENT, `pool ${args.pool} is not a stretch pool`))
-    const shape = readStretchArgs(map.crush, pool, args)
-    if (E.isLeft(shape)) return shape
+    const ruleAndSizes = readStretchArgs(map.crush, pool, args)
+    if (E.isLeft(ruleAndSizes)) return ruleAndSizes
     const osdmap = withPool(pendings.osdmap, namedPool.right.id, {
       ...pool,
-      ...shape.right,
+      ...ruleAndSizes.right,
       peeringCrushBucketCount: 0,
       peeringCrushBucketTarget: 0,
       peeringCrushBucketBarrier: 0,

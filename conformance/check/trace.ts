@@ -83,7 +83,11 @@ const checkCorruptedCopy = async ({ lines, rankOf }: Trace): Promise<CheckResult
   })
   return takenCount < lineCount
     ? { states: stateCount, summary: `refused at step ${takenCount + 1}` }
-    : { states: stateCount, summary: 'accepted', failure: `TLC does not miss ${lineText(removedLine)}` }
+    : {
+        states: stateCount,
+        summary: 'accepted',
+        failure: `TLC accepts the trace even without ${lineText(removedLine)}`,
+      }
 }
 
 /** The checks of the real trace and of its corrupted copy. They share one run of the monitors if the same process runs both. */

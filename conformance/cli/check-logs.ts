@@ -48,12 +48,9 @@ const countsText = (
     row(assumed.values, 'values that were proposed: only their lengths are compared'),
     row(assumed.states, 'states at the start of a log or a process, or in a store sync'),
     row(assumed.messages, 'messages whose sending is in no log'),
-    row(
-      assumed.electionSteps,
-      'steps of elections from an unknown state, or by another strategy than classic',
-    ),
+    row(assumed.electionSteps, 'election steps from an unknown state, or with a strategy other than classic'),
     row(leftOut('cutOff'), 'last steps of a process or a log, which may lack lines'),
-    row(leftOut('unhandled'), 'messages that no handler took, as those of an earlier epoch'),
+    row(leftOut('unhandled'), 'unhandled messages, such as those from an earlier epoch'),
     row(leftOut('outside'), 'messages from a time for which not all logs have enough detail'),
   ]
 }

@@ -33,8 +33,8 @@ export const buildFullProgram = (finish: (code: number) => void): Command => {
     })
   program
     .command('check-traces')
-    .description('check traces of any length against the specification; exit codes as those of check-logs')
-    .argument('<directory>', 'with one trace of each monitor, from its first start on')
+    .description('check traces of any length against the specification; same exit codes as for check-logs')
+    .argument('<directory>', 'contains one trace per monitor, recorded since its first start')
     .action(async (directory: string) => {
       const { checkTraces } = await import('./check-traces.ts')
       finish(exitCodeOf(await checkTraces(directory, write)))

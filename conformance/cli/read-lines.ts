@@ -69,7 +69,7 @@ export async function* linesOf(path: string): AsyncGenerator<readonly string[]> 
 /** Returns the message for a read error. zlib errors are handled separately, because their `errno` is not a system errno. */
 const describeFailure = (error: unknown): string =>
   error instanceof Error && 'code' in error && String(error.code).startsWith('Z_')
-    ? `packed with gzip, but damaged or cut short (${error.message}); zcat gives what is left`
+    ? `corrupt or truncated gzip file (${error.message}); use zcat to recover the readable part`
     : describeSystemError(error)
 
 /** Converts a rejection of `result` to a Left with a message that begins with `what`, the name of the input. */

@@ -330,7 +330,7 @@ export const electionAdapter = (
         ? worldsAfterCrash(traced.world, node).map((world): Start => ({ world, consumed: 0 }))
         : startsWithMessageAtHead(traced, line, node, mayAssumeLoss)
       if (starts.length === 0)
-        return { _tag: 'Rejects', reason: 'no such message is under way, or others are before it' }
+        return { _tag: 'Rejects', reason: 'no such message is in flight, or others are queued ahead of it' }
       const reasons: string[] = []
       const worlds: TracedWorld[] = []
       let fieldCount = 0

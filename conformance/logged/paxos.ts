@@ -168,7 +168,7 @@ export class LoggedPaxos {
     )
       return refusal(
         step,
-        `its store has lost numbers: it had promised ${monitor.promised} and created ${old.lastPn}`,
+        `its store has lost proposal numbers: it had promised ${monitor.promised} and generated ${old.lastPn}`,
       )
     const mayBeUnlogged = this.nodes.some(({ gaps }, other) => other !== node && gaps.isOpen)
     if (
@@ -316,7 +316,7 @@ export class LoggedPaxos {
       ? problem
       : {
           ...problem,
-          reason: `${problem.reason}; the message is that of ${positionText(arrival.sent.place)}`,
+          reason: `${problem.reason}; the message was sent at ${positionText(arrival.sent.place)}`,
         }
   }
 
@@ -340,7 +340,8 @@ export class LoggedPaxos {
         sent[0] ?? (valueVersion === stored.lastCommitted + 1n ? stored.accepted?.value : undefined)
       // Version 1 is exempt: its value grows each time that it is proposed.
       const modelSize = value && (valueVersion === 1n ? size : this.values.sizeOf(value, Number(size)))
-      const modelSizeText = typeof modelSize === 'number' ? `has one of ${modelSize}` : 'passes on none'
+      const modelSizeText =
+        typeof modelSize === 'number' ? `has a value of ${modelSize} bytes` : 'sends no value'
       if (modelSize !== size)
         return {
           place,

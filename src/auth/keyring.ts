@@ -161,7 +161,7 @@ const readSetting = (section: Section, name: string, raw: string): E.Either<Keyr
     return E.right({ ...section, [settingName === 'key' ? 'key' : 'pendingKey']: key, isSet: true })
   }
   const service = /^caps (.+)$/.exec(settingName)?.[1]
-  if (service === undefined) return keyringError(`${errorPrefix}: neither its key nor its capabilities`)
+  if (service === undefined) return keyringError(`${errorPrefix}: expected a key or caps setting`)
   section.caps.set(service, capsBytes(value))
   return E.right({ ...section, isSet: true })
 }

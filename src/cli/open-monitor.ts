@@ -75,7 +75,7 @@ export const openStore = (options: Options, logger: Logger): TE.TaskEither<Start
 const reportWalDamage = (path: string, logger: Logger): void => {
   const damage = trySystemCall(() => findWalDamage(path))
   if (E.isLeft(damage))
-    logger.error(`cannot tell whether the write-ahead log of '${path}' was whole: ${damage.left}`)
+    logger.error(`cannot check the write-ahead log of '${path}' for damage: ${damage.left}`)
   else if (damage.right !== undefined)
     logger.error(
       `the write-ahead log of '${path}' is damaged (${damage.right}): all later writes are lost on this monitor, ` +

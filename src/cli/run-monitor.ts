@@ -111,7 +111,7 @@ const restrictDataDirectory = (directory: string, logger: Logger): void => {
     logger.log(
       'mon',
       0,
-      `${oldModeText}, with ${openCount} open files in it: file modes are restricted now, and none of them was readable`,
+      `${oldModeText} and ${openCount} files with group or other permissions: permissions are now restricted; no file was readable by other users`,
     )
   if (problem !== undefined)
     logger.error(`WARNING: other users may read the keys in '${directory}': ${problem}`)
@@ -222,7 +222,11 @@ const saveLastPorts = ({ options, bindAddrs }: Omit<MonitorSetup, 'logger'>, log
   const endpoints = bindAddrs.map((addr) => ({ host: ipOf(addr), port: portOf(addr) }))
   const written = writeLastPorts(options.string('mon_data'), endpoints)
   if (E.isLeft(written))
-    logger.log('mon', 1, `the next start will listen later than possible: ${written.left}`)
+    logger.log(
+      'mon',
+      1,
+      `cannot save the bound ports, so the next start cannot open them early: ${written.left}`,
+    )
 }
 
 const logStartup = (

@@ -26,9 +26,9 @@ A new cluster begins with auth_allow_insecure_global_id_reclaim = false in its c
 client can take the global id of another (CVE-2021-20288). Clients from before April 2021 cannot reconnect then; to
 allow them: ceph config set mon auth_allow_insecure_global_id_reclaim true
 
-Every option of the configuration can be given as --NAME VALUE, --NAME=VALUE or, when it is a yes or no, --NAME and
+Any configuration option can be given as --NAME VALUE, --NAME=VALUE or, if it is a boolean, --NAME and
 --no-NAME; for example:
-  --mon-data DIRECTORY            where the monitor keeps its store and keyring
+  --mon-data DIRECTORY         where the monitor keeps its store and keyring
   --public-addr ADDR           where it listens
   --debug-mon LEVEL            how much it logs
 `

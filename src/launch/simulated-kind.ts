@@ -31,7 +31,7 @@ const SETTINGS: Settings = [
 ]
 
 const NO_DUMPS =
-  'it has no dumps; make them with monclave whatif --save. A backup is refused: it has keys and addresses'
+  'it contains no dumps; create them with monclave whatif --save. Backups are not accepted because they contain keys and addresses'
 
 /** The layout of the cluster whose dumps are in `directory`. `release` defaults to the release of the dumps. */
 const readDumpedLayout = (directory: string, release: number | undefined): E.Either<string, Layout> => {
@@ -93,7 +93,7 @@ export const withSimulation = (
   const { simulate, like } = options
   if (simulate === undefined && like === undefined) return E.right(kind)
   if (simulate !== undefined && like !== undefined)
-    return E.left('a simulation has a number of OSDs, or is like a cluster; name one of them')
+    return E.left('specify either a number of OSDs or a cluster to simulate, not both')
   if (needsOsds(daemons)) return E.left(NO_REAL_OSDS)
   if (daemons.mgr === 0) return E.left('a simulation needs a manager')
   const origin = computeOrigin(options)

@@ -223,6 +223,8 @@ const parseReply = <P extends string>(
 const decodeResult = (prefix: keyof Results, text: string): E.Either<Error, unknown> => {
   const decoder: t.Decoder<unknown, unknown> = RESULTS[prefix]
   const json = E.tryCatch((): unknown => JSON.parse(text), String)
-  const value = E.flatMap(json, (found) => E.mapLeft(() => 'it has unknown fields')(decoder.decode(found)))
+  const value = E.flatMap(json, (found) =>
+    E.mapLeft(() => 'a field is missing or has the wrong type')(decoder.decode(found)),
+  )
   return E.mapLeft((why: string) => new Error(`the reply to ${prefix} cannot be decoded: ${why}`))(value)
 }

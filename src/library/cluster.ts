@@ -233,7 +233,7 @@ class RunningCluster implements Cluster {
     return hasFormed && quorum !== undefined
       ? quorum
       : Promise.reject(
-          new Error(`no quorum of ${members.join()}; there is ${quorum?.members.join() ?? 'none'}`),
+          new Error(`no quorum of ${members.join()}; current quorum: ${quorum?.members.join() ?? 'none'}`),
         )
   }
 

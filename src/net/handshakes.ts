@@ -91,7 +91,7 @@ export class Handshakes {
       this.findSilent(SILENCE_TIMEOUT_MS, this.inProgress)
     if (silentHandshake === undefined) return false
     silentHandshake.abandon()
-    this.failed(silentHandshake, 'too many handshakes: the most silent one is dropped')
+    this.failed(silentHandshake, 'too many handshakes: dropping the one that has been idle longest')
     return true
   }
 

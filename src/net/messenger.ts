@@ -65,7 +65,7 @@ export class Messenger {
    * Counts connect attempts, beginning with the start time of the process.
    *
    * Units: the initial value is Unix time in ms.
-   * Differs (timing): A monitor numbers its connect attempts (global_seq) from the start time of its process; Ceph numbers them from 0.
+   * Differs (timing): A monitor numbers its connect attempts (global_seq) from the start time of its process; Ceph restarts its count.
    * Peers remember the last number of a dead process, and so refuse a restarted Ceph monitor as stale until it has counted past that
    * number, with a growing delay per attempt.
    */

@@ -204,7 +204,7 @@ export class Recorder {
       this.send()
     else if (this.snapshot === undefined)
       this.pause(
-        "no new file could begin with the monitor's state: raise monclave_recorder_size",
+        "cannot start a new file with a snapshot of the monitor's state: raise monclave_recorder_size",
         this.retryMs,
       )
     // The steps are held until the snapshot of their file is complete.

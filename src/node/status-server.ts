@@ -29,7 +29,7 @@ export const startStatusServer = async (
     storeReads: kv.readCounts,
     droppedLines,
     load: (miss) => void kv.load(miss, READ_AHEAD_BYTES)(),
-    warn: (text) => logger.log('mon', 0, `metrics and page: ${text}`),
+    warn: (text) => logger.log('mon', 0, `metrics and status page: ${text}`),
   })()
   if (E.isLeft(watch)) {
     logger.error(`metrics and status page are disabled: ${watch.left}; continuing without them`)

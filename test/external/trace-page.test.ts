@@ -163,7 +163,7 @@ describe('the page of a trace, in a browser', () => {
     await page.goBack()
     await before.waitFor()
     await page.getByLabel('Show').selectOption('paxos HandleAccept')
-    await page.getByText('of 774 events, without the chosen one').waitFor()
+    await page.getByText('of 774 events; the selected event is hidden').waitFor()
     await page.close()
   })
 

@@ -192,7 +192,7 @@ describe('a quorum of ours with hostile peers', () => {
     const drip = setInterval(() => slow.write(BANNER.subarray(sent, ++sent)), 1000)
     await Promise.all([...silent, slow].map((socket) => closedByPeer(socket, READY_TIMEOUT_MS + 20_000)))
     clearInterval(drip)
-    await assertLogged('a', /too many handshakes: the most silent one is dropped/)
+    await assertLogged('a', /too many handshakes: dropping the one that has been idle longest/)
     await assertLogged('a', /handshake timed out/)
   })
 

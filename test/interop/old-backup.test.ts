@@ -64,7 +64,7 @@ describe('a monitor that starts from an old backup', () => {
     cluster.start('a')
     const health = (): string => cluster.ok(['health', 'detail'])
     await until('the reason', () => health().includes('MON_OSDMAP_OLDER_THAN_OSD'), health)
-    assert.match(health(), /osd\.0 has osdmap \d+, but the newest of the monitors is \d+/)
+    assert.match(health(), /osd\.0 has osdmap \d+, but the monitors are at epoch \d+/)
     for (const flag of ['set', 'unset', 'set', 'unset', 'set', 'unset'])
       assert.equal(cluster.ceph(['osd', flag, 'noout']).code, EBUSY)
     assert.equal(groups(), 2 * GROUPS)

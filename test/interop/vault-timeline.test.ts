@@ -93,7 +93,7 @@ describe('a vault of a cluster that is rolled back by a restore', () => {
   it('lists both timelines, and makes the operator choose', () => {
     assert.match(
       restore(1, place, '--key', vault.key),
-      /timeline 2 ends.*\ntimeline 1 ends.*\n.*set back.*--timeline/,
+      /timeline 2 ends.*\ntimeline 1 ends.*\n.*rolled back.*--timeline/,
     )
   })
 

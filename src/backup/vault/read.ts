@@ -112,7 +112,7 @@ const readChosenTimeline = async (
   )
   const timelineAmbiguity =
     timeline === undefined && forkVersion < (ends[1]?.version ?? 0n)
-      ? `the cluster was set back: timeline ${newest.timeline} lacks the last changes of timeline ${previous.timeline}. Choose one with --timeline NUMBER`
+      ? `the cluster was rolled back: timeline ${newest.timeline} lacks the last changes of timeline ${previous.timeline}. Choose one with --timeline NUMBER`
       : undefined
   return { ...state, later: newestState === undefined ? [] : [newestState.store], timelineAmbiguity }
 }

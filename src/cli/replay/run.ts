@@ -165,7 +165,7 @@ const replayAll = (
   }
   if (replays.every(({ result }) => result.replayedCount === 0))
     return E.left(
-      'no step can be replayed: a file needs the start of its process, a whole state, or the file before it',
+      'no step can be replayed: a file must begin at process startup, contain a complete state snapshot, or be replayed with the preceding file',
     )
   const written = traces === undefined ? E.right(undefined) : writeTraces(traces, replays)
   if (E.isLeft(written)) return E.left(`${traces ?? ''}: ${written.left}`)

@@ -35,7 +35,7 @@ export const requestBackup = (
   requester: Requester,
 ): void => {
   if (turn.state.backup.jobs.length >= JOBS_MAX)
-    sendReply(turn, requester, failed(ERRNO.EBUSY, `${JOBS_MAX} backups are waiting already`))
+    sendReply(turn, requester, failed(ERRNO.EBUSY, `${JOBS_MAX} backup jobs are already queued`))
   else enqueueJob(turn, { work, requester })
 }
 

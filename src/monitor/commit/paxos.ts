@@ -188,14 +188,14 @@ export const handlePaxos = (
   if (m.epoch > state.election.epoch) {
     turn.defer({
       _tag: 'Bootstrap',
-      reason: `paxos message of epoch ${m.epoch}, mine is ${state.election.epoch}`,
+      reason: `paxos message from epoch ${m.epoch}, mine is ${state.election.epoch}`,
     })
     return
   }
   const from = rankOfConnection(turn, connection)
   if (m.epoch !== state.election.epoch || from < 0 || !isPaxosMessage(m)) return
   if (!isPlausible(m)) {
-    turn.log(0, `message of rank ${from} ignored: impossible versions or proposal numbers`, 'paxos')
+    turn.log(0, `message from rank ${from} ignored: impossible versions or proposal numbers`, 'paxos')
     return
   }
   if (state.phase !== 'leader' && state.phase !== 'peon') return

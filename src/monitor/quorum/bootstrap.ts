@@ -136,10 +136,10 @@ export const EXTRA_PROBE_PEERS_MAX = 32
 
 export const handleProbe = (turn: Turn<'quorum'>, connection: number, m: MMonProbe): void => {
   if (m.fsid !== turn.state.config.fsid) {
-    turn.log(0, `probe of mon.${m.name} ignored: its fsid is ${m.fsid}, mine is ${turn.state.config.fsid}`)
+    turn.log(0, `probe from mon.${m.name} ignored: its fsid is ${m.fsid}, mine is ${turn.state.config.fsid}`)
     return
   }
-  turn.log(10, () => `handle_probe ${m.op === PROBE_OP.PROBE ? 'of' : 'reply of'} mon.${m.name}`)
+  turn.log(10, () => `handle_probe ${m.op === PROBE_OP.PROBE ? 'from' : 'reply from'} mon.${m.name}`)
   const addrs = turn.state.monConnections.get(connection)?.addrs
   if (addrs !== undefined && m.op === PROBE_OP.REPLY) handleLostMonitorReply(turn, m, addrs)
   if (addrs !== undefined && m.op === PROBE_OP.PROBE) recordMove(turn, m, addrs)
@@ -161,7 +161,7 @@ const handleMissingFeatures = (
   const currentRelease = ownRelease(turn.state).release
   if (release > NEWEST_RELEASE.release) {
     const newest = `${NEWEST_RELEASE.release} (${releaseName(NEWEST_RELEASE.release)})`
-    const why = `the cluster is of release ${release}, and the newest that this program knows is ${newest}`
+    const why = `the cluster requires release ${release}, but the newest supported release is ${newest}`
     turn.log(0, `mon.${name} refuses this monitor: ${why}`)
   } else if (release > currentRelease && phase === 'probing') {
     turn.update({ monmap: { ...monmap, minMonRelease: release } })
@@ -236,7 +236,7 @@ const adoptNewerMap = (turn: Turn<'quorum'>, m: MMonProbe): boolean => {
   if (m.monmapBytes.equals(monMapBytes(monmap))) return false
   const decoded = decodePeerMonmap(turn, m.monmapBytes)
   if (E.isLeft(decoded)) {
-    turn.log(0, `probe reply of mon.${m.name} has an unusable monmap: ${decoded.left}`)
+    turn.log(0, `probe reply from mon.${m.name} has an unusable monmap: ${decoded.left}`)
     return true
   }
   if (!m.hasEverJoined || (decoded.right.epoch <= monmap.epoch && (hasEverJoined || hasAdoptedMonmap)))

@@ -41,7 +41,7 @@ export const handleElection = (
   }
   const peerMap = decodePeerMonmap(turn, m.monmapBytes)
   if (E.isLeft(peerMap)) {
-    turn.log(0, `election message of rank ${from} has an unusable monmap: ${peerMap.left}`)
+    turn.log(0, `election message from rank ${from} has an unusable monmap: ${peerMap.left}`)
     return
   }
   if (peerMap.right.epoch > state.monmap.epoch) {
@@ -126,7 +126,10 @@ const toElectionEvent = (
   m: MMonElection,
 ): ElectionEvent | undefined => {
   if (!isPlausible(turn, rank, m)) {
-    turn.log(0, `election message of rank ${rank} ignored: epoch ${m.epoch}, quorum ${[...m.quorum].join()}`)
+    turn.log(
+      0,
+      `election message from rank ${rank} ignored: epoch ${m.epoch}, quorum ${[...m.quorum].join()}`,
+    )
     return undefined
   }
   const from = toRank(rank)

@@ -80,7 +80,7 @@ export const rejectIfNameless = (turn: Turn<'request'>, request: Request): boole
   const isRedirected = isResentInNewSession(_tag)
   turn.log(
     1,
-    `forwarded ${_tag} has no sender's name: ${isRedirected ? 'redirecting its sender' : 'dropping it'}`,
+    `forwarded ${_tag} has no entity name: ${isRedirected ? 'redirecting its sender' : 'dropping it'}`,
   )
   runServiceEffects(turn, [isRedirected ? redirect(turn, request) : { _tag: 'NoReply', request }])
   return true

@@ -27,7 +27,7 @@ const AUTH_ATTEMPTS_MAX = 4096
 export const whyNoHandshake = (state: MonitorState, peerType: number): string | undefined => {
   if (isWithdrawn(state) && peerType !== ENTITY_TYPE.mon) return WITHDRAWN_REASON
   return state.authAttempts.size >= AUTH_ATTEMPTS_MAX
-    ? `more than ${AUTH_ATTEMPTS_MAX} open handshakes`
+    ? `the limit of ${AUTH_ATTEMPTS_MAX} concurrent handshakes has been reached`
     : undefined
 }
 

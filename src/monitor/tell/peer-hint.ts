@@ -22,7 +22,7 @@ export const addPeerHint = (turn: Turn<'quorum'>, addrs: EntityAddrvec): Command
   const name = printAddrvec(addrs)
   const { extraProbePeers: currentPeers } = turn.state
   if (currentPeers.size >= EXTRA_PROBE_PEERS_MAX && !currentPeers.has(name))
-    return failed(ERRNO.EINVAL, `there are ${EXTRA_PROBE_PEERS_MAX} such peers already`)
+    return failed(ERRNO.EINVAL, `the limit of ${EXTRA_PROBE_PEERS_MAX} extra probe peers has been reached`)
   const peers = withEntry(currentPeers, name, addrs)
   turn.update({ extraProbePeers: peers })
   return output(

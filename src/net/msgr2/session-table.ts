@@ -65,7 +65,7 @@ export const lossyServerIdent = (own: OwnIdent, globalSeq: bigint): ServerIdent 
  * Validates the CLIENT_IDENT of a lossless peer, after `identProblem` has accepted it.
  *
  * Differs (accepts): When a Ceph monitor has replaced a Monclave monitor at the same address, its connection is accepted although its count
- * of connect attempts (global_seq) is lower than before. Ceph counts from 1 after each start, Monclave from the wall-clock time.
+ * of connect attempts (global_seq) is lower than before. Ceph restarts its count each run; Monclave counts from wall-clock time.
  */
 export const validateIdent = (
   existing: Session | undefined,

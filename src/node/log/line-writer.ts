@@ -71,7 +71,7 @@ export class LineWriter {
     if (this.waitingChars > WAITING_CHARS_MAX) {
       const oldest = this.waiting.splice(0, Math.ceil(this.waiting.length / 4))
       for (const line of oldest) this.waitingChars -= line.text.length
-      for (const line of oldest) this.drop(line.target, 1, 'it does not keep up')
+      for (const line of oldest) this.drop(line.target, 1, 'the output is too slow')
     }
     if (this.output.gatherMs === undefined) this.start()
     else this.gathering ??= setTimeout(() => this.start(), this.output.gatherMs)

@@ -19,10 +19,10 @@ const REJECTION_TITLES = {
   outOfModel: 'Not covered by the specification from here on',
 }
 /** The heading for the next events of the other monitors, which the check did not reach. */
-const NOT_REACHED = 'The check ended before this event, at one of another monitor'
+const NOT_REACHED = 'The check stopped at another monitor’s event before reaching this one'
 
 export class Details {
-  readonly element = el('aside', { class: 'details', 'aria-label': 'The chosen event' })
+  readonly element = el('aside', { class: 'details', 'aria-label': 'The selected event' })
   private readonly trace: Trace
   private readonly spec: SpecView
   /** The events at which the checks ended, with the text for each. */

@@ -51,7 +51,7 @@ const start = async (): Promise<void> => {
 
   const updateStatus = (): void => {
     const isShown = rows.rowOf(chosen) !== undefined
-    const text = `${formatCount(rows.count)} of ${formatCount(trace.eventCount)} events${isShown ? '' : ', without the chosen one'}`
+    const text = `${formatCount(rows.count)} of ${formatCount(trace.eventCount)} events${isShown ? '' : '; the selected event is hidden'}`
     if (status.textContent !== text) status.textContent = text
   }
   const show = (next: Rows): void => {

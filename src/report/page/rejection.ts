@@ -13,7 +13,7 @@ const successorView = (line: TraceLine, { action, args, after, out }: Successor)
       ` ${valueText(line.before[name] ?? null)} → ${valueText(after[name] ?? null)}`,
     ),
   )
-  const effectItems = out.map((item) => el('li', {}, el('b', {}, 'asks for'), ` ${fieldsText(item)}`))
+  const effectItems = out.map((item) => el('li', {}, el('b', {}, 'emits'), ` ${fieldsText(item)}`))
   const isSame = action === line.action
   return el(
     'details',

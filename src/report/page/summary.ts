@@ -74,7 +74,7 @@ export const legendView = (): readonly HTMLElement[] =>
       'The mode next to a monitor’s name is the one at the selected event, or, if that is not visible, at the first visible event.',
     ),
     el('h2', {}, 'Events and messages'),
-    el('p', {}, 'A full dot is an event of the election, a ring one of Paxos.'),
+    el('p', {}, 'A filled dot is an election event; a ring is a Paxos event.'),
     el(
       'p',
       {},
@@ -110,11 +110,11 @@ export const coverageView = (trace: Trace): readonly HTMLElement[] => {
   const { arrows } = trace.data
   const isCovered = ({ first }: TransitionCoverage): boolean => first >= 0
   return createDialog(
-    `Covered: ${arrows.filter(isCovered).length} of ${arrows.length} arrows`,
+    `Covered: ${arrows.filter(isCovered).length} of ${arrows.length} transitions`,
     el('p', {}, 'Each transition links to its first event in this trace.'),
     ...(['election', 'paxos'] as const).flatMap((machine) => {
       const machineTransitions = arrows.filter((arrow) => arrow.machine === machine)
-      const title = `${MACHINE_LABELS[machine]}: ${machineTransitions.filter(isCovered).length} of ${machineTransitions.length} arrows of its statechart`
+      const title = `${MACHINE_LABELS[machine]}: ${machineTransitions.filter(isCovered).length} of ${machineTransitions.length} statechart transitions`
       return [el('h2', {}, title), el('ul', { class: 'arrows' }, ...machineTransitions.map(transitionItem))]
     }),
   )

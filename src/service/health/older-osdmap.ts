@@ -13,8 +13,8 @@ export const olderOsdmapSummary = (ahead: OsdsAhead, epoch: number): string => {
   const [[osd, osdEpoch] = [0, 0], ...others] = sortedEntries(ahead, byNumber)
   const newest = [...ahead.values()].reduce((highest, each) => Math.max(highest, each), 0)
   return others.length === 0
-    ? `osd.${osd} has osdmap ${osdEpoch}, but the newest of the monitors is ${epoch}`
-    : `${ahead.size} OSDs have newer osdmaps, up to ${newest}, than the monitors, whose newest is ${epoch}`
+    ? `osd.${osd} has osdmap ${osdEpoch}, but the monitors are at epoch ${epoch}`
+    : `${ahead.size} OSDs have newer osdmaps (up to epoch ${newest}), but the monitors are at epoch ${epoch}`
 }
 
 export const olderOsdmapCheck = ({
@@ -28,9 +28,9 @@ export const olderOsdmapCheck = ({
     summary: olderOsdmapSummary(osdsAhead, committed.osdmap.map.epoch),
     detail: [
       ...sorted.slice(0, LISTED_OSDS_MAX).map(([osd, epoch]) => `osd.${osd} has osdmap ${epoch}`),
-      'The osdmap is not changed: the OSDs would obey the older map, and delete the pools that it lacks.',
+      'Changes to the osdmap are blocked: the OSDs would follow the older map and delete any pools missing from it.',
       'Was the store restored from a backup, or a disk rolled back? Bring it up to date from the OSDs.',
-      `To lose what these OSDs know: ceph config set mon monclave_accept_older_osdmap ${sorted.map(([osd]) => osd).join(',')}`,
+      `To discard the changes that only these OSDs have: ceph config set mon monclave_accept_older_osdmap ${sorted.map(([osd]) => osd).join(',')}`,
     ],
     count: BigInt(osdsAhead.size),
   }

@@ -37,7 +37,7 @@ export const subscribeKv = (
   const data = readEntries(context.store, prefix)
   const next = lastCommitted + 1n
   if (data === undefined) {
-    const omissionText = `keys that start with '${prefix}' are too many for one message and are left out`
+    const omissionText = `keys that start with '${prefix}' do not fit in one message and are omitted`
     return {
       messages: [{ ...message, data: new Map() }],
       next,

@@ -37,7 +37,8 @@ export const beaconSenderError = (
   const id = daemonNameOf(session)
   if (m.fsid !== context.fsid) return `its beacon is for the cluster ${m.fsid}, this one is ${context.fsid}`
   if (m.name !== id) return `its beacon has the name of another manager`
-  if (id === '' || id.length > NAME_CHARS_MAX) return `a manager's name has 1 to ${NAME_CHARS_MAX} characters`
+  if (id === '' || id.length > NAME_CHARS_MAX)
+    return `a manager's name must have 1 to ${NAME_CHARS_MAX} characters`
   if (m.gid === 0n) return 'its beacon has no global id'
   const owner = m.gid === map.activeGid ? map.activeName : map.standbys.get(m.gid)?.name
   return owner === undefined || owner === m.name ? undefined : `its beacon has the global id of mgr.${owner}`

@@ -59,7 +59,9 @@ const withReport = (
   }
   for (const part of ['digest', 'services', 'health', 'progress'] as const)
     if (lengths[part] > BYTES_MAX[part])
-      return E.left(`the ${part} of its report take ${lengths[part]} bytes, more than ${BYTES_MAX[part]}`)
+      return E.left(
+        `the ${part} section of its report is ${lengths[part]} bytes long; the limit is ${BYTES_MAX[part]}`,
+      )
   const digest = decodeFrom(decodePgMapDigest, m.digestBytes)
   if (E.isLeft(digest)) return E.left('the digest of its report cannot be decoded')
   // The manager sends an empty service map when the map has not changed.

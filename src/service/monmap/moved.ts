@@ -140,8 +140,8 @@ export const movedHealth = (
       : ''
   const detail = [
     `restart ${names.join(' ')}${more}`,
-    'managers, metadata servers and clients that ran during the move need a restart too',
-    "or give a monitor's machine one of the former addresses as well: then all of them reconnect without a restart",
+    'managers, metadata servers and clients that were running during the move must also be restarted',
+    "alternatively, add one of the old addresses to a monitor's host, so that they all reconnect without a restart",
   ]
   const summary = `${osds.length} ${osds.length === 1 ? 'OSD has' : 'OSDs have'} not found the monitors at their new addresses`
   return [['MON_MOVED', { severity: HEALTH.WARN, summary, detail, count: BigInt(osds.length) }]]

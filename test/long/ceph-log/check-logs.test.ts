@@ -130,7 +130,7 @@ describe('check-logs', () => {
     const older = replaced(C, at, new RegExp(`(?<=\\.\\.|last_committed: )${last}`, 'g'), () => '2')
     assert.match(await refusal(older, C, at), /its store has lost versions/)
     const forgetful = replaced(C, at, /(?<=accepted_pn: )\d+/, () => '100')
-    assert.match(await refusal(forgetful, C, at), /its store has lost numbers/)
+    assert.match(await refusal(forgetful, C, at), /its store has lost proposal numbers/)
   })
 
   it('names the collect of a leader that has lost its accepted value at a restart', async () => {

@@ -108,7 +108,7 @@ describe('the files of check-logs', () => {
     for (const [said, pattern] of [
       [await checkedFiles([directory]), /has no log of a ceph-mon; specify the files/],
       [await checkedFiles(written({ empty: '' })), /empty: empty; the monitors must log to files/],
-      [await checkedFiles(written({ 'cut.gz': packed.subarray(0, -100) })), /cut\.gz: .* cut short .* zcat/],
+      [await checkedFiles(written({ 'cut.gz': packed.subarray(0, -100) })), /cut\.gz: .* truncated .* zcat/],
       [await checkedFiles(written({ 'a.zst': Buffer.from('28b52ffd00', 'hex') })), /a\.zst: .* use unzstd/],
       [await checkedFiles(['/dev/null']), /not a file.* save it to a file/],
     ] as const) {

@@ -53,7 +53,7 @@ describe('a leader whose osdmap is older than that of an OSD', () => {
       beacon(quorum, mon, 1, NEWER)
       const { code, text } = quorum.ask(LEADER, POOL)
       assert.equal(code, -16)
-      assert.match(text, new RegExp(`^osd\\.1 has osdmap 1000, but the newest of the monitors is ${epoch}: `))
+      assert.match(text, new RegExp(`^osd\\.1 has osdmap 1000, but the monitors are at epoch ${epoch}: `))
       // Ticks mark no OSD down or out.
       quorum.wait(1_000_000)
       assert.equal(quorum.mon(LEADER).state.services.osdmap.map.epoch, epoch)

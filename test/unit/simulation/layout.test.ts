@@ -64,7 +64,7 @@ describe('a new simulation', () => {
 
   it('starts only from dumps', () => {
     writeFileSync(join(directory, 'CURRENT'), '')
-    assert.match(refusalOf({ like: directory }), /has no dumps; make them with monclave whatif --save/)
+    assert.match(refusalOf({ like: directory }), /contains no dumps; create them with monclave whatif --save/)
   })
 
   it('needs a new cluster without real OSDs', () => {

@@ -58,7 +58,7 @@ function* dumpKeys(command: Command, prefix: string): StoreWork<CommandReply> {
 const replyTooLargeError = (prefix: string): CommandReply =>
   failed(
     ERRNO.E2BIG,
-    `keys that start with '${prefix}' and their values are too many for one reply; specify a longer prefix, or list the keys with 'config-key ls'`,
+    `keys that start with '${prefix}' and their values exceed the reply size limit; specify a longer prefix, or list the keys with 'config-key ls'`,
   )
 
 export const configKeyDump = serviceCommand({

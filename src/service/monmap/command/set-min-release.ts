@@ -19,7 +19,7 @@ export const monSetMinRelease = serviceCommand({
   service: 'monmap',
   signature:
     'mon set-min-release name=release,type=CephChoices,strings=quincy|reef|squid|tentacle name=yes_i_really_mean_it,type=CephBool,req=false',
-  help: 'take the cluster to a newer release of Ceph; there is no way back',
+  help: 'raise the minimum monitor release of the cluster; this cannot be undone',
   module: 'mon',
   perms: 'rw',
   update: (

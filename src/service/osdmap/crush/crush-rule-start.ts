@@ -30,7 +30,7 @@ export interface RuleArgs {
 export const refuseMoreRules = (draft: CrushDraft): CommandReply | undefined =>
   hasRoomForRule(draft)
     ? undefined
-    : failed(ERRNO.ENOSPC, 'the CRUSH map has as many rules as it can hold: remove one that no pool uses')
+    : failed(ERRNO.ENOSPC, 'the CRUSH map already has the maximum number of rules: remove an unused rule')
 
 /** Resolves the root, failure domain and mode that the arguments specify, or returns the error reply. */
 export const parseRulePlacement = (

@@ -45,7 +45,9 @@ export const checkNewOsd = (
   // Differs (safe): `osd new` and `osd create` refuse an id of mon_max_osd or higher; Ceph accepts it and can run out of memory.
   const limit = context.options.int('mon_max_osd')
   if (id >= limit)
-    return E.left(failed(ERRNO.ERANGE, `cannot create osd.${id}: ids are below conf.mon_max_osd (${limit})`))
+    return E.left(
+      failed(ERRNO.ERANGE, `cannot create osd.${id}: the id must be less than conf.mon_max_osd (${limit})`),
+    )
   if (inc.newState.has(id)) return E.left('RetryAfterCommit')
   return !mayExist && osdExists(map, id)
     ? E.left(failed(ERRNO.EINVAL, `id ${id} already in use and does not match uuid ${uuid}`))

@@ -44,7 +44,7 @@ export const readOsdParams = (input: Buffer): E.Either<CommandReply, OsdParams> 
 
 // Quotes a name for the error reply. Text that cannot be a name is not echoed, because it may be a misplaced secret.
 const printableName = (name: string): string =>
-  name.length <= NAME_CHARS_MAX && /^[a-z_]+$/.test(name) ? `'${name}'` : 'its first word'
+  name.length <= NAME_CHARS_MAX && /^[a-z_]+$/.test(name) ? `'${name}'` : 'a parameter name'
 
 const jsonParams = (text: string): E.Either<CommandReply, OsdParams> => {
   const json = readJson(text)

@@ -33,6 +33,6 @@ describe('keys and values that are too large for one reply', () => {
     const reply = monitor.subscribe('kv:', 0n)
     const [message] = reply?.messages ?? []
     assert.ok(message?._tag === 'MKVData' && message.data.size === 0)
-    assert.match(reply?.omission ?? '', /left out/)
+    assert.match(reply?.omission ?? '', /omitted/)
   })
 })

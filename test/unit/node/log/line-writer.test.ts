@@ -51,8 +51,8 @@ describe('a line writer', () => {
     assert.deepEqual(seen.text.trim().split('\n').map(Number), [0, ...newest])
     assert.ok(seen.text.length > WAITING_CHARS_MAX / 2 && seen.text.length <= WAITING_CHARS_MAX + width)
     assert.deepEqual(seen.reports, [
-      'problem writing to f: it does not keep up',
-      `${dropped} log lines for f were dropped: it does not keep up`,
+      'problem writing to f: the output is too slow',
+      `${dropped} log lines for f were dropped: the output is too slow`,
     ])
   })
 })

@@ -30,7 +30,7 @@ const withoutDrawnKeys = (text: string): string =>
 
 // A real monitor repeats the text that it cannot read in a keyring, which may be a key.
 const REPEATS = / type=nonsense val=x|(?<=type=key) val=x|(?<=in keyring): foo\.x/
-const NAMES_LINE = /: neither its key nor its capabilities| \(line \d\)/g
+const NAMES_LINE = /: expected a key or caps setting| \(line \d\)/g
 
 const replay = (harness: Harness<'auth'>, name: string): void => {
   for (const [index, { command, input, code, data, text }] of transcript(name).entries())

@@ -143,7 +143,7 @@ const query = (context: Context, request: Request, m: MOSDBoot): QueryResult => 
   const { addrs } = request.session
   if (!isOwnFsid(context, m.superblock.clusterFsid)) return ignoreRequest(request)
   if (m.superblock.whoami !== osd)
-    return rejectAsInvalid(request, `osd.${osd} boots with the data of osd.${m.superblock.whoami}`)
+    return rejectAsInvalid(request, `osd.${osd} is booting with the superblock of osd.${m.superblock.whoami}`)
   if (hasRestoreMarker(context, `${HELD_OSD_PREFIX}${osd}`)) return ignoreRequest(request)
   const fork = forkOf(context, osd)
   if (fork !== undefined)

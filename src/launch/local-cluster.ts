@@ -179,13 +179,18 @@ const MON_DATA = /^mon data = "?(.+)\/mon\.\$id"?$/m
  * Updates the ceph.conf of a cluster that was moved or copied; otherwise its monitors would use the data in the former
  * directory. Returns the former directory, or undefined when the directory has not changed. Errors: a message for the user.
  */
-export const relocateCluster = (cluster: LocalCluster): E.Either<string, string | undefined> => {
+export const relocateCluster = (
+  cluster: LocalCluster,
+  { allowsCustomMonData = false } = {},
+): E.Either<string, string | undefined> => {
   const { conf, directory } = cluster
   const text = trySystemCall(() => readFileSync(conf, 'utf8'))
   if (E.isLeft(text)) return E.left(`${conf}: ${text.left}`)
   const previousDirectory = MON_DATA.exec(text.right)?.[1]
   if (previousDirectory === undefined)
-    return E.left(`${conf} does not belong to a cluster of 'monclave run'; choose another directory`)
+    return allowsCustomMonData
+      ? E.right(undefined)
+      : E.left(`${conf} does not belong to a cluster of 'monclave run'; choose another directory`)
   if (previousDirectory === directory) {
     // A ceph.conf written by an earlier release may lack the quotes.
     const quotedConf = withQuotes(text.right)

@@ -14,6 +14,7 @@ import {
   findCluster,
   monitorLogPaths,
   portsOf,
+  relocateCluster,
   type ClusterSpec,
   type LocalCluster,
 } from '../launch/local-cluster.ts'
@@ -21,7 +22,7 @@ import { prepareThreads } from '../launch/monitor-thread.ts'
 import { prepareProcesses } from '../launch/reused-process.ts'
 import { CRYPTO_TYPE } from '../codec/type/crypto-type.ts'
 import { poolsProblem } from '../launch/pools.ts'
-import { saveSettings, settingsProblem } from '../launch/settings.ts'
+import { saveSettings, type Settings, settingsProblem } from '../launch/settings.ts'
 import { hasRocksdb } from '../node/rocksdb-file.ts'
 import { runCluster, type Cluster, type BaseClusterOptions } from './cluster.ts'
 
@@ -95,8 +96,7 @@ const findOrCreateFiles = async (
   if (E.isLeft(kind)) return kind
   const existingCluster = findCluster(directory)
   if (E.isLeft(existingCluster)) return existingCluster
-  if (existingCluster.right !== undefined)
-    return E.as(saveSettings(existingCluster.right.conf, settings), existingCluster.right)
+  if (existingCluster.right !== undefined) return reuseCluster(existingCluster.right, settings)
   const locationError = checkClusterLocation(directory, monitors, portBase ?? PORT_MIN)
   if (locationError !== undefined) return E.left(locationError)
   if (clusterOptions.folder === undefined) preloadMonitors(directory, clusterOptions)
@@ -106,6 +106,12 @@ const findOrCreateFiles = async (
   return createCluster(directory, monitors, port, kind.right)
 }
 
+/** Prepares an existing cluster, whose directory may be a copy, for another start. */
+const reuseCluster = (cluster: LocalCluster, settings: Settings): E.Either<string, LocalCluster> =>
+  E.flatMap(relocateCluster(cluster, { allowsCustomMonData: true }), () =>
+    E.as(saveSettings(cluster.conf, settings), cluster),
+  )
+
 /** Adds the requested simulation to `kind`. The code for simulations is loaded only when needed. */
 const addSimulation = async (
   directory: string,
@@ -114,6 +120,6 @@ const addSimulation = async (
 ): Promise<E.Either<string, ClusterSpec>> => {
   const { simulate, like, osds: osd, managers: mgr, metadataServers: mds, rgw = false } = options
   if (simulate === undefined && like === undefined) return E.right(kind)
-  const { withSimulation: simulatedKind } = await import('../launch/simulated-kind.ts')
-  return simulatedKind(directory, kind, options, { osd, mgr, mds, rgw })
+  const { withSimulation } = await import('../launch/simulated-kind.ts')
+  return withSimulation(directory, kind, options, { osd, mgr, mds, rgw })
 }

@@ -57,6 +57,9 @@ const partUsage = (part: string | Parameter): string => {
   return isFlag || part.get('req') === 'false' ? `[${syntax}]` : syntax
 }
 
+/** The result of `takeNamedArgument` for a value that the parameter does not accept. */
+const INVALID = Symbol('invalid')
+
 const bindArguments = (
   parameters: readonly Parameter[],
   words: readonly string[],
@@ -66,6 +69,7 @@ const bindArguments = (
   for (const parameter of parameters) {
     const name = parameter.get('name') ?? ''
     const namedValue = takeNamedArgument(parameter, rest)
+    if (namedValue === INVALID) return E.left(`invalid value for ${name}`)
     if (namedValue !== undefined) args[name] = namedValue
   }
   let firstError: string | undefined
@@ -102,9 +106,10 @@ const takeNamedArgument = (parameter: Parameter, rest: string[]): unknown => {
     rest.splice(at, 1)
     return inline === undefined || TRUE.test(inline)
   }
-  const value = inline ?? rest[at + 1] ?? ''
+  const value = parseArgumentValue(parameter, inline ?? rest[at + 1] ?? '')
   rest.splice(at, inline === undefined ? 2 : 1)
-  return parameter.has('n') ? [parseArgumentValue(parameter, value)] : parseArgumentValue(parameter, value)
+  if (value === undefined) return INVALID
+  return parameter.has('n') ? [value] : value
 }
 
 // Converts an argument to the parameter's type; returns undefined if the argument is not valid for the parameter.

@@ -2,12 +2,15 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
 import * as TE from 'fp-ts/lib/TaskEither.js'
+import { readFileSync } from 'node:fs'
+import { isUsableKey, parseCryptoKey } from '../auth/crypto-key.ts'
 import { entryOf } from '../auth/entity-auth.ts'
 import { msgr2Addr, type EntityAddrvec } from '../codec/type/entity-addr.ts'
 import { ENTITY_TYPE } from '../codec/type/entity-name.ts'
 import { utimeOfMs } from '../codec/type/utime.ts'
 import type { Options } from '../config/options.ts'
 import { now } from '../node/os/clock.ts'
+import { trySystemCall } from '../node/os/system-error.ts'
 import { buildMonMap } from './initial-monmap.ts'
 import { readKeyring } from './keyring-file.ts'
 import type { LoadedOptions } from './load-options.ts'
@@ -48,7 +51,21 @@ const clientName = (options: Options): MonTarget['entityName'] => ({
   id: options.identity.id,
 })
 
+const parseClientKey = (text: string): E.Either<string, MonTarget['key']> => {
+  const key = parseCryptoKey(text.trim())
+  return key !== undefined && isUsableKey(key)
+    ? E.right(key)
+    : E.left('the option key or keyfile has no valid key: use the output of `ceph auth get-key`')
+}
+
+/** The options `key` and `keyfile` take precedence over the keyring. Source: ceph src/auth/KeyRing.cc KeyRing::from_ceph_context. */
 const readClientKey = (options: Options): E.Either<string, MonTarget['key']> => {
+  const [key, keyfile] = [options.string('key'), options.string('keyfile')]
+  if (key !== '') return parseClientKey(key)
+  if (keyfile !== '') {
+    const text = trySystemCall(() => readFileSync(keyfile, 'utf8'))
+    return E.isLeft(text) ? E.left(`keyfile ${keyfile}: ${text.left}`) : parseClientKey(text.right)
+  }
   const path = keyringPath(options)
   if (path === undefined) return E.left(`unable to find a keyring on ${options.string('keyring')}`)
   const keyring = readKeyring(path)

@@ -1,9 +1,11 @@
 import assert from 'node:assert/strict'
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { existsSync, readFileSync } from 'node:fs'
+import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { cephCommand } from '../../../src/client/ceph-command.ts'
 import { decodeCrushMap, decodeOsdMap, encodeCrushMap } from '../../../src/library/map.ts'
 import { CommandError, startCluster, type Cluster, type ClusterEvent } from '../../../src/library/monclave.ts'
 import { linuxOnly } from '../../../tools/harness/linux-only.ts'
@@ -40,6 +42,23 @@ describe('a cluster that a program has started', () => {
   it('has the options that it was given', async () => {
     const { pools } = await cluster.command('osd dump')
     assert.equal(pools.find(({ pool_name: name }) => name === 'first')?.size, 2)
+  })
+
+  it('accepts a client whose key is in the option key or keyfile', async () => {
+    const key = await cluster.command('auth get-or-create-key', {
+      entity: 'client.reader',
+      caps: ['mon', 'allow r'],
+    })
+    const keyfile = join(dirname(cluster.conf), 'reader.key')
+    writeFileSync(keyfile, `${key}\n`)
+    const errorWith = async (name: string, value: string): Promise<string> => {
+      const args = { conf: cluster.conf, id: 'reader', help: false, words: ['fsid'] }
+      return (await cephCommand({ ...args, settings: [[name, value]] }, {}, Buffer.alloc(0))).err
+    }
+    assert.equal(await errorWith('key', key), '')
+    assert.equal(await errorWith('keyfile', keyfile), '')
+    assert.match(await errorWith('key', 'x'), /has no valid key/)
+    assert.match(await errorWith('keyfile', `${keyfile}.absent`), /keyfile .*absent: .*No such file/)
   })
 
   it('rejects a refused command with the error code', async () => {
@@ -187,5 +206,32 @@ linuxOnly('prctl, to resume the monitor').describe('a program that is killed', (
     program.kill('SIGKILL')
     await comesTrue(() => !existsSync(directory))
     assert.equal(before, true)
+  })
+})
+
+describe('a copy of the directory of a cluster', () => {
+  it('starts with its own data, and leaves the original unchanged', async function () {
+    this.timeout(60_000)
+    const parent = mkdtempSync(join(tmpdir(), 'monclave-copy-'))
+    const poolsAfterCreating = async (name: string, pool: string): Promise<readonly string[]> => {
+      const cluster = await startCluster({ monitors: 1, folder: join(parent, name) })
+      try {
+        await cluster.command('osd pool create', { pool })
+        return (await cluster.command('osd dump')).pools.map(({ pool_name: poolName }) => poolName)
+      } finally {
+        await cluster.stop()
+      }
+    }
+    try {
+      await poolsAfterCreating('original', 'a')
+      cpSync(join(parent, 'original'), join(parent, 'copy'), {
+        recursive: true,
+        filter: (path) => !path.endsWith('.asok'),
+      })
+      assert.deepEqual(await poolsAfterCreating('copy', 'b'), ['a', 'b'])
+      assert.deepEqual(await poolsAfterCreating('original', 'c'), ['a', 'c'])
+    } finally {
+      rmSync(parent, { recursive: true })
+    }
   })
 })

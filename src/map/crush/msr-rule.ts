@@ -94,8 +94,10 @@ export const runMsrRule = (context: ChooseContext, rule: CrushRule, resultMax: n
     const state: BlockState = { context, steps, resultMax, collisionTries, taken, emit }
     const targetCount = placedCount + end - start
     if (root >= 0 && steps.length === 0 && placedCount < targetCount) emit(start, root)
-    for (let pass = 0; bucket !== undefined && pass < descents && placedCount < targetCount; pass++)
+    for (let pass = 0; bucket !== undefined && pass < descents && placedCount < targetCount; pass++) {
+      if (exceedsWorkBudget(context)) break
       fillRange(state, bucket, 0, { start, end, width }, pass)
+    }
     start = end
   }
   return isFirstn ? result.slice(0, placedCount) : result

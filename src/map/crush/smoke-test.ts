@@ -127,12 +127,16 @@ const TRIES_OPS: readonly number[] = [
   RULE_OP.set_chooseleaf_tries,
   RULE_OP.set_choose_local_tries,
   RULE_OP.set_choose_local_fallback_tries,
+  RULE_OP.set_msr_descents,
+  RULE_OP.set_msr_collision_tries,
 ]
 
 const triesOf = ({ tunables, rules }: CrushMap): readonly number[] => [
   tunables.chooseTotalTries,
   tunables.chooseLocalTries,
   tunables.chooseLocalFallbackTries,
+  tunables.msrDescents,
+  tunables.msrCollisionTries,
   ...rules
     .flatMap((rule) => rule?.steps ?? [])
     .flatMap(({ op, arg1 }) => (TRIES_OPS.includes(op) ? [arg1] : [])),

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { decodeCrushMap } from '../../../../src/map/crush/codec.ts'
-import type { CrushBucket, CrushMap } from '../../../../src/map/crush/crush-map.ts'
+import { type CrushBucket, type CrushMap, RULE_OP } from '../../../../src/map/crush/crush-map.ts'
 import {
   findCrushFault,
   findHierarchyFault,
@@ -55,5 +55,22 @@ describe('the smoke test of a CRUSH map', () => {
   it('gives up mapping when the tunables allow too many tries', () => {
     const tunables = { ...straw2.tunables, chooseTotalTries: 4_000_000_000 }
     assert.ok(!mapsWithinWorkLimit({ ...straw2, tunables }))
+  })
+
+  it('accepts 1000 MSR descents or tries, as a tunable or as a step, and no more', () => {
+    const mapsWith = (count: number): readonly CrushMap[] => [
+      ...['msrDescents', 'msrCollisionTries'].map((name) => ({
+        ...straw2,
+        tunables: { ...straw2.tunables, [name]: count },
+      })),
+      ...[RULE_OP.set_msr_descents, RULE_OP.set_msr_collision_tries].map((op) => ({
+        ...straw2,
+        rules: straw2.rules.map(
+          (rule) => rule && { ...rule, steps: [{ op, arg1: count, arg2: 0 }, ...rule.steps] },
+        ),
+      })),
+    ]
+    assert.ok(mapsWith(1000).every(mapsWithinWorkLimit))
+    assert.ok(!mapsWith(1001).some(mapsWithinWorkLimit))
   })
 })

@@ -3,6 +3,8 @@
  *
  * Format: purged_epoch_<epoch as 8 hex digits> = map pool → snapshots purged in that epoch;
  *        purged_snap_<pool>_<last snapshot as 16 hex digits> = u64 begin, u64 end, u32 epoch.
+ * Differs (safe): if one epoch purges snapshots on both sides of a range that was purged earlier, Ceph loses the record of those before
+ *          the range. This monitor records all of them.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::lookup_purged_snap, insert_purged_snap_update.
  */
 import * as E from 'fp-ts/lib/Either.js'
@@ -78,30 +80,39 @@ export const purgedSnapOps = (
             }),
           ),
         ]
-  const ranges = [
-    ...purged.flatMap(([pool, snaps]) =>
-      snaps.map(([start, length]) => [pool, start, start + length] as const),
-    ),
-    ...sortedEntries(pseudoPurged, byBigint).flatMap(([pool, snaps]) =>
-      [...snaps].sort(byBigint).map((snap) => [pool, snap, snap + 1n] as const),
-    ),
+  const pools = [...new Set([...inc.newPurgedSnaps.keys(), ...pseudoPurged.keys()])].sort(byBigint)
+  const rangesOf = (pool: bigint): readonly PurgedRange[] => [
+    ...(inc.newPurgedSnaps.get(pool) ?? []).map(([begin, length]) => ({ begin, end: begin + length })),
+    ...[...(pseudoPurged.get(pool) ?? [])].map((begin) => ({ begin, end: begin + 1n })),
   ]
-  return [
-    ...epochOp,
-    ...ranges.flatMap(([pool, begin, end]) => rangeOps(context, inc.epoch, pool, { begin, end })),
-  ]
+  return [...epochOp, ...pools.flatMap((pool) => rangeOps(context.store, inc.epoch, pool, rangesOf(pool)))]
 }
 
-const rangeOps = (context: Context, epoch: number, pool: bigint, range: PurgedRange): readonly Op[] => {
-  const before = purgedRangeOf(context.store, pool, range.begin - 1n)
-  const after = purgedRangeOf(context.store, pool, range.end)
-  const begin = before?.begin ?? range.begin
-  const end = after?.end ?? range.end
-  const value = toBytes((w) => {
-    w.u64(begin)
-    w.u64(end)
-    w.u32(epoch)
-  })
-  const record = put(SNAP_PREFIX, purgedSnapKey(pool, end - 1n), value)
-  return before === undefined ? [record] : [erase(SNAP_PREFIX, purgedSnapKey(pool, before.end - 1n)), record]
+const rangeOps = (
+  store: StoreView,
+  epoch: number,
+  pool: bigint,
+  ranges: readonly PurgedRange[],
+): readonly Op[] => {
+  const ops: Op[] = []
+  let previous: PurgedRange | undefined
+  for (const range of ranges.toSorted((a, b) => byBigint(a.begin, b.begin))) {
+    // The store does not contain the previous range of this proposal yet.
+    const before =
+      previous !== undefined && previous.end >= range.begin
+        ? previous
+        : purgedRangeOf(store, pool, range.begin - 1n)
+    if (before !== undefined && before.end >= range.end) continue
+    const begin = before?.begin ?? range.begin
+    const end = purgedRangeOf(store, pool, range.end)?.end ?? range.end
+    const value = toBytes((w) => {
+      w.u64(begin)
+      w.u64(end)
+      w.u32(epoch)
+    })
+    if (before !== undefined) ops.push(erase(SNAP_PREFIX, purgedSnapKey(pool, before.end - 1n)))
+    ops.push(put(SNAP_PREFIX, purgedSnapKey(pool, end - 1n), value))
+    previous = { begin, end }
+  }
+  return ops
 }

@@ -1,4 +1,7 @@
 /** The monitor's state as its services see it. */
+import * as E from 'fp-ts/lib/Either.js'
+import { decodeFrom } from '../codec/reader.ts'
+import { decodeFeatureMap, type FeatureMap, mergeFeatureMaps } from '../codec/type/feature-map.ts'
 import { releaseOfCluster } from '../map/release.ts'
 import { optionsOfRelease } from '../config/release-defaults.ts'
 import type { Options } from '../config/options.ts'
@@ -54,6 +57,13 @@ class Clocks {
   }
 }
 
+/** Source: ceph src/mon/Monitor.cc Monitor::get_combined_feature_map. */
+const connectedFeaturesOf = ({ features, peerFeatureMaps }: MonitorState): FeatureMap =>
+  [...peerFeatureMaps.values()].reduce((map, bytes) => {
+    const decoded = decodeFrom(decodeFeatureMap, bytes)
+    return E.isRight(decoded) ? mergeFeatureMaps(map, decoded.right) : map
+  }, features)
+
 export const contextOf = (turn: Turn): Context => {
   const { state } = turn
   const { config, services } = state
@@ -74,6 +84,7 @@ export const contextOf = (turn: Turn): Context => {
     globalIds: state.globalIds,
     usedPendingKeys: state.usedPendingKeys,
     sessions: new Sessions(state),
+    connectedFeatures: () => connectedFeaturesOf(state),
     disk: state.disk,
     memoryShortage: state.memoryShortage,
     backup: state.backup,

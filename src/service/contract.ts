@@ -14,6 +14,7 @@
  *
  * Source: ceph src/mon/PaxosService.h, PaxosService.cc.
  */
+import type { FeatureMap } from '../codec/type/feature-map.ts'
 import type { StoreWork } from '../store/long-range.ts'
 import type { ServiceCommand } from './command.ts'
 import type { KeyMap } from '../auth/entity-auth.ts'
@@ -154,8 +155,10 @@ export interface Context {
   readonly memoryShortage?: MemoryShortage | undefined
   /** Backups of this monitor's data directory. */
   readonly backup: BackupHealth
-  /** Sessions of this monitor, for counts by type and features. */
+  /** The sessions of this monitor. */
   readonly sessions: Iterable<Session>
+  /** Counts the sessions by entity type and features. On the leader, the counts include the peons' sessions. */
+  readonly connectedFeatures: () => FeatureMap
   /** Which monitors can reach each other, as far as this monitor knows. */
   readonly connections: ConnectionTracker
   /** Clock skew and latency by rank, in seconds, from the last time check. */

@@ -127,6 +127,7 @@ export const createClusterCopy = (snapshot: Snapshot, settings: readonly Setting
     globalIds: { lastAllocated: 0n, max: 0n },
     usedPendingKeys: new Map(),
     sessions: [],
+    connectedFeatures: () => new Map(),
     disk: undefined,
     backup: { newestMs: undefined, triedMs: undefined, failure: undefined },
     connections: { rank: 0, epoch: 0, version: 0n, halfLife: 0, reports: new Map() },

@@ -97,6 +97,7 @@ export const testContext = (states: Partial<ServiceStates>, changes: Partial<Con
   monmap: EMPTY_MON_MAP,
   release: RELEASE.pacific,
   sessions: [],
+  connectedFeatures: () => new Map(),
   disk: undefined,
   backup: { newestMs: undefined, triedMs: undefined, failure: undefined },
   connections: { rank: 0, epoch: 0, version: 0n, halfLife: 0, reports: new Map() },

@@ -1,4 +1,5 @@
 /** `osd set-require-min-compat-client <release>`. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_impl. */
+import { ENTITY_TYPE } from '../../../codec/type/entity-name.ts'
 import { releaseOfFeatures, featuresOfRelease } from '../../../codec/type/feature.ts'
 import { minCompatClient } from '../../../map/osd-map/min-compat-client.ts'
 import { releaseName, releaseOfName } from '../../../codec/type/release.ts'
@@ -49,21 +50,18 @@ export const osdSetRequireMinCompatClient = serviceCommand({
 
 const CLIENT_TYPES = ['client', 'mds', 'mgr'] as const
 
-// Describes this monitor's clients that lack features of the release, with one line for each type and feature set.
+// Describes the clients of all quorum members that lack features of the release, with one line for each type and feature set.
 const describeOldClients = (context: Context, release: number): readonly string[] => {
   const requiredFeatures = featuresOfRelease(release)
-  const sessions = [...context.sessions]
-  return CLIENT_TYPES.flatMap((type) => {
-    const counts = new Map<bigint, number>()
-    for (const { sender, features } of sessions)
-      if (sender.kind === type && (~features & requiredFeatures) !== 0n)
-        counts.set(features, (counts.get(features) ?? 0) + 1)
-    return [...counts]
+  const connected = context.connectedFeatures()
+  return CLIENT_TYPES.flatMap((type) =>
+    [...(connected.get(ENTITY_TYPE[type]) ?? [])]
+      .filter(([features]) => (~features & requiredFeatures) !== 0n)
       .sort(([a], [b]) => (a < b ? -1 : 1))
       .map(
         ([features, count]) =>
           `${count} connected ${type}(s) look like ${releaseName(releaseOfFeatures(features, context.release))}` +
           ` (missing 0x${(~features & requiredFeatures).toString(16)})`,
-      )
-  })
+      ),
+  )
 }

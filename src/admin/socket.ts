@@ -43,7 +43,8 @@ export const listenAdminSocket = (options: {
     async () => {
       await removeStaleSocket(options.path)
       const openSockets = new Set<Socket>()
-      const server = createServer((socket) => {
+      // `socat` and `nc -N` close their sending side after the request, and then wait for the reply.
+      const server = createServer({ allowHalfOpen: true }, (socket) => {
         openSockets.add(socket)
         socket.once('close', () => openSockets.delete(socket))
         serve(socket, options.onRequest)
@@ -74,8 +75,9 @@ const hasListener = (path: string): Promise<boolean> =>
       probe.destroy()
       resolve(true)
     })
-    probe.once('error', () => {
-      resolve(false)
+    // EAGAIN means that the listener's backlog is full. Source: connect(2).
+    probe.once('error', (error) => {
+      resolve('code' in error && error.code === 'EAGAIN')
     })
   })
 
@@ -102,14 +104,15 @@ const closeServer = (server: Server, openSockets: ReadonlySet<Socket>, path: str
 
 const serve = (socket: Socket, onRequest: (request: AdminRequest) => Promise<AdminReply>): void => {
   let received = Buffer.alloc(0)
+  const close = (): void => void socket.destroy()
   // A client that disconnects early is not an error.
-  socket.on('error', () => socket.destroy())
-  socket.setTimeout(REQUEST_TIMEOUT_MS, () => socket.destroy())
+  socket.on('error', close)
+  socket.setTimeout(REQUEST_TIMEOUT_MS, close)
   const onData = (chunk: Buffer): void => {
     received = Buffer.concat([received, chunk])
     const request = extractRequest(received)
     if (request._tag === 'Incomplete') return
-    socket.off('data', onData)
+    socket.off('data', onData).off('end', close)
     if (request._tag === 'TooLong') {
       socket.destroy()
       return
@@ -117,10 +120,7 @@ const serve = (socket: Socket, onRequest: (request: AdminRequest) => Promise<Adm
     socket.setTimeout(0)
     const parsed = parseRequest(request.text)
     const reply = 'prefix' in parsed ? onRequest(parsed) : Promise.resolve(parsed)
-    reply.then(
-      (result) => socket.end(encodeAdminReply(result)),
-      () => socket.destroy(),
-    )
+    reply.then((result) => socket.end(encodeAdminReply(result)), close)
   }
-  socket.on('data', onData)
+  socket.on('data', onData).on('end', close)
 }

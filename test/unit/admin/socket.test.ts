@@ -4,6 +4,8 @@ import { existsSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:f
 import { connect } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { buffer } from 'node:stream/consumers'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { queryAdminSocket } from '../../../src/admin/client.ts'
 import type { AdminReply, AdminRequest } from '../../../src/admin/protocol.ts'
 import { listenAdminSocket, type AdminSocket } from '../../../src/admin/socket.ts'
@@ -40,6 +42,7 @@ describe('the admin socket', () => {
   let requests: AdminRequest[] = []
   const onRequest = (request: AdminRequest): Promise<AdminReply> => {
     requests.push(request)
+    if (request.prefix === 'slow') return sleep(50, { code: 0, text: '', data: text('late') })
     if (request.prefix === 'fail')
       return Promise.resolve({ code: -22, text: 'no such thing', data: text('output') })
     return Promise.resolve({ code: 0, text: '', data: text(`did ${request.prefix}`) })
@@ -66,6 +69,13 @@ describe('the admin socket', () => {
     const args = new Map([['x', [1]]])
     assert.equal(await payload(text(`${request}\0`)), 'did a b')
     assert.deepEqual(requests.at(-1), { prefix: 'a b', format: 'json', args, text: request })
+  })
+
+  it('replies to a client that has closed its sending side, unless the request is incomplete', async () => {
+    const replyTo = async (request: string): Promise<string> =>
+      (await buffer(connect(path).end(request))).subarray(4).toString()
+    assert.equal(await replyTo('{"prefix":"slow"}\n'), 'late')
+    assert.equal(await replyTo('{"prefix"'), '')
   })
 
   it('accepts a request that arrives in chunks', async () => {

@@ -135,3 +135,7 @@ export const withChangedEntries = <K extends SharedKey, V>(
     else copy.set(key, value)
   return copy
 }
+
+/** Returns the last `count` items. Unlike `slice(-count)`, it returns none for a count of 0. */
+export const lastItems = <A>(items: readonly A[], count: number): readonly A[] =>
+  items.slice(Math.max(0, items.length - count))

@@ -6,6 +6,7 @@
  *
  * Limits: the buffer is written out after `BUFFERED_STEPS_MAX` steps, or once its steps have received and read `BUFFERED_BYTES_MAX`.
  */
+import { lastItems } from '../base/ordered.ts'
 import type { ResultRecorder } from '../auth/entropy.ts'
 import { Writer } from '../codec/writer.ts'
 import { type MonMap, monMapBytes } from '../map/mon-map/mon-map.ts'
@@ -82,7 +83,7 @@ const unflushedAfter = (
         if (effect._tag === 'Write') newestFirst.push(effect.transaction)
   }
   if (count === undefined) return before
-  return count === 0 ? [] : [...before, ...newestFirst.reverse()].slice(-count)
+  return lastItems([...before, ...newestFirst.reverse()], count)
 }
 
 export class Tape {

@@ -55,6 +55,7 @@ class SequenceChecker {
    */
   checkOrder({ received, action }: TraceLine): string | undefined {
     if (received === undefined || received.seq === '0') return undefined
+    if (!/^\d+$/.test(received.seq)) return `the sequence number '${received.seq}' is not a number`
     const session = `${received.connection}.${received.session}`
     const last = this.last.get(session)
     const seq = BigInt(received.seq)

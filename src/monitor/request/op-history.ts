@@ -5,6 +5,7 @@
  * Limits: the first list keeps mon_op_history_size requests for mon_op_history_duration; the second keeps mon_op_history_slow_op_size.
  * Source: ceph src/common/TrackedOp.cc OpHistory.
  */
+import { lastItems } from '../../base/ordered.ts'
 import { BLANK_ADDR, printAddr } from '../../codec/type/entity-addr.ts'
 import { printEntityNumber } from '../../codec/type/entity-name.ts'
 import type { Request } from '../../service/contract.ts'
@@ -75,12 +76,12 @@ export const recordOpEnd = (turn: Turn<'request'>, request: Request, isForwarded
   turn.update({
     opHistory: {
       longest: isLong
-        ? takeLast(
+        ? lastItems(
             [...recent, op].sort((a, b) => durationMsOf(a) - durationMsOf(b)),
             size,
           )
         : recent,
-      slow: isSlow ? takeLast([...slow, op], options.int('mon_op_history_slow_op_size')) : slow,
+      slow: isSlow ? lastItems([...slow, op], options.int('mon_op_history_slow_op_size')) : slow,
     },
   })
 }
@@ -88,6 +89,3 @@ export const recordOpEnd = (turn: Turn<'request'>, request: Request, isForwarded
 /** Returns the requests that arrived at most `keepMs` ago. */
 export const recentOps = (ops: readonly DoneOp[], steadyMs: number, keepMs: number): readonly DoneOp[] =>
   ops.filter(({ receivedMs }) => steadyMs - receivedMs <= keepMs)
-
-const takeLast = <A>(items: readonly A[], count: number): readonly A[] =>
-  items.slice(Math.max(0, items.length - count))

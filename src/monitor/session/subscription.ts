@@ -54,7 +54,7 @@ export const handleSubscribe = (turn: Turn<'session'>, connection: number, m: MM
     // A session follows one level of the cluster log at a time.
     if (LOG_SUBSCRIPTION.test(what))
       for (const other of subscriptions.keys()) if (LOG_SUBSCRIPTION.test(other)) subscriptions.delete(other)
-    if (subscriptions.size < SUBSCRIPTIONS_MAX) subscriptions.set(what, item)
+    if (subscriptions.size < SUBSCRIPTIONS_MAX || subscriptions.has(what)) subscriptions.set(what, item)
   }
   const osdmapStart = m.what.get('osdmap')?.start
   const needsResend = osdmapStart !== undefined && BigInt(session.osdmapSent) > osdmapStart

@@ -9,6 +9,7 @@
  * Limits: Lines are cut after LINE_CHARS_MAX. Control characters are written as `\x0a`.
  * Source: ceph src/log/Log.cc, src/log/SubsystemMap.h.
  */
+import { lastItems } from '../../base/ordered.ts'
 import { inspect } from 'node:util'
 import { oneLine } from '../../base/text.ts'
 import type { Options } from '../../config/options.ts'
@@ -101,7 +102,7 @@ export const createLogger = (initial: Options, socketPaths?: typeof SOCKET_PATHS
     sendToReceivers(receivers, options, entry, line)
   }
 
-  const recentEntries = (): readonly Entry[] => recent.slice(-options.int('log_max_recent'))
+  const recentEntries = (): readonly Entry[] => lastItems(recent, options.int('log_max_recent'))
 
   const shouldGather = (subsystem: string, level: number): boolean =>
     level <= Math.max(...levelsOf(subsystem))

@@ -4,6 +4,7 @@
  *
  * Source: ceph src/common/LogEntry.h LogSummary; src/mon/LogMonitor.cc LogMonitor::update_from_paxos.
  */
+import { lastItems } from '../../base/ordered.ts'
 import { memoize } from '../../base/memo.ts'
 import type { LogBounds, LogEntry, LogEntryKey, LogIndex, LogSummary } from '../../codec/type/log-entry.ts'
 import type { LogValue } from './value.ts'
@@ -46,7 +47,7 @@ const withTail = (
   }
   const tailByChannel = new Map(summary.tailByChannel)
   for (const [channel, lines] of added)
-    tailByChannel.set(channel, [...(tailByChannel.get(channel) ?? []), ...lines].slice(-tailMax))
+    tailByChannel.set(channel, lastItems([...(tailByChannel.get(channel) ?? []), ...lines], tailMax))
   return { seq, tailByChannel }
 }
 
@@ -64,7 +65,7 @@ const withLines = (
   }
   for (const [channel, first] of keptFrom) bounds.set(channel, { ...boundsOf(channel), first })
   const keys = entries.map(({ rank, stamp, seq }) => ({ rank, stamp, seq }))
-  return { bounds, recentKeys: [...index.recentKeys, ...keys].slice(-tailMax) }
+  return { bounds, recentKeys: lastItems([...index.recentKeys, ...keys], tailMax) }
 }
 
 /** The keys of all lines that the summary tracks. */

@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict'
 import { growth } from '../../../tools/harness/cpu-time.ts'
+import { featuresOfRelease } from '../../../src/codec/type/feature.ts'
+import { RELEASE } from '../../../src/codec/type/release.ts'
 import { SESSIONS_MAX } from '../../../src/monitor/session/session.ts'
 import type { SimulatedMon } from '../../../tools/harness/simulated/simulated-mon.ts'
 import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
@@ -41,6 +43,16 @@ describe('a quorum', () => {
         assert.equal(state.monmap.epoch, 1)
         assert.equal(state.quorum.epoch === epoch, isStrict)
       }
+    }
+  })
+
+  it('refuses to raise require_min_compat_client above a client of any member', () => {
+    for (const member of [0, 2]) {
+      const quorum = formed(1)
+      quorum.client(member, { features: featuresOfRelease(RELEASE.jewel) })
+      quorum.wait(10_000)
+      const { text } = quorum.ask(0, { prefix: 'osd set-require-min-compat-client', version: 'luminous' })
+      assert.match(text, /1 connected client\(s\) look like jewel/)
     }
   })
 
@@ -267,6 +279,33 @@ describe('limits', () => {
     }
     return reasons
   }
+
+  it('on subscriptions ignore a new one, but not the renewal of an existing one', () => {
+    const quorum = formed(14, {}, 1)
+    const client = quorum.client(0)
+    const mapsAfterSubscribing = (...names: readonly string[]): readonly number[] => {
+      for (const name of names) {
+        client.subscribe(name, 0n)
+        quorum.wait(100)
+      }
+      return [client.all('MMonMap').length, client.all('MMgrMap').length]
+    }
+    assert.deepEqual(
+      mapsAfterSubscribing('monmap', ...Array.from({ length: 63 }, (_, at) => `kv:${at}`)),
+      [1, 0],
+    )
+    assert.deepEqual(mapsAfterSubscribing('monmap', 'mgrmap'), [2, 0])
+  })
+
+  it('on the summary of the cluster log may be 0', () => {
+    const quorum = formed(14, { mon_log_max_summary: '0' })
+    assert.equal(quorum.ask(1, { prefix: 'log', logtext: ['a line'] }).code, 0)
+    assert.equal(quorum.ask(1, { prefix: 'log last' }).data, '')
+    quorum.wait(10_000)
+    const { lastCommitted } = quorum.mon(0).state.services.logm
+    quorum.wait(10_000)
+    assert.equal(quorum.mon(0).state.services.logm.lastCommitted, lastCommitted)
+  })
 
   it('on sessions reject new ones', () => {
     const quorum = formed(14)

@@ -84,7 +84,7 @@ describe('the page of a recorded trace', () => {
     equal(actions.find(({ name }) => name === 'HandleBegin')?.ceph, 'Paxos::handle_begin')
   })
 
-  it('counts which arrows of the statecharts were taken', () => {
+  it('counts which transitions of the statecharts were taken', () => {
     const vote = page.data.arrows.find(
       ({ from, action, to }) => from === 'candidate' && action === 'ReceiveAck' && to === 'leader',
     )

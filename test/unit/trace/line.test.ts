@@ -36,6 +36,7 @@ describe('trace lines', () => {
       traceLine('a', n, { ...STEP, received: { connection: 3, session, seq } })
     ok(E.isRight(parseTraceLines(about(0, 0, '4') + about(1, 0, '9') + about(2, 1, '1'))))
     ok(E.isRight(parseTraceLines(about(0, 0, '9') + about(0, 0, '4'))), 'another process')
+    ok(E.isLeft(parseTraceLines(about(0, 0, 'x'))), 'not a number')
     for (const seq of ['4', '3']) {
       const lines = parseTraceLines(about(0, 0, '4') + about(1, 0, seq))
       ok(E.isLeft(lines))

@@ -15,7 +15,7 @@ export type SpiritJson =
 /** Parses the value at the start of `text`, or returns the first syntax error: `line 1, column 2 : not an array`. */
 export const readSpiritJson = (text: string): E.Either<string, SpiritJson> => {
   const parser = new Parser(Buffer.from(text).toString('latin1'))
-  const value = parser.value(0) ?? parser.fail('not a value')
+  const value = parser.requiredValue(0)
   return parser.failure === undefined ? E.right(value) : E.left(parser.failure)
 }
 
@@ -144,12 +144,18 @@ class Parser {
     return values
   }
 
+  /** Parses a value, which may be `null`, and fails if there is none. */
+  requiredValue(depth: number): SpiritJson {
+    const value = this.value(depth)
+    return value === undefined ? this.fail('not a value') : value
+  }
+
   private object(depth: number): ReadonlyMap<string, SpiritJson> {
     const pairs = this.parseCommaSeparated(() => {
       const name = this.string()
       if (name === undefined) return undefined
       if (!this.acceptChar(':')) this.fail('no colon in pair')
-      return [name, this.value(depth + 1) ?? this.fail('not a value')] as const
+      return [name, this.requiredValue(depth + 1)] as const
     })
     if (this.failure === undefined && !this.acceptChar('}')) this.fail('not an object')
     return new Map(pairs)

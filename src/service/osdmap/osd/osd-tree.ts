@@ -54,7 +54,7 @@ const STATE_TESTS = {
 } as const
 type StateName = keyof typeof STATE_TESTS
 
-const isStateName = (text: string): text is StateName => text in STATE_TESTS
+const isStateName = (text: string): text is StateName => Object.hasOwn(STATE_TESTS, text)
 
 /** Replies with an epoch's CRUSH tree, or with the subtree of `bucket`. The bucket is looked up in the newest map. */
 export const treeReply = (context: Context, command: Command<TreeArgs>, bucket?: string): Output => {

@@ -54,13 +54,17 @@ const numaJson = (osd: number, fields: StringMap): Json =>
     ...cpusJson(fields.get('numa_node_cpus')),
   ])
 
+/** The most CPUs that are listed for one OSD, which reports the list itself. Source: CPU_SETSIZE in CPU_SET(3). */
+const CPUS_MAX = 1024
+
 // Expands a CPU list such as `0-3,8` into a JSON field with an array of numbers.
 const cpusJson = (text: string | undefined): readonly (readonly [string, Json])[] => {
   if (text === undefined) return []
-  const cpus = text.split(',').flatMap((part) => {
+  const cpus: number[] = []
+  for (const part of text.split(',')) {
     const [first = 0, last = first] = part.split('-').map(parseIntOrZero)
-    return Array.from({ length: Math.max(0, last - first + 1) }, (_, i) => first + i)
-  })
+    for (let cpu = first; cpu <= last && cpus.length < CPUS_MAX; cpu++) cpus.push(cpu)
+  }
   return [['numa_node_cpus', cpus]]
 }
 

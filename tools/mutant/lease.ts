@@ -57,7 +57,7 @@ export const LEASES: MutantKind = {
       '  false && hold(turn, ({ accepts, written })',
     ),
     reader('OnlyPeonsWait', '=> hold(turn, ({ accepts })', '=> false && hold(turn, ({ accepts })'),
-    reader('WaitsForFirstReader', 'Math.max(0, ...ends)', '(ends[0] ?? 0)'),
+    reader('WaitsForFirstReader', 'Math.max(0, ...expiryTimesMs)', '(expiryTimesMs[0] ?? 0)'),
     lease('OwnLeaseForgotten', 'ackedBy: new Map(), readers, ', 'ackedBy: new Map(), '),
     lease('AckForgotten', 'sent, readers, nextMs: info.nextMs', 'sent, nextMs: info.nextMs'),
     lease(
@@ -85,7 +85,7 @@ export const LEASES: MutantKind = {
     lease('OldAcksCount', 'member === rank || lease.strictVoters.get(member) === outcome.epoch - 1', 'true'),
     lease(
       'MixedIsShort',
-      "lease.rule === 'ceph' ? turn.awakeMs + CEPH_CAUTION_MS",
+      "lease.rule === 'ceph' ? turn.awakeMs + CEPH_LEASE_WAIT_MS",
       "lease.rule === 'ceph' ? turn.awakeMs",
     ),
     detector('MixedIsFast', 'if (areStrict && (', 'if ((areStrict || true) && ('),

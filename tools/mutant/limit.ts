@@ -3,7 +3,11 @@ import { inFile, type MutantKind, world } from './mutant.ts'
 
 export const LIMITS: MutantKind = {
   title: 'limits',
-  checks: [world('large'), world('restart')],
+  checks: [
+    ['test/large/monitor/many-keys.test.ts', '--fgrep', 'too large for one commit'],
+    world('large'),
+    world('restart'),
+  ],
   mutants: [
     inFile('monitor/quorum/bootstrap.ts')('SharesByCount', ' && !lacksTooManyBytes(turn, m)', '', 'liveness'),
     inFile('monitor/request/update.ts')(
@@ -29,7 +33,11 @@ export const LIMITS: MutantKind = {
 
 export const DISASTERS: MutantKind = {
   title: 'disasters',
-  checks: [world('disaster')],
+  checks: [
+    ['test/unit/backup/stretch.test.ts'],
+    ['test/unit/monitor/left-quorum.test.ts'],
+    world('disaster'),
+  ],
   mutants: [
     inFile('service/monmap/stretch.ts')(
       'NoJoinWithoutTiebreaker',

@@ -89,12 +89,16 @@ export const CONSENSUS: MutantKind = {
     ),
     inFile('paxos/lease.ts')(
       'LeaseForAnotherVersion',
-      'message.lastCommitted !== lastCommitted || isOvertaken',
+      'message.lastCommitted !== lastCommitted || isStaleLease',
       'false',
     ),
-    inFile('paxos/lease.ts')('RepeatedLeaseCounts', ' || isOvertaken', ''),
+    inFile('paxos/lease.ts')('RepeatedLeaseCounts', ' || isStaleLease', ''),
     handler('RestartForgetsEpoch', 'initialEpoch(event.persistedEpoch)', 'initialEpoch(epoch(0))'),
-    handler('VotesOutliveEpoch', 'storedEpoch: to, ackedMe: OUTSIDE_QUORUM.ackedMe,', 'storedEpoch: to,'),
+    handler(
+      'VotesOutliveEpoch',
+      'storedEpoch: newEpoch, ackedMe: OUTSIDE_QUORUM.ackedMe,',
+      'storedEpoch: newEpoch,',
+    ),
     handler(
       'VoterKeepsOwnVotes',
       '  leaderScores: senderScores,\n  ackedMe: OUTSIDE_QUORUM.ackedMe,\n',

@@ -124,7 +124,7 @@ export class ElectionCheck {
     const text = [
       title,
       totalsText(this.totals, ELECTION_ACTIONS),
-      `  arrows of the statechart seen: ${chart.length - unseen.length} of ${chart.length}`,
+      `  transitions of the statechart seen: ${chart.length - unseen.length} of ${chart.length}`,
       ...unseen.map((arrow) => `    not seen: ${arrow}`),
       ...(graphResult === undefined
         ? ['  no cross-check: the model checker was not run']

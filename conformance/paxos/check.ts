@@ -88,7 +88,7 @@ export class PaxosCheck {
       text: [
         title,
         totalsText(this.totals, PAXOS_ACTIONS),
-        `  arrows of the statechart seen: ${chart.length - unseen.length} of ${chart.length}`,
+        `  transitions of the statechart seen: ${chart.length - unseen.length} of ${chart.length}`,
         ...unseen.map((arrow) => `    not seen: ${arrow}`),
         ...(this.usesTlc ? this.tlcResultLines : ['  no cross-check: the model checker was not run']),
         ...problems,

@@ -113,7 +113,7 @@ export const isCorruptionDetected = (totals: Totals): boolean =>
 
 /** Reports a problem when the traces cover too few statechart transitions, because such traces prove little. */
 export const tooFewTransitions = (count: number, min: number): readonly string[] =>
-  count < min ? [`only ${count} arrows of the statechart were seen, and ${min} are required`] : []
+  count < min ? [`only ${count} transitions of the statechart were seen, and ${min} are required`] : []
 
 const formatCounts = (counts: ReadonlyMap<string, number>): readonly string[] =>
   [...counts]

@@ -79,7 +79,7 @@ const freePort = async (): Promise<number | null> => {
   return null
 }
 
-type Client = (args: readonly string[], target?: LocalMonitor) => Promise<E.Either<string, void>>
+type Client = (args: readonly string[], monHost?: string) => Promise<E.Either<string, void>>
 
 const hasStockClient = async (): Promise<boolean> => {
   try {
@@ -144,19 +144,20 @@ class Quorum {
     return E.left(`no quorum of ${monitors.length} within ${QUORUM_MS_MAX / 1000} s: ${states}`)
   }
 
-  /** Writes `count` config keys. Ceph's CLI connects to `target` if given; Monclave's client ignores it. Errors: the client's message. */
+  /** Writes `count` config keys, through the monitor `target` if it is given. Errors: the client's message. */
   async write(key: string, count: number, target?: LocalMonitor): Promise<E.Either<string, void>> {
     const client = (await hasStockClient()) ? this.stockClient : this.ownClient
+    const monHost = target && `v2:127.0.0.1:${target.port}`
     for (let at = 0; at < count; at++) {
-      const result = await client(['config-key', 'set', `${key}/${at}`, `value ${at}`], target)
+      const result = await client(['config-key', 'set', `${key}/${at}`, `value ${at}`], monHost)
       if (E.isLeft(result)) return result
     }
     this.story.push(`wrote ${count} keys${target === undefined ? '' : ` through mon.${target.name}`}`)
     return E.right(undefined)
   }
 
-  private readonly stockClient: Client = async (args, target) => {
-    const address = target === undefined ? [] : ['-m', `v2:127.0.0.1:${target.port}`]
+  private readonly stockClient: Client = async (args, monHost) => {
+    const address = monHost === undefined ? [] : ['-m', monHost]
     try {
       await execFileAsync('ceph', ['-c', this.cluster.conf, ...address, ...args], { timeout: CLIENT_MS_MAX })
       return E.right(undefined)
@@ -165,10 +166,14 @@ class Quorum {
     }
   }
 
-  /** Monclave's own client, for machines without Ceph. It connects to any monitor. */
-  private readonly ownClient: Client = async (args) => {
+  /** Monclave's own client, for machines without Ceph. */
+  private readonly ownClient: Client = async (args, monHost) => {
     const { directory } = this.cluster
-    const { code, err } = await cephCommand({ directory, help: false, words: args }, {}, Buffer.alloc(0))
+    const { code, err } = await cephCommand(
+      { directory, help: false, words: args, ...(monHost !== undefined && { monHost }) },
+      {},
+      Buffer.alloc(0),
+    )
     return code === 0 ? E.right(undefined) : E.left(err)
   }
 

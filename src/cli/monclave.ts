@@ -109,8 +109,7 @@ export const monclave = (finish: (code: number) => void): Command => {
 /** Adds the commands that create, simulate or restore daemons. */
 const addLifecycle = (program: Command, finish: (code: number) => void): void => {
   program.addCommand(runCommand(finish))
-  program.addCommand(newCommand(finish, write))
-  for (const command of [simulateCommand, vaultCommand, recoverCommand, restoreCommand])
+  for (const command of [newCommand, simulateCommand, vaultCommand, recoverCommand, restoreCommand])
     program.addCommand(command(finish, write, writeError))
 }
 

@@ -24,15 +24,19 @@ import { MONITORS_MAX, newKeyring } from '../launch/local-cluster.ts'
 const SECRET_MODE = 0o600
 const MONITOR = /^([A-Za-z0-9][\w.-]*)=(\S+)$/
 
-/** Builds the command, which passes its exit code to `finish` and its messages to `print`. */
-export const newCommand = (finish: (code: number) => void, print: (text: string) => void): Command =>
+/** Builds the command, which passes its exit code to `finish`. */
+export const newCommand = (
+  finish: (code: number) => void,
+  print: (text: string) => void,
+  printError: (text: string) => void,
+): Command =>
   new Command('new')
     .description('create the files of a new cluster for several machines: ceph.conf, ceph.keyring, monmap')
     .option('-d, --dir <directory>', 'directory for the files', '.')
     .argument('<monitor...>', 'name and IP address of each: a=192.0.2.1 b=192.0.2.2 c=192.0.2.3')
     .action((monitors: readonly string[], { dir }: { dir: string }) => {
       const result = writeNewCluster(resolve(dir), monitors)
-      print(E.isLeft(result) ? result.left : result.right)
+      E.match(printError, print)(result)
       finish(E.isLeft(result) ? 1 : 0)
     })
 

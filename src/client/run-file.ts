@@ -4,7 +4,7 @@
  * empty when the cluster can be used, and otherwise describes what is missing.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { trySystemCall } from '../node/os/system-error.ts'
 import { commandLineOfPid } from './process-table.ts'
@@ -26,7 +26,12 @@ export const markReady = (directory: string): void => {
 }
 
 export const markIncomplete = (directory: string, startupProblem: string): void => {
-  trySystemCall(() => writeFileSync(readyFile(directory), startupProblem))
+  // A reader must not see the file before it has its text, because an empty file means that the cluster is ready.
+  const path = readyFile(directory)
+  trySystemCall(() => {
+    writeFileSync(`${path}.new`, startupProblem)
+    renameSync(`${path}.new`, path)
+  })
 }
 
 export const markStopping = (directory: string): void => {

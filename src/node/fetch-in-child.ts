@@ -24,6 +24,7 @@ export const fetchInChild = async (file: JarFile): Promise<E.Either<Error, strin
     problem += message
   })
   await new Promise((resolve) => child.once('close', resolve))
-  const path = cachedPath(cacheDirectories('rocksdb'), cacheNameOf(file))
+  // After a failure, a cached file can only be the corrupt one that the download should have replaced.
+  const path = problem === '' ? cachedPath(cacheDirectories('rocksdb'), cacheNameOf(file)) : undefined
   return path === undefined ? E.left(new Error(problem.trim())) : E.right(path)
 }

@@ -5,7 +5,7 @@ import { spawnSync } from 'node:child_process'
 describe('the conformance check fails', () => {
   for (const [when, args, why] of [
     ['without the model checker', ['--simulated', '--seeds', '1'], /TLC needs Java/],
-    ['without a run', ['--no-graph', '--simulated', '--seeds', '0'], /only 0 arrows/],
+    ['without a run', ['--no-graph', '--simulated', '--seeds', '0'], /only 0 transitions/],
     ['with a count that is no number', ['--no-graph', '--simulated', '--seeds', 'x'], /--seeds is 'x'/],
     [
       'with a directory that it would not read',

@@ -62,7 +62,7 @@ export class Converter {
 
   take(entry: Entry): void {
     const at = this.count++
-    const isInside = at >= (this.survey.begin ?? Infinity) && at <= this.survey.end()
+    const isInside = at >= (this.survey.detailedBeginIndex ?? Infinity) && at <= this.survey.end()
     // Received messages are stored even before tracking starts: a peon's first step needs the message on the preceding line.
     if (isInside && entry._tag === 'Received') this.receive(entry)
     this.isTracked ||= isInside && this.isTrackingStart(entry)
@@ -150,11 +150,11 @@ export class Converter {
   }
 
   private send(entry: EntryOf<'Sent'>): void {
-    const { message, place, to, isAnnounced } = entry
+    const { message, place, to, isSendToLine } = entry
     const [rank] = endpointsIn(to).flatMap((endpoint) => this.quorum.ranks.get(endpoint) ?? [])
     const fields = rank === undefined ? message.fields : { ...message.fields, to: rank }
     const step = this.open.get(message.machine) ?? this.begin(message.machine, 'Unexplained', entry)
-    if (isAnnounced) step.announce(fields, place)
+    if (isSendToLine) step.announce(fields, place)
     else step.send(fields, place)
   }
 

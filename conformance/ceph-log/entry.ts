@@ -31,11 +31,11 @@ interface MonitorPrefix {
 }
 
 type Body =
-  /** `isAnnounced`: true for the `send_to-->` line, which precedes the `-->` line of some messages. */
+  /** `isSendToLine`: true for the `send_to-->` line, which precedes the `-->` line of some messages. */
   | {
       readonly _tag: 'Sent'
       readonly to: string
-      readonly isAnnounced: boolean
+      readonly isSendToLine: boolean
       readonly message: LoggedMessage
     }
   | {
@@ -65,8 +65,8 @@ export type Entry = Body & {
 
 export type EntryOf<Tag extends Entry['_tag']> = Extract<Entry, { readonly _tag: Tag }>
 
-// In containers, each line has a prefix. After a crash, Ceph repeats recent lines, prefixed with a number and `>`; this pattern does not
-// match such repeats.
+// Matches a line's timestamp, thread and level, after any prefix that is added in containers. It does not match the recent events that
+// Ceph dumps again after a crash, which are prefixed with a number and `>`.
 const LINE_PREFIX = /^[^>]{0,200}?(\d{4}-\d\d-\d\dT[\d:.]+[+-]\d{4}) +([\da-f]+) +(-?\d+) /
 const MONITOR_PREFIX = /^mon\.([^@ ]+)@(-?\d+)\(([a-z?]+)\)/
 const PAXOS = /^\.paxos\(paxos ([a-z-]+) c (\d+)\.\.(\d+)\) +/
@@ -105,7 +105,7 @@ const parseMessengerBody = (text: string): Body => {
   const message = sent === undefined ? undefined : parseLoggedMessage(text.slice(sent.length))
   return message === undefined
     ? { _tag: 'Messenger' }
-    : { _tag: 'Sent', to, isAnnounced: arrow !== '-->', message }
+    : { _tag: 'Sent', to, isSendToLine: arrow !== '-->', message }
 }
 
 const parseMonitorBody = (text: string): Body | undefined => {

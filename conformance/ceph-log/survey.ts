@@ -41,39 +41,39 @@ export const monmapSizeIn = ({ text }: EntryOf<'Monitor'>): number | undefined =
 export class Survey {
   name: string | undefined
   rank: number | undefined
-  /** The number of monitors at the start of the detailed part, as far as the lines up to the first monmap show it. */
+  /** The number of monitors at the start of the detailed part, inferred from the lines up to the first logged monmap. */
   size = 0
   /** When the detailed part begins. Units: microseconds since 1970. */
   beginTime = Infinity
-  /** The rank at each `IP:PORT` from which a message has come. */
+  /** Maps the `IP:PORT` of each sender to its rank. */
   readonly ranks = new Map<string, number>()
   isClassic = true
   /** The first lease, if the process was already running when the detailed part began. */
   firstLease: LoggedLease | undefined
   /** The index of the first entry of the detailed part. */
-  begin: number | undefined
+  detailedBeginIndex: number | undefined
   private count = 0
   /** The addresses to which election proposals were sent. */
   private readonly voters = new Set<string>()
   private hasMonmap = false
   /** For each debug option, the index of the last entry that has the required level. */
   private readonly lastIndexByOption = new Map<string, number>()
-  /** The index of the entry with which the process started, until the monitor first becomes leader or peon. */
-  private start: number | undefined
-  private hasStarted = false
+  /** The index of the entry that marks the process start; reset to undefined once the monitor becomes leader or peon. */
+  private processStartIndex: number | undefined
+  private sawProcessStart = false
 
-  take(entry: Entry): void {
+  addEntry(entry: Entry): void {
     const option = DEBUG_OPTION_BY_TAG[entry._tag]
     if (entry.level >= DEBUG_LEVELS[option]) this.lastIndexByOption.set(option, this.count)
     if (entry._tag === 'Paxos') this.takePaxosEntry(entry)
-    if (this.begin === undefined && this.lastIndexByOption.size === OPTION_COUNT) {
-      this.begin = this.start ?? this.count
+    if (this.detailedBeginIndex === undefined && this.lastIndexByOption.size === OPTION_COUNT) {
+      this.detailedBeginIndex = this.processStartIndex ?? this.count
       this.beginTime = parseMicroseconds(entry.time)
-      this.hasStarted = this.start !== undefined
+      this.sawProcessStart = this.processStartIndex !== undefined
     }
     this.count++
     if ('name' in entry) this.name ??= entry.name
-    if (this.begin !== undefined) this.takeDetailed(entry)
+    if (this.detailedBeginIndex !== undefined) this.takeDetailed(entry)
   }
 
   /** The debug options that never had the required level. */
@@ -87,9 +87,9 @@ export class Survey {
   }
 
   private takePaxosEntry(entry: EntryOf<'Paxos'>): void {
-    if (isProcessStart(entry)) [this.start, this.hasStarted] = [this.count, true]
-    else if (entry.phase === 'leader' || entry.phase === 'peon') this.start = undefined
-    if (this.begin === undefined || this.hasStarted || this.firstLease !== undefined) return
+    if (isProcessStart(entry)) [this.processStartIndex, this.sawProcessStart] = [this.count, true]
+    else if (entry.phase === 'leader' || entry.phase === 'peon') this.processStartIndex = undefined
+    if (this.detailedBeginIndex === undefined || this.sawProcessStart || this.firstLease !== undefined) return
     const end = leaseEndIn(entry)
     if (end !== undefined) this.firstLease = { end, loggedAt: parseMicroseconds(entry.time) }
   }

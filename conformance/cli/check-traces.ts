@@ -77,7 +77,7 @@ const resourceUsageText = (events: number): string => {
   const { userCPUTime, systemCPUTime, maxRSS } = process.resourceUsage()
   const seconds = (userCPUTime + systemCPUTime) / 1e6
   const rate = Math.round(events / seconds).toLocaleString('en')
-  return `${events.toLocaleString('en')} events in ${seconds.toFixed(1)} s of processor time, ${rate} events/s, at most ${Math.round(maxRSS / 1024)} MiB of memory`
+  return `${events.toLocaleString('en')} events in ${seconds.toFixed(1)} s of CPU time, ${rate} events/s, at most ${Math.round(maxRSS / 1024)} MiB of memory`
 }
 
 const check = async (

@@ -127,7 +127,7 @@ const surveyLog = async (
         return E.left(
           `${entry.place.file}:${entry.place.line}: a line of mon.${entry.name} in the log of mon.${name}; give each monitor its own file`,
         )
-      survey.take(entry)
+      survey.addEntry(entry)
     }
   const [missingOptions, where] = [survey.missingOptions(), files.join(', ')]
   if (survey.name === undefined)

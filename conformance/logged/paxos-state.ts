@@ -14,28 +14,33 @@ export type UnknownParts = ReadonlySet<'firstCommitted' | 'lastPn' | 'acceptedPn
 export const FIRST_EPOCH = 1
 
 const INITIAL_STATE = loadPaxos(StoreView.empty)
-/** Proposal numbers of one monitor are this far apart. */
+/** Ceph raises a monitor's proposal number in multiples of this value. */
 const PROPOSAL_NUMBER_STEP = 100n
 
-export const numberIn = (field: unknown): bigint => (typeof field === 'string' ? BigInt(field) : 0n)
+export const parseBigintOrZero = (field: unknown): bigint => (typeof field === 'string' ? BigInt(field) : 0n)
 
-const storedIn = (fields: LoggedStep['after']): PersistentState => ({
-  firstCommitted: version(numberIn(fields['firstCommitted'])),
-  lastCommitted: version(numberIn(fields['lastCommitted'])),
-  lastPn: proposalNumber(numberIn(fields['lastPn'])),
-  acceptedPn: proposalNumber(numberIn(fields['acceptedPn'])),
+const parsePersistentState = (fields: LoggedStep['after']): PersistentState => ({
+  firstCommitted: version(parseBigintOrZero(fields['firstCommitted'])),
+  lastCommitted: version(parseBigintOrZero(fields['lastCommitted'])),
+  lastPn: proposalNumber(parseBigintOrZero(fields['lastPn'])),
+  acceptedPn: proposalNumber(parseBigintOrZero(fields['acceptedPn'])),
   accepted: undefined,
 })
 
 /** Returns the state of a monitor that has just loaded its store in this step. */
 export const loadedStateIn = ({ after }: LoggedStep): PaxosState => ({
   ...INITIAL_STATE,
-  stored: storedIn(after),
+  stored: parsePersistentState(after),
 })
 
 /** Infers the state before the first step, for a log that begins while the process is running: at a lease or in an election. */
-export const firstState = (step: LoggedStep, node: number, size: number, termEpoch: number): PaxosState => {
-  const electing = { ...INITIAL_STATE, stored: storedIn(step.before) }
+export const inferInitialState = (
+  step: LoggedStep,
+  node: number,
+  size: number,
+  termEpoch: number,
+): PaxosState => {
+  const electing = { ...INITIAL_STATE, stored: parsePersistentState(step.before) }
   if (step.args['leaseEnd'] === undefined) return electing
   const leads = step.action !== 'HandleLease'
   // A peon's handlers do not read the quorum, so all ranks are assumed.
@@ -48,17 +53,19 @@ export const firstState = (step: LoggedStep, node: number, size: number, termEpo
   return { ...electing, mode: leads ? 'leader.active' : 'peon.active', term }
 }
 
-const promiseIn = ({ action, args, before, out }: LoggedStep): bigint | undefined => {
-  if (action === 'Propose') return numberIn(out[0]?.['pn'])
-  if (action === 'HandleBegin') return numberIn(args['pn'])
-  return action === 'HandleCollect' || action === 'LeaderInit' ? numberIn(before['acceptedPn']) : undefined
+const loggedPromisedPn = ({ action, args, before, out }: LoggedStep): bigint | undefined => {
+  if (action === 'Propose') return parseBigintOrZero(out[0]?.['pn'])
+  if (action === 'HandleBegin') return parseBigintOrZero(args['pn'])
+  return action === 'HandleCollect' || action === 'LeaderInit'
+    ? parseBigintOrZero(before['acceptedPn'])
+    : undefined
 }
 
 /** The proposal number of the uncommitted value that the step reports, 0 for none; undefined when the step would not report it. */
-const acceptedIn = ({ action, args, after, out }: LoggedStep, last: Version): bigint | undefined => {
-  if (action === 'LeaderInit') return numberIn(after['valuePn'])
-  return action === 'HandleCollect' && numberIn(args['lastCommitted']) <= last
-    ? numberIn(out[0]?.['uncommittedPn'])
+const loggedUncommittedPn = ({ action, args, after, out }: LoggedStep, last: Version): bigint | undefined => {
+  if (action === 'LeaderInit') return parseBigintOrZero(after['valuePn'])
+  return action === 'HandleCollect' && parseBigintOrZero(args['lastCommitted']) <= last
+    ? parseBigintOrZero(out[0]?.['uncommittedPn'])
     : undefined
 }
 
@@ -74,17 +81,17 @@ export const withLoggedParts = (
   let { stored } = state
   const first = step.before['firstCommitted']
   if (first !== undefined && stillUnknown.delete('firstCommitted'))
-    stored = { ...stored, firstCommitted: version(numberIn(first)) }
-  const promise = promiseIn(step)
+    stored = { ...stored, firstCommitted: version(parseBigintOrZero(first)) }
+  const promise = loggedPromisedPn(step)
   if (promise !== undefined && stillUnknown.delete('acceptedPn'))
     stored = { ...stored, acceptedPn: proposalNumber(promise) }
   if (step.action === 'Propose' && stillUnknown.delete('lastPn'))
     stored = { ...stored, lastPn: stored.acceptedPn }
-  const createdPn = numberIn(step.after['lastPn'])
+  const createdPn = parseBigintOrZero(step.after['lastPn'])
   if (createdPn >= PROPOSAL_NUMBER_STEP && stillUnknown.delete('lastPn'))
     stored = { ...stored, lastPn: proposalNumber(createdPn - PROPOSAL_NUMBER_STEP) }
-  const pn = acceptedIn(step, stored.lastCommitted)
-  // A value that is known to be accepted is kept, so that the check fails if the monitor has lost it.
+  const pn = loggedUncommittedPn(step, stored.lastCommitted)
+  // Keep a known accepted value even if the step reports none, so that the conformance check detects its loss.
   if (pn !== undefined && stillUnknown.delete('accepted') && pn !== 0n && pn !== stored.accepted?.pn)
     stored = { ...stored, accepted: { pn: proposalNumber(pn), value: createForeignValue() } }
   return [{ ...state, stored }, stillUnknown]

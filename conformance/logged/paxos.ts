@@ -31,10 +31,10 @@ import {
 } from './finding.ts'
 import {
   FIRST_EPOCH,
-  firstState,
+  inferInitialState,
   withLoggedParts,
   loadedStateIn,
-  numberIn,
+  parseBigintOrZero,
   loggedFieldsOf,
   type UnknownParts,
 } from './paxos-state.ts'
@@ -118,7 +118,8 @@ export class LoggedPaxos {
     const arrival = step.action.startsWith('Handle') ? this.arrival(step, monitor, mayAssume) : undefined
     if (arrival !== undefined && 'reason' in arrival) return arrival
     const knownState =
-      monitor.state ?? firstState(step, node, this.nodes.length, arrival?.sent.message.epoch ?? FIRST_EPOCH)
+      monitor.state ??
+      inferInitialState(step, node, this.nodes.length, arrival?.sent.message.epoch ?? FIRST_EPOCH)
     const [before, unknown] = withLoggedParts(knownState, monitor.unknown, step, () =>
       this.values.createForeign(),
     )
@@ -204,7 +205,7 @@ export class LoggedPaxos {
     // A lease that precedes the first logged lease may be acknowledged late.
     const isLate = termEpoch === FIRST_EPOCH && kind === 'LEASE_ACK'
     const mayBeUnlogged = state === undefined ? sender.gaps.isOpen : isLate || sender.gaps.has(termEpoch)
-    const last = state?.stored.lastCommitted ?? numberIn(step.before['lastCommitted'])
+    const last = state?.stored.lastCommitted ?? parseBigintOrZero(step.before['lastCommitted'])
     const message = mayAssume && mayBeUnlogged ? this.assumedMessage(step, termEpoch, last) : undefined
     return message === undefined
       ? waitingRefusal(step, `rank ${String(from)} has not sent this message`, mayBeUnlogged && !mayAssume)
@@ -214,8 +215,8 @@ export class LoggedPaxos {
   /** Reconstructs a message from the log of its receiver; `last` is the receiver's last committed version. */
   private assumedMessage({ args }: LoggedStep, termEpoch: number, last: bigint): PaxosMessage | undefined {
     const op = Object.entries(PAXOS_OP).find(([name]) => name === args['kind'])?.[1]
-    const lastCommitted = version(numberIn(args['lastCommitted']))
-    const uncommittedPn = proposalNumber(numberIn(args['uncommittedPn']))
+    const lastCommitted = version(parseBigintOrZero(args['lastCommitted']))
+    const uncommittedPn = proposalNumber(parseBigintOrZero(args['uncommittedPn']))
     if (op === undefined || distance(last, lastCommitted) > SHARED_VERSIONS_MAX) return undefined
     const values = new Map<Version, Buffer>()
     if (op === PAXOS_OP.COMMIT || op === PAXOS_OP.LAST)
@@ -223,9 +224,9 @@ export class LoggedPaxos {
     if (op === PAXOS_OP.BEGIN || uncommittedPn > 0n)
       values.set(version(lastCommitted + 1n), this.values.createForeign())
     return paxosMessage(epoch(termEpoch), op, NOW_MS, {
-      firstCommitted: version(numberIn(args['firstCommitted'])),
+      firstCommitted: version(parseBigintOrZero(args['firstCommitted'])),
       lastCommitted,
-      pn: proposalNumber(numberIn(args['pn'])),
+      pn: proposalNumber(parseBigintOrZero(args['pn'])),
       uncommittedPn,
       leaseTimestamp: utimeOfMs(NOW_MS + PAXOS_OPTIONS.leaseMs),
       values,
@@ -266,7 +267,7 @@ export class LoggedPaxos {
     const first = step.lastValueOf('during.firstCommitted')
     if (event._tag !== 'HandleLast')
       return this.run(
-        { ...state, stored: { ...state.stored, firstCommitted: version(numberIn(first)) } },
+        { ...state, stored: { ...state.stored, firstCommitted: version(parseBigintOrZero(first)) } },
         event,
       )
     const values = new Map(event.message.values).set(

@@ -273,7 +273,7 @@ const specItem = (value: TlaValue): string => {
   }
 }
 
-/** The same formatters as `ourTexts`, for TLA+ values. */
+/** The same formatters as `implFormatters`, for TLA+ values. */
 export const specFormatters = {
   monitor: (value: TlaValue | undefined): string => monitorText(specMonitor(value)),
   store: (value: TlaValue | undefined): string => storeText(specStore(value, 'disk')),

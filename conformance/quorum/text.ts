@@ -1,8 +1,8 @@
 /**
  * Formats a state of spec/MonQuorum.tla as canonical text, whether the state comes from TLC or from the production code.
  *
- * Format: one line per monitor `phase outside timers / election / Paxos / lease / disk | outbox`, with the texts of
- *         election/text.ts and paxos/text.ts; then the queues that are not empty, the fault count and the committed values.
+ * Format: one line per monitor `phase outside timers / election / Paxos / lease / disk | outbox`, partly formatted by
+ *         election/text.ts and paxos/text.ts; then the messages in transit, the fault count and the committed values.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { expectDefined } from '../../src/base/assert.ts'
@@ -31,9 +31,9 @@ import { implFormatters, specFormatters } from '../paxos/text.ts'
 import { isWrite, type Monitor, type SentMessage, type Write } from './code.ts'
 import type { QuorumWorld } from './world.ts'
 
-const set = (items: Iterable<number | string>): string => `{${[...items].sort().join()}}`
+const formatSet = (items: Iterable<number | string>): string => `{${[...items].sort().join()}}`
 
-/** The specification's `lease` and `noted`, without the history variables. */
+/** The fields of `lease` (explained at `NoLease` in spec/MonQuorum.tla) without history variables; `noted` is `strict_lease_epoch`. */
 interface LeaseParts {
   readonly strict: boolean
   readonly ackedBy: Iterable<number>
@@ -50,7 +50,7 @@ const leaseText = (l: LeaseParts): string =>
   l.noted === 0
     ? '-'
     : [
-        `acked ${set(l.ackedBy)} readers ${set(l.readers)} held ${l.held} ${l.written} noted ${l.noted}`,
+        `acked ${formatSet(l.ackedBy)} readers ${formatSet(l.readers)} held ${l.held} ${l.written} noted ${l.noted}`,
         ...(['strict', 'told', 'owed', 'caution'] as const).filter((flag) => l[flag]),
       ].join(' ')
 
@@ -77,7 +77,7 @@ const monitorText = ({
   disk,
   outbox,
 }: MonitorParts): string =>
-  `${phase}${owes ? ' owes' : ''} ${set(outside)} ${set(timers)} / ${election} / ${paxos} / ${leaseText(lease)} / ${disk} | ${outbox.join('; ')}`
+  `${phase}${owes ? ' owes' : ''} ${formatSet(outside)} ${formatSet(timers)} / ${election} / ${paxos} / ${leaseText(lease)} / ${disk} | ${outbox.join('; ')}`
 
 const worldText = (
   monitors: readonly string[],
@@ -119,9 +119,9 @@ const implPaxosMessageText = (m: PaxosMessage): string => {
 
 const implMessageText = memoized(({ to, message: m }: SentMessage): string => {
   if (m._tag === 'MMonProbe')
-    return m.op === PROBE_OP.PROBE ? `>${to} probe` : `>${to} reply ${set(m.quorum)}`
+    return m.op === PROBE_OP.PROBE ? `>${to} probe` : `>${to} reply ${formatSet(m.quorum)}`
   if (m._tag === 'MMonElection')
-    return `>${to} ${ELECTION_KINDS.get(m.op) ?? m.op} ${m.epoch} ${set(m.quorum)}${m.op === ELECTION_OP.ACK ? cautionIn(m.sharing) : ''}`
+    return `>${to} ${ELECTION_KINDS.get(m.op) ?? m.op} ${m.epoch} ${formatSet(m.quorum)}${m.op === ELECTION_OP.ACK ? cautionIn(m.sharing) : ''}`
   return `>${to} ${m._tag === 'MMonPaxos' && isPaxosMessage(m) ? implPaxosMessageText(m) : m._tag}`
 })
 
@@ -199,7 +199,7 @@ const specItem = (value: TlaValue): string => {
   if (kind === 'write' || kind === 'rule') return `${kind} ${asInt(field.get('epoch'))}`
   if (kind === 'message' || !field.has('to')) return specFormatters.item(value)
   const epoch = field.has('epoch') ? [asInt(field.get('epoch'))] : []
-  const quorum = field.has('quorum') ? [set(ints(field.get('quorum')))] : []
+  const quorum = field.has('quorum') ? [formatSet(ints(field.get('quorum')))] : []
   return [
     `>${asInt(field.get('to'))}`,
     kind,

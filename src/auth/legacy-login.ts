@@ -73,7 +73,7 @@ export const startLogin = (
 
 const METHODS_SHOWN_MAX = 4
 
-/** Handles the MAuth that carries the client's proof. Each challenge accepts one proof; after that, the login starts again. */
+/** Handles the MAuth that carries the client's proof. A challenge is single-use: another attempt must restart the login. */
 export const continueLogin = (
   server: AuthServer,
   attempt: AuthAttempt | undefined,

@@ -152,7 +152,8 @@ class MonClient implements Client {
     const reply = await unwrapTask(
       this.session.request({
         message: () => ({ _tag: 'MMonCommand', version: 0n, fsid: this.fsid, cmd, data }),
-        replyOf: (message, isOwn) => (message._tag === 'MMonCommandAck' && isOwn ? message : undefined),
+        replyOf: (message, tidMatches) =>
+          message._tag === 'MMonCommandAck' && tidMatches ? message : undefined,
         timeoutMs: this.timeoutMs,
       }),
     )
@@ -181,8 +182,8 @@ class MonClient implements Client {
     unwrapTask(
       this.session.request({
         message: (handle) => ({ _tag: 'MMonGetVersion', handle, what }),
-        replyOf: (message, isOwn) =>
-          message._tag === 'MMonGetVersionReply' && isOwn
+        replyOf: (message, tidMatches) =>
+          message._tag === 'MMonGetVersionReply' && tidMatches
             ? { newest: Number(message.version), oldest: Number(message.oldestVersion) }
             : undefined,
         timeoutMs: this.timeoutMs,

@@ -3,7 +3,7 @@
  * times out. Unanswered requests are resent with the same tid, so that the monitors can detect duplicates; see
  * monitor/request/once.ts.
  *
- * Limits: At most REQUESTS_MAX requests wait for a reply. They are sent in order, SENT_BYTES_MAX at a time.
+ * Limits: At most REQUESTS_MAX requests wait for a reply. They are sent in order, IN_FLIGHT_BYTES_MAX at a time.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import type * as TE from 'fp-ts/lib/TaskEither.js'
@@ -20,19 +20,19 @@ import { awakeMs } from '../node/os/clock.ts'
 
 interface Request<A> {
   readonly message: (tid: bigint) => Message
-  /** Extracts the reply from `message`; undefined when it has none. `isOwn`: whether `message` has the request's tid. */
-  readonly replyOf: (message: Message, isOwn: boolean) => A | undefined
+  /** Extracts the reply from `message`; undefined if it is not the reply. `tidMatches`: whether `message` has the request's tid. */
+  readonly replyOf: (message: Message, tidMatches: boolean) => A | undefined
   readonly timeoutMs: number
 }
 
 interface PendingRequest {
   readonly raw: RawMessage
   /** Completes the request with `message`; returns false when the message is not its reply. */
-  readonly take: (message: Message, tid: bigint) => boolean
+  readonly tryComplete: (message: Message, tid: bigint) => boolean
   readonly fail: (why: string) => void
 }
 
-interface MonSessionHost {
+interface MonSessionCallbacks {
   /** The first messages to each monitor, such as the client's subscriptions. */
   readonly initialMessages: () => readonly Message[]
   /** Called with each message that is not the reply to a request. */
@@ -41,10 +41,10 @@ interface MonSessionHost {
 
 const REQUESTS_MAX = 10_000
 /** The limit on request bytes in flight; a larger request is sent alone. This is enough to fill several proposals of the leader. */
-export const SENT_BYTES_MAX = 16 * 1024 * 1024
+export const IN_FLIGHT_BYTES_MAX = 16 * 1024 * 1024
 /** The maximum size of a request. A larger request could exceed the limit on unsent bytes, at which the messenger closes the connection. */
-export const REQUEST_BYTES_MAX = UNSENT_BYTES_MAX - SENT_BYTES_MAX
-/** If a monitor does not complete the handshake within this time, it may be paused, so the next monitor is tried. */
+export const REQUEST_BYTES_MAX = UNSENT_BYTES_MAX - IN_FLIGHT_BYTES_MAX
+/** If a monitor does not complete the handshake within this time, it may be hung, so the next monitor is tried. */
 const READY_TIMEOUT_MS = 2000
 const KEEPALIVE_MS = 1000
 const SILENCE_TIMEOUT_MS = 3000
@@ -58,7 +58,7 @@ const REDIAL_FRACTION = 0.1
 
 export class MonSession {
   private readonly targets: readonly MonTarget[]
-  private readonly host: MonSessionHost
+  private readonly host: MonSessionCallbacks
   private readonly messenger: Messenger
   /** Each request without a reply is in `sent` or `unsent`, keyed by its tid. */
   private sent = new Map<bigint, PendingRequest>()
@@ -76,12 +76,12 @@ export class MonSession {
   private isClosed = false
 
   /** `targets` must not be empty. */
-  constructor(targets: readonly MonTarget[], host: MonSessionHost) {
+  constructor(targets: readonly MonTarget[], host: MonSessionCallbacks) {
     this.targets = targets
     this.host = host
-    const self = expectDefined(targets[0], 'a monitor to connect to')
+    const firstTarget = expectDefined(targets[0], 'a monitor to connect to')
     const limits = { readyTimeoutMs: READY_TIMEOUT_MS }
-    this.messenger = createClientMessenger(self, (event) => this.onEvent(event), limits)
+    this.messenger = createClientMessenger(firstTarget, (event) => this.onEvent(event), limits)
     this.heartbeat = setInterval(() => this.checkLiveness(), KEEPALIVE_MS).unref()
     this.dial()
   }
@@ -115,7 +115,7 @@ export class MonSession {
           if (result !== undefined) finish(E.right(result))
           return result !== undefined
         }
-        this.unsent.set(tid, { raw, take, fail })
+        this.unsent.set(tid, { raw, tryComplete: take, fail })
         this.sendRequests()
       })
   }
@@ -141,7 +141,7 @@ export class MonSession {
   private sendRequests(): void {
     for (const [tid, request] of this.unsent) {
       const bytes = this.sentBytes + messageBytes(request.raw)
-      if (this.isClosed || (bytes > SENT_BYTES_MAX && this.sent.size > 0)) return
+      if (this.isClosed || (bytes > IN_FLIGHT_BYTES_MAX && this.sent.size > 0)) return
       this.unsent.delete(tid)
       this.sent.set(tid, request)
       this.sentBytes = bytes
@@ -193,7 +193,7 @@ export class MonSession {
     const message = decoded.right
     // The reply to MMonGetMap has no tid, so it goes to the oldest request: MMonGetMap is a client's first request.
     const request = this.sent.get(raw.tid) ?? this.sent.values().next().value
-    if (request?.take(message, raw.tid) === true) return
+    if (request?.tryComplete(message, raw.tid) === true) return
     if (message._tag === 'MMonMap' && raw.tid !== 0n) {
       // This monmap is a redirect, which requires the request to be sent again; see monitor/request/forwarded-sender.ts.
       const redirectedRequest = this.sent.get(raw.tid)

@@ -103,8 +103,9 @@ export const step = (
   runTasksUntilIdle(turn)
   watchDisk(turn)
   const { counters, averages } = turn.state
-  if (turn.counted.length > 0) turn.update({ counters: withIncrements(counters, turn.counted) })
-  if (turn.amounts.length > 0) turn.update({ averages: withSamples(averages, turn.amounts) })
+  if (turn.counterIncrements.length > 0)
+    turn.update({ counters: withIncrements(counters, turn.counterIncrements) })
+  if (turn.samples.length > 0) turn.update({ averages: withSamples(averages, turn.samples) })
   return [turn.state, packEffects(turn.state, turn.effects)]
 }
 

@@ -31,7 +31,7 @@ interface TurnMark {
   readonly taskCount: number
 }
 
-/** Whether two states differ in a field on which the conditions of waiting requests depend. */
+/** Whether two states differ in any field that could unblock a waiting request. */
 const differsInWaitConditions = (a: MonitorState, b: MonitorState): boolean =>
   a.phase !== b.phase ||
   a.paxos !== b.paxos ||
@@ -51,17 +51,17 @@ export class Turn<O extends Owner = never> {
   private seenByWaiters: MonitorState
   readonly effects: MonitorEffect[] = []
   private readonly tasks: Task[] = []
-  private readonly firstTasks: Task[] = []
+  private readonly priorityTasks: Task[] = []
   /** How many of the tasks have been taken. */
   private takenCount = 0
-  /** This turn's counter increments and samples (`amounts`); step.ts adds them to the performance counters. */
-  readonly counted: CounterPath[] = []
-  readonly amounts: (readonly [AveragePath, number])[] = []
-  /** The waiting request that this turn handles again, with its position in the queue. */
+  /** This turn's counter increments and samples; step.ts adds them to the performance counters. */
+  readonly counterIncrements: CounterPath[] = []
+  readonly samples: (readonly [AveragePath, number])[] = []
+  /** The waiting request that this turn retries, with its position in the wait queue. */
   woken: { readonly request: Request; readonly position: number } | undefined
   private readonly logLevelMax: number
   /** The configuration for which `logLevelMax` was computed. */
-  private readonly firstConfig: MonitorState['config']
+  private readonly initialConfig: MonitorState['config']
   readonly now: number
   readonly steadyMs: number
   readonly bootMs: number
@@ -79,7 +79,7 @@ export class Turn<O extends Owner = never> {
     this.awakeMs = event.awakeMs
     this.entropy = event.entropy
     this.logLevelMax = event.logLevelMax ?? Infinity
-    this.firstConfig = state.config
+    this.initialConfig = state.config
     this.received =
       '_tag' in event && event._tag === 'MessageReceived'
         ? { connection: event.connection, seq: event.raw.seq }
@@ -101,7 +101,7 @@ export class Turn<O extends Owner = never> {
     return differsInWaitConditions(state, seen)
   }
 
-  /** Requests a later step; see run-queue.ts. */
+  /** Schedules `runnable` to run in a later step; see run-queue.ts. */
   schedule(runnable: Runnable): void {
     this.emit({ _tag: 'Yield', runnable })
   }
@@ -137,12 +137,12 @@ export class Turn<O extends Owner = never> {
    * because `rollback` does not undo it.
    */
   deferFirst(task: Task): void {
-    this.firstTasks.push(task)
+    this.priorityTasks.push(task)
   }
 
   /** Takes the next task. */
   nextTask(): Task | undefined {
-    if (this.firstTasks.length > 0) return this.firstTasks.shift()
+    if (this.priorityTasks.length > 0) return this.priorityTasks.shift()
     const task = this.tasks[this.takenCount]
     if (task !== undefined) this.takenCount++
     return task
@@ -164,23 +164,23 @@ export class Turn<O extends Owner = never> {
 
   /** Takes all tasks, in the order in which they would run. */
   takeTasks(): readonly Task[] {
-    return [...this.firstTasks.splice(0), ...this.tasks.splice(this.takenCount)]
+    return [...this.priorityTasks.splice(0), ...this.tasks.splice(this.takenCount)]
   }
 
   hasTasks(): boolean {
-    return this.takenCount < this.tasks.length || this.firstTasks.length > 0
+    return this.takenCount < this.tasks.length || this.priorityTasks.length > 0
   }
 
   count(path: CounterPath): void {
-    this.counted.push(path)
+    this.counterIncrements.push(path)
   }
 
   /** Adds a sample to an average. Times are in ms. */
   measure(path: AveragePath, amount: number): void {
-    this.amounts.push([path, amount])
+    this.samples.push([path, amount])
   }
 
-  /** The current position of the turn, for `rollback`. */
+  /** Returns a savepoint for `rollback`. */
   mark(): TurnMark {
     return { state: this.state, effectCount: this.effects.length, taskCount: this.tasks.length }
   }
@@ -194,11 +194,10 @@ export class Turn<O extends Owner = never> {
   }
 
   /**
-   * Writes a line to this monitor's own log. For a line that is seldom written, pass a function: it is called only when
-   * needed.
+   * Writes a line to this monitor's own log. Pass `text` as a function to skip formatting when the line is not needed.
    */
   log(level: number, text: LogText, subsystem: LogSubsystem = 'mon'): void {
-    if (level <= this.logLevelMax || this.state.config !== this.firstConfig)
+    if (level <= this.logLevelMax || this.state.config !== this.initialConfig)
       this.emit({ _tag: 'Log', subsystem, level, text })
   }
 
@@ -207,7 +206,7 @@ export class Turn<O extends Owner = never> {
     this.defer({ _tag: 'ClusterLog', channel, level, text })
   }
 
-  /** Sends over an open connection. */
+  /** Sends a message on an open connection. */
   send(connection: number, message: Message, tid = 0n): void {
     this.emit({ _tag: 'Send', connection, message, tid })
   }

@@ -1,4 +1,4 @@
-/** The second phase: the leader proposes a value, and every member of the quorum writes it to disk. */
+/** Paxos phase 2 (BEGIN): the leader proposes a value, and every member of the quorum writes it to disk. */
 import * as E from 'fp-ts/lib/Either.js'
 import { invariant } from '../base/assert.ts'
 import { version } from '../base/brand.ts'
@@ -45,7 +45,10 @@ export const begin = (
   { options }: PaxosContext,
 ): PaxosStep => {
   const { stored, term } = state
-  invariant(2 * term.quorum.length > term.monCount, `quorum ${term.quorum.join()} of ${term.monCount}`)
+  invariant(
+    2 * term.quorum.length > term.monCount,
+    `quorum ${term.quorum.join()} is not a majority of ${term.monCount} monitors`,
+  )
   invariant(state.proposing === undefined, 'another value is already being proposed')
   const { lastCommitted, acceptedPn: pn } = stored
   const accepted: Accepted = { value, pn }
@@ -72,7 +75,7 @@ export const begin = (
 }
 
 /**
- * Proposes a new value of this monitor. The very first value also sets `paxos/first_committed`.
+ * Proposes a new value, as opposed to one recovered after an election. The very first value also sets `paxos/first_committed`.
  *
  * Differs (safe): If a cluster's first Paxos value is proposed again after an election, it keeps its bytes.
  *          Ceph prepends `first_committed` once more, so that version 1 can have different bytes on different monitors.
@@ -109,7 +112,7 @@ export const handleBeginWritten = (
  *
  * Post:   the value is on disk before ACCEPT is sent; the lease is cancelled, so this peon serves no reads with an older
  *         version once the value may be committed.
- * Errors: bootstraps on a value that is not a valid transaction, a number above the promise, or a version other than the
+ * Errors: bootstraps on a value that is not a valid transaction, a proposal number above the promised one, or a version other than the
  *         next one: a correct leader sends none of these.
  * Source: ceph src/mon/Paxos.cc Paxos::handle_begin (which asserts the last two); `HandleBegin` in spec/MonPaxos.tla.
  */
@@ -127,13 +130,16 @@ export const handleBegin = (
       unchangedState,
       [
         callBootstrap(
-          `BEGIN of mon.${from} is not for number ${pn.toString()} and version ${lastCommitted.toString()}`,
+          `invalid BEGIN from mon.${from}: expected pn ${pn.toString()}, last_committed ${lastCommitted.toString()} and the next value`,
         ),
       ],
     ]
   const transaction = transactionIn(value)
   if (E.isLeft(transaction))
-    return [unchangedState, [callBootstrap(`BEGIN of mon.${from}: ${describeDecodeError(transaction.left)}`)]]
+    return [
+      unchangedState,
+      [callBootstrap(`BEGIN from mon.${from}: ${describeDecodeError(transaction.left)}`)],
+    ]
   const accepted: Accepted = { value, pn }
   return [
     {

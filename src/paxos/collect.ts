@@ -1,4 +1,4 @@
-/** The first phase, up to the peon's promise: the leader asks every peon which values may have been committed. */
+/** Paxos phase 1 (COLLECT), up to the peon's promise: the leader asks every peon which values may have been committed. */
 import { version, type ProposalNumber, type Version } from '../base/brand.ts'
 import { PAXOS_OP } from '../message/mon-paxos.ts'
 import { putU64 } from '../store/transaction.ts'

@@ -1,4 +1,4 @@
-/** Redacts the secrets in messages and commands; see redact.ts. Base64 cephx keys are left to `hideKeyTexts`. */
+/** Redacts the secrets in messages and commands; see redact.ts. Base64 cephx keys are left to `redactKeyTexts`. */
 import * as E from 'fp-ts/lib/Either.js'
 import { readJson } from '../base/loose-json.ts'
 import { textOf, wireBytes, wireLength } from '../base/text.ts'
@@ -6,9 +6,16 @@ import { decodeMessage, type Message } from '../message/message.ts'
 import type { RawMessage } from '../message/raw.ts'
 import { toBytes } from '../codec/writer.ts'
 import { hasTextAt, findStringEnd, findStringField } from './json-fields.ts'
-import { PLACEHOLDER, hideInTransaction, hideKey, hideKeyTexts, hideRange, isHiddenKeyAt } from './redact.ts'
+import {
+  PLACEHOLDER,
+  redactInTransaction,
+  redactKey,
+  redactKeyTexts,
+  redactRange,
+  isHiddenKeyAt,
+} from './redact.ts'
 
-/** A quick check of whether `hideInMessage` might find a secret; false for most messages. */
+/** A quick check of whether `redactInMessage` might find a secret; false for most messages. */
 export const mayHaveSecret = (message: Message): boolean => {
   switch (message._tag) {
     case 'MMonPaxos':
@@ -28,36 +35,36 @@ const viewInCopy = (front: Buffer, raw: RawMessage, view: Buffer): Buffer => {
   return view.length === 0 ? view : front.subarray(offset, offset + view.length)
 }
 
-const hideValue = (value: Buffer): void => {
-  if (value.length > 0 && !hideInTransaction(value)) value.fill(PLACEHOLDER)
+const redactValue = (value: Buffer): void => {
+  if (value.length > 0 && !redactInTransaction(value)) value.fill(PLACEHOLDER)
 }
 
 /** Redacts the secrets in `copy`, which is a copy of the bytes of `raw`. `message` is the decoded form of `raw`. */
-export const hideInMessage = (message: Message, raw: RawMessage, copy: Segments): void => {
+export const redactInMessage = (message: Message, raw: RawMessage, copy: Segments): void => {
   const inCopy = (view: Buffer): Buffer => viewInCopy(copy.front, raw, view)
   switch (message._tag) {
     case 'MMonPaxos':
-      for (const value of message.values.values()) hideValue(inCopy(value))
+      for (const value of message.values.values()) redactValue(inCopy(value))
       return
     case 'MMonSync':
-      hideValue(inCopy(message.chunk))
+      redactValue(inCopy(message.chunk))
       return
     case 'MMonUsedPendingKeys':
-      for (const { key } of message.used.values()) hideKey({ ...key, secret: inCopy(key.secret) })
+      for (const { key } of message.used.values()) redactKey({ ...key, secret: inCopy(key.secret) })
       return
     case 'MForward':
     case 'MRoute': {
       const inner = message.embedded?.message
-      if (inner !== undefined) hideInRaw(inner, { front: inCopy(inner.front), data: inCopy(inner.data) })
+      if (inner !== undefined) redactInRaw(inner, { front: inCopy(inner.front), data: inCopy(inner.data) })
       return
     }
     case 'MMonCommand':
     case 'MMonCommandAck':
     case 'MCommand':
-      if (message.cmd.length > 1) hideInSplitCommand(message.cmd, copy)
+      if (message.cmd.length > 1) redactInSplitCommand(message.cmd, copy)
       // For a reply, pass the decoded command: the status text precedes the command in the message, and may quote any other command.
-      else if (message._tag === 'MMonCommandAck') hideInCommand(copy, wireBytes(message.cmd.join('')))
-      else hideInCommand(copy)
+      else if (message._tag === 'MMonCommandAck') redactInCommand(copy, wireBytes(message.cmd.join('')))
+      else redactInCommand(copy)
       return
     default:
   }
@@ -65,10 +72,10 @@ export const hideInMessage = (message: Message, raw: RawMessage, copy: Segments)
 
 type Segments = Pick<RawMessage, 'front' | 'data'>
 
-/** Like `hideInMessage`, for a message that is not decoded yet. */
-export const hideInRaw = (raw: RawMessage, copy: Segments): void => {
+/** Like `redactInMessage`, for a message that is not decoded yet. */
+export const redactInRaw = (raw: RawMessage, copy: Segments): void => {
   const message = decodeMessage(raw)
-  if (E.isRight(message)) hideInMessage(message.right, raw, copy)
+  if (E.isRight(message)) redactInMessage(message.right, raw, copy)
 }
 
 const DISK_KEY_ARGUMENT = /(dmcrypt_key=)(\S*)/g
@@ -84,11 +91,11 @@ export const hasHiddenValue = (text: Buffer): boolean => {
 }
 
 /** Redacts a command in place. `front` contains the command's `text`, and `data` is its input or its output. */
-const hideInCommand = ({ front, data }: Segments, text = front): void => {
+const redactInCommand = ({ front, data }: Segments, text = front): void => {
   if (hasHiddenValue(text)) {
-    hideFields(front, 'val')
-    hideRange(data, 0, data.length)
-  } else if (data.length > 0) asOneBytePerCharacter(data, hideInInput)
+    redactFields(front, 'val')
+    redactRange(data, 0, data.length)
+  } else if (data.length > 0) asOneBytePerCharacter(data, redactInInput)
 }
 
 /** Redacted copies of the strings that form a command's text, and of its input or output. */
@@ -98,7 +105,7 @@ export const redactCommand = (
 ): { readonly pieces: readonly Buffer[]; readonly data: Buffer } => {
   const pieces = cmd.map(wireBytes)
   const [front, data] = [Buffer.concat(pieces), Buffer.from(original)]
-  hideInCommand({ front, data })
+  redactInCommand({ front, data })
   let offset = 0
   return { pieces: pieces.map(({ length }) => front.subarray(offset, (offset += length))), data }
 }
@@ -106,7 +113,7 @@ export const redactCommand = (
 /**
  * Redacts a command that consists of several strings. In the message each string is preceded by its length, and a value may span strings.
  */
-const hideInSplitCommand = (cmd: readonly string[], copy: Segments): void => {
+const redactInSplitCommand = (cmd: readonly string[], copy: Segments): void => {
   const { pieces, data } = redactCommand(cmd, copy.data)
   const offset = copy.front.lastIndexOf(toBytes((w) => w.array(cmd, (out, piece) => out.string(piece))))
   copy.front.set(
@@ -117,10 +124,10 @@ const hideInSplitCommand = (cmd: readonly string[], copy: Segments): void => {
 }
 
 // Redacts a command's input. `osd new` takes the key of an encrypted disk, which becomes a `config-key` value.
-const hideInInput = (input: Buffer): void => {
-  hideKeyTexts(input)
+const redactInInput = (input: Buffer): void => {
+  redactKeyTexts(input)
   if (!input.includes('dmcrypt_key')) return
-  hideFields(input, 'dmcrypt_key')
+  redactFields(input, 'dmcrypt_key')
   for (const { index, 1: name = '', 2: value = '' } of input.toString('latin1').matchAll(DISK_KEY_ARGUMENT))
     input.fill(PLACEHOLDER, index + name.length, index + name.length + value.length)
 }
@@ -129,7 +136,7 @@ const hideInInput = (input: Buffer): void => {
  * Redacts the JSON string fields called `name`. The replacement has the length of the unescaped value, and is padded with spaces after its
  * quote.
  */
-const hideFields = (bytes: Buffer, name: string): void => {
+const redactFields = (bytes: Buffer, name: string): void => {
   for (let offset = findStringField(bytes, name); offset >= 0;) {
     const stringEnd = findStringEnd(bytes, offset)
     if (stringEnd === undefined) return
@@ -137,7 +144,7 @@ const hideFields = (bytes: Buffer, name: string): void => {
     if (stringEnd.hasEscapes) {
       const redacted = PLACEHOLDER.repeat(valueLength(bytes.subarray(offset - 1, end + 1)))
       bytes.write(`${redacted}"`.padEnd(end + 1 - offset), offset, 'latin1')
-    } else hideRange(bytes, offset, end)
+    } else redactRange(bytes, offset, end)
     offset = findStringField(bytes, name, end + 1)
   }
 }

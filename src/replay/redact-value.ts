@@ -8,8 +8,8 @@ import { textOf, wireBytes, wireLength } from '../base/text.ts'
 import type { RawMessage } from '../message/raw.ts'
 import type { ParsedCommand } from '../service/contract.ts'
 import { KV_PREFIX } from '../service/kv/state.ts'
-import { PLACEHOLDER, hideInStoredValue, redactedKey } from './redact.ts'
-import { hasHiddenValue, redactCommand, hideInRaw } from './redact-message.ts'
+import { PLACEHOLDER, redactInStoredValue, redactedKey } from './redact.ts'
+import { hasHiddenValue, redactCommand, redactInRaw } from './redact-message.ts'
 
 type Fields = Readonly<Record<string, unknown>>
 
@@ -22,7 +22,7 @@ export const redactObject = (o: Fields): Fields => {
   if (isKey(o)) return { ...redactedKey(o) }
   if (isRaw(o)) {
     const copy = { front: Buffer.from(o.front), data: Buffer.from(o.data) }
-    hideInRaw(o, copy)
+    redactInRaw(o, copy)
     return { ...o, ...copy }
   }
   if (isCommand(o)) return redactParsedCommand(o)
@@ -42,7 +42,7 @@ export const redactObject = (o: Fields): Fields => {
 
 const redactStoredValue = (prefix: string, key: string, value: Buffer): Buffer => {
   const copy = Buffer.from(value)
-  hideInStoredValue(prefix, key, copy)
+  redactInStoredValue(prefix, key, copy)
   return copy
 }
 

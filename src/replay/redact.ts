@@ -19,13 +19,13 @@ import { hasTextAt } from './json-fields.ts'
 
 export const PLACEHOLDER = 'x'
 
-export const hideKey = ({ created, secret }: CryptoKey): void =>
+export const redactKey = ({ created, secret }: CryptoKey): void =>
   void secret.fill(toBytes((w) => encodeUtime(w, created)))
 
 /** Returns a copy of `key` with its secret redacted. */
 export const redactedKey = (key: CryptoKey): CryptoKey => {
   const copy = { ...key, secret: Buffer.alloc(key.secret.length) }
-  hideKey(copy)
+  redactKey(copy)
   return copy
 }
 
@@ -44,7 +44,7 @@ const firstPossibleKey = (bytes: Buffer): number => {
 }
 
 /** Redacts base64 cephx keys, as used in keyrings and commands, anywhere in the bytes. */
-export const hideKeyTexts = (whole: Buffer): void => {
+export const redactKeyTexts = (whole: Buffer): void => {
   const first = firstPossibleKey(whole)
   if (first < 0) return
   const bytes = whole.subarray(first)
@@ -65,47 +65,47 @@ const isHiddenKey = (key: string): boolean => !UNREDACTED_PREFIXES.some((start) 
 const VERSION = /^\d+$/
 const FULL_VERSION = /^full_\d+$/
 
-/** Redacts the secrets in a store value, except base64 keys (see `hideKeyTexts`). An undecodable value is redacted entirely. */
-export const hideInStoredValue = (prefix: string, key: string, value: Buffer): void => {
+/** Redacts the secrets in a store value, except base64 keys (see `redactKeyTexts`). An undecodable value is redacted entirely. */
+export const redactInStoredValue = (prefix: string, key: string, value: Buffer): void => {
   if (!tryHideSecrets(prefix, key, value)) value.fill(PLACEHOLDER)
 }
 
 const tryHideSecrets = (prefix: string, key: string, value: Buffer): boolean => {
   if (prefix === KV_PREFIX) return !isHiddenKey(key)
-  if (prefix === 'auth' && FULL_VERSION.test(key)) return hideAllKeys(value)
+  if (prefix === 'auth' && FULL_VERSION.test(key)) return redactAllKeys(value)
   if (!VERSION.test(key)) return true
-  if (prefix === PAXOS_PREFIX) return hideInTransaction(value)
-  if (prefix === 'kv') return hideDelta(value, 0, value.length)
-  return prefix !== 'auth' || hideChangedKeys(value)
+  if (prefix === PAXOS_PREFIX) return redactInTransaction(value)
+  if (prefix === 'kv') return redactDelta(value, 0, value.length)
+  return prefix !== 'auth' || redactChangedKeys(value)
 }
 
-const hideEntity = ({ key, pendingKey }: EntityAuth): void => {
-  hideKey(key)
-  if (pendingKey !== undefined) hideKey(pendingKey)
+const redactEntity = ({ key, pendingKey }: EntityAuth): void => {
+  redactKey(key)
+  if (pendingKey !== undefined) redactKey(pendingKey)
 }
 
-const hideRotating = (rotating: RotatingByService): void => {
-  for (const { secrets } of rotating.values()) for (const { key } of secrets.values()) hideKey(key)
+const redactRotating = (rotating: RotatingByService): void => {
+  for (const { secrets } of rotating.values()) for (const { key } of secrets.values()) redactKey(key)
 }
 
 // Redacts the keys in a full version of the auth database. Decoded secrets are views of `value`, so overwriting them changes `value`.
-const hideAllKeys = (value: Buffer): boolean => {
+const redactAllKeys = (value: Buffer): boolean => {
   const full = decodeFrom(decodeAuthFull, value)
   if (E.isLeft(full)) return false
-  for (const { auth } of full.right.keys.secrets.values()) hideEntity(auth)
-  hideRotating(full.right.keys.rotating)
+  for (const { auth } of full.right.keys.secrets.values()) redactEntity(auth)
+  redactRotating(full.right.keys.rotating)
   return true
 }
 
-const hideChangedKeys = (value: Buffer): boolean => {
+const redactChangedKeys = (value: Buffer): boolean => {
   const records = decodeFrom(decodeAuthIncrementals, value)
   if (E.isLeft(records)) return false
   return records.right.every((record) => {
     if (record._tag === 'GlobalId') return true
     const change = decodeAuthData(record.data)
     if (E.isLeft(change)) return false
-    if (change.right.op === 'setRotating') hideRotating(change.right.rotating)
-    else hideEntity(change.right.auth)
+    if (change.right.op === 'setRotating') redactRotating(change.right.rotating)
+    else redactEntity(change.right.auth)
     return true
   })
 }
@@ -146,13 +146,13 @@ export const isHiddenKeyAt = (bytes: Buffer, from: number, end: number): boolean
 }
 
 /** Overwrites a range with the placeholder. Short ranges use a loop, because `Buffer.fill` takes several times as long for them. */
-export const hideRange = (bytes: Buffer, from: number, end: number): void => {
+export const redactRange = (bytes: Buffer, from: number, end: number): void => {
   if (end - from > SHORT_BYTES_MAX) bytes.fill(PLACEHOLDER_BYTE, from, end)
   else for (let offset = from; offset < end; offset++) bytes[offset] = PLACEHOLDER_BYTE
 }
 
 /** Redacts the values in an encoded kv delta; false if it is malformed. Grammar: service/kv/delta.ts. */
-const hideDelta = (bytes: Buffer, from: number, end: number): boolean => {
+const redactDelta = (bytes: Buffer, from: number, end: number): boolean => {
   if (end - from < LENGTH_BYTES) return false
   for (
     let remainingCount = bytes.readUInt32LE(from), offset = from + LENGTH_BYTES;
@@ -162,13 +162,14 @@ const hideDelta = (bytes: Buffer, from: number, end: number): boolean => {
     const keyEnd = blobEnd(bytes, offset, end)
     const next = bytes[keyEnd] === 0 ? keyEnd + 1 : blobEnd(bytes, keyEnd + 1, end)
     if (next > end) return false
-    if (isHiddenKeyAt(bytes, offset + LENGTH_BYTES, keyEnd)) hideRange(bytes, keyEnd + 1 + LENGTH_BYTES, next)
+    if (isHiddenKeyAt(bytes, offset + LENGTH_BYTES, keyEnd))
+      redactRange(bytes, keyEnd + 1 + LENGTH_BYTES, next)
     offset = next
   }
   return true
 }
 
-const hideInOp = (bytes: Buffer, offset: number, end: number): boolean => {
+const redactInOp = (bytes: Buffer, offset: number, end: number): boolean => {
   const prefixAt = offset + ENVELOPE_BYTES + 1
   const keyAt = blobEnd(bytes, prefixAt, end)
   const valueAt = blobEnd(bytes, keyAt, end)
@@ -178,13 +179,13 @@ const hideInOp = (bytes: Buffer, offset: number, end: number): boolean => {
   // Prefixes other than KV_PREFIX have secrets only in versions, whose keys end with a digit.
   const mayBeVersion = (bytes[valueAt - 1] ?? 0) <= LAST_DIGIT
   if (isEncodedString(bytes, prefixAt, keyAt, KV_PREFIX)) {
-    if (isHiddenKeyAt(bytes, keyAt + LENGTH_BYTES, valueAt)) hideRange(bytes, from, valueEnd)
+    if (isHiddenKeyAt(bytes, keyAt + LENGTH_BYTES, valueAt)) redactRange(bytes, from, valueEnd)
   } else if (mayBeVersion && isEncodedString(bytes, prefixAt, keyAt, 'kv')) {
-    if (!hideDelta(bytes, from, valueEnd)) hideRange(bytes, from, valueEnd)
+    if (!redactDelta(bytes, from, valueEnd)) redactRange(bytes, from, valueEnd)
   } else if (mayBeVersion)
     for (const prefix of DECODED_PREFIXES)
       if (isEncodedString(bytes, prefixAt, keyAt, prefix))
-        hideInStoredValue(
+        redactInStoredValue(
           prefix,
           bytes.toString('latin1', keyAt + LENGTH_BYTES, valueAt),
           bytes.subarray(from, valueEnd),
@@ -193,13 +194,13 @@ const hideInOp = (bytes: Buffer, offset: number, end: number): boolean => {
 }
 
 /** Redacts the secrets in an encoded transaction; false if the bytes are not one. Grammar: store/transaction.ts. */
-export const hideInTransaction = (bytes: Buffer): boolean => {
+export const redactInTransaction = (bytes: Buffer): boolean => {
   const end = envelopeEnd(bytes, 0, bytes.length)
   let offset = ENVELOPE_BYTES + LENGTH_BYTES
   if (end > bytes.length || offset > end) return false
   for (let remainingCount = bytes.readUInt32LE(ENVELOPE_BYTES); remainingCount > 0; remainingCount--) {
     const next = envelopeEnd(bytes, offset, end)
-    if (next > end || !hideInOp(bytes, offset, next)) return false
+    if (next > end || !redactInOp(bytes, offset, next)) return false
     offset = next
   }
   return true

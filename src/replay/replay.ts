@@ -81,11 +81,11 @@ const withDigest = (hash: number, digest: Digest): number =>
 
 /** Returns a recorder that replays a step's recorded results. A result that was not recorded is computed from redacted values. */
 const createResultReplayer = (
-  { tapped }: StepRecord,
+  { recordedResults }: StepRecord,
   missedStepResults: ReadonlyMap<string, unknown>,
 ): ResultRecorder => {
   const results = new Map<string, unknown[]>()
-  for (const [label, result] of tapped.toReversed()) {
+  for (const [label, result] of recordedResults.toReversed()) {
     const resultsOfLabel = results.get(label) ?? []
     resultsOfLabel.push(result)
     results.set(label, resultsOfLabel)
@@ -183,7 +183,7 @@ export class MonitorReplay {
     const { cause } = record
     this.disk.loadStep(record)
     if (record.outcome === 'missed')
-      for (const [label, result] of record.tapped) this.missedStepResults.set(label, result)
+      for (const [label, result] of record.recordedResults) this.missedStepResults.set(label, result)
     this.tap = createResultReplayer(record, this.missedStepResults)
     return E.tryCatch(
       (): StepResult => {

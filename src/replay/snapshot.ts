@@ -19,7 +19,7 @@ import type { Transaction } from '../store/transaction.ts'
 import { StoreView } from '../store/view.ts'
 import { splitLease } from './older-liveness.ts'
 import { packReplies, type PackedReplies, packLog, type Chunks, unpackReplies, unpackLog } from './packed.ts'
-import { hideKeyTexts } from './redact.ts'
+import { redactKeyTexts } from './redact.ts'
 import { type KindBuilder, readValue, ValueWriter } from './value.ts'
 
 /** A chunk takes about a millisecond to encode. */
@@ -67,7 +67,7 @@ function* snapshotChunks(
   for (let isDone = false; !isDone; w = new Writer(CHUNK_BYTES)) {
     isDone = writer.write(w, CHUNK_BYTES)
     const chunk = w.done()
-    hideKeyTexts(chunk)
+    redactKeyTexts(chunk)
     yield chunk
   }
 }

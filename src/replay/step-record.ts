@@ -5,7 +5,7 @@
  *          cause   = START value | (MESSAGE message | TIMER string | RESUME string | WRITTEN u32 | EVENT value), f64 now, f64 boot, f64 awake
  *          message = i32 connection, u64 seq, u64 tid, u16 type, u16 priority, u16 version, u16 compat,
  *                    three u32 lengths, front, middle, data
- *          VALUE   = string key, optional blob: a value of the store, the first time that a step of this file reads it
+ *          VALUE   = string key, optional blob: a value of the store, recorded only on its first read in each recording file
  *          READ    = value: any other read of the store (a listing, a `has`, or a failed read)
  *          TAP     = string label, value: see `recordedResult` in auth/entropy.ts
  *          END     = u8 outcome, four i32: see digest.ts
@@ -20,8 +20,8 @@ import type { Queue } from '../monitor/run-queue.ts'
 import type { MonitorConfig } from '../monitor/state.ts'
 import { splitKey } from '../store/key.ts'
 import type { Digest } from './digest.ts'
-import { hideInStoredValue } from './redact.ts'
-import { hideInMessage, mayHaveSecret } from './redact-message.ts'
+import { redactInStoredValue } from './redact.ts'
+import { redactInMessage, mayHaveSecret } from './redact-message.ts'
 import { readValue, writeCopy, writeValue } from './value.ts'
 
 const TAG = {
@@ -39,7 +39,7 @@ const TAG = {
   resume: 11,
 } as const
 
-/** The inputs of a new process besides its store. */
+/** The startup inputs of a monitor process, other than its store. */
 interface Start {
   readonly _tag: 'Start'
   readonly config: MonitorConfig
@@ -56,7 +56,7 @@ export interface Listing {
   readonly of: 'entries' | 'keys'
   readonly from: string
   readonly keys: string[]
-  /** How the listing ended: `unknown` if the step read no further, `absent` if the disk had no list of the prefix. */
+  /** How the listing ended: `unknown` if the step read no further, `absent` if no key list was available for the prefix. */
   end: 'unknown' | 'end' | 'absent' | ReadFailure
 }
 
@@ -74,7 +74,7 @@ const OUTCOMES = ['done', 'missed', 'failed'] as const
 export interface Inputs {
   readonly values: readonly (readonly [key: string, value: Buffer | undefined])[]
   readonly reads: readonly RecordedRead[]
-  readonly tapped: readonly (readonly [label: string, result: unknown])[]
+  readonly recordedResults: readonly (readonly [label: string, result: unknown])[]
 }
 
 export interface StepRecord extends Inputs {
@@ -88,15 +88,15 @@ export const writeInputsAndOutcome = (w: Writer, inputs: Inputs | undefined, out
   writeEnd(w, outcome)
 }
 
-const writeInputs = (w: Writer, { values, reads, tapped }: Inputs): void => {
+const writeInputs = (w: Writer, { values, reads, recordedResults }: Inputs): void => {
   for (const [key, value] of values) {
     w.u8(TAG.value)
     w.string(key)
     w.optional(value, (out, bytes) =>
-      writeCopy(out, bytes, (copy) => hideInStoredValue(...splitKey(key), copy)),
+      writeCopy(out, bytes, (copy) => redactInStoredValue(...splitKey(key), copy)),
     )
   }
-  for (const [label, result] of tapped) {
+  for (const [label, result] of recordedResults) {
     w.u8(TAG.tap)
     w.string(label)
     writeValue(w, result)
@@ -131,10 +131,10 @@ export const writeCause = (w: Writer, cause: Cause): void => {
 
 const writeWriteDone = (w: Writer, cause: Extract<MonitorEvent, { _tag: 'WriteDone' }>): void => {
   const offset = w.length
-  const dataView = viewOf(w.reserve(WRITTEN_BYTES + STAMP_BYTES))
+  const dataView = viewOf(w.reserve(WRITE_DONE_BYTES + STAMP_BYTES))
   dataView.setUint8(offset, TAG.written)
   dataView.setUint32(offset + 1, cause.write, true)
-  setStamp(dataView, offset + WRITTEN_BYTES, cause.now, cause.bootMs, cause.awakeMs)
+  setStamp(dataView, offset + WRITE_DONE_BYTES, cause.now, cause.bootMs, cause.awakeMs)
 }
 
 const writeOtherEvent = (w: Writer, cause: MonitorEvent): void => {
@@ -159,17 +159,17 @@ const writeOtherEvent = (w: Writer, cause: MonitorEvent): void => {
   setStamp(viewOf(w.reserve(STAMP_BYTES)), w.length - STAMP_BYTES, cause.now, cause.bootMs, cause.awakeMs)
 }
 
-/** Writes an event's clock readings. They are passed as numbers, because property access on many kinds of events is slow. */
+/** Writes an event's clock readings. They are passed as numbers, because megamorphic property access on events is slow. */
 const setStamp = (dataView: DataView, offset: number, now: number, bootMs: number, awakeMs: number): void => {
   dataView.setFloat64(offset, now, true)
   dataView.setFloat64(offset + 8, bootMs, true)
   dataView.setFloat64(offset + 16, awakeMs, true)
 }
 
-// The parts that most steps have are written through one DataView, which takes half as long as field by field.
+// Sizes of the most common fixed-size parts of a record. They are written through a DataView, which is twice as fast as Writer's methods.
 const STAMP_BYTES = 24
 const MESSAGE_HEAD_BYTES = 41
-const WRITTEN_BYTES = 5
+const WRITE_DONE_BYTES = 5
 const END_BYTES = 18
 
 /** `writeCause` for a received message. */
@@ -201,7 +201,7 @@ export const writeMessage = (
   if (end > dataAt) out.set(data, dataAt)
   setStamp(dataView, end, now, bootMs, awakeMs)
   if (!mayHaveSecret(message)) return
-  hideInMessage(message, raw, {
+  redactInMessage(message, raw, {
     front: out.subarray(frontAt, middleAt),
     data: end > dataAt ? out.subarray(dataAt, end) : data,
   })
@@ -278,18 +278,18 @@ const readStep = (r: Reader): StepRecord => {
   const cause = readCause(r)
   const values: [string, Buffer | undefined][] = []
   const reads: RecordedRead[] = []
-  const tapped: [string, unknown][] = []
+  const recordedResults: [string, unknown][] = []
   for (let tag = r.u8(); tag !== TAG.end && !r.failed; tag = r.u8())
     if (tag === TAG.value) values.push([r.string(), r.optional(r.blob)])
     else if (tag === TAG.read) reads.push(readValue(r) as RecordedRead)
-    else if (tag === TAG.tap) tapped.push([r.string(), readValue(r)])
-    else r.bad(`unknown part of a step ${tag}`)
+    else if (tag === TAG.tap) recordedResults.push([r.string(), readValue(r)])
+    else r.bad(`unknown tag ${tag} in a step record`)
   const outcomeName = OUTCOMES[r.u8()] ?? 'failed'
   const digest = { state: r.i32(), writes: r.i32(), messages: r.i32(), timers: r.i32() }
-  return { cause, values, reads, tapped, outcome: outcomeName === 'done' ? digest : outcomeName }
+  return { cause, values, reads, recordedResults, outcome: outcomeName === 'done' ? digest : outcomeName }
 }
 
-/** Decodes the steps of a block. Errors: a description of what is wrong with its bytes. */
+/** Decodes the steps in one block of a recording. Errors: a description of the decoding error. */
 export const readSteps = (block: Buffer): E.Either<string, readonly StepRecord[]> => {
   const r = new Reader(block)
   const steps: StepRecord[] = []

@@ -20,7 +20,7 @@ import { ReadError } from '../store/read-error.ts'
 import { StoreView } from '../store/view.ts'
 import { computeDigest, StateHasher } from './digest.ts'
 import { encodeSnapshot } from './snapshot.ts'
-import { hideKeyTexts } from './redact.ts'
+import { redactKeyTexts } from './redact.ts'
 import {
   type Cause,
   type ReadFailure,
@@ -47,7 +47,7 @@ const BUFFERED_BYTES_MAX = 32 << 10
 interface StepInputs extends Inputs {
   readonly values: Inputs['values'][number][]
   readonly reads: RecordedRead[]
-  readonly tapped: Inputs['tapped'][number][]
+  readonly recordedResults: Inputs['recordedResults'][number][]
 }
 
 /** A step that has run but is not encoded yet. */
@@ -62,7 +62,7 @@ interface BufferedStep {
 }
 
 const ensureInputs = (buffered: BufferedStep): StepInputs =>
-  (buffered.inputs ??= { values: [], reads: [], tapped: [] })
+  (buffered.inputs ??= { values: [], reads: [], recordedResults: [] })
 
 /**
  * Returns the writes that are not on disk after these steps, which are the newest, as writes complete in order. `before` is that list
@@ -150,7 +150,7 @@ export class Tape {
     const bytes = this.block.rewind()
     this.length = 0
     if (bytes.length > BLOCK_BYTES_REUSED) this.block = new Writer()
-    hideKeyTexts(bytes)
+    redactKeyTexts(bytes)
     return bytes
   }
 
@@ -210,7 +210,7 @@ export class Tape {
     this.current = undefined
     try {
       const result = compute()
-      if (current !== undefined) ensureInputs(current).tapped.push([label, result])
+      if (current !== undefined) ensureInputs(current).recordedResults.push([label, result])
       return result
     } finally {
       this.current = current

@@ -13,7 +13,7 @@ import type { Reader } from '../codec/reader.ts'
 import type { Writer } from '../codec/writer.ts'
 import { migrateField } from './older-names.ts'
 import { withSender } from './older-session.ts'
-import { hideInTransaction, isTransaction } from './redact.ts'
+import { redactInTransaction, isTransaction } from './redact.ts'
 import { redactObject } from './redact-value.ts'
 import { COMMAND_KIND, KINDS } from './value-kinds.ts'
 
@@ -80,7 +80,7 @@ export class ValueWriter {
       w.u32(number)
     } else if (Buffer.isBuffer(value)) {
       w.u8(TAG.bytes)
-      writeCopy(w, value, (copy) => isTransaction(copy) && hideInTransaction(copy))
+      writeCopy(w, value, (copy) => isTransaction(copy) && redactInTransaction(copy))
       this.objectNumbers.set(value, this.objectNumbers.size)
     } else this.open.push(openObject(value))
   }

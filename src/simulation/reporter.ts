@@ -44,17 +44,17 @@ export class Reporter {
     for (const [id, osd] of this.osds) {
       const [usage, primaryPgs] = [this.usage.get(id), this.byPrimary.get(id) ?? []]
       if (usage === undefined || !osd.isServing) continue
-      const isDue = (seq + id) % USAGE_TICKS === 0
+      const isUsageReportDue = (seq + id) % USAGE_TICKS === 0
       const ageOf = (pg: Pg): number => seq - (this.changedAt.get(pg) ?? 0)
-      const changed = primaryPgs.filter((pg) => ageOf(pg) <= (isDue ? REPEAT_TICKS : 0))
-      sendMapUpdates(osd, map, isDue ? primaryPgs : changed, usage)
-      if (isDue) osd.notice({ _tag: 'PrimaryOf', pgs: primaryPgs.map(({ key }) => pgOfKey(key)) })
-      if (isDue) osd.notice({ _tag: 'Manager', isActive: manager?.available === true })
+      const changed = primaryPgs.filter((pg) => ageOf(pg) <= (isUsageReportDue ? REPEAT_TICKS : 0))
+      sendMapUpdates(osd, map, isUsageReportDue ? primaryPgs : changed, usage)
+      if (isUsageReportDue) osd.notice({ _tag: 'PrimaryOf', pgs: primaryPgs.map(({ key }) => pgOfKey(key)) })
+      if (isUsageReportDue) osd.notice({ _tag: 'Manager', isActive: manager?.available === true })
       if (manager?.available !== true) continue
-      osd.sendToManager(manager, (isNew) => {
-        const pgs = isNew || (seq + id) % FULL_REPORT_TICKS === 0 ? primaryPgs : changed
-        if (isNew) for (const pg of primaryPgs) this.changedAt.set(pg, seq)
-        if (!isNew && !isDue && pgs.length === 0) return undefined
+      osd.sendToManager(manager, (isNewConnection) => {
+        const pgs = isNewConnection || (seq + id) % FULL_REPORT_TICKS === 0 ? primaryPgs : changed
+        if (isNewConnection) for (const pg of primaryPgs) this.changedAt.set(pg, seq)
+        if (!isNewConnection && !isUsageReportDue && pgs.length === 0) return undefined
         return pgStatsMessage({
           map,
           osd: id,

@@ -38,7 +38,7 @@ export const computeUsage = (osds: readonly PlannedOsd[], pgs: Iterable<Pg>): Re
 export const FULLNESS_MASK = OSD_STATE.FULL | OSD_STATE.BACKFILLFULL | OSD_STATE.NEARFULL
 
 /**
- * Returns the OSD state flag in FULLNESS for this usage, or 0 if the OSD is not even nearfull. Source: ceph src/osd/OSD.cc
+ * Returns the OSD state flag in FULLNESS_MASK for this usage, or 0 if the OSD is not even nearfull. Source: ceph src/osd/OSD.cc
  * OSDService::recalc_full_state.
  */
 export const fullnessOf = (map: OsdMap, { used, total }: Usage): number => {

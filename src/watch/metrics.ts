@@ -53,7 +53,7 @@ export const RECORDED_METRICS = {
   step: {
     kind: 'gauge',
     name: 'monclave_step_processor_seconds',
-    help: `Processor time of the longest step since the last scrape, by its event; steps under ${LONG_MS} ms are left out`,
+    help: `CPU time of the longest step since the last scrape, by event type; steps under ${LONG_MS} ms are left out`,
     labelNames: ['event'],
   },
 } as const

@@ -56,7 +56,7 @@ const leaseMs = ({ state: { lease, paxos }, clocks }: ReadingInput): number =>
 const QUORUM: readonly Reading[] = [
   {
     name: 'info',
-    help: 'Facts about the monitor as labels; always 1',
+    help: 'Monitor metadata as labels; always 1',
     kind: 'gauge',
     labels: ['mon', 'fsid', 'version'],
     read: ({ state }) => {
@@ -143,7 +143,7 @@ const PAXOS: readonly Reading[] = [
   },
   {
     name: 'paxos_timeouts_total',
-    help: 'Timeouts of Paxos, by the kind of message that was awaited',
+    help: 'Paxos timeouts by type: collect, accept, lease, lease_ack',
     kind: 'counter',
     labels: ['awaited'],
     read: (input) =>
@@ -178,7 +178,7 @@ const NETWORK: readonly Reading[] = [
   },
   {
     name: 'session_events_total',
-    help: 'Session events: opened, closed, and trimmed (closed on the initiative of this monitor)',
+    help: 'Session events: opened, closed, and trimmed (closed by this monitor)',
     kind: 'counter',
     labels: ['event'],
     read: sessionEvents,
@@ -193,14 +193,14 @@ const NETWORK: readonly Reading[] = [
   },
   {
     name: 'messages_total',
-    help: "Messages by Ceph's name of their type",
+    help: 'Messages by Ceph message type',
     kind: 'counter',
     labels: ['direction', 'type'],
     read: ({ traffic }) => traffic.map(({ direction, type, count }) => [count, { direction, type }]),
   },
   {
     name: 'message_bytes_total',
-    help: "Bytes of messages, without frames and encryption, by Ceph's name of their type",
+    help: 'Message bytes, excluding framing and encryption overhead, by Ceph message type',
     kind: 'counter',
     labels: ['direction', 'type'],
     read: ({ traffic }) => traffic.map(({ direction, type, bytes }) => [bytes, { direction, type }]),
@@ -239,7 +239,7 @@ const PROCESS: readonly Reading[] = [
   },
   {
     name: 'log_dropped_lines_total',
-    help: 'Lines of the logs and the trace that were dropped because their output was blocked or failed',
+    help: 'Log and trace lines that were dropped because their output was blocked or failed',
     kind: 'counter',
     read: ({ droppedLines }) => [[droppedLines()]],
   },
@@ -295,7 +295,7 @@ const PROCESS: readonly Reading[] = [
 const TRIMMING: readonly Reading[] = [
   {
     name: 'osdmaps_kept',
-    help: 'Epochs of the osdmap in the store',
+    help: 'Number of osdmap epochs in the store',
     kind: 'gauge',
     read: ({ state }) => [[countKeptOsdmaps(state.services.osdmap)]],
   },

@@ -130,7 +130,7 @@ const commands = [...byNeed]
 const FROM = {
   anybody: 'anybody',
   mon: 'monitors',
-  osd: 'that OSD itself',
+  osd: 'the OSD that the message names as its sender',
   mds: 'metadata servers',
   mgr: 'managers',
   'active mgr': 'the active manager, which the monitor has connected to',
@@ -176,16 +176,17 @@ Each client logs in with the key of an entity, and the entity's capability for \
 generated from the tables that the monitor uses for its checks (\`make pages\` updates it); requests that are not listed are refused.
 For the syntax of capabilities, see Ceph's [user management](https://docs.ceph.com/en/pacific/rados/operations/user-management/).
 
-## Keys
+## Capabilities and profiles
 
-The letters are permissions on a service. \`config-key\` contains secrets, such as the keys of encrypted disks: only \`allow *\` and
+The table shows the permissions (r, w, x) that each capability grants on each service.
+\`config-key\` contains secrets, such as the keys of encrypted disks: only \`allow *\` and
 grants that list it explicitly give access.
 
 ${keys}
 
 Profiles also grant some commands by name. These commands need no other permission if their arguments match those shown; arguments in
-brackets may be absent. Arguments that are not listed are refused only for the blocklisting by clients, and for \`auth get-or-create\` by
-the bootstrap profiles of MDSs, gateways and RBD.
+brackets are optional. Additional arguments are allowed, except in the blocklist commands of client profiles, and in
+\`auth get-or-create\` of the MDS, RGW and RBD bootstrap profiles.
 
 ${grants}
 
@@ -199,7 +200,7 @@ ${commands}
 
 ## Commands for a single monitor
 
-\`ceph tell mon.ID …\` needs \`mon rwx\`, or a grant for that specific command. The admin socket requires no key: file modes
+\`ceph tell mon.ID …\` needs \`mon rwx\`, or a grant for that specific command. The admin socket requires no key: file permissions
 restrict it to the monitor's own user.
 
 ${wrapped(`All commands: ${tells.join(', ')}.`)}

@@ -96,7 +96,7 @@ export const CONSENSUS: MutantKind = {
     handler('RestartForgetsEpoch', 'initialEpoch(event.persistedEpoch)', 'initialEpoch(epoch(0))'),
     handler(
       'VotesOutliveEpoch',
-      'storedEpoch: newEpoch, ackedMe: OUTSIDE_QUORUM.ackedMe,',
+      'storedEpoch: newEpoch,\n    ackedMe: OUTSIDE_QUORUM.ackedMe,',
       'storedEpoch: newEpoch,',
     ),
     handler(

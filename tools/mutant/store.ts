@@ -77,7 +77,7 @@ export const COPIES: MutantKind = {
       "  ...ERASE_SYNC_PREFIX_OPS.filter(({ prefix }) => prefix === 'paxos'),\n",
     ),
     requester('ValuesNotApplied', 'valuesAfter(store, startVersion,', 'valuesAfter(store, lastVersion,'),
-    provider('TrimIgnored', "|| phase === 'synchronizing' || isTrimmed", "|| phase === 'synchronizing'"),
+    provider('TrimIgnored', "'synchronizing' ||\n    isTrimmed", "'synchronizing'"),
     requester('KeepsAccepted', ', eraseUnaccepted(lastVersion)]', ']'),
     requester('TakesPromise', "  'last_pn',\n  'accepted_pn',\n", "  'last_pn',\n"),
     drop('DropForgetsPromise', "  putU64(PAXOS_PREFIX, 'accepted_pn', acceptedPn),\n", ''),

@@ -1,5 +1,5 @@
 /**
- * A vault in an S3-compatible bucket. No limit applies to the time of a whole transfer: a large object is uploaded in parts, and a
+ * A vault in an S3-compatible bucket. A transfer has no overall timeout: a large object is uploaded in parts, and a
  * download is resumed if it is interrupted.
  * Source: Amazon S3 API reference: PutObject, GetObject, DeleteObject, ListObjectsV2.
  */
@@ -19,7 +19,7 @@ import type { StorageBackend } from './storage.ts'
 
 const SMALL_BYTES_MAX = 2 ** 20
 const PART_BYTES = 8 * 2 ** 20
-const PARTS_AT_ONCE = 2
+const UPLOAD_CONCURRENCY = 2
 
 const SMALL_REQUEST: RequestLimits = { timeoutMs: 120_000, attempts: 5 }
 /**
@@ -71,7 +71,7 @@ async function* download(
     let position = reply.ContentRange === undefined ? 0 : received
     try {
       for await (const chunk of body) {
-        if (!(chunk instanceof Uint8Array)) throw new Error('the reply does not consist of bytes')
+        if (!(chunk instanceof Uint8Array)) throw new Error('the response body is not a byte stream')
         const unseen = chunk.subarray(received - position)
         position += chunk.length
         received += unseen.length
@@ -119,11 +119,11 @@ const reasonOf = (error: unknown): string => {
     .split('\n', 1)
     .join()
   const isUntrusted = error instanceof Error && 'code' in error && UNTRUSTED_CA_CODES.test(String(error.code))
-  return isUntrusted ? `${why}; to trust its authority, set AWS_CA_BUNDLE=FILE` : why
+  return isUntrusted ? `${why}; to trust the certificate's issuer, set AWS_CA_BUNDLE=FILE` : why
 }
 
-export const openBucket = async (where: string, env: NodeJS.ProcessEnv): Promise<StorageBackend> => {
-  const settings = await bucketSettings(where, env)
+export const openBucket = async (bucketUrl: string, env: NodeJS.ProcessEnv): Promise<StorageBackend> => {
+  const settings = await bucketSettings(bucketUrl, env)
   const { bucket: Bucket, prefix } = settings
   await loadCredentials(env)
   const createClient = createClientFactory(settings, env)
@@ -144,7 +144,7 @@ export const openBucket = async (where: string, env: NodeJS.ProcessEnv): Promise
       client: Body instanceof Readable || Body.length > SMALL_BYTES_MAX ? uploader : client,
       params: { ...locationOf(name), Body },
       partSize: PART_BYTES,
-      queueSize: PARTS_AT_ONCE,
+      queueSize: UPLOAD_CONCURRENCY,
       // A failed upload is aborted below, not by the SDK: if the SDK's abort failed, that error would replace the upload's error.
       leavePartsOnError: true,
     })
@@ -152,7 +152,7 @@ export const openBucket = async (where: string, env: NodeJS.ProcessEnv): Promise
       await upload.done()
     } catch (error) {
       const { uploadId: UploadId } = upload
-      // If the abort fails too, `abortUploads` discards the parts before the next base is written.
+      // If the abort fails too, `abortUploads` discards the parts before the next full copy (base) is written.
       if (UploadId !== undefined)
         await client
           .send(new AbortMultipartUploadCommand({ ...locationOf(name), UploadId }))
@@ -161,8 +161,8 @@ export const openBucket = async (where: string, env: NodeJS.ProcessEnv): Promise
     }
   }
   return {
-    list: (start) =>
-      listObjects(client, Bucket, prefix + start).then(
+    list: (namePrefix) =>
+      listObjects(client, Bucket, prefix + namePrefix).then(
         (keys) => keys.map((key) => key.slice(prefix.length)),
         rethrowFailureTo('list the objects'),
       ),

@@ -1,6 +1,6 @@
 /**
- * The feature bits that two peers negotiate for a connection. Later features share bits with retired
- * ones and count only when the bits of their incarnation are set too: bit 57 for the second, 57 and 28 for the third.
+ * The feature bits that two peers negotiate for a connection. Ceph reuses retired bits, and calls each use an incarnation.
+ * A feature of the second incarnation also requires bit 57, and one of the third requires bits 57 and 28.
  * Source: ceph src/include/ceph_features.h.
  */
 import { ENTITY_TYPE } from './entity-name.ts'
@@ -133,7 +133,7 @@ export const OSDMAP_FEATURES =
   FEATURE.SERVER_NAUTILUS |
   FEATURE.SERVER_OCTOPUS
 
-// The features that each release adds to its clients, newest first; releases that add none are left out.
+// The client features that each release introduced, newest first; releases that add none are left out.
 const CLIENT_FEATURES_BY_RELEASE: readonly (readonly [release: number, adds: bigint])[] = [
   [RELEASE.squid, FEATURE.CRUSH_MSR],
   [RELEASE.reef, FEATURE.SERVER_REEF],
@@ -165,7 +165,7 @@ export const featuresOfRelease = (release: number): bigint =>
   )
 
 /**
- * Returns the features that a monitor with a fresh map requires of a peer of `entityType`.
+ * Returns the features that a monitor of a newly created cluster requires of a peer of `entityType`.
  *
  * Source: ceph src/mon/Monitor.cc (messenger policies), src/mon/OSDMonitor.cc update_msgr_features; captured traffic.
  */

@@ -37,7 +37,7 @@ export const chooseFromBucket = (
   }
 }
 
-/** The item at index `r` of the bucket's pseudo-random permutation for `x`: each item appears once per round. */
+/** Returns the item at index `r`, modulo the bucket's size, of the bucket's pseudo-random permutation for `x`. */
 export const chooseByPermutation = (bucket: CrushBucket, x: number, r: number): number => {
   const size = bucket.items.length
   const index = r % size
@@ -59,7 +59,7 @@ const chooseFromList = (bucket: BucketOf<'list'>, x: number, r: number): number 
   return itemAt(bucket, 0)
 }
 
-// Nodes are numbered in order: leaves are odd, and a node's height is its number of trailing zero bits.
+// Tree nodes are numbered by in-order traversal: leaves are odd, and a node's height is its number of trailing zero bits.
 const chooseFromTree = (bucket: BucketOf<'tree'>, x: number, r: number): number => {
   const weights = bucket.nodeWeights
   let node = weights.length >> 1
@@ -92,13 +92,13 @@ const chooseByStraw = (bucket: BucketOf<'straw'>, x: number, r: number): number 
 }
 
 /**
- * The straw length (draw) of an item in a straw2 bucket. A quotient of doubles is exact enough to truncate: its error is smaller than its
- * distance from an integer.
+ * The straw length (draw) of an item in a straw2 bucket. Truncating the floating-point quotient gives the same result as Ceph's
+ * integer division, because the rounding error is too small to cross an integer.
  */
 export const straw2Draw = (x: number, id: number, r: number, weight: number): number =>
   weight === 0 ? -Infinity : Math.trunc(crushLn(hash3(x, id, r) & 0xffff) / weight)
 
-// eslint-disable-next-line no-restricted-syntax -- written before each read
+// eslint-disable-next-line no-restricted-syntax -- a scratch buffer, overwritten before each use
 let hashes = new Uint16Array(0x100)
 
 // Picks the item with the longest straw, or the first such item in a tie; see `straw2Draw`.

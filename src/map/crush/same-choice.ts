@@ -1,5 +1,5 @@
 /**
- * While an input is mapped with one CRUSH map, determines whether a changed map gives the same result, at a fraction of the cost of a
+ * Determines whether a changed CRUSH map gives the same placement, by observing the mapping with the old map; this is much cheaper than a
  * second mapping. A mapping is a sequence of choices from buckets and of tests whether a device is out. If each of them has the same
  * outcome in both maps, the results are equal. When in doubt, the results are reported as different.
  */
@@ -51,7 +51,7 @@ const createChoiceCheck = (old: MapInputs, next: MapInputs, bucket: CrushBucket)
   }
 }
 
-/** Whether the maps agree in everything else that a mapping reads: the rule, the tunables, and the types and existence of items. */
+/** Whether both maps have the same rule and tunables, and each old item still exists with the same type. Always false for MSR rules. */
 const hasSameShape = (old: CrushMap, next: CrushMap, ruleId: number): boolean => {
   const rule = old.rules[ruleId]
   if (rule === undefined || isMsrRule(rule)) return false
@@ -75,14 +75,14 @@ const hasSameShape = (old: CrushMap, next: CrushMap, ruleId: number): boolean =>
 }
 
 /**
- * Creates a `MappingObserver` for mappings with `old`; undefined if the maps differ too much. Its `verdict` returns whether `next` gives
+ * Creates a `MappingObserver` for mappings with `old`; undefined if the maps differ too much. Its `checkAndReset` returns whether `next` gives
  * the same result for the input that was mapped since the previous call.
  */
 export const sameChoiceObserver = (
   old: MapInputs,
   next: MapInputs,
   ruleId: number,
-): (MappingObserver & { readonly verdict: () => boolean }) | undefined => {
+): (MappingObserver & { readonly checkAndReset: () => boolean }) | undefined => {
   if (!hasSameShape(old.map, next.map, ruleId)) return undefined
   const choiceChecks = old.map.buckets.map((bucket) =>
     bucket ? createChoiceCheck(old, next, bucket) : NEVER_SAME_CHOICE,
@@ -96,7 +96,7 @@ export const sameChoiceObserver = (
     onOutTest: (device) => {
       isSame &&= old.weights[device] === next.weights[device]
     },
-    verdict: () => {
+    checkAndReset: () => {
       const result = isSame
       isSame = true
       return result

@@ -220,7 +220,7 @@ const createOsdChooser = (
     const chosenOsds = runRule(input, rule, pool.size)
     // A rule can emit the OSD of a `take` step without an `isOut` test, so all emitted OSDs are added to `tested`.
     append(tested, chosenOsds)
-    if (comparison?.verdict() === true)
+    if (comparison?.checkAndReset() === true)
       nextMapping?.results.set(x, onlyExisting(chosenOsds, nextMapping.devices), tested)
     const osds = onlyExisting(chosenOsds, devices)
     results.set(x, osds, tested)

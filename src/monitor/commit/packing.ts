@@ -106,8 +106,13 @@ export const packEffects = (
   return result
 }
 
-/** Sends a Paxos message; a deferred LEASE_ACK is sent first or packed with it. `mayWait` is true for the reply to a packed LEASE. */
-export const sendPaxos = (turn: Turn<'lease'>, to: Rank, message: PaxosMessage, mayWait: boolean): void => {
+/** Sends a Paxos message; a deferred LEASE_ACK is sent first or packed with it. `mayDeferAck` is true for the reply to a packed LEASE. */
+export const sendPaxos = (
+  turn: Turn<'lease'>,
+  to: Rank,
+  message: PaxosMessage,
+  mayDeferAck: boolean,
+): void => {
   const isHeld = message.op === PAXOS_OP.ACCEPT && holdAccept(turn, to, message)
   const { lease } = turn.state
   if (
@@ -121,8 +126,8 @@ export const sendPaxos = (turn: Turn<'lease'>, to: Rank, message: PaxosMessage, 
   }
   sendDeferredAck(turn)
   if (message.op === PAXOS_OP.LEASE_ACK) {
-    // Send a LEASE_ACK with changed features at once: `ceph features` shows them.
-    const isDeferred = mayWait && lease.reportedFeatures?.equals(message.featureMap) === true
+    // Do not defer a LEASE_ACK whose feature map has changed, so that `ceph features` stays up to date.
+    const isDeferred = mayDeferAck && lease.reportedFeatures?.equals(message.featureMap) === true
     turn.update({
       lease: {
         ...lease,

@@ -24,19 +24,19 @@ export const INITIAL_COUNTERS: CounterState = {
   runtimeCountersAtReset: NO_COUNTER_VALUES,
 }
 
-/** Returns `counters` incremented once for each path in `counted`. */
-export const withIncrements = (counters: Counters, counted: readonly CounterPath[]): Counters => {
+/** Returns `counters` incremented once for each path in `increments`. */
+export const withIncrements = (counters: Counters, increments: readonly CounterPath[]): Counters => {
   const sums: Partial<Record<CounterPath, number>> = { ...counters }
-  for (const path of counted) sums[path] = (sums[path] ?? 0) + 1
+  for (const path of increments) sums[path] = (sums[path] ?? 0) + 1
   return sums
 }
 
 export const withSamples = (
   averages: Averages,
-  amounts: readonly (readonly [AveragePath, number])[],
+  samples: readonly (readonly [AveragePath, number])[],
 ): Averages => {
   const sums: Partial<Record<AveragePath, Average>> = { ...averages }
-  for (const [path, amount] of amounts) sums[path] = addSample(sums[path] ?? NO_AVERAGE, amount)
+  for (const [path, amount] of samples) sums[path] = addSample(sums[path] ?? NO_AVERAGE, amount)
   return sums
 }
 

@@ -61,7 +61,7 @@ type Peer = Pick<Session, 'sender'>
 const isAbsent = (stored: StoreAndMonmap, { sender }: Peer): boolean =>
   sender.kind === 'osd' && forkOf(stored, sender.id) !== undefined
 
-export const getsNoMaps = (stored: StoreAndMonmap, peer: Peer): boolean =>
+export const areMapsWithheld = (stored: StoreAndMonmap, peer: Peer): boolean =>
   isAbsent(stored, peer) ||
   (peer.sender.kind === 'osd' && hasRestoreMarker(stored, `${HELD_OSD_PREFIX}${peer.sender.id}`))
 

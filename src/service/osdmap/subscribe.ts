@@ -13,7 +13,7 @@ import { type OsdMap, osdIsUp } from '../../map/osd-map/osd-map.ts'
 import type { MOSDMap } from '../../message/osd-map.ts'
 import type { Session, Subscription, SubscriptionReply, Context } from '../contract.ts'
 import { reencodeFullMap, reencodeIncremental } from './reduced-map.ts'
-import { getsNoMaps } from './restored.ts'
+import { areMapsWithheld } from './restored.ts'
 import type { OsdmapState } from './state.ts'
 import { fullMapBytes, incrementalMapBytes, readStoredMap } from './version.ts'
 
@@ -26,7 +26,7 @@ export const subscribeOsdmap = (
   const { features } = session
   const { lastCommitted, map } = context.committed.osdmap
   if (lastCommitted === 0n || start > lastCommitted) return undefined
-  if (getsNoMaps(context, session)) return undefined
+  if (areMapsWithheld(context, session)) return undefined
   // Pre-Nautilus clients may skip epochs, so they get the newest full map. Ceph re-encodes incrementals for them, which saves little.
   if (needsPreNautilusMaps(features)) {
     const fulls = new Map([[map.epoch, oldOsdMapBytes(map)]])
@@ -46,7 +46,7 @@ export const subscribeOsdmap = (
 
 interface MapRequest {
   readonly start: number
-  /** An epoch at which a message must end; 0 for none. */
+  /** The epoch after which the reply is split into a second message (see `splitEpochFor`); 0 for no split. */
   readonly pause: number
 }
 
@@ -177,8 +177,8 @@ const mapsFrom = (source: MapSource, { start, pause }: MapRequest): readonly MOS
 
 /**
  * Builds the message for the epochs `from` to `to`. An epoch whose incremental is missing is sent as a full map. The message ends early
- * with the epoch that reaches osd_map_message_max_bytes, but never after just one epoch: a new epoch is pushed together with the previous
- * one (monitor/session/osdmap-push.ts).
+ * once it reaches osd_map_message_max_bytes. The first two epochs are always included, because each new epoch is pushed together with the
+ * previous one (monitor/session/osdmap-push.ts).
  */
 const incrementalMessage = (source: MapSource, from: number, to: number): MOSDMap => {
   const incrementals = new Map<number, Buffer>()
@@ -229,7 +229,7 @@ export const mapsOfRanges = (
     }
     return maps
   }
-  // Against osd_map_message_max_bytes, a pruned map counts once for each map that is read to rebuild it.
+  // A pruned full map is costly to rebuild: its size counts toward osd_map_message_max_bytes once per stored map that must be read.
   const weightOf = (epoch: number): number =>
     1 + (readStoredMap(context.store, epoch)?.incrementals.length ?? 0)
   const fulls = collect(full, (epoch) => readFullMap(source, epoch), weightOf)

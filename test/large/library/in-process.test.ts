@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { existsSync } from 'node:fs'
 import { dirname } from 'node:path'
-import { REQUEST_BYTES_MAX, SENT_BYTES_MAX } from '../../../src/library/mon-session.ts'
+import { REQUEST_BYTES_MAX, IN_FLIGHT_BYTES_MAX } from '../../../src/library/mon-session.ts'
 import { startCluster, type Cluster } from '../../../src/library/monclave.ts'
 import { UNSENT_BYTES_MAX } from '../../../src/net/limit.ts'
 import { until } from '../../unit/net/loopback.ts'
@@ -55,7 +55,7 @@ describe('the client of a cluster', () => {
   after(() => cluster.stop())
 
   it('gets all replies to concurrent commands with more bytes than a connection may hold', async () => {
-    const input = Buffer.alloc(SENT_BYTES_MAX / 4)
+    const input = Buffer.alloc(IN_FLIGHT_BYTES_MAX / 4)
     const commands = Array.from({ length: UNSENT_BYTES_MAX / input.length + 8 }, () =>
       cluster.client.commandBytes('fsid', {}, input),
     )

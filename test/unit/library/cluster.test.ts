@@ -210,8 +210,7 @@ linuxOnly('prctl, to resume the monitor').describe('a program that is killed', (
 })
 
 describe('a copy of the directory of a cluster', () => {
-  it('starts with its own data, and leaves the original unchanged', async function () {
-    this.timeout(60_000)
+  it('starts with its own data, and leaves the original unchanged', async () => {
     const parent = mkdtempSync(join(tmpdir(), 'monclave-copy-'))
     const poolsAfterCreating = async (name: string, pool: string): Promise<readonly string[]> => {
       const cluster = await startCluster({ monitors: 1, folder: join(parent, name) })

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import fc from 'fast-check'
 import { toBytes } from '../../../src/codec/writer.ts'
 import { redactCommand } from '../../../src/replay/redact-message.ts'
-import { hideInTransaction, hideKeyTexts } from '../../../src/replay/redact.ts'
+import { redactInTransaction, redactKeyTexts } from '../../../src/replay/redact.ts'
 import { deltaBytes } from '../../../src/service/kv/delta.ts'
 import { encodeTransaction, erase, type Op, put, transactionOf } from '../../../src/store/transaction.ts'
 
@@ -37,7 +37,7 @@ describe('redacted values in a transaction', () => {
     fc.assert(
       fc.property(changes, (given) => {
         const bytes = transactionWith(given)
-        assert.ok(hideInTransaction(bytes))
+        assert.ok(redactInTransaction(bytes))
         const hidden: Changes = given.map(([name, one]) => [
           name,
           READ_KEYS.includes(name) ? one : one && Buffer.alloc(one.length, 'x'),
@@ -52,7 +52,7 @@ describe('redacted values in a transaction', () => {
     const delta = deltaBytes(new Map([['k', Buffer.from('secret')]]))
     for (let length = 0; length < delta.length; length++) {
       const bytes = bytesOf([put('kv', '1', delta.subarray(0, length)), put('logm', '1', delta)])
-      assert.ok(hideInTransaction(bytes))
+      assert.ok(redactInTransaction(bytes))
       assert.deepEqual(bytes, bytesOf([put('kv', '1', Buffer.alloc(length, 'x')), put('logm', '1', delta)]))
     }
   })
@@ -60,9 +60,9 @@ describe('redacted values in a transaction', () => {
   it('are refused for a truncated transaction, and never throw for a damaged byte', () => {
     const bytes = transactionWith([['k', Buffer.from('secret')]])
     for (let at = 0; at < bytes.length; at++) {
-      assert.equal(hideInTransaction(Buffer.from(bytes.subarray(0, at))), false)
+      assert.equal(redactInTransaction(Buffer.from(bytes.subarray(0, at))), false)
       for (const byte of [0, 0x7f, 0xff])
-        assert.doesNotThrow(() => hideInTransaction(Buffer.from(bytes).fill(byte, at, at + 1)))
+        assert.doesNotThrow(() => redactInTransaction(Buffer.from(bytes).fill(byte, at, at + 1)))
     }
   })
 })
@@ -97,7 +97,7 @@ describe('a key as text', () => {
   const KEY = 'AQBNkgNr1NgxNBAA8utvm3oz719xHkFgaDzKuw=='
   const hidden = (text: string): string => {
     const bytes = Buffer.from(text)
-    hideKeyTexts(bytes)
+    redactKeyTexts(bytes)
     return bytes.toString()
   }
 

@@ -97,10 +97,10 @@ describe('a keyring', () => {
     const secret = 'AQDVlwNrcUmoFxAAXOaWD5Zar27LsdlFLsNJSA=='
     const refused: readonly (readonly [text: string, what: RegExp])[] = [
       [`[client.a]\nkey = x${secret}\n`, /^error setting modifier for \[client\.a\] type=key \(line 2\)$/],
-      [`[client.a]\n# one \\\ntwo\n\nkey ${secret}\n`, /for \[client\.a\]: neither .* \(line 5\)$/],
-      [`[client.a]\n${secret} = x\n`, /for \[client\.a\]: neither .* \(line 2\)$/],
-      [`[client.a]\npassword = ${secret}\n`, /for \[client\.a\]: neither .* \(line 2\)$/],
-      [`[client.a]\ncaps = ${secret}\n`, /for \[client\.a\]: neither .* \(line 2\)$/],
+      [`[client.a]\n# one \\\ntwo\n\nkey ${secret}\n`, /for \[client\.a\]: expected .* \(line 5\)$/],
+      [`[client.a]\n${secret} = x\n`, /for \[client\.a\]: expected .* \(line 2\)$/],
+      [`[client.a]\npassword = ${secret}\n`, /for \[client\.a\]: expected .* \(line 2\)$/],
+      [`[client.a]\ncaps = ${secret}\n`, /for \[client\.a\]: expected .* \(line 2\)$/],
       [`\n[${secret}]\n`, /^bad entity name in keyring \(line 2\)$/],
       [`[client.a]\nkey = "${secret}\n`, /^cannot parse buffer \(line 2\)$/],
       [`[client.a]\n[${secret}\n`, /^cannot parse buffer \(line 2\)$/],

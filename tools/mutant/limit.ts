@@ -3,11 +3,7 @@ import { inFile, type MutantKind, world } from './mutant.ts'
 
 export const LIMITS: MutantKind = {
   title: 'limits',
-  checks: [
-    ['test/large/monitor/many-keys.test.ts', '--fgrep', 'too large for one commit'],
-    world('large'),
-    world('restart'),
-  ],
+  checks: [['test/unit/monitor/large-values.test.ts'], world('large'), world('restart')],
   mutants: [
     inFile('monitor/quorum/bootstrap.ts')('SharesByCount', ' && !lacksTooManyBytes(turn, m)', '', 'liveness'),
     inFile('monitor/request/update.ts')(

@@ -29,7 +29,9 @@ export const BENCHMARKS: readonly Benchmark[] = [
       'machine and its disk. If `etcd` is in `PATH`, three etcd members are measured in the same way, with synced writes and default ' +
       'timeouts. They get the same number of clients, which use gRPC from Node.js and retry after 0.1 s during faults. etcd commits with ' +
       "a majority, and monitors with their whole quorum. Only the monitors' clients authenticate, and only the monitors' pauses in " +
-      'writes include the time in which the failed member rejoins.',
+      'writes include the time in which the failed member rejoins. Each fault is measured once, and lasts a few seconds or until writes resume. A one-way partition from the leader ' +
+      'to a peon pauses writes for either under two or [about five seconds](leases.md#when-a-monitor-is-lost). In the table of ' +
+      'operations, "epoch" is a command that creates an osdmap epoch.',
     plot: 'figures.svg',
   },
   {
@@ -40,7 +42,7 @@ export const BENCHMARKS: readonly Benchmark[] = [
       'Both quorums run at the same time. Each gets 5 writes per second, to keys, options, the log, health mutes and the maps; a tenth ' +
       'are values of 60 kB. There is a short session every 2 s and an election every 2 minutes, and tickets last 1 to 2 minutes. No ' +
       "OSD or manager runs. Figures for a period are means. Ceph's monitors may fill caches up to `mon_memory_target`. The plot is " +
-      '`.cache/bench/soak.svg`, converted with `rsvg-convert`. The machine also runs `make ci` during the measurement.',
+      '`.cache/bench/soak.svg`, converted with `rsvg-convert`.',
     plot: 'soak.png',
   },
   {
@@ -55,11 +57,12 @@ export const BENCHMARKS: readonly Benchmark[] = [
   {
     name: 'disaster-10000',
     title: 'Disasters of 10,000 OSDs',
-    command: 'make bench-disaster OSDS=10000 ARGS="--only ours --pools 0"',
+    command: 'make bench-disaster OSDS=10000 ARGS="--only ours --pools 0 --limit 2400"',
     about:
       'The two cores are the bottleneck here, for the monitors and the simulated daemons together. The cluster has no pools. ' +
       'Each OSD sends a beacon every 40 s. Times differ by up to a factor of two between runs. When every OSD is reported as ' +
-      'failed, the simulated OSDs fall so far behind in reading maps that their sessions may be [closed](protocol.md#limits).',
+      'failed, the simulated OSDs fall so far behind in reading maps that their sessions may be [closed](protocol.md#limits). ' +
+      'The longest step is listed with the event or message that it handled.',
     shown: /until all|longest step|elections|memory/,
   },
 ]
@@ -82,6 +85,9 @@ const LABELS: readonly (readonly [label: string, text: string])[] = [
   ['reported by 10 others', 'reported as failed by 10 others'],
   ['elections, those after the quorum was whole', 'elections: total, and after the quorum was complete'],
   ['were called for', 'were forced'],
+  ['leader does not hear a follower', 'one-way partition, peon to leader'],
+  ['follower does not hear a leader', 'one-way partition, leader to peon'],
+  ['follower', 'peon'],
   ['ciphers', 'encryptions and decryptions'],
   ['processor time', 'CPU time'],
   ['writes, Monclave', 'write and send system calls, Monclave'],
@@ -142,8 +148,8 @@ otherwise, they run one after the other. The column
 "Monclave is" shows how many times better or worse Monclave is: it compares rates, times or sizes, and for the writes of one client the
 median latency. p50 and p99 are percentiles of the latency.
 \`make pages\` updates this page from the results of the last complete runs.
-\`make bench-map\`, \`bench-store\` and \`bench-steps\` measure osdmap epochs, a store of 1 GB and the longest steps;
-\`make bench-library\`, \`bench-cluster\` and \`bench-page\` measure the start of local clusters and the page of a trace.
+\`make bench-map\`, \`bench-store\` and \`bench-steps\` measure osdmap epochs, a store of 1 GB and the slowest event handlers (steps);
+\`make bench-library\`, \`bench-cluster\` and \`bench-page\` measure the start of local clusters and the HTML trace viewer.
 
 ${BENCHMARKS.map(section).join('\n\n')}
 `

@@ -4,8 +4,9 @@
  * empty when the cluster can be used, and otherwise describes what is missing.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { replaceFileSync } from '../node/os/replace-file.ts'
 import { trySystemCall } from '../node/os/system-error.ts'
 import { commandLineOfPid } from './process-table.ts'
 
@@ -27,11 +28,7 @@ export const markReady = (directory: string): void => {
 
 export const markIncomplete = (directory: string, startupProblem: string): void => {
   // A reader must not see the file before it has its text, because an empty file means that the cluster is ready.
-  const path = readyFile(directory)
-  trySystemCall(() => {
-    writeFileSync(`${path}.new`, startupProblem)
-    renameSync(`${path}.new`, path)
-  })
+  trySystemCall(() => replaceFileSync(readyFile(directory), startupProblem))
 }
 
 export const markStopping = (directory: string): void => {

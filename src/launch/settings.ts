@@ -1,8 +1,9 @@
 /** The user's options in the ceph.conf of a local cluster. */
 import * as E from 'fp-ts/lib/Either.js'
-import { readFileSync, renameSync, writeFileSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import { loadOptions } from '../client/load-options.ts'
 import { OPTIONS, optionNameOf } from '../config/option.ts'
+import { replaceFileSync } from '../node/os/replace-file.ts'
 import { trySystemCall } from '../node/os/system-error.ts'
 
 export type Settings = readonly (readonly [name: string, value: string])[]
@@ -73,7 +74,6 @@ export const saveSettings = (path: string, settings: Settings): E.Either<string,
   E.mapLeft((why: string) => `${path}: ${why}`)(
     trySystemCall(() => {
       if (settings.length === 0) return
-      writeFileSync(`${path}.new`, withSettings(readFileSync(path, 'utf8'), settings), { flush: true })
-      renameSync(`${path}.new`, path)
+      replaceFileSync(path, withSettings(readFileSync(path, 'utf8'), settings), { flush: true })
     }),
   )

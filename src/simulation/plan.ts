@@ -1,8 +1,9 @@
 /** The files of a simulation in a cluster's directory. docs/simulation.md has their format. */
 import * as E from 'fp-ts/lib/Either.js'
 import * as t from 'io-ts'
-import { readFileSync, renameSync, writeFileSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { replaceFileSync } from '../node/os/replace-file.ts'
 import { trySystemCall } from '../node/os/system-error.ts'
 
 export const PLAN_FILE = 'simulation.json'
@@ -67,8 +68,7 @@ export const writePlan = (directory: string, plan: Plan): E.Either<string, void>
   const path = join(directory, PLAN_FILE)
   return E.mapLeft((why: string) => `${path}: ${why}`)(
     trySystemCall(() => {
-      writeFileSync(`${path}.new`, JSON.stringify(plan), { mode: SECRET_MODE, flush: true })
-      renameSync(`${path}.new`, path)
+      replaceFileSync(path, JSON.stringify(plan), { mode: SECRET_MODE, flush: true })
     }),
   )
 }

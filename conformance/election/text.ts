@@ -1,9 +1,8 @@
 /**
  * Formats a cluster state of the production code (a world) and the corresponding state of the spec as the same canonical text.
  *
- * Format: one line per monitor `mode epoch/stored/disk acked voters leader quorum scores | outbox`, then the queues that
- *         are not empty, then the fault count. Scores are listed when they are not 0. Two states have equal texts exactly when
- *         they are equal.
+ * Format: one line per monitor `mode epoch/stored/disk leaderAcked ackedMe leader quorum scores leaderScores | outbox`, then the
+ *         queues that are not empty, then the fault count. Scores are listed when they are not 0. States are compared by these texts.
  */
 import { invariant } from '../../src/base/assert.ts'
 import { byNumber } from '../../src/base/ordered.ts'
@@ -36,9 +35,9 @@ export interface MonitorFields {
 const optionalRankText = (rank: number | null): string => (rank === null ? '-' : String(rank))
 const rankSetText = (ranks: readonly number[]): string => `{${[...ranks].sort(byNumber).join(',')}}`
 
-const scoresText = (scores: readonly number[]): readonly string[] => {
+const scoresText = (scores: readonly number[], label = ''): readonly string[] => {
   const nonZero = scores.flatMap((score, at) => (score === 0 ? [] : [`${at}:${score}`]))
-  return nonZero.length === 0 ? [] : [`(${nonZero.join(',')})`]
+  return nonZero.length === 0 ? [] : [`(${label}${nonZero.join(',')})`]
 }
 
 const itemText = (item: Outgoing | ElectionMessage): string =>
@@ -58,7 +57,7 @@ const monitorText = (mon: MonitorFields, disk: number, outbox: readonly Outgoing
     optionalRankText(mon.leader),
     rankSetText(mon.quorum),
     ...scoresText(mon.scores),
-    ...scoresText(mon.leaderScores),
+    ...scoresText(mon.leaderScores, 'leader '),
     ...(outbox.length === 0 ? [] : [`| ${outbox.map(itemText).join(', ')}`]),
   ].join(' ')
 
@@ -135,7 +134,7 @@ export const specElectionText = (value: TlaValue | undefined, disk: number): str
 
 const messageOf = (record: ReadonlyMap<string, TlaValue>): ElectionMessage => {
   const kind = asString(record.get('kind'))
-  invariant(kind === 'propose' || kind === 'ack' || kind === 'victory', `no message is called ${kind}`)
+  invariant(kind === 'propose' || kind === 'ack' || kind === 'victory', `unknown message kind ${kind}`)
   return {
     kind,
     epoch: asInt(record.get('epoch')),

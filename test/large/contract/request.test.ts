@@ -76,6 +76,14 @@ describe('writes that arrive together', () => {
     assert.deepEqual(together([create('m'), create('p')], [REMOVE_P, fsNew]).codes, [0, -2])
   })
 
+  it('do not shrink max_osd below a new OSD, in either order', () => {
+    const maxOsd = (newmax: number): Fields => ({ prefix: 'osd setmaxosd', newmax })
+    const newOsd = { prefix: 'osd create' }
+    assert.deepEqual(together([maxOsd(10)], [newOsd, maxOsd(0)]).codes, [0, -16])
+    const { codes, last } = together([maxOsd(10)], [maxOsd(0), newOsd])
+    assert.deepEqual([codes, last.state.services.osdmap.map.osds.length], [[0, 0], 1])
+  })
+
   it('do not exceed mon_max_pg_per_osd', () => {
     assert.deepEqual(together([], [create('p', 8), create('q', 8)]).codes, [0, -34])
   })

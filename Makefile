@@ -133,7 +133,7 @@ bench-watch: build ### measure how soon the status page shows that a leader was 
 bench-recorder: build ### measure what monclave_recorder costs: make bench-recorder [ARGS="--only write-16"]
 	$(TSX) tools/replay/cost.ts $(ARGS)
 
-bench-page: build ### measure the page of a trace in Chromium: make bench-page [ARGS="--events 100000"]
+bench-page: build ### measure the HTML trace viewer in Chromium: make bench-page [ARGS="--events 100000"]
 	$(TSX) tools/bench/page.ts $(ARGS)
 
 bench-trace: build ### record a long trace of real processes, and measure its check: make bench-trace [ARGS=1000000]

@@ -22,7 +22,7 @@ import { electionGraph } from './election/graph.ts'
 import type { TextGraph } from './graph/graph.ts'
 import { writeReportPage, type CheckedTrace } from './trace/verdict.ts'
 import { tla2toolsJar } from '../spec/fetch-tla2tools.ts'
-import { readTrace, tracesIn } from '../src/cli/read-trace.ts'
+import { readTrace, listTraces } from '../src/cli/read-trace.ts'
 import type { TraceLine } from '../src/trace/line.ts'
 
 interface Options {
@@ -128,7 +128,7 @@ const collectRealTraces = async ({
   for (const directory of directories.length > 0
     ? directories
     : storedRuns.map(({ name }) => relative('.', join(TRACES_DIRECTORY, name)))) {
-    const files = await tracesIn(directory)
+    const files = await listTraces(directory)
     if (E.isLeft(files)) return files
     const trace = await loadTrace(directory, files.right)
     if (E.isLeft(trace)) return trace
@@ -239,9 +239,11 @@ const main = async (options: Options): Promise<number> => {
   )
   const outcomes = results.flatMap((result) => result.outcomes)
   await writeResults(outcomes, options.hasGraph)
-  const isGood = outcomes.every((outcome) => outcome.isGood)
-  print(isGood ? `conforms${options.hasGraph ? '' : ', without the model checker'}` : 'DOES NOT CONFORM')
-  return isGood ? 0 : 1
+  const doAllConform = outcomes.every((outcome) => outcome.isGood)
+  print(
+    doAllConform ? `conforms${options.hasGraph ? '' : ', without the model checker'}` : 'DOES NOT CONFORM',
+  )
+  return doAllConform ? 0 : 1
 }
 
 const options = E.tryCatch(() => parseOptions(process.argv.slice(2)), E.toError)

@@ -141,7 +141,7 @@ const unframedOutputOf = (output: string): string => {
 }
 
 /** Extracts the strings printed by `PrintT`, which appear in quotes between the framed messages. */
-const printedStringsIn = (text: string): ReadonlySet<string> =>
+const parsePrintedStrings = (text: string): ReadonlySet<string> =>
   new Set([...text.matchAll(/^"(.*)"$/gm)].map(([, inner]) => inner ?? ''))
 
 /** Whether the output so far shows that TLC has computed the initial states. */
@@ -168,6 +168,6 @@ export const parseTlcOutput = (output: string): TlcResult => {
     distinctCount: parseCount(/([\d,]+) distinct states found/.exec(statistics)?.[1]),
     depth: parseCount(/is ([\d,]+)\./.exec(messages.findLast(({ code }) => code === DEPTH)?.text ?? '')?.[1]),
     firedCount: coverageOf(lastCoverage(messages)),
-    printed: printedStringsIn(unframedOutputOf(output)),
+    printed: parsePrintedStrings(unframedOutputOf(output)),
   }
 }

@@ -39,9 +39,9 @@ export const raisedModels = (models: readonly Model[]): readonly Model[] => {
   )
   const keys = new Set(exhaustiveModels.map(keyOf))
   return exhaustiveModels.flatMap(variantsOf).filter((variant) => {
-    const isNew = !keys.has(keyOf(variant))
+    const isFirstOccurrence = !keys.has(keyOf(variant))
     keys.add(keyOf(variant))
-    return isNew
+    return isFirstOccurrence
   })
 }
 

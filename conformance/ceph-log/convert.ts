@@ -12,16 +12,16 @@
  * Source: ceph src/mon/Monitor.cc ms_dispatch, wait_for_paxos_write, win_election, lose_election; Elector.cc; ElectionLogic.cc.
  */
 import {
-  endpointsIn,
+  parseEndpoints,
   isProcessStart,
-  leaseEndIn,
+  parseLeaseExpiry,
   parseMicroseconds,
   type Entry,
   type EntryOf,
 } from './entry.ts'
 import { actionOpenedBy, recordStateBefore, recordPaxosLine } from './paxos-line.ts'
-import { LoggedStep, ranksIn } from './step.ts'
-import { monmapSizeIn, type LoggedQuorum, type Survey } from './survey.ts'
+import { LoggedStep, parseRankSet } from './step.ts'
+import { parseMonmapSize, type LoggedQuorum, type Survey } from './survey.ts'
 
 type Machine = LoggedStep['machine']
 
@@ -91,7 +91,7 @@ export class Converter {
 
   private isTrackingStart(entry: Entry): boolean {
     const { end = Infinity, loggedAt = 0 } = this.quorum.commonLease ?? {}
-    if (entry._tag === 'Paxos' && (leaseEndIn(entry) ?? 0) >= end) return true
+    if (entry._tag === 'Paxos' && (parseLeaseExpiry(entry) ?? 0) >= end) return true
     const begins =
       entry._tag === 'Paxos'
         ? isProcessStart(entry)
@@ -151,7 +151,7 @@ export class Converter {
 
   private send(entry: EntryOf<'Sent'>): void {
     const { message, place, to, isSendToLine } = entry
-    const [rank] = endpointsIn(to).flatMap((endpoint) => this.quorum.ranks.get(endpoint) ?? [])
+    const [rank] = parseEndpoints(to).flatMap((endpoint) => this.quorum.ranks.get(endpoint) ?? [])
     const fields = rank === undefined ? message.fields : { ...message.fields, to: rank }
     const step = this.open.get(message.machine) ?? this.begin(message.machine, 'Unexplained', entry)
     if (isSendToLine) step.announce(fields, place)
@@ -232,7 +232,8 @@ export class Converter {
     if (what.startsWith('bump')) this.epochBump = { epoch: Number(value), entry }
     else if (what.startsWith('defer'))
       step.record('after', { mode: 'deferring', leaderAcked: Number(value) }, place)
-    else if (what.startsWith('I win')) step.record('after', { mode: 'leader', quorum: ranksIn(value) }, place)
+    else if (what.startsWith('I win'))
+      step.record('after', { mode: 'leader', quorum: parseRankSet(value) }, place)
     else if (what.includes('last seen')) step.record('during', { lastSeen: Number(value) }, place)
     else {
       step.record('during', { lastSeen: 0 }, place)
@@ -245,7 +246,11 @@ export class Converter {
     const [result, wonEpoch, lostEpoch, leader = entry.rank, ranks = ''] =
       ELECTION_RESULT_PATTERN.exec(text) ?? []
     if (result !== undefined) {
-      const term = { epoch: Number(wonEpoch ?? lostEpoch), leader: Number(leader), quorum: ranksIn(ranks) }
+      const term = {
+        epoch: Number(wonEpoch ?? lostEpoch),
+        leader: Number(leader),
+        quorum: parseRankSet(ranks),
+      }
       const step = this.open.get('election') ?? this.begin('election', 'Unexplained', entry)
       step.record('after', { mode: wonEpoch === undefined ? 'peon' : 'leader', ...term }, place)
       this.closeElection()
@@ -263,7 +268,10 @@ export class Converter {
       if (step?.action === 'ElectionTimeout') step.record('after', { mode: 'probing' }, place)
       else this.begin('election', 'Bootstrap', entry)
       this.closeElection()
-    } else if (text.startsWith('monmap e') && (monmapSizeIn(entry) ?? this.quorum.size) !== this.quorum.size)
+    } else if (
+      text.startsWith('monmap e') &&
+      (parseMonmapSize(entry) ?? this.quorum.size) !== this.quorum.size
+    )
       this.addMonmapChange(entry)
   }
 }

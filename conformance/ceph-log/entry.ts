@@ -191,7 +191,7 @@ export const parseMicroseconds = (text: string): number =>
 const LEASE = /^(?:extend_lease now\+\S+ \(|handle_lease on \d+ now )([^\s)]+)/
 
 /** The expiry time of the lease that the line grants or receives. All monitors log the same value for one lease. */
-export const leaseEndIn = ({ text }: EntryOf<'Paxos'>): number | undefined => {
+export const parseLeaseExpiry = ({ text }: EntryOf<'Paxos'>): number | undefined => {
   const end = LEASE.exec(text)?.[1]
   return end === undefined ? undefined : parseMicroseconds(end)
 }
@@ -201,5 +201,5 @@ export const isProcessStart = ({ phase, text }: EntryOf<'Paxos'>): boolean =>
   phase === '???' && text.startsWith('init last_pn')
 
 /** Extracts each `IP:PORT` from an address or an address vector. */
-export const endpointsIn = (addresses: string): readonly string[] =>
+export const parseEndpoints = (addresses: string): readonly string[] =>
   addresses.match(/(?:[\d.]{7,15}|\[[\da-f:.]{2,45}\]):\d{1,5}(?=\/)/g) ?? []

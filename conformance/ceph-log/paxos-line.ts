@@ -6,8 +6,8 @@
  *
  * Source: ceph src/mon/Paxos.cc, the log lines up to debug level 10.
  */
-import { leaseEndIn, parseLoggedMessage, type EntryOf } from './entry.ts'
-import { ranksIn, type LoggedStep } from './step.ts'
+import { parseLeaseExpiry, parseLoggedMessage, type EntryOf } from './entry.ts'
+import { parseRankSet, type LoggedStep } from './step.ts'
 
 /** For each action, the prefix of the log line with which its step begins. */
 const STEP_PREFIXES: readonly (readonly [start: string, action: string])[] = [
@@ -74,7 +74,7 @@ const RULES: readonly (readonly [RegExp, (...parts: readonly string[]) => LineFi
   ],
   [/^sending (?:begin|commit) to mon\.(\d+)/, (to) => ({ next: { to: Number(to) } })],
   [/^accepting value for (\d+) pn (\d+)/, (next, valuePn) => ({ after: { next, valuePn } })],
-  [/^now ([\d,]+) have accepted/, (ranks = '') => ({ after: { acceptedBy: ranksIn(ranks) } })],
+  [/^now ([\d,]+) have accepted/, (ranks = '') => ({ after: { acceptedBy: parseRankSet(ranks) } })],
   [/^commit_start (\d+)/, (next) => ({ after: { next, isWriting: true } })],
 ]
 
@@ -82,7 +82,7 @@ const RULES: readonly (readonly [RegExp, (...parts: readonly string[]) => LineFi
 export const recordPaxosLine = (step: LoggedStep, entry: EntryOf<'Paxos'>): void => {
   const { text, place, first, last } = entry
   step.record('during', { firstCommitted: first, lastCommitted: last }, place)
-  const leaseEnd = leaseEndIn(entry)
+  const leaseEnd = parseLeaseExpiry(entry)
   if (leaseEnd !== undefined) step.args['leaseEnd'] = leaseEnd
   const message = text.startsWith('handle_')
     ? parseLoggedMessage(text.slice(text.indexOf(' ') + 1))

@@ -72,4 +72,4 @@ export class LoggedStep implements TraceLine {
 }
 
 /** Parses a set of ranks as Ceph prints it: `0,1,2`. */
-export const ranksIn = (text: string): readonly number[] => text.split(',').map(Number)
+export const parseRankSet = (text: string): readonly number[] => text.split(',').map(Number)

@@ -3,9 +3,9 @@
  * that was written with sufficient debug levels.
  */
 import {
-  endpointsIn,
+  parseEndpoints,
   isProcessStart,
-  leaseEndIn,
+  parseLeaseExpiry,
   parseMicroseconds,
   type Entry,
   type EntryOf,
@@ -33,7 +33,7 @@ interface LoggedLease {
 }
 
 /** The number of monitors in a line that shows the monmap. Source: ceph src/mon/MonMap.cc MonMap::print_summary. */
-export const monmapSizeIn = ({ text }: EntryOf<'Monitor'>): number | undefined => {
+export const parseMonmapSize = ({ text }: EntryOf<'Monitor'>): number | undefined => {
   const size = /^monmap (?:is )?e\d+: (\d+) mons at /.exec(text)?.[1]
   return size === undefined ? undefined : Number(size)
 }
@@ -90,7 +90,7 @@ export class Survey {
     if (isProcessStart(entry)) [this.processStartIndex, this.sawProcessStart] = [this.count, true]
     else if (entry.phase === 'leader' || entry.phase === 'peon') this.processStartIndex = undefined
     if (this.detailedBeginIndex === undefined || this.sawProcessStart || this.firstLease !== undefined) return
-    const end = leaseEndIn(entry)
+    const end = parseLeaseExpiry(entry)
     if (end !== undefined) this.firstLease = { end, loggedAt: parseMicroseconds(entry.time) }
   }
 
@@ -98,7 +98,7 @@ export class Survey {
     if ('rank' in entry && entry.rank >= 0) this.rank ??= entry.rank
     if (!this.hasMonmap) this.updateSize(entry)
     if (entry._tag === 'Received' && entry.message !== undefined)
-      for (const endpoint of endpointsIn(entry.address))
+      for (const endpoint of parseEndpoints(entry.address))
         this.ranks.set(endpoint, this.ranks.get(endpoint) ?? entry.from)
     // Source: ceph src/mon/ElectionLogic.cc defer, propose_connectivity_handler.
     else if (entry._tag === 'Election' && /^defer to \d+, disallowed|^propose from rank=/.test(entry.text))
@@ -107,7 +107,7 @@ export class Survey {
 
   // Raises `size` to fit the ranks seen so far. The first logged monmap is not sufficient: a monitor may just have been removed from it.
   private updateSize(entry: Entry): void {
-    const monmapSize = entry._tag === 'Monitor' ? monmapSizeIn(entry) : undefined
+    const monmapSize = entry._tag === 'Monitor' ? parseMonmapSize(entry) : undefined
     if (entry._tag === 'Sent' && entry.message.fields['kind'] === 'propose') this.voters.add(entry.to)
     const senderRank = entry._tag === 'Received' && entry.message !== undefined ? entry.from : 0
     this.size = Math.max(

@@ -10,7 +10,7 @@ import { paxosAdapter } from '../paxos/adapter.ts'
 import { TraceLine } from '../../src/trace/line.ts'
 import { EXIT, progressReporter } from './check-result.ts'
 import { linesOf, catchReadError } from './read-lines.ts'
-import { tracesIn } from '../../src/cli/read-trace.ts'
+import { listTraces } from '../../src/cli/read-trace.ts'
 
 const parseTraceLine = (text: string): TraceLine | undefined => {
   const json = E.tryCatch((): unknown => JSON.parse(text), String)
@@ -61,7 +61,7 @@ async function* readElectionLines(
   for await (const lines of file.lines(['"election"'])) yield electionLines(lines, rankOf)
 }
 
-const trimsIn = async (files: readonly TraceFile[]): Promise<Trims> => {
+const collectTrims = async (files: readonly TraceFile[]): Promise<Trims> => {
   const trims: Trims[] = []
   for (const file of files) for await (const lines of file.lines(COMMIT_ACTIONS)) trims.push(trimsOf([lines]))
   return new Map(trims.flatMap((chunkTrims) => [...chunkTrims]))
@@ -100,7 +100,7 @@ const check = async (
       'Paxos',
       async () =>
         longWalk(
-          paxosAdapter(rankOf, await trimsIn(files)),
+          paxosAdapter(rankOf, await collectTrims(files)),
           files.map((file) => file.lines()),
           progressReporter(print),
         ),
@@ -134,7 +134,7 @@ export const checkTraces = async (
   directory: string,
   print: (text: string) => void,
 ): Promise<E.Either<string, number>> => {
-  const paths = await tracesIn(directory)
+  const paths = await listTraces(directory)
   if (E.isLeft(paths)) return paths
   if (paths.right.size === 0)
     return E.left(`${directory}: no traces found; see monclave run --monclave-trace`)

@@ -110,10 +110,14 @@ export const RESTORE: Adapter = {
   parameters: (action, before, after) => {
     const last = asItems(after.get('history')).length
     if (action === 'NewMap') return [last, asInt(after.get('timeline'))]
-    const isIn = (state: TlaState, osd: number, ...sets: readonly string[]): boolean =>
+    const isMemberOfAny = (state: TlaState, osd: number, ...sets: readonly string[]): boolean =>
       sets.some((set) => asItems(state.get(set)).map(asInt).includes(osd))
     const responseOf = (epoch: number, osd: number): number =>
-      isIn(after, osd, 'awaited') ? LISTENS : epoch > last || isIn(after, osd, 'absent') ? DOWN : REPLIES
+      isMemberOfAny(after, osd, 'awaited')
+        ? LISTENS
+        : epoch > last || isMemberOfAny(after, osd, 'absent')
+          ? DOWN
+          : REPLIES
     if (action === 'Next') return [asInt(after.get('first')), last, ...epochsOf(after).map(responseOf)]
     if (action === 'Override') return []
     return (
@@ -121,8 +125,8 @@ export const RESTORE: Adapter = {
         action === 'Learn'
           ? epoch !== epochsOf(before)[osd]
           : epoch <= asInt(after.get('fork')) &&
-            isIn(before, osd, 'awaited', 'absent') &&
-            !isIn(after, osd, 'awaited', 'absent'),
+            isMemberOfAny(before, osd, 'awaited', 'absent') &&
+            !isMemberOfAny(after, osd, 'awaited', 'absent'),
       ) ?? []
     )
   },

@@ -134,12 +134,12 @@ const startsWithMessageAtHead = (
 }
 
 /** The connectivity scores that the monitor read. A trace includes them only when they are not all equal. */
-const scoresIn = ({ scores }: TraceLine['args'], size: number): Scores =>
+const tracedScores = ({ scores }: TraceLine['args'], size: number): Scores =>
   Array.isArray(scores) ? scores.map(Number) : equalScores(size)
 
 const moveOf = (line: TraceLine, node: number, size: number): ElectionMove => {
   const { action, args } = line
-  const scores = scoresIn(args, size)
+  const scores = tracedScores(args, size)
   if (isReceive(action)) return { action, node, from: Number(args['from']), scores }
   if (action === 'StartElection') return { action, node, scores }
   if (action === 'ElectionTimeout')
@@ -287,7 +287,7 @@ const successors = (
   step: ElectionStep,
 ): readonly Successor[] => {
   const state = expectDefined(world.mon[node], 'a monitor')
-  const steps = movesOf(world, [scoresIn(line.args, world.mon.length)])
+  const steps = movesOf(world, [tracedScores(line.args, world.mon.length)])
     .filter((move) => move.node === node && move.action !== 'LoseConnection')
     .map((move): Successor => {
       const event = eventOf(world, move)

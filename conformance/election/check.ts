@@ -54,7 +54,7 @@ const modeTransitionsOf = (perNode: readonly (readonly TraceLine[])[]): readonly
 export class ElectionCheck {
   private totals: Totals = NO_TOTALS
   private readonly problems: string[] = []
-  private readonly arrows = new Set<string>()
+  private readonly transitions = new Set<string>()
   private readonly graphCheck: ReturnType<typeof graphChecker> | null
   private hiddenCount = 0
   /** The first simulated run that does not conform. */
@@ -87,7 +87,7 @@ export class ElectionCheck {
       this.problems.push(`${title} ${report.verdict}\n${report.explanation.join('\n')}`)
       return check
     }
-    for (const arrow of modeTransitionsOf(lines)) this.arrows.add(arrow)
+    for (const transition of modeTransitionsOf(lines)) this.transitions.add(transition)
     this.totals = withTrace(this.totals, report, checkCorruptions(baseAdapter, lines, copies, seed))
     return check
   }
@@ -118,14 +118,14 @@ export class ElectionCheck {
   outcome(title: string, arrowsMin = 1): Outcome {
     const graphResult = this.graphCheck?.result()
     const chart = [...electionTransitions(electionMachine)]
-    const unseen = chart.filter((arrow) => !this.arrows.has(arrow)).sort()
+    const unseen = chart.filter((transition) => !this.transitions.has(transition)).sort()
     const problems = [...this.problems, ...tooFewTransitions(chart.length - unseen.length, arrowsMin)]
     if (graphResult?.matchedCount === 0) problems.push("no step was found in the model checker's graph")
     const text = [
       title,
       totalsText(this.totals, ELECTION_ACTIONS),
       `  transitions of the statechart seen: ${chart.length - unseen.length} of ${chart.length}`,
-      ...unseen.map((arrow) => `    not seen: ${arrow}`),
+      ...unseen.map((transition) => `    not seen: ${transition}`),
       ...(graphResult === undefined
         ? ['  no cross-check: the model checker was not run']
         : [

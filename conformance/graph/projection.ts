@@ -1,5 +1,5 @@
 /**
- * Projects a state graph of the whole cluster on single monitors. The result is a set of transitions `mode -action-> mode`.
+ * Projects a state graph of the whole cluster onto single monitors. The result is a set of transitions `mode -action-> mode`.
  *
  * The statecharts are generated from these transitions (generate/chart.ts).
  */
@@ -31,26 +31,26 @@ const forEachEdge = (
  * An edge yields a transition if it changes a monitor's in-memory state. Edges that change only the store or the network yield none.
  */
 export const electionModeTransitions = (graph: TextGraph, size: number): ReadonlySet<string> => {
-  const arrows = new Set<string>()
+  const transitions = new Set<string>()
   forEachEdge(graph, (before, action, after) => {
     for (let at = 0; at < size; at++) {
       const old = before[at] ?? ''
       const changed = after[at] ?? ''
       if (old !== changed && inMemoryPart(old) !== inMemoryPart(changed))
-        arrows.add(`${modeOf(old)} -${action}-> ${modeOf(changed)}`)
+        transitions.add(`${modeOf(old)} -${action}-> ${modeOf(changed)}`)
     }
   })
-  return arrows
+  return transitions
 }
 
 const epochOf = (line: string): string | undefined => line.split(' ', 2)[1]
 
-const QUEUE = /^\d+>(\d+): (.*)$/
+const QUEUE_LINE_PATTERN = /^\d+>(\d+): (.*)$/
 
 /** The rank of the monitor that received a message along an edge; -1 when no monitor did. */
 const receiverOf = (before: readonly string[], after: readonly string[]): number => {
   for (const line of before) {
-    const [, to, items] = QUEUE.exec(line) ?? []
+    const [, to, items] = QUEUE_LINE_PATTERN.exec(line) ?? []
     if (to === undefined || items === undefined) continue
     const head = line.slice(0, line.length - items.length)
     const remainingItems = (after.find((other) => other.startsWith(head)) ?? head).slice(head.length)
@@ -72,11 +72,11 @@ export const NON_EVENT_ACTIONS: ReadonlySet<string> = new Set([
 /**
  * Returns the transitions in the state graph of Paxos for `size` monitors, whose nodes have the texts of paxos/text.ts.
  *
- * An election counts as a `Restart` and the start of a term on each member. A step that leads to mode `electing` yields
- * two transitions: a self-loop for its action, and a `Restart` to `electing`.
+ * An `Elect` action yields a `Restart` and then a `LeaderInit` or `PeonInit` for each member of the new quorum. Any other step that leads
+ * to mode `electing` yields two transitions: a self-loop for its action, and a `Restart` to `electing`.
  */
 export const paxosModeTransitions = (graph: TextGraph, size: number): ReadonlySet<string> => {
-  const arrows = new Set<string>()
+  const transitions = new Set<string>()
   forEachEdge(graph, (before, action, after) => {
     if (NON_EVENT_ACTIONS.has(action)) return
     const receiver = action.startsWith('Handle') ? receiverOf(before, after) : -1
@@ -88,15 +88,15 @@ export const paxosModeTransitions = (graph: TextGraph, size: number): ReadonlySe
       if (action === 'Elect') {
         // Monitors outside the quorum may lose their lease in an election, as the spec assumes, but they handle no event.
         if (epochOf(old) === epochOf(changed)) continue
-        arrows.add(`${from} -Restart-> electing`)
-        arrows.add(`electing -${to.startsWith('peon') ? 'PeonInit' : 'LeaderInit'}-> ${to}`)
+        transitions.add(`${from} -Restart-> electing`)
+        transitions.add(`electing -${to.startsWith('peon') ? 'PeonInit' : 'LeaderInit'}-> ${to}`)
       } else if (to === 'electing') {
-        arrows.add(`${from} -${action}-> ${from}`)
-        arrows.add(`${from} -Restart-> electing`)
-      } else arrows.add(`${from} -${action}-> ${to}`)
+        transitions.add(`${from} -${action}-> ${from}`)
+        transitions.add(`${from} -Restart-> electing`)
+      } else transitions.add(`${from} -${action}-> ${to}`)
     }
   })
-  return arrows
+  return transitions
 }
 
 export interface TransitionDifference {
@@ -109,6 +109,6 @@ export const transitionDifference = (
   chart: ReadonlySet<string>,
   graph: ReadonlySet<string>,
 ): TransitionDifference => ({
-  onlyInChart: [...chart].filter((arrow) => !graph.has(arrow)).sort(),
-  onlyInGraph: [...graph].filter((arrow) => !chart.has(arrow)).sort(),
+  onlyInChart: [...chart].filter((transition) => !graph.has(transition)).sort(),
+  onlyInGraph: [...graph].filter((transition) => !chart.has(transition)).sort(),
 })

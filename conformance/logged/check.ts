@@ -67,7 +67,7 @@ export const checkSteps = async (
   const refused = new Map<string, RefusedStep>()
   const unfinished = new Set(rankOf.values())
 
-  const take = (step: LoggedStep, node: number, mayAssume: boolean): LineResult<null> => {
+  const take = (step: LoggedStep, node: number, mayAssumeUnlogged: boolean): LineResult<null> => {
     if (step.action === 'LogEnd') {
       if (step.args['isLast'] === true) unfinished.delete(node)
       election.endProcess(node)
@@ -81,7 +81,7 @@ export const checkSteps = async (
       return { _tag: 'OutOfModel', reason }
     }
     const machine = step.machine === 'paxos' ? paxos : election
-    const assumes = mayAssume && monitorToUnblock(refused.values(), unfinished) === step.node
+    const assumes = mayAssumeUnlogged && monitorToUnblock(refused.values(), unfinished) === step.node
     const assumedStepsBefore = assumed.electionSteps
     const stepResult = E.tryCatch(() => machine.take(step, node, assumes), String)
     const problem = E.isLeft(stepResult) ? refusal(step, stepResult.left) : stepResult.right
@@ -100,11 +100,11 @@ export const checkSteps = async (
     initial: null,
     textOf: () => '',
     successors: () => [],
-    accept: (_, line, mayAssume) =>
+    accept: (_, line, mayAssumeUnlogged) =>
       take(
         expectDefined(line instanceof LoggedStep ? line : undefined, 'a step of a log'),
         expectDefined(rankOf.get(line.node), 'a rank'),
-        mayAssume,
+        mayAssumeUnlogged,
       ),
   }
   const { verdict, fieldCount } = await longWalk(

@@ -75,7 +75,7 @@ export class LoggedElection {
   }
 
   /** Applies a step, or returns why it is refused and changes nothing. Throws when the step violates an assertion of the handlers. */
-  take(step: LoggedStep, node: number, mayAssume: boolean): Refusal | undefined {
+  take(step: LoggedStep, node: number, mayAssumeUnlogged: boolean): Refusal | undefined {
     const monitor = itemAt(this.nodes, node)
     if (!this.isClassic || monitor.state === undefined) return void this.adoptState(step, node)
     if (monitor.state.mode === 'down' && step.action === 'Bootstrap') return undefined
@@ -86,7 +86,7 @@ export class LoggedElection {
     const index = inbox?.findIndex(
       (message) => message.kind === step.args['kind'] && message.epoch === step.args['epoch'],
     )
-    if (index === -1 && !(mayAssume && this.mayBeUnlogged(step)))
+    if (index === -1 && !(mayAssumeUnlogged && this.mayBeUnlogged(step)))
       return waitingRefusal(
         step,
         `rank ${String(step.args['from'])} has not sent this message`,
@@ -95,14 +95,16 @@ export class LoggedElection {
     const event = this.eventOf(step, before, inbox?.[index ?? -1])
     if (event === undefined) return refusal(step, `the model has no such step in mode ${before.mode}`)
     const [after, effects] = electionStep(before, event)
-    const isReminder = event._tag === 'ReceivePropose' && after === before
-    const out = isReminder ? [] : effects.flatMap(toTraceOutputs).filter(({ kind }) => kind !== 'write')
+    const mayResendProposal = event._tag === 'ReceivePropose' && after === before
+    const out = mayResendProposal
+      ? []
+      : effects.flatMap(toTraceOutputs).filter(({ kind }) => kind !== 'write')
     const lastSeen = [before.storedEpoch, step.args['epoch']]
     const modelFields = { before: projectElection(before), after: projectElection(after) }
     const problem = findContradiction(step, { args: step.args, ...modelFields, during: { lastSeen }, out })
     if (problem !== undefined) return problem
     if (after.mode !== before.mode && step.after['mode'] === undefined && step.action !== 'Bootstrap')
-      return refusal(step, `the model becomes ${after.mode}`)
+      return refusal(step, `the model becomes ${after.mode}, but the log shows no change of mode`)
     if (index === -1) this.assumed.messages++
     else inbox?.splice(0, (index ?? 0) + 1)
     if (step.action !== 'Bootstrap') monitor.interrupted = undefined
@@ -115,7 +117,7 @@ export class LoggedElection {
     return itemAt(this.nodes, Number(args['from'])).gaps.has(Number(args['epoch']))
   }
 
-  /** The state in which the step begins; undefined when a store has lost its epoch. */
+  /** The state in which the step begins; undefined if a restarted monitor logs a lower, non-zero epoch than it had stored before. */
   private before(step: LoggedStep, node: number, state: ElectionState): ElectionState | undefined {
     const rankAndSize = { rank: rank(node), size: this.nodes.length }
     if (state.mode === 'down') {
@@ -127,7 +129,7 @@ export class LoggedElection {
         ...rankAndSize,
         self: state.self,
       })
-      // Ceph reads the stored epoch only at this point, and the handlers round it up again when they start an election.
+      // Keep the stored epoch as Ceph read it at this step; the handlers round it up when they start an election.
       return { ...started, storedEpoch: persistedEpoch }
     }
     if (step.action === 'ElectionTimeout') return itemAt(this.nodes, node).interrupted ?? state
@@ -156,7 +158,7 @@ export class LoggedElection {
     return messageEvent(Number(args['from']), sent ?? logged, scores)
   }
 
-  /** Initializes the monitor's state from a step that shows all of it, without a check. */
+  /** Counts a step as unchecked. With the classic strategy, initializes the monitor's state from the step if it shows mode and epoch. */
   private adoptState(step: LoggedStep, node: number): void {
     this.assumed.electionSteps++
     const { mode, epoch: loggedEpoch, leader, leaderAcked, quorum } = step.after

@@ -28,7 +28,7 @@ const parsePersistentState = (fields: LoggedStep['after']): PersistentState => (
 })
 
 /** Returns the state of a monitor that has just loaded its store in this step. */
-export const loadedStateIn = ({ after }: LoggedStep): PaxosState => ({
+export const stateAfterLoad = ({ after }: LoggedStep): PaxosState => ({
   ...INITIAL_STATE,
   stored: parsePersistentState(after),
 })

@@ -33,7 +33,7 @@ import {
   FIRST_EPOCH,
   inferInitialState,
   withLoggedParts,
-  loadedStateIn,
+  stateAfterLoad,
   parseBigintOrZero,
   loggedFieldsOf,
   type UnknownParts,
@@ -109,13 +109,15 @@ export class LoggedPaxos {
   }
 
   /** Applies a step, or returns why it is refused and changes nothing. Throws when the step violates an assertion of the handlers. */
-  take(step: LoggedStep, node: number, mayAssume: boolean): Refusal | undefined {
+  take(step: LoggedStep, node: number, mayAssumeUnlogged: boolean): Refusal | undefined {
     if (step.action === 'ProcessStart' || step.action === 'StoreReplaced')
-      return this.load(step, node, mayAssume)
+      return this.load(step, node, mayAssumeUnlogged)
     const monitor = itemAt(this.nodes, node)
     if (monitor.bootstrapReason !== undefined && step.action !== 'Restart')
       return refusal(step, `the model has left the quorum: ${monitor.bootstrapReason}`)
-    const arrival = step.action.startsWith('Handle') ? this.arrival(step, monitor, mayAssume) : undefined
+    const arrival = step.action.startsWith('Handle')
+      ? this.arrival(step, monitor, mayAssumeUnlogged)
+      : undefined
     if (arrival !== undefined && 'reason' in arrival) return arrival
     const knownState =
       monitor.state ??
@@ -152,9 +154,9 @@ export class LoggedPaxos {
    * Applies a step that loads a store. Unless the store is new or emptied, it must not have lost anything, and a synced store may contain
    * only versions that some monitor has committed.
    */
-  private load(step: LoggedStep, node: number, mayAssume: boolean): Refusal | undefined {
+  private load(step: LoggedStep, node: number, mayAssumeUnlogged: boolean): Refusal | undefined {
     const monitor = itemAt(this.nodes, node)
-    const state = loadedStateIn(step)
+    const state = stateAfterLoad(step)
     const { lastCommitted, acceptedPn, lastPn } = state.stored
     const old = lastCommitted === 0n && acceptedPn === 0n ? undefined : monitor.state?.stored
     const fields = loggedFieldsOf(state)
@@ -175,7 +177,7 @@ export class LoggedPaxos {
     if (
       step.action === 'StoreReplaced' &&
       lastCommitted > this.values.highest &&
-      !(mayAssume && mayBeUnlogged)
+      !(mayAssumeUnlogged && mayBeUnlogged)
     )
       return waitingRefusal(step, `no monitor has committed version ${lastCommitted}`, mayBeUnlogged)
     const accepted = old?.lastCommitted === lastCommitted ? old.accepted : undefined
@@ -191,7 +193,11 @@ export class LoggedPaxos {
   /**
    * Finds the received message: the oldest in the monitor's current epoch or, for a log's first step, the lease with which the log begins.
    */
-  private arrival(step: LoggedStep, { state, inbox }: MonitorModel, mayAssume: boolean): Arrival | Refusal {
+  private arrival(
+    step: LoggedStep,
+    { state, inbox }: MonitorModel,
+    mayAssumeUnlogged: boolean,
+  ): Arrival | Refusal {
     const { from, leaseEnd, kind } = step.args
     const [queue, sender] = [inbox[Number(from)], this.nodes[Number(from)]]
     if (queue === undefined || sender === undefined || kind === undefined)
@@ -203,12 +209,18 @@ export class LoggedPaxos {
     if (sent !== undefined) return { sent, count: index + 1 }
     const termEpoch = state?.term.epoch ?? FIRST_EPOCH
     // A lease that precedes the first logged lease may be acknowledged late.
-    const isLate = termEpoch === FIRST_EPOCH && kind === 'LEASE_ACK'
-    const mayBeUnlogged = state === undefined ? sender.gaps.isOpen : isLate || sender.gaps.has(termEpoch)
+    const isLateLeaseAck = termEpoch === FIRST_EPOCH && kind === 'LEASE_ACK'
+    const mayBeUnlogged =
+      state === undefined ? sender.gaps.isOpen : isLateLeaseAck || sender.gaps.has(termEpoch)
     const last = state?.stored.lastCommitted ?? parseBigintOrZero(step.before['lastCommitted'])
-    const message = mayAssume && mayBeUnlogged ? this.assumedMessage(step, termEpoch, last) : undefined
+    const message =
+      mayAssumeUnlogged && mayBeUnlogged ? this.assumedMessage(step, termEpoch, last) : undefined
     return message === undefined
-      ? waitingRefusal(step, `rank ${String(from)} has not sent this message`, mayBeUnlogged && !mayAssume)
+      ? waitingRefusal(
+          step,
+          `rank ${String(from)} has not sent this message`,
+          mayBeUnlogged && !mayAssumeUnlogged,
+        )
       : { sent: { message, place: step.entry.place, leaseEnd }, count: 0 }
   }
 

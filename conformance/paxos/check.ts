@@ -32,7 +32,7 @@ export class PaxosCheck {
   private totals: Totals = NO_TOTALS
   private readonly problems: string[] = []
   private readonly tlcResultLines: string[] = []
-  private readonly arrows = new Set<string>()
+  private readonly transitions = new Set<string>()
   private readonly usesTlc: boolean
 
   constructor(usesTlc: boolean) {
@@ -57,7 +57,7 @@ export class PaxosCheck {
     }
     for (const { machine, before, action, after } of report.taken)
       if (machine === 'paxos')
-        this.arrows.add(`${String(before['mode'])} -${action}-> ${String(after['mode'])}`)
+        this.transitions.add(`${String(before['mode'])} -${action}-> ${String(after['mode'])}`)
     this.totals = withTrace(this.totals, report, checkCorruptions(adapter, perNode, copies, seed))
     if (this.usesTlc) await this.crossCheck(title, report.taken, rankOf)
     return check
@@ -81,7 +81,7 @@ export class PaxosCheck {
   /** Summarizes all checked runs. They pass only if they have taken at least `arrowsMin` transitions of the statechart. */
   outcome(title: string, arrowsMin = 1): Outcome {
     const chart = [...paxosTransitions(paxosMachine)]
-    const unseen = chart.filter((arrow) => !this.arrows.has(arrow)).sort()
+    const unseen = chart.filter((transition) => !this.transitions.has(transition)).sort()
     const problems = [...this.problems, ...tooFewTransitions(chart.length - unseen.length, arrowsMin)]
     return {
       isGood: problems.length === 0 && isCorruptionDetected(this.totals),
@@ -89,7 +89,7 @@ export class PaxosCheck {
         title,
         totalsText(this.totals, PAXOS_ACTIONS),
         `  transitions of the statechart seen: ${chart.length - unseen.length} of ${chart.length}`,
-        ...unseen.map((arrow) => `    not seen: ${arrow}`),
+        ...unseen.map((transition) => `    not seen: ${transition}`),
         ...(this.usesTlc ? this.tlcResultLines : ['  no cross-check: the model checker was not run']),
         ...problems,
       ].join('\n'),

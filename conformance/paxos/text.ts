@@ -23,7 +23,7 @@ import {
   type TlaState,
   type TlaValue,
 } from '../../spec/tla-value.ts'
-import { logOf, valueNumberIn, valueNumbersIn, firstKeptVersionOf } from './value.ts'
+import { logOf, decodeValueNumber, extractValueNumbers, firstKeptVersionOf } from './value.ts'
 import { hasLease, type Outgoing, type PaxosWorld } from './world.ts'
 
 const list = (items: readonly (number | string)[]): string => items.join(',')
@@ -107,7 +107,7 @@ const ourStore = (stored: PersistentState, view: StoreView): StoreFields => ({
   accepted:
     stored.accepted === undefined
       ? { pn: 0, value: 0 }
-      : { pn: Number(stored.accepted.pn), value: valueNumberIn(stored.accepted.value) },
+      : { pn: Number(stored.accepted.pn), value: decodeValueNumber(stored.accepted.value) },
 })
 
 const ourMonitor = (state: PaxosState, view: StoreView, size: number, lease: boolean): MonitorFields => {
@@ -129,7 +129,7 @@ const ourMonitor = (state: PaxosState, view: StoreView, size: number, lease: boo
         : {
             version: Number(uncommitted.version),
             pn: Number(uncommitted.pn),
-            value: valueNumberIn(uncommitted.value),
+            value: decodeValueNumber(uncommitted.value),
           },
     acceptedBy: state.proposing?.acceptedBy ?? [],
     leaseAckedBy: state.leaseAckedBy,
@@ -150,7 +150,7 @@ const ourMessage = (m: PaxosMessage): MessageFields => {
     pn: Number(m.pn),
     uncommittedPn: Number(m.uncommittedPn),
     start: Number(versions[0] ?? 0n),
-    values: [...m.values.values()].map(valueNumberIn),
+    values: [...m.values.values()].map(decodeValueNumber),
   }
 }
 
@@ -162,9 +162,9 @@ const ourWrite = (ops: readonly Op[], epoch: number): string => {
   const pendingPn = keys.get('pending_pn')
   if (pendingPn !== undefined) {
     const value = expectDefined(keys.get(u64Of(keys.get('pending_v')).toString()), 'the accepted value')
-    return `accept ${u64Of(pendingPn)} ${valueNumberIn(value)} ${epoch}`
+    return `accept ${u64Of(pendingPn)} ${decodeValueNumber(value)} ${epoch}`
   }
-  if (keys.has('last_committed')) return `learn ${list(valueNumbersIn(ops))}`
+  if (keys.has('last_committed')) return `learn ${list(extractValueNumbers(ops))}`
   return `promise ${u64Of(keys.get('accepted_pn'))} ${keys.has('last_pn') ? 'own' : 'given'}`
 }
 

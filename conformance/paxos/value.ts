@@ -41,15 +41,15 @@ export const proposedValue = (id: number, trim: Trim | undefined): Buffer =>
   )
 
 /** The value numbers that are embedded in these store operations. */
-export const valueNumbersIn = (ops: readonly Op[]): readonly number[] =>
+export const extractValueNumbers = (ops: readonly Op[]): readonly number[] =>
   ops.flatMap((op) => (op.type === 'put' && op.prefix === PREFIX ? [Number(u64Of(op.value))] : []))
 
 /** The first version that the value with this number keeps, 0 when it trims nothing. */
 export const firstKeptVersionOf = (number: number): number => Math.trunc(number / TRIM_UNIT)
 
 /** Extracts the value number from an encoded Paxos value. */
-export const valueNumberIn = (value: Buffer): number =>
-  expectDefined(valueNumbersIn(acceptedTransaction(value).ops)[0], 'the name of a value')
+export const decodeValueNumber = (value: Buffer): number =>
+  expectDefined(extractValueNumbers(acceptedTransaction(value).ops)[0], 'the name of a value')
 
 /** The committed values of a store, as value numbers. */
 export interface Log {
@@ -64,6 +64,8 @@ export const logOf = (stored: PersistentState, view: StoreView): Log => {
   const values: number[] = []
   const firstKept = version(view.u64(PAXOS_PREFIX, 'first_committed'))
   for (let v = firstKept; v > 0n && v <= stored.lastCommitted; v = version(v + 1n))
-    values.push(valueNumberIn(expectDefined(view.get(PAXOS_PREFIX, v.toString()), `version ${v.toString()}`)))
+    values.push(
+      decodeValueNumber(expectDefined(view.get(PAXOS_PREFIX, v.toString()), `version ${v.toString()}`)),
+    )
   return { first: Number(stored.firstCommitted), last: Number(stored.lastCommitted), values }
 }

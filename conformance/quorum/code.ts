@@ -23,7 +23,7 @@ import { monitorOf } from '../../tools/harness/simulated/simulated-mon.ts'
 import { monPeer } from '../../tools/harness/simulated/simulated-peer.ts'
 import { SimulatedQuorum } from '../../tools/harness/simulated/simulated-quorum.ts'
 import { stampAt } from '../../tools/harness/simulated/stamp.ts'
-import { valueNumberOp, valueNumbersIn, proposedValue } from '../paxos/value.ts'
+import { valueNumberOp, extractValueNumbers, proposedValue } from '../paxos/value.ts'
 
 const CEPH_LEASE_OPTIONS = { monclave_strict_lease: 'false' }
 const STAMP = stampAt(Date.UTC(2027, 0))
@@ -127,7 +127,7 @@ const outboxItemsOf = ({ monmap }: MonitorState, effect: MonitorEffect): Monitor
 
 /** Adds the specification's value number to the value that a new leader is about to propose. */
 const withValueNumber = (state: MonitorState): MonitorState =>
-  state.extraOps.length === 0 || valueNumbersIn(state.extraOps).length > 0
+  state.extraOps.length === 0 || extractValueNumbers(state.extraOps).length > 0
     ? state
     : { ...state, extraOps: [...state.extraOps, valueNumberOp(10 * state.quorum.epoch + state.rank)] }
 

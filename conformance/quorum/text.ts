@@ -106,13 +106,14 @@ const ELECTION_KINDS = new Map<number, string>([
   [ELECTION_OP.VICTORY, 'victory'],
 ])
 
-const leaseInfoIn = (bytes: Buffer): LeaseInfo | undefined =>
+const tryDecodeLeaseInfo = (bytes: Buffer): LeaseInfo | undefined =>
   E.getOrElseW(() => undefined)(decodeFrom(decodeLeaseInfo, bytes))
-const cautionIn = (bytes: Buffer): string => ((leaseInfoIn(bytes)?.cautionMs ?? 0) > 0 ? ' caution' : '')
+const formatCaution = (bytes: Buffer): string =>
+  (tryDecodeLeaseInfo(bytes)?.cautionMs ?? 0) > 0 ? ' caution' : ''
 
 const implPaxosMessageText = (m: PaxosMessage): string => {
-  if ((leaseInfoIn(m.latestValue)?.number ?? 0) > 0)
-    return `${m.op === PAXOS_OP.LEASE ? 'lease' : 'leaseAck'} ${m.epoch}${cautionIn(m.latestValue)}`
+  if ((tryDecodeLeaseInfo(m.latestValue)?.number ?? 0) > 0)
+    return `${m.op === PAXOS_OP.LEASE ? 'lease' : 'leaseAck'} ${m.epoch}${formatCaution(m.latestValue)}`
   const isPacked = (m.op === PAXOS_OP.COMMIT || m.op === PAXOS_OP.ACCEPT) && m.leaseTimestamp.sec > 0
   return `${implFormatters.message(m)}${isPacked ? ' packed' : ''}`
 }
@@ -121,7 +122,7 @@ const implMessageText = memoized(({ to, message: m }: SentMessage): string => {
   if (m._tag === 'MMonProbe')
     return m.op === PROBE_OP.PROBE ? `>${to} probe` : `>${to} reply ${formatSet(m.quorum)}`
   if (m._tag === 'MMonElection')
-    return `>${to} ${ELECTION_KINDS.get(m.op) ?? m.op} ${m.epoch} ${formatSet(m.quorum)}${m.op === ELECTION_OP.ACK ? cautionIn(m.sharing) : ''}`
+    return `>${to} ${ELECTION_KINDS.get(m.op) ?? m.op} ${m.epoch} ${formatSet(m.quorum)}${m.op === ELECTION_OP.ACK ? formatCaution(m.sharing) : ''}`
   return `>${to} ${m._tag === 'MMonPaxos' && isPaxosMessage(m) ? implPaxosMessageText(m) : m._tag}`
 })
 

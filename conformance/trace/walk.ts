@@ -4,10 +4,10 @@
  *
  * The lines of each process are in order. Between processes, any order is valid in which every message is received after
  * it was sent, so no clock is needed. Handlers of different monitors affect each other only through messages. So taking a
- * line that fits never prevents another from fitting, and the walk never backtracks. A line that fits only when messages
- * were lost is taken last.
+ * line that fits never prevents another from fitting, and the walk never backtracks. A line that fits only if messages
+ * were lost is taken only when no other monitor's next line fits without that assumption.
  *
- * Verdicts: `conforms`; `violates`, with the shortest prefix and what each monitor could have done instead; `outOfModel`,
+ * Verdicts: `conforms`; `violates`, with the lines accepted so far and what each monitor could have done instead; `outOfModel`,
  * when the trace has a step that the model does not cover. `outOfModel` never counts as a pass.
  */
 import { expectDefined } from '../../src/base/assert.ts'
@@ -29,9 +29,9 @@ export interface Adapter<World> {
   readonly textOf: (world: World) => string
   /** Applies a line to a world. With `mayAssumeLoss`, the model may assume that earlier messages were lost, which no trace shows. */
   readonly accept: (world: World, line: TraceLine, mayAssumeLoss: boolean) => LineResult<World>
-  /** The steps that the line's monitor can take in this world instead. */
+  /** The steps that the line's monitor could take in this world instead of the rejected `line`. */
   readonly successors: (world: World, line: TraceLine) => readonly Successor[]
-  /** Called for every edge taken, in order. */
+  /** Called, in order, for each transition that an accepted line causes from a candidate world. */
   readonly onEdge?: (before: World, line: TraceLine, after: World) => void
 }
 
@@ -90,7 +90,7 @@ const median = (counts: ReadonlyMap<number, number>): number => {
 
 type Step<World> =
   | { readonly _tag: 'Taken'; readonly candidates: readonly World[]; readonly fieldCount: number }
-  | { readonly _tag: 'Not'; readonly reason: string }
+  | { readonly _tag: 'Rejected'; readonly reason: string }
   | { readonly _tag: 'OutOfModel'; readonly reason: string }
 
 /** Removes duplicate worlds. In the usual case of a single world, no canonical text is computed. */
@@ -119,7 +119,7 @@ const takeLine = <World>(
     }
   }
   return next.length === 0
-    ? { _tag: 'Not', reason }
+    ? { _tag: 'Rejected', reason }
     : { _tag: 'Taken', candidates: removeDuplicates(adapter, next), fieldCount }
 }
 
@@ -137,7 +137,7 @@ export const walk = <World>(
   const positions = perNode.map(() => 0)
   const taken: TraceLine[] = []
   const actionCount = new Map<string, number>()
-  const sizes = new Map<number, number>([[1, 1]])
+  const candidateCountHistogram = new Map<number, number>([[1, 1]])
   let fieldCount = 0
   /** The reason why each monitor's next line was rejected since the last line was taken. */
   let reasons = new Map<TraceLine, string>()
@@ -155,8 +155,8 @@ export const walk = <World>(
     lineCount: taken.filter(({ machine }) => machine === adapter.machine).length,
     fieldCount,
     actionCount,
-    candidatesMax: Math.max(...sizes.keys()),
-    candidatesMedian: median(sizes),
+    candidatesMax: Math.max(...candidateCountHistogram.keys()),
+    candidatesMedian: median(candidateCountHistogram),
     elapsedMs: performance.now() - startedMs,
     taken,
   })
@@ -175,15 +175,15 @@ export const walk = <World>(
     ...[...reasons].map(([line, reason]) => `  ${lineText(line)}\n    ${reason}`),
   ]
 
-  const advance = (node: number, mayAssumeLoss: boolean): 'taken' | 'not' | 'outOfModel' => {
+  const advance = (node: number, mayAssumeLoss: boolean): 'taken' | 'notTaken' | 'outOfModel' => {
     const line = perNode[node]?.[positions[node] ?? 0]
-    if (line === undefined) return 'not'
+    if (line === undefined) return 'notTaken'
     const step = takeLine(adapter, candidates, line, mayAssumeLoss)
     if (step._tag !== 'Taken') {
-      // When a trace leaves the model, only the line that does so is reported.
+      // For the verdict `outOfModel`, only the line that the model does not cover is reported.
       if (step._tag === 'OutOfModel') reasons.clear()
       reasons.set(line, step.reason)
-      return step._tag === 'Not' ? 'not' : 'outOfModel'
+      return step._tag === 'Rejected' ? 'notTaken' : 'outOfModel'
     }
     candidates = step.candidates
     fieldCount += step.fieldCount
@@ -191,7 +191,7 @@ export const walk = <World>(
     taken.push(line)
     if (line.machine === adapter.machine)
       actionCount.set(line.action, (actionCount.get(line.action) ?? 0) + 1)
-    sizes.set(candidates.length, (sizes.get(candidates.length) ?? 0) + 1)
+    candidateCountHistogram.set(candidates.length, (candidateCountHistogram.get(candidates.length) ?? 0) + 1)
     return 'taken'
   }
 

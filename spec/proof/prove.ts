@@ -23,7 +23,7 @@ import {
   readSources,
   type Sources,
   SPEC,
-  unprovedIn,
+  findUnproved,
   withBug,
 } from './sources.ts'
 
@@ -147,7 +147,7 @@ const checkAndRecordProof = async (name: string): Promise<boolean> => {
     return report(false, `there is no proof ${name}; choose one of ${Object.keys(PROOFS).join(', ')}`)
   const sources = readSources(proof.modules)
   const unproved = [...sources].flatMap(([path, text]) =>
-    unprovedIn(text).map((what) => `spec/${path} has ${what}`),
+    findUnproved(text).map((what) => `spec/${path} has ${what}`),
   )
   if (unproved.length > 0)
     return report(false, `a proof may take nothing for granted: ${unproved.join('; ')}`)

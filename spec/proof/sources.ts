@@ -71,7 +71,7 @@ export const hasTheorems = (text: string): boolean =>
   /\b(THEOREM|LEMMA|COROLLARY|PROPOSITION)\b/.test(withoutComments(text))
 
 /** Lists a module's axioms, OMITTED proofs, and assumptions outside ASSUMPTIONS. `tlapm --strict` finds steps that have no proof. */
-export const unprovedIn = (text: string): readonly string[] => {
+export const findUnproved = (text: string): readonly string[] => {
   const code = withoutComments(text)
   const count = (pattern: RegExp): number => code.match(pattern)?.length ?? 0
   const assumptionNames = [...code.matchAll(/\bASSUME\s+(\w+)\s*==/g)].map(([, name = '']) => name)

@@ -75,7 +75,7 @@ export const rotateSecrets = (
   generate: (id: bigint) => CryptoKey,
 ): RotatingSecrets => {
   let rotated = rotating
-  // Three additions replace all old keys; more would not make the middle key expire later.
+  // Three additions replace all old keys. The limit ends the loop for a ttl of 0, with which even new keys count as expired.
   for (let added = 0; added < KEY_ROTATE_NUM && needsNewSecret(rotated, now); added++)
     rotated = withNewSecret(rotated, now, ttlSeconds, generate)
   return rotated

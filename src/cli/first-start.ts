@@ -39,11 +39,11 @@ export const discoverCluster = (
   conf: ConfFile,
 ): TE.TaskEither<string, KnownCluster> => {
   const name = options.identity.id
-  const isNew = storedMonmap.epoch === 0 && store.u64('monitor', 'joined') === 0n
+  const isFirstStart = storedMonmap.epoch === 0 && store.u64('monitor', 'joined') === 0n
   const members = splitOptionList(options.string('mon_initial_members'))
-  const namedMonmap = isNew ? nameMon(storedMonmap, name, addrs) : storedMonmap
+  const namedMonmap = isFirstStart ? nameMon(storedMonmap, name, addrs) : storedMonmap
   const { map: monmap, removed } =
-    isNew && members.length > 0
+    isFirstStart && members.length > 0
       ? withInitialMembers(namedMonmap, members, name, addrs)
       : { map: namedMonmap, removed: [] }
   return pipe(
@@ -53,7 +53,9 @@ export const discoverCluster = (
       hosts: [...removed, ...hosts].filter((host) => msgr2Addr(host) !== undefined),
     })),
     TE.tap(() =>
-      isNew && monmap.mons.size === 1 ? checkMayCreateCluster(monmap, addrs, options) : TE.right(undefined),
+      isFirstStart && monmap.mons.size === 1
+        ? checkMayCreateCluster(monmap, addrs, options)
+        : TE.right(undefined),
     ),
   )
 }

@@ -64,7 +64,7 @@ export const monclave = (finish: (code: number) => void): Command => {
     .description('show the monitors of a running cluster, updated every two seconds')
     .option('-d, --dir <directory>', 'directory of the cluster', DEFAULT_DIRECTORY)
     .action(async ({ dir }: { dir: string }) => {
-      const cluster = clusterIn(resolve(dir))
+      const cluster = findClusterOrReport(resolve(dir))
       finish(cluster === undefined ? 1 : await top(cluster))
     })
   program
@@ -150,7 +150,7 @@ const addWaitAndStop = (program: Command, finish: (code: number) => void): void 
 }
 
 /** Returns the cluster in `directory`. If there is none, prints an error and returns undefined. */
-const clusterIn = (directory: string): LocalCluster | undefined => {
+const findClusterOrReport = (directory: string): LocalCluster | undefined => {
   const cluster = findCluster(directory)
   if (E.isRight(cluster) && cluster.right !== undefined) return cluster.right
   write(E.isLeft(cluster) ? cluster.left : `there is no cluster in ${directory}`, STDERR)
@@ -158,7 +158,7 @@ const clusterIn = (directory: string): LocalCluster | undefined => {
 }
 
 const showStatus = async (directory: string): Promise<number> => {
-  const cluster = clusterIn(directory)
+  const cluster = findClusterOrReport(directory)
   if (cluster === undefined) return 1
   const { monitors } = cluster
   const statuses = await Promise.all(monitors.map(queryMonitorStatus))

@@ -31,7 +31,7 @@ export const findNeighbours =
   async () => {
     const neighbours: Neighbour[] = []
     for (const directory of directoriesBeside(options.string('mon_data')).slice(0, NEIGHBOURS_MAX)) {
-      const monmap = await readMonmapIn(join(directory, STORE))
+      const monmap = await readMonmapFromStore(join(directory, STORE))
       if (monmap?.fsid === fsid) neighbours.push({ directory, monmap })
     }
     return neighbours
@@ -54,7 +54,7 @@ const directoriesBeside = (ownDirectory: string): readonly string[] => {
     .filter((directory) => existsSync(join(directory, STORE, 'CURRENT')) && realpathSync(directory) !== self)
 }
 
-const readMonmapIn = async (path: string): Promise<MonMap | undefined> => {
+const readMonmapFromStore = async (path: string): Promise<MonMap | undefined> => {
   const kv = await openKv(path, { create: false, readOnly: true })()
   if (E.isLeft(kv)) return undefined
   const monmap = loadMonmap(StoreView.over(kv.right.disk))

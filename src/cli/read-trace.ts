@@ -15,7 +15,7 @@ const catchWithPath = async <A>(path: string, promise: Promise<A>): Promise<E.Ei
   )
 
 /** Returns the paths of the traces in a directory, by monitor name in alphabetical order. Errors: system errors. */
-export const tracesIn = async (directory: string): Promise<E.Either<string, ReadonlyMap<string, string>>> =>
+export const listTraces = async (directory: string): Promise<E.Either<string, ReadonlyMap<string, string>>> =>
   E.map((names: readonly string[]) => {
     const traces = names.filter((name) => name.endsWith(TRACE_SUFFIX)).sort()
     return new Map(traces.map((name) => [basename(name, TRACE_SUFFIX), join(directory, name)]))

@@ -14,7 +14,7 @@ import { buildPage, verdictFits } from '../report/make-page.ts'
 import { packPage } from '../report/pack-page.ts'
 import { parseVerdict, VERDICT_FILE, type Verdict } from '../report/verdict.ts'
 import type { TraceLine } from '../trace/line.ts'
-import { readTrace, tracesIn } from './read-trace.ts'
+import { readTrace, listTraces } from './read-trace.ts'
 
 /** The directory in which the build puts the page template and the TLA+ specification. */
 const ASSET_DIRECTORY = join(import.meta.dirname, '..', 'report')
@@ -37,7 +37,7 @@ const findTraceFiles = async (paths: readonly string[]): Promise<E.Either<string
   const files: string[] = []
   for (const path of paths) {
     const isDirectory = statSync(path, { throwIfNoEntry: false })?.isDirectory() === true
-    const found = isDirectory ? await tracesIn(path) : E.right(new Map([[path, path]]))
+    const found = isDirectory ? await listTraces(path) : E.right(new Map([[path, path]]))
     if (E.isLeft(found)) return found
     if (found.right.size === 0) return E.left(`${path}: no traces found`)
     append(files, found.right.values())
@@ -128,7 +128,7 @@ export const writePage = (
   const page = buildPage({
     ...traces,
     ...pageInfo,
-    arrows: { election: electionTransitions(electionMachine), paxos: paxosTransitions(paxosMachine) },
+    transitions: { election: electionTransitions(electionMachine), paxos: paxosTransitions(paxosMachine) },
     spec: spec.right,
   })
   const html = packPage(template.right, page)

@@ -9,7 +9,7 @@ import { writeU64 } from './int64.ts'
 const INITIAL_CAPACITY = 256
 /** Unused buffer space that a result may keep in memory, as a fraction of its length. Above that, the result is copied. */
 const SLACK_MAX = 1 / 8
-/** Up to this length, a loop copies a text faster than Buffer does. */
+/** Up to this length, a loop copies an ASCII string faster than `Buffer.write` does. */
 const SHORT_TEXT_MAX = 48
 const ASCII_MAX = 0x7f
 /** The largest buffer that `toBytes` keeps for reuse. */
@@ -32,7 +32,7 @@ export class Writer {
   private grow(need: number): number {
     const at = this.at
     if (at + need > this.bytes.length) {
-      // More data always follows a large value: a little extra capacity avoids another copy.
+      // More data usually follows a large value: a little extra capacity avoids another copy.
       const bigger = Buffer.allocUnsafe(Math.max(at + need + (need >> 4), this.bytes.length * 2))
       this.bytes.copy(bigger, 0, 0, at)
       this.bytes = bigger
@@ -175,7 +175,7 @@ export class Writer {
 }
 
 // A pool of empty writers. A new writer discards a buffer each time it grows, which adds up to several times the result's size in garbage.
-// eslint-disable-next-line no-restricted-syntax -- empty buffers
+// eslint-disable-next-line no-restricted-syntax -- the pooled writers are reset, so this module state affects no result
 const spareWriters: Writer[] = []
 
 /** Runs `write` and returns the bytes that it wrote. `capacity` is the expected size, if known. */

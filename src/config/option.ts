@@ -338,7 +338,7 @@ const schemaChangesUpTo = (release: number): readonly SchemaChange[] => {
 }
 
 /** The options that exist in a cluster of `release`, as defined in that release. */
-export const optionsIn = memoizeByValue((release: number): ReadonlyMap<string, Option> => {
+export const optionsForRelease = memoizeByValue((release: number): ReadonlyMap<string, Option> => {
   const table = new Map(PACIFIC_OPTIONS)
   for (const change of schemaChangesUpTo(release)) {
     for (const name of change.gone) table.delete(name)

@@ -16,7 +16,7 @@ import { byBytes, withEntry, withoutEntry } from '../base/ordered.ts'
 import { RELEASE } from '../codec/type/release.ts'
 import { expand, type Identity } from './expand.ts'
 import { defaultValue, optionValueJson, parseOptionValue, printOptionValue } from './option-value.ts'
-import { OPTIONS, optionNamed, optionsIn, type Option, type OptionValue } from './option.ts'
+import { OPTIONS, optionNamed, optionsForRelease, type Option, type OptionValue } from './option.ts'
 import type { OptionsView } from './view.ts'
 
 /** In ascending precedence: a later level overrides the earlier ones. */
@@ -228,7 +228,7 @@ export class Options implements OptionsView {
   /** Builds the output of `config show`: the daemon's name and cluster, then the value of every option in `release`. */
   show(release: number = RELEASE.pacific): ReadonlyMap<string, string> {
     const { type, id, cluster } = this.identity
-    const names = [...optionsIn(release).keys()].sort(byBytes)
+    const names = [...optionsForRelease(release).keys()].sort(byBytes)
     return new Map([
       ['name', `${type}.${id}`],
       ['cluster', cluster],

@@ -1,7 +1,7 @@
 /** Options with the defaults of the cluster's release. `Options` itself has the defaults of release 16. */
 import { Memo, memoizeByValue } from '../base/memo.ts'
 import { RELEASE } from '../codec/type/release.ts'
-import { OPTIONS, optionsIn } from './option.ts'
+import { OPTIONS, optionsForRelease } from './option.ts'
 import type { Options } from './options.ts'
 
 const releaseOptionsMemo = new Memo<Options, { readonly release: number; readonly options: Options }>()
@@ -15,7 +15,7 @@ export const optionsOfRelease = (options: Options, release: number): Options => 
     ([name]) => options.values.get(name)?.has('default') !== true,
   )
   const releaseOptions = withStartupValues(
-    options.withAll('default', defaults, optionsIn(release)).options,
+    options.withAll('default', defaults, optionsForRelease(release)).options,
     release,
   )
   releaseOptionsMemo.set(options, { release, options: releaseOptions })
@@ -38,7 +38,7 @@ const SYSLOG_LEVEL_DEFAULT = [['mon_cluster_log_to_syslog_level', 'debug']] as c
 
 const changedDefaults = memoizeByValue(
   (release: number): readonly (readonly [name: string, text: string])[] => {
-    const defaults = [...optionsIn(release).values()].flatMap((option) => {
+    const defaults = [...optionsForRelease(release).values()].flatMap((option) => {
       const { name, type } = option
       const text = option.daemonDefault ?? option.default ?? ''
       const pacificOption = OPTIONS.get(name)

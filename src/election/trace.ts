@@ -91,7 +91,7 @@ export const toTraceOutputs = (effect: ElectionEffect): readonly Fields[] => {
 const MESSAGE_EVENTS = ['ReceivePropose', 'ReceiveAck', 'ReceiveVictory']
 
 /**
- * Returns the trace line of one step, or null when the step had no effect.
+ * Returns the trace line of one step, or null when the step changed no traced field, wrote nothing and sent nothing.
  *
  * A received message always has a line, even when it is ignored: otherwise it would seem to be in flight for ever.
  */

@@ -7,7 +7,7 @@ import { startDaemon, type CephPrograms } from './ceph-programs.ts'
 import {
   type ClusterState,
   describeStep,
-  isDone,
+  isStepComplete,
   simulationSteps,
   queryClusterState,
   type StartupStep,
@@ -173,14 +173,14 @@ const awaitHealth = async (
     if (state !== undefined) {
       const steps = await readiness.stepsOf(state)
       for (const step of steps)
-        if (isDone(step) && !announcedSteps.has(step.what)) {
+        if (isStepComplete(step) && !announcedSteps.has(step.what)) {
           announcedSteps.add(step.what)
           screen.print(`${describeStep(step)} after ${seconds()}`)
         }
       // Extend the deadline whenever there is progress: thousands of simulated OSDs take minutes to boot on a busy machine.
       const count = steps.reduce((sum, step) => sum + step.count, 0)
       if (count > doneCount) [doneCount, deadlineMs] = [count, awakeMs() + WAIT_MS]
-      const pendingSteps = steps.filter((step) => !isDone(step))
+      const pendingSteps = steps.filter((step) => !isStepComplete(step))
       // Health counts only when all steps are done: until then the monitors' report may be outdated.
       if (pendingSteps.length === 0 && state.isSettled) {
         screen.print(`${state.health} after ${seconds()}`)

@@ -143,7 +143,7 @@ export const simulationSteps = (
     : [{ what: 'PGs reported', count: pgs?.reported ?? 0, wanted: simulation?.servedPgs ?? 0 }]),
 ]
 
-export const isDone = ({ count, wanted }: StartupStep): boolean => wanted > 0 && count >= wanted
+export const isStepComplete = ({ count, wanted }: StartupStep): boolean => wanted > 0 && count >= wanted
 
 export const describeStep = ({ what, count, wanted }: StartupStep): string =>
   `${count} of ${wanted === 0 ? '?' : wanted} ${what}`

@@ -86,9 +86,9 @@ export const findCluster = (directory: string): E.Either<string, LocalCluster | 
     (error: Parameters<typeof describeDecodeError>[0]) => `${path}: ${describeDecodeError(error)}`,
     (map: ReturnType<typeof decodeMonMap>) => {
       const monitors = map.ranks.map((name) =>
-        monitorIn(directory, name, map.mons.get(name)?.publicAddrs ?? []),
+        makeLocalMonitor(directory, name, map.mons.get(name)?.publicAddrs ?? []),
       )
-      return clusterIn(directory, map.fsid, monitors)
+      return makeLocalCluster(directory, map.fsid, monitors)
     },
   )(decodeFrom(decodeMonMap, bytes.right))
 }
@@ -102,7 +102,11 @@ export const mkfsOptions = ({ monmap, directory }: LocalCluster): readonly strin
 /** Options for the monitors of a temporary cluster. They change only the default, so that `ceph config set` can override them. */
 export const TEMPORARY_OPTIONS: readonly string[] = ['--default-mon-allow-pool-delete=true']
 
-const clusterIn = (directory: string, fsid: string, monitors: readonly LocalMonitor[]): LocalCluster => ({
+const makeLocalCluster = (
+  directory: string,
+  fsid: string,
+  monitors: readonly LocalMonitor[],
+): LocalCluster => ({
   directory,
   conf: join(directory, 'ceph.conf'),
   keyring: join(directory, 'keyring'),
@@ -111,16 +115,16 @@ const clusterIn = (directory: string, fsid: string, monitors: readonly LocalMoni
   monitors,
 })
 
-const monitorIn = (directory: string, name: string, addrs: EntityAddrvec): LocalMonitor => ({
+const makeLocalMonitor = (directory: string, name: string, addrs: EntityAddrvec): LocalMonitor => ({
   name,
   port: portOf(expectDefined(msgr2Addr(addrs), `a v2 address of mon.${name}`)),
   addrs,
   directory: join(directory, `mon.${name}`),
   adminSocket: join(directory, `ceph-mon.${name}.asok`),
-  log: logIn(directory, name),
+  log: monitorLogPath(directory, name),
 })
 
-const logIn = (directory: string, name: string): string => join(directory, `mon.${name}.log`)
+const monitorLogPath = (directory: string, name: string): string => join(directory, `mon.${name}.log`)
 
 /** The names of the first `count` monitors: a, b, c. */
 const firstNames = (count: number): readonly string[] =>
@@ -128,7 +132,7 @@ const firstNames = (count: number): readonly string[] =>
 
 /** The log files of the monitors of a new cluster. */
 export const monitorLogPaths = (directory: string, count: number): readonly string[] =>
-  firstNames(count).map((name) => logIn(directory, name))
+  firstNames(count).map((name) => monitorLogPath(directory, name))
 
 /** Ports of a new cluster of `count` monitors: one each for msgr v2, then one each for msgr v1. */
 export const portsOf = (count: number, port: number): readonly (readonly [v2: number, v1: number])[] =>
@@ -144,9 +148,9 @@ export const createCluster = (
   const ports = portsOf(count, port)
   const monitors = firstNames(count).map((name, i) => {
     const [v2, v1] = expectDefined(ports[i], `ports of mon.${name}`)
-    return monitorIn(directory, name, [entityAddr('msgr2', HOST, v2), entityAddr('legacy', HOST, v1)])
+    return makeLocalMonitor(directory, name, [entityAddr('msgr2', HOST, v2), entityAddr('legacy', HOST, v1)])
   })
-  const cluster = clusterIn(directory, randomUUID(), monitors)
+  const cluster = makeLocalCluster(directory, randomUUID(), monitors)
   const socketError = socketProblem(cluster)
   if (socketError !== undefined) return E.left(socketError)
   const writeResult = trySystemCall(() => writeCluster(cluster, kind))

@@ -79,7 +79,7 @@ export const plannedDaemons = (
     isSimulated && !hasManager ? { ...counts, mgr: counts.mgr ?? 1 } : counts,
   )
   return E.map((planned: DaemonIds) =>
-    START_ORDER.flatMap((kind) => planned[kind].map((id) => daemonIn(cluster.directory, kind, id))),
+    START_ORDER.flatMap((kind) => planned[kind].map((id) => makeLocalDaemon(cluster.directory, kind, id))),
   )(E.mapLeft((why: string) => `${cluster.directory}: ${why}`)(ids))
 }
 
@@ -121,7 +121,7 @@ const countProblem = (kind: DaemonKind, found: number, wanted = found): string |
     : undefined
 }
 
-const daemonIn = (directory: string, kind: DaemonKind, id: string): LocalDaemon => {
+const makeLocalDaemon = (directory: string, kind: DaemonKind, id: string): LocalDaemon => {
   const name = `${kind}.${id}`
   return {
     kind,

@@ -7,7 +7,7 @@ import { RELEASE, releaseName, releaseOfName } from '../codec/type/release.ts'
 import { readDumps } from '../client/dump-directory.ts'
 import { countOsds } from '../map/osd-map/osd-map.ts'
 import { NEWEST_TESTED_RELEASE } from '../map/release.ts'
-import { layoutLike } from '../simulation/like.ts'
+import { layoutFromSnapshot } from '../simulation/like.ts'
 import { readPlan } from '../simulation/plan.ts'
 import { DUMP_NAMES, decodeSnapshot } from '../whatif/dumps.ts'
 import { osdCountError, generatedLayout, type Layout } from '../simulation/layout.ts'
@@ -44,7 +44,7 @@ const readDumpedLayout = (directory: string, release: number | undefined): E.Eit
     Math.max(snapshot.right.map.requireOsdRelease, RELEASE.pacific),
     NEWEST_TESTED_RELEASE,
   )
-  return E.right(layoutLike(snapshot.right, release ?? dumpedRelease))
+  return E.right(layoutFromSnapshot(snapshot.right, release ?? dumpedRelease))
 }
 
 const buildLayout = (

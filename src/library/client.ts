@@ -163,17 +163,17 @@ class MonClient implements Client {
 
   readonly subscribe = <M extends keyof Maps>(map: M): AsyncIterableIterator<Maps[M]> => {
     const feed: MapFeed<M> = this.feeds[map]
-    const isNew = feed.wanted === undefined
+    const isFirstSubscriber = feed.wanted === undefined
     const channel = feed.subscribe()
-    if (isNew) for (const message of subscribeMessages(feed)) this.session.notify(message)
+    if (isFirstSubscriber) for (const message of subscribeMessages(feed)) this.session.notify(message)
     return channel
   }
 
   readonly log = (level: LogLevel = 'info'): AsyncIterableIterator<LogLine> => {
     const previousName = this.logFeed.name
-    const isNew = this.logFeed.wanted === undefined
+    const isFirstSubscriber = this.logFeed.wanted === undefined
     const channel = this.logFeed.subscribe(level)
-    if (isNew || this.logFeed.name !== previousName)
+    if (isFirstSubscriber || this.logFeed.name !== previousName)
       for (const message of subscribeMessages(this.logFeed)) this.session.notify(message)
     return channel
   }

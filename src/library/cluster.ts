@@ -13,7 +13,7 @@ import { connect, unwrapTask, type Client } from './client.ts'
 import { createEventStream, type ClusterEvent } from './cluster-event.ts'
 import { Member } from './member.ts'
 import { pollUntil, queryQuorum, type Quorum } from './quorum.ts'
-import { type SimulatedOsds, simulatedOsdsIn } from './simulation.ts'
+import { type SimulatedOsds, createSimulationClient } from './simulation.ts'
 import type { SimulationOptions } from '../launch/simulated-kind.ts'
 import { spawn, type ChildProcess } from 'node:child_process'
 
@@ -174,7 +174,7 @@ class RunningCluster implements Cluster {
     this.monitors = files.monitors.map(({ name }) => name)
     this.client = client
     this.command = client.command
-    this.simulation = simulatedOsdsIn(files.directory)
+    this.simulation = createSimulationClient(files.directory)
   }
 
   readonly kill = async (monitor: string): Promise<void> => {

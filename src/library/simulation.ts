@@ -18,7 +18,7 @@ export interface SimulatedOsds {
   readonly setRate: (size: number | string) => Promise<SimulationStatus>
 }
 
-export const simulatedOsdsIn = (directory: string): SimulatedOsds => {
+export const createSimulationClient = (directory: string): SimulatedOsds => {
   const sendRequest = (request: SimulationRequest): Promise<SimulationStatus> =>
     unwrapTask(() => sendSimulationRequest(directory, request))
   return {

@@ -107,7 +107,7 @@ export class LossyConnection implements Connection, LinkHandler {
     const type = provenType(this.peerType, peer.identity?.entityName)
     // Only the server side applies back pressure: if both sides did, each could wait for the other.
     if (peer.incoming)
-      link.serve({
+      link.enableBackPressure({
         isClient: type === ENTITY_TYPE.client,
         isOsd: type === ENTITY_TYPE.osd,
         mustWait: () => this.net.mustWait?.(this.id) === true,

@@ -1,6 +1,6 @@
 /**
- * One socket, for either protocol: reads bytes, writes buffers, and reports the loss of the socket. What is written in one
- * run of the pump is sent in one write.
+ * One socket, for either protocol: reads bytes, writes buffers, and reports the loss of the socket. Small frames that are
+ * queued in one run of the pump (the messenger's scheduler, pump.ts) are sent in one write.
  *
  * Back pressure: a peer's requests are not delivered while the runtime has too many of them pending, or too many replies are unsent. When
  * UNREAD_BYTES_MAX bytes are waiting, the peer's socket is paused, and TCP slows the sender. Peer monitors are never paused. The limits are
@@ -49,7 +49,7 @@ export const createSocketPool = (pump: Pump, limits: NetLimits): SocketPool => (
   bulkQueue: new BulkQueue(pump, limits.chunkBytes),
   input: new BufferLimiter(pump, limits),
   output: new BufferLimiter(pump, limits),
-  // The replies to pending requests keep this group full for a long time even when all OSDs read, so it has no stall timeout.
+  // `osdOutput` has no stall timeout: replies to pending requests keep it over its limit for a long time, even while all OSDs are reading.
   osdOutput: new BufferLimiter(pump, { ...limits, stallTimeoutMs: Infinity }, 3),
   limits,
 })
@@ -141,7 +141,7 @@ export abstract class SocketLink<Handler extends ChunkHandler> {
   protected abstract push(chunk: Buffer): void
   /** Passes the next frame to the handler; false when it is incomplete, or the link is lost. */
   protected abstract readOne(): boolean
-  /** Bytes that have arrived and are not read. */
+  /** The number of bytes that have been received but not yet parsed into frames. */
   protected abstract get pendingBytes(): number
 
   get isClosed(): boolean {
@@ -168,7 +168,7 @@ export abstract class SocketLink<Handler extends ChunkHandler> {
   }
 
   /** Turns on back pressure, once a client or daemon has logged in. */
-  serve(pressure: BackPressure): void {
+  enableBackPressure(pressure: BackPressure): void {
     this.outputGroup.remove(this.output)
     this.queue = 'read'
     this.pressure = pressure
@@ -215,7 +215,7 @@ export abstract class SocketLink<Handler extends ChunkHandler> {
   }
 
   protected scheduleFlush(): void {
-    // Large frames count towards the limits before the next request is read.
+    // Flush large output before the next request is read, so that back pressure already counts it as unsent bytes.
     while (this.outCount < this.out.length) this.outBytes += this.out[this.outCount++]?.length ?? 0
     if (!this.isPeerMonitor && this.outBytes >= BULK_BYTES_MIN) this.pool.pump.add('event', this.flush)
     if (this.flushScheduled || this.closed) return
@@ -276,7 +276,10 @@ export abstract class SocketLink<Handler extends ChunkHandler> {
     return ((pressure.isClient || pressure.isOsd) && this.outputGroup.isFull) || pressure.mustWait()
   }
 
-  /** Whether more of an incomplete frame may be buffered. The largest frame always may: if all waited, none would ever free its memory. */
+  /**
+   * Whether this socket may buffer more of an incomplete frame. The socket with the most buffered input always may: if all sockets were
+   * paused, no frame would complete and free its memory.
+   */
   private mayBufferMore(): boolean {
     const { largest = this.input } = this.pool.input
     return (
@@ -323,7 +326,7 @@ export abstract class SocketLink<Handler extends ChunkHandler> {
     this.outbox.send(out)
     const { unsentBytes } = this.outbox
     if (this.isPeerMonitor || unsentBytes === 0) return
-    // A large frame that other sockets are sending too takes memory only for one chunk.
+    // A large frame that is shared with other sockets costs this socket only one chunk of memory.
     const addedBytes =
       Math.max(0, this.outbox.memoryBytes - memoryBytes) + Math.min(unsentBytes, this.pool.limits.chunkBytes)
     if (unsentBytes > this.pool.limits.unsentBytesMax) this.failLink(`too many unsent bytes: ${unsentBytes}`)

@@ -14,7 +14,7 @@ interface Endpoint {
 
 const FILE_MODE = 0o600
 
-const pathIn = (directory: string): string => join(directory, 'last_ports')
+const lastPortsPath = (directory: string): string => join(directory, 'last_ports')
 
 /** Returns the saved endpoints; an empty list if the file cannot be read. */
 export const readLastPorts = (directory: string): readonly Endpoint[] =>
@@ -22,14 +22,14 @@ export const readLastPorts = (directory: string): readonly Endpoint[] =>
     () => [],
     (text: string) =>
       [...text.matchAll(/^(\S+) (\d+)$/gm)].map(([, host = '', port]) => ({ host, port: Number(port) })),
-  )(trySystemCall(() => readFileSync(pathIn(directory), 'latin1')))
+  )(trySystemCall(() => readFileSync(lastPortsPath(directory), 'latin1')))
 
 /** Writes the file if its content has changed. Errors: the system error; its only effect is that the next start opens the ports later. */
 export const writeLastPorts = (directory: string, endpoints: readonly Endpoint[]): E.Either<string, void> => {
   const text = endpoints.map(({ host, port }) => `${host} ${port}\n`).join('')
-  const isSame =
-    E.getOrElse(() => '')(trySystemCall(() => readFileSync(pathIn(directory), 'latin1'))) === text
-  return isSame
+  const isFileCurrent =
+    E.getOrElse(() => '')(trySystemCall(() => readFileSync(lastPortsPath(directory), 'latin1'))) === text
+  return isFileCurrent
     ? E.right(undefined)
-    : trySystemCall(() => writeFileSync(pathIn(directory), text, { mode: FILE_MODE }))
+    : trySystemCall(() => writeFileSync(lastPortsPath(directory), text, { mode: FILE_MODE }))
 }

@@ -24,12 +24,12 @@ export const replyIntoFile = async (
 ): Promise<AdminReply> => {
   if (format !== 'json' && format !== 'json-pretty')
     return failed(ERRNO.EINVAL, 'unsupported format for --output-file')
-  const isNew = requestedPath === ':tmp:'
-  const path = isNew
+  const isTemporary = requestedPath === ':tmp:'
+  const path = isTemporary
     ? options.string('tmp_file_template').replace(/X{6}$/, randomBytes(3).toString('hex'))
     : requestedPath
   try {
-    const file = await open(path, isNew ? 'wx' : 'w', FILE_MODE)
+    const file = await open(path, isTemporary ? 'wx' : 'w', FILE_MODE)
     const { code, text, data } = await run()
     await file.writeFile(data).finally(() => file.close())
     const summary = { path, result: code, output: '', len: data.length }

@@ -65,7 +65,7 @@ export class RecorderFiles {
         `the newest file alone needs more than ${this.bytesMax} bytes: raise monclave_recorder_size`,
       )
     else if (this.backlogBytes > BACKLOG_BYTES_MAX)
-      this.onProblem('the disk does not keep up: use a faster one')
+      this.onProblem('the disk is too slow for the recording: use a faster one')
     else {
       this.backlogBytes += length
       this.enqueue(async () => {

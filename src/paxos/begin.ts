@@ -18,7 +18,7 @@ import {
 } from './state.ts'
 import type { PaxosStep } from './effect.ts'
 import { startTimer } from './timer.ts'
-import { putValue, transactionIn, withFirstCommitted } from './value.ts'
+import { putValue, decodePaxosValue, withFirstCommitted } from './value.ts'
 
 // Returns the writes that accept a value: the value itself, its version and its proposal number.
 const acceptOps = (stored: PersistentState, { value, pn }: Accepted): readonly Op[] => {
@@ -134,7 +134,7 @@ export const handleBegin = (
         ),
       ],
     ]
-  const transaction = transactionIn(value)
+  const transaction = decodePaxosValue(value)
   if (E.isLeft(transaction))
     return [
       unchangedState,

@@ -13,7 +13,7 @@ import type { PaxosMessage } from './message.ts'
 import { callBootstrap, peersOf, send, withRank } from './send.ts'
 import { shareState, storeState } from './share.ts'
 import type { Collecting, Peer, PaxosContext, PaxosLog, PaxosState } from './state.ts'
-import { transactionIn } from './value.ts'
+import { decodePaxosValue } from './value.ts'
 
 type LastEvent = Extract<PaxosEvent, { _tag: 'HandleLast' }>
 
@@ -99,7 +99,7 @@ const validateLast = (state: PaxosState, { from, message }: LastEvent): string |
   if (message.firstCommitted > state.stored.lastCommitted + 1n)
     return `mon.${from} has trimmed past our version ${state.stored.lastCommitted.toString()}`
   const value = message.values.get(version(message.lastCommitted + 1n))
-  return message.uncommittedPn > 0n && value !== undefined && E.isLeft(transactionIn(value))
+  return message.uncommittedPn > 0n && value !== undefined && E.isLeft(decodePaxosValue(value))
     ? `the uncommitted value of mon.${from} is not a valid transaction`
     : undefined
 }

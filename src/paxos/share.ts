@@ -7,7 +7,7 @@ import type { Op } from '../store/transaction.ts'
 import type { PaxosEffect } from './effect.ts'
 import type { PaxosMessage } from './message.ts'
 import type { PaxosLog, PaxosState, PersistentState } from './state.ts'
-import { firstCommittedAfter, putLastCommitted, putValue, transactionIn } from './value.ts'
+import { firstCommittedAfter, putLastCommitted, putValue, decodePaxosValue } from './value.ts'
 
 /**
  * Returns the committed values after `peerLastCommitted`.
@@ -74,7 +74,7 @@ export const storeState = (
   for (const v of versions) {
     const value = message.values.get(v)
     if (value === undefined) continue
-    const transaction = transactionIn(value)
+    const transaction = decodePaxosValue(value)
     if (E.isLeft(transaction))
       return E.left(`value ${v.toString()} of mon.${from}: ${describeDecodeError(transaction.left)}`)
     ops.push(putValue(v, value))

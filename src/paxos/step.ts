@@ -121,8 +121,8 @@ export const stepPaxos = (
   context: PaxosContext,
   check = checkPaxosState,
 ): PaxosStep => {
-  const isLate = !expectsEvent(state.mode, event._tag) && !isOwnCommand(event)
-  if (isLate || !isFromCurrentTerm(state, event) || !isArmed(state, event)) return [state, []]
+  const isUnexpected = !expectsEvent(state.mode, event._tag) && !isOwnCommand(event)
+  if (isUnexpected || !isFromCurrentTerm(state, event) || !isArmed(state, event)) return [state, []]
   const [next, effects] = handle(state, event, context)
   check(next)
   return [next, [...stopDisarmedTimers(state, next), ...effects]]

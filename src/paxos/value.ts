@@ -19,13 +19,13 @@ import {
 import { PAXOS_PREFIX } from './state.ts'
 
 /** Decodes the transaction in a value. Returns a Left for a malformed value, which a peer may send. */
-export const transactionIn = memoize((value: Buffer): E.Either<DecodeError, Transaction> =>
+export const decodePaxosValue = memoize((value: Buffer): E.Either<DecodeError, Transaction> =>
   decodeWhole(decodeTransaction, value),
 )
 
 /** Decodes a value that was already validated when it was accepted; a malformed value fails an assertion. */
 export const acceptedTransaction = (value: Buffer): Transaction => {
-  const transaction = transactionIn(value)
+  const transaction = decodePaxosValue(value)
   invariant(
     E.isRight(transaction),
     `accepted value is not a transaction: ${E.isLeft(transaction) ? describeDecodeError(transaction.left) : ''}`,

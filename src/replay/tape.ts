@@ -191,11 +191,11 @@ export class Tape {
       for (const { cause, message, inputs, stepped } of buffered) {
         if (message === undefined) writeCause(block, cause)
         else writeMessage(block, message)
-        const isDone = typeof stepped !== 'string'
+        const hasSucceeded = typeof stepped !== 'string'
         writeInputsAndOutcome(
           block,
           inputs,
-          isDone ? computeDigest(this.hasher.next(stepped[0]), stepped[1]) : stepped,
+          hasSucceeded ? computeDigest(this.hasher.next(stepped[0]), stepped[1]) : stepped,
         )
       }
       this.length = block.length

@@ -47,8 +47,9 @@ const lamportTimes = (perNode: PerNode, senders: readonly (LinePosition | undefi
     }
     return line - first
   }
-  const isDone = (): boolean => times.every((timeByLine, monitor) => next[monitor] === timeByLine.length)
-  while (!isDone()) {
+  const areAllAssigned = (): boolean =>
+    times.every((timeByLine, monitor) => next[monitor] === timeByLine.length)
+  while (!areAllAssigned()) {
     const assignedCount = times.reduce((sum, _, monitor) => sum + advance(monitor, false), 0)
     // Breaks a dependency cycle, which occurs only if lines contradict each other, as in a damaged trace.
     if (assignedCount === 0) times.some((_, monitor) => advance(monitor, true) > 0)

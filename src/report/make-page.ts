@@ -24,7 +24,7 @@ interface Recording {
   /** Undefined when the trace has not been checked. */
   readonly verdict: Verdict | undefined
   /** All transitions of each statechart, as `mode -action-> mode`. */
-  readonly arrows: Readonly<Record<Machine, ReadonlySet<string>>>
+  readonly transitions: Readonly<Record<Machine, ReadonlySet<string>>>
   readonly spec: SpecText
 }
 
@@ -130,7 +130,7 @@ const TRANSITION_PATTERN = /^(\S+) -(\w+)-> (\S+)$/
 
 /** The transitions of the statecharts, with how often the trace has taken each. */
 const transitionCoverageOf = (
-  arrows: Recording['arrows'],
+  transitions: Recording['transitions'],
   lines: readonly TraceLine[],
 ): readonly TransitionCoverage[] => {
   const hitsByTransition = new Map<string, { count: number; readonly first: number }>()
@@ -141,9 +141,9 @@ const transitionCoverageOf = (
     else seen.count++
   }
   return (['election', 'paxos'] as const).flatMap((machine) =>
-    [...arrows[machine]].sort().map((text): TransitionCoverage => {
+    [...transitions[machine]].sort().map((text): TransitionCoverage => {
       const [, from = '', action = '', to = ''] = TRANSITION_PATTERN.exec(text) ?? []
-      invariant(from !== '', `no arrow: ${text}`)
+      invariant(from !== '', `malformed transition: ${text}`)
       const { count, first } = hitsByTransition.get(`${machine} ${text}`) ?? { count: 0, first: NONE }
       return { machine, from, action, to, count, first }
     }),
@@ -211,7 +211,7 @@ export const buildPage = (recording: Recording): Page => {
       messages: buildMessageColumns(messages, numberOf),
       checks: toCheckResults(recording, numberOf),
       definitions,
-      arrows: transitionCoverageOf(recording.arrows, lines),
+      transitions: transitionCoverageOf(recording.transitions, lines),
       linesPerBlock: LINES_PER_BLOCK,
     },
   }

@@ -98,7 +98,7 @@ export interface PageData {
   /** Empty when the trace has not been checked. */
   readonly checks: readonly CheckResult[]
   readonly definitions: readonly Definition[]
-  readonly arrows: readonly TransitionCoverage[]
+  readonly transitions: readonly TransitionCoverage[]
   /** The page embeds the full trace lines in blocks, which it loads on demand. This is the number of lines per block. */
   readonly linesPerBlock: number
 }

@@ -79,11 +79,11 @@ export const signatureAt = (signature: string, release: number): string =>
     : signature
 
 const releaseRangeOf = (word: string): ReleaseRange => ({
-  since: releaseIn(SINCE.exec(word)),
-  until: releaseIn(UNTIL.exec(word)),
+  since: matchedRelease(SINCE.exec(word)),
+  until: matchedRelease(UNTIL.exec(word)),
 })
 
-const releaseIn = (found: RegExpExecArray | null): number | undefined =>
+const matchedRelease = (found: RegExpExecArray | null): number | undefined =>
   found === null ? undefined : Number(found[1])
 
 /** The entries of a parameter in the order in which they are dumped. */

@@ -8,7 +8,7 @@ import { devicesUnder, itemIdOfName } from '../map/crush/location.ts'
 import { type OsdMap, osdIsUp, poolIdOfName } from '../map/osd-map/osd-map.ts'
 import { awakeMs } from '../node/os/clock.ts'
 import { dataChunksOf } from '../service/osdmap/erasure/erasure-code.ts'
-import { evenSizes, type PgTable } from './pg-table.ts'
+import { nearlyEvenPgSizes, type PgTable } from './pg-table.ts'
 import type { Simulation } from './simulation.ts'
 import type { SimulationRequest, SimulationStatus } from './contract.ts'
 
@@ -124,7 +124,7 @@ const fillPool = (
     return E.left(
       `${size} does not fit: the OSDs have room for ${printBytes(BigInt(Math.floor(bytesMax)))} of pool '${name}'`,
     )
-  const sizes = evenSizes(pool.pgNum, bytes.right)
+  const sizes = nearlyEvenPgSizes(pool.pgNum, bytes.right)
   const saveResult = simulation.change({ pools: { ...simulation.plan.pools, [String(id)]: sizes } })
   // Update the table first if the pool was created after the last tick.
   if (!table.pools.has(id)) table.applyMap(map)

@@ -12,7 +12,7 @@ import { OSD_STATE, OSD_WEIGHT_IN, POOL_FLAG, POOL_TYPE } from '../map/osd-map/c
 import { INITIAL_OSD_MAP_OPTIONS, initialOsdMap } from '../map/osd-map/initial.ts'
 import { NO_OSD, type OsdMap } from '../map/osd-map/osd-map.ts'
 import { EMPTY_POOL, type Pool } from '../map/osd-map/pool.ts'
-import { evenSizes } from './pg-table.ts'
+import { nearlyEvenPgSizes } from './pg-table.ts'
 import type { Plan } from './plan.ts'
 
 export interface Layout extends Pick<Plan, 'osds' | 'pools'> {
@@ -91,7 +91,7 @@ export const generatedLayout = (count: number, release: number = RELEASE.pacific
       poolMax: Number(POOL_ID),
     },
     osds: ids.map((id) => ({ id, bytes: OSD_BYTES, otherBytes: 0, isStopped: false })),
-    pools: { [String(POOL_ID)]: evenSizes(pgNum, (count * OSD_BYTES * USED_SHARE) / COPIES) },
+    pools: { [String(POOL_ID)]: nearlyEvenPgSizes(pgNum, (count * OSD_BYTES * USED_SHARE) / COPIES) },
     settings: [],
   }
 }

@@ -79,7 +79,7 @@ const initialMap = (map: OsdMap, release: number): OsdMap => ({
  * Builds a simulation's layout from a cluster's snapshot. If statistics are missing, an OSD's capacity is derived from its CRUSH weight,
  * and a PG is empty.
  */
-export const layoutLike = ({ map, statistics, settings = [] }: Snapshot, release: number): Layout => {
+export const layoutFromSnapshot = ({ map, statistics, settings = [] }: Snapshot, release: number): Layout => {
   const sizes = new Map(
     [...map.pools].map(([id, { pgNum }]) => {
       const pgSizeOf = (_: unknown, seed: number): PgSize => {

@@ -47,8 +47,8 @@ const OBJECT_BYTES = 4 << 20
 /** The sizes of a pool's PGs differ by up to this many percent from their mean. */
 const SPREAD_PERCENT = 5
 
-/** The sizes of the PGs of a pool that stores `bytes`. */
-export const evenSizes = (pgNum: number, bytes: number): readonly PgSize[] => {
+/** Divides a pool's `bytes` among its `pgNum` PGs, almost evenly; see SPREAD_PERCENT. */
+export const nearlyEvenPgSizes = (pgNum: number, bytes: number): readonly PgSize[] => {
   const weights = Array.from(
     { length: pgNum },
     (_, seed) => 100 - SPREAD_PERCENT + (seed % (2 * SPREAD_PERCENT + 1)),
@@ -60,7 +60,7 @@ export const evenSizes = (pgNum: number, bytes: number): readonly PgSize[] => {
   })
 }
 
-/** The sizes after splits or merges. A new PG takes half of its parent. Source: ceph pg_t::get_parent. */
+/** The PG sizes after splitting or merging to `pgNum` PGs. A new PG takes half of its parent's data. Source: ceph pg_t::get_parent. */
 const resizePgs = (sizes: readonly PgSize[], pgNum: number): readonly PgSize[] => {
   const parentOf = (seed: number): number => seed - 2 ** (31 - Math.clz32(seed))
   const newSizes = sizes.length === 0 ? [NO_SIZE] : [...sizes]
@@ -209,13 +209,13 @@ export class PgTable {
   private updatePlacement(pg: Pg, pool: Pool, holders = pg.peering.holders): void {
     const { up, upPrimary } = placementOf(this.map, pg.key)
     const [before, after] = [pg.peering, computePeering(this.map, pool, up, holders, pg.size[1] === 0)]
-    const isSame =
+    const isPgUnchanged =
       before.state === after.state &&
       pg.upPrimary === upPrimary &&
       pg.pool.size === pool.size &&
       (['up', 'holders', 'acting'] as const).every((set) => sameNumbers(before[set], after[set]))
     pg.pool = pool
-    if (isSame) return
+    if (isPgUnchanged) return
     pg.peering = after
     pg.upPrimary = upPrimary
     this.changed.add(pg)

@@ -60,7 +60,7 @@ export class Simulation {
       { opened: () => undefined, received: (message) => this.receive(message) },
     )
     for (const what of ['osdmap', 'mgrmap']) this.link.subscriptions.want(what, 0n, false)
-    this.link.renew()
+    this.link.renewSubscriptions()
   }
 
   get map(): OsdMap | undefined {

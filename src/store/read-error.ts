@@ -39,7 +39,7 @@ const withoutStack = (make: () => ReadError): ReadError => {
   return error
 }
 
-const missIn = (error: unknown): StoreMiss | undefined =>
+const asStoreMiss = (error: unknown): StoreMiss | undefined =>
   error instanceof ReadError && error.why._tag === 'StoreMiss' ? error.why : undefined
 
 /** Calls `run` and returns the miss that interrupted it; undefined if `run` completed. */
@@ -48,7 +48,7 @@ export const catchMiss = (run: () => void): StoreMiss | undefined => {
     run()
     return undefined
   } catch (error) {
-    const miss = missIn(error)
+    const miss = asStoreMiss(error)
     if (miss === undefined) throw error
     return miss
   }
@@ -56,7 +56,7 @@ export const catchMiss = (run: () => void): StoreMiss | undefined => {
 
 /** For code that catches errors: rethrows a miss, so that a caller can load the missing data. */
 export const rethrowMiss = (error: unknown): void => {
-  if (missIn(error) !== undefined) throw error
+  if (asStoreMiss(error) !== undefined) throw error
 }
 
 /** Returns the result of `run`, or the result of `fail` if a read in `run` failed. Meant for reads outside a step. */

@@ -22,7 +22,7 @@ interface Span {
   readonly bytes: number
 }
 
-/** Ranges that were loaded recently. If the cache has evicted one of them, reading it waits for the disk. */
+/** Key ranges (spans) that were recently loaded into the block cache. If RocksDB has since evicted one, reading it blocks on the disk. */
 export class LoadedRanges {
   private readonly bytesMax: number
   private spans: readonly Span[] = []

@@ -7,6 +7,7 @@
  */
 import { instantOf } from '../monitor/steady-clock.ts'
 import type { RefusalKind } from '../auth/refusal.ts'
+import { lastItems } from '../base/ordered.ts'
 import { printEntityName } from '../codec/type/entity-name.ts'
 import { CLOG, type LogEntry } from '../codec/type/log-entry.ts'
 import { msOfUtime } from '../codec/type/utime.ts'
@@ -55,7 +56,7 @@ interface ProposalInProgress {
 
 /** Appends new items to a list and keeps only the newest `max`. */
 const appendBounded = <A>(retained: readonly A[], added: readonly A[], max: number): readonly A[] =>
-  added.length === 0 ? retained : [...retained, ...added].slice(-max)
+  added.length === 0 ? retained : lastItems([...retained, ...added], max)
 
 export class History {
   elections: readonly Election[] = []

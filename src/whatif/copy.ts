@@ -48,7 +48,7 @@ export type CommandJson = Readonly<Record<string, unknown>>
 
 export const mapOf = (copy: Context): OsdMap => copy.committed.osdmap.map
 
-/** The release whose rules apply. */
+/** The Ceph release whose behaviour the copy follows: `min_mon_release`, or `require_osd_release` without a monmap; at least Pacific. */
 const releaseOfSnapshot = ({ map, monmap }: Snapshot): number =>
   releaseInfoOf(Math.max(monmap?.minMonRelease ?? map.requireOsdRelease, RELEASE.pacific)).release
 
@@ -150,8 +150,8 @@ const commitEpoch = (copy: Context, pending: OsdmapPending): Context => {
   return { ...copy, store, committed: { ...copy.committed, osdmap } }
 }
 
-/** Commits an epoch with a change that a daemon would have requested. */
-export const withEpoch = (copy: Context, change: Partial<Incremental>): Context =>
+/** Commits `change` as a new osdmap epoch, without a command. For changes that OSDs or the manager would request in a real cluster. */
+export const commitIncremental = (copy: Context, change: Partial<Incremental>): Context =>
   commitEpoch(copy, withInc(createPending(copy), change))
 
 const createPendings = (copy: Context): ServicePendings => ({
@@ -203,18 +203,18 @@ const resolveCommand = (
 }
 
 /** The copy of the cluster, and its uncommitted changes. */
-interface Leader {
+interface CopyWithPendings {
   readonly copy: Context
   readonly pendings: ServicePendings | undefined
 }
 
 // Commits the pending osdmap. Changes to other services, such as the removal of cephx keys by `osd purge`, are dropped.
-const commitPendings = ({ copy, pendings }: Leader): Leader => ({
+const commitPendings = ({ copy, pendings }: CopyWithPendings): CopyWithPendings => ({
   copy: pendings === undefined ? copy : commitEpoch(copy, pendings.osdmap),
   pendings: undefined,
 })
 
-const replyIn = (effects: readonly ServiceEffect[]): CommandReply =>
+const findCommandReply = (effects: readonly ServiceEffect[]): CommandReply =>
   expectDefined(
     effects.flatMap((effect) => (effect._tag === 'CommandReply' ? [effect.reply] : []))[0],
     'the reply to a command',
@@ -227,10 +227,10 @@ const replyIn = (effects: readonly ServiceEffect[]): CommandReply =>
 const RETRIES_MAX = 8
 
 const dispatch = (
-  leader: Leader,
+  leader: CopyWithPendings,
   resolved: ResolvedCommand,
   retries = 0,
-): readonly [Leader, CommandReply] => {
+): readonly [CopyWithPendings, CommandReply] => {
   const { copy } = leader
   const { definition, request, command } = resolved
   const output = definition.query?.(copy, request, command)
@@ -241,9 +241,9 @@ const dispatch = (
   const next = { copy, pendings: { ...before, ...result.pendings } }
   switch (result._tag) {
     case 'Replied':
-      return [leader, replyIn(result.effects)]
+      return [leader, findCommandReply(result.effects)]
     case 'Prepared':
-      return [next, replyIn([...result.effects, ...result.afterCommit])]
+      return [next, findCommandReply([...result.effects, ...result.afterCommit])]
     case 'NeedsJob': {
       const loaded = { value: finishWorkOn(copy.store, result.work) }
       return dispatch(leader, { ...resolved, request: { ...request, loaded } }, retries)
@@ -266,7 +266,7 @@ export const withCommands = (
   commands: readonly CommandJson[],
   input: Buffer = Buffer.alloc(0),
 ): StepResult => {
-  let leader: Leader = { copy, pendings: undefined }
+  let leader: CopyWithPendings = { copy, pendings: undefined }
   let reply: CommandReply = { code: 0, text: '', data: Buffer.alloc(0) }
   for (const json of commands) {
     const resolved = resolveCommand(leader.copy, json, input)

@@ -5,7 +5,7 @@ import { countInOsds, osdOf } from '../map/osd-map/osd-map.ts'
 import type { Context } from '../service/contract.ts'
 import { checkReleaseHealth } from '../service/osdmap/health-release.ts'
 import { checkOsdMapHealth } from '../service/osdmap/health.ts'
-import { mapOf, withEpoch } from './copy.ts'
+import { mapOf, commitIncremental } from './copy.ts'
 import { type Level, levelOf, type OsdChange } from './fullness.ts'
 import type { Change, Conditions, PoolChange } from './movement.ts'
 
@@ -40,7 +40,7 @@ export const withFullness = (copy: Context, osds: readonly OsdChange[]): Context
       STATE_BIT_OF_LEVEL[stopsAtBackfillfull ? 'backfillfull' : usage.levelAfter]
     if (flips !== 0) newState.set(id, flips)
   }
-  return newState.size === 0 ? copy : withEpoch(copy, { newState })
+  return newState.size === 0 ? copy : commitIncremental(copy, { newState })
 }
 
 type Check = readonly [code: string, check: HealthCheck]

@@ -90,7 +90,7 @@ const countOsds = (osds: readonly number[]): number => {
 }
 
 /** The members of `osds` whose copy is not in `others`; in an erasure-coded pool the shard position must match too. */
-const notIn = (pool: Pool, osds: readonly number[], others: readonly number[]): readonly number[] =>
+const osdDifference = (pool: Pool, osds: readonly number[], others: readonly number[]): readonly number[] =>
   osds.filter((osd, i) =>
     pool.type === POOL_TYPE.replicated ? !others.includes(osd) : isOsd(osd) && others[i] !== osd,
   )
@@ -98,7 +98,7 @@ const notIn = (pool: Pool, osds: readonly number[], others: readonly number[]): 
 /** The OSDs that have the PG when recovery has finished. */
 const finalOsds = (pool: Pool, up: readonly number[], live: readonly number[]): readonly number[] =>
   pool.type === POOL_TYPE.replicated
-    ? [...up, ...notIn(pool, live, up)].slice(0, pool.size)
+    ? [...up, ...osdDifference(pool, live, up)].slice(0, pool.size)
     : Array.from({ length: pool.size }, (_, i) => [up[i], live[i]].find(isOsd) ?? CRUSH_ITEM_NONE)
 
 /** One PG, or the part of a PG that becomes a separate PG in a split. */
@@ -159,13 +159,13 @@ const countPart = ({ result, old, pool, chunks, serves }: Tally, part: PgPart): 
   addToEachOsd(result.osds.pgsBefore, before.acting, part.partBefore)
   addToEachOsd(result.osds.pgsAfter, finalHolders, part.partAfter)
   if (before.acting !== before.up && conditionBefore !== 'down')
-    addCopies(result.movingAlready, notIn(old, before.up, before.acting).length, part)
+    addCopies(result.movingAlready, osdDifference(old, before.up, before.acting).length, part)
   if (staysInPlace && atOnce === conditionBefore && sameNumbers(before.up, up)) return
-  const targets = notIn(pool, finalHolders, live)
+  const targets = osdDifference(pool, finalHolders, live)
   addCopies(result.moved, targets.length, part)
   addToEachOsd(result.osds.gained, targets, bytes)
-  addToEachOsd(result.osds.released, notIn(pool, live, finalHolders), bytes)
-  const copiesInPlace = countOsds(up) - notIn(pool, up, live).length
+  addToEachOsd(result.osds.released, osdDifference(pool, live, finalHolders), bytes)
+  const copiesInPlace = countOsds(up) - osdDifference(pool, up, live).length
   result.objects.misplaced += Math.max(0, copies - copiesInPlace) * part.objects
   if (atOnce !== 'down' && countOsds(finalHolders) > countOsds(up)) result.counts.stuck++
   result.pgs.push({ seed: part.seed, before, up, atOnce, inTheEnd, bytes: targets.length * bytes })

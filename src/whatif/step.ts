@@ -14,7 +14,7 @@ import type { Context } from '../service/contract.ts'
 import { mgrCommands } from '../service/mgr/command-table.ts'
 import { canMarkIn, canMarkUp } from '../service/osdmap/osd/may-mark.ts'
 import { done } from '../service/reply.ts'
-import { type StepResult, type CommandJson, mapOf, withCommands, withEpoch } from './copy.ts'
+import { type StepResult, type CommandJson, mapOf, withCommands, commitIncremental } from './copy.ts'
 
 const SEPARATOR = 'then'
 
@@ -61,7 +61,7 @@ const markUp = (copy: Context, osds: readonly number[]): StepResult => {
   )
   const weightOf = (osd: number): number => osdOf(map, osd).xinfo.oldWeight || OSD_WEIGHT_IN
   return {
-    copy: withEpoch(copy, {
+    copy: commitIncremental(copy, {
       newUpClient: new Map(osdsToMarkUp.map((osd) => [osd, NO_ADDRS])),
       newWeight: new Map(osdsToMarkIn.map((osd) => [osd, weightOf(osd)])),
     }),
@@ -141,7 +141,7 @@ const withTargetsReached = (before: OsdMap, copy: Context): Context => {
       if (changedPools.includes(id) && (pgNum !== pool.pgNum || pgpNum !== pool.pgpNum))
         newPools.set(id, { ...pool, pgNum, pgNumPending, pgpNum })
     }
-    return newPools.size === 0 ? from : withEpoch(from, { newPools })
+    return newPools.size === 0 ? from : commitIncremental(from, { newPools })
   }
   // The epoch that announces a merge removes the upmaps of the PGs that take part.
   const withMergeAnnounced = step(copy, (pool) => Math.max(pool.pgNum, pool.pgNumTarget))

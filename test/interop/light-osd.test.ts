@@ -36,11 +36,11 @@ describe('a light daemon', () => {
     const maps = new SharedMaps()
     const monitors = [parseAddrvec(`v2:${cluster.addressOf('a')}`) ?? []]
     const settings = { maps, monitors, beaconSeconds: BEACON_SECONDS, heartbeatSeconds: HEARTBEAT_SECONDS }
-    manager = new LightManager({ monitors, osds: 2, isPlain: true })
+    manager = new LightManager({ monitors, osds: 2, usesCrcMode: true })
     osds = [0, 1].map(
       (id) =>
         new SimulatedOsd(
-          { id, key: lightKey(`osd.${id}`), ...settings, hasPgs: false, isPlain: true },
+          { id, key: lightKey(`osd.${id}`), ...settings, hasPgs: false, usesCrcMode: true },
           emptyDisk(osdUuid(id)),
         ),
     )

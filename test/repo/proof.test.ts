@@ -6,7 +6,7 @@ import {
   findLemma,
   PROOFS,
   readSources,
-  unprovedIn,
+  findUnproved,
   withBug,
 } from '../../spec/proof/sources.ts'
 
@@ -42,7 +42,7 @@ describe('the proofs', () => {
   })
 
   it('assume nothing beyond their stated assumptions', () => {
-    assert.deepEqual([...sources.values()].flatMap(unprovedIn), [])
+    assert.deepEqual([...sources.values()].flatMap(findUnproved), [])
   })
 
   it('are refused with an omitted step, an axiom or another assumption', () => {
@@ -54,7 +54,7 @@ describe('the proofs', () => {
       ['ASSUME FALSE\nLEMMA L == ASSUME NEW x PROVE x = x OBVIOUS', ['an assumption without a name']],
       ['(* OMITTED *) LEMMA L == ASSUME NEW x PROVE x = x OBVIOUS \\* AXIOM', []],
     ] as const)
-      assert.deepEqual(unprovedIn(text), found, text)
+      assert.deepEqual(findUnproved(text), found, text)
   })
 
   it('have the bugs and lemmas that `make prove` names', () => {

@@ -1,7 +1,7 @@
 /** Sends each step to our monitors and to Ceph's, and compares the replies and the resulting state. */
 import assert from 'node:assert/strict'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { optionNameOf, optionsIn } from '../../src/config/option.ts'
+import { optionNameOf, optionsForRelease } from '../../src/config/option.ts'
 import type { CephRelease } from '../harness/real/ceph-release.ts'
 import type { MonitorProgram } from '../harness/real/quorum-cluster.ts'
 import { circumstances, isUnlinked } from './circumstance.ts'
@@ -116,7 +116,7 @@ export class Pair {
   private before = this.model
 
   constructor({ port, ceph, isStretched, hasTicks = false, isWide = false }: Setting) {
-    const known = optionsIn(Number.parseInt(ceph.version, 10))
+    const known = optionsForRelease(Number.parseInt(ceph.version, 10))
     const settings = [
       ...SETTINGS.filter((line) => !isWide || !/^(clog to|mon (cluster|client) log)/.test(line)),
       ...(isWide ? WIDE_SETTINGS : []),

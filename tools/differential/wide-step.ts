@@ -1,5 +1,5 @@
 /** Steps that only `--wide` has: commands to a single monitor, options and erasure code profiles at their own limits, and restarts. */
-import { type Option, optionsIn } from '../../src/config/option.ts'
+import { type Option, optionsForRelease } from '../../src/config/option.ts'
 import { OPTION_RULES } from '../../src/config/option-rule.ts'
 import { ruledProfile } from './erasure-values.ts'
 import type { Step } from './step.ts'
@@ -54,7 +54,9 @@ const TOLD = ['log flush', 'log reopen', 'connection scores reset', 'nothing', '
 
 /** Each call gives a few steps that belong together. */
 export const wideSteps = (release: number, dice: Dice): (() => readonly Step[]) => {
-  const all = [...optionsIn(release).values()].filter(({ name }) => !/^(monclave|mon_backup)_/.test(name))
+  const all = [...optionsForRelease(release).values()].filter(
+    ({ name }) => !/^(monclave|mon_backup)_/.test(name),
+  )
   const ofOthers = all.filter(({ name }) => OF_OTHERS.test(name))
   const stored = (): readonly Step[] => {
     const option = optionOf(dice, all)

@@ -47,7 +47,7 @@ export class LightClient {
     )
     link.subscriptions.want('mgrmap', 0n, false)
     link.subscriptions.want('osdmap', 0n, true)
-    link.renew()
+    link.renewSubscriptions()
     this.link = link
   }
 

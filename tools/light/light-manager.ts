@@ -21,7 +21,7 @@ import { MonLink } from '../../src/simulation/osd/mon-link.ts'
 export interface LightManagerOptions {
   readonly monitors: readonly EntityAddrvec[]
   readonly osds: number
-  readonly isPlain?: boolean
+  readonly usesCrcMode?: boolean
 }
 
 /** Source: ceph mgr_tick_period. */
@@ -45,13 +45,13 @@ export class LightManager {
   }
 
   start(): void {
-    const { monitors, isPlain = false } = this.options
+    const { monitors, usesCrcMode = false } = this.options
     const entityName = { type: ENTITY_TYPE.mgr, id: NAME }
     const credentials = { entityName, key: lightKey(LIGHT_MANAGER), services: SERVICES }
     const self = { num: -1n, addrs: [entityAddr('msgr2', '127.0.0.1', 0, randomInt(1, 2 ** 32))] }
     const serve = managerServer()
     const link: MonLink = new MonLink(
-      { monitors, credentials, isPlain, self, listens: true },
+      { monitors, credentials, usesCrcMode, self, listens: true },
       {
         opened: () => undefined,
         received: (message) => this.receive(link, message),
@@ -61,7 +61,7 @@ export class LightManager {
     )
     link.subscriptions.want('mgrmap', 0n, false)
     link.subscriptions.want('osdmap', 0n, true)
-    link.renew()
+    link.renewSubscriptions()
     this.link = link
     this.phase = 'standby'
   }
@@ -84,7 +84,7 @@ export class LightManager {
     else if (message._tag === 'MServiceMap') subscriptions.got('servicemap', BigInt(message.serviceMap.epoch))
     else if (message._tag === 'MOSDMap') {
       const last = Math.max(0, ...message.fulls.keys(), ...message.incrementals.keys())
-      if (subscriptions.want('osdmap', BigInt(last + 1), true)) link.renew()
+      if (subscriptions.want('osdmap', BigInt(last + 1), true)) link.renewSubscriptions()
     }
   }
 
@@ -100,7 +100,7 @@ export class LightManager {
   private async activate(link: MonLink): Promise<void> {
     this.phase = 'reading'
     for (const what of MANAGER_SUBSCRIPTIONS) link.subscriptions.want(what, 0n, false)
-    link.renew()
+    link.renewSubscriptions()
     await Promise.all(['mds', 'osd', 'mon'].map((kind) => link.command(`{"prefix": "${kind} metadata"}`)))
     if (this.link !== link) return
     this.phase = 'serving'

@@ -87,12 +87,12 @@ export const COPIES: MutantKind = {
     // The requester would apply one value more, to the same result. It is found because MonSync begins at the store's version.
     provider(
       'CookieOfPaxosVersion',
-      'lastCommitted: last } = versionsIn(store)',
+      'lastCommitted: last } = readVersions(store)',
       'lastCommitted: last } = turn.state.paxos.stored',
     ),
     provider(
       'ChunkOfPaxosVersion',
-      'lastCommitted } = versionsIn(store)',
+      'lastCommitted } = readVersions(store)',
       'lastCommitted } = turn.state.paxos.stored',
     ),
     provider('EndsBeforeLastValue', '!hasMoreKeys && lastCommitted >= paxosLast', '!hasMoreKeys'),

@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import * as E from 'fp-ts/lib/Either.js'
 import { parseKeyring } from '../../src/auth/keyring.ts'
 import { printCryptoKey } from '../../src/auth/crypto-key.ts'
-import { monitorsIn } from '../../src/cli/replay/directory.ts'
+import { listRecordedMonitors } from '../../src/cli/replay/directory.ts'
 import { type Client, type Cluster, CommandError, connect, startCluster } from '../../src/library/monclave.ts'
 import { Random } from '../harness/random.ts'
 import { assertReplays, parsed } from './recording.ts'
@@ -141,7 +141,7 @@ export const assertDirectoryReplays = (
   secrets: readonly (string | Buffer)[],
   bytesMax: number,
 ): Omit<ChaosRun, 'faults'> => {
-  const monitors = monitorsIn(directory)
+  const monitors = listRecordedMonitors(directory)
   assert.ok(E.isRight(monitors))
   let [stepCount, snapshotCount] = [0, 0]
   for (const { name, paths } of monitors.right) {

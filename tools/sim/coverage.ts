@@ -19,7 +19,7 @@ const IN_LOG = {
   'a peer monitor refuses connections': /refuses connections/,
   'a peer monitor is silent': /is silent/,
   "a lease of Ceph's rule times out": /LeaseTimeout/,
-  'a repeated request gets the stored reply': /has taken effect before/,
+  'a repeated request gets the stored reply': /was already executed/,
   'a forwarded request is of an earlier quorum': /sent to an earlier quorum/,
   'a monitor is made to probe and copy': /it must copy them first/,
   'a whole store is copied': /store sync \(full\)/,

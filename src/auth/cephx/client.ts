@@ -153,7 +153,7 @@ const decodeEntityAuthDone = (
 
 // ── the holder of a ticket connects to its service ──
 
-/** Opens a connection to the service of `ticket`. The service first replies with a challenge. */
+/** Authenticates the holder of `ticket` to the ticket's service. The service first replies with a challenge. */
 export const authorizerClient = (
   ticket: Pick<ServiceTicket, 'serviceId' | 'sessionKey' | 'ticket'>,
   globalId: bigint,

@@ -21,7 +21,14 @@ import type { MonitorSetup } from '../../node/setup.ts'
 import { describeSystemError } from '../../node/os/system-error.ts'
 import { DIRECTORY_MODE, FILE_MODE, makeDirectory, fsyncPath, syncTree } from '../files.ts'
 import { backupName, backupsOf, backupsToKeep } from './keep.ts'
-import { backupsIn, type DescribedBackup, filesIn, MANIFEST, type Manifest, sha256Of } from './manifest.ts'
+import {
+  listBackups,
+  type DescribedBackup,
+  listBackupFiles,
+  MANIFEST,
+  type Manifest,
+  sha256Of,
+} from './manifest.ts'
 
 const UNFINISHED_SUFFIX = '.unfinished'
 const KEYRING = 'keyring'
@@ -68,7 +75,7 @@ const listOwnBackups = async (
   { options, monmap }: Setup,
   directory: string,
 ): Promise<readonly DescribedBackup[]> =>
-  (await backupsIn(directory, options.identity.id)).described.filter(
+  (await listBackups(directory, options.identity.id)).described.filter(
     ({ manifest }) => manifest.fsid === monmap.fsid,
   )
 
@@ -141,7 +148,7 @@ const finalizeBackup = async (
   await copyFiles(setup, stagingPath)
   const files: Manifest['files'] = {}
   const sha256: Manifest['sha256'] = {}
-  for (const name of await filesIn(stagingPath)) {
+  for (const name of await listBackupFiles(stagingPath)) {
     files[name] = (await fs.stat(join(stagingPath, name))).size
     if (!name.endsWith('.sst')) sha256[name] = await sha256Of(join(stagingPath, name))
   }
@@ -182,7 +189,7 @@ const writePrivateFile = (path: string, text: string | Buffer): Promise<void> =>
  */
 const hasOnlyBackupFiles = async (path: string, { files }: Manifest): Promise<boolean> =>
   (await fs.lstat(path)).isDirectory() &&
-  (await filesIn(path)).every((name) => name === MANIFEST || name in files)
+  (await listBackupFiles(path)).every((name) => name === MANIFEST || name in files)
 
 /**
  * Removes the backups that the retention rules do not keep. Removes the oldest first, so that an interruption leaves the newest backups.

@@ -49,7 +49,7 @@ export const sha256Of = async (file: string): Promise<string> =>
     .digest('hex')
 
 /** Returns the relative paths of all entries in a backup, except directories. */
-export const filesIn = async (backup: string): Promise<readonly string[]> =>
+export const listBackupFiles = async (backup: string): Promise<readonly string[]> =>
   (await fs.readdir(backup, { recursive: true, withFileTypes: true }))
     .filter((entry) => !entry.isDirectory())
     .map(({ parentPath, name }) => relative(backup, join(parentPath, name)))
@@ -62,7 +62,7 @@ export interface DescribedBackup extends Backup {
 /**
  * Lists the backups of monitors with this name, newest first, and the entries that are named like backups but have no readable manifest.
  */
-export const backupsIn = async (directory: string, monitor: string) => {
+export const listBackups = async (directory: string, monitor: string) => {
   const described: DescribedBackup[] = []
   const unreadable: (Backup & { readonly why: string })[] = []
   for (const backup of backupsOf(monitor, await fs.readdir(directory))) {

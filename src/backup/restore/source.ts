@@ -17,7 +17,7 @@ import { StoreView } from '../../store/view.ts'
 import { readVerifiedContents, readStoreContents } from '../contents.ts'
 import { messageOf, getOrThrow } from '../errors.ts'
 import { DIRECTORY_MODE, FILE_MODE, type Owner } from '../files.ts'
-import { backupsIn, MANIFEST, type Manifest, readManifest, sha256Of } from '../make/manifest.ts'
+import { listBackups, MANIFEST, type Manifest, readManifest, sha256Of } from '../make/manifest.ts'
 import type { OriginStore, CommandContext } from '../preflight.ts'
 import { inScope } from '../scope.ts'
 import { batchesOf } from '../vault/object.ts'
@@ -42,7 +42,7 @@ export const findBackup = async (
   if (names === undefined || names.some((name) => name.endsWith('.age')))
     throw new Error(`${location} is a vault: specify its private key with --key FILE`)
   const fsid = options.string('fsid')
-  const { described, unreadable } = await backupsIn(location, id)
+  const { described, unreadable } = await listBackups(location, id)
   const clusterBackups = described.filter(({ manifest }) => fsid === UUID_ZERO || manifest.fsid === fsid)
   const clusters = [...new Set(clusterBackups.map(({ manifest }) => manifest.fsid))]
   if (clusters.length > 1)

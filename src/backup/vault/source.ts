@@ -11,7 +11,7 @@ import type { RequestFailure, PeerLink } from '../../client/peer-link.ts'
 import { encodeMessage } from '../../message/message.ts'
 import { type MMonSync, SYNC_OP } from '../../message/mon-sync.ts'
 import { PAXOS_PREFIX } from '../../paxos/state.ts'
-import { transactionIn } from '../../paxos/value.ts'
+import { decodePaxosValue } from '../../paxos/value.ts'
 import type { Op } from '../../store/transaction.ts'
 
 const PING_MS_MAX = 2000
@@ -56,8 +56,8 @@ const sendSyncRequest = async (link: PeerLink, op: number, fields: Partial<MMonS
   return replyOrThrow(await link.ask(message, ms, (m) => (m._tag === 'MMonSync' ? m : undefined)))
 }
 
-const opsIn = (value: Buffer | undefined): readonly Op[] => {
-  const transaction = value === undefined ? undefined : transactionIn(value)
+const decodeValueOps = (value: Buffer | undefined): readonly Op[] => {
+  const transaction = value === undefined ? undefined : decodePaxosValue(value)
   if (transaction === undefined || E.isLeft(transaction))
     throw new Error('it has sent an invalid transaction')
   return transaction.right.ops
@@ -85,12 +85,12 @@ export const readStore = async (
   while (reply.op === SYNC_OP.COOKIE || reply.op === SYNC_OP.CHUNK) {
     reply = await sendSyncRequest(link, SYNC_OP.GET_CHUNK, { cookie })
     if (reply.op === SYNC_OP.NO_COOKIE) break
-    const ops = opsIn(reply.chunk)
+    const ops = decodeValueOps(reply.chunk)
     // Use the first match: committed values come first in a chunk, and a later entry with the same key may be an uncommitted value.
     while (version < reply.lastCommitted) {
       const versionKey = String(++version)
       const op = ops.find(({ prefix, key }) => prefix === PAXOS_PREFIX && key === versionKey)
-      handlers.commit(opsIn(op?.type === 'put' ? op.value : undefined), version)
+      handlers.commit(decodeValueOps(op?.type === 'put' ? op.value : undefined), version)
     }
     handlers.entries(ops)
   }

@@ -13,7 +13,7 @@ export interface RecordedMonitor {
 }
 
 /** Lists the monitors recorded in `directory`, in alphabetical order. Errors: system errors, and a directory without a recording. */
-export const monitorsIn = (directory: string): E.Either<string, readonly RecordedMonitor[]> => {
+export const listRecordedMonitors = (directory: string): E.Either<string, readonly RecordedMonitor[]> => {
   const files = trySystemCall(() => readdirSync(directory).sort())
   if (E.isLeft(files)) return E.left(`${directory}: ${files.left}`)
   const names = [...new Set(files.right.flatMap((file) => parseFileName(file)?.name ?? []))]

@@ -11,7 +11,7 @@ import type { TraceLine } from '../../trace/line.ts'
 import { TRACE_SUFFIX } from '../read-trace.ts'
 import { EVENTS_MAX, OUTPUT_MODE, writePage } from '../write-report.ts'
 import type { ReplayArguments } from './command.ts'
-import { monitorsIn, type RecordedMonitor, replayFiles } from './directory.ts'
+import { listRecordedMonitors, type RecordedMonitor, replayFiles } from './directory.ts'
 
 const EXIT = { same: 0, differs: 1, error: 2 } as const
 const CHANGED_LINES_MAX = 8
@@ -25,7 +25,7 @@ type OptionTexts = ReadonlyMap<string, string>
 /** Replays the recording in `directory`, prints the result and returns the exit code. */
 export const runReplay = (directory: string, args: ReplayArguments): number => {
   const code = E.flatMap(parseOptionOverrides(args.option ?? []), (options) =>
-    E.flatMap(monitorsIn(directory), (monitors) =>
+    E.flatMap(listRecordedMonitors(directory), (monitors) =>
       args.show === undefined
         ? replayAll(basename(resolve(directory)), monitors, options, args)
         : showSteps(monitors, options, args.show),

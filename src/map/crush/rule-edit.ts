@@ -20,10 +20,10 @@ interface SimpleRule {
 /** The minimum and maximum number of replicas or chunks that a rule is for. */
 export type RuleSizes = readonly [min: number, max: number]
 
-/** The size range that every rule has since release 17, in which rules apply to pools of any size. */
+/** The size range of new rules in release 17 and later, where a rule applies to pools of any size. */
 export const ANY_SIZE: RuleSizes = [1, 100]
 
-// The default pool sizes by rule mode. An indep rule is for erasure-coded pools, which are wider and harder to map.
+// The default pool sizes by rule mode. An indep rule is for erasure-coded pools, which need more OSDs per PG, and so more CRUSH tries.
 const DEFAULT_SIZES = { firstn: [1, 10], indep: [3, 20] } as const
 export const INDEP_SIZE_MIN = DEFAULT_SIZES.indep[0]
 const INDEP_TRIES = [
@@ -31,7 +31,7 @@ const INDEP_TRIES = [
   { op: RULE_OP.set_choose_tries, arg1: 100, arg2: 0 },
 ] as const
 
-/** Adds a rule that takes a bucket and chooses as many leaves as there are replicas; returns the rule's id. */
+/** Adds a rule that chooses one OSD in each of `rule.count` failure domains under `rule.root`; returns the rule's id. */
 export const addSimpleRule = (draft: CrushDraft, rule: SimpleRule): number =>
   addRule(draft, rule.name, (id) => buildSimpleRule(rule, id))
 
@@ -83,7 +83,7 @@ interface MsrRule {
   readonly root: number
   readonly failureDomain: number
   readonly domains: number
-  readonly devicesInEach: number
+  readonly devicesPerDomain: number
 }
 
 /** Adds a rule for an erasure-coded pool that chooses several devices in each failure domain; returns the rule's id. */
@@ -96,7 +96,7 @@ export const addMsrRule = (draft: CrushDraft, rule: MsrRule): number =>
     steps: [
       { op: RULE_OP.take, arg1: rule.root, arg2: 0 },
       { op: RULE_OP.choose_msr, arg1: rule.domains, arg2: rule.failureDomain },
-      { op: RULE_OP.choose_msr, arg1: rule.devicesInEach, arg2: 0 },
+      { op: RULE_OP.choose_msr, arg1: rule.devicesPerDomain, arg2: 0 },
       { op: RULE_OP.emit, arg1: 0, arg2: 0 },
     ],
   }))

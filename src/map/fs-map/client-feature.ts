@@ -31,7 +31,7 @@ const CLIENT_FEATURES: readonly string[] = [
 ]
 
 /** The features that monitors of a release support, as `fs feature ls` of 16.2.15, 18.2.7 and 20.2.4 lists them. */
-export const clientFeaturesIn = (release: number): readonly string[] => {
+export const clientFeaturesForRelease = (release: number): readonly string[] => {
   const last =
     release < RELEASE.reef
       ? '32bits_retry_fwd'
@@ -45,7 +45,7 @@ export const clientFeatureName = (bit: number): string => CLIENT_FEATURES[bit] ?
 
 /** The bit number of a feature; undefined for an unknown name. */
 export const clientFeatureOfName = (name: string, release: number): number | undefined => {
-  const bit = clientFeaturesIn(release).indexOf(name)
+  const bit = clientFeaturesForRelease(release).indexOf(name)
   return bit < 0 || name === RESERVED ? undefined : bit
 }
 

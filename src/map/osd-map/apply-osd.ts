@@ -93,10 +93,10 @@ const lastApplied = new Memo<OsdMap['osds'], AppliedIncremental>()
 export const applyOsdChanges = (map: OsdMap, inc: Incremental): E.Either<DecodeError, OsdPart> => {
   const { osds, hasPrimaryAffinity: hadPrimaryAffinity } = map
   const last = lastApplied.get(osds)
-  const isSame =
+  const isCacheHit =
     last?.hadPrimaryAffinity === hadPrimaryAffinity &&
     OSD_FIELDS.every((field) => last.inc[field] === inc[field])
-  if (isSame) return last.result
+  if (isCacheHit) return last.result
   const result = computeOsdChanges(map, inc)
   lastApplied.set(osds, { inc, hadPrimaryAffinity, result })
   return result

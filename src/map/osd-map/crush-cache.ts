@@ -69,11 +69,11 @@ export class CrushResults {
   /** Copies the result for `x` from `source`, if every OSD that the result depends on has the same weight and existence in both caches. */
   adopt(x: number, source: CrushResults): readonly number[] | undefined {
     const [own, other] = [this.devices, source.devices]
-    const isSame = (osd: number): boolean =>
+    const isOsdUnchanged = (osd: number): boolean =>
       own.weights[osd] === other.weights[osd] && own.exist[osd] === other.exist[osd]
     const osds = source.chosen.get(x)
     const tested = source.alsoTested.get(x)
-    if (osds?.every(isSame) !== true || tested?.every(isSame) === false) return undefined
+    if (osds?.every(isOsdUnchanged) !== true || tested?.every(isOsdUnchanged) === false) return undefined
     this.chosen.set(x, osds)
     if (tested !== undefined) this.alsoTested.set(x, tested)
     return osds

@@ -49,7 +49,7 @@ export const scheduleBackups = (turn: Turn<'backup'>): void => {
   if (
     isMember &&
     backupMs > 0 &&
-    (isDue(backup, turn.now, backupMs) || mdsRankCountsOf(turn.state) !== (backup.ranks ?? ''))
+    (isBackupDue(backup, turn.now, backupMs) || mdsRankCountsOf(turn.state) !== (backup.ranks ?? ''))
   )
     enqueueJob(turn, { work: 'scheduled', requester: undefined })
   else if (cleanupMs > 0 && turn.now >= (backup.cleanedMs ?? 0) + cleanupMs)
@@ -65,7 +65,11 @@ const mdsRankCountsOf = ({ services }: MonitorState): string =>
     .map(({ mdsMap }) => `${mdsMap.fsName}=${mdsMap.in.size}`)
     .join(' ')
 
-const isDue = ({ newestMs, triedMs, failure }: BackupState, now: number, intervalMs: number): boolean => {
+const isBackupDue = (
+  { newestMs, triedMs, failure }: BackupState,
+  now: number,
+  intervalMs: number,
+): boolean => {
   const ageMs = now - ((failure === undefined ? newestMs : triedMs) ?? 0)
   // A negative age means that the clock was set back.
   return ageMs < 0 || ageMs >= (failure === undefined ? intervalMs : Math.min(intervalMs, RETRY_MS))

@@ -19,7 +19,7 @@ import type { StoreAction } from '../../paxos/trace.ts'
 import { INITIAL_SERVICES } from '../../service/registry.ts'
 import { withChanges } from '../../store/changes.ts'
 import { type Op, put } from '../../store/transaction.ts'
-import { withRepliesAfter, withRepliesIn } from './reply-cache.ts'
+import { withRepliesAfter, withStoredReplies } from './reply-cache.ts'
 import { paxosOptions } from './paxos-options.ts'
 import { paxosLeaseInfo, handleLeaseInfo } from '../lease/lease.ts'
 import { sendPaxos, unpackMessage } from './packing.ts'
@@ -116,7 +116,7 @@ const writeToStore = (
   const durable = needsDurability || (then !== undefined && turn.state.paxos.term.quorum.length === 1)
   // The write of an accepted value touches only Paxos keys. The write of a commit also includes the operations inside the value.
   turn.update({
-    replies: withRepliesIn(turn.state.replies, ops),
+    replies: withStoredReplies(turn.state.replies, ops),
     unread: withChanges(turn.state.unread, ops),
   })
   const event = durable && then !== undefined ? ({ machine: 'paxos', event: then } as const) : undefined

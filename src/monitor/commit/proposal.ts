@@ -257,13 +257,18 @@ export const createPendings = (turn: Turn<'commit'>): void => renewPendings(turn
 /** After a commit, recreates the pending values that were proposed or that depend on changed services. */
 export const renewPendingsAfterCommit = (turn: Turn<'commit'>, proposed: ReadonlySet<ServiceName>): void => {
   const { services, pendingsBase } = turn.state
-  const isNew = (name: ServiceName): boolean => proposed.has(name) || services[name] !== pendingsBase?.[name]
+  const needsNewPending = (name: ServiceName): boolean =>
+    proposed.has(name) || services[name] !== pendingsBase?.[name]
   // The monmap's pending value contains the current time, so it is always renewed. A new monmap may raise the release, on which any value
   // may depend.
-  const mustRenewAll = isNew('monmap')
+  const mustRenewAll = needsNewPending('monmap')
   renewPendings(
     turn,
-    (name) => mustRenewAll || name === 'monmap' || isNew(name) || (name === 'mdsmap' && isNew('osdmap')),
+    (name) =>
+      mustRenewAll ||
+      name === 'monmap' ||
+      needsNewPending(name) ||
+      (name === 'mdsmap' && needsNewPending('osdmap')),
   )
 }
 

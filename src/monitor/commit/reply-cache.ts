@@ -82,7 +82,7 @@ export const replyOps = (
 const bytesOf = ({ text, data }: RememberedReply): number => text.length + data.length
 
 /** Returns the cache updated with the replies that `ops` write to the store. */
-export const withRepliesIn = (cache: ReplyCache, ops: readonly Op[]): ReplyCache =>
+export const withStoredReplies = (cache: ReplyCache, ops: readonly Op[]): ReplyCache =>
   ops.reduce((all, op) => {
     if (op.prefix !== REQUEST_PREFIX) return all
     if (op.type === 'eraseRange') return { ...all, storedFrom: BigInt(op.endKey) }

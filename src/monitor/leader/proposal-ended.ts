@@ -9,7 +9,7 @@ import { renewPendingsAfterCommit } from '../commit/proposal.ts'
 import { applyUpdate } from '../request/update.ts'
 import { runCommitEffects } from '../request/reply-queue.ts'
 import { internalErrorReply, logInternalError } from '../request/rollback.ts'
-import { requestsIn } from '../request/in-progress.ts'
+import { extractRequests } from '../request/in-progress.ts'
 import type { Task } from '../task.ts'
 import type { Turn } from '../turn.ts'
 import { contextOf } from '../context.ts'
@@ -42,7 +42,7 @@ export const handleProposalFailed = (
     logInternalError(turn, what, why.error)
     runCommitEffects(
       turn,
-      requestsIn(effects).map((request) => internalErrorReply(request)),
+      extractRequests(effects).map((request) => internalErrorReply(request)),
     )
     return
   }
@@ -51,6 +51,6 @@ export const handleProposalFailed = (
   const reply = failed(ERRNO.EFBIG, `${text}: split it`)
   runCommitEffects(
     turn,
-    requestsIn(effects).map((request) => internalErrorReply(request, reply)),
+    extractRequests(effects).map((request) => internalErrorReply(request, reply)),
   )
 }

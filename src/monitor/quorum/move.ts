@@ -81,7 +81,7 @@ export const recordMove = (turn: Turn<'quorum'>, m: MMonProbe, addrs: EntityAddr
   turn.update({ addrChanges: withEntry(addrChanges, m.name, { from, to, disputedMs }) })
   if (conflictingAddrs !== undefined && !isStillDisputed) {
     const text = `two monitors are called mon.${m.name}, at ${printAddrvec(conflictingAddrs)} and ${printAddrvec(addrs)}`
-    turn.log(0, `${text}: its address is not changed; stop the one with the copied directory`)
+    turn.log(0, `${text}: the monmap is not changed; stop the one with the copied directory`)
   } else if (disputedMs === undefined && (knownMove === undefined || knownMove.disputedMs !== undefined))
     turn.log(0, `mon.${m.name} has moved from ${printAddrvec(from)} to ${printAddrvec(addrs)}`)
 }
@@ -100,7 +100,7 @@ const conflictingAddrsOf = (
   return isAlive ? monmap.mons.get(name)?.publicAddrs : undefined
 }
 
-/** Called at every tick: keeps serving clients that know only the monitors' former addresses. */
+/** Called at every tick: passes the monitors' former addresses to the runtime, so that clients that know only those are still served. */
 export const serveFormerAddrs = (turn: Turn<'quorum'>): void => {
   const { store, monmap, hasFormerAddrs } = turn.state
   const addrs = previousAddrs(store, monmap, turn.now)

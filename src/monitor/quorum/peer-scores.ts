@@ -27,7 +27,7 @@ export const trackerBytes = (tracker: ConnectionTracker): Buffer =>
 const peerTracker = (turn: Turn, from: number, bytes: Buffer): ConnectionTracker | undefined => {
   const tracker = decodeFrom(decodeConnectionTracker, bytes)
   if (E.isRight(tracker)) return withinRanks(tracker.right, turn.state.monmap.ranks.length)
-  turn.log(0, `the scores of rank ${from} cannot be decoded`)
+  turn.log(0, `cannot decode the connectivity scores from rank ${from}`)
   return undefined
 }
 

@@ -5,7 +5,7 @@ import type { CommitState } from '../commit/state.ts'
 import type { RequestState } from './state.ts'
 
 /** Returns the requests that `effects` refer to, each once, in order. */
-export const requestsIn = (effects: readonly ServiceEffect[]): readonly Request[] => [
+export const extractRequests = (effects: readonly ServiceEffect[]): readonly Request[] => [
   ...new Set(effects.flatMap((effect) => ('request' in effect ? [effect.request] : []))),
 ]
 
@@ -15,4 +15,4 @@ export const requestsInProgress = ({
   proposal,
   afterCommit,
 }: Pick<CommitState, 'proposal' | 'afterCommit'> & Pick<RequestState, 'repliesDue'>): readonly Request[] =>
-  requestsIn([...fifoItems(repliesDue), ...(proposal?.afterCommit ?? []), ...fifoItems(afterCommit)])
+  extractRequests([...fifoItems(repliesDue), ...(proposal?.afterCommit ?? []), ...fifoItems(afterCommit)])

@@ -114,7 +114,7 @@ export const expireReplies = (turn: Turn<'commit'>): void => {
 const NO_BYTES = Buffer.alloc(0)
 
 /** Returns the replies in `effects`, with the identities of their requests, to be stored in the same Paxos value. */
-export const repliesIn = (turn: Turn, effects: readonly ServiceEffect[]): readonly RememberedReply[] =>
+export const extractReplies = (turn: Turn, effects: readonly ServiceEffect[]): readonly RememberedReply[] =>
   effects.flatMap((effect) => {
     const outcome = outcomeOf(effect)
     const id = outcome && identityOf(turn, outcome.request)

@@ -134,7 +134,7 @@ const execute = (turn: Turn<'request' | 'commit'>, request: Request, readable: R
     return
   }
   if (duplicateOutcome !== undefined) {
-    turn.log(1, () => `${nameOf(request)} has taken effect before: its reply is repeated`)
+    turn.log(1, () => `${nameOf(request)} was already executed: resending its stored reply`)
     runServiceEffects(turn, [duplicateOutcome])
     return
   }

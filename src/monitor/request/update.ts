@@ -7,7 +7,7 @@ import { batchClassOf } from '../../service/batching.ts'
 import { withLocks } from '../commit/conflict.ts'
 import { COMPLETING_EFFECTS } from './reply-queue.ts'
 import { awaitJob } from './job.ts'
-import { repliesIn, isDeduplicated, isWrite } from './once.ts'
+import { extractReplies, isDeduplicated, isWrite } from './once.ts'
 import { osdmapBlockReason } from '../osds-ahead.ts'
 import { bytesOf } from './request-table.ts'
 import { runServiceEffects } from './service-effect.ts'
@@ -79,7 +79,7 @@ export const applyUpdate = (
       return
     case 'Prepared': {
       const { now, later } = splitEffectsAtCommit(request, result)
-      markDirty(turn, result.pendings, later, repliesIn(turn, later))
+      markDirty(turn, result.pendings, later, extractReplies(turn, later))
       runServiceEffects(turn, now)
     }
   }

@@ -62,11 +62,11 @@ export const sendChangedHealth = (turn: Turn<'session'>, changes: Changes): void
   if (!hasChangedKey(changes, 'health')) return
   const before = turn.state.digestHealth
   const stored = storedChecks(turn)
-  const isSame = stored.every((checks, i) => {
+  const areChecksUnchanged = stored.every((checks, i) => {
     const sentChecks = before[i]
     return (
       checks === sentChecks || (checks !== undefined && sentChecks !== undefined && checks.equals(sentChecks))
     )
   })
-  if (!isSame && subscribersOf(turn).length > 0) turn.schedule('digest')
+  if (!areChecksUnchanged && subscribersOf(turn).length > 0) turn.schedule('digest')
 }

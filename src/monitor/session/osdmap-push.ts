@@ -20,7 +20,7 @@ export const sendOsdmaps = (turn: Turn<'session'>, connection: number, since: nu
   if (session === undefined) return
   const start = BigInt(Math.max(since, session.osdmapSent + 1))
   const messages = osdmapsFrom(turn, session, start)
-  const updatedSession = { ...session, osdmapSent: newestOsdmapEpochIn(messages, session.osdmapSent) }
+  const updatedSession = { ...session, osdmapSent: maxOsdmapEpoch(messages, session.osdmapSent) }
   turn.update({ sessions: turn.state.sessions.with(connection, updatedSession) })
   for (const message of messages) turn.send(connection, message)
 }
@@ -30,7 +30,7 @@ const osdmapsFrom = (turn: Turn, session: SessionState, start: bigint): readonly
   []
 
 /** Returns the newest osdmap epoch in `messages`, or `before` if that is newer. */
-export const newestOsdmapEpochIn = (messages: readonly Message[], before: number): number =>
+export const maxOsdmapEpoch = (messages: readonly Message[], before: number): number =>
   messages.reduce(
     (newest, message) =>
       message._tag === 'MOSDMap'

@@ -14,7 +14,7 @@ import { isSessionCapable } from '../../service/access.ts'
 import { SERVICE_ORDER, type ServiceName } from '../../service/contract.ts'
 import { SERVICES } from '../../service/registry.ts'
 import { MGR_DIGEST, sendMgrDigests } from './mgr-digest.ts'
-import { newestOsdmapEpochIn } from './osdmap-push.ts'
+import { maxOsdmapEpoch } from './osdmap-push.ts'
 import type { SessionState } from './state.ts'
 import { storeSubscriptions, ruleOf } from './subscribers.ts'
 import type { Turn } from '../turn.ts'
@@ -126,7 +126,7 @@ const checkSubscription = (turn: Turn<'session'>, connection: number, what: stri
   // A full map does not count: an OSD may still need the epochs before it.
   const osdmapSent =
     name === 'osdmap' && subscription.start > 0n
-      ? newestOsdmapEpochIn(reply.messages, session.osdmapSent)
+      ? maxOsdmapEpoch(reply.messages, session.osdmapSent)
       : session.osdmapSent
   if (subscription.onetime && reply.isPartial !== true) {
     subscriptions.delete(what)

@@ -49,7 +49,7 @@ const deadlineMs = (turn: Turn): number =>
  * Reads the range of Paxos versions from the store itself. On a leader the store is ahead of Paxos's state while a commit is being written.
  * A sync based on the older version would get the new version numbers of the maps, but not the maps.
  */
-const versionsIn = (
+const readVersions = (
   store: StoreView,
 ): { readonly firstCommitted: bigint; readonly lastCommitted: bigint } => ({
   firstCommitted: store.u64(PAXOS_PREFIX, 'first_committed'),
@@ -75,7 +75,7 @@ export const handleGetCookie = (turn: Turn<'sync'>, connection: number, m: MMonS
   }
   const full = m.op === SYNC_OP.GET_COOKIE_FULL
   const cookie = (BigInt(election.epoch) << COOKIE_EPOCH_SHIFT) + sync.cookieCount + 1n
-  const { firstCommitted, lastCommitted: last } = versionsIn(store)
+  const { firstCommitted, lastCommitted: last } = readVersions(store)
   const lastCommitted = full ? last : m.lastCommitted
   const provider: SyncProvider = {
     connection,
@@ -102,7 +102,7 @@ export const handleGetCookie = (turn: Turn<'sync'>, connection: number, m: MMonS
 export const handleGetChunk = (turn: Turn<'sync'>, connection: number, m: MMonSync): void => {
   const { sync, phase, store } = turn.state
   const provider = sync.providers.get(m.cookie)
-  const { firstCommitted, lastCommitted } = versionsIn(store)
+  const { firstCommitted, lastCommitted } = readVersions(store)
   const isTrimmed = provider !== undefined && provider.lastCommitted < firstCommitted && firstCommitted > 1n
   const isLost = (version: bigint): boolean =>
     version <= lastCommitted && !store.has(PAXOS_PREFIX, String(version))

@@ -8,7 +8,7 @@ import { type Json, JsonNumber } from '../../base/json.ts'
 import { RELEASE } from '../../codec/type/release.ts'
 import type { Setting } from '../../config/argument.ts'
 import { type OptionError, type Options } from '../../config/options.ts'
-import { optionNamed, optionsIn } from '../../config/option.ts'
+import { optionNamed, optionsForRelease } from '../../config/option.ts'
 import { optionsOfRelease, withStartupValues } from '../../config/release-defaults.ts'
 import type { CommandReply, ParsedCommand } from '../../service/contract.ts'
 import { ERRNO } from '../../service/errno.ts'
@@ -42,7 +42,7 @@ export const configDiffJson = (state: MonitorState, { format }: ParsedCommand): 
   const release = releaseOf(state)
   const localOptions = withStartupValues(state.config.options, release)
   const isShown = (name: string): boolean =>
-    optionsIn(release).has(name) || localOptions.levelOf(name) !== 'default'
+    optionsForRelease(release).has(name) || localOptions.levelOf(name) !== 'default'
   const hasNull = release >= RELEASE.reef && /^(plain|json)/.test(format)
   return optionsOf(state).diff(
     localOptions.changed().filter(isShown),
@@ -57,7 +57,7 @@ export const withChange = (
   { name, text, isDefault }: Setting & { readonly text: string },
 ): E.Either<OptionError, Options> => {
   const release = releaseOf(state)
-  const [level, schema] = [isDefault ? 'default' : 'override', optionsIn(release)] as const
+  const [level, schema] = [isDefault ? 'default' : 'override', optionsForRelease(release)] as const
   const checked = optionsOfRelease(options, release).withRuntimeChange(name, text, level, schema)
   return E.flatMap(checked, () => options.with(level, name, text, schema))
 }

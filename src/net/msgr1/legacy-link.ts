@@ -30,7 +30,7 @@ interface LegacyLinkOptions extends LinkOptions<LoginHandler> {
 }
 
 export class LegacyLink extends SocketLink<LegacyHandler> {
-  /** Logged when the connection is established. */
+  /** The connection mode, which is logged when the connection is established. */
   readonly negotiated = { mode: 'legacy' }
   private readonly bytes = new ByteQueue()
   private readonly server: LegacyServer
@@ -47,11 +47,14 @@ export class LegacyLink extends SocketLink<LegacyHandler> {
     this.src = options.src
     this.nextUnit = createUnitReader(options.optionalCrcs)
     this.server = { ...options.server, peerAddr: this.peerAddr }
-    // Both sides send a banner at once; Ceph's clients learn their own address from ours before they continue.
+    // Each side sends its banner without waiting; Ceph's clients learn their own address from ours before they continue.
     this.write(serverBanner(this.server))
   }
 
-  /** Hands the link to `handler` after the login. Messages up to `messageBytesMax` are now accepted, and larger messages are skipped. */
+  /**
+   * Hands the link to `handler` after the login. Messages up to `messageBytesMax` are now accepted. A larger message is skipped, unless it
+   * also exceeds MON_FRAME_BYTES_MAX, in which case the link fails.
+   */
   handOver(handler: LegacyHandler, messageBytesMax: number): void {
     this.handler = handler
     this.messageBytesMax = messageBytesMax

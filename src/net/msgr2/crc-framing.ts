@@ -1,7 +1,7 @@
 /**
  * Unencrypted frames (crc mode), with a crc32c for every segment.
  *
- * Grammar, revision 1: preamble, segment 0, u32 crc of it unless it is empty; if there are more segments: segments
+ * Grammar, revision 1: preamble, segment 0, u32 crc of segment 0 (omitted if that is empty); if there are more segments: segments
  *          1 to n, epilogue { u8 late status, u32 crc of segments 1, 2 and 3 }.
  * Grammar, revision 0: preamble, all segments, epilogue { u8 flags, 4 × u32 crc }.
  * The crc of a missing segment is 0, that of an empty segment is the seed.
@@ -178,10 +178,10 @@ class CoalescingWriter {
   private flushedOffset = 0
   private offset = 0
 
-  constructor(out: Outgoing[], ownBytes: number, segments: readonly Buffer[]) {
+  constructor(out: Outgoing[], framingBytes: number, segments: readonly Buffer[]) {
     const copiedBytes = sum(segments.map(({ length }) => (length < COPY_BYTES_MAX ? length : 0)))
     this.out = out
-    this.buffer = Buffer.allocUnsafe(ownBytes + copiedBytes)
+    this.buffer = Buffer.allocUnsafe(framingBytes + copiedBytes)
   }
 
   reserve(count: number): Buffer {

@@ -124,7 +124,7 @@ export const secureFramer = ({ key, nonce }: StreamKey, revision: Revision, gcm:
   return ({ tag, segments }, out) => {
     const plaintexts = assemble(tag, trimSegments(segments))
     let frameBytes = 0
-    for (const plain of plaintexts) frameBytes += bytesIn(plain) + TAG_BYTES
+    for (const plain of plaintexts) frameBytes += totalLength(plain) + TAG_BYTES
     // A small frame is one buffer.
     const frameBuffer = frameBytes < BULK_BYTES_MIN ? Buffer.allocUnsafe(frameBytes) : undefined
     let offset = 0
@@ -142,7 +142,7 @@ export const secureFramer = ({ key, nonce }: StreamKey, revision: Revision, gcm:
   }
 }
 
-const bytesIn = (parts: readonly Buffer[]): number => {
+const totalLength = (parts: readonly Buffer[]): number => {
   let bytes = 0
   for (const { length } of parts) bytes += length
   return bytes

@@ -24,14 +24,14 @@ export const STDERR_OUTPUT: Output = {
 
 /** Opens a log file for appending. An existing file keeps its mode. */
 const openLog = async (path: string, mode: number): Promise<FileHandle> => {
-  const isNew = await stat(path).then(
+  const isNewFile = await stat(path).then(
     () => false,
     () => true,
   )
   const file = await open(path, APPEND_FLAGS, mode)
   const shared = sharedMode(mode)
   // Errors are ignored, so that logging works on file systems without permissions.
-  if (isNew && shared !== undefined) await file.chmod(shared).catch(() => undefined)
+  if (isNewFile && shared !== undefined) await file.chmod(shared).catch(() => undefined)
   return file
 }
 

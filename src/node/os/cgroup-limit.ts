@@ -15,7 +15,7 @@ const readText = (path: string): string | undefined =>
 export const cgroupLimitBytes = (read = readText): number => {
   const path = /^\d+:memory:(.*)$/m.exec(read('/proc/self/cgroup') ?? '')?.[1]
   if (path === undefined) return process.constrainedMemory()
-  const limitIn = (cgroup: string): string | undefined =>
+  const readLimit = (cgroup: string): string | undefined =>
     read(`/sys/fs/cgroup/memory${cgroup}/memory.limit_in_bytes`)
-  return Number(limitIn(path) ?? limitIn('') ?? 0)
+  return Number(readLimit(path) ?? readLimit('') ?? 0)
 }

@@ -26,9 +26,9 @@ export const sharedMode = (mode: number): number | undefined =>
 
 /** Opens a file that others may read, for writing. An existing file keeps its mode. */
 export const openShared = (path: string, mode: number): number => {
-  const isNew = !existsSync(path)
+  const isNewFile = !existsSync(path)
   const file = openSync(path, 'w', mode)
   const shared = sharedMode(mode)
-  if (isNew && shared !== undefined) fchmodSync(file, shared)
+  if (isNewFile && shared !== undefined) fchmodSync(file, shared)
   return file
 }

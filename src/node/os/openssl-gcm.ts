@@ -94,9 +94,9 @@ class Context implements GcmRun {
     const { evp, pointer } = this
     this.idle.push(this)
     if (this.isEncrypting) {
-      const isDone =
+      const hasTag =
         evp.final(pointer, tag, UNUSED_LENGTH) === 1 && evp.control(pointer, GET_TAG, TAG_BYTES, tag) === 1
-      invariant(isDone, 'OpenSSL failed to produce the GCM authentication tag')
+      invariant(hasTag, 'OpenSSL failed to produce the GCM authentication tag')
       return true
     }
     if (evp.control(pointer, SET_TAG, TAG_BYTES, tag) === 1 && evp.final(pointer, tag, UNUSED_LENGTH) === 1)

@@ -14,11 +14,17 @@ const successorView = (line: TraceLine, { action, args, after, out }: Successor)
     ),
   )
   const effectItems = out.map((item) => el('li', {}, el('b', {}, 'emits'), ` ${fieldsText(item)}`))
-  const isSame = action === line.action
+  const isTracedAction = action === line.action
   return el(
     'details',
-    isSame ? { class: 'same', open: '' } : {},
-    el('summary', {}, el('b', {}, action), ` ${fieldsText(args)}`, isSame ? ' (the same action)' : ''),
+    isTracedAction ? { class: 'same', open: '' } : {},
+    el(
+      'summary',
+      {},
+      el('b', {}, action),
+      ` ${fieldsText(args)}`,
+      isTracedAction ? ' (the same action)' : '',
+    ),
     el('ul', {}, ...(changes.length === 0 ? [el('li', {}, 'changes nothing')] : changes), ...effectItems),
   )
 }

@@ -107,15 +107,18 @@ const transitionItem = ({ from, action, to, count: times, first }: TransitionCov
 
 /** Creates the dialog that lists the transitions of both statecharts. Each covered transition links to its first event. */
 export const coverageView = (trace: Trace): readonly HTMLElement[] => {
-  const { arrows } = trace.data
+  const { transitions } = trace.data
   const isCovered = ({ first }: TransitionCoverage): boolean => first >= 0
   return createDialog(
-    `Covered: ${arrows.filter(isCovered).length} of ${arrows.length} transitions`,
+    `Covered: ${transitions.filter(isCovered).length} of ${transitions.length} transitions`,
     el('p', {}, 'Each transition links to its first event in this trace.'),
     ...(['election', 'paxos'] as const).flatMap((machine) => {
-      const machineTransitions = arrows.filter((arrow) => arrow.machine === machine)
+      const machineTransitions = transitions.filter((transition) => transition.machine === machine)
       const title = `${MACHINE_LABELS[machine]}: ${machineTransitions.filter(isCovered).length} of ${machineTransitions.length} statechart transitions`
-      return [el('h2', {}, title), el('ul', { class: 'arrows' }, ...machineTransitions.map(transitionItem))]
+      return [
+        el('h2', {}, title),
+        el('ul', { class: 'transitions' }, ...machineTransitions.map(transitionItem)),
+      ]
     }),
   )
 }

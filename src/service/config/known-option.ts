@@ -5,7 +5,7 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { parseOptionValue } from '../../config/option-value.ts'
-import { optionsIn, type Option, type OptionValue } from '../../config/option.ts'
+import { optionsForRelease, type Option, type OptionValue } from '../../config/option.ts'
 import {
   MODULE_OPTION_LEVELS,
   MODULE_OPTION_TYPES,
@@ -26,7 +26,8 @@ const NON_RUNTIME_FLAGS = 0x4 | 0x8 | 0x10
 
 /** The option called `name`, undefined when neither Ceph nor a module has one. */
 export const findOption = (context: Context, name: string): Option | undefined =>
-  optionsIn(context.release).get(name) ?? findModuleOption(context.committed.mgr.map.availableModules, name)
+  optionsForRelease(context.release).get(name) ??
+  findModuleOption(context.committed.mgr.map.availableModules, name)
 
 /** Returns the names of all manager module options, sorted. */
 export const moduleOptionNames = (context: Context): readonly string[] =>

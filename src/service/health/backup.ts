@@ -30,8 +30,8 @@ export const backupHealth = ({
 }: Context): readonly (readonly [code: string, check: HealthCheck])[] => {
   const intervalMs = options.ms('mon_backup_interval')
   const { newestMs, triedMs, failure } = backup
-  const isLate = now - (newestMs ?? triedMs ?? now) > INTERVALS_MAX * intervalMs
-  if (intervalMs === 0 || (failure === undefined && !isLate)) return []
+  const isOverdue = now - (newestMs ?? triedMs ?? now) > INTERVALS_MAX * intervalMs
+  if (intervalMs === 0 || (failure === undefined && !isOverdue)) return []
   const newest = newestMs === undefined ? 'it has made none yet' : `its newest is from ${printTime(newestMs)}`
   const why = failure === undefined ? '' : `; the last attempt failed: ${failure}`
   const check = {

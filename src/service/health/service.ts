@@ -156,8 +156,8 @@ const refreshChecks = (context: Context, pendings: ServicePendings): UpdateResul
 const onActive = (context: Context, pendings: ServicePendings): UpdateResult | undefined => {
   if (context.monmap.ranks.length === 1) return undefined
   const report: readonly ServiceEffect[] = [{ _tag: 'LogOverallHealth' }]
-  const isNew = context.committed.health.lastCommitted === 1n && context.monmap.epoch <= 1
-  const refreshResult = isNew ? undefined : refreshChecks(context, pendings)
+  const isNewCluster = context.committed.health.lastCommitted === 1n && context.monmap.epoch <= 1
+  const refreshResult = isNewCluster ? undefined : refreshChecks(context, pendings)
   return refreshResult?._tag === 'Prepared'
     ? { ...refreshResult, afterCommit: report }
     : { _tag: 'Replied', effects: report }

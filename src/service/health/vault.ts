@@ -26,11 +26,11 @@ export const vaultHealth = ({
   for (const [key, value] of store.range(KV_PREFIX, VAULT_KEYS, VAULT_KEYS_END)) {
     if (++count > VAULTS_MAX) break
     const text = oneLine(value.toString(), CHARS_MAX)
-    const isNew = text.startsWith(VAULT_STARTED)
-    const time = isNew ? text.slice(VAULT_STARTED.length) : text
+    const isStartRecord = text.startsWith(VAULT_STARTED)
+    const time = isStartRecord ? text.slice(VAULT_STARTED.length) : text
     if (now - Date.parse(time) <= HEARTBEAT_TIMEOUT_MS) continue
     const name = oneLine(key.slice(VAULT_KEYS.length), CHARS_MAX)
-    const what = isNew ? 'has not been up to date since it started' : 'was last up to date'
+    const what = isStartRecord ? 'has not been up to date since it started' : 'was last up to date'
     detail.push(
       `vault ${name} ${what} at ${time}: see its log; if it is gone for good: ceph config-key rm ${shellQuote(VAULT_KEYS + name)}`,
     )

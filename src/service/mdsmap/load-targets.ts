@@ -30,9 +30,9 @@ export const prepareLoadTargets = (
   const unknownRank = [...m.targets].find((rank) => !fs.mdsMap.in.has(rank))
   if (unknownRank !== undefined)
     return rejectAsInvalid(request, `its load targets include rank ${unknownRank}, which does not exist`)
-  const isSame =
+  const areTargetsUnchanged =
     m.targets.size === info.exportTargets.size && [...m.targets].every((rank) => info.exportTargets.has(rank))
-  if (isSame) return { _tag: 'Replied', effects: [noReply] }
+  if (areTargetsUnchanged) return { _tag: 'Replied', effects: [noReply] }
   const after = withFsMap(pendings, withDaemon(map, info.gid, { exportTargets: m.targets }))
   return {
     _tag: 'Prepared',

@@ -44,8 +44,8 @@ export const changeState = (
   const { map } = pendings.mdsmap
   const { gid, name, rank } = info
   // A laggy daemon may send another beacon with the state up:boot.
-  const isSame = info.state === state || state === MDS_STATE.BOOT
-  if (isSame)
+  const keepsState = info.state === state || state === MDS_STATE.BOOT
+  if (keepsState)
     return {
       _tag: 'Changed',
       pendings: withFsMap(pendings, withDaemon(map, gid, { stateSeq: seq })),

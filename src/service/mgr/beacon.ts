@@ -97,13 +97,13 @@ const applyBeacon = (context: Context, mgr: MgrPending, m: MMgrBeacon): BeaconRe
 
 const applyActiveBeacon = (mgr: MgrPending, m: MMgrBeacon): BeaconResult<MgrPending> => {
   const { map } = mgr
-  const isSame =
+  const isMapCurrent =
     map.available === m.available &&
     sameAddrvec(map.activeAddrs, m.serverAddrs) &&
     sameEntries(map.services, m.services) &&
     sameClients(map.clients, m.clients) &&
     sameModules(map.availableModules, m.modules)
-  if (isSame) return { updated: mgr, effects: [] }
+  if (isMapCurrent) return { updated: mgr, effects: [] }
   const becomesAvailable = m.available && !map.available
   const nextPending = withMap(mgr, {
     available: m.available,

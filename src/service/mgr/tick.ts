@@ -21,12 +21,12 @@ import { mgrHealth } from './health.ts'
 import type { MgrPending } from './state.ts'
 
 export const tick = (context: Context, pendings: ServicePendings): UpdateResult => {
-  const timedPending = withBeaconTimes(context, pendings.mgr)
+  const pendingWithBeaconTimes = withBeaconTimes(context, pendings.mgr)
   const {
     mgr: withoutTimedOut,
     osdmap,
     effects,
-  } = dropTimedOut(context, { mgr: timedPending, osdmap: pendings.osdmap })
+  } = dropTimedOut(context, { mgr: pendingWithBeaconTimes, osdmap: pendings.osdmap })
   const mgr = dropRenamedModule(withoutTimedOut)
   if (mgr.map === pendings.mgr.map && !isFirstMgrOverdue(context, mgr))
     return { _tag: 'Replied', effects: [], pendings: { mgr } }
@@ -55,18 +55,18 @@ const withBeaconTimes = ({ steadyMs, options }: Context, mgr: MgrPending): MgrPe
 
 type FailoverResult = FailoverPendings & { readonly effects: readonly ServiceEffect[] }
 
-const dropTimedOut = (context: Context, managers: FailoverPendings): FailoverResult => {
-  const { beacons } = managers.mgr.leaderState
+const dropTimedOut = (context: Context, failoverPendings: FailoverPendings): FailoverResult => {
+  const { beacons } = failoverPendings.mgr.leaderState
   const cutoff =
     context.steadyMs - context.options.ms('mon_mgr_beacon_grace') - extraMgrMdsGraceMs(context.load)
   const hasTimedOut = (gid: bigint): boolean => (beacons.get(gid) ?? context.steadyMs) < cutoff
   // Standbys that have timed out are dropped first, so that none of them is promoted.
-  const timedOutStandbys = [...managers.mgr.map.standbys.keys()].filter(hasTimedOut)
-  const mgr = timedOutStandbys.reduce(dropStandby, managers.mgr)
+  const timedOutStandbys = [...failoverPendings.mgr.map.standbys.keys()].filter(hasTimedOut)
+  const mgr = timedOutStandbys.reduce(dropStandby, failoverPendings.mgr)
   const { activeGid, activeName } = mgr.map
-  if (activeGid === 0n) return { ...managers, ...withStandbyPromoted(context, mgr) }
-  if (!hasTimedOut(activeGid)) return { ...managers, mgr, effects: [] }
-  const withoutActive = dropActive(context, { ...managers, mgr })
+  if (activeGid === 0n) return { ...failoverPendings, ...withStandbyPromoted(context, mgr) }
+  if (!hasTimedOut(activeGid)) return { ...failoverPendings, mgr, effects: [] }
+  const withoutActive = dropActive(context, { ...failoverPendings, mgr })
   const next = promoteStandby(context, withoutActive.mgr)
   const outcome =
     next.map.activeGid === 0n

@@ -32,9 +32,9 @@ export const subscribeOsdmap = (
     const fulls = new Map([[map.epoch, oldOsdMapBytes(map)]])
     return { messages: [mapMessage(context, { fulls })], next: lastCommitted + 1n }
   }
-  const lacking = missingMapFeatures(map.requireOsdRelease, features)
-  const requested = { start: Number(start), pause: splitEpochFor(map, session, start) }
-  const { messages, last, bytes } = getCachedMaps({ context, lacking }, requested)
+  const missingFeatures = missingMapFeatures(map.requireOsdRelease, features)
+  const requested = { start: Number(start), splitEpoch: splitEpochFor(map, session, start) }
+  const { messages, last, bytes } = getCachedMaps({ context, missingFeatures }, requested)
   // A one-time subscriber subscribes again for the following epochs. Source: ceph OSD::handle_osd_map, Objecter::handle_osd_map.
   return {
     messages,
@@ -47,7 +47,7 @@ export const subscribeOsdmap = (
 interface MapRequest {
   readonly start: number
   /** The epoch after which the reply is split into a second message (see `splitEpochFor`); 0 for no split. */
-  readonly pause: number
+  readonly splitEpoch: number
 }
 
 /**
@@ -67,10 +67,10 @@ const splitEpochFor = (map: OsdMap, { sender }: Session, start: bigint): number 
   return upFrom >= start ? upFrom : 0
 }
 
-/** The context for reading maps for one peer. `lacking` has the feature bits of the stored encoding that the peer does not support. */
+/** The context for reading maps for one peer. `missingFeatures` has the stored encoding's feature bits that the peer lacks. */
 interface MapSource {
   readonly context: Context
-  readonly lacking: bigint
+  readonly missingFeatures: bigint
 }
 
 /** Limits on the number and total bytes of the replies cached for one epoch. The newest reply is kept whatever its size. */
@@ -90,7 +90,7 @@ const replyCache = memoize(
   'inputs',
 )
 
-const bytesIn = (messages: readonly MOSDMap[]): number =>
+const totalMapBytes = (messages: readonly MOSDMap[]): number =>
   messages
     .flatMap(({ fulls, incrementals }) => [...fulls.values(), ...incrementals.values()])
     .reduce((sum, { length }) => sum + length, 0)
@@ -100,12 +100,12 @@ const bytesIn = (messages: readonly MOSDMap[]): number =>
 const getCachedMaps = (source: MapSource, mapRequest: MapRequest): MapsReply => {
   const cache = replyCache(source.context.committed.osdmap)
   const { replies } = cache
-  const cacheKey = `${mapRequest.start} ${mapRequest.pause} ${source.lacking}`
+  const cacheKey = `${mapRequest.start} ${mapRequest.splitEpoch} ${source.missingFeatures}`
   let reply = replies.get(cacheKey)
   if (reply === undefined) {
     const messages = mapRequest.start === 0 ? [latestFullMessage(source)] : mapsFrom(source, mapRequest)
     const epochs = messages.flatMap(({ fulls, incrementals }) => [...fulls.keys(), ...incrementals.keys()])
-    reply = { messages, bytes: bytesIn(messages), last: epochs.reduce((a, b) => Math.max(a, b)) }
+    reply = { messages, bytes: totalMapBytes(messages), last: epochs.reduce((a, b) => Math.max(a, b)) }
     cache.bytes += reply.bytes
   }
   replies.delete(cacheKey)
@@ -131,18 +131,18 @@ const mapMessage = (context: Context, maps: Partial<Pick<MOSDMap, 'fulls' | 'inc
   }
 }
 
-const readFullMap = ({ context, lacking }: MapSource, epoch: number): Buffer => {
+const readFullMap = ({ context, missingFeatures }: MapSource, epoch: number): Buffer => {
   const { map } = context.committed.osdmap
   return reencodeFullMap(
     expectDefined(fullMapBytes(context.store, epoch, map), `osdmap full_${epoch}`),
-    lacking,
+    missingFeatures,
     map,
   )
 }
 
-const readIncremental = ({ context, lacking }: MapSource, epoch: number): Buffer | undefined => {
+const readIncremental = ({ context, missingFeatures }: MapSource, epoch: number): Buffer | undefined => {
   const bytes = incrementalMapBytes(context.store, epoch)
-  return bytes && reencodeIncremental(bytes, lacking)
+  return bytes && reencodeIncremental(bytes, missingFeatures)
 }
 
 const latestFullMessage = (source: MapSource): MOSDMap => {
@@ -151,10 +151,10 @@ const latestFullMessage = (source: MapSource): MOSDMap => {
 }
 
 /**
- * Builds one message of at most osd_map_message_max incrementals from `start` on, and a second if the first ends at `pause`. If `start` is
- * already trimmed, the oldest full map is sent before them.
+ * Builds one message of at most osd_map_message_max incrementals from `start` on, and a second if the first ends at `splitEpoch`.
+ * If `start` is already trimmed, the oldest full map is sent before them.
  */
-const mapsFrom = (source: MapSource, { start, pause }: MapRequest): readonly MOSDMap[] => {
+const mapsFrom = (source: MapSource, { start, splitEpoch }: MapRequest): readonly MOSDMap[] => {
   const { context } = source
   const first = Number(context.committed.osdmap.firstCommitted)
   const last = Number(context.committed.osdmap.lastCommitted)
@@ -166,11 +166,11 @@ const mapsFrom = (source: MapSource, { start, pause }: MapRequest): readonly MOS
     epoch = first + 1
   }
   while (epoch <= last) {
-    const end = Math.min(epoch + mapsPerMessage - 1, pause >= epoch ? pause : last)
+    const end = Math.min(epoch + mapsPerMessage - 1, splitEpoch >= epoch ? splitEpoch : last)
     const message = incrementalMessage(source, epoch, end)
     messages.push(message)
     epoch += message.incrementals.size + message.fulls.size
-    if (epoch - 1 !== pause) break
+    if (epoch - 1 !== splitEpoch) break
   }
   return messages
 }
@@ -205,7 +205,7 @@ export const mapsOfRanges = (
   inc: readonly [first: number, last: number],
 ): MOSDMap => {
   const { firstCommitted, lastCommitted, map } = context.committed.osdmap
-  const source = { context, lacking: missingMapFeatures(map.requireOsdRelease, features) }
+  const source = { context, missingFeatures: missingMapFeatures(map.requireOsdRelease, features) }
   let mapsLeft = context.options.int('osd_map_message_max')
   let bytesLeft = context.options.int('osd_map_message_max_bytes')
   const collect = (

@@ -50,10 +50,10 @@ interface LinkOptions {
   readonly listens?: boolean
   readonly features?: bigint
   /** For tests that record what is sent: connections use crc mode instead of secure mode. */
-  readonly isPlain?: boolean
+  readonly usesCrcMode?: boolean
 }
 
-interface LinkHost {
+interface LinkCallbacks {
   /** Called when a new session with a monitor is open. Messages that were sent in the previous session may be lost. */
   readonly opened: () => void
   readonly received: (message: Message) => void
@@ -78,7 +78,7 @@ interface Command {
 const HUNT_PARALLEL = 3
 const HUNT_MS = 3000
 const HUNT_BACKOFF = 1.5
-const HUNT_MULTIPLE_MAX = 10
+const HUNT_MULTIPLIER_MAX = 10
 const TICK_MS = 1000
 const PING_MS = 10_000
 const PING_TIMEOUT_MS = 30_000
@@ -87,9 +87,9 @@ const BACKOFF_MS = 200
 /** Disables the messenger's keepalive, idle and ready timers; `tick` does these checks. */
 const NEVER_MS = 2 ** 30
 /** The request for the rotating keys, with which a service verifies tickets. Source: ceph CephxClientHandler::build_rotating_request. */
-const ROTATING_KEYS = Buffer.from([0x00, 0x04])
+const ROTATING_KEYS_REQUEST = Buffer.from([0x00, 0x04])
 const CEPHX = 2
-/** Tickets are renewed after this fraction of their shortest validity. Ceph's MonClient renews them without a new session. */
+/** The link logs in again for new tickets after this fraction of their shortest validity. Ceph's MonClient needs no new session. */
 const RENEW_FRACTION = 0.25
 const ENTROPY_BYTES = 32
 
@@ -99,7 +99,7 @@ export class MonLink {
   fsid = ''
   globalId = 0n
   private readonly options: LinkOptions
-  private readonly host: LinkHost
+  private readonly host: LinkCallbacks
   private attempts: Attempt[] = []
   private readonly triedRanks = new Set<number>()
   private active: ConnectionId | undefined
@@ -112,14 +112,14 @@ export class MonLink {
   private renewAt = UTIME_ZERO
   private rotatingReply: Buffer | undefined
   private needsRotatingKeys: boolean
-  private huntMultiple = 1
+  private huntMultiplier = 1
   private wasConnected = false
   private lastPingMs = 0
   private cancelTick = (): void => undefined
   private releaseLoginSlot = (): void => undefined
   private isClosed = false
 
-  constructor(options: LinkOptions, host: LinkHost) {
+  constructor(options: LinkOptions, host: LinkCallbacks) {
     this.options = options
     this.host = host
     this.needsRotatingKeys = options.credentials.entityName.type !== ENTITY_TYPE.client
@@ -174,7 +174,7 @@ export class MonLink {
   }
 
   /** Sends the new subscriptions to the monitor, if there are any. */
-  renew(): void {
+  renewSubscriptions(): void {
     const what = this.subscriptions.renew()
     if (what !== undefined) this.send({ _tag: 'MMonSubscribe', what, hostname: 'simulated' })
   }
@@ -215,10 +215,11 @@ export class MonLink {
     if (this.active !== undefined) this.messenger.close(this.active, 'the session is opened again')
     this.active = undefined
     this.abandonAttempts()
-    if (this.wasConnected) this.huntMultiple = Math.min(this.huntMultiple * HUNT_BACKOFF, HUNT_MULTIPLE_MAX)
+    if (this.wasConnected)
+      this.huntMultiplier = Math.min(this.huntMultiplier * HUNT_BACKOFF, HUNT_MULTIPLIER_MAX)
     this.queuedMessages = []
     this.subscriptions.reload()
-    this.renew()
+    this.renewSubscriptions()
     this.releaseLoginSlot()
     this.releaseLoginSlot = queueLogin(() => this.hunt())
   }
@@ -260,7 +261,7 @@ export class MonLink {
     const { globalId } = this
     const oldTicket = this.tickets.get(ENTITY_TYPE.auth)
     const credentials = { entityName, key, globalId, oldTicket, wantedServices: services }
-    const modes = this.options.isPlain === true ? [CON_MODE.crc] : [CON_MODE.secure, CON_MODE.crc]
+    const modes = this.options.usesCrcMode === true ? [CON_MODE.crc] : [CON_MODE.secure, CON_MODE.crc]
     const first = entityClient(credentials, modes, randomBytes(ENTROPY_BYTES))
     return {
       ...first,
@@ -299,7 +300,7 @@ export class MonLink {
     this.releaseLoginSlot()
     this.scheduleTick()
     this.wasConnected = true
-    this.huntMultiple = Math.max(1, this.huntMultiple / HUNT_BACKOFF)
+    this.huntMultiplier = Math.max(1, this.huntMultiplier / HUNT_BACKOFF)
     this.lastPingMs = awakeMs()
     const seconds = Math.min(...[...this.tickets.values()].map(({ validity }) => validity.sec))
     this.renewAt = addSeconds(utimeOfMs(now()), seconds * RENEW_FRACTION)
@@ -312,7 +313,7 @@ export class MonLink {
 
   private requestRotatingKeys(): void {
     if (!this.needsRotatingKeys) return
-    this.send({ _tag: 'MAuth', version: 0n, protocol: CEPHX, payload: ROTATING_KEYS, monmapEpoch: 0 })
+    this.send({ _tag: 'MAuth', version: 0n, protocol: CEPHX, payload: ROTATING_KEYS_REQUEST, monmapEpoch: 0 })
   }
 
   private onEvent(event: NetEvent): void {
@@ -375,16 +376,16 @@ export class MonLink {
     if (this.isConnected) {
       const timer = setTimeout(runTick, TICK_MS)
       this.cancelTick = () => clearTimeout(timer)
-    } else this.cancelTick = afterIdle(HUNT_MS * this.huntMultiple, runTick)
+    } else this.cancelTick = afterIdle(HUNT_MS * this.huntMultiplier, runTick)
   }
 
   private tick(): void {
     const { active } = this
-    const isDue = compareUtime(utimeOfMs(now()), this.renewAt) >= 0
-    if (isDue) this.needsRotatingKeys = this.options.credentials.entityName.type !== ENTITY_TYPE.client
+    const isRenewalDue = compareUtime(utimeOfMs(now()), this.renewAt) >= 0
+    if (isRenewalDue) this.needsRotatingKeys = this.options.credentials.entityName.type !== ENTITY_TYPE.client
     // Renewal is due and there is no session, so the ticket may have expired, as after a suspend: request a new global id.
-    if (isDue && active === undefined) [this.globalId, this.tickets] = [0n, new Map()]
-    if (isDue || active === undefined) {
+    if (isRenewalDue && active === undefined) [this.globalId, this.tickets] = [0n, new Map()]
+    if (isRenewalDue || active === undefined) {
       this.reopen()
       return
     }
@@ -394,6 +395,6 @@ export class MonLink {
     this.messenger.keepalive(active)
     const lastReceivedMs = this.messenger.lastReceivedMs(active)
     if (lastReceivedMs !== undefined && awakeMs() - lastReceivedMs > PING_TIMEOUT_MS) this.reopen()
-    else this.huntMultiple = Math.max(1, this.huntMultiple / HUNT_BACKOFF)
+    else this.huntMultiplier = Math.max(1, this.huntMultiplier / HUNT_BACKOFF)
   }
 }

@@ -292,10 +292,10 @@ const sendAlive = ({ map, settings, upThruWanted }: OsdState, out: EffectList): 
 // Source: ceph OSD::handle_fast_pg_create; OSDService::send_pg_created.
 const createPgs = (state: OsdState, pgs: readonly PgId[], out: EffectList): OsdState => {
   const { disk } = state
-  const isNew = ({ pool, seed }: PgId): boolean =>
+  const isNewPg = ({ pool, seed }: PgId): boolean =>
     !disk.pgs.some((pg) => pg.seed === seed && pg.pool === pool)
   sendCreated(pgs, out)
-  return { ...state, disk: { ...disk, pgs: [...disk.pgs, ...pgs.filter(isNew)] } }
+  return { ...state, disk: { ...disk, pgs: [...disk.pgs, ...pgs.filter(isNewPg)] } }
 }
 
 const sendCreated = (pgs: readonly PgId[], out: EffectList): void => {

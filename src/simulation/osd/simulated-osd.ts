@@ -37,7 +37,7 @@ interface SimulatedOsdOptions {
   /** Source: ceph osd_heartbeat_interval. */
   readonly heartbeatSeconds: number
   readonly hasPgs: boolean
-  readonly isPlain?: boolean
+  readonly usesCrcMode?: boolean
   /**
    * Set for an OSD of a simulated cluster. Such an OSD accepts client connections, and skips the initial config fetch, the CRUSH
    * location update and the mgrmap subscription.
@@ -104,13 +104,13 @@ export class SimulatedOsd {
 
   /** Starts the OSD. Unless it is a `member`, it first fetches its options, as a client, in a separate session. */
   start(): void {
-    const { monitors, isPlain, member } = this.options
+    const { monitors, usesCrcMode, member } = this.options
     if (member !== undefined) return void this.run(member.fsid)
-    const plainOption = isPlain === undefined ? {} : { isPlain }
+    const modeOption = usesCrcMode === undefined ? {} : { usesCrcMode }
     let hasConfig = false
     let hasMonMap = false
     const link = new MonLink(
-      { monitors, credentials: this.credentials(ENTITY_TYPE.auth), ...plainOption },
+      { monitors, credentials: this.credentials(ENTITY_TYPE.auth), ...modeOption },
       {
         opened: () => {
           this.cancelStart()
@@ -166,13 +166,13 @@ export class SimulatedOsd {
   ): void {
     const messenger = this.link?.messenger
     if (messenger === undefined || !this.isServing) return
-    const isNew = this.manager?.gid !== gid
-    if (isNew && this.manager !== undefined)
+    const isNewManager = this.manager?.gid !== gid
+    if (isNewManager && this.manager !== undefined)
       messenger.close(this.manager.connection, 'another manager is active')
-    if (isNew || this.manager === undefined)
+    if (isNewManager || this.manager === undefined)
       this.manager = { gid, connection: messenger.connectTo({ type: ENTITY_TYPE.mgr, addrs, lossy: true }) }
     const { connection } = this.manager
-    const message = report(isNew)
+    const message = report(isNewManager)
     if (message !== undefined) messenger.send(connection, message)
   }
 
@@ -201,7 +201,7 @@ export class SimulatedOsd {
   }
 
   private run(fsid: string): void {
-    const { id, maps, monitors, beaconSeconds, hasPgs, isPlain, member } = this.options
+    const { id, maps, monitors, beaconSeconds, hasPgs, usesCrcMode, member } = this.options
     const pid = member === undefined ? ++lastPid : randomInt(1, 2 ** 32)
     const memberSettings = member && {
       device: member.device,
@@ -221,7 +221,7 @@ export class SimulatedOsd {
         monitors,
         credentials: this.credentials(SERVICES),
         self: { num: BigInt(id), addrs: addrsOf(state).client },
-        ...(isPlain === undefined ? {} : { isPlain }),
+        ...(usesCrcMode === undefined ? {} : { usesCrcMode }),
       },
       {
         opened: () => {
@@ -266,7 +266,7 @@ export class SimulatedOsd {
 
   private finishInit(link: MonLink, subscriptions: readonly string[]): void {
     for (const what of subscriptions) link.subscriptions.want(what, 0n, false)
-    link.renew()
+    link.renewSubscriptions()
     this.step({ _tag: 'Initialized' })
   }
 
@@ -328,7 +328,7 @@ export class SimulatedOsd {
       case 'SubscribeOsdMap':
         return void this.subscribeOsdMap(link, effect)
       case 'WantOsdMap':
-        if (link.subscriptions.want('osdmap', BigInt(effect.epoch), true)) link.renew()
+        if (link.subscriptions.want('osdmap', BigInt(effect.epoch), true)) link.renewSubscriptions()
         return undefined
       case 'Log':
         return void this.addToLog(effect.prio, effect.text)
@@ -342,7 +342,7 @@ export class SimulatedOsd {
   ): void {
     if (this.subscribedEpoch >= epoch && !force) return
     this.subscribedEpoch = Math.max(epoch, this.subscribedEpoch)
-    if (link.subscriptions.wantIncrement('osdmap', BigInt(epoch), true) || force) link.renew()
+    if (link.subscriptions.wantIncrement('osdmap', BigInt(epoch), true) || force) link.renewSubscriptions()
   }
 
   private addToLog(prio: number, msg: string): void {

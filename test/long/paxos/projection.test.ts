@@ -126,7 +126,7 @@ describe('Paxos and its specification', function () {
       const spec = await paxosGraph(model)
       ok(E.isRight(spec), E.isLeft(spec) ? spec.left : '')
       deepEqual(graphDifference(code, spec.right), NO_DIFFERENCE)
-      for (const arrow of paxosModeTransitions(spec.right, model.size)) found.add(arrow)
+      for (const transition of paxosModeTransitions(spec.right, model.size)) found.add(transition)
     })
 
   it('have the modes and transitions of the statechart', () => {

@@ -1,5 +1,10 @@
 import assert from 'node:assert/strict'
-import { describeStep, isDone, stepsOf, type ClusterState } from '../../../src/launch/cluster-state.ts'
+import {
+  describeStep,
+  isStepComplete,
+  stepsOf,
+  type ClusterState,
+} from '../../../src/launch/cluster-state.ts'
 
 describe('the wait for a starting cluster', () => {
   const STATE: ClusterState = {
@@ -11,7 +16,9 @@ describe('the wait for a starting cluster', () => {
   }
   const COUNTS = { mgr: 2, osd: 3, mds: 1 }
   const described = (state: Partial<ClusterState>, counts = COUNTS): readonly string[] =>
-    stepsOf({ ...STATE, ...state }, counts).map((step) => `${isDone(step) ? '+' : '-'} ${describeStep(step)}`)
+    stepsOf({ ...STATE, ...state }, counts).map(
+      (step) => `${isStepComplete(step) ? '+' : '-'} ${describeStep(step)}`,
+    )
 
   it('includes every daemon, the file system and all PGs', () => {
     assert.deepEqual(described({}), [

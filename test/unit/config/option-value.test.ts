@@ -2,7 +2,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import assert from 'node:assert/strict'
 import { defaultValue, parseOptionValue, printOptionValue } from '../../../src/config/option-value.ts'
 import { RELEASE } from '../../../src/codec/type/release.ts'
-import { OPTIONS, optionNamed, optionsIn } from '../../../src/config/option.ts'
+import { OPTIONS, optionNamed, optionsForRelease } from '../../../src/config/option.ts'
 
 const parsed = (name: string, text: string): string => {
   const value = parseOptionValue(optionNamed(name), text)
@@ -91,7 +91,7 @@ describe('an option’s value', () => {
   it('has a default for every option', () => {
     for (const option of OPTIONS.values()) assert.notEqual(defaultValue(option), undefined)
     const countIn = (release: number): number =>
-      [...optionsIn(release).keys()].filter((name) => !/^(?:monclave|mon_backup)_/.test(name)).length
+      [...optionsForRelease(release).keys()].filter((name) => !/^(?:monclave|mon_backup)_/.test(name)).length
     assert.deepEqual([countIn(RELEASE.pacific), countIn(RELEASE.tentacle)], [1808, 2146])
   })
 

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import * as t from 'io-ts'
 import changes from '../../../src/config/newer-options.json' with { type: 'json' }
 import { defaultValue } from '../../../src/config/option-value.ts'
-import { OPTIONS, type Option, optionsIn } from '../../../src/config/option.ts'
+import { OPTIONS, type Option, optionsForRelease } from '../../../src/config/option.ts'
 import table from '../../../src/config/options.json' with { type: 'json' }
 
 const keyof = <K extends string>(...keys: readonly K[]): t.KeyofC<Record<K, null>> =>
@@ -62,10 +62,10 @@ describe('the tables of options', () => {
   })
 
   it('give release 17 the options of 18, and release 19 also those that its later versions added', () => {
-    const names = (release: number): readonly string[] => [...optionsIn(release).keys()]
+    const names = (release: number): readonly string[] => [...optionsForRelease(release).keys()]
     assert.deepEqual(names(17), names(18))
     assert.deepEqual(
-      names(19).filter((name) => !optionsIn(18).has(name)),
+      names(19).filter((name) => !optionsForRelease(18).has(name)),
       [
         'mon_down_added_grace',
         'mon_stretch_max_bucket_weight_delta',

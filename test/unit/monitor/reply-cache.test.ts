@@ -5,7 +5,7 @@ import {
   REQUEST_PREFIX,
   loadReplies,
   UNERASED_BYTES_MAX,
-  withRepliesIn,
+  withStoredReplies,
 } from '../../../src/monitor/commit/reply-cache.ts'
 import { transactionOf } from '../../../src/store/transaction.ts'
 import { StoreView } from '../../../src/store/view.ts'
@@ -18,7 +18,7 @@ const remembered = (sizes: readonly number[]): readonly (readonly number[])[] =>
     const version = BigInt(i + 1)
     const ops = replyOps(memory, version, [{ id: version, code: 0, text: '', data: Buffer.alloc(bytes) }])
     store = store.apply(transactionOf(ops))
-    memory = withRepliesIn(memory, ops)
+    memory = withStoredReplies(memory, ops)
   }
   return [
     [...memory.versions.keys()].map(Number),

@@ -4,7 +4,7 @@ import {
   replyOps,
   ageReplyCache,
   loadReplies,
-  withRepliesIn,
+  withStoredReplies,
 } from '../../../src/monitor/commit/reply-cache.ts'
 import { packReplies, packLog, unpackReplies, unpackLog } from '../../../src/replay/packed.ts'
 import { StoreView } from '../../../src/store/view.ts'
@@ -26,7 +26,7 @@ describe('the large parts of a snapshot', () => {
         text: `café ${version}`,
         data: Buffer.alloc(Number(n), 'x'),
       }))
-      memory = withRepliesIn(memory, replyOps(memory, version, replies))
+      memory = withStoredReplies(memory, replyOps(memory, version, replies))
     }
     memory = ageReplyCache(memory, 5000)
     const [packed, pauses] = packedWithPauses(packReplies(memory))

@@ -6,7 +6,7 @@ import assert from 'node:assert/strict'
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
-import { monitorsIn, replayFiles } from '../../../src/cli/replay/directory.ts'
+import { listRecordedMonitors, replayFiles } from '../../../src/cli/replay/directory.ts'
 import { printFinding } from '../../../src/replay/describe.ts'
 
 const RECORDINGS = join(import.meta.dirname, 'recordings')
@@ -18,7 +18,7 @@ describe('the recording', () => {
   for (const name of readdirSync(RECORDINGS).filter((entry) => entry !== 'README.md'))
     it(`${name} replays as expected`, () => {
       const directory = join(RECORDINGS, name)
-      const lines = right(monitorsIn(directory)).flatMap((monitor) => {
+      const lines = right(listRecordedMonitors(directory)).flatMap((monitor) => {
         const { findings, replayedCount, stepCount } = right(replayFiles(monitor.paths))
         for (const finding of findings)
           if (finding._tag === 'Fails')

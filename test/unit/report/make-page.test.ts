@@ -21,7 +21,7 @@ const pageOf = (perNode: readonly (readonly TraceLine[])[], verdict?: Verdict): 
     monitors: MONITORS,
     perNode,
     verdict,
-    arrows: { election: electionTransitions(electionMachine), paxos: paxosTransitions(paxosMachine) },
+    transitions: { election: electionTransitions(electionMachine), paxos: paxosTransitions(paxosMachine) },
     spec: { modules: new Map(MODULES.map((name) => [name, read(`${name}.tla`)])), names: read('names.md') },
   })
 
@@ -85,12 +85,12 @@ describe('the page of a recorded trace', () => {
   })
 
   it('counts which transitions of the statecharts were taken', () => {
-    const vote = page.data.arrows.find(
+    const vote = page.data.transitions.find(
       ({ from, action, to }) => from === 'candidate' && action === 'ReceiveAck' && to === 'leader',
     )
     ok(vote !== undefined && vote.count > 0)
     equal(page.lines[vote.first]?.action, 'ReceiveAck')
-    ok(page.data.arrows.some(({ count }) => count === 0))
+    ok(page.data.transitions.some(({ count }) => count === 0))
   })
 
   it('shows a verdict at its events, and detects a verdict about another trace', () => {

@@ -8,7 +8,7 @@ import { pgStateName } from '../../../src/map/pg-map-digest/pg-state.ts'
 import { generatedLayout } from '../../../src/simulation/layout.ts'
 import { type OsdSet, computePeering } from '../../../src/simulation/peering.ts'
 import { objectSumOf } from '../../../src/simulation/pg-stats.ts'
-import { evenSizes, type Pg, PgTable } from '../../../src/simulation/pg-table.ts'
+import { nearlyEvenPgSizes, type Pg, PgTable } from '../../../src/simulation/pg-table.ts'
 
 const GIB = 2 ** 30
 const NONE = CRUSH_ITEM_NONE
@@ -77,7 +77,7 @@ describe('the state of a simulated PG', () => {
 
 describe('the PGs of a simulation', () => {
   const filled = (): PgTable =>
-    new PgTable(mapWith([]), new Map([[1n, evenSizes(POOL.pgNum, POOL.pgNum * GIB)]]))
+    new PgTable(mapWith([]), new Map([[1n, nearlyEvenPgSizes(POOL.pgNum, POOL.pgNum * GIB)]]))
   const sum = (table: PgTable, of: (pg: Pg) => number | bigint): number =>
     [...table].reduce((all, pg) => all + Number(of(pg)), 0)
   const statesOf = (table: PgTable): ReadonlySet<string> =>

@@ -1,5 +1,5 @@
 /** `config help [option]`: one option, or all of them. */
-import { optionsIn } from '../../../config/option.ts'
+import { optionsForRelease } from '../../../config/option.ts'
 import { optionJson } from '../../../service/config/command/help.ts'
 import { ERRNO } from '../../../service/errno.ts'
 import { failed, prettyOutput } from '../../../service/reply.ts'
@@ -11,7 +11,7 @@ export const configHelp = tellCommand({
   help: 'get config setting schema and descriptions',
   run: ({ state }, command) => {
     const { var: name } = command.args
-    const releaseOptions = optionsIn(ownRelease(state).release)
+    const releaseOptions = optionsForRelease(ownRelease(state).release)
     if (name === undefined)
       return prettyOutput(command, { options: [...releaseOptions.values()].map(optionJson) })
     const option = releaseOptions.get(name)

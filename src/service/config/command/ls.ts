@@ -1,5 +1,5 @@
 /** `config ls`: lists the names of all options. Source: ceph src/mon/ConfigMonitor.cc ConfigMonitor::preprocess_command. */
-import { optionsIn } from '../../../config/option.ts'
+import { optionsForRelease } from '../../../config/option.ts'
 import { serviceCommand } from '../../command.ts'
 import { formatted } from '../../reply.ts'
 import { moduleOptionNames } from '../known-option.ts'
@@ -12,7 +12,7 @@ export const configLs = serviceCommand({
   perms: 'r',
   query: (context, _request, command) => {
     // Debug levels can be set but are not listed.
-    const listedOptions = [...optionsIn(context.release).values()].filter(
+    const listedOptions = [...optionsForRelease(context.release).values()].filter(
       ({ subsystem }) => subsystem !== true,
     )
     const names = [...listedOptions.map(({ name }) => name), ...moduleOptionNames(context)]

@@ -5,6 +5,7 @@
  * Source: ceph src/mon/LogMonitor.cc LogMonitor::preprocess_command.
  */
 import { append } from '../../../base/append.ts'
+import { lastItems } from '../../../base/ordered.ts'
 import { mapWorkResult, mapItems } from '../../../base/work.ts'
 import { CLOG, type LogEntry, type LogIndex, type LogSummary } from '../../../codec/type/log-entry.ts'
 import { compareUtime } from '../../../codec/type/utime.ts'
@@ -68,7 +69,10 @@ function* readStoredLines(
   if (channel !== CHANNEL_ALL) return yield* lastLines(channel, bounds.get(channel) ?? NO_LINES, num)
   const all: LogEntry[] = []
   for (const [name, channelBounds] of bounds) append(all, yield* lastLines(name, channelBounds, num))
-  return all.sort((a, b) => compareUtime(a.stamp, b.stamp)).slice(-num)
+  return lastItems(
+    all.sort((a, b) => compareUtime(a.stamp, b.stamp)),
+    num,
+  )
 }
 
 const entriesOfChannel = (summary: LogSummary, channel: string): readonly LogEntry[] =>

@@ -3,7 +3,7 @@
  *
  * Source: ceph src/mon/MDSMonitor.cc MDSMonitor::preprocess_command.
  */
-import { clientFeaturesIn } from '../../../map/fs-map/client-feature.ts'
+import { clientFeaturesForRelease } from '../../../map/fs-map/client-feature.ts'
 import { serviceCommand } from '../../command.ts'
 import { formatted, streamed } from '../../reply.ts'
 
@@ -17,9 +17,9 @@ export const fsFeatureLs = serviceCommand({
     streamed(
       formatted(
         command,
-        () => clientFeaturesIn(release).map((name, index) => ({ index, name })),
+        () => clientFeaturesForRelease(release).map((name, index) => ({ index, name })),
         () =>
-          clientFeaturesIn(release)
+          clientFeaturesForRelease(release)
             .map((name, index) => `${index} ${name}\n`)
             .join(''),
       ),

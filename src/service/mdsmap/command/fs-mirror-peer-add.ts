@@ -24,14 +24,14 @@ export const fsMirrorPeerAdd = filesystemCommand({
     const at = spec.indexOf('@')
     if (at < 0) return refuse(ERRNO.EINVAL, 'invalid remote cluster spec -- should be <client>@<cluster>')
     const peer = { uuid, clientName: spec.slice(0, at), clusterName: spec.slice(at + 1), fsName }
-    const isKnown = peers.some(
+    const isExistingPeer = peers.some(
       (other) =>
         other.uuid === uuid ||
         (other.clientName === peer.clientName &&
           other.clusterName === peer.clusterName &&
           other.fsName === fsName),
     )
-    if (isKnown) return noChange('peer already exists')
+    if (isExistingPeer) return noChange('peer already exists')
     if (peers.length >= PEERS_MAX)
       return refuse(ERRNO.EINVAL, `a file system has at most ${PEERS_MAX} peers; remove one first`)
     if ([uuid, spec, fsName].some((text) => text.length > TEXT_CHARS_MAX))

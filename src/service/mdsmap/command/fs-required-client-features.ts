@@ -3,7 +3,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { parseInteger } from '../../../config/parse-number.ts'
 import {
   clientFeatureName,
-  clientFeaturesIn,
+  clientFeaturesForRelease,
   clientFeatureOfName,
 } from '../../../map/fs-map/client-feature.ts'
 import { withItem, withoutItem } from '../../../map/fs-map/fs-map-change.ts'
@@ -45,7 +45,7 @@ const parseFeature = (text: string, release: number): E.Either<Outcome, number> 
   if (named !== undefined) return E.right(named)
   const id = parseInteger(text)
   if (E.isLeft(id)) return E.left(refuse(ERRNO.EINVAL, `Invalid feature name: ${text}`))
-  return id.right < 0n || id.right >= BigInt(clientFeaturesIn(release).length)
+  return id.right < 0n || id.right >= BigInt(clientFeaturesForRelease(release).length)
     ? E.left(refuse(ERRNO.EINVAL, `Invalid feature id: ${id.right}`))
     : E.right(Number(id.right))
 }

@@ -117,17 +117,17 @@ const addErasureRule = (
     return E.right(addMultiStepRule(draft, { ...commonFields, root: root.right, choose }))
   }
   const type = profile.get('crush-failure-domain') ?? ''
-  const [domains = 0, devicesInEach = 0] = DOMAIN_COUNTS.map((count) =>
+  const [domains = 0, devicesPerDomain = 0] = DOMAIN_COUNTS.map((count) =>
     hasDomainCounts ? Number(profile.get(count) ?? 0) : 0,
   )
-  if (devicesInEach > 1 && domains < 1)
+  if (devicesPerDomain > 1 && domains < 1)
     return E.left(
       failed(ERRNO.EINVAL, `${DOMAIN_COUNTS[0]} ${domains} must be >= 1 if ${DOMAIN_COUNTS[1]} specified`),
     )
   const start = parseRulePlacement(draft, { ...rootArgs, type, mode: 'indep' })
   return E.map((rule: RulePlacement) =>
-    devicesInEach > 1
-      ? addMsrRule(draft, { name, ...rule, domains, devicesInEach })
+    devicesPerDomain > 1
+      ? addMsrRule(draft, { name, ...rule, domains, devicesPerDomain })
       : addSimpleRule(draft, { ...commonFields, ...rule, count: Math.max(0, domains) }),
   )(start)
 }

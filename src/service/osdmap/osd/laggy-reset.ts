@@ -17,12 +17,13 @@ const LAGGY_RESET_HALF_LIVES = 48
 /** `inc`, changed to also reset the laggy statistics of each OSD that it marks down long after its last failure. */
 export const withLaggyStatsReset = (options: OptionsView, map: OsdMap, inc: Incremental): Incremental => {
   const limitSec = LAGGY_RESET_HALF_LIVES * options.int('mon_osd_laggy_halflife')
-  const isOld = ({ laggyProbability, laggyIntervalSec, downStamp }: OsdXinfo): boolean =>
+  const isLaggyHistoryExpired = ({ laggyProbability, laggyIntervalSec, downStamp }: OsdXinfo): boolean =>
     (laggyProbability > 0 || laggyIntervalSec > 0) &&
     downStamp.sec > 0 &&
     inc.modified.sec - downStamp.sec > limitSec
   const resetEntries = [...inc.newState].flatMap(([osd, bits]) => {
-    if ((bits & OSD_STATE.UP) === 0 || !osdIsUp(map, osd) || !isOld(osdOf(map, osd).xinfo)) return []
+    if ((bits & OSD_STATE.UP) === 0 || !osdIsUp(map, osd) || !isLaggyHistoryExpired(osdOf(map, osd).xinfo))
+      return []
     const xinfo = inc.newXinfo.get(osd) ?? osdOf(map, osd).xinfo
     return [[osd, { ...xinfo, downStamp: inc.modified, laggyProbability: 0, laggyIntervalSec: 0 }] as const]
   })

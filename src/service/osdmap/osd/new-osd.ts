@@ -31,7 +31,7 @@ export const checkNewOsd = (
   pendings: ServicePendings,
   uuid: string,
   id: number | undefined,
-  mayExist: boolean,
+  isReplacement: boolean,
 ): E.Either<CommandReply | 'RetryAfterCommit', number | undefined> => {
   const { map } = context.committed.osdmap
   const { inc } = pendings.osdmap
@@ -49,12 +49,12 @@ export const checkNewOsd = (
       failed(ERRNO.ERANGE, `cannot create osd.${id}: the id must be less than conf.mon_max_osd (${limit})`),
     )
   if (inc.newState.has(id)) return E.left('RetryAfterCommit')
-  return !mayExist && osdExists(map, id)
+  return !isReplacement && osdExists(map, id)
     ? E.left(failed(ERRNO.EINVAL, `id ${id} already in use and does not match uuid ${uuid}`))
     : E.right(undefined)
 }
 
-/** The lowest id that is free in the map and in the pending change. */
+/** The lowest id below the committed `max_osd` that is free in the map and in the pending change; else the latest `max_osd`. */
 export const freeOsdId = (map: OsdMap, pending: OsdmapPending): number => {
   const { inc } = pending
   for (const osd of map.osds.keys())

@@ -12,9 +12,10 @@ export const NODE_OPTIONS = '--perf-prof --interpreted-frames-native-stack'
 const SAMPLES_PER_SECOND = 1499
 const PAGE_BYTES = 4096
 const SCRIPT = 'ceph-mon.cjs'
-const CROSSINGS = [
-  { from: 'src/node/runtime.ts', call: /recorder\?\.step\b/, to: 'src/node/recorder.ts' },
-  { from: 'src/replay/tape.ts', call: /= step\d*\(/, to: 'src/monitor/step.ts' },
+/** The calls into and out of the recorder; see `filesByLine`. */
+export const CROSSINGS = [
+  { from: 'src/node/runtime.ts', call: /recorder \?\? this\.jobs\)\.step\(/, to: 'src/node/recorder.ts' },
+  { from: 'src/replay/tape.ts', call: /= this\.jobs\.step\(/, to: 'src/monitor/jobs.ts' },
 ] as const
 
 /** `file` is the source of a JavaScript function, such as `src/replay/tape.ts`, and empty for other code. */

@@ -40,7 +40,7 @@ export const kindOf = (stack: readonly Frame[]): Kind => {
 
 /** Whether the recorder was writing down the state with which a file begins. */
 export const isSnapshot = (stack: readonly Frame[]): boolean =>
-  stack.some(({ name, file }) => file === 'src/replay/snapshot.ts' || /\baddPiece\b/.test(name))
+  stack.some(({ name, file }) => file === 'src/replay/snapshot.ts' || /\baddSnapshotChunk\b/.test(name))
 
 /** Units: percent of the time of the monitor that does not record. `error` is half the width of the 95 % confidence interval. */
 export interface Figure {

@@ -1,7 +1,9 @@
 /** Tests the arithmetic of `make bench-recorder`, and the attribution of profiler samples. */
 import assert from 'node:assert/strict'
-import type { Frame } from '../../../tools/replay/samples.ts'
-import { type Counts, excessOf, kindOf, STRETCHES_MIN } from '../../../tools/replay/share.ts'
+import { readFileSync } from 'node:fs'
+import { Recorder } from '../../../src/node/recorder.ts'
+import { CROSSINGS, type Frame } from '../../../tools/replay/samples.ts'
+import { type Counts, excessOf, isSnapshot, kindOf, STRETCHES_MIN } from '../../../tools/replay/share.ts'
 
 /** The innermost first. */
 const stack = (...names: readonly string[]): readonly Frame[] =>
@@ -9,6 +11,11 @@ const stack = (...names: readonly string[]): readonly Frame[] =>
 
 describe('a profiler sample of a monitor', () => {
   const outer = ['src/replay/tape.ts', 'src/node/recorder.ts', 'src/node/runtime.ts']
+
+  it('is attributed by calls and methods that exist in the source', () => {
+    for (const { from, call } of CROSSINGS) assert.match(readFileSync(from, 'utf8'), call)
+    assert.ok(isSnapshot(stack(...Object.getOwnPropertyNames(Recorder.prototype))))
+  })
 
   it('is attributed to the recorder in everything that the recorder calls, except for the monitor’s own work', () => {
     assert.equal(kindOf(stack('memmove', 'src/codec/writer.ts', ...outer)), 'recorder')

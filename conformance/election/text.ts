@@ -3,6 +3,7 @@
  *
  * Format: one line per monitor `mode epoch/stored/disk leaderAcked ackedMe leader quorum scores leaderScores | outbox`, then the
  *         queues that are not empty, then the fault count. Scores are listed when they are not 0. States are compared by these texts.
+ *         spec/counterexample/ stores their digests: after changing the format, see conformance/generate/main.ts.
  */
 import { invariant } from '../../src/base/assert.ts'
 import { byNumber } from '../../src/base/ordered.ts'

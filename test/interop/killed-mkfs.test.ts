@@ -121,13 +121,20 @@ describe(`programs killed while they change a data directory (KILL_SEED=${seed})
     return Math.ceil(performance.now() - begunMs)
   }
 
-  /** Calls `once`, which kills a program and returns the outcome, until each of `outcomes` has occurred often enough. */
-  const untilMet = async (outcomes: readonly string[], once: () => Promise<string>): Promise<void> => {
+  /**
+   * Calls `once`, which kills a program and returns the outcome, until each of `outcomes` has occurred often enough. `once` gets the
+   * outcome that was the rarest so far, and can choose the time of the kill accordingly.
+   */
+  const untilMet = async (
+    outcomes: readonly string[],
+    once: (rarest: string) => Promise<string>,
+  ): Promise<void> => {
     const met = new Map(outcomes.map((outcome) => [outcome, 0]))
     const text = (): string => [...met].map(([outcome, count]) => `${outcome} ${count}`).join(', ')
     for (let deaths = 0; [...met.values()].some((count) => count < HITS_MIN); deaths++) {
       assert.ok(deaths < DEATHS_MAX, `after ${deaths} deaths: ${text()}`)
-      const outcome = await once()
+      const [rarest] = [...met].reduce((a, b) => (b[1] < a[1] ? b : a))
+      const outcome = await once(rarest)
       met.set(outcome, (met.get(outcome) ?? 0) + 1)
     }
     console.log(`      ${text()}`)
@@ -145,16 +152,16 @@ describe(`programs killed while they change a data directory (KILL_SEED=${seed})
     const keyring = readFileSync(join(kept('made'), 'keyring'))
     const hasBegun = (): boolean => existsSync(data()) && readdirSync(data()).length > 0
     rmSync(data(), { recursive: true })
-    const begun = Date.now()
-    assert.equal(run(...mkfs).code, 0)
-    const wholeMs = Date.now() - begun
+    const startMs = Date.now()
+    const writingMs = await msFrom(mkfs, hasBegun)
+    const wholeMs = Date.now() - startMs
+    const isComplete = (): boolean => existsSync(join(data(), 'store.db'))
     let started = 0
-    await untilMet(['before', 'within', 'after'], async () => {
+    await untilMet(['before', 'within', 'after'], async (rarest) => {
       rmSync(data(), { recursive: true, force: true })
-      // The kill comes at any time, which is mostly before the first file exists, or shortly after the first file exists.
-      const anywhere = random.below(Math.ceil(1.2 * wholeMs))
-      if (random.chance(0.4)) await killed(mkfs, () => false, 0, anywhere)
-      else await killed(mkfs, hasBegun, random.below(40), 10 * wholeMs)
+      if (rarest === 'before') await killed(mkfs, () => false, 0, random.below(wholeMs))
+      else if (rarest === 'within') await killed(mkfs, hasBegun, random.below(writingMs), START_MS_MAX)
+      else await killed(mkfs, isComplete, 0, START_MS_MAX)
       const left = existsSync(data()) ? readdirSync(data()) : []
       const outcome = left.includes('store.db') ? 'after' : left.length > 0 ? 'within' : 'before'
       if (outcome !== 'after') {
@@ -198,10 +205,15 @@ describe(`programs killed while they change a data directory (KILL_SEED=${seed})
     const injectMs = await msFrom(inject, isOpened)
     const injected = await contents(data())
     assert.notDeepEqual(injected, before)
-    await untilMet(['as before', 'with the map'], async () => {
+    await untilMet(['as before', 'with the map'], async (rarest) => {
       restore('used')
       rmSync(join(data(), 'store.db', 'LOG'), { force: true })
-      await killed(inject, isOpened, random.below(injectMs), START_MS_MAX)
+      await killed(
+        inject,
+        isOpened,
+        random.below(rarest === 'with the map' ? 2 * injectMs : injectMs),
+        START_MS_MAX,
+      )
       const left = await contents(data())
       const isInjected = left.length === injected.length
       assert.deepEqual(left, isInjected ? injected : before)
@@ -225,9 +237,14 @@ describe(`programs killed while they change a data directory (KILL_SEED=${seed})
     }
     assert.match(await killed(compact, isSeenDone, 0, START_MS_MAX), /done compacting/)
     assert.ok(compactMs > 0)
-    await untilMet(['while compacting', 'after'], async () => {
+    await untilMet(['while compacting', 'after'], async (rarest) => {
       restore('used')
-      const said = await killed(compact, isCompacting, random.below(2 * compactMs), START_MS_MAX)
+      const said = await killed(
+        compact,
+        rarest === 'after' ? isDone : isCompacting,
+        random.below(compactMs),
+        START_MS_MAX,
+      )
       assert.ok(isCompacting(said), said)
       const left = new Map([
         ['before', before],

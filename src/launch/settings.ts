@@ -63,11 +63,10 @@ export const withSettings = (conf: string, settings: Settings): string => {
   const newLines = [...values.values()].map(
     ([name, value]) => `${name} = ${value.replace(/[\\#;"']/g, '\\$&')}`,
   )
-  const lines = conf
-    .split('\n')
-    .filter((line) => !values.has(optionNameOf(line.replace(/=.*/, '').trim())))
-    .flatMap((line) => (line.trim() === '[global]' ? [line, ...newLines] : [line]))
-  return withQuotes(lines.join('\n'))
+  const lines = conf.split('\n').filter((line) => !values.has(optionNameOf(line.replace(/=.*/, '').trim())))
+  const globalAt = lines.findIndex((line) => /^\s*\[\s*global\s*\]/.test(line))
+  const inserted = globalAt < 0 ? ['[global]', ...newLines] : newLines
+  return withQuotes(lines.toSpliced(globalAt + 1, 0, ...inserted).join('\n'))
 }
 
 export const saveSettings = (path: string, settings: Settings): E.Either<string, void> =>

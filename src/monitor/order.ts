@@ -12,7 +12,7 @@ import { expireDiskReports } from './disk/peer.ts'
 import { tickServices } from './leader/tick-services.ts'
 import { sendConfirm } from './lease/confirm.ts'
 import { beginLeases, endLeases } from './lease/lease.ts'
-import { forgetLateVoters, stopCountingSilence } from './liveness/failure-detector.ts'
+import { resetLateVoters, stopCountingSilence } from './liveness/failure-detector.ts'
 import { forgetHealth, logDelayedHealth } from './log/health-log.ts'
 import { tickRefusals } from './log/refusal-log.ts'
 import { dropCommands, dropRoutedCommands, expireCommands } from './mgr-client/command.ts'
@@ -60,7 +60,7 @@ const QUORUM_ENDED: readonly Reaction[] = [
 
 const QUORUM_FORMED: readonly Reaction<WinElection | LoseElection>[] = [
   endBackPressure,
-  forgetLateVoters,
+  resetLateVoters,
   beginLeases,
   beginTerm,
   resendRouted,

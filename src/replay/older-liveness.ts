@@ -8,11 +8,14 @@ interface OlderLease extends LeaseState, Partial<Pick<LivenessState, 'silentRoun
   readonly rushPaidMs?: LivenessState['overloadDrainedMs']
 }
 
+/** The fields of `liveness` that every recording has after `splitLease`. */
+export type RecordedLiveness = Omit<LivenessState, 'absentVoters'>
+
 /** Converts a recorded state's `lease` to the current `lease` and `liveness`. */
 export const splitLease = (state: {
   readonly lease: OlderLease
-  readonly liveness?: LivenessState
-}): { readonly lease: LeaseState; readonly liveness: LivenessState } => {
+  readonly liveness?: RecordedLiveness
+}): { readonly lease: LeaseState; readonly liveness: RecordedLiveness } => {
   const {
     silentRounds = INITIAL_LIVENESS.silentRounds,
     lateVoters = INITIAL_LIVENESS.lateVoters,

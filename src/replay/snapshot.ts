@@ -10,6 +10,7 @@ import { Writer } from '../codec/writer.ts'
 import { monCommands } from '../monitor/command/registry.ts'
 import { releaseOf } from '../monitor/context.ts'
 import { NO_LEASES } from '../monitor/lease/state.ts'
+import { INITIAL_LIVENESS } from '../monitor/liveness/state.ts'
 import { NO_PINGS } from '../monitor/quorum/state.ts'
 import { NOTHING_UNSENT } from '../monitor/session/subscribers.ts'
 import { initialMonitor } from '../monitor/start.ts'
@@ -17,7 +18,7 @@ import type { MonitorState } from '../monitor/state.ts'
 import type { Disk } from '../store/disk.ts'
 import type { Transaction } from '../store/transaction.ts'
 import { StoreView } from '../store/view.ts'
-import { splitLease } from './older-liveness.ts'
+import { type RecordedLiveness, splitLease } from './older-liveness.ts'
 import { packReplies, type PackedReplies, packLog, type Chunks, unpackReplies, unpackLog } from './packed.ts'
 import { redactKeyTexts } from './redact.ts'
 import { type KindBuilder, readValue, ValueWriter } from './value.ts'
@@ -26,8 +27,8 @@ import { type KindBuilder, readValue, ValueWriter } from './value.ts'
 const CHUNK_BYTES = 32 << 10
 
 /** The state as it is recorded. The command table is omitted if it is the table of the monitor's own release. */
-type RecordedState = Omit<MonitorState, 'store' | 'leaderCommands' | 'replies' | 'logQueue'> &
-  Partial<Pick<MonitorState, 'leaderCommands'>>
+type RecordedState = Omit<MonitorState, 'store' | 'leaderCommands' | 'replies' | 'logQueue' | 'liveness'> &
+  Partial<Pick<MonitorState, 'leaderCommands'>> & { readonly liveness: RecordedLiveness }
 
 interface Snapshot {
   /** Older recordings have `replies` instead of `packedReplies`, and `logQueue` instead of `packedLog`. */
@@ -115,6 +116,7 @@ export const restoreState = (bytes: Buffer, disk: Disk): E.Either<string, Monito
         subscribersToUpdate: { ...NOTHING_UNSENT, ...state.subscribersToUpdate },
         sync: migrateSync(state),
         lease: { ...NO_LEASES, ...state.lease },
+        liveness: { ...INITIAL_LIVENESS, ...state.liveness },
         pings: { ...NO_PINGS, ...state.pings },
         ...(packedReplies && { replies: unpackReplies(packedReplies) }),
         ...(packedLog && { logQueue: unpackLog(packedLog) }),

@@ -191,16 +191,31 @@ export const countSilence = (turn: Turn<'liveness'>): void => {
   turn.defer({ _tag: 'Bootstrap', reason: `mon.${names.join()} is silent` })
 }
 
-/** Makes the next election wait for a monitor that is known to be reachable: it has voted too late, or has just finished a store sync. */
+/** Makes the next election wait for the vote of a monitor that is outside the quorum and may be slow. */
 export const recordLateVoter = (turn: Turn<'liveness'>, rank: number): void => {
   const { liveness, quorum } = turn.state
   if (!quorum.ranks.includes(rank))
     updateLiveness(turn, { lateVoters: new Set(liveness.lateVoters).add(rank) })
 }
 
-/** Clears the set of late voters when a quorum has formed. */
-export const forgetLateVoters = (turn: Turn<'liveness'>): void =>
-  updateLiveness(turn, { lateVoters: new Set() })
+/**
+ * Makes the next election wait for a monitor that has just finished a store sync, unless such a wait has already failed. A monitor that
+ * receives nothing from this one never votes, but syncs from another peer and calls elections again and again.
+ */
+export const recordSyncedVoter = (turn: Turn<'liveness'>, rank: number): void => {
+  const { liveness, monmap } = turn.state
+  if (!liveness.absentVoters.has(monmap.ranks[rank] ?? '')) recordLateVoter(turn, rank)
+}
+
+/** Clears the set of late voters when a quorum has formed, and records which of them are not members. */
+export const resetLateVoters = (turn: Turn<'liveness'>): void => {
+  const { liveness, monmap, quorum } = turn.state
+  const absent = monmap.ranks.filter(
+    (name, rank) =>
+      !quorum.ranks.includes(rank) && (liveness.lateVoters.has(rank) || liveness.absentVoters.has(name)),
+  )
+  updateLiveness(turn, { lateVoters: new Set(), absentVoters: new Set(absent) })
+}
 
 /** Shortens the wait for the remaining votes, once a majority has voted. */
 export const shortenVoteWait = (turn: Turn): void => {

@@ -19,6 +19,8 @@ export interface LivenessState {
   readonly flapsMs: readonly number[]
   /** Ranks whose votes may be late. The next election waits for them as long as Ceph does. */
   readonly lateVoters: ReadonlySet<number>
+  /** Names of monitors that missed an election although it waited for them, and that have not been in the quorum since. */
+  readonly absentVoters: ReadonlySet<string>
   /** The time at which the leaky bucket of overload.ts is empty. */
   readonly overloadDrainedMs: number
 }
@@ -28,5 +30,6 @@ export const INITIAL_LIVENESS: LivenessState = {
   unreachable: new Map(),
   flapsMs: [],
   lateVoters: new Set(),
+  absentVoters: new Set(),
   overloadDrainedMs: 0,
 }

@@ -9,7 +9,12 @@ import type { ElectionEvent } from '../../election/event.ts'
 import { ELECTION_OP, type MMonElection } from '../../message/mon-election.ts'
 import { putU64 } from '../../store/transaction.ts'
 import { recordVoteLeaseInfo } from '../lease/lease.ts'
-import { recordLateVoter, markPeerAlive, shortenVoteWait } from '../liveness/failure-detector.ts'
+import {
+  markPeerAlive,
+  recordLateVoter,
+  recordSyncedVoter,
+  shortenVoteWait,
+} from '../liveness/failure-detector.ts'
 import { traceRefusal } from '../log/trace.ts'
 import { isCatchingUp } from '../sync/back-pressure.ts'
 import type { Turn } from '../turn.ts'
@@ -78,8 +83,8 @@ export const handleElection = (
   beginPing(turn, from)
   const withCurrentScores = 'scores' in event ? { ...event, scores: currentScores(turn) } : event
   if (event._tag === 'ReceiveAck') recordVoteLeaseInfo(turn, from, event.epoch, m.sharing)
-  if (event._tag === 'ReceiveAck' ? state.phase === 'leader' : isCatchingUp(turn, from))
-    recordLateVoter(turn, from)
+  if (event._tag === 'ReceiveAck' && state.phase === 'leader') recordLateVoter(turn, from)
+  if (event._tag !== 'ReceiveAck' && isCatchingUp(turn, from)) recordSyncedVoter(turn, from)
   if (withCurrentScores._tag === 'ReceivePropose' && ignoresProposal(turn, from))
     traceRefusal(turn, withCurrentScores)
   else runElection(turn, withCurrentScores)

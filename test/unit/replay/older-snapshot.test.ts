@@ -38,7 +38,13 @@ describe('the state in a recording of an older version', () => {
     const recorded = Buffer.concat([...encodeSnapshot({ ...state, lease } as unknown as MonitorState, [])])
     const read = restoreState(recorded, new RecordedDisk())
     assert.ok(E.isRight(read))
-    const liveness = { ...sameNames, unreachable, flapsMs: [8], overloadDrainedMs: 9 }
+    const liveness = {
+      ...sameNames,
+      unreachable,
+      flapsMs: [8],
+      overloadDrainedMs: 9,
+      absentVoters: new Set<string>(),
+    }
     assert.deepEqual([read.right.lease, read.right.liveness], [state.lease, liveness])
     assert.equal(firstDifference({ ...state, liveness }, recorded), undefined)
     assert.equal(

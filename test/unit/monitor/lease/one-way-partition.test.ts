@@ -24,19 +24,33 @@ const longPauses = (quorum: SimulatedQuorum, count: number): readonly number[] =
     return quorum.now - startMs
   }).flatMap((ms) => (ms > 2000 ? [Math.round(ms / 1000)] : []))
 
+/** Commits so many versions without the peon that it needs a store sync. */
+const makePeonLag = (quorum: SimulatedQuorum): void => {
+  quorum.stop(PEON)
+  assert.deepEqual(longPauses(quorum, 20), [])
+  quorum.resume(PEON)
+}
+
 describe('a one-way partition from the leader to a peon', () => {
   it('first pauses writes for at most two seconds', () => {
     assert.deepEqual(longPauses(partitionedQuorum(), 10), [])
   })
 
-  it('pauses writes for at most mon_election_timeout each time that the peon has synced and calls an election', () => {
+  it('pauses writes for mon_election_timeout only once, however often the peon syncs and calls an election', () => {
     const quorum = partitionedQuorum()
-    quorum.stop(PEON)
-    assert.deepEqual(longPauses(quorum, 20), [])
-    quorum.resume(PEON)
-    const pauses = longPauses(quorum, 100)
+    makePeonLag(quorum)
+    assert.deepEqual(longPauses(quorum, 200), [5])
     const syncCount = quorum.log.filter((line) => line.includes('store sync finished')).length
-    assert.ok(syncCount > 0, quorum.describe())
-    assert.ok(pauses.length <= syncCount && pauses.every((seconds) => seconds <= 5), pauses.join())
+    assert.ok(syncCount >= 3, quorum.describe())
+  })
+
+  it('lets the peon rejoin under load when it heals, and then waits for its vote again', () => {
+    const quorum = partitionedQuorum()
+    makePeonLag(quorum)
+    assert.deepEqual(longPauses(quorum, 50), [5])
+    quorum.heal()
+    assert.deepEqual(longPauses(quorum, 50), [])
+    assert.deepEqual(quorum.mon(LEADER).state.quorum.ranks, [0, 1, 2])
+    assert.deepEqual(quorum.mon(LEADER).state.liveness.absentVoters, new Set())
   })
 })

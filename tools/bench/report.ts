@@ -7,7 +7,7 @@ import type { Table } from './figures.ts'
 
 export const IMPLEMENTATIONS: readonly Implementation[] = ['ours', 'real']
 export const TITLES: Readonly<Record<Implementation, string>> = {
-  ours: 'this monitor',
+  ours: 'Monclave',
   real: 'ceph-mon 16.2.15',
 }
 

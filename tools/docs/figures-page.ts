@@ -76,9 +76,8 @@ const figuresOf = (name: string): Figures => {
   return figures.right
 }
 
-/** Labels that the benchmarks abbreviate for a terminal, and their text on the page. */
+/** Labels of the benchmarks, and their longer text on the page. The benchmarks keep theirs, because `--rows` selects rows by label. */
 const LABELS: readonly (readonly [label: string, text: string])[] = [
-  ['this monitor', 'Monclave'],
   ['start until one leads all', 'time from the start until all are in the quorum'],
   ["the leader's counts for one", "the leader's operations per command"],
   ['no write is acknowledged for', 'pause in writes'],

@@ -11,7 +11,7 @@ import { bringUpDaemons } from '../../src/launch/bring-up.ts'
 import { findPrograms } from '../../src/launch/ceph-programs.ts'
 import { plannedDaemons } from '../../src/launch/local-daemons.ts'
 import { ProcessGroup } from '../../src/launch/process-group.ts'
-import { now } from '../../src/node/os/clock.ts'
+import { awakeMs } from '../../src/node/os/clock.ts'
 import { type Implementation, startQuorum, waitForQuorum } from '../harness/real/quorum-cluster.ts'
 import { IMPLEMENTATIONS, printTable, TITLES } from './report.ts'
 
@@ -44,7 +44,7 @@ const measure = async (
   implementation: Implementation,
   port: number,
 ): Promise<ReadonlyMap<string, string>> => {
-  const began = now()
+  const began = awakeMs()
   const times = new Map<string, string>()
   const say = (text: string): void => {
     process.stderr.write(`${implementation}: ${text}\n`)
@@ -67,8 +67,9 @@ const measure = async (
     const up = { cluster: files, group, screen: { print: say, setStatus: () => undefined }, startedMs: began }
     const bringUpRest = bringUpDaemons(up, { programs, daemons, store })
     await waitForQuorum(cluster)
-    say(`quorum after ${((now() - began) / 1000).toFixed(1)} s`)
+    say(`quorum after ${((awakeMs() - began) / 1000).toFixed(1)} s`)
     valueOf(await bringUpRest())
+    if (times.size < 2) throw new Error('no progress message of the daemons contains a duration')
     return times
   } finally {
     await group.stop()

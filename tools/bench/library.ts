@@ -3,7 +3,7 @@
  * have exited. The first cluster of a program needs new processes or threads; each later one reuses those of the one
  * before.
  */
-import { now } from '../../src/node/os/clock.ts'
+import { awakeMs } from '../../src/node/os/clock.ts'
 import { startCluster } from '../../src/library/monclave.ts'
 import { median } from '../harness/median.ts'
 
@@ -15,11 +15,11 @@ for (const [monitors, inProcess] of [1, 3, 5].flatMap((count) => [
 ])) {
   const times: { readonly start: number; readonly stop: number }[] = []
   for (let round = 0; round < ROUNDS; round++) {
-    const began = now()
+    const began = awakeMs()
     const cluster = await startCluster({ monitors, inProcess })
-    const started = now()
+    const started = awakeMs()
     await cluster.stop()
-    times.push({ start: started - began, stop: now() - started })
+    times.push({ start: started - began, stop: awakeMs() - started })
   }
   const [first, ...next] = times
   const start = median(next.map((time) => time.start))

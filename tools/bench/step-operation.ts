@@ -1,4 +1,5 @@
 /** Operator commands that affect a whole large cluster: the last rows of `make bench-steps`. */
+import { expectDefined } from '../../src/base/assert.ts'
 import { crushMapBytes } from '../../src/map/crush/codec.ts'
 import { OSD_WEIGHT_IN } from '../../src/map/osd-map/constant.ts'
 import { OSDS_PER_HOST, RACK_OSDS } from '../harness/simulated/large-cluster.ts'
@@ -34,7 +35,11 @@ export const OPERATIONS: Readonly<Record<string, (cluster: Cluster) => void>> = 
   'a thousand pools': (cluster) => {
     const { size } = cluster.map.pools
     for (let i = 0; i < POOLS; i++)
-      cluster.send(FIRST_CLIENT, i, command({ prefix: 'osd pool create', pool: `small${i}`, pg_num: 8 }))
+      cluster.send(
+        FIRST_CLIENT,
+        i % CLIENTS,
+        command({ prefix: 'osd pool create', pool: `small${i}`, pg_num: 8 }),
+      )
     cluster.quorum.until(() => cluster.map.pools.size === size + POOLS, 300_000, 'all pools exist')
     cluster.osds(beacon(cluster))
     for (const prefix of ['status', 'df', 'health', 'osd dump']) carryOut(cluster, { prefix })
@@ -42,7 +47,7 @@ export const OPERATIONS: Readonly<Record<string, (cluster: Cluster) => void>> = 
     for (let i = 0; i < POOLS; i++)
       cluster.send(
         FIRST_CLIENT,
-        i,
+        i % CLIENTS,
         command({
           prefix: 'osd pool rm',
           pool: `small${i}`,
@@ -84,9 +89,10 @@ export const OPERATIONS: Readonly<Record<string, (cluster: Cluster) => void>> = 
   },
   'a pool changes': (cluster) => {
     const pool = 'pool2'
+    const { pgNum } = expectDefined(cluster.map.pools.get(2n), 'a second pool: raise --pools')
     for (const [name, val] of Object.entries({
-      pgp_num_actual: PGS / 8,
-      pg_num_actual: PGS / 4 - 1,
+      pgp_num_actual: pgNum / 2,
+      pg_num_actual: pgNum - 1,
       min_size: 1,
     }))
       carryOut(cluster, {
@@ -97,7 +103,7 @@ export const OPERATIONS: Readonly<Record<string, (cluster: Cluster) => void>> = 
         yes_i_really_mean_it: true,
       })
     for (let i = 0; i < 100; i++)
-      cluster.send(FIRST_CLIENT, i, command({ prefix: 'osd pool mksnap', pool, snap: `s${i}` }))
+      cluster.send(FIRST_CLIENT, i % CLIENTS, command({ prefix: 'osd pool mksnap', pool, snap: `s${i}` }))
     cluster.quorum.wait(5000)
   },
   'a file system': (cluster) => {
@@ -150,6 +156,9 @@ export const OPERATIONS: Readonly<Record<string, (cluster: Cluster) => void>> = 
         command({ prefix: 'osd crush move', name: `rack${i}`, args: [`datacenter=${sites[i % 2] ?? ''}`] }),
       )
     quorum.wait(10_000)
+    // Stretch mode needs sites of equal weight, so the racks after the last complete pair get none.
+    for (let i = 2 * Math.floor(OSDS / RACK_OSDS / 2); i < OSDS / RACK_OSDS; i++)
+      carryOut(cluster, { prefix: 'osd crush reweight-subtree', name: `rack${i}`, weight: 0 })
     const changes: readonly Fields[] = [
       { prefix: 'mon set election_strategy', strategy: 'connectivity' },
       ...sites.map((site, i) => ({

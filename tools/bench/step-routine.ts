@@ -13,7 +13,7 @@ import type { SimulatedClient } from '../harness/simulated/simulated-client.ts'
 import { SimulatedManagers } from '../harness/simulated/simulated-manager.ts'
 import { adminPeer } from '../harness/simulated/simulated-peer.ts'
 import { FSID } from '../harness/service/context.ts'
-import { type Cluster, FIRST_CLIENT, FIRST_OSD, OSDS, PGS, primaryGroups } from './step-cluster.ts'
+import { CLIENTS, type Cluster, FIRST_CLIENT, FIRST_OSD, OSDS, PGS, primaryGroups } from './step-cluster.ts'
 import { allDown, bootAll, carryOut, command, logLine, subscribe } from './step-messages.ts'
 
 const DEVICE = JSON.stringify({ wear_level: '0.01', attachments: 'x'.repeat(200) })
@@ -79,7 +79,7 @@ export const ROUTINES: Readonly<Record<string, (cluster: Cluster) => void>> = {
     cluster.clients(() => subscribe('log-info', 0n))
     cluster.osds((osd) => logLine(cluster, osd, 2n))
     cluster.quorum.wait(5000)
-    for (let i = 0; i < 3; i++) cluster.send(FIRST_CLIENT, i, subscribe('log-debug', 1n))
+    for (let i = 0; i < 3; i++) cluster.send(FIRST_CLIENT, i % CLIENTS, subscribe('log-debug', 1n))
     untilCaughtUp(cluster)
     cluster.closeClients()
   },
@@ -154,10 +154,14 @@ export const ROUTINES: Readonly<Record<string, (cluster: Cluster) => void>> = {
     const ids = Array.from({ length: RACK_OSDS }, (_, i) => OSDS + i)
     const exist = (): number => ids.filter((id) => (cluster.map.osds[id]?.state ?? 0) !== 0).length
     for (const [i, id] of ids.entries())
-      cluster.send(FIRST_CLIENT, i, command({ prefix: 'osd new', uuid: uuidOf(id) }))
+      cluster.send(FIRST_CLIENT, i % CLIENTS, command({ prefix: 'osd new', uuid: uuidOf(id) }))
     cluster.quorum.until(() => exist() === RACK_OSDS, 120_000, 'all exist')
     for (const [i, id] of ids.entries())
-      cluster.send(FIRST_CLIENT, i, command({ prefix: 'osd purge-actual', id, yes_i_really_mean_it: true }))
+      cluster.send(
+        FIRST_CLIENT,
+        i % CLIENTS,
+        command({ prefix: 'osd purge-actual', id, yes_i_really_mean_it: true }),
+      )
     cluster.quorum.until(() => exist() === 0, 120_000, 'all are purged')
   },
   'all OSDs are stopped': (cluster) => {

@@ -161,7 +161,7 @@ const columns: (readonly string[])[] = [
     'get of a cold value',
     'memory after every key was read',
     'full copy to an empty monitor that joins',
-    'memory after the copy, giver and taker',
+    'memory after the copy, provider and requester',
   ],
 ]
 for (const name of IMPLEMENTATIONS)

@@ -12,7 +12,7 @@ export const LEASES: MutantKind = {
     world('lease'),
     world('mixed'),
     world('overlap'),
-    ['test/unit/monitor/lease/failover.test.ts'],
+    ['test/unit/monitor/lease/failover.test.ts', 'test/unit/monitor/lease/stale-lease.test.ts'],
     ['test/long/monitor/lease/projection.test.ts'],
   ],
   mutants: [
@@ -34,7 +34,7 @@ export const LEASES: MutantKind = {
     lease(
       'FullLength',
       'lastAckedNumber: number,\n      leftMs,',
-      'lastAckedNumber: number, leftMs: lengthMs(turn.state.config.options),',
+      'lastAckedNumber: number, leftMs: leaseLengthMs(turn.state.config.options),',
     ),
     rule('GrantFromLastAck', 'sent.find(({ number }) => number === lastAckedNumber)', 'sent.at(-1)'),
     lease('OneAckProves', '2 * (lease.ackedBy.size + 1) > monmap.ranks.length', 'lease.ackedBy.size > 0'),
@@ -63,21 +63,21 @@ export const LEASES: MutantKind = {
     lease(
       'WaitsOwnLength',
       'withReaders(turn, info.lengthMs)',
-      'withReaders(turn, lengthMs(turn.state.config.options))',
+      'withReaders(turn, leaseLengthMs(turn.state.config.options))',
     ),
     lease('ShorterLeaseShortensWait', 'Math.max(untilMs, lease.readers.get(name) ?? 0)', 'untilMs'),
     lease('ElectionEndsLeases', 'untilMs > turn.awakeMs', 'untilMs < 0'),
     detector(
       'ResetEndsLease',
       '  markUnreachable(turn, name, -Infinity)\n',
-      '    turn.update({ lease: { ...turn.state.lease, readers: new Map() } })\n    markUnreachable(turn, name, -Infinity)\n',
+      '    turn.update({ lease: { ...turn.state.lease, readers: new Map() } } as object)\n    markUnreachable(turn, name, -Infinity)\n',
     ),
     lease('RestartForgets', 'strictEpoch > 0n ?', 'strictEpoch < 0n ?'),
     lease('ElectionForgetsRestart', '      unknownReadersUntilMs,\n', ''),
     lease(
       'LengthNotStored',
       'waitMs(LEASE_MS_MAX, driftOf(turn))',
-      'waitMs(lengthMs(turn.state.config.options), driftOf(turn))',
+      'waitMs(leaseLengthMs(turn.state.config.options), driftOf(turn))',
     ),
     rule('WaitIgnoresDrift', '(lengthMs * (1 + drift)) / (1 - drift)', 'lengthMs'),
     rule('OnlyOwnClockDrifts', '(lengthMs * (1 + drift)) / (1 - drift)', 'lengthMs * (1 + drift)'),

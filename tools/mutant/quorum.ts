@@ -8,6 +8,7 @@ const ping = inFile('monitor/quorum/ping.ts')
 export const MONMAPS: MutantKind = {
   title: 'monmaps',
   checks: [
+    ['test/unit/monitor/newer-monmap.test.ts'],
     world('monmap'),
     world('move'),
     ['test/unit/monitor/address-change.test.ts', 'test/unit/monitor/new-monitor.test.ts'],
@@ -49,7 +50,7 @@ export const MONMAPS: MutantKind = {
     inFile('monitor/quorum/election-message.ts')(
       'VotesUnderOlderMonmap',
       'peerMap.right.epoch > state.monmap.epoch',
-      'false',
+      'peerMap.right.epoch > Infinity',
     ),
   ],
 }
@@ -78,7 +79,7 @@ export const CONSENSUS: MutantKind = {
     last(
       'UncommittedDropped',
       'uncommitted?.version === state.stored.lastCommitted + 1n',
-      'uncommitted !== undefined && false',
+      'uncommitted?.version === -1n',
     ),
     last('OldPromiseCounts', 'if (message.pn < acceptedPn) return', 'if (false) return'),
     collect('LastCarriesNewNumber', 'uncommittedPn: stored.accepted.pn', 'uncommittedPn: stored.acceptedPn'),

@@ -7,6 +7,7 @@ import type { Check } from './mutant.ts'
 
 const ROOT = resolve(import.meta.dirname, '../..')
 const COPIED = ['src', 'test', 'spec', 'conformance', 'bin', 'docs', 'tools', 'package.json', 'tsconfig.json']
+const LOADER = '--import=./tools/harness/register-typescript.mjs'
 const CHECK_MS_MAX = 900_000
 
 export interface Failure {
@@ -16,7 +17,7 @@ export interface Failure {
   readonly says: string
 }
 
-/** The same directory each time, so that tsx finds what it has compiled before. */
+/** Replaces the job's copy of the source, and returns its directory. */
 export const makeCopy = (job: string): string => {
   const directory = join(ROOT, '.cache/mutant', job)
   rmSync(directory, { recursive: true, force: true })
@@ -63,7 +64,7 @@ export const runCheck = async (
     '--timeout=300000',
     '--reporter=json',
   ]
-  const error = await run('--import=tsx', ...mocha, `--reporter-option=output=${output}`, ...check).then(
+  const error = await run(LOADER, ...mocha, `--reporter-option=output=${output}`, ...check).then(
     () => undefined,
     (cause: unknown) => cause,
   )

@@ -77,7 +77,11 @@ export const COPIES: MutantKind = {
       "  ...ERASE_SYNC_PREFIX_OPS.filter(({ prefix }) => prefix === 'paxos'),\n",
     ),
     requester('ValuesNotApplied', 'valuesAfter(store, startVersion,', 'valuesAfter(store, lastVersion,'),
-    provider('TrimIgnored', "'synchronizing' ||\n    isTrimmed", "'synchronizing'"),
+    provider(
+      'TrimIgnored',
+      "'synchronizing' ||\n    isTrimmed ||\n    isLost(provider.lastCommitted + 1n)",
+      "'synchronizing'",
+    ),
     requester('KeepsAccepted', ', eraseUnaccepted(lastVersion)]', ']'),
     requester('TakesPromise', "  'last_pn',\n  'accepted_pn',\n", "  'last_pn',\n"),
     drop('DropForgetsPromise', "  putU64(PAXOS_PREFIX, 'accepted_pn', acceptedPn),\n", ''),
@@ -144,12 +148,12 @@ export const CACHES: MutantKind = {
     names(
       'RangeStaysListed',
       "else if (op.type === 'eraseRange') names.deleteRange",
-      'else if (false) names.deleteRange',
+      "else if (op.type === 'eraseRange' && Boolean(0)) names.deleteRange",
     ),
     inFile('store/rocks-disk.ts')(
       'MissIsAbsence',
-      'if (disk.wait) return found',
-      'if (disk.wait) return found\n      if (E.isLeft(found)) return E.right(undefined as A)',
+      'else if (isIncomplete(found.left)) readCounts.disk += 1',
+      'else return E.right(undefined as A)',
     ),
     view('FlushDropsLaterWrite', 'if (tree.get(key) === written) tree.delete(key)', 'tree.delete(key)'),
     view(

@@ -19,7 +19,7 @@ for (const [monitors, inProcess] of [1, 3, 5].flatMap((count) => [
     const cluster = await startCluster({ monitors, inProcess })
     const started = awakeMs()
     await cluster.stop()
-    times.push({ start: started - began, stop: awakeMs() - started })
+    times.push({ start: Math.round(started - began), stop: Math.round(awakeMs() - started) })
   }
   const [first, ...next] = times
   const start = median(next.map((time) => time.start))

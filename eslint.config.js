@@ -90,7 +90,7 @@ export default tseslint.config(
     files: [
       'src/paxos/lease.ts',
       'src/{monitor/backup,service/health}/backup.ts',
-      'src/backup/**',
+      'src/{backup,node/backup}/**',
       'src/service/osdmap/pool/remove-pool.ts',
     ],
     rules: { 'no-restricted-syntax': ['error', SPREAD, MODULE_STATE] },

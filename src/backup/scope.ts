@@ -7,7 +7,7 @@ import { openKv } from '../node/open-kv.ts'
 import { describeStoreError, type Kv } from '../store/kv.ts'
 import type { OpenOptions } from '../store/rocks-db.ts'
 import { getOrThrow } from './errors.ts'
-import { tryLock } from './files.ts'
+import { tryLock } from '../node/backup/files.ts'
 
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
 

@@ -1,6 +1,6 @@
 /** One step of `monclave whatif`: a Ceph command; `down`, `up`, `out` or `in` for OSDs and CRUSH buckets; or `add` for a new host. */
 import * as E from 'fp-ts/lib/Either.js'
-import { commandOfArgv } from '../client/command-argv.ts'
+import { commandOfArgv } from '../service/command-argv.ts'
 import { NO_ADDRS } from '../codec/type/packed-addrs.ts'
 import { releaseName } from '../codec/type/release.ts'
 import { bucketOf, itemWeight, WEIGHT_ONE } from '../map/crush/crush-map.ts'

@@ -47,7 +47,7 @@ const BANS: readonly Ban[] = [
     // A job passes on what its work has thrown. Backups and vaults reject promises, as their libraries do.
     // The recorder passes on the errors of reads that it notes.
     allowed:
-      /^src\/(base\/assert|store\/(read-error|long-range)|replay\/tape|library\/map|backup\/[\w/-]+)\.ts$/,
+      /^src\/(base\/assert|store\/(read-error|long-range)|replay\/tape|library\/map|(node\/)?backup\/[\w/-]+)\.ts$/,
   },
   { pattern: /\bas any\b|: any\b|<any>/, instead: '`unknown` and a type guard', allowed: /^$/ },
   { pattern: /@ts-(ignore|nocheck|expect-error)/, instead: 'the correct type', allowed: /^$/ },

@@ -48,9 +48,9 @@ export const AREAS: readonly Area[] = [
   },
   {
     title: 'backup',
-    files: /^(?:monitor\/)?backup\//,
+    files: /^(?:monitor\/|node\/)?backup\//,
     checks: [
-      [/^backup/, ['test/unit/backup/*.test.ts']],
+      [/^(backup|node)/, ['test/unit/backup/*.test.ts']],
       [/^monitor/, ['test/unit/monitor/backup.test.ts']],
     ],
   },

@@ -27,7 +27,7 @@ import { StoreView } from '../../store/view.ts'
 import { isListening } from '../alive.ts'
 import { readVerifiedContents } from '../contents.ts'
 import { getOrThrow, type PrintLine } from '../errors.ts'
-import { preservedPath, chownTree, fsyncPath, syncTree } from '../files.ts'
+import { preservedPath, chownTree, fsyncPath, syncTree } from '../../node/backup/files.ts'
 import {
   checkCluster,
   examineCluster,

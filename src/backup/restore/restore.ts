@@ -34,7 +34,7 @@ import {
   type Owner,
   fsyncPath,
   syncTree,
-} from '../files.ts'
+} from '../../node/backup/files.ts'
 import {
   checkCluster,
   examineCluster,

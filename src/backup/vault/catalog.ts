@@ -8,7 +8,7 @@
  *
  * Chains written by older versions of Monclave lack the bracketed part. They count as the oldest chains, and are ordered by time.
  */
-import { type Backup, backupName, backupsOf } from '../make/keep.ts'
+import { type Backup, backupName, backupsOf } from '../../node/backup/keep.ts'
 import { FIRST_TIMELINE } from '../timeline.ts'
 
 const OBJECT_PATTERN = /^(([\da-f-]{36})(?:-t(\d+)-c(\d+)-v(\d+))?)-\d{4}-[\dT.-]{18}Z\.\d{6}\.age$/

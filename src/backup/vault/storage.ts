@@ -2,7 +2,7 @@
 import { closeSync, createReadStream, fstatSync, type Stats, statSync } from 'node:fs'
 import { readdir, rename, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { DIRECTORY_MODE, FILE_MODE, makeDirectory, fsyncPath, tryLock } from '../files.ts'
+import { DIRECTORY_MODE, FILE_MODE, makeDirectory, fsyncPath, tryLock } from '../../node/backup/files.ts'
 
 export interface StorageBackend {
   /** Locks the storage before the first write. Rejects if another vault process holds the lock. */

@@ -1,6 +1,6 @@
 /**
  * Creates backups of this monitor's data directory and removes old ones, by schedule and on command, one at a time. The runtime does the
- * work (src/backup/make/).
+ * work (src/node/backup/).
  *
  * Differs (output): The commands `backup` and `backup_cleanup` reply when the work is done, with the backup's directory or the
  * reason for a failure. Ceph 21 replies at once.

@@ -1,6 +1,6 @@
 /** write-once.ts DATA TARGET: creates a backup of a data directory and an object of a vault, for a test that watches the system calls. */
 import { join } from 'node:path'
-import { backUp } from '../../../src/backup/make/back-up.ts'
+import { backUp } from '../../../src/node/backup/back-up.ts'
 import { openStorage } from '../../../src/backup/vault/storage.ts'
 import { EMPTY_MON_MAP } from '../../../src/map/mon-map/mon-map.ts'
 import { openKv } from '../../../src/node/open-kv.ts'

@@ -1,6 +1,6 @@
 import * as E from 'fp-ts/lib/Either.js'
 import assert from 'node:assert/strict'
-import { commandOfArgv } from '../../../src/client/command-argv.ts'
+import { commandOfArgv } from '../../../src/service/command-argv.ts'
 import { RELEASE } from '../../../src/codec/type/release.ts'
 import { monCommands } from '../../../src/monitor/command/registry.ts'
 

@@ -1,7 +1,7 @@
 /** Command lines as operators type them, and the replies of a simulated cluster's monitors. */
 import * as E from 'fp-ts/lib/Either.js'
 import { expectDefined } from '../../../src/base/assert.ts'
-import { commandOfArgv } from '../../../src/client/command-argv.ts'
+import { commandOfArgv } from '../../../src/service/command-argv.ts'
 import { FEATURES_20 } from '../../../src/codec/type/feature.ts'
 import { RELEASE } from '../../../src/codec/type/release.ts'
 import { monCommands } from '../../../src/monitor/command/registry.ts'

@@ -3,8 +3,8 @@ import koffi from 'koffi'
 import { closeSync, promises as fs, lchownSync, openSync, readdirSync } from 'node:fs'
 import { constants } from 'node:os'
 import { dirname, join, resolve } from 'node:path'
-import { now } from '../node/os/clock.ts'
-import { printErrno } from '../service/errno.ts'
+import { now } from '../os/clock.ts'
+import { printErrno } from '../../service/errno.ts'
 
 export const DIRECTORY_MODE = 0o700
 export const FILE_MODE = 0o600

@@ -4,7 +4,6 @@ import * as t from 'io-ts'
 import { createHash } from 'node:crypto'
 import { promises as fs } from 'node:fs'
 import { join, relative } from 'node:path'
-import { messageOf } from '../errors.ts'
 import { type Backup, backupsOf } from './keep.ts'
 
 export const MANIFEST = 'backup.json'
@@ -39,7 +38,7 @@ export const readManifest = async (backup: string): Promise<E.Either<string, Man
       ? E.right(json)
       : E.left(`${file} does not describe a backup`)
   } catch (error) {
-    return E.left(`${file} cannot be read: ${messageOf(error)}`)
+    return E.left(`${file} cannot be read: ${E.toError(error).message}`)
   }
 }
 

@@ -6,7 +6,7 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { splitArgument } from '../config/split-argument.ts'
-import { parseSignature, type Parameter } from '../service/command-signature.ts'
+import { parseSignature, type Parameter } from './command-signature.ts'
 
 // Source: ceph src/pybind/ceph_argparse.py CephBool.valid.
 const BOOLEAN = /^(true|false|1|0)$/i

@@ -1,27 +1,19 @@
 /** The `monclave` program: runs and inspects local clusters, and hosts the other subcommands. */
 import { Command, Option } from 'commander'
 import * as E from 'fp-ts/lib/Either.js'
-import { readFileSync, writeFileSync, writeSync } from 'node:fs'
+import { writeSync } from 'node:fs'
 import { resolve } from 'node:path'
-import { parseCephArguments } from '../client/ceph-arguments.ts'
-import {
-  runAdminSocketCommand,
-  cephCommand,
-  DEFAULT_DIRECTORY,
-  type CommandOutput,
-} from '../client/ceph-command.ts'
+import { DEFAULT_DIRECTORY } from '../client/ceph-command.ts'
 import { rocksdbFrom } from '../node/rocksdb.ts'
-import { trySystemCall } from '../node/os/system-error.ts'
 import { MONCLAVE_VERSION } from '../node/version.ts'
-import { ERRNO } from '../service/errno.ts'
 import { findCluster, type LocalCluster } from '../launch/local-cluster.ts'
-import { mergeCephArgs } from '../client/find-conf.ts'
 import { queryMonitorStatus } from '../launch/monitor-process.ts'
 import { newCommand } from './new-command.ts'
 import { recoverCommand } from '../backup/recover/command.ts'
 import { replayCommand } from './replay/command.ts'
 import { restoreCommand } from '../backup/restore/command.ts'
 import { vaultCommand } from '../backup/vault/command.ts'
+import { runCeph, runDaemonCommand } from './run-ceph.ts'
 import { runCommand } from './run-command.ts'
 import { awaitCluster, stopCluster } from './running-cluster.ts'
 import { simulateCommand } from './simulate-command.ts'
@@ -30,9 +22,6 @@ import { whatifCommand } from './whatif/command.ts'
 
 const STDOUT = 1
 const STDERR = 2
-const STDIN = 0
-/** Mode of a new output file: a reply may contain a key. */
-const OUTPUT_MODE = 0o600
 
 // Writes a line and ignores errors: the reader may have closed the pipe.
 export const write = (text: string, fd = STDOUT): void => {
@@ -84,7 +73,7 @@ export const monclave = (finish: (code: number) => void): Command => {
     .argument('<socket>', 'path of the socket, such as cluster/ceph-mon.a.asok')
     .argument('<command...>', 'for example: mon_status, config show, perf dump')
     .action(async (socket: string, words: readonly string[]) => {
-      finish(print(await runAdminSocketCommand(socket, words)))
+      finish(await runDaemonCommand(socket, words))
     })
   addReport(program, finish)
   program
@@ -171,33 +160,4 @@ const showStatus = async (directory: string): Promise<number> => {
     write(`mon.${name}  127.0.0.1:${port}  ${state}`)
   }
   return statuses.some((monStatus) => (monStatus?.quorum.length ?? 0) > monitors.length / 2) ? 0 : 1
-}
-
-const runCeph = async (argv: readonly string[]): Promise<number> => {
-  const args = parseCephArguments(mergeCephArgs(process.env, argv))
-  if (E.isLeft(args)) {
-    write(args.left, STDERR)
-    return ERRNO.EINVAL
-  }
-  const { inFile, outFile } = args.right
-  const input = trySystemCall(() =>
-    inFile === undefined ? Buffer.alloc(0) : readFileSync(inFile === '-' ? STDIN : inFile),
-  )
-  if (E.isLeft(input)) {
-    write(`Can't open input file ${inFile ?? ''}: ${input.left}`, STDERR)
-    return 1
-  }
-  const output = await cephCommand(args.right, process.env, input.right)
-  if (outFile === undefined || outFile === '-') return print(output)
-  const written = trySystemCall(() => writeFileSync(outFile, output.out, { mode: OUTPUT_MODE }))
-  if (E.isRight(written)) return print({ ...output, out: Buffer.alloc(0) })
-  write(`Can't open output file ${outFile}: ${written.left}`, STDERR)
-  return 1
-}
-
-/** Prints the error text to stderr and the output to stdout; returns the exit code. */
-const print = ({ code, out, err }: CommandOutput): number => {
-  if (err !== '') write(err, STDERR)
-  if (out.length > 0) E.tryCatch(() => writeFileSync(STDOUT, out), String)
-  return code
 }

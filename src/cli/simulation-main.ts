@@ -8,17 +8,16 @@ import { listenAdminSocket } from '../admin/socket.ts'
 import type { CryptoKey } from '../auth/crypto-key.ts'
 import { capsMapOf, keyMapOf } from '../auth/entity-auth.ts'
 import { printKeyring } from '../auth/keyring.ts'
-import { expectDefined } from '../base/assert.ts'
 import { cephCommand } from '../client/ceph-command.ts'
 import { loadOptions } from '../client/load-options.ts'
-import { resolveMonTargets } from '../client/mon-target.ts'
+import { resolveMonTarget } from '../client/mon-target.ts'
 import { ENTITY_TYPE } from '../codec/type/entity-name.ts'
 import { ERRNO } from '../service/errno.ts'
 import { runControlCommand } from '../simulation/control.ts'
 import { readPlan, SIMULATION_SOCKET } from '../simulation/plan.ts'
 import { Simulation } from '../simulation/simulation.ts'
 
-const LOGIN_TIMEOUT_MS = 30_000
+const TIMEOUTS = { loginTimeoutMs: 30_000, replyTimeoutMs: 30_000 }
 const SOCKET_MODE = 0o600
 const CAPS = capsMapOf({ mon: 'allow profile osd', mgr: 'allow profile osd', osd: 'allow *' })
 
@@ -49,12 +48,11 @@ void pipe(
   TE.fromEither(
     loadOptions({ conf: join(directory, 'ceph.conf'), settings: [], problems: [] }, {}, 'client'),
   ),
-  TE.flatMap((loaded) => resolveMonTargets(loaded, LOGIN_TIMEOUT_MS)),
-  TE.bindTo('targets'),
+  TE.flatMap((loaded) => resolveMonTarget(loaded, TIMEOUTS)),
+  TE.bindTo('admin'),
   TE.bindW('plan', () => TE.fromEither(readPlan(directory))),
-  TE.flatMap(({ targets, plan }) => {
-    const monitors = targets.map(({ addrs }) => addrs)
-    const admin = expectDefined(targets[0], 'a monitor')
+  TE.flatMap(({ admin, plan }) => {
+    const monitors = admin.monitors.map(({ addr }) => [addr])
     const simulation = new Simulation({ directory, monitors, admin, importKeys, onFailure: fail }, plan)
     const listening = listenAdminSocket({
       path: join(directory, SIMULATION_SOCKET),

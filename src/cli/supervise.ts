@@ -8,8 +8,9 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { shellQuote } from '../base/shell-quote.ts'
 import { awakeMs } from '../node/os/clock.ts'
 import { bringUpDaemons, type DaemonPlan } from '../launch/bring-up.ts'
-import { cephCommand, type CommandOutput } from '../client/ceph-command.ts'
+import { runQuorumCommand } from '../client/ceph-command.ts'
 import { isInstalled } from '../launch/ceph-programs.ts'
+import { shellCommands } from '../launch/environment.ts'
 import { commandVariables, gatewayFile, hasGateway } from '../launch/gateway.ts'
 import { createPools } from '../launch/pools.ts'
 import type { LocalCluster, LocalMonitor } from '../launch/local-cluster.ts'
@@ -169,12 +170,12 @@ const bringUp = async (supervision: SuperviseOptions, group: ProcessGroup): Prom
   const hasQuorum = await awaitQuorum(supervision, group)
   if (group.running('mon').length === 0) return STOPPED
   if (!hasQuorum && needsAll) return 'the monitors have no quorum'
-  let status = hasQuorum ? await fetchStatusText(cluster) : ''
+  let status = hasQuorum ? await fetchStatusText(cluster, group) : ''
   let missing = typeof plan === 'string' ? `only monitors are running: ${plan}` : undefined
   if (hasQuorum && (hasDaemons || pools.length > 0)) {
     const rest: E.Either<string, unknown> = await bringUpRest()
     if (E.isLeft(rest)) missing = rest.left
-    status = await fetchStatusText(cluster)
+    status = await fetchStatusText(cluster, group)
   }
   if (group.isStopping()) return STOPPED
   if (needsAll && missing !== undefined) return missing
@@ -196,7 +197,7 @@ ${status.trimEnd()}
 
 To use it from another terminal:
 
-  export CEPH_CONF=${shellQuote(cluster.conf)}${hasGateway(cluster) ? `\n  . ${shellQuote(gatewayFile(cluster))}` : ''}
+  ${shellCommands(cluster).join('\n  ')}${hasGateway(cluster) ? `\n  . ${shellQuote(gatewayFile(cluster))}` : ''}
   ${isInstalled('ceph') ? 'ceph' : `${shellQuote(process.argv[1] ?? 'monclave')} ceph`} -s
 
 To watch it in a browser, as each monitor sees it (metrics for Prometheus are at /metrics there):
@@ -228,16 +229,15 @@ const awaitQuorum = async (
 }
 
 // Returns the output of `ceph status`. Retries, because a quorum that has just formed takes a moment to commit the keys of its clients.
-const fetchStatusText = async (cluster: LocalCluster): Promise<string> => {
+const fetchStatusText = async (cluster: LocalCluster, group: ProcessGroup): Promise<string> => {
   const deadlineMs = awakeMs() + STATUS_WAIT_MS
-  const queryStatus = (): Promise<CommandOutput> =>
-    cephCommand({ directory: cluster.directory, help: false, words: ['status'] }, {}, Buffer.alloc(0))
-  let output = await queryStatus()
-  while (output.code !== 0 && awakeMs() < deadlineMs) {
+  for (;;) {
+    const status = await runQuorumCommand(cluster.directory, ['status'], {
+      connectTimeoutS: STATUS_WAIT_MS / 1000,
+    })
+    if (E.isRight(status) || group.isStopping() || awakeMs() >= deadlineMs) return E.toUnion(status)
     await sleep(POLL_MS)
-    output = await queryStatus()
   }
-  return output.code === 0 ? output.out.toString() : output.err
 }
 
 const monitorLine = ({ name, port, log }: LocalMonitor, status: MonitorStatus | undefined): string =>

@@ -7,6 +7,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { splitArgument } from '../config/split-argument.ts'
 import { findSetting } from '../config/argument.ts'
+import { type Environment, mergeCephArgs } from './find-conf.ts'
 
 export interface CephArguments {
   /** The cluster directory of `monclave run`; its ceph.conf is used. */
@@ -87,6 +88,24 @@ export const parseCephArguments = (argv: readonly string[]): E.Either<string, Ce
   }
   return E.right(result)
 }
+
+/** Parses CEPH_ARGS and `argv`. A CEPH_ARGS that names a cluster is ignored if `argv` has `--dir`, which names another. */
+export const parseWithCephArgs = (
+  env: Environment,
+  argv: readonly string[],
+): E.Either<string, CephArguments> => {
+  const [own, inherited] = [parseCephArguments(argv), parseCephArguments(mergeCephArgs(env, []))]
+  const isLocal = E.isRight(own) && own.right.directory !== undefined
+  return isLocal && (E.isLeft(inherited) || namesCluster(inherited.right))
+    ? own
+    : parseCephArguments(mergeCephArgs(env, argv))
+}
+
+const CLUSTER_OPTIONS = /^(?:mon_host.*|mon_dns_srv_name|no_config_file|admin_socket)$/
+
+const namesCluster = ({ conf, cluster, monHost, adminSocket, settings = [] }: CephArguments): boolean =>
+  (conf ?? cluster ?? monHost ?? adminSocket) !== undefined ||
+  settings.some(([name]) => CLUSTER_OPTIONS.test(name))
 
 const withField = (
   result: CephArguments,

@@ -11,7 +11,6 @@ import { existsSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { queryAdminSocket } from '../admin/client.ts'
 import { shellQuote } from '../base/shell-quote.ts'
-import type { EntityAddrvec } from '../codec/type/entity-addr.ts'
 import type { MonCommand } from '../codec/type/mon-command.ts'
 import { RELEASE } from '../codec/type/release.ts'
 import { tellCommands } from '../monitor/tell/commands.ts'
@@ -22,80 +21,84 @@ import type { CephArguments } from './ceph-arguments.ts'
 import { commandOfArgv, commandUsage, type CommandJson } from '../service/command-argv.ts'
 import type { Environment } from './find-conf.ts'
 import { loadOptions, type ConfArguments } from './load-options.ts'
-import { sendMonCommand, fetchMonMap, type MonTarget } from './mon-client.ts'
-import { resolveMonTargets, v2Only } from './mon-target.ts'
+import { prefixOf } from '../service/command-signature.ts'
+import { type DescribedCommand, fetchCommands } from './described-commands.ts'
+import { type MonReply, type MonSession, withSession } from './mon-session.ts'
+import { monAddressesOf, type MonTarget, resolveMonTarget, type Timeouts } from './mon-target.ts'
 import { isStopped } from './run-file.ts'
 
 export interface CommandOutput {
   /** 0, or an errno. */
   readonly code: number
+  /** The bytes of the reply. */
   readonly out: Buffer
   readonly err: string
 }
 
 export const DEFAULT_DIRECTORY = 'cluster'
 
-const REPLY_TIMEOUT_MS = 30_000
+/** A reply may take several elections, or minutes of a manager's work. */
+const TIMEOUTS: Timeouts = { loginTimeoutMs: 30_000, replyTimeoutMs: 300_000 }
+const HELP_TIMEOUT_S = 3
+const LAUNCHER_TIMEOUT_S = 60
 // Returns the commands that a quorum accepts: the monitor's own, and the manager's, which monitors forward.
 const quorumCommands = (release: number): readonly MonCommand[] => [
   ...monCommands(release),
   ...mgrCommands(release),
 ]
-const JSON_FORMATS: readonly string[] = ['json', 'json-pretty']
 
 const errorOutput = (err: string, code = 1): CommandOutput => ({ code, out: Buffer.alloc(0), err })
 
-/** Runs the command in `args`; `input` is the command's input data. */
+/** Runs the command in `args`; `input` is the command's input data. For `endsWithCluster`, see MonTarget. */
 export const cephCommand = async (
   args: CephArguments,
   env: Environment,
   input: Buffer,
+  endsWithCluster = false,
 ): Promise<CommandOutput> => {
-  if (args.help || args.words.length === 0)
-    return { code: 0, out: Buffer.from(commandUsage(quorumCommands(RELEASE.pacific), args.words)), err: '' }
+  if (args.help || args.words.length === 0) return usageOutput(args, env)
   const [first = '', second = '', ...rest] = args.words
   if (args.adminSocket !== undefined) return runAdminSocketCommand(args.adminSocket, args.words)
   const loaded = loadOptions(confArguments(args), env, 'client')
   if (E.isLeft(loaded)) return errorOutput(loaded.left)
   if (first === 'daemon') return runAdminSocketCommand(adminSocketPathOf(second, args, env), rest)
-  const isTell = first === 'tell'
-  const format = args.format === undefined ? {} : { format: args.format }
-  const commandForRelease = (release: number): E.Either<CommandOutput, CommandJson> =>
-    pipe(
-      commandOfArgv(
-        (isTell ? tellCommands : quorumCommands)(release).map((entry) => entry.signature),
-        isTell ? rest : args.words,
+  const output = await TE.flatMap(
+    resolveMonTarget(loaded.right, timeoutsOf(args)),
+    (target) => () =>
+      withSession({ ...target, endsWithCluster }, (session) =>
+        first === 'tell' ? tellMonitor(session, target, args, input) : askQuorum(session, args, input),
       ),
-      E.bimap(
-        (why) => errorOutput(`${why}\nError EINVAL: invalid command`, ERRNO.EINVAL),
-        (command) => ({ ...command, ...format }),
-      ),
-    )
-  // A command that no release supports is rejected without contacting a monitor.
-  const [oldest, newest] = [commandForRelease(RELEASE.pacific), commandForRelease(RELEASE.tentacle)]
-  if (E.isLeft(oldest) && E.isLeft(newest)) return oldest.left
-  const targets = await resolveMonTargets(loaded.right, timeoutMsOf(args))()
-  if (E.isLeft(targets)) return connectionErrorOutput(targets.left, args)
-  const output = await sendCommand(targets.right, commandForRelease, input, isTell ? second : undefined)
-  if (typeof output === 'string') return connectionErrorOutput(output, args)
-  return JSON_FORMATS.includes(args.format ?? '') ? withBlankLine(output) : output
+  )()
+  return E.isRight(output) ? output.right : connectionErrorOutput(output.left, args)
 }
 
 /** Returns the monitors that `args` and the configuration specify. Errors: a message for the user. */
-export const targetsOfArguments = (
-  args: CephArguments,
-  env: Environment,
-): TE.TaskEither<string, readonly MonTarget[]> =>
+export const targetOfArguments = (args: CephArguments, env: Environment): TE.TaskEither<string, MonTarget> =>
   TE.flatMap(TE.fromEither(loadOptions(confArguments(args), env, 'client')), (loaded) =>
-    resolveMonTargets(loaded, timeoutMsOf(args)),
+    resolveMonTarget(loaded, timeoutsOf(args)),
   )
 
-const timeoutMsOf = ({ connectTimeoutS }: CephArguments): number =>
-  connectTimeoutS === undefined ? REPLY_TIMEOUT_MS : connectTimeoutS * 1000
+const timeoutsOf = ({ connectTimeoutS: seconds }: CephArguments): Timeouts =>
+  seconds === undefined ? TIMEOUTS : { loginTimeoutMs: seconds * 1000, replyTimeoutMs: seconds * 1000 }
 
-// Prepends an empty line. Scripts skip the first line of JSON output, because Ceph once printed something else there.
-const withBlankLine = (output: CommandOutput): CommandOutput =>
-  output.out.length === 0 ? output : { ...output, out: Buffer.concat([Buffer.from('\n'), output.out]) }
+/** Lists the commands that begin with the words of `args`. If there are words and a cluster replies, its further commands are included. */
+const usageOutput = async (args: CephArguments, env: Environment): Promise<CommandOutput> => {
+  const builtIn = quorumCommands(RELEASE.pacific)
+  const described =
+    args.words.length === 0
+      ? E.right([])
+      : await TE.flatMap(
+          targetOfArguments({ connectTimeoutS: HELP_TIMEOUT_S, ...args }, env),
+          (target) => () => withSession(target, fetchCommands),
+        )()
+  const further = E.isLeft(described) ? [] : withoutBuiltIn(described.right, RELEASE.pacific)
+  const usage = commandUsage([...builtIn, ...further], args.words)
+  const err =
+    usage === '' && E.isLeft(described)
+      ? `the commands of the manager's modules cannot be listed: ${described.left}`
+      : ''
+  return { code: 0, out: Buffer.from(usage), err }
+}
 
 const confArguments = (args: CephArguments): ConfArguments => {
   const { directory, conf, cluster, id, keyring, monHost } = args
@@ -120,63 +123,92 @@ const findClusterConf = (directory: string | undefined): string | undefined => {
   return process.env['CEPH_CONF'] === undefined && existsSync(path) ? path : undefined
 }
 
-/**
- * Parses the command with the signatures of the monmap's min_mon_release, and sends it to `tellTarget` (for `ceph tell`), or else to
- * the first monitor that replies.
- * A peon forwards the command to the leader if necessary. Returns an error message when no monitor replies.
- */
-const sendCommand = async (
-  targets: readonly MonTarget[],
-  commandForRelease: (release: number) => E.Either<CommandOutput, CommandJson>,
-  input: Buffer,
-  tellTarget: string | undefined,
-): Promise<CommandOutput | string> => {
-  let why = 'no monitor'
-  for (const target of targets) {
-    const map = await fetchMonMap(target)()
-    if (E.isLeft(map)) {
-      why = map.left
-      continue
-    }
-    const addrs = tellTarget === undefined ? target.addrs : v2Only(addrsOfMon(map.right.mons, tellTarget))
-    if (addrs === undefined)
-      return errorOutput(`error handling command target: no monitor ${tellTarget ?? ''}`, ERRNO.EINVAL)
-    const command = commandForRelease(map.right.minMonRelease)
-    if (E.isLeft(command)) return command.left
-    const reply = await sendMonCommand(
-      { ...target, addrs },
-      { fsid: map.right.fsid, command: command.right, input, isTell: tellTarget !== undefined },
-    )()
-    if (E.isRight(reply)) return outputOf(reply.right)
-    why = reply.left
-  }
-  return why
-}
-
-const connectionErrorOutput = (why: string, { conf, directory }: CephArguments): CommandOutput => {
-  const clusterDirectory = dirname(
-    resolve(conf ?? findClusterConf(directory) ?? process.env['CEPH_CONF'] ?? ''),
+const parseWords = (
+  commands: readonly DescribedCommand[],
+  { words, format }: CephArguments,
+): E.Either<CommandOutput, CommandJson> =>
+  pipe(
+    commandOfArgv(
+      commands.map(({ signature }) => signature),
+      words[0] === 'tell' ? words.slice(2) : words,
+    ),
+    E.bimap(
+      (why) => errorOutput(`${why}\nError EINVAL: invalid command`, ERRNO.EINVAL),
+      (command) => (format === undefined ? command : { ...command, format }),
+    ),
   )
-  const remedy = isStopped(clusterDirectory)
-    ? `\nthe cluster in ${clusterDirectory} is not running; to start it: monclave run --dir ${shellQuote(clusterDirectory)}`
-    : ''
-  return errorOutput(`${why} (error connecting to the cluster)${remedy}`)
+
+const parseBuiltIn = (release: number, args: CephArguments): E.Either<CommandOutput, CommandJson> =>
+  parseWords((args.words[0] === 'tell' ? tellCommands : quorumCommands)(release), args)
+
+/** The cluster's descriptions, of a thousand commands, are fetched only for words that no built-in signature accepts. */
+const askQuorum = async (
+  session: MonSession,
+  args: CephArguments,
+  input: Buffer,
+): Promise<E.Either<string, CommandOutput>> => {
+  const release = session.monmap.minMonRelease
+  let command = parseBuiltIn(release, args)
+  if (E.isLeft(command)) {
+    const described = await fetchCommands(session)
+    if (E.isLeft(described)) return described
+    command = parseWords([...quorumCommands(release), ...withoutBuiltIn(described.right, release)], args)
+  }
+  return E.right(E.isLeft(command) ? command.left : outputOf(await session.command(command.right, input)))
 }
 
-const addrsOfMon = (
-  mons: ReadonlyMap<string, { readonly publicAddrs: EntityAddrvec }>,
-  target: string,
-): EntityAddrvec => mons.get(target.replace(/^mon\./, ''))?.publicAddrs ?? []
+/** The built-in signatures are stricter: a monitor does not tell this client which parameters must be named. */
+const withoutBuiltIn = (
+  commands: readonly DescribedCommand[],
+  release: number,
+): readonly DescribedCommand[] => {
+  const builtIn = new Set(quorumCommands(release).map(({ signature }) => prefixOf(signature)))
+  return commands.filter(({ signature }) => !builtIn.has(prefixOf(signature)))
+}
 
-const outputOf = ({ code, text, data }: { code: number; text: string; data: Buffer }): CommandOutput => {
-  const errno = Math.abs(code)
-  const err = code < 0 ? `Error ${errnoName(errno)}: ${text}` : text
-  const isLineEnded = data.length === 0 || data.at(-1) === '\n'.charCodeAt(0)
-  return {
-    code: code < 0 ? errno : 0,
-    out: isLineEnded ? data : Buffer.concat([data, Buffer.from('\n')]),
-    err,
-  }
+/** Sends the command once: a monitor does not recognize a repeated `tell`. */
+const tellMonitor = async (
+  { monmap }: MonSession,
+  target: MonTarget,
+  args: CephArguments,
+  input: Buffer,
+): Promise<E.Either<string, CommandOutput>> => {
+  const [, name = ''] = args.words
+  const command = parseBuiltIn(monmap.minMonRelease, args)
+  if (E.isLeft(command)) return E.right(command.left)
+  const mon = monmap.mons.get(name.replace(/^mon\./, ''))
+  const monitors = monAddressesOf(mon === undefined ? [] : [mon])
+  if (monitors.length === 0)
+    return E.right(errorOutput(`error handling command target: no monitor ${name}`, ERRNO.EINVAL))
+  const output = await withSession({ ...target, monitors, isPinned: true }, async (session) =>
+    E.right(outputOf(await session.command(command.right, input, 'MCommand'))),
+  )
+  return E.right(
+    E.isLeft(output) ? errorOutput(`${output.left} (error connecting to ${name})`) : output.right,
+  )
+}
+
+const connectionErrorOutput = async (why: string, args: CephArguments): Promise<CommandOutput> => {
+  const directory = dirname(
+    resolve(args.conf ?? findClusterConf(args.directory) ?? process.env['CEPH_CONF'] ?? ''),
+  )
+  const remedy = (await isStopped(directory))
+    ? `\nthe cluster in ${directory} is not running; to start it: monclave run --dir ${shellQuote(directory)}`
+    : ''
+  const err = `${why} (error connecting to the cluster)${remedy}`
+  // Without a cluster, a command that no release has is invalid.
+  const [oldest, newest] = [parseBuiltIn(RELEASE.pacific, args), parseBuiltIn(RELEASE.tentacle, args)]
+  return E.isLeft(oldest) && E.isLeft(newest)
+    ? { ...oldest.left, err: `${err}\n${oldest.left.err}` }
+    : errorOutput(err)
+}
+
+const outputOf = (reply: E.Either<string, MonReply>): CommandOutput => {
+  if (E.isLeft(reply)) return errorOutput(`${reply.left}\nthe command was sent, and may still take effect`)
+  const { code, text, data } = reply.right
+  return code < 0
+    ? { code: -code, out: data, err: `Error ${errnoName(code)}: ${text}` }
+    : { code: 0, out: data, err: text }
 }
 
 // Returns the path of an admin socket. `target` is either that path, or a name such as `mon.a`, whose configuration provides the path.
@@ -192,7 +224,9 @@ export const runQuorumCommand = async (
   words: readonly string[],
   options: Pick<CephArguments, 'format' | 'connectTimeoutS'> = {},
 ): Promise<E.Either<string, string>> => {
-  const output = await cephCommand({ directory, help: false, words, ...options }, {}, Buffer.alloc(0))
+  const args = { directory, help: false, words, connectTimeoutS: LAUNCHER_TIMEOUT_S, ...options }
+  // A pending command must not keep the launcher alive after it has stopped the monitors.
+  const output = await cephCommand(args, {}, Buffer.alloc(0), true)
   return output.code === 0
     ? E.right(output.out.toString())
     : E.left(`ceph ${words.map(shellQuote).join(' ')}: ${output.err.trim()}`)
@@ -211,7 +245,5 @@ export const runAdminSocketCommand = async (
     )
   const text = reply.right.toString()
   const isError = text.startsWith('ERROR:')
-  return isError
-    ? errorOutput(text.trimEnd(), ERRNO.EINVAL)
-    : { code: 0, out: Buffer.from(`${text.trimEnd()}\n`), err: '' }
+  return isError ? errorOutput(text.trimEnd(), ERRNO.EINVAL) : { code: 0, out: reply.right, err: '' }
 }

@@ -2,8 +2,8 @@
  * The monmap that a monitor generates when it is given none: from `mon_host`, else from the `[mon.*]` sections of the
  * configuration file.
  *
- * Differs (refuses): This monitor does not look up DNS SRV records when neither `mon_host` nor the configuration file specifies a
- * monitor.
+ * Differs (refuses): A monitor does not look up DNS SRV records when neither `mon_host` nor the configuration file specifies a
+ * monitor. Clients and vaults do.
  * Source: ceph src/mon/MonMap.cc MonMap::build_initial, init_with_addrs, init_with_config_file,
  * _add_ambiguous_addr; src/ceph_mon.cc main (own name).
  */

@@ -4,7 +4,8 @@
  * empty when the cluster can be used, and otherwise describes what is missing.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { createConnection } from 'node:net'
 import { join } from 'node:path'
 import { replaceFileSync } from '../node/os/replace-file.ts'
 import { trySystemCall } from '../node/os/system-error.ts'
@@ -59,8 +60,19 @@ export const readStartupProblem = (directory: string): string | undefined => {
   return launcherPidOf(directory) !== undefined && E.isRight(text) ? text.right : undefined
 }
 
-/** Whether `directory` contains a cluster that `monclave run` created and that is not running. */
-export const isStopped = (directory: string): boolean =>
-  existsSync(join(directory, 'monmap')) &&
-  existsSync(join(directory, 'mon.a')) &&
-  launcherPidOf(directory) === undefined
+const isListening = (path: string): Promise<boolean> =>
+  new Promise((resolve) => {
+    const socket = createConnection(path, () => {
+      socket.destroy()
+      resolve(true)
+    }).on('error', () => resolve(false))
+  })
+
+/** Whether `directory` contains a local cluster that is not running. A cluster of the library has no pid file, only admin sockets. */
+export const isStopped = async (directory: string): Promise<boolean> => {
+  const names = E.getOrElse((): string[] => [])(trySystemCall(() => readdirSync(directory)))
+  if (!names.includes('monmap') || !names.includes('mon.a') || launcherPidOf(directory) !== undefined)
+    return false
+  const sockets = names.filter((name) => /^ceph-mon\..*\.asok$/.test(name))
+  return !(await Promise.all(sockets.map((name) => isListening(join(directory, name))))).includes(true)
+}

@@ -7,7 +7,7 @@ import { closeSync, existsSync, openSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
 import { trySystemCall } from '../node/os/system-error.ts'
-import { startProcess } from './child-process.ts'
+import { childEnvironment, startProcess } from './child-process.ts'
 import type { ClusterFiles } from './local-cluster.ts'
 import type { DaemonKind, LocalDaemon } from './local-daemons.ts'
 
@@ -63,7 +63,7 @@ const commandInRoot = (root: string | undefined, command: readonly string[]): re
 
 const runForOutput = ([program = '', ...args]: readonly string[]): Promise<E.Either<string, string>> =>
   new Promise((resolve) => {
-    execFile(program, args, (error, stdout, stderr) => {
+    execFile(program, args, { env: childEnvironment() }, (error, stdout, stderr) => {
       resolve(error === null ? E.right(stdout) : E.left(stderr.trim() || error.message))
     })
   })
@@ -77,18 +77,19 @@ export const startDaemon = (
 ): ChildProcess => {
   // Disable --err-to-stderr: stderr is redirected to the log, so errors would appear there twice.
   const commonArgs = ['-i', id, '-c', cluster.conf, '--keyring', keyring, '--err-to-stderr=false']
-  return startProgram(programs, [`ceph-${kind}`, ...commonArgs, ...options], log)
+  return startProgram(programs, [`ceph-${kind}`, ...commonArgs, ...options], log, cluster.conf)
 }
 
 export const startProgram = (
   { root }: Pick<CephPrograms, 'root'>,
   commandLine: readonly string[],
   log: string,
+  conf?: string,
 ): ChildProcess => {
   const fd = trySystemCall(() => openSync(log, 'a'))
   const command = commandInRoot(root, commandLine)
   // Run in /, because Debian's daemons look for their plugins under the relative path lib/….
-  const child = startProcess(command, ['ignore', 'ignore', E.isRight(fd) ? fd.right : 'ignore'], '/')
+  const child = startProcess(command, ['ignore', 'ignore', E.isRight(fd) ? fd.right : 'ignore'], '/', conf)
   if (E.isRight(fd)) closeSync(fd.right)
   return child
 }

@@ -1,5 +1,6 @@
 /** Starts and stops child processes that must not outlive this process. Each child runs in its own session. */
 import { spawn, spawnSync, type ChildProcess, type StdioOptions } from 'node:child_process'
+import { WITHOUT_OVERRIDES } from './environment.ts'
 import { killOnExit } from './watchdog.ts'
 
 // Makes the kernel kill a child when this process exits. `setpriv` is part of util-linux. Other versions of the program lack the option,
@@ -24,8 +25,13 @@ export interface Child {
  * some releases of Node.js take longer to read those certificates than for the rest of their start, and a monitor whose RocksDB is
  * already on this machine does not need them.
  */
-const childEnvironment = (): NodeJS.ProcessEnv => ({
+export const childEnvironment = (conf?: string): NodeJS.ProcessEnv => ({
   ...process.env,
+  ...WITHOUT_OVERRIDES,
+  // For the programs that a daemon starts, which would otherwise read /etc/ceph.
+  CEPH_CONF: conf,
+  // A monitor must not report to systemd in the name of the service that runs the test.
+  NOTIFY_SOCKET: undefined,
   NODE_EXTRA_CA_CERTS: undefined,
   MONCLAVE_NODE: process.execPath,
 })
@@ -35,15 +41,21 @@ export const startDetached = (
   command: readonly string[],
   stdio: StdioOptions,
   cwd?: string,
+  conf?: string,
 ): ChildProcess => {
   const [program = '', ...args] = command
-  return spawn(program, args, { stdio, cwd, detached: true, env: childEnvironment() })
+  return spawn(program, args, { stdio, cwd, detached: true, env: childEnvironment(conf) })
 }
 
 /** Like `startDetached`; `command` is also killed when this process exits without stopping it: by the kernel, or else by the watchdog. */
-export const startProcess = (command: readonly string[], stdio: StdioOptions, cwd?: string): ChildProcess => {
+export const startProcess = (
+  command: readonly string[],
+  stdio: StdioOptions,
+  cwd?: string,
+  conf?: string,
+): ChildProcess => {
   hasPdeathsig ??= spawnSync(PDEATHSIG_PREFIX[0] ?? '', [...PDEATHSIG_PREFIX.slice(1), 'true']).status === 0
-  const child = startDetached(hasPdeathsig ? [...PDEATHSIG_PREFIX, ...command] : command, stdio, cwd)
+  const child = startDetached(hasPdeathsig ? [...PDEATHSIG_PREFIX, ...command] : command, stdio, cwd, conf)
   if (!hasPdeathsig) killOnExit(child)
   return child
 }

@@ -14,6 +14,7 @@ import { trySystemCall } from '../node/os/system-error.ts'
 import { type CephPrograms, startProgram } from './ceph-programs.ts'
 import { hasExited } from './child-process.ts'
 import { findFreePortBase, checkPortsFree } from './cluster-location.ts'
+import { cephVariables, WITHOUT_OVERRIDES } from './environment.ts'
 import type { ClusterFiles } from './local-cluster.ts'
 import { createPools } from './pools.ts'
 import { exitLogLines, type ProcessGroup } from './process-group.ts'
@@ -55,6 +56,7 @@ const gatewayVariables = (cluster: ClusterFiles): Variables => {
  * Returns the environment variables for a client of the cluster. The value is undefined for a variable that the client must not inherit.
  */
 export const commandVariables = (cluster: ClusterFiles): Readonly<Record<string, string | undefined>> => ({
+  ...WITHOUT_OVERRIDES,
   CEPH_CONF: cluster.conf,
   ...gatewayVariables(cluster),
   ...Object.fromEntries(hasGateway(cluster) ? PROFILE_VARIABLES.map((name) => [name, undefined]) : []),
@@ -64,7 +66,7 @@ export const commandVariables = (cluster: ClusterFiles): Readonly<Record<string,
 export const clientVariables = (cluster: ClusterFiles, inherited = process.env): Variables => {
   const profiles = hasGateway(cluster) ? PROFILE_VARIABLES.filter((name) => name in inherited) : []
   return {
-    CEPH_CONF: cluster.conf,
+    ...cephVariables(cluster, inherited),
     ...gatewayVariables(cluster),
     ...Object.fromEntries(profiles.map((name) => [name, PROFILE])),
     ...(profiles.length === 0 ? {} : { AWS_SHARED_CREDENTIALS_FILE: credentialsFile(cluster) }),
@@ -83,6 +85,7 @@ const chooseVariables = async (cluster: ClusterFiles) => {
     AWS_ENDPOINT_URL: url,
     // Set the following variables too; otherwise the values in the user's environment would take precedence.
     AWS_ENDPOINT_URL_S3: url,
+    AWS_IGNORE_CONFIGURED_ENDPOINT_URLS: 'false',
     AWS_SESSION_TOKEN: '',
     AWS_REGION: 'us-east-1',
     AWS_DEFAULT_REGION: 'us-east-1',
@@ -145,6 +148,7 @@ export const startGateway = async (
       programs,
       [...command, '-n', ENTITY, '-c', cluster.conf, '--keyring', join(dataDirectory, 'keyring')],
       log,
+      cluster.conf,
     ),
   })
   const startFailure = () =>

@@ -4,21 +4,17 @@ import { pipe } from 'fp-ts/lib/function.js'
 import * as TE from 'fp-ts/lib/TaskEither.js'
 import type * as t from 'io-ts'
 import { loadOptions } from '../client/load-options.ts'
-import type { MonTarget } from '../client/mon-client.ts'
-import { resolveMonTargets } from '../client/mon-target.ts'
-import { decodeFrom } from '../codec/reader.ts'
-import { decodeMonMap } from '../map/mon-map/mon-map.ts'
+import { type MonTarget, resolveMonTarget } from '../client/mon-target.ts'
 import type { Message } from '../message/message.ts'
-import type { MMonCommandAck } from '../message/mon-command.ts'
 import type { LogLevel } from '../service/contract.ts'
-import { ERRNO, errnoName } from '../service/errno.ts'
+import { errnoName } from '../service/errno.ts'
 import { LogFeed, type LogLine } from './log-feed.ts'
 import { MapFeed, type Maps } from './map-feed.ts'
-import { MonSession, REQUEST_BYTES_MAX } from './mon-session.ts'
+import { type MonReply, MonSession } from '../client/mon-session.ts'
 import { RESULTS, type ResultOf, type Results } from './result.ts'
 
 export interface ConnectOptions {
-  /** Path of a `ceph.conf` with `mon_host` and `keyring`. */
+  /** Path of a `ceph.conf` with `keyring`, and with `mon_host` unless the monitors have DNS SRV records. */
   readonly conf: string
   /** The client's name without its type: `admin`, the default, means `client.admin`. */
   readonly id?: string
@@ -79,13 +75,15 @@ export const unwrapTask = async <A>(task: TE.TaskEither<string | Error, A>): Pro
 /** Connects to the cluster that `conf` describes. Rejects when no monitor accepts the client in time. */
 export const connect = async ({ conf, id, timeoutMs = TIMEOUT_MS }: ConnectOptions): Promise<Client> => {
   const idOption = id === undefined ? {} : { id }
-  const targets = await unwrapTask(
+  const target = await unwrapTask(
     pipe(
       TE.fromEither(loadOptions({ conf, ...idOption, settings: [], problems: [] }, {}, 'client')),
-      TE.flatMap((loaded) => resolveMonTargets(loaded, timeoutMs)),
+      TE.flatMap((loaded) =>
+        resolveMonTarget(loaded, { loginTimeoutMs: timeoutMs, replyTimeoutMs: timeoutMs }),
+      ),
     ),
   )
-  const client = new MonClient(targets, timeoutMs)
+  const client = new MonClient(target)
   const openResult = await client.open()
   if (E.isRight(openResult)) return client
   await client.close()
@@ -94,7 +92,6 @@ export const connect = async ({ conf, id, timeoutMs = TIMEOUT_MS }: ConnectOptio
 
 class MonClient implements Client {
   fsid = ''
-  private readonly timeoutMs: number
   private readonly session: MonSession
   private readonly feeds: { readonly [M in keyof Maps]: MapFeed<M> } = {
     osdmap: new MapFeed('osdmap'),
@@ -104,10 +101,13 @@ class MonClient implements Client {
   }
   private readonly logFeed = new LogFeed()
 
-  constructor(targets: readonly MonTarget[], timeoutMs: number) {
-    this.timeoutMs = timeoutMs
-    this.session = new MonSession(targets, {
-      initialMessages: () => [...Object.values(this.feeds), this.logFeed].flatMap(subscribeMessages),
+  constructor(target: MonTarget) {
+    this.session = new MonSession(target, {
+      initialMessages: () => {
+        const feeds = [...Object.values(this.feeds), this.logFeed]
+        for (const feed of feeds) feed.forgetIfUnused()
+        return feeds.flatMap(subscribeMessages)
+      },
       onMessage: (message) => {
         for (const feed of [...Object.values(this.feeds), this.logFeed]) feed.receive(message)
       },
@@ -116,17 +116,9 @@ class MonClient implements Client {
 
   /** Fetches the cluster's fsid from a monitor. */
   async open(): Promise<E.Either<string, void>> {
-    const bytes = await this.session.request({
-      message: () => ({ _tag: 'MMonGetMap' }),
-      replyOf: (message) => (message._tag === 'MMonMap' ? message.monmapBytes : undefined),
-      timeoutMs: this.timeoutMs,
-    })()
-    const map = E.flatMap(bytes, (monmapBytes) =>
-      E.mapLeft(() => 'the monmap cannot be decoded')(decodeFrom(decodeMonMap, monmapBytes)),
-    )
-    if (E.isLeft(map)) return map
-    this.fsid = map.right.fsid
-    return E.right(undefined)
+    const opened = await this.session.opened
+    if (E.isRight(opened)) this.fsid = this.session.monmap.fsid
+    return opened
   }
 
   readonly command = async <P extends string>(
@@ -142,23 +134,9 @@ class MonClient implements Client {
     (await this.sendCommand(prefix, args, Buffer.from(input))).data
 
   /** Sends a command and returns its reply. Rejects when the command is refused. */
-  private async sendCommand(prefix: string, args: CommandArguments, data: Buffer): Promise<MMonCommandAck> {
-    const cmd = [JSON.stringify({ prefix, ...args })]
-    const bytes = Buffer.byteLength(cmd.join('')) + data.length
-    if (bytes > REQUEST_BYTES_MAX) {
-      const why = `command of ${bytes} bytes exceeds ${REQUEST_BYTES_MAX}: send less at once`
-      return Promise.reject(new CommandError(prefix, -ERRNO.EFBIG, why))
-    }
-    const reply = await unwrapTask(
-      this.session.request({
-        message: () => ({ _tag: 'MMonCommand', version: 0n, fsid: this.fsid, cmd, data }),
-        replyOf: (message, tidMatches) =>
-          message._tag === 'MMonCommandAck' && tidMatches ? message : undefined,
-        timeoutMs: this.timeoutMs,
-      }),
-    )
-    const { result, text } = reply
-    return result < 0 ? Promise.reject(new CommandError(prefix, result, text)) : reply
+  private async sendCommand(prefix: string, args: CommandArguments, data: Buffer): Promise<MonReply> {
+    const reply = await unwrapTask(() => this.session.command({ prefix, ...args }, data))
+    return reply.code < 0 ? Promise.reject(new CommandError(prefix, reply.code, reply.text)) : reply
   }
 
   readonly subscribe = <M extends keyof Maps>(map: M): AsyncIterableIterator<Maps[M]> => {
@@ -179,15 +157,14 @@ class MonClient implements Client {
   }
 
   readonly getVersion: Client['getVersion'] = (what) =>
-    unwrapTask(
-      this.session.request({
-        message: (handle) => ({ _tag: 'MMonGetVersion', handle, what }),
-        replyOf: (message, tidMatches) =>
-          message._tag === 'MMonGetVersionReply' && tidMatches
+    unwrapTask(() =>
+      this.session.request(
+        (handle) => ({ _tag: 'MMonGetVersion', handle, what }),
+        (message) =>
+          message._tag === 'MMonGetVersionReply'
             ? { newest: Number(message.version), oldest: Number(message.oldestVersion) }
             : undefined,
-        timeoutMs: this.timeoutMs,
-      }),
+      ),
     )
 
   readonly close = async (): Promise<void> => {
@@ -209,10 +186,7 @@ const subscribeMessages = ({ name, wanted }: Pick<LogFeed, 'name' | 'wanted'>): 
 
 const hasTypedResult = (prefix: string): prefix is keyof Results => Object.hasOwn(RESULTS, prefix)
 
-const parseReply = <P extends string>(
-  prefix: P,
-  { text, data }: MMonCommandAck,
-): E.Either<Error, ResultOf<P>> => {
+const parseReply = <P extends string>(prefix: P, { text, data }: MonReply): E.Either<Error, ResultOf<P>> => {
   const output = data.toString()
   // Commands without output report their result in the status text.
   const resultText = output === '' ? text : output

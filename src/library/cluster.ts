@@ -6,6 +6,7 @@ import { expectDefined } from '../base/assert.ts'
 import { clientVariables } from '../launch/gateway.ts'
 import type { LocalCluster, LocalMonitor } from '../launch/local-cluster.ts'
 import { queryMonitorStatus } from '../launch/monitor-process.ts'
+import type { PreparedCluster } from '../launch/prepare-cluster.ts'
 import { exitLogLines, ProcessGroup } from '../launch/process-group.ts'
 import { printAddrvec } from '../codec/type/entity-addr.ts'
 import { describeSystemError } from '../node/os/system-error.ts'
@@ -43,7 +44,7 @@ export interface BaseClusterOptions extends DaemonOptions {
 export interface Cluster extends AsyncDisposable {
   /** Path of the cluster's `ceph.conf`, which is all that clients need. */
   readonly conf: string
-  /** Environment variables for the cluster's clients: `CEPH_CONF` and, with `rgw`, `AWS_ENDPOINT_URL`, `AWS_ACCESS_KEY_ID` and others. */
+  /** Environment variables for the cluster's clients: `CEPH_CONF`, an empty `CEPH_ARGS` and, with `rgw`, `AWS_ENDPOINT_URL` and others. */
   readonly env: Readonly<Record<string, string>>
   /** Path of the keyring for `client.admin` and `mon.`. */
   readonly keyring: string
@@ -75,8 +76,7 @@ export interface Cluster extends AsyncDisposable {
   readonly stop: () => Promise<void>
 }
 
-interface ClusterParts {
-  readonly files: LocalCluster
+interface ClusterParts extends PreparedCluster {
   readonly group: ProcessGroup
   readonly members: readonly Member[]
   readonly client: Client
@@ -90,7 +90,7 @@ const REMOVE_TRIES = 10
 
 /** Starts the monitors of `files` and the daemons in `options`. On failure, stops all processes and returns an error message. */
 export const runCluster = async (
-  files: LocalCluster,
+  { files, release }: PreparedCluster,
   isTemporary: boolean,
   options: BaseClusterOptions,
 ): Promise<E.Either<string, Cluster>> => {
@@ -121,10 +121,11 @@ export const runCluster = async (
     : E.left(describeNoQuorum(exitedMember()?.monitor ?? files.monitors[0]))
   const daemonsStarted = E.isLeft(client) ? client : await startDaemons(files, group, isTemporary, options)
   if (E.isRight(client) && E.isRight(daemonsStarted))
-    return E.right(new RunningCluster({ files, group, members, client: client.right, isTemporary }))
+    return E.right(new RunningCluster({ files, release, group, members, client: client.right, isTemporary }))
   if (E.isRight(client)) await client.right.close()
   group.killAll()
   await group.stop()
+  release()
   return E.flatMap(daemonsStarted, () => E.left('not all parts of the cluster are running'))
 }
 
@@ -241,13 +242,14 @@ class RunningCluster implements Cluster {
     createEventStream(this.client, () => readQuorum(this.parts.members))
 
   readonly stop = async (): Promise<void> => {
-    const { client, group, members, files, isTemporary } = this.parts
+    const { client, group, members, files, isTemporary, release } = this.parts
     await client.close()
     // Kill all daemons except the monitors: after a clean shutdown, a monitor's process is reused by the next cluster.
     if (isTemporary) group.killAll('mon')
     // Resume paused monitors, which otherwise could not shut down.
     for (const member of members) member.wake()
     await group.stop()
+    release()
     if (isTemporary) await rm(files.directory, { recursive: true, force: true, maxRetries: REMOVE_TRIES })
   };
 

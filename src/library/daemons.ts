@@ -1,7 +1,8 @@
 /** Starts the managers, OSDs, metadata servers and S3 gateway that `startCluster` is asked for. */
 import * as E from 'fp-ts/lib/Either.js'
+import { resolve } from 'node:path'
 import { bringUpDaemons } from '../launch/bring-up.ts'
-import { findPrograms } from '../launch/ceph-programs.ts'
+import { prepareDaemonPlan } from '../launch/daemon-plan.ts'
 import { hasGateway } from '../launch/gateway.ts'
 import { createPools } from '../launch/pools.ts'
 import type { LocalCluster } from '../launch/local-cluster.ts'
@@ -28,18 +29,19 @@ export const bringUpRequestedDaemons = async (
   }: DaemonOptions,
 ): Promise<E.Either<string, unknown>> => {
   const rgw = wantsGateway || hasGateway(cluster)
-  const daemons = plannedDaemons(cluster, { osd, mgr, mds, rgw })
+  const counts = { osd, mgr, mds, rgw }
+  const daemons = plannedDaemons(cluster, counts)
   if (E.isLeft(daemons)) return daemons
-  if (daemons.right.length === 0) return createPools(cluster, pools)
-  const kinds = [...new Set(daemons.right.map(({ kind }) => kind))]
-  const programs = await findPrograms(cephRoot, kinds, rgw)
-  if (E.isLeft(programs)) return programs
-  const context = { cluster, group, screen: SILENT_SCREEN, startedMs: awakeMs() }
-  return bringUpDaemons(context, {
-    programs: programs.right,
-    daemons: daemons.right,
+  const request = {
+    daemons: counts,
     store: STORE,
-    pools,
-    rgw,
-  })()
+    cephRoot: cephRoot === undefined || cephRoot === '' ? undefined : resolve(cephRoot),
+  }
+  const plan = await prepareDaemonPlan(request, cluster, daemons.right)
+  if (E.isLeft(plan)) return plan
+  if (plan.right === undefined) return createPools(cluster, pools)
+  return bringUpDaemons(
+    { cluster, group, screen: SILENT_SCREEN, startedMs: awakeMs() },
+    { ...plan.right, pools },
+  )()
 }

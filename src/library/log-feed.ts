@@ -50,6 +50,13 @@ export class LogFeed {
     return channel
   }
 
+  /** Without subscribers, a new monitor sends no updates, so the last lines would become stale. */
+  forgetIfUnused(): void {
+    if (this.subscribers.size > 0) return
+    this.version = 0n
+    this.newest = []
+  }
+
   receive(message: Message): void {
     if (message._tag !== 'MLog' || message.version <= this.version) return
     this.version = message.version

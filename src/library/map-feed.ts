@@ -85,6 +85,11 @@ export class MapFeed<M extends keyof Maps> {
     return channel
   }
 
+  /** Without subscribers, a new monitor sends no updates, so the last map would become stale. */
+  forgetIfUnused(): void {
+    if (this.channels.size === 0) this.last = undefined
+  }
+
   receive(message: Message): void {
     const maps = READERS[this.name](message, this.last)
     if (maps === undefined) return

@@ -3,26 +3,13 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
-import {
-  checkClusterLocation,
-  findFreePortBase,
-  PORT_MIN,
-  checkPortsFree,
-} from '../launch/cluster-location.ts'
-import {
-  createCluster,
-  findCluster,
-  monitorLogPaths,
-  portsOf,
-  relocateCluster,
-  type ClusterSpec,
-  type LocalCluster,
-} from '../launch/local-cluster.ts'
+import { monitorLogPaths, type ClusterSpec } from '../launch/local-cluster.ts'
 import { prepareThreads } from '../launch/monitor-thread.ts'
+import { prepareCluster, type PreparedCluster } from '../launch/prepare-cluster.ts'
 import { prepareProcesses } from '../launch/reused-process.ts'
 import { CRYPTO_TYPE } from '../codec/type/crypto-type.ts'
 import { poolsProblem } from '../launch/pools.ts'
-import { saveSettings, type Settings, settingsProblem } from '../launch/settings.ts'
+import { settingsProblem } from '../launch/settings.ts'
 import { hasRocksdb } from '../node/rocksdb-file.ts'
 import { runCluster, type Cluster, type BaseClusterOptions } from './cluster.ts'
 
@@ -40,7 +27,13 @@ export interface ClusterOptions extends BaseClusterOptions {
   readonly portBase?: number
 }
 
-const MONITORS_DEFAULT = 3
+const LAUNCHER = {
+  defaultPort: undefined,
+  optionNames: '`monitors` and `portBase`',
+  otherPortsHint: 'choose others with `portBase`, for a new `folder`',
+  allowsCustomMonData: true,
+  print: () => undefined,
+}
 /** Attempts to start a temporary cluster: another process may take a port between the check and its use. */
 const START_ATTEMPTS = 3
 
@@ -66,7 +59,8 @@ export const startCluster = async (options: ClusterOptions = {}): Promise<Cluste
 /** Starts processes or threads that load the monitors' code while the files are created. */
 const preloadMonitors = (
   directory: string,
-  { monitors = MONITORS_DEFAULT, inProcess = false }: ClusterOptions,
+  monitors: number,
+  { inProcess = false }: ClusterOptions,
 ): void => {
   const logs = monitorLogPaths(directory, monitors)
   if (inProcess) prepareThreads(logs.length)
@@ -77,8 +71,8 @@ const preloadMonitors = (
 const findOrCreateFiles = async (
   directory: string,
   clusterOptions: ClusterOptions,
-): Promise<E.Either<string, LocalCluster>> => {
-  const { monitors = MONITORS_DEFAULT, options = {}, portBase } = clusterOptions
+): Promise<E.Either<string, PreparedCluster>> => {
+  const { monitors, options = {}, portBase } = clusterOptions
   if (!hasRocksdb()) {
     // Fetch RocksDB once for all monitors. The import is lazy, as the calling program may use koffi (the FFI library) itself.
     const { rocksdbLibrary } = await import('../node/rocksdb.ts')
@@ -94,23 +88,11 @@ const findOrCreateFiles = async (
     clusterOptions,
   )
   if (E.isLeft(kind)) return kind
-  const existingCluster = findCluster(directory)
-  if (E.isLeft(existingCluster)) return existingCluster
-  if (existingCluster.right !== undefined) return reuseCluster(existingCluster.right, settings)
-  const locationError = checkClusterLocation(directory, monitors, portBase ?? PORT_MIN)
-  if (locationError !== undefined) return E.left(locationError)
-  if (clusterOptions.folder === undefined) preloadMonitors(directory, clusterOptions)
-  const port = portBase ?? (await findFreePortBase(monitors))
-  const portError = portBase === undefined ? undefined : await checkPortsFree(portsOf(monitors, port).flat())
-  if (portError !== undefined) return E.left(portError)
-  return createCluster(directory, monitors, port, kind.right)
+  const onCreate = (count: number): void => {
+    if (clusterOptions.folder === undefined) preloadMonitors(directory, count, clusterOptions)
+  }
+  return prepareCluster({ directory, monitors, port: portBase, kind: kind.right }, { ...LAUNCHER, onCreate })
 }
-
-/** Prepares an existing cluster, whose directory may be a copy, for another start. */
-const reuseCluster = (cluster: LocalCluster, settings: Settings): E.Either<string, LocalCluster> =>
-  E.flatMap(relocateCluster(cluster, { allowsCustomMonData: true }), () =>
-    E.as(saveSettings(cluster.conf, settings), cluster),
-  )
 
 /** Adds the requested simulation to `kind`. The code for simulations is loaded only when needed. */
 const addSimulation = async (

@@ -75,10 +75,11 @@ const bindArguments = (
   let firstError: string | undefined
   for (const parameter of parameters) {
     const name = parameter.get('name') ?? ''
-    if (name in args || parameter.get('type') === 'CephBool' || parameter.get('positional') === 'false')
-      continue
+    if (name in args || parameter.get('positional') === 'false') continue
     const isList = parameter.has('n')
     const isRequired = (parameter.get('req') ?? 'true') === 'true'
+    // An optional boolean must be named, so that a stray `1` never means --force.
+    if (parameter.get('type') === 'CephBool' && !(isRequired && BOOLEAN.test(rest[0] ?? ''))) continue
     const values = rest.slice(0, isList ? undefined : 1).map((word) => parseArgumentValue(parameter, word))
     if (values.length === 0 && isRequired) return E.left(`missing required parameter ${name}`)
     if (values.includes(undefined)) {
@@ -115,6 +116,8 @@ const takeNamedArgument = (parameter: Parameter, rest: string[]): unknown => {
 // Converts an argument to the parameter's type; returns undefined if the argument is not valid for the parameter.
 const parseArgumentValue = (parameter: Parameter, word: string): unknown => {
   switch (parameter.get('type') ?? '') {
+    case 'CephBool':
+      return TRUE.test(word)
     case 'CephInt':
       return /^[+-]?\d+$/.test(word) ? Number(word) : undefined
     case 'CephOsdName':

@@ -1,29 +1,18 @@
 /**
- * Conflicting commands of every service through librados, while monitors are killed, stopped, cut off and have to copy stores.
- * CONTRACT_FAULTS is the number of faults, CONTRACT_SEED chooses them and the commands.
+ * Conflicting commands of every service through librados and through Monclave's client, while monitors are killed, stopped, cut off and
+ * have to copy stores. CONTRACT_FAULTS is the number of faults, CONTRACT_SEED chooses them and the commands.
  */
-import assert from 'node:assert/strict'
-import { spawn } from 'node:child_process'
-import { join } from 'node:path'
-import { createInterface } from 'node:readline'
 import { setTimeout as sleep } from 'node:timers/promises'
-import * as t from 'io-ts'
 import { expectDefined } from '../../src/base/assert.ts'
 import { assertLinearizable } from '../../tools/harness/contract/history.ts'
 import { outcomeOf } from '../../tools/harness/contract/message.ts'
 import type { Operation } from '../../tools/harness/contract/violation.ts'
-import {
-  ALL_TOPICS,
-  CLIENTS,
-  type Fields,
-  OPTIONS,
-  readsOf,
-  roundsOf,
-} from '../../tools/harness/contract/workload.ts'
+import { ALL_TOPICS, type Fields, OPTIONS, readsOf, roundsOf } from '../../tools/harness/contract/workload.ts'
 import { Random } from '../../tools/harness/random.ts'
 import { FAULTS } from '../../tools/harness/real/faults.ts'
 import { Links, linkSettings } from '../../tools/harness/real/links.ts'
 import { wholeQuorum } from '../../tools/harness/real/mon-status.ts'
+import { type Clients, libradosClients, ownClients } from './contract-clients.ts'
 import { firstPort } from './ports.ts'
 import { makeQuorum } from '../../tools/harness/real/quorum-cluster.ts'
 import { haveCeph } from './real-mon.ts'
@@ -48,51 +37,57 @@ const SETTINGS = [
   ...linkSettings(PORT, NAMES),
 ]
 
-const Replies = t.array(
-  t.type({ fromMs: t.number, toMs: t.number, code: t.number, text: t.string, data: t.string }),
-)
+const KINDS = [
+  ['librados', libradosClients],
+  ['monclave', ownClients],
+] as const
 
 describe('a quorum of processes under faults', () => {
-  it(`gives librados a linearizable history, seed ${SEED}`, async function () {
-    if (!haveCeph()) this.skip()
-    const cluster = makeQuorum(PORT, ['ours', 'ours', 'ours'], SETTINGS)
-    const links = await Links.open(cluster)
-    NAMES.forEach(cluster.start)
-    const args = ['-B', join(import.meta.dirname, 'contract-client.py'), cluster.conf, String(CLIENTS)]
-    const client = spawn('/usr/bin/python3', args, { stdio: ['pipe', 'pipe', 'inherit'] })
-    const lines = createInterface(client.stdout)[Symbol.asyncIterator]()
-    const history: Operation[] = []
-    const ask = async (round: readonly Fields[]): Promise<void> => {
-      client.stdin.write(`${JSON.stringify(round)}\n`)
-      const replies: unknown = JSON.parse(String((await lines.next()).value))
-      assert.ok(Replies.is(replies))
-      for (const [i, { fromMs, toMs, code, text, data }] of replies.entries()) {
-        const fields = expectDefined(round[i], 'a command')
-        history.push({ fields, fromMs, toMs, outcome: outcomeOf(fields, code, text, data) })
+  for (const [kind, openClients] of KINDS)
+    it(`gives ${kind} a linearizable history, seed ${SEED}`, async function () {
+      if (!haveCeph()) this.skip()
+      const cluster = makeQuorum(PORT, ['ours', 'ours', 'ours'], SETTINGS)
+      const links = await Links.open(cluster)
+      NAMES.forEach(cluster.start)
+      let clients: Clients | undefined
+      const history: Operation[] = []
+      const ask = async (round: readonly Fields[]): Promise<void> => {
+        const replies = await expectDefined(clients, 'the clients').ask(round)
+        for (const [i, { fromMs, toMs, code, text, data }] of replies.entries()) {
+          const fields = expectDefined(round[i], 'a command')
+          history.push({ fields, fromMs, toMs, outcome: outcomeOf(fields, code, text, data) })
+        }
       }
-    }
-    const [random, rounds] = [new Random(SEED), roundsOf(new Random(SEED), TOPICS)]
-    const work = async (): Promise<void> => {
-      for (let i = 0; i < ROUNDS_PER_FAULT; i++) await ask(rounds.next().value)
-    }
-    const strike = async (leader: string): Promise<void> => {
-      const scene = { cluster, links, leader, follower: random.pick(NAMES.filter((name) => name !== leader)) }
-      const fault = random.pick(FAULTS)
-      await sleep(random.below(300))
-      fault.begin(scene)
-      await sleep(1000 + random.below(5000))
-      fault.end(scene)
-    }
-    const whole = (): Promise<string> => wholeQuorum(cluster.adminSocket, NAMES, 60_000)
-    try {
-      for (let i = 0; i < FAULT_COUNT; i++) await Promise.all([strike(await whole()), work()])
-      await whole()
-      for (const read of readsOf(TOPICS)) await ask([read])
-    } finally {
-      client.kill()
-      links.close()
-      cluster.stop()
-    }
-    assertLinearizable(history, TOPICS, `librados-${SEED}`)
-  }).timeout(60_000 * (FAULT_COUNT + 1))
+      const [random, rounds] = [new Random(SEED), roundsOf(new Random(SEED), TOPICS)]
+      const work = async (): Promise<void> => {
+        for (let i = 0; i < ROUNDS_PER_FAULT; i++) await ask(rounds.next().value)
+      }
+      const strike = async (leader: string): Promise<void> => {
+        const scene = {
+          cluster,
+          links,
+          leader,
+          follower: random.pick(NAMES.filter((name) => name !== leader)),
+        }
+        const fault = random.pick(FAULTS)
+        await sleep(random.below(300))
+        fault.begin(scene)
+        await sleep(1000 + random.below(5000))
+        fault.end(scene)
+      }
+      const whole = (): Promise<string> => wholeQuorum(cluster.adminSocket, NAMES, 60_000)
+      try {
+        await whole()
+        clients = await openClients(cluster.conf)
+        for (let i = 0; i < FAULT_COUNT; i++) await Promise.all([strike(await whole()), work()])
+        await whole()
+        for (const read of readsOf(TOPICS)) await ask([read])
+        await clients.checkSubscriptions?.()
+      } finally {
+        await clients?.close()
+        links.close()
+        cluster.stop()
+      }
+      assertLinearizable(history, TOPICS, `${kind}-${SEED}`)
+    }).timeout(60_000 * (FAULT_COUNT + 1))
 })

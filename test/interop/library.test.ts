@@ -54,6 +54,14 @@ describe('startCluster with an OSD and a manager', () => {
     rados('put', 'object', cluster.conf)
   })
 
+  it('takes the commands of the manager’s modules from monclave ceph, which lists them too', () => {
+    const ceph = (...words: readonly string[]): string =>
+      execFileSync('bin/monclave', ['ceph', '-d', directory, ...words], { encoding: 'utf8' })
+    ceph('balancer', 'mode', 'none')
+    assert.match(ceph('balancer', 'status'), /"mode": "none"/)
+    assert.match(ceph('-h', 'balancer'), /^balancer status$/m)
+  })
+
   it('provides an osdmap in which placeOfObject finds the same OSDs as `osd map`', async () => {
     const said = await cluster!.command('osd map', { pool: 'data', object: 'object', format: 'json' })
     const { pgid, acting } = JSON.parse(said) as { readonly pgid: string; readonly acting: readonly number[] }

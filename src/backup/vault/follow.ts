@@ -10,7 +10,8 @@ import * as E from 'fp-ts/lib/Either.js'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { CryptoKey } from '../../auth/crypto-key.ts'
 import { MON_ENTITY } from '../../auth/key-server.ts'
-import { sendMonCommand } from '../../client/mon-client.ts'
+import { withSession } from '../../client/mon-session.ts'
+import { monAddressesOf } from '../../client/mon-target.ts'
 import { monitorCaller, PeerLink } from '../../client/peer-link.ts'
 import { crc32c } from '../../codec/crc32c.ts'
 import {
@@ -194,13 +195,20 @@ export class Follower {
   /** Sets this vault's config-key; returns false on failure. */
   private async setHeartbeatKey(val: string, addrs: EntityAddrvec, fsid: string): Promise<boolean> {
     const key = VAULT_KEYS + this.options.name
-    const target = { addrs, entityName: MON_ENTITY, key: this.options.key, timeoutMs: VAULT_HEARTBEAT_MS / 2 }
-    const reply = await sendMonCommand(target, {
-      fsid,
-      command: { prefix: 'config-key set', key, val },
-      input: Buffer.alloc(0),
-      isTell: false,
-    })()
+    const target = {
+      // Another monitor may belong to another timeline.
+      monitors: monAddressesOf([{ publicAddrs: addrs, priority: 0 }]),
+      isPinned: true,
+      entityName: MON_ENTITY,
+      key: this.options.key,
+      loginTimeoutMs: VAULT_HEARTBEAT_MS / 4,
+      replyTimeoutMs: VAULT_HEARTBEAT_MS / 2,
+    }
+    const reply = await withSession(target, async (session) =>
+      session.monmap.fsid === fsid
+        ? session.command({ prefix: 'config-key set', key, val })
+        : E.left('wrong fsid'),
+    )
     if (E.isRight(reply) && reply.right.code === 0) return true
     this.sayOnce('beat', `${key} cannot be set: ${E.isLeft(reply) ? reply.left : reply.right.text}`)
     return false

@@ -5,12 +5,10 @@ import { dirname } from 'node:path'
 import { entryOf, keyMapOf } from '../../auth/entity-auth.ts'
 import { MON_ENTITY } from '../../auth/key-server.ts'
 import { printKeyring } from '../../auth/keyring.ts'
-import { buildMonMap } from '../../client/initial-monmap.ts'
+import { findMonitors } from '../../client/mon-target.ts'
 import { readKeyring } from '../../client/keyring-file.ts'
 import { loadOptions } from '../../client/load-options.ts'
-import { utimeOfMs } from '../../codec/type/utime.ts'
 import { UUID_ZERO } from '../../codec/type/uuid.ts'
-import { now } from '../../node/os/clock.ts'
 import { readStoreContents, contentsText } from '../contents.ts'
 import { getOrThrow, type PrintLine } from '../errors.ts'
 import { fsyncPath } from '../../node/backup/files.ts'
@@ -48,9 +46,7 @@ export const runVault = async (
   const { options, conf } = getOrThrow(
     loadOptions({ ...config, id: 'admin', settings: [], problems: [] }, process.env, 'client'),
   )
-  const hosts = [...getOrThrow(await buildMonMap(options, conf, utimeOfMs(now()))()).mons.values()].map(
-    ({ publicAddrs }) => publicAddrs,
-  )
+  const hosts = getOrThrow(await findMonitors({ options, conf })()).map(({ publicAddrs }) => publicAddrs)
   const auth = entryOf(getOrThrow(readKeyring(file)), MON_ENTITY)
   if (auth === undefined) throw new Error(`${file} has no key of mon.: 'ceph auth get mon. -o FILE' saves it`)
   await storage.claim?.()

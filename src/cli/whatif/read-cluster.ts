@@ -3,7 +3,8 @@
  * module.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { sendMonCommand, fetchMonMap, type MonTarget } from '../../client/mon-client.ts'
+import { type MonSession, withSession } from '../../client/mon-session.ts'
+import type { MonTarget } from '../../client/mon-target.ts'
 import { errnoName } from '../../service/errno.ts'
 import { configFile, type Dumps, manifestFile } from '../../whatif/dumps.ts'
 
@@ -17,15 +18,15 @@ interface ClusterDumps {
   readonly problems: readonly string[]
 }
 
+/** The default wait for each reply. A hung manager delays a prediction by this long. */
+export const READ_TIMEOUT_S = 30
+
 const JSON_FORMAT = { format: 'json' }
 
-const fetchDumps = async (target: MonTarget): Promise<E.Either<string, ClusterDumps>> => {
-  const map = await fetchMonMap(target)()
-  if (E.isLeft(map)) return map
-  const { fsid, ranks } = map.right
+const fetchDumps = async (session: MonSession): Promise<E.Either<string, ClusterDumps>> => {
+  const { ranks } = session.monmap
   const read = async (prefix: ReadCommand, args = {}): Promise<E.Either<string, Buffer>> => {
-    const command = { prefix, ...args }
-    const reply = await sendMonCommand(target, { fsid, command, input: Buffer.alloc(0), isTell: false })()
+    const reply = await session.command({ prefix, ...args })
     if (E.isLeft(reply)) return E.left(`${prefix}: ${reply.left}`)
     const { code, text, data } = reply.right
     return code < 0 ? E.left(`${prefix}: Error ${errnoName(code)}: ${text}`) : E.right(data)
@@ -59,12 +60,6 @@ const fetchDumps = async (target: MonTarget): Promise<E.Either<string, ClusterDu
   return E.right({ dumps, problems })
 }
 
-/** Reads the dumps from the first monitor that returns its osdmap. Errors: the error of the last monitor tried. */
-export const readCluster = async (targets: readonly MonTarget[]): Promise<E.Either<string, ClusterDumps>> => {
-  let result: E.Either<string, ClusterDumps> = E.left('no monitor')
-  for (const target of targets) {
-    result = await fetchDumps(target)
-    if (E.isRight(result)) break
-  }
-  return result
-}
+/** Errors: why the osdmap could not be read. */
+export const readCluster = (target: MonTarget): Promise<E.Either<string, ClusterDumps>> =>
+  withSession(target, fetchDumps)

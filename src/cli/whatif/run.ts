@@ -3,9 +3,8 @@ import * as E from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
 import * as TE from 'fp-ts/lib/TaskEither.js'
 import { readFileSync, writeFileSync } from 'node:fs'
-import { type CephArguments, parseCephArguments } from '../../client/ceph-arguments.ts'
-import { targetsOfArguments } from '../../client/ceph-command.ts'
-import { mergeCephArgs } from '../../client/find-conf.ts'
+import { type CephArguments, parseWithCephArgs } from '../../client/ceph-arguments.ts'
+import { targetOfArguments } from '../../client/ceph-command.ts'
 import { splitArgument } from '../../config/split-argument.ts'
 import { optionNameOf } from '../../config/option.ts'
 import { parseSettings } from '../../launch/settings.ts'
@@ -17,7 +16,7 @@ import { printWhatifResult } from '../../whatif/print.ts'
 import { type WhatifRequest, type WhatifResult, evaluateWhatif } from '../../whatif/evaluate.ts'
 import { splitSteps } from '../../whatif/step.ts'
 import { readDumps, saveDumps } from '../../client/dump-directory.ts'
-import { readCluster } from './read-cluster.ts'
+import { READ_TIMEOUT_S, readCluster } from './read-cluster.ts'
 
 const EXIT = { available: 0, unavailable: 1, refused: 2, failed: 3 } as const
 const STDIN = 0
@@ -44,7 +43,7 @@ const parseArguments = (argv: readonly string[]): E.Either<string, Arguments> =>
     optionValues.get('--save')?.at(-1),
     optionValues.get('--set'),
   ]
-  return E.flatMap(parseCephArguments(mergeCephArgs(process.env, rest)), (args) => {
+  return E.flatMap(parseWithCephArgs(process.env, rest), (args) => {
     if (!['plain', 'json', 'json-pretty'].includes(args.format ?? 'plain'))
       return E.left(`--format ${args.format ?? ''}: choose from plain, json, json-pretty`)
     return from !== undefined && save !== undefined
@@ -81,8 +80,8 @@ const print = (stream: NodeJS.WriteStream, text: string): void => {
 const loadDumps = (args: Arguments): TE.TaskEither<string, Dumps> =>
   args.from === undefined
     ? pipe(
-        targetsOfArguments(args, process.env),
-        TE.flatMap((targets) => () => readCluster(targets)),
+        targetOfArguments({ connectTimeoutS: READ_TIMEOUT_S, ...args }, process.env),
+        TE.flatMap((target) => () => readCluster(target)),
         TE.mapLeft((why) => `the cluster cannot be read: ${why}`),
         TE.map(({ dumps, problems }) => {
           for (const problem of problems) print(process.stderr, `not read: ${problem}`)

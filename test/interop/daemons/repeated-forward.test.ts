@@ -8,10 +8,9 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { queryAdminSocket } from '../../../src/admin/client.ts'
-import { expectDefined } from '../../../src/base/assert.ts'
 import { loadOptions } from '../../../src/client/load-options.ts'
-import { sendMonCommand } from '../../../src/client/mon-client.ts'
-import { resolveMonTargets } from '../../../src/client/mon-target.ts'
+import { withSession } from '../../../src/client/mon-session.ts'
+import { resolveMonTarget } from '../../../src/client/mon-target.ts'
 import { type Client, connect, unwrapTask } from '../../../src/library/client.ts'
 import { DAEMON_SETTINGS, Daemons, until } from '../../../tools/harness/real/daemons.ts'
 import { type QuorumCluster, startQuorum, waitForQuorum } from '../../../tools/harness/real/quorum-cluster.ts'
@@ -59,20 +58,20 @@ describe('requests that a peon of Ceph forwards again after an election', () => 
     client = await connect({ conf, timeoutMs: TIMEOUT_MS })
     const loaded = loadOptions({ conf, settings: [], problems: [] }, {}, 'client')
     assert.ok(E.isRight(loaded))
-    const target = expectDefined(
-      (await unwrapTask(resolveMonTargets(loaded.right, TIMEOUT_MS)))[0],
-      'the peon',
+    const target = await unwrapTask(
+      resolveMonTarget(loaded.right, { loginTimeoutMs: TIMEOUT_MS, replyTimeoutMs: TIMEOUT_MS }),
     )
     await cluster.okAt('c', ['config-key', 'set', 'first', 'yes'])
 
     cluster.kill(['a', 'b'], 'SIGSTOP')
     daemons.start('osd', '0', ['--no-mon-config', '-m', peon])
     const command = { prefix: 'config-key set', key: 'by-monclave', val: 'yes' }
-    const request = { fsid: client.fsid, command, input: Buffer.alloc(0), isTell: false }
     const writes = [
       cluster.okAt('c', ['config-key', 'set', 'by-librados', 'yes']),
       client.command('config-key set', { key: 'by-library', val: 'yes' }),
-      unwrapTask(sendMonCommand(target, request)).then(({ code }) => assert.equal(code, 0)),
+      unwrapTask(() => withSession(target, (session) => session.command(command))).then(({ code }) =>
+        assert.equal(code, 0),
+      ),
     ]
     // The clients run in this process, so the wait must not block it.
     for (const text of ['osd_boot', 'by-librados', 'by-library', 'by-monclave'])

@@ -33,6 +33,13 @@ describe('a typed command', () => {
     ['config-key get', 'missing required parameter key'],
     ['status now', 'unused: now'],
   ]
+  it('takes a boolean by position only if it is required', () => {
+    const parse = (more: string): unknown => commandOfArgv([`set name=on,type=CephBool${more}`], ['set', '0'])
+    assert.deepEqual(
+      [parse(''), parse(',req=false')],
+      [E.right({ prefix: 'set', on: false }), E.left('unused: 0')],
+    )
+  })
   for (const [line, expected] of cases)
     it(`${line} gives ${JSON.stringify(expected)}`, () => {
       assert.deepEqual(parsed(line), expected)

@@ -43,8 +43,10 @@ describe('the environment of a gateway’s clients', () => {
   it('keeps the profile if there is no gateway', () => {
     const plain = { directory: join(directory, 'plain'), conf: 'c' }
     assert.deepEqual(
-      [commandVariables(plain), clientVariables(plain, inherited)],
-      [{ CEPH_CONF: 'c' }, { CEPH_CONF: 'c' }],
+      [commandVariables(plain), clientVariables(plain, inherited)].map((env) =>
+        seen(':', { ...inherited, ...env }),
+      ),
+      ['work work\n', 'work work\n'],
     )
   })
 })

@@ -1,0 +1,79 @@
+/** The input and output of `monclave ceph` and `monclave daemon`. Source: ceph src/ceph.in main. */
+import * as E from 'fp-ts/lib/Either.js'
+import { closeSync, openSync, readFileSync, writeFileSync } from 'node:fs'
+import { type CephArguments, parseWithCephArgs } from '../client/ceph-arguments.ts'
+import { cephCommand, type CommandOutput, runAdminSocketCommand } from '../client/ceph-command.ts'
+import { describeSystemError, trySystemCall } from '../node/os/system-error.ts'
+import { ERRNO } from '../service/errno.ts'
+
+const STDIN = 0
+/** Mode of a new output file: a reply may contain a key. */
+const OUTPUT_MODE = 0o600
+const NEWLINE = Buffer.from('\n')
+
+/** Waits for a slow reader. Returns the error, unless the reader has only closed the pipe. */
+const writeTo = (stream: NodeJS.WriteStream, bytes: string | Buffer): Promise<Error | undefined> =>
+  new Promise((resolve) => {
+    const finish = (error?: NodeJS.ErrnoException | null): void =>
+      resolve(error?.code === 'EPIPE' ? undefined : (error ?? undefined))
+    stream.once('error', finish).write(bytes, finish)
+  })
+
+const exitWith = async (code: number, err: string): Promise<number> => {
+  if (err !== '') await writeTo(process.stderr, `${err}\n`)
+  return code
+}
+
+const print = async ({ code, err }: CommandOutput, out: Buffer): Promise<number> => {
+  await exitWith(code, err)
+  const error = out.length === 0 ? undefined : await writeTo(process.stdout, out)
+  return error === undefined ? code : exitWith(1, `stdout: ${describeSystemError(error)}`)
+}
+
+const asLines = (out: Buffer): Buffer => Buffer.from(`${out.toString().trimEnd()}\n`)
+
+/** What is printed without `-o`. A pipe or a file gets no final newline: the reply may be a key or a map. */
+const forStdout = ({ out }: CommandOutput, { words, adminSocket, format, help }: CephArguments): Buffer => {
+  if (out.length === 0 || help) return out
+  if (adminSocket !== undefined || words[0] === 'daemon') return asLines(out)
+  // Scripts skip the first line of JSON output, because Ceph once printed something else there.
+  const isJson = format?.startsWith('json') === true
+  const needsNewline = (isJson || process.stdout.isTTY) && out.at(-1) !== NEWLINE[0]
+  return Buffer.concat([...(isJson ? [NEWLINE] : []), out, ...(needsNewline ? [NEWLINE] : [])])
+}
+
+/** Returns the exit code. */
+export const runDaemonCommand = async (socket: string, words: readonly string[]): Promise<number> => {
+  const output = await runAdminSocketCommand(socket, words)
+  return print(output, output.code === 0 ? asLines(output.out) : output.out)
+}
+
+/** Returns the exit code. */
+export const runCeph = async (argv: readonly string[]): Promise<number> => {
+  const args = parseWithCephArgs(process.env, argv)
+  if (E.isLeft(args)) return exitWith(ERRNO.EINVAL, args.left)
+  const { inFile, outFile } = args.right
+  const input = trySystemCall(() =>
+    inFile === undefined ? Buffer.alloc(0) : readFileSync(inFile === '-' ? STDIN : inFile),
+  )
+  if (E.isLeft(input)) return exitWith(1, `Can't open input file ${inFile ?? ''}: ${input.left}`)
+  const run = (): Promise<CommandOutput> => cephCommand(args.right, process.env, input.right)
+  if (outFile !== undefined && outFile !== '-') return runToFile(outFile, run)
+  const output = await run()
+  return print(output, outFile === '-' ? output.out : forStdout(output, args.right))
+}
+
+/**
+ * Opens the file first, so that no command runs whose reply would be lost. The file is truncated only afterwards: it may be the
+ * client's own keyring or ceph.conf.
+ */
+const runToFile = async (path: string, run: () => Promise<CommandOutput>): Promise<number> => {
+  const file = trySystemCall(() => openSync(path, 'a', OUTPUT_MODE))
+  if (E.isLeft(file)) return exitWith(1, `Can't open output file ${path}: ${file.left}`)
+  const { code, out, err } = await run()
+  const written = trySystemCall(() => writeFileSync(path, out))
+  closeSync(file.right)
+  return E.isLeft(written)
+    ? exitWith(1, `Can't write output file ${path}: ${written.left}`)
+    : exitWith(code, err)
+}

@@ -1,0 +1,234 @@
+/**
+ * A client's connection to one monitor of the quorum. The client logs in at several monitors at once ("hunting"), keeps the first
+ * that sends its monmap, and hunts again, among the monitors of that monmap too, when the connection is lost or silent.
+ *
+ * Source: ceph src/mon/MonClient.cc MonClient::_reopen_session, _add_conns, handle_monmap, tick.
+ */
+import * as E from 'fp-ts/lib/Either.js'
+import { randomInt } from 'node:crypto'
+import { decodeFrom } from '../codec/reader.ts'
+import { printAddr } from '../codec/type/entity-addr.ts'
+import { ENTITY_TYPE } from '../codec/type/entity-name.ts'
+import { decodeMonMap, type MonMap } from '../map/mon-map/mon-map.ts'
+import { decodeMessage, encodeMessage, type Message } from '../message/message.ts'
+import type { RawMessage } from '../message/raw.ts'
+import type { ConnectionId, NetEvent } from '../net/contract.ts'
+import { LINK_RATE_MIN, READY_TIMEOUT_MS } from '../net/limit.ts'
+import type { Messenger } from '../net/messenger.ts'
+import { awakeMs } from '../node/os/clock.ts'
+import { createClientMessenger } from './client-messenger.ts'
+import { type MonAddress, monAddressesOf, type MonTarget } from './mon-target.ts'
+
+interface LinkHost {
+  /** A monitor has accepted the client. It knows nothing of what was sent to earlier monitors. */
+  readonly onConnected: (monmap: MonMap) => void
+  readonly onLost: (why: string) => void
+  /** Every known monitor has refused the connection or the key. The hunt continues. */
+  readonly onRefused: () => void
+  readonly onMessage: (message: Message, tid: bigint) => void
+  /** The size of the requests that may still be on their way to the monitor. */
+  readonly bytesInFlight: () => number
+}
+
+interface Connection {
+  readonly id: ConnectionId
+  readonly monitor: MonAddress
+  readonly dialledAtMs: number
+  lastReceivedMs: number | undefined
+  /** Counted in keepalive intervals, so that a program that blocks its event loop does not blame the monitor. */
+  silentMs: number
+}
+
+/** Source: ceph option mon_client_hunt_parallel. */
+const HUNT_PARALLEL = 3
+/** After this time without a reply, further monitors are tried. The earlier attempts continue, as the link may only be slow. */
+const HUNT_INTERVAL_MS = 500
+const KEEPALIVE_MS = 1000
+const SILENCE_TIMEOUT_MS = 3000
+/**
+ * The backoff after a failed attempt, which is needed because monitors accept no clients until there is a quorum. The delay is
+ * REDIAL_FRACTION of the time since the hunt began, clamped to these limits, so that it prolongs an outage only slightly.
+ */
+const REDIAL_MS_MIN = 20
+const REDIAL_MS_MAX = 1000
+const REDIAL_FRACTION = 0.1
+/** Failures that are not caused by an election, as Node.js and net/attempt.ts word them. */
+const REFUSAL = /ECONNREFUSED|^authentication refused/
+
+const nameOf = ({ addr }: MonAddress): string => printAddr(addr)
+
+/** The lowest priority value first; equal ones in random order, which spreads clients over the monitors. */
+const inHuntOrder = (monitors: readonly MonAddress[]): MonAddress[] =>
+  monitors
+    .map((monitor) => ({ monitor, lot: randomInt(2 ** 32) }))
+    .sort((a, b) => a.monitor.priority - b.monitor.priority || a.lot - b.lot)
+    .map(({ monitor }) => monitor)
+
+export class MonLink {
+  private readonly target: MonTarget
+  private readonly host: LinkHost
+  private readonly messenger: Messenger
+  private readonly keepalives: NodeJS.Timeout
+  /** During a hunt, the attempts. Afterwards `active`, and at times the probe of `checkSilence`. */
+  private readonly connections = new Map<ConnectionId, Connection>()
+  private active: Connection | undefined
+  private monmap: MonMap | undefined
+  private silenceTimeoutMs = SILENCE_TIMEOUT_MS
+  private huntBeganMs = awakeMs()
+  private untried: MonAddress[] = []
+  private nextRound: { readonly timer: NodeJS.Timeout; readonly atMs: number } | undefined
+  /** The last failure of each monitor in this hunt, by address. */
+  private readonly failures = new Map<string, string>()
+
+  constructor(target: MonTarget, host: LinkHost) {
+    this.target = target
+    this.host = host
+    this.messenger = createClientMessenger(target, (event) => this.onEvent(event))
+    this.keepalives = setInterval(() => this.sendKeepalives(), KEEPALIVE_MS).unref()
+    this.hunt()
+  }
+
+  /** Why a request has no reply yet. */
+  get problem(): string {
+    if (this.active !== undefined) return `${nameOf(this.active.monitor)} is connected, but has not replied`
+    const names = this.knownMonitors().map(nameOf)
+    return names.map((name) => `${name}: ${this.failures.get(name) ?? 'no reply'}`).join('; ')
+  }
+
+  /** Sends a message; during a hunt it is dropped. */
+  send(message: RawMessage): void {
+    if (this.active !== undefined) this.messenger.send(this.active.id, message)
+  }
+
+  close(): Promise<void> {
+    clearInterval(this.keepalives)
+    this.keepOnly(undefined)
+    return this.messenger.shutdown()()
+  }
+
+  /** The configured addresses stay candidates: the monitors may all have moved since the last monmap. */
+  private knownMonitors(): readonly MonAddress[] {
+    const all = [...this.target.monitors, ...monAddressesOf(this.monmap?.mons.values() ?? [])]
+    return [...new Map(all.map((monitor) => [nameOf(monitor), monitor])).values()]
+  }
+
+  private hunt(): void {
+    this.nextRound = undefined
+    if (this.untried.length === 0) {
+      const pending = new Set([...this.connections.values()].map(({ monitor }) => nameOf(monitor)))
+      this.untried = inHuntOrder(this.knownMonitors().filter((monitor) => !pending.has(nameOf(monitor))))
+    }
+    const preferred = this.untried.filter(({ priority }) => priority === this.untried[0]?.priority)
+    for (const monitor of this.untried.splice(0, Math.min(preferred.length, HUNT_PARALLEL)))
+      this.messenger.send(this.dial(monitor), encodeMessage({ _tag: 'MMonGetMap' }, { tid: 0n }))
+    this.huntWithin(HUNT_INTERVAL_MS + this.backoffMs())
+  }
+
+  private backoffMs(): number {
+    return Math.min(Math.max((awakeMs() - this.huntBeganMs) * REDIAL_FRACTION, REDIAL_MS_MIN), REDIAL_MS_MAX)
+  }
+
+  private huntWithin(delayMs: number): void {
+    const atMs = awakeMs() + delayMs
+    if (this.nextRound !== undefined && this.nextRound.atMs <= atMs) return
+    clearTimeout(this.nextRound?.timer)
+    this.nextRound = { atMs, timer: setTimeout(() => this.hunt(), delayMs) }
+  }
+
+  private dial(monitor: MonAddress): ConnectionId {
+    const id = this.messenger.connectTo({ type: ENTITY_TYPE.mon, addrs: [monitor.addr] })
+    this.connections.set(id, { id, monitor, dialledAtMs: awakeMs(), lastReceivedMs: undefined, silentMs: 0 })
+    return id
+  }
+
+  /** Makes `kept` the active connection, closes all others, and ends the hunt. */
+  private keepOnly(kept: Connection | undefined): void {
+    this.active = kept
+    for (const id of this.connections.keys()) {
+      if (id === kept?.id) continue
+      this.connections.delete(id)
+      this.messenger.close(id, 'no longer needed')
+    }
+    clearTimeout(this.nextRound?.timer)
+    this.nextRound = undefined
+    this.untried = []
+    this.failures.clear()
+  }
+
+  private sendKeepalives(): void {
+    for (const connection of [...this.connections.values()]) {
+      const lastReceivedMs = this.messenger.lastReceivedMs(connection.id)
+      if (lastReceivedMs === undefined) continue
+      connection.silentMs =
+        lastReceivedMs === connection.lastReceivedMs ? connection.silentMs + KEEPALIVE_MS : 0
+      connection.lastReceivedMs = lastReceivedMs
+      this.messenger.keepalive(connection.id)
+      if (connection === this.active) this.checkSilence(connection)
+      else if (connection.silentMs >= READY_TIMEOUT_MS)
+        this.messenger.close(connection.id, 'the monitor is silent')
+    }
+  }
+
+  /**
+   * Keepalives wait behind a large request, so silence may mean a slow link as well as a hung monitor. While the request could still be
+   * on its way, a second connection probes the same monitor; the client leaves only if that one fails.
+   */
+  private checkSilence(active: Connection): void {
+    if (this.target.isPinned === true) return
+    const overdueMs = active.silentMs - this.silenceTimeoutMs
+    const transferMs = Math.floor(this.host.bytesInFlight() / LINK_RATE_MIN) * 1000
+    if (overdueMs < 0) this.keepOnly(active)
+    else if (overdueMs >= transferMs) this.messenger.close(active.id, 'the monitor is silent')
+    else if (this.connections.size === 1) this.dial(active.monitor)
+  }
+
+  private onEvent(event: NetEvent): void {
+    const connection = 'connection' in event ? this.connections.get(event.connection) : undefined
+    if (connection === undefined) return
+    if (event._tag === 'ConnectionClosed') this.onClosed(connection, event.reason)
+    else if (event._tag === 'MessageReceived') this.receive(connection, event.message)
+  }
+
+  private onClosed({ id, monitor }: Connection, reason: string): void {
+    const wasConnected = this.active !== undefined
+    this.connections.delete(id)
+    if (wasConnected) {
+      this.keepOnly(undefined)
+      this.huntBeganMs = awakeMs()
+    }
+    this.failures.set(nameOf(monitor), reason)
+    this.huntWithin(this.backoffMs())
+    if (wasConnected) this.host.onLost(reason)
+    else if (this.knownMonitors().every((known) => REFUSAL.test(this.failures.get(nameOf(known)) ?? '')))
+      this.host.onRefused()
+  }
+
+  private receive(connection: Connection, raw: RawMessage): void {
+    const decoded = decodeMessage(raw)
+    if (E.isLeft(decoded)) {
+      this.messenger.close(connection.id, `a message of type ${raw.type} cannot be decoded`)
+      return
+    }
+    const message = decoded.right
+    // A monmap with a tid is a redirect, which lacks a monitor; see monitor/request/forwarded-sender.ts.
+    if (message._tag === 'MMonMap' && raw.tid === 0n) this.learnMonmap(connection, message.monmapBytes)
+    if (connection === this.active) this.host.onMessage(message, raw.tid)
+  }
+
+  private learnMonmap(connection: Connection, bytes: Buffer): void {
+    const decoded = decodeFrom(decodeMonMap, bytes)
+    if (E.isLeft(decoded)) return void this.messenger.close(connection.id, 'the monmap cannot be decoded')
+    const monmap = decoded.right
+    if (monmap.fsid !== (this.monmap ?? monmap).fsid)
+      return void this.messenger.close(connection.id, `it belongs to another cluster, ${monmap.fsid}`)
+    this.monmap = monmap
+    if (this.active !== undefined) return
+    this.keepOnly(connection)
+    // A login takes several round trips, so its duration is a generous timeout for one.
+    this.silenceTimeoutMs = Math.max(SILENCE_TIMEOUT_MS, awakeMs() - connection.dialledAtMs)
+    const what = new Map([['monmap', { start: BigInt(monmap.epoch + 1), onetime: false }]])
+    if (this.target.isPinned !== true)
+      this.send(encodeMessage({ _tag: 'MMonSubscribe', what, hostname: '' }, { tid: 0n }))
+    this.host.onConnected(monmap)
+  }
+}

@@ -1,0 +1,33 @@
+/**
+ * The environment of a local cluster's clients and daemons, without the variables that are meant for the user's real cluster.
+ *
+ * CEPH_CONF replaces Ceph's search for a configuration file, and the cluster's ceph.conf replaces the default keyrings, sockets, logs and
+ * data directories. Only the variables below take precedence over that file. The others that Ceph reads, such as CEPH_LIB and
+ * POD_MEMORY_LIMIT, describe the machine, and are passed on.
+ *
+ * Source: ceph src/common/config.cc md_config_t::parse_env, parse_config_files; src/test/librados/test.cc for CEPH_CLIENT_ID.
+ */
+import { join } from 'node:path'
+import { shellQuote } from '../base/shell-quote.ts'
+import type { ClusterFiles } from './local-cluster.ts'
+
+/** An undefined value removes the variable from the environment of a child process. */
+export const WITHOUT_OVERRIDES = { CEPH_ARGS: undefined, CEPH_KEYRING: undefined, CEPH_CLIENT_ID: undefined }
+
+/** The variables that select the cluster, for a caller that can only add variables to `inherited`. */
+export const cephVariables = (
+  { conf, directory }: ClusterFiles,
+  inherited: NodeJS.ProcessEnv,
+): Readonly<Record<string, string>> => ({
+  CEPH_CONF: conf,
+  CEPH_ARGS: '',
+  // Ceph would use an empty value of these two.
+  ...('CEPH_KEYRING' in inherited ? { CEPH_KEYRING: join(directory, 'keyring') } : {}),
+  ...('CEPH_CLIENT_ID' in inherited ? { CEPH_CLIENT_ID: 'admin' } : {}),
+})
+
+/** The shell commands that select the cluster. */
+export const shellCommands = ({ conf }: ClusterFiles): readonly string[] => [
+  'unset CEPH_ARGS CEPH_KEYRING',
+  `export CEPH_CONF=${shellQuote(conf)}`,
+]

@@ -1,0 +1,120 @@
+/** What `monclave run` and `startCluster` do before they start monitors: create a cluster's files, or check and reuse them. */
+import * as E from 'fp-ts/lib/Either.js'
+import { shellQuote } from '../base/shell-quote.ts'
+import { launcherPidOf } from '../client/run-file.ts'
+import { portOf } from '../codec/type/entity-addr.ts'
+import { claimDirectory } from './claim.ts'
+import { checkClusterLocation, checkPortsFree, findFreePortBase, PORT_MIN } from './cluster-location.ts'
+import {
+  createCluster,
+  findCluster,
+  portsOf,
+  relocateCluster,
+  type ClusterSpec,
+  type LocalCluster,
+} from './local-cluster.ts'
+import { queryMonitorStatus } from './monitor-process.ts'
+import { saveSettings } from './settings.ts'
+
+export interface ClusterRequest {
+  /** Absolute path of the cluster's directory. */
+  readonly directory: string
+  /** Number of monitors. Undefined: as many as exist, or three in a new cluster. */
+  readonly monitors: number | undefined
+  readonly port: number | undefined
+  /** The properties of a new cluster; for an existing cluster only `settings` is used. */
+  readonly kind: ClusterSpec
+}
+
+/** How the command line and the library differ. */
+interface Launcher {
+  /** The first port of a new cluster, unless the request has one; undefined for free ports. */
+  readonly defaultPort: number | undefined
+  /** What the user calls `monitors` and `port`. */
+  readonly optionNames: string
+  readonly otherPortsHint: string
+  readonly allowsCustomMonData: boolean
+  readonly print: (text: string) => void
+  /** Called before the files of a new cluster are created. */
+  readonly onCreate?: (monitors: number) => void
+}
+
+export interface PreparedCluster {
+  readonly files: LocalCluster
+  /** Permits the next start; to be called when the cluster has stopped. */
+  readonly release: () => void
+}
+
+const MONITORS_DEFAULT = 3
+
+/** Errors: a message for the user. The files of a running cluster are not changed. */
+export const prepareCluster = async (
+  request: ClusterRequest,
+  launcher: Launcher,
+): Promise<E.Either<string, PreparedCluster>> => {
+  const release = await claimDirectory(request.directory)
+  if (release === undefined)
+    return E.left(
+      runningAlready(
+        request.directory,
+        'it has not been stopped',
+        'Stop it in the program that has started it',
+      ),
+    )
+  const files = await findOrCreate(request, launcher)
+  if (E.isRight(files)) return E.right({ files: files.right, release })
+  release()
+  return files
+}
+
+const runningAlready = (directory: string, evidence: string, remedy: string): string =>
+  `the cluster in ${directory} is running already: ${evidence}.\n` +
+  (launcherPidOf(directory) === undefined
+    ? remedy
+    : `To stop it: monclave stop --dir ${shellQuote(directory)}`)
+
+const findOrCreate = async (
+  request: ClusterRequest,
+  launcher: Launcher,
+): Promise<E.Either<string, LocalCluster>> => {
+  const { directory, monitors = MONITORS_DEFAULT, port = launcher.defaultPort, kind } = request
+  const found = findCluster(directory)
+  if (E.isLeft(found)) return found
+  if (found.right !== undefined) return reuse(request, launcher, found.right)
+  const locationError = checkClusterLocation(directory, monitors, port ?? PORT_MIN)
+  if (locationError !== undefined) return E.left(locationError)
+  launcher.onCreate?.(monitors)
+  const portError = port === undefined ? undefined : await checkPortsFree(portsOf(monitors, port).flat())
+  if (portError !== undefined) return E.left(`${portError}; ${launcher.otherPortsHint}`)
+  const created = createCluster(directory, monitors, port ?? (await findFreePortBase(monitors)), kind)
+  if (E.isRight(created)) launcher.print(`created a cluster of ${monitors} in ${directory}`)
+  return created
+}
+
+const reuse = async (
+  { monitors, port, directory, kind }: ClusterRequest,
+  launcher: Launcher,
+  cluster: LocalCluster,
+): Promise<E.Either<string, LocalCluster>> => {
+  const firstPort = cluster.monitors[0]?.port
+  if ((monitors ?? cluster.monitors.length) !== cluster.monitors.length || (port ?? firstPort) !== firstPort)
+    return E.left(
+      `${directory} already has a cluster of ${cluster.monitors.length} with ports from ${firstPort ?? 0}; ` +
+        `start it without ${launcher.optionNames}, or create another in a different directory`,
+    )
+  const statuses = await Promise.all(cluster.monitors.map(queryMonitorStatus))
+  const running = statuses.find((status) => status !== undefined)
+  if (running !== undefined) {
+    const remedy = `If it does not run in a terminal, stop it with: kill $(cat ${shellQuote(directory)}/mon.*.pid)`
+    return E.left(runningAlready(directory, `mon.${running.name} replies`, remedy))
+  }
+  const portError = await checkPortsFree(cluster.monitors.flatMap(({ addrs }) => addrs.map(portOf)))
+  if (portError !== undefined) return E.left(`${portError}; ${launcher.otherPortsHint}`)
+  const formerDirectory = relocateCluster(cluster, launcher)
+  if (E.isLeft(formerDirectory)) return formerDirectory
+  if (formerDirectory.right !== undefined)
+    launcher.print(
+      `this cluster was moved from ${formerDirectory.right}; its ceph.conf now uses ${directory}`,
+    )
+  return E.as(saveSettings(cluster.conf, kind.settings ?? []), cluster)
+}

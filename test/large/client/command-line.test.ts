@@ -1,0 +1,77 @@
+/** `monclave ceph` and `monclave run` as processes, beside a cluster that stands for the user's real one. */
+import assert from 'node:assert/strict'
+import { spawnSync } from 'node:child_process'
+import { mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { shellCommands } from '../../../src/launch/environment.ts'
+import { type Cluster, startCluster } from '../../../src/library/monclave.ts'
+import { linuxOnly } from '../../../tools/harness/linux-only.ts'
+
+describe('the programs of a local cluster', () => {
+  const work = mkdtempSync(join(tmpdir(), 'local-'))
+  const folder = join(work, 'cluster')
+  let real: Cluster
+  let local: Cluster
+  let inherited: NodeJS.ProcessEnv
+  const sh = (script: string, env = {}) =>
+    spawnSync('sh', ['-c', script, folder, work], { env: { ...process.env, ...env }, encoding: 'latin1' })
+
+  before(async () => {
+    real = await startCluster({ monitors: 1 })
+    local = await startCluster({ monitors: 1, folder })
+    inherited = { CEPH_CONF: real.conf, CEPH_ARGS: `-m ${real.monHost} --keyring ${real.keyring}` }
+  })
+  after(async () => {
+    await Promise.all([real.stop(), local.stop()])
+    rmSync(work, { recursive: true })
+  })
+
+  it('ignore the variables that are meant for another cluster', () => {
+    const fsid = 'bin/monclave ceph fsid'
+    const withKeyring = { ...inherited, CEPH_KEYRING: real.keyring }
+    const select = shellCommands({ conf: local.conf, directory: folder }).join('\n')
+    const seen = [
+      sh(fsid, inherited),
+      sh(fsid, { ...inherited, ...local.env }),
+      sh(`${fsid} -d "$0"`, inherited),
+      sh(`${select}\n${fsid}`, withKeyring),
+    ]
+    assert.deepEqual(
+      seen.map(({ stdout }) => stdout.trim()),
+      [real.fsid, local.fsid, local.fsid, local.fsid],
+    )
+    const temporary = sh(`bin/monclave run -n 1 -- ${fsid}`, withKeyring)
+    assert.match(temporary.stdout, /^[\da-f-]{36}\n?$/, temporary.stderr)
+    assert.notEqual(temporary.stdout.trim(), real.fsid)
+  })
+
+  it('write exactly the bytes of a reply', async () => {
+    const key = 'key\xff\0'
+    await local.client.commandBytes('config-key set', { key: 'k' }, Buffer.from(key, 'latin1'))
+    for (const output of ['', '-f json -o -', '-o "$1/out" && cat "$1/out"'])
+      assert.equal(sh(`bin/monclave ceph -d "$0" config-key get k ${output}`).stdout, key)
+  })
+
+  it('run no command whose output file cannot be opened', async () => {
+    assert.match(sh('bin/monclave ceph -d "$0" osd create -o "$1/no/out"').stderr, /^Can't open output file/)
+    assert.equal((await local.command('osd ls', { format: 'json' })).trim(), '[]')
+  })
+
+  linuxOnly('abstract sockets').it(
+    'refuse a second start until the first has stopped, and then another size',
+    async () => {
+      const conf = readFileSync(local.conf, 'utf8')
+      symlinkSync(folder, join(work, 'link'))
+      await assert.rejects(startCluster({ folder, options: { mon_lease: 7 } }), /is running already/)
+      await local.kill('a')
+      await assert.rejects(startCluster({ folder: join(work, 'link') }), /is running already/)
+      assert.match(sh('bin/monclave run -d "$0" -- true').stderr, /is running already/)
+      assert.equal(readFileSync(local.conf, 'utf8'), conf)
+      await local.stop()
+      await assert.rejects(startCluster({ folder, monitors: 3 }), /already has a cluster of 1/)
+      local = await startCluster({ folder })
+      assert.deepEqual(local.monitors, ['a'])
+    },
+  )
+})

@@ -1,5 +1,6 @@
 /** Configures Amazon's S3 client, which signs, paginates and retries requests, so that it also works with other vendors' servers. */
 import { S3Client, S3ServiceException } from '@aws-sdk/client-s3'
+import { StandardRetryStrategy } from '@smithy/core/retry'
 import { HttpProxyAgent } from 'http-proxy-agent'
 import { HttpsProxyAgent } from 'https-proxy-agent'
 import { createHash } from 'node:crypto'
@@ -11,6 +12,30 @@ export interface RequestLimits {
   /** Limits the time until the reply begins, which includes sending the request's body, and each pause within the reply. */
   readonly timeoutMs: number
   readonly attempts: number
+}
+
+/** A server that replies with an error such as 503 is there, and gets about 13 s to recover, however small the request. */
+const BUSY_ATTEMPTS_MIN = 10
+
+/**
+ * The SDK's backoff, without its quota of 500 tokens for all retries of a client, which a long upload over a bad link uses up.
+ * Source: @smithy/core StandardRetryStrategy.
+ */
+class RetriesWithoutQuota extends StandardRetryStrategy {
+  private readonly attempts: number
+
+  constructor(attempts: number) {
+    super(attempts)
+    this.attempts = attempts
+  }
+
+  override refreshRetryTokenForRetry(
+    ...[token, failure]: Parameters<StandardRetryStrategy['refreshRetryTokenForRetry']>
+  ): ReturnType<StandardRetryStrategy['refreshRetryTokenForRetry']> {
+    const hasReplied = failure.error?.$metadata?.httpStatusCode !== undefined
+    const attempts = Math.max(this.attempts, hasReplied ? BUSY_ATTEMPTS_MIN : 0)
+    return new StandardRetryStrategy(attempts).refreshRetryTokenForRetry(token, failure)
+  }
 }
 
 const createAgents = ({ endpoint, region, authorities }: BucketSettings, env: NodeJS.ProcessEnv) => {
@@ -63,6 +88,7 @@ export const createClientFactory = (settings: BucketSettings, env: NodeJS.Proces
       ...(endpoint === undefined ? { ignoreConfiguredEndpointUrls: true } : { endpoint }),
       forcePathStyle,
       maxAttempts: attempts,
+      retryStrategy: new RetriesWithoutQuota(attempts),
       // Not every server supports Amazon's newer checksums.
       requestChecksumCalculation: 'WHEN_REQUIRED',
       responseChecksumValidation: 'WHEN_REQUIRED',

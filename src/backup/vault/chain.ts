@@ -5,7 +5,7 @@
 import { Decrypter, Encrypter } from 'age-encryption'
 import * as E from 'fp-ts/lib/Either.js'
 import { createHash } from 'node:crypto'
-import { Readable } from 'node:stream'
+import { buffer } from 'node:stream/consumers'
 import { backupsToKeep } from '../../node/backup/keep.ts'
 import type { Op } from '../../store/transaction.ts'
 import { expectDefined } from '../../base/assert.ts'
@@ -21,6 +21,26 @@ const DAY_MS = 86_400_000
 const READ_CONCURRENCY = 16
 /** The interval at which the writer lists its chain to verify that no object is missing. */
 const LIST_INTERVAL_MS = 30_000
+/** An object that is listed, but cannot be read back this many times, counts as damaged. */
+export const READ_BACKS_MAX = 12
+
+interface OpenChain {
+  readonly name: string
+  readonly sinceMs: number
+  /** The number of verified objects. */
+  length: number
+}
+
+/** The chain's next object, until it is verified. */
+interface PendingObject {
+  readonly chain: OpenChain
+  readonly name: string
+  readonly metadata: ObjectMetadata
+  readonly sha256: Buffer
+  /** Kept for another upload, which must be identical: the first may still arrive. A base is too large to keep. */
+  readonly bytes: Buffer | undefined
+  readBacks: number
+}
 
 /** The store belongs to a timeline that a restore or recovery has abandoned. */
 export class AbandonedTimelineError extends Error {}
@@ -28,7 +48,8 @@ export class AbandonedTimelineError extends Error {}
 export class ChainWriter {
   private readonly storage: StorageBackend
   private readonly encrypter = new Encrypter()
-  private chain: { readonly name: string; readonly sinceMs: number; readonly length: number } | undefined
+  private chain: OpenChain | undefined
+  private pending: PendingObject | undefined
   private listedAtMs = 0
   /** The Paxos version of the last object written. */
   private version = 0n
@@ -46,7 +67,7 @@ export class ChainWriter {
         )
   }
 
-  /** Whether the next object must be a base. Also true after a failed write, because that object may or may not have been stored. */
+  /** Whether the next object must be a base. */
   needsBase(now: number): boolean {
     return (
       this.chain === undefined ||
@@ -62,7 +83,7 @@ export class ChainWriter {
     ops: readonly Op[],
     metadata: ObjectMetadata,
   ): Promise<string> {
-    this.chain = undefined
+    this.endChain()
     const names = await this.storage.list(fsid)
     const timelines = timelinesOf(names)
     const current = expectDefined(timelines.at(-1), 'a timeline')
@@ -79,7 +100,7 @@ export class ChainWriter {
       [this.version, newest.version].some((storedVersion) => storedVersion > metadata.version + 1n)
     let timeline = Math.max(current.number, newest?.timeline ?? 0)
     for (const id of newTimelineIds.length === 0 && isRolledBack ? [current.id] : newTimelineIds)
-      await this.writeVerified(timelineName(fsid, { number: ++timeline, id }), Readable.from([]))
+      await this.writeMarker(timelineName(fsid, { number: ++timeline, id }))
     const name = chainName({
       fsid,
       timeline,
@@ -87,47 +108,110 @@ export class ChainWriter {
       version: metadata.version,
       madeMs: metadata.atMs,
     })
-    this.chain = { name, sinceMs: metadata.atMs, length: 0 }
-    await this.add(ops, metadata)
-    return name
-  }
-
-  async add(ops: readonly Op[], metadata: ObjectMetadata): Promise<void> {
-    const { chain } = this
-    if (chain === undefined) throw new Error('the chain has no base')
-    this.chain = undefined
-    const name = objectName(chain.name, chain.length)
-    await this.writeVerified(name, encodeObject(this.encrypter, name, ops, metadata))
-    this.version = metadata.version
-    if (chain.length === 0 || Math.abs(metadata.atMs - this.listedAtMs) >= LIST_INTERVAL_MS) {
-      const missing = firstMissingObject(chain.name, await this.storage.list(chain.name), chain.length + 1)
-      if (missing !== undefined) throw new Error(`${missing} was written, but is not listed`)
-      this.listedAtMs = metadata.atMs
-    }
-    this.chain = { ...chain, length: chain.length + 1 }
-  }
-
-  /**
-   * Writes an object and reads it back. If that check fails, the object is deleted, because a corrupt last object would block a restore
-   * from the earlier objects.
-   */
-  private async writeVerified(name: string, chunks: AsyncIterable<Uint8Array>): Promise<void> {
-    const [writeHash, readBackHash] = [createHash('sha256'), createHash('sha256')]
+    const base = objectName(name, 0)
+    const [chunks, hash] = [encodeObject(this.encrypter, base, ops, metadata), createHash('sha256')]
     const hashChunks = async function* (): AsyncIterable<Uint8Array> {
       for await (const chunk of chunks) {
-        writeHash.update(chunk)
+        hash.update(chunk)
         yield chunk
       }
     }
-    await this.storage.write(name, hashChunks())
-    try {
-      for await (const chunk of this.storage.read(name)) readBackHash.update(chunk)
-      if (!readBackHash.digest().equals(writeHash.digest()))
-        throw new Error(`${name} reads back with other contents`)
-    } catch (error) {
-      await this.storage.remove(name).catch(rethrowWithPrefix(messageOf(error)))
-      throw error
+    await this.storage.write(base, hashChunks())
+    this.chain = { name, sinceMs: metadata.atMs, length: 0 }
+    this.pending = {
+      chain: this.chain,
+      name: base,
+      metadata,
+      sha256: hash.digest(),
+      bytes: undefined,
+      readBacks: 0,
     }
+    await this.verify(this.pending)
+    return name
+  }
+
+  /** Appends an object. After a failure of this method or of `writeBase`, call `resume` unless `needsBase`. */
+  async add(ops: readonly Op[], metadata: ObjectMetadata): Promise<void> {
+    const { chain } = this
+    if (chain === undefined || this.pending !== undefined) throw new Error('the chain has no verified end')
+    const name = objectName(chain.name, chain.length)
+    const bytes = await buffer(encodeObject(this.encrypter, name, ops, metadata)).catch((error: unknown) => {
+      this.endChain()
+      throw error
+    })
+    this.pending = {
+      chain,
+      name,
+      metadata,
+      sha256: createHash('sha256').update(bytes).digest(),
+      bytes,
+      readBacks: 0,
+    }
+    await this.storage.write(name, bytes)
+    await this.verify(this.pending)
+  }
+
+  /** Completes the object that an outage has interrupted, if any. Returns the chain's name if that object is its base. */
+  async resume(): Promise<string | undefined> {
+    const { pending } = this
+    if (pending === undefined) return undefined
+    const { chain, name, bytes } = pending
+    const listed = await this.listChain(chain, bytes === undefined ? 1 : chain.length)
+    if (bytes !== undefined && !listed.includes(name)) await this.storage.write(name, bytes)
+    await this.verify(pending)
+    return bytes === undefined ? chain.name : undefined
+  }
+
+  /** Writes an empty object, and checks that it exists. */
+  private async writeMarker(name: string): Promise<void> {
+    await this.storage.write(name, Buffer.alloc(0))
+    await this.readBack({ name, sha256: createHash('sha256').digest(), readBacks: 0 })
+  }
+
+  private endChain(): void {
+    this.chain = undefined
+    this.pending = undefined
+  }
+
+  /** Lists the chain, and ends it unless its first `length` objects exist. */
+  private async listChain({ name }: OpenChain, length: number): Promise<readonly string[]> {
+    const listed = await this.storage.list(name)
+    const missing = firstMissingObject(name, listed, length)
+    if (missing === undefined) return listed
+    this.endChain()
+    throw new Error(`${missing} was written, but is not listed`)
+  }
+
+  private async verify(pending: PendingObject): Promise<void> {
+    const { chain, metadata } = pending
+    await this.readBack(pending)
+    this.version = metadata.version
+    if (chain.length === 0 || Math.abs(metadata.atMs - this.listedAtMs) >= LIST_INTERVAL_MS) {
+      await this.listChain(chain, chain.length + 1)
+      this.listedAtMs = metadata.atMs
+    }
+    chain.length++
+    this.pending = undefined
+  }
+
+  private async readBack(pending: Pick<PendingObject, 'name' | 'sha256' | 'readBacks'>): Promise<void> {
+    const { name, sha256 } = pending
+    const hash = createHash('sha256')
+    try {
+      for await (const chunk of this.storage.read(name)) hash.update(chunk)
+    } catch (error) {
+      if (++pending.readBacks < READ_BACKS_MAX) throw error
+      await this.discard(name, error)
+    }
+    if (!hash.digest().equals(sha256))
+      await this.discard(name, new Error(`${name} reads back with other contents`))
+  }
+
+  /** Deletes a damaged last object, which would block a restore from the earlier objects, and rejects with `error`. */
+  private async discard(name: string, error: unknown): Promise<never> {
+    this.endChain()
+    await this.storage.remove(name).catch(rethrowWithPrefix(messageOf(error)))
+    throw error
   }
 
   /** Aborts this cluster's incomplete uploads, which a vault process leaves behind when it is killed or disconnected. */

@@ -103,7 +103,9 @@ export class WriteQueue {
 
   private async write({ copy, fsid, atMs }: Poll): Promise<void> {
     const { writer, keyring, say } = this.options
-    // The copy changes during each await, so everything is read from it before the first await.
+    const resumedBase = writer.needsBase(atMs) ? undefined : await writer.resume()
+    if (resumedBase !== undefined) this.onBaseWritten(fsid, resumedBase)
+    // The copy changes during each await, so everything is read from it before the next await.
     const metadata = { atMs, version: copy.version, keyring }
     const unwritten = copy.takeUnwritten()
     if (unwritten !== undefined && !writer.needsBase(atMs))
@@ -115,7 +117,12 @@ export class WriteQueue {
     const bytes = Number(transactionOf(ops).bytes)
     if (bytes >= LARGE_BASE_BYTES)
       say(`writing a base of ${Math.round(bytes / 1e6)} MB before compression, and reading it back`)
-    say(`wrote the base ${await writer.writeBase(fsid, lineage, ops, metadata)}`)
+    this.onBaseWritten(fsid, await writer.writeBase(fsid, lineage, ops, metadata))
+  }
+
+  private onBaseWritten(fsid: string, chain: string): void {
+    const { writer, say } = this.options
+    say(`wrote the base ${chain}`)
     writer
       .removeOldChains(fsid)
       .catch((error: unknown) => say(`old chains cannot be removed: ${messageOf(error)}`))

@@ -128,6 +128,17 @@ describe('the location of a vault', () => {
     )
   })
 
+  it('retries each request, however many retries the others have needed', async () => {
+    const place = await bucket()
+    const busyAtFirst: Reply = (response) =>
+      String(response.req.headers['amz-sdk-request']).startsWith('attempt=4')
+        ? response.end()
+        : response.writeHead(503).end()
+    replies = Array<Reply>(200).fill(busyAtFirst)
+    await Promise.all(Array.from({ length: 50 }, (_, i) => place.write(`o${i}`, Buffer.alloc(1))))
+    assert.equal(requests.length, 200)
+  })
+
   it('aborts an upload that fails, and reports that failure even if the abort fails too', async () => {
     const full: Reply = (response) => response.writeHead(403).end('<Error><Code>QuotaExceeded</Code></Error>')
     replies = [CREATED, full, full, denied]

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { generateIdentity, identityToRecipient } from 'age-encryption'
 import { EventEmitter, once } from 'node:events'
 import { chainsOf } from '../../../src/backup/vault/catalog.ts'
-import { ChainReader, ChainWriter } from '../../../src/backup/vault/chain.ts'
+import { ChainReader, ChainWriter, READ_BACKS_MAX } from '../../../src/backup/vault/chain.ts'
 import type { StorageBackend } from '../../../src/backup/vault/storage.ts'
 import { Replica } from '../../../src/backup/vault/replica.ts'
 import { BufferedReplica, UNWRITTEN_BYTES_MAX, WriteQueue } from '../../../src/backup/vault/write-queue.ts'
@@ -74,6 +74,46 @@ describe('the writes of a vault', () => {
     assert.deepEqual(calls, [`abort ${FSID}`, 'write', `abort ${FSID}`, 'write'])
     assert.deepEqual(await written(), ['a'])
   })
+
+  // The calls: list, the timeline's write and read, the base's write, read and list, and a write and a read for each change.
+  for (const first of [5, 6, 7, 8, 9, 10])
+    for (const isStored of [false, true])
+      it(`keep their chain in an outage from call ${first} on, whose writes ${isStored ? 'arrive' : 'are lost'}`, async () => {
+        let calls = 0
+        const call = (): void => assert.ok(++calls < first || calls > first + 30, 'no link')
+        const queue = await queueTo({
+          list: (start) =>
+            Promise.resolve()
+              .then(call)
+              .then(() => place.list(start)),
+          read: (name) => {
+            call()
+            return place.read(name)
+          },
+          write: async (name, bytes) => {
+            if (!isStored) call()
+            await place.write(name, bytes)
+            if (isStored) call()
+          },
+        })
+        for (const key of 'abcd') await poll(queue, key)
+        assert.ok(calls > first + 30)
+        assert.deepEqual(await written(), ['a', 'b', 'c', 'd'])
+        assert.equal(said.filter((text) => text.startsWith('wrote the base')).length, 1)
+      })
+
+  for (const [failures, expected] of [
+    [READ_BACKS_MAX - 1, ['a', 'b']],
+    [READ_BACKS_MAX, ['a,b', 'a']],
+  ] as const)
+    it(`leave the objects ${expected.join(' and ')} if a listed change cannot be read ${failures} times`, async () => {
+      let left = 0
+      const queue = await queueTo({ read: (name) => (left-- > 0 ? assert.fail('EIO') : place.read(name)) })
+      await poll(queue, 'a')
+      left = failures
+      await poll(queue, 'b')
+      assert.deepEqual(await written(), expected)
+    })
 
   it('continue without permission to abort uploads, and report that', async () => {
     await poll(await queueTo({ abortUploads: () => Promise.reject(new Error('denied')) }), 'a')

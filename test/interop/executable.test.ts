@@ -87,6 +87,15 @@ describe('without Node.js and network', () => {
     assert.match(said, /^ --max-old-space-size=900 $/m)
   })
 
+  it("the user's variables reach the command of `monclave run`", () => {
+    const names = 'name place user group above foreign real pass cache tree self kept option'.split(' ')
+    const assignments = names.map((name) => `${name}=mine`).join(' ')
+    const said = run(
+      `${assignments} NODE_OPTIONS=--no-warnings ./monclave run -n 1 -- printenv ${names.join(' ')}`,
+    )
+    assert.equal(said.match(/^mine$/gm)?.length, names.length, said)
+  })
+
   it('one command runs a Python test that uses RADOS, RBD and S3, and deletes its pool', () => {
     const said = run('./monclave run --rgw --pool images:rbd -- python3 test.py')
     assert.match(said, /^RADOS RBD\nS3\n/)

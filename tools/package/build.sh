@@ -43,7 +43,7 @@ sed 's|${MONCLAVE_NODE:-node}|${MONCLAVE_NODE:-${program%/dist/*}/start-node}|' 
 # Both a shell script and a module: `run --detach` gives this file to Node.js.
 cat - <(tail -n +2 bin/monclave) >"$tree/bin/monclave" <<'END'
 #!/bin/sh
-':' //; self=$(readlink -f "$0"); exec "${self%/bin/*}/start-node" "$0" "$@"
+':' //; monclave_self=$(readlink -f "$0"); exec "${monclave_self%/bin/*}/start-node" "$0" "$@"
 // The command of `monclave run` gets the user's NODE_OPTIONS back. Further processes of Monclave go through start-node again.
 if (process.env.MONCLAVE_USER_NODE_OPTIONS !== undefined) {
   process.env.NODE_OPTIONS = process.env.MONCLAVE_USER_NODE_OPTIONS

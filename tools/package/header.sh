@@ -2,25 +2,26 @@
 # Monclave with Node.js and RocksDB: `ceph-mon` if this file has that name, else `monclave`. An archive follows this script, and
 # is unpacked into a cache at the first start, since native libraries are loaded only from files.
 # `--unpack DIRECTORY` installs it there instead.
-name=monclave
-case ${0##*/} in ceph-mon*) name=ceph-mon ;; esac
-place=monclave/@ID@
+# Variables have a prefix, because an assignment changes an exported variable of the user, which `monclave run` passes on.
+monclave_name=monclave
+case ${0##*/} in ceph-mon*) monclave_name=ceph-mon ;; esac
+monclave_place=monclave/@ID@
 
 fail() {
-  echo "$name: $1" >&2
+  echo "$monclave_name: $1" >&2
   exit 1
 }
 
 # The directory appears whole or not at all, also when several processes start at once.
 unpack() (
   [ "$(uname -sm)" = '@SYSTEM@' ] || fail "this file is for @SYSTEM@, not for $(uname -sm)"
-  part=$(mktemp -d "$1.unpacking.XXXXXX") || exit
-  trap 'rm -rf "$part" 2>/dev/null' EXIT
+  monclave_part=$(mktemp -d "$1.unpacking.XXXXXX") || exit
+  trap 'rm -rf "$monclave_part" 2>/dev/null' EXIT
   trap 'exit 1' HUP INT TERM
-  if ! said=$(fill "$part" "$1" 2>&1); then
+  if ! monclave_said=$(fill "$monclave_part" "$1" 2>&1); then
     # A process that was faster removes this one's directory, below.
-    [ -x "$1/node" ] || { echo "$said" >&2 && exit 1; }
-  elif ! mv -T "$part" "$1" 2>/dev/null; then
+    [ -x "$1/node" ] || { echo "$monclave_said" >&2 && exit 1; }
+  elif ! mv -T "$monclave_part" "$1" 2>/dev/null; then
     [ -x "$1/node" ] || fail "$1 is incomplete: remove it"
   fi
   # What killed processes have left.
@@ -41,51 +42,51 @@ if [ "${1-}" = --unpack ]; then
 fi
 
 # Succeeds when only this user and root can change the given paths, which have no links, and the directories above the first.
-# Otherwise $foreign is one that another user can change. src/node/trusted-path.ts explains the rule.
-user=$(id -u) && owner_of_all=$(stat -c %u /) || exit
-if [ "$(id -g)" = "$user" ]; then group=$user; else group=; fi
+# Otherwise $monclave_foreign is one that another user can change. src/node/trusted-path.ts explains the rule.
+monclave_user=$(id -u) && monclave_owner_of_all=$(stat -c %u /) || exit
+if [ "$(id -g)" = "$monclave_user" ]; then monclave_group=$monclave_user; else monclave_group=; fi
 is_trusted() {
-  above=${1%/*}
-  while [ -n "$above" ]; do
-    set -- "$above" "$@"
-    above=${above%/*}
+  monclave_above=${1%/*}
+  while [ -n "$monclave_above" ]; do
+    set -- "$monclave_above" "$@"
+    monclave_above=${monclave_above%/*}
   done
-  foreign=$(find / "$@" -maxdepth 0 \( ! -user 0 ! -user "$user" ! -user "$owner_of_all" -o \
-    ! \( -type d -perm -1000 \) \( -perm -0002 -o -perm -0020 ${group:+! -group "$group"} \) \) -print 2>&1) && [ -z "$foreign" ] && return
-  foreign=$(echo "$foreign" | head -n 1)
+  monclave_foreign=$(find / "$@" -maxdepth 0 \( ! -user 0 ! -user "$monclave_user" ! -user "$monclave_owner_of_all" -o \
+    ! \( -type d -perm -1000 \) \( -perm -0002 -o -perm -0020 ${monclave_group:+! -group "$monclave_group"} \) \) -print 2>&1) && [ -z "$monclave_foreign" ] && return
+  monclave_foreign=$(echo "$monclave_foreign" | head -n 1)
   return 1
 }
 
-# Sets $real to a directory's path without links.
+# Sets $monclave_real to a directory's path without links.
 resolve() {
-  real=$(cd -P "$1" 2>/dev/null && pwd)
+  monclave_real=$(cd -P "$1" 2>/dev/null && pwd)
 }
 
 # Creates a cache's directory, unless another user could change it. Succeeds when this user can unpack there.
 prepare() {
-  existing=$1
-  until [ -e "$existing" ]; do existing=$(dirname "$existing"); done
-  resolve "$existing" && [ -w "$real" ] || return
-  if is_trusted "$real"; then
+  monclave_existing=$1
+  until [ -e "$monclave_existing" ]; do monclave_existing=$(dirname "$monclave_existing"); done
+  resolve "$monclave_existing" && [ -w "$monclave_real" ] || return
+  if is_trusted "$monclave_real"; then
     (umask 022 && mkdir -p "$1") 2>/dev/null && resolve "$1" || return
-    is_trusted "$real" && return
+    is_trusted "$monclave_real" && return
   fi
-  echo "$name: $1 is not used: another user can change $foreign" >&2
+  echo "$monclave_name: $1 is not used: another user can change $monclave_foreign" >&2
   return 1
 }
 
-for pass in find unpack; do
-  for cache in "${XDG_CACHE_HOME-}" /var/cache "${HOME:-.}/.cache"; do
-    case $cache in /*) ;; *) continue ;; esac
-    if [ $pass = find ]; then resolve "$cache/${place%/*}"; else prepare "$cache/${place%/*}"; fi || continue
-    tree=$real/${place#*/}
-    if [ $pass = unpack ] && ! [ -e "$tree/node" ]; then
-      if [ -t 2 ]; then echo "unpacking once, to $tree" >&2; fi
-      unpack "$tree" || exit
+for monclave_pass in find unpack; do
+  for monclave_cache in "${XDG_CACHE_HOME-}" /var/cache "${HOME:-.}/.cache"; do
+    case $monclave_cache in /*) ;; *) continue ;; esac
+    if [ $monclave_pass = find ]; then resolve "$monclave_cache/${monclave_place%/*}"; else prepare "$monclave_cache/${monclave_place%/*}"; fi || continue
+    monclave_tree=$monclave_real/${monclave_place#*/}
+    if [ $monclave_pass = unpack ] && ! [ -e "$monclave_tree/node" ]; then
+      if [ -t 2 ]; then echo "unpacking once, to $monclave_tree" >&2; fi
+      unpack "$monclave_tree" || exit
     fi
-    [ -x "$tree/node" ] || continue
-    if is_trusted "$tree/bin/$name" "$tree/node"; then exec "$tree/bin/$name" "$@"; fi
-    if [ $pass = unpack ]; then echo "$name: $tree is not used: another user can change $foreign" >&2; fi
+    [ -x "$monclave_tree/node" ] || continue
+    if is_trusted "$monclave_tree/bin/$monclave_name" "$monclave_tree/node"; then exec "$monclave_tree/bin/$monclave_name" "$@"; fi
+    if [ $monclave_pass = unpack ]; then echo "$monclave_name: $monclave_tree is not used: another user can change $monclave_foreign" >&2; fi
   done
 done
 fail 'there is no cache to unpack to: set XDG_CACHE_HOME to a directory that only you can write, or run this file once as root'

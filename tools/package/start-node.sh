@@ -4,14 +4,14 @@
 # adds any others.
 if [ -n "${NODE_OPTIONS-}${MONCLAVE_NODE_OPTIONS-}" ]; then
   export MONCLAVE_USER_NODE_OPTIONS="${NODE_OPTIONS-}"
-  kept=
+  monclave_kept=
   set -f
-  for option in ${NODE_OPTIONS-}; do
-    case $option in
+  for monclave_option in ${NODE_OPTIONS-}; do
+    case $monclave_option in
       *\"*) ;;
-      --max[-_]old[-_]space[-_]size=* | --max[-_]semi[-_]space[-_]size=* | --use-openssl-ca | --use-system-ca) kept="$kept $option" ;;
+      --max[-_]old[-_]space[-_]size=* | --max[-_]semi[-_]space[-_]size=* | --use-openssl-ca | --use-system-ca) monclave_kept="$monclave_kept $monclave_option" ;;
     esac
   done
-  export NODE_OPTIONS="$kept ${MONCLAVE_NODE_OPTIONS-}"
+  export NODE_OPTIONS="$monclave_kept ${MONCLAVE_NODE_OPTIONS-}"
 fi
 exec "${0%/*}/node" "$@"

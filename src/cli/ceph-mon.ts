@@ -16,6 +16,7 @@ import { createLogger } from '../node/log/logger.ts'
 import { MONCLAVE_VERSION } from '../node/version.ts'
 import { orReadError } from '../store/read-error.ts'
 import { reportFailure, problem } from './check-directory.ts'
+import { createRunDirectory } from '../node/os/run-directory.ts'
 import { mergeCephArgs, type Environment } from '../client/find-conf.ts'
 import { loadOptions, type LoadedOptions } from '../client/load-options.ts'
 import { parseMonArguments, type MonArguments } from '../client/mon-arguments.ts'
@@ -98,6 +99,8 @@ const run = async (args: MonArguments, loaded: LoadedOptions, context: ProcessCo
   if (E.isLeft(privilegeDrop)) return failWith(privilegeDrop.left)
   for (const warning of privilegeDrop.right) printLine(warning)
   if (args.mkfs) return runMkfs(args, loaded)
+  const runDirectoryWarning = isMonmapTool(args) ? undefined : createRunDirectory(options.string('run_dir'))
+  if (runDirectoryWarning !== undefined) printLine(runDirectoryWarning)
   if (options.bool('monclave_mkfs') && !isMonmapTool(args) && !hasStore(options)) {
     const code = await runMkfs(args, loaded)
     if (code !== 0) return code

@@ -124,7 +124,8 @@ const ITEMS = parseNameTable(`
   enum_allowed → value
   enum_values → enum_value
   export_targets → mds
-  extra_probe_peers → peer
+  extra_probe_peers, peer_scores → peer
+  reports → report
   erasure-code-profiles → profile
   feature_map/* → group
   features/mon, features/osd, features/mds, features/mgr, features/client → group

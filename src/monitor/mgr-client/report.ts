@@ -99,13 +99,19 @@ export const buildMgrReport = (
   return [report, { ...session, declared, config }]
 }
 
-/** The SLOW_OPS metric: waiting requests and manager commands older than mon_op_complaint_time. Those sent to the leader do not count. */
+/**
+ * The SLOW_OPS metric: requests that have waited for longer than mon_op_complaint_time, here, at the leader or at the manager. Failure
+ * reports do not count, because the leader holds them on purpose; see request/held-report.ts.
+ */
 const slowOpsMetric = (
-  { config, waiters, mgrClient }: MonitorState,
+  { config, waiters, routed, mgrClient }: MonitorState,
   steadyMs: number,
 ): DaemonHealthMetric => {
   const tooOldMs = config.options.ms('mon_op_complaint_time')
-  const agesMs = [...waiters.values(), ...mgrClient.commands.values()]
+  const forwarded = [...routed.values()]
+    .filter(({ request }) => request.message._tag !== 'MOSDFailure')
+    .map(({ request }) => ({ sinceMs: request.receivedMs ?? steadyMs }))
+  const agesMs = [...waiters.values(), ...forwarded, ...mgrClient.commands.values()]
     .map(({ sinceMs }) => steadyMs - sinceMs)
     .filter((ms) => ms > tooOldMs)
   const oldestMs = agesMs.reduce((oldest, ms) => Math.max(oldest, ms), 0)

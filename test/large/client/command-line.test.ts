@@ -1,7 +1,7 @@
 /** `monclave ceph` and `monclave run` as processes, beside a cluster that stands for the user's real one. */
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
-import { mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node:fs'
+import { mkdtempSync, readFileSync, rmSync, statSync, symlinkSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { shellCommands } from '../../../src/launch/environment.ts'
@@ -19,7 +19,7 @@ describe('the programs of a local cluster', () => {
 
   before(async () => {
     real = await startCluster({ monitors: 1 })
-    local = await startCluster({ monitors: 1, folder })
+    local = await startCluster({ monitors: 1, folder, options: { run_dir: join(work, 'run') } })
     inherited = { CEPH_CONF: real.conf, CEPH_ARGS: `-m ${real.monHost} --keyring ${real.keyring}` }
   })
   after(async () => {
@@ -44,6 +44,10 @@ describe('the programs of a local cluster', () => {
     const temporary = sh(`bin/monclave run -n 1 -- ${fsid}`, withKeyring)
     assert.match(temporary.stdout, /^[\da-f-]{36}\n?$/, temporary.stderr)
     assert.notEqual(temporary.stdout.trim(), real.fsid)
+  })
+
+  it('create a missing run dir, which other users can enter', () => {
+    assert.equal(statSync(join(work, 'run')).mode & 0o777, 0o755)
   })
 
   it('write exactly the bytes of a reply', async () => {

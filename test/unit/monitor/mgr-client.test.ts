@@ -297,6 +297,17 @@ describe('the monitor as a client of the active manager', () => {
       assert.ok(managers.all('MMgrReport').at(-1)?.config.includes('mon_op_complaint_time'))
     })
 
+    it('a request that a peon has forwarded, and that the leader does not answer', () => {
+      begin(3, { mon_op_complaint_time: '1', monclave_silence: '9' })
+      managers.activate('x', 4100n)
+      managers.configure(1, 5, managers.link(1))
+      quorum.suspend(0)
+      quorum.client(1).setKey('k', 'v')
+      quorum.wait(3100)
+      assert.equal(quorum.mon(1).state.routed.size, 1)
+      assert.equal(managers.all('MMgrReport', managers.link(1)).at(-1)?.healthMetrics[0]?.count, 1)
+    })
+
     it('the number of requests that have waited too long', () => {
       ask()
       managers.activate('x', 4100n)

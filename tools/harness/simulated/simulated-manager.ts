@@ -79,13 +79,17 @@ export class SimulatedManagers {
   }
 
   /** Requests a report every `seconds`, with counters of this priority and above. */
-  configure(seconds: number, threshold = 5): void {
-    this.say({
-      _tag: 'MMgrConfigure',
-      statsPeriodSeconds: seconds,
-      statsThreshold: threshold,
-      queries: Buffer.alloc(0),
-    })
+  configure(seconds: number, threshold = 5, link = this.link()): void {
+    this.say(
+      {
+        _tag: 'MMgrConfigure',
+        statsPeriodSeconds: seconds,
+        statsThreshold: threshold,
+        queries: Buffer.alloc(0),
+      },
+      0n,
+      link,
+    )
   }
 
   /** The tid of the only command on the newest connection. */

@@ -6,7 +6,9 @@
 import { type Json, jsonFloat, JsonSections } from '../../../base/json.ts'
 import { byNumber, sortedEntries } from '../../../base/ordered.ts'
 import type { ConnectionReport } from '../../../codec/type/connection-tracker.ts'
+import { RELEASE } from '../../../codec/type/release.ts'
 import { prettyOutput } from '../../../service/reply.ts'
+import { releaseOf } from '../../context.ts'
 import { tellCommand } from '../tell-command.ts'
 
 export const connectionScoresDump = tellCommand({
@@ -15,25 +17,32 @@ export const connectionScoresDump = tellCommand({
   audit: 'info',
   run: ({ state }, command) => {
     const { rank, epoch, version, halfLife, reports } = state.tracker
+    const release = releaseOf(state)
     return prettyOutput(command, {
       rank,
       epoch,
       version,
       half_life: jsonFloat(halfLife),
       persist_interval: state.config.options.int('mon_con_tracker_persist_interval'),
-      reports: new JsonSections(
+      reports: listJson(
+        release,
         'report',
-        sortedEntries(reports, byNumber).map(([, report]) => reportJson(report)),
+        sortedEntries(reports, byNumber).map(([, report]) => reportJson(release, report)),
       ),
     })
   },
 })
 
-const reportJson = ({ rank, epoch, version, current, history }: ConnectionReport): Json => ({
+/** Before release 20, a list is an object that repeats one key. */
+const listJson = (release: number, key: string, items: readonly Json[]): Json =>
+  release >= RELEASE.tentacle ? items : new JsonSections(key, items)
+
+const reportJson = (release: number, { rank, epoch, version, current, history }: ConnectionReport): Json => ({
   rank,
   epoch,
   version,
-  peer_scores: new JsonSections(
+  peer_scores: listJson(
+    release,
     'peer',
     sortedEntries(history, byNumber).map(([peer, score]) => ({
       peer_rank: peer,

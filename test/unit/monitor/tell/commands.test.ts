@@ -78,8 +78,23 @@ describe('commands to one monitor', () => {
 })
 
 describe('connection scores', () => {
+  const tracker = reportDead(newConnectionTracker(1, 43_200), 0, 43_200)
+  const turnAt = (minMonRelease: number) => turnOf({ ...OPTIONS, tracker, monmap: { minMonRelease } })
+
+  it('are in arrays in release 20', () => {
+    const turn = turnAt(RELEASE.tentacle)
+    assert.match(
+      ask(turn, 'connection scores dump')[2],
+      /"reports":\[\{"rank":1,.*"peer_scores":\[\{"peer_rank"/,
+    )
+    assert.match(
+      ask(turn, 'connection scores dump', { format: 'xml' })[2],
+      /<reports><report>.*<peer_scores><peer>/,
+    )
+  })
+
   it('are printed in Ceph’s format and cleared on command', () => {
-    const turn = turnOf({ ...OPTIONS, tracker: reportDead(newConnectionTracker(1, 43_200), 0, 43_200) })
+    const turn = turnAt(RELEASE.pacific)
     assert.equal(
       ask(turn, 'connection scores dump')[2],
       '{"rank":1,"epoch":0,"version":1,"half_life":43200,"persist_interval":10,"reports":{"report":' +

@@ -5,7 +5,8 @@
  *
  * With several runs, the monitors take turns, and each figure is the median. The last table has no load: it shows how long writes stop when monitors fail. Ceph's part of it takes five minutes.
  *
- * Both run with Ceph's options. `--only` measures only one of them, `--rows` only rows whose title matches (`--rows
+ * Both run with the same options: Ceph's defaults, except in the rows 'tuned'.
+ * `--only` measures only one of them, `--rows` only rows whose title matches (`--rows
  * writes`). N is the duration of each load in seconds, 5 by default. A complete run writes its tables for `make pages`.
  *
  * If `etcd` is in PATH, a further table compares writes and fail-over with it.
@@ -145,6 +146,8 @@ interface Part {
   readonly monitors: number
   /** Measured once, however many runs the others have. */
   readonly isSlow?: true
+  /** Further lines of ceph.conf, for both kinds of monitors. */
+  readonly settings?: readonly string[]
   readonly rows: readonly Row[]
 }
 
@@ -168,6 +171,17 @@ const PARTS: readonly Part[] = [
     ]),
   },
   {
+    // By default, Ceph collects the changes of a map for a second before it proposes them.
+    heading: 'a quorum of 3, proposal delays of 1 ms',
+    monitors: 3,
+    settings: ['paxos propose interval = 0.001', 'paxos min wait = 0.001'],
+    rows: chosenRows([
+      rateRow('tuned: writes', 'write', 128),
+      rateRow('tuned: pool creations', 'pool', 1),
+      rateRow('tuned: pool creations', 'pool', 16),
+    ]),
+  },
+  {
     heading: 'one monitor',
     monitors: 1,
     rows: chosenRows([
@@ -184,10 +198,13 @@ const SETTINGS = ['mon max pg per osd = 100000', 'mon max pools = 100000']
 const measure = async (
   implementation: Implementation,
   port: number,
-  monitors: number,
+  { monitors, settings = [] }: Part,
   rows: readonly Row[],
 ): Promise<readonly Cell[]> => {
-  const cluster = makeQuorum(port, Array<Implementation>(monitors).fill(implementation), SETTINGS)
+  const cluster = makeQuorum(port, Array<Implementation>(monitors).fill(implementation), [
+    ...SETTINGS,
+    ...settings,
+  ])
   try {
     const cells: Cell[] = []
     for (const row of rows) {
@@ -211,9 +228,7 @@ for (const part of PARTS) {
   const runs: Record<Implementation, (readonly Cell[])[]> = { ours: [], real: [] }
   for (let run = 0; run < (part.isSlow === true ? 1 : Number(options.runs)); run++)
     for (const name of chosen)
-      runs[name].push(
-        await measure(name, FIRST_PORT + 10 * IMPLEMENTATIONS.indexOf(name), part.monitors, rows),
-      )
+      runs[name].push(await measure(name, FIRST_PORT + 10 * IMPLEMENTATIONS.indexOf(name), part, rows))
   const measured = new Map(chosen.map((name) => [name, rows.map((_, i) => medianOf(runs[name], i))]))
   const from = part.isSlow === true ? 1 : 0
   const cells = new Map([...measured].map(([name, all]) => [name, all.slice(from)]))

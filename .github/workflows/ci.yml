@@ -4,17 +4,20 @@ on:
     branches: [main]
   pull_request:
 
+permissions:
+  contents: read
+
 jobs:
   # Five minutes of model checking, with Node.js and Java only.
   check:
     runs-on: ubuntu-latest
     timeout-minutes: 20
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
         with:
           node-version: 20
-      - uses: actions/setup-java@v4
+      - uses: actions/setup-java@v5
         with:
           distribution: temurin
           java-version: 17
@@ -24,13 +27,11 @@ jobs:
   prove:
     runs-on: ubuntu-latest
     timeout-minutes: 45
-    permissions:
-      contents: read
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: actions/setup-node@v4
+      - uses: actions/setup-node@v7
         with:
           node-version: 20
       - run: |
@@ -46,50 +47,19 @@ jobs:
     runs-on: macos-latest
     timeout-minutes: 30
     env:
-      # In CI a skipped test would fail the run.
-      CI: 'false'
+      PERMITTED_SKIPS: tools/ci/skips/macos.txt
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
         with:
           node-version: 20
       - run: make test
 
   # The tests and checks of `make ci`: up to an hour.
   ci:
-    runs-on: ubuntu-latest
-    container:
-      image: debian:bookworm
-      # Tests make mount and network namespaces, and daemons that have ended must be reaped.
-      options: --init --privileged
-    timeout-minutes: 90
-    env:
-      # The public corpus lacks the streams recorded between Ceph's programs, so their tests are skipped here.
-      CI: 'false'
-      CEPH_OBJECT_CORPUS: ${{ github.workspace }}/.cache/ceph-object-corpus
-    steps:
-      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git make
-      - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
-        with:
-          node-version: 20
-      - uses: actions/checkout@v4
-        with:
-          repository: ceph/ceph-object-corpus
-          path: .cache/ceph-object-corpus
-      # The checkout belongs to another user: github.com/actions/checkout/issues/1048.
-      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - run: .ci/run
-      - if: failure()
-        uses: actions/upload-artifact@v4
-        with:
-          name: ci
-          # The log of each step, and the page of a trace that does not match the specification.
-          path: |
-            .cache/results/*.log
-            .cache/conformance
-          include-hidden-files: true
-          if-no-files-found: ignore
+    uses: ./.github/workflows/make-ci.yml
+    with:
+      minutes: 90
 
   trace-conformance:
     runs-on: ubuntu-latest
@@ -99,17 +69,17 @@ jobs:
     timeout-minutes: 60
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git make maven default-jre-headless
-      - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
         with:
           node-version: 20
-      - uses: actions/cache@v4
+      - uses: actions/cache@v6
         with:
           path: /var/cache/monclave
           key: tla2tools-${{ hashFiles('spec/fetch-tla2tools.ts') }}
       - run: make conformance ARGS="--keep .cache/traces"
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: traces
           path: |

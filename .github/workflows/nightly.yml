@@ -7,6 +7,9 @@ on:
 # Two runs would continue from the same checkpoint.
 concurrency: nightly
 
+permissions:
+  contents: read
+
 jobs:
   model:
     runs-on: ubuntu-latest
@@ -14,16 +17,16 @@ jobs:
     timeout-minutes: 350
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git make maven default-jre-headless zstd
-      - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
         with:
           node-version: 20
-      - uses: actions/cache@v4
+      - uses: actions/cache@v6
         with:
           path: /var/cache/monclave
           key: tla2tools-${{ hashFiles('spec/fetch-tla2tools.ts') }}
       # A cache cannot be changed, so each night saves a new one, and begins with the newest.
-      - uses: actions/cache@v4
+      - uses: actions/cache@v6
         with:
           path: .cache/long-run
           key: long-run-${{ github.run_id }}
@@ -35,45 +38,15 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 120
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
         with:
           node-version: 20
       - run: make bench-steps
 
   # The job of ci.yml, with the long variants of tests.
   ci:
-    runs-on: ubuntu-latest
-    container:
-      image: debian:bookworm
-      # Tests make mount and network namespaces, and daemons that have ended must be reaped.
-      options: --init --privileged
-    timeout-minutes: 300
-    env:
-      TIER: nightly
-      # The public corpus lacks the streams recorded between Ceph's programs, so their tests are skipped here.
-      CI: 'false'
-      CEPH_OBJECT_CORPUS: ${{ github.workspace }}/.cache/ceph-object-corpus
-    steps:
-      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git make
-      - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
-        with:
-          node-version: 20
-      - uses: actions/checkout@v4
-        with:
-          repository: ceph/ceph-object-corpus
-          path: .cache/ceph-object-corpus
-      # The checkout belongs to another user: github.com/actions/checkout/issues/1048.
-      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - run: .ci/run
-      - if: failure()
-        uses: actions/upload-artifact@v4
-        with:
-          name: ci
-          # The log of each step, and the page of a trace that does not match the specification.
-          path: |
-            .cache/results/*.log
-            .cache/conformance
-          include-hidden-files: true
-          if-no-files-found: ignore
+    uses: ./.github/workflows/make-ci.yml
+    with:
+      tier: nightly
+      minutes: 300

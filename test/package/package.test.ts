@@ -48,6 +48,16 @@ const emptyProject = (directory: string): string => {
   return directory
 }
 
+/** What the examples of docs/library.md print, in their order. */
+const EXAMPLE_OUTPUTS = [
+  /ceph\.conf \[v2:127\.0\.0\.1:.*\npool 'rbd' created\n$/,
+  /^$/,
+  /^osdmap \d+\n$/m,
+  /^HEALTH_\w+\nENOENT\n\d+ \[\]\n[^]*\[ 'rbd' \]\n\{ newest: \d+, oldest: 1 \}\n$/,
+  /client\.admin info the test begins\n$/,
+  /^\d+ \{ pg: '1\.[0-7]', osds: \[\], /,
+]
+
 describe('the package', function () {
   // The compiler reads all of src/, and npm may have to download packages.
   this.timeout(900_000)
@@ -202,7 +212,7 @@ describe('the package', function () {
   for (const [i, code] of examplesOf('docs/library.md').entries())
     it(`example ${i + 1} of docs/library.md runs as written`, async () => {
       writeFileSync(join(project, 'example.js'), code)
-      assert.notEqual(await inProject(process.execPath, 'example.js'), undefined)
+      assert.match(await inProject(process.execPath, 'example.js'), EXAMPLE_OUTPUTS[i]!)
     })
 
   it('runs the workflow of docs/local.md', async () => {

@@ -6,6 +6,8 @@
  *   skip FILE WHY        records a step that could not run
  *   note FILE LINES      records lines that are printed before the total, and are not counted
  *   sum DIRECTORY        prints what failed and what was skipped, then the total; sets the exit code
+ *
+ * In CI a skipped test fails the run, unless its title contains a line of the file PERMITTED_SKIPS.
  */
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
@@ -66,6 +68,13 @@ const printList = (title, lines) => {
   if (lines.length > LINES_SHOWN_MAX) print(`    … and ${lines.length - LINES_SHOWN_MAX} more, above`)
 }
 
+const permittedCount = (skips) => {
+  const file = process.env.PERMITTED_SKIPS ?? ''
+  const lines = file === '' ? [] : readFileSync(file, 'utf8').split('\n')
+  const permitted = lines.filter((line) => /^[^#\s]/.test(line))
+  return skips.filter((title) => permitted.some((part) => title.includes(part))).length
+}
+
 const sum = (directory) => {
   const files = existsSync(directory) ? readdirSync(directory).filter((name) => name.endsWith('.json')) : []
   const steps = files.map((name) => ({ name: basename(name, '.json'), ...read(join(directory, name)) }))
@@ -75,13 +84,14 @@ const sum = (directory) => {
     printList(`skipped in ${name}: ${skipped}`, grouped(skips))
   for (const { name, failures, failed } of steps.filter((step) => step.failed > 0))
     printList(`FAILED in ${name}: ${failed}`, failures)
-  const { passed, failed, skipped } = sumOf(steps)
-  // In CI, everything that the tests need is installed, so no test may be skipped.
+  const { passed, failed, skipped, skips } = sumOf(steps)
+  const unexpected = skipped - permittedCount(skips)
   const strict = !['', 'false'].includes(process.env.CI ?? '')
-  if (strict && skipped > 0) print('in CI, skipped tests make the check fail')
+  if (strict && unexpected > 0)
+    print(`in CI, skipped tests make the check fail; not permitted: ${unexpected}`)
   for (const note of steps.flatMap(({ notes }) => notes)) print(note)
   print(`${passed} passed, ${failed} failed, ${skipped} skipped`)
-  process.exitCode = failed > 0 || passed === 0 || (strict && skipped > 0) ? 1 : 0
+  process.exitCode = failed > 0 || passed === 0 || (strict && unexpected > 0) ? 1 : 0
 }
 
 const [verb, path, argument = ''] = process.argv.slice(2)

@@ -2,7 +2,7 @@
  * Runs mocha on the given tests in two processes, and then the files with failed tests again: alone, one after the other. This is
  * for tests in which dozens of Ceph's programs share a few cores with those of other tests, so that a timeout may expire. A
  * test that fails both times has failed. A test that passes the second time is named before the total: that it depends on
- * the load of the machine is also a defect.
+ * the load of the machine is also a defect. A violation of safety may depend on rare timing, so it is never tried again.
  *
  *   node tools/ci/twice.mjs [--OPTION=VALUE...] PATH...       writes the counts to RESULTS_FILE: see counting-reporter.cjs
  */
@@ -14,6 +14,17 @@ import { sumOf } from './counts.cjs'
 
 /** If more files have failures, the cause is not the load, and a second run does not help. */
 const FILES_MAX = 6
+
+/** The files that check acknowledged writes, their order, or access. Any failure in them but a timeout counts as a violation. */
+const SAFETY_FILES =
+  /contract|chaos|kill|linearizable|history|power-failure|synced|failover|network|membership|quorum|repeated|race|restore|recover|vault|cephx|hostile|ticket/
+const TIMEOUT =
+  /: (?:Timeout of \d+ms exceeded|still not: |waited \d+ ms for |no quorum)|ETIMEDOUT|EADDRINUSE/
+/** The verdicts of tools/harness/contract/, in any file. */
+const VIOLATION = /not linearizable|no order found/i
+
+const isViolation = (file, failure) =>
+  VIOLATION.test(failure) || (SAFETY_FILES.test(basename(file)) && !TIMEOUT.test(failure))
 
 const results = process.env.RESULTS_FILE ?? '.cache/results/twice.json'
 const reporter = fileURLToPath(import.meta.resolve('./counting-reporter.cjs'))
@@ -33,7 +44,9 @@ const run = (args, file) => {
 }
 
 const first = run(['--parallel', '--jobs=2', ...process.argv.slice(2)], results)
-const failing = Object.keys(first).filter((file) => first[file].failed > 0)
+const failing = Object.keys(first).filter(
+  (file) => first[file].failed > 0 && !first[file].failures.some((failure) => isViolation(file, failure)),
+)
 if (failing.length > 0 && failing.length <= FILES_MAX && !failing.includes('')) {
   process.stdout.write(`--- run again, alone: ${failing.map((file) => basename(file)).join(' ')}\n`)
   const options = process.argv.slice(2).filter((arg) => arg.startsWith('--'))

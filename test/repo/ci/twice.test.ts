@@ -5,13 +5,18 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 
+const failingOnce = (error: string): string => `it('passes the second time', () => {
+  const { existsSync, writeFileSync } = require('node:fs')
+  const been = __filename + '.been'
+  if (!existsSync(been)) { writeFileSync(been, ''); throw new Error('${error}') }
+})`
+
 const SUITES = {
   // Like a test that ran into its timeout.
-  'once.test.cjs': `it('passes the second time', () => {
-    const { existsSync, writeFileSync } = require('node:fs')
-    const been = __dirname + '/been'
-    if (!existsSync(been)) { writeFileSync(been, ''); throw new Error('too slow') }
-  })`,
+  'once.test.cjs': failingOnce('too slow'),
+  'chaos.test.cjs': failingOnce('Timeout of 1000ms exceeded'),
+  'kill-loop.test.cjs': failingOnce('a key is missing'),
+  'other.test.cjs': failingOnce('Not linearizable'),
   'never.test.cjs': `it('passes', () => {}); it('fails', () => { throw new Error('broken') })`,
   'always.test.cjs': `it('passes too', () => {})`,
 }
@@ -48,6 +53,12 @@ describe('tests that CI runs twice', () => {
         notes: ['failed beside other tests, and passed alone: passes the second time: too slow'],
       },
     ])
+  })
+
+  it('do not include those that have found a violation of safety', () => {
+    const [code, results] = run('chaos.test.cjs', 'kill-loop.test.cjs', 'other.test.cjs')
+    assert.equal(code, 1)
+    assert.match(JSON.stringify(results), /"passed":1,"failed":2,.*passed alone: [^"]*Timeout/)
   })
 
   it('count as failed when they fail again', () => {

@@ -89,7 +89,7 @@ describe('an option’s value', () => {
     })
 
   it('has a default for every option', () => {
-    for (const option of OPTIONS.values()) assert.notEqual(defaultValue(option), undefined)
+    for (const option of OPTIONS.values()) assert.doesNotThrow(() => defaultValue(option), option.name)
     const countIn = (release: number): number =>
       [...optionsForRelease(release).keys()].filter((name) => !/^(?:monclave|mon_backup)_/.test(name)).length
     assert.deepEqual([countIn(RELEASE.pacific), countIn(RELEASE.tentacle)], [1808, 2146])

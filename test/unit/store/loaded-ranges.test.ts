@@ -18,7 +18,8 @@ describe('the ranges that were loaded', () => {
     const compare = mock.method(Buffer.prototype as Buffer, 'compare')
     try {
       for (let n = 0; n < 100; n++) assert.ok(ranges.has(keyOf(n), 'after'))
-      assert.ok(compare.mock.callCount() < 3000, `${compare.mock.callCount()} comparisons`)
+      const count = compare.mock.callCount()
+      assert.ok(count >= 100 && count < 3000, `${count} comparisons`)
     } finally {
       compare.mock.restore()
     }

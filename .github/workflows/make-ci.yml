@@ -1,0 +1,49 @@
+# The tests and checks of `make ci`, for ci.yml and nightly.yml.
+name: make ci
+on:
+  workflow_call:
+    inputs:
+      tier:
+        type: string
+        default: ''
+      minutes:
+        type: number
+        required: true
+
+permissions:
+  contents: read
+
+jobs:
+  ci:
+    runs-on: ubuntu-latest
+    container:
+      image: debian:bookworm
+      # Tests make mount and network namespaces, and daemons that have ended must be reaped.
+      options: --init --privileged
+    timeout-minutes: ${{ inputs.minutes }}
+    env:
+      TIER: ${{ inputs.tier }}
+      PERMITTED_SKIPS: tools/ci/skips/public-corpus.txt
+    steps:
+      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git make
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 20
+      - uses: actions/checkout@v7
+        with:
+          repository: ceph/ceph-object-corpus
+          path: .cache/ceph-object-corpus
+      # The checkout belongs to another user: github.com/actions/checkout/issues/1048.
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - run: CEPH_OBJECT_CORPUS="$PWD/.cache/ceph-object-corpus" .ci/run
+      - if: failure()
+        uses: actions/upload-artifact@v7
+        with:
+          name: ci
+          # The log of each step, and the page of a trace that does not match the specification.
+          path: |
+            .cache/results/*.log
+            .cache/conformance
+          include-hidden-files: true
+          if-no-files-found: ignore

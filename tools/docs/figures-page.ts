@@ -33,7 +33,9 @@ export const BENCHMARKS: readonly Benchmark[] = [
       'writes resume. A one-way partition from the leader ' +
       'to a peon pauses writes for either under two or [about five seconds](leases.md#when-a-monitor-is-lost). In the table of ' +
       'operations, "epoch" is a command that creates an osdmap epoch. ' +
-      "After the leader is removed, Ceph's pause varies between runs from 0.1 to 5 s.",
+      "After the leader is removed, Ceph's pause varies between runs from 0.1 to 5 s. " +
+      "**The lead in pool creations is mostly Ceph's `paxos_propose_interval` of one second.** With that option and `paxos_min_wait` at " +
+      '1 ms, Monclave is about 3 times as fast with one client, and keeps its lead with 128 writers: `make bench ARGS="--rows tuned"`.',
     plot: 'figures.svg',
   },
   {
@@ -43,8 +45,8 @@ export const BENCHMARKS: readonly Benchmark[] = [
     about:
       'Both quorums run at the same time. Each gets 5 writes per second, to keys, options, the log, health mutes and the maps; a tenth ' +
       'are values of 60 kB. There is a short session every 2 s and an election every 2 minutes, and tickets last 1 to 2 minutes. No ' +
-      "OSD or manager runs. Figures for a period are means. Ceph's monitors may fill caches up to `mon_memory_target`. The plot is " +
-      '`.cache/bench/soak.svg`, converted with `rsvg-convert`.',
+      "OSD or manager runs. Figures for a period are means. Ceph's monitors may fill caches up to `mon_memory_target`.",
+    // .cache/bench/soak.svg, converted with rsvg-convert.
     plot: 'soak.png',
   },
   {
@@ -131,12 +133,15 @@ const joined = (tables: readonly Table[]): Table => {
 
 export const figuresChart = (): string => withFullLabels(ratioChart(figuresOf('quorum').tables))
 
+/** The plot shows these. */
+const EARLIER_PERIODS = /minutes \d+ to (?:15|30|45)$/
+
 const section = ({ name, title, command, about, plot, shown }: Benchmark): string => {
   const picture = plot === undefined ? '' : `\n\n![${title}](${plot})`
   const figures = figuresOf(name)
   const tables =
     shown === undefined
-      ? figures.tables
+      ? figures.tables.map((rows) => rows.filter(([label = '']) => !EARLIER_PERIODS.test(label)))
       : [joined(figures.tables.filter(([head]) => shown.test(head?.[0] ?? '')))]
   const body = withFullLabels(tables.map(markdownOf).join('\n\n'))
   return `## ${title}\n\n${wrapped(about)}${picture}\n\n\`${command}\`. ${measured(figures)}\n\n${body}`
@@ -166,11 +171,14 @@ const SHOWN: readonly (readonly [heading: string, title: string, words: string])
     'private memory (MiB), minutes 45 to 60',
     'private memory after an hour under load',
   ],
+  ['a quorum of 3', 'private memory after the load, each', 'private memory after a short burst of writes'],
 ]
 
 /** A cell with the names of its figures: the benchmarks list the memory of the leader and two peons as `88, 72, 69`. */
 const explained = (cell: string): string =>
-  cell.replace(/^(\d+), (\d+), (\d+)$/, 'leader $1 MiB, the others $2 and $3').replace('p50', 'median')
+  cell
+    .replace(/^(\d+), (\d+), (\d+)(?: MiB)?$/, 'leader $1 MiB, the others $2 and $3')
+    .replace('p50', 'median')
 
 export const figureLines = (): string => {
   const [figures, soak] = [figuresOf('quorum'), figuresOf('soak')]
@@ -185,5 +193,5 @@ export const figureLines = (): string => {
     const [, ours = '', real = ''] = rowOf(heading, title)
     return [words, ...[ours, real].map(explained)]
   })
-  return `${table(['', 'Monclave', 'ceph-mon 16.2.15'], rows)}\n\n${measured(figures)} p99 is the 99th percentile of the latency.\nMemory: [an hour under load](docs/figures.md#an-hour-under-load);\nafter a short burst of writes, Monclave [needs more](docs/operating.md#memory-and-disk-to-plan-for) than Ceph.`
+  return `${table(['', 'Monclave', 'ceph-mon 16.2.15'], rows)}\n\n${measured(figures)} p99 is the 99th percentile of the latency.\nBoth run with Ceph's default options; [figures.md](docs/figures.md) has the methods, and the effect of tuning Ceph.`
 }

@@ -17,10 +17,6 @@ export const wrapped = (text: string, indent = ''): string =>
     return lines + (length + 1 + word.length > LINE_CHARACTERS_MAX ? `\n${indent}` : ' ') + word
   })
 
-/** `a, b and c` */
-export const listed = (items: readonly string[]): string =>
-  items.length < 2 ? items.join('') : `${items.slice(0, -1).join(', ')} and ${items.at(-1) ?? ''}`
-
 /**
  * Replaces the text of `page` between `<!-- NAME -->` and `<!-- /NAME -->`, for each name in `parts`. Throws when a name
  * is not in the page.

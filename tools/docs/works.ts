@@ -1,24 +1,17 @@
 /**
- * The table of what works in docs/works.md: numbers from the tables that the monitor itself uses, releases from the last run of
- * `make check-cluster`, and for each line the tests that show it.
+ * The table of what works in docs/releases.md: numbers from the tables that the monitor itself uses, and for
+ * each line the tests that show it.
  */
-import { readFileSync } from 'node:fs'
 import { basename } from 'node:path'
 import { RELEASE } from '../../src/codec/type/release.ts'
 import options from '../../src/config/options.json' with { type: 'json' }
 import { monCommands } from '../../src/monitor/command/registry.ts'
 import { tellCommands } from '../../src/monitor/tell/commands.ts'
-import { listed, table } from './markdown.ts'
+import { table } from './markdown.ts'
 
 /** The number of Ceph's commands; `mon set-min-release` is Monclave's own. */
 const commandCount = (release: number): number =>
   monCommands(release).filter(({ signature }) => !signature.startsWith('mon set-min-release ')).length
-
-/** The releases with which `make check-cluster` was run. */
-const testedReleases = (): string =>
-  listed([...new Set(resultsIn(readFileSync('docs/releases.md', 'utf8')).match(/\d+\.\d+\.\d+/g))].sort())
-
-const resultsIn = (page: string): string => page.slice(page.indexOf('<!-- results -->'))
 
 interface Work {
   readonly part: string
@@ -40,7 +33,8 @@ const works = (): readonly Work[] => [
   },
   {
     part: 'with Ceph’s `ceph-mon`',
-    works: `one quorum with ${testedReleases()}, as peon or leader; interchangeable data directories`,
+    works:
+      'one quorum with each [tested release](#releases), as peon or leader; interchangeable data directories',
     shownBy: ['test/interop/mixed-quorum.test.ts', 'test/interop/daemons/newer-quorum.test.ts'],
   },
   {
@@ -60,13 +54,13 @@ const works = (): readonly Work[] => [
   {
     part: 'commands',
     works:
-      `all ${commandCount(RELEASE.pacific)} of 16.2.15, all ${commandCount(RELEASE.tentacle)} of 20.2.4, ` +
+      `all ${commandCount(RELEASE.pacific)} of 16.2.15, all ${commandCount(RELEASE.tentacle)} of 20.2.4 (of which eight for \`nvme-gw\` always fail), ` +
       `and ${tellCommands(RELEASE.pacific).length} \`ceph tell\` commands in release 16`,
     shownBy: ['test/interop/daemons/lines.test.ts', 'test/unit/service/command-table.test.ts'],
   },
   {
     part: 'options',
-    works: `all ${options.length.toLocaleString('en')} of 16.2.15: \`ceph.conf\`, the configuration database, run-time changes`,
+    works: `all ${options.length.toLocaleString('en')} of 16.2.15: \`ceph.conf\`, the configuration database, run-time changes; some [have no effect](options.md)`,
     shownBy: ['test/interop/ceph-mon.test.ts'],
   },
   {

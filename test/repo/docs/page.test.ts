@@ -24,7 +24,7 @@ const PARTS: Readonly<Record<string, Readonly<Record<string, () => string>>>> = 
   'docs/protocol.md': { grammars, frames, messages, limits },
   'docs/verification.md': { models },
   'docs/watching.md': { metrics: metricsTable },
-  'docs/works.md': { works: worksTable },
+  'docs/releases.md': { works: worksTable },
   'spec/README.md': { models: modelList },
 }
 

@@ -95,7 +95,8 @@ export const currentServiceSecret = (
 }
 
 /**
- * Returns the rotating keys after every rotation that is due; undefined when no rotation is due.
+ * Returns the rotating keys after every rotation that is due; undefined when no rotation is due. `timeOf` gives the time by which the keys
+ * of a service are judged.
  *
  * Source: ceph src/auth/cephx/CephxKeyServer.cc KeyServer::prepare_rotating_update.
  */
@@ -104,12 +105,14 @@ export const rotateServices = (
   options: AuthOptions,
   now: Utime,
   entropy: Buffer,
+  timeOf: (serviceId: number, ttlSeconds: number) => Utime = () => now,
 ): RotatingByService | undefined => {
   const rotated = ROTATING_SERVICES.map((serviceId) => {
     const before = rotating.get(serviceId) ?? NO_SECRETS
     const generate = (id: bigint): CryptoKey =>
       generateKey(entropy, `rotating ${serviceId} ${id}`, now, options.serviceCipher)
-    const after = rotateSecrets(before, now, ttlOf(options, serviceId), generate)
+    const ttlSeconds = ttlOf(options, serviceId)
+    const after = rotateSecrets(before, timeOf(serviceId, ttlSeconds), ttlSeconds, generate)
     return { serviceId, after, changed: after !== before }
   })
   if (!rotated.some(({ changed }) => changed)) return undefined

@@ -51,17 +51,19 @@ export const decodeRotatingSecrets = (r: Reader): RotatingSecrets => {
   return { secrets: r.map(r.u64, decodeExpiringCryptoKey), maxId: r.u64() }
 }
 
-const secretsOldestFirst = (rotating: RotatingSecrets): readonly (readonly [bigint, ExpiringCryptoKey])[] =>
+type SecretEntry = readonly [id: bigint, key: ExpiringCryptoKey]
+
+const secretsOldestFirst = (rotating: RotatingSecrets): readonly SecretEntry[] =>
   sortedEntries(rotating.secrets, byBigint)
+
+/** When the current (middle) key expires; undefined if there are fewer than three keys. */
+export const currentExpiration = (rotating: RotatingSecrets): Utime | undefined =>
+  rotating.secrets.size < KEY_ROTATE_NUM ? undefined : secretsOldestFirst(rotating)[1]?.[1].expiration
 
 /** Returns whether a rotation is due: there are fewer than three keys, or the current (middle) key has expired. */
 const needsNewSecret = (rotating: RotatingSecrets, now: Utime): boolean => {
-  const current = secretsOldestFirst(rotating)[1]
-  return (
-    rotating.secrets.size < KEY_ROTATE_NUM ||
-    current === undefined ||
-    compareUtime(current[1].expiration, now) <= 0
-  )
+  const expiration = currentExpiration(rotating)
+  return expiration === undefined || compareUtime(expiration, now) <= 0
 }
 
 /**
@@ -114,8 +116,28 @@ export const currentSecret = (
   const newest = keys.at(-1)
   if (newest === undefined) return undefined
   const second = expectDefined(keys[Math.min(1, keys.length - 1)], 'the second oldest key')
-  const [id, chosen] = compareUtime(second[1].expiration, now) < 0 ? (keys[2] ?? newest) : second
+  const [id, chosen] =
+    compareUtime(second[1].expiration, now) < 0
+      ? (keys[2] ?? newest)
+      : (keyBeforeClockStep(keys, now) ?? second)
   return { id, key: chosen.key, ttlSeconds: Math.min(ttlSeconds, secondsBetween(now, newest[1].expiration)) }
+}
+
+/**
+ * Returns the oldest key if the other two were made by a clock that has since been set back: the oldest has not expired, and at least two
+ * ttls lie between it and the next. Daemons have only that key, because they fetch new keys when their current one expires.
+ *
+ * Differs (safe): After the clock of a single monitor, or of a majority, was hours ahead and has been corrected, tickets use the rotating
+ * key that the daemons still have. With Ceph, OSDs refuse new clients until they fetch keys again.
+ */
+const keyBeforeClockStep = (
+  [oldest, second, newest]: readonly SecretEntry[],
+  now: Utime,
+): SecretEntry | undefined => {
+  if (oldest === undefined || second === undefined || newest === undefined) return undefined
+  const ttlSeconds = secondsBetween(second[1].expiration, newest[1].expiration)
+  const hasGap = secondsBetween(oldest[1].expiration, second[1].expiration) >= 2 * ttlSeconds
+  return hasGap && compareUtime(now, oldest[1].expiration) < 0 ? oldest : undefined
 }
 
 const secondsBetween = (from: Utime, until: Utime): number =>

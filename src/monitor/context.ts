@@ -13,6 +13,7 @@ import { osdsAheadOf } from './osds-ahead.ts'
 import type { Turn } from './turn.ts'
 import { acceptedMoves } from './quorum/move.ts'
 import { allowedSkew } from './quorum/skew.ts'
+import { wallClockOf } from './quorum/majority-time.ts'
 
 /**
  * Returns the effective options: the process's own, then those of the cluster's configuration database, then the defaults of the
@@ -68,8 +69,10 @@ export const contextOf = (turn: Turn): Context => {
   const { state } = turn
   const { config, services } = state
   const release = releaseOf(state)
+  const { now, majorityTime } = wallClockOf(turn)
   return {
-    now: turn.now,
+    now,
+    majorityTime,
     steadyMs: turn.steadyMs,
     entropy: turn.entropy,
     options: optionsOfRelease(config.options, release),

@@ -25,6 +25,7 @@ export const copyOfState = (s: MonitorState): MonitorState => ({
   addrChanges: s.addrChanges,
   hasFormerAddrs: s.hasFormerAddrs,
   osdEpochsOfLastTerm: s.osdEpochsOfLastTerm,
+  termTimers: s.termTimers,
   hasProbeTimedOut: s.hasProbeTimedOut,
   newLocation: s.newLocation,
   store: s.store,

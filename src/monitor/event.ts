@@ -93,3 +93,4 @@ export type TimerName =
   | 'mgrReport'
   | 'log'
   | 'overallHealth'
+  | 'earlyTick'

@@ -62,10 +62,11 @@ const QUORUM_FORMED: readonly Reaction<WinElection | LoseElection>[] = [
   endBackPressure,
   resetLateVoters,
   beginLeases,
+  // Before Paxos's recovery, so that the peons' times arrive before the services become active.
+  startTimecheck,
   beginTerm,
   resendRouted,
-  startTimecheck,
-  scheduleScrub,
+  (turn) => scheduleScrub(turn),
 ]
 
 /**

@@ -113,6 +113,7 @@ const NO_PROPOSALS: Pick<
   | 'pendings'
   | 'pendingsBase'
   | 'osdEpochsOfLastTerm'
+  | 'termTimers'
   | 'dirty'
   | 'afterCommit'
   | 'prepared'
@@ -129,6 +130,7 @@ const NO_PROPOSALS: Pick<
   pendings: undefined,
   pendingsBase: undefined,
   osdEpochsOfLastTerm: undefined,
+  termTimers: undefined,
   dirty: new Set(),
   afterCommit: EMPTY_FIFO,
   prepared: Table.empty(),

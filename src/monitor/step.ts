@@ -28,7 +28,7 @@ import type { MonitorEffect } from './effect.ts'
 import type { MonitorEvent, TimerName } from './event.ts'
 import { becomeActive } from './leader/active.ts'
 import { handleProposalCommitted, handleProposalFailed } from './leader/proposal-ended.ts'
-import { catchUpServices, readDaemonVersions } from './leader/tick-services.ts'
+import { catchUpServices, readDaemonVersions, runEarlyTick } from './leader/tick-services.ts'
 import { askConfirmation, nextConfirmation } from './lease/confirm.ts'
 import { runLeaseRound, handleLeaseWanted } from './lease/lease.ts'
 import { holdWritten, releaseHeld } from './lease/reader.ts'
@@ -358,6 +358,7 @@ const paxosTimer =
 
 const TIMERS: Readonly<Record<TimerName, (turn: FullTurn) => void>> = {
   tick,
+  earlyTick: runEarlyTick,
   probe: handleProbeTimeout,
   election: handleElectionTimeout,
   propose: handleProposeTimeout,

@@ -7,6 +7,7 @@ import { erase, put, type Transaction, transactionOf } from '../store/transactio
 import { mustRead } from '../store/read-error.ts'
 import { StoreView } from '../store/view.ts'
 import type { ReadFailure, Listing, RecordedRead, StepRecord } from './step-record.ts'
+import { TIMER_PREFIX } from '../monitor/commit/timer-record.ts'
 
 /** Throws the error of a failed read, which ends the step. A read whose result is not in the recording counts as a miss. */
 const throwReadFailure = (key: string, why: ReadFailure): never =>
@@ -47,7 +48,10 @@ export class RecordedDisk implements Disk {
   readonly get = (key: string): Buffer | undefined => {
     for (const read of this.reads)
       if (read.of === 'failure' && read.key === key) throwReadFailure(key, read.why)
-    return this.knownKeys.has(key) ? this.values.get(...splitKey(key)) : throwReadFailure(key, 'missed')
+    const [prefix, name] = splitKey(key)
+    // The recordings of versions that stored no timers lack these reads.
+    const isKnown = this.knownKeys.has(key) || prefix === TIMER_PREFIX
+    return isKnown ? this.values.get(prefix, name) : throwReadFailure(key, 'missed')
   }
 
   readonly has = (key: string): boolean => {

@@ -52,6 +52,7 @@ import type { NvmeofgwPending, NvmeofgwState } from './nvmeofgw/state.ts'
 import type { OsdmapPending, OsdmapState } from './osdmap/state.ts'
 import type { Load } from './grace.ts'
 import type { Session } from './sender.ts'
+import type { WallClock } from './time.ts'
 
 /** Committed state of every service, keyed by its store prefix. */
 export interface ServiceStates {
@@ -122,9 +123,7 @@ export interface QuorumView {
 }
 
 /** The environment of a service call: all that it may read besides its own pending value. It does not change during a call. */
-export interface Context {
-  /** Wall-clock time, in milliseconds since 1970: for timestamps that are stored, sent or shown. */
-  readonly now: number
+export interface Context extends WallClock {
   /** A monotonic clock of this process, in milliseconds: for timeouts and ages. */
   readonly steadyMs: number
   /** 32 random bytes for this event; `entropyBytes` derives more. */

@@ -18,6 +18,7 @@ import type { Incremental } from '../../map/osd-map/incremental.ts'
 import { backPressureMs } from '../sync/back-pressure.ts'
 import type { Turn } from '../turn.ts'
 import { limitsOf } from '../limits.ts'
+import { wallClockOf } from '../quorum/majority-time.ts'
 
 const EPOCH_MS_PER_OSD = 0.5
 /** Cluster log lines are batched only with at least this many OSDs; a smaller cluster logs too little to be worth a delay. */
@@ -38,7 +39,8 @@ const PG_TEMPS_PER_BOOT = 4
 const isEpochFull = ({ newUpClient, newPgTemp }: Incremental): boolean =>
   newUpClient.size + newPgTemp.size / PG_TEMPS_PER_BOOT >= FULL_EPOCH_BOOTS
 
-const batchingDelayMs = ({ state, now, steadyMs }: Turn): number => {
+const batchingDelayMs = (turn: Turn): number => {
+  const { state, steadyMs } = turn
   const { dirty, isProposalAwaited, services, config, pendings } = state
   if (pendings !== undefined && isEpochFull(pendings.osdmap.inc)) return 0
   if (isProposalAwaited || [...dirty].some((service) => !BATCHED_SERVICES.has(service))) return 0
@@ -48,7 +50,7 @@ const batchingDelayMs = ({ state, now, steadyMs }: Turn): number => {
     return dirty.has('logm') && osds.length >= LOG_BATCHING_OSDS_MIN
       ? Math.max(0, state.lastCommitMs + intervalMs - steadyMs)
       : 0
-  const elapsedMs = now - msOfUtime(modified)
+  const elapsedMs = wallClockOf(turn).now - msOfUtime(modified)
   // Do not wait if the osdmap's `modified` time is in the future: a leader whose clock is ahead may have set it.
   return elapsedMs < 0 ? 0 : Math.max(0, intervalMs - elapsedMs)
 }

@@ -243,6 +243,7 @@ export const endProposals = (turn: Turn<'commit'>): void => {
       leaderState === undefined
         ? turn.state.osdEpochsOfLastTerm
         : { osdEpochs: leaderState.osdEpochs, cleanEpochs: leaderState.cleanEpochs },
+    termTimers: undefined,
     pendingsBase: undefined,
     isProposalAwaited: false,
     proposeDueMs: undefined,

@@ -15,6 +15,17 @@ interface Proposal {
   readonly afterCommit: readonly ServiceEffect[]
 }
 
+/** See leader/timers.ts. Times are on the `steadyMs` clock. */
+interface TermTimers {
+  /** When the services became active. */
+  readonly activeMs: number
+  /** When the timers were last stored, with their names and start times, and the osdmap service's `lateBeacons` at that time. */
+  readonly savedMs: number
+  readonly saved: ReadonlyMap<string, number>
+  readonly lateBeacons: number
+  readonly isScrubResumed?: true
+}
+
 export interface CommitState {
   readonly paxos: PaxosState
   readonly services: ServiceStates
@@ -26,6 +37,8 @@ export interface CommitState {
   readonly pendingsBase: ServiceStates | undefined
   /** Ceph's `osd_epochs`: the osdmap epochs that OSDs reported to this monitor during its last term as leader. */
   readonly osdEpochsOfLastTerm: RetainedLeaderState | undefined
+  /** Set only on an active leader. */
+  readonly termTimers: TermTimers | undefined
   /** Services whose pending value has changed, and the effects to run once the changes are committed. */
   readonly dirty: ReadonlySet<ServiceName>
   readonly afterCommit: Fifo<ServiceEffect>

@@ -19,10 +19,13 @@ import { logMaps } from '../log/map-log.ts'
 import type { Turn } from '../turn.ts'
 import { createPendings, markDirty } from '../commit/proposal.ts'
 import { applyUpdate } from '../request/update.ts'
+import { scheduleEarlyTick } from './tick-services.ts'
+import { resumeTimers } from './timers.ts'
 
 export const becomeActive = (turn: Turn<'commit' | 'request'>): void => {
   if (turn.state.phase !== 'leader' || turn.state.areServicesActive) return
-  if (turn.state.pendings === undefined) createPendings(turn)
+  const isCreatingServices = turn.state.pendings !== undefined
+  if (!isCreatingServices) createPendings(turn)
   const context = contextOf(turn)
   const uninitializedServices = servicesOf(context.release).filter(
     (name) => context.committed[name].lastCommitted === 0n,
@@ -36,10 +39,12 @@ export const becomeActive = (turn: Turn<'commit' | 'request'>): void => {
   // committed before the auth service raises it on activation.
   if (context.committed.auth.maxGlobalId > 0n) activateServices(turn)
   else markDirty(turn, { auth: { changes: [{ _tag: 'GlobalId', maxGlobalId: MIN_GLOBAL_ID }] } }, [])
+  if (!isCreatingServices) scheduleEarlyTick(turn)
 }
 
 const activateServices = (turn: Turn<'commit' | 'request'>): void => {
   turn.update({ areServicesActive: true })
+  resumeTimers(turn)
   logMaps(turn, ACTIVATION_ORDER)
   for (const name of SERVICE_ORDER) {
     const { pendings } = turn.state

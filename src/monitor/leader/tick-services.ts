@@ -1,6 +1,6 @@
 /** Periodic work of the services, on a leader that can write. Source: ceph src/mon/Monitor.cc Monitor::tick. */
 import { SERVICE_ORDER, type ServiceName } from '../../service/contract.ts'
-import { areVersionsDue, updateVersions } from '../../service/health/old-version.ts'
+import { areVersionsDue, isScanOverdue, updateVersions } from '../../service/health/old-version.ts'
 import { SERVICES } from '../../service/registry.ts'
 import { contextOf } from '../context.ts'
 import type { Turn } from '../turn.ts'
@@ -9,6 +9,8 @@ import { isWriteable } from '../commit/proposal.ts'
 import { acceptedMoves } from '../quorum/move.ts'
 import { maybeTrim } from './trim.ts'
 import { applyUpdate } from '../request/update.ts'
+import { hasUnsavedBeacon, saveTimers } from './timers.ts'
+import { resumeScrubs } from '../scrub/scrub.ts'
 
 const mayTick = (turn: Turn): boolean =>
   isWriteable(turn) && !SERVICE_ORDER.some((service) => isLockedByClient(turn.state.locks, service))
@@ -24,8 +26,37 @@ export const tickServices = (turn: Turn<'commit' | 'request'>): void => {
   turn.update({ lateTick: 'none' })
   for (const name of SERVICE_ORDER) tickService(turn, name)
   maybeTrim(turn)
+  saveTimers(turn)
   const versions = turn.state.pendings?.health.versions
   if (versions !== undefined && areVersionsDue(contextOf(turn), versions)) turn.schedule('versions')
+}
+
+/** The shortest interval between early ticks, as a fraction of mon_tick_interval. */
+const EARLY_TICK_FRACTION = 1 / 10
+
+/**
+ * Schedules an extra tick after half of the term so far, until the regular ticks are as frequent.
+ *
+ * Differs (timing): A new leader runs the periodic work of the services after a tenth of mon_tick_interval, and then at growing intervals,
+ * so that the work is also done if no leader lasts until its next regular tick.
+ */
+export const scheduleEarlyTick = (turn: Turn): void => {
+  const { termTimers, config } = turn.state
+  if (termTimers === undefined) return
+  const tickMs = config.options.ms('mon_tick_interval')
+  const ms = Math.max(tickMs * EARLY_TICK_FRACTION, (turn.steadyMs - termTimers.activeMs) / 2)
+  if (ms < tickMs) turn.emit({ _tag: 'StartTimer', timer: 'earlyTick', ms })
+}
+
+export const runEarlyTick = (turn: Turn<'commit' | 'request'>): void => {
+  const { termTimers } = turn.state
+  if (termTimers === undefined) return
+  if (termTimers.isScrubResumed !== true) {
+    turn.update({ termTimers: { ...termTimers, isScrubResumed: true } })
+    resumeScrubs(turn)
+  }
+  scheduleEarlyTick(turn)
+  tickServices(turn)
 }
 
 /**
@@ -37,6 +68,7 @@ export const readDaemonVersions = (turn: Turn<'commit'>): void => {
   if (pendings === undefined) return
   const versions = updateVersions(contextOf(turn), pendings.health.versions)
   turn.update({ pendings: { ...pendings, health: { ...pendings.health, versions } } })
+  if (isScanOverdue(versions, turn.steadyMs)) turn.schedule('versions')
 }
 
 const tickService = (turn: Turn<'commit' | 'request'>, name: ServiceName): void => {
@@ -50,6 +82,7 @@ const tickService = (turn: Turn<'commit' | 'request'>, name: ServiceName): void 
  * which would delay every step that included it. Also proposes the new addresses of moved monitors, without waiting for a tick.
  */
 export const catchUpServices = (turn: Turn<'commit' | 'request'>): void => {
+  if (turn.state.lateTick === 'none' && hasUnsavedBeacon(turn)) turn.update({ lateTick: 'waits' })
   const { state } = turn
   const hasMoves = acceptedMoves(state).size > 0 && state.pendings?.monmap.isChanged === false
   if ((state.lateTick !== 'waits' && !hasMoves) || !state.areServicesActive || !mayTick(turn)) return

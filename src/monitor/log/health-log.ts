@@ -81,7 +81,8 @@ export const logOverallHealth = (turn: Turn<'log'>): void => {
   if (overallIntervalMs(turn) <= 0) return
   const { healthLog } = turn.state
   const detail = optionsOf(turn.state).bool('mon_health_detail_to_clog')
-  const { lines, summary } = logOverall(healthOf(contextOf(turn)), turn.now, healthLog.overall, detail)
+  const context = contextOf(turn)
+  const { lines, summary } = logOverall(healthOf(context), context.now, healthLog.overall, detail)
   turn.update({ healthLog: { ...healthLog, overall: summary } })
   writeLines(turn, lines)
   scheduleOverallHealth(turn)

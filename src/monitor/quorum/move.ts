@@ -20,6 +20,7 @@ import { previousAddrs, colocatedPreviousAddrs } from '../../service/monmap/move
 import type { MonitorConfig, MonitorState } from '../state.ts'
 import type { Turn } from '../turn.ts'
 import type { Move } from './state.ts'
+import { wallClockOf } from './majority-time.ts'
 
 /**
  * The marker that announces a move in a probe's otherwise empty monmap field. Source: ceph src/mon/Monitor.cc handle_probe_probe ignores
@@ -103,9 +104,9 @@ const conflictingAddrsOf = (
 /** Called at every tick: passes the monitors' former addresses to the runtime, so that clients that know only those are still served. */
 export const serveFormerAddrs = (turn: Turn<'quorum'>): void => {
   const { store, monmap, hasFormerAddrs } = turn.state
-  const addrs = previousAddrs(store, monmap, turn.now)
+  const addrs = previousAddrs(store, monmap, wallClockOf(turn).now)
   if (addrs.length === 0 && !hasFormerAddrs) return
   turn.update({ hasFormerAddrs: addrs.length > 0 })
-  const unboundAddrs = colocatedPreviousAddrs(store, turn.state.config.name, turn.now)
+  const unboundAddrs = colocatedPreviousAddrs(store, turn.state.config.name, wallClockOf(turn).now)
   turn.emit({ _tag: 'SetFormerAddrs', addrs, ...(unboundAddrs.length > 0 && { unboundAddrs }) })
 }

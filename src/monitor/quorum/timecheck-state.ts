@@ -1,5 +1,11 @@
 /** The measured clock skews of the quorum. */
 
+/** A range of wall-clock times, as offsets from `bootMs`. */
+export interface OffsetRange {
+  readonly minMs: number
+  readonly maxMs: number
+}
+
 export interface TimecheckState {
   /** The round in progress, or undefined between rounds. */
   readonly round: { readonly startedMs: number; readonly waiting: ReadonlyMap<number, number> } | undefined
@@ -12,6 +18,10 @@ export interface TimecheckState {
   readonly roundsSinceClean: number
   /** The leader's `steppedMs` when the last round began. */
   readonly steppedAtRoundMs?: number
+  /** Rank → the wall clock in this round, as an offset from `bootMs`. A peon has only its own. */
+  readonly offsetsMs?: ReadonlyMap<number, number>
+  /** The result of the last complete round, also of an earlier quorum; see majority-time.ts. */
+  readonly majority?: OffsetRange | undefined
 }
 
 export const NO_TIMECHECK: TimecheckState = {

@@ -14,6 +14,7 @@ import { rankOfConnection, sendToRank } from './peer.ts'
 import { allowedSkew } from './skew.ts'
 import { NO_TIMECHECK } from './timecheck-state.ts'
 import type { Turn } from '../turn.ts'
+import { majorityRange, ownOffsetMs } from './majority-time.ts'
 
 const TIMEOUT_ROUNDS = 3
 const LATENCY_WEIGHT_OLD = 0.8
@@ -21,7 +22,7 @@ const CLOCK_STEP_MS_MIN = 1000
 
 /** Resets the round number in a new quorum. A leader also starts the first round, if there are other monitors. */
 export const startTimecheck = (turn: Turn<'quorum'>): void => {
-  turn.update({ timecheck: NO_TIMECHECK })
+  turn.update({ timecheck: { ...NO_TIMECHECK, majority: turn.state.timecheck.majority } })
   if (turn.state.monmap.ranks.length > 1) runTimecheckRound(turn)
 }
 
@@ -50,6 +51,7 @@ const pingAllPeons = (turn: Turn<'quorum'>): void => {
       ...state.timecheck,
       roundNumber,
       steppedAtRoundMs: steppedMs(turn),
+      offsetsMs: new Map([[state.rank, ownOffsetMs(turn)]]),
       round: { startedMs: turn.steadyMs, waiting: new Map(peers.map((rank) => [rank, turn.steadyMs])) },
       skews: new Map(state.timecheck.skews).set(state.rank, 0),
       latencies: new Map(state.timecheck.latencies).set(state.rank, 0),
@@ -94,14 +96,31 @@ export const handleTimecheck = (turn: Turn<'quorum'>, connection: number, m: MTi
   const { timecheck } = state
   if (m.round < timecheck.roundNumber) return
   if (m.op === TIME_CHECK_OP.REPORT) {
-    turn.update({ timecheck: { ...timecheck, roundNumber: m.round, skews: m.skews, latencies: m.latencies } })
+    const majority = majorityRange(reportedOffsetsMs(turn, m), state.monmap.ranks.length, timecheck.majority)
+    turn.update({
+      timecheck: { ...timecheck, roundNumber: m.round, skews: m.skews, latencies: m.latencies, majority },
+    })
     return
   }
-  turn.update({ timecheck: { ...timecheck, roundNumber: m.round } })
+  const offsetsMs = new Map([[state.rank, ownOffsetMs(turn)]])
+  turn.update({ timecheck: { ...timecheck, roundNumber: m.round, offsetsMs } })
   turn.send(
     connection,
     timecheckMessage(turn, TIME_CHECK_OP.PONG, m.round, { timestamp: utimeOfMs(turn.now) }),
   )
+}
+
+/** The clocks of the quorum, on a peon. The skews are relative to the leader's clock, which the peon's own skew relates to its own. */
+const reportedOffsetsMs = ({ state }: Turn, { skews }: MTimeCheck2): readonly number[] => {
+  const [offsetMs, ownSkew] = [state.timecheck.offsetsMs?.get(state.rank), skews.get(state.rank)]
+  if (offsetMs === undefined || ownSkew === undefined) return []
+  return [...skews.values()].map((skew) => offsetMs + 1000 * (skew - ownSkew))
+}
+
+/** A peon has read its clock at some time during the round trip. Returns the possible offset that is closest to the leader's. */
+const peonOffsetMs = (turn: Turn, { timestamp }: MTimeCheck2, roundTripMs: number): number => {
+  const minMs = msOfUtime(timestamp) - turn.bootMs
+  return Math.min(Math.max(ownOffsetMs(turn), minMs), minMs + roundTripMs)
 }
 
 const handlePong = (turn: Turn<'quorum'>, from: number, m: MTimeCheck2): void => {
@@ -123,6 +142,7 @@ const handlePong = (turn: Turn<'quorum'>, from: number, m: MTimeCheck2): void =>
     timecheck: {
       ...timecheck,
       round: { ...timecheck.round, waiting },
+      offsetsMs: new Map(timecheck.offsetsMs).set(from, peonOffsetMs(turn, m, turn.steadyMs - sentMs)),
       latencies: new Map(timecheck.latencies).set(from, latency),
       skews: new Map(timecheck.skews).set(from, delta < 0 ? -bound : bound),
     },
@@ -147,6 +167,11 @@ const finishRound = (turn: Turn<'quorum'>): void => {
       ...timecheck,
       roundNumber,
       round: undefined,
+      majority: majorityRange(
+        [...(timecheck.offsetsMs?.values() ?? [])],
+        state.monmap.ranks.length,
+        timecheck.majority,
+      ),
       roundsSinceClean: hasSkew ? timecheck.roundsSinceClean + 1 : 0,
     },
   })

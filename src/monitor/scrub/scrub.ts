@@ -18,6 +18,7 @@ import { rankOfConnection, sendToRank } from '../quorum/peer.ts'
 import type { Turn } from '../turn.ts'
 import type { Comparison, ScrubPosition, ScrubState } from './state.ts'
 import { printResult, sameResult, chunkAfter } from './chunk.ts'
+import { saveProgress, sinceLastScrubMs, unfinishedPlace } from './progress.ts'
 
 /** A chunk is read in one step, and ends once it has this many bytes. */
 const CHUNK_BYTES_MAX = 4 << 20
@@ -37,13 +38,23 @@ const START_POSITION: ScrubPosition = ['', '']
 const positionAfter = ([prefix, key]: ScrubPosition): ScrubPosition => [prefix, key === '' ? '\0' : key]
 
 /** Schedules the next scrub on the leader of a multi-monitor cluster; otherwise stops the timer. */
-export const scheduleScrub = (turn: Turn): void => {
+export const scheduleScrub = (turn: Turn, elapsedMs = 0): void => {
   const { phase, monmap, config } = turn.state
-  const ms = config.options.ms('mon_scrub_interval')
-  const shouldSchedule = phase === 'leader' && monmap.ranks.length > 1 && ms > 0
-  turn.emit(
-    shouldSchedule ? { _tag: 'StartTimer', timer: 'scrub', ms } : { _tag: 'StopTimer', timer: 'scrub' },
-  )
+  const intervalMs = config.options.ms('mon_scrub_interval')
+  if (phase !== 'leader' || monmap.ranks.length === 1 || intervalMs <= 0)
+    turn.emit({ _tag: 'StopTimer', timer: 'scrub' })
+  else turn.emit({ _tag: 'StartTimer', timer: 'scrub', ms: Math.max(0, intervalMs - elapsedMs) })
+}
+
+/** Continues the schedule of earlier leaders at the first tick of a new leader, after the requests that have waited for it. */
+export const resumeScrubs = (turn: Turn<'commit'>): void => {
+  const { monmap, scrub } = turn.state
+  if (monmap.ranks.length === 1 || scrub !== undefined) return
+  const elapsedMs = sinceLastScrubMs(turn)
+  if (elapsedMs === undefined) {
+    saveProgress(turn, null)
+    turn.update({ mustPropose: true })
+  } else scheduleScrub(turn, elapsedMs)
 }
 
 export const forgetScrub = (turn: Turn<'scrub'>): void => {
@@ -63,7 +74,7 @@ const isAllMonclave = ({ state }: Turn): boolean => state.lease.rule === 'strict
 /** Handles the `scrub` timer: starts the scheduled scrub, or retries a chunk to which a peon has not replied in time. */
 export const handleScrubTimer = (turn: Turn<'scrub'>): void => {
   const { scrub } = turn.state
-  if (scrub === undefined) compareChunkAfter(turn, START_POSITION)
+  if (scrub === undefined) compareChunkAfter(turn, unfinishedPlace(turn) ?? START_POSITION)
   else if (scrub._tag === 'Comparing') retryChunk(turn, scrub)
 }
 
@@ -126,7 +137,7 @@ const scrubMessage = (
   result = EMPTY_SCRUB_RESULT,
 ): MMonScrub => ({ _tag: 'MMonScrub', op, version, result, keyCount, lastKey })
 
-export const handleScrub = (turn: Turn<'scrub'>, connection: number, m: MMonScrub): void => {
+export const handleScrub = (turn: Turn<'scrub' | 'commit'>, connection: number, m: MMonScrub): void => {
   const { phase, paxos, quorum } = turn.state
   const from = rankOfConnection(turn, connection)
   if (m.op === SCRUB_OP.RESULT) {
@@ -154,7 +165,7 @@ const sendChecksums = (turn: Turn<'scrub'>, connection: number, m: MMonScrub): v
     turn.send(connection, scrubMessage(SCRUB_OP.RESULT, m.version, keyCount, lastKey, result))
 }
 
-const handleResult = (turn: Turn<'scrub'>, from: number, { version, result }: MMonScrub): void => {
+const handleResult = (turn: Turn<'scrub' | 'commit'>, from: number, { version, result }: MMonScrub): void => {
   const { scrub, quorum } = turn.state
   if (scrub?._tag !== 'Comparing' || version !== scrub.version || scrub.results.has(from)) return
   const comparison = { ...scrub, results: withEntry(scrub.results, from, result) }
@@ -164,6 +175,7 @@ const handleResult = (turn: Turn<'scrub'>, from: number, { version, result }: MM
     return
   }
   logResults(turn, comparison)
+  saveProgress(turn, comparison.isLast ? null : positionAfter(comparison.lastKey))
   if (!comparison.isLast) {
     enqueue(turn, { _tag: 'Loading', place: positionAfter(comparison.lastKey) })
     return

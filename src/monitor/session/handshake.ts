@@ -20,6 +20,8 @@ import type { MonitorEvent } from '../event.ts'
 import { isMoving } from '../quorum/move.ts'
 import type { MonitorState } from '../state.ts'
 import type { Turn } from '../turn.ts'
+import { wallClockOf } from '../quorum/majority-time.ts'
+import { ticketTimeMs } from '../../service/auth/key-time.ts'
 
 const AUTH_ATTEMPTS_MAX = 4096
 
@@ -101,7 +103,10 @@ export const handleAuthRequestMore = (
 export const closeAttempt = (turn: Turn<'session'>, attempt: number): void =>
   turn.update({ authAttempts: turn.state.authAttempts.without(attempt) })
 
-export const authEvent = (turn: Turn): AuthEvent => ({ now: turn.now, entropy: turn.entropy })
+export const authEvent = (turn: Turn): AuthEvent => ({
+  now: ticketTimeMs(wallClockOf(turn), turn.state.services.auth.keys.rotating),
+  entropy: turn.entropy,
+})
 
 /** Adopts the committed max_global_id, below which global ids may be assigned. */
 export const adoptMaxGlobalId = (turn: Turn<'session'>): void => {

@@ -22,6 +22,7 @@ import type { Turn } from '../turn.ts'
 import { reportChunkRequest } from './back-pressure.ts'
 import { SYNC_PREFIXES, type SyncProvider } from './state.ts'
 import { paxosValues } from './values.ts'
+import { TIMER_PREFIX } from '../commit/timer-record.ts'
 
 const PROVIDERS_MAX = 16
 /** How many chunks are read ahead. Chunks differ in size, and a step that finds only part of its chunk in memory must be repeated. */
@@ -177,7 +178,7 @@ const nextChunk = (turn: Turn, provider: SyncProvider, paxosLast: bigint): Chunk
   let hasMoreKeys = false
   if (provider.full)
     for (const [prefix, key, value] of store.after(lastKey)) {
-      if (!SYNC_PREFIXES.includes(prefix) && prefix !== REQUEST_PREFIX) continue
+      if (!SYNC_PREFIXES.includes(prefix) && prefix !== REQUEST_PREFIX && prefix !== TIMER_PREFIX) continue
       if (isFull()) {
         hasMoreKeys = true
         break

@@ -50,6 +50,7 @@ import {
 } from './state.ts'
 import { dispatchMessages } from '../message-handler.ts'
 import type { MAuth } from '../../message/auth.ts'
+import { rotationTime, ticketTimeMs, withRotationTimes } from './key-time.ts'
 
 /** Returns `state` updated from the store; the same object if nothing has changed. */
 export const updateFromPaxos = ({ store }: Pick<Context, 'store'>, state: AuthState): AuthState => {
@@ -115,7 +116,13 @@ const increaseMaxGlobalId = (context: Context, pending: AuthPending): AuthPendin
 const rotateServiceKeys = (context: Context, pending: AuthPending): AuthPending => {
   if (pending.changes.some((c) => c._tag === 'Keys' && c.change.op === 'setRotating')) return pending
   const { rotating, rotatingVersion } = context.committed.auth.keys
-  const rotated = rotateServices(rotating, authOptionsOf(context), utimeOfMs(context.now), context.entropy)
+  const rotated = rotateServices(
+    rotating,
+    authOptionsOf(context),
+    utimeOfMs(context.now),
+    context.entropy,
+    (service, ttlSeconds) => rotationTime(context, service, ttlSeconds),
+  )
   if (rotated === undefined) return pending
   const change = { op: 'setRotating', rotatingVersion: rotatingVersion + 1n, rotating: rotated } as const
   return withKeyChanges(pending, [change])
@@ -170,7 +177,7 @@ const preprocessAuth = (context: Context, request: Request, message: MAuth): Que
   const { result, payload, refused } = handleMAuth(identity, message.protocol, message.payload, {
     keys: keysOf(context),
     options: authOptionsOf(context),
-    now: utimeOfMs(context.now),
+    now: utimeOfMs(ticketTimeMs(context, context.committed.auth.keys.rotating)),
     entropy: context.entropy,
   })
   const { globalId } = identity
@@ -185,7 +192,8 @@ export const authService: PaxosService<'auth'> = {
   name: 'auth',
   initial: INITIAL_AUTH_STATE,
   reads: ['auth'],
-  updateFromPaxos,
+  updateFromPaxos: (context, state) =>
+    withRotationTimes(state, updateFromPaxos(context, state), context.steadyMs),
   createInitial,
   createPending,
   encodePending,

@@ -6,7 +6,10 @@ import { addEntity, type KeyServerIncremental } from '../../auth/key-server-data
 import type { Committed } from '../committed.ts'
 
 /** All keys and max_global_id, at version `lastCommitted`. */
-export type AuthState = Committed & AuthVersion
+export interface AuthState extends Committed, AuthVersion {
+  /** Service → when this monitor loaded its rotating keys, on the `steadyMs` clock. */
+  readonly rotatedMs?: ReadonlyMap<number, number>
+}
 
 export interface AuthPending {
   /** The changes, in commit order. */

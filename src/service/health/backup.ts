@@ -5,6 +5,7 @@
  */
 import { HEALTH, type HealthCheck } from '../../codec/type/health.ts'
 import type { Context } from '../contract.ts'
+import { ownNow } from '../time.ts'
 
 /** The status of a monitor's own backups; times in ms since 1970. */
 export interface BackupHealth {
@@ -22,12 +23,9 @@ const INTERVALS_MAX = 2
 /** Formats a time with whole seconds: `2026-12-21T22:17:26Z`. */
 const printTime = (ms: number): string => new Date(ms).toISOString().replace(/\.\d+/, '')
 
-export const backupHealth = ({
-  backup,
-  options,
-  now,
-  self,
-}: Context): readonly (readonly [code: string, check: HealthCheck])[] => {
+export const backupHealth = (context: Context): readonly (readonly [code: string, check: HealthCheck])[] => {
+  const { backup, options, self } = context
+  const now = ownNow(context)
   const intervalMs = options.ms('mon_backup_interval')
   const { newestMs, triedMs, failure } = backup
   const isOverdue = now - (newestMs ?? triedMs ?? now) > INTERVALS_MAX * intervalMs

@@ -18,9 +18,9 @@ import { olderOsdmapCheck } from './older-osdmap.ts'
 
 type Check = readonly [code: string, check: HealthCheck]
 
-export const leaderHealth = (context: Context): HealthCheckMap =>
+export const leaderHealth = (context: Context, incompleteSinceMs = context.quorum.sinceMs): HealthCheckMap =>
   new Map([
-    ...monDownCheck(context),
+    ...monDownCheck(context, incompleteSinceMs),
     ...clockSkewCheck(context),
     ...msgr2NotEnabledCheck(context),
     ...unknownLocationsCheck(context),
@@ -34,11 +34,11 @@ const warningCheck = (code: string, summary: string, detail: readonly string[], 
 ]
 
 // MON_DOWN is not raised within mon_down_mkfs_grace of the cluster's creation, so that the monitors have time to join.
-const monDownCheck = (context: Context): readonly Check[] => {
+const monDownCheck = (context: Context, incompleteSinceMs: number): readonly Check[] => {
   const { monmap, quorum, now, options } = context
   if (now <= msOfUtime(monmap.created) + options.ms('mon_down_mkfs_grace')) return []
   const downRanks = [...monmap.ranks.keys()].filter(
-    (rank) => !quorum.ranks.includes(rank) && !isWithinGrace(context, rank),
+    (rank) => !quorum.ranks.includes(rank) && !isWithinGrace(context, rank, incompleteSinceMs),
   )
   if (downRanks.length === 0) return []
   const names = quorum.ranks.map((rank) => monmap.ranks[rank]).join(',')
@@ -50,18 +50,32 @@ const monDownCheck = (context: Context): readonly Check[] => {
   return [warningCheck('MON_DOWN', summary, detail, downRanks.length)]
 }
 
-// From release 18 on, MON_DOWN has a grace period: for all monitors while the quorum is new, and for a recently added monitor if the
+/**
+ * Since when monitors have been missing from the quorum. A complete quorum resets this only after mon_down_uptime_grace, so that a monitor
+ * that keeps leaving is reported.
+ */
+export const updateIncompleteSince = (
+  { monmap, quorum, steadyMs, options, release }: Context,
+  beforeMs: number | undefined,
+): number | undefined => {
+  if (release < SINCE.monDownGrace) return undefined
+  if (quorum.ranks.length < monmap.ranks.length) return beforeMs ?? quorum.sinceMs
+  return steadyMs - quorum.sinceMs < options.ms('mon_down_uptime_grace') ? beforeMs : undefined
+}
+
+// From release 18 on, MON_DOWN has a grace period: for all monitors after the first has left, and for a recently added monitor if the
 // monmap records when it was added.
-// Differs (timing): the grace period of MON_DOWN, mon_down_uptime_grace, counts from the last election. In Ceph it counts from the
-// start of the leader's process.
+// Differs (timing): the grace period of MON_DOWN, mon_down_uptime_grace, counts from the first quorum that lacks a monitor. In Ceph it
+// counts from the start of the leader's process.
 const isWithinGrace = (
-  { monmap, quorum, now, steadyMs, options, release }: Context,
+  { monmap, now, steadyMs, options, release }: Context,
   rank: number,
+  incompleteSinceMs: number,
 ): boolean => {
   if (release < SINCE.monDownGrace) return false
   const addedTime = monmap.mons.get(monmap.ranks[rank] ?? '')?.timeAdded
   return (
-    steadyMs - quorum.sinceMs < options.ms('mon_down_uptime_grace') ||
+    steadyMs - incompleteSinceMs < options.ms('mon_down_uptime_grace') ||
     (addedTime !== undefined && now - msOfUtime(addedTime) < options.ms('mon_down_added_grace'))
   )
 }

@@ -33,6 +33,8 @@ export interface Versions {
   /** When the last scan of all daemons was completed, on the `steadyMs` clock. */
   readonly checkedMs: number
   readonly scan?: OsdScan
+  /** Since when this leader and its predecessors have been scanning without completing a scan. */
+  readonly scanSinceMs?: number | undefined
   /**
    * Since when the versions have differed: the time of the last scan that found them equal, or of the first scan. Undefined while they are
    * equal.
@@ -52,13 +54,18 @@ const isCheckEnabled = (context: Context): boolean =>
 
 /** Whether `updateVersions` has anything to do. */
 export const areVersionsDue = (context: Context, before: Versions): boolean => {
-  if (!isCheckEnabled(context)) return before.checkedMs !== 0 || before.scan !== undefined
+  if (!isCheckEnabled(context))
+    return before.checkedMs !== 0 || (before.scan ?? before.scanSinceMs ?? before.mixedSinceMs) !== undefined
   const intervalMs = Math.min(
     CHECK_INTERVAL_MS_MAX,
     context.options.ms('mon_warn_older_version_delay') / CHECKS_PER_DELAY,
   )
   return before.scan !== undefined || context.steadyMs - before.checkedMs >= intervalMs
 }
+
+/** Whether elections have restarted the scan for so long that it must continue without waiting for ticks. */
+export const isScanOverdue = ({ scanSinceMs }: Versions, steadyMs: number): boolean =>
+  scanSinceMs !== undefined && steadyMs - scanSinceMs > CHECK_INTERVAL_MS_MAX
 
 /** Advances the scan of the daemons' versions; returns `before` itself if no scan is due. */
 export const updateVersions = (context: Context, before: Versions): Versions => {
@@ -67,7 +74,10 @@ export const updateVersions = (context: Context, before: Versions): Versions => 
   const { steadyMs } = context
   const { scan, ...previous } = before
   const { from, osds, filestores } = continueScan(context, scan ?? NEW_SCAN)
-  if (from !== undefined) return { ...previous, scan: { from, osds, filestores } }
+  if (from !== undefined) {
+    const scanSinceMs = before.checkedMs === 0 ? (before.scanSinceMs ?? steadyMs) : undefined
+    return { ...previous, scan: { from, osds, filestores }, scanSinceMs }
+  }
   const older = allButNewest(
     [groupByVersion(monDaemons(context)), osds, groupByVersion(mgrAndMdsDaemons(context))].reduce(
       mergeGroups,
@@ -142,10 +152,13 @@ const mgrAndMdsDaemons = (context: Context): readonly Daemon[] => {
 }
 
 export const oldVersionHealth = (
-  { steadyMs, options }: Context,
-  { mixedSinceMs = steadyMs, older }: Versions,
+  { steadyMs, options, committed }: Context,
+  { mixedSinceMs = steadyMs, older, checkedMs }: Versions,
 ): readonly (readonly [code: string, check: HealthCheck])[] => {
   if (!options.bool('mon_warn_on_older_version')) return []
+  // A new leader keeps its predecessor's warning until its own first scan is complete.
+  if (checkedMs === 0)
+    return [...committed.health.leaderChecks].filter(([code]) => code === 'DAEMON_OLD_VERSION')
   if (older.size === 0 || steadyMs - mixedSinceMs < options.ms('mon_warn_older_version_delay')) return []
   const count = [...older.values()].flat().length
   const who = count === 1 ? 'is a daemon' : 'are daemons'

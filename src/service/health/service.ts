@@ -26,7 +26,7 @@ import type {
 } from '../contract.ts'
 import { clusterLog, ignoreRequest } from '../effects.ts'
 import { putHealth, putLastCommitted } from '../encode.ts'
-import { leaderHealth } from './checks.ts'
+import { leaderHealth, updateIncompleteSince } from './checks.ts'
 import { decodeMutes, decodeQuorumChecks, encodeMutes, encodeQuorumChecks, sameChecks } from './codec.ts'
 import { filestoreHealth, filestoreCountOf } from './filestore.ts'
 import { gatherHealth } from './gather.ts'
@@ -43,6 +43,7 @@ import { splitHealth } from './split.ts'
 import { vaultHealth } from './vault.ts'
 import { dispatchMessages } from '../message-handler.ts'
 import type { MMonHealthChecks } from '../../message/mon-health-checks.ts'
+import { earliestNow } from '../time.ts'
 
 const readHealthKey = <A>(context: Context, key: string, decode: (r: Reader) => A, fallback: A): A => {
   const bytes = context.store.get('health', key)
@@ -68,7 +69,15 @@ const createPending = (context: Context, previous?: HealthPending): HealthPendin
     netsplits: new Map(),
     versions: { ...UNCHECKED_VERSIONS, filestores: filestoreCountOf(leaderChecks) },
   }
-  return { version: lastCommitted + 1n, quorumChecks, leaderChecks, mutes, netsplits, versions }
+  return {
+    version: lastCommitted + 1n,
+    quorumChecks,
+    leaderChecks,
+    mutes,
+    netsplits,
+    versions,
+    incompleteSinceMs: previous?.incompleteSinceMs,
+  }
 }
 
 const encodePending = (context: Context, pending: HealthPending): readonly Op[] => [
@@ -120,10 +129,11 @@ const refreshChecks = (context: Context, pendings: ServicePendings): UpdateResul
   const { health: pending, osdmap } = pendings
   const { versions } = pending
   const netsplits = updateNetsplits(context, pending.netsplits)
+  const incompleteSinceMs = updateIncompleteSince(context, pending.incompleteSinceMs)
   const leaderChecks = new Map([
     ...oldVersionHealth(context, versions),
     ...filestoreHealth(context, versions.filestores),
-    ...leaderHealth(context),
+    ...leaderHealth(context, incompleteSinceMs),
     ...splitHealth(context),
     ...slowDiskHealth(context.slowDisks),
     ...movedHealth(context, pendings),
@@ -132,16 +142,16 @@ const refreshChecks = (context: Context, pendings: ServicePendings): UpdateResul
     ...netsplitHealth(context, netsplits),
   ])
   const quorumChecks = currentMemberChecks(context, pending.quorumChecks)
-  const { mutes, lines } = checkMutes(pending.mutes, gatherHealth(context), context.now)
+  const { mutes, lines } = checkMutes(pending.mutes, gatherHealth(context), earliestNow(context))
   const areChecksUnchanged =
     sameChecks(leaderChecks, pending.leaderChecks) && quorumChecks === pending.quorumChecks
   if (areChecksUnchanged && mutes === pending.mutes)
-    return netsplits === pending.netsplits
+    return netsplits === pending.netsplits && incompleteSinceMs === pending.incompleteSinceMs
       ? undefined
-      : { _tag: 'Replied', effects: [], pendings: { health: { ...pending, netsplits } } }
+      : { _tag: 'Replied', effects: [], pendings: { health: { ...pending, netsplits, incompleteSinceMs } } }
   return {
     _tag: 'Prepared',
-    pendings: { health: { ...pending, quorumChecks, leaderChecks, mutes, netsplits } },
+    pendings: { health: { ...pending, quorumChecks, leaderChecks, mutes, netsplits, incompleteSinceMs } },
     effects: lines.map((text) => clusterLog('info', text)),
     afterCommit: [],
   }

@@ -21,6 +21,8 @@ export interface HealthPending {
   readonly netsplits: Netsplits
   /** The leader's in-memory record of the daemons' versions; not proposed. */
   readonly versions: Versions
+  /** When the grace period of MON_DOWN started, on the `steadyMs` clock; not proposed. */
+  readonly incompleteSinceMs?: number | undefined
 }
 
 export const INITIAL_HEALTH_STATE: HealthState = {

@@ -13,9 +13,10 @@ import { SINCE } from '../../map/release-rule.ts'
 import type { ServicePendings, Context } from '../contract.ts'
 import { withAddrsBlocklisted } from '../osdmap/osd/fence.ts'
 import { withFsMap } from './fs-command.ts'
+import { latestNow } from '../time.ts'
 
-export const blocklistExpiryOf = ({ now, options }: Context): Utime =>
-  addSeconds(utimeOfMs(now), options.float('mon_mds_blocklist_interval'))
+export const blocklistExpiryOf = (context: Context): Utime =>
+  addSeconds(utimeOfMs(latestNow(context)), context.options.float('mon_mds_blocklist_interval'))
 
 export const withDaemonFailed = (
   context: Context,

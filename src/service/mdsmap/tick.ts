@@ -27,6 +27,7 @@ import { withFsMap } from './fs-command.ts'
 import { changedPendings } from './outcome.ts'
 import { pendingFsMap, foldFilesystems, withLogLine, type TickProgress, type TickStep } from './progress.ts'
 import type { MdsmapPending } from './state.ts'
+import { beaconTimers } from '../timers.ts'
 
 export const tick = (context: Context, pendings: ServicePendings): UpdateResult => {
   const timedPendings = { ...pendings, mdsmap: withBeaconTimes(context, pendings.mdsmap) }
@@ -39,7 +40,9 @@ export const tick = (context: Context, pendings: ServicePendings): UpdateResult 
     : { _tag: 'Prepared', pendings: changedPendings(pendings, after), effects: log, afterCommit: [] }
 }
 
-/** Updates the beacon times. After an election, or a stall of this monitor, the beacon timeout of every daemon starts again. */
+export const mdsTimers = beaconTimers('mdsmap', ({ committed }) => [...committed.mdsmap.map.mdsRoles.keys()])
+
+/** Updates the beacon times. After a stall of this monitor, the beacon timeout of every daemon starts again. */
 const withBeaconTimes = ({ steadyMs, options }: Context, pending: MdsmapPending): MdsmapPending => {
   const { map, leaderState } = pending
   const stallThresholdMs = 1000 * (options.float('mds_beacon_grace') - options.float('mds_beacon_interval'))

@@ -12,6 +12,7 @@ import type { ServiceEffect, ServicePendings, Context } from '../contract.ts'
 import { clusterLog } from '../effects.ts'
 import { withAddrsBlocklisted } from '../osdmap/osd/fence.ts'
 import type { MgrPending } from './state.ts'
+import { latestNow } from '../time.ts'
 
 /** The pending values that a failover changes: a new osdmap is proposed together with the mgrmap. */
 export type FailoverPendings = Pick<ServicePendings, 'mgr' | 'osdmap'>
@@ -30,7 +31,7 @@ const forgetBeacons = (mgr: MgrPending, gid: bigint): MgrPending => ({
 export const dropActive = (context: Context, { mgr, osdmap }: FailoverPendings): FailoverPendings => {
   const { map } = mgr
   expectDefined(map.activeGid === 0n ? undefined : map, 'an active manager to drop')
-  const until = addSeconds(utimeOfMs(context.now), context.options.float('mon_mgr_blocklist_interval'))
+  const until = addSeconds(utimeOfMs(latestNow(context)), context.options.float('mon_mgr_blocklist_interval'))
   const addrs = [...map.activeAddrs, ...map.clients.flatMap((client) => client.addrs)]
   const metadata = withEntry(mgr.metadata, map.activeName, undefined)
   return {

@@ -19,6 +19,7 @@ import {
 } from './fail-over.ts'
 import { mgrHealth } from './health.ts'
 import type { MgrPending } from './state.ts'
+import { beaconTimers } from '../timers.ts'
 
 export const tick = (context: Context, pendings: ServicePendings): UpdateResult => {
   const pendingWithBeaconTimes = withBeaconTimes(context, pendings.mgr)
@@ -38,13 +39,20 @@ export const tick = (context: Context, pendings: ServicePendings): UpdateResult 
   }
 }
 
-/** Updates the beacon times. After an election, or a stall of this monitor, the beacon timeout of every manager starts again. */
+const gidsOf = (map: MgrMap): readonly bigint[] => [
+  ...(map.activeGid === 0n ? [] : [map.activeGid]),
+  ...map.standbys.keys(),
+]
+
+export const mgrTimers = beaconTimers('mgr', ({ committed }) => gidsOf(committed.mgr.map))
+
+/** Updates the beacon times. After a stall of this monitor, the beacon timeout of every manager starts again. */
 const withBeaconTimes = ({ steadyMs, options }: Context, mgr: MgrPending): MgrPending => {
   const { map, leaderState } = mgr
   const graceMs = options.ms('mon_mgr_beacon_grace')
   const sinceLastTickMs = steadyMs - leaderState.tickMs
   const hasStalled = sinceLastTickMs > graceMs - options.ms('mgr_tick_period')
-  const gids = [...(map.activeGid === 0n ? [] : [map.activeGid]), ...map.standbys.keys()]
+  const gids = gidsOf(map)
   const lastBeaconMs = (gid: bigint): number =>
     hasStalled ? steadyMs : (leaderState.beacons.get(gid) ?? steadyMs)
   return {

@@ -23,6 +23,7 @@ import type { Context, ServicePendings, UpdateResult } from '../contract.ts'
 import { clusterLog } from '../effects.ts'
 import { KV_PREFIX, withChanges } from '../kv/state.ts'
 import { withMonmap } from './change.ts'
+import { earliestNow, latestNow } from '../time.ts'
 
 const MOVED_KEY = 'monclave/moved'
 const RECORD_TTL_MS = 30 * 86_400_000
@@ -83,7 +84,7 @@ const withMoveRecord = (pendings: ServicePendings, moveRecord: MoveRecord): Pick
 /** Commits new addresses, and removes reconnected OSDs from the record. Runs on the leader, at each tick and when it learns of a move. */
 export const proposeAddrChanges = (context: Context, pendings: ServicePendings): UpdateResult | undefined => {
   if (context.addrChanges.size > 0 && !pendings.monmap.isChanged) return commitMoves(context, pendings)
-  const moveRecord = readMoveRecord(context.store, context.now)
+  const moveRecord = readMoveRecord(context.store, earliestNow(context))
   if (moveRecord === undefined || pendings.kv.changes.has(MOVED_KEY)) return undefined
   const osds = osdsNotReconnected(context, pendings, moveRecord.osds)
   return osds.length === moveRecord.osds.length
@@ -105,8 +106,8 @@ const osdsNotReconnected = (
   osds.filter((osd) => osdExists(committed.osdmap.map, osd) && !osdmap.leaderState.osdEpochs.has(osd))
 
 const commitMoves = (context: Context, pendings: ServicePendings): UpdateResult => {
-  const { addrChanges, monmap, quorum, committed, store, now } = context
-  const previousRecord = readMoveRecord(store, now)
+  const { addrChanges, monmap, quorum, committed, store } = context
+  const previousRecord = readMoveRecord(store, earliestNow(context))
   const { map } = committed.osdmap
   // As long as one member of the quorum keeps its address, all daemons and clients can still reach the quorum.
   const hasUnmovedMember = quorum.ranks.some((rank) => !addrChanges.has(monmap.ranks[rank] ?? ''))
@@ -114,7 +115,7 @@ const commitMoves = (context: Context, pendings: ServicePendings): UpdateResult 
     ? (previousRecord?.osds ?? [])
     : osdIds(map).filter((osd) => osdIsUp(map, osd))
   const monmaps = [...(previousRecord?.monmaps ?? []), monmap.epoch].slice(-MONMAPS_MAX)
-  const moveRecord = { until: new Date(now + RECORD_TTL_MS).toISOString(), monmaps, osds }
+  const moveRecord = { until: new Date(latestNow(context) + RECORD_TTL_MS).toISOString(), monmaps, osds }
   const pendingMonmap = withMonmap(pendings.monmap, (next) => moveMons(next, addrChanges))
   return {
     _tag: 'Prepared',
@@ -131,7 +132,11 @@ export const movedHealth = (
   context: Context,
   pendings: ServicePendings,
 ): readonly (readonly [code: string, check: HealthCheck])[] => {
-  const osds = osdsNotReconnected(context, pendings, readMoveRecord(context.store, context.now)?.osds ?? [])
+  const osds = osdsNotReconnected(
+    context,
+    pendings,
+    readMoveRecord(context.store, earliestNow(context))?.osds ?? [],
+  )
   if (osds.length === 0) return []
   const names = osds.slice(0, LISTED_OSDS_MAX).map((osd) => `osd.${osd}`)
   const more =

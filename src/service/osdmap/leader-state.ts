@@ -1,6 +1,6 @@
 /**
- * The leader's in-memory state about OSDs, which is never committed: failure reports, beacons, and the epochs in which PGs were clean.
- * A new leader starts with an empty state, except for `RetainedLeaderState` if it has led before.
+ * The leader's in-memory state about OSDs, which is not in the osdmap: failure reports, beacons, and the epochs in which PGs were clean.
+ * A new leader starts with an empty state, except for its predecessor's timers (timers.ts), and `RetainedLeaderState` if it has led before.
  *
  * Source: ceph src/mon/OSDMonitor.h failure_info, last_osd_report, down_pending_out, osd_epochs, LastEpochClean.
  */
@@ -12,7 +12,11 @@ import { type CleanEpochs, lowestCleanEpoch, withCleanPgs } from './clean-epochs
 interface LastBeacon {
   readonly atMs: number
   readonly intervalSec: number
+  /** Set if no beacon has arrived, and the timeout counts from `atMs` nevertheless. */
+  readonly isAssumed?: true
 }
+
+export const assumedBeacon = (atMs: number): LastBeacon => ({ atMs, intervalSec: 0, isAssumed: true })
 
 export interface OsdLeaderState {
   /** When this monitor became leader. */
@@ -21,14 +25,18 @@ export interface OsdLeaderState {
   readonly map: OsdMap | undefined
   /** Failed OSD → reporting OSD → time (on the `steadyMs` clock) since which the failed OSD has not replied. */
   readonly failures: ReadonlyMap<number, ReadonlyMap<number, number>>
+  /** Failed OSD → the time since which it has not replied, according to the reports to earlier leaders. */
+  readonly inheritedFailures?: ReadonlyMap<number, number>
   readonly beacons: ReadonlyMap<number, LastBeacon>
+  /** The number of beacons from OSDs that had been silent for mon_osd_report_timeout when this monitor became leader. */
+  readonly lateBeacons?: number
   /** OSD → its map epoch at its last beacon. The entry of a down OSD is kept until the OSD is out. */
   readonly osdEpochs: ReadonlyMap<number, number>
-  /** OSD that is in and down → when this leader first saw it down. */
+  /** OSD that is in and down → when a leader first saw it down. */
   readonly downSinceMs: ReadonlyMap<number, number>
   /** Pool id → the highest min_last_epoch_clean reported for each of its PGs. */
   readonly cleanEpochs: ReadonlyMap<bigint, CleanEpochs>
-  /** When this leader first saw recovering_stretch_mode set; undefined while it is not set. */
+  /** When a leader first saw recovering_stretch_mode set; undefined while it is not set. */
   readonly recoveringSinceMs: number | undefined
 }
 
@@ -148,8 +156,11 @@ export const withBeacon = (
   for (const [pool, poolSeeds] of seeds)
     cleanEpochs.set(pool, withCleanPgs(cleanEpochs.get(pool) ?? [], poolSeeds, cleanEpoch))
   const { epoch, ...lastBeacon } = beacon
+  const previous = leaderState.beacons.get(osd)
+  const isLate = previous?.isAssumed === true && previous.atMs <= leaderState.sinceMs
   return {
     ...leaderState,
+    lateBeacons: (leaderState.lateBeacons ?? 0) + (isLate ? 1 : 0),
     beacons: withEntry(leaderState.beacons, osd, lastBeacon),
     osdEpochs: withEntry(leaderState.osdEpochs, osd, epoch),
     cleanEpochs,

@@ -26,11 +26,12 @@ import { checkFailure } from './osd/failure.ts'
 import { withReportedPurges } from './pool/purge-reported.ts'
 import { emptyTrash } from './pool/remove-pool.ts'
 import { shouldPrune } from './prune.ts'
-import { withoutFailureReport } from './leader-state.ts'
+import { assumedBeacon, withoutFailureReport } from './leader-state.ts'
 import { canMarkDown, canMarkOut, countGoingDown, countGoingOut } from './osd/may-mark.ts'
 import { withInc, withLeaderState } from './pending.ts'
 import type { OsdmapPending } from './state.ts'
 import { updatePoolQuotas } from './pool/pool-quota.ts'
+import { earliestNow } from '../time.ts'
 
 interface TickProgress {
   readonly pending: OsdmapPending
@@ -57,13 +58,13 @@ export const tick = (context: Context, pendings: ServicePendings): UpdateResult 
 
 const MS_PER_SECOND = 1000
 
-// Marks down the OSDs whose beacons have stopped, but only once this monitor has been leader for mon_osd_report_timeout.
+// Marks down the OSDs whose beacons have stopped. For an OSD without any beacon, the timeout starts after mon_osd_report_timeout.
 const markSilentDown: Step = (context, { pending, effects }) => {
   const { options, steadyMs } = context
   const { map } = context.committed.osdmap
   const { leaderState, inc } = pending
   const timeoutSec = options.int('mon_osd_report_timeout')
-  if (steadyMs - leaderState.sinceMs < timeoutSec * MS_PER_SECOND) return { pending, effects }
+  const isNewLeader = steadyMs - leaderState.sinceMs < timeoutSec * MS_PER_SECOND
   const osdsWithoutBeacon: number[] = []
   const silentOsds: number[] = []
   const logEffects: ServiceEffect[] = []
@@ -72,7 +73,7 @@ const markSilentDown: Step = (context, { pending, effects }) => {
     if (!osdIsUp(map, osd)) continue
     const beacon = leaderState.beacons.get(osd)
     if (beacon === undefined) {
-      osdsWithoutBeacon.push(osd)
+      if (!isNewLeader) osdsWithoutBeacon.push(osd)
       continue
     }
     const silentMs = steadyMs - beacon.atMs
@@ -87,7 +88,7 @@ const markSilentDown: Step = (context, { pending, effects }) => {
     const text = `osd.${osd} marked down after no beacon for ${(silentMs / MS_PER_SECOND).toFixed(6)} seconds`
     logEffects.push(clusterLog('info', text))
   }
-  const initialBeacon = { atMs: steadyMs, intervalSec: 0 }
+  const initialBeacon = assumedBeacon(steadyMs)
   const beacons = withEntries(
     leaderState.beacons,
     osdsWithoutBeacon.map((osd) => [osd, initialBeacon] as const),
@@ -231,7 +232,7 @@ const withOsdsMarkedOut = (map: OsdMap, pending: OsdmapPending, osds: readonly n
 const expireBlocklist: Step = (context, progress) => {
   const { map } = context.committed.osdmap
   const { pending } = progress
-  const now = utimeOfMs(context.now)
+  const now = utimeOfMs(earliestNow(context))
   const expired = [...map.blocklist].filter(([, until]) => compareUtime(until, now) < 0).map(([key]) => key)
   const expiredRanges = [...map.rangeBlocklist]
     .filter(([, until]) => compareUtime(until, now) < 0)

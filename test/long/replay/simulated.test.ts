@@ -23,7 +23,7 @@ describe('the recording of a simulated quorum replays', () => {
       const lives: Life[] = []
       run.watch(lifeWatcher(lives))
       await run.begin()
-      for (let round = 0; round < 4; round++) await run.round()
+      for (let round = 0; round < 6; round++) await run.round()
       assertAllReplay(lives, 97)
     })
 

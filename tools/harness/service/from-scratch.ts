@@ -13,6 +13,7 @@ import { SERVICES } from '../../../src/service/registry.ts'
 
 /** State that a monitor remembers from earlier and that is not in the store. */
 const REMEMBERED: { readonly [N in ServiceName]?: Partial<ServiceStates[N]> } = {
+  auth: { rotatedMs: new Map() },
   mgr: { inactiveSinceMs: 0 },
   config: { previousMap: SERVICES.config.initial.previousMap, previousVersion: 0n, isReread: false },
 }

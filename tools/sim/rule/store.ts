@@ -24,6 +24,7 @@ const OWN: ReadonlySet<string> = new Set([
   'mon_sync',
   'monitor_store',
   'monclave_request',
+  'monclave_timer',
   'paxos',
 ])
 

@@ -27,6 +27,7 @@ import { replied, done, failed, prepared } from '../../reply.ts'
 import { withAddrsBlocklisted } from '../osd/fence.ts'
 import { withInc } from '../pending.ts'
 import type { OsdmapPending } from '../state.ts'
+import { latestNow } from '../../time.ts'
 
 export const blocklist = serviceCommand({
   service: 'osdmap',
@@ -96,7 +97,7 @@ const changeBlocklist = (
   if (op === 'rm') return removeFromBlocklist(context, pendings, request, target.right)
   if (op !== 'add') return replied(request, done())
   const seconds = expire ?? context.options.float('mon_osd_blocklist_default_expire')
-  const until = addSeconds(utimeOfMs(context.now), seconds)
+  const until = addSeconds(utimeOfMs(latestNow(context)), seconds)
   const reply = `blocklisting ${printAddr(target.right.addr)} until ${printUtime(until)} (${printGeneral(seconds)} sec)`
   return prepared(request, { osdmap: withEntryUntil(pendings.osdmap, target.right, until) }, done(reply))
 }

@@ -61,7 +61,7 @@ const graceOf = (
   const decayPerSecond = Math.log(0.5) / options.int('mon_osd_laggy_halflife')
   const lagAllowance = ({ laggyIntervalSec, laggyProbability }: OsdXinfo, ageSec: number): number =>
     Math.exp(ageSec * decayPerSecond) * laggyIntervalSec * laggyProbability
-  const ageOf = ({ downStamp }: OsdXinfo): number => context.now / 1000 - downStamp.sec
+  const ageOf = ({ downStamp }: OsdXinfo): number => Math.max(0, context.now / 1000 - downStamp.sec)
   const reporterAllowance = reporters.reduce(
     (sum, reporter) => sum + lagAllowance(reporter, ageOf(reporter)),
     0,

@@ -16,6 +16,7 @@ import { failed } from '../../reply.ts'
 import { nextCrush, withInc } from '../pending.ts'
 import type { OsdmapPending } from '../state.ts'
 import { moveToTrash, trashName, trashUntilMs } from './trash.ts'
+import { earliestNow } from '../../time.ts'
 
 type Removal = E.Either<CommandReply | 'RetryAfterCommit', OsdmapPending>
 
@@ -83,11 +84,12 @@ export const emptyTrash = (
     const name = map.poolNames.get(id) ?? ''
     const untilMs = trashUntilMs(id, name, pool)
     if (untilMs === undefined || inc.newPools.has(id) || inc.oldPools.has(id)) return []
-    return untilMs <= context.now || isNearlyFull(pool) ? [{ id, name, untilMs }] : []
+    return untilMs <= earliestNow(context) || isNearlyFull(pool) ? [{ id, name, untilMs }] : []
   })
   for (const { id, name, untilMs } of duePools.sort((a, b) => a.untilMs - b.untilMs)) {
     const removal = removePool(context, pendings, id, true)
-    const reason = untilMs <= context.now ? 'its time in the trash is over' : 'its OSDs are nearly full'
+    const reason =
+      untilMs <= earliestNow(context) ? 'its time in the trash is over' : 'its OSDs are nearly full'
     if (E.isRight(removal)) return { pending: removal.right, text: `pool '${name}' is deleted: ${reason}` }
   }
   return undefined

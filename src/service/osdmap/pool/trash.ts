@@ -11,6 +11,7 @@ import { SINCE } from '../../../map/release-rule.ts'
 import type { Context } from '../../contract.ts'
 import { nextPool, withInc, withPool } from '../pending.ts'
 import type { OsdmapPending } from '../state.ts'
+import { latestNow } from '../../time.ts'
 
 const TRASH_APPLICATION = 'trash'
 /** Prefixed to the names of the pool's own applications, so that the managers of those applications ignore the pool. */
@@ -34,7 +35,7 @@ export const moveToTrash = (
   // Clients that have the pool open refer to it by id, so renaming does not stop them. The EIO flag makes their requests fail.
   const eioFlag = context.release >= SINCE.poolEioFlag ? POOL_FLAG.EIO & ~pool.flags : 0n
   const trashKeys: StringMap = new Map([
-    ['until', new Date(context.now + context.options.ms('monclave_pool_trash')).toISOString()],
+    ['until', new Date(latestNow(context) + context.options.ms('monclave_pool_trash')).toISOString()],
     ['pg_autoscale_mode', String(pool.pgAutoscaleMode)],
     ['eio', eioFlag === 0n ? 'unchanged' : 'set'],
   ])

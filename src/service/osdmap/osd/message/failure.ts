@@ -20,6 +20,7 @@ import { canMarkDown, canMarkDownWithPending } from '../may-mark.ts'
 import { withInc, withLeaderState } from '../../pending.ts'
 import { type MessageHandler, NEEDS_UPDATE } from '../../../message-handler.ts'
 import { replyWithMaps, isKnownSender, isOwnFsid, osdOfRequest } from '../../message/sender.ts'
+import { failedSinceMs } from '../../timers.ts'
 
 const hasFlag = (m: MOSDFailure, flag: number): boolean => (m.flags & flag) !== 0
 
@@ -62,7 +63,7 @@ const update = (
   const isAllowed = (): boolean => canMarkDownWithPending(context.options, map, pendings.osdmap.inc, target)
   if (mayMarkDown && hasFlag(m, OSD_FAILURE.IMMEDIATE) && isAllowed())
     return markDownImmediately(context, pendings, request, target, reporter)
-  const sinceMs = context.steadyMs - m.failedForSeconds * 1000
+  const sinceMs = failedSinceMs(context, leaderState, target, context.steadyMs - m.failedForSeconds * 1000)
   const pendingWithLeaderState = withLeaderState(
     pendings.osdmap,
     withFailureReport(leaderState, target, reporter, sinceMs),

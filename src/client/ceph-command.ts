@@ -39,6 +39,8 @@ export const DEFAULT_DIRECTORY = 'cluster'
 
 /** A reply may take several elections, or minutes of a manager's work. */
 const TIMEOUTS: Timeouts = { loginTimeoutMs: 30_000, replyTimeoutMs: 300_000 }
+/** A monitor outside the quorum accepts no login, and no other monitor can reply in its place. */
+const TELL_LOGIN_TIMEOUT_MS = 10_000
 const HELP_TIMEOUT_S = 3
 const LAUNCHER_TIMEOUT_S = 60
 // Returns the commands that a quorum accepts: the monitor's own, and the manager's, which monitors forward.
@@ -180,11 +182,16 @@ const tellMonitor = async (
   const monitors = monAddressesOf(mon === undefined ? [] : [mon])
   if (monitors.length === 0)
     return E.right(errorOutput(`error handling command target: no monitor ${name}`, ERRNO.EINVAL))
-  const output = await withSession({ ...target, monitors, isPinned: true }, async (session) =>
+  const loginTimeoutMs = args.connectTimeoutS === undefined ? TELL_LOGIN_TIMEOUT_MS : target.loginTimeoutMs
+  const output = await withSession({ ...target, monitors, loginTimeoutMs, isPinned: true }, async (session) =>
     E.right(outputOf(await session.command(command.right, input, 'MCommand'))),
   )
   return E.right(
-    E.isLeft(output) ? errorOutput(`${output.left} (error connecting to ${name})`) : output.right,
+    E.isLeft(output)
+      ? errorOutput(
+          `${output.left} (error connecting to ${name})\noutside the quorum, a monitor replies only to: monclave ceph daemon ${name} …`,
+        )
+      : output.right,
   )
 }
 

@@ -13,6 +13,7 @@ const SECRET = 'not-to-be-saved'
 /** That the monitor serves each to a key with `allow r` shows that they are reads. */
 const READS = [
   'mon_getmap',
+  'mon_subscribe',
   'osd getmap',
   'mgr stat',
   'pg getmap',
@@ -86,7 +87,7 @@ describe('monclave whatif with ceph-mon', () => {
     const received = [...log().matchAll(/<== client\.\? .*? ==== (\w+)(?:\(\{"prefix":"([^"]+))?/g)]
     assert.deepEqual(
       received.map(([, message, prefix]) => prefix ?? message),
-      [...READS, ...READS, 'mon_getmap', 'fsid'],
+      [...READS, ...READS, 'mon_getmap', 'mon_subscribe', 'fsid'],
     )
     assert.deepEqual(readdirSync(saved).sort(), DUMP_NAMES.toSorted())
     for (const name of DUMP_NAMES) assert.ok(!readFileSync(join(saved, name)).includes(SECRET), name)

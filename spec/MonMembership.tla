@@ -1,115 +1,243 @@
 --------------------------- MODULE MonMembership ----------------------------
 (***************************************************************************)
-(* Changes of the monmap. A new monmap is a value like any other, which a  *)
-(* quorum of the old one commits. A monitor that learns of it leaves its   *)
-(* quorum. It can also get the monmap from a probe or an election message, *)
-(* without the log that led to it, and then votes under it.                *)
+(* Who may vote, through changes of the monmap, store syncs and faults of  *)
+(* stores.                                                                 *)
 (*                                                                         *)
-(* That is safe if every majority of the new monmap overlaps the quorum    *)
-(* that committed it, so one value may add or remove only one monitor.     *)
+(* Monmaps. A new monmap is a value like any other, and adds or removes    *)
+(* one monitor. A monitor that learns of it leaves its quorum. It can also *)
+(* get the monmap from a peer, without the log that led to it. A removed   *)
+(* monitor keeps running, and its name may be added again.                 *)
 (*                                                                         *)
-(* Abstractions. An election with its recovery is one step, and a later    *)
-(* one has a higher proposal number. Voters have the same monmap, as each  *)
-(* election message carries it. The lowest member leads. A value is the    *)
-(* set of monitors after it, so an ordinary write repeats the last set.    *)
+(* Abstention. A monitor whose store is new, damaged or emptied for a sync *)
+(* may have forgotten values and promises. It abstains: a quorum includes  *)
+(* it only if the other members alone overlap every majority, so that they *)
+(* have all that it forgot. The recovery of such a quorum ends that.       *)
+(*                                                                         *)
+(* Histories. A store that was rolled back or cloned does not know it, so  *)
+(* a version can get two values. Each value names its term, and monitors   *)
+(* whose logs differ in their last common version refuse each other.       *)
+(*                                                                         *)
+(* Abstractions. An election with its collect phase is one step. A value   *)
+(* is the set of monitors after it, so an ordinary write repeats the last  *)
+(* set. MonSync has the chunks of a sync; MonPaxos has the commits that a  *)
+(* crash undoes. A founder that starts late has an empty, intact store; if *)
+(* a recreated store is mistaken for one, that is a rollback.              *)
 (***************************************************************************)
 EXTENDS Integers, Sequences, FiniteSets
 
 CONSTANTS
-  Monitors,    \* integers
+  Monitors,    \* integers below 10
   Founders,    \* the first monmap
   Monmaps,     \* the sets of monitors that a change may lead to
+  Quorums,     \* if not empty, only these quorums form
+  Faults,      \* a subset of {"sync", "wipe", "damage", "rollback", "clone"}
+  MaxFaults,
   MaxTerm,
   MaxVersion,
   MutantId     \* "none", or the name of an injected bug
 
 VARIABLES
-  mon,      \* each monitor's state, see Init
-  quorums   \* the quorum of each term so far
+  mon,      \* each monitor's state, see Empty
+  quorums,  \* the quorum of each term so far
+  chosen,   \* the logs as leaders have committed them
+  faults    \* how many faults have occurred
 
-vars == <<mon, quorums>>
+vars == <<mon, quorums, chosen, faults>>
 
 Mutant(id) == MutantId = id
-Nothing == [term |-> 0, value |-> {}]
-Leader(q) == CHOOSE m \in q : \A n \in q : m <= n
-Leads(m) == mon[m].term # 0 /\ m = Leader(quorums[mon[m].term])
+Max(S) == CHOOSE x \in S : \A y \in S : y <= x
+Min(S) == CHOOSE x \in S : \A y \in S : y >= x
+Nobody == -1
+Unknown == MaxVersion + 2
+Injected == -1
+Nothing == [pn |-> 0, value |-> [term |-> 0, members |-> {}]]
+Leads(m) == mon[m].term # 0 /\ m = Min(quorums[mon[m].term])
 
 RECURSIVE MapOf(_)
 MapOf(log) ==
   IF log = <<>> THEN [epoch |-> 1, members |-> Founders]
   ELSE LET map == MapOf(SubSeq(log, 1, Len(log) - 1))
-       IN  IF log[Len(log)] = map.members THEN map ELSE [epoch |-> map.epoch + 1, members |-> log[Len(log)]]
+           members == log[Len(log)].members
+       IN  IF members = map.members THEN map ELSE [epoch |-> map.epoch + 1, members |-> members]
+
+Empty ==
+  [log |-> <<>>, accepted |-> Nothing, promise |-> 0,
+   needs |-> 0,           \* the monitor abstains while its log is shorter than this
+   map |-> MapOf(<<>>),   \* this and the following fields are only in memory
+   term |-> 0,
+   acks |-> {},           \* of a leader: the peons whose ACCEPT it has
+   provider |-> Nobody]   \* during a full sync
+
+Abstains(m) == mon[m].needs > 0
+Outside(s) == [s EXCEPT !.term = 0, !.acks = {}]
 
 WithLog(s, log) ==
-  LET map == MapOf(log)
-      isNew == map.epoch > s.map.epoch
-  IN  [log |-> log, accepted |-> IF log = s.log THEN s.accepted ELSE Nothing,
-       map |-> IF isNew THEN map ELSE s.map,
-       term |-> IF isNew /\ ~ Mutant("QuorumOutlivesMonmap") THEN 0 ELSE s.term]
+  LET isNew == MapOf(log).epoch > s.map.epoch
+  IN  IF Len(log) <= Len(s.log) THEN s
+      ELSE [s EXCEPT !.log = s.log \o SubSeq(log, Len(s.log) + 1, Len(log)), !.accepted = Nothing, !.acks = {},
+                     !.needs = IF Len(log) >= @ THEN 0 ELSE @,
+                     !.map = IF isNew THEN MapOf(log) ELSE @,
+                     !.term = IF isNew /\ ~ Mutant("QuorumOutlivesMonmap") THEN 0 ELSE @]
 
-\* All members get the longest log, and the leader proposes again what was accepted last.
+-----------------------------------------------------------------------------
+SameHistory(m, n) ==
+  LET v == Min({Len(mon[m].log), Len(mon[n].log)})
+  IN  IF v = 0 \/ Mutant("HistoryIgnored") THEN TRUE ELSE mon[m].log[v].term = mon[n].log[v].term
+
+HasInjected(m) == \E v \in DOMAIN mon[m].log : mon[m].log[v].term = Injected
+
+\* The log of a clone extends that of an idle original, so SameHistory cannot tell them apart.
+IsForeign(m, n) ==
+  /\ n \notin mon[m].map.members /\ m \notin mon[n].map.members
+  /\ HasInjected(m) # HasInjected(n)
+  /\ ~ Mutant("CloneFollowed")
+
+Admits(m, n) == SameHistory(m, n) /\ ~ IsForeign(m, n)
+
+\* Whether q, a majority of members, knows every chosen value and every promise.
+HasEnoughIntact(q, members) ==
+  \/ Mutant("AbstainerCounts")
+  \/ \A m \in q : ~ Abstains(m)
+  \/ /\ 2 * Cardinality({m \in q : ~ Abstains(m)}) >= Cardinality(members)
+     \* The intact members need not overlap the quorum that committed this monmap.
+     /\ Mutant("MonmapWithoutLog") \/ \E m \in q : MapOf(mon[m].log) = mon[m].map
+
+-----------------------------------------------------------------------------
+Set(m, s) == mon' = [mon EXCEPT ![m] = s] /\ UNCHANGED <<quorums, chosen, faults>>
+
+\* A proposal number contains the leader's rank, so two leaders can own one number after ranks have changed.
+\* A leader that abstains may have used its next number before.
+ProposalNumber(l, q) ==
+  LET Above(pn) == (pn \div 10 + 1) * 10 + Cardinality({m \in mon[l].map.members : m < l})
+      top == Max({mon[m].promise : m \in q})
+  IN  IF q = {l} THEN top
+      ELSE IF top > Above(mon[l].promise) \/ (Abstains(l) /\ ~ Mutant("NumberReused")) THEN Above(top)
+      ELSE Above(mon[l].promise)
+
+\* All members get the longest log, and the leader proposes again what was accepted under the highest number.
 Elect(q) ==
-  /\ Len(quorums) < MaxTerm
-  /\ \A m, n \in q : mon[m].map = mon[n].map
-  /\ \E m \in q : q \subseteq mon[m].map.members /\ 2 * Cardinality(q) > Cardinality(mon[m].map.members)
-  /\ quorums' = Append(quorums, q)
-  /\ \E best \in {CHOOSE m \in q : \A n \in q :
-                    \/ Len(mon[m].log) > Len(mon[n].log)
-                    \/ Len(mon[m].log) = Len(mon[n].log) /\ mon[m].accepted.term >= mon[n].accepted.term} :
-       mon' = [m \in Monitors |->
-                IF m \notin q THEN mon[m]
-                ELSE [WithLog(mon[m], mon[best].log) EXCEPT
-                        !.term = Len(quorums'),
-                        !.accepted = IF m = Leader(q) /\ mon[best].accepted # Nothing
-                                     THEN [mon[best].accepted EXCEPT !.term = Len(quorums')] ELSE @]]
+  LET l == Min(q)
+      members == mon[l].map.members
+      Weight(m) == 1000 * Len(mon[m].log) + IF mon[m].accepted = Nothing THEN 0 ELSE mon[m].accepted.pn + 1
+  IN  /\ Len(quorums) < MaxTerm /\ (Quorums = {} \/ q \in Quorums)
+      /\ q \subseteq members /\ 2 * Cardinality(q) > Cardinality(members)
+      /\ \A m \in q : mon[m].map = mon[l].map /\ mon[m].provider = Nobody /\ \A n \in q : Admits(m, n)
+      /\ HasEnoughIntact(q, members) = TRUE
+      /\ quorums' = Append(quorums, q)
+      /\ \E best \in {m \in q : \A n \in q : Weight(n) <= Weight(m)}, pn \in {ProposalNumber(l, q)} :
+           mon' = [m \in Monitors |->
+                    IF m \notin q THEN mon[m]
+                    ELSE LET s == WithLog([mon[m] EXCEPT !.promise = pn, !.term = Len(quorums'), !.acks = {}], mon[best].log)
+                         IN  IF m = l /\ mon[best].accepted # Nothing
+                             THEN [s EXCEPT !.accepted = [mon[best].accepted EXCEPT !.pn = pn]] ELSE s]
+      /\ UNCHANGED <<chosen, faults>>
 
-Propose(l, value) ==
+Propose(l, members) ==
   /\ Leads(l) /\ mon[l].accepted = Nothing /\ Len(mon[l].log) < MaxVersion
   /\ \E old \in {MapOf(mon[l].log).members} :
-       Cardinality((value \ old) \cup (old \ value)) <= IF Mutant("TwoAtOnce") THEN 2 ELSE 1
-  /\ mon' = [mon EXCEPT ![l].accepted = [term |-> mon[l].term, value |-> value]]
-  /\ UNCHANGED quorums
+       Cardinality((members \ old) \cup (old \ members)) <= IF Mutant("TwoAtOnce") THEN 2 ELSE 1
+  /\ Set(l, [mon[l] EXCEPT !.accepted = [pn |-> mon[l].promise, value |-> [term |-> mon[l].term, members |-> members]]])
 
+\* The leader keeps counting an ACCEPT, whatever happens to the peon afterwards.
 Accept(l, p) ==
-  /\ mon[p].term # 0 /\ mon[p].term = mon[l].accepted.term /\ mon[p].log = mon[l].log
-  /\ mon' = [mon EXCEPT ![p].accepted = mon[l].accepted]
-  /\ UNCHANGED quorums
+  /\ Leads(l) /\ p # l /\ mon[p].term = mon[l].term
+  /\ mon[l].accepted # Nothing /\ Len(mon[p].log) = Len(mon[l].log)
+  /\ mon' = [mon EXCEPT ![p].accepted = mon[l].accepted, ![l].acks = @ \cup {p}]
+  /\ UNCHANGED <<quorums, chosen, faults>>
 
 Commit(l) ==
-  /\ Leads(l) /\ mon[l].accepted # Nothing
-  /\ \A m \in quorums[mon[l].term] : mon[m].accepted = mon[l].accepted /\ mon[m].log = mon[l].log
+  /\ Leads(l) /\ mon[l].accepted # Nothing /\ mon[l].acks = quorums[mon[l].term] \ {l}
   /\ mon' = [mon EXCEPT ![l] = WithLog(@, Append(@.log, @.accepted.value))]
-  /\ UNCHANGED quorums
+  /\ chosen' = chosen \cup {mon'[l].log}
+  /\ UNCHANGED <<quorums, faults>>
 
-\* Monitor m learns values from a COMMIT or a store sync.
+\* Monitor m learns the next value from a COMMIT, or from a sync of recent values, which may stop at any version.
 Learn(m, from) ==
-  /\ Len(mon[m].log) < Len(mon[from].log)
-  /\ mon' = [mon EXCEPT ![m] = [WithLog(@, mon[from].log) EXCEPT !.term = IF Leads(m) THEN 0 ELSE @]]
-  /\ UNCHANGED quorums
+  /\ Len(mon[m].log) < Len(mon[from].log) /\ mon[m].provider = Nobody /\ Admits(m, from)
+  /\ Set(m, WithLog(IF Leads(from) /\ mon[from].term = mon[m].term THEN mon[m] ELSE Outside(mon[m]),
+                    SubSeq(mon[from].log, 1, Len(mon[m].log) + 1)))
 
 TakeMonmap(m, from) ==
-  /\ mon[m].map.epoch < mon[from].map.epoch
-  /\ mon' = [mon EXCEPT ![m].map = mon[from].map, ![m].term = 0]
-  /\ UNCHANGED quorums
+  /\ mon[m].map.epoch < mon[from].map.epoch /\ Admits(m, from)
+  /\ Set(m, [Outside(mon[m]) EXCEPT !.map = mon[from].map])
 
-\* The monmap of a probe is only in memory. Any other restart is like taking no steps until the next election.
+\* The monmap of a peer is only in memory. Any other restart is like taking no steps until the next election.
 Restart(m) ==
-  /\ mon[m].map # MapOf(mon[m].log)
-  /\ mon' = [mon EXCEPT ![m].map = MapOf(mon[m].log), ![m].term = 0]
-  /\ UNCHANGED quorums
+  /\ mon[m].map # MapOf(mon[m].log) \/ mon[m].provider # Nobody
+  /\ Set(m, [Outside(mon[m]) EXCEPT !.map = MapOf(mon[m].log), !.provider = Nobody])
 
+IsRecovered(l) == Leads(l) /\ mon[l].accepted.value.term \in {0, mon[l].term}
+
+\* The quorum of m has finished its recovery, and m has the result.
+EndAbstention(m) ==
+  /\ Abstains(m)
+  /\ \E l \in Monitors : /\ IsRecovered(l) /\ Len(mon[m].log) = Len(mon[l].log)
+                         /\ mon[m].term = mon[l].term \/ Mutant("SyncEndsAbstention")
+  /\ Set(m, [mon[m] EXCEPT !.needs = 0])
+
+\* A whole quorum reports a monmap without m, and m has that monmap in its log. So no later majority has counted on m.
+JoinAsNew(m) ==
+  /\ Abstains(m) /\ m \notin mon[m].map.members
+  /\ Mutant("HistoricalMonmap") \/ mon[m].map = MapOf(mon[m].log)
+  /\ \E l \in Monitors : /\ IsRecovered(l) /\ mon[l].map = mon[m].map
+                         /\ \A n \in quorums[mon[l].term] : mon[n].term = mon[l].term
+  /\ Set(m, [mon[m] EXCEPT !.needs = 0])
+
+-----------------------------------------------------------------------------
+\* Replaces the state of m, which ends the syncs that it provides.
+Fault(kind, m, s) ==
+  /\ kind \in Faults /\ faults < MaxFaults /\ faults' = faults + 1
+  /\ mon' = [n \in Monitors |->
+              IF n = m THEN s
+              ELSE IF mon[n].provider = m /\ ~ Mutant("CookieSurvives") THEN [mon[n] EXCEPT !.provider = Nobody] ELSE mon[n]]
+  /\ UNCHANGED <<quorums, chosen>>
+
+\* A full sync erases the log and the accepted value, but keeps the promise.
+SyncStart(m, from) ==
+  /\ Len(mon[m].log) < Len(mon[from].log) /\ Admits(m, from)
+  /\ Fault("sync", m, [Outside(mon[m]) EXCEPT
+       !.log = <<>>, !.accepted = Nothing, !.provider = from,
+       !.needs = IF Mutant("EmptiedStoreVotes") THEN @ ELSE Max({@, Len(mon[m].log) + IF mon[m].accepted = Nothing THEN 0 ELSE 1})])
+
+\* With a stale cookie, the last chunk names the version at which the sync began.
+SyncFinish(m) ==
+  /\ mon[m].provider # Nobody
+  /\ Set(m, [WithLog(mon[m], mon[mon[m].provider].log) EXCEPT
+       !.provider = Nobody, !.needs = IF Mutant("CookieSurvives") THEN 0 ELSE @])
+
+\* A store as it was before its last writes.
+Earlier(m, v) == [Empty EXCEPT !.log = SubSeq(mon[m].log, 1, v), !.map = MapOf(SubSeq(mon[m].log, 1, v))]
+
+Wipe(m) == mon[m] # Empty /\ Fault("wipe", m, [Empty EXCEPT !.needs = Unknown])
+Damage(m) == \E v \in DOMAIN mon[m].log : Fault("damage", m, [Earlier(m, v) EXCEPT !.needs = Unknown])
+RollBack(m) == mon[m] # Empty /\ \E v \in 0 .. Len(mon[m].log) : Fault("rollback", m, Earlier(m, v))
+
+\* A machine outside the cluster gets a copy of a store, and a monmap of its own.
+Clone(m, from) ==
+  /\ m \notin UNION Monmaps /\ mon[from].log # <<>>
+  /\ Fault("clone", m, WithLog(Empty, Append(mon[from].log, [term |-> Injected, members |-> {m}])))
+
+-----------------------------------------------------------------------------
 Init ==
-  /\ mon = [m \in Monitors |-> [log |-> <<>>, accepted |-> Nothing, map |-> MapOf(<<>>), term |-> 0]]
-  /\ quorums = <<>>
+  /\ mon = [m \in Monitors |-> IF m \in Founders THEN Empty ELSE [Empty EXCEPT !.needs = Unknown]]
+  /\ quorums = <<>> /\ chosen = {} /\ faults = 0
 
 Next ==
-  \/ \E q \in SUBSET Monitors : Elect(q)
-  \/ \E l \in Monitors : \E value \in Monmaps : Propose(l, value)
+  \/ \E q \in SUBSET Monitors \ {{}} : Elect(q)
+  \/ \E l \in Monitors : \E members \in Monmaps : Propose(l, members)
   \/ \E l, p \in Monitors : Accept(l, p)
   \/ \E l \in Monitors : Commit(l)
   \/ \E m, from \in Monitors : Learn(m, from)
   \/ \E m, from \in Monitors : TakeMonmap(m, from)
   \/ \E m \in Monitors : Restart(m)
+  \/ \E m \in Monitors : EndAbstention(m)
+  \/ \E m \in Monitors : JoinAsNew(m)
+  \/ \E m, from \in Monitors : SyncStart(m, from)
+  \/ \E m \in Monitors : SyncFinish(m)
+  \/ \E m \in Monitors : Wipe(m)
+  \/ \E m \in Monitors : Damage(m)
+  \/ \E m \in Monitors : RollBack(m)
+  \/ \E m, from \in Monitors : Clone(m, from)
 
 Spec == Init /\ [][Next]_vars
 =============================================================================

@@ -1,4 +1,4 @@
-/** The models of `make check`: for each specification, one that must hold and one with a bug that TLC must find. */
+/** The models of `make check`: for each specification, one that must hold and at least one with a bug that TLC must find. */
 import * as E from 'fp-ts/lib/Either.js'
 import { readManifest } from '../../spec/manifest.ts'
 import { findMismatches, tlcOptionsOf } from '../../spec/model-run.ts'
@@ -13,7 +13,7 @@ export const MUST_HOLD = {
   'MonQuorum-failover': 'Both together: the leader crashes during a write',
   'MonLease-two-versions': 'Leases: no stale read, two quorums, two versions',
   'MonRead-lost': 'Reads without a lease: the leader is cut off',
-  MonMembership: 'Monitors are added and removed',
+  MonMembership: 'Monitors are removed, added, and lose their stores',
   MonSync: 'A monitor syncs its store',
   'MonRequest-contract': 'A repeated request takes effect once',
   MonRecover: '`recover` after a lost majority',
@@ -27,6 +27,8 @@ export const MUST_FAIL = {
   'MonLease-mutant-NoWait': 'Leases: a new quorum does not wait for old leases',
   'MonRead-mutant-AcceptedReads': 'Reads: a peon reads while a commit is unknown',
   'MonMembership-mutant-QuorumOutlivesMonmap': 'Membership: a quorum outlives its monmap',
+  'MonMembership-mutant-AbstainerCounts': 'Membership: a recreated monitor votes at once',
+  'MonMembership-mutant-CloneFollowed': 'Membership: a monitor follows a clone',
   'MonSync-mutant-NotMarked': 'Store sync: an unfinished sync is not marked',
   'MonRequest-mutant-PendingIgnored': 'Requests: a pending write is not recognized',
   'MonRecover-mutant-AcceptedDropped': '`recover` drops an accepted value',

@@ -1,83 +1,145 @@
 /**
  * Replays the actions of spec/MonMembership.tla on complete simulated monitors, which check the invariant OneValue after each step.
- * Only the monitors in an action's parameters can reach each other.
+ * Only the monitors in an action's parameters can reach each other. Paxos rounds and syncs run to their end, so a bug that needs a fault
+ * in the middle of one has its own test in test/unit/monitor/admission/.
  */
 import assert from 'node:assert/strict'
 import { asInt, asItems, asRecord, byRank, formatValue, type TlaValue } from '../../spec/tla-value.ts'
 import { expectDefined } from '../../src/base/assert.ts'
 import { printAddr } from '../../src/codec/type/entity-addr.ts'
+import type { StoreView } from '../../src/store/view.ts'
 import { monPeer } from '../../tools/harness/simulated/simulated-peer.ts'
 import { SimulatedQuorum } from '../../tools/harness/simulated/simulated-quorum.ts'
+import {
+  crashedStore,
+  damaged,
+  forcedToSync,
+  injected,
+  recreated,
+} from '../../tools/harness/simulated/store-fault.ts'
+import { constantsOf } from './file.ts'
 import { type Adapter, replayActions } from './replay.ts'
 
-const SIZE = 5
-const INITIAL_MEMBERS = [0, 1, 2]
+const MACHINES = [0, 1, 2, 3, 4]
 const SETTLE_MS = 30_000
+const KEY = 'proposed-key'
 
-/** Replays the steps. `how` selects whether new monitors are added by `mon add`, or by their own MMonJoin. */
-const replayWith = (steps: readonly string[], how: 'command' | 'join'): void => {
+/** Whether new monitors are added by `mon add`, or by their own MMonJoin. */
+type Addition = 'command' | 'join'
+
+const propose = (
+  quorum: SimulatedQuorum,
+  how: Addition,
+  leader: number,
+  members: readonly number[],
+): void => {
+  if (!quorum.mon(leader).up) return
+  const { monmap, config } = quorum.mon(leader).state
+  // While this slow write is in progress, the monmap changes accumulate in the next proposal.
+  quorum.mon(leader).writeMsMax = 200
+  quorum.client(leader).setKey(KEY, `${quorum.now}`)
+  quorum.waitFor(() => quorum.mon(leader).state.paxos.mode === 'leader.updating', SETTLE_MS)
+  for (const { index, name, addrs } of quorum.mons) {
+    if (members.includes(index) === monmap.mons.has(name)) continue
+    if (monmap.mons.has(name)) quorum.client(leader).command({ prefix: 'mon rm', name })
+    else if (how === 'command')
+      quorum
+        .client(leader)
+        .command({ prefix: 'mon add', name, addr: printAddr(expectDefined(addrs[0], 'an address')) })
+    else
+      quorum.client(leader, monPeer(index)).send({
+        _tag: 'MMonJoin',
+        version: 0n,
+        fsid: config.fsid,
+        name,
+        addrs,
+        crushLoc: new Map(),
+        forceLoc: false,
+      })
+  }
+  quorum.wait(SETTLE_MS)
+}
+
+/** `OneHistoryInQuorum`: all members of a quorum have the values of its leader. */
+const assertOneHistory = ({ mons }: SimulatedQuorum): void => {
+  for (const { name, state } of mons.filter(({ up, state }) => up && state.phase === 'peon')) {
+    const leader = mons.find((mon) => mon.name === state.monmap.ranks[state.quorum.leader])
+    for (let version = 1n; version <= state.paxos.stored.lastCommitted; version++)
+      assert.deepEqual(
+        state.store.get('paxos', `${version}`),
+        leader?.state.store.get('paxos', `${version}`),
+        `mon.${name} and its leader differ in version ${version}`,
+      )
+  }
+}
+
+const replayWith = (steps: readonly string[], founders: readonly number[], how: Addition): void => {
   // With this option, a monitor that is a few versions behind votes without a store sync.
   const options = { paxos_max_join_drift: '1000' }
-  const quorum = new SimulatedQuorum({ size: SIZE, founders: INITIAL_MEMBERS.length, seed: 1, options })
+  const quorum = new SimulatedQuorum({
+    size: MACHINES.length,
+    founders: founders.length,
+    hosts: MACHINES,
+    seed: 1,
+    options,
+  })
   const connect = (...members: readonly number[]): void => {
     quorum.heal()
-    for (const a of quorum.mons.keys())
+    for (const a of MACHINES)
       for (let b = 0; b < a; b++) if (!members.includes(a) || !members.includes(b)) quorum.cutPair(a, b)
+    quorum.wait(SETTLE_MS)
   }
-  const epochOf = (index: number): number => quorum.mon(index).state.monmap.epoch
-  for (const index of INITIAL_MEMBERS) quorum.start(index)
-  quorum.until(() => quorum.isQuorum(...INITIAL_MEMBERS))
+  const restart = (index: number, storeOf = (store: StoreView): StoreView => store): void => {
+    const store = storeOf(crashedStore(quorum, index))
+    connect()
+    quorum.start(index, store)
+  }
+  for (const index of founders) quorum.start(index)
   quorum.wait(SETTLE_MS)
-  const initialEpoch = epochOf(0)
+  const firstStores = founders.map((index) => crashedStore(quorum, index))
+  const firstStoreOf = (index: number): StoreView => expectDefined(firstStores[index], 'a founder')
+  for (const index of founders) quorum.start(index)
+  quorum.until(() => quorum.isQuorum(...founders))
+  const { exempt } = quorum.agreement
   quorum.onStep = ({ name, state }, before) => {
     if (['leader', 'peon'].includes(state.phase) && state.quorum.epoch === before.quorum.epoch)
       assert.equal(state.monmap.epoch, before.monmap.epoch, `the quorum of mon.${name} outlives its monmap`)
+    assert.ok(
+      exempt.has(name) || !state.monmap.ranks.some((other) => exempt.has(other)),
+      `mon.${name} follows a clone`,
+    )
   }
+  // These happen by themselves among the monitors that are connected.
+  const implied = ['Accept', 'Commit', 'Learn', 'SyncFinish', 'EndAbstention', 'JoinAsNew']
   replayActions(steps, {
-    Elect: (...members) => {
-      connect(...members)
-      quorum.wait(SETTLE_MS)
-    },
-    Propose: (leader, ...members) => {
-      const { monmap, config } = quorum.mon(leader).state
-      // While this slow write is in progress, the monmap changes accumulate in the next proposal.
-      quorum.mon(leader).writeMsMax = 200
-      quorum.client(leader).setKey('key', `${quorum.now}`)
-      quorum.waitFor(() => quorum.mon(leader).state.paxos.mode === 'leader.updating', SETTLE_MS)
-      for (const { index, name, addrs } of quorum.mons) {
-        if (members.includes(index) === monmap.mons.has(name)) continue
-        if (monmap.mons.has(name)) quorum.client(leader).command({ prefix: 'mon rm', name })
-        else if (how === 'command')
-          quorum
-            .client(leader)
-            .command({ prefix: 'mon add', name, addr: printAddr(expectDefined(addrs[0], 'an address')) })
-        else
-          quorum.client(leader, monPeer(index)).send({
-            _tag: 'MMonJoin',
-            version: 0n,
-            fsid: config.fsid,
-            name,
-            addrs,
-            crushLoc: new Map(),
-            forceLoc: false,
-          })
-      }
-    },
-    // Accept and Learn are part of the Paxos round that Commit waits for.
-    Accept: () => undefined,
-    Learn: () => undefined,
-    Commit: () => quorum.wait(SETTLE_MS),
+    ...Object.fromEntries(implied.map((action) => [action, () => undefined])),
+    Elect: connect,
+    Propose: (leader, ...members) => propose(quorum, how, leader, members),
     TakeMonmap: (index, from) => {
-      quorum.crash(index)
+      restart(index)
       connect(index, from)
-      quorum.start(index)
-      quorum.until(() => epochOf(index) >= epochOf(from))
-      connect()
+    },
+    Restart: (index) => restart(index),
+    SyncStart: (index) => restart(index, forcedToSync),
+    Wipe: (index) => restart(index, () => recreated(quorum.mon(index).state.monmap)),
+    Damage: (index) => restart(index, () => damaged(firstStoreOf(index))),
+    RollBack: (index) => {
+      for (const { name } of quorum.mons) exempt.add(name)
+      restart(index, () => firstStoreOf(index))
+    },
+    Clone: (index) => {
+      const { name } = quorum.mon(index)
+      exempt.add(name)
+      restart(index, () => injected(crashedStore(quorum, 0), quorum.mon(0).state.monmap, { [name]: index }))
+      restart(0)
+      connect(0, index)
     },
   })
+  connect(...MACHINES)
+  assertOneHistory(quorum)
   assert.ok(
-    quorum.mons.some(({ index }) => epochOf(index) > initialEpoch),
-    'the monmap has not changed',
+    [...quorum.agreement.chosen.values()].some((value) => value.includes(KEY)),
+    'no proposal was committed',
   )
 }
 
@@ -86,17 +148,17 @@ export const MEMBERSHIP: Adapter = {
     if (action === 'Elect') return asItems(asItems(after.get('quorums')).at(-1)).map(asInt)
     const [old, mons] = [byRank(before.get('mon')), byRank(after.get('mon'))]
     const index = mons.findIndex((mon, at) => formatValue(mon) !== old.map(formatValue)[at])
-    const changedMon = asRecord(mons[index])
-    if (action === 'Propose')
-      return [index, ...asItems(asRecord(changedMon.get('accepted')).get('value')).map(asInt)]
+    const value = asRecord(asRecord(asRecord(mons[index]).get('accepted')).get('value'))
+    if (action === 'Propose') return [index, ...asItems(value.get('members')).map(asInt)]
     const epochOf = (mon: TlaValue | undefined): number =>
       asInt(asRecord(asRecord(mon).get('map')).get('epoch'))
     return action === 'TakeMonmap'
       ? [index, old.findIndex((mon) => epochOf(mon) === epochOf(mons[index]))]
       : [index]
   },
-  replay: ({ steps }) => {
-    replayWith(steps, 'command')
-    replayWith(steps, 'join')
+  replay: ({ steps }, model) => {
+    const founders = (constantsOf(model)['Founders']?.match(/\d+/g) ?? []).map(Number)
+    replayWith(steps, founders, 'command')
+    replayWith(steps, founders, 'join')
   },
 }

@@ -19,6 +19,9 @@ import { decodeMgrMap, mgrMapBytes } from '../map/mgr-map/mgr-map.ts'
 import { withOnlyMons } from '../map/mon-map/edit.ts'
 import type { MonInfo, MonMap } from '../map/mon-map/mon-map.ts'
 import type { OsdMap } from '../map/osd-map/osd-map.ts'
+import { entropyU64 } from '../auth/entropy.ts'
+import { beginTermOp } from '../monitor/quorum/admission/history.ts'
+import { END_ABSTENTION_OP } from '../monitor/quorum/admission/marker.ts'
 import { lostMonitorsOp } from '../monitor/quorum/lost-majority.ts'
 import { PAXOS_PREFIX } from '../paxos/state.ts'
 import { deltaBytes } from '../service/kv/delta.ts'
@@ -117,6 +120,7 @@ export const renewalOps = (store: StoreView, request: RenewalOptions): readonly 
   return [
     ...advancePaxosOps(nextVersion),
     ...survivorsMonmapOps(monmap, request, nextVersion),
+    ...timelineOps(store, request, Number(nextVersion('monmap'))),
     ...epochRangeOps(store, history),
     ...(history.newest.epoch === osdmap.epoch ? [] : [markPoolsCreated(history.newest)]),
     ...restoreMarkerOps(store, request),
@@ -129,6 +133,15 @@ export const renewalOps = (store: StoreView, request: RenewalOptions): readonly 
         ...otherStores.map((otherStore) => readStoreContents(otherStore).maxGlobalId),
       ]),
     ),
+  ]
+}
+
+/** Begins a term, so that a lost monitor with later versions of the old timeline is refused. The store is authoritative from now on. */
+const timelineOps = (store: StoreView, { names, nowMs }: RenewalOptions, epoch: number): readonly Op[] => {
+  const id = entropyU64(Buffer.from(`${nowMs} ${names.join()}`), 'term id')
+  return [
+    beginTermOp(store, id, { injectedEpoch: epoch, restoredEpoch: epoch, absentFounders: [] }),
+    END_ABSTENTION_OP,
   ]
 }
 

@@ -43,7 +43,7 @@ import { utimeOfMs } from '../codec/type/utime.ts'
 import { UUID_ZERO } from '../codec/type/uuid.ts'
 import type { ConfFile } from '../config/conf-file.ts'
 import type { Options } from '../config/options.ts'
-import { decodeMonMap, monMapBytes, type MonMap } from '../map/mon-map/mon-map.ts'
+import { decodeMonMap, type MonMap } from '../map/mon-map/mon-map.ts'
 import { decodeOsdMap } from '../map/osd-map/codec.ts'
 import { releaseInfoOf, releaseOfCluster } from '../map/release.ts'
 import { now } from '../node/os/clock.ts'
@@ -57,7 +57,7 @@ import { CREATED_BY_FILES, createdByFiles } from './created-by.ts'
 import { withPublicAddr } from './public-network.ts'
 import { trySystemCall } from '../node/os/system-error.ts'
 import { readKeyring } from '../client/keyring-file.ts'
-import { identityOps, STORE, writeStore } from '../node/new-store.ts'
+import { identityOps, seedMonMapOps, STORE, writeStore } from '../node/new-store.ts'
 import { isKeyringRequired } from '../client/mon-keyring.ts'
 
 /** Name of the store until it is complete. */
@@ -103,7 +103,7 @@ export const mkfs = (
       TE.mapLeft((text: string): MkfsExit => ({ code: 1, text }))(
         writeStore(join(directory, UNFINISHED_STORE), [
           ...identityOps(monmap.fsid),
-          put('mkfs', 'monmap', monMapBytes(monmap)),
+          ...seedMonMapOps(monmap),
           mkfsKeyOp('osdmap', osdmap),
           mkfsKeyOp('keyring', keyring === undefined ? undefined : Buffer.from(printClusterKeys(keyring))),
         ]),
@@ -113,7 +113,7 @@ export const mkfs = (
       finishDirectory(
         directory,
         keyring,
-        createdByFiles(releaseInfoOf(releaseOfCluster(monmap, options)), now()),
+        createdByFiles(releaseInfoOf(releaseOfCluster({ ...monmap, epoch: 0 }, options)), now()),
       ),
     ),
   )
@@ -189,8 +189,7 @@ const importMonMap = (path: string): E.Either<MkfsExit, MonMap> => {
   const map = decodeFrom(decodeMonMap, bytes.right)
   return E.isLeft(map)
     ? exitWith(`ceph-mon: error decoding monmap ${path}: ${describeDecodeError(map.left)}`)
-    : // The epoch is reset: this store has committed nothing yet, whatever the epoch in the file.
-      E.right({ ...map.right, epoch: 0 })
+    : map
 }
 
 // Builds the initial monmap from the configuration. If that monmap is empty, the monitor waits for bootstrap peer hints on its admin

@@ -12,11 +12,14 @@ import { decodeMonMap, type MonMap, monMapBytes } from '../map/mon-map/mon-map.t
 import { loadMonmap } from '../monitor/start.ts'
 import { openShared } from '../node/os/file-mode.ts'
 import { describeStoreError } from '../store/kv.ts'
-import { transactionOf, type Transaction } from '../store/transaction.ts'
+import { erase, type Op, transactionOf, type Transaction } from '../store/transaction.ts'
 import type { StoreView } from '../store/view.ts'
 import type { OpenStore } from './open-monitor.ts'
 import { trySystemCall } from '../node/os/system-error.ts'
 import { newMonMapOps } from '../node/new-store.ts'
+import { END_ABSTENTION_OP } from '../monitor/quorum/admission/marker.ts'
+import { isSyncIncomplete } from '../monitor/sync/drop.ts'
+import { PAXOS_PREFIX } from '../paxos/state.ts'
 
 /** Writes the monmap that the monitor would start with to `path`. Errors: a message for the user. */
 export const extractMonMap = (store: StoreView, path: string): E.Either<string, void> =>
@@ -46,6 +49,17 @@ export const injectMonMap = ({ kv, store }: OpenStore, path: string): TE.TaskEit
   )
 
 const buildInjectTransaction = (store: StoreView, bytes: Buffer): E.Either<string, Transaction> =>
-  E.bimap(describeDecodeError, (map: MonMap) =>
-    transactionOf(newMonMapOps(map, store.u64('monmap', 'last_committed') + 1n)),
-  )(decodeFrom(decodeMonMap, bytes))
+  E.bimap(describeDecodeError, (map: MonMap) => transactionOf(injectOps(store, map)))(
+    decodeFrom(decodeMonMap, bytes),
+  )
+
+/**
+ * The writes of `--inject-monmap`. A monmap of one monitor is the operator's decision to continue with this store, whatever it has
+ * lost. A store without values may create a cluster with the monmap, and abstains again if it finds one.
+ */
+export const injectOps = (store: StoreView, map: MonMap): readonly Op[] => {
+  const ops = newMonMapOps(map, store.u64('monmap', 'last_committed') + 1n)
+  if (isSyncIncomplete(store)) return ops
+  const endsAbstention = map.mons.size === 1 || store.u64(PAXOS_PREFIX, 'last_committed') === 0n
+  return [...ops, erase('mon_sync', 'latest_monmap'), ...(endsAbstention ? [END_ABSTENTION_OP] : [])]
+}

@@ -22,9 +22,8 @@ import { now } from '../node/os/clock.ts'
 import { hostMetadata } from '../node/metadata.ts'
 import type { MonitorSetup } from '../node/setup.ts'
 import { describeStoreError, type Kv, type StoreError } from '../store/kv.ts'
-import { openKv } from '../node/open-kv.ts'
+import { openCheckedKv } from '../node/open-checked-kv.ts'
 import { StoreView } from '../store/view.ts'
-import { findWalDamage } from '../store/wal-damage.ts'
 import type { Logger } from '../node/log/logger.ts'
 import { problem, type StartProblem } from './check-directory.ts'
 import { buildMonMap, ownAddrs, ownMonAddrs } from '../client/initial-monmap.ts'
@@ -35,7 +34,6 @@ import { withPublicAddr } from './public-network.ts'
 import { readMonKeyring } from '../client/mon-keyring.ts'
 import { STORE, STORE_MAGIC } from '../node/new-store.ts'
 import { UNFINISHED_STORE } from './mkfs.ts'
-import { trySystemCall } from '../node/os/system-error.ts'
 
 /** An open store, and the view of its content. */
 export interface OpenStore {
@@ -47,7 +45,7 @@ export interface OpenStore {
 export const openStore = (options: Options, logger: Logger): TE.TaskEither<StartProblem, OpenStore> => {
   const directory = options.string('mon_data')
   return pipe(
-    openKv(join(directory, STORE), { create: false }),
+    openCheckedKv(join(directory, STORE), logger.error),
     TE.mapLeft((error) => ({
       ...problem(
         `error opening mon data directory at '${directory}': ${describeStoreError(error)}${remedyFor(error, directory)}`,
@@ -55,7 +53,6 @@ export const openStore = (options: Options, logger: Logger): TE.TaskEither<Start
       isCrash: error._tag === 'StoreFailed',
     })),
     TE.flatMap((kv) => {
-      reportWalDamage(join(directory, STORE), logger)
       const store = StoreView.over(kv.disk)
       const storeProblem = checkStore(store)
       if (storeProblem === undefined) return TE.right({ kv, store })
@@ -70,17 +67,6 @@ export const openStore = (options: Options, logger: Logger): TE.TaskEither<Start
       )
     }),
   )
-}
-
-const reportWalDamage = (path: string, logger: Logger): void => {
-  const damage = trySystemCall(() => findWalDamage(path))
-  if (E.isLeft(damage))
-    logger.error(`cannot check the write-ahead log of '${path}' for damage: ${damage.left}`)
-  else if (damage.right !== undefined)
-    logger.error(
-      `the write-ahead log of '${path}' is damaged (${damage.right}): all later writes are lost on this monitor, ` +
-        'which copies them from the others if there are any; check its disk',
-    )
 }
 
 const remedyFor = ({ _tag }: StoreError, directory: string): string => {

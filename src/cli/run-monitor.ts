@@ -196,8 +196,8 @@ const eraseNewerMonmap = ({ kv, store }: OpenStore): TE.TaskEither<StartProblem,
  * Erases the monmap of `--mkfs`, which only a store without a committed monmap needs. If this write fails or is lost, the next start
  * repeats it.
  *
- * Differs (timing): The initial monmap that `--mkfs` stores is erased at the monitor's first start after a monmap has been committed; Ceph
- * erases it with that commit.
+ * Differs (timing): The initial monmap that `--mkfs` stores is erased at the monitor's first start after a monmap has been committed, or
+ * when a full sync empties the store; Ceph erases it with that commit.
  */
 const eraseSeedMonmap = ({ kv }: OpenStore): void =>
   void kv.commit(transactionOf([erase('mkfs', 'monmap')]), { sync: false })()

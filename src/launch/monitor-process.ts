@@ -54,13 +54,16 @@ export const freePorts = async (count: number): Promise<readonly number[]> => {
   return ports
 }
 
-const Status = t.type({
-  name: t.string,
-  rank: t.number,
-  state: t.string,
-  election_epoch: t.number,
-  quorum: t.array(t.number),
-})
+const Status = t.intersection([
+  t.type({
+    name: t.string,
+    rank: t.number,
+    state: t.string,
+    election_epoch: t.number,
+    quorum: t.array(t.number),
+  }),
+  t.partial({ quorum_blocked: t.type({ message: t.string }) }),
+])
 
 export type MonitorStatus = t.TypeOf<typeof Status>
 

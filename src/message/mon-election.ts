@@ -3,6 +3,7 @@ import { decodeMonFeature, encodeMonFeature } from '../codec/type/mon-feature.ts
 import { decodeStringMap, encodeStringMap, type StringMap } from '../codec/type/string-map.ts'
 import { decodeUuid, encodeUuid } from '../codec/type/uuid.ts'
 import { messageCodec } from './codec.ts'
+import { decodeStoreInfoSegment, storeInfoSegment, type WithStoreInfo } from '../codec/type/store-info.ts'
 
 /** Wire constants. Source: ceph src/messages/MMonElection.h OP_*. */
 export const ELECTION_OP = { PROPOSE: 1, ACK: 2, NAK: 3, VICTORY: 4 } as const
@@ -15,7 +16,7 @@ export const ELECTION_OP = { PROPOSE: 1, ACK: 2, NAK: 3, VICTORY: 4 } as const
  *          u8 strategy (9). A number in brackets is the first version that has the field.
  * Source: ceph src/messages/MMonElection.h.
  */
-export interface MMonElection {
+export interface MMonElection extends WithStoreInfo {
   readonly _tag: 'MMonElection'
   readonly fsid: string
   /** See ELECTION_OP. */
@@ -46,7 +47,7 @@ export const MMonElection = messageCodec<MMonElection>({
   type: 65,
   version: 9,
   compat: 5,
-  decode: (r) => {
+  decode: (r, { data }) => {
     const head = { fsid: decodeUuid(r), op: r.i32(), epoch: r.u32(), monmapBytes: r.blob() }
     const quorum = r.set(r.i32)
     const quorumFeatures = r.u64()
@@ -63,8 +64,10 @@ export const MMonElection = messageCodec<MMonElection>({
       release: r.u8(),
       scoring: r.blob(),
       strategy: r.u8(),
+      ...decodeStoreInfoSegment(r, data),
     }
   },
+  data: storeInfoSegment,
   encode: (w, m) => {
     encodeUuid(w, m.fsid)
     w.i32(m.op)

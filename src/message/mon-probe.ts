@@ -1,6 +1,7 @@
 import { byNumber } from '../base/ordered.ts'
 import { decodeUuid, encodeUuid } from '../codec/type/uuid.ts'
 import { messageCodec } from './codec.ts'
+import { decodeStoreInfoSegment, storeInfoSegment, type WithStoreInfo } from '../codec/type/store-info.ts'
 
 /** Wire constants; 3 to 5 are no longer used. Source: ceph src/messages/MMonProbe.h OP_*. */
 export const PROBE_OP = { PROBE: 1, REPLY: 2, MISSING_FEATURES: 6 } as const
@@ -12,7 +13,7 @@ export const PROBE_OP = { PROBE: 1, REPLY: 2, MISSING_FEATURES: 6 } as const
  *          u64 paxos last, u64 required features, u8 release, i32 leader.
  * Source: ceph src/messages/MMonProbe.h.
  */
-export interface MMonProbe {
+export interface MMonProbe extends WithStoreInfo {
   readonly _tag: 'MMonProbe'
   readonly fsid: string
   /** See PROBE_OP. */
@@ -35,7 +36,7 @@ export const MMonProbe = messageCodec<MMonProbe>({
   type: 67,
   version: 8,
   compat: 5,
-  decode: (r) => ({
+  decode: (r, { data }) => ({
     _tag: 'MMonProbe',
     fsid: decodeUuid(r),
     op: r.i32(),
@@ -48,7 +49,9 @@ export const MMonProbe = messageCodec<MMonProbe>({
     requiredFeatures: r.u64(),
     release: r.u8(),
     leader: r.i32(),
+    ...decodeStoreInfoSegment(r, data),
   }),
+  data: storeInfoSegment,
   encode: (w, m) => {
     encodeUuid(w, m.fsid)
     w.i32(m.op)

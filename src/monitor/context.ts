@@ -94,6 +94,7 @@ export const contextOf = (turn: Turn): Context => {
     connections: state.tracker,
     clocks: new Clocks(state),
     otherQuorum: state.otherQuorum,
+    refusedPeers: state.admission.refused,
     slowDisks: state.diskLatency.slow,
     addrChanges: acceptedMoves(state),
     osdsAhead: osdsAheadOf(state),

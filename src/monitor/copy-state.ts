@@ -22,6 +22,7 @@ export const copyOfState = (s: MonitorState): MonitorState => ({
   extraProbePeers: s.extraProbePeers,
   lostMonProbeSentMs: s.lostMonProbeSentMs,
   otherQuorum: s.otherQuorum,
+  admission: s.admission,
   addrChanges: s.addrChanges,
   hasFormerAddrs: s.hasFormerAddrs,
   osdEpochsOfLastTerm: s.osdEpochsOfLastTerm,

@@ -19,6 +19,7 @@ import { dropCommands, dropRoutedCommands, expireCommands } from './mgr-client/c
 import { reconnectIfMgrChanged } from './mgr-client/session.ts'
 import { updateInsecureKeyDefault } from './option/insecure-key.ts'
 import { adoptOwnConfig } from './option/own-options.ts'
+import { probeOutsiders } from './quorum/admission/refusal.ts'
 import { recordJoined, clearAppliedLocation } from './quorum/joined.ts'
 import { probeLostMonitors } from './quorum/lost-majority.ts'
 import { serveFormerAddrs } from './quorum/move.ts'
@@ -102,6 +103,7 @@ const TICK: readonly Reaction[] = [
   tickPeon,
   repeatBarrier,
   probeLostMonitors,
+  probeOutsiders,
   serveFormerAddrs,
   sendDeferredAck,
   sendConfirm,

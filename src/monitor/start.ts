@@ -51,6 +51,9 @@ import { NO_TIMECHECK } from './quorum/timecheck-state.ts'
 import { NOTHING_UNSENT } from './session/subscribers.ts'
 import { INITIAL_COUNTERS } from './tell/counter-values.ts'
 import type { Turn } from './turn.ts'
+import { beginAbstentionIfMarked } from './quorum/admission/abstention.ts'
+import { readAbstention } from './quorum/admission/marker.ts'
+import { INITIAL_ADMISSION } from './quorum/admission/state.ts'
 
 /**
  * Loads the monmap to start with: the map saved by an interrupted store sync, otherwise the newest committed map, otherwise the map from
@@ -65,17 +68,21 @@ export const loadMonmap = (store: StoreView): E.Either<string, MonMap> => {
     store.get('monmap', newest.toString()) ??
     store.get('mkfs', 'monmap')
   if (bytes === undefined) return E.left('there is no monmap in the store; was the monitor made with --mkfs?')
-  return E.map((map: MonMap) => withSavedMonmap(newest === 0n ? withRebuiltRelease(map, store) : map, store))(
-    readMonmap(bytes),
-  )
+  // A new monitor replays the cluster's earlier monmaps while it syncs, and must not start with one of those.
+  const savedKeys = ['temp_newer_monmap', ...(readAbstention(store) === undefined ? [] : ['latest_monmap'])]
+  return E.map((map: MonMap) =>
+    savedKeys.reduce(
+      (newer, key) => withSavedMonmap(newer, store.get('mon_sync', key)),
+      newest === 0n ? withRebuiltRelease(map, store) : map,
+    ),
+  )(readMonmap(bytes))
 }
 
 const readMonmap = (bytes: Buffer): E.Either<string, MonMap> =>
   E.mapLeft(describeDecodeError)(decodeFrom(decodeMonMap, bytes))
 
-// Returns the saved map if it is newer than `map`. A monitor saves a map before it restarts because the map changed its addresses.
-const withSavedMonmap = (map: MonMap, store: StoreView): MonMap => {
-  const savedBytes = store.get('mon_sync', 'temp_newer_monmap')
+// Returns the saved map if it is newer than `map`. A monitor saves a map before a sync, and before it restarts at other addresses.
+const withSavedMonmap = (map: MonMap, savedBytes: Buffer | undefined): MonMap => {
   const savedMap = savedBytes === undefined ? undefined : readMonmap(savedBytes)
   return savedMap !== undefined && E.isRight(savedMap) && savedMap.right.epoch > map.epoch
     ? savedMap.right
@@ -164,6 +171,7 @@ export const initialMonitor = (config: MonitorConfig, store: StoreView, monmap: 
     extraProbePeers: new Map(),
     lostMonProbeSentMs: new Map(),
     otherQuorum: new Map(),
+    admission: INITIAL_ADMISSION,
     addrChanges: ownMove(config),
     hasFormerAddrs: false,
     hasProbeTimedOut: false,
@@ -227,6 +235,7 @@ export const start = (turn: Turn<'quorum' | 'lease'>): void => {
     self: ownInfo(state),
   })
   dropHalfSyncedStore(turn)
+  beginAbstentionIfMarked(turn)
   turn.defer({ _tag: 'Refresh', then: undefined })
   turn.emit({ _tag: 'MeasureDisk' })
   turn.emit({ _tag: 'StartTimer', timer: 'tick', ms: state.config.options.ms('mon_tick_interval') })

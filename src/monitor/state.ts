@@ -47,6 +47,8 @@ export interface MonitorConfig {
   readonly startedMs: number
   /** Unix time in ms at which `awakeMs` was 0. Older recordings lack it: their durations are measured by the wall clock. */
   readonly awakeOriginMs?: number
+  /** Whether quorum/admission/ is in effect. Only older recordings lack it: they contain none of the keys that it reads. */
+  readonly checksStores?: boolean
   /** Whether to record trace lines. */
   readonly trace: boolean
   /** Undefined means MONITOR_LIMITS; only simulations and tests set other limits. */

@@ -52,6 +52,7 @@ import {
   handleSessionClosed,
   tick,
 } from './order.ts'
+import { endAbstentionIfRecovered } from './quorum/admission/abstention.ts'
 import { bootstrap, handleProbeTimeout } from './quorum/bootstrap.ts'
 import { handleElectionTimeout, runElection } from './quorum/election.ts'
 import { effectiveMonmap } from './quorum/move.ts'
@@ -80,6 +81,7 @@ import {
   handleProviderConnected,
   handleProviderLost,
   handleProviderReset,
+  handleSyncTimeout,
   resetRequester,
   syncStart,
 } from './sync/requester.ts'
@@ -116,6 +118,7 @@ const runTasksUntilIdle = (turn: FullTurn): void => {
       invariant(++count <= TASKS_PER_TURN_MAX, `more than ${TASKS_PER_TURN_MAX} tasks in one turn`)
       runTask(turn, task)
     }
+    endAbstentionIfRecovered(turn)
     catchUpServices(turn)
     checkWaiters(turn)
     if (!turn.hasTasks() && !isBatchOpen(turn)) maybePropose(turn)
@@ -373,7 +376,7 @@ const TIMERS: Readonly<Record<TimerName, (turn: FullTurn) => void>> = {
   ping: handlePingTimer,
   timecheck: runTimecheckRound,
   scrub: handleScrubTimer,
-  sync: (turn) => turn.defer({ _tag: 'Bootstrap', reason: 'the sync provider does not reply' }),
+  sync: handleSyncTimeout,
   mgrDigest: sendMgrDigests,
   mgrConnect: connectToMgr,
   mgrReport: reportToMgr,

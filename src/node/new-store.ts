@@ -9,6 +9,7 @@ import { type MonMap, monMapBytes } from '../map/mon-map/mon-map.ts'
 import { describeStoreError } from '../store/kv.ts'
 import { type Op, put, putU64, transactionOf } from '../store/transaction.ts'
 import { openKv } from './open-kv.ts'
+import { abstentionOp, END_ABSTENTION_OP } from '../monitor/quorum/admission/marker.ts'
 
 export const STORE_MAGIC = 'ceph mon volume v012\n'
 
@@ -23,6 +24,15 @@ export const identityOps = (fsid: string): readonly Op[] => [
     toBytes((w) => encodeCompatSet(w, INITIAL_COMPAT)),
   ),
   put('monitor', 'cluster_uuid', Buffer.from(`${fsid}\n`)),
+]
+
+/**
+ * The writes that store the monmap of `--mkfs`. Its epoch is reset, because this store has committed nothing yet. A map with an epoch
+ * comes from a cluster that exists, in which this monitor may have voted with another store.
+ */
+export const seedMonMapOps = (map: MonMap): readonly Op[] => [
+  put('mkfs', 'monmap', monMapBytes({ ...map, epoch: 0 })),
+  map.epoch > 0 ? abstentionOp('recreated') : END_ABSTENTION_OP,
 ]
 
 /** Creates a store at `path`, commits `ops` and closes the store. Errors: a message for the user. */

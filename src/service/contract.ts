@@ -39,6 +39,7 @@ import type { BackupHealth } from './health/backup.ts'
 import type { DiskUsage } from './health/disk.ts'
 import type { MemoryShortage } from './health/memory.ts'
 import type { SlowDisks } from './health/slow-disk.ts'
+import type { RefusedPeers } from './health/history.ts'
 import type { OtherQuorum } from './health/split.ts'
 import type { OsdsAhead } from './health/older-osdmap.ts'
 import type { HealthPending, HealthState } from './health/state.ts'
@@ -171,6 +172,7 @@ export interface Context extends WallClock {
   readonly osdsAhead: OsdsAhead
   readonly load: Load
   readonly otherQuorum: OtherQuorum
+  readonly refusedPeers: RefusedPeers
   readonly slowDisks: SlowDisks
   /** Name → actual addresses, for each monitor whose addresses differ from its monmap entry. */
   readonly addrChanges: ReadonlyMap<string, EntityAddrvec>

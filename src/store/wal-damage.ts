@@ -1,12 +1,128 @@
 /**
- * Detects whether RocksDB found corruption in the write-ahead log while opening a store. RocksDB then keeps the writes before the
- * corruption, discards all later ones, and reports this only in its own LOG file, which it starts afresh each time it opens the store.
+ * Tells a damaged write-ahead log from one that a power failure has torn. RocksDB treats both alike: it keeps the writes before the
+ * first bad record and deletes the rest. So the log is read before RocksDB opens the store.
  *
- * Source: rocksdb db/db_impl/db_impl_open.cc DBImpl::RecoverLogFiles, with WALRecoveryMode::kPointInTimeRecovery.
+ * A power failure affects only what follows the last completed sync. It cuts the log short, or leaves sectors unwritten. Damage that
+ * looks the same cannot be detected here.
+ *
+ * Grammar: blocks of 32 KiB with records { u32 masked crc32c of type and payload, u16 length, u8 type, payload }. A write that does
+ *          not fit into its block is split into several records. Less than a header at the end of a block is padding.
+ * Source: rocksdb db/log_format.h, db/log_writer.h, util/crc32c.h; WALRecoveryMode::kPointInTimeRecovery.
  */
-import { readFileSync } from 'node:fs'
+import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { CRC_SEED, crc32c } from '../codec/crc32c.ts'
 
-/** Returns RocksDB's first corruption report for the newly opened store at `path`. Throws if the LOG file cannot be read. */
-export const findWalDamage = (path: string): string | undefined =>
-  /\/(\d+\.log: dropping \d+ bytes; .*)/.exec(readFileSync(join(path, 'LOG'), 'utf8'))?.[1]
+const BLOCK_BYTES = 32 << 10
+const HEADER_BYTES = 7
+const [LENGTH_AT, TYPE_AT] = [4, 6]
+const TYPE = { full: 1, first: 2, last: 4 }
+const SECTOR_BYTES = 512
+const CRC_MASK_DELTA = 0xa282_ead8
+const CRC_POLYNOMIAL = 0x82f6_3b78
+
+/** A record with its header, and whatever follows it in its block. */
+const restOfBlock = (log: Buffer, at: number): Buffer =>
+  log.subarray(at, at - (at % BLOCK_BYTES) + BLOCK_BYTES)
+
+const sizeOf = (record: Buffer): number => HEADER_BYTES + record.readUInt16LE(LENGTH_AT)
+
+/** The difference between the stored and the computed checksum; undefined if the record is incomplete. */
+const syndromeOf = (record: Buffer): number | undefined => {
+  if (record.length < HEADER_BYTES || sizeOf(record) > record.length) return undefined
+  const rotated = record.readUInt32LE() - CRC_MASK_DELTA
+  return ((rotated >>> 17) | (rotated << 15)) ^ ~crc32c(CRC_SEED, record.subarray(TYPE_AT, sizeOf(record)))
+}
+
+const isKnownType = (type = 0): boolean => type >= TYPE.full && type <= TYPE.last
+
+const isZero = (bytes: Buffer): boolean => bytes.every((byte) => byte === 0)
+
+/** The offset of the first bad record; undefined if there is none. */
+const firstBadOffset = (log: Buffer): number | undefined => {
+  for (let at = 0; at < log.length;) {
+    const record = restOfBlock(log, at)
+    if (BLOCK_BYTES - (at % BLOCK_BYTES) < HEADER_BYTES) at += record.length
+    else if (syndromeOf(record) === 0) at += sizeOf(record)
+    else return at
+  }
+  return undefined
+}
+
+/** Searches for intact records at every offset from `from` on. */
+function* intactRecords(
+  log: Buffer,
+  from: number,
+): Generator<{ readonly at: number; readonly bytes: Buffer }> {
+  for (let at = from; at < log.length; at++) {
+    if (!isKnownType(log[at + TYPE_AT]) || syndromeOf(restOfBlock(log, at)) !== 0) continue
+    const bytes = log.subarray(at, at + sizeOf(restOfBlock(log, at)))
+    yield { at, bytes }
+    at += bytes.length - 1
+  }
+}
+
+/** The offset of the byte in which flipping one bit makes the record intact. */
+const flippedByte = (record: Buffer): number | undefined => {
+  if (record.length < HEADER_BYTES) return undefined
+  for (let bit = 0; bit < 8 * TYPE_AT; bit++) {
+    const copy = Buffer.from(record)
+    copy.writeUInt8(copy.readUInt8(bit >> 3) ^ (1 << (bit & 7)), bit >> 3)
+    if (syndromeOf(copy) === 0) return bit >> 3
+  }
+  // A CRC is linear: the syndrome of a flipped bit depends only on its distance from the end.
+  const syndrome = syndromeOf(record)
+  for (let bit = 8 * sizeOf(record) - 1, crc = 1; bit >= 8 * TYPE_AT; bit--) {
+    crc = (crc >>> 1) ^ ((crc & 1) * CRC_POLYNOMIAL)
+    if (crc === syndrome) return bit >> 3
+  }
+  return undefined
+}
+
+/** An unwritten sector reads as zeros, after the part that an earlier write has filled. */
+const hasUnwrittenSector = (log: Buffer, from: number, until: number): boolean =>
+  isZero(log.subarray(from, from - (from % SECTOR_BYTES) + SECTOR_BYTES)) ||
+  log.subarray(from, until).includes(Buffer.alloc(SECTOR_BYTES))
+
+/** Writes are issued one at a time, so a write that follows a synced one shows that the sync had completed. */
+const hasCompletedSync = (records: readonly Buffer[], syncedKeys: readonly string[]): boolean => {
+  const synced = records.findIndex((record) => syncedKeys.some((key) => record.includes(key)))
+  return synced >= 0 && records.slice(synced + 1).some((record) => record.readUInt8(TYPE_AT) <= TYPE.first)
+}
+
+/** Describes the damage in `log`, if any. `syncedKeys` are keys that only synced writes contain. */
+export const findLogDamage = (
+  log: Buffer,
+  laterLogs: readonly Buffer[],
+  syncedKeys: readonly string[],
+): string | undefined => {
+  const at = firstBadOffset(log)
+  if (at === undefined) return undefined
+  const where = `checksum mismatch at byte ${at}`
+  const record = restOfBlock(log, at)
+  const flipped = flippedByte(record)
+  // Zeros up to the end of the sector may be an unwritten part that had a single bit set.
+  if (flipped !== undefined && !isZero(record.subarray(flipped, flipped + SECTOR_BYTES)))
+    return `${where}, from a flipped bit`
+  const following = [...intactRecords(log, at + 1)]
+  const [next] = following
+  if (next !== undefined && !hasUnwrittenSector(log, at, next.at)) return `${where}, before intact records`
+  const records = [...following, ...laterLogs.flatMap((later) => [...intactRecords(later, 0)])].map(
+    ({ bytes }) => bytes,
+  )
+  return hasCompletedSync(records, syncedKeys) ? `${where}, before synced writes` : undefined
+}
+
+/** Describes the damage in the write-ahead log of the closed store at `path`, if any. Throws system errors. */
+export const findWalDamage = (path: string, syncedKeys: readonly string[]): string | undefined => {
+  const files = readdirSync(path)
+  const names = files.filter((name) => /^\d+\.log$/.test(name)).sort((a, b) => parseInt(a) - parseInt(b))
+  // A store that has been opened always has a log. A checkpoint may have none, and has no IDENTITY.
+  if (names.length === 0 && files.includes('IDENTITY') && files.includes('LOCK')) return 'its file is missing'
+  const logs = names.map((name) => readFileSync(join(path, name)))
+  for (const [i, log] of logs.entries()) {
+    const damage = findLogDamage(log, logs.slice(i + 1), syncedKeys)
+    if (damage !== undefined) return `${names[i] ?? ''}: ${damage}`
+  }
+  return undefined
+}

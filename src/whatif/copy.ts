@@ -133,6 +133,7 @@ export const createClusterCopy = (snapshot: Snapshot, settings: readonly Setting
     connections: { rank: 0, epoch: 0, version: 0n, halfLife: 0, reports: new Map() },
     clocks: { skews: new Map(), latencies: new Map(), allowed: 0 },
     otherQuorum: new Map(),
+    refusedPeers: new Map(),
     slowDisks: new Map(),
     addrChanges: new Map(),
     osdsAhead: new Map(),

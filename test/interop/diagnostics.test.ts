@@ -140,7 +140,7 @@ describe('a monitor', () => {
     await assertFatal(/Corruption/)
   })
 
-  it('reports a damaged write-ahead log, but not an intact one', async () => {
+  it('reports a damaged write-ahead log, but not an intact one, and then needs `recover` to continue alone', async () => {
     await start()
     await stop('SIGKILL')
     await start()
@@ -150,9 +150,17 @@ describe('a monitor', () => {
     const wal = fs.readdirSync(at('mon.a/store.db')).findLast((name) => name.endsWith('.log'))
     const path = at(`mon.a/store.db/${wal}`)
     fs.writeFileSync(path, fs.readFileSync(path, 'latin1').replace('xxxxxxxx', 'xxxxyxxx'), 'latin1')
-    await start()
+    launch()
+    await until(() => /mon\.a abstains.*monclave recover/.test(textOf('mon.a.log')))
     await stop('SIGTERM')
     for (const name of ['stderr', 'mon.a.log'])
       assert.match(textOf(name), new RegExp(`write-ahead log .* is damaged \\(${wal}: .*checksum mismatch`))
+    const recover = ['recover', '-c', cluster.conf, '-i', 'a', '--yes']
+    assert.throws(
+      () => execFileSync('bin/monclave', recover, { stdio: 'pipe' }),
+      /log was damaged.*--accept-loss/,
+    )
+    execFileSync('bin/monclave', [...recover, '--accept-loss'])
+    await start()
   })
 })

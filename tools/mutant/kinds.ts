@@ -1,3 +1,4 @@
+import { FORGETTING, HISTORIES } from './admission.ts'
 import { LEASES } from './lease.ts'
 import { DISASTERS, LIMITS } from './limit.ts'
 import type { MutantKind } from './mutant.ts'
@@ -9,6 +10,8 @@ export const KINDS: readonly MutantKind[] = [
   SYNCS,
   COPIES,
   MONMAPS,
+  FORGETTING,
+  HISTORIES,
   CACHES,
   CONSENSUS,
   PHASES,

@@ -5,7 +5,12 @@ export const LIMITS: MutantKind = {
   title: 'limits',
   checks: [['test/unit/monitor/large-values.test.ts'], world('large'), world('restart')],
   mutants: [
-    inFile('monitor/quorum/bootstrap.ts')('SharesByCount', ' && !lacksTooManyBytes(turn, m)', '', 'liveness'),
+    inFile('monitor/quorum/probe-message.ts')(
+      'SharesByCount',
+      ' && !lacksTooManyBytes(turn, m)',
+      '',
+      'liveness',
+    ),
     inFile('monitor/request/update.ts')(
       'BatchesByCount',
       'turn.state.batchBytes + bytesOf(request)',

@@ -2,6 +2,7 @@
 import { inFile, type MutantKind, world } from './mutant.ts'
 
 const bootstrap = inFile('monitor/quorum/bootstrap.ts')
+const probeMessage = inFile('monitor/quorum/probe-message.ts')
 const paxos = inFile('monitor/commit/paxos.ts')
 const ping = inFile('monitor/quorum/ping.ts')
 
@@ -17,12 +18,17 @@ export const MONMAPS: MutantKind = {
     bootstrap('RankStays', 'if (rank !== state.rank) {', 'if (state.rank < 0 && rank >= 0) {'),
     bootstrap('RankNotAnnounced', "    turn.emit({ _tag: 'SetRank', rank })\n", '', 'liveness'),
     bootstrap('ElectionKeepsSize', 'Math.max(map.ranks.length, 1)', 'Math.max(turn.state.election.size, 1)'),
-    bootstrap(
+    probeMessage(
       'OlderMonmapTaken',
-      'decoded.right.epoch <= monmap.epoch && (',
-      'decoded.right.epoch === monmap.epoch && (',
+      'decoded.right.epoch <= monmap.epoch &&',
+      'decoded.right.epoch === monmap.epoch &&',
     ),
-    bootstrap('NewMonitorTakesAnyMonmap', 'hasEverJoined || hasAdoptedMonmap', 'hasEverJoined', 'liveness'),
+    probeMessage(
+      'NewMonitorTakesAnyMonmap',
+      'hasEverJoined || hasAdoptedMonmap',
+      'hasEverJoined',
+      'liveness',
+    ),
     bootstrap(
       'MonmapSortedAgain',
       'if (monmap.epoch === 0) turn.update({ monmap: { ...monmap, ranks',
@@ -127,17 +133,22 @@ export const PHASES: MutantKind = {
       'if (m.epoch !== state.election.epoch) {',
       'liveness',
     ),
-    bootstrap(
+    probeMessage(
       'QuorumNotJoined',
       'if (m.quorum.size > 0) joinQuorum(turn, m)',
       'if (m.quorum.size > 0) return',
       'liveness',
     ),
-    bootstrap('ProbesWaitForAll', '>= minQuorum(monmap.ranks.length)', '>= monmap.ranks.length', 'liveness'),
+    probeMessage(
+      'ProbesWaitForAll',
+      '>= minQuorum(monmap.ranks.length)',
+      '>= monmap.ranks.length',
+      'liveness',
+    ),
     bootstrap('BootstrapKeepsTerm', '  leaveQuorum(turn)\n', ''),
     election(
       'LonelyCandidateNeverProbes',
-      'ranks.length) probePeers(turn)',
+      'ranks.length) probePeers(turn, true)',
       'ranks.length) void 0',
       'liveness',
     ),

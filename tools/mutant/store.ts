@@ -46,8 +46,8 @@ export const SYNCS: MutantKind = {
       'state.monmap))], true)',
       'state.monmap))], false)',
     ),
-    drop('MarkNotSynced', 'paxos.stored)], true)', 'paxos.stored)], false)'),
-    drop('EndOfCopyNotSynced', "erase('mon_sync', key)),\n    true,", "erase('mon_sync', key)),\n    false,"),
+    drop('MarkNotSynced', 'paxos.stored)],\n    true,', 'paxos.stored)],\n    false,'),
+    drop('EndOfCopyNotSynced', 'eraseOps, true)', 'eraseOps, false)'),
     inFile('node/mon-sender.ts')('SentBeforeSync', 'holds: durable', 'holds: false'),
     inFile('node/mon-sender.ts')('SentAfterFirstSync', 'this.pending.findLast(', 'this.pending.find('),
     rocksKv(
@@ -107,7 +107,7 @@ export const COPIES: MutantKind = {
       'chunk.provider',
       'liveness',
     ),
-    inFile('monitor/quorum/bootstrap.ts')(
+    inFile('monitor/quorum/probe-message.ts')(
       'ProbeTimerEndsCopy',
       "  turn.emit({ _tag: 'StopTimer', timer: 'probe' })\n",
       '',

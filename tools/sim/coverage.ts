@@ -31,6 +31,11 @@ const IN_LOG = {
   'a rank changes': /my rank is now \d \(was \d\)/,
   'a peer has a newer monmap': /a newer monmap/,
   'a monitor has moved': /has moved from/,
+  'a monitor abstains until it has caught up in a quorum': /it has caught up in a quorum/,
+  'a new monitor is not in the monmap yet': /it is not in the monmap yet/,
+  'abstention leaves no quorum': /no quorum: .* abstains/,
+  'a peer has other values': /has committed other values/,
+  'a peer has a foreign monmap': /its monmap was not committed/,
 } satisfies Record<string, RegExp>
 
 /** Those that the simulator reports with `reach`. */
@@ -50,6 +55,8 @@ const OTHERS = [
   'recover asks for --accept-loss',
   'recover keeps a second survivor',
   'recover in stretch mode',
+  'a name is reused',
+  'a provider begins its own sync',
   'restore',
   'restore in stretch mode',
 ] as const

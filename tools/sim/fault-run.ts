@@ -7,6 +7,8 @@ import { expectDefined } from '../../src/base/assert.ts'
 import { MAY_NOT_LEAD } from '../../src/election/scores.ts'
 import type { MonMap } from '../../src/map/mon-map/mon-map.ts'
 import { contextOf } from '../../src/monitor/context.ts'
+import { readAbstention } from '../../src/monitor/quorum/admission/marker.ts'
+import { minIntact } from '../../src/monitor/quorum/admission/intact.ts'
 import { electionScores } from '../../src/monitor/quorum/strategy.ts'
 import { Turn } from '../../src/monitor/turn.ts'
 import { SERVICE_ORDER } from '../../src/service/contract.ts'
@@ -180,7 +182,10 @@ export class FaultRun {
       const mayLead = healthy.some(
         ({ state }) => electionScores(state.monmap, state.tracker)[state.rank] !== MAY_NOT_LEAD,
       )
-      if (outside.length >= healthy.length || (!mayLead && outside.length > 0))
+      // A monitor that `mon add` has listed before its creation cannot be told from one that has lost its store.
+      const intact = healthy.filter(({ disk }) => readAbstention(disk.current)?.reason !== 'recreated')
+      const canElect = mayLead && intact.length >= minIntact(this.members.length)
+      if (outside.length >= healthy.length || (!canElect && outside.length > 0))
         core.push(random.pick(outside))
       cluster.heal(core)
       for (const mon of healthy) {

@@ -7,6 +7,7 @@ import { isWithdrawn } from '../../src/monitor/disk/state.ts'
 import { addrsOf } from '../harness/simulated/simulated-peer.ts'
 import type { FaultRun } from './fault-run.ts'
 import { loseAll, loseMajority } from './operator.ts'
+import { OF_STORES } from './store-fault.ts'
 import { OSD } from './system/keys.ts'
 import type { Monitor } from './system/monitor.ts'
 import { secondPlace } from './world.ts'
@@ -344,7 +345,15 @@ const OF_MONMAPS = {
   loseAll: (run, victim) => loseAll(run, victim),
 } satisfies Record<string, Fault>
 
-const ALL = { ...OF_PROCESSES, ...OF_NETWORK, ...OF_LEASES, ...OF_DISKS, ...OF_SIZES, ...OF_MONMAPS }
+const ALL = {
+  ...OF_PROCESSES,
+  ...OF_NETWORK,
+  ...OF_LEASES,
+  ...OF_DISKS,
+  ...OF_SIZES,
+  ...OF_MONMAPS,
+  ...OF_STORES,
+}
 
 export type FaultName = keyof typeof ALL
 

@@ -122,7 +122,12 @@ const examine = async (
 ): Promise<(RecoveryFacts & { readonly mon: Monitor }) | undefined> => {
   const newest = (mon: Monitor): bigint =>
     versionOf(mon.disk.current) + BigInt(Math.min(1, acceptedOps(mon.disk.current).length))
-  const [mon] = left.filter(isComplete).sort((a, b) => Number(newest(b) - newest(a)))
+  const [mon] = left
+    .filter(isComplete)
+    .sort(
+      (a, b) =>
+        Number(newest(b) - newest(a)) || Number(versionOf(b.disk.current) - versionOf(a.disk.current)),
+    )
   if (mon === undefined) return undefined
   mon.shutdown()
   await run.cluster.until(() => !mon.up)

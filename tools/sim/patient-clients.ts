@@ -112,7 +112,7 @@ export class PatientClients {
   }
 
   private send(client: Client, request: Request): void {
-    const running = this.cluster.mons.filter(({ up }) => up)
+    const running = this.cluster.mons.filter(({ up, hasOtherHistory }) => up && !hasOtherHistory)
     if (running.length === 0) return
     const session = client.at(this.random.pick(running))
     if (request.op === 'write') session.setKey(request.key, request.value, request.tid)

@@ -43,6 +43,8 @@ export const WORLD_KINDS = [
   'disaster',
   'all',
   'live',
+  'forget',
+  'fork',
 ] as const
 export type WorldKind = (typeof WORLD_KINDS)[number]
 
@@ -206,7 +208,9 @@ export const worldOf = (kind: WorldKind, seed: number): World => {
       ? { ...everything(random, seed, size), checksLiveness: kind === 'live' }
       : kind === 'disaster'
         ? disaster(random, seed)
-        : focused(kind, random, seed, size)
+        : kind === 'forget' || kind === 'fork'
+          ? faultyStores(kind, random, seed, size)
+          : focused(kind, random, seed, size)
   const drawn = drawLimits(
     random,
     random.pick(SMALL_CHANCES[kind] ?? [0, 0.5, 0.9]),
@@ -247,8 +251,30 @@ const disaster = (random: Random, seed: number): World => {
   }
 }
 
+const OF_FORGETTING: readonly FaultName[] = [
+  'forget',
+  'forgetBesideLagging',
+  'reuseName',
+  'chainSyncs',
+  'grow',
+]
+
+const faultyStores = (kind: 'forget' | 'fork', random: Random, seed: number, size: number): World => ({
+  simulation: {
+    ...movable(random, seed, kind === 'fork' ? size : random.pick([1, 1, 2, 3, 4, 5])),
+    // A log that is never trimmed takes a new monitor through all earlier monmaps.
+    options: random.pick([small(20), { mon_sync_max_payload_keys: '3' }]),
+  },
+  faults:
+    kind === 'fork'
+      ? ['rollBack', 'clone', 'forget', 'crash', 'partition']
+      : [...OUTAGES, ...CUTS, ...OF_FORGETTING, ...OF_FORGETTING, ...OF_FORGETTING],
+  requests: 2,
+  roundsShare: kind === 'fork' ? 0.25 : 0.6,
+})
+
 const focused = (
-  kind: Exclude<WorldKind, 'all' | 'live' | 'disaster'>,
+  kind: Exclude<WorldKind, 'all' | 'live' | 'disaster' | 'forget' | 'fork'>,
   random: Random,
   seed: number,
   size: number,

@@ -13,10 +13,12 @@ import { monitorCaller, type Caller, PeerLink } from '../../client/peer-link.ts'
 import { ENTITY_TYPE } from '../../codec/type/entity-name.ts'
 import type { MonInfo, MonMap } from '../../map/mon-map/mon-map.ts'
 import { encodeMessage } from '../../message/message.ts'
-import { PROBE_OP } from '../../message/mon-probe.ts'
+import { type MMonProbe, PROBE_OP } from '../../message/mon-probe.ts'
+import { compareHistories, readHistory } from '../../monitor/quorum/admission/history.ts'
+import { readAbstention } from '../../monitor/quorum/admission/marker.ts'
 import { readQuorumLoss } from '../../monitor/quorum/lost-majority.ts'
 import { newProbe } from '../../monitor/quorum/probe.ts'
-import { openKv } from '../../node/open-kv.ts'
+import { openCheckedKv } from '../../node/open-checked-kv.ts'
 import { now } from '../../node/os/clock.ts'
 import { loadPaxos, PAXOS_PREFIX } from '../../paxos/state.ts'
 import { acceptedTransaction } from '../../paxos/value.ts'
@@ -39,7 +41,7 @@ import { renewStore } from '../renew.ts'
 import { inScope } from '../scope.ts'
 import { stretchRows } from '../stretch.ts'
 import { DRY_RUN_TEXT, printRows } from '../text.ts'
-import { type Consent, factRows, type PeerStatus, recoveryRefusal } from './verdict.ts'
+import { type Consent, factRows, type PeerStatus, recoveryRefusal, survivorsOf } from './verdict.ts'
 
 const REPLY_MS_MAX = 5000
 
@@ -50,7 +52,7 @@ export const recover = (request: RecoverOptions, say: PrintLine): Promise<string
   inScope(async (scope) => {
     const context = createCommandContext(request, scope, say)
     const directory = context.options.string('mon_data')
-    const kv = getOrThrow(await openKv(join(directory, STORE), { create: false })(), (error) =>
+    const kv = getOrThrow(await openCheckedKv(join(directory, STORE), say)(), (error) =>
       error._tag === 'StoreLocked'
         ? `mon.${request.id} runs: stop it first, with systemctl stop ${shellQuote(`ceph-mon@${request.id}`)}`
         : describeStoreError(error),
@@ -97,12 +99,13 @@ const recoverStore = async (kv: Kv, context: CommandContext, request: RecoverOpt
     examineCluster(context, origin),
     ...[...monmap.mons.values()]
       .filter((mon) => mon !== thisMon)
-      .map((mon) => probePeer(mon, caller, name, monmap)),
+      .map((mon) => probePeer(mon, caller, name, monmap, store)),
   ])
   const version = store.u64(PAXOS_PREFIX, 'last_committed')
   const facts = {
     name,
     version,
+    abstention: readAbstention(store)?.reason,
     osdmapEpoch: osdmap.epoch,
     left: readQuorumLoss(diskStore),
     others,
@@ -111,7 +114,7 @@ const recoverStore = async (kv: Kv, context: CommandContext, request: RecoverOpt
   say(printRows([...factRows(facts), ...findings.rows]))
   const refusal = recoveryRefusal(facts, request)
   if (refusal !== undefined) throw new Error(refusal)
-  const survivorNames = [name, ...others.flatMap((peer) => (peer.is === 'alive' ? [peer.name] : []))]
+  const survivorNames = survivorsOf(facts)
   const stretch = stretchRows(monmap, findings.history.newest, survivorNames)
   if (stretch.length > 0) say(printRows(stretch))
   const checkpointPath = preservedPath(join(options.string('mon_data'), STORE))
@@ -143,11 +146,25 @@ const recoverStore = async (kv: Kv, context: CommandContext, request: RecoverOpt
   return `mon.${name} is recovered: start it, then add monitors with empty directories, as described in docs/operating.md`
 }
 
+const statusOfReply = (
+  name: string,
+  { quorum, storeInfo, paxosLastVersion }: MMonProbe,
+  store: StoreView,
+): PeerStatus => {
+  if (quorum.size > 0) return { name, is: 'in a quorum' }
+  const own = { version: store.u64(PAXOS_PREFIX, 'last_committed'), history: readHistory(store) }
+  if (storeInfo !== undefined && compareHistories(own, storeInfo) === 'different')
+    return { name, is: 'of another history' }
+  const abstention = storeInfo?.abstention === '' ? undefined : storeInfo?.abstention
+  return { name, is: 'alive', version: paxosLastVersion, abstention }
+}
+
 const probePeer = async (
   { name, publicAddrs: addrs }: MonInfo,
   caller: Caller,
   ownName: string,
   monmap: MonMap,
+  store: StoreView,
 ): Promise<PeerStatus> => {
   const link = new PeerLink(caller, { type: ENTITY_TYPE.mon, addrs })
   const probe = encodeMessage(newProbe(monmap.fsid, ownName, monmap.minMonRelease), { tid: 0n })
@@ -155,10 +172,7 @@ const probePeer = async (
     m._tag === 'MMonProbe' && m.op === PROBE_OP.REPLY ? m : undefined,
   )
   await link.close()
-  if (E.isRight(reply))
-    return reply.right.quorum.size > 0
-      ? { name, is: 'in a quorum' }
-      : { name, is: 'alive', version: reply.right.paxosLastVersion }
+  if (E.isRight(reply)) return statusOfReply(name, reply.right, store)
   return {
     name,
     is: (await isListening(addrs)) ? 'listening' : reply.left === 'refused' ? 'not running' : 'silent',

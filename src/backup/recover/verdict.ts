@@ -4,22 +4,27 @@
  */
 import { shellQuote } from '../../base/shell-quote.ts'
 import { minQuorum } from '../../map/mon-map/rank.ts'
+import { describeAbstention } from '../../monitor/quorum/admission/marker.ts'
+import { minIntact } from '../../monitor/quorum/admission/intact.ts'
 import type { QuorumLoss } from '../../monitor/quorum/lost-majority.ts'
 import { type Row, printTime } from '../text.ts'
 
 /**
  * The result of probing another monitor. `not running`: its host refuses the connection. `silent`: it cannot be reached.
- * `listening`: it accepts connections, but does not reply. `alive`: it replies, and is outside a quorum.
+ * `listening`: it accepts connections, but does not reply. `alive`: it replies, and is outside a quorum. `of another history`:
+ * the same, but it has other values for the same versions.
  */
 export type PeerStatus = { readonly name: string } & (
-  | { readonly is: 'not running' | 'silent' | 'listening' | 'in a quorum' }
-  | { readonly is: 'alive'; readonly version: bigint }
+  | { readonly is: 'not running' | 'silent' | 'listening' | 'in a quorum' | 'of another history' }
+  | { readonly is: 'alive'; readonly version: bigint; readonly abstention?: string | undefined }
 )
 
 export interface RecoveryFacts {
   readonly name: string
   /** The last Paxos version, including a value that is accepted but not committed. */
   readonly version: bigint
+  /** Why this monitor abstains, if it does. */
+  readonly abstention?: string | undefined
   readonly osdmapEpoch: number
   readonly left: QuorumLoss | undefined
   readonly others: readonly PeerStatus[]
@@ -40,7 +45,25 @@ const namesOf = (peers: readonly PeerStatus[]): string => peers.map(({ name }) =
  */
 const SILENCE_MS_MAX = 8000
 
-const writeLossWarning = ({ name, left, osdsEpoch, osdmapEpoch }: RecoveryFacts): string | undefined => {
+const abstainersOf = ({ others }: RecoveryFacts): readonly PeerStatus[] =>
+  others.filter((peer) => peer.is === 'alive' && peer.abstention !== undefined)
+
+/** The monitors of the new monmap. At most half of them may abstain, or they could form no quorum either. */
+export const survivorsOf = (facts: RecoveryFacts): readonly string[] => {
+  const abstainers = abstainersOf(facts)
+  const intact = facts.others.filter((peer) => peer.is === 'alive' && !abstainers.includes(peer))
+  return [facts, ...intact, ...abstainers.slice(0, intact.length + 1)].map(({ name }) => name)
+}
+
+const writeLossWarning = ({
+  name,
+  left,
+  osdsEpoch,
+  osdmapEpoch,
+  abstention,
+}: RecoveryFacts): string | undefined => {
+  if (abstention !== undefined)
+    return `mon.${name} abstains because ${describeAbstention(abstention)}: it may lack the latest writes`
   if (osdsEpoch > osdmapEpoch)
     return `OSDs have osdmap ${osdsEpoch} and mon.${name} has ${osdmapEpoch}: the other monitors continued without it`
   if (left === undefined)
@@ -66,8 +89,11 @@ export const recoveryRefusal = (facts: RecoveryFacts, { lost, acceptLoss }: Cons
   if (peersThatAre('listening').length > 0)
     return `${namesOf(peersThatAre('listening'))}: accepts connections, but does not reply. Such a monitor hangs, is cut off, or has a different key: repair or stop it.`
   const alive = peersThatAre('alive')
-  if (alive.length + 1 >= minQuorum(others.length + 1))
+  const intactCount = alive.length - abstainersOf(facts).length + (facts.abstention === undefined ? 1 : 0)
+  if (alive.length + 1 >= minQuorum(others.length + 1) && intactCount >= minIntact(others.length + 1))
     return `a majority is left: start mon.${name}, and a quorum will form`
+  if (peersThatAre('of another history').length > 0)
+    return `${namesOf(peersThatAre('of another history'))}: has other values than mon.${name} for the same versions. Stop such a monitor to continue with the data of mon.${name}, or recover with that monitor.`
   const aliveButListed = alive.filter((peer) => lost.includes(peer.name))
   if (aliveButListed.length > 0)
     return `${namesOf(aliveButListed)}: listed as lost, but replies. Stop such a monitor, or leave it out of --lost.`
@@ -94,16 +120,18 @@ export const recoveryRefusal = (facts: RecoveryFacts, { lost, acceptLoss }: Cons
         "If there is a vault, 'monclave restore' can restore these changes. To continue without them, add --accept-loss"
 }
 
-const peerStatusText = (peer: PeerStatus): string =>
+const peerStatusText = (peer: PeerStatus, survivors: readonly string[]): string =>
   peer.is === 'alive'
-    ? `alive, at version ${peer.version}; stays in the monmap`
+    ? `alive, at version ${peer.version}; ` +
+      (peer.abstention === undefined ? '' : `abstains because ${describeAbstention(peer.abstention)}; `) +
+      (survivors.includes(peer.name) ? 'stays in the monmap' : 'is removed from the monmap')
     : peer.is === 'not running'
       ? 'not running: its machine refuses the connection'
       : peer.is
 
 export const factRows = (facts: RecoveryFacts): readonly Row[] => [
   [`mon.${facts.name}`, `at version ${facts.version}, with osdmap ${facts.osdmapEpoch}`],
-  ...facts.others.map((peer): Row => [`mon.${peer.name}`, peerStatusText(peer)]),
+  ...facts.others.map((peer): Row => [`mon.${peer.name}`, peerStatusText(peer, survivorsOf(facts))]),
   [
     'writes',
     writeLossWarning(facts) ??

@@ -38,6 +38,7 @@ import { replyOps } from './reply-cache.ts'
 import type { ProposalFailure } from '../task.ts'
 import type { Turn } from '../turn.ts'
 import { contextOf } from '../context.ts'
+import { termOps } from '../quorum/admission/history.ts'
 
 /** Whether an update may be prepared now. */
 export const isWriteable = (turn: Turn): boolean =>
@@ -168,6 +169,8 @@ const proposeEncoded = (turn: Turn<'commit'>, outcome: E.Either<unknown, Encoded
   })
   const ops = [
     ...state.extraOps,
+    // Only the first new value of a term has extra operations.
+    ...(state.extraOps.length > 0 ? termOps(turn) : []),
     ...encodedOps,
     ...replyOps(state.replies, state.paxos.stored.lastCommitted + 1n, [...state.prepared.values()]),
     ...paxosTrimOps(state.paxos, paxosOptions(state.config.options)),

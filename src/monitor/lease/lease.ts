@@ -81,6 +81,12 @@ export const startLeases = (turn: Turn<'lease'>): void => {
   })
 }
 
+/** For a store that may have lost `strict_lease_epoch`: assumes that any other monitor holds the longest possible lease. */
+export const awaitUnknownReaders = (turn: Turn<'lease'>): void =>
+  turn.update({
+    lease: { ...turn.state.lease, unknownReadersUntilMs: turn.awakeMs + waitMs(LEASE_MS_MAX, driftOf(turn)) },
+  })
+
 /** The encoded LeaseInfo for this monitor's election ACKs; empty if this monitor supports only Ceph's lease protocol. */
 export const voteLeaseInfo = (turn: Turn): Buffer =>
   supportsStrictLeases(turn.state.config.options)

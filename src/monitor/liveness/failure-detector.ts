@@ -18,6 +18,7 @@ import { rankOfAddrs } from '../../map/mon-map/rank.ts'
 import { areRoundsIdle } from '../lease/idle.ts'
 import { supportsStrictLeases, roundMs } from '../lease/option.ts'
 import { LEASE_MS_MAX } from '../lease/rule.ts'
+import { votersHaveEnoughIntact } from '../quorum/admission/intact.ts'
 import { effectiveMonmap } from '../quorum/move.ts'
 import { ping } from '../quorum/ping.ts'
 import type { Turn } from '../turn.ts'
@@ -223,6 +224,7 @@ export const shortenVoteWait = (turn: Turn): void => {
   const voters = [...election.ackedMe.keys()]
   if (election.mode !== 'candidate' || 2 * voters.length <= monmap.ranks.length || !usesFastTimeouts(turn))
     return
+  if (!votersHaveEnoughIntact(turn.state)) return
   const areStrict = voters.every(
     (voter) => voter === rank || lease.strictVoters.get(voter) === election.epoch,
   )

@@ -7,7 +7,6 @@ import * as E from 'fp-ts/lib/Either.js'
 import { epoch as toEpoch, rank as toRank } from '../../base/brand.ts'
 import type { ElectionEvent } from '../../election/event.ts'
 import { ELECTION_OP, type MMonElection } from '../../message/mon-election.ts'
-import { putU64 } from '../../store/transaction.ts'
 import { recordVoteLeaseInfo } from '../lease/lease.ts'
 import {
   markPeerAlive,
@@ -24,10 +23,17 @@ import { rankOfConnection } from './peer.ts'
 import { decodePeerMonmap } from './peer-monmap.ts'
 import { ignoresProposal, learnScores, currentScores, scoresOfSender } from './peer-scores.ts'
 import { beginPing } from './ping.ts'
+import { abstainIfEmpty, showsCluster } from './admission/abstention.ts'
+import { refuseIfDifferent } from './admission/refusal.ts'
+import { recordStoreInfo } from './admission/store-info.ts'
+import { contradictsVoters } from './admission/intact.ts'
 
 /**
  * Handles an election message from a peer monitor. If the sender has a newer monmap, this monitor drops the message, adopts the monmap and
  * probes again.
+ *
+ * Differs (safe): A monmap from an election message stays in memory, like one from a probe reply. Ceph's monitor stores it as if it were
+ * committed, and then cannot tell whether it has the values that precede that monmap.
  */
 export const handleElection = (
   turn: Turn<'quorum' | 'lease' | 'liveness'>,
@@ -39,6 +45,10 @@ export const handleElection = (
   if (state.participation === 'none' || m.fsid !== state.config.fsid || from < 0) return
   markPeerAlive(turn, from)
   const event = m.op === ELECTION_OP.NAK ? undefined : toElectionEvent(turn, from, connection, m)
+  if (!admitSender(turn, connection, m)) {
+    if (event !== undefined) traceRefusal(turn, event)
+    return
+  }
   if (state.phase === 'probing' || state.phase === 'synchronizing') {
     // The election is idle in these phases and ignores the message; this call only records it in the trace.
     if (event !== undefined) runElection(turn, event)
@@ -55,7 +65,7 @@ export const handleElection = (
       `rank ${from} has monmap epoch ${peerMap.right.epoch}, mine is ${state.monmap.epoch}: adopting it`,
     )
     if (event !== undefined) traceRefusal(turn, event)
-    persistMonmap(turn, m.monmapBytes, peerMap.right.epoch)
+    if (m.storeInfo === undefined) abstainIfEmpty(turn)
     turn.update({ monmap: peerMap.right })
     turn.defer({ _tag: 'Bootstrap', reason: 'a newer monmap' })
     return
@@ -98,14 +108,13 @@ const exitForMissingFeatures = (turn: Turn, from: number): void =>
     reason: `rank ${from} says that this monitor lacks required features`,
   })
 
-const persistMonmap = (turn: Turn, bytes: Buffer, epoch: number): void =>
-  turn.write(
-    [
-      { type: 'put', prefix: 'monmap', key: String(epoch), value: bytes },
-      putU64('monmap', 'last_committed', BigInt(epoch)),
-    ],
-    true,
-  )
+/** Checks the sender's store, and returns whether the message may have an effect. */
+const admitSender = (turn: Turn<'quorum' | 'lease'>, connection: number, m: MMonElection): boolean => {
+  if (refuseIfDifferent(turn, connection, m)) return false
+  const name = recordStoreInfo(turn, connection, m) ?? ''
+  if (showsCluster(m)) abstainIfEmpty(turn)
+  return m.op !== ELECTION_OP.ACK || !contradictsVoters(turn.state, name)
+}
 
 /** A message is invalid if its epoch is this far ahead of ours, or this close to the u32 maximum. */
 const EPOCH_LEAP_MAX = 2 ** 28

@@ -27,6 +27,11 @@ import { enterPhase } from './phase.ts'
 import { leaveQuorum, loseElection, winElection } from './quorum.ts'
 import { traceElection } from '../log/trace.ts'
 import type { Turn } from '../turn.ts'
+import { reportIfBlocked } from './admission/blocked.ts'
+import { abstains } from './admission/marker.ts'
+import { isOutvoted } from './admission/refusal.ts'
+import { infoOf, withStoreInfo } from './admission/store-info.ts'
+import { hasEnoughIntact, namesOfRanks, votersHaveEnoughIntact } from './admission/intact.ts'
 
 /** Passes one event to the election and executes the resulting effects. */
 export const runElection = (turn: Turn<'quorum'>, event: ElectionEvent): void => {
@@ -42,7 +47,28 @@ export const runElection = (turn: Turn<'quorum'>, event: ElectionEvent): void =>
   turn.log(10, () => `${event._tag}: ${before.mode} e${before.epoch} -> ${after.mode} e${after.epoch}`)
 
   if (callsElectionForPeer(event, effects)) logElectionCall(turn)
-  for (const effect of effects) runEffect(turn, effect)
+  const isVetoed = effects.some((effect) => lacksIntactMembers(turn, effect))
+  for (const effect of effects) if (!isVetoed || !BEGINS_QUORUM.has(effect._tag)) runEffect(turn, effect)
+  if (isVetoed) turn.defer({ _tag: 'Bootstrap', reason: TOO_MANY_ABSTAIN })
+}
+
+const BEGINS_QUORUM: ReadonlySet<ElectionEffect['_tag']> = new Set([
+  'SendVictory',
+  'WinElection',
+  'LoseElection',
+] as const)
+const TOO_MANY_ABSTAIN = 'too many voters abstain'
+
+/**
+ * The winner knows from the votes who abstains. Under a leader that does not check this, a peon that abstains checks it instead: Paxos
+ * needs every member, so nothing is committed without that peon.
+ */
+const lacksIntactMembers = ({ state }: Turn, effect: ElectionEffect): boolean => {
+  if (effect._tag !== 'WinElection' && effect._tag !== 'LoseElection') return false
+  const mustCheck =
+    effect._tag === 'WinElection' ||
+    (abstains(state) && infoOf(state, state.monmap.ranks[effect.leader] ?? '') === undefined)
+  return mustCheck && !hasEnoughIntact(state, namesOfRanks(state, effect.quorum))
 }
 
 // Whether a peer's message has made this monitor a candidate, which is logged as calling an election. A retry after a timeout is not logged
@@ -168,6 +194,7 @@ const electionMessage = (
     release,
     scoring: trackerBytes(tracker),
     strategy: monmap.strategy,
+    ...withStoreInfo(turn.state),
     ...fields,
   }
 }
@@ -194,15 +221,23 @@ export const startElection = (turn: Turn<'quorum'>): void => {
  * candidate calls the next election at once and keeps its voters, so a majority that needs one of those voters never forms.
  * Source: `Bootstrap` in spec/MonElection.tla.
  */
-export const handleElectionTimeout = (turn: Turn): void => {
+export const handleElectionTimeout = (turn: Turn<'quorum'>): void => {
   const { participation, hasEverJoined, election, monmap } = turn.state
   if (participation === 'none') return
+  reportIfBlocked(turn)
+  if (!votersHaveEnoughIntact(turn.state) || isOutvoted(turn)) {
+    turn.defer({
+      _tag: 'Bootstrap',
+      reason: isOutvoted(turn) ? 'the quorum has another history' : TOO_MANY_ABSTAIN,
+    })
+    return
+  }
   if (election.ackedMe.size > 1 && 2 * election.ackedMe.size <= monmap.ranks.length) {
     turn.defer({ _tag: 'Bootstrap', reason: 'only a minority has voted for this monitor' })
     return
   }
   const scores = currentScores(turn)
   // Probe too: the peers ignore this monitor's PROPOSE if their newer monmap omits it or lists it at another address.
-  if (2 * election.ackedMe.size <= monmap.ranks.length) probePeers(turn)
+  if (2 * election.ackedMe.size <= monmap.ranks.length) probePeers(turn, true)
   turn.defer({ _tag: 'Election', event: { _tag: 'ElectionTimeout', hasEverJoined, scores } })
 }

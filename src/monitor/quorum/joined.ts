@@ -2,6 +2,7 @@
 import { sameEntries } from '../../base/ordered.ts'
 import { putU64 } from '../../store/transaction.ts'
 import type { Turn } from '../turn.ts'
+import { abstains } from './admission/marker.ts'
 
 /** Forgets the command line's CRUSH location once the monmap contains it, so that a later change by a command is not undone. */
 export const clearAppliedLocation = (turn: Turn<'quorum'>): void => {
@@ -15,6 +16,8 @@ export const clearAppliedLocation = (turn: Turn<'quorum'>): void => {
 export const recordJoined = (turn: Turn<'quorum'>): void => {
   const { hasEverJoined, monmap, config } = turn.state
   if (hasEverJoined || monmap.epoch === 0 || !monmap.mons.has(config.name)) return
+  // Until a new monitor has caught up, the name may be that of a former monitor, which a later monmap removes.
+  if (abstains(turn.state)) return
   turn.update({ hasEverJoined: true })
   turn.write([putU64('monitor', 'joined', 1n)], true)
 }

@@ -3,7 +3,8 @@
  * a monitor announces the move in each probe. Its peers reach it at the new addresses until the leader has committed them
  * (service/monmap/moved.ts). Names and ranks stay, so majorities are unchanged, and the election and Paxos are not affected.
  *
- * A claim to have moved is trusted because its sender has the monitors' key, this cluster's fsid and a store that has been in a quorum.
+ * A claim to have moved is trusted because its sender has the monitors' key, this cluster's fsid and a store that has been in a quorum,
+ * with the same history (admission/refusal.ts).
  * When two monitors claim the same name, as after copying a data directory, neither claim is accepted until DISPUTE_MS have passed without
  * a conflict.
  *

@@ -10,6 +10,9 @@ import { ownRelease } from '../release.ts'
 import type { Turn } from '../turn.ts'
 import { isMoving, MOVED_MARKER, effectiveMonmap } from './move.ts'
 import { sendToAddrs, sendToRank } from './peer.ts'
+import { readHistory, storedMonmap } from './admission/history.ts'
+import { abstains } from './admission/marker.ts'
+import { withStoreInfo } from './admission/store-info.ts'
 
 const NO_BYTES = Buffer.alloc(0)
 
@@ -35,27 +38,45 @@ export const probeMessage = ({ state }: Turn, op: number, fields: Partial<MMonPr
   // Lets the peer work out how much data this monitor is missing; see sync/missing-values.ts.
   ...(op === PROBE_OP.PROBE ? { paxosLastVersion: state.paxos.stored.lastCommitted } : {}),
   ...(op === PROBE_OP.PROBE && isMoving(state) ? { monmapBytes: MOVED_MARKER } : {}),
+  ...withStoreInfo(state),
   ...fields,
 })
 
 /**
- * Probes the monitors of the monmap, and those that have probed this monitor. After a probe timeout it also probes the addresses of
- * mon_host: all monitors may have moved while this one was down.
+ * Probes the monitors of the monmap. A member of the cluster looks elsewhere only after a timeout: at the monitors that have probed it,
+ * and at the addresses of mon_host, because all monitors may have moved while it was down.
  *
- * Differs (safe): A monitor that finds no quorum also probes the addresses in `mon_host`; Ceph's uses them only for the first
- * monmap.
+ * Differs (accepts): A monitor that finds no quorum also probes the addresses in `mon_host`, except those that `--inject-monmap` has
+ * removed, and follows a monitor there if their histories agree. Ceph's uses these addresses only for the first monmap.
  */
-export const probePeers = (turn: Turn): void => {
-  const { monmap, rank, extraProbePeers, hasProbeTimedOut: isWithoutReply } = turn.state
+export const probePeers = (turn: Turn, hasElectionTimedOut = false): void => {
+  const { state } = turn
+  const { monmap, rank, extraProbePeers, hasProbeTimedOut, hasEverJoined } = state
   const message = probeMessage(turn, PROBE_OP.PROBE)
   for (const peer of monmap.ranks.keys()) if (peer !== rank) sendToRank(turn, peer, message)
-  const hosts = isWithoutReply || wouldCreateCluster(turn) || isMoving(turn.state) ? otherHosts(turn) : []
+  if (hasEverJoined && !hasProbeTimedOut && !hasElectionTimedOut && !isMoving(state)) return
+  const hosts = hasProbeTimedOut || wouldCreateCluster(turn) || isMoving(state) ? otherHosts(turn) : []
+  // A store that has lost writes may have a monmap without any of the current members, which keep connecting to it.
+  const connected = abstains(state) ? [...state.monConnections.values()].map(({ addrs }) => addrs) : []
   const targets = new Map([
-    ...hosts.map((addrs) => [printAddrvec(addrs), addrs] as const),
+    ...[
+      ...withoutAbandoned(turn, hosts),
+      ...connected.filter((addrs) => monOfAddrs(monmap, addrs) === undefined),
+    ].map((addrs) => [printAddrvec(addrs), addrs] as const),
     ...extraProbePeers,
   ])
   for (const addrs of targets.values())
     if (!sameAddrvec(addrs, turn.state.config.addrs)) sendToAddrs(turn, addrs, message)
+}
+
+/**
+ * A clone's mon_host may still list the original monitors. If those are Ceph's, a probe would make them adopt the clone's monmap.
+ * Source: ceph src/mon/Monitor.cc handle_probe_probe (extra_probe_peers), handle_probe_reply.
+ */
+const withoutAbandoned = ({ state }: Turn, hosts: readonly EntityAddrvec[]): readonly EntityAddrvec[] => {
+  if (hosts.length === 0 || isMoving(state) || state.config.checksStores !== true) return hosts
+  const replacedMap = storedMonmap(state.store, readHistory(state.store).injectedEpoch - 1)
+  return hosts.filter((addrs) => replacedMap === undefined || monOfAddrs(replacedMap, addrs) === undefined)
 }
 
 /** Whether this monitor is alone in its first monmap, and so would create a cluster. */
@@ -75,7 +96,7 @@ export const mustProbeFirst = (turn: Turn): boolean =>
   (otherHosts(turn).length > 0 || turn.state.extraProbePeers.size > 0)
 
 /** The addresses of mon_host that are neither in the monmap nor this monitor's. */
-const otherHosts = ({ state }: Turn): readonly EntityAddrvec[] =>
+export const otherHosts = ({ state }: Turn): readonly EntityAddrvec[] =>
   state.config.hosts.filter(
     (addrs) =>
       monOfAddrs(effectiveMonmap(state), addrs) === undefined &&

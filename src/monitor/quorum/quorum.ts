@@ -9,6 +9,8 @@ import { ownMetadata } from '../release.ts'
 import type { Turn } from '../turn.ts'
 import { recordQuorumLoss } from './lost-majority.ts'
 import { enterPhase } from './phase.ts'
+import { abstains } from './admission/marker.ts'
+import { updateAdmission } from './admission/state.ts'
 
 export const NO_QUORUM: QuorumView = {
   ranks: [],
@@ -70,5 +72,6 @@ const formQuorum = (
       ...leaderAndMetadata,
     },
   })
+  updateAdmission(turn, { isAbstainingMember: abstains(turn.state), blocked: undefined })
   turn.defer({ _tag: 'QuorumFormed', outcome })
 }

@@ -8,6 +8,7 @@ import type { QuorumView } from '../../service/contract.ts'
 import type { OtherQuorum } from '../../service/health/split.ts'
 import type { Phase } from './phase.ts'
 import type { TimecheckState } from './timecheck-state.ts'
+import type { AdmissionState } from './admission/state.ts'
 
 /** After `quorum exit` a monitor calls one last election, so that its peers notice, and ignores all later elections. */
 type Participation = 'full' | 'leaving' | 'none'
@@ -44,6 +45,7 @@ export interface QuorumState {
   /** Address → time of the unanswered probe of a monitor that was removed as lost; see lost-majority.ts. */
   readonly lostMonProbeSentMs: ReadonlyMap<string, number>
   readonly otherQuorum: OtherQuorum
+  readonly admission: AdmissionState
   /** Moves by monitor name, including this monitor's own. */
   readonly addrChanges: ReadonlyMap<string, Move>
   /** Whether the last SetFormerAddrs effect contained any addresses. */

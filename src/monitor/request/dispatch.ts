@@ -12,7 +12,9 @@ import { SYNC_OP } from '../../message/mon-sync.ts'
 import type { Request, ServiceName } from '../../service/contract.ts'
 import { MESSAGE_RULES, messageRefusal } from '../../service/message-access.ts'
 import { epochsShownTo } from '../../service/osdmap/restored.ts'
-import { handleProbe } from '../quorum/bootstrap.ts'
+import { isRefused } from '../quorum/admission/refusal.ts'
+import { abandonReusedNumber } from '../quorum/admission/intact.ts'
+import { handleProbe } from '../quorum/probe-message.ts'
 import { handleCommand, resumeCommand } from '../command/command.ts'
 import { handleElection } from '../quorum/election-message.ts'
 import { handleForward, handleRoute } from './forward.ts'
@@ -57,6 +59,9 @@ export const dispatch = (turn: Turn<Owner>, request: Request): void => {
     dropUnauthorized(turn, request, `${message._tag} -- dropping: ${why}`)
     return
   }
+  // Probes and election messages carry the sender's history, which their handlers compare again.
+  const hasHistory = message._tag === 'MMonProbe' || message._tag === 'MMonElection'
+  if (!hasHistory && isRefused(turn.state, turn.state.monConnections.get(session.id)?.addrs)) return
   if (message._tag === 'MMonPing' && handlePeerMessage(turn, session.id, message)) return
   // A monitor that has withdrawn because of a slow disk ignores messages: its replies would block, and peers would rely on its vote.
   if (isWithdrawn(turn.state) && session.id >= 0) return
@@ -185,7 +190,8 @@ const handleMessage = (turn: Turn<Owner>, request: Request): void => {
       handleElection(turn, session.id, message)
       return
     case 'MMonPaxos':
-      if (!sendBackToProbing(turn, session.id, message)) handlePaxos(turn, session.id, message)
+      if (!abandonReusedNumber(turn, session.id, message) && !sendBackToProbing(turn, session.id, message))
+        handlePaxos(turn, session.id, message)
       return
     case 'MMonPing':
       handleMonPing(turn, session.id, message)

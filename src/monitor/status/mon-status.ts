@@ -63,6 +63,7 @@ export const monStatusJson = (state: MonitorState, at: Instant): JsonRecord => (
     last_committed: provider.lastCommitted,
   })),
   ...syncJson(state),
+  ...(state.admission.blocked && { quorum_blocked: { ...state.admission.blocked } }),
   monmap: monMapJson(state.monmap),
   feature_map: featureMapJson(state.features, releaseOf(state)),
   stretch_mode: state.monmap.stretchModeEnabled,

@@ -70,7 +70,9 @@ const dropAbandoned = (turn: Turn<'sync'>, connection: number): void =>
 export const handleGetCookie = (turn: Turn<'sync'>, connection: number, m: MMonSync): void => {
   if (turn.state.sync.providers.size >= PROVIDERS_MAX) dropAbandoned(turn, connection)
   const { sync, phase, election, store } = turn.state
-  if (phase === 'synchronizing' || sync.providers.size >= PROVIDERS_MAX) {
+  // A store that was emptied for a sync has nothing to provide, even between two attempts.
+  const isEmpty = readVersions(store).lastCommitted === 0n
+  if (phase === 'synchronizing' || isEmpty || sync.providers.size >= PROVIDERS_MAX) {
     sendReply(turn, connection, { op: SYNC_OP.NO_COOKIE, cookie: m.cookie })
     return
   }

@@ -19,9 +19,10 @@ import { decodeTransaction, erase, type Op, putU64, transactionOf } from '../../
 import { StoreView } from '../../store/view.ts'
 import { testDiskBeforeSync } from '../disk/peer.ts'
 import { limitsOf } from '../limits.ts'
+import { abstains } from '../quorum/admission/marker.ts'
 import { sendToAddrs } from '../quorum/peer.ts'
 import type { Turn } from '../turn.ts'
-import { dropStore, clearSyncMarkers } from './drop.ts'
+import { dropStore, clearSyncMarkers, saveMonmapOp } from './drop.ts'
 import type { SyncRequester } from './state.ts'
 import { paxosValues } from './values.ts'
 
@@ -29,7 +30,10 @@ export const syncStart = (turn: Turn<'sync'>, provider: EntityAddrvec, full: boo
   const { state } = turn
   turn.log(0, `store sync (${full ? 'full' : 'recent'}) from ${printAddrvec(provider)}`)
   const last = state.paxos.stored.lastCommitted
-  turn.update({ sync: { ...state.sync, requester: { provider, full, cookie: 0n, startVersion: 0n } } })
+  const requester = { provider, full, cookie: 0n, startVersion: 0n }
+  // The syncs that this monitor provides cannot continue in another store. Source: ceph src/mon/Monitor.cc sync_reset_provider.
+  turn.update({ sync: { ...state.sync, requester, providers: new Map() } })
+  if (!full && abstains(state)) turn.write([saveMonmapOp(turn)], true)
   if (full) beginFullSync(turn, last)
   else testDiskBeforeSync(turn)
   restartTimeout(turn)
@@ -77,10 +81,25 @@ const restartTimeout = (turn: Turn): void => {
   turn.emit({ _tag: 'StartTimer', timer: 'sync', ms })
 }
 
+/** The delay after a failed sync. The next probe may well find the same provider, and the same failure. */
+export const RETRY_DELAY_MS = 500
+
+const failSync = (turn: Turn<'sync'>, failure: string): void => {
+  updateRequester(turn, { failure })
+  turn.emit({ _tag: 'StartTimer', timer: 'sync', ms: RETRY_DELAY_MS })
+}
+
+export const handleSyncTimeout = (turn: Turn): void =>
+  turn.defer({
+    _tag: 'Bootstrap',
+    reason: turn.state.sync.requester?.failure ?? 'the sync provider does not reply',
+  })
+
 /** Whether the running sync depends on the monitor at `addrs`. After the last chunk it no longer depends on any. */
 const isProvider = ({ state: { sync } }: Turn, addrs: EntityAddrvec): boolean =>
   sync.requester !== undefined &&
   sync.requester.lastVersion === undefined &&
+  sync.requester.failure === undefined &&
   sameAddrvec(addrs, sync.requester.provider)
 
 /**
@@ -152,14 +171,14 @@ export const handleSyncReply = (turn: Turn<'sync'>, connection: number, m: MMonS
       if (m.cookie === requester.cookie) applyChunk(turn, requester, m)
       return
     case SYNC_OP.NO_COOKIE:
-      turn.defer({ _tag: 'Bootstrap', reason: 'the sync provider does not know our cookie' })
+      failSync(turn, 'the sync provider does not know our cookie')
   }
 }
 
 const applyChunk = (turn: Turn<'sync'>, requester: SyncRequester, m: MMonSync): void => {
   const decoded = decodeFrom(decodeTransaction, m.chunk)
   if (E.isLeft(decoded)) {
-    turn.defer({ _tag: 'Bootstrap', reason: 'a sync chunk cannot be decoded' })
+    failSync(turn, 'a sync chunk cannot be decoded')
     return
   }
   const chunk = decoded.right.ops.filter(
@@ -174,6 +193,9 @@ const applyChunk = (turn: Turn<'sync'>, requester: SyncRequester, m: MMonSync): 
   if (!requester.full) return void applyRecentChunk(turn, chunk, m)
   turn.write(chunk, false)
   if (!isLast) return
+  // Only the provider's promises sort after this key. Earlier versions of Monclave end a sync early when they empty their own store.
+  if (!turn.state.store.has(PAXOS_PREFIX, 'last_committed'))
+    return void failSync(turn, 'the sync provider has sent only a part of a store')
   turn.emit({ _tag: 'StopTimer', timer: 'sync' })
   updateRequester(turn, { lastVersion: m.lastCommitted })
   applyValues(turn)
@@ -215,8 +237,8 @@ export const applyValues = (turn: Turn<'sync'>): void => {
   finishSync(turn)
 }
 
-const abortForMissingValues = (turn: Turn, last: bigint): void =>
-  turn.defer({ _tag: 'Bootstrap', reason: `sync lacks values up to ${last}` })
+const abortForMissingValues = (turn: Turn<'sync'>, last: bigint): void =>
+  failSync(turn, `sync lacks values up to ${last}`)
 
 /**
  * The operations of the copied Paxos values that follow version `after`: up to `to`, or until their total size exceeds `bytesMax`.

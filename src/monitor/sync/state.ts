@@ -33,6 +33,8 @@ export interface SyncRequester {
   readonly lastVersion?: bigint
   /** The socket to the provider is lost, and no new one is established yet. */
   readonly isDisconnected?: boolean
+  /** Why the sync has failed; set during the delay before the next attempt. */
+  readonly failure?: string
 }
 
 export interface SyncProvider {

@@ -9,7 +9,7 @@ import { compareAddr, type EntityAddrvec, printAddrvec } from '../../codec/type/
 import type { CommandReply } from '../../service/contract.ts'
 import { ERRNO } from '../../service/errno.ts'
 import { failed, output } from '../../service/reply.ts'
-import { EXTRA_PROBE_PEERS_MAX } from '../quorum/bootstrap.ts'
+import { EXTRA_PROBE_PEERS_MAX } from '../quorum/probe-message.ts'
 import type { Turn } from '../turn.ts'
 
 /** Returns the reply for a hint that is ignored because this monitor is in a quorum; otherwise undefined. */

@@ -39,6 +39,7 @@ import { checkUntrimmedMaps } from '../osdmap/untrimmed.ts'
 import { INITIAL_HEALTH_STATE, type HealthPending, type HealthState } from './state.ts'
 import { mergeHealth } from './status.ts'
 import { slowDiskHealth } from './slow-disk.ts'
+import { historyHealth } from './history.ts'
 import { splitHealth } from './split.ts'
 import { vaultHealth } from './vault.ts'
 import { dispatchMessages } from '../message-handler.ts'
@@ -135,6 +136,7 @@ const refreshChecks = (context: Context, pendings: ServicePendings): UpdateResul
     ...filestoreHealth(context, versions.filestores),
     ...leaderHealth(context, incompleteSinceMs),
     ...splitHealth(context),
+    ...historyHealth(context),
     ...slowDiskHealth(context.slowDisks),
     ...movedHealth(context, pendings),
     ...vaultHealth(context),

@@ -43,6 +43,11 @@ const WORLDS: Readonly<Record<WorldKind, Runs>> = {
   disaster: { seeds: 4, rounds: 12, reaches: [] },
   all: { seeds: 2, rounds: 12, reaches: ['a repeated request gets the stored reply'] },
   live: { seeds: 1, rounds: 8, reaches: [] },
+  forget: {
+    seeds: 4,
+    reaches: ['abstention leaves no quorum', 'a name is reused', 'a provider begins its own sync'],
+  },
+  fork: { seeds: 2, reaches: ['a peer has other values', 'a peer has a foreign monmap'] },
 }
 
 /** Makes one run, and gives what it has reached. */

@@ -13,9 +13,12 @@ import { RELEASE } from '../../../src/codec/type/release.ts'
 import { UTIME_ZERO } from '../../../src/codec/type/utime.ts'
 import { NEW_CIPHERS } from '../../../src/map/mon-map/cipher-policy.ts'
 import type { MonMap } from '../../../src/map/mon-map/mon-map.ts'
-import { type Op, put, putU64, transactionOf } from '../../../src/store/transaction.ts'
+import { type Op, put, putU64, transactionBytes, transactionOf } from '../../../src/store/transaction.ts'
 import { firstStore } from '../../../tools/harness/simulated/simulated-mon.ts'
 import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
+import type { StoreView } from '../../../src/store/view.ts'
+import { recreated } from '../../../tools/harness/simulated/store-fault.ts'
+import { form } from './admission/scenario.ts'
 
 const KEYS: readonly (readonly [name: EntityName, given: string, expected: string])[] = [
   [{ type: ENTITY_TYPE.osd, id: '0' }, 'allow rwx', 'allow profile osd'],
@@ -53,17 +56,24 @@ const formed = (quorum: SimulatedQuorum): SimulatedQuorum => {
   return quorum
 }
 
-/** Three monitors on the rebuilt store of a cluster of `release`; `monmap` is what the tool adds to its monmap. */
-const rebuilt = (release: number, monmap: Partial<MonMap> = {}): SimulatedQuorum => {
+/** The rebuilt store of three monitors in a cluster of `release`; `monmap` is what the tool adds to its monmap. */
+const rebuiltStore = (release: number, monmap: Partial<MonMap> = {}): StoreView => {
   const lost = formed(new SimulatedQuorum({ size: 1, seed: 1, monmap: { minMonRelease: release } }))
   const osdmaps = [...lost.mon(0).state.store.range('osdmap', '', '~')].map(([key, value]) =>
     put('osdmap', key, value),
   )
-  const store = firstStore(['a', 'b', 'c'], monmap).apply(
-    transactionOf([...osdmaps, ...authOps(lost.mon(0).state.services.auth.keys.rotating)]),
-  )
-  return formed(new SimulatedQuorum({ size: 3, seed: 2, firstStore: store }))
+  const ops = [...osdmaps, ...authOps(lost.mon(0).state.services.auth.keys.rotating)]
+  // The tool also leaves these keys as an accepted value. Source: ceph src/tools/ceph_monstore_tool.cc update_paxos.
+  const accepted = [
+    put('paxos', '1', transactionBytes(transactionOf(ops))),
+    putU64('paxos', 'pending_v', 1n),
+    putU64('paxos', 'pending_pn', 400n),
+  ]
+  return firstStore(['a', 'b', 'c'], monmap).apply(transactionOf([...ops, ...accepted]))
 }
+
+const rebuilt = (release: number, monmap: Partial<MonMap> = {}): SimulatedQuorum =>
+  formed(new SimulatedQuorum({ size: 3, seed: 2, firstStore: rebuiltStore(release, monmap) }))
 
 const capOf = (quorum: SimulatedQuorum, name: EntityName, service: string): string | undefined =>
   capsText(
@@ -82,6 +92,26 @@ describe('monitors on a rebuilt store', () => {
         [expected, 'allow *'],
         printEntityName(name),
       )
+  })
+
+  it('form a quorum with one that starts late while another is down', () => {
+    const quorum = form(
+      new SimulatedQuorum({ size: 3, seed: 2, firstStore: rebuiltStore(RELEASE.pacific) }),
+      0,
+      1,
+    )
+    quorum.crash(0)
+    assert.equal(form(quorum, 1, 2).ask(2, { prefix: 'auth get', entity: 'osd.0' }).code, 0)
+  })
+
+  it('form a quorum with empty monitors that were created from a monmap of the lost cluster', () => {
+    const quorum = new SimulatedQuorum({
+      size: 3,
+      seed: 2,
+      firstStore: recreated(rebuilt(RELEASE.pacific).mon(0).state.monmap),
+    })
+    quorum.start(1, rebuiltStore(RELEASE.pacific))
+    assert.equal(form(quorum, 0, 1, 2).ask(2, { prefix: 'auth get', entity: 'osd.0' }).code, 0)
   })
 
   it('have global ids for logins before their first tick', () => {

@@ -103,6 +103,7 @@ export const testContext = (states: Partial<ServiceStates>, changes: Partial<Con
   connections: { rank: 0, epoch: 0, version: 0n, halfLife: 0, reports: new Map() },
   clocks: { skews: new Map(), latencies: new Map(), allowed: 0.05 },
   otherQuorum: new Map(),
+  refusedPeers: new Map(),
   slowDisks: new Map(),
   addrChanges: new Map(),
   osdsAhead: new Map(),

@@ -8,9 +8,12 @@ export class Agreement {
   readonly chosen = new Map<bigint, Buffer>()
   /** Election epoch → name of its leader. */
   readonly leaders = new Map<number, string>()
+  /** The monitors that a test has given another history. */
+  readonly exempt = new Set<string>()
 
   /** Checks a step of the monitor `name`. */
   check(name: string, before: MonitorState, after: MonitorState): void {
+    if (this.exempt.has(name)) return
     if (after.paxos.mode === 'leader.active' && before.paxos.mode !== 'leader.active')
       this.checkLeader(name, after.quorum.epoch)
     const { firstCommitted, lastCommitted } = after.paxos.stored
@@ -26,10 +29,8 @@ export class Agreement {
   }
 
   /** No service misses a commit. */
-  private checkServices(name: string, { services, store, monmap }: MonitorState): void {
-    // A peer in an election hands over a newer monmap before Paxos does.
-    const isAhead = monmap.epoch > services.monmap.map.epoch
-    for (const service of SERVICE_ORDER.filter((one) => one !== 'monmap' || !isAhead))
+  private checkServices(name: string, { services, store }: MonitorState): void {
+    for (const service of SERVICE_ORDER)
       assert.equal(
         services[service].lastCommitted,
         store.u64(service, 'last_committed'),

@@ -39,6 +39,8 @@ export interface SimulatedMon {
   options: Readonly<Record<string, string>>
   /** Where its machine is from its next start on, whatever the monmap says. */
   movedTo?: EntityAddrvec
+  /** False makes it act from its next start on like a ceph-mon or an earlier version, which neither abstain nor compare histories. */
+  checksStores?: boolean
   up: boolean
   /** While its process is stopped: what to run when it resumes, in this order. */
   backlog: (() => void)[] | undefined
@@ -148,6 +150,7 @@ export const monitorOf = (
   settings: Pick<SimulationOptions, 'options' | 'hosts' | 'haveMoved' | 'followsMonmap'> & {
     readonly startedMs: number
     readonly awakeOriginMs?: number
+    readonly checksStores?: boolean | undefined
     readonly movedTo?: EntityAddrvec | undefined
   },
 ): MonitorState => {
@@ -170,6 +173,7 @@ export const monitorOf = (
     metadata: new Map([['hostname', 'h']]),
     startedMs: settings.startedMs,
     awakeOriginMs: settings.awakeOriginMs ?? 0,
+    checksStores: settings.checksStores ?? true,
     trace: options.string('monclave_trace') !== '',
   }
   return initialMonitor(config, store, monmap.right)

@@ -9,6 +9,7 @@ import { decodeLeaseInfo } from '../../../src/codec/type/lease-info.ts'
 import type { Message } from '../../../src/message/message.ts'
 import { type MMonPaxos, PAXOS_OP } from '../../../src/message/mon-paxos.ts'
 import type { MonitorEffect } from '../../../src/monitor/effect.ts'
+import { readAbstention } from '../../../src/monitor/quorum/admission/marker.ts'
 import type { MonitorState } from '../../../src/monitor/state.ts'
 import { isSyncIncomplete } from '../../../src/monitor/sync/drop.ts'
 import type { StoreView } from '../../../src/store/view.ts'
@@ -21,6 +22,7 @@ const DECIDING: ReadonlySet<string> = new Set([
   'monitor election_epoch',
   'monitor strict_lease_epoch',
   'monitor joined',
+  'mon_sync abstention',
   'mon_sync in_sync',
   'mon_sync force_sync',
   'mon_sync latest_monmap',
@@ -33,13 +35,27 @@ const hasValue = (disk: StoreView, version: bigint): boolean =>
   disk.u64('paxos', 'last_committed') >= version ||
   (disk.u64('paxos', 'pending_v') === version && disk.has('paxos', version.toString()))
 
+/** A full sync may erase a value at once after it was accepted, but then the monitor must abstain until it has that version again. */
+const isErasedBySync = (disk: StoreView, version: bigint): boolean => {
+  const abstention = readAbstention(disk)
+  return isSyncIncomplete(disk) && abstention !== undefined && (abstention.untilVersion ?? version) >= version
+}
+
 export class DiskRules implements Watcher {
   private readonly cluster: Cluster
   /** Name → the highest proposal number that this monitor has sent as its promise. */
   private readonly promised = new Map<string, bigint>()
+  /** Name → the stores that faults have taken from this monitor. */
+  private readonly lost = new Map<string, readonly StoreView[]>()
 
   constructor(cluster: Cluster) {
     this.cluster = cluster
+  }
+
+  /** Called before a fault replaces the store of a monitor that is down. Its ACCEPT may still be on its way. */
+  recordLoss({ name, disk }: Monitor): void {
+    this.promised.delete(name)
+    this.lost.set(name, [...(this.lost.get(name) ?? []), disk.synced])
   }
 
   readonly stepped = (mon: Monitor, before: MonitorState, effects: readonly MonitorEffect[]): void => {
@@ -84,7 +100,10 @@ export class DiskRules implements Watcher {
       assert.ok(synced.u64('paxos', 'accepted_pn') >= m.pn, says(`promises number ${m.pn}`))
       this.promised.set(name, m.pn)
     } else if (m.op === PAXOS_OP.ACCEPT)
-      assert.ok(hasValue(synced, m.lastCommitted + 1n) || isSyncIncomplete(synced), says('accepts a value'))
+      assert.ok(
+        hasValue(synced, m.lastCommitted + 1n) || isErasedBySync(synced, m.lastCommitted + 1n),
+        says('accepts a value'),
+      )
     else if ((m.op === PAXOS_OP.LEASE || m.op === PAXOS_OP.LEASE_ACK) && m.latestValue.length > 0)
       assert.ok(
         decoded(decodeLeaseInfo, m.latestValue).number === 0 ||
@@ -97,7 +116,10 @@ export class DiskRules implements Watcher {
     const members = quorum.ranks.map((rank) => monmap.ranks[rank])
     for (const { name, disk } of this.cluster.mons)
       assert.ok(
-        !members.includes(name) || hasValue(disk.synced, version) || isSyncIncomplete(disk.synced),
+        !members.includes(name) ||
+          [disk.synced, ...(this.lost.get(name) ?? [])].some(
+            (store) => hasValue(store, version) || isErasedBySync(store, version),
+          ),
         `CommittedIsOnDisks: version ${version} is committed, and not on the disk of mon.${name}`,
       )
   }

@@ -54,7 +54,7 @@ export class LeaseRules implements Watcher {
 
   readonly stepped = (mon: Monitor, before: MonitorState, effects: readonly MonitorEffect[]): void => {
     const { paxos, lease } = mon.state
-    const running = this.cluster.mons.filter(isRunning)
+    const running = this.cluster.mons.filter((mon) => isRunning(mon) && !mon.hasOtherHistory)
     const isNews = paxos.stored.lastCommitted > this.newest
     if (isNews)
       [this.newest, this.newestEpoch] = [
@@ -125,15 +125,20 @@ export class LeaseRules implements Watcher {
     return this.outlastingMs.size
   }
 
-  /** A monitor that is down backs everything; it is checked when it starts. */
+  /** A monitor that is down backs everything; it is checked when it starts. A new store is checked once it has found the cluster. */
   private leaseIsBacked(reader: Monitor): void {
     const ms = this.readsForMs(reader)
     if (ms <= 0) return
     const { ranks } = reader.state.monmap
+    const isNew = ({ state }: Monitor): boolean =>
+      state.monmap.epoch === 0 && state.paxos.stored.acceptedPn === 0n
     const backers = this.cluster.mons.filter(
       (mon) =>
         ranks.includes(mon.name) &&
-        (mon === reader || !isRunning(mon) || this.holdsForMs(mon, reader.name) >= ms - ROUNDING_MS),
+        (mon === reader ||
+          !isRunning(mon) ||
+          isNew(mon) ||
+          this.holdsForMs(mon, reader.name) >= ms - ROUNDING_MS),
     )
     assert.ok(
       2 * backers.length > ranks.length,

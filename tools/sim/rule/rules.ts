@@ -22,6 +22,7 @@ export interface Fork {
 export class Rules {
   readonly agreement = new Agreement()
   readonly leases: LeaseRules
+  readonly disks: DiskRules
   readonly stores: StoreRules
   readonly monmaps = new MonmapRules()
   readonly watchers: readonly Watcher[]
@@ -29,6 +30,7 @@ export class Rules {
   constructor(cluster: Cluster, fork?: Fork) {
     const { agreement } = this
     this.leases = new LeaseRules(cluster)
+    this.disks = new DiskRules(cluster)
     this.stores = new StoreRules(agreement)
     if (fork !== undefined) {
       for (const [version, value] of fork.former.agreement.chosen)
@@ -39,7 +41,7 @@ export class Rules {
     this.watchers = [
       { stepped: ({ name, state }, before) => agreement.check(name, before, state) },
       this.leases,
-      new DiskRules(cluster),
+      this.disks,
       this.stores,
       this.monmaps,
       new StormRules(cluster),

@@ -86,6 +86,7 @@ export class StoreRules implements Watcher {
         `CopyIsOfStore: mon.${name} names version ${m.lastCommitted}, and its store is at ${last}`,
       )
     if (m.op !== SYNC_OP.CHUNK && m.op !== SYNC_OP.LAST_CHUNK) return
+    assert.ok(last > 0n, `CopyIsOfStore: mon.${name} sends a chunk of a store that it has emptied`)
     for (const op of decoded(decodeTransaction, m.chunk).ops)
       if (op.type === 'put' && op.prefix === 'paxos' && /^\d+$/.test(op.key) && BigInt(op.key) <= last)
         assert.ok(
@@ -99,10 +100,7 @@ export class StoreRules implements Watcher {
     const [first, last] = [store.u64('paxos', 'first_committed'), store.u64('paxos', 'last_committed')]
     const wrong = (what: string): string => `WholeOrMarked: mon.${name} at version ${last} ${what}`
     const [own, due] = [contentsOf(store), contentsOf(this.storeAt(last))]
-    // A peer in an election hands over a newer monmap before Paxos does.
-    const isAhead = store.u64('monmap', 'last_committed') > this.storeAt(last).u64('monmap', 'last_committed')
     for (const key of new Set([...own.keys(), ...due.keys()])) {
-      if (key.startsWith('monmap ') && (isAhead || !due.has(key))) continue
       assert.ok(due.has(key), wrong(`has ${key}`))
       assert.ok(own.get(key)?.equals(expectDefined(due.get(key), key)), wrong(`has not the right ${key}`))
     }

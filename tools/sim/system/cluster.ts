@@ -48,7 +48,8 @@ export class Cluster implements MonitorEnvironment {
   /** The lines of all monitors' default logs, and what has happened to them. */
   readonly log: string[] = []
   onLine: (line: string) => void = () => undefined
-  private readonly firstStore: StoreView
+  /** The store with which the founders were created. */
+  readonly firstStore: StoreView
   private clientCount = 0
 
   constructor(settings: ClusterOptions) {
@@ -131,7 +132,7 @@ export class Cluster implements MonitorEnvironment {
   /** The leader of the newest epoch. */
   leader(): Monitor | undefined {
     return this.mons
-      .filter(({ up, state }) => up && state.phase === 'leader')
+      .filter(({ up, hasOtherHistory, state }) => up && !hasOtherHistory && state.phase === 'leader')
       .sort((a, b) => b.state.quorum.epoch - a.state.quorum.epoch)[0]
   }
 

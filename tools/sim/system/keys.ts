@@ -5,10 +5,10 @@ import { capsMapOf, entryOf, type KeyEntry, keyMapOf } from '../../../src/auth/e
 import { MON_ENTITY } from '../../../src/auth/key-server.ts'
 import { parseKeyring, printKeyring } from '../../../src/auth/keyring.ts'
 import { getOrThrow } from '../../../src/backup/errors.ts'
-import { identityOps } from '../../../src/node/new-store.ts'
+import { identityOps, seedMonMapOps } from '../../../src/node/new-store.ts'
 import { ENTITY_TYPE, type EntityName, printEntityName } from '../../../src/codec/type/entity-name.ts'
 import { UTIME_ZERO } from '../../../src/codec/type/utime.ts'
-import { type MonMap, monMapBytes } from '../../../src/map/mon-map/mon-map.ts'
+import { type MonMap } from '../../../src/map/mon-map/mon-map.ts'
 import { put, transactionOf } from '../../../src/store/transaction.ts'
 import { StoreView } from '../../../src/store/view.ts'
 
@@ -29,7 +29,7 @@ export const mkfs = (monmap: MonMap): StoreView =>
   StoreView.empty.apply(
     transactionOf([
       ...identityOps(monmap.fsid),
-      put('mkfs', 'monmap', monMapBytes(monmap)),
+      ...seedMonMapOps(monmap),
       put('mkfs', 'keyring', Buffer.from(FIRST_KEYS)),
     ]),
   )

@@ -77,6 +77,8 @@ export class Monitor {
   location: ReadonlyMap<string, string> | undefined
   /** Whether it has a data directory. */
   isCreated = false
+  /** The rules describe one history, so they do not watch a monitor that a fault has given another. */
+  hasOtherHistory = false
   /** Why its last process has exited by itself. */
   exited: string | undefined
   private readonly around: MonitorEnvironment
@@ -226,6 +228,7 @@ export class Monitor {
 
   private observer(): Observer {
     const check = (run: () => void): void => {
+      if (this.hasOtherHistory) return
       try {
         this.inspect(run)
       } catch (error) {

@@ -1,0 +1,119 @@
+/**
+ * When a running monitor begins and ceases to abstain. `--mkfs`, the check of the write-ahead log and a full sync also set the marker;
+ * intact.ts has its consequences.
+ *
+ * Source: `EndAbstention` and `JoinAsNew` in spec/MonMembership.tla.
+ */
+import type { WithStoreInfo } from '../../../codec/type/store-info.ts'
+import type { MMonProbe } from '../../../message/mon-probe.ts'
+import { PAXOS_PREFIX } from '../../../paxos/state.ts'
+import { awaitUnknownReaders } from '../../lease/lease.ts'
+import type { MonitorState } from '../../state.ts'
+import { isSyncIncomplete } from '../../sync/drop.ts'
+import type { Turn } from '../../turn.ts'
+import { recordJoined } from '../joined.ts'
+import { otherHosts } from '../probe.ts'
+import { absentFoundersOf } from './history.ts'
+import { abstains, abstentionOf, abstentionOp, describeAbstention, END_ABSTENTION_OP } from './marker.ts'
+import { updateAdmission } from './state.ts'
+import { infoOf } from './store-info.ts'
+import { namesOfRanks } from './intact.ts'
+
+/** Called at the start, and when an empty store gets the marker. The monitor may also have forgotten the leases that it acknowledged. */
+export const beginAbstentionIfMarked = (turn: Turn<'lease'>): void => {
+  const reason = abstentionOf(turn.state)?.reason
+  if (reason === undefined) return
+  turn.log(0, `this monitor abstains until it has caught up: ${describeAbstention(reason)}`)
+  awaitUnknownReaders(turn)
+}
+
+/** Whether the sender has committed values, or has had them. */
+export const showsCluster = ({ storeInfo: info }: WithStoreInfo): boolean =>
+  info !== undefined && (info.version > 0n || (info.abstention !== '' && info.abstention !== 'recreated'))
+
+/** Called when a peer shows that the cluster has committed values. A store without values and promises may replace one that had some. */
+export const abstainIfEmpty = (turn: Turn<'lease'>): void => {
+  const { config, paxos, store } = turn.state
+  if (config.checksStores !== true || paxos.stored.lastCommitted > 0n) return
+  if (store.u64(PAXOS_PREFIX, 'accepted_pn') > 0n || abstains(turn.state)) return
+  turn.write([abstentionOp('empty')], true)
+  beginAbstentionIfMarked(turn)
+  // Its votes so far have not said that it abstains.
+  if (turn.state.phase !== 'probing') turn.defer({ _tag: 'Bootstrap', reason: 'the cluster exists already' })
+}
+
+const endAbstention = (turn: Turn<'quorum'>, why: string): void => {
+  turn.write([END_ABSTENTION_OP], true)
+  turn.log(0, `this monitor no longer abstains: ${why}`)
+  updateAdmission(turn, { isAbstainingMember: false })
+  recordJoined(turn)
+}
+
+/**
+ * Ends the abstention once this monitor's quorum has recovered all that its intact members know. Called when a step has no tasks left: a
+ * recovery that finds a newer monmap has ended the quorum by then.
+ */
+export const endAbstentionIfRecovered = (turn: Turn<'quorum'>): void => {
+  const { admission, paxos } = turn.state
+  if (admission.isAbstainingMember && paxos.mode.endsWith('.active'))
+    endAbstention(turn, 'it has caught up in a quorum')
+}
+
+/** Whether this monitor needs the exact version of a peer, in order to look up whether it has ever been in a quorum. */
+export const mayBeLateFounder = (state: MonitorState, m: MMonProbe): boolean =>
+  m.quorum.size === 0 && state.hasProbeTimedOut && abstentionOf(state)?.reason === 'empty'
+
+const isLateFounder = (state: MonitorState, m: MMonProbe): boolean => {
+  const { lastCommitted } = state.paxos.stored
+  const versions = [
+    m.paxosLastVersion,
+    ...[...state.admission.peers.values()].map(({ info }) => info?.version ?? 0n),
+  ]
+  return (
+    mayBeLateFounder(state, m) &&
+    m.paxosLastVersion > 0n &&
+    (m.storeInfo?.abstention ?? '') === '' &&
+    versions.every((version) => version <= lastCommitted) &&
+    absentFoundersOf(state).includes(state.config.name)
+  )
+}
+
+/** A single member may be stale, but all members of a quorum together know whether this monitor has been added since. */
+const isOutsideCurrentMonmap = (state: MonitorState, m: MMonProbe): boolean => {
+  const { monmap, config, admission } = state
+  const epoch = m.storeInfo?.quorumEpoch ?? 0
+  const isMember = (name: string): boolean => {
+    const info = infoOf(state, name)
+    return admission.replied.has(name) && info?.quorumEpoch === epoch && info.monmapEpoch === monmap.epoch
+  }
+  return (
+    !monmap.mons.has(config.name) &&
+    epoch > 0 &&
+    m.storeInfo?.monmapEpoch === monmap.epoch &&
+    namesOfRanks(state, m.quorum).every(isMember)
+  )
+}
+
+/** Ends the abstention if a probe reply shows that no majority can have counted on this monitor. */
+export const endAbstentionIfNew = (turn: Turn<'quorum'>, m: MMonProbe): void => {
+  const { state } = turn
+  const { store, monmap } = state
+  // With an older monmap in its store, the monitor could lead under that map after a restart.
+  if (!abstains(state) || isSyncIncomplete(store) || store.u64('monmap', 'last_committed') < monmap.epoch)
+    return
+  if (isLateFounder(state, m)) endAbstention(turn, 'it is a founder that has never been in a quorum')
+  else if (isOutsideCurrentMonmap(state, m)) endAbstention(turn, 'it is not in the monmap yet')
+}
+
+/**
+ * Called at a probe timeout. The monmap of a former cluster may also be used to create a new one, as after `ceph-monstore-tool rebuild`.
+ * That is the case if every monitor that this one knows of has replied, and none has a committed monmap.
+ */
+export const endAbstentionIfFounding = (turn: Turn<'quorum'>): void => {
+  const { monmap, config, admission, paxos } = turn.state
+  if (monmap.epoch > 0 || paxos.stored.lastCommitted > 0n || abstentionOf(turn.state)?.reason !== 'recreated')
+    return
+  const haveAllReplied = monmap.ranks.every((name) => name === config.name || admission.replied.has(name))
+  if (haveAllReplied && monmap.mons.has(config.name) && otherHosts(turn).length === 0)
+    endAbstention(turn, 'no monitor has a cluster yet')
+}

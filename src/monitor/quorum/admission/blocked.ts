@@ -1,0 +1,67 @@
+/** Explains, in the log and in `mon_status`, that there is no quorum because monitors abstain or are refused. */
+import { minQuorum, monOfAddrs } from '../../../map/mon-map/rank.ts'
+import { isRecent } from '../../../service/health/history.ts'
+import type { Turn } from '../../turn.ts'
+import { describeAbstention } from './marker.ts'
+import { isOutvoted } from './refusal.ts'
+import { type Blocked, updateAdmission } from './state.ts'
+import { infoOf } from './store-info.ts'
+import { abstentionOfMember, hasEnoughIntact } from './intact.ts'
+
+const printNames = (names: readonly string[]): string => names.map((name) => `mon.${name}`).join(', ')
+
+const wayOut = ({ state }: Turn, present: readonly string[]): string => {
+  const versionOf = (name: string): bigint => infoOf(state, name)?.version ?? 0n
+  const hasData = present.some((name) => versionOf(name) > 0n || infoOf(state, name) === undefined)
+  if (hasData)
+    return "stop the monitor with the newest data and run 'monclave recover' there, which says what may be lost"
+  const founding =
+    state.monmap.epoch === 0 ? ". To create a new cluster, use a monmap from 'monmaptool --create'" : ''
+  return `run 'monclave recover' on a monitor that has data, or 'monclave restore'; both say what may be lost${founding}`
+}
+
+const findBlocked = (turn: Turn): Blocked | undefined => {
+  const { state, steadyMs } = turn
+  const { monmap, config, admission } = state
+  const isHeard = (peer: { readonly heardMs: number } | undefined): boolean =>
+    peer !== undefined && isRecent(peer.heardMs, steadyMs, config.options)
+  const refused = [...admission.refused.values()]
+    .filter(isHeard)
+    .flatMap(({ addrs }) => monOfAddrs(monmap, addrs)?.name ?? [])
+    .sort()
+  if (isOutvoted(turn)) {
+    const message =
+      `the quorum of ${printNames(refused)} has another history, and refuses this monitor. Its store is unchanged, and may have ` +
+      'writes that the quorum lacks. To rejoin, stop it, move its data directory aside, and recreate it'
+    return { awaited: [], abstaining: [], refused, message }
+  }
+  const present = monmap.ranks.filter((name) => name === config.name || isHeard(admission.peers.get(name)))
+  const abstaining = present.filter((name) => abstentionOfMember(state, name) !== '')
+  const canElect = present.length >= minQuorum(monmap.ranks.length) && hasEnoughIntact(state, present)
+  if (canElect || abstaining.length + refused.length === 0) return undefined
+  const awaited = monmap.ranks.filter((name) => !present.includes(name) && !refused.includes(name))
+  const causes = [
+    ...abstaining.map(
+      (name) => `mon.${name} abstains because ${describeAbstention(abstentionOfMember(state, name))}`,
+    ),
+    ...refused.map((name) => `mon.${name} has another history`),
+  ]
+  const waiting =
+    awaited.length === 0
+      ? 'No other monitor is left to wait for. To continue'
+      : `Waiting for ${printNames(awaited)}, which may have acknowledged writes that the others lack. If that data is lost for good`
+  return {
+    awaited,
+    abstaining,
+    refused,
+    message: `no quorum: ${causes.join('; ')}. ${waiting}, ${wayOut(turn, present)}`,
+  }
+}
+
+/** Called when probing or an election times out. */
+export const reportIfBlocked = (turn: Turn<'quorum'>): void => {
+  const blocked = findBlocked(turn)
+  if (blocked?.message === turn.state.admission.blocked?.message) return
+  if (blocked !== undefined) turn.log(0, blocked.message)
+  updateAdmission(turn, { blocked })
+}

@@ -1,0 +1,104 @@
+/**
+ * The history of a store. The first value that a leader proposes in a quorum records a random id for its term. A leader proposes one
+ * value per version, so two stores whose last common version belongs to the same term have the same values up to that version, even
+ * if they have trimmed them. Terms that Ceph's monitors lead are not recorded, and count as part of the term before.
+ *
+ * Keys: monmap/monclave_history = History. Ceph's monitors commit, sync and scrub it with the rest of that prefix.
+ * Limits: the last TERMS_MAX terms, of 16 bytes each.
+ * Source: `SameHistory` in spec/MonMembership.tla.
+ */
+import * as E from 'fp-ts/lib/Either.js'
+import { entropyU64 } from '../../../auth/entropy.ts'
+import { invariant } from '../../../base/assert.ts'
+import { decodeFrom } from '../../../codec/reader.ts'
+import { decodeHistory, encodeHistory, type History, type StoreInfo } from '../../../codec/type/store-info.ts'
+import { toBytes } from '../../../codec/writer.ts'
+import { decodeMonMap, type MonMap } from '../../../map/mon-map/mon-map.ts'
+import { PAXOS_PREFIX } from '../../../paxos/state.ts'
+import { type Op, put } from '../../../store/transaction.ts'
+import type { StoreView } from '../../../store/view.ts'
+import type { MonitorState } from '../../state.ts'
+import type { Turn } from '../../turn.ts'
+
+export const HISTORY_KEY = 'monclave_history'
+export const TERMS_MAX = 500
+
+export const NO_HISTORY: History = {
+  origin: 0n,
+  terms: [],
+  injectedEpoch: 0,
+  restoredEpoch: 0,
+  absentFounders: [],
+}
+
+/** Reads the history. `--inject-monmap` of either program leaves the epoch in monmap/latest; see `newMonMapOps`. */
+export const readHistory = (store: StoreView): History => {
+  const bytes = store.get('monmap', HISTORY_KEY)
+  const history = bytes === undefined ? E.right(NO_HISTORY) : decodeFrom(decodeHistory, bytes)
+  invariant(E.isRight(history), `monmap/${HISTORY_KEY} in the store cannot be decoded`)
+  const injectedEpoch = store.get('monmap', 'latest')?.readUInt32LE() ?? 0
+  return { ...history.right, injectedEpoch: Math.max(history.right.injectedEpoch, injectedEpoch) }
+}
+
+/** The write that begins a term with the next version of `store`. */
+export const beginTermOp = (store: StoreView, id: bigint, changes: Partial<History>): Op => {
+  const history = readHistory(store)
+  const firstVersion = store.u64(PAXOS_PREFIX, 'last_committed') + 1n
+  const terms = [...history.terms, { firstVersion, id }].slice(-TERMS_MAX)
+  const origin = history.origin === 0n ? id : history.origin
+  return put(
+    'monmap',
+    HISTORY_KEY,
+    toBytes((w) => encodeHistory(w, { ...history, ...changes, origin, terms })),
+  )
+}
+
+/** The operations that a leader adds to its first new value in a quorum. */
+export const termOps = ({ state, entropy }: Turn): readonly Op[] => {
+  const { config, store, quorum, monmap } = state
+  if (config.checksStores !== true) return []
+  const absentFounders = absentFoundersOf(state).filter(
+    (name) => !quorum.ranks.includes(monmap.ranks.indexOf(name)),
+  )
+  return [beginTermOp(store, entropyU64(entropy, 'term id'), { absentFounders })]
+}
+
+export const storedMonmap = (store: StoreView, epoch: number): MonMap | undefined => {
+  const bytes = store.get('monmap', String(epoch))
+  const map = bytes && decodeFrom(decodeMonMap, bytes)
+  return map !== undefined && E.isRight(map) ? map.right : undefined
+}
+
+/**
+ * The founders that have never been in a quorum, as far as this store knows. Leaders of either program commit the metadata of their
+ * quorum, which covers the terms that the history lacks. That metadata is indexed by rank, and a full sync does not copy it.
+ */
+export const absentFoundersOf = ({ store, monmap, services }: MonitorState): readonly string[] => {
+  const history = readHistory(store)
+  const { metadata } = services.monmap
+  const hasFirstRanks = (): boolean =>
+    monmap.epoch === 0 || (metadata.size > 0 && storedMonmap(store, 1)?.ranks.join() === monmap.ranks.join())
+  const candidates = history.origin !== 0n ? history.absentFounders : hasFirstRanks() ? monmap.ranks : []
+  return candidates.filter((name) => monmap.mons.has(name) && !metadata.has(monmap.ranks.indexOf(name)))
+}
+
+/** The id of the term of `version`: 0 before the first recorded term, and undefined if that term is no longer listed. */
+const termAt = ({ origin, terms }: History, version: bigint): bigint | undefined =>
+  terms.findLast(({ firstVersion }) => firstVersion <= version)?.id ??
+  ((terms[0]?.id ?? 0n) === origin ? 0n : undefined)
+
+type Log = Pick<StoreInfo, 'version' | 'history'>
+
+/** `same` if one store is an earlier state of the other; `unknown` if it is more than TERMS_MAX terms behind. */
+export const compareHistories = (a: Log, b: Log): 'same' | 'different' | 'unknown' => {
+  const version = a.version < b.version ? a.version : b.version
+  if (version === 0n) return 'same'
+  if (a.history.origin !== 0n && b.history.origin !== 0n && a.history.origin !== b.history.origin)
+    return 'different'
+  const [termOfA, termOfB] = [termAt(a.history, version), termAt(b.history, version)]
+  return termOfA === undefined || termOfB === undefined
+    ? 'unknown'
+    : termOfA === termOfB
+      ? 'same'
+      : 'different'
+}

@@ -1,0 +1,44 @@
+/** This monitor's StoreInfo, and those that its peers have sent. */
+import type { StoreInfo, WithStoreInfo } from '../../../codec/type/store-info.ts'
+import { PAXOS_PREFIX } from '../../../paxos/state.ts'
+import type { MonitorState } from '../../state.ts'
+import type { Turn } from '../../turn.ts'
+import { rankOfConnection } from '../peer.ts'
+import { NO_HISTORY, readHistory } from './history.ts'
+import { abstentionOf } from './marker.ts'
+import { updateAdmission } from './state.ts'
+
+export const storeInfoOf = (state: MonitorState): StoreInfo => {
+  const { store, paxos, quorum, sync, phase, areServicesActive } = state
+  const isPartial = sync.requester?.full === true
+  return {
+    version: isPartial ? 0n : store.u64(PAXOS_PREFIX, 'last_committed'),
+    monmapEpoch: isPartial ? 0 : Number(store.u64('monmap', 'last_committed')),
+    promise: paxos.stored.acceptedPn,
+    quorumEpoch: phase === 'peon' || (phase === 'leader' && areServicesActive) ? quorum.epoch : 0,
+    abstention: abstentionOf(state)?.reason ?? '',
+    history: isPartial ? NO_HISTORY : readHistory(store),
+  }
+}
+
+/** The field for this monitor's probes and election messages. */
+export const withStoreInfo = (state: MonitorState): WithStoreInfo =>
+  state.config.checksStores === true ? { storeInfo: storeInfoOf(state) } : {}
+
+/** The last known StoreInfo of the monitor `name`, which may be this one. */
+export const infoOf = (state: MonitorState, name: string): StoreInfo | undefined =>
+  name === state.config.name ? withStoreInfo(state).storeInfo : state.admission.peers.get(name)?.info
+
+/** Records the StoreInfo of a message if its sender is in the monmap, and returns the sender's name there. */
+export const recordStoreInfo = (
+  turn: Turn<'quorum'>,
+  connection: number,
+  { storeInfo }: WithStoreInfo,
+): string | undefined => {
+  const { monmap, admission, config } = turn.state
+  const name = monmap.ranks[rankOfConnection(turn, connection)]
+  if (name === undefined || config.checksStores !== true) return undefined
+  const peers = new Map([...admission.peers].filter(([other]) => monmap.mons.has(other)))
+  updateAdmission(turn, { peers: peers.set(name, { info: storeInfo, heardMs: turn.steadyMs }) })
+  return name
+}

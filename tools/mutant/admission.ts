@@ -1,0 +1,59 @@
+/** Bugs that admit a monitor which has lost writes, or has another history. */
+import { inFile, type MutantKind, world } from './mutant.ts'
+
+const abstention = inFile('monitor/quorum/admission/abstention.ts')
+const intact = inFile('monitor/quorum/admission/intact.ts')
+const refusal = inFile('monitor/quorum/admission/refusal.ts')
+const requester = inFile('monitor/sync/requester.ts')
+
+export const FORGETTING: MutantKind = {
+  title: 'lost stores',
+  checks: [['test/unit/monitor/admission/*.test.ts'], world('forget')],
+  mutants: [
+    requester('CookieSurvives', 'requester, providers: new Map()', 'requester'),
+    requester('PartialStoreAccepted', "!turn.state.store.has(PAXOS_PREFIX, 'last_committed')", 'Boolean(0)'),
+    intact('AbstainerCounts', 'intact.length >= minIntact(ranks.length)', 'ranks.length > 0'),
+    abstention('EmptyStoreVotes', "  turn.write([abstentionOp('empty')], true)\n", ''),
+    abstention('AnyFounderIsLate', 'absentFoundersOf(state).includes', 'state.monmap.ranks.includes'),
+    inFile('monitor/quorum/admission/marker.ts')(
+      'DamagedStoreVotes',
+      'return reason === undefined',
+      "return reason === undefined || reason === 'damaged'",
+    ),
+    inFile('monitor/sync/drop.ts')('EmptiedStoreVotes', "abstentionOp('syncing', untilVersion)", ''),
+    inFile('monitor/quorum/bootstrap.ts')('AbstainerLeadsAlone', ' && !abstains(turn.state)', '', 'liveness'),
+    abstention(
+      'HistoricalMonmap',
+      "store.u64('monmap', 'last_committed') < monmap.epoch",
+      'monmap.epoch < 0',
+    ),
+    requester(
+      'ChunkEndsAbstention',
+      '[...chunk, ...values.ops,',
+      "[erase('mon_sync', 'abstention'), ...chunk, ...values.ops,",
+    ),
+    inFile('monitor/quorum/election.ts')(
+      'VictoryNotChecked',
+      'return mustCheck &&',
+      'return mustCheck && Boolean(0) &&',
+    ),
+    intact('MonmapWithoutLog', ' && names.some(hasMonmap)', ''),
+    intact('NumberReused', '!admission.isAbstainingMember ||', 'admission.peers.size >= 0 ||'),
+  ],
+}
+
+export const HISTORIES: MutantKind = {
+  title: 'histories',
+  checks: [['test/unit/monitor/admission/history.test.ts'], world('fork')],
+  mutants: [
+    refusal('HistoryIgnored', 'compareHistories(own, peer)', 'compareHistories(own, own)'),
+    refusal('CloneFollowed', 'return !isMember && isAhead', 'return Boolean(0) && isAhead'),
+    intact('VotersNotCompared', 'compareHistories(info, other)', 'compareHistories(info, info)'),
+    inFile('monitor/quorum/probe.ts')('CloneProbesOriginals', '...withoutAbandoned(turn, hosts)', '...hosts'),
+    inFile('monitor/quorum/probe-message.ts')(
+      'RefusedMonitorProvides',
+      '  if (isOutvoted(turn)) return\n',
+      '',
+    ),
+  ],
+}

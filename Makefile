@@ -102,7 +102,7 @@ bench-soak: build ### plot memory, descriptors and store size under an hour's lo
 bench-map: build ### measure the cost of an osdmap epoch: make bench-map [ARGS="--osds 1000,10000"]
 	$(TSX) tools/bench/map.ts $(ARGS)
 
-whatif-judge: build ### compare predictions of `monclave whatif` with real OSDs: make whatif-judge [ARGS="--release 20 --rounds 30"]
+whatif-judge: build ### compare predictions of `monclave whatif` with real OSDs: make whatif-judge [ARGS="--release 20 --trials 100"]
 	$(TSX) tools/whatif/judge.ts $(ARGS)
 
 simulation-judge: build ### compare the PGs of simulated OSDs with those of real ones under the same faults

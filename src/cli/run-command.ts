@@ -79,7 +79,10 @@ export const runCommand = (finish: (code: number) => void): Command =>
       '--simulate <number>',
       'number of simulated OSDs of a new cluster; they store no objects (see monclave simulate)',
     )
-    .option('--like <directory>', 'simulate the OSDs and pools of a cluster, from monclave whatif --save')
+    .option(
+      '--like <path>',
+      'simulate the OSDs and pools of a cluster, from any input of monclave whatif --from',
+    )
     .option('--managers <number>', 'number of managers (default: one if there are OSDs)')
     .option(
       '--metadata-servers <number>',

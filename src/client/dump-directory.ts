@@ -1,22 +1,9 @@
-/** Reads and writes a directory of dumps, for `monclave whatif` and `monclave run --like`. */
+/** Writes the directory of `monclave whatif --save`. */
 import * as E from 'fp-ts/lib/Either.js'
-import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { trySystemCall } from '../node/os/system-error.ts'
-import { DUMP_NAMES, type Dumps } from '../whatif/dumps.ts'
-
-/**
- * Reads the dumps in `directory`. `option` is the command line option that specified the directory, for error messages. Errors: a message
- * for the user.
- */
-export const readDumps = (directory: string, option = '--from'): E.Either<string, Dumps> =>
-  E.mapLeft((why: string) => `${option} ${directory}: ${why}`)(
-    trySystemCall(() => {
-      const fileNames = readdirSync(directory)
-      const names = DUMP_NAMES.filter((name) => fileNames.includes(name))
-      return Object.fromEntries(names.map((name) => [name, readFileSync(join(directory, name))]))
-    }),
-  )
+import { ALL_DUMP_NAMES, type Dumps } from '../whatif/dumps.ts'
 
 /**
  * Writes the dumps. The directory must be new or empty, so that dumps from different times are never mixed. Errors: a message for the user.
@@ -29,7 +16,7 @@ export const saveDumps = (directory: string, dumps: Dumps): E.Either<string, voi
           return E.left('the directory is not empty; specify a new one')
         mkdirSync(directory, { recursive: true })
         // The osdmap is written last: without it, an incomplete directory cannot be read.
-        for (const name of [...DUMP_NAMES.filter((one) => one !== 'osdmap'), 'osdmap'] as const) {
+        for (const name of [...ALL_DUMP_NAMES.filter((one) => one !== 'osdmap'), 'osdmap'] as const) {
           const bytes = dumps[name]
           if (bytes !== undefined) writeFileSync(join(directory, name), bytes)
         }

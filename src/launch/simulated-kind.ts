@@ -4,12 +4,13 @@ import { createHash } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { RELEASE, releaseName, releaseOfName } from '../codec/type/release.ts'
-import { readDumps } from '../client/dump-directory.ts'
+import { readInputs } from '../client/input-files.ts'
 import { countOsds } from '../map/osd-map/osd-map.ts'
 import { NEWEST_TESTED_RELEASE } from '../map/release.ts'
 import { layoutFromSnapshot } from '../simulation/like.ts'
 import { readPlan } from '../simulation/plan.ts'
-import { DUMP_NAMES, decodeSnapshot } from '../whatif/dumps.ts'
+import type { InputFile } from '../whatif/input/parts.ts'
+import { decodeInputs, NO_OSDMAP } from '../whatif/input/snapshot.ts'
 import { osdCountError, generatedLayout, type Layout } from '../simulation/layout.ts'
 import type { ClusterSpec } from './local-cluster.ts'
 import { type DaemonCounts, needsOsds, NO_REAL_OSDS } from './local-daemons.ts'
@@ -19,7 +20,7 @@ import { hasSimulation, simulationFiles } from './simulation.ts'
 export interface SimulationOptions {
   /** Number of simulated OSDs, in hosts and racks, with the pool `data`. They need Ceph's manager, and store no objects. */
   readonly simulate?: number | undefined
-  /** A directory from `monclave whatif --save`: simulates the OSDs, pools and PGs of that cluster. */
+  /** A `ceph report`, or another input of `monclave whatif --from`: simulates the OSDs, pools and PGs of that cluster. */
   readonly like?: string | undefined
 }
 
@@ -31,15 +32,19 @@ const SETTINGS: Settings = [
 ]
 
 const NO_DUMPS =
-  'it contains no dumps; create them with monclave whatif --save. Backups are not accepted because they contain keys and addresses'
+  'it contains no dumps; create them with monclave whatif --save or ceph report. Backups are not accepted because they contain keys and addresses'
 
-/** The layout of the cluster whose dumps are in `directory`. `release` defaults to the release of the dumps. */
-const readDumpedLayout = (directory: string, release: number | undefined): E.Either<string, Layout> => {
-  const dumps = readDumps(directory, '--like')
-  if (E.isLeft(dumps)) return dumps
-  const snapshot = dumps.right.osdmap === undefined ? E.left(NO_DUMPS) : decodeSnapshot(dumps.right)
-  const problem = E.isLeft(snapshot) ? snapshot.left : osdCountError(countOsds(snapshot.right.map))
-  if (E.isLeft(snapshot) || problem !== undefined) return E.left(`--like ${directory}: ${problem ?? ''}`)
+/** The layout of the cluster that the files from `path` describe. `release` defaults to their release. */
+const layoutOfFiles = (
+  path: string,
+  files: readonly InputFile[],
+  release: number | undefined,
+): E.Either<string, Layout> => {
+  const snapshot = decodeInputs(files)
+  if (E.isLeft(snapshot))
+    return E.left(`--like ${snapshot.left === NO_OSDMAP ? `${path}: ${NO_DUMPS}` : snapshot.left}`)
+  const problem = osdCountError(countOsds(snapshot.right.map))
+  if (problem !== undefined) return E.left(`--like ${path}: ${problem}`)
   const dumpedRelease = Math.min(
     Math.max(snapshot.right.map.requireOsdRelease, RELEASE.pacific),
     NEWEST_TESTED_RELEASE,
@@ -49,9 +54,10 @@ const readDumpedLayout = (directory: string, release: number | undefined): E.Eit
 
 const buildLayout = (
   { simulate = 0, like }: SimulationOptions,
+  files: readonly InputFile[],
   release: string | undefined,
 ): E.Either<string, Layout> => {
-  if (like !== undefined) return readDumpedLayout(like, releaseOfName(release ?? ''))
+  if (like !== undefined) return layoutOfFiles(like, files, releaseOfName(release ?? ''))
   const problem = osdCountError(simulate)
   return problem === undefined
     ? E.right(generatedLayout(simulate, releaseOfName(release ?? '') ?? RELEASE.pacific))
@@ -59,14 +65,10 @@ const buildLayout = (
 }
 
 /** Identifies what a simulation is created from. Dumps are identified by a hash, because their directory may be overwritten. */
-const computeOrigin = ({ simulate = 0, like }: SimulationOptions): E.Either<string, string> => {
-  if (like === undefined) return E.right(`simulate ${simulate}`)
-  const dumps = readDumps(like, '--like')
-  if (E.isLeft(dumps)) return dumps
-  const hash = createHash('sha256')
-  for (const name of DUMP_NAMES) hash.update(dumps.right[name] ?? '')
-  return E.right(`like ${hash.digest('hex')}`)
-}
+const computeOrigin = ({ simulate = 0, like }: SimulationOptions, files: readonly InputFile[]): string =>
+  like === undefined
+    ? `simulate ${simulate}`
+    : `like ${files.reduce((hash, { bytes }) => hash.update(bytes), createHash('sha256')).digest('hex')}`
 
 /** Checks that an existing cluster can be reused: it must be a simulation with the same origin; see `computeOrigin`. */
 const checkExisting = (directory: string, origin: string): E.Either<string, void> => {
@@ -96,13 +98,14 @@ export const withSimulation = (
     return E.left('specify either a number of OSDs or a cluster to simulate, not both')
   if (needsOsds(daemons)) return E.left(NO_REAL_OSDS)
   if (daemons.mgr === 0) return E.left('a simulation needs a manager')
-  const origin = computeOrigin(options)
-  if (E.isLeft(origin)) return origin
-  if (existsSync(join(directory, 'monmap'))) return E.as(checkExisting(directory, origin.right), kind)
+  const files = readInputs(like === undefined ? [] : [like])
+  if (E.isLeft(files)) return E.left(`--like ${files.left}`)
+  const origin = computeOrigin(options, files.right)
+  if (existsSync(join(directory, 'monmap'))) return E.as(checkExisting(directory, origin), kind)
   return E.map((layout: Layout) => ({
     ...kind,
     release: releaseName(layout.map.requireOsdRelease),
     settings: [...SETTINGS, ...layout.settings, ...(kind.settings ?? [])],
-    files: simulationFiles(layout, origin.right),
-  }))(buildLayout(options, kind.release))
+    files: simulationFiles(layout, origin),
+  }))(buildLayout(options, files.right, kind.release))
 }

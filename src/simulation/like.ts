@@ -84,7 +84,7 @@ export const layoutFromSnapshot = ({ map, statistics, settings = [] }: Snapshot,
     [...map.pools].map(([id, { pgNum }]) => {
       const pgSizeOf = (_: unknown, seed: number): PgSize => {
         const size = statistics?.pgs.get(id)?.get(seed)
-        return [size?.bytes ?? 0, size?.objects ?? 0]
+        return [Math.round(size?.bytes ?? 0), Math.ceil(size?.objects ?? 0)]
       }
       return [id, Array.from({ length: pgNum }, pgSizeOf)]
     }),

@@ -11,10 +11,7 @@ import { type OsdMap, osdIsUp } from '../map/osd-map/osd-map.ts'
 import type { Pool } from '../map/osd-map/pool.ts'
 import { fitToPoolSize } from '../map/osd-map/shard-order.ts'
 import { pgStateBit } from '../map/pg-map-digest/pg-state.ts'
-import { dataChunksOf } from '../service/osdmap/erasure/erasure-code.ts'
-
-/** A list of OSD ids. In an erasure-coded pool it is indexed by shard, with CRUSH_ITEM_NONE for a shard without an OSD. */
-export type OsdSet = readonly number[]
+import { conditionOf, isServing, type OsdSet } from '../whatif/availability.ts'
 
 export interface Peering {
   readonly up: OsdSet
@@ -89,14 +86,15 @@ export const computePeering = (
   const degraded = Math.max(0, pool.size - copies)
   if (isEmpty && targets.length > 0)
     return computePeering(map, pool, up, holdersAfterBackfill(map, pool, up, holders), true)
-  if (copies < dataChunksOf(map, pool))
+  const condition = conditionOf(map, pool, acting, up)
+  if (condition === 'down')
     return { up, holders, acting: up, targets: [], degraded: 0, misplaced: 0, state: STATE.down }
   const state =
-    (copies >= pool.minSize ? STATE.active : STATE.peered) |
+    (isServing(condition) ? STATE.active : STATE.peered) |
     (degraded > 0 ? STATE.undersized : 0) |
     (degraded > 0 && !isEmpty ? STATE.degraded : 0) |
     (sameNumbers(acting, up) ? 0 : STATE.remapped) |
-    (degraded === 0 && targets.length === 0 ? STATE.clean : 0)
+    (condition === 'whole' && targets.length === 0 ? STATE.clean : 0)
   const nextHolders = targets.length === 0 ? holdersAfterBackfill(map, pool, up, holders) : holders
   return {
     up,

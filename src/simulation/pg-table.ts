@@ -15,7 +15,8 @@ import type { Pool } from '../map/osd-map/pool.ts'
 import { actingOfPgTemp } from '../map/osd-map/shard-order.ts'
 import { pgStateBit } from '../map/pg-map-digest/pg-state.ts'
 import { dataChunksOf } from '../service/osdmap/erasure/erasure-code.ts'
-import { holdersAfterBackfill, type OsdSet, computePeering, type Peering } from './peering.ts'
+import type { OsdSet } from '../whatif/availability.ts'
+import { holdersAfterBackfill, computePeering, type Peering } from './peering.ts'
 
 export type PgSize = readonly [bytes: number, objects: number]
 

@@ -11,6 +11,7 @@ import { EMPTY_MDS_MAP } from '../map/fs-map/mds-map.ts'
 import { NO_MIRROR } from '../map/fs-map/mirror-info.ts'
 import { EMPTY_MON_MAP } from '../map/mon-map/mon-map.ts'
 import { osdMapBytes } from '../map/osd-map/codec.ts'
+import { POOL_FLAG } from '../map/osd-map/constant.ts'
 import type { Incremental } from '../map/osd-map/incremental.ts'
 import type { OsdMap } from '../map/osd-map/osd-map.ts'
 import { NO_OBJECTS } from '../map/pg-map-digest/object-stat-sum.ts'
@@ -33,13 +34,16 @@ import { completeReply } from '../service/long-reply.ts'
 import { encodePending } from '../service/osdmap/encode.ts'
 import { createPending, withInc } from '../service/osdmap/pending.ts'
 import { type CreatingPgs, NO_CREATING_PGS } from '../service/osdmap/pg/creating-pgs/creating-pgs.ts'
+import { updatePoolQuotas } from '../service/osdmap/pool/pool-quota.ts'
 import { updateFromPaxos } from '../service/osdmap/refresh.ts'
 import type { OsdmapPending } from '../service/osdmap/state.ts'
+import { advanceStretchState } from '../service/osdmap/stretch/advance-state.ts'
+import { tick } from '../service/osdmap/tick.ts'
 import { INITIAL_SERVICES, SERVICES } from '../service/registry.ts'
 import { failed } from '../service/reply.ts'
 import { senderFieldsOf, MON_IDENTITY, type Session } from '../service/sender.ts'
 import { finishWorkOn } from '../store/long-range.ts'
-import { put, transactionOf } from '../store/transaction.ts'
+import { erase, put, transactionOf } from '../store/transaction.ts'
 import { StoreView } from '../store/view.ts'
 import type { Setting, Snapshot } from './dumps.ts'
 
@@ -78,7 +82,11 @@ const buildDigest = ({ statistics }: Snapshot): PgMapDigest => ({
         objects += size.objects
         bytes += size.bytes
       }
-      const stats = { ...NO_OBJECTS, numObjects: BigInt(objects), numBytes: BigInt(bytes) }
+      const stats = {
+        ...NO_OBJECTS,
+        numObjects: BigInt(Math.round(objects)),
+        numBytes: BigInt(Math.round(bytes)),
+      }
       return [Number(pool), { ...NO_POOL_STAT, stats }]
     }),
   ),
@@ -86,12 +94,14 @@ const buildDigest = ({ statistics }: Snapshot): PgMapDigest => ({
 
 const IDENTITY = { cluster: 'ceph', type: 'mon', id: 'whatif', host: '', pid: 0, home: '' } as const
 
+export const optionsOfCopy = (settings: readonly Setting[], release: number): Context['options'] =>
+  optionsOfRelease(Options.of(IDENTITY).withAll('override', settings).options, release)
+
 /** Builds the service context of a single monitor that is leader and has committed `snapshot`. `settings` override its options. */
 export const createClusterCopy = (snapshot: Snapshot, settings: readonly Setting[], now: number): Context => {
   const { map, monmap = EMPTY_MON_MAP } = snapshot
   const release = releaseOfSnapshot(snapshot)
   const { connectionFeatures: conFeatures, monFeatures } = releaseInfoOf(release)
-  const { options } = Options.of(IDENTITY).withAll('override', [...(snapshot.settings ?? []), ...settings])
   const versions = { firstCommitted: BigInt(map.epoch), lastCommitted: BigInt(map.epoch) }
   const { osdmap, mdsmap, mgrstat } = INITIAL_SERVICES
   const ranks = [...monmap.ranks.keys()]
@@ -100,7 +110,7 @@ export const createClusterCopy = (snapshot: Snapshot, settings: readonly Setting
     steadyMs: 0,
     // Only keys are generated from the entropy, and they are discarded.
     entropy: Buffer.alloc(32),
-    options: optionsOfRelease(options, release),
+    options: optionsOfCopy([...(snapshot.settings ?? []), ...settings], release),
     store: StoreView.empty.apply(transactionOf([put('osdmap', `full_${map.epoch}`, osdMapBytes(map))])),
     fsid: map.fsid,
     self: { name: IDENTITY.id, rank: 0, isLeader: true, addrs: [] },
@@ -141,11 +151,17 @@ export const createClusterCopy = (snapshot: Snapshot, settings: readonly Setting
   }
 }
 
+/** Besides the first, only this many full maps are kept: those of a long runbook would fill the memory. */
+const FULL_MAPS_MAX = 64
+
 /** Commits `pending` as the next epoch. New PGs count as created at once. */
 const commitEpoch = (copy: Context, pending: OsdmapPending): Context => {
   const ops = finishWorkOn(copy.store, encodePending(copy, pending))
-  const store = copy.store.apply(transactionOf(ops))
   const { firstCommitted } = copy.committed.osdmap
+  const expired = pending.inc.epoch - FULL_MAPS_MAX
+  const store = copy.store.apply(
+    transactionOf(expired > firstCommitted ? [...ops, erase('osdmap', `full_${expired}`)] : ops),
+  )
   const state = updateFromPaxos({ store }, copy.committed.osdmap)
   const osdmap = { ...state, firstCommitted, creatingPgs: allPoolsCreated(state.map) }
   return { ...copy, store, committed: { ...copy.committed, osdmap } }
@@ -168,6 +184,35 @@ const createPendings = (copy: Context): ServicePendings => ({
   kv: SERVICES.kv.createPending(copy),
   nvmeofgw: SERVICES.nvmeofgw.createPending(copy),
 })
+
+/** The copy after the leader's immediate reactions: it enforces quotas, and gives up a lost site. `running` names the monitors in quorum. */
+export const withTick = (copy: Context, running: readonly string[]): Context => {
+  const { pools, stretchMode } = mapOf(copy)
+  let next = copy
+  if (
+    [...pools.values()].some(
+      (pool) => pool.quotaMaxBytes + pool.quotaMaxObjects > 0n || (pool.flags & POOL_FLAG.FULL_QUOTA) !== 0n,
+    )
+  ) {
+    const { pending, texts } = updatePoolQuotas(copy, createPending(copy))
+    if (texts.length > 0) next = commitEpoch(copy, pending)
+  }
+  if (!stretchMode.enabled || stretchMode.degraded !== 0) return next
+  const leader = {
+    ...next,
+    quorum: { ...next.quorum, ranks: running.map((name) => next.monmap.ranks.indexOf(name)) },
+  }
+  const pending = advanceStretchState(leader, createPendings(leader))?.pendings?.osdmap
+  return pending === undefined ? next : commitEpoch(next, pending)
+}
+
+const YEAR_MS = 365 * 86_400_000
+
+/** The copy after the leader has marked out the OSDs that stay down, as far as its flags and options allow. */
+export const withDownOsdsOut = (copy: Context): Context => {
+  const pending = tick({ ...copy, steadyMs: copy.steadyMs + YEAR_MS }, createPendings(copy)).pendings?.osdmap
+  return pending === undefined || pending.inc.newWeight.size === 0 ? copy : commitEpoch(copy, pending)
+}
 
 const SESSION: Session = {
   id: 0,
@@ -261,18 +306,20 @@ export interface StepResult {
   readonly reply: CommandReply
 }
 
-/** Runs `commands` up to the first that is refused, and returns the last reply. They share an epoch where the services allow it. */
+/** Runs `commands` up to the first that is refused, and returns their replies. They share an epoch where the services allow it. */
 export const withCommands = (
   copy: Context,
   commands: readonly CommandJson[],
   input: Buffer = Buffer.alloc(0),
-): StepResult => {
+): StepResult & { readonly replies: readonly CommandReply[] } => {
+  const replies: CommandReply[] = []
   let leader: CopyWithPendings = { copy, pendings: undefined }
   let reply: CommandReply = { code: 0, text: '', data: Buffer.alloc(0) }
   for (const json of commands) {
     const resolved = resolveCommand(leader.copy, json, input)
     ;[leader, reply] = E.isLeft(resolved) ? [leader, resolved.left] : dispatch(leader, resolved.right)
+    replies.push(reply)
     if (reply.code < 0) break
   }
-  return { copy: commitPendings(leader).copy, reply }
+  return { copy: commitPendings(leader).copy, reply, replies }
 }

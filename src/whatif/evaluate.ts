@@ -1,33 +1,52 @@
 /** Runs steps on a copy of a cluster, and predicts what follows from them. */
 import * as E from 'fp-ts/lib/Either.js'
-import { OSDMAP_FLAG, POOL_FLAG } from '../map/osd-map/constant.ts'
 import { osdExists, osdIsDestroyed, type OsdMap } from '../map/osd-map/osd-map.ts'
-import type { CommandReply } from '../service/contract.ts'
+import type { CommandReply, Context } from '../service/contract.ts'
+import { commandsOfSteps, withBatch } from './batch.ts'
 import { caveatsOf } from './caveats.ts'
 import { createClusterCopy, mapOf } from './copy.ts'
 import type { Setting, Snapshot } from './dumps.ts'
 import { type OsdChange, osdChanges } from './fullness.ts'
-import { type HealthChange, healthChanges, sumOf, withFullness } from './health.ts'
+import { type HealthChange, healthChanges, withFullness } from './health.ts'
 import { type Change, type PoolChange, poolChanges } from './movement.ts'
-import { withStep } from './step.ts'
+import { osdLimitsOf } from './osd-limits.ts'
+import { withSkippedStep, withStep } from './step.ts'
+import { type Evidence, Judge, type StepFinding } from './verdict/judge.ts'
+import { locateMonitors, type MonitorPlace } from './verdict/monitors.ts'
 
-export interface WhatifRequest {
-  readonly steps: readonly (readonly string[])[]
-  /** The input data of every command. */
-  readonly input: Buffer
-  /** Settings that override the monitors' options. */
+/** What the user adds to a snapshot. */
+export interface Assumptions {
+  /** Settings that override the cluster's options. */
   readonly settings: readonly Setting[]
+  /** Monitor → the CRUSH bucket in which it runs. */
+  readonly monitorPlaces?: ReadonlyMap<string, string>
+  /** The release whose features all clients have. */
+  readonly oldestClient?: number | undefined
   readonly now: number
 }
 
+export interface WhatifRequest extends Assumptions {
+  readonly steps: readonly (readonly string[])[]
+  /** The input data of every command that has none of its own. */
+  readonly input: Buffer
+  /** By step, for the steps of a runbook: the file and line, and the input data. */
+  readonly sources?: readonly ({ readonly place: string; readonly input: Buffer | undefined } | undefined)[]
+  /** Turns off batch.ts. */
+  readonly judgesEveryStep?: boolean
+}
+
+export type OnProgress = (done: number, total: number) => void
+
 export interface Prediction {
-  /** The map after all steps. */
+  /** The monitor and its map after all steps. */
+  readonly copy: Context
   readonly map: OsdMap
+  readonly wiped: Change['wiped']
   readonly pools: readonly PoolChange[]
   readonly osds: readonly OsdChange[]
   readonly health: readonly HealthChange[]
-  /** The reasons why clients could no longer read or write some data. */
-  readonly unavailable: readonly string[]
+  /** The reasons why clients could, or might, no longer read or write some data. */
+  readonly findings: readonly StepFinding[]
   readonly caveats: readonly string[]
 }
 
@@ -35,51 +54,37 @@ export interface WhatifResult {
   readonly snapshot: Snapshot
   readonly release: number
   /** The reply of each step, up to the first refused step. */
-  readonly replies: readonly { readonly words: readonly string[]; readonly reply: CommandReply }[]
+  readonly replies: readonly {
+    readonly words: readonly string[]
+    readonly place: string
+    readonly reply: CommandReply
+  }[]
   /** The predicted effects; undefined if a step was refused. */
   readonly prediction: Prediction | undefined
 }
 
-const PAUSED = OSDMAP_FLAG.PAUSERD | OSDMAP_FLAG.PAUSEWR
+/** Errors: a message for an assumption that does not fit the cluster. */
+export const gatherEvidence = (
+  snapshot: Snapshot,
+  { settings, monitorPlaces = new Map(), oldestClient, now }: Assumptions,
+): E.Either<string, Evidence> =>
+  E.map((monitors: readonly MonitorPlace[]) => {
+    const copy = createClusterCopy(snapshot, settings, now)
+    return { snapshot, copy, limits: osdLimitsOf(snapshot, settings, copy.release), monitors, oldestClient }
+  })(locateMonitors(snapshot, monitorPlaces))
 
-const unavailabilityReasons = (change: Change, pools: readonly PoolChange[]): readonly string[] => {
-  const [before, after] = [mapOf(change.before), mapOf(change.after)]
-  const keptPools = pools.filter(({ status }) => status === 'kept')
-  const [down, inactive] = [
-    sumOf(keptPools, ({ worse }) => worse.down),
-    sumOf(keptPools, ({ worse }) => worse.inactive),
-  ]
-  const staysInactive = keptPools.some(({ before: old, inTheEnd }) => inTheEnd.inactive > old.inactive)
-  const describePools = (what: string, predicate: (pool: PoolChange) => boolean): readonly string[] =>
-    pools.filter(predicate).map(({ name }) => `pool ${name} ${what}`)
-  const gainsFlag = (flag: bigint) => (pool: PoolChange) =>
-    pool.status === 'kept' &&
-    ((after.pools.get(pool.id)?.flags ?? 0n) & ~(before.pools.get(pool.id)?.flags ?? 0n) & flag) !== 0n
-  return [
-    ...(down === 0 ? [] : [`${down} PGs have too few copies left to be read or recovered`]),
-    ...(inactive === 0
-      ? []
-      : [`${inactive} PGs fall below min_size${staysInactive ? '' : ' until they are recovered'}`]),
-    ...describePools(
-      'is deleted',
-      ({ status, stored, counts }) => status === 'deleted' && (stored.objects > 0 || counts.unknown > 0),
-    ),
-    ...describePools('is full', gainsFlag(POOL_FLAG.FULL)),
-    ...describePools('fails all requests', gainsFlag(POOL_FLAG.EIO)),
-    ...((after.flags & ~before.flags & PAUSED) === 0 ? [] : ['all clients are paused']),
-  ]
-}
-
-const predict = (snapshot: Snapshot, initialChange: Change): Prediction => {
+const predict = (snapshot: Snapshot, initialChange: Change, findings: readonly StepFinding[]): Prediction => {
   const pools = poolChanges(initialChange)
   const osds = osdChanges(initialChange, pools)
   const change = { ...initialChange, after: withFullness(initialChange.after, osds) }
   return {
+    copy: initialChange.after,
+    wiped: change.wiped,
     map: mapOf(initialChange.after),
     pools,
     osds,
     health: healthChanges(change, pools, osds),
-    unavailable: unavailabilityReasons(change, pools),
+    findings,
     caveats: caveatsOf(snapshot, change, pools, osds),
   }
 }
@@ -90,9 +95,13 @@ const predict = (snapshot: Snapshot, initialChange: Change): Prediction => {
  */
 export const evaluateWhatif = (
   snapshot: Snapshot,
-  { steps, input, settings, now }: WhatifRequest,
+  request: WhatifRequest,
+  onProgress?: OnProgress,
 ): E.Either<string, WhatifResult> => {
-  const before = createClusterCopy(snapshot, settings, now)
+  const { steps, input, sources = [] } = request
+  const evidence = gatherEvidence(snapshot, request)
+  if (E.isLeft(evidence)) return evidence
+  const before = evidence.right.copy
   const replies: WhatifResult['replies'][number][] = []
   const commonFields = { snapshot, release: before.release, replies }
   const wiped = new Set<number>()
@@ -100,16 +109,27 @@ export const evaluateWhatif = (
     snapshot.map.osds.forEach((_, osd) => {
       if (!osdExists(map, osd) || osdIsDestroyed(map, osd)) wiped.add(osd)
     })
+  const commands = request.judgesEveryStep === true ? [] : commandsOfSteps(before.release, steps)
   let after = before
-  for (const words of steps) {
-    recordWiped(mapOf(after))
-    const stepResult = withStep(after, words, input)
-    if (E.isLeft(stepResult)) return E.left(`${words.join(' ')}: ${stepResult.left}`)
-    const { copy, reply } = stepResult.right
-    replies.push({ words, reply })
-    if (reply.code < 0) return E.right({ ...commonFields, prediction: undefined })
-    after = copy
+  let judge: Judge | undefined
+  while (replies.length < steps.length) {
+    const first = replies.length
+    const [words = [], source, copy] = [steps[first], sources[first], after]
+    recordWiped(mapOf(copy))
+    const batch = withBatch(copy, commands, first)
+    const tried = batch === undefined ? withStep(copy, words, source?.input ?? input) : E.right(batch)
+    const outcome = E.isLeft(tried) && source !== undefined ? withSkippedStep(copy, words, tried.left) : tried
+    if (E.isLeft(outcome))
+      return E.left(`${source === undefined ? '' : `${source.place}: `}${words.join(' ')}: ${outcome.left}`)
+    for (const reply of batch?.replies ?? [outcome.right.reply]) {
+      const at = replies.length
+      replies.push({ words: steps[at] ?? [], place: sources[at]?.place ?? `step ${at + 1}`, reply })
+    }
+    if (outcome.right.reply.code < 0) return E.right({ ...commonFields, prediction: undefined })
+    judge ??= new Judge(evidence.right, mapOf(outcome.right.copy))
+    after = judge.afterStep(mapOf(copy), outcome.right, [first, replies.length - 1])
+    onProgress?.(replies.length, steps.length)
   }
-  const { statistics } = snapshot
-  return E.right({ ...commonFields, prediction: predict(snapshot, { before, after, wiped, statistics }) })
+  const change = { before, after, wiped, statistics: snapshot.statistics }
+  return E.right({ ...commonFields, prediction: predict(snapshot, change, judge?.finish(after) ?? []) })
 }

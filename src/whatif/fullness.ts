@@ -19,7 +19,7 @@ export const levelOf = (map: OsdMap, ratio: number): Level =>
 /** The capacity of an OSD, and its used space before and after the change. Units: bytes. */
 export interface Usage {
   readonly total: number
-  /** True if the OSD reports no size: it is then derived from its CRUSH weight. */
+  /** True if the OSD's own report is missing. */
   readonly isEstimated: boolean
   readonly before: number
   readonly after: number
@@ -42,23 +42,27 @@ export interface OsdChange {
 }
 
 /** A pool's space amplification, in allocated bytes per byte of its copies: more with small objects, less with compression. */
-const spaceAmplificationOf = ({ id, osds }: PoolChange, statistics: Statistics | undefined): number => {
+export const spaceAmplificationOf = (
+  id: bigint,
+  heldByOsd: Float64Array,
+  statistics: Statistics | undefined,
+): number => {
   let [allocated, held] = [0, 0]
   for (const [osd, bytes] of statistics?.allocated.get(id) ?? []) {
     if (statistics?.osds.has(osd) !== true) continue
     allocated += bytes
-    held += osds.held[osd] ?? 0
+    held += heldByOsd[osd] ?? 0
   }
   return allocated > 0 && held > 0 ? allocated / held : 1
 }
 
-const crushWeightOf = ({ crush }: OsdMap, osd: number): number => {
+export const crushWeightOf = ({ crush }: OsdMap, osd: number): number => {
   const parent = parentOf(crush, osd)
   return parent === undefined ? 0 : itemWeight(parent, parent.items.indexOf(osd))
 }
 
 /** Capacity per unit of CRUSH weight, averaged over the OSDs that report their size. */
-const bytesPerWeight = (map: OsdMap, usages: ReadonlyMap<number, OsdUsage>): number => {
+export const bytesPerWeight = (map: OsdMap, usages: ReadonlyMap<number, OsdUsage>): number => {
   let [bytes, weights] = [0, 0]
   for (const [osd, { total }] of usages) {
     const weight = crushWeightOf(map, osd)
@@ -71,7 +75,7 @@ const bytesPerWeight = (map: OsdMap, usages: ReadonlyMap<number, OsdUsage>): num
 /** The changes of all OSDs that exist before or after the change, by id. */
 export const osdChanges = (change: Change, pools: readonly PoolChange[]): readonly OsdChange[] => {
   const [before, after, { statistics }] = [mapOf(change.before), mapOf(change.after), change]
-  const amplifications = pools.map((pool) => spaceAmplificationOf(pool, statistics))
+  const amplifications = pools.map((pool) => spaceAmplificationOf(pool.id, pool.osds.held, statistics))
   const scale = statistics === undefined ? 0 : bytesPerWeight(before, statistics.osds)
   return [...Array(Math.max(before.osds.length, after.osds.length)).keys()].flatMap((id): OsdChange[] => {
     if (!osdExists(before, id) && !osdExists(after, id)) return []
@@ -84,7 +88,7 @@ export const osdChanges = (change: Change, pools: readonly PoolChange[]): readon
     const finalUsed = Math.max(0, peak - sum('released', amplifications))
     const usage = {
       total,
-      isEstimated: reported === undefined,
+      isEstimated: reported === undefined || reported.isEstimated === true,
       before: used,
       after: finalUsed,
       peak,

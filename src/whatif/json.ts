@@ -5,6 +5,7 @@ import { releaseName } from '../codec/type/release.ts'
 import type { OsdChange } from './fullness.ts'
 import type { Amount, PoolChange } from './movement.ts'
 import type { Prediction, WhatifResult } from './evaluate.ts'
+import { type Finding, isHarm, verdictOf } from './verdict/finding.ts'
 
 /** Formats a number that depends on statistics; returns null without statistics. */
 type FormatStatistic = (value: number) => number | null
@@ -62,11 +63,23 @@ const osdJson = (
         },
 })
 
+export const findingJson = (finding: Finding) => ({
+  verdict: verdictOf([finding]),
+  reason: finding.reason,
+  remedy: finding.remedy ?? null,
+})
+
 const predictionJson = (
-  { pools, osds, health, unavailable, caveats }: Prediction,
+  { pools, osds, health, findings, caveats }: Prediction,
   formatStatistic: FormatStatistic,
 ) => ({
-  unavailable,
+  verdict: verdictOf(findings),
+  unavailable: findings.filter(isHarm).map(({ reason }) => reason),
+  findings: findings.map((finding) => ({
+    ...findingJson(finding),
+    first_step: finding.steps?.[0] ?? null,
+    last_step: finding.steps?.[1] ?? null,
+  })),
   caveats,
   health: health.map(({ code, change, check: { severity, summary, detail } }) => ({
     code,

@@ -5,19 +5,25 @@
  * finds too few OSDs, those copies stay. Source: ceph src/osd/PeeringState.cc calc_replicated_acting, calc_ec_acting.
  */
 import { byBigint, sameNumbers } from '../base/ordered.ts'
-import { CRUSH_ITEM_NONE, isOsd } from '../map/crush/crush-map.ts'
-import { OSD_STATE, POOL_TYPE } from '../map/osd-map/constant.ts'
+import { isOsd } from '../map/crush/crush-map.ts'
+import { OSD_STATE } from '../map/osd-map/constant.ts'
 import { osdIsUp, type OsdMap } from '../map/osd-map/osd-map.ts'
 import { NO_PLACEMENT, type Placement, placementsOf, stableMod } from '../map/osd-map/placement.ts'
 import type { Pool } from '../map/osd-map/pool.ts'
 import type { Context } from '../service/contract.ts'
 import { dataChunksOf } from '../service/osdmap/erasure/erasure-code.ts'
+import {
+  type Condition,
+  conditionOf,
+  countCopies,
+  filterCopies,
+  finalOsds,
+  isWorse,
+  osdDifference,
+} from './availability.ts'
 import { mapOf } from './copy.ts'
-import type { PgSize, Statistics } from './statistics.ts'
+import { NO_PG_STAT, PG_STATES, type Statistics } from './statistics.ts'
 
-/** The conditions of a PG, best first. `inactive`: fewer copies than min_size. `down`: too few to read or to recover the data. */
-const CONDITIONS = ['whole', 'degraded', 'inactive', 'down'] as const
-type Condition = (typeof CONDITIONS)[number]
 export type Conditions = Record<Condition, number>
 
 /** An amount of data. Objects and bytes are counted once for each copy. */
@@ -31,6 +37,7 @@ export interface Amount {
 interface PgChange {
   readonly seed: number
   readonly before: Placement
+  readonly holders: readonly number[]
   readonly up: readonly number[]
   /** The condition right after the change, and when recovery has finished. */
   readonly atOnce: Condition
@@ -56,7 +63,7 @@ export interface PoolChange {
   readonly worse: Conditions
   readonly inTheEnd: Conditions
   /** `stuck`: PGs that stay remapped because their up set is too small. `unknown`: PGs without statistics. */
-  readonly counts: { stuck: number; unknown: number; recovering: number }
+  readonly counts: { stuck: number; unknown: number }
   readonly pgs: PgChange[]
   readonly osds: OsdShares
 }
@@ -72,34 +79,11 @@ export interface Change {
   readonly statistics: Statistics | undefined
 }
 
-const NO_SIZE: PgSize = { objects: 0, bytes: 0, isKnown: false, isRecovering: false }
-
-const conditionOf = ({ size, minSize }: Pool, chunks: number, copies: number): Condition =>
-  copies < chunks ? 'down' : copies < minSize ? 'inactive' : copies < size ? 'degraded' : 'whole'
-
 /** The fraction of the object hash space that maps to PG `seed` in a pool with `pgNum` PGs. */
-const hashFractionOf = (seed: number, pgNum: number): number => {
+export const hashFractionOf = (seed: number, pgNum: number): number => {
   const half = 2 ** (31 - Math.clz32(pgNum))
   return seed >= half || seed + half < pgNum ? 1 / (2 * half) : 1 / half
 }
-
-const countOsds = (osds: readonly number[]): number => {
-  let count = 0
-  for (const osd of osds) if (osd !== CRUSH_ITEM_NONE) count++
-  return count
-}
-
-/** The members of `osds` whose copy is not in `others`; in an erasure-coded pool the shard position must match too. */
-const osdDifference = (pool: Pool, osds: readonly number[], others: readonly number[]): readonly number[] =>
-  osds.filter((osd, i) =>
-    pool.type === POOL_TYPE.replicated ? !others.includes(osd) : isOsd(osd) && others[i] !== osd,
-  )
-
-/** The OSDs that have the PG when recovery has finished. */
-const finalOsds = (pool: Pool, up: readonly number[], live: readonly number[]): readonly number[] =>
-  pool.type === POOL_TYPE.replicated
-    ? [...up, ...osdDifference(pool, live, up)].slice(0, pool.size)
-    : Array.from({ length: pool.size }, (_, i) => [up[i], live[i]].find(isOsd) ?? CRUSH_ITEM_NONE)
 
 /** One PG, or the part of a PG that becomes a separate PG in a split. */
 interface PgPart {
@@ -107,7 +91,9 @@ interface PgPart {
   readonly before: Placement
   /** `before.acting`, with the OSDs that the change starts again. */
   readonly holders: readonly number[]
-  readonly up: readonly number[]
+  readonly after: Placement
+  /** Whether the PG reports that its acting set lacks the data. */
+  readonly isReportedDown: boolean
   readonly objects: number
   /** The bytes of one copy. */
   readonly bytes: number
@@ -120,7 +106,8 @@ interface Tally {
   readonly result: PoolChange
   readonly old: Pool
   readonly pool: Pool
-  readonly chunks: number
+  readonly oldMap: OsdMap
+  readonly map: OsdMap
   readonly serves: readonly boolean[]
 }
 
@@ -135,25 +122,23 @@ const addToEachOsd = (shares: Float64Array, osds: readonly number[], amount: num
   for (const osd of osds) if (osd < shares.length) shares[osd] = (shares[osd] ?? 0) + amount
 }
 
-const countPart = ({ result, old, pool, chunks, serves }: Tally, part: PgPart): void => {
-  const { before, holders, up, bytes } = part
+const countPart = ({ result, old, pool, oldMap, map, serves }: Tally, part: PgPart): void => {
+  const { before, holders, after, bytes } = part
+  const { up } = after
   const staysInPlace =
     sameNumbers(holders, up) && up.length <= pool.size && up.every((osd) => serves[osd] ?? !isOsd(osd))
-  const live = staysInPlace
-    ? up
-    : pool.type === POOL_TYPE.replicated
-      ? holders.filter((osd) => serves[osd])
-      : holders.map((osd) => (serves[osd] === true ? osd : CRUSH_ITEM_NONE))
-  const copies = Math.min(countOsds(live), pool.size)
-  const conditionBefore = conditionOf(old, chunks, countOsds(before.acting))
-  const atOnce = conditionOf(pool, chunks, copies)
+  const live = staysInPlace ? up : filterCopies(pool, holders, (osd) => serves[osd] === true)
+  const copies = Math.min(countCopies(live), pool.size)
+  const conditionBefore = part.isReportedDown ? 'down' : conditionOf(oldMap, old, before.acting)
+  // Unless the change starts an OSD, a PG that is down stays down.
+  const atOnce =
+    part.isReportedDown && holders === before.acting ? 'down' : conditionOf(map, pool, live, after.acting)
   const finalHolders = staysInPlace || atOnce === 'down' ? live : finalOsds(pool, up, live)
-  const inTheEnd = conditionOf(pool, chunks, countOsds(finalHolders))
+  const inTheEnd = finalHolders === live ? atOnce : conditionOf(map, pool, finalHolders)
   result.before[conditionBefore]++
   result.atOnce[atOnce]++
   result.inTheEnd[inTheEnd]++
-  if (atOnce !== conditionBefore && CONDITIONS.indexOf(atOnce) > CONDITIONS.indexOf(conditionBefore))
-    result.worse[atOnce]++
+  if (isWorse(atOnce, conditionBefore)) result.worse[atOnce]++
   result.objects.degraded += (pool.size - copies) * part.objects
   addToEachOsd(result.osds.held, holders, bytes)
   addToEachOsd(result.osds.pgsBefore, before.acting, part.partBefore)
@@ -165,10 +150,10 @@ const countPart = ({ result, old, pool, chunks, serves }: Tally, part: PgPart): 
   addCopies(result.moved, targets.length, part)
   addToEachOsd(result.osds.gained, targets, bytes)
   addToEachOsd(result.osds.released, osdDifference(pool, live, finalHolders), bytes)
-  const copiesInPlace = countOsds(up) - osdDifference(pool, up, live).length
+  const copiesInPlace = countCopies(up) - osdDifference(pool, up, live).length
   result.objects.misplaced += Math.max(0, copies - copiesInPlace) * part.objects
-  if (atOnce !== 'down' && countOsds(finalHolders) > countOsds(up)) result.counts.stuck++
-  result.pgs.push({ seed: part.seed, before, up, atOnce, inTheEnd, bytes: targets.length * bytes })
+  if (atOnce !== 'down' && countCopies(finalHolders) > countCopies(up)) result.counts.stuck++
+  result.pgs.push({ seed: part.seed, before, holders, up, atOnce, inTheEnd, bytes: targets.length * bytes })
 }
 
 const noAmount = (): Amount => ({ pgs: 0, objects: 0, bytes: 0 })
@@ -189,7 +174,7 @@ const emptyPoolChange = (change: Change, id: bigint, status: PoolChange['status'
     atOnce: noConditions(),
     worse: noConditions(),
     inTheEnd: noConditions(),
-    counts: { stuck: 0, unknown: 0, recovering: 0 },
+    counts: { stuck: 0, unknown: 0 },
     pgs: [],
     osds: {
       pgsBefore: zeroPerOsd(),
@@ -204,13 +189,20 @@ const emptyPoolChange = (change: Change, id: bigint, status: PoolChange['status'
 const createdPoolChange = (change: Change, id: bigint, pool: Pool): PoolChange => {
   const { after } = change
   const result = emptyPoolChange(change, id, 'created')
-  const chunks = dataChunksOf(mapOf(after), pool)
   result.stored.pgs = pool.pgNum
   for (const [seed, { up }] of placementsOf(mapOf(after), id).entries()) {
-    const condition = conditionOf(pool, chunks, countOsds(up))
+    const condition = conditionOf(mapOf(after), pool, up)
     for (const counts of [result.atOnce, result.worse, result.inTheEnd]) counts[condition]++
     addToEachOsd(result.osds.pgsAfter, up, 1)
-    result.pgs.push({ seed, before: NO_PLACEMENT, up, atOnce: condition, inTheEnd: condition, bytes: 0 })
+    result.pgs.push({
+      seed,
+      before: NO_PLACEMENT,
+      holders: [],
+      up,
+      atOnce: condition,
+      inTheEnd: condition,
+      bytes: 0,
+    })
   }
   result.worse.whole = 0
   return result
@@ -232,7 +224,7 @@ const existingPoolChange = (change: Change, id: bigint, old: Pool): PoolChange =
   const result = emptyPoolChange(change, id, pool === undefined ? 'deleted' : 'kept')
   const serves = before.osds.map((_, osd) => osdIsUp(after, osd) && !change.wiped.has(osd))
   const chunks = dataChunksOf(before, old)
-  const tally = pool && { result, old, pool, chunks, serves }
+  const tally = pool && { result, old, pool, oldMap: before, map: after, serves }
   const placementsBefore = placementsOf(before, id, after)
   const mapWithRestartedOsds = withRestartedOsds(before, serves)
   const holderPlacements =
@@ -244,14 +236,15 @@ const existingPoolChange = (change: Change, id: bigint, old: Pool): PoolChange =
   for (let seed = 0; seed < partCount; seed++) {
     const seedBefore = partCount === old.pgNum ? seed : stableMod(seed, old.pgNum)
     const seedAfter = partCount === pgNum ? seed : stableMod(seed, pgNum)
-    const size = sizes?.get(seedBefore) ?? NO_SIZE
+    const size = sizes?.get(seedBefore) ?? NO_PG_STAT
     const partBefore =
       partCount === old.pgNum ? 1 : hashFractionOf(seed, partCount) / hashFractionOf(seedBefore, old.pgNum)
     const part: PgPart = {
       seed,
       before: placementsBefore[seedBefore] ?? NO_PLACEMENT,
       holders: holderPlacements[seedBefore]?.acting ?? [],
-      up: placementsAfter[seedAfter]?.up ?? [],
+      after: placementsAfter[seedAfter] ?? NO_PLACEMENT,
+      isReportedDown: (size.state & PG_STATES.down) !== 0,
       objects: size.objects * partBefore,
       bytes: (size.bytes * partBefore) / chunks,
       partBefore,
@@ -261,7 +254,6 @@ const existingPoolChange = (change: Change, id: bigint, old: Pool): PoolChange =
     result.stored.objects += part.objects
     result.stored.bytes += part.bytes * chunks
     if (!size.isKnown) result.counts.unknown++
-    if (size.isRecovering) result.counts.recovering++
     if (tally !== undefined) countPart(tally, part)
     else {
       addToEachOsd(result.osds.pgsBefore, part.before.acting, 1)

@@ -11,16 +11,22 @@ import { LEVELS, type OsdChange, ratioOf, type Usage } from './fullness.ts'
 import { sumOf } from './health.ts'
 import type { PoolChange } from './movement.ts'
 import type { Prediction, WhatifResult } from './evaluate.ts'
+import type { Snapshot } from './dumps.ts'
+import type { Hold } from './hold.ts'
+import { isHarm } from './verdict/finding.ts'
+import type { StepFinding } from './verdict/judge.ts'
 
 const LINE_CHARS_MAX = 100
 const POOLS_MAX = 6
 const OSDS_MAX = 5
 const NAMES_MAX = 5
 const CHECKS_MAX = 8
+const STEPS_MAX = 10
+const DOUBTS_MAX = 4
 
-const formatBytes = (count: number): string => printBytes(BigInt(Math.round(count)))
+export const formatBytes = (count: number): string => printBytes(BigInt(Math.round(count)))
 const formatObjects = (count: number): string => printCount(BigInt(Math.round(count)))
-const percent = (ratio: number): string => `${(100 * ratio).toFixed(1)}%`
+export const percent = (ratio: number): string => `${(100 * ratio).toFixed(1)}%`
 
 const truncateLine = (text: string): string =>
   text.length <= LINE_CHARS_MAX ? text : `${text.slice(0, LINE_CHARS_MAX - 4)} ...`
@@ -30,7 +36,7 @@ const truncatedList = (names: readonly string[], separator = ', '): string =>
   (names.length > NAMES_MAX ? ` and ${names.length - NAMES_MAX} more` : '')
 
 /** Formats a table. The first `leftCount` columns are left-aligned, for names; the other columns are right-aligned, for numbers. */
-const table = (
+export const table = (
   headings: readonly string[],
   leftCount: number,
   rows: readonly (readonly string[])[],
@@ -55,6 +61,15 @@ const replyLines = ({ words, reply: { code, text, data } }: WhatifResult['replie
           : `  ${data.length} bytes of binary output; -o FILE saves those of the last command`,
       ]),
 ]
+
+const stepLines = (replies: WhatifResult['replies']): readonly string[] =>
+  replies.length <= STEPS_MAX
+    ? replies.flatMap(replyLines)
+    : [
+        ...replies.slice(0, 1).flatMap(replyLines).slice(0, 1),
+        `  (${replies.length - 2} more steps are accepted; -f json lists them)`,
+        ...replies.slice(-1).flatMap(replyLines),
+      ]
 
 const countNewlyInactive = ({ worse }: PoolChange): number => worse.inactive + worse.down
 
@@ -160,23 +175,58 @@ const healthLines = ({ health }: Prediction): string[] => [
     : []),
 ]
 
-const verdictOf = (prediction: Prediction | undefined): string => {
-  if (prediction === undefined) return 'The monitor would refuse this, so nothing is predicted.'
-  if (prediction.unavailable.length > 0)
-    return `DATA WOULD BECOME UNAVAILABLE: ${truncatedList(prediction.unavailable, '; ')}.`
-  return 'No data would become unavailable.'
+/** What `--hold` has written to `path`. */
+export const holdLines = (path: string, { commands, held, unheld }: Hold): readonly string[] => [
+  `${path}: ${commands.length} commands keep ${held} of ${held + unheld.length} moving PGs in place. The prediction is without them.`,
+  ...[...new Set(unheld.map(({ reason }) => reason))]
+    .slice(0, NAMES_MAX)
+    .map(
+      (reason) =>
+        `Cannot hold ${truncatedList(unheld.filter((pg) => pg.reason === reason).map(({ pgid }) => pgid))}: ${reason}.`,
+    ),
+]
+
+const verdictLines = ({ prediction, replies }: WhatifResult): readonly string[] => {
+  const unchanged = 'The cluster was not changed.'
+  if (prediction === undefined)
+    return [
+      `The monitor would refuse ${replies.length > STEPS_MAX ? (replies.at(-1)?.place ?? '') : 'this'}, so nothing is predicted. ${unchanged}`,
+    ]
+  const describe = ({ reason, steps }: StepFinding): string => {
+    if (steps === undefined) return `${reason} (once the monitor marks the stopped OSDs out)`
+    return replies.length === 1
+      ? reason
+      : `${reason} (${[...new Set(steps.map((at) => replies[at]?.place))].join(' to ')})`
+  }
+  const { findings } = prediction
+  if (findings.length === 0) return [`No data would become unavailable. ${unchanged}`]
+  const [harms, doubts] = [findings.filter(isHarm), findings.filter((finding) => !isHarm(finding))]
+  return [
+    ...doubts
+      .slice(0, DOUBTS_MAX)
+      .flatMap((finding) => [`Uncertain: ${describe(finding)}.`, `  To settle it, ${finding.remedy ?? ''}.`]),
+    ...(doubts.length > DOUBTS_MAX
+      ? [`-f json lists ${doubts.length - DOUBTS_MAX} more uncertainties.`]
+      : []),
+    harms.length > 0
+      ? `DATA WOULD BECOME UNAVAILABLE: ${truncatedList(harms.map(describe), '; ')}. ${unchanged}`
+      : `CANNOT TELL whether data would become unavailable. ${unchanged}`,
+  ]
 }
 
-/** Formats the replies and the prediction as text, without a final newline. */
-export const printWhatifResult = ({ snapshot, release, replies, prediction }: WhatifResult): string => {
-  const { map, statistics } = snapshot
-  const pgs = sumOf([...map.pools.values()], ({ pgNum }) => pgNum)
+export const clusterLine = ({ map }: Snapshot, release: number): string =>
+  `Cluster ${map.fsid} (${releaseName(release)}), epoch ${map.epoch}: ${countOsds(map)} OSDs, ${sumOf([...map.pools.values()], ({ pgNum }) => pgNum)} PGs`
+
+export const joinSections = (sections: readonly (readonly string[])[]): string =>
+  sections.flatMap((lines) => (lines.length === 0 ? [] : [lines.join('\n')])).join('\n\n')
+
+/** Formats the replies and the prediction as text, without a final newline. `notes` are printed above the verdict. */
+export const printWhatifResult = (result: WhatifResult, notes: readonly string[] = []): string => {
+  const { snapshot, release, replies, prediction } = result
+  const { statistics } = snapshot
   const hasSizes = statistics !== undefined
-  const sections = [
-    [
-      `Cluster ${map.fsid} (${releaseName(release)}), epoch ${map.epoch}: ${countOsds(map)} OSDs, ${pgs} PGs`,
-      ...replies.flatMap(replyLines),
-    ],
+  return joinSections([
+    [clusterLine(snapshot, release), ...stepLines(replies)],
     ...(prediction === undefined
       ? []
       : [
@@ -185,7 +235,7 @@ export const printWhatifResult = ({ snapshot, release, replies, prediction }: Wh
           healthLines(prediction),
           prediction.caveats,
         ]),
-    [`${verdictOf(prediction)} The cluster was not changed.`],
-  ]
-  return sections.flatMap((lines) => (lines.length === 0 ? [] : [lines.join('\n')])).join('\n\n')
+    notes,
+    verdictLines(result),
+  ])
 }

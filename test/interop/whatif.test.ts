@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { DUMP_NAMES } from '../../src/whatif/dumps.ts'
+import { ALL_DUMP_NAMES } from '../../src/whatif/dumps.ts'
 import { DAEMON_SETTINGS, Daemons, until } from '../../tools/harness/real/daemons.ts'
 import { type QuorumCluster, startQuorum } from '../../tools/harness/real/quorum-cluster.ts'
 import { firstPort } from './ports.ts'
@@ -21,6 +21,7 @@ const READS = [
   'mon getmap',
   'config dump',
   'fs ls',
+  'quorum_status',
 ]
 // Without modules, a manager starts in a fraction of the time.
 const SETTINGS = [...DAEMON_SETTINGS, 'mgr module path = $run_dir/mgr.$id', 'debug ms = 1']
@@ -89,7 +90,7 @@ describe('monclave whatif with ceph-mon', () => {
       received.map(([, message, prefix]) => prefix ?? message),
       [...READS, ...READS, 'mon_getmap', 'mon_subscribe', 'fsid'],
     )
-    assert.deepEqual(readdirSync(saved).sort(), DUMP_NAMES.toSorted())
-    for (const name of DUMP_NAMES) assert.ok(!readFileSync(join(saved, name)).includes(SECRET), name)
+    assert.deepEqual(readdirSync(saved).sort(), ALL_DUMP_NAMES.toSorted())
+    for (const name of ALL_DUMP_NAMES) assert.ok(!readFileSync(join(saved, name)).includes(SECRET), name)
   })
 })

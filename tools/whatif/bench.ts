@@ -1,6 +1,6 @@
 /**
  * `make bench-whatif`: the processor time of `monclave whatif` for a large cluster, beside that of the two runs of
- * `osdmaptool --test-map-pgs-dump` that it replaces. It fails if their placements differ.
+ * `osdmaptool --test-map-pgs-dump` that it replaces. It fails if their placements differ. It also times `--each host` and runbooks.
  *
  *   npx tsx tools/whatif/bench.ts [--osds 4000] [--runs 3] [--keep DIRECTORY]
  *
@@ -8,7 +8,7 @@
  */
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { parseArgs } from 'node:util'
@@ -36,7 +36,7 @@ const printed = join(scratch, 'printed')
 const timed = (...command: readonly string[]): number => {
   const script = 'TIMEFORMAT="%U %S"; time "$@" >"$0" 2>/dev/null'
   const { status, stderr } = spawnSync('bash', ['-c', script, printed, ...command], { encoding: 'utf8' })
-  assert.ok(status === 0 || status === 1, `${command.join(' ')} exited with ${String(status)}`)
+  assert.ok([0, 1, 4].includes(status ?? -1), `${command.join(' ')} exited with ${String(status)}`)
   return stderr.split(' ').reduce((sum, seconds) => sum + Number(seconds), 0)
 }
 
@@ -69,6 +69,25 @@ try {
         `osdmaptool twice ${theirs.toFixed(2)}, ratio ${(ours / theirs).toFixed(2)}`,
     )
   }
+  const runbook = (name: string, lineOf: (i: number) => string): string => {
+    writeFileSync(
+      join(scratch, name),
+      Array.from({ length: 1000 }, (_, i) => `ceph osd ${lineOf(i)}\n`).join(''),
+    )
+    return `--steps ${join(scratch, name)}`
+  }
+  for (const [what, words] of [
+    ['down host7 then out host7', 'down host7 then out host7'],
+    ['--each host', '--each host'],
+    [
+      '1,000 upmap steps',
+      runbook('upmaps', (i) => `rm-pg-upmap-items 1.${(i % (4 * Number(options.osds))).toString(16)}`),
+    ],
+    ['1,000 weight steps', runbook('weights', (i) => `crush reweight osd.${i % Number(options.osds)} 14`)],
+  ] as const)
+    console.log(
+      `${what}: ${median(Array.from({ length: Number(options.runs) }, () => whatif(words))).toFixed(2)}`,
+    )
 } finally {
   rmSync(scratch, { recursive: true })
 }

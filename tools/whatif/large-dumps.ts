@@ -100,7 +100,8 @@ const encodePgMap = (w: Writer, map: OsdMap, random: Random): void => {
       w.versioned(26, 22, () => {
         w.raw(Buffer.alloc(24))
         w.u32(ACTIVE_CLEAN)
-        w.raw(Buffer.alloc(PG_HEAD_BYTES))
+        // The log has been trimmed, as in a cluster in use.
+        w.raw(Buffer.alloc(PG_HEAD_BYTES).fill(1, 0, 1))
         const numObjects = BigInt(Math.round(bytes / OBJECT_BYTES))
         encodeObjectStatCollection(w, { ...NO_OBJECTS, numBytes: BigInt(bytes), numObjects })
         w.raw(Buffer.alloc(PG_TAIL_BYTES))
@@ -124,7 +125,10 @@ const encodePgMap = (w: Writer, map: OsdMap, random: Random): void => {
 export const largeDumps = (osds: number): Dumps => {
   const random = new Random(1)
   const map = withUpmaps(mapWith(osds), random)
+  const mons = [0, 1, 2].map((rack) => ({ name: `host${(rack * RACK_OSDS) / HOST_OSDS}` }))
+  const monmap = { epoch: 1, fsid: FSID, min_mon_release: RELEASE.pacific, mons }
   return {
+    'quorum.json': Buffer.from(JSON.stringify({ quorum: [0, 1, 2], monmap })),
     osdmap: osdMapBytes(map),
     pgmap: toBytes((w) => w.versioned(8, 8, () => encodePgMap(w, map, random))),
     'config.json': Buffer.from('[]'),

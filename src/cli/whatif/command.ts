@@ -5,22 +5,31 @@ const DESCRIPTION = `predict what commands or failures would do to a cluster, wi
 
   monclave whatif osd out 12 13 14
   monclave whatif down rack2 then out rack2
-  monclave whatif osd setcrushmap -i crush.bin
+  monclave whatif osd setcrushmap -i crush.txt
+  monclave whatif --from report.json --each host
 
 A step is a command of Ceph on OSDs, pools, PGs or CRUSH, or one of these:
   down|up|out|in NAME...    for OSDs, or for all OSDs of hosts, racks or other CRUSH buckets
   add NEW_HOST like HOST    a new host with the same OSDs, in the same place
 
 Options, anywhere among the arguments:
-  --from DIRECTORY          read saved dumps instead of a running cluster
+  --each TYPE               instead of steps: rank the failures of all hosts, racks or other buckets
+  --steps FILE              read further steps from lines of \`ceph ...\` commands; - is stdin
+  --hold FILE               write the upmap commands that would keep the data where it is
+  --from PATH               instead of a running cluster, read a \`ceph report\`, dumps, an osdmap, or the
+                            directory of a sosreport or must-gather; - is stdin; may be repeated
   --save DIRECTORY          save the dumps, which have no secrets; needs no step
-  --set NAME=VALUE          an option of the monitors; may be repeated
+  --set NAME=VALUE          an option of the monitors or OSDs; may be repeated
+  --mon NAME=BUCKET|none    where a monitor runs, if the maps do not show it; may be repeated
+  --clients RELEASE         the release whose features all clients have
+  --every-step              also judge a long sequence of weights step by step
   -f json|json-pretty       print everything, with each PG and OSD
   -i FILE, -o FILE          the input of the commands, and the output of the last one
   -c, -d, -m, -n, --id, -k, --connect-timeout
                             as for monclave ceph; a key with mon 'allow r' mgr 'allow r' suffices
 
-Exit code: 0 if no data would become unavailable, 1 if some would, 2 if a command would be refused, 3 for other errors.`
+Exit code: 0 if no data would become unavailable, 1 if some would, 2 if a command would be refused, 3 for other errors,
+4 if whatif cannot tell.`
 
 /** Builds the command, which passes its exit code to `finish`. */
 export const whatifCommand = (finish: (code: number) => void): Command =>

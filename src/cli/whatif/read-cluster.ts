@@ -5,12 +5,21 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { type MonSession, withSession } from '../../client/mon-session.ts'
 import type { MonTarget } from '../../client/mon-target.ts'
+import { packedOsdMapOf } from '../../map/osd-map/codec.ts'
+import { osdIds, osdIsUp } from '../../map/osd-map/osd-map.ts'
 import { errnoName } from '../../service/errno.ts'
-import { configFile, type Dumps, manifestFile } from '../../whatif/dumps.ts'
+import { configFile, type Dumps, manifestFile, osdConfigFile } from '../../whatif/dumps.ts'
 
 /** The commands that are sent. Each needs only the capability `r`. The monitor forwards the last two to the manager. */
 type ReadCommand =
-  'osd getmap' | 'mon getmap' | 'config dump' | 'fs ls' | 'mgr stat' | 'config show' | 'pg getmap'
+  | 'osd getmap'
+  | 'mon getmap'
+  | 'config dump'
+  | 'fs ls'
+  | 'quorum_status'
+  | 'mgr stat'
+  | 'config show'
+  | 'pg getmap'
 
 interface ClusterDumps {
   readonly dumps: Dumps
@@ -22,6 +31,11 @@ interface ClusterDumps {
 export const READ_TIMEOUT_S = 30
 
 const JSON_FORMAT = { format: 'json' }
+
+const firstRunningOsd = (osdmap: Buffer): number | undefined => {
+  const map = packedOsdMapOf(osdmap)
+  return E.isLeft(map) ? undefined : osdIds(map.right).find((osd) => osdIsUp(map.right, osd))
+}
 
 const fetchDumps = async (session: MonSession): Promise<E.Either<string, ClusterDumps>> => {
   const { ranks } = session.monmap
@@ -49,13 +63,20 @@ const fetchDumps = async (session: MonSession): Promise<E.Either<string, Cluster
     pgmap === undefined
       ? undefined
       : await readOptional('config show', { who: `mon.${ranks[0] ?? ''}`, ...JSON_FORMAT })
+  const osd = pgmap && firstRunningOsd(osdmap.right)
+  const osdConfig =
+    osd === undefined ? undefined : await readOptional('config show', { who: `osd.${osd}`, ...JSON_FORMAT })
+  const monmap = await readOptional('mon getmap')
+  const storedConfig = await readOptional('config dump', JSON_FORMAT)
   const dumps = {
     'dumps.json': manifestFile(),
     osdmap: osdmap.right,
-    monmap: await readOptional('mon getmap'),
+    monmap,
     pgmap,
-    'config.json': configFile(await readOptional('config dump', JSON_FORMAT), runningConfig),
+    'config.json': configFile(storedConfig, runningConfig),
+    'osd-config.json': osdConfigFile(storedConfig, osdConfig),
     'fs.json': await readOptional('fs ls', JSON_FORMAT),
+    'quorum.json': await readOptional('quorum_status', JSON_FORMAT),
   }
   return E.right({ dumps, problems })
 }

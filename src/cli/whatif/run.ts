@@ -2,74 +2,30 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
 import * as TE from 'fp-ts/lib/TaskEither.js'
-import { readFileSync, writeFileSync } from 'node:fs'
-import { type CephArguments, parseWithCephArgs } from '../../client/ceph-arguments.ts'
+import { writeFileSync } from 'node:fs'
 import { targetOfArguments } from '../../client/ceph-command.ts'
-import { splitArgument } from '../../config/split-argument.ts'
-import { optionNameOf } from '../../config/option.ts'
-import { parseSettings } from '../../launch/settings.ts'
-import { now } from '../../node/os/clock.ts'
+import { saveDumps } from '../../client/dump-directory.ts'
+import { readInputs } from '../../client/input-files.ts'
 import { trySystemCall } from '../../node/os/system-error.ts'
-import { type Dumps, decodeSnapshot } from '../../whatif/dumps.ts'
+import { decodeSnapshot, type Snapshot } from '../../whatif/dumps.ts'
+import {
+  evaluateWhatif,
+  type OnProgress,
+  type WhatifRequest,
+  type WhatifResult,
+} from '../../whatif/evaluate.ts'
+import { holdFileText, planHold } from '../../whatif/hold.ts'
+import { decodeInputs, NO_OSDMAP } from '../../whatif/input/snapshot.ts'
 import { whatifResultJson } from '../../whatif/json.ts'
-import { printWhatifResult } from '../../whatif/print.ts'
-import { type WhatifRequest, type WhatifResult, evaluateWhatif } from '../../whatif/evaluate.ts'
-import { splitSteps } from '../../whatif/step.ts'
-import { readDumps, saveDumps } from '../../client/dump-directory.ts'
+import { holdLines, printWhatifResult } from '../../whatif/print.ts'
+import { printSurvey, surveyJson, surveyVerdict } from '../../whatif/survey-output.ts'
+import { surveyFailures } from '../../whatif/survey.ts'
+import { verdictOf } from '../../whatif/verdict/finding.ts'
+import { type Arguments, buildRequest, hasSteps, parseArguments } from './arguments.ts'
 import { READ_TIMEOUT_S, readCluster } from './read-cluster.ts'
 
-const EXIT = { available: 0, unavailable: 1, refused: 2, failed: 3 } as const
-const STDIN = 0
-
-interface Arguments extends CephArguments {
-  readonly from: string | undefined
-  readonly save: string | undefined
-  readonly set: readonly string[]
-}
-
-const parseArguments = (argv: readonly string[]): E.Either<string, Arguments> => {
-  const optionValues = new Map<string, string[]>(['--from', '--save', '--set'].map((name) => [name, []]))
-  const rest: string[] = []
-  for (let at = 0; at < argv.length; at++) {
-    const argument = argv[at] ?? ''
-    const { name, inline } = splitArgument(argument)
-    const values = optionValues.get(name)
-    const value = values === undefined ? argument : (inline ?? argv[++at])
-    if (value === undefined) return E.left(`${argument} needs a value`)
-    ;(values ?? rest).push(value)
-  }
-  const [from, save, set = []] = [
-    optionValues.get('--from')?.at(-1),
-    optionValues.get('--save')?.at(-1),
-    optionValues.get('--set'),
-  ]
-  return E.flatMap(parseWithCephArgs(process.env, rest), (args) => {
-    if (!['plain', 'json', 'json-pretty'].includes(args.format ?? 'plain'))
-      return E.left(`--format ${args.format ?? ''}: choose from plain, json, json-pretty`)
-    return from !== undefined && save !== undefined
-      ? E.left('--save takes the dumps of a running cluster, and cannot be combined with --from')
-      : E.right({ ...args, from, save, set })
-  })
-}
-
-const buildRequest = ({ words, set, inFile }: Arguments): E.Either<string, WhatifRequest> =>
-  pipe(
-    E.bindTo('steps')(splitSteps(words)),
-    E.bind('given', () => parseSettings(set)),
-    E.bind('input', () =>
-      E.mapLeft((why: string) => `-i ${inFile ?? ''}: ${why}`)(
-        trySystemCall(() =>
-          inFile === undefined ? Buffer.alloc(0) : readFileSync(inFile === '-' ? STDIN : inFile),
-        ),
-      ),
-    ),
-    E.map(({ steps, given, input }) => ({
-      steps,
-      input,
-      settings: given.map(([name, value]) => [optionNameOf(name), value] as const),
-      now: now(),
-    })),
-  )
+const EXIT = { available: 0, unavailable: 1, refused: 2, failed: 3, cannot_tell: 4 } as const
+const PROGRESS_MS = 2000
 
 // Writes through the stream, which waits for a slow reader. A reader that has closed the pipe must not change the exit code.
 const print = (stream: NodeJS.WriteStream, text: string): void => {
@@ -77,8 +33,24 @@ const print = (stream: NodeJS.WriteStream, text: string): void => {
   stream.write(`${text}\n`)
 }
 
-const loadDumps = (args: Arguments): TE.TaskEither<string, Dumps> =>
-  args.from === undefined
+const progressOf = (what: string): OnProgress => {
+  let lastMs = performance.now()
+  return (done, total) => {
+    if (done === total || performance.now() - lastMs < PROGRESS_MS) return
+    lastMs = performance.now()
+    print(process.stderr, `judged ${done} of ${total} ${what}`)
+  }
+}
+
+const readSnapshot = (paths: readonly string[]): E.Either<string, Snapshot> =>
+  pipe(
+    readInputs(paths),
+    E.flatMap((files) => decodeInputs(files)),
+    E.mapLeft((why) => `--from ${why === NO_OSDMAP ? `${paths.join(', ')}: ` : ''}${why}`),
+  )
+
+const loadSnapshot = (args: Arguments): TE.TaskEither<string, Snapshot> =>
+  args.from.length === 0
     ? pipe(
         targetOfArguments({ connectTimeoutS: READ_TIMEOUT_S, ...args }, process.env),
         TE.flatMap((target) => () => readCluster(target)),
@@ -88,14 +60,19 @@ const loadDumps = (args: Arguments): TE.TaskEither<string, Dumps> =>
           return dumps
         }),
         TE.tapEither((dumps) => (args.save === undefined ? E.right(undefined) : saveDumps(args.save, dumps))),
+        TE.flatMapEither((dumps) => decodeSnapshot(dumps, true)),
       )
-    : TE.fromEither(readDumps(args.from))
+    : TE.fromEither(readSnapshot(args.from))
 
-const outputResult = (
-  { format = 'plain', outFile }: Arguments,
-  whatifResult: WhatifResult,
-): E.Either<string, number> => {
-  const { prediction, replies } = whatifResult
+const output = ({ format = 'plain' }: Arguments, text: () => string, json: () => unknown): void =>
+  print(
+    process.stdout,
+    format === 'plain' ? text() : JSON.stringify(json(), undefined, format === 'json' ? undefined : 2),
+  )
+
+const outputResult = (args: Arguments, whatifResult: WhatifResult): E.Either<string, number> => {
+  const { outFile, hold: holdFile = '' } = args
+  const { snapshot, prediction, replies } = whatifResult
   const last = replies.at(-1)
   let resultToPrint = whatifResult
   if (outFile !== undefined && outFile !== '-' && last !== undefined && prediction !== undefined) {
@@ -104,35 +81,47 @@ const outputResult = (
     const reply = { ...last.reply, data: Buffer.alloc(0) }
     resultToPrint = { ...whatifResult, replies: replies.with(-1, { ...last, reply }) }
   }
-  const indent = format === 'json' ? undefined : 2
-  print(
-    process.stdout,
-    format === 'plain'
-      ? printWhatifResult(resultToPrint)
-      : JSON.stringify(whatifResultJson(resultToPrint), undefined, indent),
+  const hold = args.hold === undefined ? undefined : prediction && planHold(snapshot.map, prediction)
+  if (hold !== undefined) {
+    const written = trySystemCall(() => writeFileSync(holdFile, holdFileText(snapshot.map, hold)))
+    if (E.isLeft(written)) return E.left(`--hold ${holdFile}: ${written.left}`)
+  }
+  output(
+    args,
+    () => printWhatifResult(resultToPrint, hold && holdLines(holdFile, hold)),
+    () => ({ ...whatifResultJson(resultToPrint), hold }),
   )
   if (prediction === undefined) return E.right(EXIT.refused)
-  return E.right(prediction.unavailable.length === 0 ? EXIT.available : EXIT.unavailable)
+  return E.right(EXIT[verdictOf(prediction.findings)])
 }
+
+const answer = (args: Arguments, snapshot: Snapshot, request: WhatifRequest): E.Either<string, number> =>
+  args.each === undefined
+    ? E.flatMap(evaluateWhatif(snapshot, request, progressOf('steps')), (result) =>
+        outputResult(args, result),
+      )
+    : E.flatMap(surveyFailures(snapshot, args.each, request, progressOf('failures')), (survey) => {
+        output(
+          args,
+          () => printSurvey(survey),
+          () => surveyJson(survey),
+        )
+        return E.right(EXIT[surveyVerdict(survey)])
+      })
 
 const execute = async (args: Arguments, help: string): Promise<E.Either<string, number>> => {
   if (args.help) {
     print(process.stdout, help.trimEnd())
     return E.right(EXIT.available)
   }
-  if (args.words.length === 0 && args.save === undefined) return E.left(help.trimEnd())
+  const hasQuestion = hasSteps(args) || args.each !== undefined
+  if (!hasQuestion && args.save === undefined) return E.left(help.trimEnd())
   const request = buildRequest(args)
   if (E.isLeft(request)) return request
-  const dumps = await loadDumps(args)()
-  if (E.isLeft(dumps)) return dumps
+  const snapshot = await loadSnapshot(args)()
+  if (E.isLeft(snapshot)) return snapshot
   if (args.save !== undefined) print(process.stderr, `saved the dumps in ${args.save}`)
-  if (args.words.length === 0) return E.right(EXIT.available)
-  return pipe(
-    decodeSnapshot(dumps.right),
-    E.mapLeft((why) => (args.from === undefined ? why : `--from ${args.from}: ${why}`)),
-    E.flatMap((snapshot) => evaluateWhatif(snapshot, request.right)),
-    E.flatMap((whatifResult) => outputResult(args, whatifResult)),
-  )
+  return hasQuestion ? answer(args, snapshot.right, request.right) : E.right(EXIT.available)
 }
 
 /** Runs the command and returns its exit code. */

@@ -36,6 +36,8 @@ export interface ChooseContext {
 export interface MappingObserver {
   readonly onChoice: (bucket: CrushBucket, x: number, r: number, item: number) => void
   readonly onOutTest: (device: number) => void
+  /** Replaces `chooseFromBucket`; see choice-cache.ts. */
+  readonly choose?: typeof chooseFromBucket | undefined
 }
 
 /** The number of items that a mapping may still examine; negative once the mapping has been aborted. */
@@ -116,7 +118,7 @@ const placeReplica = (
         const exhaustive = localFallbackRetries > 0 && flocal >= size >> 1 && flocal > localFallbackRetries
         const item = exhaustive
           ? chooseByPermutation(bucket, x, r)
-          : chooseFromBucket(bucket, x, r, chooseArgOf(context, bucket), outpos)
+          : (context.observer?.choose ?? chooseFromBucket)(bucket, x, r, chooseArgOf(context, bucket), outpos)
         context.observer?.onChoice(bucket, x, r, item)
         if (item >= map.maxDevices) return undefined
         if (typeOf(map, item) !== call.type) {
@@ -220,7 +222,13 @@ const placeShard = (
     // A uniform bucket whose size is a multiple of `numrep` would otherwise repeat its choices in later rounds.
     const stride = bucket.alg === 'uniform' && size % call.numrep === 0 ? call.numrep + 1 : call.numrep
     const r = rep + call.parentR + stride * ftotal
-    const item = chooseFromBucket(bucket, x, r, chooseArgOf(context, bucket), begin)
+    const item = (context.observer?.choose ?? chooseFromBucket)(
+      bucket,
+      x,
+      r,
+      chooseArgOf(context, bucket),
+      begin,
+    )
     context.observer?.onChoice(bucket, x, r, item)
     if (item >= map.maxDevices) return CRUSH_ITEM_NONE
     if (typeOf(map, item) !== call.type) {

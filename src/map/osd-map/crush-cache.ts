@@ -59,6 +59,11 @@ export class CrushResults {
     return this.chosen.get(x)
   }
 
+  /** The OSDs outside the result for `x` on which that result depends. */
+  alsoTestedFor(x: number): readonly number[] {
+    return this.alsoTested.get(x) ?? []
+  }
+
   /** Caches `osds` as the result for input `x`. `tested` lists every OSD whose weight or existence was read to find `osds`. */
   set(x: number, osds: readonly number[], tested: readonly number[]): void {
     this.chosen.set(x, osds)

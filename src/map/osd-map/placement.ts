@@ -57,18 +57,53 @@ export const placementOf = (map: OsdMap, pg: PgKey): Placement => {
  * be needed too: CRUSH results that are the same in both maps are then cached for `later`, and are not computed again.
  */
 export const placementsOf = (map: OsdMap, poolId: bigint, later?: OsdMap): readonly Placement[] => {
+  const place = placerOf(map, poolId, later, undefined)
+  return Array.from({ length: map.pools.get(poolId)?.pgNum ?? 0 }, (_, seed) => place(seed))
+}
+
+const placerOf = (
+  map: OsdMap,
+  poolId: bigint,
+  later: OsdMap | undefined,
+  chooseItem: MappingObserver['choose'],
+): ((seed: number) => Placement) => {
   const pool = map.pools.get(poolId)
-  if (pool === undefined) return []
-  const choose = createOsdChooser(map, pool, poolId, later)
+  if (pool === undefined) return () => NO_PLACEMENT
+  const choose = createOsdChooser(map, pool, poolId, later, chooseItem)
   const overriddenSeeds = seedsWithOverrides(map).get(poolId)
   const isPlain = upWithDefaultAffinity(map.osds)
-  return Array.from({ length: pool.pgNum }, (_, seed) => {
+  return (seed) => {
     const up = choose(placementSeedOf(pool, poolId, seed))
     if (overriddenSeeds?.has(seed) === true || !up.every((osd) => isPlain[osd]))
       return placementOf(map, pgKey({ pool: poolId, seed }))
     const primary = pickPrimary(up)
     return { up, upPrimary: primary, acting: up, actingPrimary: primary }
-  })
+  }
+}
+
+/** Returns a function from a PG's seed to its placement, for mapping the same PGs with many maps. `chooseItem` is from choice-cache.ts. */
+export const createPlacer = (
+  map: OsdMap,
+  poolId: bigint,
+  chooseItem: MappingObserver['choose'],
+): ((seed: number) => Placement) => placerOf(map, poolId, undefined, chooseItem)
+
+/** Returns a function from a PG's seed to the OSDs whose state or in/out weight can change the members of its up and acting sets. */
+export const placementInputsOf = (map: OsdMap, poolId: bigint): ((seed: number) => readonly number[]) => {
+  const pool = map.pools.get(poolId)
+  if (pool === undefined) return () => []
+  const [choose, mapping] = [createOsdChooser(map, pool, poolId), mappingOf(map, pool, poolId)]
+  if (mapping?.devices.isAnyIn === false) return () => [...map.osds.keys()]
+  return (seed) => {
+    const [x, pg] = [placementSeedOf(pool, poolId, seed), pgKey({ pool: poolId, seed })]
+    return [
+      ...choose(x),
+      ...(mapping?.results.alsoTestedFor(x) ?? []),
+      ...(map.pgTemp.get(pg) ?? []),
+      ...(map.pgUpmap.get(pg) ?? []),
+      ...(map.pgUpmapItems.get(pg) ?? []).map(([, to]) => to),
+    ]
+  }
 }
 
 /** By OSD id: whether the OSD is up and has the default primary affinity. */
@@ -186,6 +221,7 @@ const createOsdChooser = (
   pool: Pool,
   poolId: bigint,
   later?: OsdMap,
+  chooseItem?: MappingObserver['choose'],
 ): ((seed: number) => readonly number[]) => {
   const mapping = mappingOf(map, pool, poolId)
   if (mapping === undefined) return () => []
@@ -208,14 +244,14 @@ const createOsdChooser = (
     const x = devices.isAnyIn ? seed : 0
     const cached = results.get(x)
     if (cached !== undefined) return cached
-    recentCaches ??= recentResultsOf(map.crush, poolId, ruleKey)
+    recentCaches ??= chooseItem === undefined ? recentResultsOf(map.crush, poolId, ruleKey) : []
     for (const source of recentCaches) {
       const reusedOsds = results.adopt(x, source)
       if (reusedOsds !== undefined) return reusedOsds
     }
     const chooseArgs = chooseArgsOf(map.crush, poolId)
     const tested: number[] = []
-    const observer = outTestRecorder(tested, comparison)
+    const observer = outTestRecorder(tested, comparison, chooseItem)
     const input = { map: map.crush, x, weights: devices.weights, chooseArgs, workBudget: undefined, observer }
     const chosenOsds = runRule(input, rule, pool.size)
     // A rule can emit the OSD of a `take` step without an `isOut` test, so all emitted OSDs are added to `tested`.
@@ -229,7 +265,12 @@ const createOsdChooser = (
 }
 
 /** An observer that adds each tested OSD to `tested`, and passes all calls on to `next`. */
-const outTestRecorder = (tested: number[], next: MappingObserver | undefined): MappingObserver => ({
+const outTestRecorder = (
+  tested: number[],
+  next: MappingObserver | undefined,
+  choose: MappingObserver['choose'],
+): MappingObserver => ({
+  choose,
   onChoice: next?.onChoice ?? (() => undefined),
   onOutTest: (device) => {
     tested.push(device)

@@ -2,7 +2,7 @@
  * Options of a pool that are stored only when they are set (pool_opts_t).
  *
  * Grammar: versioned 2/1 { u32 count, count of { i32 key, i32 type, value } };
- *          type 0 string, 1 i64, 2 double.
+ *          type 0 string, 1 i64 (i32 in version 1), 2 double.
  * Source: ceph src/osd/osd_types.cc pool_opts_t.
  */
 import { type Json, jsonFloat } from '../../base/json.ts'
@@ -58,15 +58,16 @@ export const poolOptionKey = (name: string): number | undefined => {
   return key < 0 ? undefined : key
 }
 
-export const decodePoolOptions = (r: Reader): PoolOptions => r.versioned(2, () => r.map(r.i32, decodeValue))
+export const decodePoolOptions = (r: Reader): PoolOptions =>
+  r.versioned(2, (structV) => r.map(r.i32, () => decodeValue(r, structV)))
 
-const decodeValue = (r: Reader): PoolOptionValue => {
+const decodeValue = (r: Reader, structV: number): PoolOptionValue => {
   const type = r.i32()
   switch (type) {
     case WIRE_TYPE.string:
       return { type: 'string', value: r.string() }
     case WIRE_TYPE.int:
-      return { type: 'int', value: r.i64() }
+      return { type: 'int', value: structV < 2 ? BigInt(r.i32()) : r.i64() }
     default:
       if (type !== WIRE_TYPE.double) r.bad(`unknown pool option type ${type}`)
       return { type: 'double', value: r.f64() }

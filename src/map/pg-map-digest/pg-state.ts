@@ -44,6 +44,15 @@ export const pgStateName = (state: bigint): string => {
   return names.length === 0 ? 'unknown' : names.join('+')
 }
 
+/** The bits 0 to 30 of a state such as `active+clean`. Other names are ignored. */
+export const pgStateOfName = (text: string): number => {
+  const names = text.split('+')
+  return STATE_NAMES.reduce(
+    (state, [bit, name]) => (bit <= 30 && names.includes(name) ? state | (1 << bit) : state),
+    0,
+  )
+}
+
 /** The bit mask of the state with this name. Only valid for bits 0 to 30. */
 export const pgStateBit = (name: string): number =>
   1 <<

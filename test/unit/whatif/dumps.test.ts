@@ -62,11 +62,17 @@ describe('the exit code of monclave whatif', () => {
     ['out host1', 0, /^No data would become unavailable/m],
     ['down rack0 -f json', 1, /^\{"fsid":.*\}$/m],
     ['osd pool set erasure pg_num 64 --set mon_max_pg_per_osd=10', 2, /Error ERANGE/],
+    ['osd pool rename erasure other', 4, /^Uncertain: .*\n {2}To settle it, .*\nCANNOT TELL/m],
+    ['--each rack', 1, /^rack0 +UNAVAILABLE +kept +26 /m],
+    ['--steps -', 0, /^> osd out 1\n[^]*^> status\n {2}not rehearsed/m],
     ['osd setcrushmap -i missing', 3, /^-i missing: /],
   ] as const)
     it(`is ${code} for \`${line}\``, () => {
       const args = ['bin/monclave', 'whatif', '--from', 'test/fixture/whatif/16', ...line.split(' ')]
-      const { status, stdout, stderr } = spawnSync(process.execPath, args, { encoding: 'utf8' })
+      const { status, stdout, stderr } = spawnSync(process.execPath, args, {
+        encoding: 'utf8',
+        input: 'ceph osd out 1\nceph -s\n',
+      })
       assert.match(stdout + stderr, said)
       assert.equal(status, code)
     })

@@ -1,19 +1,16 @@
 /** Rehearsals on the dumps of test/fixture/whatif. */
 import * as E from 'fp-ts/lib/Either.js'
 import assert from 'node:assert/strict'
-import {
-  DUMP_NAMES,
-  type Dumps,
-  type Setting,
-  type Snapshot,
-  decodeSnapshot,
-} from '../../../src/whatif/dumps.ts'
+import { DUMP_NAMES, type Dumps, type Snapshot, decodeSnapshot } from '../../../src/whatif/dumps.ts'
+import { readInputs } from '../../../src/client/input-files.ts'
+import { decodeInputs } from '../../../src/whatif/input/snapshot.ts'
 import { whatifResultJson } from '../../../src/whatif/json.ts'
-import { type WhatifResult, evaluateWhatif } from '../../../src/whatif/evaluate.ts'
+import { type WhatifRequest, type WhatifResult, evaluateWhatif } from '../../../src/whatif/evaluate.ts'
+import { NO_PG_STAT, PG_STATES } from '../../../src/whatif/statistics.ts'
 import { splitSteps } from '../../../src/whatif/step.ts'
 import { fixture } from '../../fixture/fixture.ts'
 
-const right = <A>(result: E.Either<string, A>): A =>
+export const right = <A>(result: E.Either<string, A>): A =>
   E.isRight(result) ? result.right : assert.fail(result.left)
 
 export const recordedDumps = (release = 16): Dumps =>
@@ -22,18 +19,23 @@ export const recordedDumps = (release = 16): Dumps =>
 export const recorded = (changes: Dumps = {}, release = 16): Snapshot =>
   right(decodeSnapshot({ ...recordedDumps(release), ...changes }))
 
-interface Asked {
+export const wrong = (result: E.Either<string, unknown>): string =>
+  E.isLeft(result) ? result.left : assert.fail('it was accepted')
+
+/** The cluster of test/fixture/whatif/recovering, from some of its files. */
+export const recovering = (...names: readonly string[]): Snapshot =>
+  right(decodeInputs(right(readInputs(names.map((name) => `test/fixture/whatif/recovering/${name}`)))))
+
+export interface Asked extends Partial<WhatifRequest> {
   readonly snapshot?: Snapshot
-  readonly input?: Buffer
-  readonly settings?: readonly Setting[]
 }
 
 export const attempted = (
   line: string,
-  { snapshot = recorded(), input = Buffer.alloc(0), settings = [] }: Asked = {},
+  { snapshot = recorded(), input = Buffer.alloc(0), settings = [], ...rest }: Asked = {},
 ): E.Either<string, WhatifResult> =>
   E.flatMap(splitSteps(line.split(' ')), (steps) =>
-    evaluateWhatif(snapshot, { steps, input, settings, now: 1e12 }),
+    evaluateWhatif(snapshot, { steps, input, settings, now: 1e12, ...rest }),
   )
 
 export const rehearsed = (line: string, asked?: Asked): WhatifResult => right(attempted(line, asked))
@@ -45,4 +47,24 @@ export const predicted = (line: string, asked?: Asked) => {
   const pool = (name: string) => prediction.pools.find((one) => one.name === name) ?? assert.fail(name)
   const checks = prediction.health.map(({ change, code }) => `${change} ${code}`)
   return { ...prediction, pool, checks }
+}
+
+/** The cluster when `line` has been carried out and all PGs are clean. Each PG has 1 MB. */
+export const settled = (line: string, asked: Asked = {}): Snapshot => {
+  const { snapshot, prediction, replies } = rehearsed(line, asked)
+  const { map } = prediction ?? assert.fail(replies.at(-1)?.reply.text)
+  const stat = {
+    ...NO_PG_STAT,
+    isKnown: true,
+    objects: 10,
+    bytes: 1e6,
+    state: PG_STATES.active | PG_STATES.clean,
+  }
+  const pgs = new Map(
+    [...map.pools].map(([id, { pgNum }]) => [
+      id,
+      new Map(Array.from({ length: pgNum }, (_, seed) => [seed, stat])),
+    ]),
+  )
+  return { ...snapshot, map, statistics: { ...snapshot.statistics!, pgs, allocated: new Map() } }
 }

@@ -28,6 +28,8 @@ export interface ErasureCode {
   readonly codingChunks: number
   /** Returns the chunk size for an object of `objectBytes` bytes. */
   readonly chunkBytes: (objectBytes: number) => number
+  /** Only for codes that not every k chunks can decode: whether the `lost` chunks can be rebuilt; undefined if that is unknown. */
+  readonly canRepair?: (lost: readonly number[]) => boolean | undefined
   /** Steps of its CRUSH rule; undefined for a single step over the failure domain. */
   readonly ruleSteps?: readonly RuleStep[]
 }
@@ -83,14 +85,21 @@ const loadFrom = (directory: string, requested: Profile, release: number): LoadR
     : plugin(new ProfileReader(requested), (profile) => loadFrom(directory, profile, release), release)
 }
 
-/**
- * Returns a profile's number of data chunks. The profile is read as in release 16, because later releases only refuse more profiles. If the
- * profile cannot be loaded, for example because its plugin is unknown, the result is its `k`.
- */
-const dataChunksOfProfile = memoize((profile: Profile): number => {
-  const code = loadFrom('', profile, RELEASE.pacific)
+// The profile is read as in release 16, because later releases only refuse more profiles.
+const codeOfProfile = memoize((profile: Profile): LoadResult => loadFrom('', profile, RELEASE.pacific))
+
+/** The erasure code of a pool; undefined if its profile is missing or cannot be loaded. */
+export const erasureCodeOf = ({ erasureCodeProfiles }: OsdMap, pool: Pool): ErasureCode | undefined => {
+  const profile = erasureCodeProfiles.get(pool.erasureCodeProfile)
+  const code = profile && codeOfProfile(profile)
+  return code !== undefined && E.isRight(code) ? code.right : undefined
+}
+
+/** A profile's number of data chunks; its `k` if it cannot be loaded, for example because its plugin is unknown. */
+const dataChunksOfProfile = (profile: Profile): number => {
+  const code = codeOfProfile(profile)
   return E.isRight(code) ? code.right.dataChunks : Number(profile.get('k'))
-})
+}
 
 /** The pool's data chunk count (k); 1 for a replicated pool. Each replica or shard holds 1/k of an object's bytes. */
 export const dataChunksOf = ({ erasureCodeProfiles }: OsdMap, pool: Pool): number => {

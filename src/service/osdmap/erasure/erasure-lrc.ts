@@ -59,7 +59,22 @@ export const lrc: Plugin = (reader, load) => {
     codingChunks: mapping.length - dataChunks,
     chunkBytes: (bytes) => firstCode?.chunkBytes(bytes) ?? 0,
     ruleSteps: steps.right,
+    canRepair: (lost) => canRepair(layers.right, codes, lost),
   })
+}
+
+// The plugin tries each layer once, from the last to the first, so it gives up on some losses that a second pass could repair.
+const canRepair = (
+  layers: readonly Layer[],
+  codes: readonly ErasureCode[],
+  lost: readonly number[],
+): boolean | undefined => {
+  const unrepaired = layers.reduceRight((missing, { chunks }, i) => {
+    const outside = missing.filter((chunk) => chunks[chunk] !== 'D' && chunks[chunk] !== 'c')
+    return missing.length - outside.length <= (codes[i]?.codingChunks ?? 0) ? outside : missing
+  }, lost)
+  if (unrepaired.length > 0) return false
+  return codes.every((code) => code.canRepair === undefined) ? true : undefined
 }
 
 const failWith = (reader: ProfileReader, errno: number, text: string): Refusal => {

@@ -33,6 +33,8 @@ export const shec: Plugin = (reader) => {
     profile,
     dataChunks: chunks.k,
     codingChunks: chunks.m,
+    // The loss of more than c chunks can be repaired only in some combinations.
+    canRepair: (lost) => (lost.length <= chunks.c ? true : undefined),
     chunkBytes: (bytes) => (Math.ceil(bytes / alignment) * alignment) / chunks.k,
   })
 }
@@ -43,10 +45,10 @@ const parseIntField = (profile: Profile, name: string): number | undefined => {
 }
 
 // Reads k, m and c, which must be given together or not at all. Returns undefined if they are invalid.
-const parseChunkCounts = (profile: Profile): { readonly k: number; readonly m: number } | undefined => {
+const parseChunkCounts = (profile: Profile): Readonly<Record<'k' | 'm' | 'c', number>> | undefined => {
   if (['k', 'm', 'c'].every((name) => !profile.has(name))) return DEFAULTS
   const [k, m, c] = ['k', 'm', 'c'].map((name) => parseIntField(profile, name))
   if (k === undefined || m === undefined || c === undefined) return undefined
   const isValid = c > 0 && c <= m && m <= k && k <= LIMITS.dataChunks && k + m <= LIMITS.chunks
-  return isValid ? { k, m } : undefined
+  return isValid ? { k, m, c } : undefined
 }

@@ -1,0 +1,122 @@
+/** Finds, reads and decompresses the files for `monclave whatif --from` and `monclave run --like`. */
+import * as E from 'fp-ts/lib/Either.js'
+import { spawnSync } from 'node:child_process'
+import { closeSync, existsSync, openSync, readdirSync, readSync, statSync } from 'node:fs'
+import { join } from 'node:path'
+import { gunzipSync } from 'node:zlib'
+import { describeSystemError, trySystemCall } from '../node/os/system-error.ts'
+import { ALL_DUMP_NAMES } from '../whatif/dumps.ts'
+import type { InputFile } from '../whatif/input/parts.ts'
+
+/** Just below the longest string of Node.js. */
+const FILE_MIB_MAX = 500
+const FILE_BYTES_MAX = FILE_MIB_MAX * 2 ** 20
+const TOO_LARGE = `it has more than ${FILE_MIB_MAX} MiB; for PG statistics, \`ceph pg getmap -o pgmap\` writes a smaller file`
+const CHUNK_BYTES = 1 << 16
+const DEPTH_MAX = 8
+const STDIN = 0
+const RETRY_MS = 10
+
+/**
+ * The names that sos and must-gather give to the outputs of the commands, such as `ceph_osd_dump_--format_json-pretty`.
+ * Source: a sosreport's sos_commands/ceph_mon; ceph/must_gather_commands_json_output of a must-gather.
+ */
+const COLLECTED =
+  /^(?:micro)?(?:ceph\.)?ceph_(?:report|(?:osd|osd_crush|pg|mon|config)_dump|osd_df(?:_tree)?|(?:osd|mon)_metadata|quorum_status|fs_ls)(?:_-[\w=-]+)?(?:\.(?:json|txt))?(?:\.(?:gz|xz|zst|bz2))?$/
+/** Files that people have saved themselves; only at the top of a directory. */
+const SAVED = /\.json(?:\.\w+)?$|report|dump|df|(?:osd|mon|pg|crush).?map/
+const SKIPPED_DIRECTORIES = ['proc', 'sys', 'dev', 'usr', 'lib', 'etc', 'var', 'run', 'node_modules']
+
+/** The first bytes of the formats that Node.js 20 cannot decompress, and the programs that can. */
+const DECOMPRESSORS = [
+  ['fd377a585a00', 'xz'],
+  ['28b52ffd', 'zstd'],
+  ['425a68', 'bzip2'],
+] as const
+
+const decompress = (bytes: Buffer): E.Either<string, Buffer> => {
+  const magic = bytes.toString('hex', 0, 6)
+  const damaged = 'its compressed data is truncated or damaged'
+  if (magic.startsWith('1f8b'))
+    return E.tryCatch(
+      () => gunzipSync(bytes, { maxOutputLength: FILE_BYTES_MAX }),
+      (error) => (error instanceof RangeError ? TOO_LARGE : damaged),
+    )
+  const program = DECOMPRESSORS.find(([start]) => magic.startsWith(start))?.[1]
+  if (program === undefined) return E.right(bytes)
+  const { status, stdout, error } = spawnSync(program, ['-dc'], { input: bytes, maxBuffer: FILE_BYTES_MAX })
+  if (error?.message.includes('ENOENT') === true) return E.left(`install ${program}, or decompress the file`)
+  if (error?.message.includes('ENOBUFS') === true) return E.left(TOO_LARGE)
+  return status === 0 ? E.right(stdout) : E.left(damaged)
+}
+
+const readAll = (descriptor: number): E.Either<string, Buffer> => {
+  const [chunks, chunk]: [Buffer[], Buffer] = [[], Buffer.alloc(CHUNK_BYTES)]
+  for (let size = 0; size <= FILE_BYTES_MAX;) {
+    const read = E.tryCatch(
+      () => readSync(descriptor, chunk),
+      (error) => error,
+    )
+    if (E.isRight(read)) {
+      if (read.right === 0) return E.right(Buffer.concat(chunks))
+      chunks.push(Buffer.from(chunk.subarray(0, read.right)))
+      size += read.right
+    } else if (String(read.left).includes('EAGAIN')) {
+      // A pipe may be non-blocking, and its writer slow.
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, RETRY_MS)
+    } else return E.left(describeSystemError(read.left))
+  }
+  return E.left(TOO_LARGE)
+}
+
+/** Reads a file, or stdin for `-`, and decompresses it. Errors: the reason, without the path. */
+export const readInputFile = (path: string): E.Either<string, Buffer> =>
+  E.flatMap(
+    trySystemCall(() => (path === '-' ? STDIN : openSync(path, 'r'))),
+    (descriptor) => {
+      const bytes = readAll(descriptor)
+      if (path !== '-') closeSync(descriptor)
+      return E.flatMap(E.flatMap(bytes, decompress), (plain) =>
+        plain.toString('latin1', 257, 262) === 'ustar'
+          ? E.left('it is an archive; unpack it with `tar xf`, and name the directory')
+          : E.right(plain),
+      )
+    },
+  )
+
+const search = (directory: string, depth: number): readonly string[] =>
+  readdirSync(directory, { withFileTypes: true }).flatMap((entry) => {
+    const { name } = entry
+    const path = join(directory, name)
+    if (entry.isDirectory())
+      return depth < DEPTH_MAX && !SKIPPED_DIRECTORIES.includes(name) ? search(path, depth + 1) : []
+    const isWanted = COLLECTED.test(name) || (depth === 0 && SAVED.test(name) && !/\.(?:tar|tgz)/.test(name))
+    return isWanted && statSync(path, { throwIfNoEntry: false })?.isFile() === true ? [path] : []
+  })
+
+const listFiles = (path: string): readonly Omit<InputFile, 'bytes'>[] => {
+  if (path === '-' || !statSync(path).isDirectory()) return [{ name: path }]
+  const names = readdirSync(path)
+  return names.includes('osdmap')
+    ? ALL_DUMP_NAMES.filter((name) => names.includes(name)).map((name) => ({ name: join(path, name) }))
+    : search(path, 0)
+        .toSorted()
+        .map((name) => ({ name, isOptional: true }))
+}
+
+/** Reads the files at `paths`, and the relevant files of directories. Errors: a message that begins with a path. */
+export const readInputs = (paths: readonly string[]): E.Either<string, readonly InputFile[]> => {
+  const files: InputFile[] = []
+  // Of several directories of dumps, the last replaces the others.
+  const replaced = paths.flatMap((path, i) => (existsSync(join(path, 'osdmap')) ? [i] : [])).slice(0, -1)
+  for (const path of paths.filter((_, i) => !replaced.includes(i))) {
+    const listed = trySystemCall(() => listFiles(path))
+    if (E.isLeft(listed)) return E.left(`${path}: ${listed.left}`)
+    for (const file of listed.right) {
+      const [name, bytes] = [file.name === '-' ? 'stdin' : file.name, readInputFile(file.name)]
+      if (E.isLeft(bytes)) return E.left(`${name} cannot be read: ${bytes.left}`)
+      files.push({ ...file, name, bytes: bytes.right })
+    }
+  }
+  return E.right(files)
+}

@@ -1,0 +1,225 @@
+/** Recognizes an input file by its content, and decodes the parts of a cluster that it describes. */
+import * as E from 'fp-ts/lib/Either.js'
+import * as t from 'io-ts'
+import { type DecodeError, describeDecodeError } from '../../codec/error.ts'
+import { decodeFrom } from '../../codec/reader.ts'
+import { decodeCrushMap } from '../../map/crush/codec.ts'
+import type { CrushMap } from '../../map/crush/crush-map.ts'
+import { decodeMonMap, type MonMap } from '../../map/mon-map/mon-map.ts'
+import { packedOsdMapOf } from '../../map/osd-map/codec.ts'
+import type { OsdMap } from '../../map/osd-map/osd-map.ts'
+import type { Snapshot } from '../dumps.ts'
+import { decodeStatistics, type Statistics } from '../statistics.ts'
+import { ConfigRows, osdSettingsOf, settingsOf } from './config.ts'
+import { crushOfJson } from './crush-json.ts'
+import { ReportSums } from './estimate.ts'
+import { I32, looksLikeJson, OsdId, parseCephJson, record, shaped } from './json-text.ts'
+import { MonDump, monMapOfDump } from './monmap-json.ts'
+import { oldOsdMapOf } from './old-osdmap.ts'
+import { OsdDump } from './osdmap-json.ts'
+import { OsdDf, PgDump, statisticsOfDump } from './statistics-json.ts'
+
+export interface InputFile {
+  /** The path, for messages. */
+  readonly name: string
+  readonly bytes: Buffer
+  /** True for a file that a search of a directory has found: it is skipped if it is of no known kind. */
+  readonly isOptional?: boolean
+}
+
+const Metadata = t.array(
+  t.partial({ id: OsdId, name: t.string, hostname: t.string, bluestore_bdev_size: t.string }),
+)
+
+export interface Parts extends Partial<
+  Pick<Snapshot, 'settings' | 'osdSettings' | 'fileSystems' | 'quorum'>
+> {
+  readonly map?: OsdMap
+  readonly osdDump?: OsdDump
+  readonly crush?: CrushMap
+  readonly monmap?: MonMap
+  readonly statistics?: Statistics
+  readonly df?: OsdDf
+  readonly sums?: ReportSums
+  readonly metadata?: t.TypeOf<typeof Metadata>
+  /** True for the manifest of `--save`. */
+  readonly isSaved?: boolean
+}
+
+type Decoded = E.Either<string, Parts>
+type JsonDecoder = (json: unknown) => Decoded
+
+/** Incremented when the format of a saved file changes. All earlier versions must stay readable. */
+export const DUMPS_VERSION = 1
+
+const decoder =
+  <A>(type: t.Decoder<unknown, A>, partsOf: (value: A) => Parts): JsonDecoder =>
+  (json) =>
+    E.map(partsOf)(shaped(type, json))
+
+const MonStatus = record({ monmap: MonDump }, { quorum: t.array(I32) })
+const monitorParts = ({ monmap, quorum }: t.TypeOf<typeof MonStatus>): Parts => ({
+  monmap: monMapOfDump(monmap),
+  quorum: quorum?.flatMap((rank) => monmap.mons[rank]?.name ?? []),
+})
+
+const FsMap = t.type({
+  filesystems: t.array(t.type({ mdsmap: t.type({ metadata_pool: I32, data_pools: t.array(I32) }) })),
+})
+const Report = t.intersection([
+  record({ osdmap: OsdDump, crushmap: t.UnknownRecord }, { osd_metadata: Metadata, fsmap: FsMap }),
+  MonStatus,
+  ReportSums,
+])
+
+const decodeReport: JsonDecoder = (json) =>
+  E.flatMap(shaped(Report, json), (report) =>
+    E.map((crush: CrushMap): Parts => ({
+      ...monitorParts(report),
+      osdDump: report.osdmap,
+      crush,
+      sums: report,
+      metadata: report.osd_metadata ?? [],
+      fileSystems: report.fsmap?.filesystems.map(({ mdsmap }) => ({
+        metadata_pool_id: mdsmap.metadata_pool,
+        data_pool_ids: mdsmap.data_pools,
+      })),
+    }))(crushOfJson(report.crushmap)),
+  )
+
+const decodePgs = decoder(PgDump, (dump) => ({ statistics: statisticsOfDump(dump) }))
+// A row without a section is a monitor's, from `config show` or `--save`.
+const decodeConfig = decoder(ConfigRows, (rows) => ({
+  settings: settingsOf(rows),
+  osdSettings: rows.some(({ section }) => section !== undefined) ? osdSettingsOf(rows) : undefined,
+}))
+const decodeFileSystems = decoder(
+  t.array(t.type({ metadata_pool_id: I32, data_pool_ids: t.array(I32) })),
+  (fileSystems) => ({ fileSystems }),
+)
+const decodeMonStatus = decoder(MonStatus, monitorParts)
+
+/** The fields that identify the output of a command, and its decoder; for a list, the fields of an item. */
+type JsonKind = readonly [fields: readonly string[], decode: JsonDecoder]
+
+const OBJECT_KINDS: readonly JsonKind[] = [
+  [['osdmap', 'crushmap'], decodeReport],
+  [['max_osd', 'osds'], decoder(OsdDump, (osdDump) => ({ osdDump }))],
+  [['buckets', 'devices'], (json) => E.map((crush: CrushMap) => ({ crush }))(crushOfJson(json))],
+  [
+    ['pg_map'],
+    decoder(t.type({ pg_map: PgDump }), (dump) => ({ statistics: statisticsOfDump(dump.pg_map) })),
+  ],
+  [['pg_stats'], decodePgs],
+  [['nodes', 'summary'], decoder(OsdDf, (df) => ({ df }))],
+  [['monmap', 'quorum_leader_name'], decodeMonStatus],
+  [
+    ['mons', 'fsid'],
+    decoder(t.intersection([MonDump, t.partial({ quorum: t.array(I32) })]), (monmap) =>
+      monitorParts({ ...monmap, monmap }),
+    ),
+  ],
+]
+
+const LIST_KINDS: readonly JsonKind[] = [
+  [['pgid', 'acting'], (json) => decodePgs({ pg_stats: json })],
+  [['name', 'value'], decodeConfig],
+  [['metadata_pool_id'], decodeFileSystems],
+  [['hostname', 'ceph_version'], decoder(Metadata, (metadata) => ({ metadata }))],
+]
+
+const decodeManifest: JsonDecoder = (json) =>
+  E.flatMap(shaped(t.type({ version: t.number }), json), ({ version }) =>
+    version === DUMPS_VERSION
+      ? E.right({ isSaved: true })
+      : E.left(
+          `its version is ${version}, and this Monclave reads version ${DUMPS_VERSION}: use a newer one`,
+        ),
+  )
+
+const SAVED_JSON: ReadonlyMap<string, JsonDecoder> = new Map([
+  ['dumps.json', decodeManifest],
+  ['config.json', decodeConfig],
+  ['osd-config.json', decoder(ConfigRows, (rows) => ({ osdSettings: osdSettingsOf(rows) }))],
+  ['fs.json', decodeFileSystems],
+  ['quorum.json', decodeMonStatus],
+])
+
+const binary =
+  <A>(command: string, decode: (bytes: Buffer) => E.Either<DecodeError, A>, partsOf: (value: A) => Parts) =>
+  (bytes: Buffer): Decoded =>
+    E.bimap(
+      (error: DecodeError) => `it is not the output of \`ceph ${command}\`: ${describeDecodeError(error)}`,
+      partsOf,
+    )(decode(bytes))
+
+const decodeBinaryMap = binary(
+  'osd getmap',
+  (bytes) =>
+    E.orElse((error: DecodeError) => E.fromNullable(error)(oldOsdMapOf(bytes)))(packedOsdMapOf(bytes)),
+  (map) => ({ map }),
+)
+
+const BINARY_KINDS: ReadonlyMap<string, (bytes: Buffer) => Decoded> = new Map([
+  ['osdmap', decodeBinaryMap],
+  [
+    'monmap',
+    binary(
+      'mon getmap',
+      (bytes) => decodeFrom(decodeMonMap, bytes),
+      (monmap) => ({ monmap }),
+    ),
+  ],
+  [
+    'pgmap',
+    binary(
+      'pg getmap',
+      (bytes) => decodeFrom(decodeStatistics, bytes),
+      (statistics) => ({ statistics }),
+    ),
+  ],
+  [
+    'crushmap',
+    binary(
+      'osd getcrushmap',
+      (bytes) => decodeFrom(decodeCrushMap, bytes),
+      (crush) => ({ crush }),
+    ),
+  ],
+])
+
+/** Undefined for JSON of no known kind. */
+const decodeJson = (json: unknown, baseName: string): Decoded | undefined => {
+  const isList = t.UnknownArray.is(json)
+  // Only its name tells what an empty list is.
+  if (isList && json.length === 0)
+    return E.right(
+      baseName.includes('conf') ? { settings: [] } : baseName.includes('fs') ? { fileSystems: [] } : {},
+    )
+  const matches = ([fields]: JsonKind): boolean =>
+    (isList ? json : [json]).some(
+      (item) => t.UnknownRecord.is(item) && fields.every((field) => field in item),
+    )
+  return (isList ? LIST_KINDS : OBJECT_KINDS).find(matches)?.[1](json)
+}
+
+const KNOWN_KINDS =
+  'expected `ceph report`, a binary osdmap, or the output of `osd dump`, `osd crush dump`, `pg dump` or `osd df` with `-f json`'
+
+/** Errors: why the file cannot be read, without its name. */
+export const decodeParts = ({ name, bytes, isOptional = false }: InputFile): Decoded => {
+  const baseName = name.split('/').at(-1) ?? ''
+  const [saved, named] = [SAVED_JSON.get(baseName), BINARY_KINDS.get(baseName)]
+  const unknown = (): Decoded =>
+    isOptional ? E.right({}) : (named?.(bytes) ?? E.left(bytes.length === 0 ? 'it is empty' : KNOWN_KINDS))
+  if (saved !== undefined) return E.flatMap(parseCephJson(bytes), saved)
+  if (looksLikeJson(bytes))
+    return E.flatMap(parseCephJson(bytes), (json) => decodeJson(json, baseName) ?? unknown())
+  if (!bytes.includes(0)) return unknown()
+  if (named !== undefined) return named(bytes)
+  const asMap = decodeBinaryMap(bytes)
+  // A damaged osdmap must not pass for a map of another kind. Its encoding begins with the versions 8 and 7.
+  return E.isRight(asMap) || (bytes[0] === 8 && bytes[1] === 7)
+    ? asMap
+    : ([...BINARY_KINDS.values()].map((decode) => decode(bytes)).find(E.isRight) ?? unknown())
+}

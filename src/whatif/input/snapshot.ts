@@ -1,0 +1,139 @@
+/** Combines input files of any kinds into one `Snapshot`. Of two osdmaps the newer counts; otherwise a later file replaces an earlier one. */
+import * as E from 'fp-ts/lib/Either.js'
+import { RELEASE, releaseName } from '../../codec/type/release.ts'
+import { UTIME_ZERO } from '../../codec/type/utime.ts'
+import type { OsdMap } from '../../map/osd-map/osd-map.ts'
+import type { Snapshot } from '../dumps.ts'
+import { estimateOsds, estimatePgs } from './estimate.ts'
+import { findMismatch } from './mismatch.ts'
+import { osdMapOfDump } from './osdmap-json.ts'
+import { decodeParts, type InputFile, type Parts } from './parts.ts'
+import { usagesOfDf } from './statistics-json.ts'
+
+type Source = Parts & { readonly name: string }
+
+const lastOf = <K extends keyof Parts>(sources: readonly Source[], key: K): Parts[K] | undefined =>
+  sources.findLast((source) => source[key] !== undefined)?.[key]
+
+const mapOfSource = (
+  { name, map, osdDump, crush }: Source,
+  sources: readonly Source[],
+): E.Either<string, OsdMap> => {
+  if (map !== undefined) return E.right(map)
+  const sameVersion = sources.find(
+    (other) => other.crush !== undefined && other.osdDump?.crush_version === osdDump?.crush_version,
+  )
+  const found =
+    crush ??
+    sameVersion?.crush ??
+    lastOf(
+      sources.filter((other) => other.osdDump === undefined),
+      'crush',
+    )
+  return osdDump === undefined || found === undefined
+    ? E.left(`${name} has no CRUSH map: add the output of \`ceph osd crush dump\``)
+    : E.right(osdMapOfDump(osdDump, found))
+}
+
+const statisticsOf = (
+  map: OsdMap,
+  sources: readonly Source[],
+): Pick<Required<Snapshot>, 'statistics' | 'estimates'> => {
+  const [reported, df] = [lastOf(sources, 'statistics'), lastOf(sources, 'df')]
+  const report = sources.findLast(({ sums }) => (sums?.pool_stats?.length ?? 0) > 0)
+  if (report?.sums === undefined && df === undefined) return { statistics: reported, estimates: [] }
+  const sums = report?.sums
+  const pgs = reported?.pgs ?? estimatePgs(map, sums ?? {}, report?.osdDump?.epoch === map.epoch)
+  const osds = new Map([...(df === undefined ? [] : usagesOfDf(df)), ...(reported?.osds ?? [])])
+  const sizes = new Map(
+    report?.metadata?.flatMap(({ id = 0, bluestore_bdev_size: size }) =>
+      Number(size) > 0 ? [[id, Number(size)] as const] : [],
+    ),
+  )
+  const estimated =
+    sums !== undefined && (osds.size === 0 || reported === undefined)
+      ? estimateOsds(map, pgs, sums, sizes)
+      : undefined
+  const guesses = [
+    ...(reported === undefined ? ["each PG's size"] : []),
+    ...(osds.size === 0 ? ["each OSD's size and usage"] : []),
+  ]
+  return {
+    statistics: {
+      allocated: new Map(),
+      upFrom: new Map(),
+      stamp: UTIME_ZERO,
+      ...reported,
+      ...estimated,
+      pgs,
+      osds: new Map([...(estimated?.osds ?? []), ...osds]),
+    },
+    estimates:
+      estimated === undefined
+        ? []
+        : [`Estimated from the report's sums: ${guesses.join(', and ')}. \`ceph pg dump -f json\` is exact.`],
+  }
+}
+
+/** What the map's format or age leaves inexact. */
+const mapEstimates = (
+  { crush, requireOsdRelease }: OsdMap,
+  { osdDump }: Source,
+  release = requireOsdRelease,
+): readonly string[] => [
+  ...(release < RELEASE.pacific
+    ? [
+        `The cluster runs ${releaseName(Math.max(release, requireOsdRelease))}; commands follow the rules of pacific.`,
+      ]
+    : []),
+  ...(osdDump !== undefined && crush.buckets.some((bucket) => bucket?.alg === 'straw')
+    ? [
+        'The straw lengths of `straw` buckets are computed from their weights. A binary osdmap has the stored ones.',
+      ]
+    : []),
+]
+
+export const NO_OSDMAP = 'osdmap is missing: `ceph report` and `ceph osd getmap -o osdmap` write it'
+
+/** With `isLive`, the files were just read from one cluster, and are not compared. Errors: a message that begins with a file's name. */
+export const decodeInputs = (files: readonly InputFile[], isLive = false): E.Either<string, Snapshot> => {
+  const sources: Source[] = []
+  for (const file of files) {
+    const parts = decodeParts(file)
+    if (E.isLeft(parts)) return E.left(`${file.name} cannot be read: ${parts.left}`)
+    sources.push({ ...parts.right, name: file.name })
+  }
+  const rankOf = ({ map, osdDump }: Source): number =>
+    map === undefined ? (osdDump?.epoch ?? -1) : map.epoch + 0.5
+  const [main] = sources.toSorted((a, b) => rankOf(b) - rankOf(a))
+  const fsid = (main?.map ?? main?.osdDump)?.fsid
+  if (main === undefined || fsid === undefined) return E.left(NO_OSDMAP)
+  for (const { name, map, osdDump, monmap } of sources) {
+    const other: string = (map ?? osdDump ?? monmap)?.fsid ?? fsid
+    if (other !== fsid) return E.left(`${name} is of cluster ${other}, but ${main.name} is of ${fsid}`)
+  }
+  return E.flatMap(mapOfSource(main, sources), (map) => {
+    for (const source of isLive ? [] : sources) {
+      const mismatch = findMismatch(map, source, lastOf(sources, 'isSaved') === true)
+      if (mismatch !== undefined)
+        return E.left(`${source.name} is of another cluster or time than ${main.name}: ${mismatch}`)
+    }
+    const [{ statistics, estimates }, monmap] = [statisticsOf(map, sources), lastOf(sources, 'monmap')]
+    const daemons = sources.flatMap(({ metadata = [] }) => metadata)
+    return E.right({
+      map,
+      monmap,
+      statistics,
+      settings: lastOf(sources, 'settings'),
+      osdSettings: lastOf(sources, 'osdSettings'),
+      fileSystems: lastOf(sources, 'fileSystems'),
+      quorum: lastOf(sources, 'quorum'),
+      hostnames: new Map(
+        daemons.flatMap(({ id, name = '', hostname }) =>
+          hostname === undefined ? [] : [[id === undefined ? `mon.${name}` : `osd.${id}`, hostname] as const],
+        ),
+      ),
+      estimates: [...estimates, ...mapEstimates(map, main, monmap?.minMonRelease)],
+    })
+  })
+}

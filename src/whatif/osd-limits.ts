@@ -1,0 +1,30 @@
+/** The limits that OSDs enforce themselves, with their own options rather than the monitors'. */
+import { optionsOfCopy } from './copy.ts'
+import type { Setting, Snapshot } from './dumps.ts'
+
+export interface OsdLimits {
+  /** The hard limit of PGs per OSD. */
+  readonly pgsMax: number
+  readonly failsafeRatio: number
+  /** False if these are only the defaults. */
+  readonly isKnown: boolean
+}
+
+/** If OSDs have different values, the lowest applies to all. `overrides` replace the cluster's values. */
+export const osdLimitsOf = (
+  { settings, osdSettings }: Snapshot,
+  overrides: readonly Setting[],
+  release: number,
+): OsdLimits => {
+  const common = osdSettings?.common ?? settings ?? []
+  const variants = [[], ...(osdSettings?.specific ?? []).map((setting) => [setting])].map((specific) =>
+    optionsOfCopy([...common, ...specific, ...overrides], release),
+  )
+  const pgsUsual = Math.min(...variants.map((options) => options.int('mon_max_pg_per_osd'))) || Infinity
+  const lowest = (name: string): number => Math.min(...variants.map((options) => options.float(name)))
+  return {
+    pgsMax: Math.floor(pgsUsual * lowest('osd_max_pg_per_osd_hard_ratio')),
+    failsafeRatio: lowest('osd_failsafe_full_ratio'),
+    isKnown: settings !== undefined || overrides.some(([name]) => name === 'osd_max_pg_per_osd_hard_ratio'),
+  }
+}

@@ -1,0 +1,206 @@
+/** A cluster of Ceph's own daemons with OSDs in memory, on which steps are really carried out, and which is reset between trials. */
+import assert from 'node:assert/strict'
+import { execFileSync } from 'node:child_process'
+import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
+import type { CephRelease } from '../harness/real/ceph-release.ts'
+import { DAEMON_SETTINGS, Daemons } from '../harness/real/daemons.ts'
+import { monmapMaker, type QuorumCluster, startQuorum } from '../harness/real/quorum-cluster.ts'
+import { type CommandResult, startStockClient } from '../harness/real/stock-client.ts'
+import { HOSTS, OSDS, POOLS } from './cluster.ts'
+import type { ReportedPg } from './observe.ts'
+
+/** Of each pool; probe.py writes the objects. */
+const [PGS, OBJECTS] = [8, 48]
+export const PROFILES = {
+  jerasure: 'plugin=jerasure k=2 m=2',
+  isa: 'plugin=isa k=2 m=1',
+  clay: 'plugin=clay k=2 m=2',
+  lrc: 'plugin=lrc k=4 m=2 l=3 crush-failure-domain=osd',
+  shec: 'plugin=shec k=4 m=3 c=2 crush-failure-domain=osd',
+}
+
+const SETTINGS = [
+  ...DAEMON_SETTINGS,
+  'mgr module path = $run_dir/mgr.$id',
+  'mgr stats period = 1',
+  'mgr tick period = 1',
+  'paxos propose interval = 0.05',
+  'paxos min wait = 0.01',
+  'osd crush update on start = false',
+  'osd class update on start = false',
+  'osd pool default pg autoscale mode = off',
+  'osd pool default size = 3',
+  'osd pool default min size = 0',
+  'osd op queue = wpq',
+  'osd max backfills = 16',
+  'osd recovery sleep hdd = 0',
+  'osd delete sleep hdd = 0',
+  'osd heartbeat interval = 1',
+  'osd max markdown count = 1000',
+  // Leases of two seconds, so that a PG does not wait long for a former primary.
+  'osd pool default read lease ratio = 0.1',
+  // memstore saves its data only at an orderly stop.
+  'osd fast shutdown = false',
+]
+const ALL_OSDS = [...Array(OSDS).keys()].map(String)
+const PERMANENT_FLAGS = /sortbitwise|recovery_deletes|purged_snapdirs|pglog_hardlimit|pausewr/
+const [POLL_MS, POLLS_MAX] = [300, 200]
+
+interface Dump {
+  readonly flags_set: readonly string[]
+  readonly pools: readonly { pool: number; pool_name: string; flags_names: string }[]
+  readonly osds: readonly {
+    osd: number
+    up: number
+    weight: number
+    primary_affinity: number
+    state: readonly string[]
+  }[]
+}
+
+/** The ids of the OSDs of a name such as `osd.1`, `host1` or `rack1`. */
+export const osdsOf = (names: readonly string[]): readonly string[] =>
+  ALL_OSDS.filter((osd) =>
+    [`osd.${osd}`, `host${Number(osd) % HOSTS}`, `rack${(Number(osd) % HOSTS) >> 1}`].some((name) =>
+      names.includes(name),
+    ),
+  )
+
+export class TrialCluster {
+  readonly quorum: QuorumCluster
+  private readonly daemons: Daemons
+  private readonly client = startStockClient()
+  private readonly stopped = new Set<string>()
+  private readonly crush: string
+
+  constructor(port: number, release: CephRelease) {
+    this.quorum = startQuorum(port, [release.programs], SETTINGS, 'v2', monmapMaker(release))
+    this.daemons = new Daemons(this.quorum, () => release.programs)
+    this.crush = join(this.quorum.directory, 'crush')
+  }
+
+  async create(): Promise<void> {
+    this.daemons.make('mgr', 'x')
+    this.daemons.start('mgr', 'x')
+    for (const osd of ALL_OSDS) {
+      const host = Number(osd) % HOSTS
+      this.daemons.makeOsd(osd)
+      this.stopped.add(osd)
+      await this.ok(`osd crush add osd.${osd} 1 host=host${host} rack=rack${host >> 1} root=default`)
+    }
+    await this.ok(`osd crush set-device-class hdd ${ALL_OSDS.join(' ')}`)
+    for (const type of ['host', 'osd', 'rack', 'room'])
+      await this.ok(`osd crush rule create-replicated ${type}s default ${type} hdd`)
+    for (const [name, profile] of Object.entries(PROFILES))
+      await this.ok(`osd erasure-code-profile set ${name} ${profile}`)
+    await this.ok(`osd getcrushmap -o ${this.crush}`)
+  }
+
+  stop(): void {
+    this.client.stop()
+    this.daemons.stop()
+    this.quorum.stop()
+  }
+
+  ceph(line: string): Promise<CommandResult> {
+    return this.client.run(['-c', this.quorum.conf], line.split(' '))
+  }
+
+  async ok(line: string): Promise<string> {
+    const { code, stdout, stderr } = await this.ceph(line)
+    assert.equal(code, 0, `${line}: ${stderr}`)
+    return stdout
+  }
+
+  async dump(): Promise<Dump> {
+    return JSON.parse((await this.ok('osd dump -f json')).replace(/:-?(?:inf|nan)\b/g, ':null')) as Dump
+  }
+
+  async pgs(): Promise<readonly (ReportedPg & { readonly stat_sum: { readonly num_objects: number } })[]> {
+    const { stdout } = await this.ceph('pg dump pgs -f json')
+    return (JSON.parse(stdout.trim() || '{}') as { pg_stats?: never[] }).pg_stats ?? []
+  }
+
+  /** The number of reads and writes that fail or hang; see probe.py. */
+  probe(mode: 'fill' | 'check', patienceS: number): number {
+    return Number(
+      execFileSync(
+        '/usr/bin/python3',
+        [join(import.meta.dirname, 'probe.py'), this.quorum.conf, mode, String(patienceS), ...POOLS],
+        { encoding: 'utf8' },
+      ),
+    )
+  }
+
+  /** Carries out a step of `monclave whatif`, and returns whether Ceph has accepted it. */
+  async apply(step: string): Promise<boolean> {
+    const [verb = '', ...names] = step.split(' ')
+    const osds = osdsOf(names)
+    if (verb === 'up') await this.start(osds)
+    else if (verb === 'down') {
+      for (const osd of osds) this.daemons.kill('osd', osd, 'SIGTERM')
+      for (const osd of osds) await this.daemons.ended('osd', osd)
+      for (const osd of osds) this.stopped.add(osd)
+    } else
+      return (
+        (await this.ceph(verb === 'out' || verb === 'in' ? `osd ${verb} ${osds.join(' ')}` : step)).code === 0
+      )
+    return true
+  }
+
+  /** Restores the first maps, and creates and fills new pools. It fails after a change that it cannot undo. */
+  async reset(profile: string): Promise<void> {
+    const { flags_set: flags, pools, osds } = await this.dump()
+    for (const flag of flags)
+      if (!PERMANENT_FLAGS.test(flag)) await this.ok(`osd unset ${flag.replace('pauserd', 'pause')}`)
+    for (const { pool_name: name, flags_names: names } of pools) {
+      if (names.includes('nodelete')) await this.ok(`osd pool set ${name} nodelete false`)
+      await this.ok(`osd pool rm ${name} ${name} --yes-i-really-really-mean-it`)
+    }
+    for (const { osd } of osds) if (osd >= OSDS) await this.ok(`osd rm ${osd}`)
+    for (const id of ALL_OSDS) {
+      const osd = osds.find((one) => String(one.osd) === id)
+      if (osd === undefined || osd.state.includes('destroyed')) this.daemons.makeOsd(id)
+      else if (osd.state.includes('stop')) await this.apply(`down osd.${id}`)
+      if (osd?.weight !== 1) await this.ok(`osd reweight ${id} 1`)
+      if (osd?.primary_affinity !== 1) await this.ok(`osd primary-affinity ${id} 1`)
+    }
+    for (const line of [
+      'osd set-full-ratio 0.95',
+      'osd set-backfillfull-ratio 0.9',
+      'osd set-nearfull-ratio 0.85',
+      'osd blocklist clear',
+      `osd setcrushmap -i ${this.crush}`,
+      'osd set-require-min-compat-client luminous',
+      `osd unset-group noup,nodown,noin,noout host0 host1 host2 host3 ${ALL_OSDS.join(' ')}`,
+    ])
+      await this.ok(line)
+    await this.start(ALL_OSDS)
+    await this.ok(`osd pool create replicated ${PGS} ${PGS} replicated hosts`)
+    await this.ok(`osd pool create erasure ${PGS} ${PGS} erasure ${profile}`)
+    assert.equal(this.probe('fill', 40), 0, 'the objects are not written')
+    await this.until('the PGs are clean', async () => {
+      const pgs = await this.pgs()
+      return (
+        pgs.length === 2 * PGS &&
+        pgs.every(({ state }) => state.startsWith('active+clean')) &&
+        pgs.reduce((sum, pg) => sum + pg.stat_sum.num_objects, 0) === 2 * OBJECTS
+      )
+    })
+  }
+
+  async until(what: string, holds: () => Promise<boolean>): Promise<void> {
+    for (let polls = 0; !(await holds()); polls++) {
+      assert.ok(polls < POLLS_MAX, `still not: ${what}`)
+      await sleep(POLL_MS)
+    }
+  }
+
+  private async start(ids: readonly string[]): Promise<void> {
+    for (const osd of ids) if (this.stopped.delete(osd)) this.daemons.start('osd', osd)
+    await this.until('the OSDs are up', async () =>
+      (await this.dump()).osds.every(({ osd, up }) => up === 1 || !ids.includes(String(osd))),
+    )
+  }
+}

@@ -159,8 +159,7 @@ const showStatus = async (directory: string): Promise<number> => {
         : `${monStatus.state.padEnd(13)} ${monStatus.quorum.length} of ${monitors.length} in quorum`
     write(`mon.${name}  127.0.0.1:${port}  ${state}`)
   }
-  for (const monStatus of statuses)
-    if (monStatus?.quorum_blocked !== undefined)
-      write(`\nmon.${monStatus.name}: ${monStatus.quorum_blocked.message}`)
+  for (const message of new Set(statuses.flatMap((monStatus) => monStatus?.quorum_blocked?.message ?? [])))
+    write(`\n${message}`)
   return statuses.some((monStatus) => (monStatus?.quorum.length ?? 0) > monitors.length / 2) ? 0 : 1
 }

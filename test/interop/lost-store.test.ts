@@ -102,7 +102,7 @@ describe('a cluster with faulty stores', () => {
     await writeWithoutC()
     for (const name of ['a', 'b']) recreate(name, '--monmap', at('current'))
     for (const name of cluster.names) cluster.start(name)
-    await untilStatus('c', /"awaited":\[\],"abstaining":\["a","b"\]/)
+    await untilStatus('c', /"awaited":\[\],"abstaining":\["a","b"\].*monclave recover --id c/)
     cluster.kill('c', 'SIGTERM')
     assert.match(recover('c').stderr, /may have continued without it.*--accept-loss/)
     assert.match(recover('c', '--accept-loss').stdout, /mon\.c is recovered/)

@@ -13,7 +13,7 @@ export const FORGETTING: MutantKind = {
     requester('CookieSurvives', 'requester, providers: new Map()', 'requester'),
     requester('PartialStoreAccepted', "!turn.state.store.has(PAXOS_PREFIX, 'last_committed')", 'Boolean(0)'),
     intact('AbstainerCounts', 'intact.length >= minIntact(ranks.length)', 'ranks.length > 0'),
-    abstention('EmptyStoreVotes', "  turn.write([abstentionOp('empty')], true)\n", ''),
+    abstention('EmptyStoreVotes', "'accepted_pn') > 0n", "'accepted_pn') >= 0n"),
     abstention('AnyFounderIsLate', 'absentFoundersOf(state).includes', 'state.monmap.ranks.includes'),
     inFile('monitor/quorum/admission/marker.ts')(
       'DamagedStoreVotes',

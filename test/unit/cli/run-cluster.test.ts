@@ -58,6 +58,28 @@ describe('monclave run', () => {
     assert.equal(code, 0)
   })
 
+  it('has a status that says why a monitor with a damaged store forms no quorum', async () => {
+    await run([...dir('damaged'), '--monitors', '1', '--port', String(await findFreePortBase(1))], isUp)
+    const store = join(directory, 'damaged/mon.a/store.db')
+    for (const name of readdirSync(store)) if (name.endsWith('.log')) rmSync(join(store, name))
+    const log = join(directory, 'damaged/mon.a.log')
+    let status = ''
+    await run(
+      dir('damaged'),
+      () => readFileSync(log, 'utf8').includes('no quorum'),
+      () => {
+        status = spawnSync(process.execPath, ['bin/monclave', 'status', ...dir('damaged')], {
+          encoding: 'utf8',
+        }).stdout
+        return Promise.resolve()
+      },
+    )
+    assert.match(
+      status,
+      /no quorum: mon\.a abstains because its write-ahead log was damaged.*monclave recover/,
+    )
+  })
+
   it('gives each monitor its own file for the cluster log', () => {
     for (const name of ['ceph.log', 'ceph.b.log', 'ceph.c.log']) {
       const lines = readFileSync(join(directory, 'cluster', name), 'utf8').split('\n')

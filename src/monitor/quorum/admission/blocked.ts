@@ -1,4 +1,5 @@
 /** Explains, in the log and in `mon_status`, that there is no quorum because monitors abstain or are refused. */
+import { shellQuote } from '../../../base/shell-quote.ts'
 import { minQuorum, monOfAddrs } from '../../../map/mon-map/rank.ts'
 import { isRecent } from '../../../service/health/history.ts'
 import type { Turn } from '../../turn.ts'
@@ -12,9 +13,12 @@ const printNames = (names: readonly string[]): string => names.map((name) => `mo
 
 const wayOut = ({ state }: Turn, present: readonly string[]): string => {
   const versionOf = (name: string): bigint => infoOf(state, name)?.version ?? 0n
-  const hasData = present.some((name) => versionOf(name) > 0n || infoOf(state, name) === undefined)
-  if (hasData)
-    return "stop the monitor with the newest data and run 'monclave recover' there, which says what may be lost"
+  const abstains = (name: string): number => Number(abstentionOfMember(state, name) !== '')
+  const [newest = ''] = present.toSorted(
+    (a, b) => Number(versionOf(b) - versionOf(a)) || abstains(a) - abstains(b),
+  )
+  if (versionOf(newest) > 0n)
+    return `stop mon.${newest} and run 'monclave recover --id ${shellQuote(newest)}', which says what may be lost`
   const founding =
     state.monmap.epoch === 0 ? ". To create a new cluster, use a monmap from 'monmaptool --create'" : ''
   return `run 'monclave recover' on a monitor that has data, or 'monclave restore'; both say what may be lost${founding}`
@@ -31,7 +35,7 @@ const findBlocked = (turn: Turn): Blocked | undefined => {
     .sort()
   if (isOutvoted(turn)) {
     const message =
-      `the quorum of ${printNames(refused)} has another history, and refuses this monitor. Its store is unchanged, and may have ` +
+      `the quorum of ${printNames(refused)} has another history, and refuses mon.${config.name}. Its store is unchanged, and may have ` +
       'writes that the quorum lacks. To rejoin, stop it, move its data directory aside, and recreate it'
     return { awaited: [], abstaining: [], refused, message }
   }

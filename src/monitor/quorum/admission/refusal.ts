@@ -94,9 +94,20 @@ const findDifference = (
   return !isMember && isAhead && isForeign(state, peerMap, own, peer) ? 'monmap' : undefined
 }
 
+/** Whether the sender's quorum is a majority of this monitor's monmap too. */
+const reportsMajority = (turn: Turn, m: Checked): boolean => {
+  const { monmap } = turn.state
+  const peerMap = monmapOf(turn, m)
+  const members = [...m.quorum].filter(
+    (rank) =>
+      monOfAddrs(monmap, peerMap?.mons.get(peerMap.ranks[rank] ?? '')?.publicAddrs ?? []) !== undefined,
+  )
+  return members.length >= minQuorum(monmap.ranks.length)
+}
+
 /** Compares the history of the sender of `m` with this monitor's. Returns true if the sender is refused. */
 export const refuseIfDifferent = (turn: Turn<'quorum'>, connection: number, m: Checked): boolean => {
-  const { monConnections, admission, config, monmap } = turn.state
+  const { monConnections, admission, config } = turn.state
   const addrs = monConnections.get(connection)?.addrs
   if (addrs === undefined || config.checksStores !== true) return false
   const key = printAddrvec(addrs)
@@ -111,11 +122,10 @@ export const refuseIfDifferent = (turn: Turn<'quorum'>, connection: number, m: C
   const peer = { name, addrs, difference, heardMs: turn.steadyMs }
   if (before === undefined) turn.log(0, describeRefusal(peer))
   const entries = [...withoutEntry(admission.refused, key), [key, peer] as const]
-  const hasMajority = member !== undefined && m.quorum.size >= minQuorum(monmap.ranks.length)
   updateAdmission(turn, {
     refused: new Map(entries.slice(-REFUSED_PEERS_MAX)),
     peers: withoutEntry(admission.peers, member?.name ?? ''),
-    ...(hasMajority && { outvotedMs: turn.steadyMs }),
+    ...(reportsMajority(turn, m) && { outvotedMs: turn.steadyMs }),
   })
   turn.update({ extraProbePeers: withoutEntry(turn.state.extraProbePeers, key) })
   return true

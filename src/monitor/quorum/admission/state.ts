@@ -24,7 +24,7 @@ export interface AdmissionState {
   /** The monitors that have replied to a probe since the last bootstrap. */
   readonly replied: ReadonlySet<string>
   readonly refused: RefusedPeers
-  /** The `steadyMs` at which a refused member last reported a quorum that is a majority of this monitor's monmap. */
+  /** The `steadyMs` at which a refused peer last reported a quorum that is a majority of this monitor's monmap. */
   readonly outvotedMs: number | undefined
   /** Whether this monitor abstained when its last quorum formed, and still does. It saves each step a read of the store. */
   readonly isAbstainingMember: boolean

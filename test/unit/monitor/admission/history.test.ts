@@ -131,6 +131,20 @@ describe('a monitor with another history', () => {
     assert.deepEqual(oldest.slice(-2), ['clone0', 'clone1'])
   })
 
+  it('does not keep the others from a quorum by having one with monitors that they do not know', () => {
+    const quorum = founded(3)
+    const store = injected(crashedStore(quorum, C), quorum.mon(C).state.monmap, { c: C, d: D })
+    allowForks(quorum)
+    write(quorum, A, 'original')
+    for (const index of [A, B]) quorum.crash(index)
+    for (const index of [C, D]) quorum.start(index, store)
+    form(quorum, C, D).start(A)
+    quorum.wait(5000)
+    quorum.start(B)
+    quorum.until(() => quorum.mon(A).state.areServicesActive)
+    assert.equal(read(quorum, A), 'original')
+  })
+
   it('provides no store to a new monitor', () => {
     const quorum = rolledBack(40, 3)
     quorum.start(A)

@@ -21,7 +21,6 @@ export const FORGETTING: MutantKind = {
       "return reason === undefined || reason === 'damaged'",
     ),
     inFile('monitor/sync/drop.ts')('EmptiedStoreVotes', "abstentionOp('syncing', untilVersion)", ''),
-    inFile('monitor/quorum/bootstrap.ts')('AbstainerLeadsAlone', ' && !abstains(turn.state)', '', 'liveness'),
     abstention(
       'HistoricalMonmap',
       "store.u64('monmap', 'last_committed') < monmap.epoch",
@@ -36,6 +35,12 @@ export const FORGETTING: MutantKind = {
       'VictoryNotChecked',
       'return mustCheck &&',
       'return mustCheck && Boolean(0) &&',
+    ),
+    inFile('monitor/commit/refresh.ts')(
+      'RemovalNotSynced',
+      'turn.write([], true)',
+      'turn.write([], false)',
+      'liveness',
     ),
     intact('MonmapWithoutLog', ' && names.some(hasMonmap)', ''),
     intact('NumberReused', '!admission.isAbstainingMember ||', 'admission.peers.size >= 0 ||'),

@@ -218,6 +218,19 @@ describe('where nothing was forgotten, a quorum forms', () => {
     assert.equal(read(form(quorum, B, C), C), 'new')
   })
 
+  it('with a monitor that starts only after another was removed and the power has failed', () => {
+    for (let seed = 1; seed <= 4; seed++) {
+      const quorum = founded(2, { seed, followsMonmap: true })
+      quorum.ask(A, { prefix: 'mon add', name: 'c', addr: quorum.mon(C).addrs.map(printAddr)[0] })
+      const { monmap } = form(quorum, A, B).mon(A).state
+      quorum.client(A).command({ prefix: 'mon rm', name: 'b' })
+      quorum.wait(1000)
+      quorum.crash(A)
+      quorum.start(C, recreated(monmap))
+      write(form(quorum, A, C), C, 'new')
+    }
+  })
+
   it('with a monitor that needs a full sync while another is down', () => {
     const quorum = founded(3, { options: TRIMMING })
     quorum.crash(C)

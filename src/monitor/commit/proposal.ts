@@ -169,8 +169,8 @@ const proposeEncoded = (turn: Turn<'commit'>, outcome: E.Either<unknown, Encoded
   })
   const ops = [
     ...state.extraOps,
-    // Only the first new value of a term has extra operations.
-    ...(state.extraOps.length > 0 ? termOps(turn) : []),
+    // Only the first new value of a term has the quorum's metadata; see `beginTerm`.
+    ...(state.extraOps.some(({ key }) => key === 'last_metadata') ? termOps(turn) : []),
     ...encodedOps,
     ...replyOps(state.replies, state.paxos.stored.lastCommitted + 1n, [...state.prepared.values()]),
     ...paxosTrimOps(state.paxos, paxosOptions(state.config.options)),

@@ -148,6 +148,19 @@ describe('a monitor that has lost an acknowledged write', () => {
 })
 
 describe('a founder that is added again', () => {
+  it('keeps abstaining while the only monmap in its store is the one with which it founded the cluster', () => {
+    const quorum = founded(1, { hosts: [A, B], options: { paxos_max_join_drift: '1000' } })
+    const { monmap } = quorum.mon(A).state
+    add(quorum, B, A)
+    quorum.client(A).command({ prefix: 'mon rm', name: 'a' })
+    form(quorum, B).start(A, recreated(monmap))
+    quorum.until(() => quorum.mon(B).state.monmap.mons.has('a'))
+    quorum.crash(B)
+    quorum.start(A, crashedStore(quorum, A))
+    assertNoQuorum(quorum)
+    form(quorum, A, B)
+  })
+
   it('does not lead alone, although it is killed after each chunk of its sync', () => {
     const quorum = founded(1, { options: { mon_sync_max_payload_keys: '2' } })
     write(quorum, A, 'old', 12)

@@ -36,7 +36,7 @@ export const FORGETTING: MutantKind = {
       'return mustCheck &&',
       'return mustCheck && Boolean(0) &&',
     ),
-    inFile('monitor/commit/refresh.ts')(
+    inFile('monitor/quorum/bootstrap.ts')(
       'RemovalNotSynced',
       'turn.write([], true)',
       'turn.write([], false)',

@@ -35,8 +35,6 @@ export const refreshServices = (turn: Turn<'commit' | 'quorum'>, { then }: Refre
   if (then !== undefined) turn.defer({ _tag: 'Paxos', event: { ...then, now: turn.now } })
   const { epoch } = turn.state.monmap
   if (epoch <= monmap.epoch) return
-  // A removed monitor exits. If a power failure undid this commit, the earlier monmap might need that monitor for a quorum.
-  if (turn.state.monmap.mons.size < monmap.mons.size) turn.write([], true)
   if (isFirstMapWithSameMonitors(turn, monmap)) beginPings(turn)
   else turn.defer({ _tag: 'Bootstrap', reason: `monmap epoch ${epoch} was committed` })
 }

@@ -34,6 +34,8 @@ export const bootstrap = (turn: Turn<'quorum'>, reason: string): void => {
   if (monmap.epoch === 0) turn.update({ monmap: { ...monmap, ranks: ranksByAddr(monmap.mons) } })
   dropFinishedMoves(turn)
   if (!updateRank(turn) || !checkFormats(turn)) return
+  // A removed monitor exits. If a power failure undid that commit, the earlier monmap might need that monitor for a quorum.
+  if (monmap.epoch > 0 && monmap.ranks.length < turn.state.election.size) turn.write([], true)
   resetScoresIfRanksChanged(turn)
   leaveQuorum(turn)
   enterPhase(turn, 'Bootstrap')

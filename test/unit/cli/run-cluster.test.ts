@@ -99,7 +99,7 @@ describe('monclave run', () => {
 
   it('creates the data directories that an interrupted start left missing or incomplete', async () => {
     const moved = join(directory, 'moved')
-    for (const name of ['mon.b', 'mon.c']) rmSync(join(moved, name), { recursive: true })
+    for (const name of ['mon.a', 'mon.b', 'mon.c']) rmSync(join(moved, name), { recursive: true })
     mkdirSync(join(moved, 'mon.c', 'store.db.mkfs'), { recursive: true })
     const { said, code } = await run(dir('moved'), isUp)
     assert.match(said, /services:\s+mon: 3 daemons, quorum a,b,c/)

@@ -152,13 +152,14 @@ describe('a founder that is added again', () => {
     const quorum = founded(1, { hosts: [A, B], options: { paxos_max_join_drift: '1000' } })
     const { monmap } = quorum.mon(A).state
     add(quorum, B, A)
+    add(quorum, C, A, B)
     quorum.client(A).command({ prefix: 'mon rm', name: 'a' })
-    form(quorum, B).start(A, recreated(monmap))
+    form(quorum, B, C).start(A, recreated(monmap))
     quorum.until(() => quorum.mon(B).state.monmap.mons.has('a'))
-    quorum.crash(B)
+    for (const index of [B, C]) quorum.crash(index)
     quorum.start(A, crashedStore(quorum, A))
     assertNoQuorum(quorum)
-    form(quorum, A, B)
+    form(quorum, A, B, C)
   })
 
   it('does not lead alone, although it is killed after each chunk of its sync', () => {

@@ -25,7 +25,12 @@ import { enterPhase } from './phase.ts'
 import { beginPing } from './ping.ts'
 import { probeMessage } from './probe.ts'
 import type { Turn } from '../turn.ts'
-import { abstainIfEmpty, endAbstentionIfNew, mayBeLateFounder, showsCluster } from './admission/abstention.ts'
+import {
+  abstainIfEmpty,
+  endAbstentionIfNew,
+  needsEveryVersion,
+  showsCluster,
+} from './admission/abstention.ts'
 import { abstains } from './admission/marker.ts'
 import { isOutvoted, refuseIfDifferent } from './admission/refusal.ts'
 import { updateAdmission } from './admission/state.ts'
@@ -192,7 +197,7 @@ const startSyncIfBehind = (turn: Turn<'quorum'>, m: MMonProbe, addrs: EntityAddr
   const { paxos, sync, config } = turn.state
   const last = paxos.stored.lastCommitted
   if (m.paxosLastVersion < sync.lastCommittedFloor) return false
-  const drift = mayBeLateFounder(turn.state, m) ? 0n : BigInt(config.options.int('paxos_max_join_drift'))
+  const drift = needsEveryVersion(turn.state, m) ? 0n : BigInt(config.options.int('paxos_max_join_drift'))
   const full = last < m.paxosFirstVersion && m.paxosFirstVersion > 1n
   if (!full && last + drift >= m.paxosLastVersion && !lacksTooManyBytes(turn, m)) return false
   turn.emit({ _tag: 'StopTimer', timer: 'probe' })

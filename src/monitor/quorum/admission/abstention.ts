@@ -59,9 +59,15 @@ export const endAbstentionIfRecovered = (turn: Turn<'quorum'>): void => {
     endAbstention(turn, 'it has caught up in a quorum')
 }
 
-/** Whether this monitor needs the exact version of a peer, in order to look up whether it has ever been in a quorum. */
-export const mayBeLateFounder = (state: MonitorState, m: MMonProbe): boolean =>
-  m.quorum.size === 0 && state.hasProbeTimedOut && abstentionOf(state)?.reason === 'empty'
+const isWaiting = (state: MonitorState, m: MMonProbe): boolean =>
+  m.quorum.size === 0 && state.hasProbeTimedOut
+
+/**
+ * Whether this monitor must sync even a few versions, because it abstains and finds no quorum. They may show that it has never been in
+ * a quorum, or contain the monmap, which one member must have in its log.
+ */
+export const needsEveryVersion = (state: MonitorState, m: MMonProbe): boolean =>
+  isWaiting(state, m) && abstains(state)
 
 const isLateFounder = (state: MonitorState, m: MMonProbe): boolean => {
   const { lastCommitted } = state.paxos.stored
@@ -70,7 +76,8 @@ const isLateFounder = (state: MonitorState, m: MMonProbe): boolean => {
     ...[...state.admission.peers.values()].map(({ info }) => info?.version ?? 0n),
   ]
   return (
-    mayBeLateFounder(state, m) &&
+    isWaiting(state, m) &&
+    abstentionOf(state)?.reason === 'empty' &&
     m.paxosLastVersion > 0n &&
     (m.storeInfo?.abstention ?? '') === '' &&
     versions.every((version) => version <= lastCommitted) &&

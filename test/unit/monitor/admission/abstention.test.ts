@@ -94,8 +94,8 @@ describe('a monitor that has lost an acknowledged write', () => {
     assertNoQuorum(quorum)
   })
 
-  it('needs a member that has the values before their monmap', () => {
-    const quorum = founded(3)
+  it('needs a member that has the values before their monmap, and syncs them from a removed monitor', () => {
+    const quorum = founded(3, { hosts: [A, B, C], options: { paxos_max_join_drift: '1000' } })
     quorum.crash(C)
     write(quorum, A, 'new', 1)
     quorum.client(A).command({ prefix: 'mon rm', name: 'b' })
@@ -105,6 +105,10 @@ describe('a monitor that has lost an acknowledged write', () => {
     quorum.crash(A)
     quorum.start(A, recreated(quorum.mon(C).state.monmap))
     assertNoQuorum(quorum)
+    quorum.start(B)
+    quorum.until(() => quorum.leader()?.state.areServicesActive === true)
+    quorum.wait(10_000)
+    assert.equal(read(quorum, C), 'new')
   })
 
   it('proposes no value under a number that it has used before', () => {

@@ -68,7 +68,12 @@ describe('monclave whatif with ceph-mon', () => {
     )
     assert.equal(monclave('ceph', 'config', 'set', 'global', 'rgw_keystone_admin_password', SECRET).status, 0)
     const logged = (): string => cluster.log('a')
-    await until('the manager is active', () => logged().includes('is now available'), logged)
+    // The monitor logs that the manager is available before it commits that.
+    await until(
+      'the manager is active',
+      () => cluster.ok(['mgr', 'stat']).includes('"available": true'),
+      logged,
+    )
     const start = cluster.log('a').length
     const saved = join(cluster.directory, 'dumps')
     for (const options of [
@@ -77,7 +82,7 @@ describe('monclave whatif with ceph-mon', () => {
     ]) {
       const { status, stdout, stderr } = monclave('whatif', ...options, ...STEPS)
       assert.equal(status, 0)
-      assert.match(stdout, /pool 'made' created[^]*BYTES MOVED/)
+      assert.match(stdout, /pool 'made' created[^]*BYTES MOVED/, stderr + stdout)
       assert.doesNotMatch(stderr, /EACCES/)
     }
     // The log is written in order, so it is complete once it has a later command.

@@ -19,18 +19,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
 import type * as T from 'fp-ts/lib/Task.js'
 import * as TE from 'fp-ts/lib/TaskEither.js'
-import {
-  closeSync,
-  existsSync,
-  fsyncSync,
-  mkdirSync,
-  openSync,
-  readFileSync,
-  readdirSync,
-  renameSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs'
+import { existsSync, mkdirSync, readFileSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { networkInterfaces } from 'node:os'
 import { join } from 'node:path'
 import { isUsableKey, parseCryptoKey } from '../auth/crypto-key.ts'
@@ -59,6 +48,7 @@ import { trySystemCall } from '../node/os/system-error.ts'
 import { readKeyring } from '../client/keyring-file.ts'
 import { identityOps, seedMonMapOps, STORE, writeStore } from '../node/new-store.ts'
 import { isKeyringRequired } from '../client/mon-keyring.ts'
+import { syncDirectory } from '../node/os/sync-directory.ts'
 
 /** Name of the store until it is complete. */
 export const UNFINISHED_STORE = 'store.db.mkfs'
@@ -269,10 +259,4 @@ const finishDirectory = (
 
 const writeDurably = (path: string, text: string): void => {
   writeFileSync(path, text, { mode: FILE_MODE, flush: true })
-}
-
-const syncDirectory = (directory: string): void => {
-  const descriptor = openSync(directory, 'r')
-  fsyncSync(descriptor)
-  closeSync(descriptor)
 }

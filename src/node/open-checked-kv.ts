@@ -4,7 +4,7 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import type * as TE from 'fp-ts/lib/TaskEither.js'
-import { closeSync, existsSync, fsyncSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { abstentionOp } from '../monitor/quorum/admission/marker.ts'
 import { PAXOS_PREFIX } from '../paxos/state.ts'
@@ -13,6 +13,7 @@ import type { Kv, StoreError } from '../store/kv.ts'
 import { transactionOf } from '../store/transaction.ts'
 import { findWalDamage } from '../store/wal-damage.ts'
 import { openKv } from './open-kv.ts'
+import { syncDirectory } from './os/sync-directory.ts'
 
 export const DAMAGE_FILE = 'WAL-DAMAGE'
 
@@ -29,9 +30,7 @@ const recordDamage = (path: string): string | undefined => {
   const damage = existsSync(join(path, 'CURRENT')) ? findWalDamage(path, SYNCED_KEYS) : undefined
   if (damage === undefined) return undefined
   writeFileSync(file, damage, { mode: 0o600, flush: true })
-  const directory = openSync(path, 'r')
-  fsyncSync(directory)
-  closeSync(directory)
+  syncDirectory(path)
   return damage
 }
 

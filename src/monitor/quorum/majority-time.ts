@@ -9,6 +9,7 @@ import { byNumber } from '../../base/ordered.ts'
 import type { WallClock } from '../../service/time.ts'
 import type { Turn } from '../turn.ts'
 import type { OffsetRange } from './timecheck-state.ts'
+import { minQuorum } from '../../map/mon-map/rank.ts'
 
 /** Clocks agree if they differ by no more than this. */
 const AGREEMENT_MS = 1000
@@ -29,7 +30,7 @@ export const majorityRange = (
   before: OffsetRange | undefined,
 ): OffsetRange | undefined => {
   const sorted = offsetsMs.filter(Number.isFinite).sort(byNumber)
-  const majority = Math.floor(monCount / 2) + 1
+  const majority = minQuorum(monCount)
   const [minMs, maxMs] = [sorted.at(-majority), sorted[majority - 1]]
   if (minMs === undefined || maxMs === undefined) return before
   if (before === undefined || agree(minMs, maxMs)) return { minMs, maxMs }

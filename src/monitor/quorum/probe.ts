@@ -6,11 +6,12 @@
 import { printAddrvec, sameAddr, sameAddrvec, type EntityAddrvec } from '../../codec/type/entity-addr.ts'
 import { monOfAddrs } from '../../map/mon-map/rank.ts'
 import { PROBE_OP, type MMonProbe } from '../../message/mon-probe.ts'
+import { storedMonmap } from '../../service/monmap/stored-map.ts'
 import { ownRelease } from '../release.ts'
 import type { Turn } from '../turn.ts'
 import { isMoving, MOVED_MARKER, effectiveMonmap } from './move.ts'
 import { sendToAddrs, sendToRank } from './peer.ts'
-import { readHistory, storedMonmap } from './admission/history.ts'
+import { readHistory } from './admission/history.ts'
 import { abstains } from './admission/marker.ts'
 import { withStoreInfo } from './admission/store-info.ts'
 

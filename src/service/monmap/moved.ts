@@ -11,11 +11,10 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import * as t from 'io-ts'
-import { decodeFrom } from '../../codec/reader.ts'
 import { type EntityAddrvec, ipOf, printAddrvec } from '../../codec/type/entity-addr.ts'
 import { HEALTH, type HealthCheck } from '../../codec/type/health.ts'
 import { moveMons } from '../../map/mon-map/edit.ts'
-import { decodeMonMap, type MonMap } from '../../map/mon-map/mon-map.ts'
+import { type MonMap } from '../../map/mon-map/mon-map.ts'
 import { monOfAddr } from '../../map/mon-map/rank.ts'
 import { osdExists, osdIds, osdIsUp } from '../../map/osd-map/osd-map.ts'
 import type { StoreView } from '../../store/view.ts'
@@ -24,6 +23,7 @@ import { clusterLog } from '../effects.ts'
 import { KV_PREFIX, withChanges } from '../kv/state.ts'
 import { withMonmap } from './change.ts'
 import { earliestNow, latestNow } from '../time.ts'
+import { storedMonmap } from './stored-map.ts'
 
 const MOVED_KEY = 'monclave/moved'
 const RECORD_TTL_MS = 30 * 86_400_000
@@ -52,11 +52,9 @@ const readMoveRecord = (store: StoreView, now: number): MoveRecord | undefined =
 }
 
 const previousMonmaps = (store: StoreView, now: number): readonly MonMap[] =>
-  (readMoveRecord(store, now)?.monmaps ?? []).slice(-MONMAPS_MAX).flatMap((epoch) => {
-    const bytes = store.get('monmap', String(epoch))
-    const old = bytes === undefined ? undefined : decodeFrom(decodeMonMap, bytes)
-    return old !== undefined && E.isRight(old) ? [old.right] : []
-  })
+  (readMoveRecord(store, now)?.monmaps ?? [])
+    .slice(-MONMAPS_MAX)
+    .flatMap((epoch) => storedMonmap(store, epoch) ?? [])
 
 /** The addresses that monitors had before they moved, and that no monitor has now. */
 export const previousAddrs = (store: StoreView, monmap: MonMap, now: number): EntityAddrvec =>

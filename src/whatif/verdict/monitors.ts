@@ -8,6 +8,7 @@ import { osdIds, osdIsUp, type OsdMap, osdOf } from '../../map/osd-map/osd-map.t
 import { siteOfMon } from '../../service/osdmap/stretch/site.ts'
 import type { Snapshot } from '../dumps.ts'
 import { doubt, type Finding, harm } from './finding.ts'
+import { minQuorum } from '../../map/mon-map/rank.ts'
 
 /** The place of a monitor that shares no failure domain with the OSDs. */
 const NOWHERE = 'none'
@@ -175,7 +176,7 @@ export const judgeQuorum = (
   if (failed.length === 0) return report()
   if (monmap === undefined) return report(doubt('the monitors are unknown, and may stop too', addQuorum))
   if (running.length - uncertain === members.length) return report()
-  const majority = Math.floor(places.length / 2) + 1
+  const majority = minQuorum(places.length)
   if (running.length < majority)
     return report(
       harm(`the monitors lose their quorum: ${running.length} of ${places.length} are left`, 'quorum'),

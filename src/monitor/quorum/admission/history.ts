@@ -13,8 +13,8 @@ import { invariant } from '../../../base/assert.ts'
 import { decodeFrom } from '../../../codec/reader.ts'
 import { decodeHistory, encodeHistory, type History, type StoreInfo } from '../../../codec/type/store-info.ts'
 import { toBytes } from '../../../codec/writer.ts'
-import { decodeMonMap, type MonMap } from '../../../map/mon-map/mon-map.ts'
 import { PAXOS_PREFIX } from '../../../paxos/state.ts'
+import { storedMonmap } from '../../../service/monmap/stored-map.ts'
 import { type Op, put } from '../../../store/transaction.ts'
 import type { StoreView } from '../../../store/view.ts'
 import type { MonitorState } from '../../state.ts'
@@ -61,12 +61,6 @@ export const termOps = ({ state, entropy }: Turn): readonly Op[] => {
     (name) => !quorum.ranks.includes(monmap.ranks.indexOf(name)),
   )
   return [beginTermOp(store, entropyU64(entropy, 'term id'), { absentFounders })]
-}
-
-export const storedMonmap = (store: StoreView, epoch: number): MonMap | undefined => {
-  const bytes = store.get('monmap', String(epoch))
-  const map = bytes && decodeFrom(decodeMonMap, bytes)
-  return map !== undefined && E.isRight(map) ? map.right : undefined
 }
 
 /**

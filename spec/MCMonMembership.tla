@@ -1,13 +1,6 @@
 -------------------------- MODULE MCMonMembership ---------------------------
-(* Properties that MonMembership must have, and states that must be reachable. *)
+(* The properties of MonMembership after rollbacks and clones, and states that must be reachable. *)
 EXTENDS MonMembership, TLC
-
-Agree(x, y) == \A v \in DOMAIN x \cap DOMAIN y : x[v] = y[v]
-
-\* S1, across monmaps. A value counts even after all of its copies are lost, so no acknowledged value is replaced.
-OneValue == \A x, y \in chosen : Agree(x, y)
-
-OneMonmap == \A m, n \in Monitors : mon[m].map.epoch = mon[n].map.epoch => mon[m].map = mon[n].map
 
 \* This holds even after a rollback: the members of a quorum agree, and no log is spliced from two histories.
 OneHistoryInQuorum ==

@@ -26,7 +26,7 @@
 EXTENDS Integers, Sequences, FiniteSets
 
 CONSTANTS
-  Monitors,    \* integers below 10
+  Monitors,    \* natural numbers
   Founders,    \* the first monmap
   Monmaps,     \* the sets of monitors that a change may lead to
   Quorums,     \* if not empty, only these quorums form
@@ -53,12 +53,9 @@ Injected == -1
 Nothing == [pn |-> 0, value |-> [term |-> 0, members |-> {}]]
 Leads(m) == mon[m].term # 0 /\ m = Min(quorums[mon[m].term])
 
-RECURSIVE MapOf(_)
-MapOf(log) ==
-  IF log = <<>> THEN [epoch |-> 1, members |-> Founders]
-  ELSE LET map == MapOf(SubSeq(log, 1, Len(log) - 1))
-           members == log[Len(log)].members
-       IN  IF members = map.members THEN map ELSE [epoch |-> map.epoch + 1, members |-> members]
+MembersAt(log, v) == IF v = 0 THEN Founders ELSE log[v].members
+EpochAt(log, v) == 1 + Cardinality({w \in 1 .. v : MembersAt(log, w) # MembersAt(log, w - 1)})
+MapOf(log) == [epoch |-> EpochAt(log, Len(log)), members |-> MembersAt(log, Len(log))]
 
 Empty ==
   [log |-> <<>>, accepted |-> Nothing, promise |-> 0,
@@ -105,26 +102,33 @@ HasEnoughIntact(q, members) ==
 -----------------------------------------------------------------------------
 Set(m, s) == mon' = [mon EXCEPT ![m] = s] /\ UNCHANGED <<quorums, chosen, faults>>
 
+\* The code has two digits for a rank. More monitors would need more.
+RankLimit == Max({100, Cardinality(Monitors)})
+Rank(m, members) == Cardinality({n \in members : n < m})
+
 \* A proposal number contains the leader's rank, so two leaders can own one number after ranks have changed.
 \* A leader that abstains may have used its next number before.
 ProposalNumber(l, q) ==
-  LET Above(pn) == (pn \div 10 + 1) * 10 + Cardinality({m \in mon[l].map.members : m < l})
+  LET Above(pn) == (pn \div RankLimit + 1) * RankLimit + Rank(l, mon[l].map.members)
       top == Max({mon[m].promise : m \in q})
   IN  IF q = {l} THEN top
-      ELSE IF top > Above(mon[l].promise) \/ (Abstains(l) /\ ~ Mutant("NumberReused")) THEN Above(top)
+      ELSE IF top > Above(mon[l].promise) \/ (top = Above(mon[l].promise) /\ Abstains(l) /\ ~ Mutant("NumberReused")) THEN Above(top)
       ELSE Above(mon[l].promise)
+
+AcceptedPn(s) == IF s.accepted = Nothing THEN -1 ELSE s.accepted.pn
+IsAsRecent(m, n) ==
+  IF Len(mon[m].log) = Len(mon[n].log) THEN AcceptedPn(mon[m]) >= AcceptedPn(mon[n]) ELSE Len(mon[m].log) > Len(mon[n].log)
 
 \* All members get the longest log, and the leader proposes again what was accepted under the highest number.
 Elect(q) ==
   LET l == Min(q)
       members == mon[l].map.members
-      Weight(m) == 1000 * Len(mon[m].log) + IF mon[m].accepted = Nothing THEN 0 ELSE mon[m].accepted.pn + 1
   IN  /\ Len(quorums) < MaxTerm /\ (Quorums = {} \/ q \in Quorums)
       /\ q \subseteq members /\ 2 * Cardinality(q) > Cardinality(members)
       /\ \A m \in q : mon[m].map = mon[l].map /\ mon[m].provider = Nobody /\ \A n \in q : Admits(m, n)
       /\ HasEnoughIntact(q, members) = TRUE
       /\ quorums' = Append(quorums, q)
-      /\ \E best \in {m \in q : \A n \in q : Weight(n) <= Weight(m)}, pn \in {ProposalNumber(l, q)} :
+      /\ \E best \in {m \in q : \A n \in q : IsAsRecent(m, n)}, pn \in {ProposalNumber(l, q)} :
            mon' = [m \in Monitors |->
                     IF m \notin q THEN mon[m]
                     ELSE LET s == WithLog([mon[m] EXCEPT !.promise = pn, !.term = Len(quorums'), !.acks = {}], mon[best].log)
@@ -161,10 +165,12 @@ TakeMonmap(m, from) ==
   /\ mon[m].map.epoch < mon[from].map.epoch /\ Admits(m, from)
   /\ Set(m, [Outside(mon[m]) EXCEPT !.map = mon[from].map])
 
-\* The monmap of a peer is only in memory. Any other restart is like taking no steps until the next election.
+\* The monmap of a peer is only in memory until a sync saves it. Any other restart is like taking no steps until the next election.
 Restart(m) ==
   /\ mon[m].map # MapOf(mon[m].log) \/ mon[m].provider # Nobody
-  /\ Set(m, [Outside(mon[m]) EXCEPT !.map = MapOf(mon[m].log), !.provider = Nobody])
+  /\ \E log \in chosen \cup {mon[m].log} :
+       /\ log = mon[m].log \/ MapOf(log).epoch \in MapOf(mon[m].log).epoch + 1 .. mon[m].map.epoch
+       /\ Set(m, [Outside(mon[m]) EXCEPT !.map = MapOf(log), !.provider = Nobody])
 
 IsRecovered(l) == Leads(l) /\ mon[l].accepted.value.term \in {0, mon[l].term}
 
@@ -240,4 +246,21 @@ Next ==
   \/ \E m, from \in Monitors : Clone(m, from)
 
 Spec == Init /\ [][Next]_vars
+
+-----------------------------------------------------------------------------
+Agree(x, y) == \A v \in DOMAIN x \cap DOMAIN y : x[v] = y[v]
+
+\* S1, across monmaps. A value counts even after all of its copies are lost, so no acknowledged value is replaced.
+OneValue == \A x, y \in chosen : Agree(x, y)
+
+OneMonmap == \A m, n \in Monitors : mon[m].map.epoch = mon[n].map.epoch => mon[m].map = mon[n].map
+
+LogsAreChosen == \A m \in Monitors : mon[m].log = <<>> \/ mon[m].log \in chosen
+
+\* A leader that has recovered, and whose quorum no member has left, has every value that was ever committed.
+QuorumHasAll ==
+  \A l \in Monitors : IsRecovered(l) /\ (\A m \in quorums[mon[l].term] : mon[m].term = mon[l].term)
+                        => \A log \in chosen : Len(log) <= Len(mon[l].log) /\ Agree(log, mon[l].log)
+
+ChosenGrows == [][chosen \subseteq chosen']_vars
 =============================================================================

@@ -4,11 +4,12 @@
  *   npx tsx conformance/run.ts [--seeds N] [--moves N] [--copies N] [--simulated] [--no-graph] [--keep DIR]
  *                              [--report FILE] [DIR …]
  *
- * Checks simulated clusters, the runs in traces/, and a real quorum of three processes on ports from MONCLAVE_PORT. With DIRs,
- * it checks only the traces in them (one `NAME.trace.ndjson` per monitor). `--keep` copies the traces of the real quorum to a
- * directory; `--no-graph` skips the model checker. An HTML report is written for the first trace that does not conform; if all
- * conform, `--report` writes one for the last trace. The exit code is 1 when a trace violates the specification or has a step that the
- * model does not cover, when too many deliberately corrupted copies of the traces are accepted, or when a check could not run.
+ * Checks simulated clusters, the runs in traces/, a real quorum of three processes, and a cluster's life (trace/life.ts), on ports from
+ * MONCLAVE_PORT. With DIRs, it checks only the traces in them (one `NAME.trace.ndjson` per monitor). `--keep` copies the traces of the real
+ * quorum to a directory, and those of the life to its subdirectory `life`; `--no-graph` skips the model checker. An HTML report is written
+ * for the first trace that does not conform; if all conform, `--report` writes one for the last trace. The exit code is 1 when a trace
+ * violates the specification or has a step that the model does not cover, when too many deliberately corrupted copies of the traces are
+ * accepted, or when a check could not run.
  */
 import { copyFile, mkdir, readdir, writeFile } from 'node:fs/promises'
 import { basename, join, relative } from 'node:path'
@@ -17,7 +18,9 @@ import * as E from 'fp-ts/lib/Either.js'
 import { ElectionCheck, GRAPH_BOUNDS } from './election/check.ts'
 import { PaxosCheck } from './paxos/check.ts'
 import type { Outcome } from './trace/check.ts'
-import { runRealQuorum } from './trace/cluster.ts'
+import { checkLifeCorruptions } from './membership/corrupt.ts'
+import { type RealRun, runRealQuorum } from './trace/cluster.ts'
+import { runLife } from './trace/life.ts'
 import { electionGraph } from './election/graph.ts'
 import type { TextGraph } from './graph/graph.ts'
 import { writeReportPage, type CheckedTrace } from './trace/verdict.ts'
@@ -102,7 +105,7 @@ interface Trace {
   readonly perNode: readonly (readonly TraceLine[])[]
 }
 
-/** Reads the traces of one run; `files` are in rank order. Errors: a message about the first file that is not a trace. */
+/** Reads the traces of one run. Errors: a message about the first file that is not a trace. */
 const loadTrace = async (
   title: string,
   files: ReadonlyMap<string, string>,
@@ -115,6 +118,26 @@ const loadTrace = async (
   }
   if (perNode.every((lines) => lines.length === 0)) return E.left(`${title} has no events`)
   return E.right({ title, names: [...files.keys()], perNode })
+}
+
+const LIFE = "a cluster's life"
+
+const recordTrace = async (
+  title: string,
+  run: () => Promise<E.Either<string, RealRun>>,
+  keep: string | undefined,
+): Promise<E.Either<string, Trace>> => {
+  print(`recording ${title}`)
+  const realRun = await run()
+  if (E.isLeft(realRun)) return realRun
+  print(`${title}: ${realRun.right.story.join('; ')}`)
+  if (keep !== undefined) {
+    await mkdir(keep, { recursive: true })
+    for (const path of realRun.right.files.values()) await copyFile(path, join(keep, basename(path)))
+  }
+  const trace = await loadTrace(title, realRun.right.files)
+  if (E.isRight(trace)) await realRun.right.remove()
+  return trace
 }
 
 const collectRealTraces = async ({
@@ -135,16 +158,10 @@ const collectRealTraces = async ({
     traces.push(trace.right)
   }
   if (directories.length > 0) return E.right(traces)
-  const realRun = await runRealQuorum()
-  if (E.isLeft(realRun)) return realRun
-  print(`a real quorum: ${realRun.right.story.join('; ')}`)
-  if (keep !== undefined) {
-    await mkdir(keep, { recursive: true })
-    for (const path of realRun.right.files.values()) await copyFile(path, join(keep, basename(path)))
-  }
-  const trace = await loadTrace('a real quorum', realRun.right.files)
-  if (E.isRight(trace)) await realRun.right.remove()
-  return E.map((realTrace: Trace) => [...traces, realTrace])(trace)
+  const life = await recordTrace(LIFE, runLife, keep && join(keep, 'life'))
+  if (E.isLeft(life)) return life
+  const trace = await recordTrace('a real quorum', runRealQuorum, keep)
+  return E.map((realTrace: Trace) => [...traces, life.right, realTrace])(trace)
 }
 
 /** The results, and the traces for which a report can be written. */
@@ -173,9 +190,12 @@ const checkReal = async (
   const checked: CheckedTrace[] = []
   for (const trace of traces) {
     const { title, names, perNode } = trace
-    // Only the last trace gets corrupted copies: they take most of the time, and one trace shows that corruption is detected.
-    const copies = trace === traces.at(-1) ? options.copies * 10 : 0
+    print(`checking ${title}`)
+    // Corrupted copies take most of the time, so only the last trace gets many.
+    const copies = options.copies * (trace === traces.at(-1) ? 10 : title === LIFE ? 1 : 0)
     const electionResult = election.checkTrace(title, perNode, names, copies, 1)
+    if (graph !== null && electionResult.verdict === 'conforms')
+      await election.crossCheck(title, perNode, names)
     const paxosResult = await paxos.checkTrace(title, perNode, names, copies, 1)
     checked.push({ ...trace, title: basename(title), checks: [electionResult, paxosResult] })
   }
@@ -184,6 +204,8 @@ const checkReal = async (
     election.outcome('election, real processes', min?.election),
     paxos.outcome('paxos, real processes', min?.paxos),
   ]
+  const life = traces.find(({ title }) => title === LIFE)
+  if (life !== undefined) outcomes.push(await checkLifeCorruptions(life.perNode, life.names, graph !== null))
   for (const { text } of outcomes) print(text)
   return { outcomes, checked }
 }

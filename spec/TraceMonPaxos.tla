@@ -1,6 +1,7 @@
 --------------------------- MODULE TraceMonPaxos ---------------------------
 (***************************************************************************)
-(* Checks a trace of real monitors against MonPaxos alone.                 *)
+(* Checks a trace of real monitors against MonPaxos, and its quorums       *)
+(* against MonMembership.                                                  *)
 (*                                                                         *)
 (* conformance/ checks traces with the production handlers. This module is *)
 (* a second, independent check: TLC searches for a behaviour of MonPaxos   *)
@@ -14,6 +15,10 @@
 (* monitor, and a value that trims may keep more versions than the last    *)
 (* one. A member of a quorum may also never learn that it was elected.     *)
 (*                                                                         *)
+(* Monmaps. Ranks numbers all monitors that ever run; a line has their     *)
+(* real ranks, which only proposal numbers use. A store may be lost. Who   *)
+(* must abstain follows from the stores, not from what monitors report.    *)
+(*                                                                         *)
 (* conformance/paxos/lines.ts creates the lines. It puts them in one       *)
 (* order, in which every message is received after it was sent and the     *)
 (* members of a quorum enter it together, and replaces epochs, values and  *)
@@ -26,7 +31,13 @@ CONSTANT Lines  \* records of `action`, the monitor `node`, the action's paramet
 
 VARIABLES
   at,       \* number of lines taken so far
-  unwritten \* onWay[m]: stores, copied or emptied, that have not reached the disk of m
+  needs,    \* needs[m]: m must abstain while its log is shorter than this
+  monmaps,  \* the monitors by rank, for each committed monmap under which a quorum has formed
+  unwritten \* unwritten[m]: stores, copied or emptied, that have not reached the disk of m
+
+\* Replaces NewProposalNumber.
+RankedNumber(last, m) ==
+  LET ranks == Lines[at + 1].ranks IN (last \div 100 + 1) * 100 + (CHOOSE i \in DOMAIN ranks : ranks[i] = m) - 1
 
 \* After this step, monitor m is in the state that its line reports. Only the length of the log is compared: its values are
 \* compared when they are accepted, and in messages.
@@ -34,6 +45,7 @@ Shows(m, after) ==
   LET s == mon'[m] IN
   /\ s.mode = after.mode /\ s.epoch = after.epoch /\ s.leader = after.leader /\ s.quorum = after.quorum
   /\ s.store.first = after.first /\ Last(s.store) = after.last
+  /\ after.last > 0 => s.store.log[after.last] = chosen'[after.last]
   /\ s.store.lastPn = after.lastPn /\ s.store.acceptedPn = after.acceptedPn
   /\ s.store.accepted = after.accepted
   /\ s.lasts = after.lasts /\ s.uncommitted = after.uncommitted
@@ -104,6 +116,16 @@ Died(m) ==
   /\ UNCHANGED <<disk, outbox, chosen, acked, exposed>>
   /\ UNCHANGED Bounds
 
+\* Monitor m starts with an empty store.
+Wipe(m) ==
+  /\ mon' = [mon EXCEPT ![m] = Electing(EmptyStore)]
+  /\ disk' = [disk EXCEPT ![m] = EmptyStore]
+  /\ outbox' = [outbox EXCEPT ![m] = <<>>]
+  /\ unwritten' = [unwritten EXCEPT ![m] = <<>>]
+  /\ net' = [n \in Ranks |-> [net[n] EXCEPT ![m] = <<>>]]
+  /\ UNCHANGED <<chosen, acked, exposed>>
+  /\ UNCHANGED Bounds
+
 \* Like Elect, when only the members `present` ever learn of the result.
 ElectSome(leader, quorum, present) ==
   /\ elections < Len(Elections)
@@ -123,11 +145,43 @@ ElectSome(leader, quorum, present) ==
        /\ Observe(Max({ left[m].ack : m \in present }))
   /\ UNCHANGED <<disk, proposals, crashes, losses, renewals>>
 
+Membership(states) ==
+  INSTANCE MonMembership WITH Monitors <- Ranks, Founders <- Ranks, Monmaps <- {}, Quorums <- {}, Faults <- {}, MaxFaults <- 0,
+                              MaxTerm <- 0, MaxVersion <- 0, mon <- states, quorums <- <<>>, chosen <- {}, faults <- 0
+
+Unknown == Len(Lines)
+MustAbstain(m) == needs[m] > Last(mon[m].store)
+Held(store) == Last(store) + IF HasAccepted(store) THEN 1 ELSE 0
+
+\* The monitors as far as HasEnoughIntact looks at them: whether they abstain, and whether their monmap is ahead of their log.
+Voters(line) ==
+  [m \in Ranks |-> [Membership(<<>>)!Empty EXCEPT !.needs = IF m \in line.abstaining THEN 1 ELSE 0,
+                                                  !.map.epoch = IF m \in line.withoutMonmap THEN @ + 1 ELSE @]]
+
+\* The guards of Elect in MonMembership. An epoch has one monmap, which differs from the one before in at most one monitor.
+MayForm(line) ==
+  LET Members(ranks) == {ranks[i] : i \in DOMAIN ranks} \ {None}
+      Changed(e) == {m \in Ranks : (m \in Members(monmaps[e])) # (m \in Members(line.ranks))}
+  IN  /\ 2 * Cardinality(line.quorum) > Len(line.ranks)
+      /\ \A m \in line.intact : ~ MustAbstain(m)
+      /\ Membership(Voters(line))!HasEnoughIntact(line.quorum, DOMAIN line.ranks)
+      /\ \A e \in DOMAIN monmaps : /\ e = line.monmapEpoch => monmaps[e] = line.ranks
+                                   /\ e = line.monmapEpoch - 1 => Cardinality(Changed(e)) <= 1
+
+\* Wipe, SyncStart, JoinAsNew and EndAbstention of MonMembership. A crash may undo the write that has emptied a store.
+NeedsAfter(line, m) ==
+  CASE line.action = "Wipe" -> IF disk[m] # EmptyStore \/ needs[m] = Unknown THEN Unknown ELSE 0
+    [] line.action = "Crash" -> IF needs[m] # Unknown /\ Held(disk'[m]) > 0 /\ ~ line.abstains THEN 0 ELSE needs[m]
+    [] line.action = "StoreDropped" -> IF needs[m] > 0 THEN needs[m] ELSE Held(mon[m].store)
+    [] line.action = "StoreReplaced" -> IF line.isOutside THEN 0 ELSE needs[m]
+    [] OTHER -> IF mon'[m].mode \in {"leader.active", "peon.active"} THEN 0 ELSE needs[m]
+
 Settled(m) == unwritten[m] = <<>> /\ UNCHANGED unwritten
 
 Takes(line) ==
   LET m == line.node IN
   CASE line.action = "Elect" ->
+         /\ MayForm(line) = TRUE
          /\ \A n \in line.present : unwritten[n] = <<>>
          /\ IF line.present = line.quorum THEN Elect(m, line.quorum) ELSE ElectSome(m, line.quorum, line.present)
          /\ \A n \in line.present : Shows(n, line.after[n + 1])
@@ -141,6 +195,8 @@ Takes(line) ==
          /\ \/ \E kept \in 0 .. Len(WritesOf(outbox[m])) : Crash(m, kept)
             \/ Died(m)
          /\ unwritten' = [unwritten EXCEPT ![m] = <<>>]
+    [] line.action = "Wipe" -> Wipe(m)
+    [] line.action = "Vote" -> (MustAbstain(m) => line.abstains) /\ UNCHANGED <<vars, unwritten>>
     [] line.action = "Timeout" -> Armed(m, line.timer) /\ UNCHANGED <<vars, unwritten>> /\ Shows(m, line.after)
     [] line.action = "Leave" -> Leave(m) /\ Shows(m, line.after) /\ UNCHANGED unwritten
     [] line.action = "StoreDropped" -> StoreDropped(m) /\ Shows(m, line.after)
@@ -151,15 +207,28 @@ Takes(line) ==
     [] line.action = "RefreshDone" -> Settled(m) /\ RefreshDone(m) /\ Shows(m, line.after)
     [] line.action = "LeaseRenewTimeout" -> Settled(m) /\ LeaseRenewTimeout(m) /\ Shows(m, line.after)
 
-TraceInit == Init /\ at = 0 /\ unwritten = [m \in Ranks |-> <<>>]
+TraceInit == Init /\ at = 0 /\ needs = [m \in Ranks |-> 0] /\ monmaps = <<>> /\ unwritten = [m \in Ranks |-> <<>>]
 
 \* The \E over a set of one line makes TLC compute that line only once.
-TakeLine == at < Len(Lines) /\ (\E line \in {Lines[at + 1]} : Takes(line)) /\ at' = at + 1
-Silent == /\ at < Len(Lines)
-          /\ \E m \in Ranks : (Sync(m) /\ UNCHANGED unwritten) \/ OnDisk(m)
-          /\ UNCHANGED at
+TakeLine ==
+  /\ at < Len(Lines)
+  /\ \E line \in {Lines[at + 1]} :
+       /\ Takes(line)
+       /\ needs' = [needs EXCEPT ![line.node] = NeedsAfter(line, line.node)]
+       /\ monmaps' = IF line.action = "Elect" /\ line.monmapEpoch > 0 THEN monmaps @@ (line.monmapEpoch :> line.ranks) ELSE monmaps
+  /\ at' = at + 1
 
-TraceSpec == TraceInit /\ [][TakeLine \/ Silent]_<<vars, at, unwritten>>
+\* The monitors whose disks matter for a line. The writes of all others can as well reach their disks later.
+Involved(line) ==
+  CASE line.action = "Elect" -> line.present
+    [] line.action = "Receive" -> {line.node, line.from} \cap Ranks
+    [] OTHER -> {line.node}
+
+Silent == /\ at < Len(Lines)
+          /\ \E m \in Involved(Lines[at + 1]) : (Sync(m) /\ UNCHANGED unwritten) \/ OnDisk(m)
+          /\ UNCHANGED <<at, needs, monmaps>>
+
+TraceSpec == TraceInit /\ [][TakeLine \/ Silent]_<<vars, at, needs, monmaps, unwritten>>
 
 \* Always true. TLC prints the number of lines taken, whenever a behaviour takes more lines than all before.
 ASSUME TLCSet(1, -1)

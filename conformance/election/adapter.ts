@@ -1,42 +1,39 @@
 /**
  * The election's adapter for the trace checker (trace/walk.ts): finds the cluster states (worlds) to which a trace line can lead.
- *
- * Two kinds of steps appear in no trace, and are tried when the next line needs them: the crash of a process before its restart,
- * with or without its pending writes on disk; and the loss of messages on a connection, if one of its ends has crashed since a
- * message last arrived on it.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { expectDefined } from '../../src/base/assert.ts'
 import { toTraceArgs, toTraceOutputs, projectElection } from '../../src/election/trace.ts'
-import { equalScores, type Scores } from '../../src/election/scores.ts'
 import type { ElectionState } from '../../src/election/state.ts'
 import { electionStep } from '../../src/election/step.ts'
 import type { Successor } from '../../src/report/page-data.ts'
+import { UNTRACED } from '../../src/trace/ranks.ts'
+import { indexedStep, rankedEvent, type Ranks, ranksOf } from './ranks.ts'
+import {
+  jsonText,
+  isReceive,
+  startsOfProcess,
+  startsWithMessageAtHead,
+  tracedScores,
+  unsettledAfter,
+  withLostMessages,
+  withMonmap,
+  withSenderScores,
+  worldsAfterCrash,
+  type TracedWorld,
+} from './untraced.ts'
 import { worldText } from './text.ts'
 import {
   applyMove,
   eventOf,
   initialWorld,
   movesOf,
-  type ElectionMessage,
   type ElectionMove,
   type ElectionStep,
   type ElectionWorld,
 } from './world.ts'
 import type { TraceLine } from '../../src/trace/line.ts'
 import type { Adapter, LineResult } from '../trace/walk.ts'
-
-/** A cluster state, and the connections on which messages may have been lost. */
-export interface TracedWorld {
-  readonly world: ElectionWorld
-  /**
-   * Connections `from>to` of which one end has restarted, while no message sent since then has arrived. The value is the
-   * number of messages that are still in flight from before the restart.
-   */
-  readonly unsettled: ReadonlyMap<string, number>
-  /** Monitors that have run. Messages to a monitor that has never run stay queued until its first start. */
-  readonly started: ReadonlySet<number>
-}
 
 /** Every action that a trace of the election can hold. */
 export const ELECTION_ACTIONS: readonly string[] = [
@@ -52,8 +49,6 @@ export const ELECTION_ACTIONS: readonly string[] = [
   'ElectionTimeout',
   'LoseMessage',
 ]
-
-const jsonText = (value: unknown): string => JSON.stringify(value)
 
 /** Compares two objects. Returns a description of each differing field, and the number of compared fields. */
 const compareFields = (
@@ -75,72 +70,10 @@ const compareFields = (
 const indexedItems = (items: readonly unknown[]): Readonly<Record<string, unknown>> =>
   Object.fromEntries(items.map((item, index) => [String(index), item]))
 
-/** The possible worlds after `node` crashes: none, some or all of its pending writes are on disk. */
-const worldsAfterCrash = (world: ElectionWorld, node: number): readonly ElectionWorld[] => {
-  const writes = expectDefined(world.outbox[node], 'an outbox').filter(({ kind }) => kind === 'write').length
-  return Array.from({ length: writes + 1 }, (_, done) => applyMove(world, { action: 'Shutdown', node, done }))
-}
-
-/** The world after the first `count` messages of a queue were lost. */
-const withLostMessages = (world: ElectionWorld, from: number, to: number, count: number): ElectionWorld => ({
-  ...world,
-  net: world.net.map((queues, a) =>
-    a === from ? queues.map((queue, b) => (b === to ? queue.slice(count) : queue)) : queues,
-  ),
-})
-
-/** The receive action of the message that the line removes from a queue, whether the monitor handled or refused it; otherwise null. */
-const receiveActionOf = (line: TraceLine): keyof typeof messageKind | null => {
-  const action = line.action === 'LoseMessage' ? String(line.args['of']) : line.action
-  return isReceive(action) ? action : null
-}
-
-const messageKind = { ReceivePropose: 'propose', ReceiveAck: 'ack', ReceiveVictory: 'victory' } as const
-const isReceive = (action: string): action is keyof typeof messageKind => action in messageKind
-
-/** A world in which a line may begin: the current world, or the world after steps that no trace shows. */
-interface Start {
-  readonly world: ElectionWorld
-  /** The number of messages that the line removes from the queue: the received message, and those lost before it. */
-  readonly consumed: number
-}
-
-/**
- * The starting worlds in which the received message is at the head of its queue. Earlier messages may be lost only on an unsettled
- * connection, and only if `mayAssumeLoss` is set or the head of the queue equals the received message: a repeated proposal equals the
- * original, and either may have arrived.
- */
-const startsWithMessageAtHead = (
-  { world, unsettled }: TracedWorld,
-  line: TraceLine,
-  node: number,
-  mayAssumeLoss: boolean,
-): readonly Start[] => {
-  const receive = receiveActionOf(line)
-  if (receive === null) return [{ world, consumed: 0 }]
-  const from = Number(line.args['from'])
-  const kind = messageKind[receive]
-  const queue = world.net[from]?.[node] ?? []
-  const isReceived = (message: ElectionMessage): boolean =>
-    message.kind === kind &&
-    message.epoch === line.args['epoch'] &&
-    (kind !== 'victory' || jsonText(message.quorum) === jsonText(line.args['quorum']))
-  const first = queue.findIndex(isReceived)
-  const mayLose = unsettled.has(`${from}>${node}`)
-  return queue.flatMap((message, at): readonly Start[] => {
-    if (!isReceived(message) || (at > 0 && !(mayLose && (mayAssumeLoss || first === 0)))) return []
-    return [{ world: withLostMessages(world, from, node, at), consumed: at + 1 }]
-  })
-}
-
-/** The connectivity scores that the monitor read. A trace includes them only when they are not all equal. */
-const tracedScores = ({ scores }: TraceLine['args'], size: number): Scores =>
-  Array.isArray(scores) ? scores.map(Number) : equalScores(size)
-
-const moveOf = (line: TraceLine, node: number, size: number): ElectionMove => {
+const moveOf = (line: TraceLine, { node, from, own }: Ranks): ElectionMove => {
   const { action, args } = line
-  const scores = tracedScores(args, size)
-  if (isReceive(action)) return { action, node, from: Number(args['from']), scores }
+  const scores = tracedScores(args, own.size)
+  if (isReceive(action)) return { action, node, from, scores }
   if (action === 'StartElection') return { action, node, scores }
   if (action === 'ElectionTimeout')
     return { action, node, hasEverJoined: args['hasEverJoined'] === true, scores }
@@ -166,7 +99,7 @@ const whyImpossible = (world: ElectionWorld, line: TraceLine, node: number): str
 const replayRefusedMessage = (
   world: ElectionWorld,
   line: TraceLine,
-  node: number,
+  { node, from }: Ranks,
   state: ElectionState,
 ): LineResult<ElectionWorld> => {
   const projection = projectElection(state)
@@ -179,7 +112,7 @@ const replayRefusedMessage = (
     ? { _tag: 'Rejects', reason: problems.join('; ') }
     : {
         _tag: 'Fits',
-        worlds: [withLostMessages(world, Number(line.args['from']), node, 1)],
+        worlds: [withLostMessages(world, from, node, 1)],
         fieldCount: comparisons.reduce((sum, [, count]) => sum + count, 0),
       }
 }
@@ -188,16 +121,17 @@ const replayRefusedMessage = (
 const replayLine = (
   world: ElectionWorld,
   line: TraceLine,
-  node: number,
+  ranks: Ranks,
   step: ElectionStep,
 ): LineResult<ElectionWorld> => {
+  const { node } = ranks
   const rejectionReason = whyImpossible(world, line, node)
   if (rejectionReason !== null) return { _tag: 'Rejects', reason: rejectionReason }
   const state = expectDefined(world.mon[node], 'a monitor')
-  if (line.action === 'LoseMessage') return replayRefusedMessage(world, line, node, state)
-  const move = moveOf(line, node, world.mon.length)
+  if (line.action === 'LoseMessage') return replayRefusedMessage(world, line, ranks, state)
+  const move = moveOf(line, ranks)
   const stepResult = E.tryCatch(() => {
-    const event = eventOf(world, move)
+    const event = rankedEvent(eventOf(world, move), ranks)
     return { event, step: step(state, event) }
   }, String)
   if (E.isLeft(stepResult)) return { _tag: 'Rejects', reason: stepResult.left }
@@ -216,31 +150,12 @@ const replayLine = (
     ? { _tag: 'Rejects', reason: problems.join('; ') }
     : {
         _tag: 'Fits',
-        worlds: line.action === 'Shutdown' ? worldsAfterCrash(world, node) : [applyMove(world, move, step)],
+        worlds:
+          line.action === 'Shutdown'
+            ? worldsAfterCrash(world, node)
+            : [applyMove(world, move, indexedStep(step, ranks))],
         fieldCount: comparisons.reduce((sum, [, count]) => sum + count, 0),
       }
-}
-
-/** The unsettled connections after a line that took `consumed` messages off its queue. */
-const unsettledAfter = (
-  { world, unsettled, started }: TracedWorld,
-  line: TraceLine,
-  node: number,
-  consumed: number,
-): ReadonlyMap<string, number> => {
-  const next = new Map(unsettled)
-  if (receiveActionOf(line) !== null) {
-    const connection = `${Number(line.args['from'])}>${node}`
-    const remainingCount = (next.get(connection) ?? 0) - consumed
-    if (remainingCount < 0) next.delete(connection)
-    else next.set(connection, remainingCount)
-  }
-  if (line.action === 'Restart' && started.has(node))
-    for (let other = 0; other < world.mon.length; other++) {
-      next.set(`${other}>${node}`, world.net[other]?.[node]?.length ?? 0)
-      next.set(`${node}>${other}`, world.net[node]?.[other]?.length ?? 0)
-    }
-  return next
 }
 
 /**
@@ -256,7 +171,7 @@ export const electionLines = (
   lines
     .filter(({ machine }) => machine === 'election')
     .map((line) => {
-      const rankAndSize = { rank: rankOf.get(line.node), size: rankOf.size }
+      const rankAndSize = ranksOf(line, rankOf).own
       const withRankAndSize = (fields: TraceLine['before']): TraceLine['before'] =>
         fields['mode'] === 'probing' ? { ...fields, ...rankAndSize } : fields
       return {
@@ -271,10 +186,13 @@ export const electionLines = (
     })
     .filter((line) => line.action !== 'Bootstrap' || jsonText(line.before) !== jsonText(line.after))
 
-/** Why a line is outside the model of `size` monitors; null when it is inside. */
-const whyOutOfModel = (line: TraceLine, size: number): string | null => {
+/** Why a line is outside the model; null when it is inside. */
+const whyOutOfModel = (line: TraceLine, { from, own: { size } }: Ranks): string | null => {
   if (!ELECTION_ACTIONS.includes(line.action)) return `no action is called ${line.action}`
-  if (line.after['mode'] !== 'down' && line.after['size'] !== size)
+  if (from === UNTRACED) return `the trace of rank ${jsonText(line.args['from'])} is missing`
+  if (line.action === 'Restart' && line.store?.abstention === 'damaged')
+    return 'its write-ahead log was damaged, and the trace does not show which writes are lost'
+  if (line.monmap === undefined && line.after['mode'] !== 'down' && line.after['size'] !== size)
     return `the monmap has ${jsonText(line.after['size'])} monitors, the model ${size}`
   return null
 }
@@ -283,14 +201,16 @@ const whyOutOfModel = (line: TraceLine, size: number): string | null => {
 const successors = (
   world: ElectionWorld,
   line: TraceLine,
-  node: number,
+  ranks: Ranks,
   step: ElectionStep,
 ): readonly Successor[] => {
+  const { node, indexes, own } = ranks
   const state = expectDefined(world.mon[node], 'a monitor')
-  const steps = movesOf(world, [tracedScores(line.args, world.mon.length)])
+  const steps = movesOf(world, [tracedScores(line.args, own.size)])
     .filter((move) => move.node === node && move.action !== 'LoseConnection')
+    .filter((move) => !('from' in move) || indexes.includes(move.from))
     .map((move): Successor => {
-      const event = eventOf(world, move)
+      const event = rankedEvent(eventOf(world, move), ranks)
       const [next, effects] = step(state, event)
       return {
         action: event._tag,
@@ -304,7 +224,7 @@ const successors = (
 }
 
 /**
- * The adapter for the election; `rankOf` gives the rank of each monitor's name.
+ * The adapter for the election; `rankOf` numbers the monitors, and gives their ranks in lines without a monmap.
  *
  * The state space is that of the production handlers, without bounds. Within bounds it equals TLC's state graph,
  * node for node and edge for edge (test/long/election/projection.test.ts).
@@ -316,32 +236,30 @@ export const electionAdapter = (
   const size = rankOf.size
   return {
     machine: 'election',
-    initial: { world: initialWorld(size), unsettled: new Map(), started: new Set() },
+    initial: { world: initialWorld(size), unsettled: new Map(), started: new Map() },
     textOf: ({ world, unsettled }) => `${worldText(world)}\nunsettled ${jsonText([...unsettled].sort())}`,
-    successors: ({ world }, line) =>
-      successors(world, line, expectDefined(rankOf.get(line.node), `the rank of mon.${line.node}`), step),
-    accept: (traced, line, mayAssumeLoss) => {
-      const reason = whyOutOfModel(line, size)
+    successors: ({ world }, line) => successors(world, line, ranksOf(line, rankOf), step),
+    accept: (before, line, mayAssumeLoss) => {
+      const ranks = ranksOf(line, rankOf)
+      const reason = whyOutOfModel(line, ranks)
       if (reason !== null) return { _tag: 'OutOfModel', reason }
-      const node = expectDefined(rankOf.get(line.node), `the rank of mon.${line.node}`)
-      const isUp = expectDefined(traced.world.mon[node], 'a monitor').mode !== 'down'
-      const hasUntracedCrash = line.action === 'Restart' && isUp
-      const starts = hasUntracedCrash
-        ? worldsAfterCrash(traced.world, node).map((world): Start => ({ world, consumed: 0 }))
-        : startsWithMessageAtHead(traced, line, node, mayAssumeLoss)
+      const traced = withMonmap(before, line, ranks)
+      const starts =
+        line.action === 'Restart'
+          ? startsOfProcess(traced.world, line, ranks.node)
+          : startsWithMessageAtHead(traced, line, ranks, mayAssumeLoss)
       if (starts.length === 0)
         return { _tag: 'Rejects', reason: 'no such message is in flight, or others are queued ahead of it' }
       const reasons: string[] = []
       const worlds: TracedWorld[] = []
       let fieldCount = 0
       for (const { world, consumed } of starts) {
-        const result = replayLine(world, line, node, step)
+        const result = replayLine(withSenderScores(traced, world, line, ranks), line, ranks, step)
         if (result._tag !== 'Fits') reasons.push(result.reason)
         else {
           fieldCount = result.fieldCount
-          const unsettled = unsettledAfter(traced, line, node, consumed)
-          const startedNodes = new Set(traced.started).add(node)
-          worlds.push(...result.worlds.map((next) => ({ world: next, unsettled, started: startedNodes })))
+          const unsettled = unsettledAfter(traced, line, ranks, consumed)
+          worlds.push(...result.worlds.map((next) => ({ ...traced, world: next, unsettled })))
         }
       }
       return worlds.length > 0

@@ -15,10 +15,14 @@ import {
   type Outcome,
   type Totals,
 } from '../trace/check.ts'
-import { electionAdapter, ELECTION_ACTIONS, electionLines, type TracedWorld } from './adapter.ts'
+import { electionAdapter, ELECTION_ACTIONS, electionLines } from './adapter.ts'
+import type { TracedWorld } from './untraced.ts'
 import type { ElectionWorld, WorldBounds } from './world.ts'
 import type { TextGraph } from '../graph/graph.ts'
 import { graphChecker } from './graph-check.ts'
+import { type Ranks, ranksOf } from './ranks.ts'
+import { checkElectionsWithTlc } from './tlc-check.ts'
+import { describeTlcResult } from '../trace/tlc.ts'
 import { NAMES, simulate } from './simulate.ts'
 import { parseTraceLines, type TraceLine } from '../../src/trace/line.ts'
 import { toCheck, type CheckedTrace } from '../trace/verdict.ts'
@@ -54,9 +58,12 @@ const modeTransitionsOf = (perNode: readonly (readonly TraceLine[])[]): readonly
 export class ElectionCheck {
   private totals: Totals = NO_TOTALS
   private readonly problems: string[] = []
+  private readonly tlcResultLines: string[] = []
   private readonly transitions = new Set<string>()
   private readonly graphCheck: ReturnType<typeof graphChecker> | null
   private hiddenCount = 0
+  /** Steps under a monmap that TLC's graph does not have. */
+  private otherRanksCount = 0
   /** The first simulated run that does not conform. */
   failure: CheckedTrace | undefined
 
@@ -77,8 +84,7 @@ export class ElectionCheck {
     const baseAdapter = electionAdapter(rankOf)
     const adapter: Adapter<TracedWorld> = {
       ...baseAdapter,
-      onEdge: (before, line, after) =>
-        this.checkEdge(before.world, line, after.world, rankOf.get(line.node) ?? 0),
+      onEdge: (before, line, after) => this.checkEdge(before.world, line, after.world, ranksOf(line, rankOf)),
     }
     const lines = perNode.map((nodeLines) => electionLines(nodeLines, rankOf))
     const report = walk(adapter, lines)
@@ -90,6 +96,22 @@ export class ElectionCheck {
     for (const transition of modeTransitionsOf(lines)) this.transitions.add(transition)
     this.totals = withTrace(this.totals, report, checkCorruptions(baseAdapter, lines, copies, seed))
     return check
+  }
+
+  /** Lets TLC check every step of a run that conforms, also beyond the bounds of its graph. */
+  async crossCheck(
+    title: string,
+    perNode: readonly (readonly TraceLine[])[],
+    names: readonly string[],
+  ): Promise<void> {
+    const rankOf = new Map(names.map((name, at) => [name, at]))
+    const { taken } = walk(
+      electionAdapter(rankOf),
+      perNode.map((lines) => electionLines(lines, rankOf)),
+    )
+    const { texts, problems } = describeTlcResult(title, await checkElectionsWithTlc(taken, rankOf))
+    this.tlcResultLines.push(...texts)
+    this.problems.push(...problems)
   }
 
   /** Checks a simulated run. */
@@ -109,8 +131,14 @@ export class ElectionCheck {
     if (check.verdict !== 'conforms') this.failure ??= { title, names, perNode, checks: [check] }
   }
 
-  private checkEdge(before: ElectionWorld, line: TraceLine, after: ElectionWorld, node: number): void {
-    if (hasUntracedSteps(before, line, after, node) || line.action === 'LoseMessage') this.hiddenCount++
+  private checkEdge(
+    before: ElectionWorld,
+    line: TraceLine,
+    after: ElectionWorld,
+    { node, indexes }: Ranks,
+  ): void {
+    if (before.mon.length !== SIZE || indexes.join() !== [...before.mon.keys()].join()) this.otherRanksCount++
+    else if (hasUntracedSteps(before, line, after, node) || line.action === 'LoseMessage') this.hiddenCount++
     else this.graphCheck?.step(before, line.action, after)
   }
 
@@ -120,7 +148,8 @@ export class ElectionCheck {
     const chart = [...electionTransitions(electionMachine)]
     const unseen = chart.filter((transition) => !this.transitions.has(transition)).sort()
     const problems = [...this.problems, ...tooFewTransitions(chart.length - unseen.length, arrowsMin)]
-    if (graphResult?.matchedCount === 0) problems.push("no step was found in the model checker's graph")
+    if (graphResult?.matchedCount === 0 && this.otherRanksCount === 0)
+      problems.push("no step was found in the model checker's graph")
     const text = [
       title,
       totalsText(this.totals, ELECTION_ACTIONS),
@@ -130,9 +159,10 @@ export class ElectionCheck {
         ? ['  no cross-check: the model checker was not run']
         : [
             `  cross-check: ${graphResult.matchedCount} steps are edges of the model checker's graph (${graphResult.edgeCount} different), ` +
-              `${graphResult.missingEdges.length} are not, ${graphResult.outOfBoundsCount} lie beyond its bounds, ${this.hiddenCount} have unseen parts`,
+              `${graphResult.missingEdges.length} are not, ${graphResult.outOfBoundsCount + this.otherRanksCount} lie beyond its bounds, ${this.hiddenCount} have unseen parts`,
             ...graphResult.missingEdges.slice(0, 1),
           ]),
+      ...this.tlcResultLines,
       ...problems,
     ].join('\n')
     return {

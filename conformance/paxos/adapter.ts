@@ -5,6 +5,8 @@
  * won or lost election gives the quorum with which Paxos may start. Messages are in order on each connection; messages from an
  * epoch other than the receiver's are dropped before Paxos sees them. A "world" is the state of the model cluster.
  *
+ * Each line must also keep the rules for monmaps and abstention, in membership/rules.ts.
+ *
  * Before the check, trims.ts finds the proposed values that are trim transactions, from the versions that each value's commit deleted.
  */
 import * as E from 'fp-ts/lib/Either.js'
@@ -21,7 +23,10 @@ import { isTrim, NO_TRIMS, type Trims } from './trims.ts'
 import { paxosNext } from './next.ts'
 import { proposedValue } from './value.ts'
 import type { TraceLine } from '../../src/trace/line.ts'
+import { indexesByRank, UNTRACED } from '../../src/trace/ranks.ts'
+import { isTermStart, membershipAfter } from '../membership/rules.ts'
 import {
+  contradictsLog,
   itemAt,
   awaitedCount,
   initialTracedPaxos,
@@ -65,13 +70,10 @@ export const PAXOS_ACTIONS: readonly string[] = [
   'StoreDropped',
 ]
 
-const TERM_START_ACTIONS: ReadonlySet<string> = new Set(['LeaderInit', 'PeonInit'])
 const ELECTED_MODES: readonly unknown[] = ['leader', 'peon']
 
-/** Applies an election line, which marks a new process or gives the quorum with which Paxos may start. */
+/** Applies an election line, which may give the quorum with which Paxos starts. */
 const applyElectionLine = (world: TracedPaxos, line: TraceLine, node: number): LineResult<TracedPaxos> => {
-  if (line.action === 'Restart')
-    return { _tag: 'Fits', worlds: worldsAfterRestart(world, node), fieldCount: 0 }
   const { mode, epoch, leader, quorum } = line.after
   const elected: ElectionResult | null = ELECTED_MODES.includes(mode) ? { mode, epoch, leader, quorum } : null
   const nodes = withItem(world.nodes, node, { ...itemAt(world.nodes, node), elected })
@@ -83,15 +85,18 @@ interface StepInput {
   readonly event: PaxosEvent
 }
 
+const senderOf = (world: TracedPaxos, { args }: TraceLine, node: number): number =>
+  itemAt(world.nodes, node).indexes[Number(args['from'])] ?? UNTRACED
+
 /** Takes the received message off its queue. Messages of other epochs before it were dropped before Paxos saw them. */
 const inputsForReceive = (world: TracedPaxos, line: TraceLine, node: number): readonly StepInput[] => {
-  const from = Number(line.args['from'])
+  const from = senderOf(world, line, node)
   const queue = world.net[from]?.[node] ?? []
   const termEpoch = itemAt(world.nodes, node).state.term.epoch
   const index = queue.findIndex(({ message }) => message.epoch === termEpoch)
   const sent = queue[index]
   if (sent === undefined) return []
-  const event = messageEvent(rank(from), sent.message, Buffer.alloc(0), NOW_MS)
+  const event = messageEvent(rank(Number(line.args['from'])), sent.message, Buffer.alloc(0), NOW_MS)
   if (event._tag !== line.action) return []
   const net = withItem(world.net, from, withItem(itemAt(world.net, from), node, queue.slice(index + 1)))
   const nodes = withItem(world.nodes, from, withDurable(itemAt(world.nodes, from), sent.writeCount))
@@ -127,8 +132,8 @@ const possibleInputs = (
   if (action === 'Propose') return inputsForProposal(world, line, trims)
   if (action.startsWith('Handle')) return inputsForReceive(world, line, node)
   const monitor = itemAt(world.nodes, node)
-  if (TERM_START_ACTIONS.has(action) && !isElected(monitor, line)) return []
-  const event = localEvent(action, args, monitor.state, node, world.nodes.length)
+  if (isTermStart(line) && !isElected(monitor, line)) return []
+  const event = localEvent(action, args, monitor.state, monitor.indexes.indexOf(node), monitor.indexes.length)
   if (event === undefined) return []
   if (action !== 'BeginWritten') return [{ world, event }]
   return [
@@ -148,7 +153,8 @@ const worldAfter = (world: TracedPaxos, node: number, [state, effects]: PaxosSte
     if (effect._tag === 'Store') monitor = withWrite(monitor, effect.ops, effect.durable)
     else if (effect._tag === 'Send') {
       const sent = { message: effect.message, writeCount: awaitedCount(monitor) }
-      queues = withItem(queues, effect.to, [...itemAt(queues, effect.to), sent])
+      const to = monitor.indexes[effect.to] ?? UNTRACED
+      if (to !== UNTRACED) queues = withItem(queues, to, [...itemAt(queues, to), sent])
     }
   const nodes = withItem(world.nodes, node, monitor)
   return { ...world, nodes, net: withItem(world.net, node, queues), log: logWith(world.log, monitor) }
@@ -169,18 +175,21 @@ const replay = ({ world, event }: StepInput, line: TraceLine, node: number): Lin
     ['out', paxosStep[1].flatMap(toTraceOutputs), line.out] as const,
     ['after', projectPaxos(paxosStep[0]), line.after] as const,
   ].reduce((comparison, [path, model, trace]) => unify(comparison, path, model, trace), initialComparison)
-  return problems.length > 0
-    ? { _tag: 'Rejects', reason: problems.join('; ') }
-    : { _tag: 'Fits', worlds: [{ ...worldAfter(world, node, paxosStep), names }], fieldCount }
+  if (problems.length > 0) return { _tag: 'Rejects', reason: problems.join('; ') }
+  const next = worldAfter(world, node, paxosStep)
+  return contradictsLog(next.log, itemAt(next.nodes, node))
+    ? { _tag: 'Rejects', reason: 'another value has been committed for this version' }
+    : { _tag: 'Fits', worlds: [{ ...next, names }], fieldCount }
 }
 
 // The text omits the matched value names: all candidate states have taken the same proposals, so they have the same names.
-const textOf = ({ nodes, net }: TracedPaxos): string =>
+const textOf = ({ nodes, net, membership }: TracedPaxos): string =>
   [
     ...nodes.map(
       ({ state, writes, durableCount, elected }) =>
         `${JSON.stringify(projectPaxos(state))} ${durableCount}/${writes.length} writes ${JSON.stringify(elected)}`,
     ),
+    `needs ${[...membership.members].map(([name, { needs }]) => `${name} ${needs}`).join()}`,
     ...net.flatMap((queues, from) =>
       queues.flatMap((queue, to) =>
         queue.map(
@@ -195,18 +204,53 @@ const textOf = ({ nodes, net }: TracedPaxos): string =>
 const whyImpossible = (world: TracedPaxos, line: TraceLine, node: number): string => {
   const { state, elected } = itemAt(world.nodes, node)
   if (line.action in TIMER_OF) return `no such timer runs in ${state.mode}`
-  if (TERM_START_ACTIONS.has(line.action))
+  if (isTermStart(line))
     return `the term does not match the result of the monitor's last election: ${JSON.stringify(elected)}`
   const from = Number(line.args['from'])
-  const queue = world.net[from]?.[node] ?? []
+  const queue = world.net[senderOf(world, line, node)]?.[node] ?? []
   const [next] = queue.filter(({ message }) => message.epoch === state.term.epoch)
   return next === undefined
     ? `no message of epoch ${state.term.epoch} is under way from rank ${from}`
     : `the oldest message under way from rank ${from} is ${messageEvent(rank(from), next.message, Buffer.alloc(0), NOW_MS)._tag}`
 }
 
+/** The worlds that any of the results leads to; the first result if there are none. */
+const anyOf = (results: readonly LineResult<TracedPaxos>[]): LineResult<TracedPaxos> => {
+  const fits = results.filter((result) => result._tag === 'Fits')
+  return fits[0] === undefined
+    ? itemAt(results, 0)
+    : { ...fits[0], worlds: fits.flatMap(({ worlds }) => worlds) }
+}
+
+const applyLine = (
+  before: TracedPaxos,
+  line: TraceLine,
+  node: number,
+  trims: Trims,
+): LineResult<TracedPaxos> => {
+  const membership = membershipAfter(before.membership, line, itemAt(before.nodes, node).state.stored)
+  if (E.isLeft(membership)) return { _tag: 'Rejects', reason: membership.left }
+  const world = { ...before, membership: membership.right }
+  if (line.machine === 'election') return applyElectionLine(world, line, node)
+  if (!PAXOS_ACTIONS.includes(line.action))
+    return { _tag: 'OutOfModel', reason: `no action is called ${line.action}` }
+  if (line.action === 'StoreReplaced') return applyStoreReplaced(world, line, node)
+  if (line.action === 'StoreDropped') return applyStoreDropped(world, line, node)
+  if (isTrim(line) && trims.size === 0)
+    return {
+      _tag: 'OutOfModel',
+      reason: "versions are trimmed, but no leader's trace shows which proposals trimmed them",
+    }
+  const inputs = E.tryCatch(() => possibleInputs(world, line, node, trims), String)
+  if (E.isLeft(inputs)) return { _tag: 'Rejects', reason: inputs.left }
+  return inputs.right.length === 0
+    ? { _tag: 'Rejects', reason: whyImpossible(world, line, node) }
+    : anyOf(inputs.right.map((input) => replay(input, line, node)))
+}
+
 /**
- * Creates the adapter for Paxos. `rankOf` maps each monitor's name to its rank; `trims` are the trims in the lines that will be checked.
+ * Creates the adapter for Paxos. `rankOf` numbers the monitors, and gives their ranks in lines without a monmap; `trims` are the trims in
+ * the lines that will be checked.
  */
 export const paxosAdapter = (
   rankOf: ReadonlyMap<string, number>,
@@ -219,22 +263,14 @@ export const paxosAdapter = (
     paxosNext(world, expectDefined(rankOf.get(line.node), `the rank of mon.${line.node}`)),
   accept: (world, line) => {
     const node = expectDefined(rankOf.get(line.node), `the rank of mon.${line.node}`)
-    if (line.machine === 'election') return applyElectionLine(world, line, node)
-    if (!PAXOS_ACTIONS.includes(line.action))
-      return { _tag: 'OutOfModel', reason: `no action is called ${line.action}` }
-    if (line.action === 'StoreReplaced') return applyStoreReplaced(world, line, node)
-    if (line.action === 'StoreDropped') return applyStoreDropped(world, line, node)
-    if (isTrim(line) && trims.size === 0)
-      return {
-        _tag: 'OutOfModel',
-        reason: "versions are trimmed, but no leader's trace shows which proposals trimmed them",
-      }
-    const inputs = E.tryCatch(() => possibleInputs(world, line, node, trims), String)
-    if (E.isLeft(inputs)) return { _tag: 'Rejects', reason: inputs.left }
-    const results = inputs.right.map((input) => replay(input, line, node))
-    const fits = results.flatMap((result) => (result._tag === 'Fits' ? result.worlds : []))
-    const [first] = results
-    if (first === undefined) return { _tag: 'Rejects', reason: whyImpossible(world, line, node) }
-    return fits.length === 0 || first._tag !== 'Fits' ? first : { ...first, worlds: fits }
+    if (line.machine === 'election' && line.action === 'Restart')
+      return anyOf(
+        worldsAfterRestart(world, node, line.store?.isEmpty === true).map((restarted) =>
+          applyLine(restarted, line, node, trims),
+        ),
+      )
+    if (!isTermStart(line)) return applyLine(world, line, node, trims)
+    const monitor = { ...itemAt(world.nodes, node), indexes: indexesByRank(line, rankOf) }
+    return applyLine({ ...world, nodes: withItem(world.nodes, node, monitor) }, line, node, trims)
   },
 })

@@ -1,7 +1,6 @@
 /**
  * Checks the Paxos lines of real traces against the production handlers, and cross-checks them with TLC.
  */
-import * as E from 'fp-ts/lib/Either.js'
 import { paxosMachine } from '../../src/paxos/machine.ts'
 import { paxosTransitions } from '../../src/report/chart.ts'
 import type { Check } from '../../src/report/verdict.ts'
@@ -16,17 +15,12 @@ import {
   type Totals,
 } from '../trace/check.ts'
 import { PAXOS_ACTIONS, paxosAdapter } from './adapter.ts'
-import { checkTraceWithTlc, type TlcTraceResult } from './tlc-check.ts'
+import { checkTraceWithTlc } from './tlc-check.ts'
+import { describeTlcResult } from '../trace/tlc.ts'
 import { trimsOf } from './trims.ts'
 import type { TraceLine } from '../../src/trace/line.ts'
 import { toCheck } from '../trace/verdict.ts'
 import { walk } from '../trace/walk.ts'
-
-const tlcResultText = (title: string, tlcResult: TlcTraceResult): readonly string[] => [
-  `  cross-check: the model checker accepts ${tlcResult.takenCount} of ${tlcResult.lineCount} steps of ${title} (${tlcResult.stateCount} states, ${(tlcResult.elapsedMs / 1000).toFixed(1)} s)`,
-  ...tlcResult.beyond.map((what) => `    not checked: ${what}`),
-  ...tlcResult.refused.map((line) => `    refused: ${line}`),
-]
 
 export class PaxosCheck {
   private totals: Totals = NO_TOTALS
@@ -68,14 +62,9 @@ export class PaxosCheck {
     acceptedLines: readonly TraceLine[],
     rankOf: ReadonlyMap<string, number>,
   ): Promise<void> {
-    const tlcResult = await checkTraceWithTlc(acceptedLines, rankOf)
-    if (E.isLeft(tlcResult)) this.problems.push(`${title}: no cross-check: ${tlcResult.left}`)
-    else {
-      const { takenCount, lineCount, beyond } = tlcResult.right
-      this.tlcResultLines.push(...tlcResultText(title, tlcResult.right))
-      if (takenCount < lineCount) this.problems.push(`${title}: the model checker refuses a step`)
-      if (beyond.length > 0) this.problems.push(`${title}: the model checker has not checked every step`)
-    }
+    const { texts, problems } = describeTlcResult(title, await checkTraceWithTlc(acceptedLines, rankOf))
+    this.tlcResultLines.push(...texts)
+    this.problems.push(...problems)
   }
 
   /** Summarizes all checked runs. They pass only if they have taken at least `arrowsMin` transitions of the statechart. */

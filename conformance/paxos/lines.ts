@@ -1,28 +1,22 @@
 /**
  * Converts a real Paxos trace to the input of spec/TraceMonPaxos.tla: totally ordered lines, with renumbered epochs and values.
  *
- * Traces differ from the specification in two ways. First, each member of a quorum begins its term when it learns the election's
- * result, but in the specification all members begin at once. So the lines of a term are held back until the last LeaderInit or
- * PeonInit of that term. This is valid because no monitor's old term depends on a message of the new term. Second, numbers in traces
- * are unbounded, so epochs are renumbered 2, 4, 6, … in the order of the elections, and values in the order of their proposals.
+ * Numbers in traces are unbounded, so epochs are renumbered 2, 4, 6, … in the order of the elections, and values in the order of their
+ * proposals. Ranks change with the monmap, so they are replaced by the index of each monitor's trace.
  */
-import { invariant, expectDefined } from '../../src/base/assert.ts'
+import { expectDefined } from '../../src/base/assert.ts'
+import { indexesByRank } from '../../src/trace/ranks.ts'
+import { isTermStart, isVote, mayJoinAsNew, reportsAbstention } from '../membership/rules.ts'
+import { items, type SpecFields, type Tla, tlaRecord, tlaSet, tlaString, tlaTuple } from '../trace/tla.ts'
+import type { SpecLine } from '../trace/tlc.ts'
+import { inTermOrder, type Step } from './term-order.ts'
 import { TIMER_OF } from './event.ts'
 import { trimsOf, type Trims } from './trims.ts'
 import { valueNumber } from './value.ts'
 import type { TraceLine } from '../../src/trace/line.ts'
 
-/** The source text of a TLA+ value. */
-type Tla = string
-
-/** A line of TraceMonPaxos, and the corresponding lines of the trace. */
-export interface PaxosLine {
-  readonly text: Tla
-  readonly of: readonly TraceLine[]
-}
-
 export interface PaxosLines {
-  readonly lines: readonly PaxosLine[]
+  readonly lines: readonly SpecLine[]
   /** The result of each election: `<<leader, quorum>>`. */
   readonly elections: readonly Tla[]
   /** The trace lines that the specification does not cover, each as monitor, line number and action. */
@@ -33,15 +27,6 @@ type Fields = Readonly<Record<string, unknown>>
 
 const fieldsOf = (value: unknown): Fields =>
   typeof value === 'object' && value !== null ? (value as Fields) : {}
-const items = (value: unknown): readonly unknown[] =>
-  Array.isArray(value) ? (value as readonly unknown[]) : []
-const tlaSet = (value: unknown): Tla => `{${items(value).map(String).join(', ')}}`
-const tlaTuple = (texts: readonly Tla[]): Tla => `<<${texts.join(', ')}>>`
-const tlaRecord = (fields: Readonly<Record<string, Tla | number | boolean>>): Tla =>
-  `[${Object.entries(fields)
-    .map(([name, value]) => `${name} |-> ${typeof value === 'boolean' ? String(value).toUpperCase() : value}`)
-    .join(', ')}]`
-const tlaString = (text: unknown): Tla => JSON.stringify(text)
 
 const NO_RANK = -1
 /** The highest plain value number. Larger numbers encode a trim: see `TrimValue` in spec/MonPaxos.tla. */
@@ -61,127 +46,145 @@ const SAME_NAME_ACTIONS: ReadonlySet<string> = new Set([
   'CommitWritten',
   'RefreshDone',
   'LeaseRenewTimeout',
-  'StoreReplaced',
   'StoreDropped',
 ])
-const TERM_START_ACTIONS: ReadonlySet<string> = new Set(['LeaderInit', 'PeonInit'])
 
-/** Converts trace lines, in the order in which the trace checker accepted them, to lines of the specification. */
+/** The term of a monitor. */
+interface Term {
+  /** Its epoch in the trace, and in the specification. */
+  readonly traced: unknown
+  readonly epoch: number
+  readonly indexes: readonly number[]
+}
+
+const NO_TERM: Term = { traced: 0, epoch: 0, indexes: [] }
+/** An epoch that no state has. */
+const OTHER_EPOCH = -1
+
+const epochIn = ({ traced, epoch }: Term, value: unknown): number =>
+  value === 0 ? 0 : value === traced ? epoch : OTHER_EPOCH
+const indexIn = ({ indexes }: Term, rank: unknown): number =>
+  rank === null ? NO_RANK : (indexes[Number(rank)] ?? NO_RANK)
+const setIn = (term: Term, ranks: unknown): Tla => tlaSet(items(ranks).map((rank) => indexIn(term, rank)))
+
+/** Converts the steps of a trace to lines of the specification. */
 class Converter {
-  readonly lines: PaxosLine[] = []
+  readonly lines: SpecLine[] = []
   readonly elections: Tla[] = []
   readonly beyond: string[] = []
   private readonly rankOf: ReadonlyMap<string, number>
-  private readonly epochs = new Map<unknown, number>([[0, 0]])
   private readonly values = new Map<unknown, number>()
   private readonly trims: Trims
-  private readonly termStarts: readonly TraceLine[]
   private readonly started = new Set<number>()
-  /** The term that each monitor has begun, according to the trace. */
-  private readonly terms = new Map<number, unknown>()
-  /** By epoch, the held-back lines of each term that some members have yet to begin. */
-  private readonly pending = new Map<unknown, TraceLine[]>()
+  /** By name: each monitor's last term, and the newest monmap in its log at its last vote. */
+  private readonly terms = new Map<string, Term>()
+  private readonly storedEpochs = new Map<string, number>()
 
-  constructor(rankOf: ReadonlyMap<string, number>, acceptedLines: readonly TraceLine[]) {
+  constructor(rankOf: ReadonlyMap<string, number>, trims: Trims) {
     this.rankOf = rankOf
-    this.trims = trimsOf([acceptedLines])
-    this.termStarts = acceptedLines.filter(({ action }) => TERM_START_ACTIONS.has(action))
+    this.trims = trims
   }
 
-  private rank(line: TraceLine): number {
-    return expectDefined(this.rankOf.get(line.node), `the rank of mon.${line.node}`)
+  private index(line: TraceLine): number {
+    return expectDefined(this.rankOf.get(line.node), `the trace of mon.${line.node}`)
   }
 
-  take(line: TraceLine): void {
-    const node = this.rank(line)
-    if (line.machine === 'election' && line.action !== 'Restart') return
-    if (TERM_START_ACTIONS.has(line.action)) {
-      const { epoch } = line.args
-      this.terms.set(node, epoch)
-      const held = [...(this.pending.get(epoch) ?? []), line]
-      this.pending.set(epoch, held)
-      if (line === this.termStarts.findLast(({ args }) => args['epoch'] === epoch)) this.elect(epoch, held)
-      return
-    }
-    const held = this.pending.get(this.terms.get(node))
-    if (held === undefined) this.emit(line)
-    else held.push(line)
+  private term({ node }: TraceLine): Term {
+    return this.terms.get(node) ?? NO_TERM
   }
 
-  end(): PaxosLines {
-    return { lines: this.lines, elections: this.elections, beyond: this.beyond }
+  take(step: Step): void {
+    const [line] = step
+    const node = this.index(line)
+    const fields = isTermStart(line)
+      ? this.elect(step)
+      : line.machine === 'election'
+        ? this.electionFields(line, node)
+        : this.paxosFields(line)
+    const ranks = tlaTuple(this.term(line).indexes.map(String))
+    if (fields !== null) this.lines.push({ text: tlaRecord({ node, ranks, ...fields }), of: step })
   }
 
-  private elect(epoch: unknown, held: readonly TraceLine[]): void {
-    this.pending.delete(epoch)
-    this.epochs.set(epoch, 2 * (this.elections.length + 1))
-    const termStarts = held.filter(({ action }) => TERM_START_ACTIONS.has(action))
-    const [{ args } = expectDefined(termStarts[0], 'a member that begins')] = termStarts
-    const leader = Number(args['leader'])
-    this.elections.push(tlaTuple([String(leader), tlaSet(args['quorum'])]))
-    const after = [...this.rankOf.values()].map((rank) => {
-      const termStart = termStarts.find((line) => this.rank(line) === rank)
-      return termStart === undefined ? '[mode |-> "elsewhere"]' : this.state(termStart.after)
+  private elect(termStarts: Step): SpecFields {
+    const [first] = termStarts
+    const { args, monmap } = first
+    const epoch = 2 * (this.elections.length + 1)
+    for (const line of termStarts)
+      this.terms.set(line.node, { traced: args['epoch'], epoch, indexes: indexesByRank(line, this.rankOf) })
+    const [leader, quorum] = [
+      indexIn(this.term(first), args['leader']),
+      setIn(this.term(first), args['quorum']),
+    ]
+    this.elections.push(tlaTuple([String(leader), quorum]))
+    const after = [...this.rankOf.keys()].map((name) => {
+      const termStart = termStarts.find(({ node }) => node === name)
+      return termStart === undefined ? '[mode |-> "elsewhere"]' : this.state(termStart)
     })
-    const text = tlaRecord({
+    const membersWith = (holds: (line: TraceLine) => boolean): Tla =>
+      tlaSet(termStarts.filter(holds).map((line) => this.index(line)))
+    return {
       action: tlaString('Elect'),
       node: leader,
-      quorum: tlaSet(args['quorum']),
-      present: tlaSet(termStarts.map((line) => this.rank(line))),
+      quorum,
+      monmapEpoch: monmap?.epoch ?? 0,
+      present: membersWith(() => true),
+      abstaining: membersWith(reportsAbstention),
+      intact: membersWith(({ store }) => store?.abstention === ''),
+      withoutMonmap: membersWith(({ node }) => (this.storedEpochs.get(node) ?? 0) < (monmap?.epoch ?? 0)),
       after: tlaTuple(after),
-    })
-    this.lines.push({ text, of: termStarts })
-    for (const line of held) if (!TERM_START_ACTIONS.has(line.action)) this.emit(line)
+    }
   }
 
-  private emit(line: TraceLine): void {
-    const node = this.rank(line)
-    const fields = this.specFields(line, node)
-    if (fields !== null) this.lines.push({ text: tlaRecord({ node, ...fields }), of: [line] })
+  /** The fields of a vote or of the start of a process; null for a monitor's first start. */
+  private electionFields(line: TraceLine, node: number): SpecFields | null {
+    const abstains = reportsAbstention(line)
+    if (isVote(line)) {
+      this.storedEpochs.set(line.node, line.store?.monmapEpoch ?? 0)
+      return { action: tlaString('Vote'), abstains }
+    }
+    const isFirst = !this.started.has(node)
+    this.started.add(node)
+    return isFirst ? null : { action: tlaString(line.store?.isEmpty === true ? 'Wipe' : 'Crash'), abstains }
   }
 
   /** The fields of a line, or null when the specification has no such step. */
-  private specFields(line: TraceLine, node: number): Readonly<Record<string, Tla | number>> | null {
+  private paxosFields(line: TraceLine): SpecFields | null {
     const { action, args } = line
-    if (line.machine === 'election') {
-      const isFirst = !this.started.has(node)
-      this.started.add(node)
-      return isFirst ? null : { action: tlaString('Crash') }
-    }
     if (action === 'Propose') return { action: tlaString(action), ...this.proposal(line) }
-    const after = this.state(line.after)
+    const after = this.state(line)
     const op = OP_OF[action]
     if (op !== undefined)
       return {
         action: tlaString('Receive'),
-        from: Number(args['from']),
-        message: this.message(op, args),
+        from: indexIn(this.term(line), args['from']),
+        message: this.message(op, args, this.term(line)),
         after,
       }
     if (action === 'Restart' || action === 'Shutdown') return { action: tlaString('Leave'), after }
+    if (action === 'StoreReplaced') return { action: tlaString(action), isOutside: mayJoinAsNew(line), after }
     if (SAME_NAME_ACTIONS.has(action)) return { action: tlaString(action), after }
     if (action in TIMER_OF) return { action: tlaString('Timeout'), timer: tlaString(TIMER_OF[action]), after }
     this.beyond.push(`${line.node}#${line.n} ${action}`)
     return null
   }
 
-  private proposal({ after }: TraceLine): Readonly<Record<string, Tla | number>> {
-    const name = fieldsOf(after['accepted'])['value']
+  private proposal(line: TraceLine): SpecFields {
+    const name = fieldsOf(line.after['accepted'])['value']
     const first = Number(this.trims.get(String(name))?.end ?? 0n)
     if (!this.values.has(name)) this.values.set(name, valueNumber(this.values.size + 1, first))
-    return { after: this.state(after) }
+    return { after: this.state(line) }
   }
 
   private value(name: unknown): number {
     return expectDefined(this.values.get(name), `the proposal of value ${String(name)}`)
   }
 
-  private message(op: string, args: Fields): Tla {
+  private message(op: string, args: Fields, term: Term): Tla {
     const values = items(args['values']).map(items)
     return tlaRecord({
       kind: tlaString('message'),
       op: tlaString(op),
-      epoch: expectDefined(this.epochs.get(args['epoch']), 'the epoch of a message'),
+      epoch: epochIn(term, args['epoch']),
       to: NO_RANK,
       first: Number(args['firstCommitted']),
       last: Number(args['lastCommitted']),
@@ -192,30 +195,33 @@ class Converter {
     })
   }
 
-  private state(after: Fields): Tla {
+  private state(line: TraceLine): Tla {
+    const [{ after }, term] = [line, this.term(line)]
     const accepted = fieldsOf(after['accepted'])
     const uncommitted = fieldsOf(after['uncommitted'])
     const valueNumberOf = (holder: Fields): number => ('value' in holder ? this.value(holder['value']) : 0)
-    const peers = new Map(items(after['peers']).map((peer) => [items(peer)[0], items(peer)[1]]))
+    const peers = new Map(
+      items(after['peers']).map((peer) => [indexIn(term, items(peer)[0]), items(peer)[1]]),
+    )
     return tlaRecord({
       mode: tlaString(after['mode']),
-      epoch: expectDefined(this.epochs.get(after['epoch']), 'the epoch of a term'),
-      leader: after['leader'] === null ? NO_RANK : Number(after['leader']),
-      quorum: tlaSet(after['quorum']),
+      epoch: epochIn(term, after['epoch']),
+      leader: indexIn(term, after['leader']),
+      quorum: setIn(term, after['quorum']),
       first: Number(after['firstCommitted']),
       last: Number(after['lastCommitted']),
       lastPn: Number(after['lastPn']),
       acceptedPn: Number(after['acceptedPn']),
       accepted: tlaRecord({ pn: Number(accepted['pn'] ?? 0), value: valueNumberOf(accepted) }),
-      lasts: tlaSet(after['lasts']),
+      lasts: setIn(term, after['lasts']),
       peers: tlaTuple([...this.rankOf.values()].map((rank) => String(Number(peers.get(rank) ?? NO_RANK)))),
       uncommitted: tlaRecord({
         version: Number(uncommitted['version'] ?? 0),
         pn: Number(uncommitted['pn'] ?? 0),
         value: valueNumberOf(uncommitted),
       }),
-      acceptedBy: tlaSet(after['acceptedBy']),
-      leaseAckedBy: tlaSet(after['leaseAckedBy']),
+      acceptedBy: setIn(term, after['acceptedBy']),
+      leaseAckedBy: setIn(term, after['leaseAckedBy']),
       lease: after['lease'] === true,
     })
   }
@@ -230,9 +236,10 @@ export const paxosLines = (
   acceptedLines: readonly TraceLine[],
   rankOf: ReadonlyMap<string, number>,
 ): PaxosLines => {
-  const converter = new Converter(rankOf, acceptedLines)
-  for (const line of acceptedLines) converter.take(line)
-  const converted = converter.end()
-  invariant(converted.lines.length <= acceptedLines.length, 'more lines than the trace has')
-  return converted
+  const converter = new Converter(rankOf, trimsOf([acceptedLines]))
+  const modelled = acceptedLines.filter(
+    (line) => line.machine === 'paxos' || line.action === 'Restart' || isVote(line),
+  )
+  for (const step of inTermOrder(modelled)) converter.take(step)
+  return converter
 }

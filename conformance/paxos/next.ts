@@ -16,9 +16,9 @@ import { itemAt, nextValueNumber, type TracedPaxos } from './traced.ts'
 
 /** Returns the events that deliver the oldest message from each peer in the monitor's term. */
 const deliveryEvents = (world: TracedPaxos, node: number): readonly PaxosEvent[] => {
-  const { epoch } = itemAt(world.nodes, node).state.term
-  return world.net.flatMap((queues, from) => {
-    const sent = queues[node]?.find(({ message }) => message.epoch === epoch)
+  const { state, indexes } = itemAt(world.nodes, node)
+  return indexes.flatMap((sender, from) => {
+    const sent = world.net[sender]?.[node]?.find(({ message }) => message.epoch === state.term.epoch)
     return sent === undefined ? [] : [messageEvent(rank(from), sent.message, Buffer.alloc(0), NOW_MS)]
   })
 }

@@ -13,6 +13,7 @@ import { loadPaxos, PAXOS_PREFIX, type PaxosState } from '../../src/paxos/state.
 import { acceptedTransaction, firstCommittedAfter } from '../../src/paxos/value.ts'
 import { transactionOf, type Op } from '../../src/store/transaction.ts'
 import { StoreView } from '../../src/store/view.ts'
+import { type Membership, NO_MEMBERSHIP } from '../membership/rules.ts'
 import { NO_NAMES, withoutName, type Names, type SharedMap } from './unify.ts'
 
 /** The store after a write, and whether later messages wait for that write. */
@@ -44,6 +45,8 @@ export interface TracedMonitor {
   /** The number of the monitor's writes, across restarts, that precede `writes`. */
   readonly durableCount: number
   readonly elected: ElectionResult | null
+  /** For each rank of its last term, the index of that monitor in `nodes`. */
+  readonly indexes: readonly number[]
   /** Whether the monitor's last step was a timeout that ends its term. */
   readonly hasTimedOut?: boolean
 }
@@ -70,6 +73,7 @@ export interface TracedPaxos {
   readonly proposals: SharedMap<number, string>
   /** The values that any monitor has committed, by version. */
   readonly log: SharedMap<number, ChosenValue>
+  readonly membership: Membership
 }
 
 /** The item at `index`, which must exist. */
@@ -87,6 +91,7 @@ const createMonitor = (view: StoreView, durableCount: number): TracedMonitor => 
   writes: [],
   durableCount,
   elected: null,
+  indexes: [],
 })
 
 /** The world before any monitor has started. */
@@ -97,6 +102,7 @@ export const initialTracedPaxos = (size: number): TracedPaxos => ({
   values: new BTree(),
   proposals: new BTree(),
   log: new BTree(),
+  membership: NO_MEMBERSHIP,
 })
 
 /** The monitor after one more write. */
@@ -122,12 +128,16 @@ export const withDurable = (monitor: TracedMonitor, count: number): TracedMonito
 }
 
 /**
- * The worlds after the process of `node` has died and another has started on its store. Messages to the dead process are
- * kept: the new process joins only later epochs, and drops them.
+ * The worlds after the process of `node` has died and another has started on its store, or on an empty one. Messages to the dead process
+ * are kept: the new process joins only later epochs, and drops them.
  */
-export const worldsAfterRestart = (world: TracedPaxos, node: number): readonly TracedPaxos[] => {
+export const worldsAfterRestart = (
+  world: TracedPaxos,
+  node: number,
+  isEmpty: boolean,
+): readonly TracedPaxos[] => {
   const { base, writes, durableCount } = itemAt(world.nodes, node)
-  return [base, ...writes.map(({ view }) => view)].map((disk) => ({
+  return (isEmpty ? [StoreView.empty] : [base, ...writes.map(({ view }) => view)]).map((disk) => ({
     ...world,
     nodes: withItem(world.nodes, node, createMonitor(disk, durableCount + writes.length)),
   }))
@@ -146,6 +156,13 @@ export const withValue = (world: TracedPaxos, name: string, value: Buffer): Trac
   proposals.delete(number - REMEMBERED_MAX)
   values.delete(old)
   return { ...world, proposals, values, names: withoutName(world.names, old) }
+}
+
+/** `OneValue`: whether another value has been committed for the last version of this monitor. */
+export const contradictsLog = (log: TracedPaxos['log'], { state, view }: TracedMonitor): boolean => {
+  const last = Number(state.stored.lastCommitted)
+  const value = view.get(PAXOS_PREFIX, String(last))
+  return value !== undefined && log.get(last)?.value.equals(value) === false
 }
 
 /** The log, extended by the versions that only this monitor has committed. */

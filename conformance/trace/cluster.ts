@@ -67,13 +67,14 @@ export interface RealRun {
 const monitorProgram = (): string =>
   process.env['MONCLAVE_MON'] ?? join(import.meta.dirname, '../../bin/ceph-mon')
 
-const tracePathOf = (cluster: LocalCluster, { name }: LocalMonitor): string =>
+export const tracePathOf = (cluster: LocalCluster, { name }: LocalMonitor): string =>
   join(cluster.directory, `${name}.trace.ndjson`)
 
-const freePort = async (): Promise<number | null> => {
+/** Finds a first port for which all of `portsFrom` are free. */
+export const freePort = async (portsFrom: (port: number) => readonly number[]): Promise<number | null> => {
   for (let tried = 0; tried < PORT_TRIES; tried++) {
     const port = PORT_FIRST + tried * PORT_STEP
-    const problems = await Promise.all(portsOf(SIZE, port).flat().map(portProblem))
+    const problems = await Promise.all(portsFrom(port).map(portProblem))
     if (problems.every((problem) => problem === undefined)) return port
   }
   return null
@@ -90,7 +91,7 @@ const hasStockClient = async (): Promise<boolean> => {
   }
 }
 
-class Quorum {
+export class Quorum {
   private readonly cluster: LocalCluster
   private readonly children = new Map<string, ChildProcess>()
   readonly story: string[] = []
@@ -99,13 +100,14 @@ class Quorum {
     this.cluster = cluster
   }
 
-  start(monitor: LocalMonitor): void {
+  start(monitor: LocalMonitor, moreOptions: readonly string[] = []): void {
     const options = [
       ...['-f', '-i', monitor.name, '-c', this.cluster.conf, ...mkfsOptions(this.cluster)],
       ...['--monclave-trace', tracePathOf(this.cluster, monitor)],
       ...['--paxos-max-join-drift', String(JOIN_DRIFT_MAX)],
       ...['--paxos-min', String(VERSIONS_MIN), '--paxos-trim-min', String(TRIM_MIN)],
       ...['--paxos-propose-interval', '0.1', '--mon-sync-max-payload-keys', '1'],
+      ...moreOptions,
     ]
     this.children.set(monitor.name, spawn(monitorProgram(), options, { stdio: 'ignore' }))
   }
@@ -342,7 +344,7 @@ const runScenario = async (
 
 /** Creates a cluster and runs the scenario. Errors: a message with the reason and the cluster's directory, which is then kept. */
 export const runRealQuorum = async (scenario: Scenario = 'whole'): Promise<E.Either<string, RealRun>> => {
-  const port = await freePort()
+  const port = await freePort((first) => portsOf(SIZE, first).flat())
   if (port === null) return E.left(`no ${SIZE} free ports above ${PORT_FIRST}`)
   const directory = join(await mkdtemp(join(tmpdir(), 'monclave-conformance-')), 'cluster')
   const cluster = createCluster(directory, SIZE, port)

@@ -7,6 +7,7 @@
  */
 import { expectDefined } from '../base/assert.ts'
 import type { TraceLine } from '../trace/line.ts'
+import { indexesByRank, UNTRACED } from '../trace/ranks.ts'
 import type { Machine } from './page-data.ts'
 
 /** The position of a line: the monitor's index among the files, and the line's index in its file, both from 0. */
@@ -47,8 +48,8 @@ const kindOf = ({ action, args }: TraceLine): string | null => {
 
 const TERM_START_ACTIONS: ReadonlySet<string> = new Set(['LeaderInit', 'PeonInit'])
 
-/** Maps each rank to a monitor's index. A monitor's rank is taken from its last quorum or, if it had none, from the order of the files. */
-const indexesByRank = (perNode: PerNode): ReadonlyMap<number, number> => {
+/** For lines without a monmap: a monitor's rank is taken from its last quorum or, if it had none, from the order of the files. */
+const lastIndexesByRank = (perNode: PerNode): ReadonlyMap<number, number> => {
   const ranks = perNode.map(
     (lines) => lines.findLast(({ action }) => TERM_START_ACTIONS.has(action))?.args['rank'],
   )
@@ -57,6 +58,20 @@ const indexesByRank = (perNode: PerNode): ReadonlyMap<number, number> => {
   for (const [monitor, rank] of ranks.entries())
     if (rank === undefined && !indexes.has(monitor)) indexes.set(monitor, monitor)
   return indexes
+}
+
+/** Returns a function that finds the monitor of a rank, by the last monmap that the trace has up to a line. */
+const rankResolver = (perNode: PerNode): ((position: LinePosition, rank: unknown) => number) => {
+  const lastIndexes = lastIndexesByRank(perNode)
+  const indexOf = new Map(perNode.map((lines, monitor) => [lines[0]?.node ?? '', monitor]))
+  const indexesAt = perNode.map((lines) => {
+    let indexes: readonly number[] | undefined
+    return lines.map((line) => (indexes = line.monmap === undefined ? indexes : indexesByRank(line, indexOf)))
+  })
+  return ({ monitor, at }, rank) => {
+    const indexes = indexesAt[monitor]?.[at]
+    return (indexes === undefined ? lastIndexes.get(Number(rank)) : indexes[Number(rank)]) ?? UNTRACED
+  }
 }
 
 /** Identical messages from one monitor to another, oldest first. */
@@ -94,8 +109,7 @@ class Direction {
  * last.
  */
 export const matchMessages = (perNode: PerNode): readonly Message[] => {
-  const indexes = indexesByRank(perNode)
-  const indexOfRank = (rank: unknown): number => indexes.get(Number(rank)) ?? -1
+  const indexOfRank = rankResolver(perNode)
   const messages: Message[] = []
   const directions = new Map<string, Direction>()
   const direction = (machine: Machine, from: number, to: number): Direction => {
@@ -108,7 +122,7 @@ export const matchMessages = (perNode: PerNode): readonly Message[] => {
     for (const [at, { machine, out }] of lines.entries())
       for (const item of out) {
         if (item['to'] === undefined) continue
-        const to = indexOfRank(item['to'])
+        const to = indexOfRank({ monitor, at }, item['to'])
         direction(machine, monitor, to).send(keyOf(machine, String(item['kind']), item), messages.length)
         messages.push({ sent: { monitor, at }, received: undefined, from: monitor, to })
       }
@@ -119,7 +133,7 @@ export const matchMessages = (perNode: PerNode): readonly Message[] => {
       const kind = kindOf(line)
       if (kind === null) continue
       const received = { monitor, at }
-      const from = indexOfRank(line.args['from'])
+      const from = indexOfRank(received, line.args['from'])
       // Connections without sequence numbers report 0. Two messages of different kinds may share a frame.
       const id = (line.received?.seq ?? '0') === '0' ? '' : JSON.stringify([kind, line.received])
       // A second message with the same sequence number is a duplicate, and matches no further send.

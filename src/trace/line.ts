@@ -9,6 +9,15 @@ const Fields = t.record(t.string, t.unknown)
 
 const MessageId = t.readonly(t.type({ connection: t.number, session: t.number, seq: t.string }))
 
+const Monmap = t.readonly(t.type({ epoch: t.number, ranks: t.readonlyArray(t.string) }))
+
+const Store = t.readonly(
+  t.intersection([
+    t.type({ abstention: t.string }),
+    t.partial({ monmapEpoch: t.number, isEmpty: t.boolean }),
+  ]),
+)
+
 /** A trace line of the election or the Paxos state machine; the machine's adapter interprets the fields. */
 export const TraceLine = t.readonly(
   t.intersection([
@@ -22,7 +31,7 @@ export const TraceLine = t.readonly(
       after: Fields,
       out: t.readonlyArray(Fields),
     }),
-    t.partial({ received: MessageId }),
+    t.partial({ received: MessageId, monmap: Monmap, store: Store }),
   ]),
 )
 

@@ -29,6 +29,17 @@ export interface TraceStep {
   readonly args: Readonly<Record<string, Json>>
   /** The received message that this step handles. */
   readonly received?: MessageId
+  /** The monitor's monmap, with the names by rank: in lines of the election, of the start of a term, and of a store sync. */
+  readonly monmap?: { readonly epoch: number; readonly ranks: readonly string[] }
+  /** In the first line of a process, in votes, and at the start of a term. */
+  readonly store?: {
+    /** Why the monitor abstains; empty if it does not. */
+    readonly abstention: string
+    /** In votes: the epoch of the newest monmap in the log. */
+    readonly monmapEpoch?: number
+    /** In the first line: whether the store has no election epoch, no promise and no value. */
+    readonly isEmpty?: boolean
+  }
   readonly before: Readonly<Record<string, Json>>
   readonly after: Readonly<Record<string, Json>>
   /** Writes and messages that the handler requested, in order. */

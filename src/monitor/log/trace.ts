@@ -11,6 +11,8 @@ import type { PaxosEvent } from '../../paxos/event.ts'
 import type { PaxosState } from '../../paxos/state.ts'
 import { paxosTraceStep, storeStep, type StoreAction } from '../../paxos/trace.ts'
 import type { TraceStep } from '../../trace/record.ts'
+import { abstentionOf } from '../quorum/admission/marker.ts'
+import type { MonitorState } from '../state.ts'
 import type { Turn } from '../turn.ts'
 
 /** Records a step of the election. */
@@ -53,6 +55,27 @@ export const tracePaxos = (
   if (line !== null) emitTraceLine(turn, line)
 }
 
+/** Reads only keys that the step reads without a trace too: a replay can create a trace, and has only the keys that were recorded. */
+const membershipFields = (
+  state: MonitorState,
+  { machine, action, args, out }: TraceStep,
+): Pick<TraceStep, 'monmap' | 'store'> => {
+  const beginsTerm = action === 'LeaderInit' || action === 'PeonInit'
+  if (machine === 'paxos' && !beginsTerm && action !== 'StoreReplaced') return {}
+  const monmap = { epoch: state.monmap.epoch, ranks: state.monmap.ranks }
+  const isVote = out.some(({ kind }) => kind === 'propose' || kind === 'ack')
+  if (state.config.checksStores !== true || !(beginsTerm || isVote || action === 'Restart')) return { monmap }
+  const { lastCommitted, acceptedPn } = state.paxos.stored
+  const store = {
+    abstention: abstentionOf(state)?.reason ?? '',
+    ...(isVote && { monmapEpoch: Number(state.store.u64('monmap', 'last_committed')) }),
+    ...(action === 'Restart' && {
+      isEmpty: args['persistedEpoch'] === 0 && lastCommitted + acceptedPn === 0n,
+    }),
+  }
+  return { monmap, store }
+}
+
 // Emits a trace line. If the step has a sender, adds the identity of the message that this turn handles.
 const emitTraceLine = (turn: Turn, line: TraceStep): void => {
   const { received, state } = turn
@@ -66,5 +89,5 @@ const emitTraceLine = (turn: Turn, line: TraceStep): void => {
             seq: received.seq.toString(),
           },
         }
-  turn.emit({ _tag: 'Trace', line: { ...line, ...messageFields } })
+  turn.emit({ _tag: 'Trace', line: { ...line, ...messageFields, ...membershipFields(state, line) } })
 }

@@ -4,6 +4,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { traceLine } from '../../../src/trace/record.ts'
 import { parseTraceLines, type TraceLine } from '../../../src/trace/line.ts'
 import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
+import { recreated } from '../../../tools/harness/simulated/store-fault.ts'
 
 export const NAMES = ['a', 'b', 'c']
 /** Index of the monitor that copies. */
@@ -66,6 +67,19 @@ export class TracedQuorum {
     }
     quorum.start(VICTIM)
     this.whole()
+  }
+
+  /** Gives the last monitor rank 0, replaces its store, and removes the first monitor. */
+  changeMembership(): void {
+    const { quorum } = this
+    quorum.ask(0, { prefix: 'mon set-rank', name: 'c', rank: 0 })
+    this.write(20)
+    this.whole()
+    quorum.crash(VICTIM)
+    quorum.start(VICTIM, recreated(quorum.mon(0).state.monmap))
+    this.whole()
+    quorum.ask(VICTIM, { prefix: 'mon rm', name: 'a' })
+    quorum.until(() => quorum.isQuorum(1, 2))
   }
 
   lines(): readonly (readonly TraceLine[])[] {

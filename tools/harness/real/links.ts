@@ -12,7 +12,7 @@ import { join } from 'node:path'
 import type { QuorumCluster } from './quorum-cluster.ts'
 
 /** The offset from a monitor's port in the monmap to the port on which it listens. */
-const BIND_OFFSET = 50
+export const BIND_OFFSET = 50
 /** The name of every peer that is not a monitor. */
 export const CLIENT = 'client'
 
@@ -44,7 +44,11 @@ export class Links {
   }
 
   /** Call it before the monitors are started. The cluster must have been made with `linkSettings`. */
-  static async open({ directory, names, addressOf }: QuorumCluster): Promise<Links> {
+  static async open({
+    directory,
+    names,
+    addressOf,
+  }: Pick<QuorumCluster, 'directory' | 'names' | 'addressOf'>): Promise<Links> {
     const monitors = names.map((name): LinkedMonitor => {
       const port = Number(addressOf(name).split(':')[1])
       return { name, port, bindPort: port + BIND_OFFSET, pidFile: join(directory, `mon.${name}.pid`) }

@@ -1,0 +1,93 @@
+/** Corrupts the trace of a cluster's life against each rule of membership. Both checkers must reject each copy, at a changed line. */
+import * as E from 'fp-ts/lib/Either.js'
+import type { TraceLine } from '../../src/trace/line.ts'
+import { paxosAdapter } from '../paxos/adapter.ts'
+import { checkTraceWithTlc } from '../paxos/tlc-check.ts'
+import { trimsOf } from '../paxos/trims.ts'
+import type { Outcome } from '../trace/check.ts'
+import { lineText, walk } from '../trace/walk.ts'
+import { isTermStart, isVote, termOf } from './rules.ts'
+
+type Lines = readonly TraceLine[]
+
+interface Corruption {
+  readonly what: string
+  readonly select: (lines: Lines) => Lines
+  readonly change: (line: TraceLine) => TraceLine
+}
+
+/** The lines of a monitor from the loss of its store on. */
+const afterLoss = (lines: Lines): Lines => {
+  const at = lines.findIndex(
+    (line) => line.store?.isEmpty === true && lines.find(({ node }) => node === line.node) !== line,
+  )
+  return lines.slice(at).filter(({ node }) => node === lines[at]?.node)
+}
+
+/** The lines that begin the first term which has `size` members, all of which begin it. */
+const firstTerm = (lines: Lines, size: number): Lines => {
+  const starts = lines.filter(isTermStart)
+  const terms = starts.map((line) => starts.filter((other) => termOf(other) === termOf(line)))
+  return terms.find((members) => members.length === size) ?? []
+}
+
+const withAbstention =
+  (abstention: string) =>
+  (line: TraceLine): TraceLine => ({ ...line, store: { ...line.store, abstention } })
+
+const CORRUPTIONS: readonly Corruption[] = [
+  {
+    what: 'a vote by a monitor that must abstain',
+    select: (lines) => afterLoss(lines).filter(isVote).slice(0, 1),
+    change: withAbstention(''),
+  },
+  {
+    what: 'a quorum of three in which two abstain',
+    select: (lines) => firstTerm(lines, 3).slice(1),
+    change: withAbstention('recreated'),
+  },
+  {
+    what: 'two monmaps with one epoch',
+    select: (lines) => firstTerm(lines, 4),
+    change: (line) => ({
+      ...line,
+      ...(line.monmap && { monmap: { ...line.monmap, epoch: line.monmap.epoch - 1 } }),
+    }),
+  },
+]
+
+/** Pre: the trace conforms. */
+export const checkLifeCorruptions = async (
+  perNode: readonly Lines[],
+  names: readonly string[],
+  usesTlc: boolean,
+): Promise<Outcome> => {
+  const rankOf = new Map(names.map((name, at) => [name, at]))
+  const adapter = paxosAdapter(rankOf, trimsOf(perNode))
+  const { taken } = walk(adapter, perNode)
+  const texts = ['membership, corrupted copies']
+  let isGood = true
+  const report = (checker: string, rejection: string | undefined): void => {
+    texts.push(`    ${checker}: ${rejection ?? 'NOT REJECTED at a changed line'}`)
+    isGood &&= rejection !== undefined
+  }
+  for (const { what, select, change } of CORRUPTIONS) {
+    const changes = new Map(select(taken).map((line) => [line, change(line)]))
+    const changed = [...changes.values()]
+    const copyOf = (lines: Lines): Lines => lines.map((line) => changes.get(line) ?? line)
+    texts.push(`  ${what}`)
+    const rejected = walk(adapter, perNode.map(copyOf))
+      .rejected()
+      .find(({ line }) => changed.includes(line))
+    report(
+      'the handlers',
+      rejected && `rejected at ${rejected.line.node}#${rejected.line.n}: ${rejected.reason}`,
+    )
+    if (!usesTlc) continue
+    const tlc = await checkTraceWithTlc(copyOf(taken), rankOf)
+    if (E.isLeft(tlc)) return { isGood: false, text: [...texts, tlc.left].join('\n') }
+    const refused = changed.find((line) => tlc.right.refused.includes(lineText(line)))
+    report('the model checker', refused && `rejected at ${refused.node}#${refused.n}`)
+  }
+  return { isGood, text: texts.join('\n') }
+}

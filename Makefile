@@ -151,10 +151,13 @@ generate: install ### generate the statecharts' transitions and the counterexamp
 beyond-bounds: install ### replay random behaviours of five monitors on the code, and raise each bound of each model by one [ARGS="--seconds 60 MonLease"]
 	$(TSX) conformance/beyond/main.ts $(ARGS)
 
-nightly: install ### compare whole monitors with large models, run beyond-bounds, then continue the two largest: make nightly [ARGS="--minutes 480"]
+nightly: install ### compare whole monitors with large models, run beyond-bounds and mutants, then continue the two largest: make nightly [ARGS="--minutes 480"]
 	$(TSX) conformance/quorum/graph.ts MonQuorum-strict-any MonQuorum-return MonQuorum
+	$(TSX) conformance/membership/graph.ts MonMembership
 	mocha --grep @nightly test/long
 	$(TSX) conformance/beyond/main.ts
+	$(MAKE) mutants ONLY= ARGS=
+	$(MAKE) mutants ONLY= ARGS=--promises
 	$(TSX) spec/long-run.ts $(ARGS)
 
 sim: install ## simulate quorums under random faults
@@ -164,7 +167,7 @@ sim: install ## simulate quorums under random faults
 differential: build ### send random commands to our monitor and to Ceph's, and compare: make differential [ARGS="--releases 20 --shrink"]
 	$(TSX) tools/differential/main.ts $(ARGS)
 
-mutants: install ### put known bugs into the code, and print which test finds each: make mutants [ONLY=leases] [ARGS=--remember]
+mutants: install ### put known bugs into the code, and print which test finds each: make mutants [ONLY=leases] [ARGS=--remember|--promises]
 	@$(TSX) tools/mutant/main.ts $(if $(ONLY),--only '$(ONLY)') $(ARGS)
 
 mutation-sample: install ### test a random sample of Stryker's mutants: make mutation-sample [ONLY=backup] [ARGS="--seed 2 --size 50"]

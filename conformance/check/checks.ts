@@ -3,7 +3,7 @@ import type { Check } from './contract.ts'
 import { CHART_CHECK, GRAPH_CHECKS } from './graphs.ts'
 import { MODEL_CHECKS } from './models.ts'
 import { TRACE_CHECKS } from './trace.ts'
-import { UNIT_CHECK } from './unit-tests.ts'
+import { TEST_CHECKS } from './unit-tests.ts'
 
 /** All checks, in the order of the result table. */
 export const CHECKS: readonly Check[] = [
@@ -11,7 +11,7 @@ export const CHECKS: readonly Check[] = [
   ...GRAPH_CHECKS,
   CHART_CHECK,
   ...TRACE_CHECKS,
-  UNIT_CHECK,
+  ...TEST_CHECKS,
 ]
 
 /**
@@ -20,5 +20,5 @@ export const CHECKS: readonly Check[] = [
  */
 export const JOBS: readonly (readonly Check[])[] = [
   TRACE_CHECKS,
-  ...[...GRAPH_CHECKS, ...MODEL_CHECKS, UNIT_CHECK, CHART_CHECK].map((check) => [check]),
+  ...[...GRAPH_CHECKS, ...MODEL_CHECKS, ...TEST_CHECKS, CHART_CHECK].map((check) => [check]),
 ]

@@ -9,6 +9,8 @@ import { type ElectionWorld, initialWorld, successors, type WorldBounds } from '
 import { generateChartFiles, ROOT } from '../generate/chart.ts'
 import { type Code, firstDifference } from '../graph/first-difference.ts'
 import { edgeCountOf, type TextGraph } from '../graph/graph.ts'
+import { membershipBounds, membershipGraph, SMALL_MODELS } from '../membership/graph.ts'
+import { membershipCode } from '../membership/world.ts'
 import { PAXOS_MODELS, paxosGraph, paxosModel, type PaxosModel } from '../paxos/graph.ts'
 import { paxosWorldText } from '../paxos/text.ts'
 import { initialPaxosWorld, paxosSuccessors, type PaxosWorld } from '../paxos/world.ts'
@@ -76,6 +78,13 @@ export const GRAPH_CHECKS: readonly Check[] = [
   electionCheck('each election strategy', ...Object.values(SMALL_ELECTIONS)),
   paxosCheck('two changes of leader', paxosModel('rivals', 3, { maxProposals: 2 }), interrupted),
   paxosCheck('leases, timeouts, a lost message, a crash', one, single, overtaken),
+  {
+    group,
+    title: 'src/monitor: a removal, a sync or a lost store',
+    command: 'npx tsx conformance/membership/graph.ts removal',
+    run: () =>
+      compare([SMALL_MODELS.removal], membershipGraph, (model) => membershipCode(membershipBounds(model))),
+  },
 ]
 
 /** Checks that the generated statecharts are up to date, using the graphs that GRAPH_CHECKS have cached. */

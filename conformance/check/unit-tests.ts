@@ -1,22 +1,44 @@
-/** Runs unit tests in `make check`, for the election and Paxos cases that the models do not cover, such as duplicate messages. */
+/** The tests that `make check` runs: those of each promise, and those of election and Paxos cases that the models do not cover. */
 import { spawnSync } from 'node:child_process'
+import { PROMISES } from '../../tools/mutant/promise.ts'
 import { ROOT } from '../generate/chart.ts'
 import type { Check, CheckResult } from './contract.ts'
 
-const DIRECTORIES = ['test/unit/election', 'test/unit/paxos']
+/** The arguments of mocha for each run. */
+type Runs = readonly (readonly string[])[]
 
-const runTests = (): CheckResult => {
-  const mocha = ['node_modules/mocha/bin/mocha.js', '--reporter', 'dot', ...DIRECTORIES]
-  const { status, stdout, stderr } = spawnSync(process.execPath, mocha, { cwd: ROOT, encoding: 'utf8' })
-  const passed = /(\d+) passing/.exec(stdout)?.[1]
-  return status === 0 && passed !== undefined
-    ? { summary: `${passed} tests pass` }
-    : { summary: 'a test fails', failure: `${stdout}${stderr}`.trimEnd() }
+const runTests = (runs: Runs): CheckResult => {
+  let total = 0
+  for (const args of runs) {
+    const mocha = ['node_modules/mocha/bin/mocha.js', '--reporter', 'dot', '--forbid-pending', ...args]
+    const { status, stdout, stderr } = spawnSync(process.execPath, mocha, { cwd: ROOT, encoding: 'utf8' })
+    const passed = Number(/(\d+) passing/.exec(stdout)?.[1] ?? 0)
+    if (status !== 0 || passed === 0)
+      return {
+        summary: status === 0 ? 'no test has run' : 'a test fails',
+        failure: `${stdout}${stderr}`.trimEnd(),
+      }
+    total += passed
+  }
+  return { summary: total === 1 ? '1 test passes' : `${total} tests pass` }
 }
 
-export const UNIT_CHECK: Check = {
-  group: 'Unit tests cover what the models leave out',
-  title: 'Election and Paxos: repeated and invalid messages',
-  command: `npx mocha ${DIRECTORIES.join(' ')}`,
-  run: () => Promise.resolve(runTests()),
-}
+const quoted = (word: string): string => (/^[\w./-]+$/.test(word) ? word : `'${word}'`)
+
+const testCheck = (group: string, title: string, runs: Runs): Check => ({
+  group,
+  title,
+  command: runs.map((args) => `npx mocha ${args.map(quoted).join(' ')}`).join(' && '),
+  run: () => Promise.resolve(runTests(runs)),
+})
+
+export const TEST_CHECKS: readonly Check[] = [
+  ...PROMISES.map(({ title, checks }) =>
+    testCheck('Simulated monitors keep each promise of docs/guarantees.md', title, checks),
+  ),
+  testCheck(
+    'Unit tests cover what the models leave out',
+    'Election and Paxos: repeated and invalid messages',
+    [['test/unit/election', 'test/unit/paxos']],
+  ),
+]

@@ -1,4 +1,4 @@
-/** Splits a state's canonical text (election/text.ts, paxos/text.ts) into named fields, to make differences readable. */
+/** Splits a state's canonical text (text.ts of election/, paxos/ and membership/) into named fields, to make differences readable. */
 
 /** The values of a state, by name. */
 export type Fields = ReadonlyMap<string, string>
@@ -7,6 +7,8 @@ const ELECTION_MONITOR =
   /^(?<mode>\S+) (?<epoch>\d+)\/(?<storedEpoch>\d+)\/(?<epochOnDisk>\d+) (?<votedFor>\S+) (?<votes>\S+) (?<leader>\S+) (?<quorum>\{[\d,]*\})(?<scores> \([^|]*\))?(?: \| (?<outbox>.*))?$/
 const PAXOS_MONITOR =
   /^(?<mode>\S+) (?<epoch>\d+) (?<leader>\S+) (?<quorum>\S+) (?<store>\[[^\]]*\]) (?<lasts>\S+) (?<peers>\S+) (?<uncommitted>\S+) (?<acceptedBy>\S+) (?<leaseAckedBy>\S+) (?<lease>\S+) \/ (?<disk>\[[^\]]*\])(?: \|(?<outbox>.*))?$/
+const MEMBERSHIP_MONITOR =
+  /^log (?<log>\S+) accepted (?<accepted>\S+) promise (?<promise>\S+) needs (?<needs>\S+) map (?<map>\S+) term (?<term>\S+) acks (?<acks>\S+) provider (?<provider>\S+)$/
 const STORE =
   /^\[(?<firstCommitted>\d+)\.\.(?<lastCommitted>\d+) (?<values>\S*) pn (?<lastPn>\d+) (?<acceptedPn>\d+) accepted (?<acceptedValue>\d+)@(?<acceptedValuePn>\d+)\]$/
 const QUEUE = /^(\d+)>(\d+): (.*)$/
@@ -28,7 +30,11 @@ const groupsOf = (path: string, groups: Readonly<Record<string, string | undefin
 export const fieldsOf = (text: string): Fields =>
   new Map(
     text.split('\n').flatMap((line, at): readonly Entry[] => {
-      const monitor = (ELECTION_MONITOR.exec(line) ?? PAXOS_MONITOR.exec(line))?.groups
+      const monitor = (
+        ELECTION_MONITOR.exec(line) ??
+        PAXOS_MONITOR.exec(line) ??
+        MEMBERSHIP_MONITOR.exec(line)
+      )?.groups
       if (monitor !== undefined) return groupsOf(`mon[${at}]`, monitor)
       const [, from, to, messages] = QUEUE.exec(line) ?? []
       return [messages === undefined ? ['counters', line] : [`messages from ${from} to ${to}`, messages]]

@@ -26,6 +26,8 @@ interface GraphRequest {
   readonly textOf: (state: TlaState) => string
   readonly textFiles: readonly string[]
   readonly isSmall: boolean
+  /** Checked in place of the invariants of the .cfg file; `TypeOK` by default. */
+  readonly invariant?: string
 }
 
 const fingerprintOf = ({ module, constants, textFiles }: GraphRequest, directory: string): Promise<string> =>
@@ -69,7 +71,7 @@ export const specGraph = async (
       module: join(directory, `${request.module}.tla`),
       config: join(directory, `${request.module}.cfg`),
       constants: request.constants,
-      invariants: ['TypeOK'],
+      invariants: [request.invariant ?? 'TypeOK'],
       dump,
       isSmall: request.isSmall,
     })

@@ -4,16 +4,19 @@ import { readFileSync } from 'node:fs'
 import { resolve } from 'node:path'
 import ts from 'typescript'
 import { KINDS } from '../../tools/mutant/kinds.ts'
+import { PROMISES } from '../../tools/mutant/promise.ts'
 import tsconfig from '../../tsconfig.json' with { type: 'json' }
 
 describe('the bugs of `make mutants`', () => {
   it('pass the type check', () => {
     // Each mutated file gets a path of its own beside the original, so that one compilation checks all.
     const sources = new Map(
-      KINDS.flatMap(({ mutants }) => mutants).map(({ name, file, from, to }) => [
-        resolve('src', `${file}.${name}.ts`),
-        readFileSync(`src/${file}`, 'utf8').replaceAll(from, () => to),
-      ]),
+      [...KINDS, ...PROMISES]
+        .flatMap(({ mutants }) => mutants)
+        .map(({ name, file, from, to }) => [
+          resolve('src', `${file}.${name}.ts`),
+          readFileSync(`src/${file}`, 'utf8').replaceAll(from, () => to),
+        ]),
     )
     const { options } = ts.convertCompilerOptionsFromJson(tsconfig.compilerOptions, '.')
     const host = ts.createCompilerHost(options)

@@ -3,8 +3,9 @@ import { existsSync, readFileSync } from 'node:fs'
 import manifest from '../../spec/manifest.json' with { type: 'json' }
 import finders from '../../tools/mutant/finder.json' with { type: 'json' }
 import { KINDS } from '../../tools/mutant/kinds.ts'
+import { PROMISES } from '../../tools/mutant/promise.ts'
 
-const mutants = KINDS.flatMap((kind) => kind.mutants)
+const mutants = [...new Set([...KINDS, ...PROMISES].flatMap((kind) => kind.mutants))]
 
 describe('the bugs of `make mutants`', () => {
   it('each replace a text that exists in the source', () => {
@@ -19,6 +20,16 @@ describe('the bugs of `make mutants`', () => {
       Object.entries(finders).filter(([name, [file = '']]) => !names.includes(name) || !existsSync(file)),
       [],
     )
+  })
+
+  it('include some for each promise, which also has a row in the table of verification.md', () => {
+    const promisesIn = (page: string): readonly unknown[] =>
+      [...readFileSync(`docs/${page}.md`, 'utf8').matchAll(/^\| \*\*(.+?)\.?\*\*/gm)].map(
+        ([, title]) => title,
+      )
+    const titles = PROMISES.filter((promise) => promise.mutants.length > 0).map(({ title }) => title)
+    assert.deepEqual(promisesIn('guarantees'), titles)
+    assert.deepEqual(promisesIn('verification'), titles)
   })
 
   it('include those of the specifications of leases and store syncs', () => {

@@ -153,7 +153,7 @@ module.exports = {
       name: 'conformance-imports',
       severity: 'error',
       from: { path: '^(conformance|spec)/' },
-      to: { path: '^tools/(?!harness/)' },
+      to: { path: '^tools/(?!harness/|mutant/promise)' },
     },
     {
       name: 'tools-import-no-conformance',

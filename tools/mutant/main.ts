@@ -1,11 +1,12 @@
 /**
  * `make mutants`: puts known bugs into a copy of the source, one at a time, and prints which test finds each.
  *
- *   npx tsx tools/mutant/main.ts [--only REGEXP] [--jobs N] [--remember]
+ *   npx tsx tools/mutant/main.ts [--only REGEXP] [--jobs N] [--remember | --promises]
  *
  * REGEXP selects by the name of a bug or of its kind. A test that finds one is run without a bug too, and must pass then.
  * finder.json has the test, with its seed, that has found each bug before: it runs first, and the other checks of the kind only
  * if it passes. `--remember` updates that file.
+ * `--promises` tries the bugs of promise.ts instead, each only with the tests that `make check` has for its promise; all must be found.
  * The exit code is 1 when a bug of safety is not found, or fewer than 95 % of all.
  */
 import { readFileSync, writeFileSync } from 'node:fs'
@@ -16,6 +17,7 @@ import { wholeNumber } from '../harness/whole-number.ts'
 import finders from './finder.json' with { type: 'json' }
 import { KINDS } from './kinds.ts'
 import type { Check, Mutant, MutantKind } from './mutant.ts'
+import { PROMISES } from './promise.ts'
 import { type Failure, makeCopy, runCheck, startsMonitors } from './run-check.ts'
 
 const SHARE_MIN = 0.95
@@ -25,8 +27,12 @@ const { values: options } = parseArgs({
     only: { type: 'string', default: '' },
     jobs: { type: 'string', default: String(availableParallelism()) },
     remember: { type: 'boolean', default: false },
+    promises: { type: 'boolean', default: false },
   },
 })
+if (options.promises && options.remember)
+  throw new Error('--promises does not use finder.json: leave out --remember')
+const kinds = options.promises ? PROMISES : KINDS
 
 interface Result {
   readonly kind: MutantKind
@@ -34,7 +40,7 @@ interface Result {
   readonly found: Failure | undefined
 }
 
-const finderOf = new Map<string, Check>(Object.entries(finders))
+const finderOf = new Map<string, Check>(options.promises ? [] : Object.entries(finders))
 
 let portsFree: Promise<unknown> = Promise.resolve()
 
@@ -105,12 +111,12 @@ const remember = (mutant: Mutant, { by }: Failure): void => {
   writeFileSync(join(import.meta.dirname, 'finder.json'), `{\n${lines.join(',\n')}\n}\n`)
 }
 
-const chosen = KINDS.flatMap((kind) => kind.mutants.map((mutant) => ({ kind, mutant }))).filter(
-  ({ kind, mutant }) => [kind.title, mutant.name].some((name) => new RegExp(options.only).test(name)),
-)
+const chosen = kinds
+  .flatMap((kind) => kind.mutants.map((mutant) => ({ kind, mutant })))
+  .filter(({ kind, mutant }) => [kind.title, mutant.name].some((name) => new RegExp(options.only).test(name)))
 if (chosen.length === 0)
   throw new Error(
-    `--only ${options.only} matches no bug; the kinds are ${KINDS.map(({ title }) => title).join(', ')}`,
+    `--only ${options.only} matches no bug; the kinds are ${kinds.map(({ title }) => title).join(', ')}`,
   )
 const results: Result[] = []
 const queue = chosen.values()
@@ -129,16 +135,18 @@ await Promise.all(
 const share = (of: readonly Result[]): string => `${of.filter(({ found }) => found).length} of ${of.length}`
 const ofSafety = (of: readonly Result[]): readonly Result[] =>
   of.filter(({ mutant }) => mutant.isLiveness !== true)
-console.log(`\n${'kind'.padEnd(20)}${'found'.padEnd(12)}${'of safety'.padEnd(12)}found by`)
-for (const kind of KINDS) {
+const width = Math.max(...kinds.map(({ title }) => title.length)) + 2
+console.log(`\n${'kind'.padEnd(width)}${'found'.padEnd(12)}${'of safety'.padEnd(12)}found by`)
+for (const kind of kinds) {
   const own = results.filter((result) => result.kind === kind)
   const names = own.flatMap(({ found }) => (found === undefined ? [] : [nameOf(found.by)]))
   const by = [...new Set(names)].map((name) => `${name} ${names.filter((other) => other === name).length}`)
   if (own.length > 0)
     console.log(
-      `${kind.title.padEnd(20)}${share(own).padEnd(12)}${share(ofSafety(own)).padEnd(12)}${by.join(', ')}`,
+      `${kind.title.padEnd(width)}${share(own).padEnd(12)}${share(ofSafety(own)).padEnd(12)}${by.join(', ')}`,
     )
 }
-console.log(`${'all'.padEnd(20)}${share(results).padEnd(12)}${share(ofSafety(results))}`)
+console.log(`${'all'.padEnd(width)}${share(results).padEnd(12)}${share(ofSafety(results))}`)
 const missed = results.filter(({ found }) => found === undefined)
-process.exitCode = ofSafety(missed).length > 0 || missed.length > (1 - SHARE_MIN) * results.length ? 1 : 0
+const missedMax = options.promises ? 0 : (1 - SHARE_MIN) * results.length
+process.exitCode = ofSafety(missed).length > 0 || missed.length > missedMax ? 1 : 0

@@ -290,6 +290,7 @@ describe('with strict leases', () => {
   it('a restart does not end a lease: restarted monitors wait for leases that they no longer remember', () => {
     for (const seed of SEEDS) {
       const quorum = strictQuorum(seed)
+      quorum.ask(0, { prefix: 'config-key ls' })
       const reader = quorum.client(0)
       quorum.partition(0)
       for (const index of [1, 2]) quorum.crash(index)

@@ -1,0 +1,86 @@
+/** For each promise of docs/guarantees.md: the tests that `make check` runs, and bugs that these tests alone must find. */
+import { expectDefined } from '../../src/base/assert.ts'
+import { KINDS } from './kinds.ts'
+import { inFile, type Mutant, type MutantKind } from './mutant.ts'
+
+const known = (...names: readonly string[]): readonly Mutant[] =>
+  names.map((name) =>
+    expectDefined(
+      KINDS.flatMap(({ mutants }) => mutants).find((mutant) => mutant.name === name),
+      `the bug ${name}`,
+    ),
+  )
+
+const PROMISE_TESTS = 'test/unit/monitor/promise.test.ts'
+
+export const PROMISES: readonly MutantKind[] = [
+  {
+    title: 'Linearizability',
+    checks: [
+      ['test/unit/monitor/lease/*.test.ts', '--grep', 'serves no reads|end a lease|may read|delayed lease'],
+      [PROMISE_TESTS, '--fgrep', 'linearizable'],
+    ],
+    mutants: [
+      ...known(
+        'NoWait',
+        'LeaseNeverEnds',
+        'LeaseWithoutAcks',
+        'AcceptedReads',
+        'RestartForgets',
+        'ResetEndsLease',
+      ),
+      inFile('monitor/commit/conflict.ts')(
+        'ConflictIgnored',
+        'const key = keyOf(share)',
+        'if (groups.size > 0) return run(context, pendings)\n  const key = keyOf(share)',
+      ),
+    ],
+  },
+  {
+    title: 'At most once',
+    checks: [['test/unit/monitor/once.test.ts', '--grep', 'seed 1|being proposed|copied']],
+    mutants: known('PendingIgnored', 'AnswersForgotten'),
+  },
+  {
+    title: 'No effect after the reply',
+    checks: [[PROMISE_TESTS, '--fgrep', 'late duplicate']],
+    mutants: [
+      inFile('monitor/request/once.ts')(
+        'ReplyWithoutCommit',
+        'isWrite(request) && request.tid !== 0n',
+        'isWrite(request) && request.tid < 0n',
+      ),
+    ],
+  },
+  {
+    title: 'Durable when acknowledged',
+    checks: [
+      ['test/unit/monitor/quorum.test.ts', '--fgrep', 'power failure'],
+      [PROMISE_TESTS, '--fgrep', 'lost store'],
+    ],
+    mutants: known('AcceptNotSynced', 'SentBeforeSync', 'AbstainerCounts'),
+  },
+  {
+    title: 'Subscribers never get an older map',
+    checks: [[PROMISE_TESTS, '--fgrep', 'subscriber']],
+    mutants: [
+      inFile('monitor/request/dispatch.ts')(
+        'StaleConfigSent',
+        'waits ? part(false) : message',
+        'waits ? part(true) : message',
+      ),
+      inFile('service/monmap/service.ts')(
+        'OlderMonmapSent',
+        'epoch === 0n || epoch < start',
+        'epoch === 0n || start < 0n',
+      ),
+    ],
+  },
+  {
+    title: 'Each request gets a reply',
+    checks: [
+      ['test/unit/monitor/quorum.test.ts', '--grep', 'leader dies|crashes|no quorum|outside a quorum'],
+    ],
+    mutants: known('ForwardNotRepeated', 'ProbesWaitForAll'),
+  },
+]

@@ -21,8 +21,8 @@ MCElections(number) ==
 \* "any": each clock has any speed, chosen again in each Tick. "apart": the clocks of a and b are always slow, the others
 \* always fast.
 MCRates ==
-  IF Clocks = "any" THEN [Monitors -> 1 .. Drift]
-  ELSE {[m \in Monitors |-> IF m \in {a, b} THEN 1 ELSE Drift]}
+  IF Clocks = "any" THEN [Monitors -> Slowest .. Drift]
+  ELSE {[m \in Monitors |-> IF m \in {a, b} THEN Slowest ELSE Drift]}
 
 \* Monitors of one kind are interchangeable, except those that the schedule names: ranks do not matter here.
 Interchangeable ==
@@ -31,7 +31,7 @@ Interchangeable ==
         [] Schedule \in {"lost", "one shared", "changing"} -> \A m \in Monitors : p[m] = m
         [] Schedule = "all first" -> p[a] = a }
 
-Times == 0 .. Drift * Larger(Longest, CephLength)
+Times == 0 .. WaitFor(Larger(Longest, CephLength))
 
 TypeOK ==
   /\ newest \in 0 .. MaxVersion
@@ -49,8 +49,8 @@ NoStaleRead == \A m \in Monitors : CanRead(m) => mon[m].version = newest
 \* Why that holds: for as long as a monitor may read by the slowest clock, every quorum without it has a member that waits for
 \* it by the fastest one; under Ceph's rule, a member that keeps Ceph's timers in force.
 Backs(n, m) ==
-  IF mon[m].ceph THEN mon[n].old \/ mon[n].ceph \/ mon[n].caution >= Drift * mon[m].lease
-  ELSE mon[n].hold[m] >= Drift * mon[m].lease
+  IF mon[m].ceph THEN mon[n].old \/ mon[n].ceph \/ mon[n].caution >= LeastWait(mon[m].lease)
+  ELSE mon[n].hold[m] >= LeastWait(mon[m].lease)
 LeaseIsBacked == \A m \in Monitors : Majority({m} \cup { n \in Monitors : Backs(n, m) })
 
 \* A restart waits as long as the monitor would have waited without it.

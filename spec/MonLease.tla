@@ -12,12 +12,13 @@
 (* MonPaxos assumes this rule: its LeasesOutlast is FALSE. MonRead extends *)
 (* this module with reads that need no lease.                              *)
 (*                                                                         *)
-(* Time. A Tick is one unit of real time. In each Tick, each monitor's     *)
-(* clock advances by any amount from 1 to Drift. The state contains no     *)
-(* clocks, only remaining and elapsed times: `lease` and `asked` count     *)
-(* down how long a monitor may read, `hold` how long it must wait. Waits   *)
-(* are Drift times as long as leases, so even the fastest clock waits long *)
-(* enough for the slowest.                                                 *)
+(* Time. A Tick is a fixed, arbitrarily short span of real time. In each   *)
+(* Tick, each monitor's clock advances by any amount from Slowest to       *)
+(* Drift: 99 to 101 for an error of 1 %. The state contains no clocks,     *)
+(* only remaining and elapsed times: `lease` and `asked` count down how    *)
+(* long a monitor may read, `hold` how long it must wait. Waits are at     *)
+(* least Drift / Slowest times as long as leases, so even the fastest      *)
+(* clock waits long enough for the slowest.                                *)
 (*                                                                         *)
 (* Abstractions. A value is represented by its version. Recovery after an  *)
 (* election is one step; MonPaxos has the details. BEGIN, ACCEPT and       *)
@@ -41,8 +42,10 @@ CONSTANTS
   Lengths,      \* the lease lengths that leaders may use: monclave_lease can be changed
   CephLength,   \* how long a monitor may read under Ceph's rule after its last contact with its quorum
   Elections(_), \* the possible results <<leader, quorum>> of an epoch's election; Elect uses only majorities
-  Drift,        \* how many times faster than the slowest clock another clock can be
-  Rates,        \* possible advances of the clocks in one Tick: [Monitors -> 1 .. Drift], or a subset
+  Slowest,      \* the least advance of a clock in one Tick
+  Drift,        \* the greatest: one clock can be Drift / Slowest times as fast as another
+  Rates,        \* possible advances of the clocks in one Tick: [Monitors -> Slowest .. Drift], or a subset
+  WaitFor(_),   \* how long a monitor waits for a lease of this length: LeastWait, or longer
   MaxEpoch,
   MaxVersion,
   MaxRestarts,
@@ -67,6 +70,10 @@ Remaining(time, passed) == IF time > passed THEN time - passed ELSE 0
 Longest == Max(Lengths)
 Shortest == CHOOSE n \in Lengths : \A o \in Lengths : n <= o
 AllZero == [m \in Monitors |-> 0]
+
+\* How far the fastest clock advances while the slowest advances by `time`, rounded up.
+DivideUp(n, divisor) == (n + divisor - 1) \div divisor
+LeastWait(time) == DivideUp(time * Drift, Slowest)
 
 -----------------------------------------------------------------------------
 (* Monitors *)
@@ -96,7 +103,7 @@ Mixed(quorum) == \E m \in quorum : mon[m].old
 Outside(m) ==
   LET s == mon[m]
   IN  Fresh(s.old, s.version, s.accepted, s.length, s.hold, s.unsure,
-            IF s.ceph /\ ~ Mutant("MixedIsShort") THEN Drift * CephLength ELSE s.caution)
+            IF s.ceph /\ ~ Mutant("MixedIsShort") THEN LeastWait(CephLength) ELSE s.caution)
 
 \* A leader knows whether the value that it has accepted is committed. A peon does not, so it may not read until it learns
 \* that.
@@ -112,7 +119,7 @@ MayAccept(m) ==
   \/ Mutant("OnlyLeaderWaits") /\ ~ mon[m].leads
 
 \* How long to wait for a lease of this length to end, measured by any clock.
-Wait(length) == IF Mutant("WaitIgnoresDrift") THEN length ELSE Drift * length
+Wait(length) == IF Mutant("WaitIgnoresDrift") THEN length ELSE WaitFor(length)
 
 \* Monitor m gives or acknowledges a lease of this length, so every other member of its quorum may read under it.
 ExtendedHold(m, length) ==
@@ -121,7 +128,7 @@ ExtendedHold(m, length) ==
 StoredLength(m, length) == IF Mutant("LengthNotStored") THEN mon[m].length ELSE Larger(mon[m].length, length)
 
 -----------------------------------------------------------------------------
-(* Leases *)
+(* Leases. A long EXCEPT avoids `@` and nested paths, because each of them doubles the size of the formula in TLAPS. *)
 
 \* The messages that can still have an effect when the state of the monitors is `mons`; the others are dropped.
 Relevant(mons, messages) ==
@@ -155,11 +162,12 @@ AskLease(l, length) ==
   /\ mon[l].leads
   /\ mon[l].asked = 0 \/ Majority(mon[l].ackedBy)
   /\ ~ mon[l].ceph
-  /\ mon' = [mon EXCEPT ![l].asked = length,
-                        ![l].ackedBy = {l},
-                        ![l].lease = IF Mutant("LeaseWithoutAcks") THEN length ELSE @,
-                        ![l].hold = IF Mutant("OwnLeaseForgotten") THEN @ ELSE ExtendedHold(l, length),
-                        ![l].length = StoredLength(l, length)]
+  /\ mon' = [mon EXCEPT ![l] =
+              [mon[l] EXCEPT !.asked = length,
+                             !.ackedBy = {l},
+                             !.lease = IF Mutant("LeaseWithoutAcks") THEN length ELSE mon[l].lease,
+                             !.hold = IF Mutant("OwnLeaseForgotten") THEN mon[l].hold ELSE ExtendedHold(l, length),
+                             !.length = StoredLength(l, length)]]
   /\ \E before \in {WithOlderLeases(l, length)} :
        net' = Relevant(mon', before \cup
                 { [op |-> "LEASE", from |-> l, to |-> p, epoch |-> mon[l].epoch, newest |-> TRUE,
@@ -171,10 +179,11 @@ AskLease(l, length) ==
 OnLease(msg) ==
   /\ ~ IsInTransit("LEASE_ACK", msg.to, msg.from)
   /\ \/ /\ msg.epoch = mon[msg.to].epoch
-        /\ mon' = [mon EXCEPT ![msg.to].hold = IF mon[msg.to].old THEN @ ELSE ExtendedHold(msg.to, msg.length),
-                              ![msg.to].length = StoredLength(msg.to, msg.length),
-                              ![msg.to].unsure = FALSE,
-                              ![msg.to].caution = Larger(@, msg.time)]
+        /\ mon' = [mon EXCEPT ![msg.to] =
+                    [mon[msg.to] EXCEPT !.hold = IF mon[msg.to].old THEN @ ELSE ExtendedHold(msg.to, msg.length),
+                                        !.length = StoredLength(msg.to, msg.length),
+                                        !.unsure = FALSE,
+                                        !.caution = Larger(mon[msg.to].caution, msg.time)]]
      \/ /\ Mutant("AckAfterLeaving") /\ msg.epoch # mon[msg.to].epoch
         /\ mon' = [mon EXCEPT ![msg.to].hold[msg.from] = Larger(@, Wait(msg.length))]
   /\ net' = Relevant(mon', (net \ {msg}) \cup
@@ -203,11 +212,11 @@ OnGrant(msg) ==
 OnAck(msg) ==
   /\ msg.epoch = mon[msg.to].epoch
   /\ \E ackedBy \in {mon[msg.to].ackedBy \cup IF msg.newest \/ Mutant("AnyAckCounts") THEN {msg.from} ELSE {}} :
-       mon' = [mon EXCEPT ![msg.to].ackedBy = ackedBy,
-                          ![msg.to].heard[msg.from] = msg.time,
-                          ![msg.to].lease =
-                            IF ~ Majority(ackedBy) THEN @
-                            ELSE Larger(@, IF Mutant("LeaseFromAck") THEN Longest ELSE mon[msg.to].asked)]
+       mon' = [mon EXCEPT ![msg.to] =
+                [mon[msg.to] EXCEPT !.lease = IF ~ Majority(ackedBy) THEN @
+                                              ELSE Larger(@, IF Mutant("LeaseFromAck") THEN Longest ELSE mon[msg.to].asked),
+                                    !.heard = [mon[msg.to].heard EXCEPT ![msg.from] = msg.time],
+                                    !.ackedBy = ackedBy]]
   /\ net' = net \ {msg}
   /\ UNCHANGED <<newest, epoch, restarts>>
 
@@ -283,7 +292,7 @@ Accept(l, m) ==
   /\ m = l \/ l \in mon[l].acceptedBy
   /\ MayAccept(m)
   /\ IF mon[l].acceptedBy \cup {m} = mon[l].quorum
-     THEN /\ \E mons \in {[mon EXCEPT ![m].accepted = mon[l].version + 1, ![l].version = @ + 1,
+     THEN /\ \E mons \in {[mon EXCEPT ![m].accepted = mon[l].version + 1, ![l].version = mon[l].version + 1,
                                        ![l].again = FALSE, ![l].acceptedBy = {}]} :
                mon' = IF Prompt THEN WithGrants(mons, l) ELSE mons
           /\ newest' = Larger(newest, mon[l].version + 1)
@@ -334,7 +343,7 @@ Elect(l, q) ==
                             IF m = l THEN CandidateCaution(l, q) ELSE Outside(m).caution)
                       EXCEPT !.epoch = epoch + 1, !.quorum = q, !.leads = m = l, !.again = m = l /\ top > last,
                              !.ceph = m = l /\ ceph,
-                             !.heard = IF m = l THEN [n \in Monitors |-> IF n \in q \ {l} THEN Longest ELSE 0] ELSE @]]
+                             !.heard = IF m = l THEN [n \in Monitors |-> IF n \in q \ {l} THEN Longest ELSE 0] ELSE AllZero]]
   /\ net' = Relevant(mon', net)
   /\ UNCHANGED <<newest, restarts>>
 
@@ -345,7 +354,7 @@ Restart(m, old) ==
   /\ restarts' = restarts + 1
   /\ mon' = [mon EXCEPT ![m] = Fresh(old, @.version, @.accepted, @.length,
                                      [n \in Monitors |-> IF n = m \/ Mutant("RestartForgets") THEN 0 ELSE Wait(@.length)],
-                                     @.unsure, IF @.unsure /\ ~ Mutant("UpgradeForgets") THEN Drift * CephLength ELSE 0)]
+                                     @.unsure, IF @.unsure /\ ~ Mutant("UpgradeForgets") THEN LeastWait(CephLength) ELSE 0)]
   /\ net' = Relevant(mon', net)
   /\ UNCHANGED <<newest, epoch>>
 
@@ -370,13 +379,13 @@ Tick ==
                 [mon[m] EXCEPT
                    \* With the mutant, the clock of a suspended machine stops.
                    !.lease = Remaining(@, IF Mutant("SleepIsNotCounted") THEN rate[m] - 1 ELSE rate[m]),
-                   !.asked = Remaining(@, rate[m]),
-                   !.caution = Remaining(@, rate[m]),
-                   !.ackedBy = IF Prompt /\ mon[m].asked <= rate[m] THEN {} ELSE @,
-                   !.hold = [n \in Monitors |-> Remaining(@[n], rate[m])],
+                   !.asked = Remaining(mon[m].asked, rate[m]),
+                   !.caution = Remaining(mon[m].caution, rate[m]),
+                   !.ackedBy = IF Prompt /\ mon[m].asked <= rate[m] THEN {} ELSE mon[m].ackedBy,
+                   !.hold = [n \in Monitors |-> Remaining(mon[m].hold[n], rate[m])],
                    !.heard = IF mon[m].leads
-                             THEN [n \in Monitors |-> IF n \in mon[m].quorum \ {m} THEN AgeAfter(@[n], rate[n]) ELSE 0]
-                             ELSE @]]
+                             THEN [n \in Monitors |-> IF n \in mon[m].quorum \ {m} THEN AgeAfter(mon[m].heard[n], rate[n]) ELSE 0]
+                             ELSE mon[m].heard]]
     /\ net' = Relevant(mon',
                 { CASE msg.op = "LEASE_ACK" -> [msg EXCEPT !.time = AgeAfter(@, rate[msg.from])]
                     [] msg.op = "LEASE" \/ Mutant("LeaseFromReceipt") -> msg

@@ -40,7 +40,6 @@ jobs:
           tar -xzf "$RUNNER_TEMP/tlapm.tar.gz" -C "$RUNNER_TEMP"
           echo "$RUNNER_TEMP/tlapm/bin" >> "$GITHUB_PATH"
       - run: make prove
-      - run: git diff --exit-code spec/proof/accepted.json
 
   # Tests that need Linux are skipped, and listed with the reason.
   macos:

@@ -1,6 +1,6 @@
 ----------------------------- MODULE LeaseFacts -----------------------------
 (* The facts of LeaseAssumptions follow from its assumptions. *)
-EXTENDS LeaseAssumptions, FiniteSetTheorems
+EXTENDS LeaseWait, FiniteSetTheorems
 
 LEMMA Sizes == Cardinality(Monitors) \in Nat \ {0} /\ \A S \in SUBSET Monitors : IsFiniteSet(S) /\ Cardinality(S) \in Nat
 BY Assumptions, FS_Subset, FS_CardinalityType, FS_EmptySet DEF Finite
@@ -42,26 +42,6 @@ LEMMA LengthsHaveExtremes == Extremes
   <2> QED BY <1>1, <1>2, Largest
 <1>4. (\E x \in Lengths : \A y \in Lengths : x >= y) /\ (\E x \in Lengths : \A y \in Lengths : x <= y) BY <1>1, <1>3
 <1> QED BY <1>1, <1>4 DEF Extremes, Longest, Shortest, Max
-
-LEMMA Waiting == WaitType /\ WaitGrows /\ WaitOutlasts
-<1>1. Drift \in Nat /\ Drift > 0 BY Assumptions DEF Clocks
-<1>2. \A t : Wait(t) = Drift * t BY Assumptions DEF Strict, Wait, Mutant
-<1>3. WaitType
-  <2>1. ASSUME NEW t \in Nat PROVE Drift * t \in Nat /\ (t > 0 => Drift * t > 0) BY <1>1
-  <2> QED BY <1>1, <1>2, <2>1 DEF WaitType
-<1>4. WaitGrows
-  <2>1. ASSUME NEW s \in Nat, NEW t \in Nat PROVE s <= t => Drift * s <= Drift * t BY <1>1
-  <2> QED BY <1>2, <2>1 DEF WaitGrows
-<1>5. ASSUME NEW h \in Nat, NEW t \in Nat, NEW r \in 1 .. Drift, NEW s \in 1 .. Drift
-      PROVE h >= Wait(t) => Remaining(h, r) >= Wait(Remaining(t, s))
-  <2>1. CASE t <= s BY <1>1, <1>3, <2>1 DEF Remaining, WaitType
-  <2>2. CASE t > s
-    <3>1. Wait(t - 1) = Wait(t) - Drift BY <1>1, Assumptions DEF Strict, Wait, Mutant
-    <3>2. t - s \in Nat /\ t - 1 \in Nat /\ t - s <= t - 1 BY <1>1, <2>2
-    <3>3. Wait(t - s) <= Wait(t - 1) /\ Wait(t - s) \in Nat /\ Wait(t) \in Nat BY <1>3, <1>4, <3>2 DEF WaitGrows, WaitType
-    <3> QED BY <1>1, <2>2, <3>1, <3>3 DEF Remaining
-  <2> QED BY <1>1, <2>1, <2>2
-<1> QED BY <1>3, <1>4, <1>5 DEF WaitOutlasts
 
 THEOREM FactsHold == Facts
 <1>1. MajoritySets BY Sizes DEF MajoritySets, Majorities, Majority

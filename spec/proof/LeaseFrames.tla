@@ -82,8 +82,8 @@ LEMMA Noting ==
   <2> QED BY <2>1, <2>2 DEF Notes, Larger, WaitType
 <1>2. \A m, o \in Monitors : mon'[m].hold[o] >= mon[m].hold[o] BY DEF Notes, Larger, Types, WaitType
 <1>3. ASSUME NEW ep \in Nat, NEW t \in Nat, ep > 0, mon[n].epoch = ep, t <= length PROVE Guards(n, ep, t)'
-  <2>0. Wait(t) <= Wait(length) /\ Wait(t) \in Nat /\ Wait(length) \in Nat BY <1>3 DEF WaitType, WaitGrows
-  <2>1. \A m \in Monitors : m # n /\ mon[m].epoch = ep => mon'[n].hold[m] >= Wait(t)
+  <2>0. LeastWait(t) <= Wait(length) /\ LeastWait(t) \in Nat /\ Wait(length) \in Nat BY <1>3 DEF WaitType, WaitGrows
+  <2>1. \A m \in Monitors : m # n /\ mon[m].epoch = ep => mon'[n].hold[m] >= LeastWait(t)
     BY <1>3, <2>0 DEF Notes, Larger, Types, InMajority, OneQuorum
   <2>2. \A l \in Monitors : mon[l].epoch > ep => n \notin mon[l].acceptedBy BY <1>3 DEF Types, AcceptsAreKept, NoReturn
   <2> QED BY <2>1, <2>2 DEF Guards, SameTerms, SameValues

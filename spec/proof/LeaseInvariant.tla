@@ -99,7 +99,7 @@ Roles ==
 \* is still being proposed.
 Guards(n, ep, t) ==
   \/ t = 0
-  \/ /\ \A m \in Monitors : m # n /\ mon[m].epoch = ep => mon[n].hold[m] >= Wait(t)
+  \/ /\ \A m \in Monitors : m # n /\ mon[m].epoch = ep => mon[n].hold[m] >= LeastWait(t)
      /\ \A l \in Monitors : mon[l].epoch > ep => n \notin mon[l].acceptedBy
 Guarded(ep, t) == \E Q \in Majorities : \A n \in Q : Guards(n, ep, t)
 

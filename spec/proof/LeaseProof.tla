@@ -1,6 +1,9 @@
 ----------------------------- MODULE LeaseProof -----------------------------
 (* No monitor of MonLease returns a stale read, under the assumptions of LeaseAssumptions. *)
-EXTENDS LeaseSteps, QuorumSteps, LeaseFacts, TLAPS
+EXTENDS LeaseSteps, QuorumSteps, LeaseFacts
+
+\* As in the module TLAPS, whose other definitions would slow down each step.
+WithLS4 == TRUE (*{ by (prover:"ls4") }*)
 
 \* As in MCMonLease.
 NoStaleRead == \A m \in Monitors : CanRead(m) => mon[m].version = newest
@@ -23,5 +26,5 @@ THEOREM LeasesAreSafe == Spec => []NoStaleRead
 <1>1. Init => LeaseInv BY FactsHold, InitHolds
 <1>2. LeaseInv /\ [Next]_vars => LeaseInv' BY FactsHold, NextKeeps
 <1>3. LeaseInv => NoStaleRead BY FactsHold, InvariantSuffices
-<1> QED BY <1>1, <1>2, <1>3, PTL DEF Spec
+<1> QED BY <1>1, <1>2, <1>3, WithLS4 DEF Spec
 =============================================================================

@@ -79,7 +79,8 @@ LEMMA OnAckKeeps == ASSUME Facts, LeaseInv, NEW msg \in net, msg.op = "LEASE_ACK
 <1>2. \A n \in set : Guards(n, mon[l].epoch, mon[l].asked) /\ (mon[l].asked > 0 => Supports(n, l))
   BY <1>l, <1>mon DEF AcksGuard, Supports
 <1>3. Majority(set) => Guarded(mon[l].epoch, mon[l].asked) /\ (mon[l].asked > 0 => MayLease(l))
-  BY <1>2 DEF Guarded, MayLease, Majorities
+  <2>1. Majority(set) => set \in Majorities BY DEF Majorities
+  <2> QED BY ONLY <1>2, <2>1 DEF Guarded, MayLease
 <1> USE <1>mon DEF SameTerms, Types, Larger
 <1>4. Types' /\ LengthCovers' BY DEF SameValues, SameHolds, SameLengths, LengthCovers
 <1>5. GuardsStay /\ GuardedStays BY <1>4, LongerHolds DEF SameHolds
@@ -111,8 +112,8 @@ LEMMA GrantKeeps == ASSUME Facts, LeaseInv, NEW l \in Monitors, NEW p \in Monito
 <1>1. Shape' /\ Types' /\ LengthCovers' /\ SameTerms /\ SameValues
   BY DEF Shape, LengthCovers, SameTerms, SameValues, Terms, InMajority
 <1>2. \A n \in Monitors : Guards(n, mon[l].epoch, mon[l].lease) => Guards(n, mon[l].epoch, t)
-  <2>1. Wait(t) <= Wait(mon[l].lease) BY DEF WaitGrows
-  <2>2. Wait(t) \in Nat /\ Wait(mon[l].lease) \in Nat BY DEF WaitType
+  <2>1. LeastWait(t) <= LeastWait(mon[l].lease) BY DEF WaitGrows
+  <2>2. LeastWait(t) \in Nat /\ LeastWait(mon[l].lease) \in Nat BY DEF WaitType
   <2> QED BY <2>1, <2>2 DEF Guards
 <1>3. Guarded(mon[l].epoch, t) BY <1>2 DEF LeasesAreGuarded, Guarded, MajoritySets
 <1>4. (\A n, ep, s : Guards(n, ep, s) => Guards(n, ep, s)') /\ (\A ep, s : Guarded(ep, s) => Guarded(ep, s)')
@@ -166,7 +167,7 @@ LEMMA StutterKeeps == ASSUME Facts, LeaseInv, UNCHANGED vars PROVE LeaseInv'
 \* Leases and waits run down together, and WaitOutlasts says that the waits stay long enough.
 LEMMA TickKeeps == ASSUME Facts, LeaseInv, Tick PROVE LeaseInv'
 <1>rate. PICK rate \in Rates : Tick!(rate) BY DEF Tick
-<1>r. Drift \in Nat /\ Longest \in Nat /\ \A m \in Monitors : rate[m] \in 1 .. Drift /\ rate[m] \in Nat BY DEF Clocks, Extremes
+<1>r. Longest \in Nat /\ \A m \in Monitors : rate[m] \in Slowest .. Drift /\ rate[m] \in Nat BY DEF Clocks, Extremes
 <1>older. \A age, passed \in Nat : AgeAfter(age, passed) \in Nat /\ Remaining(age, passed) \in Nat BY DEF AgeAfter, Remaining, Extremes
 <1>mon. /\ SameTerms /\ SameValues /\ SameLengths
         /\ \A m \in Monitors : /\ mon'[m].lease = Remaining(mon[m].lease, rate[m]) /\ mon'[m].asked = Remaining(mon[m].asked, rate[m])
@@ -202,7 +203,7 @@ LEMMA TickKeeps == ASSUME Facts, LeaseInv, Tick PROVE LeaseInv'
 <1>3. ASSUME NEW n \in Monitors, NEW m \in Monitors, NEW ep \in Nat, NEW t \in Nat, NEW s \in Nat
       PROVE s = Remaining(t, rate[m]) /\ Guards(n, ep, t) => Guards(n, ep, s)'
   <2>1. Remaining(0, rate[m]) = 0 BY DEF Remaining
-  <2>2. \A o \in Monitors : mon[n].hold[o] >= Wait(t) => mon'[n].hold[o] >= Wait(Remaining(t, rate[m])) BY DEF WaitOutlasts
+  <2>2. \A o \in Monitors : mon[n].hold[o] >= LeastWait(t) => mon'[n].hold[o] >= LeastWait(Remaining(t, rate[m])) BY DEF WaitOutlasts
   <2> QED BY <2>1, <2>2 DEF Guards, SameValues
 <1>4. \A m \in Monitors : \A ep, t, s \in Nat : s = Remaining(t, rate[m]) /\ Guarded(ep, t) => Guarded(ep, s)'
   BY <1>3 DEF Guarded, MajoritySets

@@ -23,11 +23,15 @@ LEMMA InductionHolds == Induction
 <1> SUFFICES ASSUME NEW S, NEW n \in Nat, Inductive(S, n), NEW k \in 0 .. n, k \notin S PROVE FALSE BY DEF Induction
 <1> DEFINE T == {i \in 0 .. n : i \notin S}
            R == OpToRel(<, Nat)
-<1> T \subseteq Nat /\ k \in T /\ \A i \in T : i - 1 \in T BY DEF Inductive
-<1> IsWellFoundedOn(R, Nat) /\ \A i \in Nat : i - 1 \in Nat => <<i - 1, i>> \in R BY NatLessThanWellFounded DEF OpToRel
+<1> T \subseteq Nat /\ k \in T OBVIOUS
+<1>1. \A i \in T : i - 1 \in T BY DEF Inductive
+<1>2. \A i \in Nat : i - 1 \in Nat => <<i - 1, i>> \in R BY DEF OpToRel
+<1> IsWellFoundedOn(R, Nat) BY NatLessThanWellFounded
 <1> HIDE DEF T, R
 <1> PICK x \in T : \A y \in T : ~ (<<y, x>> \in R) BY WFMin
-<1> QED OBVIOUS
+<1>3. x - 1 \in T BY <1>1
+<1>4. <<x - 1, x>> \in R BY <1>2, <1>3
+<1> QED BY <1>3, <1>4
 
 THEOREM PaxosFactsHold == Facts
 BY QuorumFacts, InductionHolds DEF Facts

@@ -238,4 +238,7 @@ Explains(H) ==
 Counters == elections \in Nat /\ proposals \in Nat
 
 PaxosInv == Counters /\ \E H : Explains(H)
+
+\* A client is told only of committed versions. This is inductive together with PaxosInv.
+AckedIsChosen == acked \in 0 .. Len(chosen)
 =============================================================================

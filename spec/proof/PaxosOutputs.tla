@@ -84,7 +84,8 @@ LEMMA MaxOfFew ==
   <2>1. \E x \in {a, b} : x >= a /\ x >= b OBVIOUS
   <2> QED BY <1>1, <2>1
 <1>3. ASSUME NEW a \in Nat, NEW b \in Nat, NEW c \in Nat PROVE Max({a, b, c}) \in Nat /\ Max({a, b, c}) >= b
-  <2>1. \E x \in {a, b, c} : x >= a /\ x >= b /\ x >= c OBVIOUS
+  <2>0. a \in {a, b, c} /\ b \in {a, b, c} /\ c \in {a, b, c} OBVIOUS
+  <2>1. \E x \in {a, b, c} : x >= a /\ x >= b /\ x >= c BY <2>0
   <2> QED BY <1>1, <2>1
 <1> QED BY <1>2, <1>3
 

@@ -9,8 +9,16 @@ LEMMA NumberIsNew ==
   ASSUME NEW last \in Nat, NEW m \in Ranks
   PROVE NewProposalNumber(last, m) \in Nat /\ NewProposalNumber(last, m) > last /\ Owner(NewProposalNumber(last, m)) = m
 <1> m \in 0 .. 99 BY PaxosAssumptions DEF SizeFits, Ranks
-<1> NewProposalNumber(last, m) = ((last \div 100) + 1) * 100 + m BY PaxosAssumptions DEF NewProposalNumber, Mutant, NoBug
-<1> QED BY DEF Owner
+<1>1. PICK round \in Nat : round = (last \div 100) + 1 OBVIOUS
+<1>2. NewProposalNumber(last, m) = round * 100 + m BY <1>1, PaxosAssumptions DEF NewProposalNumber, Mutant, NoBug
+<1>3. round * 100 > last BY <1>1
+<1>4. Owner(round * 100 + m) = m
+  <2>1. PICK pn \in Nat : pn = round * 100 + m OBVIOUS
+  <2>2. PICK q \in Int : q = pn \div 100 OBVIOUS
+  <2>3. pn = q * 100 + Owner(pn) /\ Owner(pn) \in 0 .. 99 BY <2>2 DEF Owner
+  <2>4. q <= round /\ q >= round BY <2>1, <2>3
+  <2> QED BY <2>1, <2>3, <2>4
+<1> QED BY <1>2, <1>3, <1>4
 
 \* The new number is above the promise on disk, so it is not used, and there is no proposal under it.
 LEMMA CollectHandles ==

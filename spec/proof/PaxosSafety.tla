@@ -91,13 +91,15 @@ LEMMA PaxosNextKeeps == ASSUME Facts, PaxosInv, [LooseNext]_vars PROVE PaxosInv'
 LEMMA PaxosInvariantSuffices == ASSUME Facts, PaxosInv PROVE OneValue /\ CommittedIsOnDisks
 <1> PICK H : Explains(H) BY DEF PaxosInv
 <1> HistoryOK(H) /\ H.disk = disk /\ DecidedLog(H, chosen) /\ Len(chosen) \in Nat BY DEF Explains, DecidedLog
-<1> \A m \in Ranks : /\ StoreOK(H, m, disk[m]) /\ StoreOK(H, m, mon[m].store)
-                     /\ Last(disk[m]) <= Last(mon[m].store) /\ Last(mon[m].store) <= Len(chosen)
-  BY DEF Explains, NodeOK, MonOK, HistoryOK, DisksOK
-<1> \A m \in Ranks : /\ DecidedLog(H, disk[m].log) /\ DecidedLog(H, mon[m].store.log)
-                     /\ Len(disk[m].log) <= Len(chosen) /\ Len(mon[m].store.log) <= Len(chosen)
-  BY StoreIsNumeric DEF StoreOK, Numeric, Last
-<1> OneValue BY ShorterIsPrefix DEF OneValue
+<1> \A m \in Ranks : StoreOK(H, m, disk[m]) BY DEF HistoryOK, DisksOK
+<1>1. ASSUME NEW m \in Ranks PROVE IsPrefix(mon[m].store.log, chosen) /\ IsPrefix(disk[m].log, chosen)
+  <2>1. StoreOK(H, m, mon[m].store) /\ Last(disk[m]) <= Last(mon[m].store) /\ Last(mon[m].store) <= Len(chosen)
+    BY DEF Explains, NodeOK, MonOK
+  <2>2. DecidedLog(H, disk[m].log) /\ DecidedLog(H, mon[m].store.log) BY <2>1 DEF StoreOK
+  <2>3. Last(disk[m]) \in Nat /\ Last(mon[m].store) \in Nat BY <2>1, StoreIsNumeric DEF Numeric
+  <2>4. Len(disk[m].log) <= Len(chosen) /\ Len(mon[m].store.log) <= Len(chosen) BY <2>1, <2>3 DEF Last
+  <2> QED BY <2>2, <2>4, ShorterIsPrefix
+<1> OneValue BY <1>1 DEF OneValue
 <1> ASSUME NEW v \in 1 .. Len(chosen) PROVE Majority({ m \in Ranks : Holds(disk[m], v, chosen[v]) })
   <2> v - 1 \in Nat /\ chosen[v] \in Nat /\ Decided(H, v, chosen[v]) BY DEF DecidedLog
   <2> PICK p \in Nat, Q \in Quorums : Proposed(H, p, v - 1, chosen[v]) /\ \A n \in Q : Voted(H, n, p, v - 1) BY DEF Decided

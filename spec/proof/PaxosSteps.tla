@@ -82,9 +82,13 @@ LEMMA HandlerKeeps ==
 LEMMA OldestLeaves ==
   ASSUME NEW H, NetOK(H, net), NEW m \in Ranks, NEW n \in Ranks, net[m][n] # <<>>
   PROVE NetOK(H, [net EXCEPT ![m][n] = Tail(@)]) /\ Oldest(m, n) \in InTransit(H, m, n)
-<1> net[m][n] \in Seq(InTransit(H, m, n)) BY DEF NetOK, RowOK
-<1> Tail(net[m][n]) \in Seq(InTransit(H, m, n)) /\ Head(net[m][n]) \in InTransit(H, m, n) OBVIOUS
-<1> QED BY DEF NetOK, RowOK, Oldest
+<1>1. RowOK(H, m, net[m]) BY DEF NetOK
+<1>2. net[m][n] \in Seq(InTransit(H, m, n)) BY <1>1 DEF RowOK
+<1>3. Tail(net[m][n]) \in Seq(InTransit(H, m, n)) /\ Oldest(m, n) \in InTransit(H, m, n) BY <1>2 DEF Oldest
+<1>4. \A queue \in Seq(InTransit(H, m, n)) : RowOK(H, m, [net[m] EXCEPT ![n] = queue]) BY ONLY <1>1, n \in Ranks DEF RowOK
+<1>5. RowOK(H, m, [net[m] EXCEPT ![n] = Tail(@)]) BY <1>3, <1>4
+<1>6. NetOK(H, [net EXCEPT ![m][n] = Tail(@)]) BY <1>5 DEF NetOK
+<1> QED BY <1>3, <1>6
 
 \* What the receiver knows of a message. If its handler preserves the invariant of that monitor, the step keeps the
 \* invariant.
@@ -283,7 +287,11 @@ LEMMA ElectKeeps ==
   <2> NodeOK(H, m, mon[m], outbox[m]) /\ RowOK(H, m, net[m]) /\ Last(mon[m].store) <= Len(chosen) BY DEF Explains, NetOK
   <2> NodeOK(H, m, mon'[m], outbox'[m]) /\ RowOK(H, m, joined[m])
       /\ (mon'[m].store = mon[m].store \/ Last(mon'[m].store) <= Last(mon[m].store) + 1)
-    BY MemberEnters, MessagesLeave, LeaseIsIrrelevant
+    <3>1. CASE m \in quorum
+      <4>1. NodeOK(H, m, mon'[m], All(m)) /\ Last(mon'[m].store) <= Last(mon[m].store) + 1 BY <3>1, MemberEnters
+      <4> QED BY <3>1, <4>1, MessagesLeave
+    <3>2. CASE m \notin quorum BY <3>2, LeaseIsIrrelevant
+    <3> QED BY <3>1, <3>2
   <2> QED BY StoreIsNumeric DEF NodeOK, MonOK, Numeric
 <1> NetOK(H, joined) BY DEF NetOK
 <1> NetOK(H, net') /\ Grows(H, H) BY WithoutStaleKeeps, ContinuesItself

@@ -35,5 +35,5 @@ THEOREM ConfirmedReadsAreSafe == ReadSpec => []NoStaleReply
 <1>2. Both /\ [ReadNext]_readVars => Both' BY FactsHold, ReadNextKeeps
 <1>3. Both => NoStaleReply BY FactsHold, ReadInvariantSuffices
 <1> HIDE DEF Both
-<1> QED BY <1>1, <1>2, <1>3, PTL DEF ReadSpec, readVars
+<1> QED BY <1>1, <1>2, <1>3, WithLS4 DEF ReadSpec, readVars
 =============================================================================

@@ -188,7 +188,9 @@ LEMMA TakeConfirmedKeeps == ASSUME Facts, LeaseInv, ReadInv, NEW m \in Monitors,
     <3> QED BY ONLY <3>2, <3>3, <3>4, <3>5, <3>6, <3>7 DEF Numbers
   <2>2. AfterRecovery' BY DEF AfterRecovery, Recovered
   <2>3. \A r \in read : \A n, k \in Monitors : Vouches(n, k, r)' => Vouches(n, k, r)
-    <3>1. \A r \in read : r.at \in Monitors /\ ~ (0 >= r.needs) OBVIOUS
+    <3>1. \A r \in read : r.at \in Monitors /\ ~ (0 >= r.needs)
+      <4>1. \A r \in read : r.at \in Monitors /\ r.needs \in Nat /\ r.needs > 0 OBVIOUS
+      <4> QED BY ONLY <4>1
     <3> HIDE DEF Types, ReadTypes
     <3>2. \A r \in read : \A k \in Monitors : \A number : Serves(k, number, r)' => Serves(k, number, r) BY <3>1 DEF Serves
     <3> QED BY <3>2 DEF Vouches
@@ -221,7 +223,15 @@ LEMMA NewQuorumKeeps ==
 <1>0. ReadTypes' OBVIOUS
 <1>1. Numbers' BY DEF Numbers
 <1>2. AfterRecovery' BY DEF AfterRecovery, Recovered
-<1>3. RepliesAreTrue' /\ ConfirmedKnows' BY DEF RepliesAreTrue, ConfirmedKnows
+<1>3. RepliesAreTrue' /\ ConfirmedKnows'
+  <2>1. \A g \in notes : g.epoch = mon'[g.to].epoch => g.to \notin q OBVIOUS
+  <2>2. \A r \in read : conf'[r.at].done >= r.needs => r.at \notin q
+    <3>1. \A m \in Monitors : m \in q => conf'[m].done = 0 OBVIOUS
+    <3>2. \A r \in read : r.at \in Monitors /\ r.needs \in Nat /\ r.needs > 0 OBVIOUS
+    <3> QED BY ONLY <3>1, <3>2
+  <2>3. RepliesAreTrue' BY <2>1 DEF RepliesAreTrue
+  <2>4. ConfirmedKnows' BY <2>2 DEF ConfirmedKnows
+  <2> QED BY <2>3, <2>4
 <1>4. \A r \in read : \A n, k \in Monitors : k \notin q /\ Vouches(n, k, r)' => Vouches(n, k, r) BY DEF Vouches, Serves
 <1>5. \A r \in read : \A k \in Monitors : k \notin q /\ MayConfirm(k, r)' => MayConfirm(k, r) BY <1>4 DEF MayConfirm, MajoritySets
 <1>6. \A k \in q : MayLease(k)' BY DEF MayLease, Supports

@@ -2,12 +2,12 @@
 import { createHash } from 'node:crypto'
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
+import type { Model } from '../manifest.ts'
 
 /** The source text of each module, by its path relative to `spec/`. */
 export type Sources = ReadonlyMap<string, string>
 
 export const SPEC = join(import.meta.dirname, '..')
-export const ACCEPTED_FILE = join(import.meta.dirname, 'accepted.json')
 
 /** The only assumptions that a proof may use; docs/verification.md states them. */
 const ASSUMPTIONS = ['Assumptions', 'ReadersAreMonitors', 'PaxosAssumptions']
@@ -15,11 +15,11 @@ const ASSUMPTIONS = ['Assumptions', 'ReadersAreMonitors', 'PaxosAssumptions']
 export interface Bug {
   /** The `MutantId` that injects the bug into the specification. */
   readonly id: string
-  /** The lemma whose proof must fail with this bug. */
+  /** The lemma that the prover must not accept with this bug. */
   readonly lemma: string
 }
 
-/** The proofs that `make prove` checks and records separately: the modules with their main theorems, and three bugs per module. */
+/** The proofs that `make prove` checks and records separately: the modules with their main theorems, and bugs that refute them. */
 export const PROOFS: Readonly<Record<string, { modules: readonly string[]; bugs: readonly Bug[] }>> = {
   leases: {
     modules: ['LeaseProof', 'ReadProof'],
@@ -27,6 +27,7 @@ export const PROOFS: Readonly<Record<string, { modules: readonly string[]; bugs:
       { id: 'NoWait', lemma: 'AcceptEffect' },
       { id: 'RestartForgets', lemma: 'RestartKeeps' },
       { id: 'LeaseWithoutAcks', lemma: 'AskLeaseKeeps' },
+      { id: 'WaitIgnoresDrift', lemma: 'Waiting' },
       { id: 'JoinsConfirmation', lemma: 'ArriveKeeps' },
       { id: 'ConfirmsAfterLeaving', lemma: 'TakeConfirmKeeps' },
       { id: 'AnyReplyConfirms', lemma: 'TakeConfirmedKeeps' },
@@ -104,6 +105,24 @@ export const findLemma = (sources: Sources, lemma: string): LemmaLocation | unde
     if (at >= 0) return { path, first: at + 1, last: lines.indexOf('', at) }
   }
   return undefined
+}
+
+/** Finds a model of a specification among `sources` in which the bug `id` must violate a property that a theorem states. */
+export const findRefutingModel = (
+  models: readonly Model[],
+  sources: Sources,
+  id: string,
+): Model | undefined => {
+  const theorems =
+    withoutComments([...sources.values()].join('\n')).match(/^THEOREM[^]*?(?=<1>|\b(BY|OBVIOUS)\b)/gm) ?? []
+  const statedNames = theorems.flatMap((theorem) => theorem.split(/\W+/))
+  return models.find(
+    ({ module, constants, expect }) =>
+      sources.has(module.replace(/^MC/, '')) &&
+      constants?.['MutantId'] === `"${id}"` &&
+      expect !== 'ok' &&
+      statedNames.includes(expect.violates),
+  )
 }
 
 /** Returns the sources with the bug `id` injected: `id` replaces "none" in the assumption about `MutantId`. */

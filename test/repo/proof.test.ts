@@ -1,7 +1,11 @@
 import assert from 'node:assert/strict'
+import { spawnSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
+import * as E from 'fp-ts/lib/Either.js'
+import { readManifest } from '../../spec/manifest.ts'
+import { readAcceptance } from '../../spec/proof/accepted.ts'
 import {
-  ACCEPTED_FILE,
+  findRefutingModel,
   hashesOf,
   findLemma,
   PROOFS,
@@ -9,17 +13,19 @@ import {
   findUnproved,
   withBug,
 } from '../../spec/proof/sources.ts'
+import { unanimousSolver } from '../../spec/proof/tlapm.ts'
 
 const sources = readSources()
 
 describe('the proofs', () => {
   it('are unchanged, as are their specifications, since `make prove` last accepted them', () => {
     assert.ok(['MonLease.tla', 'MonRead.tla', 'MonPaxos.tla'].every((path) => sources.has(path)))
-    assert.deepEqual(
-      hashesOf(sources),
-      JSON.parse(readFileSync(ACCEPTED_FILE, 'utf8')),
-      'a proof or its specification has changed: run make prove, and commit spec/proof/accepted.json',
-    )
+    for (const [name, { modules }] of Object.entries(PROOFS))
+      assert.deepEqual(
+        hashesOf(readSources(modules)),
+        readAcceptance(name)?.hashes,
+        `a proof or its specification has changed: run make prove PROOF=${name}, and commit spec/proof/accepted.json`,
+      )
   })
 
   it('state the properties that TLC checks, word for word', () => {
@@ -63,5 +69,27 @@ describe('the proofs', () => {
       assert.ok(findLemma(sources, lemma) !== undefined, lemma)
       assert.notDeepEqual(withBug(sources, id), sources)
     }
+  })
+})
+
+describe('`make prove`', () => {
+  it('has for each bug a model that violates a property of the theorem', async () => {
+    const manifest = await readManifest()
+    assert.ok(E.isRight(manifest))
+    const modelOf = (modules: readonly string[], id: string) =>
+      findRefutingModel(manifest.right, readSources(modules), id)?.name
+    for (const { modules, bugs } of Object.values(PROOFS))
+      for (const { id } of bugs) assert.ok(modelOf(modules, id) !== undefined, id)
+    assert.equal(modelOf(['LeaseProof'], 'NoWait'), 'MonLease-mutant-NoWait')
+    // The first violates only a property that is not proved, and the second is a bug of another specification.
+    for (const id of ['LeaseKeptAtBegin', 'NoWait']) assert.equal(modelOf(['PaxosProof'], id), undefined)
+  })
+
+  it('counts a step as proved only if each solver proves it', () => {
+    const solve = (...commands: string[]) =>
+      spawnSync('sh', ['-c', unanimousSolver(commands)], { encoding: 'utf8' }).stdout
+    assert.equal(solve('echo unsat', 'echo unsat'), 'unsat\n')
+    for (const other of ['echo sat', 'echo unknown', 'echo no unsat core', 'false'])
+      assert.deepEqual([solve('echo unsat', other), solve(other, 'echo unsat')], ['', ''], other)
   })
 })

@@ -11,8 +11,8 @@ import type { LeaseState, SentLease } from './state.ts'
 export const LEASE_MS_MAX = 1000
 
 /**
- * Returns how long to wait for a lease of `lengthMs` to expire, if any clock may be off by the fraction `drift`. Source: `Wait` in
- * spec/MonLease.tla.
+ * Returns how long to wait for a lease of `lengthMs` to expire, if any clock may be off by the fraction `drift`. Source: `CodeWait` in
+ * spec/proof/LeaseWait.tla.
  */
 export const waitMs = (lengthMs: number, drift: number): number =>
   Math.ceil((lengthMs * (1 + drift)) / (1 - drift)) + 1

@@ -25,6 +25,13 @@ const MODELS = [
     states: 2615,
   },
   {
+    module: 'spec/proof/MCLeaseInvariant.tla',
+    config: 'spec/MCMonLease.cfg',
+    constants: { Schedule: '"changing"', Slowest: '99', Drift: '101', Lengths: '{100}', Clocks: '"apart"' },
+    invariants: ['LeaseInv'],
+    states: 1,
+  },
+  {
     module: 'spec/proof/MCReadInvariant.tla',
     config: 'spec/MCMonRead.cfg',
     constants: { Schedule: '"changing"' },

@@ -29,7 +29,7 @@ const MODELS = [
     config: 'spec/MCMonLease.cfg',
     constants: { Schedule: '"changing"', Slowest: '99', Drift: '101', Lengths: '{100}', Clocks: '"apart"' },
     invariants: ['LeaseInv'],
-    states: 1,
+    states: 8613,
   },
   {
     module: 'spec/proof/MCReadInvariant.tla',

@@ -8,6 +8,7 @@ import type { ElectionState } from '../../src/election/state.ts'
 import { electionStep } from '../../src/election/step.ts'
 import type { Successor } from '../../src/report/page-data.ts'
 import { UNTRACED } from '../../src/trace/ranks.ts'
+import { DAMAGE_NOT_TRACED, startsDamaged } from '../membership/rules.ts'
 import { indexedStep, rankedEvent, type Ranks, ranksOf } from './ranks.ts'
 import {
   jsonText,
@@ -190,8 +191,7 @@ export const electionLines = (
 const whyOutOfModel = (line: TraceLine, { from, own: { size } }: Ranks): string | null => {
   if (!ELECTION_ACTIONS.includes(line.action)) return `no action is called ${line.action}`
   if (from === UNTRACED) return `the trace of rank ${jsonText(line.args['from'])} is missing`
-  if (line.action === 'Restart' && line.store?.abstention === 'damaged')
-    return 'its write-ahead log was damaged, and the trace does not show which writes are lost'
+  if (startsDamaged(line)) return DAMAGE_NOT_TRACED
   if (line.monmap === undefined && line.after['mode'] !== 'down' && line.after['size'] !== size)
     return `the monmap has ${jsonText(line.after['size'])} monitors, the model ${size}`
   return null

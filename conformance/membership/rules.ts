@@ -49,6 +49,12 @@ export const isVote = ({ out, store }: TraceLine): boolean =>
 
 export const reportsAbstention = ({ store }: TraceLine): boolean => (store?.abstention ?? '') !== ''
 
+export const startsDamaged = ({ action, store }: TraceLine): boolean =>
+  action === 'Restart' && store?.abstention === 'damaged'
+
+export const DAMAGE_NOT_TRACED =
+  'its write-ahead log was damaged, and the trace does not show which writes are lost'
+
 /** `JoinAsNew`, as far as a trace shows it: the monitor has synced under a committed monmap that lacks it. */
 export const mayJoinAsNew = ({ action, monmap, node }: TraceLine): boolean =>
   action === 'StoreReplaced' && monmap !== undefined && monmap.epoch > 0 && !monmap.ranks.includes(node)

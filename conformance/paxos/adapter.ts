@@ -24,7 +24,7 @@ import { paxosNext } from './next.ts'
 import { proposedValue } from './value.ts'
 import type { TraceLine } from '../../src/trace/line.ts'
 import { indexesByRank, UNTRACED } from '../../src/trace/ranks.ts'
-import { isTermStart, membershipAfter } from '../membership/rules.ts'
+import { DAMAGE_NOT_TRACED, isTermStart, membershipAfter, startsDamaged } from '../membership/rules.ts'
 import {
   contradictsLog,
   itemAt,
@@ -263,6 +263,7 @@ export const paxosAdapter = (
     paxosNext(world, expectDefined(rankOf.get(line.node), `the rank of mon.${line.node}`)),
   accept: (world, line) => {
     const node = expectDefined(rankOf.get(line.node), `the rank of mon.${line.node}`)
+    if (startsDamaged(line)) return { _tag: 'OutOfModel', reason: DAMAGE_NOT_TRACED }
     if (line.machine === 'election' && line.action === 'Restart')
       return anyOf(
         worldsAfterRestart(world, node, line.store?.isEmpty === true).map((restarted) =>

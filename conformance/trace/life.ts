@@ -42,14 +42,15 @@ class Life {
   async run(): Promise<void> {
     for (const name of NAMES) await this.create(name)
     // The proxy finds the ends of a connection in /proc.
-    if (process.platform === 'linux') await this.partition('a', 'e')
+    if (process.platform === 'linux') await this.partition(await this.settle())
     else this.quorum.story.push('NO PARTITION, which needs Linux')
     await this.remove(await this.settle())
-    await this.command('mon', 'set-rank', 'd', '0')
-    this.quorum.story.push('gave mon.d rank 0')
-    await this.settle()
-    await this.loseStore('d')
-    await this.create('d')
+    const { name } = expectDefined(this.members.at(-2), 'a peon')
+    await this.command('mon', 'set-rank', name, '0')
+    this.quorum.story.push(`gave mon.${name} rank 0`)
+    const leader = await this.settle()
+    await this.loseStore(leader)
+    await this.create(leader)
   }
 
   private monitor(name: string): LocalMonitor {
@@ -94,8 +95,12 @@ class Life {
   }
 
   /** Cuts the link between the leader and one peon, until the time is over and a write has been committed. */
-  private async partition(leader: string, peon: string): Promise<void> {
+  private async partition(leader: string): Promise<void> {
     const all = this.members
+    const peon = expectDefined(
+      all.findLast(({ name }) => name !== leader),
+      'a peon',
+    ).name
     this.links.cut([
       { from: leader, to: peon },
       { from: peon, to: leader },

@@ -71,7 +71,8 @@ describe('a trace with changes of membership', function () {
     it(`is rejected if ${what}`, () => match(reasons(check(changed(change))), reason))
 
   it('is not checked after a damaged store, or without the trace of a member', () => {
-    equal(elections(changed(withStore({ abstention: 'damaged' }))).verdict, 'outOfModel')
+    for (const check of [elections, paxos])
+      equal(check(changed(withStore({ abstention: 'damaged' }))).verdict, 'outOfModel')
     equal(elections(perNode.slice(0, 2), new Map([...rankOf].slice(0, 2))).verdict, 'outOfModel')
   })
 

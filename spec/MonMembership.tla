@@ -106,10 +106,13 @@ Set(m, s) == mon' = [mon EXCEPT ![m] = s] /\ UNCHANGED <<quorums, chosen, faults
 RankLimit == Max({100, Cardinality(Monitors)})
 Rank(m, members) == Cardinality({n \in members : n < m})
 
+\* This is pn \div RankLimit + 1. The provers are unreliable with a divisor that is not a numeral.
+NextCount(pn) == CHOOSE k \in 1 .. pn + 1 : (k - 1) * RankLimit <= pn /\ pn < k * RankLimit
+
 \* A proposal number contains the leader's rank, so two leaders can own one number after ranks have changed.
 \* A leader that abstains may have used its next number before.
 ProposalNumber(l, q) ==
-  LET Above(pn) == (pn \div RankLimit + 1) * RankLimit + Rank(l, mon[l].map.members)
+  LET Above(pn) == NextCount(pn) * RankLimit + Rank(l, mon[l].map.members)
       top == Max({mon[m].promise : m \in q})
   IN  IF q = {l} THEN top
       ELSE IF top > Above(mon[l].promise) \/ (top = Above(mon[l].promise) /\ Abstains(l) /\ ~ Mutant("NumberReused")) THEN Above(top)
@@ -229,7 +232,7 @@ Init ==
   /\ quorums = <<>> /\ chosen = {} /\ faults = 0
 
 Next ==
-  \/ \E q \in SUBSET Monitors \ {{}} : Elect(q)
+  \/ \E q \in (SUBSET Monitors) \ {{}} : Elect(q)
   \/ \E l \in Monitors : \E members \in Monmaps : Propose(l, members)
   \/ \E l, p \in Monitors : Accept(l, p)
   \/ \E l \in Monitors : Commit(l)

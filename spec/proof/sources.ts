@@ -10,7 +10,7 @@ export type Sources = ReadonlyMap<string, string>
 export const SPEC = join(import.meta.dirname, '..')
 
 /** The only assumptions that a proof may use; docs/verification.md states them. */
-const ASSUMPTIONS = ['Assumptions', 'ReadersAreMonitors', 'PaxosAssumptions']
+const ASSUMPTIONS = ['Assumptions', 'ReadersAreMonitors', 'PaxosAssumptions', 'MembershipAssumptions']
 
 export interface Bug {
   /** The `MutantId` that injects the bug into the specification. */
@@ -31,6 +31,14 @@ export const PROOFS: Readonly<Record<string, { modules: readonly string[]; bugs:
       { id: 'JoinsConfirmation', lemma: 'ArriveKeeps' },
       { id: 'ConfirmsAfterLeaving', lemma: 'TakeConfirmKeeps' },
       { id: 'AnyReplyConfirms', lemma: 'TakeConfirmedKeeps' },
+    ],
+  },
+  membership: {
+    modules: ['MembershipProof'],
+    bugs: [
+      { id: 'AbstainerCounts', lemma: 'IntactAreEnough' },
+      { id: 'TwoAtOnce', lemma: 'ProposeKeeps' },
+      { id: 'EmptiedStoreVotes', lemma: 'SyncStartKeeps' },
     ],
   },
   paxos: {

@@ -176,8 +176,17 @@ const MONCLAVE_OPTIONS: readonly Option[] = [
     type: 'float',
     level: 'advanced',
     default: '1',
-    desc: 'Seconds after which the quorum drops a silent monitor. If monitors flap, this timeout grows, by default up to 10 seconds.',
+    desc: 'Seconds after which the quorum drops a silent monitor. For a flapping monitor that the quorum needs, it grows up to 10 seconds.',
     min: '0.2',
+    runtime: true,
+  },
+  {
+    name: 'monclave_probation_max',
+    type: 'float',
+    level: 'advanced',
+    default: '300',
+    desc: 'The longest probation of a faulty link, disk or monitor, in seconds. 0 ends all probations.',
+    min: '0',
     runtime: true,
   },
   {

@@ -14,6 +14,7 @@ import type { Turn } from './turn.ts'
 import { acceptedMoves } from './quorum/move.ts'
 import { allowedSkew } from './quorum/skew.ts'
 import { wallClockOf } from './quorum/majority-time.ts'
+import { linkFaultsOf } from './link/faults.ts'
 
 /**
  * Returns the effective options: the process's own, then those of the cluster's configuration database, then the defaults of the
@@ -95,6 +96,7 @@ export const contextOf = (turn: Turn): Context => {
     clocks: new Clocks(state),
     otherQuorum: state.otherQuorum,
     refusedPeers: state.admission.refused,
+    linkFaults: () => linkFaultsOf(state),
     slowDisks: state.diskLatency.slow,
     addrChanges: acceptedMoves(state),
     osdsAhead: osdsAheadOf(state),

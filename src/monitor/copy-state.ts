@@ -36,6 +36,7 @@ export const copyOfState = (s: MonitorState): MonitorState => ({
   paxos: s.paxos,
   lease: s.lease,
   liveness: s.liveness,
+  links: s.links,
   diskLatency: s.diskLatency,
   tracker: s.tracker,
   stableTracker: s.stableTracker,

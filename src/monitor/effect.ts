@@ -46,7 +46,12 @@ export type MonitorEffect =
   /** Sends a keepalive that the peer must acknowledge. */
   | { readonly _tag: 'Keepalive'; readonly connection: number }
   | { readonly _tag: 'CloseConnection'; readonly connection: number; readonly reason: string }
-  | { readonly _tag: 'AuthReplyReady'; readonly attempt: number; readonly reply: AuthReply }
+  | {
+      readonly _tag: 'AuthReplyReady'
+      readonly attempt: number
+      readonly reply: AuthReply
+      readonly delayMs?: number
+    }
   /** Admits a msgr v1 peer that has logged in. */
   | { readonly _tag: 'Admit'; readonly attempt: number; readonly identity: AuthIdentity }
   /** A write to the store. Writes are applied in the order of these effects. */

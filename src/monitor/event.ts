@@ -84,6 +84,8 @@ export type TimerName =
   | 'strictLease'
   | 'readers'
   | 'disk'
+  | 'heartbeat'
+  | 'report'
   | 'ping'
   | 'timecheck'
   | 'scrub'

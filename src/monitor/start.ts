@@ -54,6 +54,7 @@ import type { Turn } from './turn.ts'
 import { beginAbstentionIfMarked } from './quorum/admission/abstention.ts'
 import { readAbstention } from './quorum/admission/marker.ts'
 import { INITIAL_ADMISSION } from './quorum/admission/state.ts'
+import { NO_LINKS } from './link/state.ts'
 
 /**
  * Loads the monmap to start with: the map saved by an interrupted store sync, otherwise the newest committed map, otherwise the map from
@@ -185,6 +186,7 @@ export const initialMonitor = (config: MonitorConfig, store: StoreView, monmap: 
     lease: NO_LEASES,
     liveness: INITIAL_LIVENESS,
     diskLatency: FAST_DISK,
+    links: NO_LINKS,
     tracker,
     stableTracker: tracker,
     services: INITIAL_SERVICES,

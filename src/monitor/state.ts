@@ -25,6 +25,7 @@ import type { SyncState } from './sync/state.ts'
 import type { AveragePath } from './tell/counter-table.ts'
 import type { CounterState } from './tell/counter-values.ts'
 import type { MonitorLimits } from './limits.ts'
+import type { LinkState } from './link/state.ts'
 
 /** Constant while the process runs, except for the options. */
 export interface MonitorConfig {
@@ -47,7 +48,7 @@ export interface MonitorConfig {
   readonly startedMs: number
   /** Unix time in ms at which `awakeMs` was 0. Older recordings lack it: their durations are measured by the wall clock. */
   readonly awakeOriginMs?: number
-  /** Whether quorum/admission/ is in effect. Only older recordings lack it: they contain none of the keys that it reads. */
+  /** Whether quorum/admission/ and link/ are in effect. Only older recordings lack it: they lack the keys and timers that these need. */
   readonly checksStores?: boolean
   /** Whether to record trace lines. */
   readonly trace: boolean
@@ -95,6 +96,7 @@ export interface Owned {
   readonly commit: CommitState
   readonly lease: { readonly lease: LeaseState }
   readonly liveness: { readonly liveness: LivenessState }
+  readonly link: { readonly links: LinkState }
   readonly request: RequestState
   readonly session: SessionsState
   readonly mgrClient: { readonly mgrClient: MgrClientState }
@@ -121,6 +123,7 @@ export interface MonitorState
     Pick<Owned['disk'], 'diskLatency'>,
     Pick<Owned['lease'], 'lease'>,
     Pick<Owned['liveness'], 'liveness'>,
+    Pick<Owned['link'], 'links'>,
     Pick<Owned['mgrClient'], 'mgrClient'>,
     Pick<Owned['sync'], 'sync'>,
     Pick<Owned['scrub'], 'scrub'>,

@@ -14,51 +14,40 @@
 import { invariant, expectDefined } from '../base/assert.ts'
 import { ENTITY_TYPE } from '../codec/type/entity-name.ts'
 import { rankOfAddrs } from '../map/mon-map/rank.ts'
-import { timerEvent } from '../paxos/event.ts'
 import type { Peer } from '../net/contract.ts'
 import type { Request } from '../service/contract.ts'
 import { handleBackupEnded } from './backup/backup.ts'
 import { packEffects } from './commit/packing.ts'
 import { reloadPaxos, runPaxos } from './commit/paxos.ts'
-import { handleEncodingDone, maybePropose, handleProposeTimeout } from './commit/proposal.ts'
+import { handleEncodingDone, maybePropose } from './commit/proposal.ts'
 import { refreshServices } from './commit/refresh.ts'
-import { runDiskRound, watchDisk } from './disk/latency.ts'
+import { watchDisk } from './disk/latency.ts'
 import { handleDurableWriteDone } from './disk/peer.ts'
 import type { MonitorEffect } from './effect.ts'
-import type { MonitorEvent, TimerName } from './event.ts'
+import type { MonitorEvent } from './event.ts'
 import { becomeActive } from './leader/active.ts'
 import { handleProposalCommitted, handleProposalFailed } from './leader/proposal-ended.ts'
-import { catchUpServices, readDaemonVersions, runEarlyTick } from './leader/tick-services.ts'
+import { catchUpServices, readDaemonVersions } from './leader/tick-services.ts'
 import { askConfirmation, nextConfirmation } from './lease/confirm.ts'
-import { runLeaseRound, handleLeaseWanted } from './lease/lease.ts'
-import { holdWritten, releaseHeld } from './lease/reader.ts'
+import { handleLeaseWanted } from './lease/lease.ts'
+import { holdWritten } from './lease/reader.ts'
 import { markPeerAlive, handlePeerLost } from './liveness/failure-detector.ts'
 import { countLogin } from './liveness/overload.ts'
-import { appendClusterLog, flushClusterLog } from './log/cluster-log.ts'
+import { appendClusterLog } from './log/cluster-log.ts'
 import { logOverallHealth, logProposedHealth } from './log/health-log.ts'
 import { logRefusal } from './log/refusal-log.ts'
-import {
-  connectToMgr,
-  handleMgrMessage,
-  isMgrConnection,
-  openMgrSession,
-  reportToMgr,
-} from './mgr-client/session.ts'
+import { connectToMgr, handleMgrMessage, isMgrConnection, openMgrSession } from './mgr-client/session.ts'
 import {
   runLateTick,
   handleQuorumEnded,
   handleQuorumFormed,
   handleRefreshed,
   handleSessionClosed,
-  tick,
 } from './order.ts'
 import { endAbstentionIfRecovered } from './quorum/admission/abstention.ts'
-import { bootstrap, handleProbeTimeout } from './quorum/bootstrap.ts'
-import { handleElectionTimeout, runElection } from './quorum/election.ts'
+import { bootstrap } from './quorum/bootstrap.ts'
+import { runElection } from './quorum/election.ts'
 import { effectiveMonmap } from './quorum/move.ts'
-import { sendToRank } from './quorum/peer.ts'
-import { handlePingTimer } from './quorum/ping.ts'
-import { runTimecheckRound } from './quorum/timecheck.ts'
 import { handleRequestJobDone, sendReplies } from './request/reply-queue.ts'
 import { runOrRollBack } from './request/rollback.ts'
 import { dispatch } from './request/dispatch.ts'
@@ -66,7 +55,7 @@ import { restartJobs } from './request/job.ts'
 import { runServiceEffects } from './request/service-effect.ts'
 import { checkWaiters, isBatchOpen, wakeWaiter } from './request/wake.ts'
 import type { Queue } from './run-queue.ts'
-import { continueScrub, handleScrubTimer, startScrub } from './scrub/scrub.ts'
+import { continueScrub, startScrub } from './scrub/scrub.ts'
 import { closeClients, expireSessions } from './session/expiry.ts'
 import { closeAttempt, handleAuthRequest, handleAuthRequestMore } from './session/handshake.ts'
 import { handleLoginMessage } from './session/login.ts'
@@ -81,7 +70,6 @@ import {
   handleProviderConnected,
   handleProviderLost,
   handleProviderReset,
-  handleSyncTimeout,
   resetRequester,
   syncStart,
 } from './sync/requester.ts'
@@ -89,6 +77,9 @@ import type { Task } from './task.ts'
 import { handleAdminRequest } from './tell/tell.ts'
 import { withSamples, withIncrements } from './tell/counter-values.ts'
 import { Turn } from './turn.ts'
+import { TIMERS } from './timers.ts'
+import { handleLinkLost, observeMessage, reviewLinks, suspectLinks } from './link/heartbeat.ts'
+import { postponeJoin } from './link/pre-vote.ts'
 
 /** A turn that may change all parts of the state. */
 type FullTurn = Turn<Owner>
@@ -103,6 +94,10 @@ export const step = (
   const turn: FullTurn = new Turn(state, event)
   handleEvent(turn, event)
   runTasksUntilIdle(turn)
+  if (turn.state.quorum !== state.quorum || turn.state.phase !== state.phase) {
+    reviewLinks(turn)
+    runTasksUntilIdle(turn)
+  }
   watchDisk(turn)
   const { counters, averages } = turn.state
   if (turn.counterIncrements.length > 0)
@@ -150,6 +145,9 @@ const PLAIN_TASKS = {
   Active: becomeActive,
   Scrub: startScrub,
   LeaseWanted: handleLeaseWanted,
+  SuspectLinks: suspectLinks,
+  ReviewLinks: reviewLinks,
+  PostponeJoin: postponeJoin,
   LoggedIn: countLogin,
   AskConfirmation: askConfirmation,
   QuorumEnded: handleQuorumEnded,
@@ -183,6 +181,9 @@ const runTask = (turn: FullTurn, task: Task): void => {
         restartJobs(turn)
       }
       syncStart(turn, task.provider, task.full)
+      return
+    case 'LinkLost':
+      handleLinkLost(turn, task.rank, task.isRefused)
       return
     case 'StoreChanged':
       reloadPaxos(turn, task.action)
@@ -300,6 +301,7 @@ const handleMessage = (
   }
   touchSession(turn, connection)
   const session = turn.state.sessions.get(connection)
+  if (session?.sender.kind === 'mon') observeMessage(turn, connection, message, raw)
   const confirmation = nextConfirmation(turn.state)
   if (session !== undefined)
     dispatchOrRollBack(turn, {
@@ -347,39 +349,3 @@ const handleWriteDone = (turn: FullTurn, write: number): void => {
 
 const tryHoldWritten = (turn: FullTurn, event: WrittenEvent): boolean =>
   event._tag === 'BeginWritten' && holdWritten(turn, event)
-
-const releaseAccepts = (turn: FullTurn): void => {
-  const { accepts, written } = releaseHeld(turn)
-  for (const { to, message } of accepts) sendToRank(turn, to, message)
-  if (written !== undefined) turn.defer({ _tag: 'Paxos', event: { ...written, now: turn.now } })
-}
-
-const paxosTimer =
-  (timer: Parameters<typeof timerEvent>[0]) =>
-  (turn: FullTurn): void =>
-    turn.defer({ _tag: 'Paxos', event: timerEvent(timer, turn.now) })
-
-const TIMERS: Readonly<Record<TimerName, (turn: FullTurn) => void>> = {
-  tick,
-  earlyTick: runEarlyTick,
-  probe: handleProbeTimeout,
-  election: handleElectionTimeout,
-  propose: handleProposeTimeout,
-  collect: paxosTimer('collect'),
-  accept: paxosTimer('accept'),
-  leaseRenew: paxosTimer('leaseRenew'),
-  leaseAck: paxosTimer('leaseAck'),
-  lease: paxosTimer('lease'),
-  strictLease: runLeaseRound,
-  readers: releaseAccepts,
-  disk: runDiskRound,
-  ping: handlePingTimer,
-  timecheck: runTimecheckRound,
-  scrub: handleScrubTimer,
-  sync: handleSyncTimeout,
-  mgrDigest: sendMgrDigests,
-  mgrConnect: connectToMgr,
-  mgrReport: reportToMgr,
-  overallHealth: logOverallHealth,
-  log: flushClusterLog,
-}

@@ -38,6 +38,12 @@ export type Task =
   | { readonly _tag: 'Scrub' }
   /** A read request has arrived, and this monitor's lease has expired or the time of the last read needs an update. */
   | { readonly _tag: 'LeaseWanted' }
+  /** A message of a peer monitor is late. */
+  | { readonly _tag: 'SuspectLinks' }
+  | { readonly _tag: 'ReviewLinks' }
+  | { readonly _tag: 'LinkLost'; readonly rank: number; readonly isRefused: boolean }
+  /** The pre-vote does not allow a sync or an election yet. */
+  | { readonly _tag: 'PostponeJoin' }
   /** A client or daemon has authenticated. */
   | { readonly _tag: 'LoggedIn' }
   /** A request waits for a confirmation of the quorum. */

@@ -75,7 +75,8 @@ export class Acceptor {
     )
   }
 
-  authReply(id: ConnectionId, reply: AuthReply): void {
+  authReply(id: ConnectionId, reply: AuthReply, delayMs = 0): void {
+    if (delayMs > 0) return void this.net.scheduler.after(delayMs, () => this.authReply(id, reply))
     const attempt = this.handshakes.get(id)
     if (attempt instanceof HandshakeAttempt) attempt.authReply(reply)
   }

@@ -197,8 +197,8 @@ export class Messenger {
   }
 
   /** Replies to AuthRequestReceived or AuthRequestMoreReceived. Ignored if the attempt is over. */
-  authReply(attempt: ConnectionId, reply: AuthReply): void {
-    this.acceptor.authReply(attempt, reply)
+  authReply(attempt: ConnectionId, reply: AuthReply, delayMs = 0): void {
+    this.acceptor.authReply(attempt, reply, delayMs)
   }
 
   /**

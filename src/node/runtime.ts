@@ -235,7 +235,7 @@ class Runtime {
         this.messenger.close(effect.connection, effect.reason)
         return
       case 'AuthReplyReady':
-        this.messenger.authReply(effect.attempt, effect.reply)
+        this.messenger.authReply(effect.attempt, effect.reply, effect.delayMs)
         return
       case 'Admit':
         this.messenger.admit(effect.attempt, effect.identity)

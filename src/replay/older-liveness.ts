@@ -4,28 +4,25 @@ import { INITIAL_LIVENESS, type LivenessState } from '../monitor/liveness/state.
 
 interface OlderLease extends LeaseState, Partial<Pick<LivenessState, 'silentRounds' | 'lateVoters'>> {
   readonly away?: LivenessState['unreachable']
-  readonly stumbles?: LivenessState['flapsMs']
+  readonly stumbles?: readonly number[]
   readonly rushPaidMs?: LivenessState['overloadDrainedMs']
 }
-
-/** The fields of `liveness` that every recording has after `splitLease`. */
-export type RecordedLiveness = Omit<LivenessState, 'absentVoters'>
 
 /** Converts a recorded state's `lease` to the current `lease` and `liveness`. */
 export const splitLease = (state: {
   readonly lease: OlderLease
-  readonly liveness?: RecordedLiveness
-}): { readonly lease: LeaseState; readonly liveness: RecordedLiveness } => {
+  readonly liveness?: LivenessState
+}): { readonly lease: LeaseState; readonly liveness: LivenessState } => {
   const {
     silentRounds = INITIAL_LIVENESS.silentRounds,
     lateVoters = INITIAL_LIVENESS.lateVoters,
     away: unreachable = INITIAL_LIVENESS.unreachable,
-    stumbles: flapsMs = INITIAL_LIVENESS.flapsMs,
+    stumbles: _flaps,
     rushPaidMs: overloadDrainedMs = INITIAL_LIVENESS.overloadDrainedMs,
     ...lease
   } = state.lease
   return {
     lease,
-    liveness: state.liveness ?? { silentRounds, unreachable, flapsMs, lateVoters, overloadDrainedMs },
+    liveness: state.liveness ?? { silentRounds, unreachable, lateVoters, overloadDrainedMs },
   }
 }

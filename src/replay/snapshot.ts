@@ -18,7 +18,7 @@ import type { MonitorState } from '../monitor/state.ts'
 import type { Disk } from '../store/disk.ts'
 import type { Transaction } from '../store/transaction.ts'
 import { StoreView } from '../store/view.ts'
-import { type RecordedLiveness, splitLease } from './older-liveness.ts'
+import { splitLease } from './older-liveness.ts'
 import { packReplies, type PackedReplies, packLog, type Chunks, unpackReplies, unpackLog } from './packed.ts'
 import { redactKeyTexts } from './redact.ts'
 import { type KindBuilder, readValue, ValueWriter } from './value.ts'
@@ -27,8 +27,8 @@ import { type KindBuilder, readValue, ValueWriter } from './value.ts'
 const CHUNK_BYTES = 32 << 10
 
 /** The state as it is recorded. The command table is omitted if it is the table of the monitor's own release. */
-type RecordedState = Omit<MonitorState, 'store' | 'leaderCommands' | 'replies' | 'logQueue' | 'liveness'> &
-  Partial<Pick<MonitorState, 'leaderCommands'>> & { readonly liveness: RecordedLiveness }
+type RecordedState = Omit<MonitorState, 'store' | 'leaderCommands' | 'replies' | 'logQueue'> &
+  Partial<Pick<MonitorState, 'leaderCommands'>>
 
 interface Snapshot {
   /** Older recordings have `replies` instead of `packedReplies`, and `logQueue` instead of `packedLog`. */

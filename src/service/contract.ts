@@ -54,6 +54,7 @@ import type { OsdmapPending, OsdmapState } from './osdmap/state.ts'
 import type { Load } from './grace.ts'
 import type { Session } from './sender.ts'
 import type { WallClock } from './time.ts'
+import type { LinkFault } from './health/link.ts'
 
 /** Committed state of every service, keyed by its store prefix. */
 export interface ServiceStates {
@@ -174,6 +175,7 @@ export interface Context extends WallClock {
   readonly otherQuorum: OtherQuorum
   readonly refusedPeers: RefusedPeers
   readonly slowDisks: SlowDisks
+  readonly linkFaults: () => readonly LinkFault[]
   /** Name → actual addresses, for each monitor whose addresses differ from its monmap entry. */
   readonly addrChanges: ReadonlyMap<string, EntityAddrvec>
 }

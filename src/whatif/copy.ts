@@ -144,6 +144,7 @@ export const createClusterCopy = (snapshot: Snapshot, settings: readonly Setting
     clocks: { skews: new Map(), latencies: new Map(), allowed: 0 },
     otherQuorum: new Map(),
     refusedPeers: new Map(),
+    linkFaults: () => [],
     slowDisks: new Map(),
     addrChanges: new Map(),
     osdsAhead: new Map(),

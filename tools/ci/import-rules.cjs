@@ -9,6 +9,7 @@ const PURE = [
   'map',
   'auth',
   'config',
+  'pre-vote',
   'election',
   'paxos',
   'service',
@@ -32,6 +33,7 @@ const MAY_IMPORT = {
   message: ['codec', 'map', 'auth'],
   store: ['codec'],
   config: ['codec/type'],
+  'pre-vote': [],
   election: ['trace/record[.]ts'],
   paxos: ['store/(key|transaction|view)[.]ts', 'codec', 'message/mon-paxos[.]ts', 'trace/record[.]ts'],
   service: [
@@ -49,6 +51,7 @@ const MAY_IMPORT = {
     'auth',
     'store/(changes|key|long-range|transaction|read-error|view)[.]ts',
     'config',
+    'pre-vote',
     'election',
     'paxos',
     'service',

@@ -6,8 +6,11 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import * as t from 'io-ts'
+import { Heartbeat } from './heartbeat.ts'
 
-const PEER_MESSAGE_BYTES_MAX = 1024
+const PEER_MESSAGE_BYTES_MAX = 64 << 10
+/** A heartbeat is padded to exceed Ethernet's usual MTU, so that a link which drops only large packets is down. */
+const HEARTBEAT_BYTES_MIN = 2000
 
 /**
  * `well`: the disk is healthy. `suspect`: a write is taking long. `slow`: writes have been slow for some time. `withdrawn`: the monitor
@@ -21,6 +24,9 @@ const PeerMessage = t.union([
   // See monitor/disk/.
   t.type({ _tag: t.literal('DiskStatus'), status: DiskStatus }),
   t.type({ _tag: t.literal('DiskIsFast'), hasQuorum: t.boolean }),
+  // See monitor/link/.
+  Heartbeat,
+  t.type({ _tag: t.literal('Rejected'), epoch: t.number }),
   // See monitor/sync/back-pressure.ts.
   t.type({ _tag: t.literal('ChunkAsked'), addrs: t.string, roundMs: t.number }),
 ])
@@ -29,7 +35,7 @@ export type DiskStatus = t.TypeOf<typeof DiskStatus>
 export type PeerMessage = Readonly<t.TypeOf<typeof PeerMessage>>
 
 export const encodePeerMessage = (peerMessage: PeerMessage): Buffer =>
-  Buffer.from(JSON.stringify(peerMessage))
+  Buffer.from(JSON.stringify(peerMessage).padEnd(peerMessage._tag === 'Heartbeat' ? HEARTBEAT_BYTES_MIN : 0))
 
 /**
  * Decodes the PeerMessage in a ping's padding; undefined for Ceph's padding of zeros, and for a message that only a later version

@@ -11,6 +11,8 @@ import type { ReplyCache } from './reply-cache.ts'
 import type { Locks } from './conflict.ts'
 
 interface Proposal {
+  /** The `awakeMs` at which it began; older recordings lack it. */
+  readonly sinceMs?: number
   readonly services: ReadonlySet<ServiceName>
   readonly afterCommit: readonly ServiceEffect[]
 }

@@ -1,8 +1,7 @@
 /**
  * A commit waits for every member of the quorum, so one slow disk sets the pace for all. A monitor therefore watches its own
- * fsyncs, and withdraws from the quorum while they are slow and a majority has fast disks. To the election and to Paxos it is then
- * a monitor that is down. It tests its disk meanwhile, and rejoins when the disk is fast again, or when the others cannot form a
- * quorum without it.
+ * fsyncs, and puts itself on probation (link/probation.ts) while they are slow and a majority has fast disks. The pre-vote then leaves
+ * it out, unless it is needed.
  *
  * Waits are counted in timer rounds, not read from a clock, so that a process that was suspended during a write counts only one round.
  *
@@ -11,10 +10,12 @@
  */
 import type { DiskStatus } from '../../codec/type/peer-message.ts'
 import { minQuorum } from '../../map/mon-map/rank.ts'
-import { usesFastTimeouts } from '../liveness/failure-detector.ts'
+import { usesFastTimeouts } from '../liveness/timeout.ts'
 import { maxBusyMs, isOverloaded } from '../liveness/overload.ts'
 import type { Turn } from '../turn.ts'
 import { REPORT_VALID_MS, FAST_SYNC_MS, broadcastStatus, testDisk, updateDisk } from './peer.ts'
+import { afterFault, isRunning } from '../link/probation.ts'
+import { isWithdrawn } from '../link/state.ts'
 
 const ROUND_MS = 250
 const STATUS_INTERVAL_MS = 2 * ROUND_MS
@@ -24,19 +25,8 @@ const SLOW_WRITE_MS = 1000 - ROUND_MS
 const WITHDRAW_FACTOR = { usual: 1.5, overload: 5 }
 /** The delay after which a disk is reported as slow although its monitor stays in the quorum. */
 const REPORT_AFTER_MS = 3000
-/**
- * How long a disk must be fast to count as healthy again. Each withdrawal within `REPEAT_WINDOW_MS` of the last rejoin multiplies this time
- * by `RECOVERY_FACTOR`.
- */
+/** How long a disk that is not on probation must be fast to count as healthy again. */
 const RECOVERY_MS = 1000
-const RECOVERY_FACTOR = 4
-const REPEAT_WINDOW_MS = 300_000
-/**
- * A withdrawn monitor rejoins if its peers have no quorum for this long, which exceeds Ceph's timeout plus an election with Ceph's timers.
- */
-const NO_QUORUM_MS = 20_000
-/** The minimum time until the next withdrawal, if the last withdrawal left the peers without a quorum. */
-const WITHDRAW_RETRY_MS = 3_600_000
 /** An idle member whose last fsync was slow tests its disk only at this interval, because a test delays the next commit. */
 const TEST_INTERVAL_MS = 5000
 
@@ -51,14 +41,14 @@ export const watchDisk = (turn: Turn<'disk'>): void => {
 
 export const runDiskRound = (turn: Turn<'disk'>): void => {
   countRound(turn)
+  updateProbation(turn)
   const { status: before, statusSentMs, fastMs } = turn.state.diskLatency
   const status = nextStatus(turn)
   if (status === 'well' && before === 'well') return
   updateDisk(turn, { status })
   if (status !== before || turn.awakeMs - statusSentMs > STATUS_INTERVAL_MS - ROUND_MS / 2)
     broadcastStatus(turn)
-  if (status === 'withdrawn' && before !== 'withdrawn') withdraw(turn)
-  if (before === 'withdrawn' && status !== 'withdrawn') rejoin(turn)
+  turn.defer({ _tag: 'ReviewLinks' })
   if (status === 'withdrawn' || fastMs >= TEST_INTERVAL_MS) testDisk(turn)
 }
 
@@ -71,25 +61,26 @@ const countRound = (turn: Turn<'disk'>): void => {
   updateDisk(turn, { isWatched: false, oldest, waitedMs, delayMs, fastMs })
 }
 
+/** A probation ends early if no majority has fast disks any more. */
+const updateProbation = (turn: Turn<'disk'>): void => {
+  const { probation, waitedMs, lastSyncMs } = turn.state.diskLatency
+  const wasRunning = isRunning(turn, probation)
+  if (wasRunning && !hasFastMajority(turn, REPORT_VALID_MS)) updateDisk(turn, { probation: undefined })
+  else if (wasRunning ? Math.max(waitedMs, lastSyncMs) >= FAST_SYNC_MS : mustWithdraw(turn))
+    updateDisk(turn, { probation: afterFault(turn, probation, { cause: 'disk' }) })
+}
+
 const nextStatus = (turn: Turn): DiskStatus => {
-  const { status, waitedMs, delayMs, fastMs, withdrawals, lastSyncMs } = turn.state.diskLatency
+  const { status, waitedMs, delayMs, fastMs, probation, lastSyncMs } = turn.state.diskLatency
+  if (isRunning(turn, probation)) return isWithdrawn(turn.state) ? 'withdrawn' : 'slow'
   if (status === 'well') return waitedMs >= SLOW_WRITE_MS ? 'suspect' : 'well'
-  const repeatCount = status === 'withdrawn' ? withdrawals - 1 : 0
-  const recoveryMs = Math.min(RECOVERY_MS * RECOVERY_FACTOR ** repeatCount, REPEAT_WINDOW_MS)
-  if (fastMs >= recoveryMs && lastSyncMs < FAST_SYNC_MS && waitedMs === 0) return 'well'
-  if (status === 'withdrawn')
-    return hasFastMajority(turn, REPORT_VALID_MS) && !peersLackQuorum(turn) ? status : 'slow'
-  if (mustWithdraw(turn)) return 'withdrawn'
-  return delayMs >= REPORT_AFTER_MS ? 'slow' : status
+  if (fastMs >= RECOVERY_MS && lastSyncMs < FAST_SYNC_MS && waitedMs === 0) return 'well'
+  return delayMs >= REPORT_AFTER_MS || status === 'withdrawn' ? 'slow' : status
 }
 
 const hasFastMajority = ({ state: { monmap, diskLatency }, awakeMs }: Turn, withinMs: number): boolean =>
   monmap.ranks.filter((name) => awakeMs - (diskLatency.fastPeers.get(name) ?? -Infinity) < withinMs).length >=
   minQuorum(monmap.ranks.length)
-
-/** Whether the peers have formed no quorum without this monitor. They may be unable to reach each other, or none may be allowed to lead. */
-const peersLackQuorum = ({ state, awakeMs }: Turn): boolean =>
-  awakeMs - state.diskLatency.quorumSeenMs > NO_QUORUM_MS
 
 /**
  * Whether a slow fsync may cause a withdrawal now. It may not during a full store sync, whose last fsync is long on any disk and overlaps
@@ -107,33 +98,8 @@ const mustWithdraw = (turn: Turn): boolean => {
     mayWithdrawNow(turn) &&
     diskLatency.waitedMs >= SLOW_WRITE_MS &&
     diskLatency.delayMs >= limitMs &&
-    turn.awakeMs >= diskLatency.neededUntilMs &&
     lease.rule !== 'ceph' &&
     usesFastTimeouts(turn) &&
     hasFastMajority(turn, 2 * STATUS_INTERVAL_MS)
   )
-}
-
-const withdraw = (turn: Turn<'disk'>): void => {
-  const { withdrawals, returnedMs } = turn.state.diskLatency
-  const isRepeat = turn.awakeMs - returnedMs < REPEAT_WINDOW_MS
-  updateDisk(turn, { withdrawals: isRepeat ? withdrawals + 1 : 1, quorumSeenMs: turn.awakeMs })
-  turn.defer({ _tag: 'Bootstrap', reason: 'the disk of this monitor is slow' })
-  // Closes the sessions, so that clients move to other monitors.
-  turn.schedule('expiry')
-}
-
-const rejoin = (turn: Turn<'disk'>): void => {
-  const { awakeMs, state } = turn
-  updateDisk(turn, {
-    returnedMs: awakeMs,
-    ...(peersLackQuorum(turn) && { neededUntilMs: awakeMs + WITHDRAW_RETRY_MS }),
-  })
-  const isWell = state.diskLatency.status === 'well'
-  turn.defer({
-    _tag: 'Bootstrap',
-    reason: isWell
-      ? 'the disk of this monitor is fast again'
-      : 'this monitor is needed despite its slow disk',
-  })
 }

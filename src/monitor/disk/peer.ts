@@ -79,10 +79,10 @@ export const handleDurableWriteDone = (turn: Turn<'disk'>, tookMs: number): void
       sendPeerMessage(turn, rank, { _tag: 'DiskIsFast', hasQuorum: quorum.ranks.length > 0 })
 }
 
-export const handleDiskIsFast = (turn: Turn<'disk'>, from: number, hasQuorum: boolean): void => {
+export const handleDiskIsFast = (turn: Turn<'disk'>, from: number): void => {
   const { diskLatency, monmap } = turn.state
   const fastPeers = withEntry(diskLatency.fastPeers, monmap.ranks[from] ?? '', turn.awakeMs)
-  updateDisk(turn, { fastPeers, ...(hasQuorum && { quorumSeenMs: turn.awakeMs }) })
+  updateDisk(turn, { fastPeers })
 }
 
 /** Removes the status of monitors whose last report has expired. */

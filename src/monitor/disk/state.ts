@@ -1,6 +1,11 @@
 /** The fsync latency of this monitor's disk, and the status of its peers' disks. Units: milliseconds; times are `awakeMs`. */
 import type { DiskStatus } from '../../codec/type/peer-message.ts'
 import type { SlowDisks } from '../../service/health/slow-disk.ts'
+import { GRADE } from '../../pre-vote/plan.ts'
+import { isRunning, type Probation } from '../link/probation.ts'
+import { isWithdrawn } from '../link/state.ts'
+import type { MonitorState } from '../state.ts'
+import type { Turn } from '../turn.ts'
 
 export interface DiskLatency {
   readonly status: DiskStatus
@@ -17,13 +22,8 @@ export interface DiskLatency {
   readonly lastSyncMs: number
   /** When the status was last sent to the peers. */
   readonly statusSentMs: number
-  /** The number of consecutive withdrawals, and when this monitor last rejoined. */
-  readonly withdrawals: number
-  readonly returnedMs: number
-  /** When this monitor withdrew, or a peer last reported that it is in a quorum. */
-  readonly quorumSeenMs: number
-  /** Until this time the monitor does not withdraw, because its peers have formed no quorum without it. */
-  readonly neededUntilMs: number
+  /** The last probation, which lasts while this disk is slower than a majority's. */
+  readonly probation: Probation | undefined
   /** Name → when that peer last reported that its disk is fast. */
   readonly fastPeers: ReadonlyMap<string, number>
   /** Names of the peers that get DiskIsFast if this monitor's next fsync is fast. */
@@ -41,18 +41,24 @@ export const FAST_DISK: DiskLatency = {
   fastMs: 0,
   lastSyncMs: 0,
   statusSentMs: -Infinity,
-  withdrawals: 0,
-  returnedMs: -Infinity,
-  quorumSeenMs: -Infinity,
-  neededUntilMs: -Infinity,
+  probation: undefined,
   fastPeers: new Map(),
   requesters: new Set(),
   slow: new Map(),
 }
 
-/** Whether this monitor stays out of the quorum, and serves no clients. */
-export const isWithdrawn = ({ diskLatency }: { readonly diskLatency: DiskLatency }): boolean =>
-  diskLatency.status === 'withdrawn'
+/** A disk on probation is `faulty` for so long after it was last found slow. */
+const FAULTY_MS = 1000
+
+export const gradeOfDisk = (turn: Turn): number => {
+  const { probation } = turn.state.diskLatency
+  if (probation === undefined || !isRunning(turn, probation)) return GRADE.good
+  return turn.awakeMs - probation.sinceMs < FAULTY_MS ? GRADE.faulty : GRADE.recovering
+}
+
+/** Whether this monitor is left out because of its disk. It then handles no message that might need the disk. */
+export const isWithdrawnForDisk = (state: MonitorState): boolean =>
+  isWithdrawn(state) && state.diskLatency.status === 'withdrawn'
 
 /** The reason that a withdrawn monitor gives when it closes client connections. */
 export const WITHDRAWN_REASON = 'this monitor has left the quorum because its disk is slow'

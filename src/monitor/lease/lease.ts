@@ -21,7 +21,6 @@ import { paxosMessage } from '../../paxos/message.ts'
 import { putU64 } from '../../store/transaction.ts'
 import {
   countSilence,
-  recordDelay,
   markPeerAlive,
   rescaleSilence,
   startCountingSilence,
@@ -286,8 +285,6 @@ export const handleLeaseInfo = (turn: Turn<'lease' | 'liveness'>, from: number, 
       startLeaderTimer(turn, turn.state.lease.nextMs)
       return false
     }
-    const { sent, nextMs } = turn.state.lease
-    if (nextMs < LEASE_MS_MAX) recordDelay(turn, turn.bootMs - (sent.at(-1)?.atMs ?? Infinity) - nextMs)
     takeLease(turn, from, info)
     return true
   }

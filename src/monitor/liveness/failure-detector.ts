@@ -9,38 +9,26 @@
  * - Once a majority has voted, a candidate waits only a short grace period for the votes of unreachable monitors. It does
  *   not wait long for the others either: a vote may be lost in an asymmetric network partition. A monitor whose vote
  *   came too late is only slow, so the next election waits for it as long as Ceph does.
- *
- * A monitor that times out and responds again at once has flapped, for example because of a long garbage collection or a slow
- * disk. Repeated flaps raise the timeout for all monitors, and so does overload; see timeout.ts.
  */
 import type { EntityAddrvec } from '../../codec/type/entity-addr.ts'
 import { rankOfAddrs } from '../../map/mon-map/rank.ts'
 import { areRoundsIdle } from '../lease/idle.ts'
-import { supportsStrictLeases, roundMs } from '../lease/option.ts'
-import { LEASE_MS_MAX } from '../lease/rule.ts'
+import { roundMs } from '../lease/option.ts'
 import { votersHaveEnoughIntact } from '../quorum/admission/intact.ts'
 import { effectiveMonmap } from '../quorum/move.ts'
 import { ping } from '../quorum/ping.ts'
 import type { Turn } from '../turn.ts'
-import { isOverloaded, maxBusyMs } from './overload.ts'
+import { isOverloaded } from './overload.ts'
 import { INITIAL_LIVENESS, type LivenessState } from './state.ts'
-import { FLAPS_TOLERATED, silenceTimeoutMs } from './timeout.ts'
+import { silenceTimeoutMs, timeoutInputs, usesFastTimeouts } from './timeout.ts'
+import { withoutEntry } from '../../base/ordered.ts'
+import { isLeftOut } from '../link/gate.ts'
 
 /** How long a candidate with a majority still waits when all monitors that have not voted are known to be unreachable. */
 const GRACE_MS = 50
-/** A monitor that responds again within this time after its timeout has flapped. */
-const FLAP_WINDOW_MS = 1500
-/** Flaps expire after this time without another flap, and without a delay of half the timeout; see `recordDelay`. */
-const FLAP_EXPIRY_MS = 60_000
-/** How many earlier flaps are kept in addition to a new flap. More would not raise the timeout any further. */
-const FLAPS_KEPT = 4
 
 const updateLiveness = (turn: Turn<'liveness'>, patch: Partial<LivenessState>): void =>
   turn.update({ liveness: { ...turn.state.liveness, ...patch } })
-
-/** Whether timers may be shorter than Ceph's: no monitor outside the quorum can still hold a lease under Ceph's protocol. */
-export const usesFastTimeouts = (turn: Turn): boolean =>
-  supportsStrictLeases(turn.state.config.options) && turn.awakeMs >= turn.state.lease.cautionUntilMs
 
 /** Whether this monitor's quorum ends if `rank` fails: a leader depends on all its peons, a peon on its leader. */
 const dependsOn = (turn: Turn, rank: number): boolean => {
@@ -55,6 +43,7 @@ const dependsOn = (turn: Turn, rank: number): boolean => {
 export const handlePeerLost = (turn: Turn<'liveness'>, addrs: EntityAddrvec, isRefused: boolean): void => {
   const rank = rankOfAddrs(effectiveMonmap(turn.state), addrs)
   if (rank < 0) return
+  if (isRefused) turn.defer({ _tag: 'LinkLost', rank, isRefused })
   if (isRefused) handlePeerLeft(turn, rank, 'refuses connections')
   else if (dependsOn(turn, rank) && usesFastTimeouts(turn)) ping(turn, rank)
 }
@@ -75,28 +64,13 @@ const markUnreachable = (turn: Turn<'liveness'>, name: string, atMs: number): vo
   if (!unreachable.has(name)) updateLiveness(turn, { unreachable: new Map(unreachable).set(name, atMs) })
 }
 
-/** Marks a peer monitor as reachable when a message from it arrives, and records a flap if the peer had just timed out. */
+/** Marks a peer monitor as reachable when a message from it arrives. */
 export const markPeerAlive = (turn: Turn<'liveness'>, rank: number): void => {
-  const { liveness, lease, monmap } = turn.state
-  const name = monmap.ranks[rank]
-  if (name === undefined) return
-  const timedOutMs = liveness.unreachable.get(name)
-  if (timedOutMs !== undefined) {
-    const unreachable = new Map([...liveness.unreachable].filter(([other]) => other !== name))
-    const { awakeMs } = turn
-    const recent = recentFlaps(turn)
-    // Monitors that return together have flapped for the same reason, so they count as one flap.
-    const isNewFlap =
-      awakeMs - timedOutMs < FLAP_WINDOW_MS && awakeMs - (recent.at(-1) ?? -Infinity) >= FLAP_WINDOW_MS
-    updateLiveness(turn, {
-      unreachable,
-      flapsMs: isNewFlap ? [...recent.slice(-FLAPS_KEPT), awakeMs] : recent,
-    })
-  }
-  const rounds = liveness.silentRounds.get(rank) ?? 0
-  if (rounds === 0) return
-  if (lease.nextMs < LEASE_MS_MAX) recordDelay(turn, (rounds - 1) * lease.nextMs)
-  resetSilence(turn, rank)
+  const { liveness, monmap } = turn.state
+  const name = monmap.ranks[rank] ?? ''
+  if (liveness.unreachable.has(name))
+    updateLiveness(turn, { unreachable: withoutEntry(liveness.unreachable, name) })
+  if ((liveness.silentRounds.get(rank) ?? 0) > 0) resetSilence(turn, rank)
 }
 
 const resetSilence = (turn: Turn<'liveness'>, rank: number): void =>
@@ -114,13 +88,6 @@ export const startCountingSilence = (turn: Turn<'liveness'>, rank: number): void
 export const stopCountingSilence = (turn: Turn<'liveness'>): void =>
   updateLiveness(turn, { silentRounds: INITIAL_LIVENESS.silentRounds })
 
-/** Records that a lease round's message was `ms` late. While long delays continue, the flaps that raised the timeout do not expire. */
-export const recordDelay = (turn: Turn<'liveness'>, ms: number): void => {
-  const { liveness, config } = turn.state
-  if (2 * ms >= config.options.ms('monclave_silence') && recentFlaps(turn).length > FLAPS_TOLERATED)
-    updateLiveness(turn, { flapsMs: liveness.flapsMs.with(-1, turn.awakeMs) })
-}
-
 /**
  * Rescales the silence counters to rounds of `nextMs`: short rounds must not count as long ones when the quorum becomes idle.
  * Pre: the lease state still has the length of the previous round.
@@ -134,22 +101,7 @@ export const rescaleSilence = (turn: Turn<'liveness'>, nextMs: number): void => 
   updateLiveness(turn, { silentRounds: new Map(scaled) })
 }
 
-const recentFlaps = ({ state: { liveness }, awakeMs }: Turn): readonly number[] =>
-  awakeMs - (liveness.flapsMs.at(-1) ?? -Infinity) < FLAP_EXPIRY_MS ? liveness.flapsMs : []
-
-/** Returns the current silence timeout for the monitor with `rank`. */
-const timeoutMs = (turn: Turn, rank: number): number => {
-  const { options } = turn.state.config
-  return silenceTimeoutMs({
-    silenceMs: options.ms('monclave_silence'),
-    cephTimeoutMs: options.ms('mon_lease') * options.float('mon_lease_ack_timeout_factor'),
-    usesFastTimeouts: usesFastTimeouts(turn),
-    isOverloaded: isOverloaded(turn),
-    flapCount: recentFlaps(turn).length,
-    roundTripMs: turn.state.pings.roundTripMs.get(rank) ?? 0,
-    maxBusyMs: maxBusyMs(turn),
-  })
-}
+const timeoutMs = (turn: Turn, rank: number): number => silenceTimeoutMs(timeoutInputs(turn, rank))
 
 /**
  * On a peon, starts the timer for the leader's next LEASE, which is due in `nextMs`. The timer runs for half of the timeout and must expire
@@ -183,12 +135,15 @@ export const countSilence = (turn: Turn<'liveness'>): void => {
   const maxRounds = (member: number): number =>
     isLeader ? Math.max(areIdle ? 2 : 1, timeoutMs(turn, member) / roundLengthMs) : 1
   const silentRanks = watchedRanks.filter((member) => (silentRounds.get(member) ?? 0) > maxRounds(member))
+  const isLate = (count: number): boolean => count > (isLeader ? 1 + Number(areIdle) : 0)
+  if ([...silentRounds.values()].some(isLate)) turn.defer({ _tag: 'SuspectLinks' })
   if (silentRanks.length === 0) {
     if (!isLeader) startLeaderTimer(turn, 0)
     return
   }
   const names = silentRanks.flatMap((member) => monmap.ranks[member] ?? [])
   for (const name of names) markUnreachable(turn, name, turn.awakeMs)
+  for (const rank of silentRanks) turn.defer({ _tag: 'LinkLost', rank, isRefused: false })
   turn.defer({ _tag: 'Bootstrap', reason: `mon.${names.join()} is silent` })
 }
 
@@ -199,24 +154,9 @@ export const recordLateVoter = (turn: Turn<'liveness'>, rank: number): void => {
     updateLiveness(turn, { lateVoters: new Set(liveness.lateVoters).add(rank) })
 }
 
-/**
- * Makes the next election wait for a monitor that has just finished a store sync, unless such a wait has already failed. A monitor that
- * receives nothing from this one never votes, but syncs from another peer and calls elections again and again.
- */
-export const recordSyncedVoter = (turn: Turn<'liveness'>, rank: number): void => {
-  const { liveness, monmap } = turn.state
-  if (!liveness.absentVoters.has(monmap.ranks[rank] ?? '')) recordLateVoter(turn, rank)
-}
-
-/** Clears the set of late voters when a quorum has formed, and records which of them are not members. */
-export const resetLateVoters = (turn: Turn<'liveness'>): void => {
-  const { liveness, monmap, quorum } = turn.state
-  const absent = monmap.ranks.filter(
-    (name, rank) =>
-      !quorum.ranks.includes(rank) && (liveness.lateVoters.has(rank) || liveness.absentVoters.has(name)),
-  )
-  updateLiveness(turn, { lateVoters: new Set(), absentVoters: new Set(absent) })
-}
+/** Clears the set of late voters when a quorum has formed. */
+export const resetLateVoters = (turn: Turn<'liveness'>): void =>
+  updateLiveness(turn, { lateVoters: new Set() })
 
 /** Shortens the wait for the remaining votes, once a majority has voted. */
 export const shortenVoteWait = (turn: Turn): void => {
@@ -229,7 +169,9 @@ export const shortenVoteWait = (turn: Turn): void => {
     (voter) => voter === rank || lease.strictVoters.get(voter) === election.epoch,
   )
   const awaitedRanks = monmap.ranks.flatMap((name, other) =>
-    liveness.unreachable.has(name) || voters.some((v) => v === other) ? [] : [other],
+    liveness.unreachable.has(name) || isLeftOut(turn, other) || voters.some((v) => v === other)
+      ? []
+      : [other],
   )
   if (awaitedRanks.some((other) => liveness.lateVoters.has(other))) return
   const areRestUnreachable = awaitedRanks.length === 0

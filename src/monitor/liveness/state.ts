@@ -15,12 +15,8 @@ export interface LivenessState {
    * quorum. An entry is removed when a message from that monitor arrives.
    */
   readonly unreachable: ReadonlyMap<string, number>
-  /** The times of recent flaps, ascending. A monitor flaps when it responds again soon after its silence has timed out. */
-  readonly flapsMs: readonly number[]
   /** Ranks whose votes may be late. The next election waits for them as long as Ceph does. */
   readonly lateVoters: ReadonlySet<number>
-  /** Names of monitors that missed an election although it waited for them, and that have not been in the quorum since. */
-  readonly absentVoters: ReadonlySet<string>
   /** The time at which the leaky bucket of overload.ts is empty. */
   readonly overloadDrainedMs: number
 }
@@ -28,8 +24,6 @@ export interface LivenessState {
 export const INITIAL_LIVENESS: LivenessState = {
   silentRounds: new Map(),
   unreachable: new Map(),
-  flapsMs: [],
   lateVoters: new Set(),
-  absentVoters: new Set(),
   overloadDrainedMs: 0,
 }

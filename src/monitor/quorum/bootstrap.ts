@@ -11,7 +11,7 @@ import { releaseName } from '../../codec/type/release.ts'
 import type { PeerInfo } from '../../election/state.ts'
 import { takeoverRefusal } from '../../service/nvmeofgw/group.ts'
 import { put } from '../../store/transaction.ts'
-import { isWithdrawn } from '../disk/state.ts'
+import { isWithdrawnForDisk } from '../disk/state.ts'
 import { ownInfo, ownRelease } from '../release.ts'
 import { effectiveMonmap, dropFinishedMoves } from './move.ts'
 import { enterPhase } from './phase.ts'
@@ -47,7 +47,7 @@ export const bootstrap = (turn: Turn<'quorum'>, reason: string): void => {
     turn.defer({ _tag: 'Election', event: { _tag: 'StandaloneVictory' } })
     return
   }
-  if (!isWithdrawn(turn.state)) probe(turn)
+  if (!isWithdrawnForDisk(turn.state)) probe(turn)
 }
 
 /**

@@ -8,12 +8,7 @@ import { epoch as toEpoch, rank as toRank } from '../../base/brand.ts'
 import type { ElectionEvent } from '../../election/event.ts'
 import { ELECTION_OP, type MMonElection } from '../../message/mon-election.ts'
 import { recordVoteLeaseInfo } from '../lease/lease.ts'
-import {
-  markPeerAlive,
-  recordLateVoter,
-  recordSyncedVoter,
-  shortenVoteWait,
-} from '../liveness/failure-detector.ts'
+import { markPeerAlive, recordLateVoter, shortenVoteWait } from '../liveness/failure-detector.ts'
 import { traceRefusal } from '../log/trace.ts'
 import { isCatchingUp } from '../sync/back-pressure.ts'
 import type { Turn } from '../turn.ts'
@@ -27,6 +22,8 @@ import { abstainIfEmpty, showsCluster } from './admission/abstention.ts'
 import { refuseIfDifferent } from './admission/refusal.ts'
 import { recordStoreInfo } from './admission/store-info.ts'
 import { contradictsVoters } from './admission/intact.ts'
+import { isLeftOut, rejects } from '../link/gate.ts'
+import { sendPeerMessage } from './peer-message.ts'
 
 /**
  * Handles an election message from a peer monitor. If the sender has a newer monmap, this monitor drops the message, adopts the monmap and
@@ -89,16 +86,31 @@ export const handleElection = (
     turn.defer({ _tag: 'Bootstrap', reason: 'a peer may not know the new address' })
     return
   }
+  if (event._tag !== 'ReceiveVictory' && rejectElection(turn, from, event)) return
   if (m.scoring.length > 0) learnScores(turn, from, m.scoring)
   beginPing(turn, from)
   const withCurrentScores = 'scores' in event ? { ...event, scores: currentScores(turn) } : event
   if (event._tag === 'ReceiveAck') recordVoteLeaseInfo(turn, from, event.epoch, m.sharing)
   if (event._tag === 'ReceiveAck' && state.phase === 'leader') recordLateVoter(turn, from)
-  if (event._tag !== 'ReceiveAck' && isCatchingUp(turn, from)) recordSyncedVoter(turn, from)
+  if (event._tag !== 'ReceiveAck' && isCatchingUp(turn, from)) recordLateVoter(turn, from)
   if (withCurrentScores._tag === 'ReceivePropose' && ignoresProposal(turn, from))
     traceRefusal(turn, withCurrentScores)
   else runElection(turn, withCurrentScores)
   shortenVoteWait(turn)
+}
+
+/** Refuses a message that the pre-vote does not allow, and returns whether it has done so. */
+const rejectElection = (turn: Turn<'liveness'>, from: number, event: ElectionEvent): boolean => {
+  const { quorum } = turn.state
+  // A vote that arrives after the election has no effect on it.
+  if (!('epoch' in event) || (event._tag === 'ReceiveAck' && quorum.ranks.length > 0)) return false
+  // The proposal of a member that is left out still ends the quorum, which that member has left.
+  const endsQuorum = quorum.ranks.includes(from) && event.epoch > quorum.epoch && isLeftOut(turn, from)
+  if (!endsQuorum && !rejects(turn, from)) return false
+  traceRefusal(turn, event)
+  sendPeerMessage(turn, from, { _tag: 'Rejected', epoch: event.epoch })
+  if (endsQuorum) turn.defer({ _tag: 'Bootstrap', reason: `rank ${from} has left the quorum` })
+  return true
 }
 
 const exitForMissingFeatures = (turn: Turn, from: number): void =>

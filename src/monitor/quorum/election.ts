@@ -16,13 +16,13 @@ import { tableBytes } from '../command/command-table.ts'
 import { monCommands } from '../command/registry.ts'
 import { contextOf } from '../context.ts'
 import { voteLeaseInfo } from '../lease/lease.ts'
-import { usesFastTimeouts } from '../liveness/failure-detector.ts'
+import { usesFastTimeouts } from '../liveness/timeout.ts'
 import { ownMetadata, ownRelease } from '../release.ts'
 import { withEpoch } from './connection-tracker.ts'
 import { sendToRank } from './peer.ts'
 import { ping } from './ping.ts'
 import { probePeers } from './probe.ts'
-import { currentScores, sharedScores, trackerBytes } from './peer-scores.ts'
+import { currentScores, sharedScores, trackerBytes, barredMetadata } from './peer-scores.ts'
 import { enterPhase } from './phase.ts'
 import { leaveQuorum, loseElection, winElection } from './quorum.ts'
 import { traceElection } from '../log/trace.ts'
@@ -97,7 +97,10 @@ const runEffect = (turn: Turn<'quorum'>, effect: ElectionEffect): void => {
       sendToRank(
         turn,
         effect.to,
-        electionMessage(turn, ELECTION_OP.PROPOSE, effect.epoch, { sharing: sharedScores(turn) }),
+        electionMessage(turn, ELECTION_OP.PROPOSE, effect.epoch, {
+          sharing: sharedScores(turn),
+          metadata: barredMetadata(turn, effect.scores),
+        }),
       )
       return
     case 'SendAck':

@@ -12,13 +12,15 @@ import {
   type ConnectionTracker,
 } from '../../codec/type/connection-tracker.ts'
 import { toBytes } from '../../codec/writer.ts'
-import type { Scores } from '../../election/scores.ts'
+import { MAY_NOT_LEAD, type Scores } from '../../election/scores.ts'
 import { ELECTION_STRATEGY } from '../../map/mon-map/mon-map.ts'
 import { SINCE } from '../../map/release-rule.ts'
 import type { MMonElection } from '../../message/mon-election.ts'
 import type { Turn } from '../turn.ts'
 import { receivePeerReport, withinRanks } from './connection-tracker.ts'
 import { electionScores, keepsLeader } from './strategy.ts'
+import { barredRanks } from '../link/gate.ts'
+import { isEligible } from '../link/report.ts'
 
 export const trackerBytes = (tracker: ConnectionTracker): Buffer =>
   toBytes((w) => encodeConnectionTracker(w, tracker))
@@ -42,17 +44,30 @@ export const learnScores = (
   return tracker
 }
 
+const withBarred = (scores: Scores, barred: readonly number[]): Scores =>
+  scores.map((score, rank) => (barred.includes(rank) ? MAY_NOT_LEAD : score))
+
 /** Returns the current election score of each rank. */
-export const currentScores = (turn: Turn): Scores => electionScores(turn.state.monmap, turn.state.tracker)
+export const currentScores = ({ state }: Turn): Scores =>
+  withBarred(electionScores(state.monmap, state.tracker), barredRanks(state))
+
+const BARRED_FIELD = 'monclave_barred'
+
+/** The metadata of a PROPOSE: the ranks that the pre-vote has barred in its `scores`. Only monitors that hold pre-votes get any. */
+export const barredMetadata = ({ state }: Turn, scores: Scores): ReadonlyMap<string, string> => {
+  const barred = [...scores.keys()].filter((rank) => scores[rank] === MAY_NOT_LEAD && isEligible(state, rank))
+  return new Map(barred.length === 0 ? [] : [[BARRED_FIELD, barred.join()]])
+}
 
 const usesConnectivityStrategy = (turn: Turn): boolean =>
   turn.state.monmap.strategy === ELECTION_STRATEGY.connectivity
 
 /** Returns the scores of a PROPOSE's sender: from the message in the `connectivity` strategy, otherwise derived from the monmap. */
-export const scoresOfSender = (turn: Turn, from: number, { sharing }: MMonElection): Scores => {
-  if (!usesConnectivityStrategy(turn) || sharing.length === 0) return currentScores(turn)
-  const tracker = peerTracker(turn, from, sharing)
-  return tracker === undefined ? currentScores(turn) : electionScores(turn.state.monmap, tracker)
+export const scoresOfSender = (turn: Turn, from: number, { sharing, metadata }: MMonElection): Scores => {
+  const tracker =
+    usesConnectivityStrategy(turn) && sharing.length > 0 ? peerTracker(turn, from, sharing) : undefined
+  const barred = metadata.get(BARRED_FIELD)?.split(',').map(Number) ?? []
+  return withBarred(electionScores(turn.state.monmap, tracker ?? turn.state.tracker), barred)
 }
 
 const NO_BYTES = Buffer.alloc(0)

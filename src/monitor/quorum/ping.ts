@@ -12,7 +12,7 @@ import { MON_FEATURE } from '../../map/mon-map/mon-feature.ts'
 import { ELECTION_STRATEGY, type MonMap } from '../../map/mon-map/mon-map.ts'
 import { type MMonPing, MON_PING_OP } from '../../message/mon-ping.ts'
 import { put } from '../../store/transaction.ts'
-import { isWithdrawn } from '../disk/state.ts'
+import { isWithdrawnForDisk } from '../disk/state.ts'
 import { isLive, newConnectionTracker, reportDead, reportLive, withEpoch } from './connection-tracker.ts'
 import { rankOfConnection, sendToRank } from './peer.ts'
 import { learnScores, trackerBytes } from './peer-scores.ts'
@@ -85,8 +85,10 @@ export const handlePingTimer = (turn: Turn<'quorum'>): void => {
   const ms = periodMs(monmap, config.options)
   const timeoutMs = Math.max(config.options.ms('mon_elector_ping_timeout'), 2 * ms)
   for (const [rank, lastAckMs] of turn.state.pings.lastAckMs) {
-    if (rank >= monmap.ranks.length || isWithdrawn(turn.state)) continue
+    if (rank >= monmap.ranks.length || isWithdrawnForDisk(turn.state)) continue
     if (turn.steadyMs - lastAckMs > timeoutMs) scorePeer(turn, rank, false)
+    if (turn.steadyMs - lastAckMs > timeoutMs && turn.state.quorum.ranks.includes(rank))
+      turn.defer({ _tag: 'SuspectLinks' })
     ping(turn, rank)
   }
   turn.emit({ _tag: 'StartTimer', timer: 'ping', ms })

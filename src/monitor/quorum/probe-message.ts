@@ -13,7 +13,7 @@ import { nameMon } from '../../map/mon-map/seed.ts'
 import { NEWEST_RELEASE } from '../../map/release.ts'
 import { RELEASE, releaseName } from '../../codec/type/release.ts'
 import { PROBE_OP, type MMonProbe } from '../../message/mon-probe.ts'
-import { usesFastTimeouts } from '../liveness/failure-detector.ts'
+import { usesFastTimeouts } from '../liveness/timeout.ts'
 import { isCephMon, ownRelease } from '../release.ts'
 import { mustSyncFlag, lacksTooManyBytes, lastVersionFor } from '../sync/missing-values.ts'
 import { startElection } from './election.ts'
@@ -36,6 +36,7 @@ import { isOutvoted, refuseIfDifferent } from './admission/refusal.ts'
 import { updateAdmission } from './admission/state.ts'
 import { recordStoreInfo } from './admission/store-info.ts'
 import { hasEnoughIntact } from './admission/intact.ts'
+import { isLeftOut, leadsPlan, mayCall } from '../link/gate.ts'
 
 /** The maximum size of `extraProbePeers`: monitors that have probed this one but are not in the monmap. */
 export const EXTRA_PROBE_PEERS_MAX = 32
@@ -130,7 +131,8 @@ const handleProbeReply = (turn: Turn<'quorum'>, connection: number, m: MMonProbe
   if (addrs === undefined || (phase !== 'probing' && phase !== 'electing')) return
   eraseRecordIfLeftBehind(turn, m)
   if (adoptNewerMap(turn, m) || learnPeer(turn, m, addrs) || phase !== 'probing') return
-  if (startSyncIfBehind(turn, m, addrs)) return
+  if (!mayCall(turn.state)) turn.defer({ _tag: 'PostponeJoin' })
+  else if (!isBadProvider(turn, m) && startSyncIfBehind(turn, m, addrs)) return
   // Recorded again, because the monmap may have had no name for the peer until now.
   const name = recordStoreInfo(turn, connection, m)
   if (name !== undefined) updateAdmission(turn, { replied: new Set(turn.state.admission.replied).add(name) })
@@ -212,7 +214,8 @@ const joinQuorum = (turn: Turn<'quorum'>, m: MMonProbe): void => {
   const ownEntry = monmap.mons.get(config.name)
   const isListed = ownEntry !== undefined && !ownEntry.publicAddrs.every(isBlankIp)
   if (isListed && (newLocation === undefined || sameEntries(newLocation, ownEntry.crushLoc))) {
-    if (!abstains(turn.state) || repliesHaveEnoughIntact(turn)) startElection(turn)
+    if (!abstains(turn.state) || repliesHaveEnoughIntact(turn) || repliesForMajority(turn, m))
+      callElection(turn, m)
     return
   }
   if (monmap.stretchModeEnabled && newLocation === undefined && ownEntry === undefined)
@@ -233,10 +236,22 @@ const countOutsideQuorum = (turn: Turn<'quorum'>, m: MMonProbe): void => {
   if (!monmap.mons.has(m.name)) return
   const outside = new Set([...outsideQuorum, m.name])
   turn.update({ outsideQuorum: outside })
-  if (
+  const hasMajority =
     outside.size >= minQuorum(monmap.ranks.length) &&
     outside.has(config.name) &&
     repliesHaveEnoughIntact(turn)
-  )
-    startElection(turn)
+  if (hasMajority || repliesForMajority(turn, m)) callElection(turn, m)
+}
+
+const repliesForMajority = ({ state }: Turn, m: MMonProbe): boolean =>
+  leadsPlan(state, state.monmap.ranks.indexOf(m.name))
+
+/** A sync from a monitor that is left out would be slow, and the members have all committed values. */
+const isBadProvider = (turn: Turn, m: MMonProbe): boolean => {
+  const rank = turn.state.monmap.ranks.indexOf(m.name)
+  return rank >= 0 && !abstains(turn.state) && isLeftOut(turn, rank)
+}
+
+const callElection = (turn: Turn<'quorum'>, m: MMonProbe): void => {
+  if (mayCall(turn.state) && !isBadProvider(turn, m)) startElection(turn)
 }

@@ -24,7 +24,7 @@ import { countOsdRequest } from '../liveness/overload.ts'
 import { recordPingReply } from '../quorum/lost-majority.ts'
 import { handleMonPing } from '../quorum/ping.ts'
 import { readableFor, waitsToRead } from './may-read.ts'
-import { isWithdrawn } from '../disk/state.ts'
+import { isWithdrawnForDisk } from '../disk/state.ts'
 import { handlePeerMessage } from './peer-message.ts'
 import { dispatchToService } from './service-dispatch.ts'
 import { wait } from './waiter.ts'
@@ -64,7 +64,7 @@ export const dispatch = (turn: Turn<Owner>, request: Request): void => {
   if (!hasHistory && isRefused(turn.state, turn.state.monConnections.get(session.id)?.addrs)) return
   if (message._tag === 'MMonPing' && handlePeerMessage(turn, session.id, message)) return
   // A monitor that has withdrawn because of a slow disk ignores messages: its replies would block, and peers would rely on its vote.
-  if (isWithdrawn(turn.state) && session.id >= 0) return
+  if (isWithdrawnForDisk(turn.state) && session.id >= 0) return
   const fromMon = session.sender.kind === 'mon'
   if (!fromMon && turn.state.phase === 'synchronizing' && message._tag !== 'MPing')
     wait(turn, { _tag: 'Quorum' }, request)

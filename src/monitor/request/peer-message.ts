@@ -6,10 +6,12 @@ import { takeConfirm, takeConfirmed } from '../lease/confirm.ts'
 import { rankOfConnection } from '../quorum/peer.ts'
 import { handleChunkRequest } from '../sync/back-pressure.ts'
 import type { Turn } from '../turn.ts'
+import { handleHeartbeat } from '../link/heartbeat.ts'
+import { handleRejected } from '../link/pre-vote.ts'
 
 /** Handles the PeerMessage in `m`. Returns false for an ordinary ping. */
 export const handlePeerMessage = (
-  turn: Turn<'lease' | 'liveness' | 'disk' | 'sync'>,
+  turn: Turn<'lease' | 'liveness' | 'disk' | 'sync' | 'link'>,
   connection: number,
   m: MMonPing,
 ): boolean => {
@@ -27,7 +29,14 @@ export const handlePeerMessage = (
       handleDiskStatus(turn, from, peerMessage.status)
       break
     case 'DiskIsFast':
-      handleDiskIsFast(turn, from, peerMessage.hasQuorum)
+      handleDiskIsFast(turn, from)
+      break
+    case 'Heartbeat':
+      if (turn.state.config.checksStores !== true) return false
+      handleHeartbeat(turn, from, peerMessage)
+      break
+    case 'Rejected':
+      handleRejected(turn, from, peerMessage.epoch)
       break
     case 'ChunkAsked':
       handleChunkRequest(turn, peerMessage.addrs, peerMessage.roundMs)

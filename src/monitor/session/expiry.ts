@@ -10,13 +10,13 @@ import { isKeyOf } from '../../auth/entity-auth.ts'
 import { authOf } from '../../auth/key-server.ts'
 import { STEP_ITEMS_MAX } from '../../base/work.ts'
 import type { ServiceStates } from '../../service/contract.ts'
-import { isWithdrawn, WITHDRAWN_REASON } from '../disk/state.ts'
 import type { MonitorState } from '../state.ts'
 import type { Refreshed } from '../task.ts'
 import type { Turn } from '../turn.ts'
 import { trimSession } from './session.ts'
 import { isAtOtherSite, OTHER_SITE } from './site.ts'
 import type { SessionState } from './state.ts'
+import { whyClientsMove } from '../link/client.ts'
 
 // Sessions are closed after this many mon_lease periods outside the quorum. By then an existing quorum could have readmitted this monitor.
 const TIMEOUT_LEASES = 2
@@ -25,11 +25,12 @@ export const expireSessions = (turn: Turn<'session'>): void => {
   const { exitedQuorumMs, config, sessions } = turn.state
   const isOutOfQuorumTooLong =
     exitedQuorumMs !== 0 && turn.steadyMs > exitedQuorumMs + TIMEOUT_LEASES * config.options.ms('mon_lease')
+  const commonReason =
+    whyClientsMove(turn.state) ?? (isOutOfQuorumTooLong ? 'out of quorum for too long' : undefined)
   let count = 0
   for (const [connection, session] of sessions) {
     if (session.sender.kind === 'mon') continue
-    const reason =
-      whyExpired(turn, session) ?? (isOutOfQuorumTooLong ? 'out of quorum for too long' : undefined)
+    const reason = whyExpired(turn, session) ?? commonReason
     if (reason === undefined) continue
     if (++count > STEP_ITEMS_MAX) {
       turn.schedule('expiry')
@@ -57,7 +58,6 @@ export const disconnectOtherSiteOsds = (turn: Turn<'session'>, { before }: Refre
 
 const whyExpired = (turn: Turn, session: SessionState): string | undefined => {
   if (session.deadlineMs <= turn.steadyMs) return 'session timeout'
-  if (isWithdrawn(turn.state)) return WITHDRAWN_REASON
   // A client that still has access reconnects with its new key or capability.
   if (!isKeyCurrent(turn.state, session)) return 'its key or capability has changed'
   return isAtOtherSite(turn, session) ? OTHER_SITE : undefined

@@ -15,19 +15,20 @@ import { withCommittedMax } from '../../auth/global-id.ts'
 import type { EntityAddr } from '../../codec/type/entity-addr.ts'
 import { ENTITY_TYPE } from '../../codec/type/entity-name.ts'
 import { authOptions } from '../../service/auth/auth-options.ts'
-import { isWithdrawn, WITHDRAWN_REASON } from '../disk/state.ts'
+import { isWithdrawnForDisk, WITHDRAWN_REASON } from '../disk/state.ts'
 import type { MonitorEvent } from '../event.ts'
 import { isMoving } from '../quorum/move.ts'
 import type { MonitorState } from '../state.ts'
 import type { Turn } from '../turn.ts'
 import { wallClockOf } from '../quorum/majority-time.ts'
 import { ticketTimeMs } from '../../service/auth/key-time.ts'
+import { HANDSHAKE_DELAY_MS, whyClientsMove } from '../link/client.ts'
 
 const AUTH_ATTEMPTS_MAX = 4096
 
 /** Returns the reason for refusing a new handshake, or undefined if it may proceed. */
 export const whyNoHandshake = (state: MonitorState, peerType: number): string | undefined => {
-  if (isWithdrawn(state) && peerType !== ENTITY_TYPE.mon) return WITHDRAWN_REASON
+  if (isWithdrawnForDisk(state) && peerType !== ENTITY_TYPE.mon) return WITHDRAWN_REASON
   return state.authAttempts.size >= AUTH_ATTEMPTS_MAX
     ? `the limit of ${AUTH_ATTEMPTS_MAX} concurrent handshakes has been reached`
     : undefined
@@ -65,11 +66,17 @@ const finishAuthStep = (
   turn: Turn<'session'>,
   event: { readonly attempt: number; readonly socketAddr: EntityAddr },
   step: AuthStep,
+  isDelayed = false,
 ): void => {
   storeAuthStep(turn, event, step)
   if (step.reply._tag === 'AuthDone' && step.reply.identity.entityName.type !== ENTITY_TYPE.mon)
     turn.defer({ _tag: 'LoggedIn' })
-  turn.emit({ _tag: 'AuthReplyReady', attempt: event.attempt, reply: step.reply })
+  turn.emit({
+    _tag: 'AuthReplyReady',
+    attempt: event.attempt,
+    reply: step.reply,
+    ...(isDelayed && { delayMs: HANDSHAKE_DELAY_MS }),
+  })
 }
 
 export const handleAuthRequest = (
@@ -83,7 +90,8 @@ export const handleAuthRequest = (
     turn.emit({ _tag: 'AuthReplyReady', attempt: event.attempt, reply })
     return
   }
-  finishAuthStep(turn, event, startAuth(authServerOf(state), event, authEvent(turn)))
+  const isDelayed = event.peerType !== ENTITY_TYPE.mon && whyClientsMove(state) !== undefined
+  finishAuthStep(turn, event, startAuth(authServerOf(state), event, authEvent(turn)), isDelayed)
 }
 
 export const handleAuthRequestMore = (

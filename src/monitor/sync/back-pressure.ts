@@ -14,6 +14,7 @@ import { sendPeerMessage } from '../quorum/peer-message.ts'
 import { rankOfConnection } from '../quorum/peer.ts'
 import type { Turn } from '../turn.ts'
 import type { SyncState } from './state.ts'
+import { isLeftOut } from '../link/gate.ts'
 
 /** The bounds of the pause between proposals. The maximum is Ceph's default paxos_propose_interval. */
 const PAUSE_MS = { min: 10, max: 1000 }
@@ -27,7 +28,8 @@ const REQUEST_TIMEOUT_MS = 4000
 export const reportChunkRequest = (turn: Turn<'sync'>, connection: number, roundMs: number): void => {
   const { phase, quorum, monConnections, extraProbePeers } = turn.state
   const addrs = printAddrvec(monConnections.get(connection)?.addrs ?? [])
-  if (rankOfConnection(turn, connection) < 0 && !extraProbePeers.has(addrs)) return
+  const rank = rankOfConnection(turn, connection)
+  if (rank < 0 ? !extraProbePeers.has(addrs) : isLeftOut(turn, rank)) return
   if (phase === 'peon') sendPeerMessage(turn, quorum.leader, { _tag: 'ChunkAsked', addrs, roundMs })
   else handleChunkRequest(turn, addrs, roundMs)
 }
@@ -62,13 +64,9 @@ export const endBackPressure = (turn: Turn<'sync'>): void => {
     turn.update({ sync: { ...sync, lastChunk: undefined } })
 }
 
-/**
- * Whether the syncing monitor has withdrawn because of a slow disk. Its last chunk request waits for that disk, and may arrive afterwards.
- */
+/** Whether the syncing monitor has been left out since its last chunk request, which may have waited for a slow disk or link. */
 const hasWithdrawn = (turn: Turn): boolean =>
-  turn.state.monmap.ranks.some(
-    (name, rank) => turn.state.diskLatency.slow.get(name)?.status === 'withdrawn' && isCatchingUp(turn, rank),
-  )
+  turn.state.monmap.ranks.some((_, rank) => isCatchingUp(turn, rank) && isLeftOut(turn, rank))
 
 /** Returns how much longer the next proposal must wait for a syncing monitor. */
 export const backPressureMs = (turn: Turn): number => {

@@ -45,6 +45,7 @@ import { vaultHealth } from './vault.ts'
 import { dispatchMessages } from '../message-handler.ts'
 import type { MMonHealthChecks } from '../../message/mon-health-checks.ts'
 import { earliestNow } from '../time.ts'
+import { linkHealth } from './link.ts'
 
 const readHealthKey = <A>(context: Context, key: string, decode: (r: Reader) => A, fallback: A): A => {
   const bytes = context.store.get('health', key)
@@ -138,6 +139,7 @@ const refreshChecks = (context: Context, pendings: ServicePendings): UpdateResul
     ...splitHealth(context),
     ...historyHealth(context),
     ...slowDiskHealth(context.slowDisks),
+    ...linkHealth(context.linkFaults()),
     ...movedHealth(context, pendings),
     ...vaultHealth(context),
     ...checkUntrimmedMaps(context, osdmap.leaderState),

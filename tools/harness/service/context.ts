@@ -104,6 +104,7 @@ export const testContext = (states: Partial<ServiceStates>, changes: Partial<Con
   clocks: { skews: new Map(), latencies: new Map(), allowed: 0.05 },
   otherQuorum: new Map(),
   refusedPeers: new Map(),
+  linkFaults: () => [],
   slowDisks: new Map(),
   addrChanges: new Map(),
   osdsAhead: new Map(),

@@ -1,0 +1,53 @@
+/** The PeerMessage with which monitors measure their links and hold the pre-vote; see monitor/link/ and pre-vote/plan.ts. */
+import * as t from 'io-ts'
+
+const Numbers = t.readonlyArray(t.number)
+const Plan = t.union([
+  t.null,
+  t.type({ members: Numbers, barred: Numbers, grade: t.number, isSettled: t.boolean }),
+])
+
+const LinkReport = t.type({
+  /** The monmap to which all ranks refer. */
+  monmapEpoch: t.number,
+  names: t.readonlyArray(t.string),
+  /** False if the sender holds elections by Ceph's rules only. */
+  isEnabled: t.boolean,
+  /** By rank, the grade of each link at the sender's end, and its LinkFault or ''. At its own rank, the same for the sender itself. */
+  grades: Numbers,
+  faults: t.readonlyArray(t.string),
+  /** The ranks whose links have had some delays lately. */
+  suspects: Numbers,
+  /** Whether each link is known to be up or down. */
+  isComplete: t.boolean,
+  reach: Numbers,
+  offer: Plan,
+  plan: Plan,
+  isLeader: t.boolean,
+  isSyncing: t.boolean,
+  isWithdrawn: t.boolean,
+  abstains: t.boolean,
+  /** The sender's quorum, empty if it has none, and the epoch of its latest quorum. */
+  quorum: Numbers,
+  quorumEpoch: t.number,
+})
+
+export const Heartbeat = t.type({
+  _tag: t.literal('Heartbeat'),
+  /** Identifies the sender's process. */
+  startedMs: t.number,
+  sentMs: t.number,
+  /** The `sentMs` of the receiver's last heartbeat, and how long ago the sender got it. */
+  echoMs: t.number,
+  heldMs: t.number,
+  /** Whether the sender lacks a recent echo, so that the receiver should reply at once. */
+  needsEcho: t.boolean,
+  /** How much delay the sender's own load may explain. */
+  slackMs: t.number,
+  /** For how many more rounds the sender sends heartbeats. */
+  roundsLeft: t.number,
+  report: LinkReport,
+})
+
+export type LinkReport = Readonly<t.TypeOf<typeof LinkReport>>
+export type Heartbeat = Readonly<t.TypeOf<typeof Heartbeat>>

@@ -1,0 +1,139 @@
+/**
+ * Grades each link by its heartbeats. TCP hides packet loss, which shows only as delay: a heartbeat takes longer than the one before it
+ * (the interarrival jitter of RFC 3550, 6.4.1). A long but constant round trip is no fault.
+ */
+import type { Heartbeat } from '../../codec/type/heartbeat.ts'
+import { GRADE } from '../../pre-vote/plan.ts'
+import { isOverloaded, maxBusyMs } from '../liveness/overload.ts'
+import { silenceTimeoutMs, timeoutInputs } from '../liveness/timeout.ts'
+import type { Turn } from '../turn.ts'
+import { afterFault, isRunning, type Probation } from './probation.ts'
+import { type Link, linkTo, ROUND_MS, updateLink, updateLinks } from './state.ts'
+
+/** Shorter delays are ignored, and longer ones count as the maximum, so that a single pause is no fault. */
+const DELAY_MS = { min: 60, max: 250 }
+/** A round trip counts as delayed if it is this much longer than twice the shortest one. */
+const ROUND_TRIP_RISE_MS = 400
+/** A link may be delayed for this share of the time. */
+const TOLERATED_SHARE = 0.025
+/** Levels of a link's bucket of delays. Above `suspect`, the link is no better than others, and a delay restarts its probation. */
+const LEVEL_MS = { suspect: 250, faulty: 600 }
+/** A link on probation is `faulty` for so long after a delay, and then `recovering`. */
+const FAULTY_MS = 4000
+/** A round that is late shows only a part of the pauses of this process. */
+const LAG = { factor: 3, msMax: 400 }
+/** Heartbeats wait behind messages of at least this size, which are assumed to take a millisecond per kilobyte. */
+const BULK = { bytesMin: 32 << 10, bytesPerMs: 1000 }
+const SLACK = { decay: 0.9, msMax: 10_000 }
+
+const levelMs = (turn: Turn, link: Link): number =>
+  Math.max(0, link.delaysDrainedMs - turn.awakeMs) * TOLERATED_SHARE
+
+export const isSuspect = (turn: Turn, link: Link): boolean => levelMs(turn, link) > LEVEL_MS.suspect
+
+/** The running probation with the latest fault. */
+export const probationOf = (turn: Turn, { probations }: Link): Probation | undefined =>
+  probations.findLast((probation) => isRunning(turn, probation))
+
+export const gradeOfLink = (turn: Turn, link: Link): number => {
+  if (link.status !== 'up') return GRADE.down
+  if (probationOf(turn, link) === undefined) return GRADE.good
+  const isDelayed = link.probations.some(
+    ({ cause, sinceMs }) => cause === 'delays' && turn.awakeMs - sinceMs < FAULTY_MS,
+  )
+  return isDelayed ? GRADE.faulty : GRADE.recovering
+}
+
+const lagSlackMs = (turn: Turn): number =>
+  Math.min(LAG.factor * (turn.awakeMs - turn.state.links.roundDueMs), LAG.msMax + maxBusyMs(turn))
+
+/** How much delay this monitor's own load may explain. The leader has more work than its peons, which is no fault of its links. */
+export const ownSlackMs = (turn: Turn): number =>
+  isOverloaded(turn) ? SLACK.msMax : Math.max(turn.state.links.slackMs, lagSlackMs(turn))
+
+/** Called at the beginning of each round. */
+export const measureLag = (turn: Turn<'link'>): void =>
+  updateLinks(turn, { slackMs: Math.max(SLACK.decay * turn.state.links.slackMs, lagSlackMs(turn)) })
+
+export const recordReceivedBytes = (turn: Turn<'link'>, bytes: number): void => {
+  if (bytes < BULK.bytesMin) return
+  const transferMs = Math.min(bytes / BULK.bytesPerMs, SLACK.msMax)
+  updateLinks(turn, { slackMs: Math.max(turn.state.links.slackMs, transferMs) })
+}
+
+const recordFault = (turn: Turn<'link'>, rank: number, fault: Parameters<typeof afterFault>[2]): void => {
+  const { probations } = linkTo(turn.state, rank)
+  const last = probations.find(({ cause }) => cause === fault.cause)
+  updateLink(turn, rank, {
+    probations: [...probations.filter((other) => other !== last), afterFault(turn, last, fault)],
+  })
+}
+
+const beginOutage = (turn: Turn<'link'>, rank: number): void => {
+  if (linkTo(turn.state, rank).outage !== undefined) return
+  const wasMember = turn.state.quorum.ranks.includes(rank)
+  updateLink(turn, rank, { outage: { beganMs: turn.awakeMs, wasMember } })
+}
+
+export const markLinkDown = (turn: Turn<'link'>, rank: number, isRefused: boolean): void => {
+  beginOutage(turn, rank)
+  updateLink(turn, rank, { status: 'down', isRefused })
+}
+
+/** Counts a round for a link that is not down. */
+export const countSilentRound = (turn: Turn<'link'>, rank: number): void => {
+  const { silentRounds, heartbeat, status } = linkTo(turn.state, rank)
+  updateLink(turn, rank, { silentRounds: silentRounds + 1 })
+  // A link's status does not end a lease, so Ceph's lease protocol needs no longer timeout here.
+  const inputs = { ...timeoutInputs(turn, rank), usesFastTimeouts: true }
+  const minMs = Math.max(3 * ROUND_MS, status === 'up' ? (heartbeat?.slackMs ?? 0) : 0)
+  const hasTimedOut = (relapses: number): boolean =>
+    silentRounds * ROUND_MS >= Math.max(minMs, silenceTimeoutMs({ ...inputs, relapses }))
+  if (hasTimedOut(0)) beginOutage(turn, rank)
+  if (hasTimedOut(inputs.relapses)) markLinkDown(turn, rank, false)
+}
+
+export const measureHeartbeat = (turn: Turn<'link'>, rank: number, heartbeat: Heartbeat): void => {
+  const before = linkTo(turn.state, rank)
+  const { echoMs, heldMs, startedMs } = heartbeat
+  updateLink(turn, rank, { heartbeat, receivedMs: turn.awakeMs, isUnsupported: false, isRefused: false })
+  const hasRestarted = before.peerStartedMs !== startedMs
+  const isNewEcho = echoMs !== 0 && echoMs !== before.heartbeat?.echoMs
+  const roundTripMs = turn.steadyMs - echoMs - heldMs
+  const isSteady = before.status === 'up' && before.outage === undefined && !hasRestarted
+  if (isSteady) recordDelay(turn, rank, delayOf(turn, before, heartbeat, isNewEcho ? roundTripMs : 0))
+  if (!isNewEcho) return
+  if (before.peerStartedMs !== undefined && (hasRestarted || before.outage !== undefined))
+    recordFault(turn, rank, {
+      ...before.outage,
+      ...(hasRestarted ? { cause: 'restarts', wasMember: false } : { cause: 'outages' }),
+    })
+  const minRoundTripMs = hasRestarted ? Infinity : before.minRoundTripMs
+  updateLink(turn, rank, {
+    status: 'up',
+    silentRounds: 0,
+    outage: undefined,
+    peerStartedMs: startedMs,
+    // The first echo may be that of this monitor's previous process, or have been held so long that the clocks have drifted.
+    minRoundTripMs: isSteady ? Math.min(minRoundTripMs, Math.max(0, roundTripMs)) : minRoundTripMs,
+  })
+}
+
+/** The delay of `heartbeat` that the load of the two monitors does not explain. */
+const delayOf = (turn: Turn, link: Link, heartbeat: Heartbeat, roundTripMs: number): number => {
+  const { heartbeat: last = heartbeat, receivedMs, minRoundTripMs } = link
+  const jitterMs = turn.awakeMs - receivedMs - (heartbeat.sentMs - last.sentMs)
+  const riseMs = roundTripMs - 2 * minRoundTripMs - ROUND_TRIP_RISE_MS
+  // A single pause lengthens several round trips, so each counts little.
+  const slackMs = Math.max(ownSlackMs(turn), heartbeat.slackMs)
+  return Math.max(jitterMs - minRoundTripMs / 2 - slackMs, riseMs > slackMs ? DELAY_MS.min : 0)
+}
+
+const recordDelay = (turn: Turn<'link'>, rank: number, ms: number): void => {
+  if (ms < DELAY_MS.min) return
+  const link = linkTo(turn.state, rank)
+  const level = Math.min(levelMs(turn, link) + Math.min(ms, DELAY_MS.max), LEVEL_MS.faulty)
+  updateLink(turn, rank, { delaysDrainedMs: turn.awakeMs + level / TOLERATED_SHARE })
+  if (level >= LEVEL_MS.faulty || (level > LEVEL_MS.suspect && probationOf(turn, link) !== undefined))
+    recordFault(turn, rank, { cause: 'delays' })
+}

@@ -1,0 +1,157 @@
+/** Acts on the pre-vote: withdraws and returns, ends a quorum when a better majority exists, and repeats an election under a new plan. */
+import { MAY_NOT_LEAD } from '../../election/scores.ts'
+import { ELECTION_STRATEGY } from '../../map/mon-map/mon-map.ts'
+import { minQuorum } from '../../map/mon-map/rank.ts'
+import { nextMode, verdictOf } from '../../pre-vote/machine.ts'
+import { GRADE, gradeOf, isBetter, isSamePlan, type Plan } from '../../pre-vote/plan.ts'
+import { gradeOfDisk } from '../disk/state.ts'
+import { shortenVoteWait } from '../liveness/failure-detector.ts'
+import { usesFastTimeouts } from '../liveness/timeout.ts'
+import { currentScores } from '../quorum/peer-scores.ts'
+import { probePeers } from '../quorum/probe.ts'
+import type { MonitorState } from '../state.ts'
+import type { Turn } from '../turn.ts'
+import { mayCall, planOf } from './gate.ts'
+import { isEligible, isInEffect, reportsOf } from './report.ts'
+import { linkTo, peerRanks, ROUND_MS, updateLinks } from './state.ts'
+
+/** The pre-vote is suspended if its plan leads to no quorum in this time, which exceeds Ceph's timeout plus an election with its timers. */
+const NO_QUORUM_MS = 20_000
+const SUSPENSION_MS_MAX = 3_600_000
+
+const printRanks = ({ monmap }: MonitorState, ranks: readonly number[]): string =>
+  ranks.map((rank) => monmap.ranks[rank]).join()
+
+/** Called when this monitor's report has been renewed. `lastPlan` is the plan of the previous report. */
+export const applyPlan = (turn: Turn<'link'>, lastPlan: Plan | null): void => {
+  const { state } = turn
+  const plan = planOf(state)
+  const reason = changeMode(turn) ?? whyQuorumEnds(turn, plan) ?? whyElectionEnds(turn, plan)
+  if (reason !== undefined) {
+    turn.defer({ _tag: 'Bootstrap', reason })
+    return
+  }
+  const isNewPlan = plan?.isSettled === true && !(lastPlan?.isSettled === true && isSamePlan(plan, lastPlan))
+  if (isNewPlan) shortenVoteWait(turn)
+  if ((isNewPlan || state.links.join === 'postponed') && mayCall(turn.state)) {
+    updateLinks(turn, { join: 'free' })
+    if (state.phase === 'probing') probePeers(turn)
+  }
+}
+
+/** Returns the reason for a bootstrap, if the new mode needs one. */
+const changeMode = (turn: Turn<'link'>): string | undefined => {
+  const { state } = turn
+  const { links, rank, quorum, phase, participation } = state
+  const takesPart = isInEffect(state) && participation === 'full'
+  const verdict = takesPart
+    ? verdictOf(links.mode, rank, reportsOf(state), quorum.ranks.length > 0)
+    : 'Reopen'
+  const mode = nextMode(links.mode, verdict)
+  if (mode === links.mode) return undefined
+  updateLinks(turn, { mode })
+  // A sync continues, because it may make this monitor the best leader. With a slow disk it would only slow the leader.
+  if (phase === 'synchronizing' && (mode !== 'withdrawn' || gradeOfDisk(turn) === GRADE.good))
+    return undefined
+  if (mode === 'withdrawn') return 'the other monitors have a better majority without this one'
+  return links.mode === 'withdrawn' ? 'this monitor is no longer left out' : undefined
+}
+
+/** Source: `CheckQuorum` in spec/MonPreVote.tla. */
+const whyQuorumEnds = (turn: Turn, plan: Plan | null): string | undefined => {
+  const { state } = turn
+  const { quorum, phase } = state
+  if (quorum.ranks.length === 0 || plan?.isSettled !== true || !usesFastTimeouts(turn)) return undefined
+  const reports = reportsOf(state)
+  const hasLeft = (rank: number): boolean =>
+    reports[rank]?.isWithdrawn === true && reports[rank].quorumEpoch >= quorum.epoch
+  const left = (phase === 'leader' ? quorum.ranks : [quorum.leader]).filter(hasLeft)
+  if (left.length > 0) return `mon.${printRanks(state, left)} has withdrawn`
+  const isKnown = reports[quorum.leader]?.isComplete ?? linkTo(state, quorum.leader).status === 'down'
+  const grade = gradeOf(reports[quorum.leader]?.reach, quorum.ranks)
+  if (isKnown && isBetter(plan, grade) && (grade === GRADE.down || hasSteadyLinks(state, plan)))
+    return `mons ${printRanks(state, plan.members)} can form a better quorum`
+  const preferred = preferredLeaders(state).filter((rank) => !plan.barred.includes(rank))
+  const isWhole = plan.grade === GRADE.good && quorum.ranks.every((member) => plan.members.includes(member))
+  return isWhole && preferred.length > 0 ? `mon.${printRanks(state, preferred)} can lead again` : undefined
+}
+
+/** On a network that is evenly bad, some links are put on probation before the others, which are no better. */
+const hasSteadyLinks = (state: MonitorState, { members, barred }: Plan): boolean => {
+  const reports = reportsOf(state)
+  const suspects = (a: number, b: number): boolean => reports[a]?.suspects.includes(b) === true
+  return members.some(
+    (leader) =>
+      !barred.includes(leader) &&
+      members.filter((member) => !suspects(leader, member) && !suspects(member, leader)).length >=
+        minQuorum(reports.length),
+  )
+}
+
+/** On a leader: the members that Ceph would have elected instead. With `connectivity`, a leader stays until the next election. */
+export const preferredLeaders = (state: MonitorState): readonly number[] =>
+  state.phase === 'leader' && state.monmap.strategy !== ELECTION_STRATEGY.connectivity
+    ? state.quorum.ranks.filter((member) => member < state.rank && isEligible(state, member))
+    : []
+
+/** An election keeps the scores with which it began, and its votes. Source: `Reelect` in spec/MonPreVote.tla. */
+const whyElectionEnds = (turn: Turn, plan: Plan | null): string | undefined => {
+  const { mode, scores, leaderAcked, ackedMe } = turn.state.election
+  if ((mode !== 'candidate' && mode !== 'deferring') || plan?.isSettled !== true) return undefined
+  const hasOldScores = currentScores(turn).some(
+    (score, rank) => (score === MAY_NOT_LEAD) !== (scores[rank] === MAY_NOT_LEAD),
+  )
+  const partners = leaderAcked === null ? [...ackedMe.keys()] : [leaderAcked]
+  return hasOldScores ||
+    partners.some(
+      (rank) => !plan.members.includes(rank) || (rank === leaderAcked && plan.barred.includes(rank)),
+    )
+    ? 'the links have changed during the election'
+    : undefined
+}
+
+/** A peer has ignored this monitor's election message of `epoch`. Tries again after the next round, not after the election's timeout. */
+export const handleRejected = (turn: Turn<'link'>, from: number, epoch: number): void => {
+  const { phase, election } = turn.state
+  const plan = planOf(turn.state)
+  if (
+    phase !== 'electing' ||
+    election.epoch !== epoch ||
+    (plan?.isSettled === true && !plan.members.includes(from))
+  )
+    return
+  updateLinks(turn, { join: 'rejected' })
+  turn.defer({ _tag: 'Bootstrap', reason: `mon.${printRanks(turn.state, [from])} rejects the election` })
+}
+
+export const postponeJoin = (turn: Turn<'link'>): void => {
+  if (turn.state.links.join === 'free') updateLinks(turn, { join: 'postponed' })
+}
+
+/**
+ * Advances the pre-vote's timers by one round. The members of a plan may be unable to elect for a reason that heartbeats do not show, so
+ * Ceph's rules get their turn: for NO_QUORUM_MS, and then as long as their quorum lasts.
+ */
+export const countPreVoteRound = (turn: Turn<'link'>): void => {
+  const { state, awakeMs } = turn
+  const { links, quorum } = state
+  const plan = planOf(state)
+  const reports = reportsOf(state)
+  const isRestricted =
+    links.report?.offer?.isSettled === true &&
+    plan !== null &&
+    reports.every((report) => (report?.quorum.length ?? 0) === 0) &&
+    (plan.barred.length > 0 || peerRanks(state).some((rank) => reports[rank]?.isWithdrawn === true))
+  const restrictedRounds = isRestricted ? links.restrictedRounds + 1 : 0
+  const suspensionMs = quorum.ranks.length > 0 ? SUSPENSION_MS_MAX : NO_QUORUM_MS
+  updateLinks(turn, {
+    supportedRounds: links.supportedRounds + 1,
+    roundsWithoutQuorum: quorum.ranks.length > 0 ? 0 : links.roundsWithoutQuorum + 1,
+    restrictedRounds,
+    suspendedMs: awakeMs - (links.suspendedMs ?? -Infinity) < suspensionMs ? links.suspendedMs : undefined,
+    join: links.join === 'rejected' ? 'postponed' : links.join,
+  })
+  if (restrictedRounds * ROUND_MS < NO_QUORUM_MS) return
+  turn.log(0, `no quorum for ${NO_QUORUM_MS / 1000} s: all monitors may take part in elections again`)
+  updateLinks(turn, { suspendedMs: awakeMs })
+}

@@ -1,0 +1,150 @@
+/** Builds this monitor's report from its links and from the reports of its peers. */
+import type { LinkReport } from '../../codec/type/heartbeat.ts'
+import { mayLead } from '../../election/scores.ts'
+import { rank as toRank } from '../../base/brand.ts'
+import { minQuorum } from '../../map/mon-map/rank.ts'
+import {
+  bestOffer,
+  GRADE,
+  isSamePlan,
+  isSupported,
+  offerOf,
+  type Plan,
+  type Reports,
+} from '../../pre-vote/plan.ts'
+import { gradeOfDisk } from '../disk/state.ts'
+import { supportsStrictLeases } from '../lease/option.ts'
+import { minIntact } from '../quorum/admission/intact.ts'
+import { abstains } from '../quorum/admission/marker.ts'
+import { electionScores } from '../quorum/strategy.ts'
+import { isCephMon } from '../release.ts'
+import type { MonitorState } from '../state.ts'
+import type { Turn } from '../turn.ts'
+import { gradeOfLink, isSuspect, probationOf } from './measure.ts'
+import { isWithdrawn, type Link, linkTo, peerRanks } from './state.ts'
+
+/** Monitors notice a fault up to two rounds apart. Until then, their offers may describe a network that never existed. */
+const SETTLE_ROUNDS = 3
+
+/** False for a ceph-mon, and for an earlier version of Monclave. */
+export const supportsHeartbeats = (state: MonitorState, rank: number): boolean => {
+  const name = state.monmap.ranks[rank] ?? ''
+  const peer = state.admission.peers.get(name)
+  return (
+    !linkTo(state, rank).isUnsupported &&
+    (peer === undefined ? !isCephMon(state, name) : peer.info !== undefined)
+  )
+}
+
+/** Whether this monitor takes part in the pre-vote, which needs all monitors of the monmap to support it. */
+export const isEnabled = (state: MonitorState): boolean =>
+  state.config.checksStores === true &&
+  state.rank >= 0 &&
+  state.monmap.ranks.length > 2 &&
+  state.addrChanges.size === 0 &&
+  supportsStrictLeases(state.config.options) &&
+  peerRanks(state).every((rank) => supportsHeartbeats(state, rank))
+
+export const hasSameRanks = ({ monmap }: MonitorState, { monmapEpoch, names }: LinkReport): boolean =>
+  monmapEpoch === monmap.epoch && names.join() === monmap.ranks.join()
+
+/** This monitor's last report, and those of the peers whose links are up at both ends. */
+export const reportsOf = (state: MonitorState): Reports<LinkReport> =>
+  state.monmap.ranks.map((_, rank) => {
+    const { status, heartbeat } = linkTo(state, rank)
+    const isUp = status === 'up' && heartbeat?.needsEcho === false
+    const report = rank === state.rank ? state.links.report : isUp ? heartbeat.report : undefined
+    return report !== undefined && hasSameRanks(state, report) ? report : undefined
+  })
+
+/** Whether this monitor and all peers that it hears take part. One with an older monmap is ignored: it adopts this one when it probes. */
+export const isInEffect = (state: MonitorState): boolean =>
+  isEnabled(state) &&
+  state.links.suspendedMs === undefined &&
+  peerRanks(state).every((rank) => {
+    const { status, heartbeat } = linkTo(state, rank)
+    if (status !== 'up' || heartbeat === undefined) return true
+    const { report } = heartbeat
+    return report.monmapEpoch < state.monmap.epoch || (report.isEnabled && hasSameRanks(state, report))
+  })
+
+/** Whether the monmap lets this rank lead. */
+export const isEligible = ({ monmap, tracker }: MonitorState, rank: number): boolean =>
+  mayLead(electionScores(monmap, tracker), toRank(rank))
+
+/** A process does not know how often it has been restarted, so it believes its peers. */
+const ownGrade = (turn: Turn, reports: Reports<LinkReport>): number => {
+  const { participation, rank } = turn.state
+  if (participation !== 'full') return GRADE.down
+  const keepsRestarting = reports.some((report) => report?.faults[rank] === 'restarts')
+  return Math.min(gradeOfDisk(turn), keepsRestarting ? GRADE.recovering : GRADE.good)
+}
+
+const faultOf = (turn: Turn, link: Link): string =>
+  probationOf(turn, link)?.cause ?? (link.status === 'down' ? 'down' : '')
+
+/** This monitor's report without its offer and plan. */
+const measuredReport = (turn: Turn, reports: Reports<LinkReport>): LinkReport => {
+  const { state } = turn
+  const { monmap, rank, phase, quorum, links } = state
+  const grade = ownGrade(turn, reports)
+  const peerLinks = monmap.ranks.map((_, other) => (other === rank ? undefined : linkTo(state, other)))
+  const grades = peerLinks.map((link) => (link === undefined ? grade : gradeOfLink(turn, link)))
+  const gradeAtPeer = (peer: number): number =>
+    Math.min(reports[peer]?.grades[rank] ?? GRADE.down, reports[peer]?.grades[peer] ?? GRADE.down)
+  return {
+    monmapEpoch: monmap.epoch,
+    names: monmap.ranks,
+    isEnabled: isEnabled(state) && links.suspendedMs === undefined,
+    grades,
+    faults: peerLinks.map((link) => (link === undefined ? '' : faultOf(turn, link))),
+    suspects: peerRanks(state).filter((peer) => isSuspect(turn, linkTo(state, peer))),
+    isComplete: peerLinks.every((link) => link?.status !== 'unknown'),
+    reach: grades.map((own, peer) => (peer === rank ? grade : Math.min(grade, own, gradeAtPeer(peer)))),
+    offer: null,
+    plan: null,
+    isLeader: phase === 'leader',
+    isSyncing: phase === 'synchronizing',
+    isWithdrawn: isWithdrawn(state),
+    abstains: abstains(state),
+    quorum: quorum.ranks,
+    quorumEpoch: quorum.ranks.length > 0 ? quorum.epoch : (links.report?.quorumEpoch ?? quorum.epoch),
+  }
+}
+
+/** A member that syncs its store may need hours, so the others must be able to elect without it. */
+const canElect = (reports: Reports<LinkReport>, members: readonly number[]): boolean => {
+  const ready = members.filter((member) => reports[member]?.isSyncing === false)
+  const intact = ready.filter((member) => reports[member]?.abstains === false)
+  return ready.length >= minQuorum(reports.length) && intact.length >= minIntact(reports.length)
+}
+
+/** Returns this monitor's report, and for how many rounds a majority has supported its offer. */
+export const nextReport = (turn: Turn): { readonly report: LinkReport; readonly supportedRounds: number } => {
+  const { state } = turn
+  const { rank, links } = state
+  const lastReports = reportsOf(state)
+  const measured = measuredReport(turn, lastReports)
+  if (!isInEffect(state)) return { report: measured, supportedRounds: 0 }
+  const reports = lastReports.with(rank, measured)
+  const withOffer = (offer: Plan | null): LinkReport => ({
+    ...measured,
+    offer,
+    plan: bestOffer(reports.with(rank, { ...measured, offer })),
+  })
+  const mayOffer = isEligible(state, rank) && !measured.isSyncing
+  const offer = offerOf(
+    measured.reach,
+    (member) => reports[member]?.reach,
+    (members) => mayOffer && canElect(reports, members),
+  )
+  const report = withOffer(offer)
+  const isSteady =
+    offer !== null &&
+    isSamePlan(offer, lastReports[rank]?.offer ?? null) &&
+    offer.members.every((member) => reports[member]?.isComplete === true) &&
+    isSupported(reports.with(rank, report), offer)
+  if (!isSteady) return { report, supportedRounds: 0 }
+  const { supportedRounds } = links
+  return { report: withOffer({ ...offer, isSettled: supportedRounds >= SETTLE_ROUNDS }), supportedRounds }
+}

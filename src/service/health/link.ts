@@ -1,0 +1,45 @@
+/** MON_LINK_FAULT: links between running monitors that are down or on probation, and monitors in a crash loop. */
+import { byBytes } from '../../base/ordered.ts'
+import { HEALTH, type HealthCheck } from '../../codec/type/health.ts'
+
+/** What the monitor `from` has measured on its link to `to`: `down`, the cause of a probation, or '' for a good link. */
+export interface LinkFault {
+  readonly from: string
+  readonly to: string
+  readonly fault: string
+}
+
+const DESCRIPTIONS: ReadonlyMap<string, string> = new Map([
+  ['', 'is good again'],
+  [
+    'down',
+    'is down: packets are dropped in at least one direction, possibly only large ones (check the MTU)',
+  ],
+  ['outages', 'is on probation: it is flapping, or one of the two processes keeps pausing'],
+  ['delays', 'is on probation: messages are delayed, as by packet loss or congestion'],
+])
+
+export const describeLinkFault = ({ from, to, fault }: LinkFault): string => {
+  if (fault === 'restarts') return `mon.${to} is on probation: it keeps restarting`
+  const ends = [from, to].sort(byBytes).join(' and mon.')
+  return `the link between mon.${ends} ${DESCRIPTIONS.get(fault) ?? `has the fault '${fault}'`}`
+}
+
+/** One line for each link or restarting monitor, although several monitors report it. */
+export const describeLinkFaults = (faults: readonly LinkFault[]): readonly string[] => {
+  const subjectOf = ({ from, to, fault }: LinkFault): string =>
+    fault === 'restarts' ? to : [from, to].sort(byBytes).join()
+  return [...new Map(faults.map((fault) => [subjectOf(fault), describeLinkFault(fault)])).values()].sort(
+    byBytes,
+  )
+}
+
+export const linkHealth = (
+  faults: readonly LinkFault[],
+): readonly (readonly [code: string, check: HealthCheck])[] => {
+  const detail = describeLinkFaults(faults)
+  const [first] = detail
+  if (first === undefined) return []
+  const summary = detail.length === 1 ? first : `${first}; and ${detail.length - 1} more`
+  return [['MON_LINK_FAULT', { severity: HEALTH.WARN, summary, detail, count: BigInt(detail.length) }]]
+}

@@ -11,6 +11,7 @@ import { OF_STORES } from './store-fault.ts'
 import { OSD } from './system/keys.ts'
 import type { Monitor } from './system/monitor.ts'
 import { secondPlace } from './world.ts'
+import { drawTrial, endure } from './lasting-fault.ts'
 
 /** `victim` is a random monitor of the newest monmap. */
 type Fault = (run: FaultRun, victim: Monitor) => void | Promise<void>
@@ -191,6 +192,11 @@ const OF_LEASES = {
 } satisfies Record<string, Fault>
 
 const OF_DISKS = {
+  lasting: async (run) => {
+    run.endFaults()
+    await run.untilWhole(() => run.members.every(({ state }) => state.links.roundsLeft === 0))
+    await endure(run.cluster, drawTrial(run.cluster), (ms) => run.pass(ms))
+  },
   slowDisk: ({ random }, { disk }) => {
     disk.writeMsMax = random.pick([4, 60, 600])
   },

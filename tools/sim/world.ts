@@ -45,6 +45,7 @@ export const WORLD_KINDS = [
   'live',
   'forget',
   'fork',
+  'lasting',
 ] as const
 export type WorldKind = (typeof WORLD_KINDS)[number]
 
@@ -202,6 +203,7 @@ const FAR_BATCH_BYTES_MIN = 8 << 10
 
 export const worldOf = (kind: WorldKind, seed: number): World => {
   const random = new Random(seed * 31 + WORLD_KINDS.indexOf(kind))
+  if (kind === 'lasting') return lasting(random, seed)
   const size = random.pick([3, 3, 5])
   const world =
     kind === 'all' || kind === 'live'
@@ -251,6 +253,22 @@ const disaster = (random: Random, seed: number): World => {
   }
 }
 
+/** Waiting times are judged, so disks are fast, and options and limits are the defaults. */
+const lasting = (random: Random, seed: number): World => {
+  const size = random.pick([3, 5, 5, 7])
+  const setup = random.pick<readonly Fields[]>([
+    [],
+    [{ prefix: 'mon set election_strategy', strategy: 'connectivity' }],
+    [
+      { prefix: 'mon set election_strategy', strategy: 'disallow' },
+      { prefix: 'mon add disallowed_leader', name: 'b' },
+    ],
+    size < 7 ? stretchSetup(size) : [],
+  ])
+  const simulation = { size, seed, writeMsMax: Array.from({ length: size }, () => 4), readMsMax: 0.2 }
+  return { simulation, faults: ['lasting'], requests: 2, roundsShare: 0.04, setup }
+}
+
 const OF_FORGETTING: readonly FaultName[] = [
   'forget',
   'forgetBesideLagging',
@@ -274,7 +292,7 @@ const faultyStores = (kind: 'forget' | 'fork', random: Random, seed: number, siz
 })
 
 const focused = (
-  kind: Exclude<WorldKind, 'all' | 'live' | 'disaster' | 'forget' | 'fork'>,
+  kind: Exclude<WorldKind, 'all' | 'live' | 'disaster' | 'forget' | 'fork' | 'lasting'>,
   random: Random,
   seed: number,
   size: number,

@@ -25,6 +25,8 @@ export class Session {
   readonly mon: Monitor
   /** Why the connection was closed; undefined while it is open. */
   closed: string | undefined
+  /** Whether the monitor has authenticated the client. */
+  isReady = false
   /** Replies by the number of their request. */
   readonly replies = new Map<bigint, Message[]>()
   /** Messages without such a number: maps. */
@@ -170,6 +172,7 @@ export class Client {
   private receive(event: NetEvent): void {
     const session = 'connection' in event ? this.sessions.get(event.connection) : undefined
     if (session === undefined) return
+    if (event._tag === 'ConnectionReady') session.isReady = true
     if (event._tag === 'ConnectionClosed') {
       session.closed ??= event.reason
       this.sessions.delete(event.connection)

@@ -15,6 +15,8 @@ const LATENCY_MS_MAX = 3
 const BYTES_PER_MS = 125_000
 /** TCP repeats a lost segment after a while. */
 const RETRANSMIT_MS_MAX = 200
+/** The largest segment that passes an MTU black hole. */
+const SMALL_SEGMENT_BYTES_MAX = 1400
 const FIRST_CLIENT_PORT = 10_000
 
 interface Listener {
@@ -44,6 +46,9 @@ export class SimulatedNetwork {
   private readonly cut = new Set<string>()
   /** Cut wires on which a firewall refuses connections. */
   private readonly refusing = new Set<string>()
+  private readonly blackHoles = new Set<string>()
+  private readonly lossShares = new Map<string, number>()
+  private readonly unplugged = new Set<number>()
   private readonly withoutPower = new Set<number>()
   /** For each route that waits for its wire, a new attempt. */
   private stalled: (() => void)[] = []
@@ -81,6 +86,22 @@ export class SimulatedNetwork {
     if (from !== to) this.cut.add(wire(from, to))
   }
 
+  /** Only small segments pass in this direction until `heal`. */
+  dropLargePackets(from: number, to: number): void {
+    this.blackHoles.add(wire(from, to))
+  }
+
+  /** This share of the packets is lost until `heal`. TCP doubles its timeout for each retransmission. */
+  losePackets(from: number, to: number, share: number): void {
+    this.lossShares.set(wire(from, to), share)
+  }
+
+  /** An unplugged machine reaches only clients. */
+  setUnplugged(machine: number, isUnplugged: boolean): void {
+    if (isUnplugged) this.unplugged.add(machine)
+    else if (this.unplugged.delete(machine)) this.retry()
+  }
+
   /** A firewall resets the connections of `from` with `to`, and refuses new ones, until `heal`. `to` notices nothing. */
   refuse(from: number, to: number): void {
     this.cutWire(from, to)
@@ -99,6 +120,9 @@ export class SimulatedNetwork {
       for (const to of among) {
         this.cut.delete(wire(from, to))
         this.refusing.delete(wire(from, to))
+        this.blackHoles.delete(wire(from, to))
+        this.lossShares.delete(wire(from, to))
+        this.unplugged.delete(to)
       }
     this.retry()
   }
@@ -165,18 +189,22 @@ export class SimulatedNetwork {
     const { loop, random } = this
     const windowBytes = to === CLIENT_MACHINE ? KERNEL_UNSENT_BYTES_MAX : this.windowBytes
     const name = wire(from, to)
-    const segments: { readonly atMs: number; readonly arrive: () => void }[] = []
+    const segments: { readonly atMs: number; readonly bytes: number; readonly arrive: () => void }[] = []
     let lastMs = 0
     const deliver = (): void => {
-      if (this.cut.has(name) || this.withoutPower.has(to)) return void this.stalled.push(deliver)
       const [first, next] = segments
+      const isTooLarge = this.blackHoles.has(name) && (first?.bytes ?? 0) > SMALL_SEGMENT_BYTES_MAX
+      const isUnplugged =
+        Math.min(from, to) !== CLIENT_MACHINE && (this.unplugged.has(from) || this.unplugged.has(to))
+      if (this.cut.has(name) || this.withoutPower.has(to) || isTooLarge || isUnplugged)
+        return void this.stalled.push(deliver)
       segments.shift()
       if (next !== undefined) loop.after(Math.max(0, next.atMs - loop.now), deliver)
       first?.arrive()
     }
     const carry: Route['carry'] = (bytes, arrive) => {
       lastMs = Math.max(lastMs, loop.now + this.transitMs(from, to)) + bytes / BYTES_PER_MS
-      if (segments.push({ atMs: lastMs, arrive }) === 1) loop.after(lastMs - loop.now, deliver)
+      if (segments.push({ atMs: lastMs, bytes, arrive }) === 1) loop.after(lastMs - loop.now, deliver)
     }
     return { random, windowBytes, carry }
   }
@@ -185,7 +213,10 @@ export class SimulatedNetwork {
     if (from === CLIENT_MACHINE || to === CLIENT_MACHINE) return this.latencyMs()
     const { chance, msMax } = this.lateness
     const lateMs = chance > 0 && this.random.chance(chance) ? this.random.next() * msMax : 0
-    return this.latencyMs() + this.delayMs(from, to) + lateMs
+    const lossShare = this.lossShares.get(wire(from, to)) ?? 0
+    let losses = 0
+    while (lossShare > 0 && this.random.chance(lossShare)) losses++
+    return this.latencyMs() + this.delayMs(from, to) + lateMs + RETRANSMIT_MS_MAX * (2 ** losses - 1)
   }
 
   private latencyMs(): number {

@@ -1,0 +1,133 @@
+/**
+ * Faults that never heal, while an eligible monitor has good links to a majority. From ten seconds after their beginning, clients may
+ * wait for 1 % of the time, and there may be one election.
+ */
+import assert from 'node:assert/strict'
+import { minQuorum } from '../../src/map/mon-map/rank.ts'
+import { isEligible } from '../../src/monitor/link/report.ts'
+import { HuntingClient } from './hunting-client.ts'
+import type { Cluster } from './system/cluster.ts'
+
+const TURN_MS = 10
+const FORMATION_MS = 10_000
+const WAITED_SHARE_MAX = 0.01
+const RESTART_MS = 400
+
+/** Monitors are given by their indices. A periodic fault lasts `ms`, and returns after the same time. */
+export type LastingFault =
+  | { readonly kind: 'cut' | 'oneWay' | 'blackHole'; readonly mon: number; readonly peer: number }
+  | { readonly kind: 'lossy'; readonly mon: number; readonly share: number }
+  | {
+      readonly kind: 'flapping' | 'pausing' | 'crashLoop' | 'slowDisk'
+      readonly mon: number
+      readonly ms: number
+    }
+
+export interface Trial {
+  readonly faults: readonly LastingFault[]
+  /** The monitors that are restarted when the faults begin. */
+  readonly restarted?: readonly number[]
+  readonly forMs?: number
+}
+
+/** Brings the cluster into the state that `fault` has `atMs` after its beginning. */
+const apply = (cluster: Cluster, fault: LastingFault, atMs: number): void => {
+  const { network, mons } = cluster
+  const mon = cluster.mon(fault.mon)
+  const phaseMs = 'ms' in fault ? atMs % (2 * fault.ms) : atMs
+  const [begins, ends] = [phaseMs === 0, 'ms' in fault && phaseMs === fault.ms]
+  switch (fault.kind) {
+    case 'cut':
+      cluster.cutPair(mon, cluster.mon(fault.peer))
+      return
+    case 'oneWay':
+      network.cutWire(fault.mon, fault.peer)
+      return
+    case 'blackHole':
+      network.dropLargePackets(fault.mon, fault.peer)
+      return
+    case 'lossy':
+      for (const { index } of mons) network.losePackets(index, fault.mon, fault.share)
+      return
+    case 'flapping':
+      if (begins || ends) network.setUnplugged(fault.mon, begins)
+      return
+    case 'pausing':
+      if (begins) mon.stop()
+      if (ends) mon.resume()
+      return
+    case 'crashLoop':
+      if (begins || ends) mon.crash()
+      if (atMs % fault.ms === RESTART_MS && !mon.up) mon.start()
+      return
+    case 'slowDisk':
+      mon.disk.syncMs = fault.ms
+  }
+}
+
+/** Runs a trial on a whole quorum, with a client at each monitor, and asserts the promise. The faults remain. */
+export const endure = async (
+  cluster: Cluster,
+  trial: Trial,
+  pass = (ms: number): Promise<void> => cluster.wait(ms),
+): Promise<void> => {
+  const { faults, restarted = [], forMs = 30_000 } = trial
+  const clients = cluster.mons.map((mon) => new HuntingClient(cluster, mon))
+  const epochs = new Set<number>()
+  for (let atMs = -1000; atMs < FORMATION_MS + forMs; atMs += TURN_MS) {
+    if (atMs === 0) cluster.note(`lasting: ${JSON.stringify(trial)}`)
+    for (const mon of restarted.map((index) => cluster.mon(index))) {
+      if (atMs === 0) mon.crash()
+      if (atMs === RESTART_MS) mon.start()
+    }
+    if (atMs >= 0) for (const fault of faults) apply(cluster, fault, atMs)
+    for (const client of clients) client.turn()
+    const leader = cluster.leader()
+    if (atMs >= FORMATION_MS && leader !== undefined) epochs.add(leader.state.quorum.epoch)
+    await pass(TURN_MS)
+  }
+  const waitedMs = clients.map((client) => Math.round(client.waitedMs(cluster.now - forMs)))
+  for (const client of clients) client.close()
+  const share = waitedMs.reduce((sum, ms) => sum + ms) / (clients.length * forMs)
+  assert.ok(
+    share <= WAITED_SHARE_MAX && epochs.size <= 2,
+    `QuorumStays: clients waited ${waitedMs.join()} ms, with ${epochs.size} quorums, under ${JSON.stringify(trial)}`,
+  )
+}
+
+/** Draws faults that spare only one eligible monitor, its links to a majority, and the processes and disks of that majority. */
+export const drawTrial = ({ mons, random }: Cluster): Trial => {
+  const { index: hub } = random.pick(mons.filter(({ state }) => isEligible(state, state.rank)))
+  const others = random.shuffled([...mons.keys()].filter((index) => index !== hub))
+  const spared = [hub, ...others.slice(0, minQuorum(mons.length) - 1)]
+  const chance = random.pick([0, 0.2, 0.5, 1])
+  const links = [...mons.keys()]
+    .flatMap((a) => [...mons.keys()].filter((b) => a < b).map((b) => random.shuffled([a, b])))
+    .filter(
+      (ends) => !(ends.includes(hub) && ends.every((end) => spared.includes(end))) && random.chance(chance),
+    )
+    .map(([mon = 0, peer = 0]) => ({
+      kind: random.pick(['cut', 'cut', 'oneWay', 'blackHole'] as const),
+      mon,
+      peer,
+    }))
+  const monitors = others
+    .filter((mon) => !spared.includes(mon) && random.chance(0.7))
+    .map((mon) =>
+      random.pick<LastingFault>([
+        { kind: 'lossy', mon, share: random.pick([0.2, 0.3, 0.6]) },
+        {
+          kind: random.pick(['flapping', 'flapping', 'pausing'] as const),
+          mon,
+          ms: random.pick([700, 1500, 3000]),
+        },
+        { kind: 'crashLoop', mon, ms: random.pick([1000, 2000, 3000]) },
+        { kind: 'slowDisk', mon, ms: random.pick([1500, 5000]) },
+      ]),
+    )
+  const restartChance = random.pick([0, 0, 0.3, 1])
+  return {
+    faults: [...links, ...monitors],
+    restarted: [...mons.keys()].filter(() => random.chance(restartChance)),
+  }
+}

@@ -16,7 +16,8 @@ import type { ProcessGroup } from '../launch/process-group.ts'
 import { ReusedProcess } from '../launch/reused-process.ts'
 import { CUT_OFF } from '../node/cut-off.ts'
 
-const OPTIONS = ['--monclave-allow-cut-off', '--err-to-stderr=false']
+/** A program that injects one fault after another expects each monitor to rejoin soon. */
+const OPTIONS = ['--default-monclave-probation-max=1', '--monclave-allow-cut-off', '--err-to-stderr=false']
 
 interface MemberSetup {
   readonly cluster: LocalCluster

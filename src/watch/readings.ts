@@ -8,6 +8,7 @@ import type { ReadCounts } from '../store/kv.ts'
 import type { History } from './history.ts'
 import type { Traffic } from './traffic.ts'
 import { sessionCounts, type Clocks } from './view.ts'
+import { linkFaultsOf } from '../monitor/link/faults.ts'
 
 /** The data that a reading may use. */
 export interface ReadingInput {
@@ -115,6 +116,16 @@ const QUORUM: readonly Reading[] = [
     labels: ['mon'],
     read: ({ state: { monmap, diskLatency } }) =>
       monmap.ranks.map((mon) => [diskLatency.slow.has(mon) ? 1 : 0, { mon }]),
+  },
+  {
+    name: 'link_fault',
+    help: '1 for a running monitor whose link to this one is down or on probation',
+    kind: 'gauge',
+    labels: ['mon'],
+    read: ({ state }) => {
+      const own = linkFaultsOf(state).filter(({ from }) => from === state.config.name)
+      return state.monmap.ranks.map((mon) => [own.some(({ to }) => to === mon) ? 1 : 0, { mon }])
+    },
   },
   {
     name: 'peer_away',

@@ -1,5 +1,5 @@
 /**
- * A client that writes five times per second and finds its monitor as librados does: it connects to three at once, keeps the first that
+ * A client that writes twice per second and finds its monitor as librados does: it connects to three at once, keeps the first that
  * authenticates it, and stays there until the connection is closed.
  */
 import assert from 'node:assert/strict'
@@ -9,7 +9,7 @@ import type { Monitor } from './system/monitor.ts'
 
 /** mon_client_hunt_parallel. */
 const HUNT_PARALLEL = 3
-const PAUSE_MS = 200
+const PAUSE_MS = 500
 /** A write that takes longer counts as waiting. */
 const WAIT_MS_MIN = 500
 

@@ -40,8 +40,8 @@ export const Heartbeat = t.type({
   /** The `sentMs` of the receiver's last heartbeat, and how long ago the sender got it. */
   echoMs: t.number,
   heldMs: t.number,
-  /** Whether the sender lacks a recent echo, so that the receiver should reply at once. */
-  needsEcho: t.boolean,
+  /** The link at the sender's end. Unless it is up, the receiver replies at once. */
+  status: t.keyof({ unknown: null, up: null, down: null }),
   /** How much delay the sender's own load may explain. */
   slackMs: t.number,
   /** For how many more rounds the sender sends heartbeats. */

@@ -1,7 +1,7 @@
 /**
  * A commit waits for every member of the quorum, so one slow disk sets the pace for all. A monitor therefore watches its own
- * fsyncs, and puts itself on probation (link/probation.ts) while they are slow and a majority has fast disks. The pre-vote then leaves
- * it out, unless it is needed.
+ * fsyncs, and puts itself on probation (link/probation.ts) while they are slow. The pre-vote then leaves it out, unless no
+ * majority has faster disks.
  *
  * Waits are counted in timer rounds, not read from a clock, so that a process that was suspended during a write counts only one round.
  *
@@ -9,11 +9,9 @@
  * Ceph's monitor stays until a sync takes ten seconds.
  */
 import type { DiskStatus } from '../../codec/type/peer-message.ts'
-import { minQuorum } from '../../map/mon-map/rank.ts'
-import { usesFastTimeouts } from '../liveness/timeout.ts'
 import { maxBusyMs, isOverloaded } from '../liveness/overload.ts'
 import type { Turn } from '../turn.ts'
-import { REPORT_VALID_MS, FAST_SYNC_MS, broadcastStatus, testDisk, updateDisk } from './peer.ts'
+import { FAST_SYNC_MS, broadcastStatus, testDisk, updateDisk } from './peer.ts'
 import { afterFault, isRunning } from '../link/probation.ts'
 import { isWithdrawn } from '../link/state.ts'
 
@@ -49,7 +47,12 @@ export const runDiskRound = (turn: Turn<'disk'>): void => {
   if (status !== before || turn.awakeMs - statusSentMs > STATUS_INTERVAL_MS - ROUND_MS / 2)
     broadcastStatus(turn)
   turn.defer({ _tag: 'ReviewLinks' })
-  if (status === 'withdrawn' || fastMs >= TEST_INTERVAL_MS) testDisk(turn)
+  if (
+    status === 'withdrawn' ||
+    (status === 'suspect' && turn.state.phase === 'probing') ||
+    fastMs >= TEST_INTERVAL_MS
+  )
+    testDisk(turn)
 }
 
 const countRound = (turn: Turn<'disk'>): void => {
@@ -61,12 +64,9 @@ const countRound = (turn: Turn<'disk'>): void => {
   updateDisk(turn, { isWatched: false, oldest, waitedMs, delayMs, fastMs })
 }
 
-/** A probation ends early if no majority has fast disks any more. */
 const updateProbation = (turn: Turn<'disk'>): void => {
   const { probation, waitedMs, lastSyncMs } = turn.state.diskLatency
-  const wasRunning = isRunning(turn, probation)
-  if (wasRunning && !hasFastMajority(turn, REPORT_VALID_MS)) updateDisk(turn, { probation: undefined })
-  else if (wasRunning ? Math.max(waitedMs, lastSyncMs) >= FAST_SYNC_MS : mustWithdraw(turn))
+  if (isRunning(turn, probation) ? Math.max(waitedMs, lastSyncMs) >= FAST_SYNC_MS : isTooSlow(turn))
     updateDisk(turn, { probation: afterFault(turn, probation, { cause: 'disk' }) })
 }
 
@@ -78,28 +78,15 @@ const nextStatus = (turn: Turn): DiskStatus => {
   return delayMs >= REPORT_AFTER_MS || status === 'withdrawn' ? 'slow' : status
 }
 
-const hasFastMajority = ({ state: { monmap, diskLatency }, awakeMs }: Turn, withinMs: number): boolean =>
-  monmap.ranks.filter((name) => awakeMs - (diskLatency.fastPeers.get(name) ?? -Infinity) < withinMs).length >=
-  minQuorum(monmap.ranks.length)
-
-/**
- * Whether a slow fsync may cause a withdrawal now. It may not during a full store sync, whose last fsync is long on any disk and overlaps
- * with probing. It may during a sync of recent Paxos values: that sync writes the same data as the members did, slows the leader
- * (sync/back-pressure.ts), and loses nothing if it is interrupted.
- */
-const mayWithdrawNow = ({ state: { phase, sync } }: Turn): boolean =>
-  phase !== 'probing' && sync.requester?.full !== true
-
-const mustWithdraw = (turn: Turn): boolean => {
-  const { config, diskLatency, lease } = turn.state
+/** The fsyncs of a full store sync are long on any disk. */
+const isTooSlow = (turn: Turn): boolean => {
+  const { config, diskLatency, sync, links } = turn.state
   const factor = WITHDRAW_FACTOR[isOverloaded(turn) ? 'overload' : 'usual']
   const limitMs = Math.max(factor * config.options.ms('monclave_silence'), maxBusyMs(turn) / 2)
   return (
-    mayWithdrawNow(turn) &&
+    links.report?.isEnabled === true &&
+    sync.requester?.full !== true &&
     diskLatency.waitedMs >= SLOW_WRITE_MS &&
-    diskLatency.delayMs >= limitMs &&
-    lease.rule !== 'ceph' &&
-    usesFastTimeouts(turn) &&
-    hasFastMajority(turn, 2 * STATUS_INTERVAL_MS)
+    diskLatency.delayMs >= limitMs
   )
 }

@@ -1,6 +1,7 @@
 /**
  * The disk status that monitors exchange. A monitor whose status is not `well` sends it twice per second. Each peer then tests its
- * own disk, and replies if that fsync was fast. The test is needed because an idle peer would not notice that its disk hangs.
+ * own disk, because an idle peer would not notice that its disk hangs too. The result is in its heartbeats, and in DiskIsFast for
+ * earlier versions.
  */
 import { withEntry, withoutEntry } from '../../base/ordered.ts'
 import type { DiskStatus } from '../../codec/type/peer-message.ts'
@@ -15,7 +16,7 @@ import type { DiskLatency } from './state.ts'
 /** An fsync that takes less than this is fast. */
 export const FAST_SYNC_MS = 500
 /** A peer's report about its disk is valid for this long. */
-export const REPORT_VALID_MS = 3000
+const REPORT_VALID_MS = 3000
 
 export const updateDisk = (turn: Turn<'disk'>, patch: Partial<DiskLatency>): void =>
   turn.update({ diskLatency: { ...turn.state.diskLatency, ...patch } })
@@ -59,10 +60,9 @@ export const handleDiskStatus = (turn: Turn<'disk' | 'liveness'>, from: number, 
   if (status === 'withdrawn') handlePeerLeft(turn, from, describeDisk(status))
   else markPeerAlive(turn, from)
   if (status === 'well') return
-  const { requesters, fastPeers } = turn.state.diskLatency
+  const { requesters } = turn.state.diskLatency
   updateDisk(turn, {
     requesters: new Set(requesters).add(name),
-    fastPeers: status === 'suspect' ? fastPeers : withoutEntry(fastPeers, name),
   })
   if (turn.state.diskLatency.status === 'well') testDisk(turn)
 }
@@ -77,12 +77,6 @@ export const handleDurableWriteDone = (turn: Turn<'disk'>, tookMs: number): void
   for (const [rank, name] of monmap.ranks.entries())
     if (requesters.has(name))
       sendPeerMessage(turn, rank, { _tag: 'DiskIsFast', hasQuorum: quorum.ranks.length > 0 })
-}
-
-export const handleDiskIsFast = (turn: Turn<'disk'>, from: number): void => {
-  const { diskLatency, monmap } = turn.state
-  const fastPeers = withEntry(diskLatency.fastPeers, monmap.ranks[from] ?? '', turn.awakeMs)
-  updateDisk(turn, { fastPeers })
 }
 
 /** Removes the status of monitors whose last report has expired. */

@@ -22,10 +22,8 @@ export interface DiskLatency {
   readonly lastSyncMs: number
   /** When the status was last sent to the peers. */
   readonly statusSentMs: number
-  /** The last probation, which lasts while this disk is slower than a majority's. */
+  /** The last probation. */
   readonly probation: Probation | undefined
-  /** Name → when that peer last reported that its disk is fast. */
-  readonly fastPeers: ReadonlyMap<string, number>
   /** Names of the peers that get DiskIsFast if this monitor's next fsync is fast. */
   readonly requesters: ReadonlySet<string>
   /** The monitors whose disks are slow, this one included. */
@@ -42,7 +40,6 @@ export const FAST_DISK: DiskLatency = {
   lastSyncMs: 0,
   statusSentMs: -Infinity,
   probation: undefined,
-  fastPeers: new Map(),
   requesters: new Set(),
   slow: new Map(),
 }
@@ -51,10 +48,14 @@ export const FAST_DISK: DiskLatency = {
 const FAULTY_MS = 1000
 
 export const gradeOfDisk = (turn: Turn): number => {
-  const { probation } = turn.state.diskLatency
-  if (probation === undefined || !isRunning(turn, probation)) return GRADE.good
-  return turn.awakeMs - probation.sinceMs < FAULTY_MS ? GRADE.faulty : GRADE.recovering
+  const { probation, fastMs } = turn.state.diskLatency
+  if (!isRunning(turn, probation)) return GRADE.good
+  return fastMs < FAULTY_MS ? GRADE.faulty : GRADE.recovering
 }
+
+/** Whether this disk may be no faster than that of a peer on probation. */
+export const isDiskSuspect = ({ diskLatency }: MonitorState): boolean =>
+  diskLatency.status !== 'well' || diskLatency.waitedMs > 0
 
 /** Whether this monitor is left out because of its disk. It then handles no message that might need the disk. */
 export const isWithdrawnForDisk = (state: MonitorState): boolean =>

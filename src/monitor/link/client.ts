@@ -20,7 +20,8 @@ const isCutOff = (state: MonitorState): boolean => {
   const silent = peerRanks(state)
     .map((rank) => linkTo(state, rank))
     .filter(({ status, isRefused }) => status === 'down' && !isRefused)
-  return monmap.ranks.length - silent.length < minQuorum(monmap.ranks.length)
+  const { length: size } = monmap.ranks
+  return size > 2 && size - silent.length < minQuorum(size)
 }
 
 /** Why this monitor closes the sessions of its clients; undefined if it does not. */

@@ -17,7 +17,9 @@ export const linkFaultsOf = (state: MonitorState): readonly LinkFault[] => {
     ranks.flatMap((to, peer) => {
       const fault = reports[rank]?.faults[peer] ?? ''
       const isReal =
-        fault === 'down' ? isRunning(peer) && state.links.report?.plan?.isSettled !== false : fault !== ''
+        fault === 'down' || fault === 'refused'
+          ? isRunning(peer) && state.links.report?.plan?.isSettled !== false
+          : fault !== ''
       return isReal ? [{ from, to, fault }] : []
     }),
   )

@@ -67,6 +67,7 @@ export const mayCall = (state: MonitorState): boolean => {
   if (isWithdrawn(state) || state.links.join === 'rejected') return false
   const quorum = otherQuorumOf(state)
   if (quorum === undefined) return true
+  if (state.diskLatency.status === 'suspect') return false
   const [plan, reports] = [planOf(state), reportsOf(state)]
   const agrees = (member: number): boolean => {
     const other = reports[member]?.plan

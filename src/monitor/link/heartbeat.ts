@@ -21,9 +21,10 @@ import {
   ownSlackMs,
   recordReceivedBytes,
 } from './measure.ts'
-import { applyPlan, countPreVoteRound, preferredLeaders } from './pre-vote.ts'
+import { applyPlan, countPreVoteRound, preferredLeaders, endMissedElection } from './pre-vote.ts'
 import { isEnabled, nextReport, supportsHeartbeats } from './report.ts'
 import { isWithdrawn, linkTo, NO_LINKS, peerRanks, ROUND_MS, updateLink, updateLinks } from './state.ts'
+import { PROBE_OP } from '../../message/mon-probe.ts'
 
 /** For how many rounds heartbeats continue after a lasting reason has gone, and after a single delay or timeout. */
 const ROUNDS = { usual: 12, suspicion: 50 }
@@ -57,7 +58,7 @@ const sendHeartbeat = (turn: Turn<'link'>, rank: number): void => {
     sentMs: turn.steadyMs,
     echoMs: heartbeat?.sentMs ?? 0,
     heldMs: heartbeat === undefined ? 0 : turn.awakeMs - receivedMs,
-    needsEcho: status !== 'up',
+    status,
     slackMs: ownSlackMs(turn),
     roundsLeft: links.roundsLeft,
     report: links.report,
@@ -167,10 +168,12 @@ export const runHeartbeatRound = (turn: Turn<'link'>): void => {
 export const handleHeartbeat = (turn: Turn<'link'>, from: number, heartbeat: Heartbeat): void => {
   continueFor(turn, Math.min(heartbeat.roundsLeft - 1, ROUNDS.suspicion))
   if (turn.state.links.roundsLeft === 0) return
-  const wasUp = linkTo(turn.state, from).status === 'up'
+  const before = linkTo(turn.state, from)
+  const wasUp = before.status === 'up'
+  endMissedElection(turn, heartbeat.report, before.heartbeat?.report)
   measureHeartbeat(turn, from, heartbeat)
   renewReport(turn)
-  if (heartbeat.needsEcho || (!wasUp && linkTo(turn.state, from).sentMs < turn.awakeMs))
+  if (heartbeat.status !== 'up' || (!wasUp && linkTo(turn.state, from).sentMs < turn.awakeMs))
     sendHeartbeat(turn, from)
 }
 
@@ -183,13 +186,14 @@ export const observeMessage = (
 ): void => {
   if (turn.state.links.roundsLeft > 0) recordReceivedBytes(turn, raw.front.length + raw.data.length)
   const isPing = message._tag === 'MMonPing' && message.padding === undefined
-  const isProbe = message._tag === 'MMonProbe' && message.storeInfo !== undefined
+  const isProbe =
+    message._tag === 'MMonProbe' && message.op === PROBE_OP.PROBE && message.storeInfo !== undefined
   const from = isPing || isProbe ? rankOfConnection(turn, connection) : -1
   if (from < 0 || from === turn.state.rank) return
   if (isPing && message.op === MON_PING_OP.PING_REPLY && message.stamp.sec === 0)
     updateLink(turn, from, { isUnsupported: true })
   const { status, sentMs } = linkTo(turn.state, from)
-  const isDue = (status === 'down' || (isProbe && status === 'unknown')) && turn.awakeMs - sentMs >= ROUND_MS
+  const isDue = isProbe || (status === 'down' && turn.awakeMs - sentMs >= ROUND_MS)
   if (!isDue || !isEnabled(turn.state)) return
   continueFor(turn, ROUNDS.usual)
   renewReport(turn)

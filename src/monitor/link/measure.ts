@@ -124,9 +124,10 @@ const delayOf = (turn: Turn, link: Link, heartbeat: Heartbeat, roundTripMs: numb
   const { heartbeat: last = heartbeat, receivedMs, minRoundTripMs } = link
   const jitterMs = turn.awakeMs - receivedMs - (heartbeat.sentMs - last.sentMs)
   const riseMs = roundTripMs - 2 * minRoundTripMs - ROUND_TRIP_RISE_MS
-  // A single pause lengthens several round trips, so each counts little.
   const slackMs = Math.max(ownSlackMs(turn), heartbeat.slackMs)
-  return Math.max(jitterMs - minRoundTripMs / 2 - slackMs, riseMs > slackMs ? DELAY_MS.min : 0)
+  // A single pause lengthens the round trips of all heartbeats that were queued, which then arrive together.
+  const hasRisen = riseMs > slackMs && turn.awakeMs - receivedMs >= ROUND_MS / 4
+  return Math.max(jitterMs - minRoundTripMs / 2 - slackMs, hasRisen ? DELAY_MS.min : 0)
 }
 
 const recordDelay = (turn: Turn<'link'>, rank: number, ms: number): void => {

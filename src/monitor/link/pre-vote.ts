@@ -14,6 +14,7 @@ import type { Turn } from '../turn.ts'
 import { mayCall, planOf } from './gate.ts'
 import { isEligible, isInEffect, reportsOf } from './report.ts'
 import { linkTo, peerRanks, ROUND_MS, updateLinks } from './state.ts'
+import type { LinkReport } from '../../codec/type/heartbeat.ts'
 
 /** The pre-vote is suspended if its plan leads to no quorum in this time, which exceeds Ceph's timeout plus an election with its timers. */
 const NO_QUORUM_MS = 20_000
@@ -69,10 +70,12 @@ const whyQuorumEnds = (turn: Turn, plan: Plan | null): string | undefined => {
   if (left.length > 0) return `mon.${printRanks(state, left)} has withdrawn`
   const isKnown = reports[quorum.leader]?.isComplete ?? linkTo(state, quorum.leader).status === 'down'
   const grade = gradeOf(reports[quorum.leader]?.reach, quorum.ranks)
-  if (isKnown && isBetter(plan, grade) && (grade === GRADE.down || hasSteadyLinks(state, plan)))
+  const keepsMembers = quorum.ranks.every((member) => plan.members.includes(member))
+  const differs = !keepsMembers || plan.barred.includes(quorum.leader)
+  if (isKnown && differs && isBetter(plan, grade) && (grade === GRADE.down || hasSteadyLinks(state, plan)))
     return `mons ${printRanks(state, plan.members)} can form a better quorum`
   const preferred = preferredLeaders(state).filter((rank) => !plan.barred.includes(rank))
-  const isWhole = plan.grade === GRADE.good && quorum.ranks.every((member) => plan.members.includes(member))
+  const isWhole = plan.grade === GRADE.good && keepsMembers
   return isWhole && preferred.length > 0 ? `mon.${printRanks(state, preferred)} can lead again` : undefined
 }
 
@@ -122,6 +125,18 @@ export const handleRejected = (turn: Turn<'link'>, from: number, epoch: number):
     return
   updateLinks(turn, { join: 'rejected' })
   turn.defer({ _tag: 'Bootstrap', reason: `mon.${printRanks(turn.state, [from])} rejects the election` })
+}
+
+/** Probes again at once if a peer's `report` shows that the election has just ended without this monitor. */
+export const endMissedElection = (turn: Turn, report: LinkReport, last: LinkReport | undefined): void => {
+  const { phase, election, config } = turn.state
+  const isNewQuorum =
+    report.quorum.length > 0 &&
+    last !== undefined &&
+    (last.quorum.length === 0 || last.quorumEpoch < report.quorumEpoch)
+  const isMember = report.quorum.some((rank) => report.names[rank] === config.name)
+  if (phase === 'electing' && isNewQuorum && !isMember && report.quorumEpoch > election.epoch)
+    turn.defer({ _tag: 'Bootstrap', reason: 'the election has ended without this monitor' })
 }
 
 export const postponeJoin = (turn: Turn<'link'>): void => {

@@ -12,7 +12,7 @@ import {
   type Plan,
   type Reports,
 } from '../../pre-vote/plan.ts'
-import { gradeOfDisk } from '../disk/state.ts'
+import { gradeOfDisk, isDiskSuspect } from '../disk/state.ts'
 import { supportsStrictLeases } from '../lease/option.ts'
 import { minIntact } from '../quorum/admission/intact.ts'
 import { abstains } from '../quorum/admission/marker.ts'
@@ -23,8 +23,8 @@ import type { Turn } from '../turn.ts'
 import { gradeOfLink, isSuspect, probationOf } from './measure.ts'
 import { isWithdrawn, type Link, linkTo, peerRanks } from './state.ts'
 
-/** Monitors notice a fault up to two rounds apart. Until then, their offers may describe a network that never existed. */
-const SETTLE_ROUNDS = 3
+/** Monitors notice a lost peer up to two rounds apart. Until then, the last to notice offers a plan in which the others are barred. */
+const settleRounds = ({ barred }: Plan): number => (barred.length > 0 ? 3 : 2)
 
 /** False for a ceph-mon, and for an earlier version of Monclave. */
 export const supportsHeartbeats = (state: MonitorState, rank: number): boolean => {
@@ -40,7 +40,7 @@ export const supportsHeartbeats = (state: MonitorState, rank: number): boolean =
 export const isEnabled = (state: MonitorState): boolean =>
   state.config.checksStores === true &&
   state.rank >= 0 &&
-  state.monmap.ranks.length > 2 &&
+  state.monmap.ranks.length > 1 &&
   state.addrChanges.size === 0 &&
   supportsStrictLeases(state.config.options) &&
   peerRanks(state).every((rank) => supportsHeartbeats(state, rank))
@@ -52,7 +52,7 @@ export const hasSameRanks = ({ monmap }: MonitorState, { monmapEpoch, names }: L
 export const reportsOf = (state: MonitorState): Reports<LinkReport> =>
   state.monmap.ranks.map((_, rank) => {
     const { status, heartbeat } = linkTo(state, rank)
-    const isUp = status === 'up' && heartbeat?.needsEcho === false
+    const isUp = status === 'up' && heartbeat?.status === 'up'
     const report = rank === state.rank ? state.links.report : isUp ? heartbeat.report : undefined
     return report !== undefined && hasSameRanks(state, report) ? report : undefined
   })
@@ -81,7 +81,10 @@ const ownGrade = (turn: Turn, reports: Reports<LinkReport>): number => {
 }
 
 const faultOf = (turn: Turn, link: Link): string =>
-  probationOf(turn, link)?.cause ?? (link.status === 'down' ? 'down' : '')
+  probationOf(turn, link)?.cause ?? (link.status !== 'down' ? '' : link.isRefused ? 'refused' : 'down')
+
+const isKnownAtBothEnds = ({ status, heartbeat }: Link): boolean =>
+  status === 'down' || (status === 'up' && heartbeat?.status !== 'unknown')
 
 /** This monitor's report without its offer and plan. */
 const measuredReport = (turn: Turn, reports: Reports<LinkReport>): LinkReport => {
@@ -98,8 +101,8 @@ const measuredReport = (turn: Turn, reports: Reports<LinkReport>): LinkReport =>
     isEnabled: isEnabled(state) && links.suspendedMs === undefined,
     grades,
     faults: peerLinks.map((link) => (link === undefined ? '' : faultOf(turn, link))),
-    suspects: peerRanks(state).filter((peer) => isSuspect(turn, linkTo(state, peer))),
-    isComplete: peerLinks.every((link) => link?.status !== 'unknown'),
+    suspects: peerRanks(state).filter((peer) => isDiskSuspect(state) || isSuspect(turn, linkTo(state, peer))),
+    isComplete: peerLinks.every((link) => link === undefined || isKnownAtBothEnds(link)),
     reach: grades.map((own, peer) => (peer === rank ? grade : Math.min(grade, own, gradeAtPeer(peer)))),
     offer: null,
     plan: null,
@@ -146,5 +149,8 @@ export const nextReport = (turn: Turn): { readonly report: LinkReport; readonly 
     isSupported(reports.with(rank, report), offer)
   if (!isSteady) return { report, supportedRounds: 0 }
   const { supportedRounds } = links
-  return { report: withOffer({ ...offer, isSettled: supportedRounds >= SETTLE_ROUNDS }), supportedRounds }
+  return {
+    report: withOffer({ ...offer, isSettled: supportedRounds >= settleRounds(offer) }),
+    supportedRounds,
+  }
 }

@@ -10,7 +10,7 @@ export const ROUND_MS = 200
 
 export interface Link {
   /** `up`: the peer echoes this monitor's heartbeats. `unknown`: it has not had the time for that yet. */
-  readonly status: 'unknown' | 'up' | 'down'
+  readonly status: Heartbeat['status']
   readonly isRefused: boolean
   /** Whether the peer has replied to a heartbeat as to an ordinary ping. */
   readonly isUnsupported: boolean

@@ -1,7 +1,7 @@
 /** Dispatches PeerMessages. Each is a message between Monclave monitors that is carried in the padding of an MMonPing. */
 import { decodePeerMessage } from '../../codec/type/peer-message.ts'
 import type { MMonPing } from '../../message/mon-ping.ts'
-import { handleDiskIsFast, handleDiskStatus } from '../disk/peer.ts'
+import { handleDiskStatus } from '../disk/peer.ts'
 import { takeConfirm, takeConfirmed } from '../lease/confirm.ts'
 import { rankOfConnection } from '../quorum/peer.ts'
 import { handleChunkRequest } from '../sync/back-pressure.ts'
@@ -29,7 +29,6 @@ export const handlePeerMessage = (
       handleDiskStatus(turn, from, peerMessage.status)
       break
     case 'DiskIsFast':
-      handleDiskIsFast(turn, from)
       break
     case 'Heartbeat':
       if (turn.state.config.checksStores !== true) return false

@@ -14,6 +14,9 @@ import { requiredMonFeatures } from '../../map/mon-map/edit.ts'
 import { monMapJson } from '../../map/mon-map/print.ts'
 import { releaseOf } from '../context.ts'
 import type { MonitorState } from '../state.ts'
+import { isWithdrawn } from '../link/state.ts'
+import { linkFaultsOf } from '../link/faults.ts'
+import { describeLinkFaults } from '../../service/health/link.ts'
 
 /** Whole seconds since the quorum formed. */
 export const quorumAgeSeconds = (state: MonitorState, steadyMs: number): number =>
@@ -64,6 +67,7 @@ export const monStatusJson = (state: MonitorState, at: Instant): JsonRecord => (
   })),
   ...syncJson(state),
   ...(state.admission.blocked && { quorum_blocked: { ...state.admission.blocked } }),
+  ...(isWithdrawn(state) && { left_out: describeLinkFaults(linkFaultsOf(state)) }),
   monmap: monMapJson(state.monmap),
   feature_map: featureMapJson(state.features, releaseOf(state)),
   stretch_mode: state.monmap.stretchModeEnabled,

@@ -2,7 +2,7 @@
 import { byBytes } from '../../base/ordered.ts'
 import { HEALTH, type HealthCheck } from '../../codec/type/health.ts'
 
-/** What the monitor `from` has measured on its link to `to`: `down`, the cause of a probation, or '' for a good link. */
+/** What the monitor `from` has measured on its link to `to`: `down`, `refused`, the cause of a probation, or '' for a good link. */
 export interface LinkFault {
   readonly from: string
   readonly to: string
@@ -15,6 +15,7 @@ const DESCRIPTIONS: ReadonlyMap<string, string> = new Map([
     'down',
     'is down: packets are dropped in at least one direction, possibly only large ones (check the MTU)',
   ],
+  ['refused', 'is down: connections are refused'],
   ['outages', 'is on probation: it is flapping, or one of the two processes keeps pausing'],
   ['delays', 'is on probation: messages are delayed, as by packet loss or congestion'],
 ])

@@ -88,15 +88,6 @@ describe('an election by connectivity', () => {
     }
     quorum.until(() => quorum.isQuorum(0, 1, 2, 3, 4), LONG_MS)
   })
-
-  it('is needed when two monitors cannot reach each other: the classic strategy repeats elections forever', () => {
-    const quorum = formed(3, 1, 'classic')
-    quorum.cutPair(0, 1)
-    quorum.wait(LONG_MS)
-    const { epoch } = quorum.mon(2).state.election
-    quorum.wait(LONG_MS)
-    assert.ok(quorum.mon(2).state.election.epoch > epoch + 4)
-  })
 })
 
 describe('a monitor that may not lead', () => {

@@ -8,8 +8,12 @@ describe('a thousand sessions that end at once', () => {
   const cases: Readonly<Record<string, (quorum: SimulatedQuorum) => void>> = {
     'session timeout': (quorum) => quorum.wait(70_000),
     'out of quorum for too long': (quorum) => {
-      quorum.partition(0)
+      for (const index of [1, 2]) quorum.crash(index)
       quorum.wait(30_000)
+    },
+    'this monitor reaches no majority': (quorum) => {
+      quorum.partition(0)
+      quorum.wait(11_000)
     },
   }
   for (const [reason, play] of Object.entries(cases))

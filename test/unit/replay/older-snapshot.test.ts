@@ -41,9 +41,7 @@ describe('the state in a recording of an older version', () => {
     const liveness = {
       ...sameNames,
       unreachable,
-      flapsMs: [8],
       overloadDrainedMs: 9,
-      absentVoters: new Set<string>(),
     }
     assert.deepEqual([read.right.lease, read.right.liveness], [state.lease, liveness])
     assert.equal(firstDifference({ ...state, liveness }, recorded), undefined)

@@ -150,6 +150,8 @@ export const makeQuorum = (
       // No warnings about the disk of the test machine.
       'mon data avail warn = 1',
       'mon data avail crit = 0',
+      // Tests and benchmarks inject one fault after another, and wait for the monitor to rejoin.
+      'monclave probation max = 1',
       ...settings,
       '',
     ].join('\n'),

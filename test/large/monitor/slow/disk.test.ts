@@ -115,9 +115,11 @@ describe('a slow disk', () => {
     writes(quorum, 1, { forMs: 4000 })
     quorum.start(2)
     quorum.mon(2).disk.syncMs = 3000
-    quorum.until(() => quorum.mon(2).state.phase === 'electing', 20_000)
-    assert.equal(quorum.log.filter((line) => line.includes('store sync (full)')).length, 1)
+    quorum.until(() => quorum.log.some((line) => line.includes('store sync finished')), 20_000)
     assert.doesNotMatch(quorum.log.join('\n'), /has left the quorum/)
+    quorum.mon(2).disk.syncMs = 0
+    quorum.until(() => isWhole(quorum), 8000)
+    assert.equal(quorum.log.filter((line) => line.includes('store sync (full)')).length, 1)
   })
 
   it('that is repeatedly slow keeps its monitor out of the quorum, instead of causing elections each time', () => {

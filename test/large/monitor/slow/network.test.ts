@@ -90,7 +90,7 @@ describe('a monitor that is stopped for 1.3 s of every 5', () => {
     ['leader', 0],
     ['peon', 2],
   ] as const)
-    it(`is excluded from the quorum only at first, as ${what}; once the stalls have ended, a hung monitor is replaced quickly again`, () => {
+    it(`is left out, as ${what}; once the stalls have ended, it rejoins, and is replaced quickly when it hangs`, () => {
       const quorum = settled(newQuorum(3))
       const throttle = (times: number) => (): void => {
         for (let i = 0; i < times; i++) {
@@ -99,11 +99,12 @@ describe('a monitor that is stopped for 1.3 s of every 5', () => {
           quorum.wait(1300)
           quorum.resume(index)
         }
-        quorum.until(() => isWhole(quorum))
       }
       throttle(4)()
-      assert.equal(electionsDuring(quorum, throttle(36)), 0, quorum.describe())
-      quorum.wait(61_000)
+      assert.equal(electionsDuring(quorum, throttle(12)), 0, quorum.describe())
+      assert.ok(!quorum.mon(1).state.quorum.ranks.includes(index))
+      quorum.until(() => isWhole(quorum), 17_000)
+      quorum.wait(1000)
       quorum.stop(index)
       assert.ok(commandMs(quorum, 1, { prefix: 'config-key set', key: 'k', val: 'v' }) < 2000)
     })

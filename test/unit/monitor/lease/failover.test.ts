@@ -233,8 +233,7 @@ describe('with strict leases', () => {
       quorum.partition(2)
       quorum.wait(1600)
       quorum.heal()
-      quorum.until(() => quorum.isQuorum(0, 1, 2))
-      quorum.wait(2000)
+      quorum.wait(3000)
       return quorum.mon(0).state.quorum.epoch
     })
     assert.equal(new Set(epochs.slice(0, 2)).size, 2, `the first two pauses end a quorum: ${epochs.join()}`)

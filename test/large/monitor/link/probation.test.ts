@@ -1,0 +1,112 @@
+/** Monitors that work only part of the time. */
+import assert from 'node:assert/strict'
+import type { SimulatedQuorum } from '../../../../tools/harness/simulated/simulated-quorum.ts'
+import { isWhole, newQuorum, settled } from '../slow/load.ts'
+import { assertStays, describeQuorum, health, write } from './scenario.ts'
+
+/** Delays a third of the messages to these monitors by one retransmission. */
+const losePackets = (quorum: SimulatedQuorum, ...lossy: readonly number[]): void => {
+  quorum.delayMs = (_, to) => (lossy.includes(to) && quorum.random.chance(0.3) ? 200 : 0)
+}
+
+const secondsUntilWhole = (quorum: SimulatedQuorum): number => {
+  const startMs = quorum.now
+  quorum.until(() => isWhole(quorum), 100_000)
+  return Math.floor((quorum.now - startMs) / 1000)
+}
+
+const cutOff = (quorum: SimulatedQuorum): void => {
+  quorum.partition(2)
+  write(quorum, 1, 3000)
+  quorum.heal()
+}
+
+const restart = (quorum: SimulatedQuorum): void => {
+  write(quorum, 1, 2000)
+  quorum.crash(0)
+  quorum.wait(500)
+  quorum.start(0)
+}
+
+describe('probation', () => {
+  for (const [what, fault, expected] of [
+    ['is cut off', cutOff, [0, 16, 64]],
+    ['restarts', restart, [0, 0, 8, 32]],
+  ] as const)
+    it(`of a monitor that ${what} again and again lasts ${expected.join(', ')} s`, () => {
+      const quorum = settled(newQuorum(3))
+      const seconds = expected.map(() => {
+        fault(quorum)
+        return secondsUntilWhole(quorum)
+      })
+      assert.deepEqual(seconds, expected)
+      assert.equal(describeQuorum(quorum), 'a: abc')
+    })
+
+  it('does not follow ordinary restarts', () => {
+    const quorum = settled(newQuorum(3))
+    for (let i = 0; i < 4; i++) {
+      restart(quorum)
+      quorum.until(() => describeQuorum(quorum) === 'a: abc', 150)
+      quorum.wait(15_000)
+    }
+  })
+
+  it('keeps a crash loop out of the quorum, until the operator ends it', () => {
+    const quorum = settled(newQuorum(3))
+    for (let i = 0; i < 3; i++) restart(quorum)
+    assertStays(quorum, 'b: bc', () => {
+      for (let i = 0; i < 10; i++) restart(quorum)
+    })
+    assert.match(health(quorum, 1), /MON_LINK_FAULT: mon.a is on probation: it keeps restarting\n/)
+    quorum.ask(1, { prefix: 'config set', who: 'mon', name: 'monclave_probation_max', value: '0' })
+    assert.equal(secondsUntilWhole(quorum), 0)
+  })
+
+  for (const [what, lossy, other, expected] of [
+    ['leader', 0, 2, 'b: bc'],
+    ['peon', 2, 0, 'a: ab'],
+  ] as const)
+    it(`leaves out a ${what} that loses packets, until it is needed`, () => {
+      const quorum = settled(newQuorum(3))
+      losePackets(quorum, lossy)
+      write(quorum, 1, 10_000)
+      assertStays(quorum, expected, () => assert.ok(write(quorum, 1, 60_000) < 100))
+      assert.match(health(quorum, 1), /between mon.a and mon.c is on probation: messages are delayed/)
+      quorum.crash(other)
+      quorum.until(() => quorum.isQuorum(...[lossy, 1].sort()), 4000)
+    })
+
+  it('leaves out a monitor whose round trip has risen by a second', () => {
+    const quorum = settled(newQuorum(3))
+    quorum.delayMs = (from, to) => (from === 2 || to === 2 ? 450 : 0)
+    write(quorum, 1, 10_000)
+    assertStays(quorum, 'a: ab', () => write(quorum, 1, 30_000))
+  })
+
+  for (const size of [3, 5])
+    it(`leaves out none of ${size} monitors that all lose packets, nor when that ends`, () => {
+      const quorum = settled(newQuorum(size))
+      assertStays(quorum, describeQuorum(quorum), () => {
+        losePackets(quorum, ...quorum.mons.keys())
+        write(quorum, 1, 30_000)
+        losePackets(quorum)
+        write(quorum, 1, 25_000)
+      })
+    })
+
+  it('gives a flapping monitor that is needed a longer timeout, instead of repeating elections', () => {
+    const quorum = settled(newQuorum(3))
+    quorum.crash(0)
+    const flap = (times: number) => (): void => {
+      for (let i = 0; i < times; i++) {
+        quorum.stop(2)
+        quorum.wait(2000)
+        quorum.resume(2)
+        write(quorum, 1, 2000)
+      }
+    }
+    flap(4)()
+    assertStays(quorum, 'b: bc', flap(10))
+  })
+})

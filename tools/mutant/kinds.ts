@@ -4,6 +4,7 @@ import { DISASTERS, LIMITS } from './limit.ts'
 import type { MutantKind } from './mutant.ts'
 import { CONSENSUS, MONMAPS, PHASES, REQUESTS } from './quorum.ts'
 import { CACHES, COPIES, SYNCS } from './store.ts'
+import { LINKS } from './link.ts'
 
 export const KINDS: readonly MutantKind[] = [
   LEASES,
@@ -18,4 +19,5 @@ export const KINDS: readonly MutantKind[] = [
   REQUESTS,
   LIMITS,
   DISASTERS,
+  LINKS,
 ]

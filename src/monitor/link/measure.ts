@@ -9,6 +9,7 @@ import { silenceTimeoutMs, timeoutInputs } from '../liveness/timeout.ts'
 import type { Turn } from '../turn.ts'
 import { afterFault, isRunning, type Probation } from './probation.ts'
 import { type Link, linkTo, ROUND_MS, updateLink, updateLinks } from './state.ts'
+import { waitMs } from '../lease/rule.ts'
 
 /** Shorter delays are ignored, and longer ones count as the maximum, so that a single pause is no fault. */
 const DELAY_MS = { min: 60, max: 250 }
@@ -122,7 +123,8 @@ export const measureHeartbeat = (turn: Turn<'link'>, rank: number, heartbeat: He
 /** The delay of `heartbeat` that the load of the two monitors does not explain. */
 const delayOf = (turn: Turn, link: Link, heartbeat: Heartbeat, roundTripMs: number): number => {
   const { heartbeat: last = heartbeat, receivedMs, minRoundTripMs } = link
-  const jitterMs = turn.awakeMs - receivedMs - (heartbeat.sentMs - last.sentMs)
+  const drift = turn.state.config.options.float('monclave_clock_drift')
+  const jitterMs = turn.awakeMs - receivedMs - waitMs(heartbeat.sentMs - last.sentMs, drift)
   const riseMs = roundTripMs - 2 * minRoundTripMs - ROUND_TRIP_RISE_MS
   const slackMs = Math.max(ownSlackMs(turn), heartbeat.slackMs)
   // A single pause lengthens the round trips of all heartbeats that were queued, which then arrive together.

@@ -15,11 +15,20 @@ import { rankOfConnection } from '../quorum/peer.ts'
 import type { Turn } from '../turn.ts'
 import type { SyncState } from './state.ts'
 import { isLeftOut } from '../link/gate.ts'
+import { probationOf } from '../link/measure.ts'
+import { linkTo } from '../link/state.ts'
 
 /** The bounds of the pause between proposals. The maximum is Ceph's default paxos_propose_interval. */
 const PAUSE_MS = { min: 10, max: 1000 }
 /** After this time plus four request intervals without a request, the syncing monitor is assumed to have given up. */
 const REQUEST_TIMEOUT_MS = 4000
+
+/** Whether a monitor is left out for its link or disk. A distant new monitor may be left out too, but only until its links are measured. */
+const isFaulty = (turn: Turn, rank: number): boolean => {
+  const { state } = turn
+  const hasSlowDisk = state.diskLatency.slow.has(state.monmap.ranks[rank] ?? '')
+  return (hasSlowDisk || probationOf(turn, linkTo(state, rank)) !== undefined) && isLeftOut(turn, rank)
+}
 
 /**
  * On the provider, notifies the leader of a chunk request. `roundMs` is the time since the peer's last request. `monclave vault` is
@@ -29,7 +38,7 @@ export const reportChunkRequest = (turn: Turn<'sync'>, connection: number, round
   const { phase, quorum, monConnections, extraProbePeers } = turn.state
   const addrs = printAddrvec(monConnections.get(connection)?.addrs ?? [])
   const rank = rankOfConnection(turn, connection)
-  if (rank < 0 ? !extraProbePeers.has(addrs) : isLeftOut(turn, rank)) return
+  if (rank < 0 ? !extraProbePeers.has(addrs) : isFaulty(turn, rank)) return
   if (phase === 'peon') sendPeerMessage(turn, quorum.leader, { _tag: 'ChunkAsked', addrs, roundMs })
   else handleChunkRequest(turn, addrs, roundMs)
 }
@@ -66,7 +75,7 @@ export const endBackPressure = (turn: Turn<'sync'>): void => {
 
 /** Whether the syncing monitor has been left out since its last chunk request, which may have waited for a slow disk or link. */
 const hasWithdrawn = (turn: Turn): boolean =>
-  turn.state.monmap.ranks.some((_, rank) => isCatchingUp(turn, rank) && isLeftOut(turn, rank))
+  turn.state.monmap.ranks.some((_, rank) => isCatchingUp(turn, rank) && isFaulty(turn, rank))
 
 /** Returns how much longer the next proposal must wait for a syncing monitor. */
 export const backPressureMs = (turn: Turn): number => {

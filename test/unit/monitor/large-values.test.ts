@@ -18,9 +18,14 @@ import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quor
 
 const MIB = 1 << 20
 
-const formed = (size: number, more: Readonly<Record<string, string>> = {}): SimulatedQuorum => {
+const formed = (
+  size: number,
+  more: Readonly<Record<string, string>> = {},
+  hasPreVote = true,
+): SimulatedQuorum => {
   const options = { mon_config_key_max_entry_size: '64M', ...more }
   const quorum = new SimulatedQuorum({ size, seed: 1, options })
+  for (const mon of quorum.mons) mon.checksStores = hasPreVote
   quorum.startAll()
   quorum.until(() => quorum.isQuorum(...quorum.mons.keys()))
   quorum.wait(5000)
@@ -111,7 +116,8 @@ describe('a monitor that enters an election without probing', () => {
     writes: readonly number[],
     before: (quorum: SimulatedQuorum) => void = () => undefined,
   ) => {
-    const quorum = formed(3)
+    // With the pre-vote, the monitor would nearly always probe first.
+    const quorum = formed(3, {}, false)
     quorum.suspend(index)
     quorum.until(() => quorum.isQuorum(...[0, 1, 2].filter((other) => other !== index)))
     for (const bytes of writes) write(quorum, 1, [bytes])

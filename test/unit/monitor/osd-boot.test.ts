@@ -27,7 +27,7 @@ const isUpAs = ({ mons }: SimulatedQuorum, life: number): boolean =>
   })
 
 const withOsd = (seed: number): SimulatedQuorum => {
-  const quorum = new SimulatedQuorum({ size: 3, seed })
+  const quorum = new SimulatedQuorum({ size: 3, seed, options: { monclave_probation_max: '0' } })
   quorum.startAll()
   quorum.until(() => quorum.isQuorum(0, 1, 2))
   quorum.ask(LEADER, { prefix: 'osd create' })

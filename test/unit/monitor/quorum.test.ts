@@ -248,7 +248,7 @@ describe('sessions', () => {
   it('are closed when the monitor has been outside a quorum for too long', () => {
     const quorum = formed(11)
     const client = quorum.client(0)
-    quorum.partition(0)
+    for (const index of [1, 2]) quorum.crash(index)
     quorum.wait(60_000)
     assert.equal(client.closed, 'out of quorum for too long')
   })

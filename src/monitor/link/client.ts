@@ -10,6 +10,8 @@ import { isWithdrawn, linkTo, peerRanks, ROUND_MS } from './state.ts'
 import { WITHDRAWN_REASON } from '../disk/state.ts'
 
 export const HANDSHAKE_DELAY_MS = 500
+/** A monitor that returns may be withdrawn for a moment, because its links come up one by one. */
+const WITHDRAWN_ROUNDS = 2
 const CUT_OFF_ROUNDS = 1600 / ROUND_MS
 
 /** Whether this monitor hears of no majority, although enough peers may be running to have a quorum. */
@@ -27,7 +29,8 @@ const isCutOff = (state: MonitorState): boolean => {
 /** Why this monitor closes the sessions of its clients; undefined if it does not. */
 export const whyClientsMove = (state: MonitorState): string | undefined => {
   if (state.quorum.ranks.length > 0) return undefined
-  if (isWithdrawn(state))
-    return state.diskLatency.status === 'well' ? 'this monitor is left out of the quorum' : WITHDRAWN_REASON
+  if (isWithdrawn(state) && state.diskLatency.status !== 'well') return WITHDRAWN_REASON
+  if (isWithdrawn(state) && state.links.withdrawnRounds >= WITHDRAWN_ROUNDS)
+    return 'this monitor is left out of the quorum'
   return isCutOff(state) ? 'this monitor reaches no majority' : undefined
 }

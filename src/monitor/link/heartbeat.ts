@@ -159,9 +159,8 @@ export const runHeartbeatRound = (turn: Turn<'link'>): void => {
   countPreVoteRound(turn)
   reviewLinks(turn)
   sendReport(turn, ranks)
-  const isExpiryDue = isWithdrawn(state)
-    ? state.links.roundsWithoutQuorum % EXPIRY_ROUNDS === 0
-    : whyClientsMove(state) === undefined
+  const isRepeatDue = isWithdrawn(state) && state.links.withdrawnRounds % EXPIRY_ROUNDS === 0
+  const isExpiryDue = isRepeatDue || whyClientsMove(state) === undefined
   if (isExpiryDue && whyClientsMove(turn.state) !== undefined) turn.schedule('expiry')
 }
 

@@ -13,7 +13,7 @@ import type { MonitorState } from '../state.ts'
 import type { Turn } from '../turn.ts'
 import { mayCall, planOf } from './gate.ts'
 import { isEligible, isInEffect, reportsOf } from './report.ts'
-import { linkTo, peerRanks, ROUND_MS, updateLinks } from './state.ts'
+import { linkTo, peerRanks, ROUND_MS, updateLinks, isWithdrawn } from './state.ts'
 import type { LinkReport } from '../../codec/type/heartbeat.ts'
 
 /** The pre-vote is suspended if its plan leads to no quorum in this time, which exceeds Ceph's timeout plus an election with its timers. */
@@ -163,6 +163,7 @@ export const countPreVoteRound = (turn: Turn<'link'>): void => {
     supportedRounds: links.supportedRounds + 1,
     roundsWithoutQuorum: quorum.ranks.length > 0 ? 0 : links.roundsWithoutQuorum + 1,
     restrictedRounds,
+    withdrawnRounds: isWithdrawn(state) ? links.withdrawnRounds + 1 : 0,
     suspendedMs: awakeMs - (links.suspendedMs ?? -Infinity) < suspensionMs ? links.suspendedMs : undefined,
     join: links.join === 'rejected' ? 'postponed' : links.join,
   })

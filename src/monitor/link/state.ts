@@ -59,6 +59,7 @@ export interface LinkState {
   /** Whether the timer `report` is running. */
   readonly isReportDue: boolean
   readonly mode: PreVoteMode
+  readonly withdrawnRounds: number
   /** For how many rounds a majority has supported this monitor's offer. */
   readonly supportedRounds: number
   /** For how many rounds this monitor has been outside a quorum, and for how many of them a plan has restricted its elections. */
@@ -78,6 +79,7 @@ export const NO_LINKS: LinkState = {
   report: undefined,
   isReportDue: false,
   mode: 'open',
+  withdrawnRounds: 0,
   supportedRounds: 0,
   roundsWithoutQuorum: 0,
   restrictedRounds: 0,

@@ -2,7 +2,8 @@
  * Makes the clients of a monitor that is left out, or cut off, move to the other monitors. It closes their sessions, and replies late to
  * their next handshake: a client connects to three monitors at once, and keeps the first that authenticates it. `ceph tell` still works.
  *
- * Source: ceph src/mon/MonClient.cc MonClient::_add_conns, handle_auth_done; option mon_client_hunt_parallel.
+ * Source: ceph src/mon/MonClient.cc MonClient::_add_conns, handle_auth_done; src/osd/OSD.cc OSD::ms_handle_connect, which repeats the
+ *         OSD's reports in the new session.
  */
 import { minQuorum } from '../../map/mon-map/rank.ts'
 import type { MonitorState } from '../state.ts'

@@ -11,7 +11,7 @@ import { constantsOf } from '../counterexample/file.ts'
  */
 const BOUND_NAME = /^(Max\w+|Drift|CephLength|Kept|KeyCount)$/
 /** In these modules an election takes two epochs. */
-const TWO_EPOCH_MODULES = ['MCMonElection.tla', 'MCMonQuorum.tla']
+const TWO_EPOCH_MODULES = ['MCMonElection.tla', 'MCMonElectionBarred.tla', 'MCMonQuorum.tla']
 const SIMULATION_DEPTH = 200
 
 const keyOf = (model: Model): string => JSON.stringify([model.module, constantsOf(model), model.invariants])

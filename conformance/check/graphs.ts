@@ -14,6 +14,7 @@ import { membershipCode } from '../membership/world.ts'
 import { PAXOS_MODELS, paxosGraph, paxosModel, type PaxosModel } from '../paxos/graph.ts'
 import { paxosWorldText } from '../paxos/text.ts'
 import { initialPaxosWorld, paxosSuccessors, type PaxosWorld } from '../paxos/world.ts'
+import { PRE_VOTE_MODELS, preVoteCode, preVoteGraph } from '../pre-vote/graph.ts'
 import type { Check, CheckResult } from './contract.ts'
 
 const group = 'The code has exactly the states and steps of the specification'
@@ -84,6 +85,11 @@ export const GRAPH_CHECKS: readonly Check[] = [
     command: 'npx tsx conformance/membership/graph.ts removal',
     run: () =>
       compare([SMALL_MODELS.removal], membershipGraph, (model) => membershipCode(membershipBounds(model))),
+  },
+  {
+    group,
+    title: 'src/pre-vote: broken and faulty links',
+    run: () => compare(Object.values(PRE_VOTE_MODELS), preVoteGraph, preVoteCode),
   },
 ]
 

@@ -9,6 +9,7 @@ import type { Check, CheckResult } from './contract.ts'
 /** Maps model names in spec/manifest.json to their titles in the result table. */
 export const MUST_HOLD = {
   'MonElection-calm': 'Election: three monitors elect a leader',
+  MonPreVote: 'Pre-vote: one lasting quorum despite broken links',
   'MonPaxos-rivals': 'Paxos: the leader changes twice',
   'MonQuorum-failover': 'Both together: the leader crashes during a write',
   'MonLease-two-versions': 'Leases: no stale read, two quorums, two versions',
@@ -22,6 +23,7 @@ export const MUST_HOLD = {
 
 export const MUST_FAIL = {
   'MonElection-mutant-RestartForgetsEpoch': 'Election: a restart forgets the epoch',
+  'MonPreVote-mutant-NoPreVote': 'No pre-vote: a broken link repeats elections',
   'MonPaxos-mutant-AcceptBeforeDisk': 'Paxos: a peon accepts before its disk has synced',
   'MonQuorum-mutant-MinorityLeads': 'Both together: a minority elects a leader',
   'MonLease-mutant-NoWait': 'Leases: a new quorum does not wait for old leases',

@@ -32,6 +32,8 @@ import {
   type PaxosWorld,
   type StepPaxos,
 } from '../paxos/world.ts'
+import { preVoteSpecText, preVoteText } from '../pre-vote/state.ts'
+import { initialPreVoteWorld, preVoteSuccessors } from '../pre-vote/world.ts'
 import { quorumBounds } from '../quorum/graph.ts'
 import { quorumSpecText, quorumText } from '../quorum/text.ts'
 import { initialQuorumWorld, quorumSuccessors } from '../quorum/world.ts'
@@ -94,6 +96,20 @@ const ELECTION: Adapter = {
       },
       counterexample,
     )
+  },
+}
+
+const PRE_VOTE: Adapter = {
+  specText: preVoteSpecText,
+  replay: (counterexample, model) => {
+    const initial = initialPreVoteWorld({
+      size: asInt(constantOf(model, 'Size')),
+      disallowed: ints(constantOf(model, 'Disallowed')),
+      grades: ints(constantOf(model, 'Grades')),
+      maxChanges: asInt(constantOf(model, 'MaxChanges')),
+      overlap: asBool(constantOf(model, 'Overlap')),
+    })
+    replayStates({ initial, moves: preVoteSuccessors, text: preVoteText }, counterexample)
   },
 }
 
@@ -251,6 +267,7 @@ const READ: Adapter = {
 /** The adapters, by the file name of a model's root module. */
 export const ADAPTERS: Readonly<Record<string, Adapter>> = {
   'MCMonElection.tla': ELECTION,
+  'MCMonPreVote.tla': PRE_VOTE,
   'MCMonPaxos.tla': PAXOS,
   'MCMonQuorum.tla': QUORUM,
   'MCMonLease.tla': LEASE,

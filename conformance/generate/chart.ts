@@ -6,7 +6,13 @@ import { format, resolveConfig } from 'prettier'
 import { ELECTION_MODELS, electionGraph } from '../election/graph.ts'
 import type { TextGraph } from '../graph/graph.ts'
 import { PAXOS_MODELS, paxosGraph } from '../paxos/graph.ts'
-import { electionModeTransitions, NON_EVENT_ACTIONS, paxosModeTransitions } from '../graph/projection.ts'
+import {
+  electionModeTransitions,
+  NON_EVENT_ACTIONS,
+  paxosModeTransitions,
+  preVoteModeTransitions,
+} from '../graph/projection.ts'
+import { PRE_VOTE_MODELS, preVoteGraph } from '../pre-vote/graph.ts'
 
 export const ROOT = join(import.meta.dirname, '..', '..')
 
@@ -16,8 +22,10 @@ interface Transition {
   readonly to: string
 }
 
+const DIRECTORIES = { Election: 'election', Paxos: 'paxos', PreVote: 'pre-vote' }
+
 interface Chart {
-  readonly name: 'Election' | 'Paxos'
+  readonly name: keyof typeof DIRECTORIES
   readonly initial: string
   readonly events: readonly string[]
   readonly transitions: readonly Transition[]
@@ -59,8 +67,9 @@ const createChart = (
   undrawn: readonly string[],
   transitions: readonly Transition[],
 ): Chart => {
-  // The action Elect corresponds to several events, whose names are taken from its transitions.
-  const actions = actionsOf(`Mon${name}.tla`).filter(
+  // The action Elect corresponds to several events, whose names are taken from its transitions. The pre-vote's chart has only the
+  // actions that change its mode.
+  const actions = (name === 'PreVote' ? [] : actionsOf(`Mon${name}.tla`)).filter(
     (action) => !NON_EVENT_ACTIONS.has(action) && action !== 'Elect',
   )
   return {
@@ -120,13 +129,13 @@ flowchart TD
   ${lines.join('\n  ')}
 \`\`\`
 
-Not drawn, because nearly every mode has these transitions: ${unique(undrawn).join(', ')}.
+${undrawn.length === 0 ? '' : `Not drawn, because nearly every mode has these transitions: ${unique(undrawn).join(', ')}.`}
 `
 }
 
 const PAGE = `# Statecharts
 
-\`make generate\` writes this page from the state graphs of TLC, the TLA+ model checker. Each box is a _mode_: the election or Paxos
+\`make generate\` writes this page from the state graphs of TLC, the TLA+ model checker. Each box is a _mode_: the election, Paxos or pre-vote
 state of one monitor. An event inside a box can occur without changing the mode. A Paxos timeout that causes an election is also shown
 inside its box, because it is the following \`Restart\` that changes the mode.
 [verification.md](verification.md#the-specifications-generate-the-statecharts) explains how the code uses the same transitions.
@@ -147,9 +156,15 @@ export const generateChartFiles = async (): Promise<ReadonlyMap<string, string>>
       ['Restart'],
       await collectTransitions(PAXOS_MODELS, paxosGraph, paxosModeTransitions),
     ),
+    createChart(
+      'PreVote',
+      'open',
+      [],
+      await collectTransitions(PRE_VOTE_MODELS, preVoteGraph, preVoteModeTransitions),
+    ),
   ]
   const files = new Map(
-    charts.map((chart) => [`src/${chart.name.toLowerCase()}/transitions.ts`, generateSource(chart)]),
+    charts.map((chart) => [`src/${DIRECTORIES[chart.name]}/transitions.ts`, generateSource(chart)]),
   )
   files.set('docs/statecharts.md', [PAGE, ...charts.map(generateDiagram)].join('\n'))
   for (const [filepath, text] of files)

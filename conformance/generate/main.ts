@@ -11,7 +11,7 @@ import { counterexamplePath, readCounterexamples, sourceHashOf } from '../counte
 import { generateChartFiles, ROOT } from './chart.ts'
 import { buildCounterexample, findTrace } from './counterexample.ts'
 
-console.log('the statecharts: TLC needs about a minute after a change of MonElection or MonPaxos')
+console.log('the statecharts: TLC needs about a minute after a change of MonElection, MonPaxos or MonPreVote')
 for (const [path, text] of await generateChartFiles()) await writeFile(join(ROOT, path), text)
 
 const manifest = await readManifest()

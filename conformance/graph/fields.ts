@@ -1,4 +1,4 @@
-/** Splits a state's canonical text (text.ts of election/, paxos/ and membership/) into named fields, to make differences readable. */
+/** Splits a state's canonical text (of election/, paxos/, membership/ or pre-vote/) into named fields, to make differences readable. */
 
 /** The values of a state, by name. */
 export type Fields = ReadonlyMap<string, string>
@@ -9,6 +9,8 @@ const PAXOS_MONITOR =
   /^(?<mode>\S+) (?<epoch>\d+) (?<leader>\S+) (?<quorum>\S+) (?<store>\[[^\]]*\]) (?<lasts>\S+) (?<peers>\S+) (?<uncommitted>\S+) (?<acceptedBy>\S+) (?<leaseAckedBy>\S+) (?<lease>\S+) \/ (?<disk>\[[^\]]*\])(?: \|(?<outbox>.*))?$/
 const MEMBERSHIP_MONITOR =
   /^log (?<log>\S+) accepted (?<accepted>\S+) promise (?<promise>\S+) needs (?<needs>\S+) map (?<map>\S+) term (?<term>\S+) acks (?<acks>\S+) provider (?<provider>\S+)$/
+const PRE_VOTE_MONITOR =
+  /^(?<mode>\S+) links (?<links>\S+) (?<reach>\S+) (?<offer>\S+) (?<plan>\S+) (?<leader>\S+) (?<quorum>\S+) (?<barred>\S+) (?<due>\S+)$/
 const STORE =
   /^\[(?<firstCommitted>\d+)\.\.(?<lastCommitted>\d+) (?<values>\S*) pn (?<lastPn>\d+) (?<acceptedPn>\d+) accepted (?<acceptedValue>\d+)@(?<acceptedValuePn>\d+)\]$/
 const QUEUE = /^(\d+)>(\d+): (.*)$/
@@ -33,6 +35,7 @@ export const fieldsOf = (text: string): Fields =>
       const monitor = (
         ELECTION_MONITOR.exec(line) ??
         PAXOS_MONITOR.exec(line) ??
+        PRE_VOTE_MONITOR.exec(line) ??
         MEMBERSHIP_MONITOR.exec(line)
       )?.groups
       if (monitor !== undefined) return groupsOf(`mon[${at}]`, monitor)

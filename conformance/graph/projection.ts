@@ -43,6 +43,18 @@ export const electionModeTransitions = (graph: TextGraph, size: number): Readonl
   return transitions
 }
 
+/** Returns the changes of mode in the pre-vote's state graph, whose nodes have the texts of pre-vote/state.ts. */
+export const preVoteModeTransitions = (graph: TextGraph, size: number): ReadonlySet<string> => {
+  const transitions = new Set<string>()
+  forEachEdge(graph, (before, action, after) => {
+    for (let at = 0; at < size; at++) {
+      const [from, to] = [modeOf(before[at] ?? ''), modeOf(after[at] ?? '')]
+      if (from !== to) transitions.add(`${from} -${action}-> ${to}`)
+    }
+  })
+  return transitions
+}
+
 const epochOf = (line: string): string | undefined => line.split(' ', 2)[1]
 
 const QUEUE_LINE_PATTERN = /^\d+>(\d+): (.*)$/

@@ -4,6 +4,7 @@ import { code, table } from './markdown.ts'
 
 const SPECIFICATIONS = [
   'MonElection',
+  'MonPreVote',
   'MonPaxos',
   'MonQuorum',
   'MonMembership',
@@ -16,7 +17,7 @@ const SPECIFICATIONS = [
 ]
 
 const modelsOf = (name: string): readonly (typeof manifest.models)[number][] =>
-  manifest.models.filter(({ module }) => module === `MC${name}.tla`)
+  manifest.models.filter(({ module }) => module.startsWith(`MC${name}`))
 
 /** The number of models of each specification, and the size of its largest. */
 export const models = (): string =>

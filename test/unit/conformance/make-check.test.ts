@@ -17,15 +17,15 @@ import { enumerate } from '../../../conformance/graph/graph.ts'
 import manifest from '../../../spec/manifest.json' with { type: 'json' }
 import { stepsText } from '../../../spec/steps.ts'
 
-const modulesOf = (models: readonly { readonly module: string }[]): readonly string[] =>
-  [...new Set(models.map(({ module }) => module))].sort()
+const specificationsOf = (models: readonly { readonly name: string }[]): readonly string[] =>
+  [...new Set(models.map(({ name }) => name.replace(/-.*/, '')))].sort()
 
 describe('make check', () => {
   it('has a model that must hold and one that must fail for each specification', () => {
     const holding = manifest.models.filter(({ name, expect }) => name in MUST_HOLD && expect === 'ok')
     const failing = manifest.models.filter(({ name, expect }) => name in MUST_FAIL && expect !== 'ok')
-    assert.deepEqual(modulesOf(holding), modulesOf(manifest.models))
-    assert.deepEqual(modulesOf(failing), modulesOf(manifest.models))
+    assert.deepEqual(specificationsOf(holding), specificationsOf(manifest.models))
+    assert.deepEqual(specificationsOf(failing), specificationsOf(manifest.models))
   })
 
   it('runs each check of its table once', () => {

@@ -47,6 +47,10 @@ describe('names', () => {
     ])
   })
 
+  it('of pre-vote actions in spec/names.md match the specification', () => {
+    deepEqual(actionsBelow('The pre-vote'), actionsOf('MonPreVote.tla'))
+  })
+
   it('of invariants and properties in the configurations are defined in the specification', () => {
     for (const file of readdirSync(join(ROOT, 'spec')).filter((name) => name.endsWith('.cfg'))) {
       const own = read('spec', file.replace(/cfg$/, 'tla'))

@@ -56,6 +56,21 @@ export class EtcdClient {
   }
 }
 
+export const etcdArguments = (
+  member: number,
+  directory: string,
+  clientUrl: string,
+  peerUrls: readonly string[],
+): readonly string[] => [
+  `--name=m${member}`,
+  `--data-dir=${join(directory, String(member))}`,
+  `--listen-client-urls=${clientUrl}`,
+  `--advertise-client-urls=${clientUrl}`,
+  `--listen-peer-urls=${peerUrls[member]}`,
+  `--initial-advertise-peer-urls=${peerUrls[member]}`,
+  `--initial-cluster=${peerUrls.map((url, each) => `m${each}=${url}`).join()}`,
+]
+
 export class EtcdCluster {
   private readonly directory = mkdtempSync(join(tmpdir(), 'etcd-'))
   private readonly port: number
@@ -65,19 +80,10 @@ export class EtcdCluster {
   /** Uses six ports from `port` on. */
   constructor(port: number) {
     this.port = port
-    const peerUrl = (member: number): string => this.url(MEMBERS.length + member)
-    this.processes = MEMBERS.map((member) => {
-      const args = [
-        `--name=m${member}`,
-        `--data-dir=${join(this.directory, String(member))}`,
-        `--listen-client-urls=${this.url(member)}`,
-        `--advertise-client-urls=${this.url(member)}`,
-        `--listen-peer-urls=${peerUrl(member)}`,
-        `--initial-advertise-peer-urls=${peerUrl(member)}`,
-        `--initial-cluster=${MEMBERS.map((each) => `m${each}=${peerUrl(each)}`).join()}`,
-      ]
-      return spawn('etcd', args, { stdio: 'ignore' })
-    })
+    const peerUrls = MEMBERS.map((member) => this.url(MEMBERS.length + member))
+    this.processes = MEMBERS.map((member) =>
+      spawn('etcd', etcdArguments(member, this.directory, this.url(member), peerUrls), { stdio: 'ignore' }),
+    )
   }
 
   client(member: number): EtcdClient {

@@ -1,17 +1,21 @@
 /**
  * `make bench`: compares our monitors with real ceph-mon, in one run on one machine, through librados.
  *
- *   npx tsx tools/bench/main.ts [--only ours|real|etcd] [--rows REGEXP] [--seconds N] [--runs N]
+ *   npx tsx tools/bench/main.ts [--only ours|real|etcd] [--rows REGEXP] [--seconds N] [--runs N] [--fault-seconds N] [--jobs N]
  *
- * With several runs, the monitors take turns, and each figure is the median. The last table has no load: it shows how long writes stop when monitors fail. Ceph's part of it takes five minutes.
+ * With several runs, the monitors take turns, and each figure is the median. One table has no load: it shows how long writes stop when monitors fail. Ceph's part of it takes five minutes.
  *
  * Both run with the same options: Ceph's defaults, except in the rows 'tuned'.
  * `--only` measures only one of them, `--rows` only rows whose title matches (`--rows
  * writes`). N is the duration of each load in seconds, 5 by default. A complete run writes its tables for `make pages`.
  *
  * If `etcd` is in PATH, a further table compares writes and fail-over with it.
+ *
+ * The table of lasting faults (`--rows lasting`, or `--rows 'lasting.*five'`) needs root, iproute2 and nftables. Each of its 40 cases runs
+ * once, and is measured for `--fault-seconds`, 30 by default. `--jobs` cases run at the same time, by default one per processor.
  */
 import { execFile } from 'node:child_process'
+import { availableParallelism } from 'node:os'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { parseArgs, promisify } from 'node:util'
 import { expectDefined } from '../../src/base/assert.ts'
@@ -27,6 +31,7 @@ import { ETCD_ROWS, measureEtcd } from './etcd.ts'
 import { etcdVersion } from './etcd-cluster.ts'
 import { FAILOVER_ROWS, measureFailover } from './failover.ts'
 import { leaveFigures, type Table } from './figures.ts'
+import { printLastingFaults } from './lasting/table.ts'
 import { load, rateText } from './load.ts'
 import {
   type Cell,
@@ -49,8 +54,16 @@ const { values: options } = parseArgs({
     rows: { type: 'string', default: '' },
     runs: { type: 'string', default: '1' },
     seconds: { type: 'string', default: '5' },
+    'fault-seconds': { type: 'string', default: '30' },
+    jobs: { type: 'string', default: String(availableParallelism()) },
   },
 })
+
+for (const name of ['fault-seconds', 'jobs'] as const)
+  if (!/^[1-9]\d*$/.test(options[name])) {
+    process.stderr.write(`--${name} must be a positive integer, not '${options[name]}'\n`)
+    process.exit(2)
+  }
 
 /** Measures a load; its rate is compared. */
 const rateRow = (title: string, kind: string, clients: number, target?: string): Row => ({
@@ -274,5 +287,14 @@ if (etcdRows.length > 0 && version === undefined) {
   ])
   tables.push(printTable([['beside etcd: writes, and the time without any', ...titles], ...monitors, column]))
 }
+
+tables.push(
+  ...(await printLastingFaults({
+    only: options.only,
+    rows: options.rows,
+    seconds: Number(options['fault-seconds']),
+    jobs: Number(options.jobs),
+  })),
+)
 
 if (options.only === undefined && options.rows === '') leaveFigures('quorum', tables)

@@ -1,8 +1,8 @@
 #!/usr/bin/python3
-"""Writes to a quorum until stdin ends. usage: writers.py CONF SOCKET...
+"""Writes to a quorum until stdin ends. usage: writers.py CONF CLIENTS PAUSE_MS SOCKET...
 
-For each monitor, named by its admin socket, two clients begin there. Each acknowledged write is a line on stdout: when, in
-milliseconds of CLOCK_MONOTONIC. The first line, `ready`, says that all are connected.
+For each monitor, named by its admin socket, CLIENTS clients begin there. Each acknowledged write is a line on stdout: when, in
+milliseconds of CLOCK_MONOTONIC, and the client's number. The first line, `ready`, says that all are connected.
 """
 import json
 import os
@@ -13,8 +13,7 @@ import time
 sys.path.append(os.path.join(os.path.dirname(__file__), '../harness/real'))
 from pinned import connected  # noqa: E402
 
-conf, sockets = sys.argv[1], sys.argv[2:]
-PAUSE_S = 0.005
+conf, clients, pause_ms, *sockets = sys.argv[1:]
 
 
 def work(handle, name):
@@ -23,11 +22,11 @@ def work(handle, name):
         i += 1
         words = {'prefix': 'config-key set', 'key': f'gap/{name}', 'val': str(i)}
         if handle.mon_command(json.dumps(words), b'')[0] == 0:
-            print(f'{time.monotonic() * 1e3:.1f}', flush=True)
-        time.sleep(PAUSE_S)
+            os.write(1, f'{time.monotonic() * 1e3:.1f} {name}\n'.encode())
+        time.sleep(float(pause_ms) / 1e3)
 
 
-handles = [connected(conf, socket) for socket in sockets for _ in range(2)]
+handles = [connected(conf, socket) for socket in sockets for _ in range(int(clients))]
 print('ready', flush=True)
 for name, handle in enumerate(handles):
     threading.Thread(target=work, args=(handle, name), daemon=True).start()

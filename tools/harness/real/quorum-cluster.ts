@@ -104,10 +104,10 @@ export const startQuorum = (
 
 /**
  * Makes the monitors and does not start them; `mkfsArgs` are added to those of `--mkfs`. With both protocols, the v1
- * ports begin LEGACY_PORT_OFFSET above the others.
+ * ports begin LEGACY_PORT_OFFSET above the others. With one protocol, `port` may be a function that gives each IP:PORT.
  */
 export const makeQuorum = (
-  port: number,
+  port: number | ((rank: number) => string),
   implementations: readonly MonitorProgram[],
   settings: readonly string[] = [],
   mkfsArgs: readonly string[] = [],
@@ -117,7 +117,7 @@ export const makeQuorum = (
   const directory = mkdtempSync(join(tmpdir(), 'quorum-'))
   const at = (name: string): string => join(directory, name)
   const names = NAMES.slice(0, implementations.length)
-  const ipPort = (i: number): string => `127.0.0.1:${port + i}`
+  const ipPort = (i: number): string => (typeof port === 'number' ? `127.0.0.1:${port + i}` : port(i))
   const addr = (i: number): string =>
     protocols === 'both'
       ? `[v2:${ipPort(i)},v1:${ipPort(i + LEGACY_PORT_OFFSET)}]`

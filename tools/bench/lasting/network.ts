@@ -1,0 +1,47 @@
+/** A network namespace for each member of a cluster, with a bridge between them. Clients are on the bridge, and reach every member. */
+import { execFileSync } from 'node:child_process'
+import { networkInterfaces } from 'node:os'
+import { invariant } from '../../../src/base/assert.ts'
+
+/** Arguments of `unshare`. The command has no route to other machines, and its processes and networks end with it. */
+export const ISOLATED = ['--net', '--mount', '--pid', '--kill-child', '--mount-proc']
+
+export type Command = readonly [program: string, args: readonly string[]]
+
+export const ipOf = (member: number): string => `192.0.2.${member + 1}`
+
+export const onHost = (member: number, [program, args]: Command): Command => [
+  'nsenter',
+  [`--net=/run/netns/host${member}`, program, ...args],
+]
+
+const ip = (line: string): void => void execFileSync('ip', line.split(' '))
+const nft = (member: number, line: string): void => void execFileSync(...onHost(member, ['nft', [line]]))
+
+export const createNetwork = (members: readonly number[]): void => {
+  invariant(
+    process.pid === 1 && Object.keys(networkInterfaces()).length === 0,
+    `this program needs unshare ${ISOLATED.join(' ')}`,
+  )
+  execFileSync('mount', ['-t', 'tmpfs', '-o', 'X-mount.mkdir', 'none', '/run/netns'])
+  ip('link set lo up')
+  ip('link add switch up type bridge')
+  ip('addr add 192.0.2.254/24 dev switch')
+  for (const member of members) {
+    const host = `host${member}`
+    ip(`netns add ${host}`)
+    ip(`link add to-${host} type veth peer name eth0 netns ${host}`)
+    ip(`link set to-${host} master switch up`)
+    ip(`-n ${host} addr add ${ipOf(member)}/24 dev eth0`)
+    for (const device of ['lo', 'eth0']) ip(`-n ${host} link set ${device} up`)
+    nft(member, 'add table ip faults; add chain ip faults incoming { type filter hook input priority 0; }')
+  }
+}
+
+/** Packets are dropped at the receiver, so the sender gets no error. */
+export const dropPackets = (to: number, from: readonly number[], percent?: number): void => {
+  const sample = percent === undefined ? '' : `numgen random mod 100 < ${percent}`
+  nft(to, `add rule ip faults incoming ip saddr { ${from.map(ipOf).join()} } ${sample} drop`)
+}
+
+export const passPackets = (to: number): void => nft(to, 'flush chain ip faults incoming')

@@ -83,4 +83,9 @@ export const PROMISES: readonly MutantKind[] = [
     ],
     mutants: known('ForwardNotRepeated', 'ProbesWaitForAll'),
   },
+  {
+    title: 'A faulty minority does not slow the majority',
+    checks: [['test/large/monitor/link', '--grep', 'in one direction|a leader that loses packets']],
+    mutants: known('NobodyIsBarred', 'DelaysAreIgnored'),
+  },
 ]

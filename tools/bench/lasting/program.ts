@@ -38,6 +38,8 @@ const monitors = (implementation: Implementation, strategy: string, members: rea
   const cluster = makeQuorum(
     (member) => `${ipOf(member)}:3300`,
     members.map(() => implementation),
+    // The default, which makeQuorum lowers.
+    ['monclave probation max = 300'],
   )
   const { names, adminSocket } = cluster
   const nameOf = (member: number): string => expectDefined(names[member], `member ${member}`)

@@ -14,6 +14,7 @@ export const LINKS: MutantKind = {
   mutants: [
     inLink('gate', 'NobodyIsBarred', 'settledPlanOf(state)?.barred ?? []', '[]'),
     inLink('probation', 'ProbationNeverGrows', 'last.relapses + 1', 'last.relapses'),
+    inLink('lag', 'CommonLagIsIgnored', 'state.links.roundsLeft === 0', 'true'),
     inLink('measure', 'DelaysAreIgnored', 'ms < DELAY_MS.min', 'true'),
     inLink('pre-vote', 'EvenLossLeavesOneOut', 'hasSteadyLinks(state, plan)', 'true'),
     inLink('pre-vote', 'LeaderIsNotRestored', 'isWhole && preferred.length > 0', 'false'),

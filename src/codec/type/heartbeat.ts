@@ -42,7 +42,8 @@ export const Heartbeat = t.type({
   heldMs: t.number,
   /** The link at the sender's end. Unless it is up, the receiver replies at once. */
   status: t.keyof({ unknown: null, up: null, down: null }),
-  /** How much delay the sender's own load may explain. */
+  /** How late the sender's rounds are, and how much delay its load may explain. */
+  lagMs: t.number,
   slackMs: t.number,
   /** For how many more rounds the sender sends heartbeats. */
   roundsLeft: t.number,

@@ -13,24 +13,18 @@ import { rankOfConnection } from '../quorum/peer.ts'
 import type { MonitorState } from '../state.ts'
 import type { Turn } from '../turn.ts'
 import { whyClientsMove } from './client.ts'
-import {
-  countSilentRound,
-  markLinkDown,
-  measureHeartbeat,
-  measureLag,
-  ownSlackMs,
-  recordReceivedBytes,
-} from './measure.ts'
+import { countSilentRound, markLinkDown, measureHeartbeat } from './measure.ts'
 import { applyPlan, countPreVoteRound, preferredLeaders, endMissedElection } from './pre-vote.ts'
 import { isEnabled, nextReport, supportsHeartbeats } from './report.ts'
 import { isWithdrawn, linkTo, NO_LINKS, peerRanks, ROUND_MS, updateLink, updateLinks } from './state.ts'
 import { PROBE_OP } from '../../message/mon-probe.ts'
+import { commonSlackMs, measureLag, ownSlackMs, recordReceivedBytes } from './lag.ts'
 
 /** For how many rounds heartbeats continue after a lasting reason has gone, and after a single delay or timeout. */
 const ROUNDS = { usual: 12, suspicion: 50 }
 /** Peers stop up to so many rounds before this monitor, which is not silence. */
 const LAST_ROUNDS = 3
-/** A changed report is sent after this time, together with the changes that follow from it. */
+/** A changed report is sent after this time, together with the changes that follow from it. Monitors that all lag wait for the next round. */
 const REPORT_DELAY_MS = 2
 /** A client that finds only monitors which are left out is disconnected again after so many rounds. */
 const EXPIRY_ROUNDS = 5
@@ -59,6 +53,7 @@ const sendHeartbeat = (turn: Turn<'link'>, rank: number): void => {
     echoMs: heartbeat?.sentMs ?? 0,
     heldMs: heartbeat === undefined ? 0 : turn.awakeMs - receivedMs,
     status,
+    lagMs: links.lagMs,
     slackMs: ownSlackMs(turn),
     roundsLeft: links.roundsLeft,
     report: links.report,
@@ -96,7 +91,7 @@ const renewReport = (turn: Turn<'link'>): void => {
   if (whyClientsMove(turn.state) !== undefined && whyClientsMove(state) === undefined) turn.schedule('expiry')
   if (isReportDue || JSON.stringify(report) === JSON.stringify(last)) return
   updateLinks(turn, { isReportDue: true })
-  turn.emit({ _tag: 'StartTimer', timer: 'report', ms: REPORT_DELAY_MS })
+  turn.emit({ _tag: 'StartTimer', timer: 'report', ms: commonSlackMs(turn) > 0 ? ROUND_MS : REPORT_DELAY_MS })
 }
 
 const hasLastingReason = (state: MonitorState): boolean => {

@@ -4,12 +4,12 @@
  */
 import type { Heartbeat } from '../../codec/type/heartbeat.ts'
 import { GRADE } from '../../pre-vote/plan.ts'
-import { isOverloaded, maxBusyMs } from '../liveness/overload.ts'
 import { silenceTimeoutMs, timeoutInputs } from '../liveness/timeout.ts'
 import type { Turn } from '../turn.ts'
 import { afterFault, isRunning, type Probation } from './probation.ts'
-import { type Link, linkTo, ROUND_MS, updateLink, updateLinks } from './state.ts'
+import { type Link, linkTo, ROUND_MS, updateLink } from './state.ts'
 import { waitMs } from '../lease/rule.ts'
+import { ownSlackMs } from './lag.ts'
 
 /** Shorter delays are ignored, and longer ones count as the maximum, so that a single pause is no fault. */
 const DELAY_MS = { min: 60, max: 250 }
@@ -21,11 +21,6 @@ const TOLERATED_SHARE = 0.025
 const LEVEL_MS = { suspect: 250, faulty: 600 }
 /** A link on probation is `faulty` for so long after a delay, and then `recovering`. */
 const FAULTY_MS = 4000
-/** A round that is late shows only a part of the pauses of this process. */
-const LAG = { factor: 3, msMax: 400 }
-/** Heartbeats wait behind messages of at least this size, which are assumed to take a millisecond per kilobyte. */
-const BULK = { bytesMin: 32 << 10, bytesPerMs: 1000 }
-const SLACK = { decay: 0.9, msMax: 10_000 }
 
 const levelMs = (turn: Turn, link: Link): number =>
   Math.max(0, link.delaysDrainedMs - turn.awakeMs) * TOLERATED_SHARE
@@ -43,23 +38,6 @@ export const gradeOfLink = (turn: Turn, link: Link): number => {
     ({ cause, sinceMs }) => cause === 'delays' && turn.awakeMs - sinceMs < FAULTY_MS,
   )
   return isDelayed ? GRADE.faulty : GRADE.recovering
-}
-
-const lagSlackMs = (turn: Turn): number =>
-  Math.min(LAG.factor * (turn.awakeMs - turn.state.links.roundDueMs), LAG.msMax + maxBusyMs(turn))
-
-/** How much delay this monitor's own load may explain. The leader has more work than its peons, which is no fault of its links. */
-export const ownSlackMs = (turn: Turn): number =>
-  isOverloaded(turn) ? SLACK.msMax : Math.max(turn.state.links.slackMs, lagSlackMs(turn))
-
-/** Called at the beginning of each round. */
-export const measureLag = (turn: Turn<'link'>): void =>
-  updateLinks(turn, { slackMs: Math.max(SLACK.decay * turn.state.links.slackMs, lagSlackMs(turn)) })
-
-export const recordReceivedBytes = (turn: Turn<'link'>, bytes: number): void => {
-  if (bytes < BULK.bytesMin) return
-  const transferMs = Math.min(bytes / BULK.bytesPerMs, SLACK.msMax)
-  updateLinks(turn, { slackMs: Math.max(turn.state.links.slackMs, transferMs) })
 }
 
 const recordFault = (turn: Turn<'link'>, rank: number, fault: Parameters<typeof afterFault>[2]): void => {

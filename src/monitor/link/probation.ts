@@ -11,7 +11,7 @@ const PROBATION_RULES = {
 /** A fault is a relapse for so long after a probation. */
 const RELAPSE_WINDOW_MS = 300_000
 
-export type Cause = keyof typeof PROBATION_RULES
+type Cause = keyof typeof PROBATION_RULES
 
 export interface Probation {
   readonly cause: Cause

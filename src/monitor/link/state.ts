@@ -52,8 +52,9 @@ export interface LinkState {
   /** For how many more rounds heartbeats are sent; 0 in a healthy quorum. */
   readonly roundsLeft: number
   readonly roundDueMs: number
-  /** How much delay this monitor's own load may explain. */
-  readonly slackMs: number
+  /** The recent maxima of a round's lateness, and of a received message's transfer time. */
+  readonly lagMs: number
+  readonly transferMs: number
   /** This monitor's own report; undefined while it sends no heartbeats. */
   readonly report: LinkReport | undefined
   /** Whether the timer `report` is running. */
@@ -75,7 +76,8 @@ export const NO_LINKS: LinkState = {
   peers: new Map(),
   roundsLeft: 0,
   roundDueMs: 0,
-  slackMs: 0,
+  lagMs: 0,
+  transferMs: 0,
   report: undefined,
   isReportDue: false,
   mode: 'open',

@@ -4,6 +4,7 @@ import { linkTo } from '../link/state.ts'
 import type { Turn } from '../turn.ts'
 import { isOverloaded, maxBusyMs } from './overload.ts'
 import { isRunning } from '../link/probation.ts'
+import { commonSlackMs } from '../link/lag.ts'
 
 /** Each relapse of a member's link multiplies the timeout by BACKOFF_FACTOR, for BACKOFF_MS after its last outage. */
 const BACKOFF_FACTOR = 4
@@ -23,7 +24,7 @@ export interface TimeoutInputs {
   readonly relapses: number
   /** The round-trip time to the silent monitor; 0 if it has not been measured. */
   readonly roundTripMs: number
-  /** How long the size of the cluster may keep a monitor busy; see overload.ts. */
+  /** How long the size of the cluster, or a common shortage of CPU time, may keep a monitor busy; see overload.ts and link/lag.ts. */
   readonly maxBusyMs: number
 }
 
@@ -43,7 +44,7 @@ export const timeoutInputs = (turn: Turn, rank: number): TimeoutInputs => {
     isOverloaded: isOverloaded(turn),
     relapses: isNeeded && turn.awakeMs - flapping.sinceMs < BACKOFF_MS ? flapping.relapses : 0,
     roundTripMs: pings.roundTripMs.get(rank) ?? 0,
-    maxBusyMs: maxBusyMs(turn),
+    maxBusyMs: Math.max(maxBusyMs(turn), commonSlackMs(turn)),
   }
 }
 

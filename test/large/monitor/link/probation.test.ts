@@ -95,6 +95,22 @@ describe('probation', () => {
       })
     })
 
+  it('leaves out none of three monitors that are all short of CPU time', () => {
+    const quorum = settled(newQuorum(3))
+    const client = quorum.client(1)
+    const starve = (ms: number, chance: number) => (): void => {
+      for (let atMs = 0; atMs < ms; atMs += 50) {
+        for (const { index } of quorum.mons)
+          if (quorum.random.chance(chance)) quorum.resume(index)
+          else quorum.stop(index)
+        if (atMs % 1000 === 0) client.setKey('k', String(atMs))
+        quorum.wait(50)
+      }
+    }
+    assertStays(quorum, 'a: abc', starve(5000, 0.4))
+    assertStays(quorum, 'a: abc', starve(60_000, 0.15))
+  })
+
   it('gives a flapping monitor that is needed a longer timeout, instead of repeating elections', () => {
     const quorum = settled(newQuorum(3))
     quorum.crash(0)

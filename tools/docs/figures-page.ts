@@ -30,8 +30,7 @@ export const BENCHMARKS: readonly Benchmark[] = [
       'timeouts. They get the same number of clients, which use gRPC from Node.js and retry after 0.1 s during faults. etcd commits with ' +
       "a majority, and monitors with their whole quorum. Only the monitors' clients authenticate, and only the monitors' pauses in " +
       'writes include the time in which the failed member rejoins. Each fault is measured once, and lasts a few seconds or until ' +
-      'writes resume. A one-way partition from the leader ' +
-      'to a peon pauses writes for either under two or [about five seconds](leases.md#when-a-monitor-is-lost). In the table of ' +
+      'writes resume. In the table of ' +
       'operations, "epoch" is a command that creates an osdmap epoch. ' +
       "After the leader is removed, Ceph's pause varies between runs from 0.1 to 5 s. " +
       "**The lead in pool creations is mostly Ceph's `paxos_propose_interval` of one second.** With that option and `paxos_min_wait` at " +

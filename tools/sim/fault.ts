@@ -196,6 +196,7 @@ const OF_DISKS = {
     run.endFaults()
     await run.untilWhole(() => run.members.every(({ state }) => state.links.roundsLeft === 0))
     await endure(run.cluster, drawTrial(run.cluster), (ms) => run.pass(ms))
+    await run.write(800)
   },
   slowDisk: ({ random }, { disk }) => {
     disk.writeMsMax = random.pick([4, 60, 600])

@@ -51,7 +51,7 @@ export const rejects = (turn: Turn, rank: number): boolean => {
 }
 
 /** A quorum without this monitor that a peer has reported in the current series of heartbeats. */
-const otherQuorumOf = (state: MonitorState): readonly number[] | undefined =>
+export const otherQuorumOf = (state: MonitorState): readonly number[] | undefined =>
   peerRanks(state)
     .flatMap((rank) => {
       const { heartbeat, status } = linkTo(state, rank)

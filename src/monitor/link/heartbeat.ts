@@ -12,11 +12,11 @@ import { sendPeerMessage } from '../quorum/peer-message.ts'
 import { rankOfConnection } from '../quorum/peer.ts'
 import type { MonitorState } from '../state.ts'
 import type { Turn } from '../turn.ts'
-import { whyClientsMove } from './client.ts'
+import { moveClients } from './client.ts'
 import { countSilentRound, markLinkDown, measureHeartbeat } from './measure.ts'
 import { applyPlan, countPreVoteRound, preferredLeaders, endMissedElection } from './pre-vote.ts'
 import { isEnabled, nextReport, supportsHeartbeats } from './report.ts'
-import { isWithdrawn, linkTo, NO_LINKS, peerRanks, ROUND_MS, updateLink, updateLinks } from './state.ts'
+import { linkTo, NO_LINKS, peerRanks, ROUND_MS, updateLink, updateLinks } from './state.ts'
 import { PROBE_OP } from '../../message/mon-probe.ts'
 import { commonSlackMs, measureLag, ownSlackMs, recordReceivedBytes } from './lag.ts'
 
@@ -26,8 +26,6 @@ const ROUNDS = { usual: 12, suspicion: 50 }
 const LAST_ROUNDS = 3
 /** A changed report is sent after this time, together with the changes that follow from it. Monitors that all lag wait for the next round. */
 const REPORT_DELAY_MS = 2
-/** A client that finds only monitors which are left out is disconnected again after so many rounds. */
-const EXPIRY_ROUNDS = 5
 
 const startRound = (turn: Turn<'link'>): void => {
   updateLinks(turn, { roundDueMs: turn.awakeMs + ROUND_MS })
@@ -88,7 +86,7 @@ const renewReport = (turn: Turn<'link'>): void => {
   updateLinks(turn, { report, supportedRounds })
   logFaults(turn, report, last)
   applyPlan(turn, last?.plan ?? null)
-  if (whyClientsMove(turn.state) !== undefined && whyClientsMove(state) === undefined) turn.schedule('expiry')
+  moveClients(turn)
   if (isReportDue || JSON.stringify(report) === JSON.stringify(last)) return
   updateLinks(turn, { isReportDue: true })
   turn.emit({ _tag: 'StartTimer', timer: 'report', ms: commonSlackMs(turn) > 0 ? ROUND_MS : REPORT_DELAY_MS })
@@ -154,9 +152,6 @@ export const runHeartbeatRound = (turn: Turn<'link'>): void => {
   countPreVoteRound(turn)
   reviewLinks(turn)
   sendReport(turn, ranks)
-  const isRepeatDue = isWithdrawn(state) && state.links.withdrawnRounds % EXPIRY_ROUNDS === 0
-  const isExpiryDue = isRepeatDue || whyClientsMove(state) === undefined
-  if (isExpiryDue && whyClientsMove(turn.state) !== undefined) turn.schedule('expiry')
 }
 
 export const handleHeartbeat = (turn: Turn<'link'>, from: number, heartbeat: Heartbeat): void => {

@@ -11,8 +11,11 @@ import { type Link, linkTo, ROUND_MS, updateLink } from './state.ts'
 import { waitMs } from '../lease/rule.ts'
 import { ownSlackMs } from './lag.ts'
 
-/** Shorter delays are ignored, and longer ones count as the maximum, so that a single pause is no fault. */
-const DELAY_MS = { min: 60, max: 250 }
+/**
+ * Shorter delays than `min` are ignored. Others count twice, because the next packet cuts a retransmission timeout short (RFC 8985), and
+ * at most as `max`, so that a single pause is no fault.
+ */
+const DELAY_MS = { min: 50, max: 250 }
 /** A round trip counts as delayed if it is this much longer than twice the shortest one. */
 const ROUND_TRIP_RISE_MS = 400
 /** A link may be delayed for this share of the time. */
@@ -27,9 +30,11 @@ const levelMs = (turn: Turn, link: Link): number =>
 
 export const isSuspect = (turn: Turn, link: Link): boolean => levelMs(turn, link) > LEVEL_MS.suspect
 
-/** The running probation with the latest fault. */
-export const probationOf = (turn: Turn, { probations }: Link): Probation | undefined =>
-  probations.findLast((probation) => isRunning(turn, probation))
+/** A running probation. Packet loss causes outages too, so these come last. */
+export const probationOf = (turn: Turn, { probations }: Link): Probation | undefined => {
+  const running = probations.filter((probation) => isRunning(turn, probation))
+  return running.find(({ cause }) => cause !== 'outages') ?? running[0]
+}
 
 export const gradeOfLink = (turn: Turn, link: Link): number => {
   if (link.status !== 'up') return GRADE.down
@@ -61,13 +66,17 @@ export const markLinkDown = (turn: Turn<'link'>, rank: number, isRefused: boolea
 
 /** Counts a round for a link that is not down. */
 export const countSilentRound = (turn: Turn<'link'>, rank: number): void => {
-  const { silentRounds, heartbeat, status } = linkTo(turn.state, rank)
+  const { silentRounds, heartbeat, status, minRoundTripMs } = linkTo(turn.state, rank)
   updateLink(turn, rank, { silentRounds: silentRounds + 1 })
   // A link's status does not end a lease, so Ceph's lease protocol needs no longer timeout here.
   const inputs = { ...timeoutInputs(turn, rank), usesFastTimeouts: true }
+  // The last ping may have waited for an outage, so it counts only while delays last.
+  const isDelayed = gradeOfLink(turn, linkTo(turn.state, rank)) === GRADE.faulty
+  const roundTripMs =
+    isDelayed || status !== 'up' ? inputs.roundTripMs : Math.min(inputs.roundTripMs, minRoundTripMs)
   const minMs = Math.max(3 * ROUND_MS, status === 'up' ? (heartbeat?.slackMs ?? 0) : 0)
   const hasTimedOut = (relapses: number): boolean =>
-    silentRounds * ROUND_MS >= Math.max(minMs, silenceTimeoutMs({ ...inputs, relapses }))
+    silentRounds * ROUND_MS >= Math.max(minMs, silenceTimeoutMs({ ...inputs, roundTripMs, relapses }))
   if (hasTimedOut(0)) beginOutage(turn, rank)
   if (hasTimedOut(inputs.relapses)) markLinkDown(turn, rank, false)
 }
@@ -75,7 +84,7 @@ export const countSilentRound = (turn: Turn<'link'>, rank: number): void => {
 export const measureHeartbeat = (turn: Turn<'link'>, rank: number, heartbeat: Heartbeat): void => {
   const before = linkTo(turn.state, rank)
   const { echoMs, heldMs, startedMs } = heartbeat
-  updateLink(turn, rank, { heartbeat, receivedMs: turn.awakeMs, isUnsupported: false, isRefused: false })
+  updateLink(turn, rank, { heartbeat, receivedMs: turn.awakeMs, isUnsupported: false })
   const hasRestarted = before.peerStartedMs !== startedMs
   const isNewEcho = echoMs !== 0 && echoMs !== before.heartbeat?.echoMs
   const roundTripMs = turn.steadyMs - echoMs - heldMs
@@ -90,6 +99,7 @@ export const measureHeartbeat = (turn: Turn<'link'>, rank: number, heartbeat: He
   const minRoundTripMs = hasRestarted ? Infinity : before.minRoundTripMs
   updateLink(turn, rank, {
     status: 'up',
+    isRefused: false,
     silentRounds: 0,
     outage: undefined,
     peerStartedMs: startedMs,
@@ -98,7 +108,7 @@ export const measureHeartbeat = (turn: Turn<'link'>, rank: number, heartbeat: He
   })
 }
 
-/** The delay of `heartbeat` that the load of the two monitors does not explain. */
+/** The delay of `heartbeat`, or 0 if the distance or the load of the two monitors explains it. */
 const delayOf = (turn: Turn, link: Link, heartbeat: Heartbeat, roundTripMs: number): number => {
   const { heartbeat: last = heartbeat, receivedMs, minRoundTripMs } = link
   const drift = turn.state.config.options.float('monclave_clock_drift')
@@ -107,14 +117,19 @@ const delayOf = (turn: Turn, link: Link, heartbeat: Heartbeat, roundTripMs: numb
   const slackMs = Math.max(ownSlackMs(turn), heartbeat.slackMs)
   // A single pause lengthens the round trips of all heartbeats that were queued, which then arrive together.
   const hasRisen = riseMs > slackMs && turn.awakeMs - receivedMs >= ROUND_MS / 4
-  return Math.max(jitterMs - minRoundTripMs / 2 - slackMs, hasRisen ? DELAY_MS.min : 0)
+  const isLate = jitterMs > minRoundTripMs / 2 + slackMs
+  return Math.max(isLate ? jitterMs : 0, hasRisen ? DELAY_MS.min : 0)
 }
 
 const recordDelay = (turn: Turn<'link'>, rank: number, ms: number): void => {
   if (ms < DELAY_MS.min) return
   const link = linkTo(turn.state, rank)
-  const level = Math.min(levelMs(turn, link) + Math.min(ms, DELAY_MS.max), LEVEL_MS.faulty)
+  const level = Math.min(levelMs(turn, link) + Math.min(2 * ms, DELAY_MS.max), LEVEL_MS.faulty)
   updateLink(turn, rank, { delaysDrainedMs: turn.awakeMs + level / TOLERATED_SHARE })
-  if (level >= LEVEL_MS.faulty || (level > LEVEL_MS.suspect && probationOf(turn, link) !== undefined))
+  // A monitor that loses packets does so on all its links. Judging each link alone would take one election per link.
+  const isExpected =
+    probationOf(turn, link) !== undefined ||
+    turn.state.quorum.ranks.some((member) => gradeOfLink(turn, linkTo(turn.state, member)) === GRADE.faulty)
+  if (level >= LEVEL_MS.faulty || (level > LEVEL_MS.suspect && isExpected))
     recordFault(turn, rank, { cause: 'delays' })
 }

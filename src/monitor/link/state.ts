@@ -61,6 +61,8 @@ export interface LinkState {
   readonly isReportDue: boolean
   readonly mode: PreVoteMode
   readonly withdrawnRounds: number
+  /** When this monitor last closed the sessions of its clients. */
+  readonly clientsMovedMs: number
   /** For how many rounds a majority has supported this monitor's offer. */
   readonly supportedRounds: number
   /** For how many rounds this monitor has been outside a quorum, and for how many of them a plan has restricted its elections. */
@@ -82,6 +84,7 @@ export const NO_LINKS: LinkState = {
   isReportDue: false,
   mode: 'open',
   withdrawnRounds: 0,
+  clientsMovedMs: -Infinity,
   supportedRounds: 0,
   roundsWithoutQuorum: 0,
   restrictedRounds: 0,

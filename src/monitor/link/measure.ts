@@ -64,6 +64,9 @@ export const markLinkDown = (turn: Turn<'link'>, rank: number, isRefused: boolea
   updateLink(turn, rank, { status: 'down', isRefused })
 }
 
+const isReportedDown = ({ state }: Turn, rank: number): boolean =>
+  [...state.links.peers.values()].some(({ heartbeat }) => heartbeat?.report.faults[rank] === 'down')
+
 /** Counts a round for a link that is not down. */
 export const countSilentRound = (turn: Turn<'link'>, rank: number): void => {
   const { silentRounds, heartbeat, status, minRoundTripMs } = linkTo(turn.state, rank)
@@ -77,7 +80,10 @@ export const countSilentRound = (turn: Turn<'link'>, rank: number): void => {
   const minMs = Math.max(3 * ROUND_MS, status === 'up' ? (heartbeat?.slackMs ?? 0) : 0)
   const hasTimedOut = (relapses: number): boolean =>
     silentRounds * ROUND_MS >= Math.max(minMs, silenceTimeoutMs({ ...inputs, roundTripMs, relapses }))
-  if (hasTimedOut(0)) beginOutage(turn, rank)
+  // The outage may have begun before the heartbeats did.
+  const isConfirmed =
+    status === 'unknown' && silentRounds * ROUND_MS > 2 * minRoundTripMs && isReportedDown(turn, rank)
+  if (hasTimedOut(0) || isConfirmed) beginOutage(turn, rank)
   if (hasTimedOut(inputs.relapses)) markLinkDown(turn, rank, false)
 }
 

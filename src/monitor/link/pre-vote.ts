@@ -55,7 +55,7 @@ const changeMode = (turn: Turn<'link'>): string | undefined => {
   if (phase === 'synchronizing' && (mode !== 'withdrawn' || gradeOfDisk(turn) === GRADE.good))
     return undefined
   if (mode === 'withdrawn') return 'the other monitors have a better majority without this one'
-  return links.mode === 'withdrawn' ? 'this monitor is no longer left out' : undefined
+  return links.mode === 'withdrawn' ? 'no peer reports a better majority any more' : undefined
 }
 
 /** Source: `CheckQuorum` in spec/MonPreVote.tla. */

@@ -237,7 +237,11 @@ describe('with strict leases', () => {
       return quorum.mon(0).state.quorum.epoch
     })
     assert.equal(new Set(epochs.slice(0, 2)).size, 2, `the first two pauses end a quorum: ${epochs.join()}`)
-    assert.equal(new Set(epochs.slice(1)).size, 1, `later ones do not: ${epochs.join()}`)
+    assert.equal(
+      new Set(epochs.slice(1)).size,
+      1,
+      `later ones do not: ${epochs.join()}\n${quorum.describe()}`,
+    )
   })
 
   it('a leader that is cut off serves no reads after the next write is acknowledged', () => {

@@ -21,7 +21,9 @@ const ROUND_TRIP_RISE_MS = 400
 /** A link may be delayed for this share of the time. */
 const TOLERATED_SHARE = 0.025
 /** Levels of a link's bucket of delays. Above `suspect`, the link is no better than others, and a delay restarts its probation. */
-const LEVEL_MS = { suspect: 250, faulty: 600 }
+const LEVEL_MS = { suspect: 250, faulty: 500 }
+/** The level after a first outage, which may have been a series of retransmissions. */
+const OUTAGE_LEVEL_MS = 350
 /** A link on probation is `faulty` for so long after a delay, and then `recovering`. */
 const FAULTY_MS = 4000
 
@@ -101,6 +103,14 @@ export const measureHeartbeat = (turn: Turn<'link'>, rank: number, heartbeat: He
     recordFault(turn, rank, {
       ...before.outage,
       ...(hasRestarted ? { cause: 'restarts', wasMember: false } : { cause: 'outages' }),
+    })
+  if (
+    !hasRestarted &&
+    before.outage !== undefined &&
+    probationOf(turn, linkTo(turn.state, rank)) === undefined
+  )
+    updateLink(turn, rank, {
+      delaysDrainedMs: Math.max(before.delaysDrainedMs, turn.awakeMs + OUTAGE_LEVEL_MS / TOLERATED_SHARE),
     })
   const minRoundTripMs = hasRestarted ? Infinity : before.minRoundTripMs
   updateLink(turn, rank, {

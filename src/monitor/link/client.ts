@@ -25,7 +25,12 @@ const isCutOff = (state: MonitorState): boolean => {
     .map((rank) => linkTo(state, rank))
     .filter(({ status, isRefused }) => status === 'down' && !isRefused)
   const { length: size } = state.monmap.ranks
-  return state.links.report?.plan === null && size > 2 && size - silent.length < minQuorum(size)
+  return (
+    state.hasEverJoined &&
+    state.links.report?.plan === null &&
+    size > 2 &&
+    size - silent.length < minQuorum(size)
+  )
 }
 
 const LEFT_OUT = 'this monitor is left out of the quorum'

@@ -83,8 +83,15 @@ const ownGrade = (turn: Turn, reports: Reports<LinkReport>): number => {
 const faultOf = (turn: Turn, link: Link): string =>
   probationOf(turn, link)?.cause ?? (link.status !== 'down' ? '' : link.isRefused ? 'refused' : 'down')
 
-const isKnownAtBothEnds = ({ status, heartbeat }: Link): boolean =>
-  status === 'down' || (status === 'up' && heartbeat?.status !== 'unknown')
+/** Whether both ends have measured the link. A member's last report may precede the current monmap. */
+const isKnown = (state: MonitorState, rank: number): boolean => {
+  const { status, heartbeat } = linkTo(state, rank)
+  if (status !== 'up' || heartbeat === undefined) return status === 'down'
+  return (
+    heartbeat.status !== 'unknown' &&
+    (hasSameRanks(state, heartbeat.report) || !state.quorum.ranks.includes(rank))
+  )
+}
 
 /** This monitor's report without its offer and plan. */
 const measuredReport = (turn: Turn, reports: Reports<LinkReport>): LinkReport => {
@@ -102,7 +109,7 @@ const measuredReport = (turn: Turn, reports: Reports<LinkReport>): LinkReport =>
     grades,
     faults: peerLinks.map((link) => (link === undefined ? '' : faultOf(turn, link))),
     suspects: peerRanks(state).filter((peer) => isDiskSuspect(state) || isSuspect(turn, linkTo(state, peer))),
-    isComplete: peerLinks.every((link) => link === undefined || isKnownAtBothEnds(link)),
+    isComplete: peerRanks(state).every((peer) => isKnown(state, peer)),
     reach: grades.map((own, peer) => (peer === rank ? grade : Math.min(grade, own, gradeAtPeer(peer)))),
     offer: null,
     plan: null,

@@ -251,10 +251,9 @@ describe('a majority of five monitors', () => {
     const quorum = formed({}, 5)
     quorum.crash(4)
     for (const other of [1, 2]) quorum.cutPair(0, other)
-    quorum.wait(60_000)
-    const before = quorum.agreement.chosen.size
-    quorum.wait(60_000)
-    assert.ok(quorum.agreement.chosen.size > before)
+    quorum.wait(10_000)
+    for (const index of [0, 1, 2, 3])
+      assert.equal(quorum.ask(index, { prefix: 'config-key set', key: 'k', val: 'v' }, 1000).code, 0)
   })
 })
 

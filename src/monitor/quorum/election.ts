@@ -93,16 +93,11 @@ const runEffect = (turn: Turn<'quorum'>, effect: ElectionEffect): void => {
         { machine: 'election', event: { _tag: 'EpochPersisted', epoch: effect.epoch } },
       )
       return
-    case 'SendPropose':
-      sendToRank(
-        turn,
-        effect.to,
-        electionMessage(turn, ELECTION_OP.PROPOSE, effect.epoch, {
-          sharing: sharedScores(turn),
-          metadata: barredMetadata(turn, effect.scores),
-        }),
-      )
+    case 'SendPropose': {
+      const fields = { sharing: sharedScores(turn), metadata: barredMetadata(turn, effect.scores) }
+      sendToRank(turn, effect.to, electionMessage(turn, ELECTION_OP.PROPOSE, effect.epoch, fields))
       return
+    }
     case 'SendAck':
       sendToRank(
         turn,

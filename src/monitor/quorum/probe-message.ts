@@ -243,8 +243,14 @@ const countOutsideQuorum = (turn: Turn<'quorum'>, m: MMonProbe): void => {
   if (hasMajority || repliesForMajority(turn, m)) callElection(turn, m)
 }
 
-const repliesForMajority = ({ state }: Turn, m: MMonProbe): boolean =>
-  leadsPlan(state, state.monmap.ranks.indexOf(m.name))
+/** Whether the reply comes from a possible leader of the plan. Only such a leader hears all members, and can check their stores. */
+const repliesForMajority = (turn: Turn, m: MMonProbe): boolean => {
+  const { state } = turn
+  return (
+    leadsPlan(state, state.monmap.ranks.indexOf(m.name)) &&
+    (!leadsPlan(state, state.rank) || repliesHaveEnoughIntact(turn))
+  )
+}
 
 /** A sync from a monitor that is left out would be slow, and the members have all committed values. */
 const isBadProvider = (turn: Turn, m: MMonProbe): boolean => {

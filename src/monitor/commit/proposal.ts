@@ -183,7 +183,11 @@ const proposeEncoded = (turn: Turn<'commit'>, outcome: E.Either<unknown, Encoded
   turn.defer({ _tag: 'HealthProposed', ops: encodedOps })
   turn.update({
     batchBytes: 0,
-    proposal: { sinceMs: turn.awakeMs, services: new Set(services), afterCommit: fifoItems(state.afterCommit) },
+    proposal: {
+      sinceMs: turn.awakeMs,
+      services: new Set(services),
+      afterCommit: fifoItems(state.afterCommit),
+    },
     dirty: new Set(),
     locks: NO_LOCKS,
     afterCommit: EMPTY_FIFO,

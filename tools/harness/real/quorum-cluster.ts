@@ -78,6 +78,8 @@ export type Protocols = 'v2' | 'v1' | 'both'
 export const LEGACY_PORT_OFFSET = 5
 
 const OURS = resolve(import.meta.dirname, '../../../bin/ceph-mon')
+/** Tests and benchmarks inject one fault after another, and wait for the monitor to rejoin. */
+const SHORT_PROBATION = '--default-monclave-probation-max=1'
 const NAMES = ['a', 'b', 'c', 'd', 'e']
 const CLIENT_TIMEOUT_MS = 60_000
 
@@ -150,8 +152,6 @@ export const makeQuorum = (
       // No warnings about the disk of the test machine.
       'mon data avail warn = 1',
       'mon data avail crit = 0',
-      // Tests and benchmarks inject one fault after another, and wait for the monitor to rejoin.
-      'monclave probation max = 1',
       ...settings,
       '',
     ].join('\n'),
@@ -178,7 +178,7 @@ export const makeQuorum = (
   const made = new Map(names.map((name, i) => [name, implementations[i]]))
   const program: QuorumCluster['program'] = (name, as = made.get(name)) => {
     const args = ['-c', at('ceph.conf'), '-i', name]
-    if (as === 'ours') return [OURS, args]
+    if (as === 'ours') return [OURS, [...args, SHORT_PROBATION]]
     return typeof as === 'function' ? as('ceph-mon', args) : ['ceph-mon', args]
   }
   const start = (name: string): void => void run(...program(name))

@@ -46,7 +46,7 @@ VARIABLES
   stored,   \* `disk` of MonElection
   disk,     \* `disk` of MonPaxos
   lease,    \* each monitor's part in the strict rule, see NoLease
-  noted,    \* on each disk: the epoch of the last strict quorum
+  noted,    \* on each disk: the last quorum up to this epoch was strict
   outbox,   \* unfinished writes, and messages that wait for a durable write
   net,      \* net[m][n]: messages in transit from m to n
   faults,   \* number of faults so far
@@ -273,12 +273,13 @@ Running(m, t) ==
   \cup { timer \in PaxosTimers : P!TimerRuns(m, t.paxos, timer) }
 
 \* The outputs as they are sent. Votes and leases carry the sender's caution. The COMMIT of a round has no value, and carries
-\* the LEASE.
+\* the LEASE. An epoch that begins no quorum is marked.
 AsSent(t) ==
   LET IsCommit(item) == item.kind = "message" /\ item.op = "COMMIT" /\ item.pn # 0
       IsCarried(item) == item.kind = "message" /\ item.op = "LEASE" /\ \E i \in DOMAIN t.out : IsCommit(t.out[i])
       Sent(item) ==
         IF IsCommit(item) THEN [item EXCEPT !.kind = "packed", !.first = t.paxos.store.first, !.start = 0, !.values = <<>>]
+        ELSE IF item.kind = "write" /\ ~ InQuorum(t.node) THEN item @@ [beginsNoQuorum |-> TRUE]
         ELSE IF t.lease.caution /\ item.kind \in {"ack", "lease"} THEN item @@ [caution |-> TRUE] ELSE item
   IN  IF Strict THEN SelectSeq([i \in DOMAIN t.out |-> Sent(t.out[i])], LAMBDA item : ~ IsCarried(item)) ELSE t.out
 
@@ -297,12 +298,25 @@ ApplyStep(m, turn, network, box) ==
                  ELSE @[n] \o SelectSeq(ahead, LAMBDA item : ~ IsWrite(item) /\ item.to = n)]]
     /\ chosen' = IF Len(t.paxos.store.log) > Len(chosen) THEN t.paxos.store.log ELSE chosen
 
+\* `unsure` of MonLease: the next election is one epoch later, the next quorum two.
+IsUnsure(epoch, strictEpoch) == epoch > strictEpoch + 1
+
+\* `noted` after the writes among `items`. Only a quorum makes a monitor unsure; elections that fail and restarts do not.
+RECURSIVE Noted(_, _, _)
+Noted(epoch, strictEpoch, items) ==
+  IF items = <<>> THEN strictEpoch
+  ELSE LET item == Head(items)
+       IN  Noted(IF item.kind = "write" THEN item.epoch ELSE epoch,
+                 CASE item.kind = "rule" -> item.epoch
+                   [] "beginsNoQuorum" \in DOMAIN item /\ ~ IsUnsure(epoch, strictEpoch) -> item.epoch - (item.epoch % 2)
+                   [] OTHER -> strictEpoch,
+                 Tail(items))
+
 \* The writes among `items` reach the disk of m.
 Written(m, items) ==
   \E epochs \in {SelectSeq(items, LAMBDA item : item.kind = "write")} :
     /\ stored' = IF epochs = <<>> THEN stored ELSE [stored EXCEPT ![m] = epochs[Len(epochs)].epoch]
-    /\ \E rules \in {SelectSeq(items, LAMBDA item : item.kind = "rule")} :
-         noted' = IF rules = <<>> THEN noted ELSE [noted EXCEPT ![m] = rules[Len(rules)].epoch]
+    /\ noted' = [noted EXCEPT ![m] = Noted(stored[m], @, items)]
     /\ disk' = [disk EXCEPT ![m] = P!WrittenAll(@, items, Len(items))]
 
 Arrives(from, to, kinds) == to \notin Isolated /\ net[from][to] # <<>> /\ Head(net[from][to]).kind \in kinds
@@ -389,7 +403,7 @@ Start(m) ==
   /\ \E begun \in {E!OnRestart(stored[m])} :
        ApplyStep(m, Bootstrap(m, [Turn(m) EXCEPT !.election = begun.mon, !.out = begun.out,
                                                  !.lease.readers = IF Strict THEN Ranks \ {m} ELSE {},
-                                                 !.lease.caution = Strict /\ stored[m] > noted[m] + 1]), net, <<>>)
+                                                 !.lease.caution = Strict /\ IsUnsure(stored[m], noted[m])]), net, <<>>)
   /\ UNCHANGED <<stored, noted, disk>>
 
 -----------------------------------------------------------------------------

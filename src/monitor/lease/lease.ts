@@ -18,7 +18,7 @@ import type { LoseElection, WinElection } from '../../election/effect.ts'
 import { addrsOfRank, minQuorum } from '../../map/mon-map/rank.ts'
 import { PAXOS_OP, type MMonPaxos, type PaxosOp } from '../../message/mon-paxos.ts'
 import { paxosMessage } from '../../paxos/message.ts'
-import { putU64 } from '../../store/transaction.ts'
+import { type Op, putU64 } from '../../store/transaction.ts'
 import {
   countSilence,
   markPeerAlive,
@@ -58,24 +58,40 @@ const driftOf = (turn: Turn): number => turn.state.config.options.float('monclav
 const cautionMs = ({ state: { lease }, awakeMs }: Turn): number =>
   lease.rule === 'ceph' ? CEPH_LEASE_WAIT_MS : Math.ceil(Math.max(0, lease.cautionUntilMs - awakeMs))
 
+const strictEpochOf = ({ store }: MonitorState): bigint => store.u64('monitor', 'strict_lease_epoch')
+
+/** The next election is one epoch after `strict_lease_epoch`, the next quorum two. Source: `IsUnsure` in spec/MonQuorum.tla. */
+const mayHaveUsedCephLeases = (state: MonitorState): boolean =>
+  state.store.u64('monitor', 'election_epoch') > strictEpochOf(state) + 1n
+
+/**
+ * The operations to write together with an election epoch that begins no quorum. Without them, a monitor that restarts after a failed
+ * election would impose Ceph's timers on its peers. Source: `Noted` in spec/MonQuorum.tla.
+ */
+export const keepStrictEpoch = (state: MonitorState, epoch: Epoch): readonly Op[] => {
+  const evenEpoch = BigInt(epoch - (epoch % 2))
+  return supportsStrictLeases(state.config.options) &&
+    !mayHaveUsedCephLeases(state) &&
+    evenEpoch > strictEpochOf(state)
+    ? [putU64('monitor', 'strict_lease_epoch', evenEpoch)]
+    : []
+}
+
 /**
  * Initializes the lease state at process start. The monitor no longer knows which leases it acknowledged, so it assumes that any other
- * monitor may still hold the longest possible lease. `strict_lease_epoch` on disk is the epoch of its last strict quorum; a later quorum
+ * monitor may still hold the longest possible lease. Its last quorum up to `strict_lease_epoch` was strict; a later quorum
  * may have used Ceph's lease protocol.
  *
  * Source: `Restart` in spec/MonLease.tla.
  */
 export const startLeases = (turn: Turn<'lease'>): void => {
-  const { store } = turn.state
-  const epoch = store.u64('monitor', 'election_epoch')
-  const strictEpoch = store.u64('monitor', 'strict_lease_epoch')
-  // The next election is one epoch later, the next quorum two.
-  const mayHaveUsedCephLeases = epoch > strictEpoch + 1n
+  const { state } = turn
   turn.update({
     lease: {
       ...turn.state.lease,
-      unknownReadersUntilMs: strictEpoch > 0n ? turn.awakeMs + waitMs(LEASE_MS_MAX, driftOf(turn)) : 0,
-      cautionUntilMs: mayHaveUsedCephLeases ? turn.awakeMs + CEPH_LEASE_WAIT_MS : 0,
+      unknownReadersUntilMs:
+        strictEpochOf(state) > 0n ? turn.awakeMs + waitMs(LEASE_MS_MAX, driftOf(turn)) : 0,
+      cautionUntilMs: mayHaveUsedCephLeases(state) ? turn.awakeMs + CEPH_LEASE_WAIT_MS : 0,
     },
   })
 }

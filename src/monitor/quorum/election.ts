@@ -4,6 +4,7 @@
  * Source: ceph src/mon/Elector.cc; src/mon/Monitor.cc join_election, start_election.
  */
 import * as E from 'fp-ts/lib/Either.js'
+import type { Epoch } from '../../base/brand.ts'
 import { decodeFrom } from '../../codec/reader.ts'
 import type { ElectionEffect } from '../../election/effect.ts'
 import type { ElectionEvent } from '../../election/event.ts'
@@ -15,7 +16,7 @@ import { put, putU64 } from '../../store/transaction.ts'
 import { tableBytes } from '../command/command-table.ts'
 import { monCommands } from '../command/registry.ts'
 import { contextOf } from '../context.ts'
-import { voteLeaseInfo } from '../lease/lease.ts'
+import { keepStrictEpoch, voteLeaseInfo } from '../lease/lease.ts'
 import { usesFastTimeouts } from '../liveness/timeout.ts'
 import { ownMetadata, ownRelease } from '../release.ts'
 import { withEpoch } from './connection-tracker.ts'
@@ -84,14 +85,7 @@ const runEffect = (turn: Turn<'quorum'>, effect: ElectionEffect): void => {
   const { options } = turn.state.config
   switch (effect._tag) {
     case 'PersistEpoch':
-      turn.write(
-        [
-          putU64('monitor', 'election_epoch', BigInt(effect.epoch)),
-          put('monitor', 'connectivity_scores', trackerBytes(turn.state.tracker)),
-        ],
-        true,
-        { machine: 'election', event: { _tag: 'EpochPersisted', epoch: effect.epoch } },
-      )
+      persistEpoch(turn, effect.epoch)
       return
     case 'SendPropose': {
       const fields = { sharing: sharedScores(turn), metadata: barredMetadata(turn, effect.scores) }
@@ -149,6 +143,20 @@ const runEffect = (turn: Turn<'quorum'>, effect: ElectionEffect): void => {
     case 'CallBootstrap':
       turn.defer({ _tag: 'Bootstrap', reason: 'requested by the election' })
   }
+}
+
+const persistEpoch = (turn: Turn, epoch: Epoch): void => {
+  const { state } = turn
+  const beginsQuorum = state.election.mode === 'leader' || state.election.mode === 'peon'
+  turn.write(
+    [
+      putU64('monitor', 'election_epoch', BigInt(epoch)),
+      put('monitor', 'connectivity_scores', trackerBytes(state.tracker)),
+      ...(beginsQuorum ? [] : keepStrictEpoch(state, epoch)),
+    ],
+    true,
+    { machine: 'election', event: { _tag: 'EpochPersisted', epoch } },
+  )
 }
 
 const DEFER_EXTRA_MS = 1000

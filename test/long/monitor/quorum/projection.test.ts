@@ -14,8 +14,8 @@ const MODELS = {
   'MonQuorum-any': [4745, 16_442],
   'MonQuorum-pair': [9978, 19_987],
   'MonQuorum-strict-deposed': [80, 138],
-  'MonQuorum-strict-restart': [885, 1478],
-  'MonQuorum-strict-pair': [2206, 3976],
+  'MonQuorum-strict-restart': [902, 1509],
+  'MonQuorum-strict-pair': [2208, 3977],
   'MonQuorum-strict-failover': [3145, 7697],
 }
 

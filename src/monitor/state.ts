@@ -48,8 +48,10 @@ export interface MonitorConfig {
   readonly startedMs: number
   /** Unix time in ms at which `awakeMs` was 0. Older recordings lack it: their durations are measured by the wall clock. */
   readonly awakeOriginMs?: number
-  /** Whether quorum/admission/ and link/ are in effect. Only older recordings lack it: they lack the keys and timers that these need. */
+  /** Whether quorum/admission/ is in effect. Only older recordings lack it: they lack the keys that it reads. */
   readonly checksStores?: boolean
+  /** Whether link/ is in effect. Only older recordings lack it: they lack the timers of the heartbeats. */
+  readonly holdsPreVote?: boolean
   /** Whether to record trace lines. */
   readonly trace: boolean
   /** Undefined means MONITOR_LIMITS; only simulations and tests set other limits. */

@@ -78,7 +78,13 @@ import { handleAdminRequest } from './tell/tell.ts'
 import { withSamples, withIncrements } from './tell/counter-values.ts'
 import { Turn } from './turn.ts'
 import { TIMERS } from './timers.ts'
-import { handleLinkLost, observeMessage, reviewLinks, suspectLinks } from './link/heartbeat.ts'
+import {
+  handleLinkLost,
+  handleSegmentsLost,
+  observeMessage,
+  reviewLinks,
+  suspectLinks,
+} from './link/heartbeat.ts'
 import { postponeJoin } from './link/pre-vote.ts'
 
 /** A turn that may change all parts of the state. */
@@ -260,6 +266,9 @@ const handleEvent = (turn: FullTurn, event: MonitorEvent): void => {
     case 'PeerLost':
       handlePeerLost(turn, event.addrs, event.isRefused)
       handleProviderLost(turn, event.addrs, event.isRefused)
+      return
+    case 'SegmentsLost':
+      handleSegmentsLost(turn, event.connection, event.segments)
       return
     case 'RemoteReset':
       resetSession(turn, event.connection)

@@ -5,6 +5,7 @@
 import type { AuthClient, AuthIdentity, AuthReply } from '../auth/contract.ts'
 import type { EntityAddr, EntityAddrvec } from '../codec/type/entity-addr.ts'
 import type { RawMessage } from '../message/raw.ts'
+import type { SegmentCounts } from './system.ts'
 
 /** Identifies a connection; never reused within a process. */
 export type ConnectionId = number
@@ -71,6 +72,8 @@ export type NetEvent =
       readonly addrs: EntityAddrvec
       readonly isRefused: boolean
     }
+  /** A result of `measureLoss`: what was sent to a peer monitor since the last such event. */
+  | { readonly _tag: 'SegmentsLost'; readonly connection: ConnectionId; readonly segments: SegmentCounts }
   /** The lossless peer restarted: its side of the session is new. */
   | { readonly _tag: 'RemoteReset'; readonly connection: ConnectionId }
 

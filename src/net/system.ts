@@ -42,6 +42,15 @@ export interface Socket extends Duplex {
   destroySoon(): void
 }
 
+/** The TCP segments with data that a socket has sent, and how many of them the network has lost. */
+export interface SegmentCounts {
+  readonly sent: number
+  readonly lost: number
+}
+
+/** The totals of a socket, modulo 2^32; undefined if the system does not report them. */
+export type CountSegments = (socket: Socket) => SegmentCounts | undefined
+
 /** The members of `net.Server` that the messenger uses. */
 export interface Server {
   address(): AddressInfo | string | null

@@ -20,6 +20,7 @@ export const createMonitorConfig = (
   metadata,
   ...startOfClocks(),
   checksStores: true,
+  holdsPreVote: true,
   trace,
   // Recordings contain this configuration. The default limits are omitted, so that a replay uses the defaults of the replaying code.
   ...(limits.monitor === MONITOR_LIMITS ? {} : { limits: limits.monitor }),

@@ -14,7 +14,7 @@ import { isAnyLowOnMemory } from '../service/health/memory.ts'
 import type { EntropyPool } from './entropy-pool.ts'
 import { printFields } from './log/logger.ts'
 import { fastestGcm } from './os/openssl-gcm.ts'
-import { limitSendQueue } from './os/send-queue.ts'
+import { limitSendQueue } from './os/tcp-socket.ts'
 import type { MonitorSetup } from './setup.ts'
 import type { System } from './system.ts'
 import { tooLargeReply } from './too-large.ts'
@@ -29,7 +29,7 @@ const membershipOf = ({ quorum: { ranks }, rank, monmap }: MonitorState): Member
 })
 
 export const createMonMessenger = (
-  { clock, randomBytes, scheduler, network, limits }: System,
+  { clock, randomBytes, scheduler, network, countSegments, limits }: System,
   { addrs, logger }: MonitorSetup,
   state: () => MonitorState,
   entropy: EntropyPool,
@@ -58,6 +58,7 @@ export const createMonMessenger = (
     membership: () => membershipOf(state()),
     gcm: fastestGcm(),
     limitSendQueue,
+    countSegments,
     tooLargeReply,
     throttle: clientThrottle(() => isLowOnMemory(state()), clock.awakeMs),
     mustWait: (connection) => mustWait(state(), connection),

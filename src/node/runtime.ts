@@ -276,6 +276,9 @@ class Runtime {
       case 'MeasureDisk':
         void this.tasks.measureDisk()
         return
+      case 'MeasureLoss':
+        this.messenger.measureLoss()
+        return
       case 'Trace':
         this.trace.write(effect.line)
         return

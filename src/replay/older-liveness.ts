@@ -1,9 +1,11 @@
-/** Older recordings have the fields of `liveness` in `lease`, some of them under other names. */
+/** Older recordings have the fields of `liveness` in `lease`, some of them under other names, and a map in place of `unreachable`. */
 import type { LeaseState } from '../monitor/lease/state.ts'
 import { INITIAL_LIVENESS, type LivenessState } from '../monitor/liveness/state.ts'
 
+type OlderUnreachable = ReadonlyMap<string, number> | LivenessState['unreachable']
+
 interface OlderLease extends LeaseState, Partial<Pick<LivenessState, 'silentRounds' | 'lateVoters'>> {
-  readonly away?: LivenessState['unreachable']
+  readonly away?: OlderUnreachable
   readonly stumbles?: readonly number[]
   readonly rushPaidMs?: LivenessState['overloadDrainedMs']
 }
@@ -11,7 +13,7 @@ interface OlderLease extends LeaseState, Partial<Pick<LivenessState, 'silentRoun
 /** Converts a recorded state's `lease` to the current `lease` and `liveness`. */
 export const splitLease = (state: {
   readonly lease: OlderLease
-  readonly liveness?: LivenessState
+  readonly liveness?: Omit<LivenessState, 'unreachable'> & { readonly unreachable: OlderUnreachable }
 }): { readonly lease: LeaseState; readonly liveness: LivenessState } => {
   const {
     silentRounds = INITIAL_LIVENESS.silentRounds,
@@ -21,8 +23,6 @@ export const splitLease = (state: {
     rushPaidMs: overloadDrainedMs = INITIAL_LIVENESS.overloadDrainedMs,
     ...lease
   } = state.lease
-  return {
-    lease,
-    liveness: state.liveness ?? { silentRounds, unreachable, lateVoters, overloadDrainedMs },
-  }
+  const liveness = state.liveness ?? { silentRounds, unreachable, lateVoters, overloadDrainedMs }
+  return { lease, liveness: { ...liveness, unreachable: new Set(liveness.unreachable.keys()) } }
 }

@@ -16,6 +16,8 @@ export const LINKS: MutantKind = {
     inLink('probation', 'ProbationNeverGrows', 'last.relapses + 1', 'last.relapses'),
     inLink('lag', 'CommonLagIsIgnored', 'state.links.roundsLeft === 0', 'true'),
     inLink('measure', 'DelaysAreIgnored', 'ms < DELAY_MS.min', 'true'),
+    inLink('measure', 'LossIsIgnored', "status !== 'up' || silentRounds > SILENT_ROUNDS_MAX", 'true'),
+    inLink('measure', 'OutageAtStartIsIgnored', '!hasRestarted || wasRunning', '!hasRestarted'),
     inLink('pre-vote', 'EvenLossLeavesOneOut', 'hasSteadyLinks(state, plan)', 'true'),
     inLink('pre-vote', 'LeaderIsNotRestored', 'isWhole && preferred.length > 0', 'false'),
   ],

@@ -53,7 +53,8 @@ const apply = (cluster: Cluster, fault: LastingFault, atMs: number): void => {
       if (begins || ends) network.setUnplugged(fault.mon, begins)
       return
     case 'pausing':
-      if (begins) mon.stop()
+      // A monitor that is restarted hangs again as soon as it runs.
+      if (begins || atMs === RESTART_MS + TURN_MS) mon.stop()
       if (ends) mon.resume()
       return
     case 'crashLoop':
@@ -73,13 +74,8 @@ export const endure = async (
 ): Promise<void> => {
   const { faults, restarted = [], forMs = 30_000 } = trial
   const clients = cluster.mons.map((mon) => new HuntingClient(cluster, mon))
-  // A monitor that has just started takes a peer's first outage for a late start, so its probation begins one period later.
-  const periodsMs = faults.map((fault) =>
-    fault.kind === 'flapping' || fault.kind === 'pausing' ? 2 * fault.ms : 0,
-  )
-  const formationMs = FORMATION_MS + (restarted.length > 0 ? Math.max(0, ...periodsMs) : 0)
   const epochs = new Set<number>()
-  for (let atMs = -1000; atMs < formationMs + forMs; atMs += TURN_MS) {
+  for (let atMs = -1000; atMs < FORMATION_MS + forMs; atMs += TURN_MS) {
     if (atMs === 0) cluster.note(`lasting: ${JSON.stringify(trial)}`)
     for (const mon of restarted.map((index) => cluster.mon(index))) {
       if (atMs === 0) mon.crash()
@@ -88,7 +84,7 @@ export const endure = async (
     if (atMs >= 0) for (const fault of faults) apply(cluster, fault, atMs)
     for (const client of clients) client.turn()
     const leader = cluster.leader()
-    if (atMs >= formationMs && leader !== undefined) epochs.add(leader.state.quorum.epoch)
+    if (atMs >= FORMATION_MS && leader !== undefined) epochs.add(leader.state.quorum.epoch)
     await pass(TURN_MS)
   }
   const waitedMs = clients.map((client) => Math.round(client.waitedMs(cluster.now - forMs)))
@@ -120,7 +116,7 @@ export const drawTrial = ({ mons, random }: Cluster): Trial => {
     .filter((mon) => !spared.includes(mon) && random.chance(0.7))
     .map((mon) =>
       random.pick<LastingFault>([
-        { kind: 'lossy', mon, share: random.pick([0.2, 0.3, 0.6]) },
+        { kind: 'lossy', mon, share: random.pick([0.1, 0.2, 0.3, 0.6]) },
         {
           kind: random.pick(['flapping', 'flapping', 'pausing'] as const),
           mon,

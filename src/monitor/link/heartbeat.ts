@@ -6,6 +6,7 @@ import type { Heartbeat, LinkReport } from '../../codec/type/heartbeat.ts'
 import type { Message } from '../../message/message.ts'
 import { MON_PING_OP } from '../../message/mon-ping.ts'
 import type { RawMessage } from '../../message/raw.ts'
+import type { SegmentCounts } from '../../net/system.ts'
 import { GRADE } from '../../pre-vote/plan.ts'
 import { describeLinkFault } from '../../service/health/link.ts'
 import { sendPeerMessage } from '../quorum/peer-message.ts'
@@ -13,7 +14,14 @@ import { rankOfConnection } from '../quorum/peer.ts'
 import type { MonitorState } from '../state.ts'
 import type { Turn } from '../turn.ts'
 import { moveClients } from './client.ts'
-import { countSilentRound, markLinkDown, measureHeartbeat } from './measure.ts'
+import {
+  countSilentRound,
+  extendLossProbation,
+  isSuspect,
+  markLinkDown,
+  measureHeartbeat,
+  recordLoss,
+} from './measure.ts'
 import { applyPlan, countPreVoteRound, preferredLeaders, endMissedElection } from './pre-vote.ts'
 import { isEnabled, nextReport, supportsHeartbeats } from './report.ts'
 import { linkTo, NO_LINKS, peerRanks, ROUND_MS, updateLink, updateLinks } from './state.ts'
@@ -100,6 +108,7 @@ const hasLastingReason = (state: MonitorState): boolean => {
     quorum.ranks.length === 0 ||
     diskLatency.status !== 'well' ||
     links.report?.grades.some(isImpaired) === true ||
+    activeRanks(state).some((rank) => linkTo(state, rank).silentRounds >= LAST_ROUNDS) ||
     preferredLeaders(state).length > 0
   )
 }
@@ -126,6 +135,14 @@ export const handleLinkLost = (turn: Turn<'link'>, rank: number, isRefused: bool
   renewReport(turn)
 }
 
+export const handleSegmentsLost = (turn: Turn<'link'>, connection: number, segments: SegmentCounts): void => {
+  const rank = rankOfConnection(turn, connection)
+  if (rank < 0 || turn.state.links.roundsLeft === 0) return
+  recordLoss(turn, rank, segments)
+  if (isSuspect(turn, linkTo(turn.state, rank))) continueFor(turn, ROUNDS.usual)
+  renewReport(turn)
+}
+
 const stopHeartbeats = (turn: Turn<'link'>): void => {
   const { links, monmap } = turn.state
   const peers = [...links.peers]
@@ -149,9 +166,11 @@ export const runHeartbeatRound = (turn: Turn<'link'>): void => {
   startRound(turn)
   const ranks = activeRanks(state)
   if (roundsLeft > LAST_ROUNDS) for (const rank of ranks) countSilentRound(turn, rank)
+  for (const rank of ranks) extendLossProbation(turn, rank)
   countPreVoteRound(turn)
   reviewLinks(turn)
   sendReport(turn, ranks)
+  turn.emit({ _tag: 'MeasureLoss' })
 }
 
 export const handleHeartbeat = (turn: Turn<'link'>, from: number, heartbeat: Heartbeat): void => {

@@ -40,7 +40,7 @@ export const commonSlackMs = ({ state }: Turn): number => {
   return COMMON_LAG.factor * Math.max(0, (lagsMs[minQuorum(lagsMs.length) - 1] ?? 0) - COMMON_LAG.msMin)
 }
 
-/** How much delay the load explains at this monitor. A leader has more work than its peons. */
+/** How much delay this monitor's own load explains. A leader has more work than its peons. */
 export const ownSlackMs = (turn: Turn): number => {
   if (isOverloaded(turn)) return SLACK_MS_MAX
   const { lagMs, transferMs } = turn.state.links
@@ -48,5 +48,5 @@ export const ownSlackMs = (turn: Turn): number => {
     OWN_LAG.factor * Math.max(lagMs, latenessMs(turn)),
     OWN_LAG.slackMsMax + maxBusyMs(turn),
   )
-  return Math.max(pauseMs, transferMs, commonSlackMs(turn))
+  return Math.max(pauseMs, transferMs)
 }

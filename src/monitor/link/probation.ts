@@ -6,6 +6,8 @@ const PROBATION_RULES = {
   restarts: { lengthsMs: [0, 0, 8000, 32_000, 128_000], windowMs: 15_000 },
   outages: { lengthsMs: [0, 16_000, 64_000], windowMs: 60_000 },
   delays: { lengthsMs: [16_000, 64_000], windowMs: 0 },
+  // Heartbeats alone are few segments, so a light loss takes longer to show.
+  losses: { lengthsMs: [32_000, 128_000], windowMs: 0 },
   disk: { lengthsMs: [1000, 4000, 16_000, 64_000, 256_000], windowMs: 0 },
 }
 /** A fault is a relapse for so long after a probation. */

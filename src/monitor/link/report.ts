@@ -1,7 +1,6 @@
 /** Builds this monitor's report from its links and from the reports of its peers. */
 import type { LinkReport } from '../../codec/type/heartbeat.ts'
-import { mayLead } from '../../election/scores.ts'
-import { rank as toRank } from '../../base/brand.ts'
+import { ELECTION_STRATEGY, isDisallowedLeader } from '../../map/mon-map/mon-map.ts'
 import { minQuorum } from '../../map/mon-map/rank.ts'
 import {
   bestOffer,
@@ -16,7 +15,6 @@ import { gradeOfDisk, isDiskSuspect } from '../disk/state.ts'
 import { supportsStrictLeases } from '../lease/option.ts'
 import { minIntact } from '../quorum/admission/intact.ts'
 import { abstains } from '../quorum/admission/marker.ts'
-import { electionScores } from '../quorum/strategy.ts'
 import { isCephMon } from '../release.ts'
 import type { MonitorState } from '../state.ts'
 import type { Turn } from '../turn.ts'
@@ -38,7 +36,7 @@ export const supportsHeartbeats = (state: MonitorState, rank: number): boolean =
 
 /** Whether this monitor takes part in the pre-vote, which needs all monitors of the monmap to support it. */
 export const isEnabled = (state: MonitorState): boolean =>
-  state.config.checksStores === true &&
+  state.config.holdsPreVote === true &&
   state.rank >= 0 &&
   state.monmap.ranks.length > 1 &&
   state.addrChanges.size === 0 &&
@@ -69,8 +67,8 @@ export const isInEffect = (state: MonitorState): boolean =>
   })
 
 /** Whether the monmap lets this rank lead. */
-export const isEligible = ({ monmap, tracker }: MonitorState, rank: number): boolean =>
-  mayLead(electionScores(monmap, tracker), toRank(rank))
+export const isEligible = ({ monmap }: MonitorState, rank: number): boolean =>
+  monmap.strategy === ELECTION_STRATEGY.classic || !isDisallowedLeader(monmap, monmap.ranks[rank] ?? '')
 
 /** A process does not know how often it has been restarted, so it believes its peers. */
 const ownGrade = (turn: Turn, reports: Reports<LinkReport>): number => {

@@ -8,6 +8,12 @@ import type { Probation } from './probation.ts'
 /** The interval between heartbeats. Waits are counted in these rounds, so that a pause of this process counts as one round. */
 export const ROUND_MS = 200
 
+export interface Outage {
+  readonly beganMs: number
+  /** Whether the peer was in this monitor's quorum when the outage began. */
+  readonly wasMember: boolean
+}
+
 export interface Link {
   /** `up`: the peer echoes this monitor's heartbeats. `unknown`: it has not had the time for that yet. */
   readonly status: Heartbeat['status']
@@ -23,10 +29,13 @@ export interface Link {
   /** The process that sent the last new echo; undefined if the link was never up. */
   readonly peerStartedMs: number | undefined
   readonly minRoundTripMs: number
-  /** The outage in progress, and whether the peer was in this monitor's quorum when it began. */
-  readonly outage: { readonly beganMs: number; readonly wasMember: boolean } | undefined
+  /** The outage in progress. */
+  readonly outage: Outage | undefined
   /** A leaky bucket of the delays of heartbeats: when it will be empty. */
   readonly delaysDrainedMs: number
+  /** How many more segments were lost than is tolerated, and when that was last above the level of suspicion. */
+  readonly excessLosses: number
+  readonly lossyMs: number
   /** The last probation for each cause. */
   readonly probations: readonly Probation[]
 }
@@ -43,6 +52,8 @@ const NEW_LINK: Link = {
   minRoundTripMs: Infinity,
   outage: undefined,
   delaysDrainedMs: 0,
+  excessLosses: 0,
+  lossyMs: -Infinity,
   probations: [],
 }
 

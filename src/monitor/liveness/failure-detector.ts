@@ -21,7 +21,6 @@ import type { Turn } from '../turn.ts'
 import { isOverloaded } from './overload.ts'
 import { INITIAL_LIVENESS, type LivenessState } from './state.ts'
 import { silenceTimeoutMs, timeoutInputs, usesFastTimeouts } from './timeout.ts'
-import { withoutEntry } from '../../base/ordered.ts'
 import { isLeftOut } from '../link/gate.ts'
 
 /** How long a candidate with a majority still waits when all monitors that have not voted are known to be unreachable. */
@@ -52,16 +51,16 @@ export const handlePeerLost = (turn: Turn<'liveness'>, addrs: EntityAddrvec, isR
 export const handlePeerLeft = (turn: Turn<'liveness'>, rank: number, reason: string): void => {
   const name = turn.state.monmap.ranks[rank] ?? ''
   const wasReachable = !turn.state.liveness.unreachable.has(name)
-  markUnreachable(turn, name, -Infinity)
+  markUnreachable(turn, name)
   // An election may be waiting only for that peer's vote.
   if (wasReachable) shortenVoteWait(turn)
   if (dependsOn(turn, rank) && usesFastTimeouts(turn))
     turn.defer({ _tag: 'Bootstrap', reason: `mon.${name} ${reason}` })
 }
 
-const markUnreachable = (turn: Turn<'liveness'>, name: string, atMs: number): void => {
+const markUnreachable = (turn: Turn<'liveness'>, name: string): void => {
   const { unreachable } = turn.state.liveness
-  if (!unreachable.has(name)) updateLiveness(turn, { unreachable: new Map(unreachable).set(name, atMs) })
+  if (!unreachable.has(name)) updateLiveness(turn, { unreachable: new Set(unreachable).add(name) })
 }
 
 /** Marks a peer monitor as reachable when a message from it arrives. */
@@ -69,7 +68,9 @@ export const markPeerAlive = (turn: Turn<'liveness'>, rank: number): void => {
   const { liveness, monmap } = turn.state
   const name = monmap.ranks[rank] ?? ''
   if (liveness.unreachable.has(name))
-    updateLiveness(turn, { unreachable: withoutEntry(liveness.unreachable, name) })
+    updateLiveness(turn, {
+      unreachable: new Set([...liveness.unreachable].filter((other) => other !== name)),
+    })
   if ((liveness.silentRounds.get(rank) ?? 0) > 0) resetSilence(turn, rank)
 }
 
@@ -142,7 +143,7 @@ export const countSilence = (turn: Turn<'liveness'>): void => {
     return
   }
   const names = silentRanks.flatMap((member) => monmap.ranks[member] ?? [])
-  for (const name of names) markUnreachable(turn, name, turn.awakeMs)
+  for (const name of names) markUnreachable(turn, name)
   for (const rank of silentRanks) turn.defer({ _tag: 'LinkLost', rank, isRefused: false })
   turn.defer({ _tag: 'Bootstrap', reason: `mon.${names.join()} is silent` })
 }

@@ -10,11 +10,8 @@ export interface LivenessState {
    * acknowledgement on, and a peon counts for its leader.
    */
   readonly silentRounds: ReadonlyMap<number, number>
-  /**
-   * Name of an unreachable monitor → when its silence timed out, or -Infinity if it refuses connections or has withdrawn from the
-   * quorum. An entry is removed when a message from that monitor arrives.
-   */
-  readonly unreachable: ReadonlyMap<string, number>
+  /** Names of the monitors that have timed out, refuse connections or have withdrawn. Any message from a monitor removes its name. */
+  readonly unreachable: ReadonlySet<string>
   /** Ranks whose votes may be late. The next election waits for them as long as Ceph does. */
   readonly lateVoters: ReadonlySet<number>
   /** The time at which the leaky bucket of overload.ts is empty. */
@@ -23,7 +20,7 @@ export interface LivenessState {
 
 export const INITIAL_LIVENESS: LivenessState = {
   silentRounds: new Map(),
-  unreachable: new Map(),
+  unreachable: new Set(),
   lateVoters: new Set(),
   overloadDrainedMs: 0,
 }

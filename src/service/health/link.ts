@@ -17,6 +17,7 @@ const DESCRIPTIONS: ReadonlyMap<string, string> = new Map([
   ],
   ['refused', 'is down: connections are refused'],
   ['outages', 'is on probation: it is flapping, or one of the two processes keeps pausing'],
+  ['losses', 'is on probation: it loses packets'],
   ['delays', 'is on probation: messages are delayed, as by packet loss or congestion'],
 ])
 

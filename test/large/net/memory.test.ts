@@ -5,7 +5,7 @@ import { portOf } from '../../../src/codec/type/entity-addr.ts'
 import { ENTITY_TYPE } from '../../../src/codec/type/entity-name.ts'
 import { KERNEL_UNSENT_BYTES_MAX } from '../../../src/net/limit.ts'
 import { clientThrottle } from '../../../src/net/throttle.ts'
-import { limitSendQueue } from '../../../src/node/os/send-queue.ts'
+import { limitSendQueue } from '../../../src/node/os/tcp-socket.ts'
 import { liveBytes } from '../../../tools/harness/live-bytes.ts'
 import {
   listeningPeer,

@@ -25,7 +25,7 @@ const formed = (
 ): SimulatedQuorum => {
   const options = { mon_config_key_max_entry_size: '64M', ...more }
   const quorum = new SimulatedQuorum({ size, seed: 1, options })
-  for (const mon of quorum.mons) mon.checksStores = hasPreVote
+  for (const mon of quorum.mons) mon.isCurrentVersion = hasPreVote
   quorum.startAll()
   quorum.until(() => quorum.isQuorum(...quorum.mons.keys()))
   quorum.wait(5000)

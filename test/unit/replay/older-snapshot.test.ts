@@ -40,7 +40,7 @@ describe('the state in a recording of an older version', () => {
     assert.ok(E.isRight(read))
     const liveness = {
       ...sameNames,
-      unreachable,
+      unreachable: new Set(['b']),
       overloadDrainedMs: 9,
     }
     assert.deepEqual([read.right.lease, read.right.liveness], [state.lease, liveness])

@@ -39,8 +39,8 @@ export interface SimulatedMon {
   options: Readonly<Record<string, string>>
   /** Where its machine is from its next start on, whatever the monmap says. */
   movedTo?: EntityAddrvec
-  /** False makes it act from its next start on like a ceph-mon or an earlier version, which neither abstain nor compare histories. */
-  checksStores?: boolean
+  /** False makes it act from its next start on like a ceph-mon or an earlier version: without abstention, histories and pre-vote. */
+  isCurrentVersion?: boolean
   up: boolean
   /** While its process is stopped: what to run when it resumes, in this order. */
   backlog: (() => void)[] | undefined
@@ -108,6 +108,7 @@ export const NOT_SIMULATED: ReadonlySet<MonitorEffect['_tag']> = new Set([
   'ClusterLogSent',
   'Maintain',
   'ReadAhead',
+  'MeasureLoss',
   'Trace',
 ] as const)
 
@@ -150,7 +151,7 @@ export const monitorOf = (
   settings: Pick<SimulationOptions, 'options' | 'hosts' | 'haveMoved' | 'followsMonmap'> & {
     readonly startedMs: number
     readonly awakeOriginMs?: number
-    readonly checksStores?: boolean | undefined
+    readonly isCurrentVersion?: boolean | undefined
     readonly movedTo?: EntityAddrvec | undefined
   },
 ): MonitorState => {
@@ -173,7 +174,8 @@ export const monitorOf = (
     metadata: new Map([['hostname', 'h']]),
     startedMs: settings.startedMs,
     awakeOriginMs: settings.awakeOriginMs ?? 0,
-    checksStores: settings.checksStores ?? true,
+    checksStores: settings.isCurrentVersion ?? true,
+    holdsPreVote: settings.isCurrentVersion ?? true,
     trace: options.string('monclave_trace') !== '',
   }
   return initialMonitor(config, store, monmap.right)

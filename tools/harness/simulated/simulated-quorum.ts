@@ -248,7 +248,7 @@ export class SimulatedQuorum extends SimulatedNetwork {
       ...this.settings,
       options,
       movedTo: mon.movedTo,
-      checksStores: mon.checksStores,
+      isCurrentVersion: mon.isCurrentVersion,
       ...clocks,
     })
   }

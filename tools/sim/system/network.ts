@@ -1,7 +1,7 @@
 /** Simulated TCP between machines, which are identified by their numbers: latency, bandwidth, partitions, firewalls and power failures. */
 import * as E from 'fp-ts/lib/Either.js'
 import { KERNEL_UNSENT_BYTES_MAX } from '../../../src/net/limit.ts'
-import type { Network, Server, Socket } from '../../../src/net/system.ts'
+import type { Network, SegmentCounts, Server, Socket } from '../../../src/net/system.ts'
 import type { Random } from '../../harness/random.ts'
 import type { Loop } from './loop.ts'
 import type { Process } from './process.ts'
@@ -17,6 +17,7 @@ const BYTES_PER_MS = 125_000
 const RETRANSMIT_MS_MAX = 200
 /** The largest segment that passes an MTU black hole. */
 const SMALL_SEGMENT_BYTES_MAX = 1400
+const ROUNDING_MS = 0.01
 const FIRST_CLIENT_PORT = 10_000
 
 interface Listener {
@@ -28,6 +29,19 @@ interface Ends {
   readonly own: number
   readonly remote: number
 }
+
+interface Segment {
+  readonly atMs: number
+  readonly bytes: number
+  readonly arrive: () => void
+  /** How many of its transmissions are lost, and when the next one arrives. */
+  losses: number
+  repairedMs: number
+}
+
+/** TCP doubles its timeout for each loss. With several packets in flight, a tail loss probe repairs the first at once (RFC 8985, 7.2). */
+const repairMs = (losses: number, bytes: number): number =>
+  RETRANSMIT_MS_MAX * (2 ** (bytes > SMALL_SEGMENT_BYTES_MAX ? Math.max(0, losses - 1) : losses) - 1)
 
 const wire = (from: number, to: number): string => `${from}>${to}`
 
@@ -91,7 +105,7 @@ export class SimulatedNetwork {
     this.blackHoles.add(wire(from, to))
   }
 
-  /** This share of the packets is lost until `heal`. TCP doubles its timeout for each retransmission. */
+  /** This share of the packets is lost until `heal`. */
   losePackets(from: number, to: number, share: number): void {
     this.lossShares.set(wire(from, to), share)
   }
@@ -159,7 +173,8 @@ export class SimulatedNetwork {
       there.carry(0, () => {
         const listener = this.listeners.get(place)
         if (socket.destroyed || !owner.isAlive) return
-        if (listener === undefined) return void back.carry(0, refused)
+        // A route that was chosen before the address belonged to its machine would escape that machine's faults.
+        if (listener === undefined || this.machineAt.get(place) !== remote) return void back.carry(0, refused)
         const accepted = new SimulatedSocket(listener.owner, '127.0.0.1', this.newPort())
         // A connection that is reset before it is accepted never reaches the program.
         accepted.on('error', () => undefined)
@@ -189,10 +204,24 @@ export class SimulatedNetwork {
     const { loop, random } = this
     const windowBytes = to === CLIENT_MACHINE ? KERNEL_UNSENT_BYTES_MAX : this.windowBytes
     const name = wire(from, to)
-    const segments: { readonly atMs: number; readonly bytes: number; readonly arrive: () => void }[] = []
+    const segments: Segment[] = []
     let lastMs = 0
+    let counts: SegmentCounts = { sent: 0, lost: 0 }
+    /** Set while the first segment waits for its retransmission. */
+    let wake: (() => void) | undefined
+    const awaitRepair = (atMs: number): void => {
+      const resume = (): void => {
+        if (wake !== resume) return
+        wake = undefined
+        deliver()
+      }
+      wake = resume
+      loop.after(atMs - loop.now, resume)
+    }
     const deliver = (): void => {
       const [first, next] = segments
+      if (first !== undefined && first.repairedMs - loop.now > ROUNDING_MS)
+        return awaitRepair(first.repairedMs)
       const isTooLarge = this.blackHoles.has(name) && (first?.bytes ?? 0) > SMALL_SEGMENT_BYTES_MAX
       const isUnplugged =
         Math.min(from, to) !== CLIENT_MACHINE && (this.unplugged.has(from) || this.unplugged.has(to))
@@ -203,20 +232,35 @@ export class SimulatedNetwork {
       first?.arrive()
     }
     const carry: Route['carry'] = (bytes, arrive) => {
+      const lost = this.drawLosses(name)
+      counts = { sent: counts.sent + 1 + lost, lost: counts.lost + lost }
       lastMs = Math.max(lastMs, loop.now + this.transitMs(from, to)) + bytes / BYTES_PER_MS
-      if (segments.push({ atMs: lastMs, bytes, arrive }) === 1) loop.after(lastMs - loop.now, deliver)
+      // The acknowledgement of a later segment causes a retransmission before the timeout (RFC 8985, 6.2).
+      if (lost === 0 && counts.lost > 0)
+        for (const earlier of segments)
+          if (--earlier.losses === 0)
+            earlier.repairedMs = Math.min(earlier.repairedMs, lastMs + LATENCY_MS_MAX)
+      if (wake !== undefined) loop.after(lastMs - loop.now, wake)
+      const repairedMs = lost === 0 ? 0 : lastMs + repairMs(lost, bytes)
+      if (segments.push({ atMs: lastMs, bytes, arrive, losses: lost, repairedMs }) === 1)
+        loop.after(lastMs - loop.now, deliver)
     }
-    return { random, windowBytes, carry }
+    return { random, windowBytes, carry, counts: () => counts }
   }
 
   private transitMs(from: number, to: number): number {
     if (from === CLIENT_MACHINE || to === CLIENT_MACHINE) return this.latencyMs()
     const { chance, msMax } = this.lateness
     const lateMs = chance > 0 && this.random.chance(chance) ? this.random.next() * msMax : 0
-    const lossShare = this.lossShares.get(wire(from, to)) ?? 0
+    return this.latencyMs() + this.delayMs(from, to) + lateMs
+  }
+
+  /** How many transmissions of one segment are lost. */
+  private drawLosses(name: string): number {
+    const lossShare = this.lossShares.get(name) ?? 0
     let losses = 0
     while (lossShare > 0 && this.random.chance(lossShare)) losses++
-    return this.latencyMs() + this.delayMs(from, to) + lateMs + RETRANSMIT_MS_MAX * (2 ** losses - 1)
+    return losses
   }
 
   private latencyMs(): number {

@@ -68,7 +68,7 @@ describe('a lasting partial partition', () => {
 
   it('beside a monitor without pre-votes is overcome by the connectivity strategy, as in Ceph', () => {
     const quorum = newQuorum(5, { monmap: { strategy: ELECTION_STRATEGY.connectivity } })
-    quorum.mon(4).checksStores = false
+    quorum.mon(4).isCurrentVersion = false
     cut(settled(quorum), STAR)
     quorum.until(() => describeQuorum(quorum) === 'e: abcde', 30_000)
     assertStays(quorum, 'e: abcde', () => write(quorum, 4, 12_000))

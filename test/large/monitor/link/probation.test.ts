@@ -9,6 +9,18 @@ const losePackets = (quorum: SimulatedQuorum, ...lossy: readonly number[]): void
   quorum.delayMs = (_, to) => (lossy.includes(to) && quorum.random.chance(0.3) ? 200 : 0)
 }
 
+/** Lets each monitor run in a share of the time slices, while a client writes. */
+const starve = (quorum: SimulatedQuorum, ms: number, share: number): void => {
+  const client = quorum.client(1)
+  for (let atMs = 0; atMs < ms; atMs += 50) {
+    for (const { index } of quorum.mons)
+      if (quorum.random.chance(share)) quorum.resume(index)
+      else quorum.stop(index)
+    if (atMs % 1000 === 0) client.setKey('k', String(atMs))
+    quorum.wait(50)
+  }
+}
+
 const secondsUntilWhole = (quorum: SimulatedQuorum): number => {
   const startMs = quorum.now
   quorum.until(() => isWhole(quorum), 100_000)
@@ -97,18 +109,17 @@ describe('probation', () => {
 
   it('leaves out none of three monitors that are all short of CPU time', () => {
     const quorum = settled(newQuorum(3))
-    const client = quorum.client(1)
-    const starve = (ms: number, chance: number) => (): void => {
-      for (let atMs = 0; atMs < ms; atMs += 50) {
-        for (const { index } of quorum.mons)
-          if (quorum.random.chance(chance)) quorum.resume(index)
-          else quorum.stop(index)
-        if (atMs % 1000 === 0) client.setKey('k', String(atMs))
-        quorum.wait(50)
-      }
-    }
-    assertStays(quorum, 'a: abc', starve(5000, 0.4))
-    assertStays(quorum, 'a: abc', starve(60_000, 0.15))
+    assertStays(quorum, 'a: abc', () => starve(quorum, 5000, 0.4))
+    assertStays(quorum, 'a: abc', () => starve(quorum, 60_000, 0.15))
+  })
+
+  it('replaces a leader that hangs as a shortage of CPU time ends, although its last heartbeat allowed for long pauses', () => {
+    const quorum = settled(newQuorum(3))
+    starve(quorum, 5000, 0.4)
+    starve(quorum, 10_000, 0.1)
+    quorum.stop(0)
+    for (const index of [1, 2]) quorum.resume(index)
+    quorum.until(() => quorum.isQuorum(1, 2), 4000)
   })
 
   it('gives a flapping monitor that is needed a longer timeout, instead of repeating elections', () => {

@@ -69,7 +69,7 @@ describe('a monitor that has lost an acknowledged write', () => {
     quorum.crash(A)
     write(quorum, B, 'new')
     for (const index of [B, C]) quorum.crash(index)
-    quorum.mon(A).checksStores = false
+    quorum.mon(A).isCurrentVersion = false
     quorum.cutPair(A, C)
     quorum.start(B, recreated(quorum.mon(A).state.monmap))
     for (const index of [A, C]) quorum.start(index)
@@ -213,7 +213,7 @@ describe('where nothing was forgotten, a quorum forms', () => {
 
   it('with a late founder of a cluster that an earlier version has created', () => {
     const quorum = new SimulatedQuorum({ size: 3, seed: 1 })
-    for (const index of [A, B]) quorum.mon(index).checksStores = false
+    for (const index of [A, B]) quorum.mon(index).isCurrentVersion = false
     write(form(quorum, A, B), A, 'new')
     quorum.crash(A)
     assert.equal(read(form(quorum, B, C), C), 'new')
@@ -270,12 +270,12 @@ describe('where nothing was forgotten, a quorum forms', () => {
 
   it('at each step of a rolling upgrade, and of the way back', () => {
     const quorum = new SimulatedQuorum({ size: 3, seed: 1, options: TRIMMING })
-    for (const mon of quorum.mons) mon.checksStores = false
+    for (const mon of quorum.mons) mon.isCurrentVersion = false
     form(quorum, A, B, C)
-    for (const checksStores of [true, false, true])
+    for (const isCurrentVersion of [true, false, true])
       for (const index of [C, A, B]) {
         quorum.crash(index)
-        quorum.mon(index).checksStores = checksStores
+        quorum.mon(index).isCurrentVersion = isCurrentVersion
         write(quorum, (index + 1) % 3, `${index}`, 12)
         assert.equal(read(form(quorum, A, B, C), index), `${index}`)
       }

@@ -162,7 +162,7 @@ describe('a clone with its own monmap', () => {
     kept = {},
   ): SimulatedQuorum => {
     const quorum = new SimulatedQuorum({ size: 5, founders: 3, seed: 1, hosts })
-    for (const index of earlierVersions) quorum.mon(index).checksStores = false
+    for (const index of earlierVersions) quorum.mon(index).isCurrentVersion = false
     write(form(quorum, A, B, C), A, 'original')
     for (const index of [A, B]) quorum.crash(index)
     const store = injected(crashedStore(quorum, C), quorum.mon(C).state.monmap, { d: D, e: E, ...kept })

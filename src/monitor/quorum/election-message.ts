@@ -12,7 +12,7 @@ import { markPeerAlive, recordLateVoter, shortenVoteWait } from '../liveness/fai
 import { traceRefusal } from '../log/trace.ts'
 import { isCatchingUp } from '../sync/back-pressure.ts'
 import type { Turn } from '../turn.ts'
-import { runElection, startElection } from './election.ts'
+import { runElection } from './election.ts'
 import { isMoving } from './move.ts'
 import { rankOfConnection } from './peer.ts'
 import { decodePeerMonmap } from './peer-monmap.ts'
@@ -24,9 +24,6 @@ import { recordStoreInfo } from './admission/store-info.ts'
 import { contradictsVoters } from './admission/intact.ts'
 import { isLeftOut, rejects } from '../link/gate.ts'
 import { sendPeerMessage } from './peer-message.ts'
-import { isInEffect } from '../link/report.ts'
-import { abstains } from './admission/marker.ts'
-import { ELECTION_STRATEGY } from '../../map/mon-map/mon-map.ts'
 
 /**
  * Handles an election message from a peer monitor. If the sender has a newer monmap, this monitor drops the message, adopts the monmap and
@@ -52,7 +49,6 @@ export const handleElection = (
   if (state.phase === 'probing' || state.phase === 'synchronizing') {
     // The election is idle in these phases and ignores the message; this call only records it in the trace.
     if (event !== undefined) runElection(turn, event)
-    if (event?._tag === 'ReceivePropose' && isOnlyWayToQuorum(turn, from)) startElection(turn)
     return
   }
   const peerMap = decodePeerMonmap(turn, m.monmapBytes)
@@ -101,22 +97,6 @@ export const handleElection = (
     traceRefusal(turn, withCurrentScores)
   else runElection(turn, withCurrentScores)
   shortenVoteWait(turn)
-}
-
-/**
- * Without the pre-vote, as beside ceph-mon: whether this probing monitor should join the election of the best connected monitor, although it
- * reaches no majority itself. That monitor has replied to a probe, so no sync is needed.
- */
-const isOnlyWayToQuorum = (turn: Turn, from: number): boolean => {
-  const { phase, hasProbeTimedOut, outsideQuorum, monmap, rank } = turn.state
-  const scores = currentScores(turn)
-  const best = Math.max(...scores)
-  const isBest =
-    monmap.strategy === ELECTION_STRATEGY.connectivity &&
-    scores[from] === best &&
-    (scores[rank] ?? best) < best
-  const hasReplied = phase === 'probing' && hasProbeTimedOut && outsideQuorum.has(monmap.ranks[from] ?? '')
-  return isBest && hasReplied && !isInEffect(turn.state) && !abstains(turn.state)
 }
 
 /** Refuses a message that the pre-vote does not allow, and returns whether it has done so. */

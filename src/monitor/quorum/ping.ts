@@ -132,6 +132,8 @@ export const handleMonPing = (turn: Turn<'quorum'>, connection: number, m: MMonP
     })
     return
   }
+  // A ceph-mon also replies to a heartbeat, which may precede the first ping. An entry for it would keep the ping timer from starting.
+  if (!turn.state.pings.lastAckMs.has(from)) return
   scorePeer(turn, from, true)
   if (m.stamp.sec > 0) recordRoundTrip(turn, from, turn.steadyMs - msOfUtime(m.stamp))
   const { pings, election } = turn.state

@@ -7,7 +7,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { sameEntries, withEntry } from '../../base/ordered.ts'
 import { isBlankIp, printAddrvec, type EntityAddrvec } from '../../codec/type/entity-addr.ts'
 import { replaceMon } from '../../map/mon-map/edit.ts'
-import { monMapBytes } from '../../map/mon-map/mon-map.ts'
+import { ELECTION_STRATEGY, monMapBytes } from '../../map/mon-map/mon-map.ts'
 import { monOfAddrs, rankOfAddrs, minQuorum } from '../../map/mon-map/rank.ts'
 import { nameMon } from '../../map/mon-map/seed.ts'
 import { NEWEST_RELEASE } from '../../map/release.ts'
@@ -16,6 +16,7 @@ import { PROBE_OP, type MMonProbe } from '../../message/mon-probe.ts'
 import { usesFastTimeouts } from '../liveness/timeout.ts'
 import { isCephMon, ownRelease } from '../release.ts'
 import { mustSyncFlag, lacksTooManyBytes, lastVersionFor } from '../sync/missing-values.ts'
+import { totalScore } from './connection-tracker.ts'
 import { startElection } from './election.ts'
 import { eraseRecordIfLeftBehind, handleLostMonitorReply } from './lost-majority.ts'
 import { isMoving, recordMove, effectiveMonmap } from './move.ts'
@@ -37,6 +38,7 @@ import { updateAdmission } from './admission/state.ts'
 import { recordStoreInfo } from './admission/store-info.ts'
 import { hasEnoughIntact } from './admission/intact.ts'
 import { isLeftOut, leadsPlan, mayCall } from '../link/gate.ts'
+import { isInEffect } from '../link/report.ts'
 
 /** The maximum size of `extraProbePeers`: monitors that have probed this one but are not in the monmap. */
 export const EXTRA_PROBE_PEERS_MAX = 32
@@ -240,7 +242,25 @@ const countOutsideQuorum = (turn: Turn<'quorum'>, m: MMonProbe): void => {
     outside.size >= minQuorum(monmap.ranks.length) &&
     outside.has(config.name) &&
     repliesHaveEnoughIntact(turn)
-  if (hasMajority || repliesForMajority(turn, m)) callElection(turn, m)
+  if (hasMajority || repliesForMajority(turn, m) || isOnlyWayToQuorum(turn, m)) callElection(turn, m)
+}
+
+/**
+ * Without the pre-vote, as beside ceph-mon: whether the connectivity scores show that a majority reaches the monitor that has replied, but
+ * not this one. Probing would never find a majority then.
+ */
+const isOnlyWayToQuorum = ({ state }: Turn, m: MMonProbe): boolean => {
+  const { monmap, tracker, rank } = state
+  const isReached = (other: number): boolean =>
+    1 + Math.round(totalScore(tracker, other)) >= minQuorum(monmap.ranks.length)
+  return (
+    monmap.strategy === ELECTION_STRATEGY.connectivity &&
+    !isInEffect(state) &&
+    !abstains(state) &&
+    rank >= 0 &&
+    isReached(monmap.ranks.indexOf(m.name)) &&
+    !isReached(rank)
+  )
 }
 
 /** Whether the reply comes from a possible leader of the plan. Only such a leader hears all members, and can check their stores. */

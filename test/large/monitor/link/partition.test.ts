@@ -1,7 +1,7 @@
 /** Partial partitions that last. */
 import assert from 'node:assert/strict'
 import { ELECTION_STRATEGY } from '../../../../src/map/mon-map/mon-map.ts'
-import { isWhole, newQuorum, settled } from '../slow/load.ts'
+import { isWhole, newQuorum, settled, writes } from '../slow/load.ts'
 import { assertStays, cut, describeQuorum, health, STAR, write } from './scenario.ts'
 
 describe('a lasting partial partition', () => {
@@ -66,11 +66,22 @@ describe('a lasting partial partition', () => {
     assert.match(quorum.log.join('\n'), /mon.e store sync/)
   })
 
+  it('does not slow the quorum for the store sync of a monitor that cannot join it', () => {
+    const quorum = settled(newQuorum(5))
+    quorum.crash(4)
+    write(quorum, 0, 15_000)
+    quorum.start(4)
+    quorum.until(() => quorum.mon(0).state.sync.lastChunk !== undefined)
+    quorum.partition(4)
+    quorum.wait(2000)
+    assertStays(quorum, 'a: abcd', () => assert.ok(Math.max(...writes(quorum, 0, { forMs: 2000 })) < 100))
+  })
+
   it('beside a monitor without pre-votes is overcome by the connectivity strategy, as in Ceph', () => {
     const quorum = newQuorum(5, { monmap: { strategy: ELECTION_STRATEGY.connectivity } })
     quorum.mon(4).isCurrentVersion = false
     cut(settled(quorum), STAR)
-    quorum.until(() => describeQuorum(quorum) === 'e: abcde', 30_000)
+    quorum.until(() => describeQuorum(quorum) === 'e: abcde', 16_000)
     assertStays(quorum, 'e: abcde', () => write(quorum, 4, 12_000))
   })
 })

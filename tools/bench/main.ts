@@ -11,7 +11,7 @@
  *
  * If `etcd` is in PATH, a further table compares writes and fail-over with it.
  *
- * The table of lasting faults (`--rows lasting`, or `--rows 'lasting.*five'`) needs root, iproute2 and nftables. Each of its 40 cases runs
+ * The table of lasting faults (`--rows lasting`, or `--rows 'lasting.*five'`) needs root, iproute2 and nftables. Each of its 45 cases runs
  * once, and is measured for `--fault-seconds`, 30 by default. `--jobs` cases run at the same time, by default one per processor.
  */
 import { execFile } from 'node:child_process'
@@ -288,13 +288,13 @@ if (etcdRows.length > 0 && version === undefined) {
   tables.push(printTable([['beside etcd: writes, and the time without any', ...titles], ...monitors, column]))
 }
 
-tables.push(
-  ...(await printLastingFaults({
-    only: options.only,
-    rows: options.rows,
-    seconds: Number(options['fault-seconds']),
-    jobs: Number(options.jobs),
-  })),
-)
-
 if (options.only === undefined && options.rows === '') leaveFigures('quorum', tables)
+
+const lasting = await printLastingFaults({
+  only: options.only,
+  rows: options.rows,
+  seconds: Number(options['fault-seconds']),
+  jobs: Number(options.jobs),
+})
+if (options.only === undefined && ['', 'lasting'].includes(options.rows) && lasting.length > 0)
+  leaveFigures('lasting', lasting)

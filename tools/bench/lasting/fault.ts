@@ -30,6 +30,7 @@ export const LASTING_FAULTS: readonly Fault[] = [
   { title: 'that link is cut in one direction', size: 3, inject: ({ drop }) => drop(1, [0]) },
   { title: 'a peon loses 30 % of its packets', size: 3, inject: ({ drop }) => drop(2, [0, 1], 30) },
   { title: 'the leader loses 30 % of its packets', size: 3, inject: ({ drop }) => drop(0, [1, 2], 30) },
+  { title: 'the leader loses 10 % of its packets', size: 3, inject: ({ drop }) => drop(0, [1, 2], 10) },
   {
     title: 'a peon is cut off for 3 s of every 6',
     size: 3,

@@ -69,10 +69,10 @@ export const LEASES: MutantKind = {
     lease('ElectionEndsLeases', 'untilMs > turn.awakeMs', 'untilMs < 0'),
     detector(
       'ResetEndsLease',
-      '  markUnreachable(turn, name, -Infinity)\n',
-      '    turn.update({ lease: { ...turn.state.lease, readers: new Map() } } as object)\n    markUnreachable(turn, name, -Infinity)\n',
+      '  markUnreachable(turn, name)\n',
+      '    turn.update({ lease: { ...turn.state.lease, readers: new Map() } } as object)\n    markUnreachable(turn, name)\n',
     ),
-    lease('RestartForgets', 'strictEpoch > 0n ?', 'strictEpoch < 0n ?'),
+    lease('RestartForgets', 'strictEpochOf(state) > 0n ?', 'strictEpochOf(state) < 0n ?'),
     lease('ElectionForgetsRestart', '      unknownReadersUntilMs,\n', ''),
     lease(
       'LengthNotStored',
@@ -91,7 +91,7 @@ export const LEASES: MutantKind = {
     detector('MixedIsFast', 'if (areStrict && (', 'if ((areStrict || true) && ('),
     detector('IdlePeonsAreSilent', 'areIdle ? 2 : 1', '1', 'liveness'),
     lease('DesertedLeaderReads', 'hasLostMajority(turn) ? Infinity : turn.now', 'turn.now'),
-    lease('UpgradeForgets', 'epoch > strictEpoch + 1n', 'false'),
+    lease('UpgradeForgets', 'mayHaveUsedCephLeases(state) ?', 'false ?'),
     lease(
       'VoteHidesCaution',
       'leaseInfoBytes({ ...EMPTY_LEASE_INFO, cautionMs: cautionMs(turn) })',

@@ -17,11 +17,7 @@ export const SYNCS: MutantKind = {
     ['test/interop/synced.test.ts'],
   ],
   mutants: [
-    inFile('monitor/quorum/election.ts')(
-      'EpochNotSynced',
-      '        ],\n        true,',
-      '        ],\n        false,',
-    ),
+    inFile('monitor/quorum/election.ts')('EpochNotSynced', '    ],\n    true,', '    ],\n    false,'),
     inFile('monitor/lease/lease.ts')('RuleNotSynced', 'quorum.epoch))], true)', 'quorum.epoch))], false)'),
     inFile('monitor/lease/lease.ts')(
       'LeaseOvertakesRule',

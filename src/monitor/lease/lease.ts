@@ -18,7 +18,7 @@ import type { LoseElection, WinElection } from '../../election/effect.ts'
 import { addrsOfRank, minQuorum } from '../../map/mon-map/rank.ts'
 import { PAXOS_OP, type MMonPaxos, type PaxosOp } from '../../message/mon-paxos.ts'
 import { paxosMessage } from '../../paxos/message.ts'
-import { type Op, putU64 } from '../../store/transaction.ts'
+import { putU64 } from '../../store/transaction.ts'
 import {
   countSilence,
   markPeerAlive,
@@ -33,6 +33,7 @@ import { areRoundsIdle, isIdle } from './idle.ts'
 import { supportsStrictLeases, leaseLengthMs, roundMs } from './option.ts'
 import { grantedUntilMs, LEASE_MS_MAX, provenUntilMs, waitMs, withSent } from './rule.ts'
 import { NO_LEASES, type LeaseState } from './state.ts'
+import { mayHaveUsedCephLeases, strictEpochOf } from './strict-epoch.ts'
 
 /** How long a monitor that has lost its quorum may still serve reads under Ceph's lease protocol: two lease timeouts and an election. */
 const CEPH_LEASE_WAIT_MS = 15_000
@@ -58,29 +59,9 @@ const driftOf = (turn: Turn): number => turn.state.config.options.float('monclav
 const cautionMs = ({ state: { lease }, awakeMs }: Turn): number =>
   lease.rule === 'ceph' ? CEPH_LEASE_WAIT_MS : Math.ceil(Math.max(0, lease.cautionUntilMs - awakeMs))
 
-const strictEpochOf = ({ store }: MonitorState): bigint => store.u64('monitor', 'strict_lease_epoch')
-
-/** The next election is one epoch after `strict_lease_epoch`, the next quorum two. Source: `IsUnsure` in spec/MonQuorum.tla. */
-const mayHaveUsedCephLeases = (state: MonitorState): boolean =>
-  state.store.u64('monitor', 'election_epoch') > strictEpochOf(state) + 1n
-
-/**
- * The operations to write together with an election epoch that begins no quorum. Without them, a monitor that restarts after a failed
- * election would impose Ceph's timers on its peers. Source: `Noted` in spec/MonQuorum.tla.
- */
-export const keepStrictEpoch = (state: MonitorState, epoch: Epoch): readonly Op[] => {
-  const evenEpoch = BigInt(epoch - (epoch % 2))
-  return supportsStrictLeases(state.config.options) &&
-    !mayHaveUsedCephLeases(state) &&
-    evenEpoch > strictEpochOf(state)
-    ? [putU64('monitor', 'strict_lease_epoch', evenEpoch)]
-    : []
-}
-
 /**
  * Initializes the lease state at process start. The monitor no longer knows which leases it acknowledged, so it assumes that any other
- * monitor may still hold the longest possible lease. Its last quorum up to `strict_lease_epoch` was strict; a later quorum
- * may have used Ceph's lease protocol.
+ * monitor may still hold the longest possible lease. Its last quorum may have used Ceph's lease protocol.
  *
  * Source: `Restart` in spec/MonLease.tla.
  */

@@ -81,6 +81,10 @@ const ownGrade = (turn: Turn, reports: Reports<LinkReport>): number => {
 const faultOf = (turn: Turn, link: Link): string =>
   probationOf(turn, link)?.cause ?? (link.status !== 'down' ? '' : link.isRefused ? 'refused' : 'down')
 
+/** Whether this monitor, or a peer that it hears, has put its link to `rank` on probation. */
+export const isOnProbationAnywhere = (state: MonitorState, rank: number): boolean =>
+  reportsOf(state).some((report) => !['', 'down', 'refused'].includes(report?.faults[rank] ?? ''))
+
 /** Whether both ends have measured the link. A member's last report may precede the current monmap. */
 const isKnown = (state: MonitorState, rank: number): boolean => {
   const { status, heartbeat } = linkTo(state, rank)

@@ -15,7 +15,7 @@ import { rankOfConnection } from '../quorum/peer.ts'
 import type { Turn } from '../turn.ts'
 import type { SyncState } from './state.ts'
 import { isLeftOut } from '../link/gate.ts'
-import { isEnabled } from '../link/report.ts'
+import { isEnabled, isOnProbationAnywhere } from '../link/report.ts'
 import { linkTo } from '../link/state.ts'
 
 /** The bounds of the pause between proposals. The maximum is Ceph's default paxos_propose_interval. */
@@ -24,14 +24,26 @@ const PAUSE_MS = { min: 10, max: 1000 }
 const REQUEST_TIMEOUT_MS = 4000
 
 /**
+ * Whether a monitor is lost, or left out for its disk or for a probation at any monitor. A distant new monitor may be left out too, but only
+ * until its links have come up.
+ */
+const isFaulty = (turn: Turn, rank: number): boolean => {
+  const { state } = turn
+  const { status, peerStartedMs } = linkTo(state, rank)
+  if (status === 'down' && peerStartedMs !== undefined && isEnabled(state)) return true
+  const hasSlowDisk = state.diskLatency.slow.has(state.monmap.ranks[rank] ?? '')
+  return isLeftOut(turn, rank) && (hasSlowDisk || isOnProbationAnywhere(state, rank))
+}
+
+/**
  * On the provider, notifies the leader of a chunk request. `roundMs` is the time since the peer's last request. `monclave vault` is
- * ignored: it syncs too, but never probes or joins. So is a monitor that the pre-vote leaves out.
+ * ignored: it syncs too, but never probes or joins.
  */
 export const reportChunkRequest = (turn: Turn<'sync'>, connection: number, roundMs: number): void => {
   const { phase, quorum, monConnections, extraProbePeers } = turn.state
   const addrs = printAddrvec(monConnections.get(connection)?.addrs ?? [])
   const rank = rankOfConnection(turn, connection)
-  if (rank < 0 ? !extraProbePeers.has(addrs) : isLeftOut(turn, rank)) return
+  if (rank < 0 ? !extraProbePeers.has(addrs) : isFaulty(turn, rank)) return
   if (phase === 'peon') sendPeerMessage(turn, quorum.leader, { _tag: 'ChunkAsked', addrs, roundMs })
   else handleChunkRequest(turn, addrs, roundMs)
 }
@@ -66,17 +78,14 @@ export const endBackPressure = (turn: Turn<'sync'>): void => {
     turn.update({ sync: { ...sync, lastChunk: undefined } })
 }
 
-/** Whether the syncing monitor has been left out or lost since its last chunk request, which may have waited for a slow disk or link. */
-const isRequesterGone = (turn: Turn): boolean => {
-  const { state } = turn
-  const rank = state.monmap.ranks.findIndex((_, other) => isCatchingUp(turn, other))
-  return rank >= 0 && (isLeftOut(turn, rank) || (isEnabled(state) && linkTo(state, rank).status === 'down'))
-}
+/** Whether the syncing monitor has been found faulty since its last chunk request, which may have waited for a slow disk or link. */
+const isRequesterFaulty = (turn: Turn): boolean =>
+  turn.state.monmap.ranks.some((_, rank) => isCatchingUp(turn, rank) && isFaulty(turn, rank))
 
 /** Returns how much longer the next proposal must wait for a syncing monitor. */
 export const backPressureMs = (turn: Turn): number => {
   const chunk = recentChunkRequest(turn)
-  if (chunk === undefined || isRequesterGone(turn)) return 0
+  if (chunk === undefined || isRequesterFaulty(turn)) return 0
   const { atMs, roundMs } = chunk
   const { lastCommitMs } = turn.state
   const pauseMs = Math.min(Math.max(PAUSE_MS.min, roundMs, lastCommitMs - atMs), PAUSE_MS.max)

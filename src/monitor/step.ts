@@ -281,16 +281,12 @@ const handleEvent = (turn: FullTurn, event: MonitorEvent): void => {
       handleMessage(turn, event)
       return
     case 'DiskMeasured':
-      turn.update({ disk: event.disk })
-      return
     case 'MemoryMeasured':
-      turn.update({ memoryShortage: event.shortage })
+    case 'Measured':
+      recordMeasurement(turn, event)
       return
     case 'BackupEnded':
       handleBackupEnded(turn, event.outcome)
-      return
-    case 'Measured':
-      turn.update({ runtimeCounters: event.runtimeCounters })
       return
     case 'AdminRequest':
       handleAdminRequest(turn, event.id, event.command)
@@ -298,6 +294,15 @@ const handleEvent = (turn: FullTurn, event: MonitorEvent): void => {
     case 'ShutdownRequested':
       shutdown(turn)
   }
+}
+
+const recordMeasurement = (
+  turn: FullTurn,
+  event: Extract<MonitorEvent, { _tag: `${string}Measured` }>,
+): void => {
+  if (event._tag === 'DiskMeasured') turn.update({ disk: event.disk })
+  else if (event._tag === 'MemoryMeasured') turn.update({ memoryShortage: event.shortage })
+  else turn.update({ runtimeCounters: event.runtimeCounters })
 }
 
 const handleMessage = (

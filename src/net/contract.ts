@@ -5,7 +5,6 @@
 import type { AuthClient, AuthIdentity, AuthReply } from '../auth/contract.ts'
 import type { EntityAddr, EntityAddrvec } from '../codec/type/entity-addr.ts'
 import type { RawMessage } from '../message/raw.ts'
-import type { SegmentCounts } from './system.ts'
 
 /** Identifies a connection; never reused within a process. */
 export type ConnectionId = number
@@ -26,6 +25,12 @@ export interface Peer {
   readonly incoming: boolean
   /** The authenticated identity; undefined on a connection that we opened. */
   readonly identity: AuthIdentity | undefined
+}
+
+/** The TCP segments with data that a socket has sent, and how many of them the network has lost. */
+export interface SegmentCounts {
+  readonly sent: number
+  readonly lost: number
 }
 
 export type NetEvent =

@@ -12,13 +12,14 @@
 import { BLANK_ADDR, entityAddr, type AddrType, type EntityAddr } from '../codec/type/entity-addr.ts'
 import { BulkQueue } from './bulk-queue.ts'
 import { BufferLimiter, type BufferingSocket } from './buffer-limiter.ts'
+import type { SegmentCounts } from './contract.ts'
 import { COALESCE_DELAY_MS, type OptionalCrcs, READ_AHEAD_MAX, UNREAD_BYTES_MAX } from './limit.ts'
 import type { NetLimits } from './net-context.ts'
 import { Outbox } from './outbox.ts'
 import { BULK_BYTES_MIN, type Outgoing } from './outgoing.ts'
 import type { Pump, Queue } from './pump.ts'
 import type { Throttle } from './throttle.ts'
-import type { Cancel, CountSegments, SegmentCounts, Socket } from './system.ts'
+import type { Cancel, CountSegments, Socket } from './system.ts'
 
 /** The callbacks of a link. The handler may be replaced while the frames of one chunk are read. */
 export interface ChunkHandler {

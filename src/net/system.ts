@@ -5,6 +5,7 @@
 import type * as E from 'fp-ts/lib/Either.js'
 import { type AddressInfo, connect, createServer } from 'node:net'
 import type { Duplex } from 'node:stream'
+import type { SegmentCounts } from './contract.ts'
 import { listenAt } from './early-port.ts'
 
 /** Stops a timer; it has no effect on one that has fired. */
@@ -40,12 +41,6 @@ export interface Socket extends Duplex {
   readonly bytesWritten: number
   setNoDelay(noDelay: boolean): unknown
   destroySoon(): void
-}
-
-/** The TCP segments with data that a socket has sent, and how many of them the network has lost. */
-export interface SegmentCounts {
-  readonly sent: number
-  readonly lost: number
 }
 
 /** The totals of a socket, modulo 2^32; undefined if the system does not report them. */

@@ -274,11 +274,9 @@ class Runtime {
       case 'StartJob':
         return
       case 'MeasureDisk':
-        void this.tasks.measureDisk()
-        return
+        return void this.tasks.measureDisk()
       case 'MeasureLoss':
-        this.messenger.measureLoss()
-        return
+        return void this.messenger.measureLoss()
       case 'Trace':
         this.trace.write(effect.line)
         return

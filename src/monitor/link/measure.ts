@@ -4,7 +4,7 @@
  * only heavy loss: TCP repairs the loss of a heartbeat with the next segment, while a lost ACCEPT waits for a timeout (RFC 8985).
  */
 import type { Heartbeat } from '../../codec/type/heartbeat.ts'
-import type { SegmentCounts } from '../../net/system.ts'
+import type { SegmentCounts } from '../../net/contract.ts'
 import { GRADE } from '../../pre-vote/plan.ts'
 import { silenceTimeoutMs, timeoutInputs } from '../liveness/timeout.ts'
 import type { MonitorState } from '../state.ts'

@@ -1,7 +1,8 @@
 /** The options and counters of a TCP socket that Node.js does not expose. They are reached through libc, on Linux only. */
 import koffi from 'koffi'
+import type { SegmentCounts } from '../../net/contract.ts'
 import { KERNEL_UNSENT_BYTES_MAX } from '../../net/limit.ts'
-import type { SegmentCounts, Socket } from '../../net/system.ts'
+import type { Socket } from '../../net/system.ts'
 
 /** Node.js does not expose the descriptor either. */
 type NodeSocket = Socket & { readonly _handle?: { readonly fd?: number } | null }

@@ -1,7 +1,8 @@
 /** Simulated TCP between machines, which are identified by their numbers: latency, bandwidth, partitions, firewalls and power failures. */
 import * as E from 'fp-ts/lib/Either.js'
+import type { SegmentCounts } from '../../../src/net/contract.ts'
 import { KERNEL_UNSENT_BYTES_MAX } from '../../../src/net/limit.ts'
-import type { Network, SegmentCounts, Server, Socket } from '../../../src/net/system.ts'
+import type { Network, Server, Socket } from '../../../src/net/system.ts'
 import type { Random } from '../../harness/random.ts'
 import type { Loop } from './loop.ts'
 import type { Process } from './process.ts'
@@ -221,7 +222,7 @@ export class SimulatedNetwork {
     const deliver = (): void => {
       const [first, next] = segments
       if (first !== undefined && first.repairedMs - loop.now > ROUNDING_MS)
-        return awaitRepair(first.repairedMs)
+        return void awaitRepair(first.repairedMs)
       const isTooLarge = this.blackHoles.has(name) && (first?.bytes ?? 0) > SMALL_SEGMENT_BYTES_MAX
       const isUnplugged =
         Math.min(from, to) !== CLIENT_MACHINE && (this.unplugged.has(from) || this.unplugged.has(to))

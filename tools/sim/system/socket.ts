@@ -3,7 +3,8 @@
  * them is sent and not yet read, so a reader that pauses slows its writer.
  */
 import { Duplex } from 'node:stream'
-import type { SegmentCounts, Socket } from '../../../src/net/system.ts'
+import type { SegmentCounts } from '../../../src/net/contract.ts'
+import type { Socket } from '../../../src/net/system.ts'
 import type { Random } from '../../harness/random.ts'
 import type { Process } from './process.ts'
 

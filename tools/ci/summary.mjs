@@ -31,7 +31,8 @@ const tailOf = (log) => {
 }
 
 /** Steps that write their own results. One that has written none was interrupted, whatever its exit code. */
-const COUNTING = /^(unit|monitor|long|large|large-monitor|check|spec|conformance|package|interop|node-\d+)$/
+const COUNTING =
+  /^(unit|monitor|long|large|large-monitor|random-faults|check|spec|conformance|package|interop|node-\d+)$/
 
 const record = (file, code) => {
   const isCutShort = !existsSync(file) && COUNTING.test(basename(file, '.json'))

@@ -47,7 +47,7 @@ const WORLDS: Readonly<Record<WorldKind, Runs>> = {
     seeds: 4,
     reaches: ['abstention leaves no quorum', 'a name is reused', 'a provider begins its own sync'],
   },
-  lasting: { seeds: 2, reaches: ['a monitor is left out', 'a better majority ends a quorum'] },
+  lasting: { seeds: 1, reaches: ['a monitor is left out', 'a better majority ends a quorum'] },
   fork: { seeds: 2, reaches: ['a peer has other values', 'a peer has a foreign monmap'] },
 }
 

@@ -6,6 +6,7 @@ import assert from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
 import { compareQuorum } from '../../../../conformance/quorum/graph.ts'
 import { tla2toolsJar } from '../../../../spec/fetch-tla2tools.ts'
+import { nightlyIf } from '../../../../tools/harness/nightly.ts'
 
 /** The numbers of states and of edges. The manifest may count more states, which differ only in history variables. */
 const MODELS = {
@@ -19,6 +20,9 @@ const MODELS = {
   'MonQuorum-strict-failover': [3145, 7697],
 }
 
+/** `make ci` compares their variants with strict leases. */
+const NIGHTLY = ['MonQuorum-failover', 'MonQuorum-pair']
+
 describe('whole monitors and their specification have the same states and steps', function () {
   this.timeout(0) // Bounded by states or steps, however busy the machine is.
 
@@ -27,7 +31,7 @@ describe('whole monitors and their specification have the same states and steps'
   })
 
   for (const [name, counts] of Object.entries(MODELS))
-    it(`in the model ${name}`, async () => {
+    it(`in the model ${name}${nightlyIf(NIGHTLY.includes(name))}`, async () => {
       assert.deepEqual(await compareQuorum(name), E.right({ onlyInLeft: [], onlyInRight: [], counts }))
     })
 })

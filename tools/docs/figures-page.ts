@@ -34,10 +34,18 @@ export const BENCHMARKS: readonly Benchmark[] = [
       'operations, "epoch" is a command that creates an osdmap epoch. ' +
       "After the leader is removed, Ceph's pause varies between runs from 0.1 to 5 s. " +
       "**The lead in pool creations is mostly Ceph's `paxos_propose_interval` of one second.** With that option and `paxos_min_wait` at " +
-      '1 ms, Monclave is 2 to 3 times as fast with one client, and keeps its lead with 128 writers: `make bench ARGS="--rows tuned"`. ' +
-      'Lasting faults (`--rows lasting`) need root, iproute2 and nftables. One client starts at each member and writes five times a ' +
-      'second. Writes that take over 0.5 s count as waiting, for 30 s from 10 s after the fault begins.',
+      '1 ms, Monclave is 2 to 3 times as fast with one client, and keeps its lead with 128 writers: `make bench ARGS="--rows tuned"`.',
     plot: 'figures.svg',
+  },
+  {
+    name: 'lasting',
+    title: 'Lasting faults',
+    command: 'make bench ARGS="--rows lasting"',
+    about:
+      'Each member has a network namespace, which needs root, iproute2 and nftables. One client starts at each member and writes five ' +
+      'times a second. Writes that take over 0.5 s count as waiting, for 30 s from 10 s after the fault begins. In each case some member ' +
+      "has good links to a majority. Each ran once, five at a time; Monclave's clusters of five ran two at a time, because with five cases " +
+      'on two cores their clients wait for the CPU, up to 30 % of the time.',
   },
   {
     name: 'soak',

@@ -9,6 +9,7 @@ export const LINKS: MutantKind = {
   checks: [
     ['test/large/monitor/link/probation.test.ts'],
     ['test/large/monitor/link/partition.test.ts'],
+    ['test/large/monitor/link/lasting.test.ts'],
     world('lasting'),
   ],
   mutants: [

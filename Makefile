@@ -140,7 +140,7 @@ bench-trace: build ### record a long trace of real processes, and measure its ch
 	$(TSX) tools/bench/trace.ts $(ARGS)
 
 spec: install ## check the TLA+ models with TLC: make spec [MODEL=name]
-	$(TSX) spec/run.ts $(if $(TIER),--tier $(TIER)) $(MODEL)
+	$(TSX) conformance/tlc/run.ts $(if $(TIER),--tier $(TIER)) $(MODEL)
 
 prove: install ### check the proofs in spec/proof with the tlapm in PATH: make prove [PROOF=paxos] [ARGS="--stretch 20 --threads 1"]
 	@$(TSX) spec/proof/prove.ts $(if $(PROOF),--proof $(PROOF)) $(ARGS)
@@ -158,7 +158,7 @@ nightly: install ### compare whole monitors with large models, run beyond-bounds
 	$(TSX) conformance/beyond/main.ts
 	$(MAKE) mutants ONLY= ARGS=
 	$(MAKE) mutants ONLY= ARGS=--promises
-	$(TSX) spec/long-run.ts $(ARGS)
+	$(TSX) conformance/tlc/long-run.ts $(ARGS)
 
 sim: install ## simulate quorums under random faults
 	esbuild tools/sim/main.ts --bundle --platform=node --format=esm --packages=external --sourcemap --log-level=warning --outfile=.cache/sim.mjs

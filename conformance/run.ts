@@ -24,7 +24,7 @@ import { runLife } from './trace/life.ts'
 import { electionGraph } from './election/graph.ts'
 import type { TextGraph } from './graph/graph.ts'
 import { writeReportPage, type CheckedTrace } from './trace/verdict.ts'
-import { tla2toolsJar } from '../spec/fetch-tla2tools.ts'
+import { tla2toolsJar } from './tlc/fetch-tla2tools.ts'
 import { readTrace, listTraces } from '../src/cli/read-trace.ts'
 import type { TraceLine } from '../src/trace/line.ts'
 

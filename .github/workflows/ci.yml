@@ -75,7 +75,7 @@ jobs:
       - uses: actions/cache@v6
         with:
           path: /var/cache/monclave
-          key: tla2tools-${{ hashFiles('spec/fetch-tla2tools.ts') }}
+          key: tla2tools-${{ hashFiles('conformance/tlc/fetch-tla2tools.ts') }}
       - run: make conformance ARGS="--keep .cache/traces"
       - if: failure()
         uses: actions/upload-artifact@v7

@@ -24,7 +24,7 @@ jobs:
       - uses: actions/cache@v6
         with:
           path: /var/cache/monclave
-          key: tla2tools-${{ hashFiles('spec/fetch-tla2tools.ts') }}
+          key: tla2tools-${{ hashFiles('conformance/tlc/fetch-tla2tools.ts') }}
       # A cache cannot be changed, so each night saves a new one, and begins with the newest.
       - uses: actions/cache@v6
         with:

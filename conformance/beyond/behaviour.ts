@@ -6,13 +6,13 @@ import { mkdtemp, readdir, readFile, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
-import type { Model } from '../../spec/manifest.ts'
-import { findMismatches } from '../../spec/model-run.ts'
-import { parseState } from '../../spec/tla-value.ts'
-import { runTlc } from '../../spec/tlc.ts'
+import { type Model, SPEC } from '../tlc/manifest.ts'
+import { findMismatches } from '../tlc/model-run.ts'
+import { parseState } from '../tlc/tla-value.ts'
+import { runTlc } from '../tlc/tlc.ts'
 import { expectDefined } from '../../src/base/assert.ts'
 import { ADAPTERS } from '../counterexample/adapter.ts'
-import { digest, SPEC } from '../counterexample/file.ts'
+import { digest } from '../counterexample/file.ts'
 
 /** `spec/random/RandomNAME.tla` extends `spec/MCMonNAME.tla`, and uses that module's configuration with these constants overridden. */
 const CONSTANTS = {

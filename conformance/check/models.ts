@@ -1,8 +1,8 @@
 /** The models of `make check`: for each specification, one that must hold and at least one with a bug that TLC must find. */
 import * as E from 'fp-ts/lib/Either.js'
-import { readManifest } from '../../spec/manifest.ts'
-import { findMismatches, tlcOptionsOf } from '../../spec/model-run.ts'
-import { runTlc } from '../../spec/tlc.ts'
+import { readManifest } from '../tlc/manifest.ts'
+import { findMismatches, tlcOptionsOf } from '../tlc/model-run.ts'
+import { runTlc } from '../tlc/tlc.ts'
 import { expectDefined } from '../../src/base/assert.ts'
 import type { Check, CheckResult } from './contract.ts'
 

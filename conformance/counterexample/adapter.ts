@@ -2,8 +2,8 @@
  * For each specification, the adapter that replays its counterexamples on the production code. The election and Paxos adapters ignore
  * the model's bounds, because the counterexample determines the steps. A "world" is the state of a model cluster.
  */
-import type { Model } from '../../spec/manifest.ts'
-import { asBool, asInt, asItems, asString, parseValue, type TlaValue } from '../../spec/tla-value.ts'
+import type { Model } from '../tlc/manifest.ts'
+import { asBool, asInt, asItems, asString, parseValue, type TlaValue } from '../tlc/tla-value.ts'
 import { expectDefined } from '../../src/base/assert.ts'
 import { isConfirmed } from '../../src/monitor/lease/confirm.ts'
 import { isReadable } from '../../src/paxos/readable.ts'

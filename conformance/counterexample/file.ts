@@ -3,10 +3,8 @@ import { createHash } from 'node:crypto'
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import * as t from 'io-ts'
-import type { Model } from '../../spec/manifest.ts'
-import { modelHash } from '../../spec/model-hash.ts'
-
-export const SPEC = join(import.meta.dirname, '..', '..', 'spec')
+import { type Model, SPEC } from '../tlc/manifest.ts'
+import { modelHash } from '../tlc/model-hash.ts'
 
 const Counterexample = t.intersection([
   t.type({

@@ -4,7 +4,7 @@
  * in the middle of one has its own test in test/unit/monitor/admission/.
  */
 import assert from 'node:assert/strict'
-import { asInt, asItems, asRecord, byRank, formatValue, type TlaValue } from '../../spec/tla-value.ts'
+import { asInt, asItems, asRecord, byRank, formatValue, type TlaValue } from '../tlc/tla-value.ts'
 import { expectDefined } from '../../src/base/assert.ts'
 import { printAddr } from '../../src/codec/type/entity-addr.ts'
 import type { StoreView } from '../../src/store/view.ts'

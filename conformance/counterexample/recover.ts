@@ -3,7 +3,7 @@
  * monitor has made the same progress as in the specification.
  */
 import assert from 'node:assert/strict'
-import { asInt, asItems, asRecord, asString, byRank, formatValue } from '../../spec/tla-value.ts'
+import { asInt, asItems, asRecord, asString, byRank, formatValue } from '../tlc/tla-value.ts'
 import { acceptedOps } from '../../src/backup/recover/recover.ts'
 import { type PeerStatus, recoveryRefusal } from '../../src/backup/recover/verdict.ts'
 import { readQuorumLoss } from '../../src/monitor/quorum/lost-majority.ts'

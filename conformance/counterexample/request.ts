@@ -4,15 +4,7 @@
  * quorum leads.
  */
 import assert from 'node:assert/strict'
-import {
-  asBool,
-  asFunction,
-  asInt,
-  asItems,
-  asRecord,
-  formatValue,
-  type TlaState,
-} from '../../spec/tla-value.ts'
+import { asBool, asFunction, asInt, asItems, asRecord, formatValue, type TlaState } from '../tlc/tla-value.ts'
 import { withNonce } from '../../src/codec/type/entity-addr.ts'
 import type { SimulatedClient } from '../../tools/harness/simulated/simulated-client.ts'
 import { adminPeer } from '../../tools/harness/simulated/simulated-peer.ts'

@@ -1,6 +1,6 @@
 /** Replays the actions of spec/MonRestore.tla on the production code of `restore` and a complete simulated monitor. */
 import assert from 'node:assert/strict'
-import { asInt, asItems, byRank, type TlaState } from '../../spec/tla-value.ts'
+import { asInt, asItems, byRank, type TlaState } from '../tlc/tla-value.ts'
 import { epochOps, osdmapSourceOf } from '../../src/backup/history.ts'
 import { classifyOsds, joinHistories } from '../../src/backup/preflight.ts'
 import { renewalOps } from '../../src/backup/renew.ts'

@@ -1,6 +1,6 @@
 /** Replays the actions of spec/MonSync.tla on the production provider and requester, and checks the invariants after each write. */
 import assert from 'node:assert/strict'
-import { asBool, asInt, asRecord, asString } from '../../spec/tla-value.ts'
+import { asBool, asInt, asRecord, asString } from '../tlc/tla-value.ts'
 import { expectDefined } from '../../src/base/assert.ts'
 import { type MMonSync, SYNC_OP } from '../../src/message/mon-sync.ts'
 import type { MonitorState } from '../../src/monitor/state.ts'

@@ -17,7 +17,7 @@ import {
   byRank,
   type TlaState,
   type TlaValue,
-} from '../../spec/tla-value.ts'
+} from '../tlc/tla-value.ts'
 import type { ElectionMessage, ElectionWorld, Outgoing } from './world.ts'
 
 /** The state of one monitor in the spec. */

@@ -5,7 +5,7 @@
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
-import { readManifest } from '../../spec/manifest.ts'
+import { readManifest } from '../tlc/manifest.ts'
 import { ADAPTERS } from '../counterexample/adapter.ts'
 import { counterexamplePath, readCounterexamples, sourceHashOf } from '../counterexample/file.ts'
 import { generateChartFiles, ROOT } from './chart.ts'

@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
 import type { TextGraph } from './graph.ts'
+import { SPEC } from '../tlc/manifest.ts'
 
-const SPEC = join(import.meta.dirname, '..', '..', 'spec')
 const MODULE = /\.(tla|cfg)$/
 
 /** Returns the state graph after replacing `from` with `to` in `module`. `from` must occur exactly once. */

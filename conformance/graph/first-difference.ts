@@ -1,5 +1,5 @@
 /** Explores the code along TLC's state graph, and describes a shortest behaviour after which the two differ. */
-import { changesText, stepText } from '../../spec/steps.ts'
+import { changesText, stepText } from '../tlc/steps.ts'
 import { expectDefined } from '../../src/base/assert.ts'
 import { fieldsOf } from './fields.ts'
 import type { TextGraph } from './graph.ts'

@@ -7,16 +7,16 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { gunzipSync, gzipSync } from 'node:zlib'
 import * as E from 'fp-ts/lib/Either.js'
-import { readStateGraph, type StateGraph } from '../../spec/dot.ts'
-import { modelHash } from '../../spec/model-hash.ts'
-import { stepsText } from '../../spec/steps.ts'
-import type { TlaState } from '../../spec/tla-value.ts'
-import { runTlc } from '../../spec/tlc.ts'
+import { readStateGraph, type StateGraph } from '../tlc/dot.ts'
+import { SPEC } from '../tlc/manifest.ts'
+import { modelHash } from '../tlc/model-hash.ts'
+import { stepsText } from '../tlc/steps.ts'
+import type { TlaState } from '../tlc/tla-value.ts'
+import { runTlc } from '../tlc/tlc.ts'
 import { textGraph, type TextGraph } from './graph.ts'
 
 /** The cache directory. Each file is named after the hash of its graph's inputs. */
 const CACHE_DIRECTORY = join(import.meta.dirname, '../../.cache/graph')
-const SPEC = join(import.meta.dirname, '../../spec')
 
 interface GraphRequest {
   /** The name of the module and of its .cfg file, such as `MCMonPaxos`. */

@@ -2,15 +2,7 @@
  * Implements spec/MonRead.tla with the production code for confirmed reads in place of its rules. The other actions come from world.ts. A
  * "world" is the state of a model cluster.
  */
-import {
-  asInt,
-  asItems,
-  asRecord,
-  asString,
-  byRank,
-  type TlaState,
-  type TlaValue,
-} from '../../spec/tla-value.ts'
+import { asInt, asItems, asRecord, asString, byRank, type TlaState, type TlaValue } from '../tlc/tla-value.ts'
 import { expectDefined } from '../../src/base/assert.ts'
 import { type PeerMessage, decodePeerMessage } from '../../src/codec/type/peer-message.ts'
 import { rankOfAddrs } from '../../src/map/mon-map/rank.ts'

@@ -14,7 +14,7 @@ import {
   formatValue,
   type TlaState,
   type TlaValue,
-} from '../../spec/tla-value.ts'
+} from '../tlc/tla-value.ts'
 
 /** One monitor's variables, with the field names of the specification. Monitors are identified by rank. */
 export interface SpecMonitor {

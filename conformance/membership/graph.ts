@@ -6,8 +6,8 @@
  * MODEL is one of SMALL_MODELS, which the tests compare, or a model of the manifest. The default is `MonMembership`.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { readManifest } from '../../spec/manifest.ts'
-import { asInt, asItems, asString, parseValue, type TlaValue } from '../../spec/tla-value.ts'
+import { readManifest } from '../tlc/manifest.ts'
+import { asInt, asItems, asString, parseValue, type TlaValue } from '../tlc/tla-value.ts'
 import { expectDefined } from '../../src/base/assert.ts'
 import { constantsOf } from '../counterexample/file.ts'
 import { firstDifference } from '../graph/first-difference.ts'

@@ -1,5 +1,5 @@
 /** One canonical text for a state of spec/MonMembership.tla, from TLC and from the code. It has every variable and field. */
-import { asInt, asItems, asRecord, byRank, type TlaState, type TlaValue } from '../../spec/tla-value.ts'
+import { asInt, asItems, asRecord, byRank, type TlaState, type TlaValue } from '../tlc/tla-value.ts'
 import { sameAddrvec } from '../../src/codec/type/entity-addr.ts'
 import { abstentionOf } from '../../src/monitor/quorum/admission/marker.ts'
 import type { MonitorState } from '../../src/monitor/state.ts'

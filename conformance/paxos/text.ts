@@ -22,7 +22,7 @@ import {
   byRank,
   type TlaState,
   type TlaValue,
-} from '../../spec/tla-value.ts'
+} from '../tlc/tla-value.ts'
 import { logOf, decodeValueNumber, extractValueNumbers, firstKeptVersionOf } from './value.ts'
 import { hasLease, type Outgoing, type PaxosWorld } from './world.ts'
 

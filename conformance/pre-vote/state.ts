@@ -8,7 +8,7 @@ import {
   byRank,
   type TlaState,
   type TlaValue,
-} from '../../spec/tla-value.ts'
+} from '../tlc/tla-value.ts'
 import { expectDefined } from '../../src/base/assert.ts'
 import type { PreVoteMode } from '../../src/pre-vote/machine.ts'
 import { GRADE, gradeOf, type Plan, type Report } from '../../src/pre-vote/plan.ts'

@@ -6,8 +6,8 @@
  * The tests do this for the small models. The default is `MonQuorum`, which needs some minutes and 1 GB in the temporary directory.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { readManifest } from '../../spec/manifest.ts'
-import { asInt, asItems, asString, parseValue, type TlaValue } from '../../spec/tla-value.ts'
+import { readManifest } from '../tlc/manifest.ts'
+import { asInt, asItems, asString, parseValue, type TlaValue } from '../tlc/tla-value.ts'
 import { expectDefined } from '../../src/base/assert.ts'
 import { edgeCountOf, enumerate, type GraphDifference, graphDifference } from '../graph/graph.ts'
 import { quorumSpecText, quorumText } from './text.ts'

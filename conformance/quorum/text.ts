@@ -25,7 +25,7 @@ import {
   byRank,
   type TlaState,
   type TlaValue,
-} from '../../spec/tla-value.ts'
+} from '../tlc/tla-value.ts'
 import { implElectionText, specElectionText } from '../election/text.ts'
 import { implFormatters, specFormatters } from '../paxos/text.ts'
 import { isWrite, type Monitor, type SentMessage, type Write } from './code.ts'

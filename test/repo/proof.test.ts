@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import * as E from 'fp-ts/lib/Either.js'
-import { readManifest } from '../../spec/manifest.ts'
+import { readManifest } from '../../conformance/tlc/manifest.ts'
 import { readAcceptance } from '../../spec/proof/accepted.ts'
 import {
   findRefutingModel,

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
 import { ADAPTERS } from '../../../conformance/counterexample/adapter.ts'
 import { readCounterexamples, sourceHashOf } from '../../../conformance/counterexample/file.ts'
-import { readManifest } from '../../../spec/manifest.ts'
+import { readManifest } from '../../../conformance/tlc/manifest.ts'
 
 const manifest = await readManifest()
 assert.ok(E.isRight(manifest))

@@ -10,7 +10,7 @@ import { trimsOf } from '../../../conformance/paxos/trims.ts'
 import { readTrace } from '../../../src/cli/read-trace.ts'
 import type { TraceLine } from '../../../src/trace/line.ts'
 import { walk } from '../../../conformance/trace/walk.ts'
-import { tla2toolsJar } from '../../../spec/fetch-tla2tools.ts'
+import { tla2toolsJar } from '../../../conformance/tlc/fetch-tla2tools.ts'
 import { FULL, TracedQuorum } from '../../unit/conformance/traced-quorum.ts'
 
 const DIRECTORY = join(import.meta.dirname, '../../../traces/leader-and-peon-killed')

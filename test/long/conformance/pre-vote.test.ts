@@ -4,7 +4,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { firstDifference } from '../../../conformance/graph/first-difference.ts'
 import { PRE_VOTE_MODELS, preVoteCode, preVoteGraph } from '../../../conformance/pre-vote/graph.ts'
 import type { PreVoteBounds } from '../../../conformance/pre-vote/state.ts'
-import { tla2toolsJar } from '../../../spec/fetch-tla2tools.ts'
+import { tla2toolsJar } from '../../../conformance/tlc/fetch-tla2tools.ts'
 import { GRADE } from '../../../src/pre-vote/plan.ts'
 
 const { BROKEN, CHANGING } = PRE_VOTE_MODELS

@@ -21,7 +21,7 @@ import { electionMachine } from '../../../src/election/machine.ts'
 import { electionStep } from '../../../src/election/step.ts'
 import { graphOfChangedSpec } from '../../../conformance/graph/changed-spec.ts'
 import { expectDefined } from '../../../src/base/assert.ts'
-import { tla2toolsJar } from '../../../spec/fetch-tla2tools.ts'
+import { tla2toolsJar } from '../../../conformance/tlc/fetch-tla2tools.ts'
 
 const BOUNDS: WorldBounds = { size: 3, maxEpoch: 4, maxQueue: 2, maxWrites: 1, maxFaults: 1 }
 const { LONG, ALONE, TINY, DISALLOWED, DISPUTED, PAIR } = ELECTION_MODELS

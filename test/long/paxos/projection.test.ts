@@ -20,7 +20,7 @@ import { transitionDifference, paxosModeTransitions } from '../../../conformance
 import { expectsEvent, paxosMachine } from '../../../src/paxos/machine.ts'
 import { stepPaxos } from '../../../src/paxos/step.ts'
 import { graphOfChangedSpec } from '../../../conformance/graph/changed-spec.ts'
-import { tla2toolsJar } from '../../../spec/fetch-tla2tools.ts'
+import { tla2toolsJar } from '../../../conformance/tlc/fetch-tla2tools.ts'
 
 const NODES_MAX = 400_000
 

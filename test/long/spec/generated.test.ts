@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import * as E from 'fp-ts/lib/Either.js'
 import { generateChartFiles } from '../../../conformance/generate/chart.ts'
-import { tla2toolsJar } from '../../../spec/fetch-tla2tools.ts'
+import { tla2toolsJar } from '../../../conformance/tlc/fetch-tla2tools.ts'
 
 describe('the generated statecharts', function () {
   this.timeout(0) // Bounded by states or steps, however busy the machine is.

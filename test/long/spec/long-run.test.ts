@@ -5,7 +5,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
-import { tla2toolsJar } from '../../../spec/fetch-tla2tools.ts'
+import { tla2toolsJar } from '../../../conformance/tlc/fetch-tla2tools.ts'
 import manifest from '../../../spec/manifest.json' with { type: 'json' }
 
 describe('a long run of a model @nightly', function () {
@@ -26,7 +26,7 @@ describe('a long run of a model @nightly', function () {
     const options = ['--minutes', `${minutes}`, '--workers', `${workers}`, '--folder', directory]
     const { status, stdout } = spawnSync(process.execPath, [
       '--import=tsx',
-      'spec/long-run.ts',
+      'conformance/tlc/long-run.ts',
       ...options,
       ...models.split(' '),
     ])

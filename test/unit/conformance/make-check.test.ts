@@ -15,7 +15,7 @@ import { stepPaxos } from '../../../src/paxos/step.ts'
 import { fieldsOf } from '../../../conformance/graph/fields.ts'
 import { enumerate } from '../../../conformance/graph/graph.ts'
 import manifest from '../../../spec/manifest.json' with { type: 'json' }
-import { stepsText } from '../../../spec/steps.ts'
+import { stepsText } from '../../../conformance/tlc/steps.ts'
 
 const specificationsOf = (models: readonly { readonly name: string }[]): readonly string[] =>
   [...new Set(models.map(({ name }) => name.replace(/-.*/, '')))].sort()

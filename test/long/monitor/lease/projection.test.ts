@@ -24,7 +24,7 @@ import {
   readText,
 } from '../../../../conformance/lease/read-world.ts'
 import { specGraph } from '../../../../conformance/graph/spec-graph.ts'
-import { tla2toolsJar } from '../../../../spec/fetch-tla2tools.ts'
+import { tla2toolsJar } from '../../../../conformance/tlc/fetch-tla2tools.ts'
 
 interface Model {
   readonly bounds: LeaseBounds

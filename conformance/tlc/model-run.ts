@@ -1,6 +1,6 @@
 /** Builds the TLC options for a model in the manifest, and compares TLC's result with the manifest's expectations. */
 import { join } from 'node:path'
-import type { Model } from './manifest.ts'
+import { type Model, SPEC } from './manifest.ts'
 import { stepsText } from './steps.ts'
 import type { TlcOptions, TlcRun } from './tlc.ts'
 
@@ -29,8 +29,8 @@ export const findMismatches = (model: Model, run: TlcRun): readonly string[] => 
 }
 
 export const tlcOptionsOf = (model: Model): TlcOptions => ({
-  module: join(import.meta.dirname, model.module),
-  config: join(import.meta.dirname, model.config),
+  module: join(SPEC, model.module),
+  config: join(SPEC, model.config),
   isSmall: model.tier === 'check',
   constants: model.constants ?? {},
   ...(model.invariants === undefined ? {} : { invariants: model.invariants }),

@@ -5,15 +5,15 @@
  * src/node/download.ts for downloading and caching. A downloaded jar is used only if it matches the pinned hash; a jar specified by
  * TLA2TOOLS_JAR is not verified.
  *
- * When run as a program, this module prints the jar's path: `npx tsx spec/fetch-tla2tools.ts`.
+ * When run as a program, this module prints the jar's path: `npx tsx conformance/tlc/fetch-tla2tools.ts`.
  */
 import { execFile } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { promisify } from 'node:util'
 import * as E from 'fp-ts/lib/Either.js'
-import { cachedPath, cacheDirectories } from '../src/node/cache-directory.ts'
-import { fetchJar, fetchUrl, saveInCache, sha256Of } from '../src/node/download.ts'
+import { cachedPath, cacheDirectories } from '../../src/node/cache-directory.ts'
+import { fetchJar, fetchUrl, saveInCache, sha256Of } from '../../src/node/download.ts'
 
 const run = promisify(execFile)
 

@@ -1,6 +1,6 @@
 /**
  * Checks models that are too large to finish in one run, one after the other:
- * `npx tsx spec/long-run.ts [--minutes N] [--workers N] [--folder DIR] [MODEL]...`.
+ * `npx tsx conformance/tlc/long-run.ts [--minutes N] [--workers N] [--folder DIR] [MODEL]...`.
  *
  * TLC keeps its states in DIR and writes a checkpoint there every minute. After `--minutes`, TLC is stopped at its next
  * checkpoint; killing it is safe too. The next run resumes from the last checkpoint, unless the model has changed. The exit code
@@ -16,7 +16,7 @@ import { createInterface } from 'node:readline'
 import { parseArgs } from 'node:util'
 import * as E from 'fp-ts/lib/Either.js'
 import { tla2toolsJar } from './fetch-tla2tools.ts'
-import { type Model, readManifest } from './manifest.ts'
+import { type Model, readManifest, SPEC } from './manifest.ts'
 import { modelHash } from './model-hash.ts'
 import { findMismatches } from './model-run.ts'
 import { parseTlcOutput } from './tlc-output.ts'
@@ -53,7 +53,7 @@ const runUntil = async (
   timeLimitMs: number,
 ): Promise<readonly [string, isStopped: boolean]> => {
   const deadlineMs = performance.now() + timeLimitMs
-  const tlc = spawn('java', args, { cwd: import.meta.dirname, stdio: ['ignore', 'pipe', 'inherit'] })
+  const tlc = spawn('java', args, { cwd: SPEC, stdio: ['ignore', 'pipe', 'inherit'] })
   const closed = once(tlc, 'close')
   const lines: string[] = []
   // TLC prints its progress just after each checkpoint.
@@ -85,7 +85,7 @@ const continueCheck = async ({
   if (existsSync(failedFile)) return E.left(await readFile(failedFile, 'utf8'))
   const jar = await tla2toolsJar()
   if (E.isLeft(jar)) return jar
-  const config = overrideConfig(await readFile(join(import.meta.dirname, model.config), 'utf8'), model)
+  const config = overrideConfig(await readFile(join(SPEC, model.config), 'utf8'), model)
   if (E.isLeft(config)) return config
   await mkdir(directory, { recursive: true })
   // The Reachability check is removed: it records witnesses in TLC registers, which a checkpoint does not preserve.
@@ -118,7 +118,7 @@ const continueCheck = async ({
 
 /** Returns the directory for this version of the model, and deletes the directories of other versions. */
 const prepareDirectory = async (parent: string, { name, module, constants = {} }: Model): Promise<string> => {
-  const hash = await modelHash(join(import.meta.dirname, module), constants)
+  const hash = await modelHash(join(SPEC, module), constants)
   const modelDirectory = resolve(parent, name)
   for (const other of existsSync(modelDirectory) ? await readdir(modelDirectory) : [])
     if (other !== hash && /^[0-9a-f]{64}$/.test(other)) {
@@ -135,7 +135,7 @@ const main = async (): Promise<E.Either<string, undefined>> => {
     options: {
       minutes: { type: 'string', default: '480' },
       workers: { type: 'string', default: String(availableParallelism()) },
-      folder: { type: 'string', default: join(import.meta.dirname, '..', '.cache', 'long-run') },
+      folder: { type: 'string', default: join(SPEC, '..', '.cache', 'long-run') },
     },
   })
   if (!/^\d+$/.test(values.minutes)) return E.left(`--minutes ${values.minutes}: give a whole number`)

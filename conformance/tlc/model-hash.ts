@@ -26,7 +26,8 @@ export const modelHash = async (
 ): Promise<string> => {
   const read = (file: string): Promise<string> => readFile(file, 'utf8')
   const texts = [
-    await read(module.replace(/tla$/, 'cfg')),
+    // `runTlc` never checks for deadlocks, so this line does not affect its results.
+    (await read(module.replace(/tla$/, 'cfg'))).replace('CHECK_DEADLOCK FALSE\n', ''),
     ...(await readModuleTexts(module)),
     ...(await Promise.all(files.map(read))),
   ]

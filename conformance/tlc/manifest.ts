@@ -10,13 +10,16 @@ import * as E from 'fp-ts/lib/Either.js'
 import * as t from 'io-ts'
 import { PathReporter } from 'io-ts/lib/PathReporter.js'
 
+/** The directory of the specifications and their models. */
+export const SPEC = join(import.meta.dirname, '..', '..', 'spec')
+
 const Constants = t.record(t.string, t.string)
 
 const Model = t.intersection([
   t.type({
     /** The name on the command line. */
     name: t.string,
-    /** The file names of the root module and of its TLC configuration, in this directory. */
+    /** The file names of the root module and of its TLC configuration, in `spec/`. */
     module: t.string,
     config: t.string,
     tier: t.keyof({ check: null, everyday: null, nightly: null }),
@@ -50,7 +53,7 @@ const Manifest = t.type({ models: t.array(Model) })
 
 /** Reads the models from `spec/manifest.json`. Errors: a message that lists the schema violations. */
 export const readManifest = async (): Promise<E.Either<string, readonly Model[]>> => {
-  const text = await readFile(join(import.meta.dirname, 'manifest.json'), 'utf8')
+  const text = await readFile(join(SPEC, 'manifest.json'), 'utf8')
   const decoded = Manifest.decode(JSON.parse(text))
   return E.isLeft(decoded) ? E.left(PathReporter.report(decoded).join('\n')) : E.right(decoded.right.models)
 }

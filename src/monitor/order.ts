@@ -22,7 +22,7 @@ import { adoptOwnConfig } from './option/own-options.ts'
 import { probeOutsiders } from './quorum/admission/refusal.ts'
 import { recordJoined, clearAppliedLocation } from './quorum/joined.ts'
 import { probeLostMonitors } from './quorum/lost-majority.ts'
-import { serveFormerAddrs } from './quorum/move.ts'
+import { dropFinishedMoves, serveFormerAddrs } from './quorum/move.ts'
 import { tickPeon } from './quorum/peon-tick.ts'
 import { writeStoreFeatures } from './quorum/store-features.ts'
 import { checkOwnClock, startTimecheck } from './quorum/timecheck.ts'
@@ -104,6 +104,7 @@ const TICK: readonly Reaction[] = [
   repeatBarrier,
   probeLostMonitors,
   probeOutsiders,
+  dropFinishedMoves,
   serveFormerAddrs,
   sendDeferredAck,
   sendConfirm,

@@ -48,10 +48,8 @@ export interface MonitorConfig {
   readonly startedMs: number
   /** Unix time in ms at which `awakeMs` was 0. Older recordings lack it: their durations are measured by the wall clock. */
   readonly awakeOriginMs?: number
-  /** Whether quorum/admission/ is in effect. Only older recordings lack it: they lack the keys that it reads. */
-  readonly checksStores?: boolean
-  /** Whether link/ is in effect. Only older recordings lack it: they lack the timers of the heartbeats. */
-  readonly holdsPreVote?: boolean
+  /** True only in the replay of a recording that predates admission and the pre-vote, and lacks the keys and timers that they need. */
+  readonly isLegacy: boolean
   /** Whether to record trace lines. */
   readonly trace: boolean
   /** Undefined means MONITOR_LIMITS; only simulations and tests set other limits. */

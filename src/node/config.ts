@@ -19,8 +19,7 @@ export const createMonitorConfig = (
   keyring,
   metadata,
   ...startOfClocks(),
-  checksStores: true,
-  holdsPreVote: true,
+  isLegacy: false,
   trace,
   // Recordings contain this configuration. The default limits are omitted, so that a replay uses the defaults of the replaying code.
   ...(limits.monitor === MONITOR_LIMITS ? {} : { limits: limits.monitor }),

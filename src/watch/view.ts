@@ -7,6 +7,7 @@ import { printAddr } from '../codec/type/entity-addr.ts'
 import { entityTypeName, printEntityName } from '../codec/type/entity-name.ts'
 import { healthStatusName } from '../codec/type/health.ts'
 import { addrsOfRank } from '../map/mon-map/rank.ts'
+import { whyPreVoteIsOff } from '../monitor/link/report.ts'
 import type { MonitorState } from '../monitor/state.ts'
 import { overallHealth, type Health } from '../service/health/status.ts'
 import { medianCommitMs, mergeElections, mergeProposals } from './merge-reports.ts'
@@ -63,6 +64,8 @@ interface View {
   readonly quorum: { readonly epoch: number; readonly sinceMs: number; readonly leader: string | null }
   readonly monitors: readonly MonitorView[]
   readonly links: readonly { readonly between: readonly [string, string]; readonly reach: LinkState }[]
+  /** Why the pre-vote is off; null while it is on. */
+  readonly preVoteOff: string | null
   readonly lastCommitted: number
   /** Null while the health cannot be read. */
   readonly health: {
@@ -104,6 +107,7 @@ export const buildView = (input: ViewInput): View => {
         reach: linkStateBetween(state, reports, i, i + 1 + j),
       })),
     ),
+    preVoteOff: whyPreVoteIsOff(state) ?? null,
     lastCommitted: Math.max(...allReports.map(({ committed }) => committed)),
     health: health === undefined ? null : healthView(health),
     elections: mergeElections(allReports.map(({ elections }) => elections)),

@@ -17,7 +17,13 @@ import { linkTo, peerRanks, ROUND_MS, updateLinks, isWithdrawn } from './state.t
 import type { LinkReport } from '../../codec/type/heartbeat.ts'
 
 /** The pre-vote is suspended if its plan leads to no quorum in this time, which exceeds Ceph's timeout plus an election with its timers. */
-const NO_QUORUM_MS = 20_000
+const noQuorumMs = ({ config: { options } }: MonitorState): number =>
+  Math.max(
+    NO_QUORUM_MS_MIN,
+    options.ms('mon_lease') * options.float('mon_lease_ack_timeout_factor') +
+      2 * options.ms('mon_election_timeout'),
+  )
+const NO_QUORUM_MS_MIN = 20_000
 const SUSPENSION_MS_MAX = 3_600_000
 
 const printRanks = ({ monmap }: MonitorState, ranks: readonly number[]): string =>
@@ -62,7 +68,7 @@ const changeMode = (turn: Turn<'link'>): string | undefined => {
 const whyQuorumEnds = (turn: Turn, plan: Plan | null): string | undefined => {
   const { state } = turn
   const { quorum, phase } = state
-  if (quorum.ranks.length === 0 || plan?.isSettled !== true || !usesFastTimeouts(turn)) return undefined
+  if (quorum.ranks.length === 0 || plan?.isSettled !== true) return undefined
   const reports = reportsOf(state)
   const hasLeft = (rank: number): boolean =>
     reports[rank]?.isWithdrawn === true && reports[rank].quorumEpoch >= quorum.epoch
@@ -71,6 +77,8 @@ const whyQuorumEnds = (turn: Turn, plan: Plan | null): string | undefined => {
   const isKnown = reports[quorum.leader]?.isComplete ?? linkTo(state, quorum.leader).status === 'down'
   const grade = gradeOf(reports[quorum.leader]?.reach, quorum.ranks)
   const keepsMembers = quorum.ranks.every((member) => plan.members.includes(member))
+  // Under Ceph's lease protocol, a member that is cut off serves reads until Ceph's timeouts end the quorum.
+  if (grade === GRADE.down && !keepsMembers && !usesFastTimeouts(turn)) return undefined
   const differs = !keepsMembers || plan.barred.includes(quorum.leader)
   if (isKnown && differs && isBetter(plan, grade) && (grade === GRADE.down || hasSteadyLinks(state, plan)))
     return `mons ${printRanks(state, plan.members)} can form a better quorum`
@@ -145,7 +153,7 @@ export const postponeJoin = (turn: Turn<'link'>): void => {
 
 /**
  * Advances the pre-vote's timers by one round. The members of a plan may be unable to elect for a reason that heartbeats do not show, so
- * Ceph's rules get their turn: for NO_QUORUM_MS, and then as long as their quorum lasts.
+ * Ceph's rules get their turn: for `noQuorumMs`, and then as long as their quorum lasts.
  */
 export const countPreVoteRound = (turn: Turn<'link'>): void => {
   const { state, awakeMs } = turn
@@ -158,7 +166,7 @@ export const countPreVoteRound = (turn: Turn<'link'>): void => {
     reports.every((report) => (report?.quorum.length ?? 0) === 0) &&
     (plan.barred.length > 0 || peerRanks(state).some((rank) => reports[rank]?.isWithdrawn === true))
   const restrictedRounds = isRestricted ? links.restrictedRounds + 1 : 0
-  const suspensionMs = quorum.ranks.length > 0 ? SUSPENSION_MS_MAX : NO_QUORUM_MS
+  const suspensionMs = quorum.ranks.length > 0 ? SUSPENSION_MS_MAX : noQuorumMs(state)
   updateLinks(turn, {
     supportedRounds: links.supportedRounds + 1,
     roundsWithoutQuorum: quorum.ranks.length > 0 ? 0 : links.roundsWithoutQuorum + 1,
@@ -167,7 +175,7 @@ export const countPreVoteRound = (turn: Turn<'link'>): void => {
     suspendedMs: awakeMs - (links.suspendedMs ?? -Infinity) < suspensionMs ? links.suspendedMs : undefined,
     join: links.join === 'rejected' ? 'postponed' : links.join,
   })
-  if (restrictedRounds * ROUND_MS < NO_QUORUM_MS) return
-  turn.log(0, `no quorum for ${NO_QUORUM_MS / 1000} s: all monitors may take part in elections again`)
+  if (restrictedRounds * ROUND_MS < noQuorumMs(state)) return
+  turn.log(0, `no quorum for ${noQuorumMs(state) / 1000} s: all monitors may take part in elections again`)
   updateLinks(turn, { suspendedMs: awakeMs })
 }

@@ -12,9 +12,9 @@ import {
   type Reports,
 } from '../../pre-vote/plan.ts'
 import { gradeOfDisk, isDiskSuspect } from '../disk/state.ts'
-import { supportsStrictLeases } from '../lease/option.ts'
 import { minIntact } from '../quorum/admission/intact.ts'
 import { abstains } from '../quorum/admission/marker.ts'
+import { acceptedMoves } from '../quorum/move.ts'
 import { isCephMon } from '../release.ts'
 import type { MonitorState } from '../state.ts'
 import type { Turn } from '../turn.ts'
@@ -34,14 +34,21 @@ export const supportsHeartbeats = (state: MonitorState, rank: number): boolean =
   )
 }
 
-/** Whether this monitor takes part in the pre-vote, which needs all monitors of the monmap to support it. */
+/** Why this monitor takes no part in the pre-vote, which needs all monitors of the monmap to support it. */
+const whyDisabled = (state: MonitorState): string | undefined => {
+  const { config, rank, monmap } = state
+  if (config.isLegacy) return 'the recording is from a version without a pre-vote'
+  if (rank < 0) return 'this monitor is not in the monmap'
+  const [moved] = acceptedMoves(state).keys()
+  if (moved !== undefined) return `the new address of mon.${moved} is not committed yet`
+  const other = peerRanks(state).find((peer) => !supportsHeartbeats(state, peer))
+  return other === undefined
+    ? undefined
+    : `mon.${monmap.ranks[other]} is a ceph-mon or an earlier version of Monclave`
+}
+
 export const isEnabled = (state: MonitorState): boolean =>
-  state.config.holdsPreVote === true &&
-  state.rank >= 0 &&
-  state.monmap.ranks.length > 1 &&
-  state.addrChanges.size === 0 &&
-  supportsStrictLeases(state.config.options) &&
-  peerRanks(state).every((rank) => supportsHeartbeats(state, rank))
+  state.monmap.ranks.length > 1 && whyDisabled(state) === undefined
 
 export const hasSameRanks = ({ monmap }: MonitorState, { monmapEpoch, names }: LinkReport): boolean =>
   monmapEpoch === monmap.epoch && names.join() === monmap.ranks.join()
@@ -55,16 +62,26 @@ export const reportsOf = (state: MonitorState): Reports<LinkReport> =>
     return report !== undefined && hasSameRanks(state, report) ? report : undefined
   })
 
-/** Whether this monitor and all peers that it hears take part. One with an older monmap is ignored: it adopts this one when it probes. */
-export const isInEffect = (state: MonitorState): boolean =>
-  isEnabled(state) &&
-  state.links.suspendedMs === undefined &&
-  peerRanks(state).every((rank) => {
+/**
+ * Why elections follow Ceph's rules alone; undefined if this monitor and all peers that it hears take part in the pre-vote. A peer with an
+ * older monmap is ignored: it adopts this one when it probes.
+ */
+export const whyPreVoteIsOff = (state: MonitorState): string | undefined => {
+  const { monmap, links } = state
+  const reason = whyDisabled(state)
+  if (reason !== undefined) return reason
+  if (links.suspendedMs !== undefined) return 'it is suspended, because its plan led to no quorum'
+  for (const rank of peerRanks(state)) {
     const { status, heartbeat } = linkTo(state, rank)
-    if (status !== 'up' || heartbeat === undefined) return true
-    const { report } = heartbeat
-    return report.monmapEpoch < state.monmap.epoch || (report.isEnabled && hasSameRanks(state, report))
-  })
+    if (status !== 'up' || heartbeat === undefined || heartbeat.report.monmapEpoch < monmap.epoch) continue
+    if (!hasSameRanks(state, heartbeat.report)) return `mon.${monmap.ranks[rank]} has another monmap`
+    if (!heartbeat.report.isEnabled) return `it is off on mon.${monmap.ranks[rank]}`
+  }
+  return undefined
+}
+
+export const isInEffect = (state: MonitorState): boolean =>
+  state.monmap.ranks.length > 1 && whyPreVoteIsOff(state) === undefined
 
 /** Whether the monmap lets this rank lead. */
 export const isEligible = ({ monmap }: MonitorState, rank: number): boolean =>

@@ -55,13 +55,14 @@ const isUncommitted = (monmap: MonMap, name: string, { from }: Move): boolean =>
 /** The monmap with the actual addresses of moved monitors. This map is never stored or sent. */
 export const effectiveMonmap = (state: MonitorState): MonMap => moveMons(state.monmap, acceptedMoves(state))
 
-/** Forgets the moves that a new monmap has committed or made obsolete. */
+/** Forgets the moves that a new monmap has committed or made obsolete, and disputes in which one side has stopped. */
 export const dropFinishedMoves = (turn: Turn<'quorum'>): void => {
   const { addrChanges, monmap } = turn.state
-  if (addrChanges.size > 0)
-    turn.update({
-      addrChanges: new Map([...addrChanges].filter(([name, move]) => isUncommitted(monmap, name, move))),
-    })
+  const pending = [...addrChanges].filter(
+    ([name, move]) =>
+      isUncommitted(monmap, name, move) && turn.awakeMs - (move.disputedMs ?? Infinity) < DISPUTE_MS,
+  )
+  if (pending.length < addrChanges.size) turn.update({ addrChanges: new Map(pending) })
 }
 
 /** Handles the probe of a monitor at `addrs`. The probe may claim that its sender has moved, or contradict such a claim. */

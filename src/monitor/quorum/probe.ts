@@ -75,7 +75,7 @@ export const probePeers = (turn: Turn, hasElectionTimedOut = false): void => {
  * Source: ceph src/mon/Monitor.cc handle_probe_probe (extra_probe_peers), handle_probe_reply.
  */
 const withoutAbandoned = ({ state }: Turn, hosts: readonly EntityAddrvec[]): readonly EntityAddrvec[] => {
-  if (hosts.length === 0 || isMoving(state) || state.config.checksStores !== true) return hosts
+  if (hosts.length === 0 || isMoving(state) || state.config.isLegacy) return hosts
   const replacedMap = storedMonmap(state.store, readHistory(state.store).injectedEpoch - 1)
   return hosts.filter((addrs) => replacedMap === undefined || monOfAddrs(replacedMap, addrs) === undefined)
 }

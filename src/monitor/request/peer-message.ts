@@ -31,7 +31,7 @@ export const handlePeerMessage = (
     case 'DiskIsFast':
       break
     case 'Heartbeat':
-      if (turn.state.config.holdsPreVote !== true) return false
+      if (turn.state.config.isLegacy) return false
       handleHeartbeat(turn, from, peerMessage)
       break
     case 'Rejected':

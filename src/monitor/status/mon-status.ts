@@ -16,6 +16,7 @@ import { releaseOf } from '../context.ts'
 import type { MonitorState } from '../state.ts'
 import { isWithdrawn } from '../link/state.ts'
 import { linkFaultsOf } from '../link/faults.ts'
+import { whyPreVoteIsOff } from '../link/report.ts'
 import { describeLinkFaults } from '../../service/health/link.ts'
 
 /** Whole seconds since the quorum formed. */
@@ -68,10 +69,16 @@ export const monStatusJson = (state: MonitorState, at: Instant): JsonRecord => (
   ...syncJson(state),
   ...(state.admission.blocked && { quorum_blocked: { ...state.admission.blocked } }),
   ...(isWithdrawn(state) && { left_out: describeLinkFaults(linkFaultsOf(state)) }),
+  ...preVoteJson(state),
   monmap: monMapJson(state.monmap),
   feature_map: featureMapJson(state.features, releaseOf(state)),
   stretch_mode: state.monmap.stretchModeEnabled,
 })
+
+const preVoteJson = (state: MonitorState): JsonRecord => {
+  const reason = whyPreVoteIsOff(state)
+  return reason === undefined || state.config.isLegacy ? {} : { pre_vote_off: reason }
+}
 
 const syncJson = ({ phase, sync }: MonitorState): JsonRecord =>
   phase !== 'synchronizing' || sync.requester === undefined

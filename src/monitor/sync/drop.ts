@@ -34,7 +34,7 @@ export const saveMonmapOp = ({ state }: Turn): Op =>
  */
 const forgettingOps = ({ state }: Turn): readonly Op[] => {
   const { config, store, paxos, sync } = state
-  if (config.checksStores !== true) return []
+  if (config.isLegacy) return []
   const eraseSeed = erase('mkfs', 'monmap')
   const abstention = abstentionOf(state)
   if (abstention !== undefined && abstention.untilVersion === undefined) return [eraseSeed]

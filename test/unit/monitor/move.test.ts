@@ -7,6 +7,7 @@ import { monMapBytes } from '../../../src/map/mon-map/mon-map.ts'
 import { encodeMessage } from '../../../src/message/message.ts'
 import { MOVED_MARKER } from '../../../src/monitor/quorum/move.ts'
 import { newProbe } from '../../../src/monitor/quorum/probe.ts'
+import { monStatusJson } from '../../../src/monitor/status/mon-status.ts'
 import { previousAddrs, colocatedPreviousAddrs } from '../../../src/service/monmap/moved.ts'
 import { put, transactionOf } from '../../../src/store/transaction.ts'
 import { FSID } from '../../../tools/harness/service/context.ts'
@@ -148,6 +149,24 @@ describe('a copy of a monitor that claims to have moved', () => {
     assert.ok(hasArrived(quorum))
     assert.equal(quorum.mon(0).state.quorum.epoch, epoch)
     assert.match(quorum.describe(), /two monitors are called mon\.c/)
+  })
+
+  it('does not switch the pre-vote off, and is forgotten after a minute', () => {
+    const quorum = formed(3)
+    const preVoteOff = (): unknown =>
+      monStatusJson(quorum.mon(0).state, { now: 0, steadyMs: 0 })['pre_vote_off']
+    for (const to of ALL) claim(quorum, to, 'c', 20)
+    quorum.wait(1000)
+    assert.deepEqual([quorum.mon(0).state.addrChanges.size, preVoteOff()], [1, undefined])
+    quorum.wait(65_000)
+    assert.equal(quorum.mon(0).state.addrChanges.size, 0)
+  })
+
+  it('differs from a real move, during which `mon_status` says why the pre-vote is off', () => {
+    const quorum = formed(4)
+    afterMove(quorum, ALL)(0)
+    const status = monStatusJson(quorum.mon(0).state, { now: 0, steadyMs: 0 })
+    assert.equal(status['pre_vote_off'], 'the new address of mon.a is not committed yet')
   })
 
   it('keeps the original from moving, until the copy has been silent for a minute', () => {

@@ -174,8 +174,7 @@ export const monitorOf = (
     metadata: new Map([['hostname', 'h']]),
     startedMs: settings.startedMs,
     awakeOriginMs: settings.awakeOriginMs ?? 0,
-    checksStores: settings.isCurrentVersion ?? true,
-    holdsPreVote: settings.isCurrentVersion ?? true,
+    isLegacy: settings.isCurrentVersion === false,
     trace: options.string('monclave_trace') !== '',
   }
   return initialMonitor(config, store, monmap.right)

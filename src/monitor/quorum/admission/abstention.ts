@@ -34,7 +34,7 @@ export const showsCluster = ({ storeInfo: info }: WithStoreInfo): boolean =>
 /** Called when a peer shows that the cluster has committed values. A store without values and promises may replace one that had some. */
 export const abstainIfEmpty = (turn: Turn<'lease'>): void => {
   const { config, paxos, store } = turn.state
-  if (config.checksStores !== true || paxos.stored.lastCommitted > 0n) return
+  if (config.isLegacy || paxos.stored.lastCommitted > 0n) return
   if (store.u64(PAXOS_PREFIX, 'accepted_pn') > 0n || abstains(turn.state)) return
   turn.write([abstentionOp('empty')], true)
   beginAbstentionIfMarked(turn)

@@ -56,7 +56,7 @@ export const beginTermOp = (store: StoreView, id: bigint, changes: Partial<Histo
 /** The operations that a leader adds to its first new value in a quorum. */
 export const termOps = ({ state, entropy }: Turn): readonly Op[] => {
   const { config, store, quorum, monmap } = state
-  if (config.checksStores !== true) return []
+  if (config.isLegacy) return []
   const absentFounders = absentFoundersOf(state).filter(
     (name) => !quorum.ranks.includes(monmap.ranks.indexOf(name)),
   )

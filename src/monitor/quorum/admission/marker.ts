@@ -37,7 +37,7 @@ export const readAbstention = (store: StoreView): Abstention | undefined => {
 }
 
 export const abstentionOf = ({ config, store }: MonitorState): Abstention | undefined =>
-  config.checksStores === true ? readAbstention(store) : undefined
+  config.isLegacy ? undefined : readAbstention(store)
 
 export const abstains = (state: MonitorState): boolean => abstentionOf(state) !== undefined
 

@@ -109,7 +109,7 @@ const reportsMajority = (turn: Turn, m: Checked): boolean => {
 export const refuseIfDifferent = (turn: Turn<'quorum'>, connection: number, m: Checked): boolean => {
   const { monConnections, admission, config } = turn.state
   const addrs = monConnections.get(connection)?.addrs
-  if (addrs === undefined || config.checksStores !== true) return false
+  if (addrs === undefined || config.isLegacy) return false
   const key = printAddrvec(addrs)
   const before = admission.refused.get(key)
   const member = monOfAddrs(effectiveMonmap(turn.state), addrs)
@@ -148,7 +148,7 @@ export const isOutvoted = ({ state: { admission, quorum, config }, steadyMs }: T
 /** Called at every tick. A monitor that is in another quorum sends no probes, so the leader probes those that may be. */
 export const probeOutsiders = (turn: Turn): void => {
   const { phase, config, monmap, quorum, liveness, admission, monConnections } = turn.state
-  if (phase !== 'leader' || config.checksStores !== true) return
+  if (phase !== 'leader' || config.isLegacy) return
   const connected = [...monConnections.values()].map(({ addrs }) => monOfAddrs(monmap, addrs)?.name)
   for (const [rank, name] of monmap.ranks.entries())
     if (!quorum.ranks.includes(rank) && connected.includes(name) && !liveness.unreachable.has(name))

@@ -23,7 +23,7 @@ export const storeInfoOf = (state: MonitorState): StoreInfo => {
 
 /** The field for this monitor's probes and election messages. */
 export const withStoreInfo = (state: MonitorState): WithStoreInfo =>
-  state.config.checksStores === true ? { storeInfo: storeInfoOf(state) } : {}
+  state.config.isLegacy ? {} : { storeInfo: storeInfoOf(state) }
 
 /** The last known StoreInfo of the monitor `name`, which may be this one. */
 export const infoOf = (state: MonitorState, name: string): StoreInfo | undefined =>
@@ -37,7 +37,7 @@ export const recordStoreInfo = (
 ): string | undefined => {
   const { monmap, admission, config } = turn.state
   const name = monmap.ranks[rankOfConnection(turn, connection)]
-  if (name === undefined || config.checksStores !== true) return undefined
+  if (name === undefined || config.isLegacy) return undefined
   const peers = new Map([...admission.peers].filter(([other]) => monmap.mons.has(other)))
   updateAdmission(turn, { peers: peers.set(name, { info: storeInfo, heardMs: turn.steadyMs }) })
   return name

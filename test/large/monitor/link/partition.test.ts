@@ -1,6 +1,7 @@
 /** Partial partitions that last. */
 import assert from 'node:assert/strict'
 import { ELECTION_STRATEGY } from '../../../../src/map/mon-map/mon-map.ts'
+import { whyPreVoteIsOff } from '../../../../src/monitor/link/report.ts'
 import { isWhole, newQuorum, settled, writes } from '../slow/load.ts'
 import { assertStays, cut, describeQuorum, health, STAR, write } from './scenario.ts'
 
@@ -20,6 +21,19 @@ describe('a lasting partial partition', () => {
           write(quorum, size - 1, 5000)
           assertStays(quorum, expected, () => assert.ok(write(quorum, 0, 12_000) < 100))
         })
+
+  for (const [name, value] of [
+    ['mon_election_timeout', '5'],
+    ['mon_lease', '20'],
+    ['monclave_strict_lease', 'false'],
+  ] as const)
+    it(`is overcome although one monitor has ${name} = ${value}`, () => {
+      const quorum = newQuorum(3)
+      quorum.mon(0).options = { [name]: value }
+      cut(settled(quorum), '01')
+      write(quorum, 2, 15_000)
+      assertStays(quorum, 'c: abc', () => assert.ok(write(quorum, 0, 30_000) < 100))
+    })
 
   it('in one direction pauses writes once, is named by health, and ends with the leader that Ceph would choose', () => {
     const quorum = settled(newQuorum(3))
@@ -80,7 +94,11 @@ describe('a lasting partial partition', () => {
   it('beside a monitor without pre-votes is overcome by the connectivity strategy, as in Ceph', () => {
     const quorum = newQuorum(5, { monmap: { strategy: ELECTION_STRATEGY.connectivity } })
     quorum.mon(4).isCurrentVersion = false
-    cut(settled(quorum), STAR)
+    assert.equal(
+      whyPreVoteIsOff(settled(quorum).mon(0).state),
+      'mon.e is a ceph-mon or an earlier version of Monclave',
+    )
+    cut(quorum, STAR)
     quorum.until(() => describeQuorum(quorum) === 'e: abcde', 16_000)
     assertStays(quorum, 'e: abcde', () => write(quorum, 4, 12_000))
   })

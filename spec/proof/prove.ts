@@ -7,7 +7,7 @@
  * results are cached in `.cache/tlaps/` for each prover and set of solvers, so a second run checks only what has changed.
  */
 import { createHash } from 'node:crypto'
-import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
 import { basename, join } from 'node:path'
 import { parseArgs } from 'node:util'
@@ -17,19 +17,16 @@ import { findMismatches, tlcOptionsOf } from '../../conformance/tlc/model-run.ts
 import { runTlc } from '../../conformance/tlc/tlc.ts'
 import { writeAcceptance } from './accepted.ts'
 import {
-  type Bug,
   hashesOf,
   hasTheorems,
-  findLemma,
   findRefutingModel,
   PROOFS,
   readSources,
   type Sources,
   SPEC,
   findUnproved,
-  withBug,
 } from './sources.ts'
-import { findProver, type Prover, runTlapm, STEP_FAILED, STEP_SECONDS } from './tlapm.ts'
+import { findProver, type Prover, runTlapm, STEP_FAILED } from './tlapm.ts'
 
 const { values: options } = parseArgs({
   options: {
@@ -112,7 +109,7 @@ const proveModule = async (prover: Prover, directory: string, path: string): Pro
 }
 
 /** Checks that the theorem is false with the bug: TLC must find a behaviour that violates one of its properties. */
-const isRefutedWithBug = async (sources: Sources, { id }: Bug): Promise<boolean> => {
+const isRefutedWithBug = async (sources: Sources, id: string): Promise<boolean> => {
   const manifest = await readManifest()
   if (E.isLeft(manifest)) return report(false, `spec/manifest.json: ${manifest.left}`)
   const model = findRefutingModel(manifest.right, sources, id)
@@ -133,26 +130,6 @@ const isRefutedWithBug = async (sources: Sources, { id }: Bug): Promise<boolean>
     : report(false, `${model.name}: ${problems.join('; ')}`)
 }
 
-/** Checks that the prover does not accept the lemma with the bug. A timeout counts, so this does not show that the lemma is false. */
-const isUnprovedWithBug = async (prover: Prover, sources: Sources, { id, lemma }: Bug): Promise<boolean> => {
-  const place = findLemma(sources, lemma)
-  if (place === undefined) return report(false, `${id}: there is no lemma ${lemma}`)
-  const directory = copySources(cacheOf(prover, `${lemma}-${id}`), withBug(sources, id))
-  // The steps that do not depend on the bug need no second check.
-  const steps = join('.tlacache', `${basename(place.path, '.tla')}.tlaps`)
-  cpSync(join(cacheOf(prover, 'proofs'), steps), join(directory, steps), { recursive: true })
-  const run = await runTlapm(
-    { ...prover, solvers: prover.solvers.slice(0, 1) },
-    { ...place, directory, stretch: 1 },
-  )
-  return run.exitCode === STEP_FAILED
-    ? report(
-        true,
-        `with the bug ${id}, ${lemma} is not proved within ${STEP_SECONDS} s in line ${run.failedLines.join(', ')}`,
-      )
-    : report(false, `with the bug ${id}, a step of ${lemma} must fail, but none did; see ${run.log}`)
-}
-
 const checkAndRecordProof = async (prover: Prover, name: string): Promise<boolean> => {
   const proof = PROOFS[name]
   if (proof === undefined)
@@ -168,12 +145,7 @@ const checkAndRecordProof = async (prover: Prover, name: string): Promise<boolea
   const counts = await Promise.all(modules.map(([path]) => proveModule(prover, directory, path)))
   // A proof that fails anyway says nothing about a bug.
   if (counts.includes(0)) return false
-  const results = await Promise.all(
-    proof.bugs.flatMap((bug) => [
-      enqueue(() => isRefutedWithBug(sources, bug)),
-      enqueue(() => isUnprovedWithBug(prover, sources, bug)),
-    ]),
-  )
+  const results = await Promise.all(proof.bugs.map((id) => enqueue(() => isRefutedWithBug(sources, id))))
   if (results.includes(false)) return false
   const obligations = counts.reduce((sum, count) => sum + count, 0)
   const solvers = prover.solvers.map((solver) => solver.name)

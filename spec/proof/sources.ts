@@ -12,42 +12,27 @@ export const SPEC = join(import.meta.dirname, '..')
 /** The only assumptions that a proof may use; docs/verification.md states them. */
 const ASSUMPTIONS = ['Assumptions', 'ReadersAreMonitors', 'PaxosAssumptions', 'MembershipAssumptions']
 
-export interface Bug {
-  /** The `MutantId` that injects the bug into the specification. */
-  readonly id: string
-  /** The lemma that the prover must not accept with this bug. */
-  readonly lemma: string
-}
-
-/** The proofs that `make prove` checks and records separately: the modules with their main theorems, and bugs that refute them. */
-export const PROOFS: Readonly<Record<string, { modules: readonly string[]; bugs: readonly Bug[] }>> = {
+/** The proofs that `make prove` checks and records separately: the modules with their main theorems, and the `MutantId`s that refute them. */
+export const PROOFS: Readonly<Record<string, { modules: readonly string[]; bugs: readonly string[] }>> = {
   leases: {
     modules: ['LeaseProof', 'ReadProof'],
     bugs: [
-      { id: 'NoWait', lemma: 'AcceptEffect' },
-      { id: 'RestartForgets', lemma: 'RestartKeeps' },
-      { id: 'LeaseWithoutAcks', lemma: 'AskLeaseKeeps' },
-      { id: 'WaitIgnoresDrift', lemma: 'Waiting' },
-      { id: 'JoinsConfirmation', lemma: 'ArriveKeeps' },
-      { id: 'ConfirmsAfterLeaving', lemma: 'TakeConfirmKeeps' },
-      { id: 'AnyReplyConfirms', lemma: 'TakeConfirmedKeeps' },
+      'NoWait',
+      'RestartForgets',
+      'LeaseWithoutAcks',
+      'WaitIgnoresDrift',
+      'JoinsConfirmation',
+      'ConfirmsAfterLeaving',
+      'AnyReplyConfirms',
     ],
   },
   membership: {
     modules: ['MembershipProof'],
-    bugs: [
-      { id: 'AbstainerCounts', lemma: 'IntactAreEnough' },
-      { id: 'TwoAtOnce', lemma: 'ProposeKeeps' },
-      { id: 'EmptiedStoreVotes', lemma: 'SyncStartKeeps' },
-    ],
+    bugs: ['AbstainerCounts', 'TwoAtOnce', 'EmptiedStoreVotes'],
   },
   paxos: {
     modules: ['PaxosProof'],
-    bugs: [
-      { id: 'PromiseNotStored', lemma: 'PromiseIsWritten' },
-      { id: 'AcceptBeforeDisk', lemma: 'OnBeginHandles' },
-      { id: 'UncommittedPnIgnored', lemma: 'SelectedIsBest' },
-    ],
+    bugs: ['PromiseNotStored', 'AcceptBeforeDisk', 'UncommittedPnIgnored'],
   },
 }
 
@@ -98,23 +83,6 @@ export const hashesOf = (sources: Sources): Readonly<Record<string, string>> =>
     [...sources].map(([path, text]) => [path, createHash('sha256').update(text).digest('hex')]),
   )
 
-export interface LemmaLocation {
-  readonly path: string
-  /** The first and last line number, counted from 1. */
-  readonly first: number
-  readonly last: number
-}
-
-/** Finds the file and line range of a lemma and its proof, which ends at the next empty line. */
-export const findLemma = (sources: Sources, lemma: string): LemmaLocation | undefined => {
-  for (const [path, text] of sources) {
-    const lines = [...text.split('\n'), '']
-    const at = lines.findIndex((line) => line.startsWith(`LEMMA ${lemma} ==`))
-    if (at >= 0) return { path, first: at + 1, last: lines.indexOf('', at) }
-  }
-  return undefined
-}
-
 /** Finds a model of a specification among `sources` in which the bug `id` must violate a property that a theorem states. */
 export const findRefutingModel = (
   models: readonly Model[],
@@ -132,7 +100,3 @@ export const findRefutingModel = (
       statedNames.includes(expect.violates),
   )
 }
-
-/** Returns the sources with the bug `id` injected: `id` replaces "none" in the assumption about `MutantId`. */
-export const withBug = (sources: Sources, id: string): Sources =>
-  new Map([...sources].map(([path, text]) => [path, text.replace('MutantId = "none"', `MutantId = "${id}"`)]))

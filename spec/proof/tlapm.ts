@@ -8,8 +8,6 @@ import * as E from 'fp-ts/lib/Either.js'
 const RELEASE = 'https://github.com/tlaplus/tlapm/releases/tag/1.6.0-pre'
 /** The exit code of `tlapm --strict` when a step was not proved: src/tlapm_lib.ml of tlapm. */
 export const STEP_FAILED = 10
-/** The time for a step, which `--stretch` multiplies. */
-export const STEP_SECONDS = 5
 /** The options with which tlapm itself runs Z3. */
 const Z3_OPTIONS = '-smt2 -v:0 AUTO_CONFIG=false smt.MBQI=true'
 const Z3_DEFAULT_SEED = '0'
@@ -64,9 +62,6 @@ interface Target {
   readonly directory: string
   readonly path: string
   readonly stretch: number
-  /** The lines to check; by default all. */
-  readonly first?: number
-  readonly last?: number
 }
 
 interface Run {
@@ -79,7 +74,7 @@ interface Run {
 /** Checks a module. In toolbox mode, tlapm prints `@!!key:value` lines for each step. */
 export const runTlapm = async (
   { solvers, env }: Prover,
-  { directory, path, stretch, first = 0, last = 0 }: Target,
+  { directory, path, stretch }: Target,
 ): Promise<Run> => {
   const file = basename(path)
   const method = ['--method', 'smt', '--solver', unanimousSolver(solvers.map(({ command }) => command))]
@@ -87,17 +82,7 @@ export const runTlapm = async (
   const limits = ['--stretch', String(stretch), '--threads', '1']
   const child = spawn(
     'tlapm',
-    [
-      '--strict',
-      ...method,
-      ...limits,
-      '--cache-dir',
-      '.tlacache',
-      '--toolbox',
-      String(first),
-      String(last),
-      file,
-    ],
+    ['--strict', ...method, ...limits, '--cache-dir', '.tlacache', '--toolbox', '0', '0', file],
     // stdin stays open because tlapm busy-polls a closed stdin (src/backend/schedule.ml).
     { cwd: directory, stdio: ['pipe', 'ignore', 'pipe'], env },
   )

@@ -4,15 +4,7 @@ import { readFileSync } from 'node:fs'
 import * as E from 'fp-ts/lib/Either.js'
 import { readManifest } from '../../conformance/tlc/manifest.ts'
 import { readAcceptance } from '../../spec/proof/accepted.ts'
-import {
-  findRefutingModel,
-  hashesOf,
-  findLemma,
-  PROOFS,
-  readSources,
-  findUnproved,
-  withBug,
-} from '../../spec/proof/sources.ts'
+import { findRefutingModel, hashesOf, PROOFS, readSources, findUnproved } from '../../spec/proof/sources.ts'
 import { unanimousSolver } from '../../spec/proof/tlapm.ts'
 
 const sources = readSources()
@@ -62,14 +54,6 @@ describe('the proofs', () => {
     ] as const)
       assert.deepEqual(findUnproved(text), found, text)
   })
-
-  it('have the bugs and lemmas that `make prove` names', () => {
-    for (const { id, lemma } of Object.values(PROOFS).flatMap(({ bugs }) => bugs)) {
-      assert.ok([...sources.values()].join('').includes(`Mutant("${id}")`), id)
-      assert.ok(findLemma(sources, lemma) !== undefined, lemma)
-      assert.notDeepEqual(withBug(sources, id), sources)
-    }
-  })
 })
 
 describe('`make prove`', () => {
@@ -79,7 +63,7 @@ describe('`make prove`', () => {
     const modelOf = (modules: readonly string[], id: string) =>
       findRefutingModel(manifest.right, readSources(modules), id)?.name
     for (const { modules, bugs } of Object.values(PROOFS))
-      for (const { id } of bugs) assert.ok(modelOf(modules, id) !== undefined, id)
+      for (const id of bugs) assert.ok(modelOf(modules, id) !== undefined, id)
     assert.equal(modelOf(['LeaseProof'], 'NoWait'), 'MonLease-mutant-NoWait')
     // The first violates only a property that is not proved, and the second is a bug of another specification.
     for (const id of ['LeaseKeptAtBegin', 'NoWait']) assert.equal(modelOf(['PaxosProof'], id), undefined)

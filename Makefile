@@ -167,7 +167,7 @@ sim: install ## simulate quorums under random faults
 differential: build ### send random commands to our monitor and to Ceph's, and compare: make differential [ARGS="--releases 20 --shrink"]
 	$(TSX) tools/differential/main.ts $(ARGS)
 
-mutants: install ### put known bugs into the code, and print which test finds each: make mutants [ONLY=leases] [ARGS=--remember|--promises]
+mutants: install ### put known bugs into the code, and print which test finds each: make mutants [ONLY=leases] [ARGS=--remember|--promises|--check]
 	@$(TSX) tools/mutant/main.ts $(if $(ONLY),--only '$(ONLY)') $(ARGS)
 
 mutation-sample: install ### test a random sample of Stryker's mutants: make mutation-sample [ONLY=backup] [ARGS="--seed 2 --size 50"]

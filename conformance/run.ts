@@ -11,15 +11,17 @@
  * violates the specification or has a step that the model does not cover, when too many deliberately corrupted copies of the traces are
  * accepted, or when a check could not run.
  */
-import { copyFile, mkdir, readdir, writeFile } from 'node:fs/promises'
+import { readdir, writeFile } from 'node:fs/promises'
 import { basename, join, relative } from 'node:path'
 import { parseArgs } from 'node:util'
 import * as E from 'fp-ts/lib/Either.js'
+import { type Effects, readEffects } from './effect/read.ts'
+import { checkEffects, type EffectsResult } from './effect/tlc-check.ts'
 import { ElectionCheck, GRAPH_BOUNDS } from './election/check.ts'
 import { PaxosCheck } from './paxos/check.ts'
 import type { Outcome } from './trace/check.ts'
 import { checkLifeCorruptions } from './membership/corrupt.ts'
-import { type RealRun, runRealQuorum } from './trace/cluster.ts'
+import { copyTraces, type RealRun, runRealQuorum } from './trace/cluster.ts'
 import { runLife } from './trace/life.ts'
 import { electionGraph } from './election/graph.ts'
 import type { TextGraph } from './graph/graph.ts'
@@ -103,6 +105,8 @@ interface Trace {
   readonly title: string
   readonly names: readonly string[]
   readonly perNode: readonly (readonly TraceLine[])[]
+  /** Undefined for the traces of a release that recorded no effects. */
+  readonly effects: Effects | undefined
 }
 
 /** Reads the traces of one run. Errors: a message about the first file that is not a trace. */
@@ -116,8 +120,13 @@ const loadTrace = async (
     if (E.isLeft(lines)) return lines
     perNode.push(lines.right)
   }
-  if (perNode.every((lines) => lines.length === 0)) return E.left(`${title} has no events`)
-  return E.right({ title, names: [...files.keys()], perNode })
+  const lines = perNode.flat()
+  if (lines.length === 0) return E.left(`${title} has no events`)
+  if (!lines.some(({ machine }) => machine === 'paxos')) return E.left(`${title} has no Paxos events`)
+  const effects = lines.some(({ hasEffects }) => hasEffects) ? await readEffects(files) : E.right(undefined)
+  return E.isLeft(effects)
+    ? effects
+    : E.right({ title, names: [...files.keys()], perNode, effects: effects.right })
 }
 
 const LIFE = "a cluster's life"
@@ -131,10 +140,7 @@ const recordTrace = async (
   const realRun = await run()
   if (E.isLeft(realRun)) return realRun
   print(`${title}: ${realRun.right.story.join('; ')}`)
-  if (keep !== undefined) {
-    await mkdir(keep, { recursive: true })
-    for (const path of realRun.right.files.values()) await copyFile(path, join(keep, basename(path)))
-  }
+  if (keep !== undefined) await copyTraces(realRun.right, keep)
   const trace = await loadTrace(title, realRun.right.files)
   if (E.isRight(trace)) await realRun.right.remove()
   return trace
@@ -180,6 +186,28 @@ const checkSimulated = (options: Options, graph: TextGraph | null): Results => {
   return { outcomes: [outcome], checked: check.failure === undefined ? [] : [check.failure] }
 }
 
+const EFFECTS_VERDICTS: Readonly<Record<EffectsResult['verdict'], string>> = {
+  conforms: 'accepted',
+  violates: 'REJECTED',
+  notChecked: 'NOT CHECKED',
+}
+
+const checkAllEffects = async (traces: readonly Trace[], usesTlc: boolean): Promise<Outcome> => {
+  const texts = ['effects of real processes, compared by TLC with TraceMonEffects, MonContract and OneValue']
+  const verdicts = new Set<EffectsResult['verdict']>()
+  for (const { title, effects, perNode } of traces) {
+    if (effects === undefined || !usesTlc) {
+      texts.push(`  ${title}: not compared: ${usesTlc ? 'its monitors recorded no effects' : '--no-graph'}`)
+      continue
+    }
+    const { verdict, text } = await checkEffects(effects, perNode.flat())
+    verdicts.add(verdict)
+    texts.push(`  ${title}: ${EFFECTS_VERDICTS[verdict]}: ${text}`)
+  }
+  const isGood = !verdicts.has('violates') && !verdicts.has('notChecked')
+  return { isGood, lacksEvidence: !isGood && !verdicts.has('violates'), text: texts.join('\n') }
+}
+
 const checkReal = async (
   options: Options,
   graph: TextGraph | null,
@@ -203,6 +231,7 @@ const checkReal = async (
   const outcomes = [
     election.outcome('election, real processes', min?.election),
     paxos.outcome('paxos, real processes', min?.paxos),
+    await checkAllEffects(traces, graph !== null),
   ]
   const life = traces.find(({ title }) => title === LIFE)
   if (life !== undefined) outcomes.push(await checkLifeCorruptions(life.perNode, life.names, graph !== null))
@@ -252,7 +281,7 @@ const main = async (options: Options): Promise<number> => {
       : [checkSimulated(options, tlcGraph)]
   if (!options.isSimulatedOnly) {
     const traces = await collectRealTraces(options)
-    if (E.isLeft(traces)) return notChecked(`no trace of real processes: ${traces.left}`)
+    if (E.isLeft(traces)) return notChecked(`no complete trace of real processes: ${traces.left}`)
     results.push(await checkReal(options, tlcGraph, traces.right))
   }
   await writeReport(
@@ -261,11 +290,10 @@ const main = async (options: Options): Promise<number> => {
   )
   const outcomes = results.flatMap((result) => result.outcomes)
   await writeResults(outcomes, options.hasGraph)
-  const doAllConform = outcomes.every((outcome) => outcome.isGood)
-  print(
-    doAllConform ? `conforms${options.hasGraph ? '' : ', without the model checker'}` : 'DOES NOT CONFORM',
-  )
-  return doAllConform ? 0 : 1
+  const failed = outcomes.filter(({ isGood }) => !isGood)
+  if (failed.length === 0) print(`conforms${options.hasGraph ? '' : ', without the model checker'}`)
+  else print(failed.every(({ lacksEvidence }) => lacksEvidence) ? 'NOT CHECKED' : 'DOES NOT CONFORM')
+  return failed.length === 0 ? 0 : 1
 }
 
 const options = E.tryCatch(() => parseOptions(process.argv.slice(2)), E.toError)

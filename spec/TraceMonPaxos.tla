@@ -57,6 +57,11 @@ Brings(m, n, message) ==
   /\ net[m][n] # <<>>
   /\ [Oldest(m, n) EXCEPT !.kind = "message", !.to = None] = [message EXCEPT !.to = None]
 
+\* The step has asked for the writes that its line reports, each with or without a sync. TraceMonEffects checks that the syncs happen.
+AsksFor(m, writes) ==
+  \E new \in {SubSeq(WritesOf(outbox'[m]), Len(WritesOf(outbox[m])) + 1, Len(WritesOf(outbox'[m])))} :
+    [i \in DOMAIN new |-> new[i].durable] = writes
+
 Receives(m, n, op) ==
   CASE op = "COLLECT" -> HandleCollect(m, n)
     [] op = "LAST" -> HandleLast(m, n)
@@ -163,6 +168,7 @@ MayForm(line) ==
   LET Members(ranks) == {ranks[i] : i \in DOMAIN ranks} \ {None}
       Changed(e) == {m \in Ranks : (m \in Members(monmaps[e])) # (m \in Members(line.ranks))}
   IN  /\ 2 * Cardinality(line.quorum) > Len(line.ranks)
+      /\ \A e \in line.formerEpochs : e <= line.monmapEpoch
       /\ \A m \in line.intact : ~ MustAbstain(m)
       /\ Membership(Voters(line))!HasEnoughIntact(line.quorum, DOMAIN line.ranks)
       /\ \A e \in DOMAIN monmaps : /\ e = line.monmapEpoch => monmaps[e] = line.ranks
@@ -190,7 +196,7 @@ Takes(line) ==
          /\ Brings(line.from, m, line.message)
          /\ \/ Settled(m) /\ Receives(line.from, m, line.message.op)
             \/ Ignore(line.from, m) /\ UNCHANGED unwritten
-         /\ Shows(m, line.after)
+         /\ Shows(m, line.after) /\ AsksFor(m, line.writes)
     [] line.action = "Crash" ->
          /\ \/ \E kept \in 0 .. Len(WritesOf(outbox[m])) : Crash(m, kept)
             \/ Died(m)
@@ -201,11 +207,13 @@ Takes(line) ==
     [] line.action = "Leave" -> Leave(m) /\ Shows(m, line.after) /\ UNCHANGED unwritten
     [] line.action = "StoreDropped" -> StoreDropped(m) /\ Shows(m, line.after)
     [] line.action = "StoreReplaced" -> StoreReplaced(m, line.after) /\ Shows(m, line.after)
-    [] line.action = "Propose" -> Settled(m) /\ Offers(m, line.after.accepted.value) /\ Shows(m, line.after)
+    [] line.action = "Propose" -> Settled(m) /\ Offers(m, line.after.accepted.value) /\ Shows(m, line.after) /\ AsksFor(m, line.writes)
     [] line.action = "BeginWritten" -> Settled(m) /\ BeginWritten(m) /\ Shows(m, line.after)
     [] line.action = "CommitWritten" -> Settled(m) /\ CommitWritten(m) /\ Shows(m, line.after)
     [] line.action = "RefreshDone" -> Settled(m) /\ RefreshDone(m) /\ Shows(m, line.after)
     [] line.action = "LeaseRenewTimeout" -> Settled(m) /\ LeaseRenewTimeout(m) /\ Shows(m, line.after)
+
+Properties == INSTANCE MCMonPaxos WITH Schedule <- "one"
 
 TraceInit == Init /\ at = 0 /\ needs = [m \in Ranks |-> 0] /\ monmaps = <<>> /\ unwritten = [m \in Ranks |-> <<>>]
 
@@ -216,6 +224,7 @@ TakeLine ==
        /\ Takes(line)
        /\ needs' = [needs EXCEPT ![line.node] = NeedsAfter(line, line.node)]
        /\ monmaps' = IF line.action = "Elect" /\ line.monmapEpoch > 0 THEN monmaps @@ (line.monmapEpoch :> line.ranks) ELSE monmaps
+  /\ Properties!OneValue' = TRUE
   /\ at' = at + 1
 
 \* The monitors whose disks matter for a line. The writes of all others can as well reach their disks later.

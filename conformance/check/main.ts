@@ -3,7 +3,8 @@
  * The exit code is 1 when a check fails or cannot run.
  */
 import { type ChildProcess, fork } from 'node:child_process'
-import { writeFile } from 'node:fs/promises'
+import { existsSync } from 'node:fs'
+import { rm, writeFile } from 'node:fs/promises'
 import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
@@ -12,6 +13,7 @@ import { expectDefined } from '../../src/base/assert.ts'
 import { CHECKS, JOBS } from './checks.ts'
 import type { Check, CheckResult, Row } from './contract.ts'
 import { durationText, hasFailed, reportText, resultText } from './table.ts'
+import { PAGE, TRACES } from './trace.ts'
 
 /** Limits the worker processes, each of which runs TLC with its own Java heap. */
 const WORKERS_MAX = 4
@@ -85,8 +87,13 @@ const main = async (): Promise<number> => {
     return 1
   }
   print(`${CHECKS.length} checks with the model checker TLC; about five minutes on two cores.`)
+  await rm(TRACES, { recursive: true, force: true })
   const rows = await runChecks()
   print(reportText(rows, secondsSince(0)))
+  if (existsSync(PAGE))
+    print(
+      `To see the real monitors' run, with the statechart and the TLA+ action of each step, open\n${PAGE}`,
+    )
   await writeResults(rows)
   return rows.some(hasFailed) ? 1 : 0
 }

@@ -1,4 +1,4 @@
-/** The models of `make check`: for each specification, one that must hold and at least one with a bug that TLC must find. */
+/** The models of `make check`: small ones that must hold, and ones with a bug that TLC must find. `make spec` has all. */
 import * as E from 'fp-ts/lib/Either.js'
 import { readManifest } from '../tlc/manifest.ts'
 import { findMismatches, tlcOptionsOf } from '../tlc/model-run.ts'
@@ -14,11 +14,8 @@ export const MUST_HOLD = {
   'MonQuorum-failover': 'Both together: the leader crashes during a write',
   'MonLease-two-versions': 'Leases: no stale read, two quorums, two versions',
   'MonRead-lost': 'Reads without a lease: the leader is cut off',
-  MonMembership: 'Monitors are removed, added, and lose their stores',
   MonSync: 'A monitor syncs its store',
   'MonRequest-contract': 'A repeated request takes effect once',
-  MonRecover: '`recover` after a lost majority',
-  MonRestore: '`restore` from a backup',
 }
 
 export const MUST_FAIL = {
@@ -33,8 +30,6 @@ export const MUST_FAIL = {
   'MonMembership-mutant-CloneFollowed': 'Membership: a monitor follows a clone',
   'MonSync-mutant-NotMarked': 'Store sync: an unfinished sync is not marked',
   'MonRequest-mutant-PendingIgnored': 'Requests: a pending write is not recognized',
-  'MonRecover-mutant-AcceptedDropped': '`recover` drops an accepted value',
-  'MonRestore-mutant-NoWait': '`restore` does not wait for the OSDs',
 }
 
 const checkModel = async (name: string): Promise<CheckResult> => {
@@ -73,5 +68,5 @@ const createChecks = (group: string, titles: Readonly<Record<string, string>>): 
 
 export const MODEL_CHECKS: readonly Check[] = [
   ...createChecks('TLC finds no error in the specifications', MUST_HOLD),
-  ...createChecks('TLC finds a bug that is put into each specification', MUST_FAIL),
+  ...createChecks('TLC finds a bug that is put into a specification', MUST_FAIL),
 ]

@@ -1,6 +1,6 @@
-/** The tests that `make check` runs: those of each promise, and those of election and Paxos cases that the models do not cover. */
+/** The tests that `make check` runs: those of each promise, runs of the simulator, and unit tests of what the models leave out. */
 import { spawnSync } from 'node:child_process'
-import { PROMISES } from '../../tools/mutant/promise.ts'
+import { PROMISES, SIMULATIONS, UNIT_TESTS } from '../../tools/mutant/promise.ts'
 import { ROOT } from '../generate/chart.ts'
 import type { Check, CheckResult } from './contract.ts'
 
@@ -36,9 +36,11 @@ export const TEST_CHECKS: readonly Check[] = [
   ...PROMISES.map(({ title, checks }) =>
     testCheck('Simulated monitors keep each promise of docs/guarantees.md', title, checks),
   ),
-  testCheck(
-    'Unit tests cover what the models leave out',
-    'Election and Paxos: repeated and invalid messages',
-    [['test/unit/election', 'test/unit/paxos']],
+  ...Object.entries(UNIT_TESTS).map(([title, args]) =>
+    testCheck('Unit tests cover what the models leave out', title, [args]),
   ),
 ]
+
+export const SIMULATION_CHECKS: readonly Check[] = Object.entries(SIMULATIONS).map(([title, args]) =>
+  testCheck('Five simulated monitors, the whole program, survive random faults', title, [args]),
+)

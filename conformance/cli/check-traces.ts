@@ -1,5 +1,5 @@
 /**
- * `monclave check-traces`: checks whether the traces of a quorum follow the specification. Traces may have any length: the files are
+ * `monclave check-traces`: replays the traces of a quorum through this build's handlers, and checks the rules of membership. Traces may have any length: the files are
  * streamed three times (for the election, to find the proposals that trim, and for Paxos), and are never in memory as a whole.
  */
 import * as E from 'fp-ts/lib/Either.js'
@@ -70,8 +70,11 @@ const collectTrims = async (files: readonly TraceFile[]): Promise<Trims> => {
 const VERDICT = {
   conforms: [EXIT.conforms, 'conforms'],
   violates: [EXIT.violates, 'DOES NOT CONFORM'],
-  outOfModel: [EXIT.notChecked, 'NOT CHECKED from there on: the specification does not cover it'],
+  outOfModel: [EXIT.notChecked, 'NOT CHECKED from there on'],
 } as const
+
+const SCOPE =
+  'not compared: the syncs, messages and replies that really happened; TLC checks these in a checkout, with conformance/run.ts'
 
 const resourceUsageText = (events: number): string => {
   const { userCPUTime, systemCPUTime, maxRSS } = process.resourceUsage()
@@ -112,15 +115,19 @@ const check = async (
     if (problems[0] !== undefined) return E.left(problems[0])
     events += lineCount
     print(
-      `${machine}: ${lineCount.toLocaleString('en')} events, ${fieldCount.toLocaleString('en')} fields compared`,
+      `${machine}: ${lineCount.toLocaleString('en')} events, ${fieldCount.toLocaleString('en')} fields compared with the handlers of this build`,
     )
+    if (verdict === 'conforms' && lineCount === 0) {
+      print(`NOT CHECKED: the traces have no ${machine} events`)
+      return E.right(EXIT.notChecked)
+    }
     if (verdict === 'conforms') continue
     for (const { line, reason } of rejected())
       print(`mon.${line.node}, event ${line.n} of its process, ${line.action}: ${reason}`)
     print(VERDICT[verdict][1])
     return E.right(VERDICT[verdict][0])
   }
-  if (events === 0) return E.left(`${[...paths.values()].join(', ')}: no events`)
+  print(SCOPE)
   print(resourceUsageText(events))
   print(VERDICT.conforms[1])
   return E.right(VERDICT.conforms[0])

@@ -33,7 +33,7 @@ export const buildFullProgram = (finish: (code: number) => void): Command => {
     })
   program
     .command('check-traces')
-    .description('check traces of any length against the specification; same exit codes as for check-logs')
+    .description('replay traces of any length through the handlers; same exit codes as for check-logs')
     .argument('<directory>', 'contains one trace per monitor, recorded since its first start')
     .action(async (directory: string) => {
       const { checkTraces } = await import('./check-traces.ts')

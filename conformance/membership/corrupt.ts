@@ -47,6 +47,11 @@ const CORRUPTIONS: readonly Corruption[] = [
     change: withAbstention('recreated'),
   },
   {
+    what: 'a monmap epoch that goes back',
+    select: (lines) => firstTerm(lines, 3),
+    change: (line) => ({ ...line, ...(line.monmap && { monmap: { ...line.monmap, epoch: 0 } }) }),
+  },
+  {
     what: 'two monmaps with one epoch',
     select: (lines) => firstTerm(lines, 4),
     change: (line) => ({

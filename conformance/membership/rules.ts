@@ -16,6 +16,10 @@ interface Member {
   readonly hasPromised: boolean
   /** The epoch of the newest monmap in its log, at its last vote. */
   readonly storedEpoch: number
+  /** The monmap epoch of its process's last term. */
+  readonly termEpoch: number
+  /** Whether its process reports its store, which those of early releases do not. */
+  readonly reportsStore: boolean
 }
 
 /** A member of a quorum, when it began the term. */
@@ -23,19 +27,20 @@ interface Voter {
   readonly name: string
   readonly abstains: boolean
   readonly hasMonmap: boolean
+  readonly monmap: TraceLine['monmap']
 }
 
 export interface Membership {
   readonly members: ReadonlyMap<string, Member>
   /** The names by rank, for each committed epoch. */
   readonly monmaps: ReadonlyMap<number, readonly string[]>
-  /** The terms that some of their members have not begun, by `termOf`. */
+  /** The terms that some of their members have not begun, by election epoch, leader and quorum. */
   readonly terms: ReadonlyMap<string, readonly Voter[]>
 }
 
 export const NO_MEMBERSHIP: Membership = { members: new Map(), monmaps: new Map(), terms: new Map() }
 
-const NEW_MEMBER: Member = { needs: 0, hasPromised: false, storedEpoch: 0 }
+const NEW_MEMBER: Member = { needs: 0, hasPromised: false, storedEpoch: 0, termEpoch: 0, reportsStore: false }
 
 /** Each of these follows a promise or an accepted value that is on the monitor's disk. */
 const PROMISED_ACTIONS: readonly string[] = ['HandleLast', 'HandleBegin', 'HandleLease', 'BeginWritten']
@@ -43,9 +48,20 @@ const PROMISED_ACTIONS: readonly string[] = ['HandleLast', 'HandleBegin', 'Handl
 export const isTermStart = ({ action }: TraceLine): boolean =>
   action === 'LeaderInit' || action === 'PeonInit'
 
+const isProcessStart = ({ machine, action }: TraceLine): boolean =>
+  machine === 'election' && action === 'Restart'
+
+const sendsVote = ({ out }: TraceLine): boolean =>
+  out.some(({ kind }) => kind === 'propose' || kind === 'ack')
+
 /** Whether the monitor votes for itself or for another, in a message that says whether it abstains. */
-export const isVote = ({ out, store }: TraceLine): boolean =>
-  store !== undefined && out.some(({ kind }) => kind === 'propose' || kind === 'ack')
+export const isVote = (line: TraceLine): boolean => line.store !== undefined && sendsVote(line)
+
+/** Whether a line lacks the fields that the rules need, although its process records them. */
+export const lacksEvidence = ({ members }: Membership, line: TraceLine): boolean =>
+  members.get(line.node)?.reportsStore === true &&
+  (sendsVote(line) || isTermStart(line)) &&
+  (line.store === undefined || line.monmap === undefined)
 
 export const reportsAbstention = ({ store }: TraceLine): boolean => (store?.abstention ?? '') !== ''
 
@@ -93,9 +109,14 @@ const withMonmap = (state: Membership, { monmap }: TraceLine): E.Either<string, 
 
 /** The guards of `Elect`. Members that have not begun the term yet are presumed to be intact. */
 const withVoter = (state: Membership, line: TraceLine, voter: Voter): E.Either<string, Membership> => {
-  const { quorum, monCount } = line.args
-  const [size, term] = [Array.isArray(quorum) ? quorum.length : 0, termOf(line)]
+  const { epoch, leader, quorum, monCount } = line.args
+  const size = Array.isArray(quorum) ? quorum.length : 0
+  const term = JSON.stringify([epoch, line.monmap?.ranks[Number(leader)] ?? leader, quorum])
   const voters = [...(state.terms.get(term) ?? []), voter]
+  const other = voters.find(
+    ({ monmap }) => monmap && voter.monmap && JSON.stringify(monmap) !== JSON.stringify(voter.monmap),
+  )
+  if (other !== undefined) return E.left(`mon.${other.name} has begun this term with another monmap`)
   const abstaining = voters.filter(({ abstains }) => abstains).map(({ name }) => `mon.${name}`)
   if (2 * size <= Number(monCount)) return E.left('the quorum is not a majority of the monmap')
   if (2 * (size - abstaining.length) < Number(monCount))
@@ -117,13 +138,20 @@ export const membershipAfter = (
   const isVoting = isVote(line) || (isTermStart(line) && store !== undefined)
   if (isVoting && before.needs > stored.lastCommitted && !reportsAbstention(line))
     return E.left('it has lost writes and must abstain, but votes as an intact monitor')
+  const formerEpoch = Math.max(before.termEpoch, before.storedEpoch)
+  if (isTermStart(line) && monmap !== undefined && monmap.epoch < formerEpoch)
+    return E.left(`its monmap goes back from epoch ${formerEpoch} to ${monmap.epoch}`)
+  // A crash may lose the newest monmap.
+  const kept = isProcessStart(line) ? { ...NEW_MEMBER, reportsStore: store !== undefined } : before
   const member: Member = {
     needs: needsAfter(before, line, stored),
     hasPromised: before.hasPromised || PROMISED_ACTIONS.includes(action),
-    storedEpoch: store?.monmapEpoch ?? before.storedEpoch,
+    storedEpoch: store?.monmapEpoch ?? kept.storedEpoch,
+    termEpoch: isTermStart(line) ? (monmap?.epoch ?? 0) : kept.termEpoch,
+    reportsStore: kept.reportsStore,
   }
   const next = withMonmap({ ...state, members: withEntry(state.members, name, member) }, line)
   if (E.isLeft(next) || !isTermStart(line)) return next
   const hasMonmap = member.storedEpoch >= (monmap?.epoch ?? 0)
-  return withVoter(next.right, line, { name, abstains: reportsAbstention(line), hasMonmap })
+  return withVoter(next.right, line, { name, abstains: reportsAbstention(line), hasMonmap, monmap })
 }

@@ -24,7 +24,13 @@ import { paxosNext } from './next.ts'
 import { proposedValue } from './value.ts'
 import type { TraceLine } from '../../src/trace/line.ts'
 import { indexesByRank, UNTRACED } from '../../src/trace/ranks.ts'
-import { DAMAGE_NOT_TRACED, isTermStart, membershipAfter, startsDamaged } from '../membership/rules.ts'
+import {
+  DAMAGE_NOT_TRACED,
+  isTermStart,
+  lacksEvidence,
+  membershipAfter,
+  startsDamaged,
+} from '../membership/rules.ts'
 import {
   contradictsLog,
   itemAt,
@@ -248,6 +254,12 @@ const applyLine = (
     : anyOf(inputs.right.map((input) => replay(input, line, node)))
 }
 
+/** Checked without the handlers, which would agree with themselves. */
+const acceptsWithoutSync = ({ out }: TraceLine): boolean => {
+  const at = out.findIndex(({ kind }) => kind === 'ACCEPT')
+  return at >= 0 && !out.slice(0, at).some(({ durable }) => durable === true)
+}
+
 /**
  * Creates the adapter for Paxos. `rankOf` numbers the monitors, and gives their ranks in lines without a monmap; `trims` are the trims in
  * the lines that will be checked.
@@ -264,6 +276,10 @@ export const paxosAdapter = (
   accept: (world, line) => {
     const node = expectDefined(rankOf.get(line.node), `the rank of mon.${line.node}`)
     if (startsDamaged(line)) return { _tag: 'OutOfModel', reason: DAMAGE_NOT_TRACED }
+    if (lacksEvidence(world.membership, line))
+      return { _tag: 'OutOfModel', reason: 'the line lacks the field store or monmap' }
+    if (acceptsWithoutSync(line))
+      return { _tag: 'Rejects', reason: 'it sends ACCEPT, but has not asked for a sync before' }
     if (line.machine === 'election' && line.action === 'Restart')
       return anyOf(
         worldsAfterRestart(world, node, line.store?.isEmpty === true).map((restarted) =>

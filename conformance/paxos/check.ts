@@ -28,6 +28,7 @@ export class PaxosCheck {
   private readonly tlcResultLines: string[] = []
   private readonly transitions = new Set<string>()
   private readonly usesTlc: boolean
+  private outOfModelCount = 0
 
   constructor(usesTlc: boolean) {
     this.usesTlc = usesTlc
@@ -46,6 +47,7 @@ export class PaxosCheck {
     const report = walk(adapter, perNode)
     const check = toCheck('paxos', report, perNode)
     if (report.verdict !== 'conforms') {
+      if (report.verdict === 'outOfModel') this.outOfModelCount++
       this.problems.push(`${title} ${report.verdict}\n${report.explanation.join('\n')}`)
       return check
     }
@@ -74,6 +76,7 @@ export class PaxosCheck {
     const problems = [...this.problems, ...tooFewTransitions(chart.length - unseen.length, arrowsMin)]
     return {
       isGood: problems.length === 0 && isCorruptionDetected(this.totals),
+      lacksEvidence: this.outOfModelCount > 0 && this.outOfModelCount === this.problems.length,
       text: [
         title,
         totalsText(this.totals, PAXOS_ACTIONS),

@@ -67,6 +67,12 @@ const indexIn = ({ indexes }: Term, rank: unknown): number =>
   rank === null ? NO_RANK : (indexes[Number(rank)] ?? NO_RANK)
 const setIn = (term: Term, ranks: unknown): Tla => tlaSet(items(ranks).map((rank) => indexIn(term, rank)))
 
+/** For each write that the handler has asked for, whether it is durable. */
+const writesOf = ({ out }: TraceLine): Tla =>
+  tlaTuple(
+    out.filter(({ kind }) => kind === 'write').map(({ durable }) => (durable === true ? 'TRUE' : 'FALSE')),
+  )
+
 /** Converts the steps of a trace to lines of the specification. */
 class Converter {
   readonly lines: SpecLine[] = []
@@ -79,6 +85,8 @@ class Converter {
   /** By name: each monitor's last term, and the newest monmap in its log at its last vote. */
   private readonly terms = new Map<string, Term>()
   private readonly storedEpochs = new Map<string, number>()
+  /** By name: the monmap epoch of the last term of the monitor's process. */
+  private readonly termEpochs = new Map<string, number>()
 
   constructor(rankOf: ReadonlyMap<string, number>, trims: Trims) {
     this.rankOf = rankOf
@@ -122,8 +130,11 @@ class Converter {
     })
     const membersWith = (holds: (line: TraceLine) => boolean): Tla =>
       tlaSet(termStarts.filter(holds).map((line) => this.index(line)))
+    const formerEpochs = termStarts.map(({ node }) => this.termEpochs.get(node) ?? 0)
+    for (const { node } of termStarts) this.termEpochs.set(node, monmap?.epoch ?? 0)
     return {
       action: tlaString('Elect'),
+      formerEpochs: tlaSet(formerEpochs),
       node: leader,
       quorum,
       monmapEpoch: monmap?.epoch ?? 0,
@@ -144,18 +155,21 @@ class Converter {
     }
     const isFirst = !this.started.has(node)
     this.started.add(node)
+    this.termEpochs.delete(line.node)
     return isFirst ? null : { action: tlaString(line.store?.isEmpty === true ? 'Wipe' : 'Crash'), abstains }
   }
 
   /** The fields of a line, or null when the specification has no such step. */
   private paxosFields(line: TraceLine): SpecFields | null {
     const { action, args } = line
-    if (action === 'Propose') return { action: tlaString(action), ...this.proposal(line) }
+    if (action === 'Propose')
+      return { action: tlaString(action), writes: writesOf(line), ...this.proposal(line) }
     const after = this.state(line)
     const op = OP_OF[action]
     if (op !== undefined)
       return {
         action: tlaString('Receive'),
+        writes: writesOf(line),
         from: indexIn(this.term(line), args['from']),
         message: this.message(op, args, this.term(line)),
         after,

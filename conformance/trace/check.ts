@@ -101,6 +101,8 @@ const UNDETECTED_PER_10000_MAX = 100
 /** The result of checking many traces. */
 export interface Outcome {
   readonly isGood: boolean
+  /** It is not good only because something could not be checked. */
+  readonly lacksEvidence?: boolean
   readonly text: string
 }
 
@@ -125,7 +127,7 @@ export const totalsText = (totals: Totals, actions: readonly string[]): string =
   const unseenActions = actions.filter((action) => !totals.actionCount.has(action))
   const corruptions = corruptionCountOf(totals)
   return [
-    `  ${totals.traceCount} traces, ${totals.lineCount} events, ${totals.fieldCount} fields compared, ${Math.round((totals.lineCount * 1000) / Math.max(1, totals.walkMs))} events/s`,
+    `  ${totals.traceCount} traces, ${totals.lineCount} events, ${totals.fieldCount} fields compared with the production handlers, ${Math.round((totals.lineCount * 1000) / Math.max(1, totals.walkMs))} events/s`,
     `  candidate states: median ${totals.candidatesMedianMax}, at most ${totals.candidatesMax}`,
     `  events checked by action:`,
     ...formatCounts(totals.actionCount),

@@ -11,9 +11,9 @@
 import { execFile, spawn, type ChildProcess } from 'node:child_process'
 import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
-import { mkdtemp, rm } from 'node:fs/promises'
+import { copyFile, mkdir, mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { basename, join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { promisify } from 'node:util'
 import * as E from 'fp-ts/lib/Either.js'
@@ -28,6 +28,7 @@ import {
 import { cephCommand } from '../../src/client/ceph-command.ts'
 import { stopProcess } from '../../src/launch/child-process.ts'
 import { portProblem, queryMonitorStatus } from '../../src/launch/monitor-process.ts'
+import { effectsPathOf } from '../../src/trace/effect.ts'
 
 const execFileAsync = promisify(execFile)
 
@@ -63,6 +64,15 @@ export interface RealRun {
   readonly remove: () => Promise<void>
 }
 
+/** Copies the traces of a run, with their effects. Returns the new path of each monitor's trace. */
+export const copyTraces = async ({ files }: RealRun, directory: string): Promise<RealRun['files']> => {
+  const copyOf = (path: string): string => join(directory, basename(path))
+  await mkdir(directory, { recursive: true })
+  for (const trace of files.values())
+    for (const path of [trace, effectsPathOf(trace) ?? trace]) await copyFile(path, copyOf(path))
+  return new Map([...files].map(([name, path]) => [name, copyOf(path)]))
+}
+
 /** The monitor's program: `MONCLAVE_MON`, or the one in bin/. */
 const monitorProgram = (): string =>
   process.env['MONCLAVE_MON'] ?? join(import.meta.dirname, '../../bin/ceph-mon')
@@ -93,10 +103,12 @@ const hasStockClient = async (): Promise<boolean> => {
 
 export class Quorum {
   private readonly cluster: LocalCluster
+  private readonly program: string
   private readonly children = new Map<string, ChildProcess>()
   readonly story: string[] = []
 
-  constructor(cluster: LocalCluster) {
+  constructor(cluster: LocalCluster, program = monitorProgram()) {
+    this.program = program
     this.cluster = cluster
   }
 
@@ -109,7 +121,7 @@ export class Quorum {
       ...['--paxos-propose-interval', '0.1', '--mon-sync-max-payload-keys', '1'],
       ...moreOptions,
     ]
-    this.children.set(monitor.name, spawn(monitorProgram(), options, { stdio: 'ignore' }))
+    this.children.set(monitor.name, spawn(this.program, options, { stdio: 'ignore' }))
   }
 
   startAll(): void {
@@ -146,7 +158,7 @@ export class Quorum {
     return E.left(`no quorum of ${monitors.length} within ${QUORUM_MS_MAX / 1000} s: ${states}`)
   }
 
-  /** Writes `count` config keys, through the monitor `target` if it is given. Errors: the client's message. */
+  /** Writes `count` config keys, through the monitor `target` if it is given, and reads the last one. Errors: the client's message. */
   async write(key: string, count: number, target?: LocalMonitor): Promise<E.Either<string, void>> {
     const client = (await hasStockClient()) ? this.stockClient : this.ownClient
     const monHost = target && `v2:127.0.0.1:${target.port}`
@@ -154,6 +166,8 @@ export class Quorum {
       const result = await client(['config-key', 'set', `${key}/${at}`, `value ${at}`], monHost)
       if (E.isLeft(result)) return result
     }
+    const read = await this.ownClient(['config-key', 'get', `${key}/${count - 1}`])
+    if (E.isLeft(read)) return read
     this.story.push(`wrote ${count} keys${target === undefined ? '' : ` through mon.${target.name}`}`)
     return E.right(undefined)
   }
@@ -343,14 +357,17 @@ const runScenario = async (
 }
 
 /** Creates a cluster and runs the scenario. Errors: a message with the reason and the cluster's directory, which is then kept. */
-export const runRealQuorum = async (scenario: Scenario = 'whole'): Promise<E.Either<string, RealRun>> => {
+export const runRealQuorum = async (
+  scenario: Scenario = 'whole',
+  program?: string,
+): Promise<E.Either<string, RealRun>> => {
   const port = await freePort((first) => portsOf(SIZE, first).flat())
   if (port === null) return E.left(`no ${SIZE} free ports above ${PORT_FIRST}`)
   const directory = join(await mkdtemp(join(tmpdir(), 'monclave-conformance-')), 'cluster')
   const cluster = createCluster(directory, SIZE, port)
   if (E.isLeft(cluster)) return cluster
   const { monitors } = cluster.right
-  const quorum = new Quorum(cluster.right)
+  const quorum = new Quorum(cluster.right, program)
   try {
     const result = await runScenario(quorum, monitors, scenario)
     if (E.isLeft(result)) return E.left(`${quorum.story.join('; ')}; then ${result.left} (${directory})`)

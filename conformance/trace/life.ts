@@ -1,6 +1,6 @@
 /**
  * A cluster's life, in real processes that write traces. It grows from one monitor to five, endures a lasting partial partition, removes
- * its leader, changes its ranks, and replaces the new leader's lost store under the same name. A client writes after each change.
+ * its leader, changes its ranks, and replaces the new leader's lost store under the same name. A client writes and reads after each change.
  */
 import { appendFile, mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
@@ -66,7 +66,9 @@ class Life {
   }
 
   private async write(): Promise<void> {
-    await this.command('config-key', 'set', `life/${++this.writeCount}`, 'value')
+    const key = `life/${++this.writeCount}`
+    await this.command('config-key', 'set', key, 'value')
+    await this.command('config-key', 'get', key)
   }
 
   /** Waits for a quorum of all members, writes to it, and returns its leader. */

@@ -3,12 +3,11 @@ import { copyFile, mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
+import { SPEC } from '../tlc/manifest.ts'
 import { runTlc } from '../tlc/tlc.ts'
 import type { TraceLine } from '../../src/trace/line.ts'
 import { lineText } from './walk.ts'
 import type { Tla } from './tla.ts'
-
-const SPEC = join(import.meta.dirname, '../../spec')
 
 export interface TlcTraceResult {
   /** The length of the longest prefix of the `lineCount` lines that some behaviour matches. */
@@ -60,7 +59,7 @@ export const describeTlcResult = (
   const { takenCount, lineCount, stateCount, elapsedMs, beyond, refused } = result.right
   return {
     texts: [
-      `  cross-check: the model checker accepts ${takenCount} of ${lineCount} steps of ${title} (${stateCount} states, ${(elapsedMs / 1000).toFixed(1)} s)`,
+      `  cross-check: the model checker accepts ${takenCount} of ${lineCount} steps of ${title} as a behaviour of the specification (${stateCount} states, ${(elapsedMs / 1000).toFixed(1)} s)`,
       ...beyond.map((what) => `    not checked: ${what}`),
       ...refused.map((line) => `    refused: ${line}`),
     ],

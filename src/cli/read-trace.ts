@@ -3,9 +3,8 @@ import { readdir, readFile } from 'node:fs/promises'
 import { basename, join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
 import { describeSystemError } from '../node/os/system-error.ts'
+import { TRACE_SUFFIX } from '../trace/effect.ts'
 import { parseTraceLines, type TraceLine } from '../trace/line.ts'
-
-export const TRACE_SUFFIX = '.trace.ndjson'
 
 /** Returns the result of `promise`, or its system error prefixed with `path`. */
 const catchWithPath = async <A>(path: string, promise: Promise<A>): Promise<E.Either<string, A>> =>

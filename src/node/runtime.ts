@@ -30,6 +30,7 @@ import { AdminRequests } from './admin-requests.ts'
 import { logInternalError } from './crash-dump.ts'
 import { createMonitorConfig } from './config.ts'
 import { cutOff } from './cut-off.ts'
+import { type EffectTrace, openEffectTrace } from './effect-trace.ts'
 import { Encoder } from './encoder.ts'
 import { EntropyPool } from './entropy-pool.ts'
 import { EventQueue, type UnstampedEvent } from './event-queue.ts'
@@ -68,6 +69,7 @@ class Runtime {
   private readonly sender: MonSender
   private readonly encoder = new Encoder()
   private readonly trace: TraceFile
+  private readonly effectTrace: EffectTrace | undefined
   private readonly recorder: Recorder | undefined
   private readonly clusterLog: ClusterLog
   private readonly tasks: ReturnType<System['backgroundTasks']>
@@ -101,6 +103,7 @@ class Runtime {
       this.resolveEnded = resolve
     })
     this.trace = openTrace(options.string('monclave_trace'), options.identity.id, setup.logger.error)
+    this.effectTrace = openEffectTrace(setup)
     this.tasks = system.backgroundTasks(setup, (unstamped) => this.post(unstamped))
     this.clusterLog = new ClusterLog(() => optionsOf(this.state), logger, setup.logPosition)
     const config = createMonitorConfig(system, setup, this.trace.isOpen)
@@ -210,6 +213,7 @@ class Runtime {
     this.state = state
     const stepInfo = { before, after: state, event, endedAwakeMs: awakeMs() }
     this.system.observer?.stepped(stepInfo, effects)
+    this.effectTrace?.stepped(stepInfo, effects)
     this.measurements.follow(stepInfo)
     const proposal = this.poller.follow(stepInfo)
     this.watch?.onStep(stepInfo, proposal)
@@ -229,17 +233,13 @@ class Runtime {
         this.connectToMgr(effect.addrs)
         return
       case 'Keepalive':
-        this.messenger.keepalive(effect.connection)
-        return
+        return void this.messenger.keepalive(effect.connection)
       case 'CloseConnection':
-        this.messenger.close(effect.connection, effect.reason)
-        return
+        return void this.messenger.close(effect.connection, effect.reason)
       case 'AuthReplyReady':
-        this.messenger.authReply(effect.attempt, effect.reply, effect.delayMs)
-        return
+        return void this.messenger.authReply(effect.attempt, effect.reply, effect.delayMs)
       case 'Admit':
-        this.messenger.admit(effect.attempt, effect.identity)
-        return
+        return void this.messenger.admit(effect.attempt, effect.identity)
       case 'Write':
         this.commit(effect)
         return
@@ -253,8 +253,7 @@ class Runtime {
         this.updateIdentity(effect)
         return
       case 'AdminReply':
-        this.admin.reply(effect.id, effect)
-        return
+        return void this.admin.reply(effect.id, effect)
       case 'Log':
         this.log(effect)
         return
@@ -263,14 +262,12 @@ class Runtime {
         this.clusterLog.run(effect, this.state.services.logm.lastCommitted)
         return
       case 'ReadAhead':
-        this.readAhead(effect)
-        return
+        return void this.readAhead(effect)
       case 'Maintain':
         void this.tasks.run(effect.task)
         return
       case 'Yield':
-        this.events.schedule(effect.runnable)
-        return
+        return void this.events.schedule(effect.runnable)
       case 'StartJob':
         return
       case 'MeasureDisk':
@@ -278,8 +275,7 @@ class Runtime {
       case 'MeasureLoss':
         return void this.messenger.measureLoss()
       case 'Trace':
-        this.trace.write(effect.line)
-        return
+        return void this.trace.write(effect.line)
       case 'Exit':
         void this.stop(effect.code, effect.reason, effect.again)
         return
@@ -333,6 +329,7 @@ class Runtime {
     const transmit = (): void => {
       const connection = this.messenger.connectTo({ type: ENTITY_TYPE.mon, addrs })
       this.system.observer?.sent(effect.message)
+      this.effectTrace?.sent(effect.message)
       this.messenger.send(connection, raw, effect.overtakes === undefined && canWait(effect.message))
     }
     if (effect.overtakes === true) transmit()
@@ -346,6 +343,7 @@ class Runtime {
     if (!this.state.monConnections.has(connection)) return void this.messenger.send(connection, raw)
     this.sender.post(() => {
       this.system.observer?.sent(effect.message)
+      this.effectTrace?.sent(effect.message)
       this.messenger.send(connection, raw)
     })
   }
@@ -389,7 +387,9 @@ class Runtime {
     await this.watch?.close()
     const inTime = (work: Promise<unknown>): Promise<boolean> =>
       isDoneWithin(work, CLOSE_TIMEOUT_MS, this.system.scheduler)
-    await inTime(Promise.all([this.trace.close(), recorded, this.clusterLog.close()]))
+    await inTime(
+      Promise.all([this.trace.close(), this.effectTrace?.close(), recorded, this.clusterLog.close()]),
+    )
     await (code === 0 ? this.setup.kv.close() : inTime(this.setup.kv.close()))
     this.manager?.ended(reason)
     this.resolveEnded({ code, reason, again })

@@ -8,7 +8,13 @@ import { LineWriter, type WriteResult } from './log/line-writer.ts'
 import { awakeMs } from './os/clock.ts'
 import { makePrivate } from './os/private-directory.ts'
 import { trySystemCall } from './os/system-error.ts'
+import { effectsPathOf } from '../trace/effect.ts'
 import { traceLine, type TraceStep } from '../trace/record.ts'
+
+export interface LineFile {
+  readonly write: (line: string) => void
+  readonly close: () => Promise<void>
+}
 
 export interface TraceFile {
   readonly isOpen: boolean
@@ -38,15 +44,14 @@ parentPort.on('message', (bytes) => {
 })`
 
 /**
- * Opens the trace file at `path` for appending; an empty path disables the trace.
+ * Opens the file of a trace for appending.
  *
  * The file is made private to the monitor's user, even if it already existed with wider permissions.
  *
  * A line is written before the messages of its event are sent, so that the line survives if the process is killed. While writes take longer
  * than WAIT_MS, the monitor does not wait for them, and lines are buffered as for a log.
  */
-export const openTrace = (path: string, node: string, report: (text: string) => void): TraceFile => {
-  if (path === '') return NO_TRACE
+export const openLineFile = (path: string, report: (text: string) => void): LineFile => {
   const file = openSync(path, 'a', MODE)
   // A failure is ignored: it occurs when the file belongs to another user and is merely writable by this user.
   trySystemCall(() => makePrivate(file))
@@ -74,11 +79,10 @@ export const openTrace = (path: string, node: string, report: (text: string) => 
     return pollResult().finally(() => (isSlow = awakeMs() - startedAtMs >= WAIT_MS))
   }
   const writer = new LineWriter({ write }, report)
-  let [n, isSlow, isClosed] = [0, false, false]
+  let [isSlow, isClosed] = [false, false]
   return {
-    isOpen: true,
-    write: (step) => {
-      if (!isClosed) writer.write(path, traceLine(node, n++, step))
+    write: (line) => {
+      if (!isClosed) writer.write(path, line)
     },
     close: async () => {
       await writer.end()
@@ -86,5 +90,21 @@ export const openTrace = (path: string, node: string, report: (text: string) => 
       // Not awaited: the thread may be blocked.
       void thread.terminate().then(() => close(file))
     },
+  }
+}
+
+/** Opens the trace at `path`; an empty path disables the trace. */
+export const openTrace = (path: string, node: string, report: (text: string) => void): TraceFile => {
+  if (path === '') return NO_TRACE
+  const file = openLineFile(path, report)
+  const first = effectsPathOf(path) === undefined ? {} : { hasEffects: true }
+  let n = 0
+  return {
+    isOpen: true,
+    write: (step) => {
+      file.write(traceLine(node, n, n === 0 ? { ...step, ...first } : step))
+      n++
+    },
+    close: file.close,
   }
 }

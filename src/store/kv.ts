@@ -20,6 +20,8 @@ export interface ReadCounts {
   readonly disk: number
 }
 
+export type WriteWatcher = (transactions: readonly Transaction[], isSynced: boolean) => void
+
 export interface Kv {
   /** The store after all finished commits. A read blocks on the disk, unless that is turned off with `setBlockingReads`. */
   readonly disk: Disk
@@ -40,6 +42,8 @@ export interface Kv {
     transaction: Transaction,
     options: { readonly sync: boolean },
   ) => TE.TaskEither<StoreError, void>
+  /** Calls `watcher` whenever the database has returned from a write, before the commits in that write complete. */
+  readonly watchWrites?: (watcher: WriteWatcher) => void
   /** Empties the block cache, and starts to flush the memtable to an SST file. */
   readonly dropCaches: TE.TaskEither<StoreError, void>
   /** Rewrites all SST files, to free the space of erased keys. */

@@ -14,7 +14,7 @@ import { wireBytes } from '../base/text.ts'
 import { Compactions, type KeyRange } from './compactions.ts'
 import { combinedKey } from './key.ts'
 import { KeyNames } from './key-names.ts'
-import type { Kv, StoreError } from './kv.ts'
+import type { Kv, StoreError, WriteWatcher } from './kv.ts'
 import { STORE_LIMITS, type StoreLimits } from './limit.ts'
 import { DB_CLOSED, openRocksDb, type BatchOp, type Database, type OpenOptions } from './rocks-db.ts'
 import { rocksDisk } from './rocks-disk.ts'
@@ -107,6 +107,7 @@ export const createKv = (db: Database, path: string, time: Clock, limits: StoreL
   let cancelFlushTimer: (() => void) | undefined
   // After a failed write nothing more is written: the store must not have a transaction without the earlier ones.
   let writeFailure: E.Either<StoreError, void> | undefined
+  let watcher: WriteWatcher | undefined
   const compactions = new Compactions((range) => db.compact(range)(), time.awakeMs, db.measures)
 
   const caches = {
@@ -123,7 +124,7 @@ export const createKv = (db: Database, path: string, time: Clock, limits: StoreL
       isOpen ? TE.mapLeft(toStoreError(path))(task)() : Promise.resolve(E.left({ _tag: 'StoreClosed', path }))
 
   const write = async (group: readonly QueuedCommit[]): Promise<void> => {
-    const result = writeFailure ?? (await writeGroup(db, path, group))
+    const result = writeFailure ?? (await writeGroup(db, path, group, watcher))
     writeFailure = settleGroup(group, result, caches, compactions)
   }
   const drain = async (): Promise<void> => {
@@ -159,6 +160,7 @@ export const createKv = (db: Database, path: string, time: Clock, limits: StoreL
     measures: db.measures,
     load: (miss, bytes, isUrgent = false) => whenOpen(() => loadMissed(db, caches, miss, bytes, isUrgent)),
     commit,
+    watchWrites: (next) => void (watcher = next),
     dropCaches: whenOpen(() => dropCaches(db, caches)),
     compact: whenOpen(async () => {
       await flush()
@@ -194,10 +196,14 @@ const writeGroup = (
   db: Database,
   path: string,
   group: readonly QueuedCommit[],
+  watcher: WriteWatcher | undefined,
 ): Promise<E.Either<StoreError, void>> => {
   const ops = group.flatMap((queued) => queued.transaction.ops.flatMap(batchOps))
   const sync = group.some((queued) => queued.sync)
-  return TE.mapLeft(toStoreError(path))(db.write(ops, { sync }))()
+  const written = TE.mapLeft(toStoreError(path))(db.write(ops, { sync }))()
+  if (watcher === undefined) return written
+  const transactions = group.map(({ transaction }) => transaction)
+  return written.then(E.map(() => watcher(transactions, sync)))
 }
 
 const requestCompactions = (compactions: Compactions, group: readonly QueuedCommit[]): void => {

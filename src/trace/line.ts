@@ -31,7 +31,7 @@ export const TraceLine = t.readonly(
       after: Fields,
       out: t.readonlyArray(Fields),
     }),
-    t.partial({ received: MessageId, monmap: Monmap, store: Store }),
+    t.partial({ received: MessageId, monmap: Monmap, store: Store, hasEffects: t.boolean }),
   ]),
 )
 

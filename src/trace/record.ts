@@ -40,6 +40,8 @@ export interface TraceStep {
     /** In the first line: whether the store has no election epoch, no promise and no value. */
     readonly isEmpty?: boolean
   }
+  /** In the first line of a process that also records its effects (effect.ts). */
+  readonly hasEffects?: boolean
   readonly before: Readonly<Record<string, Json>>
   readonly after: Readonly<Record<string, Json>>
   /** Writes and messages that the handler requested, in order. */

@@ -4,14 +4,14 @@ import { readFileSync } from 'node:fs'
 import { resolve } from 'node:path'
 import ts from 'typescript'
 import { KINDS } from '../../tools/mutant/kinds.ts'
-import { PROMISES } from '../../tools/mutant/promise.ts'
+import { PROMISES, WHOLE_CHECK } from '../../tools/mutant/promise.ts'
 import tsconfig from '../../tsconfig.json' with { type: 'json' }
 
 describe('the bugs of `make mutants`', () => {
   it('pass the type check', () => {
     // Each mutated file gets a path of its own beside the original, so that one compilation checks all.
     const sources = new Map(
-      [...KINDS, ...PROMISES]
+      [...KINDS, ...PROMISES, WHOLE_CHECK]
         .flatMap(({ mutants }) => mutants)
         .map(({ name, file, from, to }) => [
           resolve('src', `${file}.${name}.ts`),

@@ -3,9 +3,9 @@ import { existsSync, readFileSync } from 'node:fs'
 import manifest from '../../spec/manifest.json' with { type: 'json' }
 import finders from '../../tools/mutant/finder.json' with { type: 'json' }
 import { KINDS } from '../../tools/mutant/kinds.ts'
-import { PROMISES } from '../../tools/mutant/promise.ts'
+import { PROMISES, WHOLE_CHECK } from '../../tools/mutant/promise.ts'
 
-const mutants = [...new Set([...KINDS, ...PROMISES].flatMap((kind) => kind.mutants))]
+const mutants = [...new Set([...KINDS, ...PROMISES, WHOLE_CHECK].flatMap((kind) => kind.mutants))]
 
 describe('the bugs of `make mutants`', () => {
   it('each replace a text that exists in the source', () => {

@@ -1,12 +1,13 @@
 /**
  * `make mutants`: puts known bugs into a copy of the source, one at a time, and prints which test finds each.
  *
- *   npx tsx tools/mutant/main.ts [--only REGEXP] [--jobs N] [--remember | --promises]
+ *   npx tsx tools/mutant/main.ts [--only REGEXP] [--jobs N] [--remember | --promises | --check]
  *
  * REGEXP selects by the name of a bug or of its kind. A test that finds one is run without a bug too, and must pass then.
  * finder.json has the test, with its seed, that has found each bug before: it runs first, and the other checks of the kind only
  * if it passes. `--remember` updates that file.
  * `--promises` tries the bugs of promise.ts instead, each only with the tests that `make check` has for its promise; all must be found.
+ * `--check` tries the bugs of anywhere.ts with all tests of `make check`; its graphs and real traces are not run.
  * The exit code is 1 when a bug of safety is not found, or fewer than 95 % of all.
  */
 import { readFileSync, writeFileSync } from 'node:fs'
@@ -17,10 +18,12 @@ import { wholeNumber } from '../harness/whole-number.ts'
 import finders from './finder.json' with { type: 'json' }
 import { KINDS } from './kinds.ts'
 import type { Check, Mutant, MutantKind } from './mutant.ts'
-import { PROMISES } from './promise.ts'
+import { PROMISES, WHOLE_CHECK } from './promise.ts'
 import { type Failure, makeCopy, runCheck, startsMonitors } from './run-check.ts'
 
 const SHARE_MIN = 0.95
+/** With `--check`: how many bugs may survive, of any kind. */
+const CHECK_MISSED_MAX = 3
 
 const { values: options } = parseArgs({
   options: {
@@ -28,11 +31,12 @@ const { values: options } = parseArgs({
     jobs: { type: 'string', default: String(availableParallelism()) },
     remember: { type: 'boolean', default: false },
     promises: { type: 'boolean', default: false },
+    check: { type: 'boolean', default: false },
   },
 })
-if (options.promises && options.remember)
-  throw new Error('--promises does not use finder.json: leave out --remember')
-const kinds = options.promises ? PROMISES : KINDS
+const kinds = options.check ? [WHOLE_CHECK] : options.promises ? PROMISES : KINDS
+if (kinds !== KINDS && options.remember)
+  throw new Error('--promises and --check do not use finder.json: leave out --remember')
 
 interface Result {
   readonly kind: MutantKind
@@ -40,7 +44,7 @@ interface Result {
   readonly found: Failure | undefined
 }
 
-const finderOf = new Map<string, Check>(options.promises ? [] : Object.entries(finders))
+const finderOf = new Map<string, Check>(kinds === KINDS ? Object.entries(finders) : [])
 
 let portsFree: Promise<unknown> = Promise.resolve()
 
@@ -149,4 +153,7 @@ for (const kind of kinds) {
 console.log(`${'all'.padEnd(width)}${share(results).padEnd(12)}${share(ofSafety(results))}`)
 const missed = results.filter(({ found }) => found === undefined)
 const missedMax = options.promises ? 0 : (1 - SHARE_MIN) * results.length
-process.exitCode = ofSafety(missed).length > 0 || missed.length > missedMax ? 1 : 0
+const isGood = options.check
+  ? missed.length <= CHECK_MISSED_MAX
+  : ofSafety(missed).length === 0 && missed.length <= missedMax
+process.exitCode = isGood ? 0 : 1

@@ -1,7 +1,8 @@
 /** For each promise of docs/guarantees.md: the tests that `make check` runs, and bugs that these tests alone must find. */
 import { expectDefined } from '../../src/base/assert.ts'
+import { ANYWHERE } from './anywhere.ts'
 import { KINDS } from './kinds.ts'
-import { inFile, type Mutant, type MutantKind } from './mutant.ts'
+import { type Check, inFile, type Mutant, type MutantKind } from './mutant.ts'
 
 const known = (...names: readonly string[]): readonly Mutant[] =>
   names.map((name) =>
@@ -19,6 +20,7 @@ export const PROMISES: readonly MutantKind[] = [
     checks: [
       ['test/unit/monitor/lease/*.test.ts', '--grep', 'serves no reads|end a lease|may read|delayed lease'],
       [PROMISE_TESTS, '--fgrep', 'linearizable'],
+      ['test/large/contract/request.test.ts', '--grep', 'arrive together do not'],
     ],
     mutants: [
       ...known(
@@ -38,7 +40,7 @@ export const PROMISES: readonly MutantKind[] = [
   },
   {
     title: 'At most once',
-    checks: [['test/unit/monitor/once.test.ts', '--grep', 'seed 1|being proposed|copied']],
+    checks: [['test/unit/monitor/once.test.ts', '--grep', 'seed 1|being proposed|copied|another client']],
     mutants: known('PendingIgnored', 'AnswersForgotten'),
   },
   {
@@ -57,6 +59,7 @@ export const PROMISES: readonly MutantKind[] = [
     checks: [
       ['test/unit/monitor/quorum.test.ts', '--fgrep', 'power failure'],
       [PROMISE_TESTS, '--fgrep', 'lost store'],
+      ['test/unit/monitor/admission', '--grep', 'lost an acknowledged write|with another history'],
     ],
     mutants: known('AcceptNotSynced', 'SentBeforeSync', 'AbstainerCounts'),
   },
@@ -85,7 +88,41 @@ export const PROMISES: readonly MutantKind[] = [
   },
   {
     title: 'A faulty minority does not slow the majority',
-    checks: [['test/large/monitor/link', '--grep', 'in one direction|a leader that loses packets']],
+    checks: [
+      ['test/large/monitor/link', '--grep', 'in one direction|a leader that loses packets'],
+      ['test/large/monitor/slow/disk.test.ts', '--fgrep', 'two of five'],
+    ],
     mutants: known('NobodyIsBarred', 'DelaysAreIgnored'),
   },
 ]
+
+const simulation = (kind: string): Check => ['test/check/simulation.test.ts', '--fgrep', `"${kind}"`]
+
+/** The runs of the simulator in `make check`, by title. */
+export const SIMULATIONS: Readonly<Record<string, Check>> = {
+  'Crashes, power failures and partitions': simulation('plain'),
+  'Lost, damaged and emptied stores': simulation('forget'),
+  'Cloned and rolled-back stores': simulation('fork'),
+  'Faults that never heal': simulation('lasting'),
+  'Commands of all services, under mixed faults': simulation('all'),
+}
+
+/** The unit tests in `make check`, by title. */
+export const UNIT_TESTS: Readonly<Record<string, Check>> = {
+  'Election and Paxos: repeated and invalid messages': ['test/unit/election', 'test/unit/paxos'],
+  'The store, and the order of events and messages': [
+    'test/unit/store/{rocks-kv,wal-damage}.test.ts',
+    'test/unit/node/{event-queue,mon-sender}.test.ts',
+  ],
+}
+
+/** All tests of `make check`, and the bugs that measure them. */
+export const WHOLE_CHECK: MutantKind = {
+  title: 'make check',
+  checks: [
+    ...Object.values(UNIT_TESTS),
+    ...PROMISES.flatMap(({ checks }) => checks),
+    ...Object.values(SIMULATIONS),
+  ],
+  mutants: ANYWHERE,
+}

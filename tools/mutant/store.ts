@@ -1,11 +1,24 @@
 /** Bugs on the way to the disk: lost syncs, store syncs, and caches. */
-import { inFile, type MutantKind, world } from './mutant.ts'
+import { inFile, type Mutant, type MutantKind, world } from './mutant.ts'
 
 const drop = inFile('monitor/sync/drop.ts')
 const requester = inFile('monitor/sync/requester.ts')
 const provider = inFile('monitor/sync/provider.ts')
 const runtime = inFile('node/runtime.ts')
 const rocksKv = inFile('store/rocks-kv.ts')
+
+const unsynced = (name: string, mode: string): Mutant =>
+  inFile('monitor/commit/paxos.ts')(
+    name,
+    'const durable = needsDurability ||',
+    `const durable = (needsDurability && !turn.state.paxos.mode.startsWith('${mode}')) ||`,
+  )
+
+/** The handlers ask for a sync of the accepted value, but the monitor does none. */
+export const UNSYNCED = {
+  leader: unsynced('LeaderDoesNotSync', 'leader.updating'),
+  peon: unsynced('PeonDoesNotSync', 'peon.updating'),
+}
 
 export const SYNCS: MutantKind = {
   title: 'syncs',
@@ -57,6 +70,8 @@ export const SYNCS: MutantKind = {
       'sync ? library.syncedWrite : library.plainWrite',
       'library.plainWrite',
     ),
+    UNSYNCED.leader,
+    UNSYNCED.peon,
     runtime('ShellIgnoresDurable', '{ sync: durable }', '{ sync: false }'),
     runtime('ShellSendsAtOnce', '    else this.sender.post(transmit)\n', '    else transmit()\n'),
   ],

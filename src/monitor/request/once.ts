@@ -28,22 +28,33 @@ import type { Turn } from '../turn.ts'
 // Caches the identity of each write, which is needed twice: when the write arrives, and when it is prepared.
 const identities = new Memo<Request, bigint>('inputs')
 
-/**
- * Returns the fingerprint by which duplicates of a write are recognized. Returns undefined if the request may be executed again: it is not
- * a write, has no tid, or its sender cannot be recognized.
- */
-const identityOf = ({ entropy }: Turn, request: Request): bigint | undefined => {
+type Write = Pick<Request, 'session' | 'message' | 'tid' | 'definition'>
+
+/** Returns undefined if the request may be executed again: it is not a write, has no tid, or its sender cannot be recognized. */
+const identityPartsOf = (request: Write): readonly [string, string, ...(string | Buffer)[]] | undefined => {
   const content = writeContentOf(request)
   const processIdentity = content === undefined ? undefined : processIdentityOf(request.session)
   const name = request.session.identity.entityName
   if (content === undefined || processIdentity === undefined || name === undefined || request.tid === 0n)
     return undefined
-  const processAndTid = `${processIdentity} ${request.tid}`
-  const compute = (): bigint => fingerprint([printEntityName(name), processAndTid, ...content])
-  return identities.get(request) ?? identities.set(request, recordedResult(entropy, processAndTid, compute))
+  return [printEntityName(name), `${processIdentity} ${request.tid}`, ...content]
 }
 
-export const isWrite = ({ message, definition }: Request): boolean =>
+/** Returns the fingerprint by which duplicates of a write are recognized. */
+export const writeIdentityOf = (request: Write): bigint | undefined => {
+  const parts = identityPartsOf(request)
+  return parts && fingerprint(parts)
+}
+
+/** Like `writeIdentityOf`, for a step: the fingerprint depends on secrets, so it is recorded for a replay. */
+const identityOf = ({ entropy }: Turn, request: Request): bigint | undefined => {
+  const parts = identityPartsOf(request)
+  if (parts === undefined) return undefined
+  const compute = (): bigint => fingerprint(parts)
+  return identities.get(request) ?? identities.set(request, recordedResult(entropy, parts[1], compute))
+}
+
+export const isWrite = ({ message, definition }: Write): boolean =>
   message._tag === 'MPoolOp' || definition?.update !== undefined
 
 /** Whether the reply to `request` is committed, even if the request changes nothing: a late duplicate might otherwise take effect. */
@@ -55,7 +66,7 @@ export const isDenial = (effects: readonly ServiceEffect[]): boolean =>
   effects.some((effect) => effect._tag === 'Reply' && outcomeOf(effect)?.reply.code === -ERRNO.EPERM)
 
 /** Returns the content of a write, for its fingerprint; undefined for other requests. */
-const writeContentOf = ({ message, definition }: Request): readonly (string | Buffer)[] | undefined => {
+const writeContentOf = ({ message, definition }: Write): readonly (string | Buffer)[] | undefined => {
   if (message._tag === 'MPoolOp') {
     const { pool, op, snapId, name, crushRule } = message
     return [`${pool} ${op} ${snapId} ${crushRule}`, name]

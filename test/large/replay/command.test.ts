@@ -61,12 +61,12 @@ describe('a recording', () => {
     const { code, out } = replay('run', '--traces', at('replayed'))
     assert.equal(code, 0, out)
     assert.equal(out.match(/^mon\.[abc]: \d+ steps from .* as recorded$/gm)?.length, 3)
-    for (const file of readdirSync(at('live'))) {
+    for (const file of readdirSync(at('live')).filter((name) => name.endsWith('.trace.ndjson'))) {
       const live = await readTrace(at('live', file))
       assert.ok(E.isRight(live) && live.right.length > 10)
       // A value that has a key has another checksum with its redacted value.
       const lines = (path: string): string => readFileSync(path, 'utf8').replace(/"(\d+):\d+"/g, '"$1"')
-      assert.equal(lines(at('replayed', file)), lines(at('live', file)))
+      assert.equal(lines(at('replayed', file)), lines(at('live', file)).replace(',"hasEffects":true', ''))
     }
     assert.equal(statSync(at('page.html')).mode & 0o777, 0o600)
   })

@@ -82,6 +82,15 @@ describe('the model checker', function () {
     ok(refused[0]?.startsWith(`${taken[at]?.node ?? ''}#${taken[at]?.n ?? ''} HandleAccept`), refused[0])
   })
 
+  it('rejects a peon that asks for no sync of its value', async () => {
+    const unsynced = taken.map((line) =>
+      line.action === 'HandleBegin'
+        ? { ...line, out: line.out.map((item) => ('durable' in item ? { ...item, durable: false } : item)) }
+        : line,
+    )
+    match((await ask(unsynced)).refused.join(), / HandleBegin /)
+  })
+
   it('rejects a trace with a missing line', async () => {
     const at = taken.findIndex(({ action }) => action === 'BeginWritten')
     const { takenCount, lineCount } = await ask(taken.filter((_, index) => index !== at))

@@ -21,11 +21,13 @@ const specificationsOf = (models: readonly { readonly name: string }[]): readonl
   [...new Set(models.map(({ name }) => name.replace(/-.*/, '')))].sort()
 
 describe('make check', () => {
-  it('has a model that must hold and one that must fail for each specification', () => {
+  it('has a model that must hold and one that must fail for each specification that it does not leave to make spec', () => {
     const holding = manifest.models.filter(({ name, expect }) => name in MUST_HOLD && expect === 'ok')
     const failing = manifest.models.filter(({ name, expect }) => name in MUST_FAIL && expect !== 'ok')
-    assert.deepEqual(specificationsOf(holding), specificationsOf(manifest.models))
-    assert.deepEqual(specificationsOf(failing), specificationsOf(manifest.models))
+    const others = (models: readonly { readonly name: string }[]): readonly string[] =>
+      specificationsOf(manifest.models).filter((name) => !specificationsOf(models).includes(name))
+    assert.deepEqual(others(holding), ['MonMembership', 'MonRecover', 'MonRestore'])
+    assert.deepEqual(others(failing), ['MonRecover', 'MonRestore'])
   })
 
   it('runs each check of its table once', () => {

@@ -96,6 +96,7 @@ describe('a subscriber that moves to a monitor which is behind', () => {
     ['osdmap', { prefix: 'osd set', key: 'noout' }],
     ['monmap', { prefix: 'mon set-weight', name: 'a', weight: 5 }],
     ['config', { prefix: 'config set', who: 'global', name: 'debug_osd', value: '3' }],
+    ['mgrmap', { prefix: 'mgr module enable', module: 'm', force: '--force' }],
   ] as const)
     it(`gets no older ${what}`, () => {
       const quorum = formed()
@@ -106,7 +107,8 @@ describe('a subscriber that moves to a monitor which is behind', () => {
         globalIdStatus: 'RECLAIM_OK',
       } as const
       const client = quorum.client(2, { identity })
-      client.subscribe(what, what === 'config' ? 0n : quorum.mon(0).state.services[what].lastCommitted)
+      const hasVersion = what === 'osdmap' || what === 'monmap'
+      client.subscribe(what, hasVersion ? quorum.mon(0).state.services[what].lastCommitted : 0n)
       quorum.wait(200)
       assert.equal(client.received.length, 0)
       quorum.heal()

@@ -59,7 +59,7 @@ describe('names', () => {
       const named = (read('spec', file).split(/^INVARIANTS$/m)[1] ?? '').match(/^ {2}\w+$/gm) ?? []
       ok(named.length > 0, file)
       // Otherwise TLC, when an editor starts it, reports the end of a bounded behaviour as a deadlock.
-      ok(read('spec', file).includes('\nCHECK_DEADLOCK FALSE\n'), file)
+      if (file.startsWith('MC')) ok(read('spec', file).includes('\nCHECK_DEADLOCK FALSE\n'), file)
       for (const name of named)
         ok(new RegExp(`^${name.trim()} ==`, 'm').test(module), `${file}: ${name.trim()}`)
     }

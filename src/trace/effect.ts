@@ -1,0 +1,75 @@
+/**
+ * Lines of a trace of effects: what a monitor's process did, as opposed to what its handlers asked for. spec/TraceMonEffects.tla reads them
+ * as they are, so they have no `null` and no number beyond 32 bits.
+ *
+ * A line of the store is written after RocksDB has returned, and a line of a message before the message is sent.
+ */
+
+export const TRACE_SUFFIX = '.trace.ndjson'
+export const EFFECTS_SUFFIX = '.effects.ndjson'
+
+/** The file with the effects that belong to a trace; undefined unless the trace has the usual name. */
+export const effectsPathOf = (tracePath: string): string | undefined =>
+  tracePath.endsWith(TRACE_SUFFIX) ? tracePath.slice(0, -TRACE_SUFFIX.length) + EFFECTS_SUFFIX : undefined
+
+/** A Paxos value in the store. */
+export interface TracedValue {
+  readonly version: number
+  /** Its length and checksum. */
+  readonly value: string
+  /** The clients' writes that it carries out, in order, with the result of each. */
+  readonly writes: readonly { readonly id: string; readonly result: number }[]
+}
+
+/** The numbers of Paxos and of the election that a store has, or that a transaction changes. */
+export interface TracedNumbers {
+  readonly lastCommitted?: number
+  readonly acceptedPn?: number
+  readonly pendingPn?: number
+  readonly epoch?: number
+}
+
+export type TracedEffect =
+  /** A process has opened its store. `values` are the newest ones. Times are comparable if their processes have the same `clock`. */
+  | {
+      readonly action: 'Start'
+      readonly clock: string
+      readonly abstains: boolean
+      readonly numbers: TracedNumbers
+      readonly values: readonly TracedValue[]
+    }
+  /** RocksDB has applied a transaction. `empties` is set if it first erases all of Paxos's keys. */
+  | {
+      readonly action: 'Write'
+      readonly empties: boolean
+      readonly numbers: TracedNumbers
+      readonly values: readonly TracedValue[]
+      readonly erased: readonly number[]
+    }
+  /** RocksDB has returned from a write with a sync: all earlier transactions are on disk. */
+  | { readonly action: 'Sync' }
+  /** A message that relies on the sender's disk is handed to the messenger. */
+  | {
+      readonly action: 'Send'
+      readonly op: string
+      readonly epoch: number
+      readonly pn: number
+      readonly lastCommitted: number
+    }
+  /** A leader treats a version as committed from now on. */
+  | { readonly action: 'Commit'; readonly version: number; readonly quorum: readonly string[] }
+  /** A client's write has arrived, or a read of `service`. A write has the same id whenever and wherever it is repeated. */
+  | { readonly action: 'Request'; readonly id: string; readonly isWrite: boolean; readonly service: string }
+  /** `version` is the version of the service in the message to the client. */
+  | {
+      readonly action: 'Reply'
+      readonly id: string
+      readonly isWrite: boolean
+      readonly service: string
+      readonly result: number
+      readonly version: number
+    }
+
+/** Format: `n` counts the lines of one process from 0; `time` is seconds and microseconds on the machine's monotonic clock. */
+export const effectLine = (node: string, n: number, micros: number, effect: TracedEffect): string =>
+  `${JSON.stringify({ node, n, time: [Math.floor(micros / 1e6), Math.floor(micros % 1e6)], ...effect })}\n`

@@ -22,17 +22,26 @@ const RETRY_MS = 10
  * Source: a sosreport's sos_commands/ceph_mon; ceph/must_gather_commands_json_output of a must-gather.
  */
 const COLLECTED =
-  /^(?:micro)?(?:ceph\.)?ceph_(?:report|(?:osd|osd_crush|pg|mon|config)_dump|osd_df(?:_tree)?|(?:osd|mon)_metadata|quorum_status|fs_ls)(?:_-[\w=-]+)?(?:\.(?:json|txt))?(?:\.(?:gz|xz|zst|bz2))?$/
+  /^(?:micro)?(?:ceph\.)?ceph_(?:report|(?:osd|osd_crush|pg|mon|config|fs)_dump|osd_df(?:_tree)?|(?:osd|mon|mds)_metadata|quorum_status|fs_ls)(?:_-[\w=-]+)?(?:\.(?:json|txt))?(?:\.(?:gz|xz|zst|bz2))?$/
 /** Files that people have saved themselves; only at the top of a directory. */
-const SAVED = /\.json(?:\.\w+)?$|report|dump|df|(?:osd|mon|pg|crush).?map/
+const SAVED = /\.json(?:\.\w+)?$|report|dump|df|metadata|(?:osd|mon|pg|crush).?map/
 const SKIPPED_DIRECTORIES = ['proc', 'sys', 'dev', 'usr', 'lib', 'etc', 'var', 'run', 'node_modules']
 
 /** The first bytes of the formats that Node.js 20 cannot decompress, and the programs that can. */
 const DECOMPRESSORS = [
-  ['fd377a585a00', 'xz'],
-  ['28b52ffd', 'zstd'],
-  ['425a68', 'bzip2'],
+  [/^fd377a585a00/, 'xz'],
+  // A file may begin with a skippable frame, and have a window of up to 2 GiB. Source: RFC 8878, sections 3.1.1.1.2 and 3.1.2.
+  [/^(?:28b52ffd|5.2a4d18)/, 'zstd', '--long=31'],
+  [/^425a68/, 'bzip2'],
 ] as const
+
+/** Converts UTF-16, as PowerShell writes it, to UTF-8. Without a byte order mark, it is recognized by the ASCII at its start. */
+const asUtf8 = (bytes: Buffer): Buffer => {
+  const head = bytes.toString('hex', 0, 16)
+  const isBigEndian = /^(?:feff|(?:00(?:0[9ad]|[2-7].)){8})/.test(head)
+  if (!isBigEndian && !/^(?:fffe|(?:(?:0[9ad]|[2-7].)00){8})/.test(head)) return bytes
+  return Buffer.from(new TextDecoder(isBigEndian ? 'utf-16be' : 'utf-16le').decode(bytes))
+}
 
 const decompress = (bytes: Buffer): E.Either<string, Buffer> => {
   const magic = bytes.toString('hex', 0, 6)
@@ -42,9 +51,12 @@ const decompress = (bytes: Buffer): E.Either<string, Buffer> => {
       () => gunzipSync(bytes, { maxOutputLength: FILE_BYTES_MAX }),
       (error) => (error instanceof RangeError ? TOO_LARGE : damaged),
     )
-  const program = DECOMPRESSORS.find(([start]) => magic.startsWith(start))?.[1]
+  const [, program, ...options] = DECOMPRESSORS.find(([start]) => start.test(magic)) ?? []
   if (program === undefined) return E.right(bytes)
-  const { status, stdout, error } = spawnSync(program, ['-dc'], { input: bytes, maxBuffer: FILE_BYTES_MAX })
+  const { status, stdout, error } = spawnSync(program, ['-dc', ...options], {
+    input: bytes,
+    maxBuffer: FILE_BYTES_MAX,
+  })
   if (error?.message.includes('ENOENT') === true) return E.left(`install ${program}, or decompress the file`)
   if (error?.message.includes('ENOBUFS') === true) return E.left(TOO_LARGE)
   return status === 0 ? E.right(stdout) : E.left(damaged)
@@ -79,7 +91,7 @@ export const readInputFile = (path: string): E.Either<string, Buffer> =>
       return E.flatMap(E.flatMap(bytes, decompress), (plain) =>
         plain.toString('latin1', 257, 262) === 'ustar'
           ? E.left('it is an archive; unpack it with `tar xf`, and name the directory')
-          : E.right(plain),
+          : E.right(asUtf8(plain)),
       )
     },
   )

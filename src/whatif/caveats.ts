@@ -3,6 +3,7 @@ import { releaseName } from '../codec/type/release.ts'
 import { AUTOSCALE_MODES, OSDMAP_FLAG, osdMapFlagNames } from '../map/osd-map/constant.ts'
 import { osdIds, osdIsIn, osdIsUp } from '../map/osd-map/osd-map.ts'
 import { NEWEST_TESTED_RELEASE } from '../map/release.ts'
+import type { Context } from '../service/contract.ts'
 import { mapOf } from './copy.ts'
 import type { Snapshot } from './dumps.ts'
 import type { OsdChange } from './fullness.ts'
@@ -13,16 +14,26 @@ const RECOVERY_BLOCKING_FLAGS = OSDMAP_FLAG.NOBACKFILL | OSDMAP_FLAG.NORECOVER |
 
 const caveatIf = (applies: boolean, text: string): readonly string[] => (applies ? [text] : [])
 
+/** Older input is named with its time. */
+const CURRENT_S = 600
+
+const ageCaveats = (takenS: number, now: number): readonly string[] =>
+  caveatIf(
+    takenS > 0 && now / 1000 - takenS > CURRENT_S,
+    `The statistics are from ${new Date(1000 * takenS).toISOString().slice(0, 16).replace('T', ' ')} UTC. The prediction is for the cluster as it was then.`,
+  )
+
 export const snapshotCaveats = (
   { statistics, settings, fileSystems, estimates = [] }: Snapshot,
-  release: number,
+  { release, now }: Pick<Context, 'release' | 'now'>,
 ): readonly string[] => [
   ...estimates,
+  ...ageCaveats(statistics?.stamp.sec ?? 0, now),
   ...caveatIf(statistics === undefined, 'There are no statistics, so only PGs are counted.'),
   ...caveatIf(settings === undefined, "The monitors' options are unknown, so their defaults apply."),
   ...caveatIf(
     fileSystems === undefined,
-    'File systems are unknown, so the monitor may refuse more commands on their pools.',
+    'File systems are unknown, so their MDSs are left out, and the monitor may refuse more commands on their pools.',
   ),
   ...caveatIf(release > NEWEST_TESTED_RELEASE, `Release ${releaseName(release)} has not been tried.`),
 ]
@@ -36,7 +47,10 @@ const poolCaveats = (change: Change, pools: readonly PoolChange[]): readonly str
       AUTOSCALE_MODES[pgAutoscaleMode] === 'on' && pgNum !== before.pools.get(id)?.pgNum,
   )
   return [
-    ...caveatIf(unknownCount > 0, `${unknownCount} PGs have no statistics, and count as empty.`),
+    ...caveatIf(
+      unknownCount > 0,
+      `${unknownCount} PGs have no current statistics, so their sizes may be wrong.`,
+    ),
     ...caveatIf(
       allPools.some(([, pool]) => pool.pgNum !== pool.pgNumTarget || pool.pgpNum !== pool.pgpNumTarget),
       'A change of pg_num is under way; its remaining steps are left out.',
@@ -75,7 +89,7 @@ export const caveatsOf = (
   const blockingFlags = osdMapFlagNames(mapOf(change.after).flags & RECOVERY_BLOCKING_FLAGS)
   const moves = pools.some(({ moved }) => moved.pgs > 0)
   return [
-    ...snapshotCaveats(snapshot, change.after.release),
+    ...snapshotCaveats(snapshot, change.after),
     ...poolCaveats(change, pools),
     ...osdCaveats(change, osds),
     ...caveatIf(

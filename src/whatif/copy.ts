@@ -38,6 +38,7 @@ import { updatePoolQuotas } from '../service/osdmap/pool/pool-quota.ts'
 import { updateFromPaxos } from '../service/osdmap/refresh.ts'
 import type { OsdmapPending } from '../service/osdmap/state.ts'
 import { advanceStretchState } from '../service/osdmap/stretch/advance-state.ts'
+import { enterHealthyMode, enterRecoveryMode } from '../service/osdmap/stretch/transition.ts'
 import { tick } from '../service/osdmap/tick.ts'
 import { INITIAL_SERVICES, SERVICES } from '../service/registry.ts'
 import { failed } from '../service/reply.ts'
@@ -186,6 +187,18 @@ const createPendings = (copy: Context): ServicePendings => ({
   nvmeofgw: SERVICES.nvmeofgw.createPending(copy),
 })
 
+const withQuorum = (copy: Context, running: readonly string[]): Context => ({
+  ...copy,
+  quorum: { ...copy.quorum, ranks: running.map((name) => copy.monmap.ranks.indexOf(name)) },
+})
+
+/** The copy after a lost site has returned, and all PGs have recovered: they need both sites again. */
+export const withSitesRestored = (copy: Context, running: readonly string[]): Context =>
+  [enterRecoveryMode, enterHealthyMode].reduce((next, enter) => {
+    const pending = enter(withQuorum(next, running), createPendings(next))?.osdmap
+    return pending === undefined ? next : commitEpoch(next, pending)
+  }, copy)
+
 /** The copy after the leader's immediate reactions: it enforces quotas, and gives up a lost site. `running` names the monitors in quorum. */
 export const withTick = (copy: Context, running: readonly string[]): Context => {
   const { pools, stretchMode } = mapOf(copy)
@@ -199,10 +212,7 @@ export const withTick = (copy: Context, running: readonly string[]): Context => 
     if (texts.length > 0) next = commitEpoch(copy, pending)
   }
   if (!stretchMode.enabled || stretchMode.degraded !== 0) return next
-  const leader = {
-    ...next,
-    quorum: { ...next.quorum, ranks: running.map((name) => next.monmap.ranks.indexOf(name)) },
-  }
+  const leader = withQuorum(next, running)
   const pending = advanceStretchState(leader, createPendings(leader))?.pendings?.osdmap
   return pending === undefined ? next : commitEpoch(next, pending)
 }

@@ -3,15 +3,23 @@ import type * as E from 'fp-ts/lib/Either.js'
 import type { MonMap } from '../map/mon-map/mon-map.ts'
 import type { OsdMap } from '../map/osd-map/osd-map.ts'
 import { jsonFile } from './input/config.ts'
+import type { FsDump } from './input/daemons-json.ts'
 import { DUMPS_VERSION } from './input/parts.ts'
 import { decodeInputs } from './input/snapshot.ts'
 import type { Statistics } from './statistics.ts'
 
 export { configFile, osdConfigFile } from './input/config.ts'
+export { fsDumpFile, hostnamesFile } from './input/daemons-json.ts'
 
 export const DUMP_NAMES = ['dumps.json', 'osdmap', 'monmap', 'pgmap', 'config.json', 'fs.json'] as const
 /** With the files that the dumps of older versions of Monclave lack. */
-export const ALL_DUMP_NAMES = [...DUMP_NAMES, 'quorum.json', 'osd-config.json'] as const
+export const ALL_DUMP_NAMES = [
+  ...DUMP_NAMES,
+  'quorum.json',
+  'osd-config.json',
+  'hostnames.json',
+  'fs-dump.json',
+] as const
 type DumpName = (typeof ALL_DUMP_NAMES)[number]
 
 /** The content of each file. Only `osdmap` is required. */
@@ -28,13 +36,17 @@ export interface Snapshot {
   readonly settings: readonly Setting[] | undefined
   readonly fileSystems:
     readonly { readonly metadata_pool_id: number; readonly data_pool_ids: readonly number[] }[] | undefined
+  /** The MDSs, and the file systems that they serve. */
+  readonly fsDump?: FsDump | undefined
+  /** The number of PGs that a report calls inactive, without naming them. */
+  readonly inactivePgs?: number
   /** The options for the limits of all OSDs, and those of only some. */
   readonly osdSettings?: Readonly<Record<'common' | 'specific', readonly Setting[]>> | undefined
   /** The names of the monitors in the quorum. */
   readonly quorum?: readonly string[] | undefined
   /** Daemon, such as `osd.3` → the name of its machine. */
   readonly hostnames?: ReadonlyMap<string, string> | undefined
-  /** Sentences about what the input lacks, and was estimated. */
+  /** Sentences about what is missing, outdated or estimated in the input. */
   readonly estimates?: readonly string[]
 }
 

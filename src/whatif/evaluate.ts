@@ -1,24 +1,27 @@
 /** Runs steps on a copy of a cluster, and predicts what follows from them. */
 import * as E from 'fp-ts/lib/Either.js'
-import { osdExists, osdIsDestroyed, type OsdMap } from '../map/osd-map/osd-map.ts'
+import type { OsdMap } from '../map/osd-map/osd-map.ts'
 import type { CommandReply, Context } from '../service/contract.ts'
 import { commandsOfSteps, withBatch } from './batch.ts'
 import { caveatsOf } from './caveats.ts'
 import { createClusterCopy, mapOf } from './copy.ts'
 import type { Setting, Snapshot } from './dumps.ts'
-import { type OsdChange, osdChanges } from './fullness.ts'
+import { createSpaceLookup, type OsdChange, osdChanges } from './fullness.ts'
 import { type HealthChange, healthChanges, withFullness } from './health.ts'
-import { type Change, type PoolChange, poolChanges } from './movement.ts'
+import { locateDaemons, type Machines } from './machines.ts'
+import { type PoolChange, sumUpMovement } from './movement.ts'
 import { osdLimitsOf } from './osd-limits.ts'
-import { withSkippedStep, withStep } from './step.ts'
+import { initialPower } from './power.ts'
+import { withStep } from './step.ts'
+import { settingFindings } from './unrehearsed.ts'
 import { type Evidence, Judge, type StepFinding } from './verdict/judge.ts'
-import { locateMonitors, type MonitorPlace } from './verdict/monitors.ts'
+import { existingOutages } from './verdict/outages.ts'
 
 /** What the user adds to a snapshot. */
 export interface Assumptions {
   /** Settings that override the cluster's options. */
   readonly settings: readonly Setting[]
-  /** Monitor → the CRUSH bucket in which it runs. */
+  /** The name of a monitor, or `mds.NAME` → the CRUSH bucket in which it runs. */
   readonly monitorPlaces?: ReadonlyMap<string, string>
   /** The release whose features all clients have. */
   readonly oldestClient?: number | undefined
@@ -41,12 +44,13 @@ export interface Prediction {
   /** The monitor and its map after all steps. */
   readonly copy: Context
   readonly map: OsdMap
-  readonly wiped: Change['wiped']
   readonly pools: readonly PoolChange[]
   readonly osds: readonly OsdChange[]
   readonly health: readonly HealthChange[]
   /** The reasons why clients could, or might, no longer read or write some data. */
   readonly findings: readonly StepFinding[]
+  /** What was unavailable before the first step. */
+  readonly outages: readonly string[]
   readonly caveats: readonly string[]
 }
 
@@ -64,72 +68,97 @@ export interface WhatifResult {
 }
 
 /** Errors: a message for an assumption that does not fit the cluster. */
-export const gatherEvidence = (
+const gatherEvidence = (
   snapshot: Snapshot,
   { settings, monitorPlaces = new Map(), oldestClient, now }: Assumptions,
 ): E.Either<string, Evidence> =>
-  E.map((monitors: readonly MonitorPlace[]) => {
+  E.map((machines: Machines) => {
     const copy = createClusterCopy(snapshot, settings, now)
-    return { snapshot, copy, limits: osdLimitsOf(snapshot, settings, copy.release), monitors, oldestClient }
-  })(locateMonitors(snapshot, monitorPlaces))
+    const [limits, power] = [
+      osdLimitsOf(snapshot, settings, copy.release),
+      initialPower(machines, snapshot.map),
+    ]
+    return { snapshot, copy, limits, power, oldestClient, findings: settingFindings(settings) }
+  })(locateDaemons(snapshot, monitorPlaces))
 
-const predict = (snapshot: Snapshot, initialChange: Change, findings: readonly StepFinding[]): Prediction => {
-  const pools = poolChanges(initialChange)
-  const osds = osdChanges(initialChange, pools)
-  const change = { ...initialChange, after: withFullness(initialChange.after, osds) }
-  return {
-    copy: initialChange.after,
-    wiped: change.wiped,
-    map: mapOf(initialChange.after),
-    pools,
-    osds,
-    health: healthChanges(change, pools, osds),
-    findings,
-    caveats: caveatsOf(snapshot, change, pools, osds),
-  }
+/** The cluster after the steps. */
+export interface Rehearsal {
+  readonly evidence: Evidence
+  readonly replies: WhatifResult['replies']
+  readonly copy: Context
+  /** Undefined if a step was refused. */
+  readonly judge: Judge | undefined
 }
 
-/**
- * Runs the steps on a copy of `snapshot`, and predicts their effects. No data moves between the steps. Errors: a message for a step that
- * cannot be parsed.
- */
-export const evaluateWhatif = (
+/** Runs the steps on a copy of `snapshot`, and judges each. Errors: a message for a step that cannot be parsed. */
+export const rehearse = (
   snapshot: Snapshot,
-  request: WhatifRequest,
+  request: Assumptions & Partial<WhatifRequest>,
   onProgress?: OnProgress,
-): E.Either<string, WhatifResult> => {
-  const { steps, input, sources = [] } = request
-  const evidence = gatherEvidence(snapshot, request)
-  if (E.isLeft(evidence)) return evidence
-  const before = evidence.right.copy
+): E.Either<string, Rehearsal> => {
+  const { steps = [], input = Buffer.alloc(0), sources = [] } = request
+  const gathered = gatherEvidence(snapshot, request)
+  if (E.isLeft(gathered)) return gathered
+  const evidence = gathered.right
   const replies: WhatifResult['replies'][number][] = []
-  const commonFields = { snapshot, release: before.release, replies }
-  const wiped = new Set<number>()
-  const recordWiped = (map: OsdMap): void =>
-    snapshot.map.osds.forEach((_, osd) => {
-      if (!osdExists(map, osd) || osdIsDestroyed(map, osd)) wiped.add(osd)
-    })
-  const commands = request.judgesEveryStep === true ? [] : commandsOfSteps(before.release, steps)
-  let after = before
+  let { copy } = evidence
+  const commands = request.judgesEveryStep === true ? [] : commandsOfSteps(copy.release, steps)
   let judge: Judge | undefined
   while (replies.length < steps.length) {
     const first = replies.length
-    const [words = [], source, copy] = [steps[first], sources[first], after]
-    recordWiped(mapOf(copy))
+    const [words = [], source, { power }] = [steps[first], sources[first], judge ?? evidence]
     const batch = withBatch(copy, commands, first)
-    const tried = batch === undefined ? withStep(copy, words, source?.input ?? input) : E.right(batch)
-    const outcome = E.isLeft(tried) && source !== undefined ? withSkippedStep(copy, words, tried.left) : tried
+    const context = { copy, power, input: source?.input ?? input, isInRunbook: source !== undefined }
+    const outcome = batch === undefined ? withStep(context, words) : E.right(batch)
     if (E.isLeft(outcome))
       return E.left(`${source === undefined ? '' : `${source.place}: `}${words.join(' ')}: ${outcome.left}`)
     for (const reply of batch?.replies ?? [outcome.right.reply]) {
       const at = replies.length
       replies.push({ words: steps[at] ?? [], place: sources[at]?.place ?? `step ${at + 1}`, reply })
     }
-    if (outcome.right.reply.code < 0) return E.right({ ...commonFields, prediction: undefined })
-    judge ??= new Judge(evidence.right, mapOf(outcome.right.copy))
-    after = judge.afterStep(mapOf(copy), outcome.right, [first, replies.length - 1])
+    if (outcome.right.reply.code < 0) return E.right({ evidence, replies, copy, judge: undefined })
+    judge ??= new Judge(evidence, mapOf(outcome.right.copy))
+    copy = judge.afterStep(mapOf(copy), outcome.right, [first, replies.length - 1])
     onProgress?.(replies.length, steps.length)
   }
-  const change = { before, after, wiped, statistics: snapshot.statistics }
-  return E.right({ ...commonFields, prediction: predict(snapshot, change, judge?.finish(after) ?? []) })
+  return E.right({ evidence, replies, copy, judge: judge ?? new Judge(evidence, snapshot.map) })
 }
+
+const predict = ({ snapshot, copy: before }: Evidence, copy: Context, judge: Judge): Prediction => {
+  const [map, { statistics }, { tracker, power }] = [mapOf(copy), snapshot, judge]
+  const { pools, shares } = sumUpMovement(snapshot.map, map, tracker)
+  const osds = osdChanges(
+    snapshot.map,
+    map,
+    shares,
+    createSpaceLookup(snapshot.map, statistics, tracker.held),
+  )
+  const change = { before, after: withFullness(copy, osds), statistics }
+  return {
+    copy,
+    map,
+    pools,
+    osds,
+    health: healthChanges(change, pools, osds),
+    outages: existingOutages(snapshot, map, tracker),
+    caveats: [
+      ...caveatsOf(snapshot, change, pools, osds),
+      ...(power.wasUsed ? power.machines.assumptions : []),
+    ],
+    // This comes last, because it takes the tracker beyond the last step.
+    findings: judge.finish(copy),
+  }
+}
+
+/** Runs the steps on a copy of `snapshot`, and predicts their effects. Errors: a message for a step that cannot be parsed. */
+export const evaluateWhatif = (
+  snapshot: Snapshot,
+  request: WhatifRequest,
+  onProgress?: OnProgress,
+): E.Either<string, WhatifResult> =>
+  E.map(({ evidence, replies, copy, judge }: Rehearsal) => ({
+    snapshot,
+    release: copy.release,
+    replies,
+    prediction: judge && predict(evidence, copy, judge),
+  }))(rehearse(snapshot, request, onProgress))

@@ -2,8 +2,7 @@
 import { itemWeight } from '../map/crush/crush-map.ts'
 import { parentOf } from '../map/crush/location.ts'
 import { osdExists, osdIsUp, type OsdMap } from '../map/osd-map/osd-map.ts'
-import { mapOf } from './copy.ts'
-import type { Change, PoolChange } from './movement.ts'
+import type { OsdShare } from './movement.ts'
 import type { OsdUsage, Statistics } from './statistics.ts'
 
 /** The fullness levels of an OSD, emptiest first. */
@@ -62,7 +61,7 @@ export const crushWeightOf = ({ crush }: OsdMap, osd: number): number => {
 }
 
 /** Capacity per unit of CRUSH weight, averaged over the OSDs that report their size. */
-export const bytesPerWeight = (map: OsdMap, usages: ReadonlyMap<number, OsdUsage>): number => {
+const bytesPerWeight = (map: OsdMap, usages: ReadonlyMap<number, OsdUsage>): number => {
   let [bytes, weights] = [0, 0]
   for (const [osd, { total }] of usages) {
     const weight = crushWeightOf(map, osd)
@@ -72,26 +71,50 @@ export const bytesPerWeight = (map: OsdMap, usages: ReadonlyMap<number, OsdUsage
   return weights === 0 ? 0 : bytes / weights
 }
 
-/** The changes of all OSDs that exist before or after the change, by id. */
-export const osdChanges = (change: Change, pools: readonly PoolChange[]): readonly OsdChange[] => {
-  const [before, after, { statistics }] = [mapOf(change.before), mapOf(change.after), change]
-  const amplifications = pools.map((pool) => spaceAmplificationOf(pool.id, pool.osds.held, statistics))
-  const scale = statistics === undefined ? 0 : bytesPerWeight(before, statistics.osds)
-  return [...Array(Math.max(before.osds.length, after.osds.length)).keys()].flatMap((id): OsdChange[] => {
+/** An OSD's capacity and usage before the first step. */
+export interface Space {
+  readonly total: number
+  readonly used: number
+  readonly isEstimated: boolean
+}
+
+/** Creates the lookup of an OSD's space. `held` has the allocated bytes of each OSD's copies, for those that report nothing. */
+export const createSpaceLookup = (
+  first: OsdMap,
+  statistics: Statistics | undefined,
+  held: readonly number[],
+) => {
+  const scale = statistics === undefined ? 0 : bytesPerWeight(first, statistics.osds)
+  const reported = first.osds.map((_, osd): Space | undefined => {
+    const usage = statistics?.osds.get(osd)
+    return usage && { total: usage.total, used: usage.used, isEstimated: usage.isEstimated === true }
+  })
+  return (map: OsdMap, osd: number): Space =>
+    reported[osd] ?? {
+      // A new CRUSH weight does not change the size of a disk.
+      total: Math.round(scale * (crushWeightOf(first, osd) || crushWeightOf(map, osd))),
+      used: held[osd] ?? 0,
+      isEstimated: true,
+    }
+}
+
+/** The changes of all OSDs that exist before or after the change. `shares` is indexed by OSD id. */
+export const osdChanges = (
+  before: OsdMap,
+  after: OsdMap,
+  shares: readonly OsdShare[],
+  spaceOf: ReturnType<typeof createSpaceLookup>,
+): readonly OsdChange[] =>
+  shares.flatMap(({ pgsBefore, pgsAfter, gained, released, bytesIn, bytesOut }, id): OsdChange[] => {
     if (!osdExists(before, id) && !osdExists(after, id)) return []
-    const sum = (what: keyof PoolChange['osds'], factors?: readonly number[]): number =>
-      pools.reduce((all, { osds }, i) => all + (osds[what][id] ?? 0) * (factors?.[i] ?? 1), 0)
-    const reported = statistics?.osds.get(id)
-    const total = reported?.total ?? Math.round(scale * crushWeightOf(after, id))
-    const used = reported?.used ?? sum('held', amplifications)
-    const peak = (change.wiped.has(id) ? 0 : used) + sum('gained', amplifications)
-    const finalUsed = Math.max(0, peak - sum('released', amplifications))
+    const { total, used, isEstimated } = spaceOf(after, id)
+    const finalUsed = Math.max(0, used + bytesIn - bytesOut)
     const usage = {
       total,
-      isEstimated: reported === undefined || reported.isEstimated === true,
+      isEstimated,
       before: used,
       after: finalUsed,
-      peak,
+      peak: used + bytesIn,
       levelBefore: levelOf(before, used / total),
       levelAfter: levelOf(after, finalUsed / total),
     }
@@ -99,12 +122,11 @@ export const osdChanges = (change: Change, pools: readonly PoolChange[]): readon
       {
         id,
         isUp: osdIsUp(after, id),
-        pgsBefore: Math.round(sum('pgsBefore')),
-        pgsAfter: Math.round(sum('pgsAfter')),
-        gained: sum('gained'),
-        released: sum('released'),
+        pgsBefore: Math.round(pgsBefore),
+        pgsAfter: Math.round(pgsAfter),
+        gained,
+        released,
         usage: total > 0 ? usage : undefined,
       },
     ]
   })
-}

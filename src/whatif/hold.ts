@@ -124,16 +124,15 @@ const tryAttempt = (copy: Context, all: readonly Best[], attempt: number): void 
   }
 }
 
-export const planHold = (first: OsdMap, { copy, map, pools, wiped }: Prediction): Hold => {
+export const planHold = (first: OsdMap, { copy, map, pools }: Prediction): Hold => {
   const all = pools.flatMap(({ id, pgs }) => {
     const [old, pool] = [first.pools.get(id), map.pools.get(id)]
     if (old === undefined || pool === undefined) return []
     return pgs.flatMap(({ seed, holders, up }): readonly Best[] => {
-      const kept = filterCopies(pool, holders, (osd) => !wiped.has(osd))
-      const moves = osdDifference(pool, up, kept).length
+      const moves = osdDifference(pool, up, holders).length
       return moves === 0
         ? []
-        : [{ candidate: candidateOf(map, old, pool, pgKey({ pool: id, seed }), kept), moves }]
+        : [{ candidate: candidateOf(map, old, pool, pgKey({ pool: id, seed }), holders), moves }]
     })
   })
   for (const attempt of [0, 1]) tryAttempt(copy, all, attempt)

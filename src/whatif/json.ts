@@ -70,7 +70,7 @@ export const findingJson = (finding: Finding) => ({
 })
 
 const predictionJson = (
-  { pools, osds, health, findings, caveats }: Prediction,
+  { pools, osds, health, findings, outages, caveats }: Prediction,
   formatStatistic: FormatStatistic,
 ) => ({
   verdict: verdictOf(findings),
@@ -80,6 +80,7 @@ const predictionJson = (
     first_step: finding.steps?.[0] ?? null,
     last_step: finding.steps?.[1] ?? null,
   })),
+  unavailable_already: outages,
   caveats,
   health: health.map(({ code, change, check: { severity, summary, detail } }) => ({
     code,
@@ -91,6 +92,14 @@ const predictionJson = (
   pools: pools.map((pool) => poolJson(pool, formatStatistic)),
   osds: osds.map((osd) => osdJson(osd, formatStatistic)),
 })
+
+export const stepsJson = (replies: WhatifResult['replies']) =>
+  replies.map(({ words, reply: { code, text, data } }) => ({
+    words,
+    code,
+    text,
+    output: isUtf8(data) ? data.toString() : null,
+  }))
 
 export const whatifResultJson = ({
   snapshot: { map, statistics },
@@ -104,12 +113,7 @@ export const whatifResultJson = ({
     epoch: map.epoch,
     release: releaseName(release),
     has_statistics: statistics !== undefined,
-    steps: replies.map(({ words, reply: { code, text, data } }) => ({
-      words,
-      code,
-      text,
-      output: isUtf8(data) ? data.toString() : null,
-    })),
+    steps: stepsJson(replies),
     prediction: prediction === undefined ? null : predictionJson(prediction, formatStatistic),
   }
 }

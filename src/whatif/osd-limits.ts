@@ -6,6 +6,8 @@ export interface OsdLimits {
   /** The hard limit of PGs per OSD. */
   readonly pgsMax: number
   readonly failsafeRatio: number
+  /** Whether the user's settings lower that ratio. */
+  readonly isFailsafeLowered: boolean
   /** False if these are only the defaults. */
   readonly isKnown: boolean
 }
@@ -25,6 +27,9 @@ export const osdLimitsOf = (
   return {
     pgsMax: Math.floor(pgsUsual * lowest('osd_max_pg_per_osd_hard_ratio')),
     failsafeRatio: lowest('osd_failsafe_full_ratio'),
+    isFailsafeLowered:
+      overrides.some(([name]) => name === 'osd_failsafe_full_ratio') &&
+      lowest('osd_failsafe_full_ratio') < optionsOfCopy(common, release).float('osd_failsafe_full_ratio'),
     isKnown: settings !== undefined || overrides.some(([name]) => name === 'osd_max_pg_per_osd_hard_ratio'),
   }
 }

@@ -13,13 +13,13 @@ import type { PoolChange } from './movement.ts'
 import type { Prediction, WhatifResult } from './evaluate.ts'
 import type { Snapshot } from './dumps.ts'
 import type { Hold } from './hold.ts'
+import { NAMES_MAX, truncatedList } from './name-list.ts'
 import { isHarm } from './verdict/finding.ts'
 import type { StepFinding } from './verdict/judge.ts'
 
 const LINE_CHARS_MAX = 100
 const POOLS_MAX = 6
 const OSDS_MAX = 5
-const NAMES_MAX = 5
 const CHECKS_MAX = 8
 const STEPS_MAX = 10
 const DOUBTS_MAX = 4
@@ -30,10 +30,6 @@ export const percent = (ratio: number): string => `${(100 * ratio).toFixed(1)}%`
 
 const truncateLine = (text: string): string =>
   text.length <= LINE_CHARS_MAX ? text : `${text.slice(0, LINE_CHARS_MAX - 4)} ...`
-
-const truncatedList = (names: readonly string[], separator = ', '): string =>
-  names.slice(0, NAMES_MAX).join(separator) +
-  (names.length > NAMES_MAX ? ` and ${names.length - NAMES_MAX} more` : '')
 
 /** Formats a table. The first `leftCount` columns are left-aligned, for names; the other columns are right-aligned, for numbers. */
 export const table = (
@@ -62,7 +58,7 @@ const replyLines = ({ words, reply: { code, text, data } }: WhatifResult['replie
       ]),
 ]
 
-const stepLines = (replies: WhatifResult['replies']): readonly string[] =>
+export const stepLines = (replies: WhatifResult['replies']): readonly string[] =>
   replies.length <= STEPS_MAX
     ? replies.flatMap(replyLines)
     : [
@@ -186,8 +182,12 @@ export const holdLines = (path: string, { commands, held, unheld }: Hold): reado
     ),
 ]
 
+/** The end of the last line. */
+export const closingWords = (outages: readonly string[] = []): string =>
+  `${outages.length === 0 ? '' : `UNAVAILABLE ALREADY: ${truncatedList(outages, '; ')}. `}The cluster was not changed.`
+
 const verdictLines = ({ prediction, replies }: WhatifResult): readonly string[] => {
-  const unchanged = 'The cluster was not changed.'
+  const unchanged = closingWords(prediction?.outages)
   if (prediction === undefined)
     return [
       `The monitor would refuse ${replies.length > STEPS_MAX ? (replies.at(-1)?.place ?? '') : 'this'}, so nothing is predicted. ${unchanged}`,
@@ -198,8 +198,9 @@ const verdictLines = ({ prediction, replies }: WhatifResult): readonly string[] 
       ? reason
       : `${reason} (${[...new Set(steps.map((at) => replies[at]?.place))].join(' to ')})`
   }
-  const { findings } = prediction
-  if (findings.length === 0) return [`No data would become unavailable. ${unchanged}`]
+  const { findings, outages } = prediction
+  if (findings.length === 0)
+    return [`No ${outages.length === 0 ? '' : 'further '}data would become unavailable. ${unchanged}`]
   const [harms, doubts] = [findings.filter(isHarm), findings.filter((finding) => !isHarm(finding))]
   return [
     ...doubts

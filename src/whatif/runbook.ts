@@ -6,20 +6,36 @@ import * as E from 'fp-ts/lib/Either.js'
 
 export interface RunbookCommand {
   readonly line: number
-  /** The arguments of `ceph`, or one of whatif's own steps. */
+  /** The arguments of `ceph`, or one of whatif's own steps. `#` begins a line that may be a comment or a command. */
   readonly words: readonly string[]
 }
 
 /** The loop with which upmap-remapped.py of cernceph/ceph-scripts waits for peering. */
 const WAIT_LOOP = /while ceph (?:status|-s|health) \| grep -q "[\w\\|+ ]{1,200}"; do sleep \d+; done/g
-/** `$ `, `[user@host dir]# ` or `user@host:dir# `. A bare `#` begins a comment. */
+/** `$ `, `[user@host dir]# ` or `user@host:dir# `. */
 const PROMPT = /^(?:\$|\[[^\]]{1,200}\][#$]|[\w-]{1,64}@[^\s#$]{1,200}[#$]) /
+/** A command after root's prompt `# `, or in a comment. */
+const AFTER_HASH = new RegExp(
+  `^\\s*#\\s*(?=(?:sudo |monclave )*(?:${[
+    /(?:\S*\/)?(?:ceph|cephadm|ceph-\w+|rados|rbd|systemctl|kubectl|ssh) +[a-z-]/,
+    /(?:reboot|poweroff)\s*$|shutdown +(?:-|now)|(?:for|while|until) .*; *do\b/,
+    /(?:down|up|out|in) +[a-z._-]*\d[\w.-]*(?: +[\w.-]+)?\s*$/,
+  ]
+    .map(({ source }) => source)
+    .join('|')}))`,
+)
 const DISCARDED_OUTPUT = / (?:[12&]?> ?\/dev\/null|2>&1)(?=[\s;]|$)/g
 const TOKEN = /\s+|#.*|&&|[;&]|(?:[^\s"'\\;&|<>$`(){}*?]|\\.|'[^']*'|"(?:[^"\\$`]|\\.)*")+/y
-const WITHOUT_EFFECT = ['sleep', 'wait', 'echo', 'set', 'date', 'true']
+/** Commands of the shell, with their arguments: a sentence may begin with the same word. */
+const WITHOUT_EFFECT =
+  /^(?:echo(?: .*)?|true|sleep(?: [\d.]+[smhd]?)+|wait(?: %?\d+)+|set(?: [-+][a-zA-Z]*o [a-z]+| [-+][a-zA-Z]+)*|date(?: [-+].*)?)$/s
 const STEP_VERBS = ['down', 'up', 'out', 'in', 'add', 'osd', 'pg']
+const SHELL_WORDS = ['sleep', 'wait', 'set', 'date', 'true']
 /** Far more than a command that lists every OSD of the largest cluster. */
 export const LINE_CHARS_MAX = 1 << 20
+
+/** Follows a command that runs in the background. */
+const BACKGROUND = '&'
 
 const unquote = (word: string): string => {
   let [text, quote] = ['', '']
@@ -36,15 +52,15 @@ const unquote = (word: string): string => {
 const splitCommands = (line: string): E.Either<string, readonly (readonly string[])[]> => {
   if (line.length > LINE_CHARS_MAX)
     return E.left(`the line has more than ${LINE_CHARS_MAX} characters; split it`)
-  const text = line.trim().replace(PROMPT, '').replace(WAIT_LOOP, 'wait').replace(DISCARDED_OUTPUT, '')
+  const text = line.trim().replace(PROMPT, '').replace(WAIT_LOOP, 'true').replace(DISCARDED_OUTPUT, '')
   const [pattern, commands]: [RegExp, string[][]] = [new RegExp(TOKEN), [[]]]
   for (let at = 0; at < text.length; at = pattern.lastIndex) {
     const token = pattern.exec(text)?.[0]
     if (token === undefined)
       return E.left(
-        `\`${text.slice(at, at + 30)}\` needs a shell; write out variables, loops and pipes, and close all quotes`,
+        `\`${text.slice(at, at + 30)}\` needs a shell; write out variables, loops and pipes, close all quotes, and write \`wait\` to wait for recovery`,
       )
-    if (/^[;&]/.test(token)) commands.push([])
+    if (/^[;&]/.test(token)) commands.push(...(token === '&' ? [[BACKGROUND]] : []), [])
     else if (!/^[\s#]/.test(token)) commands.at(-1)?.push(unquote(token))
   }
   return E.right(commands)
@@ -57,28 +73,53 @@ const withoutWrappers = (words: readonly string[]): readonly string[] => {
   return wrapper === undefined ? words : withoutWrappers(words.slice(wrapper.length))
 }
 
-/** Errors: a message that begins with a line number. */
-export const parseRunbook = (text: string): E.Either<string, readonly RunbookCommand[]> => {
-  const lines = text.split(/\r\n|[\r\n]/)
+const whyNoStep = (words: readonly string[]): string =>
+  SHELL_WORDS.includes(words[0] ?? '')
+    ? `\`${words.slice(0, 5).join(' ')}\` is no command; put \`#\` before a remark, and write \`wait\` alone to wait for recovery`
+    : `\`${words[0] ?? ''}\` is not \`ceph\`; write \`down NAME\` and \`up NAME\` for stopping and starting OSDs or hosts, and \`wait\` to wait for recovery`
+
+const parseLines = (lines: readonly string[]): E.Either<string, readonly RunbookCommand[]> => {
   const steps: RunbookCommand[] = []
+  let hasJobs = false
   for (let at = 0; at < lines.length; at++) {
     const line = at + 1
     let joined = lines[at] ?? ''
+    if (joined.length <= LINE_CHARS_MAX && AFTER_HASH.test(joined)) {
+      const rest = joined.replace(AFTER_HASH, '').trim()
+      while (lines[at]?.endsWith('\\') === true) at++
+      // Only a single command can be known to be harmless.
+      steps.push({
+        line,
+        words: ['#', ...(/[;&|\\]/.test(rest) ? [rest] : withoutWrappers(rest.split(/\s+/)))],
+      })
+      continue
+    }
     // A backslash at the end of a comment continues nothing: that line parses as it is.
     while (joined.endsWith('\\') && at + 1 < lines.length && E.isLeft(splitCommands(joined)))
       joined = joined.slice(0, -1) + (lines[++at] ?? '')
     const commands = splitCommands(/^```\w*$/.test(joined) ? '' : joined)
     if (E.isLeft(commands)) return E.left(`${line}: ${commands.left}`)
     for (const words of commands.right.map(withoutWrappers)) {
-      const [program] = words
-      if (program === undefined || WITHOUT_EFFECT.includes(program)) continue
-      const isCeph = program.split('/').at(-1) === 'ceph'
-      if (!isCeph && !STEP_VERBS.includes(program))
-        return E.left(
-          `${line}: \`${program}\` is not \`ceph\`; write \`down NAME\` and \`up NAME\` for stopping and starting OSDs or hosts`,
-        )
-      steps.push({ line, words: isCeph ? words.slice(1) : words })
+      const [program, text] = [words[0], words.join(' ')]
+      if (program === undefined || WITHOUT_EFFECT.test(text)) continue
+      if (text === BACKGROUND) hasJobs = true
+      else if (text === 'wait') {
+        // The shell's `wait` waits for commands in the background, and promises nothing about recovery.
+        if (!hasJobs && joined.search(WAIT_LOOP) < 0) steps.push({ line, words })
+        hasJobs = false
+      } else if (program.split('/').at(-1) === 'ceph') steps.push({ line, words: words.slice(1) })
+      else if (STEP_VERBS.includes(program)) steps.push({ line, words })
+      else return E.left(`${line}: ${whyNoStep(words)}`)
     }
   }
   return E.right(steps)
+}
+
+/** If all commands follow a `#`, that is root's prompt. Errors: a message that begins with a line number. */
+export const parseRunbook = (text: string): E.Either<string, readonly RunbookCommand[]> => {
+  const lines = text.split(/\r\n|[\r\n]/)
+  const parsed = parseLines(lines)
+  return E.isRight(parsed) && parsed.right.length > 0 && parsed.right.every(({ words }) => words[0] === '#')
+    ? parseLines(lines.map((line) => line.replace(AFTER_HASH.test(line) ? /^\s*#/ : /^\s*# /, '')))
+    : parsed
 }

@@ -16,12 +16,14 @@ export interface PgStat {
   readonly objects: number
   /** The size in bytes, including omap data. */
   readonly bytes: number
-  /** False while the PG has not been reported to this manager; the other fields are then 0. */
+  /** False if the PG has not been reported to this manager, or if its report is outdated. */
   readonly isKnown: boolean
   /** Whether the PG is in a recovery state: OSDs in its acting set are missing objects. */
   readonly isRecovering: boolean
   /** The lower 32 state bits; 0 if the state is unknown. */
   readonly state: number
+  /** The osdmap epoch of the report; 0 if the input does not say. */
+  readonly epoch: number
   /** The acting set to which the state refers; empty if the input does not say. */
   readonly acting: readonly number[]
   /** The OSDs that lack no object; undefined if that holds for the whole acting set. */
@@ -36,6 +38,7 @@ export const NO_PG_STAT: PgStat = {
   isKnown: false,
   isRecovering: false,
   state: 0,
+  epoch: 0,
   acting: [],
   complete: undefined,
   hasWholeLog: false,
@@ -53,6 +56,7 @@ export const PG_STATES = {
   undersized: maskOf('undersized'),
   down: maskOf('down', 'incomplete'),
   damaged: maskOf('inconsistent', 'backfill_unfound'),
+  unfound: maskOf('recovery_unfound'),
   recovering: maskOf('recovering', 'recovery_wait', 'recovery_toofull', 'recovery_unfound'),
 } as const
 
@@ -84,8 +88,8 @@ export interface Statistics {
 const PG_MAP_V = 8
 /** The compat version of pg_stat_t. Later versions have only appended fields. */
 const PG_STAT_COMPAT = 22
-/** The size of `version`, `reported_seq` and `reported_epoch`. */
-const BYTES_BEFORE_STATE = 12 + 8 + 4
+/** The size of `version` and `reported_seq`. */
+const BYTES_BEFORE_EPOCH = 12 + 8
 /** The size of the fields from `ondisk_log_start` to `last_scrub_stamp`. */
 const BYTES_BEFORE_SUM = 12 + 4 + 4 + 17 + 4 + 12 + 8
 /** The size of `log_size` and `ondisk_log_size`. */
@@ -117,7 +121,8 @@ const decodeCompleteOsds = (r: Reader): readonly number[] => {
 // Decodes only the needed fields of a pg_stat_t: decoding all forty counters would take longer than mapping the PG with CRUSH.
 const decodePgStat = (r: Reader): PgStat =>
   r.versioned(PG_STAT_COMPAT, (structV) => {
-    r.skip(BYTES_BEFORE_STATE)
+    r.skip(BYTES_BEFORE_EPOCH)
+    const epoch = r.u32()
     const state = r.u32()
     const hasWholeLog = decodeCounter(r) === 0
     r.skip(4 + BYTES_BEFORE_SUM)
@@ -143,6 +148,7 @@ const decodePgStat = (r: Reader): PgStat =>
       isKnown: state !== 0,
       isRecovering: (state & PG_STATES.recovering) !== 0,
       state,
+      epoch,
       acting,
       complete,
       hasWholeLog,
@@ -182,3 +188,9 @@ export const decodeStatistics = (r: Reader): Statistics =>
     }
     return { pgs, osds, upFrom, stamp, allocated }
   })
+
+/** The fraction of the object hash space that maps to PG `seed` in a pool with `pgNum` PGs. */
+export const hashFractionOf = (seed: number, pgNum: number): number => {
+  const half = 2 ** (31 - Math.clz32(pgNum))
+  return seed >= half || seed + half < pgNum ? 1 / (2 * half) : 1 / half
+}

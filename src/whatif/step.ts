@@ -1,4 +1,4 @@
-/** One step of `monclave whatif`: a Ceph command; `down`, `up`, `out` or `in` for OSDs and CRUSH buckets; or `add` for a new host. */
+/** One step of `monclave whatif`: a Ceph command; `down`, `up`, `out` or `in` for OSDs, machines and buckets; `add`; or `wait`. */
 import * as E from 'fp-ts/lib/Either.js'
 import { memoizeByValue } from '../base/memo.ts'
 import { NO_ADDRS } from '../codec/type/packed-addrs.ts'
@@ -18,15 +18,28 @@ import type { Context } from '../service/contract.ts'
 import { mgrCommands } from '../service/mgr/command-table.ts'
 import { canMarkIn, canMarkUp } from '../service/osdmap/osd/may-mark.ts'
 import { done } from '../service/reply.ts'
-import { type StepResult, type CommandJson, mapOf, withCommands, commitIncremental } from './copy.ts'
+import {
+  type StepResult,
+  type CommandJson,
+  mapOf,
+  withCommands,
+  commitIncremental,
+  withDownOsdsOut,
+} from './copy.ts'
 import { compileCrushText, isCrushText } from './input/crush-text.ts'
-import { doubt, type Finding } from './verdict/finding.ts'
+import { truncatedList } from './name-list.ts'
+import { canStart, itemNamed, type Power, switchedOff, switchedOn, type Target, targetOf } from './power.ts'
+import { isHarmlessCommand, isModuleCommand, isOwnRefusal } from './unrehearsed.ts'
+import { doubt, type Finding, REMEDY } from './verdict/finding.ts'
 
 /** The result of a step, with what its verdict needs besides the new map. */
 export interface StepOutcome extends StepResult {
   readonly commands?: readonly CommandJson[]
-  /** For `down` and `up`, which stop and start processes: the buckets whose machines are switched off or on. */
-  readonly switched?: { readonly isOff: boolean; readonly buckets: readonly number[] }
+  /** For `down` and `up`, which stop and start processes. */
+  readonly power?: Power
+  /** For `down`: whether only processes end, or machines may lose their power. */
+  readonly end?: 'process' | 'power'
+  readonly waits?: boolean
   /** For `add`: the map while only the first new OSD exists. */
   readonly firstBoot?: OsdMap
   readonly findings?: readonly Finding[]
@@ -49,10 +62,8 @@ const osdsNamed = (map: OsdMap, names: readonly string[]): E.Either<string, read
   if (names.length === 0) return E.left('name an OSD or a CRUSH bucket, such as osd.3, a host or a rack')
   const osds = new Set<number>()
   for (const name of names) {
-    const idText = /^(?:osd\.)?(\d+)$/.exec(name)?.[1]
-    const id = itemIdOfName(map.crush, name) ?? (idText === undefined ? undefined : Number(idText))
-    if (id === undefined || (id >= 0 && !osdExists(map, id)))
-      return E.left(`there is no OSD or CRUSH bucket ${name}; \`osd tree\` lists them`)
+    const id = itemNamed(map, name)
+    if (id === undefined) return E.left(`there is no OSD or CRUSH bucket ${name}; \`osd tree\` lists them`)
     const bucketOsds = devicesUnder(map.crush, id).filter((osd) => osdExists(map, osd))
     if (bucketOsds.length === 0) return E.left(`${name} has no OSDs`)
     for (const osd of bucketOsds) osds.add(osd)
@@ -83,6 +94,62 @@ const markUp = (copy: Context, osds: readonly number[]): StepResult => {
     }),
     reply: done(`marked up ${printOsdCount(osdsToMarkUp)}`),
   }
+}
+
+const withNote = ({ reply, ...rest }: StepOutcome, note: string, names: readonly string[]): StepOutcome => ({
+  ...rest,
+  reply: names.length === 0 ? reply : { ...reply, text: `${note}: ${truncatedList(names)}. ${reply.text}` },
+})
+
+const withDown = (copy: Context, power: Power, target: Target): StepOutcome => {
+  const { osds, areas, neighbours } = target
+  const result = withCommands(copy, osds.length === 0 ? [] : [{ prefix: 'osd down', ids: osds.map(String) }])
+  const end = areas.length > 0 ? 'power' : 'process'
+  return withNote(
+    { ...result, end, power: switchedOff(power, mapOf(copy), target) },
+    'also stops',
+    neighbours,
+  )
+}
+
+const withUp = (copy: Context, power: Power, target: Target): StepOutcome => {
+  const map = mapOf(copy)
+  const dead = target.osds.filter((osd) => !osdIsUp(map, osd) && !canStart(power, map, target, osd))
+  return withNote(
+    {
+      ...markUp(
+        copy,
+        target.osds.filter((osd) => !dead.includes(osd)),
+      ),
+      power: switchedOn(power, target),
+    },
+    'failed earlier, and not started',
+    dead.map((osd) => `osd.${osd}`),
+  )
+}
+
+/**
+ * Runs the orchestrator's commands that stop and start daemons; undefined for other words. A host in maintenance has the flag noout.
+ * Source: ceph src/pybind/mgr/cephadm/module.py enter_host_maintenance, exit_host_maintenance.
+ */
+const withOrchestratorStep = (copy: Context, power: Power, words: readonly string[]) => {
+  const line = words.filter((word) => !['--force', '--yes-i-really-mean-it'].includes(word)).join(' ')
+  const [, action, name = ''] =
+    /^orch host maintenance (enter|exit) (\S+)$/.exec(line) ??
+    /^orch daemon (stop|start) ((?:osd|mon|mds)\.\S+)$/.exec(line) ??
+    []
+  if (action === undefined) return undefined
+  return E.map((target: Target): StepOutcome => {
+    const who = target.areas.flatMap(({ buckets }) =>
+      buckets.flatMap((id) => mapOf(copy).crush.itemNames.get(id) ?? []),
+    )
+    const host = who.filter((bucket) => bucket === name.split('.')[0])
+    const prefix = action === 'enter' ? 'osd set-group' : 'osd unset-group'
+    const flagged = withCommands(copy, host.length === 0 ? [] : [{ prefix, flags: 'noout', who: host }]).copy
+    return action === 'enter' || action === 'stop'
+      ? { ...withDown(flagged, power, target), end: 'process' }
+      : withUp(flagged, power, target)
+  })(targetOf(power, mapOf(copy), [name]))
 }
 
 /** Runs `add NEW like OLD`: adds a sibling bucket of OLD with the same number of OSDs, of the same classes and weights. */
@@ -159,7 +226,7 @@ export const parseStepCommand = (
     ({ service, signature }) =>
       service === 'osdmap' && (signature === text || signature.startsWith(`${text} name=`)),
   )
-  const hint = text === 'config set' ? '; --set NAME=VALUE changes an option of the monitors' : ''
+  const hint = text === 'config set' ? '; --set NAME=VALUE supplies an option that the prediction uses' : ''
   return isOsdmapCommand ? json : E.left(NOT_REHEARSED + hint)
 }
 
@@ -184,66 +251,110 @@ const withTargetsReached = (before: OsdMap, copy: Context): Context => {
   return step(withMergeAnnounced, (pool) => pool.pgNumTarget)
 }
 
-/** Commands of manager modules, which the command table lacks. */
-const MODULE_COMMANDS = ['balancer', 'orch', 'cephadm', 'crash', 'progress', 'tell']
-const HARMLESS_MODULE_COMMAND = /^(?:balancer (?:on|off|status|eval)|orch (?:ps|ls|status)|crash ls)(?: |$)/
+const skipped = (copy: Context, ...findings: readonly Finding[]): StepOutcome => ({
+  copy,
+  reply: done('not rehearsed'),
+  findings,
+})
 
-/** For a runbook: passes over a command that cannot be rehearsed, with a doubt unless it is harmless. Errors: `why`, for invalid steps. */
-export const withSkippedStep = (
+/** Passes over a command that cannot be rehearsed: if it is harmless, or in a runbook with a doubt. Errors: `why`, for all others. */
+const withSkippedStep = (
   copy: Context,
   words: readonly string[],
   why: string,
+  isInRunbook: boolean,
 ): E.Either<string, StepOutcome> => {
   const isKnown = why.startsWith(NOT_REHEARSED)
-  if (!isKnown && !MODULE_COMMANDS.includes(words[0] ?? '')) return E.left(why)
-  const isHarmless = isKnown
-    ? commandsStarting(copy.release, words).every(({ perms }) => !perms.includes('w'))
-    : HARMLESS_MODULE_COMMAND.test(words.join(' '))
-  const findings = isHarmless
-    ? []
-    : [
+  if (isHarmlessCommand(words) || (isKnown && onlyReads(copy, words))) return E.right(skipped(copy))
+  if (!isInRunbook || !(isKnown || isModuleCommand(words))) return E.left(why)
+  const remedy =
+    words[0] === 'config'
+      ? REMEDY.trial
+      : 'replace it by its effect, such as `down HOST`, `out HOST` and `wait`, or remove it'
+  return E.right(skipped(copy, doubt(`\`${words.slice(0, 2).join(' ')}\` cannot be rehearsed`, remedy)))
+}
+
+const onlyReads = (copy: Context, words: readonly string[]): boolean => {
+  const commands = commandsStarting(copy.release, words)
+  return commands.length > 0 && commands.every(({ perms }) => !perms.includes('w'))
+}
+
+/** For a line of a runbook that is either a comment, or a command after root's prompt. */
+const withAmbiguousLine = (copy: Context, [program, ...words]: readonly string[]): StepOutcome =>
+  program === 'ceph' && (words.join() === '-s' || isHarmlessCommand(words) || onlyReads(copy, words))
+    ? skipped(copy)
+    : skipped(
+        copy,
         doubt(
-          `\`${words.slice(0, 2).join(' ')}\` cannot be rehearsed`,
-          'replace it by its effect, such as `down HOST` or --set NAME=VALUE, or remove it',
+          `\`# ${[program, ...words.slice(0, 3)].join(' ')}\` may be a comment, or a command after root's prompt`,
+          'remove the `#` if it is a command, or write `##` if it is a comment',
+          'prompt',
         ),
-      ]
-  return E.right({ copy, reply: done('not rehearsed'), findings })
+      )
+
+const withCommand = (
+  copy: Context,
+  json: CommandJson,
+  words: readonly string[],
+  input: Buffer,
+): E.Either<string, StepOutcome> => {
+  const takesCrush =
+    ['osd setcrushmap', 'osd crush set'].includes(String(json['prefix'])) && json['id'] === undefined
+  if (takesCrush && input.length === 0) return E.left('it needs a CRUSH map, but -i FILE is missing or empty')
+  const data =
+    takesCrush && isCrushText(input)
+      ? E.map(crushMapBytes)(compileCrushText(input.toString(), copy.release >= SINCE.rulesForAnySize))
+      : E.right(input)
+  if (E.isLeft(data)) return E.left(`the text of -i does not compile: ${data.left}`)
+  const { copy: next, reply } = withCommands(copy, [json], data.right)
+  if (reply.code < 0 && isHarmlessCommand(words)) return E.right(skipped(copy))
+  if (reply.code < 0 && isOwnRefusal(copy.release, String(json['prefix']), reply.text))
+    return E.right(
+      skipped(
+        copy,
+        doubt(
+          `Ceph's monitor accepts a command that Monclave's refuses as unsafe: ${reply.text}`,
+          'leave it out',
+        ),
+      ),
+    )
+  return E.right({ copy: withTargetsReached(mapOf(copy), next), reply, commands: [json] })
+}
+
+/** What a step needs besides its words. */
+export interface StepContext {
+  readonly copy: Context
+  readonly power: Power
+  readonly input: Buffer
+  readonly isInRunbook: boolean
 }
 
 /** Runs one step. Errors: a message if the arguments are not a valid step. A command that the monitor refuses yields a reply instead. */
 export const withStep = (
-  copy: Context,
+  { copy, power, input, isInRunbook }: StepContext,
   words: readonly string[],
-  input: Buffer,
 ): E.Either<string, StepOutcome> => {
   const [verb = '', ...rest] = words
   const map = mapOf(copy)
+  if (verb === '#' && isInRunbook) return E.right(withAmbiguousLine(copy, rest))
+  if (verb === 'wait')
+    return rest.length > 0
+      ? E.left('`wait` takes no arguments; it waits until all PGs are active+clean')
+      : E.right({ copy: withDownOsdsOut(copy), reply: done(), waits: true })
   if (verb === 'add')
     return E.flatMap(withHost(copy, rest, 1), (first) =>
       E.map((all: StepResult) => ({ ...all, firstBoot: mapOf(first.copy) }))(withHost(copy, rest)),
     )
-  if (['down', 'up', 'out', 'in'].includes(verb))
-    return E.map((osds: readonly number[]): StepOutcome => {
-      const result =
-        verb === 'up'
-          ? markUp(copy, osds)
-          : withCommands(copy, [{ prefix: `osd ${verb}`, ids: osds.map(String) }])
-      const buckets = rest.map((name) => itemIdOfName(map.crush, name) ?? 0).filter((id) => id < 0)
-      return verb === 'down' || verb === 'up'
-        ? { ...result, switched: { isOff: verb === 'down', buckets } }
-        : result
-    })(osdsNamed(map, rest))
-  return E.flatMap(parseStepCommand(copy.release, words), (json) => {
-    const isText = ['osd setcrushmap', 'osd crush set'].includes(String(json['prefix'])) && isCrushText(input)
-    const data = isText
-      ? E.map(crushMapBytes)(compileCrushText(input.toString(), copy.release >= SINCE.rulesForAnySize))
-      : E.right(input)
-    if (E.isLeft(data)) return E.left(`the text of -i does not compile: ${data.left}`)
-    const stepResult = withCommands(copy, [json], data.right)
-    return E.right({
-      copy: withTargetsReached(map, stepResult.copy),
-      reply: stepResult.reply,
-      commands: [json],
-    })
-  })
+  if (verb === 'down' || verb === 'up')
+    return E.map((target: Target) => (verb === 'down' ? withDown : withUp)(copy, power, target))(
+      targetOf(power, map, rest),
+    )
+  if (verb === 'out' || verb === 'in')
+    return E.map((osds: readonly number[]) =>
+      withCommands(copy, [{ prefix: `osd ${verb}`, ids: osds.map(String) }]),
+    )(osdsNamed(map, rest))
+  const json = parseStepCommand(copy.release, words)
+  return E.isRight(json)
+    ? withCommand(copy, json.right, words, input)
+    : (withOrchestratorStep(copy, power, words) ?? withSkippedStep(copy, words, json.left, isInRunbook))
 }

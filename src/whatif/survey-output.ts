@@ -1,10 +1,9 @@
 /** Formats the result of `monclave whatif --each`, as a table and as JSON. */
 import { releaseName } from '../codec/type/release.ts'
-import { snapshotCaveats } from './caveats.ts'
-import { findingJson } from './json.ts'
-import { clusterLine, formatBytes, joinSections, percent, table } from './print.ts'
+import { findingJson, stepsJson } from './json.ts'
+import { closingWords, clusterLine, formatBytes, joinSections, percent, stepLines, table } from './print.ts'
 import type { Failure, Survey } from './survey.ts'
-import { type Finding, isHarm, type Verdict, verdictOf } from './verdict/finding.ts'
+import { type Finding, isHarm, type Verdict, verdictOf, VERDICTS } from './verdict/finding.ts'
 
 /** Rows after this many are left out if they are all-clears. */
 const ROWS_MAX = 20
@@ -22,16 +21,19 @@ const QUORUM_WORDS: Readonly<Record<Verdict, string>> = {
 
 export const surveyVerdict = ({ failures }: Survey): Verdict => failures[0]?.verdict ?? 'available'
 
+const verdictWord = (verdict: Verdict | undefined): string =>
+  verdict === undefined ? 'noout' : VERDICT_WORDS[verdict]
+
 const quorumOf = ({ quorum }: Failure): string => QUORUM_WORDS[verdictOf(quorum.findings)]
 
-const recoveryOf = ({ fits, unrecoveredPgs }: Failure): string =>
-  fits === false
-    ? 'no space'
-    : unrecoveredPgs > 0
-      ? `${unrecoveredPgs} PGs stuck`
-      : fits === undefined
-        ? 'unknown'
-        : 'fits'
+const remarkOf = ({ fits, unrecoveredPgs }: Failure): string =>
+  fits === false ? 'no space' : unrecoveredPgs > 0 ? `${unrecoveredPgs} PGs stay degraded` : ''
+
+const countsOf = (verdicts: readonly (Verdict | undefined)[]): string =>
+  [...VERDICTS.toReversed(), undefined]
+    .map((verdict) => [verdicts.filter((one) => one === verdict).length, verdictWord(verdict)] as const)
+    .flatMap(([count, word]) => (count === 0 ? [] : `${count} ${word}`))
+    .join(', ')
 
 /** One line for each kind of finding, with the worst failure that has it. */
 const reasonLines = (failures: readonly Failure[]): readonly string[] => {
@@ -51,45 +53,63 @@ const reasonLines = (failures: readonly Failure[]): readonly string[] => {
     ])
 }
 
-export const printSurvey = ({ snapshot, release, type, failures }: Survey): string => {
+export const printSurvey = ({
+  snapshot,
+  release,
+  type,
+  replies,
+  failures,
+  outages,
+  caveats,
+}: Survey): string => {
   const rows = failures
     .filter(({ verdict }, i) => i < ROWS_MAX || verdict !== 'available')
     .map((failure) => {
-      const { name, verdict, inactivePgs, movedPgs, movedBytes, fullest } = failure
-      const moved = snapshot.statistics === undefined ? `${movedPgs} PGs` : formatBytes(movedBytes)
+      const { name, ioVerdict, recoveryVerdict, inactivePgs, movedPgs, movedBytes, fullest } = failure
+      const recovery = [
+        snapshot.statistics === undefined ? `${movedPgs} PGs` : formatBytes(movedBytes),
+        fullest === undefined ? 'unknown' : `osd.${fullest.osd} ${percent(fullest.ratio)}`,
+        remarkOf(failure),
+      ]
       return [
         name,
-        VERDICT_WORDS[verdict],
+        verdictWord(ioVerdict),
         quorumOf(failure),
         String(inactivePgs),
-        moved,
-        recoveryOf(failure),
-        fullest === undefined ? 'unknown' : `osd.${fullest.osd} ${percent(fullest.ratio)}`,
+        verdictWord(recoveryVerdict),
+        ...recovery.map((cell) => (recoveryVerdict === undefined ? '' : cell)),
       ]
     })
-  const count = (verdict: Verdict): number => failures.filter((failure) => failure.verdict === verdict).length
+  const headings = [
+    type.toUpperCase(),
+    'I/O AT ONCE',
+    'QUORUM',
+    'INACTIVE PGS',
+    'RECOVERY',
+    'TO MOVE',
+    'FULLEST AFTER',
+    '',
+  ]
+  const isRecoveryWorse = failures.some(({ verdict, ioVerdict }) => verdict !== ioVerdict)
   return joinSections([
-    [clusterLine(snapshot, release)],
+    [clusterLine(snapshot, release), ...stepLines(replies)],
     [
-      ...table(
-        [type.toUpperCase(), 'VERDICT', 'QUORUM', 'INACTIVE PGS', 'TO MOVE', 'RECOVERY', 'FULLEST AFTER'],
-        3,
-        rows,
-      ),
+      ...table(headings, 3, rows),
       ...(rows.length < failures.length
         ? [`(${failures.length - rows.length} more are ok; -f json lists them)`]
         : []),
     ],
-    snapshotCaveats(snapshot, release),
+    caveats,
     reasonLines(failures),
     [
-      `${failures.length} failures: ${count('unavailable')} would make data unavailable, ${count('cannot_tell')} cannot be judged, ${count('available')} would not. The cluster was not changed.`,
+      ...(isRecoveryWorse ? ['For a reboot, which needs no recovery, add the step `osd set noout`.'] : []),
+      `${failures.length} failures. I/O at once: ${countsOf(failures.map(({ ioVerdict }) => ioVerdict))}. Recovery: ${countsOf(failures.map(({ recoveryVerdict }) => recoveryVerdict))}. ${closingWords(outages)}`,
     ],
   ])
 }
 
 export const surveyJson = (survey: Survey) => {
-  const { snapshot, release, type, failures } = survey
+  const { snapshot, release, type, replies, failures, outages, caveats } = survey
   const hasStatistics = snapshot.statistics !== undefined
   return {
     fsid: snapshot.map.fsid,
@@ -98,11 +118,15 @@ export const surveyJson = (survey: Survey) => {
     has_statistics: hasStatistics,
     type,
     verdict: surveyVerdict(survey),
-    caveats: snapshotCaveats(snapshot, release),
+    steps: stepsJson(replies),
+    unavailable_already: outages,
+    caveats,
     failures: failures.map((failure) => ({
       name: failure.name,
       osds: failure.osds,
       verdict: failure.verdict,
+      io_verdict: failure.ioVerdict,
+      recovery_verdict: failure.recoveryVerdict ?? null,
       findings: failure.findings.map(findingJson),
       quorum: quorumOf(failure),
       inactive_pgs: failure.inactivePgs,

@@ -1,7 +1,11 @@
-/** Judges the failure of each CRUSH bucket of a type: as `down NAME then out NAME` does, but with one pass over all PGs for all buckets. */
+/**
+ * Judges the failure of each CRUSH bucket of a type: as `down NAME` does, and then as `out NAME` does, but with one pass over all PGs for
+ * all buckets.
+ */
 import * as E from 'fp-ts/lib/Either.js'
 import { finishWork } from '../base/work.ts'
 import { type PgKey, pgKey } from '../codec/type/pg-key.ts'
+import { isOsd } from '../map/crush/crush-map.ts'
 import { cachingChooser } from '../map/crush/choice-cache.ts'
 import { devicesUnder, isShadowItem, typeOfItem } from '../map/crush/location.ts'
 import { withCleanUpmaps } from '../map/osd-map/clean-upmaps.ts'
@@ -9,22 +13,36 @@ import { OSD_STATE, OSD_WEIGHT_OUT } from '../map/osd-map/constant.ts'
 import { emptyIncremental } from '../map/osd-map/incremental.ts'
 import { type Osd, osdExists, osdIsUp, type OsdMap, osdOf } from '../map/osd-map/osd-map.ts'
 import { createPlacer, NO_PLACEMENT, type Placement } from '../map/osd-map/placement.ts'
-import { countCopies, isServing } from './availability.ts'
+import type { Context } from '../service/contract.ts'
+import { canMarkOut } from '../service/osdmap/osd/may-mark.ts'
+import { countCopies, filterCopies, isServing } from './availability.ts'
+import { snapshotCaveats } from './caveats.ts'
 import { mapOf, withCommands, withTick } from './copy.ts'
 import type { Snapshot } from './dumps.ts'
-import { type Assumptions, gatherEvidence, type OnProgress } from './evaluate.ts'
-import { type CapacityReport, createCapacityCheck } from './verdict/capacity.ts'
+import {
+  type Assumptions,
+  type OnProgress,
+  rehearse,
+  type WhatifRequest,
+  type WhatifResult,
+} from './evaluate.ts'
+import { truncatedList } from './name-list.ts'
+import { switchedOff, targetOfItem } from './power.ts'
+import type { CapacityReport } from './verdict/capacity.ts'
 import { type Finding, type Verdict, verdictOf, VERDICTS } from './verdict/finding.ts'
-import type { Evidence } from './verdict/judge.ts'
+import { type Evidence, type Judge, outageFindings } from './verdict/judge.ts'
 import { judgeQuorum, type QuorumReport } from './verdict/monitors.ts'
-import { stopFindings, undetectedFindings } from './verdict/osd-changes.ts'
+import { existingOutages } from './verdict/outages.ts'
 import { pgFindings } from './verdict/pg-state.ts'
-import { PgTracker, type TrackedPg } from './verdict/pg-tracker.ts'
+import type { TrackedPg } from './verdict/pg-tracker.ts'
 
-export interface Failure extends CapacityReport {
+export interface Failure extends Omit<CapacityReport, 'crowded'> {
   readonly name: string
   readonly osds: number
+  /** The worse of the two verdicts: for I/O at once, and for the recovery, which is undefined if noout keeps the OSDs in. */
   readonly verdict: Verdict
+  readonly ioVerdict: Verdict
+  readonly recoveryVerdict: Verdict | undefined
   readonly quorum: QuorumReport
   /** The PGs that stop serving, and those of the bucket that still lack a copy after recovery. */
   readonly inactivePgs: number
@@ -38,8 +56,12 @@ export interface Survey {
   readonly snapshot: Snapshot
   readonly release: number
   readonly type: string
+  /** The steps that come first. If the last was refused, there are no failures. */
+  readonly replies: WhatifResult['replies']
   /** Worst first. */
   readonly failures: readonly Failure[]
+  readonly outages: readonly string[]
+  readonly caveats: readonly string[]
 }
 
 const withOsds = (map: OsdMap, ids: readonly number[], change: (osd: Osd) => Partial<Osd>): OsdMap => {
@@ -93,56 +115,75 @@ const primedChoosers = (map: OsdMap): Choosers =>
     }),
   )
 
+/** The placement of a PG once OSDs are down, for which CRUSH is not needed. */
+const placeWithout = (map: OsdMap, { poolId, state }: TrackedPg): Placement => {
+  const pool = map.pools.get(poolId)
+  if (pool === undefined) return NO_PLACEMENT
+  const [up = [], acting = []] = [state.up, state.acting].map((set) =>
+    filterCopies(pool, set, (osd) => osdIsUp(map, osd)),
+  )
+  return { ...NO_PLACEMENT, up, acting: acting.some(isOsd) ? acting : up }
+}
+
+/** Of findings of one kind, the last is kept. */
+const distinct = (findings: readonly Finding[]): readonly Finding[] => [
+  ...new Map(findings.map((finding) => [finding.kind, finding])).values(),
+]
+
 const judgeFailure = (
-  { snapshot, copy, monitors }: Evidence,
-  tracker: PgTracker,
-  checkCapacity: (map: OsdMap) => CapacityReport,
+  evidence: Evidence,
+  copy: Context,
+  judge: Judge,
   choosers: Choosers,
   id: number,
 ): Failure => {
-  const { map } = snapshot
-  const osds = devicesUnder(map.crush, id).filter((osd) => osdExists(map, osd))
+  const [map, { tracker }, { snapshot }] = [mapOf(copy), judge, evidence]
+  const target = targetOfItem(judge.power, map, id)
+  const [{ osds }, power] = [target, switchedOff(judge.power, map, target)]
   const stopped = osds.filter((osd) => osdIsUp(map, osd))
   const markedDown = withOsds(map, stopped, ({ state }) => ({ state: state & ~OSD_STATE.UP }))
-  const quorum = judgeQuorum(
-    snapshot,
-    markedDown,
-    monitors,
-    id < 0 ? [{ bucket: id, isOff: true, crush: map.crush }] : [],
-  )
-  const mayLoseSite = map.stretchMode.enabled && quorum.running.length < monitors.length
+  const quorum = judgeQuorum(snapshot, markedDown, power)
+  const mayLoseSite = map.stretchMode.enabled && quorum.running.length < copy.monmap.ranks.length
   const down = mayLoseSite
     ? mapOf(
         withTick(withCommands(copy, [{ prefix: 'osd down', ids: osds.map(String) }]).copy, quorum.running),
       )
     : markedDown
   const pgs = [...tracker.pgsOn(osds)]
-  const out = markedOut(
+  const atOnce = tracker.trial(
     down,
-    osds,
-    pgs.map(({ poolId, seed }) => pgKey({ pool: poolId, seed })),
-  )
-  const placers = new Map([...choosers].map(([pool, choose]) => [pool, createPlacer(out, pool, choose)]))
-  const place = ({ poolId, seed }: TrackedPg): Placement => placers.get(poolId)?.(seed) ?? NO_PLACEMENT
-  // Marking OSDs out restores no copy at once, so the map in between adds no finding.
-  return tracker.trial(out, pgs, place, () => {
-    const capacity = checkCapacity(out)
-    const all = [
+    pgs,
+    (pg) => placeWithout(down, pg),
+    () => [
+      ...evidence.findings,
+      ...judge.found,
       ...quorum.findings,
       ...pgFindings(tracker.risks),
-      ...(stopped.length > 0 ? stopFindings(tracker) : []),
-      ...undetectedFindings(copy.options, map, stopped, tracker),
-      ...capacity.findings,
-    ]
-    const findings = [...new Map<string, Finding>(all.map((finding) => [finding.kind, finding])).values()]
+      ...outageFindings(evidence, tracker, power, [map, down], stopped, id < 0 ? 'power' : 'process'),
+    ],
+  )
+  // Only the flags count here. The ratio that stops the monitor does not stop an operator who gives the OSDs up.
+  const leaving = osds.filter((osd) => canMarkOut(copy.options, map, -Infinity, osd))
+  const keys = pgs.map(({ poolId, seed }) => pgKey({ pool: poolId, seed }))
+  const out = markedOut(down, leaving.length === 0 ? osds : leaving, keys)
+  const placers = new Map([...choosers].map(([pool, choose]) => [pool, createPlacer(out, pool, choose)]))
+  const place = ({ poolId, seed }: TrackedPg): Placement => placers.get(poolId)?.(seed) ?? NO_PLACEMENT
+  return tracker.trial(out, pgs, place, () => {
+    const { fits, fullest, findings: ofSpace } = judge.checkCapacity(out)
+    const later = leaving.length === 0 ? [] : [...pgFindings(tracker.risks), ...ofSpace]
+    const findings = distinct([...atOnce, ...later])
+    const added = later.filter(({ kind }) => !atOnce.some((finding) => finding.kind === kind))
     const { movedPgs, movedBytes } = tracker.totals
     return {
-      ...capacity,
       name: map.crush.itemNames.get(id) ?? '',
       osds: osds.length,
       findings,
       verdict: verdictOf(findings),
+      ioVerdict: verdictOf(atOnce),
+      recoveryVerdict: leaving.length === 0 ? undefined : verdictOf(added),
       quorum,
+      fits,
+      fullest,
       movedPgs,
       movedBytes: Math.max(0, Math.round(movedBytes)),
       inactivePgs: pgs.filter(({ state }) => !isServing(state.condition) && isServing(state.origin.condition))
@@ -156,6 +197,7 @@ const judgeFailure = (
 
 const SEVERITIES: readonly ((failure: Failure) => number)[] = [
   ({ verdict }) => VERDICTS.indexOf(verdict),
+  ({ ioVerdict }) => VERDICTS.indexOf(ioVerdict),
   ({ quorum }) => VERDICTS.indexOf(verdictOf(quorum.findings)),
   ({ inactivePgs }) => inactivePgs,
   ({ fits }) => Number(fits === false),
@@ -165,36 +207,60 @@ const SEVERITIES: readonly ((failure: Failure) => number)[] = [
   ({ movedPgs }) => movedPgs,
 ]
 
-/** Errors: a message if the cluster has no bucket of that type with OSDs. */
-export const surveyFailures = (
-  snapshot: Snapshot,
-  type: string,
-  assumptions: Assumptions,
-  onProgress?: OnProgress,
-): E.Either<string, Survey> => {
-  const { map, statistics } = snapshot
+/** The OSDs or buckets of a type. Errors: a message if there is none with OSDs. */
+const itemsOfType = (map: OsdMap, type: string): E.Either<string, readonly number[]> => {
   const { crush } = map
   const typeOf = (id: number): string => crush.typeNames.get(typeOfItem(crush, id)) ?? ''
   const items = [...crush.itemNames.keys()].filter(
     (id) => !isShadowItem(crush, id) && devicesUnder(crush, id).some((osd) => osdExists(map, osd)),
   )
   const ids = items.filter((id) => typeOf(id) === type).sort((a, b) => Math.abs(a) - Math.abs(b))
-  if (ids.length === 0)
-    return E.left(
-      `--each ${type}: no bucket of that type has OSDs; choose from: ${[...new Set(items.map(typeOf))].join(', ')}`,
-    )
-  return E.map((evidence: Evidence): Survey => {
-    onProgress?.(0, ids.length)
-    const choosers = primedChoosers(map)
-    const tracker = new PgTracker(map, statistics)
-    const checkCapacity = createCapacityCheck(snapshot, evidence.limits, tracker)
-    const failures = ids.map((id, done) => {
-      onProgress?.(done, ids.length)
-      return judgeFailure(evidence, tracker, checkCapacity, choosers, id)
-    })
-    failures.sort((a, b) =>
-      SEVERITIES.reduce((order, severityOf) => order || severityOf(b) - severityOf(a), 0),
-    )
-    return { snapshot, release: evidence.copy.release, type, failures }
-  })(gatherEvidence(snapshot, assumptions))
+  return ids.length > 0
+    ? E.right(ids)
+    : E.left(
+        `--each ${type}: no bucket of that type has OSDs; choose from: ${[...new Set(items.map(typeOf))].join(', ')}`,
+      )
 }
+
+const machineCaveats = ({ power: { machines } }: Evidence, type: string): readonly string[] => {
+  const others = machines.places
+    .filter(
+      ({ unknown, machines: [machine] }) =>
+        type === 'host' && unknown !== 'all' && machine?.osds.length === 0,
+    )
+    .map(({ daemon }) => daemon)
+  return [
+    ...machines.assumptions,
+    ...(others.length === 0
+      ? []
+      : [`Machines without OSDs have no row; ask \`down NAME\` for ${truncatedList(others)}.`]),
+  ]
+}
+
+/** Runs the steps of `request`, if it has any, and then judges each failure. Errors: a message for an invalid step or type. */
+export const surveyFailures = (
+  snapshot: Snapshot,
+  type: string,
+  request: Assumptions & Partial<WhatifRequest>,
+  onProgress?: OnProgress,
+): E.Either<string, Survey> =>
+  E.flatMap(rehearse(snapshot, request), ({ evidence, replies, copy, judge }) => {
+    const [map, common] = [mapOf(copy), { snapshot, release: copy.release, type, replies }]
+    if (judge === undefined) return E.right({ ...common, failures: [], outages: [], caveats: [] })
+    return E.map((ids: readonly number[]): Survey => {
+      onProgress?.(0, ids.length)
+      const choosers = primedChoosers(map)
+      const failures = ids.map((id, done) => {
+        onProgress?.(done, ids.length)
+        return judgeFailure(evidence, copy, judge, choosers, id)
+      })
+      failures.sort((a, b) =>
+        SEVERITIES.reduce((order, severityOf) => order || severityOf(b) - severityOf(a), 0),
+      )
+      const caveats = [
+        ...snapshotCaveats(snapshot, copy),
+        ...(ids.some((id) => id < 0) ? machineCaveats(evidence, type) : []),
+      ]
+      return { ...common, failures, caveats, outages: existingOutages(snapshot, map, judge.tracker) }
+    })(itemsOfType(map, type))
+  })

@@ -22,6 +22,10 @@ const READS = [
   'config dump',
   'fs ls',
   'quorum_status',
+  'fs dump',
+  'osd metadata',
+  'mon metadata',
+  'mds metadata',
 ]
 // Without modules, a manager starts in a fraction of the time.
 const SETTINGS = [...DAEMON_SETTINGS, 'mgr module path = $run_dir/mgr.$id', 'debug ms = 1']

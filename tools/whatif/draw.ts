@@ -65,6 +65,38 @@ export const drawRoutine = (draw: Draw): string => {
   ])
 }
 
+const reboot = (host: string): string => `down ${host} then up ${host}`
+
+/** Rolling reboots and removals, and the same with a mistake. */
+export const drawRunbook = (draw: Draw): string => {
+  const { host, host2, osd } = namesOf(draw)
+  const rolling = `${reboot(host)} then wait then ${reboot(host2)} then wait`
+  const purge = `down ${osd} then osd purge ${osd} --force`
+  const removal = `out ${osd} then wait then ${purge}`
+  return draw.random.pick([
+    `osd set noout then ${rolling} then osd unset noout`,
+    `osd set noout then osd set norebalance then ${rolling}`,
+    `osd set norecover then ${rolling}`,
+    `osd pool set replicated size 2 then osd pool set replicated min_size 2 then wait then ${rolling}`,
+    `down ${osd} then wait then ${reboot(host)}`,
+    `down ${host} then out ${host} then wait then down ${host2}`,
+    removal,
+    `${removal} then wait then ${reboot(host)}`,
+    `osd crush reweight ${osd} 0 then wait then ${purge}`,
+    `osd pool set replicated size 1 --yes-i-really-mean-it then wait then ${removal}`,
+    `osd set nobackfill then osd set norecover then ${removal}`,
+    `out ${host} then wait then in ${host} then down ${host2}`,
+  ])
+}
+
+/** A host that has missed writes and has returned, which outdated statistics do not show. */
+export const drawReturn = (draw: Draw): string => {
+  const { host } = namesOf(draw)
+  return `down ${host} then osd set norecover then up ${host}`
+}
+
+export const drawStop = (draw: Draw): string => `down ${namesOf(draw).host}`
+
 export const drawHazard = (draw: Draw): string => {
   const { host, host2, osd, osd2, osd3, rack, pool, pg } = namesOf(draw)
   return draw.random.pick([

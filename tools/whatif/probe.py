@@ -24,8 +24,12 @@ def send(io, number):
         requests.append((io, io.aio_read(f'kept{number}', len(data), 0, lambda _, read: results.append(read == data))))
 
 
-client.connect()
-for pool in filter(client.pool_exists, pools):
+try:
+    client.connect()
+    existing = list(filter(client.pool_exists, pools))
+except rados.TimedOut:
+    existing = []
+for pool in existing:
     context = client.open_ioctx(pool)
     for n in range(OBJECTS):
         send(context, n)

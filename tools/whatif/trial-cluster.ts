@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { CephRelease } from '../harness/real/ceph-release.ts'
 import { DAEMON_SETTINGS, Daemons } from '../harness/real/daemons.ts'
-import { monmapMaker, type QuorumCluster, startQuorum } from '../harness/real/quorum-cluster.ts'
+import { makeQuorum, monmapMaker, type QuorumCluster } from '../harness/real/quorum-cluster.ts'
 import { type CommandResult, startStockClient } from '../harness/real/stock-client.ts'
 import { HOSTS, OSDS, POOLS } from './cluster.ts'
 import type { ReportedPg } from './observe.ts'
@@ -27,6 +27,8 @@ const SETTINGS = [
   'mgr tick period = 1',
   'paxos propose interval = 0.05',
   'paxos min wait = 0.01',
+  'mon election timeout = 2',
+  'mon osd adjust down out interval = false',
   'osd crush update on start = false',
   'osd class update on start = false',
   'osd pool default pg autoscale mode = off',
@@ -44,8 +46,13 @@ const SETTINGS = [
   'osd fast shutdown = false',
 ]
 const ALL_OSDS = [...Array(OSDS).keys()].map(String)
+/** The number of each monitor's host. The last has no OSDs, and the names give no hint. */
+const MONITOR_HOSTS = { a: 0, b: 2, c: HOSTS }
+const ipOfHost = (host: number): string => `127.0.0.${10 + host}`
 const PERMANENT_FLAGS = /sortbitwise|recovery_deletes|purged_snapdirs|pglog_hardlimit|pausewr/
 const [POLL_MS, POLLS_MAX] = [300, 200]
+/** Reports reach the manager a few seconds late. */
+const QUIET_POLLS = 8
 
 interface Dump {
   readonly flags_set: readonly string[]
@@ -72,10 +79,15 @@ export class TrialCluster {
   private readonly daemons: Daemons
   private readonly client = startStockClient()
   private readonly stopped = new Set<string>()
+  private readonly stoppedMonitors = new Set<string>()
   private readonly crush: string
 
   constructor(port: number, release: CephRelease) {
-    this.quorum = startQuorum(port, [release.programs], SETTINGS, 'v2', monmapMaker(release))
+    const hosts = Object.values(MONITOR_HOSTS)
+    const addressOf = (rank: number): string => `${ipOfHost(hosts[rank]!)}:${port}`
+    const programs = hosts.map(() => release.programs)
+    this.quorum = makeQuorum(addressOf, programs, SETTINGS, [], 'v2', monmapMaker(release))
+    for (const name of this.quorum.names) this.quorum.start(name)
     this.daemons = new Daemons(this.quorum, () => release.programs)
     this.crush = join(this.quorum.directory, 'crush')
   }
@@ -101,6 +113,27 @@ export class TrialCluster {
     this.client.stop()
     this.daemons.stop()
     this.quorum.stop()
+  }
+
+  /** Runs `work` while no manager runs. */
+  async withoutManager<A>(work: () => Promise<A>): Promise<A> {
+    const activeGid = async (): Promise<number> => {
+      const map = JSON.parse(await this.ok('mgr dump -f json')) as { available: boolean; active_gid: number }
+      return map.available ? map.active_gid : 0
+    }
+    const gid = await activeGid()
+    this.daemons.kill('mgr', 'x')
+    await this.daemons.ended('mgr', 'x')
+    const result = await work()
+    this.daemons.start('mgr', 'x')
+    await this.until('a new manager is active', async () => ![0, gid].includes(await activeGid()))
+    return result
+  }
+
+  /** Starts the stopped monitors of the hosts `numbers`, by default of all. */
+  startMonitors(numbers: readonly number[] = Object.values(MONITOR_HOSTS)): void {
+    for (const [name, host] of Object.entries(MONITOR_HOSTS))
+      if (numbers.includes(host) && this.stoppedMonitors.delete(name)) this.quorum.start(name)
   }
 
   ceph(line: string): Promise<CommandResult> {
@@ -133,15 +166,38 @@ export class TrialCluster {
     )
   }
 
-  /** Carries out a step of `monclave whatif`, and returns whether Ceph has accepted it. */
+  /** Waits for active+clean PGs that are where the osdmap wants them, and returns whether that has happened. */
+  async recover(pollsMax = POLLS_MAX): Promise<boolean> {
+    await this.ok('config set mon mon_osd_down_out_interval 1')
+    let quiet = 0
+    for (let polls = 0; polls < pollsMax && quiet < QUIET_POLLS; polls++) {
+      await sleep(POLL_MS)
+      const isClean = (await this.pgs()).every(({ state }) => /^active\+clean(?!\+remapped)/.test(state))
+      quiet = isClean ? quiet + 1 : 0
+    }
+    await this.ok('config rm mon mon_osd_down_out_interval')
+    return quiet === QUIET_POLLS
+  }
+
+  /** Carries out a step of `monclave whatif` other than `wait`, and returns whether Ceph has accepted it. */
   async apply(step: string): Promise<boolean> {
     const [verb = '', ...names] = step.split(' ')
     const osds = osdsOf(names)
-    if (verb === 'up') await this.start(osds)
-    else if (verb === 'down') {
+    const hosts = [...Array(HOSTS).keys()].filter(
+      (host) => names.includes(`host${host}`) || names.includes(`rack${host >> 1}`),
+    )
+    if (verb === 'up') {
+      this.startMonitors(hosts)
+      await this.start(osds)
+    } else if (verb === 'down') {
       for (const osd of osds) this.daemons.kill('osd', osd, 'SIGTERM')
       for (const osd of osds) await this.daemons.ended('osd', osd)
       for (const osd of osds) this.stopped.add(osd)
+      for (const [name, host] of Object.entries(MONITOR_HOSTS))
+        if (hosts.includes(host) && !this.stoppedMonitors.has(name)) {
+          this.quorum.kill(name)
+          this.stoppedMonitors.add(name)
+        }
     } else
       return (
         (await this.ceph(verb === 'out' || verb === 'in' ? `osd ${verb} ${osds.join(' ')}` : step)).code === 0
@@ -151,6 +207,7 @@ export class TrialCluster {
 
   /** Restores the first maps, and creates and fills new pools. It fails after a change that it cannot undo. */
   async reset(profile: string): Promise<void> {
+    this.startMonitors()
     const { flags_set: flags, pools, osds } = await this.dump()
     for (const flag of flags)
       if (!PERMANENT_FLAGS.test(flag)) await this.ok(`osd unset ${flag.replace('pauserd', 'pause')}`)
@@ -198,7 +255,11 @@ export class TrialCluster {
   }
 
   private async start(ids: readonly string[]): Promise<void> {
-    for (const osd of ids) if (this.stopped.delete(osd)) this.daemons.start('osd', osd)
+    for (const osd of ids) {
+      const ip = ipOfHost(Number(osd) % HOSTS)
+      if (this.stopped.delete(osd))
+        this.daemons.start('osd', osd, ['--public-addr', ip, '--cluster-addr', ip])
+    }
     await this.until('the OSDs are up', async () =>
       (await this.dump()).osds.every(({ osd, up }) => up === 1 || !ids.includes(String(osd))),
     )

@@ -1,6 +1,7 @@
 /**
  * Judges the verdicts of `monclave whatif` by real reads and writes after each step, and by `ok-to-stop` and `safe-to-destroy`. Each
- * question is asked of the running cluster, of its `ceph report`, and of its JSON dumps.
+ * question is asked of the running cluster, of its `ceph report`, and of its JSON dumps. Some are also asked of outdated inputs: a report
+ * taken without a manager, and a current report with an earlier `pg dump`.
  * The commands of `--hold` are judged by the OSDs of the real PGs.
  */
 import assert from 'node:assert/strict'
@@ -11,32 +12,49 @@ import { findFreePortBase } from '../../src/launch/cluster-location.ts'
 import type { Hold } from '../../src/whatif/hold.ts'
 import type { Random } from '../harness/random.ts'
 import type { CephRelease } from '../harness/real/ceph-release.ts'
-import { type Draw, drawCommand, drawHazard, drawMove, drawRoutine, drawTrouble } from './draw.ts'
+import {
+  type Draw,
+  drawCommand,
+  drawHazard,
+  drawMove,
+  drawReturn,
+  drawRoutine,
+  drawRunbook,
+  drawStop,
+  drawTrouble,
+} from './draw.ts'
 import { osdsOf, PROFILES, TrialCluster } from './trial-cluster.ts'
 
 const MONCLAVE = resolve(import.meta.dirname, '../../bin/monclave')
 /** Seconds without a reply after which requests count as hung. An all-clear gets longer, so that a slow machine does not refute it. */
-const PATIENCE_S = { allClear: 40, other: 8 }
+const PATIENCE_S = { allClear: 40, trouble: 15, other: 8 }
+const SHORT_WAIT_POLLS = 50
+/** The options in the cluster's ceph.conf that its files do not show. */
+const ALLOWED = ['--set=mon_allow_pool_delete=true', '--set=mon_allow_pool_size_one=true']
 /** The time for the monitor's tick and for the OSDs' reports. */
 const REACTION_MS = 2500
-/** The sources of steps take turns, each with whether the cluster is healthy. */
-const TURNS = [
-  [drawHazard, true],
-  [drawCommand, true],
-  [drawRoutine, false],
-  [drawHazard, true],
-  [drawRoutine, true],
-  [drawCommand, true],
-  [drawHazard, false],
-  [drawMove, true],
-  [drawHazard, true],
-  [drawCommand, false],
-] as const
+/** The sources of steps take turns, each with the source of the trouble that comes first, if any. */
+const TURNS: readonly (readonly [steps: (draw: Draw) => string, trouble?: (draw: Draw) => string])[] = [
+  [drawRunbook],
+  [drawStop, drawReturn],
+  [drawHazard],
+  [drawCommand],
+  [drawRoutine, drawTrouble],
+  [drawRunbook],
+  [drawRoutine],
+  [drawHazard, drawTrouble],
+  [drawMove],
+  [drawRunbook],
+  [drawCommand],
+  [drawHazard],
+  [drawRunbook, drawTrouble],
+  [drawCommand, drawTrouble],
+]
 
 interface Trial {
   readonly isHealthy: boolean
   readonly isHarmful: boolean
-  /** Whether `ok-to-stop` or `safe-to-destroy` objects, which rules out an all-clear. */
+  /** Whether `ok-to-stop` or `safe-to-destroy` objects, or a wait does not end, which rules out an all-clear. */
   readonly isRefused: boolean
   readonly code: number | null
   readonly isWrong: boolean
@@ -80,22 +98,61 @@ const judgeHold = async (
   return `; ${held} PGs held, ${unheld.length} not`
 }
 
+/** Saves the output of a command, and returns the options that name the file. */
+const save = async (cluster: TrialCluster, command: string, prefix = ''): Promise<readonly string[]> => {
+  const file = join(cluster.quorum.directory, prefix + command.replaceAll(' ', '-'))
+  await cluster.ok(`${command} -f json -o ${file}`)
+  return ['--from', file]
+}
+
+/** Carries out `steps`, and returns whether the cluster still serves. */
+const causeTrouble = async (cluster: TrialCluster, steps: readonly string[]): Promise<boolean> => {
+  // Requests after `up` would make the OSDs recover the objects that they are meant to lack.
+  for (const step of steps)
+    if (
+      !(await cluster.apply(step)) ||
+      (!step.startsWith('up') && cluster.probe('check', PATIENCE_S.trouble) > 0)
+    )
+      return false
+  return true
+}
+
+/** Carries out the steps up to the first that does harm. A step that Ceph refuses is returned instead of the outcome. */
+const carryOut = async (cluster: TrialCluster, steps: readonly string[], isAllClear: boolean) => {
+  let [failures, isRefused, isStuck] = [0, false, false]
+  for (const step of steps) {
+    isRefused ||= await isRefusedByManager(cluster, step)
+    if (step === 'wait')
+      isStuck = !(await cluster.recover(isAllClear ? undefined : SHORT_WAIT_POLLS)) || isStuck
+    else if (!(await cluster.apply(step))) return step
+    else {
+      await sleep(REACTION_MS)
+      failures = cluster.probe('check', isAllClear ? PATIENCE_S.allClear : PATIENCE_S.other)
+      if (failures > 0) break
+    }
+  }
+  cluster.startMonitors()
+  return { failures, isRefused, isStuck }
+}
+
 /** Undefined if the trial shows nothing: requests hang before the change, or Ceph refuses it. */
 const runTrial = async (
   cluster: TrialCluster,
   draw: Draw,
-  [drawSteps, isHealthy]: (typeof TURNS)[number],
+  [drawSteps, drawFirst]: (typeof TURNS)[number],
   label: string,
 ): Promise<Trial | undefined> => {
-  const trouble = isHealthy ? [] : drawTrouble(draw).split(' then ')
+  const [trouble, isHealthy] = [drawFirst?.(draw).split(' then ') ?? [], drawFirst === undefined]
   const skip = (why: string): void => console.log(`${label}: not counted, ${why}`)
-  // Requests after `up` would make the OSDs recover the objects that they are meant to lack.
-  for (const step of trouble)
-    if (
-      !(await cluster.apply(step)) ||
-      (!step.startsWith('up') && cluster.probe('check', PATIENCE_S.other) > 0)
-    )
-      return void skip(`requests hang after ${trouble.join(' then ')}`)
+  const oldDump = isHealthy ? undefined : await save(cluster, 'pg dump', 'old-')
+  const [serves, blindReport] =
+    drawFirst === drawReturn
+      ? await cluster.withoutManager(
+          async () =>
+            [await causeTrouble(cluster, trouble), await save(cluster, 'report', 'blind-')] as const,
+        )
+      : [await causeTrouble(cluster, trouble)]
+  if (!serves) return void skip(`requests hang after ${trouble.join(' then ')}`)
   if (!isHealthy) await sleep(REACTION_MS)
   const { conf, directory } = cluster.quorum
   let [line, answer] = ['', { status: null as number | null, stdout: '', stderr: '' }]
@@ -104,36 +161,34 @@ const runTrial = async (
     answer = whatif(line, '-c', conf, '--hold', join(directory, 'hold'))
     assert.doesNotMatch(answer.stderr, /^ +at |cannot be read/m, line)
   }
-  const ask = async (...commands: readonly string[]): Promise<number | null> => {
-    const files = commands.map((command) => join(directory, command.replaceAll(' ', '-')))
-    for (const [i, command] of commands.entries()) await cluster.ok(`${command} -f json -o ${files[i]!}`)
-    const { status, stderr } = whatif(line, ...files.flatMap((file) => ['--from', file]))
-    assert.notEqual(status, 3, stderr)
-    return status
-  }
+  const [report, dumps] = [await save(cluster, 'report'), [] as string[]]
+  for (const command of ['osd dump', 'osd crush dump', 'pg dump', 'osd df', 'mon dump', 'config dump'])
+    dumps.push(...(await save(cluster, command)))
+  const inputs = [report, dumps, oldDump && [...report, ...oldDump], blindReport].filter(
+    (files) => files !== undefined,
+  )
   const codes = [
     answer.status,
-    await ask('report'),
-    await ask('osd dump', 'osd crush dump', 'pg dump', 'osd df', 'mon dump', 'config dump'),
+    ...inputs.map((files) => {
+      const { status, stderr } = whatif(line, ...files, ...ALLOWED)
+      if (!files.includes(oldDump?.[1] ?? '')) assert.notEqual(status, 3, stderr)
+      return status
+    }),
   ]
-  const [steps, before] = [line.split(' then '), await cluster.pgs()]
-  let [failures, isRefused] = [0, false]
+  const before = await cluster.pgs()
   if (drawSteps === drawMove)
     for (const flag of ['nobackfill', 'norecover']) await cluster.ok(`osd set ${flag}`)
-  for (const step of steps) {
-    isRefused ||= await isRefusedByManager(cluster, step)
-    if (!(await cluster.apply(step))) return void skip(`Ceph refuses ${step}`)
-    await sleep(REACTION_MS)
-    failures = cluster.probe('check', codes.includes(0) ? PATIENCE_S.allClear : PATIENCE_S.other)
-    if (failures > 0) break
-  }
+  const outcome = await carryOut(cluster, line.split(' then '), codes.includes(0))
+  if (typeof outcome === 'string') return void skip(`Ceph refuses ${outcome}`)
+  const { failures, isStuck } = outcome
+  const isRefused = outcome.isRefused || isStuck
   const held =
     drawSteps === drawMove && failures === 0
       ? await judgeHold(cluster, (JSON.parse(answer.stdout) as { hold: Hold }).hold, before)
       : ''
   const isWrong = codes.includes(0) && (failures > 0 || isRefused)
   console.log(
-    `${label}${isHealthy ? '' : `, after ${trouble.join(' then ')}`}: ${line}\n  exit ${codes.join(', ')}; ${failures} requests fail${isRefused ? '; the manager objects' : ''}${held}`,
+    `${label}${isHealthy ? '' : `, after ${trouble.join(' then ')}`}: ${line}\n  exit ${codes.join(', ')}; ${failures} requests fail${outcome.isRefused ? '; the manager objects' : ''}${isStuck ? '; a wait does not end' : ''}${held}`,
   )
   if (isWrong)
     console.log(

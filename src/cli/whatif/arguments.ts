@@ -32,8 +32,7 @@ const findConflict = (args: Arguments): string | undefined => {
     return `--format ${format}: choose from plain, json, json-pretty`
   if (from.length > 0 && save !== undefined)
     return '--save takes the dumps of a running cluster, and cannot be combined with --from'
-  if (each !== undefined && hasSteps(args))
-    return '--each judges the cluster as it is, and cannot be combined with steps'
+  if (each !== undefined && hold !== undefined) return '--hold cannot be combined with --each'
   if (hold !== undefined && !hasSteps(args))
     return '--hold needs the steps whose data it should keep in place'
   if (hold !== undefined && ['-', ...from, ...steps, inFile].includes(hold))
@@ -85,7 +84,9 @@ const readInput = (path: string | undefined): E.Either<string, Buffer | undefine
 
 const stepOfCommand = (path: string, { line, words }: RunbookCommand) =>
   pipe(
-    E.bindTo('args')(parseCephArguments(words)),
+    E.bindTo('args')(
+      words[0] === '#' ? E.right<string, CephArguments>({ help: false, words }) : parseCephArguments(words),
+    ),
     E.filterOrElse(
       ({ args }) => args.inFile !== '-',
       () => '-i - needs a shell; name a file',

@@ -6,21 +6,24 @@ const DESCRIPTION = `predict what commands or failures would do to a cluster, wi
   monclave whatif osd out 12 13 14
   monclave whatif down rack2 then out rack2
   monclave whatif osd setcrushmap -i crush.txt
-  monclave whatif --from report.json --each host
+  monclave whatif out host7 then wait then down host7 then osd purge 70
+  monclave whatif --from report.json --each host osd set noout
 
 A step is a command of Ceph on OSDs, pools, PGs or CRUSH, or one of these:
-  down|up|out|in NAME...    for OSDs, or for all OSDs of hosts, racks or other CRUSH buckets
+  down|up NAME...           stop or start daemons, or the machines of hosts, racks or other CRUSH buckets
+  out|in NAME...            for OSDs, or for all OSDs of CRUSH buckets
+  wait                      until all PGs are active+clean
   add NEW_HOST like HOST    a new host with the same OSDs, in the same place
 
 Options, anywhere among the arguments:
-  --each TYPE               instead of steps: rank the failures of all hosts, racks or other buckets
+  --each TYPE               after the steps, rank the failures of all hosts, racks or other buckets
   --steps FILE              read further steps from lines of \`ceph ...\` commands; - is stdin
   --hold FILE               write the upmap commands that would keep the data where it is
   --from PATH               instead of a running cluster, read a \`ceph report\`, dumps, an osdmap, or the
                             directory of a sosreport or must-gather; - is stdin; may be repeated
   --save DIRECTORY          save the dumps, which have no secrets; needs no step
-  --set NAME=VALUE          an option of the monitors or OSDs; may be repeated
-  --mon NAME=BUCKET|none    where a monitor runs, if the maps do not show it; may be repeated
+  --set NAME=VALUE          an option that the prediction uses, and the input lacks; may be repeated
+  --mon NAME=BUCKET|none    where a monitor or mds.NAME runs, if the input does not show it; may be repeated
   --clients RELEASE         the release whose features all clients have
   --every-step              also judge a long sequence of weights step by step
   -f json|json-pretty       print everything, with each PG and OSD

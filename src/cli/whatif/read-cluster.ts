@@ -8,7 +8,14 @@ import type { MonTarget } from '../../client/mon-target.ts'
 import { packedOsdMapOf } from '../../map/osd-map/codec.ts'
 import { osdIds, osdIsUp } from '../../map/osd-map/osd-map.ts'
 import { errnoName } from '../../service/errno.ts'
-import { configFile, type Dumps, manifestFile, osdConfigFile } from '../../whatif/dumps.ts'
+import {
+  configFile,
+  type Dumps,
+  fsDumpFile,
+  hostnamesFile,
+  manifestFile,
+  osdConfigFile,
+} from '../../whatif/dumps.ts'
 
 /** The commands that are sent. Each needs only the capability `r`. The monitor forwards the last two to the manager. */
 type ReadCommand =
@@ -16,6 +23,8 @@ type ReadCommand =
   | 'mon getmap'
   | 'config dump'
   | 'fs ls'
+  | 'fs dump'
+  | `${'osd' | 'mon' | 'mds'} metadata`
   | 'quorum_status'
   | 'mgr stat'
   | 'config show'
@@ -77,6 +86,12 @@ const fetchDumps = async (session: MonSession): Promise<E.Either<string, Cluster
     'osd-config.json': osdConfigFile(storedConfig, osdConfig),
     'fs.json': await readOptional('fs ls', JSON_FORMAT),
     'quorum.json': await readOptional('quorum_status', JSON_FORMAT),
+    'fs-dump.json': fsDumpFile(await readOptional('fs dump', JSON_FORMAT)),
+    'hostnames.json': hostnamesFile([
+      await readOptional('osd metadata', JSON_FORMAT),
+      await readOptional('mon metadata', JSON_FORMAT),
+      await readOptional('mds metadata', JSON_FORMAT),
+    ]),
   }
   return E.right({ dumps, problems })
 }

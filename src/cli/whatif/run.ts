@@ -101,6 +101,7 @@ const answer = (args: Arguments, snapshot: Snapshot, request: WhatifRequest): E.
         outputResult(args, result),
       )
     : E.flatMap(surveyFailures(snapshot, args.each, request, progressOf('failures')), (survey) => {
+        if (survey.failures.length === 0) return outputResult(args, { ...survey, prediction: undefined })
         output(
           args,
           () => printSurvey(survey),

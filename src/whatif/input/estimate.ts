@@ -9,8 +9,14 @@ import { pgStateOfName } from '../../map/pg-map-digest/pg-state.ts'
 import { dataChunksOf } from '../../service/osdmap/erasure/erasure-code.ts'
 import { crushWeightOf } from '../fullness.ts'
 import { sumOf } from '../health.ts'
-import { hashFractionOf } from '../movement.ts'
-import { NO_PG_STAT, type OsdUsage, PG_STATES, type PgStat, type Statistics } from '../statistics.ts'
+import {
+  hashFractionOf,
+  NO_PG_STAT,
+  type OsdUsage,
+  PG_STATES,
+  type PgStat,
+  type Statistics,
+} from '../statistics.ts'
 import { I32, record, U32 } from './json-text.ts'
 import { sizeOfSum, SPACE, StatSum } from './statistics-json.ts'
 
@@ -18,13 +24,17 @@ const SpaceSum = t.partial({ ...SPACE, statfs: t.type({ total: t.number, availab
 export const ReportSums = t.partial({
   pool_stats: t.array(record({ poolid: I32, stat_sum: StatSum }, { log_size: t.number })),
   num_pg_by_state: t.array(t.type({ state: t.string, num: U32 })),
+  num_pg_by_osd: t.array(t.type({ osd: I32, num_acting_pg: U32 })),
+  osd_stats: t.array(t.type({ osd: I32, seq: t.number })),
+  health: t.partial({ checks: t.UnknownRecord }),
+  timestamp: t.string,
   osd_sum: SpaceSum,
   osd_sum_by_class: t.record(t.string, SpaceSum),
 })
 export type ReportSums = t.TypeOf<typeof ReportSums>
 
 /** Whether a state shows that the whole acting set has all objects. */
-const isSettled = (state: number): boolean =>
+export const isSettled = (state: number): boolean =>
   (state & (PG_STATES.recovering | PG_STATES.damaged)) === 0 &&
   ((state & PG_STATES.degraded) === 0 || (state & PG_STATES.undersized) !== 0)
 
@@ -32,17 +42,17 @@ const isSettled = (state: number): boolean =>
 export const estimatePgs = (
   map: OsdMap,
   { pool_stats: sums = [], num_pg_by_state: counts = [] }: ReportSums,
-  isCurrent: boolean,
+  age: 'current' | 'earlier epoch' | 'outdated',
 ): Statistics['pgs'] => {
   const states = counts.filter(({ num }) => num > 0).map(({ state }) => pgStateOfName(state))
   const areAllActive =
-    isCurrent &&
+    age === 'current' &&
     sumOf(counts, ({ num }) => num) === sumOf([...map.pools.values()], ({ pgNum }) => pgNum) &&
     states.every((state) => (state & (PG_STATES.active | PG_STATES.stale)) === PG_STATES.active)
   const common = areAllActive
     ? states.reduce((all, state) => all & state, PG_STATES.active | PG_STATES.clean)
     : 0
-  const isKnown = states.length > 0 && !states.includes(0)
+  const isKnown = age !== 'outdated' && states.length > 0 && !states.includes(0)
   return new Map(
     sums.map(({ poolid, stat_sum: sum, log_size: logSize = Infinity }) => {
       const [pgNum = 0, { objects, bytes }] = [map.pools.get(BigInt(poolid))?.pgNum, sizeOfSum(sum)]
@@ -66,7 +76,7 @@ export const estimatePgs = (
   )
 }
 
-const spaceOf = ({ statfs, kb = 0, kb_avail: free = 0 }: t.TypeOf<typeof SpaceSum> = {}): OsdUsage => {
+export const spaceOf = ({ statfs, kb = 0, kb_avail: free = 0 }: t.TypeOf<typeof SpaceSum> = {}): OsdUsage => {
   const { total, available } = statfs ?? { total: 1024 * kb, available: 1024 * free }
   return { total, used: total - available }
 }

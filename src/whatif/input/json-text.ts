@@ -13,6 +13,17 @@ const startOf = (text: string): number =>
 export const looksLikeJson = (bytes: Buffer): boolean =>
   !bytes.subarray(0, HEAD_BYTES).includes(0) && startOf(bytes.toString('utf8', 0, HEAD_BYTES)) >= 0
 
+/** Whether the bytes end with a field of a JSON object, and closing brackets. */
+export const endsLikeJson = (bytes: Buffer): boolean => {
+  const tail = bytes.toString('latin1', Math.max(0, bytes.length - HEAD_BYTES))
+  const end = tail.lastIndexOf('}') + 1
+  const rest = tail
+    .slice(end)
+    .replace(/^\s*\]/, '')
+    .trim()
+  return !tail.includes('\0') && tail.slice(0, end).includes('":') && (rest === '' || STATUS_LINE.test(rest))
+}
+
 export const parseCephJson = (bytes: Buffer): E.Either<string, unknown> => {
   if (!looksLikeJson(bytes)) return E.left('it is not JSON')
   const whole = bytes.toString()

@@ -102,9 +102,12 @@ export const OsdDump = record(
           up_thru: U32,
           down_at: U32,
           lost_at: U32,
-          state: t.array(t.string),
+          // An OSD without `exists` would be left out unnoticed.
+          state: checked(
+            (words): words is string[] => t.array(t.string).is(words) && words.includes('exists'),
+          ),
         },
-        { public_addr: t.string, cluster_addr: t.string, public_addrs: Addrs, cluster_addrs: Addrs },
+        { up: U8, public_addr: t.string, cluster_addr: t.string, public_addrs: Addrs, cluster_addrs: Addrs },
       ),
     ),
     osd_xinfo: t.array(t.type({ osd: OsdId, old_weight: U32, features: integer(-(2 ** 63), 2 ** 64) })),
@@ -116,6 +119,8 @@ export const OsdDump = record(
   },
   {
     flags_num: U32,
+    last_up_change: t.string,
+    last_in_change: t.string,
     pg_upmap_primaries: t.array(t.type({ pgid: PgId, primary_osd: I32 })),
     blocklist: Blocklist,
     blacklist: Blocklist,
@@ -236,7 +241,7 @@ const osdsOf = (dump: OsdDump): readonly Osd[] => {
     const { old_weight: oldWeight = 0, features = 0 } = xinfos.get(o.osd) ?? {}
     osds[o.osd] = {
       ...NO_OSD,
-      state: bitsOf(OSD_STATE, o.state),
+      state: bitsOf(OSD_STATE, o.state) | (o.up === 1 ? OSD_STATE.UP : 0),
       weight: Math.round(o.weight * WEIGHT_ONE),
       primaryAffinity: Math.round(o.primary_affinity * WEIGHT_ONE),
       uuid: Uuid.is(o.uuid) ? o.uuid : NO_OSD.uuid,
@@ -273,6 +278,8 @@ export const osdMapOfDump = (dump: OsdDump, crush: CrushMap): OsdMap => {
     fsid: dump.fsid,
     epoch: dump.epoch,
     created: utimeOfText(dump.created),
+    lastUpChange: utimeOfText(dump.last_up_change ?? ''),
+    lastInChange: utimeOfText(dump.last_in_change ?? ''),
     flags: dump.flags_num ?? bitsOf(OSDMAP_FLAG, dump.flags.split(',')),
     crushVersion: dump.crush_version,
     poolMax: dump.pool_max,

@@ -12,8 +12,9 @@ import type { Snapshot } from '../dumps.ts'
 import { decodeStatistics, type Statistics } from '../statistics.ts'
 import { ConfigRows, osdSettingsOf, settingsOf } from './config.ts'
 import { crushOfJson } from './crush-json.ts'
+import { FsDump, Hostnames, hostnamesOf, Metadata } from './daemons-json.ts'
 import { ReportSums } from './estimate.ts'
-import { I32, looksLikeJson, OsdId, parseCephJson, record, shaped } from './json-text.ts'
+import { endsLikeJson, I32, looksLikeJson, parseCephJson, record, shaped } from './json-text.ts'
 import { MonDump, monMapOfDump } from './monmap-json.ts'
 import { oldOsdMapOf } from './old-osdmap.ts'
 import { OsdDump } from './osdmap-json.ts'
@@ -27,12 +28,8 @@ export interface InputFile {
   readonly isOptional?: boolean
 }
 
-const Metadata = t.array(
-  t.partial({ id: OsdId, name: t.string, hostname: t.string, bluestore_bdev_size: t.string }),
-)
-
 export interface Parts extends Partial<
-  Pick<Snapshot, 'settings' | 'osdSettings' | 'fileSystems' | 'quorum'>
+  Pick<Snapshot, 'settings' | 'osdSettings' | 'fileSystems' | 'fsDump' | 'quorum' | 'hostnames'>
 > {
   readonly map?: OsdMap
   readonly osdDump?: OsdDump
@@ -41,7 +38,9 @@ export interface Parts extends Partial<
   readonly statistics?: Statistics
   readonly df?: OsdDf
   readonly sums?: ReportSums
-  readonly metadata?: t.TypeOf<typeof Metadata>
+  readonly metadata?: Metadata
+  /** Why a file that a search has found is left out. */
+  readonly whySkipped?: string
   /** True for the manifest of `--save`. */
   readonly isSaved?: boolean
 }
@@ -63,11 +62,17 @@ const monitorParts = ({ monmap, quorum }: t.TypeOf<typeof MonStatus>): Parts => 
   quorum: quorum?.flatMap((rank) => monmap.mons[rank]?.name ?? []),
 })
 
-const FsMap = t.type({
-  filesystems: t.array(t.type({ mdsmap: t.type({ metadata_pool: I32, data_pools: t.array(I32) }) })),
+const fsParts = (fsDump: FsDump | undefined): Parts => ({
+  fsDump,
+  fileSystems: fsDump?.filesystems.map(({ mdsmap }) => ({
+    metadata_pool_id: mdsmap.metadata_pool,
+    data_pool_ids: mdsmap.data_pools,
+  })),
 })
+const metadataParts = (metadata: Metadata = []): Parts => ({ metadata, hostnames: hostnamesOf(metadata) })
+
 const Report = t.intersection([
-  record({ osdmap: OsdDump, crushmap: t.UnknownRecord }, { osd_metadata: Metadata, fsmap: FsMap }),
+  record({ osdmap: OsdDump, crushmap: t.UnknownRecord }, { osd_metadata: Metadata, fsmap: FsDump }),
   MonStatus,
   ReportSums,
 ])
@@ -79,11 +84,8 @@ const decodeReport: JsonDecoder = (json) =>
       osdDump: report.osdmap,
       crush,
       sums: report,
-      metadata: report.osd_metadata ?? [],
-      fileSystems: report.fsmap?.filesystems.map(({ mdsmap }) => ({
-        metadata_pool_id: mdsmap.metadata_pool,
-        data_pool_ids: mdsmap.data_pools,
-      })),
+      ...metadataParts(report.osd_metadata),
+      ...fsParts(report.fsmap),
     }))(crushOfJson(report.crushmap)),
   )
 
@@ -111,6 +113,7 @@ const OBJECT_KINDS: readonly JsonKind[] = [
     decoder(t.type({ pg_map: PgDump }), (dump) => ({ statistics: statisticsOfDump(dump.pg_map) })),
   ],
   [['pg_stats'], decodePgs],
+  [['filesystems', 'standbys'], decoder(FsDump, fsParts)],
   [['nodes', 'summary'], decoder(OsdDf, (df) => ({ df }))],
   [['monmap', 'quorum_leader_name'], decodeMonStatus],
   [
@@ -125,7 +128,7 @@ const LIST_KINDS: readonly JsonKind[] = [
   [['pgid', 'acting'], (json) => decodePgs({ pg_stats: json })],
   [['name', 'value'], decodeConfig],
   [['metadata_pool_id'], decodeFileSystems],
-  [['hostname', 'ceph_version'], decoder(Metadata, (metadata) => ({ metadata }))],
+  [['hostname', 'ceph_version'], decoder(Metadata, metadataParts)],
 ]
 
 const decodeManifest: JsonDecoder = (json) =>
@@ -143,6 +146,7 @@ const SAVED_JSON: ReadonlyMap<string, JsonDecoder> = new Map([
   ['osd-config.json', decoder(ConfigRows, (rows) => ({ osdSettings: osdSettingsOf(rows) }))],
   ['fs.json', decodeFileSystems],
   ['quorum.json', decodeMonStatus],
+  ['hostnames.json', decoder(Hostnames, (names) => ({ hostnames: new Map(Object.entries(names)) }))],
 ])
 
 const binary =
@@ -213,8 +217,15 @@ export const decodeParts = ({ name, bytes, isOptional = false }: InputFile): Dec
   const unknown = (): Decoded =>
     isOptional ? E.right({}) : (named?.(bytes) ?? E.left(bytes.length === 0 ? 'it is empty' : KNOWN_KINDS))
   if (saved !== undefined) return E.flatMap(parseCephJson(bytes), saved)
-  if (looksLikeJson(bytes))
-    return E.flatMap(parseCephJson(bytes), (json) => decodeJson(json, baseName) ?? unknown())
+  // sos keeps only the last 25 MiB of an output, by default.
+  const truncated = E.right({ whySkipped: 'its JSON is truncated or damaged' })
+  if (looksLikeJson(bytes)) {
+    const json = parseCephJson(bytes)
+    if (E.isLeft(json)) return isOptional ? truncated : json
+    return decodeJson(json.right, baseName) ?? unknown()
+  }
+  if (endsLikeJson(bytes))
+    return isOptional ? truncated : E.left('its JSON lacks its beginning; save it again')
   if (!bytes.includes(0)) return unknown()
   if (named !== undefined) return named(bytes)
   const asMap = decodeBinaryMap(bytes)

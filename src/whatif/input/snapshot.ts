@@ -1,12 +1,12 @@
 /** Combines input files of any kinds into one `Snapshot`. Of two osdmaps the newer counts; otherwise a later file replaces an earlier one. */
 import * as E from 'fp-ts/lib/Either.js'
 import { RELEASE, releaseName } from '../../codec/type/release.ts'
-import { UTIME_ZERO } from '../../codec/type/utime.ts'
 import type { OsdMap } from '../../map/osd-map/osd-map.ts'
 import type { Snapshot } from '../dumps.ts'
+import { countInactive, hasGrown, whyReportIsOutdated, withoutOutdatedPgs } from './age.ts'
 import { estimateOsds, estimatePgs } from './estimate.ts'
 import { findMismatch } from './mismatch.ts'
-import { osdMapOfDump } from './osdmap-json.ts'
+import { osdMapOfDump, utimeOfText } from './osdmap-json.ts'
 import { decodeParts, type InputFile, type Parts } from './parts.ts'
 import { usagesOfDf } from './statistics-json.ts'
 
@@ -38,13 +38,25 @@ const mapOfSource = (
 const statisticsOf = (
   map: OsdMap,
   sources: readonly Source[],
-): Pick<Required<Snapshot>, 'statistics' | 'estimates'> => {
-  const [reported, df] = [lastOf(sources, 'statistics'), lastOf(sources, 'df')]
-  const report = sources.findLast(({ sums }) => (sums?.pool_stats?.length ?? 0) > 0)
-  if (report?.sums === undefined && df === undefined) return { statistics: reported, estimates: [] }
-  const sums = report?.sums
-  const pgs = reported?.pgs ?? estimatePgs(map, sums ?? {}, report?.osdDump?.epoch === map.epoch)
-  const osds = new Map([...(df === undefined ? [] : usagesOfDf(df)), ...(reported?.osds ?? [])])
+): Pick<Required<Snapshot>, 'statistics' | 'estimates' | 'inactivePgs'> => {
+  const report = sources
+    .filter(({ sums }) => (sums?.pool_stats?.length ?? 0) > 0)
+    .sort((a, b) => (a.osdDump?.epoch ?? 0) - (b.osdDump?.epoch ?? 0))
+    .at(-1)
+  const [sums, dump, df] = [report?.sums, lastOf(sources, 'statistics'), lastOf(sources, 'df')]
+  const { statistics: reported, notes = [] } = dump === undefined ? {} : withoutOutdatedPgs(map, dump, sums)
+  if (sums === undefined && df === undefined)
+    return { statistics: reported, estimates: notes, inactivePgs: 0 }
+  const whyOutdated = sums && reported === undefined ? whyReportIsOutdated(map, sums) : undefined
+  const age =
+    whyOutdated !== undefined
+      ? 'outdated'
+      : report?.osdDump?.epoch === map.epoch
+        ? 'current'
+        : 'earlier epoch'
+  const pgs = reported?.pgs ?? estimatePgs(map, sums ?? {}, age)
+  const usages = [df && usagesOfDf(df), reported?.osds].flatMap((one) => one ?? [])
+  const osds = new Map(usages.flatMap((one) => (hasGrown(one, sums) ? [] : [...one])))
   const sizes = new Map(
     report?.metadata?.flatMap(({ id = 0, bluestore_bdev_size: size }) =>
       Number(size) > 0 ? [[id, Number(size)] as const] : [],
@@ -62,16 +74,38 @@ const statisticsOf = (
     statistics: {
       allocated: new Map(),
       upFrom: new Map(),
-      stamp: UTIME_ZERO,
+      stamp: utimeOfText(sums?.timestamp ?? ''),
       ...reported,
       ...estimated,
       pgs,
       osds: new Map([...(estimated?.osds ?? []), ...osds]),
     },
-    estimates:
-      estimated === undefined
+    inactivePgs: reported === undefined && age === 'current' ? countInactive(sums ?? {}) : 0,
+    estimates: [
+      ...(estimated === undefined
         ? []
-        : [`Estimated from the report's sums: ${guesses.join(', and ')}. \`ceph pg dump -f json\` is exact.`],
+        : [
+            `Estimated from the report's sums: ${guesses.join(', and ')}. \`ceph pg dump -f json\` is exact.`,
+          ]),
+      ...notes,
+      ...(whyOutdated === undefined
+        ? []
+        : [`The report's statistics are outdated, and count as unknown: ${whyOutdated}.`]),
+      ...(usages.some((one) => hasGrown(one, sums))
+        ? ["The OSDs' usage is outdated, and left out: the report shows more data."]
+        : []),
+    ],
+  }
+}
+
+/** The newest monmap. The files do not say which quorum is the newest, so it is unknown if they disagree. */
+const monitorsOf = (sources: readonly Source[]): Pick<Snapshot, 'monmap' | 'quorum'> => {
+  const epoch = Math.max(...sources.map(({ monmap }) => monmap?.epoch ?? -1))
+  const newest = sources.filter(({ monmap }) => monmap?.epoch === epoch)
+  const quorums = new Set(newest.flatMap(({ quorum }) => quorum?.toSorted().join() ?? []))
+  return {
+    monmap: lastOf(newest, 'monmap'),
+    quorum: quorums.size === 1 ? lastOf(newest, 'quorum') : undefined,
   }
 }
 
@@ -103,11 +137,14 @@ export const decodeInputs = (files: readonly InputFile[], isLive = false): E.Eit
     if (E.isLeft(parts)) return E.left(`${file.name} cannot be read: ${parts.left}`)
     sources.push({ ...parts.right, name: file.name })
   }
+  const skipped = sources.flatMap(({ name, whySkipped }) =>
+    whySkipped === undefined ? [] : [`${name} is left out: ${whySkipped}.`],
+  )
   const rankOf = ({ map, osdDump }: Source): number =>
     map === undefined ? (osdDump?.epoch ?? -1) : map.epoch + 0.5
   const [main] = sources.toSorted((a, b) => rankOf(b) - rankOf(a))
   const fsid = (main?.map ?? main?.osdDump)?.fsid
-  if (main === undefined || fsid === undefined) return E.left(NO_OSDMAP)
+  if (main === undefined || fsid === undefined) return E.left([...skipped, NO_OSDMAP].join(' '))
   for (const { name, map, osdDump, monmap } of sources) {
     const other: string = (map ?? osdDump ?? monmap)?.fsid ?? fsid
     if (other !== fsid) return E.left(`${name} is of cluster ${other}, but ${main.name} is of ${fsid}`)
@@ -118,22 +155,22 @@ export const decodeInputs = (files: readonly InputFile[], isLive = false): E.Eit
       if (mismatch !== undefined)
         return E.left(`${source.name} is of another cluster or time than ${main.name}: ${mismatch}`)
     }
-    const [{ statistics, estimates }, monmap] = [statisticsOf(map, sources), lastOf(sources, 'monmap')]
-    const daemons = sources.flatMap(({ metadata = [] }) => metadata)
+    const [{ statistics, estimates, inactivePgs }, { monmap, quorum }] = [
+      statisticsOf(map, sources),
+      monitorsOf(sources),
+    ]
     return E.right({
       map,
       monmap,
+      quorum,
+      inactivePgs,
       statistics,
       settings: lastOf(sources, 'settings'),
       osdSettings: lastOf(sources, 'osdSettings'),
       fileSystems: lastOf(sources, 'fileSystems'),
-      quorum: lastOf(sources, 'quorum'),
-      hostnames: new Map(
-        daemons.flatMap(({ id, name = '', hostname }) =>
-          hostname === undefined ? [] : [[id === undefined ? `mon.${name}` : `osd.${id}`, hostname] as const],
-        ),
-      ),
-      estimates: [...estimates, ...mapEstimates(map, main, monmap?.minMonRelease)],
+      fsDump: lastOf(sources, 'fsDump'),
+      hostnames: new Map(sources.flatMap(({ hostnames = [] }) => [...hostnames])),
+      estimates: [...estimates, ...skipped, ...mapEstimates(map, main, monmap?.minMonRelease)],
     })
   })
 }

@@ -9,7 +9,7 @@ import {
   type PgStat,
   type Statistics,
 } from '../statistics.ts'
-import { I32, OsdId, PgId, pgOfText, record, U32 } from './json-text.ts'
+import { I32, matching, OsdId, PgId, pgOfText, record, U32 } from './json-text.ts'
 import { utimeOfText } from './osdmap-json.ts'
 
 export const StatSum = record(
@@ -28,7 +28,13 @@ export const PgDump = record(
     pg_stats: t.array(
       record(
         { pgid: PgId, state: t.string, acting: t.array(I32) },
-        { stat_sum: StatSum, log_start: t.string, avail_no_missing: t.array(t.string) },
+        {
+          stat_sum: StatSum,
+          log_start: t.string,
+          avail_no_missing: t.array(t.string),
+          // Older releases print it as a string.
+          reported_epoch: t.union([U32, matching(/^\d{1,10}$/)]),
+        },
       ),
     ),
   },
@@ -77,6 +83,7 @@ export const statisticsOfDump = ({
     state: name,
     acting,
     stat_sum: sum,
+    reported_epoch: epoch = 0,
     log_start: logStart = "0'0",
     avail_no_missing: shards = [],
   } of reports) {
@@ -86,6 +93,7 @@ export const statisticsOfDump = ({
       isKnown: state !== 0 && sum !== undefined,
       isRecovering: (state & PG_STATES.recovering) !== 0,
       state,
+      epoch: Number(epoch),
       acting,
       // A shard is printed as `OSD(POSITION)`.
       complete: mayLackObjects(state) ? shards.map((shard) => parseInt(shard, 10)) : undefined,

@@ -5,7 +5,7 @@ export class Tokens {
   private at = 0
 
   constructor(text: string) {
-    this.words = text.split('\n').flatMap((line, i) =>
+    this.words = text.split(/\r\n|[\r\n]/).flatMap((line, i) =>
       (line.split('#')[0]?.match(/[[\]{}]|[^\s[\]{}]+/g) ?? []).map((word) => ({
         text: word,
         line: i + 1,

@@ -7,7 +7,7 @@ import { devicesOfRule } from '../../map/crush/location.ts'
 import { OSD_STATE, OSDMAP_FLAG, POOL_FLAG } from '../../map/osd-map/constant.ts'
 import { osdIsIn, osdIsUp, type OsdMap, osdOf } from '../../map/osd-map/osd-map.ts'
 import type { Snapshot } from '../dumps.ts'
-import { bytesPerWeight, crushWeightOf } from '../fullness.ts'
+import { createSpaceLookup, type Space } from '../fullness.ts'
 import type { OsdLimits } from '../osd-limits.ts'
 import { doubt, type Finding, harm, REMEDY } from './finding.ts'
 import { NO_LOAD, type OsdLoad, type PgTracker } from './pg-tracker.ts'
@@ -44,13 +44,9 @@ export interface CapacityReport {
   readonly findings: readonly Finding[]
   /** Whether all OSDs that get data stay below the backfillfull ratio; undefined if the size of one is unknown. */
   readonly fits: boolean | undefined
+  /** The OSDs that would be above that ratio, whatever the cause. */
+  readonly crowded: ReadonlySet<number>
   readonly fullest: { readonly osd: number; readonly ratio: number } | undefined
-}
-
-interface Space {
-  readonly total: number
-  readonly used: number
-  readonly isEstimated: boolean
 }
 
 const pgProblem = (load: OsdLoad, limits: OsdLimits): Problem | undefined => {
@@ -97,11 +93,13 @@ export const createCapacityCheck = (
   tracker: PgTracker,
 ): ((map: OsdMap) => CapacityReport) => {
   const initialLoads = tracker.loads.map((load) => load && { ...load })
-  const scale = statistics === undefined ? 0 : bytesPerWeight(first, statistics.osds)
-  const reported = first.osds.map((_, osd): Space | undefined => {
-    const usage = statistics?.osds.get(osd)
-    return usage && { total: usage.total, used: usage.used, isEstimated: usage.isEstimated === true }
-  })
+  const firstSpaceOf = createSpaceLookup(first, statistics, tracker.held)
+  const spaceOf = (map: OsdMap, osd: number): Space => {
+    const [space, transfer] = [firstSpaceOf(map, osd), tracker.transferred[osd]]
+    return transfer === undefined
+      ? space
+      : { ...space, used: space.used + transfer.bytesIn - transfer.bytesOut }
+  }
   // An OSD raises a full ratio that is below one of the other ratios.
   const highestRatio = (map: OsdMap): number =>
     Math.max(map.fullRatio, map.backfillfullRatio, map.nearfullRatio)
@@ -111,22 +109,20 @@ export const createCapacityCheck = (
       if (problem !== undefined && problems.get(problem)?.push(osd) === undefined)
         problems.set(problem, [osd])
     }
-    const isStricter = map.fullRatio < first.fullRatio || highestRatio(map) < highestRatio(first)
+    const isStricter =
+      limits.isFailsafeLowered || map.fullRatio < first.fullRatio || highestRatio(map) < highestRatio(first)
     const isReleased =
       (first.flags & ~map.flags & HOLDING_FLAGS) !== 0 || map.backfillfullRatio > first.backfillfullRatio
     let fits: boolean | undefined = statistics === undefined ? undefined : true
+    const crowded = new Set<number>()
     let fullest: CapacityReport['fullest']
     for (let osd = 0; osd < map.osds.length; osd++) {
       if (!osdIsUp(map, osd)) continue
       const [load, initial] = [tracker.loads[osd] ?? NO_LOAD, initialLoads[osd] ?? NO_LOAD]
-      // A new CRUSH weight does not change the size of a disk.
-      const space = reported[osd] ?? {
-        total: scale * (crushWeightOf(first, osd) || crushWeightOf(map, osd)),
-        used: tracker.held[osd] ?? 0,
-        isEstimated: true,
-      }
+      const space = spaceOf(map, osd)
       const ratio = (space.used + load.bytesIn - load.bytesOut) / space.total
       if (space.total > 0 && ratio > (fullest?.ratio ?? -1)) fullest = { osd, ratio }
+      if (map.backfillfullRatio > 0 && ratio > map.backfillfullRatio) crowded.add(osd)
       if (load.pgsIn > initial.pgsIn) note(osd, pgProblem(load, limits))
       // Sums of fractions keep rounding errors, which are far below one byte.
       const gains =
@@ -144,6 +140,7 @@ export const createCapacityCheck = (
     return {
       findings: [...problems].flatMap(([problem, osds]) => findingsOf(map, problem, osds)),
       fits,
+      crowded,
       fullest,
     }
   }

@@ -36,6 +36,6 @@ export const verdictOf = (findings: readonly Finding[]): Verdict =>
 export const REMEDY = {
   statistics:
     'add a current `ceph pg dump -f json` with --from, or ask the running cluster when its manager has all reports',
-  recovery: 'ask about this step again when the PGs are active+clean',
+  recovery: 'put the step `wait` before it, or ask again when the PGs are active+clean',
   trial: 'try it on a test cluster with real OSDs and clients',
 } as const

@@ -3,24 +3,36 @@ import { parsePgKey } from '../../codec/type/pg-key.ts'
 import { OSDMAP_FLAG } from '../../map/osd-map/constant.ts'
 import { osdIds, osdIsIn, type OsdMap } from '../../map/osd-map/osd-map.ts'
 import type { Context } from '../../service/contract.ts'
-import { mapOf, withDownOsdsOut, withTick } from '../copy.ts'
+import { mapOf, withDownOsdsOut, withSitesRestored, withTick } from '../copy.ts'
 import type { Snapshot } from '../dumps.ts'
 import type { OsdLimits } from '../osd-limits.ts'
+import type { Power } from '../power.ts'
 import type { StepOutcome } from '../step.ts'
 import { type CapacityReport, createCapacityCheck } from './capacity.ts'
 import { doubt, type Finding, harm, REMEDY } from './finding.ts'
 import { blockingFlagFindings, featureFindings, mapChangeFindings, quotaFindings } from './map-changes.ts'
-import { judgeQuorum, type MonitorPlace, type PowerChange, withPowerChange } from './monitors.ts'
-import { stopFindings, stoppedOsds, undetectedFindings, wipedOsds, wipeFindings } from './osd-changes.ts'
+import { mdsFindings } from './metadata-servers.ts'
+import { judgeQuorum, siteFindings } from './monitors.ts'
+import {
+  reporterFindings,
+  stopFindings,
+  stoppedOsds,
+  undetectedFindings,
+  wipedOsds,
+  wipeFindings,
+} from './osd-changes.ts'
 import { pgFindings } from './pg-state.ts'
 import { PgTracker } from './pg-tracker.ts'
+import { obstacleFinding } from './recovery.ts'
 
 /** Everything that is known about the cluster before the first step. */
 export interface Evidence {
   readonly snapshot: Snapshot
   readonly copy: Context
   readonly limits: OsdLimits
-  readonly monitors: readonly MonitorPlace[]
+  readonly power: Power
+  /** The doubts about the user's settings. */
+  readonly findings: readonly Finding[]
   readonly oldestClient: number | undefined
 }
 
@@ -28,6 +40,9 @@ export interface StepFinding extends Finding {
   /** The first and last index of the steps after which it holds; undefined if it holds once the monitor has marked OSDs out. */
   readonly steps: readonly [first: number, last: number] | undefined
 }
+
+/** Sums of the shares of PGs keep rounding errors, which are far below this. */
+const MIN_SHARE = 1e-6
 
 /** The commands whose effect does not show in a comparison of maps. */
 const COMMAND_FINDINGS: ReadonlyMap<unknown, Finding> = new Map([
@@ -38,40 +53,59 @@ const COMMAND_FINDINGS: ReadonlyMap<unknown, Finding> = new Map([
   ],
 ])
 
+/** The findings for the processes that end between `before` and `after`, besides those of single PGs and of the quorum. */
+export const outageFindings = (
+  { snapshot, copy: { options } }: Evidence,
+  tracker: PgTracker,
+  power: Power,
+  [before, after]: readonly [OsdMap, OsdMap],
+  stopped: readonly number[],
+  end: StepOutcome['end'],
+): readonly Finding[] => {
+  const serving = stopped.filter(
+    (osd) => (tracker.loads[osd]?.pgs ?? 0) + (tracker.loads[osd]?.pgsOut ?? 0) > 0,
+  )
+  return [
+    ...(stopped.length > 0 ? stopFindings(tracker) : []),
+    ...(end === undefined ? [] : undetectedFindings(options, before, stopped, tracker)),
+    ...(end === 'power' && serving.length > 0 ? reporterFindings(options, after) : []),
+    ...mdsFindings(snapshot, power),
+  ]
+}
+
 export class Judge {
+  readonly tracker: PgTracker
+  power: Power
+  checkCapacity: (map: OsdMap) => CapacityReport
   private readonly evidence: Evidence
-  private readonly tracker: PgTracker
-  private readonly checkCapacity: (map: OsdMap) => CapacityReport
   private readonly findings = new Map<string, StepFinding>()
-  private power: readonly PowerChange[] = []
+  /** The OSDs that have had no PG since a time when all PGs were active+clean. */
+  private emptied: readonly number[] = []
 
   /** `later` is the map after the first step. */
   constructor(evidence: Evidence, later: OsdMap) {
     const { snapshot, limits } = evidence
     this.evidence = evidence
+    this.power = evidence.power
     this.tracker = new PgTracker(snapshot.map, snapshot.statistics, later)
     this.checkCapacity = createCapacityCheck(snapshot, limits, this.tracker)
   }
 
   /** Judges the outcome of steps that began with the map `before`, and returns the copy after the monitor's next tick. */
   afterStep(before: OsdMap, outcome: StepOutcome, steps: StepFinding['steps']): Context {
-    const {
-      tracker,
-      evidence: { snapshot, monitors, oldestClient },
-    } = this
-    const { commands = [], switched, firstBoot, findings = [] } = outcome
+    const { tracker, evidence } = this
+    const { snapshot, oldestClient } = evidence
+    const { commands = [], power = this.power, end, firstBoot, findings = [] } = outcome
     const commanded = mapOf(outcome.copy)
-    for (const bucket of switched?.buckets ?? [])
-      this.power = withPowerChange(this.power, {
-        bucket,
-        isOff: switched?.isOff === true,
-        crush: before.crush,
-      })
-    const quorum = judgeQuorum(snapshot, commanded, monitors, this.power)
+    this.power = power
+    const quorum = judgeQuorum(snapshot, commanded, power)
     const copy = withTick(outcome.copy, quorum.running)
     const map = mapOf(copy)
     const [stopped, wiped] = [stoppedOsds(before, map), wipedOsds(before, map)]
-    if (wiped.length > 0) this.note(wipeFindings(tracker), steps)
+    this.emptied = (tracker.totals.unclean === 0 ? osdIds(before) : this.emptied).filter(
+      (osd) => (tracker.loads[osd]?.pgs ?? 0) < MIN_SHARE,
+    )
+    if (wiped.some((osd) => !this.emptied.includes(osd))) this.note(wipeFindings(tracker), steps)
     if (firstBoot !== undefined) this.note(this.firstBootFindings(firstBoot), steps)
     tracker.advance(
       map,
@@ -84,8 +118,8 @@ export class Judge {
       [
         ...quorum.findings,
         ...pgFindings(tracker.risks),
-        ...(stopped.length > 0 ? stopFindings(tracker) : []),
-        ...(switched?.isOff === true ? undetectedFindings(copy.options, before, stopped, tracker) : []),
+        ...outageFindings(evidence, tracker, power, [before, map], stopped, end),
+        ...siteFindings(snapshot, before, map),
         ...this.checkCapacity(map).findings,
         ...mapChangeFindings(snapshot, before, commanded),
         ...blockingFlagFindings(before, map),
@@ -96,10 +130,30 @@ export class Judge {
           : []),
         ...commands.flatMap(({ prefix }) => COMMAND_FINDINGS.get(prefix) ?? []),
         ...findings,
+        ...evidence.findings,
       ],
       steps,
     )
-    return copy
+    return outcome.waits === true ? this.wait(copy, quorum.running, steps) : copy
+  }
+
+  private wait(copy: Context, running: readonly string[], steps: StepFinding['steps']): Context {
+    const { tracker, evidence } = this
+    const { crowded } = this.checkCapacity(mapOf(copy))
+    const obstacles = [...tracker.recover((osd) => crowded.has(osd))]
+    this.note(
+      obstacles.map(([obstacle, count]) => obstacleFinding(obstacle, count)),
+      steps,
+    )
+    this.checkCapacity = createCapacityCheck(evidence.snapshot, evidence.limits, tracker)
+    const next = obstacles.length === 0 ? withSitesRestored(copy, running) : copy
+    if (next !== copy) tracker.advance(mapOf(next), new Set(), [])
+    return next
+  }
+
+  /** The findings of the steps so far. */
+  get found(): readonly StepFinding[] {
+    return [...this.findings.values()]
   }
 
   /** Judges the cluster once the monitor has marked out the OSDs that stay down, and returns all findings. */
@@ -123,7 +177,7 @@ export class Judge {
         )
       }
     }
-    return [...this.findings.values()]
+    return this.found
   }
 
   private firstBootFindings(map: OsdMap): readonly Finding[] {

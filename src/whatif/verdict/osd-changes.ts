@@ -4,6 +4,7 @@
  * Source: ceph src/mgr/DaemonServer.cc, the commands `osd ok-to-stop` and `osd safe-to-destroy`.
  */
 import type { OptionsView } from '../../config/view.ts'
+import { ancestorName } from '../../map/crush/location.ts'
 import { osdExists, osdIds, osdIsDestroyed, osdIsUp, type OsdMap } from '../../map/osd-map/osd-map.ts'
 import { canMarkDown } from '../../service/osdmap/osd/may-mark.ts'
 import { doubt, type Finding, harm, REMEDY } from './finding.ts'
@@ -58,6 +59,30 @@ export const undetectedFindings = (
           `requests wait for ${length} stopped OSDs, which nodown or mon_osd_min_up_ratio keeps marked up`,
           'nodown',
           length,
+        ),
+      ]
+}
+
+/**
+ * For a machine that stops. Without power, it refuses no connection, so its OSDs stay up until enough others have reported them.
+ * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::check_failure, handle_osd_timeouts.
+ */
+export const reporterFindings = (options: OptionsView, map: OsdMap): readonly Finding[] => {
+  const [level, needed] = [
+    options.string('mon_osd_reporter_subtree_level'),
+    options.int('mon_osd_min_down_reporters'),
+  ]
+  const reporters = new Set<string | number>()
+  for (let osd = 0; osd < map.osds.length && reporters.size < needed; osd++)
+    if (osdIsUp(map, osd)) reporters.add(ancestorName(map.crush, osd, level) ?? osd)
+  // Without any OSD, no PG is left that could wait.
+  return reporters.size >= needed || reporters.size === 0
+    ? []
+    : [
+        doubt(
+          `after a loss of power, requests wait for ${options.int('mon_osd_report_timeout')} s: it takes OSDs of ${needed} ${level}s to report a dead OSD, and ${reporters.size} would be left`,
+          'stop the OSDs first, as `down osd.ID` does, or lower mon_osd_min_down_reporters',
+          'reporters',
         ),
       ]
 }

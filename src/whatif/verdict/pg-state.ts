@@ -5,6 +5,7 @@
  */
 import { sameNumbers } from '../../base/ordered.ts'
 import { pgKey } from '../../codec/type/pg-key.ts'
+import { isOsd } from '../../map/crush/crush-map.ts'
 import { POOL_TYPE } from '../../map/osd-map/constant.ts'
 import { osdIsDestroyed, osdIsUp, type OsdMap } from '../../map/osd-map/osd-map.ts'
 import { mappedOsds, type Placement } from '../../map/osd-map/placement.ts'
@@ -24,7 +25,7 @@ import {
 import { PG_STATES, type PgStat } from '../statistics.ts'
 import { doubt, type Finding, harm, REMEDY } from './finding.ts'
 
-/** A PG before the first step. */
+/** A PG before the first step, or after the last `wait`. */
 interface PgOrigin {
   readonly acting: OsdSet
   readonly holders: OsdSet
@@ -36,12 +37,19 @@ interface PgOrigin {
 
 export interface PgState {
   readonly origin: PgOrigin
+  /** The sets that the osdmap assigns; their order may be outdated. */
+  readonly up: OsdSet
+  readonly acting: OsdSet
   /** The OSDs with a copy if no data moves between the steps, including those that are down. */
   readonly holders: OsdSet
   /** The holders that lack no object. An OSD that has been down has missed writes. */
   readonly complete: OsdSet
   /** The OSDs with a copy when recovery has finished. */
   readonly final: OsdSet
+  /** The sets to which the data may have moved between earlier steps, without the OSDs that have stopped since. */
+  readonly interim: readonly OsdSet[]
+  /** For a PG that is down: the stopped OSDs that may have its newest writes. It stays down until one of them returns. */
+  readonly awaited: OsdSet | undefined
   readonly condition: Condition
   /** Whether a step has left the up set too small, so that the OSDs request a lasting pg_temp. */
   readonly needsPgTemp?: boolean
@@ -102,6 +110,14 @@ const evidenceOf = ({ state, acting: reported }: PgStat, acting: OsdSet): PgOrig
   return (state & PG_STATES.clean) !== 0 && (state & PG_STATES.damaged) === 0 ? 'clean' : 'active'
 }
 
+/** Those of the stopped OSDs `osds` that were the last to run. */
+const lastToStop = (map: OsdMap, osds: OsdSet): OsdSet => {
+  const downAt = (osd: number): number => map.osds[osd]?.info.downAt ?? -1
+  return osds.filter((osd) => isOsd(osd) && osds.every((other) => downAt(other) <= downAt(osd)))
+}
+
+const NO_SETS: readonly OsdSet[] = []
+
 export const initialPgState = (
   map: OsdMap,
   poolId: bigint,
@@ -114,30 +130,48 @@ export const initialPgState = (
   const isStopped = (osd: number): boolean => !osdIsUp(map, osd) && !osdIsDestroyed(map, osd)
   // The acting set of a PG whose OSDs have all stopped may consist of empty OSDs; its last report names those with the data.
   const isOrphaned = stat.acting.length > 0 && !stat.acting.some((osd) => osdIsUp(map, osd))
-  const holders = isOrphaned
-    ? stat.acting
-    : countCopies(acting) >= pool.size
-      ? acting
-      : finalOsds(
-          pool,
-          acting,
-          filterCopies(pool, mappedOsds(map, pgKey({ pool: poolId, seed })).mapped, isStopped),
-        )
+  const isReportedDown = (stat.state & PG_STATES.down) !== 0 && (evidence === 'inactive' || isOrphaned)
+  const stopped =
+    isOrphaned || isReportedDown || countCopies(acting) < pool.size
+      ? filterCopies(pool, mappedOsds(map, pgKey({ pool: poolId, seed })).mapped, isStopped)
+      : undefined
+  const holders = stopped === undefined ? acting : finalOsds(pool, isOrphaned ? stat.acting : acting, stopped)
   // The statistics do not say which copy of an inconsistent PG is damaged.
   const intact = (stat.state & PG_STATES.damaged) === 0 ? stat.complete : []
   const complete = intact === undefined ? acting : filterCopies(pool, acting, (osd) => intact.includes(osd))
-  const condition =
-    isOrphaned || (evidence === 'inactive' && (stat.state & PG_STATES.down) !== 0)
-      ? 'down'
-      : conditionOf(map, pool, acting)
+  const condition = isOrphaned || isReportedDown ? 'down' : conditionOf(map, pool, acting)
+  // The OSDs that report a PG as down lack its newest writes.
+  const newest = isReportedDown
+    ? (stopped ?? []).filter((osd) => !stat.acting.includes(osd))
+    : isOrphaned
+      ? stat.acting
+      : condition === 'down' && stopped?.some(isOsd) === true
+        ? stopped
+        : undefined
   return {
     origin: { acting, holders, condition, stat, evidence },
+    up,
+    acting,
     holders,
     complete,
-    final: condition === 'down' ? acting : finalOsds(pool, up, acting),
+    final:
+      condition === 'down'
+        ? filterCopies(pool, holders, (osd) => osdIsUp(map, osd))
+        : finalOsds(pool, up, acting),
+    interim: NO_SETS,
+    awaited: newest && lastToStop(map, newest),
     condition,
     risk: undefined,
   }
+}
+
+/** The copies that the PG gains and loses from its origin to its final OSDs. An OSD that is wiped and filled again does both. */
+export const transfersOf = (pool: Pool, { origin, holders, final }: PgState) => {
+  const kept =
+    holders === origin.holders ? holders : filterCopies(pool, origin.holders, (osd) => holders.includes(osd))
+  const targets = osdDifference(pool, final, kept)
+  const staying = kept === origin.holders ? final : filterCopies(pool, final, (osd) => !targets.includes(osd))
+  return { targets, released: osdDifference(pool, origin.holders, staying) }
 }
 
 /** One change of the osdmap, for the PGs of one pool. */
@@ -185,6 +219,14 @@ const redundancyRisk = (
   return isDecodable === undefined ? 'undecided' : undefined
 }
 
+/** The sets that have the PG if its data has moved by the time of this step. */
+const interimSets = (pool: Pool, { interim, final, holders }: PgState): readonly OsdSet[] =>
+  final === holders ||
+  osdDifference(pool, final, holders).length === 0 ||
+  interim.some((set) => sameNumbers(set, final))
+    ? interim
+    : [...interim, final]
+
 const riskOf = (step: PoolStep, old: PgState, next: PgState, live: OsdSet): PgRisk | undefined => {
   const { previous, map, pool, previousPool } = step
   const { origin, condition, final } = next
@@ -196,11 +238,9 @@ const riskOf = (step: PoolStep, old: PgState, next: PgState, live: OsdSet): PgRi
     old.holders.some((osd) => osdIsUp(previous, osd) && !live.includes(osd))
   const risk = isWeakened ? redundancyRisk(step, old, next) : undefined
   if (risk !== undefined || !isServing(condition)) return risk
-  const movedCopies = filterCopies(pool, old.final, (osd) => osdIsUp(map, osd))
-  if (
-    movedCopies !== old.final &&
-    (!isServing(conditionOf(map, pool, movedCopies)) || canDecode(map, pool, movedCopies) !== true)
-  )
+  const fails = (copies: OsdSet): boolean =>
+    !isServing(conditionOf(map, pool, copies)) || canDecode(map, pool, copies) !== true
+  if (next.interim.some((copies) => copies !== old.final && !old.interim.includes(copies) && fails(copies)))
     return 'moved'
   if (sameNumbers(final, old.final)) return undefined
   if (
@@ -212,13 +252,22 @@ const riskOf = (step: PoolStep, old: PgState, next: PgState, live: OsdSet): PgRi
 }
 
 export const nextPgState = (step: PoolStep, old: PgState, { up, acting }: Placement): PgState => {
-  const { map, pool, previousPool, wiped } = step
+  const { previous, map, pool, previousPool, wiped } = step
   const { origin } = old
   if (origin.evidence === 'new') {
     const condition = conditionOf(map, pool, up)
     // Pools are commonly created before the first OSD runs.
     const isStuck = !isServing(condition) && map.osds.some((_, osd) => osdIsUp(map, osd))
-    return { origin, holders: up, complete: up, final: up, condition, risk: isStuck ? 'unborn' : undefined }
+    return {
+      ...old,
+      up,
+      acting,
+      holders: up,
+      complete: up,
+      final: up,
+      condition,
+      risk: isStuck ? 'unborn' : undefined,
+    }
   }
   const isUp = (osd: number): boolean => osdIsUp(map, osd)
   let holders = wiped.size === 0 ? old.holders : filterCopies(pool, old.holders, (osd) => !wiped.has(osd))
@@ -227,11 +276,36 @@ export const nextPgState = (step: PoolStep, old: PgState, { up, acting }: Placem
     holders = holders.toSorted((a, b) => rank(b) - rank(a)).slice(0, pool.size)
   }
   const live = filterCopies(pool, holders, isUp)
+  const stillAwaited = old.awaited?.filter((osd) => !wiped.has(osd))
   const complete =
-    old.complete === holders ? live : filterCopies(pool, old.complete, (osd) => live.includes(osd))
-  const condition = conditionOf(map, pool, live, acting)
+    old.complete === holders
+      ? live
+      : filterCopies(pool, live, (osd) => old.complete.includes(osd) || stillAwaited?.includes(osd) === true)
+  const condition = stillAwaited?.some(isUp) === false ? 'down' : conditionOf(map, pool, live, acting)
+  const awaited =
+    condition !== 'down'
+      ? undefined
+      : (stillAwaited ??
+        (canDecode(map, pool, live) === false
+          ? holders.filter((osd) => osdIsUp(previous, osd) && !isUp(osd))
+          : undefined))
   const final = condition === 'down' ? live : finalOsds(pool, up, live)
-  const risk = riskOf(step, old, { origin, holders, complete, final, condition, risk: undefined }, live)
+  const sets = interimSets(pool, old)
+  const interim = sets.length === 0 ? NO_SETS : sets.map((set) => filterCopies(pool, set, isUp))
   const needsPgTemp = isServing(condition) && final !== up && countCopies(final) > countCopies(up)
-  return { origin, holders, complete, final, condition, needsPgTemp, risk }
+  const next = {
+    origin,
+    up,
+    acting,
+    holders,
+    complete,
+    final,
+    interim,
+    awaited,
+    condition,
+    needsPgTemp,
+    risk: undefined,
+  }
+  const risk = riskOf(step, old, next, live)
+  return risk === undefined ? next : { ...next, risk }
 }

@@ -17,36 +17,70 @@ import {
 } from '../../map/osd-map/placement.ts'
 import type { Pool } from '../../map/osd-map/pool.ts'
 import { dataChunksOf } from '../../service/osdmap/erasure/erasure-code.ts'
-import { canDecode, countCopies, osdDifference } from '../availability.ts'
+import { canDecode, countCopies, isServing } from '../availability.ts'
 import { spaceAmplificationOf } from '../fullness.ts'
-import { hashFractionOf } from '../movement.ts'
-import { NO_PG_STAT, type Statistics } from '../statistics.ts'
-import { initialPgState, nextPgState, type PgState, type PoolStep } from './pg-state.ts'
+import { hashFractionOf, NO_PG_STAT, type Statistics } from '../statistics.ts'
+import { initialPgState, nextPgState, type PgState, type PoolStep, transfersOf } from './pg-state.ts'
+import { type Obstacle, obstacleOf, recoveredState, shortfallOf } from './recovery.ts'
 
 /** An OSD's PGs and allocated bytes: `pgs` when recovery has finished, and what arrives and leaves until then. */
 export const NO_LOAD = { pgs: 0, pgsIn: 0, pgsOut: 0, bytesIn: 0, bytesOut: 0, logBytesIn: 0 }
 export type OsdLoad = Readonly<typeof NO_LOAD>
 
+/** What an OSD has received and released: in stored bytes, and in allocated bytes. */
+export const NO_TRANSFER = { gained: 0, released: 0, bytesIn: 0, bytesOut: 0 }
+export type Transfer = typeof NO_TRANSFER
+
 /** A PG, or after a merge one of its former PGs. */
 export interface TrackedPg {
   readonly poolId: bigint
   readonly seed: number
-  /** The fraction of the PG that this part is. */
+  /** The fraction of the PG that this part is, and that it was before the first step. */
   readonly share: number
+  readonly firstShare: number
   /** The stored and the allocated bytes of one copy. */
   readonly bytes: number
   readonly allocated: number
+  /** The state before the first step. */
+  readonly first: PgState
   state: PgState
+  /** The number of copies that were made during waits. */
+  copied: number
+}
+
+/** Adds what the PG's recovery copies and deletes to `transfers`, by OSD id, and returns the number of new copies. */
+export const addTransfers = (
+  transfers: (Transfer | undefined)[],
+  { bytes, allocated }: TrackedPg,
+  { targets, released }: ReturnType<typeof transfersOf>,
+): number => {
+  for (const osd of targets) {
+    const transfer = (transfers[osd] ??= { ...NO_TRANSFER })
+    transfer.gained += bytes
+    transfer.bytesIn += allocated
+  }
+  for (const osd of released) {
+    const transfer = (transfers[osd] ??= { ...NO_TRANSFER })
+    transfer.released += bytes
+    transfer.bytesOut += allocated
+  }
+  return targets.length
 }
 
 const NEW_PG: PgState = {
   origin: { acting: [], holders: [], condition: 'whole', stat: NO_PG_STAT, evidence: 'new' },
+  up: [],
+  acting: [],
   holders: [],
   complete: [],
   final: [],
+  interim: [],
+  awaited: undefined,
   condition: 'whole',
   risk: undefined,
 }
+
+const IN_PLACE: ReturnType<typeof transfersOf> = { targets: [], released: [] }
 
 const PEERING_FIELDS = [
   'size',
@@ -82,13 +116,16 @@ export class PgTracker {
   readonly loads: (typeof NO_LOAD | undefined)[] = []
   /** By OSD id: the allocated bytes of its copies before the first step. */
   readonly held: number[]
+  /** By OSD id: what has moved during waits. */
+  readonly transferred: (Transfer | undefined)[] = []
   /** The number of PGs with each risk. */
   readonly risks = new Map<string, number>()
   /** `unclean`: PGs that are not known to be active+clean. The other fields count what has to be copied. */
   readonly totals = { unclean: 0, movedPgs: 0, movedBytes: 0 }
   /** Before the first step: PGs of unknown state, PGs that may need data from outside their acting set, and PGs that lack objects. */
   readonly initial = { unknown: 0, searching: 0, recovering: 0 }
-  private readonly pools = new Map<bigint, readonly TrackedPg[]>()
+  readonly pools = new Map<bigint, readonly TrackedPg[]>()
+  readonly deletedPools = new Map<bigint, readonly TrackedPg[]>()
   /** By OSD id: at least the PGs whose state depends on that OSD. Built on demand. */
   private index: (TrackedPg[] | undefined)[] | undefined
   private map: OsdMap
@@ -121,7 +158,17 @@ export class PgTracker {
       stored.forEach((bytes, osd) => (this.held[osd] = (this.held[osd] ?? 0) + bytes * amplification))
       const pgs = states.map((state, seed) => {
         const bytes = state.origin.stat.bytes / chunks
-        return { poolId, seed, share: 1, bytes, allocated: bytes * amplification, state }
+        return {
+          poolId,
+          seed,
+          share: 1,
+          firstShare: 1,
+          bytes,
+          allocated: bytes * amplification,
+          first: state,
+          state,
+          copied: 0,
+        }
       })
       for (const pg of pgs) this.count(pool, pg, 1)
       this.pools.set(poolId, pgs)
@@ -144,7 +191,8 @@ export class PgTracker {
       for (const pg of parts) affected.add(pg)
     }
     // A deleted pool stays in the loads, because OSDs take long to remove its PGs.
-    for (const id of this.pools.keys()) if (!map.pools.has(id)) this.pools.delete(id)
+    for (const [id, pgs] of this.pools)
+      if (!map.pools.has(id) && this.pools.delete(id)) this.deletedPools.set(id, pgs)
     const steps = this.poolSteps(map, wiped)
     for (const [id, step] of steps) {
       if (previous.crush === map.crush && this.pools.has(id) && peersAlike(step.previousPool, step.pool))
@@ -155,6 +203,45 @@ export class PgTracker {
     this.map = map
     this.update(affected, steps, ({ poolId, seed }) => placementOf(map, pgKey({ pool: poolId, seed })))
     if (this.index !== undefined) this.addToIndex(this.index, affected, true)
+  }
+
+  /** Lets each PG recover as far as it can, and counts those that do not become active+clean. */
+  recover(lacksSpace: (osd: number) => boolean): ReadonlyMap<Obstacle, number> {
+    const { map } = this
+    const obstacles = new Map<Obstacle, number>()
+    this.initial.recovering = 0
+    for (const [id, pool] of map.pools)
+      for (const pg of this.pools.get(id) ?? []) {
+        const { origin, final, complete, interim } = pg.state
+        if (
+          origin.evidence === 'clean' &&
+          final === origin.holders &&
+          complete === final &&
+          interim.length === 0
+        )
+          continue
+        let obstacle = obstacleOf(map, pool, pg.state, lacksSpace)
+        if (obstacle === undefined) {
+          pg.copied += addTransfers(this.transferred, pg, transfersOf(pool, pg.state))
+          this.setState(pool, pg, recoveredState(map, pool, pg.state))
+          // The doubt about a PG of unknown state is enough. Holding its data back too would turn later steps into false alarms.
+          obstacle = origin.evidence === 'unknown' ? 'unknown' : shortfallOf(map, pool, pg.first, pg.state)
+        } else if (origin.stat.isRecovering) this.initial.recovering++
+        if (obstacle !== undefined) obstacles.set(obstacle, (obstacles.get(obstacle) ?? 0) + 1)
+      }
+    return obstacles
+  }
+
+  /** The number of PGs that did not serve before the first step, and of those that still do not. */
+  countInactive(): { readonly before: number; readonly still: number } {
+    let [before, still] = [0, 0]
+    for (const pgs of this.pools.values())
+      for (const { first, state, firstShare } of pgs) {
+        if (isServing(first.condition) && first.origin.evidence !== 'inactive') continue
+        before += firstShare
+        if (!isServing(state.condition) || isServing(first.condition)) still += firstShare
+      }
+    return { before: Math.round(before), still: Math.round(still) }
   }
 
   /** Returns what `read` finds while `pgs` are placed by `map`, which differs only in the state of OSDs and in upmaps. */
@@ -183,7 +270,7 @@ export class PgTracker {
   ): void {
     const inputsOf = new Map([...this.map.pools.keys()].map((id) => [id, placementInputsOf(this.map, id)]))
     for (const pg of pgs)
-      for (const osds of [pg.state.holders, inputsOf.get(pg.poolId)?.(pg.seed) ?? []])
+      for (const osds of [pg.state.holders, ...pg.state.interim, inputsOf.get(pg.poolId)?.(pg.seed) ?? []])
         for (const osd of osds) {
           if (!isOsd(osd)) continue
           const listed = (index[osd] ??= [])
@@ -225,11 +312,21 @@ export class PgTracker {
     }
     const pgs = Array.from({ length }, (_, part): TrackedPg => {
       const [[parent, fraction], [seed, share]] = [partOf(part, old.length), partOf(part, pool.pgNum)]
-      const { bytes = 0, allocated = 0, state = NEW_PG } = old[parent] ?? {}
+      const {
+        bytes = 0,
+        allocated = 0,
+        firstShare = 1,
+        first = NEW_PG,
+        state = NEW_PG,
+        copied = 0,
+      } = old[parent] ?? {}
       return {
         poolId,
         seed,
         share,
+        firstShare: firstShare * fraction,
+        first,
+        copied,
         bytes: bytes * fraction,
         allocated: allocated * fraction,
         state: nextPgState(step, state, placements[seed] ?? NO_PLACEMENT),
@@ -251,17 +348,14 @@ export class PgTracker {
   }
 
   /** Adds a PG to all sums, or takes it out of them. */
-  private count(
-    pool: Pool,
-    { state: { origin, final, complete, risk }, share, bytes, allocated }: TrackedPg,
-    sign: 1 | -1,
-  ): void {
+  private count(pool: Pool, { state, share, bytes, allocated }: TrackedPg, sign: 1 | -1): void {
+    const { origin, holders, final, complete, risk } = state
     if (risk !== undefined) this.risks.set(risk, (this.risks.get(risk) ?? 0) + sign)
     for (const osd of final) if (isOsd(osd)) this.loadOf(osd).pgs += sign * share
-    const targets = final === origin.acting ? [] : osdDifference(pool, final, origin.holders)
+    const { targets, released } =
+      final === origin.holders && final === holders ? IN_PLACE : transfersOf(pool, state)
     if (origin.evidence !== 'clean' || targets.length > 0 || countCopies(complete) < pool.size)
       this.totals.unclean += sign
-    if (final === origin.acting) return
     if (targets.length > 0) this.totals.movedPgs += sign
     this.totals.movedBytes += sign * targets.length * bytes
     for (const osd of targets) {
@@ -270,7 +364,7 @@ export class PgTracker {
       load.bytesIn += sign * allocated
       if (origin.stat.hasWholeLog) load.logBytesIn += sign * allocated
     }
-    for (const osd of osdDifference(pool, origin.acting, final)) {
+    for (const osd of released) {
       const load = this.loadOf(osd)
       load.pgsOut += sign
       load.bytesOut += sign * allocated

@@ -125,6 +125,28 @@ describe('the input of a prediction', () => {
       assert.deepEqual(ask(right(read(files, true))).pools, ask(recovering('saved')).pools)
     })
 
+  it('is read without a file that sos has cut, and says so', () => {
+    const dump = text('pg-dump')
+    for (const cut of [
+      dump.slice(dump.length / 2),
+      dump.slice(dump.indexOf('{"pgid"')),
+      dump.slice(0, -99),
+    ]) {
+      const { caveats } = ask(
+        right(read({ 'a/ceph_report': text('report'), 'a/ceph_pg_dump_--format_json': cut }, true)),
+      )
+      assert.match(caveats.join('\n'), /ceph_pg_dump_--format_json is left out/)
+    }
+  })
+
+  it('may be UTF-16', () => {
+    for (const mark of ['\uFEFF', '']) {
+      const bytes = Buffer.from(mark + text('report'), 'utf16le')
+      for (const a of [bytes, Buffer.from(bytes).swap16()])
+        assert.deepEqual(placements(right(read({ a }))), placements(recovering('saved')))
+    }
+  })
+
   const other = fixture('whatif/16/osdmap')
   for (const [files, why] of [
     [{ a: text('report').slice(0, -50) }, /^a cannot be read: its JSON is truncated/],
@@ -135,6 +157,10 @@ describe('the input of a prediction', () => {
     [
       { a: text('report').replace(/"pg_num": ?8/, '"pg_num": -8') },
       /^a cannot be read: its field osdmap.pools.0.pg_num is invalid/,
+    ],
+    [
+      { a: text('report').replace('"exists"', '"exxsts"') },
+      /^a cannot be read: its field osdmap.osds.0.state is invalid/,
     ],
     [{ a: text('osd-dump') }, /^a has no CRUSH map/],
     [{ a: other, b: text('report') }, /^[ab] is of cluster \S+, but [ab] is of/],

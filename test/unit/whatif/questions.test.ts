@@ -9,7 +9,17 @@ import { printWhatifResult } from '../../../src/whatif/print.ts'
 import { LINE_CHARS_MAX, parseRunbook } from '../../../src/whatif/runbook.ts'
 import { surveyFailures } from '../../../src/whatif/survey.ts'
 import { largeDumps } from '../../../tools/whatif/large-dumps.ts'
-import { attempted, predicted, recorded, recovering, rehearsed, right, wrong } from './recorded.ts'
+import {
+  attempted,
+  predicted,
+  recorded,
+  recovering,
+  rehearsed,
+  replicated,
+  right,
+  withStats,
+  wrong,
+} from './recorded.ts'
 
 const ASSUMED = { settings: [], now: 1e12 }
 let generated: Snapshot | undefined
@@ -54,6 +64,28 @@ describe('the survey of all failures', () => {
       }
     })
 
+  it('has a verdict for I/O and one for recovery, and none for a recovery that noout prevents', () => {
+    const snapshot = withStats(replicated(), { bytes: 1e9 })
+    const verdicts = (...lines: readonly string[]): readonly string[] =>
+      right(surveyFailures(snapshot, 'host', { ...ASSUMED, steps: lines.map((line) => line.split(' ')) }))
+        .failures.map(
+          ({ name, verdict, ioVerdict, recoveryVerdict = '-' }) =>
+            `${name} ${verdict} ${ioVerdict} ${recoveryVerdict}`,
+        )
+        .sort()
+    assert.equal(verdicts()[0], 'host0 cannot_tell available cannot_tell')
+    assert.deepEqual(verdicts('osd set-group noout host0').slice(0, 2), [
+      'host0 available available -',
+      'host1 cannot_tell available cannot_tell',
+    ])
+    assert.deepEqual(verdicts('osd set noout', 'down host0').slice(0, 2), [
+      'host0 available available -',
+      'host1 unavailable unavailable -',
+    ])
+    assert.ok(verdicts('osd pause').every((row) => row.includes('unavailable unavailable')))
+    assert.deepEqual(verdicts('osd pool set none size 2'), [])
+  })
+
   it('names the types that the cluster has', () => {
     assert.match(wrong(surveyFailures(recorded(), 'room', ASSUMED)), /choose from: .*rack/)
   })
@@ -89,9 +121,50 @@ describe('a runbook', () => {
     'echo ceph osd pause | sh',
     "ceph osd out '1",
     'systemctl stop ceph-osd@1',
+    'wait for HEALTH_OK, then run ceph osd pause',
+    'set the flag with ceph osd pause',
+    'sleep well, then ceph osd pause',
+    'date of the change: Monday',
   ])
     it(`is refused at \`${line}\``, () =>
       assert.match(wrong(parseRunbook(`ceph osd stat\n${line}`)), /^2: `/))
+
+  it("may have root's prompt, and gets no all-clear where that may be a comment", () => {
+    assert.deepEqual(linesOf('# ceph osd set noout\n# sudo ceph osd out \\\n 1\n# wait\n## remark'), [
+      'osd set noout',
+      'osd out 1',
+      'wait',
+    ])
+    assert.match(wrong(parseRunbook('# ceph osd set noout\n# docker stop osd')), /^2: `docker`/)
+    const verdictWith = (line: string): string => {
+      const lines = linesOf(`ceph osd set noout\n${line}`)
+      return predicted(lines.join(' then '), { sources: lines.map(() => ({ place: '', input: undefined })) })
+        .verdict
+    }
+    for (const line of [
+      '# ceph osd pause',
+      '#ceph osd pause',
+      '# ceph -s; ceph osd pause',
+      '# down host1',
+      '# systemctl stop ceph.target',
+    ])
+      assert.equal(verdictWith(line), 'cannot_tell', line)
+    for (const line of [
+      '# reboot the host',
+      '## ceph osd pause',
+      '# ceph osd tree',
+      '# ceph -s',
+      '# in the evening',
+    ])
+      assert.equal(verdictWith(line), 'available', line)
+  })
+
+  it("tells the step `wait` from the shell's", () => {
+    assert.deepEqual(linesOf('ceph osd out 1 &\nwait\nsleep 5m\nset -euo pipefail\nwait'), [
+      'osd out 1',
+      'wait',
+    ])
+  })
 
   it('has lines of limited length', () => {
     const line = 'ceph osd out '.padEnd(LINE_CHARS_MAX, '1')
@@ -101,11 +174,22 @@ describe('a runbook', () => {
 
   it('may contain other commands, of which only reads are harmless', () => {
     const asked = { sources: [{ place: 'plan:7', input: undefined }] }
-    for (const line of ['health detail', 'osd df', 'balancer off'])
+    for (const line of [
+      'health detail',
+      'osd df',
+      'balancer off',
+      'fs status',
+      'osd status',
+      'osd pool autoscale-status',
+      'orch host ls',
+      'osd metadata 1',
+      'config set osd osd_max_backfills 1',
+    ])
       assert.equal(predicted(line, asked).verdict, 'available')
     for (const line of [
       'auth rm osd.0',
       'config set osd a b',
+      'config set osd osd_max_backfills 0',
       'orch host drain host0',
       'osd reweight-by-utilization',
     ])

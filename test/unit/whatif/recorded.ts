@@ -3,10 +3,11 @@ import * as E from 'fp-ts/lib/Either.js'
 import assert from 'node:assert/strict'
 import { DUMP_NAMES, type Dumps, type Snapshot, decodeSnapshot } from '../../../src/whatif/dumps.ts'
 import { readInputs } from '../../../src/client/input-files.ts'
+import { monMapOfDump } from '../../../src/whatif/input/monmap-json.ts'
 import { decodeInputs } from '../../../src/whatif/input/snapshot.ts'
 import { whatifResultJson } from '../../../src/whatif/json.ts'
 import { type WhatifRequest, type WhatifResult, evaluateWhatif } from '../../../src/whatif/evaluate.ts'
-import { NO_PG_STAT, PG_STATES } from '../../../src/whatif/statistics.ts'
+import { NO_PG_STAT, PG_STATES, type PgStat } from '../../../src/whatif/statistics.ts'
 import { splitSteps } from '../../../src/whatif/step.ts'
 import { fixture } from '../../fixture/fixture.ts'
 
@@ -67,4 +68,36 @@ export const settled = (line: string, asked: Asked = {}): Snapshot => {
     ]),
   )
   return { ...snapshot, map, statistics: { ...snapshot.statistics!, pgs, allocated: new Map() } }
+}
+
+const NO_ERASURE = 'osd pool rm erasure erasure --yes-i-really-really-mean-it'
+const NO_POOLS = `${NO_ERASURE} then osd pool rm device_health_metrics device_health_metrics --yes-i-really-really-mean-it`
+export const CLEAR = /^available$/
+
+export const judged = (line: string, expected: RegExp, asked?: Asked): void => {
+  const { verdict, findings } = predicted(line, asked)
+  assert.match([verdict, ...findings.map(({ reason }) => reason)].join('; '), expected)
+}
+
+/** Only the pool with three replicas on different hosts. */
+export const replicated = (more = 'osd stat'): Snapshot => settled(`${NO_POOLS} then ${more}`)
+
+export const withStats = (snapshot: Snapshot, change: Partial<PgStat>): Snapshot => {
+  const pgs = [...snapshot.statistics!.pgs].map(
+    ([id, stats]) => [id, new Map([...stats].map(([seed, stat]) => [seed, { ...stat, ...change }]))] as const,
+  )
+  return { ...snapshot, statistics: { ...snapshot.statistics!, pgs: new Map(pgs) } }
+}
+
+export const withMonitors = (
+  snapshot: Snapshot,
+  names: readonly string[],
+  locations: readonly string[] = [],
+): Snapshot => {
+  const mons = names.map((name, i) => ({
+    name,
+    addr: `192.0.2.${i + 1}:6789/0`,
+    crush_location: locations[i] ?? '',
+  }))
+  return { ...snapshot, quorum: names, monmap: monMapOfDump({ epoch: 1, fsid: snapshot.map.fsid, mons }) }
 }

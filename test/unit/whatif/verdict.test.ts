@@ -3,52 +3,25 @@ import assert from 'node:assert/strict'
 import { RELEASE } from '../../../src/codec/type/release.ts'
 import { computePeering } from '../../../src/simulation/peering.ts'
 import { osdConfigFile, type Snapshot } from '../../../src/whatif/dumps.ts'
-import { monMapOfDump } from '../../../src/whatif/input/monmap-json.ts'
 import { printWhatifResult } from '../../../src/whatif/print.ts'
-import { PG_STATES, type PgStat } from '../../../src/whatif/statistics.ts'
+import { PG_STATES } from '../../../src/whatif/statistics.ts'
 import {
   type Asked,
   attempted,
+  CLEAR,
+  judged,
   predicted,
   recorded,
   recovering,
   rehearsed,
+  replicated,
   settled,
+  withMonitors,
+  withStats,
   wrong,
 } from './recorded.ts'
 
 const SURE = '--yes-i-really-mean-it'
-const NO_ERASURE = 'osd pool rm erasure erasure --yes-i-really-really-mean-it'
-const NO_POOLS = `${NO_ERASURE} then osd pool rm device_health_metrics device_health_metrics --yes-i-really-really-mean-it`
-const CLEAR = /^available$/
-
-const judged = (line: string, expected: RegExp, asked?: Asked): void => {
-  const { verdict, findings } = predicted(line, asked)
-  assert.match([verdict, ...findings.map(({ reason }) => reason)].join('; '), expected)
-}
-
-/** Only the pool with three replicas on different hosts. */
-const replicated = (more = 'osd stat'): Snapshot => settled(`${NO_POOLS} then ${more}`)
-
-const withStats = (snapshot: Snapshot, change: Partial<PgStat>): Snapshot => {
-  const pgs = [...snapshot.statistics!.pgs].map(
-    ([id, stats]) => [id, new Map([...stats].map(([seed, stat]) => [seed, { ...stat, ...change }]))] as const,
-  )
-  return { ...snapshot, statistics: { ...snapshot.statistics!, pgs: new Map(pgs) } }
-}
-
-const withMonitors = (
-  snapshot: Snapshot,
-  names: readonly string[],
-  locations: readonly string[] = [],
-): Snapshot => {
-  const mons = names.map((name, i) => ({
-    name,
-    addr: `192.0.2.${i + 1}:6789/0`,
-    crush_location: locations[i] ?? '',
-  }))
-  return { ...snapshot, quorum: names, monmap: monMapOfDump({ epoch: 1, fsid: snapshot.map.fsid, mons }) }
-}
 
 describe('the verdict on a healthy cluster', () => {
   for (const [line, expected] of [
@@ -265,7 +238,15 @@ describe('the verdict on monitors and sites', () => {
       monmap: { ...plain.monmap!, stretchModeEnabled: true, tiebreakerMon: 'c' },
     }
     judged('down host0 host1', /^unavailable; 32 PGs of stretch pools/, { snapshot })
-    for (const line of ['down host0 host2', 'down rack0']) judged(line, CLEAR, { snapshot })
+    for (const line of [
+      'down host0 host2',
+      'down rack0',
+      'down rack0 then up rack0 then wait then down rack1',
+    ])
+      judged(line, CLEAR, { snapshot })
+    judged('down rack0 then up rack0 then down rack1', /^unavailable/, { snapshot })
+    judged('osd crush rename-bucket rack0 east', /^cannot_tell; Ceph's monitor accepts/, { snapshot })
+    judged('osd crush move host0 root=default rack=rack9', /^\w+;.*site without monitors/, { snapshot })
   })
 })
 

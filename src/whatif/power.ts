@@ -1,0 +1,185 @@
+/** What `down` and `up` stop and start, and what is switched off after some steps. */
+import * as E from 'fp-ts/lib/Either.js'
+import { bucketOf, type CrushMap } from '../map/crush/crush-map.ts'
+import { devicesUnder, itemIdOfName, parentOf } from '../map/crush/location.ts'
+import { osdExists, osdIsIn, osdIsUp, type OsdMap, osdOf } from '../map/osd-map/osd-map.ts'
+import { isHost, type Machine, type Machines, type Place } from './machines.ts'
+
+/** A host or a larger bucket that is switched off, and may contain daemons of unknown place. */
+interface Area {
+  readonly isHost: boolean
+  /** Its buckets, and those above them. */
+  readonly path: readonly number[]
+  readonly buckets: readonly number[]
+}
+
+/** What a name after `down` or `up` stands for. */
+export interface Target {
+  readonly osds: readonly number[]
+  /** The OSDs that are named one by one. */
+  readonly named: readonly number[]
+  readonly daemons: readonly string[]
+  readonly areas: readonly Area[]
+  /** The daemons that are included only because they share a machine. */
+  readonly neighbours: readonly string[]
+}
+
+export interface Power {
+  readonly machines: Machines
+  /** The map before the first step. */
+  readonly first: OsdMap
+  /** The monitors and MDSs that are stopped. */
+  readonly off: ReadonlySet<string>
+  readonly areas: readonly Area[]
+  /** For each OSD that a `down` has included: whether it has been running. */
+  readonly hasRun: ReadonlyMap<number, boolean>
+  /** Whether any step has switched off a machine. */
+  readonly wasUsed: boolean
+}
+
+export const initialPower = (machines: Machines, first: OsdMap): Power => ({
+  machines,
+  first,
+  off: new Set(),
+  areas: [],
+  hasRun: new Map(),
+  wasUsed: false,
+})
+
+const pathOf = (crush: CrushMap, id: number): readonly number[] => {
+  const parent = parentOf(crush, id)
+  return parent === undefined ? [id] : [id, ...pathOf(crush, parent.id)]
+}
+
+const bucketsUnder = (crush: CrushMap, id: number): readonly number[] =>
+  id >= 0 ? [] : [id, ...(bucketOf(crush, id)?.items ?? []).flatMap((item) => bucketsUnder(crush, item))]
+
+/** The id of an OSD or a bucket. */
+export const itemNamed = (map: OsdMap, name: string): number | undefined => {
+  const idText = /^(?:osd\.)?(\d+)$/.exec(name)?.[1]
+  const id = itemIdOfName(map.crush, name) ?? (idText === undefined ? undefined : Number(idText))
+  return id !== undefined && (id < 0 || osdExists(map, id)) ? id : undefined
+}
+
+/** Whether a step has created the OSD, possibly with the id of an old one. */
+const isNew = (first: OsdMap, map: OsdMap, osd: number): boolean =>
+  !osdExists(first, osd) || osdOf(first, osd).uuid !== osdOf(map, osd).uuid
+
+/** The target for an OSD or a bucket, or for a machine that is no bucket. */
+export const targetOfItem = ({ machines, first }: Power, map: OsdMap, item: number | Machine): Target => {
+  const { crush } = map
+  if (typeof item === 'number' && item >= 0)
+    return { osds: [item], named: [item], daemons: [], areas: [], neighbours: [] }
+  const isBucket = typeof item === 'number'
+  const inner = isBucket ? bucketsUnder(crush, item) : []
+  const stopping = new Set(
+    isBucket
+      ? inner.flatMap((id) => [
+          ...(machines.ofBucket.get(id) ??
+            (isHost(crush, id) ? [machines.named(crush.itemNames.get(id) ?? '') ?? []].flat() : [])),
+        ])
+      : [item],
+  )
+  const own = new Set(isBucket ? devicesUnder(crush, item).filter((osd) => osdExists(map, osd)) : [])
+  const others = [...stopping].flatMap(({ osds }) =>
+    osds.filter((osd) => !own.has(osd) && osdExists(map, osd) && !isNew(first, map, osd)),
+  )
+  const hosts = others.flatMap((osd) => parentOf(crush, osd)?.id ?? []).filter((id) => isHost(crush, id))
+  const buckets = [...new Set([...inner, ...hosts])]
+  const daemons = machines.places
+    .filter(
+      (place) =>
+        place.machines.some((one) => stopping.has(one)) || place.buckets.some((id) => buckets.includes(id)),
+    )
+    .map(({ daemon }) => daemon)
+  const path = [...(isBucket ? [item] : []), ...new Set(hosts)].flatMap((id) => pathOf(crush, id))
+  return {
+    osds: [...own, ...others],
+    named: [],
+    daemons,
+    areas: [{ isHost: !isBucket || isHost(crush, item), path, buckets }],
+    neighbours: [...daemons, ...others.map((osd) => `osd.${osd}`)],
+  }
+}
+
+/** Errors: a message for an unknown name. */
+export const targetOf = (power: Power, map: OsdMap, names: readonly string[]): E.Either<string, Target> => {
+  if (names.length === 0) return E.left('name an OSD or a CRUSH bucket, such as osd.3, a host or a rack')
+  const targets: Target[] = []
+  for (const name of names) {
+    const isDaemon = /^(?:osd|mon|mds)\./.test(name)
+    const item = itemNamed(map, name) ?? (isDaemon ? undefined : power.machines.named(name))
+    if (item !== undefined) targets.push(targetOfItem(power, map, item))
+    else if (power.machines.places.some(({ daemon }) => daemon === name))
+      targets.push({ osds: [], named: [], daemons: [name], areas: [], neighbours: [] })
+    else
+      return E.left(
+        `there is no OSD or CRUSH bucket ${name}, and no such machine or daemon; \`osd tree\` lists the buckets`,
+      )
+  }
+  const all = <A>(part: (target: Target) => readonly A[]): readonly A[] => [...new Set(targets.flatMap(part))]
+  return E.right({
+    osds: all(({ osds }) => osds),
+    named: all(({ named }) => named),
+    daemons: all(({ daemons }) => daemons),
+    areas: all(({ areas }) => areas),
+    neighbours: all(({ neighbours }) => neighbours),
+  })
+}
+
+const areasOutside = (areas: readonly Area[], others: readonly Area[]): readonly Area[] =>
+  areas.filter(({ buckets }) => !others.some((other) => buckets.every((id) => other.buckets.includes(id))))
+
+/** `map` is the map before the step. */
+export const switchedOff = (power: Power, map: OsdMap, { osds, daemons, areas }: Target): Power => ({
+  ...power,
+  off: new Set([...power.off, ...daemons]),
+  areas: areas
+    .filter(({ buckets }) => buckets.length > 0)
+    .reduce((all, area) => [...areasOutside(all, [area]), area], power.areas),
+  hasRun: new Map([
+    ...power.hasRun,
+    ...osds.map((osd) => [osd, osdIsUp(map, osd) || power.hasRun.get(osd) === true] as const),
+  ]),
+  wasUsed: power.wasUsed || areas.length > 0,
+})
+
+export const switchedOn = (power: Power, { daemons, areas }: Target): Power => ({
+  ...power,
+  off: new Set([...power.off].filter((daemon) => !daemons.includes(daemon))),
+  areas: areasOutside(power.areas, areas),
+})
+
+/** Whether an OSD is down only because its whole host is. It has failed earlier if it has missed the host's last start, or is out alone. */
+const isDownWithHost = (map: OsdMap, osd: number): boolean =>
+  (parentOf(map.crush, osd)?.items ?? [])
+    .filter((other) => other >= 0 && osdExists(map, other))
+    .every(
+      (other) =>
+        !osdIsUp(map, other) &&
+        osdOf(map, other).info.upFrom <= osdOf(map, osd).info.downAt &&
+        (osdIsIn(map, osd) || !osdIsIn(map, other)),
+    )
+
+/** Whether `up` starts an OSD. A reboot repairs no disk, so an OSD that had failed by itself starts only if it is named, without a `down`. */
+export const canStart = ({ first, hasRun }: Power, map: OsdMap, { named }: Target, osd: number): boolean =>
+  isNew(first, map, osd) ||
+  osdIsUp(first, osd) ||
+  (hasRun.get(osd) ?? (named.includes(osd) || isDownWithHost(first, osd)))
+
+/** The highest number of `places` that the failed areas may contain, although they are not known to. */
+export const countAtRisk = (places: readonly Place[], { areas }: Power): number => {
+  const mayBeIn = (place: Place, isOnHost: boolean): boolean =>
+    areas.some(
+      (area) => area.isHost === isOnHost && place.buckets.every((known) => area.path.includes(known)),
+    )
+  const inRacks = places.filter((place) => place.unknown !== 'none' && mayBeIn(place, false))
+  const onHosts = places.filter(
+    (place) => place.unknown === 'all' && !inRacks.includes(place) && mayBeIn(place, true),
+  )
+  return [...new Set(onHosts.map(({ machines }) => machines[0]))]
+    .map((machine) => onHosts.filter(({ machines }) => machines[0] === machine).length)
+    .sort((a, b) => b - a)
+    .slice(0, areas.filter((area) => area.isHost).length)
+    .reduce((sum, count) => sum + count, inRacks.length)
+}

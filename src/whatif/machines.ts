@@ -223,7 +223,7 @@ const assumptionsOf = (
     [joined.length > 0, `These buckets are on one machine, and stop together: ${truncatedList(joined)}.`],
     [
       shared.size > 0,
-      `Assumed: this is a test cluster, and it means nothing that all hosts share ${[...shared].join(' and ')}.`,
+      `Assumed: this is a test cluster, and its hosts fail separately, although all are on ${[...shared].join(' and ')}.`,
     ],
     [
       !hasHostnames && shared.size === 0,

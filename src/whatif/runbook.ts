@@ -17,7 +17,7 @@ const PROMPT = /^(?:\$|\[[^\]]{1,200}\][#$]|[\w-]{1,64}@[^\s#$]{1,200}[#$]) /
 /** A command after root's prompt `# `, or in a comment. */
 const AFTER_HASH = new RegExp(
   `^\\s*#\\s*(?=(?:sudo |monclave )*(?:${[
-    /(?:\S*\/)?(?:ceph|cephadm|ceph-\w+|rados|rbd|systemctl|kubectl|ssh) +[a-z-]/,
+    /(?:[\w./]{0,40}\/)?(?:ceph|cephadm|ceph-\w+|rados|rbd|systemctl|kubectl|ssh) +[a-z-]/,
     /(?:reboot|poweroff)\s*$|shutdown +(?:-|now)|(?:for|while|until) .*; *do\b/,
     /(?:down|up|out|in) +[a-z._-]*\d[\w.-]*(?: +[\w.-]+)?\s*$/,
   ]
@@ -60,7 +60,8 @@ const splitCommands = (line: string): E.Either<string, readonly (readonly string
       return E.left(
         `\`${text.slice(at, at + 30)}\` needs a shell; write out variables, loops and pipes, close all quotes, and write \`wait\` to wait for recovery`,
       )
-    if (/^[;&]/.test(token)) commands.push(...(token === '&' ? [[BACKGROUND]] : []), [])
+    if (token === '&') commands.push([BACKGROUND], [])
+    else if (/^[;&]/.test(token)) commands.push([])
     else if (!/^[\s#]/.test(token)) commands.at(-1)?.push(unquote(token))
   }
   return E.right(commands)

@@ -53,7 +53,7 @@ const MdsMap = t.exact(
 export const FsDump = t.exact(
   record(
     { filesystems: t.array(t.exact(record({ mdsmap: MdsMap }, { id: I32 }))) },
-    { standbys: t.array(Mds) },
+    { epoch: t.number, standbys: t.array(Mds) },
   ),
 )
 export type FsDump = t.TypeOf<typeof FsDump>

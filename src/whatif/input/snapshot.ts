@@ -1,4 +1,4 @@
-/** Combines input files of any kinds into one `Snapshot`. Of two osdmaps the newer counts; otherwise a later file replaces an earlier one. */
+/** Combines input files of any kinds into one `Snapshot`. Of two maps the newer counts; otherwise a later file replaces an earlier one. */
 import * as E from 'fp-ts/lib/Either.js'
 import { RELEASE, releaseName } from '../../codec/type/release.ts'
 import type { OsdMap } from '../../map/osd-map/osd-map.ts'
@@ -168,7 +168,10 @@ export const decodeInputs = (files: readonly InputFile[], isLive = false): E.Eit
       settings: lastOf(sources, 'settings'),
       osdSettings: lastOf(sources, 'osdSettings'),
       fileSystems: lastOf(sources, 'fileSystems'),
-      fsDump: lastOf(sources, 'fsDump'),
+      fsDump: sources
+        .flatMap(({ fsDump }) => fsDump ?? [])
+        .sort((a, b) => (a.epoch ?? 0) - (b.epoch ?? 0))
+        .at(-1),
       hostnames: new Map(sources.flatMap(({ hostnames = [] }) => [...hostnames])),
       estimates: [...estimates, ...skipped, ...mapEstimates(map, main, monmap?.minMonRelease)],
     })

@@ -82,7 +82,7 @@ const gatherEvidence = (
   })(locateDaemons(snapshot, monitorPlaces))
 
 /** The cluster after the steps. */
-export interface Rehearsal {
+interface Rehearsal {
   readonly evidence: Evidence
   readonly replies: WhatifResult['replies']
   readonly copy: Context

@@ -68,19 +68,30 @@ const createNormalizer = (hostnames: Iterable<string>): ((name: string) => strin
 interface OsdMachines {
   readonly byIdentifier: Map<string, Machine>
   readonly ofBucket: Machines['ofBucket']
-  /** The identifiers that all buckets have. These buckets are not machines, but stand for those in a test cluster. */
+  /** The identifiers that all OSDs of several buckets have. These buckets are not machines, but stand for those in a test cluster. */
   readonly shared: ReadonlySet<string>
   readonly hasHostnames: boolean
   readonly normalize: (name: string) => string
 }
 
-const sharedIdentifiers = (
-  pairs: readonly (readonly [identifier: string, bucket: number])[],
-): readonly string[] => {
-  const { size } = new Set(pairs.map(([, bucket]) => bucket))
-  return [...groupBy(pairs)].flatMap(([identifier, buckets]) =>
-    size > 1 && buckets.size === size ? identifier : [],
-  )
+interface OsdIdentifiers {
+  readonly bucket: number
+  readonly names: readonly string[]
+  readonly ips: readonly string[]
+}
+
+const sharedIdentifiers = (crush: CrushMap, osds: readonly OsdIdentifiers[]): ReadonlySet<string> => {
+  const [names = [], ips = []] = (['names', 'ips'] as const).map((kind) => {
+    const known = osds.filter((osd) => osd.bucket < 0 && osd[kind].length > 0)
+    return new Set(known.map(({ bucket }) => bucket)).size > 1
+      ? (known[0]?.[kind] ?? []).filter((one) => known.every((osd) => osd[kind].includes(one)))
+      : []
+  })
+  // Buckets such as node1-ssd and node1-hdd are parts of one real machine.
+  const isPartOf = (name: string, { bucket }: OsdIdentifiers): boolean =>
+    bucket === 0 ||
+    `${crush.itemNames.get(bucket) ?? ''}-`.toLowerCase().replaceAll('_', '-').startsWith(`${name}-`)
+  return new Set(names.some((name) => osds.every((osd) => isPartOf(name, osd))) ? [] : [...names, ...ips])
 }
 
 const findOsdMachines = ({ map, hostnames = new Map<string, string>() }: Snapshot): OsdMachines => {
@@ -95,13 +106,7 @@ const findOsdMachines = ({ map, hostnames = new Map<string, string>() }: Snapsho
       ips: ipsOf([clientAddrs, clusterAddrs].flatMap(unpackAddrs)),
     }
   })
-  const shared = new Set(
-    (['names', 'ips'] as const).flatMap((kind) =>
-      sharedIdentifiers(
-        osds.flatMap((osd) => (osd.bucket < 0 ? osd[kind] : []).map((one) => [one, osd.bucket] as const)),
-      ),
-    ),
-  )
+  const shared = sharedIdentifiers(map.crush, osds)
   const parents = new Map<string, string>()
   const rootOf = (identifier: string): string => {
     let root = identifier

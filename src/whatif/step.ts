@@ -322,7 +322,7 @@ const withCommand = (
 }
 
 /** What a step needs besides its words. */
-export interface StepContext {
+interface StepContext {
   readonly copy: Context
   readonly power: Power
   readonly input: Buffer

@@ -55,6 +55,17 @@ describe('a machine', () => {
     }
   })
 
+  it('stands for several in a test cluster, unless all buckets have its name', () => {
+    const snapshot = withHostnames(['n', 'n', 'n', 'n'])
+    assert.equal(upOsds('down host0', snapshot).length, 6)
+    assert.match(predicted('down host0', { snapshot }).caveats.join(), /Assumed: this is a test cluster/)
+    const renamed = settled(
+      [0, 1, 2, 3].map((n) => `osd crush rename-bucket host${n} n-${n}`).join(' then '),
+      { snapshot },
+    )
+    assert.deepEqual(upOsds('down n-0', renamed), [])
+  })
+
   it('is told from others by the domain of its name, and may be named instead of a bucket', () => {
     for (const nodes of [
       ['n.east', 'n.west', 'n2', 'n3'],

@@ -4,7 +4,7 @@ import { entityClient } from '../auth/cephx/client.ts'
 import { CON_MODE } from '../auth/contract.ts'
 import { BLANK_ADDR, withNonce } from '../codec/type/entity-addr.ts'
 import { ENTITY_TYPE } from '../codec/type/entity-name.ts'
-import { FEATURES_16 } from '../codec/type/feature.ts'
+import { NEWEST_TESTED_RELEASE, releaseInfoOf } from '../map/release.ts'
 import { Messenger } from '../net/messenger.ts'
 import type { NetEvent } from '../net/contract.ts'
 import { awakeMs, now } from '../node/os/clock.ts'
@@ -24,7 +24,8 @@ export const createClientMessenger = (
     num: -1n,
     // The nonce lets monitors recognize that a repeated request comes from the same client; see monitor/request/once.ts.
     addrs: [withNonce(BLANK_ADDR, randomInt(1, 2 ** 32))],
-    featuresSupported: FEATURES_16,
+    // Monitors refuse a client that lacks a feature of their osdmap, and leave the newer fields out of the maps for an old one.
+    featuresSupported: releaseInfoOf(NEWEST_TESTED_RELEASE).connectionFeatures,
     featuresRequired: () => 0n,
     clock: { awakeMs, now },
     random: { bytes: randomBytes },

@@ -324,6 +324,7 @@ export class LosslessConnection implements Connection, LinkHandler {
       openSession: () => this.applyOutcome(requestSession(this.session, openingParams())),
       validateSession: (_, frame) => {
         this.recordPeerIdent(frame)
+        if (frame._tag === 'IDENT_MISSING_FEATURES') this.net.featuresDemanded(frame.features)
         return this.applyOutcome(applyReply(this.session, frame, openingParams()))
       },
       adopt: ({ link }) => {

@@ -299,6 +299,7 @@ export class Messenger {
         return this.globalSeq
       },
       newCookie: () => random.bytes(8).readBigUInt64LE(0) | 1n,
+      featuresDemanded: (features) => (this.ownFeatures |= features & (this.options.featuresOnDemand ?? 0n)),
       learnAddr: (addr) => this.learnAddr(addr),
       authClientFor,
       dial: createDialer(entityType, network, socketOptions),

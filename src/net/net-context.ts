@@ -88,6 +88,8 @@ export interface MessengerOptions {
   /** Our addresses. If the first one is blank, it gets the IP that the first peer reports; its type and nonce are kept. */
   readonly addrs: EntityAddrvec
   readonly featuresSupported: bigint
+  /** Further features, which are advertised once a peer monitor has refused us for their lack. */
+  readonly featuresOnDemand?: bigint
   /** Returns the features that a peer of this type must support. */
   readonly featuresRequired: (peerType: number) => bigint
   readonly clock: Clock
@@ -138,6 +140,8 @@ export interface NetContext {
   readonly nextGlobalSeq: (above?: bigint) => bigint
   /** Returns a random session cookie that is not 0. */
   readonly newCookie: () => bigint
+  /** A peer monitor requires these features, which we have not advertised. */
+  readonly featuresDemanded: (features: bigint) => void
   readonly learnAddr: (addr: EntityAddr) => void
   readonly authClientFor: (peer: {
     readonly type: number

@@ -1,9 +1,9 @@
 /** Creates a monitor's messenger, with the clock, random source and network of the given `System`. */
 import { ENTITY_TYPE } from '../codec/type/entity-name.ts'
-import { requiredFeaturesOf } from '../codec/type/feature.ts'
 import { ownRelease } from '../monitor/release.ts'
 import { mustWait } from '../monitor/request/request-bytes.ts'
 import { ownAuthorizer } from '../monitor/session/own-authorizer.ts'
+import { FEATURES_ON_DEMAND, requiredFeaturesOf } from '../monitor/session/required-features.ts'
 import type { MonitorState } from '../monitor/state.ts'
 import type { NetEvent } from '../net/contract.ts'
 import { IDLE_TIMEOUT_MS, READY_TIMEOUT_MS } from '../net/limit.ts'
@@ -47,7 +47,8 @@ export const createMonMessenger = (
     num: -1n,
     addrs,
     featuresSupported: ownRelease(state()).connectionFeatures,
-    featuresRequired: (peerType) => requiredFeaturesOf(peerType),
+    featuresOnDemand: FEATURES_ON_DEMAND,
+    featuresRequired: (peerType) => requiredFeaturesOf(state(), peerType),
     clock,
     scheduler,
     network,

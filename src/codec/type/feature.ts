@@ -3,7 +3,6 @@
  * A feature of the second incarnation also requires bit 57, and one of the third requires bits 57 and 28.
  * Source: ceph src/include/ceph_features.h.
  */
-import { ENTITY_TYPE } from './entity-name.ts'
 import { RELEASE } from './release.ts'
 
 const bit = (n: number): bigint => 1n << BigInt(n)
@@ -163,18 +162,3 @@ export const featuresOfRelease = (release: number): bigint =>
     (mask, [since, adds]) => (since <= Math.max(release, RELEASE.argonaut) ? mask | adds : mask),
     0n,
   )
-
-/**
- * Returns the features that a monitor of a newly created cluster requires of a peer of `entityType`.
- *
- * Source: ceph src/mon/Monitor.cc (messenger policies), src/mon/OSDMonitor.cc update_msgr_features; captured traffic.
- */
-export const requiredFeaturesOf = (entityType: number): bigint =>
-  REQUIRED_BY_TYPE.get(entityType) ?? REQUIRED_OF_CLIENTS
-
-const REQUIRED_OF_CLIENTS = 0x0c01020002040000n
-const REQUIRED_BY_TYPE: ReadonlyMap<number, bigint> = new Map([
-  [ENTITY_TYPE.mon, 0x0800000000200000n],
-  [ENTITY_TYPE.mgr, 0x0800000000000000n],
-  [ENTITY_TYPE.osd, 0x2e01020002044000n],
-])

@@ -31,7 +31,7 @@ const hasStep = (rule: CrushRule, ops: readonly number[]): boolean =>
   rule.steps.some(({ op }) => ops.includes(op))
 
 /** Whether a rule has an indep step, set_choose_tries or set_chooseleaf_tries. */
-const isV2Rule = (rule: CrushRule): boolean =>
+export const isV2Rule = (rule: CrushRule): boolean =>
   hasStep(rule, [
     RULE_OP.choose_indep,
     RULE_OP.chooseleaf_indep,

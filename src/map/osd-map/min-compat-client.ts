@@ -1,23 +1,22 @@
-/** Computes an OSDMap's min_compat_client. Source: ceph src/osd/OSDMap.cc OSDMap::get_min_compat_client, get_features. */
-import { crushRequirement, isV3Rule, isV5Rule } from '../crush/requirement.ts'
+/** Computes an OSDMap's min_compat_client. Source: ceph src/osd/OSDMap.cc OSDMap::get_min_compat_client. */
+import { FEATURE, hasFeature } from '../../codec/type/feature.ts'
 import { RELEASE } from '../../codec/type/release.ts'
-import { PRIMARY_AFFINITY_DEFAULT, POOL_FLAG } from './constant.ts'
 import type { OsdMap } from './osd-map.ts'
+import { clientFeaturesOf } from './used-features.ts'
+
+/** Newest first. Upmaps share their bit with CRUSH_CHOOSE_ARGS, and primary affinities with CRUSH_TUNABLES3. */
+const RELEASE_BY_FEATURE: readonly (readonly [mask: bigint, release: number])[] = [
+  [FEATURE.CRUSH_MSR, RELEASE.squid],
+  [FEATURE.SERVER_REEF, RELEASE.reef],
+  [FEATURE.CRUSH_CHOOSE_ARGS, RELEASE.luminous],
+  [FEATURE.CRUSH_TUNABLES5, RELEASE.jewel],
+  [FEATURE.CRUSH_V4, RELEASE.hammer],
+  [FEATURE.CRUSH_TUNABLES3, RELEASE.firefly],
+  [FEATURE.OSD_CACHEPOOL, RELEASE.firefly],
+  [FEATURE.CRUSH_TUNABLES2, RELEASE.dumpling],
+  [FEATURE.OSDHASHPSPOOL, RELEASE.dumpling],
+]
 
 /** The oldest release whose clients understand everything that `map` uses. */
-export const minCompatClient = (map: OsdMap): number => {
-  const crush = crushRequirement(map.crush)
-  const pools = [...map.pools.values()]
-  const rules = pools.flatMap(({ crushRule }) => map.crush.rules[crushRule] ?? [])
-  if (crush.msrRules) return RELEASE.squid
-  if (map.pgUpmapPrimaries.size > 0) return RELEASE.reef
-  if (map.pgUpmap.size > 0 || map.pgUpmapItems.size > 0 || crush.incompatibleChooseArgs)
-    return RELEASE.luminous
-  if (crush.tunables5 || rules.some(isV5Rule)) return RELEASE.jewel
-  if (crush.straw2Buckets) return RELEASE.hammer
-  const hasAffinity = map.osds.some(({ primaryAffinity }) => primaryAffinity !== PRIMARY_AFFINITY_DEFAULT)
-  const hasTiers = pools.some(({ tiers, tierOf }) => tiers.size > 0 || tierOf >= 0n)
-  if (hasAffinity || hasTiers || crush.tunables3 || rules.some(isV3Rule)) return RELEASE.firefly
-  const hasHashpspool = pools.some(({ flags }) => (flags & POOL_FLAG.HASHPSPOOL) !== 0n)
-  return crush.tunables2 || hasHashpspool ? RELEASE.dumpling : RELEASE.argonaut
-}
+export const minCompatClient = (map: OsdMap): number =>
+  RELEASE_BY_FEATURE.find(([mask]) => hasFeature(clientFeaturesOf(map), mask))?.[1] ?? RELEASE.argonaut

@@ -82,6 +82,9 @@ export interface TestPeerOptions {
   /** The time of day. */
   readonly now?: () => number
   readonly mustWait?: (connection: ConnectionId) => boolean
+  readonly features?: Partial<
+    Pick<MessengerOptions, 'featuresSupported' | 'featuresRequired' | 'featuresOnDemand'>
+  >
   readonly throttle?: Throttle
   readonly limitSendQueue?: MessengerOptions['limitSendQueue']
   readonly tooLargeReply?: MessengerOptions['tooLargeReply']
@@ -109,6 +112,7 @@ export const testPeer = (options: TestPeerOptions): TestPeer => {
     addrs: options.addrs ?? [entityAddr('any', '0.0.0.0', 0, 77)],
     featuresSupported: 0x3f01cfbdfffdffffn,
     featuresRequired: () => 0n,
+    ...options.features,
     clock: { awakeMs: () => performance.now(), now: options.now ?? Date.now },
     random: { bytes: randomBytes },
     log: { debug: note, info: note, warn: note },

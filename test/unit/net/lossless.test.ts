@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import fc from 'fast-check'
 import { expectDefined } from '../../../src/base/assert.ts'
+import { FEATURE, FEATURES_20 } from '../../../src/codec/type/feature.ts'
 import { ENTITY_TYPE } from '../../../src/codec/type/entity-name.ts'
 import { entityAddr, portOf, type EntityAddrvec } from '../../../src/codec/type/entity-addr.ts'
 import type { ConnectionId } from '../../../src/net/contract.ts'
@@ -361,4 +362,19 @@ describe('monitors that have only v1 addresses', () => {
         await end(both)
       }
     })
+})
+
+describe('a monitor whose peer requires a feature that it has not advertised', () => {
+  it('advertises the feature at its next attempt', async () => {
+    const features = { featuresSupported: FEATURES_20, featuresRequired: () => FEATURE.CRUSH_MSR }
+    const member = await listeningPeer({ type: 'mon', num: 0n, features })
+    const joiner = await listeningPeer({ type: 'mon', features: { featuresOnDemand: FEATURE.CRUSH_MSR } })
+    try {
+      joiner.messenger.send(join(joiner, member), testMessage('probe'))
+      await until(() => texts(member).length === 1, 'the probe')
+      assert.ok(joiner.log.some((line) => line.includes('requires features 0x4000000000')))
+    } finally {
+      await Promise.all([member, joiner].map(({ messenger }) => messenger.shutdown()()))
+    }
+  })
 })

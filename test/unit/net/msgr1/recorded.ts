@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
 import { entityAddr, type EntityAddr } from '../../../../src/codec/type/entity-addr.ts'
-import { FEATURES_16, requiredFeaturesOf } from '../../../../src/codec/type/feature.ts'
+import { FEATURES_16 } from '../../../../src/codec/type/feature.ts'
 import { ByteQueue } from '../../../../src/net/byte-queue.ts'
 import { FRAME_BYTES_MAX } from '../../../../src/net/limit.ts'
 import { accept, type AcceptState, type LegacyServer } from '../../../../src/net/msgr1/accept.ts'
@@ -12,6 +12,9 @@ import { describeStreamError } from '../../../../src/net/msgr1/stream-error.ts'
 import { createUnitReader, type Unit } from '../../../../src/net/msgr1/unit.ts'
 
 const DIRECTORY = join(import.meta.dirname, '../../../fixture/msgr1')
+
+/** What the recorded monitor required of clients. */
+const NEW_CLUSTER_FEATURES = 0x0c01020002040000n
 
 export type RecordedName = 'kernel-client' | 'kernel-client-old' | 'osd-boot'
 
@@ -25,7 +28,7 @@ export const serverOf = (fields: Partial<LegacyServer> = {}): LegacyServer => ({
   peerAddr: loopback(40_000),
   globalSeq: 1n,
   featuresSupported: FEATURES_16,
-  featuresRequired: requiredFeaturesOf,
+  featuresRequired: () => NEW_CLUSTER_FEATURES,
   ...fields,
 })
 

@@ -26,7 +26,7 @@ import { authenticateClient, buildServiceTickets } from './cephx/server.ts'
 import { AUTH_METHOD, type AuthIdentity } from './contract.ts'
 import { USAGE, writeSealedBlob } from './crypto.ts'
 import { type CryptoKey, isUsableKey } from './crypto-key.ts'
-import { entryOf, isKeyOf } from './entity-auth.ts'
+import { type EntityAuth, entryOf, isKeyOf } from './entity-auth.ts'
 import { type KeyServer, serviceSecretById } from './key-server.ts'
 import type { AuthOptions } from './options.ts'
 import { encodeRotatingSecrets } from './rotating-secrets.ts'
@@ -46,6 +46,8 @@ export interface MAuthOutcome {
   readonly payload: Buffer
   /** Why the result is not 0; not sent to the peer. */
   readonly refused?: Refusal
+  /** After the renewal of an auth ticket: the entity's record, with the key that the peer has proved. */
+  readonly proved?: EntityAuth
 }
 
 const EMPTY_BUFFER = Buffer.alloc(0)
@@ -75,6 +77,12 @@ export const handleMAuth = (
   const requestType = decodeRequestHeader(r)
   if (r.failed) return errorOutcome('Malformed', AUTH_ERRNO.EPERM, 'truncated request')
   if (requestType === CEPHX_GET_AUTH_SESSION_KEY) return renewAuthTicket(identity, payload, context)
+  if (identity.keyStatus === 'removed')
+    return errorOutcome(
+      'UnknownEntity',
+      AUTH_ERRNO.EACCES,
+      'no tickets or rotating keys: its entity was removed',
+    )
   if (requestType === CEPHX_GET_PRINCIPAL_SESSION_KEY) return issueServiceTickets(identity, r, context)
   if (requestType === CEPHX_GET_ROTATING_KEY) return fetchRotatingKeys(identity, context)
   return errorOutcome('Malformed', AUTH_ERRNO.EINVAL, `unknown request ${requestType}`)
@@ -93,7 +101,7 @@ const renewAuthTicket = (identity: AuthIdentity, payload: Buffer, context: MAuth
   const grant = authenticateClient(claim, payload, { ...context, connectionSecretBytes: undefined })
   return E.isLeft(grant)
     ? refusalOutcome(grant.left, EMPTY_BUFFER)
-    : { result: 0, payload: grant.right.payload }
+    : { result: 0, payload: grant.right.payload, proved: grant.right.entity }
 }
 
 // Issues service tickets, but only in exchange for the session's own auth ticket. A ticket for another service is not accepted, because

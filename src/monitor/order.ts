@@ -36,6 +36,7 @@ import { adoptMaxGlobalId } from './session/handshake.ts'
 import { sendChangedHealth } from './session/mgr-digest.ts'
 import { shareOsdmap } from './session/osdmap-push.ts'
 import { forgetUsedKeys } from './session/used-key.ts'
+import { scheduleKeyCheck } from './session/key-change.ts'
 import { expireSessions, disconnectOtherSiteOsds } from './session/expiry.ts'
 import { pushSubscriptions } from './session/subscription.ts'
 import type { Owner } from './state.ts'
@@ -80,6 +81,7 @@ const REFRESHED: readonly (readonly [changed: ServiceName | 'any' | 'none', Reac
   ['mgr', reconnectIfMgrChanged],
   ['auth', adoptMaxGlobalId],
   ['auth', forgetUsedKeys],
+  ['auth', scheduleKeyCheck],
   ['any', (turn, { changed }) => pushSubscriptions(turn, changed)],
   ['any', (turn, { changes }) => sendChangedHealth(turn, changes)],
   ['osdmap', shareOsdmap],

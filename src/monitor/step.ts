@@ -56,6 +56,7 @@ import { runServiceEffects } from './request/service-effect.ts'
 import { checkWaiters, isBatchOpen, wakeWaiter } from './request/wake.ts'
 import type { Queue } from './run-queue.ts'
 import { continueScrub, startScrub } from './scrub/scrub.ts'
+import { adoptProvedKey } from './session/key-change.ts'
 import { closeClients, expireSessions } from './session/expiry.ts'
 import { closeAttempt, handleAuthRequest, handleAuthRequestMore } from './session/handshake.ts'
 import { handleLoginMessage } from './session/login.ts'
@@ -205,6 +206,9 @@ const runTask = (turn: FullTurn, task: Task): void => {
       return
     case 'Dispatch':
       dispatchOrRollBack(turn, task.request)
+      return
+    case 'KeyProved':
+      adoptProvedKey(turn, task.connection, task.proved)
       return
     case 'SendOsdmaps':
       sendOsdmaps(turn, task.connection, task.since)

@@ -46,6 +46,7 @@ export type Task =
   | { readonly _tag: 'PostponeJoin' }
   /** A client or daemon has authenticated. */
   | { readonly _tag: 'LoggedIn' }
+  | Extract<ServiceEffect, { readonly _tag: 'KeyProved' }>
   /** A request waits for a confirmation of the quorum. */
   | { readonly _tag: 'AskConfirmation' }
   /** The store was changed by something other than Paxos. */

@@ -12,8 +12,8 @@ export const isSessionCapable = (
   { identity, socketAddr }: Session,
   { service, perms, command }: RequiredCap,
   args?: ReadonlyMap<string, string>,
-): boolean =>
-  isCapable(identity.caps, {
+): boolean => {
+  const request = {
     service,
     command,
     args,
@@ -22,4 +22,8 @@ export const isSessionCapable = (
     opX: perms.includes('x'),
     entity: identity.entityName,
     address: socketAddr,
-  })
+  }
+  // What is granted after a key was replaced is meant for the holder of the new key.
+  const limit = identity.keyStatus === undefined ? undefined : identity.loginCaps
+  return isCapable(identity.caps, request) && (limit === undefined || isCapable(limit, request))
+}

@@ -17,7 +17,7 @@
 import type { FeatureMap } from '../codec/type/feature-map.ts'
 import type { StoreWork } from '../store/long-range.ts'
 import type { ServiceCommand } from './command.ts'
-import type { KeyMap } from '../auth/entity-auth.ts'
+import type { EntityAuth, KeyMap } from '../auth/entity-auth.ts'
 import type { GlobalIds } from '../auth/global-id.ts'
 import type { Refusal } from '../auth/refusal.ts'
 import type { UsedKeys } from '../auth/used-key.ts'
@@ -284,6 +284,8 @@ export type ServiceEffect =
     }
   /** Writes the cluster's health to the cluster log now, and again at regular intervals. */
   | { readonly _tag: 'LogOverallHealth' }
+  /** A session has proved a key again, to renew its auth ticket. */
+  | { readonly _tag: 'KeyProved'; readonly connection: number; readonly proved: EntityAuth }
   /** Logs that the request was refused, and why. */
   | { readonly _tag: 'Refused'; readonly request: Request; readonly refusal: Refusal }
 

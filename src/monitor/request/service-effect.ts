@@ -53,7 +53,8 @@ const runServiceEffect = (turn: Turn<'request'>, effect: ServiceEffect): void =>
       turn.emit(effect)
       return
     case 'LogOverallHealth':
-      turn.defer({ _tag: 'LogOverallHealth' })
+    case 'KeyProved':
+      turn.defer(effect)
       return
     case 'Refused': {
       const { identity, socketAddr } = effect.request.session

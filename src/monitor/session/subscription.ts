@@ -10,9 +10,9 @@ import { refusal, AUTH_ERRNO } from '../../auth/refusal.ts'
 import type { Table } from '../../base/table.ts'
 import { STEP_ITEMS_MAX } from '../../base/work.ts'
 import type { MMonSubscribe } from '../../message/mon-subscribe.ts'
-import { isSessionCapable } from '../../service/access.ts'
 import { SERVICE_ORDER, type ServiceName } from '../../service/contract.ts'
 import { SERVICES } from '../../service/registry.ts'
+import { subscriberFor } from './key-change.ts'
 import { MGR_DIGEST, sendMgrDigests } from './mgr-digest.ts'
 import { maxOsdmapEpoch } from './osdmap-push.ts'
 import type { SessionState } from './state.ts'
@@ -25,12 +25,11 @@ const SUBSCRIPTIONS_MAX = 64
 const NAME_CHARS_MAX = 1024
 
 const maySubscribe = (turn: Turn, session: SessionState, what: string): boolean => {
-  const rule = ruleOf(what)
-  if (rule === undefined) {
+  if (ruleOf(what) === undefined) {
     turn.log(5, () => `handle_subscribe: unknown subscription ${what} -- dropping`)
     return false
   }
-  if (rule.needs.every((need) => isSessionCapable(session, need))) return true
+  if (subscriberFor(session, what) !== undefined) return true
   const why = `not enough caps for ${what} -- dropping`
   turn.defer({
     _tag: 'Refused',
@@ -120,7 +119,9 @@ const checkSubscription = (turn: Turn<'session'>, connection: number, what: stri
   const subscription = session?.subscriptions.get(what)
   const name = ruleOf(what)?.service
   if (session === undefined || subscription === undefined || name === undefined) return 0
-  const reply = SERVICES[name].subscribe?.(contextOf(turn), session, { what, ...subscription })
+  const subscriber = session.identity.loginCaps === undefined ? session : subscriberFor(session, what)
+  const reply =
+    subscriber && SERVICES[name].subscribe?.(contextOf(turn), subscriber, { what, ...subscription })
   if (reply === undefined) return 0
   const subscriptions = new Map(session.subscriptions)
   // A full map does not count: an OSD may still need the epochs before it.

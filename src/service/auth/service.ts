@@ -29,6 +29,7 @@ import type {
   PaxosService,
   QueryResult,
   Request,
+  ServiceEffect,
   ServicePendings,
   UpdateResult,
   Context,
@@ -174,7 +175,7 @@ const preprocessAuth = (context: Context, request: Request, message: MAuth): Que
   const { entityName } = request.session.identity
   if (entityName === undefined) return ignoreRequest(request)
   const identity = { ...request.session.identity, entityName }
-  const { result, payload, refused } = handleMAuth(identity, message.protocol, message.payload, {
+  const { result, payload, refused, proved } = handleMAuth(identity, message.protocol, message.payload, {
     keys: keysOf(context),
     options: authOptionsOf(context),
     now: utimeOfMs(ticketTimeMs(context, context.committed.auth.keys.rotating)),
@@ -183,9 +184,10 @@ const preprocessAuth = (context: Context, request: Request, message: MAuth): Que
   const { globalId } = identity
   const { protocol } = message
   const reply = { _tag: 'MAuthReply', protocol, result, globalId, payload, text: '' } as const
-  const refusalEffects =
-    refused === undefined ? [] : [{ _tag: 'Refused', request, refusal: refused } as const]
-  return { _tag: 'Replied', effects: [{ _tag: 'Reply', request, message: reply }, ...refusalEffects] }
+  const effects: ServiceEffect[] = [{ _tag: 'Reply', request, message: reply }]
+  if (refused !== undefined) effects.push({ _tag: 'Refused', request, refusal: refused })
+  if (proved !== undefined) effects.push({ _tag: 'KeyProved', connection: request.session.id, proved })
+  return { _tag: 'Replied', effects }
 }
 
 export const authService: PaxosService<'auth'> = {

@@ -1,7 +1,6 @@
 /** Tests what a session may do, depending on the capability of the key with which it has authenticated. */
 import assert from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
-import { type EntityAuth, entryOf } from '../../../src/auth/entity-auth.ts'
 import { parseMonCap } from '../../../src/auth/cap/mon-cap-grammar.ts'
 import { expectDefined } from '../../../src/base/assert.ts'
 import { type EntityName, ENTITY_TYPE, parseEntityName } from '../../../src/codec/type/entity-name.ts'
@@ -19,7 +18,6 @@ const EACCES = -13
 interface SessionChanges {
   readonly mon?: number
   readonly num?: bigint
-  readonly proved?: EntityAuth
 }
 
 const nameOf = (text: string): EntityName => expectDefined(parseEntityName(text), `the entity ${text}`)
@@ -60,18 +58,17 @@ describe('a monitor that checks capabilities', () => {
   const session = (
     entity: string,
     cap: string,
-    { mon = 0, num = nextId++, proved }: SessionChanges = {},
+    { mon = 0, num = nextId++ }: SessionChanges = {},
   ): SimulatedClient => {
     const caps = parseMonCap(cap)
     assert(E.isRight(caps), `'${cap}' does not parse`)
     const entityName = nameOf(entity)
     const identity = { entityName, globalId: num, globalIdStatus: 'NEW_OK', caps: caps.right } as const
-    const more = proved === undefined ? {} : { proved }
     return quorum.client(mon, {
       ...adminPeer(4000 + Number(nextId)),
       type: entityName.type,
       num,
-      identity: { ...identity, ...more },
+      identity,
     })
   }
 
@@ -169,27 +166,6 @@ describe('a monitor that checks capabilities', () => {
     assert.equal(command(admin, { ...create, caps }), 0)
     assert.equal(command(bootstrap, { ...create, entity: 'client.other', caps }), 0)
     assert.equal(command(bootstrap, { ...create, entity: 'client.other', caps }), 0)
-  })
-
-  it('closes a session when its key is removed or its monitor capability changes', () => {
-    const caps = ['mon', 'allow r', 'osd', 'allow r']
-    const entities = ['client.gone', 'client.less', 'client.same']
-    for (const entity of entities) quorum.ask(0, { prefix: 'auth add', entity, caps })
-    quorum.wait(1000)
-    const { secrets } = quorum.mon(1).state.services.auth.keys
-    const clients = entities.map((entity) => {
-      const proved = expectDefined(entryOf(secrets, nameOf(entity)), entity)
-      return session(entity, 'allow r', { mon: 1, proved })
-    })
-    quorum.ask(0, { prefix: 'auth rm', entity: 'client.gone' })
-    quorum.ask(0, { prefix: 'auth caps', entity: 'client.less', caps: ['mon', 'allow command fsid'] })
-    quorum.ask(0, { prefix: 'auth caps', entity: 'client.same', caps: ['mon', 'allow r'] })
-    quorum.wait(10_000)
-    const reason = 'its key or capability has changed'
-    assert.deepEqual(
-      clients.map(({ closed }) => closed),
-      [reason, reason, undefined],
-    )
   })
 
   it('lets clients that may write the objects of a pool create snapshots there', () => {

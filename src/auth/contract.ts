@@ -87,6 +87,8 @@ export interface AuthSecrets {
 export interface AuthClient {
   /** Content of the AUTH_REQUEST frame. */
   readonly request: { readonly method: number; readonly modes: readonly number[]; readonly payload: Buffer }
+  /** The client of another method, for a peer that refuses this one. */
+  readonly fallback?: AuthClient | undefined
   /** Handles an AUTH_REPLY_MORE: returns the payload of AUTH_REQUEST_MORE, and the client for the next reply. */
   readonly more: (
     payload: Buffer,

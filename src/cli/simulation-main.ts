@@ -49,6 +49,9 @@ void pipe(
     loadOptions({ conf: join(directory, 'ceph.conf'), settings: [], problems: [] }, {}, 'client'),
   ),
   TE.flatMap((loaded) => resolveMonTarget(loaded, TIMEOUTS)),
+  TE.flatMapEither(({ key, whyNoKey = 'simulated OSDs need cephx', ...target }) =>
+    key === undefined ? E.left(whyNoKey) : E.right({ ...target, key }),
+  ),
   TE.bindTo('admin'),
   TE.bindW('plan', () => TE.fromEither(readPlan(directory))),
   TE.flatMap(({ admin, plan }) => {

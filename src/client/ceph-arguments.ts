@@ -5,8 +5,10 @@
  * Source: ceph src/ceph.in parse_cmdargs, and the options that librados parses from a command line.
  */
 import * as E from 'fp-ts/lib/Either.js'
+import { parseCryptoKey } from '../auth/crypto-key.ts'
+import { parseEntityName } from '../codec/type/entity-name.ts'
 import { splitArgument } from '../config/split-argument.ts'
-import { findSetting } from '../config/argument.ts'
+import { findSetting, type Setting } from '../config/argument.ts'
 import { type Environment, mergeCephArgs } from './find-conf.ts'
 
 export interface CephArguments {
@@ -16,6 +18,8 @@ export interface CephArguments {
   readonly cluster?: string
   /** Name without the type: `admin` for `client.admin`. */
   readonly id?: string
+  /** The type in `--name`; `client` by default. */
+  readonly entityType?: string
   readonly keyring?: string
   readonly monHost?: string
   readonly format?: string
@@ -25,14 +29,16 @@ export interface CephArguments {
   readonly connectTimeoutS?: number
   /** An admin socket to send the command to, instead of the quorum. */
   readonly adminSocket?: string
-  /** Ceph configuration options given before the command. */
+  /** Ceph configuration options. */
   readonly settings?: readonly (readonly [name: string, text: string])[]
   readonly help: boolean
   readonly words: readonly string[]
 }
 
 type ValueOption =
-  Exclude<keyof CephArguments, 'help' | 'words' | 'settings' | 'connectTimeoutS'> | 'connectTimeout' | 'name'
+  | Exclude<keyof CephArguments, 'help' | 'words' | 'settings' | 'connectTimeoutS' | 'entityType'>
+  | 'connectTimeout'
+  | 'name'
 
 const VALUE_OPTIONS: ReadonlyMap<string, ValueOption> = new Map([
   ['-d', 'directory'],
@@ -60,6 +66,16 @@ const VALUE_OPTIONS: ReadonlyMap<string, ValueOption> = new Map([
 
 const FORMATS: readonly string[] = ['json', 'json-pretty', 'xml', 'xml-pretty', 'plain', 'yaml']
 
+const CLIENT_OPTION =
+  /^(?:(?:ms|mon|auth|cephx|client|rados|debug|log)_|(?:keyfile|monmap|no_config_file|no_mon_config)$)/
+
+/** After the command's first word, only options of clients are settings: `--key` or `--host` may be a parameter of the command. */
+const isSetting = ({ name, text = '' }: Setting, words: readonly string[]): boolean =>
+  words.length === 0 ||
+  (!words.includes('injectargs') &&
+    !words.includes('--') &&
+    (CLIENT_OPTION.test(name) || (name === 'key' && parseCryptoKey(text) !== undefined)))
+
 /** Parses the arguments of `monclave ceph`. Errors: a message for the user. */
 export const parseCephArguments = (argv: readonly string[]): E.Either<string, CephArguments> => {
   let result: CephArguments = { help: false, words: [] }
@@ -76,8 +92,9 @@ export const parseCephArguments = (argv: readonly string[]): E.Either<string, Ce
     } else if (arg === '-h' || arg === '--help') result = { ...result, help: true }
     else if (arg === '-s' || arg === '--status') result = { ...result, words: [...result.words, 'status'] }
     else {
-      const found = result.words.length === 0 ? findSetting(arg, argv[at + 1]) : undefined
-      if (found === undefined) result = { ...result, words: [...result.words, arg] }
+      const found = findSetting(arg, argv[at + 1])
+      if (found === undefined || !isSetting(found.setting, result.words))
+        result = { ...result, words: [...result.words, arg] }
       else {
         const { name: option, text } = found.setting
         if (text === undefined) return E.left(`${arg} needs a value`)
@@ -101,7 +118,7 @@ export const parseWithCephArgs = (
     : parseCephArguments(mergeCephArgs(env, argv))
 }
 
-const CLUSTER_OPTIONS = /^(?:mon_host.*|mon_dns_srv_name|no_config_file|admin_socket)$/
+const CLUSTER_OPTIONS = /^(?:mon_host.*|monmap|mon_dns_srv_name|no_config_file|admin_socket)$/
 
 const namesCluster = ({ conf, cluster, monHost, adminSocket, settings = [] }: CephArguments): boolean =>
   (conf ?? cluster ?? monHost ?? adminSocket) !== undefined ||
@@ -113,10 +130,11 @@ const withField = (
   value: string,
 ): E.Either<string, CephArguments> => {
   switch (field) {
-    case 'name':
-      return /^client\../.test(value)
-        ? E.right({ ...result, id: value.slice('client.'.length) })
-        : E.left(`error parsing '${value}': expected string of the form TYPE.ID, TYPE being client`)
+    case 'name': {
+      const name = parseEntityName(value)
+      if (name === undefined) return E.left(`error parsing '${value}': expected string of the form TYPE.ID`)
+      return E.right({ ...result, id: name.id, entityType: value.slice(0, value.indexOf('.')) })
+    }
     case 'connectTimeout': {
       const seconds = Number(value)
       return seconds > 0
@@ -131,3 +149,14 @@ const withField = (
       return E.right({ ...result, [field]: value })
   }
 }
+
+/** The configuration options in `args`, including those that have a short form. */
+export const settingsOf = ({
+  settings = [],
+  keyring,
+  monHost,
+}: CephArguments): NonNullable<CephArguments['settings']> => [
+  ...settings,
+  ...(keyring === undefined ? [] : [['keyring', keyring] as const]),
+  ...(monHost === undefined ? [] : [['mon_host', monHost] as const]),
+]

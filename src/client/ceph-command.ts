@@ -17,14 +17,15 @@ import { tellCommands } from '../monitor/tell/commands.ts'
 import { monCommands } from '../monitor/command/registry.ts'
 import { mgrCommands } from '../service/mgr/command-table.ts'
 import { ERRNO, errnoName } from '../service/errno.ts'
-import type { CephArguments } from './ceph-arguments.ts'
+import { type CephArguments, settingsOf } from './ceph-arguments.ts'
 import { commandOfArgv, commandUsage, type CommandJson } from '../service/command-argv.ts'
 import type { Environment } from './find-conf.ts'
 import { loadOptions, type ConfArguments } from './load-options.ts'
 import { prefixOf } from '../service/command-signature.ts'
 import { type DescribedCommand, fetchCommands } from './described-commands.ts'
 import { type MonReply, type MonSession, withSession } from './mon-session.ts'
-import { monAddressesOf, type MonTarget, resolveMonTarget, type Timeouts } from './mon-target.ts'
+import { monAddressesOf, type MonTarget, resolveMonTarget } from './mon-target.ts'
+import type { Timeouts } from './link-options.ts'
 import { isStopped } from './run-file.ts'
 
 export interface CommandOutput {
@@ -65,23 +66,41 @@ export const cephCommand = async (
   if (E.isLeft(loaded)) return errorOutput(loaded.left)
   if (first === 'daemon') return runAdminSocketCommand(adminSocketPathOf(second, args, env), rest)
   const output = await TE.flatMap(
-    resolveMonTarget(loaded.right, timeoutsOf(args)),
+    resolveMonTarget(loaded.right, TIMEOUTS, timeoutMsOf(args)),
     (target) => () =>
       withSession({ ...target, endsWithCluster }, (session) =>
         first === 'tell' ? tellMonitor(session, target, args, input) : askQuorum(session, args, input),
       ),
   )()
-  return E.isRight(output) ? output.right : connectionErrorOutput(output.left, args)
+  const result = E.isRight(output) ? output.right : await connectionErrorOutput(output.left, args)
+  const ignoredValues = loaded.right.warnings.filter((warning) => warning.startsWith('parse error'))
+  return {
+    ...result,
+    err: [...ignoredValues.map((line) => line.trimEnd()), result.err].filter(Boolean).join('\n'),
+  }
 }
 
-/** Returns the monitors that `args` and the configuration specify. Errors: a message for the user. */
-export const targetOfArguments = (args: CephArguments, env: Environment): TE.TaskEither<string, MonTarget> =>
+/**
+ * Returns the monitors that `args` and the configuration specify. `defaultTimeoutS` applies if neither has a timeout. Errors: a message for
+ * the user.
+ */
+export const targetOfArguments = (
+  args: CephArguments,
+  env: Environment,
+  defaultTimeoutS?: number,
+): TE.TaskEither<string, MonTarget> =>
   TE.flatMap(TE.fromEither(loadOptions(confArguments(args), env, 'client')), (loaded) =>
-    resolveMonTarget(loaded, timeoutsOf(args)),
+    resolveMonTarget(
+      loaded,
+      defaultTimeoutS === undefined
+        ? TIMEOUTS
+        : { loginTimeoutMs: defaultTimeoutS * 1000, replyTimeoutMs: defaultTimeoutS * 1000 },
+      timeoutMsOf(args),
+    ),
   )
 
-const timeoutsOf = ({ connectTimeoutS: seconds }: CephArguments): Timeouts =>
-  seconds === undefined ? TIMEOUTS : { loginTimeoutMs: seconds * 1000, replyTimeoutMs: seconds * 1000 }
+const timeoutMsOf = ({ connectTimeoutS }: CephArguments): number | undefined =>
+  connectTimeoutS === undefined ? undefined : connectTimeoutS * 1000
 
 /** Lists the commands that begin with the words of `args`. If there are words and a cluster replies, its further commands are included. */
 const usageOutput = async (args: CephArguments, env: Environment): Promise<CommandOutput> => {
@@ -103,16 +122,14 @@ const usageOutput = async (args: CephArguments, env: Environment): Promise<Comma
 }
 
 const confArguments = (args: CephArguments): ConfArguments => {
-  const { directory, conf, cluster, id, keyring, monHost } = args
+  const { directory, conf, cluster, id, entityType } = args
   const path = conf ?? findClusterConf(directory)
-  const settings = [...(args.settings ?? [])]
-  if (keyring !== undefined) settings.push(['keyring', keyring])
-  if (monHost !== undefined) settings.push(['mon_host', monHost])
   return {
     ...(path === undefined ? {} : { conf: path }),
     ...(cluster === undefined ? {} : { cluster }),
     ...(id === undefined ? {} : { id }),
-    settings,
+    ...(entityType === undefined ? {} : { entityType }),
+    settings: settingsOf(args),
     problems: [],
   }
 }
@@ -178,11 +195,13 @@ const tellMonitor = async (
   const [, name = ''] = args.words
   const command = parseBuiltIn(monmap.minMonRelease, args)
   if (E.isLeft(command)) return E.right(command.left)
-  const mon = monmap.mons.get(name.replace(/^mon\./, ''))
+  const id = name.replace(/^mon\./, '')
+  const mon =
+    monmap.mons.get(id) ?? monmap.mons.get(monmap.ranks.find((_, rank) => String(rank) === id) ?? '')
   const monitors = monAddressesOf(mon === undefined ? [] : [mon])
   if (monitors.length === 0)
     return E.right(errorOutput(`error handling command target: no monitor ${name}`, ERRNO.EINVAL))
-  const loginTimeoutMs = args.connectTimeoutS === undefined ? TELL_LOGIN_TIMEOUT_MS : target.loginTimeoutMs
+  const loginTimeoutMs = timeoutMsOf(args) ?? Math.min(target.loginTimeoutMs, TELL_LOGIN_TIMEOUT_MS)
   const output = await withSession({ ...target, monitors, loginTimeoutMs, isPinned: true }, async (session) =>
     E.right(outputOf(await session.command(command.right, input, 'MCommand'))),
   )
@@ -221,7 +240,11 @@ const outputOf = (reply: E.Either<string, MonReply>): CommandOutput => {
 // Returns the path of an admin socket. `target` is either that path, or a name such as `mon.a`, whose configuration provides the path.
 const adminSocketPathOf = (target: string, args: CephArguments, env: Environment): string => {
   if (target.includes('/') || !target.startsWith('mon.')) return target
-  const loaded = loadOptions({ ...confArguments(args), id: target.slice('mon.'.length) }, env, 'mon')
+  const loaded = loadOptions(
+    { ...confArguments(args), entityType: 'mon', id: target.slice('mon.'.length) },
+    env,
+    'mon',
+  )
   return E.isLeft(loaded) ? target : loaded.right.options.string('admin_socket')
 }
 

@@ -1,7 +1,8 @@
 /** The messenger of a monitor client, with the client's identity. */
 import { randomBytes, randomInt } from 'node:crypto'
-import { entityClient } from '../auth/cephx/client.ts'
-import { CON_MODE } from '../auth/contract.ts'
+import { entityClient, entityNoneClient } from '../auth/cephx/client.ts'
+import { AUTH_METHOD, type AuthClient } from '../auth/contract.ts'
+import { expectDefined } from '../base/assert.ts'
 import { BLANK_ADDR, withNonce } from '../codec/type/entity-addr.ts'
 import { ENTITY_TYPE } from '../codec/type/entity-name.ts'
 import { NEWEST_TESTED_RELEASE, releaseInfoOf } from '../map/release.ts'
@@ -14,11 +15,21 @@ const ENTROPY_BYTES = 32
 /** Long enough for two retransmissions of a SYN. Other monitors are tried meanwhile. */
 const CONNECT_TIMEOUT_MS = 5000
 
+type Client = Pick<MonTarget, 'entityName' | 'key' | 'link'>
+
+/** Returns the authentication of one connection: the client's first usable method, with the other as its fallback. */
+export const createAuthClient = ({ entityName, key, link: { methods, modes } }: Client): AuthClient => {
+  // Only a member of a quorum assigns a new global id, so a hunt never ends at a monitor that knows it cannot serve.
+  const credentials = { entityName, globalId: 0n, oldTicket: undefined, wantedServices: ENTITY_TYPE.auth }
+  const [first, fallback] = methods.flatMap((method) => {
+    if (method === AUTH_METHOD.none) return [entityNoneClient(entityName, credentials.globalId, modes)]
+    return key === undefined ? [] : [entityClient({ ...credentials, key }, modes, randomBytes(ENTROPY_BYTES))]
+  })
+  return { ...expectDefined(first, 'a usable authentication method'), fallback }
+}
+
 /** Creates a client's messenger; `onEvent` receives the events of its connections to monitors. */
-export const createClientMessenger = (
-  { entityName, key }: Pick<MonTarget, 'entityName' | 'key'>,
-  onEvent: (event: NetEvent) => void,
-): Messenger =>
+export const createClientMessenger = (client: Client, onEvent: (event: NetEvent) => void): Messenger =>
   new Messenger({
     entityType: ENTITY_TYPE.client,
     num: -1n,
@@ -30,20 +41,12 @@ export const createClientMessenger = (
     clock: { awakeMs, now },
     random: { bytes: randomBytes },
     log: { debug: () => undefined, info: () => undefined, warn: () => undefined },
-    authClientFor: () =>
-      entityClient(
-        {
-          entityName,
-          key,
-          // Only a member of a quorum assigns a new global id, so a hunt never ends at a monitor that knows it cannot serve.
-          globalId: 0n,
-          oldTicket: undefined,
-          wantedServices: ENTITY_TYPE.auth,
-        },
-        [CON_MODE.secure, CON_MODE.crc],
-        randomBytes(ENTROPY_BYTES),
-      ),
+    authClientFor: () => createAuthClient(client),
     onEvent,
     // Monitors may be configured to send no data checksums.
-    limits: { optionalCrcs: { data: true }, connectTimeoutMs: CONNECT_TIMEOUT_MS },
+    limits: {
+      optionalCrcs: { data: true, header: !client.link.hasHeaderCrc },
+      connectTimeoutMs: CONNECT_TIMEOUT_MS,
+      readyTimeoutMs: client.link.readyTimeoutMs,
+    },
   })

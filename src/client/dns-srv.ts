@@ -30,17 +30,22 @@ const systemSearchDomains = (): readonly string[] => {
   return searchDomains(E.isRight(file) ? file.right : '', process.env['LOCALDOMAIN'], hostname())
 }
 
-const monitorsOfRecord = async ({ name, port, priority }: SrvRecord): Promise<readonly MonInfo[]> => {
-  const ips = await dns.resolve4(name).catch(() => dns.resolve6(name))
-  // Many zones list only the port of msgr v1, which this client does not speak. Port 0 stands for both standard ports.
+const monitorsOfRecord = async (
+  { name, port, priority, weight }: SrvRecord,
+  prefersIpv6: boolean,
+): Promise<readonly MonInfo[]> => {
+  const [first, second] = prefersIpv6 ? [dns.resolve6, dns.resolve4] : [dns.resolve4, dns.resolve6]
+  const ips = await first(name).catch(() => second(name))
+  // Many zones list only the port of msgr v1, even for monitors without that protocol. Port 0 stands for both standard ports.
   const addrs = ips.map((ip) => monAddrs(entityAddr('any', ip, port === MON_PORT.legacy ? 0 : port)))
-  return addrs.map((publicAddrs) => ({ ...monInfo(name, publicAddrs), priority }))
+  return addrs.map((publicAddrs) => ({ ...monInfo(name, publicAddrs), priority, weight }))
 }
 
 /** Returns at least one monitor. Records whose host has no address are skipped. Errors: the queries that have failed. */
 export const findMonitorsBySrv = async (
   srvName: string,
   domains = systemSearchDomains(),
+  prefersIpv6 = false,
 ): Promise<E.Either<string, readonly MonInfo[]>> => {
   const [service = ''] = srvName.split('_', 1)
   const domain = srvName.slice(service.length + 1)
@@ -56,7 +61,9 @@ export const findMonitorsBySrv = async (
   }
   for (const candidate of domain === '' ? [...searched, name] : [name, ...searched]) {
     const records = await attempt(dns.resolveSrv(candidate))
-    const monitors = (await Promise.all(records.map((record) => attempt(monitorsOfRecord(record))))).flat()
+    const monitors = (
+      await Promise.all(records.map((record) => attempt(monitorsOfRecord(record, prefersIpv6))))
+    ).flat()
     if (monitors.length > 0) return E.right(monitors)
     // The records of a later domain would be those of another cluster.
     if (records.length > 0) break

@@ -4,6 +4,7 @@ import { readFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { fileText } from '../base/text.ts'
 import { EMPTY_CONF, oldSectionWarning, parseConfFile, type ConfFile } from '../config/conf-file.ts'
+import { splitSearchList } from './keyring-path.ts'
 
 export type Environment = Readonly<Record<string, string | undefined>>
 
@@ -15,12 +16,14 @@ export interface FoundConf {
 
 export const NO_FILE: FoundConf = { path: undefined, conf: EMPTY_CONF, warnings: [] }
 
-const DEFAULT_CLUSTER = 'ceph'
+export const DEFAULT_CLUSTER = 'ceph'
 
 interface ConfSearch {
   /** One file, or a comma-separated list. */
   readonly conf?: string | undefined
   readonly cluster?: string | undefined
+  /** Replaces the variables in a path, such as `$cluster`. */
+  readonly expand?: (path: string) => string
   /** A monitor's data directory, if it is known before the file is read. */
   readonly dataDirectory?: string | undefined
 }
@@ -35,7 +38,9 @@ interface ConfSearch {
 export const findConf = (args: ConfSearch, env: Environment): E.Either<string, FoundConf> => {
   const specifiedPaths = args.conf ?? env['CEPH_CONF']
   const cluster = args.cluster ?? DEFAULT_CLUSTER
-  const paths = specifiedPaths?.split(/[,;]/).filter((path) => path !== '') ?? [
+  const paths = (specifiedPaths === undefined
+    ? undefined
+    : splitSearchList(specifiedPaths).map(args.expand ?? String)) ?? [
     `/etc/ceph/${cluster}.conf`,
     `${env['HOME'] ?? ''}/.ceph/${cluster}.conf`,
     `${cluster}.conf`,

@@ -1,5 +1,5 @@
 /**
- * The monmap that a monitor generates when it is given none: from `mon_host`, else from the `[mon.*]` sections of the
+ * The monmap that a monitor generates when it is given none: from `mon_host_override` or `mon_host`, else from the `[mon.*]` sections of the
  * configuration file.
  *
  * Differs (refuses): A monitor does not look up DNS SRV records when neither `mon_host` nor the configuration file specifies a
@@ -41,7 +41,7 @@ export const buildMonMap = (
   now: Utime,
   lookup?: Lookup,
 ): TE.TaskEither<string, MonMap> => {
-  const hosts = options.string('mon_host')
+  const hosts = options.string('mon_host_override') || options.string('mon_host')
   const mons =
     hosts === ''
       ? TE.right(monsOfSections(conf))
@@ -138,7 +138,9 @@ const monsOfSections = (conf: ConfFile): readonly MonInfo[] =>
     const values = confValues(conf, [section, 'mon', 'global'])
     const addr = parseAddr(values.get('mon_addr') ?? '', 'legacy')
     if (addr === undefined) return []
-    const priority = Number(values.get('mon_priority') ?? 0)
-    const weight = Number(values.get('mon_weight') ?? 0)
+    // Like Ceph, ignore what follows a number, and leave out a monitor whose value does not begin with one.
+    const numberOf = (name: string): number => Number.parseInt(values.get(name) ?? '0', 10)
+    const [priority, weight] = [numberOf('mon_priority'), numberOf('mon_weight')]
+    if (Number.isNaN(priority + weight)) return []
     return [{ ...monInfo(section.slice('mon.'.length), monAddrs(addr)), priority, weight }]
   })

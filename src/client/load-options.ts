@@ -8,9 +8,11 @@ import { readFileSync } from 'node:fs'
 import { hostname } from 'node:os'
 import { append } from '../base/append.ts'
 import { confValues, type ConfFile } from '../config/conf-file.ts'
+import { expand, type Identity } from '../config/expand.ts'
 import { Options, type OptionError } from '../config/options.ts'
 import {
   clusterOfConf,
+  DEFAULT_CLUSTER,
   defaultDataDirectory,
   findConf,
   NO_FILE,
@@ -45,7 +47,10 @@ const MON_DEFAULTS: ReadonlyMap<string, string> = new Map([
 
 /** The command line arguments that affect the options. */
 export type ConfArguments = Pick<MonArguments, 'conf' | 'cluster' | 'id' | 'settings' | 'problems'> &
-  Partial<Pick<MonArguments, 'defaults'>>
+  Partial<Pick<MonArguments, 'defaults'>> & {
+    /** The entity type under which a client logs in, if it is not `client`. */
+    readonly entityType?: string
+  }
 
 /**
  * Merges the options from all sources. Errors: a message for the user, when the specified configuration file cannot be read, or the file
@@ -60,22 +65,27 @@ export const loadOptions = (
     args.settings.findLast(([name]) => name === option)?.[1]
   const isConfFileDisabled = argumentValue('no_config_file') === 'true'
   const dataDirectory = argumentValue('mon_data') ?? defaultDataDirectory(args.cluster, args.id)
-  const search = { conf: args.conf, cluster: args.cluster, ...(type === 'mon' ? { dataDirectory } : {}) }
+  const identityIn = (cluster: string): Identity => ({
+    cluster,
+    type: args.entityType ?? type,
+    id: args.id ?? 'admin',
+    host: hostname().split('.', 1)[0] ?? '',
+    pid: process.pid,
+    home: env['HOME'] ?? '',
+  })
+  const search = {
+    conf: args.conf,
+    cluster: args.cluster,
+    expand: (path: string) => expand(path, identityIn(args.cluster ?? DEFAULT_CLUSTER), () => undefined),
+    ...(type === 'mon' ? { dataDirectory } : {}),
+  }
   return E.map((found: FoundConf): LoadedOptions => {
-    const cluster = args.cluster ?? clusterOfConf(found.path)
-    const identity = {
-      cluster,
-      type,
-      id: args.id ?? 'admin',
-      host: hostname().split('.', 1)[0] ?? '',
-      pid: process.pid,
-      home: env['HOME'] ?? '',
-    }
+    const identity = identityIn(args.cluster ?? clusterOfConf(found.path))
     const keyring = env['CEPH_KEYRING']
     const layers = [
       ['default', type === 'mon' ? MON_DEFAULTS : []],
       ['default', args.defaults ?? []],
-      ['file', confValues(found.conf, [`${type}.${identity.id}`, type, 'global'])],
+      ['file', confValues(found.conf, [`${identity.type}.${identity.id}`, identity.type, 'global'])],
       ['env', keyring === undefined ? [] : [['keyring', keyring] as const]],
       ['cmdline', args.settings.map(resolveKeyfile)],
     ] as const

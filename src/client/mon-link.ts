@@ -2,21 +2,26 @@
  * A client's connection to one monitor of the quorum. The client logs in at several monitors at once ("hunting"), keeps the first
  * that sends its monmap, and hunts again, among the monitors of that monmap too, when the connection is lost or silent.
  *
+ * A v1 address serves to fetch the monmap. The client stays there only if the monmap has no v2 address for that monitor.
+ *
+ * Differs (refuses): If ms_mon_client_mode allows only `secure`, Monclave's client sends no request over msgr v1, which cannot encrypt.
  * Source: ceph src/mon/MonClient.cc MonClient::_reopen_session, _add_conns, handle_monmap, tick.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { randomInt } from 'node:crypto'
+import { CON_MODE } from '../auth/contract.ts'
 import { decodeFrom } from '../codec/reader.ts'
-import { printAddr } from '../codec/type/entity-addr.ts'
+import { ADDR_TYPE, type EntityAddr, printAddr, sameAddr, withType } from '../codec/type/entity-addr.ts'
 import { ENTITY_TYPE } from '../codec/type/entity-name.ts'
 import { decodeMonMap, type MonMap } from '../map/mon-map/mon-map.ts'
 import { decodeMessage, encodeMessage, type Message } from '../message/message.ts'
 import type { RawMessage } from '../message/raw.ts'
 import type { ConnectionId, NetEvent } from '../net/contract.ts'
-import { LINK_RATE_MIN, READY_TIMEOUT_MS } from '../net/limit.ts'
+import { LINK_RATE_MIN } from '../net/limit.ts'
 import type { Messenger } from '../net/messenger.ts'
 import { awakeMs } from '../node/os/clock.ts'
-import { createClientMessenger } from './client-messenger.ts'
+import { createAuthClient, createClientMessenger } from './client-messenger.ts'
+import { type LegacyLogin, startLegacyLogin } from './legacy-login.ts'
 import { type MonAddress, monAddressesOf, type MonTarget } from './mon-target.ts'
 
 interface LinkHost {
@@ -33,18 +38,18 @@ interface LinkHost {
 interface Connection {
   readonly id: ConnectionId
   readonly monitor: MonAddress
+  /** The address that was dialled. */
+  readonly addr: EntityAddr
+  /** If this is the second attempt, with msgr v1: why the first has failed. */
+  readonly msgr2Failure: string | undefined
+  /** Over msgr v1, until the client has logged in. */
+  login: LegacyLogin | undefined
   readonly dialledAtMs: number
   lastReceivedMs: number | undefined
   /** Counted in keepalive intervals, so that a program that blocks its event loop does not blame the monitor. */
   silentMs: number
 }
 
-/** Source: ceph option mon_client_hunt_parallel. */
-const HUNT_PARALLEL = 3
-/** After this time without a reply, further monitors are tried. The earlier attempts continue, as the link may only be slow. */
-const HUNT_INTERVAL_MS = 500
-const KEEPALIVE_MS = 1000
-const SILENCE_TIMEOUT_MS = 3000
 /**
  * The backoff after a failed attempt, which is needed because monitors accept no clients until there is a quorum. The delay is
  * REDIAL_FRACTION of the time since the hunt began, clamped to these limits, so that it prolongs an outage only slightly.
@@ -53,14 +58,24 @@ const REDIAL_MS_MIN = 20
 const REDIAL_MS_MAX = 1000
 const REDIAL_FRACTION = 0.1
 /** Failures that are not caused by an election, as Node.js and net/attempt.ts word them. */
-const REFUSAL = /ECONNREFUSED|^authentication refused/
+const REFUSAL = /ECONNREFUSED|^authentication refused|^the peer requires features|^not used/
+/** Failures after which the monitor may still be reached with msgr v1. */
+const NO_MSGR2 = /ECONNREFUSED|EHOSTUNREACH|^the host has not replied/
+const IS_LEGACY_PORT = /^peer speaks the legacy protocol/
 
 const nameOf = ({ addr }: MonAddress): string => printAddr(addr)
+const isLegacy = (addr: EntityAddr): boolean => addr.type === ADDR_TYPE.legacy
 
-/** The lowest priority value first; equal ones in random order, which spreads clients over the monitors. */
+/**
+ * The lowest priority value first; equal ones in random order, which spreads clients over the monitors. Each draws an exponential
+ * waiting time whose rate is its weight, so those without a weight come last.
+ */
 const inHuntOrder = (monitors: readonly MonAddress[]): MonAddress[] =>
   monitors
-    .map((monitor) => ({ monitor, lot: randomInt(2 ** 32) }))
+    .map((monitor) => {
+      const wait = -Math.log(randomInt(1, 2 ** 32) / 2 ** 32)
+      return { monitor, lot: wait / Math.max(monitor.weight, Number.EPSILON) }
+    })
     .sort((a, b) => a.monitor.priority - b.monitor.priority || a.lot - b.lot)
     .map(({ monitor }) => monitor)
 
@@ -73,7 +88,7 @@ export class MonLink {
   private readonly connections = new Map<ConnectionId, Connection>()
   private active: Connection | undefined
   private monmap: MonMap | undefined
-  private silenceTimeoutMs = SILENCE_TIMEOUT_MS
+  private silenceTimeoutMs = 0
   private huntBeganMs = awakeMs()
   private untried: MonAddress[] = []
   private nextRound: { readonly timer: NodeJS.Timeout; readonly atMs: number } | undefined
@@ -84,7 +99,7 @@ export class MonLink {
     this.target = target
     this.host = host
     this.messenger = createClientMessenger(target, (event) => this.onEvent(event))
-    this.keepalives = setInterval(() => this.sendKeepalives(), KEEPALIVE_MS).unref()
+    this.keepalives = setInterval(() => this.sendKeepalives(), target.link.keepaliveMs).unref()
     this.hunt()
   }
 
@@ -92,7 +107,8 @@ export class MonLink {
   get problem(): string {
     if (this.active !== undefined) return `${nameOf(this.active.monitor)} is connected, but has not replied`
     const names = this.knownMonitors().map(nameOf)
-    return names.map((name) => `${name}: ${this.failures.get(name) ?? 'no reply'}`).join('; ')
+    const failures = names.map((name) => `${name}: ${this.failures.get(name) ?? 'no reply'}`)
+    return [this.target.whyNoKey ?? [], failures].flat().join('; ')
   }
 
   /** Sends a message; during a hunt it is dropped. */
@@ -106,9 +122,18 @@ export class MonLink {
     return this.messenger.shutdown()()
   }
 
+  /** The monitors of the monmap that this client may stay connected to. */
+  private listedMonitors(): readonly MonAddress[] {
+    const { monmap, target } = this
+    const { targetRank } = target.link
+    if (monmap === undefined || target.isPinned === true) return []
+    const names = monmap.ranks.filter((_, rank) => targetRank < 0 || rank === targetRank)
+    return monAddressesOf(names.flatMap((name) => monmap.mons.get(name) ?? []))
+  }
+
   /** The configured addresses stay candidates: the monitors may all have moved since the last monmap. */
   private knownMonitors(): readonly MonAddress[] {
-    const all = [...this.target.monitors, ...monAddressesOf(this.monmap?.mons.values() ?? [])]
+    const all = [...this.target.monitors, ...this.listedMonitors()]
     return [...new Map(all.map((monitor) => [nameOf(monitor), monitor])).values()]
   }
 
@@ -119,9 +144,9 @@ export class MonLink {
       this.untried = inHuntOrder(this.knownMonitors().filter((monitor) => !pending.has(nameOf(monitor))))
     }
     const preferred = this.untried.filter(({ priority }) => priority === this.untried[0]?.priority)
-    for (const monitor of this.untried.splice(0, Math.min(preferred.length, HUNT_PARALLEL)))
-      this.messenger.send(this.dial(monitor), encodeMessage({ _tag: 'MMonGetMap' }, { tid: 0n }))
-    this.huntWithin(HUNT_INTERVAL_MS + this.backoffMs())
+    for (const monitor of this.untried.splice(0, Math.min(preferred.length, this.target.link.huntParallel)))
+      this.dial(monitor)
+    this.huntWithin(this.target.link.huntIntervalMs + this.backoffMs())
   }
 
   private backoffMs(): number {
@@ -135,10 +160,18 @@ export class MonLink {
     this.nextRound = { atMs, timer: setTimeout(() => this.hunt(), delayMs) }
   }
 
-  private dial(monitor: MonAddress): ConnectionId {
-    const id = this.messenger.connectTo({ type: ENTITY_TYPE.mon, addrs: [monitor.addr] })
-    this.connections.set(id, { id, monitor, dialledAtMs: awakeMs(), lastReceivedMs: undefined, silentMs: 0 })
-    return id
+  private dial(monitor: MonAddress, addr = monitor.addr, msgr2Failure?: string): void {
+    const { messenger, target } = this
+    const login = isLegacy(addr) ? startLegacyLogin(target.entityName, createAuthClient(target)) : undefined
+    const id =
+      login === undefined
+        ? messenger.connectTo({ type: ENTITY_TYPE.mon, addrs: [addr] })
+        : messenger.connectToLegacyMon(addr)
+    const times = { dialledAtMs: awakeMs(), lastReceivedMs: undefined, silentMs: 0 }
+    this.connections.set(id, { id, monitor, addr, msgr2Failure, login, ...times })
+    // The probe of `checkSilence` needs no monmap.
+    if (this.active === undefined)
+      messenger.send(id, encodeMessage(login?.request ?? { _tag: 'MMonGetMap' }, { tid: 0n }))
   }
 
   /** Makes `kept` the active connection, closes all others, and ends the hunt. */
@@ -160,11 +193,11 @@ export class MonLink {
       const lastReceivedMs = this.messenger.lastReceivedMs(connection.id)
       if (lastReceivedMs === undefined) continue
       connection.silentMs =
-        lastReceivedMs === connection.lastReceivedMs ? connection.silentMs + KEEPALIVE_MS : 0
+        lastReceivedMs === connection.lastReceivedMs ? connection.silentMs + this.target.link.keepaliveMs : 0
       connection.lastReceivedMs = lastReceivedMs
       this.messenger.keepalive(connection.id)
       if (connection === this.active) this.checkSilence(connection)
-      else if (connection.silentMs >= READY_TIMEOUT_MS)
+      else if (connection.silentMs >= this.target.link.readyTimeoutMs)
         this.messenger.close(connection.id, 'the monitor is silent')
     }
   }
@@ -179,7 +212,7 @@ export class MonLink {
     const transferMs = Math.floor(this.host.bytesInFlight() / LINK_RATE_MIN) * 1000
     if (overdueMs < 0) this.keepOnly(active)
     else if (overdueMs >= transferMs) this.messenger.close(active.id, 'the monitor is silent')
-    else if (this.connections.size === 1) this.dial(active.monitor)
+    else if (this.connections.size === 1) this.dial(active.monitor, active.addr)
   }
 
   private onEvent(event: NetEvent): void {
@@ -189,14 +222,24 @@ export class MonLink {
     else if (event._tag === 'MessageReceived') this.receive(connection, event.message)
   }
 
-  private onClosed({ id, monitor }: Connection, reason: string): void {
+  /** An address in the configuration need not say which protocols the monitor has. Returns the v1 address to try after a failure. */
+  private legacyAlternative({ monitor, addr }: Connection, reason: string): EntityAddr | undefined {
+    if (this.monmap !== undefined || isLegacy(addr)) return undefined
+    if (IS_LEGACY_PORT.test(reason)) return withType(addr, 'legacy')
+    return NO_MSGR2.test(reason) ? monitor.legacyAddr : undefined
+  }
+
+  private onClosed(connection: Connection, reason: string): void {
+    const { id, monitor, msgr2Failure } = connection
     const wasConnected = this.active !== undefined
     this.connections.delete(id)
+    const alternative = this.legacyAlternative(connection, reason)
+    if (alternative !== undefined) return void this.dial(monitor, alternative, reason)
     if (wasConnected) {
       this.keepOnly(undefined)
       this.huntBeganMs = awakeMs()
     }
-    this.failures.set(nameOf(monitor), reason)
+    this.failures.set(nameOf(monitor), NO_MSGR2.test(reason) ? (msgr2Failure ?? reason) : reason)
     this.huntWithin(this.backoffMs())
     if (wasConnected) this.host.onLost(reason)
     else if (this.knownMonitors().every((known) => REFUSAL.test(this.failures.get(nameOf(known)) ?? '')))
@@ -210,9 +253,32 @@ export class MonLink {
       return
     }
     const message = decoded.right
+    if (connection.login !== undefined) {
+      if (message._tag === 'MAuthReply') this.continueLogin(connection, connection.login.next(message))
+      return
+    }
     // A monmap with a tid is a redirect, which lacks a monitor; see monitor/request/forwarded-sender.ts.
     if (message._tag === 'MMonMap' && raw.tid === 0n) this.learnMonmap(connection, message.monmapBytes)
     if (connection === this.active) this.host.onMessage(message, raw.tid)
+  }
+
+  private continueLogin(connection: Connection, next: ReturnType<LegacyLogin['next']>): void {
+    if (E.isLeft(next)) return void this.messenger.close(connection.id, next.left)
+    connection.login = next.right
+    if (next.right !== undefined)
+      this.messenger.send(connection.id, encodeMessage(next.right.request, { tid: 0n }))
+  }
+
+  /** Why the client, now that it has the monmap, does not stay at `addr`; undefined if it does. */
+  private whyUnsuitable(addr: EntityAddr): string | undefined {
+    const { isPinned, link } = this.target
+    const isListed = isPinned === true || this.listedMonitors().some((listed) => sameAddr(listed.addr, addr))
+    if (!isListed && link.targetRank >= 0) return `mon_client_target_rank is ${link.targetRank}`
+    if (!isLegacy(addr)) return undefined
+    if (!isListed) return 'the monmap has a v2 address instead'
+    return link.modes.includes(CON_MODE.crc)
+      ? undefined
+      : 'msgr v1 cannot encrypt, as ms_mon_client_mode requires'
   }
 
   private learnMonmap(connection: Connection, bytes: Buffer): void {
@@ -223,9 +289,11 @@ export class MonLink {
       return void this.messenger.close(connection.id, `it belongs to another cluster, ${monmap.fsid}`)
     this.monmap = monmap
     if (this.active !== undefined) return
+    const why = this.whyUnsuitable(connection.addr)
+    if (why !== undefined) return void this.messenger.close(connection.id, `not used: ${why}`)
     this.keepOnly(connection)
     // A login takes several round trips, so its duration is a generous timeout for one.
-    this.silenceTimeoutMs = Math.max(SILENCE_TIMEOUT_MS, awakeMs() - connection.dialledAtMs)
+    this.silenceTimeoutMs = Math.max(this.target.link.silenceTimeoutMs, awakeMs() - connection.dialledAtMs)
     const what = new Map([['monmap', { start: BigInt(monmap.epoch + 1), onetime: false }]])
     if (this.target.isPinned !== true)
       this.send(encodeMessage({ _tag: 'MMonSubscribe', what, hostname: '' }, { tid: 0n }))

@@ -13,6 +13,7 @@ import { UNSENT_BYTES_MAX } from '../net/limit.ts'
 import { messageBytes } from '../net/msgr2/session.ts'
 import type { CommandJson } from '../service/command-argv.ts'
 import { ERRNO } from '../service/errno.ts'
+import { TIMER_MS_MAX } from './link-options.ts'
 import { MonLink } from './mon-link.ts'
 import type { MonTarget } from './mon-target.ts'
 
@@ -44,8 +45,6 @@ const REQUESTS_MAX = 10_000
 export const IN_FLIGHT_BYTES_MAX = 16 * 1024 * 1024
 /** The maximum size of a request. A larger request could exceed the limit on unsent bytes, at which the messenger closes the connection. */
 export const REQUEST_BYTES_MAX = UNSENT_BYTES_MAX - IN_FLIGHT_BYTES_MAX
-/** Node.js runs a longer timer at once. */
-const TIMER_MS_MAX = 2 ** 31 - 1
 const NO_BYTES = Buffer.alloc(0)
 const CLOSED = 'the client is closed'
 
@@ -80,7 +79,8 @@ export class MonSession {
         if (target.isPinned === true) void this.close(why)
       },
       onRefused: () => {
-        if (options.failsFast === true) this.settleOpened(E.left(this.link.problem))
+        if (options.failsFast === true || target.whyNoKey !== undefined)
+          this.settleOpened(E.left(this.link.problem))
         if (target.endsWithCluster === true) void this.close(this.link.problem)
       },
       onMessage: (message, tid) => this.receive(message, tid),

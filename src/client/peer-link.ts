@@ -2,7 +2,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { randomBytes } from 'node:crypto'
 import { authorizerNoneClient, monAuthorizerClient } from '../auth/cephx/client.ts'
-import { type AuthClient, CON_MODE } from '../auth/contract.ts'
+import type { AuthClient } from '../auth/contract.ts'
 import type { CryptoKey } from '../auth/crypto-key.ts'
 import { MON_ENTITY } from '../auth/key-server.ts'
 import type { EntityAddrvec } from '../codec/type/entity-addr.ts'
@@ -23,18 +23,21 @@ export interface Caller {
   readonly authorizer: (event: { readonly now: number; readonly entropy: Buffer }) => AuthClient | undefined
 }
 
-const MODES = [CON_MODE.secure, CON_MODE.crc]
 const TICKET_SECONDS = 3600
 const ENTROPY_BYTES = 32
 
 /** Returns the identity for connecting as a monitor outside the quorum. `key` is undefined in a cluster without cephx. */
-export const monitorCaller = (key: CryptoKey | undefined, addrs: EntityAddrvec): Caller => ({
+export const monitorCaller = (
+  key: CryptoKey | undefined,
+  addrs: EntityAddrvec,
+  modes: readonly number[],
+): Caller => ({
   type: ENTITY_TYPE.mon,
   addrs,
   authorizer: (event) =>
     key === undefined
-      ? authorizerNoneClient(MON_ENTITY, 0n, MODES)
-      : monAuthorizerClient(key, MODES, TICKET_SECONDS, event),
+      ? authorizerNoneClient(MON_ENTITY, 0n, modes)
+      : monAuthorizerClient(key, modes, TICKET_SECONDS, event),
 })
 
 export class PeerLink {

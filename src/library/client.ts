@@ -18,7 +18,7 @@ export interface ConnectOptions {
   readonly conf: string
   /** The client's name without its type: `admin`, the default, means `client.admin`. */
   readonly id?: string
-  /** How long to wait for a reply; the default is 30 s. Units: milliseconds. */
+  /** How long to wait for a reply; by default as in `conf`, or 30 s. Units: milliseconds. */
   readonly timeoutMs?: number
 }
 
@@ -73,13 +73,13 @@ export const unwrapTask = async <A>(task: TE.TaskEither<string | Error, A>): Pro
 }
 
 /** Connects to the cluster that `conf` describes. Rejects when no monitor accepts the client in time. */
-export const connect = async ({ conf, id, timeoutMs = TIMEOUT_MS }: ConnectOptions): Promise<Client> => {
+export const connect = async ({ conf, id, timeoutMs }: ConnectOptions): Promise<Client> => {
   const idOption = id === undefined ? {} : { id }
   const target = await unwrapTask(
     pipe(
       TE.fromEither(loadOptions({ conf, ...idOption, settings: [], problems: [] }, {}, 'client')),
       TE.flatMap((loaded) =>
-        resolveMonTarget(loaded, { loginTimeoutMs: timeoutMs, replyTimeoutMs: timeoutMs }),
+        resolveMonTarget(loaded, { loginTimeoutMs: TIMEOUT_MS, replyTimeoutMs: TIMEOUT_MS }, timeoutMs),
       ),
     ),
   )

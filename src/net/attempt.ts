@@ -150,6 +150,9 @@ export class HandshakeAttempt implements LinkHandler {
         return void host.askAuth(this, effect.params)
       case 'AskAuthMore':
         return void host.askAuthMore(this, effect.params.payload)
+      case 'UseFallbackAuth':
+        this.authClient = this.authClient?.fallback
+        return undefined
       case 'ContinueAuth':
         return void this.feed(this.continueAuth(effect.params.payload))
       case 'FinishAuth':

@@ -20,6 +20,7 @@ export const createDialer =
         peerAddr,
         peerType: type,
         request: authClient.request,
+        fallbackRequest: authClient.fallback?.request,
       }),
       scheduler: socketOptions.pool.pump.scheduler,
       timeoutMs: socketOptions.pool.limits.readyTimeoutMs,
@@ -32,7 +33,11 @@ export const createDialer =
     })
 
 /** Opens a socket that fails if the peer's host does not accept the connection within `connectTimeoutMs`. */
-const connectWithTimeout = (network: Network, { pump, limits }: SocketPool, target: EntityAddr): Socket => {
+export const connectWithTimeout = (
+  network: Network,
+  { pump, limits }: SocketPool,
+  target: EntityAddr,
+): Socket => {
   const ms = limits.connectTimeoutMs
   const socket = network.connect(ipOf(target), portOf(target))
   const cancel = pump.scheduler.after(ms, () =>

@@ -7,10 +7,11 @@ import { msgr2Addr, printAddrvec, type EntityAddr, type EntityAddrvec } from '..
 import { ENTITY_TYPE } from '../codec/type/entity-name.ts'
 import { utimeOfMs } from '../codec/type/utime.ts'
 import type { RawMessage } from '../message/raw.ts'
-import type { HandshakeAttempt, AttemptHost } from './attempt.ts'
+import type { AttemptHost } from './attempt.ts'
 import type { ConnectionId, Peer } from './contract.ts'
 import type { SequenceNumbers } from './msgr1/legacy-attempt.ts'
-import type { LegacyLink } from './msgr1/legacy-link.ts'
+import { DialledLink } from './msgr1/dialled-link.ts'
+import type { UnitLink } from './msgr1/unit-link.ts'
 import type { Link, LinkHandler } from './link.ts'
 import { FLAG_LOSSY, type Frame } from './msgr2/frame.ts'
 import type { HandshakeEvent, SessionFrame } from './msgr2/handshake-event.ts'
@@ -19,13 +20,14 @@ import { messageBytes, beginConnect, newSession } from './msgr2/session.ts'
 import { requestSession, applyReply, type OpeningParams } from './msgr2/session-opening.ts'
 import { createOpeningParams, type Connection, type NetContext } from './net-context.ts'
 import { isReadyFrame, messageFrame } from './ready-frame.ts'
+import type { Socket } from './system.ts'
 
 export class LossyConnection implements Connection, LinkHandler {
   readonly id: ConnectionId
   readonly peerType: number
   private readonly net: NetContext
-  private link: Link | LegacyLink | undefined
-  private attempt: HandshakeAttempt | undefined
+  private link: Link | UnitLink | undefined
+  private attempt: { readonly abandon: () => void } | undefined
   private inSeq = 0n
   private outSeq = 0n
   /** Messages to send once a connection that we open is established. */
@@ -96,8 +98,35 @@ export class LossyConnection implements Connection, LinkHandler {
     this.attempt = this.net.dial(peer, authClient, this.connectingHost(addrs, target))
   }
 
+  /** Opens a msgr v1 connection to a monitor on `socket`. The client must then log in with messages. */
+  dialLegacy(socket: Socket, target: EntityAddr, ownType: number): void {
+    const { socketOptions, scheduler, limits, own, learnAddr } = this.net
+    const { num, featuresSupported } = own(this.peerType)
+    const cancelTimeout = scheduler.after(limits.readyTimeoutMs, () => this.linkLost('handshake timed out'))
+    const options = { ...socketOptions, handler: this, peerAddr: target, src: () => ({ type: ownType, num }) }
+    const link = new DialledLink(socket, options, {
+      features: featuresSupported,
+      ownAddr: (seen) => {
+        learnAddr(seen)
+        return own(this.peerType).addrs[0] ?? seen
+      },
+      opened: (features) => {
+        cancelTimeout()
+        this.attempt = undefined
+        const peer = { type: this.peerType, num: -1n, addrs: [target], socketAddr: target, features }
+        this.establish(link, { ...peer, lossy: true, incoming: false, identity: undefined })
+      },
+    })
+    this.attempt = {
+      abandon: () => {
+        cancelTimeout()
+        link.abandon()
+      },
+    }
+  }
+
   /** Takes over an established socket. If messages were exchanged to log in, `numbering` contains their last sequence numbers. */
-  establish(link: Link | LegacyLink, peer: Peer, numbering?: SequenceNumbers): void {
+  establish(link: Link | UnitLink, peer: Peer, numbering?: SequenceNumbers): void {
     this.link = link
     this.inSeq = numbering?.inSeq ?? 0n
     this.outSeq = numbering?.outSeq ?? 0n

@@ -28,7 +28,7 @@ import { ENTITY_TYPE, entityTypeName } from '../codec/type/entity-name.ts'
 import type { RawMessage } from '../message/raw.ts'
 import { Acceptor, type AcceptorHost } from './acceptor.ts'
 import type { ConnectionId, NetError, NetEvent } from './contract.ts'
-import { createDialer } from './dial.ts'
+import { connectWithTimeout, createDialer } from './dial.ts'
 import type { EarlyPort } from './early-port.ts'
 import { Handshakes } from './handshakes.ts'
 import { LegacyAcceptor } from './msgr1/legacy-acceptor.ts'
@@ -143,6 +143,14 @@ export class Messenger {
     }
     const connection = this.addLossy(this.newId(), peer.type)
     connection.dial(peer.addrs)
+    return connection.id
+  }
+
+  /** Returns a msgr v1 connection to a monitor, on which a client must log in with messages. */
+  connectToLegacyMon(addr: EntityAddr): ConnectionId {
+    const { entityType, network = NODE_NETWORK } = this.options
+    const connection = this.addLossy(this.newId(), ENTITY_TYPE.mon)
+    connection.dialLegacy(connectWithTimeout(network, this.net.socketOptions.pool, addr), addr, entityType)
     return connection.id
   }
 

@@ -25,7 +25,14 @@ import {
   plusOne,
   SECRET_ID_SHARED,
 } from './protocol.ts'
-import { AUTH_METHOD, type AuthClient, type AuthFailure, type AuthSecrets, CON_MODE } from '../contract.ts'
+import {
+  AUTH_METHOD,
+  type AuthClient,
+  type AuthFailure,
+  type AuthSecrets,
+  CON_MODE,
+  NO_CON_MODE,
+} from '../contract.ts'
 import { calcClientServerChallenge, readBoxedBlob, readSealedBlob, unseal, USAGE } from '../crypto.ts'
 import type { CryptoKey } from '../crypto-key.ts'
 import { entropyU64 } from '../entropy.ts'
@@ -136,7 +143,11 @@ const decodeEntityAuthDone = (
   const reply = readTicketReply(r, credentials.key, oldKeys)
   const auth = E.isRight(reply) ? reply.right.find((t) => t.serviceId === ENTITY_TYPE.auth) : undefined
   if (E.isLeft(reply) || auth === undefined) return malformedError('invalid auth ticket')
-  const secret = readBoxedBlob(r, auth.sessionKey, USAGE.connectionSecret, (body) => body.blob())
+  // Over msgr v1 the connection secret is an empty blob.
+  const secret =
+    mode === NO_CON_MODE
+      ? E.right(r.blob())
+      : readBoxedBlob(r, auth.sessionKey, USAGE.connectionSecret, (body) => body.blob())
   if (E.isLeft(secret) || !isValidSecretForMode(mode, secret.right))
     return malformedError('invalid connection secret')
   const extra = r.blob()

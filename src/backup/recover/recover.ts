@@ -91,9 +91,11 @@ const recoverStore = async (kv: Kv, context: CommandContext, request: RecoverOpt
   if (thisMon === undefined)
     throw new Error(`mon.${name} was removed from the cluster, which has ${monmap.ranks.join(', ')}`)
   const unknownMonitors = await checkCluster(context, origin)
+  const auth = authOptions(options, monmap.ciphers)
   const caller = monitorCaller(
-    keyring.size === 0 ? undefined : monKeyOf({ data: keys, keyring }, authOptions(options, monmap.ciphers)),
+    keyring.size === 0 ? undefined : monKeyOf({ data: keys, keyring }, auth),
     thisMon.publicAddrs,
+    auth.monClusterModes,
   )
   const [findings, ...others] = await Promise.all([
     examineCluster(context, origin),

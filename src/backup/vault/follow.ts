@@ -11,12 +11,14 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import type { CryptoKey } from '../../auth/crypto-key.ts'
 import { MON_ENTITY } from '../../auth/key-server.ts'
 import { withSession } from '../../client/mon-session.ts'
-import { monAddressesOf } from '../../client/mon-target.ts'
+import type { LinkOptions } from '../../client/link-options.ts'
+import { monAddressesOf, type MonTarget } from '../../client/mon-target.ts'
 import { monitorCaller, PeerLink } from '../../client/peer-link.ts'
 import { crc32c } from '../../codec/crc32c.ts'
 import {
   BLANK_ADDR,
   type EntityAddrvec,
+  msgr2Addr,
   printAddrvec,
   withNonce,
   withType,
@@ -45,6 +47,9 @@ interface FollowerOptions {
   /** Unique among the vaults of the cluster. */
   readonly name: string
   readonly hosts: readonly EntityAddrvec[]
+  readonly link: LinkOptions
+  /** The modes of the connection on which the store is read. */
+  readonly peerModes: readonly number[]
   readonly key: CryptoKey
   readonly keyring: string
   readonly writer: ChainWriter
@@ -72,22 +77,45 @@ export class Follower {
 
   /** Follows a monitor until it fails, then fails over to the next one. Never returns. */
   async run(): Promise<never> {
-    const { key, name, hosts } = this.options
+    const { key, name, peerModes } = this.options
     // Monitors never connect to an address of type `any`. The address is the same at each start, so that monitors keep one session for the
     // vault.
     const vaultAddrs = [withNonce(withType(BLANK_ADDR, 'any'), crc32c(1, Buffer.from(name)))]
     for (;;) {
+      const hosts = await this.resolveHosts()
       const monmapAddrs = [...(this.monmap?.mons.values() ?? [])].map(({ publicAddrs }) => publicAddrs)
       for (const [text, addrs] of new Map(
         [...monmapAddrs, ...hosts].map((one) => [printAddrvec(one), one]),
       )) {
-        const link = new PeerLink(monitorCaller(key, vaultAddrs), { type: ENTITY_TYPE.mon, addrs })
+        const link = new PeerLink(monitorCaller(key, vaultAddrs, peerModes), { type: ENTITY_TYPE.mon, addrs })
         await this.follow(link, addrs).catch((error: unknown) =>
           this.sayOnce(text, `the monitor at ${text}: ${E.toError(error).message}`),
         )
         await link.close()
       }
       await sleep(POLL_MS)
+    }
+  }
+
+  /** Ceph's monitors serve the vault only over msgr v2. If the configuration lacks such addresses, a login fetches the monmap. */
+  private async resolveHosts(): Promise<readonly EntityAddrvec[]> {
+    const { hosts } = this.options
+    if (this.monmap !== undefined || hosts.every((addrs) => msgr2Addr(addrs) !== undefined)) return hosts
+    const found = await withSession(this.targetOf(hosts), ({ monmap }) =>
+      Promise.resolve(E.right([...monmap.mons.values()].map(({ publicAddrs }) => publicAddrs))),
+    )
+    if (E.isLeft(found)) this.sayOnce('hosts', `the monmap cannot be fetched: ${found.left}`)
+    return E.isRight(found) ? found.right : hosts
+  }
+
+  private targetOf(hosts: readonly EntityAddrvec[]): MonTarget {
+    return {
+      monitors: monAddressesOf(hosts.map((publicAddrs) => ({ publicAddrs, priority: 0, weight: 0 }))),
+      entityName: MON_ENTITY,
+      key: this.options.key,
+      link: this.options.link,
+      loginTimeoutMs: VAULT_HEARTBEAT_MS / 4,
+      replyTimeoutMs: VAULT_HEARTBEAT_MS / 2,
     }
   }
 
@@ -195,15 +223,8 @@ export class Follower {
   /** Sets this vault's config-key; returns false on failure. */
   private async setHeartbeatKey(val: string, addrs: EntityAddrvec, fsid: string): Promise<boolean> {
     const key = VAULT_KEYS + this.options.name
-    const target = {
-      // Another monitor may belong to another timeline.
-      monitors: monAddressesOf([{ publicAddrs: addrs, priority: 0 }]),
-      isPinned: true,
-      entityName: MON_ENTITY,
-      key: this.options.key,
-      loginTimeoutMs: VAULT_HEARTBEAT_MS / 4,
-      replyTimeoutMs: VAULT_HEARTBEAT_MS / 2,
-    }
+    // Another monitor may belong to another timeline.
+    const target = { ...this.targetOf([addrs]), isPinned: true }
     const reply = await withSession(target, async (session) =>
       session.monmap.fsid === fsid
         ? session.command({ prefix: 'config-key set', key, val })

@@ -5,6 +5,10 @@ import { dirname } from 'node:path'
 import { entryOf, keyMapOf } from '../../auth/entity-auth.ts'
 import { MON_ENTITY } from '../../auth/key-server.ts'
 import { printKeyring } from '../../auth/keyring.ts'
+import { CON_MODE } from '../../auth/contract.ts'
+import { parseConModes } from '../../auth/options.ts'
+import { parseWithCephArgs, settingsOf } from '../../client/ceph-arguments.ts'
+import { linkOptionsOf } from '../../client/link-options.ts'
 import { findMonitors } from '../../client/mon-target.ts'
 import { readKeyring } from '../../client/keyring-file.ts'
 import { loadOptions } from '../../client/load-options.ts'
@@ -43,9 +47,28 @@ export const runVault = async (
   const unlockedStorage = await openStorage(where, process.env)
   const storage = isBucket(where) ? withLockObject(unlockedStorage, name) : unlockedStorage
   const writer = new ChainWriter(storage, recipient)
+  const inherited = getOrThrow(parseWithCephArgs(process.env, []))
   const { options, conf } = getOrThrow(
-    loadOptions({ ...config, id: 'admin', settings: [], problems: [] }, process.env, 'client'),
+    loadOptions(
+      {
+        ...inherited,
+        ...config,
+        id: 'admin',
+        entityType: 'client',
+        settings: settingsOf(inherited),
+        problems: [],
+      },
+      process.env,
+      'client',
+    ),
   )
+  const link = getOrThrow(linkOptionsOf(options))
+  // The vault reads every key of the cluster, so its connection is encrypted if the options of clients or of monitors demand that.
+  const peerModes = parseConModes(options.string('ms_mon_cluster_mode')).filter(
+    (mode) => mode === CON_MODE.secure || link.modes.includes(mode),
+  )
+  if (peerModes.length === 0)
+    throw new Error(`ms_mon_cluster_mode is '${options.string('ms_mon_cluster_mode')}': add secure to it`)
   const hosts = getOrThrow(await findMonitors({ options, conf })()).map(({ publicAddrs }) => publicAddrs)
   const auth = entryOf(getOrThrow(readKeyring(file)), MON_ENTITY)
   if (auth === undefined) throw new Error(`${file} has no key of mon.: 'ceph auth get mon. -o FILE' saves it`)
@@ -55,6 +78,8 @@ export const runVault = async (
   return new Follower({
     name,
     hosts,
+    link,
+    peerModes,
     key: auth.key,
     keyring: printKeyring(keyMapOf([{ name: MON_ENTITY, auth }])),
     writer,

@@ -52,7 +52,7 @@ const readSnapshot = (paths: readonly string[]): E.Either<string, Snapshot> =>
 const loadSnapshot = (args: Arguments): TE.TaskEither<string, Snapshot> =>
   args.from.length === 0
     ? pipe(
-        targetOfArguments({ connectTimeoutS: READ_TIMEOUT_S, ...args }, process.env),
+        targetOfArguments(args, process.env, READ_TIMEOUT_S),
         TE.flatMap((target) => () => readCluster(target)),
         TE.mapLeft((why) => `the cluster cannot be read: ${why}`),
         TE.map(({ dumps, problems }) => {

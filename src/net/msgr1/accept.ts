@@ -64,17 +64,17 @@ interface AcceptStep {
   readonly reply?: Buffer
 }
 
-const MAGIC = Buffer.from('ceph v027', 'latin1')
+export const MAGIC = Buffer.from('ceph v027', 'latin1')
 const MSGR2_MAGIC = Buffer.from('ceph v2\n', 'latin1')
 const BANNER_BYTES = MAGIC.length + LEGACY_ADDR_BYTES
 const CONNECT_BYTES = 33
-const SEQ_BYTES = 8
+export const SEQ_BYTES = 8
 const U32_MAX = 0xffffffff
 
-const REPLY_TAG = { BADPROTOVER: 10, BADAUTHORIZER: 11, FEATURES: 12, SEQ: 13 } as const
-const FLAG_LOSSY = 1
+export const REPLY_TAG = { BADPROTOVER: 10, BADAUTHORIZER: 11, FEATURES: 12, SEQ: 13 } as const
+export const FLAG_LOSSY = 1
 /** Protocol version between a monitor and its clients. Source: ceph src/include/ceph_fs.h CEPH_MONC_PROTOCOL. */
-const MONC_PROTOCOL_VERSION = 15
+export const MONC_PROTOCOL_VERSION = 15
 
 /** Without these features, parts of the protocol have older forms, which no supported peer uses. */
 const FEATURES_REQUIRED = FEATURE.MSG_AUTH | FEATURE.RECONNECT_SEQ | FEATURE.MSGR_KEEPALIVE2

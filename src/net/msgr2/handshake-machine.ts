@@ -73,6 +73,22 @@ const onBanner =
     return transition(value, context, { type: 'UseBanner', params: { banner } }, sendFrame(hello))
   }
 
+const onBadMethod: Handler<'AuthBadMethodReceived'> = (context, { frame }) => {
+  const { fallbackRequest: request } = context
+  if (request === undefined || !frame.allowedMethods.includes(request.method))
+    return close(
+      context,
+      `authentication refused: result ${frame.result}, ` +
+        `methods [${frame.allowedMethods.join()}], modes [${frame.allowedModes.join()}]`,
+    )
+  return transition(
+    'AUTH_CONNECTING',
+    { ...context, request, fallbackRequest: undefined },
+    { type: 'UseFallbackAuth', params: undefined },
+    sendFrame({ _tag: 'AUTH_REQUEST', ...request }),
+  )
+}
+
 const UNUSABLE_MODE = 'secure mode without a connection secret'
 
 /** Switches to the negotiated mode and signs the transcript, once both sides have authenticated. */
@@ -148,12 +164,7 @@ const STATES: Readonly<Record<HandshakeState, Handlers>> = {
         : close(context, 'peer has an unexpected entity type'),
   },
   AUTH_CONNECTING: {
-    AuthBadMethodReceived: (context, { frame }) =>
-      close(
-        context,
-        `authentication refused: result ${frame.result}, ` +
-          `methods [${frame.allowedMethods.join()}], modes [${frame.allowedModes.join()}]`,
-      ),
+    AuthBadMethodReceived: onBadMethod,
     AuthReplyMoreReceived: (context, { frame: { payload } }) =>
       authRound('AUTH_CONNECTING', context, { type: 'ContinueAuth', params: { payload } }),
     AuthContinued: (context, { payload }) =>
@@ -224,6 +235,7 @@ export const handshake = {
         peerAddr: input.peerAddr,
         peerType: input.side === 'connecting' ? input.peerType : 0,
         request: input.side === 'connecting' ? input.request : NO_REQUEST,
+        fallbackRequest: input.side === 'connecting' ? input.fallbackRequest : undefined,
         expectedSignature: Buffer.alloc(0),
         authRounds: 0,
         sessionRounds: 0,

@@ -15,7 +15,12 @@ export type HandshakeInput = {
 } & (
   | { readonly side: 'accepting' }
   /** `peerType` is the type that we expect, `request` our first authentication request. */
-  | { readonly side: 'connecting'; readonly peerType: number; readonly request: AuthClient['request'] }
+  | {
+      readonly side: 'connecting'
+      readonly peerType: number
+      readonly request: AuthClient['request']
+      readonly fallbackRequest?: AuthClient['request'] | undefined
+    }
 )
 
 export interface HandshakeContext {
@@ -25,6 +30,8 @@ export interface HandshakeContext {
   /** The peer's entity type. Client side: the expected type. Server side: 0 until the peer's HELLO arrives. */
   readonly peerType: number
   readonly request: AuthClient['request']
+  /** The request to send if the peer refuses `request`, and allows this one's method. */
+  readonly fallbackRequest: AuthClient['request'] | undefined
   /** The signature that the peer must send after AUTH_DONE. */
   readonly expectedSignature: Buffer
   /** The authentication rounds and session rounds so far, limited by AUTH_ROUNDS_MAX and SESSION_ROUNDS_MAX. */
@@ -44,6 +51,8 @@ interface EffectParams {
   /** Server side: results in one of the AuthReplied… events, as does AskAuthMore. */
   readonly AskAuth: { readonly peerType: number; readonly request: FrameOf<'AUTH_REQUEST'> }
   readonly AskAuthMore: { readonly payload: Buffer }
+  /** Client side: the authentication continues with the client's fallback. */
+  readonly UseFallbackAuth: undefined
   /** Client side: results in AuthContinued or AuthFailed. */
   readonly ContinueAuth: { readonly payload: Buffer }
   /** Client side: results in AuthFinished or AuthFailed. */

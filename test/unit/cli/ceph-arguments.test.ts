@@ -42,9 +42,23 @@ describe('the arguments of monclave ceph', () => {
     )
   })
 
-  it('name a client with -n, and no other type of entity', () => {
+  it('include options of clients after the first word, except those for injectargs', () => {
+    const key = 'AQAAAAAAAAAAABAAAQEBAQEBAQEBAQEBAQEBAQ=='
+    const args = parsed(`osd ls --ms-mon-client-mode secure --keyfile=f --key ${key} --host h`)
+    assert.deepEqual(
+      [args.settings?.map(([name]) => name), args.words],
+      [
+        ['ms_mon_client_mode', 'keyfile', 'key'],
+        ['osd', 'ls', '--host', 'h'],
+      ],
+    )
+    assert.equal(parsed('tell mon.a injectargs --mon_lease=3').words.at(-1), '--mon_lease=3')
+  })
+
+  it('name an entity of any type with -n', () => {
     assert.equal(parsed('-n client.x.y status').id, 'x.y')
-    assert.ok(E.isLeft(parseCephArguments(['-n', 'mon.a'])))
+    assert.deepEqual([parsed('-n mon.').entityType, parsed('-n mon.').id], ['mon', ''])
+    assert.ok(E.isLeft(parseCephArguments(['-n', 'admin'])))
   })
 
   it('include -s for status and -h for help', () => {

@@ -9,6 +9,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { decodeFrom, type Reader } from '../codec/reader.ts'
 import { decodeEntityName, type EntityName } from '../codec/type/entity-name.ts'
+import { FEATURE, hasFeature } from '../codec/type/feature.ts'
 import {
   continueAuth,
   replyToClientHello,
@@ -18,7 +19,7 @@ import {
   type AuthStep,
 } from './auth-server.ts'
 import { AUTH_METHOD, NO_CON_MODE, type AuthIdentity } from './contract.ts'
-import { methodsForType } from './options.ts'
+import { methodsForType, needsCephxV2 } from './options.ts'
 import { refusal, type Refusal, AUTH_ERRNO } from './refusal.ts'
 
 /** The content of an MAuthReply. */
@@ -53,18 +54,26 @@ const decodeHello = (r: Reader): Hello => {
 /** Handles the first MAuth of a login. Errors: result EINVAL if it is malformed, EOPNOTSUPP if no method is allowed. */
 export const startLogin = (
   server: AuthServer,
-  { peerType, payload }: { readonly peerType: number; readonly payload: Buffer },
+  {
+    peerType,
+    features,
+    payload,
+  }: { readonly peerType: number; readonly features: bigint; readonly payload: Buffer },
   event: AuthEvent,
 ): LoginStep => {
   const hello = decodeFrom(decodeHello, payload)
   if (E.isLeft(hello))
     return refuse(server, refusal('Malformed', AUTH_ERRNO.EINVAL, 'truncated entity name or global_id'))
   const { methods, entityName } = hello.right
-  const method = methodsForType(server.options, entityName.type).find((allowedMethod) =>
-    methods.includes(allowedMethod),
-  )
+  // The OSDs apply the same options, so such a client would hang at its first I/O.
+  const isTooOld = needsCephxV2(server.options, entityName.type) && !hasFeature(features, FEATURE.CEPHX_V2)
+  const common = methodsForType(server.options, entityName.type).filter((one) => methods.includes(one))
+  const method = common.find((one) => one !== AUTH_METHOD.cephx || !isTooOld)
   if (method === undefined) {
-    const why = `none of the methods ${methods.slice(0, METHODS_SHOWN_MAX).join()} is allowed`
+    const why =
+      common.length > 0
+        ? 'it lacks version 2 of cephx, which cephx_require_version or a similar option requires'
+        : `none of the methods ${methods.slice(0, METHODS_SHOWN_MAX).join()} is allowed`
     return refuse(server, refusal('MethodNotAllowed', AUTH_ERRNO.EOPNOTSUPP, why), entityName)
   }
   const exchange = { server, peerType, method, mode: NO_CON_MODE, event }

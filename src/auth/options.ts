@@ -24,6 +24,8 @@ export interface AuthOptions {
   readonly serviceTicketTtlSeconds: number
   /** auth_allow_insecure_global_id_reclaim. */
   readonly allowInsecureGlobalIdReclaim: boolean
+  /** Whether daemons, and whether clients, need the feature CEPHX_V2 for cephx: the options cephx_*require_version. */
+  readonly needsCephxV2: { readonly cluster: boolean; readonly service: boolean }
   /** The cipher types (CRYPTO_TYPE) that an entity's key may have in order to log in. */
   readonly loginCiphers: ReadonlySet<number>
   /** The cipher type of new rotating keys. */
@@ -41,6 +43,7 @@ export const DEFAULT_AUTH_OPTIONS: AuthOptions = {
   monTicketTtlSeconds: 72 * 3600,
   serviceTicketTtlSeconds: 3600,
   allowInsecureGlobalIdReclaim: true,
+  needsCephxV2: { cluster: true, service: true },
   loginCiphers: new Set([CRYPTO_TYPE.aes]),
   serviceCipher: CRYPTO_TYPE.aes,
   isMonKeyCommitted: false,
@@ -70,6 +73,10 @@ const MON_TYPES: readonly number[] = [ENTITY_TYPE.mon, ENTITY_TYPE.mgr]
 /** Returns the allowed methods for an entity or peer of `type`: auth_cluster_required for daemons, auth_service_required for all others. */
 export const methodsForType = (options: AuthOptions, type: number): readonly number[] =>
   CLUSTER_TYPES.includes(type) ? options.clusterMethods : options.serviceMethods
+
+/** Whether an entity of `type` may use cephx only if it has the feature CEPHX_V2. */
+export const needsCephxV2 = (options: AuthOptions, type: number): boolean =>
+  options.needsCephxV2[CLUSTER_TYPES.includes(type) ? 'cluster' : 'service']
 
 /**
  * Returns the methods and modes that AUTH_BAD_METHOD lists for `peerType`. Unlike in `methodsForType`, only mon and mgr are cluster peers.

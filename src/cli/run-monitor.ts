@@ -7,6 +7,7 @@ import { splitOptionList } from '../base/text.ts'
 import { ipOf, portOf, printAddrvec } from '../codec/type/entity-addr.ts'
 import { RELEASE, releaseName } from '../codec/type/release.ts'
 import { isKnownPlugin, replacementPluginOf } from '../service/osdmap/erasure/erasure-code.ts'
+import { whyUnusable } from '../service/config/option-notice.ts'
 import { IGNORED_OPTIONS } from '../config/option.ts'
 import type { Options } from '../config/options.ts'
 import { releaseInfoOf, offeredRelease, printVersion } from '../map/release.ts'
@@ -251,6 +252,10 @@ const logStartup = (
         `with Ceph's, run: ceph mon set-addrs ${shellQuote(name)} '${printAddrvec(addrs)}'`,
     )
   for (const line of pluginLines(options.string('osd_erasure_code_plugins'))) logger.log('mon', 0, line)
+  for (const option of options.changed()) {
+    const why = whyUnusable(option, options.text(option))
+    if (why !== undefined) logger.error(`WARNING: ${why}`)
+  }
   const ignored = options.changed().filter((option) => IGNORED_OPTIONS.has(option))
   if (ignored.length > 0) logger.log('mon', 0, `set, but without effect here: ${ignored.join(', ')}`)
 }

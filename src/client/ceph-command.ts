@@ -176,7 +176,7 @@ const askQuorum = async (
   return E.right(E.isLeft(command) ? command.left : outputOf(await session.command(command.right, input)))
 }
 
-/** The built-in signatures are stricter: a monitor does not tell this client which parameters must be named. */
+/** The built-in signatures are stricter: they say which parameters must be named. */
 const withoutBuiltIn = (
   commands: readonly DescribedCommand[],
   release: number,

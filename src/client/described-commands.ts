@@ -13,6 +13,8 @@ const printPart = (part: t.TypeOf<typeof Part>): string =>
   typeof part === 'string'
     ? part
     : Object.entries(part)
+        // Every parameter may be given by position, whatever the monitor's release.
+        .filter(([key]) => key !== 'positional')
         .map(([key, value]) => `${key}=${key === 'req' ? String(value).toLowerCase() : String(value)}`)
         .join(',')
 

@@ -106,6 +106,8 @@ export class Options implements OptionsView {
   ): E.Either<OptionError, Options> {
     return E.flatMap(this.with(level, name, text, schema), (next) =>
       optionNamed(name).runtime !== true &&
+      schema.get(name)?.runtime !== true &&
+      !APPLIED_STARTUP_OPTIONS.has(name) &&
       !OBSERVED_STARTUP_OPTIONS.has(name) &&
       next.rawValue(name) !== this.rawValue(name)
         ? E.left<OptionError, Options>({ _tag: 'NotAtRuntime', name })
@@ -254,9 +256,12 @@ export class Options implements OptionsView {
 
 // According to their flags, these options are read only at startup, but Ceph changes them at run time because they have an observer.
 // Other options, such as log_file, are `observed` too; this monitor would not apply a change to them, so it refuses the change.
-const OBSERVED_STARTUP_OPTIONS: ReadonlySet<string> = new Set([
-  'host',
-  'fsid',
-  'admin_socket_mode',
-  'clog_to_monitors',
+const OBSERVED_STARTUP_OPTIONS: ReadonlySet<string> = new Set(['host', 'fsid', 'admin_socket_mode'])
+
+/** Such options that also take effect from the configuration database. */
+export const APPLIED_STARTUP_OPTIONS: ReadonlySet<string> = new Set([
+  'ms_mon_cluster_mode',
+  'ms_mon_service_mode',
+  'log_graylog_host',
+  'log_stderr_prefix',
 ])

@@ -34,7 +34,7 @@ export class AdminRequests {
     const mode = options.string('admin_socket_mode')
     const listening = await listenAdminSocket({
       path,
-      mode: mode === '' ? sharedMode(SOCKET_MODE) : Number.parseInt(mode, 8),
+      mode: /^[0-7]+$/.test(mode) ? Number.parseInt(mode, 8) : sharedMode(SOCKET_MODE),
       onRequest: ({ prefix, format, args }) => {
         if (prefix === CUT_OFF) return Promise.resolve(cutOff(args))
         const run = (): Promise<AdminReply> =>

@@ -189,7 +189,7 @@ describe('authentication and capabilities, compared with the real monitor', () =
     assert.equal(await same(identity, ['osd', 'set', 'noout'], '-secure'), 0)
     for (const { ok } of pair) ok(['auth', 'caps', 'client.open', 'mon', 'allow r'])
     const unset = (): Promise<CommandResult[]> => ask(identity, ['osd', 'unset', 'noout'], '-secure')
-    // The next tick applies the change.
+    // The change is applied in a later step than its commit.
     let replies = await unset()
     for (let tries = 0; replies[0]?.code === 0 && tries < 120; tries++) replies = await sleep(500).then(unset)
     assert.deepEqual(

@@ -12,6 +12,7 @@ import { utimeOfMs } from '../../codec/type/utime.ts'
 import type { LogEntry } from '../../codec/type/log-entry.ts'
 import { BLANK_ADDR } from '../../codec/type/entity-addr.ts'
 import type { Request, Session } from '../../service/contract.ts'
+import { channelSetting } from '../../service/log/channel-setting.ts'
 import type { MonitorState } from '../state.ts'
 import type { ClusterLogTask } from '../task.ts'
 import type { Turn } from '../turn.ts'
@@ -50,11 +51,14 @@ export const appendClusterLog = (turn: Turn<'log'>, lines: readonly ClusterLogTa
   }))
   if (CLOG_OUTPUT_OPTIONS.some((name) => /true|1/i.test(state.config.options.string(name))))
     for (const entry of entries) turn.emit({ _tag: 'ClusterLogSent', entry })
-  if (state.logQueue.length === 0)
+  const queued = entries.filter(({ channel }) =>
+    /^(?:true|1)$/i.test(channelSetting(state.config.options, 'clog_to_monitors', channel)),
+  )
+  if (state.logQueue.length === 0 && queued.length > 0)
     turn.emit({ _tag: 'StartTimer', timer: 'log', ms: state.config.options.ms('mon_client_log_interval') })
   turn.update({
     clusterLogSeq: state.clusterLogSeq + BigInt(newLines.length),
-    logQueue: entries.reduce(fifoPush, state.logQueue),
+    logQueue: queued.reduce(fifoPush, state.logQueue),
   })
 }
 

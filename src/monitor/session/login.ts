@@ -42,7 +42,7 @@ const logIn = (turn: Turn<'session'>, event: LoginMessageReceived, message: MAut
   }
   const step =
     protocol === 0
-      ? startLogin(server, { peerType, payload }, authEvent(turn))
+      ? startLogin(server, { peerType, features: event.features, payload }, authEvent(turn))
       : continueLogin(server, authAttempts.get(connection), payload, authEvent(turn))
   storeAuthStep(turn, event, step)
   if (step._tag === 'Drop') {

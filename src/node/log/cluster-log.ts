@@ -12,7 +12,7 @@ import type { LogEntry } from '../../codec/type/log-entry.ts'
 import type { OptionsView } from '../../config/view.ts'
 import type { MonitorEffect } from '../../monitor/effect.ts'
 import type { LogLevel } from '../../service/contract.ts'
-import { channelSetting, isLevelWritten, SEVERITY } from '../../service/log/channel-setting.ts'
+import { channelSetting, FACILITIES, isLevelWritten, SEVERITY } from '../../service/log/channel-setting.ts'
 import { LEVEL_NAMES } from '../../service/log/level.ts'
 import { printLogEntry } from '../../service/log/print.ts'
 import { ClusterLogFile } from './cluster-log-file.ts'
@@ -20,11 +20,7 @@ import type { LogPosition } from './log-position.ts'
 import { LINE_CHARS_MAX, type Logger } from './logger.ts'
 import { Receivers, type SOCKET_PATHS } from './receivers.ts'
 
-// The syslog facilities, indexed by number. An unknown name defaults to `user`. Source: syslog(3).
-const FACILITIES =
-  'kern user mail daemon auth syslog lpr news uucp cron authpriv ftp - - - - local0 local1 local2 local3 local4 local5 local6 local7'.split(
-    ' ',
-  )
+/** The facility for an unknown name. */
 const USER_FACILITY = 1
 
 const facilityOf = (name: string): number => {

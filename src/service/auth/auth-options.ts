@@ -27,6 +27,12 @@ export const authOptions = (options: OptionsView, ciphers: CipherPolicy | undefi
   monTicketTtlSeconds: options.ms('auth_mon_ticket_ttl') / 1000,
   serviceTicketTtlSeconds: options.ms('auth_service_ticket_ttl') / 1000,
   allowInsecureGlobalIdReclaim: options.bool('auth_allow_insecure_global_id_reclaim'),
+  needsCephxV2: {
+    cluster:
+      Math.max(options.int('cephx_require_version'), options.int('cephx_cluster_require_version')) >= 2,
+    service:
+      Math.max(options.int('cephx_require_version'), options.int('cephx_service_require_version')) >= 2,
+  },
   // mon_auth_emergency_allowed_ciphers lets clients log in when the policy has locked everybody out.
   loginCiphers: emergencyCiphers(options) ?? ciphers?.allowed ?? ONLY_AES,
   serviceCipher: ciphers === undefined ? CRYPTO_TYPE.aes : keyTypeOf(ciphers.service),

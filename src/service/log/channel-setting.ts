@@ -23,6 +23,9 @@ export const channelSetting = (options: OptionsView, name: string, channel: stri
   return (values.get(channel) ?? values.get(DEFAULT_CHANNEL) ?? '').replaceAll(CHANNEL_VARIABLE, channel)
 }
 
+/** The values that an option's text gives to any channel. */
+export const channelValuesOf = (text: string): readonly string[] => [...parseSetting(text).values()]
+
 const parseSetting = (text: string): ValueByChannel => {
   const tokens = text.split(/[,;\s]+/).filter((token) => token !== '')
   const [only = ''] = tokens
@@ -38,7 +41,7 @@ const splitToken = (token: string): readonly [key: string, value: string] => {
 
 /** Syslog's severities: a lower number is more severe. */
 export const SEVERITY: { readonly [L in LogLevel]: number } = { sec: 2, error: 3, warn: 4, info: 6, debug: 7 }
-const SEVERITY_BY_NAME: ReadonlyMap<string, number> = new Map([
+export const SEVERITY_BY_NAME: ReadonlyMap<string, number> = new Map([
   ['debug', 7],
   ['info', 6],
   ['notice', 6],
@@ -54,3 +57,9 @@ const SEVERITY_BY_NAME: ReadonlyMap<string, number> = new Map([
 /** Whether a line of `level` is written when the configured minimum level is `minLevel`; an unknown setting allows every level. */
 export const isLevelWritten = (level: LogLevel, minLevel: string): boolean =>
   SEVERITY[level] <= (SEVERITY_BY_NAME.get(minLevel.toLowerCase()) ?? SEVERITY.debug)
+
+/** The syslog facilities, indexed by number. Source: syslog(3). */
+export const FACILITIES =
+  'kern user mail daemon auth syslog lpr news uucp cron authpriv ftp - - - - local0 local1 local2 local3 local4 local5 local6 local7'.split(
+    ' ',
+  )

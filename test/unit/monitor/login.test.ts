@@ -11,7 +11,7 @@ import { capsMapOf, keyMapOf } from '../../../src/auth/entity-auth.ts'
 import { keyringBytes } from '../auth/keyring-bytes.ts'
 import { expectDefined } from '../../../src/base/assert.ts'
 import { ENTITY_TYPE, encodeEntityName } from '../../../src/codec/type/entity-name.ts'
-import { FEATURES_16 } from '../../../src/codec/type/feature.ts'
+import { FEATURE, FEATURES_16 } from '../../../src/codec/type/feature.ts'
 import { UTIME_ZERO } from '../../../src/codec/type/utime.ts'
 import { encodeUuid } from '../../../src/codec/type/uuid.ts'
 import { toBytes } from '../../../src/codec/writer.ts'
@@ -107,6 +107,22 @@ describe('a login over the legacy protocol', () => {
     assert.equal(monitor.state.liveness.overloadDrainedMs, overloadDrainedMs)
     assert.equal(ask(2, proof(ask(0, hello()).payload)).result, 0)
     assert.ok(monitor.state.liveness.overloadDrainedMs > overloadDrainedMs)
+  })
+
+  it('is refused without version 2 of cephx, unless the options allow version 1', () => {
+    const auth = { _tag: 'MAuth', version: 0n, protocol: 0, payload: hello(), monmapEpoch: 0 } as const
+    const result = (): unknown =>
+      say(encodeMessage(auth, { tid: 0n }), FEATURES_16 & ~FEATURE.CEPHX_V2).map(
+        (reply) => reply._tag === 'MAuthReply' && reply.result,
+      )
+    assert.deepEqual(result(), [-95])
+    for (const name of ['cephx_require_version', 'cephx_service_require_version']) {
+      const cmd = [JSON.stringify({ prefix: 'config set', var: name, val: ['1'] })]
+      const { fsid } = monitor.state.config
+      const command = encodeMessage({ _tag: 'MCommand', fsid, cmd, data: Buffer.alloc(0) }, { tid: 1n })
+      monitor.receive(monitor.connect(adminPeer(2)), command)
+    }
+    assert.deepEqual(result(), [0])
   })
 
   for (const name of ['kernel-client', 'kernel-client-old'] as const)

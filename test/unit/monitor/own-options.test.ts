@@ -121,3 +121,69 @@ describe('options that decide who may log in', () => {
     assert.equal(valueOf(quorum, name), 'true')
   })
 })
+
+describe('an option that monitors do not apply as it is written', () => {
+  let quorum: SimulatedQuorum
+  before(() => (quorum = alone()))
+  const reply = (who: string, name: string, value: string): string =>
+    ask(quorum, set(who, name, value)).join(' ')
+
+  it('is named by `config set`, `tell config set` and `injectargs`, if it is meant for monitors', () => {
+    const notice = "ms_tcp_rcvbuf has no effect on Monclave's monitors"
+    assert.deepEqual(
+      ['mon.a', 'global', 'osd'].map((who) => reply(who, 'ms_tcp_rcvbuf', '1M')),
+      [`0 ${notice}`, `0 ${notice}`, '0 '],
+    )
+    for (const fields of [
+      { prefix: 'config set', var: 'ms_tcp_rcvbuf', val: ['2M'] },
+      { prefix: 'injectargs', injected_args: ['--ms_tcp_rcvbuf=3M'] },
+    ])
+      assert.ok(ask(quorum, fields, { kind: 'MCommand' })[1].endsWith(notice), fields.prefix)
+  })
+
+  it('is named with its value and the remedy, if the value is unusable', () => {
+    for (const [name, value] of [
+      ['ms_mon_cluster_mode', 'secure crx'],
+      ['mon_cluster_log_file_level', 'default=info audit=quiet'],
+      ['mon_cluster_log_to_syslog', 'yes'],
+      ['ms_connection_idle_timeout', '0'],
+      ['mon_osd_down_out_subtree_limit', 'shelf'],
+    ] as const)
+      assert.ok(reply('mon', name, value).startsWith(`0 ${name} is '${value}', `), name)
+    assert.equal(reply('mon', 'mon_cluster_log_file_level', 'default=info audit=warn'), '0 ')
+    assert.match(reply('mon', 'monclave_keepalive', '3'), /only from ceph\.conf/)
+  })
+
+  it('is refused, or ignored after --force, if it would lock everybody out', () => {
+    assert.match(reply('mon', 'ms_mon_service_mode', 'secur'), /^-22 .*set it to secure, crc or both/)
+    ask(quorum, { ...set('mon', 'ms_mon_service_mode', 'secur'), force: true })
+    assert.equal(valueOf(quorum, 'ms_mon_service_mode'), 'secure crc')
+  })
+})
+
+describe('the configuration database', () => {
+  it('sets the authentication methods in release 20, and is said not to in release 16', () => {
+    for (const [release, text, value] of [
+      ['pacific', /only from ceph\.conf/, 'cephx'],
+      ['tentacle', /^$/, 'cephx, none'],
+    ] as const) {
+      const quorum = new SimulatedQuorum({ size: 1, seed: 1, options: { monclave_release: release } })
+      quorum.startAll()
+      quorum.until(() => quorum.isQuorum(0))
+      assert.match(ask(quorum, set('global', 'auth_service_required', 'cephx, none'))[1], text)
+      assert.equal(valueOf(quorum, 'auth_service_required'), value)
+    }
+  })
+
+  it('keeps a channel out of the cluster log with clog_to_monitors', () => {
+    const quorum = alone()
+    const isLogged = (key: string): boolean => {
+      ask(quorum, { prefix: 'config-key rm', key })
+      quorum.wait(3000)
+      return quorum.ask(0, { prefix: 'log last', channel: 'audit' }).data.includes(key)
+    }
+    assert.ok(isLogged('before'))
+    ask(quorum, set('mon', 'clog_to_monitors', 'default=true audit=false'))
+    assert.ok(!isLogged('afterwards'))
+  })
+})

@@ -1,5 +1,6 @@
 /** `config set OPTION VALUE…`: changes an option of this monitor until its next start. */
 import * as E from 'fp-ts/lib/Either.js'
+import { optionNotice } from '../../../service/config/option-notice.ts'
 import { printErrno } from '../../../service/errno.ts'
 import { prettyOutput } from '../../../service/reply.ts'
 import { adoptOptions } from '../../option/adopt-options.ts'
@@ -21,6 +22,7 @@ export const configSet = tellCommand({
         `error setting '${name}' to '${text}': ${printErrno(errnoOf(next.left))}`,
       )
     adoptOptions(turn, next.right)
-    return prettyOutput(command, { success: changeText(options, next.right, name) })
+    const reply = prettyOutput(command, { success: changeText(options, next.right, name) })
+    return { ...reply, text: optionNotice(name, text) ?? reply.text }
   },
 })

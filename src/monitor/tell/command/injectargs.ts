@@ -8,6 +8,7 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import type { OptionError } from '../../../config/options.ts'
+import { optionNotice } from '../../../service/config/option-notice.ts'
 import { ERRNO } from '../../../service/errno.ts'
 import { failed, prettyOutput } from '../../../service/reply.ts'
 import { adoptOptions } from '../../option/adopt-options.ts'
@@ -39,7 +40,8 @@ export const injectargs = tellCommand({
     adoptOptions(turn, options)
     const names = [...new Set(settings.map(({ name }) => name))].sort()
     const text = names.map((name) => changeText(before, options, name)).join('')
-    return { ...prettyOutput(command, {}), text }
+    const notices = names.flatMap((name) => optionNotice(name, options.text(name)) ?? [])
+    return { ...prettyOutput(command, {}), text: [text, ...notices].join('\n') }
   },
 })
 

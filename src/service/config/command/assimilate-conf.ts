@@ -18,6 +18,7 @@ import { CHANGES_MAX, tooManyChangesError, updateAfterLoading } from '../../long
 import { replied, failed, output } from '../../reply.ts'
 import { sectionNamed } from '../config-map.ts'
 import { findOption, hasFlag } from '../known-option.ts'
+import { storedOptionNotice } from '../option-notice.ts'
 import { prepareChanges } from '../prepare.ts'
 import type { ConfigChanges } from '../state.ts'
 
@@ -30,10 +31,13 @@ export const configAssimilateConf = serviceCommand({
   update: (context, pendings, request, { input }) =>
     updateAfterLoading(context, request, parseSections(context, input), (sections) => {
       if (E.isLeft(sections)) return replied(request, failed(ERRNO.EINVAL, sections.left))
-      const { changes, rest } = assimilateSections(context, sections.right)
+      const { changes, rest, notices } = assimilateSections(context, sections.right)
       if (changes.size > CHANGES_MAX)
         return replied(request, tooManyChangesError(changes.size, 'new options'))
-      return prepareChanges(context, pendings, request, changes, output(rest))
+      return prepareChanges(context, pendings, request, changes, {
+        ...output(rest),
+        text: notices.join('\n'),
+      })
     }),
 })
 
@@ -65,20 +69,24 @@ function* parseSections(context: Context, input: Buffer): Work<E.Either<string, 
 const assimilateSections = (
   context: Context,
   sections: Sections,
-): { readonly changes: ConfigChanges; readonly rest: string } => {
+): { readonly changes: ConfigChanges; readonly rest: string; readonly notices: readonly string[] } => {
   const changes = new Map<string, string>()
   const rest: string[] = []
+  const notices = new Set<string | undefined>()
   for (const [section, settings] of sections) {
     const unstoredLines: string[] = []
     for (const { name, text, value } of settings) {
       const stored = sectionNamed(context.committed.config.map, section).find((entry) => entry.name === name)
       if (value === undefined || (stored !== undefined && stored.value !== value))
         unstoredLines.push(`\t${name} = ${text}\n`)
-      else if (stored === undefined) changes.set(`${section}/${name}`, value)
+      else if (stored === undefined) {
+        changes.set(`${section}/${name}`, value)
+        notices.add(storedOptionNotice(section, name, value, context.release))
+      }
     }
     if (unstoredLines.length > 0) append(rest, [`\n[${section}]\n`, ...unstoredLines])
   }
-  return { changes, rest: rest.join('') }
+  return { changes, rest: rest.join(''), notices: [...notices].filter((notice) => notice !== undefined) }
 }
 
 // Returns the normalized value; undefined if it is invalid, or if the option is unknown or flagged no_mon_update or cluster_create.

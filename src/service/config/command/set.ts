@@ -1,14 +1,14 @@
 /** `config set <who> <name> <value> [--force]`. Source: ceph src/mon/ConfigMonitor.cc ConfigMonitor::prepare_command. */
 import * as E from 'fp-ts/lib/Either.js'
-import { MONITOR_PATH_OPTIONS, PATH_OPTION_HINT } from '../../../config/guarded-option.ts'
 import { optionNameOf } from '../../../config/option.ts'
 import { OUT_OF_RANGE, parseOptionValue, printOptionValue } from '../../../config/option-value.ts'
 import { serviceCommand } from '../../command.ts'
 import type { CommandReply, Context } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
 import { replied, done, failed } from '../../reply.ts'
-import { configKey, type ConfigTarget, parseTrimmedTarget } from '../config-map.ts'
+import { configKey, parseTrimmedTarget } from '../config-map.ts'
 import { findOption, hasFlag } from '../known-option.ts'
+import { locksEverybodyOut, storedOptionNotice, whyUnusable } from '../option-notice.ts'
 import { prepareChanges } from '../prepare.ts'
 
 export const configSet = serviceCommand({
@@ -25,16 +25,21 @@ export const configSet = serviceCommand({
     const target = parseTrimmedTarget(who)
     if (target === undefined) return replied(request, unrecognizedTargetError(who))
     const changes = new Map([[configKey(target, name), normalized.right]])
-    return prepareChanges(context, pendings, request, changes, done(pathOptionNotice(target, name)))
+    const notice =
+      storedOptionNotice(target.section, name, normalized.right, context.release) ??
+      crushTypeNotice(context, name, normalized.right)
+    return prepareChanges(context, pendings, request, changes, done(notice ?? ''))
   },
 })
 
-// Returns a notice for path options that Monclave does not read from the database. The value is stored anyway: Ceph's own monitors and
-// other daemons may use it.
-const pathOptionNotice = ({ section }: ConfigTarget, name: string): string =>
-  MONITOR_PATH_OPTIONS.has(name) && /^(|global|mon|mon\..*)$/.test(section)
-    ? `${name} is stored, but ${PATH_OPTION_HINT}`
-    : ''
+const CRUSH_TYPE_OPTION = /^mon_osd_(?:reporter_subtree_level|down_out_subtree_limit)$/
+
+const crushTypeNotice = ({ committed }: Context, name: string, text: string): string | undefined =>
+  CRUSH_TYPE_OPTION.test(name) &&
+  text !== '' &&
+  ![...committed.osdmap.map.crush.typeNames.values()].includes(text)
+    ? `${name} is '${text}', but the CRUSH map has no such type: each OSD is judged by itself`
+    : undefined
 
 export const unrecognizedTargetError = (who: string): CommandReply =>
   failed(ERRNO.EINVAL, `unrecognized config target '${who}'`)
@@ -53,6 +58,7 @@ const normalizeValue = (context: Context, name: string, text: string): E.Either<
     return E.left(
       failed(value.left === OUT_OF_RANGE ? ERRNO.ERANGE : ERRNO.EINVAL, `error parsing value: ${value.left}`),
     )
+  if (locksEverybodyOut(name, text)) return E.left(failed(ERRNO.EINVAL, whyUnusable(name, text) ?? ''))
   return hasFlag(option, 'no_mon_update')
     ? E.left(specialOptionError(name))
     : E.right(printOptionValue(value.right))

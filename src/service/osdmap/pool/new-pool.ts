@@ -172,6 +172,12 @@ const buildPool = (
   shape: PoolLayout,
   expectedNumObjects: number,
 ): PlanResult<Pool> => {
+  // Monclave never allows crimson; see set-allow-crimson.ts. Source: ceph src/mon/OSDMonitor.cc prepare_new_pool (18).
+  if (context.options.bool('osd_pool_default_crimson'))
+    return refuse(
+      ERRNO.EINVAL,
+      'set-allow-crimson must be set to create a pool with the crimson flag: unset osd_pool_default_crimson',
+    )
   const refusal =
     checkPgNum(context, { ...shape, id: undefined, pgNum }) ??
     checkRuleFits(context, shape.crushRule, shape.type, shape.size)

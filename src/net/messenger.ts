@@ -18,9 +18,7 @@ import {
   entityAddr,
   ipOf,
   isBlankAddr,
-  portOf,
   printAddr,
-  withPort,
   type EntityAddr,
   type EntityAddrvec,
 } from '../codec/type/entity-addr.ts'
@@ -38,7 +36,7 @@ import { LossyConnection } from './lossy-connection.ts'
 import { NODE_GCM } from './msgr2/gcm.ts'
 import { NET_LIMITS, type Connection, type MessengerOptions, type NetContext } from './net-context.ts'
 import { NetCounts } from './net-counts.ts'
-import { legacyAddrFor, Ports } from './ports.ts'
+import { legacyAddrFor, Ports, withBoundPort } from './ports.ts'
 import { Pump } from './pump.ts'
 import { NO_MEMBERSHIP, StaggeredAccept } from './staggered-accept.ts'
 import { createSocketPool } from './socket-link.ts'
@@ -122,7 +120,9 @@ export class Messenger {
    */
   bind(addr: EntityAddr, early?: EarlyPort): TE.TaskEither<NetError, void> {
     return async () =>
-      E.map((port: number) => this.learnPort(port, addr.type))(await this.ports.open(addr, early))
+      E.map((port: number) => void (this.ownAddrs = withBoundPort(this.ownAddrs, addr.type, port)))(
+        await this.ports.open(addr, early),
+      )
   }
 
   /**
@@ -387,12 +387,6 @@ export class Messenger {
     const learned = { ...entityAddr('any', ipOf(addr), 0, first.nonce), type: first.type }
     this.ownAddrs = [learned, ...this.ownAddrs.slice(1)]
     this.net.log.debug('learned our address', { addr: printAddr(learned) })
-  }
-
-  private learnPort(port: number, type: number): void {
-    this.ownAddrs = this.ownAddrs.map((addr) =>
-      portOf(addr) === 0 && !isBlankAddr(addr) && addr.type === type ? withPort(addr, port) : addr,
-    )
   }
 
   private deliver(event: NetEvent): void {

@@ -8,10 +8,12 @@ import {
   type EntityAddr,
   type EntityAddrvec,
   ipOf,
+  isBlankAddr,
   legacyAddr,
   portOf,
   printAddr,
   sameAddr,
+  withPort,
 } from '../codec/type/entity-addr.ts'
 import type { NetError } from './contract.ts'
 import type { EarlyPort } from './early-port.ts'
@@ -108,3 +110,9 @@ export class Ports {
 /** The public v1 address that a client must have dialled to arrive at the listening address `bound`. */
 export const legacyAddrFor = (ownAddrs: EntityAddrvec, bound: EntityAddr): EntityAddr =>
   ownAddrs.find((addr) => sameAddr(addr, bound)) ?? legacyAddr(ownAddrs) ?? bound
+
+/** Fills in the port that the system has chosen for our address of `type`. */
+export const withBoundPort = (ownAddrs: EntityAddrvec, type: number, port: number): EntityAddrvec =>
+  ownAddrs.map((addr) =>
+    portOf(addr) === 0 && !isBlankAddr(addr) && addr.type === type ? withPort(addr, port) : addr,
+  )

@@ -313,9 +313,7 @@ export type UpdateResult =
       readonly effects: readonly ServiceEffect[]
       readonly pendings?: Partial<ServicePendings>
     }
-  /**
-   * The request cannot be prepared yet, and is dispatched again after the next commit. `pendings`, if given, are proposed in that commit.
-   */
+  /** The request cannot be prepared yet. It is dispatched again after the next commit, in which `pendings`, if given, are proposed. */
   | {
       readonly _tag: 'RetryAfterCommit'
       readonly pendings?: Partial<ServicePendings>

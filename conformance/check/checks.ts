@@ -3,7 +3,7 @@ import type { Check } from './contract.ts'
 import { CHART_CHECK, GRAPH_CHECKS } from './graphs.ts'
 import { MODEL_CHECKS } from './models.ts'
 import { TRACE_CHECKS } from './trace.ts'
-import { SIMULATION_CHECKS, TEST_CHECKS } from './unit-tests.ts'
+import { SIMULATION_CHECK, TEST_CHECKS } from './unit-tests.ts'
 
 /** All checks, in the order of the result table. */
 export const CHECKS: readonly Check[] = [
@@ -11,7 +11,7 @@ export const CHECKS: readonly Check[] = [
   ...GRAPH_CHECKS,
   CHART_CHECK,
   ...TRACE_CHECKS,
-  ...SIMULATION_CHECKS,
+  SIMULATION_CHECK,
   ...TEST_CHECKS,
 ]
 
@@ -21,7 +21,7 @@ export const CHECKS: readonly Check[] = [
  */
 export const JOBS: readonly (readonly Check[])[] = [
   TRACE_CHECKS,
-  ...[...GRAPH_CHECKS, ...SIMULATION_CHECKS, ...MODEL_CHECKS, ...TEST_CHECKS, CHART_CHECK].map((check) => [
+  ...[SIMULATION_CHECK, ...GRAPH_CHECKS, ...MODEL_CHECKS, ...TEST_CHECKS, CHART_CHECK].map((check) => [
     check,
   ]),
 ]

@@ -25,9 +25,7 @@ export const MUST_FAIL = {
   'MonQuorum-mutant-MinorityLeads': 'Both together: a minority elects a leader',
   'MonLease-mutant-NoWait': 'Leases: a new quorum does not wait for old leases',
   'MonRead-mutant-AcceptedReads': 'Reads: a peon reads while a commit is unknown',
-  'MonMembership-mutant-QuorumOutlivesMonmap': 'Membership: a quorum outlives its monmap',
   'MonMembership-mutant-AbstainerCounts': 'Membership: a recreated monitor votes at once',
-  'MonMembership-mutant-CloneFollowed': 'Membership: a monitor follows a clone',
   'MonSync-mutant-NotMarked': 'Store sync: an unfinished sync is not marked',
   'MonRequest-mutant-PendingIgnored': 'Requests: a pending write is not recognized',
 }

@@ -41,6 +41,8 @@ export const TEST_CHECKS: readonly Check[] = [
   ),
 ]
 
-export const SIMULATION_CHECKS: readonly Check[] = Object.entries(SIMULATIONS).map(([title, args]) =>
-  testCheck('Five simulated monitors, the whole program, survive random faults', title, [args]),
+export const SIMULATION_CHECK = testCheck(
+  'Five simulated monitors, the whole program, survive random faults',
+  'Power failures, lost stores, clones, lasting faults',
+  [SIMULATIONS],
 )

@@ -20,6 +20,7 @@ export const PROMISES: readonly MutantKind[] = [
     checks: [
       ['test/unit/monitor/lease/*.test.ts', '--grep', 'serves no reads|end a lease|may read|delayed lease'],
       [PROMISE_TESTS, '--fgrep', 'linearizable'],
+      ['test/large/monitor/slow/network.test.ts', '--fgrep', 'after they are cut off'],
       ['test/large/contract/request.test.ts', '--grep', 'arrive together do not'],
     ],
     mutants: [
@@ -96,33 +97,23 @@ export const PROMISES: readonly MutantKind[] = [
   },
 ]
 
-const simulation = (kind: string): Check => ['test/check/simulation.test.ts', '--fgrep', `"${kind}"`]
-
-/** The runs of the simulator in `make check`, by title. */
-export const SIMULATIONS: Readonly<Record<string, Check>> = {
-  'Crashes, power failures and partitions': simulation('plain'),
-  'Lost, damaged and emptied stores': simulation('forget'),
-  'Cloned and rolled-back stores': simulation('fork'),
-  'Faults that never heal': simulation('lasting'),
-  'Commands of all services, under mixed faults': simulation('all'),
-}
+/** The runs of the simulator in `make check`. They share a process, so that the code is compiled once. */
+export const SIMULATIONS: Check = ['test/check/simulation.test.ts']
 
 /** The unit tests in `make check`, by title. */
 export const UNIT_TESTS: Readonly<Record<string, Check>> = {
   'Election and Paxos: repeated and invalid messages': ['test/unit/election', 'test/unit/paxos'],
   'The store, and the order of events and messages': [
-    'test/unit/store/{rocks-kv,wal-damage}.test.ts',
-    'test/unit/node/{event-queue,mon-sender}.test.ts',
+    'test/unit/store/rocks-kv.test.ts',
+    'test/unit/store/wal-damage.test.ts',
+    'test/unit/node/event-queue.test.ts',
+    'test/unit/node/mon-sender.test.ts',
   ],
 }
 
 /** All tests of `make check`, and the bugs that measure them. */
 export const WHOLE_CHECK: MutantKind = {
   title: 'make check',
-  checks: [
-    ...Object.values(UNIT_TESTS),
-    ...PROMISES.flatMap(({ checks }) => checks),
-    ...Object.values(SIMULATIONS),
-  ],
+  checks: [...Object.values(UNIT_TESTS), ...PROMISES.flatMap(({ checks }) => checks), SIMULATIONS],
   mutants: ANYWHERE,
 }

@@ -6,10 +6,10 @@ import { adminPeer } from '../../../tools/harness/simulated/simulated-peer.ts'
 import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
 import { recreated } from '../../../tools/harness/simulated/store-fault.ts'
 
-const formed = (): SimulatedQuorum => {
-  const quorum = new SimulatedQuorum({ size: 3, seed: 1 })
+const formed = (size = 3): SimulatedQuorum => {
+  const quorum = new SimulatedQuorum({ size, seed: 1 })
   quorum.startAll()
-  quorum.until(() => quorum.isQuorum(0, 1, 2))
+  quorum.until(() => quorum.isQuorum(...quorum.mons.map(({ index }) => index)))
   quorum.wait(10_000)
   return quorum
 }
@@ -77,18 +77,26 @@ describe('a late duplicate of a write that has failed', () => {
 })
 
 describe('an acknowledged write', () => {
-  it('survives a lost store while its only other copy is down', () => {
-    const quorum = formed()
-    quorum.crash(2)
-    set(quorum, 0, 'kept')
-    for (const mon of [0, 1]) quorum.crash(mon)
-    quorum.start(1, recreated(quorum.mon(0).state.monmap))
-    quorum.start(2)
-    quorum.wait(30_000)
-    quorum.start(0)
-    quorum.until(() => quorum.isQuorum(0, 1, 2))
-    assert.equal(get(quorum, 2), 'kept')
-  })
+  for (const [all, holders, others] of [
+    [[0, 1, 2], [0, 1], [2]],
+    [
+      [0, 1, 2, 3, 4],
+      [0, 1, 2],
+      [3, 4],
+    ],
+  ] as const)
+    it(`survives a lost store while its other copies are down, among ${all.length} monitors`, () => {
+      const quorum = formed(all.length)
+      for (const mon of others) quorum.crash(mon)
+      set(quorum, 0, 'kept')
+      for (const mon of holders) quorum.crash(mon)
+      quorum.start(1, recreated(quorum.mon(0).state.monmap))
+      for (const mon of others) quorum.start(mon)
+      quorum.wait(30_000)
+      for (const mon of holders) if (mon !== 1) quorum.start(mon)
+      quorum.until(() => quorum.isQuorum(...all))
+      assert.equal(get(quorum, others[0]), 'kept')
+    })
 })
 
 describe('a subscriber that moves to a monitor which is behind', () => {

@@ -5,7 +5,7 @@
 import { provenType } from '../auth/contract.ts'
 import { msgr2Addr, printAddrvec, type EntityAddr, type EntityAddrvec } from '../codec/type/entity-addr.ts'
 import { ENTITY_TYPE } from '../codec/type/entity-name.ts'
-import { utimeOfMs } from '../codec/type/utime.ts'
+import { type Utime, utimeOfMs } from '../codec/type/utime.ts'
 import type { RawMessage } from '../message/raw.ts'
 import type { AttemptHost } from './attempt.ts'
 import type { ConnectionId, Peer } from './contract.ts'
@@ -21,6 +21,23 @@ import { requestSession, applyReply, type OpeningParams } from './msgr2/session-
 import { createOpeningParams, type Connection, type NetContext } from './net-context.ts'
 import { isReadyFrame, messageFrame } from './ready-frame.ts'
 import type { Socket } from './system.ts'
+
+const BACKDATE_NS = 100_000_000
+const SECOND_NS = 1_000_000_000
+
+/**
+ * librados reads the time, sends a keepalive, and subtracts the stamp of the last acknowledgement from that time. On a busy machine the
+ * new acknowledgement can arrive in between. The unsigned difference then wraps around, and the client drops its session, which it cannot
+ * open again if its key has been rotated.
+ *
+ * Differs (safe): The acknowledgement of a client's keepalive has the client's time minus 0.1 s. Ceph returns the time unchanged, which
+ *          makes librados on a busy machine reconnect for no reason.
+ * Source:  ceph src/mon/MonClient.cc MonClient::tick.
+ */
+const backdated = ({ sec, nsec }: Utime): Utime => {
+  if (nsec >= BACKDATE_NS) return { sec, nsec: nsec - BACKDATE_NS }
+  return sec === 0 ? { sec, nsec } : { sec: sec - 1, nsec: nsec + SECOND_NS - BACKDATE_NS }
+}
 
 export class LossyConnection implements Connection, LinkHandler {
   readonly id: ConnectionId
@@ -164,7 +181,7 @@ export class LossyConnection implements Connection, LinkHandler {
       case 'MESSAGE':
         return void this.messageReceived(frame)
       case 'KEEPALIVE2':
-        this.link?.send({ _tag: 'KEEPALIVE2_ACK', stamp: frame.stamp })
+        this.link?.send({ _tag: 'KEEPALIVE2_ACK', stamp: backdated(frame.stamp) })
         return void this.net.emit({ _tag: 'KeepaliveReceived', connection: this.id })
       case 'KEEPALIVE2_ACK':
       case 'ACK':

@@ -113,7 +113,7 @@ describe('the legacy protocol', () => {
     // This must send nothing: Linux treats a keepalive from a monitor as an error.
     mon.messenger.keepalive(mon.of('ConnectionReady')[0]?.connection ?? 0)
     session.socket.write(unitBytes(KEEPALIVE2))
-    assert.equal((await session.next())._tag, 'KEEPALIVE2_ACK')
+    assert.deepEqual(await session.next(), { _tag: 'KEEPALIVE2_ACK', stamp: { sec: 6, nsec: 900_000_008 } })
   })
 
   const REFUSED: readonly (readonly [string, Partial<ConnectFields>, number, RegExp])[] = [

@@ -32,7 +32,7 @@ export const verdictView = (trace: Trace): HTMLElement => {
   const rejected = firstRejected(checks)
   const checkSummaries = checks.map(
     (check) =>
-      `${MACHINE_LABELS[check.machine]} ${VERDICT_TEXTS[check.verdict]}: ${formatCount(check.takenCount)} events, ${formatCount(check.fieldCount)} fields compared`,
+      `${MACHINE_LABELS[check.machine]} ${VERDICT_TEXTS[check.verdict]}: ${formatCount(check.takenCount)} events, ${formatCount(check.fieldCount)} fields compared with the handlers`,
   )
   return el(
     'section',

@@ -19,7 +19,7 @@ import { SERVER_BANNER_BYTES } from './upgrade.ts'
 
 const REPLY_BYTES = 26
 
-export interface LegacyClient {
+interface LegacyClient {
   readonly features: bigint
   /** Returns our address, given the one that the monitor sees. */
   readonly ownAddr: (seen: EntityAddr) => EntityAddr

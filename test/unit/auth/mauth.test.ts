@@ -149,6 +149,21 @@ describe('MAuth', () => {
     assert.equal(r.remaining, 0)
   })
 
+  it('gives nothing to a session whose entity was removed, although the name exists again', () => {
+    const { auth, globalId } = adminSession()
+    const identity = { ...identityOf(ENTRIES.ADMIN.name), globalId }
+    const results = ([undefined, 'replaced', 'removed'] as const).map(
+      (keyStatus) =>
+        handleMAuth(
+          { ...identity, keyStatus },
+          AUTH_METHOD.cephx,
+          ticketRequest(auth, globalId, ENTITY_TYPE.osd),
+          context,
+        ).result,
+    )
+    assert.deepEqual(results, [0, 0, -13])
+  })
+
   it('has no rotating keys for clients', () => {
     assert.equal(ask(CLIENT_ADMIN, rotatingRequest).result, AUTH_ERRNO.EACCES)
   })

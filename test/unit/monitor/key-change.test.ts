@@ -2,12 +2,19 @@
 import * as E from 'fp-ts/lib/Either.js'
 import assert from 'node:assert/strict'
 import { parseMonCap } from '../../../src/auth/cap/mon-cap-grammar.ts'
+import { CEPHX_GET_AUTH_SESSION_KEY, encodeAuthenticate } from '../../../src/auth/cephx/protocol.ts'
+import { calcClientServerChallenge } from '../../../src/auth/crypto.ts'
+import { sameKey } from '../../../src/auth/crypto-key.ts'
 import { entryOf } from '../../../src/auth/entity-auth.ts'
 import { expectDefined } from '../../../src/base/assert.ts'
-import { ENTITY_TYPE } from '../../../src/codec/type/entity-name.ts'
+import { ENTITY_TYPE, parseEntityName } from '../../../src/codec/type/entity-name.ts'
+import { toBytes } from '../../../src/codec/writer.ts'
+import { authServerOf } from '../../../src/monitor/session/handshake.ts'
 import type { SimulatedClient } from '../../../tools/harness/simulated/simulated-client.ts'
 import { adminPeer } from '../../../tools/harness/simulated/simulated-peer.ts'
 import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
+import { authenticate, credentialsOf } from '../auth/cluster.ts'
+import { doneReply } from '../auth/handshake.ts'
 
 const TICKET_TTL_MS = 30_000
 const OTHER_KEY = 'AQAAAAAAAAAAABAAAQEBAQEBAQEBAQEBAQEBAQ=='
@@ -116,6 +123,31 @@ describe('an open session', () => {
     assert.equal(abilities(), 'maps')
     quorum.wait(TICKET_TTL_MS)
     assert.equal(abilities(), 'its entity was removed')
+  })
+
+  it('makes a pending key the active one by renewing its auth ticket with it', () => {
+    logIn('allow r')
+    run('auth get-or-create-pending')
+    const name = expectDefined(parseEntityName(entity), entity)
+    const stored = () => expectDefined(entryOf(quorum.mon(0).state.services.auth.keys.secrets, name), entity)
+    const pendingKey = expectDefined(stored().pendingKey, 'a pending key')
+    const credentials = credentialsOf({ name, auth: stored() })
+    const { secrets, step } = authenticate(authServerOf(quorum.mon(0).state), credentials)
+    const { identity } = doneReply(step.reply)
+    const challenge = expectDefined(identity.serverChallenge, 'a challenge')
+    const payload = toBytes((w) => {
+      w.u16(CEPHX_GET_AUTH_SESSION_KEY)
+      encodeAuthenticate(w, {
+        structV: 3,
+        clientChallenge: 6n,
+        key: calcClientServerChallenge(pendingKey, challenge, 6n),
+        oldTicket: expectDefined(secrets.tickets.get(ENTITY_TYPE.auth), 'an auth ticket').ticket,
+        otherKeys: 0,
+      })
+    })
+    const daemon = quorum.client(1, { ...adminPeer(6000), identity })
+    daemon.send({ _tag: 'MAuth', version: 0n, protocol: 2, payload, monmapEpoch: 0 })
+    quorum.until(() => sameKey(stored().key, pendingKey), 30_000, 'the promotion of the pending key')
   })
 
   it('continues if its entity is removed and added again with the same key', () => {

@@ -113,12 +113,40 @@ export const findLogDamage = (
   return hasCompletedSync(records, syncedKeys) ? `${where}, before synced writes` : undefined
 }
 
+/** The files whose names match `pattern`, which captures their number, in the order of these numbers. */
+const numbered = (files: readonly string[], pattern: RegExp): readonly { name: string; number: number }[] =>
+  files
+    .filter((name) => pattern.test(name))
+    .map((name) => ({ name, number: Number(pattern.exec(name)?.[1]) }))
+    .sort((a, b) => a.number - b.number)
+
+const LOG_NAME = /^(\d+)\.log$/
+const ARCHIVE = 'lost'
+
+/**
+ * The logs of a store that has not been opened since `ceph-kvstore-tool destructive-repair`. That converts them to tables, and moves them
+ * into the archive. Files are numbered in one sequence, and each opening creates a log and then an OPTIONS file, so a log that is older
+ * than the last but one of those belongs to an earlier repair. Source: rocksdb db/repair.cc ConvertLogFilesToTables, ArchiveFile.
+ */
+const repairedLogs = (path: string, files: readonly string[]): readonly string[] => {
+  const previousOpening = numbered(files, /^OPTIONS-(\d+)$/).at(-2)?.number ?? 0
+  return numbered(files.includes(ARCHIVE) ? readdirSync(join(path, ARCHIVE)) : [], LOG_NAME)
+    .filter(({ number }) => number > previousOpening)
+    .map(({ name }) => join(ARCHIVE, name))
+}
+
 /** Describes the damage in the write-ahead log of the closed store at `path`, if any. Throws system errors. */
 export const findWalDamage = (path: string, syncedKeys: readonly string[]): string | undefined => {
   const files = readdirSync(path)
-  const names = files.filter((name) => /^\d+\.log$/.test(name)).sort((a, b) => parseInt(a) - parseInt(b))
+  const current = numbered(files, LOG_NAME).map(({ name }) => name)
+  const names = current.length > 0 ? current : repairedLogs(path, files)
   // A store that has been opened always has a log. A checkpoint may have none, and has no IDENTITY.
   if (names.length === 0 && files.includes('IDENTITY') && files.includes('LOCK')) return 'its file is missing'
+  const isRepaired = current.length === 0 && names.length > 0
+  const table = isRepaired
+    ? readdirSync(join(path, ARCHIVE)).find((name) => name.endsWith('.sst'))
+    : undefined
+  if (table !== undefined) return `a repair has also discarded the table ${table}`
   const logs = names.map((name) => readFileSync(join(path, name)))
   for (const [i, log] of logs.entries()) {
     const damage = findLogDamage(log, logs.slice(i + 1), syncedKeys)

@@ -89,10 +89,20 @@ describe('a write-ahead log', () => {
       )
   })
 
+  /** Leaves the files as `ceph-kvstore-tool destructive-repair` does; test/interop/procedures.test.ts runs that program. */
+  const archive = (bytes: Buffer, ...others: readonly string[]): void => {
+    fs.rmSync(join(copy, name))
+    fs.mkdirSync(join(copy, 'lost'))
+    for (const file of [name, ...others]) fs.writeFileSync(join(copy, 'lost', file), bytes)
+  }
+
   for (const [title, change, expected] of [
     ['is intact', () => undefined, undefined],
     ['is torn', () => fs.truncateSync(join(copy, name), log.length - 5), undefined],
     ['is damaged', () => fs.writeFileSync(join(copy, name), flipped(500, 0)), 'damaged'],
+    ['was archived by a repair', () => archive(log), undefined],
+    ['was damaged, and archived by a repair', () => archive(flipped(500, 0)), 'damaged'],
+    ['was archived by a repair that has discarded a table', () => archive(log, '000009.sst'), 'damaged'],
     ['was deleted', () => fs.rmSync(join(copy, name)), 'damaged'],
     [
       'was found damaged by a start that then crashed',

@@ -152,6 +152,7 @@ ElectSome(leader, quorum, present) ==
 
 Membership(states) ==
   INSTANCE MonMembership WITH Monitors <- Ranks, Founders <- Ranks, Monmaps <- {}, Quorums <- {}, Faults <- {}, MaxFaults <- 0,
+                              Candidates <- {}, Injections <- {}, injected <- <<>>,
                               MaxTerm <- 0, MaxVersion <- 0, mon <- states, quorums <- <<>>, chosen <- {}, faults <- 0
 
 Unknown == Len(Lines)

@@ -73,6 +73,21 @@ const assertOneHistory = ({ mons }: SimulatedQuorum): void => {
   }
 }
 
+/** The outcome of an injection: each monitor uses its stored monmap, and after a restart all that still run are in one quorum. */
+const assertOneQuorum = (quorum: SimulatedQuorum): void => {
+  const running = (): readonly number[] => quorum.mons.filter(({ up }) => up).map(({ index }) => index)
+  for (const index of running()) {
+    const { name, state } = quorum.mon(index)
+    assert.deepEqual(
+      state.services.monmap.map.ranks,
+      state.monmap.ranks,
+      `mon.${name} does not use its stored monmap`,
+    )
+    quorum.start(index, crashedStore(quorum, index))
+  }
+  quorum.until(() => quorum.isQuorum(...running()))
+}
+
 const replayWith = (steps: readonly string[], founders: readonly number[], how: Addition): void => {
   // With this option, a monitor that is a few versions behind votes without a store sync.
   const options = { paxos_max_join_drift: '1000' }
@@ -110,7 +125,7 @@ const replayWith = (steps: readonly string[], founders: readonly number[], how: 
     )
   }
   // These happen by themselves among the monitors that are connected.
-  const implied = ['Accept', 'Commit', 'Learn', 'SyncFinish', 'EndAbstention', 'JoinAsNew']
+  const implied = ['CommitInjected', 'Accept', 'Commit', 'Learn', 'SyncFinish', 'EndAbstention', 'JoinAsNew']
   replayActions(steps, {
     ...Object.fromEntries(implied.map((action) => [action, () => undefined])),
     Elect: connect,
@@ -127,6 +142,16 @@ const replayWith = (steps: readonly string[], founders: readonly number[], how: 
       for (const { name } of quorum.mons) exempt.add(name)
       restart(index, () => firstStoreOf(index))
     },
+    Inject: (index, ...members) => {
+      const { monmap } = quorum.mon(0).state
+      const places = Object.fromEntries(members.map((m) => [quorum.mon(m).name, m]))
+      // A survivor may have missed writes.
+      if (members.length < founders.length) for (const { name } of quorum.mons) exempt.add(name)
+      restart(index, (store) =>
+        injected(founders.includes(index) ? store : recreated(monmap), monmap, places),
+      )
+      for (const m of members) if (!founders.includes(m) && m !== index) quorum.start(m, recreated(monmap))
+    },
     Clone: (index) => {
       const { name } = quorum.mon(index)
       exempt.add(name)
@@ -137,6 +162,7 @@ const replayWith = (steps: readonly string[], founders: readonly number[], how: 
   })
   connect(...MACHINES)
   assertOneHistory(quorum)
+  if (steps.some((step) => step.startsWith('Inject'))) assertOneQuorum(quorum)
   assert.ok(
     [...quorum.agreement.chosen.values()].some((value) => value.includes(KEY)),
     'no proposal was committed',
@@ -145,7 +171,15 @@ const replayWith = (steps: readonly string[], founders: readonly number[], how: 
 
 export const MEMBERSHIP: Adapter = {
   parameters: (action, before, after) => {
-    if (action === 'Elect') return asItems(asItems(after.get('quorums')).at(-1)).map(asInt)
+    if (action === 'Elect')
+      return asItems(asRecord(asItems(after.get('quorums')).at(-1)).get('members')).map(asInt)
+    if (action === 'Inject') {
+      const maps = byRank(after.get('injected'))
+      const index = maps.findIndex(
+        (map, at) => formatValue(map) !== byRank(before.get('injected')).map(formatValue)[at],
+      )
+      return [index, ...asItems(asRecord(maps[index]).get('members')).map(asInt)]
+    }
     const [old, mons] = [byRank(before.get('mon')), byRank(after.get('mon'))]
     const index = mons.findIndex((mon, at) => formatValue(mon) !== old.map(formatValue)[at])
     const value = asRecord(asRecord(asRecord(mons[index]).get('accepted')).get('value'))

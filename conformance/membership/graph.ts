@@ -23,7 +23,9 @@ const THREE: Constants = {
   Founders: '{0, 1, 2}',
   Monmaps: '{{1, 2}, {0, 1, 2}}',
   Quorums: '{}',
+  Candidates: '{}',
   Faults: '{"sync", "wipe", "damage"}',
+  Injections: '{}',
   MaxFaults: '1',
   MaxTerm: '2',
   MaxVersion: '1',
@@ -31,6 +33,7 @@ const THREE: Constants = {
 
 export const SMALL_MODELS = {
   removal: { ...THREE, Quorums: '{{0, 1}, {1, 2}}' },
+  leaders: { ...THREE, Quorums: '{{0, 1}, {1, 2}}', Candidates: '{0, 1, 2}', Faults: '{"wipe"}' },
   growth: {
     ...THREE,
     Monitors: '{0, 1}',
@@ -69,6 +72,7 @@ export const membershipBounds = (constants: Constants): MembershipBounds => {
     founders: numbers(value('Founders')),
     monmaps: asItems(value('Monmaps')).map(numbers),
     quorums: quorums.length > 0 ? quorums : subsets,
+    candidates: numbers(value('Candidates')),
     faults: asItems(value('Faults')).map(asString),
     maxFaults: asInt(value('MaxFaults')),
     maxTerm: asInt(value('MaxTerm')),

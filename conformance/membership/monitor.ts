@@ -90,7 +90,8 @@ export const refresh: Handler = (turn) => {
 /** Starts a process on `store`, with a connection to every peer. */
 export const started = (m: number, store: StoreView): MonitorState => {
   const state = monitorOf(nameOf(m), m, store, { startedMs: STAMP.now })
-  return run({ ...state, monConnections: CONNECTIONS, hasEverJoined: true }, start).state
+  return run({ ...state, monConnections: CONNECTIONS, hasEverJoined: true, hasAdoptedMonmap: true }, start)
+    .state
 }
 
 /** Caches a function of monitors' states: most cluster states share their monitors with others. */

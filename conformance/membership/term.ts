@@ -59,8 +59,8 @@ const RECOVERY_OPS: readonly PaxosOp[] = [PAXOS_OP.COLLECT, PAXOS_OP.LAST, PAXOS
 const collect = (members: readonly MonitorState[], term: number): readonly MonitorState[] => {
   const rankOf = ({ monmap, config }: MonitorState): ReturnType<typeof rank> =>
     rank(monmap.ranks.indexOf(config.name))
-  const quorum = members.map(rankOf)
-  const leader = expectDefined(quorum[0], 'a leader')
+  const ranks = members.map(rankOf)
+  const [leader, quorum] = [expectDefined(ranks[0], 'a leader'), ranks.toSorted((a, b) => a - b)]
   const sent: Sent[] = []
   const states = members.map((member, at) => {
     const state = knowing(member, at === 0 ? members : [])
@@ -81,13 +81,13 @@ const collect = (members: readonly MonitorState[], term: number): readonly Monit
     return step(elected, { _tag: at === 0 ? 'LeaderInit' : 'PeonInit', term: fields, now }, sent)
   })
   const stateOf = (member: number): MonitorState =>
-    expectDefined(states[quorum.indexOf(rank(member))], 'a member')
+    expectDefined(states[ranks.indexOf(rank(member))], 'a member')
   sent.sort((a, b) => Number(stateOf(b.to).paxos.stored.acceptedPn - stateOf(a.to).paxos.stored.acceptedPn))
   for (const item of sent) {
     const { from, to, message } = item
     if (abandonReusedNumber(new Turn(stateOf(to), STAMP), indexOf(stateOf(from)), message))
       return collect(states, term)
-    if (RECOVERY_OPS.includes(message.op)) states[quorum.indexOf(rank(to))] = receive(stateOf(to), item, sent)
+    if (RECOVERY_OPS.includes(message.op)) states[ranks.indexOf(rank(to))] = receive(stateOf(to), item, sent)
   }
   return states.map(refreshed)
 }

@@ -1,4 +1,7 @@
-/** One canonical text for a state of spec/MonMembership.tla, from TLC and from the code. It has every variable and field. */
+/**
+ * One canonical text for a state of spec/MonMembership.tla, from TLC and from the code. It has every variable and field but those that
+ * only an injection needs: `injected`, and the epoch of a value.
+ */
 import { asInt, asItems, asRecord, byRank, type TlaState, type TlaValue } from '../tlc/tla-value.ts'
 import { sameAddrvec } from '../../src/codec/type/entity-addr.ts'
 import { abstentionOf } from '../../src/monitor/quorum/admission/marker.ts'
@@ -23,6 +26,11 @@ interface Monitor {
 const fieldsText = ({ log, accepted, promise, needs, map, term, acks, provider }: Monitor): string =>
   `log ${log} accepted ${valueText(accepted[1])}@${accepted[0]} promise ${promise} needs ${needs} ` +
   `map ${map[0]}{${map[1].join()}} term ${term} acks {${acks.toSorted().join()}} provider ${provider}`
+
+export const withLeaderFirst = (leader: number, members: readonly number[]): readonly number[] => [
+  leader,
+  ...members.filter((m) => m !== leader).toSorted(),
+]
 
 export const clusterText = (
   monitors: readonly string[],
@@ -100,7 +108,9 @@ export const specText = (state: TlaState, maxVersion: number): string => {
       })
     })
   const [quorums, chosen] = [
-    asItems(state.get('quorums')).map(numbers),
+    asItems(state.get('quorums'))
+      .map(asRecord)
+      .map((quorum) => withLeaderFirst(asInt(quorum.get('leader')), numbers(quorum.get('members')))),
     asItems(state.get('chosen')).map(specLog),
   ]
   return clusterText(monitors, quorums, chosen, asInt(state.get('faults')))

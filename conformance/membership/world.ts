@@ -1,6 +1,7 @@
 /**
- * `Next` of spec/MonMembership.tla, without `Clone`, on production monitors. This file is the environment: it chooses who votes, what
- * is proposed, who syncs from whom, and which store fails. term.ts, probe.ts and sync.ts let the code decide the rest.
+ * `Next` of spec/MonMembership.tla, without `Clone` and `Inject`, on production monitors. This file is the environment: it chooses who
+ * votes and leads, what is proposed, who syncs from whom, and which store fails. term.ts, probe.ts and sync.ts let the code decide the
+ * rest.
  */
 import { expectDefined } from '../../src/base/assert.ts'
 import { type MonMap, monMapBytes } from '../../src/map/mon-map/mon-map.ts'
@@ -22,7 +23,7 @@ import {
   withoutSyncMarker,
 } from './sync.ts'
 import { accept, commit, elect, endAbstention, leads, learnFromLeader, propose } from './term.ts'
-import { clusterText, detailedText, logText, monitorText, providerOf } from './text.ts'
+import { clusterText, detailedText, logText, monitorText, providerOf, withLeaderFirst } from './text.ts'
 
 type Members = readonly number[]
 
@@ -32,6 +33,7 @@ export interface MembershipBounds {
   readonly founders: Members
   readonly monmaps: readonly Members[]
   readonly quorums: readonly Members[]
+  readonly candidates: Members
   readonly faults: readonly string[]
   readonly maxFaults: number
   readonly maxTerm: number
@@ -40,6 +42,7 @@ export interface MembershipBounds {
 
 interface World {
   readonly mon: readonly MonitorState[]
+  /** The members of each term, beginning with its leader. */
   readonly quorums: readonly Members[]
   /** The text of each committed log, with its monmap. */
   readonly chosen: ReadonlyMap<string, MonMap>
@@ -76,15 +79,20 @@ const move = (
   return [[{ action }, { ...world, mon }]]
 }
 
-const elections = (world: World, { quorums, maxTerm }: MembershipBounds): Moves =>
-  (world.quorums.length < maxTerm ? quorums : []).flatMap((quorum) => {
-    const members = world.mon.filter((_, m) => quorum.includes(m))
-    return move(
-      'Elect',
-      { ...world, quorums: [...world.quorums, quorum] },
-      elect(members, world.quorums.length + 1),
-    )
-  })
+const elections = (world: World, { quorums, candidates, maxTerm }: MembershipBounds): Moves =>
+  (world.quorums.length < maxTerm ? quorums : []).flatMap((members) =>
+    members
+      .filter((m) => m === Math.min(...members) || candidates.includes(m))
+      .flatMap((leader) => {
+        const quorum = withLeaderFirst(leader, members)
+        const states = quorum.map((m) => expectDefined(world.mon[m], 'a member'))
+        return move(
+          'Elect',
+          { ...world, quorums: [...world.quorums, quorum] },
+          elect(states, world.quorums.length + 1),
+        )
+      }),
+  )
 
 const leaderMoves = (world: World, leader: MonitorState, bounds: MembershipBounds): Moves => {
   const monmapInLog = (state: MonitorState): MonMap =>

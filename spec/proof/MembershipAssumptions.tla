@@ -7,7 +7,7 @@ ConstantsFit ==
   /\ Founders \subseteq Monitors /\ Monmaps \subseteq SUBSET Monitors
   /\ MaxVersion \in Nat
 
-\* A store that was rolled back or cloned does not know it.
+\* A store that was rolled back or cloned does not know it, and an injected monmap overrides what was committed.
 FaultsAreKnown == Faults \subseteq {"sync", "wipe", "damage"}
 
 NoBug == MutantId = "none"
@@ -19,7 +19,7 @@ ASSUME MembershipAssumptions == ConstantsFit /\ FaultsAreKnown /\ NoBug
 WithZenon == TRUE (*{ by (prover:"zenon") }*)
 WithLS4 == TRUE (*{ by (prover:"ls4") }*)
 
-Values == [term : Nat, members : SUBSET Monitors]
+Values == [term : Nat, epoch : Nat, members : SUBSET Monitors]
 Logs == Seq(Values)
 Last(g) == Len(g)
 Prefix(g, i) == SubSeq(g, 1, i)
@@ -54,7 +54,6 @@ NumbersGrow ==
   \A M \in SUBSET Monitors : \A m \in M, pn \in Nat :
     NumberAbove(pn, m, M) \in Nat /\ NumberAbove(pn, m, M) > pn /\ Owns(m, M, NumberAbove(pn, m, M))
 MaxIsLarger == \A a, b \in Nat : Max({a, b}) \in Nat /\ Max({a, b}) >= a /\ Max({a, b}) >= b
-MinExists == \A q \in SUBSET Monitors : q # {} => Min(q) \in q
 
 Top(c, q) == Max({c[m].promise : m \in q})
 TopExists ==
@@ -62,9 +61,9 @@ TopExists ==
     q # {} /\ (\A m \in q : c[m].promise \in Nat) => Top(c, q) \in Nat /\ \A m \in q : c[m].promise <= Top(c, q)
 
 FirstEpoch == EpochAt(<<>>, 0) = 1
-AppendExtends == \A g \in Logs, x \in Values : Extends(g, Append(g, x), x)
+AppendExtends == \A g \in Logs, x \in Values : x.epoch = EpochAfter(g, Last(g), x.members) => Extends(g, Append(g, x), x)
 
 Facts ==
-  /\ MajorityIsHalf /\ HalfMeets /\ AdjacentMeet /\ AloneIsAll /\ OneOwner /\ NumbersGrow /\ MinExists /\ TopExists
+  /\ MajorityIsHalf /\ HalfMeets /\ AdjacentMeet /\ AloneIsAll /\ OneOwner /\ NumbersGrow /\ TopExists
   /\ MaxIsLarger /\ FirstEpoch /\ AppendExtends
 =============================================================================

@@ -135,41 +135,29 @@ LEMMA HighestExists ==
 <1>7. \A n \in q : c[n].promise > c[m].promise => Cardinality(Above(n)) < Cardinality(Above(m)) BY <1>1, <1>2, SmallerSet
 <1> QED BY <1>3, <1>6, <1>7
 
-LEMMA ExtremesExist == MinExists /\ TopExists
-<1>1. ASSUME NEW q \in SUBSET Monitors, q # {} PROVE Min(q) \in q
-  <2>1. q \in SUBSET Nat BY MembershipAssumptions DEF ConstantsFit
-  <2> QED BY <1>1, <2>1, LeastExists DEF Min
-<1>2. ASSUME NEW c, NEW q \in SUBSET Monitors, q # {}, \A m \in q : c[m].promise \in Nat
-      PROVE  Top(c, q) \in Nat /\ \A m \in q : c[m].promise <= Top(c, q)
-  <2> DEFINE S == {c[m].promise : m \in q}
-  <2>1. PICK m \in q : \A n \in q : c[n].promise <= c[m].promise BY <1>2, HighestExists
-  <2>2. c[m].promise \in S /\ \A y \in S : y <= c[m].promise BY <2>1
-  <2> HIDE DEF S
-  <2>3. Max(S) \in S /\ \A y \in S : y <= Max(S) BY <2>2 DEF Max
-  <2> QED BY <1>2, <2>3 DEF Top, S
-<1> QED BY <1>1, <1>2 DEF MinExists, TopExists
-
-Changes(g, v) == {w \in 1 .. v : MembersAt(g, w) # MembersAt(g, w - 1)}
+LEMMA TopFacts == TopExists
+<1> SUFFICES ASSUME NEW c, NEW q \in SUBSET Monitors, q # {}, \A m \in q : c[m].promise \in Nat
+             PROVE  Top(c, q) \in Nat /\ \A m \in q : c[m].promise <= Top(c, q)
+  BY DEF TopExists
+<1> DEFINE S == {c[m].promise : m \in q}
+<1>1. PICK m \in q : \A n \in q : c[n].promise <= c[m].promise BY HighestExists
+<1>2. c[m].promise \in S /\ \A y \in S : y <= c[m].promise BY <1>1
+<1> HIDE DEF S
+<1>3. Max(S) \in S /\ \A y \in S : y <= Max(S) BY <1>2 DEF Max
+<1> QED BY <1>3 DEF Top, S
 
 LEMMA EpochFacts == FirstEpoch /\ AppendExtends
-<1>1. \A g, v : EpochAt(g, v) = 1 + Cardinality(Changes(g, v)) BY DEF EpochAt, Changes
-<1>2. Changes(<<>>, 0) = {} BY DEF Changes
-<1>3. FirstEpoch BY <1>1, <1>2, FS_EmptySet DEF FirstEpoch
-<1> SUFFICES ASSUME NEW g \in Logs, NEW x \in Values, NEW h, h = Append(g, x) PROVE Extends(g, h, x) BY <1>3 DEF AppendExtends
+<1>1. FirstEpoch BY DEF FirstEpoch, EpochAt
+<1> SUFFICES ASSUME NEW g \in Logs, NEW x \in Values, x.epoch = EpochAfter(g, Last(g), x.members), NEW h, h = Append(g, x)
+             PROVE  Extends(g, h, x)
+  BY <1>1 DEF AppendExtends
 <1> DEFINE n == Last(g)
-<1> /\ n \in Nat /\ Last(h) = n + 1 /\ ValueAfter(h, n) = x /\ MembersAt(h, n + 1) = x.members
-    /\ \A i \in 0 .. n : MembersAt(h, i) = MembersAt(g, i)
-    /\ \A i \in 0 .. n - 1 : ValueAfter(h, i) = ValueAfter(g, i)
-  BY DEF Logs, Last, ValueAfter, MembersAt
-<1>4. \A i \in 0 .. n : Changes(h, i) = Changes(g, i) BY DEF Changes
-<1>5. x.members = MembersAt(g, n) => Changes(h, n + 1) = Changes(g, n) BY DEF Changes
-<1>6. x.members # MembersAt(g, n) => Changes(h, n + 1) = Changes(g, n) \cup {n + 1} BY DEF Changes
-<1>7. Changes(g, n) \in SUBSET (1 .. n) BY DEF Changes
-<1>8. IsFiniteSet(Changes(g, n)) BY <1>7, FS_Interval, FS_Subset
-<1>9. Cardinality(Changes(g, n)) \in Nat /\ Cardinality(Changes(g, n) \cup {n + 1}) = Cardinality(Changes(g, n)) + 1
-  BY <1>7, <1>8, FS_CardinalityType, FS_AddElement
-<1> QED BY <1>1, <1>4, <1>5, <1>6, <1>9 DEF Extends
+<1>2. /\ n \in Nat /\ Last(h) = n + 1 /\ ValueAfter(h, n) = x /\ MembersAt(h, n + 1) = x.members /\ EpochAt(h, n + 1) = x.epoch
+      /\ \A i \in 0 .. n : MembersAt(h, i) = MembersAt(g, i) /\ EpochAt(h, i) = EpochAt(g, i)
+      /\ \A i \in 0 .. n - 1 : ValueAfter(h, i) = ValueAfter(g, i)
+  BY DEF Logs, Last, ValueAfter, MembersAt, EpochAt
+<1> QED BY <1>2 DEF Extends, EpochAfter
 
 THEOREM MembershipFactsHold == Facts
-BY MajorityFacts, MaxOfTwo, NumberFacts, ExtremesExist, EpochFacts DEF Facts
+BY MajorityFacts, MaxOfTwo, NumberFacts, TopFacts, EpochFacts DEF Facts
 =============================================================================

@@ -42,6 +42,7 @@ MapIsChosen(g, epoch, members) == \E j \in 0 .. Last(g) : epoch = EpochAt(g, j) 
 
 AcceptedFits(g, T, m, r) ==
   r.pn >= 0 => /\ r.len < MaxVersion /\ r.value.term \in 1 .. T /\ IsAdjacent(MembersAt(g, r.len), r.value.members)
+               /\ r.value.epoch = EpochAfter(g, r.len, r.value.members)
                /\ r.len = Last(g) => m \in LastMembers(g)
 
 \* A leader has its monmap in its log, or proposes again the value that has committed that monmap.
@@ -143,13 +144,14 @@ IsState(g, c) == c \in States /\ c.log = Prefix(g, Len(c.log)) /\ (c.provider # 
 ViewOf(m, c, qs) ==
   [len |-> Len(c.log), pn |-> AcceptedPn(c), value |-> c.accepted.value, promise |-> c.promise, needs |-> c.needs,
    epoch |-> c.map.epoch, members |-> c.map.members, term |-> c.term, acks |-> c.acks,
-   quorum |-> IF c.term = 0 THEN {} ELSE qs[c.term], leads |-> c.term # 0 /\ m = Min(qs[c.term])]
+   quorum |-> IF c.term = 0 THEN {} ELSE qs[c.term].members, leads |-> c.term # 0 /\ m = qs[c.term].leader]
 Views(c, qs) == [m \in Monitors |-> ViewOf(m, c[m], qs)]
 
 AreStates(g, c) == c = [m \in Monitors |-> c[m]] /\ \A m \in Monitors : IsState(g, c[m])
 Prefixes(g) == {Prefix(g, v) : v \in 1 .. Last(g)}
 
-Explains(g, c, qs) == g \in Logs /\ qs \in Seq(SUBSET Monitors) /\ AreStates(g, c) /\ Safe(g, Len(qs), Views(c, qs))
+Outcomes == [leader : Monitors, members : SUBSET Monitors]
+Explains(g, c, qs) == g \in Logs /\ qs \in Seq(Outcomes) /\ AreStates(g, c) /\ Safe(g, Len(qs), Views(c, qs))
 
 MembershipInv == \E g \in chosen \cup {<<>>} : chosen = Prefixes(g) /\ Explains(g, mon, quorums)
 =============================================================================

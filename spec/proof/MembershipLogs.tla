@@ -53,11 +53,9 @@ LEMMA PrefixesStay ==
 MapAt(g, i) == [epoch |-> EpochAt(g, i), members |-> MembersAt(g, i)]
 
 LEMMA MapOfPrefix == ASSUME NEW g \in Logs, NEW i \in 0 .. Last(g) PROVE MapOf(Prefix(g, i)) = MapAt(g, i)
-<1> DEFINE Changed(log) == {w \in 1 .. i : MembersAt(log, w) # MembersAt(log, w - 1)}
-<1>1. Len(Prefix(g, i)) = i /\ \A v \in 0 .. i : MembersAt(Prefix(g, i), v) = MembersAt(g, v) BY PrefixFacts DEF MembersAt
-<1>2. Changed(Prefix(g, i)) = Changed(g) BY <1>1
-<1>3. EpochAt(Prefix(g, i), i) = EpochAt(g, i) BY <1>2 DEF EpochAt
-<1> QED BY <1>1, <1>3 DEF MapOf, MapAt
+<1>1. /\ Len(Prefix(g, i)) = i /\ MembersAt(Prefix(g, i), i) = MembersAt(g, i) /\ EpochAt(Prefix(g, i), i) = EpochAt(g, i)
+  BY PrefixFacts DEF MembersAt, EpochAt
+<1> QED BY <1>1 DEF MapOf, MapAt
 
 -----------------------------------------------------------------------------
 State(log, accepted, promise, needs, map, term, acks, provider) ==
@@ -68,7 +66,7 @@ State(log, accepted, promise, needs, map, term, acks, provider) ==
 IsView(r, m, c, qs) ==
   /\ r.len = Len(c.log) /\ r.pn = AcceptedPn(c) /\ r.value = c.accepted.value /\ r.promise = c.promise /\ r.needs = c.needs
   /\ r.epoch = c.map.epoch /\ r.members = c.map.members /\ r.term = c.term /\ r.acks = c.acks
-  /\ r.quorum = (IF c.term = 0 THEN {} ELSE qs[c.term]) /\ (r.leads <=> c.term # 0 /\ m = Min(qs[c.term]))
+  /\ r.quorum = (IF c.term = 0 THEN {} ELSE qs[c.term].members) /\ (r.leads <=> c.term # 0 /\ m = qs[c.term].leader)
 
 LEMMA ViewFields == \A m, c, qs : IsView(ViewOf(m, c, qs), m, c, qs)
 BY DEF IsView, ViewOf
@@ -144,6 +142,9 @@ LEMMA SetOne ==
   ASSUME NEW g, NEW c, NEW qs, AreStates(g, c), NEW m \in Monitors, NEW d, IsState(g, d), NEW e, e = [c EXCEPT ![m] = d]
   PROVE  AreStates(g, e) /\ OnlyChanges(Views(c, qs), Views(e, qs), m) /\ Views(e, qs)[m] = ViewOf(m, d, qs) /\ e[m] = d
 BY DEF AreStates, OnlyChanges, Views
+
+LEMMA NothingInjected == \A m : ~ HasInjected(m) /\ ~ UsesInjected(m) /\ ~ IsInitial(m) /\ StoredMap(m) = MapOf(mon[m].log)
+BY MembershipAssumptions DEF FaultsAreKnown, HasInjected, UsesInjected, IsInitial, StoredMap
 
 Before == Views(mon, quorums)
 After == Views(mon', quorums')

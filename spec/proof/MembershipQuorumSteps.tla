@@ -4,13 +4,20 @@ EXTENDS MembershipLogs, MembershipRound, MembershipElection
 
 LEMMA ProposeKeeps ==
   ASSUME NEW g, Explains(g, mon, quorums), NEW l \in Monitors, NEW members \in Monmaps, Propose(l, members) PROVE Keeps(g)
-<1> DEFINE a == [pn |-> mon[l].promise, value |-> [term |-> mon[l].term, members |-> members]]
+<1> DEFINE n == Len(mon[l].log)
+           epoch == EpochAfter(mon[l].log, n, members)
+           a == Proposal(l, epoch, members)
            d == [mon[l] EXCEPT !.accepted = a]
 <1> IsState(g, mon[l]) /\ Described(g, mon[l]) /\ Before[l] = ViewOf(l, mon[l], quorums) BY Describe DEF Before
-<1> Set(l, d) /\ Leads(l) /\ mon[l].accepted = Nothing /\ Len(mon[l].log) < MaxVersion BY DEF Propose
-<1>1. members \in SUBSET Monitors BY MembershipAssumptions DEF ConstantsFit
-<1>2. a \in Proposals /\ a # Nothing /\ a.pn = mon[l].promise /\ a.value.term = mon[l].term /\ a.value.members = members
-  BY <1>1 DEF IsState, States, Proposals, Values, Nothing, Leads
+<1> Set(l, d) /\ Leads(l) /\ mon[l].accepted = Nothing /\ n < MaxVersion BY DEF Propose, MayPropose
+<1>1. members \in SUBSET Monitors /\ epoch = EpochAfter(g, n, members) /\ epoch \in Nat
+  <2>1. EpochAt(mon[l].log, n) = EpochAt(g, n) /\ MembersAt(mon[l].log, n) = MembersAt(g, n) /\ EpochAt(g, n) \in Nat
+    BY DEF Described, MapOf, MapAt
+  <2> QED BY <2>1, MembershipAssumptions DEF ConstantsFit, EpochAfter
+<1> HIDE DEF epoch
+<1>2. /\ a \in Proposals /\ a # Nothing /\ a.pn = mon[l].promise /\ a.value.term = mon[l].term /\ a.value.members = members
+      /\ a.value.epoch = EpochAfter(g, n, members)
+  BY <1>1 DEF Proposal, IsState, States, Proposals, Values, Nothing, Leads
 <1> HIDE DEF a
 <1>3. IsAdjacent(MembersAt(g, Len(mon[l].log)), members) BY MembershipAssumptions DEF NoBug, Mutant, Propose, IsAdjacent, Described, MapAt
 <1>4. IsState(g, d) /\ Proposes(g, Before[l], ViewOf(l, d, quorums))
@@ -19,6 +26,19 @@ LEMMA ProposeKeeps ==
 <1>5. AreStates(g, mon') /\ OnlyChanges(Before, After, l) /\ After[l] = ViewOf(l, d, quorums)
   BY <1>4, SetOne DEF Explains, Set, Before, After
 <1> QED BY <1>4, <1>5, ProposalIsSafe DEF Keeps, Explains, Set, Before, After
+
+\* Without an injection, a leader that has recovered has its monmap in its log.
+LEMMA NothingToCommit == ASSUME NEW g, Explains(g, mon, quorums), NEW l \in Monitors, MayPropose(l) PROVE mon[l].map = MapOf(mon[l].log)
+<1> DEFINE n == Len(mon[l].log)
+<1> mon[l] \in States /\ Described(g, mon[l]) /\ Before[l] = ViewOf(l, mon[l], quorums) BY Describe DEF Before
+<1>1. WellFormed(g, Len(quorums), Before) BY DEF Explains, Safe, Before
+<1>2. /\ Before[l].leads /\ Before[l].pn = -1 /\ Before[l].len = n /\ n \in 0 .. Last(g)
+      /\ Before[l].epoch = mon[l].map.epoch /\ Before[l].members = mon[l].map.members
+  BY DEF ViewOf, MayPropose, Leads, Described
+<1>3. Before[l].epoch = EpochAt(g, n) BY <1>1, <1>2 DEF WellFormed, Leaders, LeaderFits
+<1>4. Before[l].members = MembersAt(g, n) BY <1>1, <1>2, <1>3, MembersOfEpoch
+<1>5. mon[l].map \in Monmap BY DEF States
+<1> QED BY <1>2, <1>3, <1>4, <1>5 DEF Described, MapAt, Monmap
 
 LEMMA AcceptKeeps == ASSUME NEW g, Explains(g, mon, quorums), NEW l \in Monitors, NEW p \in Monitors, Accept(l, p) PROVE Keeps(g)
 <1> AreStates(g, mon) /\ IsState(g, mon[l]) /\ IsState(g, mon[p]) /\ Described(g, mon[l]) BY Describe DEF Explains
@@ -42,20 +62,21 @@ LEMMA CommitKeeps ==
 <1> g \in Logs /\ Last(g) \in Nat /\ Safe(g, Len(quorums), Before) /\ AreStates(g, mon) BY Unfold DEF Before, Explains
 <1> mon[l] \in States /\ Described(g, mon[l]) /\ Before[l] = ViewOf(l, mon[l], quorums) BY Describe DEF Before
 <1> HasAllAcks(l, Before[l]) /\ Before[l].len = n /\ Before[l].value = x /\ n \in 0 .. Last(g) /\ quorums' = quorums
-  BY DEF HasAllAcks, Commit, ViewOf, Leads, Described
+  BY DEF HasAllAcks, Commit, QuorumOf, ViewOf, Leads, Described
 <1>1. PICK h \in Logs : AreStates(h, mon) /\ SafeBeforeCommit(h, Len(quorums), Before, l) /\ Prefixes(h) = chosen \cup {Prefix(h, n + 1)}
   <2>1. CASE n < Last(g)
     <3>1. Prefixes(g) = chosen \cup {Prefix(g, n + 1)} BY <2>1 DEF Prefixes
     <3> QED BY <2>1, <3>1, OldValueIsSafe
   <2>2. CASE n = Last(g)
     <3>1. x \in Values /\ x.members \in SUBSET Monitors BY ValueFits
-    <3>2. PICK k : k = Append(g, x) /\ Extends(g, k, x) BY <3>1 DEF Facts, AppendExtends
-    <3>3. k \in Logs /\ (\A i \in 0 .. Last(g) : Prefix(g, i) = Prefix(k, i)) /\ Prefixes(k) = Prefixes(g) \cup {Prefix(k, Last(g) + 1)}
-      BY <3>1, <3>2, PrefixesStay
-    <3>4. \A m \in Monitors : Len(mon[m].log) \in 0 .. Last(g) BY Describe DEF Described
-    <3>5. AreStates(k, mon) BY <3>3, <3>4 DEF AreStates, IsState
-    <3>6. SafeBeforeCommit(k, Len(quorums), Before, l) BY <2>2, <3>1, <3>2, NewValueIsSafe
-    <3> QED BY <2>2, <3>3, <3>5, <3>6
+    <3>2. x.epoch = EpochAfter(g, Last(g), x.members) BY <2>2 DEF Safe, WellFormed, Accepted, AcceptedFits, HasAllAcks
+    <3>3. PICK k : k = Append(g, x) /\ Extends(g, k, x) BY <3>1, <3>2 DEF Facts, AppendExtends
+    <3>4. k \in Logs /\ (\A i \in 0 .. Last(g) : Prefix(g, i) = Prefix(k, i)) /\ Prefixes(k) = Prefixes(g) \cup {Prefix(k, Last(g) + 1)}
+      BY <3>1, <3>3, PrefixesStay
+    <3>5. \A m \in Monitors : Len(mon[m].log) \in 0 .. Last(g) BY Describe DEF Described
+    <3>6. AreStates(k, mon) BY <3>4, <3>5 DEF AreStates, IsState
+    <3>7. SafeBeforeCommit(k, Len(quorums), Before, l) BY <2>2, <3>1, <3>3, NewValueIsSafe
+    <3> QED BY <2>2, <3>4, <3>6, <3>7
   <2> QED BY <2>1, <2>2
 <1> DEFINE d == Grown(h, mon[l], n + 1)
 <1>2. Ordered(h) /\ n \in 0 .. Last(h) - 1 /\ n + 1 \in 0 .. Last(h) /\ n < Last(h) /\ x = ValueAfter(h, n) /\ IsState(h, mon[l])
@@ -101,7 +122,8 @@ LEMMA IntactAreEnough ==
   BY DEF Before, Views, ViewOf
 <1>3. Intact(Before, q) = {m \in q : ~ Abstains(m)} BY <1>1, <1>2 DEF Intact, Abstains
 <1>4. (\A m \in q : ~ Abstains(m)) => {m \in q : ~ Abstains(m)} = q OBVIOUS
-<1> QED BY <1>1, <1>2, <1>3, <1>4, MembershipAssumptions DEF NoBug, Mutant, EnoughIntact, HasEnoughIntact, IsHalf, IsMajority
+<1>5. \A m \in q : ~ UsesInjected(m) BY NothingInjected
+<1> QED BY <1>1, <1>2, <1>3, <1>4, <1>5, MembershipAssumptions DEF NoBug, Mutant, EnoughIntact, HasEnoughIntact, IsHalf, IsMajority
 
 \* The state of a member after an election, as in Elect, and its fields.
 Elected(c, best, isLeader, term, pn) ==
@@ -137,15 +159,16 @@ LEMMA ElectedState ==
 <1>6. best.accepted # Nothing => a # Nothing BY <1>4, NothingFits DEF Described
 <1> QED BY <1>1, <1>4, <1>5, <1>6 DEF IsState, States, HasJoined, HasRecovered, AcceptedPn
 
-LEMMA ElectKeeps == ASSUME Facts, NEW g, Explains(g, mon, quorums), NEW q \in SUBSET Monitors, q # {}, Elect(q) PROVE Keeps(g)
-<1> DEFINE l == Min(q)
-           pn == ProposalNumber(l, q)
+LEMMA ElectKeeps ==
+  ASSUME Facts, NEW g, Explains(g, mon, quorums), NEW q \in SUBSET Monitors, NEW l \in Monitors, Elect(q, l) PROVE Keeps(g)
+<1> DEFINE pn == ProposalNumber(l, q)
            T == Len(quorums)
+           outcome == [leader |-> l, members |-> q]
 <1> g \in Logs /\ Ordered(g) /\ Safe(g, T, Before) BY Unfold DEF Before
-<1> l \in q /\ l \in Monitors BY DEF Facts, MinExists
+<1> l \in q BY DEF Elect
 <1>1. /\ q \subseteq mon[l].map.members /\ 2 * Cardinality(q) > Cardinality(mon[l].map.members) /\ HasEnoughIntact(q, mon[l].map.members)
-      /\ quorums' = Append(quorums, q) /\ chosen' = chosen /\ \A m \in q : mon[m].map = mon[l].map /\ mon[m].provider = Nobody
-  BY DEF Elect
+      /\ quorums' = Append(quorums, outcome) /\ chosen' = chosen /\ \A m \in q : mon[m].map = mon[l].map /\ mon[m].provider = Nobody
+  BY DEF Elect, CanForm
 <1>2. PICK b \in q : /\ \A m \in q : IsAsRecent(b, m)
                      /\ mon' = [m \in Monitors |-> IF m \notin q THEN mon[m] ELSE Elected(mon[m], mon[b], m = l, Len(quorums'), pn)]
   BY DEF Elect, Elected
@@ -153,9 +176,12 @@ LEMMA ElectKeeps == ASSUME Facts, NEW g, Explains(g, mon, quorums), NEW q \in SU
 <1> IsMajority(q, mon[l].map.members) BY <1>1 DEF IsMajority, IsState, States, Monmap
 <1>3. pn \in Nat /\ IsNewNumber(Before, q, l, pn) /\ \A m \in q : pn >= mon[m].promise BY NumberIsNew
 <1>4. EnoughIntact(g, Before, q, l) BY <1>1, IntactAreEnough
-<1>5. /\ quorums' \in Seq(SUBSET Monitors) /\ T \in Nat /\ Len(quorums') = T + 1 /\ quorums'[T + 1] = q
+<1>5. /\ quorums' \in Seq(Outcomes) /\ T \in Nat /\ Len(quorums') = T + 1 /\ quorums'[T + 1].leader = l /\ quorums'[T + 1].members = q
       /\ \A k \in 1 .. T : quorums'[k] = quorums[k]
-  BY <1>1 DEF Explains
+  <2>1. outcome \in Outcomes /\ outcome.leader = l /\ outcome.members = q BY DEF Outcomes
+  <2>2. quorums' = Append(quorums, outcome) /\ quorums \in Seq(Outcomes) BY <1>1 DEF Explains
+  <2> HIDE DEF outcome
+  <2> QED BY <2>1, <2>2
 <1>6. \A m \in Monitors : Before[m] = ViewOf(m, mon[m], quorums) /\ After[m] = ViewOf(m, mon'[m], quorums') BY DEF Before, After, Views
 <1>7. \A m \in q : Len(mon[m].log) <= Len(mon[b].log) /\ (Len(mon[m].log) = Len(mon[b].log) => AcceptedPn(mon[m]) <= AcceptedPn(mon[b]))
   BY <1>2 DEF IsAsRecent, Described

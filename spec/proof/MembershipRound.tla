@@ -126,7 +126,8 @@ LEMMA LongerLogIsWellFormed ==
     BY DEF Ranges, Maps, Accepted, Leaders
   <2> Last(g) \in Nat /\ s[m].len \in 0 .. Last(g) /\ LastEpoch(g) \in Nat BY DEF Basics
   <2>1. MapIsChosen(h, s[m].epoch, s[m].members) BY DEF MapIsChosen
-  <2> QED BY <2>1 DEF InRange, AcceptedFits, LeaderFits, LastEpoch
+  <2>2. EpochAfter(h, s[m].len, s[m].value.members) = EpochAfter(g, s[m].len, s[m].value.members) BY DEF EpochAfter
+  <2> QED BY <2>1, <2>2 DEF InRange, AcceptedFits, LeaderFits, LastEpoch
 <1> QED BY <1>1, <1>2 DEF Ranges, Maps, Accepted, Leaders
 
 LEMMA NewValueIsSafe ==

@@ -26,10 +26,13 @@ LEMMA MembershipInitHolds == ASSUME Facts, Init PROVE MembershipInv
 
 LEMMA MembershipNextKeeps == ASSUME Facts, MembershipInv, [Next]_vars PROVE MembershipInv' /\ chosen \subseteq chosen'
 <1> PICK g : chosen = Prefixes(g) /\ Explains(g, mon, quorums) BY DEF MembershipInv
-<1>1. \A m, from : ~ RollBack(m) /\ ~ Clone(m, from) BY MembershipAssumptions DEF FaultsAreKnown, RollBack, Clone, Fault
+<1>1. /\ \A m, x : ~ RollBack(m) /\ ~ Clone(m, x) /\ ~ Inject(m, x)
+      /\ \A l \in Monitors : ~ CommitInjected(l)
+  <2>1. \A l \in Monitors : ~ CommitInjected(l) BY NothingToCommit DEF CommitInjected
+  <2> QED BY <2>1, MembershipAssumptions DEF FaultsAreKnown, RollBack, Clone, Inject, Fault
 <1>2. UNCHANGED vars => Keeps(g) BY DEF vars, Keeps
 <1>3. Keeps(g) \/ \E l \in Monitors : Commit(l)
-  <2>1. \A q \in (SUBSET Monitors) \ {{}} : Elect(q) => Keeps(g) BY ElectKeeps
+  <2>1. \A q \in SUBSET Monitors, l \in Monitors : Elect(q, l) => Keeps(g) BY ElectKeeps
   <2>2. \A l \in Monitors, members \in Monmaps : Propose(l, members) => Keeps(g) BY ProposeKeeps
   <2>3. \A m, n \in Monitors : Accept(m, n) \/ Learn(m, n) \/ TakeMonmap(m, n) \/ SyncStart(m, n) => Keeps(g)
     BY AcceptKeeps, LearnKeeps, TakeMonmapKeeps, SyncStartKeeps
@@ -57,7 +60,7 @@ LEMMA MembershipInvariantSuffices == ASSUME MembershipInv PROVE OneValue /\ Logs
     <3> QED BY <1>4, <3>1, <3>2 DEF MapIsChosen, Before, Views, ViewOf
   <2>2. mon[m].map \in Monmap /\ mon[n].map \in Monmap BY DEF IsState, States
   <2> QED BY <1>4, <2>1, <2>2 DEF Monmap
-<1>5. ASSUME NEW l \in Monitors, IsRecovered(l), \A m \in quorums[mon[l].term] : mon[m].term = mon[l].term PROVE mon[l].log = g
+<1>5. ASSUME NEW l \in Monitors, IsRecovered(l), \A m \in QuorumOf(l) : mon[m].term = mon[l].term PROVE mon[l].log = g
   <2>1. Before[l].len = Last(g) BY <1>5, RecoveredView DEF Safe, Current, IsCurrent, NeverRecovers
   <2> QED BY <2>1, PrefixEnds DEF Before, Views, ViewOf, IsState
 <1>6. QuorumHasAll BY <1>1, <1>5 DEF QuorumHasAll, Agree, Last

@@ -20,7 +20,7 @@ LEMMA LearnKeeps == ASSUME NEW g, Explains(g, mon, quorums), NEW m \in Monitors,
   BY DEF Learn, Described
 <1>1. Set(m, WithLog(c, Prefix(g, i))) BY TwoPrefixes DEF Learn, IsState
 <1>2. /\ IsState(g, c) /\ c.log = mon[m].log /\ c.promise = mon[m].promise /\ c.needs = mon[m].needs /\ c.map = mon[m].map
-      /\ c.term = 0 \/ (c.term = mon[m].term /\ m # Min(quorums[c.term]))
+      /\ c.term = 0 \/ (c.term = mon[m].term /\ m # quorums[c.term].leader)
   BY DEF IsState, Outside, States, Leads
 <1> HIDE DEF c
 <1>3. Set(m, Grown(g, c, i)) /\ IsState(g, Grown(g, c, i)) /\ Len(Prefix(g, i)) = i BY <1>1, <1>2, WithPrefix DEF Set
@@ -47,9 +47,10 @@ LEMMA TakeMonmapKeeps ==
   ASSUME NEW g, Explains(g, mon, quorums), NEW m \in Monitors, NEW from \in Monitors, TakeMonmap(m, from) PROVE Keeps(g)
 <1> DEFINE map == mon[from].map
 <1> Described(g, mon[m]) /\ Described(g, mon[from]) /\ mon[from] \in States BY Describe
-<1>1. map \in Monmap /\ MapIsChosen(g, map.epoch, map.members) /\ map.epoch >= EpochAt(g, Len(mon[m].log))
-  BY DEF TakeMonmap, Described, States
-<1> QED BY <1>1, NewMapKeeps DEF TakeMonmap
+<1>1. mon[m].map.epoch <= map.epoch BY NothingInjected DEF TakeMonmap, Adopts, IsNewer, Described
+<1>2. map \in Monmap /\ MapIsChosen(g, map.epoch, map.members) /\ map.epoch >= EpochAt(g, Len(mon[m].log))
+  BY <1>1 DEF Described, States
+<1> QED BY <1>2, NewMapKeeps DEF TakeMonmap
 
 LEMMA RestartKeeps == ASSUME NEW g, Explains(g, mon, quorums), chosen = Prefixes(g), NEW m \in Monitors, Restart(m) PROVE Keeps(g)
 <1> g \in Logs /\ Ordered(g) /\ Last(g) \in Nat BY Unfold
@@ -57,7 +58,7 @@ LEMMA RestartKeeps == ASSUME NEW g, Explains(g, mon, quorums), chosen = Prefixes
 <1>1. PICK log \in chosen \cup {mon[m].log} :
         /\ log = mon[m].log \/ MapOf(log).epoch \in MapOf(mon[m].log).epoch + 1 .. mon[m].map.epoch
         /\ Set(m, [Outside(mon[m]) EXCEPT !.map = MapOf(log), !.provider = Nobody])
-  BY DEF Restart
+  BY NothingInjected DEF Restart
 <1>2. PICK i \in 0 .. Last(g) : log = Prefix(g, i) BY DEF Prefixes, IsState, Described
 <1>3. MapOf(log) = MapAt(g, i) /\ MapOf(log) \in Monmap BY <1>2, MapOfPrefix, MapFits
 <1>4. MapIsChosen(g, MapOf(log).epoch, MapOf(log).members) BY <1>3 DEF MapIsChosen, MapAt
@@ -163,9 +164,9 @@ LEMMA VotingAgainKeeps ==
 LEMMA RecoveredView ==
   ASSUME NEW g, Explains(g, mon, quorums), NEW l \in Monitors, IsRecovered(l)
   PROVE  /\ Before[l].leads /\ ~ Recovering(Before[l])
-         /\ (\A m \in quorums[mon[l].term] : mon[m].term = mon[l].term) => IsWhole(Before, l)
+         /\ (\A m \in QuorumOf(l) : mon[m].term = mon[l].term) => IsWhole(Before, l)
 <1> Described(g, mon[l]) BY Describe
-<1> QED BY DEF Before, Views, ViewOf, IsRecovered, Leads, Recovering, Described, IsWhole
+<1> QED BY DEF Before, Views, ViewOf, IsRecovered, Leads, QuorumOf, Recovering, Described, IsWhole
 
 LEMMA EndAbstentionKeeps == ASSUME NEW g, Explains(g, mon, quorums), NEW m \in Monitors, EndAbstention(m) PROVE Keeps(g)
 <1>1. PICK l \in Monitors : IsRecovered(l) /\ Len(mon[m].log) = Len(mon[l].log) /\ mon[m].term = mon[l].term

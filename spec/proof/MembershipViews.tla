@@ -26,6 +26,7 @@ VotesAgain(r, u) == SameLog(r, u) /\ SameRole(r, u) /\ SameAccepted(r, u) /\ u.a
 Proposes(g, r, u) ==
   /\ r.leads /\ r.pn = -1 /\ r.len < MaxVersion /\ IsAdjacent(MembersAt(g, r.len), u.value.members)
   /\ SameLog(r, u) /\ SameRole(r, u) /\ u.acks = r.acks /\ u.needs = r.needs /\ u.pn = r.promise /\ u.value.term = r.term
+  /\ u.value.epoch = EpochAfter(g, r.len, u.value.members)
 
 Accepts(s, t, l, p) ==
   /\ Follows(s, p, l) /\ p # l /\ s[l].pn >= 0 /\ s[p].len = s[l].len /\ SameAccepted(s[l], t[p]) /\ t[l].acks = s[l].acks \cup {p}

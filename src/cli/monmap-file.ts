@@ -16,8 +16,8 @@ import { erase, type Op, transactionOf, type Transaction } from '../store/transa
 import type { StoreView } from '../store/view.ts'
 import type { OpenStore } from './open-monitor.ts'
 import { trySystemCall } from '../node/os/system-error.ts'
-import { newMonMapOps } from '../node/new-store.ts'
-import { END_ABSTENTION_OP } from '../monitor/quorum/admission/marker.ts'
+import { newMonMapOps } from '../monitor/quorum/injected-monmap.ts'
+import { END_ABSTENTION_OP, seedMarkerOp } from '../monitor/quorum/admission/marker.ts'
 import { isSyncIncomplete } from '../monitor/sync/drop.ts'
 import { PAXOS_PREFIX } from '../paxos/state.ts'
 
@@ -55,11 +55,12 @@ const buildInjectTransaction = (store: StoreView, bytes: Buffer): E.Either<strin
 
 /**
  * The writes of `--inject-monmap`. A monmap of one monitor is the operator's decision to continue with this store, whatever it has
- * lost. A store without values may create a cluster with the monmap, and abstains again if it finds one.
+ * lost. In a store without values, any other monmap has the effect that it has in `--mkfs`.
  */
 export const injectOps = (store: StoreView, map: MonMap): readonly Op[] => {
   const ops = newMonMapOps(map, store.u64('monmap', 'last_committed') + 1n)
   if (isSyncIncomplete(store)) return ops
-  const endsAbstention = map.mons.size === 1 || store.u64(PAXOS_PREFIX, 'last_committed') === 0n
-  return [...ops, erase('mon_sync', 'latest_monmap'), ...(endsAbstention ? [END_ABSTENTION_OP] : [])]
+  const isEmpty = store.u64(PAXOS_PREFIX, 'last_committed') === 0n
+  const markerOps = map.mons.size === 1 ? [END_ABSTENTION_OP] : isEmpty ? [seedMarkerOp(map)] : []
+  return [...ops, erase('mon_sync', 'latest_monmap'), ...markerOps]
 }

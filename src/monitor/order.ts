@@ -8,7 +8,9 @@ import { scheduleBackups } from './backup/backup.ts'
 import { sendDeferredAck } from './commit/packing.ts'
 import { beginTerm, runPaxos } from './commit/paxos.ts'
 import { endProposals } from './commit/proposal.ts'
+import { refreshInjectedMonmap } from './commit/refresh.ts'
 import { expireDiskReports } from './disk/peer.ts'
+import { becomeActive } from './leader/active.ts'
 import { tickServices } from './leader/tick-services.ts'
 import { sendConfirm } from './lease/confirm.ts'
 import { beginLeases, endLeases } from './lease/lease.ts'
@@ -126,6 +128,11 @@ export const handleQuorumEnded = (turn: Turn<Owner>): void => {
 
 export const handleQuorumFormed = (turn: Turn<Owner>, outcome: WinElection | LoseElection): void => {
   for (const react of QUORUM_FORMED) react(turn, outcome)
+}
+
+export const handleActive = (turn: Turn<Owner>): void => {
+  refreshInjectedMonmap(turn)
+  becomeActive(turn)
 }
 
 export const handleRefreshed = (turn: Turn<Owner>, detail: Refreshed): void => {

@@ -25,7 +25,6 @@ import { watchDisk } from './disk/latency.ts'
 import { handleDurableWriteDone } from './disk/peer.ts'
 import type { MonitorEffect } from './effect.ts'
 import type { MonitorEvent } from './event.ts'
-import { becomeActive } from './leader/active.ts'
 import { handleProposalCommitted, handleProposalFailed } from './leader/proposal-ended.ts'
 import { catchUpServices, readDaemonVersions } from './leader/tick-services.ts'
 import { askConfirmation, nextConfirmation } from './lease/confirm.ts'
@@ -39,12 +38,14 @@ import { logRefusal } from './log/refusal-log.ts'
 import { connectToMgr, handleMgrMessage, isMgrConnection, openMgrSession } from './mgr-client/session.ts'
 import {
   runLateTick,
+  handleActive,
   handleQuorumEnded,
   handleQuorumFormed,
   handleRefreshed,
   handleSessionClosed,
 } from './order.ts'
 import { endAbstentionIfRecovered } from './quorum/admission/abstention.ts'
+import { probeIfOutsider } from './quorum/admission/refusal.ts'
 import { bootstrap } from './quorum/bootstrap.ts'
 import { runElection } from './quorum/election.ts'
 import { effectiveMonmap } from './quorum/move.ts'
@@ -149,7 +150,7 @@ const resume = (turn: FullTurn, { runnable, outcome }: Extract<MonitorEvent, { _
 /** Tasks without arguments. */
 const PLAIN_TASKS = {
   ProposalCommitted: handleProposalCommitted,
-  Active: becomeActive,
+  Active: handleActive,
   Scrub: startScrub,
   LeaseWanted: handleLeaseWanted,
   SuspectLinks: suspectLinks,
@@ -334,7 +335,11 @@ const handleMessage = (
 }
 
 const handleReady = (turn: FullTurn, connection: number, peer: Peer): void => {
-  if (peer.type === ENTITY_TYPE.mon) markPeerAlive(turn, rankOfAddrs(effectiveMonmap(turn.state), peer.addrs))
+  if (peer.type === ENTITY_TYPE.mon) {
+    const rank = rankOfAddrs(effectiveMonmap(turn.state), peer.addrs)
+    markPeerAlive(turn, rank)
+    probeIfOutsider(turn, rank)
+  }
   // Only peers that send requests get a session. On this monitor's own connection to a manager, the monitor is the client.
   if (peer.incoming || peer.type !== ENTITY_TYPE.mgr) openSession(turn, connection, peer)
 }

@@ -7,9 +7,9 @@ import { INITIAL_COMPAT } from '../codec/type/mon-compat.ts'
 import { toBytes } from '../codec/writer.ts'
 import { type MonMap, monMapBytes } from '../map/mon-map/mon-map.ts'
 import { describeStoreError } from '../store/kv.ts'
-import { type Op, put, putU64, transactionOf } from '../store/transaction.ts'
+import { type Op, put, transactionOf } from '../store/transaction.ts'
 import { openKv } from './open-kv.ts'
-import { abstentionOp, END_ABSTENTION_OP } from '../monitor/quorum/admission/marker.ts'
+import { seedMarkerOp } from '../monitor/quorum/admission/marker.ts'
 
 export const STORE_MAGIC = 'ceph mon volume v012\n'
 
@@ -26,13 +26,10 @@ export const identityOps = (fsid: string): readonly Op[] => [
   put('monitor', 'cluster_uuid', Buffer.from(`${fsid}\n`)),
 ]
 
-/**
- * The writes that store the monmap of `--mkfs`. Its epoch is reset, because this store has committed nothing yet. A map with an epoch
- * comes from a cluster that exists, in which this monitor may have voted with another store.
- */
+/** The writes that store the monmap of `--mkfs`. Its epoch is reset, because this store has committed nothing yet. */
 export const seedMonMapOps = (map: MonMap): readonly Op[] => [
   put('mkfs', 'monmap', monMapBytes({ ...map, epoch: 0 })),
-  map.epoch > 0 ? abstentionOp('recreated') : END_ABSTENTION_OP,
+  seedMarkerOp(map),
 ]
 
 /** Creates a store at `path`, commits `ops` and closes the store. Errors: a message for the user. */
@@ -50,17 +47,3 @@ export const writeStore = (path: string, ops: readonly Op[]): TE.TaskEither<stri
         `ceph-mon: error opening mon data directory at '${dirname(path)}': ${describeStoreError(error)}`,
     ),
   )
-
-/** The writes that store `map` as the latest monmap, with `epoch`. */
-export const newMonMapOps = (map: MonMap, epoch: bigint): readonly Op[] => {
-  const value = monMapBytes({ ...map, epoch: Number(epoch) })
-  const latest = toBytes((w) => {
-    w.u64(epoch)
-    w.blob(value)
-  })
-  return [
-    put('monmap', epoch.toString(), value),
-    put('monmap', 'latest', latest),
-    putU64('monmap', 'last_committed', epoch),
-  ]
-}

@@ -12,7 +12,7 @@ export const FORGETTING: MutantKind = {
   mutants: [
     requester('CookieSurvives', 'requester, providers: new Map()', 'requester'),
     requester('PartialStoreAccepted', "!turn.state.store.has(PAXOS_PREFIX, 'last_committed')", 'Boolean(0)'),
-    intact('AbstainerCounts', 'intact.length >= minIntact(ranks.length)', 'ranks.length > 0'),
+    intact('AbstainerCounts', 'intact.length >= needed', 'needed > 0'),
     abstention('EmptyStoreVotes', "'accepted_pn') > 0n", "'accepted_pn') >= 0n"),
     abstention('AnyFounderIsLate', 'absentFoundersOf(state).includes', 'state.monmap.ranks.includes'),
     inFile('monitor/quorum/admission/marker.ts')(
@@ -52,13 +52,47 @@ export const HISTORIES: MutantKind = {
   checks: [['test/unit/monitor/admission/history.test.ts'], world('fork')],
   mutants: [
     refusal('HistoryIgnored', 'compareHistories(own, peer)', 'compareHistories(own, own)'),
-    refusal('CloneFollowed', 'return !isMember && isAhead', 'return Boolean(0) && isAhead'),
+    refusal('CloneFollowed', 'if (!isMember && isAhead', 'if (Boolean(0) && isAhead'),
     intact('VotersNotCompared', 'compareHistories(info, other)', 'compareHistories(info, info)'),
     inFile('monitor/quorum/probe.ts')('CloneProbesOriginals', '...withoutAbandoned(turn, hosts)', '...hosts'),
     inFile('monitor/quorum/probe-message.ts')(
       'RefusedMonitorProvides',
       '  if (isOutvoted(turn)) return\n',
       '',
+    ),
+  ],
+}
+
+const injection = inFile('monitor/quorum/injected-monmap.ts')
+
+export const INJECTIONS: MutantKind = {
+  title: 'injected monmaps',
+  checks: [['test/unit/monitor/admission/injection.test.ts'], world('procedures')],
+  mutants: [
+    injection('InjectedNotStored', 'if (monmap.epoch === 0 ||', 'if (monmap.epoch >= 0 ||'),
+    injection('InjectedNotCommitted', 'isInjected(store, monmap.epoch) ?', 'isInjected(store, -1) ?'),
+    inFile('monitor/quorum/peer-monmap.ts')(
+      'OnlyEpochsCompared',
+      'if (monmap.epoch === 0 ||',
+      'if (monmap.epoch >= 0 ||',
+      'liveness',
+    ),
+    refusal(
+      'RemovalRefused',
+      'history.injectedEpoch ?? 0) > monmap.epoch',
+      'history.restoredEpoch ?? 0) > monmap.epoch',
+    ),
+    refusal(
+      'NewQuorumIgnoresRemoval',
+      'isRecent(quorum.sinceMs, steadyMs, config.options)',
+      'isRecent(-Infinity, steadyMs, config.options)',
+    ),
+    intact('AddedMonitorsAwaited', 'demands.length > 0 ?', 'demands.length < 0 ?', 'liveness'),
+    inFile('monitor/quorum/probe-message.ts')(
+      'InitialMonmapKept',
+      'paxos.stored.lastCommitted > 0n && services',
+      'paxos.stored.lastCommitted >= 0n && services',
+      'liveness',
     ),
   ],
 }

@@ -1,4 +1,4 @@
-import { FORGETTING, HISTORIES } from './admission.ts'
+import { FORGETTING, HISTORIES, INJECTIONS } from './admission.ts'
 import { LEASES } from './lease.ts'
 import { DISASTERS, LIMITS } from './limit.ts'
 import type { MutantKind } from './mutant.ts'
@@ -13,6 +13,7 @@ export const KINDS: readonly MutantKind[] = [
   MONMAPS,
   FORGETTING,
   HISTORIES,
+  INJECTIONS,
   CACHES,
   CONSENSUS,
   PHASES,

@@ -4,7 +4,8 @@
  *
  * Grammar: History = versioned 1/1 { u64 origin, array { u64 first version, u64 id } terms, u32 injected epoch, u32 restored epoch,
  *                    array string absent founders }
- *          StoreInfo = versioned 1/1 { u64 version, u32 monmap epoch, u64 promise, u32 quorum epoch, string abstention, History }
+ *          StoreInfo = versioned 2/1 { u64 version, u32 monmap epoch, u64 promise, u32 quorum epoch, string abstention, History,
+ *                      since 2: u32 min intact (0: none), bool refuses receiver }. Version 1 is sent if both are 0.
  * Source: ceph src/mon/Monitor.cc Monitor::handle_probe, which uses only the fields of the front segment.
  */
 import * as E from 'fp-ts/lib/Either.js'
@@ -45,6 +46,10 @@ export interface StoreInfo {
   /** Why the monitor abstains; empty if it does not. */
   readonly abstention: string
   readonly history: History
+  /** The number of intact members that is enough after growth by an injected monmap; see monitor/quorum/admission/growth.ts. */
+  readonly minIntact?: number
+  /** Whether the sender refuses the receiver, which may see no difference itself. */
+  readonly refusesReceiver?: true
 }
 
 export const decodeHistory = (r: Reader): History =>
@@ -69,14 +74,19 @@ export const encodeHistory = (w: Writer, history: History): void =>
   })
 
 const decodeStoreInfo = (r: Reader): StoreInfo =>
-  r.versioned(1, () => ({
-    version: r.u64(),
-    monmapEpoch: r.u32(),
-    promise: r.u64(),
-    quorumEpoch: r.u32(),
-    abstention: r.string(),
-    history: decodeHistory(r),
-  }))
+  r.versioned(2, (structV) => {
+    const info = {
+      version: r.u64(),
+      monmapEpoch: r.u32(),
+      promise: r.u64(),
+      quorumEpoch: r.u32(),
+      abstention: r.string(),
+      history: decodeHistory(r),
+    }
+    if (structV < 2) return info
+    const [minIntact, refusesReceiver] = [r.u32(), r.bool()]
+    return { ...info, ...(minIntact > 0 && { minIntact }), ...(refusesReceiver && { refusesReceiver }) }
+  })
 
 export interface WithStoreInfo {
   /** Absent in the messages of Ceph's monitors and of earlier versions of Monclave. */
@@ -95,12 +105,17 @@ export const decodeStoreInfoSegment = (r: Reader, data: Buffer): WithStoreInfo =
 export const storeInfoSegment = ({ storeInfo: info }: WithStoreInfo): Buffer =>
   toBytes((w) => {
     if (info === undefined) return
-    w.versioned(1, 1, () => {
+    const { minIntact = 0, refusesReceiver = false } = info
+    const structV = minIntact > 0 || refusesReceiver ? 2 : 1
+    w.versioned(structV, 1, () => {
       w.u64(info.version)
       w.u32(info.monmapEpoch)
       w.u64(info.promise)
       w.u32(info.quorumEpoch)
       w.string(info.abstention)
       encodeHistory(w, info.history)
+      if (structV < 2) return
+      w.u32(minIntact)
+      w.bool(refusesReceiver)
     })
   })

@@ -8,6 +8,7 @@ import {
   type EntityAddrvec,
   legacyAddr,
   sameAddr,
+  sameAddrvec,
 } from '../../codec/type/entity-addr.ts'
 import type { MonInfo, MonMap } from './mon-map.ts'
 
@@ -42,6 +43,14 @@ export const rankOfAddrs = (map: MonMap, addrs: EntityAddrvec): number => {
 /** Addresses of the monitor at `rank`; throws if the map has no such rank. */
 export const addrsOfRank = (map: MonMap, rank: number): EntityAddrvec =>
   expectDefined(monOfRank(map, rank), `rank ${rank} in the monmap`).publicAddrs
+
+/** Whether an election runs alike under both maps: they have the same monitors, with the same ranks and addresses, and one strategy. */
+export const haveSameVoters = (a: MonMap, b: MonMap): boolean =>
+  a.strategy === b.strategy &&
+  a.ranks.length === b.ranks.length &&
+  a.ranks.every(
+    (name, rank) => name === b.ranks[rank] && sameAddrvec(addrsOfRank(a, rank), addrsOfRank(b, rank)),
+  )
 
 const rankAddr = (mon: MonInfo): EntityAddr => legacyAddr(mon.publicAddrs) ?? mon.publicAddrs[0] ?? BLANK_ADDR
 

@@ -132,8 +132,9 @@ export const beginTerm = (turn: Turn<'commit' | 'lease'>, outcome: WinElection |
   const { epoch, quorum } = outcome
   const term = { epoch, rank: rank(ownRank), leader: rank(leader), quorum, monCount: monmap.ranks.length }
   if (isLeader) {
-    // For monitors outside the quorum, keep the last known metadata.
-    const metadata = new Map([...services.monmap.metadata, ...outcome.metadata])
+    // For monitors outside the quorum, keep the last known metadata, unless their rank is gone.
+    const known = [...services.monmap.metadata].filter(([other]) => other < monmap.ranks.length)
+    const metadata = new Map([...known, ...outcome.metadata])
     const value = toBytes((w) => encodeMonMetadata(w, metadata))
     turn.update({ extraOps: [put('monitor_store', 'last_metadata', value)] })
   }

@@ -3,6 +3,8 @@
  *
  * Source: ceph src/mon/Monitor.cc Monitor::refresh_from_paxos; src/mon/Paxos.cc Paxos::do_refresh.
  */
+import type { MonMap } from '../../map/mon-map/mon-map.ts'
+import { haveSameVoters } from '../../map/mon-map/rank.ts'
 import {
   SERVICE_ORDER,
   type Context,
@@ -14,6 +16,7 @@ import { SERVICES } from '../../service/registry.ts'
 import { type Changes, NO_CHANGES, hasChangedKey } from '../../store/changes.ts'
 import { contextOf } from '../context.ts'
 import { isFirstMapWithSameMonitors } from '../quorum/first-monmap.ts'
+import { storeInjectedMonmap } from '../quorum/injected-monmap.ts'
 import { beginPings } from '../quorum/ping.ts'
 import type { Refresh } from '../task.ts'
 import type { Turn } from '../turn.ts'
@@ -53,7 +56,7 @@ const refreshService = (
   turn.update({ services: { ...services, [name]: after } })
   turn.log(10, () => `updated ${name} to ${after.lastCommitted}`)
   // The services that are reloaded later must see the new monmap.
-  if (name === 'monmap') adoptMonmap(turn)
+  if (name === 'monmap') adoptMonmap(turn, services.monmap.map)
   // Write the records that the service keeps only in this monitor's store. They need no fsync: if a power failure loses them, they are
   // written again.
   const ops = SERVICES[name].localOps?.(contextOf(turn)) ?? []
@@ -76,7 +79,22 @@ const effectsOf = <N extends ServiceName>(
   before: ServiceStates[N],
 ): readonly ServiceEffect[] => SERVICES[name].afterRefresh?.(context, before) ?? []
 
-const adoptMonmap = (turn: Turn<'quorum'>): void => {
+/**
+ * A committed monmap also replaces an injected one of its epoch, unless that has other voters: the quorum was elected with them, and
+ * `storeInjectedMonmap` keeps them.
+ */
+const adoptMonmap = (turn: Turn<'quorum'>, before: MonMap): void => {
   const { services, monmap } = turn.state
-  if (services.monmap.map.epoch > monmap.epoch) turn.update({ monmap: services.monmap.map })
+  const { map } = services.monmap
+  if (map === before) return
+  if (
+    map.epoch > monmap.epoch ||
+    (map.epoch > 0 && map.epoch === monmap.epoch && haveSameVoters(map, monmap))
+  )
+    turn.update({ monmap: map })
+}
+
+/** Called whenever Paxos becomes active, before the services may propose. */
+export const refreshInjectedMonmap = (turn: Turn<'commit' | 'quorum'>): void => {
+  if (storeInjectedMonmap(turn)) refreshServices(turn, { _tag: 'Refresh', then: undefined })
 }

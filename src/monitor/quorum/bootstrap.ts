@@ -14,6 +14,7 @@ import { put } from '../../store/transaction.ts'
 import { isWithdrawnForDisk } from '../disk/state.ts'
 import { ownInfo, ownRelease } from '../release.ts'
 import { effectiveMonmap, dropFinishedMoves } from './move.ts'
+import { exitAsRemoved } from './joined.ts'
 import { enterPhase } from './phase.ts'
 import { resetScoresIfRanksChanged } from './ping.ts'
 import { mustProbeFirst, probePeers } from './probe.ts'
@@ -65,8 +66,7 @@ const updateRank = (turn: Turn<'quorum'>): boolean => {
   const listedAddrs =
     monmap.epoch > 0 && ownAddrs.length > 0 && !ownAddrs.some(isBlankIp) ? ownAddrs : undefined
   if (listedAddrs === undefined && rank < 0 && state.rank >= 0 && state.hasEverJoined) {
-    turn.emit({ _tag: 'Exit', code: 0, reason: 'this monitor was removed from the monmap' })
-    enterPhase(turn, 'Shutdown')
+    exitAsRemoved(turn)
     return false
   }
   const addrs = listedAddrs ?? (rank >= 0 ? addrsOfRank(monmap, rank) : config.addrs)

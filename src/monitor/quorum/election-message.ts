@@ -15,7 +15,7 @@ import type { Turn } from '../turn.ts'
 import { runElection } from './election.ts'
 import { isMoving } from './move.ts'
 import { rankOfConnection } from './peer.ts'
-import { decodePeerMonmap } from './peer-monmap.ts'
+import { decodePeerMonmap, isNewerMonmap, versionOfSender } from './peer-monmap.ts'
 import { ignoresProposal, learnScores, currentScores, scoresOfSender } from './peer-scores.ts'
 import { beginPing } from './ping.ts'
 import { abstainIfEmpty, showsCluster } from './admission/abstention.ts'
@@ -27,10 +27,7 @@ import { sendPeerMessage } from './peer-message.ts'
 
 /**
  * Handles an election message from a peer monitor. If the sender has a newer monmap, this monitor drops the message, adopts the monmap and
- * probes again.
- *
- * Differs (safe): A monmap from an election message stays in memory, like one from a probe reply. Ceph's monitor stores it as if it were
- * committed, and then cannot tell whether it has the values that precede that monmap.
+ * probes again. The monmap reaches the store with the log, or else through injected-monmap.ts.
  */
 export const handleElection = (
   turn: Turn<'quorum' | 'lease' | 'liveness'>,
@@ -56,7 +53,7 @@ export const handleElection = (
     turn.log(0, `election message from rank ${from} has an unusable monmap: ${peerMap.left}`)
     return
   }
-  if (peerMap.right.epoch > state.monmap.epoch) {
+  if (isNewerMonmap(state, peerMap.right, versionOfSender(m))) {
     turn.log(
       0,
       `rank ${from} has monmap epoch ${peerMap.right.epoch}, mine is ${state.monmap.epoch}: adopting it`,

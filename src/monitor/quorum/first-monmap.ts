@@ -1,7 +1,6 @@
 /** The first committed monmap, which adds an epoch and a date to the monmap with which the first quorum was formed. */
-import { sameAddrvec } from '../../codec/type/entity-addr.ts'
 import type { MonMap } from '../../map/mon-map/mon-map.ts'
-import { addrsOfRank } from '../../map/mon-map/rank.ts'
+import { haveSameVoters } from '../../map/mon-map/rank.ts'
 import { ownRelease } from '../release.ts'
 import type { Turn } from '../turn.ts'
 
@@ -19,10 +18,6 @@ export const isFirstMapWithSameMonitors = ({ state }: Turn, before: MonMap): boo
     monmap.ranks.length > 1 &&
     lease.rule === 'strict' &&
     ownRelease(state).release === election.self.release &&
-    monmap.ranks.length === before.ranks.length &&
-    monmap.ranks.every(
-      (name, rank) =>
-        name === before.ranks[rank] && sameAddrvec(addrsOfRank(monmap, rank), addrsOfRank(before, rank)),
-    )
+    haveSameVoters(monmap, before)
   )
 }

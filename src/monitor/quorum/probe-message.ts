@@ -6,6 +6,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { sameEntries, withEntry } from '../../base/ordered.ts'
 import { isBlankIp, printAddrvec, type EntityAddrvec } from '../../codec/type/entity-addr.ts'
+import type { WithStoreInfo } from '../../codec/type/store-info.ts'
 import { replaceMon } from '../../map/mon-map/edit.ts'
 import { ELECTION_STRATEGY, monMapBytes } from '../../map/mon-map/mon-map.ts'
 import { monOfAddrs, rankOfAddrs, minQuorum } from '../../map/mon-map/rank.ts'
@@ -21,7 +22,7 @@ import { startElection } from './election.ts'
 import { eraseRecordIfLeftBehind, handleLostMonitorReply } from './lost-majority.ts'
 import { isMoving, recordMove, effectiveMonmap } from './move.ts'
 import { sendToRank } from './peer.ts'
-import { decodePeerMonmap } from './peer-monmap.ts'
+import { decodePeerMonmap, isNewerMonmap } from './peer-monmap.ts'
 import { enterPhase } from './phase.ts'
 import { beginPing } from './ping.ts'
 import { probeMessage } from './probe.ts'
@@ -33,7 +34,7 @@ import {
   showsCluster,
 } from './admission/abstention.ts'
 import { abstains } from './admission/marker.ts'
-import { isOutvoted, refuseIfDifferent } from './admission/refusal.ts'
+import { isOutvoted, refusalInfo, refuseIfDifferent } from './admission/refusal.ts'
 import { updateAdmission } from './admission/state.ts'
 import { recordStoreInfo } from './admission/store-info.ts'
 import { hasEnoughIntact } from './admission/intact.ts'
@@ -53,7 +54,8 @@ export const handleProbe = (turn: Turn<'quorum' | 'lease'>, connection: number, 
   if (addrs !== undefined && m.op === PROBE_OP.REPLY) handleLostMonitorReply(turn, m, addrs)
   if (refuseIfDifferent(turn, connection, m)) {
     // The reply makes the peer refuse this monitor too. A peer that compares no histories would follow it instead.
-    if (m.op === PROBE_OP.PROBE && m.storeInfo !== undefined) replyToProbe(turn, connection, m)
+    if (m.op === PROBE_OP.PROBE && m.storeInfo !== undefined)
+      replyToProbe(turn, connection, m, refusalInfo(turn.state, addrs))
     return
   }
   if (isOutvoted(turn)) return
@@ -112,7 +114,7 @@ const handleProbeProbe = (turn: Turn<'quorum'>, connection: number, m: MMonProbe
     turn.update({ extraProbePeers: withEntry(state.extraProbePeers, printAddrvec(addrs), addrs) })
 }
 
-const replyToProbe = (turn: Turn, connection: number, m: MMonProbe): void => {
+const replyToProbe = (turn: Turn, connection: number, m: MMonProbe, info: WithStoreInfo = {}): void => {
   const { quorum, monmap, paxos } = turn.state
   turn.send(
     connection,
@@ -123,6 +125,7 @@ const replyToProbe = (turn: Turn, connection: number, m: MMonProbe): void => {
       paxosFirstVersion: paxos.stored.firstCommitted,
       paxosLastVersion: lastVersionFor(turn, m),
       requiredFeatures: mustSyncFlag(turn, m),
+      ...info,
     }),
   )
 }
@@ -163,16 +166,22 @@ const canVote = ({ state }: Turn, name: string, addrs: EntityAddrvec): boolean =
  * alternates between a lagging peer and the others, probing each time.
  */
 const adoptNewerMap = (turn: Turn<'quorum'>, m: MMonProbe): boolean => {
-  const { monmap, hasEverJoined, hasAdoptedMonmap, services } = turn.state
+  const { monmap, hasEverJoined, hasAdoptedMonmap, services, paxos } = turn.state
   if (m.monmapBytes.equals(monMapBytes(monmap))) return false
   const decoded = decodePeerMonmap(turn, m.monmapBytes)
   if (E.isLeft(decoded)) {
     turn.log(0, `probe reply from mon.${m.name} has an unusable monmap: ${decoded.left}`)
     return true
   }
-  const isPeerMapCommitted = m.hasEverJoined || (m.storeInfo?.monmapEpoch ?? 0) > 0
-  const isOwnMapCommitted = hasEverJoined || hasAdoptedMonmap || services.monmap.lastCommitted > 0n
-  if (!isPeerMapCommitted || (decoded.right.epoch <= monmap.epoch && isOwnMapCommitted)) return false
+  // A monmap that was injected into a store without values is an initial one too.
+  const isPeerMapCommitted =
+    m.hasEverJoined || (m.paxosLastVersion > 0n && (m.storeInfo?.monmapEpoch ?? 0) > 0)
+  const isOwnMapCommitted =
+    hasEverJoined ||
+    hasAdoptedMonmap ||
+    (paxos.stored.lastCommitted > 0n && services.monmap.lastCommitted > 0n)
+  if (!isPeerMapCommitted) return false
+  if (isOwnMapCommitted && !isNewerMonmap(turn.state, decoded.right, m.paxosLastVersion)) return false
   turn.update({ monmap: decoded.right, hasAdoptedMonmap: true })
   turn.defer({ _tag: 'Bootstrap', reason: `mon.${m.name} has monmap epoch ${decoded.right.epoch}` })
   return true

@@ -8,7 +8,9 @@ import type { Context } from '../contract.ts'
 export interface RefusedPeer {
   readonly name: string
   readonly addrs: EntityAddrvec
-  readonly difference: 'values' | 'monmap'
+  readonly difference: 'values' | 'monmap' | 'refusal'
+  /** Whether its last message showed that it is in a quorum. */
+  readonly isInQuorum?: boolean
   /** The `steadyMs` of its last message. */
   readonly heardMs: number
 }
@@ -31,6 +33,7 @@ export const isRecent = (heardMs: number, steadyMs: number, options: OptionsView
 const DIFFERENCES = {
   values: 'it has committed other values for the same Paxos versions',
   monmap: 'its monmap was not committed by this cluster',
+  refusal: 'it does not accept the monmap of this cluster',
 }
 
 export const describeRefusal = ({ name, addrs, difference }: RefusedPeer): string =>
@@ -40,19 +43,43 @@ const REMEDY =
   'a store was cloned, rolled back or given another monmap, and each side may have writes that the other lacks: ' +
   'stop a refused member, move its data directory aside and recreate it; isolate a clone from this network'
 
-export const historyHealth = ({
-  refusedPeers,
-  steadyMs,
-  options,
-  monmap,
-}: Context): readonly (readonly [code: string, check: HealthCheck])[] => {
-  const peers = [...refusedPeers.values()].filter(({ heardMs }) => isRecent(heardMs, steadyMs, options))
+type Checks = readonly (readonly [code: string, check: HealthCheck])[]
+
+const checksOf = (
+  { steadyMs, options, monmap }: Context,
+  refused: readonly RefusedPeer[],
+  detailOf: (peers: readonly RefusedPeer[]) => readonly string[],
+): Checks => {
+  const peers = refused.filter(({ heardMs }) => isRecent(heardMs, steadyMs, options))
   if (peers.length === 0) return []
   const severity = peers.some(({ addrs }) => monOfAddrs(monmap, addrs) !== undefined)
     ? HEALTH.ERR
     : HEALTH.WARN
   const names = peers.map(({ name }) => `mon.${name}`).sort()
   const summary = `${names.join(', ')} ${peers.length === 1 ? 'has' : 'have'} another history than the quorum`
-  const detail = [...peers.map(describeRefusal).sort(), REMEDY]
-  return [['MON_HISTORY_DIFFERS', { severity, summary, detail, count: BigInt(peers.length) }]]
+  return [
+    ['MON_HISTORY_DIFFERS', { severity, summary, detail: detailOf(peers), count: BigInt(peers.length) }],
+  ]
+}
+
+/** The peers that the leader refuses. */
+export const historyHealth = (context: Context): Checks =>
+  checksOf(context, [...context.refusedPeers.values()], (peers) => [
+    ...peers.map(describeRefusal).sort(),
+    REMEDY,
+  ])
+
+/** The peers that a peon refuses. The leader probes the monitors of the monmap itself, but may never hear of others. */
+export const peonHistoryHealth = (context: Context): Checks => {
+  const { refusedPeers, monmap, quorum, self } = context
+  if (refusedPeers.size === 0 || quorum.leader === self.rank) return []
+  const outsiders = [...refusedPeers.values()].filter(({ addrs }) => monOfAddrs(monmap, addrs) === undefined)
+  return checksOf(context, outsiders, (peers) =>
+    peers
+      .map(
+        (peer) =>
+          `mon.${self.name} reports: ${describeRefusal(peer)}; stop it, or isolate it from this network`,
+      )
+      .sort(),
+  )
 }

@@ -10,6 +10,7 @@ import { reclaimHealth } from '../auth/health.ts'
 import type { Context } from '../contract.ts'
 import { backupHealth } from './backup.ts'
 import { diskHealth } from './disk.ts'
+import { peonHistoryHealth } from './history.ts'
 import { memoryHealth } from './memory.ts'
 import { mergeHealth } from './status.ts'
 
@@ -21,6 +22,7 @@ export const memberHealth = (context: Context): HealthCheckMap =>
     ...backupHealth(context),
     ...noDownOutIntervalCheck(context),
     ...reclaimHealth(context),
+    ...peonHistoryHealth(context),
   ])
 
 const noDownOutIntervalCheck = ({ options, self }: Context): readonly (readonly [string, HealthCheck])[] =>

@@ -35,11 +35,14 @@ const updateFromPaxos = (context: Context, state: MonmapState): MonmapState => {
   const { store } = context
   const lastCommitted = store.u64('monmap', 'last_committed')
   const withMetadata = readMetadata(state, store.get('monitor_store', 'last_metadata'))
-  if (lastCommitted === state.lastCommitted) return withMetadata
+  if (lastCommitted === 0n && state.lastCommitted === 0n) return withMetadata
   const bytes = store.get('monmap', lastCommitted.toString())
   invariant(bytes !== undefined, `monmap ${lastCommitted} is committed, but missing in the store`)
   const map = decodeFrom(decodeMonMap, bytes)
   invariant(E.isRight(map), `monmap ${lastCommitted} in the store cannot be decoded`)
+  // A commit can replace an injected monmap of the same epoch.
+  if (lastCommitted === state.lastCommitted && monMapBytes(map.right).equals(monMapBytes(state.map)))
+    return withMetadata
   return {
     ...withMetadata,
     firstCommitted: store.u64('monmap', 'first_committed'),

@@ -7,10 +7,12 @@
 import type { WithStoreInfo } from '../../../codec/type/store-info.ts'
 import type { MMonProbe } from '../../../message/mon-probe.ts'
 import { PAXOS_PREFIX } from '../../../paxos/state.ts'
+import { erase } from '../../../store/transaction.ts'
 import { awaitUnknownReaders } from '../../lease/lease.ts'
 import type { MonitorState } from '../../state.ts'
 import { isSyncIncomplete } from '../../sync/drop.ts'
 import type { Turn } from '../../turn.ts'
+import { injectedEpochOf } from '../injected-monmap.ts'
 import { recordJoined } from '../joined.ts'
 import { otherHosts } from '../probe.ts'
 import { absentFoundersOf } from './history.ts'
@@ -32,10 +34,16 @@ export const showsCluster = ({ storeInfo: info }: WithStoreInfo): boolean =>
   info !== undefined && (info.version > 0n || (info.abstention !== '' && info.abstention !== 'recreated'))
 
 /** Called when a peer shows that the cluster has committed values. A store without values and promises may replace one that had some. */
-export const abstainIfEmpty = (turn: Turn<'lease'>): void => {
+export const abstainIfEmpty = (turn: Turn<'quorum' | 'lease'>): void => {
   const { config, paxos, store } = turn.state
   if (config.isLegacy || paxos.stored.lastCommitted > 0n) return
-  if (store.u64(PAXOS_PREFIX, 'accepted_pn') > 0n || abstains(turn.state)) return
+  if (store.u64(PAXOS_PREFIX, 'accepted_pn') > 0n) return
+  // Version 0.2 has taken a monmap that was injected into an empty store for proof of membership.
+  if (turn.state.hasEverJoined && !isSyncIncomplete(store)) {
+    turn.write([erase('monitor', 'joined')], true)
+    turn.update({ hasEverJoined: false })
+  }
+  if (abstains(turn.state)) return
   turn.write([abstentionOp('empty')], true)
   beginAbstentionIfMarked(turn)
   // Its votes so far have not said that it abstains.
@@ -114,12 +122,16 @@ export const endAbstentionIfNew = (turn: Turn<'quorum'>, m: MMonProbe): void => 
 
 /**
  * Called at a probe timeout. The monmap of a former cluster may also be used to create a new one, as after `ceph-monstore-tool rebuild`.
- * That is the case if every monitor that this one knows of has replied, and none has a committed monmap.
+ * That is the case if every monitor that this one knows of has replied, and none has committed values.
  */
 export const endAbstentionIfFounding = (turn: Turn<'quorum'>): void => {
   const { monmap, config, admission, paxos } = turn.state
-  if (monmap.epoch > 0 || paxos.stored.lastCommitted > 0n || abstentionOf(turn.state)?.reason !== 'recreated')
-    return
+  const knowsCluster =
+    monmap.epoch > injectedEpochOf(turn.state.store) ||
+    paxos.stored.lastCommitted > 0n ||
+    turn.state.hasAdoptedMonmap ||
+    [...admission.peers.values()].some(({ info }) => (info?.version ?? 0n) > 0n)
+  if (knowsCluster || abstentionOf(turn.state)?.reason !== 'recreated') return
   const haveAllReplied = monmap.ranks.every((name) => name === config.name || admission.replied.has(name))
   if (haveAllReplied && monmap.mons.has(config.name) && otherHosts(turn).length === 0)
     endAbstention(turn, 'no monitor has a cluster yet')

@@ -24,16 +24,37 @@ const wayOut = ({ state }: Turn, present: readonly string[]): string => {
   return `run 'monclave recover' on a monitor that has data, or 'monclave restore'; both say what may be lost${founding}`
 }
 
+/** `recover` can lose writes, so it is named only if this monitor is a member, and no quorum can be running without it. */
+const adviceOf = (turn: Turn, present: readonly string[], awaited: readonly string[]): string => {
+  const { state } = turn
+  const { monmap, config } = state
+  const serving = present.filter((name) => (infoOf(state, name)?.quorumEpoch ?? 0) > 0)
+  const others = printNames(awaited)
+  if (serving.length > 0)
+    return `A quorum with ${printNames(serving)} is running: check that this monitor can reach ${awaited.length > 0 ? others : 'it'}`
+  if (!monmap.mons.has(config.name))
+    return 'This monitor is not in the monmap, and waits for a quorum that it can join'
+  if (awaited.length === 0)
+    return `No other monitor is left to wait for. To continue, ${wayOut(turn, present)}`
+  if (awaited.length >= minQuorum(monmap.ranks.length))
+    return (
+      `Waiting for ${others}, which may have a quorum: check that they run, and that this monitor can reach them. ` +
+      'If they are lost for good, follow the procedure for a lost majority'
+    )
+  return `Waiting for ${others}, which may have acknowledged writes that the others lack. If that data is lost for good, ${wayOut(turn, present)}`
+}
+
 const findBlocked = (turn: Turn): Blocked | undefined => {
   const { state, steadyMs } = turn
   const { monmap, config, admission } = state
   const isHeard = (peer: { readonly heardMs: number } | undefined): boolean =>
     peer !== undefined && isRecent(peer.heardMs, steadyMs, config.options)
-  const refused = [...admission.refused.values()]
-    .filter(isHeard)
-    .flatMap(({ addrs }) => monOfAddrs(monmap, addrs)?.name ?? [])
-    .sort()
-  if (isOutvoted(turn)) {
+  const refusedMembers = [...admission.refused.values()].filter(isHeard).flatMap(({ addrs, isInQuorum }) => {
+    const name = monOfAddrs(monmap, addrs)?.name
+    return name === undefined ? [] : [{ name, isInQuorum }]
+  })
+  const refused = refusedMembers.map(({ name }) => name).sort()
+  if (isOutvoted(turn) || refusedMembers.some(({ isInQuorum }) => isInQuorum === true)) {
     const message =
       `the quorum of ${printNames(refused)} has another history, and refuses mon.${config.name}. Its store is unchanged, and may have ` +
       'writes that the quorum lacks. To rejoin, stop it, move its data directory aside, and recreate it'
@@ -50,16 +71,8 @@ const findBlocked = (turn: Turn): Blocked | undefined => {
     ),
     ...refused.map((name) => `mon.${name} has another history`),
   ]
-  const waiting =
-    awaited.length === 0
-      ? 'No other monitor is left to wait for. To continue'
-      : `Waiting for ${printNames(awaited)}, which may have acknowledged writes that the others lack. If that data is lost for good`
-  return {
-    awaited,
-    abstaining,
-    refused,
-    message: `no quorum: ${causes.join('; ')}. ${waiting}, ${wayOut(turn, present)}`,
-  }
+  const message = `no quorum: ${causes.join('; ')}. ${adviceOf(turn, present, awaited)}`
+  return { awaited, abstaining, refused, message }
 }
 
 /** Called when probing or an election times out. */

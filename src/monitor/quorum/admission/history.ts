@@ -19,6 +19,7 @@ import { type Op, put } from '../../../store/transaction.ts'
 import type { StoreView } from '../../../store/view.ts'
 import type { MonitorState } from '../../state.ts'
 import type { Turn } from '../../turn.ts'
+import { commitInjectedOps, injectedEpochOf } from '../injected-monmap.ts'
 
 export const HISTORY_KEY = 'monclave_history'
 export const TERMS_MAX = 500
@@ -31,13 +32,17 @@ export const NO_HISTORY: History = {
   absentFounders: [],
 }
 
-/** Reads the history. `--inject-monmap` of either program leaves the epoch in monmap/latest; see `newMonMapOps`. */
-export const readHistory = (store: StoreView): History => {
+export const readCommittedHistory = (store: StoreView): History => {
   const bytes = store.get('monmap', HISTORY_KEY)
   const history = bytes === undefined ? E.right(NO_HISTORY) : decodeFrom(decodeHistory, bytes)
   invariant(E.isRight(history), `monmap/${HISTORY_KEY} in the store cannot be decoded`)
-  const injectedEpoch = store.get('monmap', 'latest')?.readUInt32LE() ?? 0
-  return { ...history.right, injectedEpoch: Math.max(history.right.injectedEpoch, injectedEpoch) }
+  return history.right
+}
+
+/** The history, including an injection that no term has recorded yet. */
+export const readHistory = (store: StoreView): History => {
+  const history = readCommittedHistory(store)
+  return { ...history, injectedEpoch: Math.max(history.injectedEpoch, injectedEpochOf(store)) }
 }
 
 /** The write that begins a term with the next version of `store`. */
@@ -54,13 +59,14 @@ export const beginTermOp = (store: StoreView, id: bigint, changes: Partial<Histo
 }
 
 /** The operations that a leader adds to its first new value in a quorum. */
-export const termOps = ({ state, entropy }: Turn): readonly Op[] => {
+export const termOps = (turn: Turn): readonly Op[] => {
+  const { state, entropy } = turn
   const { config, store, quorum, monmap } = state
   if (config.isLegacy) return []
   const absentFounders = absentFoundersOf(state).filter(
     (name) => !quorum.ranks.includes(monmap.ranks.indexOf(name)),
   )
-  return [beginTermOp(store, entropyU64(entropy, 'term id'), { absentFounders })]
+  return [beginTermOp(store, entropyU64(entropy, 'term id'), { absentFounders }), ...commitInjectedOps(turn)]
 }
 
 /**

@@ -26,7 +26,12 @@ export const hasEnoughIntact = (state: MonitorState, names: readonly string[]): 
   if (intact.length === names.length) return true
   // The intact members need not overlap the quorum that committed the monmap, so one member must have the log up to that commit.
   const hasMonmap = (name: string): boolean => (infoOf(state, name)?.monmapEpoch ?? epoch) >= epoch
-  return intact.length >= minIntact(ranks.length) && names.some(hasMonmap)
+  // A member that has stored the monmap knows whether it has been used; see growth.ts.
+  const demands = names
+    .filter((name) => hasMonmap(name) && infoOf(state, name)?.version !== 0n)
+    .map((name) => infoOf(state, name)?.minIntact ?? Infinity)
+  const needed = Math.min(minIntact(ranks.length), demands.length > 0 ? Math.max(...demands) : Infinity)
+  return intact.length >= needed && names.some(hasMonmap)
 }
 
 export const namesOfRanks = ({ monmap }: MonitorState, ranks: Iterable<number>): readonly string[] =>

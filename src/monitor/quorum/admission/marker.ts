@@ -4,6 +4,7 @@
  * Keys: mon_sync/abstention = the reason as text; for `syncing`, followed by a space and the version from which on nothing is missing.
  * Source: `needs` in spec/MonMembership.tla.
  */
+import type { MonMap } from '../../../map/mon-map/mon-map.ts'
 import { erase, type Op, put } from '../../../store/transaction.ts'
 import type { StoreView } from '../../../store/view.ts'
 import type { MonitorState } from '../../state.ts'
@@ -28,6 +29,10 @@ export const abstentionOp = (reason: AbstentionReason, untilVersion?: bigint): O
   put('mon_sync', KEY, Buffer.from(untilVersion === undefined ? reason : `${reason} ${untilVersion}`))
 
 export const END_ABSTENTION_OP: Op = erase('mon_sync', KEY)
+
+/** For a new store. A monmap with an epoch comes from a cluster that exists, in which this monitor may have voted with another store. */
+export const seedMarkerOp = ({ epoch }: MonMap): Op =>
+  epoch > 0 ? abstentionOp('recreated') : END_ABSTENTION_OP
 
 export const readAbstention = (store: StoreView): Abstention | undefined => {
   const [reason, until = ''] = store.get('mon_sync', KEY)?.toString().split(' ') ?? []

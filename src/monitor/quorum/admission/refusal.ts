@@ -8,20 +8,21 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { withoutEntry } from '../../../base/ordered.ts'
-import { type EntityAddrvec, printAddrvec, sameAddrvec } from '../../../codec/type/entity-addr.ts'
-import type { StoreInfo } from '../../../codec/type/store-info.ts'
+import { type EntityAddrvec, printAddrvec } from '../../../codec/type/entity-addr.ts'
+import type { StoreInfo, WithStoreInfo } from '../../../codec/type/store-info.ts'
 import type { MonMap } from '../../../map/mon-map/mon-map.ts'
-import { minQuorum, monOfAddrs } from '../../../map/mon-map/rank.ts'
+import { haveSameVoters, minQuorum, monOfAddrs } from '../../../map/mon-map/rank.ts'
 import type { MMonElection } from '../../../message/mon-election.ts'
 import { type MMonProbe, PROBE_OP } from '../../../message/mon-probe.ts'
 import { describeRefusal, isRecent, type RefusedPeer } from '../../../service/health/history.ts'
 import type { MonitorState } from '../../state.ts'
 import type { Turn } from '../../turn.ts'
+import { exitAsRemoved } from '../joined.ts'
 import { effectiveMonmap } from '../move.ts'
 import { sendToAddrs, sendToRank } from '../peer.ts'
-import { decodePeerMonmap } from '../peer-monmap.ts'
+import { decodePeerMonmap, isNewerMonmap, versionOfSender } from '../peer-monmap.ts'
 import { probeMessage } from '../probe.ts'
-import { compareHistories } from './history.ts'
+import { compareHistories, readCommittedHistory } from './history.ts'
 import { updateAdmission } from './state.ts'
 import { storeInfoOf } from './store-info.ts'
 
@@ -30,12 +31,6 @@ export const REFUSED_PEERS_MAX = 32
 
 type Checked = MMonProbe | MMonElection
 
-const haveSameMonitors = (a: MonMap, b: MonMap): boolean =>
-  a.mons.size === b.mons.size &&
-  [...a.mons].every(([name, { publicAddrs }]) =>
-    sameAddrvec(publicAddrs, b.mons.get(name)?.publicAddrs ?? []),
-  )
-
 const listsThisMonitor = ({ config, monmap }: MonitorState, peerMap: MonMap): boolean =>
   [config.addrs, monmap.mons.get(config.name)?.publicAddrs ?? []].some(
     (addrs) => monOfAddrs(peerMap, addrs) !== undefined,
@@ -43,7 +38,8 @@ const listsThisMonitor = ({ config, monmap }: MonitorState, peerMap: MonMap): bo
 
 /**
  * Whether a peer outside this monitor's monmap may be a clone. The values of a clone extend those of an idle original, so only its
- * injected monmap tells it from a monitor that has moved or joined: that map lacks this monitor, or needs none of the known ones.
+ * injected monmap tells it from a monitor that has moved or joined: that map lacks this monitor, or needs none of the known ones,
+ * under their names or at their addresses.
  *
  * Source: `IsForeign` in spec/MonMembership.tla.
  */
@@ -54,19 +50,27 @@ const isForeign = (
   peer: StoreInfo | undefined,
 ): boolean => {
   if (peer === undefined) return !listsThisMonitor(state, peerMap)
-  if (peer.history.injectedEpoch === own.history.injectedEpoch) return false
+  // An injection that no term has recorded yet may have the epoch of a clone's by chance.
+  const ownEpochs = [own.history, readCommittedHistory(state.store)].map(({ injectedEpoch }) => injectedEpoch)
+  if (ownEpochs.every((epoch) => epoch === peer.history.injectedEpoch)) return false
   const unknown = [...peerMap.mons.values()].filter(
-    ({ publicAddrs }) => monOfAddrs(state.monmap, publicAddrs) === undefined,
+    ({ name, publicAddrs }) =>
+      !state.monmap.mons.has(name) && monOfAddrs(state.monmap, publicAddrs) === undefined,
   )
   return !listsThisMonitor(state, peerMap) || unknown.length >= minQuorum(peerMap.mons.size)
 }
 
-/** The sender's committed monmap; a probe has none. */
+/** The sender's monmap, if it is a cluster's: a probe has none, and a new monitor has its initial one. */
 const monmapOf = (turn: Turn, m: Checked): MonMap | undefined => {
-  if (m._tag === 'MMonProbe' && m.op !== PROBE_OP.REPLY) return undefined
+  if (m._tag === 'MMonProbe' && (m.op !== PROBE_OP.REPLY || (!m.hasEverJoined && m.paxosLastVersion === 0n)))
+    return undefined
   const map = decodePeerMonmap(turn, m.monmapBytes)
   return E.isRight(map) && map.right.epoch > 0 ? map.right : undefined
 }
+
+/** Whether the peer's monmap is not one from its log, so that the peer gives it up for a newer one of the same epoch. */
+const mayYield = ({ storeInfo: peer }: Checked, { epoch }: MonMap): boolean =>
+  peer !== undefined && (peer.monmapEpoch < epoch || peer.history.injectedEpoch === epoch)
 
 const findDifference = (
   turn: Turn,
@@ -75,23 +79,42 @@ const findDifference = (
   before: RefusedPeer | undefined,
 ): RefusedPeer['difference'] | undefined => {
   const { state } = turn
-  const { monmap, config, hasEverJoined } = state
+  const { monmap, hasEverJoined } = state
   const [own, peer] = [storeInfoOf(state), m.storeInfo]
-  const peerMap = hasEverJoined ? monmapOf(turn, m) : undefined
-  // `recover` or `restore` has removed this monitor. It adopts that monmap in order to exit, and so cannot form a second quorum.
-  const isRemoved =
-    peerMap?.mons.has(config.name) === false && (peer?.history.restoredEpoch ?? 0) > monmap.epoch
-  if (isMember && isRemoved) return undefined
   const comparison = peer && compareHistories(own, peer)
   if (comparison === 'different' || (comparison === 'unknown' && before?.difference === 'values'))
     return 'values'
+  const peerMap = hasEverJoined ? monmapOf(turn, m) : undefined
   if (peerMap === undefined) {
     const isMemberOfCluster = m._tag === 'MMonProbe' && m.op === PROBE_OP.PROBE && m.hasEverJoined
-    return isMemberOfCluster && before?.difference === 'monmap' ? 'monmap' : undefined
+    return isMemberOfCluster && before?.difference !== 'values' ? before?.difference : undefined
   }
-  if (peerMap.epoch === monmap.epoch && !haveSameMonitors(peerMap, monmap)) return 'monmap'
-  const isAhead = peerMap.epoch > monmap.epoch || (m._tag === 'MMonProbe' && m.paxosLastVersion > own.version)
-  return !isMember && isAhead && isForeign(state, peerMap, own, peer) ? 'monmap' : undefined
+  const isNewer = isNewerMonmap(state, peerMap, versionOfSender(m))
+  const hasConflict = peerMap.epoch === monmap.epoch && !haveSameVoters(peerMap, monmap)
+  if (hasConflict && !(isMember && (isNewer || mayYield(m, peerMap)))) return 'monmap'
+  const isAhead = isNewer || (m._tag === 'MMonProbe' && m.paxosLastVersion > own.version)
+  if (!isMember && isAhead && isForeign(state, peerMap, own, peer)) return 'monmap'
+  return peer?.refusesReceiver === true ? 'refusal' : undefined
+}
+
+/**
+ * Whether an operator has removed this monitor, by giving one of its peers a monmap without it. That peer need not have had all values,
+ * so its history may differ. Like Ceph's monitor, this one obeys unless it serves in a quorum. Ceph's election would have waited for the
+ * peer's reply, so a quorum that has just formed does not count.
+ *
+ * Source: `IsRemoved` in spec/MonMembership.tla; ceph src/mon/Monitor.cc handle_probe_reply.
+ */
+const isRemovedBy = (turn: Turn, m: Checked): boolean => {
+  const { state, steadyMs } = turn
+  const { monmap, hasEverJoined, quorum, config } = state
+  const peerMap = monmapOf(turn, m)
+  return (
+    hasEverJoined &&
+    (m.storeInfo?.history.injectedEpoch ?? 0) > monmap.epoch &&
+    peerMap !== undefined &&
+    !listsThisMonitor(state, peerMap) &&
+    (quorum.ranks.length === 0 || isRecent(quorum.sinceMs, steadyMs, config.options))
+  )
 }
 
 /** Whether the sender's quorum is a majority of this monitor's monmap too. */
@@ -119,8 +142,13 @@ export const refuseIfDifferent = (turn: Turn<'quorum'>, connection: number, m: C
     return false
   }
   const name = m._tag === 'MMonProbe' ? m.name : (member?.name ?? '')
-  const peer = { name, addrs, difference, heardMs: turn.steadyMs }
+  const isInQuorum = m.quorum.size > 0 || (m.storeInfo?.quorumEpoch ?? 0) > 0
+  const peer = { name, addrs, difference, heardMs: turn.steadyMs, isInQuorum }
   if (before === undefined) turn.log(0, describeRefusal(peer))
+  if (member !== undefined && isRemovedBy(turn, m)) {
+    exitAsRemoved(turn)
+    return true
+  }
   const entries = [...withoutEntry(admission.refused, key), [key, peer] as const]
   updateAdmission(turn, {
     refused: new Map(entries.slice(-REFUSED_PEERS_MAX)),
@@ -130,6 +158,12 @@ export const refuseIfDifferent = (turn: Turn<'quorum'>, connection: number, m: C
   turn.update({ extraProbePeers: withoutEntry(turn.state.extraProbePeers, key) })
   return true
 }
+
+/** The field for a reply to a refused peer. It tells the peer of the refusal, unless that only answers the peer's own. */
+export const refusalInfo = (state: MonitorState, addrs: EntityAddrvec = []): WithStoreInfo =>
+  state.admission.refused.get(printAddrvec(addrs))?.difference === 'monmap'
+    ? { storeInfo: { ...storeInfoOf(state), refusesReceiver: true } }
+    : {}
 
 export const isRefused = (
   { admission: { refused } }: MonitorState,
@@ -145,15 +179,25 @@ export const isOutvoted = ({ state: { admission, quorum, config }, steadyMs }: T
   quorum.ranks.length === 0 &&
   isRecent(admission.outvotedMs, steadyMs, config.options)
 
-/** Called at every tick. A monitor that is in another quorum sends no probes, so the leader probes those that may be. */
+const isOutsider = ({ phase, config, quorum }: MonitorState, rank: number): boolean =>
+  phase === 'leader' && !config.isLegacy && rank >= 0 && !quorum.ranks.includes(rank)
+
+/** Called when a peer connects. One that is in another quorum ignores all messages but probes, so it soon counts as unreachable. */
+export const probeIfOutsider = (turn: Turn, rank: number): void => {
+  if (isOutsider(turn.state, rank)) sendToRank(turn, rank, probeMessage(turn, PROBE_OP.PROBE))
+}
+
+/**
+ * Called at every tick. A monitor that is in another quorum sends no probes, so the leader probes those that may be, and each member
+ * those that it has refused, for as long as they reply.
+ */
 export const probeOutsiders = (turn: Turn): void => {
-  const { phase, config, monmap, quorum, liveness, admission, monConnections } = turn.state
-  if (phase !== 'leader' || config.isLegacy) return
+  const { config, monmap, quorum, liveness, admission, monConnections } = turn.state
+  if (quorum.ranks.length === 0) return
   const connected = [...monConnections.values()].map(({ addrs }) => monOfAddrs(monmap, addrs)?.name)
   for (const [rank, name] of monmap.ranks.entries())
-    if (!quorum.ranks.includes(rank) && connected.includes(name) && !liveness.unreachable.has(name))
-      sendToRank(turn, rank, probeMessage(turn, PROBE_OP.PROBE))
+    if (connected.includes(name) && !liveness.unreachable.has(name)) probeIfOutsider(turn, rank)
   for (const { addrs, heardMs } of admission.refused.values())
-    if (isRecent(heardMs, turn.steadyMs, config.options) && monOfAddrs(monmap, addrs) === undefined)
+    if (isRecent(heardMs, turn.steadyMs, config.options))
       sendToAddrs(turn, addrs, probeMessage(turn, PROBE_OP.PROBE))
 }

@@ -4,6 +4,7 @@ import { PAXOS_PREFIX } from '../../../paxos/state.ts'
 import type { MonitorState } from '../../state.ts'
 import type { Turn } from '../../turn.ts'
 import { rankOfConnection } from '../peer.ts'
+import { minIntactAfterGrowth } from './growth.ts'
 import { NO_HISTORY, readHistory } from './history.ts'
 import { abstentionOf } from './marker.ts'
 import { updateAdmission } from './state.ts'
@@ -11,6 +12,7 @@ import { updateAdmission } from './state.ts'
 export const storeInfoOf = (state: MonitorState): StoreInfo => {
   const { store, paxos, quorum, sync, phase, areServicesActive } = state
   const isPartial = sync.requester?.full === true
+  const minIntact = isPartial ? undefined : minIntactAfterGrowth(state)
   return {
     version: isPartial ? 0n : store.u64(PAXOS_PREFIX, 'last_committed'),
     monmapEpoch: isPartial ? 0 : Number(store.u64('monmap', 'last_committed')),
@@ -18,6 +20,7 @@ export const storeInfoOf = (state: MonitorState): StoreInfo => {
     quorumEpoch: phase === 'peon' || (phase === 'leader' && areServicesActive) ? quorum.epoch : 0,
     abstention: abstentionOf(state)?.reason ?? '',
     history: isPartial ? NO_HISTORY : readHistory(store),
+    ...(minIntact !== undefined && { minIntact }),
   }
 }
 

@@ -135,7 +135,9 @@ describe('a monitor with another history', () => {
     const quorum = founded(3)
     const store = injected(crashedStore(quorum, C), quorum.mon(C).state.monmap, { c: C, d: D })
     allowForks(quorum)
-    write(quorum, A, 'original')
+    // After this change, the injected monmap is no newer than theirs, and so does not remove them.
+    quorum.ask(A, { prefix: 'mon set-weight', name: 'a', weight: 1 })
+    write(form(quorum, A, B), A, 'original')
     for (const index of [A, B]) quorum.crash(index)
     for (const index of [C, D]) quorum.start(index, store)
     form(quorum, C, D).start(A)

@@ -1,4 +1,8 @@
-/** `make differential`: random commands for our monitors and for Ceph's. See docs/releases.md. */
+/**
+ * `make differential`: random commands for our monitors and for Ceph's. See docs/releases.md.
+ *
+ * `--procedures N` instead runs N sequences of operators' procedures, `--jobs` at a time, each of `--steps` procedures.
+ */
 import assert from 'node:assert/strict'
 import { randomInt } from 'node:crypto'
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
@@ -6,6 +10,7 @@ import { parseArgs } from 'node:util'
 import { type CephRelease, cephReleases } from '../harness/real/ceph-release.ts'
 import { commandsOf } from './generate.ts'
 import type { Setting } from './pair.ts'
+import { compareProcedures } from './procedures.ts'
 import { type Finding, runSeed, runSteps, shrink } from './sequence.ts'
 import { runWithDaemons } from './with-daemons.ts'
 
@@ -22,6 +27,9 @@ const { values: options } = parseArgs({
     daemons: { type: 'boolean', default: false },
     shrink: { type: 'boolean', default: false },
     replay: { type: 'string' },
+    procedures: { type: 'string' },
+    steps: { type: 'string', default: '3' },
+    jobs: { type: 'string', default: '4' },
   },
 })
 const DIRECTORY = '.cache/differential'
@@ -29,8 +37,14 @@ const DIRECTORY = '.cache/differential'
 /** Ends the run after the current step, so that its monitors are stopped and its findings printed. */
 const interrupt = new AbortController()
 
-const numberOf = (name: 'commands' | 'length' | 'seed' | 'port'): number => {
-  assert.match(options[name], /^[1-9]\d*$/, `--${name} needs a positive integer, not ${options[name]}`)
+const numberOf = (
+  name: 'commands' | 'length' | 'seed' | 'port' | 'procedures' | 'steps' | 'jobs',
+): number => {
+  assert.match(
+    options[name] ?? '',
+    /^[1-9]\d*$/,
+    `--${name} needs a positive integer, not ${options[name] ?? ''}`,
+  )
   return Number(options[name])
 }
 
@@ -102,7 +116,11 @@ for (const release of options.releases.split(',')) {
     isWide: options.wide,
     signal: interrupt.signal,
   }
-  if (options.daemons) {
+  if (options.procedures !== undefined) {
+    const first = { ceph, seed: numberOf('seed'), length: numberOf('steps'), signal: interrupt.signal }
+    if (!(await compareProcedures(first, numberOf('procedures'), numberOf('jobs'), setting.port)))
+      process.exitCode = 1
+  } else if (options.daemons) {
     console.log(`${ceph.version}, seed ${options.seed}: ${options.length} steps with its daemons`)
     assert.deepEqual(await runWithDaemons(setting, numberOf('seed'), numberOf('length')), [])
     console.log('no daemon has aborted')

@@ -285,7 +285,7 @@ export class FaultRun {
     for (const service of SERVICE_ORDER) assertAsInStore(context, service)
     if (state.pendings !== undefined && state.dirty.size === 0 && state.proposal === undefined)
       assertPendingIsCurrent(context, state.pendings)
-    this.rules.stores.check(mon)
+    this.rules.stores.check(mon, true)
     this.large.check(state.store)
     for (const { key } of this.acknowledged)
       assert.equal(state.store.get(KV_PREFIX, key)?.toString(), key, `${key} on mon.${name}`)

@@ -7,6 +7,7 @@ import { isWithdrawn } from '../../src/monitor/link/state.ts'
 import { addrsOf } from '../harness/simulated/simulated-peer.ts'
 import type { FaultRun } from './fault-run.ts'
 import { loseAll, loseMajority } from './operator.ts'
+import { performProcedure } from './procedure.ts'
 import { OF_STORES } from './store-fault.ts'
 import { OSD } from './system/keys.ts'
 import type { Monitor } from './system/monitor.ts'
@@ -350,6 +351,7 @@ const OF_MONMAPS = {
 
   loseMajority: (run, victim) => loseMajority(run, victim),
   loseAll: (run, victim) => loseAll(run, victim),
+  procedure: (run) => performProcedure(run),
 } satisfies Record<string, Fault>
 
 const ALL = {

@@ -31,7 +31,8 @@ const isIntact = ({ disk: { synced, current } }: Monitor): boolean =>
     (store) => versionOf(store) > 0n && readAbstention(store) === undefined && !isSyncIncomplete(store),
   )
 
-const heal = async (run: FaultRun, also = (): boolean => true): Promise<void> => {
+/** Ends the faults, and waits until all monitors are in the quorum, with intact stores. */
+export const untilIntact = async (run: FaultRun, also = (): boolean => true): Promise<void> => {
   run.endFaults()
   const hasMonmap = ({ disk }: Monitor): boolean =>
     disk.synced.u64('monmap', 'last_committed') === BigInt(run.monmap.epoch)
@@ -91,13 +92,13 @@ const addInterrupted = async (run: FaultRun, mon: Monitor): Promise<void> => {
     mon.crash()
     mon.start()
   }
-  await heal(run, () => run.members.includes(mon))
+  await untilIntact(run, () => run.members.includes(mon))
 }
 
 const grow = async (run: FaultRun): Promise<void> => {
   const [mon] = without(run.cluster.mons.slice(0, MONITORS_MAX), ...run.members)
   if (mon === undefined) return
-  await heal(run)
+  await untilIntact(run)
   await addInterrupted(run, mon)
 }
 
@@ -129,7 +130,7 @@ export const OF_STORES = {
   /** A minority misses some writes. Then the victim loses them too, and the only monitors that have them are away. */
   forgetBesideLagging: async (run, victim) => {
     const { random, cluster } = run
-    await heal(run)
+    await untilIntact(run)
     const [earlier, lagging] = [victim.disk.synced, minorityWithout(run, victim)]
     for (const mon of lagging) mon.crash()
     await commit(run, victim, 1)
@@ -145,11 +146,11 @@ export const OF_STORES = {
   reuseName: async (run, any) => {
     const { cluster, random } = run
     if (run.members.length < 3) return grow(run)
-    await heal(run)
+    await untilIntact(run)
     const victim = random.pick([any, cluster.mon(0)])
     if (random.chance(0.5)) victim.crash()
     await cluster.ask(random.pick(without(run.members, victim)), { prefix: 'mon rm', name: victim.name })
-    await heal(run)
+    await untilIntact(run)
     // The real program does not start with a monmap that lacks it.
     if (!victim.up && victim.state.monmap.mons.has(victim.name) && random.chance(0.5)) victim.start()
     await run.write(random.below(1000))
@@ -161,7 +162,7 @@ export const OF_STORES = {
   chainSyncs: async (run, victim) => {
     const { cluster, random } = run
     if (run.members.length < MONITORS_MAX) return grow(run)
-    await heal(run)
+    await untilIntact(run)
     const [provider, source] = random.shuffled(without(run.members, victim))
     assert.ok(provider && source)
     for (const mon of [victim, provider]) {
@@ -187,7 +188,7 @@ export const OF_STORES = {
   /** The victim's machine is reset to a snapshot, and continues with a lagging minority. The operator recreates the other monitors. */
   rollBack: async (run, victim) => {
     const { random } = run
-    await heal(run)
+    await untilIntact(run)
     const [snapshot, lagging] = [victim.disk.synced, minorityWithout(run, victim)]
     const others = without(run.members, victim, ...lagging)
     for (const mon of lagging) mon.crash()
@@ -207,13 +208,13 @@ export const OF_STORES = {
       replaceStore(run, mon, mkfs(run.monmap))
       mon.hasOtherHistory = false
     }
-    await heal(run)
+    await untilIntact(run)
   },
 
   /** Copies of the victim's store get their own monmap, and run at addresses that are in the mon_host of the original monitors. */
   clone: async (run, victim) => {
     const { cluster, random } = run
-    await heal(run)
+    await untilIntact(run)
     const { monmap, members } = run
     const clones = cluster.mons.slice(MONITORS_MAX, MONITORS_MAX + random.pick([1, 2]))
     const bothMaps = clones.reduce(
@@ -241,7 +242,7 @@ export const OF_STORES = {
       `CloneIsIgnored: mon.${victim.name} has adopted the monmap of a clone`,
     )
     assert.ok(victim.up, `CloneIsIgnored: mon.${victim.name} has exited: ${victim.exited}`)
-    await heal(run)
+    await untilIntact(run)
     for (const mon of clones) mon.crash()
   },
 } satisfies Record<string, (run: FaultRun, victim: Monitor) => Promise<void>>

@@ -46,6 +46,7 @@ export const WORLD_KINDS = [
   'forget',
   'fork',
   'lasting',
+  'procedures',
 ] as const
 export type WorldKind = (typeof WORLD_KINDS)[number]
 
@@ -210,9 +211,11 @@ export const worldOf = (kind: WorldKind, seed: number): World => {
       ? { ...everything(random, seed, size), checksLiveness: kind === 'live' }
       : kind === 'disaster'
         ? disaster(random, seed)
-        : kind === 'forget' || kind === 'fork'
-          ? faultyStores(kind, random, seed, size)
-          : focused(kind, random, seed, size)
+        : kind === 'procedures'
+          ? procedures(random, seed)
+          : kind === 'forget' || kind === 'fork'
+            ? faultyStores(kind, random, seed, size)
+            : focused(kind, random, seed, size)
   const drawn = drawLimits(
     random,
     random.pick(SMALL_CHANCES[kind] ?? [0, 0.5, 0.9]),
@@ -297,8 +300,18 @@ const faultyStores = (kind: 'forget' | 'fork', random: Random, seed: number, siz
   roundsShare: kind === 'fork' ? 0.25 : 0.6,
 })
 
+const procedures = (random: Random, seed: number): World => ({
+  simulation: {
+    ...movable(random, seed, random.pick([1, 1, 2, 3, 3, 5])),
+    hosts: random.pick([[], Array.from({ length: 2 * MACHINES }, (_, place) => place)]),
+  },
+  faults: ['procedure', 'procedure', 'procedure', 'procedure', 'crash', 'powerFailure', 'partition', 'stop'],
+  requests: 2,
+  roundsShare: 0.4,
+})
+
 const focused = (
-  kind: Exclude<WorldKind, 'all' | 'live' | 'disaster' | 'forget' | 'fork' | 'lasting'>,
+  kind: Exclude<WorldKind, 'all' | 'live' | 'disaster' | 'forget' | 'fork' | 'lasting' | 'procedures'>,
   random: Random,
   seed: number,
   size: number,

@@ -4,12 +4,10 @@
  */
 import assert from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
-import { getOrThrow } from '../../../src/backup/errors.ts'
 import { monMapBytes } from '../../../src/map/mon-map/mon-map.ts'
 import type { MonitorEffect } from '../../../src/monitor/effect.ts'
 import { loadMonmap } from '../../../src/monitor/start.ts'
 import type { MonitorState } from '../../../src/monitor/state.ts'
-import type { StoreView } from '../../../src/store/view.ts'
 import type { Monitor, Watcher } from '../system/monitor.ts'
 
 export class MonmapRules implements Watcher {
@@ -18,9 +16,12 @@ export class MonmapRules implements Watcher {
   /** The newest monmap that any monitor has had. */
   newest: MonitorState['monmap'] | undefined
 
-  /** After `recover` or `restore`. */
-  beginWith(store: StoreView): void {
-    this.newest = getOrThrow(loadMonmap(store))
+  /** Up to this epoch, an injected monmap may differ from a committed one. */
+  injectedEpoch = 0
+
+  /** After `recover`, `restore` or an injection. */
+  beginWith(monmap: MonitorState['monmap']): void {
+    this.newest = monmap
   }
 
   readonly stepped = (mon: Monitor, before: MonitorState, effects: readonly MonitorEffect[]): void => {
@@ -53,7 +54,7 @@ export class MonmapRules implements Watcher {
       monmap.epoch >= before.monmap.epoch || !before.hasEverJoined,
       `mon.${name} goes back to monmap ${monmap.epoch}`,
     )
-    if (monmap.epoch === 0) return
+    if (monmap.epoch <= this.injectedEpoch) return
     const bytes = monMapBytes(monmap)
     assert.ok(
       bytes.equals(this.bytesOfEpoch.get(monmap.epoch) ?? bytes),

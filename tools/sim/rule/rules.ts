@@ -1,4 +1,6 @@
 /** All rules that are checked after each step, for one timeline of a cluster: `recover` and `restore` begin a new one. */
+import { getOrThrow } from '../../../src/backup/errors.ts'
+import { loadMonmap } from '../../../src/monitor/start.ts'
 import type { StoreView } from '../../../src/store/view.ts'
 import { Agreement } from '../../harness/simulated/agreement.ts'
 import { assertReferences } from '../../harness/contract/reference.ts'
@@ -36,7 +38,8 @@ export class Rules {
       for (const [version, value] of fork.former.agreement.chosen)
         if (version <= fork.version) agreement.chosen.set(version, value)
       this.stores.inherit(fork.former.stores, fork.version, fork.store)
-      this.monmaps.beginWith(fork.store)
+      this.monmaps.beginWith(getOrThrow(loadMonmap(fork.store)))
+      this.expectInjected(fork.former.monmaps.injectedEpoch)
     }
     this.watchers = [
       { stepped: ({ name, state }, before) => agreement.check(name, before, state) },
@@ -47,5 +50,11 @@ export class Rules {
       new StormRules(cluster),
       { stepped: ({ state }, before) => assertReferences(before, state) },
     ]
+  }
+
+  /** An operator has injected a monmap with this epoch; 0 for none. */
+  expectInjected(epoch: number): void {
+    this.monmaps.injectedEpoch = Math.max(this.monmaps.injectedEpoch, epoch)
+    this.stores.hasInjections ||= epoch > 0
   }
 }

@@ -42,6 +42,9 @@ export class StoreRules implements Watcher {
   /** The store at each version. */
   private readonly stores = new Map([[0n, StoreView.empty]])
 
+  /** An injected monmap is in a store before it is in a value, so the monmaps are then compared only when the faults have ended. */
+  hasInjections = false
+
   constructor(agreement: Agreement) {
     this.agreement = agreement
   }
@@ -95,12 +98,13 @@ export class StoreRules implements Watcher {
         )
   }
 
-  check({ name, state: { store } }: Monitor): void {
+  check({ name, state: { store } }: Monitor, isSettled = false): void {
     if (isSyncIncomplete(store)) return
     const [first, last] = [store.u64('paxos', 'first_committed'), store.u64('paxos', 'last_committed')]
     const wrong = (what: string): string => `WholeOrMarked: mon.${name} at version ${last} ${what}`
     const [own, due] = [contentsOf(store), contentsOf(this.storeAt(last))]
     for (const key of new Set([...own.keys(), ...due.keys()])) {
+      if (this.hasInjections && !isSettled && key.startsWith('monmap ')) continue
       assert.ok(due.has(key), wrong(`has ${key}`))
       assert.ok(own.get(key)?.equals(expectDefined(due.get(key), key)), wrong(`has not the right ${key}`))
     }

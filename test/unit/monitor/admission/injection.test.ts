@@ -2,9 +2,9 @@ import assert from 'node:assert/strict'
 import { printAddr } from '../../../../src/codec/type/entity-addr.ts'
 import { withOnlyMons } from '../../../../src/map/mon-map/edit.ts'
 import { type MonMap, monMapBytes } from '../../../../src/map/mon-map/mon-map.ts'
-import { readHistory } from '../../../../src/monitor/quorum/admission/history.ts'
+import { beginTermOp } from '../../../../src/monitor/quorum/admission/history.ts'
 import { newMonMapOps } from '../../../../src/monitor/quorum/injected-monmap.ts'
-import { type Op, put, putU64, transactionOf } from '../../../../src/store/transaction.ts'
+import { type Op, putU64, transactionOf } from '../../../../src/store/transaction.ts'
 import type { StoreView } from '../../../../src/store/view.ts'
 import type { SimulatedQuorum } from '../../../../tools/harness/simulated/simulated-quorum.ts'
 import { crashedStore, injected, recreated } from '../../../../tools/harness/simulated/store-fault.ts'
@@ -225,14 +225,13 @@ describe('a refusal', () => {
     const quorum = written(3)
     const monmap = withOnlyMons(monmapOf(quorum, A), ['c'])
     const store = crashedStore(quorum, C)
-    const history = put(
-      'monmap',
-      'monclave_history',
-      Buffer.from(store.get('monmap', 'monclave_history') ?? ''),
-    )
-    history.value.writeBigUInt64LE(readHistory(store).origin ^ 1n, 6)
+    const otherHistory = beginTermOp(store, 1n, {})
+    const diverged = withOps(store, [
+      otherHistory,
+      putU64('paxos', 'last_committed', store.u64('paxos', 'last_committed') + 1n),
+    ])
     allowForks(form(quorum, A, B, C))
-    quorum.start(D, injected(withOps(store, [history]), monmap, { c: C, d: D }))
+    quorum.start(D, injected(diverged, monmap, { c: C, d: D }))
     quorum.wait(30_000)
     assert.match(healthAt(quorum, A), /mon\.c reports: mon\.d at .* has another history/)
   })

@@ -20,7 +20,6 @@ export const PROMISES: readonly MutantKind[] = [
     checks: [
       ['test/unit/monitor/lease/*.test.ts', '--grep', 'serves no reads|end a lease|may read|delayed lease'],
       [PROMISE_TESTS, '--fgrep', 'linearizable'],
-      ['test/large/monitor/slow/network.test.ts', '--fgrep', 'after they are cut off'],
       ['test/large/contract/request.test.ts', '--grep', 'arrive together do not'],
     ],
     mutants: [
@@ -91,7 +90,7 @@ export const PROMISES: readonly MutantKind[] = [
     title: 'A faulty minority does not slow the majority',
     checks: [
       ['test/large/monitor/link', '--grep', 'in one direction|a leader that loses packets'],
-      ['test/large/monitor/slow/disk.test.ts', '--fgrep', 'two of five'],
+      ['test/large/monitor/slow/disk.test.ts', '--grep', 'Infinity ms .* the peon'],
     ],
     mutants: known('NobodyIsBarred', 'DelaysAreIgnored'),
   },

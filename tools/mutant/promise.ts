@@ -59,7 +59,11 @@ export const PROMISES: readonly MutantKind[] = [
     checks: [
       ['test/unit/monitor/quorum.test.ts', '--fgrep', 'power failure'],
       [PROMISE_TESTS, '--fgrep', 'lost store'],
-      ['test/unit/monitor/admission', '--grep', 'rank 0 has a damaged|needs a member|proposes no value|is refused and named'],
+      [
+        'test/unit/monitor/admission',
+        '--grep',
+        'rank 0 has a damaged|needs a member|proposes no value|is refused and named',
+      ],
     ],
     mutants: known('AcceptNotSynced', 'SentBeforeSync', 'AbstainerCounts'),
   },

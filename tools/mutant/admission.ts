@@ -70,7 +70,7 @@ export const INJECTIONS: MutantKind = {
   checks: [['test/unit/monitor/admission/injection.test.ts'], world('procedures')],
   mutants: [
     injection('InjectedNotStored', 'if (monmap.epoch === 0 ||', 'if (monmap.epoch >= 0 ||'),
-    injection('InjectedNotCommitted', 'isInjected(store, monmap.epoch) ?', 'isInjected(store, -1) ?'),
+    injection('InjectedNotCommitted', '  isInjected(store, monmap.epoch)\n', '  isInjected(store, -1)\n'),
     inFile('monitor/quorum/peer-monmap.ts')(
       'OnlyEpochsCompared',
       'if (monmap.epoch === 0 ||',

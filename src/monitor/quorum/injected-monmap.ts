@@ -10,8 +10,9 @@ import { type MonMap, monMapBytes } from '../../map/mon-map/mon-map.ts'
 import { haveSameVoters } from '../../map/mon-map/rank.ts'
 import { storedMonmap } from '../../service/monmap/stored-map.ts'
 import { withChanges } from '../../store/changes.ts'
-import { type Op, put, putU64 } from '../../store/transaction.ts'
+import { erase, type Op, put, putU64 } from '../../store/transaction.ts'
 import type { StoreView } from '../../store/view.ts'
+import type { MonitorState } from '../state.ts'
 import type { Turn } from '../turn.ts'
 
 /** The epoch and the length that precede the monmap in monmap/latest. */
@@ -66,6 +67,16 @@ export const storeInjectedMonmap = (turn: Turn<'commit'>): boolean => {
   return true
 }
 
-/** The operations with which a leader's first value commits an injected monmap, for the monitors that learn the value later. */
-export const commitInjectedOps = ({ state: { store, monmap } }: Turn): readonly Op[] =>
-  isInjected(store, monmap.epoch) ? newMonMapOps(monmap, BigInt(monmap.epoch)) : []
+/**
+ * The operations with which a leader's first value commits an injected monmap, for the monitors that learn the value later. If a member
+ * has one that a committed change has overtaken, they erase it, because a scrub would report it.
+ */
+export const commitInjectedOps = (
+  { store, monmap }: MonitorState,
+  hasNewInjection: boolean,
+): readonly Op[] =>
+  isInjected(store, monmap.epoch)
+    ? newMonMapOps(monmap, BigInt(monmap.epoch))
+    : hasNewInjection
+      ? [erase('monmap', 'latest')]
+      : []

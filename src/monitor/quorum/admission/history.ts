@@ -59,14 +59,21 @@ export const beginTermOp = (store: StoreView, id: bigint, changes: Partial<Histo
 }
 
 /** The operations that a leader adds to its first new value in a quorum. */
-export const termOps = (turn: Turn): readonly Op[] => {
-  const { state, entropy } = turn
-  const { config, store, quorum, monmap } = state
+export const termOps = ({ state, entropy }: Turn): readonly Op[] => {
+  const { config, store, quorum, monmap, admission } = state
   if (config.isLegacy) return []
   const absentFounders = absentFoundersOf(state).filter(
     (name) => !quorum.ranks.includes(monmap.ranks.indexOf(name)),
   )
-  return [beginTermOp(store, entropyU64(entropy, 'term id'), { absentFounders }), ...commitInjectedOps(turn)]
+  const injectedEpochs = quorum.ranks.map(
+    (rank) => admission.peers.get(monmap.ranks[rank] ?? '')?.info?.history.injectedEpoch ?? 0,
+  )
+  const hasNewInjection =
+    Math.max(injectedEpochOf(store), ...injectedEpochs) > readCommittedHistory(store).injectedEpoch
+  return [
+    beginTermOp(store, entropyU64(entropy, 'term id'), { absentFounders }),
+    ...commitInjectedOps(state, hasNewInjection),
+  ]
 }
 
 /**

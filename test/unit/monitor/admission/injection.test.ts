@@ -14,6 +14,9 @@ const THREE = { a: A, b: B, c: C }
 
 const withOps = (store: StoreView, ops: readonly Op[]): StoreView => store.apply(transactionOf(ops))
 const monmapOf = (quorum: SimulatedQuorum, index: number): MonMap => quorum.mon(index).state.monmap
+const storedMonmapsAt = (quorum: SimulatedQuorum, index: number): unknown => [
+  ...quorum.mon(index).state.store.range('monmap'),
+]
 const healthAt = (quorum: SimulatedQuorum, index: number): string =>
   quorum.ask(index, { prefix: 'health', detail: 'detail' }).data
 
@@ -50,8 +53,7 @@ describe('the current monmap, injected into one member', () => {
     quorum.start(C, injectedAt(quorum, C, THREE))
     form(quorum, A, C).ask(A, { prefix: 'mon set election_strategy', strategy: 'disallow' })
     form(form(quorum, A, C), A, B, C)
-    const monmapsAt = (index: number): unknown => [...quorum.mon(index).state.store.range('monmap')]
-    assert.deepEqual([monmapsAt(A), monmapsAt(B)], [monmapsAt(C), monmapsAt(C)])
+    for (const index of [A, B]) assert.deepEqual(storedMonmapsAt(quorum, index), storedMonmapsAt(quorum, C))
   })
 
   it('gives way to a change that the others have committed with the same epoch', () => {
@@ -60,6 +62,7 @@ describe('the current monmap, injected into one member', () => {
     form(quorum, A, B).start(D, recreated(monmapOf(quorum, A)))
     form(quorum, A, B, D).start(C, store)
     assert.deepEqual(monmapOf(form(quorum, A, B, C, D), C).ranks, ['a', 'b', 'c', 'd'])
+    assert.deepEqual(storedMonmapsAt(quorum, C), storedMonmapsAt(quorum, A))
     assert.deepEqual(linesWith(quorum, 'another history'), [])
   })
 

@@ -35,7 +35,7 @@ import {
   showsCluster,
 } from './admission/abstention.ts'
 import { abstains } from './admission/marker.ts'
-import { isOutvoted, refusalInfo, refuseIfDifferent } from './admission/refusal.ts'
+import { isOutvoted, isRefused, refusalInfo, refuseIfDifferent } from './admission/refusal.ts'
 import { updateAdmission } from './admission/state.ts'
 import { recordStoreInfo } from './admission/store-info.ts'
 import { hasEnoughIntact } from './admission/intact.ts'
@@ -53,10 +53,13 @@ export const handleProbe = (turn: Turn<'quorum' | 'lease'>, connection: number, 
   turn.log(10, () => `handle_probe ${m.op === PROBE_OP.PROBE ? 'from' : 'reply from'} mon.${m.name}`)
   const addrs = turn.state.monConnections.get(connection)?.addrs
   if (addrs !== undefined && m.op === PROBE_OP.REPLY) handleLostMonitorReply(turn, m, addrs)
+  const wasRefused = isRefused(turn.state, addrs)
   if (refuseIfDifferent(turn, connection, m)) {
     // The reply makes the peer refuse this monitor too. A peer that compares no histories would follow it instead.
-    if (m.op === PROBE_OP.PROBE && m.storeInfo !== undefined)
-      replyToProbe(turn, connection, m, refusalInfo(turn.state, addrs))
+    const info = refusalInfo(turn.state, addrs)
+    const isNews = !wasRefused && info.storeInfo !== undefined
+    if ((m.op === PROBE_OP.PROBE || isNews) && m.storeInfo !== undefined)
+      replyToProbe(turn, connection, m, info)
     return
   }
   if (isOutvoted(turn)) return

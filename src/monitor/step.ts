@@ -49,6 +49,7 @@ import { runElection } from './quorum/election.ts'
 import { handleRequestJobDone, sendReplies } from './request/reply-queue.ts'
 import { runOrRollBack } from './request/rollback.ts'
 import { dispatch } from './request/dispatch.ts'
+import { resendAfterReset } from './request/forward.ts'
 import { restartJobs } from './request/job.ts'
 import { runServiceEffects } from './request/service-effect.ts'
 import { checkWaiters, isBatchOpen, wakeWaiter } from './request/wake.ts'
@@ -270,6 +271,7 @@ const handleEvent = (turn: FullTurn, event: MonitorEvent): void => {
     case 'RemoteReset':
       resetSession(turn, event.connection)
       handleProviderReset(turn, event.connection)
+      resendAfterReset(turn, event.connection)
       return
     case 'KeepaliveReceived':
       touchSession(turn, event.connection)

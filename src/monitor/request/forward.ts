@@ -28,6 +28,7 @@ import { describeRequest } from '../log/audit.ts'
 import { buildMLogRequest } from '../log/cluster-log.ts'
 import { rankOfConnection, sendToRank } from '../quorum/peer.ts'
 import { limitsOf } from '../limits.ts'
+import { isCephMon } from '../release.ts'
 import { enqueueReplies } from './reply-queue.ts'
 import { recordOpEnd } from './op-history.ts'
 import { bytesOf, RequestTable } from './request-table.ts'
@@ -129,6 +130,16 @@ export const resendRouted = (turn: Turn<'request'>): void => {
   }
   for (const { tid, request } of state.routed.values()) if (isBeacon(request)) sendForward(turn, tid, request)
   sendUnsent(turn, 0n)
+}
+
+/**
+ * A session with the leader can be reset within a term, as when this monitor has just restarted with other addresses. Requests or replies
+ * are then lost, so the requests are sent again, unless the leader is Ceph's, which would repeat the writes.
+ */
+export const resendAfterReset = (turn: Turn<'request'>, connection: number): void => {
+  const { phase, quorum, monmap } = turn.state
+  const isLeaderSession = phase === 'peon' && rankOfConnection(turn, connection) === quorum.leader
+  if (isLeaderSession && !isCephMon(turn.state, monmap.ranks[quorum.leader] ?? '')) resendRouted(turn)
 }
 
 /**

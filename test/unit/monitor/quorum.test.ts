@@ -137,6 +137,18 @@ describe('a command', () => {
     }
   })
 
+  it('to a peon gets a reply even if a reset of the session with the leader loses it', () => {
+    const quorum = formed(1)
+    const [peon, client] = [quorum.mon(2), quorum.client(2)]
+    const { epoch } = peon.state.quorum
+    const tid = client.setKey('survivor', 'x')
+    quorum.until(() => peon.state.routed.size === 1)
+    quorum.lose(0, 2)
+    quorum.happen(peon, { _tag: 'RemoteReset', connection: peon.peers.get(0) ?? 0 })
+    quorum.wait(5000)
+    assert.deepEqual([client.replies(tid).length, peon.state.quorum.epoch], [1, epoch])
+  })
+
   it('that was acknowledged survives a power failure after which the leader stays down', () => {
     for (let seed = 1; seed <= 16; seed++) {
       const quorum = new SimulatedQuorum({ size: 3, seed, writeMsMax: [4, 60, 60] })

@@ -1,13 +1,13 @@
 /** The `monclave` program: runs and inspects local clusters, and hosts the other subcommands. */
-import { Command, Option } from 'commander'
+import { Command } from 'commander'
 import * as E from 'fp-ts/lib/Either.js'
-import { writeSync } from 'node:fs'
+import { existsSync, writeSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { DEFAULT_DIRECTORY } from '../client/ceph-command.ts'
-import { rocksdbFrom } from '../node/rocksdb.ts'
 import { MONCLAVE_VERSION } from '../node/version.ts'
 import { findCluster, type LocalCluster } from '../launch/local-cluster.ts'
-import { queryMonitorStatus } from '../launch/monitor-process.ts'
+import { directoryOfEnvironment, killCommand, startCommand } from './daemon-command.ts'
+import { fetchCommand } from './fetch-command.ts'
 import { newCommand } from './new-command.ts'
 import { recoverCommand } from '../backup/recover/command.ts'
 import { replayCommand } from './replay/command.ts'
@@ -17,6 +17,7 @@ import { runCeph, runDaemonCommand } from './run-ceph.ts'
 import { runCommand } from './run-command.ts'
 import { awaitCluster, stopCluster } from './running-cluster.ts'
 import { simulateCommand } from './simulate-command.ts'
+import { showStatus } from './status.ts'
 import { top } from './top.ts'
 import { whatifCommand } from './whatif/command.ts'
 
@@ -41,12 +42,15 @@ export const monclave = (finish: (code: number) => void): Command => {
   addLifecycle(program, finish)
   program
     .command('status')
-    .description('show the state of each monitor of a running cluster')
+    .description('show the monitors, daemons, pools and addresses of a running cluster')
     .option('-d, --dir <directory>', 'directory of the cluster', DEFAULT_DIRECTORY)
-    .action(async ({ dir }: { dir: string }) => {
-      finish(await showStatus(resolve(dir)))
+    .action(async ({ dir }: { dir: string }, command: Command) => {
+      const isUnnamed = command.getOptionValueSource('dir') === 'default' && !existsSync(dir)
+      const cluster = findClusterOrReport(resolve((isUnnamed ? directoryOfEnvironment() : undefined) ?? dir))
+      finish(cluster === undefined ? 1 : await showStatus(cluster, write))
     })
   addWaitAndStop(program, finish)
+  for (const command of [killCommand, startCommand]) program.addCommand(command(finish, writeError))
   for (const command of [whatifCommand, replayCommand]) program.addCommand(command(finish))
   program
     .command('top')
@@ -56,17 +60,7 @@ export const monclave = (finish: (code: number) => void): Command => {
       const cluster = findClusterOrReport(resolve(dir))
       finish(cluster === undefined ? 1 : await top(cluster))
     })
-  program
-    .command('fetch')
-    .description('download the RocksDB library now, for use without network; `run` downloads it when needed')
-    .addOption(new Option('--for-program', 'print an error on stdout').hideHelp())
-    .action(async ({ forProgram }: { forProgram?: boolean }) => {
-      // Loaded only here: other commands download the library by running `monclave fetch` in a child process.
-      const { fetchRocksdb } = await import('../node/fetch-rocksdb.ts')
-      const library = await rocksdbFrom(fetchRocksdb)()
-      if (E.isLeft(library)) write(library.left.message, forProgram === true ? STDOUT : STDERR)
-      finish(E.isLeft(library) ? 1 : 0)
-    })
+  program.addCommand(fetchCommand(finish, write, writeError))
   program
     .command('daemon')
     .description('send a command to one monitor’s admin socket and print the reply')
@@ -144,22 +138,4 @@ const findClusterOrReport = (directory: string): LocalCluster | undefined => {
   if (E.isRight(cluster) && cluster.right !== undefined) return cluster.right
   write(E.isLeft(cluster) ? cluster.left : `there is no cluster in ${directory}`, STDERR)
   return undefined
-}
-
-const showStatus = async (directory: string): Promise<number> => {
-  const cluster = findClusterOrReport(directory)
-  if (cluster === undefined) return 1
-  const { monitors } = cluster
-  const statuses = await Promise.all(monitors.map(queryMonitorStatus))
-  for (const [i, { name, port }] of monitors.entries()) {
-    const monStatus = statuses[i]
-    const state =
-      monStatus === undefined
-        ? 'not running'
-        : `${monStatus.state.padEnd(13)} ${monStatus.quorum.length} of ${monitors.length} in quorum`
-    write(`mon.${name}  127.0.0.1:${port}  ${state}`)
-  }
-  for (const message of new Set(statuses.flatMap((monStatus) => monStatus?.quorum_blocked?.message ?? [])))
-    write(`\n${message}`)
-  return statuses.some((monStatus) => (monStatus?.quorum.length ?? 0) > monitors.length / 2) ? 0 : 1
 }

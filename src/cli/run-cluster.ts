@@ -6,9 +6,9 @@ import { awakeMs } from '../node/os/clock.ts'
 import { rocksdbLibrary } from '../node/rocksdb.ts'
 import { trySystemCall } from '../node/os/system-error.ts'
 import { mkfsOptions, TEMPORARY_OPTIONS, type LocalCluster } from '../launch/local-cluster.ts'
-import { plannedDaemons } from '../launch/local-daemons.ts'
 import { freePorts } from '../launch/monitor-process.ts'
 import type { Screen } from '../launch/screen.ts'
+import { confValue } from '../launch/settings.ts'
 import { supervise, type SuperviseOptions } from './supervise.ts'
 import { type DaemonRequest, prepareDaemonPlan } from '../launch/daemon-plan.ts'
 import { type ClusterRequest, prepareCluster } from '../launch/prepare-cluster.ts'
@@ -24,13 +24,15 @@ interface RunOptions extends ClusterRequest, DaemonRequest {
   readonly command: SuperviseOptions['command']
   readonly needsAll: SuperviseOptions['needsAll']
   readonly onReady: SuperviseOptions['onReady']
+  readonly onFailure: SuperviseOptions['onFailure']
   readonly howToStop: SuperviseOptions['howToStop']
 }
 
 const LAUNCHER = {
   defaultPort: 3300,
   optionNames: '--monitors and --port (N and PORT of make)',
-  otherPortsHint: 'choose others: --port N --dir DIRECTORY, or PORT=N DIR=DIRECTORY with make',
+  otherPortsHint:
+    'choose others: --port N --dir DIRECTORY (0 for free ones), or PORT=N DIR=DIRECTORY with make',
   allowsCustomMonData: false,
 }
 
@@ -55,11 +57,6 @@ const runPrepared = async (
   startedMs: number,
 ): Promise<number> => {
   const { traceDirectory, recorderDirectory, screen } = options
-  const daemons = plannedDaemons(cluster, options.daemons)
-  if (E.isLeft(daemons)) {
-    screen.print(daemons.left)
-    return 1
-  }
   const traceDirectoryCreated = trySystemCall(
     () => traceDirectory === undefined || mkdirSync(traceDirectory, { recursive: true }),
   )
@@ -67,14 +64,16 @@ const runPrepared = async (
     screen.print(`${traceDirectory ?? ''}: ${traceDirectoryCreated.left}`)
     return 1
   }
-  const plan = E.toUnion(await prepareDaemonPlan(options, cluster, daemons.right))
+  const plan = E.toUnion(prepareDaemonPlan(options, cluster))
   if (typeof plan === 'string' && options.needsAll) {
     screen.print(plan)
     return 1
   }
   const { monitors } = cluster
   const ports = await freePorts(monitors.length)
-  const pages = new Map(monitors.map(({ name }, i) => [name, `127.0.0.1:${ports[i] ?? 0}`]))
+  // The monitors cannot share an address, so the option is that of the first.
+  const chosen = [confValue(cluster, 'monclave_metrics_addr')?.replace(/^\d+$/, '127.0.0.1:$&')]
+  const pages = new Map(monitors.map(({ name }, i) => [name, chosen[i] ?? `127.0.0.1:${ports[i] ?? 0}`]))
   return supervise({
     ...options,
     cluster,

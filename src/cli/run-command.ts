@@ -1,24 +1,23 @@
 /** The command line of `monclave run`. */
 import { Command, Option } from 'commander'
 import * as E from 'fp-ts/lib/Either.js'
-import { mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { resolve } from 'node:path'
+import { existsSync } from 'node:fs'
+import { join, resolve } from 'node:path'
 import { shellQuote } from '../base/shell-quote.ts'
-import { CRYPTO_TYPE, cryptoTypeName, cryptoTypeOfName } from '../codec/type/crypto-type.ts'
-import { RELEASE, releaseOfName } from '../codec/type/release.ts'
+import { CRYPTO_TYPE, cryptoTypeName } from '../codec/type/crypto-type.ts'
 import { parseSize } from '../config/parse-number.ts'
 import { RELEASE_NAMES } from '../map/release.ts'
 import { createBackgroundScreen, runInBackground } from './background.ts'
 import { DEFAULT_DIRECTORY } from '../client/ceph-command.ts'
-import { findFreePortBase } from '../launch/cluster-location.ts'
-import { MONITORS_MAX, type ClusterSpec } from '../launch/local-cluster.ts'
+import { chooseCeph } from '../launch/choose-ceph.ts'
+import { type GatewayOptions, gatewayProblem } from '../launch/gateway-options.ts'
+import { createTemporaryDirectory } from '../launch/temporary-directory.ts'
 import type { OsdStore } from '../launch/create-daemons.ts'
 import { poolsProblem } from '../launch/pools.ts'
 import { parseSettings } from '../launch/settings.ts'
 import { withSimulation } from '../launch/simulated-kind.ts'
 import { runCluster } from './run-cluster.ts'
-import { createScreen } from '../launch/screen.ts'
+import { createScreen, type Screen } from '../launch/screen.ts'
 import { deleteOnExit } from '../launch/watchdog.ts'
 
 const STDOUT = 1
@@ -35,6 +34,12 @@ interface RunArguments {
   readonly managers?: string
   readonly metadataServers?: string
   readonly rgw?: boolean
+  readonly rgwPort?: string
+  readonly rgwTls?: boolean
+  readonly rgwAccessKey?: string
+  readonly rgwSecretKey?: string
+  readonly rgwBucket?: readonly string[]
+  readonly rgwUser?: readonly string[]
   readonly simulate?: string
   readonly like?: string
   readonly set?: readonly string[]
@@ -51,8 +56,29 @@ interface RunArguments {
 
 const collect = (value: string, earlier: readonly string[] = []): readonly string[] => [...earlier, value]
 
+const withGatewayOptions = (command: Command): Command =>
+  command
+    .optionsGroup('S3 (each option implies --rgw):')
+    .option('--rgw', 'start Ceph’s S3 gateway, and set AWS_ENDPOINT_URL and the keys for the command')
+    .option('--rgw-port <port>', 'port of the gateway (default: a free one)')
+    .option('--rgw-tls', 'serve HTTPS, and make the command trust the cluster’s certificate authority')
+    .option('--rgw-access-key <key>', 'access key of the user test (default: a random one)')
+    .option('--rgw-secret-key <key>', 'secret key of the user test (default: a random one)')
+    .option('--rgw-bucket <name>', 'a bucket to create; may be repeated', collect)
+    .option('--rgw-user <name:access:secret>', 'a further user with its keys; may be repeated', collect)
+
 /** Builds the command, which passes its exit code to `finish`. */
 export const runCommand = (finish: (code: number) => void): Command =>
+  withGatewayOptions(describeCommand()).action(
+    async (userCommand: readonly string[], args: RunArguments, command: Command) => {
+      if (userCommand.length === 0) finish(await run(args))
+      else if (args.detach === true) command.error('error: --detach cannot be combined with a command')
+      else if (command.getOptionValueSource('dir') !== 'default') finish(await run(args, userCommand))
+      else finish(await runTemporary(args, userCommand))
+    },
+  )
+
+const describeCommand = (): Command =>
   new Command('run')
     .summary('start a cluster on this machine, until Ctrl-C or beside a command')
     .description(
@@ -63,17 +89,19 @@ export const runCommand = (finish: (code: number) => void): Command =>
     .argument('[command...]', 'a command to run beside the cluster, after --')
     .option('-d, --dir <directory>', 'directory of the cluster', DEFAULT_DIRECTORY)
     .option('-n, --monitors <number>', 'number of monitors of a new cluster (default: 3)')
-    .option('-p, --port <port>', 'first port of a new cluster (default: 3300)')
-    .addOption(new Option('--release <name>', 'Ceph release of a new cluster').choices(RELEASE_NAMES))
+    .option('-p, --port <port>', 'first port of a new cluster, or 0 for free ports (default: 3300)')
+    .option(
+      '--release <name>',
+      `Ceph release of a new cluster: ${RELEASE_NAMES.join(', ')}, or its number (default: that of its daemons; see monclave fetch)`,
+    )
     .addOption(
       new Option(
         '--key-type <type>',
-        'key type of a new cluster; programs older than 20.2.4 support only aes (default: that of the release)',
+        'key type of a new cluster; programs older than 20.2.4 support only aes (default: aes256k with --release tentacle, else aes)',
       ).choices(KEY_TYPES),
     )
     .option('--set <name=value>', 'an option for the cluster’s ceph.conf; may be repeated', collect)
     .option('--pool <name[:application]>', 'a pool to create; may be repeated', collect)
-    .option('--rgw', 'start Ceph’s S3 gateway, and set AWS_ENDPOINT_URL and the keys for the command')
     .option('--osds <number>', 'number of Ceph’s own OSDs')
     .option(
       '--simulate <number>',
@@ -89,16 +117,14 @@ export const runCommand = (finish: (code: number) => void): Command =>
       'number of metadata servers; the first one also creates a file system',
     )
     .addOption(
-      new Option('--osd-store <kind>', 'how new OSDs store data; memstore loses it when the OSD is killed')
+      new Option('--osd-store <kind>', 'how new OSDs store data; memstore loses it at SIGKILL')
         .choices(['bluestore', 'memstore'])
         .default('bluestore'),
     )
     .option('--osd-size <bytes>', 'size of a new OSD; it uses disk space only as needed', '10G')
-    .addOption(
-      new Option(
-        '--ceph-root <directory>',
-        'use the daemons of the Ceph installed in this root directory',
-      ).env('CEPH_ROOT'),
+    .option(
+      '--ceph-root <directory>',
+      'use the daemons and tools of the Ceph installed in this root directory (env: CEPH_ROOT)',
     )
     .option(
       '--monclave-trace <directory>',
@@ -110,31 +136,30 @@ export const runCommand = (finish: (code: number) => void): Command =>
     )
     .option('--detach', 'run in the background; return when the cluster can be used (see monclave stop)')
     .addOption(new Option('--detached').hideHelp())
-    .action(async (userCommand: readonly string[], args: RunArguments, command: Command) => {
-      if (userCommand.length === 0) finish(await run(args))
-      else if (args.detach === true) command.error('error: --detach cannot be combined with a command')
-      else if (command.getOptionValueSource('dir') !== 'default') finish(await run(args, userCommand))
-      else finish(await runTemporary(args, userCommand))
-    })
 
 /** Runs the user's command with a cluster that is deleted afterwards. */
 const runTemporary = async (args: RunArguments, userCommand: readonly string[]): Promise<number> => {
-  const dir = mkdtempSync(resolve(tmpdir(), 'monclave-'))
+  const created = createTemporaryDirectory()
+  if (E.isLeft(created)) {
+    process.stderr.write(`${created.left}\n`)
+    return 1
+  }
+  const { path: dir, remove, keepLogs } = created.right
   const onDeleted = deleteOnExit(dir)
+  let cleanUp = remove
   try {
-    const port =
-      args.port ?? String(await findFreePortBase(parseOptionalNumber(args.monitors) ?? MONITORS_MAX))
-    return await run({ ...args, dir, port }, userCommand, true)
+    return await run({ port: '0', ...args, dir }, userCommand, () => (cleanUp = keepLogs))
   } finally {
-    rmSync(dir, { recursive: true, force: true })
+    cleanUp()
     onDeleted()
   }
 }
 
+/** Only a temporary cluster has `onFailure`. */
 const run = async (
   args: RunArguments,
   userCommand?: readonly string[],
-  isTemporary = false,
+  onFailure?: () => void,
 ): Promise<number> => {
   const directory = resolve(args.dir)
   // With a user command, our own messages go to stderr, so that stdout has only that command's output.
@@ -149,53 +174,89 @@ const run = async (
     args.detached === true
       ? createBackgroundScreen(directory)
       : { screen: terminal, onReady: () => undefined }
-  const refuse = (why: string): number => {
-    screen.print(why)
+  const needsAll = userCommand !== undefined || args.detached === true
+  const request = await requestOf(args, directory, needsAll, screen.print)
+  if (E.isLeft(request)) {
+    screen.print(request.left)
     return 1
   }
-  const size = parseSize(args.osdSize)
-  if (E.isLeft(size)) return refuse(`--osd-size ${args.osdSize}: ${size.left}`)
-  const kind = kindOf(args)
-  if (kind === undefined) return refuse('--key-type aes256k needs --release tentacle')
-  const { set = [], pool: pools = [] } = args
-  const settings = parseSettings(set)
-  if (E.isLeft(settings)) return refuse(settings.left)
-  const problem = poolsProblem(pools)
-  if (problem !== undefined) return refuse(problem)
-  const daemons = {
-    mgr: parseOptionalNumber(args.managers),
-    osd: parseOptionalNumber(args.osds),
-    mds: parseOptionalNumber(args.metadataServers),
-    rgw: args.rgw === true,
-  }
-  const simulation = { simulate: parseOptionalNumber(args.simulate), like: args.like }
-  const fullKind = withSimulation(directory, { ...kind, settings: settings.right }, simulation, daemons)
-  if (E.isLeft(fullKind)) return refuse(fullKind.left)
   return runCluster({
-    isTemporary,
-    pools,
+    ...request.right,
+    isTemporary: onFailure !== undefined,
     directory,
     command: userCommand,
-    needsAll: userCommand !== undefined || args.detached === true,
+    needsAll,
     onReady,
+    onFailure: onFailure ?? (() => undefined),
     howToStop: args.detached === true ? `monclave stop --dir ${shellQuote(directory)}` : 'Ctrl-C',
-    kind: fullKind.right,
     monitors: parseOptionalNumber(args.monitors),
     port: parseOptionalNumber(args.port),
-    daemons,
-    cephRoot: toAbsolutePath(args.cephRoot),
-    store: { kind: args.osdStore, bytes: size.right },
     traceDirectory: toAbsolutePath(args.monclaveTrace),
     recorderDirectory: toAbsolutePath(args.monclaveRecorder),
     screen,
   })
 }
 
-/** Returns the release and key type of a new cluster; undefined if the release does not support the key type. */
-const kindOf = ({ release, keyType }: RunArguments): ClusterSpec | undefined => {
-  const supportsAes256k = (releaseOfName(release ?? '') ?? RELEASE.unknown) >= RELEASE.tentacle
-  const type = cryptoTypeOfName(keyType ?? '') ?? (supportsAes256k ? CRYPTO_TYPE.aes256k : CRYPTO_TYPE.aes)
-  return type === CRYPTO_TYPE.aes256k && !supportsAes256k ? undefined : { release, keyType: type }
+/** Checks the arguments that describe the cluster, before anything is created. Errors: a message for the user. */
+const requestOf = async (
+  args: RunArguments,
+  directory: string,
+  needsAll: boolean,
+  print: Screen['print'],
+) => {
+  const size = parseSize(args.osdSize)
+  if (E.isLeft(size)) return E.left(`--osd-size ${args.osdSize}: ${size.left}`)
+  const { set = [], pool: pools = [], release, keyType } = args
+  const parsedSettings = parseSettings(set)
+  if (E.isLeft(parsedSettings)) return parsedSettings
+  const settings = parsedSettings.right
+  const user = args.rgwUser?.find((text) => text.split(':').length < 3)
+  if (user !== undefined) return E.left(`--rgw-user ${user}: expected NAME:ACCESS_KEY:SECRET_KEY`)
+  const gateway = gatewayOf(args)
+  const problem = poolsProblem(pools) ?? gatewayProblem(gateway ?? {})
+  if (problem !== undefined) return E.left(problem)
+  const daemons = {
+    mgr: parseOptionalNumber(args.managers),
+    osd: parseOptionalNumber(args.osds),
+    mds: parseOptionalNumber(args.metadataServers),
+    rgw: gateway !== undefined,
+  }
+  const simulation = { simulate: parseOptionalNumber(args.simulate), like: args.like }
+  const cephRoot = toAbsolutePath(args.cephRoot ?? rootOfEnvironment(print))
+  const choice = await chooseCeph({ directory, release, keyType, cephRoot, daemons, settings, simulation })
+  if (E.isLeft(choice)) return choice
+  const ceph = choice.right
+  const spec = { release: ceph.release, keyType: ceph.keyType, settings }
+  const kind = withSimulation(directory, spec, simulation, daemons)
+  if (E.isLeft(kind)) return kind
+  if (needsAll && ceph.programs !== undefined && E.isLeft(ceph.programs)) return ceph.programs
+  ceph.notes.forEach((note) => print(note))
+  const store = { kind: args.osdStore, bytes: size.right }
+  return E.right({ kind: kind.right, pools, daemons, ceph, gateway, store })
+}
+
+/** Undefined if no option of the gateway is given. */
+const gatewayOf = (args: RunArguments): GatewayOptions | undefined =>
+  Object.keys(args).some((name) => name.startsWith('rgw'))
+    ? {
+        port: parseOptionalNumber(args.rgwPort),
+        tls: args.rgwTls,
+        accessKey: args.rgwAccessKey,
+        secretKey: args.rgwSecretKey,
+        buckets: args.rgwBucket,
+        users: args.rgwUser?.map((text) => {
+          const [name = '', accessKey = '', ...secret] = text.split(':')
+          return { name, accessKey, secretKey: secret.join(':') }
+        }),
+      }
+    : undefined
+
+/** Ceph's own scripts use the same variable for their source tree. */
+const rootOfEnvironment = (print: Screen['print']): string | undefined => {
+  const root = process.env['CEPH_ROOT'] ?? ''
+  if (root === '' || existsSync(join(root, 'usr'))) return root
+  print(`CEPH_ROOT is ignored: ${root} has no directory usr, so it is not a root file system`)
+  return undefined
 }
 
 const toAbsolutePath = (path: string | undefined): string | undefined =>

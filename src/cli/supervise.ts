@@ -10,11 +10,12 @@ import { awakeMs } from '../node/os/clock.ts'
 import { bringUpDaemons, type DaemonPlan } from '../launch/bring-up.ts'
 import { runQuorumCommand } from '../client/ceph-command.ts'
 import { isInstalled } from '../launch/ceph-programs.ts'
-import { shellCommands } from '../launch/environment.ts'
-import { commandVariables, gatewayFile, hasGateway } from '../launch/gateway.ts'
+import { pathVariable, shellCommands } from '../launch/environment.ts'
+import { commandVariables, gatewayFile, hasGateway } from '../launch/gateway-client.ts'
 import { createPools } from '../launch/pools.ts'
 import type { LocalCluster, LocalMonitor } from '../launch/local-cluster.ts'
 import { startMonitorProcess, queryMonitorStatus, type MonitorStatus } from '../launch/monitor-process.ts'
+import { listenForControl } from './daemon-command.ts'
 import { awaitShellExit } from './parent.ts'
 import { ProcessGroup } from '../launch/process-group.ts'
 import { markStopped, markIncomplete, markReady, markRunning, markStopping } from '../client/run-file.ts'
@@ -56,6 +57,8 @@ export interface SuperviseOptions {
   readonly needsAll: boolean
   /** Called when the cluster can be used. */
   readonly onReady: () => void
+  /** Called after the cluster has stopped, if its start has failed. */
+  readonly onFailure: () => void
   /** How to stop the cluster, as shown to the user, such as `Ctrl-C`. */
   readonly howToStop: string
 }
@@ -66,20 +69,20 @@ export interface SuperviseOptions {
  */
 export const supervise = async (supervision: SuperviseOptions): Promise<number> => {
   const { cluster, screen, optionsOf, command } = supervision
-  const group = new ProcessGroup(screen.print)
+  const group = new ProcessGroup(
+    screen.print,
+    (name) => `To restart ${name}: monclave start ${name} --dir ${shellQuote(cluster.directory)}`,
+  )
   markRunning(cluster.directory)
-  const monitors = cluster.monitors.map((monitor) => {
+  const control = listenForControl(cluster, group, screen.print)
+  for (const monitor of cluster.monitors) {
     const name = `mon.${monitor.name}`
     const onLine = (line: string): void => {
       if (!group.isStopping()) screen.print(`${name}: ${line}`)
     }
-    const child = startMonitorProcess(cluster, monitor, onLine, optionsOf(monitor))
-    group.add({ name, log: monitor.log, child })
-    return child
-  })
-  const allExited = Promise.all(
-    monitors.map((child) => new Promise<void>((resolve) => child.once('exit', () => resolve()))),
-  )
+    const start = () => startMonitorProcess(cluster, monitor, onLine, optionsOf(monitor))
+    group.keep({ name, log: monitor.log, start })
+  }
   let userCommand: UserCommand | undefined
   // A second signal kills all processes at once.
   const signals = listenForStopSignals(() => {
@@ -88,7 +91,7 @@ export const supervise = async (supervision: SuperviseOptions): Promise<number> 
   })
   const watch = new AbortController()
   const stopTriggers = [
-    allExited,
+    group.monitorsExited,
     signals.first,
     awaitTerminalClose(watch.signal),
     awaitShellExit(watch.signal),
@@ -112,12 +115,16 @@ export const supervise = async (supervision: SuperviseOptions): Promise<number> 
   }
   watch.abort()
   markStopping(cluster.directory)
-  const isRunning = group.running('mon').length > 0
+  const isRunning = !group.hasLostMonitors
   if (isRunning && command === undefined) screen.print('\nstopping')
   await group.stop()
+  await (
+    await control
+  )()
   signals.removeListeners()
   markStopped(cluster.directory)
   if (!isRunning) screen.print('every monitor has exited')
+  if (startupError !== undefined && (startupError !== STOPPED || !isRunning)) supervision.onFailure()
   return code ?? (isRunning ? 0 : 1)
 }
 
@@ -198,7 +205,7 @@ ${status.trimEnd()}
 To use it from another terminal:
 
   ${shellCommands(cluster).join('\n  ')}${hasGateway(cluster) ? `\n  . ${shellQuote(gatewayFile(cluster))}` : ''}
-  ${isInstalled('ceph') ? 'ceph' : `${shellQuote(process.argv[1] ?? 'monclave')} ceph`} -s
+  ${isInstalled('ceph') || 'PATH' in pathVariable(cluster, {}) ? 'ceph' : `${shellQuote(process.argv[1] ?? 'monclave')} ceph`} -s
 
 To watch it in a browser, as each monitor sees it (metrics for Prometheus are at /metrics there):
 

@@ -3,7 +3,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { awakeMs } from '../node/os/clock.ts'
 import { runQuorumCommand } from '../client/ceph-command.ts'
-import { startDaemon, type CephPrograms } from './ceph-programs.ts'
+import { hasTriedRespawn, startDaemon, type CephPrograms } from './ceph-programs.ts'
 import {
   type ClusterState,
   describeStep,
@@ -14,19 +14,23 @@ import {
   stepsOf,
 } from './cluster-state.ts'
 import { startGateway } from './gateway.ts'
-import { type ClusterFiles, disabledModules } from './local-cluster.ts'
+import type { GatewayOptions } from './gateway-options.ts'
+import type { ClusterFiles } from './local-cluster.ts'
 import type { DaemonKind, LocalDaemon } from './local-daemons.ts'
 import {
+  isMemstore,
   isProvisioned,
   runOptions,
   createOsdStore,
   registerDaemon,
+  setModuleAddresses,
   setPoolSize,
   type OsdStore,
 } from './create-daemons.ts'
 import { createPools } from './pools.ts'
 import type { ProcessGroup } from './process-group.ts'
 import type { Screen } from './screen.ts'
+import { confValue } from './settings.ts'
 import { sendSimulationRequest, hasSimulation, startSimulation } from './simulation.ts'
 
 /** The planned daemons of a cluster. */
@@ -37,7 +41,7 @@ export interface DaemonPlan {
   readonly store: OsdStore
   /** The pools to create, as NAME[:APPLICATION]. */
   readonly pools?: readonly string[]
-  readonly rgw?: boolean
+  readonly rgw?: GatewayOptions | undefined
 }
 
 interface BringUpContext {
@@ -69,7 +73,7 @@ export const bringUpDaemons = (
   plan: DaemonPlan,
 ): (() => Promise<E.Either<string, void>>) => {
   const { cluster, group, screen } = context
-  const { programs, daemons, store, pools = [], rgw = false } = plan
+  const { programs, daemons, store, pools = [], rgw } = plan
   const osds = daemons.filter(({ kind }) => kind === 'osd')
   const mkfsPromises = new Map(osds.map((osd) => [osd, createOsdStore(programs, cluster, group, osd, store)]))
   const start = async (daemon: LocalDaemon): Promise<E.Either<string, void>> => {
@@ -77,31 +81,42 @@ export const bringUpDaemons = (
     if (mkfsResult !== undefined && E.isLeft(mkfsResult)) return mkfsResult
     const registration = await registerDaemon(cluster, daemon)
     if (E.isLeft(registration) || group.isStopping()) return registration
-    const child = startDaemon(programs, cluster, daemon, runOptions(daemon))
-    group.add({ name: daemon.name, log: daemon.log, child })
+    group.keep({
+      name: daemon.name,
+      log: daemon.log,
+      start: () => startDaemon(programs, cluster, daemon, runOptions(daemon)),
+      needsShutdown: isMemstore(daemon),
+      wantsRestart: hasTriedRespawn,
+    })
     return registration
   }
-  const serveS3 = async (): Promise<E.Either<string, void>> =>
+  const serveS3 = async (options: GatewayOptions): Promise<E.Either<string, void>> =>
     E.map((url: string) => screen.print(`S3 at ${url} after ${secondsSince(context.startedMs)}`))(
-      await startGateway(programs, cluster, group),
+      await startGateway(programs, cluster, group, options),
     )
-  return async () => {
-    const modules = daemons.some(({ kind }) => kind === 'mgr') ? disabledModules(cluster) : ''
-    if (modules !== '')
-      screen.print(`manager modules that are left out (--set mgr_disabled_modules= loads all): ${modules}`)
+  const bringUp = async (): Promise<E.Either<string, void>> => {
+    const managers = daemons.filter(({ kind }) => kind === 'mgr')
+    if (managers.length > 0 && (confValue(cluster, 'mgr_disabled_modules', 'mgr') ?? '') !== '')
+      screen.print('manager modules for external systems are left out; --set mgr_disabled_modules= loads all')
     screen.setStatus('creating and starting the daemons')
     const hasNewOsds = osds.some((osd) => !isProvisioned(osd))
     const poolSizeResult = hasNewOsds ? await setPoolSize(cluster, osds.length) : E.right(undefined)
     if (E.isLeft(poolSizeResult)) return poolSizeResult
+    const isFirstManager = managers.length > 0 && !managers.some(isProvisioned)
     const simulationResult = await startSimulation(cluster.directory, group, !daemons.some(isProvisioned))
     if (E.isLeft(simulationResult)) return simulationResult
-    const startResults = await Promise.all([...daemons.map(start), createPools(cluster, pools)])
+    const startResults = await Promise.all([
+      ...daemons.map(start),
+      createPools(cluster, pools),
+      ...(isFirstManager ? [setModuleAddresses(cluster)] : []),
+    ])
     const failure =
       startResults.find(E.isLeft) ??
-      (await Promise.all([createFileSystem(cluster, daemons), ...(rgw ? [serveS3()] : [])])).find(E.isLeft)
+      (await Promise.all([createFileSystem(cluster, daemons), ...(rgw ? [serveS3(rgw)] : [])])).find(E.isLeft)
     if (group.isStopping()) return E.right(undefined)
     return failure ?? awaitHealth(context, daemons)
   }
+  return () => group.unlessExited(bringUp)
 }
 
 /** Creates a file system for the metadata servers when the cluster has none. */
@@ -113,10 +128,11 @@ const createFileSystem = async (
   const fileSystemList = await runQuorumCommand(directory, ['fs', 'ls'], { format: 'json' })
   if (E.isLeft(fileSystemList) || fileSystemList.right.trim() !== '[]') return fileSystemList
   const pools = [`${FILE_SYSTEM}.meta`, `${FILE_SYSTEM}.data`]
-  const poolResults = await Promise.all(
-    pools.map((pool) => runQuorumCommand(directory, ['osd', 'pool', 'create', pool, FILE_SYSTEM_PG_NUM])),
-  )
-  return poolResults.find(E.isLeft) ?? runQuorumCommand(directory, ['fs', 'new', FILE_SYSTEM, ...pools])
+  // The user may do in the file system what root may, such as change an owner, or write to a subvolume of the manager.
+  const permit = process.getuid?.() === 0 ? [] : [['config', 'set', 'client', 'client_permissions', 'false']]
+  const commands = [...permit, ...pools.map((pool) => ['osd', 'pool', 'create', pool, FILE_SYSTEM_PG_NUM])]
+  const results = await Promise.all(commands.map((words) => runQuorumCommand(directory, words)))
+  return results.find(E.isLeft) ?? runQuorumCommand(directory, ['fs', 'new', FILE_SYSTEM, ...pools])
 }
 
 /** The conditions under which a cluster counts as ready. */
@@ -124,13 +140,11 @@ interface ReadinessCheck {
   readonly stepsOf: (state: ClusterState) => Promise<readonly StartupStep[]>
   /** Whether the health warnings have to clear too. */
   readonly needsHealth: boolean
-  /** Returns an error message if the cluster can no longer become ready. */
-  readonly failure: () => string | undefined
   readonly pollMs: number
 }
 
 const createReadinessCheck = (
-  { cluster: { directory }, group }: BringUpContext,
+  { cluster: { directory } }: BringUpContext,
   daemons: readonly LocalDaemon[],
 ): ReadinessCheck => {
   const countOf = (wanted: DaemonKind): number => daemons.filter(({ kind }) => kind === wanted).length
@@ -140,7 +154,6 @@ const createReadinessCheck = (
       stepsOf: (state) => Promise.resolve(stepsOf(state, counts)),
       // A cluster without a manager has a permanent warning, so do not wait for its health.
       needsHealth: counts.mgr > 0,
-      failure: () => undefined,
       pollMs: POLL_MS,
     }
   return {
@@ -150,8 +163,6 @@ const createReadinessCheck = (
     },
     // A simulation may be unhealthy on purpose, so do not wait for its warnings to clear.
     needsHealth: false,
-    failure: () =>
-      group.running('osd').length === 0 ? 'the process of the simulated OSDs has exited' : undefined,
     pollMs: SIMULATION_POLL_MS,
   }
 }
@@ -192,8 +203,6 @@ const awaitHealth = async (
       if (awakeMs() - (completeSinceMs ?? awakeMs()) > WARNING_WAIT_MS) break
     }
     screen.setStatus(`${seconds()}: ${statusText}`)
-    const failure = readiness.failure()
-    if (failure !== undefined) return E.left(failure)
     await sleep(readiness.pollMs)
   }
   if (group.isStopping()) return E.right(undefined)

@@ -1,13 +1,12 @@
-/**
- * Finds and starts Ceph's binaries: those installed on this machine, or those in another root file system (`CEPH_ROOT`). The
- * latter run in a mount namespace with that root's /usr bind-mounted over the local /usr; all other directories stay the same.
- */
-import { execFile, type ChildProcess } from 'node:child_process'
+/** Finds and starts Ceph's binaries: those installed on this machine, or those in another root file system. */
+import type { ChildProcess } from 'node:child_process'
 import { closeSync, existsSync, openSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
+import { RELEASE, releaseOfName } from '../codec/type/release.ts'
 import { trySystemCall } from '../node/os/system-error.ts'
-import { childEnvironment, startProcess } from './child-process.ts'
+import { invocationOf } from './ceph-root.ts'
+import { runForOutput, startProcess } from './child-process.ts'
 import type { ClusterFiles } from './local-cluster.ts'
 import type { DaemonKind, LocalDaemon } from './local-daemons.ts'
 
@@ -15,12 +14,10 @@ export interface CephPrograms {
   /** The root file system that contains the binaries; undefined for the locally installed ones. */
   readonly root: string | undefined
   /** Ceph's version, such as `16.2.15`. */
-  readonly release: string
+  readonly version: string
+  /** One of RELEASE, or a newer one. */
+  readonly release: number
 }
-
-// A script that runs a command with the other root's /usr. The mount is visible only to the new process and disappears when that process
-// exits.
-const WITH_OTHER_USR = 'mount --bind "$0/usr" /usr && exec "$@"'
 
 /** Checks that the programs for the daemons of `kinds` can be run. Errors: a message that says what is missing and how to get it. */
 export const findPrograms = async (
@@ -30,13 +27,18 @@ export const findPrograms = async (
 ): Promise<E.Either<string, CephPrograms>> => {
   const requiredPrograms = [...kinds.map((kind) => `ceph-${kind}`), ...(withGateway ? ['radosgw'] : [])]
   const versionOutputs = await Promise.all(
-    requiredPrograms.map((program) => runForOutput(commandInRoot(root, [program, '--version']))),
+    requiredPrograms.map((program) => {
+      const { command, variables } = invocationOf(root, [program, '--version'])
+      return runForOutput(command, { variables })
+    }),
   )
   const missingPrograms = requiredPrograms.filter((_, i) => E.isLeft(versionOutputs[i] ?? E.left('')))
   if (missingPrograms.length === 0) {
     const [first = E.right('')] = versionOutputs
-    const version = E.isRight(first) ? /version (\S+)/.exec(first.right)?.[1] : undefined
-    return E.right({ root, release: version ?? 'of an unknown release' })
+    // A build from source may have a word instead of the version; a future release has an unknown name.
+    const [, version = 'of an unknown release', name = ''] =
+      /version (\S+)(?: \S+ (\w+))?/.exec(E.toUnion(first)) ?? []
+    return E.right({ root, version, release: releaseOfName(name) ?? (parseInt(version) || RELEASE.pacific) })
   }
   if (root === undefined)
     return E.left(`${listWithVerb(missingPrograms)} not installed: ${installHint(missingPrograms)}`)
@@ -58,16 +60,6 @@ const installHint = (programs: readonly string[]): string => {
   return 'https://docs.ceph.com/en/latest/install/'
 }
 
-const commandInRoot = (root: string | undefined, command: readonly string[]): readonly string[] =>
-  root === undefined ? command : ['unshare', '--mount', 'sh', '-c', WITH_OTHER_USR, root, ...command]
-
-const runForOutput = ([program = '', ...args]: readonly string[]): Promise<E.Either<string, string>> =>
-  new Promise((resolve) => {
-    execFile(program, args, { env: childEnvironment() }, (error, stdout, stderr) => {
-      resolve(error === null ? E.right(stdout) : E.left(stderr.trim() || error.message))
-    })
-  })
-
 /** Starts a daemon's program with `options`. Its output is appended to the daemon's log. */
 export const startDaemon = (
   programs: CephPrograms,
@@ -76,7 +68,7 @@ export const startDaemon = (
   options: readonly string[],
 ): ChildProcess => {
   // Disable --err-to-stderr: stderr is redirected to the log, so errors would appear there twice.
-  const commonArgs = ['-i', id, '-c', cluster.conf, '--keyring', keyring, '--err-to-stderr=false']
+  const commonArgs = ['-i', id, '-c', cluster.conf, '--keyring', keyring, '--default-err-to-stderr=false']
   return startProgram(programs, [`ceph-${kind}`, ...commonArgs, ...options], log, cluster.conf)
 }
 
@@ -85,11 +77,24 @@ export const startProgram = (
   commandLine: readonly string[],
   log: string,
   conf?: string,
+  // Debian's daemons look for their plugins under the relative path lib/….
+  cwd = '/',
 ): ChildProcess => {
   const fd = trySystemCall(() => openSync(log, 'a'))
-  const command = commandInRoot(root, commandLine)
-  // Run in /, because Debian's daemons look for their plugins under the relative path lib/….
-  const child = startProcess(command, ['ignore', 'ignore', E.isRight(fd) ? fd.right : 'ignore'], '/', conf)
+  const { command, variables } = invocationOf(root, commandLine)
+  const child = startProcess(command, ['ignore', 'ignore', E.isRight(fd) ? fd.right : 'ignore'], {
+    cwd,
+    // For the programs that a daemon starts, which would otherwise read /etc/ceph.
+    variables: { ...variables, CEPH_CONF: conf },
+  })
   if (E.isRight(fd)) closeSync(fd.right)
   return child
 }
+
+/**
+ * Whether a daemon has exited only because it has tried to restart itself, as a manager does when a module is enabled. It executes
+ * /proc/self/exe for that, which in another root is the loader; the loader takes the daemon's first argument for a program, and fails.
+ * Source: ceph src/mgr/MgrStandby.cc respawn, src/mds/MDSDaemon.cc respawn.
+ */
+export const hasTriedRespawn = (logLines: readonly string[]): boolean =>
+  logLines.at(-1)?.includes('-i: error while loading shared libraries') === true

@@ -9,6 +9,8 @@ import { portProblem } from './monitor-process.ts'
 /** The lowest port that is chosen for a temporary cluster. */
 export const PORT_MIN = 10_000
 const PORT_TRIES = 100
+/** These characters have a special meaning in ceph.conf and in lists of files. */
+export const SPECIAL_CHARACTERS = /[,;#$"\\\n]/
 
 /** Returns an error message if `directory`, or the ports from `port` on, cannot be used for a new cluster of `count` monitors. */
 export const checkClusterLocation = (directory: string, count: number, port: number): string | undefined =>
@@ -18,13 +20,12 @@ const checkNumbers = (count: number, port: number): string | undefined => {
   if (!Number.isInteger(count) || count < 1 || count > MONITORS_MAX)
     return `the number of monitors must be from 1 to ${MONITORS_MAX}`
   if (!Number.isInteger(port) || port < 1 || port + 2 * count > PORT_END)
-    return `ports must be below ${PORT_END}: the system uses higher ones for outgoing connections`
+    return `ports must be below ${PORT_END}: the system uses higher ones for outgoing connections; 0 chooses free ports`
   return undefined
 }
 
 const checkDirectory = (directory: string): string | undefined => {
-  // These characters have a special meaning in ceph.conf and in lists of files.
-  if (/[,;#$"\\\n]/.test(directory))
+  if (SPECIAL_CHARACTERS.test(directory))
     return `${directory}: the name of a cluster's directory must not contain any of , ; # $ " \\`
   if (!existsSync(directory)) return undefined
   const names = trySystemCall(() => readdirSync(directory))

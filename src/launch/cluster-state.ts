@@ -64,7 +64,7 @@ export const queryClusterState = async (
 ): Promise<ClusterState | undefined> => {
   const [output, states] = await Promise.all([
     runQuorumCommand(directory, ['status'], { format: 'json' }),
-    Promise.all(daemons.map(queryDaemonState)),
+    Promise.all(daemons.map(({ name, adminSocket }) => queryDaemonState(name, adminSocket))),
   ])
   const status = E.isRight(output) ? decodeJson(Status, output.right) : undefined
   if (status === undefined) return undefined
@@ -102,8 +102,9 @@ const formatHealth = ({ status, checks }: t.TypeOf<typeof Health>): string => {
 }
 
 /** The state that a daemon reports. Only the active manager has the command `mgr_status`. */
-const queryDaemonState = async ({ kind, adminSocket }: LocalDaemon): Promise<string | undefined> => {
-  const prefix = kind === 'mgr' ? 'help' : 'status'
+export const queryDaemonState = async (name: string, adminSocket: string): Promise<string | undefined> => {
+  const [kind] = name.split('.')
+  const prefix = kind === 'mgr' ? 'help' : kind === 'mon' ? 'mon_status' : 'status'
   const reply = await queryAdminSocket(adminSocket, { prefix, format: 'json' })()
   if (E.isLeft(reply)) return undefined
   const text = reply.right.toString()

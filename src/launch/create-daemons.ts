@@ -9,7 +9,7 @@ import { join } from 'node:path'
 import { trySystemCall } from '../node/os/system-error.ts'
 import { runQuorumCommand } from '../client/ceph-command.ts'
 import { startDaemon, type CephPrograms } from './ceph-programs.ts'
-import type { ClusterFiles } from './local-cluster.ts'
+import { type ClusterFiles, HOST } from './local-cluster.ts'
 import type { DaemonKind, LocalDaemon } from './local-daemons.ts'
 import { exitLogLines, type ProcessGroup } from './process-group.ts'
 
@@ -26,6 +26,9 @@ const DIRECTORY_MODE = 0o700
 const POOL_SIZE = 3
 /** A size that is sufficient for BlueStore. Ceph 16 aborts with 256 MiB, as it allocates 282 MiB for BlueStore's log. */
 const BLUESTORE_BYTES_ENOUGH = 1n << 30n
+
+/** The file with an OSD's size, in its directory: memstore reads its size from an option at every start. */
+const SIZE_FILE = 'monclave-size'
 
 const CAPS: Readonly<Record<DaemonKind, readonly string[]>> = {
   mgr: ['mon', 'allow profile mgr', 'osd', 'allow *', 'mds', 'allow *'],
@@ -50,13 +53,14 @@ export const createOsdStore = async (
     rmSync(osd.directory, { recursive: true, force: true })
     mkdirSync(osd.directory, { mode: DIRECTORY_MODE })
     writeFileSync(uuidFile(osd), `${osdUuid}\n`)
+    writeFileSync(join(osd.directory, SIZE_FILE), String(bytes))
     return osdUuid
   })
   if (E.isLeft(uuid)) return E.left(`${osd.directory}: ${uuid.left}`)
-  const sizeOption = kind === 'bluestore' ? '--bluestore-block-size' : '--memstore-device-bytes'
+  // Only defaults are changed here and below, so that the user's ceph.conf takes precedence.
   const child = startDaemon(programs, cluster, osd, [
-    ...['--mkfs', '--no-mon-config', '--osd-uuid', uuid.right, '--osd-objectstore', kind],
-    ...[sizeOption, String(bytes), '--bluestore-fsck-on-mkfs=false'],
+    ...['--mkfs', '--no-mon-config', '--osd-uuid', uuid.right, `--default-osd-objectstore=${kind}`],
+    ...[`--default-bluestore-block-size=${bytes}`, '--default-bluestore-fsck-on-mkfs=false'],
   ])
   if (await group.run({ name: osd.name, log: osd.log, child })) return E.right(undefined)
   return E.left(
@@ -84,13 +88,38 @@ const uuidFile = ({ directory }: LocalDaemon): string => join(directory, 'fsid')
 const readOrGenerateUuid = (osd: LocalDaemon): string =>
   existsSync(uuidFile(osd)) ? readFileSync(uuidFile(osd), 'utf8').trim() : randomUUID()
 
-/**
- * Options for running a daemon, as opposed to creating it. A memstore OSD gets `osd_fast_shutdown` turned off, because it would
- * otherwise exit without writing its data to its directory.
- */
-export const runOptions = ({ directory }: LocalDaemon): readonly string[] => {
-  const kind = trySystemCall(() => readFileSync(join(directory, 'type'), 'utf8').trim())
-  return E.isRight(kind) && kind.right === 'memstore' ? ['-f', '--osd-fast-shutdown=false'] : ['-f']
+const readOsdFile = ({ directory }: LocalDaemon, name: string): string | undefined =>
+  E.getOrElseW(() => undefined)(trySystemCall(() => readFileSync(join(directory, name), 'utf8').trim()))
+
+/** Whether the daemon is an OSD that writes its data to its directory only when it shuts down. */
+export const isMemstore = (daemon: LocalDaemon): boolean => readOsdFile(daemon, 'type') === 'memstore'
+
+/** Options for running a daemon, as opposed to creating it. */
+export const runOptions = (daemon: LocalDaemon): readonly string[] => {
+  const bytes = readOsdFile(daemon, SIZE_FILE)
+  const memstore = { 'osd-fast-shutdown': 'false', 'memstore-device-bytes': bytes }
+  const defaults = {
+    mgr: {},
+    // An OSD would listen for other OSDs on all interfaces.
+    osd: { 'cluster-addr': HOST, ...(isMemstore(daemon) ? memstore : {}) },
+    // The root directory of a new file system belongs to the user.
+    mds: { 'mds-root-ino-uid': process.getuid?.(), 'mds-root-ino-gid': process.getgid?.() },
+  }[daemon.kind]
+  const entries = Object.entries<string | number | undefined>(defaults)
+  return [
+    '-f',
+    ...entries.flatMap(([name, value]) => (value === undefined ? [] : `--default-${name}=${value}`)),
+  ]
+}
+
+/** Makes the manager's modules listen only on this machine, if they are enabled later. Errors: a message for the user. */
+export const setModuleAddresses = async ({ directory }: ClusterFiles): Promise<E.Either<string, unknown>> => {
+  const replies = await Promise.all(
+    ['dashboard', 'prometheus'].map((name) =>
+      runQuorumCommand(directory, ['config', 'set', 'mgr', `mgr/${name}/server_addr`, HOST, '--force']),
+    ),
+  )
+  return replies.find(E.isLeft) ?? E.right(undefined)
 }
 
 /** Sets osd_pool_default_size to POOL_SIZE, or to `osdCount` if that is lower. Errors: a message for the user. */

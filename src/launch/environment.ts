@@ -7,27 +7,39 @@
  *
  * Source: ceph src/common/config.cc md_config_t::parse_env, parse_config_files; src/test/librados/test.cc for CEPH_CLIENT_ID.
  */
-import { join } from 'node:path'
+import { existsSync } from 'node:fs'
+import { delimiter, join } from 'node:path'
 import { shellQuote } from '../base/shell-quote.ts'
 import type { ClusterFiles } from './local-cluster.ts'
 
 /** An undefined value removes the variable from the environment of a child process. */
 export const WITHOUT_OVERRIDES = { CEPH_ARGS: undefined, CEPH_KEYRING: undefined, CEPH_CLIENT_ID: undefined }
 
+/** The directory with Ceph's tools, in a cluster whose programs are not the installed ones. */
+export const toolsDirectory = ({ directory }: ClusterFiles): string => join(directory, 'ceph-bin')
+
+/** Puts the cluster's tools first in PATH, if it has any. */
+export const pathVariable = (cluster: ClusterFiles, { PATH = '/usr/bin:/bin' }: NodeJS.ProcessEnv) =>
+  existsSync(toolsDirectory(cluster)) ? { PATH: `${toolsDirectory(cluster)}${delimiter}${PATH}` } : {}
+
 /** The variables that select the cluster, for a caller that can only add variables to `inherited`. */
 export const cephVariables = (
-  { conf, directory }: ClusterFiles,
+  cluster: ClusterFiles,
   inherited: NodeJS.ProcessEnv,
 ): Readonly<Record<string, string>> => ({
-  CEPH_CONF: conf,
+  ...pathVariable(cluster, inherited),
+  CEPH_CONF: cluster.conf,
   CEPH_ARGS: '',
   // Ceph would use an empty value of these two.
-  ...('CEPH_KEYRING' in inherited ? { CEPH_KEYRING: join(directory, 'keyring') } : {}),
+  ...('CEPH_KEYRING' in inherited ? { CEPH_KEYRING: join(cluster.directory, 'keyring') } : {}),
   ...('CEPH_CLIENT_ID' in inherited ? { CEPH_CLIENT_ID: 'admin' } : {}),
 })
 
 /** The shell commands that select the cluster. */
-export const shellCommands = ({ conf }: ClusterFiles): readonly string[] => [
+export const shellCommands = (cluster: ClusterFiles): readonly string[] => [
   'unset CEPH_ARGS CEPH_KEYRING',
-  `export CEPH_CONF=${shellQuote(conf)}`,
+  `export CEPH_CONF=${shellQuote(cluster.conf)}`,
+  ...(existsSync(toolsDirectory(cluster))
+    ? [`export PATH=${shellQuote(toolsDirectory(cluster))}:"$PATH"`]
+    : []),
 ]

@@ -19,7 +19,9 @@ import { decodeFrom } from '../codec/reader.ts'
 import { entityAddr, msgr2Addr, portOf, printAddrvec, type EntityAddrvec } from '../codec/type/entity-addr.ts'
 import { CRYPTO_TYPE } from '../codec/type/crypto-type.ts'
 import { parseEntityName } from '../codec/type/entity-name.ts'
+import { RELEASE, releaseOfName } from '../codec/type/release.ts'
 import { utimeOfMs } from '../codec/type/utime.ts'
+import { optionsForRelease } from '../config/option.ts'
 import { initialMonMap, monInfo } from '../map/mon-map/edit.ts'
 import { decodeMonMap, monMapBytes } from '../map/mon-map/mon-map.ts'
 import { now } from '../node/os/clock.ts'
@@ -68,7 +70,7 @@ export const MONITORS_MAX = 9
 /** Start of the ephemeral port range: the system assigns these ports to outgoing connections, so they may be taken at any moment. */
 export const PORT_END = 32_768
 
-const HOST = '127.0.0.1'
+export const HOST = '127.0.0.1'
 const UNUSED_MODULES =
   'alerts cephadm diskprediction_local influx insights k8sevents localpool restful rook selftest ' +
   'telegraf test_orchestrator zabbix'
@@ -163,7 +165,7 @@ export const createCluster = (
 }
 
 /** The maximum length of a socket path: `sun_path` in sys/un.h has 108 bytes on Linux and 104 on macOS, including the final NUL. */
-const socketPathBytesMax = (platform: NodeJS.Platform): number => (platform === 'linux' ? 107 : 103)
+export const socketPathBytesMax = (platform: NodeJS.Platform): number => (platform === 'linux' ? 107 : 103)
 
 /** Returns an error message if the path of a monitor's admin socket is too long. */
 export const socketProblem = (
@@ -224,7 +226,7 @@ const writeCluster = (cluster: LocalCluster, { release, keyType, settings, files
   if (!existsSync(cluster.directory)) mkdirSync(cluster.directory, { mode: DIRECTORY_MODE })
   writeFileSync(
     cluster.conf,
-    withSettings(renderConf(cluster), [...releaseSetting(release), ...(settings ?? [])]),
+    withSettings(renderConf(cluster, release), [...releaseSetting(release), ...(settings ?? [])]),
   )
   writeFileSync(cluster.keyring, newKeyring(keyType), { mode: SECRET_MODE })
   for (const [name, bytes] of files ?? [])
@@ -236,11 +238,13 @@ const writeCluster = (cluster: LocalCluster, { release, keyType, settings, files
 const releaseSetting = (release: string | undefined): readonly (readonly [string, string])[] =>
   release === undefined ? [] : [['monclave release', release]]
 
-/** The manager modules that the cluster's ceph.conf disables. */
-export const disabledModules = ({ conf }: ClusterFiles): string =>
-  /^mgr.disabled.modules = (.*)$/m.exec(readFileSync(conf, 'utf8'))?.[1] ?? ''
+/** The release's default profile, whose chunks would need four hosts, with OSDs as its failure domain. */
+const erasureProfile = (release = ''): string => {
+  const options = optionsForRelease(releaseOfName(release) ?? RELEASE.pacific)
+  return `${options.get('osd_pool_default_erasure_code_profile')?.default ?? ''} crush-failure-domain=osd`
+}
 
-const renderConf = ({ directory, fsid, monitors }: LocalCluster): string => `[global]
+const renderConf = ({ directory, fsid, monitors }: LocalCluster, release?: string): string => `[global]
 fsid = ${fsid}
 mon host = ${monitors.map(({ addrs }) => printAddrvec(addrs)).join(' ')}
 keyring = ${directory}/keyring
@@ -258,6 +262,7 @@ pid file = ${directory}/$name.pid
 
 # All of it is on one machine, which has other things to do.
 osd crush chooseleaf type = 0
+osd pool default erasure code profile = ${erasureProfile(release)}
 osd memory target = 1G
 mds cache memory limit = 1G
 mon data avail warn = 10

@@ -5,7 +5,7 @@
  *   mgr.x, mgr.y, …   managers          osd.0, osd.1, …   OSDs          mds.a, mds.b, …   metadata servers
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { readdirSync } from 'node:fs'
+import { existsSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { trySystemCall } from '../node/os/system-error.ts'
 import { PLAN_FILE } from '../simulation/plan.ts'
@@ -69,7 +69,7 @@ export const plannedDaemons = (
   cluster: ClusterFiles,
   counts: DaemonCounts,
 ): E.Either<string, readonly LocalDaemon[]> => {
-  const names = trySystemCall(() => readdirSync(cluster.directory))
+  const names = trySystemCall(() => (existsSync(cluster.directory) ? readdirSync(cluster.directory) : []))
   if (E.isLeft(names)) return E.left(`${cluster.directory}: ${names.left}`)
   const isSimulated = names.right.includes(PLAN_FILE)
   if (isSimulated && needsOsds(counts)) return E.left(`${cluster.directory}: ${NO_REAL_OSDS}`)

@@ -21,6 +21,7 @@ export interface ClusterRequest {
   readonly directory: string
   /** Number of monitors. Undefined: as many as exist, or three in a new cluster. */
   readonly monitors: number | undefined
+  /** The first port; 0 for free ports. */
   readonly port: number | undefined
   /** The properties of a new cluster; for an existing cluster only `settings` is used. */
   readonly kind: ClusterSpec
@@ -77,7 +78,8 @@ const findOrCreate = async (
   request: ClusterRequest,
   launcher: Launcher,
 ): Promise<E.Either<string, LocalCluster>> => {
-  const { directory, monitors = MONITORS_DEFAULT, port = launcher.defaultPort, kind } = request
+  const { directory, monitors = MONITORS_DEFAULT, kind } = request
+  const port = request.port === 0 ? undefined : (request.port ?? launcher.defaultPort)
   const found = findCluster(directory)
   if (E.isLeft(found)) return found
   if (found.right !== undefined) return reuse(request, launcher, found.right)
@@ -97,7 +99,8 @@ const reuse = async (
   cluster: LocalCluster,
 ): Promise<E.Either<string, LocalCluster>> => {
   const firstPort = cluster.monitors[0]?.port
-  if ((monitors ?? cluster.monitors.length) !== cluster.monitors.length || (port ?? firstPort) !== firstPort)
+  const hasOtherPort = port !== undefined && port !== 0 && port !== firstPort
+  if ((monitors ?? cluster.monitors.length) !== cluster.monitors.length || hasOtherPort)
     return E.left(
       `${directory} already has a cluster of ${cluster.monitors.length} with ports from ${firstPort ?? 0}; ` +
         `start it without ${launcher.optionNames}, or create another in a different directory`,

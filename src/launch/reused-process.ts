@@ -93,7 +93,7 @@ const spawnMonitorProcess = (log: string): ChildProcess => {
   const host = startDetached(
     [process.execPath, ...nodeOptions(Number.parseInt(process.versions.node, 10)), PROGRAM, log],
     ['ignore', 'ignore', fd, 'ipc'],
-    '/',
+    { cwd: '/' },
   )
   closeSync(fd)
   host.once('exit', () => idleProcesses.remove(host))

@@ -2,6 +2,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { readFileSync } from 'node:fs'
 import { loadOptions } from '../client/load-options.ts'
+import { confValues, parseConfFile } from '../config/conf-file.ts'
 import { OPTIONS, optionNameOf } from '../config/option.ts'
 import { replaceFileSync } from '../node/os/replace-file.ts'
 import { trySystemCall } from '../node/os/system-error.ts'
@@ -10,6 +11,22 @@ export type Settings = readonly (readonly [name: string, value: string])[]
 
 /** Options that `--set` rejects, because `monclave run` depends on them to find and start the cluster. */
 const RESERVED_OPTIONS = /^(?:fsid|mon_host|keyring|admin_socket|(?:mon|mgr|osd|mds)_data)$/
+
+export const settingOf = (settings: Settings, name: string): string | undefined =>
+  settings.findLast(([text]) => optionNameOf(text) === name)?.[1]
+
+/** The value of an option in a cluster's ceph.conf, for the daemons of one kind; undefined if it is not set. */
+export const confValue = (
+  { conf }: { readonly conf: string },
+  name: string,
+  kind = 'mon',
+): string | undefined => {
+  const file = E.flatMap(
+    trySystemCall(() => readFileSync(conf, 'utf8')),
+    parseConfFile,
+  )
+  return E.isRight(file) ? confValues(file.right, [kind, 'global']).get(name) : undefined
+}
 
 /** Validates the settings here: a daemon would report errors only in its log. */
 export const settingsProblem = (settings: Settings): string | undefined => {

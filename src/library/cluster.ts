@@ -1,10 +1,12 @@
 /** A running cluster, and the operations with which a test controls it. */
-import { rm } from 'node:fs/promises'
 import * as E from 'fp-ts/lib/Either.js'
 import * as TE from 'fp-ts/lib/TaskEither.js'
 import { expectDefined } from '../base/assert.ts'
-import { clientVariables } from '../launch/gateway.ts'
-import type { LocalCluster, LocalMonitor } from '../launch/local-cluster.ts'
+import type { DaemonRequest } from '../launch/daemon-plan.ts'
+import { clientVariables, gatewayAccess, REGION } from '../launch/gateway-client.ts'
+import type { GatewayOptions } from '../launch/gateway-options.ts'
+import type { TemporaryDirectory } from '../launch/temporary-directory.ts'
+import type { LocalMonitor } from '../launch/local-cluster.ts'
 import { queryMonitorStatus } from '../launch/monitor-process.ts'
 import type { PreparedCluster } from '../launch/prepare-cluster.ts'
 import { exitLogLines, ProcessGroup } from '../launch/process-group.ts'
@@ -18,15 +20,23 @@ import { type SimulatedOsds, createSimulationClient } from './simulation.ts'
 import type { SimulationOptions } from '../launch/simulated-kind.ts'
 import { spawn, type ChildProcess } from 'node:child_process'
 
-/** Which of Ceph's own daemons to start; their programs must be installed. */
+/** Which of Ceph's own daemons to start; their programs must be installed, or fetched with `monclave fetch --ceph`. */
 export interface DaemonOptions extends SimulationOptions {
-  /** Number of OSDs. They keep their data in memory. One manager is started with them. */
+  /** The Ceph release of a new cluster, such as `tentacle` or 20; by default that of its daemons. */
+  readonly release?: string | number
+  /** The type of a new cluster's keys; by default `aes256k` if `release` is `tentacle`. Clients older than 20.2.4 need `aes`. */
+  readonly keyType?: 'aes' | 'aes256k'
+  /** Number of OSDs. One manager is started with them. */
   readonly osds?: number
+  /** How new OSDs store data; by default in memory. */
+  readonly osdStore?: 'memstore' | 'bluestore'
+  /** The size of a new OSD, in bytes or as a text such as `5G`; by default 1G with memstore, and 10G with BlueStore. */
+  readonly osdSize?: number | string
   readonly managers?: number
   /** Number of metadata servers. One OSD and a file system called `cephfs` are created with them. */
   readonly metadataServers?: number
-  /** Starts an S3 gateway with one user, and one OSD; `Cluster.env` has its endpoint and keys. */
-  readonly rgw?: boolean
+  /** Starts an S3 gateway with one user, and one OSD; `Cluster.env` and `Cluster.s3` have its endpoint and keys. */
+  readonly rgw?: boolean | GatewayOptions
   /** Pools to create, each as `NAME` or `NAME:APPLICATION`. */
   readonly pools?: readonly string[]
   /** A root file system whose Ceph binaries are used instead of the locally installed ones. */
@@ -41,11 +51,23 @@ export interface BaseClusterOptions extends DaemonOptions {
   readonly inProcess?: boolean
 }
 
+/** The configuration of an `S3Client`, `STSClient` or `IAMClient` of the AWS SDK for JavaScript. */
+export interface S3Config {
+  readonly endpoint: string
+  readonly region: string
+  readonly credentials: { readonly accessKeyId: string; readonly secretAccessKey: string }
+  readonly requestChecksumCalculation: 'WHEN_REQUIRED'
+  /** With TLS, `ca` is the certificate of the cluster's authority. */
+  readonly requestHandler: { readonly httpsAgent: { readonly ca?: string } }
+}
+
 export interface Cluster extends AsyncDisposable {
   /** Path of the cluster's `ceph.conf`, which is all that clients need. */
   readonly conf: string
   /** Environment variables for the cluster's clients: `CEPH_CONF`, an empty `CEPH_ARGS` and, with `rgw`, `AWS_ENDPOINT_URL` and others. */
   readonly env: Readonly<Record<string, string>>
+  /** How this process reaches the S3 gateway: Node.js reads the variable for certificate authorities only when it starts. */
+  readonly s3: () => S3Config
   /** Path of the keyring for `client.admin` and `mon.`. */
   readonly keyring: string
   readonly fsid: string
@@ -56,13 +78,19 @@ export interface Cluster extends AsyncDisposable {
   /** A client that has logged in as `client.admin`. */
   readonly client: Client
   readonly command: Client['command']
-  /** Kills a monitor with SIGKILL; a monitor in a thread shuts down cleanly instead. */
-  readonly kill: (monitor: string) => Promise<void>
-  /** Starts a monitor that was killed; resolves when it is in a quorum or, during a partition or without a majority, once it responds. */
-  readonly start: (monitor: string) => Promise<void>
-  /** Pauses a monitor with SIGSTOP, or blocks its thread; its connections stay open. */
-  readonly pause: (monitor: string) => void
-  readonly resume: (monitor: string) => Promise<void>
+  /**
+   * Kills a monitor, such as `a`, or a daemon, such as `osd.0` or `rgw`, with SIGKILL. A monitor in a thread and an OSD with memstore
+   * shut down cleanly instead.
+   */
+  readonly kill: (name: string) => Promise<void>
+  /**
+   * Starts a monitor or daemon that was killed; resolves when it serves. A monitor must be in a quorum for that, unless there is a
+   * partition or no majority.
+   */
+  readonly start: (name: string) => Promise<void>
+  /** Pauses a monitor or daemon with SIGSTOP, or blocks its thread; its connections stay open. */
+  readonly pause: (name: string) => void
+  readonly resume: (name: string) => Promise<void>
   /** Partitions the network: monitors on different sides cannot reach each other. A monitor on no side reaches all others. */
   readonly partition: (...sides: readonly (readonly string[])[]) => Promise<void>
   readonly heal: () => Promise<void>
@@ -76,25 +104,30 @@ export interface Cluster extends AsyncDisposable {
   readonly stop: () => Promise<void>
 }
 
-interface ClusterParts extends PreparedCluster {
+interface ClusterSetup extends PreparedCluster {
+  /** Undefined if the directory is kept when the cluster stops. */
+  readonly temporary: TemporaryDirectory | undefined
+  /** Undefined for a new cluster of monitors alone. */
+  readonly request: DaemonRequest | undefined
+}
+
+interface ClusterParts extends ClusterSetup {
   readonly group: ProcessGroup
   readonly members: readonly Member[]
   readonly client: Client
-  /** Whether the directory is deleted when the cluster stops. */
-  readonly isTemporary: boolean
 }
 
 const QUORUM_TIMEOUT_MS = 30_000
 const LOGIN_TIMEOUT_MS = 10_000
-const REMOVE_TRIES = 10
 
 /** Starts the monitors of `files` and the daemons in `options`. On failure, stops all processes and returns an error message. */
 export const runCluster = async (
-  { files, release }: PreparedCluster,
-  isTemporary: boolean,
+  prepared: ClusterSetup,
   options: BaseClusterOptions,
 ): Promise<E.Either<string, Cluster>> => {
-  const { inProcess = false } = options
+  const { files, release, request } = prepared
+  const { inProcess = false, pools = [] } = options
+  const isTemporary = prepared.temporary !== undefined
   const group = new ProcessGroup(() => undefined)
   const setup = { cluster: files, group, isTemporary, inProcess }
   const members = files.monitors.map((monitor) => new Member(setup, monitor))
@@ -119,9 +152,12 @@ export const runCluster = async (
         describeSystemError,
       )()
     : E.left(describeNoQuorum(exitedMember()?.monitor ?? files.monitors[0]))
-  const daemonsStarted = E.isLeft(client) ? client : await startDaemons(files, group, isTemporary, options)
+  const daemonsStarted =
+    E.isLeft(client) || request === undefined
+      ? client
+      : await (await import('./daemons.ts')).bringUpRequestedDaemons(files, group, request, pools)
   if (E.isRight(client) && E.isRight(daemonsStarted))
-    return E.right(new RunningCluster({ files, release, group, members, client: client.right, isTemporary }))
+    return E.right(new RunningCluster({ ...prepared, group, members, client: client.right }))
   if (E.isRight(client)) await client.right.close()
   group.killAll()
   await group.stop()
@@ -136,21 +172,6 @@ const describeNoQuorum = (monitor: LocalMonitor | undefined): string =>
   monitor === undefined
     ? 'a cluster without monitors'
     : [`there is no quorum; log of mon.${monitor.name}:`, ...exitLogLines(monitor.log)].join('\n  ')
-
-/** Starts Ceph's daemons, and loads the code for them only when needed. A permanent directory may have daemons from an earlier run. */
-const startDaemons = async (
-  files: LocalCluster,
-  group: ProcessGroup,
-  isTemporary: boolean,
-  options: DaemonOptions,
-): Promise<E.Either<string, unknown>> => {
-  const { osds = 0, managers = 0, metadataServers = 0, pools = [], rgw = false } = options
-  const isSimulated = options.simulate !== undefined || options.like !== undefined
-  if (isTemporary && !isSimulated && !rgw && osds + managers + metadataServers + pools.length === 0)
-    return E.right(undefined)
-  const { bringUpRequestedDaemons } = await import('./daemons.ts')
-  return bringUpRequestedDaemons(files, group, options)
-}
 
 class RunningCluster implements Cluster {
   readonly conf: string
@@ -178,12 +199,30 @@ class RunningCluster implements Cluster {
     this.simulation = createSimulationClient(files.directory)
   }
 
-  readonly kill = async (monitor: string): Promise<void> => {
-    await this.member(monitor).kill()
+  readonly s3 = (): S3Config => {
+    const access = expectDefined(gatewayAccess(this.parts.files), 'a gateway, which the option rgw starts')
+    return {
+      endpoint: access.url,
+      region: REGION,
+      credentials: { accessKeyId: access.accessKey, secretAccessKey: access.secretKey },
+      requestChecksumCalculation: 'WHEN_REQUIRED',
+      requestHandler: { httpsAgent: access.ca === undefined ? {} : { ca: access.ca } },
+    }
   }
 
-  readonly start = async (monitor: string): Promise<void> => {
-    const member = this.member(monitor)
+  readonly kill = async (name: string): Promise<void> => {
+    await (this.isDaemon(name) ? this.parts.group.kill(name) : this.member(name).kill())
+  }
+
+  readonly start = async (name: string): Promise<void> => {
+    if (!this.isDaemon(name)) return this.startMonitor(this.member(name))
+    const { group, files } = this.parts
+    group.start(name)
+    const { awaitDaemon } = await import('../launch/daemon-control.ts')
+    await unwrapTask(() => awaitDaemon(files, name, () => Promise.resolve(group.isRunning(name))))
+  }
+
+  private async startMonitor(member: Member): Promise<void> {
     if (member.isRunning) return
     member.start()
     const { members } = this.parts
@@ -198,16 +237,20 @@ class RunningCluster implements Cluster {
       members.filter(({ canReply }) => canReply).length > members.length / 2 &&
       members.every(({ isCutOff }) => !isCutOff)
     const isInQuorum = async (): Promise<boolean> =>
-      (await readQuorum(members))?.members.includes(monitor) === true
+      (await readQuorum(members))?.members.includes(member.monitor.name) === true
     if (!isResponding || (isQuorumPossible && !(await pollUntil(isInQuorum, QUORUM_TIMEOUT_MS, hasStopped))))
       await Promise.reject(new Error(describeNoQuorum(member.monitor)))
   }
 
-  readonly pause = (monitor: string): void => {
-    this.member(monitor).pause()
+  readonly pause = (name: string): void => {
+    if (this.isDaemon(name)) this.parts.group.childOf(name)?.kill('SIGSTOP')
+    else this.member(name).pause()
   }
 
-  readonly resume = (monitor: string): Promise<void> => unwrapTask(() => this.member(monitor).resume())
+  readonly resume = async (name: string): Promise<void> => {
+    if (this.isDaemon(name)) this.parts.group.childOf(name)?.kill('SIGCONT')
+    else await unwrapTask(() => this.member(name).resume())
+  }
 
   readonly partition = async (...sides: readonly (readonly string[])[]): Promise<void> => {
     for (const name of sides.flat()) this.member(name)
@@ -242,24 +285,30 @@ class RunningCluster implements Cluster {
     createEventStream(this.client, () => readQuorum(this.parts.members))
 
   readonly stop = async (): Promise<void> => {
-    const { client, group, members, files, isTemporary, release } = this.parts
+    const { client, group, members, temporary, release } = this.parts
     await client.close()
     // Kill all daemons except the monitors: after a clean shutdown, a monitor's process is reused by the next cluster.
-    if (isTemporary) group.killAll('mon')
+    if (temporary !== undefined) group.killAll('mon')
     // Resume paused monitors, which otherwise could not shut down.
     for (const member of members) member.wake()
     await group.stop()
     release()
-    if (isTemporary) await rm(files.directory, { recursive: true, force: true, maxRetries: REMOVE_TRIES })
+    temporary?.remove()
   };
 
   [Symbol.asyncDispose](): Promise<void> {
     return this.stop()
   }
 
+  private isDaemon(name: string): boolean {
+    return this.parts.group.daemonNames.includes(name)
+  }
+
   private member(name: string): Member {
     const member = this.parts.members.find(({ monitor }) => monitor.name === name)
-    return expectDefined(member, `a monitor called ${name}, one of ${this.monitors.join()}`)
+    const { daemonNames } = this.parts.group
+    const others = daemonNames.length === 0 ? '' : `, or one of the daemons ${daemonNames.join()}`
+    return expectDefined(member, `a monitor called ${name}, one of ${this.monitors.join()}${others}`)
   }
 }
 

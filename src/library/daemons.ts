@@ -1,43 +1,58 @@
-/** Starts the managers, OSDs, metadata servers and S3 gateway that `startCluster` is asked for. */
+/** Chooses and starts the managers, OSDs, metadata servers and S3 gateway that `startCluster` is asked for. */
 import * as E from 'fp-ts/lib/Either.js'
 import { resolve } from 'node:path'
+import { parseSize } from '../config/parse-number.ts'
 import { bringUpDaemons } from '../launch/bring-up.ts'
-import { prepareDaemonPlan } from '../launch/daemon-plan.ts'
-import { hasGateway } from '../launch/gateway.ts'
+import { chooseCeph } from '../launch/choose-ceph.ts'
+import { type DaemonRequest, prepareDaemonPlan } from '../launch/daemon-plan.ts'
+import { gatewayProblem } from '../launch/gateway-options.ts'
 import { createPools } from '../launch/pools.ts'
 import type { LocalCluster } from '../launch/local-cluster.ts'
-import { plannedDaemons } from '../launch/local-daemons.ts'
 import type { ProcessGroup } from '../launch/process-group.ts'
+import type { Settings } from '../launch/settings.ts'
 import { awakeMs } from '../node/os/clock.ts'
 import type { DaemonOptions } from './cluster.ts'
 
-/** OSDs use memstore, because temporary directories are often on file systems without direct I/O. */
-const STORE = { kind: 'memstore', bytes: 1n << 30n } as const
 const SILENT_SCREEN = { print: () => undefined, setStatus: () => undefined }
+const STORES: readonly string[] = ['memstore', 'bluestore']
+
+/** Checks the options before the cluster's files are created. Errors: a message for the user. */
+export const requestDaemons = async (
+  directory: string,
+  options: DaemonOptions,
+  settings: Settings,
+): Promise<E.Either<string, DaemonRequest>> => {
+  // The default is memstore, because temporary directories are often on file systems without direct I/O.
+  const { cephRoot = '', rgw = false, osdStore = 'memstore', release } = options
+  const { osdSize = osdStore === 'memstore' ? '1G' : '10G' } = options
+  if (!STORES.includes(osdStore)) return E.left(`osdStore ${osdStore}: expected ${STORES.join(' or ')}`)
+  const bytes = parseSize(String(osdSize))
+  if (E.isLeft(bytes)) return E.left(`osdSize ${osdSize}: ${bytes.left}`)
+  const gateway = rgw === false ? undefined : rgw === true ? {} : rgw
+  const problem = gatewayProblem(gateway ?? {})
+  if (problem !== undefined) return E.left(problem)
+  const { osds: osd, managers: mgr, metadataServers: mds } = options
+  const daemons = { osd, mgr, mds, rgw: rgw !== false }
+  const choice = await chooseCeph({
+    ...{ directory, daemons, settings, simulation: options },
+    release: release?.toString(),
+    keyType: options.keyType,
+    cephRoot: cephRoot === '' ? undefined : resolve(cephRoot),
+  })
+  if (E.isLeft(choice)) return choice
+  const ceph = choice.right
+  if (ceph.programs !== undefined && E.isLeft(ceph.programs)) return ceph.programs
+  return E.right({ daemons, ceph, gateway, store: { kind: osdStore, bytes: bytes.right } })
+}
 
 /** Starts the requested daemons and creates the pools; resolves when all are ready. Errors: a message that says what is not ready. */
 export const bringUpRequestedDaemons = async (
   cluster: LocalCluster,
   group: ProcessGroup,
-  {
-    osds: osd,
-    managers: mgr,
-    metadataServers: mds,
-    cephRoot,
-    pools = [],
-    rgw: wantsGateway = false,
-  }: DaemonOptions,
+  request: DaemonRequest,
+  pools: readonly string[],
 ): Promise<E.Either<string, unknown>> => {
-  const rgw = wantsGateway || hasGateway(cluster)
-  const counts = { osd, mgr, mds, rgw }
-  const daemons = plannedDaemons(cluster, counts)
-  if (E.isLeft(daemons)) return daemons
-  const request = {
-    daemons: counts,
-    store: STORE,
-    cephRoot: cephRoot === undefined || cephRoot === '' ? undefined : resolve(cephRoot),
-  }
-  const plan = await prepareDaemonPlan(request, cluster, daemons.right)
+  const plan = prepareDaemonPlan(request, cluster)
   if (E.isLeft(plan)) return plan
   if (plan.right === undefined) return createPools(cluster, pools)
   return bringUpDaemons(

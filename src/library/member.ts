@@ -17,7 +17,11 @@ import { ReusedProcess } from '../launch/reused-process.ts'
 import { CUT_OFF } from '../node/cut-off.ts'
 
 /** A program that injects one fault after another expects each monitor to rejoin soon. */
-const OPTIONS = ['--default-monclave-probation-max=1', '--monclave-allow-cut-off', '--err-to-stderr=false']
+const OPTIONS = [
+  '--default-monclave-probation-max=1',
+  '--monclave-allow-cut-off',
+  '--default-err-to-stderr=false',
+]
 
 interface MemberSetup {
   readonly cluster: LocalCluster

@@ -6,7 +6,15 @@
 export { startCluster } from './start-cluster.ts'
 export { CommandError, connect } from './client.ts'
 export type { ClusterOptions } from './start-cluster.ts'
-export type { BaseClusterOptions, Cluster, ClusterWishes, DaemonOptions, DaemonWishes } from './cluster.ts'
+export type {
+  BaseClusterOptions,
+  Cluster,
+  ClusterWishes,
+  DaemonOptions,
+  DaemonWishes,
+  S3Config,
+} from './cluster.ts'
+export type { GatewayOptions, GatewayUser } from '../launch/gateway-options.ts'
 export type { ClusterEvent } from './cluster-event.ts'
 export type { Client, CommandArguments, ConnectOptions } from './client.ts'
 export type { LogLevel } from '../service/contract.ts'

@@ -1,7 +1,5 @@
 /** Starts a Ceph cluster from a program, such as a test. Unless `folder` is set, the cluster's files are deleted when it stops. */
-import { mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join, resolve } from 'node:path'
+import { resolve } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
 import { monitorLogPaths, type ClusterSpec } from '../launch/local-cluster.ts'
 import { prepareThreads } from '../launch/monitor-thread.ts'
@@ -10,6 +8,8 @@ import { prepareProcesses } from '../launch/reused-process.ts'
 import { CRYPTO_TYPE } from '../codec/type/crypto-type.ts'
 import { poolsProblem } from '../launch/pools.ts'
 import { settingsProblem } from '../launch/settings.ts'
+import { createTemporaryDirectory } from '../launch/temporary-directory.ts'
+import type { DaemonRequest } from '../launch/daemon-plan.ts'
 import { hasRocksdb } from '../node/rocksdb-file.ts'
 import { runCluster, type Cluster, type BaseClusterOptions } from './cluster.ts'
 
@@ -23,7 +23,7 @@ export interface ClusterOptions extends BaseClusterOptions {
    * temporary directory, and is deleted when the cluster stops.
    */
   readonly folder?: string
-  /** The first port; each monitor uses two. By default free ports are chosen. */
+  /** The first port; each monitor uses two. By default, or with 0, free ports are chosen. */
   readonly portBase?: number
 }
 
@@ -36,24 +36,28 @@ const LAUNCHER = {
 }
 /** Attempts to start a temporary cluster: another process may take a port between the check and its use. */
 const START_ATTEMPTS = 3
+const PORT_TAKEN = /^there is no quorum|^rgw has/
+/** The options that a temporary cluster of monitors alone can have; it starts sooner without the code for daemons. */
+const MONITOR_OPTIONS = ['monitors', 'inProcess', 'portBase']
 
 /**
  * Starts monitors and, if requested, Ceph's own daemons; resolves when all of them are ready. Rejects with an error message
  * that includes, where applicable, the end of the relevant log.
  */
 export const startCluster = async (options: ClusterOptions = {}): Promise<Cluster> => {
-  const isTemporary = options.folder === undefined
-  let lastError = ''
-  for (let tries = 0; tries < (isTemporary && options.portBase === undefined ? START_ATTEMPTS : 1); tries++) {
-    const directory = isTemporary ? mkdtempSync(join(tmpdir(), 'monclave-')) : resolve(options.folder)
-    const files = await findOrCreateFiles(directory, options)
-    const startResult = E.isLeft(files) ? files : await runCluster(files.right, isTemporary, options)
-    if (E.isRight(startResult)) return startResult.right
-    if (isTemporary) rmSync(directory, { recursive: true, force: true })
-    lastError = startResult.left
-    if (E.isLeft(files)) break
+  for (let attempt = 1; ; attempt++) {
+    const created = options.folder === undefined ? createTemporaryDirectory() : E.right(undefined)
+    if (E.isLeft(created)) return Promise.reject(new Error(created.left))
+    const temporary = created.right
+    const files = await findOrCreateFiles(temporary?.path ?? resolve(options.folder ?? ''), options)
+    const result = E.isLeft(files) ? files : await runCluster({ ...files.right, temporary }, options)
+    if (E.isRight(result)) return result.right
+    const hasFreePorts = temporary !== undefined && (options.portBase ?? 0) === 0
+    const isRetried = hasFreePorts && attempt < START_ATTEMPTS && PORT_TAKEN.test(result.left)
+    if (isRetried || E.isLeft(files)) temporary?.remove()
+    else temporary?.keepLogs()
+    if (!isRetried) return Promise.reject(new Error(result.left))
   }
-  return Promise.reject(new Error(lastError))
 }
 
 /** Starts processes or threads that load the monitors' code while the files are created. */
@@ -71,7 +75,7 @@ const preloadMonitors = (
 const findOrCreateFiles = async (
   directory: string,
   clusterOptions: ClusterOptions,
-): Promise<E.Either<string, PreparedCluster>> => {
+): Promise<E.Either<string, PreparedCluster & { readonly request: DaemonRequest | undefined }>> => {
   const { monitors, options = {}, portBase } = clusterOptions
   if (!hasRocksdb()) {
     // Fetch RocksDB once for all monitors. The import is lazy, as the calling program may use koffi (the FFI library) itself.
@@ -82,16 +86,19 @@ const findOrCreateFiles = async (
   const settings = Object.entries(options).map(([name, value]) => [name, String(value)] as const)
   const problem = settingsProblem(settings) ?? poolsProblem(clusterOptions.pools ?? [])
   if (problem !== undefined) return E.left(problem)
-  const kind = await addSimulation(
-    directory,
-    { release: undefined, keyType: CRYPTO_TYPE.aes, settings },
-    clusterOptions,
-  )
+  const request = Object.keys(clusterOptions).every((name) => MONITOR_OPTIONS.includes(name))
+    ? E.right(undefined)
+    : await (await import('./daemons.ts')).requestDaemons(directory, clusterOptions, settings)
+  if (E.isLeft(request)) return request
+  const { release, keyType = CRYPTO_TYPE.aes } = request.right?.ceph ?? {}
+  const kind = await addSimulation(directory, { release, keyType, settings }, clusterOptions)
   if (E.isLeft(kind)) return kind
   const onCreate = (count: number): void => {
     if (clusterOptions.folder === undefined) preloadMonitors(directory, count, clusterOptions)
   }
-  return prepareCluster({ directory, monitors, port: portBase, kind: kind.right }, { ...LAUNCHER, onCreate })
+  const cluster = { directory, monitors, port: portBase, kind: kind.right }
+  const prepared = await prepareCluster(cluster, { ...LAUNCHER, onCreate })
+  return E.isLeft(prepared) ? prepared : E.right({ ...prepared.right, request: request.right })
 }
 
 /** Adds the requested simulation to `kind`. The code for simulations is loaded only when needed. */
@@ -103,5 +110,5 @@ const addSimulation = async (
   const { simulate, like, osds: osd, managers: mgr, metadataServers: mds, rgw = false } = options
   if (simulate === undefined && like === undefined) return E.right(kind)
   const { withSimulation } = await import('../launch/simulated-kind.ts')
-  return withSimulation(directory, kind, options, { osd, mgr, mds, rgw })
+  return withSimulation(directory, kind, options, { osd, mgr, mds, rgw: rgw !== false })
 }

@@ -216,7 +216,7 @@ export const saveInCache = async (
 }
 
 /** Creates a directory, and its missing parent directories, that every user can read. */
-const createDirectory = async (path: string): Promise<void> => {
+export const createDirectory = async (path: string): Promise<void> => {
   const firstCreatedPath = await mkdir(path, { recursive: true })
   if (firstCreatedPath === undefined) return
   for (

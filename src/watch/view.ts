@@ -10,6 +10,7 @@ import { addrsOfRank } from '../map/mon-map/rank.ts'
 import { whyPreVoteIsOff } from '../monitor/peer/support.ts'
 import type { MonitorState } from '../monitor/state.ts'
 import { overallHealth, type Health } from '../service/health/status.ts'
+import { buildClusterView, type ClusterView } from './cluster-view.ts'
 import { medianCommitMs, mergeElections, mergeProposals } from './merge-reports.ts'
 import type { History, LogLine } from './history.ts'
 import type { PeerReply } from './peer-poller.ts'
@@ -62,6 +63,7 @@ interface View {
   readonly self: { readonly name: string; readonly phase: string; readonly startedMs: number }
   readonly nowMs: number
   readonly fsid: string
+  readonly cluster: ClusterView
   readonly quorum: { readonly epoch: number; readonly sinceMs: number; readonly leader: string | null }
   readonly monitors: readonly MonitorView[]
   readonly links: readonly { readonly between: readonly [string, string]; readonly reach: LinkState }[]
@@ -96,6 +98,7 @@ export const buildView = (input: ViewInput): View => {
     self: { name: config.name, phase, startedMs: config.startedMs },
     nowMs: clocks.now,
     fsid: config.fsid,
+    cluster: buildClusterView(state.services),
     quorum: {
       epoch: quorum.epoch,
       sinceMs: quorum.sinceMs,

@@ -1,6 +1,6 @@
-/** Newer releases of cephadm deploy monitors. The cephadm programs are those that tools/ci/ceph-root has unpacked. */
+/** Newer releases of cephadm deploy monitors. The cephadm programs are those that tools/ci/ceph-root has fetched. */
 import assert from 'node:assert/strict'
-import { existsSync } from 'node:fs'
+import { existsSync, realpathSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { CephadmMachine, OURS } from '../interop/cephadm-machine.ts'
 import { until } from '../unit/net/loopback.ts'
@@ -10,7 +10,8 @@ for (const suite of ['trixie', 'forky'])
     const program = resolve(`.cache/ceph-root/${suite}/usr/sbin/cephadm`)
 
     // Its first line names the Python of its suite. The machine has this checkout at /mnt.
-    const cephadm = ['/usr/bin/python3', program.replace(resolve('.'), '/mnt')]
+    const path = existsSync(program) ? realpathSync(program) : program
+    const cephadm = ['/usr/bin/python3', path.replace(resolve('.'), '/mnt')]
 
     it('bootstraps a cluster, adds a monitor and removes it', async function () {
       if (!existsSync(program)) {

@@ -1,11 +1,13 @@
 /** Tests a cluster that a program starts with Ceph's own daemons, whose data must still exist at the next start. */
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
-import { existsSync, mkdtempSync, rmSync } from 'node:fs'
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
+import { GetObjectCommand, PutObjectCommand, S3Client } from '@aws-sdk/client-s3'
 import { decodeOsdMap, placeOfObject } from '../../src/library/map.ts'
 import { startCluster, type Cluster } from '../../src/library/monclave.ts'
+import { pollUntil } from '../../src/library/quorum.ts'
 import { firstPort } from './ports.ts'
 import { haveCeph } from './real-mon.ts'
 import { askS3 } from './s3-client.ts'
@@ -54,6 +56,20 @@ describe('startCluster with an OSD and a manager', () => {
     rados('put', 'object', cluster.conf)
   })
 
+  it('has the admin API, and listens only on loopback', async () => {
+    assert.match(await askS3(access(), 'GET', '/admin/metadata/user'), /"test"/)
+    const pids = readdirSync(directory).flatMap((name) =>
+      name.endsWith('.pid') ? readFileSync(join(directory, name), 'utf8').trim() : [],
+    )
+    const sockets = execFileSync('ss', ['-Hltnp'], { encoding: 'utf8' }).split('\n')
+    const ours = sockets.filter((line) => pids.some((pid) => line.includes(`pid=${pid},`)))
+    assert.ok(ours.some((line) => line.includes('ceph-osd')))
+    assert.deepEqual(
+      ours.filter((line) => !line.includes(' 127.0.0.1:')),
+      [],
+    )
+  })
+
   it('takes the commands of the manager’s modules from monclave ceph, which lists them too', () => {
     const ceph = (...words: readonly string[]): string =>
       execFileSync('bin/monclave', ['ceph', '-d', directory, ...words], { encoding: 'utf8' })
@@ -81,25 +97,71 @@ describe('startCluster with an OSD and a manager', () => {
     await assert.rejects(cluster!.command('mgr module enable', { module: 'zabbix' }), /do not support module/)
   })
 
-  it('serves S3 with the newest release', async function () {
+  it('runs the release of its daemons, with S3 over TLS, and restarts them one by one', async function () {
     const cephRoot = join(import.meta.dirname, '../../.cache/ceph-root/forky')
     if (!existsSync(cephRoot)) this.skip()
     await cluster!.stop()
-    cluster = await startCluster({
-      monitors: 1,
-      managers: 0,
-      rgw: true,
-      cephRoot,
-      options: { monclave_release: 'tentacle' },
-      portBase: PORT,
-    })
-    await askS3(access(), 'PUT', '/newest')
-    assert.match(await askS3(access(), 'GET', '/'), /<Name>newest</)
+    const alt = { accessKeyId: 'ALT', secretAccessKey: 'a/l+t' }
+    const users = [{ name: 'alt', accessKey: alt.accessKeyId, secretKey: alt.secretAccessKey }]
+    const rgw = { port: PORT + 10, tls: true, accessKey: 'MAIN', secretKey: "it's", buckets: ['data'], users }
+    cluster = await startCluster({ monitors: 1, rgw, cephRoot, portBase: PORT })
+    assert.match(await cluster.command('version'), /version 20\./)
+    const { AWS_ENDPOINT_URL: url, AWS_SECRET_ACCESS_KEY: secret } = cluster.env
+    assert.deepEqual([url, secret], [`https://127.0.0.1:${rgw.port}`, rgw.secretKey])
+    const s3 = new S3Client(cluster.s3())
+    const object = {
+      Bucket: 'data',
+      Key: 'k',
+      SSECustomerAlgorithm: 'AES256',
+      SSECustomerKey: 'k'.repeat(32),
+    }
+    await s3.send(new PutObjectCommand({ ...object, Body: 'text' }))
+    const asAlt = new S3Client({ ...cluster.s3(), credentials: alt })
+    await assert.rejects(asAlt.send(new GetObjectCommand(object)), { name: 'AccessDenied' })
+
+    // The manager executes itself anew for a module.
+    await cluster.command('mgr module enable', { module: 'stats' })
+    for (const name of ['osd.0', 'rgw']) {
+      await cluster.kill(name)
+      await cluster.start(name)
+    }
+    assert.equal(await (await s3.send(new GetObjectCommand(object))).Body?.transformToString(), 'text')
+    const hasModule = () => cluster!.command('fs perf stats').then(Boolean, () => false)
+    assert.ok(await pollUntil(hasModule, 120_000))
+
+    const script = `import boto3, os
+token = boto3.client('sts', endpoint_url=os.environ['AWS_ENDPOINT_URL']).get_session_token()
+print(*token['Credentials'])`
+    const env = { ...process.env, ...cluster.env }
+    assert.match(execFileSync('/usr/bin/python3', ['-c', script], { env, encoding: 'utf8' }), /SessionToken/)
+    assert.match(execFileSync('rados', ['--version'], { env, encoding: 'utf8' }), /version 20\./)
   })
 
-  it('stores objects without a manager, and lets a temporary cluster delete its pool', async () => {
+  it('rejects at once with the log of a daemon that fails, and keeps only the logs', async () => {
+    const error = await startCluster({
+      monitors: 1,
+      osds: 1,
+      managers: 0,
+      osdStore: 'bluestore',
+      osdSize: '100M',
+    }).then(String, String)
+    const [, log = ''] =
+      /could not be created; from (.*):\n.*allocation failed/.exec(error) ?? assert.fail(error)
+    assert.deepEqual(
+      readdirSync(dirname(log)).filter((name) => !name.endsWith('.log')),
+      [],
+    )
+    assert.ok(existsSync(log))
+    rmSync(dirname(log), { recursive: true })
+  })
+
+  it('stores objects without a manager, also erasure-coded, and lets a temporary cluster delete its pool', async () => {
     await cluster!.stop()
-    cluster = await startCluster({ monitors: 1, osds: 1, managers: 0, pools: ['data'], portBase: PORT })
+    cluster = await startCluster({ monitors: 1, osds: 3, managers: 0, pools: ['data'], portBase: PORT })
+    await cluster.command('osd pool create', { pool: 'coded', pg_num: 1, pgp_num: 1, pool_type: 'erasure' })
+    execFileSync('rados', ['-c', cluster.conf, '-p', 'coded', 'put', 'object', cluster.conf], {
+      timeout: 120_000,
+    })
     rados('put', 'object', cluster.conf)
     await cluster.command('osd pool rm', { pool: 'data', pool2: 'data', yes_i_really_really_mean_it: true })
   })

@@ -68,6 +68,7 @@ describe('the status page of a monitor', () => {
     const osd = page.locator('#osds details', { hasText: 'h1' }).locator('li', { hasText: 'osd.0' }).last()
     await osd.getByText('down, in').waitFor({ timeout: CHANGE_MS_MAX })
     await page.getByText('0 of 1 up, 1 in').first().waitFor()
+    assert.match(await page.locator('#osd-summary').innerText(), /^OSDs\s+0 of 1 up/)
     const proposal = page.locator('#proposals tr', { hasText: 'osdmap' }).first()
     await proposal.getByRole('img', { name: /disk \d.*, peers \d/ }).waitFor({ timeout: CHANGE_MS_MAX })
     const rows = await page.locator('#monitors tr').allInnerTexts()

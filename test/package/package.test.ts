@@ -1,7 +1,9 @@
 /** The package as its users get it: packed, installed into an empty project, and used as its documentation says. */
 import assert from 'node:assert/strict'
-import { execFile } from 'node:child_process'
+import { execFile, spawnSync } from 'node:child_process'
 import {
+  chmodSync,
+  chownSync,
   cpSync,
   existsSync,
   mkdirSync,
@@ -16,6 +18,8 @@ import { tmpdir } from 'node:os'
 import { dirname, join, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { promisify } from 'node:util'
+import { buildSync } from 'esbuild'
+import { fetchedRoot } from '../../src/launch/fetched-ceph.ts'
 import { projectFiles } from '../../tools/harness/project-files.ts'
 
 const run = promisify(execFile)
@@ -215,16 +219,60 @@ describe('the package', function () {
       assert.match(await inProject(process.execPath, 'example.js'), EXAMPLE_OUTPUTS[i]!)
     })
 
-  it('runs the workflow of docs/local.md', async () => {
-    const [workflow = ''] = examplesOf('docs/local.md', 'yaml')
-    const steps = [...workflow.matchAll(/- run: (.*)$/gm)].map(([, step = '']) => step)
-    assert.match(steps[0] ?? '', /^npm install /)
-    for (const step of steps.slice(1)) await inProject('sh', '-c', step)
-    assert.ok(!existsSync(join(project, 'cluster/monclave.pid')))
+  describe('with a fetched Ceph', () => {
+    const [script = '', pytestCommand = ''] = examplesOf('docs/local.md', 'sh')
+
+    /** Runs shell commands in an empty home, and without root if that user can run this Node.js. */
+    const asNewUser = async (commands: string): Promise<string> => {
+      const home = mkdtempSync(join(directory, 'home-'))
+      chmodSync(directory, 0o755)
+      const nobody = { uid: 65_534, gid: 65_534 }
+      const isOther = process.getuid?.() === 0 && spawnSync(process.execPath, ['-v'], nobody).status === 0
+      if (isOther) chownSync(home, nobody.uid, nobody.gid)
+      const PATH = `${dirname(process.execPath)}:/usr/bin:/bin`
+      const user = isOther ? { ...nobody, env: { PATH, HOME: home, PYTHONDONTWRITEBYTECODE: '1' } } : { env }
+      return (await run('sh', ['-e', '-c', commands], { cwd: project, ...user })).stdout
+    }
+
+    before(function () {
+      if (!IS_CI && fetchedRoot(20) === undefined) {
+        console.log('      needs: monclave fetch --ceph tentacle')
+        this.skip()
+      }
+      // Above the project, whose own packages another test lists; as a copy, since the checkout may be closed to other users.
+      const outfile = join(directory, 'node_modules/@aws-sdk/client-s3/index.js')
+      const contents = "export { S3 } from '@aws-sdk/client-s3'"
+      buildSync({ stdin: { contents, resolveDir: '.' }, bundle: true, platform: 'node', outfile })
+      writeFileSync(join(project, 's3.mjs'), examplesOf('docs/local.md', 'js')[0] ?? '')
+      writeFileSync(join(project, 'test_s3.py'), examplesOf('docs/local.md', 'python')[0] ?? '')
+    })
+
+    // First, so that the other users find the release in the machine's cache.
+    it('runs the workflow of docs/local.md', async () => {
+      const [workflow = ''] = examplesOf('docs/local.md', 'yaml')
+      const steps = [...workflow.matchAll(/- run: (.*)$/gm)].map(([, step = '']) => step)
+      assert.match(steps[0] ?? '', /^npm install /)
+      assert.match(await inProject('sh', '-e', '-c', steps.slice(1).join('\n')), /^hello over https:$/m)
+    })
+
+    it('runs the first example of docs/local.md', async () => {
+      assert.match(await asNewUser(script), /^hello over https:$/m)
+    })
+
+    it('runs the test of docs/local.md with pytest and boto3', async () => {
+      assert.match(await asNewUser(pytestCommand.replace('python3', '/usr/bin/python3')), /1 passed/)
+    })
+
+    it('lets a user without root write to CephFS', async () => {
+      const code =
+        "import cephfs; fs = cephfs.LibCephFS(conffile=''); fs.mount(); fs.mkdir('/d', 0o755); fs.chown('/d', 1, 1); print(fs.stat('/d').st_uid)"
+      const options = '-n 1 --metadata-servers 1 --managers 0 --osd-store memstore'
+      assert.equal(await asNewUser(`npx monclave run ${options} -- /usr/bin/python3 -c "${code}"`), '1\n')
+    })
   })
 
   it('runs the shell commands of docs/local.md, after which no monitor is left', async () => {
-    const [script = ''] = examplesOf('docs/local.md', 'sh')
+    const script = examplesOf('docs/local.md', 'sh')[2] ?? ''
     const ended = 'while [ -e cluster/monclave.pid ]; do sleep 0.1; done'
     await inProject('sh', '-e', '-c', `${script}${ended}`)
     // Its exit code says that there is no quorum.
@@ -236,8 +284,11 @@ describe('the package', function () {
     const python = '/usr/bin/python3'
     if ((await run('sh', ['-c', `${python} -c 'import rados, pytest' || echo none`])).stdout !== '')
       this.skip()
-    writeFileSync(join(project, 'test_pools.py'), examplesOf('docs/local.md', 'python')[0] ?? '')
-    assert.match(await inProject('npx', 'monclave', 'run', '--', python, '-m', 'pytest'), /1 passed/)
+    writeFileSync(join(project, 'test_pools.py'), examplesOf('docs/local.md', 'python')[1] ?? '')
+    assert.match(
+      await inProject('npx', 'monclave', 'run', '--', python, '-m', 'pytest', 'test_pools.py'),
+      /1 passed/,
+    )
   })
 
   it('has types with which a TypeScript program compiles', async () => {

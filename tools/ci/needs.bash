@@ -25,9 +25,11 @@ have_watch_programs() {
   for program in "${WATCH_PROGRAMS[@]}"; do command -v "$program" >/dev/null || return 1; done
 }
 
-# Creates a directory with the programs of each newer release, and prints a line for each release that is not available.
+# Fetches the programs of each newer release, and prints a line for each release that is not available.
 make_newer_ceph() {
   local suite said
+  # tools/harness/real/ceph-release.ts
+  unshare --mount true 2>/dev/null || { echo 'not tested: newer releases of Ceph, whose tests need root and CAP_SYS_ADMIN'; return; }
   for suite in "${NEWER_SUITES[@]}"; do
     said=$(tools/ci/ceph-root ".cache/ceph-root/$suite" "$suite" 2>&1) || echo "not tested: ${said##*$'\n'}"
   done
@@ -38,6 +40,9 @@ have_ip() { command -v ip >/dev/null; }
 
 # Records and delays the syncs of a store.
 have_strace() { command -v strace >/dev/null; }
+
+# Signs the archive in the tests of `monclave fetch`.
+have_gpg() { command -v gpg >/dev/null && command -v gpg-agent >/dev/null; }
 
 # Deploys monitors, as in production.
 have_cephadm() { command -v cephadm >/dev/null; }

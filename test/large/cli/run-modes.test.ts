@@ -2,14 +2,16 @@
 import assert from 'node:assert/strict'
 import { spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
+import { existsSync, lstatSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { isWaitingShell } from '../../../src/cli/parent.ts'
 import { until } from '../../unit/net/loopback.ts'
 import { findFreePortBase } from '../../../src/launch/cluster-location.ts'
 
 const ONE = ['--monitors', '1']
+/** Without a release, the daemons of any fetched one would be used. */
+const NEVER_FETCHED = ['--release', 'quincy']
 
 describe('monclave run for scripts', () => {
   const directory = mkdtempSync(join(tmpdir(), 'run-modes-'))
@@ -38,6 +40,38 @@ describe('monclave run for scripts', () => {
     assert.match(stdout, /^\S+\/tmp\/monclave-\w+\/ceph\.conf\n$/)
     assert.match(stderr, /pool 'one' created/)
     assert.deepEqual(readdirSync(temporary), [])
+  })
+
+  it('keeps its data in a TMPDIR whose path neither a socket nor ceph.conf can have', () => {
+    const temporary = join(directory, 'a#'.repeat(70))
+    mkdirSync(temporary)
+    const script = 'echo "$CEPH_CONF"; ls "$TMPDIR"/*/ceph.conf; "$0" bin/monclave status'
+    const { status, stdout, stderr } = monclave(['run', ...ONE, '--', 'sh', '-c', script, process.execPath], {
+      ...process.env,
+      TMPDIR: temporary,
+    })
+    assert.equal(status, 0, stderr)
+    const [conf = '', inTemporary = ''] = stdout.split('\n')
+    assert.ok(inTemporary.startsWith(temporary), stdout)
+    assert.deepEqual(
+      [readdirSync(temporary), lstatSync(dirname(conf), { throwIfNoEntry: false })],
+      [[], undefined],
+    )
+  })
+
+  it('chooses free ports with --port 0, and kills and starts one monitor', () => {
+    const dir = ['--dir', join(directory, 'free')]
+    assert.equal(monclave(['run', '--detach', '--port', '0', '--pool', 'p:rbd', ...ONE, ...dir]).status, 0)
+    try {
+      assert.equal(monclave(['kill', 'mon.a', ...dir]).status, 0)
+      assert.match(monclave(['status', ...dir]).stdout, /^mon\.a .* not running\n$/)
+      assert.match(monclave(['start', 'osd.0', ...dir]).stderr, /no daemon osd\.0; the cluster has mon\.a\n/)
+      assert.equal(monclave(['start', 'mon.a', ...dir]).status, 0)
+      const { stdout } = monclave(['status', ...dir])
+      assert.match(stdout, /^pool p +replicated, size 3 +8 PGs +rbd\n\nstatus page of mon\.a +http:/m)
+    } finally {
+      monclave(['stop', ...dir])
+    }
   })
 
   it('creates pools and sets options, also at a later start, and only a temporary cluster allows deletion', async () => {
@@ -127,7 +161,7 @@ describe('monclave run for scripts', () => {
     const env = { ...process.env, PATH: directory }
     for (const how of [['--detach'], ['--', process.execPath, '--version']]) {
       const { status, stdout, stderr } = monclave(
-        ['run', '--dir', others, ...ONE, '--osds', '1', ...how],
+        ['run', '--dir', others, ...ONE, ...NEVER_FETCHED, '--osds', '1', ...how],
         env,
       )
       assert.equal(status, 1)

@@ -8,7 +8,7 @@ import {
   commandVariables,
   gatewayFile,
   writeClientFiles,
-} from '../../../src/launch/gateway.ts'
+} from '../../../src/launch/gateway-client.ts'
 
 describe('the environment of a gateway’s clients', () => {
   const directory = mkdtempSync(join(tmpdir(), 'gateway-'))

@@ -1,0 +1,55 @@
+/** `monclave fetch`: downloads the RocksDB library and, on request, the programs of a Ceph release. */
+import { Command, Option } from 'commander'
+import * as E from 'fp-ts/lib/Either.js'
+import { releaseName } from '../codec/type/release.ts'
+import { parseRelease, SUITES } from '../launch/fetched-ceph.ts'
+import { rocksdbFrom } from '../node/rocksdb.ts'
+
+interface FetchArguments {
+  readonly ceph?: string
+  readonly mirror?: string
+  readonly keyring?: string
+  readonly forProgram?: boolean
+}
+
+type Print = (text: string) => void
+
+const RELEASES = [...SUITES.keys()].map((release) => `${releaseName(release)} (${release})`).join(', ')
+
+export const fetchCommand = (finish: (code: number) => void, write: Print, writeError: Print): Command =>
+  new Command('fetch')
+    .summary('download the RocksDB library, and with --ceph the daemons and tools of a Ceph release')
+    .description(
+      'download the RocksDB library now, for use without network; `run` downloads it when needed\n\n' +
+        'With --ceph, also download the daemons and tools of a Ceph release from Debian, for `run --release`, and print their ' +
+        'directory. This needs apt and dpkg-deb, but not root.',
+    )
+    .option('--ceph <release>', `one of ${RELEASES}`)
+    .option('--mirror <url>', 'a mirror of Debian (default: that of apt on this machine, or deb.debian.org)')
+    .option('--keyring <file>', 'the keys that may have signed the mirror (default: Debian’s)')
+    .addOption(new Option('--for-program', 'print an error on stdout').hideHelp())
+    .action(async (args: FetchArguments) => {
+      const result = await fetchAll(args)
+      if (E.isLeft(result)) (args.forProgram === true ? write : writeError)(result.left)
+      else if (result.right !== undefined) write(result.right)
+      finish(E.isLeft(result) ? 1 : 0)
+    })
+
+/** Returns the root of the Ceph release, if one is asked for. Errors: a message for the user. */
+const fetchAll = async (args: FetchArguments): Promise<E.Either<string, string | undefined>> => {
+  const { ceph, mirror, keyring } = args
+  const release = parseRelease(ceph ?? '')
+  if (ceph !== undefined && !SUITES.has(release ?? 0))
+    return E.left(`--ceph ${ceph}: Debian has ${RELEASES}; for another release, use monclave run --ceph-root`)
+  if (ceph === undefined && (mirror ?? keyring) !== undefined)
+    return E.left('--mirror and --keyring need --ceph')
+  if (mirror !== undefined && !/^[\w+]+:\S+$/.test(mirror))
+    return E.left(`--mirror ${mirror}: expected a URL`)
+  // Loaded only here: other commands download the library by running `monclave fetch` in a child process.
+  const { fetchRocksdb } = await import('../node/fetch-rocksdb.ts')
+  const library = await rocksdbFrom(fetchRocksdb)()
+  if (E.isLeft(library)) return E.left(library.left.message)
+  if (ceph === undefined || release === undefined) return E.right(undefined)
+  const { fetchCeph } = await import('../launch/fetch-ceph.ts')
+  return fetchCeph(release, { mirror, keyring }, process.stderr)
+}

@@ -1,0 +1,122 @@
+/**
+ * Runs the programs of another root file system without privileges: through that root's own dynamic loader, with its libraries, its
+ * plugins and its Python. A mount namespace would need root, or user namespaces, which containers and Ubuntu forbid by default.
+ */
+import * as E from 'fp-ts/lib/Either.js'
+import {
+  closeSync,
+  existsSync,
+  mkdirSync,
+  openSync,
+  readdirSync,
+  readSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs'
+import { join } from 'node:path'
+import { shellQuote } from '../base/shell-quote.ts'
+import { trySystemCall } from '../node/os/system-error.ts'
+import { toolsDirectory } from './environment.ts'
+import type { ClusterFiles } from './local-cluster.ts'
+
+/** A command line, and the changes to its environment; an undefined value removes the variable. */
+interface Invocation {
+  readonly command: readonly string[]
+  readonly variables: Readonly<Record<string, string | undefined>>
+}
+
+const PROGRAM_DIRECTORIES = ['usr/local/bin', 'usr/bin', 'usr/sbin']
+const LOADS_PLUGINS = /^(?:ceph-(?:osd|mgr|mds)|radosgw(?:-admin)?)$/
+/** Ceph's programs, except the monitor, which is this package's. */
+const TOOL = /^(?!ceph-mon$)(?:ceph|rados|rbd|(?:crush|monmap|osdmap)tool$)/
+const FIRST_LINE_BYTES = 64
+
+const namesIn = (directory: string): readonly string[] =>
+  E.getOrElse((): string[] => [])(trySystemCall(() => readdirSync(directory)))
+
+const existing = (directories: readonly string[], name: string): readonly string[] =>
+  directories.map((directory) => join(directory, name)).filter((path) => existsSync(path))
+
+/** The directories of shared libraries, in Debian's layout and in Fedora's. */
+const libraryDirectories = (root: string): readonly string[] => {
+  const triplet = `${process.arch === 'arm64' ? 'aarch64' : 'x86_64'}-linux-gnu`
+  const names = ['usr/local/lib', `usr/lib/${triplet}`, `lib/${triplet}`, 'usr/lib64', 'usr/lib']
+  return names.flatMap((name) => existing([root], name))
+}
+
+export const programInRoot = (root: string, program: string): string | undefined =>
+  PROGRAM_DIRECTORIES.flatMap((name) => existing([join(root, name)], program))[0]
+
+/** The `#!` line of a script; undefined for a binary. */
+const interpreterOf = (path: string): string | undefined => {
+  const bytes = Buffer.alloc(FIRST_LINE_BYTES)
+  trySystemCall(() => {
+    const fd = openSync(path, 'r')
+    readSync(fd, bytes)
+    closeSync(fd)
+  })
+  return /^#!.*/.exec(bytes.toString('latin1'))?.[0]
+}
+
+/** The options whose defaults are absolute paths of the machine on which Ceph is installed. */
+const pluginOptions = (root: string, libraries: readonly string[]): readonly string[] =>
+  Object.entries({
+    'plugin-dir': existing(libraries, 'ceph/erasure-code/..'),
+    'erasure-code-dir': existing(libraries, 'ceph/erasure-code'),
+    'osd-class-dir': existing(libraries, 'rados-classes'),
+    'mgr-module-path': existing([join(root, 'usr/local'), join(root, 'usr')], 'share/ceph/mgr'),
+  }).flatMap(([name, [path]]) => (path === undefined ? [] : [`--default-${name}=${path}`]))
+
+/** How to run a command line with the program of `root`; without a root, with the one in PATH. */
+export const invocationOf = (root: string | undefined, commandLine: readonly string[]): Invocation => {
+  if (root === undefined) return { command: commandLine, variables: {} }
+  const [program = '', ...args] = commandLine
+  const path = programInRoot(root, program) ?? join(root, 'usr/bin', program)
+  const libraries = libraryDirectories(root)
+  const [loader] = libraries.flatMap((directory) =>
+    namesIn(directory).flatMap((name) => (name.startsWith('ld-linux') ? [join(directory, name)] : [])),
+  )
+  const interpreter = interpreterOf(path)
+  const isPython = interpreter?.includes('python') === true
+  if (loader === undefined || (interpreter !== undefined && !isPython))
+    return { command: [path, ...args], variables: {} }
+  // An option instead of LD_LIBRARY_PATH, which the machine's own programs would inherit from a daemon.
+  const libraryPath = [...existing(libraries, 'ceph'), ...libraries].join(':')
+  return {
+    command: [
+      ...[loader, '--inhibit-cache', '--library-path', libraryPath],
+      ...(isPython ? [join(root, 'usr/bin/python3')] : []),
+      ...[path, ...args],
+      ...(LOADS_PLUGINS.test(program) ? pluginOptions(root, libraries) : []),
+    ],
+    variables: {
+      PYTHONHOME: join(root, 'usr'),
+      PYTHONNOUSERSITE: '1',
+      PYTHONPATH: undefined,
+      OPENSSL_MODULES: existing(libraries, 'ossl-modules')[0],
+      CEPH_LIB: undefined,
+    },
+  }
+}
+
+const toolScript = (root: string, tool: string): string => {
+  const { command, variables } = invocationOf(root, [tool])
+  const lines = Object.entries(variables).map(([name, value]) =>
+    value === undefined ? `unset ${name}` : `export ${name}=${shellQuote(value)}`,
+  )
+  return ['#!/bin/sh', ...lines, `exec ${command.map(shellQuote).join(' ')} "$@"\n`].join('\n')
+}
+
+/** Writes a script for each of Ceph's tools in `root` to the cluster's directory, for PATH; without a root, none. Errors: a message for the user. */
+export const writeTools = (cluster: ClusterFiles, root: string | undefined): E.Either<string, void> => {
+  const directory = toolsDirectory(cluster)
+  return E.mapLeft((why: string) => `${directory}: ${why}`)(
+    trySystemCall(() => {
+      rmSync(directory, { recursive: true, force: true })
+      if (root === undefined) return
+      mkdirSync(directory)
+      for (const tool of PROGRAM_DIRECTORIES.flatMap((name) => namesIn(join(root, name))))
+        if (TOOL.test(tool)) writeFileSync(join(directory, tool), toolScript(root, tool), { mode: 0o755 })
+    }),
+  )
+}

@@ -1,0 +1,85 @@
+/** The certificate authority of a local cluster, and the gateway's certificate. */
+import * as E from 'fp-ts/lib/Either.js'
+import { generateKeyPairSync, randomUUID } from 'node:crypto'
+import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { rootCertificates } from 'node:tls'
+import { trySystemCall } from '../node/os/system-error.ts'
+import { invocationOf, programInRoot } from './ceph-root.ts'
+import { runForOutput } from './child-process.ts'
+import { TRUST_VARIABLES, tlsFile } from './gateway-client.ts'
+import type { ClusterFiles } from './local-cluster.ts'
+
+/** Python 3.13 and later insist on the key usage and the key identifiers. */
+const OPENSSL_CONF = `[req]
+distinguished_name = name
+[name]
+[authority]
+basicConstraints = critical, CA:true
+keyUsage = critical, keyCertSign
+subjectKeyIdentifier = hash
+[gateway]
+keyUsage = critical, digitalSignature
+extendedKeyUsage = serverAuth
+authorityKeyIdentifier = keyid
+subjectAltName = IP:127.0.0.1, DNS:localhost
+`
+const DAYS = '-days 3650'
+/** Where Debian and Fedora keep the machine's authorities. */
+const SYSTEM_BUNDLES = ['/etc/ssl/certs/ca-certificates.crt', '/etc/pki/tls/certs/ca-bundle.crt']
+
+const createCertificates = async (
+  cluster: ClusterFiles,
+  root: string | undefined,
+): Promise<E.Either<string, void>> => {
+  const at = (name: string): string => tlsFile(cluster, name)
+  const written = trySystemCall(() => {
+    mkdirSync(at(''), { recursive: true })
+    writeFileSync(at('openssl.cnf'), OPENSSL_CONF)
+    for (const name of ['ca.key', 'rgw.key']) {
+      const { privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' })
+      writeFileSync(at(name), privateKey.export({ type: 'pkcs8', format: 'pem' }), { mode: 0o600 })
+    }
+  })
+  if (E.isLeft(written)) return written
+  const opensslRoot = root !== undefined && programInRoot(root, 'openssl') !== undefined ? root : undefined
+  const request = 'req -new -config openssl.cnf -subj'
+  for (const line of [
+    `${request} /CN=monclave-${randomUUID()} -key ca.key -x509 -extensions authority ${DAYS} -out ca.new`,
+    `${request} /CN=localhost -key rgw.key -out rgw.csr`,
+    `x509 -req -in rgw.csr -CA ca.new -CAkey ca.key -set_serial 1 -extfile openssl.cnf -extensions gateway ${DAYS} -out rgw.pem`,
+  ]) {
+    const { command, variables } = invocationOf(opensslRoot, ['openssl', ...line.split(' ')])
+    const result = await runForOutput(command, { variables, cwd: at('') })
+    if (E.isLeft(result)) return E.left(`TLS needs the program openssl: ${result.left}`)
+  }
+  return trySystemCall(() => {
+    // Without its key, the authority cannot vouch for any other server, so that it is safe to trust.
+    for (const name of ['ca.key', 'rgw.csr', 'openssl.cnf']) rmSync(at(name))
+    renameSync(at('ca.new'), at('ca.pem'))
+  })
+}
+
+/**
+ * Creates the certificates unless they exist, and a bundle of the cluster's authority and those that the user trusts already: the
+ * variables that name the bundle replace a client's authorities. Errors: a message for the user.
+ */
+export const prepareTls = async (
+  cluster: ClusterFiles,
+  root: string | undefined,
+): Promise<E.Either<string, void>> => {
+  const authority = tlsFile(cluster, 'ca.pem')
+  const created = existsSync(authority) ? E.right(undefined) : await createCertificates(cluster, root)
+  const certificatesIn = (path: string): readonly string[] =>
+    E.getOrElse(() => '')(trySystemCall(() => readFileSync(path, 'utf8'))).match(
+      /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g,
+    ) ?? []
+  const system = SYSTEM_BUNDLES.flatMap(certificatesIn)
+  const named = [authority, ...TRUST_VARIABLES.flatMap((name) => process.env[name] ?? [])]
+  const all = new Set([...named.flatMap(certificatesIn), ...(system.length > 0 ? system : rootCertificates)])
+  return E.mapLeft((why: string) => `${join(authority, '..')}: ${why}`)(
+    E.flatMap(created, () =>
+      trySystemCall(() => writeFileSync(tlsFile(cluster, 'bundle.pem'), [...all, ''].join('\n'))),
+    ),
+  )
+}

@@ -118,9 +118,10 @@ const parseLines = (lines: readonly string[]): E.Either<string, readonly Runbook
 
 /** If all commands follow a `#`, that is root's prompt. Errors: a message that begins with a line number. */
 export const parseRunbook = (text: string): E.Either<string, readonly RunbookCommand[]> => {
-  const lines = text.split(/\r\n|[\r\n]/)
+  // Web pages and word processors put no-break spaces between words.
+  const lines = text.replace(/[^\S\r\n]/g, ' ').split(/\r\n|[\r\n]/)
   const parsed = parseLines(lines)
   return E.isRight(parsed) && parsed.right.length > 0 && parsed.right.every(({ words }) => words[0] === '#')
-    ? parseLines(lines.map((line) => line.replace(AFTER_HASH.test(line) ? /^\s*#/ : /^\s*# /, '')))
+    ? parseLines(lines.map((line) => line.replace(AFTER_HASH.test(line) ? /^\s*#/ : /^\s*#\s/, '')))
     : parsed
 }

@@ -125,6 +125,9 @@ const placeWithout = (map: OsdMap, { poolId, state }: TrackedPg): Placement => {
   return { ...NO_PLACEMENT, up, acting: acting.some(isOsd) ? acting : up }
 }
 
+/** The outages of PGs that recovery does not end. */
+const LASTING_RISKS = ['unmapped', 'down', 'inactive']
+
 /** Of findings of one kind, the last is kept. */
 const distinct = (findings: readonly Finding[]): readonly Finding[] => [
   ...new Map(findings.map((finding) => [finding.kind, finding])).values(),
@@ -173,6 +176,7 @@ const judgeFailure = (
     const later = leaving.length === 0 ? [] : [...pgFindings(tracker.risks), ...ofSpace]
     const findings = distinct([...atOnce, ...later])
     const added = later.filter(({ kind }) => !atOnce.some((finding) => finding.kind === kind))
+    const lasting = pgFindings(new Map([...tracker.risks].filter(([risk]) => LASTING_RISKS.includes(risk))))
     const { movedPgs, movedBytes } = tracker.totals
     return {
       name: map.crush.itemNames.get(id) ?? '',
@@ -180,7 +184,8 @@ const judgeFailure = (
       findings,
       verdict: verdictOf(findings),
       ioVerdict: verdictOf(atOnce),
-      recoveryVerdict: leaving.length === 0 ? undefined : verdictOf(added),
+      recoveryVerdict:
+        leaving.length === 0 ? undefined : verdictOf([...added, ...lasting, ...quorum.findings]),
       quorum,
       fits,
       fullest,

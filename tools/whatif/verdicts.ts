@@ -29,8 +29,12 @@ const MONCLAVE = resolve(import.meta.dirname, '../../bin/monclave')
 /** Seconds without a reply after which requests count as hung. An all-clear gets longer, so that a slow machine does not refute it. */
 const PATIENCE_S = { allClear: 40, trouble: 15, other: 8 }
 const SHORT_WAIT_POLLS = 50
-/** The options in the cluster's ceph.conf that its files do not show. */
-const ALLOWED = ['--set=mon_allow_pool_delete=true', '--set=mon_allow_pool_size_one=true']
+/** What the cluster's files do not show: options of its ceph.conf, and that one monitor has a machine of its own. */
+const NOT_IN_FILES = [
+  '--set=mon_allow_pool_delete=true',
+  '--set=mon_allow_pool_size_one=true',
+  '--mon=c=none',
+]
 /** The time for the monitor's tick and for the OSDs' reports. */
 const REACTION_MS = 2500
 /** The sources of steps take turns, each with the source of the trouble that comes first, if any. */
@@ -170,7 +174,7 @@ const runTrial = async (
   const codes = [
     answer.status,
     ...inputs.map((files) => {
-      const { status, stderr } = whatif(line, ...files, ...ALLOWED)
+      const { status, stderr } = whatif(line, ...files, ...NOT_IN_FILES)
       if (!files.includes(oldDump?.[1] ?? '')) assert.notEqual(status, 3, stderr)
       return status
     }),

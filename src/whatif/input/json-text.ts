@@ -2,8 +2,8 @@
 import * as E from 'fp-ts/lib/Either.js'
 import * as t from 'io-ts'
 
-/** The lines that Ceph prints to stderr, which collectors save with the output. */
-const STATUS_LINE = /^(?:report \d+|dumped [\w ,]+|ok)$/
+/** The lines that Ceph prints to stderr, which collectors save with the output, and the end of a block in Markdown. */
+const STATUS_LINE = /^(?:report \d+|dumped [\w ,]+|ok|```)$/
 const HEAD_BYTES = 4096
 
 const startOf = (text: string): number =>

@@ -82,6 +82,15 @@ describe('the survey of all failures', () => {
       'host0 available available -',
       'host1 unavailable unavailable -',
     ])
+    const strict = (size: number): string | undefined =>
+      right(
+        surveyFailures(
+          replicated(`osd pool set replicated size ${size} then osd pool set replicated min_size ${size}`),
+          'host',
+          ASSUMED,
+        ),
+      ).failures[0]?.recoveryVerdict
+    assert.deepEqual([strict(2), strict(4)], ['available', 'unavailable'])
     assert.ok(verdicts('osd pause').every((row) => row.includes('unavailable unavailable')))
     assert.deepEqual(verdicts('osd pool set none size 2'), [])
   })
@@ -144,6 +153,7 @@ describe('a runbook', () => {
     for (const line of [
       '# ceph osd pause',
       '#ceph osd pause',
+      '#\u00a0ceph\u00a0osd pause',
       '# ceph -s; ceph osd pause',
       '# down host1',
       '# systemctl stop ceph.target',

@@ -25,7 +25,9 @@ describe('a quorum stays from ten seconds after the beginning of a fault', () =>
     ['peon', 2, '01'],
   ] as const)
     it(`without a ${what} that loses a fifth of its packets`, async () => {
-      const { ranks, faults } = await quorumAfter(3, { faults: [{ kind: 'lossy', mon, share: 0.2 }] })
+      // Detection may take a little over ten seconds, so the one election that is allowed can fall into the trial.
+      const trial = { faults: [{ kind: 'lossy', mon, share: 0.2 }], forMs: 30_000 } as const
+      const { ranks, faults } = await quorumAfter(3, trial)
       assert.equal(ranks, expected)
       assert.match(faults.join(), /on probation.*packet loss/)
     })

@@ -104,6 +104,8 @@ export type MonitorEffect =
   | { readonly _tag: 'StartJob'; readonly job: number; readonly work: StoreWork<unknown> }
   /** Measures the disk usage; the result arrives as the event DiskMeasured. */
   | { readonly _tag: 'MeasureDisk' }
+  /** Reads TCP's counters for each peer monitor; a loss arrives as the event SegmentsLost. */
+  | { readonly _tag: 'MeasureLoss' }
   | { readonly _tag: 'Trace'; readonly line: TraceStep }
   /** Stops the process; with `again`, stops everything and starts again from the data directory. */
   | { readonly _tag: 'Exit'; readonly code: number; readonly reason: string; readonly again?: true }

@@ -21,6 +21,8 @@ import { packEffects } from './commit/packing.ts'
 import { reloadPaxos, runPaxos } from './commit/paxos.ts'
 import { handleEncodingDone, maybePropose } from './commit/proposal.ts'
 import { refreshServices } from './commit/refresh.ts'
+import { watchDisk } from './disk/latency.ts'
+import { handleDurableWriteDone } from './disk/peer.ts'
 import type { MonitorEffect } from './effect.ts'
 import type { MonitorEvent } from './event.ts'
 import { handleProposalCommitted, handleProposalFailed } from './leader/proposal-ended.ts'
@@ -28,7 +30,8 @@ import { catchUpServices, readDaemonVersions } from './leader/tick-services.ts'
 import { askConfirmation, nextConfirmation } from './lease/confirm.ts'
 import { handleLeaseWanted } from './lease/lease.ts'
 import { holdWritten } from './lease/reader.ts'
-import { countLogin } from './peer/situation.ts'
+import { markPeerAlive, handlePeerLost } from './liveness/failure-detector.ts'
+import { countLogin } from './liveness/overload.ts'
 import { appendClusterLog } from './log/cluster-log.ts'
 import { logOverallHealth, logProposedHealth } from './log/health-log.ts'
 import { logRefusal } from './log/refusal-log.ts'
@@ -41,11 +44,11 @@ import {
   handleRefreshed,
   handleSessionClosed,
 } from './order.ts'
-import { effectiveMonmap } from './peer/address.ts'
 import { endAbstentionIfRecovered } from './quorum/admission/abstention.ts'
 import { probeIfOutsider } from './quorum/admission/refusal.ts'
 import { bootstrap } from './quorum/bootstrap.ts'
 import { runElection } from './quorum/election.ts'
+import { effectiveMonmap } from './quorum/move.ts'
 import { handleRequestJobDone, sendReplies } from './request/reply-queue.ts'
 import { runOrRollBack } from './request/rollback.ts'
 import { dispatch } from './request/dispatch.ts'
@@ -78,10 +81,14 @@ import { handleAdminRequest } from './tell/tell.ts'
 import { withSamples, withIncrements } from './tell/counter-values.ts'
 import { Turn } from './turn.ts'
 import { TIMERS } from './timers.ts'
-import { handleAccepted } from './heartbeat/commit.ts'
-import { recordSync, watchDisk } from './heartbeat/disk.ts'
-import { handlePeerLost, hurry, observeMessage, reviewLinks } from './heartbeat/heartbeat.ts'
-import { postponeJoin } from './heartbeat/pre-vote.ts'
+import {
+  handleLinkLost,
+  handleSegmentsLost,
+  observeMessage,
+  reviewLinks,
+  suspectLinks,
+} from './link/heartbeat.ts'
+import { postponeJoin } from './link/pre-vote.ts'
 
 /** A turn that may change all parts of the state. */
 type FullTurn = Turn<Owner>
@@ -146,10 +153,8 @@ const PLAIN_TASKS = {
   ProposalCommitted: handleProposalCommitted,
   Active: handleActive,
   Scrub: startScrub,
-  LeaseWanted: (turn: FullTurn): void => {
-    handleLeaseWanted(turn)
-    hurry(turn)
-  },
+  LeaseWanted: handleLeaseWanted,
+  SuspectLinks: suspectLinks,
   ReviewLinks: reviewLinks,
   PostponeJoin: postponeJoin,
   LoggedIn: countLogin,
@@ -186,8 +191,8 @@ const runTask = (turn: FullTurn, task: Task): void => {
       }
       syncStart(turn, task.provider, task.full)
       return
-    case 'Accepted':
-      handleAccepted(turn, task)
+    case 'LinkLost':
+      handleLinkLost(turn, task.rank, task.isRefused)
       return
     case 'StoreChanged':
       reloadPaxos(turn, task.action)
@@ -268,6 +273,9 @@ const handleEvent = (turn: FullTurn, event: MonitorEvent): void => {
       handlePeerLost(turn, event.addrs, event.isRefused)
       handleProviderLost(turn, event.addrs, event.isRefused)
       return
+    case 'SegmentsLost':
+      handleSegmentsLost(turn, event.connection, event.segments)
+      return
     case 'RemoteReset':
       resetSession(turn, event.connection)
       handleProviderReset(turn, event.connection)
@@ -329,8 +337,11 @@ const handleMessage = (
 }
 
 const handleReady = (turn: FullTurn, connection: number, peer: Peer): void => {
-  if (peer.type === ENTITY_TYPE.mon)
-    probeIfOutsider(turn, rankOfAddrs(effectiveMonmap(turn.state), peer.addrs))
+  if (peer.type === ENTITY_TYPE.mon) {
+    const rank = rankOfAddrs(effectiveMonmap(turn.state), peer.addrs)
+    markPeerAlive(turn, rank)
+    probeIfOutsider(turn, rank)
+  }
   // Only peers that send requests get a session. On this monitor's own connection to a manager, the monitor is the client.
   if (peer.incoming || peer.type !== ENTITY_TYPE.mgr) openSession(turn, connection, peer)
 }
@@ -352,7 +363,7 @@ const handleWriteDone = (turn: FullTurn, write: number): void => {
   turn.update({ writes: rest, store: turn.state.store.withOldestFlushed() })
   if (finishedWrite.latency !== undefined)
     turn.measure(finishedWrite.latency, turn.awakeMs - finishedWrite.sinceMs)
-  if (finishedWrite.durable) recordSync(turn, turn.awakeMs - finishedWrite.sinceMs)
+  if (finishedWrite.durable) handleDurableWriteDone(turn, turn.awakeMs - finishedWrite.sinceMs)
   if (finishedWrite.then === undefined) return
   if (finishedWrite.then.machine === 'election')
     turn.defer({ _tag: 'Election', event: finishedWrite.then.event })

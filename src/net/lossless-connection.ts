@@ -29,7 +29,7 @@ import {
 } from './msgr2/session.ts'
 import { createOpeningParams, type Connection, type NetContext } from './net-context.ts'
 import { isReadyFrame, messageFrame } from './ready-frame.ts'
-import type { Cancel } from './system.ts'
+import type { Cancel, CountSegments } from './system.ts'
 
 /** The peer's id and features, from its IDENT frame. */
 interface PeerIdent {
@@ -134,6 +134,11 @@ export class LosslessConnection implements Connection, LinkHandler {
     const oldest = fifoPeek(this.session.sent)
     const transferMs = oldest === undefined ? 0 : (1000 * messageBytes(oldest)) / LINK_RATE_MIN
     return KEEPALIVES_MAX + Math.floor(Math.min(transferMs, TRANSFER_MS_MAX) / this.net.limits.keepaliveMs)
+  }
+
+  measureLoss(countSegments: CountSegments): void {
+    const segments = this.link?.takeLoss(countSegments)
+    if (segments !== undefined) this.net.emit({ _tag: 'SegmentsLost', connection: this.id, segments }, true)
   }
 
   breakSocket(reason: string): void {

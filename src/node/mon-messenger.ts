@@ -29,7 +29,7 @@ const membershipOf = ({ quorum: { ranks }, rank, monmap }: MonitorState): Member
 })
 
 export const createMonMessenger = (
-  { clock, randomBytes, scheduler, network, limits }: System,
+  { clock, randomBytes, scheduler, network, countSegments, limits }: System,
   { addrs, logger }: MonitorSetup,
   state: () => MonitorState,
   entropy: EntropyPool,
@@ -59,6 +59,7 @@ export const createMonMessenger = (
     membership: () => membershipOf(state()),
     gcm: fastestGcm(),
     limitSendQueue,
+    countSegments,
     tooLargeReply,
     throttle: clientThrottle(() => isLowOnMemory(state()), clock.awakeMs),
     mustWait: (connection) => mustWait(state(), connection),

@@ -272,6 +272,8 @@ class Runtime {
         return
       case 'MeasureDisk':
         return void this.tasks.measureDisk()
+      case 'MeasureLoss':
+        return void this.messenger.measureLoss()
       case 'Trace':
         return void this.trace.write(effect.line)
       case 'Exit':

@@ -8,13 +8,20 @@ import type { MonitorEffect } from '../monitor/effect.ts'
 import type { MonitorState } from '../monitor/state.ts'
 import type { step } from '../monitor/step.ts'
 import type { Clock } from '../net/net-context.ts'
-import { type Network, NODE_NETWORK, NODE_SCHEDULER, type Scheduler } from '../net/system.ts'
+import {
+  type CountSegments,
+  type Network,
+  NODE_NETWORK,
+  NODE_SCHEDULER,
+  type Scheduler,
+} from '../net/system.ts'
 import type { Step } from '../watch/history.ts'
 import { BackgroundTasks } from './background-tasks.ts'
 import { reportCrash } from './crash-dump.ts'
 import type { UnstampedEvent } from './event-queue.ts'
 import { LIMITS, type Limits } from './limits.ts'
 import { awakeMs, bootMs, now, startOfClocks } from './os/clock.ts'
+import { countSegments } from './os/tcp-socket.ts'
 import { writeRelease } from './release-file.ts'
 import { type ServiceManager, notifyReady } from './service-manager.ts'
 import type { MonitorSetup } from './setup.ts'
@@ -37,6 +44,7 @@ export interface System {
   readonly randomBytes: (count: number) => Buffer
   readonly scheduler: Scheduler
   readonly network: Network
+  readonly countSegments: CountSegments
   readonly backgroundTasks: (
     setup: MonitorSetup,
     post: (event: UnstampedEvent) => void,
@@ -55,6 +63,7 @@ export const NODE_SYSTEM: System = {
   randomBytes,
   scheduler: NODE_SCHEDULER,
   network: NODE_NETWORK,
+  countSegments,
   backgroundTasks: (setup, post) => new BackgroundTasks(setup, post),
   watchMemory,
   writeRelease,

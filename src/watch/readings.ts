@@ -8,8 +8,7 @@ import type { ReadCounts } from '../store/kv.ts'
 import type { History } from './history.ts'
 import type { Traffic } from './traffic.ts'
 import { sessionCounts, type Clocks } from './view.ts'
-import { linkFaultsOf } from '../monitor/peer/faults.ts'
-import { isAway } from '../monitor/peer/state.ts'
+import { linkFaultsOf } from '../monitor/link/faults.ts'
 
 /** The data that a reading may use. */
 export interface ReadingInput {
@@ -112,22 +111,11 @@ const QUORUM: readonly Reading[] = [
   },
   {
     name: 'disk_slow',
-    help: '1 for a monitor whose disk hangs or is slow',
+    help: '1 for a monitor whose disk hangs or takes a second for a sync',
     kind: 'gauge',
     labels: ['mon'],
-    read: ({ state: { monmap, peers } }) =>
-      monmap.ranks.map((mon) => [peers.slowDisks.has(mon) ? 1 : 0, { mon }]),
-  },
-  {
-    name: 'commit_delay_seconds',
-    help: 'On the leader: how much later than a majority a member has accepted the last commit',
-    kind: 'gauge',
-    labels: ['mon'],
-    read: ({ state: { monmap, peers } }) =>
-      [...peers.commits.members].map(([rank, { addedMs }]) => [
-        addedMs / 1000,
-        { mon: monmap.ranks[rank] ?? '' },
-      ]),
+    read: ({ state: { monmap, diskLatency } }) =>
+      monmap.ranks.map((mon) => [diskLatency.slow.has(mon) ? 1 : 0, { mon }]),
   },
   {
     name: 'link_fault',
@@ -135,7 +123,7 @@ const QUORUM: readonly Reading[] = [
     kind: 'gauge',
     labels: ['mon'],
     read: ({ state }) => {
-      const own = linkFaultsOf(state).filter(({ from, to }) => from === state.config.name || from === to)
+      const own = linkFaultsOf(state).filter(({ from }) => from === state.config.name)
       return state.monmap.ranks.map((mon) => [own.some(({ to }) => to === mon) ? 1 : 0, { mon }])
     },
   },
@@ -144,8 +132,10 @@ const QUORUM: readonly Reading[] = [
     help: '1 for a monitor that refuses connections or is silent',
     kind: 'gauge',
     labels: ['mon'],
-    read: ({ state: { monmap, config, peers } }) =>
-      monmap.ranks.filter((mon) => mon !== config.name).map((mon) => [isAway(peers, mon) ? 1 : 0, { mon }]),
+    read: ({ state: { monmap, config, liveness } }) =>
+      monmap.ranks
+        .filter((mon) => mon !== config.name)
+        .map((mon) => [liveness.unreachable.has(mon) ? 1 : 0, { mon }]),
   },
 ]
 

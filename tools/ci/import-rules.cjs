@@ -10,7 +10,6 @@ const PURE = [
   'auth',
   'config',
   'pre-vote',
-  'detector',
   'election',
   'paxos',
   'service',
@@ -35,7 +34,6 @@ const MAY_IMPORT = {
   store: ['codec'],
   config: ['codec/type'],
   'pre-vote': [],
-  detector: ['pre-vote/plan[.]ts'],
   election: ['trace/record[.]ts'],
   paxos: ['store/(key|transaction|view)[.]ts', 'codec', 'message/mon-paxos[.]ts', 'trace/record[.]ts'],
   service: [
@@ -54,7 +52,6 @@ const MAY_IMPORT = {
     'store/(changes|key|long-range|transaction|read-error|view)[.]ts',
     'config',
     'pre-vote',
-    'detector',
     'election',
     'paxos',
     'service',
@@ -128,17 +125,6 @@ module.exports = {
       to: {},
     },
     ...Object.entries(MAY_IMPORT).map(directoryRule),
-    ...[
-      ['peer', 'lease|quorum|heartbeat'],
-      ['lease', 'quorum|heartbeat'],
-      ['quorum', 'heartbeat'],
-    ].map(([directory, later]) => ({
-      name: `monitor-${directory}-imports`,
-      severity: 'error',
-      comment: 'In monitor/, each of peer/, lease/, quorum/ and heartbeat/ may import only those before it.',
-      from: { path: `^src/monitor/${directory}/` },
-      to: { path: `^src/monitor/(${later})/` },
-    })),
     {
       name: 'commit-knows-no-requests',
       severity: 'error',

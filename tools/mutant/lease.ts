@@ -4,7 +4,7 @@ import { inFile, type MutantKind, world } from './mutant.ts'
 const lease = inFile('monitor/lease/lease.ts')
 const rule = inFile('monitor/lease/rule.ts')
 const reader = inFile('monitor/lease/reader.ts')
-const voteWait = inFile('monitor/quorum/vote-wait.ts')
+const detector = inFile('monitor/liveness/failure-detector.ts')
 
 export const LEASES: MutantKind = {
   title: 'leases',
@@ -67,10 +67,10 @@ export const LEASES: MutantKind = {
     ),
     lease('ShorterLeaseShortensWait', 'Math.max(untilMs, lease.readers.get(name) ?? 0)', 'untilMs'),
     lease('ElectionEndsLeases', 'untilMs > turn.awakeMs', 'untilMs < 0'),
-    inFile('monitor/heartbeat/heartbeat.ts')(
+    detector(
       'ResetEndsLease',
-      '  updateLink(turn, rank, afterRefusal(',
-      '  turn.update({ lease: { ...state.lease, readers: new Map() } } as object)\n  updateLink(turn, rank, afterRefusal(',
+      '  markUnreachable(turn, name)\n',
+      '    turn.update({ lease: { ...turn.state.lease, readers: new Map() } } as object)\n    markUnreachable(turn, name)\n',
     ),
     lease('RestartForgets', 'strictEpochOf(state) > 0n ?', 'strictEpochOf(state) < 0n ?'),
     lease('ElectionForgetsRestart', '      unknownReadersUntilMs,\n', ''),
@@ -88,7 +88,8 @@ export const LEASES: MutantKind = {
       "lease.rule === 'ceph' ? turn.awakeMs + CEPH_LEASE_WAIT_MS",
       "lease.rule === 'ceph' ? turn.awakeMs",
     ),
-    voteWait('MixedIsFast', 'if (areStrict && (', 'if ((areStrict || true) && ('),
+    detector('MixedIsFast', 'if (areStrict && (', 'if ((areStrict || true) && ('),
+    detector('IdlePeonsAreSilent', 'areIdle ? 2 : 1', '1', 'liveness'),
     lease('DesertedLeaderReads', 'hasLostMajority(turn) ? Infinity : turn.now', 'turn.now'),
     lease('UpgradeForgets', 'mayHaveUsedCephLeases(state) ?', 'false ?'),
     lease(

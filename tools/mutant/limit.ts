@@ -23,7 +23,7 @@ export const LIMITS: MutantKind = {
       'false',
       'liveness',
     ),
-    inFile('monitor/heartbeat/disk.ts')(
+    inFile('monitor/disk/latency.ts')(
       'CopiesWithSlowDisk',
       'sync.requester?.full !== true',
       'sync.requester === undefined',

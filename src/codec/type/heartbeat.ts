@@ -1,4 +1,4 @@
-/** The PeerMessage with which monitors measure their links and hold the pre-vote; see detector/ and pre-vote/plan.ts. */
+/** The PeerMessage with which monitors measure their links and hold the pre-vote; see monitor/link/ and pre-vote/plan.ts. */
 import * as t from 'io-ts'
 
 const Numbers = t.readonlyArray(t.number)
@@ -32,7 +32,7 @@ const LinkReport = t.type({
   quorumEpoch: t.number,
 })
 
-const FirstFields = t.type({
+export const Heartbeat = t.type({
   _tag: t.literal('Heartbeat'),
   /** Identifies the sender's process. */
   startedMs: t.number,
@@ -45,13 +45,10 @@ const FirstFields = t.type({
   /** How late the sender's rounds are, and how much delay its load may explain. */
   lagMs: t.number,
   slackMs: t.number,
-  /** For how many more rounds the sender's heartbeats are frequent. */
+  /** For how many more rounds the sender sends heartbeats. */
   roundsLeft: t.number,
   report: LinkReport,
 })
-
-/** From a leader: the members that keep delaying its commits, and the time within which an ACCEPT is punctual. Earlier versions send neither. */
-export const Heartbeat = t.intersection([FirstFields, t.partial({ late: Numbers, limitMs: t.number })])
 
 export type LinkReport = Readonly<t.TypeOf<typeof LinkReport>>
 export type Heartbeat = Readonly<t.TypeOf<typeof Heartbeat>>

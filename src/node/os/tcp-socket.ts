@@ -1,5 +1,6 @@
-/** An option of a TCP socket that Node.js does not expose. It is reached through libc, on Linux only. */
+/** The options and counters of a TCP socket that Node.js does not expose. They are reached through libc, on Linux only. */
 import koffi from 'koffi'
+import type { SegmentCounts } from '../../net/contract.ts'
 import { KERNEL_UNSENT_BYTES_MAX } from '../../net/limit.ts'
 import type { Socket } from '../../net/system.ts'
 
@@ -7,10 +8,15 @@ import type { Socket } from '../../net/system.ts'
 type NodeSocket = Socket & { readonly _handle?: { readonly fd?: number } | null }
 
 const IPPROTO_TCP = 6
+const TCP_INFO = 11
 const TCP_NOTSENT_LOWAT = 25
 const UNSENT_LIMIT_VALUE = Int32Array.of(KERNEL_UNSENT_BYTES_MAX)
+/** Byte offsets of u32 fields. Source: Linux include/uapi/linux/tcp.h, struct tcp_info. */
+const TCP_INFO_OFFSET = { totalRetrans: 100, dataSegsOut: 156, dsackDups: 216 }
+const TCP_INFO_BYTES = 220
 
 let setsockopt: ((...args: readonly [number, number, number, Int32Array, number]) => number) | undefined
+let getsockopt: ((...args: readonly [number, number, number, Uint32Array, Uint32Array]) => number) | undefined
 
 const descriptorOf = (socket: NodeSocket): number | undefined =>
   process.platform === 'linux' ? socket._handle?.fd : undefined
@@ -27,4 +33,20 @@ export const limitSendQueue = (socket: NodeSocket): void => {
   if (fd === undefined) return
   setsockopt ??= koffi.load(null).func('int setsockopt(int, int, int, void *, uint32_t)')
   setsockopt(fd, IPPROTO_TCP, TCP_NOTSENT_LOWAT, UNSENT_LIMIT_VALUE, UNSENT_LIMIT_VALUE.byteLength)
+}
+
+/**
+ * Reads the socket's counters; undefined if the kernel lacks one of them. A retransmission that the peer reports as a duplicate
+ * (D-SACK, RFC 2883) does not count as a loss.
+ */
+export const countSegments = (socket: NodeSocket): SegmentCounts | undefined => {
+  const fd = descriptorOf(socket)
+  if (fd === undefined) return undefined
+  getsockopt ??= koffi.load(null).func('int getsockopt(int, int, int, void *, void *)')
+  const [info, length] = [new Uint32Array(TCP_INFO_BYTES / 4), Uint32Array.of(TCP_INFO_BYTES)]
+  if (getsockopt(fd, IPPROTO_TCP, TCP_INFO, info, length) !== 0 || length[0] !== TCP_INFO_BYTES)
+    return undefined
+  const field = (offset: number): number => info[offset / 4] ?? 0
+  const { totalRetrans, dataSegsOut, dsackDups } = TCP_INFO_OFFSET
+  return { sent: field(dataSegsOut), lost: field(totalRetrans) - field(dsackDups) }
 }

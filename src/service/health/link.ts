@@ -1,4 +1,4 @@
-/** MON_LINK_FAULT: links between running monitors that are down or on probation, and monitors that keep restarting or delaying commits. */
+/** MON_LINK_FAULT: links between running monitors that are down or on probation, and monitors in a crash loop. */
 import { byBytes } from '../../base/ordered.ts'
 import { HEALTH, type HealthCheck } from '../../codec/type/health.ts'
 
@@ -17,15 +17,12 @@ const DESCRIPTIONS: ReadonlyMap<string, string> = new Map([
   ],
   ['refused', 'is down: connections are refused'],
   ['outages', 'is on probation: it is flapping, or one of the two processes keeps pausing'],
-  // Only an earlier version reports this.
   ['losses', 'is on probation: it loses packets'],
   ['delays', 'is on probation: messages are delayed, as by packet loss or congestion'],
 ])
 
 export const describeLinkFault = ({ from, to, fault }: LinkFault): string => {
   if (fault === 'restarts') return `mon.${to} is on probation: it keeps restarting`
-  if (from === to)
-    return `mon.${to} ${fault === '' ? 'is no longer on probation' : 'is on probation: it delays commits, as by packet loss, congestion or a lack of CPU time'}`
   const ends = [from, to].sort(byBytes).join(' and mon.')
   return `the link between mon.${ends} ${DESCRIPTIONS.get(fault) ?? `has the fault '${fault}'`}`
 }

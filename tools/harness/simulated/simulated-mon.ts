@@ -108,6 +108,7 @@ export const NOT_SIMULATED: ReadonlySet<MonitorEffect['_tag']> = new Set([
   'ClusterLogSent',
   'Maintain',
   'ReadAhead',
+  'MeasureLoss',
   'Trace',
 ] as const)
 

@@ -28,6 +28,7 @@ import type { Loop } from './loop.ts'
 import type { SimulatedNetwork } from './network.ts'
 import type { ClusterOptions } from './options.ts'
 import { Process } from './process.ts'
+import { SimulatedSocket } from './socket.ts'
 
 /** One in so many steps is run again, and must give the same. */
 const PURITY_PERIOD = 997
@@ -206,6 +207,7 @@ export class Monitor {
       startOfClocks: () => this.machine.startOfClocks(loop.now),
       randomBytes: (count) => random.bytes(count),
       network: network.of(process, this.index),
+      countSegments: (socket) => (socket instanceof SimulatedSocket ? socket.segmentCounts : undefined),
       backgroundTasks: (_, post) => ({
         run: () => Promise.resolve(),
         measureDisk: () => {

@@ -1,6 +1,6 @@
-/** Lasting faults on the simulated TCP of tools/sim. */
+/** Lasting faults on the simulated TCP of tools/sim, which also counts lost segments. */
 import assert from 'node:assert/strict'
-import { linkFaultsOf } from '../../../../src/monitor/peer/faults.ts'
+import { linkFaultsOf } from '../../../../src/monitor/link/faults.ts'
 import { describeLinkFaults } from '../../../../src/service/health/link.ts'
 import { endure, type Trial } from '../../../../tools/sim/lasting-fault.ts'
 import { Cluster } from '../../../../tools/sim/system/cluster.ts'
@@ -11,7 +11,7 @@ const quorumAfter = async (size: number, trial: Trial) => {
   const cluster = new Cluster({ size, seed: 1, writeMsMax, readMsMax: 0.2 })
   for (const mon of cluster.mons) mon.start()
   await cluster.until(
-    () => cluster.isQuorum(cluster.mons) && cluster.mons.every(({ state }) => state.peers.roundsLeft === 0),
+    () => cluster.isQuorum(cluster.mons) && cluster.mons.every(({ state }) => state.links.roundsLeft === 0),
   )
   await endure(cluster, { forMs: 8000, ...trial })
   const leader = cluster.leader()
@@ -24,17 +24,13 @@ describe('a quorum stays from ten seconds after the beginning of a fault', () =>
     ['leader', 0, '12'],
     ['peon', 2, '01'],
   ] as const)
-    it(`without a ${what} that loses a fifth of its packets`, async () => {
-      // Detection may take a little over ten seconds, so the one election that is allowed can fall into the trial.
-      const trial = { faults: [{ kind: 'lossy', mon, share: 0.2 }], forMs: 30_000 } as const
-      const { ranks, faults } = await quorumAfter(3, trial)
+    it(`without a ${what} that loses a tenth of its packets, which hardly delays heartbeats`, async () => {
+      const { ranks, faults } = await quorumAfter(3, { faults: [{ kind: 'lossy', mon, share: 0.1 }] })
       assert.equal(ranks, expected)
-      assert.match(faults.join(), /on probation.*packet loss/)
-    })
-
-  for (const mon of [0, 2])
-    it(`or changes once, if monitor ${mon} loses a tenth of its packets, which clients hardly feel`, async () => {
-      await quorumAfter(3, { faults: [{ kind: 'lossy', mon, share: 0.1 }], forMs: 30_000 })
+      assert.ok(
+        faults.includes('the link between mon.a and mon.c is on probation: it loses packets'),
+        faults.join(),
+      )
     })
 
   for (const [what, mons, share] of [

@@ -117,8 +117,7 @@ describe('with strict leases', () => {
       during.partition(0)
       assert.ok(writeMs(during, 1) <= 15_000)
       const after = overloaded(1)
-      // The next heartbeat tells the peers.
-      after.wait(10_200)
+      after.wait(10_000)
       after.partition(0)
       assert.ok(writeMs(after, 1) <= 2000)
     })

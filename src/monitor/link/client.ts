@@ -1,6 +1,6 @@
 /**
  * Makes the clients of a monitor that is left out, or cut off, move to the other monitors. It closes their sessions, and replies late to
- * their next handshake: a client connects to three monitors at once, and keeps the first that authenticates it. `ceph tell` still works.
+ * their next handshake: a client connects to three monitors at once, and keeps the first that authenticates it.
  *
  * Source: ceph src/mon/MonClient.cc MonClient::_add_conns, handle_auth_done; src/osd/OSD.cc OSD::ms_handle_connect, which repeats the
  *         OSD's reports in the new session.

@@ -17,7 +17,7 @@ const check = async (options: TlcOptions): Promise<TlcRun> => {
 }
 
 const MODELS = [
-  { module: 'spec/proof/MCMembershipInvariant.tla', states: 746 },
+  { module: 'spec/proof/MCMembershipInvariant.tla', states: 2515 },
   {
     module: 'spec/proof/MCLeaseInvariant.tla',
     config: 'spec/MCMonLease.cfg',

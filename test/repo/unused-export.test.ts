@@ -32,7 +32,6 @@ const FOR_TESTS = [
   'encodeMonCap',
   'encodeOsdInfo',
   'encodeServiceTicketRequest',
-  'entityNoneClient',
   // Defaults and names, for pure code that runs without a monitor.
   'DEFAULT_AUTH_OPTIONS',
   'PAXOS_OPTIONS',

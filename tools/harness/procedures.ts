@@ -57,6 +57,8 @@ export type OfflineTool = (typeof OFFLINE_TOOLS)[number]
 export const MACHINE_NAMES: Names = ['a', 'b', 'c', 'd', 'e']
 /** Longer than Ceph's monitors need to probe, and to exit if they were removed. */
 const BOOT_MS = 4000
+/** Shorter than an election of Ceph's monitors, and longer than one of Monclave's. */
+const LATE_MS = 1500
 
 export const printMsgr2Addr = (addrs: EntityAddrvec): string =>
   printAddr(expectDefined(msgr2Addr(addrs), 'a msgr2 address'))
@@ -307,7 +309,14 @@ const PROCEDURES = {
       await injectInto(operator, operator.members, [])
       await operator.start(operator.members)
       await operator.judge()
-      await operator.start(lost)
+      // After a power failure, the survivors may be the last to boot.
+      const isLate = operator.random.chance(0.3)
+      if (isLate) await operator.stop(operator.members)
+      await (isLate ? operator.site.start(lost) : operator.start(lost))
+      if (isLate) {
+        await operator.site.wait(LATE_MS)
+        await operator.site.start(operator.members)
+      }
       await operator.site.wait(2 * BOOT_MS)
       await operator.judge()
       await operator.site.stop(lost, 'kill')
@@ -344,7 +353,9 @@ const PROCEDURES = {
       const name = random.pick(operator.unused)
       operator.enlist([name])
       await operator.create([name], operator.edited(current))
-      await site.inject(name, operator.edited(current))
+      // Each injection raises the epoch, perhaps beyond the cluster's.
+      for (let count = random.pick([1, 1, 4]); count > 0; count--)
+        await site.inject(name, operator.edited(current))
       await site.start([name])
     },
   },

@@ -45,8 +45,8 @@ const DURABILITY: readonly Mutant[] = [
   ),
   inFile('monitor/quorum/admission/intact.ts')(
     'TwoIntactOfFive',
-    'intact.length >= minIntact(ranks.length)',
-    'intact.length >= Math.min(2, minIntact(ranks.length))',
+    'intact.length >= needed',
+    'intact.length >= Math.min(2, needed)',
   ),
   inFile('monitor/quorum/admission/abstention.ts')(
     'AbstentionEndsAtElection',

@@ -20,13 +20,13 @@ export const MONMAPS: MutantKind = {
     bootstrap('ElectionKeepsSize', 'Math.max(map.ranks.length, 1)', 'Math.max(turn.state.election.size, 1)'),
     probeMessage(
       'OlderMonmapTaken',
-      'decoded.right.epoch <= monmap.epoch &&',
-      'decoded.right.epoch === monmap.epoch &&',
+      '!isNewerMonmap(turn.state, decoded.right, m.paxosLastVersion)',
+      'decoded.right.epoch === monmap.epoch && Boolean(isNewerMonmap)',
     ),
     probeMessage(
       'NewMonitorTakesAnyMonmap',
-      'hasEverJoined || hasAdoptedMonmap',
-      'hasEverJoined',
+      '    hasAdoptedMonmap ||',
+      '    (hasAdoptedMonmap && Boolean(0)) ||',
       'liveness',
     ),
     bootstrap(
@@ -55,8 +55,8 @@ export const MONMAPS: MutantKind = {
     paxos('MajorityOfQuorum', 'monCount: monmap.ranks.length', 'monCount: quorum.length'),
     inFile('monitor/quorum/election-message.ts')(
       'VotesUnderOlderMonmap',
-      'peerMap.right.epoch > state.monmap.epoch',
-      'peerMap.right.epoch > Infinity',
+      'if (isNewerMonmap(',
+      'if (Boolean(0) && isNewerMonmap(',
     ),
   ],
 }

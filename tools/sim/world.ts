@@ -10,6 +10,7 @@ import type { Workload } from './contract-clients.ts'
 import type { FaultName } from './fault.ts'
 import { LARGE_OPTIONS } from './large-writes.ts'
 import { drawLimits } from './limits.ts'
+import { stretchSetup } from './stretch-setup.ts'
 import type { ClusterOptions } from './system/options.ts'
 
 export interface World {
@@ -129,29 +130,6 @@ const movable = (random: Random, seed: number, founders: number): ClusterOptions
   monmap: { strategy: random.pick([ELECTION_STRATEGY.classic, ELECTION_STRATEGY.connectivity]) },
   hosts: Array.from({ length: 2 * MACHINES }, (_, place) => place),
 })
-
-/** Two sites, and the last monitor as their tiebreaker. */
-export const stretchSetup = (size: number): readonly Fields[] => {
-  const names = ['a', 'b', 'c', 'd', 'e'].slice(0, size)
-  return [
-    ...[0, 1].flatMap((id) => [
-      { prefix: 'osd create' },
-      { prefix: 'osd crush add', id, weight: 1, args: ['root=default', `datacenter=s${id}`, `host=h${id}`] },
-    ]),
-    { prefix: 'mon set election_strategy', strategy: 'connectivity' },
-    ...names.map((name, i) => ({
-      prefix: 'mon set_location',
-      name,
-      args: [`datacenter=s${i === size - 1 ? 2 : i % 2}`],
-    })),
-    {
-      prefix: 'mon enable_stretch_mode',
-      tiebreaker_mon: names.at(-1),
-      new_crush_rule: 'replicated_rule',
-      dividing_bucket: 'datacenter',
-    },
-  ]
-}
 
 const OF_ANY: readonly FaultName[] = [
   ...OUTAGES,

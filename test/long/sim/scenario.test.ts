@@ -6,7 +6,8 @@ import { runWithFaults, FaultRun } from '../../../tools/sim/fault-run.ts'
 import type { FaultName } from '../../../tools/sim/fault.ts'
 import { LARGE_OPTIONS } from '../../../tools/sim/large-writes.ts'
 import { drawLimits } from '../../../tools/sim/limits.ts'
-import { stretchSetup, type World, worldOf } from '../../../tools/sim/world.ts'
+import { stretchSetup } from '../../../tools/sim/stretch-setup.ts'
+import { type World, worldOf } from '../../../tools/sim/world.ts'
 
 /** Seeds are tried until the points are reached, so a change of the code that shifts a run does not fail the test. */
 const SEEDS_MAX = 12

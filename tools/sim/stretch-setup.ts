@@ -1,0 +1,25 @@
+/** The commands that put a simulated cluster into stretch mode. */
+import type { Fields } from '../harness/contract/workload.ts'
+
+/** Two sites, and the last monitor as their tiebreaker. */
+export const stretchSetup = (size: number): readonly Fields[] => {
+  const names = ['a', 'b', 'c', 'd', 'e'].slice(0, size)
+  return [
+    ...[0, 1].flatMap((id) => [
+      { prefix: 'osd create' },
+      { prefix: 'osd crush add', id, weight: 1, args: ['root=default', `datacenter=s${id}`, `host=h${id}`] },
+    ]),
+    { prefix: 'mon set election_strategy', strategy: 'connectivity' },
+    ...names.map((name, i) => ({
+      prefix: 'mon set_location',
+      name,
+      args: [`datacenter=s${i === size - 1 ? 2 : i % 2}`],
+    })),
+    {
+      prefix: 'mon enable_stretch_mode',
+      tiebreaker_mon: names.at(-1),
+      new_crush_rule: 'replicated_rule',
+      dividing_bucket: 'datacenter',
+    },
+  ]
+}

@@ -105,6 +105,12 @@ export class StoreRules implements Watcher {
     const [own, due] = [contentsOf(store), contentsOf(this.storeAt(last))]
     for (const key of new Set([...own.keys(), ...due.keys()])) {
       if (this.hasInjections && !isSettled && key.startsWith('monmap ')) continue
+      // As in Ceph, a monmap that was injected with an epoch beyond the cluster's stays until the cluster reaches that epoch.
+      if (
+        this.hasInjections &&
+        Number(/^monmap (\d+)$/.exec(key)?.[1]) > store.u64('monmap', 'last_committed')
+      )
+        continue
       assert.ok(due.has(key), wrong(`has ${key}`))
       assert.ok(own.get(key)?.equals(expectDefined(due.get(key), key)), wrong(`has not the right ${key}`))
     }

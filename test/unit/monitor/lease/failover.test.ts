@@ -11,11 +11,11 @@ import { SimulatedQuorum } from '../../../../tools/harness/simulated/simulated-q
 
 const STRICT = { monclave_strict_lease: 'true' }
 
-const strictQuorum = (seed: number, size = 3): SimulatedQuorum => {
+const strictQuorum = (seed: number, size = 3, options = {}): SimulatedQuorum => {
   const quorum = new SimulatedQuorum({
     size,
     seed,
-    options: STRICT,
+    options: { ...STRICT, ...options },
     writeMsMax: Array.from({ length: size }, () => 4),
   })
   quorum.startAll()
@@ -216,7 +216,8 @@ describe('with strict leases', () => {
 
   // Then the leader looks for silence as seldom as its peons reply, and two looks can fall between two replies.
   it('an idle quorum holds no election when replies are a little late', () => {
-    const quorum = strictQuorum(1)
+    // With some seeds, so many delays in a row put a link on probation, which is not the subject here.
+    const quorum = strictQuorum(1, 3, { monclave_probation_max: '0' })
     const { epoch } = quorum.mon(0).state.quorum
     quorum.lateness = { chance: 0.5, msMax: 100 }
     for (let i = 0; i < 30; i++) {

@@ -158,8 +158,10 @@ export class RealDeployment implements Deployment {
   }
 
   readonly waitFor = async (holds: () => Promise<boolean>): Promise<boolean> => {
-    for (const endMs = Date.now() + PATIENCE_MS; Date.now() < endMs; await sleep(POLL_MS))
+    for (const endMs = Date.now() + PATIENCE_MS; Date.now() < endMs;) {
       if (await holds()) return true
+      await sleep(POLL_MS)
+    }
     return false
   }
 

@@ -48,7 +48,10 @@ const deploymentOf = (run: FaultRun): Deployment => {
     assert.equal(result, 0, text)
     return data
   }
-  const offline = (change: () => void): Promise<void> => Promise.resolve(change())
+  const offline = (change: () => void): Promise<void> => {
+    change()
+    return Promise.resolve()
+  }
   return {
     addrsOf: (name, hasMoved) => addrsOf(hasMoved ? secondPlace(monOf(name).index) : monOf(name).index),
     start: (names) => offline(() => names.forEach((name) => monOf(name).start())),
@@ -84,8 +87,10 @@ const deploymentOf = (run: FaultRun): Deployment => {
       return Promise.resolve(viewOf(mon))
     },
     waitFor: async (holds) => {
-      for (const endMs = cluster.now + PATIENCE_MS; cluster.now < endMs; await run.pass(POLL_MS))
+      for (const endMs = cluster.now + PATIENCE_MS; cluster.now < endMs;) {
         if (await holds()) return true
+        await run.pass(POLL_MS)
+      }
       return false
     },
     wait: (ms) => run.pass(ms),

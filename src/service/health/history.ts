@@ -11,6 +11,8 @@ export interface RefusedPeer {
   readonly difference: 'values' | 'monmap' | 'refusal'
   /** Whether its last message showed that it is in a quorum. */
   readonly isInQuorum?: boolean
+  /** Whether this process had admitted it before. */
+  readonly wasAdmitted?: boolean
   /** The `steadyMs` of its last message. */
   readonly heardMs: number
 }

@@ -99,21 +99,22 @@ const findDifference = (
 
 /**
  * Whether an operator has removed this monitor, by giving one of its peers a monmap without it. That peer need not have had all values,
- * so its history may differ. Like Ceph's monitor, this one obeys unless it serves in a quorum. Ceph's election would have waited for the
- * peer's reply, so a quorum that has just formed does not count.
+ * so its history may differ. Like Ceph's monitor, this one obeys when it boots. Ceph's election would have waited for the peer's reply,
+ * so a quorum that has just formed does not count. A process that has known the peer before was not lost, and obeys only without a quorum.
  *
  * Source: `IsRemoved` in spec/MonMembership.tla; ceph src/mon/Monitor.cc handle_probe_reply.
  */
-const isRemovedBy = (turn: Turn, m: Checked): boolean => {
+const isRemovedBy = (turn: Turn, m: Checked, { wasAdmitted }: RefusedPeer): boolean => {
   const { state, steadyMs } = turn
-  const { monmap, hasEverJoined, quorum, config } = state
+  const { monmap, hasEverJoined, hasProbeTimedOut, quorum, config } = state
   const peerMap = monmapOf(turn, m)
+  const isBooting = quorum.ranks.length === 0 || isRecent(quorum.sinceMs, steadyMs, config.options)
   return (
     hasEverJoined &&
     (m.storeInfo?.history.injectedEpoch ?? 0) > monmap.epoch &&
     peerMap !== undefined &&
     !listsThisMonitor(state, peerMap) &&
-    (quorum.ranks.length === 0 || isRecent(quorum.sinceMs, steadyMs, config.options))
+    (wasAdmitted === true ? hasProbeTimedOut : isBooting)
   )
 }
 
@@ -143,9 +144,10 @@ export const refuseIfDifferent = (turn: Turn<'quorum'>, connection: number, m: C
   }
   const name = m._tag === 'MMonProbe' ? m.name : (member?.name ?? '')
   const isInQuorum = m.quorum.size > 0 || (m.storeInfo?.quorumEpoch ?? 0) > 0
-  const peer = { name, addrs, difference, heardMs: turn.steadyMs, isInQuorum }
+  const wasAdmitted = before?.wasAdmitted ?? admission.peers.has(member?.name ?? '')
+  const peer = { name, addrs, difference, heardMs: turn.steadyMs, isInQuorum, wasAdmitted }
   if (before === undefined) turn.log(0, describeRefusal(peer))
-  if (member !== undefined && isRemovedBy(turn, m)) {
+  if (member !== undefined && isRemovedBy(turn, m, peer)) {
     exitAsRemoved(turn)
     return true
   }

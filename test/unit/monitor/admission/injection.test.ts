@@ -125,6 +125,19 @@ describe('a survivor with an injected monmap', () => {
     for (const index of [A, B]) assert.match(healthAt(quorum, index), /MON_HISTORY_DIFFERS/)
   })
 
+  it('does not end the quorum of monitors that have kept running, also through an election', () => {
+    const quorum = written(5)
+    allowForks(quorum)
+    const store = injectedAt(quorum, E, { e: E })
+    write(form(quorum, A, B, C, D), A, 'new')
+    quorum.start(E, store)
+    quorum.wait(10_000)
+    quorum.crash(A)
+    quorum.wait(20_000)
+    assert.equal(read(quorum, B), 'new')
+    assert.match(healthAt(quorum, B), /MON_HISTORY_DIFFERS: mon\.e/)
+  })
+
   it('keeps its monmap if its recovery commits a change that it had accepted', () => {
     const quorum = written(2)
     const addr = quorum.mon(C).addrs.map(printAddr)[0]

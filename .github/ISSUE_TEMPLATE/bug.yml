@@ -5,7 +5,7 @@ body:
   - type: markdown
     attributes:
       value: >-
-        Vulnerabilities: please report them privately, as SECURITY.md says. A difference from Ceph that docs/divergence.md does not
+        Vulnerabilities: please report them privately, as SECURITY.md says. A difference from Ceph that docs/reference/divergence.md does not
         list is a bug.
   - type: textarea
     id: what

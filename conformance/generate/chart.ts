@@ -138,7 +138,7 @@ const PAGE = `# Statecharts
 \`make generate\` writes this page from the state graphs of TLC, the TLA+ model checker. Each box is a _mode_: the election, Paxos or pre-vote
 state of one monitor. An event inside a box can occur without changing the mode. A Paxos timeout that causes an election is also shown
 inside its box, because it is the following \`Restart\` that changes the mode.
-[verification.md](verification.md#the-specifications-generate-the-statecharts) explains how the code uses the same transitions.
+[verification.md](../verification.md#the-specifications-generate-the-statecharts) explains how the code uses the same transitions.
 `
 
 /** Generates the content of each file, by path. Errors: rejects when TLC cannot run or finds an error. */
@@ -166,7 +166,7 @@ export const generateChartFiles = async (): Promise<ReadonlyMap<string, string>>
   const files = new Map(
     charts.map((chart) => [`src/${DIRECTORIES[chart.name]}/transitions.ts`, generateSource(chart)]),
   )
-  files.set('docs/statecharts.md', [PAGE, ...charts.map(generateDiagram)].join('\n'))
+  files.set('docs/reference/statecharts.md', [PAGE, ...charts.map(generateDiagram)].join('\n'))
   for (const [filepath, text] of files)
     files.set(filepath, await format(text, { ...(await resolveConfig(join(ROOT, filepath))), filepath }))
   return files

@@ -1,7 +1,7 @@
 /**
  * Replays the election steps in the logs of Ceph's monitors with the production handlers.
  *
- * Where Monclave differs from Ceph on purpose (docs/divergence.md), this model follows Ceph: it writes an epoch synchronously, does not
+ * Where Monclave differs from Ceph on purpose (docs/reference/divergence.md), this model follows Ceph: it writes an epoch synchronously, does not
  * store epoch 1, does not repeat proposals, and keeps the timer of an election that a bootstrap has ended.
  *
  * Source: ceph src/mon/ElectionLogic.cc; Monitor.cc bootstrap, start_election.

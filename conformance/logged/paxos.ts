@@ -1,7 +1,7 @@
 /**
  * Replays the Paxos steps in the logs of Ceph's monitors with the production handlers.
  *
- * Where Monclave differs from Ceph on purpose (docs/divergence.md), this model follows Ceph: a leader writes a value before it sends
+ * Where Monclave differs from Ceph on purpose (docs/reference/divergence.md), this model follows Ceph: a leader writes a value before it sends
  * it, and does not store its own promise; a leader without peons drops an accepted value; a full store sync copies the
  * provider's promises.
  *

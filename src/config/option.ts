@@ -133,7 +133,7 @@ const BACKUP_OPTIONS: readonly Option[] = [
   },
 ]
 
-/** Options that Ceph does not have. `desc` is for `config help`, and for docs/options.md. */
+/** Options that Ceph does not have. `desc` is for `config help`, and for docs/reference/options.md. */
 const MONCLAVE_OPTIONS: readonly Option[] = [
   {
     name: 'monclave_propose_when_idle',

@@ -59,7 +59,7 @@ export const settingFindings = (settings: readonly Setting[]): readonly Finding[
     .filter(([name, value]) => !USED_OPTION.test(name) && !PACE.test(`${name} ${value}`))
     .map(([name]) => doubt(`the effect of the option ${name} is not modelled`, REMEDY.trial))
 
-/** The refusals that only Monclave's monitor makes, of commands that Ceph's carries out; docs/divergence.md lists them. */
+/** The refusals that only Monclave's monitor makes, of commands that Ceph's carries out; docs/reference/divergence.md lists them. */
 const OWN_REFUSAL = anyOf(
   /osd crush rename-bucket: in stretch mode,/,
   /osd tier add(?:-cache)?: .* cannot be a tier of itself/,

@@ -1,4 +1,4 @@
-/** Runs the scripts of docs/findings.md with every available release: each script reproduces its finding in the releases that it names. */
+/** Runs the scripts of docs/reference/findings.md with every available release: each script reproduces its finding in the releases that it names. */
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'

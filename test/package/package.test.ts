@@ -135,7 +135,12 @@ describe('the package', function () {
 
   it('has all files to which its README and its pages link, except pictures and source files', () => {
     const place = join(project, 'node_modules/monclave')
-    const pages = ['README.md', ...readdirSync(join(place, 'docs')).map((name) => `docs/${name}`)]
+    const pages = [
+      'README.md',
+      ...readdirSync(join(place, 'docs'), { recursive: true, encoding: 'utf8' }).map(
+        (name) => `docs/${name}`,
+      ),
+    ]
     const links = pages
       .filter((page) => page.endsWith('.md'))
       .flatMap((page) =>

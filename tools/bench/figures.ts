@@ -1,6 +1,6 @@
 /**
  * The results of benchmarks: one file for each in .cache/bench/. `make pages` copies them to docs/figures.json, from
- * which docs/figures.md and the README's benchmark table are generated.
+ * which docs/reference/figures.md and the README's benchmark table are generated.
  */
 import * as t from 'io-ts'
 import { mkdirSync, writeFileSync } from 'node:fs'

@@ -1,4 +1,4 @@
-/** The differences of docs/divergence.md that sequences reach. Each names the file of src/ that has its note. */
+/** The differences of docs/reference/divergence.md that sequences reach. Each names the file of src/ that has its note. */
 
 export interface Intended {
   readonly file: string

@@ -1,4 +1,4 @@
-/** Generates docs/access.md from the tables that the monitor uses for its checks. */
+/** Generates docs/reference/access.md from the tables that the monitor uses for its checks. */
 import { isCapable } from '../../src/auth/cap/mon-cap.ts'
 import { CAP_BITS, type StringConstraint } from '../../src/auth/cap/cap-grammar.ts'
 import { parseMonCap } from '../../src/auth/cap/mon-cap-grammar.ts'

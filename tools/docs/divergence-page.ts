@@ -79,7 +79,7 @@ const files = readdirSync('src', { recursive: true, encoding: 'utf8' })
 export const NOTES: readonly Note[] = files.flatMap(notesOf)
 
 const itemOf = ({ file, text }: Note): string =>
-  wrapped(`- ${text.replace(/\bthis monitor\b/gi, 'Monclave')} ([${file}](../src/${file}))`, '  ')
+  wrapped(`- ${text.replace(/\bthis monitor\b/gi, 'Monclave')} ([${file}](../../src/${file}))`, '  ')
 
 const section = (title: string): string => {
   const notes = NOTES.filter(({ file }) => SUBJECTS.find(([, paths]) => paths.test(file))?.[0] === title)
@@ -94,7 +94,7 @@ export const divergencePage = (): string => `# Differences from Ceph's monitor
 
 This page lists every intended difference, by subject and by effect; any other difference is a bug. The subjects that an operator is most
 likely to notice come first.
-[releases.md](releases.md#differences-within-a-release) covers point releases. \`make pages\` generates this page from
+[releases.md](../releases.md#differences-within-a-release) covers point releases. \`make pages\` generates this page from
 comments in the source.
 
 ${SUBJECTS.map(([title]) => section(title)).join('\n\n')}

@@ -1,4 +1,4 @@
-/** Generates docs/figures.md and the README's benchmark table from the last results, docs/figures.json. */
+/** Generates docs/reference/figures.md and the README's benchmark table from the last results, docs/figures.json. */
 import * as E from 'fp-ts/lib/Either.js'
 import { readFileSync } from 'node:fs'
 import { expectDefined } from '../../src/base/assert.ts'
@@ -13,7 +13,7 @@ interface Benchmark {
   readonly title: string
   readonly command: string
   readonly about: string
-  /** A file in docs/. */
+  /** A file in docs/reference/. */
   readonly plot?: string
   /** The headings of tables with the same rows, which are shown as one. */
   readonly shown?: RegExp
@@ -172,22 +172,22 @@ ${BENCHMARKS.map(section).join('\n\n')}
 /** Rows of `make bench` and `make bench-soak` that the README shows: the table, the row's title, and its title in the README. */
 const SHOWN: readonly (readonly [heading: string, title: string, words: string])[] = [
   ['no write is acknowledged for', 'leader killed', 'pause in writes after the leader is killed'],
-  ['a quorum of 3', 'writes, 128 clients', 'writes by 128 clients: rate and latency'],
-  ['one monitor', 'reads (mon stat), 1 client', 'reads by one client: rate and latency'],
-  ['one monitor', 'start until one leads all', 'time until a single monitor serves'],
+  ['a quorum of 3', 'writes, 128 clients', 'writes by 128 clients'],
   [
     'the leader and two peons',
     'private memory (MiB), minutes 45 to 60',
-    'private memory after an hour under load',
+    "the leader's memory after an hour under load",
   ],
-  ['a quorum of 3', 'private memory after the load, each', 'private memory after a short burst of writes'],
+  [
+    'a quorum of 3',
+    'private memory after the load, each',
+    "the leader's memory after a short burst of writes",
+  ],
 ]
 
-/** A cell with the names of its figures: the benchmarks list the memory of the leader and two peons as `88, 72, 69`. */
-const explained = (cell: string): string =>
-  cell
-    .replace(/^(\d+), (\d+), (\d+)(?: MiB)?$/, 'leader $1 MiB, the others $2 and $3')
-    .replace('p50', 'median')
+/** The benchmarks list the memory of the leader and two peons as `88, 72, 69`, and latencies after a rate. */
+const firstFigure = (cell: string): string =>
+  cell.replace(/^(\d+), \d+, \d+(?: MiB)?$/, '$1 MiB').replace(/, p50.*/, '')
 
 export const figureLines = (): string => {
   const [figures, soak] = [figuresOf('quorum'), figuresOf('soak')]
@@ -200,7 +200,7 @@ export const figureLines = (): string => {
   }
   const rows = SHOWN.map(([heading, title, words]) => {
     const [, ours = '', real = ''] = rowOf(heading, title)
-    return [words, ...[ours, real].map(explained)]
+    return [words, ...[ours, real].map(firstFigure)]
   })
-  return `${table(['', 'Monclave', 'ceph-mon 16.2.15'], rows)}\n\n${measured(figures)} p99 is the 99th percentile of the latency.\nBoth run with Ceph's default options; [figures.md](docs/figures.md) has the methods, and the effect of tuning Ceph.`
+  return `${table(['', 'Monclave', 'ceph-mon 16.2.15'], rows)}\n\nThree monitors share one machine, with Ceph's default options. [Benchmarks](docs/reference/figures.md) has the methods and the hardware.`
 }

@@ -1,4 +1,4 @@
-/** Generates docs/findings.md from the comments with which the scripts in test/findings/ begin. */
+/** Generates docs/reference/findings.md from the comments with which the scripts in test/findings/ begin. */
 import assert from 'node:assert/strict'
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 
@@ -42,7 +42,7 @@ export const FINDINGS: readonly Finding[] = readdirSync(DIRECTORY)
   .map((name) => findingIn(`${DIRECTORY}/${name}`))
   .sort((a, b) => Number(a.model === undefined) - Number(b.model === undefined))
 
-const link = (path: string): string => `[${path}](../${path})`
+const link = (path: string): string => `[${path}](../../${path})`
 
 const section = ({ script, title, text, model, ours, releases }: Finding): string =>
   [

@@ -1,4 +1,4 @@
-/** Generates the table of Monclave's own options for docs/options.md, from the table that the monitor uses. */
+/** Generates the table of Monclave's own options for docs/reference/options.md, from the table that the monitor uses. */
 import { OPTIONS, type Option } from '../../src/config/option.ts'
 import { code, table } from './markdown.ts'
 

@@ -1,4 +1,4 @@
-/** The tables of docs/protocol.md: frames, messages and limits, from the files that read and write them. */
+/** The tables of docs/reference/protocol.md: frames, messages and limits, from the files that read and write them. */
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expectDefined } from '../../src/base/assert.ts'

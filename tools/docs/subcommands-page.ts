@@ -1,4 +1,4 @@
-/** Generates docs/subcommands.md from the definitions that `monclave --help` prints. */
+/** Generates docs/reference/subcommands.md from the definitions that `monclave --help` prints. */
 import type { Command } from 'commander'
 import { hostname } from 'node:os'
 import { code, wrapped } from './markdown.ts'

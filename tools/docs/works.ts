@@ -60,7 +60,7 @@ const works = (): readonly Work[] => [
   },
   {
     part: 'options',
-    works: `all ${options.length.toLocaleString('en')} of 16.2.15: \`ceph.conf\`, the configuration database, run-time changes; some [have no effect](options.md)`,
+    works: `all ${options.length.toLocaleString('en')} of 16.2.15: \`ceph.conf\`, the configuration database, run-time changes; some [have no effect](reference/options.md)`,
     shownBy: ['test/interop/ceph-mon.test.ts'],
   },
   {

@@ -1,6 +1,6 @@
 /**
  * The commands to a single monitor, in the order of Ceph's table. `help`, the reply to get_command_descriptions, this
- * project's `ceph` program and docs/access.md are generated from this table.
+ * project's `ceph` program and docs/reference/access.md are generated from this table.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { CommandRegistry } from '../../service/command-registry.ts'

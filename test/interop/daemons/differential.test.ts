@@ -20,7 +20,7 @@ const texts = (findings: readonly Finding[]): readonly string[] =>
   findings.map(({ kind, detail, steps }) => `${kind}: ${detail} ${JSON.stringify(steps.at(-1))}`)
 
 describe('the differential tester', () => {
-  it('tolerates only differences that have a note in docs/divergence.md', () => {
+  it('tolerates only differences that have a note in docs/reference/divergence.md', () => {
     const unlisted = [...REFUSALS, ...REWORDINGS, ...DIFFERENCES].filter(
       ({ file }) => !NOTES.some((note) => note.file === file),
     )

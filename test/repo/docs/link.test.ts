@@ -49,7 +49,7 @@ describe('the pages', () => {
     const rows = [...readFileSync('README.md', 'utf8').matchAll(/^\| \[[^\]]+\]\((docs\/[^)]+)\)/gm)]
     assert.deepEqual(
       rows.map(([, page]) => page).sort(),
-      pages.filter((page) => dirname(page) === 'docs').sort(),
+      pages.filter((page) => page.startsWith('docs/')).sort(),
     )
   })
 

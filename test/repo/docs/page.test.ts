@@ -20,8 +20,8 @@ const README_LINES_MAX = 150
 /** Pages of which only parts are generated. */
 const PARTS: Readonly<Record<string, Readonly<Record<string, () => string>>>> = {
   'README.md': { figures: figureLines },
-  'docs/options.md': { options: ownOptions },
-  'docs/protocol.md': { grammars, frames, messages, limits },
+  'docs/reference/options.md': { options: ownOptions },
+  'docs/reference/protocol.md': { grammars, frames, messages, limits },
   'docs/verification.md': { models },
   'docs/watching.md': { metrics: metricsTable },
   'docs/releases.md': { works: worksTable },
@@ -35,12 +35,12 @@ const withFreshParts = (path: string, parts: Readonly<Record<string, () => strin
   )
 
 const PAGES: Readonly<Record<string, () => string>> = {
-  'docs/access.md': accessPage,
-  'docs/divergence.md': divergencePage,
-  'docs/figures.md': figuresPage,
-  'docs/figures.svg': figuresChart,
-  'docs/findings.md': findingsPage,
-  'docs/subcommands.md': () => subcommandsPage(buildFullProgram(() => undefined)),
+  'docs/reference/access.md': accessPage,
+  'docs/reference/divergence.md': divergencePage,
+  'docs/reference/figures.md': figuresPage,
+  'docs/reference/figures.svg': figuresChart,
+  'docs/reference/findings.md': findingsPage,
+  'docs/reference/subcommands.md': () => subcommandsPage(buildFullProgram(() => undefined)),
   ...Object.fromEntries(
     Object.entries(PARTS).map(([path, parts]) => [path, () => withFreshParts(path, parts)]),
   ),

@@ -160,7 +160,7 @@ nightly: install ### compare whole monitors with large models, run beyond-bounds
 	$(MAKE) mutants ONLY= ARGS=--promises
 	$(TSX) conformance/tlc/long-run.ts $(ARGS)
 
-sim: install ## simulate quorums under random faults
+sim: install ## run the fault simulator: whole quorums under random faults
 	esbuild tools/sim/main.ts --bundle --platform=node --format=esm --packages=external --sourcemap --log-level=warning --outfile=.cache/sim.mjs
 	node --enable-source-maps .cache/sim.mjs $(ARGS)
 

@@ -3,6 +3,13 @@
  *
  * An unknown part of the state is filled in from the first log line that shows it, so there is only one candidate state at any time.
  * `LoggedElection` and `LoggedPaxos` hold that state, and change it only when they accept a step.
+ *
+ * It compares every election and Paxos message, epochs, votes, proposal numbers and versions. It also requires that reads have a lease,
+ * that a version has one value, and that a restart loses no version, promise or accepted value. Where the logs lack something:
+ * - Values are compared by their lengths.
+ * - The messages of a monitor that was killed, or whose log is missing, are taken from their receivers' logs, and ordered by timestamps.
+ * - The check begins at the first lease that all logs show, or at a start or election.
+ * - A store that is empty after a restart counts as a new store.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { expectDefined } from '../../src/base/assert.ts'

@@ -2,6 +2,18 @@
  * `Next` of spec/MonMembership.tla, without `Clone` and `Inject`, on production monitors. This file is the environment: it chooses who
  * votes and leads, what is proposed, who syncs from whom, and which store fails. term.ts, probe.ts and sync.ts let the code decide the
  * rest.
+ *
+ * The code decides whether histories agree and enough voters are intact; proposal numbers, recovery and commits; when a monmap is
+ * adopted; what a store sync erases and copies; what a restart loads; and when abstention begins and ends.
+ *
+ * The environment is simpler than a real one. All voters have one monmap, and a value changes one member. A collect phase runs to its
+ * end, writes are on disk at once, a restart may find any saved monmap, and only a fault of its provider's store aborts a sync.
+ *
+ * The code does four things at another moment than the specification, so the comparison adapts them:
+ * - It ends the abstention of a store that has lost nothing, because it was always empty or has got its erased versions back.
+ * - It delays the end of any other abstention until the action `EndAbstention`.
+ * - It lets the peons catch up before `JoinAsNew`.
+ * - It ignores the marker of a full sync while the store has no version yet.
  */
 import { expectDefined } from '../../src/base/assert.ts'
 import { type MonMap, monMapBytes } from '../../src/map/mon-map/mon-map.ts'

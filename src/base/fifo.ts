@@ -1,4 +1,8 @@
-/** A persistent queue: adding and removing an item take constant time, amortised, and older versions do not change. */
+/**
+ * A persistent queue: adding and removing an item take constant time, amortised, and older versions do not change.
+ *
+ * `List` of Immutable.js does the same, but is several times slower.
+ */
 interface Cell<A> {
   readonly head: A
   readonly tail: Cell<A> | undefined

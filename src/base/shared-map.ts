@@ -1,6 +1,8 @@
 /**
  * A persistent map that iterates in insertion order, like Map. A change gives a new map that shares almost
  * all data with the old one; its cost is about the same for a hundred entries and for a hundred thousand.
+ *
+ * `OrderedMap` of Immutable.js does the same, but its changes are slower, and single removals from a large map pause for much longer.
  */
 import { BTree } from './btree.ts'
 

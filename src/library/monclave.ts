@@ -1,5 +1,5 @@
 /**
- * The exports of the package `monclave`: a cluster inside a program, and a client of any cluster. See docs/library.md.
+ * The exports of the package `monclave`: a cluster inside a program, and a client of Ceph's monitors. See docs/library.md.
  *
  * @module monclave
  */

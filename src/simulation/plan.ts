@@ -1,4 +1,4 @@
-/** The files of a simulation in a cluster's directory. docs/simulation.md has their format. */
+/** The files of a simulation in a cluster's directory. docs/formats.md has their format. */
 import * as E from 'fp-ts/lib/Either.js'
 import * as t from 'io-ts'
 import { readFileSync } from 'node:fs'

@@ -1,4 +1,4 @@
-/** The dump files that describe a cluster, and their decoding into a `Snapshot`. docs/whatif.md has the format. */
+/** The dump files that describe a cluster, and their decoding into a `Snapshot`. docs/formats.md has the format. */
 import type * as E from 'fp-ts/lib/Either.js'
 import type { MonMap } from '../map/mon-map/mon-map.ts'
 import type { OsdMap } from '../map/osd-map/osd-map.ts'

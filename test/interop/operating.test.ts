@@ -1,28 +1,20 @@
 /**
- * Runs the commands of docs/operating.md on a quorum of three on this machine. Everything is in one directory: it contains
+ * Runs the commands for operators on a quorum of three on this machine. Everything is in one directory: it contains
  * /etc and /var, `systemctl` is a script that starts what the units specify, and the page's example addresses are replaced by
  * ports of this machine.
  */
 import assert from 'node:assert/strict'
 import { execFileSync, spawnSync } from 'node:child_process'
 import { randomUUID } from 'node:crypto'
-import {
-  chmodSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs'
+import { chmodSync, mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
+import { examplesIn } from '../../tools/docs/examples.ts'
 import { firstPort } from './ports.ts'
 import { haveCeph } from './real-mon.ts'
 
 const PORT = firstPort(import.meta.filename)
-const PAGE = 'docs/operating.md'
+const PAGES = ['docs/operating.md', 'docs/migrating.md', 'docs/disasters.md']
 const OURS = resolve('bin/ceph-mon')
 const NAMES = ['a', 'b', 'c']
 /** The package is installed here, according to docs/deploying.md. */
@@ -32,24 +24,16 @@ const NEW_ADDRESSES = [
   ['10.0.0.14', `v2:127.0.0.1:${PORT + 3}`],
   ['[v2:10.0.0.24:3300,v1:10.0.0.24:6789]', `[v2:127.0.0.1:${PORT + 4},v1:127.0.0.1:${PORT + 5}]`],
 ] as const
-const REPLACE = "Replace Ceph's monitors, and go back"
-const BACKUP = 'Back up and restore'
-const LOST_MAJORITY = 'Recover from a lost majority'
+const REPLACE = 'Replace a monitor'
+const BACKUP = 'Copy a data directory'
+const LOST_MAJORITY = 'Inject a monmap'
 const COMMAND_MS_MAX = 120_000
 const QUORUM_MS_MAX = 90_000
 
-/** The commands below each heading of the page. */
-const blocks = new Map(
-  readFileSync(PAGE, 'utf8')
-    .split(/^##+ /m)
-    .map((section): readonly [string, readonly string[]] => [
-      section.slice(0, section.indexOf('\n')),
-      [...section.matchAll(/^```sh\n(.*?)^```$/gms)].flatMap(([, text]) => text ?? []),
-    ])
-    .filter(([, texts]) => texts.length > 0),
-)
+/** backup-page.test.ts runs the `console` blocks of docs/disasters.md. */
+const EXAMPLES = PAGES.flatMap(examplesIn).filter(({ language }) => language === 'sh')
 
-describe('the commands of docs/operating.md', () => {
+describe('the commands for operators', () => {
   const root = mkdtempSync(join(tmpdir(), 'operating-'))
   const at = (path: string): string => join(root, path)
   const address = (name: string): string => `v2:127.0.0.1:${PORT + NAMES.indexOf(name)}`
@@ -78,10 +62,10 @@ describe('the commands of docs/operating.md', () => {
 
   /** Runs a block of commands below a heading, and returns what it prints. */
   const follow = (heading: string, which = 0): string => {
-    const text = blocks.get(heading)?.[which]
-    assert.ok(text !== undefined, `${PAGE} has no block ${which} of commands below '${heading}'`)
-    done.add(`${heading} ${which}`)
-    return shell(text)
+    const example = EXAMPLES.filter((each) => each.heading === heading)[which]
+    assert.ok(example !== undefined, `no page has a block ${which} of commands below '${heading}'`)
+    done.add(example.text)
+    return shell(example.text)
   }
 
   /** Waits until the quorum has exactly these members, in the order of ranks. */
@@ -189,12 +173,12 @@ describe('the commands of docs/operating.md', () => {
     assert.equal(isOurs('a'), false)
     follow(REPLACE, 0)
     await quorumOf([true, false, false])
-    const counts = JSON.parse(follow("Tell Monclave's monitors from Ceph's")) as unknown
+    const counts = JSON.parse(follow(REPLACE, 1)) as unknown
     assert.deepEqual(counts, { tentacle: 1, unknown: 2 })
   })
 
   it('replace ours with the real one again', async () => {
-    follow(REPLACE, 1)
+    follow('Go back')
     await quorumOf([false, false, false])
   })
 
@@ -235,7 +219,7 @@ describe('the commands of docs/operating.md', () => {
   })
 
   it('have all been run by this test', () => {
-    const all = [...blocks].flatMap(([heading, texts]) => texts.map((_, i) => `${heading} ${i}`))
+    const all = EXAMPLES.map(({ text }) => text)
     assert.deepEqual([...done].sort(), all.sort())
   })
 })

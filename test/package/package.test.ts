@@ -20,6 +20,7 @@ import { pathToFileURL } from 'node:url'
 import { promisify } from 'node:util'
 import { buildSync } from 'esbuild'
 import { fetchedRoot } from '../../src/launch/fetched-ceph.ts'
+import { examplesIn } from '../../tools/docs/examples.ts'
 import { projectFiles } from '../../tools/harness/project-files.ts'
 
 const run = promisify(execFile)
@@ -33,9 +34,7 @@ const NO_NETWORK = /ENOTFOUND|EAI_AGAIN|ETIMEDOUT|ECONNREFUSED|ENETUNREACH/
 
 /** The examples of a page, in order. */
 const examplesOf = (page: string, language = 'js'): readonly string[] =>
-  [...readFileSync(page, 'utf8').matchAll(/^```(\w+)\n(.*?)^```$/gms)].flatMap(([, found, code]) =>
-    found === language && code !== undefined ? [code] : [],
-  )
+  examplesIn(page).flatMap((example) => (example.language === language ? [example.text] : []))
 
 /** Of a project that others can reach; nothing connects to it. */
 const ADDRESS = 'https://git.example/ceph/monclave'
@@ -225,7 +224,7 @@ describe('the package', function () {
     })
 
   describe('with a fetched Ceph', () => {
-    const [script = '', pytestCommand = ''] = examplesOf('docs/local.md', 'sh')
+    const [script = '', pytestCommand = ''] = examplesOf('docs/testing.md', 'sh')
 
     /** Runs shell commands in an empty home, and without root if that user can run this Node.js. */
     const asNewUser = async (commands: string): Promise<string> => {
@@ -248,23 +247,23 @@ describe('the package', function () {
       const outfile = join(directory, 'node_modules/@aws-sdk/client-s3/index.js')
       const contents = "export { S3 } from '@aws-sdk/client-s3'"
       buildSync({ stdin: { contents, resolveDir: '.' }, bundle: true, platform: 'node', outfile })
-      writeFileSync(join(project, 's3.mjs'), examplesOf('docs/local.md', 'js')[0] ?? '')
-      writeFileSync(join(project, 'test_s3.py'), examplesOf('docs/local.md', 'python')[0] ?? '')
+      writeFileSync(join(project, 's3.mjs'), examplesOf('docs/testing.md', 'js')[0] ?? '')
+      writeFileSync(join(project, 'test_s3.py'), examplesOf('docs/testing.md', 'python')[0] ?? '')
     })
 
     // First, so that the other users find the release in the machine's cache.
-    it('runs the workflow of docs/local.md', async () => {
-      const [workflow = ''] = examplesOf('docs/local.md', 'yaml')
+    it('runs the workflow of docs/testing.md', async () => {
+      const [workflow = ''] = examplesOf('docs/testing.md', 'yaml')
       const steps = [...workflow.matchAll(/- run: (.*)$/gm)].map(([, step = '']) => step)
       assert.match(steps[0] ?? '', /^npm install /)
       assert.match(await inProject('sh', '-e', '-c', steps.slice(1).join('\n')), /^hello over https:$/m)
     })
 
-    it('runs the first example of docs/local.md', async () => {
+    it('runs the first example of docs/testing.md', async () => {
       assert.match(await asNewUser(script), /^hello over https:$/m)
     })
 
-    it('runs the test of docs/local.md with pytest and boto3', async () => {
+    it('runs the test of docs/testing.md with pytest and boto3', async () => {
       assert.match(await asNewUser(pytestCommand.replace('python3', '/usr/bin/python3')), /1 passed/)
     })
 
@@ -276,8 +275,8 @@ describe('the package', function () {
     })
   })
 
-  it('runs the shell commands of docs/local.md, after which no monitor is left', async () => {
-    const script = examplesOf('docs/local.md', 'sh')[2] ?? ''
+  it('runs the shell commands of docs/testing.md, after which no monitor is left', async () => {
+    const script = examplesOf('docs/testing.md', 'sh')[2] ?? ''
     const ended = 'while [ -e cluster/monclave.pid ]; do sleep 0.1; done'
     await inProject('sh', '-e', '-c', `${script}${ended}`)
     // Its exit code says that there is no quorum.
@@ -285,11 +284,11 @@ describe('the package', function () {
     assert.match(listed, /^(mon\.\w .* not running\n){3}$/)
   })
 
-  it('runs the test of docs/local.md with pytest and librados', async function () {
+  it('runs the test of docs/testing.md with pytest and librados', async function () {
     const python = '/usr/bin/python3'
     if ((await run('sh', ['-c', `${python} -c 'import rados, pytest' || echo none`])).stdout !== '')
       this.skip()
-    writeFileSync(join(project, 'test_pools.py'), examplesOf('docs/local.md', 'python')[1] ?? '')
+    writeFileSync(join(project, 'test_pools.py'), examplesOf('docs/testing.md', 'python')[1] ?? '')
     assert.match(
       await inProject('npx', 'monclave', 'run', '--', python, '-m', 'pytest', 'test_pools.py'),
       /1 passed/,

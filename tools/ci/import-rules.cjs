@@ -84,6 +84,8 @@ const MAY_IMPORT = {
   watch: ['codec', 'message', 'map', 'auth/refusal[.]ts', 'service', 'monitor', 'store/(kv|read-error)[.]ts'],
 }
 
+const TOOLS = 'launch|library|simulation|whatif|backup|report'
+
 // tools/build/build.mjs bundles these into dist/, so they are not installed with the package.
 const BUNDLED = [
   'age-encryption',
@@ -145,6 +147,20 @@ module.exports = {
       from: { path: `^src/${directory}/` },
       to: { path: `^src/(${later})/` },
     })),
+    {
+      name: 'daemon-imports-no-tools',
+      severity: 'error',
+      comment: 'src/README.md: code that both need belongs in a directory of the daemon.',
+      from: { path: '^src/', pathNot: `^src/(${TOOLS}|cli)/` },
+      to: { path: `^src/(${TOOLS}|cli)/` },
+    },
+    {
+      name: 'ceph-mon-reaches-no-tools',
+      severity: 'error',
+      comment: 'cli/ has files of both programs, so the rule above does not cover it.',
+      from: { path: '^src/cli/ceph-mon(-main)?[.]ts$' },
+      to: { path: `^src/(${TOOLS})/`, reachable: true },
+    },
     {
       name: 'src-stands-alone',
       severity: 'error',

@@ -1,7 +1,25 @@
 /**
- * `make differential`: random commands for our monitors and for Ceph's. See docs/releases.md.
+ * `make differential`: random commands for our monitors and for Ceph's. It compares each reply's errno and JSON, and after
+ * a write also the maps and health checks. Unintended differences are saved in .cache/differential/.
  *
  * `--procedures N` instead runs N sequences of operators' procedures, `--jobs` at a time, each of `--steps` procedures.
+ *
+ * - `--releases 18,20`: default: `16,18,20`
+ * - `--commands N`, `--length N`, `--seed N`: total steps (5,000), maximum steps per seed (1,000), first seed (random)
+ * - `--stretch`: three monitors per cluster, in stretch mode; three of four seeds begin with a site outage
+ * - `--ticks`: waits for a tick (`mon_tick_interval`) after each write; otherwise monitors never tick
+ * - `--wide`: the wider comparison below
+ * - `--shrink`: minimizes each difference
+ * - `--replay FILE`: reproduces a saved difference
+ * - `--daemons`: no comparison: four real OSDs and an MDS must survive Monclave's maps
+ *
+ * `--wide` also compares message texts, the exact text of plain, JSON and XML output, the lines of the cluster log file, and the fields
+ * of the cluster log's Graylog messages. It adds `ceph tell` and the admin socket, options and erasure code profiles with values at their
+ * limits, and restarts of the monitors. Before some restarts, `ceph-monstore-tool` compacts, copies or rebuilds the store, or replaces
+ * its CRUSH map.
+ *
+ * The comparison does not cover times, epochs, keys, subscriptions, positional weight sets, timeouts, the monitor's own log, and commands
+ * about the process or quorum membership. `TMPDIR=/dev/shm` avoids the cost of disk syncs.
  */
 import assert from 'node:assert/strict'
 import { randomInt } from 'node:crypto'

@@ -1,6 +1,7 @@
 /** Generates docs/reference/findings.md from the comments with which the scripts in test/findings/ begin. */
 import assert from 'node:assert/strict'
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
+import manifest from '../../spec/manifest.json' with { type: 'json' }
 
 const DIRECTORY = 'test/findings'
 
@@ -27,9 +28,8 @@ const findingIn = (script: string): Finding => {
   )
   assert.match(seen, /^\d+( \d+)*$/, `${script} names no releases`)
   assert.ok(ours === undefined || existsSync(ours), `${script}: there is no ${ours ?? ''}`)
-  const models = readFileSync('spec/README.md', 'utf8')
   assert.ok(
-    model === undefined || models.includes(`\`${model}\``),
+    model === undefined || manifest.models.some(({ name }) => name === model),
     `${script}: there is no model ${model ?? ''}`,
   )
   return { script, title, text, model, ours, releases: seen.split(' ').map(Number) }
@@ -71,7 +71,7 @@ shown
 \`\`\`
 
 \`make check-cluster\` runs every script with every available release, and fails if a result differs from this page. Most
-findings are minor, and some may be known to Ceph's developers or intended. [divergence.md](divergence.md) lists all differences.
+findings are minor, and some may be known to Ceph's developers or intended. [divergence.md](divergence.md) lists the intended differences.
 
 ${FINDINGS.map(section).join('\n\n')}
 `

@@ -1,4 +1,4 @@
-/** Generates the table of metrics for docs/watching.md, from the definitions that the monitor uses. */
+/** Generates the table of metrics for docs/reference/metrics.md, from the definitions that the monitor uses. */
 import { RECORDED_METRICS } from '../../src/watch/metrics.ts'
 import { READINGS } from '../../src/watch/readings.ts'
 import { code, table } from './markdown.ts'

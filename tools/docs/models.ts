@@ -1,4 +1,4 @@
-/** Tables of the specifications' models for docs/verification.md and spec/README.md, from the manifest. */
+/** Tables of the specifications' models for docs/reference/models.md, from the manifest. */
 import manifest from '../../spec/manifest.json' with { type: 'json' }
 import { code, table } from './markdown.ts'
 
@@ -48,5 +48,5 @@ export const modelList = (): string =>
       typeof model.expect === 'string' ? '' : code(model.expect.violates),
       model.tier,
     ])
-    return `### ${name}\n\n${table(['model', 'what it covers, or its bug', 'must violate', 'tier'], rows)}`
+    return `## ${name}\n\n${table(['model', 'what it covers, or its bug', 'must violate', 'tier'], rows)}`
   }).join('\n\n')

@@ -12,7 +12,7 @@ export const ownOptions = (): string =>
   table(
     ['option', 'default', 'values', 'at run time', 'meaning'],
     [...OPTIONS.values()]
-      .filter(({ name }) => name.startsWith('monclave_'))
+      .filter(({ name }) => /^(?:monclave|mon_backup)_/.test(name))
       .map((option) => [
         code(option.name),
         option.default === '' ? '' : code(option.default ?? ''),

@@ -1,5 +1,5 @@
 /**
- * The table of what works in docs/releases.md: numbers from the tables that the monitor itself uses, and for
+ * The table of what works in docs/reference/features.md: numbers from the tables that the monitor itself uses, and for
  * each line the tests that show it.
  */
 import { basename } from 'node:path'
@@ -34,7 +34,7 @@ const works = (): readonly Work[] => [
   {
     part: 'with Ceph’s `ceph-mon`',
     works:
-      'one quorum with each [tested release](#releases), as peon or leader; interchangeable data directories',
+      'one quorum with each [tested release](../releases.md), as peon or leader; interchangeable data directories',
     shownBy: ['test/interop/mixed-quorum.test.ts', 'test/interop/daemons/newer-quorum.test.ts'],
   },
   {
@@ -60,7 +60,7 @@ const works = (): readonly Work[] => [
   },
   {
     part: 'options',
-    works: `all ${options.length.toLocaleString('en')} of 16.2.15: \`ceph.conf\`, the configuration database, run-time changes; some [have no effect](reference/options.md)`,
+    works: `all ${options.length.toLocaleString('en')} of 16.2.15: \`ceph.conf\`, the configuration database, run-time changes; some [have no effect](options.md)`,
     shownBy: ['test/interop/ceph-mon.test.ts'],
   },
   {

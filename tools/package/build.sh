@@ -80,7 +80,7 @@ gzip -9n >"$doc/changelog.gz" <<END
 monclave ($version) unstable; urgency=medium
 
   * Built from commit $(cat dist/commit).
-  * The changes are in /usr/lib/monclave/docs/changes.md.
+  * The upgrade steps are in /usr/lib/monclave/docs/upgrading.md.
 
  -- $maintainer  $(date -Ru -d "@${SOURCE_DATE_EPOCH:-$(date +%s)}")
 END

@@ -1,6 +1,8 @@
 /**
  * Each seed makes some limits very small, so that a run of seconds reaches situations that production reaches once a year. A randomly
  * chosen limit is raised until the relations of src/node/limits.ts hold.
+ *
+ * The reply cache is not shrunk, because once it overflows, a repeated write may take effect twice.
  */
 import { violatedConstraint, LIMITS, type Limits } from '../../src/node/limits.ts'
 import type { Random } from '../harness/random.ts'

@@ -1,10 +1,35 @@
 /**
- * `make sim`: random runs of whole quorums on all processors, until the time is over; prints how much time they have simulated.
+ * `make sim`, the fault simulator: random runs of whole quorums on all processors, until the time is over.
  *
  *   npx tsx tools/sim/main.ts [--minutes N] [--kinds lease,copy] [--seed FIRST] [--rounds N] [--jobs N] [--limit SECONDS] [--log]
  *
  * With `--runs N` instead of the time, it ends after N seeds of each kind. Without `--seed` the seeds are new ones. A run that
  * takes longer than the limit is killed, and counts as failed. `--log` prints the options and limits of each run, and its monitors' logs.
+ *
+ * The kinds, and their faults in addition to crashes, power failures, pauses and partitions:
+ * - `plain`: none
+ * - `lease`: TCP segments delayed by up to two seconds, and broken sockets; drifting clocks, a wrong time of day, suspended machines;
+ *   changing lease lengths
+ * - `mixed`: monitors that switch between the strict lease protocol and Ceph's
+ * - `slow`: round trips that are longer than a lease, and fsyncs that take seconds or hang
+ * - `copy`: monitors that fall behind and sync their store, with as little as one key per chunk, on slow disks
+ * - `monmap`: `mon add`, `rm`, `set-addrs`, `set-rank`, and monitors that join by themselves
+ * - `cold`: reads of the store that have to wait for the disk
+ * - `overlap`: monitors that are lost within one lease of each other, or restart under a lease that is longer than their own
+ * - `restart`: a monitor that restarts with a slow disk: it must either join the quorum or withdraw from it
+ * - `large`: values up to the limits and beyond, bursts, monitors that miss large values, clients that stop reading, long outages
+ * - `disaster`: a majority or all monitors are lost; `recover` or `restore`, then new monitors join; 1 to 5 monitors, with and without
+ *   stretch mode
+ * - `forget`: stores that are recreated, damaged or forced to sync; reused names; interrupted and chained syncs; 1 to 5 monitors
+ * - `lasting`: only faults that never heal: cut, lossy and flapping links, MTU black holes, crash loops, slow disks; waiting time and
+ *   elections are judged
+ * - `fork`: stores that are rolled back or cloned: the other history must be refused
+ * - `procedures`: operators' procedures between crashes and partitions: injected monmaps, survivors, growth, moves; each must end with
+ *   one quorum
+ * - `all`: for each seed, a random mix of faults that keep the stores, with overload, moved machines, stretch mode and steady writes;
+ *   checks docs/guarantees.md
+ * - `live`: the same, and a healthy majority must serve while the other monitors stay faulty
+ * - `move`: monitors whose addresses change, also while they are down
  */
 import { type ChildProcess, fork } from 'node:child_process'
 import { randomInt } from 'node:crypto'

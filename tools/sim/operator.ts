@@ -1,5 +1,5 @@
 /**
- * Disasters, and what docs/backup.md tells the operator to do after them. The decisions and the new store are those of `monclave recover`
+ * Disasters, and what docs/disasters.md tells the operator to do after them. The decisions and the new store are those of `monclave recover`
  * and `restore`; their files and their queries to OSDs are left out. Afterwards the cluster must serve with all its monitors, and
  * each acknowledged write must be present unless its loss was announced.
  */

@@ -1,4 +1,4 @@
-/** `monclave replay`: runs the monitors of a recording again; see docs/traces.md. */
+/** `monclave replay`: runs the monitors of a recording again; see docs/replay.md. */
 import { Command } from 'commander'
 
 export interface ReplayArguments {

@@ -2,7 +2,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
 import { type CephArguments, parseCephArguments, parseWithCephArgs } from '../../client/ceph-arguments.ts'
-import { readInputFile } from '../../client/input-files.ts'
+import { readInputFile } from '../../launch/input-files.ts'
 import { releaseOfName } from '../../codec/type/release.ts'
 import { optionNameOf } from '../../config/option.ts'
 import { splitArgument } from '../../config/split-argument.ts'

@@ -1,5 +1,5 @@
 /**
- * Runs the commands of docs/backup.md in a cluster with OSDs, a manager and a metadata server, while clients write objects and
+ * Runs the commands for backups and disasters in a cluster with OSDs, a manager and an MDS, while clients write objects and
  * files. No daemon but the monitors is ever restarted. old-backup.test.ts shows what is lost without the osdmap of the OSDs.
  */
 import assert from 'node:assert/strict'
@@ -7,6 +7,7 @@ import { type ChildProcess, execFileSync, spawn, spawnSync } from 'node:child_pr
 import { mkdirSync, openSync, readFileSync, rmSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { commandsOf, examplesIn, patternOf } from '../../../tools/docs/examples.ts'
 import { type Daemons, until } from '../../../tools/harness/real/daemons.ts'
 import { judgeTimes } from '../disaster-tools.ts'
 import { firstPort } from '../ports.ts'
@@ -21,37 +22,15 @@ import {
 } from '../working-cluster.ts'
 
 const PORT = firstPort(import.meta.filename)
-const PAGE = 'docs/backup.md'
 
-/** The procedure for stretch mode is left out: it needs another cluster. */
-const TEXT = readFileSync(PAGE, 'utf8').replace(/^## In stretch mode\n.*?(?=^## )/ms, '')
-
-/** Lines of `sh` blocks, and those of `console` blocks that follow a prompt, each with the output that the page shows. */
-const EXAMPLES = [...TEXT.matchAll(/^( *)```(sh|console)\n(.*?)^ *```$/gms)].flatMap(
-  ([, indent = '', kind, text = '']) =>
-    text
-      .replace(new RegExp(`^${indent}`, 'gm'), '')
-      .split(kind === 'sh' ? '\n' : /^# /m)
-      .filter((example) => example !== '')
-      .map((example) => {
-        const [line = '', ...output] = example.trimEnd().split('\n')
-        return { line, output }
-      }),
-)
+/** operating.test.ts runs the `sh` blocks of docs/disasters.md, which use Ceph's own tools. */
+const EXAMPLES = [
+  ...examplesIn('docs/backup.md'),
+  ...examplesIn('docs/disasters.md').filter(({ language }) => language === 'console'),
+].flatMap(commandsOf)
 const COMMANDS = EXAMPLES.map(({ line }) => line)
 
-/** `…` stands for any text, a number for any number, and a path may have further directories before it. */
-const patternOf = (shown: string): RegExp =>
-  new RegExp(
-    shown
-      .trim()
-      .replace(/[$()*+.?[\\\]^{|}]/g, '\\$&')
-      .replace(/\d+/g, '\\d+')
-      .replace('/var/', '…/var/')
-      .replaceAll('…', '.*'),
-  )
-
-describe(`the commands of ${PAGE}`, () => {
+describe('the commands for backups and disasters', () => {
   let cluster: QuorumCluster
   let daemons: Daemons | undefined
   let writers: Writers | undefined
@@ -66,7 +45,7 @@ describe(`the commands of ${PAGE}`, () => {
   /** The command of the page that begins with `start`, for this machine. */
   const commandOf = (start: string): string => {
     const line = COMMANDS.find((each) => each.startsWith(start))
-    assert.ok(line !== undefined, `${PAGE} has no command that begins with '${start}'`)
+    assert.ok(line !== undefined, `the manual has no command that begins with '${start}'`)
     done.add(line)
     return line
       .replace(/(?<= )\/(srv|var)\//, `${cluster.directory}/$1/`)

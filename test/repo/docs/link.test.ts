@@ -45,11 +45,33 @@ const isThere = (page: string, target: string): boolean => {
 const NAMED = /`((?:src|test|tools|spec|conformance|docs|traces|bin|\.ci|\.github)\/[\w@./-]*)`/g
 
 describe('the pages', () => {
-  it('have one row each in the README’s table', () => {
-    const rows = [...readFileSync('README.md', 'utf8').matchAll(/^\| \[[^\]]+\]\((docs\/[^)]+)\)/gm)]
+  it('are each listed once in docs/README.md', () => {
     assert.deepEqual(
-      rows.map(([, page]) => page).sort(),
-      pages.filter((page) => page.startsWith('docs/')).sort(),
+      linksOf('docs/README.md')
+        .filter((target) => !target.startsWith('../'))
+        .map((target) => `docs/${target}`)
+        .sort(),
+      pages.filter((page) => page.startsWith('docs/') && page !== 'docs/README.md').sort(),
+    )
+  })
+
+  it('exist wherever code, messages and scripts name them', () => {
+    const dead = files
+      .filter((path) => /^(?!test\/fixture\/).*(?:\.(?:[cm]?[jt]s|sh|tla|yml|service)|Makefile)$/.test(path))
+      .flatMap((path) =>
+        (readFileSync(path, 'utf8').match(/\bdocs\/[\w/-]+\.md/g) ?? [])
+          .filter((page) => !places.has(page))
+          .map((page) => `${path}: ${page}`),
+      )
+    assert.deepEqual(dead, [])
+  })
+
+  it('name only targets that the Makefile has', () => {
+    const targets = new Set(readFileSync('Makefile', 'utf8').match(/^[a-z-]+(?=:)/gm))
+    const named = pages.flatMap((page) => readFileSync(page, 'utf8').match(/(?<=`make )[a-z-]+/g) ?? [])
+    assert.deepEqual(
+      named.filter((target) => !targets.has(target)),
+      [],
     )
   })
 

@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { format, resolveConfig } from 'prettier'
+import PACKAGE from '../../../package.json' with { type: 'json' }
 import { accessPage } from '../../../tools/docs/access-page.ts'
 import { divergencePage, EFFECTS, NOTES } from '../../../tools/docs/divergence-page.ts'
+import { writtenPages } from '../../../tools/docs/examples.ts'
 import { figureLines, figuresChart, figuresPage } from '../../../tools/docs/figures-page.ts'
 import { findingsPage } from '../../../tools/docs/findings-page.ts'
 import { withParts } from '../../../tools/docs/markdown.ts'
@@ -15,17 +17,17 @@ import { worksTable } from '../../../tools/docs/works.ts'
 import { projectFiles } from '../../../tools/harness/project-files.ts'
 import { buildFullProgram } from '../../../conformance/cli/program.ts'
 
-const README_LINES_MAX = 150
+const README_WORDS_MAX = 600
+const WRITTEN_WORDS_MAX = 24_000
 
 /** Pages of which only parts are generated. */
 const PARTS: Readonly<Record<string, Readonly<Record<string, () => string>>>> = {
   'README.md': { figures: figureLines },
   'docs/reference/options.md': { options: ownOptions },
   'docs/reference/protocol.md': { grammars, frames, messages, limits },
-  'docs/verification.md': { models },
-  'docs/watching.md': { metrics: metricsTable },
-  'docs/releases.md': { works: worksTable },
-  'spec/README.md': { models: modelList },
+  'docs/reference/metrics.md': { metrics: metricsTable },
+  'docs/reference/features.md': { works: worksTable },
+  'docs/reference/models.md': { counts: models, models: modelList },
 }
 
 const withFreshParts = (path: string, parts: Readonly<Record<string, () => string>>): string =>
@@ -57,13 +59,29 @@ for (const [path, page] of Object.entries(PAGES))
     })
   })
 
-describe('README.md', () => {
-  it(`has fewer than ${README_LINES_MAX} lines`, () => {
-    assert.ok(readFileSync('README.md', 'utf8').split('\n').length <= README_LINES_MAX)
+describe('the manual', () => {
+  /** As `wc -w` counts them. */
+  const wordsOf = (text: string): number => text.trim().split(/\s+/).length
+
+  it(`has a README of at most ${README_WORDS_MAX} words`, () => {
+    const words = wordsOf(readFileSync('README.md', 'utf8'))
+    assert.ok(words <= README_WORDS_MAX, `${words} words`)
+  })
+
+  it(`has at most ${WRITTEN_WORDS_MAX} words that are not generated`, () => {
+    const words = [...new Set([...writtenPages(), ...Object.keys(PARTS)])]
+      .map((path) => wordsOf(readFileSync(path, 'utf8').replace(/<!-- (\w+) -->.*?<!-- \/\1 -->/gs, '')))
+      .reduce((sum, count) => sum + count)
+    assert.ok(words <= WRITTEN_WORDS_MAX, `${words} words`)
+  })
+
+  it('names the version of package.json', () => {
+    for (const path of ['README.md', 'docs/deploying.md', 'docs/upgrading.md'])
+      assert.ok(readFileSync(path, 'utf8').includes(PACKAGE.version), path)
   })
 })
 
-describe('the table of health checks in docs/watching.md', () => {
+describe("the manual's list of health checks", () => {
   const OF_CEPH =
     /^MON_(CLOCK_SKEW|DISK_BIG|DISK_CRIT|DISK_LOW|DOWN|LOCATION_NOT_SET|MSGR2_NOT_ENABLED|NETSPLIT)$/
 
@@ -72,7 +90,9 @@ describe('the table of health checks in docs/watching.md', () => {
       .filter((path) => path.startsWith('src/service/'))
       .flatMap((path) => readFileSync(path, 'utf8').match(/(?<=')MON_[A-Z\d_]+(?=')/g) ?? [])
       .filter((check) => !OF_CEPH.test(check))
-    const listed = readFileSync('docs/watching.md', 'utf8').match(/(?<=^\| `)MON_\w+/gm) ?? []
+    const listed = ['troubleshooting', 'disasters'].flatMap(
+      (page) => readFileSync(`docs/${page}.md`, 'utf8').match(/(?<=^\| `)MON_\w+(?=` +\|)/gm) ?? [],
+    )
     assert.deepEqual([...listed].sort(), [...new Set(raised)].sort())
   })
 })

@@ -1,6 +1,6 @@
 /**
  * Every directory in recordings/ is a test: no step of it fails, even if it failed when it was recorded, and it replays as its
- * `expected.txt` specifies, or exactly as recorded if it has none. REWRITE=1 writes that file. See docs/traces.md.
+ * `expected.txt` specifies, or exactly as recorded if it has none. REWRITE=1 writes that file. See docs/replay.md.
  */
 import assert from 'node:assert/strict'
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'

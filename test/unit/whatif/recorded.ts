@@ -2,7 +2,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import assert from 'node:assert/strict'
 import { DUMP_NAMES, type Dumps, type Snapshot, decodeSnapshot } from '../../../src/whatif/dumps.ts'
-import { readInputs } from '../../../src/client/input-files.ts'
+import { readInputs } from '../../../src/launch/input-files.ts'
 import { monMapOfDump } from '../../../src/whatif/input/monmap-json.ts'
 import { decodeInputs } from '../../../src/whatif/input/snapshot.ts'
 import { whatifResultJson } from '../../../src/whatif/json.ts'

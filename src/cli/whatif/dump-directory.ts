@@ -2,8 +2,8 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { trySystemCall } from '../node/os/system-error.ts'
-import { ALL_DUMP_NAMES, type Dumps } from '../whatif/dumps.ts'
+import { trySystemCall } from '../../node/os/system-error.ts'
+import { ALL_DUMP_NAMES, type Dumps } from '../../whatif/dumps.ts'
 
 /**
  * Writes the dumps. The directory must be new or empty, so that dumps from different times are never mixed. Errors: a message for the user.

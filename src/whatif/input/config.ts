@@ -18,10 +18,11 @@ export const jsonFile = (value: unknown): Buffer => Buffer.from(`${JSON.stringif
 const optionalRows = (bytes: Buffer | undefined) =>
   bytes && E.getOrElseW(() => undefined)(E.flatMap(parseCephJson(bytes), (json) => shaped(ConfigRows, json)))
 
-/** The string options that commands on the osdmap read. Any other string option may be a secret. */
+/** The string options that the verdict or commands on the osdmap read. Any other string option may be a secret. */
 const TEXT_OPTIONS: ReadonlySet<string> = new Set([
   'mon_crush_min_required_version',
   'mon_osd_down_out_subtree_limit',
+  'mon_osd_reporter_subtree_level',
   'osd_pool_default_erasure_code_profile',
   'osd_pool_default_pg_autoscale_mode',
   'osd_pool_default_type',

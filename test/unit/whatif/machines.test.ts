@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict'
 import { packAddrs } from '../../../src/codec/type/packed-addrs.ts'
 import { fsDumpFile, hostnamesFile, type Snapshot } from '../../../src/whatif/dumps.ts'
+import { settingsOf } from '../../../src/whatif/input/config.ts'
 import { addrsOfJson } from '../../../src/whatif/input/osdmap-json.ts'
 import { printWhatifResult } from '../../../src/whatif/print.ts'
 import { surveyFailures } from '../../../src/whatif/survey.ts'
@@ -135,6 +136,11 @@ describe('a machine', () => {
     judged('down host0', CLEAR, asked(3))
     judged('down host0', /^cannot_tell; after a loss of power/, asked(4))
     judged('down 0 4 then down host0', CLEAR, asked(4))
+  })
+
+  it("needs reporters in as many subtrees as the cluster's own options demand", () => {
+    const settings = settingsOf([{ section: 'mon', name: 'mon_osd_reporter_subtree_level', value: 'root' }])
+    judged('down host0', /^cannot_tell; .* OSDs of 2 roots/, { snapshot: { ...replicated(), settings } })
   })
 
   it('starts without the OSDs that had failed before it stopped', () => {

@@ -17,7 +17,7 @@ import { type EntityAddrvec, parseAddrvec, printAddrvec } from '../../src/codec/
 import { connect } from '../../src/library/client.ts'
 import { decodeMonMap, type MonMap, monMapBytes } from '../../src/map/mon-map/mon-map.ts'
 import { decoded } from '../harness/decoded.ts'
-import { type Deployment, MACHINE_NAMES, type MonitorView, type OfflineTool } from '../harness/procedures.ts'
+import { type Deployment, MACHINE_NAMES, type MonitorView, type OfflineTool } from '../harness/deployment.ts'
 import type { CephRelease } from '../harness/real/ceph-release.ts'
 import { type Implementation, monmapMaker } from '../harness/real/quorum-cluster.ts'
 

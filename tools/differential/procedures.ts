@@ -1,5 +1,6 @@
 /** `make differential ARGS="--procedures 50"`: the same drawn procedures on real monitors of both programs. */
-import { Operator, MACHINE_NAMES } from '../harness/procedures.ts'
+import { MACHINE_NAMES } from '../harness/deployment.ts'
+import { Operator } from '../harness/procedures.ts'
 import { Random } from '../harness/random.ts'
 import type { CephRelease } from '../harness/real/ceph-release.ts'
 import type { Implementation } from '../harness/real/quorum-cluster.ts'

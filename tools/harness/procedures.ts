@@ -12,49 +12,9 @@ import { type EntityAddrvec, msgr2Addr, printAddr } from '../../src/codec/type/e
 import { addMon, monInfo, moveMons, removeMon } from '../../src/map/mon-map/edit.ts'
 import type { MonMap } from '../../src/map/mon-map/mon-map.ts'
 import { minQuorum } from '../../src/map/mon-map/rank.ts'
+import { type Deployment, MACHINE_NAMES, type MonitorView, type Names, OFFLINE_TOOLS } from './deployment.ts'
 import type { Random } from './random.ts'
 
-type Names = readonly string[]
-
-/** What a running monitor reports. */
-export interface MonitorView {
-  readonly quorum: Names
-  readonly epoch: number
-  /** The msgr2 address of each monitor in its monmap, by name. */
-  readonly mons: Readonly<Record<string, string>>
-}
-
-/** Machines with monitors, real or simulated. A command fails unless it gets a successful reply. */
-export interface Deployment {
-  /** Each machine has two places, so that its monitor can move. */
-  readonly addrsOf: (name: string, hasMoved: boolean) => EntityAddrvec
-  readonly start: (names: Names) => Promise<void>
-  readonly stop: (names: Names, how: 'shut down' | 'kill') => Promise<void>
-  /** `--extract-monmap` */
-  readonly extract: (name: string) => Promise<MonMap>
-  /** `--inject-monmap` */
-  readonly inject: (name: string, map: MonMap) => Promise<void>
-  /** `--mkfs --monmap` in an empty directory. */
-  readonly create: (name: string, map: MonMap) => Promise<void>
-  /** Runs one of Ceph's offline tools, given by its arguments, on the store. */
-  readonly runTool: (name: string, tool: OfflineTool) => Promise<void>
-  /** `ceph mon getmap` */
-  readonly getMonmap: (at: string) => Promise<MonMap>
-  readonly command: (at: string, prefix: string, fields: Readonly<Record<string, string>>) => Promise<string>
-  /** Undefined if the monitor does not run, or does not reply. */
-  readonly viewOf: (name: string) => Promise<MonitorView | undefined>
-  /** Whether `holds` becomes true in the time that an operator would wait. */
-  readonly waitFor: (holds: () => Promise<boolean>) => Promise<boolean>
-  readonly wait: (ms: number) => Promise<void>
-  /** The stopped `survivors` are about to continue alone, without the writes that only the `lost` monitors have. */
-  readonly abandon: (lost: Names, survivors: Names) => Promise<void>
-  readonly note: (text: string) => void
-}
-
-const OFFLINE_TOOLS = ['compact', 'destructive-repair', 'store-copy'] as const
-export type OfflineTool = (typeof OFFLINE_TOOLS)[number]
-
-export const MACHINE_NAMES: Names = ['a', 'b', 'c', 'd', 'e']
 /** Longer than Ceph's monitors need to probe, and to exit if they were removed. */
 const BOOT_MS = 4000
 /** Shorter than an election of Ceph's monitors, and longer than one of Monclave's. */

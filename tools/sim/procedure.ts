@@ -8,13 +8,8 @@ import { loadMonmap } from '../../src/monitor/start.ts'
 import { transactionOf } from '../../src/store/transaction.ts'
 import type { StoreView } from '../../src/store/view.ts'
 import { decoded } from '../harness/decoded.ts'
-import {
-  type Deployment,
-  MACHINE_NAMES,
-  type MonitorView,
-  Operator,
-  printMsgr2Addr,
-} from '../harness/procedures.ts'
+import { type Deployment, MACHINE_NAMES, type MonitorView } from '../harness/deployment.ts'
+import { Operator, printMsgr2Addr } from '../harness/procedures.ts'
 import { addrsOf } from '../harness/simulated/simulated-peer.ts'
 import type { FaultRun } from './fault-run.ts'
 import { mkfs } from './system/keys.ts'

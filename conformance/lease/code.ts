@@ -31,7 +31,7 @@ import { supportsStrictLeases } from '../../src/monitor/lease/option.ts'
 import { holdAccept, holdWritten } from '../../src/monitor/lease/reader.ts'
 import { grantedUntilMs, LEASE_MS_MAX } from '../../src/monitor/lease/rule.ts'
 import { type LeaseState, NO_LEASES } from '../../src/monitor/lease/state.ts'
-import { shortenVoteWait } from '../../src/monitor/liveness/failure-detector.ts'
+import { shortenVoteWait } from '../../src/monitor/quorum/vote-wait.ts'
 import { initialMonitor } from '../../src/monitor/start.ts'
 import type { MonitorState } from '../../src/monitor/state.ts'
 import { Turn } from '../../src/monitor/turn.ts'
@@ -136,7 +136,7 @@ export const createLeaseTurn = ({
   epoch,
   leader,
   quorum,
-}: LeaseMonitor): Turn<'lease' | 'liveness'> => {
+}: LeaseMonitor): Turn<'lease'> => {
   const phase = leader < 0 ? 'probing' : leader === rest.rank ? 'leader' : 'peon'
   const ms = ticks * TICK_MS[worldKind]
   return new Turn(
@@ -160,7 +160,7 @@ const ticksUntil = ({ worldKind }: LeaseMonitor, untilMs: number, nowMs: number)
 
 const runTurn = (
   monitor: LeaseMonitor,
-  act: (turn: Turn<'lease' | 'liveness'>) => unknown,
+  act: (turn: Turn<'lease'>) => unknown,
 ): readonly [LeaseMonitor, readonly SentMessage[]] => {
   const turn = createLeaseTurn(monitor)
   act(turn)

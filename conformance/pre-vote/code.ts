@@ -1,8 +1,8 @@
 /**
  * The pre-vote's actions and guards in spec/MonPreVote.tla, computed by the production functions of src/pre-vote. What connects those
- * functions here is a model of src/monitor/link, which does not run.
+ * functions here is a model of src/monitor/peer and heartbeat, which do not run.
  */
-import { nextMode, verdictOf } from '../../src/pre-vote/machine.ts'
+import { reviewMode } from '../../src/pre-vote/machine.ts'
 import {
   bestOffer,
   GRADE,
@@ -102,10 +102,9 @@ export const dueStep = (world: PreVoteWorld, mon: Mon): readonly [action: string
   const report = nextReport(world, mon)
   if (reportText(report) !== reportText(mon)) return ['Report', report]
   const reports = reportsOf(world, mon)
-  const verdict = verdictOf(mon.mode, mon.rank, reports, isInQuorum(mon))
-  const mode = nextMode(mon.mode, verdict)
-  if (verdict !== undefined && mode !== mon.mode)
-    return [verdict, { mode, ...(mode === 'withdrawn' && PROBING) }]
+  const [action, mode] = reviewMode(mon.mode, { rank: mon.rank, reports, isInQuorum: isInQuorum(mon) }) ?? []
+  if (action !== undefined && mode !== undefined)
+    return [action, { mode, ...(mode === 'withdrawn' && PROBING) }]
   const { offer, plan } = mon
   if (plan?.isSettled === true) {
     if (isInQuorum(mon) && quorumEnds(world, mon, plan)) return ['CheckQuorum', PROBING]

@@ -7,14 +7,14 @@ import { optionsOfRelease } from '../config/release-defaults.ts'
 import type { Options } from '../config/options.ts'
 import type { Context, Session } from '../service/contract.ts'
 import { QUEUED_REQUESTS_MAX } from '../service/grace.ts'
-import { isOverloaded } from './liveness/overload.ts'
+import { isOverloaded } from './peer/situation.ts'
 import type { MonitorState } from './state.ts'
 import { osdsAheadOf } from './osds-ahead.ts'
 import type { Turn } from './turn.ts'
-import { acceptedMoves } from './quorum/move.ts'
+import { acceptedMoves } from './peer/address.ts'
 import { allowedSkew } from './quorum/skew.ts'
 import { wallClockOf } from './quorum/majority-time.ts'
-import { linkFaultsOf } from './link/faults.ts'
+import { linkFaultsOf } from './peer/faults.ts'
 
 /**
  * Returns the effective options: the process's own, then those of the cluster's configuration database, then the defaults of the
@@ -97,7 +97,7 @@ export const contextOf = (turn: Turn): Context => {
     otherQuorum: state.otherQuorum,
     refusedPeers: state.admission.refused,
     linkFaults: () => linkFaultsOf(state),
-    slowDisks: state.diskLatency.slow,
+    slowDisks: state.peers.slowDisks,
     addrChanges: acceptedMoves(state),
     osdsAhead: osdsAheadOf(state),
     load: state.waiters.size > QUEUED_REQUESTS_MAX ? 'behind' : isOverloaded(turn) ? 'overload' : 'usual',

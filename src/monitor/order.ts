@@ -9,12 +9,13 @@ import { sendDeferredAck } from './commit/packing.ts'
 import { beginTerm, runPaxos } from './commit/paxos.ts'
 import { endProposals } from './commit/proposal.ts'
 import { refreshInjectedMonmap } from './commit/refresh.ts'
-import { expireDiskReports } from './disk/peer.ts'
+import { expireDiskReports } from './heartbeat/disk.ts'
+import { forgetCommits, watchPartners } from './heartbeat/heartbeat.ts'
 import { becomeActive } from './leader/active.ts'
 import { tickServices } from './leader/tick-services.ts'
 import { sendConfirm } from './lease/confirm.ts'
 import { beginLeases, endLeases } from './lease/lease.ts'
-import { resetLateVoters, stopCountingSilence } from './liveness/failure-detector.ts'
+import { resetLateVoters } from './quorum/vote-wait.ts'
 import { forgetHealth, logDelayedHealth } from './log/health-log.ts'
 import { tickRefusals } from './log/refusal-log.ts'
 import { dropCommands, dropRoutedCommands, expireCommands } from './mgr-client/command.ts'
@@ -59,12 +60,13 @@ const QUORUM_ENDED: readonly Reaction[] = [
   forgetScrub,
   (turn) => runPaxos(turn, { _tag: 'Restart', now: turn.now }),
   endLeases,
-  stopCountingSilence,
+  forgetCommits,
 ]
 
 const QUORUM_FORMED: readonly Reaction<WinElection | LoseElection>[] = [
   endBackPressure,
   resetLateVoters,
+  watchPartners,
   beginLeases,
   // Before Paxos's recovery, so that the peons' times arrive before the services become active.
   startTimecheck,

@@ -25,9 +25,7 @@ import { runElection } from './quorum/election.ts'
 import { startLeases } from './lease/lease.ts'
 import { withRebuiltRelease } from './rebuilt-release.ts'
 import { ownInfo, ownRelease } from './release.ts'
-import { FAST_DISK } from './disk/state.ts'
 import { NO_LEASES } from './lease/state.ts'
-import { INITIAL_LIVENESS } from './liveness/state.ts'
 import { NO_HEALTH_LOG } from './log/health-log.ts'
 import { NO_MGR_CLIENT } from './mgr-client/state.ts'
 import { NO_REFUSALS } from './log/refusal-log.ts'
@@ -54,7 +52,7 @@ import type { Turn } from './turn.ts'
 import { beginAbstentionIfMarked } from './quorum/admission/abstention.ts'
 import { readAbstention } from './quorum/admission/marker.ts'
 import { INITIAL_ADMISSION } from './quorum/admission/state.ts'
-import { NO_LINKS } from './link/state.ts'
+import { NO_PEERS } from './peer/state.ts'
 
 /**
  * Loads the monmap to start with: the map saved by an interrupted store sync, otherwise the newest committed map, otherwise the map from
@@ -184,9 +182,7 @@ export const initialMonitor = (config: MonitorConfig, store: StoreView, monmap: 
     election: downElection,
     paxos: loadPaxos(store),
     lease: NO_LEASES,
-    liveness: INITIAL_LIVENESS,
-    diskLatency: FAST_DISK,
-    links: NO_LINKS,
+    peers: NO_PEERS,
     tracker,
     stableTracker: tracker,
     services: INITIAL_SERVICES,

@@ -12,9 +12,7 @@ import type { MemoryShortage } from '../service/health/memory.ts'
 import type { StoreView } from '../store/view.ts'
 import type { BackupState } from './backup/state.ts'
 import type { CommitState } from './commit/state.ts'
-import type { DiskLatency } from './disk/state.ts'
 import type { LeaseState } from './lease/state.ts'
-import type { LivenessState } from './liveness/state.ts'
 import type { LogState } from './log/state.ts'
 import type { MgrClientState } from './mgr-client/state.ts'
 import type { QuorumState } from './quorum/state.ts'
@@ -25,7 +23,7 @@ import type { SyncState } from './sync/state.ts'
 import type { AveragePath } from './tell/counter-table.ts'
 import type { CounterState } from './tell/counter-values.ts'
 import type { MonitorLimits } from './limits.ts'
-import type { LinkState } from './link/state.ts'
+import type { PeerState } from './peer/state.ts'
 
 /** Constant while the process runs, except for the options. */
 export interface MonitorConfig {
@@ -91,12 +89,10 @@ interface StoreState {
 export interface Owned {
   readonly option: { readonly config: MonitorConfig }
   readonly store: StoreState
-  readonly disk: { readonly diskLatency: DiskLatency }
   readonly quorum: QuorumState
   readonly commit: CommitState
   readonly lease: { readonly lease: LeaseState }
-  readonly liveness: { readonly liveness: LivenessState }
-  readonly link: { readonly links: LinkState }
+  readonly peer: { readonly peers: PeerState }
   readonly request: RequestState
   readonly session: SessionsState
   readonly mgrClient: { readonly mgrClient: MgrClientState }
@@ -120,10 +116,8 @@ export interface MonitorState
     LogState,
     CounterState,
     Pick<Owned['option'], 'config'>,
-    Pick<Owned['disk'], 'diskLatency'>,
     Pick<Owned['lease'], 'lease'>,
-    Pick<Owned['liveness'], 'liveness'>,
-    Pick<Owned['link'], 'links'>,
+    Pick<Owned['peer'], 'peers'>,
     Pick<Owned['mgrClient'], 'mgrClient'>,
     Pick<Owned['sync'], 'sync'>,
     Pick<Owned['scrub'], 'scrub'>,

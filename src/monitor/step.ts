@@ -21,8 +21,6 @@ import { packEffects } from './commit/packing.ts'
 import { reloadPaxos, runPaxos } from './commit/paxos.ts'
 import { handleEncodingDone, maybePropose } from './commit/proposal.ts'
 import { refreshServices } from './commit/refresh.ts'
-import { watchDisk } from './disk/latency.ts'
-import { handleDurableWriteDone } from './disk/peer.ts'
 import type { MonitorEffect } from './effect.ts'
 import type { MonitorEvent } from './event.ts'
 import { handleProposalCommitted, handleProposalFailed } from './leader/proposal-ended.ts'
@@ -30,8 +28,7 @@ import { catchUpServices, readDaemonVersions } from './leader/tick-services.ts'
 import { askConfirmation, nextConfirmation } from './lease/confirm.ts'
 import { handleLeaseWanted } from './lease/lease.ts'
 import { holdWritten } from './lease/reader.ts'
-import { markPeerAlive, handlePeerLost } from './liveness/failure-detector.ts'
-import { countLogin } from './liveness/overload.ts'
+import { countLogin } from './peer/situation.ts'
 import { appendClusterLog } from './log/cluster-log.ts'
 import { logOverallHealth, logProposedHealth } from './log/health-log.ts'
 import { logRefusal } from './log/refusal-log.ts'
@@ -44,11 +41,12 @@ import {
   handleRefreshed,
   handleSessionClosed,
 } from './order.ts'
+import { effectiveMonmap } from './peer/address.ts'
+import { updatePeers } from './peer/state.ts'
 import { endAbstentionIfRecovered } from './quorum/admission/abstention.ts'
 import { probeIfOutsider } from './quorum/admission/refusal.ts'
 import { bootstrap } from './quorum/bootstrap.ts'
 import { runElection } from './quorum/election.ts'
-import { effectiveMonmap } from './quorum/move.ts'
 import { handleRequestJobDone, sendReplies } from './request/reply-queue.ts'
 import { runOrRollBack } from './request/rollback.ts'
 import { dispatch } from './request/dispatch.ts'
@@ -81,14 +79,16 @@ import { handleAdminRequest } from './tell/tell.ts'
 import { withSamples, withIncrements } from './tell/counter-values.ts'
 import { Turn } from './turn.ts'
 import { TIMERS } from './timers.ts'
+import { handleAccepted } from './heartbeat/commit.ts'
+import { recordSync, watchDisk } from './heartbeat/disk.ts'
 import {
-  handleLinkLost,
+  handlePeerLost,
   handleSegmentsLost,
+  hurry,
   observeMessage,
   reviewLinks,
-  suspectLinks,
-} from './link/heartbeat.ts'
-import { postponeJoin } from './link/pre-vote.ts'
+} from './heartbeat/heartbeat.ts'
+import { postponeJoin } from './heartbeat/pre-vote.ts'
 
 /** A turn that may change all parts of the state. */
 type FullTurn = Turn<Owner>
@@ -153,8 +153,10 @@ const PLAIN_TASKS = {
   ProposalCommitted: handleProposalCommitted,
   Active: handleActive,
   Scrub: startScrub,
-  LeaseWanted: handleLeaseWanted,
-  SuspectLinks: suspectLinks,
+  LeaseWanted: (turn: FullTurn): void => {
+    handleLeaseWanted(turn)
+    hurry(turn)
+  },
   ReviewLinks: reviewLinks,
   PostponeJoin: postponeJoin,
   LoggedIn: countLogin,
@@ -191,8 +193,9 @@ const runTask = (turn: FullTurn, task: Task): void => {
       }
       syncStart(turn, task.provider, task.full)
       return
-    case 'LinkLost':
-      handleLinkLost(turn, task.rank, task.isRefused)
+    case 'Accepted':
+      handleAccepted(turn, task)
+      hurry(turn)
       return
     case 'StoreChanged':
       reloadPaxos(turn, task.action)
@@ -276,6 +279,9 @@ const handleEvent = (turn: FullTurn, event: MonitorEvent): void => {
     case 'SegmentsLost':
       handleSegmentsLost(turn, event.connection, event.segments)
       return
+    case 'DsackChanged':
+      updatePeers(turn, { hasDsack: event.hasDsack })
+      return
     case 'RemoteReset':
       resetSession(turn, event.connection)
       handleProviderReset(turn, event.connection)
@@ -337,11 +343,8 @@ const handleMessage = (
 }
 
 const handleReady = (turn: FullTurn, connection: number, peer: Peer): void => {
-  if (peer.type === ENTITY_TYPE.mon) {
-    const rank = rankOfAddrs(effectiveMonmap(turn.state), peer.addrs)
-    markPeerAlive(turn, rank)
-    probeIfOutsider(turn, rank)
-  }
+  if (peer.type === ENTITY_TYPE.mon)
+    probeIfOutsider(turn, rankOfAddrs(effectiveMonmap(turn.state), peer.addrs))
   // Only peers that send requests get a session. On this monitor's own connection to a manager, the monitor is the client.
   if (peer.incoming || peer.type !== ENTITY_TYPE.mgr) openSession(turn, connection, peer)
 }
@@ -363,7 +366,7 @@ const handleWriteDone = (turn: FullTurn, write: number): void => {
   turn.update({ writes: rest, store: turn.state.store.withOldestFlushed() })
   if (finishedWrite.latency !== undefined)
     turn.measure(finishedWrite.latency, turn.awakeMs - finishedWrite.sinceMs)
-  if (finishedWrite.durable) handleDurableWriteDone(turn, turn.awakeMs - finishedWrite.sinceMs)
+  if (finishedWrite.durable) recordSync(turn, turn.awakeMs - finishedWrite.sinceMs)
   if (finishedWrite.then === undefined) return
   if (finishedWrite.then.machine === 'election')
     turn.defer({ _tag: 'Election', event: finishedWrite.then.event })

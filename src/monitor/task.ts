@@ -38,10 +38,16 @@ export type Task =
   | { readonly _tag: 'Scrub' }
   /** A read request has arrived, and this monitor's lease has expired or the time of the last read needs an update. */
   | { readonly _tag: 'LeaseWanted' }
-  /** A message of a peer monitor is late. */
-  | { readonly _tag: 'SuspectLinks' }
+  /** Something in this monitor's report to its peers may have changed. */
   | { readonly _tag: 'ReviewLinks' }
-  | { readonly _tag: 'LinkLost'; readonly rank: number; readonly isRefused: boolean }
+  /** A member is the `count`th to accept the leader's proposal of `bytes`, `ms` after that began. */
+  | {
+      readonly _tag: 'Accepted'
+      readonly rank: number
+      readonly count: number
+      readonly ms: number
+      readonly bytes: number
+    }
   /** The pre-vote does not allow a sync or an election yet. */
   | { readonly _tag: 'PostponeJoin' }
   /** A client or daemon has authenticated. */

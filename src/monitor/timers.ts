@@ -1,7 +1,7 @@
 /** The handler of each timer. */
 import { timerEvent } from '../paxos/event.ts'
 import { handleProposeTimeout } from './commit/proposal.ts'
-import { runDiskRound } from './disk/latency.ts'
+import { runDiskRound } from './heartbeat/disk.ts'
 import type { TimerName } from './event.ts'
 import { runEarlyTick } from './leader/tick-services.ts'
 import { runLeaseRound } from './lease/lease.ts'
@@ -20,7 +20,7 @@ import { sendMgrDigests } from './session/mgr-digest.ts'
 import type { Owner } from './state.ts'
 import { handleSyncTimeout } from './sync/requester.ts'
 import type { Turn } from './turn.ts'
-import { runHeartbeatRound, sendReport } from './link/heartbeat.ts'
+import { runHeartbeatRound, sendReport } from './heartbeat/heartbeat.ts'
 
 const releaseAccepts = (turn: Turn<Owner>): void => {
   const { accepts, written } = releaseHeld(turn)

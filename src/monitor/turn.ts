@@ -36,7 +36,7 @@ const differsInWaitConditions = (a: MonitorState, b: MonitorState): boolean =>
   a.phase !== b.phase ||
   a.paxos !== b.paxos ||
   a.lease !== b.lease ||
-  a.liveness !== b.liveness ||
+  a.peers.load.overloadDrainedMs !== b.peers.load.overloadDrainedMs ||
   a.proposal !== b.proposal ||
   a.pendings !== b.pendings ||
   a.services !== b.services ||

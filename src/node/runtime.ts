@@ -273,6 +273,8 @@ class Runtime {
       case 'MeasureDisk':
         return void this.tasks.measureDisk()
       case 'MeasureLoss':
+        if (this.system.hasDsack() !== this.state.peers.hasDsack)
+          this.post({ _tag: 'DsackChanged', hasDsack: !this.state.peers.hasDsack })
         return void this.messenger.measureLoss()
       case 'Trace':
         return void this.trace.write(effect.line)

@@ -21,7 +21,7 @@ import { reportCrash } from './crash-dump.ts'
 import type { UnstampedEvent } from './event-queue.ts'
 import { LIMITS, type Limits } from './limits.ts'
 import { awakeMs, bootMs, now, startOfClocks } from './os/clock.ts'
-import { countSegments } from './os/tcp-socket.ts'
+import { countSegments, hasDsack } from './os/tcp-socket.ts'
 import { writeRelease } from './release-file.ts'
 import { type ServiceManager, notifyReady } from './service-manager.ts'
 import type { MonitorSetup } from './setup.ts'
@@ -45,6 +45,7 @@ export interface System {
   readonly scheduler: Scheduler
   readonly network: Network
   readonly countSegments: CountSegments
+  readonly hasDsack: () => boolean
   readonly backgroundTasks: (
     setup: MonitorSetup,
     post: (event: UnstampedEvent) => void,
@@ -64,6 +65,7 @@ export const NODE_SYSTEM: System = {
   scheduler: NODE_SCHEDULER,
   network: NODE_NETWORK,
   countSegments,
+  hasDsack,
   backgroundTasks: (setup, post) => new BackgroundTasks(setup, post),
   watchMemory,
   writeRelease,

@@ -4,7 +4,7 @@
  *
  * Source: `Verdict` in spec/MonPreVote.tla.
  */
-import { setup } from 'xstate'
+import { and, not, or, setup } from 'xstate'
 import { expectDefined } from '../base/assert.ts'
 import { drive, machineTypes } from '../base/drive.ts'
 import type { Plan, Report, Reports } from './plan.ts'
@@ -13,27 +13,67 @@ import { PREVOTE_TRANSITIONS, type PreVoteAction } from './transitions.ts'
 type Generated = typeof PREVOTE_TRANSITIONS
 export type PreVoteMode = keyof Generated
 
+/** What a monitor knows when it reviews its mode. While the pre-vote is off, it has no reports. */
+export interface PreVoteView {
+  readonly rank: number
+  readonly reports: Reports<Pick<Report, 'plan'>>
+  readonly isInQuorum: boolean
+}
+
 /** A chart with exactly the generated transitions. */
 type AsSpecified = {
   readonly [Mode in PreVoteMode]: {
     readonly on: {
       readonly [Event in keyof Generated[Mode]]: Generated[Mode][Event] extends readonly [infer To]
-        ? To
+        ? {
+            readonly target: To
+            readonly guard: 'isInSettledPlan' | 'mustWithdraw' | 'hasNoVerdict' | 'mayReturn'
+          }
         : never
     }
   }
 }
 
+const leavesOut = (plan: Plan | null | undefined, rank: number): boolean =>
+  plan?.members.includes(rank) === false
+
 const preVoteMachine = setup({
-  types: machineTypes<{ events: { readonly type: PreVoteAction }; context: object }>(),
+  types: machineTypes<{ events: { readonly type: PreVoteAction } & PreVoteView; context: object }>(),
+  guards: {
+    isInSettledPlan: ({ event: { reports, rank } }) =>
+      reports[rank]?.plan?.isSettled === true && !leavesOut(reports[rank].plan, rank),
+    isInQuorum: ({ event }) => event.isInQuorum,
+    hearsSettledPlanWithoutIt: ({ event: { reports, rank } }) =>
+      reports.some((report) => report?.plan?.isSettled === true && leavesOut(report.plan, rank)),
+    isLeftOutOfBestOffer: ({ event: { reports, rank } }) => leavesOut(reports[rank]?.plan, rank),
+
+    mustWithdraw: and([not('isInSettledPlan'), not('isInQuorum'), 'hearsSettledPlanWithoutIt']),
+    hasNoVerdict: not(or(['isInSettledPlan', 'mustWithdraw'])),
+    mayReturn: and(['hasNoVerdict', or(['isInQuorum', not('isLeftOutOfBestOffer')])]),
+  },
 }).createMachine({
   id: 'preVote',
   context: {},
   initial: 'open',
   states: {
-    open: { on: { Admit: 'admitted', Withdraw: 'withdrawn' } },
-    admitted: { on: { Reopen: 'open', Withdraw: 'withdrawn' } },
-    withdrawn: { on: { Admit: 'admitted', Reopen: 'open' } },
+    open: {
+      on: {
+        Admit: { guard: 'isInSettledPlan', target: 'admitted' },
+        Withdraw: { guard: 'mustWithdraw', target: 'withdrawn' },
+      },
+    },
+    admitted: {
+      on: {
+        Reopen: { guard: 'hasNoVerdict', target: 'open' },
+        Withdraw: { guard: 'mustWithdraw', target: 'withdrawn' },
+      },
+    },
+    withdrawn: {
+      on: {
+        Admit: { guard: 'isInSettledPlan', target: 'admitted' },
+        Reopen: { guard: 'mayReturn', target: 'open' },
+      },
+    },
   } satisfies AsSpecified,
 })
 
@@ -44,23 +84,14 @@ const snapshotByMode = new Map(
     preVoteMachine.resolveState({ value: mode, context: {} }),
   ]),
 )
+const ACTIONS: readonly PreVoteAction[] = ['Admit', 'Reopen', 'Withdraw']
 
-/** The event that follows from the reports; none while a withdrawn monitor's best offer still leaves it out. */
-export const verdictOf = (
+/** The action whose guard holds, and the mode after it; undefined if the mode stays. */
+export const reviewMode = (
   mode: PreVoteMode,
-  rank: number,
-  reports: Reports<Pick<Report, 'plan'>>,
-  isInQuorum: boolean,
-): PreVoteAction | undefined => {
-  const plan = reports[rank]?.plan ?? null
-  const leavesOut = (other: Plan | null | undefined): boolean => other?.members.includes(rank) === false
-  if (plan?.isSettled === true && !leavesOut(plan)) return 'Admit'
-  if (isInQuorum) return 'Reopen'
-  if (reports.some((report) => report?.plan?.isSettled === true && leavesOut(report.plan))) return 'Withdraw'
-  return mode === 'withdrawn' && leavesOut(plan) ? undefined : 'Reopen'
+  view: PreVoteView,
+): readonly [PreVoteAction, PreVoteMode] | undefined => {
+  const snapshot = expectDefined(snapshotByMode.get(mode), `the mode ${mode}`)
+  const type = ACTIONS.find((action) => snapshot.can({ type: action, ...view }))
+  return type === undefined ? undefined : [type, driver.next(snapshot, { type, ...view })[0].value]
 }
-
-export const nextMode = (mode: PreVoteMode, type: PreVoteAction | undefined): PreVoteMode =>
-  type === undefined || !(type in PREVOTE_TRANSITIONS[mode])
-    ? mode
-    : driver.next(expectDefined(snapshotByMode.get(mode), `the mode ${mode}`), { type })[0].value

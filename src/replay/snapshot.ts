@@ -10,7 +10,6 @@ import { Writer } from '../codec/writer.ts'
 import { monCommands } from '../monitor/command/registry.ts'
 import { releaseOf } from '../monitor/context.ts'
 import { NO_LEASES } from '../monitor/lease/state.ts'
-import { INITIAL_LIVENESS } from '../monitor/liveness/state.ts'
 import { NO_PINGS } from '../monitor/quorum/state.ts'
 import { NOTHING_UNSENT } from '../monitor/session/subscribers.ts'
 import { initialMonitor } from '../monitor/start.ts'
@@ -18,7 +17,6 @@ import type { MonitorState } from '../monitor/state.ts'
 import type { Disk } from '../store/disk.ts'
 import type { Transaction } from '../store/transaction.ts'
 import { StoreView } from '../store/view.ts'
-import { splitLease } from './older-liveness.ts'
 import { packReplies, type PackedReplies, packLog, type Chunks, unpackReplies, unpackLog } from './packed.ts'
 import { redactKeyTexts } from './redact.ts'
 import { type KindBuilder, readValue, ValueWriter } from './value.ts'
@@ -73,11 +71,6 @@ function* snapshotChunks(
   }
 }
 
-const withLiveness = ({ state, unflushed }: Snapshot): Snapshot => ({
-  state: { ...state, ...splitLease(state) },
-  unflushed,
-})
-
 const readSnapshot = (
   bytes: Buffer,
   make?: KindBuilder,
@@ -88,7 +81,7 @@ const readSnapshot = (
   monCommands(release)
   return E.flatMap(
     // The cast is safe unless the state's type has changed since the recording, in which case the replay differs or fails.
-    E.tryCatch(() => withLiveness(readValue(r, make) as Snapshot), String),
+    E.tryCatch(() => readValue(r, make) as Snapshot, String),
     (snapshot) => E.mapLeft(describeDecodeError)(r.doneWhole([release, snapshot] as const)),
   )
 }
@@ -116,7 +109,6 @@ export const restoreState = (bytes: Buffer, disk: Disk): E.Either<string, Monito
         subscribersToUpdate: { ...NOTHING_UNSENT, ...state.subscribersToUpdate },
         sync: migrateSync(state),
         lease: { ...NO_LEASES, ...state.lease },
-        liveness: { ...INITIAL_LIVENESS, ...state.liveness },
         pings: { ...NO_PINGS, ...state.pings },
         ...(packedReplies && { replies: unpackReplies(packedReplies) }),
         ...(packedLog && { logQueue: unpackLog(packedLog) }),

@@ -14,6 +14,7 @@ import type { MonitorEffect } from '../monitor/effect.ts'
 import type { MonitorState } from '../monitor/state.ts'
 import { History, type Step } from './history.ts'
 import { parsePeerReport, peerReportOf, type Proposal, type PeerReport } from './peer-report.ts'
+import { isAway } from '../monitor/peer/state.ts'
 
 const REPORT_REQUEST = '{"prefix":"monclave seen"}'
 const SILENT_MS = 3000
@@ -61,14 +62,14 @@ export class PeerPoller {
 
   /** Polls every peer that may be reachable. */
   poll(): void {
-    const { monmap, config, liveness, services } = this.options.state()
+    const { monmap, config, peers, services } = this.options.state()
     const awakeMs = this.options.awakeMs()
     for (const name of this.peers.keys()) if (!monmap.mons.has(name)) this.peers.delete(name)
     for (const [rank, name] of monmap.ranks.entries()) {
       const peer = this.peers.get(name) ?? UNPOLLED_PEER
       const isWaiting = peer.pendingRequest !== undefined && awakeMs - peer.pendingRequest.atMs < SILENT_MS
       const isMonclave = services.monmap.metadata.get(rank)?.has(NEWEST_RELEASE_FIELD) === true
-      if (name === config.name || !isMonclave || liveness.unreachable.has(name) || isWaiting) continue
+      if (name === config.name || !isMonclave || isAway(peers, name) || isWaiting) continue
       const tid = this.nextTid++
       this.peers.set(name, {
         ...peer,

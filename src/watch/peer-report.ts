@@ -8,6 +8,7 @@ import { ownMetadata } from '../monitor/release.ts'
 import { quorumNames } from '../monitor/status/mon-status.ts'
 import type { MonitorState } from '../monitor/state.ts'
 import type { History } from './history.ts'
+import { isAway } from '../monitor/peer/state.ts'
 
 /** The size limit of a report, far above what a `PeerReport` can reach within the limits of `History`. */
 const REPORT_BYTES_MAX = 1 << 18
@@ -105,11 +106,9 @@ export const peerReportOf = (state: MonitorState, { elections, proposals }: Hist
 
 /** Whether this monitor can reach the monitor of `rank`; undefined for itself, and for monitors that it has not tried to contact. */
 const canReachPeer = (
-  { rank: own, liveness, tracker, monmap }: MonitorState,
+  { rank: own, peers, tracker, monmap }: MonitorState,
   rank: number,
 ): boolean | undefined => {
   if (rank === own) return undefined
-  return liveness.unreachable.has(monmap.ranks[rank] ?? '')
-    ? false
-    : tracker.reports.get(own)?.current.get(rank)
+  return isAway(peers, monmap.ranks[rank] ?? '') ? false : tracker.reports.get(own)?.current.get(rank)
 }

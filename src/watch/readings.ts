@@ -8,7 +8,8 @@ import type { ReadCounts } from '../store/kv.ts'
 import type { History } from './history.ts'
 import type { Traffic } from './traffic.ts'
 import { sessionCounts, type Clocks } from './view.ts'
-import { linkFaultsOf } from '../monitor/link/faults.ts'
+import { linkFaultsOf } from '../monitor/peer/faults.ts'
+import { isAway } from '../monitor/peer/state.ts'
 
 /** The data that a reading may use. */
 export interface ReadingInput {
@@ -111,11 +112,22 @@ const QUORUM: readonly Reading[] = [
   },
   {
     name: 'disk_slow',
-    help: '1 for a monitor whose disk hangs or takes a second for a sync',
+    help: '1 for a monitor whose disk hangs or is slow',
     kind: 'gauge',
     labels: ['mon'],
-    read: ({ state: { monmap, diskLatency } }) =>
-      monmap.ranks.map((mon) => [diskLatency.slow.has(mon) ? 1 : 0, { mon }]),
+    read: ({ state: { monmap, peers } }) =>
+      monmap.ranks.map((mon) => [peers.slowDisks.has(mon) ? 1 : 0, { mon }]),
+  },
+  {
+    name: 'commit_delay_seconds',
+    help: 'On the leader: how much later than a majority a member has accepted the last commit',
+    kind: 'gauge',
+    labels: ['mon'],
+    read: ({ state: { monmap, peers } }) =>
+      [...peers.commits.members].map(([rank, { addedMs }]) => [
+        addedMs / 1000,
+        { mon: monmap.ranks[rank] ?? '' },
+      ]),
   },
   {
     name: 'link_fault',
@@ -123,7 +135,7 @@ const QUORUM: readonly Reading[] = [
     kind: 'gauge',
     labels: ['mon'],
     read: ({ state }) => {
-      const own = linkFaultsOf(state).filter(({ from }) => from === state.config.name)
+      const own = linkFaultsOf(state).filter(({ from, to }) => from === state.config.name || from === to)
       return state.monmap.ranks.map((mon) => [own.some(({ to }) => to === mon) ? 1 : 0, { mon }])
     },
   },
@@ -132,10 +144,8 @@ const QUORUM: readonly Reading[] = [
     help: '1 for a monitor that refuses connections or is silent',
     kind: 'gauge',
     labels: ['mon'],
-    read: ({ state: { monmap, config, liveness } }) =>
-      monmap.ranks
-        .filter((mon) => mon !== config.name)
-        .map((mon) => [liveness.unreachable.has(mon) ? 1 : 0, { mon }]),
+    read: ({ state: { monmap, config, peers } }) =>
+      monmap.ranks.filter((mon) => mon !== config.name).map((mon) => [isAway(peers, mon) ? 1 : 0, { mon }]),
   },
 ]
 

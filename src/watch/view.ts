@@ -7,7 +7,7 @@ import { printAddr } from '../codec/type/entity-addr.ts'
 import { entityTypeName, printEntityName } from '../codec/type/entity-name.ts'
 import { healthStatusName } from '../codec/type/health.ts'
 import { addrsOfRank } from '../map/mon-map/rank.ts'
-import { whyPreVoteIsOff } from '../monitor/link/report.ts'
+import { whyPreVoteIsOff } from '../monitor/peer/support.ts'
 import type { MonitorState } from '../monitor/state.ts'
 import { overallHealth, type Health } from '../service/health/status.ts'
 import { buildClusterView, type ClusterView } from './cluster-view.ts'
@@ -16,6 +16,7 @@ import type { History, LogLine } from './history.ts'
 import type { PeerReply } from './peer-poller.ts'
 import { peerReportOf, type Election, type Proposal, type PeerReport } from './peer-report.ts'
 import { claimToShow } from '../service/sender.ts'
+import { isAway } from '../monitor/peer/state.ts'
 
 /** The maximum number of sessions that are listed; the rest are only counted. */
 const SESSIONS_SHOWN_MAX = 100
@@ -122,11 +123,11 @@ export const buildView = (input: ViewInput): View => {
 
 /** The reports of the peers that currently reply. */
 const currentReports = (
-  { liveness }: MonitorState,
+  { peers }: MonitorState,
   replies: ReadonlyMap<string, PeerReply>,
 ): readonly (readonly [string, PeerReport])[] =>
   [...replies].flatMap(([name, { report, isSilent }]) =>
-    report === undefined || isSilent || liveness.unreachable.has(name) ? [] : [[name, report] as const],
+    report === undefined || isSilent || isAway(peers, name) ? [] : [[name, report] as const],
   )
 
 /**
@@ -150,7 +151,7 @@ const monitorView = (
   { leader, members }: PeerReport['quorum'],
   report: PeerReport | undefined,
 ): MonitorView => {
-  const { monmap, services, liveness, timecheck } = state
+  const { monmap, services, peers, timecheck } = state
   const name = monmap.ranks[rank] ?? ''
   const metadata = services.monmap.metadata.get(rank)
   const [address] = addrsOfRank(monmap, rank)
@@ -162,7 +163,7 @@ const monitorView = (
     version: report?.version ?? metadata?.get('ceph_version_short') ?? '',
     role: !members.includes(name) ? 'outside' : name === leader ? 'leader' : 'peon',
     phase: report?.phase ?? '',
-    isAway: liveness.unreachable.has(name) || replies.get(name)?.isSilent === true,
+    isAway: isAway(peers, name) || replies.get(name)?.isSilent === true,
     leaseMs: Math.max(0, Math.round(leaseMs(state, rank, clocks))),
     skewMs: skew === undefined ? null : skew * 1000,
     commitMs: medianCommitMs(report?.proposals ?? []),
@@ -193,7 +194,7 @@ const linkStateBetween = (
 
 /** Whether monitor `fromRank` can reach monitor `toRank`, according to the former's report, or else to our connection tracker. */
 const canReach = (
-  { monmap, liveness, quorum, tracker }: MonitorState,
+  { monmap, peers, quorum, tracker }: MonitorState,
   reports: ReadonlyMap<string, PeerReport>,
   fromRank: number,
   toRank: number,
@@ -201,7 +202,7 @@ const canReach = (
   const [listener = '', speaker = ''] = [monmap.ranks[fromRank], monmap.ranks[toRank]]
   const report = reports.get(listener)
   if (report !== undefined) return report.hears[speaker]
-  const isStale = liveness.unreachable.has(listener) || liveness.unreachable.has(speaker)
+  const isStale = isAway(peers, listener) || isAway(peers, speaker)
   const isMember = quorum.ranks.some((member) => member === fromRank)
   return isStale || !isMember ? undefined : tracker.reports.get(fromRank)?.current.get(toRank)
 }
@@ -237,7 +238,7 @@ const sessionsView = (state: MonitorState): View['sessions'] => ({
 })
 
 /** Returns the display name of a peer monitor's session. An unreachable peer is marked, because its session stays open. */
-const monSessionName = ({ monmap, liveness }: MonitorState, rank: number): string => {
+const monSessionName = ({ monmap, peers }: MonitorState, rank: number): string => {
   const name = monmap.ranks[rank] ?? '?'
-  return `mon.${name}${liveness.unreachable.has(name) ? ' (unreachable)' : ''}`
+  return `mon.${name}${isAway(peers, name) ? ' (unreachable)' : ''}`
 }

@@ -25,6 +25,7 @@ import { readPage } from './page.ts'
 import { TrafficCounts, type Direction } from './traffic.ts'
 import { buildView, type Clocks } from './view.ts'
 import type { Proposal } from './peer-report.ts'
+import { isAway } from '../monitor/peer/state.ts'
 
 const VIEW_MS = 1000
 /** The delay before an update is published, which is usually long enough for the peers to reply. */
@@ -138,7 +139,11 @@ export class Watch {
   /** Called after each step, with the proposal that was committed in it, if any. */
   onStep({ before, after }: Step, proposal: Proposal | undefined): void {
     if (proposal !== undefined) this.metrics.observe(proposal)
-    if (before.quorum !== after.quorum || before.liveness.unreachable !== after.liveness.unreachable)
+    const hasAwayChanged = (name: string): boolean => isAway(before.peers, name) !== isAway(after.peers, name)
+    if (
+      before.quorum !== after.quorum ||
+      (before.peers.links !== after.peers.links && after.monmap.ranks.some(hasAwayChanged))
+    )
       this.pollPeers()
     else if (before.paxos.stored.lastCommitted !== after.paxos.stored.lastCommitted) this.publishSoon()
   }

@@ -10,6 +10,7 @@ const PURE = [
   'auth',
   'config',
   'pre-vote',
+  'detector',
   'election',
   'paxos',
   'service',
@@ -34,6 +35,7 @@ const MAY_IMPORT = {
   store: ['codec'],
   config: ['codec/type'],
   'pre-vote': [],
+  detector: ['pre-vote/plan[.]ts'],
   election: ['trace/record[.]ts'],
   paxos: ['store/(key|transaction|view)[.]ts', 'codec', 'message/mon-paxos[.]ts', 'trace/record[.]ts'],
   service: [
@@ -52,6 +54,7 @@ const MAY_IMPORT = {
     'store/(changes|key|long-range|transaction|read-error|view)[.]ts',
     'config',
     'pre-vote',
+    'detector',
     'election',
     'paxos',
     'service',
@@ -127,6 +130,17 @@ module.exports = {
       to: {},
     },
     ...Object.entries(MAY_IMPORT).map(directoryRule),
+    ...[
+      ['peer', 'lease|quorum|heartbeat'],
+      ['lease', 'quorum|heartbeat'],
+      ['quorum', 'heartbeat'],
+    ].map(([directory, later]) => ({
+      name: `monitor-${directory}-imports`,
+      severity: 'error',
+      comment: 'In monitor/, each of peer/, lease/, quorum/ and heartbeat/ may import only those before it.',
+      from: { path: `^src/monitor/${directory}/` },
+      to: { path: `^src/monitor/(${later})/` },
+    })),
     {
       name: 'commit-knows-no-requests',
       severity: 'error',

@@ -4,7 +4,7 @@ import { inFile, type MutantKind, world } from './mutant.ts'
 const lease = inFile('monitor/lease/lease.ts')
 const rule = inFile('monitor/lease/rule.ts')
 const reader = inFile('monitor/lease/reader.ts')
-const detector = inFile('monitor/liveness/failure-detector.ts')
+const voteWait = inFile('monitor/quorum/vote-wait.ts')
 
 export const LEASES: MutantKind = {
   title: 'leases',
@@ -67,10 +67,10 @@ export const LEASES: MutantKind = {
     ),
     lease('ShorterLeaseShortensWait', 'Math.max(untilMs, lease.readers.get(name) ?? 0)', 'untilMs'),
     lease('ElectionEndsLeases', 'untilMs > turn.awakeMs', 'untilMs < 0'),
-    detector(
+    inFile('monitor/heartbeat/heartbeat.ts')(
       'ResetEndsLease',
-      '  markUnreachable(turn, name)\n',
-      '    turn.update({ lease: { ...turn.state.lease, readers: new Map() } } as object)\n    markUnreachable(turn, name)\n',
+      '  updateLink(turn, rank, afterRefusal(',
+      '  turn.update({ lease: { ...state.lease, readers: new Map() } } as object)\n  updateLink(turn, rank, afterRefusal(',
     ),
     lease('RestartForgets', 'strictEpochOf(state) > 0n ?', 'strictEpochOf(state) < 0n ?'),
     lease('ElectionForgetsRestart', '      unknownReadersUntilMs,\n', ''),
@@ -88,8 +88,7 @@ export const LEASES: MutantKind = {
       "lease.rule === 'ceph' ? turn.awakeMs + CEPH_LEASE_WAIT_MS",
       "lease.rule === 'ceph' ? turn.awakeMs",
     ),
-    detector('MixedIsFast', 'if (areStrict && (', 'if ((areStrict || true) && ('),
-    detector('IdlePeonsAreSilent', 'areIdle ? 2 : 1', '1', 'liveness'),
+    voteWait('MixedIsFast', 'if (areStrict && (', 'if ((areStrict || true) && ('),
     lease('DesertedLeaderReads', 'hasLostMajority(turn) ? Infinity : turn.now', 'turn.now'),
     lease('UpgradeForgets', 'mayHaveUsedCephLeases(state) ?', 'false ?'),
     lease(

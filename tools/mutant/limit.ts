@@ -23,7 +23,7 @@ export const LIMITS: MutantKind = {
       'false',
       'liveness',
     ),
-    inFile('monitor/disk/latency.ts')(
+    inFile('monitor/heartbeat/disk.ts')(
       'CopiesWithSlowDisk',
       'sync.requester?.full !== true',
       'sync.requester === undefined',

@@ -2,24 +2,28 @@
 import { inFile, type Mutant, type MutantKind, world } from './mutant.ts'
 
 const inLink = (file: string, name: string, from: string, to: string): Mutant =>
-  inFile(`monitor/link/${file}.ts`)(name, from, to, 'liveness')
+  inFile(`${file}.ts`)(name, from, to, 'liveness')
 
 export const LINKS: MutantKind = {
   title: 'links',
   checks: [
+    ['test/unit/detector/link.test.ts', 'test/unit/detector/commit.test.ts'],
     ['test/large/monitor/link/probation.test.ts'],
     ['test/large/monitor/link/partition.test.ts'],
     ['test/large/monitor/link/lasting.test.ts'],
     world('lasting'),
   ],
   mutants: [
-    inLink('gate', 'NobodyIsBarred', 'settledPlanOf(state)?.barred ?? []', '[]'),
-    inLink('probation', 'ProbationNeverGrows', 'last.relapses + 1', 'last.relapses'),
-    inLink('lag', 'CommonLagIsIgnored', 'state.links.roundsLeft === 0', 'true'),
-    inLink('measure', 'DelaysAreIgnored', 'ms < DELAY_MS.min', 'true'),
-    inLink('measure', 'LossIsIgnored', "status !== 'up' || silentRounds > SILENT_ROUNDS_MAX", 'true'),
-    inLink('measure', 'OutageAtStartIsIgnored', '!hasRestarted || wasRunning', '!hasRestarted'),
-    inLink('pre-vote', 'EvenLossLeavesOneOut', 'hasSteadyLinks(state, plan)', 'true'),
-    inLink('pre-vote', 'LeaderIsNotRestored', 'isWhole && preferred.length > 0', 'false'),
+    inLink('monitor/peer/gate', 'NobodyIsBarred', 'settledPlanOf(state)?.barred ?? []', '[]'),
+    inLink('detector/probation', 'ProbationNeverGrows', 'last.relapses + 1', 'last.relapses'),
+    inLink('detector/allowance', 'CommonLagIsIgnored', 'majorityLagMs - LATE_MS', '0'),
+    inLink('detector/link', 'DelaysAreIgnored', 'ms === 0', 'true'),
+    inLink('detector/link', 'LossIsIgnored', '!hasDsack || isOutage', 'true'),
+    inLink('detector/link', 'ProbesAreLosses', '!hasDsack || ', ''),
+    inLink('detector/link', 'OutageAtStartIsIgnored', ' || sentMs - startedMs > at.silenceMs', ''),
+    inLink('detector/commit', 'DistanceIsLate', '(transferMs > 0 ? ROUND_TRIPS : 2) * distanceMs', '0'),
+    inLink('detector/commit', 'EvenDelayLeavesOneOut', 'punctual.length < majority', 'false'),
+    inLink('monitor/heartbeat/pre-vote', 'EvenLossLeavesOneOut', 'hasSteadyLinks(state, plan)', 'true'),
+    inLink('monitor/heartbeat/pre-vote', 'LeaderIsNotRestored', 'isWhole && preferred.length > 0', 'false'),
   ],
 }

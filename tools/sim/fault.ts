@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import { expectDefined } from '../../src/base/assert.ts'
 import { rank as toRank } from '../../src/base/brand.ts'
 import { printAddr, printAddrvec, sameAddrvec } from '../../src/codec/type/entity-addr.ts'
-import { isWithdrawn } from '../../src/monitor/link/state.ts'
+import { isWithdrawn } from '../../src/monitor/peer/state.ts'
 import { addrsOf } from '../harness/simulated/simulated-peer.ts'
 import type { FaultRun } from './fault-run.ts'
 import { loseAll, loseMajority } from './operator.ts'
@@ -195,7 +195,7 @@ const OF_LEASES = {
 const OF_DISKS = {
   lasting: async (run) => {
     run.endFaults()
-    await run.untilWhole(() => run.members.every(({ state }) => state.links.roundsLeft === 0))
+    await run.untilWhole(() => run.members.every(({ state }) => state.peers.roundsLeft === 0))
     await endure(run.cluster, drawTrial(run.cluster), (ms) => run.pass(ms))
     await run.write(800)
   },

@@ -1,4 +1,4 @@
-/** The PeerMessage with which monitors measure their links and hold the pre-vote; see monitor/link/ and pre-vote/plan.ts. */
+/** The PeerMessage with which monitors measure their links and hold the pre-vote; see detector/ and pre-vote/plan.ts. */
 import * as t from 'io-ts'
 
 const Numbers = t.readonlyArray(t.number)
@@ -32,7 +32,7 @@ const LinkReport = t.type({
   quorumEpoch: t.number,
 })
 
-export const Heartbeat = t.type({
+const FirstFields = t.type({
   _tag: t.literal('Heartbeat'),
   /** Identifies the sender's process. */
   startedMs: t.number,
@@ -45,10 +45,21 @@ export const Heartbeat = t.type({
   /** How late the sender's rounds are, and how much delay its load may explain. */
   lagMs: t.number,
   slackMs: t.number,
-  /** For how many more rounds the sender sends heartbeats. */
+  /** For how many more rounds the sender's heartbeats are frequent. */
   roundsLeft: t.number,
   report: LinkReport,
 })
+
+/** Version 0.2.0 does not send these. */
+const LaterFields = t.partial({
+  /** From a leader: the members that keep delaying its commits, and the time within which an ACCEPT is punctual. */
+  late: Numbers,
+  limitMs: t.number,
+  /** Whether the sender's kernel reports duplicate segments. */
+  hasDsack: t.boolean,
+})
+
+export const Heartbeat = t.intersection([FirstFields, LaterFields])
 
 export type LinkReport = Readonly<t.TypeOf<typeof LinkReport>>
 export type Heartbeat = Readonly<t.TypeOf<typeof Heartbeat>>

@@ -21,7 +21,7 @@ import type { PersistentState } from '../../paxos/state.ts'
 import type { MonitorEffect } from '../effect.ts'
 import { holdAccept } from '../lease/reader.ts'
 import { sendToRank } from '../quorum/peer.ts'
-import { effectiveMonmap } from '../quorum/move.ts'
+import { effectiveMonmap } from '../peer/address.ts'
 import type { MonitorState } from '../state.ts'
 import type { Turn } from '../turn.ts'
 

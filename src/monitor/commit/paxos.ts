@@ -42,6 +42,7 @@ export const runPaxos = (turn: Turn<'commit' | 'lease'>, event: PaxosEvent, isPa
   turn.update({ paxos: after })
   tracePaxos(turn, event, before, after, effects)
   countPaxos(turn, event, effects)
+  reportAccept(turn, before, after)
   turn.log(10, () => `${event._tag}: ${before.mode} -> ${after.mode}`, 'paxos')
 
   for (const effect of effects)
@@ -53,6 +54,22 @@ export const runPaxos = (turn: Turn<'commit' | 'lease'>, event: PaxosEvent, isPa
   // depends on this timer.
   if (lease.rule === 'strict' && before.mode === 'peon.active' && after.mode === 'peon.updating')
     turn.emit({ _tag: 'StartTimer', timer: 'lease', ms: timerMs('lease', context.options) })
+}
+
+/** Tells the failure detector how long a member has needed to accept the current proposal. */
+const reportAccept = (turn: Turn, { proposing: before }: PaxosState, { proposing }: PaxosState): void => {
+  const sinceMs = turn.state.proposal?.sinceMs
+  const member = proposing?.acceptedBy.find((one) => before?.acceptedBy.includes(one) === false)
+  if (turn.state.quorum.ranks.length === 1) return
+  if (proposing === undefined || member === undefined || sinceMs === undefined) return
+  const { acceptedBy, value } = proposing
+  turn.defer({
+    _tag: 'Accepted',
+    rank: member,
+    count: acceptedBy.length,
+    ms: turn.awakeMs - sinceMs,
+    bytes: value.length,
+  })
 }
 
 /** Omits the write of a committed value that is already in the store: the value was stored under the same key when it was accepted. */
@@ -179,11 +196,7 @@ const isPlausible = (m: MMonPaxos): boolean =>
  * A message from a later epoch means that this monitor missed an election; a message from an earlier epoch comes from a stale leader.
  * Source: ceph src/mon/Monitor.cc Monitor::dispatch_op, MSG_MON_PAXOS.
  */
-export const handlePaxos = (
-  turn: Turn<'commit' | 'lease' | 'liveness'>,
-  connection: number,
-  m: MMonPaxos,
-): void => {
+export const handlePaxos = (turn: Turn<'commit' | 'lease'>, connection: number, m: MMonPaxos): void => {
   const { state } = turn
   if (state.phase === 'synchronizing') return
   if (m.epoch > state.election.epoch) {

@@ -14,9 +14,6 @@ import type { Task } from '../task.ts'
 import type { Turn } from '../turn.ts'
 import { contextOf } from '../context.ts'
 
-/** A commit that takes longer may have waited for a retransmission, whose timeout is at least 200 ms on Linux (TCP_RTO_MIN). */
-const SLOW_COMMIT_MS = 150
-
 /**
  * Finishes a proposal that is committed and loaded by every service. Paxos reports the end of its recovery in the same way; in that case
  * there is no proposal, and becomeActive creates the pending values.
@@ -25,7 +22,6 @@ export const handleProposalCommitted = (turn: Turn<'commit' | 'request'>): void 
   const { proposal } = turn.state
   if (proposal === undefined) return
   turn.update({ proposal: undefined, prepared: Table.empty(), lastCommitMs: turn.steadyMs })
-  if (turn.awakeMs - (proposal.sinceMs ?? Infinity) > SLOW_COMMIT_MS) turn.defer({ _tag: 'SuspectLinks' })
   renewPendingsAfterCommit(turn, proposal.services)
   runCommitEffects(turn, proposal.afterCommit)
   if (!turn.state.areServicesActive) return

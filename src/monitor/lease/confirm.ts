@@ -7,7 +7,7 @@
  */
 import { withEntry } from '../../base/ordered.ts'
 import { minQuorum } from '../../map/mon-map/rank.ts'
-import { sendPeerMessage } from '../quorum/peer-message.ts'
+import { sendPeerMessage } from '../peer/message.ts'
 import type { MonitorState } from '../state.ts'
 import type { Turn } from '../turn.ts'
 import type { Confirmations } from './state.ts'

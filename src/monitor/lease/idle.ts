@@ -5,7 +5,7 @@ import { roundMs } from './option.ts'
 /** The quorum counts as idle this long after the last read request. */
 const IDLE_AFTER_MS = 3000
 
-/** Whether no client has read lately, so that leases serve only as heartbeats. */
+/** Whether no client has read lately, so that no lease is needed. */
 export const isIdle = (turn: Turn): boolean => turn.awakeMs - turn.state.lease.lastReadMs >= IDLE_AFTER_MS
 
 /** Whether lease rounds use the longer idle interval, which applies only after a LEASE has announced it to the peons. */

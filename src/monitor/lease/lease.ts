@@ -19,14 +19,7 @@ import { addrsOfRank, minQuorum } from '../../map/mon-map/rank.ts'
 import { PAXOS_OP, type MMonPaxos, type PaxosOp } from '../../message/mon-paxos.ts'
 import { paxosMessage } from '../../paxos/message.ts'
 import { putU64 } from '../../store/transaction.ts'
-import {
-  countSilence,
-  markPeerAlive,
-  rescaleSilence,
-  startCountingSilence,
-  startLeaderTimer,
-} from '../liveness/failure-detector.ts'
-import { effectiveMonmap } from '../quorum/move.ts'
+import { effectiveMonmap } from '../peer/address.ts'
 import type { MonitorState } from '../state.ts'
 import type { Turn } from '../turn.ts'
 import { areRoundsIdle, isIdle } from './idle.ts'
@@ -119,7 +112,7 @@ const withCaution = (turn: Turn, lease: LeaseState, info: LeaseInfo): LeaseState
 })
 
 /** Starts leases for a new quorum. The leader chooses the lease protocol; a peon learns the choice from its first LEASE. */
-export const beginLeases = (turn: Turn<'lease' | 'liveness'>, outcome: WinElection | LoseElection): void => {
+export const beginLeases = (turn: Turn<'lease'>, outcome: WinElection | LoseElection): void => {
   const { lease, rank, config } = turn.state
   const isStrict =
     outcome._tag === 'WinElection' &&
@@ -185,7 +178,7 @@ export const requestLeaseForRead = (turn: Turn): void => {
     turn.defer({ _tag: 'LeaseWanted' })
 }
 
-export const handleLeaseWanted = (turn: Turn<'lease' | 'liveness'>): void => {
+export const handleLeaseWanted = (turn: Turn<'lease'>): void => {
   const wasIdle = isIdle(turn)
   recordRead(turn)
   const { lease, phase, quorum } = turn.state
@@ -195,8 +188,6 @@ export const handleLeaseWanted = (turn: Turn<'lease' | 'liveness'>): void => {
     turn.update({ lease: { ...lease, leaseRequestedMs: turn.awakeMs } })
     const number = lease.sent.at(-1)?.number ?? 0
     sendLeaseMessage(turn, quorum.leader, PAXOS_OP.LEASE_ACK, { ...EMPTY_LEASE_INFO, number, isWanted: true })
-    // The leader replies at once, so a missing reply counts as silence.
-    if (wasIdle) startLeaderTimer(turn, 0)
   }
 }
 
@@ -206,24 +197,18 @@ const recordRead = (turn: Turn<'lease'>): void => {
     turn.update({ lease: { ...lease, lastReadMs: turn.awakeMs } })
 }
 
-/**
- * Handles the lease round timer: the leader sends the next LEASE, and a peon that has not received one counts its leader as silent. While
- * no client reads, the leader stops sending strict LEASE messages, after a last LEASE that announces this to the peons. Paxos's own leases
- * are as frequent as these rounds, and suffice for failure detection.
- */
-export const runLeaseRound = (turn: Turn<'lease' | 'liveness'>): void => {
-  countSilence(turn)
-  if (turn.state.phase !== 'leader') return
-  const areIdle = areRoundsIdle(turn)
-  startRoundTimer(turn, roundMs(turn.state.config.options, areIdle))
-  if (!areIdle) askForLease(turn)
+/** Handles the leader's timer for the next LEASE. While no client reads, it sends none, after a last LEASE that announces this. */
+export const runLeaseRound = (turn: Turn<'lease'>): void => {
+  if (turn.state.phase !== 'leader' || areRoundsIdle(turn)) return
+  startRoundTimer(turn, roundMs(turn.state.config.options, false))
+  askForLease(turn)
 }
 
 const startRoundTimer = (turn: Turn, ms: number): void =>
   turn.emit({ _tag: 'StartTimer', timer: 'strictLease', ms })
 
 /** The leader asks its quorum for the next lease. Source: `AskLease` in spec/MonLease.tla. */
-export const askForLease = (turn: Turn<'lease' | 'liveness'>): void => {
+export const askForLease = (turn: Turn<'lease'>): void => {
   const { lease, quorum, rank, config } = turn.state
   if (lease.rule !== 'strict' || quorum.ranks.length === 1) return
   const length = leaseLengthMs(config.options)
@@ -234,7 +219,6 @@ export const askForLease = (turn: Turn<'lease' | 'liveness'>): void => {
   const sent = withSent(lease.sent, { number, atMs: turn.bootMs, lengthMs: length })
   const nextMs = roundMs(config.options, isIdle(turn))
   const readers = withReaders(turn, length)
-  rescaleSilence(turn, nextMs)
   turn.update({ lease: { ...lease, sent, ackedBy: new Map(), readers, nextMs } })
   const info = { ...EMPTY_LEASE_INFO, number, lengthMs: length, nextMs, cautionMs: cautionMs(turn) }
   for (const member of quorum.ranks) if (member !== rank) sendLeaseMessage(turn, member, PAXOS_OP.LEASE, info)
@@ -268,8 +252,7 @@ const sendLeaseMessage = (turn: Turn, rank: number, op: PaxosOp, info: LeaseInfo
  * Handles the LeaseInfo of a message of this term. Returns true if the message belongs to the strict lease protocol and must not be passed
  * to Paxos.
  */
-export const handleLeaseInfo = (turn: Turn<'lease' | 'liveness'>, from: number, m: MMonPaxos): boolean => {
-  markPeerAlive(turn, from)
+export const handleLeaseInfo = (turn: Turn<'lease'>, from: number, m: MMonPaxos): boolean => {
   const { phase, quorum } = turn.state
   if (phase === 'peon' && m.op === PAXOS_OP.LEASE && from === quorum.leader) {
     const info = readLeaseInfo(m.latestValue)
@@ -278,16 +261,10 @@ export const handleLeaseInfo = (turn: Turn<'lease' | 'liveness'>, from: number, 
       return false
     }
     switchToStrictProtocol(turn)
-    if (info.number === 0) {
-      startLeaderTimer(turn, turn.state.lease.nextMs)
-      return false
-    }
+    if (info.number === 0) return false
     takeLease(turn, from, info)
     return true
   }
-  // Restart the timer, because Paxos sends its next LEASE only after the commit, which waits for all disks.
-  if (phase === 'peon' && m.op === PAXOS_OP.BEGIN && areRoundsIdle(turn))
-    startLeaderTimer(turn, turn.state.lease.nextMs)
   if (phase !== 'leader') return false
   const { lease } = turn.state
   if (lease.rule === 'ceph')
@@ -295,7 +272,6 @@ export const handleLeaseInfo = (turn: Turn<'lease' | 'liveness'>, from: number, 
   if (m.op !== PAXOS_OP.LEASE_ACK || lease.rule !== 'strict') return false
   const info = readLeaseInfo(m.latestValue)
   if (info === undefined) return false
-  startCountingSilence(turn, from)
   takeAck(turn, from, info)
   return true
 }
@@ -311,11 +287,10 @@ const takeLease = (turn: Turn<'lease'>, from: number, info: LeaseInfo): void => 
   if (info.number <= (lease.sent.at(-1)?.number ?? 0)) return
   const sent = withSent(lease.sent, { number: info.number, atMs: turn.bootMs, lengthMs: info.lengthMs })
   const readers = withReaders(turn, info.lengthMs)
-  turn.update({ lease: { ...withCaution(turn, lease, info), sent, readers, nextMs: info.nextMs } })
+  turn.update({ lease: { ...withCaution(turn, lease, info), sent, readers } })
   // Waiting requests count too: a request that arrived before this monitor knew the protocol has not asked for a lease.
   const isWanted = !isIdle(turn) || turn.state.waiters.size > 0
   sendLeaseMessage(turn, from, PAXOS_OP.LEASE_ACK, { ...EMPTY_LEASE_INFO, number: info.number, isWanted })
-  startLeaderTimer(turn, info.nextMs)
 }
 
 /**
@@ -324,7 +299,7 @@ const takeLease = (turn: Turn<'lease'>, from: number, info: LeaseInfo): void => 
  *
  * Source: `TakeAck` in spec/MonLease.tla.
  */
-const takeAck = (turn: Turn<'lease' | 'liveness'>, from: number, { number, isWanted }: LeaseInfo): void => {
+const takeAck = (turn: Turn<'lease'>, from: number, { number, isWanted }: LeaseInfo): void => {
   const wasIdle = isIdle(turn)
   if (isWanted) recordRead(turn)
   const { lease } = turn.state

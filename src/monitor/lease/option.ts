@@ -1,5 +1,6 @@
 /** The lease options, as this monitor applies them. Units: milliseconds. */
 import type { Options } from '../../config/options.ts'
+import type { Turn } from '../turn.ts'
 import { LEASE_MS_MAX } from './rule.ts'
 
 /** If the operator sets any of these Ceph timers, this monitor honours them and does not use the strict lease protocol. */
@@ -16,13 +17,17 @@ export const supportsStrictLeases = (options: Options): boolean =>
   options.bool('monclave_strict_lease') &&
   CEPH_TIMER_OPTIONS.every((name) => options.levelOf(name) === 'default')
 
+/** Whether timers may be shorter than Ceph's: no monitor outside the quorum can still hold a lease under Ceph's protocol. */
+export const usesFastTimeouts = (turn: Turn): boolean =>
+  supportsStrictLeases(turn.state.config.options) && turn.awakeMs >= turn.state.lease.cautionUntilMs
+
 export const leaseLengthMs = (options: Options): number =>
   Math.min(options.ms('monclave_lease'), LEASE_MS_MAX)
 
 /** How many LEASE requests a leader sends during the length of one lease. */
 const ROUNDS_PER_LEASE = 2
 
-/** The interval between lease rounds while no client reads and leases serve only as heartbeats. A read then requests a new lease. */
+/** The interval that the last LEASE announces when no client reads: that of Paxos's own leases. A read then requests a new lease. */
 const IDLE_ROUND_MS = 3000
 
 export const roundMs = (options: Options, isIdle: boolean): number =>

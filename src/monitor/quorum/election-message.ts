@@ -8,7 +8,7 @@ import { epoch as toEpoch, rank as toRank } from '../../base/brand.ts'
 import type { ElectionEvent } from '../../election/event.ts'
 import { ELECTION_OP, type MMonElection } from '../../message/mon-election.ts'
 import { recordVoteLeaseInfo } from '../lease/lease.ts'
-import { markPeerAlive, recordLateVoter, shortenVoteWait } from '../liveness/failure-detector.ts'
+import { recordLateVoter, shortenVoteWait } from './vote-wait.ts'
 import { traceRefusal } from '../log/trace.ts'
 import { isCatchingUp } from '../sync/back-pressure.ts'
 import type { Turn } from '../turn.ts'
@@ -22,22 +22,21 @@ import { abstainIfEmpty, showsCluster } from './admission/abstention.ts'
 import { refuseIfDifferent } from './admission/refusal.ts'
 import { recordStoreInfo } from './admission/store-info.ts'
 import { contradictsVoters } from './admission/intact.ts'
-import { isLeftOut, rejects } from '../link/gate.ts'
-import { sendPeerMessage } from './peer-message.ts'
+import { isLeftOut, rejects } from '../peer/gate.ts'
+import { sendPeerMessage } from '../peer/message.ts'
 
 /**
  * Handles an election message from a peer monitor. If the sender has a newer monmap, this monitor drops the message, adopts the monmap and
  * probes again. The monmap reaches the store with the log, or else through injected-monmap.ts.
  */
 export const handleElection = (
-  turn: Turn<'quorum' | 'lease' | 'liveness'>,
+  turn: Turn<'quorum' | 'lease' | 'peer'>,
   connection: number,
   m: MMonElection,
 ): void => {
   const { state } = turn
   const from = rankOfConnection(turn, connection)
   if (state.participation === 'none' || m.fsid !== state.config.fsid || from < 0) return
-  markPeerAlive(turn, from)
   const event = m.op === ELECTION_OP.NAK ? undefined : toElectionEvent(turn, from, connection, m)
   if (!admitSender(turn, connection, m)) {
     if (event !== undefined) traceRefusal(turn, event)
@@ -97,7 +96,7 @@ export const handleElection = (
 }
 
 /** Refuses a message that the pre-vote does not allow, and returns whether it has done so. */
-const rejectElection = (turn: Turn<'liveness'>, from: number, event: ElectionEvent): boolean => {
+const rejectElection = (turn: Turn<'peer'>, from: number, event: ElectionEvent): boolean => {
   const { quorum } = turn.state
   // A vote that arrives after the election has no effect on it.
   if (!('epoch' in event) || (event._tag === 'ReceiveAck' && quorum.ranks.length > 0)) return false

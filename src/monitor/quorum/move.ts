@@ -13,11 +13,10 @@
  */
 import { withEntry } from '../../base/ordered.ts'
 import { type EntityAddrvec, printAddrvec, sameAddrvec } from '../../codec/type/entity-addr.ts'
-import { moveMons } from '../../map/mon-map/edit.ts'
-import type { MonMap } from '../../map/mon-map/mon-map.ts'
 import { monOfAddrs } from '../../map/mon-map/rank.ts'
 import type { MMonProbe } from '../../message/mon-probe.ts'
 import { previousAddrs, colocatedPreviousAddrs } from '../../service/monmap/moved.ts'
+import { isUncommitted } from '../peer/address.ts'
 import type { MonitorConfig, MonitorState } from '../state.ts'
 import type { Turn } from '../turn.ts'
 import type { Move } from './state.ts'
@@ -36,24 +35,6 @@ export const ownMove = ({ name, addrs, movedFrom }: MonitorConfig): ReadonlyMap<
 
 /** Whether this monitor's addresses differ from those in the monmap. */
 export const isMoving = ({ addrChanges, config }: MonitorState): boolean => addrChanges.has(config.name)
-
-const NO_MOVES: ReadonlyMap<string, EntityAddrvec> = new Map()
-
-/** Name → new addresses, of the moves that are not disputed and not yet committed. */
-export const acceptedMoves = ({ addrChanges, monmap }: MonitorState): ReadonlyMap<string, EntityAddrvec> =>
-  addrChanges.size === 0
-    ? NO_MOVES
-    : new Map(
-        [...addrChanges]
-          .filter(([name, move]) => move.disputedMs === undefined && isUncommitted(monmap, name, move))
-          .map(([name, { to }]) => [name, to]),
-      )
-
-const isUncommitted = (monmap: MonMap, name: string, { from }: Move): boolean =>
-  sameAddrvec(monmap.mons.get(name)?.publicAddrs ?? [], from)
-
-/** The monmap with the actual addresses of moved monitors. This map is never stored or sent. */
-export const effectiveMonmap = (state: MonitorState): MonMap => moveMons(state.monmap, acceptedMoves(state))
 
 /** Forgets the moves that a new monmap has committed or made obsolete, and disputes in which one side has stopped. */
 export const dropFinishedMoves = (turn: Turn<'quorum'>): void => {

@@ -19,8 +19,8 @@ import type { MMonElection } from '../../message/mon-election.ts'
 import type { Turn } from '../turn.ts'
 import { receivePeerReport, withinRanks } from './connection-tracker.ts'
 import { electionScores, keepsLeader } from './strategy.ts'
-import { barredRanks } from '../link/gate.ts'
-import { isEligible } from '../link/report.ts'
+import { barredRanks } from '../peer/gate.ts'
+import { isEligible } from '../peer/support.ts'
 
 export const trackerBytes = (tracker: ConnectionTracker): Buffer =>
   toBytes((w) => encodeConnectionTracker(w, tracker))

@@ -4,19 +4,22 @@
  *
  *   probing ⇄ electing ⇄ leader or peon;  probing → synchronizing;  from every phase back to probing, or to shutdown
  *
+ * The transitions are generated from the specification. To the election, a monitor that syncs its store is probing, so only the
+ * transitions of `synchronizing` and the repetition of a bootstrap are added here.
+ *
  * Source: ceph src/mon/Monitor.h STATE_*.
  */
 import { setup } from 'xstate'
 import { invariant, expectDefined } from '../../base/assert.ts'
 import { drive, machineTypes } from '../../base/drive.ts'
 import type { Turn } from '../turn.ts'
+import { PHASE_TRANSITIONS, type PhaseAction } from './transitions.ts'
 
 /** The phases have the names of Ceph's monitor states, as `mon_status` shows them. */
-export type Phase = 'probing' | 'synchronizing' | 'electing' | 'leader' | 'peon' | 'shutdown'
+export type Phase = keyof typeof PHASE_TRANSITIONS | 'synchronizing'
 
 /** The names of events and effects that bring a monitor into another phase. */
-export type PhaseEvent =
-  'Bootstrap' | 'SyncStart' | 'JoinElection' | 'WinElection' | 'LoseElection' | 'Shutdown'
+export type PhaseEvent = PhaseAction | 'SyncStart'
 
 /** The statechart of the phases. */
 const phaseMachine = setup({
@@ -25,13 +28,12 @@ const phaseMachine = setup({
   id: 'phase',
   context: {},
   initial: 'probing',
-  on: { Bootstrap: '.probing', Shutdown: '.shutdown' },
   states: {
-    probing: { on: { SyncStart: 'synchronizing', JoinElection: 'electing' } },
-    synchronizing: {},
-    electing: { on: { JoinElection: 'electing', WinElection: 'leader', LoseElection: 'peon' } },
-    leader: { on: { JoinElection: 'electing' } },
-    peon: { on: { JoinElection: 'electing' } },
+    probing: { on: { ...PHASE_TRANSITIONS.probing, Bootstrap: 'probing', SyncStart: 'synchronizing' } },
+    synchronizing: { on: { Bootstrap: 'probing', Shutdown: 'shutdown' } },
+    electing: { on: PHASE_TRANSITIONS.electing },
+    leader: { on: PHASE_TRANSITIONS.leader },
+    peon: { on: PHASE_TRANSITIONS.peon },
     shutdown: { type: 'final' },
   },
 })
@@ -44,6 +46,8 @@ const phaseDriver = drive(phaseMachine)
 
 /** The phase after `type`; undefined when `phase` does not expect that event. */
 export const nextPhase = (phase: Phase, type: PhaseEvent): Phase | undefined => {
+  // An exit may be requested twice in one step.
+  if (phase === 'shutdown') return type === 'Shutdown' ? phase : undefined
   const before = expectDefined(snapshotOf.get(phase), `the phase ${phase}`)
   if (!before.can({ type })) return undefined
   const [after] = phaseDriver.next(before, { type })

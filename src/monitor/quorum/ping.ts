@@ -6,13 +6,13 @@
  * do not use the scores, and pings are most of the work of an idle monitor.
  * Source: ceph src/mon/Elector.cc begin_peer_ping, ping_check, handle_ping; src/mon/ConnectionTracker.cc.
  */
-import { msOfUtime, utimeOfMs } from '../../codec/type/utime.ts'
+import { utimeOfMs } from '../../codec/type/utime.ts'
 import type { Options } from '../../config/options.ts'
 import { MON_FEATURE } from '../../map/mon-map/mon-feature.ts'
 import { ELECTION_STRATEGY, type MonMap } from '../../map/mon-map/mon-map.ts'
 import { type MMonPing, MON_PING_OP } from '../../message/mon-ping.ts'
 import { put } from '../../store/transaction.ts'
-import { isWithdrawnForDisk } from '../disk/state.ts'
+import { isWithdrawnForDisk } from '../peer/state.ts'
 import { isLive, newConnectionTracker, reportDead, reportLive, withEpoch } from './connection-tracker.ts'
 import { rankOfConnection, sendToRank } from './peer.ts'
 import { learnScores, trackerBytes } from './peer-scores.ts'
@@ -87,8 +87,6 @@ export const handlePingTimer = (turn: Turn<'quorum'>): void => {
   for (const [rank, lastAckMs] of turn.state.pings.lastAckMs) {
     if (rank >= monmap.ranks.length || isWithdrawnForDisk(turn.state)) continue
     if (turn.steadyMs - lastAckMs > timeoutMs) scorePeer(turn, rank, false)
-    if (turn.steadyMs - lastAckMs > timeoutMs && turn.state.quorum.ranks.includes(rank))
-      turn.defer({ _tag: 'SuspectLinks' })
     ping(turn, rank)
   }
   turn.emit({ _tag: 'StartTimer', timer: 'ping', ms })
@@ -105,16 +103,6 @@ const scorePeer = (turn: Turn<'quorum'>, rank: number, alive: boolean): void => 
   const interval = BigInt(config.options.int('mon_con_tracker_persist_interval'))
   if (next.version % interval === 0n)
     turn.write([put('monitor', 'connectivity_scores', trackerBytes(turn.state.tracker))], false)
-}
-
-/** Round trips below this threshold do not affect any timeout. */
-const LONG_ROUND_TRIP_MS = 200
-
-/** Records a round-trip time. A sudden rise is measured again at once, because the ping may just have been delayed by an outage. */
-const recordRoundTrip = (turn: Turn<'quorum'>, rank: number, ms: number): void => {
-  const { pings } = turn.state
-  turn.update({ pings: { ...pings, roundTripMs: new Map(pings.roundTripMs).set(rank, ms) } })
-  if (ms > Math.max(LONG_ROUND_TRIP_MS, 2 * (pings.roundTripMs.get(rank) ?? 0))) ping(turn, rank)
 }
 
 export const handleMonPing = (turn: Turn<'quorum'>, connection: number, m: MMonPing): void => {
@@ -135,7 +123,6 @@ export const handleMonPing = (turn: Turn<'quorum'>, connection: number, m: MMonP
   // A ceph-mon also replies to a heartbeat, which may precede the first ping. An entry for it would keep the ping timer from starting.
   if (!turn.state.pings.lastAckMs.has(from)) return
   scorePeer(turn, from, true)
-  if (m.stamp.sec > 0) recordRoundTrip(turn, from, turn.steadyMs - msOfUtime(m.stamp))
   const { pings, election } = turn.state
   turn.update({ pings: { ...pings, lastAckMs: new Map(pings.lastAckMs).set(from, turn.steadyMs) } })
   if (election.mode === 'deferring' && election.leaderAcked === from && peerTracker.epoch > election.epoch)

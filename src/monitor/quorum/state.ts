@@ -71,13 +71,10 @@ interface PingState {
   readonly lastAckMs: ReadonlyMap<number, number>
   /** When each score was last updated, by rank. */
   readonly scoredMs: ReadonlyMap<number, number>
-  /** Rank → the round-trip time of the last ping, including the time that the ping and its reply have waited for disks. */
-  readonly roundTripMs: ReadonlyMap<number, number>
 }
 
 export const NO_PINGS: PingState = {
   ranks: [],
   lastAckMs: new Map(),
   scoredMs: new Map(),
-  roundTripMs: new Map(),
 }

@@ -23,7 +23,7 @@ import { decodeMessage, encodeMessage } from '../../message/message.ts'
 import type { MRoute } from '../../message/route.ts'
 import type { Request, Session } from '../../service/contract.ts'
 import { nextConfirmation } from '../lease/confirm.ts'
-import { countOsdRequest } from '../liveness/overload.ts'
+import { countOsdRequest } from '../peer/situation.ts'
 import { describeRequest } from '../log/audit.ts'
 import { buildMLogRequest } from '../log/cluster-log.ts'
 import { rankOfConnection, sendToRank } from '../quorum/peer.ts'
@@ -201,7 +201,7 @@ export const handleForward = (
  * On the peon: passes the leader's reply to the client. Replies are accepted only from the latest leader, which receives all of the
  * peon's requests. A former leader may be replying to this monitor's previous process, whose requests had the same tids.
  */
-export const handleRoute = (turn: Turn<'request' | 'liveness'>, connection: number, m: MRoute): void => {
+export const handleRoute = (turn: Turn<'request' | 'peer'>, connection: number, m: MRoute): void => {
   const { phase, quorum, forwarding, nextRoutedTid } = turn.state
   if (rankOfConnection(turn, connection) !== quorum.leader) return
   if (phase === 'peon' && m.tid === forwarding.barrier?.tid) {

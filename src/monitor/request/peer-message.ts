@@ -1,17 +1,17 @@
 /** Dispatches PeerMessages. Each is a message between Monclave monitors that is carried in the padding of an MMonPing. */
 import { decodePeerMessage } from '../../codec/type/peer-message.ts'
 import type { MMonPing } from '../../message/mon-ping.ts'
-import { handleDiskStatus } from '../disk/peer.ts'
+import { handleDiskStatus } from '../heartbeat/disk.ts'
 import { takeConfirm, takeConfirmed } from '../lease/confirm.ts'
 import { rankOfConnection } from '../quorum/peer.ts'
 import { handleChunkRequest } from '../sync/back-pressure.ts'
 import type { Turn } from '../turn.ts'
-import { handleHeartbeat } from '../link/heartbeat.ts'
-import { handleRejected } from '../link/pre-vote.ts'
+import { handleHeartbeat } from '../heartbeat/heartbeat.ts'
+import { handleRejected } from '../heartbeat/pre-vote.ts'
 
 /** Handles the PeerMessage in `m`. Returns false for an ordinary ping. */
 export const handlePeerMessage = (
-  turn: Turn<'lease' | 'liveness' | 'disk' | 'sync' | 'link'>,
+  turn: Turn<'lease' | 'peer' | 'sync'>,
   connection: number,
   m: MMonPing,
 ): boolean => {
@@ -28,6 +28,7 @@ export const handlePeerMessage = (
     case 'DiskStatus':
       handleDiskStatus(turn, from, peerMessage.status)
       break
+    // Earlier versions reply with this to a DiskStatus.
     case 'DiskIsFast':
       break
     case 'Heartbeat':

@@ -12,7 +12,7 @@ import { followEntity } from './key-change.ts'
 import { trimSession } from './session.ts'
 import { isAtOtherSite, OTHER_SITE } from './site.ts'
 import type { SessionState } from './state.ts'
-import { whyClientsMove } from '../link/client.ts'
+import { whyClientsMove } from '../peer/client.ts'
 
 // Sessions are closed after this many mon_lease periods outside the quorum. By then an existing quorum could have readmitted this monitor.
 const TIMEOUT_LEASES = 2

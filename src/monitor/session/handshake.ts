@@ -15,14 +15,16 @@ import { withCommittedMax } from '../../auth/global-id.ts'
 import type { EntityAddr } from '../../codec/type/entity-addr.ts'
 import { ENTITY_TYPE } from '../../codec/type/entity-name.ts'
 import { authOptions } from '../../service/auth/auth-options.ts'
-import { isWithdrawnForDisk, WITHDRAWN_REASON } from '../disk/state.ts'
+import { isWithdrawnForDisk } from '../peer/state.ts'
+import { WITHDRAWN_REASON } from '../peer/client.ts'
 import type { MonitorEvent } from '../event.ts'
 import { isMoving } from '../quorum/move.ts'
 import type { MonitorState } from '../state.ts'
 import type { Turn } from '../turn.ts'
 import { wallClockOf } from '../quorum/majority-time.ts'
 import { ticketTimeMs } from '../../service/auth/key-time.ts'
-import { HANDSHAKE_DELAY_MS, whyClientsMove } from '../link/client.ts'
+import { HANDSHAKE_DELAY_MS } from '../../detector/tuning.ts'
+import { whyClientsMove } from '../peer/client.ts'
 
 const AUTH_ATTEMPTS_MAX = 4096
 

@@ -14,9 +14,9 @@ import { requiredMonFeatures } from '../../map/mon-map/edit.ts'
 import { monMapJson } from '../../map/mon-map/print.ts'
 import { releaseOf } from '../context.ts'
 import type { MonitorState } from '../state.ts'
-import { isWithdrawn } from '../link/state.ts'
-import { linkFaultsOf } from '../link/faults.ts'
-import { whyPreVoteIsOff } from '../link/report.ts'
+import { isWithdrawn } from '../peer/state.ts'
+import { linkFaultsOf } from '../peer/faults.ts'
+import { whyPreVoteIsOff } from '../peer/support.ts'
 import { describeLinkFaults } from '../../service/health/link.ts'
 
 /** Whole seconds since the quorum formed. */
@@ -70,6 +70,7 @@ export const monStatusJson = (state: MonitorState, at: Instant): JsonRecord => (
   ...(state.admission.blocked && { quorum_blocked: { ...state.admission.blocked } }),
   ...(isWithdrawn(state) && { left_out: describeLinkFaults(linkFaultsOf(state)) }),
   ...preVoteJson(state),
+  ...commitDelaysJson(state),
   monmap: monMapJson(state.monmap),
   feature_map: featureMapJson(state.features, releaseOf(state)),
   stretch_mode: state.monmap.stretchModeEnabled,
@@ -79,6 +80,17 @@ const preVoteJson = (state: MonitorState): JsonRecord => {
   const reason = whyPreVoteIsOff(state)
   return reason === undefined || state.config.isLegacy ? {} : { pre_vote_off: reason }
 }
+
+/** On a leader with peons: what each member has added to the last commit, beyond the time that a majority has needed. */
+const commitDelaysJson = ({ peers: { commits }, monmap }: MonitorState): JsonRecord =>
+  commits.members.size === 0
+    ? {}
+    : {
+        commit_delays: sortedEntries(commits.members, byNumber).map(([rank, { addedMs }]) => ({
+          name: monmap.ranks[rank] ?? '',
+          added_ms: Math.round(addedMs),
+        })),
+      }
 
 const syncJson = ({ phase, sync }: MonitorState): JsonRecord =>
   phase !== 'synchronizing' || sync.requester === undefined

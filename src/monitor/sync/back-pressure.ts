@@ -8,15 +8,16 @@
  * monitor has loaded its store and called an election.
  */
 import { printAddrvec } from '../../codec/type/entity-addr.ts'
+import { isDown } from '../../detector/link.ts'
 import { addrsOfRank } from '../../map/mon-map/rank.ts'
-import { effectiveMonmap } from '../quorum/move.ts'
-import { sendPeerMessage } from '../quorum/peer-message.ts'
+import { effectiveMonmap } from '../peer/address.ts'
+import { sendPeerMessage } from '../peer/message.ts'
 import { rankOfConnection } from '../quorum/peer.ts'
 import type { Turn } from '../turn.ts'
 import type { SyncState } from './state.ts'
-import { isLeftOut } from '../link/gate.ts'
-import { isEnabled, isOnProbationAnywhere } from '../link/report.ts'
-import { linkTo } from '../link/state.ts'
+import { isLeftOut } from '../peer/gate.ts'
+import { isEnabled, isOnProbationAnywhere } from '../peer/support.ts'
+import { linkTo } from '../peer/state.ts'
 
 /** The bounds of the pause between proposals. The maximum is Ceph's default paxos_propose_interval. */
 const PAUSE_MS = { min: 10, max: 1000 }
@@ -29,9 +30,9 @@ const REQUEST_TIMEOUT_MS = 4000
  */
 const isFaulty = (turn: Turn, rank: number): boolean => {
   const { state } = turn
-  const { status, peerStartedMs } = linkTo(state, rank)
-  if (status === 'down' && peerStartedMs !== undefined && isEnabled(state)) return true
-  const hasSlowDisk = state.diskLatency.slow.has(state.monmap.ranks[rank] ?? '')
+  const link = linkTo(state, rank)
+  if (isDown(link) && link.peerStartedMs !== undefined && isEnabled(state)) return true
+  const hasSlowDisk = state.peers.slowDisks.has(state.monmap.ranks[rank] ?? '')
   return isLeftOut(turn, rank) && (hasSlowDisk || isOnProbationAnywhere(state, rank))
 }
 

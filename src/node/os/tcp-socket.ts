@@ -1,4 +1,6 @@
 /** The options and counters of a TCP socket that Node.js does not expose. They are reached through libc, on Linux only. */
+import { readFileSync } from 'node:fs'
+import * as O from 'fp-ts/lib/Option.js'
 import koffi from 'koffi'
 import type { SegmentCounts } from '../../net/contract.ts'
 import { KERNEL_UNSENT_BYTES_MAX } from '../../net/limit.ts'
@@ -50,3 +52,7 @@ export const countSegments = (socket: NodeSocket): SegmentCounts | undefined => 
   const { totalRetrans, dataSegsOut, dsackDups } = TCP_INFO_OFFSET
   return { sent: field(dataSegsOut), lost: field(totalRetrans) - field(dsackDups) }
 }
+
+/** Whether this machine is known to send D-SACKs. Source: Linux Documentation/networking/ip-sysctl.rst, tcp_dsack. */
+export const hasDsack = (): boolean =>
+  O.toUndefined(O.tryCatch(() => Number(readFileSync('/proc/sys/net/ipv4/tcp_dsack', 'utf8')) > 0)) ?? false

@@ -1,4 +1,4 @@
-/** MON_LINK_FAULT: links between running monitors that are down or on probation, and monitors in a crash loop. */
+/** MON_LINK_FAULT: links between running monitors that are down or on probation, and monitors that keep restarting or delaying commits. */
 import { byBytes } from '../../base/ordered.ts'
 import { HEALTH, type HealthCheck } from '../../codec/type/health.ts'
 
@@ -23,6 +23,8 @@ const DESCRIPTIONS: ReadonlyMap<string, string> = new Map([
 
 export const describeLinkFault = ({ from, to, fault }: LinkFault): string => {
   if (fault === 'restarts') return `mon.${to} is on probation: it keeps restarting`
+  if (from === to)
+    return `mon.${to} ${fault === '' ? 'is no longer on probation' : 'is on probation: it delays commits, as by packet loss, congestion or a lack of CPU time'}`
   const ends = [from, to].sort(byBytes).join(' and mon.')
   return `the link between mon.${ends} ${DESCRIPTIONS.get(fault) ?? `has the fault '${fault}'`}`
 }

@@ -1,4 +1,4 @@
-/** MON_DISK_SLOW: monitors whose disks hang, or need a second or more per fsync. */
+/** MON_DISK_SLOW: monitors whose disks hang, or need much longer for an fsync than a commit should take. */
 import { byBytes, sortedEntries } from '../../base/ordered.ts'
 import { HEALTH, type HealthCheck } from '../../codec/type/health.ts'
 
@@ -10,8 +10,9 @@ export type SlowDisks = ReadonlyMap<
 
 const DESCRIPTIONS = {
   well: 'has a fast disk again',
-  slow: 'has a slow disk: its syncs take a second or more, and commits wait for every member of the quorum',
-  withdrawn: 'has left the quorum until its disk is fast again: its syncs hang or take a second or more',
+  slow: 'has a slow disk: its syncs take long, and commits wait for every member of the quorum',
+  withdrawn:
+    'has left the quorum until its disk is fast again: its syncs hang or take much longer than those of the others',
 }
 
 /** A description of a disk status, phrased to follow the monitor's name. */

@@ -99,7 +99,7 @@ describe('a peon with thousands of requests for its leader', () => {
     write(WINDOW + 1)
     quorum.wait(100)
     const peon = quorum.mon(PEON)
-    const turn = new Turn<'request' | 'liveness'>(peon.state, quorum.stampOf(peon))
+    const turn = new Turn<'request' | 'peer'>(peon.state, quorum.stampOf(peon))
     const { tid } = peon.state.forwarding.barrier ?? assert.fail('no barrier')
     const unsentAfter = (rank: number): boolean => {
       const reply = { _tag: 'MRoute', tid, embedded: undefined, sendOsdmapFirst: 0 } as const

@@ -102,11 +102,11 @@ describe('a login over the legacy protocol', () => {
   }
 
   it('counts towards overload only once the client has authenticated', () => {
-    const { overloadDrainedMs } = monitor.state.liveness
+    const { overloadDrainedMs } = monitor.state.peers.load
     ask(2, proof(ask(0, hello()).payload, { ...KEY, secret: Buffer.alloc(16, 1) }))
-    assert.equal(monitor.state.liveness.overloadDrainedMs, overloadDrainedMs)
+    assert.equal(monitor.state.peers.load.overloadDrainedMs, overloadDrainedMs)
     assert.equal(ask(2, proof(ask(0, hello()).payload)).result, 0)
-    assert.ok(monitor.state.liveness.overloadDrainedMs > overloadDrainedMs)
+    assert.ok(monitor.state.peers.load.overloadDrainedMs > overloadDrainedMs)
   })
 
   it('is refused without version 2 of cephx, unless the options allow version 1', () => {

@@ -42,8 +42,8 @@ describe('a monitor that receives a proposal with a newer monmap', () => {
 
   it('resets its pings when the ranks change, although their number does not', () => {
     const { before, after } = proposeWith(() => ({ ranks: ['c', 'b', 'a'] }))
-    assert.equal(before.pings.roundTripMs.size, 2)
-    assert.deepEqual([after.pings.ranks, after.pings.roundTripMs.size], [['c', 'b', 'a'], 0])
+    assert.equal(before.pings.lastAckMs.size, 2)
+    assert.deepEqual([after.pings.ranks, after.pings.lastAckMs.size], [['c', 'b', 'a'], 0])
   })
 
   it('saves the monmap for its restart if its own addresses have changed', () => {

@@ -10,7 +10,7 @@ const CHART: Readonly<Record<Phase, readonly (Phase | '')[]>> = {
   electing: ['probing', '', 'electing', 'leader', 'peon', 'shutdown'],
   leader: ['probing', '', 'electing', '', '', 'shutdown'],
   peon: ['probing', '', 'electing', '', '', 'shutdown'],
-  shutdown: ['shutdown', '', '', '', '', 'shutdown'],
+  shutdown: ['', '', '', '', '', 'shutdown'],
 }
 
 describe('the phase of a monitor', () => {

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
 import { Table } from '../../../src/base/table.ts'
+import { NO_PEERS } from '../../../src/monitor/peer/state.ts'
 import type { MonitorState } from '../../../src/monitor/state.ts'
 import { RecordedDisk } from '../../../src/replay/recorded-disk.ts'
 import { firstDifference, encodeSnapshot, restoreState } from '../../../src/replay/snapshot.ts'
@@ -27,28 +28,17 @@ describe('the state in a recording of an older version', () => {
     })
   })
 
-  it('has the fields of the failure detector in `liveness`, although they were recorded in `lease`', () => {
-    const quorum = new SimulatedQuorum({ size: 1, seed: 1 })
+  it('gets a failure detector that knows nothing yet', () => {
+    const quorum = new SimulatedQuorum({ size: 2, seed: 1 })
     quorum.startAll()
     quorum.wait(5000)
-    const { liveness: _liveness, ...state } = quorum.mon(0).state
-    const sameNames = { silentRounds: new Map([[1, 2]]), lateVoters: new Set([2]) }
-    const unreachable = new Map([['b', 7]])
-    const lease = { ...state.lease, ...sameNames, away: unreachable, stumbles: [8], rushPaidMs: 9 }
-    const recorded = Buffer.concat([...encodeSnapshot({ ...state, lease } as unknown as MonitorState, [])])
+    const { peers: _peers, ...state } = quorum.mon(0).state
+    const older = { ...state, liveness: { unreachable: new Set(['b']) }, links: { roundsLeft: 3 } }
+    const recorded = Buffer.concat([...encodeSnapshot(older as unknown as MonitorState, [])])
     const read = restoreState(recorded, new RecordedDisk())
     assert.ok(E.isRight(read))
-    const liveness = {
-      ...sameNames,
-      unreachable: new Set(['b']),
-      overloadDrainedMs: 9,
-    }
-    assert.deepEqual([read.right.lease, read.right.liveness], [state.lease, liveness])
-    assert.equal(firstDifference({ ...state, liveness }, recorded), undefined)
-    assert.equal(
-      firstDifference({ ...state, liveness: { ...liveness, overloadDrainedMs: 10 } }, recorded),
-      'liveness.overloadDrainedMs',
-    )
+    assert.deepEqual(read.right.peers, NO_PEERS)
+    assert.equal(firstDifference(quorum.mon(0).state, recorded), undefined)
   })
 
   it('gets a sender for each session, from its claimed name and its key', () => {

@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict'
 import { isReadable } from '../../../src/monitor/request/may-read.ts'
-import { usesFastTimeouts } from '../../../src/monitor/liveness/timeout.ts'
+import { usesFastTimeouts } from '../../../src/monitor/lease/option.ts'
 import type { MonitorState } from '../../../src/monitor/state.ts'
 import { Turn } from '../../../src/monitor/turn.ts'
 import type { Message } from '../../../src/message/message.ts'

@@ -207,6 +207,7 @@ export class Monitor {
       startOfClocks: () => this.machine.startOfClocks(loop.now),
       randomBytes: (count) => random.bytes(count),
       network: network.of(process, this.index),
+      hasDsack: () => true,
       countSegments: (socket) => (socket instanceof SimulatedSocket ? socket.segmentCounts : undefined),
       backgroundTasks: (_, post) => ({
         run: () => Promise.resolve(),

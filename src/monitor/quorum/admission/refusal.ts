@@ -18,13 +18,14 @@ import { describeRefusal, isRecent, type RefusedPeer } from '../../../service/he
 import type { MonitorState } from '../../state.ts'
 import type { Turn } from '../../turn.ts'
 import { exitAsRemoved } from '../joined.ts'
-import { effectiveMonmap } from '../move.ts'
+import { effectiveMonmap } from '../../peer/address.ts'
 import { sendToAddrs, sendToRank } from '../peer.ts'
 import { decodePeerMonmap, isNewerMonmap, versionOfSender } from '../peer-monmap.ts'
 import { probeMessage } from '../probe.ts'
 import { compareHistories, readCommittedHistory } from './history.ts'
 import { updateAdmission } from './state.ts'
 import { storeInfoOf } from './store-info.ts'
+import { isAway } from '../../peer/state.ts'
 
 /** When more peers are refused, the one that has been silent for the longest time is forgotten. */
 export const REFUSED_PEERS_MAX = 32
@@ -194,11 +195,11 @@ export const probeIfOutsider = (turn: Turn, rank: number): void => {
  * those that it has refused, for as long as they reply.
  */
 export const probeOutsiders = (turn: Turn): void => {
-  const { config, monmap, quorum, liveness, admission, monConnections } = turn.state
+  const { config, monmap, quorum, peers, admission, monConnections } = turn.state
   if (quorum.ranks.length === 0) return
   const connected = [...monConnections.values()].map(({ addrs }) => monOfAddrs(monmap, addrs)?.name)
   for (const [rank, name] of monmap.ranks.entries())
-    if (connected.includes(name) && !liveness.unreachable.has(name)) probeIfOutsider(turn, rank)
+    if (connected.includes(name) && !isAway(peers, name)) probeIfOutsider(turn, rank)
   for (const { addrs, heardMs } of admission.refused.values())
     if (isRecent(heardMs, turn.steadyMs, config.options))
       sendToAddrs(turn, addrs, probeMessage(turn, PROBE_OP.PROBE))

@@ -1,6 +1,6 @@
 /** Lasting faults on the simulated TCP of tools/sim, which also counts lost segments. */
 import assert from 'node:assert/strict'
-import { linkFaultsOf } from '../../../../src/monitor/link/faults.ts'
+import { linkFaultsOf } from '../../../../src/monitor/peer/faults.ts'
 import { describeLinkFaults } from '../../../../src/service/health/link.ts'
 import { endure, type Trial } from '../../../../tools/sim/lasting-fault.ts'
 import { Cluster } from '../../../../tools/sim/system/cluster.ts'
@@ -11,7 +11,7 @@ const quorumAfter = async (size: number, trial: Trial) => {
   const cluster = new Cluster({ size, seed: 1, writeMsMax, readMsMax: 0.2 })
   for (const mon of cluster.mons) mon.start()
   await cluster.until(
-    () => cluster.isQuorum(cluster.mons) && cluster.mons.every(({ state }) => state.links.roundsLeft === 0),
+    () => cluster.isQuorum(cluster.mons) && cluster.mons.every(({ state }) => state.peers.roundsLeft === 0),
   )
   await endure(cluster, { forMs: 8000, ...trial })
   const leader = cluster.leader()

@@ -1,7 +1,7 @@
 /** Partial partitions that last. */
 import assert from 'node:assert/strict'
 import { ELECTION_STRATEGY } from '../../../../src/map/mon-map/mon-map.ts'
-import { whyPreVoteIsOff } from '../../../../src/monitor/link/report.ts'
+import { whyPreVoteIsOff } from '../../../../src/monitor/peer/support.ts'
 import { isWhole, newQuorum, settled, writes } from '../slow/load.ts'
 import { assertStays, cut, describeQuorum, health, STAR, write } from './scenario.ts'
 
@@ -44,12 +44,12 @@ describe('a lasting partial partition', () => {
     quorum.heal()
     quorum.until(() => describeQuorum(quorum) === 'a: abc', 2000)
     quorum.wait(15_000)
-    assert.doesNotMatch(health(quorum, 1), /MON_LINK_FAULT/)
     assert.deepEqual(
-      quorum.mons.map(({ state }) => state.links.roundsLeft),
+      quorum.mons.map(({ state }) => state.peers.roundsLeft),
       [0, 0, 0],
-      'heartbeats end',
+      'heartbeats slow down',
     )
+    assert.doesNotMatch(health(quorum, 1), /MON_LINK_FAULT/)
   })
 
   it('keeps out a monitor that reaches only a disallowed leader, even after its restart, and moves its clients', () => {

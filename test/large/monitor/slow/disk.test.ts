@@ -1,6 +1,6 @@
 /** Monitors whose disks take seconds for a sync, or hang. */
 import assert from 'node:assert/strict'
-import { isWithdrawn } from '../../../../src/monitor/link/state.ts'
+import { isWithdrawn } from '../../../../src/monitor/peer/state.ts'
 import type { SimulatedQuorum } from '../../../../tools/harness/simulated/simulated-quorum.ts'
 import { electionsDuring, isWhole, newQuorum, settled, writes } from './load.ts'
 

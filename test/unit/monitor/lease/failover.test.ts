@@ -11,11 +11,11 @@ import { SimulatedQuorum } from '../../../../tools/harness/simulated/simulated-q
 
 const STRICT = { monclave_strict_lease: 'true' }
 
-const strictQuorum = (seed: number, size = 3, options = {}): SimulatedQuorum => {
+const strictQuorum = (seed: number, size = 3): SimulatedQuorum => {
   const quorum = new SimulatedQuorum({
     size,
     seed,
-    options: { ...STRICT, ...options },
+    options: STRICT,
     writeMsMax: Array.from({ length: size }, () => 4),
   })
   quorum.startAll()
@@ -59,6 +59,19 @@ describe('with strict leases', () => {
         assert.ok(ms <= 2000, `${ms} ms, seed ${seed}\n${quorum.describe()}`)
       }
     })
+
+  it('an idle quorum replaces a silent leader within 4.5 s, whenever its last heartbeat was', () => {
+    for (const waitMs of [0, 750, 1500, 2250]) {
+      const quorum = strictQuorum(1)
+      quorum.wait(waitMs)
+      assert.deepEqual(
+        quorum.mons.map(({ state }) => state.peers.roundsLeft),
+        [0, 0, 0],
+      )
+      quorum.partition(0)
+      quorum.until(() => quorum.isQuorum(1, 2), 4500)
+    }
+  })
 
   describe('while hundreds of OSDs send messages to each monitor', () => {
     const flood = (quorum: SimulatedQuorum, indexes: readonly number[]): void => {
@@ -117,7 +130,8 @@ describe('with strict leases', () => {
       during.partition(0)
       assert.ok(writeMs(during, 1) <= 15_000)
       const after = overloaded(1)
-      after.wait(10_000)
+      // The next heartbeat tells the peers.
+      after.wait(10_200)
       after.partition(0)
       assert.ok(writeMs(after, 1) <= 2000)
     })
@@ -214,10 +228,8 @@ describe('with strict leases', () => {
       }
     })
 
-  // Then the leader looks for silence as seldom as its peons reply, and two looks can fall between two replies.
   it('an idle quorum holds no election when replies are a little late', () => {
-    // With some seeds, so many delays in a row put a link on probation, which is not the subject here.
-    const quorum = strictQuorum(1, 3, { monclave_probation_max: '0' })
+    const quorum = strictQuorum(1)
     const { epoch } = quorum.mon(0).state.quorum
     quorum.lateness = { chance: 0.5, msMax: 100 }
     for (let i = 0; i < 30; i++) {

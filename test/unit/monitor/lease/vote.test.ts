@@ -3,7 +3,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { decodeFrom } from '../../../../src/codec/reader.ts'
 import { decodeLeaseInfo } from '../../../../src/codec/type/lease-info.ts'
 import { voteLeaseInfo } from '../../../../src/monitor/lease/lease.ts'
-import { usesFastTimeouts } from '../../../../src/monitor/liveness/timeout.ts'
+import { usesFastTimeouts } from '../../../../src/monitor/lease/option.ts'
 import { Turn } from '../../../../src/monitor/turn.ts'
 import { SimulatedQuorum } from '../../../../tools/harness/simulated/simulated-quorum.ts'
 

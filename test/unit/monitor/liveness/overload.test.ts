@@ -28,9 +28,9 @@ describe('in the detection of overload', () => {
   })
 
   const isCounted = (act: () => void): boolean => {
-    const before = monitor.state.liveness.overloadDrainedMs
+    const before = monitor.state.peers.load.overloadDrainedMs
     act()
-    return monitor.state.liveness.overloadDrainedMs > before
+    return monitor.state.peers.load.overloadDrainedMs > before
   }
 
   const replyTo = (event: UnstampedEvent) => {

@@ -5,16 +5,17 @@
  * Differs (timing): A monitor outside a working quorum calls an election only if it would join, and a monitor that does not reach all
  * members of the best majority does not lead, with any election strategy. Ceph's repeat elections while the fault lasts.
  */
+import { isDown, probationOf } from '../../detector/link.ts'
 import { GRADE, isSamePlan, mayJoin, type Plan } from '../../pre-vote/plan.ts'
 import type { MonitorState } from '../state.ts'
 import type { Turn } from '../turn.ts'
-import { probationOf } from './measure.ts'
-import { hasSameRanks, isInEffect, reportsOf } from './report.ts'
+import { clockOf } from './situation.ts'
+import { hasSameRanks, isInEffect, reportsOf } from './support.ts'
 import { isWithdrawn, linkTo, peerRanks } from './state.ts'
 
 /** The best offer that this monitor has heard. */
 export const planOf = (state: MonitorState): Plan | null => {
-  const { report } = state.links
+  const { report } = state.peers
   return report?.plan && hasSameRanks(state, report) && isInEffect(state) ? report.plan : null
 }
 
@@ -38,7 +39,7 @@ export const isLeftOut = (turn: Turn, rank: number): boolean => {
   const link = linkTo(turn.state, rank)
   return (
     plan.isSettled ||
-    (link.status === 'up' && plan.grade > GRADE.faulty && probationOf(turn, link) !== undefined)
+    (link.status === 'up' && plan.grade > GRADE.faulty && probationOf(clockOf(turn), link) !== undefined)
   )
 }
 
@@ -50,12 +51,13 @@ export const rejects = (turn: Turn, rank: number): boolean => {
   return plan !== null && !ranks.includes(rank) && !mayJoin(plan, rank, ranks)
 }
 
-/** A quorum without this monitor that a peer has reported in the current series of heartbeats. */
+/** A quorum without this monitor that a peer has reported. */
 export const otherQuorumOf = (state: MonitorState): readonly number[] | undefined =>
   peerRanks(state)
     .flatMap((rank) => {
-      const { heartbeat, status } = linkTo(state, rank)
-      return heartbeat !== undefined && status !== 'down' && hasSameRanks(state, heartbeat.report)
+      const link = linkTo(state, rank)
+      const { heartbeat } = link
+      return heartbeat !== undefined && !isDown(link) && hasSameRanks(state, heartbeat.report)
         ? [heartbeat.report.quorum]
         : []
     })
@@ -63,11 +65,11 @@ export const otherQuorumOf = (state: MonitorState): readonly number[] | undefine
 
 /** Whether this probing monitor may sync its store and call an election. Both delay a working quorum. Source: `MayCall`. */
 export const mayCall = (state: MonitorState): boolean => {
-  if (state.participation !== 'full' || state.links.roundsLeft === 0 || !isInEffect(state)) return true
-  if (isWithdrawn(state) || state.links.join === 'rejected') return false
+  if (state.participation !== 'full' || !isInEffect(state)) return true
+  if (isWithdrawn(state) || state.peers.join === 'rejected') return false
   const quorum = otherQuorumOf(state)
   if (quorum === undefined) return true
-  if (state.diskLatency.status === 'suspect') return false
+  if (state.peers.disk.status === 'suspect') return false
   const [plan, reports] = [planOf(state), reportsOf(state)]
   const agrees = (member: number): boolean => {
     const other = reports[member]?.plan

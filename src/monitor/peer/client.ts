@@ -5,52 +5,45 @@
  * Source: ceph src/mon/MonClient.cc MonClient::_add_conns, handle_auth_done; src/osd/OSD.cc OSD::ms_handle_connect, which repeats the
  *         OSD's reports in the new session.
  */
+import { MOVE_CLIENTS_MS, MOVE_CLIENTS_ROUNDS } from '../../detector/tuning.ts'
 import { minQuorum } from '../../map/mon-map/rank.ts'
 import type { MonitorState } from '../state.ts'
-import { isWithdrawn, linkTo, peerRanks, ROUND_MS, updateLinks } from './state.ts'
-import { WITHDRAWN_REASON } from '../disk/state.ts'
-import { otherQuorumOf } from './gate.ts'
 import type { Turn } from '../turn.ts'
-
-export const HANDSHAKE_DELAY_MS = 500
-/** A monitor that returns may be withdrawn for a moment, because its links come up one by one. */
-const WITHDRAWN_ROUNDS = 2
-/** Longer if there may be no quorum to move to. */
-const EXPIRY_INTERVAL_MS = { leftOut: 1000, other: 4000 }
-const NO_QUORUM_ROUNDS = 1600 / ROUND_MS
+import { otherQuorumOf } from './gate.ts'
+import { isWithdrawn, linkTo, peerRanks, updatePeers } from './state.ts'
 
 /** Whether so many peers are silent that this monitor reaches no majority. They may have a quorum, unlike peers that refuse connections. */
 const isCutOff = (state: MonitorState): boolean => {
-  const silent = peerRanks(state)
-    .map((rank) => linkTo(state, rank))
-    .filter(({ status, isRefused }) => status === 'down' && !isRefused)
+  const silent = peerRanks(state).filter((rank) => linkTo(state, rank).status === 'down')
   const { length: size } = state.monmap.ranks
   return (
     state.hasEverJoined &&
-    state.links.report?.plan === null &&
+    state.peers.report?.plan === null &&
     size > 2 &&
     size - silent.length < minQuorum(size)
   )
 }
 
+export const WITHDRAWN_REASON = 'this monitor has left the quorum because its disk is slow'
 const LEFT_OUT = 'this monitor is left out of the quorum'
 
 /** Why this monitor closes the sessions of its clients; undefined if it does not. */
 export const whyClientsMove = (state: MonitorState): string | undefined => {
-  const { quorum, links, diskLatency, phase } = state
-  if (quorum.ranks.length > 0 || links.report?.isEnabled !== true) return undefined
-  if (isWithdrawn(state) && diskLatency.status !== 'well') return WITHDRAWN_REASON
-  if (isWithdrawn(state) && links.withdrawnRounds >= WITHDRAWN_ROUNDS) return LEFT_OUT
-  if (links.roundsWithoutQuorum < NO_QUORUM_ROUNDS || phase === 'synchronizing') return undefined
+  const { quorum, peers, phase } = state
+  if (quorum.ranks.length > 0 || peers.report?.isEnabled !== true) return undefined
+  if (isWithdrawn(state) && peers.disk.status !== 'well') return WITHDRAWN_REASON
+  if (isWithdrawn(state) && peers.withdrawnRounds >= MOVE_CLIENTS_ROUNDS.withdrawn) return LEFT_OUT
+  if (peers.roundsWithoutQuorum < MOVE_CLIENTS_ROUNDS.withoutQuorum || phase === 'synchronizing')
+    return undefined
   if (isCutOff(state)) return 'this monitor reaches no majority'
   return otherQuorumOf(state) === undefined ? undefined : LEFT_OUT
 }
 
 /** Closes the sessions now, and again at intervals: a client may find only monitors that are left out. */
-export const moveClients = (turn: Turn<'link'>): void => {
+export const moveClients = (turn: Turn<'peer'>): void => {
   const reason = whyClientsMove(turn.state)
-  const intervalMs = reason === LEFT_OUT ? EXPIRY_INTERVAL_MS.leftOut : EXPIRY_INTERVAL_MS.other
-  if (reason === undefined || turn.awakeMs - turn.state.links.clientsMovedMs < intervalMs) return
-  updateLinks(turn, { clientsMovedMs: turn.awakeMs })
+  const intervalMs = reason === LEFT_OUT ? MOVE_CLIENTS_MS.leftOut : MOVE_CLIENTS_MS.other
+  if (reason === undefined || turn.awakeMs - turn.state.peers.clientsMovedMs < intervalMs) return
+  updatePeers(turn, { clientsMovedMs: turn.awakeMs })
   turn.schedule('expiry')
 }

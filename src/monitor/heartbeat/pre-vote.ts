@@ -1,36 +1,37 @@
 /** Acts on the pre-vote: withdraws and returns, ends a quorum when a better majority exists, and repeats an election under a new plan. */
+import type { LinkReport } from '../../codec/type/heartbeat.ts'
+import { gradeOfDisk } from '../../detector/disk.ts'
+import { isDown } from '../../detector/link.ts'
+import { ROUND_MS, SUSPENSION_MS } from '../../detector/tuning.ts'
 import { MAY_NOT_LEAD } from '../../election/scores.ts'
 import { ELECTION_STRATEGY } from '../../map/mon-map/mon-map.ts'
 import { minQuorum } from '../../map/mon-map/rank.ts'
-import { nextMode, verdictOf } from '../../pre-vote/machine.ts'
+import { reviewMode } from '../../pre-vote/machine.ts'
 import { GRADE, gradeOf, isBetter, isSamePlan, type Plan } from '../../pre-vote/plan.ts'
-import { gradeOfDisk } from '../disk/state.ts'
-import { shortenVoteWait } from '../liveness/failure-detector.ts'
-import { usesFastTimeouts } from '../liveness/timeout.ts'
+import { usesFastTimeouts } from '../lease/option.ts'
+import { mayCall, planOf } from '../peer/gate.ts'
+import { clockOf } from '../peer/situation.ts'
+import { isWithdrawn, linkTo, peerRanks, updatePeers } from '../peer/state.ts'
+import { isEligible, isInEffect, reportsOf } from '../peer/support.ts'
 import { currentScores } from '../quorum/peer-scores.ts'
 import { probePeers } from '../quorum/probe.ts'
+import { shortenVoteWait } from '../quorum/vote-wait.ts'
 import type { MonitorState } from '../state.ts'
 import type { Turn } from '../turn.ts'
-import { mayCall, planOf } from './gate.ts'
-import { isEligible, isInEffect, reportsOf } from './report.ts'
-import { linkTo, peerRanks, ROUND_MS, updateLinks, isWithdrawn } from './state.ts'
-import type { LinkReport } from '../../codec/type/heartbeat.ts'
 
 /** The pre-vote is suspended if its plan leads to no quorum in this time, which exceeds Ceph's timeout plus an election with its timers. */
 const noQuorumMs = ({ config: { options } }: MonitorState): number =>
   Math.max(
-    NO_QUORUM_MS_MIN,
+    SUSPENSION_MS.min,
     options.ms('mon_lease') * options.float('mon_lease_ack_timeout_factor') +
       2 * options.ms('mon_election_timeout'),
   )
-const NO_QUORUM_MS_MIN = 20_000
-const SUSPENSION_MS_MAX = 3_600_000
 
 const printRanks = ({ monmap }: MonitorState, ranks: readonly number[]): string =>
   ranks.map((rank) => monmap.ranks[rank]).join()
 
 /** Called when this monitor's report has been renewed. `lastPlan` is the plan of the previous report. */
-export const applyPlan = (turn: Turn<'link'>, lastPlan: Plan | null): void => {
+export const applyPlan = (turn: Turn<'peer'>, lastPlan: Plan | null): void => {
   const { state } = turn
   const plan = planOf(state)
   const reason = changeMode(turn) ?? whyQuorumEnds(turn, plan) ?? whyElectionEnds(turn, plan)
@@ -40,28 +41,28 @@ export const applyPlan = (turn: Turn<'link'>, lastPlan: Plan | null): void => {
   }
   const isNewPlan = plan?.isSettled === true && !(lastPlan?.isSettled === true && isSamePlan(plan, lastPlan))
   if (isNewPlan) shortenVoteWait(turn)
-  if ((isNewPlan || state.links.join === 'postponed') && mayCall(turn.state)) {
-    updateLinks(turn, { join: 'free' })
+  if ((isNewPlan || state.peers.join === 'postponed') && mayCall(turn.state)) {
+    updatePeers(turn, { join: 'free' })
     if (state.phase === 'probing') probePeers(turn)
   }
 }
 
 /** Returns the reason for a bootstrap, if the new mode needs one. */
-const changeMode = (turn: Turn<'link'>): string | undefined => {
+const changeMode = (turn: Turn<'peer'>): string | undefined => {
   const { state } = turn
-  const { links, rank, quorum, phase, participation } = state
-  const takesPart = isInEffect(state) && participation === 'full'
-  const verdict = takesPart
-    ? verdictOf(links.mode, rank, reportsOf(state), quorum.ranks.length > 0)
-    : 'Reopen'
-  const mode = nextMode(links.mode, verdict)
-  if (mode === links.mode) return undefined
-  updateLinks(turn, { mode })
+  const { peers, rank, quorum, phase, participation } = state
+  const reports = isInEffect(state) && participation === 'full' ? reportsOf(state) : []
+  const [, mode] = reviewMode(peers.mode, { rank, reports, isInQuorum: quorum.ranks.length > 0 }) ?? []
+  if (mode === undefined) return undefined
+  updatePeers(turn, { mode })
   // A sync continues, because it may make this monitor the best leader. With a slow disk it would only slow the leader.
-  if (phase === 'synchronizing' && (mode !== 'withdrawn' || gradeOfDisk(turn) === GRADE.good))
+  if (
+    phase === 'synchronizing' &&
+    (mode !== 'withdrawn' || gradeOfDisk(clockOf(turn), peers.disk) === GRADE.good)
+  )
     return undefined
   if (mode === 'withdrawn') return 'the other monitors have a better majority without this one'
-  return links.mode === 'withdrawn' ? 'no peer reports a better majority any more' : undefined
+  return peers.mode === 'withdrawn' ? 'no peer reports a better majority any more' : undefined
 }
 
 /** Source: `CheckQuorum` in spec/MonPreVote.tla. */
@@ -74,7 +75,7 @@ const whyQuorumEnds = (turn: Turn, plan: Plan | null): string | undefined => {
     reports[rank]?.isWithdrawn === true && reports[rank].quorumEpoch >= quorum.epoch
   const left = (phase === 'leader' ? quorum.ranks : [quorum.leader]).filter(hasLeft)
   if (left.length > 0) return `mon.${printRanks(state, left)} has withdrawn`
-  const isKnown = reports[quorum.leader]?.isComplete ?? linkTo(state, quorum.leader).status === 'down'
+  const isKnown = reports[quorum.leader]?.isComplete ?? isDown(linkTo(state, quorum.leader))
   const grade = gradeOf(reports[quorum.leader]?.reach, quorum.ranks)
   const keepsMembers = quorum.ranks.every((member) => plan.members.includes(member))
   // Under Ceph's lease protocol, a member that is cut off serves reads until Ceph's timeouts end the quorum.
@@ -122,7 +123,7 @@ const whyElectionEnds = (turn: Turn, plan: Plan | null): string | undefined => {
 }
 
 /** A peer has ignored this monitor's election message of `epoch`. Tries again after the next round, not after the election's timeout. */
-export const handleRejected = (turn: Turn<'link'>, from: number, epoch: number): void => {
+export const handleRejected = (turn: Turn<'peer'>, from: number, epoch: number): void => {
   const { phase, election } = turn.state
   const plan = planOf(turn.state)
   if (
@@ -131,7 +132,7 @@ export const handleRejected = (turn: Turn<'link'>, from: number, epoch: number):
     (plan?.isSettled === true && !plan.members.includes(from))
   )
     return
-  updateLinks(turn, { join: 'rejected' })
+  updatePeers(turn, { join: 'rejected' })
   turn.defer({ _tag: 'Bootstrap', reason: `mon.${printRanks(turn.state, [from])} rejects the election` })
 }
 
@@ -147,35 +148,35 @@ export const endMissedElection = (turn: Turn, report: LinkReport, last: LinkRepo
     turn.defer({ _tag: 'Bootstrap', reason: 'the election has ended without this monitor' })
 }
 
-export const postponeJoin = (turn: Turn<'link'>): void => {
-  if (turn.state.links.join === 'free') updateLinks(turn, { join: 'postponed' })
+export const postponeJoin = (turn: Turn<'peer'>): void => {
+  if (turn.state.peers.join === 'free') updatePeers(turn, { join: 'postponed' })
 }
 
 /**
  * Advances the pre-vote's timers by one round. The members of a plan may be unable to elect for a reason that heartbeats do not show, so
  * Ceph's rules get their turn: for `noQuorumMs`, and then as long as their quorum lasts.
  */
-export const countPreVoteRound = (turn: Turn<'link'>): void => {
+export const countPreVoteRound = (turn: Turn<'peer'>): void => {
   const { state, awakeMs } = turn
-  const { links, quorum } = state
+  const { peers, quorum } = state
   const plan = planOf(state)
   const reports = reportsOf(state)
   const isRestricted =
-    links.report?.offer?.isSettled === true &&
+    peers.report?.offer?.isSettled === true &&
     plan !== null &&
     reports.every((report) => (report?.quorum.length ?? 0) === 0) &&
     (plan.barred.length > 0 || peerRanks(state).some((rank) => reports[rank]?.isWithdrawn === true))
-  const restrictedRounds = isRestricted ? links.restrictedRounds + 1 : 0
-  const suspensionMs = quorum.ranks.length > 0 ? SUSPENSION_MS_MAX : noQuorumMs(state)
-  updateLinks(turn, {
-    supportedRounds: links.supportedRounds + 1,
-    roundsWithoutQuorum: quorum.ranks.length > 0 ? 0 : links.roundsWithoutQuorum + 1,
+  const restrictedRounds = isRestricted ? peers.restrictedRounds + 1 : 0
+  const suspensionMs = quorum.ranks.length > 0 ? SUSPENSION_MS.max : noQuorumMs(state)
+  updatePeers(turn, {
+    supportedRounds: peers.supportedRounds + 1,
+    roundsWithoutQuorum: quorum.ranks.length > 0 ? 0 : peers.roundsWithoutQuorum + 1,
     restrictedRounds,
-    withdrawnRounds: isWithdrawn(state) ? links.withdrawnRounds + 1 : 0,
-    suspendedMs: awakeMs - (links.suspendedMs ?? -Infinity) < suspensionMs ? links.suspendedMs : undefined,
-    join: links.join === 'rejected' ? 'postponed' : links.join,
+    withdrawnRounds: isWithdrawn(state) ? peers.withdrawnRounds + 1 : 0,
+    suspendedMs: awakeMs - (peers.suspendedMs ?? -Infinity) < suspensionMs ? peers.suspendedMs : undefined,
+    join: peers.join === 'rejected' ? 'postponed' : peers.join,
   })
   if (restrictedRounds * ROUND_MS < noQuorumMs(state)) return
   turn.log(0, `no quorum for ${noQuorumMs(state) / 1000} s: all monitors may take part in elections again`)
-  updateLinks(turn, { suspendedMs: awakeMs })
+  updatePeers(turn, { suspendedMs: awakeMs })
 }

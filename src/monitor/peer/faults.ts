@@ -2,13 +2,13 @@
 import { GRADE } from '../../pre-vote/plan.ts'
 import type { LinkFault } from '../../service/health/link.ts'
 import type { MonitorState } from '../state.ts'
-import { reportsOf } from './report.ts'
+import { isEnabled, reportsOf } from './support.ts'
 
 const NO_FAULTS: readonly LinkFault[] = []
 
 /** Links to a monitor that nobody reaches are omitted: that monitor is down. */
 export const linkFaultsOf = (state: MonitorState): readonly LinkFault[] => {
-  if (state.links.report === undefined) return NO_FAULTS
+  if (!isEnabled(state)) return NO_FAULTS
   const reports = reportsOf(state)
   const { ranks } = state.monmap
   const isRunning = (rank: number): boolean =>
@@ -18,7 +18,7 @@ export const linkFaultsOf = (state: MonitorState): readonly LinkFault[] => {
       const fault = reports[rank]?.faults[peer] ?? ''
       const isReal =
         fault === 'down' || fault === 'refused'
-          ? isRunning(peer) && state.links.report?.plan?.isSettled !== false
+          ? isRunning(peer) && state.peers.report?.plan?.isSettled !== false
           : fault !== ''
       return isReal ? [{ from, to, fault }] : []
     }),

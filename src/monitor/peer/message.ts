@@ -2,14 +2,15 @@
  * Sends PeerMessages, which are Monclave's own messages in the padding of a ping. They do not depend on the store, so they do not wait
  * for the disk.
  */
+import { encodeConnectionTracker } from '../../codec/type/connection-tracker.ts'
 import { isBlankIp } from '../../codec/type/entity-addr.ts'
 import { type PeerMessage, encodePeerMessage } from '../../codec/type/peer-message.ts'
 import { UTIME_ZERO } from '../../codec/type/utime.ts'
+import { toBytes } from '../../codec/writer.ts'
 import { addrsOfRank } from '../../map/mon-map/rank.ts'
 import { MON_PING_OP } from '../../message/mon-ping.ts'
 import type { Turn } from '../turn.ts'
-import { effectiveMonmap } from './move.ts'
-import { trackerBytes } from './peer-scores.ts'
+import { effectiveMonmap } from './address.ts'
 
 /**
  * Sends a PeerMessage to the monitor with `rank`. A peer that cannot decode it sends an ordinary ping reply. That reply has no timestamp,
@@ -21,7 +22,7 @@ export const sendPeerMessage = (turn: Turn, rank: number, peerMessage: PeerMessa
   if (addrs.every(isBlankIp)) return
   const fields = {
     stamp: UTIME_ZERO,
-    tracker: trackerBytes(state.tracker),
+    tracker: toBytes((w) => encodeConnectionTracker(w, state.tracker)),
     padding: encodePeerMessage(peerMessage),
   }
   const message = { _tag: 'MMonPing', op: MON_PING_OP.PING, ...fields } as const

@@ -1,0 +1,49 @@
+/** How long a link, a disk or a member must work without a fault before it counts as good again. */
+import { GRADE } from '../pre-vote/plan.ts'
+import { FAULTY_MS, PROBATION_RULES, RELAPSE_WINDOW_MS } from './tuning.ts'
+
+export interface Clock {
+  /** Milliseconds on a clock that stops while the machine sleeps. All times of the detector are on it. */
+  readonly nowMs: number
+  /** monclave_probation_max. */
+  readonly probationMsMax: number
+}
+
+export interface Probation {
+  readonly cause: keyof typeof PROBATION_RULES
+  readonly relapses: number
+  /** When the last fault ended. */
+  readonly sinceMs: number
+}
+
+export interface Fault {
+  readonly cause: Probation['cause']
+  readonly beganMs?: number
+  /** Whether the monitor was in the quorum, although it may have been on probation. */
+  readonly wasMember?: boolean
+}
+
+const lengthMs = ({ probationMsMax }: Clock, { cause, relapses }: Probation): number =>
+  Math.min(PROBATION_RULES[cause].lengthsMs[relapses] ?? Infinity, probationMsMax)
+
+export const isRunning = (clock: Clock, probation: Probation | undefined): boolean =>
+  probation !== undefined && clock.nowMs < probation.sinceMs + lengthMs(clock, probation)
+
+/** The grade of a link or member that has `probation`. Outages and restarts are over when they are recorded. */
+export const gradeUnder = (clock: Clock, probation: Probation | undefined): number => {
+  if (probation === undefined || !isRunning(clock, probation)) return GRADE.good
+  const isOver = probation.cause === 'outages' || probation.cause === 'restarts'
+  return isOver || clock.nowMs - probation.sinceMs >= FAULTY_MS ? GRADE.recovering : GRADE.faulty
+}
+
+/** The probation after a fault that ends now. A fault during a probation only restarts it, unless `wasMember`. */
+export const afterFault = (clock: Clock, last: Probation | undefined, fault: Fault): Probation => {
+  const { cause, beganMs = clock.nowMs, wasMember = false } = fault
+  const first = { cause, relapses: 0, sinceMs: clock.nowMs }
+  if (last === undefined) return first
+  const length = lengthMs(clock, last)
+  const goodMs = beganMs - last.sinceMs - length
+  if (goodMs < 0 && length > 0 && !wasMember) return { ...first, relapses: last.relapses }
+  const windowMs = length > 0 ? RELAPSE_WINDOW_MS : PROBATION_RULES[cause].windowMs
+  return goodMs < windowMs ? { ...first, relapses: last.relapses + 1 } : first
+}

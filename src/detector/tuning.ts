@@ -1,0 +1,117 @@
+/** Every number of the failure detector and of the pre-vote's timers, with its reason. Units: milliseconds, unless a name says otherwise. */
+
+// ── heartbeats ──
+
+/** The interval of heartbeats and of looks at a pending sync. Waits are counted in rounds, so that a pause of this process counts as one. */
+export const ROUND_MS = 200
+/** The interval of heartbeats without clients or faults: each wakeup costs an idle process more than the work that it does. */
+export const IDLE_ROUND_MS = 3000
+/** Rounds stay short for this many rounds after the last reason. Reads renew that reason once a second. */
+export const ACTIVE_ROUNDS = 12
+/** The timers of two monitors are not in step, so this many rounds may pass between two echoes on a perfect link. */
+export const ECHO_ROUNDS = 2
+/** A changed report is sent after this time, together with the changes that follow from it. */
+export const REPORT_DELAY_MS = 2
+
+// ── what is late ──
+
+/** Clients notice 100 ms more for each commit. The threshold is a little lower, so that a member which adds exactly that is found. */
+export const LATE_MS = 80
+/** A member is late only if it also adds this multiple of the majority's time. A sync that waits behind one other sync adds less. */
+export const LATE_FACTOR = 1.5
+/** A member is faulty when late commits have filled this much time. Shorter bursts are usual on shared disks. */
+export const LATE_LEVEL_MS = 3500
+/** One commit counts for at most this time, so that it takes four to make a member faulty. */
+export const COMMIT_WEIGHT_MS_MAX = 1000
+/** A punctual commit takes back this share of its time, so a member may be late for a fifth of the time. */
+export const PUNCTUAL_SHARE = 0.25
+/** The time within which an ACCEPT is punctual is announced to grow by at most this factor per commit, so that one slow commit clears no disk. */
+export const LIMIT_GROWTH = 1.25
+/** TCP needs this many round trips to transfer a large value, and a distant peer may be silent for as long. */
+export const ROUND_TRIPS = 5
+/** Values and messages of at least `bytesMin` take noticeable time, which is assumed to be a millisecond per kilobyte. */
+export const BULK = { bytesMin: 32 << 10, bytesPerMs: 1000 }
+
+// ── delays of heartbeats, and lost segments ──
+
+/**
+ * Shorter delays than `min` are ignored. Others count twice, because the next packet cuts a retransmission timeout short (RFC 8985), and
+ * at most as `max`, so that a single pause is no fault. A round trip that has risen counts as `risen`, so that it must last over 3 s.
+ */
+export const DELAY_MS = { min: 100, max: 250, risen: 35 }
+/** A link may be delayed for this share of the time, and lose this share of its segments: a loss of one or two percent stays below it. */
+export const TOLERATED_SHARE = 0.025
+/** Levels of a link's bucket of delays. A first outage may have been a series of retransmissions, so it leaves a link suspect. */
+export const DELAY_LEVEL_MS = { suspect: 250, afterOutage: 350, faulty: 500 }
+/** The same levels for the segments that a link has lost beyond that share. */
+export const EXCESS_LOSSES = { suspect: 0.5, faulty: 6 }
+/** Losses are random, so a link stays suspect for this long: on an evenly lossy network, no link may seem good by chance. */
+export const LOSSY_MS = 20_000
+
+// ── load ──
+
+/** Each login or request of an OSD adds `eventMs` to a leaky bucket: a steady 20 per second are no overload, and 200 at once are. */
+export const OVERLOAD = { eventMs: 50, levelMs: 10_000 }
+/** The longest delay that load explains: Ceph's timeout. Overload also ends at most this long after its last event. */
+export const SLACK_MS_MAX = 10_000
+/** A late round shows only a part of the pauses of its process. Longer pauses of a single monitor than `slackMsMax` are a fault. */
+export const OWN_LAG = { factor: 3, slackMsMax: 400 }
+/** If the rounds of a majority are later than LATE_MS, all monitors are short of CPU time, and may pause for this multiple of the excess. */
+export const COMMON_LAG_FACTOR = 20
+/** A round counts as at most this late, so that a single suspension is soon forgotten. */
+export const LAG_MS_MAX = 600
+/** What remains of a lag or a transfer time after ROUND_MS. */
+export const DECAY = 0.9
+
+// ── the monitor's own disk ──
+
+/** A sync is slow from `slow` on, whatever the other disks do, and fast below `fast`. A sync begins between two rounds. */
+export const SYNC_MS = { slow: 1000 - ROUND_MS, fast: 500 }
+/** The delay after which a disk is put on probation, in multiples of monclave_silence: a single sync of a second is below it. */
+export const DISK_DELAY_FACTOR = { usual: 1.4, overload: 5 }
+/** A disk counts as faulty until it has been fast for this long. */
+export const DISK_RECOVERY_MS = 1000
+/** After this delay a disk is reported although its monitor stays in the quorum. Peers forget a report after the same time. */
+export const DISK_REPORT_MS = 3000
+/** A member whose last sync was slow tests its idle disk only at this interval, because a test delays the next commit. */
+export const DISK_TEST_MS = 5000
+
+// ── probation ──
+
+/** A monitor that is left out gets few packets, so it takes long to see that a link still delays or loses them. */
+const LOSS_RULE = { lengthsMs: [32_000, 128_000], windowMs: 0 }
+
+/**
+ * `lengthsMs`: for the first fault, and for each relapse; after the last, monclave_probation_max applies. `windowMs`: a fault is a relapse
+ * for so long after a fault without probation. Faults that tests or heartbeats keep showing need only a short probation.
+ */
+export const PROBATION_RULES = {
+  restarts: { lengthsMs: [0, 0, 8000, 32_000, 128_000], windowMs: 15_000 },
+  outages: { lengthsMs: [0, 16_000, 64_000], windowMs: 60_000 },
+  delays: LOSS_RULE,
+  losses: LOSS_RULE,
+  disk: { lengthsMs: [1000, 4000, 16_000, 64_000, 256_000], windowMs: 0 },
+  // Nothing shows whether this fault lasts while its monitor is left out, and each return costs two elections.
+  commits: { lengthsMs: [64_000], windowMs: 0 },
+}
+/** A fault is a relapse for so long after a probation. */
+export const RELAPSE_WINDOW_MS = 300_000
+/** A link or member on probation is `faulty` for so long after a delay, which ends its quorum, and then `recovering`, which does not. */
+export const FAULTY_MS = 4000
+/** Each relapse of a flapping member that is needed multiplies its timeout by this factor: another election would not replace it. */
+export const BACKOFF_FACTOR = 4
+
+// ── the pre-vote ──
+
+/** Monitors notice a lost peer up to two rounds apart. Until then, the last to notice offers a plan in which the others are barred. */
+export const SETTLE_ROUNDS = { usual: 2, withBarred: 3 }
+/** A plan that leads to no quorum is suspended for at least `min`, Ceph's timeout plus two elections, and `max` if Ceph's rules do better. */
+export const SUSPENSION_MS = { min: 20_000, max: 3_600_000 }
+/** How long a candidate with a majority still waits when all other monitors are down or left out: long enough for a vote in transit. */
+export const VOTE_WAIT_MS = 50
+/** Clients are moved after so many rounds: links come up one by one when a monitor returns, and a failover takes up to 1.6 s. */
+export const MOVE_CLIENTS_ROUNDS = { withdrawn: 2, withoutQuorum: 8 }
+/** Clients are moved again at these intervals; less often if there may be no quorum to move to. */
+export const MOVE_CLIENTS_MS = { leftOut: 1000, other: 4000 }
+/** A monitor that moves its clients replies this late to their handshakes, so that another monitor replies first. */
+export const HANDSHAKE_DELAY_MS = 500

@@ -113,11 +113,10 @@ export const timeoutMs = (at: Situation, link: Link, isMember: boolean): number 
   const isRecent = flapping !== undefined && at.nowMs - flapping.sinceMs < PROBATION_RULES.outages.windowMs
   const relapses = isMember && isRecent && isRunning(at, flapping) ? flapping.relapses : 0
   const slackMs = allowanceMs(at, 'echo', link.status === 'up' ? (link.heartbeat?.slackMs ?? 0) : 0)
-  const longestMs = Math.max(
-    at.silenceMs * BACKOFF_FACTOR ** relapses,
-    ROUND_TRIPS * link.roundTripMs,
-    slackMs,
-  )
+  // The last round trip may include a pause of either process, so it counts only while the link is faulty.
+  const roundTripMs =
+    gradeOfLink(at, link) > GRADE.faulty ? Math.min(link.roundTripMs, link.minRoundTripMs) : link.roundTripMs
+  const longestMs = Math.max(at.silenceMs * BACKOFF_FACTOR ** relapses, ROUND_TRIPS * roundTripMs, slackMs)
   return Math.max(ECHO_ROUNDS * ROUND_MS, Math.min(longestMs, at.cephTimeoutMs))
 }
 
@@ -221,7 +220,7 @@ const withDelay = <L extends Link>(at: Situation, before: L, ms: number, hasFaul
   const level = Math.min(levelMs(at, before) + ms, DELAY_LEVEL_MS.faulty)
   const link = { ...before, delaysDrainedMs: at.nowMs + level / TOLERATED_SHARE }
   const isExpected = hasFaultyEnd || probationOf(at, link) !== undefined
-  return level >= DELAY_LEVEL_MS.faulty || (level > DELAY_LEVEL_MS.suspect && isExpected)
+  return level >= DELAY_LEVEL_MS.faulty || (level > DELAY_MS.max && isExpected)
     ? withFault(at, link, { cause: 'delays' })
     : link
 }

@@ -41,8 +41,11 @@ export const BULK = { bytesMin: 32 << 10, bytesPerMs: 1000 }
 export const DELAY_MS = { min: 100, max: 250, risen: 35 }
 /** A link may be delayed for this share of the time, and lose this share of its segments: a loss of one or two percent stays below it. */
 export const TOLERATED_SHARE = 0.025
-/** Levels of a link's bucket of delays. A first outage may have been a series of retransmissions, so it leaves a link suspect. */
-export const DELAY_LEVEL_MS = { suspect: 250, afterOutage: 350, faulty: 500 }
+/**
+ * Levels of a link's bucket of delays. One delay leaves a link suspect for 3 s, so that none seems good by chance when the whole network
+ * turns bad. So does a first outage, which may have been a series of retransmissions.
+ */
+export const DELAY_LEVEL_MS = { suspect: 175, afterOutage: 300, faulty: 500 }
 /** The same levels for the segments that a link has lost beyond that share. */
 export const EXCESS_LOSSES = { suspect: 0.5, faulty: 6 }
 /** Losses are random, so a link stays suspect for this long: on an evenly lossy network, no link may seem good by chance. */
@@ -78,9 +81,6 @@ export const DISK_TEST_MS = 5000
 
 // ── probation ──
 
-/** A monitor that is left out gets few packets, so it takes long to see that a link still delays or loses them. */
-const LOSS_RULE = { lengthsMs: [32_000, 128_000], windowMs: 0 }
-
 /**
  * `lengthsMs`: for the first fault, and for each relapse; after the last, monclave_probation_max applies. `windowMs`: a fault is a relapse
  * for so long after a fault without probation. Faults that tests or heartbeats keep showing need only a short probation.
@@ -88,8 +88,9 @@ const LOSS_RULE = { lengthsMs: [32_000, 128_000], windowMs: 0 }
 export const PROBATION_RULES = {
   restarts: { lengthsMs: [0, 0, 8000, 32_000, 128_000], windowMs: 15_000 },
   outages: { lengthsMs: [0, 16_000, 64_000], windowMs: 60_000 },
-  delays: LOSS_RULE,
-  losses: LOSS_RULE,
+  delays: { lengthsMs: [16_000, 64_000], windowMs: 0 },
+  // A monitor that is left out gets few packets, so it takes long to see that a link still loses some.
+  losses: { lengthsMs: [32_000, 128_000], windowMs: 0 },
   disk: { lengthsMs: [1000, 4000, 16_000, 64_000, 256_000], windowMs: 0 },
   // Nothing shows whether this fault lasts while its monitor is left out, and each return costs two elections.
   commits: { lengthsMs: [64_000], windowMs: 0 },

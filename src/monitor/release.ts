@@ -34,8 +34,8 @@ export const ownMetadata = (state: Pick<MonitorState, 'monmap' | 'config'>): Rea
   return new Map(sortedEntries(new Map([...state.config.metadata, ...versions]), byBytes))
 }
 
-/** Whether the monitor `name` was a ceph-mon, not Monclave, when it last voted. */
-export const isCephMon = ({ monmap, services }: MonitorState, name: string): boolean =>
+/** Whether the monitor `name` was a ceph-mon, not Monclave, when it last voted. peer/support.ts says what it is now. */
+export const wasCephMon = ({ monmap, services }: MonitorState, name: string): boolean =>
   services.monmap.metadata.get(monmap.ranks.indexOf(name))?.has(NEWEST_RELEASE_FIELD) === false
 
 /** The features, release and metadata that this monitor sends with each vote. */

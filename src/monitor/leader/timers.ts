@@ -17,7 +17,7 @@ import { earliestNow } from '../../service/time.ts'
 import type { Timer } from '../../service/timers.ts'
 import { readTimerRecord, writeTimerRecord } from '../commit/timer-record.ts'
 import { contextOf } from '../context.ts'
-import { isCephMon } from '../release.ts'
+import { wasCephMon } from '../release.ts'
 import type { Turn } from '../turn.ts'
 
 const SERVICE_TIMERS = [osdTimers, mgrTimers, mdsTimers, healthTimers]
@@ -50,7 +50,7 @@ export const resumeTimers = (turn: Turn<'commit'>): void => {
   const isRecent = earliestNow(context) - atMs <= RECENT_MS
   const mayCephHaveLed =
     state.quorum.epoch !== epoch + EPOCHS_PER_ELECTION &&
-    state.monmap.ranks.some((name) => isCephMon(state, name))
+    state.monmap.ranks.some((name) => wasCephMon(state, name))
   const inherited = { sinceMs, isRecent, isComplete: isRecent && !mayCephHaveLed }
   turn.update({
     pendings: SERVICE_TIMERS.reduce(

@@ -2,7 +2,7 @@
 import type { LinkReport } from '../../codec/type/heartbeat.ts'
 import { ELECTION_STRATEGY, isDisallowedLeader } from '../../map/mon-map/mon-map.ts'
 import type { Reports } from '../../pre-vote/plan.ts'
-import { isCephMon } from '../release.ts'
+import { wasCephMon } from '../release.ts'
 import type { MonitorState } from '../state.ts'
 import { acceptedMoves } from './address.ts'
 import { linkTo, peerRanks } from './state.ts'
@@ -14,11 +14,14 @@ import { linkTo, peerRanks } from './state.ts'
 export const programOf = (state: MonitorState, rank: number): 'current' | 'earlier' | 'ceph' => {
   const name = state.monmap.ranks[rank] ?? ''
   const peer = state.admission.peers.get(name)
-  if (peer?.info === undefined && isCephMon(state, name)) return 'ceph'
+  if (peer?.info === undefined && wasCephMon(state, name)) return 'ceph'
   return linkTo(state, rank).isUnsupported || (peer !== undefined && peer.info === undefined)
     ? 'earlier'
     : 'current'
 }
+
+export const isCephMon = (state: MonitorState, name: string): boolean =>
+  programOf(state, state.monmap.ranks.indexOf(name)) === 'ceph'
 
 /** Why this monitor takes no part in the pre-vote, which needs all monitors of the monmap to support it. */
 const whyDisabled = (state: MonitorState): string | undefined => {

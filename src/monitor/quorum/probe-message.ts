@@ -15,7 +15,7 @@ import { NEWEST_RELEASE } from '../../map/release.ts'
 import { RELEASE, releaseName } from '../../codec/type/release.ts'
 import { PROBE_OP, type MMonProbe } from '../../message/mon-probe.ts'
 import { usesFastTimeouts } from '../lease/option.ts'
-import { isCephMon, ownRelease } from '../release.ts'
+import { ownRelease } from '../release.ts'
 import { mustSyncFlag, lacksTooManyBytes, lastVersionFor } from '../sync/missing-values.ts'
 import { totalScore } from './connection-tracker.ts'
 import { startElection } from './election.ts'
@@ -40,7 +40,7 @@ import { updateAdmission } from './admission/state.ts'
 import { recordStoreInfo } from './admission/store-info.ts'
 import { hasEnoughIntact } from './admission/intact.ts'
 import { isLeftOut, leadsPlan, mayCall } from '../peer/gate.ts'
-import { isInEffect } from '../peer/support.ts'
+import { isInEffect, isCephMon } from '../peer/support.ts'
 
 /** The maximum size of `extraProbePeers`: monitors that have probed this one but are not in the monmap. */
 export const EXTRA_PROBE_PEERS_MAX = 32

@@ -14,7 +14,7 @@
 import type { MMonProbe } from '../../message/mon-probe.ts'
 import { PAXOS_PREFIX } from '../../paxos/state.ts'
 import { limitsOf } from '../limits.ts'
-import { isCephMon } from '../release.ts'
+import { isCephMon } from '../peer/support.ts'
 import type { Turn } from '../turn.ts'
 import { paxosValues } from './values.ts'
 

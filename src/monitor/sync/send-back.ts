@@ -18,7 +18,7 @@ import { PAXOS_PREFIX } from '../../paxos/state.ts'
 import { limitsOf } from '../limits.ts'
 import { rankOfConnection } from '../quorum/peer.ts'
 import { probeMessage } from '../quorum/probe.ts'
-import { isCephMon } from '../release.ts'
+import { isCephMon } from '../peer/support.ts'
 import type { Turn } from '../turn.ts'
 import { isWithinDrift, lacksSeveralVersions } from './missing-values.ts'
 

@@ -35,6 +35,7 @@ const TIMEOUTS: readonly (readonly [string, Partial<Situation>, Partial<Link>, m
   ['a minute after two relapses', { nowMs: 60_000 }, flapping(2), 1000],
   ['with a round trip of 200 ms', {}, { roundTripMs: 200 }, 1000],
   ['with a round trip of 201 ms', {}, { roundTripMs: 201 }, 1005],
+  ['after a single round trip of 900 ms', {}, { status: 'up', roundTripMs: 900, minRoundTripMs: 1 }, 1000],
   ['with 1,001 OSDs', { busyMs: 1001 }, {}, 1001],
   ['with 30,000 OSDs', { busyMs: 30_000 }, {}, 10_000],
   ["if a majority's timers are 180 ms late", { majorityLagMs: 180 }, {}, 2000],

@@ -3,6 +3,7 @@
  * which docs/reference/figures.md and the README's benchmark table are generated.
  */
 import * as t from 'io-ts'
+import { spawnSync } from 'node:child_process'
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { cpus, totalmem } from 'node:os'
 import { join } from 'node:path'
@@ -16,6 +17,7 @@ export type Table = t.TypeOf<typeof Table>
 export const Figures = t.strict({
   /** Day on which they were measured, `2026-12-19`. */
   date: t.string,
+  commit: t.string,
   machine: t.string,
   tables: t.readonlyArray(Table),
 })
@@ -27,9 +29,19 @@ const machine = (): string => {
   return `${processors.length} × ${processors[0]?.model ?? 'unknown'}, ${gigabytes} GB, Node.js ${process.versions.node}`
 }
 
+const commit = (): string => {
+  const git = spawnSync('git', ['describe', '--always', '--dirty', '--exclude=*'], { encoding: 'utf8' })
+  return git.status === 0 ? git.stdout.trim() : 'unknown'
+}
+
 /** Writes the tables of a complete run to a file with the benchmark's name. */
 export const leaveFigures = (name: string, tables: readonly Table[]): void => {
   mkdirSync(FIGURES_DIRECTORY, { recursive: true })
-  const figures: Figures = { date: new Date().toISOString().slice(0, 10), machine: machine(), tables }
+  const figures: Figures = {
+    date: new Date().toISOString().slice(0, 10),
+    commit: commit(),
+    machine: machine(),
+    tables,
+  }
   writeFileSync(join(FIGURES_DIRECTORY, `${name}.json`), `${JSON.stringify(figures, undefined, 2)}\n`)
 }

@@ -11,7 +11,7 @@
  *
  * If `etcd` is in PATH, a further table compares writes and fail-over with it.
  *
- * The table of lasting faults (`--rows lasting`, or `--rows 'lasting.*five'`) needs root, iproute2 and nftables. Each of its 45 cases runs
+ * The table of lasting faults (`--rows lasting`, or `--rows 'lasting.*five'`) needs root, iproute2, nftables and strace. Each case runs
  * once, and is measured for `--fault-seconds`, 30 by default. `--jobs` cases run at the same time, by default one per processor.
  */
 import { execFile } from 'node:child_process'

@@ -111,7 +111,8 @@ const LABELS: readonly (readonly [label: string, text: string])[] = [
 const withFullLabels = (text: string): string =>
   LABELS.reduce((result, [label, full]) => result.replaceAll(label, full), text)
 
-const measured = ({ date, machine }: Figures): string => `Measured on ${date}: ${machine}.`
+const measured = ({ date, commit, machine }: Figures): string =>
+  `Measured on ${date}, at commit ${commit}: ${machine}.`
 
 /** Benchmarks compare their results with targets, which are for developers only. */
 const markdownOf = ([head = [], ...rows]: Table): string => {

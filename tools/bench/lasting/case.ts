@@ -70,6 +70,13 @@ const memberAt = (at: number): number => expectDefined(leaderFirst[at], `member 
 void fault.inject({
   drop: (to, from, percent) => dropPackets(memberAt(to), from.map(memberAt), percent),
   heal: (at) => passPackets(memberAt(at)),
+  delaySyncs: (at, ms) => {
+    const { pid } = expectDefined(processes[memberAt(at)], 'a process')
+    const delay = ['--trace=fsync,fdatasync', `--inject=fsync,fdatasync:delay_exit=${ms}ms`]
+    spawn('strace', ['-f', ...delay, '-p', String(pid)], { stdio: 'ignore' }).on('exit', (code) => {
+      throw new Error(`strace has exited with ${code}`)
+    })
+  },
   restart: async (at) => {
     const child = expectDefined(processes[memberAt(at)], 'a process')
     child.kill('SIGKILL')

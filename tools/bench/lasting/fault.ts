@@ -5,6 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 export interface Injector {
   readonly drop: (to: number, from: readonly number[], percent?: number) => void
   readonly heal: (member: number) => void
+  readonly delaySyncs: (member: number, ms: number) => void
   readonly restart: (member: number) => Promise<void>
 }
 
@@ -52,6 +53,11 @@ export const LASTING_FAULTS: readonly Fault[] = [
         await sleep(PERIOD_MS)
       }
     },
+  },
+  {
+    title: "a peon's disk takes 0.5 s for each fsync",
+    size: 3,
+    inject: ({ delaySyncs }) => delaySyncs(2, 500),
   },
   { title: 'five members: two sites lose each other', size: 5, inject: separate([0, 1], [2, 3]) },
   { title: 'five members: only one reaches the others', size: 5, inject: separate([0], [1], [2], [3]) },

@@ -16,10 +16,11 @@ const SETUP_TIMEOUT_MS = 300_000
 
 type Need = readonly [what: string, program: string, ...args: string[]]
 
-const NETWORK_NEEDS: readonly Need[] = [
+const FAULT_NEEDS: readonly Need[] = [
   ['root, with the right to create namespaces (unshare)', 'unshare', ...ISOLATED, 'true'],
   ["ip (Debian's iproute2) and veth devices", 'unshare', '--net', 'ip', 'link', 'add', 'type', 'veth'],
   ["nft (Debian's nftables)", 'unshare', '--net', 'nft', 'add table ip faults'],
+  ['strace', 'strace', '--version'],
 ]
 const CLIENT_NEEDS: readonly Need[] = [
   ["Debian's ceph-common", '/usr/bin/python3', '-c', 'import rados, ceph_daemon'],
@@ -83,7 +84,7 @@ export const printLastingFaults = async ({
     new RegExp(rows).test(`lasting: ${title}`),
   )
   if (faults.length === 0) return []
-  const programs = (checkNeeds('The table of lasting faults', NETWORK_NEEDS) ? PROGRAMS : [])
+  const programs = (checkNeeds('The table of lasting faults', FAULT_NEEDS) ? PROGRAMS : [])
     .filter(
       ({ name, title }) =>
         (only ?? name) === name && checkNeeds(`The column '${title}' of lasting faults`, PROGRAM_NEEDS[name]),

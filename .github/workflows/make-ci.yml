@@ -44,6 +44,7 @@ jobs:
           # The log of each step, and the page of a trace that does not match the specification.
           path: |
             .cache/results/*.log
+            .cache/results/times.txt
             .cache/conformance
           include-hidden-files: true
           if-no-files-found: ignore

@@ -1,7 +1,7 @@
 /**
  * Mocha's spec reporter, which also writes its counts to the file RESULTS_FILE. For each test file and in total: how many
  * tests passed, failed and were skipped, the title and the first error line of each failed test, and the titles of skipped
- * tests.
+ * tests. For each file also `ms`, the time of its tests and hooks.
  */
 const { writeFileSync } = require('node:fs')
 const { reporters } = require('mocha')
@@ -18,8 +18,13 @@ module.exports = class CountingReporter extends reporters.Spec {
     const results = process.env.RESULTS_FILE
     if (results === undefined) return
     const files = {}
-    const countsOf = ({ file = '' }) => (files[file] ??= sumOf([]))
+    const countsOf = ({ file = '' }) => (files[file] ??= { ...sumOf([]), ms: 0 })
     const titleOf = (test) => test.titlePath().join(' > ')
+    // In parallel mode the events of a file arrive together, so the reporter's own clock is of no use.
+    for (const event of ['test end', 'hook end'])
+      runner.on(event, (runnable) => {
+        countsOf(runnable).ms += runnable.duration ?? 0
+      })
     runner.on('pass', (test) => {
       countsOf(test).passed++
     })

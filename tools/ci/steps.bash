@@ -20,7 +20,7 @@ step() {
   RESULTS_FILE=$PWD/$results/$name.json "$@" >"$log.pipe" 2>&1
   local code=$?
   await_end $copier
-  node tools/ci/summary.mjs record "$results/$name.json" "$code"
+  node tools/ci/summary.mjs record "$results/$name.json" "$code" $((SECONDS - began))
   echo "--- $name: $([ $code -eq 0 ] && echo ok || echo "failed ($code)"), $((SECONDS - began)) s"
 }
 
@@ -33,17 +33,23 @@ await_end() {
   done
 }
 
-# beside FUNCTION: runs its steps in parallel with the following ones. `together` waits for them and prints their output.
+# suite NAME ARGUMENT...: a step that runs mocha.
+suite() { step "$1" mocha --reporter tools/ci/counting-reporter.cjs "${@:2}"; }
+
+# beside FUNCTION: runs its steps in parallel with the following ones. `together FUNCTION` waits for them and prints their output.
 beside() {
   echo "--- in parallel with the next steps: $1"
   "$1" >"$results/$1.txt" 2>&1 &
-  beside_pid=$! beside_name=$1
+  echo $! >"$results/$1.pid"
 }
 
 together() {
-  wait "$beside_pid"
-  cat "$results/$beside_name.txt"
+  wait "$(<"$results/$1.pid")"
+  cat "$results/$1.txt"
 }
+
+# claim NAME: succeeds only for the first caller, so that several processes can work through one list of steps.
+claim() { mkdir "$results/$1.claimed" 2>/dev/null; }
 
 # skip NAME MESSAGE: a step that this machine cannot run.
 skip() {

@@ -2,15 +2,16 @@
  * The results of the steps of `make ci`, one file for each step: how many tests passed, failed and were skipped, and
  * which ones failed or were skipped.
  *
- *   record FILE CODE     completes the results of a step that has ended
+ *   record FILE CODE S   completes the results of a step that has ended after S seconds
  *   skip FILE WHY        records a step that could not run
  *   note FILE LINES      records lines that are printed before the total, and are not counted
+ *   times DIRECTORY      prints the seconds of each step and of each test file, the slowest first
  *   sum DIRECTORY        prints what failed and what was skipped, then the total; sets the exit code
  *
  * In CI a skipped test fails the run, unless its title contains a line of the file PERMITTED_SKIPS.
  */
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
-import { basename, join } from 'node:path'
+import { basename, join, relative } from 'node:path'
 import { sumOf } from './counts.cjs'
 
 /** The last lines of a step's log, shown when the step failed without naming its failures. */
@@ -32,9 +33,9 @@ const tailOf = (log) => {
 
 /** Steps that write their own results. One that has written none was interrupted, whatever its exit code. */
 const COUNTING =
-  /^(unit|monitor|long|large|large-monitor|random-faults|check|spec|conformance|package|interop|node-\d+)$/
+  /^(unit|monitor|long|large|large-monitor|random-faults|graphs|simulations|traces|check|spec|conformance|package|interop|node-\d+)$/
 
-const record = (file, code) => {
+const record = (file, code, seconds) => {
   const isCutShort = !existsSync(file) && COUNTING.test(basename(file, '.json'))
   const ok = code === '0' && !isCutShort
   const results = existsSync(file) ? read(file) : { ...NOTHING, passed: ok ? 1 : 0, failed: ok ? 0 : 1 }
@@ -45,7 +46,7 @@ const record = (file, code) => {
       `${isCutShort ? 'cut short, ' : ''}exit code ${code}; its last lines:`,
       ...tailOf(file.replace(/\.json$/, '.log')),
     ]
-  write(file, results)
+  write(file, { ...results, seconds })
 }
 
 /** If there are many titles, only their number for each suite. */
@@ -76,9 +77,22 @@ const permittedCount = (skips) => {
   return skips.filter((title) => permitted.some((part) => title.includes(part))).length
 }
 
+const readSteps = (directory) =>
+  (existsSync(directory) ? readdirSync(directory) : [])
+    .filter((name) => name.endsWith('.json'))
+    .map((name) => ({ name: basename(name, '.json'), ...read(join(directory, name)) }))
+
+const times = (directory) => {
+  const steps = readSteps(directory).filter(({ seconds }) => seconds !== undefined)
+  for (const { name, seconds, files = {} } of steps.sort((a, b) => b.seconds - a.seconds)) {
+    print(`${seconds} s ${name}`)
+    for (const [file, { ms }] of Object.entries(files).sort(([, a], [, b]) => b.ms - a.ms))
+      print(`${(ms / 1000).toFixed(1).padStart(9)} s ${relative('.', file)}`)
+  }
+}
+
 const sum = (directory) => {
-  const files = existsSync(directory) ? readdirSync(directory).filter((name) => name.endsWith('.json')) : []
-  const steps = files.map((name) => ({ name: basename(name, '.json'), ...read(join(directory, name)) }))
+  const steps = readSteps(directory)
   if (steps.length === 0)
     steps.push({ ...NOTHING, name: 'install', failed: 1, failures: ['no step was started: see above'] })
   for (const { name, skips, skipped } of steps.filter((step) => step.skipped > 0))
@@ -95,8 +109,9 @@ const sum = (directory) => {
   process.exitCode = failed > 0 || passed === 0 || (strict && unexpected > 0) ? 1 : 0
 }
 
-const [verb, path, argument = ''] = process.argv.slice(2)
-if (verb === 'record') record(path, argument)
+const [verb, path, argument = '', seconds] = process.argv.slice(2)
+if (verb === 'record') record(path, argument, Number(seconds))
 else if (verb === 'skip') write(path, { ...NOTHING, skipped: 1, skips: argument.split('\n') })
 else if (verb === 'note') write(path, { ...NOTHING, notes: argument.split('\n') })
+else if (verb === 'times') times(path)
 else sum(path)

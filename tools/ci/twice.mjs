@@ -56,6 +56,6 @@ if (failing.length > 0 && failing.length <= FILES_MAX && !failing.includes('')) 
     .filter((file) => second[file]?.failed === 0)
     .flatMap((file) => first[file].failures)
     .map((failure) => `failed beside other tests, and passed alone: ${failure}`)
-  writeFileSync(results, JSON.stringify({ ...sumOf(Object.values(files)), notes }))
+  writeFileSync(results, JSON.stringify({ ...sumOf(Object.values(files)), notes, files }))
 }
 process.exitCode = JSON.parse(readFileSync(results, 'utf8')).failed > 0 ? 1 : 0

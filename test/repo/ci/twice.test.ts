@@ -18,7 +18,10 @@ const SUITES = {
   'kill-loop.test.cjs': failingOnce('a key is missing'),
   'other.test.cjs': failingOnce('Not linearizable'),
   'never.test.cjs': `it('passes', () => {}); it('fails', () => { throw new Error('broken') })`,
-  'always.test.cjs': `it('passes too', () => {})`,
+  'always.test.cjs': `describe('a suite', () => {
+    before((done) => { setTimeout(done, 20) })
+    it('passes too', (done) => { setTimeout(done, 20) })
+  })`,
 }
 
 describe('tests that CI runs twice', () => {
@@ -37,8 +40,16 @@ describe('tests that CI runs twice', () => {
       RESULTS_FILE: at('results.json'),
       PATH: `${resolve('node_modules/.bin')}:${process.env['PATH']}`,
     }
-    const { status } = spawnSync(process.execPath, ['tools/ci/twice.mjs', ...suites.map(at)], { env })
-    return [status, JSON.parse(readFileSync(at('results.json'), 'utf8'))]
+    const args = [resolve('tools/ci/twice.mjs'), ...suites.map(at)]
+    // Outside the project, mocha starts without the loader for TypeScript.
+    const { status } = spawnSync(process.execPath, args, { env, cwd: directory })
+    // The reporter has written it.
+    const { files, ...total } = JSON.parse(readFileSync(at('results.json'), 'utf8')) as {
+      readonly files: Readonly<Record<string, { readonly ms: number }>>
+    }
+    if (suites.includes('always.test.cjs'))
+      assert.ok((files[at('always.test.cjs')]?.ms ?? 0) >= 30, 'the time of a file includes its hooks')
+    return [status, total]
   }
 
   it('count as passed when they pass alone, and are listed in the notes', () => {

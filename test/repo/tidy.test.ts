@@ -110,6 +110,17 @@ describe('the style of the project', () => {
     assert.deepEqual(silent, [])
   })
 
+  it('every directory of src has tests in the directory of test/unit with the same name', () => {
+    const namesOf = (pattern: RegExp): readonly string[] => [
+      ...new Set(files.flatMap((path) => pattern.exec(path)?.[1] ?? [])),
+    ]
+    const tested = namesOf(/^test\/unit\/([^/]+)\/.*\.test\.ts$/)
+    assert.deepEqual(
+      namesOf(/^src\/([^/]+)\//).filter((name) => !tested.includes(name)),
+      [],
+    )
+  })
+
   it('file names are kebab-case', () => {
     const name = /(^|\/)[a-z0-9]+(-[a-z0-9]+)*(\.[a-z]+)*\.ts$/
     assert.deepEqual(

@@ -38,12 +38,7 @@ const checkModel = async (name: string): Promise<CheckResult> => {
     `the model ${name} in spec/manifest.json`,
   )
   // One TLC worker: the other CPU core runs another check, and a single worker finds a shortest counterexample.
-  const run = await runTlc({
-    ...tlcOptionsOf(model),
-    isSmall: true,
-    workerCount: 1,
-    ...(model.actions === undefined && { countsActions: false }),
-  })
+  const run = await runTlc({ ...tlcOptionsOf(model), isSmall: true, workerCount: 1 })
   if (E.isLeft(run)) throw new Error(run.left)
   const { verdict, distinctCount: states } = run.right
   const problems = findMismatches(model, run.right)

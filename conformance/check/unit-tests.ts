@@ -1,27 +1,7 @@
 /** The tests that `make check` runs: those of each promise, runs of the simulator, and unit tests of what the models leave out. */
-import { spawnSync } from 'node:child_process'
 import { PROMISES, SIMULATIONS, UNIT_TESTS } from '../../tools/mutant/promise.ts'
-import { ROOT } from '../generate/chart.ts'
-import type { Check, CheckResult } from './contract.ts'
-
-/** The arguments of mocha for each run. */
-type Runs = readonly (readonly string[])[]
-
-const runTests = (runs: Runs): CheckResult => {
-  let total = 0
-  for (const args of runs) {
-    const mocha = ['node_modules/mocha/bin/mocha.js', '--reporter', 'dot', '--forbid-pending', ...args]
-    const { status, stdout, stderr } = spawnSync(process.execPath, mocha, { cwd: ROOT, encoding: 'utf8' })
-    const passed = Number(/(\d+) passing/.exec(stdout)?.[1] ?? 0)
-    if (status !== 0 || passed === 0)
-      return {
-        summary: status === 0 ? 'no test has run' : 'a test fails',
-        failure: `${stdout}${stderr}`.trimEnd(),
-      }
-    total += passed
-  }
-  return { summary: total === 1 ? '1 test passes' : `${total} tests pass` }
-}
+import type { Check } from './contract.ts'
+import { type Runs, runTests } from './run-tests.ts'
 
 const quoted = (word: string): string => (/^[\w./-]+$/.test(word) ? word : `'${word}'`)
 
@@ -29,7 +9,7 @@ const testCheck = (group: string, title: string, runs: Runs): Check => ({
   group,
   title,
   command: runs.map((args) => `npx mocha ${args.map(quoted).join(' ')}`).join(' && '),
-  run: () => Promise.resolve(runTests(runs)),
+  run: () => runTests(runs),
 })
 
 export const TEST_CHECKS: readonly Check[] = [

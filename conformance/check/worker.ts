@@ -14,3 +14,6 @@ const runCheck = async (index: number): Promise<CheckResult> => {
 process.on('message', (index) => {
   void runCheck(Number(index)).then((result) => process.send?.(result))
 })
+
+// A failed test may have left something open.
+process.on('disconnect', () => process.exit())

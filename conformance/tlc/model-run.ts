@@ -33,6 +33,7 @@ export const tlcOptionsOf = (model: Model): TlcOptions => ({
   config: join(SPEC, model.config),
   isSmall: model.tier === 'check',
   constants: model.constants ?? {},
+  ...(model.actions === undefined ? { countsActions: false } : {}),
   ...(model.invariants === undefined ? {} : { invariants: model.invariants }),
   ...(model.properties === undefined ? {} : { properties: model.properties, workerCount: 1 }),
   ...(model.stopAfterMinutes === undefined ? {} : { stopAfterMs: model.stopAfterMinutes * 60_000 }),

@@ -26,7 +26,8 @@ export type TlaState = ReadonlyMap<string, TlaValue>
 
 const NAME = /[A-Za-z_][A-Za-z0-9_]*/y
 const INT = /-?\d+/y
-const SPACE = /\s*/y
+/** Tabs and line breaks have lower codes. */
+const SPACE_CODE = 0x20
 
 class Parser {
   private at = 0
@@ -37,21 +38,21 @@ class Parser {
   }
 
   private skipSpace(): void {
-    SPACE.lastIndex = this.at
-    SPACE.exec(this.text)
-    this.at = SPACE.lastIndex
+    while (this.at < this.text.length && this.text.charCodeAt(this.at) <= SPACE_CODE) this.at++
   }
 
   private tryConsume(token: string): boolean {
     this.skipSpace()
-    if (!this.text.startsWith(token, this.at)) return false
+    if (this.text[this.at] !== token[0] || !this.text.startsWith(token, this.at)) return false
     this.at += token.length
     return true
   }
 
   private expectToken(token: string): void {
+    // The message is built only on failure: a state graph has millions of tokens.
+    if (this.tryConsume(token)) return
     invariant(
-      this.tryConsume(token),
+      false,
       `expected ${token} at ${this.at} of a TLA+ value: ${this.text.slice(this.at, this.at + 40)}`,
     )
   }

@@ -18,7 +18,7 @@ export const PROMISES: readonly MutantKind[] = [
   {
     title: 'Linearizability',
     checks: [
-      ['test/unit/monitor/lease/*.test.ts', '--grep', 'serves no reads|end a lease|may read|delayed lease'],
+      ['test/unit/monitor/lease', '--grep', 'serves no reads|end a lease|may read|delayed lease'],
       [PROMISE_TESTS, '--fgrep', 'linearizable'],
       ['test/large/contract/request.test.ts', '--grep', 'arrive together do not'],
     ],

@@ -6,8 +6,21 @@ import { promisify } from 'node:util'
 import type { Check } from './mutant.ts'
 
 const ROOT = resolve(import.meta.dirname, '../..')
-const COPIED = ['src', 'test', 'spec', 'conformance', 'bin', 'docs', 'tools', 'package.json', 'tsconfig.json']
+const COPIED = [
+  'src',
+  'test',
+  'spec',
+  'conformance',
+  'bin',
+  'docs',
+  'tools',
+  '.mocharc.json',
+  'package.json',
+  'tsconfig.json',
+]
 const LOADER = '--import=./tools/harness/register-typescript.mjs'
+/** Their files are named by the hash of their inputs, so a bug cannot affect another copy. */
+const SHARED_CACHES = ['.cache/graph', '.cache/typescript']
 const CHECK_MS_MAX = 900_000
 
 export interface Failure {
@@ -22,9 +35,9 @@ export const makeCopy = (job: string): string => {
   const directory = join(ROOT, '.cache/mutant', job)
   rmSync(directory, { recursive: true, force: true })
   for (const name of COPIED) cpSync(join(ROOT, name), join(directory, name), { recursive: true })
-  mkdirSync(join(ROOT, '.cache/graph'), { recursive: true })
+  for (const name of SHARED_CACHES) mkdirSync(join(ROOT, name), { recursive: true })
   mkdirSync(join(directory, '.cache'))
-  for (const name of ['node_modules', '.cache/graph']) symlinkSync(join(ROOT, name), join(directory, name))
+  for (const name of ['node_modules', ...SHARED_CACHES]) symlinkSync(join(ROOT, name), join(directory, name))
   return directory
 }
 
@@ -59,6 +72,7 @@ export const runCheck = async (
   const mocha = [
     'node_modules/mocha/bin/mocha.js',
     '--no-config',
+    '--extension=test.ts',
     '--bail',
     '--exit',
     '--timeout=300000',

@@ -1,6 +1,7 @@
 /** `make conformance` fails when it could not check its traces. */
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
+import { TYPESCRIPT_OPTION } from '../../../tools/harness/typescript-option.ts'
 
 describe('the conformance check fails', () => {
   for (const [when, args, why] of [
@@ -17,7 +18,7 @@ describe('the conformance check fails', () => {
     it(when, () => {
       const { status, stdout } = spawnSync(
         process.execPath,
-        ['--import=tsx', 'conformance/run.ts', ...args],
+        [TYPESCRIPT_OPTION, 'conformance/run.ts', ...args],
         {
           encoding: 'utf8',
           env: { PATH: '/nonexistent' },

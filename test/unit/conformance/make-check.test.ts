@@ -16,6 +16,7 @@ import { fieldsOf } from '../../../conformance/graph/fields.ts'
 import { enumerate } from '../../../conformance/graph/graph.ts'
 import manifest from '../../../spec/manifest.json' with { type: 'json' }
 import { stepsText } from '../../../conformance/tlc/steps.ts'
+import { TYPESCRIPT_OPTION } from '../../../tools/harness/typescript-option.ts'
 
 const specificationsOf = (models: readonly { readonly name: string }[]): readonly string[] =>
   [...new Set(models.map(({ name }) => name.replace(/-.*/, '')))].sort()
@@ -36,7 +37,7 @@ describe('make check', () => {
   })
 
   it('fails with the remedy when there is no Java', () => {
-    const { status, stdout } = spawnSync(process.execPath, ['--import=tsx', 'conformance/check/main.ts'], {
+    const { status, stdout } = spawnSync(process.execPath, [TYPESCRIPT_OPTION, 'conformance/check/main.ts'], {
       env: { ...process.env, PATH: '/nonexistent' },
       encoding: 'utf8',
     })

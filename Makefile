@@ -25,12 +25,16 @@ ONLY ?=
 # `make ci TIER=nightly` adds the long variants of tests.
 MODEL ?=
 TIER ?=
+# For `make nightly`: SHORT=1 runs each stage on a small input, to show in minutes that all of them still work.
+SHORT ?=
 # For `make ci` and `make check-cluster`: INSTALL=1 lets them install system packages, as they do in CI.
 INSTALL ?=
 
 export MONCLAVE_INSTALL := $(if $(filter-out 0 no false,$(INSTALL) $(CI)),yes,no)
 export PATH := $(CURDIR)/node_modules/.bin:$(PATH)
 TSX := node --import=tsx
+# The loader of the tests, under which simulated monitors run faster: tools/harness/typescript-hooks.mjs.
+NODE_TS := node --import=./tools/harness/register-typescript.mjs
 SOURCES = $(shell find src conformance -type f) $(wildcard spec/*.tla) spec/names.md
 
 .PHONY: $(shell sed -nE 's/^([a-z-]+):.*/\1/p' Makefile)
@@ -65,7 +69,7 @@ test: install ## run the tests that need only Node.js
 
 check: build ## model checking: the specifications, the code and a real trace; needs Java, about five minutes
 	@tools/ci/fetch-rocksdb
-	@$(TSX) conformance/check/main.ts
+	@$(NODE_TS) conformance/check/main.ts
 
 ci: ## run the tests and checks of CI, for up to an hour: make ci [TIER=nightly]; as root, INSTALL=1 installs the programs that they need
 	@.ci/run
@@ -140,25 +144,28 @@ bench-trace: build ### record a long trace of real processes, and measure its ch
 	$(TSX) tools/bench/trace.ts $(ARGS)
 
 spec: install ## check the TLA+ models with TLC: make spec [MODEL=name]
-	$(TSX) conformance/tlc/run.ts $(if $(TIER),--tier $(TIER)) $(MODEL)
+	$(NODE_TS) conformance/tlc/run.ts $(if $(TIER),--tier $(TIER)) $(MODEL)
 
 prove: install ### check the proofs in spec/proof with the tlapm in PATH: make prove [PROOF=paxos] [ARGS="--stretch 20 --threads 1"]
 	@$(TSX) spec/proof/prove.ts $(if $(PROOF),--proof $(PROOF)) $(ARGS)
 
 generate: install ### generate the statecharts' transitions and the counterexamples from the specifications
-	$(TSX) conformance/generate/main.ts
+	$(NODE_TS) conformance/generate/main.ts
 
 beyond-bounds: install ### replay random behaviours of five monitors on the code, and raise each bound of each model by one [ARGS="--seconds 60 MonLease"]
-	$(TSX) conformance/beyond/main.ts $(ARGS)
+	$(NODE_TS) conformance/beyond/main.ts $(ARGS)
 
-nightly: install ### compare whole monitors with large models, run beyond-bounds and mutants, then continue the two largest: make nightly [ARGS="--minutes 480"]
-	$(TSX) conformance/quorum/graph.ts MonQuorum-strict-any MonQuorum-return MonQuorum
-	$(TSX) conformance/membership/graph.ts MonMembership
-	mocha --grep @nightly test/long
-	$(TSX) conformance/beyond/main.ts
-	$(MAKE) mutants ONLY= ARGS=
-	$(MAKE) mutants ONLY= ARGS=--promises
-	$(TSX) conformance/tlc/long-run.ts $(ARGS)
+if_short = $(if $(filter-out 0 no false,$(SHORT)),$(1),$(2))
+
+nightly: build ### compare whole monitors with large models, run beyond-bounds and mutants, then continue the two largest: make nightly [ARGS="--minutes 480"] [SHORT=1]
+	@tools/ci/fetch-rocksdb
+	$(NODE_TS) conformance/quorum/graph.ts $(call if_short,MonQuorum-probes,MonQuorum-strict-any MonQuorum-return MonQuorum)
+	$(NODE_TS) conformance/membership/graph.ts $(call if_short,syncs,MonMembership)
+	mocha --fail-zero $(call if_short,--grep 'a monitor restarts @nightly' test/long/monitor/lease,--grep @nightly test/long)
+	$(NODE_TS) conformance/beyond/main.ts $(call if_short,--behaviours 1 --seconds 10 Random 'MonPaxos-single MaxCrashes')
+	$(MAKE) mutants ONLY=$(call if_short,PendingIgnored) ARGS=
+	$(MAKE) mutants ONLY=$(call if_short,LeaseNeverEnds) ARGS=--promises
+	$(NODE_TS) conformance/tlc/long-run.ts $(call if_short,--minutes 0 --folder .cache/long-run-short) $(ARGS)
 
 sim: install ## run the fault simulator: whole quorums under random faults
 	esbuild tools/sim/main.ts --bundle --platform=node --format=esm --packages=external --sourcemap --log-level=warning --outfile=.cache/sim.mjs
@@ -177,7 +184,7 @@ replay: build ### record real quorums under random faults, and check that they r
 	$(TSX) tools/replay/main.ts $(ARGS)
 
 conformance: build ## check traces of quorums against the specification
-	$(TSX) conformance/run.ts $(ARGS)
+	$(NODE_TS) conformance/run.ts $(ARGS)
 
 interop: build ### test our monitors with Ceph's own programs
 	mocha --parallel --jobs 2 --exit test/interop

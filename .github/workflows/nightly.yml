@@ -31,6 +31,8 @@ jobs:
           path: .cache/long-run
           key: long-run-${{ github.run_id }}
           restore-keys: long-run-
+      # Two of the mutants are found only by a test with Ceph's programs and strace.
+      - run: tools/ci/packages
       - run: make nightly ARGS="--minutes 150"
 
   # Fails when a disaster cannot be played to its end. The times depend on the runner, so they are only reported.

@@ -1,4 +1,6 @@
 /**
+ * The in-memory quorum.
+ *
  * The cores of several monitors, for unit tests and for the comparisons with TLC: the production `step`, services and store views,
  * with whole messages in place of sockets. So a test can hand any event to a monitor, from any peer, and needs no promises. Random
  * faults are the job of tools/sim, which runs the whole program.

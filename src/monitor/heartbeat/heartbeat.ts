@@ -74,7 +74,9 @@ const watchedRanks = (state: MonitorState): readonly number[] =>
 
 /** An idle peon's round begins with its leader's heartbeat, which saves wakeups. So its timer fires only when that heartbeat is overdue. */
 const startRound = (turn: Turn<'peer'>, roundsLeft: number): void => {
-  const idleMs = IDLE_ROUND_MS + (turn.state.phase === 'peon' ? ECHO_ROUNDS * ROUND_MS : 0)
+  const { state } = turn
+  const followsLeader = state.phase === 'peon' && programOf(state, state.quorum.leader) === 'current'
+  const idleMs = IDLE_ROUND_MS + (followsLeader ? ECHO_ROUNDS * ROUND_MS : 0)
   const ms = roundsLeft > 0 ? ROUND_MS : idleMs
   updatePeers(turn, { roundsLeft, roundDueMs: turn.awakeMs + ms })
   turn.emit({ _tag: 'StartTimer', timer: 'heartbeat', ms })

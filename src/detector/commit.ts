@@ -16,7 +16,7 @@ import {
   ROUND_TRIPS,
 } from './tuning.ts'
 
-export interface Accept {
+interface Accept {
   readonly rank: number
   /** The time since the commit began. */
   readonly ms: number
@@ -25,7 +25,7 @@ export interface Accept {
   readonly allowanceMs: number
 }
 
-export interface Member {
+interface Member {
   /** What it has added to the last commit. */
   readonly addedMs: number
   /** A leaky bucket of the time for which it has made commits late. */
@@ -43,7 +43,7 @@ export interface Commits {
 
 export const NO_COMMITS: Commits = { endedMs: -Infinity, limitMs: LATE_MS, members: new Map() }
 
-export interface Commit {
+interface Commit {
   /** In the order of their arrival. */
   readonly accepts: readonly Accept[]
   readonly majority: number

@@ -24,7 +24,7 @@ import {
 } from './tuning.ts'
 
 /** The fields of a heartbeat that measure its link; see codec/type/heartbeat.ts. */
-export type Beat = Readonly<Record<'startedMs' | 'sentMs' | 'echoMs' | 'heldMs' | 'slackMs', number>>
+type Beat = Readonly<Record<'startedMs' | 'sentMs' | 'echoMs' | 'heldMs' | 'slackMs', number>>
 
 export interface Link<B extends Beat = Beat> {
   /** `unknown`: the peer has not had the time for an echo yet. `refused`: its process has exited. */
@@ -146,7 +146,7 @@ export const afterEcho = <L extends Link>(link: L): L => ({
   outage: undefined,
 })
 
-export interface Arrival<B extends Beat> {
+interface Arrival<B extends Beat> {
   readonly heartbeat: B
   /** The time on the clock of `echoMs`. */
   readonly steadyMs: number

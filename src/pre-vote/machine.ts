@@ -14,7 +14,7 @@ type Generated = typeof PREVOTE_TRANSITIONS
 export type PreVoteMode = keyof Generated
 
 /** What a monitor knows when it reviews its mode. While the pre-vote is off, it has no reports. */
-export interface PreVoteView {
+interface PreVoteView {
   readonly rank: number
   readonly reports: Reports<Pick<Report, 'plan'>>
   readonly isInQuorum: boolean

@@ -59,7 +59,7 @@ export const LEASES: MutantKind = {
     reader('OnlyPeonsWait', '=> hold(turn, ({ accepts })', '=> false && hold(turn, ({ accepts })'),
     reader('WaitsForFirstReader', 'Math.max(0, ...expiryTimesMs)', '(expiryTimesMs[0] ?? 0)'),
     lease('OwnLeaseForgotten', 'ackedBy: new Map(), readers, ', 'ackedBy: new Map(), '),
-    lease('AckForgotten', 'sent, readers, nextMs: info.nextMs', 'sent, nextMs: info.nextMs'),
+    lease('AckForgotten', 'info), sent, readers }', 'info), sent }'),
     lease(
       'WaitsOwnLength',
       'withReaders(turn, info.lengthMs)',

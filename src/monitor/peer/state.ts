@@ -10,7 +10,7 @@ import type { SlowDisks } from '../../service/health/slow-disk.ts'
 import type { MonitorState } from '../state.ts'
 import type { Turn } from '../turn.ts'
 
-export type PeerLink = Link<Heartbeat> & {
+type PeerLink = Link<Heartbeat> & {
   /** Whether the peer has replied to a heartbeat as to an ordinary ping. */
   readonly isUnsupported: boolean
   readonly sentMs: number

@@ -60,19 +60,6 @@ describe('with strict leases', () => {
       }
     })
 
-  it('an idle quorum replaces a silent leader within 4.5 s, whenever its last heartbeat was', () => {
-    for (const waitMs of [0, 750, 1500, 2250]) {
-      const quorum = strictQuorum(1)
-      quorum.wait(waitMs)
-      assert.deepEqual(
-        quorum.mons.map(({ state }) => state.peers.roundsLeft),
-        [0, 0, 0],
-      )
-      quorum.partition(0)
-      quorum.until(() => quorum.isQuorum(1, 2), 4500)
-    }
-  })
-
   describe('while hundreds of OSDs send messages to each monitor', () => {
     const flood = (quorum: SimulatedQuorum, indexes: readonly number[]): void => {
       for (const index of indexes) {

@@ -88,7 +88,21 @@ export class Details {
       ...(effects.length === 0 ? [] : [el('h3', {}, 'Effects'), el('ul', {}, ...effects)]),
       el('h3', {}, 'Specification'),
       this.spec.element,
+      ...this.renderTransitions(line),
     ]
+  }
+
+  /** The statechart's transitions from the mode before the event; the one that it has taken is marked. */
+  private renderTransitions(line: TraceLine): readonly HTMLElement[] {
+    const mode = String(line.before['mode'])
+    const items = this.trace.data.transitions
+      .filter(({ machine, from }) => machine === line.machine && from === mode)
+      .map(({ action, to }) =>
+        action === line.action && to === line.after['mode']
+          ? el('li', { 'aria-current': 'step' }, el('b', {}, `${action} → ${to}`))
+          : el('li', { class: 'quiet' }, `${action} → ${to}`),
+      )
+    return items.length === 0 ? [] : [el('h3', {}, `Statechart: from ${mode}`), el('ul', {}, ...items)]
   }
 
   private renderMessages(event: number): readonly HTMLElement[] {

@@ -14,7 +14,8 @@ export const worstVerdictOf = (checks: readonly CheckResult[]): CheckResult['ver
   ) ?? 'unchecked'
 
 const TITLES = {
-  conforms: 'This trace follows the specification',
+  // The page has no verdict of TLC, and a build with a bug in a handler agrees with its own trace.
+  conforms: 'This trace agrees with the handlers',
   violates: 'This trace does not follow the specification',
   outOfModel: 'The specification does not cover this trace',
   unchecked: 'This trace has not been checked against the specification',

@@ -161,9 +161,10 @@ describe('TLC, given the effects of real monitors', function () {
     }
   })
 
+  // The sync of another write may happen to cover the first values.
   for (const [{ name, file, from, to }, reason] of [
-    [UNSYNCED.leader, /^violates: .*Commit: it commits version 1 before mon\.\w, the leader, has synced/],
-    [UNSYNCED.peon, /^violates: .*Send: it sends ACCEPT before it has synced the value of version 1$/],
+    [UNSYNCED.leader, /^violates: .*Commit: it commits version \d+ before mon\.\w, the leader, has synced/],
+    [UNSYNCED.peon, /^violates: .*Send: it sends ACCEPT before it has synced the value of version \d+$/],
   ] as const)
     it(`rejects the run of a build with the bug ${name} @nightly`, async () => {
       const directory = makeCopy('effects')

@@ -281,6 +281,7 @@ describe('the reply to a probe of a monitor of Ceph', () => {
     const state = {
       ...mon.state,
       phase: phase ?? mon.state.phase,
+      admission: { ...mon.state.admission, peers: new Map([['b', { info: undefined, heardMs: 0 }]]) },
       store: mon.state.store.apply(transactionOf(values)),
       services: {
         ...services,

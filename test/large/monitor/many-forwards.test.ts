@@ -73,6 +73,8 @@ describe('a peon with thousands of requests for its leader', () => {
     const tids = write(REQUESTS)
     quorum.wait(100)
     quorum.crash(LEADER)
+    // The reset of the session makes the peon send its window to the old leader once more.
+    quorum.until(() => quorum.mon(PEON).state.phase !== 'peon')
     Object.assign(forwards, { onTheWay: 0, most: 0 })
     expectAll(tids)
     assert.equal(quorum.leader()?.index, 1)

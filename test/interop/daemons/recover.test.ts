@@ -1,5 +1,6 @@
 /** Two of three monitors are lost, and `monclave recover` lets the third continue alone. */
 import assert from 'node:assert/strict'
+import { spawnSync } from 'node:child_process'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { until } from '../../../tools/harness/real/daemons.ts'
 import { judgeTimes, monclave, ROUNDS } from '../disaster-tools.ts'
@@ -76,13 +77,27 @@ describe('monclave recover with one of three monitors', () => {
   it('raises an alarm when the lost monitors return as a quorum of their own', async () => {
     cluster.kill('c')
     for (const name of ['a', 'b']) cluster.start(name)
-    await untilState('a', /leader/)
+    // Monitors whose quorum is younger than 15 s are still booting, and exit when they hear of their removal.
+    const status = (): string =>
+      cluster.ceph(['--admin-daemon', cluster.adminSocket('a'), 'mon_status']).stdout
+    await sleep(15_000)
+    await until('an older quorum', () => Number(/"quorum_age": (\d+)/.exec(status())?.[1]) > 15, status)
     cluster.start('c')
     const began = performance.now()
     const report = (): string =>
       cluster.ceph(['-m', `v2:${cluster.addressOf('c')}`, 'health', 'detail']).stdout
     await until('the alarm', () => /MON_SPLIT[^]*was removed as lost/.test(report()), report, 40_000)
     judgeTimes('the alarm', [performance.now() - began], 10_000)
+  })
+
+  it('makes a lost monitor exit that boots while the survivor runs', async () => {
+    cluster.kill(['a', 'b'])
+    spawnSync(...cluster.program('b'))
+    await until(
+      'its exit',
+      () => cluster.log('b').includes('was removed from the monmap'),
+      () => cluster.log('b'),
+    )
   })
 })
 

@@ -99,7 +99,7 @@ describe('without Node.js and network', () => {
   it('one command runs a Python test that uses RADOS, RBD and S3, and deletes its pool', () => {
     const said = run('./monclave run --rgw --pool images:rbd -- python3 test.py')
     assert.match(said, /^RADOS RBD\nS3\n/)
-    assert.match(said, /manager modules that are left out .*: alerts/)
+    assert.match(said, /manager modules for external systems are left out/)
     assert.doesNotMatch(said, /failed to bind/)
   })
 

@@ -60,7 +60,7 @@ export type MonitorEvent = Stamp &
     /** The result of MeasureDisk. */
     | { readonly _tag: 'DiskMeasured'; readonly disk: DiskUsage }
     /** MeasureLoss has found that net.ipv4.tcp_dsack differs from the state. */
-    | { readonly _tag: 'DsackChanged'; readonly hasDsack: boolean }
+    | { readonly _tag: 'DsackMeasured'; readonly hasDsack: boolean }
     /** A memory shortage has begun, changed or ended. */
     | { readonly _tag: 'MemoryMeasured'; readonly shortage: MemoryShortage | undefined }
     /** The result of a backup, or of the removal of old ones. */

@@ -264,7 +264,6 @@ const handleEvent = (turn: FullTurn, event: MonitorEvent): void => {
       return
     case 'ConnectionReady':
       handleReady(turn, event.connection, event.peer)
-      if (turn.state.monConnections.has(event.connection)) handleProviderConnected(turn, event.peer.addrs)
       return
     case 'ConnectionClosed':
       handleClosed(turn, event.connection)
@@ -279,9 +278,6 @@ const handleEvent = (turn: FullTurn, event: MonitorEvent): void => {
     case 'SegmentsLost':
       handleSegmentsLost(turn, event.connection, event.segments)
       return
-    case 'DsackChanged':
-      updatePeers(turn, { hasDsack: event.hasDsack })
-      return
     case 'RemoteReset':
       resetSession(turn, event.connection)
       handleProviderReset(turn, event.connection)
@@ -294,6 +290,7 @@ const handleEvent = (turn: FullTurn, event: MonitorEvent): void => {
       handleMessage(turn, event)
       return
     case 'DiskMeasured':
+    case 'DsackMeasured':
     case 'MemoryMeasured':
     case 'Measured':
       recordMeasurement(turn, event)
@@ -315,6 +312,7 @@ const recordMeasurement = (
 ): void => {
   if (event._tag === 'DiskMeasured') turn.update({ disk: event.disk })
   else if (event._tag === 'MemoryMeasured') turn.update({ memoryShortage: event.shortage })
+  else if (event._tag === 'DsackMeasured') updatePeers(turn, { hasDsack: event.hasDsack })
   else turn.update({ runtimeCounters: event.runtimeCounters })
 }
 
@@ -347,6 +345,7 @@ const handleReady = (turn: FullTurn, connection: number, peer: Peer): void => {
     probeIfOutsider(turn, rankOfAddrs(effectiveMonmap(turn.state), peer.addrs))
   // Only peers that send requests get a session. On this monitor's own connection to a manager, the monitor is the client.
   if (peer.incoming || peer.type !== ENTITY_TYPE.mgr) openSession(turn, connection, peer)
+  if (turn.state.monConnections.has(connection)) handleProviderConnected(turn, peer.addrs)
 }
 
 const handleClosed = (turn: FullTurn, connection: number): void => {

@@ -274,7 +274,7 @@ class Runtime {
         return void this.tasks.measureDisk()
       case 'MeasureLoss':
         if (this.system.hasDsack() !== this.state.peers.hasDsack)
-          this.post({ _tag: 'DsackChanged', hasDsack: !this.state.peers.hasDsack })
+          this.post({ _tag: 'DsackMeasured', hasDsack: !this.state.peers.hasDsack })
         return void this.messenger.measureLoss()
       case 'Trace':
         return void this.trace.write(effect.line)

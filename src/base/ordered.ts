@@ -63,6 +63,10 @@ export const sameNumbers = (a: readonly number[], b: readonly number[]): boolean
   return true
 }
 
+/** Returns whether two lists have the same strings in the same order. */
+export const sameStrings = (a: readonly string[], b: readonly string[]): boolean =>
+  a.length === b.length && a.every((item, i) => item === b[i])
+
 /** Returns whether two maps have the same keys with the same values, in any order. */
 export const sameEntries = <K, V>(a: ReadonlyMap<K, V>, b: ReadonlyMap<K, V>): boolean =>
   a.size === b.size && [...a].every(([key, value]) => b.get(key) === value)

@@ -7,9 +7,10 @@
  *            map i32 → ConnectionReport }
  * Source: ceph src/mon/ConnectionTracker.h, ConnectionTracker.cc.
  */
+import { memoize } from '../../base/memo.ts'
 import { byNumber } from '../../base/ordered.ts'
 import type { Reader } from '../reader.ts'
-import type { Writer } from '../writer.ts'
+import { toBytes, type Writer } from '../writer.ts'
 
 export interface ConnectionReport {
   readonly rank: number
@@ -67,3 +68,8 @@ export const encodeConnectionTracker = (w: Writer, tracker: ConnectionTracker): 
     w.f64(tracker.halfLife)
     w.map(tracker.reports, byNumber, encodeRank, encodeConnectionReport)
   })
+
+/** Every ping and heartbeat carries the scores, which change less often. */
+export const trackerBytes = memoize((tracker: ConnectionTracker): Buffer =>
+  toBytes((w) => encodeConnectionTracker(w, tracker)),
+)

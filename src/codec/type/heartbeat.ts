@@ -1,5 +1,7 @@
 /** The PeerMessage with which monitors measure their links and hold the pre-vote; see detector/ and pre-vote/plan.ts. */
+import * as Eq from 'fp-ts/lib/Eq.js'
 import * as t from 'io-ts'
+import { sameNumbers, sameStrings } from '../../base/ordered.ts'
 
 const Numbers = t.readonlyArray(t.number)
 const Plan = t.union([
@@ -63,3 +65,31 @@ export const Heartbeat = t.intersection([FirstFields, LaterFields])
 
 export type LinkReport = Readonly<t.TypeOf<typeof LinkReport>>
 export type Heartbeat = Readonly<t.TypeOf<typeof Heartbeat>>
+
+const [value, numbers, strings] = [Eq.eqStrict, Eq.fromEquals(sameNumbers), Eq.fromEquals(sameStrings)]
+const planFields = Eq.struct<NonNullable<LinkReport['plan']>>({
+  members: numbers,
+  barred: numbers,
+  grade: value,
+  isSettled: value,
+})
+const plan = Eq.fromEquals<LinkReport['plan']>((a, b) => a !== null && b !== null && planFields.equals(a, b))
+
+export const { equals: isSameReport } = Eq.struct<LinkReport>({
+  monmapEpoch: value,
+  names: strings,
+  isEnabled: value,
+  grades: numbers,
+  faults: strings,
+  suspects: numbers,
+  isComplete: value,
+  reach: numbers,
+  offer: plan,
+  plan,
+  isLeader: value,
+  isSyncing: value,
+  isWithdrawn: value,
+  abstains: value,
+  quorum: numbers,
+  quorumEpoch: value,
+})

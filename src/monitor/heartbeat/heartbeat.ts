@@ -3,7 +3,7 @@
  * timeouts remain as a backstop. Heartbeats are frequent while clients are active or something is wrong, and peers follow that pace.
  */
 import type { EntityAddrvec } from '../../codec/type/entity-addr.ts'
-import type { Heartbeat, LinkReport } from '../../codec/type/heartbeat.ts'
+import { type Heartbeat, isSameReport, type LinkReport } from '../../codec/type/heartbeat.ts'
 import { afterLag, commonSlackMs, ownSlackMs, transferMsOf } from '../../detector/allowance.ts'
 import { NO_COMMITS } from '../../detector/commit.ts'
 import {
@@ -45,9 +45,6 @@ import type { Turn } from '../turn.ts'
 import { lateRanks, takeBlame } from './commit.ts'
 import { applyPlan, countPreVoteRound, endMissedElection, preferredLeaders } from './pre-vote.ts'
 import { nextReport } from './report.ts'
-
-const isSameReport = (a: LinkReport, b: LinkReport | undefined): boolean =>
-  JSON.stringify(a) === JSON.stringify(b)
 
 const hasPeers = ({ config, rank, monmap }: MonitorState): boolean =>
   !config.isLegacy && rank >= 0 && monmap.ranks.length > 1
@@ -144,7 +141,7 @@ const renewReport = (turn: Turn<'peer'>): void => {
   if (state.phase === 'shutdown' || state.monmap.ranks[state.rank] !== state.config.name) return
   if (last === undefined && !hasPeers(state)) return
   const { report, supportedRounds } = nextReport(turn)
-  const hasChanged = !isSameReport(report, last)
+  const hasChanged = last === undefined || !isSameReport(report, last)
   updatePeers(turn, { report, supportedRounds })
   logFaults(turn, report, last)
   applyPlan(turn, last?.plan ?? null)

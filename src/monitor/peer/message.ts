@@ -2,11 +2,10 @@
  * Sends PeerMessages, which are Monclave's own messages in the padding of a ping. They do not depend on the store, so they do not wait
  * for the disk.
  */
-import { encodeConnectionTracker } from '../../codec/type/connection-tracker.ts'
+import { trackerBytes } from '../../codec/type/connection-tracker.ts'
 import { isBlankIp } from '../../codec/type/entity-addr.ts'
 import { type PeerMessage, encodePeerMessage } from '../../codec/type/peer-message.ts'
 import { UTIME_ZERO } from '../../codec/type/utime.ts'
-import { toBytes } from '../../codec/writer.ts'
 import { addrsOfRank } from '../../map/mon-map/rank.ts'
 import { MON_PING_OP } from '../../message/mon-ping.ts'
 import type { Turn } from '../turn.ts'
@@ -20,11 +19,12 @@ export const sendPeerMessage = (turn: Turn, rank: number, peerMessage: PeerMessa
   const { state } = turn
   const addrs = addrsOfRank(effectiveMonmap(state), rank)
   if (addrs.every(isBlankIp)) return
-  const fields = {
+  const message = {
+    _tag: 'MMonPing',
+    op: MON_PING_OP.PING,
     stamp: UTIME_ZERO,
-    tracker: toBytes((w) => encodeConnectionTracker(w, state.tracker)),
+    tracker: trackerBytes(state.tracker),
     padding: encodePeerMessage(peerMessage),
-  }
-  const message = { _tag: 'MMonPing', op: MON_PING_OP.PING, ...fields } as const
+  } as const
   turn.emit({ _tag: 'SendToMon', addrs, message, tid: 0n, overtakes: true })
 }

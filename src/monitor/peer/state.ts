@@ -97,7 +97,7 @@ export const updateLink = (turn: Turn<'peer'>, rank: number, patch: Partial<Peer
 }
 
 export const peerRanks = ({ monmap, rank }: MonitorState): readonly number[] =>
-  [...monmap.ranks.keys()].filter((other) => other !== rank)
+  monmap.ranks.map((_, other) => other).filter((other) => other !== rank)
 
 /** Whether the monitor `name` is silent or refuses connections. */
 export const isAway = ({ links }: PeerState, name: string): boolean => isDown(links.get(name) ?? NO_LINK)

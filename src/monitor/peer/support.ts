@@ -1,4 +1,5 @@
 /** Which program each peer runs, whether the pre-vote is on, and the reports that count in it. */
+import { sameStrings } from '../../base/ordered.ts'
 import type { LinkReport } from '../../codec/type/heartbeat.ts'
 import { ELECTION_STRATEGY, isDisallowedLeader } from '../../map/mon-map/mon-map.ts'
 import type { Reports } from '../../pre-vote/plan.ts'
@@ -40,7 +41,7 @@ export const isEnabled = (state: MonitorState): boolean =>
   state.monmap.ranks.length > 1 && whyDisabled(state) === undefined
 
 export const hasSameRanks = ({ monmap }: MonitorState, { monmapEpoch, names }: LinkReport): boolean =>
-  monmapEpoch === monmap.epoch && names.join() === monmap.ranks.join()
+  monmapEpoch === monmap.epoch && sameStrings(names, monmap.ranks)
 
 /** This monitor's last report, and those of the peers whose links are up at both ends. */
 export const reportsOf = (state: MonitorState): Reports<LinkReport> =>
@@ -59,7 +60,7 @@ export const whyPreVoteIsOff = (state: MonitorState): string | undefined => {
   const { monmap, peers } = state
   const reason = whyDisabled(state)
   if (reason !== undefined) return reason
-  if (peers.suspendedMs !== undefined) return 'it is suspended, because its plan led to no quorum'
+  if (peers.suspendedMs !== undefined) return 'it is suspended, because the chosen offer led to no quorum'
   for (const rank of peerRanks(state)) {
     const { status, heartbeat } = linkTo(state, rank)
     if (status !== 'up' || heartbeat === undefined || heartbeat.report.monmapEpoch < monmap.epoch) continue

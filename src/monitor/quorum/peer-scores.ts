@@ -8,10 +8,9 @@ import * as E from 'fp-ts/lib/Either.js'
 import { decodeFrom } from '../../codec/reader.ts'
 import {
   decodeConnectionTracker,
-  encodeConnectionTracker,
+  trackerBytes,
   type ConnectionTracker,
 } from '../../codec/type/connection-tracker.ts'
-import { toBytes } from '../../codec/writer.ts'
 import { MAY_NOT_LEAD, type Scores } from '../../election/scores.ts'
 import { ELECTION_STRATEGY } from '../../map/mon-map/mon-map.ts'
 import { SINCE } from '../../map/release-rule.ts'
@@ -21,9 +20,6 @@ import { receivePeerReport, withinRanks } from './connection-tracker.ts'
 import { electionScores, keepsLeader } from './strategy.ts'
 import { barredRanks } from '../peer/gate.ts'
 import { isEligible } from '../peer/support.ts'
-
-export const trackerBytes = (tracker: ConnectionTracker): Buffer =>
-  toBytes((w) => encodeConnectionTracker(w, tracker))
 
 /** A peer's reports on connections between monitors of the monmap; undefined when they cannot be decoded. */
 const peerTracker = (turn: Turn, from: number, bytes: Buffer): ConnectionTracker | undefined => {

@@ -6,6 +6,7 @@
  * do not use the scores, and pings are most of the work of an idle monitor.
  * Source: ceph src/mon/Elector.cc begin_peer_ping, ping_check, handle_ping; src/mon/ConnectionTracker.cc.
  */
+import { trackerBytes } from '../../codec/type/connection-tracker.ts'
 import { utimeOfMs } from '../../codec/type/utime.ts'
 import type { Options } from '../../config/options.ts'
 import { MON_FEATURE } from '../../map/mon-map/mon-feature.ts'
@@ -15,7 +16,7 @@ import { put } from '../../store/transaction.ts'
 import { isWithdrawnForDisk } from '../peer/state.ts'
 import { isLive, newConnectionTracker, reportDead, reportLive, withEpoch } from './connection-tracker.ts'
 import { rankOfConnection, sendToRank } from './peer.ts'
-import { learnScores, trackerBytes } from './peer-scores.ts'
+import { learnScores } from './peer-scores.ts'
 import { NO_PINGS } from './state.ts'
 import type { Turn } from '../turn.ts'
 

@@ -4,6 +4,7 @@
  */
 import assert from 'node:assert/strict'
 import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
+import { variantIf } from '../../../tools/harness/variant.ts'
 
 const SEEDS = [1, 2, 3, 4, 5]
 const set = (val: string) => ({ prefix: 'config-key set', key: 'k', val })
@@ -42,8 +43,8 @@ const FAULTS: readonly Fault[] = [
 
 describe('an abandoned write', () => {
   for (const { title, mon, begin, end } of FAULTS)
-    it(`to ${title} is not applied later`, () => {
-      for (const seed of SEEDS) {
+    for (const seed of SEEDS)
+      it(`to ${title} is not applied later, seed ${seed}${variantIf(seed > 1)}`, () => {
         const quorum = formed(seed)
         begin(quorum)
         const client = quorum.client(mon)
@@ -54,7 +55,6 @@ describe('an abandoned write', () => {
         end(quorum)
         quorum.until(() => quorum.isQuorum(0, 1, 2))
         quorum.wait(1000)
-        assert.equal(quorum.ask(1, { prefix: 'config-key get', key: 'k' }).data, 'new', `seed ${seed}`)
-      }
-    })
+        assert.equal(quorum.ask(1, { prefix: 'config-key get', key: 'k' }).data, 'new')
+      })
 })

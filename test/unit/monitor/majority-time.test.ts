@@ -7,6 +7,7 @@ import { majorityRange } from '../../../src/monitor/quorum/majority-time.ts'
 import { authEvent } from '../../../src/monitor/session/handshake.ts'
 import { Turn } from '../../../src/monitor/turn.ts'
 import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
+import { variantIf } from '../../../tools/harness/variant.ts'
 
 const YEAR_MS = 365 * 86_400_000
 const TTL_SECONDS = 60
@@ -75,7 +76,7 @@ for (const [direction, aheadMs] of [
       [2, 0, 'later'],
       [2, 1, 'at start'],
     ] as const)
-      it(`changes no expiry, key or ticket: monitor ${index} of ${size}, ${when}`, () => {
+      it(`changes no expiry, key or ticket: monitor ${index} of ${size}, ${when}${variantIf(index > 0)}`, () => {
         const quorum = started(size)
         addExpiring(quorum)
         setClock(quorum, index, aheadMs, when)

@@ -1,6 +1,7 @@
 /** Monitors whose machines have got other addresses while they were down. */
 import assert from 'node:assert/strict'
 import { expectDefined } from '../../../src/base/assert.ts'
+import { memoizeByValue } from '../../../src/base/memo.ts'
 import { type EntityAddrvec, printAddrvec } from '../../../src/codec/type/entity-addr.ts'
 import { replaceMon } from '../../../src/map/mon-map/edit.ts'
 import { monMapBytes } from '../../../src/map/mon-map/mon-map.ts'
@@ -13,14 +14,18 @@ import { put, transactionOf } from '../../../src/store/transaction.ts'
 import { FSID } from '../../../tools/harness/service/context.ts'
 import { addrsOf, monPeer } from '../../../tools/harness/simulated/simulated-peer.ts'
 import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
+import { variantIf } from '../../../tools/harness/variant.ts'
 
 const ALL = [0, 1, 2]
 const SEEDS = [1, 2, 3, 4, 5]
 const DAY_MS = 86_400_000
 const oldAddrsOf = (index: number): EntityAddrvec => addrsOf(10 + index)
 
+const stopped = (seed: number): SimulatedQuorum =>
+  new SimulatedQuorum({ size: 3, seed, hosts: ALL, haveMoved: true, writeMsMax: [4, 4, 4] })
+
 const formed = (seed: number): SimulatedQuorum => {
-  const quorum = new SimulatedQuorum({ size: 3, seed, hosts: ALL, haveMoved: true, writeMsMax: [4, 4, 4] })
+  const quorum = stopped(seed)
   quorum.startAll()
   quorum.until(() => quorum.isQuorum(...ALL))
   quorum.ask(0, { prefix: 'config-key set', key: 'kept', val: 'yes' })
@@ -28,16 +33,20 @@ const formed = (seed: number): SimulatedQuorum => {
   return quorum
 }
 
-/** Stops all. Returns what starts one with a store in which `moved` are where nobody listens any more. */
+/** The quorum whose stores are moved. */
+const original = memoizeByValue(formed)
+
+/** Returns what starts a monitor of a stopped quorum with a store in which `moved` are where nobody listens any more. */
 const afterMove = (quorum: SimulatedQuorum, moved: readonly number[]): ((index: number) => void) => {
-  const stores = quorum.mons.map(({ state: { store, monmap } }) => {
+  const { mons, now } = original(quorum.random.pick(SEEDS))
+  const stores = mons.map(({ state: { store, monmap } }) => {
     const old = moved.reduce((map, i) => {
       const mon = expectDefined(map.mons.get(quorum.mon(i).name), 'a monitor')
       return replaceMon(map, { ...mon, publicAddrs: oldAddrsOf(i) })
     }, monmap)
     return store.apply(transactionOf([put('monmap', String(old.epoch), monMapBytes(old))]))
   })
-  for (const i of ALL) quorum.crash(i)
+  quorum.wait(now - quorum.now)
   return (index) => quorum.start(index, stores[index])
 }
 
@@ -65,9 +74,9 @@ const claim = (quorum: SimulatedQuorum, to: number, name: string, at: number): v
 
 describe('monitors that have moved', () => {
   for (const moved of [ALL, [0, 1], [1, 2], [0], [2]])
-    it(`commit their addresses and serve within five seconds: ${moved.join()}`, () => {
-      for (const seed of SEEDS) {
-        const quorum = formed(seed)
+    for (const seed of SEEDS)
+      it(`commit their addresses and serve within five seconds: ${moved.join()}, seed ${seed}${variantIf(seed > 1)}`, () => {
+        const quorum = stopped(seed)
         ALL.forEach(afterMove(quorum, moved))
         quorum.until(() => hasArrived(quorum), 5000)
         assert.equal(quorum.ask(2, { prefix: 'config-key get', key: 'kept' }).data, 'yes')
@@ -75,11 +84,10 @@ describe('monitors that have moved', () => {
           quorum.mons.map(({ exited }) => exited),
           [undefined, undefined, undefined],
         )
-      }
-    })
+      })
 
   it('need a majority, and admit the last monitor when it starts', () => {
-    const quorum = formed(1)
+    const quorum = stopped(1)
     const start = afterMove(quorum, ALL)
     start(1)
     quorum.wait(30_000)
@@ -93,7 +101,7 @@ describe('monitors that have moved', () => {
 
   it('complete the move although all lose power at any moment of it', () => {
     for (let ms = 0; ms < 200; ms += 5) {
-      const quorum = formed(ms)
+      const quorum = stopped(ms)
       ALL.forEach(afterMove(quorum, ALL))
       quorum.wait(ms)
       for (const i of ALL) quorum.crash(i)
@@ -103,7 +111,7 @@ describe('monitors that have moved', () => {
   })
 
   it('still listen at their former addresses for 30 days', () => {
-    const quorum = formed(2)
+    const quorum = stopped(2)
     ALL.forEach(afterMove(quorum, [0, 1]))
     quorum.until(() => hasArrived(quorum))
     const { store, monmap } = quorum.mon(2).state
@@ -114,7 +122,7 @@ describe('monitors that have moved', () => {
   })
 
   it("do not bind each other's former ports on a shared machine, so that each can move back", () => {
-    const quorum = formed(2)
+    const quorum = stopped(2)
     ALL.forEach(afterMove(quorum, [0, 1]))
     quorum.until(() => hasArrived(quorum))
     const { store, config } = quorum.mon(0).state
@@ -163,14 +171,14 @@ describe('a copy of a monitor that claims to have moved', () => {
   })
 
   it('differs from a real move, during which `mon_status` says why the pre-vote is off', () => {
-    const quorum = formed(4)
+    const quorum = stopped(4)
     afterMove(quorum, ALL)(0)
     const status = monStatusJson(quorum.mon(0).state, { now: 0, steadyMs: 0 })
     assert.equal(status['pre_vote_off'], 'the new address of mon.a is not committed yet')
   })
 
   it('keeps the original from moving, until the copy has been silent for a minute', () => {
-    const quorum = formed(4)
+    const quorum = stopped(4)
     const start = afterMove(quorum, ALL)
     start(0)
     claim(quorum, 0, 'b', 20)

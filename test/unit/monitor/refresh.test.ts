@@ -33,9 +33,10 @@ const plain = (value: unknown): unknown => {
   if (isMap(value)) return new Map([...value].map(([key, item]) => [key, plain(item)]))
   if (typeof value !== 'object' || value === null || value instanceof Set || Buffer.isBuffer(value))
     return value
-  return Object.fromEntries(
-    Object.entries(value).flatMap(([key, item]) => (HISTORY.has(key) ? [] : [[key, plain(item)]])),
-  )
+  if (Array.isArray(value)) return value.map(plain)
+  const fields: Record<string, unknown> = {}
+  for (const [key, item] of Object.entries(value)) if (!HISTORY.has(key)) fields[key] = plain(item)
+  return fields
 }
 
 const fromScratch = <N extends ServiceName>(context: Context, name: N): Context['committed'][N] =>

@@ -15,6 +15,7 @@ import { beaconOf } from '../../../tools/harness/service/managers.ts'
 import { addrOf, bootOf, peerOf } from '../../../tools/harness/service/osds.ts'
 import type { SimulatedClient } from '../../../tools/harness/simulated/simulated-client.ts'
 import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
+import { variantIf } from '../../../tools/harness/variant.ts'
 import { bootBeacon } from '../service/mdsmap/daemon.ts'
 
 /** Every timer of these tests has this length. */
@@ -97,7 +98,7 @@ const daemon = (quorum: SimulatedQuorum, type: 'mgr' | 'mds', name: string, gid:
   })
 
 for (const [name, fault] of Object.entries(FAULTS))
-  describe(`while ${name} every few seconds`, () => {
+  describe(`while ${name} every few seconds${variantIf(name !== 'the leader changes')}`, () => {
     it('a down OSD is marked out', () => {
       const quorum = started()
       quorum.ask(0, { prefix: 'osd down', ids: ['0'] })

@@ -21,6 +21,11 @@ const AHEAD_BYTES = 1 << 20
 
 const keyOf = (n: number): string => String(n).padStart(6, '0')
 
+const fill = async (kv: Kv, count: number, valueBytes: number): Promise<void> => {
+  const puts = Array.from({ length: count }, (_, n) => put('p', keyOf(n), Buffer.alloc(valueBytes, n)))
+  while (puts.length > 0) await right(kv.commit(transactionOf(puts.splice(0, 50)), { sync: false }))
+}
+
 describe('a store on disk', () => {
   const directory = mkdtempSync(join(tmpdir(), 'cold-store-'))
   const path = join(directory, 'store.db')
@@ -29,10 +34,7 @@ describe('a store on disk', () => {
 
   before(async () => {
     const writer = await right(openKv(path, { create: true }))
-    for (let n = 0; n < KEYS; n++)
-      await right(
-        writer.commit(transactionOf([put('p', keyOf(n), Buffer.alloc(VALUE_BYTES, n))]), { sync: false }),
-      )
+    await fill(writer, KEYS, VALUE_BYTES)
     await right(writer.compact)
     await right(writer.close)
   })
@@ -153,10 +155,7 @@ describe('a store of several tables', () => {
 
   before(async () => {
     const kv = await right(openKv(path, { create: true }))
-    for (let n = 0; n < TABLES_KEYS; n++)
-      await right(
-        kv.commit(transactionOf([put('p', keyOf(n), Buffer.alloc(TABLES_VALUE_BYTES, n))]), { sync: false }),
-      )
+    await fill(kv, TABLES_KEYS, TABLES_VALUE_BYTES)
     await right(kv.commit(transactionOf([put('q', 'small', Buffer.from('v'))]), { sync: false }))
     await right(kv.compact)
     await right(kv.close)

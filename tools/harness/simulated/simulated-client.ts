@@ -55,8 +55,9 @@ export class SimulatedClient {
 
   /** The replies to a command; more than one is a bug. */
   replies(tid: bigint): readonly Of<'MMonCommandAck'>[] {
-    return this.received.flatMap(({ message, tid: of }) =>
-      of === tid && message._tag === 'MMonCommandAck' ? [message] : [],
-    )
+    return this.received
+      .filter((one) => one.tid === tid)
+      .map(({ message }) => message)
+      .filter((message) => message._tag === 'MMonCommandAck')
   }
 }

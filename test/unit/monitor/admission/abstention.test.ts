@@ -12,6 +12,7 @@ import {
   injected,
   recreated,
 } from '../../../../tools/harness/simulated/store-fault.ts'
+import { variantIf } from '../../../../tools/harness/variant.ts'
 import { A, assertNoQuorum, B, C, D, E, form, founded, linesWith, read, TRIMMING, write } from './scenario.ts'
 
 const LOSSES: Readonly<
@@ -34,7 +35,7 @@ describe('a monitor that has lost an acknowledged write', () => {
       [B, A, {}],
       [A, B, TRIMMING],
     ] as const)
-      it(`forms no quorum with one that has missed it, and rejoins by itself, if rank ${victim} ${how}`, () => {
+      it(`forms no quorum with one that has missed it, and rejoins by itself, if rank ${victim} ${how}${variantIf(victim === B)}`, () => {
         const quorum = founded(3, { options })
         write(quorum, A, 'old', 12)
         const earlier = crashedStore(quorum, victim)

@@ -3,7 +3,7 @@ import { CLOG, type LogEntry } from '../../../../src/codec/type/log-entry.ts'
 import type { Message } from '../../../../src/message/message.ts'
 import type { MLog } from '../../../../src/message/log.ts'
 import { SESSION, SmallMonitor } from '../small-monitor.ts'
-import { loggedIn } from '../../../../tools/harness/service/context.ts'
+import { loggedIn, testOptions } from '../../../../tools/harness/service/context.ts'
 
 const FSID = '01234567-89ab-cdef-0123-456789abcdef'
 
@@ -166,6 +166,8 @@ describe('log- subscriptions', () => {
   it('get the versions that they lack in several messages when the lines are long', () => {
     const isPartial = (lineBytes: number): boolean | undefined => {
       const monitor = new SmallMonitor('logm', FSID)
+      // Each commit encodes the summary.
+      monitor.context = { ...monitor.context, options: testOptions({ mon_log_max_summary: '1' }) }
       for (let seq = 1; seq <= 40; seq++) monitor.message(mlog(entry(seq, { msg: 'x'.repeat(lineBytes) })))
       return monitor.subscribe('log-info', 1n)?.isPartial
     }

@@ -1,4 +1,5 @@
 /** Measures how long a quorum acknowledges no write when one of its monitors fails, restarts, joins or is removed. */
+import assert from 'node:assert/strict'
 import { execFile } from 'node:child_process'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { promisify } from 'node:util'
@@ -60,6 +61,7 @@ const faultGap = async (fault: Fault, cluster: QuorumCluster, links: Links): Pro
   const follower = NAMES.findLast((name) => name !== leader) ?? ''
   const scene: Scene = { cluster, links, leader, follower }
   return gapDuring(cluster, NAMES, async (flows) => {
+    assert.equal(await whole(cluster, NAMES), leader, 'the leader has changed before the fault')
     fault.begin(scene)
     await sleep(WATCHED_MS)
     await flows()
@@ -97,6 +99,7 @@ const addedGap = async (cluster: QuorumCluster): Promise<Cell> => {
 }
 
 const removedGap = async (cluster: QuorumCluster): Promise<Cell> => {
+  await addedGap(cluster)
   const leader = await whole(cluster, [...NAMES, NEW_NAME])
   const others = [...NAMES, NEW_NAME].filter((name) => name !== leader)
   await sleep(REST_MS)
@@ -112,7 +115,6 @@ type GapRow = Omit<Row, 'measure'> & {
 
 const targetOf = (gapMax: number): string => `<= ${gapMax.toFixed(1)} s`
 
-/** The order matters: the last two rows change the members of the quorum. */
 export const FAILOVER_ROWS: readonly GapRow[] = [
   ...FAULTS.map((fault) => ({
     title: fault.title,
@@ -124,11 +126,13 @@ export const FAILOVER_ROWS: readonly GapRow[] = [
   { title: 'the leader removed (mon rm)', target: targetOf(1), measure: removedGap },
 ]
 
+/** Each row gets a new quorum: the probation after one fault would change the leader during the next. */
 export const measureFailover = async (
   implementation: Implementation,
   port: number,
-  rows: readonly GapRow[],
-): Promise<readonly Cell[]> => {
+  { title, measure }: GapRow,
+): Promise<Cell> => {
+  process.stderr.write(`${implementation}: ${title}\n`)
   const cluster = makeQuorum(
     port,
     NAMES.map(() => implementation),
@@ -137,12 +141,7 @@ export const measureFailover = async (
   const links = await Links.open(cluster)
   try {
     for (const name of NAMES) cluster.start(name)
-    const cells: Cell[] = []
-    for (const { title, measure } of rows) {
-      process.stderr.write(`${implementation}: ${title}\n`)
-      cells.push(await measure(cluster, links))
-    }
-    return cells
+    return await measure(cluster, links)
   } finally {
     links.close()
     cluster.stop()

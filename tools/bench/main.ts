@@ -129,7 +129,8 @@ const startRow: Row = {
   },
 }
 
-const IDLE_S = 20
+/** An idle monitor releases memory about this often, which would dominate a shorter period, or be missing from it. */
+const IDLE_S = 120
 /** After this time leases are rare, and V8 has collected the garbage of the start, which it does after 25 to 40 s. */
 const REST_S = 60
 
@@ -148,10 +149,12 @@ const idleRow: Row = {
 
 const privateRow = memoryRow('private memory at rest after the load, each', '<= 2 x', 'RssAnon')
 
-/** A monitor releases memory at most once a minute. */
+/** A monitor releases memory at most once a minute, and only after it has been idle for a while. */
+const RELEASED_S = 80
+
 const restRow: Row = {
   ...privateRow,
-  measure: (cluster) => sleep((REST_S + IDLE_S) * 1000).then(() => privateRow.measure(cluster)),
+  measure: (cluster) => sleep(RELEASED_S * 1000).then(() => privateRow.measure(cluster)),
 }
 
 interface Part {
@@ -256,7 +259,9 @@ if (chosen.length > 0 && failoverRows.length > 0) {
   const measured = new Map<Implementation, readonly Cell[]>()
   for (const name of chosen) {
     const port = FIRST_PORT + 100 + 10 * IMPLEMENTATIONS.indexOf(name)
-    measured.set(name, await measureFailover(name, port, failoverRows))
+    const cells: Cell[] = []
+    for (const row of failoverRows) cells.push(await measureFailover(name, port, row))
+    measured.set(name, cells)
   }
   tables.push(printComparison('no write is acknowledged for', failoverRows, measured))
 }

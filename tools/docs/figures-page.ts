@@ -26,15 +26,14 @@ export const BENCHMARKS: readonly Benchmark[] = [
     command: 'make bench',
     about:
       'Clients use librados. A write is a `config-key set`, acknowledged when a quorum has it on disk. Three monitors share one ' +
-      'machine and its disk. If `etcd` is in `PATH`, three etcd members are measured in the same way, with synced writes and default ' +
+      'machine and its disk. If `etcd` is in `PATH`, three etcd members are measured in the same way, with fsyncs and default ' +
       'timeouts. They get the same number of clients, which use gRPC from Node.js and retry after 0.1 s during faults. etcd commits with ' +
       "a majority, and monitors with their whole quorum. Only the monitors' clients authenticate, and only the monitors' pauses in " +
-      'writes include the time in which the failed member rejoins. Each fault is measured once, and lasts a few seconds or until ' +
-      'writes resume. In the table of ' +
-      'operations, "epoch" is a command that creates an osdmap epoch. ' +
-      "After the leader is removed, Ceph's pause varies between runs from 0.1 to 5 s. " +
-      "**The lead in pool creations is mostly Ceph's `paxos_propose_interval` of one second.** With that option and `paxos_min_wait` at " +
-      '1 ms, Monclave is 2 to 3 times as fast with one client, and keeps its lead with 128 writers: `make bench ARGS="--rows tuned"`.',
+      'writes include the time in which the failed member rejoins. Each fault is measured once, on a new quorum, and lasts a few ' +
+      'seconds or until writes resume. Most loads run for a fixed time, so the faster program has done more work when its memory is ' +
+      'measured. In the table of operations, "epoch" is a command that creates an osdmap epoch. ' +
+      "**The lead in pool creations is mostly Ceph's `paxos_propose_interval` of one second.** The second table has that option and " +
+      '`paxos_min_wait` at 1 ms.',
     plot: 'figures.svg',
   },
   {
@@ -44,8 +43,8 @@ export const BENCHMARKS: readonly Benchmark[] = [
     about:
       'Each member has a network namespace, which needs root, iproute2 and nftables. One client starts at each member and writes five ' +
       'times a second. Writes that take over 0.5 s count as waiting, for 30 s from 10 s after the fault begins. In each case some member ' +
-      "has good links to a majority. Each ran once, five at a time; Monclave's clusters of five ran two at a time, because with five cases " +
-      'on two cores their clients wait for the CPU, up to 30 % of the time.',
+      'has good links to a majority. For the slow disk, strace delays each fsync. Each case runs once, and for all programs as many ' +
+      'cases run at a time as the machine has cores.',
   },
   {
     name: 'soak',
@@ -100,6 +99,7 @@ const LABELS: readonly (readonly [label: string, text: string])[] = [
   ['leader does not hear a follower', 'one-way partition, peon to leader'],
   ['follower does not hear a leader', 'one-way partition, leader to peon'],
   ['follower', 'peon'],
+  ['synced writes', 'writes with an fsync'],
   ['ciphers', 'encryptions and decryptions'],
   ['processor time', 'CPU time'],
   ['writes, Monclave', 'write and send system calls, Monclave'],

@@ -14,6 +14,7 @@ import {
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { createInterface } from 'node:readline'
+import { examplesIn } from '../../tools/docs/examples.ts'
 import { until } from '../unit/net/loopback.ts'
 
 const BIN = resolve('bin')
@@ -181,6 +182,10 @@ describe('monitors in containers', () => {
     assert.equal(isHealthy('d'), false)
     await until(() => members().length === names.length, 'a quorum of all', 40_000)
     assert.deepEqual(names.filter(isHealthy), names)
+    const example = examplesIn('docs/deploying.md').find(({ heading }) => heading === 'In containers')
+    const [, service = '', line = ''] = / exec (\w+) (.*)/.exec(example?.text ?? '') ?? []
+    assert.ok(names.includes(service))
+    assert.match(String(execFileSync('unshare', inContainer(service, line))), /3 daemons, quorum a,b,c/)
     const backUp = 'monclave ceph config set mon mon_backup_min_avail 0; ceph daemon mon.a backup'
     const [, backups = 'none'] =
       /"path": "(.*)\/ceph-a\//.exec(String(execFileSync('unshare', inContainer('a', backUp)))) ?? []

@@ -31,6 +31,16 @@ describe('the container', () => {
     assert.deepEqual(found(dockerfile, /^FROM node:([^-]+)-/gm), packaged)
   })
 
+  it('is built and started in the manual with the files, the tag and the argument that it needs', () => {
+    const page = readFileSync('docs/deploying.md', 'utf8')
+    const files = new Set(found(page, /^docker .*docs\/deploy\/(\S+)/gm))
+    assert.deepEqual([...files], ['compose.yml', 'Dockerfile', 'Dockerfile.ceph'])
+    const withCeph = textOf('Dockerfile.ceph')
+    const needed = [...found(withCeph, /^FROM (\w+) AS/gm), ...found(page, /^docker push (\S+)/gm)]
+    assert.deepEqual(found(page, /^docker build --tag (\S+)/gm), needed)
+    assert.deepEqual(found(page, /--build-arg (\w+)=/g), found(withCeph, /^ARG (\w+)$/gm))
+  })
+
   it('exposes the ports on which monitors listen', () => {
     assert.deepEqual(found(dockerfile, /^EXPOSE (.*)$/gm), [`${MON_PORT.msgr2} ${MON_PORT.legacy}`])
   })

@@ -33,7 +33,7 @@ const NOT_RUN = [
   {
     page: 'docs/deploying.md',
     heading: 'With a deployment tool',
-    reason: "it needs Docker, Ceph's image and a registry",
+    reason: "it needs Docker, Ceph's image and a registry; deploy.test.ts compares it with the Dockerfiles",
   },
 ]
 

@@ -246,7 +246,8 @@ for (const part of PARTS) {
     for (const name of chosen)
       runs[name].push(await measure(name, FIRST_PORT + 10 * IMPLEMENTATIONS.indexOf(name), part, rows))
   const measured = new Map(chosen.map((name) => [name, rows.map((_, i) => medianOf(runs[name], i))]))
-  const from = part.isSlow === true ? 1 : 0
+  // The start is shown once for each number of monitors.
+  const from = part === PARTS.find(({ monitors }) => monitors === part.monitors) ? 0 : 1
   const cells = new Map([...measured].map(([name, all]) => [name, all.slice(from)]))
   tables.push(printComparison(part.heading, rows.slice(from), cells))
 }

@@ -32,7 +32,7 @@ export const BENCHMARKS: readonly Benchmark[] = [
       'writes include the time in which the failed member rejoins. Each fault is measured once, on a new quorum, and lasts a few ' +
       'seconds or until writes resume. Most loads run for a fixed time, so the faster program has done more work when its memory is ' +
       'measured. In the table of operations, "epoch" is a command that creates an osdmap epoch. ' +
-      "In some runs Ceph's start or pause includes a further `mon_election_timeout` of 5 s. " +
+      "In some runs Ceph's start or pause is longer by 5 s, the length of its `mon_election_timeout`. " +
       "**The lead in pool creations is mostly Ceph's `paxos_propose_interval` of one second.** The second table has that option and " +
       '`paxos_min_wait` at 1 ms.',
     plot: 'figures.svg',

@@ -14,7 +14,12 @@ import { pathVariable, shellCommands } from '../launch/environment.ts'
 import { commandVariables, gatewayFile, hasGateway } from '../launch/gateway-client.ts'
 import { createPools } from '../launch/pools.ts'
 import type { LocalCluster, LocalMonitor } from '../launch/local-cluster.ts'
-import { startMonitorProcess, queryMonitorStatus, type MonitorStatus } from '../launch/monitor-process.ts'
+import {
+  isIntactMember,
+  startMonitorProcess,
+  queryMonitorStatus,
+  type MonitorStatus,
+} from '../launch/monitor-process.ts'
 import { listenForControl } from './daemon-command.ts'
 import { awaitShellExit } from './parent.ts'
 import { ProcessGroup } from '../launch/process-group.ts'
@@ -219,7 +224,8 @@ const awaitQuorum = async (
 ): Promise<boolean> => {
   const deadlineMs = awakeMs() + QUORUM_WAIT_MS
   let statuses: readonly (MonitorStatus | undefined)[] = []
-  const isComplete = (): boolean => statuses.every((status) => status?.quorum.length === monitors.length)
+  const isComplete = (): boolean =>
+    statuses.every((status) => isIntactMember(status) && status.quorum.length === monitors.length)
   do {
     await sleep(POLL_MS)
     statuses = await Promise.all(monitors.map(queryMonitorStatus))

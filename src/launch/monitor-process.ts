@@ -62,10 +62,14 @@ const Status = t.intersection([
     election_epoch: t.number,
     quorum: t.array(t.number),
   }),
-  t.partial({ quorum_blocked: t.type({ message: t.string }) }),
+  t.partial({ quorum_blocked: t.type({ message: t.string }), catching_up: t.boolean }),
 ])
 
 export type MonitorStatus = t.TypeOf<typeof Status>
+
+/** A monitor that starts late abstains until it has caught up. Until then the quorum cannot replace a lost leader at once. */
+export const isIntactMember = (status: MonitorStatus | undefined): status is MonitorStatus =>
+  (status?.state === 'leader' || status?.state === 'peon') && status.catching_up !== true
 
 /** Queries `mon_status` at the monitor's admin socket; undefined if there is no valid reply. */
 export const queryMonitorStatus = async ({

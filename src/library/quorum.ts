@@ -1,7 +1,7 @@
 /** Finds the quorum of a cluster on this machine, from the status of its monitors. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { LocalMonitor } from '../launch/local-cluster.ts'
-import { queryMonitorStatus, type MonitorStatus } from '../launch/monitor-process.ts'
+import { isIntactMember, queryMonitorStatus, type MonitorStatus } from '../launch/monitor-process.ts'
 import { awakeMs } from '../node/os/clock.ts'
 
 export interface Quorum {
@@ -14,14 +14,11 @@ export interface Quorum {
 const POLL_MS = 10
 /** Timeout of a status query: a monitor that was paused during the query does not reply. */
 const STATUS_TIMEOUT_MS = 1000
-const QUORUM_STATES: readonly string[] = ['leader', 'peon']
 
-/** The quorum of the last election, once all its members report it; undefined when there is none. */
+/** The quorum of the last election, once all its members report it and are intact; undefined when there is none. */
 export const queryQuorum = async (monitors: readonly LocalMonitor[]): Promise<Quorum | undefined> => {
   const replies = await Promise.all(monitors.map(statusWithTimeout))
-  const inQuorum = replies.filter(
-    (status): status is MonitorStatus => status !== undefined && QUORUM_STATES.includes(status.state),
-  )
+  const inQuorum = replies.filter(isIntactMember)
   const electionEpoch = Math.max(...inQuorum.map((status) => status.election_epoch))
   const inLastElection = inQuorum.filter((status) => status.election_epoch === electionEpoch)
   const leader = inLastElection.find(({ state }) => state === 'leader')

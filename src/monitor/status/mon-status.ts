@@ -68,6 +68,7 @@ export const monStatusJson = (state: MonitorState, at: Instant): JsonRecord => (
   })),
   ...syncJson(state),
   ...(state.admission.blocked && { quorum_blocked: { ...state.admission.blocked } }),
+  ...(state.quorum.ranks.length > 0 && state.admission.isAbstainingMember && { catching_up: true }),
   ...(isWithdrawn(state) && { left_out: describeLinkFaults(linkFaultsOf(state)) }),
   ...preVoteJson(state),
   ...commitDelaysJson(state),

@@ -20,6 +20,9 @@ describe('a new cluster that the launchers report as ready', () => {
       quorum.start(late)
       quorum.until(() => quorum.mons.every(isReady))
       quorum.stop(0)
-      quorum.until(() => quorum.isQuorum(1, 2), 2000)
+      assert.ok(
+        quorum.waitFor(() => quorum.isQuorum(1, 2), 2000),
+        quorum.describe(),
+      )
     })
 })

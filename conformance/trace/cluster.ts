@@ -27,7 +27,7 @@ import {
 } from '../../src/launch/local-cluster.ts'
 import { cephCommand } from '../../src/client/ceph-command.ts'
 import { stopProcess } from '../../src/launch/child-process.ts'
-import { portProblem, queryMonitorStatus } from '../../src/launch/monitor-process.ts'
+import { portProblem, isIntactMember, queryMonitorStatus } from '../../src/launch/monitor-process.ts'
 import { effectsPathOf } from '../../src/trace/effect.ts'
 
 const execFileAsync = promisify(execFile)
@@ -145,7 +145,7 @@ export class Quorum {
     let states = ''
     for (let waitedMs = 0; waitedMs < QUORUM_MS_MAX; waitedMs += POLL_MS) {
       const statuses = await Promise.all(monitors.map(queryMonitorStatus))
-      if (statuses.every((status) => status?.quorum.length === monitors.length)) {
+      if (statuses.every((status) => isIntactMember(status) && status.quorum.length === monitors.length)) {
         const leader = statuses.find((status) => status?.state === 'leader')
         if (leader !== undefined) {
           this.story.push(`quorum of ${monitors.length}, led by mon.${leader.name}`)

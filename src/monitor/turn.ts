@@ -48,6 +48,8 @@ export class Turn<O extends Owner = never> {
   /** Exists only for type checking: a turn with more owners is assignable to a turn with fewer, but not the reverse. */
   declare readonly mayChange: (owner: O) => void
   state: MonitorState
+  /** The state before the event. */
+  readonly initialState: MonitorState
   private seenByWaiters: MonitorState
   readonly effects: MonitorEffect[] = []
   private readonly tasks: Task[] = []
@@ -59,9 +61,8 @@ export class Turn<O extends Owner = never> {
   readonly samples: (readonly [AveragePath, number])[] = []
   /** The waiting request that this turn retries, with its position in the wait queue. */
   woken: { readonly request: Request; readonly position: number } | undefined
+  /** Valid for the configuration of `initialState`. */
   private readonly logLevelMax: number
-  /** The configuration for which `logLevelMax` was computed. */
-  private readonly initialConfig: MonitorState['config']
   readonly now: number
   readonly steadyMs: number
   readonly bootMs: number
@@ -72,6 +73,7 @@ export class Turn<O extends Owner = never> {
 
   constructor(state: MonitorState, event: Stamp | MonitorEvent) {
     this.state = state
+    this.initialState = state
     this.seenByWaiters = state
     this.now = event.now
     this.steadyMs = instantOf(state.config, event).steadyMs
@@ -79,7 +81,6 @@ export class Turn<O extends Owner = never> {
     this.awakeMs = event.awakeMs
     this.entropy = event.entropy
     this.logLevelMax = event.logLevelMax ?? Infinity
-    this.initialConfig = state.config
     this.received =
       '_tag' in event && event._tag === 'MessageReceived'
         ? { connection: event.connection, seq: event.raw.seq }
@@ -197,7 +198,7 @@ export class Turn<O extends Owner = never> {
    * Writes a line to this monitor's own log. Pass `text` as a function to skip formatting when the line is not needed.
    */
   log(level: number, text: LogText, subsystem: LogSubsystem = 'mon'): void {
-    if (level <= this.logLevelMax || this.state.config !== this.initialConfig)
+    if (level <= this.logLevelMax || this.state.config !== this.initialState.config)
       this.emit({ _tag: 'Log', subsystem, level, text })
   }
 

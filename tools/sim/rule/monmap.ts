@@ -1,14 +1,24 @@
 /**
- * Checks after every step that all per-rank state of a monitor matches its monmap, and that an epoch of the monmap has the same bytes
- * everywhere.
+ * Checks after every step that all per-rank state of a monitor matches its monmap, that a term's messages stay within its quorum, and that
+ * an epoch of the monmap has the same bytes everywhere.
  */
 import assert from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
 import { monMapBytes } from '../../../src/map/mon-map/mon-map.ts'
+import { rankOfAddrs } from '../../../src/map/mon-map/rank.ts'
+import type { Message } from '../../../src/message/message.ts'
 import type { MonitorEffect } from '../../../src/monitor/effect.ts'
+import { effectiveMonmap } from '../../../src/monitor/peer/address.ts'
 import { loadMonmap } from '../../../src/monitor/start.ts'
 import type { MonitorState } from '../../../src/monitor/state.ts'
 import type { Monitor, Watcher } from '../system/monitor.ts'
+
+const TERM_MESSAGES: ReadonlySet<Message['_tag']> = new Set([
+  'MMonPaxos',
+  'MForward',
+  'MMonScrub',
+  'MTimeCheck2',
+])
 
 export class MonmapRules implements Watcher {
   private readonly bytesOfEpoch = new Map<number, Buffer>()
@@ -27,6 +37,7 @@ export class MonmapRules implements Watcher {
   readonly stepped = (mon: Monitor, before: MonitorState, effects: readonly MonitorEffect[]): void => {
     const { monmap, phase, rank, tracker, election, paxos } = mon.state
     if (effects.some((effect) => effect._tag === 'Exit' && effect.again === true)) this.checkNextStart(mon)
+    if (monmap !== before.monmap) this.checkRecipients(before, effects)
     if (phase === 'shutdown') return
     assert.equal(mon.rank, before.rank, `mon.${mon.name} announces a rank that it does not have`)
     if (monmap !== before.monmap || this.newest === undefined) this.checkBytes(mon, before)
@@ -37,6 +48,20 @@ export class MonmapRules implements Watcher {
       election !== before.election ||
       paxos.term !== before.paxos.term
     if (isChanged) this.checkRanks(mon, before)
+  }
+
+  /** A leader sends to its peons, and a peon to its leader, by the ranks of the monmap with which they were elected. */
+  private checkRecipients(before: MonitorState, effects: readonly MonitorEffect[]): void {
+    const { config, phase, quorum, rank } = before
+    const partners = phase === 'leader' ? quorum.ranks.filter((member) => member !== rank) : [quorum.leader]
+    for (const effect of effects) {
+      if (effect._tag !== 'SendToMon' || !TERM_MESSAGES.has(effect.message._tag)) continue
+      const to = rankOfAddrs(effectiveMonmap(before), effect.addrs)
+      assert.ok(
+        partners.includes(to),
+        `mon.${config.name} sends ${effect.message._tag} to rank ${to} of its term, instead of ${partners.join()}`,
+      )
+    }
   }
 
   /** A monitor that starts again because of its monmap finds that monmap; with an older one it would do so for ever. */

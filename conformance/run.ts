@@ -27,6 +27,7 @@ import { electionGraph } from './election/graph.ts'
 import type { TextGraph } from './graph/graph.ts'
 import { writeReportPage, type CheckedTrace } from './trace/verdict.ts'
 import { tla2toolsJar } from './tlc/fetch-tla2tools.ts'
+import { expectDefined } from '../src/base/assert.ts'
 import { readTrace, listTraces } from '../src/cli/read-trace.ts'
 import type { TraceLine } from '../src/trace/line.ts'
 
@@ -176,6 +177,8 @@ interface Results {
   readonly checked: readonly CheckedTrace[]
 }
 
+const conforms = ({ checks }: CheckedTrace): boolean => checks.every(({ verdict }) => verdict === 'conforms')
+
 const checkSimulated = (options: Options, graph: TextGraph | null): Results => {
   const check = new ElectionCheck(graph)
   const startedMs = performance.now()
@@ -194,6 +197,7 @@ const EFFECTS_VERDICTS: Readonly<Record<EffectsResult['verdict'], string>> = {
 
 const checkAllEffects = async (traces: readonly Trace[], usesTlc: boolean): Promise<Outcome> => {
   const texts = ['effects of real processes, compared by TLC with TraceMonEffects, MonContract and OneValue']
+  const problems: string[] = []
   const verdicts = new Set<EffectsResult['verdict']>()
   for (const { title, effects, perNode } of traces) {
     if (effects === undefined || !usesTlc) {
@@ -202,10 +206,11 @@ const checkAllEffects = async (traces: readonly Trace[], usesTlc: boolean): Prom
     }
     const { verdict, text } = await checkEffects(effects, perNode.flat())
     verdicts.add(verdict)
+    if (verdict !== 'conforms') problems.push(`effects of ${title}: ${text}`)
     texts.push(`  ${title}: ${EFFECTS_VERDICTS[verdict]}: ${text}`)
   }
-  const isGood = !verdicts.has('violates') && !verdicts.has('notChecked')
-  return { isGood, lacksEvidence: !isGood && !verdicts.has('violates'), text: texts.join('\n') }
+  const isGood = problems.length === 0
+  return { isGood, lacksEvidence: !isGood && !verdicts.has('violates'), text: texts.join('\n'), problems }
 }
 
 const checkReal = async (
@@ -233,15 +238,16 @@ const checkReal = async (
     paxos.outcome('paxos, real processes', min?.paxos),
     await checkAllEffects(traces, graph !== null),
   ]
-  const life = traces.find(({ title }) => title === LIFE)
-  if (life !== undefined) outcomes.push(await checkLifeCorruptions(life.perNode, life.names, graph !== null))
+  const life = checked.find(({ title }) => title === LIFE)
+  if (life !== undefined && conforms(life))
+    outcomes.push(await checkLifeCorruptions(life.perNode, life.names, graph !== null))
   for (const { text } of outcomes) print(text)
   return { outcomes, checked }
 }
 
 /** Writes the HTML report of the first trace that does not conform, or of the last trace when `--report` is given. */
 const writeReport = async ({ report }: Options, checked: readonly CheckedTrace[]): Promise<void> => {
-  const failed = checked.find(({ checks }) => checks.some(({ verdict }) => verdict !== 'conforms'))
+  const failed = checked.find((trace) => !conforms(trace))
   const trace = failed ?? (report === undefined ? undefined : checked.at(-1))
   if (trace === undefined) return
   const page = report ?? FAILURE_PAGE
@@ -249,20 +255,32 @@ const writeReport = async ({ report }: Options, checked: readonly CheckedTrace[]
   print(`the report of ${trace.title}: ${page}`)
 }
 
+/** One short text for each line at which a check has stopped. */
+const rejectionsOf = ({ title, names, perNode, checks }: CheckedTrace): readonly string[] =>
+  checks
+    .flatMap(({ rejected }) => rejected)
+    .map(({ node, line, reason }) => {
+      const { n, action } = expectDefined(perNode[names.indexOf(node)]?.[line], 'the rejected line')
+      return `${title}: ${node}#${n} ${action}: ${reason}`
+    })
+
 /**
  * Writes the counts to RESULTS_FILE for `make ci`. Each outcome is a test; without the model checker, its cross-check counts as skipped.
+ * The summary of CI shows only the start of each failure, so the reasons take the place of the statistics.
  */
-const writeResults = async (outcomes: readonly Outcome[], hasGraph: boolean): Promise<void> => {
+const writeResults = async ({ outcomes, checked }: Results, hasGraph: boolean): Promise<void> => {
   const file = process.env['RESULTS_FILE']
   if (file === undefined) return
-  const failures = outcomes
-    .filter(({ isGood }) => !isGood)
-    .map(({ text }) => text.replaceAll(/\s*\n\s*/g, '; '))
+  const failed = outcomes.filter(({ isGood }) => !isGood)
+  const failures = [
+    ...checked.flatMap(rejectionsOf),
+    ...failed.flatMap(({ text, problems = [] }) => (problems.length > 0 ? problems : [text])),
+  ].map((text) => text.replaceAll(/\s*\n\s*/g, '; '))
   const skips = hasGraph ? [] : ['cross-check by TLC']
-  const passed = outcomes.length - failures.length
+  const passed = outcomes.length - failed.length
   await writeFile(
     file,
-    JSON.stringify({ passed, failed: failures.length, skipped: skips.length, failures, skips }),
+    JSON.stringify({ passed, failed: failed.length, skipped: skips.length, failures, skips }),
   )
 }
 
@@ -284,12 +302,10 @@ const main = async (options: Options): Promise<number> => {
     if (E.isLeft(traces)) return notChecked(`no complete trace of real processes: ${traces.left}`)
     results.push(await checkReal(options, tlcGraph, traces.right))
   }
-  await writeReport(
-    options,
-    results.flatMap(({ checked }) => checked),
-  )
+  const checked = results.flatMap((result) => result.checked)
+  await writeReport(options, checked)
   const outcomes = results.flatMap((result) => result.outcomes)
-  await writeResults(outcomes, options.hasGraph)
+  await writeResults({ outcomes, checked }, options.hasGraph)
   const failed = outcomes.filter(({ isGood }) => !isGood)
   if (failed.length === 0) print(`conforms${options.hasGraph ? '' : ', without the model checker'}`)
   else print(failed.every(({ lacksEvidence }) => lacksEvidence) ? 'NOT CHECKED' : 'DOES NOT CONFORM')

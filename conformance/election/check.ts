@@ -11,6 +11,7 @@ import {
   NO_TOTALS,
   tooFewTransitions,
   totalsText,
+  undetectedCorruptions,
   withTrace,
   type Outcome,
   type Totals,
@@ -171,6 +172,7 @@ export class ElectionCheck {
         isCorruptionDetected(this.totals) &&
         (graphResult?.missingEdges.length ?? 0) === 0,
       text,
+      problems: [...problems, ...(graphResult?.missingEdges ?? []), ...undetectedCorruptions(this.totals)],
     }
   }
 }

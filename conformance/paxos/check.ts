@@ -10,6 +10,7 @@ import {
   NO_TOTALS,
   tooFewTransitions,
   totalsText,
+  undetectedCorruptions,
   withTrace,
   type Outcome,
   type Totals,
@@ -85,6 +86,7 @@ export class PaxosCheck {
         ...(this.usesTlc ? this.tlcResultLines : ['  no cross-check: the model checker was not run']),
         ...problems,
       ].join('\n'),
+      problems: [...problems, ...undetectedCorruptions(this.totals)],
     }
   }
 }

@@ -104,6 +104,8 @@ export interface Outcome {
   /** It is not good only because something could not be checked. */
   readonly lacksEvidence?: boolean
   readonly text: string
+  /** Why it is not good, without the statistics of `text`. */
+  readonly problems?: readonly string[]
 }
 
 const corruptionCountOf = (totals: Totals): number =>
@@ -112,6 +114,9 @@ const corruptionCountOf = (totals: Totals): number =>
 /** Whether enough corrupted copies were rejected. */
 export const isCorruptionDetected = (totals: Totals): boolean =>
   totals.undetected.length * 10_000 <= corruptionCountOf(totals) * UNDETECTED_PER_10000_MAX
+
+export const undetectedCorruptions = ({ undetected }: Totals): readonly string[] =>
+  undetected.map((what) => `not noticed: ${what}`)
 
 /** Reports a problem when the traces cover too few statechart transitions, because such traces prove little. */
 export const tooFewTransitions = (count: number, min: number): readonly string[] =>
@@ -135,6 +140,6 @@ export const totalsText = (totals: Totals, actions: readonly string[]): string =
     `  damaged copies: ${corruptions - totals.undetected.length - totals.stillValid.length} of ${corruptions} rejected`,
     ...formatCounts(totals.corruptionCount),
     ...totals.stillValid.map((what) => `    still a trace: ${what}`),
-    ...totals.undetected.map((what) => `    not noticed: ${what}`),
+    ...undetectedCorruptions(totals).map((text) => `    ${text}`),
   ].join('\n')
 }

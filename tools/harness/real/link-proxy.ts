@@ -22,10 +22,11 @@ const keyOf = ({ from, to }: Direction): string => `${from} ${to}`
  */
 class Caller {
   name: string | undefined
-  readonly port: number
+  /** Its own port and the proxy's. Linux gives the same source port to connections with different destinations. */
+  readonly ports: string
 
   constructor(socket: Socket) {
-    this.port = socket.remotePort ?? 0
+    this.ports = [socket.remotePort, socket.localPort].join()
   }
 }
 
@@ -71,20 +72,21 @@ const identify = (): void => {
   const callers = new Set([...flows].map(({ caller }) => caller))
   const unknown = [...callers].filter(({ name = CLIENT }) => name === CLIENT)
   if (unknown.length === 0) return
-  const links = linksByPort()
+  const links = linksByPorts()
   const owners = new Map(monitors.flatMap((monitor) => linksOf(monitor).map((link) => [link, monitor.name])))
-  for (const caller of unknown) caller.name = owners.get(links.get(caller.port) ?? '') ?? CLIENT
+  for (const caller of unknown) caller.name = owners.get(links.get(caller.ports) ?? '') ?? CLIENT
 }
 
-/** The link texts that sockets have in /proc, by their local ports. */
-const linksByPort = (): ReadonlyMap<number, string> =>
+/** The link texts that sockets have in /proc, by their local and remote ports. */
+const linksByPorts = (): ReadonlyMap<string, string> =>
   new Map(
     readFileSync('/proc/net/tcp', 'latin1')
       .split('\n')
       .slice(1, -1)
       .map((row) => {
-        const [, local = '', , , , , , , , inode = ''] = row.trim().split(/\s+/)
-        return [Number.parseInt(local.split(':')[1] ?? '', 16), `socket:[${inode}]`]
+        const [, local = '', remote = '', , , , , , , inode = ''] = row.trim().split(/\s+/)
+        const ports = [local, remote].map((address) => Number.parseInt(address.split(':')[1] ?? '', 16))
+        return [ports.join(), `socket:[${inode}]`]
       }),
   )
 

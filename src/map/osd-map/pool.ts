@@ -380,3 +380,14 @@ const encodeSinceMimic = (w: Writer, pool: Pool): void => {
   w.u8(pool.pgAutoscaleMode)
   encodePgMergeMeta(w, pool.lastPgMergeMeta)
 }
+
+/**
+ * Makes clients resend their operations in flight, because OSDs drop those that were sent before `epoch`. Each generation of clients
+ * reads its own field; Linux's reads only the two older ones (net/ceph/osdmap.c decode_pool).
+ */
+export const withOpsResent = (pool: Pool, epoch: number): Pool => ({
+  ...pool,
+  lastForceOpResend: epoch,
+  lastForceOpResendPrenautilus: epoch,
+  lastForceOpResendPreluminous: epoch,
+})

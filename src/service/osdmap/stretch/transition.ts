@@ -8,7 +8,7 @@
 import { CRUSH_ITEM_NONE } from '../../../map/crush/crush-map.ts'
 import type { MonMap } from '../../../map/mon-map/mon-map.ts'
 import type { StretchMode } from '../../../map/osd-map/osd-map.ts'
-import { isStretchPool, type Pool } from '../../../map/osd-map/pool.ts'
+import { isStretchPool, type Pool, withOpsResent } from '../../../map/osd-map/pool.ts'
 import type { Context, Request, ServicePendings, UpdateResult } from '../../contract.ts'
 import type { MonmapPending } from '../../monmap/state.ts'
 import { replied, done, prepared } from '../../reply.ts'
@@ -86,15 +86,13 @@ const withStretch = (
   pending: OsdmapPending,
   newStretchMode: StretchMode,
   change: (pool: Pool) => Partial<Pool>,
-): OsdmapPending => {
-  const lastForceOpResend = pending.inc.epoch
-  return [...context.committed.osdmap.map.pools]
+): OsdmapPending =>
+  [...context.committed.osdmap.map.pools]
     .filter(([, old]) => isStretchPool(old))
     .reduce(
       (next, [id]) => {
         const pool = nextPool(context, next, id)
-        return withPool(next, id, { ...pool, ...change(pool), lastForceOpResend })
+        return withPool(next, id, withOpsResent({ ...pool, ...change(pool) }, pending.inc.epoch))
       },
       withInc(pending, { changeStretchMode: true, newStretchMode }),
     )
-}

@@ -92,14 +92,6 @@ export const checkRemoveTier = (
     : undefined
 }
 
-/** `pool` with the last_force_op_resend fields set to `epoch`, so that clients resend their operations in flight. */
-export const withOpsResent = (pool: Pool, epoch: number): Pool => ({
-  ...pool,
-  lastForceOpResend: epoch,
-  lastForceOpResendPrenautilus: epoch,
-  lastForceOpResendPreluminous: epoch,
-})
-
 /** Number of objects in a pool, according to the manager. */
 export const countObjects = (context: Context, pool: bigint): bigint =>
   context.committed.mgrstat.digest.poolSums.get(Number(pool))?.stats.numObjects ?? 0n

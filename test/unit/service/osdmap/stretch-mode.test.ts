@@ -33,6 +33,15 @@ import {
   WEST,
 } from './two-sites.ts'
 
+const assertAllClientsResend = (harness: ReturnType<typeof stretchedSites>): void => {
+  const pool = poolOf(harness)
+  const { epoch } = harness.state.map
+  assert.deepEqual(
+    [pool.lastForceOpResend, pool.lastForceOpResendPrenautilus, pool.lastForceOpResendPreluminous],
+    [epoch, epoch, epoch],
+  )
+}
+
 describe('a cluster that is stretched over two sites', () => {
   it('keeps copies of old and new pools at both sites, and its tiebreaker never leads', () => {
     const harness = stretchedSites()
@@ -60,7 +69,7 @@ describe('a cluster that is stretched over two sites', () => {
     const pool = poolOf(harness)
     assert.equal(pool.minSize, 1)
     assert.equal(pool.peeringCrushMandatoryMember, itemIdOfName(harness.state.map.crush, 'east'))
-    assert.equal(pool.lastForceOpResend, harness.state.map.epoch)
+    assertAllClientsResend(harness)
   })
 
   it('does not become degraded when only OSDs or the tiebreaker are down', () => {
@@ -84,7 +93,9 @@ describe('a cluster that is stretched over two sites', () => {
     useQuorum(harness, [0, 1, 2])
     harness.tick()
     assert.deepEqual(harness.state.map.stretchMode, { ...BOTH, degraded: 1, recovering: 1 })
+    assertAllClientsResend(harness)
     harness.command({ prefix: 'osd force_healthy_stretch_mode', yes_i_really_mean_it: true })
+    assertAllClientsResend(harness)
     assert.deepEqual(harness.state.map.stretchMode, BOTH)
     const { minSize, peeringCrushMandatoryMember } = poolOf(harness)
     assert.deepEqual([minSize, peeringCrushMandatoryMember], [2, CRUSH_ITEM_NONE])

@@ -2,14 +2,14 @@
  * `osd tier add-cache`: adds a tier and sets its mode, overlay and size.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_impl.
  */
-import type { Pool } from '../../../../map/osd-map/pool.ts'
+import { type Pool, withOpsResent } from '../../../../map/osd-map/pool.ts'
 import { serviceCommand } from '../../../command.ts'
 import type { Context } from '../../../contract.ts'
 import { ERRNO } from '../../../errno.ts'
 import { replied, done, failed, prepared } from '../../../reply.ts'
 import { nextPool, withPool } from '../../pending.ts'
 import { hitSetParams } from '../pool-setter-tier.ts'
-import { checkBecomeTier, cacheModeNumber, countObjects, withOpsResent, withPools } from '../tier.ts'
+import { checkBecomeTier, cacheModeNumber, countObjects, withPools } from '../tier.ts'
 
 export const tierAddCache = serviceCommand({
   service: 'osdmap',

@@ -1,9 +1,10 @@
 /** `osd tier rm-overlay`, `remove-overlay`. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_impl. */
+import { withOpsResent } from '../../../../map/osd-map/pool.ts'
 import { COMMAND_FLAG } from '../../../../codec/type/mon-command.ts'
 import { serviceCommand } from '../../../command.ts'
 import { replied, done, prepared } from '../../../reply.ts'
 import { nextPool, withPool } from '../../pending.ts'
-import { checkRemoveTier, withOpsResent, withPools } from '../tier.ts'
+import { checkRemoveTier, withPools } from '../tier.ts'
 
 export const tierRmOverlay = serviceCommand({
   service: 'osdmap',

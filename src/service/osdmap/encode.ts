@@ -27,8 +27,8 @@ import { readLater, type StoreWork } from '../../store/long-range.ts'
 import { erase, eraseRange, put, type Op } from '../../store/transaction.ts'
 import type { Context } from '../contract.ts'
 import { putHealth, putVersion } from '../encode.ts'
-import { type CreatingPgs, encodeCreatingPgs, stillCreatingPool } from './pg/creating-pgs/creating-pgs.ts'
-import { updateCreatingPgs } from './pg/creating-pgs/update.ts'
+import { type CreatingPgs, encodeCreatingPgs, poolsBeingCreated } from './pg/creating-pgs/creating-pgs.ts'
+import { updateCreatingPgs, withLateCreationsResent } from './pg/creating-pgs/update.ts'
 import { checkReleaseHealth } from './health-release.ts'
 import { checkOsdMapHealth } from './health.ts'
 import { withMkfsOsdMap } from './initial.ts'
@@ -78,9 +78,10 @@ export function* encodePending(context: Context, pending: OsdmapPending): StoreW
     map,
     next: draftMap,
   })
+  const resendingInc = withLateCreationsResent(draftMap, creatingPgs, creating, stampedInc)
   const finalInc = withMinCompatClient(
     draftMap,
-    withFullPools(draftMap, clearCreatingFlags(draftMap, creating, stampedInc)),
+    withFullPools(draftMap, clearCreatingFlags(draftMap, creating, resendingInc)),
   )
   const inc = { ...finalInc, encodeFeatures: mapFeaturesOf(draftMap.requireOsdRelease) }
   const next = projectedMap(map, inc)
@@ -138,8 +139,9 @@ const stampChanges = (map: OsdMap, inc: Incremental): Incremental => {
 // Clears the CREATING flag of each pool whose last PG has been created.
 const clearCreatingFlags = (draftMap: OsdMap, creating: CreatingPgs, inc: Incremental): Incremental => {
   const newPools = new Map(inc.newPools)
+  const unfinished = poolsBeingCreated(creating)
   for (const [id, pool] of draftMap.pools) {
-    if ((pool.flags & POOL_FLAG.CREATING) === 0n || stillCreatingPool(creating, id)) continue
+    if ((pool.flags & POOL_FLAG.CREATING) === 0n || unfinished.has(id)) continue
     const pendingPool = newPools.get(id) ?? pool
     newPools.set(id, { ...pendingPool, flags: pendingPool.flags & ~POOL_FLAG.CREATING })
   }

@@ -139,6 +139,6 @@ const encodeQueuedPool = (w: Writer, pool: QueuedPool): void => {
   w.u64(pool.end)
 }
 
-/** Whether a PG of the pool is still to be created. Source: creating_pgs_t::still_creating_pool. */
-export const stillCreatingPool = (creating: CreatingPgs, pool: bigint): boolean =>
-  creating.queue.has(pool) || [...creating.pgs.keys()].some((pg) => poolOfPgKey(pg) === pool)
+/** The pools with a PG that is still to be created. Source: creating_pgs_t::still_creating_pool. */
+export const poolsBeingCreated = ({ queue, pgs }: CreatingPgs): ReadonlySet<bigint> =>
+  new Set([...queue.keys(), ...Array.from(pgs.keys(), poolOfPgKey)])

@@ -9,11 +9,11 @@ import { expectDefined } from '../../../../base/assert.ts'
 import { byBigint, sameNumbers, sortedEntries } from '../../../../base/ordered.ts'
 import type { Work } from '../../../../base/work.ts'
 import { pgKey, pgOfKey, type PgKey, poolOfPgKey } from '../../../../codec/type/pg-key.ts'
-import { POOL_TYPE } from '../../../../map/osd-map/constant.ts'
+import { POOL_TYPE, POOL_FLAG } from '../../../../map/osd-map/constant.ts'
 import { CRUSH_ITEM_NONE } from '../../../../map/crush/crush-map.ts'
 import type { Incremental } from '../../../../map/osd-map/incremental.ts'
 import type { OsdMap } from '../../../../map/osd-map/osd-map.ts'
-import type { Pool } from '../../../../map/osd-map/pool.ts'
+import { type Pool, withOpsResent } from '../../../../map/osd-map/pool.ts'
 import type { Context } from '../../../contract.ts'
 import { placementOf, type Placement } from '../../../../map/osd-map/placement.ts'
 import { type CreatingPg, type CreatingPgs, newCreatingPg, type QueuedPool } from './creating-pgs.ts'
@@ -38,7 +38,7 @@ export const updateCreatingPgs = (context: Context, change: CreatingPgsChange): 
     pgs: new Map([...afterScan.pgs].filter(([pg]) => pgExists(change.next, pg))),
   }
   const creatingMax = Math.max(1, context.options.int('mon_osd_max_creating_pgs'))
-  return updatePlacements(drainQueue(withExistingPgs, change.inc.epoch, creatingMax), change)
+  return updatePlacements(drainQueue(withExistingPgs, change.next, creatingMax), change)
 }
 
 const pgExists = (map: OsdMap, pg: PgKey): boolean => {
@@ -67,20 +67,44 @@ const scanPools = ({ creating, created, inc, map }: CreatingPgsChange): Creating
   return { lastScanEpoch: map.epoch, pgs: new Map(pgs), queue, createdPools }
 }
 
-// Moves queued PGs to the list of PGs being created, until that list has `creatingMax` entries.
-// The current epoch counts as the epoch of creation, so that OSDs need no history from before it.
-const drainQueue = (creating: CreatingPgs, epoch: number, creatingMax: number): CreatingPgs => {
+// Moves queued PGs to the list of PGs being created; the current epoch becomes their first. A pool that a client has created has at most
+// mon_osd_max_initial_pgs, and gets all of them at once. The pools of a map that was passed to mkfs, which lack the flag CREATING, can have
+// any number, so their PGs wait while the list has `creatingMax` entries.
+// Differs (safe): in every release, mon_osd_max_creating_pgs limits only the pools of `--mkfs --osdmap`. Ceph 20 has no limit. Ceph 16
+// limits all pools, and a write to a PG that had to wait can hang.
+const drainQueue = (creating: CreatingPgs, { epoch, pools }: OsdMap, creatingMax: number): CreatingPgs => {
   const pgs = new Map(creating.pgs)
   const queue = new Map<bigint, QueuedPool>()
   for (const [pool, queuedPool] of sortedEntries(creating.queue, byBigint)) {
     const freeSlots = BigInt(Math.max(0, creatingMax - pgs.size))
     const remainingPgs = queuedPool.end - queuedPool.start
-    const end = queuedPool.start + (remainingPgs < freeSlots ? remainingPgs : freeSlots)
+    const isLimited = ((pools.get(pool)?.flags ?? 0n) & POOL_FLAG.CREATING) === 0n
+    const end = queuedPool.start + (!isLimited || remainingPgs < freeSlots ? remainingPgs : freeSlots)
     for (let seed = queuedPool.start; seed < end; seed++)
       pgs.set(pgKey({ pool, seed: Number(seed) }), newCreatingPg(epoch, queuedPool.modified))
     if (end < queuedPool.end) queue.set(pool, { ...queuedPool, start: end })
   }
   return { ...creating, pgs, queue }
+}
+
+/**
+ * Makes clients resend their requests to each pool whose PGs leave the stored queue. An OSD drops a request that was sent before its PG's
+ * first epoch, and the client sees no other change in that epoch. Source: ceph src/osd/PG.cc PG::can_discard_op.
+ */
+export const withLateCreationsResent = (
+  next: OsdMap,
+  before: CreatingPgs,
+  after: CreatingPgs,
+  inc: Incremental,
+): Incremental => {
+  if (before.queue.size === 0) return inc
+  const newPools = new Map(inc.newPools)
+  for (const [id, { start }] of before.queue) {
+    const pool = next.pools.get(id)
+    if (pool !== undefined && after.queue.get(id)?.start !== start)
+      newPools.set(id, withOpsResent(pool, inc.epoch))
+  }
+  return { ...inc, newPools }
 }
 
 function* updatePlacements(creating: CreatingPgs, change: CreatingPgsChange): Work<CreatingPgs> {

@@ -60,7 +60,7 @@ type PlanResult<A> = E.Either<CommandReply, A>
 const refuse = (errno: (typeof ERRNO)[keyof typeof ERRNO], text: string): PlanResult<never> =>
   E.left(failed(errno, text))
 
-/** The pool that `request` describes, without its id; or the error reply. */
+/** The replicated pool that `request` describes, without its id; or the error reply. */
 export const planNewPool = (context: Context, request: NewPoolRequest): PlanResult<Pool> =>
   planPoolOfType(context, request, requestedPoolType(context, request))
 
@@ -74,9 +74,6 @@ export const checkRuleExists = ({ committed }: Context, name = ''): PlanResult<n
     : refuse(ERRNO.ENOENT, `specified rule ${name} doesn't exist`)
 
 const planPoolOfType = (context: Context, args: NewPoolRequest, typeName: string): PlanResult<Pool> => {
-  // MPoolOp cannot specify an erasure code profile, so only `osd pool create` can create an erasure-coded pool.
-  if (typeName === 'erasure')
-    return refuse(ERRNO.ENOTSUP, 'an erasure coded pool must be created with `osd pool create`')
   if (typeName !== 'replicated') return refuse(ERRNO.EINVAL, `unknown pool type '${typeName}'`)
   const ruleArgs = resolveRuleArgs(args)
   if (E.isLeft(ruleArgs)) return ruleArgs

@@ -163,7 +163,10 @@ const createPool = (
   request: Request,
   m: MPoolOp,
 ): UpdateResult => {
-  const newPool = planNewPool(context, { pool: m.name })
+  const rule = m.crushRule < 0 ? '' : context.committed.osdmap.map.crush.ruleNames.get(m.crushRule)
+  if (rule === undefined) return replyWithErrno(context, request, ERRNO.ENOENT)
+  // The message cannot name an erasure code profile, so osd_pool_default_type does not apply.
+  const newPool = planNewPool(context, { pool: m.name, pool_type: 'replicated', rule })
   if (E.isLeft(newPool)) return replyWithErrno(context, request, -newPool.left.code)
   if (!fitsWithPending(context, pendings.osdmap, newPool.right)) return { _tag: 'RetryAfterCommit' }
   return proposeChange(context, request, {

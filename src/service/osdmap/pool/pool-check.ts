@@ -116,13 +116,14 @@ export const defaultMinSize = (options: OptionsView, size: number): number => {
 }
 
 /**
- * The rule for new replicated pools: osd_pool_default_crush_rule, or else the first replicated rule.
+ * The rule for new replicated pools: osd_pool_default_crush_rule, or the first replicated rule if that is negative. Undefined if
+ * there is no such rule: another one could put the data on other devices, or all copies into one failure domain.
  * Source: ceph src/crush/CrushWrapper.cc CrushWrapper::get_osd_pool_default_crush_replicated_ruleset.
  */
 export const defaultReplicatedRule = (context: Context): number | undefined => {
   const { rules } = context.committed.osdmap.map.crush
   const configured = context.options.int('osd_pool_default_crush_rule')
-  if (configured >= 0 && rules[configured] !== undefined) return configured
+  if (configured >= 0) return rules[configured] === undefined ? undefined : configured
   const firstRuleId = rules.findIndex((rule) => rule?.type === RULE_TYPE_REPLICATED)
   return firstRuleId < 0 ? undefined : firstRuleId
 }

@@ -109,6 +109,17 @@ export const dataChunksOf = ({ erasureCodeProfiles }: OsdMap, pool: Pool): numbe
   return chunks >= 1 ? chunks : Math.max(1, pool.minSize - 1)
 }
 
+/**
+ * The shard of each data chunk. Chunks take the places of `D` in the profile's `mapping` first, and then its other places: with k = 2,
+ * `D_D` gives shards 0 and 2. Source: ceph src/erasure-code/ErasureCode.cc ErasureCode::to_mapping.
+ */
+export const dataShardsOf = ({ profile, dataChunks }: ErasureCode): readonly number[] => {
+  const mapping = profile.get('mapping') ?? ''
+  const places = Array.from({ length: mapping.length }, (_, place) => place)
+  const shards = [...places.filter((i) => mapping[i] === 'D'), ...places.filter((i) => mapping[i] !== 'D')]
+  return Array.from({ length: dataChunks }, (_, chunk) => shards[chunk] ?? chunk)
+}
+
 const noSuchPlugin = (directory: string, plugin: string): string => {
   const file = `${directory}/libec_${plugin}.so`
   return `load dlopen(${file}): ${file}: cannot open shared object file: No such file or directory`

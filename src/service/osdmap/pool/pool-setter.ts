@@ -14,7 +14,12 @@ import type { Profile } from '../erasure/profile-reader.ts'
 import { findNonBluestoreOsd } from './objectstore.ts'
 import { checkPgNum, checkRuleFits, defaultMinSize } from './pool-check.ts'
 import { TIER_SETTERS } from '../tier/pool-setter-tier.ts'
-import { type ErasureCode, loadErasureCode, replacementPluginOf } from '../erasure/erasure-code.ts'
+import {
+  type ErasureCode,
+  loadErasureCode,
+  replacementPluginOf,
+  dataShardsOf,
+} from '../erasure/erasure-code.ts'
 import {
   refuseInvalid,
   type PoolSetter,
@@ -265,15 +270,19 @@ const withEcOptimizations = (pool: Pool, context: Context): ReturnType<PoolSette
     )
   const code = loadPoolErasureCode(pool, context)
   if (E.isLeft(code)) return refuseInvalid(`get_erasure_code failed: ${code.left.text}`)
-  const { profile, chunkBytes, dataChunks } = code.right
+  const { profile, chunkBytes } = code.right
   if (!supportsOptimizations(profile))
     return refuseInvalid('ec optimizations not currently supported for pool profile.')
   if (chunkBytes(pool.stripeWidth) % OPTIMIZED_CHUNK_BYTES !== 0)
     return refuseInvalid(
       `stripe_unit must be divisible by ${OPTIMIZED_CHUNK_BYTES} to enable ec optimizations`,
     )
+  // Differs (safe): `allow_ec_optimizations` is refused if the profile's `mapping` puts data on a shard that the pool lacks.
+  const dataShards = dataShardsOf(code.right)
+  if (dataShards.some((shard) => shard >= pool.size))
+    return refuseInvalid(`mapping ${profile.get('mapping')} needs more than the pool's ${pool.size} shards`)
   // All data shards except the first: they miss partial writes, so they can never be primary.
-  const nonprimaryShards = (1n << BigInt(dataChunks)) - 2n
+  const nonprimaryShards = dataShards.slice(1).reduce((bits, shard) => bits | (1n << BigInt(shard)), 0n)
   return E.right({ ...pool, flags: pool.flags | POOL_FLAG.EC_OPTIMIZATIONS, nonprimaryShards })
 }
 

@@ -75,6 +75,22 @@ const PARSERS: ReadonlyMap<string, (value: unknown) => unknown> = new Map<
   ['CephFloat', parseFiniteNumber],
 ])
 
+/** Booleans that were choices in release 16. Source: ceph src/common/cmdparse.cc cmd_getval_compat_cephbool, and its callers. */
+const FORMER_CHOICES: ReadonlyMap<string, string> = new Map([
+  ['mgr module enable', 'force'],
+  ['mon feature ls', 'with_value'],
+  ['osd crush tree', 'show_shadow'],
+  ['osd tier add', 'force_nonempty'],
+])
+
+/** Declares a boolean that was once a choice in the older way, because clients still send text for it, such as "" for false. */
+export const withFormerChoice = (prefix: string, parameter: Parameter): Parameter => {
+  const name = parameter.get('name') ?? ''
+  return FORMER_CHOICES.get(prefix) === name
+    ? new Map([...parameter, ['type', 'CephChoices'], ['strings', flagSpellingOf(name)]])
+    : parameter
+}
+
 const parserOf = (parameter: Parameter): ((value: unknown) => unknown) => {
   const type = parameter.get('type') ?? ''
   if (type === 'CephBool') return flagParser(flagSpellingOf(parameter.get('name') ?? ''))

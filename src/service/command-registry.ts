@@ -1,7 +1,7 @@
 /** Looks up commands by prefix, with the signatures of a given release, and decodes their arguments. */
 import * as E from 'fp-ts/lib/Either.js'
 import { expectDefined } from '../base/assert.ts'
-import { decodeArguments } from './command-args.ts'
+import { decodeArguments, withFormerChoice } from './command-args.ts'
 import { parseSignature, prefixOf, signatureAt, type Parameter } from './command-signature.ts'
 import type { Command, CommandReply, ParsedCommand } from './contract.ts'
 import { isInReleaseRange, type ReleaseRange } from './release-range.ts'
@@ -43,7 +43,10 @@ const argumentsOf = (entry: Entry<HasSignature>): Arguments => {
   const otherReleaseParameters = parseSignature(entry.source.signature).parameters.filter(
     (one) => !names.has(nameOf(one)),
   )
-  entry.arguments = { parameters: [...parameters, ...otherReleaseParameters], names }
+  entry.arguments = {
+    parameters: [...parameters, ...otherReleaseParameters].map((one) => withFormerChoice(entry.prefix, one)),
+    names,
+  }
   return entry.arguments
 }
 

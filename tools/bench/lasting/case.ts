@@ -8,7 +8,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { expectDefined } from '../../../src/base/assert.ts'
 import { monotonicMs } from '../writers.ts'
 import { LASTING_FAULTS } from './fault.ts'
-import { createNetwork, dropPackets, onHost, passPackets } from './network.ts'
+import { createNetwork, dropPackets, onHost, passPackets } from '../../harness/real/network.ts'
 import { PROGRAMS } from './program.ts'
 import { waitingShare } from './waiting.ts'
 

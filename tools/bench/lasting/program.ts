@@ -8,7 +8,7 @@ import { type Implementation, makeQuorum } from '../../harness/real/quorum-clust
 import { etcdArguments, EtcdClient } from '../etcd-cluster.ts'
 import { IMPLEMENTATIONS, TITLES } from '../report.ts'
 import { monotonicMs, Writers } from '../writers.ts'
-import { type Command, ipOf } from './network.ts'
+import { type Command, ipOf } from '../../harness/real/network.ts'
 import { PAUSE_MS } from './waiting.ts'
 
 interface Cluster {

@@ -7,7 +7,7 @@ import { promisify } from 'node:util'
 import type { Table } from '../figures.ts'
 import { printTable } from '../report.ts'
 import { LASTING_FAULTS } from './fault.ts'
-import { ISOLATED } from './network.ts'
+import { ISOLATED } from '../../harness/real/network.ts'
 import { type Program, PROGRAMS } from './program.ts'
 
 const HEADING = 'lasting fault: share of time that clients wait, elections'

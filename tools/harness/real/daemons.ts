@@ -84,10 +84,13 @@ export class Daemons {
     execFileSync(...this.programsOf('osd', id)('ceph-osd', args), { stdio: 'ignore' })
   }
 
+  /** The command that runs a daemon in the foreground. */
+  command(kind: DaemonKind, id: string, options: readonly string[] = []): ReturnType<CephPrograms> {
+    return this.programsOf(kind, id)(`ceph-${kind}`, this.argsOf(kind, id, ['-f', ...options]))
+  }
+
   start(kind: DaemonKind, id: string, options: readonly string[] = []): void {
-    const args = this.argsOf(kind, id, ['-f', ...options])
-    const command = this.programsOf(kind, id)(`ceph-${kind}`, args)
-    this.children.set(`${kind}.${id}`, spawn(...command, { stdio: 'ignore' }))
+    this.children.set(`${kind}.${id}`, spawn(...this.command(kind, id, options), { stdio: 'ignore' }))
   }
 
   kill(kind: DaemonKind, id: string, signal: NodeJS.Signals = 'SIGKILL'): void {

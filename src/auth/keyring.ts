@@ -7,6 +7,7 @@
  *          binary = u8 1, map EntityName → EntityAuth
  * Source:  ceph src/auth/KeyRing.cc, src/common/ConfUtils.cc.
  * Differs (output): the error message for a malformed keyring gives the line number. Ceph prints the offending value, which may be a key.
+ * Differs (accepts): the last line of a keyring needs no line end, and binary keyrings are read in every release. Ceph 20 reads only text.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { decodeFrom, type Reader } from '../codec/reader.ts'
@@ -95,11 +96,10 @@ const NEW_SECTION = { key: NO_KEY, pendingKey: undefined, isSet: false }
 type CurrentSection = Section | 'nobody'
 
 function* parseText(text: string): Work<E.Either<KeyringError, KeyMap>> {
-  const lines = text.split(LINE_END)
   const sections = new Map<string, Section>()
   let current: CurrentSection = 'nobody'
   let nextLineNumber = 1
-  for (const [index, line] of lines.entries()) {
+  for (const line of text.split(LINE_END)) {
     yield 1
     const lineNumber = nextLineNumber
     nextLineNumber += line.split('\n').length
@@ -107,8 +107,11 @@ function* parseText(text: string): Work<E.Either<KeyringError, KeyMap>> {
     const commentStart = indexOfUnescaped(joinedLine, '#;')
     const content = (commentStart < 0 ? joinedLine : joinedLine.slice(0, commentStart)).trimEnd()
     if (content === '') continue
-    if (index === lines.length - 1) return keyringError('cannot parse buffer')
-    const next: E.Either<KeyringError, CurrentSection> = readLine(content, current, sections)
+    // A bare key, as `auth get-key` prints it, ends with `=`, and would pass as a setting of no entity.
+    const isBareValue = line === text && !line.startsWith('[')
+    const next: E.Either<KeyringError, CurrentSection> = isBareValue
+      ? keyringError('cannot parse buffer')
+      : readLine(content, current, sections)
     if (E.isLeft(next)) return keyringError(`${next.left.what} (line ${lineNumber})`)
     current = next.right
     if (current !== 'nobody') sections.set(entityNameKey(current.name), current)

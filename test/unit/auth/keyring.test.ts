@@ -65,7 +65,6 @@ const READ: readonly (readonly [text: string, printed: string])[] = [
 // Texts that `ceph-authtool -l` could not read.
 const UNREADABLE: readonly string[] = [
   'hello',
-  `[client.a]\nkey = ${KEY}`,
   '[client.a]\nkey = AQBNkg\n',
   '[client.a]\nkey = \n',
   '[client.a]\nfoo = x\n',
@@ -93,6 +92,11 @@ describe('a keyring', () => {
       assert(E.isLeft(parseKeyring(Buffer.from(text))))
     })
 
+  it('needs no line end after its last line', () => {
+    const text = '[client.a]\n\tkey = AQDVlwNrcUmoFxAAXOaWD5Zar27LsdlFLsNJSA==\n\tcaps mon = "allow r"'
+    assert.deepEqual(E.map(printKeyring)(parseKeyring(Buffer.from(text))), E.right(`${text}\n`))
+  })
+
   it('is refused with the entity and the line of the error, but without its text', () => {
     const secret = 'AQDVlwNrcUmoFxAAXOaWD5Zar27LsdlFLsNJSA=='
     const refused: readonly (readonly [text: string, what: RegExp])[] = [
@@ -104,7 +108,12 @@ describe('a keyring', () => {
       [`\n[${secret}]\n`, /^bad entity name in keyring \(line 2\)$/],
       [`[client.a]\nkey = "${secret}\n`, /^cannot parse buffer \(line 2\)$/],
       [`[client.a]\n[${secret}\n`, /^cannot parse buffer \(line 2\)$/],
-      [secret, /^cannot parse buffer$/],
+      [secret.slice(0, -2), /^cannot parse buffer \(line 1\)$/],
+      // Truncated files.
+      [`[client.a]\nkey = ${secret.slice(0, -8)}`, /type=key \(line 2\)$/],
+      [`[client.a]\nkey = ${secret}\ncaps osd = "allow rw`, /^cannot parse buffer \(line 3\)$/],
+      // The output of `auth get-key`.
+      [secret, /^cannot parse buffer \(line 1\)$/],
     ]
     for (const [text, what] of refused) {
       const keyring = parseKeyring(Buffer.from(text))

@@ -1,5 +1,5 @@
 /**
- * Checks the syntax of a metadata server capability.
+ * Parses metadata server capabilities.
  *
  * Grammar: cap   = "allow" | grant { ( "," | ";" ) grant }
  *          grant = "allow" spec [ match ] [ network ]
@@ -8,15 +8,28 @@
  *                  newer releases accept any of fsname=, path=, root_squash, uid=, gids= in that order
  * Source:  ceph src/mds/MDSAuthCaps.cc MDSCapParser.
  */
-import { fsName, grantList, optionalNetwork, spaces } from './cap-grammar.ts'
-import { alt, chars, lit, mapOption, opt, type Parser, parsePhrase, sepBy, seq } from './peg.ts'
+import { fsName, grantList, optionalNetwork, spaces, quotedOrEmpty, word } from './cap-grammar.ts'
+import {
+  alt,
+  chars,
+  lit,
+  mapOption,
+  opt,
+  type Parser,
+  parsePhrase,
+  sepBy,
+  seq,
+  after,
+  map,
+  withText,
+} from './peg.ts'
 
 const U32_MAX = 0xffff_ffff
 
-const field = (name: string, value: Parser<unknown>): Parser<unknown> => seq(spaces, lit(`${name}=`), value)
+const field = <A>(name: string, value: Parser<A>): Parser<A> => after(seq(spaces, lit(`${name}=`)), value)
 const number = mapOption(chars(/\d+/y), (digits) => (Number(digits) <= U32_MAX ? Number(digits) : undefined))
 
-const path = field('path', alt(chars(/"[^"]*"/y), chars(/'[^']*'/y), chars(/[a-zA-Z0-9_./-]+/y)))
+const path = field('path', alt(quotedOrEmpty, word))
 const uid = field('uid', number)
 const gids = opt(field('gids', sepBy(number, lit(','))))
 const fs = opt(field('fsname', fsName))
@@ -38,17 +51,54 @@ const match = opt(
 
 // Longer alternatives come first, because the parser does not backtrack once an alternative has matched.
 const SPECS = ['*', 'all', 'rwfps', 'rwps', 'rwfp', 'rwfs', 'rwp', 'rws', 'rwf', 'rw', 'r']
-const spec = seq(spaces, alt(...SPECS.map(lit)))
+const spec = after(spaces, alt(...SPECS.map(lit)))
 
-const capWith = (restrictions: Parser<unknown>): Parser<unknown> =>
-  grantList(seq(lit('allow'), spec, restrictions, optionalNetwork))
-const strictCap = capWith(match)
-const relaxedCap = capWith(seq(fs, opt(path), opt(rootSquash), opt(uid), gids))
+export interface MdsGrant {
+  /** The grant as it was written. */
+  readonly text: string
+  readonly flags: string
+  /** Undefined for all file systems. */
+  readonly filesystem: string | undefined
+  /** Without quotes and leading slashes, so the root is the empty string. */
+  readonly path: string
+  readonly hasRootSquash: boolean
+  /** The clauses `uid`, `gids` and `network` as they were written, each with its leading blank. */
+  readonly clientLimits: string
+}
+
+const grant: Parser<MdsGrant> = map(
+  withText(
+    seq(
+      after(lit('allow'), spec),
+      fs,
+      opt(path),
+      opt(rootSquash),
+      withText(seq(opt(uid), gids, optionalNetwork)),
+    ),
+  ),
+  ([text, [flags, filesystem, directory = '', squash, [clientLimits]]]) => ({
+    text,
+    flags: flags === 'all' ? '*' : flags,
+    filesystem,
+    path: directory.replace(/^[/]+/, ''),
+    hasRootSquash: squash !== undefined,
+    clientLimits,
+  }),
+)
+
+const strictCap = grantList(seq(lit('allow'), spec, match, optionalNetwork))
+const relaxedCap = grantList(grant)
+
+/** Returns undefined for an invalid capability. A bare `allow` is valid only on its own, so it is returned in its long form. */
+export const parseMdsGrants = (text: string): readonly MdsGrant[] | undefined => {
+  const parsed = parsePhrase(relaxedCap, text === 'allow' ? 'allow rwps' : text)
+  return parsed._tag === 'Parsed' ? parsed.value : undefined
+}
 
 /** Returns Ceph's error message for an invalid capability, otherwise undefined. */
 export const checkMdsCap = (text: string, allowsAnyRestrictions = false): string | undefined => {
   if (text === 'allow') return undefined
-  const parsed = parsePhrase(allowsAnyRestrictions ? relaxedCap : strictCap, text)
+  const parsed = parsePhrase<unknown>(allowsAnyRestrictions ? relaxedCap : strictCap, text)
   return parsed._tag === 'Parsed'
     ? undefined
     : `mds capability parse failed, stopped at '${parsed.rest}' of '${text}'`

@@ -43,6 +43,14 @@ export const mapOption =
     return result === undefined || value === undefined ? undefined : [value, result[1]]
   }
 
+/** Returns the matched text together with the value. */
+export const withText =
+  <A>(parser: Parser<A>): Parser<readonly [text: string, value: A]> =>
+  (text, at) => {
+    const result = parser(text, at)
+    return result === undefined ? undefined : [[text.slice(at, result[1]), result[0]], result[1]]
+  }
+
 type ParserValues<P extends readonly Parser<unknown>[]> = {
   readonly [I in keyof P]: P[I] extends Parser<infer A> ? A : never
 }

@@ -5,6 +5,7 @@
  * Source: ceph src/mon/AuthMonitor.cc prepare_command, "fs authorize".
  */
 import * as E from 'fp-ts/lib/Either.js'
+import { checkMdsCap } from '../../../auth/cap/mds-cap-grammar.ts'
 import type { CapsMap } from '../../../auth/entity-auth.ts'
 import { authOf } from '../../../auth/key-server.ts'
 import { type EntityName, printEntityName } from '../../../codec/type/entity-name.ts'
@@ -82,11 +83,23 @@ const requestedCaps = (
   ])
 }
 
-const fsCapsOf = (caps: ReadonlyMap<string, string>): FsCaps => ({
-  mon: caps.get('mon') ?? '',
-  osd: caps.get('osd') ?? '',
-  mds: caps.get('mds') ?? '',
-})
+const fsCapsOf = (caps: CapsMap): FsCaps => {
+  const texts = new Map(capsTexts(caps))
+  return { mon: texts.get('mon') ?? '', osd: texts.get('osd') ?? '', mds: texts.get('mds') ?? '' }
+}
+
+const mergeCaps = (
+  context: Context,
+  existing: CapsMap,
+  requested: CapsMap,
+): E.Either<CommandReply, CapsMap> => {
+  const [held, added] = [fsCapsOf(existing), fsCapsOf(requested)]
+  const merged = withFsCaps(held, added)
+  if (merged === undefined)
+    return invalidArgument(checkMdsCap(added.mds, true) ?? checkMdsCap(held.mds, true) ?? '')
+  const checked = validateCaps(context, ['mon', merged.mon, 'osd', merged.osd, 'mds', merged.mds])
+  return E.isLeft(checked) ? checked : E.right(new Map([...existing, ...checked.right]))
+}
 
 const capsDifferError = (name: EntityName): CommandReply => {
   const entity = printEntityName(name)
@@ -115,9 +128,7 @@ export const fsAuthorize = serviceCommand({
     if (E.isLeft(caps)) return caps
     const auth = authOf(keysOf(context), name.right)
     if (auth !== undefined && context.release >= SINCE.mergedFsCaps) {
-      const existing = new Map(capsTexts(auth.caps))
-      const mergedFsCaps = withFsCaps(fsCapsOf(existing), fsCapsOf(new Map(capsTexts(caps.right))))
-      const mergedCaps = validateCaps(context, [...existing, ...Object.entries(mergedFsCaps)].flat())
+      const mergedCaps = mergeCaps(context, auth.caps, caps.right)
       if (E.isLeft(mergedCaps)) return mergedCaps
       if (differingCap(auth.caps, mergedCaps.right) === undefined)
         return replied(request, done(`no update for caps of ${printEntityName(name.right)}`))

@@ -72,4 +72,49 @@ describe('fs authorize, for an entity that has access already', () => {
     authorize(harness, 'a', '/', 'rw')
     assert.equal(authorize(harness, 'b', '/', 'rw').code, -22)
   })
+
+  const holding = (mds: string, osd = 'allow rw tag cephfs data=a') => {
+    const harness = cluster()
+    const caps = ['mon', 'allow r fsname=a', 'osd', osd, 'mds', mds]
+    assert.equal(harness.command({ prefix: 'auth add', entity: 'client.x', caps }).code, 0)
+    return harness
+  }
+
+  it('keeps a writable grant of any form, and its object writes', () => {
+    for (const grant of [
+      'allow rw fsname=a path=/a uid=7 gids=7,8',
+      'allow rw uid=7 gids=7,8,9',
+      'allow rwp fsname=a path=/a root_squash uid=7',
+      'allow all fsname=a network 127.0.0.0/8',
+      'allow *  fsname=a path="/a b, c; d"',
+      "allow rws path='/a b'",
+    ]) {
+      const [mds, , osd] = capsIn(authorize(holding(grant), 'a', '/b', 'r').data.toString())
+      assert.deepEqual([mds, osd], [`${grant}, allow r fsname=a path=/b`, 'allow rw tag cephfs data=a'])
+    }
+    const [mds] = capsIn(authorize(holding('allow'), 'a', '/b', 'r').data.toString())
+    assert.equal(mds, 'allow rwps, allow r fsname=a path=/b')
+  })
+
+  it('changes the flags of a restricted grant, and lifts no restriction', () => {
+    for (const limits of ['uid=7 gids=7,8', 'root_squash uid=7', 'network 10.0.0.0/8']) {
+      const harness = holding(`allow rw fsname=a path="//a" ${limits};allow r fsname=b`)
+      assert.equal(authorize(harness, 'a', '/a', 'rw').text, 'no update for caps of client.x')
+      const [mds, , osd] = capsIn(authorize(harness, 'a', '/a', 'r').data.toString())
+      assert.deepEqual(
+        [mds, osd],
+        [`allow r fsname=a path=/a ${limits}, allow r fsname=b`, 'allow r tag cephfs data=a'],
+      )
+    }
+  })
+
+  it('gives no object writes for a read-only path, and keeps a grant for a namespace', () => {
+    const held = 'allow rw namespace=n tag cephfs data=a'
+    const [, , osd] = capsIn(authorize(holding('allow rw', held), 'a', '/b', 'r').data.toString())
+    assert.equal(osd, `${held}, allow r tag cephfs data=a`)
+  })
+
+  it('allows object writes for the flag `*`', () => {
+    assert.equal(capsIn(authorize(cluster(), 'a', '/', '*').data.toString())[2], 'allow rw tag cephfs data=a')
+  })
 })

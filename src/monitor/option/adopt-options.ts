@@ -5,10 +5,10 @@ import { scheduleScrub } from '../scrub/scrub.ts'
 import type { Turn } from '../turn.ts'
 
 export const adoptOptions = (turn: Turn<'option'>, options: Options): void => {
-  const { config, healthLog, scrub } = turn.state
+  const { config, phase, scrub } = turn.state
   turn.update({ config: { ...config, options } })
   const isChanged = (name: string): boolean => config.options.text(name) !== options.text(name)
-  if (HEALTH_LOG_OPTIONS.some(isChanged) && healthLog.overall !== undefined) scheduleOverallHealth(turn)
+  if (HEALTH_LOG_OPTIONS.some(isChanged) && phase === 'leader') scheduleOverallHealth(turn)
   if (isChanged('mon_scrub_interval') && scrub === undefined) scheduleScrub(turn)
 }
 

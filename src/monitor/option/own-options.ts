@@ -6,6 +6,7 @@
  * Source: ceph src/mon/ConfigMonitor.cc ConfigMonitor::load_config; src/common/config.cc md_config_t::set_mon_vals.
  */
 import { MONITOR_PATH_OPTIONS, PATH_OPTION_HINT } from '../../config/guarded-option.ts'
+import { IGNORED_OPTIONS } from '../../config/option.ts'
 import type { OptionError } from '../../config/options.ts'
 import type { ServiceStates } from '../../service/contract.ts'
 import { ownConfig } from '../../service/config/entity-config.ts'
@@ -41,9 +42,10 @@ export const adoptOwnConfig = (turn: Turn<'option'>, before: ServiceStates): voi
   const previousValues = ownConfig(before, name, host)
   for (const [option, value] of values) {
     if (previousValues.get(option) === value) continue
-    const notice = MONITOR_PATH_OPTIONS.has(option)
-      ? `${option} of the configuration database is ignored: ${PATH_OPTION_HINT}`
-      : storedOptionNotice('mon', option, value, release)
+    const notice =
+      MONITOR_PATH_OPTIONS.has(option) && !IGNORED_OPTIONS.has(option)
+        ? `${option} of the configuration database is ignored: ${PATH_OPTION_HINT}`
+        : storedOptionNotice('mon', option, value, release)
     if (notice !== undefined) turn.log(0, notice)
   }
   adoptOptions(turn, options)

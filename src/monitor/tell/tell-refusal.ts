@@ -4,7 +4,7 @@
  * requires the right to change keys.
  */
 import { MONITOR_PATH_OPTIONS, PATH_OPTION_HINT } from '../../config/guarded-option.ts'
-import { OPTIONS } from '../../config/option.ts'
+import { OPTIONS, IGNORED_OPTIONS } from '../../config/option.ts'
 import { refuseLoginOptions } from '../../service/config/login-option.ts'
 import type { Command, CommandReply, Session } from '../../service/contract.ts'
 import { ERRNO, printErrno } from '../../service/errno.ts'
@@ -19,7 +19,7 @@ export const whyTellRefused = (
   const names = changedOptions?.(args) ?? []
   // Path options that are read only at startup need no check here: the command itself refuses them, for every caller.
   const path = names.find((name) => MONITOR_PATH_OPTIONS.has(name) && OPTIONS.get(name)?.runtime === true)
-  return path === undefined
-    ? refuseLoginOptions(session, names)
-    : failed(ERRNO.EPERM, `error setting '${path}': ${printErrno(ERRNO.EPERM)}: ${PATH_OPTION_HINT}`)
+  if (path === undefined) return refuseLoginOptions(session, names)
+  const hint = IGNORED_OPTIONS.has(path) ? "it has no effect on Monclave's monitors" : PATH_OPTION_HINT
+  return failed(ERRNO.EPERM, `error setting '${path}': ${printErrno(ERRNO.EPERM)}: ${hint}`)
 }

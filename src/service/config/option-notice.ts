@@ -123,5 +123,7 @@ export const storedOptionNotice = (
   const isLocal =
     MONITOR_PATH_OPTIONS.has(name) ||
     (SURPRISING_STARTUP_OPTION.test(name) && !isReadFromDatabase(name, release))
-  return isLocal ? `${name} is stored, but ${PATH_OPTION_HINT}` : optionNotice(name, text)
+  return isLocal && !IGNORED_OPTIONS.has(name)
+    ? `${name} is stored, but ${PATH_OPTION_HINT}`
+    : optionNotice(name, text)
 }

@@ -30,4 +30,24 @@ describe('health in the cluster log', () => {
       'Health check update: noout,noscrub flag(s) set (OSDMAP_FLAGS)',
     ])
   })
+
+  for (const [size, before] of [
+    [1, '600'],
+    [3, '0'],
+  ] as const)
+    it(`follows a change of the interval from ${before} s in a quorum of ${size}`, () => {
+      const quorum = new SimulatedQuorum({ size, seed: 1 })
+      const setInterval = (value: string) =>
+        quorum.ask(0, { prefix: 'config set', who: 'mon', name: 'mon_health_to_clog_interval', value })
+      quorum.startAll()
+      quorum.until(() => quorum.isQuorum(...quorum.mons.keys()))
+      setInterval(before)
+      quorum.crash(0)
+      quorum.start(0)
+      quorum.until(() => quorum.isQuorum(...quorum.mons.keys()))
+      setInterval('3')
+      quorum.wait(15_000)
+      const { data } = quorum.ask(0, { prefix: 'log last', num: 100 })
+      assert.ok(data.split('overall HEALTH_').length > 3, data)
+    })
 })

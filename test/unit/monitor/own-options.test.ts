@@ -45,6 +45,16 @@ const linesAbout = (quorum: SimulatedQuorum, name = OPTION): readonly string[] =
   quorum.log.filter((line) => line.includes(name))
 
 describe('a monitor’s options for file paths', () => {
+  it('are not referred to ceph.conf if they are ignored there too', () => {
+    const quorum = alone()
+    const name = 'mon_rocksdb_options'
+    assert.deepEqual(ask(quorum, set('mon', name, 'a=b')), [
+      0,
+      `${name} has no effect on Monclave's monitors`,
+    ])
+    assert.match(linesAbout(quorum, name).join(), /^[^,]* has no effect on Monclave's monitors$/)
+  })
+
   it('ignore the configuration database, which still stores the values', () => {
     const quorum = alone()
     const before = valueOf(quorum)

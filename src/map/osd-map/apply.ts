@@ -188,6 +188,7 @@ const applyRemainingFields = (map: OsdMap, inc: Incremental) => ({
   erasureCodeProfiles: withProfiles(map, inc),
   blocklist: withBlocklist(map.blocklist, inc.newBlocklist, inc.oldBlocklist),
   rangeBlocklist: withBlocklist(map.rangeBlocklist, inc.newRangeBlocklist, inc.oldRangeBlocklist),
+  allowCrimson: inc.newAllowCrimson ?? map.allowCrimson ?? false,
   crushNodeFlags: withFlags(map.crushNodeFlags, inc.newCrushNodeFlags),
   deviceClassFlags: withFlags(map.deviceClassFlags, inc.newDeviceClassFlags),
   clusterSnapshot: inc.clusterSnapshot,

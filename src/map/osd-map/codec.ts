@@ -40,6 +40,7 @@ const CLIENT_V_REEF = 10
 const OSD_V = 9
 const OSD_V_STRETCH = 10
 const OSD_V_RANGE_BLOCKLIST = 11
+const OSD_V_CRIMSON = 12
 const CRC_BYTES = 4
 const NO_ELEMENTS = Buffer.alloc(4)
 
@@ -112,6 +113,7 @@ const decodeVerified = (bytes: Buffer, options: DecodeOptions): E.Either<DecodeE
   })(decodeWhole((r) => decodeWithOptions(r, options), bytes))
 
 const osdSectionVersion = (map: OsdMap): number => {
+  if (map.allowCrimson === true) return OSD_V_CRIMSON
   if (map.rangeBlocklist.size > 0) return OSD_V_RANGE_BLOCKLIST
   return map.stretchMode.enabled ? OSD_V_STRETCH : OSD_V
 }
@@ -190,6 +192,7 @@ const encodeOsdSectionTail = (w: Writer, map: OsdMap): void => {
   const version = osdSectionVersion(map)
   if (version >= OSD_V_STRETCH) encodeStretchMode(w, map.stretchMode)
   if (version >= OSD_V_RANGE_BLOCKLIST) field.encodeBlocklist(w, map.rangeBlocklist)
+  if (version >= OSD_V_CRIMSON) w.bool(true)
 }
 
 const encodeStretchMode = (w: Writer, stretch: StretchMode): void => {
@@ -213,7 +216,7 @@ const decodeWithOptions = (r: Reader, options: DecodeOptions): OsdMap =>
   r.versioned(8, (structV) => {
     if (!r.failed && structV < 8) r.bad(`unsupported OSDMap version ${structV}`)
     const clientPart = r.versioned(CLIENT_V_REEF, (clientV) => decodeClientSection(r, clientV, options))
-    const osdPart = r.versioned(OSD_V_RANGE_BLOCKLIST, (osdV) => decodeOsdSection(r, osdV, options))
+    const osdPart = r.versioned(OSD_V_CRIMSON, (osdV) => decodeOsdSection(r, osdV, options))
     r.u32()
     const map = joinSections(r, clientPart, osdPart)
     if (options.previous !== undefined) recordChangedCopy(options.previous.osds, map.osds)
@@ -314,6 +317,7 @@ const decodeOsdSection = (r: Reader, structV: number, { previous }: DecodeOption
       deviceClassFlags: field.decodeU32ById(r),
       stretchMode: structV >= OSD_V_STRETCH ? decodeStretchMode(r) : NO_STRETCH_MODE,
       rangeBlocklist: structV >= OSD_V_RANGE_BLOCKLIST ? field.decodeBlocklist(r) : new Map<never, never>(),
+      allowCrimson: structV >= OSD_V_CRIMSON && r.bool(),
     },
   }
 }

@@ -73,6 +73,7 @@ const headLines = (map: OsdMap): readonly string[] => {
         ]
       : []),
     ...(map.clusterSnapshot === '' ? [] : [`cluster_snapshot ${map.clusterSnapshot}`]),
+    ...(map.allowCrimson === true ? ['allow_crimson=true'] : []),
   ]
 }
 

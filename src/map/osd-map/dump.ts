@@ -41,8 +41,7 @@ export function* osdMapDump(map: OsdMap, release: number = RELEASE.pacific): Wor
     require_min_compat_client: releaseName(map.requireMinCompatClient),
     min_compat_client: releaseName(minCompatClient(map)),
     require_osd_release: releaseName(map.requireOsdRelease),
-    // Monclave never lets Crimson OSDs boot.
-    ...(release >= SINCE.readBalance ? { allow_crimson: false } : {}),
+    ...(release >= SINCE.readBalance ? { allow_crimson: map.allowCrimson === true } : {}),
     pools: sortedEntries(map.pools, byBigint).map(([id, pool]) => ({
       pool: id,
       pool_name: map.poolNames.get(id) ?? '<unknown>',

@@ -27,6 +27,9 @@ const CLIENT_V_REEF = 9
 const OSD_V = 9
 const OSD_V_STRETCH = 10
 const OSD_V_RANGE_BLOCKLIST = 11
+const OSD_V_CRIMSON = 12
+/** The values of `mutate_allow_crimson`. */
+const CRIMSON_CHANGES = [undefined, true, false]
 const CRC_BYTES = 4
 
 /** Encodes `inc`. `fullCrc` is the checksum of the resulting full map; see `osdMapCrc`. */
@@ -72,6 +75,7 @@ const changesRangeBlocklist = (inc: Incremental): boolean =>
   inc.newRangeBlocklist.size > 0 || inc.oldRangeBlocklist.length > 0
 
 const osdSectionVersion = (inc: Incremental): number => {
+  if (inc.newAllowCrimson !== undefined) return OSD_V_CRIMSON
   if (changesRangeBlocklist(inc)) return OSD_V_RANGE_BLOCKLIST
   return inc.changeStretchMode ? OSD_V_STRETCH : OSD_V
 }
@@ -138,6 +142,7 @@ const encodeOsdSection = (w: Writer, inc: Incremental): void => {
     field.encodeBlocklist(w, inc.newRangeBlocklist)
     w.array(inc.oldRangeBlocklist, field.encodeAddrKey)
   }
+  if (version >= OSD_V_CRIMSON) w.u8(CRIMSON_CHANGES.indexOf(inc.newAllowCrimson))
 }
 
 const encodeStretchChange = (w: Writer, inc: Incremental): void => {
@@ -154,7 +159,7 @@ export const decodeIncremental = (r: Reader): Incremental =>
   r.versioned(8, (structV) => {
     if (!r.failed && structV < 8) r.bad(`unsupported OSDMap::Incremental version ${structV}`)
     const clientPart = r.versioned(CLIENT_V_REEF, (clientV) => decodeClientSection(r, clientV))
-    const osdPart = r.versioned(OSD_V_RANGE_BLOCKLIST, (osdV) => decodeOsdSection(r, osdV))
+    const osdPart = r.versioned(OSD_V_CRIMSON, (osdV) => decodeOsdSection(r, osdV))
     r.u32()
     r.u32()
     return { ...clientPart, ...osdPart }
@@ -228,6 +233,7 @@ const decodeOsdSection = (r: Reader, structV: number) => {
     ...(structV >= OSD_V_STRETCH ? decodeStretchChange(r) : NO_STRETCH_CHANGE),
     newRangeBlocklist: hasRangeBlocklist ? field.decodeBlocklist(r) : new Map<never, never>(),
     oldRangeBlocklist: hasRangeBlocklist ? r.array(field.decodeAddrKey) : [],
+    ...(structV >= OSD_V_CRIMSON && { newAllowCrimson: CRIMSON_CHANGES[r.u8()] }),
   }
 }
 

@@ -63,6 +63,7 @@ export interface Incremental {
   readonly oldBlocklist: readonly AddrKey[]
   readonly newRangeBlocklist: ReadonlyMap<AddrKey, Utime>
   readonly oldRangeBlocklist: readonly AddrKey[]
+  readonly newAllowCrimson?: boolean | undefined
   readonly clusterSnapshot: string
   readonly newUuid: ReadonlyMap<number, string>
   readonly newXinfo: ReadonlyMap<number, OsdXinfo>

@@ -99,6 +99,8 @@ export interface OsdMap {
   /** Address → when the entry expires. */
   readonly blocklist: ReadonlyMap<AddrKey, Utime>
   readonly rangeBlocklist: ReadonlyMap<AddrKey, Utime>
+  /** Whether crimson OSDs may boot. */
+  readonly allowCrimson?: boolean
   readonly clusterSnapshotEpoch: number
   readonly clusterSnapshot: string
   readonly nearfullRatio: number
@@ -140,6 +142,7 @@ export const emptyOsdMap = (crush: CrushMap): OsdMap => ({
   lastInChange: UTIME_ZERO,
   blocklist: new Map(),
   rangeBlocklist: new Map(),
+  allowCrimson: false,
   clusterSnapshotEpoch: 0,
   clusterSnapshot: '',
   nearfullRatio: 0,

@@ -1,13 +1,13 @@
 /**
  * `osd set-allow-crimson`: lets crimson OSDs join the cluster.
  *
- * Differs (refuses): crimson OSDs are never admitted: `osd set-allow-crimson` fails as in Ceph without that experimental feature.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_impl.
  */
 import { RELEASE } from '../../../codec/type/release.ts'
 import { serviceCommand } from '../../command.ts'
 import { ERRNO } from '../../errno.ts'
-import { replied, failed } from '../../reply.ts'
+import { done, failed, prepared, replied } from '../../reply.ts'
+import { withInc } from '../pending.ts'
 
 export const osdSetAllowCrimson = serviceCommand({
   service: 'osdmap',
@@ -16,16 +16,25 @@ export const osdSetAllowCrimson = serviceCommand({
   help: 'Allow crimson-osds to boot and join the cluster.  Note, crimson-osd is not yet considered stable and may crash or cause data loss -- should be avoided outside of testing and development.  This setting is irrevocable',
   module: 'osd',
   perms: 'rw',
-  update: (_context, _pendings, request) =>
-    replied(
-      request,
-      failed(
-        ERRNO.EPERM,
-        'This command will allow usage of crimson-osd osd daemons.  ' +
-          'crimson-osd is not considered stable and will likely cause crashes or data corruption.  ' +
-          'At this time, crimson-osd is mainly useful for performance evaluation, testing, and development.  ' +
-          "If you are sure, add --yes-i-really-mean-it and add 'crimson' to the experimental features config.  " +
-          'This setting is irrevocable.',
-      ),
-    ),
+  update: ({ options, committed }, { osdmap }, request, { args }) => {
+    const isEnabled = options
+      .string('enable_experimental_unrecoverable_data_corrupting_features')
+      .split(/[;,= \t]+/)
+      .some((name) => name === 'crimson' || name === '*')
+    if (!isEnabled || args.yes_i_really_mean_it !== true)
+      return replied(
+        request,
+        failed(
+          ERRNO.EPERM,
+          'This command will allow usage of crimson-osd osd daemons.  ' +
+            'crimson-osd is not considered stable and will likely cause crashes or data corruption.  ' +
+            'At this time, crimson-osd is mainly useful for performance evaluation, testing, and development.  ' +
+            "If you are sure, add --yes-i-really-mean-it and add 'crimson' to the experimental features config.  " +
+            'This setting is irrevocable.',
+        ),
+      )
+    return committed.osdmap.map.allowCrimson === true
+      ? replied(request, done())
+      : prepared(request, { osdmap: withInc(osdmap, { newAllowCrimson: true }) }, done())
+  },
 })

@@ -12,6 +12,7 @@ import { EMPTY_POOL, type Pool } from '../../../map/osd-map/pool.ts'
 import { poolOptionKey, type PoolOptions, type PoolOptionValue } from '../../../map/osd-map/pool-option.ts'
 import { SINCE } from '../../../map/release-rule.ts'
 import type { CommandReply, Context } from '../../contract.ts'
+import { RELEASE } from '../../../codec/type/release.ts'
 import { ERRNO } from '../../errno.ts'
 import { failed } from '../../reply.ts'
 import type { ErasurePoolSettings } from '../erasure/erasure-pool.ts'
@@ -169,12 +170,6 @@ const buildPool = (
   shape: PoolLayout,
   expectedNumObjects: number,
 ): PlanResult<Pool> => {
-  // Monclave never allows crimson; see set-allow-crimson.ts. Source: ceph src/mon/OSDMonitor.cc prepare_new_pool (18).
-  if (context.options.bool('osd_pool_default_crimson'))
-    return refuse(
-      ERRNO.EINVAL,
-      'set-allow-crimson must be set to create a pool with the crimson flag: unset osd_pool_default_crimson',
-    )
   const refusal =
     checkPgNum(context, { ...shape, id: undefined, pgNum }) ??
     checkRuleFits(context, shape.crushRule, shape.type, shape.size)
@@ -220,7 +215,27 @@ export const resolvePgCounts = (context: Context, args: NewPoolRequest): PlanRes
         ERRNO.ERANGE,
         `'pgp_num' must be greater than 0 and lower or equal than 'pg_num', which in this case is ${pgNum}`,
       )
-    : E.right({ pgNum, pgpNum })
+    : (checkCrimson(context, args) ?? E.right({ pgNum, pgpNum }))
+}
+
+const isCrimson = ({ options, release }: Context): boolean =>
+  release >= RELEASE.reef && options.bool('osd_pool_default_crimson')
+
+/** A pool for crimson OSDs needs the osdmap's flag, and a constant number of PGs. */
+const checkCrimson = (
+  context: Context,
+  { autoscale_mode: mode = '' }: NewPoolRequest,
+): PlanResult<never> | undefined => {
+  if (!isCrimson(context)) return undefined
+  const invalid = (why: string) =>
+    refuse(ERRNO.EINVAL, `${why} (--crimson specified or osd_pool_default_crimson set)`)
+  if (mode !== '' && mode !== 'off')
+    return invalid(
+      "crimson-osd does not support changing pg_num or pgp_num, pg_autoscale_mode must be set to 'off'",
+    )
+  return context.committed.osdmap.map.allowCrimson === true
+    ? undefined
+    : invalid('set-allow-crimson must be set to create a pool with the crimson flag')
 }
 
 // The PG counts that a pool is created with. A large pool starts with mon_osd_max_initial_pgs PGs and is split once they are created.
@@ -242,7 +257,9 @@ const modeNumber = (name: string): number | undefined => {
 }
 
 const autoscaleMode = (context: Context, requested = ''): number =>
-  modeNumber(requested) ?? modeNumber(context.options.string('osd_pool_default_pg_autoscale_mode')) ?? 0
+  modeNumber(isCrimson(context) ? 'off' : requested) ??
+  modeNumber(context.options.string('osd_pool_default_pg_autoscale_mode')) ??
+  0
 
 const MICRO = 1_000_000
 
@@ -261,6 +278,7 @@ const poolDefaults = (context: Context, bulk: boolean): Pool => {
       flag('osd_pool_default_flag_nopgchange', POOL_FLAG.NOPGCHANGE) |
       flag('osd_pool_default_flag_nosizechange', POOL_FLAG.NOSIZECHANGE) |
       (bulk ? POOL_FLAG.BULK : flag('osd_pool_default_flag_bulk', POOL_FLAG.BULK)) |
+      (isCrimson(context) ? POOL_FLAG.CRIMSON | POOL_FLAG.NOPGCHANGE : 0n) |
       POOL_FLAG.CREATING,
     useGmtHitset: options.bool('osd_pool_use_gmt_hitset'),
     cacheTargetDirtyRatioMicro: micro('osd_pool_default_cache_target_dirty_ratio'),

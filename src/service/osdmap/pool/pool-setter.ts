@@ -216,6 +216,13 @@ const flagSetter =
   (pool, input) =>
     withBool(input, (isSet) => E.right({ ...pool, flags: isSet ? pool.flags | bit : pool.flags & ~bit }))
 
+const setNoPgChange: PoolSetter = (pool, input) =>
+  withBool(input, (isSet) =>
+    !isSet && hasFlag(pool, POOL_FLAG.CRIMSON)
+      ? refuse(ERRNO.EINVAL, 'cannot clear FLAG_NOPGCHANGE on a crimson pool')
+      : flagSetter(POOL_FLAG.NOPGCHANGE)(pool, input),
+  )
+
 const setHashpspool: PoolSetter = (pool, input) =>
   input.sure
     ? flagSetter(POOL_FLAG.HASHPSPOOL)(pool, input)
@@ -309,7 +316,7 @@ export const POOL_SETTERS: ReadonlyMap<string, PoolSetter> = new Map<string, Poo
   ['pg_autoscale_mode', setAutoscaleMode],
   ['crush_rule', setCrushRule],
   ['nodelete', flagSetter(POOL_FLAG.NODELETE)],
-  ['nopgchange', flagSetter(POOL_FLAG.NOPGCHANGE)],
+  ['nopgchange', setNoPgChange],
   ['nosizechange', flagSetter(POOL_FLAG.NOSIZECHANGE)],
   ['write_fadvise_dontneed', flagSetter(POOL_FLAG.WRITE_FADVISE_DONTNEED)],
   ['noscrub', flagSetter(POOL_FLAG.NOSCRUB)],

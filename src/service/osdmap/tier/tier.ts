@@ -45,6 +45,12 @@ export const checkBecomeTier = (
   tier: NamedPool,
 ): CommandReply | undefined => {
   const nameOf = (id: bigint): string => map.poolNames.get(id) ?? '<unknown>'
+  const crimson = [tier, base].find(({ pool }) => (pool.flags & POOL_FLAG.CRIMSON) !== 0n)
+  if (crimson !== undefined)
+    return failed(
+      ERRNO.EINVAL,
+      `pool '${crimson.name}' is a crimson pool, tiering features are not supported`,
+    )
   if (isPoolInUse(pendings.mdsmap.map, tier.id))
     return failed(ERRNO.EBUSY, `pool '${tier.name}' is in use by CephFS`)
   if (base.pool.tiers.has(tier.id)) return done(tierAddedText(base, tier))

@@ -4,7 +4,7 @@
  * Grammar: versioned 10/5 or 11/5 { uuid cluster, i32 whoami, u32 current epoch, u32 oldest map, u32 newest map, f64 weight,
  *          CompatSet, u32 clean thru, u32 mounted, uuid osd, u32 0, map i64 → u32 (empty), u32 purged snaps last (9),
  *          utime last purged snaps scrub (9), u32 map trim lower bound (10), map u32 → u32 maps (11) }. A number in
- *          parentheses is the first version that has the field.
+ *          parentheses is the first version that has the field. Version 11 writes 0 for the oldest and newest map, which follow from `maps`.
  * Source: ceph src/osd/osd_types.cc OSDSuperblock::encode; 16.2.15 writes version 10, 20.2.4 version 11.
  */
 import type { Reader } from '../reader.ts'
@@ -19,6 +19,7 @@ export interface OsdSuperblock {
   readonly whoami: number
   readonly currentEpoch: number
   readonly oldestMap: number
+  /** 0 for an OSD with an empty store, whose earlier data the monitor then declares lost. */
   readonly newestMap: number
   readonly weight: number
   readonly compatFeatures: CompatSet
@@ -55,14 +56,20 @@ export const decodeOsdSuperblock = (r: Reader): OsdSuperblock =>
     }
     r.u32()
     r.map(r.i64, r.u32)
-    return {
+    const superblock = {
       ...head,
       purgedSnapsLast: structV >= 9 ? r.u32() : 0,
       lastPurgedSnapsScrub: structV >= 9 ? decodeUtime(r) : UTIME_ZERO,
       mapTrimLowerBound: structV >= SUPERBLOCK_V ? r.u32() : 0,
-      ...(structV >= SUPERBLOCK_V_MAPS
-        ? { mapsHeld: r.array((item) => [item.u32(), item.u32()] as const) }
-        : {}),
+    }
+    if (structV < SUPERBLOCK_V_MAPS) return superblock
+    const mapsHeld = r.array((item) => [item.u32(), item.u32()] as const)
+    const [first, last] = [mapsHeld[0], mapsHeld.at(-1)]
+    return {
+      ...superblock,
+      mapsHeld,
+      oldestMap: first?.[0] ?? 0,
+      newestMap: last === undefined ? 0 : last[0] + last[1] - 1,
     }
   })
 
@@ -71,8 +78,8 @@ export const encodeOsdSuperblock = (w: Writer, sb: OsdSuperblock): void =>
     encodeUuid(w, sb.clusterFsid)
     w.i32(sb.whoami)
     w.u32(sb.currentEpoch)
-    w.u32(sb.oldestMap)
-    w.u32(sb.newestMap)
+    w.u32(sb.mapsHeld === undefined ? sb.oldestMap : 0)
+    w.u32(sb.mapsHeld === undefined ? sb.newestMap : 0)
     w.f64(sb.weight)
     encodeCompatSet(w, sb.compatFeatures)
     w.u32(sb.cleanThru)

@@ -4,11 +4,11 @@
  */
 import { withEntry } from '../../../../base/ordered.ts'
 import { OSD_STATE } from '../../../../map/osd-map/constant.ts'
-import { osdExists, osdOf } from '../../../../map/osd-map/osd-map.ts'
+import { osdExists, osdOf, osdIsUp } from '../../../../map/osd-map/osd-map.ts'
 import { ignoreRequest, rejectAsInvalid } from '../../../effects.ts'
 import { withInc } from '../../pending.ts'
 import { type MessageHandler, NEEDS_UPDATE } from '../../../message-handler.ts'
-import { replyWithMaps, isUpAtSender, osdOfRequest, proposeWithMaps } from '../../message/sender.ts'
+import { replyWithMaps, isKnownSender, osdOfRequest, proposeWithMaps } from '../../message/sender.ts'
 import type { MOSDFull } from '../../../../message/osd-full.ts'
 
 const FULL_STATE_MASK = OSD_STATE.NEARFULL | OSD_STATE.BACKFILLFULL | OSD_STATE.FULL
@@ -18,7 +18,10 @@ export const osdFull: MessageHandler<MOSDFull> = {
     const { map } = context.committed.osdmap
     const osd = osdOfRequest(request)
     if (!osdExists(map, osd)) return ignoreRequest(request)
-    if (!isUpAtSender(map, osd, request)) return ignoreRequest(request)
+    // A restarted OSD does not boot until the map has its fullness, so a new process is heard while the OSD is down.
+    // Source: ceph src/osd/OSD.cc OSD::_preboot.
+    const isCurrentProcess = osdIsUp(map, osd) === isKnownSender(map, osd, request)
+    if (!isCurrentProcess) return ignoreRequest(request)
     if ((m.state & ~FULL_STATE_MASK) !== 0)
       return rejectAsInvalid(request, `it sent the unknown full state ${m.state}`)
     return (osdOf(map, osd).state & FULL_STATE_MASK) === m.state

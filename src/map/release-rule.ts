@@ -41,6 +41,8 @@ export const SINCE = {
   readBalance: RELEASE.reef,
   /** The error message for a CRUSH rule that is in use uses the word `rule`, not `ruleset`. */
   ruleInUseText: RELEASE.reef,
+  /** A repeated `osd crush rename-bucket` makes no new epoch. */
+  quietRepeatedRename: RELEASE.reef,
   /** An autoscaled pool starts with one PG. */
   autoscaledFromOnePg: RELEASE.reef,
   /** mon_max_pg_per_osd counts the OSDs and pools of one CRUSH rule. */
@@ -85,6 +87,8 @@ export const SINCE = {
   newerMdsFormats: RELEASE.squid,
   /** Read balance scores have a type. */
   readBalanceTypes: RELEASE.squid,
+  /** The devices below all `take` steps of a rule have shares of one total. */
+  jointRuleWeights: RELEASE.squid,
   /** CRUSH has multi-step retry rules, and erasure code profiles can select them. */
   msrRules: RELEASE.squid,
   /** Changing max_mds during a health warning needs confirmation. */
@@ -119,6 +123,8 @@ export const SINCE = {
   overwritesStayOff: RELEASE.tentacle,
   /** The pg_temp of `pg repeer` has the pool's size. */
   paddedRepeer: RELEASE.tentacle,
+  /** A requested pg_temp is compared with the acting set, which lacks the OSDs that are down. */
+  pgTempAgainstActing: RELEASE.tentacle,
   /** The weights of two sites may differ by mon_stretch_max_bucket_weight_delta. */
   stretchWeightDelta: RELEASE.tentacle,
   /** Pools show `is_stretch_pool` and `nonprimary_shards`. */

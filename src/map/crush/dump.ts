@@ -90,6 +90,10 @@ const stepJson = (map: CrushMap, { op, arg1, arg2 }: CrushRule['steps'][number])
       return { op: 'set_choose_tries', num: arg1 }
     case RULE_OP.set_chooseleaf_tries:
       return { op: 'set_chooseleaf_tries', num: arg1 }
+    case RULE_OP.set_msr_descents:
+      return { op: 'set_msr_descents', num: arg1 }
+    case RULE_OP.set_msr_collision_tries:
+      return { op: 'set_msr_collision_tries', num: arg1 }
     case RULE_OP.choose_msr:
       return chooseStepJson('choosemsr')
     default:

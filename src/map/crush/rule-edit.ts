@@ -1,5 +1,6 @@
 /** Adds rules to a CRUSH map. Source: ceph src/crush/CrushWrapper.cc CrushWrapper::add_simple_rule_at. */
-import { type CrushRule, MSR_RULE_TYPE, RULE_OP } from './crush-map.ts'
+import { SINCE } from '../release-rule.ts'
+import { type CrushRule, MSR_RULE_TYPE, RULE_OP, type CrushMap } from './crush-map.ts'
 import type { CrushDraft } from './draft.ts'
 
 interface SimpleRule {
@@ -22,6 +23,19 @@ export type RuleSizes = readonly [min: number, max: number]
 
 /** The size range of new rules in release 17 and later, where a rule applies to pools of any size. */
 export const ANY_SIZE: RuleSizes = [1, 100]
+
+/**
+ * The map as a monitor of `release` hands it out. From release 17 on, old rules get the range ANY_SIZE too: Linux's clients still find no
+ * OSDs for a pool whose size is outside the range. Source: ceph src/crush/CrushWrapper.cc CrushWrapper::encode.
+ */
+export const withSizesOfRelease = (map: CrushMap, release: number): CrushMap => {
+  if (release < SINCE.rulesForAnySize) return map
+  const [minSize, maxSize] = ANY_SIZE
+  return {
+    ...map,
+    rules: map.rules.map((rule) => rule && { ...rule, minSize, maxSize: Math.max(maxSize, rule.maxSize) }),
+  }
+}
 
 // The default pool sizes by rule mode. An indep rule is for erasure-coded pools, which need more OSDs per PG, and so more CRUSH tries.
 const DEFAULT_SIZES = { firstn: [1, 10], indep: [3, 20] } as const

@@ -1,7 +1,7 @@
 /**
  * The share of a rule's data that each device may get.
  *
- * Units: fractions that sum to 1 for each `take` step of the rule; 32-bit floats, as in Ceph.
+ * Units: fractions that sum to 1, for the whole rule if `isJoint`, and otherwise for each `take` step; 32-bit floats, as in Ceph.
  * Source: ceph src/crush/CrushWrapper.cc CrushWrapper::get_rule_weight_osd_map.
  */
 import { byNumber, sortedEntries } from '../../base/ordered.ts'
@@ -10,18 +10,28 @@ import { bucketOf, type CrushMap, itemWeight, RULE_OP } from './crush-map.ts'
 const f32 = Math.fround
 
 /** Device → its share, in the order of device ids; empty when the rule does not exist. */
-export const ruleWeights = (map: CrushMap, ruleId: number): ReadonlyMap<number, number> => {
+export const ruleWeights = (map: CrushMap, ruleId: number, isJoint = false): ReadonlyMap<number, number> => {
   const shares = new Map<number, number>()
-  for (const { op, arg1 } of map.rules[ruleId]?.steps ?? [])
-    if (op === RULE_OP.take)
-      for (const [device, share] of sharesBelow(map, arg1))
-        shares.set(device, f32((shares.get(device) ?? 0) + share))
+  const roots = (map.rules[ruleId]?.steps ?? []).flatMap(({ op, arg1 }) => (op === RULE_OP.take ? arg1 : []))
+  for (const group of isJoint ? [roots] : roots.map((root) => [root]))
+    for (const [device, share] of sharesBelow(map, group))
+      shares.set(device, f32((shares.get(device) ?? 0) + share))
   return new Map(sortedEntries(shares, byNumber))
 }
 
-const sharesBelow = (map: CrushMap, root: number): ReadonlyMap<number, number> => {
-  if (root >= 0) return new Map([[root, 1]])
+const sharesBelow = (map: CrushMap, roots: readonly number[]): ReadonlyMap<number, number> => {
   const weights = new Map<number, number>()
+  let sum = 0
+  for (const root of roots) {
+    // As in Ceph, a step that takes a device replaces the sum.
+    if (root >= 0) weights.set(root, 1)
+    sum = root >= 0 ? 1 : f32(sum + collectWeights(map, root, weights))
+  }
+  return new Map([...weights].map(([device, weight]) => [device, f32(weight / sum)]))
+}
+
+/** Enters the devices below `root` in `weights`, and returns their total. */
+const collectWeights = (map: CrushMap, root: number, weights: Map<number, number>): number => {
   let sum = 0
   // Breadth first: the order affects how a sum of floats is rounded.
   const queue = [root]
@@ -36,5 +46,5 @@ const sharesBelow = (map: CrushMap, root: number): ReadonlyMap<number, number> =
         sum = f32(sum + weight)
       }
   }
-  return new Map([...weights].map(([device, weight]) => [device, f32(weight / sum)]))
+  return sum
 }

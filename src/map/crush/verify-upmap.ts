@@ -25,9 +25,8 @@ export const allowsOsds = (
 ): boolean => {
   const steps = map.rules[ruleId]?.steps
   if (steps === undefined) return false
-  const roots = steps.filter(({ op }) => op === RULE_OP.take).map(({ arg1 }) => arg1)
   return (
-    steps.every((step) => satisfiesFailureDomains(map, roots, step, poolSize, osds)) &&
+    steps.every((step) => satisfiesFailureDomains(map, ruleId, step, poolSize, osds)) &&
     matchesTakeSteps(map, steps, poolSize, osds)
   )
 }
@@ -69,6 +68,12 @@ const domainOf = (map: CrushMap, root: number, type: number, osd: number): numbe
   return domainByOsd.get(osd)
 }
 
+/** The bucket of a type that holds the OSD, below one of the roots that the rule takes. */
+export const domainInRule = (map: CrushMap, ruleId: number, type: number, osd: number): number | undefined =>
+  map.rules[ruleId]?.steps
+    .map(({ op, arg1 }) => (op === RULE_OP.take ? domainOf(map, arg1, type, osd) : undefined))
+    .find((id) => id !== undefined)
+
 const domainsBelow = (map: CrushMap, root: number, type: number): ReadonlyMap<number, number> => {
   const domains = new Map<number, number>()
   const collect = (id: number): void => {
@@ -84,7 +89,7 @@ const countOf = ({ arg1 }: CrushRuleStep, poolSize: number): number => (arg1 <= 
 
 const satisfiesFailureDomains = (
   map: CrushMap,
-  roots: readonly number[],
+  ruleId: number,
   step: CrushRuleStep,
   poolSize: number,
   osds: readonly number[],
@@ -92,9 +97,7 @@ const satisfiesFailureDomains = (
   const type = step.arg2
   const isChooseleaf = CHOOSELEAF_OPS.includes(step.op)
   if (type === 0 || !(isChooseleaf || CHOOSE_OPS.includes(step.op))) return true
-  const domains = [...new Set(osds)].flatMap(
-    (osd) => roots.map((root) => domainOf(map, root, type, osd)).find((id) => id !== undefined) ?? [],
-  )
+  const domains = [...new Set(osds)].flatMap((osd) => domainInRule(map, ruleId, type, osd) ?? [])
   const distinctCount = new Set(domains).size
   return isChooseleaf ? distinctCount === domains.length : distinctCount <= countOf(step, poolSize)
 }

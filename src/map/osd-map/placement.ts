@@ -12,6 +12,7 @@ import { CRUSH_ITEM_NONE } from '../crush/crush-map.ts'
 import { chooseArgsOf, findRule, runRule } from '../crush/do-rule.ts'
 import { hash2, hashBytes, hashBytesLinux } from '../crush/hash.ts'
 import { sameChoiceObserver } from '../crush/same-choice.ts'
+import { SINCE } from '../release-rule.ts'
 import { OSD_STATE, OSD_WEIGHT_OUT, POOL_FLAG, POOL_TYPE, PRIMARY_AFFINITY_DEFAULT } from './constant.ts'
 import {
   cachedResultsOf,
@@ -196,8 +197,17 @@ interface PoolMapping {
   readonly results: CrushResults
 }
 
+/** The rule with which the cluster's OSDs map the pool. From release 17 on they ignore a rule's type and range of sizes. */
+export const ruleOfPool = (
+  { crush, requireOsdRelease }: OsdMap,
+  { crushRule, type, size }: Pool,
+): number | undefined =>
+  requireOsdRelease >= SINCE.rulesForAnySize && crush.rules[crushRule] !== undefined
+    ? crushRule
+    : findRule(crush, crushRule, type, size)
+
 const mappingOf = (map: OsdMap, pool: Pool, poolId: bigint): PoolMapping | undefined => {
-  const rule = findRule(map.crush, pool.crushRule, pool.type, pool.size)
+  const rule = ruleOfPool(map, pool)
   if (rule === undefined) return undefined
   const ruleKey = `${rule} ${pool.type} ${pool.size}`
   return { rule, ruleKey, devices: deviceStatesOf(map), results: cachedResultsOf(map, poolId, ruleKey) }

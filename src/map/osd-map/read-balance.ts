@@ -105,7 +105,7 @@ const computeBalance = (map: OsdMap, id: bigint, pool: Pool, release: number): R
   const readRatio = pool.options.get(poolOptionKey('read_ratio') ?? -1)
   if (release >= SINCE.readRatio && readRatio?.type === 'int')
     return balanceByLoad(map, id, pool, distribution, Number(readRatio.value))
-  return distribution.pgCounts.size === 0 ? undefined : balanceByCount(map, id, pool, distribution)
+  return distribution.pgCounts.size === 0 ? undefined : balanceByCount(map, id, pool, distribution, release)
 }
 
 const createUnscored = (why: string): ReadBalance => ({ _tag: 'Unscored', why })
@@ -129,6 +129,7 @@ const computeTotals = (
   map: OsdMap,
   pool: Pool,
   { primaries, actingPrimaries }: PgDistribution,
+  release: number,
 ): RuleTotals => {
   let totals: RuleTotals = {
     weight: 0,
@@ -140,7 +141,7 @@ const computeTotals = (
     mostPerAffinity: 0,
     hasZeroAffinityPrimary: false,
   }
-  for (const [osd, weight] of ruleWeights(map.crush, pool.crushRule)) {
+  for (const [osd, weight] of ruleWeights(map.crush, pool.crushRule, release >= SINCE.jointRuleWeights)) {
     const affinity = affinityOf(map, osd)
     const acting = actingPrimaries.get(osd) ?? 0
     totals = {
@@ -163,9 +164,10 @@ const balanceByCount = (
   id: bigint,
   pool: Pool,
   distribution: PgDistribution,
+  release: number,
 ): ReadBalance | undefined => {
   const osdCount = distribution.pgCounts.size
-  const totals = computeTotals(map, pool, distribution)
+  const totals = computeTotals(map, pool, distribution, release)
   if (totals.affinity === 0) return createUnscored(`pool ${id} has primary_affinity set to zero on all OSDs`)
   if (f32(totals.weightedAffinity / totals.weight) < 1 / pool.size)
     return createUnscored(

@@ -4,6 +4,7 @@
  *
  * Differs (output): a pool's uptime and downtime counters carry fractions of a second over from one manager report to the next.
  * Ceph drops the fractions.
+ * Differs (timing): the availability of pools is updated with each manager report, whatever pool_availability_update_interval says.
  * Source: ceph src/mon/MgrStatMonitor.cc MgrStatMonitor::calc_pool_availability.
  */
 import type { PoolAvailabilities, PoolAvailability } from '../../codec/type/pool-availability.ts'

@@ -5,9 +5,9 @@
  * Source: ceph src/mon/PGMap.cc dump_object_stat_sum, get_statfs; src/osd/osd_types.h pool_stat_t; src/osd/OSDMap.cc
  * pool_raw_used_rate.
  */
-import { findRule } from '../../map/crush/do-rule.ts'
 import { POOL_TYPE } from '../../map/osd-map/constant.ts'
 import type { OsdMap } from '../../map/osd-map/osd-map.ts'
+import { ruleOfPool } from '../../map/osd-map/placement.ts'
 import type { Pool } from '../../map/osd-map/pool.ts'
 import type { PgMapDigest } from '../../map/pg-map-digest/pg-map-digest.ts'
 import type { PoolStat } from '../../map/pg-map-digest/pool-stat.ts'
@@ -44,7 +44,7 @@ const rawUsedRate = (map: OsdMap, pool: Pool): number => {
 }
 
 const availRawOf = (map: OsdMap, digest: PgMapDigest, pool: Pool): bigint => {
-  const rule = findRule(map.crush, pool.crushRule, pool.type, pool.size)
+  const rule = ruleOfPool(map, pool)
   const avail = rule === undefined ? 0n : (digest.availSpaceByRule.get(rule) ?? 0n)
   return avail < 0n ? 0n : avail
 }

@@ -13,6 +13,7 @@ import { itemsInBytes, type Work } from '../../base/work.ts'
 import { type Utime, utimeOfMs } from '../../codec/type/utime.ts'
 import { toBytes } from '../../codec/writer.ts'
 import { crushMapBytes } from '../../map/crush/codec.ts'
+import { withSizesOfRelease } from '../../map/crush/rule-edit.ts'
 import { withCleanPrimaries, withCleanUpmaps } from '../../map/osd-map/clean-upmaps.ts'
 import { minCompatClient } from '../../map/osd-map/min-compat-client.ts'
 import { osdMapBytes, osdMapCrc } from '../../map/osd-map/codec.ts'
@@ -44,7 +45,7 @@ import { withTiersUpdated } from './tier/tier-propagation.ts'
 /** Returns the store operations that commit `pending` as the next epoch, with `context.now` as its modification time. */
 export function* encodePending(context: Context, pending: OsdmapPending): StoreWork<readonly Op[]> {
   const { map, creatingPgs } = context.committed.osdmap
-  const baseInc = yield* withCrushBytes(yield* withMkfsOsdMap(context, pending), pending)
+  const baseInc = yield* withCrushBytes(yield* withMkfsOsdMap(context, pending), pending, context.release)
   const passCost =
     map.osds.length + map.pgTemp.size + map.pgUpmapItems.size + itemsInBytes(baseInc.fullmap.length)
   yield passCost
@@ -110,10 +111,10 @@ export function* encodePending(context: Context, pending: OsdmapPending): StoreW
   ])
 }
 
-function* withCrushBytes(inc: Incremental, { crush }: OsdmapPending): Work<Incremental> {
+function* withCrushBytes(inc: Incremental, { crush }: OsdmapPending, release: number): Work<Incremental> {
   if (crush === undefined) return inc
   yield crush.itemNames.size
-  return { ...inc, crush: crushMapBytes(crush) }
+  return { ...inc, crush: crushMapBytes(withSizesOfRelease(crush, release)) }
 }
 
 // Drops new_state entries of 0, which would toggle UP when the incremental is applied.

@@ -79,6 +79,7 @@ const checkSiteWeights = (context: Context, { crush, stretchMode }: OsdMap): rea
 // The results of the public_network check, cached per OSD object because an epoch shares most of these objects with the previous epoch.
 const networkChecks = new Memo<Osd, { readonly networks: string; readonly isOutside: boolean }>()
 
+// Differs (output): OSD_UNREACHABLE is also reported while a stretch cluster does not have two sites; Ceph then skips the check.
 const checkUnreachableOsds = (networks: string, map: OsdMap): readonly Check[] => {
   const networkList = splitOptionList(networks)
   if (networkList.length === 0) return []

@@ -27,6 +27,14 @@ describe('a capability for OSDs', () => {
       assert(writes(cap, 'a') && !writes(cap, 'b') && !writes(cap), cap)
   })
 
+  it('allows writes with a namespace or prefix of all pools, in the releases that accept those', () => {
+    const caps = ['allow rw namespace=n', 'allow rw object_prefix a', 'allow rw tag cephfs data=a']
+    assert.deepEqual(
+      caps.map((cap) => mayWritePool(cap, 'a', ADDRESS, true)),
+      [true, true, false],
+    )
+  })
+
   it('allows no writes when it is read-only, malformed, for another network, or for a class, tag or prefix', () => {
     for (const cap of [
       '',

@@ -18,6 +18,7 @@ import {
   printAddr,
   withType,
 } from '../../../codec/type/entity-addr.ts'
+import { FEATURE } from '../../../codec/type/feature.ts'
 import { addSeconds, printUtime, type Utime, utimeOfMs } from '../../../codec/type/utime.ts'
 import { COMMAND_FLAG } from '../../../codec/type/mon-command.ts'
 import { serviceCommand } from '../../command.ts'
@@ -25,6 +26,7 @@ import type { Request, ServicePendings, UpdateResult, Context } from '../../cont
 import { ERRNO } from '../../errno.ts'
 import { replied, done, failed, prepared } from '../../reply.ts'
 import { withAddrsBlocklisted } from '../osd/fence.ts'
+import { whyUnsupported } from '../osd/osd-support.ts'
 import { withInc } from '../pending.ts'
 import type { OsdmapPending } from '../state.ts'
 import { latestNow } from '../../time.ts'
@@ -96,6 +98,12 @@ const changeBlocklist = (
   if (E.isLeft(target)) return replied(request, failed(ERRNO.EINVAL, target.left))
   if (op === 'rm') return removeFromBlocklist(context, pendings, request, target.right)
   if (op !== 'add') return replied(request, done())
+  // OSDs before 16.2.11 ignore ranges, and would go on serving clients that are believed to be fenced.
+  // Differs (accepts): `osd blocklist range rm` works while an OSD before 16.2.11 is up.
+  const unsupported = target.right.isRange
+    ? whyUnsupported(context.committed.osdmap.map, pendings.osdmap.inc, FEATURE.RANGE_BLOCKLIST)
+    : undefined
+  if (unsupported !== undefined) return replied(request, failed(ERRNO.ENOTSUP, unsupported))
   const seconds = expire ?? context.options.float('mon_osd_blocklist_default_expire')
   const until = addSeconds(utimeOfMs(latestNow(context)), seconds)
   const reply = `blocklisting ${printAddr(target.right.addr)} until ${printUtime(until)} (${printGeneral(seconds)} sec)`

@@ -4,7 +4,6 @@
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::check_failure, get_grace_time.
  */
 import { withEntry } from '../../../base/ordered.ts'
-import { printGeneral } from '../../../base/json.ts'
 import { ancestorName, printLocation } from '../../../map/crush/location.ts'
 import { OSD_STATE } from '../../../map/osd-map/constant.ts'
 import type { OsdXinfo } from '../../../map/osd-map/osd-info.ts'
@@ -40,7 +39,7 @@ export const checkFailure = (
   if (failedForSec < graceSec) return undefined
   const text =
     `osd.${target} failed (${printLocation(map.crush, target)}) ` +
-    `(${subtrees.size} reporters from different ${level} after ${failedForSec.toFixed(6)} >= grace ${printGeneral(graceSec)})`
+    `(${subtrees.size} reporters from different ${level} after ${failedForSec.toFixed(6)} >= grace ${graceSec.toFixed(6)})`
   return {
     pending: withInc(pending, { newState: withEntry(newState, target, OSD_STATE.UP) }),
     effects: [clusterLog('info', text)],

@@ -12,7 +12,8 @@ import { CRUSH_ITEM_NONE } from '../../../map/crush/crush-map.ts'
 import { PRIMARY_AFFINITY_DEFAULT } from '../../../map/osd-map/constant.ts'
 import type { Incremental } from '../../../map/osd-map/incremental.ts'
 import { osdIsUp, type OsdMap } from '../../../map/osd-map/osd-map.ts'
-import { mappedOsds, placementOf } from '../../../map/osd-map/placement.ts'
+import { mappedOsds, placementOf, type Placement } from '../../../map/osd-map/placement.ts'
+import type { Pool } from '../../../map/osd-map/pool.ts'
 import {
   actingOfPgTemp,
   hasEcOptimizations,
@@ -25,30 +26,38 @@ type TempMappingAction = 'keep' | 'clear' | 'forget'
 // Decides how to remove a redundant mapping: a committed mapping is cleared, and a new mapping is dropped from the incremental.
 const actionForRedundant = (isCommitted: boolean): TempMappingAction => (isCommitted ? 'clear' : 'forget')
 
+// Without primary affinities, the default primary is the first OSD that CRUSH chooses, even while it is down.
+// Source: ceph OSDMap::pg_to_raw_up.
+const defaultPrimaryOf = (map: OsdMap, pg: PgKey, { up, upPrimary }: Placement): number | undefined =>
+  up.some((id) => (map.osds[id]?.primaryAffinity ?? PRIMARY_AFFINITY_DEFAULT) !== PRIMARY_AFFINITY_DEFAULT)
+    ? upPrimary
+    : mappedOsds(map, pg).mapped.find((id) => id !== CRUSH_ITEM_NONE)
+
+// With allow_ec_optimizations, a pg_temp equal to the up set replaces a default primary that is down or whose shard cannot be primary.
+const needsOtherPrimary = (map: OsdMap, pg: PgKey, pool: Pool, placement: Placement): boolean => {
+  if (!hasEcOptimizations(pool)) return false
+  const shard = placement.up.indexOf(defaultPrimaryOf(map, pg, placement) ?? NO_PRIMARY)
+  return shard < 0 || !mayBePrimary(pool, shard)
+}
+
 const validatePgTemp = (old: OsdMap, next: OsdMap, pg: PgKey, osds: readonly number[]): TempMappingAction => {
   const pool = next.pools.get(poolOfPgKey(pg))
 
   if (pool === undefined || pgOfKey(pg).seed >= pool.pgNum || !osds.some((osd) => osdIsUp(next, osd)))
     return 'clear'
-  const { up, upPrimary } = placementOf(next, pg)
+  const placement = placementOf(next, pg)
   const fits = hasEcOptimizations(pool) ? osds.length === pool.size : osds.length <= pool.size
-  // A pg_temp equal to the up set is still needed if the up primary holds a shard that cannot be primary: it selects another primary.
-  const isNeeded = !sameNumbers(up, actingOfPgTemp(pool, osds)) || !mayBePrimary(pool, up.indexOf(upPrimary))
+  const isNeeded =
+    !sameNumbers(placement.up, actingOfPgTemp(pool, osds)) || needsOtherPrimary(next, pg, pool, placement)
   return fits && isNeeded ? 'keep' : actionForRedundant(old.pgTemp.has(pg))
 }
 
 const validatePrimaryTemp = (old: OsdMap, next: OsdMap, pg: PgKey, osd: number): TempMappingAction => {
   if (!osdIsUp(next, osd)) return 'clear'
-  const { up, upPrimary, actingPrimary } = placementOf(next, pg)
-  // Without primary affinities, the default primary is the first OSD that CRUSH chooses, even while it is down.
-  // Source: ceph OSDMap::pg_to_raw_up.
-  const hasAffinity = up.some(
-    (id) => (next.osds[id]?.primaryAffinity ?? PRIMARY_AFFINITY_DEFAULT) !== PRIMARY_AFFINITY_DEFAULT,
-  )
-  const defaultPrimary = hasAffinity
-    ? upPrimary
-    : mappedOsds(next, pg).mapped.find((id) => id !== CRUSH_ITEM_NONE)
-  return defaultPrimary === actingPrimary ? actionForRedundant(old.primaryTemp.has(pg)) : 'keep'
+  const placement = placementOf(next, pg)
+  return defaultPrimaryOf(next, pg, placement) === placement.actingPrimary
+    ? actionForRedundant(old.primaryTemp.has(pg))
+    : 'keep'
 }
 
 function* correctMappings<V>(

@@ -28,7 +28,7 @@ export const subscribePgCreates = (
   const osd = session.sender.id
   const pgs = (pgsByPrimary(osdmap).get(osd) ?? [])
     // The OSD has already received the PGs of earlier intervals.
-    .filter(({ creating }) => BigInt(creating.history.sameIntervalSince) >= start)
+    .filter(({ sinceEpoch }) => BigInt(sinceEpoch) >= start)
     .map(({ pg, creating }) => ({
       pg,
       createdEpoch: creating.createEpoch,
@@ -46,6 +46,8 @@ export const subscribePgCreates = (
 interface CreatingEntry {
   readonly pg: PgToCreate['pg']
   readonly creating: CreatingPg
+  /** The first epoch in which the primary could be told, or the one after it. */
+  readonly sinceEpoch: number
 }
 
 const pgsByPrimaryCache = new Memo<OsdmapState, ReadonlyMap<number, readonly CreatingEntry[]>>()
@@ -64,7 +66,10 @@ const pgsByPrimary = (state: OsdmapState): ReadonlyMap<number, readonly Creating
     const { acting, actingPrimary } = creating.history.epochCreated === 0 ? placementOf(map, key) : creating
     const shard = pool.type === POOL_TYPE.erasure ? acting.indexOf(actingPrimary) : -1
     const entries = byPrimary.get(actingPrimary) ?? []
-    entries.push({ pg: { pool: poolId, seed, shard }, creating })
+    // A PG of `osd force-create-pg` is listed one epoch after its creation epoch, together with a change of its pool.
+    const listedEpoch = Math.min(creating.createEpoch + 1, pool.lastChange)
+    const sinceEpoch = Math.max(creating.history.sameIntervalSince, listedEpoch)
+    entries.push({ pg: { pool: poolId, seed, shard }, creating, sinceEpoch })
     byPrimary.set(actingPrimary, entries)
   }
   pgsByPrimaryCache.set(state, byPrimary)

@@ -40,6 +40,8 @@ export const checkUpmapSupport = (map: OsdMap, kind: UpmapKind): CommandReply | 
     map.requireOsdRelease,
   ].map(releaseName)
   // Maps are encoded for require_osd_release, and encodings before Reef have no pg_upmap_primaries.
+  // Differs (safe): commands for upmap primaries need require_osd_release reef. Ceph checks only the features of the OSDs, and aborts
+  // when it encodes the map.
   if (kind === 'UpmapPrimaries' && map.requireOsdRelease < release)
     return failed(
       ERRNO.EPERM,

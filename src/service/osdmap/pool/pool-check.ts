@@ -25,6 +25,7 @@ interface PoolShape {
  * Refuses a pg_num and size that would put more than mon_max_pg_per_osd PGs on each OSD. Since release 18, only the OSDs and pools
  * of the same rule count.
  *
+ * Differs (accepts): in release 17, mon_max_pg_per_osd counts all OSDs and pools; Ceph counts by CRUSH rule since 17.2.6.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::check_pg_num.
  */
 export const checkPgNum = (context: Context, pool: PoolShape): CommandReply | undefined =>
@@ -99,8 +100,8 @@ export const checkRuleFits = (
         ? `crush rule ${ruleId} type does not match pool`
         : printErrno(ERRNO.EINVAL),
     )
-  // Differs (refuses): a pool's size must be in its CRUSH rule's range. From release 17 on, the range of new rules is
-  // 1 to 100, and Ceph ignores the range.
+  // Differs (refuses): a pool's size must be in its CRUSH rule's range, which Linux's clients obey. From release 17 on, Ceph ignores
+  // the range, and any change of the CRUSH map makes it 1 to 100.
   if (size < rule.minSize) return failed(ERRNO.EINVAL, 'pool size is smaller than the crush rule min size')
   if (size > rule.maxSize) return failed(ERRNO.EINVAL, 'pool size is bigger than the crush rule max size')
   return undefined

@@ -1,6 +1,6 @@
 /** The osdmap changes of `mon disable_stretch_mode`. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::try_disable_stretch_mode. */
 import * as E from 'fp-ts/lib/Either.js'
-import { CRUSH_ITEM_NONE } from '../../../map/crush/crush-map.ts'
+import { CRUSH_ITEM_NONE, poolTypeOfRule } from '../../../map/crush/crush-map.ts'
 import { POOL_TYPE } from '../../../map/osd-map/constant.ts'
 import { NO_STRETCH_MODE } from '../../../map/osd-map/osd-map.ts'
 import type { CommandReply, Context } from '../../contract.ts'
@@ -37,7 +37,8 @@ export const withStretchModeDisabled = (
         ? 'there is no default crush rule: specify a replicated rule'
         : `unrecognized crush rule ${ruleName}`,
     )
-  if (crush.rules[crushRule]?.type !== POOL_TYPE.replicated)
+  const rule = crush.rules[crushRule]
+  if (rule === undefined || poolTypeOfRule(rule) !== POOL_TYPE.replicated)
     return invalidArgs(`crush rule ${isDefault ? crushRule : ruleName} type does not match pool type`)
   if (!isDefault && [...pools.values()].some((pool) => pool.crushRule === crushRule))
     return invalidArgs("You can't disable stretch mode with the same crush rule you are using")

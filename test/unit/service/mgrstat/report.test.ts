@@ -48,6 +48,14 @@ describe('the report of a manager', () => {
     assert.equal(cluster.state.serviceMap.epoch, 7)
   })
 
+  it('sends each service map to a subscriber once', () => {
+    const cluster = newCluster()
+    send(cluster, reportOf())
+    assert.equal(cluster.subscribe('servicemap')?.next, 8n)
+    send(cluster, reportOf())
+    assert.equal(cluster.subscribe('servicemap', 8n), undefined)
+  })
+
   it('is ignored unless it comes from the active manager', () => {
     const cluster = newCluster()
     const before = cluster.state

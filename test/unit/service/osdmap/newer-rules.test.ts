@@ -72,6 +72,29 @@ describe('a pg_temp in a pool with allow_ec_optimizations', () => {
     assert.equal(placement(harness).actingPrimary, up[2])
   })
 
+  it('is kept while the first shard is down, and removed when that is back', () => {
+    const harness = cluster()
+    harness.command(OPTIMIZE)
+    const all = placement(harness).up
+    harness.command({ prefix: 'osd down', ids: all.slice(0, 2).map(String) })
+    askFor(harness, placement(harness).up)
+    assert.equal(harness.state.map.pgTemp.size, 1)
+    for (const id of all.slice(0, 2))
+      harness.message({ ...bootOf(id), version: 99n, osdFeatures: FEATURES_20 }, sessionOf(id))
+    askFor(harness, all)
+    assert.equal(harness.state.map.pgTemp.size, 0)
+  })
+
+  it('keeps its order when the monitor takes a returning OSD out of it', () => {
+    const harness = cluster()
+    harness.command(OPTIMIZE)
+    const [a = 0, b = 0, c = 0, d = 0] = placement(harness).up
+    askFor(harness, [d, c, b, a])
+    harness.command({ prefix: 'osd down', ids: [String(c)] })
+    harness.message({ ...bootOf(c), version: 99n, osdFeatures: FEATURES_20 }, sessionOf(c))
+    assert.deepEqual(harness.state.map.pgTemp.get(pgKey(PG)), [d, b, a, CRUSH_ITEM_NONE])
+  })
+
   it('has an entry for each shard', () => {
     const harness = cluster()
     harness.command(OPTIMIZE)

@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict'
 import { INITIAL_FS_MAP } from '../../../../src/map/fs-map/fs-map.ts'
 import { EMPTY_MDS_MAP } from '../../../../src/map/fs-map/mds-map.ts'
+import { POOL_OP } from '../../../../src/message/pool-op.ts'
 import { EMPTY_MDS_LEADER_STATE, NO_REPORTS } from '../../../../src/service/mdsmap/state.ts'
 import { freshOsdmap } from '../../../../tools/harness/service/transcript.ts'
+import { poolOp } from './small-cluster.ts'
 
 const withFileSystem = (
   metadataPool: bigint,
@@ -38,6 +40,16 @@ describe('pools of a file system', () => {
       assert.deepEqual([code, text], [-16, `pool '${pool}' is in use by CephFS`])
     }
     assert.equal(harness.command({ ...remove('free') }).code, 0)
+  })
+
+  it('get no snapshots from the monitor', () => {
+    const harness = withFileSystem(1n, [2n])
+    const codes = [
+      harness.command({ prefix: 'osd pool mksnap', pool: 'data', snap: 's' }).code,
+      poolOp(harness, POOL_OP.CREATE_SNAP),
+      poolOp(harness, POOL_OP.CREATE_UNMANAGED_SNAP),
+    ]
+    assert.deepEqual(codes, [-95, -95, -95])
   })
 
   it('cannot become tiers', () => {

@@ -6,6 +6,7 @@
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::crush_rename_bucket, check_for_dead_crush_zones.
  */
 import { isValidCrushName } from '../../../../map/crush/edit.ts'
+import { SINCE } from '../../../../map/release-rule.ts'
 import { serviceCommand } from '../../../command.ts'
 import { ERRNO } from '../../../errno.ts'
 import { replied, done, failed, prepared } from '../../../reply.ts'
@@ -24,13 +25,13 @@ export const crushRenameBucket = serviceCommand({
     const id = draft.idOfName(srcname)
     const isTaken = draft.idOfName(dstname) !== undefined
     const missingText = `srcname = '${srcname}' does not exist`
-    // A repeated request finds the bucket already renamed; Ceph proposes anyway.
-    if (id === undefined && isTaken)
-      return prepared(
-        request,
-        { osdmap: pendings.osdmap },
-        done(`${missingText} and dstname = '${dstname}' already exists`),
-      )
+    // A repeated request finds the bucket already renamed.
+    if (id === undefined && isTaken) {
+      const reply = done(`${missingText} and dstname = '${dstname}' already exists`)
+      return context.release >= SINCE.quietRepeatedRename
+        ? replied(request, reply)
+        : prepared(request, { osdmap: pendings.osdmap }, reply)
+    }
     if (id === undefined) return replied(request, failed(ERRNO.ENOENT, missingText))
     if (isTaken) return replied(request, failed(ERRNO.EEXIST, `dstname = '${dstname}' already exists`))
     if (!isValidCrushName(dstname))

@@ -1,5 +1,8 @@
 /** `osd getcrushmap [<epoch>]`: the encoded CRUSH map. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::preprocess_command. */
-import { crushMapBytes } from '../../../../map/crush/codec.ts'
+import { toBytes } from '../../../../codec/writer.ts'
+import { encodeCrushMap } from '../../../../map/crush/codec.ts'
+import { withSizesOfRelease } from '../../../../map/crush/rule-edit.ts'
+import { SINCE } from '../../../../map/release-rule.ts'
 import { serviceCommand } from '../../../command.ts'
 import { output } from '../../../reply.ts'
 import { withMapOfEpoch } from '../../epoch-map.ts'
@@ -11,5 +14,11 @@ export const osdGetcrushmap = serviceCommand({
   module: 'osd',
   perms: 'r',
   query: (context, _request, { args: { epoch } }) =>
-    withMapOfEpoch(context, epoch, (map) => output(crushMapBytes(map.crush), map.crushVersion.toString())),
+    withMapOfEpoch(context, epoch, ({ crush, crushVersion }) => {
+      const { release } = context
+      const bytes = toBytes((w) =>
+        encodeCrushMap(w, withSizesOfRelease(crush, release), release >= SINCE.msrRules),
+      )
+      return output(bytes, crushVersion.toString())
+    }),
 })

@@ -85,6 +85,8 @@ const update = (
 }
 
 // Marks the OSD down and dead without a grace period, because the reporter found no process listening at the OSD's address.
+// Differs (timing): an OSD that refuses connections is marked dead even if the same epoch already marks it down. Ceph then ignores the
+// report, and the OSD's PGs may wait for their read leases to expire.
 const markDownImmediately = (
   context: Context,
   pendings: ServicePendings,

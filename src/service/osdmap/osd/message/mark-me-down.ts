@@ -6,14 +6,14 @@ import { withEntry } from '../../../../base/ordered.ts'
 import { sameAddrvec } from '../../../../codec/type/entity-addr.ts'
 import { unpackAddrs } from '../../../../codec/type/packed-addrs.ts'
 import { OSD_STATE } from '../../../../map/osd-map/constant.ts'
-import { NO_OSD, osdIsDown, osdIsUp, osdOf } from '../../../../map/osd-map/osd-map.ts'
+import { NO_OSD, osdIsDown, osdIsUp, osdOf, osdExists } from '../../../../map/osd-map/osd-map.ts'
 import type { MOSDMarkMeDown } from '../../../../message/osd-mark-me-down.ts'
 import type { Request, ServiceEffect } from '../../../contract.ts'
 import { clusterLog, ignoreRequest } from '../../../effects.ts'
 import { canMarkDown, canMarkDownWithPending } from '../may-mark.ts'
 import { withInc } from '../../pending.ts'
 import { type MessageHandler, NEEDS_UPDATE } from '../../../message-handler.ts'
-import { isOwnFsid, osdOfRequest } from '../../message/sender.ts'
+import { isOwnFsid, osdOfRequest, replyWithMaps } from '../../message/sender.ts'
 import type { MOSDMarkMeDead } from '../../../../message/osd-mark-me-dead.ts'
 
 // Returns the effects that acknowledge the message, if requested. The ack echoes the message, with its version and flags cleared.
@@ -29,7 +29,7 @@ export const osdMarkMeDown: MessageHandler<MOSDMarkMeDown> = {
     const { map } = context.committed.osdmap
     const osdRecord = map.osds[m.targetOsd] ?? NO_OSD
     if (!osdIsUp(map, m.targetOsd) || !sameAddrvec(unpackAddrs(osdRecord.clientAddrs), m.targetAddrs))
-      return ackResult
+      return replyWithMaps(request, m.epoch + 1, m.requestAck ? ackResult.effects : [])
     return canMarkDown(context.options, map, 0, m.targetOsd) ? NEEDS_UPDATE : ackResult
   },
   update: (context, pendings, request, m) => {
@@ -66,8 +66,8 @@ export const osdMarkMeDead: MessageHandler<MOSDMarkMeDead> = {
   query: (context, request, m) => {
     if (!isOwnFsid(context, m.fsid) || m.targetOsd !== osdOfRequest(request)) return ignoreRequest(request)
     const { map } = context.committed.osdmap
-    const isDown = map.osds[m.targetOsd] !== undefined && osdIsDown(map, m.targetOsd)
-    return isDown ? NEEDS_UPDATE : ignoreRequest(request)
+    const isDown = osdExists(map, m.targetOsd) && osdIsDown(map, m.targetOsd)
+    return isDown ? NEEDS_UPDATE : replyWithMaps(request, m.epoch + 1)
   },
   update: (context, pendings, request, m) => {
     const { inc } = pendings.osdmap

@@ -7,6 +7,7 @@ import { done, prepared } from '../../../reply.ts'
 import { withInc } from '../../pending.ts'
 import { readPg } from '../known-pg.ts'
 
+// Differs (accepts): `osd rm-primary-temp` works even if require_min_compat_client is older than firefly.
 export const osdRmPrimaryTemp = serviceCommand({
   service: 'osdmap',
   since: RELEASE.reef,

@@ -9,11 +9,13 @@ import { expectDefined } from '../../../../base/assert.ts'
 import { byBigint, sameNumbers, sortedEntries } from '../../../../base/ordered.ts'
 import type { Work } from '../../../../base/work.ts'
 import { pgKey, pgOfKey, type PgKey, poolOfPgKey } from '../../../../codec/type/pg-key.ts'
+import { domainInRule } from '../../../../map/crush/verify-upmap.ts'
 import { POOL_TYPE, POOL_FLAG } from '../../../../map/osd-map/constant.ts'
 import { CRUSH_ITEM_NONE } from '../../../../map/crush/crush-map.ts'
 import type { Incremental } from '../../../../map/osd-map/incremental.ts'
 import type { OsdMap } from '../../../../map/osd-map/osd-map.ts'
-import { type Pool, withOpsResent } from '../../../../map/osd-map/pool.ts'
+import { type Pool, withOpsResent, isStretchPool } from '../../../../map/osd-map/pool.ts'
+import { hasEcOptimizations } from '../../../../map/osd-map/shard-order.ts'
 import type { Context } from '../../../contract.ts'
 import { placementOf, type Placement } from '../../../../map/osd-map/placement.ts'
 import { type CreatingPg, type CreatingPgs, newCreatingPg, type QueuedPool } from './creating-pgs.ts'
@@ -122,12 +124,21 @@ function* updatePlacements(creating: CreatingPgs, change: CreatingPgsChange): Wo
   return { ...creating, pgs }
 }
 
+const INTERVAL_FIELDS = [
+  'size',
+  'minSize',
+  'pgNum',
+  'pgNumPending',
+  'peeringCrushBucketCount',
+  'peeringCrushBucketTarget',
+  'peeringCrushBucketBarrier',
+  'peeringCrushMandatoryMember',
+] as const
+
 // Whether a pool change starts a new interval. Splits and merges of PGs that are not created yet count as changes of the whole pool.
 const hasPoolChanged = (before: Pool, after: Pool): boolean =>
-  before.size !== after.size ||
-  before.minSize !== after.minSize ||
-  before.pgNum !== after.pgNum ||
-  before.pgNumPending !== after.pgNumPending
+  INTERVAL_FIELDS.some((field) => before[field] !== after[field]) ||
+  hasEcOptimizations(before) !== hasEcOptimizations(after)
 
 const nextInterval = (
   { map, next, inc }: CreatingPgsChange,
@@ -165,6 +176,16 @@ const shardsOf = (pool: Pool, acting: readonly number[]): readonly PgShard[] =>
     osd === CRUSH_ITEM_NONE ? [] : [{ osd, shard: pool.type === POOL_TYPE.erasure ? i : -1 }],
   )
 
+// Source: ceph src/osd/osd_types.cc pg_pool_t::stretch_set_can_peer.
+const spansRequiredSites = ({ crush }: OsdMap, pool: Pool, acting: readonly number[]): boolean => {
+  if (!isStretchPool(pool)) return true
+  const sites = new Set(
+    acting.map((osd) => domainInRule(crush, pool.crushRule, pool.peeringCrushBucketBarrier, osd)),
+  )
+  const mandatory = pool.peeringCrushMandatoryMember
+  return sites.size >= pool.peeringCrushBucketCount && (mandatory === CRUSH_ITEM_NONE || sites.has(mandatory))
+}
+
 // Whether the PG may have served writes during the interval that ends.
 const maybeWentRw = (
   map: OsdMap,
@@ -173,7 +194,7 @@ const maybeWentRw = (
   interval: { readonly first: number; readonly last: number; readonly acting: readonly PgShard[] },
 ): boolean => {
   if (interval.acting.length === 0 || pg.actingPrimary === -1) return false
-  if (interval.acting.length < pool.minSize) return false
+  if (interval.acting.length < pool.minSize || !spansRequiredSites(map, pool, pg.acting)) return false
   const info = map.osds[pg.actingPrimary]?.info
   if (info !== undefined && info.upThru >= interval.first && info.upFrom <= interval.first) return true
   const { lastEpochClean } = pg.history

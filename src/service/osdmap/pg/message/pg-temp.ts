@@ -2,13 +2,13 @@
  * A primary requests a pg_temp mapping: a temporary acting set for its PG.
  * Source: ceph src/mon/OSDMonitor.cc preprocess_pgtemp, prepare_pgtemp.
  */
-import { expectDefined } from '../../../../base/assert.ts'
-import { withEntry } from '../../../../base/ordered.ts'
+import { withEntry, sameNumbers } from '../../../../base/ordered.ts'
 import { pgKey } from '../../../../codec/type/pg-key.ts'
 import { CRUSH_ITEM_NONE } from '../../../../map/crush/crush-map.ts'
 import type { OsdMap } from '../../../../map/osd-map/osd-map.ts'
 import { placementOf } from '../../../../map/osd-map/placement.ts'
 import { pgTempOfActing } from '../../../../map/osd-map/shard-order.ts'
+import { SINCE } from '../../../../map/release-rule.ts'
 import type { MOSDPGTemp } from '../../../../message/osd-pg-temp.ts'
 import { ignoreRequest, rejectAsInvalid } from '../../../effects.ts'
 import { nextPool, withInc } from '../../pending.ts'
@@ -22,12 +22,12 @@ type PgTempEntry = MOSDPGTemp['pgTemp'][number]
 const isFromCurrentPrimary = (map: OsdMap, osd: number, [pg]: PgTempEntry): boolean =>
   map.pools.has(pg.pool) && placementOf(map, pgKey(pg)).actingPrimary === osd
 
-const changesMapping = (map: OsdMap, [pg, osds]: PgTempEntry): boolean => {
+const changesMapping = (map: OsdMap, release: number, [pg, osds]: PgTempEntry): boolean => {
   const key = pgKey(pg)
   const temp = map.pgTemp.get(key)
   if (osds.length === 0) return temp !== undefined || map.primaryTemp.has(key)
-  const pool = expectDefined(map.pools.get(pg.pool), 'the pool of a current PG')
-  return temp?.join() !== pgTempOfActing(pool, osds).join() || map.primaryTemp.has(key)
+  if (temp === undefined || map.primaryTemp.has(key)) return true
+  return !sameNumbers(osds, release >= SINCE.pgTempAgainstActing ? placementOf(map, key).acting : temp)
 }
 
 const isKnownOsd = (map: OsdMap, osd: number): boolean =>
@@ -43,7 +43,7 @@ export const osdPgTemp: MessageHandler<MOSDPGTemp> = {
       return rejectAsInvalid(request, `its pg_temp request contains osd.${unknownOsd}, which does not exist`)
     if (m.forced) return NEEDS_UPDATE
     const currentEntries = m.pgTemp.filter((entry) => isFromCurrentPrimary(map, osd, entry))
-    if (currentEntries.some((entry) => changesMapping(map, entry))) return NEEDS_UPDATE
+    if (currentEntries.some((entry) => changesMapping(map, context.release, entry))) return NEEDS_UPDATE
     return currentEntries.length === 0 ? ignoreRequest(request) : replyWithMaps(request, m.mapEpoch)
   },
   update: (context, pendings, request, m) => {

@@ -2,6 +2,7 @@
  * `osd pool availability-status`: how long each pool was available and unavailable, and its mean times to failure and to
  * recovery.
  *
+ * Differs (output): a pool with downtime and less than a second of uptime per failure has the availability score 0; Ceph shows 1.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::preprocess_command.
  */
 import { jsonFloat, type JsonRecord, printGeneral } from '../../../../base/json.ts'

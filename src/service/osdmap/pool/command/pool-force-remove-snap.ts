@@ -2,7 +2,7 @@
  * `osd pool force-remove-snap`: makes OSDs re-trim the snapshots in [lower, upper) that are not recorded as purged. This cleans up
  * snapshots that clients have lost track of.
  *
- * Limits: SNAPS_MAX snapshots at once. Ceph has no limit.
+ * Differs (refuses): `osd pool force-remove-snap` takes at most 10,000 snapshots at once. Ceph has no limit.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_impl.
  */
 import * as E from 'fp-ts/lib/Either.js'
@@ -55,10 +55,11 @@ export const poolForceRemoveSnap = serviceCommand({
           ? 'no snapshots were removed'
           : `removed snapids: ${snapsToRemove.join(',')}`),
     )
-    if (isDryRun || snapsToRemove.length === 0) return replied(request, reply)
+    if (isDryRun) return replied(request, reply)
     const { osdmap } = pendings
     const next = { ...nextPool(context, osdmap, id), snapEpoch: osdmap.inc.epoch }
-    const nextPending = withRemovedSnaps(withPool(osdmap, id, next), id, snapsToRemove)
+    const stamped = withPool(osdmap, id, next)
+    const nextPending = snapsToRemove.length === 0 ? stamped : withRemovedSnaps(stamped, id, snapsToRemove)
     return prepared(request, { osdmap: nextPending }, reply)
   },
 })

@@ -13,6 +13,9 @@ import { POOL_SETTERS } from '../pool-setter.ts'
 import { isPoolOption, setPoolOption } from '../pool-setter-option.ts'
 import { refuseInvalid, releaseHasVariable, type PoolSetter, parseVariableValue } from '../pool-variable.ts'
 
+// Differs (accepts): `nopgchange` keeps a pool from getting a new target, but the manager may finish a change of pg_num that has begun, as
+// in Ceph 16. Ceph 20 also refuses `pg_num_actual`.
+// Differs (accepts): `allow_ec_optimizations false` succeeds, without effect, before require_osd_release is tentacle.
 export const poolSet = serviceCommand({
   service: 'osdmap',
   signature:

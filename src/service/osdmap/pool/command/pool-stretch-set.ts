@@ -40,6 +40,7 @@ export const poolStretchSet = serviceCommand({
         ERRNO.EINVAL,
         `${nonPositiveArg} must be >= 0! FYI use 'ceph osd pool stretch unset' to unset the stretch values`,
       )
+    if (barrier === '') return refuse(ERRNO.EINVAL, 'peering_crush_bucket_barrier must be provided')
     const type = [...map.crush.typeNames].find(([, name]) => name === barrier)?.[0]
     if (type === undefined)
       return refuse(ERRNO.EINVAL, `peering_crush_bucket_barrier ${barrier} does not exist`)

@@ -1,0 +1,103 @@
+/** What an OSD needs from the monitor when it stops and starts again. */
+import assert from 'node:assert/strict'
+import { FEATURES_20 } from '../../../../src/codec/type/feature.ts'
+import { decodeOsdSuperblock, encodeOsdSuperblock } from '../../../../src/codec/type/osd-superblock.ts'
+import { toBytes } from '../../../../src/codec/writer.ts'
+import { OSD_STATE } from '../../../../src/map/osd-map/constant.ts'
+import { osdOf } from '../../../../src/map/osd-map/osd-map.ts'
+import { OSD_FAILURE } from '../../../../src/message/osd-failure.ts'
+import { checkDownOsds } from '../../../../src/service/osdmap/health-down.ts'
+import { decoded } from '../../../../tools/harness/decoded.ts'
+import { FSID } from '../../../../tools/harness/service/context.ts'
+import { addrOf, bootOf, sessionOf } from '../../../../tools/harness/service/osds.ts'
+import { must, smallCluster } from './small-cluster.ts'
+
+const DOWN = {
+  _tag: 'MOSDMarkMeDown',
+  version: 0n,
+  fsid: FSID,
+  targetOsd: 0,
+  targetAddrs: [addrOf(0, 0)],
+  epoch: 3,
+  requestAck: true,
+  downAndDead: true,
+} as const
+const DEAD = { _tag: 'MOSDMarkMeDead', version: 0n, fsid: FSID, targetOsd: 0, epoch: 3 } as const
+const NEW_PROCESS = { ...sessionOf(0), addrs: [addrOf(0, 5)] }
+
+const tags = (effects: readonly { readonly _tag: string }[]): readonly string[] =>
+  effects.map(({ _tag }) => _tag)
+
+describe('an OSD that restarts', () => {
+  it('is declared lost only if its store has no maps, in both forms of the superblock', () => {
+    const areLost = [
+      { newestMap: 4 },
+      { mapsHeld: [[1, 4] as const] },
+      { newestMap: 0 },
+      { mapsHeld: [] },
+    ].map((maps) => {
+      const cluster = smallCluster(1)
+      const boot = bootOf(0, maps)
+      const superblock = decoded(
+        decodeOsdSuperblock,
+        toBytes((w) => encodeOsdSuperblock(w, boot.superblock)),
+      )
+      cluster.message({ ...boot, superblock, osdFeatures: FEATURES_20 }, NEW_PROCESS)
+      return osdOf(cluster.state.map, 0).info.lostAt > 0
+    })
+    assert.deepEqual(areLost, [false, false, true, true])
+  })
+
+  it('can correct its fullness before it boots, which its old process cannot', () => {
+    const cluster = smallCluster(1)
+    const isFullAfter = (state: number, session = sessionOf(0)): boolean => {
+      cluster.message({ _tag: 'MOSDFull', version: 1n, mapEpoch: 1, state }, session)
+      return (osdOf(cluster.state.map, 0).state & OSD_STATE.FULL) !== 0
+    }
+    assert.deepEqual([isFullAfter(OSD_STATE.FULL), isFullAfter(0, NEW_PROCESS)], [true, true])
+    must(cluster, 'osd down', { ids: ['0'] })
+    assert.deepEqual([isFullAfter(0), isFullAfter(0, NEW_PROCESS)], [true, false])
+  })
+})
+
+describe('an OSD that stops', () => {
+  it('can be marked down and dead with one message', () => {
+    const cluster = smallCluster(1)
+    cluster.message(DOWN, sessionOf(0))
+    assert.equal(osdOf(cluster.state.map, 0).xinfo.deadEpoch, DOWN.epoch)
+    assert.equal(cluster.clusterLog.at(-1), 'osd.0 marked itself down and dead')
+  })
+
+  it('gets the newer maps if it is wrong about its state', () => {
+    const cluster = smallCluster(1)
+    assert.deepEqual(tags(cluster.message(DEAD, sessionOf(0))), ['SendOsdmaps'])
+    must(cluster, 'osd down', { ids: ['0'] })
+    assert.deepEqual(tags(cluster.message(DOWN, sessionOf(0))), ['Reply', 'SendOsdmaps'])
+    must(cluster, 'osd rm', { ids: ['0'] })
+    assert.deepEqual(tags(cluster.message(DEAD, sessionOf(0))), ['SendOsdmaps'])
+  })
+
+  it('leaves no request for up_thru unanswered', () => {
+    const cluster = smallCluster(1)
+    cluster.message(DOWN, sessionOf(0))
+    assert.deepEqual(tags(cluster.message({ _tag: 'MOSDAlive', version: 4n, want: 4 }, sessionOf(0))), [
+      'NoReply',
+    ])
+  })
+
+  it('is logged as failed with the times in microseconds', () => {
+    const cluster = smallCluster(3)
+    cluster.keepsLeaderState = true
+    const report = { ...DOWN, _tag: 'MOSDFailure', flags: OSD_FAILURE.FAILED, failedForSeconds: 21 } as const
+    for (const reporter of [1, 2]) cluster.message(report, sessionOf(reporter))
+    assert.match(cluster.clusterLog.join(), /after 21\.000000 >= grace 20\.000000\)/)
+  })
+
+  it('is counted in OSD_DOWN without its neighbour that never booted', () => {
+    const cluster = smallCluster(1)
+    must(cluster, 'osd create')
+    must(cluster, 'osd crush add', { id: 1, weight: 1, args: ['host=h0'] })
+    must(cluster, 'osd down', { ids: ['0'] })
+    assert.equal(new Map(checkDownOsds(cluster.state.map)).get('OSD_DOWN')?.count, 1n)
+  })
+})

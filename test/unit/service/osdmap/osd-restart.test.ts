@@ -1,15 +1,20 @@
-/** What an OSD needs from the monitor when it stops and starts again. */
+/** What an OSD needs from the monitor when it is created, stops and starts again. */
 import assert from 'node:assert/strict'
 import { FEATURES_20 } from '../../../../src/codec/type/feature.ts'
 import { decodeOsdSuperblock, encodeOsdSuperblock } from '../../../../src/codec/type/osd-superblock.ts'
+import { RELEASE } from '../../../../src/codec/type/release.ts'
+import { UUID_ZERO } from '../../../../src/codec/type/uuid.ts'
 import { toBytes } from '../../../../src/codec/writer.ts'
 import { OSD_STATE } from '../../../../src/map/osd-map/constant.ts'
 import { osdOf } from '../../../../src/map/osd-map/osd-map.ts'
 import { OSD_FAILURE } from '../../../../src/message/osd-failure.ts'
+import { nodesJson } from '../../../../src/monitor/status/versions.ts'
 import { checkDownOsds } from '../../../../src/service/osdmap/health-down.ts'
+import { INITIAL_SERVICES } from '../../../../src/service/registry.ts'
+import { finishWorkOn } from '../../../../src/store/long-range.ts'
 import { decoded } from '../../../../tools/harness/decoded.ts'
 import { FSID } from '../../../../tools/harness/service/context.ts'
-import { addrOf, bootOf, sessionOf } from '../../../../tools/harness/service/osds.ts'
+import { addrOf, bootOf, sessionOf, UUID } from '../../../../tools/harness/service/osds.ts'
 import { must, smallCluster } from './small-cluster.ts'
 
 const DOWN = {
@@ -99,5 +104,37 @@ describe('an OSD that stops', () => {
     must(cluster, 'osd crush add', { id: 1, weight: 1, args: ['host=h0'] })
     must(cluster, 'osd down', { ids: ['0'] })
     assert.equal(new Map(checkDownOsds(cluster.state.map)).get('OSD_DOWN')?.count, 1n)
+  })
+})
+
+describe('the uuid of a new OSD', () => {
+  it('may be written in capitals', () => {
+    for (const prefix of ['osd new', 'osd create']) {
+      const cluster = smallCluster()
+      for (const uuid of [UUID.toUpperCase(), UUID, UUID.toUpperCase()]) must(cluster, prefix, { uuid })
+      assert.deepEqual(
+        cluster.state.map.osds.map(({ uuid }) => uuid),
+        [UUID],
+      )
+    }
+  })
+
+  it('names no existing OSD if it is zero', () => {
+    const cluster = smallCluster()
+    must(cluster, 'osd create')
+    assert.equal(must(cluster, 'osd create', { uuid: UUID_ZERO }).data.toString(), '1\n')
+  })
+})
+
+describe('a destroyed OSD', () => {
+  it('is left out of `node ls` from release 19 on', () => {
+    const lists = [RELEASE.reef, RELEASE.squid].map((release) => {
+      const cluster = smallCluster(2, {}, release)
+      must(cluster, 'osd down', { ids: ['0'] })
+      must(cluster, 'osd destroy-actual', { id: 0, yes_i_really_mean_it: true })
+      const context = { ...cluster.context, committed: { ...INITIAL_SERVICES, osdmap: cluster.state } }
+      return finishWorkOn(context.store, nodesJson(context, 'osd'))
+    })
+    assert.deepEqual(lists, [new Map([['h1', [0, 1]]]), new Map([['h1', [1]]])])
   })
 })

@@ -4,7 +4,7 @@
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_osd_create.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { isUuid } from '../../../../codec/type/uuid.ts'
+import { isUuid, UUID_ZERO } from '../../../../codec/type/uuid.ts'
 import { osdIsDestroyed } from '../../../../map/osd-map/osd-map.ts'
 import { COMMAND_FLAG } from '../../../../codec/type/mon-command.ts'
 import { serviceCommand } from '../../../command.ts'
@@ -22,10 +22,11 @@ export const osdCreate = serviceCommand({
   flags: COMMAND_FLAG.deprecated,
   update: (context, pendings, request, command) => {
     const { map } = context.committed.osdmap
-    const { uuid, id: requestedId } = command.args
+    const { uuid: text, id: requestedId } = command.args
     const refuse = (text: string): UpdateResult => replied(request, failed(ERRNO.EINVAL, text))
     if (requestedId !== undefined && requestedId < 0) return refuse(`invalid osd id value '${requestedId}'`)
-    if (uuid !== undefined && !isUuid(uuid)) return refuse(`invalid uuid value '${uuid}'`)
+    if (text !== undefined && !isUuid(text)) return refuse(`invalid uuid value '${text}'`)
+    const uuid = text === UUID_ZERO ? undefined : text?.toLowerCase()
     const id = uuid === undefined ? undefined : requestedId
     if (id !== undefined && osdIsDestroyed(map, id))
       return refuse('ceph osd create has been deprecated. Please use ceph osd new instead.')

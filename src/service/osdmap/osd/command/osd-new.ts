@@ -31,7 +31,10 @@ export const osdNew = serviceCommand({
     if (uuid === '') return refuse("requires the OSD's UUID to be specified.")
     if (!isUuid(uuid)) return refuse(`invalid UUID value '${uuid}'.`)
     if (id !== undefined && id < 0) return refuse('invalid OSD id; must be greater or equal than zero.')
-    return createOsd({ context, pendings, request, command, uuid, params: params.right }, id)
+    return createOsd(
+      { context, pendings, request, command, uuid: uuid.toLowerCase(), params: params.right },
+      id,
+    )
   },
 })
 

@@ -106,6 +106,8 @@ export type MonitorEffect =
   | { readonly _tag: 'MeasureDisk' }
   /** Reads TCP's counters for each peer monitor; a loss arrives as the event SegmentsLost. */
   | { readonly _tag: 'MeasureLoss' }
+  /** Takes a snapshot of the sockets, which arrives as the event MessengerMeasured. */
+  | { readonly _tag: 'MeasureMessenger'; readonly withTcpInfo: boolean }
   | { readonly _tag: 'Trace'; readonly line: TraceStep }
   /** Stops the process; with `again`, stops everything and starts again from the data directory. */
   | { readonly _tag: 'Exit'; readonly code: number; readonly reason: string; readonly again?: true }

@@ -5,7 +5,7 @@
 import type { Either } from 'fp-ts/lib/Either.js'
 import type { Entropy } from '../auth/entropy.ts'
 import type { EntityAddrvec } from '../codec/type/entity-addr.ts'
-import type { NetEvent } from '../net/contract.ts'
+import type { MessengerReport, NetEvent } from '../net/contract.ts'
 import type { RawMessage } from '../message/raw.ts'
 import type { Message } from '../message/message.ts'
 import type { DiskUsage } from '../service/health/disk.ts'
@@ -61,6 +61,8 @@ export type MonitorEvent = Stamp &
     | { readonly _tag: 'DiskMeasured'; readonly disk: DiskUsage }
     /** MeasureLoss has found that net.ipv4.tcp_dsack differs from the state. */
     | { readonly _tag: 'DsackMeasured'; readonly hasDsack: boolean }
+    /** The result of MeasureMessenger. */
+    | { readonly _tag: 'MessengerMeasured'; readonly report: MessengerReport }
     /** A memory shortage has begun, changed or ended. */
     | { readonly _tag: 'MemoryMeasured'; readonly shortage: MemoryShortage | undefined }
     /** The result of a backup, or of the removal of old ones. */

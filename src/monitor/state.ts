@@ -22,6 +22,7 @@ import type { SessionsState } from './session/state.ts'
 import type { SyncState } from './sync/state.ts'
 import type { AveragePath } from './tell/counter-table.ts'
 import type { CounterState } from './tell/counter-values.ts'
+import type { TellState } from './tell/state.ts'
 import type { MonitorLimits } from './limits.ts'
 import type { PeerState } from './peer/state.ts'
 
@@ -102,6 +103,7 @@ export interface Owned {
   readonly backup: { readonly backup: BackupState }
   readonly log: LogState
   readonly counter: CounterState
+  readonly tell: TellState
 }
 
 export type Owner = keyof Owned
@@ -115,6 +117,7 @@ export interface MonitorState
     SessionsState,
     LogState,
     CounterState,
+    TellState,
     Pick<Owned['option'], 'config'>,
     Pick<Owned['lease'], 'lease'>,
     Pick<Owned['peer'], 'peers'>,

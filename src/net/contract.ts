@@ -92,4 +92,36 @@ export type AuthClientFor = (peer: {
   readonly addrs: EntityAddrvec
 }) => AuthClient | undefined
 
+/** The kernel's statistics of a socket, under the names of Ceph's output. */
+export type TcpInfo = Readonly<Record<string, number | string | readonly string[]>>
+
+export interface SocketReport {
+  readonly fd: number | undefined
+  readonly peerAddr: EntityAddr
+  /** The time since the last bytes arrived. */
+  readonly idleMs: number
+  /** `legacy` is msgr v1. */
+  readonly mode: 'crc' | 'secure' | 'legacy'
+  /** Of msgr v2. */
+  readonly revision?: number
+  readonly tcpInfo: TcpInfo | undefined
+}
+
+export interface ConnectionReport {
+  readonly id: number
+  /** 0 while a socket is being accepted. */
+  readonly peerType: number
+  readonly peerAddrs: EntityAddrvec
+  /** `standby`: a session with a peer monitor that has no socket, and nothing to send. */
+  readonly phase: 'accepting' | 'connecting' | 'ready' | 'standby'
+  readonly socket: SocketReport | undefined
+}
+
+/** A snapshot of the sockets as plain data, for the command `messenger dump`. */
+export interface MessengerReport {
+  readonly addrs: EntityAddrvec
+  readonly listeningFds: readonly (number | undefined)[]
+  readonly connections: readonly ConnectionReport[]
+}
+
 export type { AuthReply }

@@ -11,12 +11,13 @@
  * Source: ceph src/mon/MonClient.cc MonClient::tick, schedule_tick; option mon_client_hunt_interval.
  */
 import type { Duplex } from 'node:stream'
-import { printAddr, type EntityAddr } from '../codec/type/entity-addr.ts'
+import { printAddr } from '../codec/type/entity-addr.ts'
 import type { ConnectionId } from './contract.ts'
 import { PENDING_SOCKETS_MAX } from './limit.ts'
 import type { NetContext } from './net-context.ts'
 import { park } from './parked-socket.ts'
 import type { Pump } from './pump.ts'
+import type { LinkView } from './socket-link.ts'
 
 interface PendingSocket {
   readonly socket: Duplex
@@ -27,7 +28,7 @@ interface PendingSocket {
 
 interface Handshake {
   readonly id: ConnectionId
-  readonly link: { readonly peerAddr: EntityAddr }
+  readonly link: LinkView
   /** The runtime was asked to authenticate the peer, and must be notified when the handshake ends. */
   readonly isAuthRequested: boolean
   /** Ends the handshake without calling `failed`. */
@@ -53,6 +54,10 @@ export class Handshakes {
   constructor(net: Handshakes['net'], pump: Pump) {
     this.pump = pump
     this.net = net
+  }
+
+  all(): readonly Handshake[] {
+    return [...this.open.values()]
   }
 
   get(id: ConnectionId): Handshake | undefined {

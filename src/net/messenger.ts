@@ -50,7 +50,7 @@ export class Messenger {
   readonly ports: Ports
   private readonly options: MessengerOptions
   private readonly net: NetContext
-  private readonly handshakes: Handshakes
+  readonly handshakes: Handshakes
   private readonly acceptor: Acceptor
   private readonly legacyAcceptor: LegacyAcceptor
   private readonly connections = new Map<ConnectionId, Connection>()
@@ -182,9 +182,8 @@ export class Messenger {
     return this.connections.get(connection)?.lastReceivedMs
   }
 
-  /** The number of open connections. */
-  get connectionCount(): number {
-    return this.connections.size
+  get openConnections(): ReadonlyMap<ConnectionId, Connection> {
+    return this.connections
   }
 
   /** Messages kept for the peer: waiting to be sent, or sent to a peer monitor and not acknowledged. */

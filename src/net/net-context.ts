@@ -28,7 +28,7 @@ import type { OwnIdent, QueueLimits } from './msgr2/session.ts'
 import type { OpeningParams } from './msgr2/session-opening.ts'
 import type { Gcm } from './msgr2/gcm.ts'
 import type { NetCounts } from './net-counts.ts'
-import type { SocketPool } from './socket-link.ts'
+import type { LinkView, SocketPool } from './socket-link.ts'
 import type { Membership } from './staggered-accept.ts'
 import type { Throttle } from './throttle.ts'
 import type { CountSegments, Network, Scheduler } from './system.ts'
@@ -163,6 +163,9 @@ export interface NetContext {
 export interface Connection {
   readonly id: ConnectionId
   readonly peerType: number
+  readonly peerAddrs: EntityAddrvec
+  /** The established socket. */
+  readonly link: LinkView | undefined
   /** When the last bytes arrived from the peer, by the monotonic clock; undefined without an established socket. */
   readonly lastReceivedMs: number | undefined
   /** The number of messages queued for the peer. */

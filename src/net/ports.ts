@@ -51,6 +51,10 @@ export class Ports {
     return E.right(bound.port)
   }
 
+  get servers(): readonly Server[] {
+    return [...this.ownServers, ...this.formerServers.values()].filter((server) => server !== undefined)
+  }
+
   isFormer(addr: EntityAddr): boolean {
     return this.formerAddrs.some((former) => sameAddr(former, addr))
   }

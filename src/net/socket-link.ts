@@ -12,7 +12,7 @@
 import { BLANK_ADDR, entityAddr, type AddrType, type EntityAddr } from '../codec/type/entity-addr.ts'
 import { BulkQueue } from './bulk-queue.ts'
 import { BufferLimiter, type BufferingSocket } from './buffer-limiter.ts'
-import type { SegmentCounts } from './contract.ts'
+import type { SegmentCounts, SocketReport } from './contract.ts'
 import { COALESCE_DELAY_MS, type OptionalCrcs, READ_AHEAD_MAX, UNREAD_BYTES_MAX } from './limit.ts'
 import type { NetLimits } from './net-context.ts'
 import { Outbox } from './outbox.ts'
@@ -79,6 +79,14 @@ const UNSENT_PAUSE_FRACTION = 1 / 8
 /** A closing socket whose peer does not read the last bytes is destroyed after this time. */
 const LINGER_MS = 2_000
 
+/** What can be read about a socket of either protocol. */
+export interface LinkView {
+  readonly socket: Socket
+  readonly peerAddr: EntityAddr
+  readonly lastReceivedMs: number
+  readonly negotiated: Pick<SocketReport, 'mode' | 'revision'>
+}
+
 export abstract class SocketLink<Handler extends ChunkHandler> {
   /** The peer's address, with nonce 0. */
   readonly peerAddr: EntityAddr
@@ -87,7 +95,7 @@ export abstract class SocketLink<Handler extends ChunkHandler> {
   protected handler: Handler
   /** The parts that the next flush will send. */
   protected out: Outgoing[] = []
-  private readonly socket: Socket
+  readonly socket: Socket
   private readonly outbox: Outbox
   private closed = false
   private isPeerMonitor = false

@@ -1,11 +1,15 @@
-/** Collects the Ceph performance counters that are measured outside the core: for the messenger, the store and the process. */
+/** Measures what the core cannot: the sockets, and Ceph's performance counters for the messenger, the store and the process. */
 import { performance } from 'node:perf_hooks'
+import type { MonitorEffect } from '../monitor/effect.ts'
+import type { MonitorState } from '../monitor/state.ts'
 import type { Average } from '../monitor/tell/counter-type.ts'
 import type { CounterValues } from '../monitor/tell/counter-values.ts'
 import type { Messenger } from '../net/messenger.ts'
 import { type StorePerfCounters, LatencyCounter } from '../store/store-measures.ts'
 import type { Step } from '../watch/history.ts'
 import type { UnstampedEvent } from './event-queue.ts'
+import { inspectMessenger } from './inspect-messenger.ts'
+import type { System } from './system.ts'
 
 /** Whether handling this event may output performance counters. */
 export const showsCounters = (unstamped: UnstampedEvent): boolean =>
@@ -31,6 +35,24 @@ export class Measurements {
       this.refresh.add(endedAwakeMs - event.awakeMs)
   }
 
+  /** Runs an effect that measures the sockets, and passes its events to `post`. */
+  run(
+    effect: Extract<MonitorEffect, { _tag: 'MeasureLoss' | 'MeasureMessenger' }>,
+    { hasDsack, clock }: System,
+    { peers }: MonitorState,
+    post: (event: UnstampedEvent) => void,
+  ): void {
+    if (effect._tag === 'MeasureMessenger') {
+      post({
+        _tag: 'MessengerMeasured',
+        report: inspectMessenger(this.messenger, clock.awakeMs(), effect.withTcpInfo),
+      })
+      return
+    }
+    if (hasDsack() !== peers.hasDsack) post({ _tag: 'DsackMeasured', hasDsack: !peers.hasDsack })
+    this.messenger.measureLoss()
+  }
+
   collectCounters(): CounterValues {
     const { store, messenger } = this
     const { counts } = messenger
@@ -44,7 +66,7 @@ export class Measurements {
         'AsyncMessenger::Worker-0.msgr_recv_bytes': counts.receivedBytes,
         'AsyncMessenger::Worker-0.msgr_send_bytes': counts.sentBytes,
         'AsyncMessenger::Worker-0.msgr_created_connections': counts.connections,
-        'AsyncMessenger::Worker-0.msgr_active_connections': messenger.connectionCount,
+        'AsyncMessenger::Worker-0.msgr_active_connections': messenger.openConnections.size,
         'AsyncMessenger::Worker-0.msgr_running_total_time': performance.eventLoopUtilization().active,
         'prioritycache.mapped_bytes': rss,
         'prioritycache.heap_bytes': heapTotal + external,

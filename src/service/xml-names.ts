@@ -81,6 +81,7 @@ const ROOTS = parseNameTable(`
   dump_historic_ops, dump_historic_ops_by_duration → op_history
   dump_historic_slow_ops → OpHistory slow ops
   dump_mempools → mempool
+  messenger dump → status
   ops, dump_ops_in_flight → ops_in_flight
   perf dump, perf schema, perf histogram dump, perf histogram schema → perfcounter_collection
   config set → config_set

@@ -1,6 +1,9 @@
 /**
  * The commands to a single monitor, in the order of Ceph's table. `help`, the reply to get_command_descriptions, this
  * project's `ceph` program and docs/reference/access.md are generated from this table.
+ *
+ * Differs (refuses): Three admin commands of Ceph 20 do not exist. Instead of `raise`, use `kill`. `rocksdb show cache default` and
+ *          `rocksdb reset cache default` are about Ceph's own block cache, and Monclave uses that of RocksDB.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { CommandRegistry } from '../../service/command-registry.ts'
@@ -36,6 +39,7 @@ import { leakSomeMemory } from './command/leak-some-memory.ts'
 import { logDump } from './command/log-dump.ts'
 import { logFlush } from './command/log-flush.ts'
 import { logReopen } from './command/log-reopen.ts'
+import { messengerDump } from './command/messenger-dump.ts'
 import { monStatus } from './command/mon-status.ts'
 import { dumpOpsInFlight, ops } from './command/ops.ts'
 import { perfDump, perfDumpNumber, perfcountersDump } from './command/perf-dump.ts'
@@ -91,6 +95,7 @@ export const TELL_COMMANDS: readonly TellCommand[] = [
   logDump,
   logFlush,
   logReopen,
+  messengerDump,
   monStatus,
   ops,
   perfDump,

@@ -8,13 +8,14 @@ import type { Command, Output, LogLevel } from '../../service/contract.ts'
 import type { ReleaseRange } from '../../service/release-range.ts'
 import type { BackupWork } from '../backup/state.ts'
 import type { Turn } from '../turn.ts'
+import type { MessengerQuery } from './state.ts'
 
 /** The parts of the monitor's state that tell commands may change, named by their owners; see turn.ts. */
-export type TellOwner = 'option' | 'quorum' | 'sync' | 'counter'
+export type TellOwner = 'option' | 'quorum' | 'sync' | 'counter' | 'tell'
 export type TellTurn = Turn<TellOwner>
 
-/** An immediate reply, or backup work whose completion sends the reply (see backup/). */
-export type TellOutcome = Output | { readonly after: BackupWork }
+/** An immediate reply, or work of the runtime whose completion sends the reply. */
+export type TellOutcome = Output | { readonly after: BackupWork | MessengerQuery }
 
 interface Definition<S extends string> extends ReleaseRange {
   /** Literal words, then parameters; see service/command-signature.ts. */

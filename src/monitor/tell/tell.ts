@@ -6,6 +6,7 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { formatJson } from '../../base/json.ts'
+import type { MessengerReport } from '../../net/contract.ts'
 import { isSessionCapable } from '../../service/access.ts'
 import { capabilityArgs } from '../../service/capability-args.ts'
 import { parseCommand } from '../../service/command-parse.ts'
@@ -13,16 +14,18 @@ import type { Command, Output, ParsedCommand, Request, Session } from '../../ser
 import { ERRNO } from '../../service/errno.ts'
 import { healthOf } from '../../service/health/gather.ts'
 import { healthJson } from '../../service/health/status.ts'
-import { completeReply } from '../../service/long-reply.ts'
+import { completeReply, longReply, longStructured } from '../../service/long-reply.ts'
 import { replyEffect, failed } from '../../service/reply.ts'
 import { finishWorkOn } from '../../store/long-range.ts'
 import { requestBackup } from '../backup/backup.ts'
+import type { Requester } from '../backup/state.ts'
 import { withDeclaredFields } from '../command/command-table.ts'
 import { contextOf, releaseOf } from '../context.ts'
 import { reply, runServiceEffects } from '../request/service-effect.ts'
 import { monStatusJson } from '../status/mon-status.ts'
 import type { Turn } from '../turn.ts'
 import { auditLines } from './audit.ts'
+import { messengerJson } from './command/messenger-dump.ts'
 import { findTell, TELL_COMMANDS } from './commands.ts'
 import { whyTellRefused } from './tell-refusal.ts'
 import type { TellCommand, TellTurn, TellOutcome, TellOwner } from './tell-command.ts'
@@ -61,8 +64,45 @@ export const handleTell = (turn: Turn<TellOwner | 'backup' | 'request'>, request
       ? parseCommand(message.cmd, message.data)
       : E.left(failed(ERRNO.EPERM, 'wrong fsid'))
   const outcome = E.isLeft(parsed) ? parsed.left : runIfAuthorized(turn, session, parsed.right)
-  if ('after' in outcome) requestBackup(turn, outcome.after, { _tag: 'Client', request })
-  else runServiceEffects(turn, [replyEffect(request, outcome)])
+  respond(turn, { _tag: 'Client', request }, outcome)
+}
+
+/** Sends the reply, or starts the work that it waits for. */
+const respond = (
+  turn: Turn<'tell' | 'backup' | 'request'>,
+  requester: Requester,
+  outcome: TellOutcome,
+): void => {
+  if (!('after' in outcome)) sendOutput(turn, requester, outcome)
+  else if (typeof outcome.after === 'string') requestBackup(turn, outcome.after, requester)
+  else {
+    const { messengerQueries = [] } = turn.state
+    turn.update({ messengerQueries: [...messengerQueries, { query: outcome.after, requester }] })
+    turn.emit({ _tag: 'MeasureMessenger', withTcpInfo: outcome.after.withTcpInfo })
+  }
+}
+
+const sendOutput = (turn: Turn<'request'>, requester: Requester, output: Output): void => {
+  if (requester._tag === 'Client') runServiceEffects(turn, [replyEffect(requester.request, output)])
+  else
+    turn.emit({
+      _tag: 'AdminReply',
+      id: requester.id,
+      ...finishWorkOn(turn.state.store, completeReply(output)),
+    })
+}
+
+/** Replies to the oldest `messenger dump`. */
+export const handleMessengerReport = (turn: Turn<'tell' | 'request'>, report: MessengerReport): void => {
+  const [oldest, ...messengerQueries] = turn.state.messengerQueries ?? []
+  if (oldest === undefined) return
+  turn.update({ messengerQueries })
+  const { query, requester } = oldest
+  sendOutput(
+    turn,
+    requester,
+    longReply(longStructured(query.command, messengerJson(turn.state, query, report))),
+  )
 }
 
 /**
@@ -96,8 +136,7 @@ export const handleAdminRequest = (
 ): void => {
   const found = findTell(parsed, releaseOf(turn.state))
   const outcome = E.isLeft(found) ? found.left : runAudited(turn, found.right.definition, found.right.command)
-  if ('after' in outcome) requestBackup(turn, outcome.after, { _tag: 'AdminSocket', id })
-  else turn.emit({ _tag: 'AdminReply', id, ...finishWorkOn(turn.state.store, completeReply(outcome)) })
+  respond(turn, { _tag: 'AdminSocket', id }, outcome)
 }
 
 /**

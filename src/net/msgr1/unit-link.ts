@@ -20,7 +20,7 @@ export interface UnitLinkOptions<Handler extends UnitHandler> extends LinkOption
 
 export abstract class UnitLink extends SocketLink<UnitHandler> {
   /** The connection mode, which is logged when the connection is established. */
-  readonly negotiated = { mode: 'legacy' }
+  readonly negotiated = { mode: 'legacy' } as const
   protected readonly bytes = new ByteQueue()
   private readonly src: () => EntityNumber
   private readonly nextUnit: ReturnType<typeof createUnitReader>

@@ -82,7 +82,7 @@ describe('lossless sessions', () => {
         await until(() => texts(high).includes(`m${i}`), 'the message')
       }
       assert.equal(new Set(lists.map(connect)).size, 1)
-      assert.equal(low.messenger.connectionCount, 1)
+      assert.equal(low.messenger.openConnections.size, 1)
     } finally {
       await end(monitors)
     }

@@ -41,6 +41,8 @@ export const runUntilIdle = (
         queue.push({ _tag: 'ConnectionClosed', connection: effect.connection, reason: effect.reason })
       if (effect._tag === 'Maintain' && typeof effect.task === 'object')
         queue.push({ _tag: 'BackupEnded', outcome: NO_BACKUP })
+      if (effect._tag === 'MeasureMessenger')
+        queue.push({ _tag: 'MessengerMeasured', report: { addrs: [], listeningFds: [], connections: [] } })
     }
   }
   return state

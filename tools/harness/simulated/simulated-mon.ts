@@ -109,6 +109,7 @@ export const NOT_SIMULATED: ReadonlySet<MonitorEffect['_tag']> = new Set([
   'Maintain',
   'ReadAhead',
   'MeasureLoss',
+  'MeasureMessenger',
   'Trace',
 ] as const)
 

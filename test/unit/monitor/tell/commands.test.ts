@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict'
 import { RELEASE } from '../../../../src/codec/type/release.ts'
 import { newConnectionTracker, reportDead } from '../../../../src/monitor/quorum/connection-tracker.ts'
+import { messengerDump } from '../../../../src/monitor/tell/command/messenger-dump.ts'
 import { tellCommands } from '../../../../src/monitor/tell/commands.ts'
 import table from '../../../fixture/service/tell-command-table.json' with { type: 'json' }
 import { testOptions } from '../../../../tools/harness/service/context.ts'
@@ -32,6 +33,7 @@ describe('commands to one monitor', () => {
         'counter schema',
         'dump_historic_ops_by_duration',
         'dump_ops_in_flight',
+        messengerDump.signature,
         'sync_force name=yes_i_really_mean_it,type=CephBool,req=false',
       ],
     )

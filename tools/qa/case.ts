@@ -1,20 +1,23 @@
 /**
- * The cases in a checkout of Ceph that concern monitors: each TEST_ function of `qa/standalone`, each test of
+ * The cases in a checkout of Ceph 16 that concern monitors: each TEST_ function of `qa/standalone`, each test of
  * `qa/workunits/cephtool`, each program of `qa/workunits/mon`, and the tests of librados in `src/test/pybind`.
  */
 import { execFileSync } from 'node:child_process'
 import { accessSync, constants, readdirSync, readFileSync } from 'node:fs'
 import { join, relative } from 'node:path'
 
-export interface QaCase {
+export interface Named {
   /** File and test, such as `mon/osd-crush.sh TEST_crush_rule_dump`. */
   readonly name: string
+  /** Whether OSDs run, so that it takes minutes. */
+  readonly hasOsds: boolean
+}
+
+export interface QaCase extends Named {
   /** The program, below the checkout, and its arguments. */
   readonly command: readonly [file: string, ...args: string[]]
   /** Whether the program expects a running cluster; others start their own daemons. */
   readonly needsCluster: boolean
-  /** Whether OSDs run, so that it takes minutes. */
-  readonly hasOsds: boolean
 }
 
 const STANDALONE = 'qa/standalone'
@@ -33,7 +36,7 @@ const isExecutable = (file: string): boolean => {
   }
 }
 
-const filesOf = (root: string, directory: string): readonly string[] =>
+export const filesOf = (root: string, directory: string): readonly string[] =>
   readdirSync(join(root, directory), { withFileTypes: true })
     .filter((entry) => entry.isFile() && /\.(sh|py)$/.test(entry.name) && !NO_CASES.includes(entry.name))
     .map(({ name }) => join(directory, name))
@@ -52,7 +55,7 @@ export const testsIn = (text: string): ReadonlyMap<string, string> =>
 const startsOsds = (text: string): boolean =>
   /\b(run_osd|activate_osd|setup_osds|create_rbd_pool|wait_for_clean)/.test(text)
 
-const standaloneCases = (root: string, file: string): readonly QaCase[] => {
+export const standaloneCases = (root: string, file: string): readonly QaCase[] => {
   const text = readFileSync(join(root, file), 'utf8')
   const name = file.slice(STANDALONE.length + 1)
   const tests = testsIn(text)
@@ -100,8 +103,9 @@ export const casesIn = (root: string): readonly QaCase[] => {
   return all.sort((a, b) => isAboutOsds(a) - isAboutOsds(b))
 }
 
-/** Whether `pattern`, in which `*` stands for any text, matches the name of a case. */
-export const isChosen = ({ name }: QaCase, pattern: string): boolean => {
-  const parts = pattern.split('*').map((part) => part.replace(/[^\w\s]/g, '\\$&'))
-  return new RegExp(`^${parts.join('.*')}$`).test(name)
-}
+/** Whether one of `patterns` matches the name of a case. Commas separate them, and `*` stands for any text. */
+export const isChosen = ({ name }: Named, patterns: string): boolean =>
+  patterns.split(',').some((pattern) => {
+    const parts = pattern.split('*').map((part) => part.replace(/[^\w\s]/g, '\\$&'))
+    return new RegExp(`^${parts.join('.*')}$`).test(name)
+  })

@@ -1,11 +1,11 @@
 /**
  * Runs a program beside a cluster of three monitors, OSDs, a manager and three metadata servers.
  *
- *   npx tsx tools/qa/with-cluster.ts ours|real COMMAND...
+ *   npx tsx tools/qa/release-16/with-cluster.ts ours|real COMMAND...
  */
 import { spawnSync } from 'node:child_process'
-import { DAEMON_SETTINGS, Daemons, until } from '../harness/real/daemons.ts'
-import { type Implementation, startQuorum, waitForQuorum } from '../harness/real/quorum-cluster.ts'
+import { DAEMON_SETTINGS, Daemons, until } from '../../harness/real/daemons.ts'
+import { type Implementation, startQuorum, waitForQuorum } from '../../harness/real/quorum-cluster.ts'
 
 const PORT = 40_000
 const STANDBYS = ['a', 'b', 'c']

@@ -1,11 +1,10 @@
 /**
- * Writes the library's types to dist/types. The compiler writes declarations for all exports of every module that it reads.
- * Only the declarations that the library's own ones refer to, directly or indirectly, are kept. So users of the types do
- * not need the packages that the other declarations import.
+ * Writes the library's types to dist/types: only the declarations that the library's own ones refer to, directly or indirectly. So
+ * users of the types do not need the packages that the other declarations import, and the compiler infers no types for other modules,
+ * which would double the time of an installation from git.
  */
-import { execFileSync } from 'node:child_process'
-import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { dirname, join } from 'node:path'
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { dirname, join, relative } from 'node:path'
 import ts from 'typescript'
 
 const OUT = 'dist/types'
@@ -15,13 +14,33 @@ const ROOTS = Object.values(JSON.parse(readFileSync('package.json', 'utf8')).exp
 )
 
 rmSync(OUT, { recursive: true, force: true })
-execFileSync(process.execPath, ['node_modules/typescript/bin/tsc', '-p', 'tools/build/tsconfig.types.json'], {
-  stdio: 'inherit',
-})
+const fail = (diagnostics) => {
+  throw new Error(ts.formatDiagnostics(diagnostics, ts.createCompilerHost({})))
+}
+const { fileNames, options, errors } = ts.getParsedCommandLineOfConfigFile(
+  'tools/build/tsconfig.types.json',
+  undefined,
+  {
+    ...ts.sys,
+    onUnRecoverableConfigFileDiagnostic: (diagnostic) => fail([diagnostic]),
+  },
+)
+if (errors.length > 0) fail(errors)
+const host = { ...ts.createCompilerHost(options), jsDocParsingMode: ts.JSDocParsingMode.ParseNone }
+const program = ts.createProgram(fileNames, options, host)
+
+/** The whole text of the declaration file `path`. */
+const compile = (path) => {
+  const source = program.getSourceFile(join(options.rootDir, relative(OUT, path)).replace(/\.d\.ts$/, '.ts'))
+  if (source === undefined) throw new Error(`${path} has no source file`)
+  let text = ''
+  const { diagnostics } = program.emit(source, (_, written) => (text = written), undefined, true)
+  return diagnostics.length > 0 ? fail(diagnostics) : text
+}
 
 /** The declarations and imports of a module, by their names in that module. */
 const readModule = (path) => {
-  const source = ts.createSourceFile(path, readFileSync(path, 'utf8'), ts.ScriptTarget.Latest, true)
+  const source = ts.createSourceFile(path, compile(path), ts.ScriptTarget.Latest, true)
   const declared = new Map()
   const imported = new Map()
   const declare = (name, statement) => declared.set(name, [...(declared.get(name) ?? []), statement])
@@ -100,14 +119,9 @@ const importOf = (local, { from, name }) =>
     ? `import type * as ${local} from '${from}';`
     : `import type { ${name === local ? local : `${name} as ${local}`} } from '${from}';`
 
-for (const name of readdirSync(OUT, { recursive: true })) {
-  const path = join(OUT, name)
-  if (!path.endsWith('.d.ts')) continue
-  const { source, kept, imported, used } = moduleAt(path)
-  if (kept.size === 0) {
-    rmSync(path)
-    continue
-  }
+for (const [path, { source, kept, imported, used }] of modules) {
+  if (kept.size === 0) continue
+  mkdirSync(dirname(path), { recursive: true })
   const imports = [...used].map((local) => importOf(local, imported.get(local)))
   const texts = source.statements
     .filter((statement) => kept.has(statement))

@@ -2,6 +2,7 @@
 import { Command, Option } from 'commander'
 import * as E from 'fp-ts/lib/Either.js'
 import { releaseName } from '../codec/type/release.ts'
+import { pluginProblems } from '../launch/ceph-root.ts'
 import { parseRelease, SUITES } from '../launch/fetched-ceph.ts'
 import { rocksdbFrom } from '../node/rocksdb.ts'
 
@@ -51,5 +52,12 @@ const fetchAll = async (args: FetchArguments): Promise<E.Either<string, string |
   if (E.isLeft(library)) return E.left(library.left.message)
   if (ceph === undefined || release === undefined) return E.right(undefined)
   const { fetchCeph } = await import('../launch/fetch-ceph.ts')
-  return fetchCeph(release, { mirror, keyring }, process.stderr)
+  const root = await fetchCeph(release, { mirror, keyring }, process.stderr)
+  if (E.isLeft(root)) return root
+  const problems = await pluginProblems(root.right)
+  if (problems.length > 0)
+    process.stderr.write(
+      `warning: some plugins cannot be loaded; to fetch this release again, delete ${root.right}\n  ${problems.join('\n  ')}\n`,
+    )
+  return root
 }

@@ -10,12 +10,14 @@ import {
   openSync,
   readdirSync,
   readSync,
+  realpathSync,
   rmSync,
   writeFileSync,
 } from 'node:fs'
 import { join } from 'node:path'
 import { shellQuote } from '../base/shell-quote.ts'
 import { trySystemCall } from '../node/os/system-error.ts'
+import { runForOutput } from './child-process.ts'
 import { toolsDirectory } from './environment.ts'
 import type { ClusterFiles } from './local-cluster.ts'
 
@@ -26,7 +28,8 @@ interface Invocation {
 }
 
 const PROGRAM_DIRECTORIES = ['usr/local/bin', 'usr/bin', 'usr/sbin']
-const LOADS_PLUGINS = /^(?:ceph-(?:osd|mgr|mds)|radosgw(?:-admin)?)$/
+const LOADS_PLUGINS =
+  /^(?:ceph-(?:osd|mgr|mds|(?:erasure-code|objectstore|bluestore|kvstore)-tool)|radosgw(?:-admin|-object-expirer)?)$/
 /** Ceph's programs, except the monitor, which is this package's. */
 const TOOL = /^(?!ceph-mon$)(?:ceph|rados|rbd|(?:crush|monmap|osdmap)tool$)/
 const FIRST_LINE_BYTES = 64
@@ -67,24 +70,51 @@ const pluginOptions = (root: string, libraries: readonly string[]): readonly str
     'mgr-module-path': existing([join(root, 'usr/local'), join(root, 'usr')], 'share/ceph/mgr'),
   }).flatMap(([name, [path]]) => (path === undefined ? [] : [`--default-${name}=${path}`]))
 
+/** The command line of a root's dynamic loader; undefined if it has none. */
+const loaderOf = (libraries: readonly string[]): readonly string[] | undefined => {
+  const [loader] = libraries.flatMap((directory) =>
+    namesIn(directory).flatMap((name) => (name.startsWith('ld-linux') ? [join(directory, name)] : [])),
+  )
+  // An option instead of LD_LIBRARY_PATH, which the machine's own programs would inherit from a daemon.
+  const libraryPath = [...existing(libraries, 'ceph'), ...libraries].join(':')
+  return loader === undefined ? undefined : [loader, '--inhibit-cache', '--library-path', libraryPath]
+}
+
+/** The paths of the root's object classes, and of its plugins for compression, encryption, erasure codes and devices. */
+export const pluginsOf = (root: string): readonly string[] => {
+  const libraries = libraryDirectories(root)
+  const pathsIn = (directory: string): readonly string[] =>
+    namesIn(directory).map((name) => join(directory, name))
+  const directories = [
+    ...existing(libraries, 'ceph').flatMap(pathsIn),
+    ...existing(libraries, 'rados-classes'),
+  ]
+  const plugins = directories.flatMap(pathsIn).filter((path) => path.endsWith('.so') && existsSync(path))
+  return [...new Set(plugins.map((path) => realpathSync(path)))]
+}
+
+/** The loader's message about each plugin that lacks a library. A daemon would only log it, and work without the plugin. */
+export const pluginProblems = async (root: string): Promise<readonly string[]> => {
+  const loader = loaderOf(libraryDirectories(root))
+  if (loader === undefined) return []
+  const results = await Promise.all(pluginsOf(root).map((path) => runForOutput([...loader, '--list', path])))
+  return results.filter(E.isLeft).map(({ left }) => left)
+}
+
 /** How to run a command line with the program of `root`; without a root, with the one in PATH. */
 export const invocationOf = (root: string | undefined, commandLine: readonly string[]): Invocation => {
   if (root === undefined) return { command: commandLine, variables: {} }
   const [program = '', ...args] = commandLine
   const path = programInRoot(root, program) ?? join(root, 'usr/bin', program)
   const libraries = libraryDirectories(root)
-  const [loader] = libraries.flatMap((directory) =>
-    namesIn(directory).flatMap((name) => (name.startsWith('ld-linux') ? [join(directory, name)] : [])),
-  )
+  const loader = loaderOf(libraries)
   const interpreter = interpreterOf(path)
   const isPython = interpreter?.includes('python') === true
   if (loader === undefined || (interpreter !== undefined && !isPython))
     return { command: [path, ...args], variables: {} }
-  // An option instead of LD_LIBRARY_PATH, which the machine's own programs would inherit from a daemon.
-  const libraryPath = [...existing(libraries, 'ceph'), ...libraries].join(':')
   return {
     command: [
-      ...[loader, '--inhibit-cache', '--library-path', libraryPath],
+      ...loader,
       ...(isPython ? [join(root, 'usr/bin/python3')] : []),
       ...[path, ...args],
       ...(LOADS_PLUGINS.test(program) ? pluginOptions(root, libraries) : []),

@@ -28,22 +28,17 @@ import { findPrograms, isInstalled } from './ceph-programs.ts'
 import { invocationOf } from './ceph-root.ts'
 import { runForOutput } from './child-process.ts'
 import { claimDirectory } from './claim.ts'
+import { type Archive, defaultMirrors, SNAPSHOT } from './debian-archive.ts'
+import { downloadPackages, type FetchFailure, type Output } from './download-packages.ts'
 import { cacheNameOf, fetchedRoot, SUITES } from './fetched-ceph.ts'
-import { type Archive, createApt } from './private-apt.ts'
+import { createApt } from './private-apt.ts'
 import { deleteOnExit } from './watchdog.ts'
 
 const TOOLS = ['apt-get', 'apt-config', 'dpkg-deb']
-const PACKAGES = [
-  ...['ceph-common', 'ceph-base', 'ceph-osd', 'ceph-mgr', 'ceph-mds', 'radosgw', 'ceph-mon', 'ceph-fuse'],
-  // Debian's packages rely on the first three without naming them. openssl makes the gateway's certificates.
-  ...['base-files', 'coreutils', 'dash', 'openssl', 'cephadm'],
-]
 const PART = '.part-'
 /** After this time, an incomplete root is no longer that of a running fetch, but was left by a power failure. */
 const PART_AGE_MAX_MS = 86_400_000
 const POLL_MS = 200
-
-type Output = Parameters<typeof progressReporter>[0]
 
 /** Returns the root of `release`, and downloads it unless it is in the cache. Errors: a message for the user. */
 export const fetchCeph = async (
@@ -66,7 +61,9 @@ export const fetchCeph = async (
   const unclaim = await awaitClaim(root, output)
   try {
     if (existsSync(root)) return E.right(root)
-    const built = await buildRoot(release, archive, work, output)
+    const kept = `${root}.downloads`
+    const built = await buildFromAnyMirror(release, archive, { work, kept }, output)
+    if (E.isRight(built)) rmSync(kept, { recursive: true, force: true })
     // The claim does not exclude a fetch in another container, which may have been faster.
     if (E.isRight(built) && !existsSync(root)) renameSync(built.right, root)
     return E.as(built, root)
@@ -111,67 +108,65 @@ const awaitClaim = async (root: string, output: Output): Promise<() => void> => 
   }
 }
 
-const buildRoot = async (
+/** Tries each mirror, and then the snapshot. A mirror that the user has named is left only if its suite has moved on. */
+const buildFromAnyMirror = async (
   release: number,
-  archive: Archive,
-  work: string,
+  { mirror: named, keyring }: Archive,
+  { work, kept }: { readonly work: string; readonly kept: string },
   output: Output,
 ): Promise<E.Either<string, string>> => {
-  const files = await download(release, archive, join(work, 'apt'), output)
-  if (E.isLeft(files)) return files
-  const root = join(work, 'tree')
+  const suite = SUITES.get(release) ?? ''
+  const attempt = join(work, 'attempt')
+  let why = ''
+  for (const mirror of new Set([...(named === undefined ? await defaultMirrors() : [named]), SNAPSHOT])) {
+    rmSync(attempt, { recursive: true, force: true })
+    output.write(`reading the packages of Debian ${suite} at ${mirror.replace(/\/\/[^/]*@/, '//')}\n`)
+    const apt = await createApt(join(attempt, 'apt'), suite, mirror, keyring)
+    const files = await downloadPackages(apt, release, kept, output)
+    const built = E.isLeft(files)
+      ? files
+      : await buildRoot(release, files.right, join(attempt, 'tree'), output)
+    if (E.isRight(built)) return built
+    why = built.left.why
+    if (built.left.cause === 'machine') return E.left(why)
+    output.write(`${why.replace(/^/gm, '  ')}\n`)
+    if (named !== undefined && built.left.cause === 'mirror') break
+  }
+  return E.left(
+    [
+      `Ceph ${release} cannot be fetched.`,
+      ...(existsSync(kept) ? [`The next fetch continues with the packages in ${kept}.`] : []),
+      ...(why.includes('is not signed') ? ['If the archive has other keys, name them with --keyring.'] : []),
+      'Choose another mirror of Debian with --mirror, or use monclave run --ceph-root',
+    ].join('\n'),
+  )
+}
+
+const buildRoot = async (
+  release: number,
+  files: readonly string[],
+  root: string,
+  output: Output,
+): Promise<E.Either<FetchFailure, string>> => {
   mkdirSync(root)
-  output.write(`unpacking ${files.right.length} packages\n`)
-  const unpacked = await unpack(files.right, root, output)
-  if (E.isLeft(unpacked)) return unpacked
+  output.write(`unpacking ${files.length} packages\n`)
+  const unpacked = await unpack(files, root, output)
+  if (E.isLeft(unpacked)) return E.left({ cause: 'machine', why: unpacked.left })
   if (release === RELEASE.reef) repairModules(root)
   // Other users cannot write to root's cache, and would compile Python's modules at every start.
   if (process.getuid?.() === 0) await compileModules(root)
   // Packages have set-user-ID programs, such as sudo, which would never get an update here.
   const modes = await runForOutput(['chmod', '-R', 'ug-s,go-w,a+rX', root])
-  if (E.isLeft(modes)) return modes
+  if (E.isLeft(modes)) return E.left({ cause: 'machine', why: modes.left })
   const programs = await findPrograms(root, ['osd', 'mgr', 'mds'], true)
-  if (E.isLeft(programs)) return programs
+  if (E.isLeft(programs)) return E.left({ cause: 'suite', why: programs.left })
   if (programs.right.release !== release)
-    return E.left(`the packages contain Ceph ${programs.right.version}, not ${releaseName(release)}`)
-  return E.as(await runForOutput(['sync', '--file-system', root]), root)
-}
-
-/** Returns the paths of the downloaded packages. */
-const download = async (
-  release: number,
-  archive: Archive,
-  directory: string,
-  output: Output,
-): Promise<E.Either<string, readonly string[]>> => {
-  const suite = SUITES.get(release) ?? ''
-  const created = await createApt(directory, suite, archive)
-  if (E.isLeft(created)) return created
-  const { apt, mirror, archives } = created.right
-  const refuse = (why: string) =>
-    E.left(
-      `Ceph ${release} cannot be fetched from ${suite} at ${mirror}:\n${why.replace(/^/gm, '  ')}\n` +
-        'Choose another mirror or a snapshot of Debian with --mirror, or use monclave run --ceph-root',
-    )
-  output.write(`reading the packages of Debian ${suite} at ${mirror}\n`)
-  const update = await apt(['update', '--error-on=any'])
-  const list = E.isLeft(update) ? update : await apt(['install', '--print-uris', ...PACKAGES])
-  if (E.isLeft(list)) return refuse(list.left)
-  // Each line has a URL, a file's name and its size.
-  const version = / ceph-osd_(?:\d+%3a)?([\d.]+)/.exec(list.right)?.[1] ?? 'of an unknown version'
-  if (parseInt(version) !== release) return refuse(`this suite now has Ceph ${version}`)
-  const bytes = [...list.right.matchAll(/^'\S+ \S+ (\d+)/gm)].reduce((sum, [, n]) => sum + Number(n), 0)
-  output.write(`downloading Ceph ${version} and its libraries, ${Math.round(bytes / 1e6)} MB\n`)
-  const report = progressReporter(output)
-  // Source: apt doc/progress-reporting.md.
-  const args = ['install', '--download-only', '-o', 'APT::Status-Fd=1', ...PACKAGES]
-  const downloaded = await apt(args, (text) => {
-    const percent = Number([...text.matchAll(/^dlstatus:\d+:([\d.]+):/gm)].at(-1)?.[1] ?? 100)
-    if (percent < 100) report((bytes * percent) / 100, bytes)
-  })
-  if (E.isLeft(downloaded)) return refuse(downloaded.left)
-  report(bytes, bytes)
-  return E.right(readdirSync(archives).flatMap((name) => (name.endsWith('.deb') ? join(archives, name) : [])))
+    return E.left({
+      cause: 'suite',
+      why: `the packages contain Ceph ${programs.right.version}, not ${releaseName(release)}`,
+    })
+  const synced = await runForOutput(['sync', '--file-system', root])
+  return E.isLeft(synced) ? E.left({ cause: 'machine', why: synced.left }) : E.right(root)
 }
 
 const unpack = async (

@@ -5,13 +5,13 @@ import { join } from 'node:path'
 import { awakeMs } from '../node/os/clock.ts'
 import { rocksdbLibrary } from '../node/rocksdb.ts'
 import { trySystemCall } from '../node/os/system-error.ts'
-import { mkfsOptions, TEMPORARY_OPTIONS, type LocalCluster } from '../launch/local-cluster.ts'
+import { mkfsOptions, SHORT_PROBATION, TEMPORARY_OPTIONS } from '../launch/local-cluster.ts'
 import { freePorts } from '../launch/monitor-process.ts'
 import type { Screen } from '../launch/screen.ts'
 import { confValue } from '../launch/settings.ts'
 import { supervise, type SuperviseOptions } from './supervise.ts'
 import { type DaemonRequest, prepareDaemonPlan } from '../launch/daemon-plan.ts'
-import { type ClusterRequest, prepareCluster } from '../launch/prepare-cluster.ts'
+import { type ClusterRequest, prepareCluster, type PreparedCluster } from '../launch/prepare-cluster.ts'
 
 interface RunOptions extends ClusterRequest, DaemonRequest {
   /** A directory for a trace of each monitor; undefined for none. */
@@ -46,14 +46,14 @@ export const runCluster = async (options: RunOptions): Promise<number> => {
     ? E.left(library.left.message)
     : await prepareCluster(options, { ...LAUNCHER, print })
   if (E.isRight(prepared))
-    return runPrepared(options, prepared.right.files, startedMs).finally(prepared.right.release)
+    return runPrepared(options, prepared.right, startedMs).finally(prepared.right.release)
   print(prepared.left)
   return 1
 }
 
 const runPrepared = async (
   options: RunOptions,
-  cluster: LocalCluster,
+  { files: cluster, firstCommands }: PreparedCluster,
   startedMs: number,
 ): Promise<number> => {
   const { traceDirectory, recorderDirectory, screen } = options
@@ -79,9 +79,11 @@ const runPrepared = async (
     cluster,
     startedMs,
     plan,
+    firstCommands,
     statusPageAddrs: pages,
     optionsOf: ({ name }) => [
       ...mkfsOptions(cluster),
+      SHORT_PROBATION,
       ...(options.isTemporary ? TEMPORARY_OPTIONS : []),
       ...['--monclave-metrics-addr', pages.get(name) ?? ''],
       ...(traceDirectory === undefined

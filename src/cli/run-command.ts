@@ -10,6 +10,7 @@ import { RELEASE_NAMES } from '../map/release.ts'
 import { createBackgroundScreen, runInBackground } from './background.ts'
 import { DEFAULT_DIRECTORY } from '../client/ceph-command.ts'
 import { chooseCeph } from '../launch/choose-ceph.ts'
+import { overrideWarnings } from '../launch/environment.ts'
 import { type GatewayOptions, gatewayProblem } from '../launch/gateway-options.ts'
 import { createTemporaryDirectory } from '../launch/temporary-directory.ts'
 import type { OsdStore } from '../launch/create-daemons.ts'
@@ -100,7 +101,11 @@ const describeCommand = (): Command =>
         'key type of a new cluster; programs older than 20.2.4 support only aes (default: aes256k with --release tentacle, else aes)',
       ).choices(KEY_TYPES),
     )
-    .option('--set <name=value>', 'an option for the cluster’s ceph.conf; may be repeated', collect)
+    .option(
+      '--set <name=value>',
+      'an option for the cluster’s ceph.conf, or mgr/MODULE/OPTION; may be repeated',
+      collect,
+    )
     .option('--pool <name[:application]>', 'a pool to create; may be repeated', collect)
     .option('--osds <number>', 'number of Ceph’s own OSDs')
     .option(
@@ -230,7 +235,7 @@ const requestOf = async (
   const kind = withSimulation(directory, spec, simulation, daemons)
   if (E.isLeft(kind)) return kind
   if (needsAll && ceph.programs !== undefined && E.isLeft(ceph.programs)) return ceph.programs
-  ceph.notes.forEach((note) => print(note))
+  for (const note of [...ceph.notes, ...overrideWarnings(process.env)]) print(note)
   const store = { kind: args.osdStore, bytes: size.right }
   return E.right({ kind: kind.right, pools, daemons, ceph, gateway, store })
 }

@@ -11,6 +11,7 @@ import { bringUpDaemons, type DaemonPlan } from '../launch/bring-up.ts'
 import { runQuorumCommand } from '../client/ceph-command.ts'
 import { isInstalled } from '../launch/ceph-programs.ts'
 import { pathVariable, shellCommands } from '../launch/environment.ts'
+import { type Commands, runCommands } from '../launch/first-commands.ts'
 import { commandVariables, gatewayFile, hasGateway } from '../launch/gateway-client.ts'
 import { createPools } from '../launch/pools.ts'
 import type { LocalCluster, LocalMonitor } from '../launch/local-cluster.ts'
@@ -50,6 +51,7 @@ export interface SuperviseOptions {
   readonly startedMs: number
   /** The daemons to start. Undefined for monitors only; an error message when the daemons' programs are missing. */
   readonly plan: DaemonPlan | string | undefined
+  readonly firstCommands: Commands
   /** The pools to create, as NAME[:APPLICATION]. */
   readonly pools: readonly string[]
   /** Address of each monitor's status page and metrics, by the monitor's name. */
@@ -174,7 +176,7 @@ const awaitTerminalClose = async (signal: AbortSignal): Promise<void> => {
  * used.
  */
 const bringUp = async (supervision: SuperviseOptions, group: ProcessGroup): Promise<string | undefined> => {
-  const { cluster, screen, plan, pools, needsAll } = supervision
+  const { cluster, screen, plan, pools, needsAll, firstCommands } = supervision
   const hasDaemons = typeof plan === 'object'
   const bringUpRest = hasDaemons
     ? bringUpDaemons({ ...supervision, group }, { ...plan, pools })
@@ -182,12 +184,13 @@ const bringUp = async (supervision: SuperviseOptions, group: ProcessGroup): Prom
   const hasQuorum = await awaitQuorum(supervision, group)
   if (group.running('mon').length === 0) return STOPPED
   if (!hasQuorum && needsAll) return 'the monitors have no quorum'
-  let status = hasQuorum ? await fetchStatusText(cluster, group) : ''
   let missing = typeof plan === 'string' ? `only monitors are running: ${plan}` : undefined
-  if (hasQuorum && (hasDaemons || pools.length > 0)) {
-    const rest: E.Either<string, unknown> = await bringUpRest()
+  let status = hasQuorum ? await fetchStatusText(cluster, group) : ''
+  if (hasQuorum && (hasDaemons || pools.length + firstCommands.length > 0)) {
+    const first = await runCommands(cluster, firstCommands)
+    const rest: E.Either<string, unknown> = E.isLeft(first) ? first : await bringUpRest()
     if (E.isLeft(rest)) missing = rest.left
-    status = await fetchStatusText(cluster, group)
+    if (supervision.command === undefined) status = await fetchStatusText(cluster, group)
   }
   if (group.isStopping()) return STOPPED
   if (needsAll && missing !== undefined) return missing

@@ -23,8 +23,7 @@ import {
   runOptions,
   createOsdStore,
   registerDaemon,
-  setModuleAddresses,
-  setPoolSize,
+  configureForDaemons,
   type OsdStore,
 } from './create-daemons.ts'
 import { createPools } from './pools.ts'
@@ -84,7 +83,7 @@ export const bringUpDaemons = (
     group.keep({
       name: daemon.name,
       log: daemon.log,
-      start: () => startDaemon(programs, cluster, daemon, runOptions(daemon)),
+      start: () => startDaemon(programs, cluster, daemon, runOptions(programs, daemon)),
       needsShutdown: isMemstore(daemon),
       wantsRestart: hasTriedRespawn,
     })
@@ -99,17 +98,11 @@ export const bringUpDaemons = (
     if (managers.length > 0 && (confValue(cluster, 'mgr_disabled_modules', 'mgr') ?? '') !== '')
       screen.print('manager modules for external systems are left out; --set mgr_disabled_modules= loads all')
     screen.setStatus('creating and starting the daemons')
-    const hasNewOsds = osds.some((osd) => !isProvisioned(osd))
-    const poolSizeResult = hasNewOsds ? await setPoolSize(cluster, osds.length) : E.right(undefined)
-    if (E.isLeft(poolSizeResult)) return poolSizeResult
-    const isFirstManager = managers.length > 0 && !managers.some(isProvisioned)
+    const configured = await configureForDaemons(cluster, programs, daemons)
+    if (E.isLeft(configured)) return configured
     const simulationResult = await startSimulation(cluster.directory, group, !daemons.some(isProvisioned))
     if (E.isLeft(simulationResult)) return simulationResult
-    const startResults = await Promise.all([
-      ...daemons.map(start),
-      createPools(cluster, pools),
-      ...(isFirstManager ? [setModuleAddresses(cluster)] : []),
-    ])
+    const startResults = await Promise.all([...daemons.map(start), createPools(cluster, pools)])
     const failure =
       startResults.find(E.isLeft) ??
       (await Promise.all([createFileSystem(cluster, daemons), ...(rgw ? [serveS3(rgw)] : [])])).find(E.isLeft)
@@ -152,7 +145,7 @@ const createReadinessCheck = (
   if (!hasSimulation(directory))
     return {
       stepsOf: (state) => Promise.resolve(stepsOf(state, counts)),
-      // A cluster without a manager has a permanent warning, so do not wait for its health.
+      // A cluster without a manager may have a permanent warning, so do not wait for its health.
       needsHealth: counts.mgr > 0,
       pollMs: POLL_MS,
     }

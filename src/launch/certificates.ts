@@ -7,7 +7,8 @@ import { rootCertificates } from 'node:tls'
 import { trySystemCall } from '../node/os/system-error.ts'
 import { invocationOf, programInRoot } from './ceph-root.ts'
 import { runForOutput } from './child-process.ts'
-import { TRUST_VARIABLES, tlsFile } from './gateway-client.ts'
+import { JAVA_TRUST_STORE, TRUST_VARIABLES, tlsFile } from './gateway-client.ts'
+import { encodeTrustStore, javaAuthorities } from './java-trust.ts'
 import type { ClusterFiles } from './local-cluster.ts'
 
 /** Python 3.13 and later insist on the key usage and the key identifiers. */
@@ -60,6 +61,12 @@ const createCertificates = async (
   })
 }
 
+const certificatesOf = (text: string): readonly string[] =>
+  text.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? []
+
+const certificatesIn = (path: string): readonly string[] =>
+  certificatesOf(E.getOrElse(() => '')(trySystemCall(() => readFileSync(path, 'utf8'))))
+
 /**
  * Creates the certificates unless they exist, and a bundle of the cluster's authority and those that the user trusts already: the
  * variables that name the bundle replace a client's authorities. Errors: a message for the user.
@@ -70,16 +77,16 @@ export const prepareTls = async (
 ): Promise<E.Either<string, void>> => {
   const authority = tlsFile(cluster, 'ca.pem')
   const created = existsSync(authority) ? E.right(undefined) : await createCertificates(cluster, root)
-  const certificatesIn = (path: string): readonly string[] =>
-    E.getOrElse(() => '')(trySystemCall(() => readFileSync(path, 'utf8'))).match(
-      /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g,
-    ) ?? []
   const system = SYSTEM_BUNDLES.flatMap(certificatesIn)
   const named = [authority, ...TRUST_VARIABLES.flatMap((name) => process.env[name] ?? [])]
   const all = new Set([...named.flatMap(certificatesIn), ...(system.length > 0 ? system : rootCertificates)])
+  const forJava = new Set([...all, ...certificatesOf(await javaAuthorities(process.env))])
   return E.mapLeft((why: string) => `${join(authority, '..')}: ${why}`)(
     E.flatMap(created, () =>
-      trySystemCall(() => writeFileSync(tlsFile(cluster, 'bundle.pem'), [...all, ''].join('\n'))),
+      trySystemCall(() => {
+        writeFileSync(tlsFile(cluster, 'bundle.pem'), [...all, ''].join('\n'))
+        writeFileSync(tlsFile(cluster, JAVA_TRUST_STORE), encodeTrustStore([...forJava]))
+      }),
     ),
   )
 }

@@ -1,7 +1,7 @@
 /** Starts and stops child processes that must not outlive this process. Each child runs in its own session. */
 import * as E from 'fp-ts/lib/Either.js'
 import { spawn, spawnSync, type ChildProcess, type StdioOptions } from 'node:child_process'
-import { WITHOUT_OVERRIDES } from './environment.ts'
+import { withoutOverrides } from './environment.ts'
 import { killOnExit } from './watchdog.ts'
 
 // Makes the kernel kill a child when this process exits. `setpriv` is part of util-linux. Other versions of the program lack the option,
@@ -28,7 +28,7 @@ export interface Child {
  */
 const childEnvironment = (): NodeJS.ProcessEnv => ({
   ...process.env,
-  ...WITHOUT_OVERRIDES,
+  ...withoutOverrides(process.env),
   CEPH_CONF: undefined,
   // A monitor must not report to systemd in the name of the service that runs the test.
   NOTIFY_SOCKET: undefined,

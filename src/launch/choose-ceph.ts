@@ -10,11 +10,12 @@ import { join } from 'node:path'
 import { CRYPTO_TYPE, cryptoTypeOfName } from '../codec/type/crypto-type.ts'
 import { RELEASE, releaseName } from '../codec/type/release.ts'
 import { NEWEST_TESTED_RELEASE, RELEASE_NAMES } from '../map/release.ts'
+import { trySystemCall } from '../node/os/system-error.ts'
 import { type CephPrograms, findPrograms } from './ceph-programs.ts'
 import { fetchedRoot, fetchHint, parseRelease, SUITES } from './fetched-ceph.ts'
 import { hasGateway } from './gateway-client.ts'
 import { type DaemonCounts, type LocalDaemon, plannedDaemons } from './local-daemons.ts'
-import { ineffectiveSetting } from './setting-effect.ts'
+import { settingWarnings } from './setting-effect.ts'
 import { confValue, type Settings, settingOf } from './settings.ts'
 
 export interface CephRequest {
@@ -36,7 +37,7 @@ export interface CephChoice {
   readonly keyType: number
   /** The root of the daemons and tools; undefined for the installed ones. */
   readonly root: string | undefined
-  /** Undefined if the cluster has no daemons. Errors: which programs are missing. */
+  /** Undefined if the cluster has no daemons. Errors: which programs are missing or too old. */
   readonly programs: E.Either<string, CephPrograms> | undefined
   /** What the user may not expect. */
   readonly notes: readonly string[]
@@ -46,6 +47,9 @@ export interface CephChoice {
 export const ROOT_FILE = 'ceph-root'
 /** Versions of release 20 that have no keys of type aes256k. */
 const WITHOUT_AES256K = /^20\.(?:[01]\.|2\.[0-3]\b)/
+/** Such a client cannot parse the keyring, and never reaches a monitor that could explain. */
+const OLD_CLIENTS_NOTE =
+  'a librados older than 20.2.4 fails with an I/O error on this cluster’s keys; it needs a cluster created with --key-type aes'
 
 /** Errors: a message for the user, if the request contradicts itself or the cluster. */
 export const chooseCeph = async (request: CephRequest): Promise<E.Either<string, CephChoice>> => {
@@ -65,34 +69,46 @@ export const chooseCeph = async (request: CephRequest): Promise<E.Either<string,
   const found = programs !== undefined && E.isRight(programs) ? programs.right : undefined
   // The dump of a cluster has a release of its own.
   const release = wanted ?? (simulation.like === undefined ? supportedRelease(found) : undefined)
-  const problem = ineffectiveSetting(settings, { files, isNew, rgw, release, programs: found })
-  if (problem !== undefined) return E.left(problem)
-  const keyType = chooseKeyType(request, isNew ? release : (named.right ?? release), found)
+  const keyType = isNew
+    ? chooseKeyType(request, release, found)
+    : chooseKeyType(request, named.right ?? release, undefined)
   if (E.isLeft(keyType)) return keyType
-  const notes: string[] = []
+  const notes = [...settingWarnings(settings, { files, isNew, rgw, release, programs: found })]
+  if (request.release !== undefined && parseRelease(request.release) !== named.right)
+    notes.push(`warning: the option monclave_release takes precedence over the release ${request.release}`)
+  if (isNew ? keyType.right === CRYPTO_TYPE.aes256k : hasAes256kKeys(directory)) notes.push(OLD_CLIENTS_NOTE)
+  const name = release === undefined ? undefined : releaseName(release)
+  const choice = { release: name, keyType: keyType.right, root, programs, notes }
   if (named.right !== undefined && wanted !== undefined && named.right !== wanted)
     notes.push(`the cluster in ${directory} keeps its release, ${releaseName(wanted)}`)
   if (found !== undefined && release !== undefined && found.release !== release) {
     const text = `the cluster's release is ${releaseName(release)}, and its daemons are of Ceph ${found.version}`
     // Source: ceph src/mon/OSDMonitor.cc preprocess_boot, which ignores an OSD that is older than require_osd_release.
     if (isNew && found.release < release && daemons.right.some(({ kind }) => kind === 'osd'))
-      return E.left(`${text}, whose OSDs cannot join it; for daemons of that release: ${fetchHint(release)}`)
+      return E.right({
+        ...choice,
+        programs: E.left(
+          `${text}, whose OSDs cannot join it; for daemons of that release: ${fetchHint(release)}`,
+        ),
+      })
     notes.push(text)
   }
-  const name = release === undefined ? undefined : releaseName(release)
-  return E.right({ release: name, keyType: keyType.right, root, programs, notes })
+  return E.right(choice)
 }
 
+/** A key begins with its type, which for aes256k is `Ag` in base64. */
+const hasAes256kKeys = (directory: string): boolean =>
+  E.exists((text: string) => text.includes('key = Ag'))(
+    trySystemCall(() => readFileSync(join(directory, 'keyring'), 'utf8')),
+  )
+
 const namedRelease = ({ release, settings }: CephRequest): E.Either<string, number | undefined> => {
-  const set = settingOf(settings, 'monclave_release')
-  const text = release ?? set
+  const text = settingOf(settings, 'monclave_release') ?? release
   if (text === undefined) return E.right(undefined)
   const name = releaseName(parseRelease(text) ?? RELEASE.unknown)
   if (!RELEASE_NAMES.includes(name))
     return E.left(`there is no release ${text}; choose one of ${RELEASE_NAMES.join(', ')}, or its number`)
-  return (set ?? name) === name
-    ? E.right(parseRelease(text))
-    : E.left(`the release ${text} contradicts the option monclave_release`)
+  return E.right(parseRelease(text))
 }
 
 const supportedRelease = (programs: CephPrograms | undefined): number | undefined =>

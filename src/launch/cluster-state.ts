@@ -17,7 +17,7 @@ export interface ClusterState {
   readonly pgs: { readonly total: number; readonly clean: number; readonly reported: number } | undefined
   /** The health status, followed by the summaries of the health checks. */
   readonly health: string
-  /** True if no health check is raised other than AUTH_INSECURE_*, which waiting would not clear. */
+  /** True if no health check is raised other than muted ones and AUTH_INSECURE_*, which waiting would not clear. */
   readonly isSettled: boolean
 }
 
@@ -35,7 +35,7 @@ const MANAGER_TIMEOUT_S = 5
 
 const Health = t.type({
   status: t.string,
-  checks: t.record(t.string, t.type({ summary: t.type({ message: t.string }) })),
+  checks: t.record(t.string, t.type({ summary: t.type({ message: t.string }), muted: t.boolean })),
 })
 const Status = t.type({
   health: Health,
@@ -81,7 +81,9 @@ export const queryClusterState = async (
     hasFileSystem: countInState('mds', (state) => state === 'up:active') > 0,
     pgs: hasManager ? await queryPgCounts(directory) : undefined,
     health: formatHealth(status.health),
-    isSettled: Object.keys(status.health.checks).every((code) => code.startsWith('AUTH_INSECURE_')),
+    isSettled: Object.entries(status.health.checks).every(
+      ([code, { muted }]) => muted || code.startsWith('AUTH_INSECURE_'),
+    ),
   }
 }
 
@@ -97,7 +99,7 @@ const queryPgCounts = async (directory: string): Promise<ClusterState['pgs']> =>
 }
 
 const formatHealth = ({ status, checks }: t.TypeOf<typeof Health>): string => {
-  const messages = Object.values(checks).map(({ summary }) => summary.message)
+  const messages = Object.values(checks).flatMap(({ summary, muted }) => (muted ? [] : summary.message))
   return messages.length === 0 ? status : `${status}: ${messages.join('; ')}`
 }
 

@@ -8,10 +8,14 @@ import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node
 import { join } from 'node:path'
 import { trySystemCall } from '../node/os/system-error.ts'
 import { runQuorumCommand } from '../client/ceph-command.ts'
+import { RELEASE, releaseOfName } from '../codec/type/release.ts'
 import { startDaemon, type CephPrograms } from './ceph-programs.ts'
+import { type Commands, moduleOptionCommand, muteCommand, runCommands } from './first-commands.ts'
 import { type ClusterFiles, HOST } from './local-cluster.ts'
 import type { DaemonKind, LocalDaemon } from './local-daemons.ts'
 import { exitLogLines, type ProcessGroup } from './process-group.ts'
+import { confValue } from './settings.ts'
+import { hasSimulation } from './simulation.ts'
 
 /** The type and size of an OSD's object store. */
 export interface OsdStore {
@@ -24,6 +28,7 @@ const SECRET_MODE = 0o600
 const DIRECTORY_MODE = 0o700
 /** The number of replicas of each object, when there are enough OSDs. */
 const POOL_SIZE = 3
+const TEN_YEARS_S = 3650 * 86_400
 /** A size that is sufficient for BlueStore. Ceph 16 aborts with 256 MiB, as it allocates 282 MiB for BlueStore's log. */
 const BLUESTORE_BYTES_ENOUGH = 1n << 30n
 
@@ -95,13 +100,15 @@ const readOsdFile = ({ directory }: LocalDaemon, name: string): string | undefin
 export const isMemstore = (daemon: LocalDaemon): boolean => readOsdFile(daemon, 'type') === 'memstore'
 
 /** Options for running a daemon, as opposed to creating it. */
-export const runOptions = (daemon: LocalDaemon): readonly string[] => {
+export const runOptions = ({ release }: CephPrograms, daemon: LocalDaemon): readonly string[] => {
   const bytes = readOsdFile(daemon, SIZE_FILE)
   const memstore = { 'osd-fast-shutdown': 'false', 'memstore-device-bytes': bytes }
+  // The benchmark writes 400 MiB before the OSD boots. Source: ceph src/osd/OSD.cc maybe_override_max_osd_capacity_for_qos.
+  const mclock = release >= RELEASE.quincy ? { 'osd-mclock-skip-benchmark': 'true' } : {}
   const defaults = {
     mgr: {},
     // An OSD would listen for other OSDs on all interfaces.
-    osd: { 'cluster-addr': HOST, ...(isMemstore(daemon) ? memstore : {}) },
+    osd: { 'cluster-addr': HOST, ...mclock, ...(isMemstore(daemon) ? memstore : {}) },
     // The root directory of a new file system belongs to the user.
     mds: { 'mds-root-ino-uid': process.getuid?.(), 'mds-root-ino-gid': process.getgid?.() },
   }[daemon.kind]
@@ -112,21 +119,19 @@ export const runOptions = (daemon: LocalDaemon): readonly string[] => {
   ]
 }
 
-/** Makes the manager's modules listen only on this machine, if they are enabled later. Errors: a message for the user. */
-export const setModuleAddresses = async ({ directory }: ClusterFiles): Promise<E.Either<string, unknown>> => {
-  const replies = await Promise.all(
-    ['dashboard', 'prometheus'].map((name) =>
-      runQuorumCommand(directory, ['config', 'set', 'mgr', `mgr/${name}/server_addr`, HOST, '--force']),
-    ),
+/** Makes the manager's modules listen only on this machine, unless the user has chosen an address. */
+const moduleAddressCommands = async ({ directory }: ClusterFiles): Promise<Commands> => {
+  const names = ['dashboard', 'prometheus'].map((module) => `mgr/${module}/server_addr`)
+  const commands = names.map(async (name) =>
+    E.isRight(await runQuorumCommand(directory, ['config-key', 'exists', `config/mgr/${name}`]))
+      ? []
+      : [moduleOptionCommand(name, HOST)],
   )
-  return replies.find(E.isLeft) ?? E.right(undefined)
+  return (await Promise.all(commands)).flat()
 }
 
-/** Sets osd_pool_default_size to POOL_SIZE, or to `osdCount` if that is lower. Errors: a message for the user. */
-export const setPoolSize = async (
-  { directory }: ClusterFiles,
-  osdCount: number,
-): Promise<E.Either<string, void>> => {
+/** Sets osd_pool_default_size to POOL_SIZE, or to `osdCount` if that is lower. */
+const poolSizeCommands = (osdCount: number): Commands => {
   const size = Math.min(osdCount, POOL_SIZE)
   const settings = [['global', 'osd_pool_default_size', String(size)]]
   if (size === 1)
@@ -134,10 +139,33 @@ export const setPoolSize = async (
       ['mon', 'mon_allow_pool_size_one', 'true'],
       ['mon', 'mon_warn_on_pool_no_redundancy', 'false'],
     )
-  const replies = await Promise.all(
-    settings.map((words) => runQuorumCommand(directory, ['config', 'set', ...words])),
-  )
-  return replies.find(E.isLeft) ?? E.right(undefined)
+  return settings.map((words) => ['config', 'set', ...words])
+}
+
+/**
+ * Adapts the cluster to its new daemons. It is healthy with any choice of them: the warning about missing managers or OSDs is off until
+ * the first one is added. Errors: a message for the user.
+ */
+export const configureForDaemons = async (
+  cluster: ClusterFiles,
+  programs: CephPrograms,
+  daemons: readonly LocalDaemon[],
+): Promise<E.Either<string, void>> => {
+  const osds = daemons.filter(({ kind }) => kind === 'osd')
+  const managers = daemons.filter(({ kind }) => kind === 'mgr')
+  const areFirst = (some: readonly LocalDaemon[]): boolean => some.length > 0 && !some.some(isProvisioned)
+  const whileNone = (some: readonly LocalDaemon[], who: string, name: string, value: string): Commands => {
+    if (areFirst(daemons)) return some.length === 0 ? [['config', 'set', who, name, value]] : []
+    return areFirst(some) ? [['config', 'rm', who, name]] : []
+  }
+  const release = releaseOfName(confValue(cluster, 'monclave_release') ?? '') ?? RELEASE.pacific
+  return runCommands(cluster, [
+    ...(osds.every(isProvisioned) ? [] : poolSizeCommands(osds.length)),
+    ...(areFirst(managers) ? await moduleAddressCommands(cluster) : []),
+    ...whileNone(managers, 'mon', 'mon_mgr_mkfs_grace', String(TEN_YEARS_S)),
+    ...(hasSimulation(cluster.directory) ? [] : whileNone(osds, 'mgr', 'mon_warn_on_too_few_osds', 'false')),
+    ...(areFirst(osds) && programs.release > release ? [muteCommand('OSD_UPGRADE_FINISHED')] : []),
+  ])
 }
 
 /** Registers a new daemon with the monitors. Errors: a message for the user. */

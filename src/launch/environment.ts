@@ -10,10 +10,52 @@
 import { existsSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
 import { shellQuote } from '../base/shell-quote.ts'
+import { OPTIONS } from '../config/option.ts'
 import type { ClusterFiles } from './local-cluster.ts'
 
+/** Numbers and switches that decide how a cluster is found or entered, or how a process runs. */
+const ACCESS_OPTION = /^(?:no_|ms_|auth_|cephx_|daemonize)/
+
+/** Other options may name a cluster, a user, a pool or a file. */
+const suitsAnyCluster = (argument: string): boolean => {
+  const name = /^--([\w-]+)/.exec(argument)?.[1]?.replaceAll('-', '_') ?? ''
+  const option = OPTIONS.get(name)
+  if (option === undefined || ACCESS_OPTION.test(name)) return false
+  const isText = ['str', 'addr', 'addrvec', 'uuid'].includes(option.type)
+  return (
+    !isText || option.subsystem === true || option.enumValues !== undefined || name === 'rbd_default_features'
+  )
+}
+
+/** The options in CEPH_ARGS, each with its value. */
+const argumentsOf = ({ CEPH_ARGS = '' }: NodeJS.ProcessEnv): readonly string[] =>
+  CEPH_ARGS.trim()
+    .split(/\s+(?=-\D)/)
+    .filter((argument) => argument !== '')
+
+/** What a local cluster inherits of CEPH_ARGS: of `-m 10.0.0.1 --debug-ms 1`, only `--debug-ms 1`. */
+const localArguments = (inherited: NodeJS.ProcessEnv): string =>
+  argumentsOf(inherited).filter(suitsAnyCluster).join(' ')
+
 /** An undefined value removes the variable from the environment of a child process. */
-export const WITHOUT_OVERRIDES = { CEPH_ARGS: undefined, CEPH_KEYRING: undefined, CEPH_CLIENT_ID: undefined }
+export const withoutOverrides = (inherited: NodeJS.ProcessEnv) => ({
+  CEPH_ARGS: localArguments(inherited) || undefined,
+  CEPH_KEYRING: undefined,
+  CEPH_CLIENT_ID: undefined,
+})
+
+/** Names what `withoutOverrides` removes, without the values, which may be keys. */
+export const overrideWarnings = (inherited: NodeJS.ProcessEnv): readonly string[] => {
+  const removed = [
+    ...argumentsOf(inherited).flatMap((one) =>
+      suitsAnyCluster(one) ? [] : `${one.replace(/[\s=].*/s, '')} in CEPH_ARGS`,
+    ),
+    ...['CEPH_KEYRING', 'CEPH_CLIENT_ID'].filter((name) => name in inherited),
+  ]
+  return removed.length === 0
+    ? []
+    : [`warning: ignoring ${removed.join(', ')}, which may be meant for another cluster`]
+}
 
 /** The directory with Ceph's tools, in a cluster whose programs are not the installed ones. */
 export const toolsDirectory = ({ directory }: ClusterFiles): string => join(directory, 'ceph-bin')
@@ -29,7 +71,7 @@ export const cephVariables = (
 ): Readonly<Record<string, string>> => ({
   ...pathVariable(cluster, inherited),
   CEPH_CONF: cluster.conf,
-  CEPH_ARGS: '',
+  CEPH_ARGS: localArguments(inherited),
   // Ceph would use an empty value of these two.
   ...('CEPH_KEYRING' in inherited ? { CEPH_KEYRING: join(cluster.directory, 'keyring') } : {}),
   ...('CEPH_CLIENT_ID' in inherited ? { CEPH_CLIENT_ID: 'admin' } : {}),

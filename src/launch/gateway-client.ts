@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { shellQuote } from '../base/shell-quote.ts'
 import { trySystemCall } from '../node/os/system-error.ts'
 import { findFreePortBase, checkPortsFree } from './cluster-location.ts'
-import { cephVariables, pathVariable, WITHOUT_OVERRIDES } from './environment.ts'
+import { cephVariables, pathVariable, withoutOverrides } from './environment.ts'
 import type { GatewayOptions } from './gateway-options.ts'
 import type { ClusterFiles } from './local-cluster.ts'
 
@@ -16,6 +16,11 @@ import type { ClusterFiles } from './local-cluster.ts'
  * Source: @aws-sdk/credential-provider-node defaultProvider.js; botocore session.py get_scoped_config.
  */
 const PROFILE_VARIABLES = ['AWS_PROFILE', 'AWS_DEFAULT_PROFILE']
+/** The gateway refuses a request with another service's token. Rust's object_store sends even an empty one. */
+const TOKEN_VARIABLES = ['AWS_SESSION_TOKEN', 'AWS_SECURITY_TOKEN']
+const REMOVED_VARIABLES = [...PROFILE_VARIABLES, ...TOKEN_VARIABLES]
+const DIRECT_HOSTS = '127.0.0.1,localhost'
+export const JAVA_TRUST_STORE = 'bundle.jks'
 const PROFILE = 'monclave'
 /** The variables by which the AWS SDKs, OpenSSL and Go, Python's requests, curl and Node.js find certificate authorities. */
 export const TRUST_VARIABLES = [
@@ -70,23 +75,76 @@ export const gatewayAccess = (cluster: ClusterFiles): GatewayAccess | undefined 
   return { url, accessKey, secretKey, ca: url.startsWith('https:') && E.isRight(ca) ? ca.right : undefined }
 }
 
+/** Undefined without TLS. Java splits JAVA_TOOL_OPTIONS at blanks outside of quotes, and has no escape character. */
+const javaTrustOption = (cluster: ClusterFiles, url: string): string | undefined => {
+  const path = tlsFile(cluster, JAVA_TRUST_STORE).replace(/[\s']+|"/g, (text) =>
+    text === '"' ? `'"'` : `"${text}"`,
+  )
+  return url.startsWith('https:') ? `-Djavax.net.ssl.trustStore=${path}` : undefined
+}
+
+/** Cancels the password of the user's own trust store. */
+const NO_JAVA_PASSWORD = '-Djavax.net.ssl.trustStorePassword='
+
+/** The gateway's variables, with those that extend the user's values. Clients differ in which spelling of `no_proxy` they prefer. */
+const extendedVariables = (cluster: ClusterFiles, inherited: NodeJS.ProcessEnv): Variables => {
+  const variables = gatewayVariables(cluster)
+  const url = variables['AWS_ENDPOINT_URL']
+  if (url === undefined) return variables
+  const { no_proxy: lower = '', NO_PROXY: upper = '', JAVA_TOOL_OPTIONS: java = '' } = inherited
+  // An asterisk means all hosts only if it stands alone.
+  const direct = (hosts: string): string => (hosts === '*' ? hosts : `${hosts}${hosts && ','}${DIRECT_HOSTS}`)
+  const trust = javaTrustOption(cluster, url)
+  const password = java.includes(NO_JAVA_PASSWORD) ? NO_JAVA_PASSWORD : ''
+  return {
+    ...variables,
+    no_proxy: direct(lower || upper),
+    NO_PROXY: direct(upper || lower),
+    ...(trust === undefined ? {} : { JAVA_TOOL_OPTIONS: `${java} ${trust} ${password}`.trim() }),
+  }
+}
+
+/** The lines of `s3.env` that extend the user's values as `extendedVariables` does. */
+const extendingLines = (cluster: ClusterFiles, url: string): readonly string[] => {
+  const trust = javaTrustOption(cluster, url)
+  const append = (name: string, separator: string, text: string): string =>
+    `${name}="\${${name}:+$${name}${separator}}"${shellQuote(text)}`
+  return [
+    ': "${no_proxy:=${NO_PROXY-}}" "${NO_PROXY:=$no_proxy}"',
+    ...['no_proxy', 'NO_PROXY'].map((name) => `[ "$${name}" = '*' ] || ${append(name, ',', DIRECT_HOSTS)}`),
+    'export no_proxy NO_PROXY',
+    ...(trust === undefined
+      ? []
+      : [
+          append('JAVA_TOOL_OPTIONS', ' ', trust),
+          `case $JAVA_TOOL_OPTIONS in *${NO_JAVA_PASSWORD}*) ${append('JAVA_TOOL_OPTIONS', ' ', NO_JAVA_PASSWORD)} ;; esac`,
+          'export JAVA_TOOL_OPTIONS',
+        ]),
+  ]
+}
+
 /**
  * Returns the environment variables for a client of the cluster. The value is undefined for a variable that the client must not inherit.
  */
-export const commandVariables = (cluster: ClusterFiles): Readonly<Record<string, string | undefined>> => ({
-  ...WITHOUT_OVERRIDES,
+export const commandVariables = (
+  cluster: ClusterFiles,
+  inherited = process.env,
+): Readonly<Record<string, string | undefined>> => ({
+  ...withoutOverrides(inherited),
   CEPH_CONF: cluster.conf,
-  ...pathVariable(cluster, process.env),
-  ...gatewayVariables(cluster),
-  ...Object.fromEntries(hasGateway(cluster) ? PROFILE_VARIABLES.map((name) => [name, undefined]) : []),
+  ...pathVariable(cluster, inherited),
+  ...extendedVariables(cluster, inherited),
+  ...Object.fromEntries(hasGateway(cluster) ? REMOVED_VARIABLES.map((name) => [name, undefined]) : []),
 })
 
 /** Like `commandVariables`, for a caller that can only add variables to `inherited`: a profile named there is replaced by the gateway's. */
 export const clientVariables = (cluster: ClusterFiles, inherited = process.env): Variables => {
   const profiles = hasGateway(cluster) ? PROFILE_VARIABLES.filter((name) => name in inherited) : []
+  const tokens = hasGateway(cluster) ? TOKEN_VARIABLES.filter((name) => name in inherited) : []
   return {
     ...cephVariables(cluster, inherited),
-    ...gatewayVariables(cluster),
+    ...extendedVariables(cluster, inherited),
+    ...Object.fromEntries(tokens.map((name) => [name, ''])),
     ...Object.fromEntries(profiles.map((name) => [name, PROFILE])),
     ...(profiles.length === 0 ? {} : { AWS_SHARED_CREDENTIALS_FILE: credentialsFile(cluster) }),
   }
@@ -109,7 +167,6 @@ const chooseVariables = async (cluster: ClusterFiles, options: GatewayOptions) =
     AWS_ENDPOINT_URL_STS: url,
     AWS_ENDPOINT_URL_IAM: url,
     AWS_IGNORE_CONFIGURED_ENDPOINT_URLS: 'false',
-    AWS_SESSION_TOKEN: '',
     AWS_REGION: REGION,
     AWS_DEFAULT_REGION: REGION,
     // By default the AWS SDKs send a stream with a trailing checksum, which radosgw 16 refuses with HTTP 411.
@@ -121,13 +178,15 @@ const chooseVariables = async (cluster: ClusterFiles, options: GatewayOptions) =
 export const writeClientFiles = async (cluster: ClusterFiles, options: GatewayOptions = {}) => {
   const variables = await chooseVariables(cluster, options)
   const { AWS_ACCESS_KEY_ID: id, AWS_SECRET_ACCESS_KEY: secret } = variables
-  const lines = Object.entries(variables).map(([name, value]) => `export ${name}=${shellQuote(value)}\n`)
+  const lines = [
+    ...Object.entries(variables).map(([name, value]) => `export ${name}=${shellQuote(value)}`),
+    `unset ${REMOVED_VARIABLES.join(' ')}`,
+    ...extendingLines(cluster, variables.AWS_ENDPOINT_URL),
+  ]
   const writeResult = trySystemCall(() => {
     const profile = `[${PROFILE}]\naws_access_key_id = ${id}\naws_secret_access_key = ${secret}\n`
     writeFileSync(credentialsFile(cluster), profile, { mode: 0o600 })
-    writeFileSync(gatewayFile(cluster), `${lines.join('')}unset ${PROFILE_VARIABLES.join(' ')}\n`, {
-      mode: 0o600,
-    })
+    writeFileSync(gatewayFile(cluster), `${lines.join('\n')}\n`, { mode: 0o600 })
   })
   return E.isLeft(writeResult) ? E.left(`${gatewayFile(cluster)}: ${writeResult.left}`) : E.right(variables)
 }

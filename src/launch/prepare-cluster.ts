@@ -5,6 +5,7 @@ import { launcherPidOf } from '../client/run-file.ts'
 import { portOf } from '../codec/type/entity-addr.ts'
 import { claimDirectory } from './claim.ts'
 import { checkClusterLocation, checkPortsFree, findFreePortBase, PORT_MIN } from './cluster-location.ts'
+import { type Commands, firstCommandsOf } from './first-commands.ts'
 import {
   createCluster,
   findCluster,
@@ -35,6 +36,8 @@ interface Launcher {
   readonly optionNames: string
   readonly otherPortsHint: string
   readonly allowsCustomMonData: boolean
+  /** Gets the warning that an existing cluster has other monitors or ports than requested. Without it, that is an error. */
+  readonly onMismatch?: (warning: string) => void
   readonly print: (text: string) => void
   /** Called before the files of a new cluster are created. */
   readonly onCreate?: (monitors: number) => void
@@ -42,6 +45,8 @@ interface Launcher {
 
 export interface PreparedCluster {
   readonly files: LocalCluster
+  /** To be sent as soon as there is a quorum. */
+  readonly firstCommands: Commands
   /** Permits the next start; to be called when the cluster has stopped. */
   readonly release: () => void
 }
@@ -62,8 +67,12 @@ export const prepareCluster = async (
         'Stop it in the program that has started it',
       ),
     )
-  const files = await findOrCreate(request, launcher)
-  if (E.isRight(files)) return E.right({ files: files.right, release })
+  const found = findCluster(request.directory)
+  const files = E.isLeft(found)
+    ? found
+    : await (found.right === undefined ? create(request, launcher) : reuse(request, launcher, found.right))
+  const firstCommands = firstCommandsOf(request.kind, E.toUnion(found) === undefined)
+  if (E.isRight(files)) return E.right({ files: files.right, firstCommands, release })
   release()
   return files
 }
@@ -74,15 +83,12 @@ const runningAlready = (directory: string, evidence: string, remedy: string): st
     ? remedy
     : `To stop it: monclave stop --dir ${shellQuote(directory)}`)
 
-const findOrCreate = async (
+const create = async (
   request: ClusterRequest,
   launcher: Launcher,
 ): Promise<E.Either<string, LocalCluster>> => {
   const { directory, monitors = MONITORS_DEFAULT, kind } = request
   const port = request.port === 0 ? undefined : (request.port ?? launcher.defaultPort)
-  const found = findCluster(directory)
-  if (E.isLeft(found)) return found
-  if (found.right !== undefined) return reuse(request, launcher, found.right)
   const locationError = checkClusterLocation(directory, monitors, port ?? PORT_MIN)
   if (locationError !== undefined) return E.left(locationError)
   launcher.onCreate?.(monitors)
@@ -100,11 +106,13 @@ const reuse = async (
 ): Promise<E.Either<string, LocalCluster>> => {
   const firstPort = cluster.monitors[0]?.port
   const hasOtherPort = port !== undefined && port !== 0 && port !== firstPort
-  if ((monitors ?? cluster.monitors.length) !== cluster.monitors.length || hasOtherPort)
-    return E.left(
+  if ((monitors ?? cluster.monitors.length) !== cluster.monitors.length || hasOtherPort) {
+    const text =
       `${directory} already has a cluster of ${cluster.monitors.length} with ports from ${firstPort ?? 0}; ` +
-        `start it without ${launcher.optionNames}, or create another in a different directory`,
-    )
+      `start it without ${launcher.optionNames}, or create another in a different directory`
+    if (launcher.onMismatch === undefined) return E.left(text)
+    launcher.onMismatch(`warning: ${text}`)
+  }
   const statuses = await Promise.all(cluster.monitors.map(queryMonitorStatus))
   const running = statuses.find((status) => status !== undefined)
   if (running !== undefined) {

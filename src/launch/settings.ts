@@ -12,6 +12,11 @@ export type Settings = readonly (readonly [name: string, value: string])[]
 /** Options that `--set` rejects, because `monclave run` depends on them to find and start the cluster. */
 const RESERVED_OPTIONS = /^(?:fsid|mon_host|keyring|admin_socket|(?:mon|mgr|osd|mds)_data)$/
 
+/** Whether the name is `mgr/MODULE/OPTION` or `mgr/MODULE/MANAGER/OPTION`. Managers read these only from the configuration database. */
+export const isModuleOption = (name: string): boolean => /^mgr(?:\/[\w.-]+){2,3}$/.test(name)
+
+const forConf = (settings: Settings): Settings => settings.filter(([name]) => !isModuleOption(name))
+
 export const settingOf = (settings: Settings, name: string): string | undefined =>
   settings.findLast(([text]) => optionNameOf(text) === name)?.[1]
 
@@ -31,14 +36,14 @@ export const confValue = (
 /** Validates the settings here: a daemon would report errors only in its log. */
 export const settingsProblem = (settings: Settings): string | undefined => {
   if (settings.length === 0) return undefined
-  for (const [name, value] of settings) {
+  for (const [name, value] of forConf(settings)) {
     if (!OPTIONS.has(optionNameOf(name))) return `there is no option ${name}`
     if (/[\n\r]/.test(value)) return `the value of ${name} must be one line`
   }
   const loadResult = loadOptions(
     {
       settings: [
-        ...settings.map(([name, value]) => [optionNameOf(name), value] as const),
+        ...forConf(settings).map(([name, value]) => [optionNameOf(name), value] as const),
         ['no_config_file', 'true'],
       ],
       problems: [],
@@ -53,7 +58,7 @@ export const parseSettings = (texts: readonly string[]): E.Either<string, Settin
   const settings: Settings[number][] = []
   for (const text of texts) {
     const [, rawName, value = ''] = /^([^=]+)=(.*)$/s.exec(text) ?? []
-    const name = rawName?.replaceAll('-', '_')
+    const name = isModuleOption(rawName ?? '') ? rawName : rawName?.replaceAll('-', '_')
     if (name === undefined) return E.left(`--set ${text}: expected NAME=VALUE`)
     if (RESERVED_OPTIONS.test(optionNameOf(name)))
       return E.left(`--set ${text}: monclave run chooses ${name} itself`)
@@ -76,7 +81,9 @@ export const withQuotes = (conf: string): string =>
  * Puts the settings under [global] and removes every other line that sets the same option: a line in another section would take precedence.
  */
 export const withSettings = (conf: string, settings: Settings): string => {
-  const values = new Map(settings.map(([name, value]) => [optionNameOf(name), [name, value] as const]))
+  const values = new Map(
+    forConf(settings).map(([name, value]) => [optionNameOf(name), [name, value] as const]),
+  )
   const newLines = [...values.values()].map(
     ([name, value]) => `${name} = ${value.replace(/[\\#;"']/g, '\\$&')}`,
   )

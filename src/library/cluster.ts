@@ -64,8 +64,10 @@ export interface S3Config {
 export interface Cluster extends AsyncDisposable {
   /** Path of the cluster's `ceph.conf`, which is all that clients need. */
   readonly conf: string
-  /** Environment variables for the cluster's clients: `CEPH_CONF`, an empty `CEPH_ARGS` and, with `rgw`, `AWS_ENDPOINT_URL` and others. */
+  /** Environment variables for the cluster's clients: `CEPH_CONF`, `CEPH_ARGS` and, with `rgw`, `AWS_ENDPOINT_URL` and others. */
   readonly env: Readonly<Record<string, string>>
+  /** What the caller may not expect, such as an option without effect. The library prints nothing itself. */
+  readonly warnings: readonly string[]
   /** How this process reaches the S3 gateway: Node.js reads the variable for certificate authorities only when it starts. */
   readonly s3: () => S3Config
   /** Path of the keyring for `client.admin` and `mon.`. */
@@ -104,7 +106,8 @@ export interface Cluster extends AsyncDisposable {
   readonly stop: () => Promise<void>
 }
 
-interface ClusterSetup extends PreparedCluster {
+export interface ClusterSetup extends PreparedCluster {
+  readonly warnings: Cluster['warnings']
   /** Undefined if the directory is kept when the cluster stops. */
   readonly temporary: TemporaryDirectory | undefined
   /** Undefined for a new cluster of monitors alone. */
@@ -155,7 +158,7 @@ export const runCluster = async (
   const daemonsStarted =
     E.isLeft(client) || request === undefined
       ? client
-      : await (await import('./daemons.ts')).bringUpRequestedDaemons(files, group, request, pools)
+      : await (await import('./daemons.ts')).bringUpRequestedDaemons(prepared, group, request, pools)
   if (E.isRight(client) && E.isRight(daemonsStarted))
     return E.right(new RunningCluster({ ...prepared, group, members, client: client.right }))
   if (E.isRight(client)) await client.right.close()
@@ -176,6 +179,7 @@ const describeNoQuorum = (monitor: LocalMonitor | undefined): string =>
 class RunningCluster implements Cluster {
   readonly conf: string
   readonly env: Cluster['env']
+  readonly warnings: Cluster['warnings']
   readonly keyring: string
   readonly fsid: string
   readonly monHost: string
@@ -190,6 +194,7 @@ class RunningCluster implements Cluster {
     this.parts = parts
     this.conf = files.conf
     this.env = clientVariables(files)
+    this.warnings = parts.warnings
     this.keyring = files.keyring
     this.fsid = files.fsid
     this.monHost = files.monitors.map(({ addrs }) => printAddrvec(addrs)).join(' ')

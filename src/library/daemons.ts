@@ -5,9 +5,10 @@ import { parseSize } from '../config/parse-number.ts'
 import { bringUpDaemons } from '../launch/bring-up.ts'
 import { chooseCeph } from '../launch/choose-ceph.ts'
 import { type DaemonRequest, prepareDaemonPlan } from '../launch/daemon-plan.ts'
+import { runCommands } from '../launch/first-commands.ts'
 import { gatewayProblem } from '../launch/gateway-options.ts'
 import { createPools } from '../launch/pools.ts'
-import type { LocalCluster } from '../launch/local-cluster.ts'
+import type { PreparedCluster } from '../launch/prepare-cluster.ts'
 import type { ProcessGroup } from '../launch/process-group.ts'
 import type { Settings } from '../launch/settings.ts'
 import { awakeMs } from '../node/os/clock.ts'
@@ -28,11 +29,12 @@ export const requestDaemons = async (
   if (!STORES.includes(osdStore)) return E.left(`osdStore ${osdStore}: expected ${STORES.join(' or ')}`)
   const bytes = parseSize(String(osdSize))
   if (E.isLeft(bytes)) return E.left(`osdSize ${osdSize}: ${bytes.left}`)
-  const gateway = rgw === false ? undefined : rgw === true ? {} : rgw
+  // Callers in JavaScript also pass null or an empty string for no gateway.
+  const gateway = rgw === true ? {} : rgw || undefined
   const problem = gatewayProblem(gateway ?? {})
   if (problem !== undefined) return E.left(problem)
   const { osds: osd, managers: mgr, metadataServers: mds } = options
-  const daemons = { osd, mgr, mds, rgw: rgw !== false }
+  const daemons = { osd, mgr, mds, rgw: gateway !== undefined }
   const choice = await chooseCeph({
     ...{ directory, daemons, settings, simulation: options },
     release: release?.toString(),
@@ -47,11 +49,13 @@ export const requestDaemons = async (
 
 /** Starts the requested daemons and creates the pools; resolves when all are ready. Errors: a message that says what is not ready. */
 export const bringUpRequestedDaemons = async (
-  cluster: LocalCluster,
+  { files: cluster, firstCommands }: PreparedCluster,
   group: ProcessGroup,
   request: DaemonRequest,
   pools: readonly string[],
 ): Promise<E.Either<string, unknown>> => {
+  const first = await runCommands(cluster, firstCommands)
+  if (E.isLeft(first)) return first
   const plan = prepareDaemonPlan(request, cluster)
   if (E.isLeft(plan)) return plan
   if (plan.right === undefined) return createPools(cluster, pools)

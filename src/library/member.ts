@@ -7,6 +7,7 @@ import { queryAdminSocket } from '../admin/client.ts'
 import { hasExited, type Child } from '../launch/child-process.ts'
 import {
   mkfsOptions,
+  SHORT_PROBATION,
   TEMPORARY_OPTIONS,
   type LocalCluster,
   type LocalMonitor,
@@ -16,12 +17,7 @@ import type { ProcessGroup } from '../launch/process-group.ts'
 import { ReusedProcess } from '../launch/reused-process.ts'
 import { CUT_OFF } from '../node/cut-off.ts'
 
-/** A program that injects one fault after another expects each monitor to rejoin soon. */
-const OPTIONS = [
-  '--default-monclave-probation-max=1',
-  '--monclave-allow-cut-off',
-  '--default-err-to-stderr=false',
-]
+const OPTIONS = [SHORT_PROBATION, '--monclave-allow-cut-off', '--default-err-to-stderr=false']
 
 interface MemberSetup {
   readonly cluster: LocalCluster

@@ -3,20 +3,19 @@ import { resolve } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
 import { monitorLogPaths, type ClusterSpec } from '../launch/local-cluster.ts'
 import { prepareThreads } from '../launch/monitor-thread.ts'
-import { prepareCluster, type PreparedCluster } from '../launch/prepare-cluster.ts'
+import { prepareCluster } from '../launch/prepare-cluster.ts'
 import { prepareProcesses } from '../launch/reused-process.ts'
 import { CRYPTO_TYPE } from '../codec/type/crypto-type.ts'
 import { poolsProblem } from '../launch/pools.ts'
 import { settingsProblem } from '../launch/settings.ts'
 import { createTemporaryDirectory } from '../launch/temporary-directory.ts'
-import type { DaemonRequest } from '../launch/daemon-plan.ts'
 import { hasRocksdb } from '../node/rocksdb-file.ts'
-import { runCluster, type Cluster, type BaseClusterOptions } from './cluster.ts'
+import { runCluster, type Cluster, type ClusterSetup, type BaseClusterOptions } from './cluster.ts'
 
 export interface ClusterOptions extends BaseClusterOptions {
   /** Number of monitors, from 1 to 9; the default is 3. */
   readonly monitors?: number
-  /** Additional options for the cluster's ceph.conf, by Ceph option name. */
+  /** Additional options for the cluster's ceph.conf, by Ceph option name, and those of manager modules, as `mgr/MODULE/OPTION`. */
   readonly options?: Readonly<Record<string, string | number | boolean>>
   /**
    * The cluster's directory. It is kept, and the next start continues with its data. Without it the cluster is in the system's
@@ -75,7 +74,7 @@ const preloadMonitors = (
 const findOrCreateFiles = async (
   directory: string,
   clusterOptions: ClusterOptions,
-): Promise<E.Either<string, PreparedCluster & { readonly request: DaemonRequest | undefined }>> => {
+): Promise<E.Either<string, Omit<ClusterSetup, 'temporary'>>> => {
   const { monitors, options = {}, portBase } = clusterOptions
   if (!hasRocksdb()) {
     // Fetch RocksDB once for all monitors. The import is lazy, as the calling program may use koffi (the FFI library) itself.
@@ -97,8 +96,10 @@ const findOrCreateFiles = async (
     if (clusterOptions.folder === undefined) preloadMonitors(directory, count, clusterOptions)
   }
   const cluster = { directory, monitors, port: portBase, kind: kind.right }
-  const prepared = await prepareCluster(cluster, { ...LAUNCHER, onCreate })
-  return E.isLeft(prepared) ? prepared : E.right({ ...prepared.right, request: request.right })
+  const warnings = [...(request.right?.ceph.notes ?? [])]
+  const onMismatch = (warning: string): void => void warnings.push(warning)
+  const prepared = await prepareCluster(cluster, { ...LAUNCHER, onCreate, onMismatch })
+  return E.isLeft(prepared) ? prepared : E.right({ ...prepared.right, request: request.right, warnings })
 }
 
 /** Adds the requested simulation to `kind`. The code for simulations is loaded only when needed. */
@@ -110,5 +111,5 @@ const addSimulation = async (
   const { simulate, like, osds: osd, managers: mgr, metadataServers: mds, rgw = false } = options
   if (simulate === undefined && like === undefined) return E.right(kind)
   const { withSimulation } = await import('../launch/simulated-kind.ts')
-  return withSimulation(directory, kind, options, { osd, mgr, mds, rgw: rgw !== false })
+  return withSimulation(directory, kind, options, { osd, mgr, mds, rgw: Boolean(rgw) })
 }

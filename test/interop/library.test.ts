@@ -1,10 +1,12 @@
 /** Tests a cluster that a program starts with Ceph's own daemons, whose data must still exist at the next start. */
 import assert from 'node:assert/strict'
-import { execFileSync } from 'node:child_process'
+import { execFileSync, spawnSync } from 'node:child_process'
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { dirname, join } from 'node:path'
+import { basename, dirname, join } from 'node:path'
 import { GetObjectCommand, PutObjectCommand, S3Client } from '@aws-sdk/client-s3'
+import { isInstalled } from '../../src/launch/ceph-programs.ts'
+import { invocationOf, pluginsOf } from '../../src/launch/ceph-root.ts'
 import { decodeOsdMap, placeOfObject } from '../../src/library/map.ts'
 import { startCluster, type Cluster } from '../../src/library/monclave.ts'
 import { pollUntil } from '../../src/library/quorum.ts'
@@ -104,7 +106,10 @@ describe('startCluster with an OSD and a manager', () => {
     const alt = { accessKeyId: 'ALT', secretAccessKey: 'a/l+t' }
     const users = [{ name: 'alt', accessKey: alt.accessKeyId, secretKey: alt.secretAccessKey }]
     const rgw = { port: PORT + 10, tls: true, accessKey: 'MAIN', secretKey: "it's", buckets: ['data'], users }
-    cluster = await startCluster({ monitors: 1, rgw, cephRoot, portBase: PORT })
+    const options = { 'mgr/balancer/mode': 'crush-compat' }
+    cluster = await startCluster({ monitors: 1, rgw, cephRoot, portBase: PORT, options })
+    assert.equal((await cluster.command('status')).health.status, 'HEALTH_OK')
+    assert.match(await cluster.command('balancer status'), /crush-compat/)
     assert.match(await cluster.command('version'), /version 20\./)
     const { AWS_ENDPOINT_URL: url, AWS_SECRET_ACCESS_KEY: secret } = cluster.env
     assert.deepEqual([url, secret], [`https://127.0.0.1:${rgw.port}`, rgw.secretKey])
@@ -135,7 +140,38 @@ print(*token['Credentials'])`
     const env = { ...process.env, ...cluster.env }
     assert.match(execFileSync('/usr/bin/python3', ['-c', script], { env, encoding: 'utf8' }), /SessionToken/)
     assert.match(execFileSync('rados', ['--version'], { env, encoding: 'utf8' }), /version 20\./)
+    execFileSync('ceph-erasure-code-tool', ['test-plugin-exists', 'jerasure'], { env })
   })
+
+  it('gives Java a trust store with the cluster’s authority and the system’s', function () {
+    if (cluster?.s3().requestHandler.httpsAgent.ca === undefined || !isInstalled('keytool')) this.skip()
+    const [, store = ''] = /trustStore=(\S+)$/.exec(cluster.env['JAVA_TOOL_OPTIONS']!)!
+    const list = execFileSync('keytool', ['-list', '-rfc', '-keystore', store, '-storepass', 'changeit'], {
+      maxBuffer: 1 << 24,
+    })
+    const listed = String(list).replace(/\s/g, '')
+    const wanted = readFileSync(cluster.env['SSL_CERT_FILE']!, 'utf8').replace(/\s/g, '').split('-----')
+    assert.deepEqual([wanted.length > 100, wanted.filter((part) => !listed.includes(part))], [true, []])
+  })
+
+  for (const suite of ['trixie', 'forky'])
+    it(`can load every plugin of the release fetched from ${suite} into an OSD`, function () {
+      const root = join(import.meta.dirname, '../../.cache/ceph-root', suite)
+      if (!existsSync(root)) this.skip()
+      const plugins = pluginsOf(root)
+      for (const name of ['libceph_zlib', 'libceph_lz4', 'libec_jerasure', 'libcls_rgw'])
+        assert.ok(
+          plugins.some((path) => basename(path).startsWith(name)),
+          name,
+        )
+      const [loader = '', ...args] = invocationOf(root, ['ceph-osd', '--version']).command
+      for (const plugin of plugins) {
+        const { status, stderr } = spawnSync(loader, ['--preload', plugin, ...args], {
+          env: { LD_BIND_NOW: '1' },
+        })
+        assert.deepEqual([plugin, status, String(stderr)], [plugin, 0, ''])
+      }
+    })
 
   it('rejects at once with the log of a daemon that fails, and keeps only the logs', async () => {
     const error = await startCluster({

@@ -63,7 +63,7 @@ describe('the programs of a local cluster', () => {
   })
 
   linuxOnly('abstract sockets').it(
-    'refuse a second start until the first has stopped, and then another size',
+    'refuse a second start until the first has stopped, and then warn of another size',
     async () => {
       const conf = readFileSync(local.conf, 'utf8')
       symlinkSync(folder, join(work, 'link'))
@@ -73,8 +73,8 @@ describe('the programs of a local cluster', () => {
       assert.match(sh('bin/monclave run -d "$0" -- true').stderr, /is running already/)
       assert.equal(readFileSync(local.conf, 'utf8'), conf)
       await local.stop()
-      await assert.rejects(startCluster({ folder, monitors: 3 }), /already has a cluster of 1/)
-      local = await startCluster({ folder })
+      local = await startCluster({ folder, monitors: 3 })
+      assert.match(local.warnings.join(), /already has a cluster of 1/)
       assert.deepEqual(local.monitors, ['a'])
     },
   )

@@ -40,6 +40,8 @@ describe('the choices of the launcher', () => {
       ...request,
     })
     if (E.isLeft(choice)) return choice.left
+    const { programs } = choice.right
+    if (programs !== undefined && E.isLeft(programs)) return programs.left
     return [choice.right.release, cryptoTypeName(choice.right.keyType), ...choice.right.notes].join(' ')
   }
 
@@ -55,7 +57,7 @@ describe('the choices of the launcher', () => {
   })
 
   it('uses aes256k for a named release whose daemons have it', async () => {
-    assert.equal(await choose({ release: '20' }), 'tentacle aes256k')
+    assert.match(await choose({ release: '20' }), /^tentacle aes256k .*older than 20\.2\.4.*--key-type aes$/)
     assert.equal(
       await choose({ release: 'tentacle', cephRoot: rootOf('20.2.1', 'tentacle') }),
       'tentacle aes',
@@ -73,7 +75,7 @@ describe('the choices of the launcher', () => {
     assert.match(await choose({ release: 'octopus' }), /^there is no release octopus/)
   })
 
-  it('refuses each option that would have no effect', async () => {
+  it('warns of each option that would have no effect', async () => {
     const daemons = { osd: 1, mgr: 0, mds: undefined, rgw: true }
     for (const [name, value, reason, more] of [
       ['rgw frontends', 'beast port=80', /--rgw-port/, { daemons }],
@@ -87,11 +89,17 @@ describe('the choices of the launcher', () => {
         { cephRoot: rootOf('16.2.15', 'pacific') },
       ],
     ] as const)
-      assert.match(await choose({ settings: [[name, value]], ...more }), reason)
+      assert.match(
+        await choose({ settings: [[name, value]], ...more }),
+        new RegExp(`^\\w+ aes warning: .*${reason.source}`),
+      )
     assert.equal(
       await choose({
         settings: [
           ['public_addr', '127.0.0.1'],
+          ['public_network', '0.0.0.0/0'],
+          ['cluster_network', '10.0.0.0/8,127.0.0.0/8'],
+          ['mgr/prometheus/server_port', '9999'],
           ['rgw_frontends', 'beast'],
         ],
       }),

@@ -119,6 +119,8 @@ export const SINCE = {
   shardLimits: RELEASE.tentacle,
   /** In a clay profile, `d` must be greater than `k`, so the profile needs at least two coding chunks. */
   clayDAboveK: RELEASE.tentacle,
+  /** The layers of an lrc profile use the plugin isa by default, so OSDs cannot load a layer beyond its limits. */
+  isaLayers: RELEASE.tentacle,
   /** `allow_ec_overwrites false` succeeds while the flag is off. */
   overwritesStayOff: RELEASE.tentacle,
   /** The pg_temp of `pg repeer` has the pool's size. */

@@ -28,6 +28,7 @@ export const checkCrushMap = (
   pendings: ServicePendings,
   crush: CrushMap,
 ): CommandReply | undefined => {
+  // Differs (output): in every release, a CRUSH rule whose ruleset is not its id is refused in the words of Ceph 16.
   if (crush.rules.some((rule, id) => rule !== undefined && rule.ruleset !== id))
     return failed(ERRNO.EINVAL, 'crush maps with ruleset != ruleid are no longer allowed')
   const ruleError = findPoolRuleFault(context.committed.osdmap.map, crush)

@@ -7,6 +7,7 @@
  * Source: ceph src/erasure-code/lrc/ErasureCodeLrc.cc.
  */
 import * as E from 'fp-ts/lib/Either.js'
+import { SINCE } from '../../../map/release-rule.ts'
 import type { CommandReply } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
 import type { ErasureCode, Plugin, RuleStep } from './erasure-code.ts'
@@ -20,7 +21,7 @@ const GENERATED_FIELDS = ['mapping', 'layers', 'crush-steps'] as const
 
 type Refusal = E.Either<CommandReply, never>
 
-export const lrc: Plugin = (reader, load) => {
+export const lrc: Plugin = (reader, load, release) => {
   const defaultSteps = expandKml(reader)
   if (E.isLeft(defaultSteps)) return defaultSteps
   const { profile } = reader
@@ -32,7 +33,9 @@ export const lrc: Plugin = (reader, load) => {
   if (E.isLeft(layers)) return layers
   const codes: ErasureCode[] = []
   for (const layer of layers.right) {
-    const code = load(layer.profile)
+    const code = load(
+      new Map([['plugin', release >= SINCE.isaLayers ? 'isa' : 'jerasure'], ...layer.profile]),
+    )
     if (E.isLeft(code)) return code
     codes.push(code.right)
   }

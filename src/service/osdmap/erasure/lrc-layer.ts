@@ -70,11 +70,5 @@ export const parseArrayField = (
 
 const withLayerDefaults = (profile: Profile, chunks: string): Profile => {
   const count = (part: string): string => String(chunks.split(part).length - 1)
-  return new Map([
-    ['k', count('D')],
-    ['m', count('c')],
-    ['plugin', 'jerasure'],
-    ['technique', 'reed_sol_van'],
-    ...profile,
-  ])
+  return new Map([['k', count('D')], ['m', count('c')], ['technique', 'reed_sol_van'], ...profile])
 }

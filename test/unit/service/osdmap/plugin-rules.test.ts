@@ -4,12 +4,18 @@ import { SimulatedQuorum } from '../../../../tools/harness/simulated/simulated-q
 
 const RULES = {
   reef: [
+    ['plugin=lrc k=5 m=5 l=10', ''],
     ['plugin=clay k=3 m=1', ''],
     ['plugin=clay k=4 m=2 d=4', ''],
     ['plugin=clay k=2 m=1 d=3', 'value of d 3 must be within [ 2,2]'],
     ['plugin=isa technique=cauchy m=33', ''],
   ],
   tentacle: [
+    ['plugin=lrc k=4 m=4 l=8', ''],
+    [
+      'plugin=lrc k=5 m=5 l=10',
+      'Vandermonde: m=5 should be less than 5 to guarantee an MDS codec: revert to m=4',
+    ],
     ['plugin=clay k=3 m=1', 'value of d 3 must be within [4,3]'],
     ['plugin=clay k=4 m=2 d=4', 'value of d 4 must be within [5,5]'],
     ['plugin=clay k=4 m=2 d=5', ''],

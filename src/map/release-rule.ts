@@ -67,6 +67,10 @@ export const SINCE = {
   moduleTable: RELEASE.reef,
   /** `auth` commands print no status message on success. */
   quietAuthCommands: RELEASE.reef,
+  /** The cluster log reports the activation of the standby that replaces an unresponsive manager. */
+  loggedPromotion: RELEASE.reef,
+  /** `mon feature set` reports a feature that is set already. */
+  repeatedFeatureText: RELEASE.reef,
   /** `config dump` does not indent sections. */
   flatConfigDump: RELEASE.reef,
   /** The tiebreaker ignores election proposals from a site that is down. */
@@ -147,8 +151,10 @@ export const SINCE = {
   nvmeofMap: RELEASE.tentacle,
   /** `auth caps` and `fs authorize` print the capabilities. */
   printedCaps: RELEASE.tentacle,
+  /** `versions` omits NVMe-oF gateways, whose version is not that of the cluster. */
+  versionsWithoutNvmeof: RELEASE.tentacle,
+  /** The cluster log omits the failures and updates of muted health checks. */
+  mutedHealthUnlogged: RELEASE.tentacle,
   /** The health checks for key types run even without a cipher policy. */
   cipherChecks: RELEASE.tentacle,
-  /** A rank whose MDS fails while starting is stopped again, not replayed. */
-  failedStartStops: RELEASE.tentacle,
 } as const

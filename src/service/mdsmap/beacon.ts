@@ -12,6 +12,7 @@ import { printAddrvec } from '../../codec/type/entity-addr.ts'
 import { UTIME_ZERO } from '../../codec/type/utime.ts'
 import { toBytes } from '../../codec/writer.ts'
 import { FEATURES_16 } from '../../codec/type/feature.ts'
+import { withInlineData } from '../../map/fs-map/compat.ts'
 import type { FsMap } from '../../map/fs-map/fs-map.ts'
 import { withDaemon, withStandby } from '../../map/fs-map/fs-map-change.ts'
 import {
@@ -194,7 +195,9 @@ const handleBoot = (received: ReceivedBeacon): UpdateResult => {
 // Whether the daemon's compat set has changed. A daemon older than 16.2.5 reports none.
 const hasCompatChanged = ({ compat }: MMDSBeacon, info: MdsInfo): boolean =>
   compat.incompat.size > 0 &&
-  !toBytes((w) => encodeCompatSet(w, compat)).equals(toBytes((w) => encodeCompatSet(w, info.compat)))
+  !toBytes((w) => encodeCompatSet(w, withInlineData(compat))).equals(
+    toBytes((w) => encodeCompatSet(w, withInlineData(info.compat))),
+  )
 
 const applyBeacon = (received: ReceivedBeacon, info: MdsInfo): UpdateResult => {
   const { m } = received

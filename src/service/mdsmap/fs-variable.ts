@@ -202,24 +202,24 @@ const setMinCompatClient: Setter = (input) => {
   )
 }
 
-const setRefuseClientSession = boolSetter((input, isOn) => {
-  const flag = MDSMAP_FLAG.REFUSE_CLIENT_SESSION
-  const already = hasFlag(input.fs.mdsMap, flag) === isOn ? 'already ' : ''
-  return setFields(
-    input,
-    withFlag(input.fs.mdsMap, flag, isOn),
-    `client(s) ${already}${isOn ? 'blocked from establishing' : 'allowed to establish'} new session(s)`,
+// Setting a flag to its current value gives the file system no new epoch, so its daemons and clients receive no map.
+const flagSetter = (flag: number, describe: (isOn: boolean, isUnchanged: boolean) => string): Setter =>
+  boolSetter((input, isOn) =>
+    hasFlag(input.fs.mdsMap, flag) === isOn
+      ? noChange(describe(isOn, true))
+      : setFields(input, withFlag(input.fs.mdsMap, flag, isOn), describe(isOn, false)),
   )
-})
 
-const setRefuseStandby = boolSetter((input, isOn) =>
-  setFields(
-    input,
-    withFlag(input.fs.mdsMap, MDSMAP_FLAG.REFUSE_STANDBY_FOR_ANOTHER_FS, isOn),
-    hasFlag(input.fs.mdsMap, MDSMAP_FLAG.REFUSE_STANDBY_FOR_ANOTHER_FS) === isOn
-      ? `to ${isOn ? 'refuse' : 'use'} standby for another fs is already ${isOn ? 'set' : 'allowed'}`
-      : `${isOn ? 'set to refuse' : 'allowed to use'} standby for another fs`,
-  ),
+const setRefuseClientSession = flagSetter(
+  MDSMAP_FLAG.REFUSE_CLIENT_SESSION,
+  (isOn, isUnchanged) =>
+    `client(s) ${isUnchanged ? 'already ' : ''}${isOn ? 'blocked from establishing' : 'allowed to establish'} new session(s)`,
+)
+
+const setRefuseStandby = flagSetter(MDSMAP_FLAG.REFUSE_STANDBY_FOR_ANOTHER_FS, (isOn, isUnchanged) =>
+  isUnchanged
+    ? `to ${isOn ? 'refuse' : 'use'} standby for another fs is already ${isOn ? 'set' : 'allowed'}`
+    : `${isOn ? 'set to refuse' : 'allowed to use'} standby for another fs`,
 )
 
 const withFlag = ({ flags }: MdsMap, flag: number, isOn: boolean): Partial<MdsMap> => ({
@@ -234,13 +234,17 @@ const withExtras = (
 })
 
 // Each rank is a bit: 0x3 means the first two ranks.
-const RANK_MASK = /^(0x)?[0-9a-f]{1,64}$/i
+// Differs (refuses): a `bal_rank_mask` must be hexadecimal throughout. Ceph reads `3z` as 3.
+const RANK_MASK = /^(0x)?[0-9a-f]*$/i
 
 const setBalRankMask: Setter = (input) => {
   const { value: mask, fs } = input
+  if (mask === '') return refuse(ERRNO.EINVAL, 'bal_rank_mask may not be empty')
   if (!['all', '-1'].includes(mask) && !RANK_MASK.test(mask))
     return refuse(ERRNO.EINVAL, 'invalid hex value ')
-  if (/^(0x)?00+$/i.test(mask)) return refuse(ERRNO.EINVAL, 'at least one rank must be set')
+  const digits = mask.replace(/^0x/i, '')
+  if (4 * digits.length > MAX_MDS) return refuse(ERRNO.EINVAL, `a value exceeds max_mds ${MAX_MDS}`)
+  if (/^(00+)?$/.test(digits)) return refuse(ERRNO.EINVAL, 'at least one rank must be set')
   return setFields(
     input,
     withExtras(fs.mdsMap, { balRankMask: mask }),

@@ -1,7 +1,8 @@
 /**
  * The state changes that a daemon may request. Only the monitors can make a daemon become a standby, take over a rank or begin stopping.
  *
- * Differs (refuses): an MDS may request only a state that can follow its current state. Ceph checks this only for recovering ranks.
+ * Differs (refuses): an MDS may request only a state that can follow its current state. Ceph 16.2.7 checks this only for recovering
+ * ranks, and later versions let an active MDS begin to stop by itself.
  * Source: ceph src/mds/MDSMap.cc MDSMap::state_transition_valid; the state diagram in src/mds/MDSMap.h.
  */
 import { MDS_STATE } from '../../map/fs-map/mds-info.ts'

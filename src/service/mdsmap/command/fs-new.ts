@@ -4,6 +4,8 @@
  * Limits: FILESYSTEMS_MAX file systems.
  * Differs (refuses): `fs new` refuses to create more than 256 file systems, and an `--fscid` outside the range 1 to 2^30.
  * Source: ceph src/mon/FSCommands.cc FsNewHandler; src/mds/FSMap.cc FSMap::create_filesystem.
+ * Differs (safe): `fs new … set` accepts every variable of `fs set`. For allow_standby_replay, balance_automate and
+ * refuse_standby_for_another_fs, Ceph 20.2.4 looks up the file system before it exists, which throws an exception in its monitor.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { expectDefined } from '../../../base/assert.ts'

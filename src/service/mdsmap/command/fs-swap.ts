@@ -2,6 +2,8 @@
  * `fs swap`: swaps the names of two file systems, and optionally their ids, so that clients of each switch to the other.
  *
  * Source: ceph src/mon/FSCommands.cc SwapFilesystemHandler.
+ * Differs (refuses): for `fs swap`, a file system with only a standby-replay daemon is not offline. Ceph swaps it, and leaves that
+ * daemon's role with the old id.
  */
 import { RELEASE } from '../../../codec/type/release.ts'
 import type { Filesystem, FsMap } from '../../../map/fs-map/fs-map.ts'

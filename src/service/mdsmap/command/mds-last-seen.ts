@@ -4,6 +4,7 @@
  * Differs (output): `mds last-seen` also finds a daemon that left the fsmap before the monitor restarted; Ceph replies with ENOENT.
  * Limits: maps up to mon_fsmap_prune_threshold old, at most EPOCHS_MAX epochs back.
  * Source: ceph src/mon/MDSMonitor.cc MDSMonitor::preprocess_command.
+ * Differs (refuses): `mds last-seen` searches only the last 100 epochs. Ceph searches all epochs within mon_fsmap_prune_threshold.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { decodeFrom } from '../../../codec/reader.ts'

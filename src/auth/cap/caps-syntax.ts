@@ -19,6 +19,7 @@ export const capsSyntaxError = (
   text: string,
   validatesAll = true,
   allowsAnyMdsRestrictions = false,
+  release?: number,
 ): string | undefined => {
   if (service === 'mon') {
     const parsed = parseMonCap(text)
@@ -31,7 +32,7 @@ export const capsSyntaxError = (
     case 'osd':
       return checkOsdCap(text)
     case 'mds':
-      return checkMdsCap(text, allowsAnyMdsRestrictions)
+      return checkMdsCap(text, allowsAnyMdsRestrictions, release)
     default:
       return `unknown cap type '${service}'`
   }

@@ -8,6 +8,7 @@
  *                  newer releases accept any of fsname=, path=, root_squash, uid=, gids= in that order
  * Source:  ceph src/mds/MDSAuthCaps.cc MDSCapParser.
  */
+import { RELEASE } from '../../codec/type/release.ts'
 import { fsName, grantList, optionalNetwork, spaces, quotedOrEmpty, word } from './cap-grammar.ts'
 import {
   alt,
@@ -95,11 +96,19 @@ export const parseMdsGrants = (text: string): readonly MdsGrant[] | undefined =>
   return parsed._tag === 'Parsed' ? parsed.value : undefined
 }
 
-/** Returns Ceph's error message for an invalid capability, otherwise undefined. */
-export const checkMdsCap = (text: string, allowsAnyRestrictions = false): string | undefined => {
+/** Returns the error message of Ceph's `release` for an invalid capability, otherwise undefined. */
+export const checkMdsCap = (
+  text: string,
+  allowsAnyRestrictions = false,
+  release: number = RELEASE.pacific,
+): string | undefined => {
   if (text === 'allow') return undefined
   const parsed = parsePhrase<unknown>(allowsAnyRestrictions ? relaxedCap : strictCap, text)
-  return parsed._tag === 'Parsed'
-    ? undefined
-    : `mds capability parse failed, stopped at '${parsed.rest}' of '${text}'`
+  if (parsed._tag === 'Parsed') return undefined
+  // Since release 18, Ceph blames the flags whenever a whole grant is left unparsed.
+  if (release < RELEASE.reef || !parsed.rest.includes('allow'))
+    return `mds capability parse failed, stopped at '${parsed.rest}' of '${text}'`
+  return release < RELEASE.tentacle
+    ? "Permission flags in MDS caps must start with 'r' or 'rw' or be '*' or 'all'"
+    : "Permission flags in MDS capability string must be '*' or 'all' or must start with 'r'"
 }

@@ -9,6 +9,8 @@
  *                    blob { ticket reply (session key) | nothing }
  *          `(key) { … }` is encrypted with that key. A boxed blob is a ciphertext with two length prefixes; see ../crypto.ts.
  * Source:  ceph src/auth/cephx/CephxServiceHandler.cc handle_request, verify_old_ticket.
+ * Differs (safe): a pending key becomes the active key only after a client has proved it, and each of the two keys may log in if its own
+ * type is allowed. Ceph 20.2.4 also promotes the pending key after a login with a wrong key, and checks only the type of the active key.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { decodeFrom, Reader } from '../../codec/reader.ts'
@@ -86,7 +88,7 @@ interface CephxGrant {
  * Errors: EPERM for a malformed request, EINVAL for another request type or an unexpected old ticket, EACCES for an
  *         unknown entity, a wrong proof, a key of a type that may not log in, a global id that is not the client's, or no
  *         usable monitor capability, EIO when there is no key to seal tickets with.
- * Differs (refuses): a client whose monitor capability does not parse gets EACCES when it authenticates. Ceph accepts the client and
+ * Differs (refuses): a client whose monitor capability does not parse gets EACCES when it authenticates. Ceph 16 accepts the client and
  * ignores its messages.
  */
 export const authenticateClient = (

@@ -6,6 +6,8 @@
  *          except that a session with a replaced key gains nothing. After `auth rm` a session only receives maps, until its tickets have
  *          expired; a new entity of the same name does not inherit it.
  * Source:  ceph src/mon/Monitor.cc Monitor::ms_handle_authentication; src/auth/cephx/CephxServiceHandler.cc handle_request.
+ * Differs (accepts): a session stays open when its request for tickets or rotating keys is refused, as after `auth rotate`. Ceph 20.2.4
+ * closes it, and the client then receives no maps although its tickets are still valid.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { ALLOW_NOTHING, type MonCap } from '../../auth/cap/mon-cap.ts'

@@ -1,4 +1,8 @@
-/** Builds the peer authentication settings from config options and the monmap's cipher policy. */
+/**
+ * Builds the peer authentication settings from config options and the monmap's cipher policy.
+ *
+ * Differs (accepts): `auth_supported` takes effect in every release. Ceph 20.2.4 no longer has that option.
+ */
 import { parseAuthMethods, parseConModes, type AuthOptions } from '../../auth/options.ts'
 import { CRYPTO_TYPE, parseCryptoTypes } from '../../codec/type/crypto-type.ts'
 import type { OptionsView } from '../../config/view.ts'

@@ -2,6 +2,8 @@
  * Arguments that `auth` commands share: an entity, and capabilities in pairs.
  *
  * Source: ceph src/mon/AuthMonitor.cc preprocess_command, prepare_command.
+ * Differs (output): if an `auth` command has two capabilities for one service, both are validated and the last is stored, which is the one
+ * that the caller's own capability was checked against. Ceph 20 validates and stores the first.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { capsSyntaxError } from '../../auth/cap/caps-syntax.ts'
@@ -63,6 +65,7 @@ export const validateCaps = (context: Context, pairs: readonly string[]): E.Eith
       pairs[i + 1] ?? '',
       validatesAll,
       context.release >= SINCE.combinedMdsCaps,
+      context.release,
     )
     if (problem !== undefined) return E.left(failed(ERRNO.EINVAL, problem))
   }

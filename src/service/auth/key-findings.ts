@@ -36,6 +36,7 @@ interface FindingInputs {
   readonly secrets: KeyMap
   readonly validatesAll: boolean
   readonly hasPolicy: boolean
+  readonly release: number
 }
 
 interface CachedFindings {
@@ -47,6 +48,7 @@ const findingInputsOf = (context: Context): FindingInputs => ({
   secrets: context.committed.auth.keys.secrets,
   validatesAll: context.options.bool('mon_auth_validate_all_caps'),
   hasPolicy: ciphersOf(context) !== undefined,
+  release: context.release,
 })
 
 const findingsCache = new Memo<KeyMap | AuthPending, CachedFindings>()
@@ -60,7 +62,8 @@ function* cachedFindings(
   const isCurrent =
     cached?.inputs.secrets === inputs.secrets &&
     cached.inputs.validatesAll === inputs.validatesAll &&
-    cached.inputs.hasPolicy === inputs.hasPolicy
+    cached.inputs.hasPolicy === inputs.hasPolicy &&
+    cached.inputs.release === inputs.release
   return findingsCache.set(cacheKey, { inputs, findings: isCurrent ? cached.findings : yield* work }).findings
 }
 
@@ -95,7 +98,7 @@ const checkAllEntities = (inputs: FindingInputs): Work<KeyFindings> =>
   )
 
 function* checkChangedEntities(
-  { validatesAll, hasPolicy }: FindingInputs,
+  { validatesAll, hasPolicy, release }: FindingInputs,
   before: KeyFindings,
   changes: Iterable<KeyServerIncremental>,
 ): Work<KeyFindings> {
@@ -106,7 +109,7 @@ function* checkChangedEntities(
   const problemsOf = ({ name, auth }: KeyEntry): readonly string[] =>
     [...auth.caps].flatMap(([service, bytes]) => {
       const text = `${service.length} ${service}${bytes.toString('latin1')}`
-      if (!errorByCaps.has(text)) errorByCaps.set(text, capsErrorOf(service, bytes, validatesAll))
+      if (!errorByCaps.has(text)) errorByCaps.set(text, capsErrorOf(service, bytes, validatesAll, release))
       const problem = errorByCaps.get(text)
       return problem === undefined ? [] : `${printEntityName(name)} ${problem}`
     })
@@ -132,9 +135,14 @@ const weakKeyDetailOf = ({ name, auth: { key } }: KeyEntry): string | undefined 
     ? `entity ${printEntityName(name)} using insecure key type: ${cryptoTypeName(key.type)}`
     : undefined
 
-const capsErrorOf = (service: string, caps: Buffer, validatesAll: boolean): string | undefined => {
+const capsErrorOf = (
+  service: string,
+  caps: Buffer,
+  validatesAll: boolean,
+  release: number,
+): string | undefined => {
   const text = capsText(caps)
   return text === undefined
     ? 'corrupt capability encoding'
-    : capsSyntaxError(service, text, validatesAll, true)
+    : capsSyntaxError(service, text, validatesAll, true, release)
 }

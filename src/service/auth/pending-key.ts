@@ -2,6 +2,8 @@
  * Shared code of the commands for an entity's pending key: a second key, which replaces the active key when it is first used.
  *
  * Source: ceph src/mon/AuthMonitor.cc prepare_command, "auth get-or-create-pending" and the like.
+ * Differs (accepts): `auth clear-pending` and `auth commit-pending` work while keys of the preferred type may not be created. Ceph 20.2.4
+ * refuses them then.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import type { EntityAuth, KeyEntry } from '../../auth/entity-auth.ts'

@@ -38,9 +38,22 @@ const parseGrants = (grantArgs: readonly string[]): readonly Grant[] => {
   return [{ path, flags, rootSquash }, ...parseGrants(grantArgs.slice(rootSquash ? 3 : 2))]
 }
 
-// Differs (output): when `fs authorize` refuses permission flags such as `w`, `rs` or `rwpp`, the error message is that of
-// Ceph 16, whichever release the cluster runs.
+// The letters must ascend, and the order begins anew after `rw`. The grammar of MDS capabilities refuses the other wrong combinations.
+const letterProblem = (flags: string): string | undefined => {
+  for (let at = 0; at < flags.length; at++) {
+    const letter = flags.charAt(at)
+    if (flags.charAt(at - 1) >= letter && !flags.endsWith('rw', at))
+      return "Permission flags (except 'rw') must be specified in alphabetical order."
+    if (letter === '*' && flags !== '*') return "Permission '*' implies all, remove other caps."
+    if (!'*rwps'.includes(letter)) return `Unknown permission flag '${letter}'.`
+  }
+  return undefined
+}
+
+// Differs (output): before release 19, when `fs authorize` refuses permission flags such as `w` or `rs`, the error message is that of
+// Ceph 16.
 const flagsProblem = (flags: string, release: number): string | undefined => {
+  if (release >= SINCE.starWritesObjects) return letterProblem(flags)
   if (flags === '*' && release >= SINCE.combinedMdsCaps) return undefined
   if (flags !== 'r' && !flags.startsWith('rw')) return "Permission flags must start with 'r' or 'rw'."
   const unknown = /[^ps]/.exec(flags.slice(2))

@@ -118,3 +118,40 @@ describe('fs authorize, for an entity that has access already', () => {
     assert.equal(capsIn(authorize(cluster(), 'a', '/', '*').data.toString())[2], 'allow rw tag cephfs data=a')
   })
 })
+
+describe('wrong permission flags', () => {
+  const WRONG_START = "Permission flags in MDS capability string must be '*' or 'all' or must start with 'r'"
+
+  it('are refused by `fs authorize` with the reason', () => {
+    const order = "Permission flags (except 'rw') must be specified in alphabetical order."
+    const harness = cluster()
+    for (const [flags, text] of [
+      ['w', WRONG_START],
+      ['wr', order],
+      ['rwsp', order],
+      ['rwpp', order],
+      ['*r', "Permission '*' implies all, remove other caps."],
+      ['all', "Unknown permission flag 'a'."],
+    ] as const) {
+      const reply = authorize(harness, 'a', '/', flags)
+      assert.deepEqual([reply.code, reply.text], [-22, text], flags)
+    }
+    assert.equal(authorize(harness, 'a', '/', 'rwps').code, 0)
+  })
+
+  it('in an MDS capability are refused in the words of the release', () => {
+    const refusal = (release: number, mds: string): string =>
+      Harness.created(authService, { release }).command({
+        prefix: 'auth add',
+        entity: 'client.x',
+        caps: ['mds', mds],
+      }).text
+    assert.equal(refusal(RELEASE.tentacle, 'allow r, allow wr'), WRONG_START)
+    assert.match(refusal(RELEASE.tentacle, 'allow rx'), /^mds capability parse failed, stopped at 'x'/)
+    assert.match(
+      refusal(RELEASE.reef, 'allow w'),
+      /^Permission flags in MDS caps must start with 'r' or 'rw'/,
+    )
+    assert.match(refusal(RELEASE.pacific, 'allow w'), /^mds capability parse failed/)
+  })
+})

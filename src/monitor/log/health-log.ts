@@ -5,6 +5,7 @@
  * Source: ceph src/mon/Monitor.cc Monitor::log_health, do_health_to_clog, health_interval_start; options
  *         mon_health_to_clog, mon_health_to_clog_interval, mon_health_log_update_period.
  */
+import { SINCE } from '../../map/release-rule.ts'
 import { storedHealth, gatherHealth, healthOf } from '../../service/health/gather.ts'
 import {
   HEALTHY_AGAIN,
@@ -20,7 +21,7 @@ import { SERVICE_ORDER } from '../../service/contract.ts'
 import { type Op, transactionOf } from '../../store/transaction.ts'
 import type { StoreView } from '../../store/view.ts'
 import type { Turn } from '../turn.ts'
-import { optionsOf, contextOf } from '../context.ts'
+import { optionsOf, contextOf, releaseOf } from '../context.ts'
 
 export interface HealthLogState {
   readonly checks: LoggedChecks
@@ -44,6 +45,9 @@ const logTime = (turn: Turn): LogTime => ({
   periodMs: optionsOf(turn.state).ms('mon_health_log_update_period'),
 })
 
+const silencedCodes = ({ state }: Turn): ReadonlySet<string> =>
+  new Set(releaseOf(state) < SINCE.mutedHealthUnlogged ? [] : state.services.health.mutes.keys())
+
 /** Logs the health changes in the operations of a new proposal. Each service writes its health checks together with its map. */
 export const logProposedHealth = (turn: Turn<'log'>, ops: readonly Op[]): void => {
   const { store } = turn.state
@@ -58,6 +62,7 @@ export const logProposedHealth = (turn: Turn<'log'>, ops: readonly Op[]): void =
         storedHealth(store, name),
         storedHealth(proposedStore, name),
         logTime(turn),
+        silencedCodes(turn),
       ),
     )
   if (gatherHealth({ store }).size > 0 && gatherHealth({ store: proposedStore }).size === 0)
@@ -73,7 +78,10 @@ export const logDelayedHealth = (turn: Turn<'log'>): void => {
   const { healthLog, store, proposal } = turn.state
   // Skip during a proposal: its changes have been logged already, but are not in the store yet.
   if (healthLog.checks.size > 0 && proposal === undefined)
-    recordAndWriteLines(turn, logDelayed(healthLog.checks, gatherHealth({ store }), logTime(turn)))
+    recordAndWriteLines(
+      turn,
+      logDelayed(healthLog.checks, gatherHealth({ store }), logTime(turn), silencedCodes(turn)),
+    )
 }
 
 /** Logs the overall health now, and again at the next multiple of mon_health_to_clog_interval. */

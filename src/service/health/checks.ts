@@ -42,12 +42,14 @@ const monDownCheck = (context: Context, incompleteSinceMs: number): readonly Che
   )
   if (downRanks.length === 0) return []
   const names = quorum.ranks.map((rank) => monmap.ranks[rank]).join(',')
-  const summary = `${downRanks.length}/${monmap.ranks.length} mons down, quorum ${names}`
+  // A monitor within its grace period raises no warning and has no detail line, but it is counted.
+  const count = monmap.ranks.length - quorum.ranks.length
+  const summary = `${count}/${monmap.ranks.length} mons down, quorum ${names}`
   const detail = downRanks.map((rank) => {
     const addrs = printAddrvec(addrsOfRank(monmap, rank))
     return `mon.${monmap.ranks[rank]} (rank ${rank}) addr ${addrs} is down (out of quorum)`
   })
-  return [warningCheck('MON_DOWN', summary, detail, downRanks.length)]
+  return [warningCheck('MON_DOWN', summary, detail, count)]
 }
 
 /**

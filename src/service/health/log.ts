@@ -43,10 +43,12 @@ export const logChange = (
   before: HealthCheckMap,
   after: HealthCheckMap,
   { steadyMs, periodMs }: LogTime,
+  silenced: ReadonlySet<string> = new Set(),
 ): HealthLogUpdate => {
   const lines: LogLine[] = []
   const next = new Map(logged)
   for (const [code, { severity, summary }] of after) {
+    if (silenced.has(code)) continue
     const old = before.get(code)
     if (old?.severity === severity && old.summary === summary) continue
     const last = logged.get(code)
@@ -75,10 +77,12 @@ export const logDelayed = (
   logged: LoggedChecks,
   currentChecks: HealthCheckMap,
   { steadyMs, periodMs }: LogTime,
+  silenced: ReadonlySet<string> = new Set(),
 ): HealthLogUpdate => {
   const lines: LogLine[] = []
   const next = new Map(logged)
   for (const [code, { severity, summary }] of currentChecks) {
+    if (silenced.has(code)) continue
     const last = logged.get(code)
     if (last === undefined || (last.summary === summary && last.severity === severity)) continue
     if (steadyMs - last.atMs <= periodMs) continue

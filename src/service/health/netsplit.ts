@@ -1,9 +1,10 @@
 /**
- * MON_NETSPLIT: all monitors are in the quorum, but some cannot reach each other. This can be detected only with the
+ * MON_NETSPLIT: some members of the quorum cannot reach each other. This can be detected only with the
  * connectivity election strategy.
  *
  * Source: ceph src/mon/HealthMonitor.cc HealthMonitor::check_netsplit; recorded from 20.2.4.
  */
+import { byBytes } from '../../base/ordered.ts'
 import { HEALTH, type HealthCheck } from '../../codec/type/health.ts'
 import { ELECTION_STRATEGY } from '../../map/mon-map/mon-map.ts'
 import { SINCE } from '../../map/release-rule.ts'
@@ -30,12 +31,12 @@ export const updateNetsplits = (context: Context, before: Netsplits): Netsplits 
 const disconnectedPairs = ({ connections, monmap, quorum, release }: Context): readonly Pair[] => {
   const { ranks, strategy } = monmap
   const isCheckEnabled = release >= SINCE.netsplitCheck && strategy === ELECTION_STRATEGY.connectivity
-  // A monitor that is down is reported as MON_DOWN instead.
-  if (!isCheckEnabled || ranks.length < MONITORS_MIN || quorum.ranks.length < ranks.length) return []
+  if (!isCheckEnabled || ranks.length < MONITORS_MIN) return []
   const isDisconnected = (from: number, to: number): boolean =>
     connections.reports.get(from)?.current.get(to) === false
-  return ranks.flatMap((_, lower) =>
-    ranks.flatMap((_name, higher): readonly Pair[] =>
+  // A monitor that is down is reported as MON_DOWN instead.
+  return quorum.ranks.flatMap((lower) =>
+    quorum.ranks.flatMap((higher): readonly Pair[] =>
       lower < higher && isDisconnected(lower, higher) && isDisconnected(higher, lower)
         ? [[lower, higher]]
         : [],
@@ -56,22 +57,34 @@ export const netsplitHealth = (
     (pair) => context.steadyMs - (netsplits.get(keyOf(pair)) ?? context.steadyMs) > graceMs,
   )
   if (pairsPastGrace.length === 0) return []
-  const detail = [...new Set(pairsPastGrace.map((pair) => describePair(context, pairsPastGrace, pair)))]
+  const splits = pairsPastGrace
+    .map((pair) => describePair(context, pairsPastGrace, pair))
+    .sort((a, b) => Number(b.areLocationsSplit) - Number(a.areLocationsSplit) || byBytes(a.text, b.text))
+  const detail = [...new Set(splits.map(({ text }) => text))]
   const count = detail.length
   const summary = `${count} network partition${count === 1 ? '' : 's'} detected`
   return [['MON_NETSPLIT', { severity: HEALTH.WARN, summary, detail, count: BigInt(count) }]]
 }
 
-const describePair = ({ monmap }: Context, pairs: readonly Pair[], [a, b]: Pair): string => {
-  const locationOf = (rank: number): string | undefined =>
-    monmap.mons
-      .get(monmap.ranks[rank] ?? '')
-      ?.crushLoc.values()
-      .next().value
+/** Returns the bucket of the highest CRUSH type in a monitor's location. Types that the CRUSH map lacks rank lowest. */
+const topLocationOf = ({ monmap, committed }: Context, rank: number): string | undefined => {
+  const levelOf = (type: string): number =>
+    [...committed.osdmap.map.crush.typeNames].find(([, name]) => name === type)?.[0] ?? -1
+  const location = [...(monmap.mons.get(monmap.ranks[rank] ?? '')?.crushLoc ?? [])]
+  return location.sort(([a], [b]) => levelOf(b) - levelOf(a))[0]?.[1]
+}
+
+const describePair = (
+  context: Context,
+  pairs: readonly Pair[],
+  [a, b]: Pair,
+): { readonly areLocationsSplit: boolean; readonly text: string } => {
+  const { monmap, quorum } = context
+  const locationOf = (rank: number): string | undefined => topLocationOf(context, rank)
   const [locationA, locationB] = [locationOf(a), locationOf(b)]
   const splitPairKeys = new Set(pairs.map(keyOf))
   const ranksAt = (location: string | undefined): readonly number[] =>
-    [...monmap.ranks.keys()].filter((rank) => locationOf(rank) === location)
+    quorum.ranks.filter((rank) => locationOf(rank) === location)
   const areLocationsSplit =
     locationA !== undefined &&
     locationB !== undefined &&
@@ -80,7 +93,7 @@ const describePair = ({ monmap }: Context, pairs: readonly Pair[], [a, b]: Pair)
       ranksAt(locationB).every((y) => splitPairKeys.has(keyOf(x < y ? [x, y] : [y, x]))),
     )
   const names = areLocationsSplit
-    ? [locationA, locationB].sort()
+    ? [locationA, locationB]
     : [a, b].map((rank) => `mon.${monmap.ranks[rank] ?? ''}`)
-  return `Netsplit detected between ${names.join(' and ')}`
+  return { areLocationsSplit, text: `Netsplit detected between ${names.sort(byBytes).join(' and ')}` }
 }

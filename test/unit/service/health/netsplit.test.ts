@@ -2,11 +2,14 @@ import assert from 'node:assert/strict'
 import type { ConnectionReport } from '../../../../src/codec/type/connection-tracker.ts'
 import { RELEASE } from '../../../../src/codec/type/release.ts'
 import { utimeOfMs } from '../../../../src/codec/type/utime.ts'
-import { addMon, monInfo } from '../../../../src/map/mon-map/edit.ts'
+import { defaultCrushMap } from '../../../../src/map/crush/default-map.ts'
+import { addMon, monInfo, replaceMon } from '../../../../src/map/mon-map/edit.ts'
 import { ELECTION_STRATEGY, EMPTY_MON_MAP, type MonMap } from '../../../../src/map/mon-map/mon-map.ts'
+import { emptyOsdMap } from '../../../../src/map/osd-map/osd-map.ts'
 import type { Context } from '../../../../src/service/contract.ts'
 import { leaderHealth } from '../../../../src/service/health/checks.ts'
 import { netsplitHealth, updateNetsplits } from '../../../../src/service/health/netsplit.ts'
+import { INITIAL_OSDMAP_STATE } from '../../../../src/service/osdmap/state.ts'
 import { testContext } from '../../../../tools/harness/service/context.ts'
 
 const NOW = Date.UTC(2026, 0, 2)
@@ -60,6 +63,28 @@ describe('monitors that cannot reach each other', () => {
     ])
   })
 
+  it('are reported while another monitor is down, which does not count for its location', () => {
+    const context = splitContext(['dc1', 'dc2', 'dc3'])
+    const monmap = addMon(context.monmap, { ...monInfo('d', []), crushLoc: new Map([['datacenter', 'dc3']]) })
+    assert.deepEqual(detailAfter({ ...context, monmap }, 9001), ['Netsplit detected between dc2 and dc3'])
+  })
+
+  it('are reported by the highest CRUSH type of their locations', () => {
+    const context = splitContext()
+    const monmap = ['b', 'c'].reduce(
+      (map, name) =>
+        replaceMon(map, {
+          ...monInfo(name, []),
+          crushLoc: new Map(['host', 'room', 'unknown'].map((type) => [type, `${type}-${name}`])),
+        }),
+      context.monmap,
+    )
+    const osdmap = { ...INITIAL_OSDMAP_STATE, map: emptyOsdMap(defaultCrushMap()) }
+    assert.deepEqual(detailAfter({ ...context, monmap, committed: { ...context.committed, osdmap } }, 9001), [
+      'Netsplit detected between room-b and room-c',
+    ])
+  })
+
   it('are not reported in a cluster of an older release', () => {
     assert.deepEqual(detailAfter({ ...splitContext(), release: RELEASE.reef }, 9001), [])
   })
@@ -75,4 +100,12 @@ it('in release 20, a monitor missing from a new quorum, or just added, does not 
     [isMissed(61), isMissed(59, NOW + 200_000), isMissed(61, NOW + 200_000)],
     [false, false, true],
   )
+})
+
+it('MON_DOWN counts a monitor that was just added, once another one is down', () => {
+  const context = splitContext()
+  const monmap = addMon(context.monmap, { ...monInfo('d', []), timeAdded: utimeOfMs(NOW + 200_000) })
+  const quorum = { ...context.quorum, ranks: [0, 1] }
+  const check = leaderHealth({ ...context, monmap, quorum, now: NOW + 200_000 }).get('MON_DOWN')
+  assert.deepEqual([check?.summary, check?.count, check?.detail.length], ['2/4 mons down, quorum a,b', 2n, 1])
 })

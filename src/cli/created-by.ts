@@ -3,6 +3,8 @@
  *
  * Directories created by a release before 18 lack these files.
  * Source: ceph src/mon/MonitorDBStore.h MonitorDBStore::create_and_open; src/mon/Monitor.cc Monitor::collect_metadata.
+ * Differs (output): for a data directory from before release 18, `mon metadata` omits `created_at` and `ceph_version_when_created`. Ceph
+ * shows them as empty.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { readFileSync } from 'node:fs'

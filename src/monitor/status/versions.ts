@@ -43,10 +43,12 @@ export function* versionsJson(context: Context): StoreWork<Json> {
   const coreKinds = Object.entries({ mon, mgr, osd, mds }).filter(
     ([, counts]) => context.release < SINCE.versionsWithoutEmpty || counts.size > 0,
   )
-  const otherKinds = otherServices(context.committed.mgrstat.serviceMap).map(([name, { daemons }]) => {
-    const metadata = [...daemons.values()].map((daemon) => daemon.metadata)
-    return [name, new Map(countMetadata(metadata, property))] as const
-  })
+  const otherKinds = otherServices(context.committed.mgrstat.serviceMap)
+    .filter(([name]) => name !== 'nvmeof' || context.release < SINCE.versionsWithoutNvmeof)
+    .map(([name, { daemons }]) => {
+      const metadata = [...daemons.values()].map((daemon) => daemon.metadata)
+      return [name, new Map(countMetadata(metadata, property))] as const
+    })
   const kinds = [...coreKinds, ...otherKinds]
   const overall = new Map<string, number>()
   for (const [, counts] of kinds)

@@ -2,6 +2,8 @@
  * The replies of the commands that change this monitor's options, or show the changes.
  *
  * Source: ceph src/common/ceph_context.cc CephContext::_do_command.
+ * Differs (output): the options for which `injectargs` replies "not observed" are those of Ceph 16. Later releases observe more, such as
+ * mon_enable_op_tracker.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { type Json, JsonNumber } from '../../base/json.ts'

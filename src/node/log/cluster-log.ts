@@ -4,6 +4,8 @@
  *
  * Source: ceph src/mon/LogMonitor.cc LogMonitor::update_from_paxos, src/common/LogClient.cc LogChannel::do_log,
  *         src/common/LogEntry.cc LogEntry::log_to_syslog, Graylog.cc, Journald.cc.
+ * Differs (output): with mon_cluster_log_to_stderr each line is written once, and lines of level `sec` pass every mon_cluster_log_level.
+ * Ceph 20.2.4 writes each line twice, and ranks `sec` below `warn`.
  */
 import { oneLine } from '../../base/text.ts'
 import { addrvecJson } from '../../codec/type/entity-addr-json.ts'

@@ -2,6 +2,8 @@
  * Loads the configuration database from the store. Entries that must be removed or renamed are listed in `cleanup`.
  *
  * Source: ceph src/mon/ConfigMonitor.cc ConfigMonitor::load_config.
+ * Differs (output): an option that is stored without a section is moved to the section `global`. Ceph 20 applies it there, but keeps its
+ * key, so that `config rm` misses it.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { withEntry, withoutEntry } from '../../base/ordered.ts'

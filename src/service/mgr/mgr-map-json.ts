@@ -1,5 +1,5 @@
 /** The mgrmap as `mgr dump` shows it. Source: ceph src/mon/MgrMap.h MgrMap::dump. */
-import type { JsonRecord } from '../../base/json.ts'
+import { type JsonRecord, JsonSections } from '../../base/json.ts'
 import { byBytes, byNumber, sortedEntries } from '../../base/ordered.ts'
 import { addrvecJson, legacyAddrText } from '../../codec/type/entity-addr-json.ts'
 import { printUtime } from '../../codec/type/utime.ts'
@@ -65,9 +65,9 @@ export const mgrMapJson = (map: MgrMap, release: number): JsonRecord => ({
   ...(release < SINCE.forceDisabledModules || map.control === undefined
     ? {}
     : {
-        // Ceph repeats the key for each module; JSON readers keep the last, so only the last is written here.
-        force_disabled_modules: Object.fromEntries(
-          [...map.control.forceDisabledModules].sort(byBytes).map((name) => ['module', name]),
+        force_disabled_modules: new JsonSections(
+          'module',
+          [...map.control.forceDisabledModules].sort(byBytes),
         ),
       }),
   last_failure_osd_epoch: map.lastFailureOsdEpoch,

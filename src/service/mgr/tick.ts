@@ -5,6 +5,7 @@
  */
 import { sortedEntries, byNumber, byBytes } from '../../base/ordered.ts'
 import { alwaysOnModulesOf, type MgrMap } from '../../map/mgr-map/mgr-map.ts'
+import { SINCE } from '../../map/release-rule.ts'
 import { storedHealth } from '../health/gather.ts'
 import type { ServiceEffect, ServicePendings, UpdateResult, Context } from '../contract.ts'
 import { clusterLog } from '../effects.ts'
@@ -81,7 +82,8 @@ const dropTimedOut = (context: Context, failoverPendings: FailoverPendings): Fai
       ? '.  No standby daemons available.'
       : `, replacing it with standby daemon ${next.map.activeName}`
   const text = `Manager daemon ${activeName} is unresponsive${outcome}`
-  return { ...withoutActive, mgr: next, effects: [clusterLog('info', text)] }
+  const activation = context.release >= SINCE.loggedPromotion ? promotionLog(mgr, next) : []
+  return { ...withoutActive, mgr: next, effects: [...activation, clusterLog('info', text)] }
 }
 
 const withStandbyPromoted = (context: Context, mgr: MgrPending): Pick<FailoverResult, 'mgr' | 'effects'> => {

@@ -1,9 +1,13 @@
 import assert from 'node:assert/strict'
+import { formatJson } from '../../../src/base/json.ts'
 import { entityAddr } from '../../../src/codec/type/entity-addr.ts'
+import { RELEASE } from '../../../src/codec/type/release.ts'
 import { UTIME_ZERO } from '../../../src/codec/type/utime.ts'
 import { EMPTY_SERVICE_MAP, type Service } from '../../../src/map/service-map.ts'
 import { encodeMessage } from '../../../src/message/message.ts'
-import { FSID } from '../../../tools/harness/service/context.ts'
+import { versionsJson } from '../../../src/monitor/status/versions.ts'
+import { finishWorkOn } from '../../../src/store/long-range.ts'
+import { FSID, testContext } from '../../../tools/harness/service/context.ts'
 import { adminPeer } from '../../../tools/harness/simulated/simulated-peer.ts'
 import { LoneMonitor } from '../fuzz/lone-monitor.ts'
 
@@ -52,5 +56,15 @@ describe('`versions`', () => {
       ],
     )
     assert.equal(shown['overall']?.['old'], 3)
+  })
+
+  it('omits NVMe-oF gateways from release 20 on', () => {
+    const { services, store, monmap } = new LoneMonitor().state
+    const serviceMap = { ...EMPTY_SERVICE_MAP, services: new Map([['nvmeof', serviceOf('gateway')]]) }
+    const committed = { ...services, mgrstat: { ...services.mgrstat, serviceMap } }
+    const shown = (release: number): string =>
+      formatJson(finishWorkOn(store, versionsJson(testContext(committed, { release, store, monmap }))))
+    assert.match(shown(RELEASE.squid), /gateway/)
+    assert.doesNotMatch(shown(RELEASE.tentacle), /gateway/)
   })
 })

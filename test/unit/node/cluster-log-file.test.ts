@@ -1,8 +1,9 @@
 import * as E from 'fp-ts/lib/Either.js'
 import assert from 'node:assert/strict'
-import { mkdtempSync, readFileSync, statSync } from 'node:fs'
+import { mkdtempSync, readFileSync, renameSync, statSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { setTimeout } from 'node:timers/promises'
 import { Options } from '../../../src/config/options.ts'
 import { ClusterLogFile } from '../../../src/node/log/cluster-log-file.ts'
 
@@ -95,5 +96,20 @@ describe('ClusterLogFile', () => {
     file.write({ channel: 'cluster', level: 'info', line: 'x' })
     await file.close()
     assert.throws(() => statSync(join(at, 'x.log')))
+  })
+
+  it('continues in a new file after a log rotation', async () => {
+    const path = join(directory(), 'main.log')
+    const options = optionsWith({ mon_cluster_log_file: path })
+    const file = new ClusterLogFile(
+      () => options,
+      (text) => assert.fail(text),
+    )
+    file.write({ channel: 'cluster', level: 'info', line: 'old' })
+    while ((statSync(path, { throwIfNoEntry: false })?.size ?? 0) === 0) await setTimeout(10)
+    renameSync(path, `${path}.1`)
+    file.write({ channel: 'cluster', level: 'info', line: 'new' })
+    await file.close()
+    assert.equal(readFileSync(path, 'utf8'), 'new\n')
   })
 })

@@ -3,6 +3,8 @@
  * requests, slowest first.
  *
  * Source: ceph src/common/TrackedOp.cc OpHistory::dump_ops.
+ * Differs (accepts): with mon_enable_op_tracker off, `ops` and the `dump_historic` commands succeed without a list. Ceph 20 replies with
+ * EINVAL.
  */
 import { RELEASE } from '../../../codec/type/release.ts'
 import type { Command, CommandReply } from '../../../service/contract.ts'

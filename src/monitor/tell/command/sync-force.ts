@@ -1,4 +1,5 @@
 /** `sync_force --yes-i-really-mean-it`: forces a full store sync at the next start. Source: ceph src/mon/Monitor.cc Monitor::sync_force. */
+import { isFlagGiven } from '../../../service/consent.ts'
 import { ERRNO } from '../../../service/errno.ts'
 import { failed, prettyOutput } from '../../../service/reply.ts'
 import { forceSyncAtNextStart } from '../../sync/drop.ts'
@@ -10,7 +11,10 @@ export const syncForce = tellCommand({
   help: 'force sync of and clear monitor store',
   audit: 'info',
   run: (turn, command) => {
-    const { validate, yes_i_really_mean_it: isSure = validate } = command.args
+    // Later releases no longer declare `validate`, but still accept it.
+    const isSure =
+      command.args.yes_i_really_mean_it ??
+      isFlagGiven('--yes-i-really-mean-it', command.fields.get('validate'))
     if (isSure !== true)
       return failed(
         ERRNO.EPERM,

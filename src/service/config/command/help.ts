@@ -4,7 +4,7 @@
  * Differs (output): `config help` has empty descriptions for Ceph's own options.
  * Source: ceph src/common/options.cc Option::dump, Option::print.
  */
-import type { Option } from '../../../config/option.ts'
+import { type Option, optionNameOf } from '../../../config/option.ts'
 import type { Json, JsonRecord } from '../../../base/json.ts'
 import { defaultValue, optionValueJson, printOptionValue } from '../../../config/option-value.ts'
 import { serviceCommand } from '../../command.ts'
@@ -19,7 +19,7 @@ export const configHelp = serviceCommand({
   module: 'config',
   perms: 'r',
   query: (context, _request, command) => {
-    const option = findOption(context, command.args.key)
+    const option = findOption(context, optionNameOf(command.args.key))
     return option === undefined
       ? failed(ERRNO.ENOENT, '')
       : formatted(

@@ -2,6 +2,8 @@
  * `mgr module force disable`: disables an always-on module until `mgr module enable`.
  *
  * Source: ceph src/mon/MgrMonitor.cc MgrMonitor::prepare_command.
+ * Differs (accepts): `mgr module force disable` also disables a module that was enabled before it became always on. Ceph refuses that, and
+ * also refuses `mgr module disable`.
  */
 import { RELEASE } from '../../../codec/type/release.ts'
 import { NO_MGR_CONTROL } from '../../../map/mgr-map/mgr-map.ts'
@@ -22,6 +24,7 @@ export const mgrModuleForceDisable = serviceCommand({
   update: (_context, pendings, request, { args: { module, yes_i_really_mean_it: isConfirmed = false } }) => {
     const { map } = pendings.mgr
     const { control = NO_MGR_CONTROL } = map
+    if (module === '') return replied(request, failed(ERRNO.EINVAL, "Module name wasn't passed!"))
     if (!alwaysOnModules(map).has(module))
       return replied(request, failed(ERRNO.EINVAL, `Always-on module named "${module}" does not exist`))
     if (control.forceDisabledModules.has(module))
@@ -38,9 +41,10 @@ export const mgrModuleForceDisable = serviceCommand({
         ),
       )
     const forceDisabledModules = new Set([...control.forceDisabledModules, module])
+    const modules = new Set([...map.modules].filter((name) => name !== module))
     return prepared(
       request,
-      { mgr: withMap(pendings.mgr, { control: { ...control, forceDisabledModules } }) },
+      { mgr: withMap(pendings.mgr, { modules, control: { ...control, forceDisabledModules } }) },
       done(),
     )
   },

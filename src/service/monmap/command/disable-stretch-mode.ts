@@ -2,6 +2,7 @@
  * `mon disable_stretch_mode`: resets all pools to the default size, min_size and CRUSH rule, or to the rule that the command specifies.
  *
  * Source: ceph src/mon/MonmapMonitor.cc MonmapMonitor::prepare_command.
+ * Differs (output): `mon disable_stretch_mode` asks for confirmation in other words than Ceph, and warns that data may move.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { RELEASE } from '../../../codec/type/release.ts'

@@ -1,4 +1,8 @@
-/** `mon rm`, `mon remove`. Source: ceph src/mon/MonmapMonitor.cc MonmapMonitor::prepare_command. */
+/**
+ * `mon rm`, `mon remove`. Source: ceph src/mon/MonmapMonitor.cc MonmapMonitor::prepare_command.
+ *
+ * Differs (output): `mon rm` replies with the removed monitor's addresses and the number of monitors that remain; Ceph's reply is empty.
+ */
 import { printAddrvec } from '../../../codec/type/entity-addr.ts'
 import { removeMon } from '../../../map/mon-map/edit.ts'
 import { COMMAND_FLAG } from '../../../codec/type/mon-command.ts'

@@ -1,6 +1,7 @@
 /**
  * `mon set election_strategy <strategy>`. The new monmap causes an election, which uses the new strategy.
  * Source: ceph src/mon/MonmapMonitor.cc MonmapMonitor::prepare_command.
+ * Differs (accepts): in stretch mode, `mon set election_strategy connectivity` succeeds and changes nothing. Ceph 20 replies with EINVAL.
  */
 import { ELECTION_STRATEGY } from '../../../map/mon-map/mon-map.ts'
 import { SINCE } from '../../../map/release-rule.ts'

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { RELEASE } from '../../../../src/codec/type/release.ts'
 import { goodCommand } from '../../../../tools/harness/service/command-of.ts'
 import { SmallMonitor } from '../small-monitor.ts'
 
@@ -122,5 +123,36 @@ describe('the tick of config', () => {
     ])
     assert.deepEqual(monitor.tick(), [])
     assert.equal(monitor.context.store.u64('config', 'last_committed'), 3n)
+  })
+})
+
+describe('the name of an option', () => {
+  it('may have blanks for underscores in every command', () => {
+    const monitor = new SmallMonitor('config', FSID)
+    const key = 'osd max backfills'
+    set(monitor, 'osd', key, '3')
+    assert.equal(monitor.command({ prefix: 'config get', who: 'osd', key }).data.toString(), '3\n')
+    assert.match(monitor.command({ prefix: 'config help', key }).data.toString(), /^osd_max_backfills - /)
+    monitor.command({ prefix: 'config rm', who: 'osd', name: key })
+    assert.deepEqual(dump(monitor), [])
+  })
+
+  it('is named by `config get` if it is unknown', () => {
+    const { code, text } = new SmallMonitor('config', FSID).command({
+      prefix: 'config get',
+      who: 'osd',
+      key: 'x',
+    })
+    assert.deepEqual([code, text], [-2, "unrecognized key 'x'"])
+  })
+
+  it('keeps its manager instance in `config dump`, whose sections are not indented from release 18 on', () => {
+    const monitor = new SmallMonitor('config', FSID)
+    monitor.context = { ...monitor.context, release: RELEASE.reef }
+    put(monitor, 'config/mgr/mgr/m/x/port', '1')
+    const shown = (format: string): string =>
+      monitor.command({ prefix: 'config dump', format }).data.toString()
+    assert.match(shown('json'), /"name":"mgr\/m\/x\/port"/)
+    assert.match(shown('plain'), /^mgr /m)
   })
 })

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { parseEntityName } from '../../../../src/codec/type/entity-name.ts'
 import type { CrushBucket, CrushMap } from '../../../../src/map/crush/crush-map.ts'
 import { defaultCrushMap } from '../../../../src/map/crush/default-map.ts'
+import { emptyOsdMap } from '../../../../src/map/osd-map/osd-map.ts'
 import {
   configKey,
   buildConfigMap,
@@ -10,6 +11,10 @@ import {
   type ConfigMap,
 } from '../../../../src/service/config/config-map.ts'
 import { entityConfig, entityLocationOf } from '../../../../src/service/config/entity-config.ts'
+import { INITIAL_CONFIG_STATE } from '../../../../src/service/config/state.ts'
+import { subscribeConfig } from '../../../../src/service/config/subscribe.ts'
+import { INITIAL_OSDMAP_STATE } from '../../../../src/service/osdmap/state.ts'
+import { testContext, testSession, loggedIn } from '../../../../tools/harness/service/context.ts'
 
 const bucket = (id: number, type: number, items: readonly number[]): CrushBucket => ({
   id,
@@ -188,4 +193,18 @@ describe('an entity whose name has thousands of parts', () => {
     valuesIn({ ...map, byId })
     assert.ok(lookups <= byId.size, `${lookups} lookups`)
   })
+})
+
+it('an OSD subscribes to the options of its CRUSH host, whatever host name it reports', () => {
+  const config = {
+    ...INITIAL_CONFIG_STATE,
+    lastCommitted: 1n,
+    map: configOf({ 'osd/host:h1/osd_max_backfills': '4' }),
+  }
+  const context = testContext({ config, osdmap: { ...INITIAL_OSDMAP_STATE, map: emptyOsdMap(CRUSH) } })
+  const session = testSession({ ...loggedIn('osd', '0'), hostname: 'container' })
+  assert.deepEqual(
+    subscribeConfig(context, session, { what: 'config', start: 0n, onetime: false })?.messages,
+    [{ _tag: 'MConfig', config: new Map([['osd_max_backfills', '4']]) }],
+  )
 })

@@ -56,4 +56,27 @@ describe('a module that is always on', () => {
     assert.ok(reply !== undefined && 'data' in reply)
     assert.match(reply.data.toString(), /<force_disabled_modules><module>balancer<\/module>/)
   })
+
+  it('is shown as disabled by force, also if it had been enabled before it became always on', () => {
+    const cluster = tentacle()
+    const shown = (prefix: string, format: string): string =>
+      cluster.harness.command({ prefix, format }).data.toString()
+    const disable = (module: string): string =>
+      cluster.command({ prefix: 'mgr module force disable', module, yes_i_really_mean_it: true })
+    cluster.change({ ...cluster.map, modules: new Set(['balancer']) })
+    assert.deepEqual(['balancer', 'crash', ''].map(disable), ['', '', "Module name wasn't passed!"])
+    assert.equal(cluster.map.modules.size, 0)
+    assert.match(
+      shown('mgr dump', 'json'),
+      /"force_disabled_modules":\{"module":"balancer","module":"crash"\},"last_failure_osd_epoch":0,"active_clients":\[\{"name":"rbd"/,
+    )
+    assert.match(shown('mgr module ls', 'plain'), /^crash +off \(always on but force-disabled\)/m)
+  })
+})
+
+it('the activation of the standby that replaces an unresponsive manager is logged', () => {
+  assert.deepEqual(tentacle().pass(40, [beaconOf('y', 11n)]), [
+    'Activating manager daemon y',
+    'Manager daemon x is unresponsive, replacing it with standby daemon y',
+  ])
 })

@@ -92,7 +92,7 @@ export const FEATURES_21 = 0x3f17fffffffdffffn
  * The features that a monitor requires of its peer monitors once the monmap has every feature.
  * Source: ceph src/mon/Monitor.cc calc_quorum_requirements.
  */
-export const MON_REQUIRED_FEATURES =
+export const monRequiredFeatures = (release: number): bigint =>
   FEATURE.OSDMAP_ENC |
   FEATURE.SERVER_KRAKEN |
   FEATURE.SERVER_LUMINOUS |
@@ -100,7 +100,16 @@ export const MON_REQUIRED_FEATURES =
   FEATURE.SERVER_NAUTILUS |
   FEATURE.SERVER_OCTOPUS |
   FEATURE.SERVER_PACIFIC |
-  FEATURE.CEPHX_V2
+  FEATURE.CEPHX_V2 |
+  LATER_SERVER_FEATURES.slice(0, Math.max(0, release - RELEASE.pacific)).reduce((all, one) => all | one, 0n)
+
+const LATER_SERVER_FEATURES = [
+  FEATURE.SERVER_QUINCY,
+  FEATURE.SERVER_REEF,
+  FEATURE.SERVER_SQUID,
+  FEATURE.SERVER_TENTACLE,
+  FEATURE.SERVER_UMBRELLA,
+]
 
 /** Returns whether `features` contains all bits of `mask`. */
 export const hasFeature = (features: bigint, mask: bigint): boolean => (features & mask) === mask

@@ -7,7 +7,7 @@ import { entityTypeName } from '../../codec/type/entity-name.ts'
 import { printAddrvec } from '../../codec/type/entity-addr.ts'
 import { printUtime, utimeOfMs } from '../../codec/type/utime.ts'
 import type { FeatureMap } from '../../codec/type/feature-map.ts'
-import { MON_REQUIRED_FEATURES, releaseOfFeatures } from '../../codec/type/feature.ts'
+import { monRequiredFeatures, releaseOfFeatures } from '../../codec/type/feature.ts'
 import { RELEASE, releaseName } from '../../codec/type/release.ts'
 import { monFeatureNames } from '../../map/mon-map/mon-feature.ts'
 import { requiredMonFeatures } from '../../map/mon-map/edit.ts'
@@ -54,7 +54,7 @@ export const monStatusJson = (state: MonitorState, at: Instant): JsonRecord => (
   quorum: state.quorum.ranks,
   ...quorumAge(state, at.steadyMs),
   features: {
-    required_con: MON_REQUIRED_FEATURES.toString(),
+    required_con: monRequiredFeatures(releaseOf(state)).toString(),
     required_mon: monFeatureNames(requiredMonFeatures(state.monmap)),
     quorum_con: state.quorum.conFeatures.toString(),
     quorum_mon: monFeatureNames(state.quorum.monFeatures),

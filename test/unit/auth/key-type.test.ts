@@ -11,6 +11,9 @@ import { generateKey, sameKey } from '../../../src/auth/crypto-key.ts'
 import { type EntityAuth, keyMapOf } from '../../../src/auth/entity-auth.ts'
 import { MON_ENTITY, rotateServices } from '../../../src/auth/key-server.ts'
 import type { AuthOptions } from '../../../src/auth/options.ts'
+import { NEW_CIPHERS } from '../../../src/map/mon-map/cipher-policy.ts'
+import { ownAuthorizer } from '../../../src/monitor/session/own-authorizer.ts'
+import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
 import { authenticate, converse, credentialsOf, ENTRIES, entropyFor, NOW, SERVER } from './cluster.ts'
 import { doneReply, refusal } from './handshake.ts'
 
@@ -100,6 +103,28 @@ describe('types of keys', () => {
     }
     assert.deepEqual([replyTo(committed, true), replyTo(inFile, true)], ['AuthDone', 'AuthBadMethod'])
     assert.deepEqual([replyTo(committed, false), replyTo(inFile, false)], ['AuthBadMethod', 'AuthDone'])
+  })
+
+  it('a monitor outside the quorum also tries the key in its keyring file', () => {
+    const keysWith = (label: string) => keyMapOf([{ ...MON, auth: { ...MON.auth, key: key256(label) } }])
+    const { state } = new SimulatedQuorum({ size: 3, seed: 1 }).mon(0)
+    const auth = { ...state.services.auth, keys: { ...state.services.auth.keys, secrets: keysWith('old') } }
+    const returned = {
+      ...state,
+      config: { ...state.config, keyring: keysWith('new') },
+      services: { ...state.services, auth },
+      monmap: { ...state.monmap, ciphers: NEW_CIPHERS },
+    }
+    const peer = { ...SERVER, keys: { ...SERVER.keys, keyring: keysWith('new') } }
+    const replies = Array.from({ length: 8 }, (_, attempt) => {
+      const client = ownAuthorizer(returned, ENTITY_TYPE.mon, {
+        now: NOW,
+        entropy: entropyFor(`attempt ${attempt}`),
+      })
+      assert(client !== undefined)
+      return converse(peer, client, ENTITY_TYPE.mon).step.reply._tag
+    })
+    assert.deepEqual(new Set(replies), new Set(['AuthDone', 'AuthBadMethod']))
   })
 
   it('a monitor can create an authorizer for a manager with service keys of either type', () => {

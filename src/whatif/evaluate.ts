@@ -12,9 +12,11 @@ import { locateDaemons, type Machines } from './machines.ts'
 import { type PoolChange, sumUpMovement } from './movement.ts'
 import { osdLimitsOf } from './osd-limits.ts'
 import { initialPower } from './power.ts'
-import { withStep } from './step.ts'
+import { ActionRunner } from './procedure/action-runner.ts'
+import { finishRemovals } from './procedure/orchestrator.ts'
+import { actionOfStep } from './procedure/procedure.ts'
 import { settingFindings } from './unrehearsed.ts'
-import { type Evidence, Judge, type StepFinding } from './verdict/judge.ts'
+import type { Evidence, Judge, StepFinding } from './verdict/judge.ts'
 import { existingOutages } from './verdict/outages.ts'
 
 /** What the user adds to a snapshot. */
@@ -46,6 +48,8 @@ export interface Prediction {
   readonly map: OsdMap
   readonly pools: readonly PoolChange[]
   readonly osds: readonly OsdChange[]
+  /** Of all steps. */
+  readonly fullest: Judge['fullest']
   readonly health: readonly HealthChange[]
   /** The reasons why clients could, or might, no longer read or write some data. */
   readonly findings: readonly StepFinding[]
@@ -101,27 +105,29 @@ export const rehearse = (
   if (E.isLeft(gathered)) return gathered
   const evidence = gathered.right
   const replies: WhatifResult['replies'][number][] = []
-  let { copy } = evidence
-  const commands = request.judgesEveryStep === true ? [] : commandsOfSteps(copy.release, steps)
-  let judge: Judge | undefined
+  const runner = new ActionRunner(evidence)
+  const commands = request.judgesEveryStep === true ? [] : commandsOfSteps(evidence.copy.release, steps)
   while (replies.length < steps.length) {
     const first = replies.length
-    const [words = [], source, { power }] = [steps[first], sources[first], judge ?? evidence]
-    const batch = withBatch(copy, commands, first)
-    const context = { copy, power, input: source?.input ?? input, isInRunbook: source !== undefined }
-    const outcome = batch === undefined ? withStep(context, words) : E.right(batch)
-    if (E.isLeft(outcome))
-      return E.left(`${source === undefined ? '' : `${source.place}: `}${words.join(' ')}: ${outcome.left}`)
-    for (const reply of batch?.replies ?? [outcome.right.reply]) {
+    const [words = [], source] = [steps[first], sources[first]]
+    const batch = withBatch(runner.copy, commands, first)
+    const last = first + (batch?.replies.length ?? 1) - 1
+    const action = batch === undefined ? actionOfStep(words) : () => E.right(batch)
+    const result = runner.run(
+      last === steps.length - 1 ? [action, finishRemovals()] : [action],
+      { input: source?.input ?? input, isInRunbook: source !== undefined },
+      [first, last],
+    )
+    if (E.isLeft(result))
+      return E.left(`${source === undefined ? '' : `${source.place}: `}${words.join(' ')}: ${result.left}`)
+    for (const reply of [...(batch?.replies.slice(0, -1) ?? []), result.right]) {
       const at = replies.length
       replies.push({ words: steps[at] ?? [], place: sources[at]?.place ?? `step ${at + 1}`, reply })
     }
-    if (outcome.right.reply.code < 0) return E.right({ evidence, replies, copy, judge: undefined })
-    judge ??= new Judge(evidence, mapOf(outcome.right.copy))
-    copy = judge.afterStep(mapOf(copy), outcome.right, [first, replies.length - 1])
+    if (result.right.code < 0) return E.right({ evidence, replies, copy: runner.copy, judge: undefined })
     onProgress?.(replies.length, steps.length)
   }
-  return E.right({ evidence, replies, copy, judge: judge ?? new Judge(evidence, snapshot.map) })
+  return E.right({ evidence, replies, copy: runner.copy, judge: runner.judgeFor(snapshot.map) })
 }
 
 const predict = ({ snapshot, copy: before }: Evidence, copy: Context, judge: Judge): Prediction => {
@@ -139,10 +145,12 @@ const predict = ({ snapshot, copy: before }: Evidence, copy: Context, judge: Jud
     map,
     pools,
     osds,
+    fullest: judge.fullest,
     health: healthChanges(change, pools, osds),
     outages: existingOutages(snapshot, map, tracker),
     caveats: [
       ...caveatsOf(snapshot, change, pools, osds),
+      ...judge.caveats,
       ...(power.wasUsed ? power.machines.assumptions : []),
     ],
     // This comes last, because it takes the tracker beyond the last step.

@@ -89,13 +89,20 @@ export const createSpaceLookup = (
     const usage = statistics?.osds.get(osd)
     return usage && { total: usage.total, used: usage.used, isEstimated: usage.isEstimated === true }
   })
-  return (map: OsdMap, osd: number): Space =>
-    reported[osd] ?? {
+  return (map: OsdMap, osd: number): Space => {
+    const space = reported[osd] ?? {
       // A new CRUSH weight does not change the size of a disk.
       total: Math.round(scale * (crushWeightOf(first, osd) || crushWeightOf(map, osd))),
       used: held[osd] ?? 0,
       isEstimated: true,
     }
+    if (first.osds[osd]?.uuid === map.osds[osd]?.uuid) return space
+    // A new OSD may have the id of an old one, and another disk.
+    const weight = crushWeightOf(map, osd)
+    return weight === 0 || weight === crushWeightOf(first, osd)
+      ? space
+      : { ...space, total: Math.round(scale * weight), isEstimated: true }
+  }
 }
 
 /** The changes of all OSDs that exist before or after the change. `shares` is indexed by OSD id. */

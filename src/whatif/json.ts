@@ -25,7 +25,13 @@ const poolJson = (pool: PoolChange, formatStatistic: FormatStatistic) => {
     moving_already: amount(pool.movingAlready),
     misplaced_objects: formatStatistic(pool.objects.misplaced),
     degraded_objects: formatStatistic(pool.objects.degraded),
-    conditions: { before: pool.before, at_once: pool.atOnce, worse: pool.worse, in_the_end: pool.inTheEnd },
+    conditions: {
+      before: pool.before,
+      at_once: pool.atOnce,
+      worse: pool.worse,
+      worst: pool.worst,
+      in_the_end: pool.inTheEnd,
+    },
     stuck_remapped: pool.counts.stuck,
     pgs: pool.pgs.map(({ seed, before, up, atOnce, inTheEnd, bytes }) => ({
       pgid: `${pool.id}.${seed.toString(16)}`,

@@ -29,14 +29,14 @@ export interface Place {
   /** More than one if its host name and its address disagree. */
   readonly machines: readonly Machine[]
   /** The buckets that the user or its CRUSH location names. */
-  readonly buckets: readonly number[]
+  readonly buckets: readonly string[]
   /** The buckets below those that may contain it too: none, those above hosts, or all. */
   readonly unknown: 'none' | 'racks' | 'all'
 }
 
 export interface Machines {
-  /** By the id of a bucket with OSDs as its items. */
-  readonly ofBucket: ReadonlyMap<number, ReadonlySet<Machine>>
+  /** By the name of a bucket with OSDs as its items. */
+  readonly ofBucket: ReadonlyMap<string, ReadonlySet<Machine>>
   readonly named: (name: string) => Machine | undefined
   readonly places: readonly Place[]
   /** Sentences for the user. */
@@ -139,7 +139,9 @@ const findOsdMachines = ({ map, hostnames = new Map<string, string>() }: Snapsho
   const ofBucket = groupBy(
     identified.flatMap(({ bucket, first }) => {
       const machine = byIdentifier.get(first)
-      return machine === undefined || bucket === 0 ? [] : [[bucket, machine] as const]
+      return machine === undefined || bucket === 0
+        ? []
+        : [[map.crush.itemNames.get(bucket) ?? '', machine] as const]
     }),
   )
   return { byIdentifier, ofBucket, shared, normalize, hasHostnames: osdHostnames.size > 0 }
@@ -182,7 +184,7 @@ const daemonsOf = ({ map, monmap, fsDump }: Snapshot): readonly Daemon[] => [
 
 /** Adds the daemon's machine to `byIdentifier`, if it is new. */
 const placeOf = (
-  { map: { crush }, hostnames }: Snapshot,
+  { hostnames }: Snapshot,
   { byIdentifier, shared, normalize, hasHostnames }: OsdMachines,
   { daemon, name, ips, declared, unknown }: Daemon,
   given: string | undefined,
@@ -205,23 +207,17 @@ const placeOf = (
   return {
     daemon,
     machines: [machine, ...others],
-    buckets: (given === undefined ? declared : [given]).flatMap(
-      (bucket) => itemIdOfName(crush, bucket) ?? [],
-    ),
+    buckets: given === undefined ? declared : [given].filter((bucket) => bucket !== NOWHERE),
     unknown: isLocated ? 'none' : unknown === 'all' && hasOwnName && hasHostnames ? 'racks' : unknown,
   }
 }
 
-const assumptionsOf = (
-  { map }: Snapshot,
-  { ofBucket, shared, hasHostnames }: OsdMachines,
-  places: readonly Place[],
-) => {
+const assumptionsOf = ({ ofBucket, shared, hasHostnames }: OsdMachines, places: readonly Place[]) => {
   const joined = [
     ...groupBy([...ofBucket].flatMap(([bucket, all]) => [...all].map((one) => [one, bucket] as const))),
   ]
     .filter(([, buckets]) => buckets.size > 1)
-    .map(([, buckets]) => [...buckets].map((id) => map.crush.itemNames.get(id)).join(' + '))
+    .map(([, buckets]) => [...buckets].join(' + '))
   const daemons = (unknown: Place['unknown']): string =>
     truncatedList(places.filter((place) => place.unknown === unknown).map(({ daemon }) => daemon))
   const sentences: readonly (readonly [applies: boolean, text: string])[] = [
@@ -263,6 +259,6 @@ export const locateDaemons = (
     ofBucket: found.ofBucket,
     named: (name) => found.byIdentifier.get(found.normalize(name)),
     places,
-    assumptions: assumptionsOf(snapshot, found, places),
+    assumptions: assumptionsOf(found, places),
   })
 }

@@ -61,8 +61,13 @@ export interface PoolChange {
   readonly atOnce: Conditions
   readonly worse: Conditions
   readonly inTheEnd: Conditions
-  /** `stuck`: PGs that stay remapped because their up set is too small. `unknown`: PGs without statistics. */
-  readonly counts: { stuck: number; unknown: number }
+  /** The PGs that any step makes worse, by their worst condition. */
+  readonly worst: Conditions
+  /**
+   * `stuck`: PGs that stay remapped because their up set is too small. `unknown`: PGs without statistics. `interim`: PGs that may move
+   * between the steps.
+   */
+  readonly counts: { stuck: number; unknown: number; interim: number }
   readonly pgs: PgChange[]
 }
 
@@ -162,7 +167,8 @@ const poolChange = (
     atOnce: noConditions(),
     worse: noConditions(),
     inTheEnd: noConditions(),
-    counts: { stuck: 0, unknown: 0 },
+    worst: noConditions(),
+    counts: { stuck: 0, unknown: 0, interim: 0 },
     pgs: [],
   }
   const [tally, placements] = [pool && { result, shares, map, pool }, placementsOf(map, id)]
@@ -171,6 +177,8 @@ const poolChange = (
     const { stat, evidence } = first.origin
     addCopies(result.stored, 1, stat.objects * firstShare, stat.bytes * firstShare)
     if (!stat.isKnown && evidence !== 'new') result.counts.unknown++
+    if (pg.worst !== 'whole') result.worst[pg.worst]++
+    if (state.interim.length > 0) result.counts.interim++
     addPgs(shares, 'pgsBefore', first.acting, firstShare)
     if (tally !== undefined) countPart(tally, pg, seed, placements[pg.seed]?.up ?? [])
     else

@@ -2,15 +2,16 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { bucketOf, type CrushMap } from '../map/crush/crush-map.ts'
 import { devicesUnder, itemIdOfName, parentOf } from '../map/crush/location.ts'
-import { osdExists, osdIsIn, osdIsUp, type OsdMap, osdOf } from '../map/osd-map/osd-map.ts'
+import { osdExists, osdIsDestroyed, osdIsIn, osdIsUp, type OsdMap, osdOf } from '../map/osd-map/osd-map.ts'
+import { type FirstNames, firstNamesOf, followBuckets } from './bucket-names.ts'
 import { isHost, type Machine, type Machines, type Place } from './machines.ts'
 
 /** A host or a larger bucket that is switched off, and may contain daemons of unknown place. */
 interface Area {
   readonly isHost: boolean
-  /** Its buckets, and those above them. */
-  readonly path: readonly number[]
-  readonly buckets: readonly number[]
+  /** Its buckets, and those above them, by their first names; see bucket-names.ts. */
+  readonly path: readonly string[]
+  readonly buckets: readonly string[]
 }
 
 /** What a name after `down` or `up` stands for. */
@@ -24,6 +25,15 @@ export interface Target {
   readonly neighbours: readonly string[]
 }
 
+/** An OSD that cephadm is draining. */
+export interface Removal {
+  readonly osd: number
+  /** Whether it will be destroyed instead of purged. */
+  readonly keepsId: boolean
+  /** Its former CRUSH weight. */
+  readonly weight: number
+}
+
 export interface Power {
   readonly machines: Machines
   /** The map before the first step. */
@@ -35,6 +45,12 @@ export interface Power {
   readonly hasRun: ReadonlyMap<number, boolean>
   /** Whether any step has switched off a machine. */
   readonly wasUsed: boolean
+  readonly firstNames: FirstNames
+  /** The OSDs that cannot start, because their key, disk or service is gone. */
+  readonly disabled: readonly number[]
+  readonly removals: readonly Removal[]
+  /** The hosts whose monitors and MDSs are removed, and so do not start with them. */
+  readonly drained: readonly Target[]
 }
 
 export const initialPower = (machines: Machines, first: OsdMap): Power => ({
@@ -44,7 +60,22 @@ export const initialPower = (machines: Machines, first: OsdMap): Power => ({
   areas: [],
   hasRun: new Map(),
   wasUsed: false,
+  firstNames: new Map(),
+  disabled: [],
+  removals: [],
+  drained: [],
 })
+
+/** Follows a change of the map. What is known about a removed OSD does not apply to the next one with its id. */
+export const followMap = (power: Power, before: OsdMap, after: OsdMap): Power => {
+  const remains = (osd: number): boolean => osdExists(after, osd) && !osdIsDestroyed(after, osd)
+  return {
+    ...power,
+    firstNames: followBuckets(power.firstNames, before.crush, after.crush),
+    disabled: power.disabled.filter(remains),
+    removals: power.removals.filter(({ osd }) => remains(osd)),
+  }
+}
 
 const pathOf = (crush: CrushMap, id: number): readonly number[] => {
   const parent = parentOf(crush, id)
@@ -62,37 +93,62 @@ export const itemNamed = (map: OsdMap, name: string): number | undefined => {
 }
 
 /** Whether a step has created the OSD, possibly with the id of an old one. */
-const isNew = (first: OsdMap, map: OsdMap, osd: number): boolean =>
-  !osdExists(first, osd) || osdOf(first, osd).uuid !== osdOf(map, osd).uuid
+export const isNew = (first: OsdMap, map: OsdMap, osd: number): boolean =>
+  !osdExists(first, osd) || !osdExists(map, osd) || osdOf(first, osd).uuid !== osdOf(map, osd).uuid
+
+/** The machines of one bucket, without those of the buckets in it. A bucket that a step has created has those of its OSDs. */
+const machinesOf = ({ machines, first, firstNames }: Power, map: OsdMap, id: number): readonly Machine[] => {
+  const known = firstNamesOf(firstNames, map.crush, id).flatMap((name) => {
+    const firstId = itemIdOfName(first.crush, name)
+    const isMachine = firstId === undefined ? isHost(map.crush, id) : isHost(first.crush, firstId)
+    return [...(machines.ofBucket.get(name) ?? (isMachine ? [machines.named(name) ?? []].flat() : []))]
+  })
+  if (known.length > 0) return known
+  return (bucketOf(map.crush, id)?.items ?? [])
+    .filter((osd) => osd >= 0 && !isNew(first, map, osd))
+    .flatMap((osd) => {
+      const bucket = first.crush.itemNames.get(parentOf(first.crush, osd)?.id ?? osd) ?? ''
+      return [...(machines.ofBucket.get(bucket) ?? [])].filter(({ osds }) => osds.includes(osd))
+    })
+}
+
+const hostsOf = (crush: CrushMap, osds: readonly number[]): readonly number[] =>
+  [...new Set(osds.flatMap((osd) => parentOf(crush, osd)?.id ?? []))].filter((id) => isHost(crush, id))
 
 /** The target for an OSD or a bucket, or for a machine that is no bucket. */
-export const targetOfItem = ({ machines, first }: Power, map: OsdMap, item: number | Machine): Target => {
-  const { crush } = map
+export const targetOfItem = (power: Power, map: OsdMap, item: number | Machine): Target => {
+  const [{ machines, first, firstNames }, { crush }] = [power, map]
   if (typeof item === 'number' && item >= 0)
     return { osds: [item], named: [item], daemons: [], areas: [], neighbours: [] }
   const isBucket = typeof item === 'number'
   const inner = isBucket ? bucketsUnder(crush, item) : []
-  const stopping = new Set(
-    isBucket
-      ? inner.flatMap((id) => [
-          ...(machines.ofBucket.get(id) ??
-            (isHost(crush, id) ? [machines.named(crush.itemNames.get(id) ?? '') ?? []].flat() : [])),
-        ])
-      : [item],
-  )
+  const stopping = new Set(isBucket ? inner.flatMap((id) => machinesOf(power, map, id)) : [item])
   const own = new Set(isBucket ? devicesUnder(crush, item).filter((osd) => osdExists(map, osd)) : [])
-  const others = [...stopping].flatMap(({ osds }) =>
-    osds.filter((osd) => !own.has(osd) && osdExists(map, osd) && !isNew(first, map, osd)),
-  )
-  const hosts = others.flatMap((osd) => parentOf(crush, osd)?.id ?? []).filter((id) => isHost(crush, id))
-  const buckets = [...new Set([...inner, ...hosts])]
+  const firstOsds = [...stopping].flatMap(({ osds }) => osds)
+  const firstHosts = hostsOf(first.crush, firstOsds).flatMap((id) => first.crush.itemNames.get(id) ?? [])
+  const kept = firstOsds.filter((osd) => !own.has(osd) && !isNew(first, map, osd))
+  const hosts = hostsOf(crush, kept)
+  const added = [...new Set([...hosts, ...firstHosts.flatMap((name) => itemIdOfName(crush, name) ?? [])])]
+    .flatMap((id) => devicesUnder(crush, id))
+    .filter((osd) => !own.has(osd) && osdExists(map, osd) && isNew(first, map, osd))
+  const others = [...kept, ...added]
+  const namesOf = (id: number): readonly string[] => firstNamesOf(firstNames, crush, id)
+  const buckets = [...new Set([...[...inner, ...hosts].flatMap(namesOf), ...firstHosts])]
   const daemons = machines.places
     .filter(
       (place) =>
-        place.machines.some((one) => stopping.has(one)) || place.buckets.some((id) => buckets.includes(id)),
+        place.machines.some((one) => stopping.has(one)) ||
+        place.buckets.some((name) => buckets.includes(name)),
     )
     .map(({ daemon }) => daemon)
-  const path = [...(isBucket ? [item] : []), ...new Set(hosts)].flatMap((id) => pathOf(crush, id))
+  const present = [...(isBucket ? [item] : []), ...hosts].flatMap((id) => pathOf(crush, id)).flatMap(namesOf)
+  // A machine stays in its rack when its bucket is removed.
+  const path =
+    present.length > 0
+      ? present
+      : hostsOf(first.crush, firstOsds)
+          .flatMap((id) => pathOf(first.crush, id))
+          .flatMap((id) => first.crush.itemNames.get(id) ?? [])
   return {
     osds: [...own, ...others],
     named: [],
@@ -127,8 +183,20 @@ export const targetOf = (power: Power, map: OsdMap, names: readonly string[]): E
   })
 }
 
+/** Undefined if the host is unknown. */
+export const osdsOfHost = (
+  power: Power,
+  map: OsdMap,
+  host: string | undefined,
+): readonly number[] | undefined => {
+  const target = targetOf(power, map, host === undefined ? [] : [host])
+  return E.isRight(target) ? target.right.osds : undefined
+}
+
 const areasOutside = (areas: readonly Area[], others: readonly Area[]): readonly Area[] =>
-  areas.filter(({ buckets }) => !others.some((other) => buckets.every((id) => other.buckets.includes(id))))
+  areas.filter(
+    ({ buckets }) => !others.some((other) => buckets.every((name) => other.buckets.includes(name))),
+  )
 
 /** `map` is the map before the step. */
 export const switchedOff = (power: Power, map: OsdMap, { osds, daemons, areas }: Target): Power => ({
@@ -144,11 +212,18 @@ export const switchedOff = (power: Power, map: OsdMap, { osds, daemons, areas }:
   wasUsed: power.wasUsed || areas.length > 0,
 })
 
-export const switchedOn = (power: Power, { daemons, areas }: Target): Power => ({
-  ...power,
-  off: new Set([...power.off].filter((daemon) => !daemons.includes(daemon))),
-  areas: areasOutside(power.areas, areas),
-})
+export const switchedOn = (power: Power, map: OsdMap, { daemons, areas }: Target): Power =>
+  power.drained.reduce<Power>((next, host) => switchedOff(next, map, host), {
+    ...power,
+    off: new Set([...power.off].filter((daemon) => !daemons.includes(daemon))),
+    areas: areasOutside(power.areas, areas),
+  })
+
+/** Removes the monitors and MDSs of a host. */
+export const withoutDaemons = (power: Power, map: OsdMap, host: Target): Power => {
+  const target = { ...host, osds: [] }
+  return { ...switchedOff(power, map, target), drained: [...power.drained, target] }
+}
 
 /** Whether an OSD is down only because its whole host is. It has failed earlier if it has missed the host's last start, or is out alone. */
 const isDownWithHost = (map: OsdMap, osd: number): boolean =>
@@ -162,10 +237,16 @@ const isDownWithHost = (map: OsdMap, osd: number): boolean =>
     )
 
 /** Whether `up` starts an OSD. A reboot repairs no disk, so an OSD that had failed by itself starts only if it is named, without a `down`. */
-export const canStart = ({ first, hasRun }: Power, map: OsdMap, { named }: Target, osd: number): boolean =>
-  isNew(first, map, osd) ||
-  osdIsUp(first, osd) ||
-  (hasRun.get(osd) ?? (named.includes(osd) || isDownWithHost(first, osd)))
+export const canStart = (
+  { first, hasRun, disabled }: Power,
+  map: OsdMap,
+  { named }: Target,
+  osd: number,
+): boolean =>
+  !disabled.includes(osd) &&
+  (isNew(first, map, osd) ||
+    osdIsUp(first, osd) ||
+    (hasRun.get(osd) ?? (named.includes(osd) || isDownWithHost(first, osd))))
 
 /** The highest number of `places` that the failed areas may contain, although they are not known to. */
 export const countAtRisk = (places: readonly Place[], { areas }: Power): number => {

@@ -23,6 +23,7 @@ const OSDS_MAX = 5
 const CHECKS_MAX = 8
 const STEPS_MAX = 10
 const DOUBTS_MAX = 4
+const RATIO_PRECISION = 0.001
 
 export const formatBytes = (count: number): string => printBytes(BigInt(Math.round(count)))
 const formatObjects = (count: number): string => printCount(BigInt(Math.round(count)))
@@ -67,12 +68,12 @@ export const stepLines = (replies: WhatifResult['replies']): readonly string[] =
         ...replies.slice(-1).flatMap(replyLines),
       ]
 
-const countNewlyInactive = ({ worse }: PoolChange): number => worse.inactive + worse.down
+const countNewlyInactive = ({ worst }: PoolChange): number => worst.inactive + worst.down
 
 const poolLines = ({ pools }: Prediction, hasSizes: boolean): string[] => {
   const affectedPools = pools
     .filter(
-      (pool) => pool.status !== 'kept' || pool.moved.pgs + pool.worse.degraded + countNewlyInactive(pool) > 0,
+      (pool) => pool.status !== 'kept' || pool.moved.pgs + pool.worst.degraded + countNewlyInactive(pool) > 0,
     )
     .sort(
       (a, b) =>
@@ -80,7 +81,12 @@ const poolLines = ({ pools }: Prediction, hasSizes: boolean): string[] => {
         b.moved.bytes - a.moved.bytes ||
         b.moved.pgs - a.moved.pgs,
     )
-  if (affectedPools.length === 0) return ['No data moves, and no PG becomes degraded or inactive.']
+  if (affectedPools.length === 0) {
+    const moves = pools.some(({ counts }) => counts.interim > 0)
+      ? 'Data moves only between the steps'
+      : 'No data moves'
+    return [`${moves}, and no PG becomes degraded or inactive.`]
+  }
   const row = (name: string, rowPools: readonly PoolChange[]): readonly string[] => [
     name,
     String(sumOf(rowPools, ({ stored }) => stored.pgs)),
@@ -91,7 +97,7 @@ const poolLines = ({ pools }: Prediction, hasSizes: boolean): string[] => {
           formatBytes(sumOf(rowPools, ({ moved }) => moved.bytes)),
         ]
       : []),
-    String(sumOf(rowPools, ({ worse }) => worse.degraded)),
+    String(sumOf(rowPools, ({ worst }) => worst.degraded)),
     String(sumOf(rowPools, countNewlyInactive)),
   ]
   const rest = affectedPools.length > POOLS_MAX ? affectedPools.slice(POOLS_MAX - 1) : []
@@ -159,6 +165,24 @@ const osdLines = ({ osds, map }: Prediction, hasSizes: boolean): string[] => {
   })
   if (rows.length === 0) return []
   return [...table(['FULLEST', 'HOST', 'PGS', ...(hasSizes ? ['USED'] : [])], 2, rows), ...thresholdLines]
+}
+
+/** The tables of OSDs and health checks show the cluster after the last step; these lines say where it was worse before. */
+const interimLines = ({ pools, osds, fullest }: Prediction): string[] => {
+  const finalRatio = osds.reduce(
+    (max, { usage, isUp }) => Math.max(max, isUp ? usedFraction(usage, 'after') : 0),
+    0,
+  )
+  const counts = (field: 'worse' | 'worst'): string =>
+    `${sumOf(pools, (pool) => pool[field].degraded)} PGs are newly degraded and ${sumOf(pools, (pool) => pool[field].inactive + pool[field].down)} newly inactive`
+  return [
+    ...(counts('worse') === counts('worst')
+      ? []
+      : [`That counts all steps. After the last, ${counts('worse')}.`]),
+    ...(fullest === undefined || fullest.ratio < finalRatio + RATIO_PRECISION
+      ? []
+      : [`Before the last step, osd.${fullest.osd} is up to ${percent(fullest.ratio)} full.`]),
+  ]
 }
 
 const healthLines = ({ health }: Prediction): string[] => [
@@ -231,7 +255,11 @@ export const printWhatifResult = (result: WhatifResult, notes: readonly string[]
     ...(prediction === undefined
       ? []
       : [
-          [...poolLines(prediction, hasSizes), ...outcomeLines(prediction, hasSizes)],
+          [
+            ...poolLines(prediction, hasSizes),
+            ...interimLines(prediction),
+            ...outcomeLines(prediction, hasSizes),
+          ],
           osdLines(prediction, hasSizes),
           healthLines(prediction),
           prediction.caveats,

@@ -3,6 +3,8 @@
  * only a shell could interpret is an error, so that no command is left out unnoticed.
  */
 import * as E from 'fp-ts/lib/Either.js'
+import { isHostProgram } from './procedure/host-programs.ts'
+import { PROSE, UNTIL_SAFE } from './procedure/procedure.ts'
 
 export interface RunbookCommand {
   readonly line: number
@@ -12,6 +14,9 @@ export interface RunbookCommand {
 
 /** The loop with which upmap-remapped.py of cernceph/ceph-scripts waits for peering. */
 const WAIT_LOOP = /while ceph (?:status|-s|health) \| grep -q "[\w\\|+ ]{1,200}"; do sleep \d+; done/g
+/** The loop with which Ceph's manual waits for OSDs, or for all OSDs of a bucket. */
+const SAFE_LOOP =
+  /(?:while !|until) (?:sudo )?ceph osd safe-to-destroy (?:([\w. ]{1,2000})|\$\(ceph osd ls-tree ([\w.-]{1,200})\) ?); ?do sleep \w+ ?; ?done(?! *&(?!&))/g
 /** `$ `, `[user@host dir]# ` or `user@host:dir# `. */
 const PROMPT = /^(?:\$|\[[^\]]{1,200}\][#$]|[\w-]{1,64}@[^\s#$]{1,200}[#$]) /
 /** A command after root's prompt `# `, or in a comment. */
@@ -29,7 +34,7 @@ const TOKEN = /\s+|#.*|&&|[;&]|(?:[^\s"'\\;&|<>$`(){}*?]|\\.|'[^']*'|"(?:[^"\\$`
 /** Commands of the shell, with their arguments: a sentence may begin with the same word. */
 const WITHOUT_EFFECT =
   /^(?:echo(?: .*)?|true|sleep(?: [\d.]+[smhd]?)+|wait(?: %?\d+)+|set(?: [-+][a-zA-Z]*o [a-z]+| [-+][a-zA-Z]+)*|date(?: [-+].*)?)$/s
-const STEP_VERBS = ['down', 'up', 'out', 'in', 'add', 'osd', 'pg']
+const STEP_VERBS = ['down', 'up', 'out', 'in', 'add', 'osd', 'pg', UNTIL_SAFE]
 const SHELL_WORDS = ['sleep', 'wait', 'set', 'date', 'true']
 /** Far more than a command that lists every OSD of the largest cluster. */
 export const LINE_CHARS_MAX = 1 << 20
@@ -52,7 +57,12 @@ const unquote = (word: string): string => {
 const splitCommands = (line: string): E.Either<string, readonly (readonly string[])[]> => {
   if (line.length > LINE_CHARS_MAX)
     return E.left(`the line has more than ${LINE_CHARS_MAX} characters; split it`)
-  const text = line.trim().replace(PROMPT, '').replace(WAIT_LOOP, 'true').replace(DISCARDED_OUTPUT, '')
+  const text = line
+    .trim()
+    .replace(PROMPT, '')
+    .replace(WAIT_LOOP, 'true')
+    .replace(DISCARDED_OUTPUT, '')
+    .replace(SAFE_LOOP, `${UNTIL_SAFE} $1$2`)
   const [pattern, commands]: [RegExp, string[][]] = [new RegExp(TOKEN), [[]]]
   for (let at = 0; at < text.length; at = pattern.lastIndex) {
     const token = pattern.exec(text)?.[0]
@@ -74,14 +84,28 @@ const withoutWrappers = (words: readonly string[]): readonly string[] => {
   return wrapper === undefined ? words : withoutWrappers(words.slice(wrapper.length))
 }
 
-const whyNoStep = (words: readonly string[]): string =>
-  SHELL_WORDS.includes(words[0] ?? '')
-    ? `\`${words.slice(0, 5).join(' ')}\` is no command; put \`#\` before a remark, and write \`wait\` alone to wait for recovery`
-    : `\`${words[0] ?? ''}\` is not \`ceph\`; write \`down NAME\` and \`up NAME\` for stopping and starting OSDs or hosts, and \`wait\` to wait for recovery`
+/** The step for a command that runs on `host`. Errors: a message for an unknown program. */
+const stepOf = (words: readonly string[], host: string | undefined): E.Either<string, readonly string[]> => {
+  const [program = '', login = '', ...remote] = words
+  if (program.split('/').at(-1) === 'ceph') return E.right(words.slice(1))
+  if (STEP_VERBS.includes(program)) return E.right(words)
+  if (SHELL_WORDS.includes(program)) return E.right([PROSE, ...words])
+  if (isHostProgram(program)) return E.right(host === undefined ? words : ['ssh', host, ...words])
+  // The remote shell splits the words again, and would interpret other characters.
+  if (program === 'ssh' && !login.startsWith('-') && /^[\w@.,:=/ -]+$/.test(remote.join(' ')))
+    return stepOf(withoutWrappers(remote.join(' ').trim().split(/ +/)), hostOf(login))
+  return E.left(
+    `\`${program}\` is not \`ceph\`; write \`down NAME\` and \`up NAME\` for stopping and starting OSDs or hosts, and \`wait\` to wait for recovery`,
+  )
+}
+
+const hostOf = (login: string): string => login.slice(login.indexOf('@') + 1)
 
 const parseLines = (lines: readonly string[]): E.Either<string, readonly RunbookCommand[]> => {
   const steps: RunbookCommand[] = []
   let hasJobs = false
+  /** The hosts of the open `ssh` sessions. */
+  const hosts: string[] = []
   for (let at = 0; at < lines.length; at++) {
     const line = at + 1
     let joined = lines[at] ?? ''
@@ -108,9 +132,13 @@ const parseLines = (lines: readonly string[]): E.Either<string, readonly Runbook
         // The shell's `wait` waits for commands in the background, and promises nothing about recovery.
         if (!hasJobs && joined.search(WAIT_LOOP) < 0) steps.push({ line, words })
         hasJobs = false
-      } else if (program.split('/').at(-1) === 'ceph') steps.push({ line, words: words.slice(1) })
-      else if (STEP_VERBS.includes(program)) steps.push({ line, words })
-      else return E.left(`${line}: ${whyNoStep(words)}`)
+      } else if (/^ssh \w\S*$/.test(text)) hosts.push(hostOf(words[1] ?? ''))
+      else if (text === 'exit' && hosts.length > 0) hosts.pop()
+      else {
+        const step = stepOf(words, hosts.at(-1))
+        if (E.isLeft(step)) return E.left(`${line}: ${step.left}`)
+        steps.push({ line, words: step.right })
+      }
     }
   }
   return E.right(steps)

@@ -39,7 +39,10 @@ export interface StepOutcome extends StepResult {
   readonly power?: Power
   /** For `down`: whether only processes end, or machines may lose their power. */
   readonly end?: 'process' | 'power'
-  readonly waits?: boolean
+  /** The step lasts until all PGs are active+clean, or those on some OSDs. */
+  readonly waitsFor?: 'all' | readonly number[]
+  /** A sentence for the user. */
+  readonly caveat?: string
   /** For `add`: the map while only the first new OSD exists. */
   readonly firstBoot?: OsdMap
   readonly findings?: readonly Finding[]
@@ -58,7 +61,7 @@ export const splitSteps = (words: readonly string[]): E.Either<string, readonly 
     : E.right(steps)
 }
 
-const osdsNamed = (map: OsdMap, names: readonly string[]): E.Either<string, readonly number[]> => {
+export const osdsNamed = (map: OsdMap, names: readonly string[]): E.Either<string, readonly number[]> => {
   if (names.length === 0) return E.left('name an OSD or a CRUSH bucket, such as osd.3, a host or a rack')
   const osds = new Set<number>()
   for (const name of names) {
@@ -101,7 +104,7 @@ const withNote = ({ reply, ...rest }: StepOutcome, note: string, names: readonly
   reply: names.length === 0 ? reply : { ...reply, text: `${note}: ${truncatedList(names)}. ${reply.text}` },
 })
 
-const withDown = (copy: Context, power: Power, target: Target): StepOutcome => {
+export const withDown = (copy: Context, power: Power, target: Target): StepOutcome => {
   const { osds, areas, neighbours } = target
   const result = withCommands(copy, osds.length === 0 ? [] : [{ prefix: 'osd down', ids: osds.map(String) }])
   const end = areas.length > 0 ? 'power' : 'process'
@@ -112,7 +115,7 @@ const withDown = (copy: Context, power: Power, target: Target): StepOutcome => {
   )
 }
 
-const withUp = (copy: Context, power: Power, target: Target): StepOutcome => {
+export const withUp = (copy: Context, power: Power, target: Target): StepOutcome => {
   const map = mapOf(copy)
   const dead = target.osds.filter((osd) => !osdIsUp(map, osd) && !canStart(power, map, target, osd))
   return withNote(
@@ -121,7 +124,7 @@ const withUp = (copy: Context, power: Power, target: Target): StepOutcome => {
         copy,
         target.osds.filter((osd) => !dead.includes(osd)),
       ),
-      power: switchedOn(power, target),
+      power: switchedOn(power, map, target),
     },
     'failed earlier, and not started',
     dead.map((osd) => `osd.${osd}`),
@@ -140,10 +143,9 @@ const withOrchestratorStep = (copy: Context, power: Power, words: readonly strin
     []
   if (action === undefined) return undefined
   return E.map((target: Target): StepOutcome => {
-    const who = target.areas.flatMap(({ buckets }) =>
-      buckets.flatMap((id) => mapOf(copy).crush.itemNames.get(id) ?? []),
-    )
-    const host = who.filter((bucket) => bucket === name.split('.')[0])
+    const host = name
+      .split('.', 1)
+      .filter((bucket) => target.areas.length > 0 && itemIdOfName(mapOf(copy).crush, bucket) !== undefined)
     const prefix = action === 'enter' ? 'osd set-group' : 'osd unset-group'
     const flagged = withCommands(copy, host.length === 0 ? [] : [{ prefix, flags: 'noout', who: host }]).copy
     return action === 'enter' || action === 'stop'
@@ -251,7 +253,7 @@ const withTargetsReached = (before: OsdMap, copy: Context): Context => {
   return step(withMergeAnnounced, (pool) => pool.pgNumTarget)
 }
 
-const skipped = (copy: Context, ...findings: readonly Finding[]): StepOutcome => ({
+export const skipped = (copy: Context, ...findings: readonly Finding[]): StepOutcome => ({
   copy,
   reply: done('not rehearsed'),
   findings,
@@ -322,7 +324,7 @@ const withCommand = (
 }
 
 /** What a step needs besides its words. */
-interface StepContext {
+export interface StepContext {
   readonly copy: Context
   readonly power: Power
   readonly input: Buffer
@@ -340,7 +342,7 @@ export const withStep = (
   if (verb === 'wait')
     return rest.length > 0
       ? E.left('`wait` takes no arguments; it waits until all PGs are active+clean')
-      : E.right({ copy: withDownOsdsOut(copy), reply: done(), waits: true })
+      : E.right({ copy: withDownOsdsOut(copy), reply: done(), waitsFor: 'all' })
   if (verb === 'add')
     return E.flatMap(withHost(copy, rest, 1), (first) =>
       E.map((all: StepResult) => ({ ...all, firstBoot: mapOf(first.copy) }))(withHost(copy, rest)),

@@ -264,6 +264,7 @@ export const surveyFailures = (
       )
       const caveats = [
         ...snapshotCaveats(snapshot, copy),
+        ...judge.caveats,
         ...(ids.some((id) => id < 0) ? machineCaveats(evidence, type) : []),
       ]
       return { ...common, failures, caveats, outages: existingOutages(snapshot, map, judge.tracker) }

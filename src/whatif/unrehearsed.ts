@@ -19,6 +19,7 @@ const READ = anyOf(
   /balancer (?:eval|eval-verbose|ls|show|dump|pool ls)|crash (?:ls|ls-new|info|stat)|mgr services/,
   /orch (?:ps|ls|status|(?:host|device|upgrade) ls|host ok-to-stop|upgrade (?:status|check)|osd rm status)/,
   /fs (?:volume|subvolume|subvolumegroup) (?:ls|info|getpath)|nfs (?:cluster|export) (?:ls|info)/,
+  /orch host rescan|orch apply (?:.* )?--dry[-_]run|cephadm (?:get-pub-key|check-host)/,
   /device (?:ls-lights|get-health-metrics)|pg \S+ (?:query|list_unfound)/,
   /(?:tell|daemon) \S+ (?:version|status|mon_status|sessions|query|perf dump|config (?:get|show|diff))/,
 )
@@ -38,7 +39,9 @@ export const isHarmlessCommand = (words: readonly string[]): boolean => {
   const values = second === 'set' ? [''] : second === 'rm' ? [' 1', ' 0'] : []
   return (
     READ.test(line) ||
-    /^balancer (?:on|off)$/.test(line) ||
+    /^(?:balancer (?:on|off)|orch host label add \S+ _admin|orch apply osd .*--unmanaged(?:=true)?)$/.test(
+      line,
+    ) ||
     (first === 'config' && values.some((value) => PACE.test(setting.join(' ') + value)))
   )
 }

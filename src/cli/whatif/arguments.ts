@@ -9,6 +9,7 @@ import { splitArgument } from '../../config/split-argument.ts'
 import { parseSettings } from '../../launch/settings.ts'
 import { now } from '../../node/os/clock.ts'
 import type { WhatifRequest } from '../../whatif/evaluate.ts'
+import { isForeignStep } from '../../whatif/procedure/procedure.ts'
 import { parseRunbook, type RunbookCommand } from '../../whatif/runbook.ts'
 import { splitSteps } from '../../whatif/step.ts'
 
@@ -85,13 +86,18 @@ const readInput = (path: string | undefined): E.Either<string, Buffer | undefine
 const stepOfCommand = (path: string, { line, words }: RunbookCommand) =>
   pipe(
     E.bindTo('args')(
-      words[0] === '#' ? E.right<string, CephArguments>({ help: false, words }) : parseCephArguments(words),
+      isForeignStep(words)
+        ? E.right<string, CephArguments>({ help: false, words })
+        : parseCephArguments(words),
     ),
     E.filterOrElse(
       ({ args }) => args.inFile !== '-',
       () => '-i - needs a shell; name a file',
     ),
-    E.bind('input', ({ args }) => readInput(args.inFile)),
+    // Keyrings and service specifications are not used, and may be on other hosts.
+    E.bind('input', ({ args }) =>
+      readInput(['auth', 'orch'].includes(args.words[0] ?? '') ? undefined : args.inFile),
+    ),
     E.bimap(
       (why) => `${line}: ${why}`,
       ({ args, input }) => ({ words: args.words, place: `${path}:${line}`, input }),

@@ -14,6 +14,7 @@ A step is a command of Ceph on OSDs, pools, PGs or CRUSH, or one of these:
   out|in NAME...            for OSDs, or for all OSDs of CRUSH buckets
   wait                      until all PGs are active+clean
   add NEW_HOST like HOST    a new host with the same OSDs, in the same place
+  orch ...                  cephadm's commands that add, replace and remove OSDs and hosts
 
 Options, anywhere among the arguments:
   --each TYPE               after the steps, rank the failures of all hosts, racks or other buckets

@@ -6,7 +6,7 @@ import type { Context } from '../../service/contract.ts'
 import { mapOf, withDownOsdsOut, withSitesRestored, withTick } from '../copy.ts'
 import type { Snapshot } from '../dumps.ts'
 import type { OsdLimits } from '../osd-limits.ts'
-import type { Power } from '../power.ts'
+import { followMap, type Power } from '../power.ts'
 import type { StepOutcome } from '../step.ts'
 import { type CapacityReport, createCapacityCheck } from './capacity.ts'
 import { doubt, type Finding, harm, REMEDY } from './finding.ts'
@@ -14,6 +14,7 @@ import { blockingFlagFindings, featureFindings, mapChangeFindings, quotaFindings
 import { mdsFindings } from './metadata-servers.ts'
 import { judgeQuorum, siteFindings } from './monitors.ts'
 import {
+  createdOsds,
   reporterFindings,
   stopFindings,
   stoppedOsds,
@@ -77,9 +78,12 @@ export class Judge {
   readonly tracker: PgTracker
   power: Power
   checkCapacity: (map: OsdMap) => CapacityReport
+  readonly caveats = new Set<string>()
+  /** The highest usage that an OSD reaches if the data moves after each step. */
+  fullest: CapacityReport['fullest']
   private readonly evidence: Evidence
   private readonly findings = new Map<string, StepFinding>()
-  /** The OSDs that have had no PG since a time when all PGs were active+clean. */
+  /** The OSDs that have had no PG since they were created, or since `safe-to-destroy` would have succeeded. */
   private emptied: readonly number[] = []
 
   /** `later` is the map after the first step. */
@@ -95,9 +99,11 @@ export class Judge {
   afterStep(before: OsdMap, outcome: StepOutcome, steps: StepFinding['steps']): Context {
     const { tracker, evidence } = this
     const { snapshot, oldestClient } = evidence
-    const { commands = [], power = this.power, end, firstBoot, findings = [] } = outcome
+    const { commands = [], end, firstBoot, findings = [], caveat, waitsFor } = outcome
     const commanded = mapOf(outcome.copy)
+    const power = followMap(outcome.power ?? this.power, before, commanded)
     this.power = power
+    if (caveat !== undefined) this.caveats.add(caveat)
     const quorum = judgeQuorum(snapshot, commanded, power)
     const copy = withTick(outcome.copy, quorum.running)
     const map = mapOf(copy)
@@ -106,12 +112,15 @@ export class Judge {
       (osd) => (tracker.loads[osd]?.pgs ?? 0) < MIN_SHARE,
     )
     if (wiped.some((osd) => !this.emptied.includes(osd))) this.note(wipeFindings(tracker), steps)
+    this.emptied = [...this.emptied, ...createdOsds(before, map)]
     if (firstBoot !== undefined) this.note(this.firstBootFindings(firstBoot), steps)
     tracker.advance(
       map,
       new Set(wiped),
       commands.flatMap(({ pgid }) => (typeof pgid === 'string' ? (parsePgKey(pgid) ?? []) : [])),
     )
+    const capacity = this.checkCapacity(map)
+    if ((capacity.fullest?.ratio ?? 0) > (this.fullest?.ratio ?? 0)) this.fullest = capacity.fullest
     const haltsRecovery =
       (map.flags & ~before.flags & OSDMAP_FLAG.NORECOVER) !== 0 && tracker.initial.recovering > 0
     this.note(
@@ -120,7 +129,7 @@ export class Judge {
         ...pgFindings(tracker.risks),
         ...outageFindings(evidence, tracker, power, [before, map], stopped, end),
         ...siteFindings(snapshot, before, map),
-        ...this.checkCapacity(map).findings,
+        ...capacity.findings,
         ...mapChangeFindings(snapshot, before, commanded),
         ...blockingFlagFindings(before, map),
         ...quotaFindings(snapshot, before, map),
@@ -134,19 +143,36 @@ export class Judge {
       ],
       steps,
     )
-    return outcome.waits === true ? this.wait(copy, quorum.running, steps) : copy
+    return waitsFor === undefined
+      ? copy
+      : this.wait(copy, quorum.running, steps, waitsFor === 'all' ? undefined : waitsFor)
   }
 
-  private wait(copy: Context, running: readonly string[], steps: StepFinding['steps']): Context {
+  /** Whether the OSD has no copy of any PG, and gets none. */
+  isEmpty(osd: number): boolean {
+    const { loads, totals } = this.tracker
+    return (
+      (loads[osd]?.pgs ?? 0) + (loads[osd]?.pgsOut ?? 0) < MIN_SHARE &&
+      (totals.unclean === 0 || this.emptied.includes(osd))
+    )
+  }
+
+  private wait(
+    copy: Context,
+    running: readonly string[],
+    steps: StepFinding['steps'],
+    osds?: readonly number[],
+  ): Context {
     const { tracker, evidence } = this
     const { crowded } = this.checkCapacity(mapOf(copy))
-    const obstacles = [...tracker.recover((osd) => crowded.has(osd))]
+    const obstacles = [...tracker.recover((osd) => crowded.has(osd), osds)]
+    if (obstacles.length === 0) this.emptied = [...this.emptied, ...(osds ?? [])]
     this.note(
       obstacles.map(([obstacle, count]) => obstacleFinding(obstacle, count)),
       steps,
     )
     this.checkCapacity = createCapacityCheck(evidence.snapshot, evidence.limits, tracker)
-    const next = obstacles.length === 0 ? withSitesRestored(copy, running) : copy
+    const next = obstacles.length === 0 && osds === undefined ? withSitesRestored(copy, running) : copy
     if (next !== copy) tracker.advance(mapOf(next), new Set(), [])
     return next
   }

@@ -13,6 +13,11 @@ import type { PgTracker } from './pg-tracker.ts'
 const changedIds = (before: OsdMap, after: OsdMap): readonly number[] =>
   before.osds === after.osds ? [] : osdIds(before).filter((osd) => before.osds[osd] !== after.osds[osd])
 
+export const createdOsds = (before: OsdMap, after: OsdMap): readonly number[] =>
+  changedIds(after, before).filter(
+    (osd) => !osdExists(before, osd) || (osdIsDestroyed(before, osd) && !osdIsDestroyed(after, osd)),
+  )
+
 export const stoppedOsds = (before: OsdMap, after: OsdMap): readonly number[] =>
   changedIds(before, after).filter((osd) => osdIsUp(before, osd) && !osdIsUp(after, osd))
 

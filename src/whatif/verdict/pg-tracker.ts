@@ -17,7 +17,7 @@ import {
 } from '../../map/osd-map/placement.ts'
 import type { Pool } from '../../map/osd-map/pool.ts'
 import { dataChunksOf } from '../../service/osdmap/erasure/erasure-code.ts'
-import { canDecode, countCopies, isServing } from '../availability.ts'
+import { canDecode, type Condition, countCopies, isServing, isWorse } from '../availability.ts'
 import { spaceAmplificationOf } from '../fullness.ts'
 import { hashFractionOf, NO_PG_STAT, type Statistics } from '../statistics.ts'
 import { initialPgState, nextPgState, type PgState, type PoolStep, transfersOf } from './pg-state.ts'
@@ -46,6 +46,8 @@ export interface TrackedPg {
   state: PgState
   /** The number of copies that were made during waits. */
   copied: number
+  /** The worst condition into which any step has brought it; `whole` if none has made it worse. */
+  worst: Condition
 }
 
 /** Adds what the PG's recovery copies and deletes to `transfers`, by OSD id, and returns the number of new copies. */
@@ -79,6 +81,9 @@ const NEW_PG: PgState = {
   condition: 'whole',
   risk: undefined,
 }
+
+const worstAfter = (worst: Condition, old: PgState, { condition }: PgState): Condition =>
+  isWorse(condition, old.condition) && isWorse(condition, worst) ? condition : worst
 
 const IN_PLACE: ReturnType<typeof transfersOf> = { targets: [], released: [] }
 
@@ -156,7 +161,7 @@ export class PgTracker {
       }
       const amplification = spaceAmplificationOf(poolId, stored, statistics)
       stored.forEach((bytes, osd) => (this.held[osd] = (this.held[osd] ?? 0) + bytes * amplification))
-      const pgs = states.map((state, seed) => {
+      const pgs = states.map((state, seed): TrackedPg => {
         const bytes = state.origin.stat.bytes / chunks
         return {
           poolId,
@@ -168,6 +173,7 @@ export class PgTracker {
           first: state,
           state,
           copied: 0,
+          worst: 'whole',
         }
       })
       for (const pg of pgs) this.count(pool, pg, 1)
@@ -205,8 +211,8 @@ export class PgTracker {
     if (this.index !== undefined) this.addToIndex(this.index, affected, true)
   }
 
-  /** Lets each PG recover as far as it can, and counts those that do not become active+clean. */
-  recover(lacksSpace: (osd: number) => boolean): ReadonlyMap<Obstacle, number> {
+  /** Lets each PG, or each with a copy on `osds`, recover as far as it can, and counts those that do not become active+clean. */
+  recover(lacksSpace: (osd: number) => boolean, osds?: readonly number[]): ReadonlyMap<Obstacle, number> {
     const { map } = this
     const obstacles = new Map<Obstacle, number>()
     this.initial.recovering = 0
@@ -220,8 +226,9 @@ export class PgTracker {
           interim.length === 0
         )
           continue
-        let obstacle = obstacleOf(map, pool, pg.state, lacksSpace)
-        if (obstacle === undefined) {
+        const isAwaited = osds?.some((osd) => pg.state.holders.includes(osd)) ?? true
+        let obstacle = isAwaited ? obstacleOf(map, pool, pg.state, lacksSpace) : undefined
+        if (isAwaited && obstacle === undefined) {
           pg.copied += addTransfers(this.transferred, pg, transfersOf(pool, pg.state))
           this.setState(pool, pg, recoveredState(map, pool, pg.state))
           // The doubt about a PG of unknown state is enough. Holding its data back too would turn later steps into false alarms.
@@ -246,11 +253,13 @@ export class PgTracker {
 
   /** Returns what `read` finds while `pgs` are placed by `map`, which differs only in the state of OSDs and in upmaps. */
   trial<A>(map: OsdMap, pgs: readonly TrackedPg[], place: (pg: TrackedPg) => Placement, read: () => A): A {
-    const saved = pgs.map((pg) => [pg, pg.state] as const)
+    const saved = pgs.map((pg) => [pg, pg.state, pg.worst] as const)
     this.update(pgs, this.poolSteps(map, new Set()), place)
     const result = read()
-    for (const [pg, state] of saved)
+    for (const [pg, state, worst] of saved) {
       this.setState(expectDefined(map.pools.get(pg.poolId), 'the pool of a PG'), pg, state)
+      pg.worst = worst
+    }
     return result
   }
 
@@ -319,7 +328,9 @@ export class PgTracker {
         first = NEW_PG,
         state = NEW_PG,
         copied = 0,
+        worst = 'whole',
       } = old[parent] ?? {}
+      const next = nextPgState(step, state, placements[seed] ?? NO_PLACEMENT)
       return {
         poolId,
         seed,
@@ -329,7 +340,8 @@ export class PgTracker {
         copied,
         bytes: bytes * fraction,
         allocated: allocated * fraction,
-        state: nextPgState(step, state, placements[seed] ?? NO_PLACEMENT),
+        state: next,
+        worst: worstAfter(worst, state, next),
       }
     })
     for (const pg of pgs) this.count(pool, pg, 1)
@@ -339,6 +351,7 @@ export class PgTracker {
 
   private setState(pool: Pool, pg: TrackedPg, state: PgState): void {
     this.count(pool, pg, -1)
+    pg.worst = worstAfter(pg.worst, pg.state, state)
     pg.state = state
     this.count(pool, pg, 1)
   }

@@ -129,11 +129,10 @@ describe('a runbook', () => {
     'echo "$(ceph osd pause)"',
     'echo ceph osd pause | sh',
     "ceph osd out '1",
-    'systemctl stop ceph-osd@1',
-    'wait for HEALTH_OK, then run ceph osd pause',
-    'set the flag with ceph osd pause',
-    'sleep well, then ceph osd pause',
-    'date of the change: Monday',
+    'docker stop osd',
+    'ssh host1 reboot',
+    "ssh host1 'ceph -s; ceph osd pause'",
+    'while ! ceph osd safe-to-destroy 1; do sleep 1; done &',
   ])
     it(`is refused at \`${line}\``, () =>
       assert.match(wrong(parseRunbook(`ceph osd stat\n${line}`)), /^2: `/))
@@ -200,7 +199,7 @@ describe('a runbook', () => {
       'auth rm osd.0',
       'config set osd a b',
       'config set osd osd_max_backfills 0',
-      'orch host drain host0',
+      'orch host label add host0 _no_schedule',
       'osd reweight-by-utilization',
     ])
       assert.equal(predicted(line, asked).verdict, 'cannot_tell')

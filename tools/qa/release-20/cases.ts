@@ -139,7 +139,7 @@ const ownDaemonCases = (checkout: string): readonly Case20[] =>
       cluster: name.startsWith('mon/osd-pool-df.sh') ? { ...NONE, store: 'bluestore' } : NONE,
     }))
 
-const TASKS = 'python3 $RUNNER/tasks.py'
+const TASKS = 'python3 -u $RUNNER/run-tasks.py'
 const CEPHFS_CLASSES = [
   'MdsLastSeen',
   'AddDataPool',
@@ -166,11 +166,11 @@ const TASK_CASES: readonly Case20[] = [
     '$QA/workunits/mon/mon-stretch-mode-5-mons-8-osds.sh',
   ),
   ...CEPHFS_CLASSES.map((name) => task(`cephfs.test_admin.Test${name}`, CEPHFS)),
-  // One variant of the suite, without the steps that install packages.
+  // One variant of the suite, without the steps for packages and debugging.
   caseOf(
     'suites rados/upgrade/cephx',
     { ...WHOLE, mdss: 1, keys: 'aes', settings: ['auth mon ticket ttl = 300', RESTARTS] },
-    `cd $QA/suites/rados/upgrade/cephx/X/tasks && ${TASKS} 0[12456]*l 07*/all* 08*/aes* 09* 1[01]*/yes* 12*/rados* 13*`,
+    `cd $QA/suites/rados/upgrade/cephx/X/tasks && ${TASKS} 0[1456]*l 07*/all* 08*/aes* 09* 1[01]*/yes* 12*/rados* 13*`,
   ),
 ]
 

@@ -46,12 +46,7 @@ export const openStore = (options: Options, logger: Logger): TE.TaskEither<Start
   const directory = options.string('mon_data')
   return pipe(
     openCheckedKv(join(directory, STORE), logger.error),
-    TE.mapLeft((error) => ({
-      ...problem(
-        `error opening mon data directory at '${directory}': ${describeStoreError(error)}${remedyFor(error, directory)}`,
-      ),
-      isCrash: error._tag === 'StoreFailed',
-    })),
+    TE.mapLeft((error) => openProblem(error, directory)),
     TE.flatMap((kv) => {
       const store = StoreView.over(kv.disk)
       const storeProblem = checkStore(store)
@@ -69,6 +64,13 @@ export const openStore = (options: Options, logger: Logger): TE.TaskEither<Start
   )
 }
 
+export const openProblem = (error: StoreError, directory: string): StartProblem => ({
+  ...problem(
+    `error opening mon data directory at '${directory}': ${describeStoreError(error)}${remedyFor(error, directory)}`,
+  ),
+  isCrash: error._tag === 'StoreFailed',
+})
+
 const remedyFor = ({ _tag }: StoreError, directory: string): string => {
   if (_tag !== 'StoreMissing') return ''
   return existsSync(join(directory, UNFINISHED_STORE))
@@ -76,7 +78,7 @@ const remedyFor = ({ _tag }: StoreError, directory: string): string => {
     : ": have you run 'mkfs'?"
 }
 
-const checkStore = (store: StoreView): StartProblem | undefined => {
+export const checkStore = (store: StoreView): StartProblem | undefined => {
   const magic = store.get('monitor', 'magic')?.toString() ?? ''
   if (magic === '')
     return problem(

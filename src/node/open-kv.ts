@@ -1,6 +1,8 @@
 /** Opens the store on disk with the RocksDB library of this machine, which is downloaded if necessary. */
+import * as E from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
 import * as TE from 'fp-ts/lib/TaskEither.js'
+import { whyForeignLayout } from '../store/foreign-layout.ts'
 import type { Kv, StoreError } from '../store/kv.ts'
 import type { OpenOptions } from '../store/rocks-db.ts'
 import { openRocksKv } from '../store/rocks-kv.ts'
@@ -17,11 +19,20 @@ const withRemedy = (error: StoreError): StoreError =>
       }
     : error
 
+/** Fails for a store that would be read only in part. */
+export const checkLayout = (path: string): E.Either<StoreError, void> =>
+  pipe(
+    E.tryCatch(() => whyForeignLayout(path), E.toError),
+    E.flatMap((why) => (why === undefined ? E.right(undefined) : E.left(new Error(why)))),
+    E.mapLeft((cause): StoreError => ({ _tag: 'StoreFailed', path, cause })),
+  )
+
 /** Loads the library and opens the store. Errors: as for `openRocksKv`, or `StoreFailed` with the reason if no library is available. */
 export const openKv = (path: string, options: OpenOptions): TE.TaskEither<StoreError, Kv> =>
   pipe(
     rocksdbLibrary,
     TE.mapLeft((cause): StoreError => ({ _tag: 'StoreFailed', path, cause })),
+    TE.tapEither(() => (options.create ? E.right(undefined) : checkLayout(path))),
     TE.flatMap((library) => openRocksKv(library, path, options)),
     TE.mapLeft(withRemedy),
   )

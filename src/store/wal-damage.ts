@@ -17,6 +17,7 @@ const BLOCK_BYTES = 32 << 10
 const HEADER_BYTES = 7
 const [LENGTH_AT, TYPE_AT] = [4, 6]
 const TYPE = { full: 1, first: 2, last: 4 }
+const LOG_NUMBER_BYTES = 4
 const SECTOR_BYTES = 512
 const CRC_MASK_DELTA = 0xa282_ead8
 const CRC_POLYNOMIAL = 0x82f6_3b78
@@ -90,6 +91,17 @@ const hasCompletedSync = (records: readonly Buffer[], syncedKeys: readonly strin
   return synced >= 0 && records.slice(synced + 1).some((record) => record.readUInt8(TYPE_AT) <= TYPE.first)
 }
 
+/**
+ * Ceph's monitor reuses log files if mon_rocksdb_options has recycle_log_file_num. Their headers also hold the log's number, and old
+ * records follow the last one, so damage cannot be told from the end.
+ */
+const isRecyclable = (log: Buffer): boolean => {
+  if (!isKnownType((log[TYPE_AT] ?? 0) - TYPE.last) || sizeOf(log) > BLOCK_BYTES) return false
+  const first = Buffer.from(restOfBlock(log, 0))
+  first.writeUInt16LE(first.readUInt16LE(LENGTH_AT) + LOG_NUMBER_BYTES, LENGTH_AT)
+  return syndromeOf(first) === 0
+}
+
 /** Describes the damage in `log`, if any. `syncedKeys` are keys that only synced writes contain. */
 export const findLogDamage = (
   log: Buffer,
@@ -97,7 +109,7 @@ export const findLogDamage = (
   syncedKeys: readonly string[],
 ): string | undefined => {
   const at = firstBadOffset(log)
-  if (at === undefined) return undefined
+  if (at === undefined || isRecyclable(log)) return undefined
   const where = `checksum mismatch at byte ${at}`
   const record = restOfBlock(log, at)
   const flipped = flippedByte(record)
@@ -114,13 +126,17 @@ export const findLogDamage = (
 }
 
 /** The files whose names match `pattern`, which captures their number, in the order of these numbers. */
-const numbered = (files: readonly string[], pattern: RegExp): readonly { name: string; number: number }[] =>
+export const numbered = (
+  files: readonly string[],
+  pattern: RegExp,
+): readonly { name: string; number: number }[] =>
   files
     .filter((name) => pattern.test(name))
     .map((name) => ({ name, number: Number(pattern.exec(name)?.[1]) }))
     .sort((a, b) => a.number - b.number)
 
-const LOG_NAME = /^(\d+)\.log$/
+export const OPTIONS_NAME = /^OPTIONS-(\d+)$/
+export const LOG_NAME = /^(\d+)\.log$/
 const ARCHIVE = 'lost'
 
 /**
@@ -129,7 +145,7 @@ const ARCHIVE = 'lost'
  * than the last but one of those belongs to an earlier repair. Source: rocksdb db/repair.cc ConvertLogFilesToTables, ArchiveFile.
  */
 const repairedLogs = (path: string, files: readonly string[]): readonly string[] => {
-  const previousOpening = numbered(files, /^OPTIONS-(\d+)$/).at(-2)?.number ?? 0
+  const previousOpening = numbered(files, OPTIONS_NAME).at(-2)?.number ?? 0
   return numbered(files.includes(ARCHIVE) ? readdirSync(join(path, ARCHIVE)) : [], LOG_NAME)
     .filter(({ number }) => number > previousOpening)
     .map(({ name }) => join(ARCHIVE, name))

@@ -14,7 +14,7 @@ RUN node tools/build/build.mjs && tools/package/build.sh /out && /out/monclave-*
 FROM debian:12-slim
 COPY --from=build /usr/lib/monclave /usr/lib/monclave
 RUN ln --symbolic /usr/lib/monclave/bin/* /usr/local/bin/ && ceph-mon --version
-COPY docs/deploy/monitor docs/deploy/in-quorum /usr/local/bin/
+COPY docs/deploy/monitor docs/deploy/in-quorum docs/deploy/replace-ceph-mon /usr/local/bin/
 # The user has the same id as in Ceph's own images, so that data directories can be moved between the two.
 RUN useradd --system --uid 167 --home-dir /var/lib/ceph ceph \
  && install --directory --owner ceph --group ceph /etc/ceph /run/ceph /var/log/ceph /var/backups/ceph/mon \

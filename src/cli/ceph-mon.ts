@@ -9,7 +9,8 @@ import { writeSync } from 'node:fs'
 import { optionNameOf, OPTIONS } from '../config/option.ts'
 import type { Options } from '../config/options.ts'
 import { RELEASE } from '../codec/type/release.ts'
-import { releaseInfoOf, printVersion } from '../map/release.ts'
+import { parseVersion } from '../map/ceph-version.ts'
+import { releaseInfoOf, printVersion, VERSION_VARIABLE } from '../map/release.ts'
 import { requestForeground, isBackground } from '../node/os/daemonize.ts'
 import { keepFilesPrivate } from '../node/os/file-mode.ts'
 import { createLogger } from '../node/log/logger.ts'
@@ -44,10 +45,8 @@ export const cephMon = async (
   const args = parseMonArguments(allArguments)
   if (E.isLeft(args)) return failWith(args.left)
   if (args.right.help || args.right.version) {
-    printLine(
-      args.right.help ? CEPH_MON_USAGE.trimEnd() : printVersion(releaseInfoOf(RELEASE.pacific)),
-      STDOUT,
-    )
+    const version = parseVersion(env[VERSION_VARIABLE] ?? '') ?? releaseInfoOf(RELEASE.pacific)
+    printLine(args.right.help ? CEPH_MON_USAGE.trimEnd() : printVersion(version), STDOUT)
     // Differs (output): `ceph-mon --version` also prints Monclave's version. That line goes to stderr, so that tools see only Ceph's line
     // on stdout.
     if (!args.right.help) printLine(`Monclave ${MONCLAVE_VERSION}`)

@@ -34,7 +34,7 @@ import type { ConfFile } from '../config/conf-file.ts'
 import type { Options } from '../config/options.ts'
 import { decodeMonMap, type MonMap } from '../map/mon-map/mon-map.ts'
 import { decodeOsdMap } from '../map/osd-map/codec.ts'
-import { releaseInfoOf, releaseOfCluster } from '../map/release.ts'
+import { configuredInfoOf, releaseOfCluster } from '../map/release.ts'
 import { now } from '../node/os/clock.ts'
 import { makeDirectoryPrivate } from '../node/os/private-directory.ts'
 import { ERRNO, printErrno } from '../service/errno.ts'
@@ -103,7 +103,7 @@ export const mkfs = (
       finishDirectory(
         directory,
         keyring,
-        createdByFiles(releaseInfoOf(releaseOfCluster({ ...monmap, epoch: 0 }, options)), now()),
+        createdByFiles(configuredInfoOf(releaseOfCluster({ ...monmap, epoch: 0 }, options), options), now()),
       ),
     ),
   )

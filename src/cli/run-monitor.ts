@@ -10,7 +10,7 @@ import { isKnownPlugin, replacementPluginOf } from '../service/osdmap/erasure/er
 import { whyUnusable } from '../service/config/option-notice.ts'
 import { IGNORED_OPTIONS } from '../config/option.ts'
 import type { Options } from '../config/options.ts'
-import { releaseInfoOf, offeredRelease, printVersion } from '../map/release.ts'
+import { configuredInfoOf, releaseInfoOf, offeredRelease, printVersion } from '../map/release.ts'
 import { SHUTDOWN_REQUESTED } from '../monitor/start.ts'
 import { isBackground, reportReady, writePidFile } from '../node/os/daemonize.ts'
 import { logInternalError, reportCrash } from '../node/crash-dump.ts'
@@ -33,6 +33,7 @@ import { checkDirectory, reportFailure, problem, type StartProblem } from './che
 import type { LoadedOptions } from '../client/load-options.ts'
 import type { MonArguments } from '../client/mon-arguments.ts'
 import { openStore, loadMonitorSetup, type OpenStore } from './open-monitor.ts'
+import { checkTakeover } from './takeover.ts'
 
 /** The pre-opened ports and lifecycle callbacks that the entry point passes to the monitor. */
 export interface ProcessContext {
@@ -74,19 +75,22 @@ const reportEarlyCrash = async (
   return 1
 }
 
+const reportStoreProblem = (loaded: LoadedOptions, logger: Logger, why: StartProblem): Promise<number> =>
+  why.isCrash === true ? reportEarlyCrash(loaded, logger, why.text) : reportFailure(logger, why)
+
 const runUntilExit = async (
   args: MonArguments,
   loaded: LoadedOptions,
   logger: Logger,
   context: ProcessContext,
 ): Promise<number> => {
+  // A forced sync discards the store's content, and is the remedy for a damaged one.
+  const refusal = args.forceSync ? undefined : await checkTakeover(loaded.options.string('mon_data'), logger)
+  if (refusal !== undefined) return reportStoreProblem(loaded, logger, refusal)
   let [currentArgs, currentContext] = [args, context]
   for (;;) {
     const open = await openStore(loaded.options, logger)()
-    if (E.isLeft(open))
-      return open.left.isCrash === true
-        ? reportEarlyCrash(loaded, logger, open.left.text)
-        : reportFailure(logger, open.left)
+    if (E.isLeft(open)) return reportStoreProblem(loaded, logger, open.left)
     const code = await runDaemon(currentArgs, loaded, open.right, logger, currentContext)
     if (code !== RESTART) {
       await logger.close()
@@ -235,7 +239,7 @@ const logStartup = (
   logger: Logger,
 ): void => {
   const name = options.identity.id
-  const version = printVersion(releaseInfoOf(offeredRelease(monmap, options)))
+  const version = printVersion(configuredInfoOf(offeredRelease(monmap, options), options))
   logger.log('mon', 0, `${version}, process ceph-mon, pid ${process.pid}`)
   logger.log('mon', 0, `Monclave ${MONCLAVE_VERSION}, Node.js ${process.version}`)
   logger.log(

@@ -10,6 +10,7 @@ import { append } from '../base/append.ts'
 import { confValues, type ConfFile } from '../config/conf-file.ts'
 import { expand, type Identity } from '../config/expand.ts'
 import { Options, type OptionError } from '../config/options.ts'
+import { defaultsOfVersion, VERSION_VARIABLE } from '../map/release.ts'
 import {
   clusterOfConf,
   DEFAULT_CLUSTER,
@@ -83,7 +84,7 @@ export const loadOptions = (
     const identity = identityIn(args.cluster ?? clusterOfConf(found.path))
     const keyring = env['CEPH_KEYRING']
     const layers = [
-      ['default', type === 'mon' ? MON_DEFAULTS : []],
+      ['default', type === 'mon' ? [...MON_DEFAULTS, ...defaultsOfVersion(env[VERSION_VARIABLE])] : []],
       ['default', args.defaults ?? []],
       ['file', confValues(found.conf, [`${identity.type}.${identity.id}`, identity.type, 'global'])],
       ['env', keyring === undefined ? [] : [['keyring', keyring] as const]],

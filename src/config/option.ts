@@ -149,9 +149,16 @@ const MONCLAVE_OPTIONS: readonly Option[] = [
     type: 'str',
     level: 'advanced',
     default: 'pacific',
-    desc: 'The Ceph release of a new cluster, and the release that a monitor advertises if its cluster runs an older release.',
+    desc: 'The Ceph release of a new cluster. An older cluster rises to it once all monitors have this value and its OSDs allow it; that cannot be undone.',
     enumValues: ['pacific', 'quincy', 'reef', 'squid', 'tentacle'],
     runtime: true,
+  },
+  {
+    name: 'monclave_ceph_version',
+    type: 'str',
+    level: 'advanced',
+    default: '',
+    desc: 'The output of `ceph-mon --version` for the point release that the monitor acts as. The environment variable MONCLAVE_CEPH_VERSION sets the defaults of this option and of monclave_release.',
   },
   {
     name: 'monclave_strict_lease',

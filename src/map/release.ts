@@ -15,17 +15,17 @@ import {
   FEATURES_21,
 } from '../codec/type/feature.ts'
 import { RELEASE, releaseName, releaseOfName } from '../codec/type/release.ts'
+import {
+  type CephVersion,
+  parseVersion,
+  POINT_RELEASE_FEATURES,
+  pointFeaturesOfRelease,
+  pointFeaturesOfVersion,
+} from './ceph-version.ts'
 import { MON_FEATURE } from './mon-map/mon-feature.ts'
 import type { MonMap } from './mon-map/mon-map.ts'
 
-export interface ReleaseInfo {
-  readonly release: number
-  /**
-   * The Ceph version that the monitor reports. Tools and managers parse it in the output of `ceph version` and in the metadata of monitors.
-   */
-  readonly version: string
-  readonly commit: string
-  readonly build: string
+export interface ReleaseInfo extends CephVersion {
   /** The features that monitors of this release support. They become persistent once all monitors support them; see mon-feature.ts. */
   readonly monFeatures: bigint
   /** The features that a monitor of this release advertises on every connection; see feature.ts. */
@@ -103,12 +103,34 @@ export const RELEASE_NAMES: readonly string[] = RELEASES.flatMap(({ release }) =
 )
 
 /** Formats a version line, such as `ceph version 16.2.15 (618f…) pacific (stable)`. */
-export const printVersion = ({ version, commit, release, build }: ReleaseInfo): string =>
+export const printVersion = ({ version, commit, release, build }: CephVersion): string =>
   `ceph version ${version} (${commit}) ${releaseName(release)} (${build})`
 
 /** The part of a monitor's options that is used here. */
 interface ReleaseOptions {
   readonly string: (name: string) => string
+}
+
+/** The environment variable with which an image names the ceph-mon that Monclave replaces; see docs/deploy/replace-ceph-mon. */
+export const VERSION_VARIABLE = 'MONCLAVE_CEPH_VERSION'
+
+/** The option defaults that make a monitor act as the ceph-mon with the version `line`. */
+export const defaultsOfVersion = (line = ''): readonly (readonly [name: string, text: string])[] => {
+  if (line === '') return []
+  const { release } = releaseInfoOf(Math.min(parseVersion(line)?.release ?? 0, NEWEST_TESTED_RELEASE))
+  return [
+    ['monclave_ceph_version', line],
+    ['monclave_release', releaseName(release)],
+  ]
+}
+
+/** Like `releaseInfoOf`, but with the point release of monclave_ceph_version if that belongs to `release`. */
+export const configuredInfoOf = (release: number, options: ReleaseOptions): ReleaseInfo => {
+  const info = releaseInfoOf(release)
+  const replaced = parseVersion(options.string('monclave_ceph_version'))
+  if (replaced?.release !== info.release) return info
+  const common = info.monFeatures & ~pointFeaturesOfRelease(info.release)
+  return { ...info, ...replaced, monFeatures: common | pointFeaturesOfVersion(replaced.version) }
 }
 
 /** The release that the option monclave_release specifies. */
@@ -130,17 +152,15 @@ export const offeredRelease = (monmap: MonMap, options: ReleaseOptions): number 
   Math.max(releaseOfCluster(monmap, options), configuredRelease(options) ?? RELEASE.unknown)
 
 /**
- * Features that were added in point releases (19.2.6 and 20.2.4), so not every monitor of a release has them.
- * Source: ceph doc/releases/squid.rst, tentacle.rst.
- */
-const POINT_RELEASE_FEATURES = MON_FEATURE.cephxAes256k | MON_FEATURE.nvmeofBeaconDiff
-
-/**
  * The monitor features that a new cluster of `release` has. They include cephxAes256k if its monmap has a cipher policy, which
  * release 19 supports since 19.2.6.
  */
-export const newMonFeatures = ({ ciphers, persistentFeatures }: MonMap, release: number): bigint =>
-  releaseInfoOf(release).monFeatures |
+export const newMonFeatures = (
+  { ciphers, persistentFeatures }: MonMap,
+  release: number,
+  options: ReleaseOptions,
+): bigint =>
+  configuredInfoOf(release, options).monFeatures |
   (persistentFeatures & NEWEST_RELEASE.monFeatures) |
   (ciphers === undefined ? 0n : MON_FEATURE.cephxAes256k)
 
@@ -151,7 +171,7 @@ export const newMonFeatures = ({ ciphers, persistentFeatures }: MonMap, release:
  */
 export const offeredMonFeatures = (monmap: MonMap, options: ReleaseOptions): bigint => {
   const release = offeredRelease(monmap, options)
-  const allFeatures = newMonFeatures(monmap, release)
+  const allFeatures = newMonFeatures(monmap, release, options)
   const isConfigured = monmap.epoch === 0 || (configuredRelease(options) ?? RELEASE.unknown) >= release
   return isConfigured
     ? allFeatures

@@ -7,7 +7,7 @@ import { byBytes, sortedEntries } from '../base/ordered.ts'
 import { releaseName } from '../codec/type/release.ts'
 import type { PeerInfo } from '../election/state.ts'
 import {
-  releaseInfoOf,
+  configuredInfoOf,
   NEWEST_TESTED_RELEASE,
   offeredMonFeatures,
   offeredRelease,
@@ -17,7 +17,7 @@ import {
 import type { MonitorState } from './state.ts'
 
 export const ownRelease = ({ monmap, config }: Pick<MonitorState, 'monmap' | 'config'>): ReleaseInfo => ({
-  ...releaseInfoOf(offeredRelease(monmap, config.options)),
+  ...configuredInfoOf(offeredRelease(monmap, config.options), config.options),
   monFeatures: offeredMonFeatures(monmap, config.options),
 })
 

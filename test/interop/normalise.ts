@@ -13,6 +13,7 @@ const REPLACED: readonly (readonly [RegExp, string])[] = [
   [/((?:client|mon)\.)(?:\d{4,}|\?)/g, '$1ID'],
   [/^report \d+$/g, 'report CHECKSUM'],
   [/^(compacted \w+ in) [\d.e-]+ /g, '$1 SOME '],
+  [/(?:; )?this needs a later release than \w+: see '[^']*'/g, ''],
   // The last command of our table does not exist in Ceph.
   [/,"cmd\d+":\{"sig":\["mon","set-min-release",.*\}(?=\}\s*$)/g, ''],
 ]

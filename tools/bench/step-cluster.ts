@@ -4,12 +4,13 @@ import { printCryptoKey } from '../../src/auth/crypto-key.ts'
 import { expectDefined } from '../../src/base/assert.ts'
 import type { PgId } from '../../src/codec/type/pg.ts'
 import { type PgKey, pgKey } from '../../src/codec/type/pg-key.ts'
-import { releaseOfName } from '../../src/codec/type/release.ts'
+import { releaseName, releaseOfName } from '../../src/codec/type/release.ts'
 import { osdMapBytes } from '../../src/map/osd-map/codec.ts'
 import { type OsdMap, type UpmapItems } from '../../src/map/osd-map/osd-map.ts'
 import { placementOf } from '../../src/map/osd-map/placement.ts'
 import { releaseInfoOf } from '../../src/map/release.ts'
 import { encodeMessage, type Message } from '../../src/message/message.ts'
+import { OLDER_RELEASES_MAX } from '../../src/service/osdmap/osd/release.ts'
 import { put, transactionOf } from '../../src/store/transaction.ts'
 import { NO_CREATING_PGS } from '../../src/service/osdmap/pg/creating-pgs/creating-pgs.ts'
 import type { MonitorState } from '../../src/monitor/state.ts'
@@ -169,15 +170,16 @@ export class Cluster {
     this.settle()
     for (const mon of this.quorum.mons) mon.state = withPoolsCreated(mon.state)
     this.quorum.ask(0, { prefix: 'osd unset', key: 'noup' })
-    if (this.leader.state.monmap.minMonRelease < RELEASE_NUMBER) this.upgrade()
+    while (this.leader.state.monmap.minMonRelease < RELEASE_NUMBER) this.upgrade()
   }
 
   /** An upgraded cluster has more to do than a new one: from release 20 on, each of its keys has a line in a health check. */
   private upgrade(): void {
     const { quorum } = this
-    const to = { release: options.release, yes_i_really_mean_it: true }
+    const release = Math.min(this.leader.state.monmap.minMonRelease + OLDER_RELEASES_MAX, RELEASE_NUMBER)
+    const to = { release: releaseName(release), yes_i_really_mean_it: true }
     quorum.ask(0, { prefix: 'mon set-min-release', ...to })
-    quorum.until(() => quorum.mons.every(({ state }) => state.monmap.minMonRelease === RELEASE_NUMBER))
+    quorum.until(() => quorum.mons.every(({ state }) => state.monmap.minMonRelease === release))
     this.settle()
     const { code, text } = quorum.ask(0, { prefix: 'osd require-osd-release', ...to })
     if (code !== 0) throw new Error(text)

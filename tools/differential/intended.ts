@@ -35,6 +35,7 @@ export const REFUSALS: readonly Intended[] = [
     file: 'service/osdmap/erasure/command/erasure-code-profile-set.ts',
     pattern: /^osd erasure-code-profile set: blaum_roth: m=/,
   },
+  { file: 'service/monmap/cipher-lock-out.ts', pattern: /^mon set: this would lock out/ },
   { file: 'service/monmap/change.ts', pattern: /: no monitor could lead/ },
   { file: 'service/osdmap/tier/tier.ts', pattern: /cannot be a tier of itself/ },
   {
@@ -50,6 +51,10 @@ export const REWORDINGS: readonly Intended[] = [
     file: 'monitor/tell/option-change.ts',
     pattern:
       /,\s*"(monclave_release|no_config_file|tmp_dir)": ?\{.*?\}|\s*<(monclave_release|no_config_file|tmp_dir)>.*?<\/\2>/gs,
+  },
+  {
+    file: 'monitor/command/later-release.ts',
+    pattern: /(; )?this needs a later release than \w+: see '[^']*'/g,
   },
   { file: 'service/reply.ts', pattern: /load: \w+ | ?\[buffer:\d\]/g },
   { file: 'service/mdsmap/beacon.ts', pattern: /(?<=MDS health message cleared \(mds\.)[^)]+/g },

@@ -16,10 +16,12 @@ import { commandDescriptions } from '../../service/command-descriptions.ts'
 import { parseCommand } from '../../service/command-parse.ts'
 import type { CommandReply, Output, ParsedCommand, Request } from '../../service/contract.ts'
 import { ERRNO } from '../../service/errno.ts'
+import { isRiseDue } from '../../service/monmap/release.ts'
 import { replyEffect, failed, output } from '../../service/reply.ts'
 import { contextOf, releaseOf } from '../context.ts'
 import { auditSubject, describeRequest, isAudited } from '../log/audit.ts'
 import { forwardToMgr } from '../mgr-client/command.ts'
+import { ownRelease } from '../release.ts'
 import { readableFor, waitsToRead } from '../request/may-read.ts'
 import { forwardToLeader } from '../request/forward.ts'
 import { dispatchToService } from '../request/service-dispatch.ts'
@@ -29,6 +31,7 @@ import { isOldClientTell, runOldClientTell } from '../tell/tell.ts'
 import type { TellOwner } from '../tell/tell-command.ts'
 import type { Turn } from '../turn.ts'
 import { findCommand, withDeclaredFields } from './command-table.ts'
+import { withReleaseRemedy } from './later-release.ts'
 import type { MonitorCommand } from './monitor-command.ts'
 import {
   findKnownCommand,
@@ -81,6 +84,22 @@ const withCommand = (request: Request, command: ParsedCommand, signature = comma
   command: Object.assign({ signature, args: undefined }, command),
 })
 
+/**
+ * Refuses an unknown command, unless it belongs to the release to which the cluster is just rising: cephadm sends such a command directly
+ * after it has restarted the last monitor. The command is not attached to the request, so that it is not logged: any part of it, even
+ * the name, may be a mistyped secret.
+ */
+const handleUnknown = (turn: Turn<'request' | 'commit'>, request: Request, parsed: ParsedCommand): void => {
+  const { phase, paxos } = turn.state
+  const isOffered = findCommand(monCommands(ownRelease(turn.state).release), parsed.prefix) !== undefined
+  if (isOffered && phase !== 'leader' && phase !== 'peon') wait(turn, { _tag: 'Quorum' }, request)
+  else if (!isOffered || !isRiseDue(contextOf(turn))) {
+    const refusal = failed(ERRNO.EINVAL, 'command not known')
+    sendReply(turn, request, withReleaseRemedy(refusal, parsed, releaseOf(turn.state)))
+  } else if (phase === 'peon') forwardToLeader(turn, request)
+  else wait(turn, { _tag: 'Committed', version: paxos.stored.lastCommitted }, request)
+}
+
 const routeCommand = (
   turn: Turn<'request' | 'commit' | 'mgrClient' | TellOwner>,
   request: Request,
@@ -94,8 +113,7 @@ const routeCommand = (
   const mgrEntry = findCommand(mgrCommands, parsed.prefix)
   const leaderEntry = findCommand(leaderCommands, parsed.prefix) ?? mgrEntry
   if (leaderEntry === undefined) {
-    // The command is not attached to the request, so that it is not logged: any part of it, even the name, may be a mistyped secret.
-    sendReply(turn, request, failed(ERRNO.EINVAL, 'command not known'))
+    handleUnknown(turn, request, parsed)
     return
   }
   turn.log(10, () => {

@@ -4,6 +4,8 @@ import { encodeMessage, type Message } from '../../message/message.ts'
 import type { Request, ServiceEffect } from '../../service/contract.ts'
 import { ERRNO } from '../../service/errno.ts'
 import { failed } from '../../service/reply.ts'
+import { withReleaseRemedy } from '../command/later-release.ts'
+import { releaseOf } from '../context.ts'
 import { auditFinishedLine, replyForLog } from '../log/audit.ts'
 import type { Turn } from '../turn.ts'
 import { keepFailureReport } from './held-report.ts'
@@ -110,7 +112,7 @@ const replyCommand = (
     _tag: 'MMonCommandAck',
     version: service === undefined ? 0n : turn.state.services[service].lastCommitted,
     result: outcome.code,
-    text: outcome.text,
+    text: withReleaseRemedy(outcome, definition && command, releaseOf(turn.state)).text,
     cmd: message._tag === 'MMonCommand' ? message.cmd : [],
     data: outcome.data,
   })

@@ -8,11 +8,12 @@
 import { parseAuthMethods, parseConModes } from '../../auth/options.ts'
 import { splitOptionList } from '../../base/text.ts'
 import { parseCryptoTypes } from '../../codec/type/crypto-type.ts'
-import { releaseOfName } from '../../codec/type/release.ts'
+import { RELEASE, releaseOfName } from '../../codec/type/release.ts'
 import { MONITOR_PATH_OPTIONS, PATH_OPTION_HINT } from '../../config/guarded-option.ts'
 import { IGNORED_OPTIONS, OPTIONS, optionsForRelease } from '../../config/option.ts'
 import { APPLIED_STARTUP_OPTIONS } from '../../config/options.ts'
 import { channelValuesOf, FACILITIES, SEVERITY_BY_NAME } from '../log/channel-setting.ts'
+import { NEW_POLICY_NOTICE } from '../monmap/ciphers.ts'
 
 interface ValueRule {
   readonly names: RegExp
@@ -41,6 +42,12 @@ const VALUE_RULES: readonly ValueRule[] = [
     names: /^mon_auth_emergency_allowed_ciphers$/,
     isUsable: (text) => !parseCryptoTypes(text).includes(undefined),
     expected: 'aes, aes256k or both',
+  },
+  {
+    names: /^mon_rocksdb_options$/,
+    isUsable: (text) => !/\bwal_dir\s*=/.test(text),
+    expected:
+      "a value without wal_dir, or Ceph's monitor would lose the latest writes if you went back to it",
   },
   {
     names: /^admin_socket_mode$/,
@@ -95,9 +102,20 @@ export const whyUnusable = (name: string, text: string): string | undefined => {
     : `${name} is '${text}', which Monclave's monitors cannot use: set it to ${rule.expected}`
 }
 
+const releaseNotice = (text: string): string | undefined => {
+  const release = releaseOfName(text) ?? RELEASE.unknown
+  if (release <= RELEASE.pacific) return undefined
+  return (
+    `once all monitors have monclave_release ${text}, an older cluster can rise to that release at any later election, as soon as its ` +
+    "OSDs allow it. This cannot be undone, not even by removing the option, and excludes Ceph's older monitors." +
+    (release >= RELEASE.tentacle ? ` ${NEW_POLICY_NOTICE}` : '')
+  )
+}
+
 /** The warning about an option that a monitor has accepted; undefined if there is none. */
 export const optionNotice = (name: string, text: string): string | undefined =>
   whyUnusable(name, text) ??
+  (name === 'monclave_release' ? releaseNotice(text) : undefined) ??
   (IGNORED_OPTIONS.has(name) ? `${name} has no effect on Monclave's monitors` : undefined)
 
 /** Whether monitors take the option from the configuration database. Source: ceph src/common/config.cc md_config_t::_set_val. */

@@ -21,7 +21,7 @@ import { ciphersOf } from './ciphers.ts'
 import { checkMonMapHealth } from './health.ts'
 import { preprocessJoin, prepareJoin } from './join.ts'
 import { proposeAddrChanges } from './moved.ts'
-import { applyMonFeatures } from './release.ts'
+import { applyMonFeatures, warnOfBlockedRelease } from './release.ts'
 import { INITIAL_MONMAP_STATE, type MonmapPending, type MonmapState } from './state.ts'
 import { dispatchMessages } from '../message-handler.ts'
 
@@ -65,7 +65,7 @@ const createInitial = (context: Context): MonmapPending => {
     ...(ciphers === undefined ? {} : { ciphers, mons: monsWithTimeAdded }),
   }
   const hasNoInitialFeatures = context.options.bool('mon_debug_no_initial_persistent_features')
-  const features = hasNoInitialFeatures ? 0n : newMonFeatures(first, release)
+  const features = hasNoInitialFeatures ? 0n : newMonFeatures(first, release, context.options)
   return { map: withRaisedRelease(first, release, features), isChanged: false }
 }
 
@@ -99,8 +99,8 @@ export const monmapService: PaxosService<'monmap'> = {
   createPending,
   encodePending,
   ...dispatchMessages({ MMonJoin: { query: preprocessJoin, update: prepareJoin } }),
-  onActive: applyMonFeatures,
-  tick: proposeAddrChanges,
+  onActive: (context, pendings) => applyMonFeatures(context, pendings) ?? warnOfBlockedRelease(context),
+  tick: (context, pendings) => proposeAddrChanges(context, pendings) ?? applyMonFeatures(context, pendings),
   describe: ({ monmap }) => `monmap ${printMonMapSummary(monmap)}`,
   subscriptions: new Map([['monmap', []]]),
   subscribe: (context, { features }, { start }) => {

@@ -1,10 +1,14 @@
 /**
  * Tests the upgrade of a running cluster from Ceph 16.2.15 to 20.2.4: its monitors are replaced by Monclave's one by one,
- * the release is raised, and then they are replaced by those of 20.2.4 one by one. Ceph alone needs another release in
- * between.
+ * the release is raised by way of 18, and then they are replaced by those of 20.2.4 one by one.
  */
 import assert from 'node:assert/strict'
-import { type CephRelease, cephReleases, runProgram } from '../../../tools/harness/real/ceph-release.ts'
+import {
+  type CephRelease,
+  cephReleases,
+  runProgram,
+  systemPrograms,
+} from '../../../tools/harness/real/ceph-release.ts'
 import { DAEMON_SETTINGS, Daemons, until } from '../../../tools/harness/real/daemons.ts'
 import { firstPort } from '../ports.ts'
 import {
@@ -17,11 +21,12 @@ import { haveCeph } from '../real-mon.ts'
 
 const PORT = firstPort(import.meta.filename)
 
-const upgrade = (newest: CephRelease): void =>
+const upgrade = (reef: CephRelease, newest: CephRelease): void =>
   void describe(`a cluster of real monitors is migrated to our monitors, and then to those of ${newest.version}`, function () {
     this.timeout(400_000)
     let cluster: QuorumCluster
     let daemons: Daemons
+    let programs = systemPrograms
 
     const ok = (...args: readonly string[]): string => cluster.ok(args)
     const release = (): string => /min_mon_release (\d+)/.exec(ok('mon', 'dump'))?.[1] ?? ''
@@ -54,8 +59,8 @@ const upgrade = (newest: CephRelease): void =>
     }
 
     before(async () => {
-      cluster = startQuorum(PORT, ['real', 'real', 'real'], DAEMON_SETTINGS)
-      daemons = new Daemons(cluster)
+      cluster = startQuorum(PORT, ['real', 'real', 'real'], [...DAEMON_SETTINGS, 'osd fast shutdown = false'])
+      daemons = new Daemons(cluster, () => programs)
       await waitForQuorum(cluster)
       daemons.make('mgr', 'x')
       daemons.start('mgr', 'x')
@@ -83,10 +88,25 @@ const upgrade = (newest: CephRelease): void =>
       assert.equal(release(), '16')
     })
 
+    it('release 20 is refused until the OSDs have been upgraded to 18', async () => {
+      const asked = cluster.ceph(['mon', 'set-min-release', 'tentacle', '--yes-i-really-mean-it'])
+      assert.match(asked.stderr, /too old for tentacle: osd\.0 \(pacific\), osd\.1 \(pacific\)/)
+      ok('mon', 'set-min-release', 'reef', '--yes-i-really-mean-it')
+      programs = reef.programs
+      for (const osd of ['0', '1']) {
+        daemons.kill('osd', osd, 'SIGTERM')
+        await daemons.ended('osd', osd)
+        daemons.start('osd', osd)
+      }
+      const versions = (): string => ok('osd', 'versions')
+      await until('both OSDs are of 18', () => /reef.*: 2/.test(versions()), versions)
+      ok('osd', 'require-osd-release', 'reef')
+    })
+
     it('the release is raised by command, which first warns that there is no way back', async () => {
       const asked = cluster.ceph(['mon', 'set-min-release', 'tentacle'])
       assert.match(asked.stderr, /There is no way back/)
-      assert.equal(release(), '16')
+      assert.equal(release(), '18')
       ok('mon', 'set-min-release', 'tentacle', '--yes-i-really-mean-it')
       await until(
         'the cluster is of release 20',
@@ -108,5 +128,5 @@ const upgrade = (newest: CephRelease): void =>
     })
   })
 
-const newest = haveCeph() ? cephReleases().at(-1) : undefined
-if (newest !== undefined && Number.parseInt(newest.version, 10) >= 20) upgrade(newest)
+const [, reef, newest] = haveCeph() ? cephReleases() : []
+if (reef !== undefined && newest !== undefined) upgrade(reef, newest)

@@ -68,11 +68,10 @@ describe('changes of a large CRUSH map', () => {
 
 describe('a change that a CRUSH map cannot hold', () => {
   it('is refused, and the other changes that wait with it are applied', () => {
-    const quorum = new SimulatedQuorum({ size: 3, seed: 1 })
+    const quorum = new SimulatedQuorum({ size: 3, seed: 1, options: { monclave_release: 'tentacle' } })
     const map = largeMap(16, 8)
     const typeNames = new Map([...map.crush.typeNames, [70_000, 'huge']])
     startWithMap(quorum, { ...map, crush: { ...map.crush, typeNames } })
-    quorum.ask(0, { prefix: 'mon set-min-release', release: 'tentacle', yes_i_really_mean_it: true })
     quorum.wait(10_000)
     const profile = ['k=2', 'm=1', 'crush-num-failure-domains=9999999999']
     assert.equal(quorum.ask(0, { prefix: 'osd erasure-code-profile set', name: 'wide', profile }).code, -22)

@@ -20,6 +20,10 @@ interface Recorded {
 const DIFFERENT: Readonly<Record<string, readonly string[]>> = {
   'we serve no NVMe-oF gateways': ['nvme-gw '],
   'a simulated monitor has no data directory that was made some day': ['mon metadata '],
+  'a cipher policy must not lock its sender out, and its reply names the excluded clients': [
+    'mon set auth_allowed_ciphers ',
+    'auth get-or-create client.k2 ',
+  ],
   'we answer, and Ceph never does': ['mgr set down maybe'],
   'we say what is removed; the recorded client had lost its monitor by then': ['mon rm '],
   'keys of type aes may be made as soon as the monmap allows them, and not after a restart': [

@@ -72,7 +72,7 @@ describe('the release of a quorum', () => {
     const cipher = { prefix: 'mon set', name: 'auth_preferred_cipher', value: 'aes256k' }
     const refused = quorum.ask(0, cipher)
     assert.deepEqual(
-      [refused.code, refused.text],
+      [refused.code, refused.text.split('; see ')[0]],
       [-95, 'all monitors must support FEATURE_CEPHX_AUTH_AES256K to use AES256KRB5'],
     )
     const feature = { prefix: 'mon feature set', feature_name: 'cephx_auth_aes256k' }

@@ -1,7 +1,7 @@
 /** `mon feature ls`. Source: ceph src/mon/MonmapMonitor.cc preprocess_command. */
 import { requiredMonFeatures } from '../../../map/mon-map/edit.ts'
 import { monFeatureBits, monFeatureNames, monFeatureNameWithValue } from '../../../map/mon-map/mon-feature.ts'
-import { releaseInfoOf } from '../../../map/release.ts'
+import { configuredInfoOf } from '../../../map/release.ts'
 import { serviceCommand } from '../../command.ts'
 import { formatted, streamed } from '../../reply.ts'
 
@@ -12,9 +12,9 @@ export const monFeatureLs = serviceCommand({
   help: 'list available mon map features to be set/unset',
   module: 'mon',
   perms: 'r',
-  query: ({ monmap, release }, _request, command) => {
+  query: ({ monmap, release, options }, _request, command) => {
     const withValue = command.args.with_value === true
-    const { monFeatures } = releaseInfoOf(release)
+    const { monFeatures } = configuredInfoOf(release, options)
     const all = { supported: monFeatures, persistent: monFeatures }
     const required = requiredMonFeatures(monmap)
     const { persistentFeatures: persistent, optionalFeatures: optional } = monmap

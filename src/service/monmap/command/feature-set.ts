@@ -1,13 +1,17 @@
 /** `mon feature set`: makes a feature persistent. Source: ceph src/mon/MonmapMonitor.cc MonmapMonitor::prepare_command. */
 import { withRaisedRelease } from '../../../map/mon-map/edit.ts'
-import { monFeatureNames, monFeatureOfName } from '../../../map/mon-map/mon-feature.ts'
+import { MON_FEATURE, monFeatureNames, monFeatureOfName } from '../../../map/mon-map/mon-feature.ts'
 import { serviceCommand } from '../../command.ts'
 import { ERRNO } from '../../errno.ts'
 import { replied, done, failed } from '../../reply.ts'
 import { changeMonmap } from '../change.ts'
+import { NEW_POLICY_NOTICE } from '../ciphers.ts'
 import { isSupportedByAll } from '../later-feature.ts'
+import { whyBlocked } from '../release.ts'
 
 const printFeatures = (features: bigint): string => `mon_feature_t([${monFeatureNames(features).join(',')}])`
+
+const POLICY_CONFIRMATION = ` This cannot be undone, and excludes monitors before 19.2.6 and 20.2.4. ${NEW_POLICY_NOTICE}`
 
 export const monFeatureSet = serviceCommand({
   service: 'monmap',
@@ -32,7 +36,8 @@ export const monFeatureSet = serviceCommand({
         failed(
           ERRNO.EPERM,
           "please specify '--yes-i-really-mean-it' if you really, **really** want to set feature " +
-            `'${printFeatures(feature)}' in the monmap.`,
+            `'${printFeatures(feature)}' in the monmap.` +
+            (feature === MON_FEATURE.cephxAes256k && monmap.ciphers === undefined ? POLICY_CONFIRMATION : ''),
         ),
       )
     if ((quorum.monFeatures & feature) === 0n && !isSupportedByAll(context, feature))
@@ -46,6 +51,9 @@ export const monFeatureSet = serviceCommand({
       )
     const reply = done(`setting feature '${printFeatures(feature)}'`)
     if ((monmap.persistentFeatures & feature) !== 0n) return replied(request, reply)
+    // The feature of a later release would exclude the only monitors of Ceph that admit all OSDs.
+    const why = isSupportedByAll(context, feature) ? undefined : whyBlocked(context, quorum.minRelease)
+    if (why !== undefined) return replied(request, failed(ERRNO.EPERM, why))
     return changeMonmap(pendings, request, reply, (map) => withRaisedRelease(map, map.minMonRelease, feature))
   },
 })

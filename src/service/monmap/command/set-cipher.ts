@@ -8,8 +8,10 @@ import { RELEASE } from '../../../codec/type/release.ts'
 import type { CipherPolicy } from '../../../map/mon-map/cipher-policy.ts'
 import { serviceCommand } from '../../command.ts'
 import { ERRNO, printErrno } from '../../errno.ts'
-import { replied, done, failed } from '../../reply.ts'
+import { updateAfterLoading } from '../../long-input.ts'
+import { replied, failed } from '../../reply.ts'
 import { changeMonmap } from '../change.ts'
+import { checkCipherChange } from '../cipher-lock-out.ts'
 import { ciphersOf, NO_CIPHERS } from '../ciphers.ts'
 
 /** Returns the policy fields that change when `name` is set to `types`; undefined if the value is invalid for that setting. */
@@ -35,8 +37,13 @@ export const monSetCipher = serviceCommand({
     const types = parseCryptoTypes(args.value)
     const validTypes = types.flatMap((type) => type ?? [])
     const change = validTypes.length === types.length ? toPolicyChange(args.name, validTypes) : undefined
-    return change === undefined
-      ? replied(request, failed(ERRNO.EINVAL, printErrno(ERRNO.EINVAL)))
-      : changeMonmap(pendings, request, done(), (map) => ({ ...map, ciphers: { ...ciphers, ...change } }))
+    if (change === undefined) return replied(request, failed(ERRNO.EINVAL, printErrno(ERRNO.EINVAL)))
+    const changed = { ...ciphers, ...change }
+    const check = checkCipherChange(context, request.session, ciphers, changed)
+    return updateAfterLoading(context, request, check, (reply) =>
+      reply.code === 0
+        ? changeMonmap(pendings, request, reply, (map) => ({ ...map, ciphers: changed }))
+        : replied(request, reply),
+    )
   },
 })

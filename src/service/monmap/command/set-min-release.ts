@@ -1,19 +1,22 @@
 /**
  * `mon set-min-release <release>`: raises the monmap's min_mon_release.
  *
- * Differs (accepts): the cluster's release (min_mon_release) is raised only by `mon set-min-release`, a command that Ceph does not
- * have. Ceph raises the release automatically once all monitors run a newer one.
+ * Differs (accepts): outside an image that is built on Ceph's, the cluster's release (min_mon_release) rises only on request: by
+ * `mon set-min-release`, a command that Ceph does not have, or by monclave_release. Ceph raises it once all monitors run a newer one.
  */
 import { NEWEST_RELEASE_FIELD } from '../../../codec/type/mon-metadata.ts'
 import { releaseName, releaseOfName, RELEASE } from '../../../codec/type/release.ts'
 import { withRaisedRelease } from '../../../map/mon-map/edit.ts'
-import { releaseInfoOf } from '../../../map/release.ts'
+import { MON_FEATURE } from '../../../map/mon-map/mon-feature.ts'
+import { configuredInfoOf } from '../../../map/release.ts'
 import { serviceCommand } from '../../command.ts'
 import type { Context } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
+import { OLDER_RELEASES_MAX } from '../../osdmap/osd/release.ts'
 import { replied, done, failed } from '../../reply.ts'
 import { changeMonmap } from '../change.ts'
-import { isFullQuorum } from '../release.ts'
+import { NEW_POLICY_NOTICE } from '../ciphers.ts'
+import { isFullQuorum, whyBlocked } from '../release.ts'
 
 export const monSetMinRelease = serviceCommand({
   service: 'monmap',
@@ -44,10 +47,10 @@ export const monSetMinRelease = serviceCommand({
           `the cluster is at release ${releaseName(context.release)}, and cannot go back to ${name}`,
         ),
       )
-    const error = upgradeError(context, release)
+    const error = upgradeError(context, release) ?? whyBlocked(context, release)
     if (error !== undefined) return replied(request, failed(ERRNO.EPERM, error))
-    if (!isConfirmed) return replied(request, failed(ERRNO.EPERM, confirmationText(release)))
-    const { monFeatures } = releaseInfoOf(release)
+    if (!isConfirmed) return replied(request, failed(ERRNO.EPERM, confirmationText(context, release)))
+    const { monFeatures } = configuredInfoOf(release, context.options)
     const reply = done(`the cluster is now at release ${name}`)
     return changeMonmap(pendings, request, reply, (map) => withRaisedRelease(map, release, monFeatures))
   },
@@ -70,7 +73,18 @@ const upgradeError = (context: Context, release: number): string | undefined => 
 const newestReleaseOf = (metadata: ReadonlyMap<string, string> = new Map()): number =>
   releaseOfName(metadata.get(NEWEST_RELEASE_FIELD) ?? metadata.get('ceph_release') ?? '') ?? 0
 
-const confirmationText = (release: number): string =>
-  `There is no way back: monitors older than ${releaseName(release)} can neither join this cluster nor open its stores ` +
-  'afterwards. OSDs, managers, metadata servers and clients keep working. ' +
-  'Pass --yes-i-really-mean-it if you really wish to continue.'
+const confirmationText = ({ monmap, committed, options }: Context, release: number): string => {
+  const { monFeatures, version } = configuredInfoOf(release, options)
+  const gainsPolicy = monmap.ciphers === undefined && (monFeatures & MON_FEATURE.cephxAes256k) !== 0n
+  const [name, oldest] = [releaseName(release), release - OLDER_RELEASES_MAX]
+  return [
+    `There is no way back: monitors older than ${gainsPolicy ? version : name} can neither join this cluster nor open its stores afterwards.`,
+    'Its present OSDs, managers, metadata servers and clients keep working.',
+    committed.osdmap.map.requireOsdRelease < oldest
+      ? `Run 'ceph osd require-osd-release ${releaseName(oldest)}' before you start an OSD of ${name}.`
+      : `OSDs older than ${releaseName(oldest)} cannot be added.`,
+    `Once all OSDs are upgraded, health warns of OSD_UPGRADE_FINISHED until you run 'ceph osd require-osd-release ${name}'.`,
+    ...(gainsPolicy ? [NEW_POLICY_NOTICE] : []),
+    'Pass --yes-i-really-mean-it if you really wish to continue.',
+  ].join(' ')
+}

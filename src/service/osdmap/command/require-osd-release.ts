@@ -2,7 +2,7 @@
  * `osd require-osd-release <release>`. From release 17 on a cluster may require its own release or either of the two previous releases.
  *
  * Differs (refuses): from release 17 on, `osd require-osd-release` is always refused while an OSD of an older release is up.
- * Ceph checks only feature bits, so OSDs of release 16 get maps that they cannot verify.
+ * Ceph checks only feature bits, so OSDs of release 16 get maps that they cannot verify. The reply names older OSDs that are down.
  * Source:  ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_impl; replies recorded from 20.2.4.
  */
 import { mapWorkResult } from '../../../base/work.ts'
@@ -11,6 +11,7 @@ import type { StringMap } from '../../../codec/type/string-map.ts'
 import { countUpOsds, osdIsUp } from '../../../map/osd-map/osd-map.ts'
 import { upOsdFeatures } from '../../../map/osd-map/up-features.ts'
 import { RELEASE, releaseName, releaseOfName } from '../../../codec/type/release.ts'
+import { NEWEST_TESTED_RELEASE } from '../../../map/release.ts'
 import { SINCE } from '../../../map/release-rule.ts'
 import { serviceCommand } from '../../command.ts'
 import type { Context } from '../../contract.ts'
@@ -18,18 +19,8 @@ import { ERRNO } from '../../errno.ts'
 import { updateAfterLoading } from '../../long-input.ts'
 import { replied, done, failed, prepared } from '../../reply.ts'
 import { metadataOfOsd, metadataOfOsds, releaseOfMetadata } from '../osd/metadata.ts'
+import { OLDER_RELEASES_MAX, osdReleases, printOsdReleases, SERVER_FEATURES } from '../osd/release.ts'
 import { withInc } from '../pending.ts'
-
-const SERVER_FEATURES: ReadonlyMap<number, readonly [name: string, mask: bigint]> = new Map([
-  [RELEASE.mimic, ['SERVER_MIMIC', FEATURE.SERVER_MIMIC]],
-  [RELEASE.nautilus, ['SERVER_NAUTILUS', FEATURE.SERVER_NAUTILUS]],
-  [RELEASE.octopus, ['SERVER_OCTOPUS', FEATURE.SERVER_OCTOPUS]],
-  [RELEASE.pacific, ['SERVER_PACIFIC', FEATURE.SERVER_PACIFIC]],
-  [RELEASE.quincy, ['SERVER_QUINCY', FEATURE.SERVER_QUINCY]],
-  [RELEASE.reef, ['SERVER_REEF', FEATURE.SERVER_REEF]],
-  [RELEASE.squid, ['SERVER_SQUID', FEATURE.SERVER_SQUID]],
-  [RELEASE.tentacle, ['SERVER_TENTACLE', FEATURE.SERVER_TENTACLE]],
-])
 
 const NO_OSDS_UP_ERROR =
   'Not advisable to continue since no OSDs are up. Pass --yes-i-really-mean-it if you really wish to continue.'
@@ -65,7 +56,7 @@ export const osdRequireOsdRelease = serviceCommand({
     )
     if (refusal !== undefined) return replied(request, failed(ERRNO.EPERM, refusal))
     const osdmap = withInc(pendings.osdmap, { newRequireOsdRelease: release })
-    const successResult = prepared(request, { osdmap }, done())
+    const successResult = prepared(request, { osdmap }, done(downOsdsNotice(context, release)))
     if (context.release < SINCE.osdReleaseWindow) return successResult
     const { epoch } = context.committed.osdmap.map
     const work = mapWorkResult(metadataOfOsds(context, 'ceph_release'), (metadata) => ({ epoch, metadata }))
@@ -78,8 +69,14 @@ export const osdRequireOsdRelease = serviceCommand({
   },
 })
 
-/** How many releases before the cluster's own can be required. */
-const OLDER_RELEASES_MAX = 2
+/** Not a refusal: cephadm sends the command as soon as it has restarted the last OSD, and an OSD boots again once it is upgraded. */
+const downOsdsNotice = ({ committed }: Context, release: number): string => {
+  const { map } = committed.osdmap
+  const older = osdReleases(map).filter((one) => one.release < release && !osdIsUp(map, one.osd))
+  return older.length === 0 || release <= RELEASE.pacific
+    ? ''
+    : `these OSDs are down, and can boot only once they run ${releaseName(release)}: ${printOsdReleases(older)}`
+}
 
 const oldestRequirableRelease = ({ release }: Context): number =>
   release >= SINCE.osdReleaseWindow ? release - OLDER_RELEASES_MAX : RELEASE.unknown
@@ -88,11 +85,11 @@ const checkClusterReady = (context: Context, release: number, isConfirmed: boole
   const { map } = context.committed.osdmap
   if (countUpOsds(map) === 0 && !isConfirmed) return NO_OSDS_UP_ERROR
   const feature = SERVER_FEATURES.get(release)
-  if (feature === undefined) return 'not supported for this release yet'
+  if (feature === undefined || release > NEWEST_TESTED_RELEASE) return 'not supported for this release yet'
   if (context.monmap.minMonRelease < release) return `not all mons are ${releaseName(release)}`
-  const [featureName, mask] = feature
+  const mask = FEATURE[feature]
   if ((upOsdFeatures(map) & mask) !== mask && !isConfirmed)
-    return `not all up OSDs have CEPH_FEATURE_${featureName} feature`
+    return `not all up OSDs have CEPH_FEATURE_${feature} feature`
   return release < map.requireOsdRelease ? CANNOT_LOWER_ERROR : undefined
 }
 

@@ -238,7 +238,7 @@ describe('mon set of a cipher', () => {
     const harness = Harness.created(
       monmapService,
       { release: RELEASE.tentacle, monmap: map },
-      { monmap: { ...INITIAL_MONMAP_STATE, map } },
+      { monmap: { ...INITIAL_MONMAP_STATE, map }, auth: authService.initial },
     )
     const { code, text } = harness.command({ prefix: 'mon set', name, value })
     return [code, text, harness.state.map.ciphers]

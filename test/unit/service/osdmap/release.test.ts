@@ -71,6 +71,15 @@ describe('an OSD that boots', () => {
     assert.ok(osdIsUp(harness.state.map, 0))
   })
 
+  it('is admitted with any release if it has been up, in a cluster that was raised too far', () => {
+    const harness = upgraded()
+    boot(harness, 0, 'pacific', FEATURES_16)
+    harness.command({ prefix: 'osd down', ids: ['0'] })
+    const version = BigInt(harness.state.map.epoch)
+    harness.message({ ...bootOf(0), version, osdFeatures: FEATURES_20 }, sessionOf(0))
+    assert.ok(osdIsUp(harness.state.map, 0))
+  })
+
   it('is refused when it is older than the map requires', () => {
     const harness = freshOsdmap(TENTACLE)
     assert.match(boot(harness, 0, 'pacific', FEATURES_16), /^disallowing boot of OSD osd\.0 .* runs pacific/)
@@ -102,9 +111,11 @@ describe('OSDs in a cluster of release 17 or 19', () => {
     [19, 16, 'squid', FEATURES_19, 'disallowing boot of squid+ OSD because require_osd_release < quincy'],
     [19, 16, 'reef', FEATURES_18, ''],
     [19, 15, 'reef', FEATURES_18, 'disallowing boot of reef+ OSD because require_osd_release < pacific'],
+    [19, 16, 'pacific', FEATURES_16, ''],
+    [20, 17, 'quincy', FEATURES_17, ''],
     [
       19,
-      16,
+      17,
       'pacific',
       FEATURES_16,
       'disallowing boot of OSD because the osd lacks CEPH_FEATURE_SERVER_QUINCY',

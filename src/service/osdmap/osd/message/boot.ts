@@ -3,6 +3,8 @@
  *
  * Differs (refuses): an OSD cannot boot if its metadata reports an older release than the map requires. Ceph checks only features,
  * and OSDs of release 16 appear to have those of a newer release.
+ * Differs (accepts): if the cluster's release is more than two ahead of require_osd_release, OSDs of the required release can boot, and so
+ * can newer OSDs that have been up before. Ceph refuses them, and the release cannot be lowered.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::preprocess_boot, prepare_boot.
  */
 import { withEntry } from '../../../../base/ordered.ts'
@@ -23,6 +25,7 @@ import { clusterLog, ignoreRequest, rejectAsInvalid } from '../../../effects.ts'
 import { withChanges } from '../../../kv/state.ts'
 import { canMarkIn, canMarkUp } from '../may-mark.ts'
 import { releaseOfMetadata } from '../metadata.ts'
+import { OLDER_RELEASES_MAX, SERVER_FEATURES } from '../release.ts'
 import { withInc } from '../../pending.ts'
 import { forkOf, HELD_OSD_PREFIX, hasRestoreMarker } from '../../restored.ts'
 import type { OsdmapPending } from '../../state.ts'
@@ -45,19 +48,9 @@ const REQUIRED_FEATURES: readonly FeatureName[] = [
 
 const hasNamedFeature = (features: bigint, name: FeatureName): boolean => hasFeature(features, FEATURE[name])
 
-/** The feature that all OSDs of a release have. */
-const SERVER_FEATURES: ReadonlyMap<number, FeatureName> = new Map([
-  [RELEASE.octopus, 'SERVER_OCTOPUS'],
-  [RELEASE.pacific, 'SERVER_PACIFIC'],
-  [RELEASE.quincy, 'SERVER_QUINCY'],
-  [RELEASE.reef, 'SERVER_REEF'],
-  [RELEASE.squid, 'SERVER_SQUID'],
-  [RELEASE.tentacle, 'SERVER_TENTACLE'],
-  [RELEASE.umbrella, 'SERVER_UMBRELLA'],
-])
-
-/** From release 17 on, an OSD may be this many releases older than the monitors, and this many newer than require_osd_release. */
-const OLDER_RELEASES_MAX = 2
+/** The newest release whose rules fit the map. It is older than the cluster's if that was raised without the guard of ../release.ts. */
+const fittingRelease = (release: number, { requireOsdRelease }: OsdMap): number =>
+  Math.min(release, requireOsdRelease + OLDER_RELEASES_MAX)
 
 /** The SERVER_* feature that an OSD needs to boot in a cluster of `release`. Before release 17, REQUIRED_FEATURES covers it. */
 const requiredServerFeatures = (release: number): readonly FeatureName[] => {
@@ -92,13 +85,18 @@ const CRIMSON_REFUSAL =
 const bootRefusalOf = (
   { release }: Context,
   map: OsdMap,
-  { osdFeatures, metadata }: MOSDBoot,
+  { osdFeatures, metadata, superblock }: MOSDBoot,
   osdLabel: string,
 ): string | undefined => {
   const reason = whyDisallowed(release, map, osdFeatures) ?? whyTooOld(map, metadata)
   if (reason !== undefined) return `disallowing boot of OSD ${osdLabel} ${reason}`
   if (metadata.get('osd_type') === 'crimson') return CRIMSON_REFUSAL
-  const tooNewRelease = findTooNewRelease(release, map, osdFeatures)
+  const mayHaveData = (map.osds[superblock.whoami] ?? NO_OSD).info.upFrom > 0
+  const tooNewRelease = findTooNewRelease(
+    mayHaveData ? fittingRelease(release, map) : release,
+    map,
+    osdFeatures,
+  )
   return tooNewRelease === undefined
     ? undefined
     : `disallowing boot of ${releaseName(tooNewRelease)}+ OSD ${osdLabel}` +
@@ -113,9 +111,10 @@ const whyTooOld = ({ requireOsdRelease }: OsdMap, metadata: MOSDBoot['metadata']
 }
 
 const whyDisallowed = (release: number, map: OsdMap, features: bigint): string | undefined => {
-  const missingFeatures = [...REQUIRED_FEATURES, ...requiredServerFeatures(release)].filter(
-    (name) => !hasNamedFeature(features, name),
-  )
+  const missingFeatures = [
+    ...REQUIRED_FEATURES,
+    ...requiredServerFeatures(fittingRelease(release, map)),
+  ].filter((name) => !hasNamedFeature(features, name))
   if (missingFeatures.length > 0)
     return `because the osd lacks ${missingFeatures.map((name) => `CEPH_FEATURE_${name}`).join(';')}`
   const isPacific = release < SINCE.osdReleaseWindow

@@ -20,6 +20,7 @@ const RUN: Readonly<Record<string, Readonly<Record<string, number>>>> = {
     'docs/disasters.md': 3,
   },
   'test/interop/daemons/backup-page.test.ts': { 'docs/backup.md': 5, 'docs/disasters.md': 5 },
+  'test/cluster/whole-upgrade.test.ts': { 'docs/releases.md': 1, 'docs/keys.md': 3 },
   'test/cluster/deploying.test.ts': { 'docs/deploying.md': 3 },
   'test/repo/docs/new-command.test.ts': { 'docs/new-command.md': 4 },
 }

@@ -174,6 +174,10 @@ sim: install ## run the fault simulator: whole quorums under random faults
 differential: build ### send random commands to our monitor and to Ceph's, and compare: make differential [ARGS="--releases 20 --shrink"]
 	$(TSX) tools/differential/main.ts $(ARGS)
 
+thrash: build ### let daemons and sites fail under clients that check their data, as root: make thrash [ARGS="--minutes 60 --seed 1"]
+	@tools/ci/fetch-rocksdb
+	@$(TSX) tools/thrash/main.ts $(ARGS)
+
 mutants: install ### put known bugs into the code, and print which test finds each: make mutants [ONLY=leases] [ARGS=--remember|--promises|--check]
 	@$(TSX) tools/mutant/main.ts $(if $(ONLY),--only '$(ONLY)') $(ARGS)
 

@@ -46,6 +46,28 @@ jobs:
           node-version: 20
       - run: make bench-steps
 
+  thrash:
+    runs-on: ubuntu-latest
+    container:
+      image: debian:bookworm
+      options: --init --privileged
+    timeout-minutes: 120
+    steps:
+      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git make
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 20
+      - run: tools/ci/packages && tools/ci/ceph-root .cache/ceph-root/forky forky && tools/ci/fetch-rocksdb
+      - run: make thrash ARGS="--minutes 60"
+      - if: failure()
+        uses: actions/upload-artifact@v7
+        with:
+          name: thrash
+          path: |
+            /tmp/thrash-*/*/*.log
+            /tmp/thrash-*/*/*.stderr
+
   # The job of ci.yml, with the long variants of tests.
   ci:
     uses: ./.github/workflows/make-ci.yml

@@ -10,6 +10,8 @@ JAVA_MAJOR_MIN=11
 # A browser for the status page, promtool for the metrics, systemd-analyze for the units of services, which name /bin/kill.
 WATCH_PROGRAMS=(chromium-headless-shell promtool systemd-analyze /bin/kill)
 WATCH_PACKAGES=(chromium-headless-shell prometheus systemd procps)
+# For `make thrash`: a virtual machine with Linux's rbd client, and packet loss.
+THRASH_PACKAGES=(qemu-system-x86 cpio kmod xz-utils nftables)
 # The oldest release that package.json allows, and the newest of each supported major version.
 NODE_VERSIONS=(20.19.0 22.23.3 24.21.0 26.10.0)
 
@@ -24,6 +26,8 @@ have_watch_programs() {
   local program
   for program in "${WATCH_PROGRAMS[@]}"; do command -v "$program" >/dev/null || return 1; done
 }
+
+have_thrash_programs() { type qemu-system-x86_64 cpio depmod xz nft >/dev/null 2>&1; }
 
 # Fetches the programs of each newer release, and prints a line for each release that is not available.
 make_newer_ceph() {

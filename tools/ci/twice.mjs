@@ -17,7 +17,7 @@ const FILES_MAX = 6
 
 /** The files that check acknowledged writes, their order, or access. Any failure in them but a timeout counts as a violation. */
 const SAFETY_FILES =
-  /contract|chaos|kill|linearizable|history|power-failure|synced|failover|network|membership|quorum|repeated|race|restore|recover|vault|cephx|hostile|ticket/
+  /contract|chaos|kill|linearizable|history|power-failure|synced|failover|network|membership|quorum|repeated|race|restore|recover|vault|cephx|hostile|ticket|thrash/
 const TIMEOUT =
   /: (?:Timeout of \d+ms exceeded|still not: |waited \d+ ms for |no quorum)|ETIMEDOUT|EADDRINUSE/
 /** The verdicts of tools/harness/contract/, in any file. */

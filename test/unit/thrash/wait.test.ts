@@ -1,0 +1,24 @@
+import assert from 'node:assert/strict'
+import { HANG_MS, WAIT_MS, waitForRequests } from '../../../tools/thrash/wait.ts'
+
+/** One request completes at `doneMs`, while others come and go. The PGs become active at `activeMs`. */
+const judge = (doneMs: number, activeMs: number): Promise<void> => {
+  let ms = 0
+  return waitForRequests(
+    () => Promise.resolve([`quick ${ms}`, ...(ms < doneMs ? ['slow'] : [])]),
+    () => Promise.resolve(ms >= activeMs),
+    { now: () => ms, pause: () => Promise.resolve(void (ms += 1000)) },
+  )
+}
+
+describe('the check of `make thrash` for requests that hang', () => {
+  it('accepts a request that completes at the limit', () => judge(HANG_MS, 0))
+
+  it('names the one request that exceeds it, although others complete', () =>
+    assert.rejects(judge(HANG_MS + 2000, 0), /all PGs have been active for 120 s:\n {2}slow$/))
+
+  it('does not count the time in which PGs are inactive', () => judge(3 * HANG_MS, 2.5 * HANG_MS))
+
+  it('fails if PGs never become active', () =>
+    assert.rejects(judge(2 * WAIT_MS, Infinity), /PGs are not active/))
+})

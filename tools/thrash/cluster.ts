@@ -1,0 +1,172 @@
+/** Creates the cluster of a layout: each monitor on its own host, and Ceph's own OSDs, manager and metadata servers. */
+import { readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { type Client, connect } from '../../src/library/client.ts'
+import { type CephRelease, runProgram } from '../harness/real/ceph-release.ts'
+import { DAEMON_SETTINGS, Daemons } from '../harness/real/daemons.ts'
+import { wholeQuorum } from '../harness/real/mon-status.ts'
+import { ipOf, onHost } from '../harness/real/network.ts'
+import { makeQuorum, monmapMaker, type QuorumCluster } from '../harness/real/quorum-cluster.ts'
+import {
+  ERASURE_POOL,
+  FILE_POOL,
+  hostOf,
+  INITIAL_PGS,
+  type Layout,
+  METADATA_SERVERS,
+  OSDS,
+  TIEBREAKER,
+} from './layout.ts'
+import { Processes } from './processes.ts'
+import { WAIT_MS, waitFor } from './wait.ts'
+
+export interface Cluster {
+  readonly layout: Layout
+  readonly release: CephRelease
+  readonly quorum: QuorumCluster
+  readonly processes: Processes
+  readonly client: Client
+}
+
+const SETTINGS = [
+  ...DAEMON_SETTINGS,
+  'public network = 192.0.2.0/24',
+  // Unlike memstore, it keeps its data when the OSD is killed.
+  'osd objectstore = bluestore',
+  'bluestore block size = 4294967296',
+  'osd op queue = wpq',
+  'osd op num shards = 1',
+  'osd recovery sleep hdd = 0',
+  'osd snap trim sleep hdd = 0',
+  'osd delete sleep hdd = 0',
+  'osd max backfills = 8',
+  'osd max markdown count = 1000',
+  'osd crush initial weight = 1',
+  'osd pool default size = 3',
+  'osd pool default min size = 0',
+  'osd pool default pg autoscale mode = off',
+  'mon osd reporter subtree level = osd',
+  // Frequent failures would otherwise lengthen the grace period beyond the limit for a request.
+  'mon osd adjust heartbeat grace = false',
+  // PGs split and merge without delay.
+  'target max misplaced ratio = 1',
+  'mgr initial modules = iostat',
+  'mgr stats period = 2',
+  // Maps are trimmed after tens of epochs instead of hundreds.
+  'mon min osdmap epochs = 10',
+  'paxos service trim min = 5',
+  'osd beacon report interval = 5',
+  'osd pg stat report interval max = 5',
+  'osd pg stat report interval max epochs = 5',
+  'paxos propose interval = 0.2',
+  'mon stretch recovery min wait = 5',
+  'mon client hunt interval max multiple = 1',
+  'mds beacon mon down grace = 0',
+  // A client whose monitor hangs hears of a new metadata server late, and must not be evicted for that.
+  'mds reconnect timeout = 300',
+]
+
+const STRETCH_RULE = `rule sites {
+  id 1
+  type replicated
+  min_size 1
+  max_size 10
+  step take default
+  step choose firstn 0 type datacenter
+  step choose firstn 2 type osd
+  step emit
+}
+`
+
+const startDaemons = ({ layout, release, quorum, processes }: Cluster): void => {
+  const daemons = new Daemons(quorum, () => release.programs)
+  daemons.make('mgr', 'x')
+  processes.start('mgr.x', daemons.command('mgr', 'x'))
+  for (const osd of OSDS) {
+    const site = layout.sites.find(({ osds }) => osds.includes(osd))?.name ?? 'only'
+    const location = ['--crush-location', `root=default datacenter=${site} host=host${osd}`]
+    daemons.makeOsd(String(osd))
+    processes.start(`osd.${osd}`, daemons.command('osd', String(osd), location))
+  }
+  for (const mds of METADATA_SERVERS) {
+    daemons.make('mds', mds)
+    processes.start(`mds.${mds}`, daemons.command('mds', mds))
+  }
+}
+
+const enableStretchMode = async ({ layout, release, quorum, client }: Cluster): Promise<void> => {
+  const path = join(quorum.directory, 'crush')
+  writeFileSync(path, await client.commandBytes('osd getcrushmap'))
+  writeFileSync(`${path}.txt`, runProgram(release.programs, 'crushtool', ['-d', path]) + STRETCH_RULE)
+  runProgram(release.programs, 'crushtool', ['-c', `${path}.txt`, '-o', path])
+  await client.commandBytes('osd setcrushmap', {}, readFileSync(path))
+  await client.command('mon set election_strategy', { strategy: 'connectivity' })
+  for (const name of layout.monitors) {
+    const site = layout.sites.find(({ monitors }) => monitors.includes(name))?.name ?? 'third'
+    await client.command('mon set_location', { name, args: [`datacenter=${site}`] })
+  }
+  // Monitors may reply before they have committed a new monmap.
+  await waitFor('the locations of the monitors', async () =>
+    (await client.commandBytes('mon dump')).includes('third'),
+  )
+  await client.command('mon enable_stretch_mode', {
+    tiebreaker_mon: TIEBREAKER,
+    new_crush_rule: 'sites',
+    dividing_bucket: 'datacenter',
+  })
+}
+
+const createErasurePool = async ({ release, client }: Cluster, pool: string): Promise<void> => {
+  await client.command('osd erasure-code-profile set', {
+    name: pool,
+    profile: ['k=2', 'm=1', 'crush-failure-domain=osd'],
+  })
+  await client.command('osd pool create', {
+    pool,
+    pg_num: INITIAL_PGS,
+    pool_type: 'erasure',
+    erasure_code_profile: pool,
+  })
+  await client.command('osd pool set', { pool, var: 'allow_ec_overwrites', val: 'true' })
+  if (Number.parseInt(release.version, 10) >= 20)
+    await client.command('osd pool set', { pool, var: 'allow_ec_optimizations', val: 'true' })
+}
+
+/** With `isReal`, the monitors are Ceph's, which shows whether a failure is specific to ours. */
+export const createCluster = async (
+  layout: Layout,
+  release: CephRelease,
+  isReal: boolean,
+): Promise<Cluster> => {
+  const { monitors, pools } = layout
+  const quorum = makeQuorum(
+    (rank) => `${ipOf(hostOf(layout, monitors[rank] ?? ''))}:3300`,
+    monitors.map(() => (isReal ? release.programs : 'ours')),
+    SETTINGS,
+    [],
+    'v2',
+    monmapMaker(release),
+  )
+  const processes = new Processes(quorum.directory)
+  for (const name of monitors) {
+    const [program, args] = quorum.program(name)
+    processes.start(`mon.${name}`, onHost(hostOf(layout, name), [program, [...args, '-f']]))
+  }
+  await wholeQuorum(quorum.adminSocket, monitors, WAIT_MS)
+  const client = await connect({ conf: quorum.conf, timeoutMs: WAIT_MS })
+  const cluster = { layout, release, quorum, processes, client }
+  startDaemons(cluster)
+  await waitFor(
+    'the OSDs to boot',
+    async () => (await client.command('status')).osdmap.num_up_osds === OSDS.length,
+  )
+  if (layout.sites.length > 0) await enableStretchMode(cluster)
+  const rule = layout.sites.length > 0 ? { rule: 'sites' } : {}
+  await client.command('osd pool create', { pool: 'metadata', pg_num: 2, ...rule })
+  await client.command('osd pool create', { pool: pools[0], pg_num: INITIAL_PGS, ...rule })
+  if (pools.includes(ERASURE_POOL))
+    for (const pool of [ERASURE_POOL, FILE_POOL]) await createErasurePool(cluster, pool)
+  else await client.command('osd pool create', { pool: FILE_POOL, pg_num: INITIAL_PGS, ...rule })
+  await client.command('fs new', { fs_name: 'files', metadata: 'metadata', data: FILE_POOL, force: true })
+  return cluster
+}

@@ -1,0 +1,41 @@
+/** The clusters that are thrashed. There are two, because stretch mode allows no erasure-coded pool. */
+
+export interface Site {
+  readonly name: string
+  readonly monitors: readonly string[]
+  readonly osds: readonly number[]
+  readonly mds: string
+}
+
+export interface Layout {
+  readonly name: string
+  readonly monitors: readonly string[]
+  /** The pools of objects and images. The first is replicated. */
+  readonly pools: readonly [string, ...string[]]
+  /** Empty without stretch mode. */
+  readonly sites: readonly Site[]
+}
+
+export const OSDS = [0, 1, 2, 3]
+export const METADATA_SERVERS = ['m', 'n']
+export const TIEBREAKER = 'e'
+export const ERASURE_POOL = 'erasure'
+/** The data of CephFS, which has a pool of its own because its pools allow no snapshots by other clients. */
+export const FILE_POOL = 'files'
+export const INITIAL_PGS = 4
+
+export const LAYOUTS: readonly Layout[] = [
+  {
+    name: 'stretch',
+    monitors: ['a', 'b', 'c', 'd', TIEBREAKER],
+    pools: ['stretched'],
+    sites: [
+      { name: 'east', monitors: ['a', 'b'], osds: [0, 1], mds: 'm' },
+      { name: 'west', monitors: ['c', 'd'], osds: [2, 3], mds: 'n' },
+    ],
+  },
+  { name: 'local', monitors: ['a', 'b', 'c'], pools: ['replicated', ERASURE_POOL], sites: [] },
+]
+
+/** The host of a monitor in the test network. Lower addresses are left to the Linux guest. */
+export const hostOf = ({ monitors }: Layout, monitor: string): number => 10 + monitors.indexOf(monitor)

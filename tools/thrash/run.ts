@@ -1,0 +1,100 @@
+/**
+ * Thrashes one cluster. main.ts starts this program in namespaces of its own, with the layout's name before its own arguments.
+ *
+ * A round begins with a healthy cluster. It starts a split or merge of PGs, and injects one fault of a monitor and one of other daemons.
+ * All clients must complete their requests while both faults last, and again after the repair.
+ */
+import { setTimeout as sleep } from 'node:timers/promises'
+import { expectDefined } from '../../src/base/assert.ts'
+import { Random } from '../harness/random.ts'
+import { createNetwork } from '../harness/real/network.ts'
+import { createCluster } from './cluster.ts'
+import { bootGuest, startBlockWorkload } from './guest.ts'
+import { FILE_POOL, hostOf, INITIAL_PGS, LAYOUTS } from './layout.ts'
+import { findRelease } from './needs.ts'
+import { areAllPgs, osdDump, waitUntilHealthy } from './observe.ts'
+import { parseOptions } from './options.ts'
+import { schedule } from './schedule.ts'
+import { waitForRequests } from './wait.ts'
+import { startFileWorkload, startObjectWorkload } from './workload.ts'
+
+/** The second fault comes at once, during the election, or after a slow monitor was left out. */
+const GAPS_MS = [0, 1000, 10_000]
+
+const [layoutName, ...args] = process.argv.slice(2)
+const say = (text: string): void =>
+  console.log(`${new Date().toTimeString().slice(0, 8)} ${layoutName}: ${text}`)
+
+// The first process of a PID namespace gets only the signals that it handles. All others end with it.
+for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => process.exit(1))
+process.on('uncaughtException', ({ message }) => {
+  say(`FAILED: ${message}`)
+  process.exit(1)
+})
+
+const options = parseOptions(args)
+const layout = expectDefined(
+  LAYOUTS.find(({ name }) => name === layoutName),
+  'the layout',
+)
+const release = expectDefined(findRelease(options.release), 'the release')
+
+say(`creating a cluster of Ceph ${release.version}`)
+createNetwork(layout.monitors.map((name) => hostOf(layout, name)))
+const cluster = await createCluster(layout, release, options.real)
+bootGuest(cluster)
+let roles = await waitUntilHealthy(cluster)
+say('starting the clients')
+const workloads = [
+  ...layout.pools.map((pool) => startObjectWorkload(cluster, pool)),
+  startFileWorkload(cluster, options.seed),
+  await startBlockWorkload(cluster),
+]
+
+const pendingRequests = async (): Promise<readonly string[]> => {
+  const lists = workloads.map(async ({ name, pending }) =>
+    (await pending()).map((text) => `${name}: ${text}`),
+  )
+  return (await Promise.all(lists)).flat()
+}
+
+/** Waits twice, because the requests that are pending at first may have been answered before the last event. */
+const checkClients = async (): Promise<void> => {
+  for (let pass = 0; pass < 2; pass++)
+    await waitForRequests(pendingRequests, () => areAllPgs(cluster, 'active'))
+}
+
+const splitOrMerge = async (random: Random): Promise<void> => {
+  const pool = random.pick([...layout.pools, FILE_POOL])
+  const more = 1 + random.below(2)
+  const current = (await osdDump(cluster)).pools.find(({ pool_name }) => pool_name === pool)?.pg_num
+  const target = current === INITIAL_PGS ? INITIAL_PGS + more : INITIAL_PGS
+  say(`  pool ${pool} goes from ${current} to ${target} PGs`)
+  await cluster.client.command('osd pool set', { pool, var: 'pg_num', val: String(target) })
+}
+
+await checkClients()
+const random = new Random(options.seed)
+const endMs = performance.now() + (options.minutes * 60_000) / options.layouts.length
+let round = 0
+for (const [monitorFault, daemonFault] of schedule(layout, random, options.only)) {
+  say(`round ${++round}: ${monitorFault.name} and ${daemonFault.name}; mon.${roles.leader} leads`)
+  const scene = { ...cluster, ...roles, random, say: (text: string) => say(`  ${text}`) }
+  await splitOrMerge(random)
+  const monitor = random.pick([roles.leader, random.pick(layout.monitors)])
+  const repairs = [await monitorFault.inject(scene, monitor)]
+  await sleep(random.pick(GAPS_MS))
+  repairs.push(await daemonFault.inject(scene, monitor))
+  await checkClients()
+  say('  all clients work; repairing')
+  for (const repair of random.shuffled(repairs)) await repair()
+  roles = await waitUntilHealthy(cluster)
+  await checkClients()
+  if (performance.now() >= endMs) break
+}
+const { oldest, newest } = await cluster.client.getVersion('osdmap')
+const counts = workloads.map(({ name, completed }) => `${name} ${completed()}`).join(', ')
+say(
+  `passed. Rounds: ${round}. Operations: ${counts}. Osdmaps: ${newest}, of which ${oldest - 1} were trimmed.`,
+)
+process.exit(0)

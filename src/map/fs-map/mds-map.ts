@@ -7,7 +7,12 @@
  */
 import { byBigint, byNumber } from '../../base/ordered.ts'
 import type { Reader } from '../../codec/reader.ts'
-import { type CompatSet, decodeCompatSet, encodeCompatSet } from '../../codec/type/compat-set.ts'
+import {
+  type CompatSet,
+  decodeCompatSet,
+  EMPTY_COMPAT_SET,
+  encodeCompatSet,
+} from '../../codec/type/compat-set.ts'
 import {
   decodeFeatureBitset,
   encodeFeatureBitset,
@@ -17,7 +22,6 @@ import { needsPreNautilusMaps } from '../../codec/type/feature.ts'
 import { decodeUtime, encodeUtime, type Utime, UTIME_ZERO } from '../../codec/type/utime.ts'
 import { toBytes, type Writer } from '../../codec/writer.ts'
 import { RELEASE } from '../../codec/type/release.ts'
-import { MDS_COMPAT_DEFAULT } from './compat.ts'
 import { decodeMdsInfo, encodeMdsInfo, encodeOldMdsInfo, type MdsInfo } from './mds-info.ts'
 
 /** Flags of a file system. Source: ceph src/include/ceph_fs.h CEPH_MDSMAP_*. */
@@ -120,7 +124,7 @@ export const EMPTY_MDS_MAP: MdsMap = {
   everAllowedFeatures: 0,
   explicitlyAllowedFeatures: 0,
   inlineDataEnabled: false,
-  compat: MDS_COMPAT_DEFAULT,
+  compat: EMPTY_COMPAT_SET,
 }
 
 const STRUCT_V = 5

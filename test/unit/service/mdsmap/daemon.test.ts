@@ -63,7 +63,15 @@ describe('a metadata server', () => {
     assert.equal(a.state, STANDBY)
     const own = mapIn(cluster.subscribe('mdsmap', 0n, a.session)?.messages[0])
     assert.deepEqual([...own.mdsInfo.keys()], [a.gid])
+    assert.deepEqual([...own.compat.incompat], [], "a standby's map requires no format")
     assert.match(cluster.ok({ prefix: 'mds metadata', who: 'a' }), /"hostname": "h1"/)
+  })
+
+  it('learns at once that its file system wants a standby', () => {
+    const { cluster, a } = served()
+    cluster.tick()
+    const own = mapIn(cluster.subscribe('mdsmap', BigInt(cluster.map.epoch), a.session)?.messages[0])
+    assert.equal(own.standbyCountWanted, 1)
   })
 
   it('gets the first rank of a new file system, and becomes active when it reports that state', () => {

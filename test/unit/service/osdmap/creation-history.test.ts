@@ -26,6 +26,15 @@ describe('a PG that is not created yet', () => {
     assert.equal(pgOf(cluster).history.sameIntervalSince, cluster.state.map.epoch)
   })
 
+  it('gets a new primary in the epoch that removes its obsolete primary_temp', () => {
+    const cluster = smallCluster(3)
+    must(cluster, 'osd pool create', { pool: 'p' })
+    const id = (pgOf(cluster).actingPrimary + 1) % 3
+    must(cluster, 'osd primary-temp', { pgid: '1.0', id })
+    must(cluster, 'osd down', { ids: [String(id)] })
+    assert.equal(pgOf(cluster).history.samePrimarySince, cluster.state.map.epoch)
+  })
+
   it('begins an interval when its pool is stretched, and had no writes without the required sites', () => {
     const writable = [3, 4].map((count) => {
       const cluster = smallCluster(3)

@@ -2,6 +2,8 @@
  * Updates the list of PGs to be created for the next epoch.
  *
  * Differs (safe): if a lost site puts a pool's size below its CRUSH rule's range, the pool's PGs wait to be created; Ceph 16 skips them.
+ * Differs (timing): when the monitor removes an obsolete pg_temp, primary_temp or upmap of a PG that is not created yet, the PG's history
+ * has the new interval in that epoch. Ceph records it one epoch late.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::update_pending_pgs, scan_for_creating_pgs;
  *         src/osd/osd_types.cc PastIntervals::check_new_interval.
  */

@@ -33,7 +33,7 @@ const conf = at('ceph.conf')
 
 interface Ended {
   readonly code: number | null
-  /** The output, without the time and thread at the start of each line. */
+  /** The output, without the time and thread at the start of each line, which differ from run to run. */
   readonly text: string
 }
 

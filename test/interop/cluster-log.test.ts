@@ -74,6 +74,7 @@ const QUESTIONS: readonly string[] = [
   'log last 2 error',
 ]
 
+/** Sequence numbers also count the lines that depend on timing; see isOfScenario. */
 const SEQS: readonly (readonly [RegExp, string])[] = [
   [/(\([a-z]+\.(?:\d+|ID)\)) \d+ :/g, '$1 SEQ :'],
   [/"seq": ?\d+/g, '"seq":SEQ'],

@@ -81,13 +81,14 @@ describe('the commands for backups and disasters', () => {
       encoding: 'utf8',
     })
 
-  /** Without epochs and times, and the keys that the monitors, the vault and the manager keep for themselves. */
   const contents = (): readonly string[] => [
     ...['auth ls', 'config dump', 'osd pool ls detail'].map(ok),
     ok('config-key dump')
+      // The monitors, the vault and the manager write these keys on their own. Without them, another line may be the last.
       .replace(/^ *"(monclave|mgr)\/.*\n/gm, '')
       .replace(/,$/gm, ''),
     ok('fs dump')
+      // A restore raises the epoch of the map, and the MDS goes on counting its beacons.
       .replace(/^(e\d+|epoch\s.*|modified\s.*)\n/gm, '')
       .replace(/ seq \d+/g, ''),
   ]

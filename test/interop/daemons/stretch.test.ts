@@ -79,14 +79,30 @@ const BACK = WORDS(`
 const HEALED = WORDS(`
   osd force_healthy_stretch_mode --yes-i-really-mean-it`)
 
-// Replaces what differs between clusters and from run to run.
-const comparable = (text: string): string =>
-  text
-    .replace(/[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}/g, '<fsid>')
-    .replace(/\d{4}-\d\d-\d\dT\S+/g, '<time>')
-    .replace(/127\.0\.0\.1:\d+/g, '<addr>')
-    .replace(/^(epoch|dumped.*epoch) \d+/gm, '$1 <epoch>')
-    .replace(/(last_change|last_force_op_resend|lfor) [\d/]+/g, '$1 <epoch>')
+/** Returns a function that replaces what differs between clusters and from run to run, in the output of command number `at`. */
+const masking = (): ((text: string, at: number) => string) => {
+  const firstSeen = new Map([['0', '0']])
+  return (text, at) => {
+    const label = (epoch: string): string => {
+      const known = firstSeen.get(epoch) ?? `<new at ${at}>`
+      firstSeen.set(epoch, known)
+      return known
+    }
+    return (
+      text
+        // Random.
+        .replace(/[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}/g, '<fsid>')
+        // The clusters get a command at different times.
+        .replace(/\d{4}-\d\d-\d\dT\S+/g, '<time>')
+        // They share a machine, so their ports differ.
+        .replace(/127\.0\.0\.1:\d+/g, '<addr>')
+        // The number of epochs depends on how changes were grouped into commits.
+        .replace(/^(epoch|dumped.*epoch) \d+/gm, '$1 <epoch>')
+        // Likewise, but clients resend requests by these: so zero, unchanged and new epochs stay apart.
+        .replace(/(?<=(last_change|lfor) )[\d/]+/g, (epochs) => epochs.replace(/\d+/g, label))
+    )
+  }
+}
 
 describe('a stretched cluster @nightly', () => {
   const live = async (as: Implementation, port: number): Promise<readonly string[]> => {
@@ -94,6 +110,7 @@ describe('a stretched cluster @nightly', () => {
     const monitors = new MonProcesses(cluster)
     const client = startStockClient()
     const lines: string[] = []
+    const comparable = masking()
     const ask = (words: readonly string[]): Promise<CommandResult> => client.run(['-c', cluster.conf], words)
     const monmapEpoch = async (): Promise<string> =>
       /^epoch \d+/m.exec((await ask(['mon', 'dump'])).stdout)?.[0] ?? ''
@@ -101,7 +118,7 @@ describe('a stretched cluster @nightly', () => {
       for (const words of commands) {
         const before = words[1]?.startsWith('set') === true ? await monmapEpoch() : undefined
         const { code, stdout, stderr } = await ask(words)
-        lines.push(comparable(`${words.join(' ')} -> ${code}\n${stdout}${stderr}`))
+        lines.push(comparable(`${words.join(' ')} -> ${code}\n${stdout}${stderr}`, lines.length))
         // Monitors reply before they propose a new monmap.
         while (code === 0 && before !== undefined && before === (await monmapEpoch())) await sleep(50)
       }

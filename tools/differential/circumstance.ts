@@ -32,6 +32,15 @@ const hasRemovedInline = (writes: readonly Step[]): boolean => {
   return last?.['subop'] === 'rm_incompat' && last['feature'] === 7
 }
 
+/** Names the PGs that have had a pg_temp, a primary_temp or an upmap. */
+export const remappings = (writes: readonly Step[]): string => {
+  const pgs = writes.flatMap(({ prefix, what, pgid, pool, seed }) => {
+    if (what === 'pg-temp') return `${String(pool)}.${String(seed)}`
+    return /^(pg repeer|osd (pg|primary)-)/.test(prefix) ? String(pgid) : []
+  })
+  return pgs.length === 0 ? '' : `, after remapping ${[...new Set(pgs)].join(' ')}`
+}
+
 /** `before`: the maps before the step. */
 export const circumstances = (
   { crush, osdmap, fsmap }: Model,
@@ -75,6 +84,7 @@ export const circumstances = (
     ? ', on a tier'
     : '') +
   (isUnlinked(before.crush, writes.at(-1)?.['id']) ? ', of an unlinked OSD' : '') +
+  (JSON.stringify(before.fsmap).includes('up:starting') ? ', with a starting rank' : '') +
   (hasLinkedOsd(crush) ? ', with an OSD in several buckets' : '') +
   (crush.buckets.some(({ alg }) => alg !== 'straw2') ? ', with a straw bucket' : '') +
   (isInverted(crush) ? ', in an inverted hierarchy' : '') +

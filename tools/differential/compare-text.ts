@@ -1,21 +1,24 @@
 /** Compares what compare.ts leaves out: the text of any output, with its layout, its order and its repeated keys. */
-import { VOLATILE_FIELD, VOLATILE_TEXT } from './compare.ts'
+import { isMasked } from './compare.ts'
 import { REWORDINGS } from './intended.ts'
+import { VOLATILE_TEXT } from './mask.ts'
 import type { Reply } from './session.ts'
 import type { Step } from './step.ts'
 
-/** Epochs, versions, times and addresses in plain text, after the words that introduce them. */
+/** Epochs and versions in plain text, after the words that introduce them. Only zero is kept, for the reason at EPOCH_FIELD. */
 const VOLATILE_NUMBER =
   /\b(e|v|epoch:?\s+|\w+_version |last_change |up_from |up_thru |down_at |lost_at |lfor |incarnation |last_failure\w*\s+|version |\(was )\d+(\/\d+\/\d+)?\b/g
+/** Durations, which depend on the clock; a pair of epochs; and the monitors' ports. */
 const VOLATILE_PHRASE =
   /\((since|age) [\w.]+\)|(?<=was down for )\d+|(?<=since )\d[\w.]+|(?<=last_clean_interval )\S+|(?<=\d+:)\d{5}\b/g
+/** Each cluster has its own sink. */
 const GRAYLOG_PORT = /(?<=graylog_port\b).*?final\W+\d+/gs
 const BLOCKLIST =
   /(?<=blocklist": ?\{)[^}]+|(?<=<(range_)?blocklist>).*?(?=<\/(range_)?blocklist>)|(\w*blocklist \S+ expires \*\n)+/gs
 const QUIESCE_MEMBERS =
   /(?<="qdb_cluster": ?\[)[^\]]+|(?<=<qdb_cluster>).*?(?=<\/qdb_cluster>)|(?<= members: )[\d,]+/gs
 const JSON_FIELD = /"([^"]+)": ?("[^"]*"|[\d.e+-]+)/g
-const XML_FIELD = /<([\w-]+)>[^<\n]*(?=<\/)/g
+const XML_FIELD = /<([\w-]+)>([^<\n]*)(?=<\/)/g
 
 /** Ceph keeps the blocklist and the members of `qdb_cluster` in hash tables, so the pieces of their text are sorted. */
 const sorted = (text: string): string =>
@@ -29,9 +32,9 @@ const sorted = (text: string): string =>
 export const masked = (text: string): string =>
   text
     .replace(VOLATILE_TEXT, '*')
-    .replace(JSON_FIELD, (all, name: string) => (VOLATILE_FIELD.test(name) ? `"${name}":*` : all))
-    .replace(XML_FIELD, (all, name: string) => (VOLATILE_FIELD.test(name) ? `<${name}>*` : all))
-    .replace(VOLATILE_NUMBER, '$1*')
+    .replace(JSON_FIELD, (all, name: string, value: string) => (isMasked(name, value) ? `"${name}":*` : all))
+    .replace(XML_FIELD, (all, name: string, value: string) => (isMasked(name, value) ? `<${name}>*` : all))
+    .replace(VOLATILE_NUMBER, (all) => all.replace(/[1-9]\d*/g, '*'))
     .replace(VOLATILE_PHRASE, '*')
     .replace(GRAYLOG_PORT, '*')
     .replace(BLOCKLIST, sorted)
@@ -62,7 +65,7 @@ export const textMismatch = (oursText: string, realText: string): string | undef
   return `ours ${around(ours)}, Ceph ${around(real)}`
 }
 
-/** The different lines of a cluster log file, without their times, sequence numbers and the addresses of clients. */
+/** The different lines of a cluster log file, without their times, sequence numbers and the addresses of clients, which are random. */
 export const logLines = (file: string): ReadonlySet<string> =>
   new Set(
     file.split('\n').map((line) =>

@@ -1,4 +1,5 @@
-/** Compares the structured output of two clusters, except for what differs between any two: times, epochs, keys and ports. */
+/** Compares the structured output of two clusters, except for what mask.ts lists. */
+import { EPOCH_FIELD, VOLATILE_FIELD, VOLATILE_TEXT } from './mask.ts'
 
 /** Ceph writes numbers that JSON lacks. */
 export const parseJson = (text: string): unknown => JSON.parse(text.replace(/":-?(inf|nan)\b/g, '":null'))
@@ -10,12 +11,21 @@ export interface Mismatch {
   readonly real: unknown
 }
 
-export const VOLATILE_FIELD =
-  /^(.*epoch|.*_last_committed|e|fsid|crush_version|last_change|up_from|up_thru|down_at|lost_at|last_clean_.*|incarnation|last_failure|laggy_.*|last_force_op_resend.*|.*uptime|quorum_age|version|new_removed_snaps|.*_since|last-seen|rotating_.*)$/
-export const VOLATILE_TEXT =
-  /\d{4}-\d\d-\d\dT[\d:.]+(\+0000|Z)?|A[Qg][\w+/]{36,}=*|127\.0\.0\.1:\d{5}|(?!0{8})[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}|quorum-\w{6}/g
+export interface Difference {
+  /** Equal for differences that probably have one cause. */
+  readonly kind: string
+  readonly detail: string
+}
+
+export const shown = (value: unknown): string =>
+  value === undefined ? 'nothing' : JSON.stringify(value).slice(0, 600)
+
+/** Whether the value of a dump's field is left out of the comparison. */
+export const isMasked = (name: string, value: unknown): boolean =>
+  VOLATILE_FIELD.test(name) || (EPOCH_FIELD.test(name) && !/^"?0"?$/.test(String(value)))
 
 export const parsed = (data: Buffer): unknown => {
+  // Paths in capabilities keep their first slash here; see service/auth/fs-caps.ts.
   const text = data.toString().replace(VOLATILE_TEXT, '*').replaceAll(' path=/', ' path=')
   // `osd blocklist ls` prints two arrays, in no order.
   if (/^\[.*"until"/.test(text)) return text.match(/\{.*?\}/g)?.sort()
@@ -27,7 +37,7 @@ export const parsed = (data: Buffer): unknown => {
   }
 }
 
-const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
+export const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === 'object' && value !== null
 
 export const mismatches = (ours: unknown, real: unknown, path = ''): readonly Mismatch[] => {
@@ -40,7 +50,7 @@ export const mismatches = (ours: unknown, real: unknown, path = ''): readonly Mi
   for (const key of Object.keys(real))
     if (!(key in ours)) found.push({ path: `${path}.${key}`, ours: undefined, real: real[key] })
   for (const key of Object.keys(ours))
-    if (ours[key] !== real[key] && !(key in real && VOLATILE_FIELD.test(key)))
+    if (ours[key] !== real[key] && !(key in real && isMasked(key, ours[key]) && isMasked(key, real[key])))
       found.push(...mismatches(ours[key], real[key], Array.isArray(ours) ? `${path}[]` : `${path}.${key}`))
   // Its fields make sense only together.
   return found.length > 0 && path.endsWith('.read_balance') ? [{ path, ours, real }] : found

@@ -1,14 +1,18 @@
 /** Steps that are messages of OSDs, MDSs and managers. Each is made from the maps of the cluster that receives it. */
 import { type EntityAddrvec, entityAddr } from '../../src/codec/type/entity-addr.ts'
 import { HEALTH } from '../../src/codec/type/health.ts'
+import { RELEASE } from '../../src/codec/type/release.ts'
 import { UTIME_ZERO } from '../../src/codec/type/utime.ts'
+import { toBytes } from '../../src/codec/writer.ts'
 import { defaultCompatOf, withInlineData } from '../../src/map/fs-map/compat.ts'
 import { MDS_STATE } from '../../src/map/fs-map/mds-info.ts'
 import { NO_OSD_STAT } from '../../src/map/pg-map-digest/osd-stat.ts'
 import { NO_POOL_STAT } from '../../src/map/pg-map-digest/pool-stat.ts'
 import { releaseInfoOf } from '../../src/map/release.ts'
+import { EMPTY_SERVICE_MAP, encodeServiceMap } from '../../src/map/service-map.ts'
 import type { Message } from '../../src/message/message.ts'
 import { managerReport, moduleOption } from '../light/manager-message.ts'
+import { osdMessage } from './osd-step.ts'
 import type { Identity } from './session.ts'
 import type { FsDump, MgrDump, OsdDump, Step } from './step.ts'
 
@@ -24,6 +28,8 @@ export interface Sent {
   readonly entity: string
   readonly daemon: Identity['daemon']
   readonly message: Message
+  /** Of feed.ts. The daemon stays connected and follows them, until its next message that names feeds. */
+  readonly feeds?: readonly string[]
 }
 
 /** Undefined if the daemon is in no state to send the message. */
@@ -34,6 +40,7 @@ const daemonAddrs = (offset: number, nonce: number): EntityAddrvec => [
   entityAddr('msgr2', '127.0.0.1', 6800 + offset, nonce),
 ]
 
+/** OSD `id` starts, or boots `again` after it was wrongly marked down. */
 const boot: Sender = async ({ fsid, release, serial, json }, step) => {
   const id = Number(step['id'])
   const { epoch, osds } = await json<OsdDump>('osd dump')
@@ -45,34 +52,54 @@ const boot: Sender = async ({ fsid, release, serial, json }, step) => {
     _tag: 'MOSDBoot',
     version: BigInt(epoch),
     superblock: {
-      ...{ clusterFsid: fsid, whoami: id, osdFsid: osd.uuid, weight: 0, cleanThru: 0, mounted: 0 },
+      ...{
+        clusterFsid: fsid,
+        whoami: id,
+        osdFsid: osd.uuid,
+        weight: 0,
+        cleanThru: osd.up_from === 0 ? 0 : epoch,
+        mounted: osd.up_from,
+      },
       ...{ currentEpoch: epoch, oldestMap: 1, newestMap: epoch, mapTrimLowerBound: 1 },
       compatFeatures: { compat: new Map(), roCompat: new Map(), incompat: new Map() },
+      ...(release >= RELEASE.tentacle ? { mapsHeld: [[1, epoch]] } : {}),
       purgedSnapsLast: 0,
       lastPurgedSnapsScrub: UTIME_ZERO,
     },
-    ...{ clusterAddrs: at(1), hbBackAddrs: at(2), hbFrontAddrs: at(3), bootEpoch: 0 },
+    ...{
+      clusterAddrs: at(1),
+      hbBackAddrs: at(2),
+      hbFrontAddrs: at(3),
+      bootEpoch: step['again'] === true ? osd.up_from : 0,
+    },
     metadata: new Map(
       Object.entries({ ceph_version_short: version, hostname: `h${id}`, osd_objectstore: 'bluestore' }),
     ),
     osdFeatures: connectionFeatures,
   }
-  return { entity: `osd.${id}`, daemon: { num: BigInt(id), addrs: at(0) }, message }
+  return {
+    entity: `osd.${id}`,
+    daemon: { num: BigInt(id), addrs: at(0) },
+    message,
+    feeds: ['osd_pg_creates', 'config'],
+  }
 }
 
-/** OSD `id` reports the fullness bits `state`; without them, that it stops. */
-const osdReport: Sender = async ({ fsid, json }, { id, state }) => {
+const osdReport: Sender = async ({ fsid, serial, json }, step) => {
+  const id = Number(step['id'])
   const { epoch, osds } = await json<OsdDump>('osd dump')
-  const osd = osds.find((each) => each.osd === id)
-  if (osd?.up !== 1) return undefined
-  const addrs = daemonAddrs(4 * osd.osd, Number(osd.public_addr.split('/')[1]))
-  const version = BigInt(epoch)
-  const target = { targetOsd: osd.osd, targetAddrs: addrs }
-  const message: Message =
-    state === undefined
-      ? { _tag: 'MOSDMarkMeDown', version, fsid, epoch, ...target, requestAck: false, downAndDead: true }
-      : { _tag: 'MOSDFull', version, mapEpoch: epoch, state: Number(state) }
-  return { entity: `osd.${osd.osd}`, daemon: { num: BigInt(osd.osd), addrs }, message }
+  const up = new Map(osds.filter((each) => each.up === 1).map((each) => [each.osd, each.public_addr]))
+  if (!up.has(id) || !up.has(Number(step['target'] ?? id))) return undefined
+  const addrsOf = (osd: number): EntityAddrvec => daemonAddrs(4 * osd, Number(up.get(osd)?.split('/')[1]))
+  const message = osdMessage({ fsid, serial, id, epoch, version: BigInt(epoch), addrsOf }, step)
+  return { entity: `osd.${id}`, daemon: { num: BigInt(id), addrs: addrsOf(id) }, message }
+}
+
+/** An MDS removes the snapshots `snaps` of `pool`. */
+const removeSnaps: Sender = (_, { pool, snaps }) => {
+  const ids = [snaps].flat().map((snap) => BigInt(Number(snap)))
+  const message: Message = { _tag: 'MRemoveSnaps', version: 0n, snaps: new Map([[Number(pool), ids]]) }
+  return Promise.resolve({ entity: 'mds.m0', daemon: { num: 0n, addrs: daemonAddrs(100, 0) }, message })
 }
 
 const NEXT_STATE: Readonly<Record<string, number>> = {
@@ -93,9 +120,11 @@ const mdsBeacon: Sender = async ({ fsid, release, serial, json }, step) => {
   const held = filesystems
     .flatMap(({ mdsmap }) => Object.values(mdsmap.info).map((info) => ({ ...info, epoch: mdsmap.epoch })))
     .find((info) => info.name === name)
-  const state = held === undefined ? MDS_STATE.BOOT : (step['state'] ?? NEXT_STATE[held.state])
-  if (state === undefined || standbys.some((info) => info.name === name)) return undefined
-  const gid = held?.gid ?? 1000 + serial
+  const standby = standbys.find((info) => info.name === name)
+  const known = held ?? standby
+  const state = known === undefined ? MDS_STATE.BOOT : (step['state'] ?? NEXT_STATE[known.state])
+  if (state === undefined || (standby !== undefined) !== (state === MDS_STATE.STANDBY)) return undefined
+  const gid = known?.gid ?? 1000 + serial
   const metadata = new Map([['client_id', '1']])
   const message: Message = {
     _tag: 'MMDSBeacon',
@@ -106,13 +135,19 @@ const mdsBeacon: Sender = async ({ fsid, release, serial, json }, step) => {
     compat: withInlineData(defaultCompatOf(release)),
     mdsFeatures: releaseInfoOf(release).connectionFeatures,
   }
-  return { entity: `mds.${name}`, daemon: { num: -1n, addrs: daemonAddrs(100 + Number(id), gid) }, message }
+  return {
+    entity: `mds.${name}`,
+    daemon: { num: -1n, addrs: daemonAddrs(100 + Number(id), gid) },
+    message,
+    feeds: ['mdsmap'],
+  }
 }
 
 const fromManager = (name: string, gid: number, message: Message): Sent => ({
   entity: `mgr.${name}`,
   daemon: { num: -1n, addrs: daemonAddrs(200, gid) },
   message,
+  feeds: ['config'],
 })
 
 /** Manager `name` is `available` or not, perhaps after a `restart`; its module `broken` cannot run. */
@@ -140,8 +175,8 @@ const mgrBeacon: Sender = async ({ fsid, release, serial, json }, step) => {
   })
 }
 
-/** The active manager reports `objects` objects in each pool, some of them degraded, and PGs in state `state`. */
-const mgrReport: Sender = async ({ json }, step) => {
+/** The active manager reports `objects` objects in each pool, some of them degraded, PGs in state `state`, and perhaps `purged` snapshots. */
+const mgrReport: Sender = async ({ serial, json }, step) => {
   const { active_name: name, active_gid: gid } = await json<MgrDump>('mgr dump')
   if (gid === 0) return undefined
   const { pools, osds } = await json<OsdDump>('osd dump')
@@ -162,15 +197,18 @@ const mgrReport: Sender = async ({ json }, step) => {
     poolSums: new Map(pools.map(({ pool }) => [pool, pgSum])),
     numPgByState: new Map([[BigInt(Number(step['state'])), 8]]),
     availSpaceByRule: new Map([0, 1].map((rule) => [rule, statfs.available])),
+    purgedSnaps: new Map(step['purged'] === true ? pools.map(({ pool }) => [BigInt(pool), [[2n, 2n]]]) : []),
     osdSumByClass: new Map([['ssd', osdSum]]),
   })
-  return fromManager(name, gid, { ...report, gid: BigInt(gid) })
+  const serviceMapBytes = toBytes((w) => encodeServiceMap(w, { ...EMPTY_SERVICE_MAP, epoch: serial }))
+  return fromManager(name, gid, { ...report, serviceMapBytes, gid: BigInt(gid) })
 }
 
 /** By the prefix of the step. */
 export const SENDERS: Readonly<Record<string, Sender>> = {
   boot,
   'osd-report': osdReport,
+  'remove-snaps': removeSnaps,
   beacon: mdsBeacon,
   'mgr-beacon': mgrBeacon,
   'mgr-report': mgrReport,

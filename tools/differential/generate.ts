@@ -2,13 +2,20 @@
 import fc from 'fast-check'
 import { expectDefined } from '../../src/base/assert.ts'
 import { COMMAND_FLAG } from '../../src/codec/type/mon-command.ts'
-import { MDS_STATE } from '../../src/map/fs-map/mds-info.ts'
-import { OSD_STATE } from '../../src/map/osd-map/constant.ts'
-import { POOL_OP } from '../../src/message/pool-op.ts'
 import { monCommands } from '../../src/monitor/command/registry.ts'
 import { parseSignature, type Signature } from '../../src/service/command-signature.ts'
+import {
+  mdsStep,
+  mgrStep,
+  osdSteps,
+  poolOp,
+  poolWithDefault,
+  removeSnaps,
+  timeoutSteps,
+  usageStep,
+} from './generate-message.ts'
 import { CLIENTS, type Model, type Step, uuidOf, type Value } from './step.ts'
-import { type Dice, newPool, valueOf } from './values.ts'
+import { type Dice, valueOf } from './values.ts'
 import { wideSteps } from './wide-step.ts'
 
 const LEFT_OUT = [
@@ -77,44 +84,6 @@ const commandStep = ({ prefix, parameters }: Signature, dice: Dice, model: Model
   return { prefix, ...args, ...(input === undefined ? {} : { input }) }
 }
 
-const poolOp = (dice: Dice, model: Model): Step => {
-  const op = dice.pick(Object.values(POOL_OP))
-  const pool = op === POOL_OP.CREATE ? 0 : dice.pick([99, ...model.osdmap.pools.map((each) => each.pool)])
-  const name = op === POOL_OP.CREATE ? newPool({ ...dice, model, args: {} }) : dice.pick(['a', 'b'])
-  return { prefix: 'pool-op', op, pool, name, snap: dice.pick([1, 2, 3, 9]) }
-}
-
-const osdStep = ({ pick, chance }: Dice): Step => ({
-  prefix: 'osd-report',
-  id: pick([0, 1, 2, 3, 4, 5]),
-  ...(chance(80)
-    ? { state: pick([0, 0, 0, OSD_STATE.NEARFULL, OSD_STATE.BACKFILLFULL, OSD_STATE.FULL]) }
-    : {}),
-})
-
-const METRICS = Array.from({ length: 13 }, (_, i) => i + 1)
-
-const mdsStep = ({ pick, chance }: Dice): Step => ({
-  prefix: 'beacon',
-  id: pick([0, 1, 2]),
-  ...(chance(20) ? { fs: pick(['f0', 'f1']) } : {}),
-  ...(chance(20) ? { metric: pick(METRICS) } : {}),
-  ...(chance(6) ? { state: pick([MDS_STATE.DAMAGED, MDS_STATE.DNE]) } : {}),
-})
-
-/** Of the PG_STATE flags. */
-const PG_BITS = Array.from({ length: 35 }, (_, bit) => 2 ** bit)
-
-const mgrStep = ({ pick, chance }: Dice): Step =>
-  chance(35)
-    ? { prefix: 'mgr-report', objects: pick([0, 0, 3, 1000]), state: pick(PG_BITS) + pick(PG_BITS) }
-    : {
-        prefix: 'mgr-beacon',
-        name: pick(['a', 'b']),
-        ...(chance(15) ? { restart: true } : { available: chance(50) }),
-        ...(chance(20) ? { broken: 'nfs' } : {}),
-      }
-
 const plainGenerator = (release: number, dice: Dice): ((model: Model) => Step) => {
   const commands = commandsOf(release).flatMap((entry) => {
     const weight = WEIGHTS.find(([pattern]) => pattern.test(entry.prefix))?.[1] ?? (entry.isWrite ? 2 : 1)
@@ -122,23 +91,34 @@ const plainGenerator = (release: number, dice: Dice): ((model: Model) => Step) =
   })
   return (model) => {
     const down = model.osdmap.osds.filter(({ up }) => up === 0)
-    if (down.length > 0 && dice.chance(1)) return { prefix: 'boot', id: dice.pick(down).osd }
-    if (dice.chance(3)) return mdsStep(dice)
+    if (down.length > 0 && dice.chance(2))
+      return { prefix: 'boot', id: dice.pick(down).osd, again: dice.chance(30) }
+    if (dice.chance(3)) return dice.chance(10) ? removeSnaps(dice, model) : mdsStep(dice)
     if (dice.chance(2)) return mgrStep(dice)
-    if (dice.chance(1)) return osdStep(dice)
-    const step = dice.chance(3) ? poolOp(dice, model) : commandStep(dice.pick(commands), dice, model)
+    if (dice.chance(1)) return usageStep(dice, model)
+    const step = dice.chance(5) ? poolOp(dice, model) : commandStep(dice.pick(commands), dice, model)
     return dice.chance(10) ? { ...step, as: dice.pick(Object.keys(CLIENTS)) } : step
   }
 }
 
-export const generator = (release: number, seed: number, isWide = false): ((model: Model) => Step) => {
+export const generator = (
+  release: number,
+  seed: number,
+  { isWide = false, hasTicks = false } = {},
+): ((model: Model) => Step) => {
   const dice = diceOf(seed)
   const generate = plainGenerator(release, dice)
-  if (!isWide) return generate
   const wide = wideSteps(release, dice)
+  /** Sometimes a few steps that belong together. */
+  const group = (model: Model): readonly Step[] => {
+    if (isWide && dice.chance(15)) return wide()
+    if (hasTicks && dice.chance(3)) return timeoutSteps(dice)
+    if (dice.chance(3)) return osdSteps(dice, model)
+    return dice.chance(1) ? poolWithDefault(dice, model) : []
+  }
   const queue: Step[] = []
   return (model) => {
-    if (queue.length === 0 && dice.chance(15)) queue.push(...wide())
+    if (queue.length === 0) queue.push(...group(model))
     return queue.shift() ?? generate(model)
   }
 }

@@ -63,6 +63,25 @@ export const REWORDINGS: readonly Intended[] = [
 
 /** Matched with `kind: detail step` of a difference. */
 export const DIFFERENCES: readonly Intended[] = [
+  {
+    file: 'service/mdsmap/remove-daemon.ts',
+    pattern:
+      /: fs dump \S*mdsmap.(in|failed|stopped|info\S*state): .*, with a starting rank.*, release 1[68]/,
+  },
+  {
+    file: 'service/osdmap/pg/creating-pgs/update.ts',
+    pattern:
+      /: received osd_pg_creates ...(history.same|pastIntervals).*, at \[(\d+\.\w+)s.*, after remapping [^,]*\b\2\b/,
+  },
+  {
+    file: 'service/osdmap/service.ts',
+    pattern: /: received osdmap .pools...lastChange: .*, with a pool pending in Ceph/,
+  },
+  { file: 'service/mdsmap/tick.ts', pattern: /: received mdsmap\S* \S*standbyCountWanted: ours 1, Ceph -1,/ },
+  {
+    file: 'service/osdmap/pool/command/pool-set.ts',
+    pattern: /^osd pool set: code -?\d+, Ceph -1: .*unset nopgchange.*"var":"pg_num_actual"/,
+  },
   { file: 'service/reply.ts', pattern: /^[^:]*: error text: .*, Ceph "(\(\d+\) [A-Z][a-z ]+)?",/ },
   {
     file: 'service/reply.ts',
@@ -285,7 +304,8 @@ export const DIFFERENCES: readonly Intended[] = [
   },
   {
     file: 'service/mdsmap/command/mds-rm.ts',
-    pattern: /^after mds rm: osd dump .(blocklist|\w*full_ratio: .*Ceph 0,)/,
+    pattern:
+      /^after mds rm: (osd dump .(blocklist|\w*full_ratio: .*Ceph 0,)|fs dump \S*last_failure_osd_epoch)/,
   },
   {
     file: 'auth/cap/mon-cap-profile.ts',

@@ -1,13 +1,14 @@
 /**
  * `make differential`: random commands for our monitors and for Ceph's. It compares each reply's errno and JSON, and after
- * a write also the maps and health checks. Unintended differences are saved in .cache/differential/.
+ * a write also the dumps, the health checks, and what subscribers have received (feed.ts). Besides commands, the steps are requests of
+ * librados and messages of daemons. Unintended differences are saved in .cache/differential/.
  *
  * `--procedures N` instead runs N sequences of operators' procedures, `--jobs` at a time, each of `--steps` procedures.
  *
  * - `--releases 18,20`: default: `16,18,20`
  * - `--commands N`, `--length N`, `--seed N`: total steps (5,000), maximum steps per seed (1,000), first seed (random)
  * - `--stretch`: three monitors per cluster, in stretch mode; three of four seeds begin with a site outage
- * - `--ticks`: waits for a tick (`mon_tick_interval`) after each write; otherwise monitors never tick
+ * - `--ticks`: waits for a tick (`mon_tick_interval`) after writes, and lets timeouts pass (timeout-step.ts); otherwise monitors never tick
  * - `--wide`: the wider comparison below
  * - `--shrink`: minimizes each difference
  * - `--replay FILE`: reproduces a saved difference
@@ -18,8 +19,9 @@
  * limits, and restarts of the monitors. Before some restarts, `ceph-monstore-tool` compacts, copies or rebuilds the store, or replaces
  * its CRUSH map.
  *
- * The comparison does not cover times, epochs, keys, subscriptions, positional weight sets, timeouts, the monitor's own log, and commands
- * about the process or quorum membership. `TMPDIR=/dev/shm` avoids the cost of disk syncs.
+ * Epochs and times are compared by the step at which they were set (timeline.ts); mask.ts and feed.ts list what is ignored. The comparison
+ * does not cover the lengths of timeouts, trimming, priming of pg_temp, encodings for older clients, positional weight sets, the monitor's
+ * own log, and commands about the process or quorum membership. `TMPDIR=/dev/shm` avoids the cost of disk syncs.
  */
 import assert from 'node:assert/strict'
 import { randomInt } from 'node:crypto'

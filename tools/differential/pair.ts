@@ -1,12 +1,13 @@
 /** Sends each step to our monitors and to Ceph's, and compares the replies and the resulting state. */
-import assert from 'node:assert/strict'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { optionNameOf, optionsForRelease } from '../../src/config/option.ts'
 import type { CephRelease } from '../harness/real/ceph-release.ts'
 import type { MonitorProgram } from '../harness/real/quorum-cluster.ts'
-import { circumstances, isUnlinked } from './circumstance.ts'
-import { mismatches, parsed } from './compare.ts'
-import { logLines, masked, messageText, outputText, textMismatch } from './compare-text.ts'
+import { circumstances, isUnlinked, remappings } from './circumstance.ts'
+import { type Difference, mismatches, parsed, shown } from './compare.ts'
+import { ReceivedComparison } from './compare-received.ts'
+import { masked } from './compare-text.ts'
+import { BINARY, compareLogs, compareTexts } from './compare-wide.ts'
 import { commandsOf } from './generate.ts'
 import { DIFFERENCES, REFUSALS } from './intended.ts'
 import { NO_REPLY, type Reply } from './session.ts'
@@ -27,12 +28,6 @@ export interface Setting {
   readonly signal?: AbortSignal
 }
 
-export interface Difference {
-  /** Equal for differences that probably have one cause. */
-  readonly kind: string
-  readonly detail: string
-}
-
 export interface Outcome {
   readonly code: number
   readonly differences: readonly Difference[]
@@ -45,7 +40,7 @@ export interface Outcome {
 /** The commands that show what a write may have changed; the first match counts. */
 const VIEWS: readonly (readonly [RegExp, readonly string[]])[] = [
   [
-    /^mon restart/,
+    /^(mon restart|timeout)/,
     ['mon dump', 'osd dump', 'osd crush dump', 'fs dump', 'mgr dump', 'auth ls', 'config dump', 'health'],
   ],
   [/^(auth|fs authorize)/, ['auth ls']],
@@ -62,8 +57,6 @@ const VIEWS: readonly (readonly [RegExp, readonly string[]])[] = [
   ],
   [/^/, ['osd dump', 'health']],
 ]
-/** Each output is also compared in these formats; the first is that of `ceph` without `--format`. */
-const FORMATS = ['', 'json-pretty', 'xml', 'xml-pretty']
 const WIDE_SETTINGS = [
   'mon client log interval = 0.5',
   'clog to monitors = true',
@@ -72,16 +65,19 @@ const WIDE_SETTINGS = [
   'mon cluster log level = info',
   'mon cluster log to graylog = true',
 ]
+/** Ceph copies the pool into its pending osdmap before it has checked these. Source: ceph src/mon/OSDMonitor.cc get_new_pool. */
+const STAGES_POOL = /^(osd pool (\S*snap|set-quota)|mon (en|dis)able_stretch_mode)$/
 const NO_QUORUM = 'no full quorum'
 /** Source: ceph src/mon/HealthMonitor.cc HealthMonitor::tick. */
 const CHECKED_AT_TICKS = 'NONEXISTENT_MON_CRUSH_LOC_STRETCH_MODE'
-const BINARY = /get(crush)?map$/
 /** A commit can cause another, such as the promotion of a standby. */
-const SETTLE_MS = [10, 100, 1000]
+const SETTLE_MS = [2, 10, 100, 1000, 3000]
+/** The longest of these for a difference that will not be reported. */
+const EXPECTED_SETTLE_MS = 100
+/** Steps that give a tick nothing to do, so none is awaited. */
+const NEEDS_NO_TICK = /^(auth|boot|timeout|osd-report|config-key|osd (crush|new|erasure|pool (create|set$)))/
 /** A little more than the shortest mon_tick_interval that Ceph has. */
 const TICK_MS = 1100
-const shown = (value: unknown): string =>
-  value === undefined ? 'nothing' : JSON.stringify(value).slice(0, 600)
 
 const noteOf = (step: Step, { kind, detail }: Difference): string | undefined =>
   DIFFERENCES.find(({ pattern }) => pattern.test(`${kind}: ${detail} ${JSON.stringify(step)}`))?.file
@@ -101,8 +97,10 @@ const hasFollowerInstead = (found: readonly Difference[]): boolean =>
   found.some(({ detail }) => /^ours nothing, .*standby-replay/.test(detail))
 
 export class Pair {
-  /** The steps so far that may have changed something. */
-  readonly writes: Step[] = []
+  /** The steps so far that both clusters got, without reads. The numbers of steps in differences count these. */
+  readonly sent: Step[] = []
+  /** Those that have succeeded. */
+  private readonly writes: Step[] = []
   private readonly ours: Side
   private readonly real: Side
   private readonly hasTicks: boolean
@@ -113,6 +111,9 @@ export class Pair {
   private readonly reads: ReadonlySet<string>
   private readonly views = new Map<string, unknown>()
   private readonly compared = new Map<string, { ours: Buffer; real: Buffer; found: readonly Difference[] }>()
+  private readonly subscribers = new ReceivedComparison()
+  /** Our osdmap epoch after the last command of STAGES_POOL that created none. */
+  private stagedAt = 0
   private before = this.model
 
   constructor({ port, ceph, isStretched, hasTicks = false, isWide = false }: Setting) {
@@ -157,6 +158,8 @@ export class Pair {
     for (const view of ['osd dump', 'osd crush dump', 'fs dump'])
       this.views.set(view, await this.ours.json(view))
     this.before = this.model
+    // Not accepted, so the first write reports what differs from the start.
+    await Promise.all([this.ours.received(0, false), this.real.received(0, false)])
     // The monitors' first messages may have come before the sinks were listening.
     for (const side of [this.ours, this.real]) side.graylog.forms.clear()
   }
@@ -169,35 +172,16 @@ export class Pair {
     await Promise.all([this.ours.stop(), this.real.stop()])
   }
 
-  /** The lines that only one cluster log has, and the forms of Graylog's messages that only one cluster has sent. */
   async compareLogs(): Promise<readonly Difference[]> {
-    const files = await Promise.all([this.ours.clusterLog(), this.real.clusterLog()])
-    const [ours, real] = [logLines(files[0]), logLines(files[1])]
-    const only = (
-      side: string,
-      lines: ReadonlySet<string>,
-      other: ReadonlySet<string>,
-    ): readonly Difference[] =>
-      [...lines]
-        .filter((line) => !other.has(line) && ![...this.unequal].some((text) => line.includes(text)))
-        .map((line) =>
-          this.described({
-            kind: `log of ${side}: ${line.replace(/\{.*\}|\d+|entity='.*?'/g, '*')}`,
-            detail: line,
-          }),
-        )
-    const [sent, expected] = [this.ours.graylog.forms, this.real.graylog.forms]
-    assert.notEqual(expected.size, 0, 'Ceph has sent nothing to Graylog')
-    return [
-      ...only('ours', ours, real),
-      ...only('Ceph', real, ours),
-      ...only('ours for Graylog', sent, expected),
-      ...only('Ceph for Graylog', expected, sent),
-    ].filter((each) => noteOf({ prefix: '' }, each) === undefined)
+    return (await compareLogs(this.ours, this.real))
+      .filter(({ detail }) => ![...this.unequal].some((text) => detail.includes(text)))
+      .map((each) => this.described(each))
+      .filter((each) => noteOf({ prefix: '' }, each) === undefined)
   }
 
   async run(given: Step): Promise<Outcome> {
     this.before = this.model
+    await Promise.all([this.ours.endTimeout(), this.real.endTimeout()])
     // A monitor that is killed loses the lines that are not in its log file yet.
     if (this.isWide && given.prefix === 'mon restart')
       await Promise.all([this.ours.clusterLog(), this.real.clusterLog()])
@@ -206,7 +190,7 @@ export class Pair {
     const formats = ['', 'json', '', 'xml']
     const step: Step =
       this.isWide && !isRead ? { format: formats[this.stepCount++ % formats.length] ?? '', ...given } : given
-    const early = isRead ? this.real.run(step) : undefined
+    const early = isRead || step.prefix === 'timeout' ? this.real.run(step) : undefined
     const ours = await this.ours.run(step)
     const { code } = ours
     const refusal =
@@ -222,11 +206,16 @@ export class Pair {
     const real = await (early ?? this.real.run(step))
     const isLost = code === NO_REPLY || real.code === NO_REPLY
     const isWrite = !isRead && (code >= 0 || real.code >= 0)
+    if (!isRead) this.sent.push(step)
     if (isWrite) this.writes.push(step)
     const state = isWrite && !isLost && !TOLD.test(step.prefix) ? await this.compareState(step) : []
+    const { epoch } = this.model.osdmap
+    if (STAGES_POOL.test(step.prefix) && epoch === this.before.osdmap.epoch) this.stagedAt = epoch
     const plain = this.compareReplies(step, ours, real)
     const replies =
-      this.isWide && plain.length === 0 ? await this.compareTexts(step, ours, real, isRead) : plain
+      this.isWide && plain.length === 0
+        ? await compareTexts([this.ours, this.real], step, ours, real, isRead)
+        : plain
     // Different codes explain different states.
     const isExplained = code < 0 !== real.code < 0
     if (code !== real.code) this.unequal.add(audited(step))
@@ -244,11 +233,55 @@ export class Pair {
         : isExplained && step.prefix.startsWith('osd crush'))
     const isCrush = isHidden || state.some(({ kind }) => kind.includes(': osd crush dump'))
     const isEqual = (!isCrush && state.every(isDerived)) || (await this.realign(step, isCrush))
+    const isRepaired = isExplained || isCrush || !state.every(isDerived)
+    const received =
+      !isRead && isEqual && !isLost
+        ? await this.compareSubscribers(step, [ours.epoch, real.epoch], isRepaired)
+        : []
+    const isUnlisted = (each: Difference): boolean => noteOf(step, each) === undefined
     return {
       code,
-      differences: all.filter((each) => noteOf(step, each) === undefined).slice(0, this.isWide ? 3 : 1),
-      intended: all.flatMap((each) => noteOf(step, each) ?? []),
+      differences: [...all.filter(isUnlisted).slice(0, this.isWide ? 3 : 1), ...received.filter(isUnlisted)],
+      intended: [...all, ...received].flatMap((each) => noteOf(step, each) ?? []),
       hasDiverged: isLost || !isEqual,
+    }
+  }
+
+  /**
+   * The new differences between the subscribers, and between the osdmap epochs that the replies tell a client to wait for.
+   * `isReported`: the step has a difference already, of which these are consequences.
+   */
+  private async compareSubscribers(
+    step: Step,
+    [oursEpoch, realEpoch]: readonly Reply['epoch'][],
+    isReported = false,
+  ): Promise<readonly Difference[]> {
+    // The digest repeats `health`, and a monitor sends it on a timer. So it is requested, and only after some steps.
+    const hasDigest =
+      /^(mgr|mon|health|timeout)/.test(step.prefix) && this.compared.get('health')?.found.length === 0
+    const at = this.sent.length
+    for (let attempt = 0; ; attempt++) {
+      const found = this.subscribers
+        .compare(
+          ...(await Promise.all([
+            this.ours.received(at, hasDigest, oursEpoch),
+            this.real.received(at, hasDigest, realEpoch),
+          ])),
+        )
+        .filter(
+          ({ kind }) =>
+            (hasDigest || !kind.includes('mgrdigest')) && (this.hasTicks || !kind.includes(CHECKED_AT_TICKS)),
+        )
+      const described = found.map(({ kind, detail }) =>
+        this.described({ kind: `after ${step.prefix}: ${kind}`, detail }),
+      )
+      const ms = SETTLE_MS[attempt]
+      const isExpected = isReported || described.every((each) => noteOf(step, each) !== undefined)
+      if (found.length === 0 || ms === undefined || (isExpected && ms > EXPECTED_SETTLE_MS)) {
+        this.subscribers.accept()
+        return isReported ? [] : described
+      }
+      await sleep(ms)
     }
   }
 
@@ -259,9 +292,11 @@ export class Pair {
     const follower = hasFollowerInstead(this.compared.get('fs dump')?.found ?? [])
       ? ', with a follower instead of a replacement'
       : ''
+    const remapped = kind.includes('osd_pg_creates') ? remappings(this.writes) : ''
+    const staged = this.stagedAt === this.before.osdmap.epoch ? ', with a pool pending in Ceph' : ''
     return {
       kind,
-      detail: `${detail}${omission}${follower}${circumstances(this.model, this.before, this.writes)}, release ${this.ours.release}`,
+      detail: `${detail}${omission}${follower}${staged}${remapped}${circumstances(this.model, this.before, this.writes)}, release ${this.ours.release}`,
     }
   }
 
@@ -291,39 +326,6 @@ export class Pair {
       : this.compareOutput(prefix, parsed(ours.data), parsed(real.data))
   }
 
-  /** For replies that compareReplies finds equal. A read is repeated in the other formats. */
-  private async compareTexts(
-    step: Step,
-    ours: Reply,
-    real: Reply,
-    isRead: boolean,
-  ): Promise<readonly Difference[]> {
-    const differing = (format: string, a: Reply, b: Reply): readonly Difference[] => {
-      const parts = [
-        ['code', String(a.code), String(b.code)],
-        [a.code < 0 ? 'error text' : 'text', messageText(a), messageText(b)],
-        ...(BINARY.test(step.prefix)
-          ? []
-          : [[`${format || 'plain'} output`, outputText(step, a), outputText(step, b)]]),
-      ]
-      return parts.flatMap(([part = '', x = '', y = '']) => {
-        const detail = textMismatch(x, y)
-        return detail === undefined ? [] : [{ kind: `${step.prefix}: ${part}`, detail }]
-      })
-    }
-    const found = [...differing(step.format ?? 'json', ours, real)]
-    for (const format of isRead && ours.code >= 0 ? FORMATS : []) {
-      const [a, b] = await Promise.all([
-        this.ours.run({ ...step, format }),
-        this.real.run({ ...step, format }),
-      ])
-      found.push(...differing(format, a, b))
-    }
-    // The indented form repeats a difference of the compact one.
-    const kinds = found.map(({ kind }) => kind.replace('-pretty', ''))
-    return found.filter((_, at) => kinds.indexOf(kinds[at] ?? '') === at)
-  }
-
   /** Lets a sequence continue after a difference of the CRUSH maps or of one key or option. True if the clusters are equal again. */
   private async realign(step: Step, isCrush: boolean): Promise<boolean> {
     const isOption = step.prefix === 'config set'
@@ -343,7 +345,7 @@ export class Pair {
   }
 
   private async compareState(step: Step): Promise<readonly Difference[]> {
-    if (this.hasTicks) await sleep(TICK_MS)
+    if (this.hasTicks && !NEEDS_NO_TICK.test(step.prefix)) await sleep(TICK_MS)
     let found = await this.compareViews(step)
     const maySettle =
       this.hasTicks || /^(fs|mds|mon|mgr|beacon|boot|osd-report|health|osd force)/.test(step.prefix)

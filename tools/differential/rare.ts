@@ -1,8 +1,13 @@
 /** Cases that need several particular commands in a row. They follow OSD_STEPS. */
+import { CLOG } from '../../src/codec/type/log-entry.ts'
+import { RELEASE } from '../../src/codec/type/release.ts'
 import { MDS_STATE } from '../../src/map/fs-map/mds-info.ts'
+import { OSD_FAILURE } from '../../src/message/osd-failure.ts'
 import { POOL_OP } from '../../src/message/pool-op.ts'
 import { SENDERS } from './daemon-step.ts'
 import { commandsOf } from './generate.ts'
+import { FAILOVERS, mergeSteps, osdSays } from './generate-message.ts'
+import { REQUESTS } from './librados-step.ts'
 import type { Step } from './step.ts'
 
 const SURE = { yes_i_really_mean_it: true }
@@ -36,9 +41,11 @@ const SNAPSHOTS: readonly Step[] = [
   { ...poolOp(POOL_OP.CREATE_UNMANAGED_SNAP, 4), as: 'client.r' },
 ]
 
-const FILE_SYSTEMS: readonly Step[] = [
+const fileSystems = (release: number): readonly Step[] => [
   // A rank becomes active, stops, and fails while it starts again.
   ...['false', 'false', 'true', 'false'].flatMap((val) => [fsSet('down', val), { prefix: 'beacon', id: 0 }]),
+  // Older releases differ on purpose, so there the start ends first; see service/mdsmap/remove-daemon.ts.
+  ...(release < RELEASE.tentacle ? [{ prefix: 'beacon', id: 0 }] : []),
   { prefix: 'mds fail', role_or_gid: 'm0' },
   fsSet('max_mds', '2'),
   fsSet('down', 'false'),
@@ -200,16 +207,53 @@ const AVAILABILITY: readonly Step[] = [
   { prefix: 'osd pool clear-availability-status', pool: 'p1' },
 ]
 
+const failureReports = (target: number, seconds: number): readonly Step[] =>
+  [0, 2].map((id) => osdSays(id, 'failure', { target, seconds, flags: OSD_FAILURE.FAILED }))
+
+/** What librados and daemons send. */
+const MESSAGES: readonly Step[] = [
+  { prefix: 'osd crush rule create-replicated', name: 'r1', root: 'default', type: 'osd' },
+  ...[99, 1].map((rule) => ({ prefix: 'pool-op', op: POOL_OP.CREATE, name: 'p5', rule })),
+  ...mergeSteps(0, 5, 'p5', 4, true),
+  osdSays(0, 'alive'),
+  ...[CLOG.info, CLOG.warn].map((level) => osdSays(0, 'log', { level })),
+  ...failureReports(5, 200_000),
+  { prefix: 'boot', id: 5, again: true },
+  { prefix: 'remove-snaps', pool: 2, snaps: [2, 3] },
+]
+
+const timeout = (of: string): Step => ({ prefix: 'timeout', of })
+
+/** With ticks: snapshots are purged, a pool reaches its quota, osd.5 fails and is marked out, and osd.4 sends no beacon. */
+export const OSD_TIMEOUTS: readonly Step[] = [
+  { prefix: 'osd pool create', pool: 'p1' },
+  { prefix: 'osd pool set-quota', pool: 'p1', field: 'max_objects', val: '5' },
+  { prefix: 'remove-snaps', pool: 1, snaps: [2, 3] },
+  mgrBeacon('a', false),
+  { prefix: 'mgr-report', objects: 1000, state: 6, purged: true },
+  ...failureReports(5, 0),
+  ...[0, 1, 2, 3].map((id) => osdSays(id, 'beacon', { seconds: 100_000 })),
+  ...['osd-failure', 'down-out', 'osd-beacon', 'expiry'].map(timeout),
+]
+
+/** With ticks: a standby replaces an MDS and a manager that send no beacons, and then stops too. */
+export const BEACON_TIMEOUTS: readonly Step[] = [
+  ...SNAPSHOTS.slice(0, 5),
+  ...[0, 0].map((id) => ({ prefix: 'beacon', id })),
+  ...[false, true].map((available) => mgrBeacon('a', available)),
+  ...Object.entries(FAILOVERS).flatMap(([of, steps]) => [...steps, timeout(of)]),
+]
+
 /** Each needs a cluster of its own. */
 export const rareSequences = (release: number): readonly (readonly Step[])[] => {
   const offered = new Set([
-    'pool-op',
+    ...Object.keys(REQUESTS),
     ...Object.keys(SENDERS),
     'node ls',
     ...commandsOf(release).map(({ prefix }) => prefix),
   ])
   return [
-    [...SNAPSHOTS, ...FILE_SYSTEMS, ...ERASURE, ...MANAGERS, ...OTHERS],
-    [...DAMAGE, ...PRIMARIES, ...SWAP, ...AVAILABILITY],
+    [...SNAPSHOTS, ...fileSystems(release), ...ERASURE, ...MANAGERS, ...OTHERS],
+    [...DAMAGE, ...PRIMARIES, ...SWAP, ...AVAILABILITY, ...MESSAGES],
   ].map((steps) => steps.filter(({ prefix }) => offered.has(prefix)))
 }

@@ -1,6 +1,7 @@
 /** Runs a sequence on a new pair of clusters, and shrinks the steps that lead to a difference. */
+import type { Difference } from './compare.ts'
 import { generator, OSD_STEPS, OUTAGE, STRETCH_STEPS } from './generate.ts'
-import { type Difference, type Outcome, Pair, type Setting } from './pair.ts'
+import { type Outcome, Pair, type Setting } from './pair.ts'
 import type { Model, Step } from './step.ts'
 
 export interface Finding extends Difference {
@@ -9,7 +10,7 @@ export interface Finding extends Difference {
   readonly logs: string | undefined
 }
 
-type Listener = (step: Step, outcome: Outcome) => void
+type Listener = (step: Step, outcome: Outcome, model: Model) => void
 
 /** Runs steps until `next` has no more, or the clusters have diverged. */
 const run = async (
@@ -22,20 +23,20 @@ const run = async (
   try {
     await pair.start()
     for (let index = 0, step; (step = next(index, pair.model)) !== undefined; index++) {
-      const before = pair.writes.length
+      const before = pair.sent.length
       const outcome = await pair.run(step)
-      onStep?.(step, outcome)
+      onStep?.(step, outcome, pair.model)
       for (const each of outcome.differences)
         findings.push({
           ...each,
-          steps: [...pair.writes.slice(0, before), step],
+          steps: [...pair.sent.slice(0, before), step],
           logs: outcome.hasDiverged ? pair.logs() : undefined,
         })
       if (outcome.hasDiverged) return findings
     }
     if (setting.isWide === true)
       for (const each of await pair.compareLogs())
-        findings.push({ ...each, steps: pair.writes, logs: undefined })
+        findings.push({ ...each, steps: pair.sent, logs: undefined })
   } finally {
     await pair.stop()
   }
@@ -56,7 +57,7 @@ export const runSeed = (
 ): Promise<readonly Finding[]> => {
   const outage = OUTAGE.slice(0, seed % (OUTAGE.length + 1)).flat()
   const first = [...OSD_STEPS, ...(setting.isStretched ? [...STRETCH_STEPS, ...outage] : [])]
-  const generate = generator(Number.parseInt(setting.ceph.version, 10), seed, setting.isWide)
+  const generate = generator(Number.parseInt(setting.ceph.version, 10), seed, setting)
   return run(
     setting,
     (index, model) =>

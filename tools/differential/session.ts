@@ -22,6 +22,8 @@ export interface Reply {
   readonly code: number
   readonly text: string
   readonly data: Buffer
+  /** Of a pool operation: the osdmap for which librados waits before it returns. */
+  readonly epoch?: number
 }
 
 /** The code of a request whose connection was closed, or that timed out. */
@@ -29,8 +31,26 @@ export const NO_REPLY = -9999
 export const NOTHING: Buffer = Buffer.alloc(0)
 const TIMEOUT_MS = 30_000
 
+const figures = (...values: readonly unknown[]): Reply => ({
+  code: 0,
+  text: '',
+  data: Buffer.from(values.join(' ')),
+})
+
+const replyOf = (m: Message): Reply | undefined => {
+  if (m._tag === 'MMonCommandAck' || m._tag === 'MCommandReply')
+    return { code: m.result, text: m.text, data: m.data }
+  if (m._tag === 'MPoolOpReply')
+    return { code: m.code, text: '', data: m.response ?? NOTHING, epoch: m.epoch }
+  if (m._tag === 'MStatfsReply') return figures(m.kb, m.kbUsed, m.kbAvail, m.objectCount)
+  if (m._tag !== 'MGetPoolStatsReply') return undefined
+  return figures(m.perPool, ...[...m.poolStats].flatMap(([name, bytes]) => [name, bytes.toString('hex')]))
+}
+
 export class Session {
   isClosed = false
+  /** Gets each message that is not a reply to `ask`. */
+  onMessage: ((message: Message) => void) | undefined
   private readonly messenger: Messenger
   private readonly connection: ConnectionId
   private tid = 0n
@@ -63,7 +83,7 @@ export class Session {
     this.messenger.send(this.connection, encodeMessage(message, { tid: ++this.tid }))
   }
 
-  /** Sends a command or a pool operation. */
+  /** Sends a command or a request of librados-step.ts. */
   ask(message: Message): Promise<Reply> {
     return new Promise((resolve) => {
       const timer = setTimeout(() => resolve({ code: NO_REPLY, text: 'timeout', data: NOTHING }), TIMEOUT_MS)
@@ -78,6 +98,7 @@ export class Session {
   }
 
   async close(): Promise<void> {
+    this.isClosed = true
     await this.messenger.shutdown()()
   }
 
@@ -89,12 +110,11 @@ export class Session {
     }
     if (event._tag !== 'MessageReceived') return
     const finish = this.waiting.get(event.message.tid)
-    if (finish === undefined) return
+    if (finish === undefined && this.onMessage === undefined) return
     const decoded = decodeMessage(event.message)
     if (E.isLeft(decoded)) throw new Error(`a message of type ${event.message.type} cannot be decoded`)
-    const m = decoded.right
-    if (m._tag === 'MMonCommandAck' || m._tag === 'MCommandReply')
-      finish({ code: m.result, text: m.text, data: m.data })
-    if (m._tag === 'MPoolOpReply') finish({ code: m.code, text: '', data: m.response ?? NOTHING })
+    const reply = replyOf(decoded.right)
+    if (reply === undefined) this.onMessage?.(decoded.right)
+    else finish?.(reply)
   }
 }

@@ -23,16 +23,25 @@ import {
 } from '../harness/real/quorum-cluster.ts'
 import { parseJson } from './compare.ts'
 import { SENDERS, type Sent } from './daemon-step.ts'
+import { CLIENT_FEEDS } from './feed.ts'
 import { GraylogSink } from './graylog-sink.ts'
+import { REQUESTS } from './librados-step.ts'
 import { type Identity, NO_REPLY, NOTHING, type Reply, Session } from './session.ts'
 import { CLIENTS, type Step } from './step.ts'
 import { runStoreTool } from './store-tool.ts'
+import { type Received, Subscribers } from './subscribers.ts'
+import { passTimeout } from './timeout-step.ts'
 
 /** Commits are not delayed, and nothing expires. */
 export const SETTINGS = [
   'paxos propose interval = 0',
   'paxos min wait = 0',
   'mon osd down out interval = 100000',
+  'mon osd destroyed out interval = 100000',
+  'osd heartbeat grace = 100000',
+  // The adjustments depend on the seconds for which an OSD was down.
+  'mon osd adjust heartbeat grace = false',
+  'mon osd adjust down out interval = false',
   'mon osd report timeout = 100000',
   'mon session timeout = 100000',
   'mon down mkfs grace = 100000',
@@ -68,6 +77,7 @@ const ADMIN = 'client.admin'
 /** A write, whose reply follows all earlier commits. */
 const BARRIER: Step = { prefix: 'config-key set', key: 'barrier', val: '' }
 const DONE: Reply = { code: 0, text: '', data: NOTHING }
+const BEACON_MS = 200
 const START_MS = 60_000
 /** Of the prefixes of commands for one monitor. */
 export const TOLD = /^(tell|daemon) /
@@ -86,7 +96,13 @@ export class Side {
   private readonly adminKey: CryptoKey
   private readonly sessions = new Map<string, Session>()
   private readonly killed = new Set<string>()
+  private readonly subscribers = new Subscribers()
   private serial = 0
+  /** The message of the last daemon step, if it had one. */
+  private lastSent: Sent | undefined
+  /** While a timeout is short. */
+  private beacons: NodeJS.Timeout | undefined
+  private readonly restoring: Step[] = []
   /** Ceph's monitor removes its file when it aborts, and may hang afterwards. */
   private readonly pidFiles = new Map<string, Buffer>()
 
@@ -156,8 +172,10 @@ export class Side {
       await this.run(BARRIER)
       const { fsid, release } = this
       const sent = await sender({ fsid, release, serial: ++this.serial, json: this.json.bind(this) }, step)
+      this.lastSent = sent
       return sent === undefined ? DONE : this.sendAs(sent)
     }
+    if (step.prefix === 'timeout') return this.beginTimeout(step)
     if (step.prefix === 'mon toggle') return this.toggle(String(step['name']))
     if (step.prefix === 'mon restart') return this.restart(step['tool'])
     const fields = { ...(format === '' ? {} : { format }), ...step, prefix: step.prefix.replace(TOLD, '') }
@@ -166,15 +184,29 @@ export class Side {
     if (step.prefix.startsWith('tell '))
       return session.ask({ _tag: 'MCommand', fsid: this.fsid, cmd: [JSON.stringify(fields)], data: NOTHING })
     const head = { version: 0n, fsid: this.fsid }
-    if (step.prefix === 'pool-op') {
-      const [pool, op, name] = [Number(step['pool']), Number(step['op']), String(step['name'])]
-      const snapId = BigInt(Number(step['snap']))
-      return session.ask({ _tag: 'MPoolOp', ...head, pool, op, name, snapId, crushRule: -1 })
-    }
+    const request = REQUESTS[step.prefix]
+    if (request !== undefined) return session.ask(request(this.fsid, step))
     const data =
       bytes ??
       (input === 'crushmap' ? (await this.run({ prefix: 'osd getcrushmap' })).data : Buffer.from(input))
     return session.ask({ _tag: 'MMonCommand', ...head, cmd: [commandText(fields)], data })
+  }
+
+  /** What the subscribers know after step number `step`, whose reply has named the osdmap `epoch`. */
+  async received(step: number, hasDigest: boolean, epoch = 0): Promise<Received> {
+    this.subscribers.timeline.step = step
+    for (const [entity, feeds] of Object.entries(CLIENT_FEEDS))
+      this.subscribers.follow(entity, await this.sessionOf(entity), feeds)
+    if (hasDigest) this.subscribers.renew(ADMIN, 'mgrdigest')
+    // A reply follows all that the monitor has sent to the session before.
+    await Promise.all(Object.keys(CLIENT_FEEDS).map((as) => this.run({ prefix: 'fsid', as })))
+    const received = new Map(this.subscribers.received())
+    return received.set('reply', { epoch: this.subscribers.timeline.epoch('osdmap', epoch) })
+  }
+
+  async endTimeout(): Promise<void> {
+    for (const step of this.restoring.splice(0)) assert.equal((await this.run(step)).code, 0)
+    clearInterval(this.beacons)
   }
 
   async json<A>(prefix: string): Promise<A> {
@@ -212,10 +244,20 @@ export class Side {
   }
 
   async stop(): Promise<void> {
+    clearInterval(this.beacons)
     await this.closeSessions()
     for (const [path, content] of this.pidFiles) writeFileSync(path, content)
     this.cluster.stop()
     await this.graylog.close()
+  }
+
+  private async beginTimeout({ of, alive }: Step): Promise<Reply> {
+    if (alive === true && this.lastSent !== undefined) {
+      const { entity, message } = this.lastSent
+      this.beacons = setInterval(() => this.sessions.get(entity)?.send(message), BEACON_MS)
+    }
+    this.restoring.push(...(await passTimeout((step) => this.run(step), String(of))))
+    return DONE
   }
 
   /** `tool` works on each store while its monitor is stopped. */
@@ -288,7 +330,7 @@ export class Side {
    * Sends a daemon's message, which has no reliable reply, and then a write, whose reply follows the message's commit. The
    * output names the first monitor that serves the daemon: in stretch mode, those of other sites disconnect an OSD.
    */
-  private async sendAs({ entity, daemon, message }: Sent): Promise<Reply> {
+  private async sendAs({ entity, daemon, message, feeds }: Sent): Promise<Reply> {
     const cmd = [JSON.stringify(BARRIER)]
     const barrier: Message = { _tag: 'MMonCommand', version: 0n, fsid: this.fsid, cmd, data: NOTHING }
     for (const [rank, name] of this.cluster.names.entries()) {
@@ -296,12 +338,18 @@ export class Side {
       const session = await this.open(entity, 'allow *', daemon, rank)
       try {
         if ((await session.ask(barrier)).code === NO_REPLY) continue
+        if (feeds !== undefined) {
+          await this.sessions.get(entity)?.close()
+          this.sessions.set(entity, session)
+          this.subscribers.forget(entity)
+          this.subscribers.follow(entity, session, feeds)
+        }
         session.send(message)
         const first = await session.ask(barrier)
         // The message may have had to wait for the first commit.
         return { ...(first.code === NO_REPLY ? first : await session.ask(barrier)), data: Buffer.from(name) }
       } finally {
-        await session.close()
+        if (this.sessions.get(entity) !== session) await session.close()
       }
     }
     return DONE

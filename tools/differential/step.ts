@@ -3,7 +3,7 @@
 export type Value = string | number | boolean | readonly (string | number)[]
 
 /**
- * A command as JSON, or a message of daemon-step.ts. `pool-op` is a pool operation of librados; `mon toggle` kills monitor
+ * A command as JSON, or a step of daemon-step.ts, librados-step.ts or timeout-step.ts. `mon toggle` kills monitor
  * `name`, or starts it again; `mon restart` does both for all, with a `tool` of store-tool.ts in between. A prefix that begins with `tell` or `daemon` is a command for the first
  * monitor, by a message or through its admin socket.
  */
@@ -52,6 +52,7 @@ export interface OsdDump {
     readonly osd: number
     readonly uuid: string
     readonly up: number
+    readonly up_from: number
     readonly public_addr: string
     readonly state: readonly string[]
   }[]

@@ -21,7 +21,7 @@ const SETTINGS = [
 
 /** These stand in for daemons, end them on purpose, or override what they need in order to run. */
 const LEFT_OUT =
-  /^(boot|beacon|osd-report|mgr-|config|osd (stop|rm$|destroy|purge|lost|force-create|pg-temp|primary-temp|pool stretch|erasure-code-profile set|tier)|mds (set_state|rmfailed)|fs (reset|compat|new))/
+  /^(boot|beacon|osd-report|remove-snaps|mgr-|config|osd (stop|rm$|destroy|purge|lost|force-create|pg-temp|primary-temp|pool stretch|erasure-code-profile set|tier)|mds (set_state|rmfailed)|fs (reset|compat|new))/
 
 const FIRST_STEPS: readonly Step[] = [
   ...['p0', 'p1'].map((pool) => ({ prefix: 'osd pool create', pool })),

@@ -3,9 +3,9 @@ import assert from 'node:assert/strict'
 import { SINCE } from '../../../src/map/release-rule.ts'
 import { OSD_STEPS, OUTAGE, STRETCH_STEPS } from '../../../tools/differential/generate.ts'
 import { DIFFERENCES, REFUSALS, REWORDINGS } from '../../../tools/differential/intended.ts'
-import { rareSequences } from '../../../tools/differential/rare.ts'
+import { BEACON_TIMEOUTS, OSD_TIMEOUTS, rareSequences } from '../../../tools/differential/rare.ts'
 import { type Finding, runSeed, runSteps } from '../../../tools/differential/sequence.ts'
-import type { Step } from '../../../tools/differential/step.ts'
+import type { Model, Step } from '../../../tools/differential/step.ts'
 import { NOTES } from '../../../tools/docs/divergence-page.ts'
 import { nightlyIf } from '../../../tools/harness/nightly.ts'
 import { type CephRelease, cephReleases } from '../../../tools/harness/real/ceph-release.ts'
@@ -65,6 +65,39 @@ for (const ceph of releases)
 
     it('give the same results for a random sequence', async () => {
       assert.deepEqual(texts(await runSeed(setting, release, SEED_STEPS)), [])
+    })
+
+    /** What `summary` says after each timeout, if the clusters do not differ. */
+    const afterTimeouts = async (
+      steps: readonly Step[],
+      summary: (model: Model) => readonly string[],
+    ): Promise<readonly string[]> => {
+      const seen: string[] = []
+      const findings = await runSteps(
+        { ...setting, hasTicks: true },
+        [...OSD_STEPS, ...steps],
+        ({ prefix }, _, model) => {
+          if (prefix === 'timeout') seen.push(summary(model).join(' '))
+        },
+      )
+      assert.deepEqual(texts(findings), [])
+      return seen
+    }
+
+    it(`mark the same OSDs down and out after timeouts${nightlyIf(ceph === releases[0])}`, async () => {
+      const seen = await afterTimeouts(OSD_TIMEOUTS, ({ osdmap }) =>
+        osdmap.osds
+          .filter(({ up }) => up === 0)
+          .map(({ osd, state }) => `${osd}:${state.includes('autoout') ? 'out' : 'down'}`),
+      )
+      assert.deepEqual(seen, ['5:down', '5:out', '4:down 5:out', '4:down 5:out'])
+    })
+
+    it('replace an MDS and a manager whose beacons stop @nightly', async () => {
+      const [holder] = await afterTimeouts(BEACON_TIMEOUTS, ({ fsmap }) =>
+        fsmap.filesystems.flatMap(({ mdsmap }) => Object.values(mdsmap.info).map(({ name }) => name)),
+      )
+      assert.equal(holder, 'm3')
     })
 
     if (ceph === releases.at(-1))

@@ -64,10 +64,11 @@ describe('the range of sizes of a rule', () => {
 
   it('is widened by the first change after an upgrade, and no longer shown', () => {
     const cluster = smallCluster(1, {}, RELEASE.pacific)
-    assert.equal(cluster.state.map.crush.rules[0]?.maxSize, 10)
+    const maxSize = (): number | undefined => cluster.state.map.crush.rules[0]?.maxSize
+    assert.equal(maxSize(), 10)
     cluster.context = { ...cluster.context, release: RELEASE.reef }
     must(cluster, 'osd crush reweight-all')
-    assert.equal(cluster.state.map.crush.rules[0]?.maxSize, 100)
+    assert.equal(maxSize(), 100)
     assert.doesNotMatch(must(cluster, 'osd crush rule dump').data.toString(), /ruleset|max_size/)
   })
 

@@ -45,7 +45,7 @@ export const BENCHMARKS: readonly Benchmark[] = [
       'Each member has a network namespace, which needs root, iproute2 and nftables. One client starts at each member and writes five ' +
       'times a second. Writes that take over 0.5 s count as waiting, for 30 s from 10 s after the fault begins. In each case some member ' +
       'has good links to a majority. For the slow disk, strace delays each fsync. Each case runs once, and for all programs as many ' +
-      'cases run at a time as the machine has cores.',
+      "cases run at a time as the machine has cores. etcd's client changes its member after 0.4 s, so such a change does not count as waiting.",
   },
   {
     name: 'soak',

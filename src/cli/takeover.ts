@@ -38,7 +38,9 @@ export const checkTakeover = async (directory: string, logger: Logger): Promise<
   const { disk, close } = kv.right
   return orReadError(
     async () => checkStore(StoreView.over(disk)) ?? (await readAll(disk, logger)),
-    ({ message }) =>
-      problem(`${message}\nthe store has not been changed: recreate this monitor, or restore a backup`),
+    ({ message }) => ({
+      ...problem(`${message}\nthe store has not been changed: recreate this monitor, or restore a backup`),
+      isCrash: true,
+    }),
   ).finally(() => close())
 }

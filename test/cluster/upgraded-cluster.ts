@@ -208,6 +208,6 @@ export class UpgradedCluster {
     this.commands.kill()
     this.writer?.kill()
     this.daemons.stop()
-    this.quorum.stop({ keep: process.env['KEEP'] !== undefined })
+    this.quorum.stop()
   }
 }

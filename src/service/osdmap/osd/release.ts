@@ -34,7 +34,7 @@ const releaseOfOsd = (features: bigint): number => {
   return RELEASE.umbrella
 }
 
-export interface OsdRelease {
+interface OsdRelease {
   readonly osd: number
   readonly release: number
 }

@@ -151,6 +151,8 @@ export const SINCE = {
   nvmeofMap: RELEASE.tentacle,
   /** `auth caps` and `fs authorize` print the capabilities. */
   printedCaps: RELEASE.tentacle,
+  /** `mon feature set` prints features without the name of their type. */
+  bareMonFeatures: RELEASE.tentacle,
   /** `versions` omits NVMe-oF gateways, whose version is not that of the cluster. */
   versionsWithoutNvmeof: RELEASE.tentacle,
   /** The cluster log omits the failures and updates of muted health checks. */

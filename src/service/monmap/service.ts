@@ -71,7 +71,13 @@ const createInitial = (context: Context): MonmapPending => {
 
 const createPending = (context: Context): MonmapPending => {
   const { map } = context.committed.monmap
-  return { map: { ...map, epoch: map.epoch + 1, lastChanged: utimeOfMs(context.now) }, isChanged: false }
+  // Ceph's monitors shift their connectivity scores for each removed rank of each new epoch, so a rank must be listed only once.
+  // Source: ceph src/mon/Monitor.cc notify_new_monmap.
+  const removedRanks = new Set<number>()
+  return {
+    map: { ...map, epoch: map.epoch + 1, lastChanged: utimeOfMs(context.now), removedRanks },
+    isChanged: false,
+  }
 }
 
 const FINGERPRINT_BYTES = 16

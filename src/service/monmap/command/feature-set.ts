@@ -1,6 +1,7 @@
 /** `mon feature set`: makes a feature persistent. Source: ceph src/mon/MonmapMonitor.cc MonmapMonitor::prepare_command. */
 import { withRaisedRelease } from '../../../map/mon-map/edit.ts'
 import { MON_FEATURE, monFeatureNames, monFeatureOfName } from '../../../map/mon-map/mon-feature.ts'
+import { SINCE } from '../../../map/release-rule.ts'
 import { serviceCommand } from '../../command.ts'
 import { ERRNO } from '../../errno.ts'
 import { replied, done, failed } from '../../reply.ts'
@@ -9,7 +10,10 @@ import { NEW_POLICY_NOTICE } from '../ciphers.ts'
 import { isSupportedByAll } from '../later-feature.ts'
 import { whyBlocked } from '../release.ts'
 
-const printFeatures = (features: bigint): string => `mon_feature_t([${monFeatureNames(features).join(',')}])`
+const featuresText = (features: bigint, release: number): string => {
+  const list = `[${monFeatureNames(features).join(',')}]`
+  return release < SINCE.bareMonFeatures ? `mon_feature_t(${list})` : list
+}
 
 const POLICY_CONFIRMATION = ` This cannot be undone, and excludes monitors before 19.2.6 and 20.2.4. ${NEW_POLICY_NOTICE}`
 
@@ -28,6 +32,7 @@ export const monFeatureSet = serviceCommand({
     { args: { feature_name: name, yes_i_really_mean_it: isConfirmed = false } },
   ) => {
     const { monmap, quorum } = context
+    const printFeatures = (features: bigint): string => featuresText(features, context.release)
     const feature = monFeatureOfName(name)
     if (feature === undefined) return replied(request, failed(ERRNO.ENOENT, `unknown feature '${name}'`))
     if (!isConfirmed)
@@ -50,7 +55,13 @@ export const monFeatureSet = serviceCommand({
         ),
       )
     const reply = done(`setting feature '${printFeatures(feature)}'`)
-    if ((monmap.persistentFeatures & feature) !== 0n) return replied(request, reply)
+    if ((monmap.persistentFeatures & feature) !== 0n) {
+      const remark =
+        context.release < SINCE.repeatedFeatureText
+          ? ''
+          : ` feature '${printFeatures(feature)}' already set on monmap`
+      return replied(request, done(reply.text + remark))
+    }
     // The feature of a later release would exclude the only monitors of Ceph that admit all OSDs.
     const why = isSupportedByAll(context, feature) ? undefined : whyBlocked(context, quorum.minRelease)
     if (why !== undefined) return replied(request, failed(ERRNO.EPERM, why))

@@ -9,7 +9,7 @@ import type { CipherPolicy } from '../../../map/mon-map/cipher-policy.ts'
 import { serviceCommand } from '../../command.ts'
 import { ERRNO, printErrno } from '../../errno.ts'
 import { updateAfterLoading } from '../../long-input.ts'
-import { replied, failed } from '../../reply.ts'
+import { replied, failed, done } from '../../reply.ts'
 import { changeMonmap } from '../change.ts'
 import { checkCipherChange } from '../cipher-lock-out.ts'
 import { ciphersOf, NO_CIPHERS } from '../ciphers.ts'
@@ -22,6 +22,12 @@ const toPolicyChange = (name: string, types: readonly number[]): Partial<CipherP
   if (name === 'auth_service_cipher') return { service: type }
   return name === 'auth_preferred_cipher' ? { preferred: type } : undefined
 }
+
+const isSamePolicy = (a: CipherPolicy, b: CipherPolicy): boolean =>
+  a.service === b.service &&
+  a.preferred === b.preferred &&
+  a.allowed.size === b.allowed.size &&
+  [...a.allowed].every((type) => b.allowed.has(type))
 
 export const monSetCipher = serviceCommand({
   service: 'monmap',
@@ -39,6 +45,8 @@ export const monSetCipher = serviceCommand({
     const change = validTypes.length === types.length ? toPolicyChange(args.name, validTypes) : undefined
     if (change === undefined) return replied(request, failed(ERRNO.EINVAL, printErrno(ERRNO.EINVAL)))
     const changed = { ...ciphers, ...change }
+    // Each new monmap causes an election.
+    if (isSamePolicy(changed, ciphers)) return replied(request, done('already set'))
     const check = checkCipherChange(context, request.session, ciphers, changed)
     return updateAfterLoading(context, request, check, (reply) =>
       reply.code === 0

@@ -256,4 +256,9 @@ describe('mon set of a cipher', () => {
   it('refuses an unknown cipher', () => {
     assert.deepEqual(set('auth_service_cipher', 'bogus'), [-22, '(22) Invalid argument', NEW_CIPHERS])
   })
+
+  it('reports a value that is already set', () => {
+    for (const name of ['auth_service_cipher', 'auth_preferred_cipher', 'auth_allowed_ciphers'])
+      assert.deepEqual(set(name, 'aes256k'), [0, 'already set', NEW_CIPHERS])
+  })
 })

@@ -33,9 +33,9 @@ export const connectionScoresDump = tellCommand({
   },
 })
 
-/** Before release 20, a list is an object that repeats one key. */
+/** Before release 18, a list is an object that repeats one key. */
 const listJson = (release: number, key: string, items: readonly Json[]): Json =>
-  release >= RELEASE.tentacle ? items : new JsonSections(key, items)
+  release >= RELEASE.reef ? items : new JsonSections(key, items)
 
 const reportJson = (release: number, { rank, epoch, version, current, history }: ConnectionReport): Json => ({
   rank,

@@ -83,8 +83,8 @@ describe('connection scores', () => {
   const tracker = reportDead(newConnectionTracker(1, 43_200), 0, 43_200)
   const turnAt = (minMonRelease: number) => turnOf({ ...OPTIONS, tracker, monmap: { minMonRelease } })
 
-  it('are in arrays in release 20', () => {
-    const turn = turnAt(RELEASE.tentacle)
+  it('are in arrays from release 18 on', () => {
+    const turn = turnAt(RELEASE.reef)
     assert.match(
       ask(turn, 'connection scores dump')[2],
       /"reports":\[\{"rank":1,.*"peer_scores":\[\{"peer_rank"/,

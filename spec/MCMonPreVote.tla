@@ -25,15 +25,19 @@ Progresses == []<> <<TRUE>>_vars \/ []<> ~ ENABLED Next
 
 LiveSpec == Spec /\ Progresses /\ IsFairTo("Report") /\ IsFairTo("Settle")
 
-SomeoneCanLead(grade) == \E m \in Ranks \ Disallowed : Majority(ReachedBy(m, grade))
+\* No quorum is possible that serves more sites than these monitors do.
+ServeMostSites(members) ==
+  \A m \in Ranks \ Disallowed : Majority(Heard(m)) => Cardinality(SitesOf(Heard(m))) <= Cardinality(SitesOf(members))
+
+SomeoneCanLead(grade) == \E m \in Ranks \ Disallowed : Majority(ReachedBy(m, grade)) /\ ServeMostSites(ReachedBy(m, grade))
 
 \* All members follow one leader over links of this grade or better, and no other monitor is in a quorum.
 HasOneQuorum(grade) ==
-  \E m \in Ranks : /\ IsLeader(m) /\ mon[m].quorum \subseteq ReachedBy(m, grade)
+  \E m \in Ranks : /\ IsLeader(m) /\ mon[m].quorum \subseteq ReachedBy(m, grade) /\ ServeMostSites(mon[m].quorum)
                    /\ \A n \in Ranks : IF n \in mon[m].quorum THEN mon[n] = mon[m] ELSE ~ IsInQuorum(n)
 
 \* If an eligible monitor reaches a majority, there is eventually one quorum, for ever: between two quorums lies a state with
-\* none. It has a faulty link only if every possible quorum has one.
+\* none. It serves as many sites as possible, and has a faulty link only if every such quorum has one.
 OneQuorumInTheEnd == <>[] \A grade \in {Faulty, Recovering} : SomeoneCanLead(grade) => HasOneQuorum(grade)
 
 \* If all links are good, the lowest eligible rank eventually leads all monitors, as in Ceph.

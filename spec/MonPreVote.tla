@@ -21,6 +21,7 @@ EXTENDS Integers, FiniteSets
 CONSTANTS
   Size,       \* monitors in the map; ranks are 0 .. Size - 1
   Disallowed, \* monitors that the monmap does not let lead
+  Sites,      \* in stretch mode, the set of monitors at each site with OSDs
   Grades,     \* the grades that a link may get
   MaxChanges, \* changes of the network
   Overlap,    \* whether election messages may overtake reports
@@ -76,22 +77,27 @@ With(value, F(_)) == CHOOSE result \in { F(v) : v \in {value} } : TRUE
 IsSamePlan(a, b) == a.members = b.members /\ a.barred = b.barred
 LeavesOut(plan, m) == plan.members # {} /\ m \notin plan.members
 
+\* OSDs use only the monitors of their own site.
+SitesOf(members) == { site \in Sites : site \cap members # {} }
+
 RECURSIVE OfferAt(_, _)
 OfferAt(m, grade) ==
   IF grade = Down THEN NoPlan
   ELSE With(ReachedBy(m, grade), LAMBDA members :
-         IF ~ Majority(members) THEN OfferAt(m, grade - 1)
+         IF ~ Majority(members) \/ SitesOf(members) # SitesOf(Heard(m)) THEN OfferAt(m, grade - 1)
          ELSE [members |-> members, grade |-> grade, isSettled |-> FALSE,
                barred |-> IF MutantId = "NobodyIsBarred" THEN {}
                           ELSE { n \in members \ {m} : \E o \in members : report[n].reach[o] < grade }])
 
-\* All monitors that m reaches with the best grade at which they are a majority. Without offers, Ceph's rules remain.
+\* All monitors that m reaches with the best grade at which they are a majority, and serve all sites that m hears.
+\* Without offers, Ceph's rules remain.
 Offer(m) == IF m \in Disallowed \/ MutantId = "NoPreVote" THEN NoPlan ELSE OfferAt(m, Good)
 
-\* Better links, then more members, then the current leader, then the lower rank. `own` is m's offer.
+\* More sites, then better links, then more members, then the current leader, then the lower rank. `own` is m's offer.
 BestOffer(m, own) ==
   LET offer(n) == IF n = m THEN own ELSE report[n].offer
-      merit(n) == 2 * ((Size + 1) * offer(n).grade + Cardinality(offer(n).members)) + (IF IsLeader(n) THEN 1 ELSE 0)
+      quality(n) == (Good + 1) * Cardinality(SitesOf(offer(n).members)) + offer(n).grade
+      merit(n) == 2 * ((Size + 1) * quality(n) + Cardinality(offer(n).members)) + (IF IsLeader(n) THEN 1 ELSE 0)
   IN  With([n \in Heard(m) |-> Size * merit(n) - n], LAMBDA order :
         With(CHOOSE n \in DOMAIN order : \A o \in DOMAIN order : order[n] >= order[o], offer))
 

@@ -232,6 +232,8 @@ TakeLine ==
 Involved(line) ==
   CASE line.action = "Elect" -> line.present
     [] line.action = "Receive" -> {line.node, line.from} \cap Ranks
+    \* A follower has many of these lines in a row, and none of them depends on its disk.
+    [] line.action = "StoreReplaced" -> {}
     [] OTHER -> {line.node}
 
 Silent == /\ at < Len(Lines)

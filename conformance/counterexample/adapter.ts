@@ -105,6 +105,7 @@ const PRE_VOTE: Adapter = {
     const initial = initialPreVoteWorld({
       size: asInt(constantOf(model, 'Size')),
       disallowed: ints(constantOf(model, 'Disallowed')),
+      sites: asItems(constantOf(model, 'Sites')).map(ints),
       grades: ints(constantOf(model, 'Grades')),
       maxChanges: asInt(constantOf(model, 'MaxChanges')),
       overlap: asBool(constantOf(model, 'Overlap')),

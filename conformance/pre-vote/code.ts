@@ -39,7 +39,7 @@ const reportsOf = ({ mons }: PreVoteWorld, mon: Mon): Reports =>
 const reportWith = (world: PreVoteWorld, mon: Mon, offer: Plan | null): OwnReport => ({
   reach: mon.link,
   offer,
-  plan: bestOffer(reportsOf(world, { ...mon, offer })),
+  plan: bestOffer(reportsOf(world, { ...mon, offer }), world.bounds.sites),
 })
 
 const nextReport = (world: PreVoteWorld, mon: Mon): OwnReport => {
@@ -47,6 +47,7 @@ const nextReport = (world: PreVoteWorld, mon: Mon): OwnReport => {
     mon.link,
     (rank) => (rank === mon.rank ? mon.link : monAt(world, rank).reach),
     (members) => !world.bounds.disallowed.includes(mon.rank) && isMajority(world, members),
+    world.bounds.sites,
   )
   const report = reportWith(world, mon, offer)
   const staysSettled =

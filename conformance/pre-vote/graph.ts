@@ -10,6 +10,7 @@ import { initialPreVoteWorld, preVoteSuccessors } from './world.ts'
 const BROKEN: PreVoteBounds = {
   size: 3,
   disallowed: [],
+  sites: [],
   grades: [GRADE.down, GRADE.good],
   maxChanges: 1,
   overlap: false,
@@ -31,6 +32,7 @@ export const preVoteGraph = (bounds: PreVoteBounds): Promise<E.Either<string, Te
     constants: {
       Size: String(bounds.size),
       Disallowed: `{${bounds.disallowed.join()}}`,
+      Sites: `{${bounds.sites.map((site) => `{${site.join()}}`).join()}}`,
       Grades: `{${bounds.grades.join()}}`,
       MaxChanges: String(bounds.maxChanges),
       Overlap: bounds.overlap ? 'TRUE' : 'FALSE',

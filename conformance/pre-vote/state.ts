@@ -11,11 +11,12 @@ import {
 } from '../tlc/tla-value.ts'
 import { expectDefined } from '../../src/base/assert.ts'
 import type { PreVoteMode } from '../../src/pre-vote/machine.ts'
-import { GRADE, gradeOf, type Plan, type Report } from '../../src/pre-vote/plan.ts'
+import { GRADE, gradeOf, type Groups, type Plan, type Report } from '../../src/pre-vote/plan.ts'
 
 export interface PreVoteBounds {
   readonly size: number
   readonly disallowed: readonly number[]
+  readonly sites: Groups
   readonly grades: readonly number[]
   readonly maxChanges: number
   readonly overlap: boolean

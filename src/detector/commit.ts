@@ -12,6 +12,7 @@ import {
   LATE_LEVEL_MS,
   LATE_MS,
   LIMIT_GROWTH,
+  PUNCTUAL_LEVEL_MS,
   PUNCTUAL_SHARE,
   ROUND_TRIPS,
 } from './tuning.ts'
@@ -51,6 +52,10 @@ interface Commit {
   readonly endedMs: number
 }
 
+/** The level of a bucket of lateness after `ms` in which its member or disk was late, or punctual; see PUNCTUAL_SHARE. */
+export const nextLevelMs = (levelMs: number, isLate: boolean, ms: number): number =>
+  Math.min(Math.max(0, levelMs + (isLate ? ms : -PUNCTUAL_SHARE * ms)), LATE_LEVEL_MS)
+
 export const afterCommit = (last: Commits, { accepts, majority, bytes, endedMs }: Commit): Commits => {
   const majorityMs = accepts[majority - 1]?.ms ?? 0
   const limitMs = majorityMs + Math.max(LATE_MS, LATE_FACTOR * majorityMs)
@@ -61,18 +66,18 @@ export const afterCommit = (last: Commits, { accepts, majority, bytes, endedMs }
     Math.max(limitMs, majorityMs + allowanceMs)
   const weightMs = Math.min(endedMs - last.endedMs, COMMIT_WEIGHT_MS_MAX)
   // A commit that one member has delayed does not speak for the others: on an evenly lossy network they take turns.
-  const reliefMs = accepts.some(isLate) ? 0 : PUNCTUAL_SHARE * weightMs
+  const punctualMs = accepts.some(isLate) ? 0 : weightMs
   const members = accepts.map((accept) => {
-    const levelMs = (last.members.get(accept.rank)?.levelMs ?? 0) + (isLate(accept) ? weightMs : -reliefMs)
-    const addedMs = Math.max(0, accept.ms - majorityMs)
-    return [accept.rank, { addedMs, levelMs: Math.min(Math.max(0, levelMs), LATE_LEVEL_MS) }] as const
+    const lastMs = last.members.get(accept.rank)?.levelMs ?? 0
+    const levelMs = nextLevelMs(lastMs, isLate(accept), isLate(accept) ? weightMs : punctualMs)
+    return [accept.rank, { addedMs: Math.max(0, accept.ms - majorityMs), levelMs }] as const
   })
   return { endedMs, limitMs: Math.min(limitMs, LIMIT_GROWTH * last.limitMs), members: new Map(members) }
 }
 
 /** The members that keep delaying commits, provided that a majority does not. */
 export const lateMembers = ({ members }: Commits, majority: number): readonly number[] => {
-  const punctual = [...members.values()].filter(({ levelMs }) => levelMs <= PUNCTUAL_SHARE * LATE_LEVEL_MS)
+  const punctual = [...members.values()].filter(({ levelMs }) => levelMs <= PUNCTUAL_LEVEL_MS)
   return punctual.length < majority
     ? []
     : [...members].flatMap(([rank, { levelMs }]) => (levelMs >= LATE_LEVEL_MS ? [rank] : []))

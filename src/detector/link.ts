@@ -18,6 +18,7 @@ import {
   IDLE_ROUND_MS,
   LOSSY_MS,
   PROBATION_RULES,
+  RECONNECT_MS,
   ROUND_MS,
   ROUND_TRIPS,
   TOLERATED_SHARE,
@@ -107,7 +108,7 @@ export const afterRefusal = <L extends Link>(clock: Clock, link: L, isMember: bo
   status: 'refused',
 })
 
-/** How long the peer may be silent; docs/leases.md has the cases in a table. A flapping peer that is a member all the same gets longer. */
+/** How long the peer may be silent; README.md has the cases in a table. A flapping peer that is a member all the same gets longer. */
 export const timeoutMs = (at: Situation, link: Link, isMember: boolean): number => {
   const flapping = link.probations.find(({ cause }) => cause === 'outages')
   const isRecent = flapping !== undefined && at.nowMs - flapping.sinceMs < PROBATION_RULES.outages.windowMs
@@ -154,6 +155,10 @@ interface Arrival<B extends Beat> {
   readonly hasFaultyEnd: boolean
   /** monclave_clock_drift. */
   readonly drift: number
+  /** Whether the monmap has just changed. A monitor with a new rank or release closes its connections, and that delay is no fault. */
+  readonly isReconnecting?: boolean
+  /** See `isJudgedStrictly`. */
+  readonly isAvoided?: boolean
 }
 
 export const afterHeartbeat = <B extends Beat>(
@@ -161,7 +166,7 @@ export const afterHeartbeat = <B extends Beat>(
   before: Link<B>,
   arrival: Arrival<B>,
 ): Link<B> => {
-  const { heartbeat, steadyMs } = arrival
+  const { heartbeat, steadyMs, isReconnecting = false } = arrival
   const { echoMs, heldMs, startedMs, sentMs } = heartbeat
   const hasRestarted = before.peerStartedMs !== startedMs
   const isSteady = before.status === 'up' && before.outage === undefined && !hasRestarted
@@ -170,14 +175,16 @@ export const afterHeartbeat = <B extends Beat>(
   const sampleMs =
     isNewEcho && heldMs <= ECHO_ROUNDS * ROUND_MS ? Math.max(0, steadyMs - echoMs - heldMs) : undefined
   let link: Link<B> = { ...before, heartbeat, receivedMs: at.nowMs }
-  if (isSteady) link = withDelay(at, link, delayOf(at, before, arrival, sampleMs ?? 0), arrival.hasFaultyEnd)
+  if (isSteady && !isReconnecting)
+    link = withDelay(at, link, delayOf(at, before, arrival, sampleMs ?? 0), arrival)
   if (arrival.hasFaultyEnd && isLossy(at, link) && probationOf(at, link) === undefined)
     link = withFault(at, link, { cause: 'losses' })
   if (!isNewEcho) return link
   if (hasRestarted && before.peerStartedMs !== undefined)
     link = withFault(at, link, { ...before.outage, cause: 'restarts', wasMember: false })
+  const isExcused = isReconnecting && at.nowMs - before.receivedMs < RECONNECT_MS
   // A new process was merely absent, unless it has been running for longer than a link may be silent.
-  if (before.outage !== undefined && (!hasRestarted || sentMs - startedMs > at.silenceMs))
+  if (before.outage !== undefined && !isExcused && (!hasRestarted || sentMs - startedMs > at.silenceMs))
     link = afterOutage(at, withFault(at, link, before.outage))
   return {
     ...afterEcho(link),
@@ -215,11 +222,23 @@ const delayOf = (
   return hasRisen ? DELAY_MS.risen : 0
 }
 
-const withDelay = <L extends Link>(at: Situation, before: L, ms: number, hasFaultyEnd: boolean): L => {
+/**
+ * Whether a suspicion is enough for a fault. That holds for a link on probation that the quorum still uses, so that it is soon avoided.
+ * Once one of its ends is left out (`isAvoided`), the usual thresholds apply again: a link that would not be left out must not stay out.
+ */
+const isJudgedStrictly = (clock: Clock, link: Link, isAvoided = false): boolean =>
+  !isAvoided && probationOf(clock, link) !== undefined
+
+const withDelay = <L extends Link>(
+  at: Situation,
+  before: L,
+  ms: number,
+  { hasFaultyEnd, isAvoided }: Arrival<Beat>,
+): L => {
   if (ms === 0) return before
   const level = Math.min(levelMs(at, before) + ms, DELAY_LEVEL_MS.faulty)
   const link = { ...before, delaysDrainedMs: at.nowMs + level / TOLERATED_SHARE }
-  const isExpected = hasFaultyEnd || probationOf(at, link) !== undefined
+  const isExpected = (hasFaultyEnd && isAvoided !== true) || isJudgedStrictly(at, link, isAvoided)
   return level >= DELAY_LEVEL_MS.faulty || (level > DELAY_MS.max && isExpected)
     ? withFault(at, link, { cause: 'delays' })
     : link
@@ -231,6 +250,8 @@ export interface Retransmissions {
   readonly lost: number
   /** Whether the peer reports duplicates (D-SACK, RFC 2883). Otherwise the tail-loss probes on a perfect link look like losses. */
   readonly hasDsack: boolean
+  /** See `isJudgedStrictly`. */
+  readonly isAvoided?: boolean
 }
 
 /**
@@ -240,7 +261,7 @@ export interface Retransmissions {
 export const afterLoss = <L extends Link>(
   at: Situation,
   before: L,
-  { sent, lost, hasDsack }: Retransmissions,
+  { sent, lost, hasDsack, isAvoided }: Retransmissions,
 ): L => {
   const isOutage = before.status !== 'up' || before.silentRounds > ECHO_ROUNDS
   if (!hasDsack || isOutage || at.isOverloaded) return before
@@ -248,7 +269,7 @@ export const afterLoss = <L extends Link>(
   const link = { ...before, excessLosses: Math.min(level, EXCESS_LOSSES.faulty) }
   if (level <= EXCESS_LOSSES.suspect) return link
   const suspect = { ...link, lossyMs: at.nowMs }
-  return level >= EXCESS_LOSSES.faulty || probationOf(at, link) !== undefined
+  return level >= EXCESS_LOSSES.faulty || isJudgedStrictly(at, link, isAvoided)
     ? withFault(at, suspect, { cause: 'losses' })
     : suspect
 }

@@ -1,6 +1,6 @@
 /** How long a link, a disk or a member must work without a fault before it counts as good again. */
 import { GRADE } from '../pre-vote/plan.ts'
-import { FAULTY_MS, PROBATION_RULES, RELAPSE_WINDOW_MS } from './tuning.ts'
+import { DISK_PROBATION_MS_MAX, FAULTY_MS, PROBATION_RULES, RELAPSE_WINDOW_MS } from './tuning.ts'
 
 export interface Clock {
   /** Milliseconds on a clock that stops while the machine sleeps. All times of the detector are on it. */
@@ -24,7 +24,10 @@ export interface Fault {
 }
 
 const lengthMs = ({ probationMsMax }: Clock, { cause, relapses }: Probation): number =>
-  Math.min(PROBATION_RULES[cause].lengthsMs[relapses] ?? Infinity, probationMsMax)
+  Math.min(
+    PROBATION_RULES[cause].lengthsMs[relapses] ?? (cause === 'disk' ? DISK_PROBATION_MS_MAX : Infinity),
+    probationMsMax,
+  )
 
 export const isRunning = (clock: Clock, probation: Probation | undefined): boolean =>
   probation !== undefined && clock.nowMs < probation.sinceMs + lengthMs(clock, probation)

@@ -1,6 +1,10 @@
-/** Every number of the failure detector and of the pre-vote's timers, with its reason. Units: milliseconds, unless a name says otherwise. */
+/**
+ * Every number of the failure detector and of the pre-vote's timers, with its reason. README.md defines the terms. Each group names its
+ * tests, and test/unit/detector/tuning.test.ts checks the order of the thresholds. Units: milliseconds, unless a name says otherwise.
+ */
 
 // ── heartbeats ──
+// Tests: test/unit/monitor/idle-heartbeat.test.ts, test/unit/detector/link.test.ts
 
 /** The interval of heartbeats and of looks at a pending sync. Waits are counted in rounds, so that a pause of this process counts as one. */
 export const ROUND_MS = 200
@@ -12,8 +16,11 @@ export const ACTIVE_ROUNDS = 12
 export const ECHO_ROUNDS = 2
 /** A changed report is sent after this time, together with the changes that follow from it. */
 export const REPORT_DELAY_MS = 2
+/** Delays and outages are not counted for this long after a new monmap, while the monitors reconnect. */
+export const RECONNECT_MS = 3000
 
 // ── what is late ──
+// Tests: test/unit/detector/commit.test.ts, test/large/monitor/slow/member.test.ts
 
 /** Clients notice 100 ms more for each commit. The threshold is a little lower, so that a member which adds exactly that is found. */
 export const LATE_MS = 80
@@ -21,11 +28,19 @@ export const LATE_MS = 80
 export const LATE_FACTOR = 1.5
 /** A member is faulty when late commits have filled this much time. Shorter bursts are usual on shared disks. */
 export const LATE_LEVEL_MS = 3500
+/** A member counts as punctual up to this level. A late member is blamed only if a majority is punctual. */
+export const PUNCTUAL_LEVEL_MS = LATE_LEVEL_MS / 4
 /** One commit counts for at most this time, so that it takes four to make a member faulty. */
 export const COMMIT_WEIGHT_MS_MAX = 1000
-/** A punctual commit takes back this share of its time, so a member may be late for a fifth of the time. */
+/**
+ * Each second of late commits adds a second to a member's level. Each second in which nobody is late removes this share of a second. So
+ * the level grows only if the member is late for over 20 % of the time.
+ */
 export const PUNCTUAL_SHARE = 0.25
-/** The time within which an ACCEPT is punctual is announced to grow by at most this factor per commit, so that one slow commit clears no disk. */
+/**
+ * The leader announces how long an ACCEPT may take. A disk on probation must sync faster than that to return. The limit rises by at most
+ * this factor per commit; otherwise one slow commit would let a slow disk pass.
+ */
 export const LIMIT_GROWTH = 1.25
 /** TCP needs this many round trips to transfer a large value, and a distant peer may be silent for as long. */
 export const ROUND_TRIPS = 5
@@ -33,6 +48,7 @@ export const ROUND_TRIPS = 5
 export const BULK = { bytesMin: 32 << 10, bytesPerMs: 1000 }
 
 // ── delays of heartbeats, and lost segments ──
+// Tests: test/unit/detector/link.test.ts, test/large/monitor/link/lasting.test.ts
 
 /**
  * Shorter delays than `min` are ignored. Others count twice, because the next packet cuts a retransmission timeout short (RFC 8985), and
@@ -52,6 +68,7 @@ export const EXCESS_LOSSES = { suspect: 0.5, faulty: 6 }
 export const LOSSY_MS = 20_000
 
 // ── load ──
+// Tests: test/unit/detector/link.test.ts, test/unit/monitor/liveness/overload.test.ts
 
 /** Each login or request of an OSD adds `eventMs` to a leaky bucket: a steady 20 per second are no overload, and 200 at once are. */
 export const OVERLOAD = { eventMs: 50, levelMs: 10_000 }
@@ -67,6 +84,7 @@ export const LAG_MS_MAX = 600
 export const DECAY = 0.9
 
 // ── the monitor's own disk ──
+// Tests: test/unit/detector/disk.test.ts, test/large/monitor/slow/disk.test.ts
 
 /** A sync is slow from `slow` on, whatever the other disks do, and fast below `fast`. A sync begins between two rounds. */
 export const SYNC_MS = { slow: 1000 - ROUND_MS, fast: 500 }
@@ -78,12 +96,16 @@ export const DISK_RECOVERY_MS = 1000
 export const DISK_REPORT_MS = 3000
 /** A member whose last sync was slow tests its idle disk only at this interval, because a test delays the next commit. */
 export const DISK_TEST_MS = 5000
+/** A blamed monitor looks at this many of its syncs. If its disk is late for over a fifth of the time, several of them are late. */
+export const RECENT_SYNCS = 16
 
 // ── probation ──
+// Tests: test/large/monitor/link/probation.test.ts, test/large/monitor/slow/follower.test.ts
 
 /**
- * `lengthsMs`: for the first fault, and for each relapse; after the last, monclave_probation_max applies. `windowMs`: a fault is a relapse
- * for so long after a fault without probation. Faults that tests or heartbeats keep showing need only a short probation.
+ * `lengthsMs`: for the first fault, and for each relapse; after the last, monclave_probation_max or DISK_PROBATION_MS_MAX applies.
+ * `windowMs`: a fault is a relapse for so long after a fault without probation.
+ * Faults that tests or heartbeats keep showing need only a short probation.
  */
 export const PROBATION_RULES = {
   restarts: { lengthsMs: [0, 0, 8000, 32_000, 128_000], windowMs: 15_000 },
@@ -91,10 +113,15 @@ export const PROBATION_RULES = {
   delays: { lengthsMs: [16_000, 64_000], windowMs: 0 },
   // A monitor that is left out gets few packets, so it takes long to see that a link still loses some.
   losses: { lengthsMs: [32_000, 128_000], windowMs: 0 },
-  disk: { lengthsMs: [1000, 4000, 16_000, 64_000, 256_000], windowMs: 0 },
+  disk: { lengthsMs: [1000, 4000], windowMs: 0 },
   // Nothing shows whether this fault lasts while its monitor is left out, and each return costs two elections.
   commits: { lengthsMs: [64_000], windowMs: 0 },
 }
+/**
+ * The length of a disk's later probations. It is about the time in which a full bucket of lateness drains, so by then the leader would
+ * have forgotten the fault too. With a longer one, a disk that is slow for a few seconds of each minute would never return.
+ */
+export const DISK_PROBATION_MS_MAX = 16_000
 /** A fault is a relapse for so long after a probation. */
 export const RELAPSE_WINDOW_MS = 300_000
 /** A link or member on probation is `faulty` for so long after a delay, which ends its quorum, and then `recovering`, which does not. */
@@ -103,6 +130,7 @@ export const FAULTY_MS = 4000
 export const BACKOFF_FACTOR = 4
 
 // ── the pre-vote ──
+// Tests: test/large/monitor/link/partition.test.ts, test/unit/monitor/lease/failover.test.ts
 
 /** Monitors notice a lost peer up to two rounds apart. Until then, the last to notice offers a plan in which the others are barred. */
 export const SETTLE_ROUNDS = { usual: 2, withBarred: 3 }
@@ -116,3 +144,18 @@ export const MOVE_CLIENTS_ROUNDS = { withdrawn: 2, withoutQuorum: 8 }
 export const MOVE_CLIENTS_MS = { leftOut: 1000, other: 4000 }
 /** A monitor that moves its clients replies this late to their handshakes, so that another monitor replies first. */
 export const HANDSHAKE_DELAY_MS = 500
+
+// ── followers ──
+// Tests: test/large/monitor/slow/follower.test.ts
+
+export const FOLLOWER = {
+  /** The pause between two batches, which ends with the next round. Each batch costs the provider three messages. */
+  pauseMs: 300,
+  /** The shortest wait for a reply before another member is asked. It doubles with each timeout, because a link may be slow. */
+  timeoutMs: 2000,
+  /** A follower is current if it is at most this far behind. That allows for syncs of 2 s, or for one timeout. */
+  currentMs: 5000,
+  /** The quorum keeps the values that a follower lacks until that has made no progress for `heldMs`, up to `heldFactor` × paxos_min. */
+  heldMs: 60_000,
+  heldFactor: 20n,
+}

@@ -97,7 +97,9 @@ export class ProcessGroup {
   private reportExit(name: string, report: string): void {
     if (this.onStartFailure !== undefined && kindOf(name) !== 'mon') this.onStartFailure(report)
     else {
-      const canRestart = this.daemons.has(name) && this.running('mon').length > 0
+      // A monitor that `ceph mon rm` has removed would only exit again.
+      const isRemoved = report.includes('was removed from the monmap')
+      const canRestart = !isRemoved && this.daemons.has(name) && this.running('mon').length > 0
       this.print(`${report}${canRestart ? `\nThe others continue. ${this.restartHint(name)}` : ''}`)
     }
     this.hasLostMonitors ||= kindOf(name) === 'mon' && this.running('mon').length === 0

@@ -15,6 +15,7 @@ import { acceptedMoves } from './peer/address.ts'
 import { allowedSkew } from './quorum/skew.ts'
 import { wallClockOf } from './quorum/majority-time.ts'
 import { linkFaultsOf } from './peer/faults.ts'
+import { copiesOf } from './peer/copy.ts'
 
 /**
  * Returns the effective options: the process's own, then those of the cluster's configuration database, then the defaults of the
@@ -97,6 +98,7 @@ export const contextOf = (turn: Turn): Context => {
     otherQuorum: state.otherQuorum,
     refusedPeers: state.admission.refused,
     linkFaults: () => linkFaultsOf(state),
+    copies: () => copiesOf(state, turn.steadyMs),
     slowDisks: state.peers.slowDisks,
     addrChanges: acceptedMoves(state),
     osdsAhead: osdsAheadOf(state),

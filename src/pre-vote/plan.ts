@@ -5,6 +5,7 @@
  *
  * Source: spec/MonPreVote.tla.
  */
+import { invariant } from '../base/assert.ts'
 
 /** The quality of a link, or of a monitor, whose grade caps that of its links. `faulty` and `recovering` are both on probation. */
 export const GRADE = { down: 0, faulty: 1, recovering: 2, good: 3 } as const
@@ -40,30 +41,43 @@ export const isSamePlan = (a: Plan | null, b: Plan | null): boolean =>
 export const gradeOf = (reach: readonly number[] | undefined, ranks: readonly number[]): number =>
   Math.min(...ranks.map((rank) => reach?.[rank] ?? GRADE.down))
 
+/** Sets of ranks, of each of which a plan should have one. An example is the monitors of a site, whose OSDs may use no others. */
+export type Groups = readonly (readonly number[])[]
+
+/** How many of `groups` have one of `members`. Source: `SitesOf`. */
+const countServed = (groups: Groups, members: readonly number[]): number =>
+  groups.filter((group) => group.some((rank) => members.includes(rank))).length
+
 /**
- * The plan that a monitor with `reach` offers: all monitors to which its links have the best grade at which they `canElect`. So a
- * monitor on probation is a member exactly if it is needed. Source: `Offer`.
+ * The plan that a monitor with `reach` offers: all monitors to which its links have the best grade at which they `canElect`, and include
+ * one of each group that it reaches at all. So monitors on probation are members only if one of them is needed. Source: `Offer`.
  */
 export const offerOf = (
   reach: readonly number[],
   reachOf: (rank: number) => readonly number[] | undefined,
   canElect: (members: readonly number[]) => boolean,
+  groups: Groups,
 ): Plan | null => {
+  const reachedWith = (grade: number): readonly number[] =>
+    [...reach.keys()].filter((rank) => gradeOf(reach, [rank]) >= grade)
+  const reachableCount = countServed(groups, reachedWith(GRADE.faulty))
   for (const grade of [GRADE.good, GRADE.recovering, GRADE.faulty]) {
-    const members = [...reach.keys()].filter((rank) => gradeOf(reach, [rank]) >= grade)
-    if (!canElect(members)) continue
+    const members = reachedWith(grade)
+    if (!canElect(members) || countServed(groups, members) < reachableCount) continue
+    invariant(2 * members.length > reach.length, 'an offer has no majority')
     const barred = members.filter((member) => gradeOf(reachOf(member), members) < grade)
     return { members, barred, grade, isSettled: false }
   }
   return null
 }
 
-/** Prefers better links, then more members, then the current leader, then the lower rank. Source: `BestOffer`. */
-export const bestOffer = (reports: Reports<Pick<Report, 'offer' | 'isLeader'>>): Plan | null =>
+/** Prefers more sites, then better links, then more members, then the current leader, then the lower rank. Source: `BestOffer`. */
+export const bestOffer = (reports: Reports<Pick<Report, 'offer' | 'isLeader'>>, sites: Groups): Plan | null =>
   reports
     .flatMap((report) => (report?.offer ? [{ offer: report.offer, isLeader: report.isLeader }] : []))
     .sort(
       (a, b) =>
+        countServed(sites, b.offer.members) - countServed(sites, a.offer.members) ||
         b.offer.grade - a.offer.grade ||
         b.offer.members.length - a.offer.members.length ||
         Number(b.isLeader) - Number(a.isLeader),

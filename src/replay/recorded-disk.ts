@@ -8,6 +8,8 @@ import { mustRead } from '../store/read-error.ts'
 import { StoreView } from '../store/view.ts'
 import type { ReadFailure, Listing, RecordedRead, StepRecord } from './step-record.ts'
 import { TIMER_PREFIX } from '../monitor/commit/timer-record.ts'
+import { SPLIT_KEYS } from '../service/health/split.ts'
+import { KV_PREFIX } from '../service/kv/state.ts'
 
 /** Throws the error of a failed read, which ends the step. A read whose result is not in the recording counts as a miss. */
 const throwReadFailure = (key: string, why: ReadFailure): never =>
@@ -73,6 +75,9 @@ export class RecordedDisk implements Disk {
   private listing(of: Listing['of'], from: string): Listing {
     const coverage = ({ keys, end }: Listing): number => keys.length + Number(end !== 'unknown')
     const listings = this.reads.filter((read): read is Listing => read.of === of && read.from === from)
+    // The recordings of versions that stored no splits lack this listing.
+    if (listings.length === 0 && from === combinedKey(KV_PREFIX, SPLIT_KEYS))
+      return { of, from, keys: [], end: 'end' }
     return listings.sort((a, b) => coverage(b) - coverage(a))[0] ?? throwReadFailure(from, 'missed')
   }
 }

@@ -10,6 +10,8 @@ import type { Traffic } from './traffic.ts'
 import { sessionCounts, type Clocks } from './view.ts'
 import { linkFaultsOf } from '../monitor/peer/faults.ts'
 import { isAway } from '../monitor/peer/state.ts'
+import { copiesOf } from '../monitor/peer/copy.ts'
+import { instantOf } from '../monitor/steady-clock.ts'
 
 /** The data that a reading may use. */
 export interface ReadingInput {
@@ -117,6 +119,17 @@ const QUORUM: readonly Reading[] = [
     labels: ['mon'],
     read: ({ state: { monmap, peers } }) =>
       monmap.ranks.map((mon) => [peers.slowDisks.has(mon) ? 1 : 0, { mon }]),
+  },
+  {
+    name: 'follower_lag_seconds',
+    help: 'For a monitor that is left out, or has no complete store: the time since it last had all committed values',
+    kind: 'gauge',
+    labels: ['mon'],
+    read: ({ state, clocks }) =>
+      copiesOf(state, instantOf(state.config, clocks).steadyMs).map(({ name, lagMs }) => [
+        lagMs / 1000,
+        { mon: name },
+      ]),
   },
   {
     name: 'commit_delay_seconds',

@@ -11,6 +11,7 @@ const SPECIFICATIONS = [
   'MonLease',
   'MonRead',
   'MonSync',
+  'MonFollow',
   'MonRequest',
   'MonRecover',
   'MonRestore',

@@ -28,8 +28,8 @@ export const FORGETTING: MutantKind = {
     ),
     requester(
       'ChunkEndsAbstention',
-      '[...chunk, ...values.ops,',
-      "[erase('mon_sync', 'abstention'), ...chunk, ...values.ops,",
+      '[...chunk.filter(isMissing),',
+      "[erase('mon_sync', 'abstention'), ...chunk.filter(isMissing),",
     ),
     inFile('monitor/quorum/election.ts')(
       'VictoryNotChecked',
@@ -84,7 +84,7 @@ export const INJECTIONS: MutantKind = {
     ),
     refusal(
       'NewQuorumIgnoresRemoval',
-      'isRecent(quorum.sinceMs, steadyMs, config.options)',
+      'isRecent(config.startedMs, steadyMs, config.options)',
       'isRecent(-Infinity, steadyMs, config.options)',
     ),
     intact('AddedMonitorsAwaited', 'demands.length > 0 ?', 'demands.length < 0 ?', 'liveness'),

@@ -67,7 +67,7 @@ export const LEASES: MutantKind = {
     ),
     lease('ShorterLeaseShortensWait', 'Math.max(untilMs, lease.readers.get(name) ?? 0)', 'untilMs'),
     lease('ElectionEndsLeases', 'untilMs > turn.awakeMs', 'untilMs < 0'),
-    inFile('monitor/heartbeat/heartbeat.ts')(
+    inFile('monitor/heartbeat/receive.ts')(
       'ResetEndsLease',
       '  updateLink(turn, rank, afterRefusal(',
       '  turn.update({ lease: { ...state.lease, readers: new Map() } } as object)\n  updateLink(turn, rank, afterRefusal(',

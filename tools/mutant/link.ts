@@ -11,7 +11,9 @@ export const LINKS: MutantKind = {
     ['test/large/monitor/link/probation.test.ts'],
     ['test/large/monitor/link/partition.test.ts'],
     ['test/large/monitor/link/lasting.test.ts'],
+    ['test/large/monitor/slow/follower.test.ts'],
     world('lasting'),
+    world('second'),
   ],
   mutants: [
     inLink('monitor/peer/gate', 'NobodyIsBarred', 'settledPlanOf(state)?.barred ?? []', '[]'),
@@ -25,5 +27,10 @@ export const LINKS: MutantKind = {
     inLink('detector/commit', 'EvenDelayLeavesOneOut', 'punctual.length < majority', 'false'),
     inLink('monitor/heartbeat/pre-vote', 'EvenLossLeavesOneOut', 'hasSteadyLinks(state, plan)', 'true'),
     inLink('monitor/heartbeat/pre-vote', 'LeaderIsNotRestored', 'isWhole && preferred.length > 0', 'false'),
+    inLink('monitor/heartbeat/report', 'SitesAreIgnored', 'monmap.stretchModeEnabled &&', 'false &&'),
+    inLink('monitor/sync/follower', 'NobodyFollows', 'if (provider === undefined) return', 'return'),
+    inLink('monitor/heartbeat/pre-vote', 'WithdrawalAbortsSync', "phase === 'synchronizing'", 'false'),
+    inLink('detector/probation', 'DiskStaysOut', "cause === 'disk'", 'false'),
+    inLink('monitor/peer/copy', 'FollowerIsNotCounted', 'majority ?? members', 'members'),
   ],
 }

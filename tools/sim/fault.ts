@@ -13,6 +13,7 @@ import { OSD } from './system/keys.ts'
 import type { Monitor } from './system/monitor.ts'
 import { secondPlace } from './world.ts'
 import { drawTrial, endure } from './lasting-fault.ts'
+import { secondEvent } from './second-event.ts'
 
 /** `victim` is a random monitor of the newest monmap. */
 type Fault = (run: FaultRun, victim: Monitor) => void | Promise<void>
@@ -198,6 +199,11 @@ const OF_DISKS = {
     await run.untilWhole(() => run.members.every(({ state }) => state.peers.roundsLeft === 0))
     await endure(run.cluster, drawTrial(run.cluster), (ms) => run.pass(ms))
     await run.write(800)
+  },
+  secondEvent: async (run, victim) => {
+    run.endFaults()
+    await run.untilWhole()
+    await secondEvent(run, victim)
   },
   slowDisk: ({ random }, { disk }) => {
     disk.writeMsMax = random.pick([4, 60, 600])

@@ -7,6 +7,7 @@ import { minQuorum } from '../../src/map/mon-map/rank.ts'
 import { isEligible } from '../../src/monitor/peer/support.ts'
 import { HuntingClient } from './hunting-client.ts'
 import type { Cluster } from './system/cluster.ts'
+import { siteOf } from './stretch-setup.ts'
 
 const TURN_MS = 10
 const FORMATION_MS = 10_000
@@ -31,7 +32,7 @@ export interface Trial {
 }
 
 /** Brings the cluster into the state that `fault` has `atMs` after its beginning. */
-const apply = (cluster: Cluster, fault: LastingFault, atMs: number): void => {
+export const applyFault = (cluster: Cluster, fault: LastingFault, atMs: number): void => {
   const { network, mons } = cluster
   const mon = cluster.mon(fault.mon)
   const phaseMs = 'ms' in fault ? atMs % (2 * fault.ms) : atMs
@@ -81,7 +82,7 @@ export const endure = async (
       if (atMs === 0) mon.crash()
       if (atMs === RESTART_MS) mon.start()
     }
-    if (atMs >= 0) for (const fault of faults) apply(cluster, fault, atMs)
+    if (atMs >= 0) for (const fault of faults) applyFault(cluster, fault, atMs)
     for (const client of clients) client.turn()
     const leader = cluster.leader()
     if (atMs >= FORMATION_MS && leader !== undefined) epochs.add(leader.state.quorum.epoch)
@@ -112,8 +113,13 @@ export const drawTrial = ({ mons, random }: Cluster): Trial => {
       mon,
       peer,
     }))
+  // A site keeps a member however faulty that is, so monitors are faulty only if each site has a spared one.
+  const sites = mons.map(({ state }) => siteOf(state))
+  const areSitesSpared = sites.every(
+    (site) => site === undefined || spared.some((mon) => sites[mon] === site),
+  )
   const monitors = others
-    .filter((mon) => !spared.includes(mon) && random.chance(0.7))
+    .filter((mon) => areSitesSpared && !spared.includes(mon) && random.chance(0.7))
     .map((mon) =>
       random.pick<LastingFault>([
         { kind: 'lossy', mon, share: random.pick([0.1, 0.2, 0.3, 0.6]) },

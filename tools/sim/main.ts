@@ -23,6 +23,7 @@
  * - `forget`: stores that are recreated, damaged or forced to sync; reused names; interrupted and chained syncs; 1 to 5 monitors
  * - `lasting`: only faults that never heal: cut, lossy and flapping links, MTU black holes, crash loops, slow disks; waiting time and
  *   elections are judged
+ * - `second`: a slow disk or a lossy monitor, and then a second failure or a rolling restart, also in stretch mode; see second-event.ts
  * - `fork`: stores that are rolled back or cloned: the other history must be refused
  * - `procedures`: operators' procedures between crashes and partitions: injected monmaps, survivors, growth, moves; each must end with
  *   one quorum

@@ -1,5 +1,6 @@
 /** The commands that put a simulated cluster into stretch mode. */
 import type { Fields } from '../harness/contract/workload.ts'
+import type { MonitorState } from '../../src/monitor/state.ts'
 
 /** Two sites, and the last monitor as their tiebreaker. */
 export const stretchSetup = (size: number): readonly Fields[] => {
@@ -23,3 +24,9 @@ export const stretchSetup = (size: number): readonly Fields[] => {
     },
   ]
 }
+
+/** The site of a monitor; undefined for the tiebreaker, and without stretch mode. */
+export const siteOf = ({ monmap, config: { name } }: MonitorState): string | undefined =>
+  monmap.stretchModeEnabled && name !== monmap.tiebreakerMon
+    ? monmap.mons.get(name)?.crushLoc.get('datacenter')
+    : undefined

@@ -12,6 +12,7 @@ import { LARGE_OPTIONS } from './large-writes.ts'
 import { drawLimits } from './limits.ts'
 import { stretchSetup } from './stretch-setup.ts'
 import type { ClusterOptions } from './system/options.ts'
+import { lasting, second } from './lasting-world.ts'
 
 export interface World {
   readonly simulation: ClusterOptions
@@ -48,6 +49,7 @@ export const WORLD_KINDS = [
   'fork',
   'lasting',
   'procedures',
+  'second',
 ] as const
 export type WorldKind = (typeof WORLD_KINDS)[number]
 
@@ -183,6 +185,7 @@ const FAR_BATCH_BYTES_MIN = 8 << 10
 export const worldOf = (kind: WorldKind, seed: number): World => {
   const random = new Random(seed * 31 + WORLD_KINDS.indexOf(kind))
   if (kind === 'lasting') return lasting(random, seed)
+  if (kind === 'second') return second(random, seed)
   const size = random.pick([3, 3, 5])
   const world =
     kind === 'all' || kind === 'live'
@@ -240,22 +243,6 @@ const disaster = (random: Random, seed: number): World => {
   }
 }
 
-/** Waiting times are judged, so disks are fast, and options and limits are the defaults. */
-const lasting = (random: Random, seed: number): World => {
-  const size = random.pick([3, 5, 5, 7])
-  const setup = random.pick<readonly Fields[]>([
-    [],
-    [{ prefix: 'mon set election_strategy', strategy: 'connectivity' }],
-    [
-      { prefix: 'mon set election_strategy', strategy: 'disallow' },
-      { prefix: 'mon add disallowed_leader', name: 'b' },
-    ],
-    size < 7 ? stretchSetup(size) : [],
-  ])
-  const simulation = { size, seed, writeMsMax: Array.from({ length: size }, () => 4), readMsMax: 0.2 }
-  return { simulation, faults: ['lasting'], requests: 2, roundsShare: 0.04, setup }
-}
-
 const OF_FORGETTING: readonly FaultName[] = [
   'forget',
   'forgetBesideLagging',
@@ -289,7 +276,10 @@ const procedures = (random: Random, seed: number): World => ({
 })
 
 const focused = (
-  kind: Exclude<WorldKind, 'all' | 'live' | 'disaster' | 'forget' | 'fork' | 'lasting' | 'procedures'>,
+  kind: Exclude<
+    WorldKind,
+    'all' | 'live' | 'disaster' | 'forget' | 'fork' | 'lasting' | 'procedures' | 'second'
+  >,
   random: Random,
   seed: number,
   size: number,

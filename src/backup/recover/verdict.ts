@@ -72,10 +72,15 @@ const writeLossWarning = ({
     return `mon.${name} did not record when its quorum last replied: the other monitors may have continued without it`
   if (left.mayHaveWithdrawn)
     return `mon.${name} ran an earlier version, which did not record why it left its quorum: if its disk was slow, the other monitors continued without it`
-  return Math.abs(left.atMs - left.confirmedMs) > SILENCE_MS_MAX
-    ? `mon.${name} had no reply from its quorum from ${printTime(left.confirmedMs)} to ${printTime(left.atMs)}: if it was paused or cut off, the other monitors continued without it`
-    : undefined
+  if (Math.abs(left.atMs - left.confirmedMs) <= SILENCE_MS_MAX) return undefined
+  return left.wasFollower === true
+    ? describeFollower(name, left)
+    : `mon.${name} had no reply from its quorum from ${printTime(left.confirmedMs)} to ${printTime(left.atMs)}: if it was paused or cut off, the other monitors continued without it`
 }
+
+const describeFollower = (name: string, { confirmedMs, atMs }: QuorumLoss): string =>
+  `mon.${name} was left out of the quorum, and followed it. It has all writes that were acknowledged before ${printTime(confirmedMs)}, ` +
+  `and may lack those of the ${((atMs - confirmedMs) / 1000).toFixed(1)} s until it lost contact, and any later ones`
 
 /** Returns the reason to refuse the recovery; undefined when the monitor may continue. */
 export const recoveryRefusal = (facts: RecoveryFacts, { lost, acceptLoss }: Consent): string | undefined => {
@@ -135,7 +140,9 @@ export const factRows = (facts: RecoveryFacts): readonly Row[] => [
   [
     'writes',
     writeLossWarning(facts) ??
-      `mon.${facts.name} has all writes that were acknowledged before ${printTime(facts.left?.confirmedMs ?? 0)}, when its quorum last replied. ` +
-        'If the other monitors continued without it after that time, their later writes are lost',
+      (facts.left?.wasFollower === true
+        ? describeFollower(facts.name, facts.left)
+        : `mon.${facts.name} has all writes that were acknowledged before ${printTime(facts.left?.confirmedMs ?? 0)}, when its quorum last replied. ` +
+          'If the other monitors continued without it after that time, their later writes are lost'),
   ],
 ]

@@ -52,6 +52,17 @@ const FirstFields = t.type({
   report: LinkReport,
 })
 
+/** The store of a monitor outside the quorum that follows it, or has no complete store; see monitor/peer/copy.ts. */
+const Copy = t.type({
+  name: t.string,
+  /** `current`: it has had all of the quorum's values within FOLLOWER.currentMs. `incomplete`: it is empty, or in a full sync. */
+  status: t.keyof({ current: null, behind: null, incomplete: null }),
+  /** The time since it last had all of the quorum's values; until then, since it left the quorum or started. */
+  lagMs: t.number,
+  /** The Paxos version from which the quorum should not trim; 0 for none. */
+  keepFrom: t.number,
+})
+
 /** Version 0.2.0 does not send these. */
 const LaterFields = t.partial({
   /** From a leader: the members that keep delaying its commits, and the time within which an ACCEPT is punctual. */
@@ -59,10 +70,15 @@ const LaterFields = t.partial({
   limitMs: t.number,
   /** Whether the sender's kernel reports duplicate segments. */
   hasDsack: t.boolean,
+  /** The Copy of the sender, and of each peer that it hears. Versions without followers, up to 0.3.0, do not send it. */
+  copies: t.readonlyArray(Copy),
+  /** The last Paxos version that the sender has accepted or committed. */
+  version: t.number,
 })
 
 export const Heartbeat = t.intersection([FirstFields, LaterFields])
 
+export type Copy = Readonly<t.TypeOf<typeof Copy>>
 export type LinkReport = Readonly<t.TypeOf<typeof LinkReport>>
 export type Heartbeat = Readonly<t.TypeOf<typeof Heartbeat>>
 

@@ -1,7 +1,7 @@
 /** The leader times its commits (detector/commit.ts), and names the late members in its heartbeats. These put themselves on probation. */
 import { allowanceMs, ownSlackMs } from '../../detector/allowance.ts'
 import { afterCommit, lateMembers } from '../../detector/commit.ts'
-import { afterSlowSync } from '../../detector/disk.ts'
+import { afterSlowSync, explainsLateness } from '../../detector/disk.ts'
 import { afterFault, isRunning } from '../../detector/probation.ts'
 import { minQuorum } from '../../map/mon-map/rank.ts'
 import { clockOf, situationOf } from '../peer/situation.ts'
@@ -49,7 +49,7 @@ export const takeBlame = (turn: Turn<'peer'>, limitMs: number): void => {
   const { disk, probation } = turn.state.peers
   const clock = clockOf(turn)
   if (!isEnabled(turn.state) || isRunning(clock, disk.probation)) return
-  if (disk.lastSyncMs >= limitMs) updatePeers(turn, { disk: afterSlowSync(clock, disk) })
+  if (explainsLateness(disk, limitMs)) updatePeers(turn, { disk: afterSlowSync(clock, disk) })
   else updatePeers(turn, { probation: afterFault(clock, probation, { cause: 'commits' }) })
 }
 

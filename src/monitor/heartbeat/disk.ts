@@ -4,7 +4,7 @@
  */
 import { withEntry, withoutEntry } from '../../base/ordered.ts'
 import type { DiskStatus } from '../../codec/type/peer-message.ts'
-import { afterDiskRound } from '../../detector/disk.ts'
+import { afterDiskRound, afterSync } from '../../detector/disk.ts'
 import { isRunning } from '../../detector/probation.ts'
 import { DISK_REPORT_MS, DISK_TEST_MS, ROUND_MS } from '../../detector/tuning.ts'
 import { describeDisk } from '../../service/health/slow-disk.ts'
@@ -44,21 +44,29 @@ export const runDiskRound = (turn: Turn<'peer'>): void => {
   for (const rank of state.rank < 0 ? [] : peerRanks(state))
     if (programOf(state, rank) !== 'ceph') sendPeerMessage(turn, rank, { _tag: 'DiskStatus', status })
   turn.defer({ _tag: 'ReviewLinks' })
-  if (status === 'withdrawn' || (status === 'suspect' && phase === 'probing') || fastMs >= DISK_TEST_MS)
-    testDisk(turn)
+  const needsTest =
+    status === 'withdrawn' || (status === 'suspect' && phase === 'probing') || fastMs >= DISK_TEST_MS
+  // Each request of a store sync or of a follower's batch would wait for the test.
+  const isFetching =
+    sync.requester !== undefined || sync.follower?.awaits === 'cookie' || sync.follower?.awaits === 'chunk'
+  if (needsTest && !isFetching) testDisk(turn)
 }
 
-export const recordSync = (turn: Turn<'peer'>, lastSyncMs: number): void =>
-  updatePeers(turn, { disk: { ...turn.state.peers.disk, lastSyncMs } })
+/** Records the duration of a durable write. */
+export const recordSync = (turn: Turn<'peer'>, write: number, ms: number): void => {
+  const { peers, sync } = turn.state
+  if (write !== sync.follower?.bulkWrite) updatePeers(turn, { disk: afterSync(peers.disk, ms) })
+}
 
 /** Starts a durable write that changes nothing, unless another one is in progress. */
 const testDisk = (turn: Turn): void => {
   if (!turn.state.writes.some(({ durable }) => durable)) turn.write([erase('monitor', 'disk_test')], true)
 }
 
-/** A sync of recent Paxos values waits for this test, so a monitor whose disk is still slow withdraws instead. */
+/** Tests a doubtful disk before a sync of recent values, so that a monitor which is still slow withdraws before it slows the quorum. */
 export const testDiskBeforeSync = (turn: Turn): void => {
-  if (turn.state.peers.disk.status !== 'well') testDisk(turn)
+  const { status, probation } = turn.state.peers.disk
+  if (status !== 'well' && !isRunning(clockOf(turn), probation)) testDisk(turn)
 }
 
 const recordStatus = (turn: Turn<'peer'>, name: string, status: DiskStatus): void => {

@@ -1,6 +1,6 @@
 /** Acts on the pre-vote: withdraws and returns, ends a quorum when a better majority exists, and repeats an election under a new plan. */
+import { invariant } from '../../base/assert.ts'
 import type { LinkReport } from '../../codec/type/heartbeat.ts'
-import { gradeOfDisk } from '../../detector/disk.ts'
 import { isDown } from '../../detector/link.ts'
 import { ROUND_MS, SUSPENSION_MS } from '../../detector/tuning.ts'
 import { MAY_NOT_LEAD } from '../../election/scores.ts'
@@ -10,7 +10,6 @@ import { reviewMode } from '../../pre-vote/machine.ts'
 import { GRADE, gradeOf, isBetter, isSamePlan, type Plan } from '../../pre-vote/plan.ts'
 import { usesFastTimeouts } from '../lease/option.ts'
 import { mayCall, planOf } from '../peer/gate.ts'
-import { clockOf } from '../peer/situation.ts'
 import { isWithdrawn, linkTo, peerRanks, updatePeers } from '../peer/state.ts'
 import { isEligible, isInEffect, reportsOf } from '../peer/support.ts'
 import { currentScores } from '../quorum/peer-scores.ts'
@@ -54,18 +53,19 @@ const changeMode = (turn: Turn<'peer'>): string | undefined => {
   const reports = isInEffect(state) && participation === 'full' ? reportsOf(state) : []
   const [, mode] = reviewMode(peers.mode, { rank, reports, isInQuorum: quorum.ranks.length > 0 }) ?? []
   if (mode === undefined) return undefined
+  invariant(mode !== 'withdrawn' || quorum.ranks.length === 0, 'a member of a quorum withdraws')
   updatePeers(turn, { mode })
-  // A sync continues, because it may make this monitor the best leader. With a slow disk it would only slow the leader.
-  if (
-    phase === 'synchronizing' &&
-    (mode !== 'withdrawn' || gradeOfDisk(clockOf(turn), peers.disk) === GRADE.good)
-  )
-    return undefined
+  turn.defer({ _tag: 'ReviewFollowing' })
+  // A store sync continues in every mode. A follower needs its result too, and an aborted full sync would leave the store empty.
+  if (phase === 'synchronizing') return undefined
   if (mode === 'withdrawn') return 'the other monitors have a better majority without this one'
   return peers.mode === 'withdrawn' ? 'no peer reports a better majority any more' : undefined
 }
 
-/** Source: `CheckQuorum` in spec/MonPreVote.tla. */
+/**
+ * Returns why this monitor's quorum must end, if it must: a partner has withdrawn, a settled plan has better links, or the monitor that
+ * Ceph would elect can lead again. Source: `CheckQuorum` in spec/MonPreVote.tla.
+ */
 const whyQuorumEnds = (turn: Turn, plan: Plan | null): string | undefined => {
   const { state } = turn
   const { quorum, phase } = state
@@ -88,7 +88,10 @@ const whyQuorumEnds = (turn: Turn, plan: Plan | null): string | undefined => {
   return isWhole && preferred.length > 0 ? `mon.${printRanks(state, preferred)} can lead again` : undefined
 }
 
-/** On a network that is evenly bad, some links are put on probation before the others, which are no better. */
+/**
+ * Whether a possible leader of the plan reaches a majority over links that are not even suspect. On a network that is evenly bad, some
+ * links are put on probation before the others, which are no better.
+ */
 const hasSteadyLinks = (state: MonitorState, { members, barred }: Plan): boolean => {
   const reports = reportsOf(state)
   const suspects = (a: number, b: number): boolean => reports[a]?.suspects.includes(b) === true
@@ -106,7 +109,10 @@ export const preferredLeaders = (state: MonitorState): readonly number[] =>
     ? state.quorum.ranks.filter((member) => member < state.rank && isEligible(state, member))
     : []
 
-/** An election keeps the scores with which it began, and its votes. Source: `Reelect` in spec/MonPreVote.tla. */
+/**
+ * Returns why a running election must start again, if it must. It keeps its first scores and its votes, which a new plan may contradict.
+ * Source: `Reelect` in spec/MonPreVote.tla.
+ */
 const whyElectionEnds = (turn: Turn, plan: Plan | null): string | undefined => {
   const { mode, scores, leaderAcked, ackedMe } = turn.state.election
   if ((mode !== 'candidate' && mode !== 'deferring') || plan?.isSettled !== true) return undefined

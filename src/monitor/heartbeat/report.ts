@@ -8,6 +8,7 @@ import { minQuorum } from '../../map/mon-map/rank.ts'
 import {
   bestOffer,
   GRADE,
+  type Groups,
   isSamePlan,
   isSupported,
   offerOf,
@@ -16,13 +17,22 @@ import {
 } from '../../pre-vote/plan.ts'
 import { clockOf } from '../peer/situation.ts'
 import { isWithdrawn, linkTo, peerRanks } from '../peer/state.ts'
-import { hasSameRanks, isEligible, isEnabled, isInEffect, reportsOf } from '../peer/support.ts'
+import {
+  hasSameRanks,
+  isEligible,
+  isEnabled,
+  isInEffect,
+  mustKeepSlowMember,
+  reportsOf,
+} from '../peer/support.ts'
 import { minIntact } from '../quorum/admission/intact.ts'
 import { abstains } from '../quorum/admission/marker.ts'
 import type { MonitorState } from '../state.ts'
 import type { Turn } from '../turn.ts'
+import { siteOfMon } from '../../service/osdmap/stretch/site.ts'
+import { copiesOf } from '../peer/copy.ts'
 
-/** A process does not know how often it has been restarted, so it believes its peers. */
+/** This monitor's own grade, by its disk, commits and restarts. A process cannot count its restarts, so it believes its peers. */
 const ownGrade = (turn: Turn, reports: Reports<LinkReport>): number => {
   const { participation, rank, peers } = turn.state
   if (participation !== 'full') return GRADE.down
@@ -61,7 +71,7 @@ const measuredReport = (turn: Turn, reports: Reports<LinkReport>): LinkReport =>
   return {
     monmapEpoch: monmap.epoch,
     names: monmap.ranks,
-    isEnabled: isEnabled(state) && peers.suspendedMs === undefined,
+    isEnabled: isEnabled(state) && peers.suspendedMs === undefined && !mustKeepSlowMember(state),
     grades,
     faults: peerLinks.map((link) => (link === undefined ? ownFault : faultOf(clock, link))),
     suspects: peerRanks(state).filter(
@@ -80,11 +90,38 @@ const measuredReport = (turn: Turn, reports: Reports<LinkReport>): LinkReport =>
   }
 }
 
-/** A member that syncs its store may need hours, so the others must be able to elect without it. */
+/** Whether `members` can form a quorum now. One that syncs its store does not count, because it may need hours. */
 const canElect = (reports: Reports<LinkReport>, members: readonly number[]): boolean => {
   const ready = members.filter((member) => reports[member]?.isSyncing === false)
   const intact = ready.filter((member) => reports[member]?.abstains === false)
   return ready.length >= minQuorum(reports.length) && intact.length >= minIntact(reports.length)
+}
+
+/**
+ * The groups of which a plan needs a member, however slow. `sites`: in stretch mode, the monitors of each site but the tiebreaker's,
+ * because OSDs use only those of their own site. `abstainers`: each monitor that abstains, because only a quorum ends that, and until then
+ * it cannot replace a lost member. A monitor without a complete store is in no group: it first syncs as a follower.
+ */
+const neededGroups = (
+  { state, steadyMs }: Turn,
+  reports: Reports<LinkReport>,
+): Readonly<Record<'sites' | 'abstainers', Groups>> => {
+  const { monmap, services } = state
+  const copies = copiesOf(state, steadyMs)
+  const usable = [...monmap.ranks.keys()].filter(
+    (rank) => !copies.some(({ name, status }) => name === monmap.ranks[rank] && status === 'incomplete'),
+  )
+  const siteByRank = monmap.ranks.map((name) =>
+    monmap.stretchModeEnabled && name !== monmap.tiebreakerMon
+      ? siteOfMon(services.osdmap.map, monmap, name)
+      : undefined,
+  )
+  return {
+    sites: [...new Set(siteByRank)]
+      .filter((site) => site !== undefined)
+      .map((site) => usable.filter((rank) => siteByRank[rank] === site)),
+    abstainers: usable.filter((rank) => reports[rank]?.abstains === true).map((rank) => [rank]),
+  }
 }
 
 /** Returns this monitor's report, and for how many rounds a majority has supported its offer. */
@@ -95,16 +132,18 @@ export const nextReport = (turn: Turn): { readonly report: LinkReport; readonly 
   const measured = measuredReport(turn, lastReports)
   if (!isInEffect(state)) return { report: measured, supportedRounds: 0 }
   const reports = lastReports.with(rank, measured)
+  const { sites, abstainers } = neededGroups(turn, reports)
   const withOffer = (offer: Plan | null): LinkReport => ({
     ...measured,
     offer,
-    plan: bestOffer(reports.with(rank, { ...measured, offer })),
+    plan: bestOffer(reports.with(rank, { ...measured, offer }), sites),
   })
   const mayOffer = isEligible(state, rank) && !measured.isSyncing
   const offer = offerOf(
     measured.reach,
     (member) => reports[member]?.reach,
     (members) => mayOffer && canElect(reports, members),
+    [...sites, ...abstainers],
   )
   const report = withOffer(offer)
   const isSteady =

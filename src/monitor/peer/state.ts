@@ -23,6 +23,8 @@ export interface PeerState {
   readonly roundsLeft: number
   readonly roundDueMs: number
   readonly load: Load
+  /** When this monitor last got a new monmap; see `isReconnecting` in detector/link.ts. */
+  readonly monmapChangedMs?: number
   /** Whether this machine reports duplicate segments; see `Retransmissions`. */
   readonly hasDsack: boolean
   readonly disk: Disk
@@ -105,6 +107,6 @@ export const isAway = ({ links }: PeerState, name: string): boolean => isDown(li
 /** Whether this monitor stays out of elections, because the others have a better majority without it. */
 export const isWithdrawn = ({ peers }: MonitorState): boolean => peers.mode === 'withdrawn'
 
-/** Whether this monitor is left out because of its disk. It then handles no message that might need the disk. */
+/** Whether this monitor is left out because of its disk. It then only follows the quorum, and answers no probes. */
 export const isWithdrawnForDisk = (state: MonitorState): boolean =>
   isWithdrawn(state) && state.peers.disk.status === 'withdrawn'

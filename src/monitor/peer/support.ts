@@ -53,6 +53,18 @@ export const reportsOf = (state: MonitorState): Reports<LinkReport> =>
   })
 
 /**
+ * Whether a slow monitor must stay a member, because a running peer has a version without followers. That version would stop being a
+ * copy, and its `mon ok-to-stop` counts only members, which would stall the upgrade.
+ */
+export const mustKeepSlowMember = (state: MonitorState): boolean =>
+  peerRanks(state).some((rank) => {
+    const { status, heartbeat } = linkTo(state, rank)
+    return status === 'up' && heartbeat !== undefined && heartbeat.copies === undefined
+  }) &&
+  (state.peers.slowDisks.size > 0 ||
+    reportsOf(state).some((report, rank) => report?.faults[rank] === 'commits'))
+
+/**
  * Why elections follow Ceph's rules alone; undefined if this monitor and all peers that it hears take part in the pre-vote. A peer with an
  * older monmap is ignored: it adopts this one when it probes.
  */
@@ -61,6 +73,7 @@ export const whyPreVoteIsOff = (state: MonitorState): string | undefined => {
   const reason = whyDisabled(state)
   if (reason !== undefined) return reason
   if (peers.suspendedMs !== undefined) return 'it is suspended, because the chosen offer led to no quorum'
+  if (mustKeepSlowMember(state)) return 'a monitor is slow, and not all monitors are upgraded yet'
   for (const rank of peerRanks(state)) {
     const { status, heartbeat } = linkTo(state, rank)
     if (status !== 'up' || heartbeat === undefined || heartbeat.report.monmapEpoch < monmap.epoch) continue
@@ -80,3 +93,9 @@ export const isEligible = ({ monmap }: MonitorState, rank: number): boolean =>
 /** Whether this monitor, or a peer that it hears, has put its link to `rank` on probation. */
 export const isOnProbationAnywhere = (state: MonitorState, rank: number): boolean =>
   reportsOf(state).some((report) => !['', 'down', 'refused'].includes(report?.faults[rank] ?? ''))
+
+/** Whether the link to `rank` is down here and at every peer that this monitor hears, of which there is at least one. */
+export const isDownForAll = (state: MonitorState, rank: number): boolean => {
+  const faults = reportsOf(state).flatMap((report) => report?.faults[rank] ?? [])
+  return faults.length > 1 && faults.every((fault) => fault === 'down' || fault === 'refused')
+}

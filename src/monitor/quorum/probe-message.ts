@@ -5,7 +5,7 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { sameEntries, withEntry } from '../../base/ordered.ts'
-import { isBlankIp, printAddrvec, type EntityAddrvec } from '../../codec/type/entity-addr.ts'
+import { isBlankIp, printAddrvec, sameAddrvec, type EntityAddrvec } from '../../codec/type/entity-addr.ts'
 import type { WithStoreInfo } from '../../codec/type/store-info.ts'
 import { replaceMon } from '../../map/mon-map/edit.ts'
 import { ELECTION_STRATEGY, monMapBytes } from '../../map/mon-map/mon-map.ts'
@@ -41,6 +41,7 @@ import { recordStoreInfo } from './admission/store-info.ts'
 import { hasEnoughIntact } from './admission/intact.ts'
 import { isLeftOut, leadsPlan, mayCall } from '../peer/gate.ts'
 import { isInEffect, isCephMon } from '../peer/support.ts'
+import { GRADE } from '../../pre-vote/plan.ts'
 
 /** The maximum size of `extraProbePeers`: monitors that have probed this one but are not in the monmap. */
 export const EXTRA_PROBE_PEERS_MAX = 32
@@ -140,6 +141,7 @@ const handleProbeReply = (turn: Turn<'quorum'>, connection: number, m: MMonProbe
   if (addrs === undefined || (phase !== 'probing' && phase !== 'electing')) return
   eraseRecordIfLeftBehind(turn, m)
   if (adoptNewerMap(turn, m) || learnPeer(turn, m, addrs) || phase !== 'probing') return
+  if (followProvider(turn, m, addrs)) return
   if (!mayCall(turn.state)) turn.defer({ _tag: 'PostponeJoin' })
   else if (!isBadProvider(turn, m) && startSyncIfBehind(turn, m, addrs)) return
   // Recorded again, because the monmap may have had no name for the peer until now.
@@ -207,6 +209,30 @@ const learnPeer = (turn: Turn<'quorum'>, m: MMonProbe, addrs: EntityAddrvec): bo
   if (withAddrs === withName && phase !== 'electing') return false
   turn.defer({ _tag: 'Bootstrap', reason: `learned mon.${m.name} at ${printAddrvec(addrs)}` })
   return true
+}
+
+/**
+ * Continues a follower's batch if `m` is its provider's reply (sync/follower.ts). Returns true if a store sync has begun instead, because
+ * the store is empty or the values are trimmed. A follower that a faulty link has made fall so far behind keeps its old store: it would
+ * not finish a full sync over that link either.
+ */
+const followProvider = (turn: Turn<'quorum'>, m: MMonProbe, addrs: EntityAddrvec): boolean => {
+  const {
+    sync: { follower },
+    paxos,
+    peers,
+    monmap,
+  } = turn.state
+  const last = paxos.stored.lastCommitted
+  if (follower?.awaits !== 'probe' || !sameAddrvec(addrs, follower.provider)) return false
+  if (m.quorum.size === 0 || m.paxosLastVersion < last) return false
+  if (last > 0n && last >= m.paxosFirstVersion) {
+    turn.defer({ _tag: 'Fetch' })
+    return false
+  }
+  const hasGoodLink = peers.report?.grades[rankOfAddrs(monmap, addrs)] === GRADE.good
+  const hasFetched = follower.cookie !== 0n
+  return (last === 0n || hasGoodLink || !hasFetched) && startSyncIfBehind(turn, m, addrs)
 }
 
 /** Starts a store sync and returns true if this monitor is too far behind for the leader to bring it up to date. */

@@ -6,7 +6,7 @@ import { takeConfirm, takeConfirmed } from '../lease/confirm.ts'
 import { rankOfConnection } from '../quorum/peer.ts'
 import { handleChunkRequest } from '../sync/back-pressure.ts'
 import type { Turn } from '../turn.ts'
-import { handleHeartbeat } from '../heartbeat/heartbeat.ts'
+import { handleHeartbeat } from '../heartbeat/receive.ts'
 import { handleRejected } from '../heartbeat/pre-vote.ts'
 
 /** Handles the PeerMessage in `m`. Returns false for an ordinary ping. */

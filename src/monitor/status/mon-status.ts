@@ -18,6 +18,8 @@ import { isWithdrawn } from '../peer/state.ts'
 import { linkFaultsOf } from '../peer/faults.ts'
 import { whyPreVoteIsOff } from '../peer/support.ts'
 import { describeLinkFaults } from '../../service/health/link.ts'
+import { isWorthReporting } from '../../service/health/copy.ts'
+import { copiesOf } from '../peer/copy.ts'
 
 /** Whole seconds since the quorum formed. */
 export const quorumAgeSeconds = (state: MonitorState, steadyMs: number): number =>
@@ -70,12 +72,22 @@ export const monStatusJson = (state: MonitorState, at: Instant): JsonRecord => (
   ...(state.admission.blocked && { quorum_blocked: { ...state.admission.blocked } }),
   ...(state.quorum.ranks.length > 0 && state.admission.isAbstainingMember && { catching_up: true }),
   ...(isWithdrawn(state) && { left_out: describeLinkFaults(linkFaultsOf(state)) }),
+  ...followersJson(state, at),
   ...preVoteJson(state),
   ...commitDelaysJson(state),
   monmap: monMapJson(state.monmap),
   feature_map: featureMapJson(state.features, releaseOf(state)),
   stretch_mode: state.monmap.stretchModeEnabled,
 })
+
+/** The monitors outside the quorum that follow it or lack a complete store, which may include this one. */
+const followersJson = (state: MonitorState, { steadyMs }: Instant): JsonRecord => {
+  const followers = copiesOf(state, steadyMs)
+    .filter(isWorthReporting)
+    .map(({ name, status, lagMs }) => ({ name, status, lag_ms: lagMs }))
+  const knowsQuorum = state.quorum.ranks.length > 0 || isWithdrawn(state)
+  return followers.length > 0 && knowsQuorum ? { followers } : {}
+}
 
 const preVoteJson = (state: MonitorState): JsonRecord => {
   const reason = whyPreVoteIsOff(state)

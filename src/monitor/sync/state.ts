@@ -5,6 +5,8 @@ import { eraseRange, type Op } from '../../store/transaction.ts'
 export interface SyncState {
   /** Set while this monitor syncs its store from a peer. */
   readonly requester: SyncRequester | undefined
+  /** Set from this monitor's withdrawal until its return; see follower.ts. */
+  readonly follower?: Follower | undefined
   /** The syncs that this monitor provides to peers, by cookie. */
   readonly providers: ReadonlyMap<bigint, SyncProvider>
   /** How many cookies this process has issued. */
@@ -31,10 +33,36 @@ export interface SyncRequester {
   readonly startVersion: bigint
   /** The last Paxos version of a full sync. Absent until its last chunk has arrived. */
   readonly lastVersion?: bigint
+  /** The last Paxos version that has arrived in a chunk of a full sync. */
+  readonly receivedVersion?: bigint
+  /** The `awakeMs` at which the sync began. Older recordings lack it. */
+  readonly beganMs?: number
   /** The socket to the provider is lost, and no new one is established yet. */
   readonly isDisconnected?: boolean
   /** Why the sync has failed; set during the delay before the next attempt. */
   readonly failure?: string
+}
+
+/** A monitor that is left out, and fetches the quorum's values. Times are `steadyMs`. */
+export interface Follower {
+  /** The reply that it waits for, since when, and for how long. `nothing` is the pause between two batches. */
+  readonly awaits: 'nothing' | 'probe' | 'cookie' | 'chunk'
+  readonly sinceMs: number
+  readonly timeoutMs: number
+  /** The first write after its last request. That request leaves only when the earlier writes are on disk. */
+  readonly nextWrite: number
+  readonly provider: EntityAddrvec
+  readonly cookie: bigint
+  /** When it last received values, or began to follow. */
+  readonly progressMs: number
+  /** When it last asked for a chunk that ended with the provider's last version. */
+  readonly currentMs?: number
+  /** Its last write of a batch so large that its duration says nothing about the disk. */
+  readonly bulkWrite?: number
+  /** Once it has `version`, it has every write that was acknowledged before `ms`. `confirmedMs` is the last such time. */
+  readonly target?:
+    { readonly version: number; readonly ms: number; readonly monmapEpoch: number } | undefined
+  readonly confirmedMs?: number
 }
 
 export interface SyncProvider {

@@ -46,6 +46,7 @@ import { dispatchMessages } from '../message-handler.ts'
 import type { MMonHealthChecks } from '../../message/mon-health-checks.ts'
 import { earliestNow } from '../time.ts'
 import { linkHealth } from './link.ts'
+import { incompleteStoreHealth, withLags } from './copy.ts'
 
 const readHealthKey = <A>(context: Context, key: string, decode: (r: Reader) => A, fallback: A): A => {
   const bytes = context.store.get('health', key)
@@ -132,14 +133,23 @@ const refreshChecks = (context: Context, pendings: ServicePendings): UpdateResul
   const { versions } = pending
   const netsplits = updateNetsplits(context, pending.netsplits)
   const incompleteSinceMs = updateIncompleteSince(context, pending.incompleteSinceMs)
+  const { slowDisks } = context
+  const copies = context.copies?.() ?? []
   const leaderChecks = new Map([
     ...oldVersionHealth(context, versions),
     ...filestoreHealth(context, versions.filestores),
     ...leaderHealth(context, incompleteSinceMs),
     ...splitHealth(context),
     ...historyHealth(context),
-    ...slowDiskHealth(context.slowDisks),
-    ...linkHealth(context.linkFaults()),
+    ...withLags(
+      slowDiskHealth(slowDisks),
+      copies.filter(({ name }) => slowDisks.has(name)),
+    ),
+    ...withLags(
+      linkHealth(context.linkFaults()),
+      copies.filter(({ name }) => !slowDisks.has(name)),
+    ),
+    ...incompleteStoreHealth(copies),
     ...movedHealth(context, pendings),
     ...vaultHealth(context),
     ...checkUntrimmedMaps(context, osdmap.leaderState),

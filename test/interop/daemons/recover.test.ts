@@ -77,7 +77,7 @@ describe('monclave recover with one of three monitors', () => {
   it('raises an alarm when the lost monitors return as a quorum of their own', async () => {
     cluster.kill('c')
     for (const name of ['a', 'b']) cluster.start(name)
-    // Monitors whose quorum is younger than 15 s are still booting, and exit when they hear of their removal.
+    // Monitors that started less than 15 s ago are still booting, and exit when they hear of their removal.
     const status = (): string =>
       cluster.ceph(['--admin-daemon', cluster.adminSocket('a'), 'mon_status']).stdout
     await sleep(15_000)

@@ -25,6 +25,13 @@ describe("the pre-vote's state graph", function () {
   for (const [title, bounds] of Object.entries({
     'broken links': BROKEN,
     'faulty links that change, and a disallowed leader': CHANGING,
+    'two sites and a tiebreaker': { ...CHANGING, maxChanges: 1, sites: [[0], [1]] },
+    'two sites, a tiebreaker and broken links @nightly': {
+      ...BROKEN,
+      disallowed: [2],
+      sites: [[0], [1]],
+      grades: [GRADE.down, GRADE.faulty, GRADE.good],
+    },
     'recovering links @nightly': {
       ...BROKEN,
       disallowed: [1, 2],

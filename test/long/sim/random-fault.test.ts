@@ -48,6 +48,7 @@ const WORLDS: Readonly<Record<WorldKind, Runs>> = {
     reaches: ['abstention leaves no quorum', 'a name is reused', 'a provider begins its own sync'],
   },
   lasting: { seeds: 1, reaches: ['a monitor is left out', 'a better majority ends a quorum'] },
+  second: { seeds: 1, reaches: ['a monitor withdraws for its disk'] },
   procedures: { seeds: 1, reaches: ['an injected monmap is stored'] },
   fork: { seeds: 2, reaches: ['a peer has other values', 'a peer has a foreign monmap'] },
 }

@@ -27,8 +27,8 @@ describe('make check', () => {
     const failing = manifest.models.filter(({ name, expect }) => name in MUST_FAIL && expect !== 'ok')
     const others = (models: readonly { readonly name: string }[]): readonly string[] =>
       specificationsOf(manifest.models).filter((name) => !specificationsOf(models).includes(name))
-    assert.deepEqual(others(holding), ['MonMembership', 'MonRecover', 'MonRestore'])
-    assert.deepEqual(others(failing), ['MonRecover', 'MonRestore'])
+    assert.deepEqual(others(holding), ['MonFollow', 'MonMembership', 'MonRecover', 'MonRestore'])
+    assert.deepEqual(others(failing), ['MonFollow', 'MonRecover', 'MonRestore'])
   })
 
   it('runs each check of its table once', () => {

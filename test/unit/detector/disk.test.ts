@@ -3,6 +3,8 @@ import type { Situation } from '../../../src/detector/allowance.ts'
 import {
   afterDiskRound,
   afterSlowSync,
+  afterSync,
+  explainsLateness,
   type Disk,
   type DiskRound,
   FAST_DISK,
@@ -65,4 +67,22 @@ describe('a disk', () => {
     it(`that ${what} is ${expected}`, () => {
       assert.equal(diskAfter(run), expected)
     })
+
+  for (const [period, returns] of [
+    [20, true],
+    [6, true],
+    [4, false],
+  ] as const)
+    it(`that is late in one round of ${period} ${returns ? 'ends' : 'does not end'} its longest probation`, () => {
+      let disk: Disk = { ...BLAMED, probation: { cause: 'disk', relapses: 9, sinceMs: 0 } }
+      const round = { oldest: undefined, limitMs: 85, mayLeave: true, isWithdrawn: true }
+      for (let i = 1; i <= 100; i++)
+        disk = afterDiskRound(situation(i * ROUND_MS), afterSync(disk, i % period === 0 ? 200 : 40), round)
+      assert.equal(disk.status, returns ? 'well' : 'withdrawn')
+    })
+
+  it('explains late commits if several recent syncs were late, although the last one was not', () => {
+    assert.ok(explainsLateness([200, 20, 200, 20].reduce(afterSync, FAST_DISK), 85))
+    assert.ok(!explainsLateness([200, 20, 20, 20].reduce(afterSync, FAST_DISK), 85))
+  })
 })

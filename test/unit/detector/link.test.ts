@@ -25,7 +25,7 @@ const announcing = (slackMs: number): Partial<Link> => ({
   heartbeat: { startedMs: 0, sentMs: 0, echoMs: 0, heldMs: 0, slackMs },
 })
 
-/** The table of docs/leases.md, with the values on both sides of each limit. */
+/** The table of src/detector/README.md, with the values on both sides of each limit. */
 const TIMEOUTS: readonly (readonly [string, Partial<Situation>, Partial<Link>, ms: number])[] = [
   ['by default', {}, {}, 1000],
   ['with monclave_silence = 0.1', { silenceMs: 100 }, {}, 400],
@@ -55,10 +55,11 @@ interface Peer {
   readonly transitMs: (round: number) => number | undefined
   readonly startedMs?: (round: number) => number
   readonly slackMs?: number
+  readonly isReconnecting?: boolean
 }
 
 /** The status and the probation of a link after twelve seconds. */
-const linkAfter = ({ transitMs, startedMs = () => 0, slackMs = 0 }: Peer): string => {
+const linkAfter = ({ transitMs, startedMs = () => 0, slackMs = 0, isReconnecting = false }: Peer): string => {
   let link: Link = NEW_LINK
   let nowMs = 0
   for (let round = 0; round < 60; round++) {
@@ -68,7 +69,13 @@ const linkAfter = ({ transitMs, startedMs = () => 0, slackMs = 0 }: Peer): strin
     if (link.status !== 'down') link = afterRound(at, link, false)
     if (ms === undefined) continue
     const heartbeat = { startedMs: startedMs(round), sentMs, echoMs: sentMs - ms, heldMs: 0, slackMs }
-    link = afterHeartbeat(at, link, { heartbeat, steadyMs: nowMs, hasFaultyEnd: false, drift: 0.01 })
+    link = afterHeartbeat(at, link, {
+      heartbeat,
+      steadyMs: nowMs,
+      hasFaultyEnd: false,
+      drift: 0.01,
+      isReconnecting,
+    })
   }
   const cause = probationOf(situation(nowMs), link)?.cause
   assert.equal(
@@ -103,6 +110,7 @@ const LINKS: readonly (readonly [string, Peer, string])[] = [
   ],
   ['delays a quarter of the heartbeats', LOSSY, 'delays'],
   ['delays them while the peer is busy', { ...LOSSY, slackMs: 400 }, 'up'],
+  ['delays them while ranks change', { ...LOSSY, isReconnecting: true }, 'up'],
   ['delays them by less than 100 ms', { transitMs: (round) => (round % 2) * 90 }, 'up'],
   ['delays a single heartbeat by 0.9 s', { transitMs: (round) => (round === 30 ? 900 : 1) }, 'up'],
   ['has become 140 ms longer', { transitMs: (round) => (round < 10 ? 1 : 71) }, 'delays'],
@@ -129,6 +137,7 @@ const LOSSES: readonly (readonly [
   ['2 % for ten minutes', 3000, { sent: 50 }, false],
   ['a hundred segments in one burst', 1, { sent: 200, lost: 100 }, false],
   ['a tenth to a peer without D-SACK', 100, { hasDsack: false }, false],
+  ['one segment in use on probation', 1, flapping(1), true],
   ['a tenth during overload', 100, { isOverloaded: true }, false],
   ['a tenth during an outage', 100, { silentRounds: 3 }, false],
 ]
@@ -141,4 +150,14 @@ describe('the retransmission', () => {
         link = afterLoss(situation(round * ROUND_MS, changes), link, { ...A_TENTH, ...changes })
       assert.equal(probationOf(situation(rounds * ROUND_MS), link)?.cause, isFault ? 'losses' : undefined)
     })
+
+  it('of one segment does not prolong the probation of a monitor that is left out', () => {
+    const link: Link = {
+      ...NEW_LINK,
+      status: 'up',
+      probations: [{ cause: 'losses', relapses: 0, sinceMs: 0 }],
+    }
+    const { probations } = afterLoss(situation(20_000), link, { ...A_TENTH, isAvoided: true })
+    assert.deepEqual(probations, link.probations)
+  })
 })

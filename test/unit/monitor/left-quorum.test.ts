@@ -57,8 +57,8 @@ describe('the survivor of three monitors', () => {
       assert.equal(verdictOf(index).refusal, 'none')
     })
 
-    it(`needs confirmation if it had withdrawn as a ${role} because of its disk`, () => {
-      quorum.mon(index).disk.syncMs = 3000
+    it(`needs confirmation if it had withdrawn as a ${role} because its disk hung`, () => {
+      quorum.mon(index).disk.syncMs = Infinity
       assert.equal(quorum.ask(1, { prefix: 'config-key set', key: 'k', val: 'v' }).code, 0)
       assert.ok(isWithdrawn(quorum.mon(index).state))
       quorum.wait(20_000)

@@ -61,8 +61,8 @@ export class StoreRules implements Watcher {
     const { paxos, sync } = mon.state
     for (const effect of effects)
       if (effect._tag === 'Send' && effect.message._tag === 'MMonSync') this.checkReply(mon, effect.message)
-    const wasCopying = before.sync.requester !== undefined
     const isNewer = paxos.stored.lastCommitted !== before.paxos.stored.lastCommitted
+    const wasCopying = before.sync.requester !== undefined || (isNewer && before.sync.follower !== undefined)
     if (before.election.mode === 'down' || (wasCopying && (isNewer || sync.requester === undefined)))
       this.check(mon)
     if (wasCopying)

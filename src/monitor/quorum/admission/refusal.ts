@@ -101,21 +101,23 @@ const findDifference = (
 /**
  * Whether an operator has removed this monitor, by giving one of its peers a monmap without it. That peer need not have had all values,
  * so its history may differ. Like Ceph's monitor, this one obeys when it boots. Ceph's election would have waited for the peer's reply,
- * so a quorum that has just formed does not count. A process that has known the peer before was not lost, and obeys only without a quorum.
+ * so a quorum that has formed in the first seconds of this process does not count. An older process, or one that has known the peer
+ * before, obeys only if it finds no quorum.
  *
  * Source: `IsRemoved` in spec/MonMembership.tla; ceph src/mon/Monitor.cc handle_probe_reply.
  */
 const isRemovedBy = (turn: Turn, m: Checked, { wasAdmitted }: RefusedPeer): boolean => {
   const { state, steadyMs } = turn
-  const { monmap, hasEverJoined, hasProbeTimedOut, quorum, config } = state
+  const { monmap, hasEverJoined, hasProbeTimedOut, config } = state
   const peerMap = monmapOf(turn, m)
-  const isBooting = quorum.ranks.length === 0 || isRecent(quorum.sinceMs, steadyMs, config.options)
+  const hasHadQuorum = state.quorum.ranks.length > 0 || state.exitedQuorumMs > 0
+  const isBooting = !hasHadQuorum || isRecent(config.startedMs, steadyMs, config.options)
   return (
     hasEverJoined &&
     (m.storeInfo?.history.injectedEpoch ?? 0) > monmap.epoch &&
     peerMap !== undefined &&
     !listsThisMonitor(state, peerMap) &&
-    (wasAdmitted === true ? hasProbeTimedOut : isBooting)
+    (hasProbeTimedOut || (isBooting && wasAdmitted !== true))
   )
 }
 
@@ -149,6 +151,15 @@ export const refuseIfDifferent = (turn: Turn<'quorum'>, connection: number, m: C
   const peer = { name, addrs, difference, heardMs: turn.steadyMs, isInQuorum, wasAdmitted }
   if (before === undefined) turn.log(0, describeRefusal(peer))
   if (member !== undefined && isRemovedBy(turn, m, peer)) {
+    // The peer may only have a probe from before this monitor's last commits, and must record them (service/health/split.ts).
+    if (difference === 'values')
+      turn.emit({
+        _tag: 'SendToMon',
+        addrs,
+        message: probeMessage(turn, PROBE_OP.PROBE),
+        tid: 0n,
+        overtakes: true,
+      })
     exitAsRemoved(turn)
     return true
   }

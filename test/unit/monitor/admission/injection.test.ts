@@ -125,6 +125,35 @@ describe('a survivor with an injected monmap', () => {
     for (const index of [A, B]) assert.match(healthAt(quorum, index), /MON_HISTORY_DIFFERS/)
   })
 
+  for (const [what, runMs, isUp] of [
+    ['exits', 0, false],
+    ['continues after an election', 20_000, true],
+  ] as const)
+    it(`reports a second quorum that ${what}, until the operator clears that`, () => {
+      const quorum = written(3)
+      allowForks(quorum)
+      for (const index of [B, C]) quorum.crash(index)
+      quorum.start(A, injectedAt(quorum, A, { a: A }))
+      form(quorum, A).partition(A)
+      write(form(quorum, B, C), B, 'new')
+      quorum.wait(runMs)
+      quorum.crash(C)
+      form(quorum, B, C).heal()
+      quorum.wait(1000)
+      assert.equal(
+        quorum.waitFor(() => !quorum.mon(B).up, 1000),
+        !isUp,
+      )
+      for (const index of [B, C]) quorum.crash(index)
+      quorum.wait(6000)
+      quorum.crash(A)
+      form(quorum, A).wait(20_000)
+      assert.match(healthAt(quorum, A), /MON_SPLIT: two quorums.*\n.*config-key rm monclave\/split\/[bc]/)
+      for (const name of ['b', 'c']) quorum.ask(A, { prefix: 'config-key rm', key: `monclave/split/${name}` })
+      quorum.wait(6000)
+      assert.doesNotMatch(healthAt(quorum, A), /MON_SPLIT/)
+    })
+
   it('does not end the quorum of monitors that have kept running, also through an election', () => {
     const quorum = written(5)
     allowForks(quorum)

@@ -1,0 +1,177 @@
+/**
+ * A lasting fault that Ceph tolerates, and then a second failure or an operator's step. The cluster must be no worse off than with Ceph's
+ * monitors, whose quorum would have kept the faulty one. The rules, by the names in their messages:
+ *
+ * - `StaysACopy`: the faulty monitor never empties its store, unless it was down or its disk hung.
+ * - `SyncFinishes`: in that case, it empties its store only once.
+ * - `BecomesCurrent`: each running monitor gets every committed value.
+ * - `SitesAreServed`: in stretch mode, each site with a running monitor has one in the quorum.
+ * - `RestartsAreAllowed`: `mon ok-to-stop` allows each restart of a rolling upgrade.
+ * - `NoOutage`: after one more monitor has stopped, a write succeeds.
+ * - `Returns`: a monitor whose disk is fast most of the time is a member again after each episode.
+ */
+import assert from 'node:assert/strict'
+import { isWithdrawn } from '../../src/monitor/peer/state.ts'
+import type { FaultRun } from './fault-run.ts'
+import { applyFault, type LastingFault } from './lasting-fault.ts'
+import { siteOf } from './stretch-setup.ts'
+import type { Monitor } from './system/monitor.ts'
+
+/** The time that each rule allows. Over a lossy link, TCP's retransmissions can take many seconds. */
+const PATIENCE_MS = { slowDisk: 10_000, lossy: 90_000 }
+const WRITE_PAUSE_MS = 300
+const EPISODES = { count: 5, slowMs: 10_000, fastMs: 50_000 }
+
+interface Scene {
+  readonly run: FaultRun
+  readonly victim: Monitor
+  readonly fault: LastingFault & { readonly kind: keyof typeof PATIENCE_MS }
+}
+
+const versionOf = ({ disk }: Monitor): bigint => disk.current.u64('paxos', 'last_committed')
+const isMember = ({ up, state }: Monitor): boolean => up && state.quorum.ranks.length > 0
+const healthyOf = ({ run, victim }: Scene): readonly Monitor[] =>
+  run.members.filter((mon) => mon.up && mon !== victim)
+
+/** Writes a few times a second until `holds`, but no longer than `ms`; returns whether it holds. */
+const writeUntil = async ({ run }: Scene, holds: () => boolean, ms: number): Promise<boolean> => {
+  for (const endMs = run.cluster.now + ms; !holds() && run.cluster.now < endMs;) {
+    await run.write(1)
+    await run.cluster.wait(WRITE_PAUSE_MS)
+  }
+  return holds()
+}
+
+const writeFor = (scene: Scene, ms: number): Promise<boolean> => writeUntil(scene, () => false, ms)
+
+const demand = async (scene: Scene, rule: string, holds: () => boolean): Promise<void> =>
+  assert.ok(
+    await writeUntil(scene, holds, PATIENCE_MS[scene.fault.kind]),
+    `${rule} is violated under ${JSON.stringify(scene.fault)}`,
+  )
+
+/** Checks the rules that hold after every event. */
+const demandService = async (scene: Scene): Promise<void> => {
+  const { run } = scene
+  await run.cluster.wait(WRITE_PAUSE_MS)
+  await run.pass(1)
+  const { length } = run.acknowledged
+  await demand(scene, 'NoOutage', () => run.acknowledged.length > length)
+  const running = run.members.filter(({ up }) => up)
+  const newest = running.map(versionOf).reduce((a, b) => (a > b ? a : b))
+  await demand(scene, 'BecomesCurrent', () =>
+    running.every((mon) => versionOf(mon) >= newest && mon.state.sync.requester === undefined),
+  )
+  const isServed = (mon: Monitor): boolean =>
+    siteOf(mon.state) === undefined ||
+    running.some((other) => isMember(other) && siteOf(other.state) === siteOf(mon.state))
+  await demand(scene, 'SitesAreServed', () => running.every(isServed))
+}
+
+const stop = async ({ run }: Scene, mon: Monitor): Promise<void> => {
+  mon.shutdown()
+  await run.cluster.until(() => !mon.up)
+}
+
+const awaitConsent = async (scene: Scene, { name }: Monitor): Promise<void> => {
+  const { cluster, random } = scene.run
+  for (const endMs = cluster.now + PATIENCE_MS[scene.fault.kind]; ; await writeFor(scene, 500)) {
+    const { result, text } = await cluster.ask(random.pick(healthyOf(scene)), {
+      prefix: 'mon ok-to-stop',
+      ids: [name],
+    })
+    if (result === 0) return
+    assert.ok(cluster.now < endMs, `RestartsAreAllowed is violated: ${text}`)
+  }
+}
+
+/** Each returns how often the victim may have emptied its store. */
+const EVENTS = {
+  /** In stretch mode, the lost monitor is the other one at the victim's site, if there is one. */
+  peerIsLost: async (scene) => {
+    const { run, victim } = scene
+    const peers = run.random.shuffled(healthyOf(scene))
+    const peer = peers.find(({ state }) => siteOf(state) === siteOf(victim.state)) ?? run.random.pick(peers)
+    if (run.random.chance(0.5)) peer.crash()
+    else await stop(scene, peer)
+    await demandService(scene)
+    await writeFor(scene, 6000)
+    return 0
+  },
+
+  rollingRestart: async (scene) => {
+    const { run } = scene
+    for (const mon of run.random.shuffled(run.members)) {
+      await awaitConsent(scene, mon)
+      await stop(scene, mon)
+      await demandService(scene)
+      run.start(mon)
+      await demandService(scene)
+      await writeFor(scene, run.random.pick([1000, 6000]))
+    }
+    return Infinity
+  },
+
+  /** The victim's disk hangs until its values are trimmed. It is then needed for a moment, while a peer restarts. */
+  restartDuringSync: async (scene) => {
+    const { run, victim } = scene
+    const peer = run.random.pick(healthyOf(scene))
+    const { syncMs } = victim.disk
+    victim.disk.syncMs = Infinity
+    await writeUntil(scene, () => peer.state.paxos.stored.firstCommitted > versionOf(victim) + 20n, 90_000)
+    await stop(scene, peer)
+    await run.cluster.wait(1000)
+    victim.disk.syncMs = syncMs
+    await run.cluster.waitFor(() => victim.state.phase === 'synchronizing', 5000)
+    run.start(peer)
+    await writeUntil(scene, () => victim.state.phase !== 'synchronizing', 60_000)
+    return 1
+  },
+
+  episodes: async (scene) => {
+    const { run, victim } = scene
+    const { syncMs } = victim.disk
+    for (let i = 0; i < EPISODES.count; i++) {
+      victim.disk.syncMs = 0
+      await run.cluster.wait(EPISODES.fastMs)
+      assert.ok(isMember(victim), `Returns is violated after episode ${i + 1} of mon.${victim.name}`)
+      victim.disk.syncMs = syncMs
+      await writeFor(scene, EPISODES.slowMs)
+    }
+    return 0
+  },
+} satisfies Record<string, (scene: Scene) => Promise<number>>
+
+/** Gives `victim`, a member of a whole quorum, a lasting fault, and draws the second event. The fault remains. */
+export const secondEvent = async (run: FaultRun, victim: Monitor): Promise<void> => {
+  const { cluster, random } = run
+  const event = random.pick([
+    'peerIsLost',
+    'peerIsLost',
+    'rollingRestart',
+    'restartDuringSync',
+    'episodes',
+  ] as const)
+  const fault: Scene['fault'] =
+    (event === 'peerIsLost' || event === 'rollingRestart') && random.chance(0.3)
+      ? { kind: 'lossy', mon: victim.index, share: 0.1 }
+      : { kind: 'slowDisk', mon: victim.index, ms: random.pick([120, 150, 300]) }
+  const scene = { run, victim, fault }
+  let fullSyncs = 0
+  run.watch({
+    stepped: (mon, before) => {
+      if (mon === victim && mon.state.sync.requester?.full === true && before.sync.requester === undefined)
+        fullSyncs++
+    },
+  })
+  cluster.note(`lasting: ${JSON.stringify(fault)}, and then ${event}`)
+  applyFault(cluster, fault, 0)
+  await writeUntil(scene, () => isWithdrawn(victim.state), 12_000)
+  await run.write(2000)
+  const allowed = await EVENTS[event](scene)
+  await demandService(scene)
+  assert.ok(
+    fullSyncs <= allowed,
+    `${allowed === 0 ? 'StaysACopy' : 'SyncFinishes'} is violated: mon.${victim.name} has emptied its store ${fullSyncs} times`,
+  )
+}

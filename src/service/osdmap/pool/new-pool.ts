@@ -218,6 +218,8 @@ export const resolvePgCounts = (context: Context, args: NewPoolRequest): PlanRes
     : (checkCrimson(context, args) ?? E.right({ pgNum, pgpNum }))
 }
 
+// Differs (accepts): `osd pool create` ignores the field `crimson`, which Ceph reads although its signature lacks it. Set
+// osd_pool_default_crimson instead.
 const isCrimson = ({ options, release }: Context): boolean =>
   release >= RELEASE.reef && options.bool('osd_pool_default_crimson')
 

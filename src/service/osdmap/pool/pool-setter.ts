@@ -105,13 +105,14 @@ const optionOf = (pool: Pool, name: string): number => {
   return option?.type === 'int' ? Number(option.value) : 0
 }
 
+const PG_NUM_IS_FIXED = refuse(
+  ERRNO.EPERM,
+  'pool pg_num change is disabled; you must unset nopgchange flag for the pool first',
+)
+
 // Sets pg_num_target, towards which the manager moves pg_num. pgp_num_target changes too if both targets were equal.
 const setPgNum: PoolSetter = (pool, input) => {
-  if (hasFlag(pool, POOL_FLAG.NOPGCHANGE))
-    return refuse(
-      ERRNO.EPERM,
-      'pool pg_num change is disabled; you must unset nopgchange flag for the pool first',
-    )
+  if (hasFlag(pool, POOL_FLAG.NOPGCHANGE)) return PG_NUM_IS_FIXED
   return withInteger(input, (n) => {
     if (n === pool.pgNumTarget) return E.right(pool)
     const max = maxPoolPgNum(input)
@@ -142,6 +143,7 @@ const setPgNum: PoolSetter = (pool, input) => {
 // that PG must first become ready to merge.
 const setPgNumActual: PoolSetter = (pool, input) =>
   withInteger(input, (n) => {
+    if (hasFlag(pool, POOL_FLAG.CRIMSON)) return PG_NUM_IS_FIXED
     if (n === pool.pgNum) return E.right(pool)
     const max = maxPoolPgNum(input)
     if (n < 0 || n > max) return pgNumRangeError(max)

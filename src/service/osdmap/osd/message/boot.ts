@@ -90,7 +90,7 @@ const bootRefusalOf = (
 ): string | undefined => {
   const reason = whyDisallowed(release, map, osdFeatures) ?? whyTooOld(map, metadata)
   if (reason !== undefined) return `disallowing boot of OSD ${osdLabel} ${reason}`
-  if (metadata.get('osd_type') === 'crimson') return CRIMSON_REFUSAL
+  if (metadata.get('osd_type') === 'crimson' && map.allowCrimson !== true) return CRIMSON_REFUSAL
   const mayHaveData = (map.osds[superblock.whoami] ?? NO_OSD).info.upFrom > 0
   const tooNewRelease = findTooNewRelease(
     mayHaveData ? fittingRelease(release, map) : release,

@@ -16,6 +16,7 @@ export const MUST_HOLD = {
   'MonRead-lost': 'Reads without a lease: the leader is cut off',
   MonSync: 'A monitor syncs its store',
   'MonRequest-contract': 'A repeated request takes effect once',
+  MonNvmeof: 'NVMe-oF: one gateway writes for an ANA group',
 }
 
 export const MUST_FAIL = {
@@ -28,6 +29,7 @@ export const MUST_FAIL = {
   'MonMembership-mutant-AbstainerCounts': 'Membership: a recreated monitor votes at once',
   'MonSync-mutant-NotMarked': 'Store sync: an unfinished sync is not marked',
   'MonRequest-mutant-PendingIgnored': 'Requests: a pending write is not recognized',
+  'MonNvmeof-mutant-NoExclude': 'NVMe-oF: a failback ignores a silent gateway',
 }
 
 const checkModel = async (name: string): Promise<CheckResult> => {

@@ -41,6 +41,7 @@ import { initialReadWorld, readMoves, readSpecText, readText } from '../lease/re
 import { constantsOf } from './file.ts'
 import { MEMBERSHIP } from './membership.ts'
 import { actionOf, type Adapter, replayStates } from './replay.ts'
+import { NVMEOF } from './nvmeof.ts'
 import { RECOVER } from './recover.ts'
 import { REQUEST } from './request.ts'
 import { RESTORE } from './restore.ts'
@@ -278,4 +279,5 @@ export const ADAPTERS: Readonly<Record<string, Adapter>> = {
   'MCMonRequest.tla': REQUEST,
   'MCMonRecover.tla': RECOVER,
   'MCMonRestore.tla': RESTORE,
+  'MCMonNvmeof.tla': NVMEOF,
 }

@@ -5,6 +5,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { format, resolveConfig } from 'prettier'
 import { ELECTION_MODELS, electionGraph } from '../election/graph.ts'
 import type { TextGraph } from '../graph/graph.ts'
+import { NVMEOF_MODELS, nvmeofGraph, roleTransitions } from '../nvmeof/graph.ts'
 import { PAXOS_MODELS, paxosGraph } from '../paxos/graph.ts'
 import {
   electionModeTransitions,
@@ -22,7 +23,13 @@ interface Transition {
   readonly to: string
 }
 
-const DIRECTORIES = { Election: 'election', Paxos: 'paxos', PreVote: 'pre-vote', Phase: 'monitor/quorum' }
+const DIRECTORIES = {
+  Election: 'election',
+  Paxos: 'paxos',
+  PreVote: 'pre-vote',
+  Phase: 'monitor/quorum',
+  Nvmeof: 'service/nvmeofgw',
+}
 
 interface Chart {
   readonly name: keyof typeof DIRECTORIES
@@ -165,7 +172,7 @@ ${undrawn.length === 0 ? '' : `Not drawn, because nearly every mode has these tr
 const PAGE = `# Statecharts
 
 \`make generate\` writes this page from the state graphs of TLC, the TLA+ model checker. Each box is a _mode_: the election, Paxos or pre-vote
-state of one monitor, or its phase. An event inside a box can occur without changing the mode. A Paxos timeout that causes an election is also shown
+state of one monitor, its phase, or the role of an NVMe-oF gateway in one ANA group. An event inside a box can occur without changing the mode. A Paxos timeout that causes an election is also shown
 inside its box, because it is the following \`Restart\` that changes the mode.
 [verification.md](../verification.md#the-specifications-generate-the-statecharts) explains how the code uses the same transitions.
 `
@@ -188,6 +195,12 @@ export const generateChartFiles = async (): Promise<ReadonlyMap<string, string>>
       await collectTransitions(PRE_VOTE_MODELS, preVoteGraph, preVoteModeTransitions),
     ),
     createChart('Phase', 'probing', ['Shutdown'], phaseTransitions(election)),
+    createChart(
+      'Nvmeof',
+      'standby',
+      [],
+      await collectTransitions(NVMEOF_MODELS, nvmeofGraph, roleTransitions),
+    ),
   ]
   const files = new Map(
     charts.map((chart) => [`src/${DIRECTORIES[chart.name]}/transitions.ts`, generateSource(chart)]),

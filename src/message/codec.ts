@@ -23,6 +23,8 @@ export interface MessageCodec<M extends { readonly _tag: string }> {
   readonly compat: number
   /** The oldest version that can be decoded. */
   readonly oldest: number
+  /** The version that is written, for a message whose meaning depends on its version. */
+  readonly versionOf?: (message: M) => number
   readonly priority: number
   readonly decode: (r: Reader, envelope: Envelope) => M
   /** Writes the front segment. */

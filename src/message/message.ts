@@ -53,13 +53,14 @@ export const decodeMessage = (raw: RawMessage): E.Either<DecodeError, Message> =
 export const encodeMessage = (message: Message, { tid }: { readonly tid: bigint }): RawMessage => {
   if (message._tag === 'UnknownMessage') return { ...message.raw, seq: 0n, tid }
   const codec = expectDefined(BY_NAME.get(message._tag), `a codec of ${message._tag}`)
+  const version = codec.versionOf?.(message) ?? codec.version
   return {
     seq: 0n,
     tid,
     type: codec.type,
     priority: codec.priority,
-    version: codec.version,
-    compat: codec.compat,
+    version,
+    compat: Math.min(codec.compat, version),
     front: toBytes((w) => codec.encode(w, message)),
     middle: EMPTY_MIDDLE,
     data: codec.data(message),

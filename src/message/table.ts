@@ -38,6 +38,8 @@ import { MMonSubscribeAck } from './mon-subscribe-ack.ts'
 import { MMonSubscribe } from './mon-subscribe.ts'
 import { MMonSync } from './mon-sync.ts'
 import { MMonUsedPendingKeys } from './mon-used-pending-keys.ts'
+import { MNVMeofGwBeacon } from './nvmeof-gw-beacon.ts'
+import { MNVMeofGwMap } from './nvmeof-gw-map.ts'
 import { MOSDAlive } from './osd-alive.ts'
 import { MOSDBeacon } from './osd-beacon.ts'
 import { MOSDBoot } from './osd-boot.ts'
@@ -129,4 +131,6 @@ export const MESSAGE_TABLE = [
   MMgrCommand,
   MMgrCommandReply,
   MMgrUpdate,
+  MNVMeofGwMap,
+  MNVMeofGwBeacon,
 ] as const

@@ -11,6 +11,7 @@
 import { invariant, expectDefined } from '../base/assert.ts'
 import type { Reader } from '../codec/reader.ts'
 import type { Writer } from '../codec/writer.ts'
+import { withGatewayGroups } from './older-gateway-map.ts'
 import { migrateField } from './older-names.ts'
 import { withSender } from './older-session.ts'
 import { redactInTransaction, isTransaction } from './redact.ts'
@@ -203,7 +204,11 @@ export const readValue = (r: Reader, make = makeKind): unknown => {
     else if (tag === TAG.object) {
       const names = nameLists[r.u32()] ?? []
       const parts = pop(names.length)
-      push(withSender(Object.fromEntries(names.map((name, i) => migrateField(name, parts[i])))))
+      push(
+        withGatewayGroups(
+          withSender(Object.fromEntries(names.map((name, i) => migrateField(name, parts[i])))),
+        ),
+      )
     } else stack.push(readPrimitive(r, tag))
   if (stack.length !== 1) r.bad(`${stack.length} values instead of one`)
   return stack[0]

@@ -78,6 +78,8 @@ const RULES = {
   MMDSLoadTargets: FROM_MDS,
   MMgrBeacon: { from: 'mgr', needs: need('mgr', 'x'), service: 'mgr' },
   MMonMgrReport: { from: 'mgr', needs: need('mgr', 'x'), service: 'mgrstat' },
+  // nvmeofgw/report.ts also requires the capability to blocklist.
+  MNVMeofGwBeacon: { from: 'anybody', needs: READ_MON, service: 'nvmeofgw' },
 
   MMgrConfigure: FROM_ACTIVE_MGR,
   MMgrCommandReply: FROM_ACTIVE_MGR,

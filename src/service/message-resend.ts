@@ -49,6 +49,7 @@ const RESEND_RULES: { readonly [T in ReceivedTag]: ResendRule } = {
   MMDSBeacon: resentOn('timer', 'src/mds/Beacon.cc Beacon::init'),
   MMDSLoadTargets: resentOn('timer', 'src/mds/MDSRank.cc MDSRank::update_targets'),
   MRemoveSnaps: resentOn('map', 'src/mds/MDSRank.cc MDSRankDispatcher::handle_osd_map'),
+  MNVMeofGwBeacon: resentOn('timer', 'src/nvmeof/NVMeofGwMonitorClient.cc NVMeofGwMonitorClient::tick'),
   MMgrBeacon: resentOn('timer', 'src/mgr/MgrStandby.cc MgrStandby::tick'),
   MMonMgrReport: resentOn('timer', 'src/mgr/DaemonServer.cc DaemonServer::tick'),
   MMgrConfigure: resentOn('session', 'src/mgr/DaemonServer.cc DaemonServer::handle_open'),

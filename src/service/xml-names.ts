@@ -138,6 +138,7 @@ const ITEMS = parseNameTable(`
   mds/* → mds
   mds_metadata → mds
   mgr/* → mgr
+  Created Gateways:, Created listeners/* → stat
   mgr_metadata → mgr
   mon/* → mon
   mon_metadata, mons → mon

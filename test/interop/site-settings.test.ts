@@ -1,6 +1,5 @@
 /** Configurations of existing clusters that a monitor encounters when it replaces one of Ceph's. */
 import assert from 'node:assert/strict'
-import { spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 import { rmSync } from 'node:fs'
 import { connect } from 'node:net'
@@ -81,23 +80,4 @@ describe('a monitor in an existing configuration', () => {
     await session.close()
     assert.ok(beforeLogin.closed)
   })
-
-  for (const release of releases.filter(({ version }) => version.startsWith('20.')))
-    it(`refuses a data directory of ${release.version} with NVMe-oF gateways, and loses none`, () => {
-      cluster = startQuorum(
-        port,
-        [release.programs],
-        ['paxos propose interval = 0'],
-        'v2',
-        monmapMaker(release),
-      )
-      ceph('nvme-gw', 'create', 'one', 'pool', 'group')
-      cluster.kill('a')
-      const [program, args] = cluster.program('a', 'ours')
-      const refused = spawnSync(program, [...args, '-d'], { encoding: 'utf8', timeout: 30_000 })
-      assert.equal(refused.status, 1)
-      assert.match(refused.stderr, /the cluster has NVMe-oF gateways/)
-      cluster.start('a')
-      assert.match(ceph('nvme-gw', 'show', 'pool', 'group'), /"gw-id": "one"/)
-    })
 })

@@ -23,7 +23,7 @@ const LEFT_OUT = [
   /^(log|report|features|time-sync-status|quorum_status|tell|node ls|mon (metadata|scrub|stat)|config (ls|help|generate-minimal-conf))\b/,
   // They change who is in the quorum or may log in, which other tests cover.
   /^(mon (add|rm|remove|set|set_location|feature set|enable-msgr2)|auth wipe)\b/,
-  // Intended differences: see service/nvmeofgw/service.ts, config/first-options.ts and mdsmap/command/mds-rmfailed.ts.
+  // gateway/ compares `nvme-gw`. Intended differences: see config/first-options.ts and mdsmap/command/mds-rmfailed.ts.
   /^(nvme-gw|mds rmfailed|config (log|reset))\b/,
 ]
 

@@ -10,6 +10,7 @@
  * - `--stretch`: three monitors per cluster, in stretch mode; three of four seeds begin with a site outage
  * - `--ticks`: waits for a tick (`mon_tick_interval`) after writes, and lets timeouts pass (timeout-step.ts); otherwise monitors never tick
  * - `--wide`: the wider comparison below
+ * - `--gateways`: instead, beacons, silences and commands of NVMe-oF gateways, with release 20 (gateway/compare.ts)
  * - `--shrink`: minimizes each difference
  * - `--replay FILE`: reproduces a saved difference
  * - `--daemons`: no comparison: four real OSDs and an MDS must survive Monclave's maps
@@ -28,6 +29,7 @@ import { randomInt } from 'node:crypto'
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { parseArgs } from 'node:util'
 import { type CephRelease, cephReleases } from '../harness/real/ceph-release.ts'
+import { compareGateways } from './gateway/compare.ts'
 import { commandsOf } from './generate.ts'
 import type { Setting } from './pair.ts'
 import { compareProcedures } from './procedures.ts'
@@ -45,6 +47,7 @@ const { values: options } = parseArgs({
     ticks: { type: 'boolean', default: false },
     wide: { type: 'boolean', default: false },
     daemons: { type: 'boolean', default: false },
+    gateways: { type: 'boolean', default: false },
     shrink: { type: 'boolean', default: false },
     replay: { type: 'string' },
     procedures: { type: 'string' },
@@ -125,7 +128,7 @@ if (!options.daemons && !options.shrink && options.replay === undefined)
     })
 mkdirSync(DIRECTORY, { recursive: true })
 const installed = cephReleases()
-for (const release of options.releases.split(',')) {
+for (const release of options.gateways ? ['20'] : options.releases.split(',')) {
   const ceph: CephRelease | undefined = installed.find(({ version }) => version.startsWith(`${release}.`))
   assert.ok(ceph, `Ceph ${release} is not installed; see tools/ci/ceph-root`)
   const setting = {
@@ -140,6 +143,14 @@ for (const release of options.releases.split(',')) {
     const first = { ceph, seed: numberOf('seed'), length: numberOf('steps'), signal: interrupt.signal }
     if (!(await compareProcedures(first, numberOf('procedures'), numberOf('jobs'), setting.port)))
       process.exitCode = 1
+  } else if (options.gateways) {
+    const run = {
+      ...setting,
+      seed: numberOf('seed'),
+      steps: numberOf('commands'),
+      length: numberOf('length'),
+    }
+    if (!(await compareGateways(run))) process.exitCode = 1
   } else if (options.daemons) {
     console.log(`${ceph.version}, seed ${options.seed}: ${options.length} steps with its daemons`)
     assert.deepEqual(await runWithDaemons(setting, numberOf('seed'), numberOf('length')), [])

@@ -15,6 +15,7 @@ const SPECIFICATIONS = [
   'MonRequest',
   'MonRecover',
   'MonRestore',
+  'MonNvmeof',
 ]
 
 const modelsOf = (name: string): readonly (typeof manifest.models)[number][] =>

@@ -54,7 +54,7 @@ const works = (): readonly Work[] => [
   {
     part: 'commands',
     works:
-      `all ${commandCount(RELEASE.pacific)} of 16.2.15, all ${commandCount(RELEASE.tentacle)} of 20.2.4 (of which eight for \`nvme-gw\` always fail), ` +
+      `all ${commandCount(RELEASE.pacific)} of 16.2.15, all ${commandCount(RELEASE.tentacle)} of 20.2.4, ` +
       `and ${tellCommands(RELEASE.pacific).length} \`ceph tell\` commands in release 16`,
     shownBy: ['test/interop/daemons/lines.test.ts', 'test/unit/service/command-table.test.ts'],
   },

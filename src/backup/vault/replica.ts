@@ -22,7 +22,7 @@ const JOURNALED_PREFIXES = new Set([
 /** Prefixes that are stored only in a base: their data changes every few seconds, and daemons report it again. */
 const BASE_ONLY_PREFIXES = new Set(['health', 'mgrstat'])
 /** Prefixes of which only the newest version is retained. */
-const LATEST_ONLY_PREFIXES = new Set(['kv', 'mdsmap', 'mgr', 'mgrstat'])
+const LATEST_ONLY_PREFIXES = new Set(['kv', 'mdsmap', 'mgr', 'mgrstat', 'nvmeofgw'])
 
 const versionOf = ({ prefix, key }: Op): number | undefined => {
   const [, digits] = /^(\d+)$/.exec(key) ?? []

@@ -12,6 +12,7 @@ import * as t from 'io-ts'
 import { healthTimers } from '../../service/health/timers.ts'
 import { mdsTimers } from '../../service/mdsmap/tick.ts'
 import { mgrTimers } from '../../service/mgr/tick.ts'
+import { gatewayTimers } from '../../service/nvmeofgw/timeout.ts'
 import { osdTimers } from '../../service/osdmap/timers.ts'
 import { earliestNow } from '../../service/time.ts'
 import type { Timer } from '../../service/timers.ts'
@@ -20,7 +21,7 @@ import { contextOf } from '../context.ts'
 import { wasCephMon } from '../release.ts'
 import type { Turn } from '../turn.ts'
 
-const SERVICE_TIMERS = [osdTimers, mgrTimers, mdsTimers, healthTimers]
+const SERVICE_TIMERS = [osdTimers, mgrTimers, mdsTimers, healthTimers, gatewayTimers]
 
 const SAVE_INTERVAL_MS_MAX = 60_000
 const SAVE_INTERVAL_TERM_FRACTION = 1 / 4

@@ -1,54 +1,61 @@
 /**
- * NVMeofGwMon: the map of NVMe-oF gateways, in clusters of release 20. This monitor does not serve gateways: it
- * leaves the map as it was created, and keeps what another monitor has added to it.
+ * NVMeofGwMon: which NVMe-oF gateway serves which ANA group, in clusters of release 20. map/nvmeof-gw-map/gw-map.ts explains the terms.
+ *
+ * spec/MonNvmeof.tla specifies the service, and the handlers' comments name its actions. Beacons (beacon.ts), ticks (tick.ts) and commands
+ * work on a draft of one group (draft.ts), and change roles only through the generated statechart (machine.ts).
  *
  * Keys:    nvmeofgw/N = NVMeofGwMap.
- * Differs (refuses): NVMe-oF gateways cannot be created, and their beacons are ignored. This monitor refuses to join a cluster
- * that has gateways, or to replace one of that cluster's monitors.
  * Source:  ceph src/mon/NVMeofGwMon.cc.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { decodeWhole } from '../../codec/reader.ts'
-import {
-  BEACON_DIFF,
-  decodeNvmeofGwMap,
-  EMPTY_NVMEOF_GW_MAP,
-  nvmeofGwMapBytes,
-} from '../../map/nvmeof-gw-map.ts'
-import { SINCE } from '../../map/release-rule.ts'
-import type { Context, PaxosService, ServicePendings, UpdateResult } from '../contract.ts'
-import { putNoHealth, putVersion } from '../encode.ts'
-import { INITIAL_NVMEOFGW_STATE, type NvmeofgwPending, type NvmeofgwState } from './state.ts'
+import { decodeNvmeofGwMap, nvmeofGwMapBytes } from '../../map/nvmeof-gw-map/codec.ts'
+import { EMPTY_NVMEOF_GW_MAP, type NvmeofGwMap } from '../../map/nvmeof-gw-map/gw-map.ts'
+import { READ_MON } from '../access.ts'
+import type { Context, PaxosService } from '../contract.ts'
+import { putHealth, putVersion } from '../encode.ts'
 import { dispatchMessages } from '../message-handler.ts'
+import { prepareBeacon } from './beacon.ts'
+import { gatewayHealth } from './health.ts'
+import { subscribe } from './publish.ts'
+import { INITIAL_NVMEOFGW_STATE, type NvmeofgwPending, type NvmeofgwState } from './state.ts'
+import { tick } from './tick.ts'
 
 const updateFromPaxos = ({ store }: Context, state: NvmeofgwState): NvmeofgwState => {
   const lastCommitted = store.u64('nvmeofgw', 'last_committed')
   const firstCommitted = store.u64('nvmeofgw', 'first_committed')
-  if (lastCommitted === state.lastCommitted && firstCommitted === state.firstCommitted) return state
+  if (lastCommitted === state.lastCommitted)
+    return firstCommitted === state.firstCommitted ? state : { ...state, firstCommitted }
   const bytes = store.get('nvmeofgw', lastCommitted.toString())
-  const map = bytes === undefined ? undefined : decodeWhole(decodeNvmeofGwMap, bytes)
-  // A newer monitor may write a map that this monitor cannot decode. The map is not needed here, so the error is ignored.
-  return { firstCommitted, lastCommitted, map: map !== undefined && E.isRight(map) ? map.right : state.map }
+  const map = bytes === undefined ? E.right(EMPTY_NVMEOF_GW_MAP) : decodeWhole(decodeNvmeofGwMap, bytes)
+  return E.isRight(map)
+    ? { firstCommitted, lastCommitted, map: map.right }
+    : { firstCommitted, lastCommitted, map: EMPTY_NVMEOF_GW_MAP, isUnreadable: true }
 }
 
-const createPending = ({ committed }: Context): NvmeofgwPending => {
+const createPending = ({ committed }: Context, previous?: NvmeofgwPending): NvmeofgwPending => {
   const { map, lastCommitted } = committed.nvmeofgw
-  return { map: { ...map, epoch: Number(lastCommitted) + 1 } }
+  // After a proposal that was dropped, the in-memory state may assume blocklist entries that do not exist.
+  const isIntact = previous?.map.epoch === map.epoch || previous?.map.groups === map.groups
+  return {
+    map: { ...map, epoch: Number(lastCommitted) + 1 },
+    leaderState: isIntact ? previous.leaderState : undefined,
+  }
 }
 
-/** Enables `beacon-diff` in epoch 2, at the first tick after the map is created. Every quorum member supports the feature. */
-const enableFeatures = (
-  { committed, release }: Context,
-  { nvmeofgw }: ServicePendings,
-): UpdateResult | undefined =>
-  committed.nvmeofgw.lastCommitted === 1n && release >= SINCE.nvmeofMap
-    ? {
-        _tag: 'Prepared',
-        pendings: { nvmeofgw: { map: { ...nvmeofgw.map, features: BEACON_DIFF } } },
-        effects: [],
-        afterCommit: [],
-      }
-    : undefined
+/** The map with the values that each beacon changes, which are stored only along with other changes. */
+const mapToStore = ({ map, leaderState }: NvmeofgwPending): NvmeofGwMap => {
+  const groups = new Map(map.groups)
+  for (const [key, group] of map.groups) {
+    const gateways = new Map(group.gateways)
+    for (const [id, gateway] of group.gateways) {
+      const { isMapCurrent, beaconCount } = leaderState?.get(key)?.contacts.get(id) ?? gateway
+      gateways.set(id, { ...gateway, isMapCurrent, beaconCount })
+    }
+    groups.set(key, { ...group, gateways })
+  }
+  return { ...map, groups }
+}
 
 export const nvmeofgwService: PaxosService<'nvmeofgw'> = {
   name: 'nvmeofgw',
@@ -57,12 +64,14 @@ export const nvmeofgwService: PaxosService<'nvmeofgw'> = {
   updateFromPaxos,
   createInitial: () => ({ map: { ...EMPTY_NVMEOF_GW_MAP, epoch: 1 } }),
   createPending,
-  encodePending: (context, { map }) => [
-    ...putVersion(context, 'nvmeofgw', BigInt(map.epoch), nvmeofGwMapBytes(map)),
-    ...putNoHealth(context, 'nvmeofgw'),
+  encodePending: (context, pending) => [
+    ...putVersion(context, 'nvmeofgw', BigInt(pending.map.epoch), nvmeofGwMapBytes(mapToStore(pending))),
+    putHealth('nvmeofgw', gatewayHealth(context, pending)),
   ],
-  ...dispatchMessages({}),
-  tick: enableFeatures,
+  ...dispatchMessages({ MNVMeofGwBeacon: { update: prepareBeacon } }),
+  tick,
+  subscriptions: new Map([['NVMeofGw', [READ_MON]]]),
+  subscribe,
   trimTo: ({ committed, options }) => {
     const epochsKept = BigInt(options.int('mon_max_nvmeof_epochs'))
     const { lastCommitted } = committed.nvmeofgw

@@ -3,11 +3,13 @@ import assert from 'node:assert/strict'
 import { epochOps, osdmapSourceOf } from '../../../src/backup/history.ts'
 import { joinHistories } from '../../../src/backup/preflight.ts'
 import { renewalOps } from '../../../src/backup/renew.ts'
+import { Replica } from '../../../src/backup/vault/replica.ts'
 import { newMonMapOps } from '../../../src/monitor/quorum/injected-monmap.ts'
 import { removeMon } from '../../../src/map/mon-map/edit.ts'
 import type { MonMap } from '../../../src/map/mon-map/mon-map.ts'
 import { put, putU64, transactionBytes, transactionOf } from '../../../src/store/transaction.ts'
 import type { StoreView } from '../../../src/store/view.ts'
+import { freshGateways, GROUP } from '../../../tools/harness/service/gateways.ts'
 import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
 
 const AHEAD = 10_000n
@@ -33,6 +35,27 @@ describe('the store of a restored backup', () => {
     backup = quorum.mon(0).disk.crash(quorum.random)
     create('newer')
     quorum.wait(1000)
+  })
+
+  it('has its NVMe-oF gateways, with a newer epoch, although a vault keeps only their last map', () => {
+    const gateways = freshGateways()
+    for (const id of ['a', 'b']) gateways.command({ prefix: 'nvme-gw create', id, ...GROUP })
+    const [before] = gateways.state.map.groups.values()
+    const replica = new Replica()
+    replica.applyOps(
+      [...gateways.context.store.range('nvmeofgw')].map(([key, value]) => put('nvmeofgw', key, value)),
+    )
+    assert.deepEqual(
+      replica.ops().map(({ key }) => key),
+      ['3', 'first_committed', 'last_committed'],
+    )
+    const ops = renewalOps(backup.apply(transactionOf(replica.ops())), {
+      history: joinHistories({ name: 'backup', store: backup }, [], false),
+      ...{ awaited: [], absent: new Map<number, number>(), held: [], fsMap: undefined },
+      ...{ names: ['a'], lostOutsideMonmap: [], otherStores: [], isOfVault: true, nowMs: 0 },
+    })
+    gateways.commit(ops.filter(({ prefix }) => prefix === 'nvmeofgw'))
+    assert.deepEqual([...gateways.state.map.groups.values()], [{ ...before, epoch: 2 + Number(AHEAD) }])
   })
 
   it('lets its monitor continue alone, with the newest osdmap and with higher versions of everything else', () => {

@@ -5,6 +5,7 @@ import { indexUsedKeys } from '../../../src/auth/used-key.ts'
 import { entityAddr } from '../../../src/codec/type/entity-addr.ts'
 import { decodeMessage, encodeMessage, type Message } from '../../../src/message/message.ts'
 import { MESSAGE_TABLE } from '../../../src/message/table.ts'
+import { beaconOf, GROUP, subsystemOf } from '../../../tools/harness/service/gateways.ts'
 import { fixtures } from './fixture.ts'
 
 const FSID = '01234567-89ab-cdef-0123-456789abcdef'
@@ -13,6 +14,9 @@ const PG = { pool: 3n, seed: 17 }
 
 // Messages that no recorded stream has. Every field differs from its default.
 const VALUES: readonly Message[] = [
+  beaconOf(1, { osdEpoch: 2, mapEpoch: 3 }),
+  beaconOf(1, { sequence: 4n, subsystems: [{ ...subsystemOf(1), change: 'deleted' }] }),
+  { _tag: 'MNVMeofGwMap', epoch: 5, groups: [{ ...GROUP, gateways: [] }] },
   { _tag: 'MMonGetOSDMap', version: 9n, fullFirst: 1, fullLast: 2, incFirst: 3, incLast: 4 },
   { _tag: 'MStatfs', version: 1n, fsid: FSID, pool: 5n },
   { _tag: 'MStatfs', version: 1n, fsid: FSID, pool: undefined },

@@ -18,7 +18,6 @@ interface Recorded {
 
 /** Commands that get different replies, by reason. */
 const DIFFERENT: Readonly<Record<string, readonly string[]>> = {
-  'we serve no NVMe-oF gateways': ['nvme-gw '],
   'a simulated monitor has no data directory that was made some day': ['mon metadata '],
   'a cipher policy must not lock its sender out, and its reply names the excluded clients': [
     'mon set auth_allowed_ciphers ',

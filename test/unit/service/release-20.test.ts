@@ -4,6 +4,7 @@ import { optionsOfRelease } from '../../../src/config/release-defaults.ts'
 import { RELEASE } from '../../../src/codec/type/release.ts'
 import { msOfUtime, utimeOfMs } from '../../../src/codec/type/utime.ts'
 import { decodeFsMap, fsMapBytes } from '../../../src/map/fs-map/fs-map.ts'
+import { decodeNvmeofGwMap, nvmeofGwMapBytes } from '../../../src/map/nvmeof-gw-map/codec.ts'
 import { decodeOsdMap, osdMapBytes } from '../../../src/map/osd-map/codec.ts'
 import { configService } from '../../../src/service/config/service.ts'
 import { mdsmapService } from '../../../src/service/mdsmap/service.ts'
@@ -15,6 +16,7 @@ import { put, putU64 } from '../../../src/store/transaction.ts'
 import { decoded } from '../../../tools/harness/decoded.ts'
 import { fixture } from '../../fixture/fixture.ts'
 import { Harness, testContext, testOptions } from '../../../tools/harness/service/context.ts'
+import { freshGateways } from '../../../tools/harness/service/gateways.ts'
 
 const recorded = (name: string): Buffer => fixture(`map/release-20/${name}.bin`)
 const TENTACLE = { release: RELEASE.tentacle, options: optionsOfRelease(testOptions(), RELEASE.tentacle) }
@@ -56,7 +58,7 @@ describe('a new cluster of release 20', () => {
   })
 
   it('begins with the same two maps of NVMe-oF gateways as a real cluster', () => {
-    const harness = Harness.created(nvmeofgwService, TENTACLE)
+    const harness = freshGateways()
     assert.deepEqual(written(harness, 'nvmeofgw', '1'), recorded('nvmeofgw-1'))
     harness.tick()
     assert.deepEqual(written(harness, 'nvmeofgw', '2'), recorded('nvmeofgw-2'))
@@ -81,6 +83,13 @@ it('a recorded mgrstat value is re-encoded to the same bytes', () => {
   assert.deepEqual(written(harness, 'mgrstat', '2'), recorded('mgrstat-1'))
 })
 
+it('a recorded map of NVMe-oF gateways in a failback is re-encoded to the same bytes', () => {
+  const map = decoded(decodeNvmeofGwMap, recorded('nvmeofgw-failback'))
+  const [group] = map.groups.values()
+  assert.equal(group?.gateways.get('gw2')?.roles.get(2)?.mode, 'waitFailback')
+  assert.deepEqual(nvmeofGwMapBytes(map), recorded('nvmeofgw-failback'))
+})
+
 describe('nvme-gw', () => {
   const harness = Harness.created(nvmeofgwService, TENTACLE)
 
@@ -90,11 +99,5 @@ describe('nvme-gw', () => {
     assert.deepEqual(JSON.parse(data.toString()), {
       ...{ epoch: 1, pool: 'p', group: 'g', beacon_diff_enabled: false, features: 'LB', 'num gws': 0 },
     })
-  })
-
-  it('create is refused', () => {
-    const { code, text } = harness.command({ prefix: 'nvme-gw create', id: 'a', pool: 'p', group: 'g' })
-    assert.equal(code, -95)
-    assert.match(text, /does not serve NVMe-oF gateways/)
   })
 })

@@ -1,15 +1,89 @@
-/** `nvme-gw show <pool> <group>`. */
-import { RELEASE } from '../../../codec/type/release.ts'
+/** `nvme-gw show <pool> <group>`. The gateways read this output to balance their namespaces. */
+import type { JsonRecord } from '../../../base/json.ts'
+import {
+  BEACON_DIFF,
+  type Gateway,
+  type GatewayGroup,
+  groupKey,
+  namespacesOf,
+  type RoleMode,
+} from '../../../map/nvmeof-gw-map/gw-map.ts'
 import { serviceCommand } from '../../command.ts'
-import { isBeaconDiffEnabled, emptyGroupReply } from '../group.ts'
+import { prettyOutput } from '../../reply.ts'
+import { checkReadable, GROUP, READ } from '../group-command.ts'
+
+const MODE_NAMES: Readonly<Record<RoleMode, string>> = {
+  standby: 'STANDBY',
+  active: 'ACTIVE',
+  ownerWaitFailback: 'OWNER_FAILBACK_PREPARED',
+  waitFailback: 'WAIT_FAILBACK_PREPARED',
+  waitBlocklist: 'WAIT_BLOCKLIST_CMPL',
+}
+
+/** The gateways take turns at rebalancing. */
+const REBALANCE_TURN_MS = 60_000
+
+const anaGroupIdOf = ({ ownAnaGroup }: Gateway): number => ownAnaGroup + 1
+
+const gatewayJson = (
+  { disasters }: GatewayGroup,
+  id: string,
+  gateway: Gateway,
+  namespaceCount: number,
+): JsonRecord => {
+  const { location, availability, subsystems, roles } = gateway
+  const isOver = disasters.get(location)
+  const isRunning = availability === 'available' || availability === 'created'
+  return {
+    'gw-id': id,
+    'anagrp-id': anaGroupIdOf(gateway),
+    location,
+    ...(isOver !== undefined && { 'disaster state': isOver ? 'Disaster-cleanup' : 'Disaster' }),
+    'admin state': gateway.isEnabled ? 'ENABLED' : 'DISABLED',
+    'num-namespaces': namespaceCount,
+    'performed-full-startup': Number(gateway.hasStarted),
+    Availability: availability.toUpperCase(),
+    ...(isRunning && { 'num-listeners': subsystems.flatMap(({ listeners }) => listeners).length }),
+    'ana states': [...roles].map(([ana, { mode }]) => ` ${ana + 1}: ${MODE_NAMES[mode]} `).join(', '),
+  }
+}
+
+const groupJson = (group: GatewayGroup, timeOfDayMs: number): JsonRecord => {
+  const all = [...group.gateways.values()]
+  const remaining = all.filter(({ availability }) => availability !== 'deleting')
+  const namespaces = namespacesOf(
+    all.findLast(({ availability }) => availability === 'available')?.subsystems ?? [],
+  )
+  const countOf = (gateway: Gateway): number =>
+    namespaces.filter(({ anaGroupId }) => anaGroupId === anaGroupIdOf(gateway)).length
+  return {
+    rebalance_ana_group: all.map(anaGroupIdOf)[Math.floor(timeOfDayMs / REBALANCE_TURN_MS) % all.length],
+    'num gws': all.length,
+    'GW-epoch': group.epoch,
+    'Anagrp list': ['[', ...remaining.map(anaGroupIdOf), ']'].join(' '),
+    'num-namespaces': namespaces.length,
+    'Created Gateways:': [...group.gateways].map(([id, gateway]) =>
+      gatewayJson(group, id, gateway, countOf(gateway)),
+    ),
+  }
+}
 
 export const nvmeGwShow = serviceCommand({
-  service: 'nvmeofgw',
-  since: RELEASE.tentacle,
-  signature: 'nvme-gw show name=pool,type=CephString name=group,type=CephString',
+  ...READ,
+  signature: `nvme-gw show ${GROUP}`,
   help: ' show nvmeof gateways within (pool, group)',
-  module: 'mon',
-  perms: 'r',
-  query: (context, _request, command) =>
-    emptyGroupReply(context, command, { beacon_diff_enabled: isBeaconDiffEnabled(context), features: 'LB' }),
+  query: (context, _request, command) => {
+    const { epoch, groups, features } = context.committed.nvmeofgw.map
+    const { pool, group } = command.args
+    const found = groups.get(groupKey(command.args))
+    const json = {
+      epoch,
+      pool,
+      group,
+      beacon_diff_enabled: (features & BEACON_DIFF) !== 0n,
+      features: 'LB',
+      ...(found ? groupJson(found, context.now) : { 'num gws': 0 }),
+    }
+    return checkReadable(context) ?? prettyOutput(command, json, 'common')
+  },
 })

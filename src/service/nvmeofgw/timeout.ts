@@ -1,0 +1,76 @@
+/**
+ * The timeouts of a group, which are checked at each tick and at each beacon of one of its gateways.
+ *
+ * Differs (timing): After a pause of the leader, the beacon timeouts of NVMe-oF gateways start again. In Ceph, the first beacon after a
+ * pause longer than mon_nvmeofgw_beacon_grace can fail all gateways.
+ * Differs (timing): The beacon of an unknown NVMe-oF gateway, or of one in another group, does not make a gateway time out before the next
+ * tick, as it does in Ceph.
+ * Source: ceph src/mon/NVMeofGwMon.cc check_beacon_timeout; src/mon/NVMeofGwMap.cc update_active_timers.
+ */
+import { extraMgrMdsGraceMs } from '../grace.ts'
+import { earliestNow } from '../time.ts'
+import type { ServiceTimers, Timer } from '../timers.ts'
+import { changeGroups, GroupDraft, type Member } from './draft.ts'
+import { finishFailback } from './failback.ts'
+import { markDown } from './failover.ts'
+import { isDown } from './fence.ts'
+import { isDeleting } from './membership.ts'
+
+/** A check that comes this much later than the next tick was due shows that the leader has paused. */
+const PAUSE_MS_MIN = 1000
+
+/** A gateway that has withdrawn may fall silent, unless others wait for it to release an ANA group. */
+const mustSendBeacons = (member: Member): boolean =>
+  member.contact.isWatched || (member.contact.unreleased.length > 0 && !isDown(member))
+
+/** `BeaconTimeout`. */
+export const checkBeacons = (draft: GroupDraft): void => {
+  const { steadyMs, options, load } = draft.context
+  const hasPaused = steadyMs - draft.checkedMs > options.ms('mon_tick_interval') + PAUSE_MS_MIN
+  const graceMs = options.ms('mon_nvmeofgw_beacon_grace') + extraMgrMdsGraceMs(load)
+  draft.checkedMs = steadyMs
+  for (const member of draft.members) {
+    if (hasPaused) member.contact.heardMs = steadyMs
+    if (!mustSendBeacons(member) || steadyMs - member.contact.heardMs <= graceMs) continue
+    member.contact.isWatched = false
+    markDown(draft, member)
+  }
+}
+
+/** `FailbackTimeout` and `BlocklistTimeout`. */
+export const expireTimer = (draft: GroupDraft, member: Member, ana: number): void => {
+  const mode = member.gateway.roles.get(ana)?.mode
+  if (mode === 'waitFailback') finishFailback(draft, member, ana)
+  if (mode === 'waitBlocklist') markDown(draft, member)
+}
+
+/** The timers of roles are stored in the map, with a time of day. */
+export const checkTimers = (draft: GroupDraft): void => {
+  for (const member of draft.members)
+    for (const [ana, { timer }] of member.gateway.roles)
+      if (timer?.isRunning === true && timer.endMs <= earliestNow(draft.context))
+        expireTimer(draft, member, ana)
+}
+
+const timerName = (key: string, member: Member): string =>
+  `nvmeofgw ${isDeleting(member) ? 'deleted' : 'silent'} ${key} ${member.id}`
+
+/** Hands over for how long gateways have been `deleting`, and the silence of those from which this leader has not heard. */
+export const gatewayTimers: ServiceTimers = {
+  running: (context, pendings, activeMs) =>
+    [...pendings.nvmeofgw.map.groups].flatMap(([key, group]) =>
+      new GroupDraft(context, pendings, group).members.flatMap((member): readonly Timer[] => {
+        const { heardMs, deletedMs } = member.contact
+        if (isDeleting(member)) return [[timerName(key, member), deletedMs]]
+        return mustSendBeacons(member) && heardMs <= activeMs ? [[timerName(key, member), heardMs]] : []
+      }),
+    ),
+  resume: (context, pendings, { sinceMs, isComplete }) => ({
+    ...pendings,
+    ...changeGroups(context, pendings, ({ members }, key) => {
+      for (const member of members)
+        member.contact[isDeleting(member) ? 'deletedMs' : 'heardMs'] =
+          (isComplete ? sinceMs.get(timerName(key, member)) : undefined) ?? context.steadyMs
+    }),
+  }),
+}

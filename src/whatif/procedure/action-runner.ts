@@ -30,7 +30,7 @@ export class ActionRunner {
     steps: StepFinding['steps'],
   ): E.Either<string, CommandReply> {
     const replies: CommandReply[] = []
-    const queue = [...actions]
+    let queue = [...actions]
     for (let action = queue.shift(); action !== undefined; action = queue.shift()) {
       const [{ copy }, { power }] = [this, this.judge ?? this.evidence]
       const result = action({
@@ -41,7 +41,7 @@ export class ActionRunner {
       })
       if (E.isLeft(result)) return result
       const outcome = result.right
-      if (!('reply' in outcome)) queue.unshift(...outcome)
+      if (!('reply' in outcome)) queue = [...outcome, ...queue]
       else if (outcome.reply.code < 0) return E.right(outcome.reply)
       else {
         this.copy = this.judgeFor(mapOf(outcome.copy)).afterStep(mapOf(copy), outcome, steps)

@@ -30,7 +30,7 @@ export const messengerDump = tellCommand({
   help: 'dump messenger status',
   since: RELEASE.tentacle,
   run: (_, command) => {
-    const { msgr: name, dumpcontents = [], tcp_info: withTcpInfo = false } = command.args
+    const { msgr: name, dumpcontents, tcp_info: withTcpInfo = false } = command.args
     if (name === undefined) return prettyOutput(command, { messengers: MESSENGERS })
     if (!MESSENGERS.includes(name))
       return failed(ERRNO.ENOENT, `there is no messenger '${name}': use ${MESSENGERS.join(' or ')}`)

@@ -40,6 +40,7 @@ const kindOf = ({ name, path }: Field): string =>
  */
 export class ReceivedComparison {
   private readonly known = new Set<string>()
+  private ignoredPools: readonly number[] = []
   private before: Received = new Map()
   private latest: Received = new Map()
   private fields: readonly Field[] = []
@@ -54,12 +55,21 @@ export class ReceivedComparison {
       .filter(([name]) => real.has(name))
       .flatMap(([name, state]) => differingFields(state, real.get(name), '').map((m) => ({ ...m, name })))
       .filter((field) => !FEED_MASKS.some((mask) => mask.test(kindOf(field))))
+      .filter(
+        ({ name, path }) =>
+          !name.startsWith('osd_pg_creates') || !this.ignoredPools.some((id) => path.startsWith(`[${id}.`)),
+      )
       .filter((field) => !this.known.has(detailOf(field)) && !this.known.has(valuesOf(field)))
     const contents = this.fields.filter(({ path }) => !STAMP.test(path))
     const empty = new Set(this.fields.filter((field) => this.isEmptyEpoch(field)).map(valuesOf))
     // Different contents explain different stamps.
     const found = contents.length > 0 ? contents : this.fields.filter((field) => !empty.has(valuesOf(field)))
     return found.map((field) => ({ kind: `received ${kindOf(field)}`, detail: detailOf(field) }))
+  }
+
+  /** After the CRUSH maps have differed for a moment: the histories of these pools' PGs may differ for good. */
+  ignoreCreations(pools: readonly number[]): void {
+    this.ignoredPools = pools
   }
 
   /** Ends a step. */

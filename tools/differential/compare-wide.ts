@@ -6,6 +6,14 @@ import type { Reply } from './session.ts'
 import type { Side } from './side.ts'
 import type { Step } from './step.ts'
 
+export const WIDE_SETTINGS = [
+  'mon client log interval = 0.5',
+  'clog to monitors = true',
+  'mon cluster log to file = true',
+  'mon cluster log file level = info',
+  'mon cluster log level = info',
+  'mon cluster log to graylog = true',
+]
 /** Each output is also compared in these formats; the first is that of `ceph` without `--format`. */
 const FORMATS = ['', 'json-pretty', 'xml', 'xml-pretty']
 /** Their output is an encoded map, with epochs and times. The subscribers' maps are compared instead. */

@@ -7,7 +7,7 @@ import { circumstances, isUnlinked, remappings } from './circumstance.ts'
 import { type Difference, mismatches, parsed, shown } from './compare.ts'
 import { ReceivedComparison } from './compare-received.ts'
 import { masked } from './compare-text.ts'
-import { BINARY, compareLogs, compareTexts } from './compare-wide.ts'
+import { BINARY, compareLogs, compareTexts, WIDE_SETTINGS } from './compare-wide.ts'
 import { commandsOf } from './generate.ts'
 import { DIFFERENCES, REFUSALS } from './intended.ts'
 import { NO_REPLY, type Reply } from './session.ts'
@@ -56,14 +56,6 @@ const VIEWS: readonly (readonly [RegExp, readonly string[]])[] = [
     ['osd crush dump', 'osd dump', 'health'],
   ],
   [/^/, ['osd dump', 'health']],
-]
-const WIDE_SETTINGS = [
-  'mon client log interval = 0.5',
-  'clog to monitors = true',
-  'mon cluster log to file = true',
-  'mon cluster log file level = info',
-  'mon cluster log level = info',
-  'mon cluster log to graylog = true',
 ]
 /** Ceph copies the pool into its pending osdmap before it has checked these. Source: ceph src/mon/OSDMonitor.cc get_new_pool. */
 const STAGES_POOL = /^(osd pool (\S*snap|set-quota)|mon (en|dis)able_stretch_mode)$/
@@ -127,8 +119,9 @@ export class Pair {
       new Side(first, ceph, isStretched ? [program, program, program] : [program], settings)
     this.hasTicks = hasTicks
     this.isWide = isWide
-    this.real = side(port + 5, ceph.programs)
+    // Ours first: if its build is broken, no monitor is left running.
     this.ours = side(port, 'ours')
+    this.real = side(port + 5, ceph.programs)
     this.reads = new Set(
       commandsOf(this.ours.release).flatMap(({ prefix, isWrite }) => (isWrite ? [] : prefix)),
     )
@@ -233,6 +226,7 @@ export class Pair {
         : isExplained && step.prefix.startsWith('osd crush'))
     const isCrush = isHidden || state.some(({ kind }) => kind.includes(': osd crush dump'))
     const isEqual = (!isCrush && state.every(isDerived)) || (await this.realign(step, isCrush))
+    if (isCrush) this.subscribers.ignoreCreations(this.model.osdmap.pools.map(({ pool }) => pool))
     const isRepaired = isExplained || isCrush || !state.every(isDerived)
     const received =
       !isRead && isEqual && !isLost
@@ -268,10 +262,7 @@ export class Pair {
             this.real.received(at, hasDigest, realEpoch),
           ])),
         )
-        .filter(
-          ({ kind }) =>
-            (hasDigest || !kind.includes('mgrdigest')) && (this.hasTicks || !kind.includes(CHECKED_AT_TICKS)),
-        )
+        .filter(({ kind }) => this.hasTicks || !kind.includes(CHECKED_AT_TICKS))
       const described = found.map(({ kind, detail }) =>
         this.described({ kind: `after ${step.prefix}: ${kind}`, detail }),
       )

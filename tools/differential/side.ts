@@ -201,6 +201,7 @@ export class Side {
     // A reply follows all that the monitor has sent to the session before.
     await Promise.all(Object.keys(CLIENT_FEEDS).map((as) => this.run({ prefix: 'fsid', as })))
     const received = new Map(this.subscribers.received())
+    if (!hasDigest) received.delete(`mgrdigest of ${ADMIN}`)
     return received.set('reply', { epoch: this.subscribers.timeline.epoch('osdmap', epoch) })
   }
 

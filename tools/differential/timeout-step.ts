@@ -39,7 +39,7 @@ export const TIMEOUTS: Readonly<Record<string, Timeout>> = {
     wait: [5, 0],
   },
   // Until the options are set, each tick restarts these timers; see SETTINGS.
-  'mgr-beacon': { options: { mgr_tick_period: 1, mon_mgr_beacon_grace: 4 }, wait: [1, 4] },
+  'mgr-beacon': { options: { mgr_tick_period: 1, mon_mgr_beacon_grace: 4 }, wait: [1, 6] },
   expiry: {
     steps: [
       { ...blocklist('198.51.100.0/24'), range: 'range' },

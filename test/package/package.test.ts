@@ -226,6 +226,13 @@ describe('the package', function () {
   describe('with a fetched Ceph', () => {
     const [script = '', pytestCommand = ''] = examplesOf('docs/testing.md', 'sh')
 
+    /** The commands after the first, which must install the clients. The test supplies these in fixed versions instead. */
+    const afterInstall = (commands: string, install: string): string => {
+      const [first = '', ...rest] = commands.split('\n')
+      assert.ok(first.endsWith(install), first)
+      return rest.join('\n')
+    }
+
     /** Runs shell commands in an empty home, and without root if that user can run this Node.js. */
     const asNewUser = async (commands: string): Promise<string> => {
       const home = mkdtempSync(join(directory, 'home-'))
@@ -255,16 +262,16 @@ describe('the package', function () {
     it('runs the workflow of docs/testing.md', async () => {
       const [workflow = ''] = examplesOf('docs/testing.md', 'yaml')
       const steps = [...workflow.matchAll(/- run: (.*)$/gm)].map(([, step = '']) => step)
-      assert.match(steps[0] ?? '', /^npm install /)
+      assert.match(steps[0] ?? '', /^npm install .* @aws-sdk\/client-s3$/)
       assert.match(await inProject('sh', '-e', '-c', steps.slice(1).join('\n')), /^hello over https:$/m)
     })
 
     it('runs the first example of docs/testing.md', async () => {
-      assert.match(await asNewUser(script), /^hello over https:$/m)
+      assert.match(await asNewUser(afterInstall(script, 'npm install @aws-sdk/client-s3')), /^hello over https:$/m)
     })
 
     it('runs the test of docs/testing.md with pytest and boto3', async () => {
-      assert.match(await asNewUser(pytestCommand.replace('python3', '/usr/bin/python3')), /1 passed/)
+      assert.match(await asNewUser(afterInstall(pytestCommand, 'pip install boto3 pytest').replace('venv/bin/python3', '/usr/bin/python3')), /1 passed/)
     })
 
     it('lets a user without root write to CephFS', async () => {
@@ -276,7 +283,7 @@ describe('the package', function () {
   })
 
   it('runs the shell commands of docs/testing.md, after which no monitor is left', async () => {
-    const script = examplesOf('docs/testing.md', 'sh')[2] ?? ''
+    const script = examplesOf('docs/testing.md', 'sh')[3] ?? ''
     const ended = 'while [ -e cluster/monclave.pid ]; do sleep 0.1; done'
     await inProject('sh', '-e', '-c', `${script}${ended}`)
     // Its exit code says that there is no quorum.
@@ -290,7 +297,7 @@ describe('the package', function () {
       this.skip()
     writeFileSync(join(project, 'test_pools.py'), examplesOf('docs/testing.md', 'python')[1] ?? '')
     assert.match(
-      await inProject('npx', 'monclave', 'run', '--', python, '-m', 'pytest', 'test_pools.py'),
+      await inProject('sh', '-c', examplesOf('docs/testing.md', 'sh')[2] ?? ''),
       /1 passed/,
     )
   })

@@ -5,7 +5,7 @@ import { examplesIn, writtenPages } from '../../../tools/docs/examples.ts'
 
 /** How many examples of each page a test runs. It takes their text from the page. */
 const RUN: Readonly<Record<string, Readonly<Record<string, number>>>> = {
-  'test/package/package.test.ts': { 'README.md': 1, 'docs/testing.md': 7, 'docs/library.md': 6 },
+  'test/package/package.test.ts': { 'README.md': 1, 'docs/testing.md': 8, 'docs/library.md': 6 },
   'test/interop/manual.test.ts': {
     'README.md': 3,
     'docs/simulated-osds.md': 2,

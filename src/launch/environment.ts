@@ -30,7 +30,7 @@ const suitsAnyCluster = (argument: string): boolean => {
 /** The options in CEPH_ARGS, each with its value. */
 const argumentsOf = ({ CEPH_ARGS = '' }: NodeJS.ProcessEnv): readonly string[] =>
   CEPH_ARGS.trim()
-    .split(/\s+(?=-\D)/)
+    .split(/\s(?=-\D)/)
     .filter((argument) => argument !== '')
 
 /** What a local cluster inherits of CEPH_ARGS: of `-m 10.0.0.1 --debug-ms 1`, only `--debug-ms 1`. */

@@ -267,11 +267,22 @@ describe('the package', function () {
     })
 
     it('runs the first example of docs/testing.md', async () => {
-      assert.match(await asNewUser(afterInstall(script, 'npm install @aws-sdk/client-s3')), /^hello over https:$/m)
+      assert.match(
+        await asNewUser(afterInstall(script, 'npm install @aws-sdk/client-s3')),
+        /^hello over https:$/m,
+      )
     })
 
     it('runs the test of docs/testing.md with pytest and boto3', async () => {
-      assert.match(await asNewUser(afterInstall(pytestCommand, 'pip install boto3 pytest').replace('venv/bin/python3', '/usr/bin/python3')), /1 passed/)
+      assert.match(
+        await asNewUser(
+          afterInstall(pytestCommand, 'pip install boto3 pytest').replace(
+            'venv/bin/python3',
+            '/usr/bin/python3',
+          ),
+        ),
+        /1 passed/,
+      )
     })
 
     it('lets a user without root write to CephFS', async () => {
@@ -296,10 +307,7 @@ describe('the package', function () {
     if ((await run('sh', ['-c', `${python} -c 'import rados, pytest' || echo none`])).stdout !== '')
       this.skip()
     writeFileSync(join(project, 'test_pools.py'), examplesOf('docs/testing.md', 'python')[1] ?? '')
-    assert.match(
-      await inProject('sh', '-c', examplesOf('docs/testing.md', 'sh')[2] ?? ''),
-      /1 passed/,
-    )
+    assert.match(await inProject('sh', '-c', examplesOf('docs/testing.md', 'sh')[2] ?? ''), /1 passed/)
   })
 
   it('has types with which a TypeScript program compiles', async () => {

@@ -18,7 +18,7 @@ RELEASE ?=
 KEY_TYPE ?=
 # For `make bench-disaster`: the number of OSDs, 1000 by default.
 OSDS ?=
-# For `make qa`: a checkout of Ceph 16, and the names of the cases to run; for `make mutants`, those of the bugs.
+# For `make qa`: a checkout of Ceph 16 or 20, and the names of the cases to run; for `make mutants`, those of the bugs.
 CEPH_QA ?=
 ONLY ?=
 # For `make spec`: a model's name, or all models up to a tier: check, everyday (default) or nightly.
@@ -77,7 +77,7 @@ ci: ## run the tests and checks of CI, for up to an hour: make ci [TIER=nightly]
 check-cluster: build ### run the tests with Ceph's own daemons, for every available release; prints a table
 	@tools/ci/check-cluster
 
-qa: build ### run Ceph's own test scripts with this monitor: make qa CEPH_QA=DIR [ONLY='mon/*'] [ARGS="--alone"], DIR is a checkout of Ceph 16
+qa: build ### run Ceph's own test scripts with this monitor: make qa CEPH_QA=DIR [ONLY='mon/*'] [ARGS="--alone"], DIR is a checkout of Ceph 16, or of 20 with CEPH_ROOT=DIR
 	@$(TSX) tools/qa/main.ts $(CEPH_QA) $(if $(ONLY),--only '$(ONLY)') $(ARGS)
 
 fix: install ## apply the formatter and the linter

@@ -175,7 +175,7 @@ const mgrBeacon: Sender = async ({ fsid, release, serial, json }, step) => {
   })
 }
 
-/** The active manager reports `objects` objects in each pool, some of them degraded, PGs in state `state`, and perhaps `purged` snapshots. */
+/** The active manager reports `objects` objects in each pool, some degraded, PGs in state `state`, and perhaps `purged` snapshots. */
 const mgrReport: Sender = async ({ serial, json }, step) => {
   const { active_name: name, active_gid: gid } = await json<MgrDump>('mgr dump')
   if (gid === 0) return undefined

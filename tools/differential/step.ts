@@ -4,8 +4,8 @@ export type Value = string | number | boolean | readonly (string | number)[]
 
 /**
  * A command as JSON, or a step of daemon-step.ts, librados-step.ts or timeout-step.ts. `mon toggle` kills monitor
- * `name`, or starts it again; `mon restart` does both for all, with a `tool` of store-tool.ts in between. A prefix that begins with `tell` or `daemon` is a command for the first
- * monitor, by a message or through its admin socket.
+ * `name`, or starts it again; `mon restart` does both for all, with a `tool` of store-tool.ts in between. A prefix that begins with
+ * `tell` or `daemon` is a command for the first monitor, by a message or through its admin socket.
  */
 export interface Step {
   readonly prefix: string

@@ -14,12 +14,7 @@ import { Session } from '../../tools/differential/session.ts'
 import { until } from '../../tools/harness/real/daemons.ts'
 import { cephReleases, runProgram, systemPrograms } from '../../tools/harness/real/ceph-release.ts'
 import { firstPort } from './ports.ts'
-import {
-  makeQuorum,
-  monmapMaker,
-  type QuorumCluster,
-  startQuorum,
-} from '../../tools/harness/real/quorum-cluster.ts'
+import { makeQuorum, type QuorumCluster, startQuorum } from '../../tools/harness/real/quorum-cluster.ts'
 
 const port = firstPort(import.meta.filename)
 const releases = cephReleases()

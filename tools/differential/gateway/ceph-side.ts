@@ -127,8 +127,10 @@ export class CephSide extends GatewaySide {
   }
 
   private async logged(text: string): Promise<void> {
-    for (const end = performance.now() + TIMEOUT_MS; !this.log.includes(text); await sleep(10))
+    for (const end = performance.now() + TIMEOUT_MS; !this.log.includes(text);) {
       assert.ok(performance.now() < end, `ceph-mon has not logged '${text}':\n${this.log.slice(-2000)}`)
+      await sleep(10)
+    }
   }
 
   private async flush(link = this.admin): Promise<void> {

@@ -4,7 +4,6 @@
  *
  * After a difference, our side takes over Ceph's stored map, and both go on after an election.
  */
-import { isDeepStrictEqual } from 'node:util'
 import { expectDefined } from '../../../src/base/assert.ts'
 import { decodeNvmeofGwMap, nvmeofGwMapBytes } from '../../../src/map/nvmeof-gw-map/codec.ts'
 import { groupKey, isServing, type NvmeofGwMap } from '../../../src/map/nvmeof-gw-map/gw-map.ts'

@@ -27,7 +27,7 @@ export class LiveGroup {
 
   /** The output of a command that must succeed. It is repeated if an election closes the connection. */
   async ok(prefix: string, args: object = {}, n = 0): Promise<string> {
-    for (const end = performance.now() + TIMEOUT_MS; ; await sleep(INTERVAL_MS)) {
+    for (const end = performance.now() + TIMEOUT_MS; ;) {
       const link = await this.link(n)
       try {
         const { code, text, data } = await link.command({ prefix, format: 'json', ...args })
@@ -35,6 +35,7 @@ export class LiveGroup {
         return data.toString()
       } catch (error) {
         if (!link.isClosed || performance.now() > end) throw error
+        await sleep(INTERVAL_MS)
       }
     }
   }
@@ -64,11 +65,12 @@ export class LiveGroup {
 
   /** Sends beacons of these gateways until the group has these modes. */
   async runUntil(numbers: readonly number[], wanted: string): Promise<void> {
-    for (const end = performance.now() + TIMEOUT_MS; ; await sleep(INTERVAL_MS)) {
+    for (const end = performance.now() + TIMEOUT_MS; ;) {
       for (const n of numbers) await this.beacon(n)
       const modes = await this.modes()
       if (modes === wanted) return
       assert.ok(performance.now() < end, `the modes are ${modes}, and not ${wanted}`)
+      await sleep(INTERVAL_MS)
     }
   }
 

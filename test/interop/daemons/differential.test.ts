@@ -84,7 +84,7 @@ for (const ceph of releases)
       return seen
     }
 
-    it(`mark the same OSDs down and out after timeouts${nightlyIf(ceph === releases[0])}`, async () => {
+    it('mark the same OSDs down and out after timeouts @nightly', async () => {
       const seen = await afterTimeouts(OSD_TIMEOUTS, ({ osdmap }) =>
         osdmap.osds
           .filter(({ up }) => up === 0)

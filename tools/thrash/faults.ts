@@ -23,6 +23,8 @@ export interface MonitorFault {
 export interface DaemonFault {
   readonly name: string
   readonly appliesTo?: (layout: Layout) => boolean
+  /** Whether PGs must not merge during this fault. */
+  readonly forbidsMerge?: true
   /** Resolves when the maps show the fault. `monitor` is the one that has the other fault. */
   readonly inject: (scene: Scene, monitor: string) => Repair | Promise<Repair>
 }
@@ -147,7 +149,9 @@ export const DAEMON_FAULTS: readonly DaemonFault[] = [
   { name: 'freeze-osd', inject: (scene) => failOsd(scene, (name) => freeze(scene, name)) },
   // In stretch mode each OSD has a copy of everything, so no data could move.
   { name: 'out-osd', appliesTo: isLocal, inject: (scene) => markOut(scene, scene.random.pick(OSDS)) },
-  { name: 'trim', appliesTo: isLocal, inject: trimPastOsd },
+  // An OSD of 20.2.4 can abort if PGs have merged in epochs that were trimmed while it was away. It dates the merge to the oldest map that
+  // it gets, and then loads the one before (ceph src/osd/OSD.cc OSDShard::prime_merges).
+  { name: 'trim', appliesTo: isLocal, forbidsMerge: true, inject: trimPastOsd },
   { name: 'kill-mds', inject: (scene) => kill(scene, [`mds.${scene.activeMds}`]) },
   { name: 'freeze-mds', inject: (scene) => freeze(scene, `mds.${scene.activeMds}`) },
 ]

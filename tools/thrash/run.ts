@@ -64,11 +64,12 @@ const checkClients = async (): Promise<void> => {
     await waitForRequests(pendingRequests, () => areAllPgs(cluster, 'active'))
 }
 
-const splitOrMerge = async (random: Random): Promise<void> => {
+const splitOrMerge = async (random: Random, forbidsMerge = false): Promise<void> => {
   const pool = random.pick([...layout.pools, FILE_POOL])
   const more = 1 + random.below(2)
   const current = (await osdDump(cluster)).pools.find(({ pool_name }) => pool_name === pool)?.pg_num
   const target = current === INITIAL_PGS ? INITIAL_PGS + more : INITIAL_PGS
+  if (forbidsMerge && target === INITIAL_PGS) return
   say(`  pool ${pool} goes from ${current} to ${target} PGs`)
   await cluster.client.command('osd pool set', { pool, var: 'pg_num', val: String(target) })
 }
@@ -80,7 +81,7 @@ let round = 0
 for (const [monitorFault, daemonFault] of schedule(layout, random, options.only)) {
   say(`round ${++round}: ${monitorFault.name} and ${daemonFault.name}; mon.${roles.leader} leads`)
   const scene = { ...cluster, ...roles, random, say: (text: string) => say(`  ${text}`) }
-  await splitOrMerge(random)
+  await splitOrMerge(random, daemonFault.forbidsMerge)
   const monitor = random.pick([roles.leader, random.pick(layout.monitors)])
   const repairs = [await monitorFault.inject(scene, monitor)]
   await sleep(random.pick(GAPS_MS))

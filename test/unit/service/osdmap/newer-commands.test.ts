@@ -18,7 +18,7 @@ const PG = { pool: 1n, seed: 0 }
 const withPools = (osds = 0, release: number = RELEASE.tentacle): Cluster => {
   const cluster = smallCluster(osds, {}, release)
   must(cluster, 'osd pool create', { pool: 'p', pg_num: 2, pg_num_min: 2, pg_num_max: 8, bulk: true })
-  must(cluster, 'osd pool create', { pool: 'e', pool_type: 'erasure', fast_read: 1 })
+  must(cluster, 'osd pool create', { pool: 'e', pool_type: 'erasure' })
   return cluster
 }
 
@@ -54,7 +54,6 @@ const CASES: Readonly<Record<string, readonly Exchange[]>> = {
     [set('p', 'bulk', '0'), 0],
     [get('p', 'bulk'), 0, /false/],
   ],
-  'create a pool with fast_read': [[get('e', 'fast_read'), 0, /: 1/]],
   'take read_ratio as a percentage of replicated pools': [
     [set('e', 'read_ratio', '5'), EACCES],
     [get('e', 'read_ratio'), EACCES],

@@ -20,8 +20,8 @@ import { fitsWithPending } from '../pool-check.ts'
 import { withDefaultEcOptimizations } from '../pool-setter.ts'
 import { lookUpPool, checkReservedName } from '../pool-name.ts'
 
-// Differs (accepts): `osd pool create` ignores `fast_read` for a replicated pool, which Ceph refuses. It always stores `pg_num_max`, which
-// Ceph 20 drops while require_osd_release is before quincy.
+// Differs (accepts): `osd pool create` ignores the field `fast_read`, which Ceph reads although its signature lacks it; use
+// `osd pool set`. It always stores `pg_num_max`, which Ceph 20 drops while require_osd_release is before quincy.
 export const poolCreate = serviceCommand({
   service: 'osdmap',
   signature:
@@ -29,7 +29,7 @@ export const poolCreate = serviceCommand({
   help: 'create pool',
   module: 'osd',
   perms: 'rw',
-  update: (context, pendings, request, { args, fields }) => {
+  update: (context, pendings, request, { args }) => {
     const { pool: name, yes_i_really_mean_it: isConfirmed } = args
     const reservedNameResult = checkReservedName(context.release, name, isConfirmed)
     if (reservedNameResult !== undefined) return replied(request, reservedNameResult)
@@ -42,8 +42,7 @@ export const poolCreate = serviceCommand({
           ? done(`pool '${name}' already exists`)
           : failed(ERRNO.EINVAL, `pool '${name}' cannot change to type ${typeName}`),
       )
-    if (typeName === 'erasure')
-      return createErasure(context, pendings, request, args, fields.get('fast_read'))
+    if (typeName === 'erasure') return createErasure(context, pendings, request, args)
     const pool = planNewPool(context, args)
     if (E.isLeft(pool)) return pool
     if (!fitsWithPending(context, pendings.osdmap, pool.right)) return { _tag: 'RetryAfterCommit' }
@@ -58,7 +57,6 @@ const createErasure = (
   pendings: ServicePendings,
   request: Request,
   args: NewPoolRequest,
-  fastRead: unknown,
 ): CommandUpdate => {
   const profileProposal = ensureDefaultProfile(
     context,
@@ -79,14 +77,11 @@ const createErasure = (
   const pool = planErasure(context, args, counts.right, settings.right)
   if (E.isLeft(pool)) return pool
   if (!fitsWithPending(context, pendings.osdmap, pool.right)) return { _tag: 'RetryAfterCommit' }
-  // The signature lacks `fast_read`, which only programs send; a negative number means the default.
-  const newPool =
-    typeof fastRead === 'number' && fastRead >= 0 ? { ...pool.right, fastRead: fastRead > 0 } : pool.right
   const osdmap = withNewPool(
     pendings.osdmap,
     context,
     args.pool,
-    withDefaultEcOptimizations(newPool, context),
+    withDefaultEcOptimizations(pool.right, context),
   )
   return prepared(request, { osdmap }, done(`pool '${args.pool}' created`))
 }

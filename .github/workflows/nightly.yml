@@ -68,6 +68,22 @@ jobs:
             /tmp/thrash-*/*/*.log
             /tmp/thrash-*/*/*.stderr
 
+  upgrade:
+    runs-on: ubuntu-latest
+    container:
+      image: debian:bookworm
+      options: --init --privileged
+    timeout-minutes: 120
+    steps:
+      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git make
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 20
+      - run: tools/ci/packages && make build && tools/ci/fetch-rocksdb
+      - run: for suite in trixie forky; do tools/ci/ceph-root .cache/ceph-root/$suite $suite; done
+      - run: npx mocha --exit --fail-zero --forbid-pending test/cluster/whole-upgrade.test.ts
+
   # The job of ci.yml, with the long variants of tests.
   ci:
     uses: ./.github/workflows/make-ci.yml

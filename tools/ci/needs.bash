@@ -51,6 +51,9 @@ have_gpg() { command -v gpg >/dev/null && command -v gpg-agent >/dev/null; }
 # Deploys monitors, as in production.
 have_cephadm() { command -v cephadm >/dev/null; }
 
+# Compiles the stepped clock under which Ceph's monitor serves NVMe-oF gateways.
+have_cc() { command -v cc >/dev/null; }
+
 # The official build of Node.js 26 links to it.
 have_libatomic() { ! is_debian || compgen -G '/usr/lib/*/libatomic.so.1' >/dev/null; }
 

@@ -9,9 +9,5 @@ export const readKeyring = (path: string): E.Either<string, KeyMap> => {
   const bytes = trySystemCall(() => readFileSync(path))
   if (E.isLeft(bytes)) return E.left(`${path}: ${bytes.left}`)
   const keyring = parseKeyring(bytes.right)
-  if (E.isRight(keyring)) return keyring
-  const lacksFinalNewline = E.isRight(parseKeyring(Buffer.concat([bytes.right, Buffer.from('\n')])))
-  return E.left(
-    `${path}: ${lacksFinalNewline ? 'the last line has no line end; add one if the file is complete' : keyring.left.what}`,
-  )
+  return E.isRight(keyring) ? keyring : E.left(`${path}: ${keyring.left.what}`)
 }

@@ -157,10 +157,10 @@ describe('monclave restore', () => {
     ['a manifest that is cut', 'backup.json', '{"mon', /backup\.json cannot be read/],
     ['an empty manifest', 'backup.json', '{}', /backup\.json does not describe a backup/],
     [
-      'a keyring without its last line end',
+      'a keyring whose key is cut',
       'keyring',
-      '[mon.]\nkey = AQBmRzpnAAAAABAAiQ0VmBNP0mrnfcPDJpOQyA=='.padStart(77, '\n'),
-      /the last line has no line end/,
+      '[mon.]\nkey = AQBmRzpnAAAAABAAiQ0VmBNP0mrn'.padStart(77, '\n'),
+      /keyring is missing or damaged/,
     ],
     ['a keyring of zeros', 'keyring', '\0'.repeat(77), /keyring is missing or damaged/],
   ] as const)

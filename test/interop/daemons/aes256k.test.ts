@@ -21,6 +21,8 @@ import { haveCeph } from '../real-mon.ts'
 
 const PORT = firstPort(import.meta.filename)
 const MONCLAVE = resolve(import.meta.dirname, '../../../bin/monclave')
+const REFUSED = /RADOS permission (?:denied|error)/
+
 const keysOf = (newest: CephRelease): void =>
   void describe(`keys of type aes256k, with clients of ${newest.version}`, () => {
     const directory = mkdtempSync(join(tmpdir(), 'aes256k-'))
@@ -74,7 +76,7 @@ const keysOf = (newest: CephRelease): void =>
       keep('client.r', ceph('auth', 'get-or-create', 'client.r', 'mon', 'allow r'))
       assert.equal(ask(programs, ['fsid'], 'client.r').code, 0)
       const rotated = ceph('auth', 'rotate', 'client.r')
-      assert.notEqual(ask(programs, ['fsid'], 'client.r').code, 0)
+      assert.match(ask(programs, ['fsid'], 'client.r').err, REFUSED)
       keep('client.r', rotated)
       assert.equal(ask(programs, ['fsid'], 'client.r').code, 0)
     })
@@ -105,7 +107,7 @@ const keysOf = (newest: CephRelease): void =>
       assert.match(ceph('health', 'detail'), /entity client\.old using insecure key type: aes/)
       ceph('mon', 'set', 'auth_allowed_ciphers', 'aes256k')
       await quorum()
-      assert.notEqual(ask(systemPrograms, ['fsid'], 'client.old').code, 0)
+      assert.match(ask(systemPrograms, ['fsid'], 'client.old').err, REFUSED)
     })
 
     it('clients can still log in after all rotating keys are wiped', async () => {
@@ -117,3 +119,4 @@ const keysOf = (newest: CephRelease): void =>
 
 const newest = haveCeph() ? cephReleases().find(({ version }) => version.startsWith('20.')) : undefined
 if (newest !== undefined) keysOf(newest)
+else it('keys of type aes256k, which need the clients of Ceph 20')

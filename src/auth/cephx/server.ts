@@ -10,7 +10,7 @@
  *          `(key) { … }` is encrypted with that key. A boxed blob is a ciphertext with two length prefixes; see ../crypto.ts.
  * Source:  ceph src/auth/cephx/CephxServiceHandler.cc handle_request, verify_old_ticket.
  * Differs (safe): a pending key becomes the active key only after a client has proved it, and each of the two keys may log in if its own
- * type is allowed. Ceph 20.2.4 also promotes the pending key after a login with a wrong key, and checks only the type of the active key.
+ * type is allowed. Ceph 20.2.4 checks only the type of the active key.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { decodeFrom, Reader } from '../../codec/reader.ts'

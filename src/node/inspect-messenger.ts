@@ -35,15 +35,13 @@ export const inspectMessenger = (
       socket: link === undefined ? undefined : socketOf(link),
     }
   })
-  const accepting = messenger.handshakes
-    .all()
-    .map(({ id, link }): ConnectionReport => ({
-      id,
-      peerType: 0,
-      peerAddrs: [],
-      phase: 'accepting',
-      socket: socketOf(link),
-    }))
+  const accepting = messenger.handshakes.all().map(({ id, link }): ConnectionReport => ({
+    id,
+    peerType: 0,
+    peerAddrs: [],
+    phase: 'accepting',
+    socket: socketOf(link),
+  }))
   return {
     addrs: messenger.addrs,
     listeningFds: messenger.ports.servers.map(descriptorOf),

@@ -19,13 +19,13 @@ const lastOptionsOf = (path: string): string => {
 
 /** Whether another program wrote to the store last. Only Monclave chooses this checksum; see rocks-db.ts. Throws system errors. */
 export const isForeignStore = (path: string): boolean =>
-  /^\s*checksum=(?!kxxHash64$)/m.test(lastOptionsOf(path))
+  /^[ \t]*checksum=(?!kxxHash64$)/m.test(lastOptionsOf(path))
 
 const externalWalDirectory = (path: string): string | undefined => {
   const files = filesOf(path)
   const previousOpening = numbered(files, OPTIONS_NAME).at(-2)?.number ?? 0
   if (numbered(files, LOG_NAME).some(({ number }) => number > previousOpening)) return undefined
-  const directory = /^\s*wal_dir=(.+)$/m.exec(lastOptionsOf(path))?.[1]
+  const directory = /^[ \t]*wal_dir=(.+)$/m.exec(lastOptionsOf(path))?.[1]
   if (directory === undefined) return undefined
   // Without the option, RocksDB 6 records the store's own path, which a copy or a container sees under another name.
   const isOwnPath = existsSync(directory)

@@ -101,10 +101,11 @@ export class UpgradedCluster {
 
   /** Repeats a command until it succeeds with an output that matches. */
   async until(prefix: string, pattern: Pick<RegExp, 'test'> = /^/, args: object = {}): Promise<void> {
-    for (const end = Date.now() + WAIT_MS; ; await sleep(500)) {
+    for (const end = Date.now() + WAIT_MS; ; ) {
       const [code, output, text] = await this.send(prefix, args)
       if (code === 0 && pattern.test(output)) return
       assert.ok(Date.now() < end, `${prefix}: ${output}${text}`)
+      await sleep(500)
     }
   }
 

@@ -41,7 +41,8 @@ export const fetchRadosTest = async (): Promise<void> => {
       if (E.isLeft(downloaded)) errors.push(downloaded.left)
       else {
         execFileSync('sh', ['-c', `dpkg-deb --fsys-tarfile ceph-test_*.deb | tar -x ${IN_PACKAGE}`])
-        return renameSync(IN_PACKAGE, pathOf(version))
+        renameSync(IN_PACKAGE, pathOf(version))
+        return
       }
     } finally {
       process.chdir(previous)

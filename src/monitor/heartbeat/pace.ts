@@ -15,7 +15,7 @@ import {
 import { GRADE } from '../../pre-vote/plan.ts'
 import { isOverloaded, situationOf } from '../peer/situation.ts'
 import { linkTo, peerRanks, updatePeers } from '../peer/state.ts'
-import { isEnabled, programOf } from '../peer/support.ts'
+import { programOf } from '../peer/support.ts'
 import type { MonitorState } from '../state.ts'
 import type { Turn } from '../turn.ts'
 import { lateRanks } from './commit.ts'

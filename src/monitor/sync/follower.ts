@@ -65,7 +65,10 @@ export const runFollowerRound = (turn: Turn<'sync'>): void => {
   const { state, steadyMs } = turn
   const { sync, writes, phase, config } = state
   if (sync.follower === undefined || !isWithdrawn(state)) return
-  if (phase !== 'probing') return beginWait(turn, { ...sync.follower, progressMs: steadyMs }, 'nothing')
+  if (phase !== 'probing') {
+    beginWait(turn, { ...sync.follower, progressMs: steadyMs }, 'nothing')
+    return
+  }
   const follower = withConfirmation(state, sync.follower)
   const isPause = follower.awaits === 'nothing'
   const isUnsent = !isPause && writes.some(({ write }) => write < follower.nextWrite)

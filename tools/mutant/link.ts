@@ -28,7 +28,12 @@ export const LINKS: MutantKind = {
     inLink('monitor/heartbeat/pre-vote', 'EvenLossLeavesOneOut', 'hasSteadyLinks(state, plan)', 'true'),
     inLink('monitor/heartbeat/pre-vote', 'LeaderIsNotRestored', 'isWhole && preferred.length > 0', 'false'),
     inLink('monitor/heartbeat/report', 'SitesAreIgnored', 'monmap.stretchModeEnabled &&', 'false &&'),
-    inLink('monitor/sync/follower', 'NobodyFollows', 'if (provider === undefined) return', 'return'),
+    inLink(
+      'monitor/sync/follower',
+      'NobodyFollows',
+      'providers[failed + 1] ?? providers[0]',
+      'providers[-1]',
+    ),
     inLink('monitor/heartbeat/pre-vote', 'WithdrawalAbortsSync', "phase === 'synchronizing'", 'false'),
     inLink('detector/probation', 'DiskStaysOut', "cause === 'disk'", 'false'),
     inLink('monitor/peer/copy', 'FollowerIsNotCounted', 'majority ?? members', 'members'),

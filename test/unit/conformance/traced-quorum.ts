@@ -56,13 +56,18 @@ export class TracedQuorum {
   /** Starts the last monitor far behind the others and crashes it while it copies, `times` times. */
   dieCopying(times: number): void {
     const { quorum } = this
+    // After several restarts it is on probation, and copies as a follower.
+    const isCopying = (): boolean => {
+      const { phase, sync } = quorum.mon(VICTIM).state
+      return phase === 'synchronizing' || sync.follower?.awaits === 'chunk'
+    }
     quorum.crash(VICTIM)
     for (let i = 0; i < times; i++) {
       this.write(20)
       quorum.start(VICTIM)
-      quorum.until(() => quorum.mon(VICTIM).state.phase === 'synchronizing')
+      quorum.until(isCopying)
       quorum.wait(quorum.random.below(100))
-      this.deaths += quorum.mon(VICTIM).state.phase === 'synchronizing' ? 1 : 0
+      this.deaths += isCopying() ? 1 : 0
       quorum.crash(VICTIM)
     }
     quorum.start(VICTIM)

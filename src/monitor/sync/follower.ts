@@ -161,7 +161,10 @@ const takeChunk = (turn: Turn<'sync'>, before: Follower, m: MMonSync): void => {
   if (m.lastCommitted > state.store.u64(PAXOS_PREFIX, 'last_committed')) {
     const chunk = decodeFrom(decodeTransaction, m.chunk)
     const ops = E.isRight(chunk) ? recentChunkOps(state.store, chunk.right.ops, m.lastCommitted) : undefined
-    if (ops === undefined) return turn.log(0, `the fetched values up to ${m.lastCommitted} are incomplete`)
+    if (ops === undefined) {
+      turn.log(0, `the fetched values up to ${m.lastCommitted} are incomplete`)
+      return
+    }
     // The values may lead through earlier monmaps, under which a monitor that abstains must not restart.
     turn.write(abstains(state) ? [saveMonmapOp(turn), ...ops] : ops, true)
     turn.defer({ _tag: 'ValuesFetched', ops })

@@ -7,7 +7,6 @@ import type { System } from './system.ts'
 export const createMonitorConfig = (
   { startOfClocks, limits }: System,
   { options, monmap, addrs, movedFrom, hosts, location, keyring, metadata }: MonitorSetup,
-  trace: boolean,
 ): MonitorConfig => ({
   name: options.identity.id,
   fsid: monmap.fsid,
@@ -20,7 +19,7 @@ export const createMonitorConfig = (
   metadata,
   ...startOfClocks(),
   isLegacy: false,
-  trace,
+  trace: options.string('monclave_trace') !== '',
   // Recordings contain this configuration. The default limits are omitted, so that a replay uses the defaults of the replaying code.
   ...(limits.monitor === MONITOR_LIMITS ? {} : { limits: limits.monitor }),
 })

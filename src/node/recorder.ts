@@ -12,13 +12,13 @@ import type { RawMessage } from '../message/raw.ts'
 import type { MonitorEvent } from '../monitor/event.ts'
 import { Jobs, type StepResult } from '../monitor/jobs.ts'
 import type { MonitorConfig, MonitorState } from '../monitor/state.ts'
-import { FRAME, frameBytes, headBytes, writeFrame } from '../replay/file.ts'
+import { FRAME, frameBytes, headBytes, RECORDING_SUFFIX, writeFrame } from '../replay/file.ts'
 import { isBetweenJobs } from '../replay/snapshot.ts'
 import { Tape } from '../replay/tape.ts'
 import type { Disk } from '../store/disk.ts'
 import { awakeMs } from './os/clock.ts'
 import { describeSystemError, trySystemCall } from './os/system-error.ts'
-import { RecorderFiles } from './recorder-files.ts'
+import { RotatingFiles } from './rotating-files.ts'
 import { MONCLAVE_VERSION } from './version.ts'
 
 const FLUSH_MS = 500
@@ -52,7 +52,7 @@ export class Recorder {
   private readonly config: MonitorConfig
   private readonly log: (text: string) => void
   private readonly tape: Tape
-  private readonly files: RecorderFiles
+  private readonly files: RotatingFiles
   private readonly snapshotBytesMax: number
   private readonly bytesMax: number
   private fileBytes = 0
@@ -81,8 +81,15 @@ export class Recorder {
     this.bytesMax = bytesMax
     this.snapshotBytesMax = Math.min(Math.floor(bytesMax * SNAPSHOT_SHARE), SNAPSHOT_BYTES_MAX)
     this.tape = new Tape(disk, (error) => this.pause(describeSystemError(error)), jobs)
-    this.files = new RecorderFiles(options.string('monclave_recorder'), name, bytesMax, (why) =>
-      this.pause(why),
+    this.files = new RotatingFiles(
+      {
+        directory: options.string('monclave_recorder'),
+        name,
+        suffix: RECORDING_SUFFIX,
+        sizeOption: 'monclave_recorder_size',
+      },
+      options,
+      (why) => this.pause(why),
     )
   }
 

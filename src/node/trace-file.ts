@@ -1,4 +1,4 @@
-/** The trace of a monitor: one line of JSON for each handled event, in the order in which they were handled. */
+/** `monclave_trace`: a file that has every line of a trace, also if the process is killed. */
 import * as E from 'fp-ts/lib/Either.js'
 import { close, openSync } from 'node:fs'
 import { Worker } from 'node:worker_threads'
@@ -8,21 +8,11 @@ import { LineWriter, type WriteResult } from './log/line-writer.ts'
 import { awakeMs } from './os/clock.ts'
 import { makePrivate } from './os/private-directory.ts'
 import { trySystemCall } from './os/system-error.ts'
-import { effectsPathOf } from '../trace/effect.ts'
-import { traceLine, type TraceStep } from '../trace/record.ts'
 
 export interface LineFile {
   readonly write: (line: string) => void
   readonly close: () => Promise<void>
 }
-
-export interface TraceFile {
-  readonly isOpen: boolean
-  readonly write: (step: TraceStep) => void
-  readonly close: () => Promise<void>
-}
-
-const NO_TRACE: TraceFile = { isOpen: false, write: () => undefined, close: () => Promise.resolve() }
 
 const MODE = 0o600
 const WAIT_MS = 1000
@@ -90,21 +80,5 @@ export const openLineFile = (path: string, report: (text: string) => void): Line
       // Not awaited: the thread may be blocked.
       void thread.terminate().then(() => close(file))
     },
-  }
-}
-
-/** Opens the trace at `path`; an empty path disables the trace. */
-export const openTrace = (path: string, node: string, report: (text: string) => void): TraceFile => {
-  if (path === '') return NO_TRACE
-  const file = openLineFile(path, report)
-  const first = effectsPathOf(path) === undefined ? {} : { hasEffects: true }
-  let n = 0
-  return {
-    isOpen: true,
-    write: (step) => {
-      file.write(traceLine(node, n, n === 0 ? { ...step, ...first } : step))
-      n++
-    },
-    close: file.close,
   }
 }

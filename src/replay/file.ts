@@ -33,19 +33,7 @@ const Head = t.readonly(
 )
 type Head = t.TypeOf<typeof Head>
 
-const FILE_NAME = /^(.+)\.(\d{8})\.recording$/
-const NUMBER_DIGITS = 8
-
-export const fileName = (name: string, number: number): string =>
-  `${name}.${String(number).padStart(NUMBER_DIGITS, '0')}.recording`
-
-/** Inverse of `fileName`; undefined for other files. */
-export const parseFileName = (
-  file: string,
-): { readonly name: string; readonly number: number } | undefined => {
-  const [, name, number] = FILE_NAME.exec(file) ?? []
-  return name === undefined ? undefined : { name, number: Number(number) }
-}
+export const RECORDING_SUFFIX = '.recording'
 
 export const writeFrame = (w: Writer, kind: FrameKind, payload: Buffer, deflate: boolean): void => {
   const body = deflate ? deflateRawSync(payload, { level: 1 }) : payload

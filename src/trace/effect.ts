@@ -19,7 +19,11 @@ export interface TracedValue {
   readonly value: string
   /** The clients' writes that it carries out, in order, with the result of each. */
   readonly writes: readonly { readonly id: string; readonly result: number }[]
+  /** The new version of each service that it changes. */
+  readonly versions: ServiceVersions
 }
+
+export type ServiceVersions = Readonly<Record<string, number>>
 
 /** The numbers of Paxos and of the election that a store has, or that a transaction changes. */
 export interface TracedNumbers {
@@ -29,15 +33,24 @@ export interface TracedNumbers {
   readonly epoch?: number
 }
 
+export interface TracedStore {
+  readonly numbers: TracedNumbers
+  readonly values: readonly TracedValue[]
+  readonly versions: ServiceVersions
+}
+
 export type TracedEffect =
-  /** A process has opened its store. `values` are the newest ones. Times are comparable if their processes have the same `clock`. */
-  | {
-      readonly action: 'Start'
+  /**
+   * `Start`: a process has opened its store; `values` are the newest ones. `Checkpoint`: the store with all writes that were asked for;
+   * `values` has only the accepted one, and a step of the same name follows for each state machine. `gap` says why lines are missing
+   * before this one. The field `time` is comparable between processes with the same `clock`.
+   */
+  | (TracedStore & {
+      readonly action: 'Start' | 'Checkpoint'
       readonly clock: string
       readonly abstains: boolean
-      readonly numbers: TracedNumbers
-      readonly values: readonly TracedValue[]
-    }
+      readonly gap?: string
+    })
   /** RocksDB has applied a transaction. `empties` is set if it first erases all of Paxos's keys. */
   | {
       readonly action: 'Write'
@@ -70,6 +83,22 @@ export type TracedEffect =
       readonly version: number
     }
 
-/** Format: `n` counts the lines of one process from 0; `time` is seconds and microseconds on the machine's monotonic clock. */
-export const effectLine = (node: string, n: number, micros: number, effect: TracedEffect): string =>
-  `${JSON.stringify({ node, n, time: [Math.floor(micros / 1e6), Math.floor(micros % 1e6)], ...effect })}\n`
+/** Seconds and microseconds. */
+export type TracedTime = readonly [number, number]
+
+export const tracedTime = (ms: number): TracedTime => [Math.floor(ms / 1e3), Math.floor((ms % 1e3) * 1e3)]
+
+/** The fields of every line. Earlier releases wrote only the first three. */
+export interface EffectStamp {
+  readonly node: string
+  /** Counts the effects of one process from 0. */
+  readonly n: number
+  /** On the machine's monotonic clock. */
+  readonly time: TracedTime
+  /** The time of day. */
+  readonly wall: TracedTime
+  /** The number of steps (record.ts) that the process has traced. */
+  readonly steps: number
+  /** In Write and Send: what `steps` was when the core asked for it; 0 if tracing was off. */
+  readonly asked: number | undefined
+}

@@ -3,7 +3,8 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
 import { trySystemCall } from '../../node/os/system-error.ts'
-import { parseFile, parseFileName } from '../../replay/file.ts'
+import { parseNumberedFile } from '../../base/numbered-file.ts'
+import { parseFile, RECORDING_SUFFIX } from '../../replay/file.ts'
 import { MonitorReplay, type ReplayResult, type ReplaySettings } from '../../replay/replay.ts'
 
 export interface RecordedMonitor {
@@ -16,7 +17,9 @@ export interface RecordedMonitor {
 export const listRecordedMonitors = (directory: string): E.Either<string, readonly RecordedMonitor[]> => {
   const files = trySystemCall(() => readdirSync(directory).sort())
   if (E.isLeft(files)) return E.left(`${directory}: ${files.left}`)
-  const names = [...new Set(files.right.flatMap((file) => parseFileName(file)?.name ?? []))]
+  const names = [
+    ...new Set(files.right.flatMap((file) => parseNumberedFile(file, RECORDING_SUFFIX)?.name ?? [])),
+  ]
   if (names.length === 0)
     return E.left(
       `${directory} has no files NAME.NUMBER.recording: specify the directory that monclave_recorder was set to`,
@@ -25,7 +28,7 @@ export const listRecordedMonitors = (directory: string): E.Either<string, readon
     names.map((name) => ({
       name,
       paths: files.right
-        .filter((file) => parseFileName(file)?.name === name)
+        .filter((file) => parseNumberedFile(file, RECORDING_SUFFIX)?.name === name)
         .map((file) => join(directory, file)),
     })),
   )

@@ -1,6 +1,6 @@
 /**
- * Records a trace if `monclave_trace` is set: one line per step of the election and of Paxos. Each line is emitted before the step's
- * effects, so that it is written before the step's messages are sent.
+ * Records a trace if `monclave_trace` or `monclave_tracing` is set: one line per step of the election and of Paxos. Each line is emitted
+ * before the step's effects, so that it is written before the step's messages are sent.
  */
 import type { ElectionEffect } from '../../election/effect.ts'
 import type { ElectionEvent } from '../../election/event.ts'
@@ -15,6 +15,9 @@ import { abstentionOf } from '../quorum/admission/marker.ts'
 import type { MonitorState } from '../state.ts'
 import type { Turn } from '../turn.ts'
 
+const isTraced = ({ config }: MonitorState): boolean =>
+  config.trace || config.options.bool('monclave_tracing')
+
 /** Records a step of the election. */
 export const traceElection = (
   turn: Turn,
@@ -23,21 +26,22 @@ export const traceElection = (
   after: ElectionState,
   effects: readonly ElectionEffect[],
 ): void => {
-  if (!turn.state.config.trace) return
+  // The first step of a process precedes the reading of the configuration database, which may switch tracing on.
+  if (!isTraced(turn.state) && event._tag !== 'Restart') return
   const line = electionTraceStep(event, before, after, effects)
   if (line !== null) emitTraceLine(turn, line)
 }
 
 /** Records that an election message was refused before the election saw it. */
 export const traceRefusal = (turn: Turn, event: ElectionEvent): void => {
-  if (!turn.state.config.trace) return
+  if (!isTraced(turn.state)) return
   const line = electionDropStep(event, turn.state.election)
   if (line !== null) emitTraceLine(turn, line)
 }
 
 /** Records that Paxos's store was emptied, except for the promises, or replaced by a store sync. */
 export const traceStore = (turn: Turn, action: StoreAction, before: PaxosState): void => {
-  if (!turn.state.config.trace) return
+  if (!isTraced(turn.state)) return
   const line = storeStep(action, before, turn.state.paxos)
   if (line !== null) emitTraceLine(turn, line)
 }
@@ -50,7 +54,7 @@ export const tracePaxos = (
   after: PaxosState,
   effects: readonly PaxosEffect[],
 ): void => {
-  if (!turn.state.config.trace) return
+  if (!isTraced(turn.state)) return
   const line = paxosTraceStep(event, before, after, effects)
   if (line !== null) emitTraceLine(turn, line)
 }

@@ -1,12 +1,13 @@
 /**
- * Writes one monitor's files in the recording directory. They are written in the background, so that a slow disk delays no step, and only
+ * Writes the files of a monitor's recording or trace. They are written in the background, so that a slow disk delays no step, and only
  * the monitor's user can read them.
  *
  * Limits: `bytesMax` bytes in FILES_MAX files, of which the oldest are removed first; at most BACKLOG_BYTES_MAX wait for the disk.
  */
 import { type FileHandle, mkdir, open, readdir, rm, stat } from 'node:fs/promises'
 import { join } from 'node:path'
-import { fileName, parseFileName } from '../replay/file.ts'
+import { numberedFile, parseNumberedFile } from '../base/numbered-file.ts'
+import type { Options } from '../config/options.ts'
 import { describeSystemError } from './os/system-error.ts'
 
 const FILES_MAX = 256
@@ -14,30 +15,46 @@ const BACKLOG_BYTES_MAX = 64 << 20
 const FILE_MODE = 0o600
 const DIRECTORY_MODE = 0o700
 
-interface RecordingFile {
+interface NumberedFile {
   readonly number: number
   bytes: number
 }
 
-export class RecorderFiles {
+interface Layout {
+  readonly directory: string
+  /** The monitor's name. */
+  readonly name: string
+  readonly suffix: string
+  /** The option that limits the total size. */
+  readonly sizeOption: string
+}
+
+export class RotatingFiles {
   /** The size of the newest file, including queued writes. */
   currentBytes = 0
-  private readonly directory: string
-  private readonly name: string
-  private readonly bytesMax: number
+  options: Options
+  private readonly layout: Layout
   private readonly onProblem: (why: string) => void
   /** Oldest first. */
-  private files: RecordingFile[] = []
+  private files: NumberedFile[] = []
   /** The open file; undefined after an error, until the next file is started. */
   private handle: FileHandle | undefined
   private backlogBytes = 0
   private lastOperation: Promise<void> = Promise.resolve()
 
-  constructor(directory: string, name: string, bytesMax: number, onProblem: RecorderFiles['onProblem']) {
-    this.directory = directory
-    this.name = name
-    this.bytesMax = bytesMax
+  constructor(layout: Layout, options: Options, onProblem: RotatingFiles['onProblem']) {
+    this.layout = layout
+    this.options = options
     this.onProblem = onProblem
+  }
+
+  get bytesMax(): number {
+    return this.options.int(this.layout.sizeOption)
+  }
+
+  /** Whether no data waits for the disk. */
+  get isIdle(): boolean {
+    return this.backlogBytes === 0
   }
 
   /** Begins the next file. */
@@ -45,8 +62,10 @@ export class RecorderFiles {
     this.currentBytes = 0
     this.enqueue(async () => {
       await this.closeFile()
-      await mkdir(this.directory, { recursive: true, mode: DIRECTORY_MODE })
+      await mkdir(this.layout.directory, { recursive: true, mode: DIRECTORY_MODE })
       this.files = await this.list()
+      // Each attempt on a full disk leaves an empty file. FILES_MAX of them would displace all others.
+      if (this.files.at(-1)?.bytes === 0) await rm(this.pathOf(this.files.pop()?.number ?? 0))
       const number = (this.files.at(-1)?.number ?? 0) + 1
       this.handle = await open(this.pathOf(number), 'ax', FILE_MODE)
       this.files.push({ number, bytes: 0 })
@@ -62,10 +81,9 @@ export class RecorderFiles {
     this.currentBytes += length
     if (this.currentBytes > this.bytesMax)
       this.onProblem(
-        `the newest file alone needs more than ${this.bytesMax} bytes: raise monclave_recorder_size`,
+        `the newest file alone needs more than ${this.bytesMax} bytes: raise ${this.layout.sizeOption}`,
       )
-    else if (this.backlogBytes > BACKLOG_BYTES_MAX)
-      this.onProblem('the disk is too slow for the recording: use a faster one')
+    else if (this.backlogBytes > BACKLOG_BYTES_MAX) this.onProblem('the disk is too slow: use a faster one')
     else {
       this.backlogBytes += length
       this.enqueue(async () => {
@@ -83,9 +101,7 @@ export class RecorderFiles {
 
   private enqueue(work: () => Promise<void>): void {
     this.lastOperation = this.lastOperation.then(work).catch(async (error: unknown) => {
-      this.onProblem(
-        `${describeSystemError(error)}: check the directory, or set monclave_recorder to another`,
-      )
+      this.onProblem(`${describeSystemError(error)}: check the directory and its disk`)
       // The error has already been reported.
       await this.closeFile().catch(() => undefined)
     })
@@ -110,16 +126,16 @@ export class RecorderFiles {
     await handle?.close()
   }
 
-  private async list(): Promise<RecordingFile[]> {
-    const files: RecordingFile[] = []
-    for (const file of (await readdir(this.directory)).sort()) {
-      const { name, number = 0 } = parseFileName(file) ?? {}
-      if (name === this.name) files.push({ number, bytes: (await stat(this.pathOf(number))).size })
+  private async list(): Promise<NumberedFile[]> {
+    const files: NumberedFile[] = []
+    for (const file of (await readdir(this.layout.directory)).sort()) {
+      const { name, number = 0 } = parseNumberedFile(file, this.layout.suffix) ?? {}
+      if (name === this.layout.name) files.push({ number, bytes: (await stat(this.pathOf(number))).size })
     }
     return files
   }
 
   private pathOf(number: number): string {
-    return join(this.directory, fileName(this.name, number))
+    return join(this.layout.directory, numberedFile(this.layout.name, number, this.layout.suffix))
   }
 }

@@ -6,10 +6,14 @@ import { describeSystemError } from '../../src/node/os/system-error.ts'
 import { effectsPathOf } from '../../src/trace/effect.ts'
 
 /** The fields that are needed here; spec/TraceMonEffects.tla interprets the others. */
-const EffectLine = t.intersection([
+export const EffectLine = t.intersection([
   t.type({ node: t.string, n: t.number, action: t.string }),
   t.partial({
     clock: t.string,
+    time: t.tuple([t.number, t.number]),
+    wall: t.tuple([t.number, t.number]),
+    steps: t.number,
+    gap: t.string,
     quorum: t.array(t.string),
     isWrite: t.boolean,
     version: t.number,

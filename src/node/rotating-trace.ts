@@ -45,16 +45,15 @@ export class RotatingTrace {
     const { files } = this
     files.options = options
     this.awakeMs = awakeMs
-    return this.gap === undefined
-      ? files.currentBytes + this.unsent.length >= files.bytesMax * FILE_SHARE
-      : awakeMs >= this.pausedUntilMs && files.isIdle
+    const isFull = files.currentBytes + this.unsent.length >= files.bytesMax * FILE_SHARE
+    if (isFull) this.flush()
+    return this.gap === undefined ? isFull : awakeMs >= this.pausedUntilMs && files.isIdle
   }
 
-  /** Returns why lines are missing before the new file, if any are. */
+  /** Returns why lines are missing before the new file, if any are. Pre: no line was written since `isFileDue`. */
   beginFile(): string | undefined {
     const { gap } = this
     if (gap !== undefined) this.log(`writing a trace to ${this.directory}`)
-    this.flush()
     this.files.begin()
     this.gap = undefined
     return gap

@@ -116,12 +116,12 @@ export class Tracer {
     const isWanted = options.bool('monclave_tracing')
     if (this.isRotating && !isWanted) this.stopRotating()
     if ((!isWanted && !this.isOn) || (after.election.mode === 'down' && this.count === 0)) return
-    const isFileDue = isWanted && this.rotating.isFileDue(options, event.awakeMs)
     const isStart = event._tag === 'Started'
     if (isStart) this.recordStart(isWanted)
     if (this.isOn) this.recordTurn(step, effects)
-    if (isFileDue && !isWritingCommit(after))
-      this.recordCheckpoint(after, isStart ? undefined : this.beginFile())
+    if (!isWanted || isWritingCommit(after)) return
+    const isFileDue = this.rotating.isFileDue(options, event.awakeMs)
+    if (isFileDue || isStart) this.recordCheckpoint(after, isStart ? undefined : this.beginFile())
   }
 
   async close(): Promise<void> {
@@ -230,7 +230,9 @@ export class Tracer {
     const definition = definitionOf(before, message)
     const request = { session, message, tid: raw.tid, ...(definition && { definition }) }
     const identity = writeIdentityOf(request)
-    if (identity === undefined && (definition === undefined || isWrite(request))) return
+    const isReadOfService = definition !== undefined && !isWrite(request)
+    // Left out: commands without a service, such as `status`, and writes whose replies are not remembered.
+    if (identity === undefined && !isReadOfService) return
     const traced = {
       id: identity === undefined ? `${this.node}#${this.count}` : writeId(identity),
       isWrite: identity !== undefined,

@@ -311,7 +311,7 @@ const repliesForMajority = (turn: Turn, m: MMonProbe): boolean => {
   )
 }
 
-/** A sync from a monitor that is left out would be slow, and the members have all committed values. */
+/** Whether the sender is left out. A sync from it would be slow, and the members have all committed values. */
 const isBadProvider = (turn: Turn, m: MMonProbe): boolean => {
   const rank = turn.state.monmap.ranks.indexOf(m.name)
   return rank >= 0 && !abstains(turn.state) && isLeftOut(turn, rank)

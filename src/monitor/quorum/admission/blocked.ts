@@ -24,7 +24,10 @@ const wayOut = ({ state }: Turn, present: readonly string[]): string => {
   return `run 'monclave recover' on a monitor that has data, or 'monclave restore'; both say what may be lost${founding}`
 }
 
-/** `recover` can lose writes, so it is named only if this monitor is a member, and no quorum can be running without it. */
+/**
+ * Tells the operator what to do. `recover` can lose writes, so it is named only if this monitor is a member, and no quorum can be running
+ * without it.
+ */
 const adviceOf = (turn: Turn, present: readonly string[], awaited: readonly string[]): string => {
   const { state } = turn
   const { monmap, config } = state
@@ -75,7 +78,7 @@ const findBlocked = (turn: Turn): Blocked | undefined => {
   return { awaited, abstaining, refused, message }
 }
 
-/** Called when probing or an election times out. */
+/** Records why there is no quorum, and logs a new reason. Called when probing or an election times out. */
 export const reportIfBlocked = (turn: Turn<'quorum'>): void => {
   const blocked = findBlocked(turn)
   if (blocked?.message === turn.state.admission.blocked?.message) return

@@ -1,4 +1,6 @@
 /**
+ * Lowers the number of intact members that the first quorum of an injected monmap needs, as when one monitor grows to three.
+ *
  * An injected monmap can add several monitors at once. They abstain, like every monitor with a new store, and may be too many for a
  * quorum with enough intact members. But they cannot have voted before the first quorum of that monmap, which therefore needs only a
  * majority of the previous monmap, or all of its monitors that the operator has kept.

@@ -7,6 +7,7 @@
  * Source: `HasEnoughIntact` and `ProposalNumber` in spec/MonMembership.tla.
  */
 import { type MMonPaxos, PAXOS_OP } from '../../../message/mon-paxos.ts'
+import { isDownForAll, reportsOf } from '../../peer/support.ts'
 import type { MonitorState } from '../../state.ts'
 import type { Turn } from '../../turn.ts'
 import { rankOfConnection } from '../peer.ts'
@@ -43,6 +44,18 @@ const votersOf = (state: MonitorState): readonly string[] =>
 /** Whether the monitors that have voted for this candidate include enough intact members. */
 export const votersHaveEnoughIntact = (state: MonitorState): boolean =>
   hasEnoughIntact(state, votersOf(state))
+
+/**
+ * Leaves an election that needs the intact store of a monitor which all have lost, without waiting for its timeout. Probes may then end
+ * an abstention, as that of a founder whose first leader hangs. Called in each round of heartbeats.
+ */
+export const leaveFutileElection = (turn: Turn): void => {
+  const { state } = turn
+  if (state.phase !== 'electing' || !reportsOf(state).some((report) => report?.abstains === true)) return
+  const reachable = state.monmap.ranks.filter((_, rank) => !isDownForAll(state, rank))
+  if (reachable.length < state.monmap.ranks.length && !hasEnoughIntact(state, reachable))
+    turn.defer({ _tag: 'Bootstrap', reason: 'too many of the reachable monitors abstain' })
+}
 
 /** Whether the history of a new voter differs from that of an earlier one. Both may be ahead of this candidate, and so agree with it. */
 export const contradictsVoters = (state: MonitorState, name: string): boolean => {

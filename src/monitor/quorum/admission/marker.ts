@@ -30,7 +30,7 @@ export const abstentionOp = (reason: AbstentionReason, untilVersion?: bigint): O
 
 export const END_ABSTENTION_OP: Op = erase('mon_sync', KEY)
 
-/** For a new store. A monmap with an epoch comes from a cluster that exists, in which this monitor may have voted with another store. */
+/** Marks a new store if its monmap has an epoch: that cluster exists, and this monitor may have voted in it with another store. */
 export const seedMarkerOp = ({ epoch }: MonMap): Op =>
   epoch > 0 ? abstentionOp('recreated') : END_ABSTENTION_OP
 

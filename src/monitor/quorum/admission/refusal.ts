@@ -196,14 +196,17 @@ export const isOutvoted = ({ state: { admission, quorum, config }, steadyMs }: T
 const isOutsider = ({ phase, config, quorum }: MonitorState, rank: number): boolean =>
   phase === 'leader' && !config.isLegacy && rank >= 0 && !quorum.ranks.includes(rank)
 
-/** Called when a peer connects. One that is in another quorum ignores all messages but probes, so it soon counts as unreachable. */
+/**
+ * On a leader, probes a peer outside the quorum as soon as it connects. If that peer is in another quorum, it ignores all other messages,
+ * and would count as unreachable by the next tick.
+ */
 export const probeIfOutsider = (turn: Turn, rank: number): void => {
   if (isOutsider(turn.state, rank)) sendToRank(turn, rank, probeMessage(turn, PROBE_OP.PROBE))
 }
 
 /**
- * Called at every tick. A monitor that is in another quorum sends no probes, so the leader probes those that may be, and each member
- * those that it has refused, for as long as they reply.
+ * Looks for a second quorum at every tick, because its members send no probes. The leader probes the monitors outside its quorum, and
+ * each member those that it has refused, for as long as they reply.
  */
 export const probeOutsiders = (turn: Turn): void => {
   const { config, monmap, quorum, peers, admission, monConnections } = turn.state

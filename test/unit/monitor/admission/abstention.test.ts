@@ -205,6 +205,16 @@ describe('where nothing was forgotten, a quorum forms', () => {
         assert.equal(read(form(quorum, left, late), late), 'new')
       })
 
+  it('with a late founder before the probe timeout, if the leader hangs while that founder catches up', () => {
+    const quorum = form(new SimulatedQuorum({ size: 3, seed: 1, options: { mon_probe_timeout: '60' } }), A, B)
+    write(quorum, A, 'new')
+    quorum.start(C)
+    quorum.until(() => quorum.mon(C).state.admission.isAbstainingMember)
+    quorum.stop(A)
+    quorum.until(() => quorum.isQuorum(B, C), 4000)
+    assert.match(quorum.log.join('\n'), /mon.c this monitor no longer abstains: it is a founder/)
+  })
+
   it('with two late founders of five while two others are down', () => {
     const quorum = form(new SimulatedQuorum({ size: 5, seed: 1 }), A, B, C)
     write(quorum, A, 'new')

@@ -83,7 +83,7 @@ export const bestOffer = (reports: Reports<Pick<Report, 'offer' | 'isLeader'>>, 
         Number(b.isLeader) - Number(a.isLeader),
     )[0]?.offer ?? null
 
-/** Source: `IsSupported`. */
+/** Whether a majority of the monmap has chosen `offer` as its plan. Source: `IsSupported`. */
 export const isSupported = (reports: Reports<Pick<Report, 'plan'>>, offer: Plan): boolean =>
   2 * offer.members.filter((member) => isSamePlan(reports[member]?.plan ?? null, offer)).length >
   reports.length

@@ -29,7 +29,7 @@ const noQuorumMs = ({ config: { options } }: MonitorState): number =>
 const printRanks = ({ monmap }: MonitorState, ranks: readonly number[]): string =>
   ranks.map((rank) => monmap.ranks[rank]).join()
 
-/** Called when this monitor's report has been renewed. `lastPlan` is the plan of the previous report. */
+/** Acts on the plan of a renewed report: restarts probing if it requires that, or else resumes a join that has waited for it. */
 export const applyPlan = (turn: Turn<'peer'>, lastPlan: Plan | null): void => {
   const { state } = turn
   const plan = planOf(state)
@@ -46,7 +46,7 @@ export const applyPlan = (turn: Turn<'peer'>, lastPlan: Plan | null): void => {
   }
 }
 
-/** Returns the reason for a bootstrap, if the new mode needs one. */
+/** Moves the pre-vote to its next mode, if any. Returns the reason for a bootstrap, if that mode needs one. */
 const changeMode = (turn: Turn<'peer'>): string | undefined => {
   const { state } = turn
   const { peers, rank, quorum, phase, participation } = state
@@ -128,7 +128,7 @@ const whyElectionEnds = (turn: Turn, plan: Plan | null): string | undefined => {
     : undefined
 }
 
-/** A peer has ignored this monitor's election message of `epoch`. Tries again after the next round, not after the election's timeout. */
+/** Leaves the election of `epoch`, which a peer has rejected, so that the next attempt follows after a round and not after the timeout. */
 export const handleRejected = (turn: Turn<'peer'>, from: number, epoch: number): void => {
   const { phase, election } = turn.state
   const plan = planOf(turn.state)

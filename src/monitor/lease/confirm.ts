@@ -5,6 +5,7 @@
  *
  * Source: spec/MonRead.tla; docs/leases.md.
  */
+import { invariant } from '../../base/assert.ts'
 import { withEntry } from '../../base/ordered.ts'
 import { minQuorum } from '../../map/mon-map/rank.ts'
 import { sendPeerMessage } from '../peer/message.ts'
@@ -82,6 +83,7 @@ export const takeConfirmed = (turn: Turn<'lease'>, from: number, { epoch, number
     updateConfirmations(turn, { ackedBy: [...ackedBy, from] })
     return
   }
+  invariant(lease.confirmations.done < started, 'a confirmation succeeds twice')
   const stillOwed = new Map([...owed].filter(([, { after }]) => after > started))
   updateConfirmations(turn, { done: started, ackedBy: [], owed: stillOwed })
   for (const [peon, request] of owed)

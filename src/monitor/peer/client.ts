@@ -5,6 +5,7 @@
  * Source: ceph src/mon/MonClient.cc MonClient::_add_conns, handle_auth_done; src/osd/OSD.cc OSD::ms_handle_connect, which repeats the
  *         OSD's reports in the new session.
  */
+import { invariant } from '../../base/assert.ts'
 import { MOVE_CLIENTS_MS, MOVE_CLIENTS_ROUNDS } from '../../detector/tuning.ts'
 import { minQuorum } from '../../map/mon-map/rank.ts'
 import type { MonitorState } from '../state.ts'
@@ -44,6 +45,7 @@ export const moveClients = (turn: Turn<'peer'>): void => {
   const reason = whyClientsMove(turn.state)
   const intervalMs = reason === LEFT_OUT ? MOVE_CLIENTS_MS.leftOut : MOVE_CLIENTS_MS.other
   if (reason === undefined || turn.awakeMs - turn.state.peers.clientsMovedMs < intervalMs) return
+  invariant(turn.state.quorum.ranks.length === 0, 'a member of a quorum moves its clients')
   updatePeers(turn, { clientsMovedMs: turn.awakeMs })
   turn.schedule('expiry')
 }

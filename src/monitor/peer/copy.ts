@@ -2,6 +2,7 @@
  * What is known about the stores of monitors outside the quorum. A follower (sync/follower.ts), or a monitor without a complete store,
  * describes its store in its heartbeats. Its peers repeat that in theirs, because a follower need not have a link to the leader.
  */
+import { invariant } from '../../base/assert.ts'
 import type { Copy } from '../../codec/type/heartbeat.ts'
 import { FOLLOWER } from '../../detector/tuning.ts'
 import { minQuorum } from '../../map/mon-map/rank.ts'
@@ -67,7 +68,7 @@ export const copiesOf = (state: MonitorState, steadyMs: number): readonly Copy[]
 export const versionsToKeep = ({ state, awakeMs }: Turn, versionsMin: bigint): bigint => {
   if (state.quorum.ranks.length === state.monmap.ranks.length) return versionsMin
   const { firstCommitted, lastCommitted } = state.paxos.stored
-  return [...state.peers.links.values()]
+  const kept = [...state.peers.links.values()]
     .flatMap(({ heartbeat, receivedMs }) =>
       awakeMs - receivedMs < FOLLOWER.heldMs ? (heartbeat?.copies ?? []) : [],
     )
@@ -80,6 +81,11 @@ export const versionsToKeep = ({ state, awakeMs }: Turn, versionsMin: bigint): b
       (most, count) => (count > most && count <= FOLLOWER.heldFactor * versionsMin ? count : most),
       versionsMin,
     )
+  invariant(
+    kept === versionsMin || kept <= lastCommitted - firstCommitted,
+    'trimmed versions are kept for a follower',
+  )
+  return kept
 }
 
 /**

@@ -6,7 +6,7 @@ import { isEnabled, reportsOf } from './support.ts'
 
 const NO_FAULTS: readonly LinkFault[] = []
 
-/** Links to a monitor that nobody reaches are omitted: that monitor is down. */
+/** Lists the faults in all reports. Links to a monitor that nobody reaches are omitted, because that monitor is down. */
 export const linkFaultsOf = (state: MonitorState): readonly LinkFault[] => {
   if (!isEnabled(state)) return NO_FAULTS
   const reports = reportsOf(state)

@@ -1,5 +1,6 @@
 /** Tests docs/deploy as far as possible without Docker: its files must agree with the project and with each other. */
 import assert from 'node:assert/strict'
+import { spawnSync } from 'node:child_process'
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { MON_PORT } from '../../../src/map/mon-map/mon-map.ts'
@@ -24,6 +25,17 @@ describe('the container', () => {
       [],
     )
   })
+
+  for (const [status, exitCode] of [
+    [{ state: 'leader' }, 0],
+    [{ state: 'peon' }, 0],
+    [{ state: 'peon', catching_up: true }, 1],
+    [{ state: 'probing' }, 1],
+  ] as const)
+    it(`is ${exitCode === 0 ? 'healthy' : 'not healthy'} if mon_status has ${JSON.stringify(status)}`, () => {
+      const script = `monclave() { echo '${JSON.stringify(status, undefined, 4)}'; }\n${textOf('in-quorum')}`
+      assert.equal(spawnSync('sh', ['-c', script]).status, exitCode)
+    })
 
   it('is built with the exact version of Node.js that the package contains', () => {
     const packaged = found(readFileSync('tools/package/build.sh', 'utf8'), /^NODE_VERSION=(\d+\.\d+\.\d+)$/gm)

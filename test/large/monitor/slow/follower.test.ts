@@ -6,6 +6,8 @@ import { abstains } from '../../../../src/monitor/quorum/admission/marker.ts'
 import { readQuorumLoss } from '../../../../src/monitor/quorum/lost-majority.ts'
 import { monStatusJson } from '../../../../src/monitor/status/mon-status.ts'
 import { ERRNO } from '../../../../src/service/errno.ts'
+import { type ReadingInput, READINGS } from '../../../../src/watch/readings.ts'
+import type { Clocks } from '../../../../src/watch/view.ts'
 import type { SimulatedQuorum } from '../../../../tools/harness/simulated/simulated-quorum.ts'
 import { stretchSetup } from '../../../../tools/sim/stretch-setup.ts'
 import { recreated } from '../../../../tools/harness/simulated/store-fault.ts'
@@ -80,18 +82,39 @@ describe('a monitor that is left out', () => {
       assert.equal(fullSyncs(quorum), 0)
     })
 
-  it('counts for ok-to-stop and ok-to-rm only while it is current', () => {
+  it('counts for ok-to-stop, ok-to-rm and ok-to-add-offline only while it is current', () => {
     const quorum = withFollower()
     const codes = (): readonly number[] => [
       okToStop(quorum, 'a'),
       quorum.ask(1, { prefix: 'mon ok-to-rm', id: 'a' }).code,
+      quorum.ask(1, { prefix: 'mon ok-to-add-offline' }).code,
     ]
-    assert.deepEqual(codes(), [0, 0])
+    assert.deepEqual(codes(), [0, 0, 0])
     assert.equal(okToStop(quorum, 'a', 'c'), -ERRNO.EBUSY)
     quorum.mon(2).disk.syncMs = Infinity
     quorum.wait(12_000)
-    assert.deepEqual(codes(), [-ERRNO.EBUSY, -ERRNO.EBUSY])
+    assert.deepEqual(codes(), [-ERRNO.EBUSY, -ERRNO.EBUSY, -ERRNO.EBUSY])
     assert.match(health(quorum, 1), /mon.c follows the quorum, but has been behind for about 1\d s/)
+  })
+
+  it('has its lag in a metric, until it returns', () => {
+    const quorum = settled(newQuorum(3))
+    const reading = READINGS.find(({ name }) => name === 'follower_lag_seconds') ?? assert.fail('no metric')
+    const lags = (): string =>
+      reading
+        // The cast is safe: this reading uses no other input.
+        .read({ state: quorum.mon(0).state, clocks: quorum.stampOf(quorum.mon(0)) as Clocks } as ReadingInput)
+        .map(([seconds, labels]) => `${labels?.['mon'] ?? ''} ${Math.floor(seconds)}`)
+        .join()
+    assert.equal(lags(), '')
+    leaveOut(quorum).wait(1000)
+    assert.match(lags(), /^c [01]$/)
+    quorum.mon(2).disk.syncMs = 15_000
+    quorum.wait(12_000)
+    assert.match(lags(), /^c 1\d$/)
+    quorum.mon(2).disk.syncMs = 0
+    quorum.until(() => isWhole(quorum))
+    assert.equal(lags(), '')
   })
 
   it('does not count for ok-to-stop of the only member that it reaches', () => {

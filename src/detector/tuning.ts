@@ -22,7 +22,7 @@ export const RECONNECT_MS = 3000
 // ── what is late ──
 // Tests: test/unit/detector/commit.test.ts, test/large/monitor/slow/member.test.ts
 
-/** Clients notice 100 ms more for each commit. The threshold is a little lower, so that a member which adds exactly that is found. */
+/** A member is late if it adds this time to a commit. Clients notice 100 ms, and a member that adds exactly that must be found. */
 export const LATE_MS = 80
 /** A member is late only if it also adds this multiple of the majority's time. A sync that waits behind one other sync adds less. */
 export const LATE_FACTOR = 1.5
@@ -74,7 +74,10 @@ export const LOSSY_MS = 20_000
 export const OVERLOAD = { eventMs: 50, levelMs: 10_000 }
 /** The longest delay that load explains: Ceph's timeout. Overload also ends at most this long after its last event. */
 export const SLACK_MS_MAX = 10_000
-/** A late round shows only a part of the pauses of its process. Longer pauses of a single monitor than `slackMsMax` are a fault. */
+/**
+ * A monitor announces `factor` times its lag as slack, because a late round shows only a part of its pauses. Longer pauses of a single
+ * monitor than `slackMsMax` are a fault.
+ */
 export const OWN_LAG = { factor: 3, slackMsMax: 400 }
 /** If the rounds of a majority are later than LATE_MS, all monitors are short of CPU time, and may pause for this multiple of the excess. */
 export const COMMON_LAG_FACTOR = 20
@@ -82,6 +85,22 @@ export const COMMON_LAG_FACTOR = 20
 export const LAG_MS_MAX = 600
 /** What remains of a lag or a transfer time after ROUND_MS. */
 export const DECAY = 0.9
+
+// ── a lasting shortage of CPU time ──
+// Tests: test/unit/detector/starvation.test.ts, test/large/monitor/slow/cpu.test.ts
+
+export const STARVATION = {
+  /** The level at which a monitor is starved. A round adds at most `lateMsMax`, so that at first it takes four long pauses in a row. */
+  levelMs: { first: 3000, relapse: 200 },
+  lateMsMax: 1000,
+  /** Starvation ends after this time without a late round. A shortage that lasts shows again within `relapseWindowMs`. */
+  holdMs: 60_000,
+  relapseWindowMs: 20_000,
+  /** Probes, elections and sockets get this multiple of their timeouts: one garbage collection stops a starved monitor for seconds. */
+  waitFactor: 3,
+  /** So does Paxos for this long after an election, while the members run code that is not compiled yet, and work off their backlog. */
+  newTermMs: 60_000,
+}
 
 // ── the monitor's own disk ──
 // Tests: test/unit/detector/disk.test.ts, test/large/monitor/slow/disk.test.ts
@@ -132,7 +151,10 @@ export const BACKOFF_FACTOR = 4
 // ── the pre-vote ──
 // Tests: test/large/monitor/link/partition.test.ts, test/unit/monitor/lease/failover.test.ts
 
-/** Monitors notice a lost peer up to two rounds apart. Until then, the last to notice offers a plan in which the others are barred. */
+/**
+ * A plan is settled after a majority has supported it for this many rounds. Monitors notice a lost peer up to two rounds apart, and until
+ * then the last to notice offers a plan in which the others are barred.
+ */
 export const SETTLE_ROUNDS = { usual: 2, withBarred: 3 }
 /** A plan that leads to no quorum is suspended for at least `min`, Ceph's timeout plus two elections, and `max` if Ceph's rules do better. */
 export const SUSPENSION_MS = { min: 20_000, max: 3_600_000 }

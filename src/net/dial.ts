@@ -40,8 +40,15 @@ export const connectWithTimeout = (
 ): Socket => {
   const ms = limits.connectTimeoutMs
   const socket = network.connect(ipOf(target), portOf(target))
-  const cancel = pump.scheduler.after(ms, () =>
-    socket.destroy(new Error(`the host has not replied within ${ms} ms`)),
-  )
+  let isPending = true
+  const expire = (): void => {
+    if (isPending) socket.destroy(new Error(`the host has not replied within ${ms} ms`))
+  }
+  // The sockets are polled first: after a pause of this process, the timer fires before a connection that has long been accepted is seen.
+  const stopTimer = pump.scheduler.after(ms, () => pump.scheduler.defer(expire))
+  const cancel = (): void => {
+    isPending = false
+    stopTimer()
+  }
   return socket.once('connect', cancel).once('close', cancel)
 }

@@ -62,6 +62,8 @@ export interface NetLimits extends NetSizes {
   readonly connectTimeoutMs: number
   readonly readyTimeoutMs: number
   readonly keepaliveMs: number
+  /** Returns how many times longer than usual to wait for the reply to a keepalive, and between attempts to reconnect. */
+  readonly waitFactor?: () => number
   readonly idleTimeoutMs: number
   readonly stallTimeoutMs: number
   readonly osdStallTimeoutMs: number

@@ -1,5 +1,6 @@
 /** Creates a monitor's messenger, with the clock, random source and network of the given `System`. */
 import { ENTITY_TYPE } from '../codec/type/entity-name.ts'
+import { waitFactorOf } from '../monitor/peer/slow-pace.ts'
 import { ownRelease } from '../monitor/release.ts'
 import { mustWait } from '../monitor/request/request-bytes.ts'
 import { ownAuthorizer } from '../monitor/session/own-authorizer.ts'
@@ -66,6 +67,7 @@ export const createMonMessenger = (
     limits: {
       ...limits.net,
       keepaliveMs: options.ms('monclave_keepalive'),
+      waitFactor: () => waitFactorOf(state()),
       readyTimeoutMs: options.ms('ms_connection_ready_timeout') || READY_TIMEOUT_MS,
       idleTimeoutMs: options.ms('ms_connection_idle_timeout') || IDLE_TIMEOUT_MS,
       // These are getters, so that each new connection uses the current values of the options.

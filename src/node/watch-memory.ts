@@ -17,6 +17,12 @@ const CGROUP_CHECKS = 10
  */
 const HEAP_USABLE = 0.75
 
+/**
+ * Above this utilization of the event loop, or this lateness of a check, a monitor is busy however little CPU time it has used. It may get
+ * no more, and the collections of an idle monitor would then stop it for many seconds.
+ */
+const BUSY = { utilization: 0.25, lateMs: 200 }
+
 const heapUse = (): Pick<MemorySample, 'heapBytes' | 'heapLimitBytes'> => {
   const heap = getHeapStatistics()
   return { heapBytes: heap.used_heap_size, heapLimitBytes: Math.floor(HEAP_USABLE * heap.heap_size_limit) }
@@ -46,11 +52,15 @@ export const watchMemory = (
   // Each action runs only once at a time: if the disk hangs, more calls would occupy all threads of libuv's pool.
   const running = new Set<keyof typeof tasks>()
   let [checks, cgroupBytes, usedMs] = [0, Infinity, cpuTimeMs()]
+  let loop = performance.eventLoopUtilization()
   const timer = setInterval(() => {
     if (checks++ % CGROUP_CHECKS === 0) cgroupBytes = limitOrInfinity(cgroupLimitBytes())
     const [beforeMs, { shortage }] = [usedMs, policy]
     usedMs = cpuTimeMs()
-    const load = (usedMs - beforeMs) / CHECK_INTERVAL_MS
+    const { utilization, idle, active } = performance.eventLoopUtilization(loop)
+    loop = performance.eventLoopUtilization()
+    const isBusy = utilization > BUSY.utilization || idle + active > CHECK_INTERVAL_MS + BUSY.lateMs
+    const load = isBusy ? 1 : (usedMs - beforeMs) / CHECK_INTERVAL_MS
     const sample = { bytes: privateBytes(), load, optionBytes, cgroupBytes, ...heapUse() }
     for (const action of policy.check(sample))
       if (action === 'Exit') exit(exitReason(sample))

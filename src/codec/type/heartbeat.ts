@@ -74,6 +74,8 @@ const LaterFields = t.partial({
   copies: t.readonlyArray(Copy),
   /** The last Paxos version that the sender has accepted or committed. */
   version: t.number,
+  /** Whether the sender is short of CPU time; see detector/starvation.ts. */
+  isStarved: t.boolean,
 })
 
 export const Heartbeat = t.intersection([FirstFields, LaterFields])

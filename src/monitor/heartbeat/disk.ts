@@ -6,13 +6,14 @@ import { withEntry, withoutEntry } from '../../base/ordered.ts'
 import type { DiskStatus } from '../../codec/type/peer-message.ts'
 import { afterDiskRound, afterSync } from '../../detector/disk.ts'
 import { isRunning } from '../../detector/probation.ts'
-import { DISK_REPORT_MS, DISK_TEST_MS, ROUND_MS } from '../../detector/tuning.ts'
+import { DISK_REPORT_MS, DISK_TEST_MS } from '../../detector/tuning.ts'
 import { describeDisk } from '../../service/health/slow-disk.ts'
 import { erase } from '../../store/transaction.ts'
 import { sendPeerMessage } from '../peer/message.ts'
 import { clockOf, situationOf } from '../peer/situation.ts'
 import { isWithdrawn, peerRanks, updatePeers } from '../peer/state.ts'
 import { programOf } from '../peer/support.ts'
+import { activeRoundMs } from '../peer/slow-pace.ts'
 import type { Turn } from '../turn.ts'
 import { commitLimitMs } from './commit.ts'
 
@@ -24,7 +25,7 @@ export const watchDisk = (turn: Turn<'peer'>): void => {
   const isWell = status === 'well' && (probation === undefined || !isRunning(clockOf(turn), probation))
   if (isWell && !writes.some(({ durable }) => durable)) return
   updatePeers(turn, { isDiskWatched: true })
-  turn.emit({ _tag: 'StartTimer', timer: 'disk', ms: ROUND_MS })
+  turn.emit({ _tag: 'StartTimer', timer: 'disk', ms: activeRoundMs(turn.state) })
 }
 
 export const runDiskRound = (turn: Turn<'peer'>): void => {

@@ -9,7 +9,8 @@ import { isSameReport, type LinkReport } from '../../codec/type/heartbeat.ts'
 import { afterLag } from '../../detector/allowance.ts'
 import { NO_COMMITS } from '../../detector/commit.ts'
 import { afterIdleRound, afterRound, isDown } from '../../detector/link.ts'
-import { IDLE_ROUND_MS, ROUND_MS } from '../../detector/tuning.ts'
+import { afterLateness, NO_STARVATION } from '../../detector/starvation.ts'
+import { IDLE_ROUND_MS } from '../../detector/tuning.ts'
 import { describeLinkFault } from '../../service/health/link.ts'
 import { usesFastTimeouts } from '../lease/option.ts'
 import { moveClients } from '../peer/client.ts'
@@ -17,6 +18,7 @@ import { situationOf } from '../peer/situation.ts'
 import { linkTo, updateLink, updatePeers } from '../peer/state.ts'
 import { isEnabled } from '../peer/support.ts'
 import { shortenVoteWait } from '../quorum/vote-wait.ts'
+import { activeRoundMs, reviewPace } from '../peer/slow-pace.ts'
 import type { Turn } from '../turn.ts'
 import { applyPlan, countPreVoteRound } from './pre-vote.ts'
 import { nextReport } from './report.ts'
@@ -58,7 +60,7 @@ export const renewReport = (turn: Turn<'peer'>): void => {
   scheduleReport(turn)
 }
 
-/** Called when something in this monitor's report may have changed. */
+/** Renews the report after an event that may have changed it, and keeps heartbeats frequent while something is wrong. */
 export const reviewLinks = (turn: Turn<'peer'>): void => {
   if (isInTrouble(turn)) hurry(turn)
   renewReport(turn)
@@ -76,14 +78,20 @@ export const endQuorumIfPartnerIsGone = (turn: Turn): void => {
 /** Runs one round: measures this monitor's lag, counts the silence of each link, acts on the result, and sends the heartbeats. */
 export const runHeartbeatRound = (turn: Turn<'peer'>): void => {
   const { state } = turn
-  const { load, roundDueMs, roundsLeft } = state.peers
+  const { load, roundDueMs, roundsLeft, starvation = NO_STARVATION } = state.peers
   if (!hasPeers(state)) {
-    updatePeers(turn, { roundsLeft: 0, roundDueMs: Infinity })
+    updatePeers(turn, { roundsLeft: 0, roundDueMs: Infinity, hasSlowPace: false })
     return
   }
+  const [lengthMs, lateMs] = [
+    roundsLeft > 0 ? activeRoundMs(state) : IDLE_ROUND_MS,
+    turn.awakeMs - roundDueMs,
+  ]
   updatePeers(turn, {
-    load: afterLag(load, roundsLeft > 0 ? ROUND_MS : IDLE_ROUND_MS, turn.awakeMs - roundDueMs),
+    load: afterLag(load, lengthMs, lateMs),
+    starvation: afterLateness(starvation, lengthMs, lateMs),
   })
+  reviewPace(turn)
   startRound(turn, Math.max(0, roundsLeft - 1))
   const [ranks, at] = [watchedRanks(state), situationOf(turn)]
   // Peers slow down a round before this monitor does, which is not silence.

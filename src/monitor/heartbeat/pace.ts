@@ -16,6 +16,7 @@ import { GRADE } from '../../pre-vote/plan.ts'
 import { isOverloaded, situationOf } from '../peer/situation.ts'
 import { linkTo, peerRanks, updatePeers } from '../peer/state.ts'
 import { programOf } from '../peer/support.ts'
+import { activeRoundMs, hasSlowPace } from '../peer/slow-pace.ts'
 import type { MonitorState } from '../state.ts'
 import type { Turn } from '../turn.ts'
 import { lateRanks } from './commit.ts'
@@ -52,7 +53,7 @@ export const startRound = (turn: Turn<'peer'>, roundsLeft: number): void => {
   const { state } = turn
   const followsLeader = state.phase === 'peon' && programOf(state, state.quorum.leader) === 'current'
   const idleMs = IDLE_ROUND_MS + (followsLeader ? ECHO_ROUNDS * ROUND_MS : 0)
-  const ms = roundsLeft > 0 ? ROUND_MS : idleMs
+  const ms = roundsLeft > 0 ? activeRoundMs(state) : idleMs
   updatePeers(turn, { roundsLeft, roundDueMs: turn.awakeMs + ms })
   turn.emit({ _tag: 'StartTimer', timer: 'heartbeat', ms })
 }
@@ -70,10 +71,10 @@ export const hurry = (turn: Turn<'peer'>, rounds = ACTIVE_ROUNDS): void => {
 
 /**
  * Schedules the sending of a changed report. Normally it waits REPORT_DELAY_MS, to include related changes. If a majority is short of CPU
- * time, it waits a whole round, so that reports do not add to the load.
+ * time, it waits a whole round, so that reports do not add to the load. At the slow pace, only the rounds send it.
  */
 export const scheduleReport = (turn: Turn<'peer'>): void => {
-  if (turn.state.peers.isReportDue) return
+  if (turn.state.peers.isReportDue || hasSlowPace(turn.state)) return
   updatePeers(turn, { isReportDue: true })
   const ms = commonSlackMs({ ...situationOf(turn), isOverloaded: false }) > 0 ? ROUND_MS : REPORT_DELAY_MS
   turn.emit({ _tag: 'StartTimer', timer: 'report', ms })
@@ -96,6 +97,7 @@ export const isInTrouble = (turn: Turn): boolean => {
   return (
     quorum.ranks.length === 0 ||
     isOverloaded(turn) ||
+    hasSlowPace(state) ||
     peers.disk.status !== 'well' ||
     peers.report?.grades.some(isImpaired) === true ||
     watchedRanks(state).some(needsHeartbeats) ||

@@ -19,6 +19,7 @@ import { programOf } from '../peer/support.ts'
 import { rankOfConnection } from '../quorum/peer.ts'
 import { ping } from '../quorum/ping.ts'
 import { shortenVoteWait } from '../quorum/vote-wait.ts'
+import { hasSlowPace } from '../peer/slow-pace.ts'
 import type { MonitorState } from '../state.ts'
 import type { Turn } from '../turn.ts'
 import { takeBlame } from './commit.ts'
@@ -105,7 +106,7 @@ export const handleHeartbeat = (turn: Turn<'peer'>, from: number, heartbeat: Hea
 /**
  * Runs before each peer message is dispatched. It allows for the transfer time of large messages, recognizes peers without heartbeats, and
  * takes their messages as signs of life. It answers a probe with a heartbeat first, so that the prober knows this monitor's plan before it
- * calls an election.
+ * calls an election; at the slow pace there is no plan.
  */
 export const observeMessage = (
   turn: Turn<'peer'>,
@@ -129,7 +130,7 @@ export const observeMessage = (
     return
   }
   const mayBeBack = isPing && isDown(link) && turn.awakeMs - link.sentMs >= ROUND_MS
-  if (!isProbe && !mayBeBack) return
+  if ((!isProbe && !mayBeBack) || (hasSlowPace(turn.state) && link.status === 'up')) return
   hurry(turn)
   renewReport(turn)
   sendHeartbeat(turn, from)

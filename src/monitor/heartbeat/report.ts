@@ -27,6 +27,7 @@ import {
 } from '../peer/support.ts'
 import { minIntact } from '../quorum/admission/intact.ts'
 import { abstains } from '../quorum/admission/marker.ts'
+import { hasSlowPace } from '../peer/slow-pace.ts'
 import type { MonitorState } from '../state.ts'
 import type { Turn } from '../turn.ts'
 import { siteOfMon } from '../../service/osdmap/stretch/site.ts'
@@ -71,7 +72,11 @@ const measuredReport = (turn: Turn, reports: Reports<LinkReport>): LinkReport =>
   return {
     monmapEpoch: monmap.epoch,
     names: monmap.ranks,
-    isEnabled: isEnabled(state) && peers.suspendedMs === undefined && !mustKeepSlowMember(state),
+    isEnabled:
+      isEnabled(state) &&
+      peers.suspendedMs === undefined &&
+      !hasSlowPace(state) &&
+      !mustKeepSlowMember(state),
     grades,
     faults: peerLinks.map((link) => (link === undefined ? ownFault : faultOf(clock, link))),
     suspects: peerRanks(state).filter(

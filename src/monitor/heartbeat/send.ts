@@ -1,5 +1,6 @@
 /** Sends heartbeats. Each echoes the receiver's last one, which measures the link, and carries this monitor's report. */
 import { ownSlackMs } from '../../detector/allowance.ts'
+import { isStarved } from '../../detector/starvation.ts'
 import { sendPeerMessage } from '../peer/message.ts'
 import { situationOf } from '../peer/situation.ts'
 import { linkTo, updateLink, updatePeers } from '../peer/state.ts'
@@ -21,6 +22,7 @@ export const sendHeartbeat = (turn: Turn<'peer'>, rank: number): void => {
     heldMs: heartbeat === undefined ? 0 : turn.awakeMs - receivedMs,
     status: status === 'refused' ? 'down' : status,
     lagMs: peers.load.lagMs,
+    isStarved: isStarved(peers.starvation),
     slackMs: ownSlackMs(situationOf(turn)),
     roundsLeft: peers.roundsLeft,
     report: peers.report,

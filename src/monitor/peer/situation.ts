@@ -5,6 +5,7 @@ import type { Clock } from '../../detector/probation.ts'
 import { minQuorum } from '../../map/mon-map/rank.ts'
 import type { Request } from '../../service/contract.ts'
 import { QUEUED_REQUESTS_MAX } from '../../service/grace.ts'
+import { hasSlowPace } from './slow-pace.ts'
 import type { Turn } from '../turn.ts'
 import { linkTo, peerRanks, updatePeers } from './state.ts'
 
@@ -28,7 +29,7 @@ export const situationOf = (turn: Turn): Situation => {
     probationMsMax: options.ms('monclave_probation_max'),
     silenceMs: options.ms('monclave_silence'),
     cephTimeoutMs: options.ms('mon_lease') * options.float('mon_lease_ack_timeout_factor'),
-    isOverloaded: isOverloaded(turn),
+    isOverloaded: isOverloaded(turn) || hasSlowPace(state),
     // One millisecond per OSD (max_osd).
     busyMs: state.services.osdmap.map.osds.length,
     load: afterLag(state.peers.load, 0, awakeMs - state.peers.roundDueMs),
@@ -36,7 +37,7 @@ export const situationOf = (turn: Turn): Situation => {
   }
 }
 
-/** Overload delays failover, so only logins that succeed count. */
+/** Counts a login towards overload. Only logins that succeed count, because overload delays failover. */
 export const countLogin = (turn: Turn<'peer'>): void => {
   const load = afterLoadEvent(turn.state.peers.load, turn.awakeMs)
   if (load.overloadDrainedMs !== turn.state.peers.load.overloadDrainedMs) updatePeers(turn, { load })

@@ -5,6 +5,7 @@ import { type Commits, NO_COMMITS } from '../../detector/commit.ts'
 import { type Disk, FAST_DISK } from '../../detector/disk.ts'
 import { isDown, type Link, NEW_LINK } from '../../detector/link.ts'
 import type { Probation } from '../../detector/probation.ts'
+import type { Starvation } from '../../detector/starvation.ts'
 import type { PreVoteMode } from '../../pre-vote/machine.ts'
 import type { SlowDisks } from '../../service/health/slow-disk.ts'
 import type { MonitorState } from '../state.ts'
@@ -23,6 +24,9 @@ export interface PeerState {
   readonly roundsLeft: number
   readonly roundDueMs: number
   readonly load: Load
+  /** See slow-pace.ts. Older recordings lack both. */
+  readonly starvation?: Starvation
+  readonly hasSlowPace?: boolean
   /** When this monitor last got a new monmap; see `isReconnecting` in detector/link.ts. */
   readonly monmapChangedMs?: number
   /** Whether this machine reports duplicate segments; see `Retransmissions`. */

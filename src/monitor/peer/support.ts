@@ -4,13 +4,14 @@ import type { LinkReport } from '../../codec/type/heartbeat.ts'
 import { ELECTION_STRATEGY, isDisallowedLeader } from '../../map/mon-map/mon-map.ts'
 import type { Reports } from '../../pre-vote/plan.ts'
 import { wasCephMon } from '../release.ts'
+import { hasSlowPace } from './slow-pace.ts'
 import type { MonitorState } from '../state.ts'
 import { acceptedMoves } from './address.ts'
 import { linkTo, peerRanks } from './state.ts'
 
 /**
- * `earlier` is a version of Monclave without heartbeats. What a peer has sent counts before the committed metadata, which describes its
- * last vote. A peer is assumed to be `current` until something shows that it is not.
+ * The program that a peer runs; `earlier` is a version of Monclave without heartbeats. What the peer has sent counts before the committed
+ * metadata, which describes its last vote. A peer is assumed to be `current` until something shows that it is not.
  */
 export const programOf = (state: MonitorState, rank: number): 'current' | 'earlier' | 'ceph' => {
   const name = state.monmap.ranks[rank] ?? ''
@@ -73,6 +74,7 @@ export const whyPreVoteIsOff = (state: MonitorState): string | undefined => {
   const reason = whyDisabled(state)
   if (reason !== undefined) return reason
   if (peers.suspendedMs !== undefined) return 'it is suspended, because the chosen offer led to no quorum'
+  if (hasSlowPace(state)) return 'the monitors are short of CPU time'
   if (mustKeepSlowMember(state)) return 'a monitor is slow, and not all monitors are upgraded yet'
   for (const rank of peerRanks(state)) {
     const { status, heartbeat } = linkTo(state, rank)

@@ -8,6 +8,7 @@ import { usesFastTimeouts } from '../lease/option.ts'
 import { isLeftOut } from '../peer/gate.ts'
 import { isOverloaded } from '../peer/situation.ts'
 import { isAway, updatePeers } from '../peer/state.ts'
+import { hasSlowPace } from '../peer/slow-pace.ts'
 import type { Turn } from '../turn.ts'
 import { votersHaveEnoughIntact } from './admission/intact.ts'
 
@@ -35,7 +36,9 @@ export const shortenVoteWait = (turn: Turn): void => {
   )
   if (awaitedRanks.some((other) => peers.lateVoters.has(other))) return
   const areRestUnreachable = awaitedRanks.length === 0
-  const graceMs = turn.state.config.options.ms('monclave_vote_grace')
+  const graceMs = turn.state.config.options.ms(
+    hasSlowPace(turn.state) ? 'mon_election_timeout' : 'monclave_vote_grace',
+  )
   if (areStrict && (areRestUnreachable || !isOverloaded(turn)))
     turn.emit({ _tag: 'StartTimer', timer: 'election', ms: areRestUnreachable ? VOTE_WAIT_MS : graceMs })
 }

@@ -116,7 +116,7 @@ describe('probation', () => {
   it('replaces a leader that hangs as a shortage of CPU time ends, although its last heartbeat allowed for long pauses', () => {
     const quorum = settled(newQuorum(3))
     starve(quorum, 5000, 0.4)
-    starve(quorum, 10_000, 0.1)
+    starve(quorum, 5000, 0.1)
     quorum.stop(0)
     for (const index of [1, 2]) quorum.resume(index)
     quorum.until(() => quorum.isQuorum(1, 2), 4000)

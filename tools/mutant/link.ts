@@ -12,6 +12,7 @@ export const LINKS: MutantKind = {
     ['test/large/monitor/link/partition.test.ts'],
     ['test/large/monitor/link/lasting.test.ts'],
     ['test/large/monitor/slow/follower.test.ts'],
+    ['test/large/monitor/slow/cpu.test.ts'],
     world('lasting'),
     world('second'),
   ],
@@ -37,5 +38,6 @@ export const LINKS: MutantKind = {
     inLink('monitor/heartbeat/pre-vote', 'WithdrawalAbortsSync', "phase === 'synchronizing'", 'false'),
     inLink('detector/probation', 'DiskStaysOut', "cause === 'disk'", 'false'),
     inLink('monitor/peer/copy', 'FollowerIsNotCounted', 'majority ?? members', 'members'),
+    inLink('monitor/peer/slow-pace', 'PaceIsNeverSlow', 'peers.hasSlowPace === true', 'peers.roundsLeft < 0'),
   ],
 }

@@ -49,8 +49,8 @@ export const MONMAPS: MutantKind = {
     ),
     inFile('monitor/commit/refresh.ts')(
       'QuorumOutlivesMonmap',
-      "  else turn.defer({ _tag: 'Bootstrap'",
-      "  else if (turn.state.phase === 'leader') turn.defer({ _tag: 'Bootstrap'",
+      'if (hasNewMonmap &&',
+      "if (turn.state.phase === 'leader' && hasNewMonmap &&",
     ),
     paxos('MajorityOfQuorum', 'monCount: monmap.ranks.length', 'monCount: quorum.length'),
     inFile('monitor/quorum/election-message.ts')(

@@ -7,7 +7,6 @@ import { readQuorumLoss } from '../../../../src/monitor/quorum/lost-majority.ts'
 import { monStatusJson } from '../../../../src/monitor/status/mon-status.ts'
 import { ERRNO } from '../../../../src/service/errno.ts'
 import { type ReadingInput, READINGS } from '../../../../src/watch/readings.ts'
-import type { Clocks } from '../../../../src/watch/view.ts'
 import type { SimulatedQuorum } from '../../../../tools/harness/simulated/simulated-quorum.ts'
 import { stretchSetup } from '../../../../tools/sim/stretch-setup.ts'
 import { recreated } from '../../../../tools/harness/simulated/store-fault.ts'
@@ -100,10 +99,11 @@ describe('a monitor that is left out', () => {
   it('has its lag in a metric, until it returns', () => {
     const quorum = settled(newQuorum(3))
     const reading = READINGS.find(({ name }) => name === 'follower_lag_seconds') ?? assert.fail('no metric')
+    const clocks = (): ReadingInput['clocks'] => quorum.stampOf(quorum.mon(0))
     const lags = (): string =>
       reading
         // The cast is safe: this reading uses no other input.
-        .read({ state: quorum.mon(0).state, clocks: quorum.stampOf(quorum.mon(0)) as Clocks } as ReadingInput)
+        .read({ state: quorum.mon(0).state, clocks: clocks() } as ReadingInput)
         .map(([seconds, labels]) => `${labels?.['mon'] ?? ''} ${Math.floor(seconds)}`)
         .join()
     assert.equal(lags(), '')

@@ -16,7 +16,8 @@ import { basename, join, relative } from 'node:path'
 import { parseArgs } from 'node:util'
 import * as E from 'fp-ts/lib/Either.js'
 import { type Effects, readEffects } from './effect/read.ts'
-import { checkEffects, type EffectsResult } from './effect/tlc-check.ts'
+import { requireComplete, runOf } from './effect/tlc-check.ts'
+import { judge, type Judgement } from './trace/judge.ts'
 import { ElectionCheck, GRAPH_BOUNDS } from './election/check.ts'
 import { PaxosCheck } from './paxos/check.ts'
 import type { Outcome } from './trace/check.ts'
@@ -189,24 +190,26 @@ const checkSimulated = (options: Options, graph: TextGraph | null): Results => {
   return { outcomes: [outcome], checked: check.failure === undefined ? [] : [check.failure] }
 }
 
-const EFFECTS_VERDICTS: Readonly<Record<EffectsResult['verdict'], string>> = {
+const EFFECTS_VERDICTS: Readonly<Record<Judgement['verdict'], string>> = {
   conforms: 'accepted',
   violates: 'REJECTED',
   notChecked: 'NOT CHECKED',
 }
 
 const checkAllEffects = async (traces: readonly Trace[], usesTlc: boolean): Promise<Outcome> => {
-  const texts = ['effects of real processes, compared by TLC with TraceMonEffects, MonContract and OneValue']
+  const texts = [
+    'steps and effects of real processes, compared by TLC with MonElection, MonPaxos and MonContract',
+  ]
   const problems: string[] = []
-  const verdicts = new Set<EffectsResult['verdict']>()
-  for (const { title, effects, perNode } of traces) {
-    if (effects === undefined || !usesTlc) {
-      texts.push(`  ${title}: not compared: ${usesTlc ? 'its monitors recorded no effects' : '--no-graph'}`)
+  const verdicts = new Set<Judgement['verdict']>()
+  for (const { title, names, effects, perNode } of traces) {
+    if (!usesTlc) {
+      texts.push(`  ${title}: not compared: --no-graph`)
       continue
     }
-    const { verdict, text } = await checkEffects(effects, perNode.flat())
+    const { verdict, text } = requireComplete(await judge(runOf(names, perNode.flat(), effects)), effects)
     verdicts.add(verdict)
-    if (verdict !== 'conforms') problems.push(`effects of ${title}: ${text}`)
+    if (verdict !== 'conforms') problems.push(`${title}: ${text}`)
     texts.push(`  ${title}: ${EFFECTS_VERDICTS[verdict]}: ${text}`)
   }
   const isGood = problems.length === 0
@@ -219,7 +222,7 @@ const checkReal = async (
   traces: readonly Trace[],
 ): Promise<Results> => {
   const election = new ElectionCheck(graph)
-  const paxos = new PaxosCheck(graph !== null)
+  const paxos = new PaxosCheck()
   const checked: CheckedTrace[] = []
   for (const trace of traces) {
     const { title, names, perNode } = trace
@@ -227,9 +230,7 @@ const checkReal = async (
     // Corrupted copies take most of the time, so only the last trace gets many.
     const copies = options.copies * (trace === traces.at(-1) ? 10 : title === LIFE ? 1 : 0)
     const electionResult = election.checkTrace(title, perNode, names, copies, 1)
-    if (graph !== null && electionResult.verdict === 'conforms')
-      await election.crossCheck(title, perNode, names)
-    const paxosResult = await paxos.checkTrace(title, perNode, names, copies, 1)
+    const paxosResult = paxos.checkTrace(title, perNode, names, copies, 1)
     checked.push({ ...trace, title: basename(title), checks: [electionResult, paxosResult] })
   }
   const min = options.directories.length === 0 ? TRANSITIONS_MIN : undefined

@@ -1,248 +1,323 @@
---------------------------- MODULE TraceMonPaxos ---------------------------
+---------------------------- MODULE TraceMonPaxos ---------------------------
 (***************************************************************************)
-(* Checks a trace of real monitors against MonPaxos, and its quorums       *)
-(* against MonMembership.                                                  *)
+(* Judges the steps of real monitors by MonPaxos, and their quorums by     *)
+(* MonMembership. Each line must be an action of MonPaxos, with the state, *)
+(* writes and messages that its monitor has reported. Steps that leave no  *)
+(* line, such as the loss of a message, are taken when the next line needs *)
+(* them. After a crash, each prefix of the unfinished writes is tried.     *)
 (*                                                                         *)
-(* conformance/ checks traces with the production handlers. This module is *)
-(* a second, independent check: TLC searches for a behaviour of MonPaxos   *)
-(* that takes the lines one after the other, each with the state that its  *)
-(* monitor reported after it. Steps that leave no line, such as a write    *)
-(* that reaches the disk, are tried wherever they are enabled. After a     *)
-(* crash, every possible prefix of the unfinished writes is tried.         *)
+(* This module adds what MonPaxos does not model. The members of a quorum  *)
+(* begin their term one by one, or never. A monitor copies the values or   *)
+(* the store of another one, or loses its store. A value may trim any      *)
+(* versions. Time is not modelled: leases do not expire.                   *)
 (*                                                                         *)
-(* This module adds some things that MonPaxos does not model: a monitor    *)
-(* that is far behind empties its store and copies that of another         *)
-(* monitor, and a value that trims may keep more versions than the last    *)
-(* one. A member of a quorum may also never learn that it was elected.     *)
+(* A trace may begin at any time, and have gaps. A monitor's next state is *)
+(* then taken as it is reported (Open), and the messages that it may have  *)
+(* sent meanwhile are assumed.                                             *)
 (*                                                                         *)
-(* Monmaps. Ranks numbers all monitors that ever run; a line has their     *)
-(* real ranks, which only proposal numbers use. A store may be lost. Who   *)
-(* must abstain follows from the stores, not from what monitors report.    *)
+(* Ranks numbers all monitors that ever run. Only proposal numbers use the *)
+(* ranks of the monmap. Who must abstain follows from the stores, not from *)
+(* what monitors report.                                                   *)
 (*                                                                         *)
-(* conformance/paxos/lines.ts creates the lines. It puts them in one       *)
-(* order, in which every message is received after it was sent and the     *)
-(* members of a quorum enter it together, and replaces epochs, values and  *)
-(* proposal numbers by small ones. Time is not modelled: leases do not     *)
-(* expire.                                                                 *)
+(* conformance/paxos/lines.ts creates the lines, and TraceMonEffects takes *)
+(* them. An operator named ...Problem gives the reason why a line is not   *)
+(* allowed, or "". Its cases are tried in order, as TLC does.              *)
 (***************************************************************************)
-EXTENDS MonPaxos, TLC
+EXTENDS MonPaxos, TraceMonElection
 
-CONSTANT Lines  \* records of `action`, the monitor `node`, the action's parameters, and the state `after` it
+CONSTANTS
+  Lines, \* all distinct lines
+  Copies \* a trace, and corrupted copies of it: the indexes of the `lines` that follow the trace's first `shared` lines
 
 VARIABLES
-  at,       \* number of lines taken so far
-  needs,    \* needs[m]: m must abstain while its log is shorter than this
-  monmaps,  \* the monitors by rank, for each committed monmap under which a quorum has formed
-  unwritten \* unwritten[m]: stores, copied or emptied, that have not reached the disk of m
+  copy,
+  at,      \* the number of lines taken
+  newest,  \* the newest version that is committed
+  older,   \* older[m]: stores that a crash may bring back, because a copy or drop is not known to be on disk
+  needs,   \* needs[m]: m must abstain while its log is shorter than this
+  terms,   \* terms[m]: the last term that the process of m has begun
+  monmaps  \* the monitors by rank, for each committed monmap under which a quorum has formed
 
-\* Replaces NewProposalNumber.
-RankedNumber(last, m) ==
-  LET ranks == Lines[at + 1].ranks IN (last \div 100 + 1) * 100 + (CHOOSE i \in DOMAIN ranks : ranks[i] = m) - 1
+paxosVars == <<vars, newest, older, needs, terms, monmaps>>
 
-\* After this step, monitor m is in the state that its line reports. Only the length of the log is compared: its values are
-\* compared when they are accepted, and in messages.
-Shows(m, after) ==
-  LET s == mon'[m] IN
-  /\ s.mode = after.mode /\ s.epoch = after.epoch /\ s.leader = after.leader /\ s.quorum = after.quorum
-  /\ s.store.first = after.first /\ Last(s.store) = after.last
-  /\ after.last > 0 => s.store.log[after.last] = chosen'[after.last]
-  /\ s.store.lastPn = after.lastPn /\ s.store.acceptedPn = after.acceptedPn
-  /\ s.store.accepted = after.accepted
-  /\ s.lasts = after.lasts /\ s.uncommitted = after.uncommitted
-  /\ \A n \in Ranks : s.peers[n] = after.peers[n + 1]
-  /\ s.acceptedBy = after.acceptedBy /\ s.leaseAckedBy = after.leaseAckedBy /\ s.lease = after.lease
+Line == Lines[Copies[copy].lines[at + 1 - Copies[copy].shared]]
 
-\* The oldest message from m to n is the one that the line reports as received.
-Brings(m, n, message) ==
-  /\ net[m][n] # <<>>
-  /\ [Oldest(m, n) EXCEPT !.kind = "message", !.to = None] = [message EXCEPT !.to = None]
+Range(f) == { f[x] : x \in DOMAIN f }
+Str(x) == ToString(x)
 
-\* The step has asked for the writes that its line reports, each with or without a sync. TraceMonEffects checks that the syncs happen.
-AsksFor(m, writes) ==
-  \E new \in {SubSeq(WritesOf(outbox'[m]), Len(WritesOf(outbox[m])) + 1, Len(WritesOf(outbox'[m])))} :
-    [i \in DOMAIN new |-> new[i].durable] = writes
+-----------------------------------------------------------------------------
+(* Replacements for definitions of MonPaxos, so that a state does not grow with the log.
 
-Receives(m, n, op) ==
-  CASE op = "COLLECT" -> HandleCollect(m, n)
-    [] op = "LAST" -> HandleLast(m, n)
-    [] op = "BEGIN" -> HandleBegin(m, n)
-    [] op = "ACCEPT" -> HandleAccept(m, n)
-    [] op = "COMMIT" -> HandleCommit(m, n)
-    [] op = "LEASE" -> HandleLease(m, n)
-    [] op = "LEASE_ACK" -> HandleLeaseAck(m, n)
+   By OneValue, each log is a prefix of one sequence, so a store keeps only the length of its log. A line has the part of that
+   sequence which it needs: `log` is a set of <<version, value>>, each as it was first committed. KeepsOneValue compares every
+   commit with it. Likewise `first` is the oldest version that the first store with the new length has kept. *)
 
-\* A monitor learns of a new election and leaves its quorum before the next one is elected. In MonPaxos this is a part of
-\* Elect and of the timeouts.
-Leave(m) == Bootstrap(m)
+TraceNoValue == ""
+TraceEmptyStore == [first |-> 0, lastPn |-> 0, acceptedPn |-> 0, log |-> 0, accepted |-> Nothing]
+TraceLast(store) == store.log
 
-\* Like Propose, for the value that the trace names. It may equal an earlier one, and may trim any committed versions.
-Offers(m, value) ==
-  /\ mon[m].mode = "leader.active"
-  /\ TrimOf(value) <= Last(mon[m].store)
-  /\ proposals' = proposals + 1
-  /\ ApplyStep(m, OnPropose(m, mon[m], value), net, outbox[m])
-  /\ UNCHANGED <<disk, elections, crashes, losses, renewals>>
+TraceExtend(store, values) ==
+  IF values = <<>> THEN store
+  ELSE [store EXCEPT !.log = @ + Len(values), !.first = Max({@, 1, Line.first}), !.accepted = Nothing]
 
-\* Monitor m continues with another store, which is on disk before any other monitor learns of it.
-Gets(m, store) ==
-  /\ mon[m].mode = "electing"
-  /\ mon' = [mon EXCEPT ![m].store = store]
-  /\ unwritten' = [unwritten EXCEPT ![m] = Append(@, store)]
-  /\ UNCHANGED <<disk, outbox, net, chosen, acked, exposed>>
-  /\ UNCHANGED Bounds
+ValueAt(log, v) == IF \E entry \in log : entry[1] = v THEN (CHOOSE entry \in log : entry[1] = v)[2] ELSE NoValue
+
+TraceShare(store, last) ==
+  LET start == Max({last + 1, store.first})
+  IN  IF last >= Last(store) THEN [start |-> 0, values |-> <<>>]
+      ELSE [start |-> start, values |-> [i \in 1 .. Last(store) + 1 - start |-> ValueAt(Line.log, start + i - 1)]]
+
+TraceObserve(ack) == UNCHANGED <<chosen, acked, exposed>>
+TraceNewProposalNumber(last, m) == (last \div 100 + 1) * 100 + Line.rank
+
+-----------------------------------------------------------------------------
+(* States and outputs, as lines report them *)
+
+View(s) ==
+  [mode |-> s.mode, epoch |-> s.epoch, leader |-> s.leader, quorum |-> s.quorum, first |-> s.store.first, last |-> s.store.log,
+   lastPn |-> s.store.lastPn, acceptedPn |-> s.store.acceptedPn, accepted |-> s.store.accepted, lasts |-> s.lasts,
+   peers |-> { <<n, s.peers[n]>> : n \in { r \in Ranks : s.peers[r] # NoPeer } }, uncommitted |-> s.uncommitted,
+   acceptedBy |-> s.acceptedBy, leaseAckedBy |-> s.leaseAckedBy, lease |-> s.lease]
+
+FromView(v) ==
+  [mode |-> v.mode, epoch |-> v.epoch, leader |-> v.leader, quorum |-> v.quorum,
+   store |-> [first |-> v.first, lastPn |-> v.lastPn, acceptedPn |-> v.acceptedPn, log |-> v.last, accepted |-> v.accepted],
+   lasts |-> v.lasts, peers |-> [n \in Ranks |-> Max({NoPeer} \cup { p[2] : p \in { q \in v.peers : q[1] = n } })],
+   uncommitted |-> v.uncommitted, acceptedBy |-> v.acceptedBy, leaseAckedBy |-> v.leaseAckedBy, lease |-> v.lease]
+
+Msg(op, epoch, to, first, last, pn, uncommittedPn, start, values) ==
+  [kind |-> "message", op |-> op, epoch |-> epoch, to |-> to, first |-> first, last |-> last, pn |-> pn,
+   uncommittedPn |-> uncommittedPn, start |-> start, values |-> values]
+
+\* A transaction. `numbers` has the keys that it sets, and `values` is a set of <<version, value>>.
+Put(durable, numbers, values) == [kind |-> "put", durable |-> durable, numbers |-> numbers, values |-> values]
+
+\* The outputs of a step from state s, with the transaction that each write stands for.
+Outputs(s, step) ==
+  [i \in DOMAIN step.out |->
+    The({ CASE w.kind = "message" -> w
+            [] w.kind = "promise" -> Put(w.durable, [acceptedPn |-> w.pn], {})
+            [] w.kind = "accept" -> Put(w.durable, [pendingPn |-> w.pn], {<<Last(step.mon.store) + 1, w.value>>})
+            [] w.kind = "learn" -> Put(w.durable, [lastCommitted |-> Last(s.store) + Len(w.values)],
+                                       { <<Last(s.store) + j, w.values[j]>> : j \in DOMAIN w.values })
+          : w \in {step.out[i]} })]
+
+Writing == {"leader.writing", "leader.writing-previous"}
+Committed(s) == Last(s.store) + IF s.mode \in Writing THEN 1 ELSE 0
+
+-----------------------------------------------------------------------------
+(* Changes of a store outside Paxos *)
 
 \* The store is emptied, except for the promises.
-StoreDropped(m) ==
-  Gets(m, [EmptyStore EXCEPT !.lastPn = mon[m].store.lastPn, !.acceptedPn = mon[m].store.acceptedPn])
+StoreDropped(s) == Step([s EXCEPT !.store = [EmptyStore EXCEPT !.lastPn = s.store.lastPn, !.acceptedPn = s.store.acceptedPn]], <<>>)
 
-\* The store is replaced by the committed values of another monitor; m keeps its own promises.
-StoreReplaced(m, after) ==
-  \E n \in Ranks \ {m} :
-    /\ Last(mon[m].store) <= after.last /\ after.last <= Last(mon[n].store)
-    /\ Gets(m, [mon[m].store EXCEPT !.first = after.first,
-                                    !.log = SubSeq(mon[n].store.log, 1, after.last),
-                                    !.accepted = Nothing])
+\* The store gets the committed values of another monitor, in a store sync or as a follower. It keeps its own promises.
+StoreReplaced(s, first, last) == Step([s EXCEPT !.store.first = first, !.store.log = last, !.store.accepted = Nothing], <<>>)
 
-\* A copied or emptied store has reached the disk, and so have all writes before it.
-OnDisk(m) ==
-  /\ unwritten[m] # <<>>
-  /\ FirstDurable(outbox[m]) = 0
-  /\ disk' = [disk EXCEPT ![m] = Head(unwritten[m])]
-  /\ outbox' = [outbox EXCEPT ![m] = <<>>]
-  /\ unwritten' = [unwritten EXCEPT ![m] = Tail(@)]
-  /\ UNCHANGED <<mon, net, chosen, acked, exposed>>
-  /\ UNCHANGED Bounds
+\* Monitor m continues in state s, which is on disk. Of its waiting messages, those before index `gate` are sent; all if it is 0.
+Becomes(m, s, box, gate) ==
+  /\ mon' = [mon EXCEPT ![m] = s]
+  /\ disk' = [disk EXCEPT ![m] = s.store]
+  /\ outbox' = [outbox EXCEPT ![m] = box]
+  /\ net' = [net EXCEPT ![m] = Enqueued(@, outbox[m], gate)]
+  /\ UNCHANGED <<chosen, acked, exposed, Bounds>>
 
-\* A crash that MonPaxos does not model: of a monitor outside any quorum, without unfinished writes of Paxos.
-Died(m) ==
-  /\ mon[m].mode = "electing" /\ outbox[m] = <<>>
-  /\ mon' = [mon EXCEPT ![m] = Electing(disk[m])]
-  /\ net' = [n \in Ranks |-> [net[n] EXCEPT ![m] = <<>>]]
-  /\ UNCHANGED <<disk, outbox, chosen, acked, exposed>>
-  /\ UNCHANGED Bounds
+\* Some steps Sync and then Crash. Messages to m stay, because those for its next process may be ahead of this line.
+Crashes(m) ==
+  \/ \E kept \in 0 .. Len(outbox[m]) : \E lost \in {FirstDurable(SubSeq(outbox[m], kept + 1, Len(outbox[m])))} :
+       Becomes(m, Electing(WrittenAll(disk[m], outbox[m], kept)), <<>>, IF lost = 0 THEN 0 ELSE kept + lost)
+  \/ \E store \in older[m] : Becomes(m, Electing(store), <<>>, 0)
 
-\* Monitor m starts with an empty store.
-Wipe(m) ==
-  /\ mon' = [mon EXCEPT ![m] = Electing(EmptyStore)]
-  /\ disk' = [disk EXCEPT ![m] = EmptyStore]
-  /\ outbox' = [outbox EXCEPT ![m] = <<>>]
-  /\ unwritten' = [unwritten EXCEPT ![m] = <<>>]
-  /\ net' = [n \in Ranks |-> [net[n] EXCEPT ![m] = <<>>]]
-  /\ UNCHANGED <<chosen, acked, exposed>>
-  /\ UNCHANGED Bounds
+\* The writes whose completion a leader in state s still waits for.
+Awaited(m, s) ==
+  CASE s.mode \in Updating /\ m \notin s.acceptedBy -> <<Accept(s.store.accepted.pn, s.store.accepted.value, s.epoch)>>
+    [] s.mode \in Writing -> <<Learn(<<s.store.accepted.value>>)>>
+    [] OTHER -> <<>>
 
-\* Like Elect, when only the members `present` ever learn of the result.
-ElectSome(leader, quorum, present) ==
-  /\ elections < Len(Elections)
-  /\ <<leader, quorum>> \in Elections[elections + 1]
-  /\ elections' = elections + 1
-  /\ \E left \in {[m \in present |-> Restart(m, mon[m])]} :
-     \E begun \in {[m \in present |->
-                     IF m = leader THEN LeaderInit(m, left[m].mon, Newest + 2, quorum)
-                     ELSE PeonInit(left[m].mon, Newest + 2, leader, quorum)]} :
-     \E all \in {[m \in present |-> outbox[m] \o left[m].out \o begun[m].out]} :
-     \E gate \in {[m \in present |-> FirstDurable(all[m])]} :
-       /\ mon' = [m \in Ranks |-> IF m \in present THEN begun[m].mon
-                                  ELSE [mon[m] EXCEPT !.lease = @ /\ LeasesOutlast]]
-       /\ outbox' = [m \in Ranks |-> IF m \in present THEN Retained(all[m], gate[m]) ELSE outbox[m]]
-       /\ \E joined \in {[m \in Ranks |-> IF m \in present THEN Enqueued(net[m], all[m], gate[m]) ELSE net[m]]} :
-            net' = WithoutStale(joined, mon')
-       /\ Observe(Max({ left[m].ack : m \in present }))
-  /\ UNCHANGED <<disk, proposals, crashes, losses, renewals>>
+-----------------------------------------------------------------------------
+(* Quorums *)
 
 Membership(states) ==
   INSTANCE MonMembership WITH Monitors <- Ranks, Founders <- Ranks, Monmaps <- {}, Quorums <- {}, Faults <- {}, MaxFaults <- 0,
                               Candidates <- {}, Injections <- {}, injected <- <<>>,
                               MaxTerm <- 0, MaxVersion <- 0, mon <- states, quorums <- <<>>, chosen <- {}, faults <- 0
 
-Unknown == Len(Lines)
+Unknown == 2147483647
 MustAbstain(m) == needs[m] > Last(mon[m].store)
 Held(store) == Last(store) + IF HasAccepted(store) THEN 1 ELSE 0
 
-\* The monitors as far as HasEnoughIntact looks at them: whether they abstain, and whether their monmap is ahead of their log.
-Voters(line) ==
-  [m \in Ranks |-> [Membership(<<>>)!Empty EXCEPT !.needs = IF m \in line.abstaining THEN 1 ELSE 0,
-                                                  !.map.epoch = IF m \in line.withoutMonmap THEN @ + 1 ELSE @]]
+NoTerm == [epoch |-> 0, leader |-> None, quorum |-> {}, ranks |-> <<>>, monmapEpoch |-> 0, abstains |-> FALSE, lacksMonmap |-> FALSE]
 
-\* The guards of Elect in MonMembership. An epoch has one monmap, which differs from the one before in at most one monitor.
-MayForm(line) ==
-  LET Members(ranks) == {ranks[i] : i \in DOMAIN ranks} \ {None}
-      Changed(e) == {m \in Ranks : (m \in Members(monmaps[e])) # (m \in Members(line.ranks))}
-  IN  /\ 2 * Cardinality(line.quorum) > Len(line.ranks)
-      /\ \A e \in line.formerEpochs : e <= line.monmapEpoch
-      /\ \A m \in line.intact : ~ MustAbstain(m)
-      /\ Membership(Voters(line))!HasEnoughIntact(line.quorum, DOMAIN line.ranks)
-      /\ \A e \in DOMAIN monmaps : /\ e = line.monmapEpoch => monmaps[e] = line.ranks
-                                   /\ e = line.monmapEpoch - 1 => Cardinality(Changed(e)) <= 1
+\* The guards of Elect in MonMembership. Members that have not begun term t are presumed to be intact.
+TermProblem(m, t) ==
+  LET all == [terms EXCEPT ![m] = t]
+      begun == { n \in Ranks : all[n].epoch = t.epoch /\ all[n].leader = t.leader /\ all[n].quorum = t.quorum }
+      voters == [n \in Ranks |-> [Membership(<<>>)!Empty EXCEPT !.needs = IF n \in begun /\ all[n].abstains THEN 1 ELSE 0,
+                                                                !.map.epoch = IF n \in begun /\ all[n].lacksMonmap THEN @ + 1 ELSE @]]
+      Changed(e) == { n \in Ranks : (n \in Range(monmaps[e])) # (n \in Range(t.ranks)) }
+      Of(ranks) == { t.ranks[r + 1] : r \in { x \in ranks : x + 1 \in DOMAIN t.ranks } }
+      won == electors[m]
+  IN  CASE won.epoch # t.epoch \/ Of({won.leader}) # {t.leader} \/ Of(won.quorum) # t.quorum -> "its election has another result"
+        [] 2 * Cardinality(t.quorum) <= Len(t.ranks) -> "the quorum is not a majority of the monmap"
+        [] t.monmapEpoch < terms[m].monmapEpoch -> "its monmap goes back from epoch " \o Str(terms[m].monmapEpoch)
+        [] \E n \in begun : all[n].monmapEpoch \notin {0, t.monmapEpoch} /\ t.monmapEpoch > 0 -> "another member has another monmap"
+        [] ~ Membership(voters)!HasEnoughIntact(t.quorum, DOMAIN t.ranks) -> "the quorum has too few intact members (HasEnoughIntact)"
+        [] t.monmapEpoch \in DOMAIN monmaps /\ monmaps[t.monmapEpoch] # t.ranks -> "another monmap has the same epoch"
+        [] t.monmapEpoch - 1 \in DOMAIN monmaps /\ Cardinality(Changed(t.monmapEpoch - 1)) > 1 -> "its monmap changes two monitors"
+        [] OTHER -> ""
 
 \* Wipe, SyncStart, JoinAsNew and EndAbstention of MonMembership. A crash may undo the write that has emptied a store.
-NeedsAfter(line, m) ==
+NeedsAfter(m, line) ==
   CASE line.action = "Wipe" -> IF disk[m] # EmptyStore \/ needs[m] = Unknown THEN Unknown ELSE 0
     [] line.action = "Crash" -> IF needs[m] # Unknown /\ Held(disk'[m]) > 0 /\ ~ line.abstains THEN 0 ELSE needs[m]
+    [] line.action = "Gap" -> 0
     [] line.action = "StoreDropped" -> IF needs[m] > 0 THEN needs[m] ELSE Held(mon[m].store)
     [] line.action = "StoreReplaced" -> IF line.isOutside THEN 0 ELSE needs[m]
     [] OTHER -> IF mon'[m].mode \in {"leader.active", "peon.active"} THEN 0 ELSE needs[m]
 
-Settled(m) == unwritten[m] = <<>> /\ UNCHANGED unwritten
+-----------------------------------------------------------------------------
+(* Steps *)
 
-Takes(line) ==
-  LET m == line.node IN
-  CASE line.action = "Elect" ->
-         /\ MayForm(line) = TRUE
-         /\ \A n \in line.present : unwritten[n] = <<>>
-         /\ IF line.present = line.quorum THEN Elect(m, line.quorum) ELSE ElectSome(m, line.quorum, line.present)
-         /\ \A n \in line.present : Shows(n, line.after[n + 1])
-         /\ UNCHANGED unwritten
-    [] line.action = "Receive" ->
-         /\ Brings(line.from, m, line.message)
-         /\ \/ Settled(m) /\ Receives(line.from, m, line.message.op)
-            \/ Ignore(line.from, m) /\ UNCHANGED unwritten
-         /\ Shows(m, line.after) /\ AsksFor(m, line.writes)
-    [] line.action = "Crash" ->
-         /\ \/ \E kept \in 0 .. Len(WritesOf(outbox[m])) : Crash(m, kept)
-            \/ Died(m)
-         /\ unwritten' = [unwritten EXCEPT ![m] = <<>>]
-    [] line.action = "Wipe" -> Wipe(m)
-    [] line.action = "Vote" -> (MustAbstain(m) => line.abstains) /\ UNCHANGED <<vars, unwritten>>
-    [] line.action = "Timeout" -> Armed(m, line.timer) /\ UNCHANGED <<vars, unwritten>> /\ Shows(m, line.after)
-    [] line.action = "Leave" -> Leave(m) /\ Shows(m, line.after) /\ UNCHANGED unwritten
-    [] line.action = "StoreDropped" -> StoreDropped(m) /\ Shows(m, line.after)
-    [] line.action = "StoreReplaced" -> StoreReplaced(m, line.after) /\ Shows(m, line.after)
-    [] line.action = "Propose" -> Settled(m) /\ Offers(m, line.after.accepted.value) /\ Shows(m, line.after) /\ AsksFor(m, line.writes)
-    [] line.action = "BeginWritten" -> Settled(m) /\ BeginWritten(m) /\ Shows(m, line.after)
-    [] line.action = "CommitWritten" -> Settled(m) /\ CommitWritten(m) /\ Shows(m, line.after)
-    [] line.action = "RefreshDone" -> Settled(m) /\ RefreshDone(m) /\ Shows(m, line.after)
-    [] line.action = "LeaseRenewTimeout" -> Settled(m) /\ LeaseRenewTimeout(m) /\ Shows(m, line.after)
+Steps == {"Receive", "Propose", "BeginWritten", "CommitWritten", "RefreshDone", "LeaseRenewTimeout", "Timeout", "Leave", "Join",
+          "StoreDropped", "StoreReplaced"}
 
-Properties == INSTANCE MCMonPaxos WITH Schedule <- "one"
+IsOldest(m, n, msg) == m \in Ranks /\ net[m][n] # <<>> /\ Oldest(m, n) = msg
+MaySync(m) == \E i \in {FirstDurable(outbox[m])} : i > 0 /\ ~ IsOwnAccept(mon[m], outbox[m][i])
 
-TraceInit == Init /\ at = 0 /\ needs = [m \in Ranks |-> 0] /\ monmaps = <<>> /\ unwritten = [m \in Ranks |-> <<>>]
+\* Whether a step without a line must come first, and that step.
+NeedsSilent(m, line) ==
+  CASE line.action = "Receive" -> /\ line.from \in Ranks /\ ~ IsOldest(line.from, m, line.message)
+                                  /\ line.isAssumed \/ net[line.from][m] # <<>> \/ MaySync(line.from)
+    [] line.action = "BeginWritten" -> MaySync(m)
+    [] line.action = "Lose" -> Len(net[m][line.to]) > line.kept \/ MaySync(m)
+    [] OTHER -> FALSE
 
-\* The \E over a set of one line makes TLC compute that line only once.
-TakeLine ==
-  /\ at < Len(Lines)
-  /\ \E line \in {Lines[at + 1]} :
-       /\ Takes(line)
-       /\ needs' = [needs EXCEPT ![line.node] = NeedsAfter(line, line.node)]
-       /\ monmaps' = IF line.action = "Elect" /\ line.monmapEpoch > 0 THEN monmaps @@ (line.monmapEpoch :> line.ranks) ELSE monmaps
-  /\ Properties!OneValue' = TRUE
-  /\ at' = at + 1
+Silent(m, line) ==
+  LET Syncs(n) == Sync(n) /\ older' = [older EXCEPT ![n] = {}] IN
+  /\ CASE line.action # "Receive" -> IF MaySync(m) THEN Syncs(m) ELSE Lose(m, line.to) /\ UNCHANGED older
+       [] line.isAssumed -> /\ net' = [net EXCEPT ![line.from][m] = <<line.message>> \o @]
+                            /\ UNCHANGED <<mon, disk, outbox, chosen, acked, exposed, Bounds, older>>
+       [] OTHER -> IF net[line.from][m] = <<>> THEN Syncs(line.from) ELSE Lose(line.from, m) /\ UNCHANGED older
+  /\ UNCHANGED <<newest, needs, terms, monmaps>>
 
-\* The monitors whose disks matter for a line. The writes of all others can as well reach their disks later.
-Involved(line) ==
-  CASE line.action = "Elect" -> line.present
-    [] line.action = "Receive" -> {line.node, line.from} \cap Ranks
-    \* A follower has many of these lines in a row, and none of them depends on its disk.
-    [] line.action = "StoreReplaced" -> {}
-    [] OTHER -> {line.node}
+\* Why the action of a line is not enabled in state s.
+GuardProblem(m, s, line) ==
+  LET Needs(holds) == IF holds THEN "" ELSE "MonPaxos has no such step in the mode " \o s.mode
+      IsFor(version) == line.proposal = <<s.epoch, version>>
+  IN  CASE line.action = "Receive" -> IF IsOldest(line.from, m, line.message) THEN "" ELSE "no such message was sent to it"
+        [] line.action = "Propose" -> Needs(s.mode = "leader.active")
+        [] line.action = "BeginWritten" -> Needs(FirstDurable(outbox[m]) > 0 /\ IsFor(Last(s.store) + 1))
+        [] line.action = "CommitWritten" -> Needs(s.mode \in Writing /\ IsFor(Last(s.store) + 1))
+        [] line.action = "RefreshDone" -> Needs(s.mode = "leader.refresh" /\ IsFor(Last(s.store)))
+        [] line.action = "LeaseRenewTimeout" -> Needs(Armed(m, "leaseRenew"))
+        [] line.action = "Timeout" -> Needs(Armed(m, line.timer))
+        [] line.action = "Leave" -> ""
+        [] line.action = "Join" -> TermProblem(m, line.term)
+        [] line.action = "StoreReplaced" /\ line.last > newest /\ ~ line.isAssumed -> "it copies a version that is not committed"
+        [] OTHER -> Needs(s.mode = "electing" /\ (line.action = "StoreReplaced" => line.last >= Last(s.store)))
 
-Silent == /\ at < Len(Lines)
-          /\ \E m \in Involved(Lines[at + 1]) : (Sync(m) /\ UNCHANGED unwritten) \/ OnDisk(m)
-          /\ UNCHANGED <<at, needs, monmaps>>
+\* One member's part of Elect.
+Join(m, s, t) ==
+  The({ [(IF m = t.leader THEN LeaderInit(m, left.mon, t.epoch, t.quorum) ELSE PeonInit(left.mon, t.epoch, t.leader, t.quorum))
+           EXCEPT !.out = left.out \o @, !.ack = left.ack] : left \in {Restart(m, s)} })
 
-TraceSpec == TraceInit /\ [][TakeLine \/ Silent]_<<vars, at, needs, monmaps, unwritten>>
+OnMessage(m, s, from, msg) ==
+  CASE ~ Expected(s, msg) -> Step(s, <<>>)
+    [] msg.op = "COLLECT" -> OnCollect(m, s, from, msg)
+    [] msg.op = "LAST" -> OnLast(m, s, from, msg)
+    [] msg.op = "BEGIN" -> OnBegin(m, s, from, msg)
+    [] msg.op = "ACCEPT" -> OnAccept(s, from, msg)
+    [] msg.op = "COMMIT" -> OnCommit(s, msg)
+    [] msg.op = "LEASE" -> OnLease(s, from, msg, Newest)
+    [] msg.op = "LEASE_ACK" -> OnLeaseAck(m, s, from)
 
-\* Always true. TLC prints the number of lines taken, whenever a behaviour takes more lines than all before.
-ASSUME TLCSet(1, -1)
-Progress == at <= TLCGet(1) \/ (TLCSet(1, at) /\ PrintT(ToString(at)))
+\* What the handler of the line's action returns. The action itself does not show the order of its outputs.
+StepOf(m, s, line) ==
+  CASE line.action = "Receive" -> OnMessage(m, s, line.from, line.message)
+    [] line.action = "Propose" -> OnPropose(m, s, line.value)
+    [] line.action = "BeginWritten" -> Accepted(s, m)
+    [] line.action = "CommitWritten" -> OnCommitWritten(m, s)
+    [] line.action = "RefreshDone" -> OnRefreshDone(m, s, Newest)
+    [] line.action = "LeaseRenewTimeout" -> ExtendLease(m, s, Newest)
+    [] line.action = "Timeout" -> Step(s, <<>>)
+    [] line.action = "Leave" -> Restart(m, s)
+    [] line.action = "Join" -> Join(m, s, line.term)
+    [] line.action = "StoreDropped" -> StoreDropped(s)
+    [] line.action = "StoreReplaced" -> StoreReplaced(s, line.first, line.last)
+
+IsCommit(item) == item.kind = "put" /\ "lastCommitted" \in DOMAIN item.numbers
+KeepsOneValue(out, log) == \A i \in DOMAIN out : IsCommit(out[i]) => out[i].values \subseteq log
+
+\* `after` has the fields of the state that the monitor reports as changed.
+ResultProblem(s, step, out, line) ==
+  LET reported == line.after @@ View(s) IN
+  CASE View(step.mon) # reported -> "after this step MonPaxos has " \o Differing(View(step.mon), reported)
+    [] out # line.out -> "in this step MonPaxos asks for " \o Str(out)
+    [] step.ack # line.ack -> "in this step MonPaxos acknowledges version " \o Str(step.ack)
+    [] ~ KeepsOneValue(out, line.log) -> "it commits another value than another monitor has (OneValue)"
+    [] step.mon.store.first > Last(step.mon.store) -> "it trims its last version"
+    [] OTHER -> ""
+
+Receives(m, n, msg) ==
+  CASE ~ Expected(mon[n], msg) -> Ignore(m, n)
+    [] msg.op = "COLLECT" -> HandleCollect(m, n)
+    [] msg.op = "LAST" -> HandleLast(m, n)
+    [] msg.op = "BEGIN" -> HandleBegin(m, n)
+    [] msg.op = "ACCEPT" -> HandleAccept(m, n)
+    [] msg.op = "COMMIT" -> HandleCommit(m, n)
+    [] msg.op = "LEASE" -> HandleLease(m, n)
+    [] msg.op = "LEASE_ACK" -> HandleLeaseAck(m, n)
+
+Remember(m, line) ==
+  /\ newest' = IF Committed(mon'[m]) > newest THEN Committed(mon'[m]) ELSE newest
+  /\ needs' = [needs EXCEPT ![m] = NeedsAfter(m, line)]
+
+TakeStep(m, step, line) ==
+  LET replacesStore == line.action \in {"StoreDropped", "StoreReplaced"} IN
+  /\ CASE line.action = "Receive" -> Receives(line.from, m, line.message)
+       [] line.action = "BeginWritten" -> BeginWritten(m)
+       [] line.action = "CommitWritten" -> CommitWritten(m)
+       [] line.action = "RefreshDone" -> RefreshDone(m)
+       [] line.action = "LeaseRenewTimeout" -> LeaseRenewTimeout(m)
+       [] line.action = "Leave" -> Bootstrap(m)
+       [] replacesStore -> Becomes(m, step.mon, <<>>, 0)
+       [] OTHER -> ApplyStep(m, step, net, outbox[m]) /\ UNCHANGED <<disk, Bounds>>
+  /\ mon'[m] = step.mon
+  /\ older' = CASE replacesStore -> [older EXCEPT ![m] = @ \cup { WrittenAll(disk[m], outbox[m], n) : n \in 0 .. Len(outbox[m]) }]
+                [] line.action = "BeginWritten" -> [older EXCEPT ![m] = {}]
+                [] OTHER -> older
+  /\ Remember(m, line)
+  /\ IF line.action # "Join" THEN UNCHANGED <<terms, monmaps>>
+     ELSE /\ terms' = [terms EXCEPT ![m] = line.term]
+          /\ monmaps' = IF line.term.monmapEpoch > 0 THEN monmaps @@ (line.term.monmapEpoch :> line.term.ranks) ELSE monmaps
+
+-----------------------------------------------------------------------------
+(* Restarts, gaps and checkpoints *)
+
+Interruptions == {"Crash", "Wipe", "Gap"}
+
+Interrupt(m, line) ==
+  /\ CASE line.action = "Crash" -> Crashes(m)
+       [] line.action = "Wipe" -> Becomes(m, Electing(EmptyStore), <<>>, 0)
+       [] line.action = "Gap" -> Becomes(m, Electing(disk[m]), <<>>, 0)
+  /\ Remember(m, line)
+  /\ older' = [older EXCEPT ![m] = {}]
+  /\ terms' = [terms EXCEPT ![m] = NoTerm]
+  /\ UNCHANGED monmaps
+
+\* The line Open has a monitor's whole state, and says what it `follows`: "lines", "crash" or "gap". A disk of the model does
+\* not track trims, nor the part of an interrupted sync that a monitor is about to drop.
+IsPartial(m, line) == line.isDropped /\ Held(mon[m].store) = 0
+
+OpenProblem(m, line) ==
+  LET ours == IF line.follows = "crash" THEN [View(mon[m]) EXCEPT !.first = line.state.first] ELSE View(mon[m]) IN
+  CASE line.follows = "gap" \/ IsPartial(m, line) \/ ours = line.state -> ""
+    [] line.follows = "crash" -> "no prefix of its writes before the restart gives this store"
+    [] OTHER -> "its earlier lines end with " \o Differing(ours, line.state)
+
+Open(m, line) ==
+  /\ IF line.follows = "lines" \/ (line.follows = "crash" /\ IsPartial(m, line)) THEN UNCHANGED vars
+     ELSE \E s \in {FromView(line.state)} : Becomes(m, s, Awaited(m, s), 0)
+  /\ Remember(m, line)
+  /\ UNCHANGED <<older, terms, monmaps>>
 =============================================================================

@@ -3,19 +3,17 @@ import { join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
 import { expectDefined } from '../../src/base/assert.ts'
 import { readTrace } from '../../src/cli/read-trace.ts'
-import type { TraceLine } from '../../src/trace/line.ts'
 import { isAccept, withChangedLines, withoutSyncBefore } from '../effect/corrupt.ts'
-import { type Effects, readEffects } from '../effect/read.ts'
-import { checkEffects } from '../effect/tlc-check.ts'
+import { readEffects } from '../effect/read.ts'
+import { requireComplete, type Run, runOf } from '../effect/tlc-check.ts'
 import { ROOT } from '../generate/chart.ts'
 import { electionAdapter, electionLines } from '../election/adapter.ts'
 import { paxosAdapter } from '../paxos/adapter.ts'
-import { checkTraceWithTlc } from '../paxos/tlc-check.ts'
-import type { TlcTraceResult } from '../trace/tlc.ts'
 import { trimsOf } from '../paxos/trims.ts'
 import { copyTraces, runRealQuorum } from '../trace/cluster.ts'
 import { toCheck, writeReportPage } from '../trace/verdict.ts'
-import { lineText, walk } from '../trace/walk.ts'
+import { judgeCopies, type Judgement } from '../trace/judge.ts'
+import { walk } from '../trace/walk.ts'
 import type { Check, CheckResult } from './contract.ts'
 
 const group = 'Three real monitors take writes, and their leader is killed'
@@ -24,13 +22,34 @@ const group = 'Three real monitors take writes, and their leader is killed'
 export const TRACES = join(ROOT, '.cache/check')
 export const PAGE = join(TRACES, 'trace.html')
 
-const STEPS_SHOWN_MAX = 8
+const monitorWith = (run: Run, action: string): string =>
+  expectDefined(
+    [...run].find(([, lines]) => lines.some((line) => line.action === action)),
+    `a step ${action}`,
+  )[0]
 
-/** The trace lines of all monitors, in an order in which they may have happened. */
+const CORRUPTIONS: readonly (readonly [what: string, reason: RegExp, corrupt: (run: Run) => Run])[] = [
+  [
+    'a commit that lacks a vote',
+    /acceptedBy/,
+    (run) =>
+      withChangedLines(run, monitorWith(run, 'HandleAccept'), (lines) =>
+        lines.toSpliced(
+          lines.findIndex(({ action }) => action === 'HandleAccept'),
+          1,
+        ),
+      ),
+  ],
+  [
+    'an ACCEPT before its sync',
+    /sends ACCEPT before/,
+    (run) => withChangedLines(run, monitorWith(run, 'HandleBegin'), withoutSyncBefore(isAccept)),
+  ],
+]
+
 interface Trace {
-  readonly lines: readonly TraceLine[]
-  readonly rankOf: ReadonlyMap<string, number>
-  readonly effects: Effects
+  /** Of the run, and then of each corrupted copy. */
+  readonly judgements: readonly Judgement[]
   /** Why the production handlers do not accept the lines, if they do not. */
   readonly mismatch: string | undefined
 }
@@ -55,80 +74,40 @@ const recordTrace = async (): Promise<Trace> => {
   const checks = [toCheck('election', election, perNode), toCheck('paxos', paxos, perNode)]
   await writeReportPage({ title: 'make check', names: [...files.keys()], perNode, checks }, PAGE)
   const mismatch = [election, paxos].find(({ verdict }) => verdict !== 'conforms')?.explanation.join('\n')
-  return { lines: paxos.taken, rankOf, effects: orThrow(await readEffects(files)), mismatch }
+  const effects = orThrow(await readEffects(files))
+  const original = runOf(files.keys(), perNode.flat(), effects)
+  const judgements = await judgeCopies([original, ...CORRUPTIONS.map(([, , corrupt]) => corrupt(original))])
+  return { judgements: judgements.map((judgement) => requireComplete(judgement, effects)), mismatch }
 }
 
 let recordedTrace: Promise<Trace> | undefined
 
-const withTrace = (check: (trace: Trace) => Promise<CheckResult>) => async (): Promise<CheckResult> =>
-  check(await (recordedTrace ??= recordTrace()))
-
-const checkWithTlc = async ({ lines, rankOf }: Pick<Trace, 'lines' | 'rankOf'>): Promise<TlcTraceResult> =>
-  orThrow(await checkTraceWithTlc(lines, rankOf))
-
-const checkTrace = async (trace: Trace): Promise<CheckResult> => {
-  if (trace.mismatch !== undefined) return { summary: 'the handlers refuse it', failure: trace.mismatch }
-  const { takenCount, lineCount, beyond, refused, stateCount: states } = await checkWithTlc(trace)
-  if (beyond.length > 0) return { states, summary: 'not checked to its end', failure: beyond.join('\n') }
-  if (takenCount === lineCount) return { states, summary: `accepted, all ${lineCount} steps` }
-  const before = trace.lines.slice(0, trace.lines.map(lineText).indexOf(refused[0] ?? ''))
-  const lastSteps = before.filter(({ machine }) => machine === 'paxos').slice(-STEPS_SHOWN_MAX)
+const checkTrace = async (): Promise<CheckResult> => {
+  const { judgements, mismatch } = await (recordedTrace ??= recordTrace())
+  if (mismatch !== undefined) return { summary: 'the handlers refuse it', failure: mismatch }
+  const { verdict, text, stateCount: states } = expectDefined(judgements[0], 'a judgement')
+  if (verdict === 'conforms') return { states, summary: `accepted, ${text}` }
   return {
     states,
-    summary: `refused at step ${takenCount + 1}`,
-    failure: [
-      'The last steps that MonPaxos allows:',
-      ...lastSteps.map((line) => `  ${lineText(line)}`),
-      'The step that it does not allow:',
-      ...refused.map((line) => `  ${line}`),
-    ].join('\n'),
+    summary: verdict === 'violates' ? 'refused' : 'NOT CHECKED',
+    failure: `${text}\nThe traces: ${TRACES}`,
   }
 }
 
-/** Removes the last ACCEPT before the last commit, so that the leader appears to commit a value that is not on every disk. */
-const checkCorruptedCopy = async ({ lines, rankOf }: Trace): Promise<CheckResult> => {
-  const commit = lines.findLastIndex(({ action }) => action === 'CommitWritten')
-  const removedLine = expectDefined(
-    lines.slice(0, commit).findLast(({ action }) => action === 'HandleAccept'),
-    'an ACCEPT before the last commit',
-  )
-  const { takenCount, lineCount, stateCount } = await checkWithTlc({
-    lines: lines.filter((line) => line !== removedLine),
-    rankOf,
-  })
-  return takenCount < lineCount
-    ? { states: stateCount, summary: `refused at step ${takenCount + 1}` }
-    : {
-        states: stateCount,
-        summary: 'accepted',
-        failure: `TLC accepts the trace even without ${lineText(removedLine)}`,
-      }
+const checkCopy = async (at: number, reason: RegExp): Promise<CheckResult> => {
+  const { judgements } = await (recordedTrace ??= recordTrace())
+  const { text, line } = expectDefined(judgements[at + 1], 'a judgement')
+  return line !== undefined && reason.test(text)
+    ? { summary: `refused at ${line.action} of mon.${line.node}` }
+    : { summary: 'not refused for that reason', failure: text }
 }
 
-const checkRealEffects = async ({ effects, lines }: Trace): Promise<CheckResult> => {
-  const { verdict, text, stateCount: states = 0 } = await checkEffects(effects, lines)
-  return verdict === 'conforms'
-    ? { states, summary: `accepted, ${text}` }
-    : {
-        states,
-        summary: verdict === 'violates' ? 'refused' : 'NOT CHECKED',
-        failure: `${text}\nThe traces: ${TRACES}`,
-      }
-}
-
-const checkUnsyncedCopy = async ({ effects }: Trace): Promise<CheckResult> => {
-  const [peon = ''] = [...effects].find(([, lines]) => lines.some(isAccept)) ?? []
-  const copy = withChangedLines(effects, peon, withoutSyncBefore(isAccept))
-  const { text, stateCount: states = 0 } = await checkEffects(copy)
-  return text.includes('sends ACCEPT before')
-    ? { states, summary: `refused at step ${states - 1}` }
-    : { states, summary: 'not refused for that reason', failure: text }
-}
-
-/** The checks of the real traces and of their corrupted copies. They share one run of the monitors if the same process runs both. */
+/** The checks of the real traces and of their corrupted copies. In one process, they share a run of the monitors and of TLC. */
 export const TRACE_CHECKS: readonly Check[] = [
-  { group, title: 'TLC accepts their trace as a behaviour of Paxos', run: withTrace(checkTrace) },
-  { group, title: 'TLC refuses a copy with a commit that lacks a vote', run: withTrace(checkCorruptedCopy) },
-  { group, title: 'TLC accepts their syncs, messages and replies', run: withTrace(checkRealEffects) },
-  { group, title: 'TLC refuses a copy with an ACCEPT before its sync', run: withTrace(checkUnsyncedCopy) },
+  { group, title: 'TLC accepts their steps, syncs, messages and replies', run: checkTrace },
+  ...CORRUPTIONS.map(([what, reason], at) => ({
+    group,
+    title: `TLC refuses a copy with ${what}`,
+    run: () => checkCopy(at, reason),
+  })),
 ]

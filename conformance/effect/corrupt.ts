@@ -1,19 +1,20 @@
-/** Changes the effects of a run as a bug would. */
-import type { EffectLine, Effects } from './read.ts'
+/** Changes a run as a bug would. */
+import type { Entry } from '../trace/entry.ts'
+import type { Run } from './tlc-check.ts'
 
-/** Applies `change` to the lines of one monitor. */
-export const withChangedLines = (
-  effects: Effects,
-  name: string,
-  change: (lines: readonly EffectLine[]) => readonly EffectLine[],
-): Effects => new Map(effects).set(name, change(effects.get(name) ?? []))
+type Entries = readonly Entry[]
 
-/** Removes the last sync that directly precedes a line for which `follows` holds. */
+/** Applies `change` to the entries of one monitor. */
+export const withChangedLines = (run: Run, name: string, change: (lines: Entries) => Entries): Run =>
+  new Map(run).set(name, change(run.get(name) ?? []))
+
+/** Removes the syncs between the last line for which `follows` holds and the last write of `key` before it. */
 export const withoutSyncBefore =
-  (follows: (line: EffectLine) => boolean) =>
-  (lines: readonly EffectLine[]): readonly EffectLine[] => {
-    const at = lines.findLastIndex((line, index) => follows(line) && lines[index - 1]?.action === 'Sync')
-    return lines.filter((_, index) => index !== at - 1)
+  (follows: (line: Entry) => boolean, key = 'pendingPn') =>
+  (lines: Entries): Entries => {
+    const end = lines.findLastIndex(follows)
+    const start = lines.findLastIndex((line, at) => at < end && 'numbers' in line && key in line.numbers)
+    return lines.filter(({ action }, at) => action !== 'Sync' || at < start || at > end)
   }
 
-export const isAccept = (line: EffectLine): boolean => line['op'] === 'ACCEPT'
+export const isAccept = (line: Entry): boolean => 'op' in line && line['op'] === 'ACCEPT'

@@ -22,8 +22,6 @@ import type { ElectionWorld, WorldBounds } from './world.ts'
 import type { TextGraph } from '../graph/graph.ts'
 import { graphChecker } from './graph-check.ts'
 import { type Ranks, ranksOf } from './ranks.ts'
-import { checkElectionsWithTlc } from './tlc-check.ts'
-import { describeTlcResult } from '../trace/tlc.ts'
 import { NAMES, simulate } from './simulate.ts'
 import { parseTraceLines, type TraceLine } from '../../src/trace/line.ts'
 import { toCheck, type CheckedTrace } from '../trace/verdict.ts'
@@ -59,7 +57,6 @@ const modeTransitionsOf = (perNode: readonly (readonly TraceLine[])[]): readonly
 export class ElectionCheck {
   private totals: Totals = NO_TOTALS
   private readonly problems: string[] = []
-  private readonly tlcResultLines: string[] = []
   private readonly transitions = new Set<string>()
   private readonly graphCheck: ReturnType<typeof graphChecker> | null
   private hiddenCount = 0
@@ -97,22 +94,6 @@ export class ElectionCheck {
     for (const transition of modeTransitionsOf(lines)) this.transitions.add(transition)
     this.totals = withTrace(this.totals, report, checkCorruptions(baseAdapter, lines, copies, seed))
     return check
-  }
-
-  /** Lets TLC check every step of a run that conforms, also beyond the bounds of its graph. */
-  async crossCheck(
-    title: string,
-    perNode: readonly (readonly TraceLine[])[],
-    names: readonly string[],
-  ): Promise<void> {
-    const rankOf = new Map(names.map((name, at) => [name, at]))
-    const { taken } = walk(
-      electionAdapter(rankOf),
-      perNode.map((lines) => electionLines(lines, rankOf)),
-    )
-    const { texts, problems } = describeTlcResult(title, await checkElectionsWithTlc(taken, rankOf))
-    this.tlcResultLines.push(...texts)
-    this.problems.push(...problems)
   }
 
   /** Checks a simulated run. */
@@ -163,7 +144,6 @@ export class ElectionCheck {
               `${graphResult.missingEdges.length} are not, ${graphResult.outOfBoundsCount + this.otherRanksCount} lie beyond its bounds, ${this.hiddenCount} have unseen parts`,
             ...graphResult.missingEdges.slice(0, 1),
           ]),
-      ...this.tlcResultLines,
       ...problems,
     ].join('\n')
     return {

@@ -1,11 +1,11 @@
 /** Corrupts the trace of a cluster's life against each rule of membership. Both checkers must reject each copy, at a changed line. */
-import * as E from 'fp-ts/lib/Either.js'
 import type { TraceLine } from '../../src/trace/line.ts'
 import { paxosAdapter } from '../paxos/adapter.ts'
-import { checkTraceWithTlc } from '../paxos/tlc-check.ts'
+import { runOf } from '../effect/tlc-check.ts'
+import { judgeCopies, judgementText } from '../trace/judge.ts'
 import { trimsOf } from '../paxos/trims.ts'
 import type { Outcome } from '../trace/check.ts'
-import { lineText, walk } from '../trace/walk.ts'
+import { walk } from '../trace/walk.ts'
 import { isTermStart, isVote, termOf } from './rules.ts'
 
 type Lines = readonly TraceLine[]
@@ -76,10 +76,14 @@ export const checkLifeCorruptions = async (
     texts.push(`    ${checker}: ${rejection ?? 'NOT REJECTED at a changed line'}`)
     isGood &&= rejection !== undefined
   }
-  for (const { what, select, change } of CORRUPTIONS) {
+  const copies = CORRUPTIONS.map(({ what, select, change }) => {
     const changes = new Map(select(taken).map((line) => [line, change(line)]))
-    const changed = [...changes.values()]
     const copyOf = (lines: Lines): Lines => lines.map((line) => changes.get(line) ?? line)
+    return { what, changed: [...changes.values()], copyOf }
+  })
+  const runs = [taken, ...copies.map(({ copyOf }) => copyOf(taken))].map((lines) => runOf(names, lines))
+  const [, ...judgements] = usesTlc ? await judgeCopies(runs) : []
+  for (const [at, { what, changed, copyOf }] of copies.entries()) {
     texts.push(`  ${what}`)
     const rejected = walk(adapter, perNode.map(copyOf))
       .rejected()
@@ -89,10 +93,9 @@ export const checkLifeCorruptions = async (
       rejected && `rejected at ${rejected.line.node}#${rejected.line.n}: ${rejected.reason}`,
     )
     if (!usesTlc) continue
-    const tlc = await checkTraceWithTlc(copyOf(taken), rankOf)
-    if (E.isLeft(tlc)) return { isGood: false, text: [...texts, tlc.left].join('\n') }
-    const refused = changed.find((line) => tlc.right.refused.includes(lineText(line)))
-    report('the model checker', refused && `rejected at ${refused.node}#${refused.n}`)
+    const judgement = judgements[at]
+    const isRefused = judgement !== undefined && changed.some((line) => line === judgement.line)
+    report('the model checker', isRefused ? `rejected at ${judgementText(judgement)}` : undefined)
   }
   return { isGood, text: texts.join('\n') }
 }

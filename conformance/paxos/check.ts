@@ -1,5 +1,5 @@
 /**
- * Checks the Paxos lines of real traces against the production handlers, and cross-checks them with TLC.
+ * Checks the Paxos lines of real traces against the production handlers.
  */
 import { paxosMachine } from '../../src/paxos/machine.ts'
 import { paxosTransitions } from '../../src/report/chart.ts'
@@ -16,8 +16,6 @@ import {
   type Totals,
 } from '../trace/check.ts'
 import { PAXOS_ACTIONS, paxosAdapter } from './adapter.ts'
-import { checkTraceWithTlc } from './tlc-check.ts'
-import { describeTlcResult } from '../trace/tlc.ts'
 import { trimsOf } from './trims.ts'
 import type { TraceLine } from '../../src/trace/line.ts'
 import { toCheck } from '../trace/verdict.ts'
@@ -26,23 +24,17 @@ import { walk } from '../trace/walk.ts'
 export class PaxosCheck {
   private totals: Totals = NO_TOTALS
   private readonly problems: string[] = []
-  private readonly tlcResultLines: string[] = []
   private readonly transitions = new Set<string>()
-  private readonly usesTlc: boolean
   private outOfModelCount = 0
 
-  constructor(usesTlc: boolean) {
-    this.usesTlc = usesTlc
-  }
-
   /** Checks the lines of one run, and `copies` corrupted copies of each kind. `names` are the monitors in rank order. */
-  async checkTrace(
+  checkTrace(
     title: string,
     perNode: readonly (readonly TraceLine[])[],
     names: readonly string[],
     copies: number,
     seed: number,
-  ): Promise<Check> {
+  ): Check {
     const rankOf = new Map(names.map((name, at) => [name, at]))
     const adapter = paxosAdapter(rankOf, trimsOf(perNode))
     const report = walk(adapter, perNode)
@@ -56,18 +48,7 @@ export class PaxosCheck {
       if (machine === 'paxos')
         this.transitions.add(`${String(before['mode'])} -${action}-> ${String(after['mode'])}`)
     this.totals = withTrace(this.totals, report, checkCorruptions(adapter, perNode, copies, seed))
-    if (this.usesTlc) await this.crossCheck(title, report.taken, rankOf)
     return check
-  }
-
-  private async crossCheck(
-    title: string,
-    acceptedLines: readonly TraceLine[],
-    rankOf: ReadonlyMap<string, number>,
-  ): Promise<void> {
-    const { texts, problems } = describeTlcResult(title, await checkTraceWithTlc(acceptedLines, rankOf))
-    this.tlcResultLines.push(...texts)
-    this.problems.push(...problems)
   }
 
   /** Summarizes all checked runs. They pass only if they have taken at least `arrowsMin` transitions of the statechart. */
@@ -83,7 +64,6 @@ export class PaxosCheck {
         totalsText(this.totals, PAXOS_ACTIONS),
         `  transitions of the statechart seen: ${chart.length - unseen.length} of ${chart.length}`,
         ...unseen.map((transition) => `    not seen: ${transition}`),
-        ...(this.usesTlc ? this.tlcResultLines : ['  no cross-check: the model checker was not run']),
         ...problems,
       ].join('\n'),
       problems: [...problems, ...undetectedCorruptions(this.totals)],

@@ -1,259 +1,297 @@
 /**
- * Converts a real Paxos trace to the input of spec/TraceMonPaxos.tla: totally ordered lines, with renumbered epochs and values.
- *
- * Numbers in traces are unbounded, so epochs are renumbered 2, 4, 6, … in the order of the elections, and values in the order of their
- * proposals. Ranks change with the monmap, so they are replaced by the index of each monitor's trace.
+ * Translates the steps of Paxos into the lines of spec/TraceMonPaxos.tla. Ranks change with the monmap, so they are replaced by the
+ * monitors' indexes. A line has only the fields of the state that its step has changed.
  */
-import { expectDefined } from '../../src/base/assert.ts'
-import { indexesByRank } from '../../src/trace/ranks.ts'
-import { isTermStart, isVote, mayJoinAsNew, reportsAbstention } from '../membership/rules.ts'
-import { items, type SpecFields, type Tla, tlaRecord, tlaSet, tlaString, tlaTuple } from '../trace/tla.ts'
-import type { SpecLine } from '../trace/tlc.ts'
-import { inTermOrder, type Step } from './term-order.ts'
-import { TIMER_OF } from './event.ts'
-import { trimsOf, type Trims } from './trims.ts'
-import { valueNumber } from './value.ts'
 import type { TraceLine } from '../../src/trace/line.ts'
-
-export interface PaxosLines {
-  readonly lines: readonly SpecLine[]
-  /** The result of each election: `<<leader, quorum>>`. */
-  readonly elections: readonly Tla[]
-  /** The trace lines that the specification does not cover, each as monitor, line number and action. */
-  readonly beyond: readonly string[]
-}
-
-type Fields = Readonly<Record<string, unknown>>
-
-const fieldsOf = (value: unknown): Fields =>
-  typeof value === 'object' && value !== null ? (value as Fields) : {}
+import { isTermStart, mayJoinAsNew, reportsAbstention } from '../membership/rules.ts'
+import type { Wait } from '../trace/entry.ts'
+import type { History } from '../trace/history.ts'
+import {
+  type Fields,
+  fieldsOf,
+  items,
+  type SpecFields,
+  type SpecLine,
+  type Tla,
+  tlaFunction,
+  tlaRecord,
+  tlaSet,
+  tlaString,
+  tlaTuple,
+  tlaValues,
+} from '../trace/tla.ts'
+import { TIMER_OF } from './event.ts'
 
 const NO_RANK = -1
-/** The highest plain value number. Larger numbers encode a trim: see `TrimValue` in spec/MonPaxos.tla. */
-export const VALUES_MAX = 9_999
 
-const OP_OF: Readonly<Record<string, string>> = {
-  HandleCollect: 'COLLECT',
-  HandleLast: 'LAST',
-  HandleBegin: 'BEGIN',
-  HandleAccept: 'ACCEPT',
-  HandleCommit: 'COMMIT',
-  HandleLease: 'LEASE',
-  HandleLeaseAck: 'LEASE_ACK',
-}
-const SAME_NAME_ACTIONS: ReadonlySet<string> = new Set([
-  'BeginWritten',
-  'CommitWritten',
-  'RefreshDone',
-  'LeaseRenewTimeout',
-  'StoreDropped',
+/** Of the messages to a monitor whose trace does not receive them, at least this many stay in flight. */
+const IN_FLIGHT_KEPT = 32
+
+/** In the order in which the messages with one last committed version are sent. */
+const OP_OF = new Map([
+  ['HandleCollect', 'COLLECT'],
+  ['HandleLast', 'LAST'],
+  ['HandleCommit', 'COMMIT'],
+  ['HandleLease', 'LEASE'],
+  ['HandleLeaseAck', 'LEASE_ACK'],
+  ['HandleBegin', 'BEGIN'],
+  ['HandleAccept', 'ACCEPT'],
 ])
 
-/** The term of a monitor. */
-interface Term {
-  /** Its epoch in the trace, and in the specification. */
-  readonly traced: unknown
-  readonly epoch: number
-  readonly indexes: readonly number[]
-}
+const NUMBER_OF_KEY = { last_committed: 'lastCommitted', accepted_pn: 'acceptedPn', pending_pn: 'pendingPn' }
 
-const NO_TERM: Term = { traced: 0, epoch: 0, indexes: [] }
-/** An epoch that no state has. */
-const OTHER_EPOCH = -1
+type Indexes = readonly number[]
+type Values = readonly (readonly [number, string])[]
 
-const epochIn = ({ traced, epoch }: Term, value: unknown): number =>
-  value === 0 ? 0 : value === traced ? epoch : OTHER_EPOCH
-const indexIn = ({ indexes }: Term, rank: unknown): number =>
+const indexIn = (indexes: Indexes, rank: unknown): number =>
   rank === null ? NO_RANK : (indexes[Number(rank)] ?? NO_RANK)
-const setIn = (term: Term, ranks: unknown): Tla => tlaSet(items(ranks).map((rank) => indexIn(term, rank)))
+const setIn = (indexes: Indexes, ranks: unknown): Tla =>
+  tlaSet(items(ranks).map((rank) => indexIn(indexes, rank)))
 
-/** For each write that the handler has asked for, whether it is durable. */
-const writesOf = ({ out }: TraceLine): Tla =>
-  tlaTuple(
-    out.filter(({ kind }) => kind === 'write').map(({ durable }) => (durable === true ? 'TRUE' : 'FALSE')),
+const lastOf = (fields: Fields): number => Number(fields['lastCommitted'])
+const isWriting = (state: Fields): boolean => String(state['mode']).startsWith('leader.writing')
+
+/** A version is committed once the leader begins to write the commit. */
+export const committedIn = (state: Fields): number => lastOf(state) + (isWriting(state) ? 1 : 0)
+export const beginsCommit = ({ before, after }: TraceLine): boolean => isWriting(after) && !isWriting(before)
+export const acceptedIn = (state: Fields): string => String(fieldsOf(state['accepted'])['value'])
+
+const valuesOf = (message: Fields): Values =>
+  items(message['values']).map((pair) => [Number(items(pair)[0]), String(items(pair)[1])])
+
+const messageText = (op: unknown, to: number, message: Fields): Tla => {
+  const { epoch, firstCommitted, lastCommitted, pn, uncommittedPn } = message
+  const values = valuesOf(message)
+  const numbers = [epoch, to, firstCommitted, lastCommitted, pn, uncommittedPn, values[0]?.[0] ?? 0].map(
+    Number,
+  )
+  return `Msg(${tlaString(op)}, ${numbers.join(', ')}, ${tlaTuple(values.map(([, value]) => tlaString(value)))})`
+}
+
+/** The values that a write stores or commits. The leader's commit does not store its accepted value again. */
+const writtenValues = ({ before }: TraceLine, keys: Fields): Values => {
+  const stored = Object.entries(keys).filter(([key]) => /^\d+$/.test(key))
+  return stored.length === 0 && 'last_committed' in keys
+    ? [[lastOf(before) + 1, acceptedIn(before)]]
+    : stored.map(([key, value]) => [Number(key), String(value)])
+}
+
+/** The numbers that a write of a step sets, with their names in the lines of effects. */
+export const writtenNumbers = (keys: Fields): Readonly<Record<string, number>> =>
+  Object.fromEntries(
+    Object.entries(NUMBER_OF_KEY).flatMap(([key, name]) => (key in keys ? [[name, Number(keys[key])]] : [])),
   )
 
-/** Converts the steps of a trace to lines of the specification. */
-class Converter {
-  readonly lines: SpecLine[] = []
-  readonly elections: Tla[] = []
-  readonly beyond: string[] = []
-  private readonly rankOf: ReadonlyMap<string, number>
-  private readonly values = new Map<unknown, number>()
-  private readonly trims: Trims
-  private readonly started = new Set<number>()
-  /** By name: each monitor's last term, and the newest monmap in its log at its last vote. */
-  private readonly terms = new Map<string, Term>()
-  private readonly storedEpochs = new Map<string, number>()
-  /** By name: the monmap epoch of the last term of the monitor's process. */
-  private readonly termEpochs = new Map<string, number>()
+const outputText = (line: TraceLine, indexes: Indexes, item: Fields): Tla => {
+  if (item['kind'] !== 'write') return messageText(item['kind'], indexIn(indexes, item['to']), item)
+  const keys = fieldsOf(item['keys'])
+  const durable = item['durable'] === true ? 'TRUE' : 'FALSE'
+  return `Put(${durable}, ${tlaFunction(writtenNumbers(keys))}, ${tlaValues(writtenValues(line, keys))})`
+}
 
-  constructor(rankOf: ReadonlyMap<string, number>, trims: Trims) {
-    this.rankOf = rankOf
-    this.trims = trims
-  }
+/** A monitor sends one message to several others in the order of their ranks, and the specification in that of their indexes. */
+const orderedOutputs = ({ out }: TraceLine, indexes: Indexes): readonly Fields[] => {
+  const groups: Fields[][] = []
+  for (const item of out.filter(({ kind }) => kind !== 'committed'))
+    if (groups.at(-1)?.[0]?.['kind'] === item['kind']) groups.at(-1)?.push(item)
+    else groups.push([item])
+  return groups.flatMap((group) =>
+    group.sort((a, b) => indexIn(indexes, a['to']) - indexIn(indexes, b['to'])),
+  )
+}
 
-  private index(line: TraceLine): number {
-    return expectDefined(this.rankOf.get(line.node), `the trace of mon.${line.node}`)
-  }
-
-  private term({ node }: TraceLine): Term {
-    return this.terms.get(node) ?? NO_TERM
-  }
-
-  take(step: Step): void {
-    const [line] = step
-    const node = this.index(line)
-    const fields = isTermStart(line)
-      ? this.elect(step)
-      : line.machine === 'election'
-        ? this.electionFields(line, node)
-        : this.paxosFields(line)
-    const ranks = tlaTuple(this.term(line).indexes.map(String))
-    if (fields !== null) this.lines.push({ text: tlaRecord({ node, ranks, ...fields }), of: step })
-  }
-
-  private elect(termStarts: Step): SpecFields {
-    const [first] = termStarts
-    const { args, monmap } = first
-    const epoch = 2 * (this.elections.length + 1)
-    for (const line of termStarts)
-      this.terms.set(line.node, { traced: args['epoch'], epoch, indexes: indexesByRank(line, this.rankOf) })
-    const [leader, quorum] = [
-      indexIn(this.term(first), args['leader']),
-      setIn(this.term(first), args['quorum']),
-    ]
-    this.elections.push(tlaTuple([String(leader), quorum]))
-    const after = [...this.rankOf.keys()].map((name) => {
-      const termStart = termStarts.find(({ node }) => node === name)
-      return termStart === undefined ? '[mode |-> "elsewhere"]' : this.state(termStart)
-    })
-    const membersWith = (holds: (line: TraceLine) => boolean): Tla =>
-      tlaSet(termStarts.filter(holds).map((line) => this.index(line)))
-    const formerEpochs = termStarts.map(({ node }) => this.termEpochs.get(node) ?? 0)
-    for (const { node } of termStarts) this.termEpochs.set(node, monmap?.epoch ?? 0)
-    return {
-      action: tlaString('Elect'),
-      formerEpochs: tlaSet(formerEpochs),
-      node: leader,
-      quorum,
-      monmapEpoch: monmap?.epoch ?? 0,
-      present: membersWith(() => true),
-      abstaining: membersWith(reportsAbstention),
-      intact: membersWith(({ store }) => store?.abstention === ''),
-      withoutMonmap: membersWith(({ node }) => (this.storedEpochs.get(node) ?? 0) < (monmap?.epoch ?? 0)),
-      after: tlaTuple(after),
-    }
-  }
-
-  /** The fields of a vote or of the start of a process; null for a monitor's first start. */
-  private electionFields(line: TraceLine, node: number): SpecFields | null {
-    const abstains = reportsAbstention(line)
-    if (isVote(line)) {
-      this.storedEpochs.set(line.node, line.store?.monmapEpoch ?? 0)
-      return { action: tlaString('Vote'), abstains }
-    }
-    const isFirst = !this.started.has(node)
-    this.started.add(node)
-    this.termEpochs.delete(line.node)
-    return isFirst ? null : { action: tlaString(line.store?.isEmpty === true ? 'Wipe' : 'Crash'), abstains }
-  }
-
-  /** The fields of a line, or null when the specification has no such step. */
-  private paxosFields(line: TraceLine): SpecFields | null {
-    const { action, args } = line
-    if (action === 'Propose')
-      return { action: tlaString(action), writes: writesOf(line), ...this.proposal(line) }
-    const after = this.state(line)
-    const op = OP_OF[action]
-    if (op !== undefined)
-      return {
-        action: tlaString('Receive'),
-        writes: writesOf(line),
-        from: indexIn(this.term(line), args['from']),
-        message: this.message(op, args, this.term(line)),
-        after,
-      }
-    if (action === 'Restart' || action === 'Shutdown') return { action: tlaString('Leave'), after }
-    if (action === 'StoreReplaced') return { action: tlaString(action), isOutside: mayJoinAsNew(line), after }
-    if (SAME_NAME_ACTIONS.has(action)) return { action: tlaString(action), after }
-    if (action in TIMER_OF) return { action: tlaString('Timeout'), timer: tlaString(TIMER_OF[action]), after }
-    this.beyond.push(`${line.node}#${line.n} ${action}`)
-    return null
-  }
-
-  private proposal(line: TraceLine): SpecFields {
-    const name = fieldsOf(line.after['accepted'])['value']
-    const first = Number(this.trims.get(String(name))?.end ?? 0n)
-    if (!this.values.has(name)) this.values.set(name, valueNumber(this.values.size + 1, first))
-    return { after: this.state(line) }
-  }
-
-  private value(name: unknown): number {
-    return expectDefined(this.values.get(name), `the proposal of value ${String(name)}`)
-  }
-
-  private message(op: string, args: Fields, term: Term): Tla {
-    const values = items(args['values']).map(items)
-    return tlaRecord({
-      kind: tlaString('message'),
-      op: tlaString(op),
-      epoch: epochIn(term, args['epoch']),
-      to: NO_RANK,
-      first: Number(args['firstCommitted']),
-      last: Number(args['lastCommitted']),
-      pn: Number(args['pn']),
-      uncommittedPn: Number(args['uncommittedPn']),
-      start: Number(values[0]?.[0] ?? 0),
-      values: tlaTuple(values.map(([, name]) => String(this.value(name)))),
-    })
-  }
-
-  private state(line: TraceLine): Tla {
-    const [{ after }, term] = [line, this.term(line)]
-    const accepted = fieldsOf(after['accepted'])
-    const uncommitted = fieldsOf(after['uncommitted'])
-    const valueNumberOf = (holder: Fields): number => ('value' in holder ? this.value(holder['value']) : 0)
-    const peers = new Map(
-      items(after['peers']).map((peer) => [indexIn(term, items(peer)[0]), items(peer)[1]]),
-    )
-    return tlaRecord({
-      mode: tlaString(after['mode']),
-      epoch: epochIn(term, after['epoch']),
-      leader: indexIn(term, after['leader']),
-      quorum: setIn(term, after['quorum']),
-      first: Number(after['firstCommitted']),
-      last: Number(after['lastCommitted']),
-      lastPn: Number(after['lastPn']),
-      acceptedPn: Number(after['acceptedPn']),
-      accepted: tlaRecord({ pn: Number(accepted['pn'] ?? 0), value: valueNumberOf(accepted) }),
-      lasts: setIn(term, after['lasts']),
-      peers: tlaTuple([...this.rankOf.values()].map((rank) => String(Number(peers.get(rank) ?? NO_RANK)))),
-      uncommitted: tlaRecord({
-        version: Number(uncommitted['version'] ?? 0),
-        pn: Number(uncommitted['pn'] ?? 0),
-        value: valueNumberOf(uncommitted),
-      }),
-      acceptedBy: setIn(term, after['acceptedBy']),
-      leaseAckedBy: setIn(term, after['leaseAckedBy']),
-      lease: after['lease'] === true,
-    })
+/** As `View` in the specification. */
+const viewOf = (state: Fields, indexes: Indexes): SpecFields => {
+  const [accepted, uncommitted] = [fieldsOf(state['accepted']), fieldsOf(state['uncommitted'])]
+  const proposal = ({ pn = 0, value = '' }: Fields): SpecFields => ({
+    pn: Number(pn),
+    value: tlaString(value),
+  })
+  return {
+    mode: tlaString(state['mode'] === 'shutdown' ? 'electing' : state['mode']),
+    epoch: Number(state['epoch']),
+    leader: indexIn(indexes, state['leader']),
+    quorum: setIn(indexes, state['quorum']),
+    first: Number(state['firstCommitted']),
+    last: lastOf(state),
+    lastPn: Number(state['lastPn']),
+    acceptedPn: Number(state['acceptedPn']),
+    accepted: tlaRecord(proposal(accepted)),
+    lasts: setIn(indexes, state['lasts']),
+    peers: tlaSet(
+      items(state['peers'])
+        .map(items)
+        .map(([rank, last]) => `<<${indexIn(indexes, rank)}, ${Number(last)}>>`),
+    ),
+    uncommitted: tlaRecord({ version: Number(uncommitted['version'] ?? 0), ...proposal(uncommitted) }),
+    acceptedBy: setIn(indexes, state['acceptedBy']),
+    leaseAckedBy: setIn(indexes, state['leaseAckedBy']),
+    lease: state['lease'] === true,
   }
 }
 
-/**
- * Converts the lines of a run, in the order in which the trace checker accepted them, to the input of TraceMonPaxos.
- *
- * Pre: `acceptedLines` begins with the start of all monitors on empty stores.
- */
-export const paxosLines = (
-  acceptedLines: readonly TraceLine[],
-  rankOf: ReadonlyMap<string, number>,
-): PaxosLines => {
-  const converter = new Converter(rankOf, trimsOf([acceptedLines]))
-  const modelled = acceptedLines.filter(
-    (line) => line.machine === 'paxos' || line.action === 'Restart' || isVote(line),
-  )
-  for (const step of inTermOrder(modelled)) converter.take(step)
-  return converter
+const changes = (before: SpecFields | undefined, after: SpecFields): SpecFields =>
+  Object.fromEntries(Object.entries(after).filter(([name, value]) => before?.[name] !== value))
+
+interface InFlight {
+  readonly text: Tla
+  /** For an ACCEPT whose line Send is still to come: its epoch and last version. */
+  unsent: string | undefined
+}
+
+const acceptKey = (message: Fields): string => `${Number(message['epoch'])} ${lastOf(message)}`
+
+export class PaxosLines {
+  private readonly history: History
+  /** By name: the indexes of the ranks in each monitor's last term, and its last state. */
+  private readonly terms = new Map<string, Indexes>()
+  private readonly views = new Map<string, SpecFields>()
+  private readonly queues = new Map<string, InFlight[]>()
+
+  constructor(history: History) {
+    this.history = history
+  }
+
+  private queue(from: number, to: number): InFlight[] {
+    const queue = this.queues.get(`${from} ${to}`) ?? []
+    this.queues.set(`${from} ${to}`, queue)
+    return queue
+  }
+
+  /** The message that a line receives, and its place in its queue. */
+  private received(
+    { node, args }: TraceLine,
+    op: string,
+  ): { from: number; message: Tla; queue: InFlight[]; at: number } {
+    const [from, to] = [indexIn(this.terms.get(node) ?? [], args['from']), this.history.monitor(node).index]
+    const [message, queue] = [messageText(op, to, args), this.queue(from, to)]
+    return { from, message, queue, at: queue.findIndex(({ text }) => text === message) }
+  }
+
+  waitOf(line: TraceLine): Wait | undefined {
+    const { action, args, before, after } = line
+    const { monitors, newest, isPartial } = this.history
+    if (action === 'StoreReplaced' && lastOf(after) > newest)
+      return { mayBeMissing: isPartial, position: lastOf(after) }
+    if (this.history.monitor(line.node).follows === 'gap' && committedIn(before) > newest)
+      return { mayBeMissing: true, position: committedIn(before) }
+    const op = OP_OF.get(action)
+    if (op === undefined) return undefined
+    const { from, queue, at } = this.received(line, op)
+    const sender = monitors[from]
+    if (at >= 0 && (queue[at]?.unsent === undefined || sender?.recordsEffects !== true)) return undefined
+    return {
+      mayBeMissing: sender?.mayHaveSent([Number(args['epoch']), lastOf(args)]) === true,
+      position: lastOf(args) + ([...OP_OF.keys()].indexOf(action) + 1) / 10,
+    }
+  }
+
+  acceptSent(node: string, send: Fields): void {
+    for (const { index } of this.history.monitors)
+      for (const message of this.queue(this.history.monitor(node).index, index))
+        if (message.unsent === acceptKey(send)) message.unsent = undefined
+  }
+
+  take(line: TraceLine, isAssumed: boolean): readonly SpecLine[] {
+    const { node, action, out } = line
+    const monitor = this.history.monitor(node)
+    if (action === 'Checkpoint' && monitor.follows !== 'lines')
+      this.terms.set(node, this.history.indexes(line))
+    const before = viewOf(line.before, this.terms.get(node) ?? [])
+    const isDropped = action === 'StoreDropped'
+    const continues =
+      monitor.follows === 'lines' && Object.keys(changes(this.views.get(node), before)).length === 0
+    const open: SpecLine = [
+      'Open',
+      { follows: tlaString(monitor.follows), isDropped, state: tlaRecord(before) },
+    ]
+    if (isTermStart(line)) this.terms.set(node, this.history.indexes(line))
+    const indexes = this.terms.get(node) ?? []
+    const after = viewOf(line.after, indexes)
+    this.views.set(node, after)
+    monitor.follows = 'lines'
+    monitor.lastCommitted = lastOf(line.after)
+    if (action === 'Checkpoint') return [open]
+    const [name, parameters] = this.actionOf(line, indexes, isAssumed)
+    const fields = {
+      ...parameters,
+      ...this.committedBy(line),
+      after: tlaFunction(isDropped ? after : changes(before, after)),
+      out: tlaTuple(orderedOutputs(line, indexes).map((item) => outputText(line, indexes, item))),
+      ack: Number(out.find(({ kind }) => kind === 'committed')?.['version'] ?? 0),
+      ...((name === 'Join' || action === 'HandleLast') && { rank: indexes.indexOf(monitor.index) }),
+    }
+    const vote: readonly SpecLine[] = name === 'Join' && line.store?.abstention === '' ? [['Vote']] : []
+    return [...(continues ? [] : [open]), ...vote, [name, fields], ...this.send(line, indexes)]
+  }
+
+  /** Notes what the line shows as committed, and returns what was first shown for the same versions. */
+  private committedBy(line: TraceLine): SpecFields {
+    const { values, firsts } = this.history
+    const { before, after } = line
+    const versions = line.out.flatMap((item) => {
+      const keys = fieldsOf(item['keys'])
+      const last = Number(item['lastCommitted'] ?? keys['last_committed'] ?? 0)
+      if ('last_committed' in keys)
+        firsts.offer(last, Number(keys['first_committed'] ?? before['firstCommitted']))
+      const committed = [...valuesOf(item), ...writtenValues(line, keys)].filter(
+        ([version]) => version <= last,
+      )
+      for (const [version, value] of committed) values.offer(version, value)
+      return committed.map(([version]) => version)
+    })
+    const first = Number(after['firstCommitted'])
+    return {
+      log: this.history.log(versions),
+      first: lastOf(after) > lastOf(before) ? firsts.offer(lastOf(after), first) : first,
+    }
+  }
+
+  private send({ node, out }: TraceLine, indexes: Indexes): readonly SpecLine[] {
+    const { index, recordsEffects } = this.history.monitor(node)
+    return out
+      .filter((item) => 'to' in item)
+      .flatMap((item): readonly SpecLine[] => {
+        const to = indexIn(indexes, item['to'])
+        const queue = this.queue(index, to)
+        const unsent = recordsEffects && item['kind'] === 'ACCEPT' ? acceptKey(item) : undefined
+        if (queue.push({ text: messageText(item['kind'], to, item), unsent }) < 2 * IN_FLIGHT_KEPT) return []
+        queue.splice(0, IN_FLIGHT_KEPT)
+        return [['Lose', { to, kept: IN_FLIGHT_KEPT + out.length, first: 0 }]]
+      })
+  }
+
+  private actionOf(line: TraceLine, indexes: Indexes, isAssumed: boolean): readonly [string, SpecFields] {
+    const { action, args, after, monmap } = line
+    const op = OP_OF.get(action)
+    if (op !== undefined) {
+      const { from, message, queue, at } = this.received(line, op)
+      queue.splice(0, at + 1)
+      return ['Receive', { from, message, isAssumed }]
+    }
+    if (isTermStart(line)) {
+      const term = tlaRecord({
+        epoch: Number(args['epoch']),
+        leader: indexIn(indexes, args['leader']),
+        quorum: setIn(indexes, args['quorum']),
+        ranks: tlaTuple(indexes.map(String)),
+        monmapEpoch: monmap?.epoch ?? 0,
+        abstains: reportsAbstention(line),
+        lacksMonmap: (this.history.monitor(line.node).storedMonmapEpoch ?? Infinity) < (monmap?.epoch ?? 0),
+      })
+      return ['Join', { term }]
+    }
+    // Paxos adds an operation to the very first value.
+    if (action === 'Propose')
+      return [action, { value: tlaString(lastOf(after) === 0 ? acceptedIn(after) : args['value']) }]
+    if (action === 'Restart' || action === 'Shutdown') return ['Leave', {}]
+    if (action === 'StoreReplaced')
+      return [action, { isOutside: mayJoinAsNew(line), last: lastOf(after), isAssumed }]
+    if (action in TIMER_OF && action !== 'LeaseRenewTimeout')
+      return ['Timeout', { timer: tlaString(TIMER_OF[action]) }]
+    return [
+      action,
+      'version' in args ? { proposal: `<<${Number(args['epoch'])}, ${Number(args['version'])}>>` } : {},
+    ]
+  }
 }

@@ -1,104 +1,112 @@
-/** Runs TLC on a specification that takes the lines of a trace one after the other. */
-import { copyFile, mkdtemp, rm, writeFile } from 'node:fs/promises'
+/** Runs TLC with spec/TraceMonEffects.tla on one window, and on corrupted copies of it. */
+import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
 import { SPEC } from '../tlc/manifest.ts'
 import { runTlc } from '../tlc/tlc.ts'
-import type { TraceLine } from '../../src/trace/line.ts'
-import { lineText } from './walk.ts'
-import type { Tla } from './tla.ts'
+import { type Tla, tlaSet, tlaString } from './tla.ts'
+import type { Window } from './translate.ts'
 
-export interface TlcTraceResult {
-  /** The length of the longest prefix of the `lineCount` lines that some behaviour matches. */
-  readonly takenCount: number
-  readonly lineCount: number
-  /** Lines that the specification does not cover. */
-  readonly beyond: readonly string[]
-  /** The first step that no behaviour matches, as trace lines and then in TLA+; empty when all steps match. */
-  readonly refused: readonly string[]
-  readonly stateCount: number
-  readonly elapsedMs: number
-}
+/** The states after a window's last line, or else the furthest line that was refused. A crash may leave several states. */
+export type WindowResult =
+  | { readonly _tag: 'Ended'; readonly states: readonly Tla[] }
+  | { readonly _tag: 'Refused'; readonly at: number; readonly reason: string }
 
-/** A line of the specification, and the corresponding lines of the trace. */
-export interface SpecLine {
-  readonly text: Tla
-  readonly of: readonly TraceLine[]
-}
+export const FIRST_STATES: readonly Tla[] = ['FirstState']
 
-interface TraceSpec extends Pick<TlcTraceResult, 'beyond'> {
-  /** The module with `TraceSpec`, `Lines` and `Progress`, and those that it needs. */
-  readonly modules: readonly [string, ...string[]]
-  readonly constants: string
-  readonly definitions: readonly Tla[]
-  readonly lines: readonly SpecLine[]
-}
+const UNLIMITED = 2 ** 31 - 1
 
-const generateConfig = ({ constants }: TraceSpec): string =>
-  `CONSTANTS\n${constants}\nLines <- RealLines\nSPECIFICATION TraceSpec\nINVARIANTS\n  Progress\n`
+/** Each of these is replaced by the definition with the prefix `Trace`. */
+const REPLACED = ['NoValue', 'EmptyStore', 'Last', 'Extend', 'Share', 'Observe', 'NewProposalNumber']
 
-const generateModule = ({ modules, definitions, lines }: TraceSpec): string =>
-  [
+const configText = (windows: readonly Window[]): string => `CONSTANTS
+  Size = ${Math.max(...windows.map(({ size }) => size))}
+  OldestEpoch = ${windows[0]?.oldestEpoch ?? 0}
+  WriteIds = ${tlaSet([...new Set(windows.flatMap(({ writeIds }) => [...writeIds]))].map(tlaString))}
+  Elections = {}
+  MaxProposals = 0
+  MaxCrashes = 0
+  MaxLosses = ${UNLIMITED}
+  MaxRenewals = ${UNLIMITED}
+  Trims = FALSE
+  Timeouts = FALSE
+  Expiry = FALSE
+  KeepLate = TRUE
+  LeasesOutlast = TRUE
+  MutantId = "none"
+  Lines <- RealLines
+  Copies <- RealCopies
+  Initial <- RealInitial
+${REPLACED.map((name) => `  ${name} <- Trace${name}`).join('\n')}
+INIT TraceInit
+NEXT TraceNext
+VIEW TraceView
+`
+
+/** Each distinct line is written once, and a window is a list of their numbers. */
+const moduleText = (windows: readonly Window[], initial: readonly Tla[]): string => {
+  const original = windows[0]?.lines ?? []
+  const pool = new Map<Tla, number>()
+  const copies = windows.map(({ lines }, copy) => {
+    const differing = lines.findIndex(({ text }, at) => text !== original[at]?.text)
+    const shared = copy === 0 ? 0 : differing < 0 ? lines.length : differing
+    const numbers = lines
+      .slice(shared)
+      .map(({ text }) => pool.get(text) ?? pool.set(text, pool.size + 1).size)
+    return `[shared |-> ${shared}, lines |-> <<${numbers.join()}>>]`
+  })
+  return [
     '---- MODULE RealTrace ----',
-    `EXTENDS ${modules[0]}`,
-    ...definitions,
-    `Recorded == <<\n${lines.map(({ text }) => text).join(',\n')}\n>>`,
+    'EXTENDS TraceMonEffects',
+    `Pool == <<\n${[...pool.keys()].join(',\n')}\n>>`,
+    `Recorded == <<\n${copies.join(',\n')}\n>>`,
     // TLC evaluates a definition that overrides a constant at every use, but other definitions only once.
-    'RealLines == Recorded',
+    'RealLines == Pool',
+    'RealCopies == Recorded',
+    `RealInitial == ${tlaSet(initial)}`,
     '====',
     '',
   ].join('\n')
-
-/** What to print about a run of TLC, and why the trace fails, if it does. */
-export const describeTlcResult = (
-  title: string,
-  result: E.Either<string, TlcTraceResult>,
-): { readonly texts: readonly string[]; readonly problems: readonly string[] } => {
-  if (E.isLeft(result)) return { texts: [], problems: [`${title}: no cross-check: ${result.left}`] }
-  const { takenCount, lineCount, stateCount, elapsedMs, beyond, refused } = result.right
-  return {
-    texts: [
-      `  cross-check: the model checker accepts ${takenCount} of ${lineCount} steps of ${title} as a behaviour of the specification (${stateCount} states, ${(elapsedMs / 1000).toFixed(1)} s)`,
-      ...beyond.map((what) => `    not checked: ${what}`),
-      ...refused.map((line) => `    refused: ${line}`),
-    ],
-    problems: [
-      ...(takenCount < lineCount ? [`${title}: the model checker refuses a step`] : []),
-      ...(beyond.length > 0 ? [`${title}: the model checker has not checked every step`] : []),
-    ],
-  }
 }
 
-/** Errors: a message when the model checker cannot be run, or reports an error. */
-export const runTraceSpec = async (spec: TraceSpec): Promise<E.Either<string, TlcTraceResult>> => {
-  const { lines, beyond } = spec
+const resultsOf = (printed: Iterable<string>): ReadonlyMap<number, WindowResult> => {
+  const results = new Map<number, WindowResult>()
+  for (const line of printed) {
+    const [, what, copy, at, text = ''] =
+      /^(\w+) (\d+) (\d+) (.*)$/.exec(line.replaceAll(/\\(.)/g, '$1')) ?? []
+    const index = Number(copy) - 1
+    const old = results.get(index)
+    if (what === 'ended')
+      results.set(index, { _tag: 'Ended', states: [...(old?._tag === 'Ended' ? old.states : []), text] })
+    else if (old === undefined || (old._tag === 'Refused' && old.at < Number(at)))
+      results.set(index, { _tag: 'Refused', at: Number(at), reason: text })
+  }
+  return results
+}
+
+/**
+ * Returns the result of each window, by its index. A copy has none if the first window is refused before they differ.
+ *
+ * Errors: a message when the model checker cannot be run, or reports an error.
+ */
+export const runWindows = async (
+  windows: readonly Window[],
+  initial: readonly Tla[],
+): Promise<
+  E.Either<string, { readonly results: ReadonlyMap<number, WindowResult>; readonly stateCount: number }>
+> => {
   const directory = await mkdtemp(join(tmpdir(), 'monclave-trace-'))
   try {
-    for (const module of spec.modules.map((name) => `${name}.tla`))
-      await copyFile(join(SPEC, module), join(directory, module))
-    await writeFile(join(directory, 'RealTrace.tla'), generateModule(spec))
-    await writeFile(join(directory, 'RealTrace.cfg'), generateConfig(spec))
-    const run = await runTlc({
-      module: join(directory, 'RealTrace.tla'),
-      workerCount: 1,
-      isSmall: true,
-      countsActions: false,
-    })
+    const module = join(directory, 'RealTrace.tla')
+    await writeFile(module, moduleText(windows, initial))
+    await writeFile(join(directory, 'RealTrace.cfg'), configText(windows))
+    const run = await runTlc({ module, library: SPEC, workerCount: 1, isSmall: true, countsActions: false })
     if (E.isLeft(run)) return run
-    const { verdict, printed, distinctCount, elapsedMs } = run.right
-    if (verdict._tag !== 'Ok') return E.left(JSON.stringify(verdict).slice(0, 2000))
-    const takenCount = Math.max(0, ...[...printed].map(Number))
-    const next = lines[takenCount]
-    const refused = next === undefined ? [] : [...next.of.map(lineText), next.text]
-    return E.right({
-      takenCount,
-      lineCount: lines.length,
-      beyond,
-      refused,
-      stateCount: distinctCount,
-      elapsedMs,
-    })
+    const { verdict, printed, distinctCount } = run.right
+    if (verdict._tag !== 'Ok')
+      return E.left(`TLC has failed: ${verdict._tag === 'Failed' ? verdict.message : verdict._tag}`)
+    return E.right({ results: resultsOf(printed), stateCount: distinctCount })
   } finally {
     await rm(directory, { recursive: true, force: true })
   }

@@ -7,16 +7,20 @@ import { join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
 import { isAccept, withChangedLines, withoutSyncBefore } from '../../../conformance/effect/corrupt.ts'
 import { type EffectLine, type Effects, readEffects } from '../../../conformance/effect/read.ts'
-import { checkEffects } from '../../../conformance/effect/tlc-check.ts'
+import { checkEffects, requireComplete, type Run, runOf } from '../../../conformance/effect/tlc-check.ts'
 import { tla2toolsJar } from '../../../conformance/tlc/fetch-tla2tools.ts'
 import { runRealQuorum } from '../../../conformance/trace/cluster.ts'
-import { listTraces } from '../../../src/cli/read-trace.ts'
+import { type Entry, isGap, isStep } from '../../../conformance/trace/entry.ts'
+import { judge, judgeCopies, type Judgement, judgementText } from '../../../conformance/trace/judge.ts'
+import { fieldsOf, items } from '../../../conformance/trace/tla.ts'
+import type { TraceLine } from '../../../src/trace/line.ts'
+import { listTraces, readTrace } from '../../../src/cli/read-trace.ts'
 import { UNSYNCED } from '../../../tools/mutant/store.ts'
 import { makeCopy } from '../../../tools/mutant/run-check.ts'
 
 const LIFE = 'traces/life'
 
-type Lines = readonly EffectLine[]
+type Lines = readonly Entry[]
 
 const valueOf = <A>(result: E.Either<string, A>): A =>
   E.isRight(result) ? result.right : assert.fail(result.left)
@@ -24,127 +28,146 @@ const valueOf = <A>(result: E.Either<string, A>): A =>
 const effectsIn = async (directory: string): Promise<E.Either<string, Effects>> =>
   readEffects(valueOf(await listTraces(directory)))
 
-const assertVerdict = async (effects: Effects, expected: RegExp): Promise<void> => {
-  const { verdict, text } = await checkEffects(effects)
-  assert.match(`${verdict}: ${text}`, expected)
-}
+const stepsOf = async (files: ReadonlyMap<string, string>): Promise<readonly TraceLine[]> =>
+  (await Promise.all([...files.values()].map(readTrace))).flatMap(valueOf)
 
-const changeLast =
-  (holds: (line: EffectLine) => boolean, change: (line: EffectLine, lines: Lines) => object) =>
+const assertVerdict = (judgement: Judgement | undefined, expected: RegExp): void =>
+  assert.match(`${judgement?.verdict}: ${judgement && judgementText(judgement)}`, expected)
+
+const isEffect = (line: Entry): line is EffectLine => !isStep(line) && !isGap(line)
+
+const changeFirst =
+  (holds: (line: EffectLine) => boolean, change: (line: EffectLine) => object) =>
   (lines: Lines): Lines => {
-    const last = lines.findLast(holds) ?? assert.fail('there is no such line')
-    return lines.map((line) => (line === last ? { ...line, ...change(line, lines) } : line))
+    const first = lines.filter(isEffect).find(holds) ?? assert.fail('there is no such line')
+    return lines.map((line) => (line === first ? { ...line, ...change(first) } : line))
   }
 
-interface Value {
-  readonly writes: readonly unknown[]
-}
-const valuesOf = (line: EffectLine): readonly Value[] => (line['values'] ?? []) as readonly Value[]
-const hasWrite = (line: EffectLine): boolean => valuesOf(line).some(({ writes }) => writes.length > 0)
+const valuesOf = (line: EffectLine) => items(line['values']).map(fieldsOf)
+const hasWrite = (line: EffectLine): boolean => valuesOf(line).some(({ writes }) => items(writes).length > 0)
+const isCatchUp = (line: EffectLine): boolean =>
+  valuesOf(line).length > 1 && line.numbers?.['lastCommitted'] !== undefined
+const isRead = ({ action, isWrite }: EffectLine): boolean => action === 'Reply' && isWrite === false
 const withValues = (line: EffectLine, fields: object): object => ({
   values: valuesOf(line).map((value) => ({ ...value, ...fields })),
 })
 
+/** The first reply, which is to a write, directly follows its request. */
+const replyAtOnce =
+  (result: number) =>
+  (lines: Lines): Lines => {
+    const reply = lines.filter(isEffect).find(({ action }) => action === 'Reply') ?? assert.fail('no reply')
+    return lines
+      .filter((line) => line !== reply)
+      .toSpliced(lines.findIndex(({ action }) => action === 'Request') + 1, 0, { ...reply, result })
+  }
+
+const CORRUPTIONS: readonly (readonly [string, string, (lines: Lines) => Lines, RegExp])[] = [
+  ['an ACCEPT without a sync', 'b', withoutSyncBefore(isAccept), /Send .*sends ACCEPT before it has synced/],
+  [
+    'a promise without a sync',
+    'b',
+    withoutSyncBefore((line) => isEffect(line) && line['op'] === 'LAST', 'acceptedPn'),
+    /before it has synced the promise|not synced this epoch/,
+  ],
+  [
+    'a commit that the leader has not synced',
+    'a',
+    withoutSyncBefore(({ action }) => action === 'BeginWritten'),
+    /BeginWritten .*before it has synced its value/,
+  ],
+  [
+    'a commit of one member alone',
+    'a',
+    changeFirst(
+      ({ quorum }) => quorum?.length === 2,
+      () => ({ quorum: ['a'] }),
+    ),
+    /no step commits/,
+  ],
+  [
+    'a value that is accepted below the promise',
+    'b',
+    changeFirst(
+      ({ numbers }) => Number(numbers?.['pendingPn']) > 0,
+      () => ({ numbers: { pendingPn: 0 } }),
+    ),
+    /asked for another write/,
+  ],
+  [
+    'two values for a version',
+    'b',
+    changeFirst(isCatchUp, (line) => withValues(line, { value: '1:1' })),
+    /Write .*(OneValue|another write)/,
+  ],
+  [
+    'a catch-up without the values',
+    'b',
+    changeFirst(isCatchUp, () => ({ values: [] })),
+    /Write .*(without their values|another write)/,
+  ],
+  [
+    'a write that takes effect twice',
+    'a',
+    changeFirst(hasWrite, (line) =>
+      withValues(line, {
+        writes: valuesOf(line).flatMap(({ writes }) => [...items(writes), ...items(writes)]),
+      }),
+    ),
+    /takes effect a second time/,
+  ],
+  ['a success before the commit', 'a', replyAtOnce(0), /replies to a write that is not committed/],
+  ['a write that takes effect after its error', 'a', replyAtOnce(-22), /takes effect after its reply -22/],
+  [
+    'a stale read',
+    'a',
+    changeFirst(isRead, ({ version = 0 }) => ({ version: version - 1 })),
+    /serves a stale read/,
+  ],
+  [
+    'a read of a version that does not exist',
+    'a',
+    changeFirst(isRead, () => ({ version: 1000 })),
+    /which is not committed/,
+  ],
+]
+
 describe('TLC, given the effects of real monitors', function () {
   this.timeout(0) // Bounded by states, however busy the machine is.
   /** The beginning of the life: mon.a alone, and then with the peon mon.b. */
-  let early: Effects
+  let early: Run
+  let judgements: readonly Judgement[]
 
   before(async function () {
     if (E.isLeft(await tla2toolsJar())) this.skip()
-    const life = valueOf(await effectsIn(LIFE))
-    const timeOf = (line: EffectLine | undefined): number => {
-      const [seconds = 0, micros = 0] = line?.['time'] as readonly number[]
-      return seconds + micros / 1e6
-    }
-    const end = timeOf(life.get('c')?.[0])
-    early = new Map(
-      ['a', 'b'].map((name) => [name, life.get(name)?.filter((line) => timeOf(line) < end) ?? []]),
+    const life = runOf(
+      ['a', 'b'],
+      await stepsOf(valueOf(await listTraces(LIFE))),
+      valueOf(await effectsIn(LIFE)),
     )
+    const hasThree = (line: Entry): boolean => isStep(line) && line.monmap?.ranks.length === 3
+    early = new Map([...life].map(([name, lines]) => [name, lines.slice(0, lines.findIndex(hasThree))]))
+    judgements = await judgeCopies([
+      early,
+      ...CORRUPTIONS.map(([, name, change]) => withChangedLines(early, name, change)),
+    ])
   })
 
   it('accepts them unchanged', () =>
-    assertVerdict(early, /^conforms: \d+ syncs, .* [1-9]\d* writes, [1-9]\d* reads$/))
+    assertVerdict(judgements[0], /^conforms: \d+ steps, \d+ syncs, .* [1-9]\d* writes, [1-9]\d* reads$/))
 
-  for (const [what, name, change, reason] of [
-    [
-      'an ACCEPT without a sync',
-      'b',
-      withoutSyncBefore(isAccept),
-      /mon\.b, Send: it sends ACCEPT before it has synced/,
-    ],
-    [
-      'a promise without a sync',
-      'b',
-      withoutSyncBefore((line) => line['op'] === 'LAST'),
-      /mon\.b, Send: it sends LAST before it has synced the promise/,
-    ],
-    [
-      'a commit that the leader has not synced',
-      'a',
-      withoutSyncBefore(({ action }) => action === 'Commit'),
-      /mon\.a, Commit: it commits version \d+ before mon\.a, the leader, has synced/,
-    ],
-    [
-      'two values for a version',
-      'b',
-      changeLast(
-        (line) => valuesOf(line).length > 0 && line.numbers?.['lastCommitted'] !== undefined,
-        (line) => withValues(line, { value: '1:1' }),
-      ),
-      /mon\.b, Write: .*OneValue/,
-    ],
-    [
-      'a write that takes effect twice',
-      'a',
-      changeLast(hasWrite, (line, lines) =>
-        withValues(line, { writes: valuesOf(lines.find(hasWrite) ?? line)[0]?.writes }),
-      ),
-      /mon\.a, Commit: the write \w+ takes effect a second time/,
-    ],
-    [
-      'a reply to a write that no value contains',
-      'a',
-      changeLast(hasWrite, (line) => withValues(line, { writes: [] })),
-      /Reply: it replies to a write that is not committed/,
-    ],
-    [
-      'a stale read',
-      'a',
-      changeLast(
-        ({ action, isWrite, service }) => action === 'Reply' && isWrite === false && service === 'kv',
-        ({ version = 0 }) => ({ version: version - 1 }),
-      ),
-      /mon\.a, Reply: it serves a stale read/,
-    ],
-  ] as const)
+  for (const [at, [what, name, , reason]] of CORRUPTIONS.entries())
     it(`rejects ${what}, with the line and the reason`, () =>
-      assertVerdict(
-        withChangedLines(early, name, change),
-        new RegExp(`^violates: \\w\\.effects\\.ndjson:\\d+: .*${reason.source}`),
-      ))
+      assertVerdict(judgements[at + 1], new RegExp(`^violates: mon\\.${name}, .*(${reason.source})`)))
 
-  it('checks nothing if evidence is missing', async () => {
-    await assertVerdict(
-      new Map([...early].slice(0, 1)),
-      /^notChecked: mon\.b was in a quorum, but has no trace/,
-    )
-    for (const [name, change, reason] of [
-      ['a', (lines: Lines) => lines.filter(({ action }) => action !== 'Commit'), /0 commits/],
-      ['b', (lines: Lines) => lines.slice(0, 0), /do not begin with its first start/],
-      [
-        'b',
-        changeLast(
-          ({ action }) => action === 'Start',
-          () => ({ clock: 'other' }),
-        ),
-        /one machine/,
-      ],
-    ] as const)
-      await assertVerdict(
-        withChangedLines(early, name, change),
-        new RegExp(`^notChecked: .*${reason.source}`),
-      )
+  it('continues from window to window, and counts what it assumes of a monitor without a trace', async () => {
+    let windows = 0
+    const judgement = await judge(new Map([...early].slice(0, 1)), {
+      windowLines: 200,
+      onWindow: () => windows++,
+    })
+    assertVerdict(requireComplete(judgement), /^notChecked: the causes of \d+ messages/)
+    assert.ok(windows > 1)
   })
 
   it('is not run on a file that lacks a line, or without a file', async () => {
@@ -163,8 +186,8 @@ describe('TLC, given the effects of real monitors', function () {
 
   // The sync of another write may happen to cover the first values.
   for (const [{ name, file, from, to }, reason] of [
-    [UNSYNCED.leader, /^violates: .*Commit: it commits version \d+ before mon\.\w, the leader, has synced/],
-    [UNSYNCED.peon, /^violates: .*Send: it sends ACCEPT before it has synced the value of version \d+$/],
+    [UNSYNCED.leader, /^violates: .*BeginWritten .*before it has synced its value/],
+    [UNSYNCED.peon, /^violates: .*Send .*it sends ACCEPT before it has synced the value of version \d+$/],
   ] as const)
     it(`rejects the run of a build with the bug ${name} @nightly`, async () => {
       const directory = makeCopy('effects')
@@ -173,7 +196,8 @@ describe('TLC, given the effects of real monitors', function () {
       execFileSync(process.execPath, ['tools/build/build.mjs'], { cwd: directory })
       const run = valueOf(await runRealQuorum('lostLeader', join(directory, 'bin/ceph-mon')))
       const effects = valueOf(await readEffects(run.files))
+      const steps = await stepsOf(run.files)
       await run.remove()
-      await assertVerdict(effects, reason)
+      assertVerdict(await checkEffects(effects, steps), reason)
     })
 })

@@ -2,11 +2,10 @@
 import { deepEqual, equal, match, ok } from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
 import { electionAdapter, electionLines } from '../../../conformance/election/adapter.ts'
-import { checkElectionsWithTlc } from '../../../conformance/election/tlc-check.ts'
 import { paxosAdapter } from '../../../conformance/paxos/adapter.ts'
-import { checkTraceWithTlc } from '../../../conformance/paxos/tlc-check.ts'
+import { runOf } from '../../../conformance/effect/tlc-check.ts'
+import { judgeCopies, judgementText } from '../../../conformance/trace/judge.ts'
 import { trimsOf } from '../../../conformance/paxos/trims.ts'
-import type { TlcTraceResult } from '../../../conformance/trace/tlc.ts'
 import { walk, type WalkReport } from '../../../conformance/trace/walk.ts'
 import { tla2toolsJar } from '../../../conformance/tlc/fetch-tla2tools.ts'
 import { matchMessages } from '../../../src/report/match-messages.ts'
@@ -35,11 +34,6 @@ const withSortedRanks = (line: TraceLine): TraceLine =>
   line.monmap === undefined
     ? line
     : { ...line, monmap: { ...line.monmap, ranks: line.monmap.ranks.toSorted() } }
-
-const refusal = (result: E.Either<string, TlcTraceResult>): string => {
-  ok(E.isRight(result), E.isLeft(result) ? result.left : '')
-  return result.right.refused.join('\n')
-}
 
 describe('a trace with changes of membership', function () {
   this.timeout(0) // Bounded by steps.
@@ -84,18 +78,15 @@ describe('a trace with changes of membership', function () {
       this.skip()
     })
 
-    it('if no log has the monmap', async () => {
-      const lines = paxos(perNode).taken.map(withStore({ monmapEpoch: 0 }))
-      match(refusal(await checkTraceWithTlc(lines, rankOf)), /abstaining \|-> \{2\}/)
-    })
-
-    it('if the change of ranks is hidden', async () => {
-      const { taken } = elections(perNode)
-      equal(refusal(await checkElectionsWithTlc(taken, rankOf)), '')
-      match(
-        refusal(await checkElectionsWithTlc(taken.map(withSortedRanks), rankOf)),
-        / (StartElection|Receive\w+) /,
+    it('if no log has the monmap, or the change of ranks is hidden', async () => {
+      const copies = [perNode, changed(withStore({ monmapEpoch: 0 })), changed(withSortedRanks)]
+      const [original, ...refused] = await judgeCopies(
+        copies.map((lines) => runOf(rankOf.keys(), lines.flat())),
       )
+      equal(original?.verdict, 'conforms', original && judgementText(original))
+      const [withoutMonmap = '', sorted = ''] = refused.map(judgementText)
+      match(withoutMonmap, /HasEnoughIntact/)
+      match(sorted, / (StartElection|Receive\w+) /)
     })
   })
 })

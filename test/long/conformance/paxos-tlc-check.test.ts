@@ -2,34 +2,27 @@
 import { deepEqual, equal, match, ok } from 'node:assert/strict'
 import { join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
-import { PaxosCheck } from '../../../conformance/paxos/check.ts'
-import { paxosAdapter } from '../../../conformance/paxos/adapter.ts'
-import { checkTraceWithTlc } from '../../../conformance/paxos/tlc-check.ts'
-import type { TlcTraceResult } from '../../../conformance/trace/tlc.ts'
-import { trimsOf } from '../../../conformance/paxos/trims.ts'
+import { runOf } from '../../../conformance/effect/tlc-check.ts'
+import { judgeCopies, judgementText } from '../../../conformance/trace/judge.ts'
 import { readTrace } from '../../../src/cli/read-trace.ts'
 import type { TraceLine } from '../../../src/trace/line.ts'
-import { walk } from '../../../conformance/trace/walk.ts'
 import { tla2toolsJar } from '../../../conformance/tlc/fetch-tla2tools.ts'
 import { FULL, TracedQuorum } from '../../unit/conformance/traced-quorum.ts'
 
 const DIRECTORY = join(import.meta.dirname, '../../../traces/leader-and-peon-killed')
 const NAMES = ['a', 'b', 'c']
-/** Enough lines for the first quorum of the trace and its commits. */
-const LINES = 120
 
-const rankOf = new Map(NAMES.map((name, at) => [name, at]))
-
-const ask = async (lines: readonly TraceLine[]): Promise<TlcTraceResult> => {
-  const verdict = await checkTraceWithTlc(lines, rankOf)
-  ok(E.isRight(verdict), E.isLeft(verdict) ? verdict.left : '')
-  return verdict.right
+/** Asserts that the lines conform with nothing assumed, and returns why each copy is refused. */
+const ask = async (...copies: readonly (readonly TraceLine[])[]): Promise<readonly string[]> => {
+  const [original, ...others] = await judgeCopies(copies.map((lines) => runOf(NAMES, lines)))
+  ok(original?.verdict === 'conforms', original && judgementText(original))
+  deepEqual([original.counts.steps, original.counts.assumed], [copies[0]?.length, 0])
+  return others.map(judgementText)
 }
 
 describe('the model checker', function () {
   this.timeout(0) // Bounded by states or steps, however busy the machine is.
   const perNode: (readonly TraceLine[])[] = []
-  let taken: readonly TraceLine[] = []
 
   before(async function () {
     const jar = await tla2toolsJar()
@@ -42,59 +35,39 @@ describe('the model checker', function () {
       ok(E.isRight(lines), E.isLeft(lines) ? lines.left : '')
       perNode.push(lines.right)
     }
-    taken = walk(paxosAdapter(rankOf), perNode).taken.slice(0, LINES)
   })
 
-  it('accepts every line of a real trace', async () => {
-    const { takenCount, lineCount, beyond, refused } = await ask(taken)
-    ok(lineCount > 40)
-    equal(takenCount, lineCount)
-    deepEqual([beyond, refused], [[], []])
-  })
-
-  it('is run on a whole trace by the conformance check', async () => {
-    const check = new PaxosCheck(true)
-    await check.checkTrace('the run', perNode, NAMES, 0, 1)
-    const { text } = check.outcome('')
-    ok(Number(/accepts (\d+) of \1 steps/.exec(text)?.[1]) > 400 && !text.includes('not checked'), text)
+  it('accepts a real trace, and names a changed line, a missing one, and a value without a sync', async () => {
+    const lines = perNode.flat()
+    const at = lines.findIndex(({ action }) => action === 'HandleAccept')
+    const accept = lines[at]!
+    const [changed = '', missing = '', unsynced = ''] = await ask(
+      lines,
+      lines.with(at, { ...accept, after: { ...accept.after, mode: 'leader.active' } }),
+      lines.toSpliced(
+        lines.findIndex(({ action }) => action === 'BeginWritten'),
+        1,
+      ),
+      lines.map((line) =>
+        line.action === 'HandleBegin'
+          ? { ...line, out: line.out.map((item) => ('durable' in item ? { ...item, durable: false } : item)) }
+          : line,
+      ),
+    )
+    ok(changed.startsWith(`mon.${accept.node}, HandleAccept #${accept.n}: after this step`), changed)
+    match(missing, /its earlier lines end with .*acceptedBy/)
+    match(unsynced, / HandleBegin .*MonPaxos asks for/)
   })
 
   it('accepts a value that is proposed twice', async () => {
     const traced = new TracedQuorum(1, {})
     traced.write(3)
-    const { taken: lines } = walk(paxosAdapter(rankOf), traced.lines())
+    const lines = traced.lines().flat()
     const [, first, second] = lines
       .filter(({ action }) => action === 'Propose')
       .map(({ args }) => String(args['value']))
     const same = JSON.parse(JSON.stringify(lines).replaceAll(second!, first!)) as TraceLine[]
-    deepEqual((await ask(same)).refused, [])
-  })
-
-  it('rejects a changed line and names it', async () => {
-    const at = taken.findLastIndex(({ action }) => action === 'HandleAccept')
-    const changed = taken.map((line, index) =>
-      index === at
-        ? { ...line, after: { ...line.after, acceptedBy: [0, 1, 2], mode: 'leader.active' } }
-        : line,
-    )
-    const { takenCount, lineCount, refused } = await ask(changed)
-    ok(takenCount < lineCount)
-    ok(refused[0]?.startsWith(`${taken[at]?.node ?? ''}#${taken[at]?.n ?? ''} HandleAccept`), refused[0])
-  })
-
-  it('rejects a peon that asks for no sync of its value', async () => {
-    const unsynced = taken.map((line) =>
-      line.action === 'HandleBegin'
-        ? { ...line, out: line.out.map((item) => ('durable' in item ? { ...item, durable: false } : item)) }
-        : line,
-    )
-    match((await ask(unsynced)).refused.join(), / HandleBegin /)
-  })
-
-  it('rejects a trace with a missing line', async () => {
-    const at = taken.findIndex(({ action }) => action === 'BeginWritten')
-    const { takenCount, lineCount } = await ask(taken.filter((_, index) => index !== at))
-    ok(takenCount < lineCount)
+    await ask(same)
   })
 
   it('is run on a term that one member never begins, and on timeouts', async () => {
@@ -108,7 +81,7 @@ describe('the model checker', function () {
     quorum.crash(2)
     quorum.until(() => quorum.isQuorum(0, 1))
     traced.write(1)
-    const { taken: lines } = walk(paxosAdapter(rankOf), traced.lines())
+    const lines = traced.lines().flat()
     const begins = lines.filter(({ action, args }) => action.endsWith('Init') && args['epoch'] === epoch)
     deepEqual(
       [begins.map(({ node }) => node).sort(), begins[0]?.args['quorum']],
@@ -117,8 +90,6 @@ describe('the model checker', function () {
         [0, 1, 2],
       ],
     )
-    const { beyond, refused } = await ask(lines)
-    deepEqual([beyond, refused], [[], []])
     for (const action of ['LeaseTimeout', 'CollectTimeout'])
       ok(
         lines.some((line) => line.action === action),
@@ -127,7 +98,7 @@ describe('the model checker', function () {
     const unarmed = lines.map((line) =>
       line.action === 'LeaseTimeout' ? { ...line, action: 'AcceptTimeout' } : line,
     )
-    match((await ask(unarmed)).refused.join(), / AcceptTimeout /)
+    match((await ask(lines, unarmed)).join(), / AcceptTimeout /)
   })
 
   it('accepts every line when versions are trimmed and a monitor dies while it copies a store', async () => {
@@ -135,14 +106,11 @@ describe('the model checker', function () {
     traced.dieCopying(1)
     equal(traced.deaths, 1)
     const perNode = traced.lines()
-    const { taken: copied } = walk(paxosAdapter(rankOf, trimsOf(perNode)), perNode)
+    const copied = perNode.flat()
     for (const action of ['StoreDropped', 'StoreReplaced']) ok(copied.some((line) => line.action === action))
-    const { takenCount, lineCount, beyond, refused } = await ask(copied)
-    equal(takenCount, lineCount, refused.join('\n'))
-    deepEqual(beyond, [])
     const forgetful = copied.map((line) =>
       line.action === 'StoreDropped' ? { ...line, after: { ...line.after, acceptedPn: '0' } } : line,
     )
-    match((await ask(forgetful)).refused.join(), / StoreDropped /)
+    match((await ask(copied, forgetful)).join(), / StoreDropped /)
   })
 })

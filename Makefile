@@ -190,6 +190,11 @@ replay: build ### record real quorums under random faults, and check that they r
 conformance: build ## check traces of quorums against the specification
 	$(NODE_TS) conformance/run.ts $(ARGS)
 
+conformance-hour: build ### trace monitors on three simulated machines for an hour, and check that; needs root [SHORT=1]
+	rm -rf .cache/traces/hour
+	$(NODE_TS) tools/trace/main.ts .cache/traces/hour $(call if_short,--untraced 2 --traced 16)
+	bin/monclave check-traces .cache/traces/hour -o .cache/traces/hour/report.html
+
 interop: build ### test our monitors with Ceph's own programs
 	mocha --parallel --jobs 2 --exit test/interop
 

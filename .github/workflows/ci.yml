@@ -64,10 +64,10 @@ jobs:
     runs-on: ubuntu-latest
     container:
       image: debian:bookworm
-      options: --init
+      options: --init --privileged
     timeout-minutes: 60
     steps:
-      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git make maven default-jre-headless
+      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git make maven default-jre-headless iproute2 nftables
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
@@ -77,6 +77,7 @@ jobs:
           path: /var/cache/monclave
           key: tla2tools-${{ hashFiles('conformance/tlc/fetch-tla2tools.ts') }}
       - run: make conformance ARGS="--keep .cache/traces"
+      - run: make conformance-hour SHORT=1
       - if: failure()
         uses: actions/upload-artifact@v7
         with:

@@ -2,6 +2,11 @@
 
 export const EXIT = { conforms: 0, violates: 1, notChecked: 2 } as const
 
+/** The default of `--clock-error`. Two clocks may then differ by `mon_clock_drift_allowed`. */
+export const CLOCK_ERROR_MS = 25
+
+export const countText = (count: number): string => count.toLocaleString('en')
+
 /** The number of steps between two progress lines. */
 const PROGRESS_STEPS = 100_000
 
@@ -11,6 +16,6 @@ export const progressReporter = (print: (text: string) => void): ((count: number
   return (count) => {
     if (count < reportedCount + PROGRESS_STEPS) return
     reportedCount += PROGRESS_STEPS
-    print(`${reportedCount.toLocaleString('en')} steps so far`)
+    print(`${countText(reportedCount)} steps so far`)
   }
 }

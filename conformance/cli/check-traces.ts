@@ -1,149 +1,178 @@
 /**
- * `monclave check-traces`: replays the traces of a quorum through this build's handlers, and checks the rules of membership. Traces may have any length: the files are
- * streamed three times (for the election, to find the proposals that trim, and for Paxos), and are never in memory as a whole.
+ * `monclave check-traces`: lets TLC judge the steps and effects of a cluster's monitors. The files are streamed twice, for the survey and
+ * for TLC, so they may have any length. Without TLC, replay-traces.ts checks what it can.
  */
+import { basename, resolve } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
-import { electionAdapter, electionLines } from '../election/adapter.ts'
-import { longWalk, type LongReport } from '../trace/long-walk.ts'
-import { COMMIT_ACTIONS, trimsOf, type Trims } from '../paxos/trims.ts'
-import { paxosAdapter } from '../paxos/adapter.ts'
-import { TraceLine } from '../../src/trace/line.ts'
-import { EXIT, progressReporter } from './check-result.ts'
-import { linesOf, catchReadError } from './read-lines.ts'
-import { listTraces } from '../../src/cli/read-trace.ts'
+import { listTraceFiles } from '../../src/cli/read-trace.ts'
+import { tla2toolsJar } from '../tlc/fetch-tla2tools.ts'
+import { type Entry, isGap, isStep } from '../trace/entry.ts'
+import { judge } from '../trace/judge.ts'
+import type { Counts } from '../trace/translate.ts'
+import { CLOCK_ERROR_MS, countText, EXIT, progressReporter } from './check-result.ts'
+import { type Clock, msOf } from './clocks.ts'
+import { FailurePage } from './failure-page.ts'
+import { catchReadError } from './read-lines.ts'
+import { replayTraces } from './replay-traces.ts'
+import { RESTART, TraceReader } from './trace-reader.ts'
+import { type MonitorSurvey, type Period, type Survey, surveyTraces } from './trace-survey.ts'
 
-const parseTraceLine = (text: string): TraceLine | undefined => {
-  const json = E.tryCatch((): unknown => JSON.parse(text), String)
-  return E.isRight(json) && TraceLine.is(json.right) ? json.right : undefined
+export interface TraceOptions {
+  readonly tlc?: boolean
+  /** Units: milliseconds since 1970. */
+  readonly since?: number
+  /** Units: milliseconds. */
+  readonly clockError?: number
+  readonly out?: string
 }
 
-/** One monitor's trace file. Reading stops at a line that is malformed or out of sequence, and adds an error message to `problems`. */
-class TraceFile {
-  private readonly name: string
-  private readonly path: string
-  private readonly problems: string[]
+type Print = (text: string) => void
 
-  constructor(name: string, path: string, problems: string[]) {
-    this.name = name
-    this.path = path
-    this.problems = problems
-  }
+const timeText = (ms: number): string => new Date(ms).toISOString().replace(/\.\d+/, '')
 
-  /** Yields all lines or, with a list of substrings, only the lines that contain one of them; the other lines are not parsed. */
-  async *lines(substrings?: readonly string[]): AsyncGenerator<readonly TraceLine[]> {
-    let [count, next] = [0, 0]
-    for await (const texts of linesOf(this.path)) {
-      const lines: TraceLine[] = []
-      for (const text of texts) {
-        count++
-        if (text === '' || substrings?.some((substring) => text.includes(substring)) === false) continue
-        const line = parseTraceLine(text)
-        if (line?.node !== this.name)
-          return void this.addProblem(count, `not a line of a trace of mon.${this.name}`)
-        if (substrings === undefined && line.n !== 0 && line.n !== next)
-          return void this.addProblem(count, `numbered ${line.n} after ${next - 1}`)
-        next = line.n + 1
-        lines.push(line)
-      }
-      yield lines
+const periodText = ({ fromMs, untilMs }: Period): string =>
+  (fromMs === undefined ? '' : ` from ${timeText(fromMs)}`) +
+  (untilMs === undefined ? '' : ` to ${timeText(untilMs)}`)
+
+const printSurvey = (
+  { reader, stepCount, effectCount, gaps, ...period }: MonitorSurvey,
+  print: Print,
+): void => {
+  print(
+    `mon.${reader.name}: ${countText(stepCount)} steps and ${countText(effectCount)} effects${periodText(period)}`,
+  )
+  for (const gap of gaps) print(`  gap${periodText(gap)}: ${gap.why}`)
+}
+
+/** The period in which all monitors were traced; undefined if some have no times. */
+const commonPeriod = ({ monitors, clocks }: Survey): { fromMs: number; untilMs: number } | undefined => {
+  const clockOf = clocks.relate(0)
+  const times = (end: keyof Period): readonly number[] =>
+    monitors.map((monitor) => (monitor[end] ?? NaN) - clockOf(monitor.reader.name).aheadMs)
+  const [fromMs, untilMs] = [Math.max(...times('fromMs')), Math.min(...times('untilMs'))]
+  return Number.isNaN(fromMs + untilMs) ? undefined : { fromMs, untilMs }
+}
+
+/** What keeps traces without a violation from conforming. The last lines before a restart or a copy are always missing, and do not. */
+const missingEvidence = (survey: Survey, { assumed }: Counts): readonly string[] => {
+  const { monitors } = survey
+  const untraced = new Set(monitors.flatMap(({ members }) => [...members]))
+  for (const { reader, stepCount } of monitors) if (stepCount > 0) untraced.delete(reader.name)
+  const { fromMs = 0, untilMs = 0 } = commonPeriod(survey) ?? {}
+  return [
+    ...[...untraced].map((name) => `mon.${name} was in a quorum, but has no trace`),
+    ...monitors
+      .filter(({ gaps }) => gaps.some(({ why }) => why !== RESTART))
+      .map(({ reader }) => `the trace of mon.${reader.name} has a gap`),
+    ...(assumed > 0 && fromMs > untilMs ? ['the traces have no period in common'] : []),
+  ]
+}
+
+const clockText = (name: string, { aheadMs, errorMs }: Clock): string =>
+  errorMs === Infinity
+    ? `mon.${name} unknown`
+    : `mon.${name} ${Math.round(aheadMs)} ± ${Math.ceil(errorMs)} ms`
+
+/** Adds to each request and reply when it has happened at the earliest and at the latest. */
+async function* timedEntries(
+  reader: TraceReader,
+  clock: Clock | undefined,
+  page: FailurePage,
+): AsyncGenerator<Entry> {
+  for await (const entry of reader.entries()) {
+    if (clock !== undefined && !isStep(entry) && !isGap(entry) && entry.isWrite !== undefined) {
+      const [ms, errorMs] =
+        entry.wall === undefined ? [0, Infinity] : [msOf(entry.wall) - clock.aheadMs, clock.errorMs]
+      entry['at'] = [ms - errorMs, ms + errorMs]
     }
-  }
-
-  private addProblem(line: number, problem: string): void {
-    this.problems.push(`${this.path}:${line}: ${problem}`)
+    page.add(entry)
+    yield entry
   }
 }
 
-async function* readElectionLines(
-  file: TraceFile,
-  rankOf: ReadonlyMap<string, number>,
-): AsyncGenerator<readonly TraceLine[]> {
-  for await (const lines of file.lines(['"election"'])) yield electionLines(lines, rankOf)
+const printCounts = (survey: Survey, counts: Counts, print: Print): void => {
+  const period = commonPeriod(survey)
+  if (period !== undefined && period.fromMs <= period.untilMs)
+    print(`period: all monitors are traced${periodText(period)}`)
+  const names = ['steps', 'commits', 'syncs', 'messages', 'writes', 'reads'] as const
+  print(`checked: ${names.map((name) => `${countText(counts[name])} ${name}`).join(', ')}`)
+  print(`undecided: whether ${countText(counts.undecided)} reads are stale`)
+  print(`assumed: the causes of ${countText(counts.assumed)} messages and replies, which are in no trace`)
+  for (const { reader, effectCount } of survey.monitors)
+    if (effectCount === 0) print(`not compared: the syncs, messages and replies of mon.${reader.name}`)
 }
 
-const collectTrims = async (files: readonly TraceFile[]): Promise<Trims> => {
-  const trims: Trims[] = []
-  for (const file of files) for await (const lines of file.lines(COMMIT_ACTIONS)) trims.push(trimsOf([lines]))
-  return new Map(trims.flatMap((chunkTrims) => [...chunkTrims]))
-}
-
-const VERDICT = {
-  conforms: [EXIT.conforms, 'conforms'],
-  violates: [EXIT.violates, 'DOES NOT CONFORM'],
-  outOfModel: [EXIT.notChecked, 'NOT CHECKED from there on'],
-} as const
-
-const SCOPE =
-  'not compared: the syncs, messages and replies that really happened; TLC checks these in a checkout, with conformance/run.ts'
-
-const resourceUsageText = (events: number): string => {
-  const { userCPUTime, systemCPUTime, maxRSS } = process.resourceUsage()
-  const seconds = (userCPUTime + systemCPUTime) / 1e6
-  const rate = Math.round(events / seconds).toLocaleString('en')
-  return `${events.toLocaleString('en')} events in ${seconds.toFixed(1)} s of CPU time, ${rate} events/s, at most ${Math.round(maxRSS / 1024)} MiB of memory`
+const checkWithTlc = async (
+  directory: string,
+  survey: Survey,
+  { clockError = CLOCK_ERROR_MS, out }: TraceOptions,
+  print: Print,
+): Promise<number> => {
+  const { monitors, clocks } = survey
+  const readers = monitors.map(({ reader }) => reader)
+  const clockOf = clocks.isShared ? undefined : clocks.relate(clockError)
+  if (monitors.some(({ effectCount }) => effectCount > 0))
+    print(
+      `clocks: ${clockOf === undefined ? 'one machine' : readers.map(({ name }) => clockText(name, clockOf(name))).join(', ')}`,
+    )
+  const total = monitors.reduce((sum, { stepCount }) => sum + stepCount, 0)
+  const page = new FailurePage()
+  const { verdict, text, line, counts } = await judge(
+    new Map(readers.map((reader) => [reader.name, timedEntries(reader, clockOf?.(reader.name), page)])),
+    { onWindow: ({ steps }) => print(`TLC: ${countText(steps)} of ${countText(total)} steps`) },
+  )
+  if (line !== undefined) {
+    const origin = readers.find(({ name }) => name === line.node)?.origins.get(line) ?? directory
+    const reason = `${origin}: mon.${line.node}, ${line.action}: ${text}`
+    print(reason)
+    print(page.write(line, reason, basename(resolve(directory)), out))
+  }
+  if (verdict !== 'conforms') {
+    print(verdict === 'violates' ? 'DOES NOT CONFORM' : `NOT CHECKED: ${text}`)
+    return EXIT[verdict]
+  }
+  printCounts(survey, counts, print)
+  const missing = missingEvidence(survey, counts)
+  print(missing.length === 0 ? 'conforms' : `NOT CHECKED: ${missing.join('; ')}. The rest has no violation.`)
+  return missing.length === 0 ? EXIT.conforms : EXIT.notChecked
 }
 
 const check = async (
-  paths: ReadonlyMap<string, string>,
-  print: (text: string) => void,
-): Promise<E.Either<string, number>> => {
-  const problems: string[] = []
-  const files = [...paths].map(([name, path]) => new TraceFile(name, path, problems))
-  const rankOf = new Map([...paths.keys()].map((name, at) => [name, at]))
-  const walks: readonly (readonly [string, () => Promise<LongReport>])[] = [
-    [
-      'election',
-      () =>
-        longWalk(
-          electionAdapter(rankOf),
-          files.map((file) => readElectionLines(file, rankOf)),
-        ),
-    ],
-    [
-      'Paxos',
-      async () =>
-        longWalk(
-          paxosAdapter(rankOf, await collectTrims(files)),
-          files.map((file) => file.lines()),
-          progressReporter(print),
-        ),
-    ],
-  ]
-  let events = 0
-  for (const [machine, walk] of walks) {
-    const { verdict, rejected, lineCount, fieldCount } = await walk()
-    if (problems[0] !== undefined) return E.left(problems[0])
-    events += lineCount
-    print(
-      `${machine}: ${lineCount.toLocaleString('en')} events, ${fieldCount.toLocaleString('en')} fields compared with the handlers of this build`,
-    )
-    if (verdict === 'conforms' && lineCount === 0) {
-      print(`NOT CHECKED: the traces have no ${machine} events`)
-      return E.right(EXIT.notChecked)
-    }
-    if (verdict === 'conforms') continue
-    for (const { line, reason } of rejected())
-      print(`mon.${line.node}, event ${line.n} of its process, ${line.action}: ${reason}`)
-    print(VERDICT[verdict][1])
-    return E.right(VERDICT[verdict][0])
+  directory: string,
+  all: readonly TraceReader[],
+  options: TraceOptions,
+  print: Print,
+): Promise<number> => {
+  const { since, tlc } = options
+  const readers = since === undefined ? all : await Promise.all(all.map((reader) => reader.since(since)))
+  const jar = tlc === false ? E.left('--no-tlc') : await tla2toolsJar()
+  const survey = await surveyTraces(
+    readers,
+    E.isRight(jar),
+    progressReporter((text) => print(`read ${text}`)),
+  )
+  for (const monitor of survey.monitors) printSurvey(monitor, print)
+  if (!survey.monitors.some(({ hasPaxos, untilMs = Infinity }) => hasPaxos && untilMs >= (since ?? 0))) {
+    print(`NOT CHECKED: the traces have no Paxos events${periodText({ fromMs: since, untilMs: undefined })}`)
+    return EXIT.notChecked
   }
-  print(SCOPE)
-  print(resourceUsageText(events))
-  print(VERDICT.conforms[1])
-  return E.right(VERDICT.conforms[0])
+  if (E.isRight(jar)) return checkWithTlc(directory, survey, options, print)
+  print(`without TLC: ${jar.left}`)
+  return replayTraces(survey.monitors, print)
 }
 
-/**
- * Prints the result and returns the exit code. The monitors' ranks must be in the order of their names. Errors: a message when a file is
- * not a trace.
- */
+/** Prints the result and returns the exit code. Errors: a message when a file cannot be read, or is not a trace. */
 export const checkTraces = async (
   directory: string,
-  print: (text: string) => void,
+  print: Print,
+  options: TraceOptions = {},
 ): Promise<E.Either<string, number>> => {
-  const paths = await listTraces(directory)
-  if (E.isLeft(paths)) return paths
-  if (paths.right.size === 0)
-    return E.left(`${directory}: no traces found; see monclave run --monclave-trace`)
-  return catchReadError(directory, check(paths.right, print))
+  const files = await listTraceFiles(directory)
+  if (E.isLeft(files)) return files
+  if (files.right.size === 0)
+    return E.left(
+      `${directory}: no traces found; set monclave_tracing, and copy the files in trace/ of each monitor's data directory here`,
+    )
+  const readers = [...files.right].map(([name, paths]) => new TraceReader(name, paths))
+  return catchReadError(directory, check(directory, readers, options, print).then(E.right))
 }

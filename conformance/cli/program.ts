@@ -1,9 +1,21 @@
 /** The whole `monclave` program: the commands of src/cli, and those that check logs and traces against the specification. */
-import type { Command } from 'commander'
+import { type Command, InvalidArgumentError } from 'commander'
 import * as E from 'fp-ts/lib/Either.js'
 import { monclave, writeError, write } from '../../src/cli/monclave.ts'
 import type { CheckOptions } from './check-logs.ts'
-import { EXIT } from './check-result.ts'
+import { CLOCK_ERROR_MS, EXIT } from './check-result.ts'
+import type { TraceOptions } from './check-traces.ts'
+
+const parseTime = (text: string): number => {
+  const ms = /^\d{4}-\d\d-\d\d/.test(text) ? Date.parse(text) : NaN
+  if (Number.isNaN(ms)) throw new InvalidArgumentError('Use a time such as 2030-01-31T12:00Z.')
+  return ms
+}
+
+const parseMs = (text: string): number => {
+  if (!/^\d+$/.test(text)) throw new InvalidArgumentError('Use a whole number of milliseconds.')
+  return Number(text)
+}
 
 /** Returns the exit code of a check. If the check could not run, prints the error message. */
 const exitCodeOf = (result: E.Either<string, number>): number => {
@@ -33,11 +45,29 @@ export const buildFullProgram = (finish: (code: number) => void): Command => {
     })
   program
     .command('check-traces')
-    .description('replay traces of any length through the handlers; same exit codes as for check-logs')
-    .argument('<directory>', 'contains one trace per monitor, recorded since its first start')
-    .action(async (directory: string) => {
+    .summary('check the traces of Monclave’s monitors against the specification')
+    .description(
+      'check the traces of Monclave’s monitors against the specification\n\n' +
+        'The model checker TLC needs Java 11 or newer, and is downloaded unless TLA2TOOLS_JAR names it.\n' +
+        'Exit code: 0 if the traces conform, 1 if they do not, 2 if they or a part of them cannot be checked.',
+    )
+    .argument('<directory>', 'contains the files of all monitors')
+    .option(
+      '--since <time>',
+      'skip the files that end before this time, such as 2030-01-31T12:00Z',
+      parseTime,
+    )
+    .option(
+      '--clock-error <ms>',
+      'how far each clock may be off, beyond what the messages show',
+      parseMs,
+      CLOCK_ERROR_MS,
+    )
+    .option('-o, --out <file>', 'the page that shows a violation; by default a temporary file')
+    .option('--no-tlc', 'only replay the steps through the handlers of this build, as without Java')
+    .action(async (directory: string, options: TraceOptions) => {
       const { checkTraces } = await import('./check-traces.ts')
-      finish(exitCodeOf(await checkTraces(directory, write)))
+      finish(exitCodeOf(await checkTraces(directory, write, options)))
     })
   return program
 }

@@ -1,4 +1,4 @@
-/** Reads the traces of effects of one run, and refuses a run whose evidence is incomplete. */
+/** Reads the traces of effects of one run. */
 import { readFile } from 'node:fs/promises'
 import * as E from 'fp-ts/lib/Either.js'
 import * as t from 'io-ts'
@@ -55,22 +55,4 @@ export const readEffects = async (
     effects.set(name, lines.right)
   }
   return E.right(effects)
-}
-
-/** Why the effects cannot be checked, if they cannot. `lastCommitted` is the newest version in the traces of the handlers. */
-export const missingEvidence = (effects: Effects, lastCommitted: number): string | undefined => {
-  const all = [...effects.values()].flat()
-  const late = [...effects].find(([, [first]]) => first?.numbers?.['lastCommitted'] !== 0)
-  if (late !== undefined) return `the effects of mon.${late[0]} do not begin with its first start`
-  if (new Set(all.flatMap(({ clock }) => clock ?? [])).size > 1)
-    return 'the monitors have not run on one machine without a reboot, so their effects cannot be ordered'
-  const untraced = all.flatMap(({ quorum }) => quorum ?? []).find((name) => !effects.has(name))
-  if (untraced !== undefined) return `mon.${untraced} was in a quorum, but has no trace`
-  const newest = all.reduce(
-    (max, { action, version = 0 }) => (action === 'Commit' ? Math.max(max, version) : max),
-    0,
-  )
-  return newest === 0 || newest < lastCommitted
-    ? `the effects have ${newest} commits, and the traces of the handlers ${lastCommitted}`
-    : undefined
 }

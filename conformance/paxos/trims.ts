@@ -16,7 +16,7 @@ export const isTrim = ({ before, after }: TraceLine): boolean =>
   before['firstCommitted'] !== '0' && before['firstCommitted'] !== after['firstCommitted']
 
 /** Actions in which a leader commits its own value, or leaves the quorum during the commit. */
-export const COMMIT_ACTIONS: readonly string[] = ['CommitWritten', 'Restart', 'Shutdown']
+const COMMIT_ACTIONS: readonly string[] = ['CommitWritten', 'Restart', 'Shutdown']
 
 const acceptedName = ({ before }: TraceLine): string | undefined => {
   const accepted = before['accepted']

@@ -10,8 +10,11 @@ import * as E from 'fp-ts/lib/Either.js'
 import * as t from 'io-ts'
 import { PathReporter } from 'io-ts/lib/PathReporter.js'
 
-/** The directory of the specifications and their models. */
-export const SPEC = join(import.meta.dirname, '..', '..', 'spec')
+/** The directory of the specifications and their models. The built program has those that it needs beside the page that shows them. */
+export const SPEC = join(
+  import.meta.dirname,
+  import.meta.filename.endsWith('.ts') ? '../../spec' : '../report',
+)
 
 const Constants = t.record(t.string, t.string)
 

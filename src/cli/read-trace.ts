@@ -2,6 +2,7 @@
 import { readdir, readFile } from 'node:fs/promises'
 import { basename, join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
+import { parseNumberedFile } from '../base/numbered-file.ts'
 import { describeSystemError } from '../node/os/system-error.ts'
 import { TRACE_SUFFIX } from '../trace/effect.ts'
 import { parseTraceLines, type TraceLine } from '../trace/line.ts'
@@ -20,7 +21,29 @@ export const listTraces = async (directory: string): Promise<E.Either<string, Re
     return new Map(traces.map((name) => [basename(name, TRACE_SUFFIX), join(directory, name)]))
   })(await catchWithPath(directory, readdir(directory)))
 
-/** Reads all lines of one monitor's trace. Errors: system errors and parse errors, prefixed with the path. */
+/** The number of a file of `monclave_tracing`; undefined for that of `monclave_trace`. */
+export const rotationNumberOf = (path: string): number | undefined =>
+  parseNumberedFile(basename(path), TRACE_SUFFIX)?.number
+
+/** Like `listTraces`, with all rotating files of a monitor, oldest first. Errors: also if a monitor has both kinds of trace. */
+export const listTraceFiles = async (
+  directory: string,
+): Promise<E.Either<string, ReadonlyMap<string, readonly string[]>>> => {
+  const traces = await listTraces(directory)
+  if (E.isLeft(traces)) return traces
+  const files = new Map<string, readonly string[]>()
+  for (const [stem, path] of traces.right) {
+    const name = parseNumberedFile(basename(path), TRACE_SUFFIX)?.name ?? stem
+    if (name !== stem && traces.right.has(name))
+      return E.left(
+        `${path}: mon.${name} also has the trace ${name}${TRACE_SUFFIX}; move that to another directory`,
+      )
+    files.set(name, [...(files.get(name) ?? []), path])
+  }
+  return E.right(files)
+}
+
+/** Reads all steps in one file. Errors: system errors and parse errors, prefixed with the path. */
 export const readTrace = async (path: string): Promise<E.Either<string, readonly TraceLine[]>> => {
   const text = await catchWithPath(path, readFile(path, 'utf8'))
   if (E.isLeft(text)) return text

@@ -14,7 +14,7 @@ import { buildPage, verdictFits } from '../report/make-page.ts'
 import { packPage } from '../report/pack-page.ts'
 import { parseVerdict, VERDICT_FILE, type Verdict } from '../report/verdict.ts'
 import type { TraceLine } from '../trace/line.ts'
-import { readTrace, listTraces } from './read-trace.ts'
+import { readTrace, listTraces, rotationNumberOf } from './read-trace.ts'
 
 /** The directory in which the build puts the page template and the TLA+ specification. */
 const ASSET_DIRECTORY = join(import.meta.dirname, '..', 'report')
@@ -55,13 +55,17 @@ const readTraces = async (
     const lines = await readTrace(file)
     if (E.isLeft(lines)) return lines
     const [first] = lines.right
+    const isRotating = rotationNumberOf(file) !== undefined
+    if (first === undefined && isRotating) continue
     if (first === undefined) return E.left(`${file}: the file is empty`)
-    if (traces.has(first.node)) return E.left(`${file}: there is already a trace of mon.${first.node}`)
+    if (traces.has(first.node) && !isRotating)
+      return E.left(`${file}: there is already a trace of mon.${first.node}`)
     count += lines.right.length
     if (count > EVENTS_MAX) return E.left(`more than ${EVENTS_MAX} events: use fewer or shorter traces`)
-    traces.set(first.node, lines.right)
+    traces.set(first.node, [...(traces.get(first.node) ?? []), ...lines.right])
     print(`mon.${first.node}: ${lines.right.length} events`)
   }
+  if (traces.size === 0) return E.left('the traces have no events')
   return E.right({ monitors: [...traces.keys()], perNode: [...traces.values()] })
 }
 

@@ -20,7 +20,13 @@ import type { MonitorState } from '../monitor/state.ts'
 import { projectPaxos } from '../paxos/trace.ts'
 import { parseCommand } from '../service/command-parse.ts'
 import type { Request } from '../service/contract.ts'
-import { type EffectStamp, effectsPathOf, type TracedEffect, tracedTime } from '../trace/effect.ts'
+import {
+  type EffectStamp,
+  effectsPathOf,
+  type TracedEffect,
+  type TracedTime,
+  tracedTime,
+} from '../trace/effect.ts'
 import { traceLine, type TraceStep } from '../trace/record.ts'
 import type { Step } from '../watch/history.ts'
 import { awakeMs, now } from './os/clock.ts'
@@ -209,11 +215,12 @@ export class Tracer {
 
   private record(effect: TracedEffect | undefined, asked?: number, agoMs = 0): void {
     if (effect === undefined) return
+    const timeOf = (clockMs: number): TracedTime => tracedTime(clockMs - agoMs)
     const stamp: EffectStamp = {
       node: this.node,
       n: this.count++,
-      time: tracedTime(monotonicMs() - agoMs),
-      wall: tracedTime(now() - agoMs),
+      time: timeOf(monotonicMs()),
+      wall: timeOf(now()),
       steps: this.stepCount,
       asked,
     }

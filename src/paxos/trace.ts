@@ -48,8 +48,9 @@ export const projectPaxos = ({ mode, stored, term, ...state }: PaxosState): Fiel
   lease: state.leaseExpireMs > 0,
 })
 
-const opName = (op: number): string =>
-  Object.entries(PAXOS_OP).find(([, number]) => number === op)?.[0] ?? String(op)
+const OP_NAMES = new Map<number, string>(Object.entries(PAXOS_OP).map(([name, op]) => [op, name]))
+
+const opName = (op: number): string => OP_NAMES.get(op) ?? String(op)
 
 const messageFields = (message: PaxosMessage): Fields => ({
   epoch: message.epoch,
@@ -154,10 +155,13 @@ export const paxosTraceStep = (
 ): TraceStep | null => {
   const projections = [projectPaxos(before), projectPaxos(after)] as const
   const out = effects.flatMap(toTraceOutputs)
-  const isIdle = out.length === 0 && JSON.stringify(projections[0]) === JSON.stringify(projections[1])
+  const isIdle =
+    !('message' in event) &&
+    out.length === 0 &&
+    JSON.stringify(projections[0]) === JSON.stringify(projections[1])
   // A timeout changes nothing itself, but is the reason for the Restart that follows.
   const endsTerm = effects.some(({ _tag }) => _tag === 'CallBootstrap')
-  if (isIdle && !endsTerm && !('message' in event)) return null
+  if (isIdle && !endsTerm) return null
   return {
     machine: 'paxos',
     action: event._tag,

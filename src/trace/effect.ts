@@ -1,12 +1,12 @@
 /**
- * Lines of a trace of effects: what a monitor's process did, as opposed to what its handlers asked for. spec/TraceMonEffects.tla reads them
- * as they are, so they have no `null` and no number beyond 32 bits.
+ * Lines of a trace of effects: what a monitor's process did, as opposed to what its handlers asked for. spec/TraceMonEffects.tla judges
+ * them, so they have no number beyond 32 bits.
  *
  * A line of the store is written after RocksDB has returned, and a line of a message before the message is sent.
  */
 
 export const TRACE_SUFFIX = '.trace.ndjson'
-export const EFFECTS_SUFFIX = '.effects.ndjson'
+const EFFECTS_SUFFIX = '.effects.ndjson'
 
 /** The file with the effects that belong to a trace; undefined unless the trace has the usual name. */
 export const effectsPathOf = (tracePath: string): string | undefined =>
@@ -23,7 +23,7 @@ export interface TracedValue {
   readonly versions: ServiceVersions
 }
 
-export type ServiceVersions = Readonly<Record<string, number>>
+type ServiceVersions = Readonly<Record<string, number>>
 
 /** The numbers of Paxos and of the election that a store has, or that a transaction changes. */
 export interface TracedNumbers {

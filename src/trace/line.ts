@@ -37,13 +37,17 @@ export const TraceLine = t.readonly(
 
 export type TraceLine = t.TypeOf<typeof TraceLine>
 
-/** Parses one line; a Left describes what is wrong with it. */
-const parseTraceLine = (text: string): E.Either<string, TraceLine> => {
+/** What distinguishes an effect (effect.ts), which a rotating file has between its steps. */
+const Effect = t.type({ time: t.UnknownArray, steps: t.number })
+
+/** Parses one line; undefined for an effect. A Left describes what is wrong with the line. */
+const parseTraceLine = (text: string): E.Either<string, TraceLine | undefined> => {
   const json = E.tryCatch(
     () => JSON.parse(text) as unknown,
     () => 'a line is not JSON',
   )
   if (E.isLeft(json)) return json
+  if (Effect.is(json.right)) return E.right(undefined)
   const decoded = TraceLine.decode(json.right)
   return E.isLeft(decoded) ? E.left(PathReporter.report(decoded).join('; ')) : decoded
 }
@@ -80,7 +84,7 @@ class SequenceChecker {
 }
 
 /**
- * Parses all lines of one monitor's trace.
+ * Parses all steps in one file of a monitor's trace.
  *
  * Errors: the first line that is malformed, whose counter `n` is not consecutive, or whose message arrived after a later one of
  *         its session. Each process counts from 0. A last line that was truncated by a crash is skipped.
@@ -96,7 +100,8 @@ export const parseTraceLines = (text: string): E.Either<string, readonly TraceLi
       if (index === texts.length - 1) break
       return E.left(`line ${index + 1}: ${line.left}`)
     }
-    const previous = lines.at(-1)?.n ?? -1
+    if (line.right === undefined) continue
+    const previous = lines.at(-1)?.n ?? (line.right.action === 'Checkpoint' ? line.right.n - 1 : -1)
     if (line.right.n !== 0 && line.right.n !== previous + 1)
       return E.left(`line ${index + 1} is numbered ${line.right.n} after ${previous}`)
     if (line.right.n === 0) sequenceChecker = new SequenceChecker()

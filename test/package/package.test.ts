@@ -19,6 +19,8 @@ import { dirname, join, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { promisify } from 'node:util'
 import { buildSync } from 'esbuild'
+import * as E from 'fp-ts/lib/Either.js'
+import { tla2toolsJar } from '../../conformance/tlc/fetch-tla2tools.ts'
 import { fetchedRoot } from '../../src/launch/fetched-ceph.ts'
 import { examplesIn } from '../../tools/docs/examples.ts'
 import { projectFiles } from '../../tools/harness/project-files.ts'
@@ -168,6 +170,15 @@ describe('the package', function () {
     assert.match(await inProject('npx', '--no-install', 'ceph-mon', '--version'), /^ceph version 16/)
     const version = await inProject('npx', '--no-install', 'monclave', '--version')
     assert.equal(version.split('+')[1], `commit.${readFileSync('dist/commit', 'utf8')}`)
+  })
+
+  it('checks a trace with TLC', async function () {
+    if (E.isLeft(await tla2toolsJar())) this.skip()
+    const traces = resolve('traces/leader-and-peon-killed')
+    assert.match(
+      await inProject('npx', '--no-install', 'monclave', 'check-traces', traces),
+      /^TLC: [^]*^conforms$/m,
+    )
   })
 
   it('contains only the expected files, and is within the size limits', () => {

@@ -1,5 +1,5 @@
 /**
- * `make bench-trace`: records a long trace of three real processes, and prints what it costs to check it.
+ * `make bench-trace`: records a long trace of three real processes, and prints what it costs to replay it through the handlers.
  *
  *   npx tsx tools/bench/trace.ts [EVENTS]
  *
@@ -70,4 +70,5 @@ if (!existsSync(directory)) {
 // Another process, whose time and memory are those of the check alone.
 const monclave = join(import.meta.dirname, '../../bin/monclave')
 process.exitCode =
-  spawnSync(process.execPath, [monclave, 'check-traces', directory], { stdio: 'inherit' }).status ?? 1
+  spawnSync(process.execPath, [monclave, 'check-traces', '--no-tlc', directory], { stdio: 'inherit' })
+    .status ?? 1

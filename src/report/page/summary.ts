@@ -33,7 +33,10 @@ export const verdictView = (trace: Trace): HTMLElement => {
   const rejected = firstRejected(checks)
   const checkSummaries = checks.map(
     (check) =>
-      `${MACHINE_LABELS[check.machine]} ${VERDICT_TEXTS[check.verdict]}: ${formatCount(check.takenCount)} events, ${formatCount(check.fieldCount)} fields compared with the handlers`,
+      `${MACHINE_LABELS[check.machine]} ${VERDICT_TEXTS[check.verdict]}` +
+      (check.takenCount === 0
+        ? ''
+        : `: ${formatCount(check.takenCount)} events, ${formatCount(check.fieldCount)} fields compared with the handlers`),
   )
   return el(
     'section',

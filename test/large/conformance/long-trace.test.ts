@@ -27,7 +27,7 @@ describe('check-traces', () => {
           lines.map((line) => `${JSON.stringify(line)}\n`).join(''),
         )
       const said: string[] = []
-      const code = await checkTraces(directory, (text) => said.push(text))
+      const code = await checkTraces(directory, (text) => said.push(text), { tlc: false })
       return E.isLeft(code) ? [undefined, code.left] : [code.right, said.join('\n')]
     } finally {
       rmSync(directory, { recursive: true })

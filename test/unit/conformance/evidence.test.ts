@@ -22,7 +22,7 @@ const check = async (change: (lines: Lines) => Lines): Promise<readonly [number,
       writeFileSync(join(directory, file), renumbered.map((line) => `${JSON.stringify(line)}\n`).join(''))
     }
     const said: string[] = []
-    const code = await checkTraces(directory, (text) => said.push(text))
+    const code = await checkTraces(directory, (text) => said.push(text), { tlc: false })
     return [E.isRight(code) ? code.right : assert.fail(code.left), said.join('\n')]
   } finally {
     rmSync(directory, { recursive: true })

@@ -1,0 +1,114 @@
+/**
+ * `monclave check-traces` without TLC: replays the steps of a quorum through this build's handlers, and checks the rules of membership. The
+ * files are streamed three times: for the election, to find the proposals that trim, and for Paxos.
+ */
+import { electionAdapter, electionLines } from '../election/adapter.ts'
+import { longWalk, type LongReport } from '../trace/long-walk.ts'
+import { trimsOf, type Trims } from '../paxos/trims.ts'
+import type { Trim } from '../paxos/value.ts'
+import { paxosAdapter } from '../paxos/adapter.ts'
+import type { TraceLine } from '../../src/trace/line.ts'
+import { isStep } from '../trace/entry.ts'
+import { EXIT, progressReporter } from './check-result.ts'
+import type { MonitorSurvey } from './trace-survey.ts'
+
+const CHUNK_LINES = 100
+
+type Lines = readonly TraceLine[]
+
+async function* stepsOf(
+  { reader }: MonitorSurvey,
+  select = (lines: Lines): Lines => lines,
+): AsyncGenerator<Lines> {
+  const lines: TraceLine[] = []
+  for await (const entry of reader.entries(false))
+    if (isStep(entry) && entry.action !== 'Checkpoint' && lines.push(entry) === CHUNK_LINES)
+      yield select(lines.splice(0))
+  yield select(lines)
+}
+
+const collectTrims = async (monitors: readonly MonitorSurvey[]): Promise<Trims> => {
+  const trims = new Map<string, Trim>()
+  for (const monitor of monitors)
+    for await (const lines of stepsOf(monitor))
+      for (const [name, trim] of trimsOf([lines])) trims.set(name, trim)
+  return trims
+}
+
+/** The reasons with which the adapters reject a line whose cause they have not seen. */
+const UNSEEN_CAUSE = /^no (such message|message of epoch|other monitor has)/
+
+const VERDICT = {
+  conforms: [EXIT.conforms, 'conforms'],
+  violates: [EXIT.violates, 'DOES NOT CONFORM'],
+  outOfModel: [EXIT.notChecked, 'NOT CHECKED from there on'],
+} as const
+
+const SCOPE =
+  'not compared: the steps with the specification, and the syncs, messages and replies that really happened; these need TLC'
+
+const resourceUsageText = (events: number): string => {
+  const { userCPUTime, systemCPUTime, maxRSS } = process.resourceUsage()
+  const seconds = (userCPUTime + systemCPUTime) / 1e6
+  const rate = Math.round(events / seconds).toLocaleString('en')
+  return `${events.toLocaleString('en')} events in ${seconds.toFixed(1)} s of CPU time, ${rate} events/s, at most ${Math.round(maxRSS / 1024)} MiB of memory`
+}
+
+/** Prints the result and returns the exit code. */
+export const replayTraces = async (
+  monitors: readonly MonitorSurvey[],
+  print: (text: string) => void,
+): Promise<number> => {
+  const partial = monitors.find(({ beginsLate, gaps }) => beginsLate || gaps.length > 0)
+  if (partial !== undefined) {
+    const why = partial.beginsLate ? 'does not begin with its first start' : 'has a gap'
+    print(`NOT CHECKED: the trace of mon.${partial.reader.name} ${why}, so only TLC can check it`)
+    return EXIT.notChecked
+  }
+  const rankOf = new Map(monitors.map(({ reader }, at) => [reader.name, at]))
+  const walks: readonly (readonly [string, () => Promise<LongReport>])[] = [
+    [
+      'election',
+      () =>
+        longWalk(
+          electionAdapter(rankOf),
+          monitors.map((monitor) => stepsOf(monitor, (lines) => electionLines(lines, rankOf))),
+        ),
+    ],
+    [
+      'Paxos',
+      async () =>
+        longWalk(
+          paxosAdapter(rankOf, await collectTrims(monitors)),
+          monitors.map((monitor) => stepsOf(monitor)),
+          progressReporter(print),
+        ),
+    ],
+  ]
+  let events = 0
+  for (const [machine, walk] of walks) {
+    const { verdict, rejected, lineCount, fieldCount } = await walk()
+    events += lineCount
+    print(
+      `${machine}: ${lineCount.toLocaleString('en')} events, ${fieldCount.toLocaleString('en')} fields compared with the handlers of this build`,
+    )
+    if (verdict === 'conforms' && lineCount === 0) {
+      print(`NOT CHECKED: the traces have no ${machine} events`)
+      return EXIT.notChecked
+    }
+    if (verdict === 'conforms') continue
+    const heads = rejected()
+    for (const { line, reason } of heads)
+      print(`mon.${line.node}, event ${line.n} of its process, ${line.action}: ${reason}`)
+    // A trace has ended, and the others wait for its messages: it may have been copied before them.
+    const hasEndedEarly =
+      heads.length < monitors.length && heads.every(({ reason }) => UNSEEN_CAUSE.test(reason))
+    const [code, text] = VERDICT[hasEndedEarly ? 'outOfModel' : verdict]
+    print(text)
+    return code
+  }
+  print(SCOPE)
+  print(resourceUsageText(events))
+  print(VERDICT.conforms[1])
+  return VERDICT.conforms[0]
+}

@@ -1,0 +1,84 @@
+/** The first pass of `check-traces`: finds out which period the traces cover, what they lack, and how the clocks differ. */
+import type { TraceLine } from '../../src/trace/line.ts'
+import { type Entry, isGap, isStep } from '../trace/entry.ts'
+import { items } from '../trace/tla.ts'
+import { Clocks, msOf } from './clocks.ts'
+import type { TraceReader } from './trace-reader.ts'
+
+/** Times of day on the monitor's own clock. The traces of earlier releases have none. */
+export interface Period {
+  fromMs: number | undefined
+  untilMs: number | undefined
+}
+
+export class MonitorSurvey implements Period {
+  readonly reader: TraceReader
+  readonly gaps: (Period & { readonly why: string })[] = []
+  /** The monitors with which it was in a quorum. */
+  readonly members = new Set<string>()
+  fromMs: number | undefined
+  untilMs: number | undefined
+  stepCount = 0
+  effectCount = 0
+  hasPaxos = false
+  beginsLate = false
+  lastCommitted = 0
+
+  constructor(reader: TraceReader) {
+    this.reader = reader
+  }
+
+  add(entry: Entry, clocks: Clocks): void {
+    if (isStep(entry)) this.addStep(entry)
+    else if (isGap(entry)) {
+      const why = this.reader.origins.get(entry)
+      if (why !== undefined) this.gaps.push({ why, fromMs: this.untilMs, untilMs: undefined })
+    } else {
+      this.effectCount++
+      clocks.add(entry)
+      this.untilMs = entry.wall && msOf(entry.wall)
+      this.fromMs ??= this.untilMs
+      const gap = this.gaps.at(-1)
+      if (gap !== undefined) gap.untilMs ??= this.untilMs
+    }
+  }
+
+  private addStep({ machine, action, args, after, monmap, store }: TraceLine): void {
+    if (this.stepCount++ === 0) this.beginsLate = args['persistedEpoch'] !== 0 || store?.isEmpty === false
+    if (machine !== 'paxos') return
+    this.hasPaxos ||= action !== 'Checkpoint'
+    this.lastCommitted = Number(after['lastCommitted'])
+    for (const rank of items(after['quorum'])) {
+      const name = monmap?.ranks[Number(rank)]
+      // A first monmap that is made from `mon_host` has placeholders.
+      if (name?.startsWith('noname-') === false) this.members.add(name)
+    }
+  }
+}
+
+export interface Survey {
+  readonly monitors: readonly MonitorSurvey[]
+  readonly clocks: Clocks
+}
+
+/** `onProgress` gets the number of steps so far. Errors: those of `TraceReader.entries`. */
+export const surveyTraces = async (
+  readers: readonly TraceReader[],
+  withEffects: boolean,
+  onProgress: (count: number) => void,
+): Promise<Survey> => {
+  const clocks = new Clocks()
+  const monitors = readers.map((reader) => new MonitorSurvey(reader))
+  const unfinished = monitors.map((monitor) => ({ monitor, entries: monitor.reader.entries(withEffects) }))
+  let count = 0
+  for (let first = unfinished[0]; first !== undefined; first = unfinished[0]) {
+    const next = await first.entries.next()
+    if (next.done === true) unfinished.shift()
+    else {
+      first.monitor.add(next.value, clocks)
+      if (isStep(next.value)) onProgress(++count)
+    }
+    unfinished.sort((a, b) => a.monitor.lastCommitted - b.monitor.lastCommitted)
+  }
+  return { monitors, clocks }
+}

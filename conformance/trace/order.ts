@@ -35,7 +35,7 @@ export async function* windowsOf(streams: Streams, windowLines: number): AsyncGe
   const heads: Head[] = []
   const advance = async (name: string, rest: Head['rest']): Promise<void> => {
     const next = await rest.next()
-    if (next.done === true) return translator.ended(name)
+    if (next.done === true) return void translator.ended(name)
     const timeMs = translator.timeOf(next.value) ?? -Infinity
     heads.splice(heads.findLastIndex((head) => head.timeMs <= timeMs) + 1, 0, {
       name,

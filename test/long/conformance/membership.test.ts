@@ -1,5 +1,5 @@
 /** Traces in which ranks change, a store is lost and a monitor is removed. `make conformance` has those of real processes. */
-import { deepEqual, equal, match, ok } from 'node:assert/strict'
+import { deepEqual, equal, match } from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
 import { electionAdapter, electionLines } from '../../../conformance/election/adapter.ts'
 import { paxosAdapter } from '../../../conformance/paxos/adapter.ts'

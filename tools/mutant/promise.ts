@@ -40,7 +40,9 @@ export const PROMISES: readonly MutantKind[] = [
   },
   {
     title: 'At most once',
-    checks: [['test/unit/monitor/once.test.ts', '--grep', 'seed 1|being proposed|copied|another client']],
+    checks: [
+      ['test/unit/monitor/once.test.ts', '--grep', 'seed 1|being proposed|copied|another client|15 minutes'],
+    ],
     mutants: known('PendingIgnored', 'AnswersForgotten'),
   },
   {
@@ -59,13 +61,26 @@ export const PROMISES: readonly MutantKind[] = [
     checks: [
       ['test/unit/monitor/quorum.test.ts', '--fgrep', 'power failure'],
       [PROMISE_TESTS, '--fgrep', 'lost store'],
+      ['test/check/pending.test.ts', 'test/check/upkeep.test.ts'],
       [
         'test/unit/monitor/admission',
         '--grep',
         'rank 0 has a damaged|needs a member|proposes no value|is refused and named',
       ],
     ],
-    mutants: known('AcceptNotSynced', 'SentBeforeSync', 'AbstainerCounts'),
+    mutants: [
+      ...known('AcceptNotSynced', 'SentBeforeSync', 'AbstainerCounts'),
+      inFile('monitor/commit/proposal.ts')(
+        'PreparedSurvivesElection',
+        "lateTick: 'none',\n    afterCommit: EMPTY_FIFO,\n    prepared: Table.empty(),",
+        "lateTick: 'none',\n    afterCommit: EMPTY_FIFO,",
+      ),
+      inFile('service/auth/encode.ts')(
+        'LaterStashMislabelled',
+        "putFull('auth', lastCommitted, full)",
+        "putFull('auth', lastCommitted + (lastCommitted > 9n ? 1n : 0n), full)",
+      ),
+    ],
   },
   {
     title: 'Subscribers never get an older map',
@@ -111,6 +126,17 @@ export const UNIT_TESTS: Readonly<Record<string, Check>> = {
     'test/unit/store/wal-damage.test.ts',
     'test/unit/node/event-queue.test.ts',
     'test/unit/node/mon-sender.test.ts',
+  ],
+  'Services: full copies, trimming and pruning': [
+    'test/unit/service/auth/service.test.ts',
+    'test/unit/service/config/config.test.ts',
+    'test/unit/service/kv/encode.test.ts',
+    'test/unit/service/kv/subscribe.test.ts',
+    'test/unit/service/log/log.test.ts',
+    'test/unit/service/osdmap/prune.test.ts',
+    'test/unit/service/osdmap/removed-snaps.test.ts',
+    'test/unit/monitor/fsmap-trim.test.ts',
+    'test/unit/monitor/reply-cache.test.ts',
   ],
 }
 

@@ -153,6 +153,38 @@ describe('rocks-kv', () => {
     assert.equal(await errorAt('Resource temporarily unavailable'), 'StoreLocked')
   })
 
+  it('logs every commit, and has synced the log when a durable one returns, by the counters of RocksDB', async () => {
+    const loaded = await rocksdbLibrary()
+    assert.ok(E.isRight(loaded))
+    const library = loaded.right
+    let db = 0n
+    const write = new Proxy(library.write, {
+      get:
+        (target) =>
+        (...args: Parameters<typeof target.async>) => {
+          db = args[0]
+          target.async(...args)
+        },
+    })
+    const kv = await right(openRocksKv({ ...library, write }, directory(), { create: true }))
+    const commit = async (...syncs: readonly boolean[]): Promise<readonly number[]> => {
+      await Promise.all(
+        syncs.map((sync) => right(kv.commit(transactionOf([put('p', 'k', Buffer.from('v'))]), { sync }))),
+      )
+      const counts = /Cumulative WAL: (\d+) writes, (\d+) syncs/.exec(library.property(db, 'rocksdb.dbstats'))
+      return counts?.slice(1).map(Number) ?? []
+    }
+    let before = await commit(true)
+    for (const syncs of [[true], [false], [false, true], [true, false], [true, true, false]]) {
+      const after = await commit(...syncs)
+      const [logged, synced] = after.map((count, at) => count - (before[at] ?? NaN))
+      assert.ok(Number(logged) > 0, `${syncs.join()}: nothing is logged`)
+      assert.equal(Number(synced) > 0, syncs.includes(true), `${syncs.join()}: ${synced} syncs`)
+      before = after
+    }
+    await right(kv.close)
+  })
+
   it('opens a store that an earlier version of the engine has written', async () => {
     const path = directory()
     cpSync('test/fixture/store/rocksdb-6.17', path, { recursive: true })

@@ -15,6 +15,7 @@ import { SERVICES } from '../../../src/service/registry.ts'
 const REMEMBERED: { readonly [N in ServiceName]?: Partial<ServiceStates[N]> } = {
   auth: { rotatedMs: new Map() },
   mgr: { inactiveSinceMs: 0 },
+  logm: { fresh: [] },
   config: { previousMap: SERVICES.config.initial.previousMap, previousVersion: 0n, isReread: false },
 }
 

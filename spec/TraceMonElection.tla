@@ -59,6 +59,7 @@ ElectionProblem(line) ==
         [] line.event \in DOMAIN Kinds /\ ~ WasSent(line) -> "no such message was sent to it"
         [] step.mon # line.after -> "after this step MonElection has " \o Differing(step.mon, line.after)
         [] step.out # line.out -> "in this step MonElection asks for " \o ToString(step.out)
+        [] \E i \in DOMAIN line.out : line.out[i].kind # "write" /\ line.out[i].to >= Len(line.ranks) -> "its monmap lacks a receiver"
         [] OTHER -> ""
 
 TakeElection(line) ==

@@ -200,11 +200,17 @@ Silent(m, line) ==
        [] OTHER -> IF net[line.from][m] = <<>> THEN Syncs(line.from) ELSE Lose(line.from, m) /\ UNCHANGED older
   /\ UNCHANGED <<newest, needs, terms, monmaps>>
 
+\* The handlers rely on this, which an assumed message need not satisfy.
+HasItsValues(msg) ==
+  /\ (msg.op = "BEGIN" \/ msg.uncommittedPn > 0) => msg.values # <<>>
+  /\ msg.start > 0 => msg.start + Len(msg.values) > msg.last
+
 \* Why the action of a line is not enabled in state s.
 GuardProblem(m, s, line) ==
   LET Needs(holds) == IF holds THEN "" ELSE "MonPaxos has no such step in the mode " \o s.mode
       IsFor(version) == line.proposal = <<s.epoch, version>>
-  IN  CASE line.action = "Receive" -> IF IsOldest(line.from, m, line.message) THEN "" ELSE "no such message was sent to it"
+  IN  CASE line.action = "Receive" ->
+             IF IsOldest(line.from, m, line.message) /\ HasItsValues(line.message) THEN "" ELSE "no such message was sent to it"
         [] line.action = "Propose" -> Needs(s.mode = "leader.active")
         [] line.action = "BeginWritten" -> Needs(FirstDurable(outbox[m]) > 0 /\ IsFor(Last(s.store) + 1))
         [] line.action = "CommitWritten" -> Needs(s.mode \in Writing /\ IsFor(Last(s.store) + 1))

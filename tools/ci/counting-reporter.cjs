@@ -7,9 +7,11 @@ const { writeFileSync } = require('node:fs')
 const { reporters } = require('mocha')
 const { sumOf } = require('./counts.cjs')
 
+/** The first line of an error. After one that ends in a colon, as in "Expected values to be strictly equal:", the values follow. */
 const errorLine = ({ name, message, stack }) => {
   const text = String(message ?? stack ?? name ?? 'no error')
-  return text.split('\n').find((line) => line.trim() !== '') ?? name
+  const [first = name, ...rest] = text.split('\n').filter((line) => line.trim() !== '')
+  return /equal:$/.test(first) ? [first, ...rest].join(' ').replace(/\s+/g, ' ') : first
 }
 
 module.exports = class CountingReporter extends reporters.Spec {

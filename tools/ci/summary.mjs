@@ -18,7 +18,7 @@ import { sumOf } from './counts.cjs'
 const LOG_LINES = 10
 /** For each step, so that every step is visible at the end of the output. */
 const LINES_SHOWN_MAX = 12
-const LINE_CHARS_MAX = 240
+const LINE_CHARS_MAX = 400
 
 const NOTHING = { ...sumOf([]), notes: [] }
 const read = (file) => ({ ...NOTHING, ...JSON.parse(readFileSync(file, 'utf8')) })

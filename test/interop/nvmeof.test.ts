@@ -17,6 +17,7 @@ const PORT = firstPort(import.meta.filename)
 const SETTINGS = [
   'paxos propose interval = 0',
   'mon tick interval = 1',
+  'paxos min wait = 0',
   'mon election timeout = 2',
   // Gateways fail only when they say so. In Ceph, a grace beyond the machine's uptime has expired at once.
   'mon nvmeofgw beacon grace = 150',
@@ -54,6 +55,7 @@ for (const ceph of cephReleases().filter(({ version }) => version.startsWith('20
 
     it('fail over while the leadership passes from Ceph’s monitor to ours and back', async () => {
       await group.beacon(1, { availability: 'unavailable' })
+      await group.runUntil([], 'STANDBY STANDBY, WAIT_BLOCKLIST_CMPL ACTIVE')
       for (const leader of ['b', 'a'] as const) {
         await elect(leader)
         await group.beacon(2, { osdEpoch: 0 })

@@ -52,7 +52,8 @@ export class LiveGroup {
     const [link, gateway] = [await this.link(n), this.gateway(n)]
     gateway.applyMaps()
     link.send({ ...gateway.nextBeacon(), ...changes })
-    // The reply to a write follows the beacon's commit.
+    // The reply to a write shows that the leader has the beacon. Ceph's leader proposes its effect only after `paxos_min_wait`,
+    // and drops it in an election before that.
     await this.ok('config-key set', { key: 'barrier', val: '' }, n)
     gateway.applyMaps()
   }

@@ -1,5 +1,5 @@
 /**
- * Translates requests, replies and the commits of clients' writes into lines of spec/TraceMonEffects.tla. What earlier lines have shown of
+ * Translates requests, replies and the commits of clients' writes into lines of spec/TraceMonProcess.tla. What earlier lines have shown of
  * the same write or service is looked up here, so that TLC's state need not hold it.
  */
 import { Recent, type Wait } from '../trace/entry.ts'

@@ -1,4 +1,4 @@
-/** Translates the effects of one process, from its start or from a checkpoint on, into lines of spec/TraceMonEffects.tla. */
+/** Translates the effects of one process, from its start or from a checkpoint on, into lines of spec/TraceMonProcess.tla. */
 import type { History } from '../trace/history.ts'
 import {
   fieldsOf,

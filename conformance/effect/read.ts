@@ -5,7 +5,7 @@ import * as t from 'io-ts'
 import { describeSystemError } from '../../src/node/os/system-error.ts'
 import { effectsPathOf } from '../../src/trace/effect.ts'
 
-/** The fields that are needed here; spec/TraceMonEffects.tla interprets the others. */
+/** The fields that are needed here; spec/TraceMonProcess.tla interprets the others. */
 export const EffectLine = t.intersection([
   t.type({ node: t.string, n: t.number, action: t.string }),
   t.partial({

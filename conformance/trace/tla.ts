@@ -28,5 +28,5 @@ export const tlaFunction = (fields: SpecFields): Tla =>
 export const tlaValues = (values: readonly (readonly [number, unknown])[]): Tla =>
   tlaSet(values.map(([version, value]) => tlaTuple([String(version), tlaString(value)])))
 
-/** A line of spec/TraceMonEffects.tla, without its monitor. Fields that are a function are computed when the window is complete. */
+/** A line of spec/TraceMonProcess.tla, without its monitor. Fields that are a function are computed when the window is complete. */
 export type SpecLine = readonly [action: string, fields?: SpecFields | (() => SpecFields)]

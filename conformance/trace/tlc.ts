@@ -1,4 +1,4 @@
-/** Runs TLC with spec/TraceMonEffects.tla on one window, and on corrupted copies of it. */
+/** Runs TLC with spec/TraceMonProcess.tla on one window, and on corrupted copies of it. */
 import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -58,7 +58,7 @@ const moduleText = (windows: readonly Window[], initial: readonly Tla[]): string
   })
   return [
     '---- MODULE RealTrace ----',
-    'EXTENDS TraceMonEffects',
+    'EXTENDS TraceMonProcess',
     `Pool == <<\n${[...pool.keys()].join(',\n')}\n>>`,
     `Recorded == <<\n${copies.join(',\n')}\n>>`,
     // TLC evaluates a definition that overrides a constant at every use, but other definitions only once.

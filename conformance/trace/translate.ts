@@ -1,4 +1,4 @@
-/** Translates the entries of all monitors into the input of spec/TraceMonEffects.tla, and says which of them must wait for others. */
+/** Translates the entries of all monitors into the input of spec/TraceMonProcess.tla, and says which of them must wait for others. */
 import type { TraceLine } from '../../src/trace/line.ts'
 import { ClientLines } from '../effect/clients.ts'
 import { EffectLines } from '../effect/lines.ts'

@@ -1,5 +1,5 @@
 /**
- * Lines of a trace of effects: what a monitor's process did, as opposed to what its handlers asked for. spec/TraceMonEffects.tla judges
+ * Lines of a trace of effects: what a monitor's process did, as opposed to what its handlers asked for. spec/TraceMonProcess.tla judges
  * them, so they have no number beyond 32 bits.
  *
  * A line of the store is written after RocksDB has returned, and a line of a message before the message is sent.

@@ -14,7 +14,7 @@ import type { MonitorEffect } from '../monitor/effect.ts'
 import type { MonitorState } from '../monitor/state.ts'
 import { History, type Step } from './history.ts'
 import { parsePeerReport, peerReportOf, type Proposal, type PeerReport } from './peer-report.ts'
-import { isAway } from '../monitor/peer/state.ts'
+import { isAway } from '../monitor/peer/access.ts'
 
 const REPORT_REQUEST = '{"prefix":"monclave seen"}'
 const SILENT_MS = 3000

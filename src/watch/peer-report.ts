@@ -8,7 +8,7 @@ import { ownMetadata } from '../monitor/release.ts'
 import { quorumNames } from '../monitor/status/mon-status.ts'
 import type { MonitorState } from '../monitor/state.ts'
 import type { History } from './history.ts'
-import { isAway } from '../monitor/peer/state.ts'
+import { isAway } from '../monitor/peer/access.ts'
 
 /** The size limit of a report, far above what a `PeerReport` can reach within the limits of `History`. */
 const REPORT_BYTES_MAX = 1 << 18

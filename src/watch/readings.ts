@@ -9,9 +9,9 @@ import type { History } from './history.ts'
 import type { Traffic } from './traffic.ts'
 import { sessionCounts, type Clocks } from './view.ts'
 import { linkFaultsOf } from '../monitor/peer/faults.ts'
-import { isAway } from '../monitor/peer/state.ts'
 import { copiesOf } from '../monitor/peer/copy.ts'
 import { instantOf } from '../monitor/steady-clock.ts'
+import { isAway } from '../monitor/peer/access.ts'
 
 /** The data that a reading may use. */
 export interface ReadingInput {

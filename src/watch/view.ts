@@ -16,7 +16,7 @@ import type { History, LogLine } from './history.ts'
 import type { PeerReply } from './peer-poller.ts'
 import { peerReportOf, type Election, type Proposal, type PeerReport } from './peer-report.ts'
 import { claimToShow } from '../service/sender.ts'
-import { isAway } from '../monitor/peer/state.ts'
+import { isAway } from '../monitor/peer/access.ts'
 
 /** The maximum number of sessions that are listed; the rest are only counted. */
 const SESSIONS_SHOWN_MAX = 100

@@ -25,7 +25,7 @@ import { readPage } from './page.ts'
 import { TrafficCounts, type Direction } from './traffic.ts'
 import { buildView, type Clocks } from './view.ts'
 import type { Proposal } from './peer-report.ts'
-import { isAway } from '../monitor/peer/state.ts'
+import { isAway } from '../monitor/peer/access.ts'
 
 const VIEW_MS = 1000
 /** The delay before an update is published, which is usually long enough for the peers to reply. */

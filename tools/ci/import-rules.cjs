@@ -123,6 +123,14 @@ module.exports = {
       to: { circular: true, viaOnly: { dependencyTypesNot: ['type-only'] } },
     },
     {
+      name: 'state-is-a-leaf',
+      severity: 'error',
+      comment:
+        'Nearly every file of monitor/ depends on the state, so a cycle through it, even of types, would join them all.',
+      from: { path: '^src/monitor/.*state[.]ts$' },
+      to: { circular: true },
+    },
+    {
       name: 'no-orphans',
       severity: 'error',
       comment: 'A file that imports nothing and is not imported is dead code.',

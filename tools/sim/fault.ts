@@ -3,7 +3,6 @@ import assert from 'node:assert/strict'
 import { expectDefined } from '../../src/base/assert.ts'
 import { rank as toRank } from '../../src/base/brand.ts'
 import { printAddr, printAddrvec, sameAddrvec } from '../../src/codec/type/entity-addr.ts'
-import { isWithdrawn } from '../../src/monitor/peer/state.ts'
 import { addrsOf } from '../harness/simulated/simulated-peer.ts'
 import type { FaultRun } from './fault-run.ts'
 import { loseAll, loseMajority } from './operator.ts'
@@ -14,6 +13,7 @@ import type { Monitor } from './system/monitor.ts'
 import { secondPlace } from './world.ts'
 import { drawTrial, endure } from './lasting-fault.ts'
 import { secondEvent } from './second-event.ts'
+import { isWithdrawn } from '../../src/monitor/peer/access.ts'
 
 /** `victim` is a random monitor of the newest monmap. */
 type Fault = (run: FaultRun, victim: Monitor) => void | Promise<void>

@@ -5,11 +5,11 @@ import { afterSlowSync, explainsLateness } from '../../detector/disk.ts'
 import { afterFault, isRunning } from '../../detector/probation.ts'
 import { minQuorum } from '../../map/mon-map/rank.ts'
 import { clockOf, situationOf } from '../peer/situation.ts'
-import { linkTo, updatePeers } from '../peer/state.ts'
 import { isEnabled } from '../peer/support.ts'
 import type { MonitorState } from '../state.ts'
 import type { Task } from '../task.ts'
 import type { Turn } from '../turn.ts'
+import { linkTo, updatePeers } from '../peer/access.ts'
 
 export const lateRanks = ({ peers, monmap, phase }: MonitorState): readonly number[] =>
   phase === 'leader' ? lateMembers(peers.commits, minQuorum(monmap.ranks.length)) : []

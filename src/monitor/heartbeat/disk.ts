@@ -11,11 +11,11 @@ import { describeDisk } from '../../service/health/slow-disk.ts'
 import { erase } from '../../store/transaction.ts'
 import { sendPeerMessage } from '../peer/message.ts'
 import { clockOf, situationOf } from '../peer/situation.ts'
-import { isWithdrawn, peerRanks, updatePeers } from '../peer/state.ts'
 import { programOf } from '../peer/support.ts'
 import { activeRoundMs } from '../peer/slow-pace.ts'
 import type { Turn } from '../turn.ts'
 import { commitLimitMs } from './commit.ts'
+import { isWithdrawn, peerRanks, updatePeers } from '../peer/access.ts'
 
 /** Called at the end of each step: keeps the timer running while a sync is in progress or the disk is not well. */
 export const watchDisk = (turn: Turn<'peer'>): void => {

@@ -15,7 +15,6 @@ import { describeLinkFault } from '../../service/health/link.ts'
 import { usesFastTimeouts } from '../lease/option.ts'
 import { moveClients } from '../peer/client.ts'
 import { situationOf } from '../peer/situation.ts'
-import { linkTo, updateLink, updatePeers } from '../peer/state.ts'
 import { isEnabled } from '../peer/support.ts'
 import { shortenVoteWait } from '../quorum/vote-wait.ts'
 import { activeRoundMs, reviewPace } from '../peer/slow-pace.ts'
@@ -32,6 +31,7 @@ import {
   watchedRanks,
 } from './pace.ts'
 import { sendReport } from './send.ts'
+import { linkTo, updateLink, updatePeers } from '../peer/access.ts'
 
 const logFaults = (turn: Turn, { names, faults }: LinkReport, last: LinkReport | undefined): void => {
   for (const [rank, name] of last === undefined || !isEnabled(turn.state) ? [] : names.entries()) {

@@ -14,13 +14,13 @@ import {
 } from '../../detector/tuning.ts'
 import { GRADE } from '../../pre-vote/plan.ts'
 import { isOverloaded, situationOf } from '../peer/situation.ts'
-import { linkTo, peerRanks, updatePeers } from '../peer/state.ts'
 import { programOf } from '../peer/support.ts'
 import { activeRoundMs, hasSlowPace } from '../peer/slow-pace.ts'
 import type { MonitorState } from '../state.ts'
 import type { Turn } from '../turn.ts'
 import { lateRanks } from './commit.ts'
 import { preferredLeaders } from './pre-vote.ts'
+import { linkTo, peerRanks, updatePeers } from '../peer/access.ts'
 
 export const hasPeers = ({ config, rank, monmap }: MonitorState): boolean =>
   !config.isLegacy && rank >= 0 && monmap.ranks.length > 1

@@ -10,13 +10,13 @@ import { reviewMode } from '../../pre-vote/machine.ts'
 import { GRADE, gradeOf, isBetter, isSamePlan, type Plan } from '../../pre-vote/plan.ts'
 import { usesFastTimeouts } from '../lease/option.ts'
 import { mayCall, planOf } from '../peer/gate.ts'
-import { isWithdrawn, linkTo, peerRanks, updatePeers } from '../peer/state.ts'
 import { isEligible, isInEffect, reportsOf } from '../peer/support.ts'
 import { currentScores } from '../quorum/peer-scores.ts'
 import { probePeers } from '../quorum/probe.ts'
 import { shortenVoteWait } from '../quorum/vote-wait.ts'
 import type { MonitorState } from '../state.ts'
 import type { Turn } from '../turn.ts'
+import { isWithdrawn, linkTo, peerRanks, updatePeers } from '../peer/access.ts'
 
 /** The pre-vote is suspended if its plan leads to no quorum in this time, which exceeds Ceph's timeout plus an election with its timers. */
 const noQuorumMs = ({ config: { options } }: MonitorState): number =>

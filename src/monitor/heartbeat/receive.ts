@@ -14,7 +14,6 @@ import { GRADE } from '../../pre-vote/plan.ts'
 import { usesFastTimeouts } from '../lease/option.ts'
 import { effectiveMonmap } from '../peer/address.ts'
 import { situationOf } from '../peer/situation.ts'
-import { isWithdrawn, linkTo, updateLink, updatePeers } from '../peer/state.ts'
 import { programOf } from '../peer/support.ts'
 import { rankOfConnection } from '../quorum/peer.ts'
 import { ping } from '../quorum/ping.ts'
@@ -27,6 +26,7 @@ import { endMissedElection } from './pre-vote.ts'
 import { hurry, partnerRanks } from './pace.ts'
 import { sendHeartbeat } from './send.ts'
 import { endQuorumIfPartnerIsGone, renewReport, runHeartbeatRound } from './heartbeat.ts'
+import { isWithdrawn, linkTo, updateLink, updatePeers } from '../peer/access.ts'
 
 /** Whether one end of the link to `rank` is left out. */
 const isAvoidedLink = (state: MonitorState, rank: number): boolean =>

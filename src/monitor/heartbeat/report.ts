@@ -16,7 +16,6 @@ import {
   type Reports,
 } from '../../pre-vote/plan.ts'
 import { clockOf } from '../peer/situation.ts'
-import { isWithdrawn, linkTo, peerRanks } from '../peer/state.ts'
 import {
   hasSameRanks,
   isEligible,
@@ -32,6 +31,7 @@ import type { MonitorState } from '../state.ts'
 import type { Turn } from '../turn.ts'
 import { siteOfMon } from '../../service/osdmap/stretch/site.ts'
 import { copiesOf } from '../peer/copy.ts'
+import { isWithdrawn, linkTo, peerRanks } from '../peer/access.ts'
 
 /** This monitor's own grade, by its disk, commits and restarts. A process cannot count its restarts, so it believes its peers. */
 const ownGrade = (turn: Turn, reports: Reports<LinkReport>): number => {

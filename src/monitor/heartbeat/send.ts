@@ -3,11 +3,11 @@ import { ownSlackMs } from '../../detector/allowance.ts'
 import { isStarved } from '../../detector/starvation.ts'
 import { sendPeerMessage } from '../peer/message.ts'
 import { situationOf } from '../peer/situation.ts'
-import { linkTo, updateLink, updatePeers } from '../peer/state.ts'
 import type { Turn } from '../turn.ts'
 import { lateRanks } from './commit.ts'
 import { acceptedVersionOf, firstHandCopies } from '../peer/copy.ts'
 import { watchedRanks } from './pace.ts'
+import { linkTo, updateLink, updatePeers } from '../peer/access.ts'
 
 export const sendHeartbeat = (turn: Turn<'peer'>, rank: number): void => {
   const { peers, config } = turn.state

@@ -10,7 +10,6 @@ import { storedHealth, gatherHealth, healthOf } from '../../service/health/gathe
 import {
   HEALTHY_AGAIN,
   type HealthLogUpdate,
-  type LoggedChecks,
   logChange,
   logDelayed,
   type LogLine,
@@ -22,12 +21,7 @@ import { type Op, transactionOf } from '../../store/transaction.ts'
 import type { StoreView } from '../../store/view.ts'
 import type { Turn } from '../turn.ts'
 import { optionsOf, contextOf, releaseOf } from '../context.ts'
-
-export interface HealthLogState {
-  readonly checks: LoggedChecks
-  /** The overall health as last logged; undefined before the first time. */
-  readonly overall: string | undefined
-}
+import type { HealthLogState } from './state.ts'
 
 export const NO_HEALTH_LOG: HealthLogState = { checks: new Map(), overall: undefined }
 

@@ -13,16 +13,11 @@ import { printAddr } from '../../codec/type/entity-addr.ts'
 import { printEntityName } from '../../codec/type/entity-name.ts'
 import type { Task } from '../task.ts'
 import type { Turn } from '../turn.ts'
+import type { RefusalLogState } from './state.ts'
 
 export const REFUSAL_LINES_MAX = 10
 export const REFUSAL_WINDOW_MS = 60_000
 const ENTITY_CHARS_MAX = 80
-
-export interface RefusalLogState {
-  /** Time of the first counted refusal, by `steadyMs`. */
-  readonly sinceMs: number
-  readonly counts: ReadonlyMap<RefusalKind, number>
-}
 
 export const NO_REFUSALS: RefusalLogState = { sinceMs: 0, counts: new Map() }
 

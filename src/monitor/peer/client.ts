@@ -11,7 +11,7 @@ import { minQuorum } from '../../map/mon-map/rank.ts'
 import type { MonitorState } from '../state.ts'
 import type { Turn } from '../turn.ts'
 import { otherQuorumOf } from './gate.ts'
-import { isWithdrawn, linkTo, peerRanks, updatePeers } from './state.ts'
+import { isWithdrawn, linkTo, peerRanks, updatePeers } from './access.ts'
 
 /** Whether so many peers are silent that this monitor reaches no majority. They may have a quorum, unlike peers that refuse connections. */
 const isCutOff = (state: MonitorState): boolean => {

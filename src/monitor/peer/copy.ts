@@ -9,8 +9,8 @@ import { minQuorum } from '../../map/mon-map/rank.ts'
 import { GRADE, gradeOf } from '../../pre-vote/plan.ts'
 import type { MonitorState } from '../state.ts'
 import type { Turn } from '../turn.ts'
-import { linkTo, peerRanks } from './state.ts'
 import { isEligible, reportsOf } from './support.ts'
+import { linkTo, peerRanks } from './access.ts'
 
 /** The last Paxos version that this monitor has accepted or committed. */
 export const acceptedVersionOf = ({ paxos: { stored } }: MonitorState): number =>

@@ -11,7 +11,7 @@ import type { MonitorState } from '../state.ts'
 import type { Turn } from '../turn.ts'
 import { clockOf } from './situation.ts'
 import { hasSameRanks, isInEffect, reportsOf } from './support.ts'
-import { isWithdrawn, linkTo, peerRanks } from './state.ts'
+import { isWithdrawn, linkTo, peerRanks } from './access.ts'
 
 /** The best offer that this monitor has heard. */
 export const planOf = (state: MonitorState): Plan | null => {

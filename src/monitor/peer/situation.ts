@@ -7,7 +7,7 @@ import type { Request } from '../../service/contract.ts'
 import { QUEUED_REQUESTS_MAX } from '../../service/grace.ts'
 import { hasSlowPace } from './slow-pace.ts'
 import type { Turn } from '../turn.ts'
-import { linkTo, peerRanks, updatePeers } from './state.ts'
+import { linkTo, peerRanks, updatePeers } from './access.ts'
 
 export const clockOf = ({ state, awakeMs }: Turn): Clock => ({
   nowMs: awakeMs,

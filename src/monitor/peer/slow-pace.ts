@@ -9,7 +9,7 @@ import { IDLE_ROUND_MS, ROUND_MS, SLACK_MS_MAX, STARVATION } from '../../detecto
 import { minQuorum } from '../../map/mon-map/rank.ts'
 import type { MonitorState } from '../state.ts'
 import type { Turn } from '../turn.ts'
-import { updatePeers } from './state.ts'
+import { updatePeers } from './access.ts'
 
 export const hasSlowPace = ({ peers }: MonitorState): boolean => peers.hasSlowPace === true
 

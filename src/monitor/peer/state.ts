@@ -3,15 +3,13 @@ import type { Heartbeat, LinkReport } from '../../codec/type/heartbeat.ts'
 import { type Load, NO_LOAD } from '../../detector/allowance.ts'
 import { type Commits, NO_COMMITS } from '../../detector/commit.ts'
 import { type Disk, FAST_DISK } from '../../detector/disk.ts'
-import { isDown, type Link, NEW_LINK } from '../../detector/link.ts'
+import type { Link } from '../../detector/link.ts'
 import type { Probation } from '../../detector/probation.ts'
 import type { Starvation } from '../../detector/starvation.ts'
 import type { PreVoteMode } from '../../pre-vote/machine.ts'
 import type { SlowDisks } from '../../service/health/slow-disk.ts'
-import type { MonitorState } from '../state.ts'
-import type { Turn } from '../turn.ts'
 
-type PeerLink = Link<Heartbeat> & {
+export type PeerLink = Link<Heartbeat> & {
   /** Whether the peer has replied to a heartbeat as to an ordinary ping. */
   readonly isUnsupported: boolean
   readonly sentMs: number
@@ -86,31 +84,3 @@ export const NO_PEERS: PeerState = {
   suspendedMs: undefined,
   join: 'free',
 }
-
-const NO_LINK: PeerLink = { ...NEW_LINK, isUnsupported: false, sentMs: -Infinity }
-
-export const updatePeers = (turn: Turn<'peer'>, patch: Partial<PeerState>): void =>
-  turn.update({ peers: { ...turn.state.peers, ...patch } })
-
-export const linkTo = ({ peers, monmap }: MonitorState, rank: number): PeerLink =>
-  peers.links.get(monmap.ranks[rank] ?? '') ?? NO_LINK
-
-export const updateLink = (turn: Turn<'peer'>, rank: number, patch: Partial<PeerLink>): void => {
-  const { state } = turn
-  const name = state.monmap.ranks[rank]
-  if (name !== undefined)
-    updatePeers(turn, { links: new Map(state.peers.links).set(name, { ...linkTo(state, rank), ...patch }) })
-}
-
-export const peerRanks = ({ monmap, rank }: MonitorState): readonly number[] =>
-  monmap.ranks.map((_, other) => other).filter((other) => other !== rank)
-
-/** Whether the monitor `name` is silent or refuses connections. */
-export const isAway = ({ links }: PeerState, name: string): boolean => isDown(links.get(name) ?? NO_LINK)
-
-/** Whether this monitor stays out of elections, because the others have a better majority without it. */
-export const isWithdrawn = ({ peers }: MonitorState): boolean => peers.mode === 'withdrawn'
-
-/** Whether this monitor is left out because of its disk. It then only follows the quorum, and answers no probes. */
-export const isWithdrawnForDisk = (state: MonitorState): boolean =>
-  isWithdrawn(state) && state.peers.disk.status === 'withdrawn'

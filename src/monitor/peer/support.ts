@@ -7,7 +7,7 @@ import { wasCephMon } from '../release.ts'
 import { hasSlowPace } from './slow-pace.ts'
 import type { MonitorState } from '../state.ts'
 import { acceptedMoves } from './address.ts'
-import { linkTo, peerRanks } from './state.ts'
+import { linkTo, peerRanks } from './access.ts'
 
 /**
  * The program that a peer runs; `earlier` is a version of Monclave without heartbeats. What the peer has sent counts before the committed

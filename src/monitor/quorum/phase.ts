@@ -14,9 +14,7 @@ import { invariant, expectDefined } from '../../base/assert.ts'
 import { drive, machineTypes } from '../../base/drive.ts'
 import type { Turn } from '../turn.ts'
 import { PHASE_TRANSITIONS, type PhaseAction } from './transitions.ts'
-
-/** The phases have the names of Ceph's monitor states, as `mon_status` shows them. */
-export type Phase = keyof typeof PHASE_TRANSITIONS | 'synchronizing'
+import type { Phase } from './state.ts'
 
 /** The names of events and effects that bring a monitor into another phase. */
 export type PhaseEvent = PhaseAction | 'SyncStart'

@@ -36,12 +36,12 @@ import {
 } from './admission/abstention.ts'
 import { abstains } from './admission/marker.ts'
 import { isOutvoted, isRefused, refusalInfo, refuseIfDifferent } from './admission/refusal.ts'
-import { updateAdmission } from './admission/state.ts'
 import { recordStoreInfo } from './admission/store-info.ts'
 import { hasEnoughIntact } from './admission/intact.ts'
 import { isLeftOut, leadsPlan, mayCall } from '../peer/gate.ts'
 import { isInEffect, isCephMon } from '../peer/support.ts'
 import { GRADE } from '../../pre-vote/plan.ts'
+import { updateAdmission } from './admission/update.ts'
 
 /** The maximum size of `extraProbePeers`: monitors that have probed this one but are not in the monmap. */
 export const EXTRA_PROBE_PEERS_MAX = 32

@@ -10,7 +10,7 @@ import type { Turn } from '../turn.ts'
 import { recordQuorumLoss } from './lost-majority.ts'
 import { enterPhase } from './phase.ts'
 import { abstains } from './admission/marker.ts'
-import { updateAdmission } from './admission/state.ts'
+import { updateAdmission } from './admission/update.ts'
 
 export const NO_QUORUM: QuorumView = {
   ranks: [],

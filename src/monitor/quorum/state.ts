@@ -6,9 +6,12 @@ import type { MonCommand } from '../../codec/type/mon-command.ts'
 import type { MonMap } from '../../map/mon-map/mon-map.ts'
 import type { QuorumView } from '../../service/contract.ts'
 import type { OtherQuorum } from '../../service/health/split.ts'
-import type { Phase } from './phase.ts'
 import type { TimecheckState } from './timecheck-state.ts'
 import type { AdmissionState } from './admission/state.ts'
+import type { PHASE_TRANSITIONS } from './transitions.ts'
+
+/** The phases have the names of Ceph's monitor states, as `mon_status` shows them. */
+export type Phase = keyof typeof PHASE_TRANSITIONS | 'synchronizing'
 
 /** After `quorum exit` a monitor calls one last election, so that its peers notice, and ignores all later elections. */
 type Participation = 'full' | 'leaving' | 'none'

@@ -7,10 +7,10 @@ import { VOTE_WAIT_MS } from '../../detector/tuning.ts'
 import { usesFastTimeouts } from '../lease/option.ts'
 import { isLeftOut } from '../peer/gate.ts'
 import { isOverloaded } from '../peer/situation.ts'
-import { isAway, updatePeers } from '../peer/state.ts'
 import { hasSlowPace } from '../peer/slow-pace.ts'
 import type { Turn } from '../turn.ts'
 import { votersHaveEnoughIntact } from './admission/intact.ts'
+import { isAway, updatePeers } from '../peer/access.ts'
 
 /** Makes the next election wait for the vote of a monitor that is outside the quorum and may be slow. */
 export const recordLateVoter = (turn: Turn<'peer'>, rank: number): void => {

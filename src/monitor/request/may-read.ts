@@ -8,8 +8,8 @@ import type { Request, ServiceName } from '../../service/contract.ts'
 import { isConfirmed, requestConfirmation } from '../lease/confirm.ts'
 import { readClockMs, requestLeaseForRead } from '../lease/lease.ts'
 import type { Turn } from '../turn.ts'
-import type { Readable } from './state.ts'
 import { wait } from './waiter.ts'
+import type { Readable } from './waiter-table.ts'
 
 /** Returns the condition under which `request` may read a service at `version` or later. */
 export const readableFor = ({ confirmation }: Request, service: ServiceName, version = 0n): Readable => ({

@@ -12,29 +12,7 @@ import type { Request } from '../../service/contract.ts'
 import { describeRequest } from '../log/audit.ts'
 import type { Turn } from '../turn.ts'
 import { claimToShow } from '../../service/sender.ts'
-
-/** A request's entry in the op tracker. */
-export interface Op {
-  readonly description: string
-  /** The time of arrival, on the clock `steadyMs`. */
-  readonly receivedMs: number
-  /** The message's sequence number on its connection. */
-  readonly seq: bigint
-  readonly isFromMon: boolean
-  readonly source: string
-  readonly isForwarded: boolean
-}
-
-export interface DoneOp extends Op {
-  readonly doneMs: number
-}
-
-export interface OpHistory {
-  /** The slowest recent requests, in ascending order of duration. */
-  readonly longest: readonly DoneOp[]
-  /** The latest requests that reached the threshold, in order of completion. */
-  readonly slow: readonly DoneOp[]
-}
+import type { Op, DoneOp, OpHistory } from './state.ts'
 
 export const NO_OP_HISTORY: OpHistory = { longest: [], slow: [] }
 

@@ -29,9 +29,9 @@ import { applyUpdate } from './update.ts'
 import { runServiceEffects } from './service-effect.ts'
 import type { Turn } from '../turn.ts'
 import { isReadable, readableFor, waitsToRead } from './may-read.ts'
-import type { Readable } from './state.ts'
 import { mustQueue, scheduleWaiters, wait } from './waiter.ts'
 import { contextOf } from '../context.ts'
+import type { Readable } from './waiter-table.ts'
 
 const runQuery = (context: Context, service: ServiceName, request: Request): QueryResult => {
   const { command } = request

@@ -1,44 +1,32 @@
 /** The state of pending requests, which either wait on this monitor or were forwarded to the leader. */
 import type { Fifo } from '../../base/fifo.ts'
 import type { Table } from '../../base/table.ts'
-import type { Request, ServiceEffect, ServiceName } from '../../service/contract.ts'
+import type { Request, ServiceEffect } from '../../service/contract.ts'
 import type { OsdsAhead } from '../../service/health/older-osdmap.ts'
-import type { OpHistory } from './op-history.ts'
 import type { RequestTable } from './request-table.ts'
-import type { WaiterTable } from './waiter-table.ts'
+import type { JobKind, WaiterTable } from './waiter-table.ts'
 
-/** The service can be read, at this version or later. */
-export interface Readable {
-  readonly _tag: 'Readable'
-  readonly service: ServiceName
-  readonly version: bigint
-  /**
-   * The round of quorum confirmation that allows the read instead of a lease; absent or 0 when the strict lease protocol requires neither.
-   */
-  readonly confirmation?: number
+/** A request's entry in the op tracker. */
+export interface Op {
+  readonly description: string
+  /** The time of arrival, on the clock `steadyMs`. */
+  readonly receivedMs: number
+  /** The message's sequence number on its connection. */
+  readonly seq: bigint
+  readonly isFromMon: boolean
+  readonly source: string
+  readonly isForwarded: boolean
 }
 
-/** The condition that a request waits for. */
-export type Condition =
-  | { readonly _tag: 'Quorum' }
-  | Readable
-  /** Another job may start; see job.ts. */
-  | { readonly _tag: 'JobFree'; readonly of: RequestJob['of'] }
-  | { readonly _tag: 'Writeable' }
-  /** For a client's write: the leader can write, and no earlier write to this service waits for the next proposal. */
-  | { readonly _tag: 'Unblocked'; readonly service: ServiceName }
-  /** The leader can write, and a daemon's message may change this service. */
-  | { readonly _tag: 'Unlocked'; readonly service: ServiceName }
-  /** Paxos has committed more than this version, and the leader can write. */
-  | { readonly _tag: 'Committed'; readonly version: bigint }
-  /** The osdmap may change; see osds-ahead.ts. */
-  | { readonly _tag: 'OsdmapFree' }
+export interface DoneOp extends Op {
+  readonly doneMs: number
+}
 
-/** A request that waits for a condition. */
-export interface Waiter {
-  readonly until: Condition
-  readonly request: Request
-  readonly sinceMs: number
+export interface OpHistory {
+  /** The slowest recent requests, in ascending order of duration. */
+  readonly longest: readonly DoneOp[]
+  /** The latest requests that reached the threshold, in order of completion. */
+  readonly slow: readonly DoneOp[]
 }
 
 /** A request that a peon sent to the leader and whose reply it will route back. */
@@ -67,7 +55,7 @@ interface RouteBack {
 
 /** A job that computes the reply to its requests, or that loads the input for the update of one request. */
 export interface RequestJob {
-  readonly of: 'output' | 'input'
+  readonly of: JobKind
   readonly key: string | undefined
   readonly requests: Fifo<Request>
 }

@@ -4,9 +4,44 @@
  */
 import { withEntry, withoutEntry } from '../../base/ordered.ts'
 import { Table } from '../../base/table.ts'
-import type { Request } from '../../service/contract.ts'
+import type { Request, ServiceName } from '../../service/contract.ts'
 import { type LimitOption, RequestTable } from './request-table.ts'
-import type { Condition, Waiter } from './state.ts'
+
+/** The service can be read, at this version or later. */
+export interface Readable {
+  readonly _tag: 'Readable'
+  readonly service: ServiceName
+  readonly version: bigint
+  /**
+   * The round of quorum confirmation that allows the read instead of a lease; absent or 0 when the strict lease protocol requires neither.
+   */
+  readonly confirmation?: number
+}
+
+export type JobKind = 'output' | 'input'
+
+/** The condition that a request waits for. */
+export type Condition =
+  | { readonly _tag: 'Quorum' }
+  | Readable
+  /** Another job may start; see job.ts. */
+  | { readonly _tag: 'JobFree'; readonly of: JobKind }
+  | { readonly _tag: 'Writeable' }
+  /** For a client's write: the leader can write, and no earlier write to this service waits for the next proposal. */
+  | { readonly _tag: 'Unblocked'; readonly service: ServiceName }
+  /** The leader can write, and a daemon's message may change this service. */
+  | { readonly _tag: 'Unlocked'; readonly service: ServiceName }
+  /** Paxos has committed more than this version, and the leader can write. */
+  | { readonly _tag: 'Committed'; readonly version: bigint }
+  /** The osdmap may change; see osds-ahead.ts. */
+  | { readonly _tag: 'OsdmapFree' }
+
+/** A request that waits for a condition. */
+export interface Waiter {
+  readonly until: Condition
+  readonly request: Request
+  readonly sinceMs: number
+}
 
 /** The conditions of a group's requests, by their positions in the table. */
 type Group = Table<number, Condition>

@@ -5,8 +5,8 @@ import { osdmapBlockReason } from '../osds-ahead.ts'
 import type { Turn } from '../turn.ts'
 import { mayStartJob } from './job.ts'
 import { isReadable } from './may-read.ts'
-import type { Condition } from './state.ts'
 import { scheduleWaiters } from './waiter.ts'
+import type { Condition } from './waiter-table.ts'
 
 /**
  * The leader proposes after this many requests in a row, or after this time, even if more are waiting, because a value is applied in one

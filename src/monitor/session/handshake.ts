@@ -15,7 +15,6 @@ import { withCommittedMax } from '../../auth/global-id.ts'
 import type { EntityAddr } from '../../codec/type/entity-addr.ts'
 import { ENTITY_TYPE } from '../../codec/type/entity-name.ts'
 import { authOptions } from '../../service/auth/auth-options.ts'
-import { isWithdrawnForDisk } from '../peer/state.ts'
 import { WITHDRAWN_REASON } from '../peer/client.ts'
 import type { MonitorEvent } from '../event.ts'
 import { isMoving } from '../quorum/move.ts'
@@ -25,6 +24,7 @@ import { wallClockOf } from '../quorum/majority-time.ts'
 import { ticketTimeMs } from '../../service/auth/key-time.ts'
 import { HANDSHAKE_DELAY_MS } from '../../detector/tuning.ts'
 import { whyClientsMove } from '../peer/client.ts'
+import { isWithdrawnForDisk } from '../peer/access.ts'
 
 const AUTH_ATTEMPTS_MAX = 4096
 

@@ -10,16 +10,13 @@ import { SERVICE_ORDER } from '../../service/contract.ts'
 import { healthDetailText } from '../../service/health/status.ts'
 import { healthOf } from '../../service/health/gather.ts'
 import { type Changes, hasChangedKey } from '../../store/changes.ts'
-import type { SessionState } from './state.ts'
+import type { SessionState, DigestHealth } from './state.ts'
 import { monStatusJson } from '../status/mon-status.ts'
 import { storeSubscriptions } from './subscribers.ts'
 import type { Turn } from '../turn.ts'
 import { contextOf } from '../context.ts'
 
 export const MGR_DIGEST = 'mgrdigest'
-
-/** The stored health checks of each service when the last digest was sent. */
-export type DigestHealth = readonly (Buffer | undefined)[]
 
 const subscribersOf = ({ state }: Turn): readonly (readonly [number, SessionState])[] =>
   [...(state.subscribers.mgr?.keys() ?? [])].flatMap((connection) => {

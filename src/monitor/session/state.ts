@@ -6,9 +6,23 @@ import type { UsedKeys } from '../../auth/used-key.ts'
 import type { Table } from '../../base/table.ts'
 import type { EntityAddrvec } from '../../codec/type/entity-addr.ts'
 import type { FeatureMap } from '../../codec/type/feature-map.ts'
-import type { Session, Subscription } from '../../service/contract.ts'
-import type { DigestHealth } from './mgr-digest.ts'
-import type { Subscribers, SubscriberBacklog } from './subscribers.ts'
+import type { Session, Subscription, ServiceName } from '../../service/contract.ts'
+
+/** For each service, the sessions that have any subscription to it. */
+export type Subscribers = { readonly [N in ServiceName]?: Table<number, true> }
+
+/** The subscribers that have not been sent all committed versions yet. */
+export interface SubscriberBacklog {
+  /** The sessions that are affected by a commit and have not been checked yet, and the session id at which checking continues. */
+  readonly to: Subscribers
+  readonly next: number
+  /** By session, the subscriptions that are more than one chunk behind; and the next session to get a chunk. */
+  readonly behind: Table<number, ReadonlySet<string>>
+  readonly nextBehind: number
+}
+
+/** The stored health checks of each service when the last digest was sent. */
+export type DigestHealth = readonly (Buffer | undefined)[]
 
 /** A client's or daemon's session, or a peer monitor's. */
 export interface SessionState extends Session {

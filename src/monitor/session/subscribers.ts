@@ -5,7 +5,7 @@
 import { Table } from '../../base/table.ts'
 import { type RequiredCap, SERVICE_ORDER, type ServiceName } from '../../service/contract.ts'
 import { SERVICES } from '../../service/registry.ts'
-import type { SessionState } from './state.ts'
+import type { SessionState, SubscriberBacklog } from './state.ts'
 import type { Turn } from '../turn.ts'
 
 /** A subscription as its service declares it. */
@@ -27,19 +27,6 @@ const PREFIX_RULES = SUBSCRIPTION_RULES.filter(({ name }) => /[:.]$/.test(name))
 /** Returns the rule for the subscription `what`, or undefined if no service declares it. */
 export const ruleOf = (what: string): SubscriptionRule | undefined =>
   RULES_BY_NAME.get(what) ?? PREFIX_RULES.find(({ name }) => what.startsWith(name))
-
-/** For each service, the sessions that have any subscription to it. */
-export type Subscribers = { readonly [N in ServiceName]?: Table<number, true> }
-
-/** The subscribers that have not been sent all committed versions yet. */
-export interface SubscriberBacklog {
-  /** The sessions that are affected by a commit and have not been checked yet, and the session id at which checking continues. */
-  readonly to: Subscribers
-  readonly next: number
-  /** By session, the subscriptions that are more than one chunk behind; and the next session to get a chunk. */
-  readonly behind: Table<number, ReadonlySet<string>>
-  readonly nextBehind: number
-}
 
 export const NOTHING_UNSENT: SubscriberBacklog = { to: {}, next: 0, behind: Table.empty(), nextBehind: 0 }
 

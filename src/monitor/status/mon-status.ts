@@ -14,12 +14,12 @@ import { requiredMonFeatures } from '../../map/mon-map/edit.ts'
 import { monMapJson } from '../../map/mon-map/print.ts'
 import { releaseOf } from '../context.ts'
 import type { MonitorState } from '../state.ts'
-import { isWithdrawn } from '../peer/state.ts'
 import { linkFaultsOf } from '../peer/faults.ts'
 import { whyPreVoteIsOff } from '../peer/support.ts'
 import { describeLinkFaults } from '../../service/health/link.ts'
 import { isWorthReporting } from '../../service/health/copy.ts'
 import { copiesOf } from '../peer/copy.ts'
+import { isWithdrawn } from '../peer/access.ts'
 
 /** Whole seconds since the quorum formed. */
 export const quorumAgeSeconds = (state: MonitorState, steadyMs: number): number =>

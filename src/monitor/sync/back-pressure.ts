@@ -17,7 +17,7 @@ import type { Turn } from '../turn.ts'
 import type { SyncState } from './state.ts'
 import { isLeftOut } from '../peer/gate.ts'
 import { isEnabled, isOnProbationAnywhere } from '../peer/support.ts'
-import { linkTo } from '../peer/state.ts'
+import { linkTo } from '../peer/access.ts'
 
 /** The bounds of the pause between proposals. The maximum is Ceph's default paxos_propose_interval. */
 const PAUSE_MS = { min: 10, max: 1000 }

@@ -26,7 +26,6 @@ import { PAXOS_PREFIX } from '../../paxos/state.ts'
 import { gradeOf } from '../../pre-vote/plan.ts'
 import { acceptedVersionOf } from '../peer/copy.ts'
 import { otherQuorumOf } from '../peer/gate.ts'
-import { isWithdrawn, linkTo, peerRanks } from '../peer/state.ts'
 import { reportsOf } from '../peer/support.ts'
 import { abstains } from '../quorum/admission/marker.ts'
 import { recordEndOfFollowing } from '../quorum/lost-majority.ts'
@@ -38,6 +37,7 @@ import { saveMonmapOp } from './drop.ts'
 import { syncMessage } from './message.ts'
 import { recentChunkOps } from './requester.ts'
 import type { Follower } from './state.ts'
+import { isWithdrawn, linkTo, peerRanks } from '../peer/access.ts'
 
 const setFollower = (turn: Turn<'sync'>, follower: Follower | undefined): void =>
   turn.update({ sync: { ...turn.state.sync, follower } })

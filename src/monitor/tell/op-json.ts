@@ -6,7 +6,7 @@
 import { type Instant, timeOfDayMs } from '../steady-clock.ts'
 import { type JsonNumber, type JsonRecord, jsonFloat } from '../../base/json.ts'
 import { printUtime, utimeOfMs } from '../../codec/type/utime.ts'
-import type { DoneOp, Op } from '../request/op-history.ts'
+import type { DoneOp, Op } from '../request/state.ts'
 
 const secondsJson = (ms: number): JsonNumber => jsonFloat(ms / 1000)
 

@@ -8,10 +8,10 @@ import { mapItems, type Work } from '../../base/work.ts'
 import type { Request } from '../../service/contract.ts'
 import { MESSAGE_RULES } from '../../service/message-access.ts'
 import { toTrackedOp } from '../request/op-history.ts'
-import type { Condition } from '../request/state.ts'
 import { requestsInProgress } from '../request/in-progress.ts'
 import type { MonitorState } from '../state.ts'
 import { opJson } from './op-json.ts'
+import type { Condition } from '../request/waiter-table.ts'
 
 interface WaitingOp {
   readonly request: Request

@@ -5,9 +5,10 @@ import { isRecent } from '../../../service/health/history.ts'
 import type { Turn } from '../../turn.ts'
 import { describeAbstention } from './marker.ts'
 import { isOutvoted } from './refusal.ts'
-import { type Blocked, updateAdmission } from './state.ts'
+import type { Blocked } from './state.ts'
 import { infoOf } from './store-info.ts'
 import { abstentionOfMember, hasEnoughIntact } from './intact.ts'
+import { updateAdmission } from './update.ts'
 
 const printNames = (names: readonly string[]): string => names.map((name) => `mon.${name}`).join(', ')
 

@@ -23,9 +23,9 @@ import { sendToAddrs, sendToRank } from '../peer.ts'
 import { decodePeerMonmap, isNewerMonmap, versionOfSender } from '../peer-monmap.ts'
 import { probeMessage } from '../probe.ts'
 import { compareHistories, readCommittedHistory } from './history.ts'
-import { updateAdmission } from './state.ts'
 import { storeInfoOf } from './store-info.ts'
-import { isAway } from '../../peer/state.ts'
+import { isAway } from '../../peer/access.ts'
+import { updateAdmission } from './update.ts'
 
 /** When more peers are refused, the one that has been silent for the longest time is forgotten. */
 export const REFUSED_PEERS_MAX = 32

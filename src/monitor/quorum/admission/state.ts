@@ -1,7 +1,6 @@
 /** What this monitor knows about the stores of its peers, which decides whom it admits to a quorum. */
 import type { StoreInfo } from '../../../codec/type/store-info.ts'
 import type { RefusedPeers } from '../../../service/health/history.ts'
-import type { Turn } from '../../turn.ts'
 
 interface PeerStore {
   /** Undefined for a peer that reports nothing. Its store is presumed to be intact. */
@@ -39,6 +38,3 @@ export const INITIAL_ADMISSION: AdmissionState = {
   isAbstainingMember: false,
   blocked: undefined,
 }
-
-export const updateAdmission = (turn: Turn<'quorum'>, patch: Partial<AdmissionState>): void =>
-  turn.update({ admission: { ...turn.state.admission, ...patch } })

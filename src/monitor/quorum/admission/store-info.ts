@@ -7,7 +7,7 @@ import { rankOfConnection } from '../peer.ts'
 import { minIntactAfterGrowth } from './growth.ts'
 import { NO_HISTORY, readHistory } from './history.ts'
 import { abstentionOf } from './marker.ts'
-import { updateAdmission } from './state.ts'
+import { updateAdmission } from './update.ts'
 
 export const storeInfoOf = (state: MonitorState): StoreInfo => {
   const { store, paxos, quorum, sync, phase, areServicesActive } = state

@@ -9,9 +9,10 @@
 import { RELEASE } from '../../../codec/type/release.ts'
 import type { Command, CommandReply } from '../../../service/contract.ts'
 import { done, prettyOutput } from '../../../service/reply.ts'
-import { type DoneOp, durationMsOf, recentOps } from '../../request/op-history.ts'
+import { durationMsOf, recentOps } from '../../request/op-history.ts'
 import { doneOpJson } from '../op-json.ts'
 import { tellCommand, type TellTurn } from '../tell-command.ts'
+import type { DoneOp } from '../../request/state.ts'
 
 type Order = (a: DoneOp, b: DoneOp) => number
 

@@ -1,8 +1,8 @@
 /** Monitors whose disks take seconds for a sync, or hang. */
 import assert from 'node:assert/strict'
-import { isWithdrawn } from '../../../../src/monitor/peer/state.ts'
 import type { SimulatedQuorum } from '../../../../tools/harness/simulated/simulated-quorum.ts'
 import { electionsDuring, isWhole, newQuorum, settled, writes } from './load.ts'
+import { isWithdrawn } from '../../../../src/monitor/peer/access.ts'
 
 const health = (quorum: SimulatedQuorum): string => quorum.ask(1, { prefix: 'health', detail: 'detail' }).data
 const members = (quorum: SimulatedQuorum): readonly number[] => quorum.mon(1).state.quorum.ranks

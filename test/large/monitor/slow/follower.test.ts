@@ -1,7 +1,6 @@
 /** A monitor that is left out stays a copy, and is taken in when it is needed. */
 import assert from 'node:assert/strict'
 import { factRows, recoveryRefusal } from '../../../../src/backup/recover/verdict.ts'
-import { isWithdrawn } from '../../../../src/monitor/peer/state.ts'
 import { abstains } from '../../../../src/monitor/quorum/admission/marker.ts'
 import { readQuorumLoss } from '../../../../src/monitor/quorum/lost-majority.ts'
 import { monStatusJson } from '../../../../src/monitor/status/mon-status.ts'
@@ -13,6 +12,7 @@ import { recreated } from '../../../../tools/harness/simulated/store-fault.ts'
 import { assertStays, cut, describeQuorum, health } from '../link/scenario.ts'
 import { commandMs, isWhole, newQuorum, settled, writes } from './load.ts'
 import { instantOf } from '../../../../src/monitor/steady-clock.ts'
+import { isWithdrawn } from '../../../../src/monitor/peer/access.ts'
 
 const SHORT_LOG = { paxos_min: '10', paxos_trim_min: '5' }
 const TINY_CHUNKS = { ...SHORT_LOG, mon_sync_max_payload_keys: '1' }

@@ -2,6 +2,8 @@
 import assert from 'node:assert/strict'
 import { readdirSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
+import * as E from 'fp-ts/lib/Either.js'
+import { queryAdminSocket } from '../../src/admin/client.ts'
 import { RealDeployment } from '../../tools/differential/deployment.ts'
 import { compareProcedures, runProcedures } from '../../tools/differential/procedures.ts'
 import { Operator } from '../../tools/harness/procedures.ts'
@@ -34,6 +36,15 @@ describe("operators' procedures", function () {
         const abstains = (): boolean =>
           readFileSync(join(site.directory, 'mon.a.log'), 'utf8').includes('its file is missing')
         assert.ok(await site.waitFor(() => Promise.resolve(abstains())))
+        const isBlocked = async (): Promise<boolean> => {
+          const reply = await queryAdminSocket(join(site.directory, 'mon.a.asok'), {
+            prefix: 'mon_status',
+            format: 'json',
+          })()
+          return E.isRight(reply) && reply.right.includes('"abstaining":["a"]')
+        }
+        assert.ok(await site.waitFor(isBlocked))
+        assert.deepEqual((await site.viewOf('a'))?.quorum, [])
       } finally {
         await site.end(false)
       }

@@ -9,7 +9,7 @@ import type { FeatureMap } from '../../codec/type/feature-map.ts'
 import type { Session, Subscription, ServiceName } from '../../service/contract.ts'
 
 /** For each service, the sessions that have any subscription to it. */
-export type Subscribers = { readonly [N in ServiceName]?: Table<number, true> }
+type Subscribers = { readonly [N in ServiceName]?: Table<number, true> }
 
 /** The subscribers that have not been sent all committed versions yet. */
 export interface SubscriberBacklog {

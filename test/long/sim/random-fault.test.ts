@@ -4,6 +4,7 @@
  * new seeds.
  */
 import assert from 'node:assert/strict'
+import { nightlyIf } from '../../../tools/harness/nightly.ts'
 import type { Point } from '../../../tools/sim/coverage.ts'
 import { runWithFaults } from '../../../tools/sim/fault-run.ts'
 import { WORLD_KINDS, type WorldKind, worldOf } from '../../../tools/sim/world.ts'
@@ -69,7 +70,7 @@ for (const kind of WORLD_KINDS)
     const bySeed = new Map<number, readonly string[]>()
 
     for (const seed of seeds)
-      it(`satisfy every invariant with seed ${seed} of ${count}`, async () =>
+      it(`satisfy every invariant with seed ${seed} of ${count}${nightlyIf(seed > 2)}`, async () =>
         void bySeed.set(seed, await reachedIn(kind, seed)))
 
     if (reaches.length > 0)

@@ -7,16 +7,17 @@ import * as E from 'fp-ts/lib/Either.js'
 import { tla2toolsJar } from '../../../conformance/tlc/fetch-tla2tools.ts'
 import { SPEC } from '../../../conformance/tlc/manifest.ts'
 import { runTlc } from '../../../conformance/tlc/tlc.ts'
+import { tlaRecord, tlaTuple } from '../../../conformance/trace/tla.ts'
 
 const MODULE = 'TraceMonEffects'
 const LIFE = '../traces/life'
 
 const toTla = (json: unknown): string => {
-  if (Array.isArray(json)) return `<<${json.map(toTla).join(',\n')}>>`
+  if (Array.isArray(json)) return tlaTuple(json.map(toTla))
   if (typeof json === 'boolean') return String(json).toUpperCase()
   if (typeof json !== 'object' || json === null) return JSON.stringify(json)
-  const fields = Object.entries(json).map(([name, value]) => `${name} |-> ${toTla(value)}`)
-  return fields.length === 0 ? '<<>>' : `[${fields.join(', ')}]`
+  const fields = Object.entries(json).map(([name, value]) => [name, toTla(value)] as const)
+  return fields.length === 0 ? tlaTuple([]) : tlaRecord(Object.fromEntries(fields))
 }
 
 const linesOf = (path: string): readonly unknown[] =>

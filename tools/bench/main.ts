@@ -9,6 +9,8 @@
  * `--only` measures only one of them, `--rows` only rows whose title matches (`--rows
  * writes`). N is the duration of each load in seconds, 5 by default. A complete run writes its tables for `make pages`.
  *
+ * The table of memory (`--rows memory`) is measured once and as a whole, and written for `make pages` by itself.
+ *
  * If `etcd` is in PATH, a further table compares writes and fail-over with it.
  *
  * The table of lasting faults (`--rows lasting`, or `--rows 'lasting.*five'`) needs root, iproute2, nftables and strace. Each case runs
@@ -33,11 +35,11 @@ import { FAILOVER_ROWS, measureFailover } from './failover.ts'
 import { leaveFigures, type Table } from './figures.ts'
 import { printLastingFaults } from './lasting/table.ts'
 import { load, rateText } from './load.ts'
+import { MEMORY_ROWS } from './memory.ts'
 import {
   type Cell,
   cpuMsOf,
   IMPLEMENTATIONS,
-  memoryRow,
   printComparison,
   printTable,
   type Row,
@@ -147,16 +149,6 @@ const idleRow: Row = {
   },
 }
 
-const privateRow = memoryRow('private memory at rest after the load, each', '<= 2 x', 'RssAnon')
-
-/** A monitor releases memory at most once a minute, and only after it has been idle for a while. */
-const RELEASED_S = 80
-
-const restRow: Row = {
-  ...privateRow,
-  measure: (cluster) => sleep(RELEASED_S * 1000).then(() => privateRow.measure(cluster)),
-}
-
 interface Part {
   readonly heading: string
   readonly monitors: number
@@ -181,9 +173,6 @@ const PARTS: readonly Part[] = [
       rateRow('writes', 'write', 128, '>= 15 x'),
       rateRow('pool creations', 'pool', 1),
       rateRow('pool creations', 'pool', 16),
-      memoryRow('memory after the load, each', '<= 1 x'),
-      memoryRow('private memory after the load, each', '<= 1.5 x', 'RssAnon'),
-      restRow,
     ]),
   },
   {
@@ -214,7 +203,7 @@ const SETTINGS = ['mon max pg per osd = 100000', 'mon max pools = 100000']
 const measure = async (
   implementation: Implementation,
   port: number,
-  { monitors, settings = [] }: Part,
+  { monitors, settings = [] }: Pick<Part, 'monitors' | 'settings'>,
   rows: readonly Row[],
 ): Promise<readonly Cell[]> => {
   const cluster = makeQuorum(port, Array<Implementation>(monitors).fill(implementation), [
@@ -250,6 +239,16 @@ for (const part of PARTS) {
   const from = part === PARTS.find(({ monitors }) => monitors === part.monitors) ? 0 : 1
   const cells = new Map([...measured].map(([name, all]) => [name, all.slice(from)]))
   tables.push(printComparison(part.heading, rows.slice(from), cells))
+}
+
+if (chosen.length > 0 && new RegExp(options.rows).test('memory')) {
+  const measured = new Map<Implementation, readonly Cell[]>()
+  for (const name of chosen) {
+    const port = FIRST_PORT + 10 * IMPLEMENTATIONS.indexOf(name)
+    measured.set(name, (await measure(name, port, { monitors: 3 }, [startRow, ...MEMORY_ROWS])).slice(1))
+  }
+  const table = printComparison('memory of the leader and two peons', MEMORY_ROWS, measured)
+  if (options.only === undefined) leaveFigures('memory', [table])
 }
 
 if (chosen.length > 0 && new RegExp(options.rows).test('counts'))

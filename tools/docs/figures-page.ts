@@ -30,12 +30,19 @@ export const BENCHMARKS: readonly Benchmark[] = [
       'timeouts. They get the same number of clients, which use gRPC from Node.js and retry after 0.1 s during faults. etcd commits with ' +
       "a majority, and monitors with their whole quorum. Only the monitors' clients authenticate, and only the monitors' pauses in " +
       'writes include the time in which the failed member rejoins. Each fault is measured once, on a new quorum, and lasts a few ' +
-      'seconds or until writes resume. Most loads run for a fixed time, so the faster program has done more work when its memory is ' +
-      'measured. In the table of operations, "epoch" is a command that creates an osdmap epoch. ' +
+      'seconds or until writes resume. In the table of operations, "epoch" is a command that creates an osdmap epoch. ' +
       "In some runs Ceph's start or pause is longer by 5 s, the length of its `mon_election_timeout`. " +
       "**The lead in pool creations is mostly Ceph's `paxos_propose_interval` of one second.** The second table has that option and " +
       '`paxos_min_wait` at 1 ms.',
     plot: 'figures.svg',
+  },
+  {
+    name: 'memory',
+    title: 'Memory',
+    command: 'make bench ARGS="--rows memory"',
+    about:
+      'Both quorums are new, and get the same number of small writes from 100 clients, as fast as they accept them. Private memory ' +
+      "is `RssAnon`. Resident memory also counts the program's files, which the monitors of one machine share.",
   },
   {
     name: 'lasting',
@@ -142,7 +149,8 @@ const joined = (tables: readonly Table[]): Table => {
   ]
 }
 
-export const figuresChart = (): string => withFullLabels(ratioChart(figuresOf('quorum').tables))
+export const figuresChart = (): string =>
+  withFullLabels(ratioChart([...figuresOf('quorum').tables, ...figuresOf('memory').tables]))
 
 /** The plot shows these. */
 const EARLIER_PERIODS = /minutes \d+ to (?:15|30|45)$/
@@ -181,9 +189,9 @@ const SHOWN: readonly (readonly [heading: string, title: string, words: string])
     "the leader's memory after an hour under load",
   ],
   [
-    'a quorum of 3',
-    'private memory after the load, each',
-    "the leader's memory after a short burst of writes",
+    'memory of the leader and two peons',
+    'private memory after 5,000 writes',
+    "the leader's memory after its first 5,000 writes",
   ],
 ]
 
@@ -192,9 +200,9 @@ const firstFigure = (cell: string): string =>
   cell.replace(/^(\d+), \d+, \d+(?: MiB)?$/, '$1 MiB').replace(/, p50.*/, '')
 
 export const figureLines = (): string => {
-  const [figures, soak] = [figuresOf('quorum'), figuresOf('soak')]
+  const tables = BENCHMARKS.flatMap(({ name }) => figuresOf(name).tables)
   const rowOf = (heading: string, title: string): readonly string[] => {
-    const rows = [...figures.tables, ...soak.tables].find(([head]) => head?.[0] === heading)
+    const rows = tables.find(([head]) => head?.[0] === heading)
     return expectDefined(
       rows?.find(([first]) => first === title),
       `a row '${title}' of '${heading}'`,

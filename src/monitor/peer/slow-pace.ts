@@ -7,6 +7,7 @@
 import { isStarved } from '../../detector/starvation.ts'
 import { IDLE_ROUND_MS, ROUND_MS, SLACK_MS_MAX, STARVATION } from '../../detector/tuning.ts'
 import { minQuorum } from '../../map/mon-map/rank.ts'
+import type { PaxosTimer } from '../../paxos/event.ts'
 import type { MonitorState } from '../state.ts'
 import type { Turn } from '../turn.ts'
 import { updatePeers } from './access.ts'
@@ -19,11 +20,16 @@ export const activeRoundMs = (state: MonitorState): number => (hasSlowPace(state
 /** How many times longer than usual probes, elections, pings and reconnections wait. */
 export const waitFactorOf = (state: MonitorState): number => (hasSlowPace(state) ? STARVATION.waitFactor : 1)
 
-/** Like `waitFactorOf`, for the timeouts of Paxos in a new term. Ceph's lease protocol keeps its own, because they end stale reads. */
-export const paxosWaitFactorOf = ({ state, steadyMs }: Turn): number =>
-  state.lease.rule !== 'ceph' && steadyMs - state.quorum.sinceMs < STARVATION.newTermMs
-    ? waitFactorOf(state)
-    : 1
+/**
+ * Starts a timer of probing, the election or Paxos, and lengthens it at the slow pace. The timeouts of Paxos grow only in a new term, and
+ * never under Ceph's lease protocol, where they end stale reads. The renewal of a lease is no timeout, and keeps its interval.
+ */
+export const startPacedTimer = (turn: Turn, timer: 'probe' | 'election' | PaxosTimer, ms: number): void => {
+  const { state, steadyMs } = turn
+  const mayPaxosWait = state.lease.rule !== 'ceph' && steadyMs - state.quorum.sinceMs < STARVATION.newTermMs
+  const mayWait = timer === 'probe' || timer === 'election' || (mayPaxosWait && timer !== 'leaseRenew')
+  turn.emit({ _tag: 'StartTimer', timer, ms: mayWait ? waitFactorOf(state) * ms : ms })
+}
 
 /** Whether the monitor `name` seems to run. Its link may be down only because this monitor is too slow for an echo. */
 const seemsToRun = ({ state: { peers }, awakeMs }: Turn, name: string): boolean => {
@@ -45,7 +51,7 @@ export const reviewPace = (turn: Turn<'peer'>): void => {
   turn.log(
     0,
     isSlow
-      ? `too little CPU time for mon.${starved.join()}: failures are now detected by Ceph's timeouts`
+      ? `too little CPU time for mon.${starved.join()}: failover now waits for up to ${STARVATION.waitFactor} times Ceph's timeouts`
       : 'a majority has enough CPU time again',
   )
 }

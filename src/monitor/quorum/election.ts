@@ -29,7 +29,7 @@ import { currentScores, sharedScores, barredMetadata } from './peer-scores.ts'
 import { enterPhase } from './phase.ts'
 import { leaveQuorum, loseElection, winElection } from './quorum.ts'
 import { traceElection } from '../log/trace.ts'
-import { waitFactorOf } from '../peer/slow-pace.ts'
+import { startPacedTimer } from '../peer/slow-pace.ts'
 import type { Turn } from '../turn.ts'
 import { reportIfBlocked } from './admission/blocked.ts'
 import { abstains } from './admission/marker.ts'
@@ -124,7 +124,7 @@ const runEffect = (turn: Turn<'quorum'>, effect: ElectionEffect): void => {
     case 'StartElectionTimer': {
       // A voter waits a second longer than its candidate does.
       const ms = options.ms('mon_election_timeout') + (effect.kind === 'deferred' ? DEFER_EXTRA_MS : 0)
-      turn.emit({ _tag: 'StartTimer', timer: 'election', ms: waitFactorOf(turn.state) * ms })
+      startPacedTimer(turn, 'election', ms)
       return
     }
     case 'StopElectionTimer':

@@ -3,7 +3,7 @@ import { getHeapStatistics } from 'node:v8'
 import * as E from 'fp-ts/lib/Either.js'
 import { describeStoreError } from '../store/kv.ts'
 import type { UnstampedEvent } from './event-queue.ts'
-import { CHECK_INTERVAL_MS, exitReason, MemoryPolicy, type MemorySample } from './memory-policy.ts'
+import { CHECK_INTERVAL_MS, exitReason, loadOf, MemoryPolicy, type MemorySample } from './memory-policy.ts'
 import { cgroupLimitBytes } from './os/cgroup-limit.ts'
 import { privateBytes, startCollection, trimAllocator } from './os/process-memory.ts'
 import type { MonitorSetup } from './setup.ts'
@@ -16,12 +16,6 @@ const CGROUP_CHECKS = 10
  * generation.
  */
 const HEAP_USABLE = 0.75
-
-/**
- * Above this utilization of the event loop, or this lateness of a check, a monitor is busy however little CPU time it has used. It may get
- * no more, and the collections of an idle monitor would then stop it for many seconds.
- */
-const BUSY = { utilization: 0.25, lateMs: 200 }
 
 const heapUse = (): Pick<MemorySample, 'heapBytes' | 'heapLimitBytes'> => {
   const heap = getHeapStatistics()
@@ -57,10 +51,8 @@ export const watchMemory = (
     if (checks++ % CGROUP_CHECKS === 0) cgroupBytes = limitOrInfinity(cgroupLimitBytes())
     const [beforeMs, { shortage }] = [usedMs, policy]
     usedMs = cpuTimeMs()
-    const { utilization, idle, active } = performance.eventLoopUtilization(loop)
+    const load = loadOf(usedMs - beforeMs, performance.eventLoopUtilization(loop))
     loop = performance.eventLoopUtilization()
-    const isBusy = utilization > BUSY.utilization || idle + active > CHECK_INTERVAL_MS + BUSY.lateMs
-    const load = isBusy ? 1 : (usedMs - beforeMs) / CHECK_INTERVAL_MS
     const sample = { bytes: privateBytes(), load, optionBytes, cgroupBytes, ...heapUse() }
     for (const action of policy.check(sample))
       if (action === 'Exit') exit(exitReason(sample))

@@ -16,6 +16,7 @@ import { Messenger } from '../../../src/net/messenger.ts'
 import type { MessengerOptions, NetLimits } from '../../../src/net/net-context.ts'
 import { ALLOW_ALL } from '../../../src/auth/cap/mon-cap.ts'
 import type { Throttle } from '../../../src/net/throttle.ts'
+import { NODE_SCHEDULER, type Scheduler } from '../../../src/net/system.ts'
 
 export type Mode = 'crc' | 'secure'
 
@@ -79,6 +80,7 @@ export interface TestPeerOptions {
   readonly mode?: Mode
   readonly addrs?: EntityAddrvec
   readonly limits?: Partial<NetLimits>
+  readonly scheduler?: Partial<Scheduler>
   /** The time of day. */
   readonly now?: () => number
   readonly mustWait?: (connection: ConnectionId) => boolean
@@ -115,6 +117,7 @@ export const testPeer = (options: TestPeerOptions): TestPeer => {
     ...options.features,
     clock: { awakeMs: () => performance.now(), now: options.now ?? Date.now },
     random: { bytes: randomBytes },
+    scheduler: { ...NODE_SCHEDULER, ...options.scheduler },
     log: { debug: note, info: note, warn: note },
     authClientFor: options.authClientFor ?? (() => testAuthClient(mode)),
     ...(options.limits === undefined ? {} : { limits: options.limits }),

@@ -1,5 +1,10 @@
 import assert from 'node:assert/strict'
-import { type MemoryAction, MemoryPolicy, type MemorySample } from '../../../src/node/memory-policy.ts'
+import {
+  loadOf,
+  type MemoryAction,
+  MemoryPolicy,
+  type MemorySample,
+} from '../../../src/node/memory-policy.ts'
 
 const BUSY: MemorySample = {
   bytes: 100,
@@ -26,6 +31,14 @@ describe('the memory policy', () => {
     assert.equal(count('DropCaches', 1000, { load: 0 }), 1)
     assert.equal(count('DropCaches', 1000, { load: 0, bytes: 120 }), 0)
     assert.equal(count('DropCaches', 1000, { load: 0, bytes: 130 }), 1)
+  })
+
+  it('does not take a monitor for idle that uses little CPU time because it gets no more', () => {
+    const collections = (idle: number, active: number): number =>
+      count('Collect', 100, { load: loadOf(15, { idle, active }) })
+    assert.equal(collections(749, 251), 0, 'its event loop is busy')
+    assert.equal(collections(1186, 15), 0, 'its check is late')
+    assert.equal(collections(900, 300), 3)
   })
 
   it('reports no shortage if releasing memory helps', () => {

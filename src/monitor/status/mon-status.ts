@@ -19,7 +19,8 @@ import { whyPreVoteIsOff } from '../peer/support.ts'
 import { describeLinkFaults } from '../../service/health/link.ts'
 import { isWorthReporting } from '../../service/health/copy.ts'
 import { copiesOf } from '../peer/copy.ts'
-import { isWithdrawn } from '../peer/access.ts'
+import { describeDisk } from '../../service/health/slow-disk.ts'
+import { isWithdrawn, isWithdrawnForDisk } from '../peer/access.ts'
 
 /** Whole seconds since the quorum formed. */
 export const quorumAgeSeconds = (state: MonitorState, steadyMs: number): number =>
@@ -71,7 +72,7 @@ export const monStatusJson = (state: MonitorState, at: Instant): JsonRecord => (
   ...syncJson(state),
   ...(state.admission.blocked && { quorum_blocked: { ...state.admission.blocked } }),
   ...(state.quorum.ranks.length > 0 && state.admission.isAbstainingMember && { catching_up: true }),
-  ...(isWithdrawn(state) && { left_out: describeLinkFaults(linkFaultsOf(state)) }),
+  ...(isWithdrawn(state) && { left_out: whyLeftOut(state) }),
   ...followersJson(state, at),
   ...preVoteJson(state),
   ...commitDelaysJson(state),
@@ -79,6 +80,11 @@ export const monStatusJson = (state: MonitorState, at: Instant): JsonRecord => (
   feature_map: featureMapJson(state.features, releaseOf(state)),
   stretch_mode: state.monmap.stretchModeEnabled,
 })
+
+const whyLeftOut = (state: MonitorState): readonly string[] => [
+  ...(isWithdrawnForDisk(state) ? [`mon.${state.config.name} ${describeDisk('withdrawn')}`] : []),
+  ...describeLinkFaults(linkFaultsOf(state)),
+]
 
 /** The monitors outside the quorum that follow it or lack a complete store, which may include this one. */
 const followersJson = (state: MonitorState, { steadyMs }: Instant): JsonRecord => {

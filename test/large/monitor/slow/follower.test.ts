@@ -55,8 +55,9 @@ describe('a monitor that is left out', () => {
       assert.equal(fullSyncs(quorum), 0)
       assert.match(health(quorum, 1), /MON_DISK_SLOW.*\n.*\n.*mon.c follows the quorum, and is at most 5 s/)
       for (const mon of quorum.mons) {
-        const { followers } = monStatusJson(mon.state, instantOf(mon.state.config, quorum.stampOf(mon)))
-        assert.match(JSON.stringify(followers), /^\[{"name":"c","status":"current","lag_ms":\d+}]$/)
+        const status = monStatusJson(mon.state, instantOf(mon.state.config, quorum.stampOf(mon)))
+        if (mon.index === 2) assert.match(JSON.stringify(status['left_out']), /mon.c has left .* its disk/)
+        assert.match(JSON.stringify(status['followers']), /^\[{"name":"c","status":"current","lag_ms":\d+}]$/)
       }
     })
 

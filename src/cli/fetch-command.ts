@@ -22,8 +22,13 @@ export const fetchCommand = (finish: (code: number) => void, write: Print, write
     .summary('download the RocksDB library, and with --ceph the daemons and tools of a Ceph release')
     .description(
       'download the RocksDB library now, for use without network; `run` downloads it when needed\n\n' +
+        'That download obeys HTTPS_PROXY, NO_PROXY and XDG_CACHE_HOME. MVNW_REPOURL, MVNW_USERNAME and MVNW_PASSWORD select a ' +
+        'mirror of Maven Central, and MONCLAVE_ROCKSDB names a library to use instead.\n\n' +
         'With --ceph, also download the daemons and tools of a Ceph release from Debian, for `run --release`, and print their ' +
-        'directory. This needs apt and dpkg-deb, but not root.',
+        'directory. This needs apt and dpkg-deb, but not root. To update a release, delete its directory.\n\n' +
+        'It tries the machine’s mirror, Debian’s own, and then a snapshot of 31 October 2026, because release 20 comes from the ' +
+        'testing suite, which moves on. It has Debian’s keys, accepts expired indexes, and keeps the packages of a failed download. ' +
+        'It obeys HTTP_PROXY, HTTPS_PROXY, ALL_PROXY and NO_PROXY, in upper or lower case.',
     )
     .option('--ceph <release>', `one of ${RELEASES}`)
     .option('--mirror <url>', 'a mirror of Debian (default: that of apt on this machine, or deb.debian.org)')

@@ -85,7 +85,11 @@ const describeCommand = (): Command =>
     .description(
       'start a cluster on this machine and keep it running until Ctrl-C\n\n' +
         'monclave run -- COMMAND... starts a cluster, runs the command with CEPH_CONF set, stops the cluster, and exits ' +
-        'with the command’s exit code. Without --dir, that cluster is temporary and uses free ports.',
+        'with the command’s exit code. Without --dir, that cluster is temporary and uses free ports.\n\n' +
+        'SIGINT and SIGTERM are passed on to the command, which may clean up while the cluster still runs. A second signal, or ' +
+        'SIGKILL, kills the command and the cluster. If a whole container is killed, a directory monclave-… stays in TMPDIR.\n\n' +
+        'Ceph’s programs are the first of these: those under --ceph-root, such as an unpacked container image; those with which the ' +
+        'cluster has run before; the fetched ones of --release; the installed ones; without --release, the newest fetched ones.',
     )
     .argument('[command...]', 'a command to run beside the cluster, after --')
     .option('-d, --dir <directory>', 'directory of the cluster', DEFAULT_DIRECTORY)

@@ -12,7 +12,7 @@ const PROPOSING_MODES: ReadonlySet<string> = new Set([
   'leader.writing-previous',
 ])
 
-/** Throws when `state` is inconsistent; called at the end of every step. Source: `TypeOK` and S7 in spec/README.md. */
+/** Throws when `state` is inconsistent; called at the end of every step. Source: `TypeOK` and S7 in spec/properties.md. */
 export const checkPaxosState = (state: PaxosState): void => {
   const { mode, stored, term, collecting, proposing, leaseAckedBy } = state
   const isLeader = mode.startsWith('leader.')

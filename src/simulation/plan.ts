@@ -1,4 +1,4 @@
-/** The files of a simulation in a cluster's directory. docs/formats.md has their format. */
+/** The files of a simulation in a cluster's directory, and the format of its plan. */
 import * as E from 'fp-ts/lib/Either.js'
 import * as t from 'io-ts'
 import { readFileSync } from 'node:fs'
@@ -18,6 +18,7 @@ const SECRET_MODE = 0o600
 const PlannedOsd = t.readonly(
   t.type({
     id: t.number,
+    /** The OSD's capacity. */
     bytes: t.number,
     /** Used bytes in addition to those of its PGs; negative if their data is compressed. */
     otherBytes: t.number,
@@ -39,7 +40,7 @@ const Plan = t.readonly(
       pools: t.record(t.string, t.readonlyArray(t.readonly(t.tuple([t.number, t.number])))),
     }),
     t.partial({
-      /** The source of the simulation's layout: `simulate N`, or `like` and a hash of the dumps. */
+      /** The source of the simulation's layout: `simulate N`, or `like` and a hash of the dumps. A start with another origin is refused. */
       origin: t.string,
     }),
   ]),

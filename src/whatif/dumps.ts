@@ -1,4 +1,12 @@
-/** The dump files that describe a cluster, and their decoding into a `Snapshot`. docs/formats.md has the format. */
+/**
+ * The dump files that describe a cluster, and their decoding into a `Snapshot`. Only `osdmap` is required.
+ *
+ *   dumps.json                          `{"version": 1}`; a later version is refused
+ *   osdmap, monmap, pgmap               the output of `osd getmap`, `mon getmap` and `pg getmap`
+ *   quorum.json, fs.json, fs-dump.json  the JSON of `quorum_status`, of `fs ls`, and a part of that of `fs dump`
+ *   config.json, osd-config.json        options of the monitors and of the OSDs, as rows of `config dump`
+ *   hostnames.json                      the host name of each daemon
+ */
 import type * as E from 'fp-ts/lib/Either.js'
 import type { MonMap } from '../map/mon-map/mon-map.ts'
 import type { OsdMap } from '../map/osd-map/osd-map.ts'

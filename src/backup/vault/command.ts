@@ -4,6 +4,18 @@ import { hostname } from 'node:os'
 import { finishCommand } from '../errors.ts'
 import type * as Vault from './vault.ts'
 
+const BUCKET_HELP = `The settings of a bucket come from the environment, or else from the profile in
+~/.aws/config and ~/.aws/credentials. Only static keys work: no roles, single
+sign-on, credential_process or metadata service.
+  profile      AWS_PROFILE, AWS_CONFIG_FILE, AWS_SHARED_CREDENTIALS_FILE
+  keys         AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_SESSION_TOKEN
+  server       AWS_ENDPOINT_URL_S3, AWS_ENDPOINT_URL (default: Amazon),
+               AWS_IGNORE_CONFIGURED_ENDPOINT_URLS
+  region       AWS_REGION (default: us-east-1)
+  addressing   AWS_S3_ADDRESSING_STYLE: virtual or path
+  further CAs  AWS_CA_BUNDLE, SSL_CERT_FILE, NODE_EXTRA_CA_CERTS
+  proxy        HTTPS_PROXY, HTTP_PROXY, NO_PROXY`
+
 const LOCATION_HELP = 'a directory, s3://BUCKET/PATH or https://HOST/BUCKET/PATH'
 
 /** Builds the command, which passes its exit code to `finish`, and its messages to `say` and `sayError`. */
@@ -25,7 +37,9 @@ export const vaultCommand = (
     .action((file: string) => run(({ makeKey }) => makeKey(file)))
   vault
     .command('run')
-    .description('follow the monitors, Monclave’s or Ceph’s, and write their changes to the vault')
+    .description(
+      `follow the monitors, Monclave’s or Ceph’s, and write their changes to the vault\n\n${BUCKET_HELP}`,
+    )
     .argument('<place>', LOCATION_HELP)
     .requiredOption('-r, --recipient <key...>', 'public keys; the private key of each opens the vault')
     .requiredOption('-k, --keyring <file>', 'a keyring with the key of mon.')

@@ -87,6 +87,7 @@ export class Recorder {
         name,
         suffix: RECORDING_SUFFIX,
         sizeOption: 'monclave_recorder_size',
+        remedy: 'check the directory, or set monclave_recorder to another',
       },
       options,
       (why) => this.pause(why),

@@ -27,6 +27,8 @@ interface Layout {
   readonly suffix: string
   /** The option that limits the total size. */
   readonly sizeOption: string
+  /** What the operator can do about an error of the file system. */
+  readonly remedy: string
 }
 
 export class RotatingFiles {
@@ -101,7 +103,7 @@ export class RotatingFiles {
 
   private enqueue(work: () => Promise<void>): void {
     this.lastOperation = this.lastOperation.then(work).catch(async (error: unknown) => {
-      this.onProblem(`${describeSystemError(error)}: check the directory and its disk`)
+      this.onProblem(`${describeSystemError(error)}: ${this.layout.remedy}`)
       // The error has already been reported.
       await this.closeFile().catch(() => undefined)
     })

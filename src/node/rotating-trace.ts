@@ -34,6 +34,7 @@ export class RotatingTrace {
         name: options.identity.id,
         suffix: TRACE_SUFFIX,
         sizeOption: 'monclave_tracing_size',
+        remedy: 'check the directory and its disk, or switch monclave_tracing off',
       },
       options,
       (why) => this.pause(why),

@@ -153,7 +153,7 @@ describe('a recording', () => {
       const log = readFileSync(join(dirname(cluster.conf), 'mon.a.log'), 'utf8')
       assert.match(
         log,
-        /the recording in .*file\/below pauses for 60 s: \(20\) Not a directory: check the directory/,
+        /the recording in .*file\/below pauses for 60 s: \(20\) Not a directory: check the directory, or set monclave_recorder to another/,
       )
     } finally {
       await cluster.stop()

@@ -54,6 +54,8 @@ const SYNC_TRIES = 3
 /** A write usually begins before the leader detects that a peon is stopped; if not, the step is repeated. */
 const RECOVERY_TRIES = 10
 const SYNC_POLL_MS = 2
+/** Makes a store sync slow enough to interrupt. Without it, a monitor that catches up stores several values in one write. */
+const SLOW_SYNC: readonly string[] = ['--mon-sync-max-payload-keys', '1']
 
 export interface RealRun {
   /** The trace file of each monitor, by name. */
@@ -104,10 +106,12 @@ const hasStockClient = async (): Promise<boolean> => {
 export class Quorum {
   private readonly cluster: LocalCluster
   private readonly program: string
+  private readonly syncOptions: readonly string[]
   private readonly children = new Map<string, ChildProcess>()
   readonly story: string[] = []
 
-  constructor(cluster: LocalCluster, program = monitorProgram()) {
+  constructor(cluster: LocalCluster, program = monitorProgram(), syncOptions = SLOW_SYNC) {
+    this.syncOptions = syncOptions
     this.program = program
     this.cluster = cluster
   }
@@ -118,7 +122,7 @@ export class Quorum {
       ...['--monclave-trace', tracePathOf(this.cluster, monitor)],
       ...['--paxos-max-join-drift', String(JOIN_DRIFT_MAX)],
       ...['--paxos-min', String(VERSIONS_MIN), '--paxos-trim-min', String(TRIM_MIN)],
-      ...['--paxos-propose-interval', '0.1', '--mon-sync-max-payload-keys', '1'],
+      ...['--paxos-propose-interval', '0.1', ...this.syncOptions],
       ...moreOptions,
     ]
     this.children.set(monitor.name, spawn(this.program, options, { stdio: 'ignore' }))
@@ -367,7 +371,7 @@ export const runRealQuorum = async (
   const cluster = createCluster(directory, SIZE, port)
   if (E.isLeft(cluster)) return cluster
   const { monitors } = cluster.right
-  const quorum = new Quorum(cluster.right, program)
+  const quorum = new Quorum(cluster.right, program, scenario === 'whole' ? SLOW_SYNC : [])
   try {
     const result = await runScenario(quorum, monitors, scenario)
     if (E.isLeft(result)) return E.left(`${quorum.story.join('; ')}; then ${result.left} (${directory})`)

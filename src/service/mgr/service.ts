@@ -30,6 +30,7 @@ import { INITIAL_MGR_STATE, type MgrLeaderState, type MgrPending, type MgrState 
 import { printMgrSummary } from './summary.ts'
 import { onActive, tick } from './tick.ts'
 import { dispatchMessages } from '../message-handler.ts'
+import { withFirstCommitted } from '../trimmed.ts'
 
 const COMMAND_DESCS = 'mgr_command_descs'
 const METADATA_PREFIX = 'mgr_metadata'
@@ -52,7 +53,7 @@ const readMetadata = (store: StoreView): MgrState['metadata'] =>
 const updateFromPaxos = (context: Context, state: MgrState): MgrState => {
   const { store, steadyMs } = context
   const lastCommitted = store.u64('mgr', 'last_committed')
-  if (lastCommitted === state.lastCommitted) return state
+  if (lastCommitted === state.lastCommitted) return withFirstCommitted(store, 'mgr', state)
   const bytes = store.get('mgr', lastCommitted.toString())
   invariant(bytes !== undefined, `mgrmap ${lastCommitted} is committed, but missing in the store`)
   const map = decodeFrom(decodeMgrMap, bytes)

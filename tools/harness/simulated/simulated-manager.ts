@@ -5,6 +5,7 @@ import { ENTITY_TYPE } from '../../../src/codec/type/entity-name.ts'
 import { printAddrvec } from '../../../src/codec/type/entity-addr.ts'
 import { FEATURES_16 } from '../../../src/codec/type/feature.ts'
 import { encodeMessage, type Message } from '../../../src/message/message.ts'
+import type { Peer } from '../../../src/net/contract.ts'
 import { beaconOf, startedOf } from '../service/managers.ts'
 import { adminPeer } from './simulated-peer.ts'
 import type { SimulatedQuorum } from './simulated-quorum.ts'
@@ -20,6 +21,14 @@ interface Link {
 }
 
 const FIRST_CONNECTION = 900_000
+
+export const managerPeer = (name: string): Partial<Peer> => ({
+  type: ENTITY_TYPE.mgr,
+  identity: {
+    ...expectDefined(adminPeer(1).identity, 'an identity'),
+    entityName: { type: ENTITY_TYPE.mgr, id: name },
+  },
+})
 
 export class SimulatedManagers {
   /** In the order in which monitors have connected. */
@@ -45,12 +54,7 @@ export class SimulatedManagers {
 
   /** Activates a manager by its beacons, and waits until the committed map names it on all monitors. */
   activate(name: string, gid: bigint): void {
-    const identity = { ...expectDefined(adminPeer(1).identity, 'an identity') }
-    const peer = {
-      type: ENTITY_TYPE.mgr,
-      identity: { ...identity, entityName: { type: ENTITY_TYPE.mgr, id: name } },
-    }
-    const client = this.quorum.client(0, peer)
+    const client = this.quorum.client(0, managerPeer(name))
     const changes = { mgrFeatures: FEATURES_16 }
     client.send(beaconOf(name, gid, changes))
     this.quorum.wait(2000)

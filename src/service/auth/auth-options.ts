@@ -4,6 +4,7 @@
  * Differs (accepts): `auth_supported` takes effect in every release. Ceph 20.2.4 no longer has that option.
  */
 import { parseAuthMethods, parseConModes, type AuthOptions } from '../../auth/options.ts'
+import { memoize } from '../../base/memo.ts'
 import { CRYPTO_TYPE, parseCryptoTypes } from '../../codec/type/crypto-type.ts'
 import type { OptionsView } from '../../config/view.ts'
 import type { CipherPolicy } from '../../map/mon-map/cipher-policy.ts'
@@ -22,7 +23,8 @@ export const requiredMethods = (
   name: 'auth_cluster_required' | 'auth_service_required' | 'auth_client_required',
 ): string => options.string('auth_supported') || options.string(name)
 
-export const authOptions = (options: OptionsView, ciphers: CipherPolicy | undefined): AuthOptions => ({
+/** Memoized, because each login needs these settings several times. */
+const configuredOptions = memoize((options: OptionsView) => ({
   clusterMethods: parseAuthMethods(requiredMethods(options, 'auth_cluster_required')),
   serviceMethods: parseAuthMethods(requiredMethods(options, 'auth_service_required')),
   clientMethods: parseAuthMethods(requiredMethods(options, 'auth_client_required')),
@@ -37,6 +39,10 @@ export const authOptions = (options: OptionsView, ciphers: CipherPolicy | undefi
     service:
       Math.max(options.int('cephx_require_version'), options.int('cephx_service_require_version')) >= 2,
   },
+}))
+
+export const authOptions = (options: OptionsView, ciphers: CipherPolicy | undefined): AuthOptions => ({
+  ...configuredOptions(options),
   // mon_auth_emergency_allowed_ciphers lets clients log in when the policy has locked everybody out.
   loginCiphers: emergencyCiphers(options) ?? ciphers?.allowed ?? ONLY_AES,
   serviceCipher: ciphers === undefined ? CRYPTO_TYPE.aes : keyTypeOf(ciphers.service),

@@ -42,7 +42,7 @@ describe('the options with which Node.js is started', () => {
 
   it('select a small heap only with MONCLAVE_HEAP=small', () => {
     for (const major of TRIED) {
-      const sizes = optionsOf(major, 'small').filter((option) => option.includes('-size'))
+      const sizes = optionsOf(major, 'small').filter((option) => /(for|space)-size|heap-growing/.test(option))
       assert.deepEqual(sizes, ['--optimize-for-size', '--max-semi-space-size=1'])
       assert.ok(!optionsOf(major).includes('--optimize-for-size'))
     }

@@ -28,8 +28,9 @@ export interface Cluster {
   readonly client: Client
 }
 
+/** They change no timer that detects a failure. */
 const SETTINGS = [
-  ...DAEMON_SETTINGS,
+  ...DAEMON_SETTINGS.filter((line) => !line.startsWith('mon tick interval')),
   'public network = 192.0.2.0/24',
   // Unlike memstore, it keeps its data when the OSD is killed.
   'osd objectstore = bluestore',
@@ -45,25 +46,9 @@ const SETTINGS = [
   'osd pool default size = 3',
   'osd pool default min size = 0',
   'osd pool default pg autoscale mode = off',
-  'mon osd reporter subtree level = osd',
-  // Frequent failures would otherwise lengthen the grace period beyond the limit for a request.
-  'mon osd adjust heartbeat grace = false',
-  // PGs split and merge without delay.
-  'target max misplaced ratio = 1',
   'mgr initial modules = iostat',
   'mgr stats period = 2',
-  // Maps are trimmed after tens of epochs instead of hundreds.
-  'mon min osdmap epochs = 10',
-  'paxos service trim min = 5',
-  'osd beacon report interval = 5',
-  'osd pg stat report interval max = 5',
-  'osd pg stat report interval max epochs = 5',
-  'paxos propose interval = 0.2',
   'mon stretch recovery min wait = 5',
-  'mon client hunt interval max multiple = 1',
-  'mds beacon mon down grace = 0',
-  // A client whose monitor hangs hears of a new metadata server late, and must not be evicted for that.
-  'mds reconnect timeout = 300',
 ]
 
 const STRETCH_RULE = `rule sites {
@@ -132,17 +117,18 @@ const createErasurePool = async ({ release, client }: Cluster, pool: string): Pr
     await client.command('osd pool set', { pool, var: 'allow_ec_optimizations', val: 'true' })
 }
 
-/** With `isReal`, the monitors are Ceph's, which shows whether a failure is specific to ours. */
+/** With `isReal`, the monitors are Ceph's, which shows whether a failure is specific to ours. `settings` are lines of ceph.conf. */
 export const createCluster = async (
   layout: Layout,
   release: CephRelease,
   isReal: boolean,
+  settings: readonly string[],
 ): Promise<Cluster> => {
   const { monitors, pools } = layout
   const quorum = makeQuorum(
     (rank) => `${ipOf(hostOf(layout, monitors[rank] ?? ''))}:3300`,
     monitors.map(() => (isReal ? release.programs : 'ours')),
-    SETTINGS,
+    [...SETTINGS, ...settings],
     [],
     'v2',
     monmapMaker(release),
@@ -163,7 +149,7 @@ export const createCluster = async (
   if (layout.sites.length > 0) await enableStretchMode(cluster)
   const rule = layout.sites.length > 0 ? { rule: 'sites' } : {}
   await client.command('osd pool create', { pool: 'metadata', pg_num: 2, ...rule })
-  await client.command('osd pool create', { pool: pools[0], pg_num: INITIAL_PGS, ...rule })
+  await client.command('osd pool create', { pool: pools[0], pg_num: layout.pgs ?? INITIAL_PGS, ...rule })
   if (pools.includes(ERASURE_POOL))
     for (const pool of [ERASURE_POOL, FILE_POOL]) await createErasurePool(cluster, pool)
   else await client.command('osd pool create', { pool: FILE_POOL, pg_num: INITIAL_PGS, ...rule })

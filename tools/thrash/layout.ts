@@ -12,6 +12,8 @@ export interface Layout {
   readonly monitors: readonly string[]
   /** The pools of objects and images. The first is replicated. */
   readonly pools: readonly [string, ...string[]]
+  /** The number of PGs of the first pool, by default INITIAL_PGS. */
+  readonly pgs?: number
   /** Empty without stretch mode. */
   readonly sites: readonly Site[]
 }
@@ -24,18 +26,22 @@ export const ERASURE_POOL = 'erasure'
 export const FILE_POOL = 'files'
 export const INITIAL_PGS = 4
 
-export const LAYOUTS: readonly Layout[] = [
-  {
-    name: 'stretch',
-    monitors: ['a', 'b', 'c', 'd', TIEBREAKER],
-    pools: ['stretched'],
-    sites: [
-      { name: 'east', monitors: ['a', 'b'], osds: [0, 1], mds: 'm' },
-      { name: 'west', monitors: ['c', 'd'], osds: [2, 3], mds: 'n' },
-    ],
-  },
-  { name: 'local', monitors: ['a', 'b', 'c'], pools: ['replicated', ERASURE_POOL], sites: [] },
-]
+export const STRETCH: Layout = {
+  name: 'stretch',
+  monitors: ['a', 'b', 'c', 'd', TIEBREAKER],
+  pools: ['stretched'],
+  sites: [
+    { name: 'east', monitors: ['a', 'b'], osds: [0, 1], mds: 'm' },
+    { name: 'west', monitors: ['c', 'd'], osds: [2, 3], mds: 'n' },
+  ],
+}
+export const LOCAL: Layout = {
+  name: 'local',
+  monitors: ['a', 'b', 'c'],
+  pools: ['replicated', ERASURE_POOL],
+  sites: [],
+}
+export const LAYOUTS = [STRETCH, LOCAL]
 
 /** The host of a monitor in the test network. Lower addresses are left to the Linux guest. */
 export const hostOf = ({ monitors }: Layout, monitor: string): number => 10 + monitors.indexOf(monitor)

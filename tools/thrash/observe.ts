@@ -24,7 +24,7 @@ const FsStatus = t.type({
 const OsdStatus = t.type({ newest_map: t.union([t.number, t.string]) })
 const StatSequence = t.union([t.number, t.type({ stat_seq: t.number })])
 
-const decode = <A>(type: t.Type<A>, json: unknown): A => {
+export const decode = <A>(type: t.Type<A>, json: unknown): A => {
   if (!type.is(json)) throw new Error(`expected ${type.name}, but got ${JSON.stringify(json)}`)
   return json
 }

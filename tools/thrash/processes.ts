@@ -22,7 +22,7 @@ export class Processes {
   start(name: string, command = expectDefined(this.commands.get(name), name)): ChildProcess {
     const path = join(this.directory, `${name}.stderr`)
     const stderr = openSync(path, 'w')
-    const child = spawn(...command, { stdio: ['ignore', 'pipe', stderr] })
+    const child = spawn(...command, { stdio: ['pipe', 'pipe', stderr] })
     closeSync(stderr)
     child.stdout?.resume()
     this.commands.set(name, command)

@@ -21,6 +21,26 @@ import { startFileWorkload, startObjectWorkload } from './workload.ts'
 /** The second fault comes at once, during the election, or after a slow monitor was left out. */
 const GAPS_MS = [0, 1000, 10_000]
 
+const SETTINGS = [
+  'mon tick interval = 1',
+  'mon osd reporter subtree level = osd',
+  // Frequent failures would otherwise lengthen the grace period beyond the limit for a request.
+  'mon osd adjust heartbeat grace = false',
+  // PGs split and merge without delay.
+  'target max misplaced ratio = 1',
+  // Maps are trimmed after tens of epochs instead of hundreds.
+  'mon min osdmap epochs = 10',
+  'paxos service trim min = 5',
+  'osd beacon report interval = 5',
+  'osd pg stat report interval max = 5',
+  'osd pg stat report interval max epochs = 5',
+  'paxos propose interval = 0.2',
+  'mon client hunt interval max multiple = 1',
+  'mds beacon mon down grace = 0',
+  // A client whose monitor hangs hears of a new metadata server late, and must not be evicted for that.
+  'mds reconnect timeout = 300',
+]
+
 const [layoutName, ...args] = process.argv.slice(2)
 const say = (text: string): void =>
   console.log(`${new Date().toTimeString().slice(0, 8)} ${layoutName}: ${text}`)
@@ -41,7 +61,7 @@ const release = expectDefined(findRelease(options.release), 'the release')
 
 say(`creating a cluster of Ceph ${release.version}`)
 createNetwork(layout.monitors.map((name) => hostOf(layout, name)))
-const cluster = await createCluster(layout, release, options.real)
+const cluster = await createCluster(layout, release, options.real, SETTINGS)
 bootGuest(cluster)
 let roles = await waitUntilHealthy(cluster)
 say('starting the clients')

@@ -1,27 +1,16 @@
 /** The table of lasting faults: for each fault and program, the share of time that clients wait, and the number of elections. */
-import { execFile, spawnSync } from 'node:child_process'
-import { mkdtemp, rm } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { promisify } from 'node:util'
 import type { Table } from '../figures.ts'
 import { printTable } from '../report.ts'
 import { LASTING_FAULTS } from './fault.ts'
-import { ISOLATED } from '../../harness/real/network.ts'
+import { checkNeeds, forEachConcurrently, type Need, NETWORK_NEEDS, runIsolated } from '../isolated.ts'
 import { type Program, PROGRAMS } from './program.ts'
 
 const HEADING = 'lasting fault: share of time that clients wait, elections'
 /** The limit for all of a case except its measured time. */
 const SETUP_TIMEOUT_MS = 300_000
 
-type Need = readonly [what: string, program: string, ...args: string[]]
-
-const FAULT_NEEDS: readonly Need[] = [
-  ['root, with the right to create namespaces (unshare)', 'unshare', ...ISOLATED, 'true'],
-  ["ip (Debian's iproute2) and veth devices", 'unshare', '--net', 'ip', 'link', 'add', 'type', 'veth'],
-  ["nft (Debian's nftables)", 'unshare', '--net', 'nft', 'add table ip faults'],
-  ['strace', 'strace', '--version'],
-]
+const FAULT_NEEDS: readonly Need[] = [...NETWORK_NEEDS, ['strace', 'strace', '--version']]
 const CLIENT_NEEDS: readonly Need[] = [
   ["Debian's ceph-common", '/usr/bin/python3', '-c', 'import rados, ceph_daemon'],
   ["monmaptool (Debian's ceph-base)", 'monmaptool', '--version'],
@@ -30,36 +19,6 @@ const PROGRAM_NEEDS: Readonly<Record<Program['name'], readonly Need[]>> = {
   ours: CLIENT_NEEDS,
   real: [...CLIENT_NEEDS, ['ceph-mon', 'ceph-mon', '--version']],
   etcd: [["etcd (Debian's etcd-server)", 'etcd', '--version']],
-}
-
-/** Whether all needs are met; if not, prints the first that is missing. */
-const checkNeeds = (subject: string, needs: readonly Need[]): boolean => {
-  const missing = needs.find(([, program, ...args]) => spawnSync(program, args).status !== 0)
-  if (missing !== undefined) process.stderr.write(`${subject} was NOT MEASURED: it needs ${missing[0]}\n`)
-  return missing === undefined
-}
-
-const runCase = async (program: string, fault: string, seconds: number): Promise<string> => {
-  const directory = await mkdtemp(join(tmpdir(), 'lasting-'))
-  const command = [process.execPath, '--import=tsx', join(import.meta.dirname, 'case.ts')]
-  try {
-    const { stdout } = await promisify(execFile)(
-      'unshare',
-      [...ISOLATED, ...command, program, fault, String(seconds)],
-      {
-        env: { ...process.env, TMPDIR: directory },
-        timeout: SETUP_TIMEOUT_MS + seconds * 1000,
-        killSignal: 'SIGKILL',
-      },
-    )
-    return stdout
-  } catch (error) {
-    process.stderr.write(`${String(error)}\n`)
-    process.exitCode = 1
-    return 'failed'
-  } finally {
-    await rm(directory, { recursive: true, maxRetries: 3 })
-  }
 }
 
 interface Selection {
@@ -98,14 +57,11 @@ export const printLastingFaults = async ({
   process.stderr.write(
     `lasting faults: ${cases.length} cases, ${jobs} at a time, each about 40 + ${seconds} s\n`,
   )
-  const queue = cases.entries()
-  const work = async (): Promise<void> => {
-    for (const [at, one] of queue) {
-      one.cell = await runCase(one.program, one.fault, seconds)
-      process.stderr.write(`[${at + 1}/${cases.length}] ${one.program}: ${one.fault}: ${one.cell}\n`)
-    }
-  }
-  await Promise.all(Array.from({ length: jobs }, work))
+  await forEachConcurrently(cases, jobs, async (one, at) => {
+    const args = [join(import.meta.dirname, 'case.ts'), one.program, one.fault, String(seconds)]
+    one.cell = (await runIsolated(args, SETUP_TIMEOUT_MS + seconds * 1000)) ?? 'failed'
+    process.stderr.write(`[${at + 1}/${cases.length}] ${one.program}: ${one.fault}: ${one.cell}\n`)
+  })
   const columnOf = (title: string): readonly string[] => [
     title,
     ...cases.filter(({ program }) => program === title).map(({ cell }) => cell),

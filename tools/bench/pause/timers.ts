@@ -1,0 +1,22 @@
+/** The sets of timers under which pauses are measured. Each applies to all daemons and clients, and to both monitor programs. */
+
+export const TIMER_SETS = {
+  default: {},
+  short: {
+    osd_heartbeat_grace: 3,
+    osd_heartbeat_interval: 1,
+    osd_mon_report_interval: 0,
+    mds_beacon_grace: 3,
+    mds_beacon_interval: 0.5,
+    mds_beacon_mon_down_grace: 4,
+    mon_client_ping_timeout: 2,
+    mon_client_ping_interval: 0.5,
+    mon_client_hunt_interval: 1,
+    // With these, ceph-mon also notices a lost monitor after 3 s, and acts on timeouts sooner.
+    mon_lease: 1.5,
+    mon_election_timeout: 1.5,
+    mon_tick_interval: 1,
+  },
+} as const satisfies Record<string, Record<string, number>>
+
+export type TimerSet = keyof typeof TIMER_SETS

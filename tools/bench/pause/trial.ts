@@ -1,0 +1,25 @@
+/** The result of one trial, with the cluster log during its longest write. */
+import * as t from 'io-ts'
+import type { Write } from './writer.ts'
+
+export const Trial = t.type({
+  /** The duration of the longest write. */
+  seconds: t.number,
+  /** The surviving daemons and clients that had their session with a monitor that failed. */
+  disconnected: t.readonlyArray(t.string),
+  /** Entries of the cluster log, with the seconds since the write began. */
+  log: t.readonlyArray(t.tuple([t.number, t.string])),
+})
+export type Trial = t.TypeOf<typeof Trial>
+
+const ENTRY = /^(\S+) mon\.\S+ .*? : cluster \[\w+\] (.*)$/gm
+/** The write begins just after the fault, whose first effects may be logged earlier. */
+const LEAD_MS = 100
+
+/** The monitors' entries during a write, in order. All monitors append to one file, so each entry is there several times. */
+export const entriesDuring = (clusterLog: string, { beganMs, endedMs }: Write): Trial['log'] =>
+  [...new Map([...clusterLog.matchAll(ENTRY)].map((match) => [match[0], match])).values()]
+    .map(([, stamp = '', text = '']) => ({ atMs: Date.parse(stamp), text }))
+    .filter(({ atMs }) => atMs >= beganMs - LEAD_MS && atMs <= endedMs)
+    .sort((a, b) => a.atMs - b.atMs)
+    .map(({ atMs, text }) => [Math.round(Math.max(0, atMs - beganMs)) / 1000, text])

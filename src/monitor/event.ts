@@ -100,3 +100,5 @@ export type TimerName =
   | 'log'
   | 'overallHealth'
   | 'earlyTick'
+  | 'timeoutTick'
+  | 'retry'

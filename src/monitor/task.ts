@@ -89,6 +89,8 @@ export type Task =
   /** Operations of a proposal that is about to be made: they may change the cluster's health. */
   | { readonly _tag: 'HealthProposed'; readonly ops: readonly Op[] }
   | { readonly _tag: 'LogOverallHealth' }
+  /** A service needs a tick before the next regular one. */
+  | { readonly _tag: 'TickAt'; readonly atMs: number }
 
 /** Services re-read the store; `then` is delivered to Paxos afterwards, if Paxos waits for the refresh. */
 export interface Refresh {

@@ -11,7 +11,13 @@ import { waitFor } from './wait.ts'
 
 const OsdDump = t.type({
   epoch: t.number,
-  osds: t.array(t.type({ osd: t.number, up: t.number })),
+  osds: t.array(
+    t.type({
+      osd: t.number,
+      up: t.number,
+      public_addrs: t.type({ addrvec: t.array(t.type({ addr: t.string })) }),
+    }),
+  ),
   pools: t.array(
     t.type({ pool_name: t.string, pg_num: t.number, pg_num_target: t.number, pg_placement_num: t.number }),
   ),

@@ -4,6 +4,7 @@
  * A round begins with a healthy cluster. It starts a split or merge of PGs, and injects one fault of a monitor and one of other daemons.
  * All clients must complete their requests while both faults last, and again after the repair.
  */
+import { execFileSync } from 'node:child_process'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { expectDefined } from '../../src/base/assert.ts'
 import { Random } from '../harness/random.ts'
@@ -84,12 +85,26 @@ const checkClients = async (): Promise<void> => {
     await waitForRequests(pendingRequests, () => areAllPgs(cluster, 'active'))
 }
 
+/**
+ * Resets the clients' sessions with the OSDs. A client whose replies are delayed can acknowledge a backoff after its PG was merged, and
+ * would hang when a split creates that PG again; see src/service/osdmap/pg/message/pg-ready-to-merge.ts. This hides no other hang, because
+ * all earlier requests have just been checked.
+ */
+const resetOsdSessions = async (): Promise<void> => {
+  for (const { addr } of (await osdDump(cluster)).osds.flatMap(({ public_addrs }) => public_addrs.addrvec))
+    execFileSync('ss', ['--tcp', '--kill', 'state', 'established', 'src', addr], { stdio: 'ignore' })
+}
+
+const mergedPools = new Set<string>()
+
 const splitOrMerge = async (random: Random, forbidsMerge = false): Promise<void> => {
   const pool = random.pick([...layout.pools, FILE_POOL])
   const more = 1 + random.below(2)
   const current = (await osdDump(cluster)).pools.find(({ pool_name }) => pool_name === pool)?.pg_num
   const target = current === INITIAL_PGS ? INITIAL_PGS + more : INITIAL_PGS
   if (forbidsMerge && target === INITIAL_PGS) return
+  if (target === INITIAL_PGS) mergedPools.add(pool)
+  else if (mergedPools.has(pool)) await resetOsdSessions()
   say(`  pool ${pool} goes from ${current} to ${target} PGs`)
   await cluster.client.command('osd pool set', { pool, var: 'pg_num', val: String(target) })
 }

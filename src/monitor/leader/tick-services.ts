@@ -31,8 +31,8 @@ export const tickServices = (turn: Turn<'commit' | 'request'>): void => {
   if (versions !== undefined && areVersionsDue(contextOf(turn), versions)) turn.schedule('versions')
 }
 
-/** The shortest interval between early ticks, as a fraction of mon_tick_interval. */
-const EARLY_TICK_FRACTION = 1 / 10
+/** The shortest interval between extra ticks, as a fraction of mon_tick_interval. */
+const EXTRA_TICK_FRACTION = 1 / 10
 
 /**
  * Schedules an extra tick after half of the term so far, until the regular ticks are as frequent.
@@ -44,7 +44,7 @@ export const scheduleEarlyTick = (turn: Turn): void => {
   const { termTimers, config } = turn.state
   if (termTimers === undefined) return
   const tickMs = config.options.ms('mon_tick_interval')
-  const ms = Math.max(tickMs * EARLY_TICK_FRACTION, (turn.steadyMs - termTimers.activeMs) / 2)
+  const ms = Math.max(tickMs * EXTRA_TICK_FRACTION, (turn.steadyMs - termTimers.activeMs) / 2)
   if (ms < tickMs) turn.emit({ _tag: 'StartTimer', timer: 'earlyTick', ms })
 }
 
@@ -56,6 +56,28 @@ export const runEarlyTick = (turn: Turn<'commit' | 'request'>): void => {
     resumeScrubs(turn)
   }
   scheduleEarlyTick(turn)
+  tickServices(turn)
+}
+
+/**
+ * Schedules an extra tick for the earliest timeout that a service has announced; that tick announces the later ones again. A minimum
+ * delay bounds the number of ticks when many daemons time out one after another.
+ */
+export const scheduleTimeoutTick = (turn: Turn<'commit'>, atMs: number): void => {
+  const { termTimers, config } = turn.state
+  const ms = Math.ceil(
+    Math.max(config.options.ms('mon_tick_interval') * EXTRA_TICK_FRACTION, atMs - turn.steadyMs),
+  )
+  const timeoutTickMs = turn.steadyMs + ms
+  if (termTimers === undefined || timeoutTickMs >= (termTimers.timeoutTickMs ?? Infinity)) return
+  turn.update({ termTimers: { ...termTimers, timeoutTickMs } })
+  turn.emit({ _tag: 'StartTimer', timer: 'timeoutTick', ms })
+}
+
+export const runTimeoutTick = (turn: Turn<'commit' | 'request'>): void => {
+  const { termTimers } = turn.state
+  if (termTimers === undefined) return
+  turn.update({ termTimers: { ...termTimers, timeoutTickMs: undefined } })
   tickServices(turn)
 }
 

@@ -55,6 +55,7 @@ const runServiceEffect = (turn: Turn<'request'>, effect: ServiceEffect): void =>
       turn.emit(effect)
       return
     case 'LogOverallHealth':
+    case 'TickAt':
     case 'KeyProved':
       turn.defer(effect)
       return

@@ -35,6 +35,8 @@ export type Condition =
   | { readonly _tag: 'Committed'; readonly version: bigint }
   /** The osdmap may change; see osds-ahead.ts. */
   | { readonly _tag: 'OsdmapFree' }
+  /** The `steadyMs` clock has reached this time, and the leader can write. */
+  | { readonly _tag: 'Time'; readonly atMs: number }
 
 /** A request that waits for a condition. */
 export interface Waiter {

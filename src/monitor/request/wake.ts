@@ -31,6 +31,8 @@ const isConditionMet = (turn: Turn, until: Condition): boolean => {
       return !isLockedByClient(locks, until.service)
     case 'Committed':
       return paxos.stored.lastCommitted > until.version
+    case 'Time':
+      return turn.steadyMs >= until.atMs
     case 'OsdmapFree':
       return osdmapBlockReason(turn.state) === undefined
   }

@@ -73,6 +73,7 @@ const waitEventName = (until: Condition, request: Request): string => {
     case 'Unblocked':
     case 'Unlocked':
       return `${serviceOf(request)}:wait_for_writeable`
+    case 'Time':
     case 'Committed':
       return `${serviceOf(request)}:wait_for_finished_proposal`
     case 'OsdmapFree':

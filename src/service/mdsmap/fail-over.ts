@@ -21,18 +21,19 @@ import { pendingFsMap, foldFilesystems, withLogLine, type TickProgress, type Tic
  * Returns the beacon timeout, normally mds_beacon_grace. A daemon's beacons may go to a monitor outside the quorum, so the timeout is at
  * least mds_beacon_mon_down_grace while a monitor is missing or the quorum is new.
  */
-const beaconTimeoutMs = ({ steadyMs, options, quorum, monmap }: Context): number => {
+export const beaconTimeoutMs = ({ steadyMs, options, quorum, monmap, load }: Context): number => {
   const graceMs = 1000 * options.float('mds_beacon_grace')
   const longerMs = options.ms('mds_beacon_mon_down_grace')
   const isMonMissing = quorum.ranks.length < monmap.ranks.length
-  return isMonMissing || steadyMs - quorum.sinceMs < longerMs ? Math.max(graceMs, longerMs) : graceMs
+  const isLonger = isMonMissing || steadyMs - quorum.sinceMs < longerMs
+  return (isLonger ? Math.max(graceMs, longerMs) : graceMs) + extraMgrMdsGraceMs(load)
 }
 
 /** Marks daemons whose beacons have timed out as laggy, and removes them; one with a rank only if a standby can take over. */
 export const replaceTimedOut: TickStep = (context, progress) => {
   const { now, steadyMs, options } = context
   const graceMs = 1000 * options.float('mds_beacon_grace')
-  const timeoutMs = beaconTimeoutMs(context) + extraMgrMdsGraceMs(context.load)
+  const timeoutMs = beaconTimeoutMs(context)
   const { beacons } = progress.pendings.mdsmap.leaderState
   const silent = [...beacons]
     .filter(([, atMs]) => steadyMs - atMs >= timeoutMs)

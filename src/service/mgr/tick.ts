@@ -20,6 +20,7 @@ import {
 } from './fail-over.ts'
 import { mgrHealth } from './health.ts'
 import type { MgrPending } from './state.ts'
+import { tickForBeacons } from '../timeout-tick.ts'
 import { beaconTimers } from '../timers.ts'
 
 export const tick = (context: Context, pendings: ServicePendings): UpdateResult => {
@@ -30,12 +31,18 @@ export const tick = (context: Context, pendings: ServicePendings): UpdateResult 
     effects,
   } = dropTimedOut(context, { mgr: pendingWithBeaconTimes, osdmap: pendings.osdmap })
   const mgr = dropRenamedModule(withoutTimedOut)
+  const nextTick = tickForBeacons(
+    context,
+    mgr.leaderState.beacons,
+    beaconTimeoutMs(context),
+    stallMs(context.options),
+  )
   if (mgr.map === pendings.mgr.map && !isFirstMgrOverdue(context, mgr))
-    return { _tag: 'Replied', effects: [], pendings: { mgr } }
+    return { _tag: 'Replied', effects: nextTick, pendings: { mgr } }
   return {
     _tag: 'Prepared',
     pendings: { mgr, ...(osdmap === pendings.osdmap ? {} : { osdmap }) },
-    effects,
+    effects: [...effects, ...nextTick],
     afterCommit: [],
   }
 }
@@ -47,12 +54,17 @@ const gidsOf = (map: MgrMap): readonly bigint[] => [
 
 export const mgrTimers = beaconTimers('mgr', ({ committed }) => gidsOf(committed.mgr.map))
 
+const beaconTimeoutMs = ({ options, load }: Context): number =>
+  options.ms('mon_mgr_beacon_grace') + extraMgrMdsGraceMs(load)
+
+const stallMs = (options: Context['options']): number =>
+  options.ms('mon_mgr_beacon_grace') - options.ms('mgr_tick_period')
+
 /** Updates the beacon times. After a stall of this monitor, the beacon timeout of every manager starts again. */
 const withBeaconTimes = ({ steadyMs, options }: Context, mgr: MgrPending): MgrPending => {
   const { map, leaderState } = mgr
-  const graceMs = options.ms('mon_mgr_beacon_grace')
   const sinceLastTickMs = steadyMs - leaderState.tickMs
-  const hasStalled = sinceLastTickMs > graceMs - options.ms('mgr_tick_period')
+  const hasStalled = sinceLastTickMs > stallMs(options)
   const gids = gidsOf(map)
   const lastBeaconMs = (gid: bigint): number =>
     hasStalled ? steadyMs : (leaderState.beacons.get(gid) ?? steadyMs)
@@ -66,8 +78,7 @@ type FailoverResult = FailoverPendings & { readonly effects: readonly ServiceEff
 
 const dropTimedOut = (context: Context, failoverPendings: FailoverPendings): FailoverResult => {
   const { beacons } = failoverPendings.mgr.leaderState
-  const cutoff =
-    context.steadyMs - context.options.ms('mon_mgr_beacon_grace') - extraMgrMdsGraceMs(context.load)
+  const cutoff = context.steadyMs - beaconTimeoutMs(context)
   const hasTimedOut = (gid: bigint): boolean => (beacons.get(gid) ?? context.steadyMs) < cutoff
   // Standbys that have timed out are dropped first, so that none of them is promoted.
   const timedOutStandbys = [...failoverPendings.mgr.map.standbys.keys()].filter(hasTimedOut)

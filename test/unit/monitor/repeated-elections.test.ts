@@ -1,4 +1,4 @@
-/** Elections may delay the timers of the services, but neither stop them nor make them end early. */
+/** The timers of the services end on time. Elections may delay them, but neither stop them nor make them end early. */
 import assert from 'node:assert/strict'
 import { FEATURES_16 } from '../../../src/codec/type/feature.ts'
 import { UTIME_ZERO } from '../../../src/codec/type/utime.ts'
@@ -246,4 +246,75 @@ describe('the timers that a leader hands over', () => {
     quorum.wait(6000)
     assert.equal(commitsWithin(120_000), 0n)
   })
+})
+
+describe('a grace period that ends between two ticks', () => {
+  /** Waits until `holds`, and calls `send` twice a second. */
+  const assertEndsAfter = (
+    quorum: SimulatedQuorum,
+    graceMs: number,
+    holds: () => boolean,
+    send?: () => void,
+  ): void => {
+    const beganMs = quorum.now
+    for (let step = 0; step < 300 && !holds(); step++) {
+      if (step % 5 === 0) send?.()
+      quorum.wait(100)
+    }
+    const lateMs = quorum.now - beganMs - graceMs
+    assert.ok(lateMs >= 0 && lateMs < 700, `it ends ${lateMs} ms late`)
+  }
+
+  for (const seconds of [3, 16, 18]) {
+    const settled = (options: Readonly<Record<string, string>>): SimulatedQuorum => {
+      const quorum = started(options)
+      quorum.wait(20_000)
+      return quorum
+    }
+
+    it(`marks a reported OSD down after ${seconds} s`, () => {
+      const quorum = settled({ osd_heartbeat_grace: String(seconds + 1) })
+      const { epoch } = mapOf(quorum)
+      quorum.client(1, peerOf(1)).send({
+        ...{ _tag: 'MOSDFailure', version: BigInt(epoch), fsid: FSID, epoch },
+        ...{ targetOsd: 0, targetAddrs: [addrOf(0, 0)], flags: OSD_FAILURE.FAILED, failedForSeconds: 1 },
+      })
+      assertEndsAfter(quorum, 1000 * seconds, () => !osdIsUp(mapOf(quorum), 0))
+    })
+
+    it(`replaces a manager after ${seconds} s`, () => {
+      const quorum = settled({ mon_mgr_beacon_grace: String(seconds), mgr_tick_period: '1' })
+      const send = (id: string, gid: bigint): void => {
+        daemon(quorum, 'mgr', id, gid).send(beaconOf(id, gid, { mgrFeatures: FEATURES_16 }))
+      }
+      for (let second = 0; second < 7; second++) {
+        quorum.wait(1000)
+        send('x', 7n)
+      }
+      assertEndsAfter(
+        quorum,
+        1000 * seconds,
+        () => servicesOf(quorum).mgr.map.activeName === 'y',
+        () => send('y', 8n),
+      )
+    })
+
+    it(`removes a metadata server after ${seconds} s`, () => {
+      const quorum = settled({
+        mds_beacon_grace: String(seconds),
+        mds_beacon_interval: '1',
+        mds_beacon_mon_down_grace: '0',
+      })
+      const gids = () => [...servicesOf(quorum).mdsmap.map.mdsRoles.keys()]
+      daemon(quorum, 'mds', 'y', 8n).send(bootBeacon('y', 8n))
+      quorum.until(() => gids().length === 1)
+      const version = BigInt(servicesOf(quorum).mdsmap.map.standbyEpochs.get(8n) ?? 0)
+      daemon(quorum, 'mds', 'x', 7n).send(bootBeacon('x', 7n))
+      const beacon = { ...bootBeacon('y', 8n), state: MDS_STATE.STANDBY, version }
+      let hasBooted = false
+      const isRemoved = () => (hasBooted ||= gids().includes(7n)) && !gids().includes(7n)
+      assertEndsAfter(quorum, 1000 * seconds, isRemoved, () => daemon(quorum, 'mds', 'y', 8n).send(beacon))
+      assert.deepEqual(gids(), [8n])
+    })
+  }
 })

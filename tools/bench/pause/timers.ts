@@ -12,9 +12,7 @@ export const TIMER_SETS = {
     mon_client_ping_timeout: 2,
     mon_client_ping_interval: 0.5,
     mon_client_hunt_interval: 1,
-    // With these, ceph-mon also notices a lost monitor after 3 s, and acts on timeouts sooner.
-    mon_lease: 1.5,
-    mon_election_timeout: 1.5,
+    // With longer ticks than its grace period, ceph-mon would not replace an MDS (ceph src/mon/MDSMonitor.cc check_health).
     mon_tick_interval: 1,
   },
 } as const satisfies Record<string, Record<string, number>>

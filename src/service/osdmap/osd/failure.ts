@@ -10,38 +10,37 @@ import type { OsdXinfo } from '../../../map/osd-map/osd-info.ts'
 import { osdExists, osdOf } from '../../../map/osd-map/osd-map.ts'
 import type { ServiceEffect, Context } from '../../contract.ts'
 import { clusterLog } from '../../effects.ts'
+import { tickAtEarliest } from '../../timeout-tick.ts'
 import { withInc } from '../pending.ts'
 import type { OsdmapPending } from '../state.ts'
 
-interface MarkDownResult {
-  readonly pending: OsdmapPending
+interface FailureCheck {
+  /** The pending value in which the OSD is down; absent if the reports do not suffice. */
+  readonly markedDown?: OsdmapPending
   readonly effects: readonly ServiceEffect[]
 }
 
-/** Marks the OSD down if the reports suffice; otherwise returns undefined. */
-export const checkFailure = (
-  context: Context,
-  pending: OsdmapPending,
-  target: number,
-): MarkDownResult | undefined => {
+/** Marks the OSD down if the reports suffice. If only the rest of the grace period is missing, requests a tick for its end. */
+export const checkFailure = (context: Context, pending: OsdmapPending, target: number): FailureCheck => {
   const { map } = context.committed.osdmap
   const { newState } = pending.inc
-  if (((newState.get(target) ?? 0) & OSD_STATE.UP) !== 0) return { pending, effects: [] }
+  if (((newState.get(target) ?? 0) & OSD_STATE.UP) !== 0) return { markedDown: pending, effects: [] }
   const reports = [...(pending.leaderState.failures.get(target) ?? [])].filter(([osd]) => osdExists(map, osd))
   const level = context.options.string('mon_osd_reporter_subtree_level')
   const subtrees = new Set(reports.map(([osd]) => ancestorName(map.crush, osd, level) ?? `osd.${osd}`))
   if (reports.length === 0 || subtrees.size < context.options.int('mon_osd_min_down_reporters'))
-    return undefined
+    return { effects: [] }
   // The duration is measured from the latest failure time that any reporter gave.
   const failedForSec = (context.steadyMs - Math.max(...reports.map(([, sinceMs]) => sinceMs))) / 1000
   const reporters = reports.map(([osd]) => osdOf(map, osd).xinfo)
   const graceSec = graceOf(context, osdOf(map, target).xinfo, reporters, failedForSec)
-  if (failedForSec < graceSec) return undefined
+  if (failedForSec < graceSec)
+    return { effects: tickAtEarliest(context, [context.steadyMs + 1000 * (graceSec - failedForSec)]) }
   const text =
     `osd.${target} failed (${printLocation(map.crush, target)}) ` +
     `(${subtrees.size} reporters from different ${level} after ${failedForSec.toFixed(6)} >= grace ${graceSec.toFixed(6)})`
   return {
-    pending: withInc(pending, { newState: withEntry(newState, target, OSD_STATE.UP) }),
+    markedDown: withInc(pending, { newState: withEntry(newState, target, OSD_STATE.UP) }),
     effects: [clusterLog('info', text)],
   }
 }

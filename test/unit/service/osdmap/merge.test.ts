@@ -3,7 +3,8 @@ import assert from 'node:assert/strict'
 import type { Pool } from '../../../../src/map/osd-map/pool.ts'
 import type { MOSDPGReadyToMerge } from '../../../../src/message/osd-pg-ready-to-merge.ts'
 import type { Harness } from '../../../../tools/harness/service/context.ts'
-import { sessionOf, withOsdsUp } from '../../../../tools/harness/service/osds.ts'
+import { bootOf, peerOf, sessionOf, withOsdsUp } from '../../../../tools/harness/service/osds.ts'
+import { SimulatedQuorum } from '../../../../tools/harness/simulated/simulated-quorum.ts'
 
 const POOL = 1n
 
@@ -62,6 +63,29 @@ describe('the merge of PGs', () => {
       targetVersion: { version: 8n, epoch: 4 },
     })
   })
+
+  for (const [mon, role] of ['the leader', 'a peon'].entries())
+    it(`gives clients paxos_propose_interval to acknowledge their backoffs, if the OSD tells ${role}`, () => {
+      const quorum = new SimulatedQuorum({ size: 3, seed: 1 })
+      const pgNum = () => quorum.mon(0).state.services.osdmap.map.pools.get(POOL)?.pgNum
+      quorum.startAll()
+      quorum.until(() => quorum.isQuorum(0, 1, 2))
+      quorum.ask(0, { prefix: 'osd create' })
+      const osd = quorum.client(mon, peerOf(0))
+      osd.send(bootOf(0))
+      quorum.ask(0, { prefix: 'osd pool create', pool: 'p', pg_num: 2 })
+      for (const seed of [0, 1]) osd.send({ _tag: 'MOSDPGCreated', version: 1n, pg: { pool: POOL, seed } })
+      quorum.wait(20_000)
+      for (const name of ['pgp_num_actual', 'pg_num_actual'])
+        quorum.ask(0, { prefix: 'osd pool set', pool: 'p', var: name, val: '1' })
+      const sentMs = quorum.now
+      osd.send(readyOf(1))
+      quorum.ask(0, { prefix: 'osd set', key: 'noout' })
+      quorum.wait(sentMs + 950 - quorum.now)
+      assert.equal(pgNum(), 2)
+      quorum.wait(200)
+      assert.equal(pgNum(), 1)
+    })
 
   it('is cancelled when the PG cannot become ready', () => {
     const harness = withMergePending()

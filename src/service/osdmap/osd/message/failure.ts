@@ -69,17 +69,23 @@ const update = (
     withFailureReport(leaderState, target, reporter, sinceMs),
   )
   const report = clusterLog('debug', `osd.${target} reported failed by osd.${reporter}`)
-  const failure = mayMarkDown ? checkFailure(context, pendingWithLeaderState, target) : undefined
-  return failure === undefined || !isAllowed()
+  const { markedDown, effects } = mayMarkDown
+    ? checkFailure(context, pendingWithLeaderState, target)
+    : { markedDown: undefined, effects: [] }
+  return markedDown === undefined || !isAllowed()
     ? {
         _tag: 'Replied',
-        effects: [report, { _tag: 'HoldReport', request, target }],
+        effects: [
+          report,
+          { _tag: 'HoldReport', request, target },
+          ...(markedDown === undefined ? effects : []),
+        ],
         pendings: { osdmap: pendingWithLeaderState },
       }
     : {
         _tag: 'Prepared',
-        pendings: { osdmap: failure.pending },
-        effects: [report, ...failure.effects, noReply],
+        pendings: { osdmap: markedDown },
+        effects: [report, ...effects, noReply],
         afterCommit: [],
       }
 }

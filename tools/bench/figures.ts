@@ -29,7 +29,7 @@ const machine = (): string => {
   return `${processors.length} × ${processors[0]?.model ?? 'unknown'}, ${gigabytes} GB, Node.js ${process.versions.node}`
 }
 
-const commit = (): string => {
+export const currentCommit = (): string => {
   const git = spawnSync('git', ['describe', '--always', '--dirty', '--exclude=*'], { encoding: 'utf8' })
   return git.status === 0 ? git.stdout.trim() : 'unknown'
 }
@@ -39,7 +39,7 @@ export const leaveFigures = (name: string, tables: readonly Table[]): void => {
   mkdirSync(FIGURES_DIRECTORY, { recursive: true })
   const figures: Figures = {
     date: new Date().toISOString().slice(0, 10),
-    commit: commit(),
+    commit: currentCommit(),
     machine: machine(),
     tables,
   }

@@ -1,7 +1,7 @@
 /**
  * `make bench`: compares our monitors with real ceph-mon, in one run on one machine, through librados.
  *
- *   npx tsx tools/bench/main.ts [--only ours|real|etcd] [--rows REGEXP] [--seconds N] [--runs N] [--fault-seconds N] [--jobs N]
+ *   npx tsx tools/bench/main.ts [--only ours|real|etcd] [--rows REGEXP] [--seconds N] [--runs N] [--fault-seconds N] [--jobs N] [--trials N]
  *
  * With several runs, the monitors take turns, and each figure is the median. One table has no load: it shows how long writes stop when monitors fail. Ceph's part of it takes five minutes.
  *
@@ -15,6 +15,9 @@
  *
  * The table of lasting faults (`--rows lasting`, or `--rows 'lasting.*five'`) needs root, iproute2, nftables and strace. Each case runs
  * once, and is measured for `--fault-seconds`, 30 by default. `--jobs` cases run at the same time, by default one per processor.
+ *
+ * The table of I/O pauses (`--rows pause`, or `--rows 'pause, short.*MDS'`) also needs Ceph 20. With its default of ten `--trials`, it
+ * takes about five hours divided by `--jobs`.
  */
 import { execFile } from 'node:child_process'
 import { availableParallelism } from 'node:os'
@@ -36,6 +39,7 @@ import { leaveFigures, type Table } from './figures.ts'
 import { printLastingFaults } from './lasting/table.ts'
 import { load, rateText } from './load.ts'
 import { MEMORY_ROWS } from './memory.ts'
+import { printPauses, TRIALS } from './pause/table.ts'
 import {
   type Cell,
   cpuMsOf,
@@ -57,11 +61,12 @@ const { values: options } = parseArgs({
     runs: { type: 'string', default: '1' },
     seconds: { type: 'string', default: '5' },
     'fault-seconds': { type: 'string', default: '30' },
+    trials: { type: 'string', default: String(TRIALS) },
     jobs: { type: 'string', default: String(availableParallelism()) },
   },
 })
 
-for (const name of ['fault-seconds', 'jobs'] as const)
+for (const name of ['fault-seconds', 'jobs', 'trials'] as const)
   if (!/^[1-9]\d*$/.test(options[name])) {
     process.stderr.write(`--${name} must be a positive integer, not '${options[name]}'\n`)
     process.exit(2)
@@ -303,3 +308,10 @@ const lasting = await printLastingFaults({
 })
 if (options.only === undefined && ['', 'lasting'].includes(options.rows) && lasting.length > 0)
   leaveFigures('lasting', lasting)
+
+await printPauses({
+  only: options.only,
+  rows: options.rows,
+  trials: Number(options.trials),
+  jobs: Number(options.jobs),
+})

@@ -16,5 +16,3 @@ export const TIMER_SETS = {
     mon_tick_interval: 1,
   },
 } as const satisfies Record<string, Record<string, number>>
-
-export type TimerSet = keyof typeof TIMER_SETS

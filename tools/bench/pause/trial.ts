@@ -1,5 +1,6 @@
 /** The result of one trial, with the cluster log during its longest write. */
 import * as t from 'io-ts'
+import { median } from '../../harness/median.ts'
 import type { Write } from './writer.ts'
 
 export const Trial = t.type({
@@ -23,3 +24,18 @@ export const entriesDuring = (clusterLog: string, { beganMs, endedMs }: Write): 
     .filter(({ atMs }) => atMs >= beganMs - LEAD_MS && atMs <= endedMs)
     .sort((a, b) => a.atMs - b.atMs)
     .map(({ atMs, text }) => [Math.round(Math.max(0, atMs - beganMs)) / 1000, text])
+
+const worstOf = (trials: readonly Trial[]): Trial => trials.reduce((a, b) => (b.seconds > a.seconds ? b : a))
+
+export const pauseText = (trials: readonly Trial[]): string =>
+  `${median(trials.map(({ seconds }) => seconds)).toFixed(1)} s (${worstOf(trials).seconds.toFixed(1)} s)`
+
+const DAEMON_DOWN = /^osd\.\d+ (?:failed|marked itself down)|^Replacing daemon/
+
+/** The times in the worst trial at which a leader was elected, the last daemon was declared down, and the write completed; 0 for never. */
+export const timelineText = (trials: readonly Trial[]): string => {
+  const { log, seconds } = worstOf(trials)
+  const elected = log.find(([, text]) => text.includes('is new leader'))?.[0] ?? 0
+  const down = log.findLast(([, text]) => DAEMON_DOWN.test(text))?.[0] ?? 0
+  return [elected, down, seconds].map((at) => at.toFixed(2)).join(', ')
+}

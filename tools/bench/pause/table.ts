@@ -1,0 +1,91 @@
+/**
+ * The table of I/O pauses. The trials of each case are kept for the current commit, with their cluster logs, so the table may be measured
+ * in parts.
+ */
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import * as t from 'io-ts'
+import type { Implementation } from '../../harness/real/quorum-cluster.ts'
+import { CLIENT_RELEASE, findRelease } from '../../thrash/needs.ts'
+import { decode } from '../../thrash/observe.ts'
+import { WAIT_MS } from '../../thrash/wait.ts'
+import { currentCommit, leaveFigures } from '../figures.ts'
+import { checkNeeds, forEachConcurrently, NETWORK_NEEDS, runIsolated } from '../isolated.ts'
+import { IMPLEMENTATIONS, printTable } from '../report.ts'
+import { PAUSE_EVENTS } from './events.ts'
+import { TIMER_SETS } from './timers.ts'
+import { pauseText, timelineText, Trial } from './trial.ts'
+
+/** The number of trials in the published figures. */
+export const TRIALS = 10
+
+interface Case {
+  readonly program: Implementation
+  readonly timers: string
+  readonly title: string
+}
+
+interface Selection {
+  readonly only: string | undefined
+  /** Matched against `pause, short timers: an OSD is killed` and the like. */
+  readonly rows: string
+  readonly trials: number
+  readonly jobs: number
+}
+
+const TITLES = PAUSE_EVENTS.map(({ title }) => title)
+const COLUMNS = Object.keys(TIMER_SETS).flatMap((timers) =>
+  IMPLEMENTATIONS.map((program) => ({ timers, program })),
+)
+const CASES: readonly Case[] = COLUMNS.flatMap((column) => TITLES.map((title) => ({ ...column, title })))
+
+const fileOf = (directory: string, { program, timers, title }: Case): string =>
+  join(directory, `${program}-${timers}-${title.replaceAll(/\W+/g, '-')}.json`)
+
+const readTrials = (path: string): readonly Trial[] =>
+  existsSync(path) ? decode(t.array(Trial), JSON.parse(readFileSync(path, 'utf8'))) : []
+
+/** Measures the selected cases and prints the tables. Once all cases are complete, writes them for `make pages`. */
+export const printPauses = async ({ only, rows, trials, jobs }: Selection): Promise<void> => {
+  // Titles such as 'killed' also occur in the quick tables, and must not start hours of measurements.
+  if (rows !== '' && !rows.includes('pause')) return
+  const cases = CASES.filter(
+    ({ program, timers, title }) =>
+      (only ?? program) === program && new RegExp(rows).test(`pause, ${timers} timers: ${title}`),
+  )
+  if (cases.length === 0) return
+  const release = findRelease(CLIENT_RELEASE)
+  if (release === undefined)
+    process.stderr.write(
+      'I/O pauses were NOT MEASURED: as root, run tools/ci/ceph-root .cache/ceph-root/forky forky\n',
+    )
+  if (release === undefined || !checkNeeds('The table of I/O pauses', NETWORK_NEEDS)) {
+    if (rows !== '') process.exitCode = 1
+    return
+  }
+  const directory = join('.cache/bench-pause', currentCommit())
+  mkdirSync(directory, { recursive: true })
+  process.stderr.write(
+    `I/O pauses: ${cases.length} cases, ${jobs} at a time, each with ${trials} trials of up to 2 minutes; results in ${directory}\n`,
+  )
+  await forEachConcurrently(cases, jobs, async (one) => {
+    const args = [join(import.meta.dirname, 'case.ts'), one.program, one.timers, one.title, String(trials)]
+    writeFileSync(fileOf(directory, one), (await runIsolated(args, (trials + 1) * WAIT_MS)) ?? '[]')
+  })
+  const print = (heading: string, textOf: (results: readonly Trial[]) => string) =>
+    printTable([
+      [heading, ...TITLES],
+      ...COLUMNS.map((column) => [
+        `${column.program === 'ours' ? 'Monclave' : `ceph-mon ${release.version}`}, ${column.timers} timers`,
+        ...TITLES.map((title) => readTrials(fileOf(directory, { ...column, title }))).map((results) =>
+          results.length === 0 ? '' : textOf(results),
+        ),
+      ]),
+    ])
+  const tables = [
+    print('longest write: median (worst)', pauseText),
+    print('worst trial: new leader, daemon down, write done (s)', timelineText),
+  ]
+  if (CASES.every((one) => readTrials(fileOf(directory, one)).length === TRIALS))
+    leaveFigures('pause', tables)
+}

@@ -89,7 +89,7 @@ export default tseslint.config(
     // Ceph's leases end at a time of day, and backups and the trash outlast the process.
     files: [
       'src/paxos/lease.ts',
-      'src/{monitor/backup,service/health}/backup.ts',
+      'src/{monitor/operator/backup,service/health}/backup.ts',
       'src/{backup,node/backup}/**',
       'src/service/osdmap/pool/remove-pool.ts',
     ],

@@ -1,6 +1,6 @@
 ----------------------------- MODULE MonPreVote -----------------------------
 (***************************************************************************)
-(* The pre-vote of src/pre-vote and src/monitor/peer: which monitors take  *)
+(* The pre-vote (src/pre-vote, src/monitor/detection): which monitors take *)
 (* part in elections while links are broken, and which of them may lead.   *)
 (* Each monitor that reaches a majority offers a plan, and each supports   *)
 (* the best offer that it hears. This specification is about liveness;     *)
@@ -120,7 +120,7 @@ Verdict(m) ==
   ELSE "open"
 
 -----------------------------------------------------------------------------
-(* Reports, and what they allow: src/monitor/peer *)
+(* Reports, and what they allow: src/monitor/detection/peer *)
 
 ReportWith(m, offer) == With(offer, LAMBDA own : [reach |-> link[m], offer |-> own, plan |-> BestOffer(m, own)])
 Settled(m, own) == ReportWith(m, [own.offer EXCEPT !.isSettled = TRUE])

@@ -13,7 +13,7 @@ import {
   takeConfirm,
   takeConfirmed,
 } from '../../src/monitor/lease/confirm.ts'
-import type { Turn } from '../../src/monitor/turn.ts'
+import type { Turn } from '../../src/monitor/core/turn.ts'
 import { epochOf, learnRule, createLeaseTurn } from './code.ts'
 import { leaseSpecText, leaseText, rankOf } from './text.ts'
 import {

@@ -1,9 +1,9 @@
 /** The store syncs of spec/MonMembership.tla, with the production requester and provider. */
 import { expectDefined } from '../../src/base/assert.ts'
 import { type MMonSync, SYNC_OP } from '../../src/message/mon-sync.ts'
-import type { MonitorState } from '../../src/monitor/state.ts'
-import { handleGetChunk, handleGetCookie } from '../../src/monitor/sync/provider.ts'
-import { handleSyncReply, resetRequester, syncStart } from '../../src/monitor/sync/requester.ts'
+import type { MonitorState } from '../../src/monitor/core/state.ts'
+import { handleGetChunk, handleGetCookie } from '../../src/monitor/commit/sync/provider.ts'
+import { handleSyncReply, resetRequester, syncStart } from '../../src/monitor/commit/sync/requester.ts'
 import { PAXOS_PREFIX } from '../../src/paxos/state.ts'
 import { erase, putU64, transactionOf } from '../../src/store/transaction.ts'
 import { indexOf, memoized, outside, run } from './monitor.ts'

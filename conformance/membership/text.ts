@@ -5,7 +5,7 @@
 import { asInt, asItems, asRecord, byRank, type TlaState, type TlaValue } from '../tlc/tla-value.ts'
 import { sameAddrvec } from '../../src/codec/type/entity-addr.ts'
 import { abstentionOf } from '../../src/monitor/quorum/admission/marker.ts'
-import type { MonitorState } from '../../src/monitor/state.ts'
+import type { MonitorState } from '../../src/monitor/core/state.ts'
 import { decodeValueNumber, logOf } from '../paxos/value.ts'
 import { membersOf, memoized } from './monitor.ts'
 import { valueNumber, valueText } from './value.ts'

@@ -18,7 +18,7 @@
 import { expectDefined } from '../../src/base/assert.ts'
 import { type MonMap, monMapBytes } from '../../src/map/mon-map/mon-map.ts'
 import { abstentionOf, END_ABSTENTION_OP } from '../../src/monitor/quorum/admission/marker.ts'
-import type { MonitorState } from '../../src/monitor/state.ts'
+import type { MonitorState } from '../../src/monitor/core/state.ts'
 import { storedMonmap } from '../../src/service/monmap/stored-map.ts'
 import { put, transactionOf } from '../../src/store/transaction.ts'
 import type { StoreView } from '../../src/store/view.ts'

@@ -4,9 +4,9 @@
  * A StoreReplaced line gives the last version of the synced store; a StoreDropped line means that everything except the promises was
  * deleted. Both changes are on disk before the monitor sends anything after them.
  *
- * Source: ceph src/mon/Monitor.cc sync_start, handle_sync_chunk, sync_finish; src/monitor/sync.
+ * Source: ceph src/mon/Monitor.cc sync_start, handle_sync_chunk, sync_finish; src/monitor/commit/sync.
  */
-import { dropOps } from '../../src/monitor/sync/drop.ts'
+import { dropOps } from '../../src/monitor/commit/sync/drop.ts'
 import { loadPaxos, PAXOS_PREFIX } from '../../src/paxos/state.ts'
 import { projectPaxos } from '../../src/paxos/trace.ts'
 import { put, putU64, type Op } from '../../src/store/transaction.ts'

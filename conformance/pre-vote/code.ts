@@ -1,6 +1,6 @@
 /**
  * The pre-vote's actions and guards in spec/MonPreVote.tla, computed by the production functions of src/pre-vote. What connects those
- * functions here is a model of src/monitor/peer and heartbeat, which do not run.
+ * functions here is a model of src/monitor/detection/peer and heartbeat, which do not run.
  */
 import { reviewMode } from '../../src/pre-vote/machine.ts'
 import {

@@ -34,7 +34,7 @@ export interface AuthIdentity {
   readonly proved?: EntityAuth
   /** The entity's monitor capability; for a peer monitor, it allows everything. */
   readonly caps: MonCap
-  /** The capability at the login, once the entity has changed; see monitor/session/key-change.ts. */
+  /** The capability at the login, once the entity has changed; see monitor/client/session/key-change.ts. */
   readonly loginCaps?: MonCap
   /** Set while the entity does not have the proven key. `removed` remains if the name gets another key. */
   readonly keyStatus?: 'replaced' | 'removed' | undefined

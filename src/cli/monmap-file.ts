@@ -16,9 +16,9 @@ import { erase, type Op, transactionOf, type Transaction } from '../store/transa
 import type { StoreView } from '../store/view.ts'
 import type { OpenStore } from './open-monitor.ts'
 import { trySystemCall } from '../node/os/system-error.ts'
-import { newMonMapOps } from '../monitor/quorum/injected-monmap.ts'
+import { newMonMapOps } from '../monitor/quorum/monmap/injected-monmap.ts'
 import { END_ABSTENTION_OP, seedMarkerOp } from '../monitor/quorum/admission/marker.ts'
-import { isSyncIncomplete } from '../monitor/sync/drop.ts'
+import { isSyncIncomplete } from '../monitor/commit/sync/drop.ts'
 import { PAXOS_PREFIX } from '../paxos/state.ts'
 
 /** Writes the monmap that the monitor would start with to `path`. Errors: a message for the user. */

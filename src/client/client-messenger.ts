@@ -33,7 +33,7 @@ export const createClientMessenger = (client: Client, onEvent: (event: NetEvent)
   new Messenger({
     entityType: ENTITY_TYPE.client,
     num: -1n,
-    // The nonce lets monitors recognize that a repeated request comes from the same client; see monitor/request/once.ts.
+    // The nonce lets monitors recognize that a repeated request comes from the same client; see monitor/client/request/once.ts.
     addrs: [withNonce(BLANK_ADDR, randomInt(1, 2 ** 32))],
     // Monitors refuse a client that lacks a feature of their osdmap, and leave the newer fields out of the maps for an old one.
     featuresSupported: releaseInfoOf(NEWEST_TESTED_RELEASE).connectionFeatures,

@@ -257,7 +257,7 @@ export class MonLink {
       if (message._tag === 'MAuthReply') this.continueLogin(connection, connection.login.next(message))
       return
     }
-    // A monmap with a tid is a redirect, which lacks a monitor; see monitor/request/forwarded-sender.ts.
+    // A monmap with a tid is a redirect, which lacks a monitor; see monitor/client/request/forwarded-sender.ts.
     if (message._tag === 'MMonMap' && raw.tid === 0n) this.learnMonmap(connection, message.monmapBytes)
     if (connection === this.active) this.host.onMessage(message, raw.tid)
   }

@@ -1,6 +1,6 @@
 /**
  * Security-sensitive options: write access to the cluster's configuration database is not enough to change them for other daemons.
- * Enforced by monitor/option/own-options.ts and monitor/tell/tell-refusal.ts for paths, and by service/config/login-option.ts for
+ * Enforced by monitor/operator/option/own-options.ts and monitor/operator/tell/tell-refusal.ts for paths, and by service/config/login-option.ts for
  * authentication options.
  */
 

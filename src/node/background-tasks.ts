@@ -1,6 +1,6 @@
 /** Tasks that the core requests without waiting for them: backups, compactions, dumping and reopening the log, measuring disk usage. */
 import * as E from 'fp-ts/lib/Either.js'
-import type { BackgroundTask } from '../monitor/effect.ts'
+import type { BackgroundTask } from '../monitor/core/effect.ts'
 import { backUp } from './backup/back-up.ts'
 import { compactStore } from './compact-store.ts'
 import type { UnstampedEvent } from './event-queue.ts'

@@ -1,6 +1,6 @@
 /** Builds the configuration that the core receives once, at startup. */
-import { MONITOR_LIMITS } from '../monitor/limits.ts'
-import type { MonitorConfig } from '../monitor/state.ts'
+import { MONITOR_LIMITS } from '../monitor/core/limits.ts'
+import type { MonitorConfig } from '../monitor/core/state.ts'
 import type { MonitorSetup } from './setup.ts'
 import type { System } from './system.ts'
 

@@ -3,7 +3,7 @@
  * violated, some message could never be delivered. Production uses LIMITS; the simulator picks small random limits (tools/sim/limits.ts).
  */
 import { invariant } from '../base/assert.ts'
-import { MONITOR_LIMITS, type MonitorLimits } from '../monitor/limits.ts'
+import { MONITOR_LIMITS, type MonitorLimits } from '../monitor/core/limits.ts'
 import { NET_SIZES, type NetSizes } from '../net/net-context.ts'
 import { OUTPUT_BYTES_MAX } from '../service/long-reply.ts'
 import { STORE_LIMITS, type StoreLimits } from '../store/limit.ts'

@@ -1,9 +1,9 @@
 /** Measures what the core cannot: the sockets, and Ceph's performance counters for the messenger, the store and the process. */
 import { performance } from 'node:perf_hooks'
-import type { MonitorEffect } from '../monitor/effect.ts'
-import type { MonitorState } from '../monitor/state.ts'
-import type { Average } from '../monitor/tell/counter-type.ts'
-import type { CounterValues } from '../monitor/tell/counter-values.ts'
+import type { MonitorEffect } from '../monitor/core/effect.ts'
+import type { MonitorState } from '../monitor/core/state.ts'
+import type { Average } from '../monitor/operator/tell/counter-type.ts'
+import type { CounterValues } from '../monitor/operator/tell/counter-values.ts'
 import type { Messenger } from '../net/messenger.ts'
 import { type StorePerfCounters, LatencyCounter } from '../store/store-measures.ts'
 import type { Step } from '../watch/history.ts'

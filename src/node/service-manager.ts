@@ -9,8 +9,8 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { oneLine } from '../base/text.ts'
-import type { MonitorState } from '../monitor/state.ts'
-import { quorumNames } from '../monitor/status/mon-status.ts'
+import type { MonitorState } from '../monitor/core/state.ts'
+import { quorumNames } from '../monitor/operator/status/mon-status.ts'
 import { sendDatagram } from './os/datagram.ts'
 import { TIMER_MS_MAX } from './timer.ts'
 

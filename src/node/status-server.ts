@@ -1,6 +1,6 @@
 /** Starts the monitor's HTTP server for metrics and the status page. Its code is loaded only if `monclave_metrics_addr` is set. */
 import * as E from 'fp-ts/lib/Either.js'
-import type { MonitorState } from '../monitor/state.ts'
+import type { MonitorState } from '../monitor/core/state.ts'
 import type { PeerPoller } from '../watch/peer-poller.ts'
 import type { Watch } from '../watch/watch.ts'
 import { droppedLines } from './log/line-writer.ts'

@@ -1,7 +1,7 @@
 /** Loads store data after a cache miss. Data that commits or leases are waiting for is loaded first. */
 import * as E from 'fp-ts/lib/Either.js'
-import { isUrgent } from '../monitor/run-queue.ts'
-import type { MonitorState } from '../monitor/state.ts'
+import { isUrgent } from '../monitor/core/run-queue.ts'
+import type { MonitorState } from '../monitor/core/state.ts'
 import { splitKey } from '../store/key.ts'
 import type { Kv } from '../store/kv.ts'
 import type { EventQueueOptions, UnstampedEvent } from './event-queue.ts'

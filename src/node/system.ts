@@ -4,8 +4,8 @@
  */
 import { randomBytes } from 'node:crypto'
 import type { Message } from '../message/message.ts'
-import type { MonitorEffect } from '../monitor/effect.ts'
-import type { MonitorState } from '../monitor/state.ts'
+import type { MonitorEffect } from '../monitor/core/effect.ts'
+import type { MonitorState } from '../monitor/core/state.ts'
 import type { step } from '../monitor/step.ts'
 import type { Clock } from '../net/net-context.ts'
 import {

@@ -7,8 +7,8 @@ import { isMap } from '../base/shared-map.ts'
 import { crc32c } from '../codec/crc32c.ts'
 import type { EntityAddr } from '../codec/type/entity-addr.ts'
 import type { MMonCommandAck } from '../message/mon-command.ts'
-import type { MonitorEffect } from '../monitor/effect.ts'
-import type { MonitorState } from '../monitor/state.ts'
+import type { MonitorEffect } from '../monitor/core/effect.ts'
+import type { MonitorState } from '../monitor/core/state.ts'
 import type { Op } from '../store/transaction.ts'
 
 export const DIGEST_PARTS = ['state', 'writes', 'messages', 'timers'] as const

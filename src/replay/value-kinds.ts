@@ -4,9 +4,9 @@ import { JsonNumber, JsonSections } from '../base/json.ts'
 import { SharedMap } from '../base/shared-map.ts'
 import { Table } from '../base/table.ts'
 import { Options } from '../config/options.ts'
-import { commandOfSignature } from '../monitor/command/registry.ts'
-import { RequestTable } from '../monitor/request/request-table.ts'
-import { WaiterTable } from '../monitor/request/waiter-table.ts'
+import { commandOfSignature } from '../monitor/client/command/registry.ts'
+import { RequestTable } from '../monitor/client/request/request-table.ts'
+import { WaiterTable } from '../monitor/client/request/waiter-table.ts'
 import { PLACEHOLDER } from './redact.ts'
 
 interface Kind {

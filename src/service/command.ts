@@ -1,6 +1,6 @@
 /**
  * The definition of a command that a service handles: its releases, signature, help, required capability and handlers.
- * `monitor/command/registry.ts` lists all commands.
+ * `monitor/client/command/registry.ts` lists all commands.
  */
 import type { Left } from 'fp-ts/lib/Either.js'
 import type { MonCommand } from '../codec/type/mon-command.ts'

@@ -1,6 +1,6 @@
 /**
  * Builds output that grows with the cluster: `osd dump` is 25 MB for 10,000 OSDs, and takes a second. Such output is built by a background
- * job (monitor/request/job.ts) from the state at the time of the command. The job may read the store only through store/long-range.ts.
+ * job (monitor/client/request/job.ts) from the state at the time of the command. The job may read the store only through store/long-range.ts.
  *
  * Limits: structured output has at most OUTPUT_BYTES_MAX.
  * Differs (safe): Structured output of more than 120 MiB, such as `report` of 10,000 OSDs in the format `table`, is refused with

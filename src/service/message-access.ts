@@ -1,6 +1,6 @@
 /**
  * For every message: who may send it to a monitor, which capability it needs, and which service handles it. A message
- * from another sender, or without the capability, is dropped before it is handled (monitor/request/dispatch.ts).
+ * from another sender, or without the capability, is dropped before it is handled (monitor/client/request/dispatch.ts).
  *
  * Differs (refuses): some messages that Ceph 16.2.15 accepts without a capability require one, and an OSD cannot send messages in the
  * name of another OSD.

@@ -36,7 +36,7 @@ export const claimOf = ({ type, num }: EntityNumber): Claim => ({ type, num }) a
 export const claimToShow = (claimed: Claim): EntityNumber => claimed as unknown as EntityNumber
 
 interface SessionIdentity extends Omit<AuthIdentity, 'entityName'> {
-  /** Undefined when a `ceph-mon` peon has omitted the name; see monitor/request/forwarded-sender.ts. Such a sender is a client. */
+  /** Undefined when a `ceph-mon` peon has omitted the name; see monitor/client/request/forwarded-sender.ts. Such a sender is a client. */
   readonly entityName: EntityName | undefined
 }
 

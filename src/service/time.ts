@@ -3,7 +3,7 @@
  * monitors whose clocks differ, only a range is known, and each decision uses the end of the range at which nothing expires early.
  */
 
-/** Milliseconds since 1970; see monitor/quorum/majority-time.ts. */
+/** Milliseconds since 1970; see monitor/quorum/clock/majority-time.ts. */
 interface MajorityTime {
   /** This monitor's own clock. */
   readonly ownMs: number

@@ -1,5 +1,5 @@
 /**
- * The timers that a leader hands over to its successors; monitor/leader/timers.ts stores them. The name of a timer identifies what it waits
+ * The timers that a leader hands over to its successors; monitor/commit/leader/timers.ts stores them. The name of a timer identifies what it waits
  * for, such as one outage of one OSD, so that a timer whose cause has ended is never resumed.
  */
 import type { Context, ServicePendings } from './contract.ts'

@@ -5,7 +5,7 @@
  * Limits: the newest ELECTIONS_MAX, PROPOSALS_MAX and LINES_MAX are kept.
  * Units:  ms since 1970 for timestamps; durations by a monotonic clock.
  */
-import { instantOf } from '../monitor/steady-clock.ts'
+import { instantOf } from '../monitor/core/steady-clock.ts'
 import type { RefusalKind } from '../auth/refusal.ts'
 import { lastItems } from '../base/ordered.ts'
 import { printEntityName } from '../codec/type/entity-name.ts'
@@ -13,8 +13,8 @@ import { CLOG, type LogEntry } from '../codec/type/log-entry.ts'
 import { msOfUtime } from '../codec/type/utime.ts'
 import { rankOfAddrs } from '../map/mon-map/rank.ts'
 import { PAXOS_OP } from '../message/mon-paxos.ts'
-import type { MonitorEvent } from '../monitor/event.ts'
-import type { MonitorState } from '../monitor/state.ts'
+import type { MonitorEvent } from '../monitor/core/event.ts'
+import type { MonitorState } from '../monitor/core/state.ts'
 import { SERVICE_ORDER } from '../service/contract.ts'
 import { levelLabelOf } from '../service/log/level.ts'
 import type { Election, Proposal } from './peer-report.ts'

@@ -5,7 +5,7 @@
  * Reading the CPU clock is a system call, so it is done at most once per GRAIN_MS, and after long steps. A measurement may therefore be up
  * to GRAIN_MS too high.
  */
-import type { MonitorEvent } from '../monitor/event.ts'
+import type { MonitorEvent } from '../monitor/core/event.ts'
 
 export const GRAIN_MS = 2
 /** Shorter steps are not recorded. */

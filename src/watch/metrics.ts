@@ -6,7 +6,7 @@
  */
 import { monitorEventLoopDelay } from 'node:perf_hooks'
 import { Counter, Gauge, Histogram, Registry, type OpenMetricsContentType } from 'prom-client'
-import type { MonitorState } from '../monitor/state.ts'
+import type { MonitorState } from '../monitor/core/state.ts'
 import type { ReadCounts } from '../store/kv.ts'
 import type { Document } from './http.ts'
 import type { History } from './history.ts'

@@ -10,11 +10,11 @@
 import { NEWEST_RELEASE_FIELD } from '../codec/type/mon-metadata.ts'
 import { addrsOfRank, monOfAddrs } from '../map/mon-map/rank.ts'
 import type { Message } from '../message/message.ts'
-import type { MonitorEffect } from '../monitor/effect.ts'
-import type { MonitorState } from '../monitor/state.ts'
+import type { MonitorEffect } from '../monitor/core/effect.ts'
+import type { MonitorState } from '../monitor/core/state.ts'
 import { History, type Step } from './history.ts'
 import { parsePeerReport, peerReportOf, type Proposal, type PeerReport } from './peer-report.ts'
-import { isAway } from '../monitor/peer/access.ts'
+import { isAway } from '../monitor/detection/peer/access.ts'
 
 const REPORT_REQUEST = '{"prefix":"monclave seen"}'
 const SILENT_MS = 3000

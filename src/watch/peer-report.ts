@@ -4,11 +4,11 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import * as t from 'io-ts'
-import { ownMetadata } from '../monitor/release.ts'
-import { quorumNames } from '../monitor/status/mon-status.ts'
-import type { MonitorState } from '../monitor/state.ts'
+import { ownMetadata } from '../monitor/core/release.ts'
+import { quorumNames } from '../monitor/operator/status/mon-status.ts'
+import type { MonitorState } from '../monitor/core/state.ts'
 import type { History } from './history.ts'
-import { isAway } from '../monitor/peer/access.ts'
+import { isAway } from '../monitor/detection/peer/access.ts'
 
 /** The size limit of a report, far above what a `PeerReport` can reach within the limits of `History`. */
 const REPORT_BYTES_MAX = 1 << 18

@@ -1,17 +1,17 @@
 /** The metrics that are read from the monitor at each scrape, one `Reading` per metric. */
-import { optionsOf } from '../monitor/context.ts'
-import { ownRelease } from '../monitor/release.ts'
-import type { MonitorState } from '../monitor/state.ts'
-import type { CounterPath } from '../monitor/tell/counter-table.ts'
+import { optionsOf } from '../monitor/core/context.ts'
+import { ownRelease } from '../monitor/core/release.ts'
+import type { MonitorState } from '../monitor/core/state.ts'
+import type { CounterPath } from '../monitor/operator/tell/counter-table.ts'
 import { countKeptOsdmaps, TRIM_BLOCKER_KINDS, explainUntrimmedMaps } from '../service/osdmap/untrimmed.ts'
 import type { ReadCounts } from '../store/kv.ts'
 import type { History } from './history.ts'
 import type { Traffic } from './traffic.ts'
 import { sessionCounts, type Clocks } from './view.ts'
-import { linkFaultsOf } from '../monitor/peer/faults.ts'
-import { copiesOf } from '../monitor/peer/copy.ts'
-import { instantOf } from '../monitor/steady-clock.ts'
-import { isAway } from '../monitor/peer/access.ts'
+import { linkFaultsOf } from '../monitor/detection/peer/faults.ts'
+import { copiesOf } from '../monitor/detection/peer/copy.ts'
+import { instantOf } from '../monitor/core/steady-clock.ts'
+import { isAway } from '../monitor/detection/peer/access.ts'
 
 /** The data that a reading may use. */
 export interface ReadingInput {

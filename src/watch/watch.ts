@@ -9,7 +9,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
 import * as TE from 'fp-ts/lib/TaskEither.js'
 import type { RawMessage } from '../message/raw.ts'
-import type { MonitorState } from '../monitor/state.ts'
+import type { MonitorState } from '../monitor/core/state.ts'
 import { gatherHealth } from '../service/health/gather.ts'
 import type { Health } from '../service/health/status.ts'
 import type { ReadCounts } from '../store/kv.ts'
@@ -25,7 +25,7 @@ import { readPage } from './page.ts'
 import { TrafficCounts, type Direction } from './traffic.ts'
 import { buildView, type Clocks } from './view.ts'
 import type { Proposal } from './peer-report.ts'
-import { isAway } from '../monitor/peer/access.ts'
+import { isAway } from '../monitor/detection/peer/access.ts'
 
 const VIEW_MS = 1000
 /** The delay before an update is published, which is usually long enough for the peers to reply. */

@@ -18,7 +18,7 @@ import { NO_OBJECTS } from '../map/pg-map-digest/object-stat-sum.ts'
 import { EMPTY_PG_MAP_DIGEST, type PgMapDigest } from '../map/pg-map-digest/pg-map-digest.ts'
 import { NO_POOL_STAT } from '../map/pg-map-digest/pool-stat.ts'
 import { releaseInfoOf } from '../map/release.ts'
-import { findKnownCommand, withArguments } from '../monitor/command/registry.ts'
+import { findKnownCommand, withArguments } from '../monitor/client/command/registry.ts'
 import { parseCommand } from '../service/command-parse.ts'
 import type { ServiceCommand } from '../service/command.ts'
 import type {

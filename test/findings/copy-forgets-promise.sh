@@ -5,7 +5,7 @@
 # proposal number to `accepted_pn`, so the synced store can have a lower number than the monitor has promised.
 # We know of no run in which this loses a value.
 #
-# Monclave: src/monitor/sync/drop.ts
+# Monclave: src/monitor/commit/sync/drop.ts
 # Seen in: 16 18 20
 source "$(dirname "$0")/cluster.bash"
 

@@ -5,7 +5,7 @@
 # name is empty. When a chunk ends with that key, the next chunk starts at the beginning of the store again, in a busy loop. By
 # default this affects about one scrub in a hundred; the script uses chunks of one key.
 #
-# Monclave: src/monitor/scrub/scrub.ts
+# Monclave: src/monitor/commit/scrub/scrub.ts
 # Seen in: 16 18 20
 source "$(dirname "$0")/cluster.bash"
 

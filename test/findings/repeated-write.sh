@@ -6,7 +6,7 @@
 # `ceph osd create` creates two OSDs.
 #
 # Model: MonRequest-mutant-OwnTermOnly
-# Monclave: src/monitor/request/once.ts
+# Monclave: src/monitor/client/request/once.ts
 # Seen in: 16 18 20
 source "$(dirname "$0")/cluster.bash"
 

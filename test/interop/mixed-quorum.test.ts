@@ -7,7 +7,7 @@ import { entityClient } from '../../src/auth/cephx/client.ts'
 import { parseCryptoKey } from '../../src/auth/crypto-key.ts'
 import { expectDefined } from '../../src/base/assert.ts'
 import { ENTITY_TYPE } from '../../src/codec/type/entity-name.ts'
-import { MONITOR_LIMITS } from '../../src/monitor/limits.ts'
+import { MONITOR_LIMITS } from '../../src/monitor/core/limits.ts'
 import { LegacySession } from '../unit/net/legacy-session.ts'
 import { until } from '../../tools/harness/real/daemons.ts'
 import {

@@ -9,7 +9,7 @@
 import { expectDefined } from '../../src/base/assert.ts'
 import { countInOsds, countUpOsds } from '../../src/map/osd-map/osd-map.ts'
 import { OSD_FAILURE } from '../../src/message/osd-failure.ts'
-import { monCommands } from '../../src/monitor/command/registry.ts'
+import { monCommands } from '../../src/monitor/client/command/registry.ts'
 import { pinnedEpochs } from '../../src/service/osdmap/manifest.ts'
 import { aligned } from '../harness/aligned.ts'
 import { FSID } from '../harness/service/context.ts'

@@ -2,7 +2,7 @@
 import fc from 'fast-check'
 import { expectDefined } from '../../src/base/assert.ts'
 import { COMMAND_FLAG } from '../../src/codec/type/mon-command.ts'
-import { monCommands } from '../../src/monitor/command/registry.ts'
+import { monCommands } from '../../src/monitor/client/command/registry.ts'
 import { parseSignature, type Signature } from '../../src/service/command-signature.ts'
 import {
   mdsStep,

@@ -26,7 +26,10 @@ export const REFUSALS: readonly Intended[] = [
     file: 'service/osdmap/stretch/disable.ts',
     pattern: /^mon disable_stretch_mode: (?!This gives).*crush rule/,
   },
-  { file: 'monitor/tell/command/injectargs.ts', pattern: /^\w+ injectargs: [^]* failed to parse arguments/ },
+  {
+    file: 'monitor/operator/tell/command/injectargs.ts',
+    pattern: /^\w+ injectargs: [^]* failed to parse arguments/,
+  },
   {
     file: 'service/osdmap/erasure/erasure-jerasure.ts',
     pattern: /^osd erasure-code-profile set: w=\d+ is too small/,
@@ -48,12 +51,12 @@ export const REFUSALS: readonly Intended[] = [
 export const REWORDINGS: readonly Intended[] = [
   { file: 'service/auth/fs-caps.ts', pattern: /(?<= path=)\/(?=[ab]\b)/g },
   {
-    file: 'monitor/tell/option-change.ts',
+    file: 'monitor/operator/tell/option-change.ts',
     pattern:
       /,\s*"(monclave_release|no_config_file|tmp_dir)": ?\{.*?\}|\s*<(monclave_release|no_config_file|tmp_dir)>.*?<\/\2>/gs,
   },
   {
-    file: 'monitor/command/later-release.ts',
+    file: 'monitor/client/command/later-release.ts',
     pattern: /(; )?this needs a later release than \w+: see '[^']*'/g,
   },
   { file: 'service/reply.ts', pattern: /load: \w+ | ?\[buffer:\d\]/g },
@@ -103,23 +106,29 @@ export const DIFFERENCES: readonly Intended[] = [
   },
   { file: 'service/mgr/fail-over.ts', pattern: /^log of ours: .* Activating manager daemon .*, release 16/ },
   {
-    file: 'monitor/tell/command/injectargs.ts',
+    file: 'monitor/operator/tell/command/injectargs.ts',
     pattern:
       /^\w+ injectargs: error text: ours ".* to '(true|false|1|0)' using injectargs.*, Ceph ".* to '' using injectargs/,
   },
-  { file: 'monitor/log/audit.ts', pattern: /^log of ours: .* audit .*': finished: / },
-  { file: 'monitor/log/audit.ts', pattern: /^log of Ceph: .* audit .*"prefix":"osd rm".*': finished/ },
+  { file: 'monitor/operator/log/audit.ts', pattern: /^log of ours: .* audit .*': finished: / },
+  {
+    file: 'monitor/operator/log/audit.ts',
+    pattern: /^log of Ceph: .* audit .*"prefix":"osd rm".*': finished/,
+  },
   {
     file: 'service/mdsmap/command/mds-last-seen.ts',
     pattern: /^mds last-seen: code 0, Ceph -2: .*, after a restart/,
   },
   // The line of a committed `config-key put`, which leaves out the command.
-  { file: 'monitor/log/secret-argument.ts', pattern: /^log of ours: .* audit .* entity='[^']*' , / },
+  { file: 'monitor/operator/log/secret-argument.ts', pattern: /^log of ours: .* audit .* entity='[^']*' , / },
   {
     file: 'service/mdsmap/fs-command.ts',
     pattern: /^mds \w+: error text: ours "[^"]*(Invalid filesystem|No filesystem selected).*"client.fs"/,
   },
-  { file: 'monitor/log/secret-argument.ts', pattern: /^log of Ceph: .* audit .*"prefix":"config-key put"/ },
+  {
+    file: 'monitor/operator/log/secret-argument.ts',
+    pattern: /^log of Ceph: .* audit .*"prefix":"config-key put"/,
+  },
   {
     file: 'service/osdmap/osd/command/osd-in.ts',
     pattern: /^log of ours: .* audit .*"prefix":"(osd in|fs compat)"/,
@@ -130,7 +139,7 @@ export const DIFFERENCES: readonly Intended[] = [
       /^config set: (code 0, Ceph -22|error text): .*(bad lexical cast|is below minimum).*, release 16 .*"name":"(cephsqlite_lock_renewal|immutable_object_cache_qos_schedule)/,
   },
   {
-    file: 'monitor/tell/option-change.ts',
+    file: 'monitor/operator/tell/option-change.ts',
     pattern:
       /^\w+ (config (un)?set|injectargs): (text|\S+ output): .*, Ceph .* = (''|&apos;&apos;) .*, release (18|20)/,
   },

@@ -14,26 +14,29 @@ export const EFFECTS = new Map([
 
 /** The sections of the page, by paths below src/. What an operator can notice comes first; a note is in the first that matches. */
 const SUBJECTS: readonly (readonly [title: string, paths: RegExp])[] = [
-  ['Health and status', /^(service\/(health|mgrstat)|monitor\/status|map\/pg-map-digest)\//],
+  ['Health and status', /^(service\/(health|mgrstat)|monitor\/operator\/status|map\/pg-map-digest)\//],
   ['Pools, erasure codes and cache tiers', /^service\/osdmap\/(pool|erasure|tier)\//],
   ['CRUSH', /^(map|service\/osdmap)\/crush\//],
   ['Stretch mode', /stretch/],
   ['OSDs, PGs and the osdmap', /^(service\/osdmap|map\/osd-map)\//],
   ['File systems', /^(service\/mdsmap|map\/fs-map)\//],
-  ['Managers and gateways', /^(service\/(mgr|nvmeofgw)|monitor\/mgr-client)\//],
+  ['Managers and gateways', /^(service\/(mgr|nvmeofgw)|monitor\/client\/mgr-client)\//],
   ['Keys and capabilities', /^(service\/)?auth\//],
-  ['Options and config-key', /^(config|service\/(config|kv)|monitor\/option)\//],
-  ['Logs', /^(service|monitor|node)\/log\//],
+  ['Options and config-key', /^(config|service\/(config|kv)|monitor\/operator\/option)\//],
+  ['Logs', /^(service|monitor\/operator|node)\/log\//],
   [
     'Commands in general, tell and the admin socket',
-    /^(service\/[^/]+$|monitor\/(command|tell)\/|client\/|base\/|admin\/)/,
+    /^(service\/[^/]+$|monitor\/(client\/command|operator\/tell)\/|client\/|base\/|admin\/)/,
   ],
-  ['Starting a monitor, its disk and its backups', /^(cli|node|store|backup|monitor\/(backup|disk|scrub))\//],
+  [
+    'Starting a monitor, its disk and its backups',
+    /^(cli|node|store|backup|monitor\/(operator\/backup|commit\/scrub))\//,
+  ],
   [
     'The monmap, elections and the quorum',
-    /^(service\/monmap|map\/mon-map|election|monitor\/(quorum|sync|lease))\//,
+    /^(service\/monmap|map\/mon-map|election|monitor\/(quorum|commit\/sync|lease))\//,
   ],
-  ['Sessions, requests and the network', /^(net|message|monitor\/(session|request))\//],
+  ['Sessions, requests and the network', /^(net|message|monitor\/client\/(session|request))\//],
   ['Paxos and other internals', /./],
 ]
 

@@ -4,11 +4,11 @@ import { inFile, type MutantKind, world } from './mutant.ts'
 const abstention = inFile('monitor/quorum/admission/abstention.ts')
 const intact = inFile('monitor/quorum/admission/intact.ts')
 const refusal = inFile('monitor/quorum/admission/refusal.ts')
-const requester = inFile('monitor/sync/requester.ts')
+const requester = inFile('monitor/commit/sync/requester.ts')
 
 export const FORGETTING: MutantKind = {
   title: 'lost stores',
-  checks: [['test/unit/monitor/admission/*.test.ts'], world('forget')],
+  checks: [['test/unit/monitor/quorum/admission/*.test.ts'], world('forget')],
   mutants: [
     requester('CookieSurvives', 'requester, providers: new Map()', 'requester'),
     requester('PartialStoreAccepted', "!turn.state.store.has(PAXOS_PREFIX, 'last_committed')", 'Boolean(0)'),
@@ -20,7 +20,7 @@ export const FORGETTING: MutantKind = {
       'return reason === undefined',
       "return reason === undefined || reason === 'damaged'",
     ),
-    inFile('monitor/sync/drop.ts')('EmptiedStoreVotes', "abstentionOp('syncing', untilVersion)", ''),
+    inFile('monitor/commit/sync/drop.ts')('EmptiedStoreVotes', "abstentionOp('syncing', untilVersion)", ''),
     abstention(
       'HistoricalMonmap',
       "store.u64('monmap', 'last_committed') < monmap.epoch",
@@ -31,7 +31,7 @@ export const FORGETTING: MutantKind = {
       '[...chunk.filter(isMissing),',
       "[erase('mon_sync', 'abstention'), ...chunk.filter(isMissing),",
     ),
-    inFile('monitor/quorum/election.ts')(
+    inFile('monitor/quorum/election/election.ts')(
       'VictoryNotChecked',
       'return mustCheck &&',
       'return mustCheck && Boolean(0) &&',
@@ -49,13 +49,17 @@ export const FORGETTING: MutantKind = {
 
 export const HISTORIES: MutantKind = {
   title: 'histories',
-  checks: [['test/unit/monitor/admission/history.test.ts'], world('fork')],
+  checks: [['test/unit/monitor/quorum/admission/history.test.ts'], world('fork')],
   mutants: [
     refusal('HistoryIgnored', 'compareHistories(own, peer)', 'compareHistories(own, own)'),
     refusal('CloneFollowed', 'if (!isMember && isAhead', 'if (Boolean(0) && isAhead'),
     intact('VotersNotCompared', 'compareHistories(info, other)', 'compareHistories(info, info)'),
-    inFile('monitor/quorum/probe.ts')('CloneProbesOriginals', '...withoutAbandoned(turn, hosts)', '...hosts'),
-    inFile('monitor/quorum/probe-message.ts')(
+    inFile('monitor/quorum/probe/probe.ts')(
+      'CloneProbesOriginals',
+      '...withoutAbandoned(turn, hosts)',
+      '...hosts',
+    ),
+    inFile('monitor/quorum/probe/probe-message.ts')(
       'RefusedMonitorProvides',
       '  if (isOutvoted(turn)) return\n',
       '',
@@ -63,15 +67,15 @@ export const HISTORIES: MutantKind = {
   ],
 }
 
-const injection = inFile('monitor/quorum/injected-monmap.ts')
+const injection = inFile('monitor/quorum/monmap/injected-monmap.ts')
 
 export const INJECTIONS: MutantKind = {
   title: 'injected monmaps',
-  checks: [['test/unit/monitor/admission/injection.test.ts'], world('procedures')],
+  checks: [['test/unit/monitor/quorum/admission/injection.test.ts'], world('procedures')],
   mutants: [
     injection('InjectedNotStored', 'if (monmap.epoch === 0 ||', 'if (monmap.epoch >= 0 ||'),
     injection('InjectedNotCommitted', '  isInjected(store, monmap.epoch)\n', '  isInjected(store, -1)\n'),
-    inFile('monitor/quorum/peer-monmap.ts')(
+    inFile('monitor/quorum/monmap/peer-monmap.ts')(
       'OnlyEpochsCompared',
       'if (monmap.epoch === 0 ||',
       'if (monmap.epoch >= 0 ||',
@@ -88,7 +92,7 @@ export const INJECTIONS: MutantKind = {
       'isRecent(-Infinity, steadyMs, config.options)',
     ),
     intact('AddedMonitorsAwaited', 'demands.length > 0 ?', 'demands.length < 0 ?', 'liveness'),
-    inFile('monitor/quorum/probe-message.ts')(
+    inFile('monitor/quorum/probe/probe-message.ts')(
       'InitialMonmapKept',
       'paxos.stored.lastCommitted > 0n && services',
       'paxos.stored.lastCommitted >= 0n && services',

@@ -7,7 +7,7 @@ import { inFile, type Mutant } from './mutant.ts'
 const paxos = inFile('monitor/commit/paxos.ts')
 const proposal = inFile('monitor/commit/proposal.ts')
 const conflict = inFile('monitor/commit/conflict.ts')
-const update = inFile('monitor/request/update.ts')
+const update = inFile('monitor/client/request/update.ts')
 const runtime = inFile('node/runtime.ts')
 const view = inFile('store/view.ts')
 
@@ -66,7 +66,7 @@ const DURABILITY: readonly Mutant[] = [
 ]
 
 const LINEARIZABILITY: readonly Mutant[] = [
-  inFile('monitor/request/may-read.ts')(
+  inFile('monitor/client/request/may-read.ts')(
     'PeonReadsWithoutLease',
     'if (paxosReadable(paxos, readClockMs(turn)))',
     "if (paxos.mode === 'peon.active' || paxosReadable(paxos, readClockMs(turn)))",
@@ -99,7 +99,7 @@ const LINEARIZABILITY: readonly Mutant[] = [
     'if (onDisk === undefined) yield* writtenBefore(undefined)',
   ),
   proposal('PendingsOutliveQuorum', '    pendings: undefined,\n', ''),
-  inFile('monitor/request/once.ts')(
+  inFile('monitor/client/request/once.ts')(
     'ClientsShareIdentity',
     '`${processIdentity} ${request.tid}`',
     '`${request.tid}`',
@@ -126,17 +126,17 @@ const REPEATED_WRITES: readonly Mutant[] = [
 ]
 
 const SUBSCRIBERS: readonly Mutant[] = [
-  inFile('monitor/request/dispatch.ts')('OlderMgrmapSent', "['config', 'mgrmap']", "['config']"),
+  inFile('monitor/client/request/dispatch.ts')('OlderMgrmapSent', "['config', 'mgrmap']", "['config']"),
 ]
 
 const PROGRESS: readonly Mutant[] = [
-  inFile('monitor/request/in-progress.ts')(
+  inFile('monitor/client/request/in-progress.ts')(
     'ProposedRequestsDropped',
     '...(proposal?.afterCommit ?? [])',
     '...(proposal?.afterCommit ?? []).slice(0, 0)',
     'liveness',
   ),
-  inFile('monitor/request/forward.ts')(
+  inFile('monitor/client/request/forward.ts')(
     'NewLeaderDropsRequests',
     '[...state.routed.values()].map(({ request }) => request)',
     '[]',

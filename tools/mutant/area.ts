@@ -34,11 +34,13 @@ export const AREAS: readonly Area[] = [
   },
   {
     title: 'requests',
-    files: /^monitor\/(?:request\/|commit\/(?:reply-cache|proposal))/,
+    files: /^monitor\/(?:client\/request\/|commit\/(?:reply-cache|proposal))/,
     checks: [
       [
         ALL,
-        ['test/unit/monitor/{*once,late-*,forward,request-*,contain,access,quorum,tell/commands}.test.ts'],
+        [
+          'test/unit/monitor/{*once,late-*,forward,request-*,contain,access,quorum,operator/tell/commands}.test.ts',
+        ],
       ],
       [/waiter|wake|reply-queue/, ['test/{unit,large}/monitor/*-waiters.test.ts']],
       [/forward/, ['test/large/monitor/many-forwards.test.ts']],
@@ -48,7 +50,7 @@ export const AREAS: readonly Area[] = [
   },
   {
     title: 'backup',
-    files: /^(?:monitor\/|node\/)?backup\//,
+    files: /^(?:monitor\/operator\/|node\/)?backup\//,
     checks: [
       [/^(backup|node)/, ['test/unit/backup/*.test.ts']],
       [/^monitor/, ['test/unit/monitor/backup.test.ts']],

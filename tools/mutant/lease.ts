@@ -4,7 +4,7 @@ import { inFile, type MutantKind, world } from './mutant.ts'
 const lease = inFile('monitor/lease/lease.ts')
 const rule = inFile('monitor/lease/rule.ts')
 const reader = inFile('monitor/lease/reader.ts')
-const voteWait = inFile('monitor/quorum/vote-wait.ts')
+const voteWait = inFile('monitor/quorum/election/vote-wait.ts')
 
 export const LEASES: MutantKind = {
   title: 'leases',
@@ -67,7 +67,7 @@ export const LEASES: MutantKind = {
     ),
     lease('ShorterLeaseShortensWait', 'Math.max(untilMs, lease.readers.get(name) ?? 0)', 'untilMs'),
     lease('ElectionEndsLeases', 'untilMs > turn.awakeMs', 'untilMs < 0'),
-    inFile('monitor/heartbeat/receive.ts')(
+    inFile('monitor/detection/heartbeat/receive.ts')(
       'ResetEndsLease',
       '  updateLink(turn, rank, afterRefusal(',
       '  turn.update({ lease: { ...state.lease, readers: new Map() } } as object)\n  updateLink(turn, rank, afterRefusal(',

@@ -5,13 +5,13 @@ export const LIMITS: MutantKind = {
   title: 'limits',
   checks: [['test/unit/monitor/large-values.test.ts'], world('large'), world('restart')],
   mutants: [
-    inFile('monitor/quorum/probe-message.ts')(
+    inFile('monitor/quorum/probe/probe-message.ts')(
       'SharesByCount',
       ' && !lacksTooManyBytes(turn, m)',
       '',
       'liveness',
     ),
-    inFile('monitor/request/update.ts')(
+    inFile('monitor/client/request/update.ts')(
       'BatchesByCount',
       'turn.state.batchBytes + bytesOf(request)',
       '0',
@@ -23,7 +23,7 @@ export const LIMITS: MutantKind = {
       'false',
       'liveness',
     ),
-    inFile('monitor/heartbeat/disk.ts')(
+    inFile('monitor/detection/heartbeat/disk.ts')(
       'CopiesWithSlowDisk',
       'sync.requester?.full !== true',
       'sync.requester === undefined',

@@ -49,7 +49,7 @@ export const PROMISES: readonly MutantKind[] = [
     title: 'No effect after the reply',
     checks: [[PROMISE_TESTS, '--fgrep', 'late duplicate']],
     mutants: [
-      inFile('monitor/request/once.ts')(
+      inFile('monitor/client/request/once.ts')(
         'ReplyWithoutCommit',
         'isWrite(request) && request.tid !== 0n',
         'isWrite(request) && request.tid < 0n',
@@ -63,7 +63,7 @@ export const PROMISES: readonly MutantKind[] = [
       [PROMISE_TESTS, '--fgrep', 'lost store'],
       ['test/check/pending.test.ts', 'test/check/upkeep.test.ts'],
       [
-        'test/unit/monitor/admission',
+        'test/unit/monitor/quorum/admission',
         '--grep',
         'rank 0 has a damaged|needs a member|proposes no value|is refused and named',
       ],
@@ -87,7 +87,7 @@ export const PROMISES: readonly MutantKind[] = [
     title: 'Subscribers never get an older map',
     checks: [[PROMISE_TESTS, '--fgrep', 'subscriber']],
     mutants: [
-      inFile('monitor/request/dispatch.ts')(
+      inFile('monitor/client/request/dispatch.ts')(
         'StaleConfigSent',
         'waits ? part(false) : message',
         'waits ? part(true) : message',

@@ -2,9 +2,9 @@
 import { inFile, type MutantKind, world } from './mutant.ts'
 
 const bootstrap = inFile('monitor/quorum/bootstrap.ts')
-const probeMessage = inFile('monitor/quorum/probe-message.ts')
+const probeMessage = inFile('monitor/quorum/probe/probe-message.ts')
 const paxos = inFile('monitor/commit/paxos.ts')
-const ping = inFile('monitor/quorum/ping.ts')
+const ping = inFile('monitor/quorum/election/ping.ts')
 
 export const MONMAPS: MutantKind = {
   title: 'monmaps',
@@ -53,7 +53,7 @@ export const MONMAPS: MutantKind = {
       "if (turn.state.phase === 'leader' && hasNewMonmap &&",
     ),
     paxos('MajorityOfQuorum', 'monCount: monmap.ranks.length', 'monCount: quorum.length'),
-    inFile('monitor/quorum/election-message.ts')(
+    inFile('monitor/quorum/election/election-message.ts')(
       'VotesUnderOlderMonmap',
       'if (isNewerMonmap(',
       'if (Boolean(0) && isNewerMonmap(',
@@ -114,7 +114,7 @@ export const CONSENSUS: MutantKind = {
   ],
 }
 
-const election = inFile('monitor/quorum/election.ts')
+const election = inFile('monitor/quorum/election/election.ts')
 
 export const PHASES: MutantKind = {
   title: 'phases',
@@ -156,8 +156,8 @@ export const PHASES: MutantKind = {
   ],
 }
 
-const forward = inFile('monitor/request/forward.ts')
-const once = inFile('monitor/request/once.ts')
+const forward = inFile('monitor/client/request/forward.ts')
+const once = inFile('monitor/client/request/once.ts')
 
 export const REQUESTS: MutantKind = {
   title: 'requests',

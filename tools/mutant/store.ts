@@ -1,9 +1,9 @@
 /** Bugs on the way to the disk: lost syncs, store syncs, and caches. */
 import { inFile, type Mutant, type MutantKind, world } from './mutant.ts'
 
-const drop = inFile('monitor/sync/drop.ts')
-const requester = inFile('monitor/sync/requester.ts')
-const provider = inFile('monitor/sync/provider.ts')
+const drop = inFile('monitor/commit/sync/drop.ts')
+const requester = inFile('monitor/commit/sync/requester.ts')
+const provider = inFile('monitor/commit/sync/provider.ts')
 const runtime = inFile('node/runtime.ts')
 const rocksKv = inFile('store/rocks-kv.ts')
 
@@ -30,7 +30,11 @@ export const SYNCS: MutantKind = {
     ['test/interop/synced.test.ts'],
   ],
   mutants: [
-    inFile('monitor/quorum/election.ts')('EpochNotSynced', '    ],\n    true,', '    ],\n    false,'),
+    inFile('monitor/quorum/election/election.ts')(
+      'EpochNotSynced',
+      '    ],\n    true,',
+      '    ],\n    false,',
+    ),
     inFile('monitor/lease/lease.ts')('RuleNotSynced', 'quorum.epoch))], true)', 'quorum.epoch))], false)'),
     inFile('monitor/lease/lease.ts')(
       'LeaseOvertakesRule',
@@ -49,7 +53,7 @@ export const SYNCS: MutantKind = {
       '          durable: false,\n',
     ),
     inFile('monitor/commit/paxos.ts')('CommitAloneNotSynced', 'quorum.length === 1)', 'quorum.length === 0)'),
-    inFile('monitor/quorum/joined.ts')('JoinedNotSynced', '1n)], true)', '1n)], false)'),
+    inFile('monitor/quorum/monmap/joined.ts')('JoinedNotSynced', '1n)], true)', '1n)], false)'),
     inFile('monitor/quorum/bootstrap.ts')(
       'NewAddressNotSynced',
       'state.monmap))], true)',
@@ -98,7 +102,7 @@ export const COPIES: MutantKind = {
     drop('DropForgetsPromise', "  putU64(PAXOS_PREFIX, 'accepted_pn', acceptedPn),\n", ''),
     inFile('monitor/start.ts')('HalfCopyKept', '  dropHalfSyncedStore(turn)\n', ''),
     requester('AbortedCopyKept', '  if (requester.full) dropStore(turn)\n', ''),
-    inFile('monitor/sync/state.ts')('PrefixLeftOut', "  'health',\n", ''),
+    inFile('monitor/commit/sync/state.ts')('PrefixLeftOut', "  'health',\n", ''),
     // The requester would apply one value more, to the same result. It is found because MonSync begins at the store's version.
     provider(
       'CookieOfPaxosVersion',
@@ -118,7 +122,7 @@ export const COPIES: MutantKind = {
       'chunk.provider',
       'liveness',
     ),
-    inFile('monitor/quorum/probe-message.ts')(
+    inFile('monitor/quorum/probe/probe-message.ts')(
       'ProbeTimerEndsCopy',
       "  turn.emit({ _tag: 'StopTimer', timer: 'probe' })\n",
       '',
@@ -172,13 +176,13 @@ export const CACHES: MutantKind = {
       'return this.isErased(combined) ? undefined : this.disk',
       'return this.disk',
     ),
-    inFile('monitor/leader/tick-services.ts')(
+    inFile('monitor/commit/leader/tick-services.ts')(
       'EveryEventWaitsForTick',
       "    turn.update({ lateTick: 'next' })\n",
       '    tickServices(turn)\n',
       'liveness',
     ),
-    inFile('monitor/request/wake.ts')(
+    inFile('monitor/client/request/wake.ts')(
       'PaxosWaitsForReaders',
       '!== undefined) scheduleWaiters(turn)',
       '!== undefined) wakeWaiter(turn)',

@@ -5,7 +5,7 @@
 import { PAXOS_OP } from '../../src/message/mon-paxos.ts'
 import { PROBE_OP } from '../../src/message/mon-probe.ts'
 import { SYNC_OP } from '../../src/message/mon-sync.ts'
-import { limitsOf } from '../../src/monitor/limits.ts'
+import { limitsOf } from '../../src/monitor/core/limits.ts'
 import type { Watcher } from './system/monitor.ts'
 
 /** Those that a line of a monitor's log shows. */

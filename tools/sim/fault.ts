@@ -13,7 +13,7 @@ import type { Monitor } from './system/monitor.ts'
 import { secondPlace } from './world.ts'
 import { drawTrial, endure } from './lasting-fault.ts'
 import { secondEvent } from './second-event.ts'
-import { isWithdrawn } from '../../src/monitor/peer/access.ts'
+import { isWithdrawn } from '../../src/monitor/detection/peer/access.ts'
 
 /** `victim` is a random monitor of the newest monmap. */
 type Fault = (run: FaultRun, victim: Monitor) => void | Promise<void>

@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict'
 import { minQuorum } from '../../src/map/mon-map/rank.ts'
-import { isEligible } from '../../src/monitor/peer/support.ts'
+import { isEligible } from '../../src/monitor/detection/peer/support.ts'
 import { HuntingClient } from './hunting-client.ts'
 import type { Cluster } from './system/cluster.ts'
 import { siteOf } from './stretch-setup.ts'

@@ -12,7 +12,7 @@ import { type RecoveryFacts, type PeerStatus, recoveryRefusal } from '../../src/
 import { renewStore } from '../../src/backup/renew.ts'
 import { minQuorum } from '../../src/map/mon-map/rank.ts'
 import { readQuorumLoss } from '../../src/monitor/quorum/lost-majority.ts'
-import { isSyncIncomplete } from '../../src/monitor/sync/drop.ts'
+import { isSyncIncomplete } from '../../src/monitor/commit/sync/drop.ts'
 import { UNCONFIRMED_KEY } from '../../src/service/osdmap/restored.ts'
 import { type Op, transactionOf } from '../../src/store/transaction.ts'
 import type { StoreView } from '../../src/store/view.ts'

@@ -15,7 +15,7 @@ import type { FaultRun } from './fault-run.ts'
 import { applyFault, type LastingFault } from './lasting-fault.ts'
 import { siteOf } from './stretch-setup.ts'
 import type { Monitor } from './system/monitor.ts'
-import { isWithdrawn } from '../../src/monitor/peer/access.ts'
+import { isWithdrawn } from '../../src/monitor/detection/peer/access.ts'
 
 /** The time that each rule allows. Over a lossy link, TCP's retransmissions can take many seconds. */
 const PATIENCE_MS = { slowDisk: 10_000, lossy: 90_000 }

@@ -1,6 +1,6 @@
 /** The commands that put a simulated cluster into stretch mode. */
 import type { Fields } from '../harness/contract/workload.ts'
-import type { MonitorState } from '../../src/monitor/state.ts'
+import type { MonitorState } from '../../src/monitor/core/state.ts'
 
 /** Two sites, and the last monitor as their tiebreaker. */
 export const stretchSetup = (size: number): readonly Fields[] => {

@@ -21,13 +21,13 @@ const DiskStatus = t.keyof({ well: null, suspect: null, slow: null, withdrawn: n
 const PeerMessage = t.union([
   // See monitor/lease/confirm.ts.
   t.type({ _tag: t.keyof({ Confirm: null, Confirmed: null }), epoch: t.number, number: t.number }),
-  // See monitor/heartbeat/disk.ts.
+  // See monitor/detection/heartbeat/disk.ts.
   t.type({ _tag: t.literal('DiskStatus'), status: DiskStatus }),
   t.type({ _tag: t.literal('DiskIsFast'), hasQuorum: t.boolean }),
-  // See monitor/heartbeat/.
+  // See monitor/detection/heartbeat/.
   Heartbeat,
   t.type({ _tag: t.literal('Rejected'), epoch: t.number }),
-  // See monitor/sync/back-pressure.ts.
+  // See monitor/commit/sync/back-pressure.ts.
   t.type({ _tag: t.literal('ChunkAsked'), addrs: t.string, roundMs: t.number }),
 ])
 

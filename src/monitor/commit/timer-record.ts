@@ -6,7 +6,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import type * as t from 'io-ts'
 import { put } from '../../store/transaction.ts'
-import type { Turn } from '../turn.ts'
+import type { Turn } from '../core/turn.ts'
 
 export const TIMER_PREFIX = 'monclave_timer'
 

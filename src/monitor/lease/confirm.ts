@@ -8,9 +8,9 @@
 import { invariant } from '../../base/assert.ts'
 import { withEntry } from '../../base/ordered.ts'
 import { minQuorum } from '../../map/mon-map/rank.ts'
-import { sendPeerMessage } from '../peer/message.ts'
-import type { MonitorState } from '../state.ts'
-import type { Turn } from '../turn.ts'
+import { sendPeerMessage } from '../core/peer-message.ts'
+import type { MonitorState } from '../core/state.ts'
+import type { Turn } from '../core/turn.ts'
 import type { Confirmations } from './state.ts'
 
 interface ConfirmationId {

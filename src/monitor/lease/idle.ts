@@ -1,5 +1,5 @@
 /** While no client reads, a quorum lets its leases expire and has longer lease rounds. */
-import type { Turn } from '../turn.ts'
+import type { Turn } from '../core/turn.ts'
 import { roundMs } from './option.ts'
 
 /** The quorum counts as idle this long after the last read request. */

@@ -1,6 +1,6 @@
 /** The lease options, as this monitor applies them. Units: milliseconds. */
 import type { Options } from '../../config/options.ts'
-import type { Turn } from '../turn.ts'
+import type { Turn } from '../core/turn.ts'
 import { LEASE_MS_MAX } from './rule.ts'
 
 /** If the operator sets any of these Ceph timers, this monitor honours them and does not use the strict lease protocol. */

@@ -8,7 +8,7 @@
 import type { Rank } from '../../base/brand.ts'
 import type { ProposalId } from '../../paxos/event.ts'
 import type { PaxosMessage } from '../../paxos/message.ts'
-import type { Turn } from '../turn.ts'
+import type { Turn } from '../core/turn.ts'
 import { NOTHING_HELD } from './state.ts'
 
 /** Returns how many more milliseconds a monitor outside the quorum may serve reads. */

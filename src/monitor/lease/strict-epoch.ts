@@ -1,7 +1,7 @@
 /** `strict_lease_epoch` in the store: the monitor's last quorum up to that election epoch has used the strict lease protocol. */
 import type { Epoch } from '../../base/brand.ts'
 import { type Op, putU64 } from '../../store/transaction.ts'
-import type { MonitorState } from '../state.ts'
+import type { MonitorState } from '../core/state.ts'
 import { supportsStrictLeases } from './option.ts'
 
 export const strictEpochOf = ({ store }: MonitorState): bigint => store.u64('monitor', 'strict_lease_epoch')

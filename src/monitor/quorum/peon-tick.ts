@@ -9,8 +9,8 @@ import { sameChecks } from '../../service/health/codec.ts'
 import { memberHealth } from '../../service/health/member.ts'
 import { NO_HEALTH_CHECKS } from '../../codec/type/health.ts'
 import { sendToRank } from './peer.ts'
-import type { Turn } from '../turn.ts'
-import { contextOf } from '../context.ts'
+import type { Turn } from '../core/turn.ts'
+import { contextOf } from '../core/context.ts'
 
 export const tickPeon = (turn: Turn): void => {
   const { phase, quorum, rank, services, globalIds, usedPendingKeys } = turn.state

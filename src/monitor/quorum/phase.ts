@@ -12,7 +12,7 @@
 import { setup } from 'xstate'
 import { invariant, expectDefined } from '../../base/assert.ts'
 import { drive, machineTypes } from '../../base/drive.ts'
-import type { Turn } from '../turn.ts'
+import type { Turn } from '../core/turn.ts'
 import { PHASE_TRANSITIONS, type PhaseAction } from './transitions.ts'
 import type { Phase } from './state.ts'
 

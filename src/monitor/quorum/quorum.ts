@@ -5,8 +5,8 @@
  */
 import type { LoseElection, WinElection } from '../../election/effect.ts'
 import type { QuorumView } from '../../service/contract.ts'
-import { ownMetadata } from '../release.ts'
-import type { Turn } from '../turn.ts'
+import { ownMetadata } from '../core/release.ts'
+import type { Turn } from '../core/turn.ts'
 import { recordQuorumLoss } from './lost-majority.ts'
 import { enterPhase } from './phase.ts'
 import { abstains } from './admission/marker.ts'

@@ -6,7 +6,7 @@ import type { MonCommand } from '../../codec/type/mon-command.ts'
 import type { MonMap } from '../../map/mon-map/mon-map.ts'
 import type { QuorumView } from '../../service/contract.ts'
 import type { OtherQuorum } from '../../service/health/split.ts'
-import type { TimecheckState } from './timecheck-state.ts'
+import type { TimecheckState } from './clock/timecheck-state.ts'
 import type { AdmissionState } from './admission/state.ts'
 import type { PHASE_TRANSITIONS } from './transitions.ts'
 

@@ -1,5 +1,5 @@
 /** The naming and retention of backups. */
-import type { RetentionRules } from '../../monitor/backup/state.ts'
+import type { RetentionRules } from '../../monitor/operator/backup/state.ts'
 
 export interface Backup {
   /** The name of the backup's directory: the monitor's name and the time of creation. */

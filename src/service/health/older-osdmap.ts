@@ -1,4 +1,4 @@
-/** The health check for OSDs that have a newer osdmap than the monitors; monitor/osds-ahead.ts finds such OSDs. */
+/** The health check for OSDs that have a newer osdmap than the monitors; monitor/commit/osds-ahead.ts finds such OSDs. */
 import { byNumber, sortedEntries } from '../../base/ordered.ts'
 import { HEALTH, type HealthCheck } from '../../codec/type/health.ts'
 import type { Context } from '../contract.ts'

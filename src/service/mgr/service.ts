@@ -150,7 +150,7 @@ export const mgrService: PaxosService<'mgr'> = {
   },
   subscriptions: new Map([
     ['mgrmap', [READ_MON]],
-    // The digest is sent on a timer, not after commits; see monitor/session/mgr-digest.ts.
+    // The digest is sent on a timer, not after commits; see monitor/client/session/mgr-digest.ts.
     ['mgrdigest', [READ_MON]],
   ]),
   subscribe: (context, _session, { what, start }) => {

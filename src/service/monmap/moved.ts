@@ -1,5 +1,5 @@
 /**
- * Commits the addresses of monitors that have moved (monitor/quorum/move.ts), and tracks their previous addresses and the OSDs that
+ * Commits the addresses of monitors that have moved (monitor/quorum/monmap/move.ts), and tracks their previous addresses and the OSDs that
  * have not reconnected.
  *
  * Running daemons and clients know only the old monmap, so they cannot discover the new addresses by themselves. They recover when they

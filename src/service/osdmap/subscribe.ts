@@ -178,7 +178,7 @@ const mapsFrom = (source: MapSource, { start, splitEpoch }: MapRequest): readonl
 /**
  * Builds the message for the epochs `from` to `to`. An epoch whose incremental is missing is sent as a full map. The message ends early
  * once it reaches osd_map_message_max_bytes. The first two epochs are always included, because each new epoch is pushed together with the
- * previous one (monitor/session/osdmap-push.ts).
+ * previous one (monitor/client/session/osdmap-push.ts).
  */
 const incrementalMessage = (source: MapSource, from: number, to: number): MOSDMap => {
   const incrementals = new Map<number, Buffer>()

@@ -354,7 +354,7 @@ export class MonLink {
       const monmap = decodeFrom(decodeMonMap, message.monmapBytes)
       invariant(E.isRight(monmap), 'the monmap cannot be decoded')
       const { epoch, ranks } = monmap.right
-      // The same epoch with fewer monitors is a redirect; see monitor/request/forwarded-sender.ts.
+      // The same epoch with fewer monitors is a redirect; see monitor/client/request/forwarded-sender.ts.
       if (epoch === this.monmap?.epoch && ranks.length < this.monmap.ranks.length) {
         this.reopen()
         return

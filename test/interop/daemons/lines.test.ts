@@ -5,8 +5,8 @@
  */
 import assert from 'node:assert/strict'
 import { RELEASE } from '../../../src/codec/type/release.ts'
-import { monCommands } from '../../../src/monitor/command/registry.ts'
-import { tellCommands } from '../../../src/monitor/tell/commands.ts'
+import { monCommands } from '../../../src/monitor/client/command/registry.ts'
+import { tellCommands } from '../../../src/monitor/operator/tell/commands.ts'
 import { parseSignature } from '../../../src/service/command-signature.ts'
 import { LINE_GROUPS, type Line } from '../line-list.ts'
 import { type LineReply, type LineFormat, type LinesClient, startLinesClient } from '../lines-client.ts'

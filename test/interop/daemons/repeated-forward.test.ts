@@ -1,6 +1,6 @@
 /**
  * A peon of Ceph forwards requests to a leader that dies, and then to the next leader without their senders' names. That leader makes
- * the senders repeat them; see src/monitor/request/forwarded-sender.ts.
+ * the senders repeat them; see src/monitor/client/request/forwarded-sender.ts.
  */
 import assert from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { mock } from 'node:test'
 import { encodeMessage } from '../../../src/message/message.ts'
-import { JOBS_MAX } from '../../../src/monitor/request/job.ts'
+import { JOBS_MAX } from '../../../src/monitor/client/request/job.ts'
 import { StoreView } from '../../../src/store/view.ts'
 import { FSID } from '../../../tools/harness/service/context.ts'
 import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
 
 const CLIENTS = 1200
-/** WORK_MAX in src/monitor/turn.ts, and some messages that concern no client. */
+/** WORK_MAX in src/monitor/core/turn.ts, and some messages that concern no client. */
 const SENT_MAX = 1010
 
 const SETTLE_MS = 3000

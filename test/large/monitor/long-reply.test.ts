@@ -1,6 +1,11 @@
 import assert from 'node:assert/strict'
-import { JOBS_MAX, JOINED_BYTES_MAX, restartJobs, TELL_JOBS_MAX } from '../../../src/monitor/request/job.ts'
-import { Turn } from '../../../src/monitor/turn.ts'
+import {
+  JOBS_MAX,
+  JOINED_BYTES_MAX,
+  restartJobs,
+  TELL_JOBS_MAX,
+} from '../../../src/monitor/client/request/job.ts'
+import { Turn } from '../../../src/monitor/core/turn.ts'
 import { finishWorkOn } from '../../../src/store/long-range.ts'
 import { StoreView } from '../../../src/store/view.ts'
 import { formatJson } from '../../../src/base/json.ts'

@@ -14,7 +14,7 @@ import {
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { EMPTY_MON_MAP } from '../../../src/map/mon-map/mon-map.ts'
-import type { BackupRequest, BackupOutcome } from '../../../src/monitor/backup/state.ts'
+import type { BackupRequest, BackupOutcome } from '../../../src/monitor/operator/backup/state.ts'
 import { backUp } from '../../../src/node/backup/back-up.ts'
 import { backupName, backupsOf, backupsToKeep } from '../../../src/node/backup/keep.ts'
 import { openKv } from '../../../src/node/open-kv.ts'

@@ -2,7 +2,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import assert from 'node:assert/strict'
 import { commandOfArgv } from '../../../src/service/command-argv.ts'
 import { RELEASE } from '../../../src/codec/type/release.ts'
-import { monCommands } from '../../../src/monitor/command/registry.ts'
+import { monCommands } from '../../../src/monitor/client/command/registry.ts'
 
 const commands = monCommands(RELEASE.pacific).map(({ signature }) => signature)
 const parsed = (line: string): unknown => {

@@ -1,6 +1,6 @@
 /** Commands as no client would write them: known prefixes whose arguments are of the wrong type, size or kind. */
-import { ALL_COMMANDS } from '../../../src/monitor/command/registry.ts'
-import { TELL_COMMANDS } from '../../../src/monitor/tell/commands.ts'
+import { ALL_COMMANDS } from '../../../src/monitor/client/command/registry.ts'
+import { TELL_COMMANDS } from '../../../src/monitor/operator/tell/commands.ts'
 import { parseSignature, type Parameter, type Signature } from '../../../src/service/command-signature.ts'
 import type { Random } from '../../../tools/harness/random.ts'
 

@@ -10,7 +10,7 @@ import type { Message } from '../../../src/message/message.ts'
 import { FSID } from '../../../tools/harness/service/context.ts'
 import type { SimulatedClient } from '../../../tools/harness/simulated/simulated-client.ts'
 import { adminPeer } from '../../../tools/harness/simulated/simulated-peer.ts'
-import { printLogText } from '../../../src/monitor/effect.ts'
+import { printLogText } from '../../../src/monitor/core/effect.ts'
 import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
 
 const EACCES = -13

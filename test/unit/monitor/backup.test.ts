@@ -1,10 +1,18 @@
 /** Tests when a monitor creates backups, how it replies to backup commands, and what it reports when a backup fails. */
 import assert from 'node:assert/strict'
 import { EMPTY_MON_MAP } from '../../../src/map/mon-map/mon-map.ts'
-import { handleBackupEnded, requestBackup, scheduleBackups } from '../../../src/monitor/backup/backup.ts'
-import { type BackupOutcome, type BackupState, NO_BACKUPS } from '../../../src/monitor/backup/state.ts'
-import type { MonitorState } from '../../../src/monitor/state.ts'
-import { Turn } from '../../../src/monitor/turn.ts'
+import {
+  handleBackupEnded,
+  requestBackup,
+  scheduleBackups,
+} from '../../../src/monitor/operator/backup/backup.ts'
+import {
+  type BackupOutcome,
+  type BackupState,
+  NO_BACKUPS,
+} from '../../../src/monitor/operator/backup/state.ts'
+import type { MonitorState } from '../../../src/monitor/core/state.ts'
+import { Turn } from '../../../src/monitor/core/turn.ts'
 import { backupHealth } from '../../../src/service/health/backup.ts'
 import { testContext, testOptions } from '../../../tools/harness/service/context.ts'
 import { stampAt } from '../../../tools/harness/simulated/stamp.ts'

@@ -11,8 +11,8 @@ import {
   totalScore,
   withEpoch,
   withinRanks,
-} from '../../../src/monitor/quorum/connection-tracker.ts'
-import { electionScores, keepsLeader } from '../../../src/monitor/quorum/strategy.ts'
+} from '../../../src/monitor/quorum/election/connection-tracker.ts'
+import { electionScores, keepsLeader } from '../../../src/monitor/quorum/election/strategy.ts'
 
 /** The half-life in Ceph's election test, in pings. */
 const HALF_LIFE = 5

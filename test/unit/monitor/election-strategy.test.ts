@@ -1,7 +1,7 @@
 /** Which monitor leads under each strategy: whole monitors with real scores, on simulated connections. */
 import assert from 'node:assert/strict'
 import { expectDefined } from '../../../src/base/assert.ts'
-import { totalScore } from '../../../src/monitor/quorum/connection-tracker.ts'
+import { totalScore } from '../../../src/monitor/quorum/election/connection-tracker.ts'
 import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
 
 const SEEDS = [1, 2]

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { expectDefined } from '../../../src/base/assert.ts'
 import { countUpOsds } from '../../../src/map/osd-map/osd-map.ts'
-import type { MonitorState } from '../../../src/monitor/state.ts'
+import type { MonitorState } from '../../../src/monitor/core/state.ts'
 import { StoreView } from '../../../src/store/view.ts'
 import { MANAGER_SUBSCRIPTIONS, managerReport } from '../../../tools/light/manager-message.ts'
 import { liveBytes, pinningViews } from '../../../tools/harness/live-bytes.ts'

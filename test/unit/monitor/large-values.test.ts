@@ -8,10 +8,10 @@ import {
   SHARE_BYTES_MAX,
   VALUE_BYTES_MAX,
 } from '../../../src/monitor/commit/limit.ts'
-import { newProbe } from '../../../src/monitor/quorum/probe.ts'
-import { lastVersionFor } from '../../../src/monitor/sync/missing-values.ts'
-import { handleGetChunk, handleGetCookie } from '../../../src/monitor/sync/provider.ts'
-import { Turn } from '../../../src/monitor/turn.ts'
+import { newProbe } from '../../../src/monitor/quorum/probe/probe.ts'
+import { lastVersionFor } from '../../../src/monitor/commit/sync/missing-values.ts'
+import { handleGetChunk, handleGetCookie } from '../../../src/monitor/commit/sync/provider.ts'
+import { Turn } from '../../../src/monitor/core/turn.ts'
 import { ERRNO } from '../../../src/service/errno.ts'
 import { put, transactionOf } from '../../../src/store/transaction.ts'
 import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'

@@ -6,7 +6,7 @@ import { readQuorumLoss } from '../../../src/monitor/quorum/lost-majority.ts'
 import { erase, transactionOf } from '../../../src/store/transaction.ts'
 import type { StoreView } from '../../../src/store/view.ts'
 import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
-import { isWithdrawn } from '../../../src/monitor/peer/access.ts'
+import { isWithdrawn } from '../../../src/monitor/detection/peer/access.ts'
 
 describe('a monitor that has lost its quorum', () => {
   it('counts as a survivor of the last quorum, until it learns that the others have formed a new one', () => {

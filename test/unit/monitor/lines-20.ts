@@ -4,7 +4,7 @@ import { expectDefined } from '../../../src/base/assert.ts'
 import { commandOfArgv } from '../../../src/service/command-argv.ts'
 import { FEATURES_20 } from '../../../src/codec/type/feature.ts'
 import { RELEASE } from '../../../src/codec/type/release.ts'
-import { monCommands } from '../../../src/monitor/command/registry.ts'
+import { monCommands } from '../../../src/monitor/client/command/registry.ts'
 import { bootOf, peerOf } from '../../../tools/harness/service/osds.ts'
 import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
 

@@ -1,9 +1,9 @@
 /** The shell passes each step the highest log level that is written, so that the step can omit the other lines. */
 import assert from 'node:assert/strict'
 import { expectDefined } from '../../../src/base/assert.ts'
-import type { MonitorEffect } from '../../../src/monitor/effect.ts'
+import type { MonitorEffect } from '../../../src/monitor/core/effect.ts'
 import { step } from '../../../src/monitor/step.ts'
-import { Turn } from '../../../src/monitor/turn.ts'
+import { Turn } from '../../../src/monitor/core/turn.ts'
 import { computeDigest, stateHashOf } from '../../../src/replay/digest.ts'
 import { type Life, livesOf } from '../../../tools/replay/recording.ts'
 import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'

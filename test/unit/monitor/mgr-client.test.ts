@@ -12,7 +12,7 @@ import {
   COMMANDS_MAX,
   OUTPUT_BYTES_MAX,
   SENDS_MAX,
-} from '../../../src/monitor/mgr-client/command.ts'
+} from '../../../src/monitor/client/mgr-client/command.ts'
 import { FSID } from '../../../tools/harness/service/context.ts'
 import type { SimulatedClient } from '../../../tools/harness/simulated/simulated-client.ts'
 import { SimulatedManagers } from '../../../tools/harness/simulated/simulated-manager.ts'

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { osdIsUp } from '../../../src/map/osd-map/osd-map.ts'
-import { DOWN_OSDS_NOTIFIED_MAX } from '../../../src/monitor/session/osdmap-push.ts'
+import { DOWN_OSDS_NOTIFIED_MAX } from '../../../src/monitor/client/session/osdmap-push.ts'
 import { addrOf, bootOf, peerOf } from '../../../tools/harness/service/osds.ts'
 import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
 

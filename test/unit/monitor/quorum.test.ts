@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { growth } from '../../../tools/harness/cpu-time.ts'
 import { featuresOfRelease } from '../../../src/codec/type/feature.ts'
 import { RELEASE } from '../../../src/codec/type/release.ts'
-import { SESSIONS_MAX } from '../../../src/monitor/session/session.ts'
+import { SESSIONS_MAX } from '../../../src/monitor/client/session/session.ts'
 import type { SimulatedMon } from '../../../tools/harness/simulated/simulated-mon.ts'
 import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
 

@@ -18,7 +18,7 @@ import { firstStore } from '../../../tools/harness/simulated/simulated-mon.ts'
 import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
 import type { StoreView } from '../../../src/store/view.ts'
 import { recreated } from '../../../tools/harness/simulated/store-fault.ts'
-import { form } from './admission/scenario.ts'
+import { form } from './quorum/admission/scenario.ts'
 
 const KEYS: readonly (readonly [name: EntityName, given: string, expected: string])[] = [
   [{ type: ENTITY_TYPE.osd, id: '0' }, 'allow rwx', 'allow profile osd'],

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
-import { MONITOR_LIMITS } from '../../../src/monitor/limits.ts'
-import { mustWait } from '../../../src/monitor/request/request-bytes.ts'
-import { WaiterTable } from '../../../src/monitor/request/waiter-table.ts'
+import { MONITOR_LIMITS } from '../../../src/monitor/core/limits.ts'
+import { mustWait } from '../../../src/monitor/client/request/request-bytes.ts'
+import { WaiterTable } from '../../../src/monitor/client/request/waiter-table.ts'
 import { adminPeer } from '../../../tools/harness/simulated/simulated-peer.ts'
 import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
 

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { RequestTable } from '../../../src/monitor/request/request-table.ts'
+import { RequestTable } from '../../../src/monitor/client/request/request-table.ts'
 import type { Request } from '../../../src/service/contract.ts'
 import { testSession, loggedIn } from '../../../tools/harness/service/context.ts'
 import { senderFieldsOf } from '../../../src/service/sender.ts'

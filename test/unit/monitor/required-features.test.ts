@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import { ENTITY_TYPE } from '../../../src/codec/type/entity-name.ts'
 import { pgKey } from '../../../src/codec/type/pg-key.ts'
 import { RELEASE } from '../../../src/codec/type/release.ts'
-import { requiredFeaturesOf } from '../../../src/monitor/session/required-features.ts'
+import { requiredFeaturesOf } from '../../../src/monitor/client/session/required-features.ts'
 import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
 
 const PG = pgKey({ pool: 1n, seed: 0 })

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import type { MMonScrub } from '../../../src/message/mon-scrub.ts'
 import { ERRNO } from '../../../src/service/errno.ts'
 import { put } from '../../../src/store/transaction.ts'
-import { Turn } from '../../../src/monitor/turn.ts'
+import { Turn } from '../../../src/monitor/core/turn.ts'
 import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
 import { stampAt } from '../../../tools/harness/simulated/stamp.ts'
 

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { allowedSkew } from '../../../src/monitor/quorum/skew.ts'
+import { allowedSkew } from '../../../src/monitor/quorum/clock/skew.ts'
 import { testOptions } from '../../../tools/harness/service/context.ts'
 
 describe('a clock skew', () => {

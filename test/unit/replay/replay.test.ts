@@ -1,7 +1,7 @@
 /** Tests what a replay reports when the options or the code are not those of the recording. */
 import assert from 'node:assert/strict'
 import { invariant, expectDefined } from '../../../src/base/assert.ts'
-import type { MonitorEvent } from '../../../src/monitor/event.ts'
+import type { MonitorEvent } from '../../../src/monitor/core/event.ts'
 import { step } from '../../../src/monitor/step.ts'
 import { printFinding } from '../../../src/replay/describe.ts'
 import type { ReplayedStep, ReplayResult } from '../../../src/replay/replay.ts'

@@ -20,7 +20,7 @@ describe('a profiler sample of a monitor', () => {
   it('is attributed to the recorder in everything that the recorder calls, except for the monitor’s own work', () => {
     assert.equal(kindOf(stack('memmove', 'src/codec/writer.ts', ...outer)), 'recorder')
     assert.equal(
-      kindOf(stack('src/monitor/request/waiter-table.ts', 'src/replay/digest.ts', ...outer)),
+      kindOf(stack('src/monitor/client/request/waiter-table.ts', 'src/replay/digest.ts', ...outer)),
       'recorder',
     )
     assert.equal(kindOf(stack('src/codec/writer.ts', 'src/monitor/step.ts', ...outer)), 'rest')

@@ -1,7 +1,7 @@
 /** What every PaxosService promises; see src/service/contract.ts. */
 import assert from 'node:assert/strict'
-import { Turn } from '../../../src/monitor/turn.ts'
-import { contextOf } from '../../../src/monitor/context.ts'
+import { Turn } from '../../../src/monitor/core/turn.ts'
+import { contextOf } from '../../../src/monitor/core/context.ts'
 import {
   SERVICE_ORDER,
   type ServiceName,

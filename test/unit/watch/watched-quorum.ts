@@ -2,7 +2,7 @@
 import { expectDefined } from '../../../src/base/assert.ts'
 import { monOfAddrs, rankOfAddrs } from '../../../src/map/mon-map/rank.ts'
 import type { Message } from '../../../src/message/message.ts'
-import type { MonitorState } from '../../../src/monitor/state.ts'
+import type { MonitorState } from '../../../src/monitor/core/state.ts'
 import type { History } from '../../../src/watch/history.ts'
 import { PeerPoller } from '../../../src/watch/peer-poller.ts'
 import { buildView, type Clocks } from '../../../src/watch/view.ts'

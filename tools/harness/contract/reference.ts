@@ -1,7 +1,7 @@
 /** Checks that committed maps refer only to things that exist. */
 import assert from 'node:assert/strict'
 import { pgOfKey } from '../../../src/codec/type/pg-key.ts'
-import type { MonitorState } from '../../../src/monitor/state.ts'
+import type { MonitorState } from '../../../src/monitor/core/state.ts'
 import type { ServiceStates } from '../../../src/service/contract.ts'
 
 function* danglingIn({

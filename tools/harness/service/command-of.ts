@@ -2,7 +2,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import assert from 'node:assert/strict'
 import { RELEASE } from '../../../src/codec/type/release.ts'
-import { findKnownCommand, withArguments } from '../../../src/monitor/command/registry.ts'
+import { findKnownCommand, withArguments } from '../../../src/monitor/client/command/registry.ts'
 import type { ServiceCommand } from '../../../src/service/command.ts'
 import type { Command, CommandReply, ParsedCommand } from '../../../src/service/contract.ts'
 import type { Format } from '../../../src/service/format.ts'

@@ -1,6 +1,6 @@
 /** Invariants across all monitors, checked after every step. */
 import assert from 'node:assert/strict'
-import type { MonitorState } from '../../../src/monitor/state.ts'
+import type { MonitorState } from '../../../src/monitor/core/state.ts'
 import { SERVICE_ORDER } from '../../../src/service/contract.ts'
 
 export class Agreement {

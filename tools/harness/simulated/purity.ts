@@ -7,9 +7,9 @@ import { types } from 'node:util'
 import { BTree } from '../../../src/base/btree.ts'
 import { Memo } from '../../../src/base/memo.ts'
 import { Options } from '../../../src/config/options.ts'
-import { printLogText } from '../../../src/monitor/effect.ts'
-import type { MonitorEvent } from '../../../src/monitor/event.ts'
-import type { MonitorState } from '../../../src/monitor/state.ts'
+import { printLogText } from '../../../src/monitor/core/effect.ts'
+import type { MonitorEvent } from '../../../src/monitor/core/event.ts'
+import type { MonitorState } from '../../../src/monitor/core/state.ts'
 import { step } from '../../../src/monitor/step.ts'
 
 /** The contents of an object, without its caches and its layout in memory. */

@@ -1,9 +1,9 @@
 /** Drives one whole monitor without a network, a disk or a scheduler: writes and jobs complete at once. */
 import assert from 'node:assert/strict'
-import type { MonitorEffect } from '../../../src/monitor/effect.ts'
-import type { Stamp } from '../../../src/monitor/event.ts'
+import type { MonitorEffect } from '../../../src/monitor/core/effect.ts'
+import type { Stamp } from '../../../src/monitor/core/event.ts'
 import { Jobs } from '../../../src/monitor/jobs.ts'
-import type { MonitorState } from '../../../src/monitor/state.ts'
+import type { MonitorState } from '../../../src/monitor/core/state.ts'
 import type { UnstampedEvent } from '../../../src/node/event-queue.ts'
 
 /** For each of the given events. */

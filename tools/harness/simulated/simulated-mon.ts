@@ -7,10 +7,10 @@ import { UTIME_ZERO } from '../../../src/codec/type/utime.ts'
 import { Options } from '../../../src/config/options.ts'
 import { initialMonMap, monInfo } from '../../../src/map/mon-map/edit.ts'
 import { type MonMap, monMapBytes } from '../../../src/map/mon-map/mon-map.ts'
-import type { MonitorEffect } from '../../../src/monitor/effect.ts'
-import type { TimerName } from '../../../src/monitor/event.ts'
+import type { MonitorEffect } from '../../../src/monitor/core/effect.ts'
+import type { TimerName } from '../../../src/monitor/core/event.ts'
 import { initialMonitor, loadMonmap } from '../../../src/monitor/start.ts'
-import type { MonitorState } from '../../../src/monitor/state.ts'
+import type { MonitorState } from '../../../src/monitor/core/state.ts'
 import {
   EventQueue,
   type EventQueueOptions,

@@ -7,10 +7,10 @@ import * as E from 'fp-ts/lib/Either.js'
 import { monMapBytes } from '../../../src/map/mon-map/mon-map.ts'
 import { rankOfAddrs } from '../../../src/map/mon-map/rank.ts'
 import type { Message } from '../../../src/message/message.ts'
-import type { MonitorEffect } from '../../../src/monitor/effect.ts'
-import { effectiveMonmap } from '../../../src/monitor/peer/address.ts'
+import type { MonitorEffect } from '../../../src/monitor/core/effect.ts'
+import { effectiveMonmap } from '../../../src/monitor/core/peer-address.ts'
 import { loadMonmap } from '../../../src/monitor/start.ts'
-import type { MonitorState } from '../../../src/monitor/state.ts'
+import type { MonitorState } from '../../../src/monitor/core/state.ts'
 import type { Monitor, Watcher } from '../system/monitor.ts'
 
 const TERM_MESSAGES: ReadonlySet<Message['_tag']> = new Set([

@@ -2,7 +2,7 @@
 import { shellQuote } from '../../../base/shell-quote.ts'
 import { minQuorum, monOfAddrs } from '../../../map/mon-map/rank.ts'
 import { isRecent } from '../../../service/health/history.ts'
-import type { Turn } from '../../turn.ts'
+import type { Turn } from '../../core/turn.ts'
 import { describeAbstention } from './marker.ts'
 import { isOutvoted } from './refusal.ts'
 import type { Blocked } from './state.ts'

@@ -13,8 +13,8 @@ import type { MonMap } from '../../../map/mon-map/mon-map.ts'
 import { minQuorum, monOfAddrs } from '../../../map/mon-map/rank.ts'
 import { storedMonmap } from '../../../service/monmap/stored-map.ts'
 import type { StoreView } from '../../../store/view.ts'
-import type { MonitorState } from '../../state.ts'
-import { isInjected } from '../injected-monmap.ts'
+import type { MonitorState } from '../../core/state.ts'
+import { isInjected } from '../monmap/injected-monmap.ts'
 import { readCommittedHistory } from './history.ts'
 
 /**

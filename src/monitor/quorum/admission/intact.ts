@@ -7,9 +7,9 @@
  * Source: `HasEnoughIntact` and `ProposalNumber` in spec/MonMembership.tla.
  */
 import { type MMonPaxos, PAXOS_OP } from '../../../message/mon-paxos.ts'
-import { isDownForAll, reportsOf } from '../../peer/support.ts'
-import type { MonitorState } from '../../state.ts'
-import type { Turn } from '../../turn.ts'
+import { isDownForAll, reportsOf } from '../../detection/peer/support.ts'
+import type { MonitorState } from '../../core/state.ts'
+import type { Turn } from '../../core/turn.ts'
 import { rankOfConnection } from '../peer.ts'
 import { compareHistories } from './history.ts'
 import { abstentionOf } from './marker.ts'

@@ -7,7 +7,7 @@
 import type { MonMap } from '../../../map/mon-map/mon-map.ts'
 import { erase, type Op, put } from '../../../store/transaction.ts'
 import type { StoreView } from '../../../store/view.ts'
-import type { MonitorState } from '../../state.ts'
+import type { MonitorState } from '../../core/state.ts'
 
 const KEY = 'abstention'
 

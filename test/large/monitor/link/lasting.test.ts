@@ -1,6 +1,6 @@
 /** Lasting faults on the simulated TCP of tools/sim, which also counts lost segments. */
 import assert from 'node:assert/strict'
-import { linkFaultsOf } from '../../../../src/monitor/peer/faults.ts'
+import { linkFaultsOf } from '../../../../src/monitor/detection/peer/faults.ts'
 import { describeLinkFaults } from '../../../../src/service/health/link.ts'
 import { endure, type Trial } from '../../../../tools/sim/lasting-fault.ts'
 import { Cluster } from '../../../../tools/sim/system/cluster.ts'

@@ -1,7 +1,7 @@
 /** Monitors that get only 1 to 2 % of a core. */
 import assert from 'node:assert/strict'
-import { hasSlowPace } from '../../../../src/monitor/peer/slow-pace.ts'
-import { whyPreVoteIsOff } from '../../../../src/monitor/peer/support.ts'
+import { hasSlowPace } from '../../../../src/monitor/detection/peer/slow-pace.ts'
+import { whyPreVoteIsOff } from '../../../../src/monitor/detection/peer/support.ts'
 import { SimulatedQuorum } from '../../../../tools/harness/simulated/simulated-quorum.ts'
 import { assertStays, describeQuorum } from '../link/scenario.ts'
 import { settled, writes } from './load.ts'

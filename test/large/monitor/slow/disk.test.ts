@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import type { SimulatedQuorum } from '../../../../tools/harness/simulated/simulated-quorum.ts'
 import { electionsDuring, isWhole, newQuorum, settled, writes } from './load.ts'
-import { isWithdrawn } from '../../../../src/monitor/peer/access.ts'
+import { isWithdrawn } from '../../../../src/monitor/detection/peer/access.ts'
 
 const health = (quorum: SimulatedQuorum): string => quorum.ask(1, { prefix: 'health', detail: 'detail' }).data
 const members = (quorum: SimulatedQuorum): readonly number[] => quorum.mon(1).state.quorum.ranks

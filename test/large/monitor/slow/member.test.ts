@@ -1,6 +1,6 @@
 /** Members that work, but make every commit slower. */
 import assert from 'node:assert/strict'
-import { monStatusJson } from '../../../../src/monitor/status/mon-status.ts'
+import { monStatusJson } from '../../../../src/monitor/operator/status/mon-status.ts'
 import { assertStays, health } from '../link/scenario.ts'
 import { isWhole, newQuorum, settled, writes } from './load.ts'
 

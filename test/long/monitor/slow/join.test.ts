@@ -1,7 +1,7 @@
 /** A monitor that is behind or new joins while a client writes as fast as the quorum allows. */
 import assert from 'node:assert/strict'
 import { electionsDuring, isWhole, newQuorum, settled, writes } from '../../../large/monitor/slow/load.ts'
-import { isWithdrawn } from '../../../../src/monitor/peer/access.ts'
+import { isWithdrawn } from '../../../../src/monitor/detection/peer/access.ts'
 
 const CASES = [
   { what: '80 ms away', roundTripMs: 80, syncMs: 0, bytes: 10, withinMs: 3000 },

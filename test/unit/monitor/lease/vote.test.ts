@@ -4,7 +4,7 @@ import { decodeFrom } from '../../../../src/codec/reader.ts'
 import { decodeLeaseInfo } from '../../../../src/codec/type/lease-info.ts'
 import { voteLeaseInfo } from '../../../../src/monitor/lease/lease.ts'
 import { usesFastTimeouts } from '../../../../src/monitor/lease/option.ts'
-import { Turn } from '../../../../src/monitor/turn.ts'
+import { Turn } from '../../../../src/monitor/core/turn.ts'
 import { SimulatedQuorum } from '../../../../tools/harness/simulated/simulated-quorum.ts'
 
 describe("the vote with which a peon leaves a quorum under Ceph's lease rule", () => {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { pinnedEpochs } from '../../../../src/service/osdmap/manifest.ts'
 import { pinnedAfterTrim } from '../../../../src/service/osdmap/prune.ts'
 import { fullMapBytes } from '../../../../src/service/osdmap/version.ts'
-import { trimCount } from '../../../../src/monitor/leader/trim.ts'
+import { trimCount } from '../../../../src/monitor/commit/leader/trim.ts'
 import { type Harness, testOptions } from '../../../../tools/harness/service/context.ts'
 import { freshOsdmap } from '../../../../tools/harness/service/transcript.ts'
 

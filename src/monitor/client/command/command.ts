@@ -1,0 +1,221 @@
+/**
+ * Routes a command from the JSON of an MMonCommand to the service, manager or monitor function that handles it. A command is
+ * parsed, looked up and authorized once; while it waits, its request keeps the result.
+ *
+ * Source: ceph src/mon/Monitor.cc Monitor::handle_command, _allowed_command, _generate_command_map.
+ */
+import * as E from 'fp-ts/lib/Either.js'
+import { formatJson } from '../../../base/json.ts'
+import { Memo } from '../../../base/memo.ts'
+import { FEATURE, hasFeature } from '../../../codec/type/feature.ts'
+import { COMMAND_FLAG, type MonCommand } from '../../../codec/type/mon-command.ts'
+import type { MMonCommand } from '../../../message/mon-command.ts'
+import { isSessionCapable } from '../../../service/access.ts'
+import { capabilityArgs } from '../../../service/capability-args.ts'
+import { commandDescriptions } from '../../../service/command-descriptions.ts'
+import { parseCommand } from '../../../service/command-parse.ts'
+import type { CommandReply, Output, ParsedCommand, Request } from '../../../service/contract.ts'
+import { ERRNO } from '../../../service/errno.ts'
+import { isRiseDue } from '../../../service/monmap/release.ts'
+import { replyEffect, failed, output } from '../../../service/reply.ts'
+import { contextOf, releaseOf } from '../../core/context.ts'
+import { auditSubject, describeRequest, isAudited } from '../../operator/log/audit.ts'
+import { forwardToMgr } from '../mgr-client/command.ts'
+import { ownRelease } from '../../core/release.ts'
+import { readableFor, waitsToRead } from '../request/may-read.ts'
+import { forwardToLeader } from '../request/forward.ts'
+import { dispatchToService } from '../request/service-dispatch.ts'
+import { runServiceEffects } from '../request/service-effect.ts'
+import { wait } from '../request/waiter.ts'
+import { isOldClientTell, runOldClientTell } from '../../operator/tell/tell.ts'
+import type { TellOwner } from '../../operator/tell/tell-command.ts'
+import type { Turn } from '../../core/turn.ts'
+import { findCommand, withDeclaredFields } from './command-table.ts'
+import { withReleaseRemedy } from './later-release.ts'
+import type { MonitorCommand } from './monitor-command.ts'
+import {
+  findKnownCommand,
+  type KnownCommand,
+  commandOfSignature,
+  monCommands,
+  withArguments,
+} from './registry.ts'
+
+const sendReply = (turn: Turn<'request'>, request: Request, reply: Output): void =>
+  runServiceEffects(turn, [replyEffect(request, reply)])
+
+export const handleCommand = (
+  turn: Turn<'request' | 'commit' | 'mgrClient' | TellOwner>,
+  request: Request,
+  message: MMonCommand,
+): void => {
+  if (message.fsid !== turn.state.config.fsid) {
+    sendReply(turn, request, failed(ERRNO.EPERM, 'wrong fsid'))
+    return
+  }
+  const parsed = parseCommand(message.cmd, message.data)
+  if (E.isLeft(parsed)) sendReply(turn, request, parsed.left)
+  else if (parsed.right.prefix === 'get_command_descriptions')
+    sendReply(turn, withCommand(request, parsed.right), descriptionsReply(turn, request))
+  else routeCommand(turn, request, parsed.right, message)
+}
+
+// Cached, because every invocation of the `ceph` CLI requests the descriptions of a thousand commands.
+const descriptionCache = new Memo<
+  readonly MonCommand[],
+  { readonly of: readonly unknown[]; readonly reply: CommandReply }
+>()
+
+const descriptionsReply = (turn: Turn, { session }: Request): CommandReply => {
+  const { services, leaderCommands } = turn.state
+  const release = releaseOf(turn.state)
+  const knowsPositional = hasFeature(session.features, FEATURE.SERVER_QUINCY)
+  const cacheKey = [services.mgr.commandDescs, release, knowsPositional]
+  const cacheEntry = descriptionCache.get(leaderCommands)
+  if (cacheEntry?.of.every((part, i) => part === cacheKey[i]) === true) return cacheEntry.reply
+  const commands = [...services.mgr.commandDescs, ...leaderCommands]
+  const reply = output(formatJson(commandDescriptions(commands, release, { knowsPositional })))
+  return descriptionCache.set(leaderCommands, { of: cacheKey, reply }).reply
+}
+
+/** Returns `request` with `command`, whose arguments are not decoded yet. `Object.assign` is several times faster here than a spread. */
+const withCommand = (request: Request, command: ParsedCommand, signature = command.prefix): Request => ({
+  ...request,
+  command: Object.assign({ signature, args: undefined }, command),
+})
+
+/**
+ * Refuses an unknown command, unless it belongs to the release to which the cluster is just rising: cephadm sends such a command directly
+ * after it has restarted the last monitor. The command is not attached to the request, so that it is not logged: any part of it, even
+ * the name, may be a mistyped secret.
+ */
+const handleUnknown = (turn: Turn<'request' | 'commit'>, request: Request, parsed: ParsedCommand): void => {
+  const { phase, paxos } = turn.state
+  const isOffered = findCommand(monCommands(ownRelease(turn.state).release), parsed.prefix) !== undefined
+  if (isOffered && phase !== 'leader' && phase !== 'peon') wait(turn, { _tag: 'Quorum' }, request)
+  else if (!isOffered || !isRiseDue(contextOf(turn))) {
+    const refusal = failed(ERRNO.EINVAL, 'command not known')
+    sendReply(turn, request, withReleaseRemedy(refusal, parsed, releaseOf(turn.state)))
+  } else if (phase === 'peon') forwardToLeader(turn, request)
+  else wait(turn, { _tag: 'Committed', version: paxos.stored.lastCommitted }, request)
+}
+
+const routeCommand = (
+  turn: Turn<'request' | 'commit' | 'mgrClient' | TellOwner>,
+  request: Request,
+  parsed: ParsedCommand,
+  message: MMonCommand,
+): void => {
+  const { services, leaderCommands, phase } = turn.state
+  const mgrCommands = services.mgr.commandDescs
+  const monTable = monCommands(releaseOf(turn.state))
+  const localEntry = findCommand(monTable, parsed.prefix)
+  const mgrEntry = findCommand(mgrCommands, parsed.prefix)
+  const leaderEntry = findCommand(leaderCommands, parsed.prefix) ?? mgrEntry
+  if (leaderEntry === undefined) {
+    handleUnknown(turn, request, parsed)
+    return
+  }
+  turn.log(10, () => {
+    const text = describeRequest(withCommand(request, parsed))
+    const { isRouted, features } = request.session
+    return `handle_command ${isRouted ? `forward(${text} con_features ${features})` : text}`
+  })
+  const entry = localEntry ?? mgrEntry
+  if (entry === undefined || (phase === 'peon' && !isCompatible(entry, leaderEntry))) {
+    // A leader of another release may define other commands: forward the request, or wait until there is a leader.
+    if (phase === 'peon') forwardToLeader(turn, request)
+    else wait(turn, { _tag: 'Quorum' }, request)
+    return
+  }
+  const isForMgr = (entry.flags & COMMAND_FLAG.mgr) !== 0n
+  const command = withDeclaredFields(parsed, isForMgr ? mgrCommands : monTable)
+  const undecodedRequest = withCommand(request, command, entry.signature)
+  const refusal = authorizeCommand(turn, undecodedRequest, command, entry)
+  if (refusal !== undefined) sendReply(turn, undecodedRequest, refusal)
+  else if (isForMgr) forwardToMgr(turn, undecodedRequest, command, message)
+  else if (isOldClientTell(undecodedRequest.session, command))
+    sendReply(turn, undecodedRequest, runOldClientTell(turn, undecodedRequest.session, command))
+  else decodeAndRun(turn, undecodedRequest, command)
+}
+
+const isCompatible = (a: MonCommand, b: MonCommand): boolean =>
+  a.signature === b.signature && a.module === b.module && a.perms === b.perms
+
+/** Returns an error reply if the command is obsolete or not permitted, otherwise undefined. Also writes the audit log entry. */
+const authorizeCommand = (
+  turn: Turn,
+  request: Request,
+  command: ParsedCommand,
+  entry: MonCommand,
+): CommandReply | undefined => {
+  const { options } = turn.state.config
+  const obsoleteFlags = options.bool('mon_debug_deprecated_as_obsolete')
+    ? COMMAND_FLAG.obsolete | COMMAND_FLAG.deprecated
+    : COMMAND_FLAG.obsolete
+  if ((entry.flags & obsoleteFlags) !== 0n)
+    return failed(ERRNO.ENOTSUP, 'command is obsolete; please check usage and/or man page')
+  if (request.session.isRouted && (entry.flags & COMMAND_FLAG.noforward) !== 0n)
+    return failed(ERRNO.EINVAL, 'forward for noforward command')
+  const need = { service: entry.module, perms: entry.perms, command: command.prefix }
+  const allowed = isSessionCapable(request.session, need, capabilityArgs(command))
+  if (isAudited(command.prefix)) {
+    const level = /[wx]/.test(entry.perms) ? 'info' : 'debug'
+    turn.clusterLog(
+      'audit',
+      level,
+      `${auditSubject(request, releaseOf(turn.state))}: ${allowed ? 'dispatch' : ' access denied'}`,
+    )
+  }
+  turn.log(10, () => `_allowed_command ${allowed ? 'capable' : 'not capable'}: ${command.prefix}`)
+  return allowed ? undefined : failed(ERRNO.EACCES, 'access denied')
+}
+
+const decodeAndRun = (
+  turn: Turn<'request' | 'commit' | 'mgrClient'>,
+  undecodedRequest: Request,
+  parsed: ParsedCommand,
+): void => {
+  const definition = findKnownCommand(parsed, releaseOf(turn.state))
+  if (definition === undefined) return
+  const command = withArguments(definition, parsed)
+  if (E.isLeft(command)) sendReply(turn, undecodedRequest, command.left)
+  else
+    runCommand(
+      turn,
+      Object.assign(definition.service === undefined ? {} : { definition }, undecodedRequest, {
+        command: command.right,
+      }),
+      definition,
+    )
+}
+
+/** Resumes a command that was waiting. */
+export const resumeCommand = (turn: Turn<'request' | 'commit' | 'mgrClient'>, request: Request): void => {
+  const definition = request.definition ?? (request.command && commandOfSignature(request.command))
+  if (definition !== undefined) runCommand(turn, request, definition)
+}
+
+const runCommand = (
+  turn: Turn<'request' | 'commit' | 'mgrClient'>,
+  request: Request,
+  definition: KnownCommand,
+): void => {
+  if (definition.service === undefined) handleLocally(turn, request, definition)
+  else dispatchToService(turn, definition.service, request)
+}
+
+const handleLocally = (turn: Turn<'request'>, request: Request, definition: MonitorCommand): void => {
+  const { phase } = turn.state
+  if (phase !== 'leader' && phase !== 'peon') {
+    wait(turn, { _tag: 'Quorum' }, request)
+    return
+  }
+  if (waitsToRead(turn, request, readableFor(request, 'monmap'))) return
+  if (definition.isLeaderOnly === true && phase === 'peon') forwardToLeader(turn, request)
+  else if (request.command !== undefined) {
+    const reply = definition.run(turn.state, contextOf(turn), request.command, request.session)
+    if (definition.task !== undefined) turn.defer(definition.task)
+    sendReply(turn, request, reply)
+  }
+}

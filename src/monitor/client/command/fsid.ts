@@ -1,0 +1,16 @@
+/** `fsid`: the cluster's id. */
+import { formatted } from '../../../service/reply.ts'
+import { monitorCommand } from './monitor-command.ts'
+
+export const fsid = monitorCommand({
+  signature: 'fsid',
+  help: 'show cluster FSID/UUID',
+  module: 'mon',
+  perms: 'r',
+  run: (_state, context, command) =>
+    formatted(
+      command,
+      () => ({ fsid: context.fsid }),
+      () => `${context.fsid}\n`,
+    ),
+})

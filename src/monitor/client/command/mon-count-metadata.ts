@@ -1,0 +1,13 @@
+/** `mon count-metadata <property>`: the number of monitors with each value of the property. */
+import { prettyOutput, streamed } from '../../../service/reply.ts'
+import { countMons } from '../../operator/status/versions.ts'
+import { monitorCommand } from './monitor-command.ts'
+
+export const monCountMetadata = monitorCommand({
+  signature: 'mon count-metadata name=property,type=CephString',
+  help: 'count mons by metadata field property',
+  module: 'mon',
+  perms: 'r',
+  run: (_state, context, command) =>
+    streamed(prettyOutput(command, countMons(context, command.args.property))),
+})

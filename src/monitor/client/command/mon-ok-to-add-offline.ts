@@ -1,0 +1,19 @@
+/** `mon ok-to-add-offline`: whether there would still be a quorum with one more monitor that is not running. */
+import { ERRNO } from '../../../service/errno.ts'
+import { done, failed } from '../../../service/reply.ts'
+import { minQuorum } from '../../../map/mon-map/rank.ts'
+import { monitorCommand } from './monitor-command.ts'
+import { remainingWithout } from '../../detection/peer/copy.ts'
+
+export const monOkToAddOffline = monitorCommand({
+  signature: 'mon ok-to-add-offline',
+  help: 'check whether adding a mon and not starting it would break quorum',
+  module: 'mon',
+  perms: 'r',
+  run: (state, { steadyMs }) => {
+    const size = state.monmap.ranks.length + 1
+    return remainingWithout(state, steadyMs, [], size).length < minQuorum(size)
+      ? failed(ERRNO.EBUSY, 'adding a monitor may break quorum (until that monitor starts)')
+      : done('adding another mon that is not yet online will not break quorum')
+  },
+})

@@ -1,0 +1,26 @@
+/** `mon ok-to-stop <name>…`: whether the other monitors would still have a quorum. */
+import { RELEASE } from '../../../codec/type/release.ts'
+import { ERRNO } from '../../../service/errno.ts'
+import { done, failed } from '../../../service/reply.ts'
+import { remainingWithout } from '../../detection/peer/copy.ts'
+import { minQuorum } from '../../../map/mon-map/rank.ts'
+import { monitorCommand } from './monitor-command.ts'
+
+export const monOkToStop = monitorCommand({
+  signature: 'mon ok-to-stop name=ids,type=CephString,n=N',
+  help: 'check whether mon(s) can be safely stopped without reducing immediate availability',
+  module: 'mon',
+  perms: 'r',
+  run: (state, { release, steadyMs }, { args: { ids }, fields }) => {
+    if (!fields.has('ids')) return failed(ERRNO.EINVAL, 'unrecognized command')
+    const unknownNames = release < RELEASE.reef ? [] : ids.filter((name) => !state.monmap.mons.has(name))
+    if (unknownNames.length > 0) return done(`invalid mon(s) specified: [${unknownNames.join(',')}]`)
+    const remaining = remainingWithout(state, steadyMs, ids, state.monmap.ranks.length)
+    return remaining.length < minQuorum(state.monmap.ranks.length)
+      ? failed(
+          ERRNO.EBUSY,
+          `not enough monitors would be available (${remaining.join(',')}) after stopping mons [${ids.join(',')}]`,
+        )
+      : done(`quorum should be preserved (${remaining.join(',')}) after stopping [${ids.join(',')}]`)
+  },
+})

@@ -1,0 +1,12 @@
+/** `mon versions`: how many monitors run each release. */
+import { prettyOutput, streamed } from '../../../service/reply.ts'
+import { countMons } from '../../operator/status/versions.ts'
+import { monitorCommand } from './monitor-command.ts'
+
+export const monVersions = monitorCommand({
+  signature: 'mon versions',
+  help: 'check running versions of monitors',
+  module: 'mon',
+  perms: 'r',
+  run: (_state, context, command) => streamed(prettyOutput(command, countMons(context, 'ceph_version'))),
+})

@@ -1,0 +1,12 @@
+/** `versions`: how many daemons of each kind run each release. */
+import { longReply, longStructured } from '../../../service/long-reply.ts'
+import { versionsJson } from '../../operator/status/versions.ts'
+import { monitorCommand } from './monitor-command.ts'
+
+export const versions = monitorCommand({
+  signature: 'versions',
+  help: 'check running versions of ceph daemons',
+  module: 'mon',
+  perms: 'r',
+  run: (_state, context, command) => longReply(longStructured(command, versionsJson(context))),
+})

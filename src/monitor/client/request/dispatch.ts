@@ -1,0 +1,229 @@
+/**
+ * Passes messages to their handlers, after the checks that do not depend on the contents of the message.
+ *
+ * Who may send a message, and with which capability, is defined by the table in service/message-access.ts.
+ *
+ * Source: ceph src/mon/Monitor.cc _ms_dispatch, dispatch_op, waitlist_or_zap_client.
+ */
+import { refusal, AUTH_ERRNO } from '../../../auth/refusal.ts'
+import { monMapBytesFor } from '../../../map/mon-map/mon-map.ts'
+import type { MMonSubscribe } from '../../../message/mon-subscribe.ts'
+import { SYNC_OP } from '../../../message/mon-sync.ts'
+import type { Request, ServiceName } from '../../../service/contract.ts'
+import { MESSAGE_RULES, messageRefusal } from '../../../service/message-access.ts'
+import { epochsShownTo } from '../../../service/osdmap/restored.ts'
+import { isRefused } from '../../quorum/admission/refusal.ts'
+import { abandonReusedNumber } from '../../quorum/admission/intact.ts'
+import { handleProbe } from '../../quorum/probe/probe-message.ts'
+import { handleCommand, resumeCommand } from '../command/command.ts'
+import { handleElection } from '../../quorum/election/election-message.ts'
+import { handleForward, handleRoute } from './forward.ts'
+import { rejectIfNameless } from './forwarded-sender.ts'
+import { handlePaxos } from '../../commit/paxos.ts'
+import { countOsdRequest } from '../../detection/peer/situation.ts'
+import { recordPingReply } from '../../quorum/lost-majority.ts'
+import { handleMonPing } from '../../quorum/election/ping.ts'
+import { readableFor, waitsToRead } from './may-read.ts'
+import { handlePeerMessage } from './peer-message.ts'
+import { dispatchToService } from './service-dispatch.ts'
+import { wait } from './waiter.ts'
+import { runServiceEffects } from './service-effect.ts'
+import { closeSession } from '../session/session.ts'
+import { disconnectOtherSiteOsd } from '../session/site.ts'
+import { handleSubscribe } from '../session/subscription.ts'
+import { handleScrub } from '../../commit/scrub/scrub.ts'
+import { handleGetChunk, handleGetCookie } from '../../commit/sync/provider.ts'
+import { handleSyncReply } from '../../commit/sync/requester.ts'
+import { sendBackToProbing } from '../../commit/sync/send-back.ts'
+import { handleTell } from '../../operator/tell/tell.ts'
+import { handleTimecheck } from '../../quorum/clock/timecheck.ts'
+import type { Owner } from '../../core/state.ts'
+import type { Turn } from '../../core/turn.ts'
+import { printSender } from '../../../service/sender.ts'
+import { PROBE_OP } from '../../../message/mon-probe.ts'
+import { handleFollowerReply } from '../../commit/sync/follower.ts'
+import { isWithdrawnForDisk } from '../../detection/peer/access.ts'
+
+/** Dispatches a new or resumed request. `session.id` is negative for a forwarded request and for the monitor's own requests. */
+export const dispatch = (turn: Turn<Owner>, request: Request): void => {
+  const { session, message } = request
+  if (!session.isRouted && session.id >= 0 && !turn.state.sessions.has(session.id)) return
+  countOsdRequest(turn, request)
+  if (disconnectOtherSiteOsd(turn, session)) return
+  const rule = MESSAGE_RULES[message._tag]
+  if (rule === undefined) {
+    turn.log(1, `dropping unexpected ${message._tag} from ${printSender(session)}`)
+    return
+  }
+  if (rejectIfNameless(turn, request)) return
+  const why = messageRefusal(rule, request)
+  if (why !== undefined) {
+    dropUnauthorized(turn, request, `${message._tag} -- dropping: ${why}`)
+    return
+  }
+  // Probes and election messages carry the sender's history, which their handlers compare again.
+  const hasHistory = message._tag === 'MMonProbe' || message._tag === 'MMonElection'
+  if (!hasHistory && isRefused(turn.state, turn.state.monConnections.get(session.id)?.addrs)) return
+  if (message._tag === 'MMonPing' && handlePeerMessage(turn, session.id, message)) return
+  // A monitor that has withdrawn because of a slow disk ignores most messages: its replies would block, and peers would rely on its vote.
+  if (isWithdrawnForDisk(turn.state) && session.id >= 0 && !isForFollower(request)) return
+  const fromMon = session.sender.kind === 'mon'
+  if (!fromMon && turn.state.phase === 'synchronizing' && message._tag !== 'MPing')
+    wait(turn, { _tag: 'Quorum' }, request)
+  else if (!handleBeforeReconnect(turn, request) && !forceReconnect(turn, request)) {
+    if (rule.service === undefined) handleMessage(turn, request)
+    else dispatchToService(turn, rule.service, request)
+  }
+}
+
+/** Whether a message is one of those with which a follower fetches values; see sync/follower.ts. */
+const isForFollower = ({ message }: Request): boolean =>
+  message._tag === 'MMonSync' || (message._tag === 'MMonProbe' && message.op !== PROBE_OP.PROBE)
+
+/** Drops an unauthorized request. If a peon forwarded the request, NoReply makes the peon drop it too. */
+const dropUnauthorized = (turn: Turn<Owner>, request: Request, why: string): void =>
+  runServiceEffects(turn, [
+    { _tag: 'Refused', request, refusal: refusal('NoCapability', AUTH_ERRNO.EACCES, why) },
+    { _tag: 'NoReply', request },
+  ])
+
+/** Handles the messages that are exempt from `forceReconnect`. Returns true if the request was handled. */
+const handleBeforeReconnect = (turn: Turn<Owner>, request: Request): boolean => {
+  const { session, message } = request
+  switch (message._tag) {
+    case 'MPing':
+    case 'MCommand':
+      handleTell(turn, request)
+      return true
+    case 'MMonGetMap': {
+      const monmapBytes = monMapBytesFor(turn.state.monmap, session.features)
+      turn.send(session.id, { _tag: 'MMonMap', monmapBytes }, request.tid)
+      return true
+    }
+    default:
+      return false
+  }
+}
+
+/**
+ * Disconnects a client that may be able to reclaim its global id without proof: the reconnect reveals whether the client does so.
+ *
+ * Source: option auth_expose_insecure_global_id_reclaim.
+ */
+const forceReconnect = (turn: Turn<Owner>, { session }: Request): boolean => {
+  if (session.identity.globalIdStatus !== 'NEW_NOT_EXPOSED') return false
+  if (!turn.state.config.options.bool('auth_expose_insecure_global_id_reclaim')) return false
+  turn.emit({
+    _tag: 'CloseConnection',
+    connection: session.id,
+    reason: 'may omit its old ticket; must reconnect',
+  })
+  closeSession(turn, session.id)
+  return true
+}
+
+const SERVICE_BY_MAP_NAME: ReadonlyMap<string, ServiceName> = new Map([
+  ['mdsmap', 'mdsmap'],
+  ['fsmap', 'mdsmap'],
+  ['osdmap', 'osdmap'],
+  ['monmap', 'monmap'],
+])
+
+const handleGetVersion = (turn: Turn<Owner>, request: Request): void => {
+  const { message, session, tid } = request
+  if (message._tag !== 'MMonGetVersion') return
+  const service = SERVICE_BY_MAP_NAME.get(message.what)
+  if (service === undefined) {
+    turn.log(0, `invalid map type ${message.what}`)
+    return
+  }
+  if (waitsToRead(turn, request, readableFor(request, service))) return
+  const epochs = turn.state.services[service]
+  const { lastCommitted, firstCommitted } =
+    service === 'osdmap' ? epochsShownTo(turn.state, session, epochs) : epochs
+  turn.send(
+    session.id,
+    {
+      _tag: 'MMonGetVersionReply',
+      handle: message.handle,
+      version: lastCommitted,
+      oldestVersion: firstCommitted,
+    },
+    tid,
+  )
+}
+
+/**
+ * The subscriptions that carry no version: a client requests version 0 from each new monitor, and accepts whatever version it receives.
+ * Source: ceph src/mon/MonClient.cc MonClient::handle_config; src/mgr/MgrClient.cc MgrClient::handle_mgr_map.
+ */
+const UNVERSIONED_SUBSCRIPTIONS: readonly string[] = ['config', 'mgrmap']
+
+/**
+ * Handles MMonSubscribe. If the client had an earlier session, its UNVERSIONED_SUBSCRIPTIONS wait like reads, so that the client never
+ * receives an older state than before.
+ */
+const subscribe = (turn: Turn<Owner>, request: Request, message: MMonSubscribe): void => {
+  const part = (isRead: boolean): MMonSubscribe => ({
+    ...message,
+    what: new Map([...message.what].filter(([what]) => UNVERSIONED_SUBSCRIPTIONS.includes(what) === isRead)),
+  })
+  const waits =
+    request.session.identity.globalIdStatus.startsWith('RECLAIM') &&
+    UNVERSIONED_SUBSCRIPTIONS.some((what) => message.what.has(what)) &&
+    waitsToRead(turn, { ...request, message: part(true) }, readableFor(request, 'config'))
+  handleSubscribe(turn, request.session.id, waits ? part(false) : message)
+}
+
+/** Handles messages that belong to no service. */
+const handleMessage = (turn: Turn<Owner>, request: Request): void => {
+  const { session, message } = request
+  switch (message._tag) {
+    case 'MMonSubscribe':
+      subscribe(turn, request, message)
+      return
+    case 'MMonCommand':
+      if (request.command === undefined) handleCommand(turn, request, message)
+      else resumeCommand(turn, request)
+      return
+    case 'MMonGetVersion':
+      handleGetVersion(turn, request)
+      return
+    case 'MMonProbe':
+      handleProbe(turn, session.id, message)
+      return
+    case 'MMonElection':
+      handleElection(turn, session.id, message)
+      return
+    case 'MMonPaxos':
+      if (!abandonReusedNumber(turn, session.id, message) && !sendBackToProbing(turn, session.id, message))
+        handlePaxos(turn, session.id, message)
+      return
+    case 'MMonPing':
+      handleMonPing(turn, session.id, message)
+      recordPingReply(turn, session.id, message)
+      return
+    case 'MTimeCheck2':
+      handleTimecheck(turn, session.id, message)
+      return
+    case 'MMonScrub':
+      handleScrub(turn, session.id, message)
+      return
+    case 'MForward': {
+      const forwarded = handleForward(turn, session.id, message, request.tid)
+      if (forwarded !== undefined) turn.defer({ _tag: 'Dispatch', request: forwarded })
+      return
+    }
+    case 'MRoute':
+      handleRoute(turn, session.id, message)
+      return
+    case 'MMonSync':
+      if (message.op === SYNC_OP.GET_COOKIE_FULL || message.op === SYNC_OP.GET_COOKIE_RECENT)
+        handleGetCookie(turn, session.id, message)
+      else if (message.op === SYNC_OP.GET_CHUNK) handleGetChunk(turn, session.id, message)
+      else if (!handleFollowerReply(turn, session.id, message)) handleSyncReply(turn, session.id, message)
+      return
+    default:
+      turn.log(1, `dropping unexpected ${message._tag} from ${printSender(session)}`)
+  }
+}

@@ -1,0 +1,45 @@
+/** Dispatches PeerMessages. Each is a message between Monclave monitors that is carried in the padding of an MMonPing. */
+import { decodePeerMessage } from '../../../codec/type/peer-message.ts'
+import type { MMonPing } from '../../../message/mon-ping.ts'
+import { handleDiskStatus } from '../../detection/heartbeat/disk.ts'
+import { takeConfirm, takeConfirmed } from '../../lease/confirm.ts'
+import { rankOfConnection } from '../../quorum/peer.ts'
+import { handleChunkRequest } from '../../commit/sync/back-pressure.ts'
+import type { Turn } from '../../core/turn.ts'
+import { handleHeartbeat } from '../../detection/heartbeat/receive.ts'
+import { handleRejected } from '../../detection/heartbeat/pre-vote.ts'
+
+/** Handles the PeerMessage in `m`. Returns false for an ordinary ping. */
+export const handlePeerMessage = (
+  turn: Turn<'lease' | 'peer' | 'sync'>,
+  connection: number,
+  m: MMonPing,
+): boolean => {
+  const peerMessage = decodePeerMessage(m.padding)
+  const from = rankOfConnection(turn, connection)
+  if (peerMessage === undefined || from < 0) return false
+  switch (peerMessage._tag) {
+    case 'Confirm':
+      takeConfirm(turn, from, peerMessage)
+      break
+    case 'Confirmed':
+      takeConfirmed(turn, from, peerMessage)
+      break
+    case 'DiskStatus':
+      handleDiskStatus(turn, from, peerMessage.status)
+      break
+    // Earlier versions reply with this to a DiskStatus.
+    case 'DiskIsFast':
+      break
+    case 'Heartbeat':
+      if (turn.state.config.isLegacy) return false
+      handleHeartbeat(turn, from, peerMessage)
+      break
+    case 'Rejected':
+      handleRejected(turn, from, peerMessage.epoch)
+      break
+    case 'ChunkAsked':
+      handleChunkRequest(turn, peerMessage.addrs, peerMessage.roundMs)
+  }
+  return true
+}

@@ -1,0 +1,143 @@
+/**
+ * A table of pending requests in the order of their keys: requests that wait on this monitor, or that were forwarded to the leader or the
+ * manager. The table maintains their total size and an index by session, so that adding or removing a request needs no scan.
+ */
+import { Table } from '../../../base/table.ts'
+import type { Request } from '../../../service/contract.ts'
+
+/** The options that limit the memory of requests: one for clients, one for daemons. */
+export type LimitOption = 'mon_client_bytes' | 'mon_daemon_bytes'
+
+/**
+ * Returns the option whose limit applies to a request. Returns undefined for this monitor's own requests, and for forwarded requests, which
+ * the peon counts against its own limits.
+ */
+export const limitOptionOf = ({ session }: Pick<Request, 'session'>): LimitOption | undefined => {
+  if (session.id < 0) return undefined
+  return session.sender.kind === 'client' ? 'mon_client_bytes' : 'mon_daemon_bytes'
+}
+
+export const bytesOf = ({ raw }: Request): number =>
+  raw === undefined ? 0 : raw.front.length + raw.middle.length + raw.data.length
+
+type Bytes = Readonly<Record<LimitOption, number>>
+
+interface Parts<K extends number | bigint, V> {
+  readonly entries: Table<K, V>
+  /** Session id → the keys of its requests. */
+  readonly sessions: Table<number, Table<K, true>>
+  readonly bytes: Bytes
+}
+
+export class RequestTable<K extends number | bigint, V extends { readonly request: Request }> {
+  readonly size: number
+  private readonly parts: Parts<K, V>
+
+  private constructor(parts: Parts<K, V>) {
+    this.parts = parts
+    this.size = parts.entries.size
+  }
+
+  static empty<K extends number | bigint, V extends { readonly request: Request }>(): RequestTable<K, V> {
+    return new RequestTable<K, V>({
+      entries: Table.empty(),
+      sessions: Table.empty(),
+      bytes: { mon_client_bytes: 0, mon_daemon_bytes: 0 },
+    })
+  }
+
+  /** Builds a table from many requests at once. */
+  static of<K extends number | bigint, V extends { readonly request: Request }>(
+    entries: readonly (readonly [K, V])[],
+  ): RequestTable<K, V> {
+    const keys = new Map<number, (readonly [K, true])[]>()
+    const bytes = { mon_client_bytes: 0, mon_daemon_bytes: 0 }
+    for (const [key, { request }] of entries) {
+      const sessionKeys = keys.get(request.session.id)
+      if (sessionKeys === undefined) keys.set(request.session.id, [[key, true]])
+      else sessionKeys.push([key, true])
+      const option = limitOptionOf(request)
+      if (option !== undefined) bytes[option] += bytesOf(request)
+    }
+    const sessions = Table.of([...keys].map(([id, sessionKeys]) => [id, Table.of(sessionKeys)] as const))
+    return new RequestTable<K, V>({ entries: Table.of(entries), sessions, bytes })
+  }
+
+  get lastKey(): K | undefined {
+    return this.parts.entries.lastKey
+  }
+
+  /** Whether any request was forwarded by a peon. Only the first session is checked, because routed sessions have the lowest ids. */
+  get hasRouted(): boolean {
+    const [key] = this.parts.sessions.values().next().value?.keys() ?? []
+    return key !== undefined && this.get(key)?.request.session.isRouted === true
+  }
+
+  get(key: K): V | undefined {
+    return this.parts.entries.get(key)
+  }
+
+  /** The values in order, from the key `first` on if it is given. */
+  values(first?: K): Iterable<V> {
+    return this.parts.entries.values(first)
+  }
+
+  [Symbol.iterator](): Iterator<[K, V]> {
+    return this.parts.entries.entries()
+  }
+
+  /** Returns the total size of the requests that count towards the limit `option`. */
+  bytesUnder(option: LimitOption): number {
+    return this.parts.bytes[option]
+  }
+
+  with(key: K, value: V): RequestTable<K, V> {
+    const { entries, sessions, bytes } = this.without(key).parts
+    const { id } = value.request.session
+    return new RequestTable({
+      entries: entries.with(key, value),
+      sessions: sessions.with(id, (sessions.get(id) ?? Table.empty<K, true>()).with(key, true)),
+      bytes: withBytesOf(bytes, value.request, 1),
+    })
+  }
+
+  /** Removes a request. Returns the same table if `key` is absent. */
+  without(key: K): RequestTable<K, V> {
+    const { entries, sessions, bytes } = this.parts
+    const request = entries.get(key)?.request
+    if (request === undefined) return this
+    const { id } = request.session
+    const remainingKeys = sessions.get(id)?.without(key)
+    return new RequestTable({
+      entries: entries.without(key),
+      sessions:
+        remainingKeys === undefined || remainingKeys.size === 0
+          ? sessions.without(id)
+          : sessions.with(id, remainingKeys),
+      bytes: withBytesOf(bytes, request, -1),
+    })
+  }
+
+  countOfSession(id: number): number {
+    return this.parts.sessions.get(id)?.size ?? 0
+  }
+
+  /** The keys of a session's requests. */
+  keysOfSession(id: number): readonly K[] {
+    return [...(this.parts.sessions.get(id)?.keys() ?? [])]
+  }
+
+  /** Removes a session's requests. Returns the same table if the session has none. */
+  withoutSession(id: number): RequestTable<K, V> {
+    return this.keysOfSession(id).reduce<RequestTable<K, V>>((table, key) => table.without(key), this)
+  }
+}
+
+const withBytesOf = (bytes: Bytes, request: Request, sign: 1 | -1): Bytes => {
+  const option = limitOptionOf(request)
+  if (option === undefined) return bytes
+  // In V8, an object literal with a computed key needs a runtime call, which is much slower than a copy and an assignment.
+  const next = { ...bytes }
+  next[option] += sign * bytesOf(request)
+  return next
+}

@@ -1,0 +1,53 @@
+/**
+ * Catches exceptions thrown by request handlers. An exception is an internal error, which elsewhere terminates the process. Terminating
+ * here would let one client's request crash all monitors, one after the other, as the request is forwarded and resent. The monitor's state
+ * is immutable, so a failed request is simply rolled back: its sender gets EIO, and the stack trace is logged.
+ *
+ * Exceptions in the handlers of messages between monitors are not caught: a monitor that violates an invariant of consensus must stop.
+ */
+import type { Request, ServiceEffect } from '../../../service/contract.ts'
+import { ERRNO } from '../../../service/errno.ts'
+import { replyEffect, failed } from '../../../service/reply.ts'
+import { rethrowMiss, ReadError } from '../../../store/read-error.ts'
+import { runServiceEffects } from './service-effect.ts'
+import type { Turn } from '../../core/turn.ts'
+import { printSender } from '../../../service/sender.ts'
+
+/** Runs `handle`, the handler of `request`, and undoes its changes when it throws. */
+export const runOrRollBack = (turn: Turn<'request'>, request: Request, handle: () => void): void => {
+  if (isPeerMon(request)) {
+    handle()
+    return
+  }
+  const before = turn.mark()
+  try {
+    handle()
+  } catch (error) {
+    rethrowMiss(error)
+    turn.rollback(before)
+    const { session, message, command } = request
+    const what = command === undefined ? message._tag : `${message._tag} '${command.prefix}'`
+    logInternalError(turn, `${what} from ${printSender(session)}`, error)
+    runServiceEffects(turn, [internalErrorReply(request)])
+  }
+}
+
+const INTERNAL_ERROR = failed(ERRNO.EIO, 'internal error; see the log of the monitor')
+
+/** Returns the effect that completes a failed request. Only commands get an error reply. */
+export const internalErrorReply = (request: Request, reply = INTERNAL_ERROR): ServiceEffect =>
+  request.message._tag === 'MMonCommand' || request.message._tag === 'MCommand'
+    ? replyEffect(request, reply)
+    : { _tag: 'NoReply', request }
+
+/** Logs that the operation `what` has failed, with the details of the internal error or of the unreadable store. */
+export const logInternalError = (turn: Turn, what: string, error: unknown): void => {
+  if (error instanceof ReadError) {
+    turn.log(-1, `${what} has failed: ${error.message}`)
+    return
+  }
+  const stack = error instanceof Error ? (error.stack ?? error.message) : String(error)
+  for (const line of [`${what} internal error:`, ...stack.split('\n')]) turn.log(-1, line)
+}
+
+const isPeerMon = ({ session }: Request): boolean => session.sender.kind === 'mon' && !session.isRouted

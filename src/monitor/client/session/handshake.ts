@@ -1,0 +1,125 @@
+/**
+ * Authentication of peers: the messenger passes on their requests, which are checked against the committed keys.
+ *
+ * Limits: AUTH_ATTEMPTS_MAX handshakes that wait for the response to a challenge.
+ * Source: ceph src/mon/Monitor.cc Monitor::handle_auth_request.
+ */
+import {
+  type AuthEvent,
+  type AuthServer,
+  type AuthStep,
+  continueAuth,
+  startAuth,
+} from '../../../auth/auth-server.ts'
+import { withCommittedMax } from '../../../auth/global-id.ts'
+import type { EntityAddr } from '../../../codec/type/entity-addr.ts'
+import { ENTITY_TYPE } from '../../../codec/type/entity-name.ts'
+import { authOptions } from '../../../service/auth/auth-options.ts'
+import { WITHDRAWN_REASON } from '../../detection/peer/client.ts'
+import type { MonitorEvent } from '../../core/event.ts'
+import { isMoving } from '../../quorum/monmap/move.ts'
+import type { MonitorState } from '../../core/state.ts'
+import type { Turn } from '../../core/turn.ts'
+import { wallClockOf } from '../../quorum/clock/majority-time.ts'
+import { ticketTimeMs } from '../../../service/auth/key-time.ts'
+import { HANDSHAKE_DELAY_MS } from '../../../detector/tuning.ts'
+import { whyClientsMove } from '../../detection/peer/client.ts'
+import { isWithdrawnForDisk } from '../../detection/peer/access.ts'
+
+const AUTH_ATTEMPTS_MAX = 4096
+
+/** Returns the reason for refusing a new handshake, or undefined if it may proceed. */
+export const whyNoHandshake = (state: MonitorState, peerType: number): string | undefined => {
+  if (isWithdrawnForDisk(state) && peerType !== ENTITY_TYPE.mon) return WITHDRAWN_REASON
+  return state.authAttempts.size >= AUTH_ATTEMPTS_MAX
+    ? `the limit of ${AUTH_ATTEMPTS_MAX} concurrent handshakes has been reached`
+    : undefined
+}
+
+export const authServerOf = (state: MonitorState): AuthServer => ({
+  keys: { data: state.services.auth.keys, keyring: state.config.keyring },
+  options: authOptions(state.config.options, state.monmap.ciphers),
+  globalIds: state.globalIds,
+  // Global ids are assigned only in a quorum: the number of monitors and this monitor's rank keep them unique.
+  // A monitor with an uncommitted move assigns none, because its clients would leave for the old addresses in its monmap.
+  monCount: state.quorum.ranks.length > 0 && !isMoving(state) ? state.monmap.ranks.length : 0,
+  rank: state.rank,
+})
+
+/** Stores the results of an authentication step, except for its reply. */
+export const storeAuthStep = (
+  turn: Turn<'session'>,
+  { attempt, socketAddr }: { readonly attempt: number; readonly socketAddr: EntityAddr },
+  step: Omit<AuthStep, 'reply'>,
+): void => {
+  const { authAttempts } = turn.state
+  if (step.refused !== undefined) {
+    const { entityName } = step.refused
+    turn.defer({ _tag: 'Refused', refusal: step.refused, entityName, addr: socketAddr })
+  }
+  turn.update({
+    globalIds: step.globalIds,
+    authAttempts:
+      step.attempt === undefined ? authAttempts.without(attempt) : authAttempts.with(attempt, step.attempt),
+  })
+}
+
+const finishAuthStep = (
+  turn: Turn<'session'>,
+  event: { readonly attempt: number; readonly socketAddr: EntityAddr },
+  step: AuthStep,
+  isDelayed = false,
+): void => {
+  storeAuthStep(turn, event, step)
+  if (step.reply._tag === 'AuthDone' && step.reply.identity.entityName.type !== ENTITY_TYPE.mon)
+    turn.defer({ _tag: 'LoggedIn' })
+  turn.emit({
+    _tag: 'AuthReplyReady',
+    attempt: event.attempt,
+    reply: step.reply,
+    ...(isDelayed && { delayMs: HANDSHAKE_DELAY_MS }),
+  })
+}
+
+export const handleAuthRequest = (
+  turn: Turn<'session'>,
+  event: Extract<MonitorEvent, { _tag: 'AuthRequestReceived' }>,
+): void => {
+  const { state } = turn
+  const reason = whyNoHandshake(state, event.peerType)
+  if (reason !== undefined) {
+    const reply = { _tag: 'AuthDrop' as const, reason }
+    turn.emit({ _tag: 'AuthReplyReady', attempt: event.attempt, reply })
+    return
+  }
+  const isDelayed = event.peerType !== ENTITY_TYPE.mon && whyClientsMove(state) !== undefined
+  finishAuthStep(turn, event, startAuth(authServerOf(state), event, authEvent(turn)), isDelayed)
+}
+
+export const handleAuthRequestMore = (
+  turn: Turn<'session'>,
+  event: Extract<MonitorEvent, { _tag: 'AuthRequestMoreReceived' }>,
+): void => {
+  const attempt = turn.state.authAttempts.get(event.attempt)
+  if (attempt === undefined) {
+    const reply = { _tag: 'AuthDrop' as const, reason: 'AUTH_REQUEST_MORE without a challenge' }
+    turn.emit({ _tag: 'AuthReplyReady', attempt: event.attempt, reply })
+    return
+  }
+  finishAuthStep(turn, event, continueAuth(authServerOf(turn.state), attempt, event.payload, authEvent(turn)))
+}
+
+/** Forgets the handshake of a peer that disconnected before it was authenticated. */
+export const closeAttempt = (turn: Turn<'session'>, attempt: number): void =>
+  turn.update({ authAttempts: turn.state.authAttempts.without(attempt) })
+
+export const authEvent = (turn: Turn): AuthEvent => ({
+  now: ticketTimeMs(wallClockOf(turn), turn.state.services.auth.keys.rotating),
+  entropy: turn.entropy,
+})
+
+/** Adopts the committed max_global_id, below which global ids may be assigned. */
+export const adoptMaxGlobalId = (turn: Turn<'session'>): void => {
+  const { globalIds, services } = turn.state
+  turn.update({ globalIds: withCommittedMax(globalIds, services.auth.maxGlobalId) })
+}

@@ -1,0 +1,69 @@
+/**
+ * Sends the monitors' status and the cluster's health to the active manager as JSON, every few seconds and as soon as the
+ * health changes. The timer runs while there are subscribers.
+ *
+ * Source: ceph src/mon/MgrMonitor.cc send_digests, check_sub, post_paxos_update; option mon_mgr_digest_period.
+ */
+import { formatJson } from '../../../base/json.ts'
+import { wireBytes } from '../../../base/text.ts'
+import { SERVICE_ORDER } from '../../../service/contract.ts'
+import { healthDetailText } from '../../../service/health/status.ts'
+import { healthOf } from '../../../service/health/gather.ts'
+import { type Changes, hasChangedKey } from '../../../store/changes.ts'
+import type { SessionState, DigestHealth } from './state.ts'
+import { monStatusJson } from '../../operator/status/mon-status.ts'
+import { storeSubscriptions } from './subscribers.ts'
+import type { Turn } from '../../core/turn.ts'
+import { contextOf } from '../../core/context.ts'
+
+export const MGR_DIGEST = 'mgrdigest'
+
+const subscribersOf = ({ state }: Turn): readonly (readonly [number, SessionState])[] =>
+  [...(state.subscribers.mgr?.keys() ?? [])].flatMap((connection) => {
+    const session = state.sessions.get(connection)
+    return session?.subscriptions.has(MGR_DIGEST) === true ? [[connection, session] as const] : []
+  })
+
+/**
+ * Sends the digest to all subscribers, and restarts the timer while there are any. Without a quorum it only restarts the
+ * timer.
+ */
+export const sendMgrDigests = (turn: Turn<'session'>): void => {
+  const subscribers = subscribersOf(turn)
+  if (subscribers.length === 0) return
+  const periodMs = turn.state.config.options.ms('mon_mgr_digest_period')
+  turn.emit({ _tag: 'StartTimer', timer: 'mgrDigest', ms: periodMs })
+  const { phase } = turn.state
+  if (phase !== 'leader' && phase !== 'peon') return
+  const monStatusJsonBytes = wireBytes(formatJson(monStatusJson(turn.state, turn), false))
+  const healthJsonBytes = wireBytes(healthDetailText(healthOf(contextOf(turn))))
+  for (const [connection, session] of subscribers) {
+    turn.send(connection, {
+      _tag: 'MMgrDigest',
+      monStatusJson: monStatusJsonBytes,
+      healthJson: healthJsonBytes,
+    })
+    if (session.subscriptions.get(MGR_DIGEST)?.onetime !== true) continue
+    const subscriptions = new Map(session.subscriptions)
+    subscriptions.delete(MGR_DIGEST)
+    storeSubscriptions(turn, { ...session, subscriptions })
+  }
+  turn.update({ digestHealth: storedChecks(turn) })
+}
+
+const storedChecks = ({ state }: Turn): DigestHealth =>
+  SERVICE_ORDER.map((service) => state.store.get('health', service))
+
+/** After a commit: sends a digest when the health has changed. */
+export const sendChangedHealth = (turn: Turn<'session'>, changes: Changes): void => {
+  if (!hasChangedKey(changes, 'health')) return
+  const before = turn.state.digestHealth
+  const stored = storedChecks(turn)
+  const areChecksUnchanged = stored.every((checks, i) => {
+    const sentChecks = before[i]
+    return (
+      checks === sentChecks || (checks !== undefined && sentChecks !== undefined && checks.equals(sentChecks))
+    )
+  })
+  if (!areChecksUnchanged && subscribersOf(turn).length > 0) turn.schedule('digest')
+}

@@ -1,0 +1,65 @@
+/** The connected peers, their caps and their subscriptions. */
+import type { AuthAttempt } from '../../../auth/auth-server.ts'
+import type { AuthIdentity } from '../../../auth/contract.ts'
+import type { GlobalIds } from '../../../auth/global-id.ts'
+import type { UsedKeys } from '../../../auth/used-key.ts'
+import type { Table } from '../../../base/table.ts'
+import type { EntityAddrvec } from '../../../codec/type/entity-addr.ts'
+import type { FeatureMap } from '../../../codec/type/feature-map.ts'
+import type { Session, Subscription, ServiceName } from '../../../service/contract.ts'
+
+/** For each service, the sessions that have any subscription to it. */
+type Subscribers = { readonly [N in ServiceName]?: Table<number, true> }
+
+/** The subscribers that have not been sent all committed versions yet. */
+export interface SubscriberBacklog {
+  /** The sessions that are affected by a commit and have not been checked yet, and the session id at which checking continues. */
+  readonly to: Subscribers
+  readonly next: number
+  /** By session, the subscriptions that are more than one chunk behind; and the next session to get a chunk. */
+  readonly behind: Table<number, ReadonlySet<string>>
+  readonly nextBehind: number
+}
+
+/** The stored health checks of each service when the last digest was sent. */
+export type DigestHealth = readonly (Buffer | undefined)[]
+
+/** A client's or daemon's session, or a peer monitor's. */
+export interface SessionState extends Session {
+  readonly identity: AuthIdentity
+  readonly subscriptions: ReadonlyMap<string, Omit<Subscription, 'what'>>
+  /** The `steadyMs` at which the session times out; extended by messages and keepalives, at most once per second. */
+  readonly deadlineMs: number
+  /** The `steadyMs` at which the session of a removed entity is closed. */
+  readonly closesAtMs?: number | undefined
+  readonly openedMs: number
+  readonly hostname: string
+  /** Newest osdmap epoch that this session has been sent. */
+  readonly osdmapSent: number
+}
+
+/** A connection of a peer monitor. */
+interface MonConnection {
+  readonly addrs: EntityAddrvec
+  readonly features: bigint
+  /** The number of session resets by the peer. Its message sequence numbers restart at each reset. */
+  readonly resets: number
+}
+
+export interface SessionsState {
+  readonly sessions: Table<number, SessionState>
+  readonly subscribers: Subscribers
+  /** The subscribers that have not yet been sent the last commits; see subscription.ts. */
+  readonly subscribersToUpdate: SubscriberBacklog
+  /** Features of the sessions, including this monitor but no other monitor. */
+  readonly features: FeatureMap
+  readonly monConnections: ReadonlyMap<number, MonConnection>
+  readonly authAttempts: Table<number, AuthAttempt>
+  /** The cached status report for peers that have not logged in, and when it was created. */
+  readonly cachedPingReply: { readonly sinceMs: number; readonly report: string }
+  readonly globalIds: GlobalIds
+  /** Pending keys that entities have used to log in here, until the leader promotes them to current keys. */
+  readonly usedPendingKeys: UsedKeys
+  /** The cluster's health checks when the last digest was sent to the managers. */
+  readonly digestHealth: DigestHealth
+}

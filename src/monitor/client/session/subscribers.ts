@@ -1,0 +1,61 @@
+/**
+ * The subscriptions of each session, and the subscribers of each service, so that a commit checks only the sessions that
+ * wait for it.
+ */
+import { Table } from '../../../base/table.ts'
+import { type RequiredCap, SERVICE_ORDER, type ServiceName } from '../../../service/contract.ts'
+import { SERVICES } from '../../../service/registry.ts'
+import type { SessionState, SubscriberBacklog } from './state.ts'
+import type { Turn } from '../../core/turn.ts'
+
+/** A subscription as its service declares it. */
+interface SubscriptionRule {
+  /** The full name, or a prefix if it ends in `:` or `.`. */
+  readonly name: string
+  readonly service: ServiceName
+  /** The capabilities that a subscriber needs, all of them; if empty, every session may subscribe. */
+  readonly needs: readonly RequiredCap[]
+}
+
+export const SUBSCRIPTION_RULES: readonly SubscriptionRule[] = SERVICE_ORDER.flatMap((service) =>
+  [...(SERVICES[service].subscriptions ?? [])].map(([name, needs]) => ({ name, service, needs })),
+)
+
+const RULES_BY_NAME = new Map(SUBSCRIPTION_RULES.map((rule) => [rule.name, rule]))
+const PREFIX_RULES = SUBSCRIPTION_RULES.filter(({ name }) => /[:.]$/.test(name))
+
+/** Returns the rule for the subscription `what`, or undefined if no service declares it. */
+export const ruleOf = (what: string): SubscriptionRule | undefined =>
+  RULES_BY_NAME.get(what) ?? PREFIX_RULES.find(({ name }) => what.startsWith(name))
+
+export const NOTHING_UNSENT: SubscriberBacklog = { to: {}, next: 0, behind: Table.empty(), nextBehind: 0 }
+
+const servicesOf = (names: Iterable<string>): ReadonlySet<ServiceName> =>
+  new Set([...names].flatMap((what) => ruleOf(what)?.service ?? []))
+
+/** Stores a session whose subscriptions have changed. */
+export const storeSubscriptions = (turn: Turn<'session'>, session: SessionState): void => {
+  const { sessions, subscribers } = turn.state
+  const before = servicesOf(sessions.get(session.id)?.subscriptions.keys() ?? [])
+  const after = servicesOf(session.subscriptions.keys())
+  const changes = SERVICE_ORDER.filter((service) => before.has(service) !== after.has(service))
+  turn.update({
+    sessions: sessions.with(session.id, session),
+    subscribers: changes.reduce((all, service) => {
+      const serviceSubscribers = all[service] ?? Table.empty<number, true>()
+      return {
+        ...all,
+        [service]: after.has(service)
+          ? serviceSubscribers.with(session.id, true)
+          : serviceSubscribers.without(session.id),
+      }
+    }, subscribers),
+  })
+}
+
+/** Removes the subscriptions of a session that ends. */
+export const dropSubscriptions = (turn: Turn<'session'>, connection: number): void => {
+  const session = turn.state.sessions.get(connection)
+  if (session !== undefined && session.subscriptions.size > 0)
+    storeSubscriptions(turn, { ...session, subscriptions: new Map() })
+}

@@ -1,0 +1,107 @@
+/** The monitor's state as its services see it. */
+import * as E from 'fp-ts/lib/Either.js'
+import { decodeFrom } from '../../codec/reader.ts'
+import { decodeFeatureMap, type FeatureMap, mergeFeatureMaps } from '../../codec/type/feature-map.ts'
+import { releaseOfCluster } from '../../map/release.ts'
+import { optionsOfRelease } from '../../config/release-defaults.ts'
+import type { Options } from '../../config/options.ts'
+import type { Context, Session } from '../../service/contract.ts'
+import { QUEUED_REQUESTS_MAX } from '../../service/grace.ts'
+import { isOverloaded } from '../detection/peer/situation.ts'
+import type { MonitorState } from './state.ts'
+import { osdsAheadOf } from '../commit/osds-ahead.ts'
+import type { Turn } from './turn.ts'
+import { acceptedMoves } from './peer-address.ts'
+import { allowedSkew } from '../quorum/clock/skew.ts'
+import { wallClockOf } from '../quorum/clock/majority-time.ts'
+import { linkFaultsOf } from '../detection/peer/faults.ts'
+import { copiesOf } from '../detection/peer/copy.ts'
+
+/**
+ * Returns the effective options: the process's own, then those of the cluster's configuration database, then the defaults of the
+ * cluster's release.
+ */
+export const optionsOf = (state: MonitorState): Options =>
+  optionsOfRelease(state.config.options, releaseOf(state))
+
+/** The cluster's Ceph release. */
+export const releaseOf = ({ config, monmap }: MonitorState): number =>
+  releaseOfCluster(monmap, config.options)
+
+// Sessions and Clocks are classes for speed. A context is created several times per request, and an object literal with a getter or an
+// iterator takes longer to create than all the rest of the context.
+
+/** Iterates over the sessions without copying them: few services read the sessions, and there may be thousands. */
+class Sessions implements Iterable<Session> {
+  private readonly state: MonitorState
+
+  constructor(state: MonitorState) {
+    this.state = state
+  }
+
+  [Symbol.iterator](): Iterator<Session> {
+    return this.state.sessions.values()
+  }
+}
+
+class Clocks {
+  readonly skews: Context['clocks']['skews']
+  readonly latencies: Context['clocks']['latencies']
+  private readonly state: MonitorState
+
+  constructor(state: MonitorState) {
+    this.skews = state.timecheck.skews
+    this.latencies = state.timecheck.latencies
+    this.state = state
+  }
+
+  get allowed(): number {
+    return allowedSkew(this.state.lease.rule, this.state.config.options)
+  }
+}
+
+/** Source: ceph src/mon/Monitor.cc Monitor::get_combined_feature_map. */
+const connectedFeaturesOf = ({ features, peerFeatureMaps }: MonitorState): FeatureMap =>
+  [...peerFeatureMaps.values()].reduce((map, bytes) => {
+    const decoded = decodeFrom(decodeFeatureMap, bytes)
+    return E.isRight(decoded) ? mergeFeatureMaps(map, decoded.right) : map
+  }, features)
+
+export const contextOf = (turn: Turn): Context => {
+  const { state } = turn
+  const { config, services } = state
+  const release = releaseOf(state)
+  const { now, majorityTime } = wallClockOf(turn)
+  return {
+    now,
+    majorityTime,
+    steadyMs: turn.steadyMs,
+    entropy: turn.entropy,
+    options: optionsOfRelease(config.options, release),
+    store: state.store,
+    fsid: config.fsid,
+    self: { name: config.name, rank: state.rank, isLeader: state.phase === 'leader', addrs: config.addrs },
+    quorum: state.quorum,
+    committed: services,
+    monmap: state.monmap,
+    release,
+    monKeyring: config.keyring,
+    globalIds: state.globalIds,
+    usedPendingKeys: state.usedPendingKeys,
+    sessions: new Sessions(state),
+    connectedFeatures: () => connectedFeaturesOf(state),
+    disk: state.disk,
+    memoryShortage: state.memoryShortage,
+    backup: state.backup,
+    connections: state.tracker,
+    clocks: new Clocks(state),
+    otherQuorum: state.otherQuorum,
+    refusedPeers: state.admission.refused,
+    linkFaults: () => linkFaultsOf(state),
+    copies: () => copiesOf(state, turn.steadyMs),
+    slowDisks: state.peers.slowDisks,
+    addrChanges: acceptedMoves(state),
+    osdsAhead: osdsAheadOf(state),
+    load: state.waiters.size > QUEUED_REQUESTS_MAX ? 'behind' : isOverloaded(turn) ? 'overload' : 'usual',
+  }
+}

@@ -1,0 +1,30 @@
+/**
+ * Sends PeerMessages, which are Monclave's own messages in the padding of a ping. They do not depend on the store, so they do not wait
+ * for the disk.
+ */
+import { trackerBytes } from '../../codec/type/connection-tracker.ts'
+import { isBlankIp } from '../../codec/type/entity-addr.ts'
+import { type PeerMessage, encodePeerMessage } from '../../codec/type/peer-message.ts'
+import { UTIME_ZERO } from '../../codec/type/utime.ts'
+import { addrsOfRank } from '../../map/mon-map/rank.ts'
+import { MON_PING_OP } from '../../message/mon-ping.ts'
+import type { Turn } from './turn.ts'
+import { effectiveMonmap } from './peer-address.ts'
+
+/**
+ * Sends a PeerMessage to the monitor with `rank`. A peer that cannot decode it sends an ordinary ping reply. That reply has no timestamp,
+ * so it is not mistaken for the reply to another ping.
+ */
+export const sendPeerMessage = (turn: Turn, rank: number, peerMessage: PeerMessage): void => {
+  const { state } = turn
+  const addrs = addrsOfRank(effectiveMonmap(state), rank)
+  if (addrs.every(isBlankIp)) return
+  const message = {
+    _tag: 'MMonPing',
+    op: MON_PING_OP.PING,
+    stamp: UTIME_ZERO,
+    tracker: trackerBytes(state.tracker),
+    padding: encodePeerMessage(peerMessage),
+  } as const
+  turn.emit({ _tag: 'SendToMon', addrs, message, tid: 0n, overtakes: true })
+}

@@ -1,0 +1,124 @@
+/**
+ * The rounds of the failure detector; src/detector/README.md explains its terms. In each round, and whenever news arrives (receive.ts), a
+ * monitor renews its report and acts on it: it follows the pre-vote, and ends a quorum whose leader or peon is gone.
+ *
+ * For example, a peon hangs. After five rounds without its echo, the leader marks the link as down and calls an election, which does not
+ * wait for that peon. Ceph's monitors notice the same after two lease periods; their timeouts remain as a backstop.
+ */
+import { isSameReport, type LinkReport } from '../../../codec/type/heartbeat.ts'
+import { afterLag } from '../../../detector/allowance.ts'
+import { NO_COMMITS } from '../../../detector/commit.ts'
+import { afterIdleRound, afterRound, isDown } from '../../../detector/link.ts'
+import { afterLateness, NO_STARVATION } from '../../../detector/starvation.ts'
+import { IDLE_ROUND_MS } from '../../../detector/tuning.ts'
+import { describeLinkFault } from '../../../service/health/link.ts'
+import { usesFastTimeouts } from '../../lease/option.ts'
+import { moveClients } from '../peer/client.ts'
+import { situationOf } from '../peer/situation.ts'
+import { isEnabled } from '../peer/support.ts'
+import { shortenVoteWait } from '../../quorum/election/vote-wait.ts'
+import { activeRoundMs, reviewPace } from '../peer/slow-pace.ts'
+import type { Turn } from '../../core/turn.ts'
+import { applyPlan, countPreVoteRound } from './pre-vote.ts'
+import { nextReport } from './report.ts'
+import {
+  hasPeers,
+  hurry,
+  isInTrouble,
+  partnerRanks,
+  scheduleReport,
+  startRound,
+  watchedRanks,
+} from './pace.ts'
+import { sendReport } from './send.ts'
+import { linkTo, updateLink, updatePeers } from '../peer/access.ts'
+
+const logFaults = (turn: Turn, { names, faults }: LinkReport, last: LinkReport | undefined): void => {
+  for (const [rank, name] of last === undefined || !isEnabled(turn.state) ? [] : names.entries()) {
+    const fault = faults[rank] ?? ''
+    if (fault !== (last?.faults[last.names.indexOf(name)] ?? ''))
+      turn.log(0, describeLinkFault({ from: turn.state.config.name, to: name, fault }))
+  }
+}
+
+/** Renews this monitor's report, and acts on it. */
+export const renewReport = (turn: Turn<'peer'>): void => {
+  const { state } = turn
+  const { report: last } = state.peers
+  if (state.phase === 'shutdown' || state.monmap.ranks[state.rank] !== state.config.name) return
+  if (last === undefined && !hasPeers(state)) return
+  const { report, supportedRounds } = nextReport(turn)
+  const hasChanged = last === undefined || !isSameReport(report, last)
+  updatePeers(turn, { report, supportedRounds })
+  if (last !== undefined && last.monmapEpoch > 0 && last.monmapEpoch !== report.monmapEpoch)
+    updatePeers(turn, { monmapChangedMs: turn.awakeMs })
+  logFaults(turn, report, last)
+  applyPlan(turn, last?.plan ?? null)
+  moveClients(turn)
+  if (!hasChanged) return
+  hurry(turn)
+  scheduleReport(turn)
+}
+
+/** Renews the report after an event that may have changed it, and keeps heartbeats frequent while something is wrong. */
+export const reviewLinks = (turn: Turn<'peer'>): void => {
+  if (isInTrouble(turn)) hurry(turn)
+  renewReport(turn)
+}
+
+/** Ends the quorum if a partner's link is down. Only the strict lease protocol allows that before Ceph's timeouts have expired. */
+export const endQuorumIfPartnerIsGone = (turn: Turn): void => {
+  const { state } = turn
+  const gone = partnerRanks(state).find((rank) => isDown(linkTo(state, rank)))
+  if (gone === undefined || state.lease.rule === 'ceph' || !usesFastTimeouts(turn)) return
+  const why = linkTo(state, gone).status === 'refused' ? 'refuses connections' : 'is silent'
+  turn.defer({ _tag: 'Bootstrap', reason: `mon.${state.monmap.ranks[gone]} ${why}` })
+}
+
+/** Runs one round: measures this monitor's lag, counts the silence of each link, acts on the result, and sends the heartbeats. */
+export const runHeartbeatRound = (turn: Turn<'peer'>): void => {
+  const { state } = turn
+  const { load, roundDueMs, roundsLeft, starvation = NO_STARVATION } = state.peers
+  if (!hasPeers(state)) {
+    updatePeers(turn, { roundsLeft: 0, roundDueMs: Infinity, hasSlowPace: false })
+    return
+  }
+  const [lengthMs, lateMs] = [
+    roundsLeft > 0 ? activeRoundMs(state) : IDLE_ROUND_MS,
+    turn.awakeMs - roundDueMs,
+  ]
+  updatePeers(turn, {
+    load: afterLag(load, lengthMs, lateMs),
+    starvation: afterLateness(starvation, lengthMs, lateMs),
+  })
+  reviewPace(turn)
+  startRound(turn, Math.max(0, roundsLeft - 1))
+  const [ranks, at] = [watchedRanks(state), situationOf(turn)]
+  // Peers slow down a round before this monitor does, which is not silence.
+  const expectsEcho = roundsLeft > 1
+  for (const rank of ranks) {
+    const link = linkTo(state, rank)
+    updateLink(
+      turn,
+      rank,
+      expectsEcho ? afterRound(at, link, state.quorum.ranks.includes(rank)) : afterIdleRound(at, link),
+    )
+  }
+  if (ranks.some((rank) => isDown(linkTo(turn.state, rank)))) shortenVoteWait(turn)
+  endQuorumIfPartnerIsGone(turn)
+  countPreVoteRound(turn)
+  reviewLinks(turn)
+  sendReport(turn, ranks)
+  if (roundsLeft > 0 && isEnabled(state)) turn.emit({ _tag: 'MeasureLoss' })
+}
+
+/** Restarts the timeouts of partners whose links are down when a quorum forms. They have just voted, so only their echo is missing. */
+export const watchPartners = (turn: Turn<'peer'>): void => {
+  for (const rank of partnerRanks(turn.state)) {
+    const link = linkTo(turn.state, rank)
+    if (isDown(link)) updateLink(turn, rank, { status: 'unknown', silentRounds: 0 })
+  }
+}
+
+export const forgetCommits = (turn: Turn<'peer'>): void =>
+  updatePeers(turn, { accepts: [], commits: NO_COMMITS })

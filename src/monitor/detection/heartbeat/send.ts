@@ -1,0 +1,41 @@
+/** Sends heartbeats. Each echoes the receiver's last one, which measures the link, and carries this monitor's report. */
+import { ownSlackMs } from '../../../detector/allowance.ts'
+import { isStarved } from '../../../detector/starvation.ts'
+import { sendPeerMessage } from '../../core/peer-message.ts'
+import { situationOf } from '../peer/situation.ts'
+import type { Turn } from '../../core/turn.ts'
+import { lateRanks } from './commit.ts'
+import { acceptedVersionOf, firstHandCopies } from '../peer/copy.ts'
+import { watchedRanks } from './pace.ts'
+import { linkTo, updateLink, updatePeers } from '../peer/access.ts'
+
+export const sendHeartbeat = (turn: Turn<'peer'>, rank: number): void => {
+  const { peers, config } = turn.state
+  const { heartbeat, receivedMs, status } = linkTo(turn.state, rank)
+  if (peers.report === undefined) return
+  updateLink(turn, rank, { sentMs: turn.awakeMs })
+  sendPeerMessage(turn, rank, {
+    _tag: 'Heartbeat',
+    startedMs: config.startedMs,
+    sentMs: turn.steadyMs,
+    echoMs: heartbeat?.sentMs ?? 0,
+    heldMs: heartbeat === undefined ? 0 : turn.awakeMs - receivedMs,
+    status: status === 'refused' ? 'down' : status,
+    lagMs: peers.load.lagMs,
+    isStarved: isStarved(peers.starvation),
+    slackMs: ownSlackMs(situationOf(turn)),
+    roundsLeft: peers.roundsLeft,
+    report: peers.report,
+    late: lateRanks(turn.state),
+    limitMs: peers.commits.limitMs,
+    hasDsack: peers.hasDsack,
+    copies: firstHandCopies(turn.state, turn.steadyMs),
+    version: acceptedVersionOf(turn.state),
+  })
+}
+
+export const sendReport = (turn: Turn<'peer'>, ranks = watchedRanks(turn.state)): void => {
+  if (turn.state.peers.isReportDue) turn.emit({ _tag: 'StopTimer', timer: 'report' })
+  updatePeers(turn, { isReportDue: false })
+  for (const rank of ranks) sendHeartbeat(turn, rank)
+}

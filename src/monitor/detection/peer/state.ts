@@ -1,0 +1,86 @@
+/** What this monitor knows of its peers and of its own health (src/detector/), and its part in the pre-vote. Times are `awakeMs`. */
+import type { Heartbeat, LinkReport } from '../../../codec/type/heartbeat.ts'
+import { type Load, NO_LOAD } from '../../../detector/allowance.ts'
+import { type Commits, NO_COMMITS } from '../../../detector/commit.ts'
+import { type Disk, FAST_DISK } from '../../../detector/disk.ts'
+import type { Link } from '../../../detector/link.ts'
+import type { Probation } from '../../../detector/probation.ts'
+import type { Starvation } from '../../../detector/starvation.ts'
+import type { PreVoteMode } from '../../../pre-vote/machine.ts'
+import type { SlowDisks } from '../../../service/health/slow-disk.ts'
+
+export type PeerLink = Link<Heartbeat> & {
+  /** Whether the peer has replied to a heartbeat as to an ordinary ping. */
+  readonly isUnsupported: boolean
+  readonly sentMs: number
+}
+
+export interface PeerState {
+  /** By the peer's name. */
+  readonly links: ReadonlyMap<string, PeerLink>
+  /** For how many more rounds heartbeats are frequent; 0 while the quorum is healthy and idle. */
+  readonly roundsLeft: number
+  readonly roundDueMs: number
+  readonly load: Load
+  /** See slow-pace.ts. Older recordings lack both. */
+  readonly starvation?: Starvation
+  readonly hasSlowPace?: boolean
+  /** When this monitor last got a new monmap; see `isReconnecting` in detector/link.ts. */
+  readonly monmapChangedMs?: number
+  /** Whether this machine reports duplicate segments; see `Retransmissions`. */
+  readonly hasDsack: boolean
+  readonly disk: Disk
+  /** Whether the timers `disk` and `report` are running. */
+  readonly isDiskWatched: boolean
+  readonly isReportDue: boolean
+  /** The monitors whose disks are slow, this one included. */
+  readonly slowDisks: SlowDisks
+  /** On a leader: who has accepted the current proposal after how long, and its earlier commits. */
+  readonly accepts: readonly (readonly [rank: number, ms: number])[]
+  readonly commits: Commits
+  /** This monitor's last probation for delaying commits, unless its disk was the cause. */
+  readonly probation: Probation | undefined
+  /** Ranks whose votes may be late; see quorum/election/vote-wait.ts. */
+  readonly lateVoters: ReadonlySet<number>
+
+  /** This monitor's own report; undefined while it has no peers. */
+  readonly report: LinkReport | undefined
+  readonly mode: PreVoteMode
+  readonly withdrawnRounds: number
+  /** When this monitor last closed the sessions of its clients. */
+  readonly clientsMovedMs: number
+  /** For how many rounds a majority has supported this monitor's offer. */
+  readonly supportedRounds: number
+  /** For how many rounds this monitor has been outside a quorum, and for how many of them a plan has restricted its elections. */
+  readonly roundsWithoutQuorum: number
+  readonly restrictedRounds: number
+  /** When this monitor gave up the pre-vote, because it led to no quorum. */
+  readonly suspendedMs: number | undefined
+  /** `postponed`: a probe reply would have led to a sync or an election. `rejected`: a peer has refused an election message in this round. */
+  readonly join: 'free' | 'postponed' | 'rejected'
+}
+
+export const NO_PEERS: PeerState = {
+  links: new Map(),
+  roundsLeft: 0,
+  roundDueMs: Infinity,
+  load: NO_LOAD,
+  hasDsack: true,
+  disk: FAST_DISK,
+  isDiskWatched: false,
+  isReportDue: false,
+  slowDisks: new Map(),
+  accepts: [],
+  commits: NO_COMMITS,
+  probation: undefined,
+  lateVoters: new Set(),
+  report: undefined,
+  mode: 'open',
+  withdrawnRounds: 0,
+  clientsMovedMs: -Infinity,
+  supportedRounds: 0,
+  roundsWithoutQuorum: 0,
+  restrictedRounds: 0,
+  suspendedMs: undefined,
+  join: 'free',
+}

@@ -1,0 +1,93 @@
+/**
+ * This monitor's own lines for the cluster log. They are batched for mon_client_log_interval and then handed to the log service,
+ * like a client's MLog; a peon's lines go to the leader.
+ *
+ * Limits: LOG_QUEUE_MAX queued lines; debug lines are dropped once DEBUG_QUEUE_MAX lines are queued.
+ *         One MLog per interval, with at most mon_client_max_log_entries_per_message lines.
+ * Source: ceph src/common/LogClient.cc; option mon_client_log_interval.
+ */
+import { fifoPush, fifoTake } from '../../../base/fifo.ts'
+import { ENTITY_TYPE } from '../../../codec/type/entity-name.ts'
+import { utimeOfMs } from '../../../codec/type/utime.ts'
+import type { LogEntry } from '../../../codec/type/log-entry.ts'
+import { BLANK_ADDR } from '../../../codec/type/entity-addr.ts'
+import type { Request, Session } from '../../../service/contract.ts'
+import { channelSetting } from '../../../service/log/channel-setting.ts'
+import type { MonitorState } from '../../core/state.ts'
+import type { ClusterLogTask } from '../../core/task.ts'
+import type { Turn } from '../../core/turn.ts'
+import { senderFieldsOf, MON_IDENTITY } from '../../../service/sender.ts'
+
+const LOG_QUEUE_MAX = 20_000
+/**
+ * The lower limit for debug lines. Each read-only command adds one, and a flood must not displace warnings or the audit lines of writes.
+ */
+const DEBUG_QUEUE_MAX = 10_000
+/** The id of the session through which this monitor sends requests to its own services. */
+export const SELF_SESSION = -1
+
+/** The options that also send each line to syslog or Graylog, without waiting for its commit. */
+const CLOG_OUTPUT_OPTIONS = ['clog_to_syslog', 'clog_to_graylog']
+
+const PRIO = { debug: 0, info: 1, sec: 2, warn: 3, error: 4 } as const
+
+/** Queues lines until the next flush. */
+export const appendClusterLog = (turn: Turn<'log'>, lines: readonly ClusterLogTask[]): void => {
+  const { state } = turn
+  const newLines: ClusterLogTask[] = []
+  for (const line of lines)
+    if (state.logQueue.length + newLines.length < (line.level === 'debug' ? DEBUG_QUEUE_MAX : LOG_QUEUE_MAX))
+      newLines.push(line)
+  if (newLines.length === 0) return
+  const entries = newLines.map(({ channel, level, text }, i): LogEntry => ({
+    name: { type: ENTITY_TYPE.mon, id: state.config.name },
+    rank: { type: ENTITY_TYPE.mon, num: BigInt(state.rank) },
+    addrs: state.config.addrs,
+    stamp: utimeOfMs(turn.now),
+    seq: state.clusterLogSeq + BigInt(i + 1),
+    prio: PRIO[level],
+    msg: text,
+    channel,
+  }))
+  if (CLOG_OUTPUT_OPTIONS.some((name) => /true|1/i.test(state.config.options.string(name))))
+    for (const entry of entries) turn.emit({ _tag: 'ClusterLogSent', entry })
+  const queued = entries.filter(({ channel }) =>
+    /^(?:true|1)$/i.test(channelSetting(state.config.options, 'clog_to_monitors', channel)),
+  )
+  if (state.logQueue.length === 0 && queued.length > 0)
+    turn.emit({ _tag: 'StartTimer', timer: 'log', ms: state.config.options.ms('mon_client_log_interval') })
+  turn.update({
+    clusterLogSeq: state.clusterLogSeq + BigInt(newLines.length),
+    logQueue: queued.reduce(fifoPush, state.logQueue),
+  })
+}
+
+/** The timer `log` has fired: sends the queued lines in an MLog. */
+export const flushClusterLog = (turn: Turn<'log'>): void => {
+  const { state } = turn
+  if (state.logQueue.length === 0) return
+  const { options } = state.config
+  const max = options.int('mon_client_max_log_entries_per_message')
+  const [entries, logQueue] = fifoTake(state.logQueue, max > 0 ? max : LOG_QUEUE_MAX)
+  turn.update({ logQueue })
+  if (logQueue.length > 0)
+    turn.emit({ _tag: 'StartTimer', timer: 'log', ms: options.ms('mon_client_log_interval') })
+  turn.defer({ _tag: 'Dispatch', request: buildMLogRequest(state, entries) })
+}
+
+export const buildMLogRequest = (state: MonitorState, entries: readonly LogEntry[]): Request => ({
+  session: selfSession(state),
+  tid: 0n,
+  command: undefined,
+  message: { _tag: 'MLog', version: 0n, fsid: state.config.fsid, entries },
+})
+
+/** Creates the session through which the monitor acts as its own client. */
+const selfSession = ({ config, rank, election }: MonitorState): Session => ({
+  id: SELF_SESSION,
+  ...senderFieldsOf({ type: ENTITY_TYPE.mon, num: BigInt(rank) }, MON_IDENTITY),
+  addrs: config.addrs,
+  socketAddr: BLANK_ADDR,
+  features: election.self.connectionFeatures,
+  isRouted: false,
+})

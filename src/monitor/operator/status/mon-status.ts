@@ -1,0 +1,136 @@
+/** `mon_status` and `quorum_status`. Source: ceph src/mon/Monitor.cc get_mon_status, _quorum_status. */
+import { type Instant, timeOfDayMs } from '../../core/steady-clock.ts'
+import type { Json, JsonRecord } from '../../../base/json.ts'
+import { byBytes, byNumber, sortedEntries } from '../../../base/ordered.ts'
+import { addrvecJson } from '../../../codec/type/entity-addr-json.ts'
+import { entityTypeName } from '../../../codec/type/entity-name.ts'
+import { printAddrvec } from '../../../codec/type/entity-addr.ts'
+import { printUtime, utimeOfMs } from '../../../codec/type/utime.ts'
+import type { FeatureMap } from '../../../codec/type/feature-map.ts'
+import { monRequiredFeatures, releaseOfFeatures } from '../../../codec/type/feature.ts'
+import { RELEASE, releaseName } from '../../../codec/type/release.ts'
+import { monFeatureNames } from '../../../map/mon-map/mon-feature.ts'
+import { requiredMonFeatures } from '../../../map/mon-map/edit.ts'
+import { monMapJson } from '../../../map/mon-map/print.ts'
+import { releaseOf } from '../../core/context.ts'
+import type { MonitorState } from '../../core/state.ts'
+import { linkFaultsOf } from '../../detection/peer/faults.ts'
+import { whyPreVoteIsOff } from '../../detection/peer/support.ts'
+import { describeLinkFaults } from '../../../service/health/link.ts'
+import { isWorthReporting } from '../../../service/health/copy.ts'
+import { copiesOf } from '../../detection/peer/copy.ts'
+import { describeDisk } from '../../../service/health/slow-disk.ts'
+import { isWithdrawn, isWithdrawnForDisk } from '../../detection/peer/access.ts'
+
+/** Whole seconds since the quorum formed. */
+export const quorumAgeSeconds = (state: MonitorState, steadyMs: number): number =>
+  Math.max(0, Math.floor((steadyMs - state.quorum.sinceMs) / 1000))
+
+export const quorumNames = ({ quorum, monmap }: Pick<MonitorState, 'quorum' | 'monmap'>): readonly string[] =>
+  quorum.ranks.map((rank) => monmap.ranks[rank] ?? '')
+
+const quorumAge = (state: MonitorState, steadyMs: number): JsonRecord =>
+  state.quorum.ranks.length === 0 ? {} : { quorum_age: quorumAgeSeconds(state, steadyMs) }
+
+export const quorumStatusJson = (state: MonitorState, steadyMs: number): JsonRecord => ({
+  election_epoch: state.election.epoch,
+  quorum: state.quorum.ranks,
+  quorum_names: quorumNames(state),
+  quorum_leader_name: state.quorum.ranks.length === 0 ? '' : (state.monmap.ranks[state.quorum.leader] ?? ''),
+  ...quorumAge(state, steadyMs),
+  features: {
+    quorum_con: state.quorum.conFeatures.toString(),
+    quorum_mon: monFeatureNames(state.quorum.monFeatures),
+  },
+  monmap: monMapJson(state.monmap),
+})
+
+export const monStatusJson = (state: MonitorState, at: Instant): JsonRecord => ({
+  name: state.config.name,
+  rank: state.rank,
+  state: state.phase,
+  election_epoch: state.election.epoch,
+  // `uptime` is in milliseconds.
+  ...(releaseOf(state) < RELEASE.reef
+    ? {}
+    : { uptime: Math.max(0, Math.floor(at.steadyMs - state.config.startedMs)) }),
+  quorum: state.quorum.ranks,
+  ...quorumAge(state, at.steadyMs),
+  features: {
+    required_con: monRequiredFeatures(releaseOf(state)).toString(),
+    required_mon: monFeatureNames(requiredMonFeatures(state.monmap)),
+    quorum_con: state.quorum.conFeatures.toString(),
+    quorum_mon: monFeatureNames(state.quorum.monFeatures),
+  },
+  outside_quorum: [...state.outsideQuorum].sort(byBytes),
+  extra_probe_peers: [...state.extraProbePeers.values()].map(addrvecJson),
+  sync_provider: [...state.sync.providers].map(([cookie, provider]) => ({
+    cookie,
+    timeout: printUtime(utimeOfMs(timeOfDayMs(at, provider.deadlineMs))),
+    last_committed: provider.lastCommitted,
+  })),
+  ...syncJson(state),
+  ...(state.admission.blocked && { quorum_blocked: { ...state.admission.blocked } }),
+  ...(state.quorum.ranks.length > 0 && state.admission.isAbstainingMember && { catching_up: true }),
+  ...(isWithdrawn(state) && { left_out: whyLeftOut(state) }),
+  ...followersJson(state, at),
+  ...preVoteJson(state),
+  ...commitDelaysJson(state),
+  monmap: monMapJson(state.monmap),
+  feature_map: featureMapJson(state.features, releaseOf(state)),
+  stretch_mode: state.monmap.stretchModeEnabled,
+})
+
+const whyLeftOut = (state: MonitorState): readonly string[] => [
+  ...(isWithdrawnForDisk(state) ? [`mon.${state.config.name} ${describeDisk('withdrawn')}`] : []),
+  ...describeLinkFaults(linkFaultsOf(state)),
+]
+
+/** The monitors outside the quorum that follow it or lack a complete store, which may include this one. */
+const followersJson = (state: MonitorState, { steadyMs }: Instant): JsonRecord => {
+  const followers = copiesOf(state, steadyMs)
+    .filter(isWorthReporting)
+    .map(({ name, status, lagMs }) => ({ name, status, lag_ms: lagMs }))
+  const knowsQuorum = state.quorum.ranks.length > 0 || isWithdrawn(state)
+  return followers.length > 0 && knowsQuorum ? { followers } : {}
+}
+
+const preVoteJson = (state: MonitorState): JsonRecord => {
+  const reason = whyPreVoteIsOff(state)
+  return reason === undefined || state.config.isLegacy ? {} : { pre_vote_off: reason }
+}
+
+/** On a leader with peons: what each member has added to the last commit, beyond the time that a majority has needed. */
+const commitDelaysJson = ({ peers: { commits }, monmap }: MonitorState): JsonRecord =>
+  commits.members.size === 0
+    ? {}
+    : {
+        commit_delays: sortedEntries(commits.members, byNumber).map(([rank, { addedMs }]) => ({
+          name: monmap.ranks[rank] ?? '',
+          added_ms: Math.round(addedMs),
+        })),
+      }
+
+const syncJson = ({ phase, sync }: MonitorState): JsonRecord =>
+  phase !== 'synchronizing' || sync.requester === undefined
+    ? {}
+    : {
+        sync: {
+          sync_provider: printAddrvec(sync.requester.provider),
+          sync_cookie: sync.requester.cookie,
+          sync_start_version: sync.requester.startVersion,
+        },
+      }
+
+/** Peer type → the features of its sessions. Source: ceph src/mon/mon_types.h FeatureMap::dump. */
+export const featureMapJson = (map: FeatureMap, clusterRelease: number): ReadonlyMap<string, Json> =>
+  new Map(
+    sortedEntries(map, byNumber).map(([type, counts]) => [
+      entityTypeName(type),
+      [...counts].map(([features, num]) => ({
+        features: `0x${features.toString(16)}`,
+        release: releaseName(releaseOfFeatures(features, clusterRelease)),
+        num,
+      })),
+    ]),
+  )

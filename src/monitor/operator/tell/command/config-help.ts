@@ -1,0 +1,22 @@
+/** `config help [option]`: one option, or all of them. */
+import { optionsForRelease } from '../../../../config/option.ts'
+import { optionJson } from '../../../../service/config/command/help.ts'
+import { ERRNO } from '../../../../service/errno.ts'
+import { failed, prettyOutput } from '../../../../service/reply.ts'
+import { ownRelease } from '../../../core/release.ts'
+import { tellCommand } from '../tell-command.ts'
+
+export const configHelp = tellCommand({
+  signature: 'config help name=var,type=CephString,req=false',
+  help: 'get config setting schema and descriptions',
+  run: ({ state }, command) => {
+    const { var: name } = command.args
+    const releaseOptions = optionsForRelease(ownRelease(state).release)
+    if (name === undefined)
+      return prettyOutput(command, { options: [...releaseOptions.values()].map(optionJson) })
+    const option = releaseOptions.get(name)
+    return option === undefined
+      ? failed(ERRNO.ENOENT, `Setting not found: '${name}'`)
+      : prettyOutput(command, { option: optionJson(option) })
+  },
+})

@@ -1,0 +1,12 @@
+/** `heap …`: commands to tcmalloc, which this program does not use. Source: ceph src/mon/Monitor.cc Monitor::do_admin_command. */
+import { ERRNO } from '../../../../service/errno.ts'
+import { failed } from '../../../../service/reply.ts'
+import { tellCommand } from '../tell-command.ts'
+
+export const heap = tellCommand({
+  signature:
+    'heap name=heapcmd,type=CephChoices,strings=dump|start_profiler|stop_profiler|release|stats name=value,type=CephString,req=false',
+  help: 'show heap usage info (available only if compiled with tcmalloc)',
+  audit: 'info',
+  run: () => failed(ERRNO.ENOTSUP, 'could not issue heap profiler command -- not using tcmalloc!'),
+})

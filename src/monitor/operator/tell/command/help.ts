@@ -1,0 +1,13 @@
+/** `help`: the commands that have a help text. */
+import { tellHelp } from '../../../../service/command-descriptions.ts'
+import { prettyOutput } from '../../../../service/reply.ts'
+import { releaseOf } from '../../../core/context.ts'
+import { type TellCommand, tellCommand } from '../tell-command.ts'
+
+/** Creates the command. The callback `commands` returns all commands of a release, including this one. */
+export const help = (commands: (release: number) => readonly TellCommand[]): TellCommand =>
+  tellCommand({
+    signature: 'help',
+    help: 'list available commands',
+    run: ({ state }, command) => prettyOutput(command, tellHelp(commands(releaseOf(state)))),
+  })

@@ -1,0 +1,36 @@
+/** Tracks whether and where this monitor is in the monmap. Source: ceph src/mon/MonmapMonitor.cc MonmapMonitor::update_from_paxos. */
+import { sameEntries } from '../../../base/ordered.ts'
+import { putU64 } from '../../../store/transaction.ts'
+import type { Turn } from '../../core/turn.ts'
+import { abstains } from '../admission/marker.ts'
+import { enterPhase } from '../phase.ts'
+
+/** Forgets the command line's CRUSH location once the monmap contains it, so that a later change by a command is not undone. */
+export const clearAppliedLocation = (turn: Turn<'quorum'>): void => {
+  const { newLocation, monmap, config } = turn.state
+  const ownEntry = monmap.mons.get(config.name)
+  if (newLocation !== undefined && ownEntry !== undefined && sameEntries(newLocation, ownEntry.crushLoc))
+    turn.update({ newLocation: undefined })
+}
+
+/** Records that a committed monmap contains this monitor. From then on, the process exits if it is removed from the monmap. */
+export const recordJoined = (turn: Turn<'quorum'>): void => {
+  const { hasEverJoined, monmap, config, paxos } = turn.state
+  // A store without values has a monmap with an epoch only by injection.
+  if (
+    hasEverJoined ||
+    monmap.epoch === 0 ||
+    paxos.stored.lastCommitted === 0n ||
+    !monmap.mons.has(config.name)
+  )
+    return
+  // Until a new monitor has caught up, the name may be that of a former monitor, which a later monmap removes.
+  if (abstains(turn.state)) return
+  turn.update({ hasEverJoined: true })
+  turn.write([putU64('monitor', 'joined', 1n)], true)
+}
+
+export const exitAsRemoved = (turn: Turn<'quorum'>): void => {
+  turn.emit({ _tag: 'Exit', code: 0, reason: 'this monitor was removed from the monmap' })
+  enterPhase(turn, 'Shutdown')
+}

@@ -35,6 +35,8 @@ const SETTINGS = [
   // Unlike memstore, it keeps its data when the OSD is killed.
   'osd objectstore = bluestore',
   'bluestore block size = 4294967296',
+  // With the default, the OSDs of eight clusters exhaust the kernel's fs.aio-max-nr.
+  'bdev aio max queue depth = 64',
   'osd op queue = wpq',
   'osd op num shards = 1',
   'osd recovery sleep hdd = 0',

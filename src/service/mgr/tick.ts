@@ -54,8 +54,27 @@ const gidsOf = (map: MgrMap): readonly bigint[] => [
 
 export const mgrTimers = beaconTimers('mgr', ({ committed }) => gidsOf(committed.mgr.map))
 
-const beaconTimeoutMs = ({ options, load }: Context): number =>
-  options.ms('mon_mgr_beacon_grace') + extraMgrMdsGraceMs(load)
+/** The timers that a manager waits for, one after the other, until its beacon reaches another monitor (ceph src/mon/MonClient.cc tick). */
+const RECONNECT_OPTIONS = [
+  'mon_client_ping_timeout',
+  'mon_client_ping_interval',
+  'mon_client_hunt_interval',
+  'mgr_tick_period',
+] as const
+
+/**
+ * Returns the beacon timeout, normally mon_mgr_beacon_grace. A manager whose monitor hangs can need longer than that to find another, so
+ * it gets that time after a monitor has left the quorum. Ceph's slower election has the same effect: 15 s and then 30 s by default.
+ */
+const beaconTimeoutMs = ({ steadyMs, options, quorum, monmap, load }: Context): number => {
+  const reconnectMs = RECONNECT_OPTIONS.reduce((sum, name) => sum + options.ms(name), 0)
+  const mayBeReconnecting =
+    quorum.ranks.length < monmap.ranks.length && steadyMs - quorum.sinceMs < reconnectMs
+  return (
+    Math.max(options.ms('mon_mgr_beacon_grace'), mayBeReconnecting ? reconnectMs : 0) +
+    extraMgrMdsGraceMs(load)
+  )
+}
 
 const stallMs = (options: Context['options']): number =>
   options.ms('mon_mgr_beacon_grace') - options.ms('mgr_tick_period')

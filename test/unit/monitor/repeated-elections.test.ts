@@ -248,6 +248,21 @@ describe('the timers that a leader hands over', () => {
   })
 })
 
+describe('a silent manager, after a monitor has left the quorum,', () => {
+  it('gets the 45 s that it may need to find another monitor', () => {
+    const quorum = started()
+    const active = () => servicesOf(quorum).mgr.map.activeName
+    daemon(quorum, 'mgr', 'x', 7n).send(beaconOf('x', 7n, { mgrFeatures: FEATURES_16 }))
+    quorum.until(() => active() === 'x')
+    quorum.wait(1000)
+    quorum.crash(0)
+    quorum.wait(44_000)
+    assert.equal(active(), 'x')
+    quorum.wait(4000)
+    assert.equal(active(), '')
+  })
+})
+
 describe('a grace period that ends between two ticks', () => {
   /** Waits until `holds`, and calls `send` twice a second. */
   const assertEndsAfter = (

@@ -9,7 +9,7 @@ import { cephReleases } from '../../tools/harness/real/ceph-release.ts'
 import { firstPort } from '../interop/ports.ts'
 
 const PORT = firstPort(import.meta.filename)
-const PROGRAMS = ['ceph', 'ceph-mon', 'ceph-kvstore-tool', 'monmaptool']
+const PROGRAMS = ['ceph', 'ceph-mon', 'ceph-osd', 'ceph-kvstore-tool', 'monmaptool']
 const NOT_SHOWN = 3
 
 const quoted = (word: string): string => `'${word.replaceAll("'", "'\\''")}'`

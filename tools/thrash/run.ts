@@ -79,34 +79,48 @@ const pendingRequests = async (): Promise<readonly string[]> => {
   return (await Promise.all(lists)).flat()
 }
 
-/** Waits twice, because the requests that are pending at first may have been answered before the last event. */
-const checkClients = async (): Promise<void> => {
-  for (let pass = 0; pass < 2; pass++)
-    await waitForRequests(pendingRequests, () => areAllPgs(cluster, 'active'))
-}
-
 /**
- * Resets the clients' sessions with the OSDs. A client whose replies are delayed can acknowledge a backoff after its PG was merged, and
- * would hang when a split creates that PG again; see src/service/osdmap/pg/message/pg-ready-to-merge.ts. This hides no other hang, because
- * all earlier requests have just been checked.
+ * Resets the clients' sessions with the OSDs, which removes their backoffs and makes the clients resend their requests.
+ *
+ * An OSD drops a client's requests for a PG until the client has acknowledged its backoff. A merge during that time loses requests, under
+ * any monitor, and the delayed replies of our clients make that likely; see test/findings/merge-loses-request.sh. So sessions are reset if
+ * requests hang in a round with a merge, and before a split creates a merged PG again.
  */
 const resetOsdSessions = async (): Promise<void> => {
   for (const { addr } of (await osdDump(cluster)).osds.flatMap(({ public_addrs }) => public_addrs.addrvec))
     execFileSync('ss', ['--tcp', '--kill', 'state', 'established', 'src', addr], { stdio: 'ignore' })
 }
 
+let hangsAfterMerges = 0
+
+const resendAfterMerge = (waiting: readonly string[]): Promise<void> => {
+  hangsAfterMerges++
+  say(`  resetting the sessions with the OSDs, because a merge may have lost ${waiting.join(', ')}`)
+  return resetOsdSessions()
+}
+
+/** Waits twice, because the requests that are pending at first may have been answered before the last event. */
+const checkClients = async (hasMerge = false): Promise<void> => {
+  const arePgsActive = () => areAllPgs(cluster, 'active')
+  for (let pass = 0; pass < 2; pass++)
+    await waitForRequests(pendingRequests, arePgsActive, hasMerge ? resendAfterMerge : undefined)
+}
+
 const mergedPools = new Set<string>()
 
-const splitOrMerge = async (random: Random, forbidsMerge = false): Promise<void> => {
+/** Resolves to whether a merge has begun. */
+const splitOrMerge = async (random: Random, forbidsMerge = false): Promise<boolean> => {
   const pool = random.pick([...layout.pools, FILE_POOL])
   const more = 1 + random.below(2)
   const current = (await osdDump(cluster)).pools.find(({ pool_name }) => pool_name === pool)?.pg_num
-  const target = current === INITIAL_PGS ? INITIAL_PGS + more : INITIAL_PGS
-  if (forbidsMerge && target === INITIAL_PGS) return
-  if (target === INITIAL_PGS) mergedPools.add(pool)
+  const isMerge = current !== INITIAL_PGS
+  const target = isMerge ? INITIAL_PGS : INITIAL_PGS + more
+  if (isMerge && forbidsMerge) return false
+  if (isMerge) mergedPools.add(pool)
   else if (mergedPools.has(pool)) await resetOsdSessions()
   say(`  pool ${pool} goes from ${current} to ${target} PGs`)
   await cluster.client.command('osd pool set', { pool, var: 'pg_num', val: String(target) })
+  return isMerge
 }
 
 await checkClients()
@@ -116,21 +130,22 @@ let round = 0
 for (const [monitorFault, daemonFault] of schedule(layout, random, options.only)) {
   say(`round ${++round}: ${monitorFault.name} and ${daemonFault.name}; mon.${roles.leader} leads`)
   const scene = { ...cluster, ...roles, random, say: (text: string) => say(`  ${text}`) }
-  await splitOrMerge(random, daemonFault.forbidsMerge)
+  const hasMerge = await splitOrMerge(random, daemonFault.forbidsMerge)
   const monitor = random.pick([roles.leader, random.pick(layout.monitors)])
   const repairs = [await monitorFault.inject(scene, monitor)]
   await sleep(random.pick(GAPS_MS))
   repairs.push(await daemonFault.inject(scene, monitor))
-  await checkClients()
+  await checkClients(hasMerge)
   say('  all clients work; repairing')
   for (const repair of random.shuffled(repairs)) await repair()
   roles = await waitUntilHealthy(cluster)
-  await checkClients()
+  await checkClients(hasMerge)
   if (performance.now() >= endMs) break
 }
 const { oldest, newest } = await cluster.client.getVersion('osdmap')
 const counts = workloads.map(({ name, completed }) => `${name} ${completed()}`).join(', ')
 say(
-  `passed. Rounds: ${round}. Operations: ${counts}. Osdmaps: ${newest}, of which ${oldest - 1} were trimmed.`,
+  `passed. Rounds: ${round}. Operations: ${counts}. Osdmaps: ${newest}, of which ${oldest - 1} were trimmed. ` +
+    `Hangs after merges: ${hangsAfterMerges}.`,
 )
 process.exit(0)

@@ -24,14 +24,17 @@ export const waitFor = async (what: string, holds: () => Promise<boolean>): Prom
 /**
  * Waits until each request that is pending now has completed. The next fault must not begin earlier: a new map may make the client
  * resend a lost request, which would hide the hang. Only the time during which all PGs are active counts toward HANG_MS.
+ * `remedy` is called once, when half of that time has passed.
  */
 export const waitForRequests = async (
   pending: () => Promise<readonly string[]>,
   arePgsActive: () => Promise<boolean>,
+  remedy?: (waiting: readonly string[]) => Promise<void>,
   { now, pause } = REAL_CLOCK,
 ): Promise<void> => {
   const startMs = now()
   let activeSinceMs = startMs
+  let isRemedyTried = false
   for (let waiting = await pending(); waiting.length > 0;) {
     if (!(await arePgsActive())) activeSinceMs = now()
     const list = waiting.join('\n  ')
@@ -39,6 +42,10 @@ export const waitForRequests = async (
       throw new Error(`requests hang although all PGs have been active for ${HANG_MS / 1000} s:\n  ${list}`)
     if (now() - startMs > WAIT_MS)
       throw new Error(`requests hang because PGs are not active after ${WAIT_MS / 1000} s:\n  ${list}`)
+    if (!isRemedyTried && now() - activeSinceMs > HANG_MS / 2) {
+      isRemedyTried = true
+      await remedy?.(waiting)
+    }
     await pause()
     const current = await pending()
     waiting = waiting.filter((request) => current.includes(request))

@@ -13,7 +13,7 @@ const clusterOf = (osds: number): Harness<'mgr'> => {
   return Harness.created(
     mgrService,
     {
-      monmap: { created: { sec: START_SEC, nsec: 0 } } as never,
+      monmap: { created: { sec: START_SEC, nsec: 0 }, ranks: ['a'] } as never,
       options: testOptions({ mon_mgr_mkfs_grace: String(GRACE_SEC) }),
     },
     { osdmap: osdmap as never },

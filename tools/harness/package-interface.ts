@@ -1,4 +1,5 @@
 /** Lists what a built checkout offers to programs: the subcommands and flags in its help texts, and the exports of its library. */
+import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { join, resolve } from 'node:path'
@@ -10,6 +11,9 @@ export type PackageInterface = Readonly<Record<string, readonly string[]>>
 const commandsOf = (checkout: string, words: readonly string[]): PackageInterface => {
   const args = [join(checkout, 'bin/monclave'), ...words, '--help']
   const { stdout } = spawnSync(process.execPath, args, { encoding: 'utf8' })
+  // For an unknown word, the help is that of its parent, which would be searched again without end.
+  const command = ['monclave', ...words].join(' ')
+  assert.ok(stdout.includes(`Usage: ${command}`), `the help lists '${command}', which is no command`)
   const flags = [...stdout.matchAll(/^ {2}(-[\w-]+(?:, -[\w-]+)*)( [<A-Z])?/gm)].flatMap(
     ([, names = '', value]) =>
       names.split(', ').map((name) => (value === undefined ? name : `${name} VALUE`)),
@@ -24,7 +28,7 @@ const commandsOf = (checkout: string, words: readonly string[]): PackageInterfac
   return described.reduce<PackageInterface>(
     (all, name) => ({ ...all, ...commandsOf(checkout, [...words, name]) }),
     {
-      [['monclave', ...words].join(' ')]: [...flags, ...commands],
+      [command]: [...flags, ...commands],
     },
   )
 }

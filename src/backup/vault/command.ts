@@ -4,6 +4,7 @@ import { hostname } from 'node:os'
 import { finishCommand } from '../errors.ts'
 import type * as Vault from './vault.ts'
 
+const RUN_SUMMARY = 'follow the monitors, Monclave’s or Ceph’s, and write their changes to the vault'
 const BUCKET_HELP = `The settings of a bucket come from the environment, or else from the profile in
 ~/.aws/config and ~/.aws/credentials. Only static keys work: no roles, single
 sign-on, credential_process or metadata service.
@@ -37,9 +38,8 @@ export const vaultCommand = (
     .action((file: string) => run(({ makeKey }) => makeKey(file)))
   vault
     .command('run')
-    .description(
-      `follow the monitors, Monclave’s or Ceph’s, and write their changes to the vault\n\n${BUCKET_HELP}`,
-    )
+    .summary(RUN_SUMMARY)
+    .description(`${RUN_SUMMARY}\n\n${BUCKET_HELP}`)
     .argument('<place>', LOCATION_HELP)
     .requiredOption('-r, --recipient <key...>', 'public keys; the private key of each opens the vault')
     .requiredOption('-k, --keyring <file>', 'a keyring with the key of mon.')

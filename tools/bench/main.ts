@@ -39,7 +39,7 @@ import { leaveFigures, type Table } from './figures.ts'
 import { printLastingFaults } from './lasting/table.ts'
 import { load, rateText } from './load.ts'
 import { MEMORY_ROWS } from './memory.ts'
-import { printPauses, TRIALS } from './pause/table.ts'
+import { printPauses } from './pause/table.ts'
 import {
   type Cell,
   cpuMsOf,
@@ -61,7 +61,7 @@ const { values: options } = parseArgs({
     runs: { type: 'string', default: '1' },
     seconds: { type: 'string', default: '5' },
     'fault-seconds': { type: 'string', default: '30' },
-    trials: { type: 'string', default: String(TRIALS) },
+    trials: { type: 'string', default: '10' },
     jobs: { type: 'string', default: String(availableParallelism()) },
   },
 })

@@ -16,9 +16,6 @@ import { PAUSE_EVENTS } from './events.ts'
 import { TIMER_SETS } from './timers.ts'
 import { pauseText, timelineText, Trial } from './trial.ts'
 
-/** The number of trials in the published figures. */
-export const TRIALS = 10
-
 interface Case {
   readonly program: Implementation
   readonly timers: string
@@ -45,7 +42,7 @@ const fileOf = (directory: string, { program, timers, title }: Case): string =>
 const readTrials = (path: string): readonly Trial[] =>
   existsSync(path) ? decode(t.array(Trial), JSON.parse(readFileSync(path, 'utf8'))) : []
 
-/** Measures the selected cases and prints the tables. Once all cases are complete, writes them for `make pages`. */
+/** Measures the selected cases and prints the tables. If each row that has results is complete, writes them for `make pages`. */
 export const printPauses = async ({ only, rows, trials, jobs }: Selection): Promise<void> => {
   // Titles such as 'killed' also occur in the quick tables, and must not start hours of measurements.
   if (rows !== '' && !rows.includes('pause')) return
@@ -72,20 +69,22 @@ export const printPauses = async ({ only, rows, trials, jobs }: Selection): Prom
     const args = [join(import.meta.dirname, 'case.ts'), one.program, one.timers, one.title, String(trials)]
     writeFileSync(fileOf(directory, one), (await runIsolated(args, (trials + 1) * WAIT_MS)) ?? '[]')
   })
+  const trialsOf = (one: Case) => readTrials(fileOf(directory, one))
+  const titles = TITLES.filter((title) => COLUMNS.some((column) => trialsOf({ ...column, title }).length > 0))
   const print = (heading: string, textOf: (results: readonly Trial[]) => string) =>
     printTable([
-      [heading, ...TITLES],
+      [heading, ...titles],
       ...COLUMNS.map((column) => [
         `${column.program === 'ours' ? 'Monclave' : `ceph-mon ${release.version}`}, ${column.timers} timers`,
-        ...TITLES.map((title) => readTrials(fileOf(directory, { ...column, title }))).map((results) =>
-          results.length === 0 ? '' : textOf(results),
-        ),
+        ...titles
+          .map((title) => trialsOf({ ...column, title }))
+          .map((results) => (results.length === 0 ? '' : textOf(results))),
       ]),
     ])
   const tables = [
-    print('longest write: median (worst)', pauseText),
+    print(`longest write: median (worst) of ${trials} trials`, pauseText),
     print('worst trial: new leader, daemon down, write done (s)', timelineText),
   ]
-  if (CASES.every((one) => readTrials(fileOf(directory, one)).length === TRIALS))
-    leaveFigures('pause', tables)
+  const shown = CASES.filter(({ title }) => titles.includes(title))
+  if (shown.length > 0 && shown.every((one) => trialsOf(one).length === trials)) leaveFigures('pause', tables)
 }

@@ -30,7 +30,6 @@ import {
 } from '../../tools/harness/real/quorum-cluster.ts'
 import { haveCeph } from './real-mon.ts'
 import { compareStores } from './store-agreement.ts'
-import { nightlyIf } from '../../tools/harness/nightly.ts'
 
 const seconds = Number(process.env['KILL_SECONDS'] ?? 0)
 const seed = Number(process.env['KILL_SEED'] ?? Date.now() % 1_000_000)
@@ -99,7 +98,7 @@ const KINDS: readonly Kind[] = [
 const PLAYS_MAX = 4
 
 for (const [index, { what, implementations, copiers, rounds }] of KINDS.entries())
-  describe(`monitors killed while a store is copied: ${what} (KILL_SEED=${seed})${nightlyIf(index > 0)}`, function () {
+  describe(`monitors killed while a store is copied: ${what} (KILL_SEED=${seed}) @nightly`, function () {
     this.timeout(seconds * 1000 + 300_000)
     skipAfterFailure(this)
     const random = new Random(seed)

@@ -23,7 +23,6 @@ import {
 } from '../../tools/harness/real/quorum-cluster.ts'
 import { haveCeph } from './real-mon.ts'
 import { WORKING_SETTINGS } from './working-cluster.ts'
-import { nightlyIf } from '../../tools/harness/nightly.ts'
 
 const SETTINGS = [
   // ceph-objectstore-tool of 20.2.4 cannot mount a memstore.
@@ -241,7 +240,7 @@ describe('a restore drill', function () {
     ['newest', -1, '38'],
   ] as const)
     for (const seed of (process.env['DRILL_SEEDS'] ?? usual).trim().split(/\s+/))
-      it(`loses nothing with the ${which} release and seed ${seed}: ${drawn(seed).join(', ')}${nightlyIf(seed !== '13')}`, async function () {
+      it(`loses nothing with the ${which} release and seed ${seed}: ${drawn(seed).join(', ')} @nightly`, async function () {
         const release = haveCeph() ? cephReleases().at(index) : undefined
         if (release === undefined) this.skip()
         await new Drill(release, drawn(seed)).run()

@@ -101,7 +101,7 @@ describe('monclave recover with one of three monitors', () => {
   })
 })
 
-describe('monclave recover after two of three monitors were killed under load', () => {
+describe('monclave recover after two of three monitors were killed under load @nightly', () => {
   /** Returns the time from the command until a write is acknowledged. */
   const round = async (cluster: QuorumCluster, seed: number): Promise<number> => {
     await waitForQuorum(cluster)

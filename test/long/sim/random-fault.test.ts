@@ -70,7 +70,7 @@ for (const kind of WORLD_KINDS)
     const bySeed = new Map<number, readonly string[]>()
 
     for (const seed of seeds)
-      it(`satisfy every invariant with seed ${seed} of ${count}${nightlyIf(seed > 2)}`, async () =>
+      it(`satisfy every invariant with seed ${seed} of ${count}${nightlyIf(seed > 1)}`, async () =>
         void bySeed.set(seed, await reachedIn(kind, seed)))
 
     if (reaches.length > 0)

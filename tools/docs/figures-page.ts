@@ -3,7 +3,9 @@ import * as E from 'fp-ts/lib/Either.js'
 import { readFileSync } from 'node:fs'
 import { expectDefined } from '../../src/base/assert.ts'
 import { Figures, type Table } from '../bench/figures.ts'
-import { table, wrapped } from './markdown.ts'
+import { TIMER_SETS } from '../bench/pause/timers.ts'
+import { code, table, wrapped } from './markdown.ts'
+import { pauseChart } from './pause-chart.ts'
 import { gainText, ratioChart } from './ratio-chart.ts'
 
 export const FIGURES_FILE = 'docs/figures.json'
@@ -17,9 +19,34 @@ interface Benchmark {
   readonly plot?: string
   /** The headings of tables with the same rows, which are shown as one. */
   readonly shown?: RegExp
+  /** Markdown that follows the tables. */
+  readonly appendix?: string
 }
 
+const SHORT_TIMERS = `### Short timers
+
+They apply to all daemons and clients, and to both kinds of monitors, whose timers for elections and leases keep their defaults.
+The rows above do not test those of the MDS. [Troubleshooting](../troubleshooting.md#long-pauses-of-io) states their risk.
+
+${table(
+  ['option', 'seconds'],
+  Object.entries(TIMER_SETS.short).map(([name, seconds]) => [code(name), String(seconds)]),
+)}`
+
 export const BENCHMARKS: readonly Benchmark[] = [
+  {
+    name: 'pause',
+    title: 'Pauses of I/O',
+    command: `make bench ARGS="--rows 'pause.*: an OSD' --jobs 5"`,
+    about:
+      'Each case has its own cluster of Ceph 20, with three monitors and four OSDs. A client of librados writes to all eight PGs of a ' +
+      'pool at once, and a trial shows the longest such write. Killed processes get SIGKILL. Those that hang get SIGSTOP, and answer as ' +
+      'little as after a loss of power. Before each trial, the client moves to the next monitor, and the daemons to random ones, which ' +
+      'are the same for both programs. Five clusters of both programs ran at a time, on an otherwise idle machine. In the timelines of the ' +
+      'worst trials, each pair of bars has its own scale. `--rows pause` also measures a lost MDS, a rolling reboot and a lost site.',
+    plot: 'pause.svg',
+    appendix: SHORT_TIMERS,
+  },
   {
     name: 'quorum',
     title: 'A quorum',
@@ -152,18 +179,25 @@ const joined = (tables: readonly Table[]): Table => {
 export const figuresChart = (): string =>
   withFullLabels(ratioChart([...figuresOf('quorum').tables, ...figuresOf('memory').tables]))
 
+const isTimeline = ([head]: Table): boolean => head?.[0]?.startsWith('worst trial') === true
+
+export const timelineChart = (): string =>
+  pauseChart(expectDefined(figuresOf('pause').tables.find(isTimeline), 'the timelines'))
+
 /** The plot shows these. */
 const EARLIER_PERIODS = /minutes \d+ to (?:15|30|45)$/
 
-const section = ({ name, title, command, about, plot, shown }: Benchmark): string => {
+const section = ({ name, title, command, about, plot, shown, appendix }: Benchmark): string => {
   const picture = plot === undefined ? '' : `\n\n![${title}](${plot})`
   const figures = figuresOf(name)
   const tables =
     shown === undefined
-      ? figures.tables.map((rows) => rows.filter(([label = '']) => !EARLIER_PERIODS.test(label)))
+      ? figures.tables
+          .filter((rows) => !isTimeline(rows))
+          .map((rows) => rows.filter(([label = '']) => !EARLIER_PERIODS.test(label)))
       : [joined(figures.tables.filter(([head]) => shown.test(head?.[0] ?? '')))]
   const body = withFullLabels(tables.map(markdownOf).join('\n\n'))
-  return `## ${title}\n\n${wrapped(about)}${picture}\n\n\`${command}\`. ${measured(figures)}\n\n${body}`
+  return `## ${title}\n\n${wrapped(about)}${picture}\n\n\`${command}\`. ${measured(figures)}\n\n${body}${appendix === undefined ? '' : `\n\n${appendix}`}`
 }
 
 export const figuresPage = (): string => `# Benchmarks
@@ -181,8 +215,14 @@ ${BENCHMARKS.map(section).join('\n\n')}
 
 /** Rows of `make bench` and `make bench-soak` that the README shows: the table, the row's title, and its title in the README. */
 const SHOWN: readonly (readonly [heading: string, title: string, words: string])[] = [
-  ['no write is acknowledged for', 'leader killed', 'pause in writes after the leader is killed'],
-  ['a quorum of 3', 'writes, 128 clients', 'writes by 128 clients'],
+  [
+    'longest write',
+    'an OSD and the leader are killed',
+    'pause of I/O after an OSD and the leader are killed',
+  ],
+  ['longest write', 'an OSD and the leader hang', 'the same, if both hang'],
+  ['no write is acknowledged for', 'leader killed', 'pause of commands, leader killed'],
+  ['a quorum of 3', 'writes, 128 clients', 'writing commands by 128 clients'],
   [
     'the leader and two peons',
     'private memory (MiB), minutes 45 to 60',
@@ -191,18 +231,18 @@ const SHOWN: readonly (readonly [heading: string, title: string, words: string])
   [
     'memory of the leader and two peons',
     'private memory after 5,000 writes',
-    "the leader's memory after its first 5,000 writes",
+    "the leader's memory after 5,000 writes",
   ],
 ]
 
-/** The benchmarks list the memory of the leader and two peons as `88, 72, 69`, and latencies after a rate. */
+/** The benchmarks list the memory of the leader and two peons as `88, 72, 69`, latencies after a rate, and the worst trial after the median. */
 const firstFigure = (cell: string): string =>
-  cell.replace(/^(\d+), \d+, \d+(?: MiB)?$/, '$1 MiB').replace(/, p50.*/, '')
+  cell.replace(/^(\d+), \d+, \d+(?: MiB)?$/, '$1 MiB').replace(/, p50.*| \(.*/, '')
 
 export const figureLines = (): string => {
   const tables = BENCHMARKS.flatMap(({ name }) => figuresOf(name).tables)
   const rowOf = (heading: string, title: string): readonly string[] => {
-    const rows = tables.find(([head]) => head?.[0] === heading)
+    const rows = tables.find(([head]) => head?.[0]?.split(':')[0] === heading)
     return expectDefined(
       rows?.find(([first]) => first === title),
       `a row '${title}' of '${heading}'`,
@@ -212,5 +252,5 @@ export const figureLines = (): string => {
     const [, ours = '', real = ''] = rowOf(heading, title)
     return [words, ...[ours, real].map(firstFigure)]
   })
-  return `${table(['', 'Monclave', 'ceph-mon 16.2.15'], rows)}\n\nThree monitors share one machine, with Ceph's default options. [Benchmarks](docs/reference/figures.md) has the methods and the hardware.`
+  return `${table(['', 'Monclave', 'ceph-mon'], rows)}\n\nOne machine, default options, and Ceph 20.2.4 for I/O, otherwise 16.2.15. [Benchmarks](docs/reference/figures.md) has the methods.`
 }

@@ -5,7 +5,7 @@ import PACKAGE from '../../../package.json' with { type: 'json' }
 import { accessPage } from '../../../tools/docs/access-page.ts'
 import { divergencePage, EFFECTS, NOTES } from '../../../tools/docs/divergence-page.ts'
 import { writtenPages } from '../../../tools/docs/examples.ts'
-import { figureLines, figuresChart, figuresPage } from '../../../tools/docs/figures-page.ts'
+import { figureLines, figuresChart, figuresPage, timelineChart } from '../../../tools/docs/figures-page.ts'
 import { findingsPage } from '../../../tools/docs/findings-page.ts'
 import { withParts } from '../../../tools/docs/markdown.ts'
 import { metricsTable } from '../../../tools/docs/metrics.ts'
@@ -42,6 +42,7 @@ const PAGES: Readonly<Record<string, () => string>> = {
   'docs/reference/figures.md': figuresPage,
   'docs/reference/figures.svg': figuresChart,
   'docs/reference/findings.md': findingsPage,
+  'docs/reference/pause.svg': timelineChart,
   'docs/reference/subcommands.md': () => subcommandsPage(buildFullProgram(() => undefined)),
   ...Object.fromEntries(
     Object.entries(PARTS).map(([path, parts]) => [path, () => withFreshParts(path, parts)]),

@@ -17,17 +17,17 @@ ceph osd new "$uuid" 0 >/dev/null
 ceph-osd -i 0 --mkfs --osd-uuid "$uuid" &>/dev/null
 ceph-osd -i 0 -f &>/dev/null &
 pid[osd]=$!
-ceph osd pool create data 2 2>/dev/null
 
-/usr/bin/python3 - <<'END' | tee "$DIR/result"
-import itertools, json, time, rados
+cat >"$DIR/merge.py" <<'END'
+import itertools, json, sys, time, rados
 
+pool = sys.argv[1]
 cluster = rados.Rados(conffile="", conf={"ms_inject_delay_type": "osd", "ms_inject_delay_max": "20"})
 cluster.connect()
-io = cluster.open_ioctx("data")
+io = cluster.open_ioctx(pool)
 
 def command(prefix, **args):
-    code, data, _ = cluster.mon_command(json.dumps({"prefix": prefix, "pool": "data", "format": "json", **args}), b"")
+    code, data, _ = cluster.mon_command(json.dumps({"prefix": prefix, "pool": pool, "format": "json", **args}), b"")
     return code == 0 and json.loads(data or "true")
 
 def wait_until(holds):
@@ -50,4 +50,10 @@ wait_until(target.is_complete)
 time.sleep(10)
 print("the write to the merged PG", "has completed" if source.is_complete() else "hangs")
 END
+# The injected delay is random, and may be too short.
+for pool in first second third; do
+  ceph osd pool create $pool 2 2>/dev/null
+  /usr/bin/python3 "$DIR/merge.py" $pool | tee "$DIR/result"
+  if grep -q hangs "$DIR/result"; then break; fi
+done
 shown_if grep -q hangs "$DIR/result"

@@ -45,4 +45,36 @@ describe('OSDs that fail within one epoch', () => {
       const down = [...osdmap.inc.newState.values()].filter((bits) => (bits & OSD_STATE.UP) !== 0)
       assert.equal(down.length, DOWN_MAX)
     })
+
+  it('are logged as failed once each, however many peers report refused connections', () => {
+    const { context, otherPendings } = withOsdsUp(OSDS)
+    const { map } = context.committed.osdmap
+    let osdmap = osdmapService.createPending(context)
+    const lines = [5, 6, 7].flatMap((reporter) =>
+      [0, 1].flatMap((targetOsd) => {
+        const message: Message = {
+          _tag: 'MOSDFailure',
+          fsid: FSID,
+          version: 1n,
+          targetOsd,
+          targetAddrs: unpackAddrs(osdOf(map, targetOsd).clientAddrs),
+          epoch: map.epoch,
+          flags: OSD_FAILURE.FAILED | OSD_FAILURE.IMMEDIATE,
+          failedForSeconds: 1,
+        }
+        const request = { session: sessionOf(reporter), message, tid: 1n, command: undefined }
+        const pendings = { ...otherPendings, osdmap } as ServicePendings
+        const result = osdmapService.prepareUpdate(context, pendings, request)
+        assert.ok(result._tag === 'Prepared')
+        osdmap = result.pendings.osdmap ?? osdmap
+        return result.effects.flatMap((effect) =>
+          effect._tag === 'ClusterLog' && effect.level === 'info' ? [effect.text] : [],
+        )
+      }),
+    )
+    assert.deepEqual(lines, [
+      'osd.0 failed () (connection refused reported by osd.5)',
+      'osd.1 failed () (connection refused reported by osd.5)',
+    ])
+  })
 })

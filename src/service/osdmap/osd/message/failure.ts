@@ -107,15 +107,16 @@ const markDownImmediately = (
     newState: withEntry(inc.newState, target, OSD_STATE.UP),
     newXinfo: withEntry(inc.newXinfo, target, { ...xinfo, deadEpoch: inc.epoch }),
   })
+  // Each peer reports each refused connection. Source: ceph src/osd/OSD.cc OSD::ms_handle_refused.
+  const isLogged = ((inc.newState.get(target) ?? 0) & OSD_STATE.UP) !== 0
+  const text = (): string =>
+    `osd.${target} failed (${printLocation(map.crush, target)}) (connection refused reported by osd.${reporter})`
   return {
     _tag: 'Prepared',
     pendings: { osdmap },
     effects: [
       clusterLog('debug', `osd.${target} reported immediately failed by osd.${reporter}`),
-      clusterLog(
-        'info',
-        `osd.${target} failed (${printLocation(map.crush, target)}) (connection refused reported by osd.${reporter})`,
-      ),
+      ...(isLogged ? [] : [clusterLog('info', text())]),
       { _tag: 'NoReply', request },
     ],
     afterCommit: [],

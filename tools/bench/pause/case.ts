@@ -27,8 +27,6 @@ import { objectPerPg, startWriter, type Write } from './writer.ts'
 const WRITE_INTERVAL_MS = 200
 /** Writes continue for this long after the first one has completed, to catch a second pause. */
 const AFTER_MS = 1000
-/** The wait before a fault is random within this range, so that faults meet the periodic timers in different phases. */
-const SETTLE_MS = { min: 2000, range: 5000 }
 
 const [program, timerSet, title, trials] = process.argv.slice(2)
 const event = expectDefined(
@@ -37,6 +35,15 @@ const event = expectDefined(
 )
 const timers = TIMER_SETS[decode(t.keyof(TIMER_SETS), timerSet)]
 const { layout, signal } = event
+
+/**
+ * The wait before a fault is random within this range, so that faults meet the periodic timers in different phases. Before a hang it
+ * includes a periodic keepalive: a session that has had only its initial one would time out up to an interval later than an old session
+ * (ceph src/mon/MonClient.cc MonClient::tick, MonConnection::start).
+ */
+const pingMs =
+  signal === 'SIGSTOP' ? 1000 * { mon_client_ping_interval: 10, ...timers }.mon_client_ping_interval : 0
+const settleMs = { min: Math.max(2000, pingMs + 1000), range: Math.max(5000, pingMs) }
 
 createNetwork(layout.monitors.map((name) => hostOf(layout, name)))
 const cluster = await createCluster(
@@ -107,7 +114,7 @@ for (let trial = 0; trial < Number(trials); trial++) {
   const sessions = drawSessions(layout, trial, random)
   await moveSessions(cluster, sessions)
   await write()
-  await sleep(SETTLE_MS.min + random.below(SETTLE_MS.range))
+  await sleep(settleMs.min + random.below(settleMs.range))
   const writes: Write[] = []
   for (const names of groups) writes.push(...(await (signal === 'SIGTERM' ? reboot : fail)(names)))
   const longest = writes.reduce((a, b) => (secondsOf(b) > secondsOf(a) ? b : a))

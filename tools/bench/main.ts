@@ -17,7 +17,7 @@
  * once, and is measured for `--fault-seconds`, 30 by default. `--jobs` cases run at the same time, by default one per processor.
  *
  * The table of I/O pauses (`--rows pause`, or `--rows 'pause, short.*MDS'`) also needs Ceph 20. With its default of ten `--trials`, it
- * takes about five hours divided by `--jobs`.
+ * takes about five hours divided by `--jobs`. More than five jobs can saturate two cores, which lengthens the short pauses.
  */
 import { execFile } from 'node:child_process'
 import { availableParallelism } from 'node:os'

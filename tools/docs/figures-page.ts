@@ -26,7 +26,7 @@ interface Benchmark {
 const SHORT_TIMERS = `### Short timers
 
 They apply to all daemons and clients, and to both kinds of monitors, whose timers for elections and leases keep their defaults.
-The rows above do not test those of the MDS. [Troubleshooting](../troubleshooting.md#long-pauses-of-io) states their risk.
+[Troubleshooting](../troubleshooting.md#long-pauses-of-io) states their risk.
 
 ${table(
   ['option', 'seconds'],
@@ -37,13 +37,15 @@ export const BENCHMARKS: readonly Benchmark[] = [
   {
     name: 'pause',
     title: 'Pauses of I/O',
-    command: `make bench ARGS="--rows 'pause.*: an OSD' --jobs 5"`,
+    command: 'make bench ARGS="--rows pause --jobs 5"',
     about:
-      'Each case has its own cluster of Ceph 20, with three monitors and four OSDs. A client of librados writes to all eight PGs of a ' +
-      'pool at once, and a trial shows the longest such write. Killed processes get SIGKILL. Those that hang get SIGSTOP, and answer as ' +
-      'little as after a loss of power. Before each trial, the client moves to the next monitor, and the daemons to random ones, which ' +
-      'are the same for both programs. Five clusters of both programs ran at a time, on an otherwise idle machine. In the timelines of the ' +
-      'worst trials, each pair of bars has its own scale. `--rows pause` also measures a lost MDS, a rolling reboot and a lost site.',
+      'Each case has its own cluster of Ceph 20, with three monitors, four OSDs, and an active and a standby MDS. A client of librados ' +
+      'writes to all eight PGs of a pool at once, and a trial shows the longest such write. In the rows of the MDS, a client of ' +
+      'libcephfs creates a directory and syncs. Killed processes get SIGKILL. Those that hang get SIGSTOP, and answer as little as ' +
+      "after a loss of power. A reboot stops a host's OSD and monitor with SIGTERM, and includes their return. In stretch mode there " +
+      'are five monitors, and the two sites are lost in turn, each with two monitors and two OSDs. Before each trial, the client moves ' +
+      'to the next monitor, and the daemons to random ones, which are the same for both programs. The table was measured in parts, ' +
+      'with two to eight clusters at a time and no other load. In the timelines of the worst trials, each pair of bars has its own scale.',
     plot: 'pause.svg',
     appendix: SHORT_TIMERS,
   },

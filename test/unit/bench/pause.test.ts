@@ -28,6 +28,6 @@ describe('the benchmark of I/O pauses', () => {
     assert.equal(log.length, 2)
     const trials = [2, 4, 1].map((seconds) => ({ seconds, disconnected: [], log: seconds === 4 ? log : [] }))
     assert.equal(pauseText(trials), '2.0 s (4.0 s)')
-    assert.equal(timelineText(trials), '1.25, 3.00, 4.00')
+    assert.equal(timelineText(trials), '1.250, 3.000, 4.000')
   })
 })

@@ -37,5 +37,5 @@ export const timelineText = (trials: readonly Trial[]): string => {
   const { log, seconds } = worstOf(trials)
   const elected = log.find(([, text]) => text.includes('is new leader'))?.[0] ?? 0
   const down = log.findLast(([, text]) => DAEMON_DOWN.test(text))?.[0] ?? 0
-  return [elected, down, seconds].map((at) => at.toFixed(2)).join(', ')
+  return [elected, down, seconds].map((at) => at.toFixed(3)).join(', ')
 }

@@ -8,6 +8,7 @@ import { assertLinearizable } from '../../tools/harness/contract/history.ts'
 import { outcomeOf } from '../../tools/harness/contract/message.ts'
 import type { Operation } from '../../tools/harness/contract/violation.ts'
 import { ALL_TOPICS, type Fields, OPTIONS, readsOf, roundsOf } from '../../tools/harness/contract/workload.ts'
+import { nightlyIf } from '../../tools/harness/nightly.ts'
 import { Random } from '../../tools/harness/random.ts'
 import { FAULTS } from '../../tools/harness/real/faults.ts'
 import { Links, linkSettings } from '../../tools/harness/real/links.ts'
@@ -44,7 +45,7 @@ const KINDS = [
 
 describe('a quorum of processes under faults', () => {
   for (const [kind, openClients] of KINDS)
-    it(`gives ${kind} a linearizable history, seed ${SEED}`, async function () {
+    it(`gives ${kind} a linearizable history, seed ${SEED}${nightlyIf(kind !== 'librados')}`, async function () {
       if (!haveCeph()) this.skip()
       const cluster = makeQuorum(PORT, ['ours', 'ours', 'ours'], SETTINGS)
       const links = await Links.open(cluster)

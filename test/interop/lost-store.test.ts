@@ -97,7 +97,7 @@ describe('a cluster with faulty stores', () => {
       assert.deepEqual([await read('b'), await read('c')], ['acknowledged', 'acknowledged'])
     })
 
-  it('continues with two recreated monitors only after `recover` has announced the loss', async () => {
+  it('continues with two recreated monitors only after `recover` has announced the loss @nightly', async () => {
     await found('ours', 'ours', 'ours')
     await writeWithoutC()
     for (const name of ['a', 'b']) recreate(name, '--monmap', at('current'))
@@ -145,7 +145,7 @@ describe('a cluster with faulty stores', () => {
 
   // Neither tool passes a monmap. Source: ceph src/pybind/mgr/cephadm/services/cephadmservice.py MonService; rook
   // pkg/operator/ceph/cluster/mon/spec.go.
-  it('accepts a replacement under the old name as cephadm makes it, and under a new name as Rook does', async () => {
+  it('accepts a replacement under the old name as cephadm makes it, and under a new name as Rook does @nightly', async () => {
     await found('ours', 'ours', 'ours')
     cluster.kill('c')
     cluster.ok(['mon', 'rm', 'c'])

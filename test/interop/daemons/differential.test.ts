@@ -8,7 +8,7 @@ import { type Finding, runSeed, runSteps } from '../../../tools/differential/seq
 import type { Model, Step } from '../../../tools/differential/step.ts'
 import { NOTES } from '../../../tools/docs/divergence-page.ts'
 import { nightlyIf } from '../../../tools/harness/nightly.ts'
-import { type CephRelease, cephReleases } from '../../../tools/harness/real/ceph-release.ts'
+import { cephReleases } from '../../../tools/harness/real/ceph-release.ts'
 import { firstPort } from '../ports.ts'
 
 const port = firstPort(import.meta.filename)
@@ -47,10 +47,9 @@ describe('the differential tester', () => {
 })
 
 const releases = cephReleases()
-const isBetween = (ceph: CephRelease): boolean => ceph !== releases[0] && ceph !== releases.at(-1)
 
 for (const ceph of releases)
-  describe(`the same commands for ours and a monitor of ${ceph.version}${nightlyIf(isBetween(ceph))}`, () => {
+  describe(`the same commands for ours and a monitor of ${ceph.version}${nightlyIf(ceph !== releases.at(-1))}`, () => {
     const setting = { ceph, port, isStretched: false }
     const release = Number.parseInt(ceph.version, 10)
 

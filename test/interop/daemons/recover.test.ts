@@ -12,7 +12,7 @@ import { haveCeph } from '../real-mon.ts'
 
 const PORT = firstPort(import.meta.filename)
 
-describe('monclave recover with one of three monitors', () => {
+describe('monclave recover with one of three monitors @nightly', () => {
   let cluster: QuorumCluster
   const recover = (code: number, id: string, ...args: readonly string[]): string =>
     monclave(code, 'recover', '--id', id, '-c', cluster.conf, ...args)

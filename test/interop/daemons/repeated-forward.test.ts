@@ -89,7 +89,8 @@ describe('requests that a peon of Ceph forwards again after an election', () => 
     await until('osd.0 is up', () => /^osd\.0 up/m.test(dump()), dump)
     const log = cluster.log('b')
     assert.match(log, /MOSDBoot has no entity name/)
-    assert.ok((log.match(/MMonCommand has no entity name/g) ?? []).length >= writes.length)
+    const nameless = (log.match(/MMonCommand has no entity name/g) ?? []).length
+    assert.ok(nameless >= writes.length, `only ${nameless} commands were forwarded again:\n${log}`)
     // The peon's own lines for the cluster log have no name either, and are accepted.
     assert.doesNotMatch(log, /MLog has no entity name/)
     assert.doesNotMatch(cluster.ok(['log', 'last', '100', 'debug', 'audit']), /entity='' .*by-/)

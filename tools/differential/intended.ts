@@ -59,6 +59,7 @@ export const REWORDINGS: readonly Intended[] = [
     file: 'monitor/client/command/later-release.ts',
     pattern: /(; )?this needs a later release than \w+: see '[^']*'/g,
   },
+  { file: 'service/osdmap/stretch/transition.ts', pattern: /(?<=stretch mode) has no effect: .*/g },
   { file: 'service/reply.ts', pattern: /load: \w+ | ?\[buffer:\d\]/g },
   { file: 'service/mdsmap/beacon.ts', pattern: /(?<=MDS health message cleared \(mds\.)[^)]+/g },
   { file: 'config/parse-number.ts', pattern: /(?<=strict_iecstrtoll: )(unit prefix not|illegal prefix).*/g },

@@ -14,7 +14,7 @@ import type { MonmapPending } from '../../monmap/state.ts'
 import { replied, done, prepared } from '../../reply.ts'
 import { nextPool, withInc, withPool } from '../pending.ts'
 import type { OsdmapPending } from '../state.ts'
-import { deadSites } from './site.ts'
+import { dataSites, deadSites } from './site.ts'
 
 /** The pending changes; undefined when the current state does not allow the transition. */
 export type Transition = Partial<Pick<ServicePendings, 'osdmap' | 'monmap'>> | undefined
@@ -43,21 +43,50 @@ export const enterDegradedMode = (
 }
 
 /**
- * Enters recovery stretch mode, in which PGs recover onto the site that was lost.
- * Differs (safe): Ceph crashes when recovery of a lost site starts while a site has no monitor in the quorum; this monitor
+ * Why recovery stretch mode cannot begin now; undefined if it can. An OSD is served only by the monitors of its own site, so each
+ * site with OSDs needs one in the quorum. The tiebreaker, or a former one, serves no site: with or without it, the other site is back.
+ *
+ * Differs (safe): A lost site recovers also while the tiebreaker is out of the quorum. Ceph then stays degraded, with half the min_size.
+ * Differs (safe): Ceph crashes when recovery of a lost site is forced while a site has no monitor in the quorum; this monitor
  * waits.
  */
+export const whyNoRecovery = (context: Context): string | undefined => {
+  const { map } = context.committed.osdmap
+  if (!map.stretchMode.enabled || map.stretchMode.degraded === 0) return whyNotDegraded(map.stretchMode)
+  if (map.stretchMode.recovering !== 0) return 'the cluster is already in recovery stretch mode'
+  const monsByDeadSite = deadSites(context)
+  const reasons = dataSites(map).flatMap((site) => {
+    const mons = (monsByDeadSite.get(site) ?? []).filter((name) => name !== context.monmap.tiebreakerMon)
+    return mons.length === 0
+      ? []
+      : `${site} has no monitor in the quorum; start ${mons.map((name) => `mon.${name}`).join(' or ')}`
+  })
+  return reasons.length === 0 ? undefined : reasons.join('; ')
+}
+
+/** Why healthy stretch mode cannot begin now; undefined if a recovery is under way. */
+export const whyNotHealthy = (context: Context): string | undefined => {
+  const { stretchMode } = context.committed.osdmap.map
+  if (!stretchMode.enabled || stretchMode.degraded === 0) return whyNotDegraded(stretchMode)
+  return stretchMode.recovering === 0
+    ? `recovery has not begun: ${whyNoRecovery(context) ?? "run 'ceph osd force_recovery_stretch_mode' first"}`
+    : undefined
+}
+
+const whyNotDegraded = ({ enabled }: StretchMode): string =>
+  enabled ? 'the cluster is already in healthy stretch mode' : 'stretch mode is not enabled'
+
+/** Enters recovery stretch mode, in which PGs recover onto the site that was lost. */
 export const enterRecoveryMode = (context: Context, { osdmap }: ServicePendings): Transition => {
   const { stretchMode } = context.committed.osdmap.map
-  if (!stretchMode.enabled || stretchMode.degraded === 0 || stretchMode.recovering !== 0) return undefined
-  if (deadSites(context).size > 0) return undefined
+  if (whyNoRecovery(context) !== undefined) return undefined
   return { osdmap: withStretch(context, osdmap, { ...stretchMode, recovering: 1 }, () => ({})) }
 }
 
-/** Enters healthy stretch mode, in which PGs require both sites again. Returns undefined unless a recovery is under way. */
+/** Enters healthy stretch mode, in which PGs require both sites again. */
 export const enterHealthyMode = (context: Context, { osdmap, monmap }: ServicePendings): Transition => {
   const { stretchMode } = context.committed.osdmap.map
-  if (!stretchMode.enabled || stretchMode.degraded === 0 || stretchMode.recovering === 0) return undefined
+  if (whyNotHealthy(context) !== undefined) return undefined
   return {
     osdmap: withStretch(context, osdmap, { ...stretchMode, degraded: 0, recovering: 0 }, () => ({
       peeringCrushBucketCount: stretchMode.bucketCount,
@@ -70,9 +99,20 @@ export const enterHealthyMode = (context: Context, { osdmap, monmap }: ServicePe
   }
 }
 
-/** The reply to an operator who requests a transition. */
-export const transitionReply = (request: Request, transition: Transition, text: string): UpdateResult =>
-  transition === undefined ? replied(request, done(text)) : prepared(request, transition, done(text))
+/**
+ * The reply to an operator who requests a transition. `whyNot` is the reason if there is no transition.
+ *
+ * Differs (output): `osd force_recovery_stretch_mode` and `osd force_healthy_stretch_mode` say why when they have no effect.
+ */
+export const transitionReply = (
+  request: Request,
+  text: string,
+  transition: Transition,
+  whyNot: string | undefined,
+): UpdateResult =>
+  transition === undefined
+    ? replied(request, done(`${text} has no effect: ${whyNot}`))
+    : prepared(request, transition, done(text))
 
 const withMarkedDown = (
   { map }: MonmapPending,

@@ -42,6 +42,15 @@ const assertAllClientsResend = (harness: ReturnType<typeof stretchedSites>): voi
   )
 }
 
+const withoutWest = (): ReturnType<typeof stretchedSites> => {
+  const harness = stretchedSites()
+  useQuorum(harness, [0, 2])
+  goDown(harness, WEST)
+  harness.tick()
+  useMonMap(harness, harness.context.monmap)
+  return harness
+}
+
 describe('a cluster that is stretched over two sites', () => {
   it('keeps copies of old and new pools at both sites, and its tiebreaker never leads', () => {
     const harness = stretchedSites()
@@ -99,6 +108,36 @@ describe('a cluster that is stretched over two sites', () => {
     assert.deepEqual(harness.state.map.stretchMode, BOTH)
     const { minSize, peeringCrushMandatoryMember } = poolOf(harness)
     assert.deepEqual([minSize, peeringCrushMandatoryMember], [2, CRUSH_ITEM_NONE])
+  })
+
+  it('recovers without the tiebreaker, and without a former tiebreaker', () => {
+    const harness = withoutWest()
+    const former = { ...monInfo('d', []), crushLoc: new Map([['datacenter', 'fourth']]) }
+    useMonMap(harness, addMon(harness.context.monmap, former))
+    useQuorum(harness, [0, 1])
+    harness.message({ ...bootOf(WEST), version: BigInt(harness.state.map.epoch) }, sessionOf(WEST))
+    harness.tick()
+    assert.deepEqual(harness.state.map.stretchMode, { ...BOTH, degraded: 1, recovering: 1 })
+  })
+
+  it('says why a forced transition has no effect, and returns success as Ceph does', () => {
+    const force = (harness: ReturnType<typeof twoSites>, mode: string): string => {
+      const reply = harness.command({ prefix: `osd force_${mode}_stretch_mode`, yes_i_really_mean_it: true })
+      assert.equal(reply.code, 0)
+      return reply.text.replace(`Triggering ${mode} stretch mode`, '')
+    }
+    for (const mode of ['recovery', 'healthy']) {
+      assert.equal(force(twoSites(), mode), ' has no effect: stretch mode is not enabled')
+      assert.match(force(stretchedSites(), mode), /already in healthy stretch mode$/)
+      assert.match(force(withoutWest(), mode), /: west has no monitor in the quorum; start mon.b$/)
+    }
+    const harness = withoutWest()
+    useQuorum(harness, [0, 1])
+    assert.match(force(harness, 'healthy'), /run 'ceph osd force_recovery_stretch_mode' first$/)
+    assert.equal(force(harness, 'recovery'), '')
+    assert.match(force(harness, 'recovery'), /already in recovery stretch mode$/)
+    assert.equal(force(harness, 'healthy'), '')
+    assert.deepEqual(harness.state.map.stretchMode, BOTH)
   })
 
   it('does not recover onto a site whose OSDs were removed, although all others are up', () => {

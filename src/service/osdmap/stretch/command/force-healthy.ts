@@ -2,7 +2,7 @@
 import { serviceCommand } from '../../../command.ts'
 import { ERRNO } from '../../../errno.ts'
 import { replied, failed } from '../../../reply.ts'
-import { transitionReply, enterHealthyMode } from '../transition.ts'
+import { transitionReply, enterHealthyMode, whyNotHealthy } from '../transition.ts'
 
 const CONFIRMATION_TEXT =
   'This command will require peering across multiple CRUSH buckets (probably two data centers or availability ' +
@@ -16,6 +16,11 @@ export const osdForceHealthyStretchMode = serviceCommand({
   perms: 'rw',
   update: (context, pendings, request, { args }) =>
     args.yes_i_really_mean_it === true
-      ? transitionReply(request, enterHealthyMode(context, pendings), 'Triggering healthy stretch mode')
+      ? transitionReply(
+          request,
+          'Triggering healthy stretch mode',
+          enterHealthyMode(context, pendings),
+          whyNotHealthy(context),
+        )
       : replied(request, failed(ERRNO.EPERM, CONFIRMATION_TEXT)),
 })

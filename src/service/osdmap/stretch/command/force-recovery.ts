@@ -2,7 +2,7 @@
 import { serviceCommand } from '../../../command.ts'
 import { ERRNO } from '../../../errno.ts'
 import { replied, failed } from '../../../reply.ts'
-import { transitionReply, enterRecoveryMode } from '../transition.ts'
+import { transitionReply, enterRecoveryMode, whyNoRecovery } from '../transition.ts'
 
 const CONFIRMATION_TEXT =
   'This command will increase pool sizes to try and spread them across multiple CRUSH buckets (probably two data ' +
@@ -16,6 +16,11 @@ export const osdForceRecoveryStretchMode = serviceCommand({
   perms: 'rw',
   update: (context, pendings, request, { args }) =>
     args.yes_i_really_mean_it === true
-      ? transitionReply(request, enterRecoveryMode(context, pendings), 'Triggering recovery stretch mode')
+      ? transitionReply(
+          request,
+          'Triggering recovery stretch mode',
+          enterRecoveryMode(context, pendings),
+          whyNoRecovery(context),
+        )
       : replied(request, failed(ERRNO.EPERM, CONFIRMATION_TEXT)),
 })

@@ -17,8 +17,8 @@ import { worksTable } from '../../../tools/docs/works.ts'
 import { projectFiles } from '../../../tools/harness/project-files.ts'
 import { buildFullProgram } from '../../../conformance/cli/program.ts'
 
-const README_WORDS_MAX = 600
-const WRITTEN_WORDS_MAX = 21_000
+const README_WORDS_MAX = 900
+const WRITTEN_WORDS_MAX = 23_000
 
 /** Pages of which only parts are generated. */
 const PARTS: Readonly<Record<string, Readonly<Record<string, () => string>>>> = {

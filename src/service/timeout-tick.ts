@@ -23,23 +23,3 @@ export const tickAtEarliest = (
     ? [{ _tag: 'TickAt', atMs: atMs + TIMER_MARGIN_MS }]
     : []
 }
-
-/**
- * Requests a tick for the next beacon timeout. Ticks that are more than `stallMs` apart restart all beacon timeouts, so it also requests
- * one well before that.
- *
- * Differs (safe): Managers and MDSs also time out if their grace period is shorter than mon_tick_interval plus their beacon interval. Ceph
- * then takes each regular tick for a stall of the monitor, and restarts the timeouts.
- */
-export const tickForBeacons = (
-  context: Context,
-  beacons: ReadonlyMap<bigint, number>,
-  timeoutMs: number,
-  stallMs: number,
-): readonly ServiceEffect[] =>
-  beacons.size === 0
-    ? []
-    : tickAtEarliest(context, [
-        context.steadyMs + stallMs / 2,
-        ...[...beacons.values()].map((atMs) => atMs + timeoutMs),
-      ])

@@ -18,6 +18,8 @@ interface InheritedTimers {
 export interface ServiceTimers {
   /** The timers that are running on a leader that has been active since `activeMs`. A stable, healthy cluster has none. */
   readonly running: (context: Context, pendings: ServicePendings, activeMs: number) => readonly Timer[]
+  /** What a successor must know besides the timers. Each note is stored as a timer of age 0, and causes a commit only when it changes. */
+  readonly notes?: (context: Context, pendings: ServicePendings) => readonly string[]
   /** Continues the timers on a leader that is becoming active. */
   readonly resume: (
     context: Context,
@@ -28,24 +30,3 @@ export interface ServiceTimers {
 
 export const timerIfSet = (name: string, sinceMs: number | undefined): readonly Timer[] =>
   sinceMs === undefined ? [] : [[name, sinceMs]]
-
-/** The beacon timeouts of the managers or metadata servers from which this leader has not heard yet. */
-export const beaconTimers = (
-  service: 'mgr' | 'mdsmap',
-  gidsOf: (context: Context) => readonly bigint[],
-): ServiceTimers => ({
-  running: (_context, pendings, activeMs) =>
-    [...pendings[service].leaderState.beacons]
-      .filter(([, atMs]) => atMs <= activeMs)
-      .map(([gid, atMs]) => [`${service} ${gid}`, atMs]),
-  resume: (context, pendings, { sinceMs, isRecent }) => {
-    const { steadyMs } = context
-    const beacons = new Map(
-      gidsOf(context).map((gid) => [
-        gid,
-        (isRecent ? sinceMs.get(`${service} ${gid}`) : undefined) ?? steadyMs,
-      ]),
-    )
-    return { ...pendings, [service]: { ...pendings[service], leaderState: { beacons, tickMs: steadyMs } } }
-  },
-})

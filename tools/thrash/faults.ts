@@ -9,6 +9,8 @@ import { waitFor } from './wait.ts'
 export interface Scene extends Cluster, Roles {
   readonly random: Random
   readonly say: (text: string) => void
+  /** Collects the names of the daemons that are killed or frozen. */
+  readonly victims: Set<string>
 }
 
 type Repair = () => unknown
@@ -34,16 +36,18 @@ const SLOW_SYNC_MS = 150
 const LOST_PACKETS_PERCENT = 10
 
 const kill = async (
-  { processes, say }: Scene,
+  { processes, say, victims }: Scene,
   names: readonly string[],
   signal: NodeJS.Signals = 'SIGKILL',
 ): Promise<Repair> => {
   say(`${signal} for ${names.join(', ')}`)
+  for (const name of names) victims.add(name)
   await processes.stop(names, signal)
   return () => names.map((name) => processes.start(name))
 }
 
-const freeze = ({ processes, say }: Scene, name: string): Repair => {
+const freeze = ({ processes, say, victims }: Scene, name: string): Repair => {
+  victims.add(name)
   say(`SIGSTOP for ${name}`)
   process.kill(processes.pidOf(name), 'SIGSTOP')
   return () => process.kill(processes.pidOf(name), 'SIGCONT')

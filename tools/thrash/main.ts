@@ -1,6 +1,7 @@
 /**
  * `make thrash`: monitors, OSDs, metadata servers and whole sites fail, while real clients check their data. It fails on a wrong read, a
- * daemon that exits, a request that hangs, or a cluster that does not recover. `--help` lists the options, and run.ts describes a round.
+ * daemon that exits, a request that hangs, a healthy metadata server that is replaced, or a cluster that does not recover.
+ * `--help` lists the options, and run.ts describes a round.
  */
 import { spawnSync } from 'node:child_process'
 import { mkdtempSync, rmSync } from 'node:fs'

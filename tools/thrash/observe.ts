@@ -26,6 +26,11 @@ const OsdDump = t.type({
 const FsStatus = t.type({
   fsmap: t.type({ by_rank: t.array(t.type({ name: t.string, status: t.string })), 'up:standby': t.number }),
 })
+const MdsInfo = t.type({ gid: t.number, name: t.string })
+const FsDump = t.type({
+  standbys: t.array(MdsInfo),
+  filesystems: t.array(t.type({ mdsmap: t.type({ info: t.record(t.string, MdsInfo) }) })),
+})
 // The forms of these two replies depend on the release.
 const OsdStatus = t.type({ newest_map: t.union([t.number, t.string]) })
 const StatSequence = t.union([t.number, t.type({ stat_seq: t.number })])
@@ -80,6 +85,13 @@ export const waitUntilClean = async (cluster: Cluster): Promise<void> => {
   const { epoch } = await osdDump(cluster)
   await Promise.all((await upOsds(cluster)).map((osd) => flushStatistics(cluster, osd, epoch)))
   await waitFor('clean PGs', () => areAllPgs(cluster, 'clean'))
+}
+
+/** Name → global id of each metadata server. One that the monitors have replaced restarts within its process, and gets a new id. */
+export const mdsIds = async ({ client }: Cluster): Promise<ReadonlyMap<string, number>> => {
+  const { standbys, filesystems } = decode(FsDump, await client.command('fs dump'))
+  const all = [...standbys, ...filesystems.flatMap(({ mdsmap }) => Object.values(mdsmap.info))]
+  return new Map(all.map(({ name, gid }) => [name, gid]))
 }
 
 /** The daemons that have a special role. */

@@ -13,7 +13,7 @@ import { createCluster } from './cluster.ts'
 import { bootGuest, startBlockWorkload } from './guest.ts'
 import { FILE_POOL, hostOf, INITIAL_PGS, LAYOUTS } from './layout.ts'
 import { findRelease } from './needs.ts'
-import { areAllPgs, osdDump, waitUntilHealthy } from './observe.ts'
+import { areAllPgs, mdsIds, osdDump, waitUntilHealthy } from './observe.ts'
 import { parseOptions } from './options.ts'
 import { schedule } from './schedule.ts'
 import { waitForRequests } from './wait.ts'
@@ -37,7 +37,6 @@ const SETTINGS = [
   'osd pg stat report interval max epochs = 5',
   'paxos propose interval = 0.2',
   'mon client hunt interval max multiple = 1',
-  'mds beacon mon down grace = 0',
   // A client whose monitor hangs hears of a new metadata server late, and must not be evicted for that.
   'mds reconnect timeout = 300',
 ]
@@ -123,13 +122,25 @@ const splitOrMerge = async (random: Random, forbidsMerge = false): Promise<boole
   return isMerge
 }
 
+let idsBefore = await mdsIds(cluster)
+
+/** Fails if the monitors have replaced a metadata server that is not among `victims`. */
+const checkMetadataServers = async (victims: ReadonlySet<string>): Promise<void> => {
+  const ids = await mdsIds(cluster)
+  for (const [name, id] of idsBefore)
+    if (ids.get(name) !== id && !victims.has(`mds.${name}`))
+      throw new Error(`mds.${name} was replaced although it had no fault`)
+  idsBefore = ids
+}
+
 await checkClients()
 const random = new Random(options.seed)
 const endMs = performance.now() + (options.minutes * 60_000) / options.layouts.length
 let round = 0
 for (const [monitorFault, daemonFault] of schedule(layout, random, options.only)) {
   say(`round ${++round}: ${monitorFault.name} and ${daemonFault.name}; mon.${roles.leader} leads`)
-  const scene = { ...cluster, ...roles, random, say: (text: string) => say(`  ${text}`) }
+  const victims = new Set<string>()
+  const scene = { ...cluster, ...roles, random, victims, say: (text: string) => say(`  ${text}`) }
   const hasMerge = await splitOrMerge(random, daemonFault.forbidsMerge)
   const monitor = random.pick([roles.leader, random.pick(layout.monitors)])
   const repairs = [await monitorFault.inject(scene, monitor)]
@@ -140,6 +151,7 @@ for (const [monitorFault, daemonFault] of schedule(layout, random, options.only)
   for (const repair of random.shuffled(repairs)) await repair()
   roles = await waitUntilHealthy(cluster)
   await checkClients(hasMerge)
+  await checkMetadataServers(victims)
   if (performance.now() >= endMs) break
 }
 const { oldest, newest } = await cluster.client.getVersion('osdmap')

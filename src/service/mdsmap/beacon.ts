@@ -31,6 +31,7 @@ import {
 import { EMPTY_MDS_MAP } from '../../map/fs-map/mds-map.ts'
 import { isLaggy } from '../../map/fs-map/mds-map-query.ts'
 import type { MMDSBeacon } from '../../message/mds-beacon.ts'
+import { withBeacon } from '../beacon-timeout.ts'
 import type { Request, ServiceEffect, ServicePendings, UpdateResult, Context } from '../contract.ts'
 import { clusterLog, ignoreRequest, rejectAsInvalid } from '../effects.ts'
 import { beaconError } from './beacon-check.ts'
@@ -104,10 +105,10 @@ const hasChanges = ({ pendings, m }: ReceivedBeacon, info: MdsInfo): boolean => 
   )
 }
 
-const withBeaconTime = ({ context, pendings, m }: ReceivedBeacon): ServicePendings => {
+const withBeaconTime = ({ context, pendings, request, m }: ReceivedBeacon): ServicePendings => {
   const { mdsmap } = pendings
-  const beacons = withEntry(mdsmap.leaderState.beacons, m.globalId, context.steadyMs)
-  return { ...pendings, mdsmap: { ...mdsmap, leaderState: { ...mdsmap.leaderState, beacons } } }
+  const leaderState = withBeacon(context, mdsmap.leaderState, m.globalId, request)
+  return { ...pendings, mdsmap: { ...mdsmap, leaderState } }
 }
 
 const beaconReply = ({ context, m }: ReceivedBeacon, epoch: number): MMDSBeacon => ({

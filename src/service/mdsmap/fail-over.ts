@@ -12,36 +12,35 @@ import { daemonOf, filesystemOfDaemon, replacementFor } from '../../map/fs-map/f
 import { MDS_STATE, type MdsInfo } from '../../map/fs-map/mds-info.ts'
 import { isFrozen, isJoinable, isLaggy } from '../../map/fs-map/mds-map-query.ts'
 import type { Context } from '../contract.ts'
-import { extraMgrMdsGraceMs } from '../grace.ts'
+import { deadlinesOf, type Grace } from '../beacon-timeout.ts'
 import { withDaemonFailed } from './remove-daemon.ts'
 import { withFsMap } from './fs-command.ts'
 import { pendingFsMap, foldFilesystems, withLogLine, type TickProgress, type TickStep } from './progress.ts'
 
-/**
- * Returns the beacon timeout, normally mds_beacon_grace. A daemon's beacons may go to a monitor outside the quorum, so the timeout is at
- * least mds_beacon_mon_down_grace while a monitor is missing or the quorum is new.
- */
-export const beaconTimeoutMs = ({ steadyMs, options, quorum, monmap, load }: Context): number => {
-  const graceMs = 1000 * options.float('mds_beacon_grace')
-  const longerMs = options.ms('mds_beacon_mon_down_grace')
-  const isMonMissing = quorum.ranks.length < monmap.ranks.length
-  const isLonger = isMonMissing || steadyMs - quorum.sinceMs < longerMs
-  return (isLonger ? Math.max(graceMs, longerMs) : graceMs) + extraMgrMdsGraceMs(load)
+/** The long grace period is mds_beacon_mon_down_grace while a monitor is missing or the quorum is new. */
+export const mdsGrace = ({ steadyMs, options, quorum, monmap }: Context): Grace => {
+  const usualMs = 1000 * options.float('mds_beacon_grace')
+  const monDownMs = options.ms('mds_beacon_mon_down_grace')
+  const isLonger = quorum.ranks.length < monmap.ranks.length || steadyMs - quorum.sinceMs < monDownMs
+  return {
+    usualMs,
+    longMs: isLonger ? Math.max(usualMs, monDownMs) : usualMs,
+    stallMs: usualMs - 1000 * options.float('mds_beacon_interval'),
+  }
 }
 
 /** Marks daemons whose beacons have timed out as laggy, and removes them; one with a rank only if a standby can take over. */
 export const replaceTimedOut: TickStep = (context, progress) => {
   const { now, steadyMs, options } = context
-  const graceMs = 1000 * options.float('mds_beacon_grace')
-  const timeoutMs = beaconTimeoutMs(context)
-  const { beacons } = progress.pendings.mdsmap.leaderState
-  const silent = [...beacons]
-    .filter(([, atMs]) => steadyMs - atMs >= timeoutMs)
+  const grace = mdsGrace(context)
+  const { leaderState } = progress.pendings.mdsmap
+  const silent = [...deadlinesOf(context, leaderState, grace)]
+    .filter(([, deadlineMs]) => steadyMs >= deadlineMs)
     .map(([gid]) => gid)
     .sort(byBigint)
-  const lastBeaconAtMs = Math.max(0, ...beacons.values())
+  const lastBeaconAtMs = Math.max(0, ...leaderState.beacons.values())
   const mayReplace =
-    steadyMs - lastBeaconAtMs < Math.max(1000 * options.float('mds_beacon_interval'), graceMs / 2)
+    steadyMs - lastBeaconAtMs < Math.max(1000 * options.float('mds_beacon_interval'), grace.usualMs / 2)
   const withLaggyMarked = silent.reduce((next, gid) => {
     const map = pendingFsMap(next)
     const info = daemonOf(map, gid)

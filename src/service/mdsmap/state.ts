@@ -2,6 +2,7 @@
 import type { StringMap } from '../../codec/type/string-map.ts'
 import { INITIAL_FS_MAP, type FsMap } from '../../map/fs-map/fs-map.ts'
 import type { MdsHealth } from '../../codec/type/mds-health.ts'
+import type { BeaconState } from '../beacon-timeout.ts'
 import type { Committed } from '../committed.ts'
 
 /** The daemons' reports about themselves, by global id. */
@@ -15,23 +16,15 @@ export interface MdsmapState extends Committed, MdsReports {
   readonly map: FsMap
 }
 
-/** The leader's in-memory state about daemons, which is not committed. */
-interface MdsLeaderState {
-  /** Global id → when the daemon's last beacon arrived, on the `steadyMs` clock. */
-  readonly beacons: ReadonlyMap<bigint, number>
-  /** When this leader last checked for beacon timeouts; 0 for never. */
-  readonly tickMs: number
-}
-
 export interface MdsmapPending extends MdsReports {
   readonly map: FsMap
   /** The leader's in-memory state; not proposed. */
-  readonly leaderState: MdsLeaderState
+  readonly leaderState: BeaconState
 }
 
 export const NO_REPORTS: MdsReports = { health: new Map(), metadata: new Map() }
 
-export const EMPTY_MDS_LEADER_STATE: MdsLeaderState = { beacons: new Map(), tickMs: 0 }
+export const EMPTY_MDS_LEADER_STATE: BeaconState = { beacons: new Map(), tickMs: 0 }
 
 export const INITIAL_MDSMAP_STATE: MdsmapState = {
   firstCommitted: 0n,

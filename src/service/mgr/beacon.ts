@@ -11,6 +11,7 @@ import { toBytes } from '../../codec/writer.ts'
 import { EMPTY_MGR_MAP, isMgrDown, type MgrClientAddrs } from '../../map/mgr-map/mgr-map.ts'
 import { encodeModuleInfo, type ModuleInfo } from '../../map/mgr-map/module-info.ts'
 import type { MMgrBeacon } from '../../message/mgr-beacon.ts'
+import { withBeacon } from '../beacon-timeout.ts'
 import type { Request, ServiceEffect, ServicePendings, UpdateResult, Context } from '../contract.ts'
 import { clusterLog, ignoreRequest, rejectAsInvalid } from '../effects.ts'
 import { beaconContentError, beaconSenderError } from './beacon-check.ts'
@@ -46,10 +47,7 @@ export const prepareBeacon = (
   const afterRestartCheck = dropPreviousInstance(context, pendings, m)
   const { mgr, osdmap } = afterRestartCheck.updated
   const { updated, effects } = applyBeacon(context, mgr, m)
-  const leaderState = {
-    ...updated.leaderState,
-    beacons: withEntry(updated.leaderState.beacons, m.gid, context.steadyMs),
-  }
+  const leaderState = withBeacon(context, updated.leaderState, m.gid, request)
   const withBeaconTime = { ...updated, leaderState }
   if (updated.map === pendings.mgr.map)
     return { ...ignoreRequest(request), pendings: { mgr: withBeaconTime } }

@@ -26,7 +26,8 @@ import type { PaxosService, Context } from '../contract.ts'
 import { putHealth, putVersion } from '../encode.ts'
 import { prepareBeacon } from './beacon.ts'
 import { mgrHealth } from './health.ts'
-import { INITIAL_MGR_STATE, type MgrLeaderState, type MgrPending, type MgrState } from './state.ts'
+import type { BeaconState } from '../beacon-timeout.ts'
+import { INITIAL_MGR_STATE, type MgrPending, type MgrState } from './state.ts'
 import { printMgrSummary } from './summary.ts'
 import { onActive, tick } from './tick.ts'
 import { dispatchMessages } from '../message-handler.ts'
@@ -70,7 +71,7 @@ const updateFromPaxos = (context: Context, state: MgrState, changes: Changes): M
   }
 }
 
-const newLeaderState = ({ steadyMs }: Context): MgrLeaderState => ({ beacons: new Map(), tickMs: steadyMs })
+const newLeaderState = ({ steadyMs }: Context): BeaconState => ({ beacons: new Map(), tickMs: steadyMs })
 
 const createInitial = (context: Context): MgrPending => ({
   map: initialMgrMap(

@@ -2,6 +2,7 @@
 import type { StringMap } from '../../codec/type/string-map.ts'
 import { EMPTY_MGR_MAP, type MgrMap } from '../../map/mgr-map/mgr-map.ts'
 import type { MonCommand } from '../../codec/type/mon-command.ts'
+import type { BeaconState } from '../beacon-timeout.ts'
 import type { Committed } from '../committed.ts'
 import { MGR_COMMAND_TABLE } from './command-table.ts'
 
@@ -17,14 +18,6 @@ export interface MgrState extends Committed {
   readonly metadata: ReadonlyMap<string, StringMap>
 }
 
-/** The leader's in-memory state about managers, which is not committed. */
-export interface MgrLeaderState {
-  /** Global id → when the manager's last beacon arrived, on the `steadyMs` clock. */
-  readonly beacons: ReadonlyMap<bigint, number>
-  /** When this leader last checked for beacon timeouts. */
-  readonly tickMs: number
-}
-
 export interface MgrPending {
   readonly map: MgrMap
   /** New command descriptions to store; undefined keeps the stored ones. */
@@ -32,7 +25,7 @@ export interface MgrPending {
   /** Daemon name → the metadata that it reports; undefined erases the stored metadata. */
   readonly metadata: ReadonlyMap<string, StringMap | undefined>
   /** The leader's in-memory state; not proposed. */
-  readonly leaderState: MgrLeaderState
+  readonly leaderState: BeaconState
 }
 
 export const INITIAL_MGR_STATE: MgrState = {

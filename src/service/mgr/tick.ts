@@ -9,7 +9,6 @@ import { SINCE } from '../../map/release-rule.ts'
 import { storedHealth } from '../health/gather.ts'
 import type { ServiceEffect, ServicePendings, UpdateResult, Context } from '../contract.ts'
 import { clusterLog } from '../effects.ts'
-import { extraMgrMdsGraceMs } from '../grace.ts'
 import {
   dropActive,
   dropStandby,
@@ -20,23 +19,18 @@ import {
 } from './fail-over.ts'
 import { mgrHealth } from './health.ts'
 import type { MgrPending } from './state.ts'
-import { tickForBeacons } from '../timeout-tick.ts'
-import { beaconTimers } from '../timers.ts'
+import { beaconsAtTick, beaconTimers, deadlinesOf, type Grace, tickForBeacons } from '../beacon-timeout.ts'
 
 export const tick = (context: Context, pendings: ServicePendings): UpdateResult => {
-  const pendingWithBeaconTimes = withBeaconTimes(context, pendings.mgr)
+  const grace = mgrGrace(context)
+  const leaderState = beaconsAtTick(context, pendings.mgr.leaderState, gidsOf(pendings.mgr.map), grace)
   const {
     mgr: withoutTimedOut,
     osdmap,
     effects,
-  } = dropTimedOut(context, { mgr: pendingWithBeaconTimes, osdmap: pendings.osdmap })
+  } = dropTimedOut(context, { mgr: { ...pendings.mgr, leaderState }, osdmap: pendings.osdmap })
   const mgr = dropRenamedModule(withoutTimedOut)
-  const nextTick = tickForBeacons(
-    context,
-    mgr.leaderState.beacons,
-    beaconTimeoutMs(context),
-    stallMs(context.options),
-  )
+  const nextTick = tickForBeacons(context, mgr.leaderState, grace)
   if (mgr.map === pendings.mgr.map && !isFirstMgrOverdue(context, mgr))
     return { _tag: 'Replied', effects: nextTick, pendings: { mgr } }
   return {
@@ -63,42 +57,26 @@ const RECONNECT_OPTIONS = [
 ] as const
 
 /**
- * Returns the beacon timeout, normally mon_mgr_beacon_grace. A manager whose monitor hangs can need longer than that to find another, so
- * it gets that time after a monitor has left the quorum. Ceph's slower election has the same effect: 15 s and then 30 s by default.
+ * A manager whose monitor hangs can need longer than mon_mgr_beacon_grace to find another, so that time is the long grace period after a
+ * monitor has left the quorum. Ceph's slower election has the same effect: 15 s and then 30 s by default.
  */
-const beaconTimeoutMs = ({ steadyMs, options, quorum, monmap, load }: Context): number => {
+const mgrGrace = ({ steadyMs, options, quorum, monmap }: Context): Grace => {
+  const usualMs = options.ms('mon_mgr_beacon_grace')
   const reconnectMs = RECONNECT_OPTIONS.reduce((sum, name) => sum + options.ms(name), 0)
   const mayBeReconnecting =
     quorum.ranks.length < monmap.ranks.length && steadyMs - quorum.sinceMs < reconnectMs
-  return (
-    Math.max(options.ms('mon_mgr_beacon_grace'), mayBeReconnecting ? reconnectMs : 0) +
-    extraMgrMdsGraceMs(load)
-  )
-}
-
-const stallMs = (options: Context['options']): number =>
-  options.ms('mon_mgr_beacon_grace') - options.ms('mgr_tick_period')
-
-/** Updates the beacon times. After a stall of this monitor, the beacon timeout of every manager starts again. */
-const withBeaconTimes = ({ steadyMs, options }: Context, mgr: MgrPending): MgrPending => {
-  const { map, leaderState } = mgr
-  const sinceLastTickMs = steadyMs - leaderState.tickMs
-  const hasStalled = sinceLastTickMs > stallMs(options)
-  const gids = gidsOf(map)
-  const lastBeaconMs = (gid: bigint): number =>
-    hasStalled ? steadyMs : (leaderState.beacons.get(gid) ?? steadyMs)
   return {
-    ...mgr,
-    leaderState: { tickMs: steadyMs, beacons: new Map(gids.map((gid) => [gid, lastBeaconMs(gid)])) },
+    usualMs,
+    longMs: Math.max(usualMs, mayBeReconnecting ? reconnectMs : 0),
+    stallMs: usualMs - options.ms('mgr_tick_period'),
   }
 }
 
 type FailoverResult = FailoverPendings & { readonly effects: readonly ServiceEffect[] }
 
 const dropTimedOut = (context: Context, failoverPendings: FailoverPendings): FailoverResult => {
-  const { beacons } = failoverPendings.mgr.leaderState
-  const cutoff = context.steadyMs - beaconTimeoutMs(context)
-  const hasTimedOut = (gid: bigint): boolean => (beacons.get(gid) ?? context.steadyMs) < cutoff
+  const deadlines = deadlinesOf(context, failoverPendings.mgr.leaderState, mgrGrace(context))
+  const hasTimedOut = (gid: bigint): boolean => (deadlines.get(gid) ?? Infinity) < context.steadyMs
   // Standbys that have timed out are dropped first, so that none of them is promoted.
   const timedOutStandbys = [...failoverPendings.mgr.map.standbys.keys()].filter(hasTimedOut)
   const mgr = timedOutStandbys.reduce(dropStandby, failoverPendings.mgr)

@@ -248,14 +248,14 @@ describe('the timers that a leader hands over', () => {
   })
 })
 
-describe('a silent manager, after a monitor has left the quorum,', () => {
+describe('a silent manager, after its monitor has left the quorum,', () => {
   it('gets the 45 s that it may need to find another monitor', () => {
     const quorum = started()
     const active = () => servicesOf(quorum).mgr.map.activeName
     daemon(quorum, 'mgr', 'x', 7n).send(beaconOf('x', 7n, { mgrFeatures: FEATURES_16 }))
     quorum.until(() => active() === 'x')
     quorum.wait(1000)
-    quorum.crash(0)
+    quorum.crash(1)
     quorum.wait(44_000)
     assert.equal(active(), 'x')
     quorum.wait(4000)

@@ -172,10 +172,15 @@ describe('a metadata server', () => {
     assert.doesNotMatch(cluster.ok({ prefix: 'mds stat' }), /laggy/)
   })
 
-  it('gets more time while a monitor that may receive its beacons is missing', () => {
+  it("gets more time while any monitor is missing, if one of the monitors is Ceph's", () => {
     const { cluster, a, b } = served()
-    const { quorum } = cluster.context
-    cluster.context = { ...cluster.context, quorum: { ...quorum, ranks: [] } }
+    const { quorum, committed } = cluster.context
+    const monmap = { ...committed.monmap, metadata: new Map([[0, new Map<string, string>()]]) }
+    cluster.context = {
+      ...cluster.context,
+      quorum: { ...quorum, ranks: [] },
+      committed: { ...committed, monmap },
+    }
     cluster.tick()
     const silence = (seconds: number): void => {
       for (let t = 0; t < seconds; t += 5) {

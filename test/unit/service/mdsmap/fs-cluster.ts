@@ -4,13 +4,14 @@ import type { FsMap } from '../../../../src/map/fs-map/fs-map.ts'
 import { INITIAL_AUTH_STATE } from '../../../../src/service/auth/state.ts'
 import { mdsmapService } from '../../../../src/service/mdsmap/service.ts'
 import { INITIAL_MGRSTAT_STATE } from '../../../../src/service/mgrstat/state.ts'
+import { INITIAL_MONMAP_STATE } from '../../../../src/service/monmap/state.ts'
 import { monMapOf } from '../small-monmap.ts'
 import { FSID, Harness, testOptions, testContext } from '../../../../tools/harness/service/context.ts'
 
 export class FsCluster extends Harness<'mdsmap'> {
   constructor(options: Readonly<Record<string, string>> = {}) {
     const context = testContext(
-      { mgrstat: INITIAL_MGRSTAT_STATE, auth: INITIAL_AUTH_STATE },
+      { mgrstat: INITIAL_MGRSTAT_STATE, auth: INITIAL_AUTH_STATE, monmap: INITIAL_MONMAP_STATE },
       { options: testOptions({ mon_allow_pool_delete: 'true', ...options }), monmap: monMapOf(FSID) },
     )
     super(mdsmapService, context, ['osdmap'])

@@ -183,7 +183,7 @@ const MONCLAVE_OPTIONS: readonly Option[] = [
     type: 'float',
     level: 'advanced',
     default: '1',
-    desc: 'Seconds after which the quorum drops a silent monitor. For a flapping monitor that the quorum needs, it grows up to 10 seconds.',
+    desc: 'Seconds for which the link, process or disk of a monitor must stall before the quorum goes on without it. Under load, and for a flapping monitor that the quorum needs, it grows up to 10 seconds.',
     min: '0.2',
     runtime: true,
   },

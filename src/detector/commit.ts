@@ -1,48 +1,59 @@
 /**
- * Judges each member of a quorum by what it adds to commits: how much later than the majority's its ACCEPT, or the leader's own write,
- * arrives. That covers disks, loss, congestion and a lack of CPU time. Only differences count, so an evenly slow quorum has no late member.
- *
- * Differs (timing): A member that keeps multiplying the time of commits is left out of the quorum. Ceph's monitors wait for it for up to
- * ten seconds in each commit.
+ * Measures what each member of a quorum adds to commits: how much later than the majority's its ACCEPT, or the leader's own write, arrives.
+ * Only differences count, so an evenly slow quorum has no late member. Health names a late member, but it stays in the quorum.
  */
-import { transferMsOf } from './allowance.ts'
+import { transferMsOf } from './load.ts'
+import type { Pace } from './pace.ts'
 import {
   COMMIT_WEIGHT_MS_MAX,
   LATE_FACTOR,
   LATE_LEVEL_MS,
-  LATE_MS,
-  LIMIT_GROWTH,
-  PUNCTUAL_LEVEL_MS,
   PUNCTUAL_SHARE,
   ROUND_TRIPS,
+  SMOOTHING,
 } from './tuning.ts'
 
-interface Accept {
+export interface Accept {
   readonly rank: number
   /** The time since the commit began. */
   readonly ms: number
-  /** The shortest round trip to the member, and what its load explains (allowance.ts). */
+  /** The shortest round trip to the member. */
   readonly distanceMs: number
-  readonly allowanceMs: number
+  /** What the member says of its syncs, of its rounds and of its load. Versions before 0.5.0 do not report their syncs. */
+  readonly syncMs: number | undefined
+  readonly lagMs: number
+  readonly slackMs: number
+}
+
+/** `link` is what remains if neither the member's syncs nor its process explain the delay. */
+type DelayCause = 'disk' | 'process' | 'link' | 'unknown'
+
+/** What health says of a late member. It changes rarely, because each change needs a commit. */
+interface Delay {
+  readonly cause: DelayCause
+  readonly addedMs: number
 }
 
 interface Member {
-  /** What it has added to the last commit. */
+  /** What it has added to the last commit, and the moving average of that. */
   readonly addedMs: number
-  /** A leaky bucket of the time for which it has made commits late. */
+  readonly meanMs: number
+  /** A leaky bucket of the time for which it has made commits late. It has a `delay` from when that is full until it is empty. */
   readonly levelMs: number
+  readonly delay: Delay | undefined
 }
+
+const NEW_MEMBER: Member = { addedMs: 0, meanMs: 0, levelMs: 0, delay: undefined }
 
 /** A leader's record of the commits of its quorum. */
 export interface Commits {
-  /** When the last commit ended, and the time within which an ACCEPT has lately been punctual. */
+  /** When the last commit ended. */
   readonly endedMs: number
-  readonly limitMs: number
   /** By rank. */
   readonly members: ReadonlyMap<number, Member>
 }
 
-export const NO_COMMITS: Commits = { endedMs: -Infinity, limitMs: LATE_MS, members: new Map() }
+export const NO_COMMITS: Commits = { endedMs: -Infinity, members: new Map() }
 
 interface Commit {
   /** In the order of their arrival. */
@@ -52,33 +63,50 @@ interface Commit {
   readonly endedMs: number
 }
 
-/** The level of a bucket of lateness after `ms` in which its member or disk was late, or punctual; see PUNCTUAL_SHARE. */
-export const nextLevelMs = (levelMs: number, isLate: boolean, ms: number): number =>
-  Math.min(Math.max(0, levelMs + (isLate ? ms : -PUNCTUAL_SHARE * ms)), LATE_LEVEL_MS)
-
-export const afterCommit = (last: Commits, { accepts, majority, bytes, endedMs }: Commit): Commits => {
-  const majorityMs = accepts[majority - 1]?.ms ?? 0
-  const limitMs = majorityMs + Math.max(LATE_MS, LATE_FACTOR * majorityMs)
-  const transferMs = transferMsOf(bytes)
-  // A constant distance is no fault. Even a small value may take two round trips, after TCP's slow start (RFC 5681, 4.1).
-  const isLate = ({ ms, distanceMs, allowanceMs }: Accept): boolean =>
-    ms - transferMs - (transferMs > 0 ? ROUND_TRIPS : 2) * distanceMs >
-    Math.max(limitMs, majorityMs + allowanceMs)
-  const weightMs = Math.min(endedMs - last.endedMs, COMMIT_WEIGHT_MS_MAX)
-  // A commit that one member has delayed does not speak for the others: on an evenly lossy network they take turns.
-  const punctualMs = accepts.some(isLate) ? 0 : weightMs
-  const members = accepts.map((accept) => {
-    const lastMs = last.members.get(accept.rank)?.levelMs ?? 0
-    const levelMs = nextLevelMs(lastMs, isLate(accept), isLate(accept) ? weightMs : punctualMs)
-    return [accept.rank, { addedMs: Math.max(0, accept.ms - majorityMs), levelMs }] as const
-  })
-  return { endedMs, limitMs: Math.min(limitMs, LIMIT_GROWTH * last.limitMs), members: new Map(members) }
+/** The cause that explains most of `meanMs`. The last one is kept while it explains half of that. */
+const causeOf = (
+  accept: Accept,
+  majorityMs: number,
+  meanMs: number,
+  last: DelayCause | undefined,
+): DelayCause => {
+  if (accept.syncMs === undefined) return 'unknown'
+  const [disk, process] = [accept.syncMs - majorityMs, accept.lagMs]
+  const explainedMs = { disk, process, link: meanMs - Math.max(disk, process), unknown: 0 }
+  if (last !== undefined && explainedMs[last] >= meanMs / 2) return last
+  return explainedMs.link > meanMs / 2 ? 'link' : disk >= process ? 'disk' : 'process'
 }
 
-/** The members that keep delaying commits, provided that a majority does not. */
-export const lateMembers = ({ members }: Commits, majority: number): readonly number[] => {
-  const punctual = [...members.values()].filter(({ levelMs }) => levelMs <= PUNCTUAL_LEVEL_MS)
-  return punctual.length < majority
-    ? []
-    : [...members].flatMap(([rank, { levelMs }]) => (levelMs >= LATE_LEVEL_MS ? [rank] : []))
+/** Rounds to one digit, and keeps the last figure while that is within a factor of two. */
+const roundedMs = (meanMs: number, lastMs = 0): number =>
+  meanMs > lastMs / 2 && meanMs < 2 * lastMs ? lastMs : Number(meanMs.toPrecision(1))
+
+export const afterCommit = (
+  pace: Pace,
+  last: Commits,
+  { accepts, majority, bytes, endedMs }: Commit,
+): Commits => {
+  const majorityMs = accepts[majority - 1]?.ms ?? 0
+  const transferMs = transferMsOf(bytes)
+  const weightMs = Math.min(endedMs - last.endedMs, COMMIT_WEIGHT_MS_MAX)
+  const members = accepts.map((accept): readonly [number, Member] => {
+    const member = last.members.get(accept.rank) ?? NEW_MEMBER
+    const addedMs = Math.max(0, accept.ms - majorityMs)
+    // A constant distance is no fault. Even a small value may take two round trips, after TCP's slow start (RFC 5681, 4.1).
+    const isLate =
+      addedMs - transferMs - (transferMs > 0 ? ROUND_TRIPS : 2) * accept.distanceMs >
+      Math.max(pace.lateMs, LATE_FACTOR * majorityMs, accept.slackMs)
+    const change = isLate ? weightMs : -PUNCTUAL_SHARE * weightMs
+    const levelMs = Math.min(Math.max(0, member.levelMs + change), LATE_LEVEL_MS)
+    const meanMs = member.levelMs === 0 ? addedMs : member.meanMs + SMOOTHING * (addedMs - member.meanMs)
+    const delay =
+      levelMs === LATE_LEVEL_MS && isLate
+        ? {
+            cause: causeOf(accept, majorityMs, meanMs, member.delay?.cause),
+            addedMs: roundedMs(meanMs, member.delay?.addedMs),
+          }
+        : member.delay
+    return [accept.rank, { addedMs, meanMs, levelMs, delay: levelMs > 0 ? delay : undefined }]
+  })
+  return { endedMs, members: new Map(members) }
 }

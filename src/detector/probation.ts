@@ -1,6 +1,5 @@
-/** How long a link, a disk or a member must work without a fault before it counts as good again. */
-import { GRADE } from '../pre-vote/plan.ts'
-import { DISK_PROBATION_MS_MAX, FAULTY_MS, PROBATION_RULES, RELAPSE_WINDOW_MS } from './tuning.ts'
+/** How long a link, a disk or a process must work without a stall before it counts as good again. */
+import { PROBATION_RULES, RELAPSE_WINDOW_MS } from './tuning.ts'
 
 export interface Clock {
   /** Milliseconds on a clock that stops while the machine sleeps. All times of the detector are on it. */
@@ -23,21 +22,17 @@ export interface Fault {
   readonly wasMember?: boolean
 }
 
-const lengthMs = ({ probationMsMax }: Clock, { cause, relapses }: Probation): number =>
-  Math.min(
-    PROBATION_RULES[cause].lengthsMs[relapses] ?? (cause === 'disk' ? DISK_PROBATION_MS_MAX : Infinity),
-    probationMsMax,
-  )
+const lengthMs = ({ probationMsMax }: Clock, { cause, relapses }: Probation): number => {
+  const { lengthsMs, laterMs } = PROBATION_RULES[cause]
+  return Math.min(lengthsMs[relapses] ?? laterMs, probationMsMax)
+}
+
+/** How much longer a probation lasts if its fault does not recur; 0 if there is none. */
+export const remainingMs = (clock: Clock, probation: Probation | undefined): number =>
+  probation === undefined ? 0 : Math.max(0, probation.sinceMs + lengthMs(clock, probation) - clock.nowMs)
 
 export const isRunning = (clock: Clock, probation: Probation | undefined): boolean =>
-  probation !== undefined && clock.nowMs < probation.sinceMs + lengthMs(clock, probation)
-
-/** The grade of a link or member that has `probation`. Outages and restarts are over when they are recorded. */
-export const gradeUnder = (clock: Clock, probation: Probation | undefined): number => {
-  if (probation === undefined || !isRunning(clock, probation)) return GRADE.good
-  const isOver = probation.cause === 'outages' || probation.cause === 'restarts'
-  return isOver || clock.nowMs - probation.sinceMs >= FAULTY_MS ? GRADE.recovering : GRADE.faulty
-}
+  remainingMs(clock, probation) > 0
 
 /** The probation after a fault that ends now. A fault during a probation only restarts it, unless `wasMember`. */
 export const afterFault = (clock: Clock, last: Probation | undefined, fault: Fault): Probation => {

@@ -10,7 +10,8 @@ import { beginTerm, runPaxos } from './commit/paxos.ts'
 import { endProposals } from './commit/proposal.ts'
 import { refreshInjectedMonmap } from './commit/refresh.ts'
 import { expireDiskReports } from './detection/heartbeat/disk.ts'
-import { forgetCommits, watchPartners } from './detection/heartbeat/heartbeat.ts'
+import { expireDelays, forgetCommits } from './detection/heartbeat/commit.ts'
+import { watchPartners } from './detection/heartbeat/heartbeat.ts'
 import { becomeActive } from './commit/leader/active.ts'
 import { tickServices } from './commit/leader/tick-services.ts'
 import { sendConfirm } from './lease/confirm.ts'
@@ -115,6 +116,7 @@ const TICK: readonly Reaction[] = [
   sendDeferredAck,
   sendConfirm,
   expireDiskReports,
+  expireDelays,
   expireSessions,
   expireCommands,
   expireReplies,

@@ -27,12 +27,6 @@ export interface Peer {
   readonly identity: AuthIdentity | undefined
 }
 
-/** The TCP segments with data that a socket has sent, and how many of them the network has lost. */
-export interface SegmentCounts {
-  readonly sent: number
-  readonly lost: number
-}
-
 export type NetEvent =
   /** The peer of an incoming socket requests authentication; the runtime replies by calling `authReply` with the same `attempt`. */
   | {
@@ -77,8 +71,6 @@ export type NetEvent =
       readonly addrs: EntityAddrvec
       readonly isRefused: boolean
     }
-  /** A result of `measureLoss`: what was sent to a peer monitor since the last such event. */
-  | { readonly _tag: 'SegmentsLost'; readonly connection: ConnectionId; readonly segments: SegmentCounts }
   /** The lossless peer restarted: its side of the session is new. */
   | { readonly _tag: 'RemoteReset'; readonly connection: ConnectionId }
 

@@ -171,12 +171,6 @@ export class Messenger {
     this.connections.get(connection)?.sendKeepalive()
   }
 
-  /** Emits SegmentsLost for each peer monitor whose socket has lost segments since its last such event. */
-  measureLoss(): void {
-    const { countSegments = () => undefined } = this.options
-    for (const connection of this.lossless.all()) connection.measureLoss(countSegments)
-  }
-
   /** When the last bytes arrived from the peer, by the monotonic clock; undefined without an established socket. */
   lastReceivedMs(connection: ConnectionId): number | undefined {
     return this.connections.get(connection)?.lastReceivedMs

@@ -31,7 +31,7 @@ import type { NetCounts } from './net-counts.ts'
 import type { LinkView, SocketPool } from './socket-link.ts'
 import type { Membership } from './staggered-accept.ts'
 import type { Throttle } from './throttle.ts'
-import type { CountSegments, Network, Scheduler } from './system.ts'
+import type { Network, Scheduler } from './system.ts'
 
 /** The size limits. Each is described at the constant of the same name in limit.ts. */
 export interface NetSizes extends QueueLimits {
@@ -113,8 +113,6 @@ export interface MessengerOptions {
   readonly throttle?: Throttle
   /** Limits the unsent bytes that the kernel queues for a socket. It is called once a client or daemon has authenticated. */
   readonly limitSendQueue?: SocketPool['limitSendQueue']
-  /** Without it, `measureLoss` reports nothing. */
-  readonly countSegments?: CountSegments
   /** Encrypts and decrypts frames; NODE_GCM by default. */
   readonly gcm?: Gcm
 }

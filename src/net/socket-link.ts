@@ -12,14 +12,14 @@
 import { BLANK_ADDR, entityAddr, type AddrType, type EntityAddr } from '../codec/type/entity-addr.ts'
 import { BulkQueue } from './bulk-queue.ts'
 import { BufferLimiter, type BufferingSocket } from './buffer-limiter.ts'
-import type { SegmentCounts, SocketReport } from './contract.ts'
+import type { SocketReport } from './contract.ts'
 import { COALESCE_DELAY_MS, type OptionalCrcs, READ_AHEAD_MAX, UNREAD_BYTES_MAX } from './limit.ts'
 import type { NetLimits } from './net-context.ts'
 import { Outbox } from './outbox.ts'
 import { BULK_BYTES_MIN, type Outgoing } from './outgoing.ts'
 import type { Pump, Queue } from './pump.ts'
 import type { Throttle } from './throttle.ts'
-import type { Cancel, CountSegments, Socket } from './system.ts'
+import type { Cancel, Socket } from './system.ts'
 
 /** The callbacks of a link. The handler may be replaced while the frames of one chunk are read. */
 export interface ChunkHandler {
@@ -113,7 +113,6 @@ export abstract class SocketLink<Handler extends ChunkHandler> {
   private outCount = 0
   private flushScheduled = false
   private cancelLateFlush: Cancel | undefined
-  private reportedSegments: SegmentCounts = { sent: 0, lost: 0 }
   private readonly input: BufferingSocket = {
     bytes: () => Math.max(0, this.undeliveredBytes - SMALL_FRAME_BYTES - READ_BYTES),
     isBlocked: () => this.isThrottled || this.pressure?.mustWait() === true,
@@ -175,16 +174,6 @@ export abstract class SocketLink<Handler extends ChunkHandler> {
     this.outputGroup.remove(this.output)
     this.isPeerMonitor = true
     this.outbox.isUrgent = true
-  }
-
-  /** The segments since the last call that returned any; undefined while none of them is lost. */
-  takeLoss(countSegments: CountSegments): SegmentCounts | undefined {
-    const { reportedSegments: last } = this
-    const total = countSegments(this.socket) ?? last
-    const lost = (total.lost - last.lost) | 0
-    if (lost <= 0) return undefined
-    this.reportedSegments = total
-    return { sent: (total.sent - last.sent) >>> 0, lost }
   }
 
   /** Turns on back pressure, once a client or daemon has logged in. */

@@ -5,7 +5,6 @@
 import type * as E from 'fp-ts/lib/Either.js'
 import { type AddressInfo, connect, createServer } from 'node:net'
 import type { Duplex } from 'node:stream'
-import type { SegmentCounts } from './contract.ts'
 import { listenAt } from './early-port.ts'
 
 /** Stops a timer; it has no effect on one that has fired. */
@@ -42,9 +41,6 @@ export interface Socket extends Duplex {
   setNoDelay(noDelay: boolean): unknown
   destroySoon(): void
 }
-
-/** The totals of a socket, modulo 2^32; undefined if the system does not report them. */
-export type CountSegments = (socket: Socket) => SegmentCounts | undefined
 
 /** The members of `net.Server` that the messenger uses. */
 export interface Server {

@@ -1,15 +1,11 @@
-/** Measures what the core cannot: the sockets, and Ceph's performance counters for the messenger, the store and the process. */
+/** Measures what the core cannot: Ceph's performance counters for the messenger, the store and the process. */
 import { performance } from 'node:perf_hooks'
-import type { MonitorEffect } from '../monitor/core/effect.ts'
-import type { MonitorState } from '../monitor/core/state.ts'
 import type { Average } from '../monitor/operator/tell/counter-type.ts'
 import type { CounterValues } from '../monitor/operator/tell/counter-values.ts'
 import type { Messenger } from '../net/messenger.ts'
 import { type StorePerfCounters, LatencyCounter } from '../store/store-measures.ts'
 import type { Step } from '../watch/history.ts'
 import type { UnstampedEvent } from './event-queue.ts'
-import { inspectMessenger } from './inspect-messenger.ts'
-import type { System } from './system.ts'
 
 /** Whether handling this event may output performance counters. */
 export const showsCounters = (unstamped: UnstampedEvent): boolean =>
@@ -33,24 +29,6 @@ export class Measurements {
   follow({ before, after, event, endedAwakeMs }: Step): void {
     if (before.counters['paxos.refresh'] !== after.counters['paxos.refresh'])
       this.refresh.add(endedAwakeMs - event.awakeMs)
-  }
-
-  /** Runs an effect that measures the sockets, and passes its events to `post`. */
-  run(
-    effect: Extract<MonitorEffect, { _tag: 'MeasureLoss' | 'MeasureMessenger' }>,
-    { hasDsack, clock }: System,
-    { peers }: MonitorState,
-    post: (event: UnstampedEvent) => void,
-  ): void {
-    if (effect._tag === 'MeasureMessenger') {
-      post({
-        _tag: 'MessengerMeasured',
-        report: inspectMessenger(this.messenger, clock.awakeMs(), effect.withTcpInfo),
-      })
-      return
-    }
-    if (hasDsack() !== peers.hasDsack) post({ _tag: 'DsackMeasured', hasDsack: !peers.hasDsack })
-    this.messenger.measureLoss()
   }
 
   collectCounters(): CounterValues {

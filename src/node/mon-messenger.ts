@@ -1,6 +1,5 @@
 /** Creates a monitor's messenger, with the clock, random source and network of the given `System`. */
 import { ENTITY_TYPE } from '../codec/type/entity-name.ts'
-import { waitFactorOf } from '../monitor/detection/peer/slow-pace.ts'
 import { ownRelease } from '../monitor/core/release.ts'
 import { mustWait } from '../monitor/client/request/request-bytes.ts'
 import { ownAuthorizer } from '../monitor/client/session/own-authorizer.ts'
@@ -30,7 +29,7 @@ const membershipOf = ({ quorum: { ranks }, rank, monmap }: MonitorState): Member
 })
 
 export const createMonMessenger = (
-  { clock, randomBytes, scheduler, network, countSegments, limits }: System,
+  { clock, randomBytes, scheduler, network, limits }: System,
   { addrs, logger }: MonitorSetup,
   state: () => MonitorState,
   entropy: EntropyPool,
@@ -60,14 +59,13 @@ export const createMonMessenger = (
     membership: () => membershipOf(state()),
     gcm: fastestGcm(),
     limitSendQueue,
-    countSegments,
     tooLargeReply,
     throttle: clientThrottle(() => isLowOnMemory(state()), clock.awakeMs),
     mustWait: (connection) => mustWait(state(), connection),
     limits: {
       ...limits.net,
       keepaliveMs: options.ms('monclave_keepalive'),
-      waitFactor: () => waitFactorOf(state()),
+      waitFactor: () => state().peers.pace.waitFactor,
       readyTimeoutMs: options.ms('ms_connection_ready_timeout') || READY_TIMEOUT_MS,
       idleTimeoutMs: options.ms('ms_connection_idle_timeout') || IDLE_TIMEOUT_MS,
       // These are getters, so that each new connection uses the current values of the options.

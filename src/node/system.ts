@@ -8,20 +8,13 @@ import type { MonitorEffect } from '../monitor/core/effect.ts'
 import type { MonitorState } from '../monitor/core/state.ts'
 import type { step } from '../monitor/step.ts'
 import type { Clock } from '../net/net-context.ts'
-import {
-  type CountSegments,
-  type Network,
-  NODE_NETWORK,
-  NODE_SCHEDULER,
-  type Scheduler,
-} from '../net/system.ts'
+import { type Network, NODE_NETWORK, NODE_SCHEDULER, type Scheduler } from '../net/system.ts'
 import type { Step } from '../watch/history.ts'
 import { BackgroundTasks } from './background-tasks.ts'
 import { reportCrash } from './crash-dump.ts'
 import type { UnstampedEvent } from './event-queue.ts'
 import { LIMITS, type Limits } from './limits.ts'
 import { awakeMs, bootMs, now, startOfClocks } from './os/clock.ts'
-import { countSegments, hasDsack } from './os/tcp-socket.ts'
 import { writeRelease } from './release-file.ts'
 import { type ServiceManager, notifyReady } from './service-manager.ts'
 import type { MonitorSetup } from './setup.ts'
@@ -44,8 +37,6 @@ export interface System {
   readonly randomBytes: (count: number) => Buffer
   readonly scheduler: Scheduler
   readonly network: Network
-  readonly countSegments: CountSegments
-  readonly hasDsack: () => boolean
   readonly backgroundTasks: (
     setup: MonitorSetup,
     post: (event: UnstampedEvent) => void,
@@ -64,8 +55,6 @@ export const NODE_SYSTEM: System = {
   randomBytes,
   scheduler: NODE_SCHEDULER,
   network: NODE_NETWORK,
-  countSegments,
-  hasDsack,
   backgroundTasks: (setup, post) => new BackgroundTasks(setup, post),
   watchMemory,
   writeRelease,

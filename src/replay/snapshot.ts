@@ -7,6 +7,9 @@ import { Memo } from '../base/memo.ts'
 import { describeDecodeError } from '../codec/error.ts'
 import { Reader } from '../codec/reader.ts'
 import { Writer } from '../codec/writer.ts'
+import { PROBATION_RULES } from '../detector/tuning.ts'
+import { NO_LINK } from '../monitor/detection/peer/access.ts'
+import { NO_PEERS, type PeerState } from '../monitor/detection/peer/state.ts'
 import { monCommands } from '../monitor/client/command/registry.ts'
 import { releaseOf } from '../monitor/core/context.ts'
 import { NO_LEASES } from '../monitor/lease/state.ts'
@@ -97,6 +100,26 @@ const migrateSync = ({ sync, paxos }: RecordedState): MonitorState['sync'] => {
   }
 }
 
+/**
+ * Before 0.5.0, the failure detector had no pace, and counted in other units. Its verdicts are kept, and its measurements begin again. The
+ * earliest recordings have no detector.
+ */
+const migratePeers = (peers: Partial<PeerState> = {}): PeerState => {
+  const merged = { ...NO_PEERS, ...peers }
+  if (peers.pace !== undefined) return merged
+  const links = [...merged.links].map(([name, link]) => {
+    const probations = link.probations.filter(({ cause }) => cause in PROBATION_RULES)
+    return [name, { ...NO_LINK, ...link, probations }] as const
+  })
+  return {
+    ...merged,
+    links: new Map(links),
+    load: { ...NO_PEERS.load, ...merged.load },
+    disk: { ...NO_PEERS.disk, ...merged.disk },
+    commits: NO_PEERS.commits,
+  }
+}
+
 /** Restores a monitor's state from a snapshot. Parts that the recording's release did not have get their initial values. */
 export const restoreState = (bytes: Buffer, disk: Disk): E.Either<string, MonitorState> =>
   E.flatMap(readSnapshot(bytes), ([release, snapshot]) => {
@@ -108,6 +131,7 @@ export const restoreState = (bytes: Buffer, disk: Disk): E.Either<string, Monito
         ...state,
         subscribersToUpdate: { ...NOTHING_UNSENT, ...state.subscribersToUpdate },
         sync: migrateSync(state),
+        peers: migratePeers(state.peers),
         lease: { ...NO_LEASES, ...state.lease },
         pings: { ...NO_PINGS, ...state.pings },
         ...(packedReplies && { replies: unpackReplies(packedReplies) }),

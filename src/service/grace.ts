@@ -8,7 +8,7 @@
  */
 
 /**
- * The leader's load. For `overload`, see detector/allowance.ts; `behind` means that more than QUEUED_REQUESTS_MAX requests are
+ * The leader's load. For `overload`, see detector/load.ts; `behind` means that more than QUEUED_REQUESTS_MAX requests are
  * queued.
  */
 export type Load = 'usual' | 'overload' | 'behind'

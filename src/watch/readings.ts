@@ -8,7 +8,8 @@ import type { ReadCounts } from '../store/kv.ts'
 import type { History } from './history.ts'
 import type { Traffic } from './traffic.ts'
 import { sessionCounts, type Clocks } from './view.ts'
-import { linkFaultsOf } from '../monitor/detection/peer/faults.ts'
+import { lateMembersOf, linkFaultsOf, probationsOf } from '../monitor/detection/peer/faults.ts'
+import { describeSlowDisks } from '../service/health/slow-disk.ts'
 import { copiesOf } from '../monitor/detection/peer/copy.ts'
 import { instantOf } from '../monitor/core/steady-clock.ts'
 import { isAway } from '../monitor/detection/peer/access.ts'
@@ -114,11 +115,32 @@ const QUORUM: readonly Reading[] = [
   },
   {
     name: 'disk_slow',
-    help: '1 for a monitor whose disk hangs or is slow',
+    help: '1 for a monitor whose disk keeps stalling; on the leader, also if it delays commits',
     kind: 'gauge',
     labels: ['mon'],
-    read: ({ state: { monmap, peers } }) =>
-      monmap.ranks.map((mon) => [peers.slowDisks.has(mon) ? 1 : 0, { mon }]),
+    read: ({ state }) => {
+      const slow = describeSlowDisks(state.peers.slowDisks, lateMembersOf(state))
+      return state.monmap.ranks.map((mon) => [slow.has(mon) ? 1 : 0, { mon }])
+    },
+  },
+  {
+    name: 'probation_remaining_seconds',
+    help: 'For a monitor that is left out: the time until it returns, if its fault does not recur',
+    kind: 'gauge',
+    labels: ['mon'],
+    read: ({ state, clocks }) =>
+      probationsOf(state, clocks.awakeMs).map(({ name, remainingMs }) => [remainingMs / 1000, { mon: name }]),
+  },
+  {
+    name: 'slow_pace',
+    help: '1 for the kind of load that delays failover now',
+    kind: 'gauge',
+    labels: ['cause'],
+    read: ({ state: { peers, monmap } }) =>
+      ['lag', 'overload', 'starvation'].map((cause) => [
+        peers.pace.cause === cause && monmap.ranks.length > 1 ? 1 : 0,
+        { cause },
+      ]),
   },
   {
     name: 'follower_lag_seconds',
@@ -144,12 +166,14 @@ const QUORUM: readonly Reading[] = [
   },
   {
     name: 'link_fault',
-    help: '1 for a running monitor whose link to this one is down or on probation',
+    help: '1 for a running monitor whose link to this one is down or on probation; on the leader, also if its link or process delays commits',
     kind: 'gauge',
     labels: ['mon'],
     read: ({ state }) => {
       const own = linkFaultsOf(state).filter(({ from, to }) => from === state.config.name || from === to)
-      return state.monmap.ranks.map((mon) => [own.some(({ to }) => to === mon) ? 1 : 0, { mon }])
+      const late = lateMembersOf(state).filter(({ cause }) => cause !== 'disk')
+      const faulty = [...own.map(({ to }) => to), ...late.map(({ name }) => name)]
+      return state.monmap.ranks.map((mon) => [faulty.includes(mon) ? 1 : 0, { mon }])
     },
   },
   {

@@ -13,7 +13,6 @@ import { leaderOfAll, wholeQuorum } from '../../tools/harness/real/mon-status.ts
 import { until } from '../unit/net/loopback.ts'
 
 const BIN = resolve(import.meta.dirname, '../../bin')
-const SEGMENT_COUNTER = join(import.meta.dirname, 'segment-counter.ts')
 const NAMES = ['a', 'b', 'c']
 /** TCP would then be silent for another ten seconds. */
 const CUT_MS = 14_000
@@ -84,22 +83,4 @@ describe('a network outage', () => {
       command(`plug ${name}`)
       await wholeWithin(BACK_MS_MAX)
     })
-
-  it("shows in the kernel's count of lost segments", async () => {
-    const file = join(directory, 'counts')
-    const read = (): readonly number[] =>
-      (existsSync(file) ? readFileSync(file, 'utf8') : '')
-        .trim()
-        .split('\n')
-        .at(-1)
-        ?.split(' ')
-        .map(Number) ?? []
-    command(`on b ${process.execPath} -e "net.createServer((socket) => socket.resume()).listen(9000)" &`)
-    command(`on a ${process.execPath} --import=tsx ${SEGMENT_COUNTER} 10.9.0.2 9000 > ${file} &`)
-    await until(() => (read()[0] ?? 0) >= 10, 'ten segments')
-    assert.equal(read()[1], 0)
-    command('unplug b')
-    await until(() => (read()[1] ?? 0) > 0, 'a lost segment')
-    command('plug b')
-  })
 })

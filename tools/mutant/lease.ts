@@ -88,7 +88,7 @@ export const LEASES: MutantKind = {
       "lease.rule === 'ceph' ? turn.awakeMs + CEPH_LEASE_WAIT_MS",
       "lease.rule === 'ceph' ? turn.awakeMs",
     ),
-    voteWait('MixedIsFast', 'if (areStrict && (', 'if ((areStrict || true) && ('),
+    voteWait('MixedIsFast', 'if (areStrict && ms', 'if ((areStrict || true) && ms'),
     lease('DesertedLeaderReads', 'hasLostMajority(turn) ? Infinity : turn.now', 'turn.now'),
     lease('UpgradeForgets', 'mayHaveUsedCephLeases(state) ?', 'false ?'),
     lease(

@@ -1,4 +1,4 @@
-/** Bugs with which a faulty minority delays the others, or a healthy monitor is left out. */
+/** Bugs with which a minority that stalls stops the others, or a healthy monitor is left out. */
 import { inFile, type Mutant, type MutantKind, world } from './mutant.ts'
 
 const inLink = (file: string, name: string, from: string, to: string): Mutant =>
@@ -7,7 +7,8 @@ const inLink = (file: string, name: string, from: string, to: string): Mutant =>
 export const LINKS: MutantKind = {
   title: 'links',
   checks: [
-    ['test/unit/detector/link.test.ts', 'test/unit/detector/commit.test.ts'],
+    ['test/unit/detector'],
+    ['test/large/monitor/slow/disk.test.ts'],
     ['test/large/monitor/link/probation.test.ts'],
     ['test/large/monitor/link/partition.test.ts'],
     ['test/large/monitor/link/lasting.test.ts'],
@@ -19,17 +20,25 @@ export const LINKS: MutantKind = {
   mutants: [
     inLink('monitor/detection/peer/gate', 'NobodyIsBarred', 'settledPlanOf(state)?.barred ?? []', '[]'),
     inLink('detector/probation', 'ProbationNeverGrows', 'last.relapses + 1', 'last.relapses'),
-    inLink('detector/allowance', 'CommonLagIsIgnored', 'majorityLagMs - LATE_MS', '0'),
-    inLink('detector/link', 'DelaysAreIgnored', 'ms === 0', 'true'),
-    inLink('detector/link', 'LossIsIgnored', '!hasDsack || isOutage', 'true'),
-    inLink('detector/link', 'ProbesAreLosses', '!hasDsack || ', ''),
-    inLink('detector/link', 'OutageAtStartIsIgnored', ' || sentMs - startedMs > at.silenceMs', ''),
-    inLink('detector/commit', 'DistanceIsLate', '(transferMs > 0 ? ROUND_TRIPS : 2) * distanceMs', '0'),
-    inLink('detector/commit', 'EvenDelayLeavesOneOut', 'punctual.length < majority', 'false'),
+    inLink('detector/pace', 'CommonLagIsIgnored', 'majorityLagMs - COMMON_LAG.minMs', '0'),
+    inLink('detector/disk', 'StallsAreIgnored', 'isStalling && totalMs', 'false && totalMs'),
+    inLink(
+      'detector/link',
+      'SilenceIsCountedInRounds',
+      'before.silentMs + addedMs',
+      'before.silentMs + ROUND_MS',
+    ),
+    inLink('detector/link', 'OutageAtStartIsIgnored', ' || sentMs - startedMs > pace.silenceMs', ''),
+    inLink(
+      'detector/commit',
+      'DistanceIsLate',
+      '(transferMs > 0 ? ROUND_TRIPS : 2) * accept.distanceMs',
+      '0',
+    ),
     inLink(
       'monitor/detection/heartbeat/pre-vote',
-      'EvenLossLeavesOneOut',
-      'hasSteadyLinks(state, plan)',
+      'EvenStallsLeaveOneOut',
+      'hasSteadyDisks(state, plan)',
       'true',
     ),
     inLink(
@@ -56,12 +65,12 @@ export const LINKS: MutantKind = {
       "phase === 'synchronizing'",
       'false',
     ),
-    inLink('detector/probation', 'DiskStaysOut', "cause === 'disk'", 'false'),
+    inLink('detector/probation', 'DiskStaysOut', '?? laterMs', '?? laterMs * 20'),
     inLink('monitor/detection/peer/copy', 'FollowerIsNotCounted', 'majority ?? members', 'members'),
     inLink(
-      'monitor/detection/peer/slow-pace',
+      'monitor/detection/peer/pace',
       'PaceIsNeverSlow',
-      'peers.hasSlowPace === true',
+      "peers.pace.cause === 'starvation'",
       'peers.roundsLeft < 0',
     ),
   ],

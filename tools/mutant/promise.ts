@@ -107,12 +107,12 @@ export const PROMISES: readonly MutantKind[] = [
     mutants: known('ForwardNotRepeated', 'ProbesWaitForAll'),
   },
   {
-    title: 'A faulty minority does not slow the majority',
+    title: 'A minority that stalls does not stop the majority',
     checks: [
-      ['test/large/monitor/link', '--grep', 'in one direction|a leader that loses packets'],
+      ['test/large/monitor/link', '--grep', 'in one direction'],
       ['test/large/monitor/slow/disk.test.ts', '--grep', 'Infinity ms .* the peon'],
     ],
-    mutants: known('NobodyIsBarred', 'DelaysAreIgnored'),
+    mutants: known('NobodyIsBarred', 'StallsAreIgnored'),
   },
 ]
 

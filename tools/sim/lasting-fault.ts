@@ -97,7 +97,10 @@ export const endure = async (
   )
 }
 
-/** Draws faults that spare only one eligible monitor, its links to a majority, and the processes and disks of that majority. */
+/**
+ * Draws faults that spare only one eligible monitor, its links to a majority, and the processes and disks of that majority. All are stalls:
+ * a monitor that is merely slow stays a member, and makes clients wait (second-event.ts).
+ */
 export const drawTrial = ({ mons, random }: Cluster): Trial => {
   const { index: hub } = random.pick(mons.filter(({ state }) => isEligible(state, state.rank)))
   const others = random.shuffled([...mons.keys()].filter((index) => index !== hub))
@@ -122,11 +125,10 @@ export const drawTrial = ({ mons, random }: Cluster): Trial => {
     .filter((mon) => areSitesSpared && !spared.includes(mon) && random.chance(0.7))
     .map((mon) =>
       random.pick<LastingFault>([
-        { kind: 'lossy', mon, share: random.pick([0.1, 0.2, 0.3, 0.6]) },
         {
           kind: random.pick(['flapping', 'flapping', 'pausing'] as const),
           mon,
-          ms: random.pick([700, 1500, 3000]),
+          ms: random.pick([1500, 3000]),
         },
         { kind: 'crashLoop', mon, ms: random.pick([1000, 2000, 3000]) },
         { kind: 'slowDisk', mon, ms: random.pick([1500, 5000]) },

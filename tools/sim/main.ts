@@ -21,7 +21,7 @@
  * - `disaster`: a majority or all monitors are lost; `recover` or `restore`, then new monitors join; 1 to 5 monitors, with and without
  *   stretch mode
  * - `forget`: stores that are recreated, damaged or forced to sync; reused names; interrupted and chained syncs; 1 to 5 monitors
- * - `lasting`: only faults that never heal: cut, lossy and flapping links, MTU black holes, crash loops, slow disks; waiting time and
+ * - `lasting`: only faults that never heal: cut and flapping links, MTU black holes, crash loops, disks that stall; waiting time and
  *   elections are judged
  * - `second`: a slow disk or a lossy monitor, and then a second failure or a rolling restart, also in stretch mode; see second-event.ts
  * - `fork`: stores that are rolled back or cloned: the other history must be refused

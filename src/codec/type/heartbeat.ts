@@ -15,10 +15,10 @@ const LinkReport = t.type({
   names: t.readonlyArray(t.string),
   /** False if the sender holds elections by Ceph's rules only. */
   isEnabled: t.boolean,
-  /** By rank, the grade of each link at the sender's end, and its LinkFault or ''. At its own rank, the same for the sender itself. */
+  /** By rank, the grade of each link at the sender's end, and its LinkFault or ''. At its own rank, the sender's own grade. */
   grades: Numbers,
   faults: t.readonlyArray(t.string),
-  /** The ranks whose links have had some delays lately. */
+  /** All peers, if the sender's disk may be stalling. Up to 0.4.0, also those whose links have had some delays. */
   suspects: Numbers,
   /** Whether each link is known to be up or down. */
   isComplete: t.boolean,
@@ -65,17 +65,21 @@ const Copy = t.type({
 
 /** Version 0.2.0 does not send these. */
 const LaterFields = t.partial({
-  /** From a leader: the members that keep delaying its commits, and the time within which an ACCEPT is punctual. */
+  /**
+   * Always empty and false. Versions up to 0.4.0 would otherwise send frequent heartbeats for ever, and leave out a monitor for lost
+   * packets. Their own `late` names the members that delay commits.
+   */
   late: Numbers,
-  limitMs: t.number,
-  /** Whether the sender's kernel reports duplicate segments. */
   hasDsack: t.boolean,
   /** The Copy of the sender, and of each peer that it hears. Versions without followers, up to 0.3.0, do not send it. */
   copies: t.readonlyArray(Copy),
   /** The last Paxos version that the sender has accepted or committed. */
   version: t.number,
-  /** Whether the sender is short of CPU time; see detector/starvation.ts. */
+  /** Whether the sender is short of CPU time; see detector/load.ts. */
   isStarved: t.boolean,
+  /** From 0.5.0 on: the average time of the sender's durable writes, and `ownProbationsMs` of monitor/detection/peer/faults.ts. */
+  syncMs: t.number,
+  probationsMs: Numbers,
 })
 
 export const Heartbeat = t.intersection([FirstFields, LaterFields])

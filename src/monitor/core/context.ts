@@ -7,14 +7,14 @@ import { optionsOfRelease } from '../../config/release-defaults.ts'
 import type { Options } from '../../config/options.ts'
 import type { Context, Session } from '../../service/contract.ts'
 import { QUEUED_REQUESTS_MAX } from '../../service/grace.ts'
-import { isOverloaded } from '../detection/peer/situation.ts'
+import { isOverloaded } from '../detection/peer/pace.ts'
 import type { MonitorState } from './state.ts'
 import { osdsAheadOf } from '../commit/osds-ahead.ts'
 import type { Turn } from './turn.ts'
 import { acceptedMoves } from './peer-address.ts'
 import { allowedSkew } from '../quorum/clock/skew.ts'
 import { wallClockOf } from '../quorum/clock/majority-time.ts'
-import { linkFaultsOf } from '../detection/peer/faults.ts'
+import { lateMembersOf, linkFaultsOf } from '../detection/peer/faults.ts'
 import { copiesOf } from '../detection/peer/copy.ts'
 
 /**
@@ -98,6 +98,7 @@ export const contextOf = (turn: Turn): Context => {
     otherQuorum: state.otherQuorum,
     refusedPeers: state.admission.refused,
     linkFaults: () => linkFaultsOf(state),
+    lateMembers: () => lateMembersOf(state),
     copies: () => copiesOf(state, turn.steadyMs),
     slowDisks: state.peers.slowDisks,
     addrChanges: acceptedMoves(state),

@@ -104,8 +104,6 @@ export type MonitorEffect =
   | { readonly _tag: 'StartJob'; readonly job: number; readonly work: StoreWork<unknown> }
   /** Measures the disk usage; the result arrives as the event DiskMeasured. */
   | { readonly _tag: 'MeasureDisk' }
-  /** Reads TCP's counters for each peer monitor; a loss arrives as the event SegmentsLost. */
-  | { readonly _tag: 'MeasureLoss' }
   /** Takes a snapshot of the sockets, which arrives as the event MessengerMeasured. */
   | { readonly _tag: 'MeasureMessenger'; readonly withTcpInfo: boolean }
   | { readonly _tag: 'Trace'; readonly line: TraceStep }

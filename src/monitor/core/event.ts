@@ -59,8 +59,6 @@ export type MonitorEvent = Stamp &
       }
     /** The result of MeasureDisk. */
     | { readonly _tag: 'DiskMeasured'; readonly disk: DiskUsage }
-    /** MeasureLoss has found that net.ipv4.tcp_dsack differs from the state. */
-    | { readonly _tag: 'DsackMeasured'; readonly hasDsack: boolean }
     /** The result of MeasureMessenger. */
     | { readonly _tag: 'MessengerMeasured'; readonly report: MessengerReport }
     /** A memory shortage has begun, changed or ended. */

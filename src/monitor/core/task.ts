@@ -42,6 +42,8 @@ export type Task =
   | { readonly _tag: 'Scrub' }
   /** A read request has arrived, and this monitor's lease has expired or the time of the last read needs an update. */
   | { readonly _tag: 'LeaseWanted' }
+  /** The leader's heartbeat begins a peon's round. */
+  | { readonly _tag: 'HeartbeatRound' }
   /** Something in this monitor's report to its peers may have changed. */
   | { readonly _tag: 'ReviewLinks' }
   /** A member is the `count`th to accept the leader's proposal of `bytes`, `ms` after that began. */

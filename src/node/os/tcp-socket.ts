@@ -1,8 +1,6 @@
 /** The options and counters of a TCP socket that Node.js does not expose. They are reached through libc, on Linux only. */
-import { readFileSync } from 'node:fs'
-import * as O from 'fp-ts/lib/Option.js'
 import koffi from 'koffi'
-import type { SegmentCounts, TcpInfo } from '../../net/contract.ts'
+import type { TcpInfo } from '../../net/contract.ts'
 import { KERNEL_UNSENT_BYTES_MAX } from '../../net/limit.ts'
 import type { Server, Socket } from '../../net/system.ts'
 
@@ -13,9 +11,6 @@ const IPPROTO_TCP = 6
 const TCP_INFO = 11
 const TCP_NOTSENT_LOWAT = 25
 const UNSENT_LIMIT_VALUE = Int32Array.of(KERNEL_UNSENT_BYTES_MAX)
-/** Byte offsets of u32 fields. Source: Linux include/uapi/linux/tcp.h, struct tcp_info. */
-const TCP_INFO_OFFSET = { totalRetrans: 100, dataSegsOut: 156, dsackDups: 216 }
-const TCP_INFO_BYTES = 220
 
 let setsockopt: ((...args: readonly [number, number, number, Int32Array, number]) => number) | undefined
 let getsockopt: ((...args: readonly [number, number, number, Uint32Array, Uint32Array]) => number) | undefined
@@ -46,7 +41,7 @@ const readTcpInfo = (socket: NodeSocket, bytes: number): Uint32Array | undefined
   return getsockopt(fd, IPPROTO_TCP, TCP_INFO, info, length) === 0 && length[0] === bytes ? info : undefined
 }
 
-/** Byte offsets of the u32 fields that Ceph prints, by its names. Source: ceph src/common/tcp_info.cc. */
+/** Byte offsets of the u32 fields that Ceph prints, by its names. Source: Linux include/uapi/linux/tcp.h; ceph src/common/tcp_info.cc. */
 const PRINTED_OFFSETS = Object.entries({
   tcpi_rto_us: 8,
   tcpi_ato_us: 12,
@@ -58,7 +53,7 @@ const PRINTED_OFFSETS = Object.entries({
   tcpi_pmtu: 60,
   tcpi_rtt_us: 68,
   tcpi_rttvar_us: 72,
-  tcpi_total_retrans: TCP_INFO_OFFSET.totalRetrans,
+  tcpi_total_retrans: 100,
   tcpi_last_data_sent_ms: 44,
   tcpi_last_ack_sent_ms: 48,
   tcpi_last_data_recv_ms: 52,
@@ -95,19 +90,3 @@ export const tcpInfoOf = (socket: NodeSocket): TcpInfo | undefined => {
     tcpi_options: TCP_OPTIONS.filter((_, bit) => (options & (1 << bit)) !== 0),
   }
 }
-
-/**
- * Reads the socket's counters; undefined if the kernel lacks one of them. A retransmission that the peer reports as a duplicate
- * (D-SACK, RFC 2883) does not count as a loss.
- */
-export const countSegments = (socket: NodeSocket): SegmentCounts | undefined => {
-  const info = readTcpInfo(socket, TCP_INFO_BYTES)
-  if (info === undefined) return undefined
-  const field = (offset: number): number => info[offset / 4] ?? 0
-  const { totalRetrans, dataSegsOut, dsackDups } = TCP_INFO_OFFSET
-  return { sent: field(dataSegsOut), lost: field(totalRetrans) - field(dsackDups) }
-}
-
-/** Whether this machine is known to send D-SACKs. Source: Linux Documentation/networking/ip-sysctl.rst, tcp_dsack. */
-export const hasDsack = (): boolean =>
-  O.toUndefined(O.tryCatch(() => Number(readFileSync('/proc/sys/net/ipv4/tcp_dsack', 'utf8')) > 0)) ?? false

@@ -135,6 +135,7 @@ const refreshChecks = (context: Context, pendings: ServicePendings): UpdateResul
   const incompleteSinceMs = updateIncompleteSince(context, pending.incompleteSinceMs)
   const { slowDisks } = context
   const copies = context.copies?.() ?? []
+  const late = context.lateMembers?.() ?? []
   const leaderChecks = new Map([
     ...oldVersionHealth(context, versions),
     ...filestoreHealth(context, versions.filestores),
@@ -142,11 +143,11 @@ const refreshChecks = (context: Context, pendings: ServicePendings): UpdateResul
     ...splitHealth(context),
     ...historyHealth(context),
     ...withLags(
-      slowDiskHealth(slowDisks),
+      slowDiskHealth(slowDisks, late),
       copies.filter(({ name }) => slowDisks.has(name)),
     ),
     ...withLags(
-      linkHealth(context.linkFaults()),
+      linkHealth(context.linkFaults(), late),
       copies.filter(({ name }) => !slowDisks.has(name)),
     ),
     ...incompleteStoreHealth(copies),

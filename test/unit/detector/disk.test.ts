@@ -1,64 +1,81 @@
 import assert from 'node:assert/strict'
-import type { Situation } from '../../../src/detector/allowance.ts'
-import {
-  afterDiskRound,
-  afterSlowSync,
-  afterSync,
-  explainsLateness,
-  type Disk,
-  type DiskRound,
-  FAST_DISK,
-  gradeOfDisk,
-} from '../../../src/detector/disk.ts'
+import { afterDiskRound, afterSync, type Disk, FAST_DISK, gradeOfDisk } from '../../../src/detector/disk.ts'
+import type { PaceInputs } from '../../../src/detector/pace.ts'
 import { ROUND_MS } from '../../../src/detector/tuning.ts'
 import { GRADE } from '../../../src/pre-vote/plan.ts'
-import { situation } from './situation.ts'
+import { clockAt, paceWith } from './inputs.ts'
 
-interface Run extends Partial<DiskRound> {
-  readonly syncMs: number
+interface Run {
+  /** The duration of the sync that begins at `atMs`. */
+  readonly syncMs: (atMs: number) => number
   readonly forMs: number
-  readonly first?: Disk
-  readonly at?: Partial<Situation>
+  readonly inputs?: (atMs: number) => Partial<PaceInputs>
+  readonly mayLeave?: boolean
+  /** Whether each write is issued when the previous sync begins, and whether a second write shares its sync. */
+  readonly isQueued?: boolean
+  readonly isShared?: boolean
+  /** The process stands still between these times. */
+  readonly pauseMs?: readonly [from: number, to: number]
 }
 
 /** The status of a disk that does one sync after another, and whether it is on probation. */
-const diskAfter = ({ syncMs, forMs, first = FAST_DISK, at, ...rest }: Run): string => {
-  let disk = first
-  for (let nowMs = ROUND_MS; nowMs <= forMs; nowMs += ROUND_MS) {
-    const oldest = Math.floor(nowMs / syncMs)
-    const round = { oldest, limitMs: 85, mayLeave: true, isWithdrawn: false, ...rest }
-    disk = afterDiskRound(situation(nowMs, at), oldest > 0 ? { ...disk, lastSyncMs: syncMs } : disk, round)
+const diskAfter = ({ syncMs, forMs, inputs, mayLeave = true, isQueued, isShared, pauseMs }: Run): string => {
+  let disk: Disk = FAST_DISK
+  let [sinceMs, beganMs] = [0, 0]
+  for (let nowMs = 10; nowMs <= forMs; nowMs += 10) {
+    if (pauseMs !== undefined && nowMs > pauseMs[0] && nowMs < pauseMs[1]) continue
+    const [clock, pace] = [clockAt(nowMs), paceWith(inputs?.(nowMs))]
+    if (nowMs >= beganMs + syncMs(beganMs)) {
+      disk = afterSync(clock, pace, disk, sinceMs)
+      if (isShared === true) disk = afterSync(clock, pace, disk, sinceMs)
+      sinceMs = isQueued === true ? beganMs : nowMs
+      beganMs = nowMs
+    }
+    if (nowMs % ROUND_MS === 0)
+      disk = afterDiskRound(clock, pace, disk, { sinceMs, mayLeave, isWithdrawn: false })
   }
-  return gradeOfDisk(situation(forMs), disk) === GRADE.good ? disk.status : `${disk.status}, on probation`
+  return gradeOfDisk(clockAt(forMs), disk) === GRADE.good ? disk.status : `${disk.status}, on probation`
 }
 
-const BLAMED = afterSlowSync(situation(0), { ...FAST_DISK, lastSyncMs: 300 })
+const hangs = (): number => Infinity
+const stallsFirst =
+  (laterMs: number): Run['syncMs'] =>
+  (atMs) =>
+    atMs < 4000 ? 1500 : laterMs
 
 const CASES: readonly (readonly [string, Run, string])[] = [
-  ['takes 300 ms, which no leader minds', { syncMs: 300, forMs: 20_000 }, 'well'],
-  ['has hung for 1.2 s', { syncMs: Infinity, forMs: 1200 }, 'suspect'],
-  ['has hung for 2 s', { syncMs: Infinity, forMs: 2000 }, 'slow, on probation'],
+  ['takes 990 ms', { syncMs: () => 990, forMs: 20_000 }, 'well'],
+  ['takes 990 ms, while the next write waits', { syncMs: () => 990, forMs: 20_000, isQueued: true }, 'well'],
+  ['takes 1 s', { syncMs: () => 1000, forMs: 2200 }, 'slow, on probation'],
   [
-    'has hung for 2 s during overload',
-    { syncMs: Infinity, forMs: 2000, at: { isOverloaded: true } },
-    'suspect',
+    'takes 1 s, for two writes at once',
+    { syncMs: () => 1000, forMs: 9600, isShared: true },
+    'slow, on probation',
   ],
   [
-    'has hung for 2 s among 10,000 OSDs',
-    { syncMs: Infinity, forMs: 2000, at: { busyMs: 10_000 } },
-    'suspect',
-  ],
-  ['has hung for 4 s without a pre-vote', { syncMs: Infinity, forMs: 4000, mayLeave: false }, 'slow'],
-  [
-    'has delayed commits, and still takes 300 ms',
-    { syncMs: 300, forMs: 20_000, first: BLAMED, isWithdrawn: true },
-    'withdrawn, on probation',
-  ],
-  ['has delayed commits, and is fast again', { syncMs: 5, forMs: 2000, first: BLAMED }, 'well'],
-  [
-    'has delayed commits, and the others are as slow now',
-    { syncMs: 300, forMs: 2000, first: BLAMED, limitMs: 750 },
+    'takes 2 s, with monclave_silence = 3',
+    { syncMs: () => 2000, forMs: 9000, inputs: () => ({ silenceMs: 3000 }) },
     'well',
+  ],
+  ['has hung for 1.2 s', { syncMs: hangs, forMs: 1200 }, 'suspect'],
+  ['has hung for 1.4 s', { syncMs: hangs, forMs: 1400 }, 'slow, on probation'],
+  [
+    'takes 1.2 s once in five seconds',
+    { syncMs: (atMs) => (atMs % 5000 === 0 ? 1200 : 10), forMs: 16_400 },
+    'suspect',
+  ],
+  ['is fast, in a process that has paused', { syncMs: () => 10, forMs: 5000, pauseMs: [1000, 5000] }, 'well'],
+  [
+    'has hung for 9 s during overload',
+    { syncMs: hangs, forMs: 9000, inputs: () => ({ isOverloaded: true }) },
+    'well',
+  ],
+  ['has hung for 4 s without a pre-vote', { syncMs: hangs, forMs: 4000, mayLeave: false }, 'slow'],
+  ['has stalled, and now takes 900 ms', { syncMs: stallsFirst(900), forMs: 8000 }, 'well'],
+  [
+    'has stalled, and still does during overload',
+    { syncMs: stallsFirst(1500), forMs: 20_000, inputs: (atMs) => ({ isOverloaded: atMs > 4000 }) },
+    'slow, on probation',
   ],
 ]
 
@@ -67,22 +84,4 @@ describe('a disk', () => {
     it(`that ${what} is ${expected}`, () => {
       assert.equal(diskAfter(run), expected)
     })
-
-  for (const [period, returns] of [
-    [20, true],
-    [6, true],
-    [4, false],
-  ] as const)
-    it(`that is late in one round of ${period} ${returns ? 'ends' : 'does not end'} its longest probation`, () => {
-      let disk: Disk = { ...BLAMED, probation: { cause: 'disk', relapses: 9, sinceMs: 0 } }
-      const round = { oldest: undefined, limitMs: 85, mayLeave: true, isWithdrawn: true }
-      for (let i = 1; i <= 100; i++)
-        disk = afterDiskRound(situation(i * ROUND_MS), afterSync(disk, i % period === 0 ? 200 : 40), round)
-      assert.equal(disk.status, returns ? 'well' : 'withdrawn')
-    })
-
-  it('explains late commits if several recent syncs were late, although the last one was not', () => {
-    assert.ok(explainsLateness([200, 20, 200, 20].reduce(afterSync, FAST_DISK), 85))
-    assert.ok(!explainsLateness([200, 20, 20, 20].reduce(afterSync, FAST_DISK), 85))
-  })
 })

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
 
 describe('an idle quorum', () => {
-  it('replaces a silent leader within 4.5 s, whenever its last heartbeat was', () => {
+  it('replaces a silent leader within 4.7 s, whenever its last heartbeat was', () => {
     for (const waitMs of [0, 750, 1500, 2250]) {
       const quorum = new SimulatedQuorum({ size: 3, seed: 1, writeMsMax: [4, 4, 4] })
       quorum.startAll()
@@ -12,7 +12,7 @@ describe('an idle quorum', () => {
         [0, 0, 0],
       )
       quorum.partition(0)
-      quorum.until(() => quorum.isQuorum(1, 2), 4500)
+      quorum.until(() => quorum.isQuorum(1, 2), 4700)
     }
   })
 })

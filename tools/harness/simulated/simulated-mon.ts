@@ -108,7 +108,6 @@ export const NOT_SIMULATED: ReadonlySet<MonitorEffect['_tag']> = new Set([
   'ClusterLogSent',
   'Maintain',
   'ReadAhead',
-  'MeasureLoss',
   'MeasureMessenger',
   'Trace',
 ] as const)

@@ -207,8 +207,6 @@ export class Monitor {
       startOfClocks: () => this.machine.startOfClocks(loop.now),
       randomBytes: (count) => random.bytes(count),
       network: network.of(process, this.index),
-      hasDsack: () => true,
-      countSegments: (socket) => (socket instanceof SimulatedSocket ? socket.segmentCounts : undefined),
       backgroundTasks: (_, post) => ({
         run: () => Promise.resolve(),
         measureDisk: () => {

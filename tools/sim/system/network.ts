@@ -1,6 +1,5 @@
 /** Simulated TCP between machines, which are identified by their numbers: latency, bandwidth, partitions, firewalls and power failures. */
 import * as E from 'fp-ts/lib/Either.js'
-import type { SegmentCounts } from '../../../src/net/contract.ts'
 import { KERNEL_UNSENT_BYTES_MAX } from '../../../src/net/limit.ts'
 import type { Network, Server, Socket } from '../../../src/net/system.ts'
 import type { Random } from '../../harness/random.ts'
@@ -207,7 +206,7 @@ export class SimulatedNetwork {
     const name = wire(from, to)
     const segments: Segment[] = []
     let lastMs = 0
-    let counts: SegmentCounts = { sent: 0, lost: 0 }
+    let hasLost = false
     /** Set while the first segment waits for its retransmission. */
     let wake: (() => void) | undefined
     const awaitRepair = (atMs: number): void => {
@@ -234,10 +233,10 @@ export class SimulatedNetwork {
     }
     const carry: Route['carry'] = (bytes, arrive) => {
       const lost = this.drawLosses(name)
-      counts = { sent: counts.sent + 1 + lost, lost: counts.lost + lost }
+      hasLost ||= lost > 0
       lastMs = Math.max(lastMs, loop.now + this.transitMs(from, to)) + bytes / BYTES_PER_MS
       // The acknowledgement of a later segment causes a retransmission before the timeout (RFC 8985, 6.2).
-      if (lost === 0 && counts.lost > 0)
+      if (lost === 0 && hasLost)
         for (const earlier of segments)
           if (--earlier.losses === 0)
             earlier.repairedMs = Math.min(earlier.repairedMs, lastMs + LATENCY_MS_MAX)
@@ -246,7 +245,7 @@ export class SimulatedNetwork {
       if (segments.push({ atMs: lastMs, bytes, arrive, losses: lost, repairedMs }) === 1)
         loop.after(lastMs - loop.now, deliver)
     }
-    return { random, windowBytes, carry, counts: () => counts }
+    return { random, windowBytes, carry }
   }
 
   private transitMs(from: number, to: number): number {

@@ -3,7 +3,6 @@
  * them is sent and not yet read, so a reader that pauses slows its writer.
  */
 import { Duplex } from 'node:stream'
-import type { SegmentCounts } from '../../../src/net/contract.ts'
 import type { Socket } from '../../../src/net/system.ts'
 import type { Random } from '../../harness/random.ts'
 import type { Process } from './process.ts'
@@ -18,7 +17,6 @@ export interface Route {
   readonly windowBytes: number
   /** Calls `arrive` when a segment of this size has crossed the network, after all earlier ones. */
   readonly carry: (bytes: number, arrive: () => void) => void
-  readonly counts: () => SegmentCounts
 }
 
 export const systemError = (call: string, code: string): NodeJS.ErrnoException =>
@@ -50,10 +48,6 @@ export class SimulatedSocket extends Duplex implements Socket {
 
   get bytesWritten(): number {
     return this.finishedBytes + this.writableLength
-  }
-
-  get segmentCounts(): SegmentCounts | undefined {
-    return this.connection?.route.counts()
   }
 
   setNoDelay(): this {

@@ -18,7 +18,7 @@ import { invariant } from '../../../base/assert.ts'
 import { decodeFrom } from '../../../codec/reader.ts'
 import { type EntityAddrvec, sameAddrvec } from '../../../codec/type/entity-addr.ts'
 import { decodeTransaction } from '../../../store/transaction.ts'
-import { BULK, FOLLOWER } from '../../../detector/tuning.ts'
+import { FOLLOWER } from '../../../detector/tuning.ts'
 import { addrsOfRank, minQuorum } from '../../../map/mon-map/rank.ts'
 import { PROBE_OP } from '../../../message/mon-probe.ts'
 import { type MMonSync, SYNC_OP } from '../../../message/mon-sync.ts'
@@ -173,7 +173,6 @@ const takeChunk = (turn: Turn<'sync'>, before: Follower, m: MMonSync): void => {
     ...before,
     progressMs: steadyMs,
     timeoutMs: Math.max(FOLLOWER.timeoutMs, before.timeoutMs / 2, 2 * (steadyMs - before.sinceMs)),
-    ...(m.chunk.length >= BULK.bytesMin && { bulkWrite: state.nextWrite }),
   }
   if (m.op === SYNC_OP.CHUNK) askForChunk(turn, follower)
   else beginWait(turn, { ...follower, currentMs: before.sinceMs }, 'nothing')

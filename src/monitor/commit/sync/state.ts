@@ -57,8 +57,6 @@ export interface Follower {
   readonly progressMs: number
   /** When it last asked for a chunk that ended with the provider's last version. */
   readonly currentMs?: number
-  /** Its last write of a batch so large that its duration says nothing about the disk. */
-  readonly bulkWrite?: number
   /** Once it has `version`, it has every write that was acknowledged before `ms`. `confirmedMs` is the last such time. */
   readonly target?:
     { readonly version: number; readonly ms: number; readonly monmapEpoch: number } | undefined

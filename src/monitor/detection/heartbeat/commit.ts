@@ -1,62 +1,47 @@
-/** The leader times its commits (detector/commit.ts), and names the late members in its heartbeats. These put themselves on probation. */
-import { allowanceMs, ownSlackMs } from '../../../detector/allowance.ts'
-import { afterCommit, lateMembers } from '../../../detector/commit.ts'
-import { afterSlowSync, explainsLateness } from '../../../detector/disk.ts'
-import { afterFault, isRunning } from '../../../detector/probation.ts'
+/** The leader times its commits (detector/commit.ts), so that health can name a member that delays them. */
+import { type Accept, afterCommit, NO_COMMITS } from '../../../detector/commit.ts'
+import { DELAY_EXPIRY_MS } from '../../../detector/tuning.ts'
 import { minQuorum } from '../../../map/mon-map/rank.ts'
-import { clockOf, situationOf } from '../peer/situation.ts'
-import { isEnabled } from '../peer/support.ts'
 import type { MonitorState } from '../../core/state.ts'
 import type { Task } from '../../core/task.ts'
 import type { Turn } from '../../core/turn.ts'
 import { linkTo, updatePeers } from '../peer/access.ts'
 
-export const lateRanks = ({ peers, monmap, phase }: MonitorState): readonly number[] =>
-  phase === 'leader' ? lateMembers(peers.commits, minQuorum(monmap.ranks.length)) : []
+const acceptOf = (state: MonitorState, rank: number, ms: number): Accept => {
+  const { disk, load, pace } = state.peers
+  if (rank === state.rank)
+    return { rank, ms, distanceMs: 0, syncMs: disk.syncMs, lagMs: load.lagMs, slackMs: pace.slackMs }
+  const { roundTripMs = Infinity, heartbeat } = linkTo(state, rank)
+  const { syncMs, lagMs = 0, slackMs = 0 } = heartbeat ?? {}
+  return { rank, ms, distanceMs: roundTripMs, syncMs, lagMs, slackMs }
+}
 
 export const handleAccepted = (
   turn: Turn<'peer'>,
   { rank, count, ms, bytes }: Extract<Task, { _tag: 'Accepted' }>,
 ): void => {
-  const { state } = turn
-  const arrivals = [...state.peers.accepts.slice(0, count - 1), [rank, ms] as const]
-  if (arrivals.length !== state.quorum.ranks.length) {
+  const { state, awakeMs: endedMs } = turn
+  const { peers, quorum, monmap } = state
+  const arrivals = [...peers.accepts.slice(0, count - 1), [rank, ms] as const]
+  if (arrivals.length !== quorum.ranks.length) {
     updatePeers(turn, { accepts: arrivals })
     return
   }
-  const at = situationOf(turn)
-  const accepts = arrivals.map(([member, tookMs]) => {
-    const isOwn = member === state.rank
-    const { minRoundTripMs, heartbeat } = linkTo(state, member)
-    const slackMs = isOwn ? ownSlackMs(at) : (heartbeat?.slackMs ?? 0)
-    return {
-      rank: member,
-      ms: tookMs,
-      distanceMs: isOwn ? 0 : minRoundTripMs,
-      allowanceMs: allowanceMs(at, 'accept', slackMs),
-    }
-  })
-  const majority = minQuorum(state.monmap.ranks.length)
-  const commits = afterCommit(state.peers.commits, { accepts, majority, bytes, endedMs: turn.awakeMs })
+  const accepts = arrivals.map(([member, tookMs]) => acceptOf(state, member, tookMs))
+  const majority = minQuorum(monmap.ranks.length)
+  const commits = afterCommit(peers.pace, peers.commits, { accepts, majority, bytes, endedMs })
   updatePeers(turn, { accepts: [], commits })
-  const late = lateRanks(turn.state)
-  if (late.includes(state.rank)) takeBlame(turn, commits.limitMs)
-  if (late.length > 0) turn.defer({ _tag: 'ReviewLinks' })
 }
 
-/** Puts this monitor on probation. If its disk is the cause, tests of the disk end the probation. */
-export const takeBlame = (turn: Turn<'peer'>, limitMs: number): void => {
-  const { disk, probation } = turn.state.peers
-  const clock = clockOf(turn)
-  if (!isEnabled(turn.state) || isRunning(clock, disk.probation)) return
-  if (explainsLateness(disk, limitMs)) updatePeers(turn, { disk: afterSlowSync(clock, disk) })
-  else updatePeers(turn, { probation: afterFault(clock, probation, { cause: 'commits' }) })
-}
+export const forgetCommits = (turn: Turn<'peer'>): void =>
+  updatePeers(turn, { accepts: [], commits: NO_COMMITS })
 
-/** The time within which an ACCEPT is punctual, according to this monitor or to a leader that it hears. An earlier version sets no limit. */
-export const commitLimitMs = ({ peers }: MonitorState): number => {
-  const heard = [...peers.links.values()].flatMap(({ status, heartbeat }) =>
-    status === 'up' && heartbeat?.report.isLeader === true ? [heartbeat.limitMs ?? Infinity] : [],
+/** Forgets a late member if nothing has been committed for a long time. */
+export const expireDelays = (turn: Turn<'peer'>): void => {
+  const { endedMs, members } = turn.state.peers.commits
+  if (
+    turn.awakeMs - endedMs >= DELAY_EXPIRY_MS &&
+    [...members.values()].some(({ delay }) => delay !== undefined)
   )
-  return Math.max(peers.commits.limitMs, ...heard)
+    updatePeers(turn, { commits: NO_COMMITS })
 }

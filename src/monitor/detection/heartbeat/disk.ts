@@ -6,57 +6,54 @@ import { withEntry, withoutEntry } from '../../../base/ordered.ts'
 import type { DiskStatus } from '../../../codec/type/peer-message.ts'
 import { afterDiskRound, afterSync } from '../../../detector/disk.ts'
 import { isRunning } from '../../../detector/probation.ts'
-import { DISK_REPORT_MS, DISK_TEST_MS } from '../../../detector/tuning.ts'
+import { DISK } from '../../../detector/tuning.ts'
 import { describeDisk } from '../../../service/health/slow-disk.ts'
 import { erase } from '../../../store/transaction.ts'
 import { sendPeerMessage } from '../../core/peer-message.ts'
-import { clockOf, situationOf } from '../peer/situation.ts'
 import { programOf } from '../peer/support.ts'
-import { activeRoundMs } from '../peer/slow-pace.ts'
+import { reviewPace } from '../peer/pace.ts'
 import type { Turn } from '../../core/turn.ts'
-import { commitLimitMs } from './commit.ts'
-import { isWithdrawn, peerRanks, updatePeers } from '../peer/access.ts'
+import { clockOf, isWithdrawn, peerRanks, updatePeers } from '../peer/access.ts'
 
 /** Called at the end of each step: keeps the timer running while a sync is in progress or the disk is not well. */
 export const watchDisk = (turn: Turn<'peer'>): void => {
   const { peers, writes } = turn.state
-  if (peers.isDiskWatched) return
-  const { status, probation } = peers.disk
-  const isWell = status === 'well' && (probation === undefined || !isRunning(clockOf(turn), probation))
-  if (isWell && !writes.some(({ durable }) => durable)) return
+  if (peers.isDiskWatched || (peers.disk.status === 'well' && !writes.some(({ durable }) => durable))) return
   updatePeers(turn, { isDiskWatched: true })
-  turn.emit({ _tag: 'StartTimer', timer: 'disk', ms: activeRoundMs(turn.state) })
+  turn.emit({ _tag: 'StartTimer', timer: 'disk', ms: peers.pace.roundMs })
 }
 
 export const runDiskRound = (turn: Turn<'peer'>): void => {
-  const { state } = turn
+  reviewPace(turn)
+  const { state, awakeMs } = turn
   const { peers, writes, sync, config, phase } = state
-  const disk = afterDiskRound(situationOf(turn), peers.disk, {
-    oldest: writes.find(({ durable }) => durable)?.write,
-    limitMs: commitLimitMs(state),
+  const disk = afterDiskRound(clockOf(state, awakeMs), peers.pace, peers.disk, {
+    sinceMs: writes.find(({ durable }) => durable)?.sinceMs,
     // The syncs of a full store sync are long on any disk.
     mayLeave: peers.report?.isEnabled === true && sync.requester?.full !== true,
     isWithdrawn: isWithdrawn(state),
   })
   updatePeers(turn, { disk, isDiskWatched: false })
-  const { status, fastMs } = disk
+  const { status, isStalling, stalledMs } = disk
   if (status === 'well' && peers.disk.status === 'well') return
   recordStatus(turn, config.name, status)
   for (const rank of state.rank < 0 ? [] : peerRanks(state))
     if (programOf(state, rank) !== 'ceph') sendPeerMessage(turn, rank, { _tag: 'DiskStatus', status })
   turn.defer({ _tag: 'ReviewLinks' })
   const needsTest =
-    status === 'withdrawn' || (status === 'suspect' && phase === 'probing') || fastMs >= DISK_TEST_MS
+    status === 'withdrawn' ||
+    (status === 'suspect' && phase === 'probing') ||
+    (isStalling && awakeMs - stalledMs >= DISK.testMs)
   // Each request of a store sync or of a follower's batch would wait for the test.
   const isFetching =
     sync.requester !== undefined || sync.follower?.awaits === 'cookie' || sync.follower?.awaits === 'chunk'
   if (needsTest && !isFetching) testDisk(turn)
 }
 
-/** Records the duration of a durable write. */
-export const recordSync = (turn: Turn<'peer'>, write: number, ms: number): void => {
-  const { peers, sync } = turn.state
-  if (write !== sync.follower?.bulkWrite) updatePeers(turn, { disk: afterSync(peers.disk, ms) })
+/** Records the end of a durable write that was issued at `sinceMs`. */
+export const recordSync = (turn: Turn<'peer'>, sinceMs: number): void => {
+  const { pace, disk } = turn.state.peers
+  updatePeers(turn, { disk: afterSync(clockOf(turn.state, turn.awakeMs), pace, disk, sinceMs) })
 }
 
 /** Starts a durable write that changes nothing, unless another one is in progress. */
@@ -67,7 +64,7 @@ const testDisk = (turn: Turn): void => {
 /** Tests a doubtful disk before a sync of recent values, so that a monitor which is still slow withdraws before it slows the quorum. */
 export const testDiskBeforeSync = (turn: Turn): void => {
   const { status, probation } = turn.state.peers.disk
-  if (status !== 'well' && !isRunning(clockOf(turn), probation)) testDisk(turn)
+  if (status !== 'well' && !isRunning(clockOf(turn.state, turn.awakeMs), probation)) testDisk(turn)
 }
 
 const recordStatus = (turn: Turn<'peer'>, name: string, status: DiskStatus): void => {
@@ -87,6 +84,6 @@ export const handleDiskStatus = (turn: Turn<'peer'>, from: number, status: DiskS
 /** Removes the status of monitors whose last report has expired. */
 export const expireDiskReports = (turn: Turn<'peer'>): void => {
   const { slowDisks } = turn.state.peers
-  const unexpired = [...slowDisks].filter(([, { heardMs }]) => turn.awakeMs - heardMs < DISK_REPORT_MS)
+  const unexpired = [...slowDisks].filter(([, { heardMs }]) => turn.awakeMs - heardMs < DISK.reportMs)
   if (unexpired.length < slowDisks.size) updatePeers(turn, { slowDisks: new Map(unexpired) })
 }

@@ -2,22 +2,18 @@
  * The rounds of the failure detector; src/detector/README.md explains its terms. In each round, and whenever news arrives (receive.ts), a
  * monitor renews its report and acts on it: it follows the pre-vote, and ends a quorum whose leader or peon is gone.
  *
- * For example, a peon hangs. After five rounds without its echo, the leader marks the link as down and calls an election, which does not
+ * For example, a peon hangs. After a second without its echo, the leader marks the link as down and calls an election, which does not
  * wait for that peon. Ceph's monitors notice the same after two lease periods; their timeouts remain as a backstop.
  */
 import { isSameReport, type LinkReport } from '../../../codec/type/heartbeat.ts'
-import { afterLag } from '../../../detector/allowance.ts'
-import { NO_COMMITS } from '../../../detector/commit.ts'
 import { afterIdleRound, afterRound, isDown } from '../../../detector/link.ts'
-import { afterLateness, NO_STARVATION } from '../../../detector/starvation.ts'
-import { IDLE_ROUND_MS } from '../../../detector/tuning.ts'
+import { afterLateness, NO_LOAD } from '../../../detector/load.ts'
 import { describeLinkFault } from '../../../service/health/link.ts'
 import { usesFastTimeouts } from '../../lease/option.ts'
 import { moveClients } from '../peer/client.ts'
-import { situationOf } from '../peer/situation.ts'
 import { isEnabled } from '../peer/support.ts'
 import { shortenVoteWait } from '../../quorum/election/vote-wait.ts'
-import { activeRoundMs, reviewPace } from '../peer/slow-pace.ts'
+import { reviewPace } from '../peer/pace.ts'
 import type { Turn } from '../../core/turn.ts'
 import { applyPlan, countPreVoteRound } from './pre-vote.ts'
 import { nextReport } from './report.ts'
@@ -26,12 +22,13 @@ import {
   hurry,
   isInTrouble,
   partnerRanks,
+  roundLengthMs,
   scheduleReport,
   startRound,
   watchedRanks,
-} from './pace.ts'
+} from './round.ts'
 import { sendReport } from './send.ts'
-import { linkTo, updateLink, updatePeers } from '../peer/access.ts'
+import { clockOf, linkTo, updateLink, updatePeers } from '../peer/access.ts'
 
 const logFaults = (turn: Turn, { names, faults }: LinkReport, last: LinkReport | undefined): void => {
   for (const [rank, name] of last === undefined || !isEnabled(turn.state) ? [] : names.entries()) {
@@ -77,31 +74,32 @@ export const endQuorumIfPartnerIsGone = (turn: Turn): void => {
 
 /** Runs one round: measures this monitor's lag, counts the silence of each link, acts on the result, and sends the heartbeats. */
 export const runHeartbeatRound = (turn: Turn<'peer'>): void => {
-  const { state } = turn
-  const { load, roundDueMs, roundsLeft, starvation = NO_STARVATION } = state.peers
+  const { state, awakeMs } = turn
+  const { load, roundDueMs, roundsLeft } = state.peers
   if (!hasPeers(state)) {
-    updatePeers(turn, { roundsLeft: 0, roundDueMs: Infinity, hasSlowPace: false })
+    updatePeers(turn, {
+      roundsLeft: 0,
+      roundDueMs: Infinity,
+      load: { ...NO_LOAD, overloadDrainedMs: load.overloadDrainedMs },
+    })
+    reviewPace(turn)
     return
   }
-  const [lengthMs, lateMs] = [
-    roundsLeft > 0 ? activeRoundMs(state) : IDLE_ROUND_MS,
-    turn.awakeMs - roundDueMs,
-  ]
-  updatePeers(turn, {
-    load: afterLag(load, lengthMs, lateMs),
-    starvation: afterLateness(starvation, lengthMs, lateMs),
-  })
+  const lateMs = awakeMs - roundDueMs
+  const lengthMs = Math.max(0, roundLengthMs(state, roundsLeft) + Math.min(0, lateMs))
+  updatePeers(turn, { load: afterLateness(load, lengthMs, lateMs) })
   reviewPace(turn)
   startRound(turn, Math.max(0, roundsLeft - 1))
-  const [ranks, at] = [watchedRanks(state), situationOf(turn)]
+  const [ranks, clock, { pace }] = [watchedRanks(state), clockOf(state, awakeMs), turn.state.peers]
   // Peers slow down a round before this monitor does, which is not silence.
   const expectsEcho = roundsLeft > 1
   for (const rank of ranks) {
     const link = linkTo(state, rank)
+    const isMember = state.quorum.ranks.includes(rank)
     updateLink(
       turn,
       rank,
-      expectsEcho ? afterRound(at, link, state.quorum.ranks.includes(rank)) : afterIdleRound(at, link),
+      expectsEcho ? afterRound(clock, pace, link, { lengthMs, isMember }) : afterIdleRound(clock, link),
     )
   }
   if (ranks.some((rank) => isDown(linkTo(turn.state, rank)))) shortenVoteWait(turn)
@@ -109,16 +107,12 @@ export const runHeartbeatRound = (turn: Turn<'peer'>): void => {
   countPreVoteRound(turn)
   reviewLinks(turn)
   sendReport(turn, ranks)
-  if (roundsLeft > 0 && isEnabled(state)) turn.emit({ _tag: 'MeasureLoss' })
 }
 
 /** Restarts the timeouts of partners whose links are down when a quorum forms. They have just voted, so only their echo is missing. */
 export const watchPartners = (turn: Turn<'peer'>): void => {
   for (const rank of partnerRanks(turn.state)) {
     const link = linkTo(turn.state, rank)
-    if (isDown(link)) updateLink(turn, rank, { status: 'unknown', silentRounds: 0 })
+    if (isDown(link)) updateLink(turn, rank, { status: 'unknown', silentMs: 0 })
   }
 }
-
-export const forgetCommits = (turn: Turn<'peer'>): void =>
-  updatePeers(turn, { accepts: [], commits: NO_COMMITS })

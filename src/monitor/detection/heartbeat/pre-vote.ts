@@ -81,7 +81,7 @@ const whyQuorumEnds = (turn: Turn, plan: Plan | null): string | undefined => {
   // Under Ceph's lease protocol, a member that is cut off serves reads until Ceph's timeouts end the quorum.
   if (grade === GRADE.down && !keepsMembers && !usesFastTimeouts(turn)) return undefined
   const differs = !keepsMembers || plan.barred.includes(quorum.leader)
-  if (isKnown && differs && isBetter(plan, grade) && (grade === GRADE.down || hasSteadyLinks(state, plan)))
+  if (isKnown && differs && isBetter(plan, grade) && (grade === GRADE.down || hasSteadyDisks(state, plan)))
     return `mons ${printRanks(state, plan.members)} can form a better quorum`
   const preferred = preferredLeaders(state).filter((rank) => !plan.barred.includes(rank))
   const isWhole = plan.grade === GRADE.good && keepsMembers
@@ -89,10 +89,10 @@ const whyQuorumEnds = (turn: Turn, plan: Plan | null): string | undefined => {
 }
 
 /**
- * Whether a possible leader of the plan reaches a majority over links that are not even suspect. On a network that is evenly bad, some
- * links are put on probation before the others, which are no better.
+ * Whether a possible leader of the plan has a majority whose disks are not even suspect. If all disks stall, one is put on probation before
+ * the others, which are no better.
  */
-const hasSteadyLinks = (state: MonitorState, { members, barred }: Plan): boolean => {
+const hasSteadyDisks = (state: MonitorState, { members, barred }: Plan): boolean => {
   const reports = reportsOf(state)
   const suspects = (a: number, b: number): boolean => reports[a]?.suspects.includes(b) === true
   return members.some(

@@ -1,8 +1,8 @@
 /** Builds this monitor's report from its links and from the reports of its peers. */
 import type { LinkReport } from '../../../codec/type/heartbeat.ts'
 import { gradeOfDisk, isDiskSuspect } from '../../../detector/disk.ts'
-import { gradeOfLink, isDown, isSuspect, type Link, probationOf } from '../../../detector/link.ts'
-import { type Clock, gradeUnder, isRunning } from '../../../detector/probation.ts'
+import { gradeOfLink, isDown, type Link, probationOf } from '../../../detector/link.ts'
+import type { Clock } from '../../../detector/probation.ts'
 import { SETTLE_ROUNDS } from '../../../detector/tuning.ts'
 import { minQuorum } from '../../../map/mon-map/rank.ts'
 import {
@@ -15,7 +15,6 @@ import {
   type Plan,
   type Reports,
 } from '../../../pre-vote/plan.ts'
-import { clockOf } from '../peer/situation.ts'
 import {
   hasSameRanks,
   isEligible,
@@ -26,21 +25,20 @@ import {
 } from '../peer/support.ts'
 import { minIntact } from '../../quorum/admission/intact.ts'
 import { abstains } from '../../quorum/admission/marker.ts'
-import { hasSlowPace } from '../peer/slow-pace.ts'
+import { shedsWork } from '../peer/pace.ts'
 import type { MonitorState } from '../../core/state.ts'
 import type { Turn } from '../../core/turn.ts'
 import { siteOfMon } from '../../../service/osdmap/stretch/site.ts'
 import { copiesOf } from '../peer/copy.ts'
-import { isWithdrawn, linkTo, peerRanks } from '../peer/access.ts'
+import { clockOf, isWithdrawn, linkTo, peerRanks } from '../peer/access.ts'
 
-/** This monitor's own grade, by its disk, commits and restarts. A process cannot count its restarts, so it believes its peers. */
+/** This monitor's own grade, by its disk and its restarts. A process cannot count its restarts, so it believes its peers. */
 const ownGrade = (turn: Turn, reports: Reports<LinkReport>): number => {
   const { participation, rank, peers } = turn.state
   if (participation !== 'full') return GRADE.down
   const keepsRestarting = reports.some((report) => report?.faults[rank] === 'restarts')
   return Math.min(
-    gradeOfDisk(clockOf(turn), peers.disk),
-    gradeUnder(clockOf(turn), peers.probation),
+    gradeOfDisk(clockOf(turn.state, turn.awakeMs), peers.disk),
     keepsRestarting ? GRADE.recovering : GRADE.good,
   )
 }
@@ -63,8 +61,7 @@ const isKnown = (state: MonitorState, rank: number): boolean => {
 const measuredReport = (turn: Turn, reports: Reports<LinkReport>): LinkReport => {
   const { state } = turn
   const { monmap, rank, phase, quorum, peers } = state
-  const [clock, grade] = [clockOf(turn), ownGrade(turn, reports)]
-  const ownFault = isRunning(clock, peers.probation) ? 'commits' : ''
+  const [clock, grade] = [clockOf(turn.state, turn.awakeMs), ownGrade(turn, reports)]
   const peerLinks = monmap.ranks.map((_, other) => (other === rank ? undefined : linkTo(state, other)))
   const grades = peerLinks.map((link) => (link === undefined ? grade : gradeOfLink(clock, link)))
   const gradeAtPeer = (peer: number): number =>
@@ -73,15 +70,10 @@ const measuredReport = (turn: Turn, reports: Reports<LinkReport>): LinkReport =>
     monmapEpoch: monmap.epoch,
     names: monmap.ranks,
     isEnabled:
-      isEnabled(state) &&
-      peers.suspendedMs === undefined &&
-      !hasSlowPace(state) &&
-      !mustKeepSlowMember(state),
+      isEnabled(state) && peers.suspendedMs === undefined && !shedsWork(state) && !mustKeepSlowMember(state),
     grades,
-    faults: peerLinks.map((link) => (link === undefined ? ownFault : faultOf(clock, link))),
-    suspects: peerRanks(state).filter(
-      (peer) => isDiskSuspect(peers.disk) || isSuspect(clock, linkTo(state, peer)),
-    ),
+    faults: peerLinks.map((link) => (link === undefined ? '' : faultOf(clock, link))),
+    suspects: isDiskSuspect(peers.disk, peers.pace) ? peerRanks(state) : [],
     isComplete: peerRanks(state).every((peer) => isKnown(state, peer)),
     reach: grades.map((own, peer) => (peer === rank ? grade : Math.min(grade, own, gradeAtPeer(peer)))),
     offer: null,

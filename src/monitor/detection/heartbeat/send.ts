@@ -1,12 +1,10 @@
 /** Sends heartbeats. Each echoes the receiver's last one, which measures the link, and carries this monitor's report. */
-import { ownSlackMs } from '../../../detector/allowance.ts'
-import { isStarved } from '../../../detector/starvation.ts'
+import { isStarved } from '../../../detector/load.ts'
 import { sendPeerMessage } from '../../core/peer-message.ts'
-import { situationOf } from '../peer/situation.ts'
+import { ownProbationsMs } from '../peer/faults.ts'
 import type { Turn } from '../../core/turn.ts'
-import { lateRanks } from './commit.ts'
 import { acceptedVersionOf, firstHandCopies } from '../peer/copy.ts'
-import { watchedRanks } from './pace.ts'
+import { watchedRanks } from './round.ts'
 import { linkTo, updateLink, updatePeers } from '../peer/access.ts'
 
 export const sendHeartbeat = (turn: Turn<'peer'>, rank: number): void => {
@@ -22,13 +20,14 @@ export const sendHeartbeat = (turn: Turn<'peer'>, rank: number): void => {
     heldMs: heartbeat === undefined ? 0 : turn.awakeMs - receivedMs,
     status: status === 'refused' ? 'down' : status,
     lagMs: peers.load.lagMs,
-    isStarved: isStarved(peers.starvation),
-    slackMs: ownSlackMs(situationOf(turn)),
+    isStarved: isStarved(peers.load),
+    slackMs: peers.pace.slackMs,
     roundsLeft: peers.roundsLeft,
     report: peers.report,
-    late: lateRanks(turn.state),
-    limitMs: peers.commits.limitMs,
-    hasDsack: peers.hasDsack,
+    late: [],
+    hasDsack: false,
+    syncMs: Math.round(peers.disk.syncMs),
+    probationsMs: ownProbationsMs(turn.state, turn.awakeMs),
     copies: firstHandCopies(turn.state, turn.steadyMs),
     version: acceptedVersionOf(turn.state),
   })

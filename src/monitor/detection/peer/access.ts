@@ -1,10 +1,16 @@
 /** Reads and updates the state of state.ts within that of the monitor. */
 import { isDown, NEW_LINK } from '../../../detector/link.ts'
+import type { Clock } from '../../../detector/probation.ts'
 import type { MonitorState } from '../../core/state.ts'
 import type { Turn } from '../../core/turn.ts'
 import type { PeerLink, PeerState } from './state.ts'
 
-const NO_LINK: PeerLink = { ...NEW_LINK, isUnsupported: false, sentMs: -Infinity }
+export const NO_LINK: PeerLink = { ...NEW_LINK, isUnsupported: false, sentMs: -Infinity }
+
+export const clockOf = ({ config }: MonitorState, awakeMs: number): Clock => ({
+  nowMs: awakeMs,
+  probationMsMax: config.options.ms('monclave_probation_max'),
+})
 
 export const updatePeers = (turn: Turn<'peer'>, patch: Partial<PeerState>): void =>
   turn.update({ peers: { ...turn.state.peers, ...patch } })

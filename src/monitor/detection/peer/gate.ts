@@ -9,9 +9,8 @@ import { isDown, probationOf } from '../../../detector/link.ts'
 import { GRADE, isSamePlan, mayJoin, type Plan } from '../../../pre-vote/plan.ts'
 import type { MonitorState } from '../../core/state.ts'
 import type { Turn } from '../../core/turn.ts'
-import { clockOf } from './situation.ts'
 import { hasSameRanks, isInEffect, reportsOf } from './support.ts'
-import { isWithdrawn, linkTo, peerRanks } from './access.ts'
+import { clockOf, isWithdrawn, linkTo, peerRanks } from './access.ts'
 
 /** The best offer that this monitor has heard. */
 export const planOf = (state: MonitorState): Plan | null => {
@@ -39,7 +38,9 @@ export const isLeftOut = (turn: Turn, rank: number): boolean => {
   const link = linkTo(turn.state, rank)
   return (
     plan.isSettled ||
-    (link.status === 'up' && plan.grade > GRADE.faulty && probationOf(clockOf(turn), link) !== undefined)
+    (link.status === 'up' &&
+      plan.grade > GRADE.faulty &&
+      probationOf(clockOf(turn.state, turn.awakeMs), link) !== undefined)
   )
 }
 

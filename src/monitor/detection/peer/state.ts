@@ -1,11 +1,10 @@
 /** What this monitor knows of its peers and of its own health (src/detector/), and its part in the pre-vote. Times are `awakeMs`. */
 import type { Heartbeat, LinkReport } from '../../../codec/type/heartbeat.ts'
-import { type Load, NO_LOAD } from '../../../detector/allowance.ts'
 import { type Commits, NO_COMMITS } from '../../../detector/commit.ts'
 import { type Disk, FAST_DISK } from '../../../detector/disk.ts'
 import type { Link } from '../../../detector/link.ts'
-import type { Probation } from '../../../detector/probation.ts'
-import type { Starvation } from '../../../detector/starvation.ts'
+import { type Load, NO_LOAD } from '../../../detector/load.ts'
+import { FIRST_PACE, type Pace } from '../../../detector/pace.ts'
 import type { PreVoteMode } from '../../../pre-vote/machine.ts'
 import type { SlowDisks } from '../../../service/health/slow-disk.ts'
 
@@ -22,24 +21,18 @@ export interface PeerState {
   readonly roundsLeft: number
   readonly roundDueMs: number
   readonly load: Load
-  /** See slow-pace.ts. Older recordings lack both. */
-  readonly starvation?: Starvation
-  readonly hasSlowPace?: boolean
+  readonly pace: Pace
   /** When this monitor last got a new monmap; see `isReconnecting` in detector/link.ts. */
   readonly monmapChangedMs?: number
-  /** Whether this machine reports duplicate segments; see `Retransmissions`. */
-  readonly hasDsack: boolean
   readonly disk: Disk
   /** Whether the timers `disk` and `report` are running. */
   readonly isDiskWatched: boolean
   readonly isReportDue: boolean
-  /** The monitors whose disks are slow, this one included. */
+  /** The monitors whose disks keep stalling, this one included. */
   readonly slowDisks: SlowDisks
   /** On a leader: who has accepted the current proposal after how long, and its earlier commits. */
   readonly accepts: readonly (readonly [rank: number, ms: number])[]
   readonly commits: Commits
-  /** This monitor's last probation for delaying commits, unless its disk was the cause. */
-  readonly probation: Probation | undefined
   /** Ranks whose votes may be late; see quorum/election/vote-wait.ts. */
   readonly lateVoters: ReadonlySet<number>
 
@@ -65,14 +58,13 @@ export const NO_PEERS: PeerState = {
   roundsLeft: 0,
   roundDueMs: Infinity,
   load: NO_LOAD,
-  hasDsack: true,
+  pace: FIRST_PACE,
   disk: FAST_DISK,
   isDiskWatched: false,
   isReportDue: false,
   slowDisks: new Map(),
   accepts: [],
   commits: NO_COMMITS,
-  probation: undefined,
   lateVoters: new Set(),
   report: undefined,
   mode: 'open',

@@ -4,7 +4,7 @@ import type { LinkReport } from '../../../codec/type/heartbeat.ts'
 import { ELECTION_STRATEGY, isDisallowedLeader } from '../../../map/mon-map/mon-map.ts'
 import type { Reports } from '../../../pre-vote/plan.ts'
 import { wasCephMon } from '../../core/release.ts'
-import { hasSlowPace } from './slow-pace.ts'
+import { shedsWork } from './pace.ts'
 import type { MonitorState } from '../../core/state.ts'
 import { acceptedMoves } from '../../core/peer-address.ts'
 import { linkTo, peerRanks } from './access.ts'
@@ -54,16 +54,14 @@ export const reportsOf = (state: MonitorState): Reports<LinkReport> =>
   })
 
 /**
- * Whether a slow monitor must stay a member, because a running peer has a version without followers. That version would stop being a
+ * Whether a monitor with a stalling disk must stay a member, because a running peer has a version without followers. That version would stop being a
  * copy, and its `mon ok-to-stop` counts only members, which would stall the upgrade.
  */
 export const mustKeepSlowMember = (state: MonitorState): boolean =>
   peerRanks(state).some((rank) => {
     const { status, heartbeat } = linkTo(state, rank)
     return status === 'up' && heartbeat !== undefined && heartbeat.copies === undefined
-  }) &&
-  (state.peers.slowDisks.size > 0 ||
-    reportsOf(state).some((report, rank) => report?.faults[rank] === 'commits'))
+  }) && state.peers.slowDisks.size > 0
 
 /**
  * Why elections follow Ceph's rules alone; undefined if this monitor and all peers that it hears take part in the pre-vote. A peer with an
@@ -74,7 +72,7 @@ export const whyPreVoteIsOff = (state: MonitorState): string | undefined => {
   const reason = whyDisabled(state)
   if (reason !== undefined) return reason
   if (peers.suspendedMs !== undefined) return 'it is suspended, because the chosen offer led to no quorum'
-  if (hasSlowPace(state)) return 'the monitors are short of CPU time'
+  if (shedsWork(state)) return 'the monitors are short of CPU time'
   if (mustKeepSlowMember(state)) return 'a monitor is slow, and not all monitors are upgraded yet'
   for (const rank of peerRanks(state)) {
     const { status, heartbeat } = linkTo(state, rank)

@@ -1,5 +1,5 @@
 /** `mon_status` and `quorum_status`. Source: ceph src/mon/Monitor.cc get_mon_status, _quorum_status. */
-import { type Instant, timeOfDayMs } from '../../core/steady-clock.ts'
+import { awakeMsOf, type Instant, timeOfDayMs } from '../../core/steady-clock.ts'
 import type { Json, JsonRecord } from '../../../base/json.ts'
 import { byBytes, byNumber, sortedEntries } from '../../../base/ordered.ts'
 import { addrvecJson } from '../../../codec/type/entity-addr-json.ts'
@@ -14,7 +14,7 @@ import { requiredMonFeatures } from '../../../map/mon-map/edit.ts'
 import { monMapJson } from '../../../map/mon-map/print.ts'
 import { releaseOf } from '../../core/context.ts'
 import type { MonitorState } from '../../core/state.ts'
-import { linkFaultsOf } from '../../detection/peer/faults.ts'
+import { linkFaultsOf, probationsOf } from '../../detection/peer/faults.ts'
 import { whyPreVoteIsOff } from '../../detection/peer/support.ts'
 import { describeLinkFaults } from '../../../service/health/link.ts'
 import { isWorthReporting } from '../../../service/health/copy.ts'
@@ -73,7 +73,9 @@ export const monStatusJson = (state: MonitorState, at: Instant): JsonRecord => (
   ...(state.admission.blocked && { quorum_blocked: { ...state.admission.blocked } }),
   ...(state.quorum.ranks.length > 0 && state.admission.isAbstainingMember && { catching_up: true }),
   ...(isWithdrawn(state) && { left_out: whyLeftOut(state) }),
+  ...probationsJson(state, at),
   ...followersJson(state, at),
+  ...paceJson(state),
   ...preVoteJson(state),
   ...commitDelaysJson(state),
   monmap: monMapJson(state.monmap),
@@ -85,6 +87,22 @@ const whyLeftOut = (state: MonitorState): readonly string[] => [
   ...(isWithdrawnForDisk(state) ? [`mon.${state.config.name} ${describeDisk('withdrawn')}`] : []),
   ...describeLinkFaults(linkFaultsOf(state)),
 ]
+
+/** When each monitor that is left out will return, if its fault does not recur. */
+const probationsJson = (state: MonitorState, at: Instant): JsonRecord => {
+  const probations = probationsOf(state, awakeMsOf(state.config, at)).map(({ name, cause, remainingMs }) => ({
+    name,
+    cause,
+    remaining_ms: remainingMs,
+  }))
+  return probations.length > 0 ? { probations } : {}
+}
+
+/** Why a lost peer is noticed later than usual, and after how long. */
+const paceJson = ({ peers: { pace }, monmap }: MonitorState): JsonRecord =>
+  pace.cause === 'none' || monmap.ranks.length === 1
+    ? {}
+    : { slow_pace: { cause: pace.cause, silence_ms: Math.round(pace.silenceMs) } }
 
 /** The monitors outside the quorum that follow it or lack a complete store, which may include this one. */
 const followersJson = (state: MonitorState, { steadyMs }: Instant): JsonRecord => {

@@ -29,7 +29,6 @@ import { currentScores, sharedScores, barredMetadata } from './peer-scores.ts'
 import { enterPhase } from '../phase.ts'
 import { leaveQuorum, loseElection, winElection } from '../quorum.ts'
 import { traceElection } from '../../operator/log/trace.ts'
-import { startPacedTimer } from '../../detection/peer/slow-pace.ts'
 import type { Turn } from '../../core/turn.ts'
 import { reportIfBlocked } from '../admission/blocked.ts'
 import { abstains } from '../admission/marker.ts'
@@ -124,7 +123,7 @@ const runEffect = (turn: Turn<'quorum'>, effect: ElectionEffect): void => {
     case 'StartElectionTimer': {
       // A voter waits a second longer than its candidate does.
       const ms = options.ms('mon_election_timeout') + (effect.kind === 'deferred' ? DEFER_EXTRA_MS : 0)
-      startPacedTimer(turn, 'election', ms)
+      turn.emit({ _tag: 'StartTimer', timer: 'election', ms })
       return
     }
     case 'StopElectionTimer':

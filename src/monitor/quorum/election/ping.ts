@@ -16,7 +16,7 @@ import { isLive, newConnectionTracker, reportDead, reportLive, withEpoch } from 
 import { rankOfConnection, sendToRank } from '../peer.ts'
 import { learnScores } from './peer-scores.ts'
 import { NO_PINGS } from '../state.ts'
-import { hasSlowPace, waitFactorOf } from '../../detection/peer/slow-pace.ts'
+import { shedsWork } from '../../detection/peer/pace.ts'
 import type { MonitorState } from '../../core/state.ts'
 import type { Turn } from '../../core/turn.ts'
 import { isWithdrawnForDisk } from '../../detection/peer/access.ts'
@@ -71,8 +71,8 @@ const SLOW_PERIOD_MS = 5000
 const periodMs = (state: MonitorState): number => {
   const { options } = state.config
   const period = options.ms('mon_elector_ping_timeout') / options.int('mon_elector_ping_divisor')
-  const isFrequent = state.monmap.strategy === ELECTION_STRATEGY.connectivity && !hasSlowPace(state)
-  return isFrequent ? period : waitFactorOf(state) * Math.max(SLOW_PERIOD_MS, period)
+  const isFrequent = state.monmap.strategy === ELECTION_STRATEGY.connectivity && !shedsWork(state)
+  return isFrequent ? period : state.peers.pace.waitFactor * Math.max(SLOW_PERIOD_MS, period)
 }
 
 export const ping = (turn: Turn, rank: number): void =>

@@ -6,8 +6,6 @@
 import { VOTE_WAIT_MS } from '../../../detector/tuning.ts'
 import { usesFastTimeouts } from '../../lease/option.ts'
 import { isLeftOut } from '../../detection/peer/gate.ts'
-import { isOverloaded } from '../../detection/peer/situation.ts'
-import { hasSlowPace } from '../../detection/peer/slow-pace.ts'
 import type { Turn } from '../../core/turn.ts'
 import { votersHaveEnoughIntact } from '../admission/intact.ts'
 import { isAway, updatePeers } from '../../detection/peer/access.ts'
@@ -35,10 +33,6 @@ export const shortenVoteWait = (turn: Turn): void => {
     isAway(peers, name) || isLeftOut(turn, other) || voters.some((v) => v === other) ? [] : [other],
   )
   if (awaitedRanks.some((other) => peers.lateVoters.has(other))) return
-  const areRestUnreachable = awaitedRanks.length === 0
-  const graceMs = turn.state.config.options.ms(
-    hasSlowPace(turn.state) ? 'mon_election_timeout' : 'monclave_vote_grace',
-  )
-  if (areStrict && (areRestUnreachable || !isOverloaded(turn)))
-    turn.emit({ _tag: 'StartTimer', timer: 'election', ms: areRestUnreachable ? VOTE_WAIT_MS : graceMs })
+  const ms = awaitedRanks.length === 0 ? VOTE_WAIT_MS : peers.pace.voteGraceMs
+  if (areStrict && ms !== undefined) turn.emit({ _tag: 'StartTimer', timer: 'election', ms })
 }

@@ -1,11 +1,9 @@
-/** Lasting faults on the simulated TCP of tools/sim, which also counts lost segments. */
+/** Lasting faults on the simulated TCP of tools/sim. */
 import assert from 'node:assert/strict'
-import { linkFaultsOf } from '../../../../src/monitor/detection/peer/faults.ts'
-import { describeLinkFaults } from '../../../../src/service/health/link.ts'
 import { endure, type Trial } from '../../../../tools/sim/lasting-fault.ts'
 import { Cluster } from '../../../../tools/sim/system/cluster.ts'
 
-/** Asserts that the quorum stays, and returns it. */
+/** Asserts that the quorum stays, and returns its ranks. */
 const quorumAfter = async (size: number, trial: Trial) => {
   const writeMsMax = Array.from({ length: size }, () => 4)
   const cluster = new Cluster({ size, seed: 1, writeMsMax, readMsMax: 0.2 })
@@ -16,35 +14,22 @@ const quorumAfter = async (size: number, trial: Trial) => {
   await endure(cluster, { forMs: 8000, ...trial })
   const leader = cluster.leader()
   assert.ok(leader !== undefined)
-  return { ranks: leader.state.quorum.ranks.join(''), faults: describeLinkFaults(linkFaultsOf(leader.state)) }
+  return leader.state.quorum.ranks.join('')
 }
 
 describe('a quorum stays from ten seconds after the beginning of a fault', () => {
-  for (const [what, mon, expected] of [
-    ['leader', 0, '12'],
-    ['peon', 2, '01'],
-  ] as const)
-    it(`without a ${what} that loses a tenth of its packets, which hardly delays heartbeats`, async () => {
-      const { ranks, faults } = await quorumAfter(3, { faults: [{ kind: 'lossy', mon, share: 0.1 }] })
-      assert.equal(ranks, expected)
-      assert.ok(
-        faults.includes('the link between mon.a and mon.c is on probation: it loses packets'),
-        faults.join(),
-      )
-    })
-
   for (const [what, mons, share] of [
     ['a leader that loses 1 %', [0], 0.01],
     ['three monitors that each lose 3 %', [0, 1, 2], 0.03],
   ] as const)
     it(`with ${what} of the packets`, async () => {
       const faults = mons.map((mon) => ({ kind: 'lossy', mon, share }) as const)
-      assert.equal((await quorumAfter(3, { faults, forMs: 60_000 })).ranks, '012')
+      assert.equal(await quorumAfter(3, { faults, forMs: 60_000 }), '012')
     })
 
   for (const kind of ['flapping', 'pausing'] as const)
     it(`without a monitor that is ${kind} from the start of all monitors on`, async () => {
-      const { ranks } = await quorumAfter(3, { faults: [{ kind, mon: 2, ms: 3000 }], restarted: [0, 1, 2] })
+      const ranks = await quorumAfter(3, { faults: [{ kind, mon: 2, ms: 3000 }], restarted: [0, 1, 2] })
       assert.equal(ranks, '01')
     })
 })

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import type { SimulatedQuorum } from '../../../../tools/harness/simulated/simulated-quorum.ts'
 import { isWhole, newQuorum, settled } from '../slow/load.ts'
-import { assertStays, describeQuorum, health, write } from './scenario.ts'
+import { assertStays, describeQuorum, health, metric, monStatus, write } from './scenario.ts'
 
 /** Delays a third of the messages to these monitors by one retransmission. */
 const losePackets = (quorum: SimulatedQuorum, ...lossy: readonly number[]): void => {
@@ -75,35 +75,29 @@ describe('probation', () => {
     assert.equal(secondsUntilWhole(quorum), 0)
   })
 
-  for (const [what, lossy, other, expected] of [
-    ['leader', 0, 2, 'b: bc'],
-    ['peon', 2, 0, 'a: ab'],
-  ] as const)
-    it(`leaves out a ${what} that loses packets, until it is needed`, () => {
-      const quorum = settled(newQuorum(3))
-      losePackets(quorum, lossy)
-      write(quorum, 1, 10_000)
-      assertStays(quorum, expected, () => assert.ok(write(quorum, 1, 60_000) < 100))
-      assert.match(health(quorum, 1), /between mon.a and mon.c is on probation: messages are delayed/)
-      quorum.crash(other)
-      quorum.until(() => quorum.isQuorum(...[lossy, 1].sort()), 4000)
-    })
-
-  it('leaves out a monitor whose round trip has risen by a second', () => {
+  it('shows its remaining time at every monitor, and in a metric', () => {
     const quorum = settled(newQuorum(3))
-    quorum.delayMs = (from, to) => (from === 2 || to === 2 ? 450 : 0)
-    write(quorum, 1, 10_000)
-    assertStays(quorum, 'a: ab', () => write(quorum, 1, 30_000))
+    cutOff(quorum)
+    secondsUntilWhole(quorum)
+    cutOff(quorum)
+    quorum.wait(6500)
+    for (const { index } of quorum.mons) {
+      const { probations } = monStatus(quorum, index)
+      assert.match(JSON.stringify(probations), /^\[{"name":"c","cause":"outages","remaining_ms":9\d{3}}]$/)
+      assert.equal(metric(quorum, index, 'probation_remaining_seconds'), 'c 10')
+    }
+    assert.equal(secondsUntilWhole(quorum), 9)
+    assert.equal(monStatus(quorum, 2)['probations'], undefined)
   })
 
-  for (const size of [3, 5])
-    it(`leaves out none of ${size} monitors that all lose packets, nor when that ends`, () => {
-      const quorum = settled(newQuorum(size))
-      assertStays(quorum, describeQuorum(quorum), () => {
-        losePackets(quorum, ...quorum.mons.keys())
+  for (const lossy of [[0], [2], [0, 1, 2]])
+    it(`leaves out nobody if messages to rank ${lossy.join()} are retransmitted, nor when that ends`, () => {
+      const quorum = settled(newQuorum(3))
+      assertStays(quorum, 'a: abc', () => {
+        losePackets(quorum, ...lossy)
         write(quorum, 1, 30_000)
         losePackets(quorum)
-        write(quorum, 1, 25_000)
+        write(quorum, 1, 10_000)
       })
     })
 

@@ -1,5 +1,9 @@
 /** Steps that the tests of faulty links share. */
 import assert from 'node:assert/strict'
+import type { JsonRecord } from '../../../../src/base/json.ts'
+import { instantOf } from '../../../../src/monitor/core/steady-clock.ts'
+import { monStatusJson } from '../../../../src/monitor/operator/status/mon-status.ts'
+import { type ReadingInput, READINGS } from '../../../../src/watch/readings.ts'
 import type { SimulatedQuorum } from '../../../../tools/harness/simulated/simulated-quorum.ts'
 import { writes } from '../slow/load.ts'
 
@@ -30,3 +34,22 @@ export const assertStays = (quorum: SimulatedQuorum, expected: string, run: () =
 
 export const health = (quorum: SimulatedQuorum, index: number): string =>
   quorum.ask(index, { prefix: 'health', detail: 'detail' }).data
+
+export const monStatus = (quorum: SimulatedQuorum, index: number): JsonRecord => {
+  const mon = quorum.mon(index)
+  return monStatusJson(mon.state, instantOf(mon.state.config, quorum.stampOf(mon)))
+}
+
+/** The samples of a metric that are not 0, each as its label and its value rounded up, as in 'c 1'. */
+export const metric = (quorum: SimulatedQuorum, index: number, name: string): string => {
+  const mon = quorum.mon(index)
+  const clocks: ReadingInput['clocks'] = quorum.stampOf(mon)
+  const reading = READINGS.find((one) => one.name === name) ?? assert.fail(`no metric ${name}`)
+  // The cast is safe: the detector's readings use no other input.
+  return reading
+    .read({ state: mon.state, clocks } as ReadingInput)
+    .flatMap(([value, labels = {}]) =>
+      value === 0 ? [] : `${Object.values(labels).join()} ${Math.ceil(value)}`,
+    )
+    .join()
+}

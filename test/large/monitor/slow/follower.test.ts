@@ -28,8 +28,8 @@ const keptVersions = (quorum: SimulatedQuorum): bigint => {
 const okToStop = (quorum: SimulatedQuorum, ...ids: readonly string[]): number =>
   quorum.ask(1, { prefix: 'mon ok-to-stop', ids }).code
 
-/** Gives mon.c a slow disk, and writes until it has been left out for a second. */
-const leaveOut = (quorum: SimulatedQuorum, syncMs = 150): SimulatedQuorum => {
+/** Gives mon.c a disk that stalls, and writes until it has been left out for a second. */
+const leaveOut = (quorum: SimulatedQuorum, syncMs = 1500): SimulatedQuorum => {
   const mon = quorum.mon(2)
   mon.disk.syncMs = syncMs
   writes(quorum, 1, { forMs: 15_000, until: () => isWithdrawn(mon.state) })
@@ -38,11 +38,11 @@ const leaveOut = (quorum: SimulatedQuorum, syncMs = 150): SimulatedQuorum => {
   return quorum
 }
 
-const withFollower = (syncMs = 150, options = SHORT_LOG): SimulatedQuorum =>
+const withFollower = (syncMs = 1500, options = SHORT_LOG): SimulatedQuorum =>
   leaveOut(settled(newQuorum(3, { options })), syncMs)
 
 describe('a monitor that is left out', () => {
-  for (const syncMs of [150, 1500])
+  for (const syncMs of [1100, 1500])
     it(`with syncs of ${syncMs} ms has each value on disk within 5 s, and delays no commit`, () => {
       const quorum = withFollower(syncMs)
       assertStays(quorum, 'a: ab', () => {
@@ -73,12 +73,12 @@ describe('a monitor that is left out', () => {
   })
 
   for (const lost of [0, 1])
-    it(`replaces rank ${lost} within 2 s`, () => {
-      const quorum = withFollower(100)
+    it(`replaces rank ${lost} within ten of its syncs`, () => {
+      const quorum = withFollower(1100)
       writes(quorum, 1, { forMs: 2100, pauseMs: 5 })
       quorum.crash(lost)
       const ms = commandMs(quorum, 1 - lost, { prefix: 'config-key set', key: 'k', val: 'v' })
-      assert.ok(ms < 2000, `${ms} ms\n${quorum.describe()}`)
+      assert.ok(ms < 11_000, `${ms} ms\n${quorum.describe()}`)
       assert.equal(fullSyncs(quorum), 0)
     })
 
@@ -143,7 +143,7 @@ describe('a monitor that is left out', () => {
   it('finishes a full sync through a restart of a peer, and is reported until then', () => {
     const quorum = withFollower(Infinity, TINY_CHUNKS)
     writes(quorum, 1, { forMs: 3500, pauseMs: 5 })
-    quorum.mon(2).disk.syncMs = 150
+    quorum.mon(2).disk.syncMs = 1100
     quorum.delayMs = (from, to) => (from === 2 || to === 2 ? 45 : 0)
     quorum.crash(0)
     quorum.until(() => fullSyncs(quorum) > 0)
@@ -172,7 +172,7 @@ describe('a monitor that is left out', () => {
   })
 
   for (const [what, syncMs, refusal] of [
-    ['without consent if it was current', 150, /^none$/],
+    ['without consent if it was current', 1500, /^none$/],
     ['only with consent if it was behind', Infinity, /may lack those of the \d\d\.\d s.*--accept-loss/],
   ] as const)
     it(`is recovered ${what}`, () => {
@@ -200,11 +200,11 @@ describe('a monitor that is left out', () => {
     for (const fields of stretchSetup(5)) assert.equal(quorum.ask(0, fields).code, 0)
     quorum.wait(5000)
     leaveOut(quorum).crash(0)
-    writes(quorum, 1, { forMs: 4000 })
+    writes(quorum, 1, { forMs: 20_000 })
     assert.match(describeQuorum(quorum), /: bcde/)
     assertStays(quorum, describeQuorum(quorum), () => writes(quorum, 1, { forMs: 15_000 }))
     quorum.start(0)
-    writes(quorum, 1, { forMs: 10_000 })
+    writes(quorum, 1, { forMs: 20_000 })
     assert.match(describeQuorum(quorum), /: abde/)
   })
 

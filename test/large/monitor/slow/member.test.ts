@@ -1,65 +1,83 @@
-/** Members that work, but make every commit slower. */
+/** Members that make every commit slower, but do not stall. */
 import assert from 'node:assert/strict'
 import { monStatusJson } from '../../../../src/monitor/operator/status/mon-status.ts'
-import { assertStays, health } from '../link/scenario.ts'
-import { isWhole, newQuorum, settled, writes } from './load.ts'
+import type { SimulatedQuorum } from '../../../../tools/harness/simulated/simulated-quorum.ts'
+import { assertStays, health, metric } from '../link/scenario.ts'
+import { newQuorum, settled, writes } from './load.ts'
 
-describe('within ten seconds, a quorum', () => {
-  for (const [what, index, expected] of [
-    ['leader', 0, 'b: bc'],
-    ['peon', 2, 'a: ab'],
-  ] as const) {
-    for (const syncMs of [100, 300])
-      it(`leaves out a ${what} whose syncs take ${syncMs} ms, until they are fast again`, () => {
+/** Stops a monitor for `ms` at a time, while a client writes to mon.b. */
+const pause = (quorum: SimulatedQuorum, index: number, ms: number, forMs: number): void => {
+  const client = quorum.client(1)
+  for (const endMs = quorum.now + forMs; quorum.now < endMs;) {
+    quorum.stop(index)
+    client.setKey('k', String(quorum.now))
+    quorum.wait(ms)
+    quorum.resume(index)
+    quorum.wait(70)
+  }
+}
+
+for (const [what, index, name] of [
+  ['leader', 0, 'a'],
+  ['peon', 2, 'c'],
+] as const)
+  describe(`a ${what} stays a member without an election`, () => {
+    for (const [syncMs, added] of [
+      [200, '200'],
+      [950, '(900|1000)'],
+    ] as const)
+      it(`if its syncs take ${syncMs} ms, and health names its disk until they are fast again`, () => {
         const quorum = settled(newQuorum(3))
-        quorum.mon(index).disk.syncMs = syncMs
-        writes(quorum, 1, { forMs: 10_000, pauseMs: 300 })
-        assertStays(quorum, expected, () =>
-          assert.ok(Math.max(...writes(quorum, 1, { forMs: 10_000, pauseMs: 700 })) < 30),
-        )
-        assert.match(health(quorum, 1), /MON_DISK_SLOW/)
-        assertStays(quorum, expected, () => {
-          quorum.mon(1).disk.syncMs = 400
-          writes(quorum, 1, { forMs: 1, pauseMs: 0 })
-          quorum.mon(1).disk.syncMs = 0
-          quorum.wait(3000)
+        assertStays(quorum, 'a: abc', () => {
+          quorum.mon(index).disk.syncMs = syncMs
+          writes(quorum, 1, { forMs: 12_000, pauseMs: 300 })
+          const detail = `mon.${name} adds about ${added} ms to each commit: its syncs are slow`
+          assert.match(
+            health(quorum, 1),
+            new RegExp(`MON_DISK_SLOW: mon ${name} has a slow disk\n *${detail}\n`),
+          )
+          assert.equal(metric(quorum, 0, 'disk_slow'), `${name} 1`)
+          quorum.mon(index).disk.syncMs = 0
+          writes(quorum, 1, { forMs: 20_000, pauseMs: 700 })
+          assert.doesNotMatch(health(quorum, 1), /MON_DISK_SLOW/)
         })
-        quorum.mon(index).disk.syncMs = 0
-        quorum.until(() => isWhole(quorum), 4000)
       })
 
-    it(`leaves out a ${what} whose round trips have risen by 200 ms`, () => {
+    it('if it keeps pausing for 900 ms, and health names its process', () => {
       const quorum = settled(newQuorum(3))
-      quorum.delayMs = (from, to) => (from === index || to === index ? 100 : 0)
-      writes(quorum, 1, { forMs: 10_000, pauseMs: 300 })
-      assertStays(quorum, expected, () => writes(quorum, 1, { forMs: 5000, pauseMs: 700 }))
-      assert.match(health(quorum, 1), /MON_LINK_FAULT/)
+      assertStays(quorum, 'a: abc', () => pause(quorum, index, 900, 20_000))
+      if (what === 'peon')
+        assert.match(health(quorum, 1), /MON_LINK_FAULT: mon.c adds about \d+ ms [^;]*its process[^;]*$/)
     })
-  }
 
-  it('leaves out a peon that is stopped for 300 ms of every 350', () => {
-    const quorum = settled(newQuorum(3))
-    const client = quorum.client(1)
-    for (let atMs = 0; atMs < 10_000; atMs += 350) {
-      quorum.stop(2)
-      client.setKey('k', String(atMs))
-      quorum.wait(300)
-      quorum.resume(2)
-      quorum.wait(50)
-    }
-    assertStays(quorum, 'a: ab', () => quorum.wait(5000))
-    assert.match(health(quorum, 1), /mon.c is on probation: it delays commits/)
+    it('if its round trips rise by 900 ms', () => {
+      const quorum = settled(newQuorum(3))
+      quorum.delayMs = (from, to) => (from === index || to === index ? 450 : 0)
+      assertStays(quorum, 'a: abc', () => writes(quorum, 1, { forMs: 15_000, pauseMs: 300 }))
+      if (what === 'peon')
+        assert.match(health(quorum, 1), /MON_LINK_FAULT: mon.c adds about 900 ms .*its link/)
+    })
   })
-})
 
-describe('a quorum keeps', () => {
-  it('three members whose syncs all take 300 ms', () => {
+describe('health names', () => {
+  it('a slow member only until nothing has been committed for a minute', () => {
+    const quorum = settled(newQuorum(3))
+    quorum.mon(2).disk.syncMs = 200
+    writes(quorum, 1, { forMs: 10_000, pauseMs: 700 })
+    quorum.wait(50_000)
+    assert.equal(metric(quorum, 0, 'disk_slow'), 'c 1')
+    quorum.wait(30_000)
+    assert.doesNotMatch(health(quorum, 1), /MON_DISK_SLOW/)
+  })
+
+  it('none of three members whose syncs all take 300 ms', () => {
     const quorum = settled(newQuorum(3))
     for (const { disk } of quorum.mons) disk.syncMs = 300
     assertStays(quorum, 'a: abc', () => writes(quorum, 1, { forMs: 20_000, pauseMs: 0 }))
+    assert.doesNotMatch(health(quorum, 1), /MON_DISK_SLOW|MON_LINK_FAULT/)
   })
 
-  it('a member that has always been 200 ms away, and reports what it adds', () => {
+  it('no member that has always been 200 ms away, but mon_status reports what it adds', () => {
     const quorum = newQuorum(3)
     quorum.delayMs = (from, to) => (from === 2 || to === 2 ? 100 : 0)
     assertStays(settled(quorum), 'a: abc', () => writes(quorum, 1, { forMs: 20_000 }))

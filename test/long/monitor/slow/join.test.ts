@@ -1,7 +1,6 @@
 /** A monitor that is behind or new joins while a client writes as fast as the quorum allows. */
 import assert from 'node:assert/strict'
 import { electionsDuring, isWhole, newQuorum, settled, writes } from '../../../large/monitor/slow/load.ts'
-import { isWithdrawn } from '../../../../src/monitor/detection/peer/access.ts'
 
 const CASES = [
   { what: '80 ms away', roundTripMs: 80, syncMs: 0, bytes: 10, withinMs: 3000 },
@@ -31,12 +30,10 @@ describe('while a client writes without a pause', () => {
         assert.ok(hasJoined, quorum.describe())
         assert.equal(quorum.log.filter((line) => line.includes('store sync (')).length, 1, 'one copy')
         assert.doesNotMatch(quorum.log.join('\n'), /is silent/)
-        // A slow disk then makes the quorum go on without it.
-        const elections = electionsDuring(quorum, () =>
-          writes(quorum, 1, { forMs: syncMs > 0 ? 12_000 : 5000 }),
+        assert.equal(
+          electionsDuring(quorum, () => writes(quorum, 1, { forMs: 5000 })),
+          0,
         )
-        if (syncMs === 0) assert.equal(elections, 0)
-        else assert.ok(isWithdrawn(quorum.mon(joiner).state), quorum.describe())
       })
 
   it('the quorum is as fast as before soon after a monitor has died during its copy', () => {

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict'
-import { afterLateness, isStarved, NO_STARVATION, type Starvation } from '../../../src/detector/starvation.ts'
+import { afterLateness, isStarved, type Load, NO_LOAD } from '../../../src/detector/load.ts'
 import { IDLE_ROUND_MS, ROUND_MS } from '../../../src/detector/tuning.ts'
 
-const afterRounds = (first: Starvation, count: number, lengthMs: number, lateMs: number): Starvation =>
-  Array.from({ length: count }).reduce<Starvation>((last) => afterLateness(last, lengthMs, lateMs), first)
+const afterRounds = (first: Load, count: number, lengthMs: number, lateMs: number): Load =>
+  Array.from({ length: count }).reduce<Load>((last) => afterLateness(last, lengthMs, lateMs), first)
 
 describe('starvation', () => {
   for (const [count, lateMs, expected] of [
@@ -15,17 +15,17 @@ describe('starvation', () => {
     [1, -Infinity, false],
   ] as const)
     it(`${expected ? 'begins' : 'does not begin'} after ${count} rounds that are ${lateMs} ms late`, () =>
-      assert.equal(isStarved(afterRounds(NO_STARVATION, count, ROUND_MS, lateMs)), expected))
+      assert.equal(isStarved(afterRounds(NO_LOAD, count, ROUND_MS, lateMs)), expected))
 
   it('returns after one very late round, but only within 20 s of its end', () => {
-    const starved = afterRounds(NO_STARVATION, 6, ROUND_MS, 700)
+    const starved = afterRounds(NO_LOAD, 6, ROUND_MS, 700)
     const returnsAfter = (seconds: number): boolean =>
       isStarved(afterLateness(afterRounds(starved, seconds, 1000, 0), ROUND_MS, 400))
     assert.deepEqual([returnsAfter(79), returnsAfter(80)], [true, false])
   })
 
   it('ends a minute after the last late round', () => {
-    const ending = afterRounds(afterRounds(NO_STARVATION, 6, ROUND_MS, 700), 19, IDLE_ROUND_MS, 0)
+    const ending = afterRounds(afterRounds(NO_LOAD, 6, ROUND_MS, 700), 19, IDLE_ROUND_MS, 0)
     assert.ok(isStarved(ending))
     assert.ok(!isStarved(afterLateness(ending, IDLE_ROUND_MS, ROUND_MS - 1)))
     assert.ok(isStarved(afterRounds(afterLateness(ending, IDLE_ROUND_MS, ROUND_MS), 19, IDLE_ROUND_MS, 0)))

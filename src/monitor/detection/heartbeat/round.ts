@@ -3,22 +3,13 @@
  * heartbeat says for how many rounds its sender stays fast, and the receiver follows. So one write at a peon makes all monitors send five
  * heartbeats a second, and ACTIVE_ROUNDS later they are back at one every three seconds.
  */
-import { commonSlackMs } from '../../../detector/allowance.ts'
 import { isDown } from '../../../detector/link.ts'
-import {
-  ACTIVE_ROUNDS,
-  ECHO_ROUNDS,
-  IDLE_ROUND_MS,
-  REPORT_DELAY_MS,
-  ROUND_MS,
-} from '../../../detector/tuning.ts'
+import { ACTIVE_ROUNDS, ECHO_MS, IDLE_ROUND_MS, LEADER_WAIT_MS } from '../../../detector/tuning.ts'
 import { GRADE } from '../../../pre-vote/plan.ts'
-import { isOverloaded, situationOf } from '../peer/situation.ts'
+import { isOverloaded, shedsWork } from '../peer/pace.ts'
 import { programOf } from '../peer/support.ts'
-import { activeRoundMs, hasSlowPace } from '../peer/slow-pace.ts'
 import type { MonitorState } from '../../core/state.ts'
 import type { Turn } from '../../core/turn.ts'
-import { lateRanks } from './commit.ts'
 import { preferredLeaders } from './pre-vote.ts'
 import { linkTo, peerRanks, updatePeers } from '../peer/access.ts'
 
@@ -45,17 +36,32 @@ export const watchedRanks = (state: MonitorState): readonly number[] =>
         (state.lease.rule === 'strict' && partnerRanks(state).includes(rank))),
   )
 
+/** The time that a round's timer gets. A peon waits a little longer, for its leader's heartbeat. */
+export const roundLengthMs = (state: MonitorState, roundsLeft: number): number => {
+  const followsLeader = state.phase === 'peon' && programOf(state, state.quorum.leader) === 'current'
+  const waitMs = followsLeader ? LEADER_WAIT_MS[roundsLeft > 0 ? 'active' : 'idle'] : 0
+  return (roundsLeft > 0 ? state.peers.pace.roundMs : IDLE_ROUND_MS) + waitMs
+}
+
 /**
- * Starts the timer of the next round, which is short while `roundsLeft` is above 0. An idle peon's round begins with its leader's
- * heartbeat, which saves wakeups, so its timer fires only when that heartbeat is overdue.
+ * Starts the timer of the next round, which is short while `roundsLeft` is above 0. A peon's round begins with its leader's heartbeat,
+ * which saves wakeups, so its timer fires only when that heartbeat is overdue.
  */
 export const startRound = (turn: Turn<'peer'>, roundsLeft: number): void => {
-  const { state } = turn
-  const followsLeader = state.phase === 'peon' && programOf(state, state.quorum.leader) === 'current'
-  const idleMs = IDLE_ROUND_MS + (followsLeader ? ECHO_ROUNDS * ROUND_MS : 0)
-  const ms = roundsLeft > 0 ? activeRoundMs(state) : idleMs
+  const ms = roundLengthMs(turn.state, roundsLeft)
   updatePeers(turn, { roundsLeft, roundDueMs: turn.awakeMs + ms })
   turn.emit({ _tag: 'StartTimer', timer: 'heartbeat', ms })
+}
+
+/**
+ * Whether a heartbeat of `rank` that arrives now begins this monitor's round. A leader sends changed reports between its rounds too. A late
+ * round is left to the timer, which fires only when all sockets have been read, so that no echo is outdated.
+ */
+export const beginsRound = ({ state, awakeMs }: Turn, rank: number): boolean => {
+  const { roundsLeft, roundDueMs } = state.peers
+  const isDue =
+    awakeMs < roundDueMs && (roundsLeft === 0 || roundDueMs - awakeMs <= 2 * LEADER_WAIT_MS.active)
+  return state.phase === 'peon' && rank === state.quorum.leader && isDue
 }
 
 /** Makes heartbeats frequent for the next `rounds`. */
@@ -69,15 +75,12 @@ export const hurry = (turn: Turn<'peer'>, rounds = ACTIVE_ROUNDS): void => {
   }
 }
 
-/**
- * Schedules the sending of a changed report. Normally it waits REPORT_DELAY_MS, to include related changes. If a majority is short of CPU
- * time, it waits a whole round, so that reports do not add to the load. At the slow pace, only the rounds send it.
- */
+/** Schedules the sending of a changed report, unless the pace leaves that to the next round. */
 export const scheduleReport = (turn: Turn<'peer'>): void => {
-  if (turn.state.peers.isReportDue || hasSlowPace(turn.state)) return
+  const { isReportDue, pace } = turn.state.peers
+  if (isReportDue || pace.reportDelayMs === undefined) return
   updatePeers(turn, { isReportDue: true })
-  const ms = commonSlackMs({ ...situationOf(turn), isOverloaded: false }) > 0 ? ROUND_MS : REPORT_DELAY_MS
-  turn.emit({ _tag: 'StartTimer', timer: 'report', ms })
+  turn.emit({ _tag: 'StartTimer', timer: 'report', ms: pace.reportDelayMs })
 }
 
 /** Whether something is wrong or about to change, so that heartbeats must stay frequent without any client. */
@@ -89,19 +92,18 @@ export const isInTrouble = (turn: Turn): boolean => {
       ? peers.report?.isEnabled === true && quorum.ranks.includes(rank)
       : grade < GRADE.good
   const needsHeartbeats = (rank: number): boolean => {
-    const { silentRounds, heartbeat } = linkTo(state, rank)
+    const { silentMs, heartbeat } = linkTo(state, rank)
     // The first version with heartbeats, whose heartbeats lack `late`, sends them only while they are frequent.
     const isFirstVersion = heartbeat !== undefined && heartbeat.late === undefined
-    return silentRounds > ECHO_ROUNDS || isFirstVersion
+    return silentMs > ECHO_MS || isFirstVersion
   }
   return (
     quorum.ranks.length === 0 ||
     isOverloaded(turn) ||
-    hasSlowPace(state) ||
+    shedsWork(state) ||
     peers.disk.status !== 'well' ||
     peers.report?.grades.some(isImpaired) === true ||
     watchedRanks(state).some(needsHeartbeats) ||
-    lateRanks(state).length > 0 ||
     preferredLeaders(state).length > 0
   )
 }

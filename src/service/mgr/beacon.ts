@@ -4,6 +4,7 @@
  *
  * Source: ceph src/mon/MgrMonitor.cc MgrMonitor::preprocess_beacon, prepare_beacon.
  */
+import { memoize } from '../../base/memo.ts'
 import { sameEntries, withEntry, withoutEntry } from '../../base/ordered.ts'
 import { sameAddrvec } from '../../codec/type/entity-addr.ts'
 import { utimeOfMs } from '../../codec/type/utime.ts'
@@ -156,5 +157,10 @@ const sameClients = (a: readonly MgrClientAddrs[], b: readonly MgrClientAddrs[])
   a.length === b.length &&
   a.every((client, i) => client.name === b[i]?.name && sameAddrvec(client.addrs, b[i].addrs))
 
+/** Each beacon repeats all modules with their options, so those of the map are encoded only once. */
+const bytesOfModules = memoize((modules: readonly ModuleInfo[]) =>
+  toBytes((w) => w.array(modules, encodeModuleInfo)),
+)
+
 const sameModules = (a: readonly ModuleInfo[], b: readonly ModuleInfo[]): boolean =>
-  a === b || toBytes((w) => w.array(a, encodeModuleInfo)).equals(toBytes((w) => w.array(b, encodeModuleInfo)))
+  a === b || bytesOfModules(a).equals(bytesOfModules(b))

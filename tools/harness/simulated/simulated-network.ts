@@ -95,6 +95,12 @@ export abstract class SimulatedNetwork {
     mon.peers.clear()
   }
 
+  /** Delivers what `mon` has sent, as a process does that closes its sockets in order. */
+  protected flushSockets(mon: SimulatedMon): void {
+    for (const peer of this.mons)
+      for (let count = this.wires.count(mon.index, peer.index); count > 0; count--) this.deliver(mon, peer)
+  }
+
   /** The others will know `mon` by new connections, because it has other addresses or features. */
   protected estrange(mon: SimulatedMon): void {
     for (const other of this.mons) {

@@ -282,6 +282,7 @@ export class SimulatedQuorum extends SimulatedNetwork {
         return
       case 'Exit':
         mon.disk.close()
+        this.flushSockets(mon)
         this.crash(mon.index)
         mon.exited = effect.reason
         return

@@ -89,7 +89,8 @@ export const waitUntilClean = async (cluster: Cluster): Promise<void> => {
 
 /** Name → global id of each metadata server. One that the monitors have replaced restarts within its process, and gets a new id. */
 export const mdsIds = async ({ client }: Cluster): Promise<ReadonlyMap<string, number>> => {
-  const { standbys, filesystems } = decode(FsDump, await client.command('fs dump'))
+  const bytes = await client.commandBytes('fs dump', { format: 'json' })
+  const { standbys, filesystems } = decode(FsDump, JSON.parse(bytes.toString()))
   const all = [...standbys, ...filesystems.flatMap(({ mdsmap }) => Object.values(mdsmap.info))]
   return new Map(all.map(({ name, gid }) => [name, gid]))
 }

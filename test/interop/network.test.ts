@@ -5,12 +5,11 @@
 import assert from 'node:assert/strict'
 import { type ChildProcess, execFileSync, spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { leaderOfAll, wholeQuorum } from '../../tools/harness/real/mon-status.ts'
-import { until } from '../unit/net/loopback.ts'
 
 const BIN = resolve(import.meta.dirname, '../../bin')
 const NAMES = ['a', 'b', 'c']

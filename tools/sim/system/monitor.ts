@@ -28,7 +28,6 @@ import type { Loop } from './loop.ts'
 import type { SimulatedNetwork } from './network.ts'
 import type { ClusterOptions } from './options.ts'
 import { Process } from './process.ts'
-import { SimulatedSocket } from './socket.ts'
 
 /** One in so many steps is run again, and must give the same. */
 const PURITY_PERIOD = 997

@@ -127,7 +127,7 @@ export const printResult = (name: string, result: ReplayResult): string => {
   if (stepCount === 0) return `mon.${name}: no steps`
   const steps = replayedCount === stepCount ? `${stepCount} steps` : `${replayedCount} of ${stepCount} steps`
   const verdict =
-    hash.recorded === hash.replayed
+    findingCount === 0 && hash.recorded === hash.replayed
       ? `hash ${printHash(hash.replayed)}, as recorded`
       : `hash ${printHash(hash.replayed)}, recorded ${printHash(hash.recorded)}, ${findingCount} ${findingCount === 1 ? 'step differs' : 'steps differ'}`
   return `mon.${name}: ${steps} from ${printTime(fromMs)}, ${((untilMs - fromMs) / 1000).toFixed(1)} s: ${verdict}`

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import { invariant, expectDefined } from '../../../src/base/assert.ts'
 import type { MonitorEvent } from '../../../src/monitor/core/event.ts'
 import { step } from '../../../src/monitor/step.ts'
-import { printFinding } from '../../../src/replay/describe.ts'
+import { printFinding, printResult } from '../../../src/replay/describe.ts'
 import type { ReplayedStep, ReplayResult } from '../../../src/replay/replay.ts'
 import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
 import { type Life, livesOf, Recording, replayed } from '../../../tools/replay/recording.ts'
@@ -89,9 +89,11 @@ describe('the replay of a leader', () => {
       'fsid',
       (state, event) => (state.store.get('osdmap', 'full_77'), step(state, event)),
     )
-    assert.deepEqual(told(replayed(files, { step: reading })), [
+    const result = replayed(files, { step: reading })
+    assert.deepEqual(told(result), [
       `${stepOf('fsid')} reads osdmap/full_77 from the store, which the recording does not have`,
     ])
+    assert.match(printResult('a', result), /1 step differs$/)
   })
 
   it('reports where new code fails', () => {

@@ -128,6 +128,9 @@ bench-library: build ### measure how long a cluster inside a test takes to start
 bench: build ## measure a quorum of three through librados
 	$(TSX) tools/bench/main.ts $(ARGS)
 
+bench-lease: build ### compare with a ceph-mon that has a short lease: make bench-lease [ARGS="--rows ^cost"]
+	$(TSX) tools/bench/short-lease.ts $(ARGS)
+
 bench-cluster: build ### measure how long a whole cluster takes to start: make bench-cluster [ARGS="--only ours --osds 1"]
 	$(TSX) tools/bench/cluster.ts $(ARGS)
 

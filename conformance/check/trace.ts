@@ -72,12 +72,15 @@ const recordTrace = async (): Promise<Trace> => {
   )
   const paxos = walk(paxosAdapter(rankOf, trimsOf(perNode)), perNode)
   const checks = [toCheck('election', election, perNode), toCheck('paxos', paxos, perNode)]
-  await writeReportPage({ title: 'make check', names: [...files.keys()], perNode, checks }, PAGE)
   const mismatch = [election, paxos].find(({ verdict }) => verdict !== 'conforms')?.explanation.join('\n')
   const effects = orThrow(await readEffects(files))
   const original = runOf(files.keys(), perNode.flat(), effects)
   const judgements = await judgeCopies([original, ...CORRUPTIONS.map(([, , corrupt]) => corrupt(original))])
-  return { judgements: judgements.map((judgement) => requireComplete(judgement, effects)), mismatch }
+  const complete = judgements.map((judgement) => requireComplete(judgement, effects))
+  const { verdict, text } = expectDefined(complete[0], 'a judgement')
+  const conclusion = { by: 'tlc', verdict, text: `TLC: ${text}` } as const
+  await writeReportPage({ title: 'make check', names: [...files.keys()], perNode, checks, conclusion }, PAGE)
+  return { judgements: complete, mismatch }
 }
 
 let recordedTrace: Promise<Trace> | undefined

@@ -7,6 +7,12 @@ export const CLOCK_ERROR_MS = 25
 
 export const countText = (count: number): string => count.toLocaleString('en')
 
+/** Such as `1,200 steps, 1 write`. The keys are plurals that end in s. */
+export const countsText = (counts: Readonly<Record<string, number>>): string =>
+  Object.entries(counts)
+    .map(([name, count]) => `${countText(count)} ${count === 1 ? name.slice(0, -1) : name}`)
+    .join(', ')
+
 /** The number of steps between two progress lines. */
 const PROGRESS_STEPS = 100_000
 

@@ -9,9 +9,9 @@ import { tla2toolsJar } from '../tlc/fetch-tla2tools.ts'
 import { type Entry, isGap, isStep } from '../trace/entry.ts'
 import { judge } from '../trace/judge.ts'
 import type { Counts } from '../trace/translate.ts'
-import { CLOCK_ERROR_MS, countText, EXIT, progressReporter } from './check-result.ts'
+import { CLOCK_ERROR_MS, countsText, countText, EXIT, progressReporter } from './check-result.ts'
 import { type Clock, msOf } from './clocks.ts'
-import { FailurePage } from './failure-page.ts'
+import { VerdictPage } from './verdict-page.ts'
 import { catchReadError } from './read-lines.ts'
 import { replayTraces } from './replay-traces.ts'
 import { RESTART, TraceReader } from './trace-reader.ts'
@@ -77,7 +77,7 @@ const clockText = (name: string, { aheadMs, errorMs }: Clock): string =>
 async function* timedEntries(
   reader: TraceReader,
   clock: Clock | undefined,
-  page: FailurePage,
+  page: VerdictPage,
 ): AsyncGenerator<Entry> {
   for await (const entry of reader.entries()) {
     if (clock !== undefined && !isStep(entry) && !isGap(entry) && entry.isWrite !== undefined) {
@@ -90,14 +90,19 @@ async function* timedEntries(
   }
 }
 
+const checkedText = ({ steps, commits, syncs, messages, writes, reads }: Counts): string =>
+  countsText({ steps, commits, syncs, messages, writes, reads })
+
 const printCounts = (survey: Survey, counts: Counts, print: Print): void => {
   const period = commonPeriod(survey)
   if (period !== undefined && period.fromMs <= period.untilMs)
     print(`period: all monitors are traced${periodText(period)}`)
-  const names = ['steps', 'commits', 'syncs', 'messages', 'writes', 'reads'] as const
-  print(`checked: ${names.map((name) => `${countText(counts[name])} ${name}`).join(', ')}`)
-  print(`undecided: whether ${countText(counts.undecided)} reads are stale`)
-  print(`assumed: the causes of ${countText(counts.assumed)} messages and replies, which are in no trace`)
+  const { undecided, assumed } = counts
+  print(`checked: ${checkedText(counts)}`)
+  if (undecided > 0)
+    print(`undecided: ${countsText({ reads: undecided })}, which may be stale within the error of the clocks`)
+  if (assumed > 0)
+    print(`assumed: the causes of messages and replies that are in no trace, ${countText(assumed)} in all`)
   for (const { reader, effectCount } of survey.monitors)
     if (effectCount === 0) print(`not compared: the syncs, messages and replies of mon.${reader.name}`)
 }
@@ -116,7 +121,8 @@ const checkWithTlc = async (
       `clocks: ${clockOf === undefined ? 'one machine' : readers.map(({ name }) => clockText(name, clockOf(name))).join(', ')}`,
     )
   const total = monitors.reduce((sum, { stepCount }) => sum + stepCount, 0)
-  const page = new FailurePage()
+  const page = new VerdictPage()
+  const title = basename(resolve(directory))
   const { verdict, text, line, counts } = await judge(
     new Map(readers.map((reader) => [reader.name, timedEntries(reader, clockOf?.(reader.name), page)])),
     { onWindow: ({ steps }) => print(`TLC: ${countText(steps)} of ${countText(total)} steps`) },
@@ -125,16 +131,52 @@ const checkWithTlc = async (
     const origin = readers.find(({ name }) => name === line.node)?.origins.get(line) ?? directory
     const reason = `${origin}: mon.${line.node}, ${line.action}: ${text}`
     print(reason)
-    print(page.write(line, reason, basename(resolve(directory)), out))
-  }
+    print(page.writeFailure(line, reason, title, out))
+  } else if (verdict !== 'conforms' && out !== undefined)
+    print(page.write({ by: 'tlc', verdict, text }, title, out))
   if (verdict !== 'conforms') {
     print(verdict === 'violates' ? 'DOES NOT CONFORM' : `NOT CHECKED: ${text}`)
     return EXIT[verdict]
   }
   printCounts(survey, counts, print)
   const missing = missingEvidence(survey, counts)
+  if (out !== undefined) {
+    const texts = [...missing, `TLC found no violation in ${checkedText(counts)}`]
+    print(
+      page.write(
+        { by: 'tlc', verdict: missing.length === 0 ? 'conforms' : 'notChecked', text: texts.join('; ') },
+        title,
+        out,
+      ),
+    )
+  }
   print(missing.length === 0 ? 'conforms' : `NOT CHECKED: ${missing.join('; ')}. The rest has no violation.`)
   return missing.length === 0 ? EXIT.conforms : EXIT.notChecked
+}
+
+const checkWithHandlers = async (
+  directory: string,
+  { monitors }: Survey,
+  { out }: TraceOptions,
+  print: Print,
+): Promise<number> => {
+  if (out === undefined) return replayTraces(monitors, print)
+  const lines: string[] = []
+  const code = await replayTraces(monitors, (text) => {
+    print(text)
+    if (!/ so far$| of CPU time/.test(text)) lines.push(text)
+  })
+  const page = new VerdictPage()
+  for (const { reader } of monitors) for await (const entry of reader.entries(false)) page.add(entry)
+  const verdict = code === EXIT.conforms ? 'conforms' : code === EXIT.violates ? 'violates' : 'notChecked'
+  const link = page.write(
+    { by: 'handlers', verdict, text: lines.join('; ') },
+    basename(resolve(directory)),
+    out,
+  )
+  // The verdict stays the last line of stdout.
+  process.stderr.write(`${link}\n`)
+  return code
 }
 
 const check = async (
@@ -158,7 +200,7 @@ const check = async (
   }
   if (E.isRight(jar)) return checkWithTlc(directory, survey, options, print)
   print(`without TLC: ${jar.left}`)
-  return replayTraces(survey.monitors, print)
+  return checkWithHandlers(directory, survey, options, print)
 }
 
 /** Prints the result and returns the exit code. Errors: a message when a file cannot be read, or is not a trace. */

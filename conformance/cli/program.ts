@@ -63,7 +63,10 @@ export const buildFullProgram = (finish: (code: number) => void): Command => {
       parseMs,
       CLOCK_ERROR_MS,
     )
-    .option('-o, --out <file>', 'the page that shows a violation; by default a temporary file')
+    .option(
+      '-o, --out <file>',
+      'write a page with the trace and the verdict; by default only after a violation, to a temporary file',
+    )
     .option('--no-tlc', 'only replay the steps through the handlers of this build, as without Java')
     .action(async (directory: string, options: TraceOptions) => {
       const { checkTraces } = await import('./check-traces.ts')

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os'
 import { dirname, join, resolve } from 'node:path'
 import { promisify } from 'node:util'
 import { TRACE_SUFFIX } from '../../src/trace/effect.ts'
-import { VERDICT_FILE, type Check, type Verdict } from '../../src/report/verdict.ts'
+import { VERDICT_FILE, type Check, type Conclusion, type Verdict } from '../../src/report/verdict.ts'
 import type { TraceLine } from '../../src/trace/line.ts'
 import type { WalkReport } from './walk.ts'
 
@@ -17,6 +17,7 @@ export interface CheckedTrace {
   readonly names: readonly string[]
   readonly perNode: readonly (readonly TraceLine[])[]
   readonly checks: readonly Check[]
+  readonly conclusion?: Conclusion
 }
 
 const MONCLAVE = join(import.meta.dirname, '../../bin/monclave')
@@ -39,14 +40,17 @@ export const toCheck = (
 })
 
 /** Creates a directory with the traces and their verdict. */
-const writeTraces = async (directory: string, { names, perNode, checks }: CheckedTrace): Promise<void> => {
+const writeTraces = async (
+  directory: string,
+  { names, perNode, checks, conclusion }: CheckedTrace,
+): Promise<void> => {
   await mkdir(directory, { recursive: true })
   for (const [at, name] of names.entries()) {
     const lines = (perNode[at] ?? []).map((line) => `${JSON.stringify(line)}\n`)
     await writeFile(join(directory, `${name}${TRACE_SUFFIX}`), lines.join(''))
   }
   const lines = Object.fromEntries(names.map((name, at) => [name, perNode[at]?.length ?? 0]))
-  const verdict: Verdict = { lines, checks }
+  const verdict: Verdict = { lines, checks, ...(conclusion && { conclusion }) }
   await writeFile(join(directory, VERDICT_FILE), JSON.stringify(verdict))
 }
 

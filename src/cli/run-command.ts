@@ -11,8 +11,8 @@ import { createBackgroundScreen, runInBackground } from './background.ts'
 import { DEFAULT_DIRECTORY } from '../client/ceph-command.ts'
 import { chooseCeph } from '../launch/choose-ceph.ts'
 import { overrideWarnings } from '../launch/environment.ts'
-import { type GatewayOptions, gatewayProblem } from '../launch/gateway-options.ts'
-import { createTemporaryDirectory } from '../launch/temporary-directory.ts'
+import { collect, type GatewayArguments, gatewayOf, withGatewayOptions } from './gateway-arguments.ts'
+import { createTemporaryDirectory, KEPT_LOGS_MAX } from '../launch/temporary-directory.ts'
 import type { OsdStore } from '../launch/create-daemons.ts'
 import { poolsProblem } from '../launch/pools.ts'
 import { parseSettings } from '../launch/settings.ts'
@@ -25,7 +25,7 @@ const STDOUT = 1
 const STDERR = 2
 const KEY_TYPES = [CRYPTO_TYPE.aes, CRYPTO_TYPE.aes256k].map(cryptoTypeName)
 
-interface RunArguments {
+interface RunArguments extends GatewayArguments {
   readonly dir: string
   readonly monitors?: string
   readonly port?: string
@@ -34,13 +34,6 @@ interface RunArguments {
   readonly osds?: string
   readonly managers?: string
   readonly metadataServers?: string
-  readonly rgw?: boolean
-  readonly rgwPort?: string
-  readonly rgwTls?: boolean
-  readonly rgwAccessKey?: string
-  readonly rgwSecretKey?: string
-  readonly rgwBucket?: readonly string[]
-  readonly rgwUser?: readonly string[]
   readonly simulate?: string
   readonly like?: string
   readonly set?: readonly string[]
@@ -54,19 +47,6 @@ interface RunArguments {
   /** Set in the process that --detach starts. */
   readonly detached?: boolean
 }
-
-const collect = (value: string, earlier: readonly string[] = []): readonly string[] => [...earlier, value]
-
-const withGatewayOptions = (command: Command): Command =>
-  command
-    .optionsGroup('S3 (each option implies --rgw):')
-    .option('--rgw', 'start Ceph’s S3 gateway, and set AWS_ENDPOINT_URL and the keys for the command')
-    .option('--rgw-port <port>', 'port of the gateway (default: a free one)')
-    .option('--rgw-tls', 'serve HTTPS, and make the command trust the cluster’s certificate authority')
-    .option('--rgw-access-key <key>', 'access key of the user test (default: a random one)')
-    .option('--rgw-secret-key <key>', 'secret key of the user test (default: a random one)')
-    .option('--rgw-bucket <name>', 'a bucket to create; may be repeated', collect)
-    .option('--rgw-user <name:access:secret>', 'a further user with its keys; may be repeated', collect)
 
 /** Builds the command, which passes its exit code to `finish`. */
 export const runCommand = (finish: (code: number) => void): Command =>
@@ -85,7 +65,8 @@ const describeCommand = (): Command =>
     .description(
       'start a cluster on this machine and keep it running until Ctrl-C\n\n' +
         'monclave run -- COMMAND... starts a cluster, runs the command with CEPH_CONF set, stops the cluster, and exits ' +
-        'with the command’s exit code. Without --dir, that cluster is temporary and uses free ports.\n\n' +
+        'with the command’s exit code. Without --dir, that cluster is temporary and uses free ports. After a failure its logs stay in TMPDIR, until ' +
+        `${KEPT_LOGS_MAX} later clusters have failed.\n\n` +
         'SIGINT and SIGTERM are passed on to the command, which may clean up while the cluster still runs. A second signal, or ' +
         'SIGKILL, kills the command and the cluster. If a whole container is killed, a directory monclave-… stays in TMPDIR.\n\n' +
         'Ceph’s programs are the first of these: those under --ceph-root, such as an unpacked container image; those with which the ' +
@@ -219,11 +200,11 @@ const requestOf = async (
   const parsedSettings = parseSettings(set)
   if (E.isLeft(parsedSettings)) return parsedSettings
   const settings = parsedSettings.right
-  const user = args.rgwUser?.find((text) => text.split(':').length < 3)
-  if (user !== undefined) return E.left(`--rgw-user ${user}: expected NAME:ACCESS_KEY:SECRET_KEY`)
-  const gateway = gatewayOf(args)
-  const problem = poolsProblem(pools) ?? gatewayProblem(gateway ?? {})
+  const problem = poolsProblem(pools)
   if (problem !== undefined) return E.left(problem)
+  const gatewayOptions = gatewayOf(args, directory)
+  if (E.isLeft(gatewayOptions)) return gatewayOptions
+  const gateway = gatewayOptions.right
   const daemons = {
     mgr: parseOptionalNumber(args.managers),
     osd: parseOptionalNumber(args.osds),
@@ -243,22 +224,6 @@ const requestOf = async (
   const store = { kind: args.osdStore, bytes: size.right }
   return E.right({ kind: kind.right, pools, daemons, ceph, gateway, store })
 }
-
-/** Undefined if no option of the gateway is given. */
-const gatewayOf = (args: RunArguments): GatewayOptions | undefined =>
-  Object.keys(args).some((name) => name.startsWith('rgw'))
-    ? {
-        port: parseOptionalNumber(args.rgwPort),
-        tls: args.rgwTls,
-        accessKey: args.rgwAccessKey,
-        secretKey: args.rgwSecretKey,
-        buckets: args.rgwBucket,
-        users: args.rgwUser?.map((text) => {
-          const [name = '', accessKey = '', ...secret] = text.split(':')
-          return { name, accessKey, secretKey: secret.join(':') }
-        }),
-      }
-    : undefined
 
 /** Ceph's own scripts use the same variable for their source tree. */
 const rootOfEnvironment = (print: Screen['print']): string | undefined => {

@@ -64,7 +64,7 @@ export interface SuperviseOptions {
   readonly needsAll: boolean
   /** Called when the cluster can be used. */
   readonly onReady: () => void
-  /** Called after the cluster has stopped, if its start has failed. */
+  /** Called after the cluster has stopped, if its start or the user's command has failed. An interruption is no failure. */
   readonly onFailure: () => void
   /** How to stop the cluster, as shown to the user, such as `Ctrl-C`. */
   readonly howToStop: string
@@ -120,6 +120,7 @@ export const supervise = async (supervision: SuperviseOptions): Promise<number> 
     void stopped.then(userCommand.stop)
     code = await userCommand.ended
   }
+  const isInterrupted = (await Promise.race([stopped, sleep(0)])) !== undefined
   watch.abort()
   markStopping(cluster.directory)
   const isRunning = !group.hasLostMonitors
@@ -131,7 +132,10 @@ export const supervise = async (supervision: SuperviseOptions): Promise<number> 
   signals.removeListeners()
   markStopped(cluster.directory)
   if (!isRunning) screen.print('every monitor has exited')
-  if (startupError !== undefined && (startupError !== STOPPED || !isRunning)) supervision.onFailure()
+  const hasCommandFailed = userCommand !== undefined && code !== 0 && (!isInterrupted || !isRunning)
+  if (hasCommandFailed) screen.print(`the command has failed; the daemons' logs are in ${cluster.directory}`)
+  if (hasCommandFailed || (startupError !== undefined && (startupError !== STOPPED || !isRunning)))
+    supervision.onFailure()
   return code ?? (isRunning ? 0 : 1)
 }
 

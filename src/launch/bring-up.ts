@@ -28,7 +28,7 @@ import {
 } from './create-daemons.ts'
 import { createPools } from './pools.ts'
 import type { ProcessGroup } from './process-group.ts'
-import type { Screen } from './screen.ts'
+import { rememberingStatus, type Screen } from './screen.ts'
 import { confValue } from './settings.ts'
 import { sendSimulationRequest, hasSimulation, startSimulation } from './simulation.ts'
 
@@ -58,6 +58,7 @@ const SIMULATION_POLL_MS = 500
 const WAIT_MS = 180_000
 /** How long to wait for health warnings to clear once all startup steps are done. After that, the cluster counts as ready anyway. */
 const WARNING_WAIT_MS = 30_000
+const REPORT_INTERVAL_MS = 20_000
 const FILE_SYSTEM = 'cephfs'
 const FILE_SYSTEM_PG_NUM = '16'
 
@@ -68,9 +69,10 @@ const secondsSince = (startedMs: number): string => `${((awakeMs() - startedMs) 
  * the daemons, and waits for them. It fails with a message that says which step failed or which daemons are not ready.
  */
 export const bringUpDaemons = (
-  context: BringUpContext,
+  given: BringUpContext,
   plan: DaemonPlan,
 ): (() => Promise<E.Either<string, void>>) => {
+  const context = { ...given, screen: rememberingStatus(given.screen) }
   const { cluster, group, screen } = context
   const { programs, daemons, store, pools = [], rgw } = plan
   const osds = daemons.filter(({ kind }) => kind === 'osd')
@@ -89,10 +91,13 @@ export const bringUpDaemons = (
     })
     return registration
   }
-  const serveS3 = async (options: GatewayOptions): Promise<E.Either<string, void>> =>
-    E.map((url: string) => screen.print(`S3 at ${url} after ${secondsSince(context.startedMs)}`))(
-      await startGateway(programs, cluster, group, options),
+  const serveS3 = async (options: GatewayOptions): Promise<E.Either<string, void>> => {
+    screen.setStatus('waiting for the S3 gateway, which needs active PGs')
+    const url = await startGateway(programs, cluster, group, options)
+    return E.map((text: string) => screen.print(`S3 at ${text} after ${secondsSince(context.startedMs)}`))(
+      url,
     )
+  }
   const bringUp = async (): Promise<E.Either<string, void>> => {
     const managers = daemons.filter(({ kind }) => kind === 'mgr')
     if (managers.length > 0 && (confValue(cluster, 'mgr_disabled_modules', 'mgr') ?? '') !== '')
@@ -109,7 +114,22 @@ export const bringUpDaemons = (
     if (group.isStopping()) return E.right(undefined)
     return failure ?? awaitHealth(context, daemons)
   }
-  return () => group.unlessExited(bringUp)
+  return () => {
+    const timer = setInterval(() => void reportWait(context, screen.status()), REPORT_INTERVAL_MS).unref()
+    return group.unlessExited(bringUp).finally(() => clearInterval(timer))
+  }
+}
+
+/** Says what the start waits for, and what the monitors find wrong. The status line is shown only on a terminal. */
+const reportWait = async (
+  { cluster: { directory }, group, screen, startedMs }: BringUpContext,
+  status: string,
+): Promise<void> => {
+  const health = E.toUnion(await runQuorumCommand(directory, ['health'])).trim()
+  if (!group.isStopping())
+    screen.print(
+      `still starting after ${secondsSince(startedMs)}: ${status.replace(/^[\d.]+ s: /, '')}; ${health}; the logs are in ${directory}`,
+    )
 }
 
 /** Creates a file system for the metadata servers when the cluster has none. */

@@ -12,12 +12,14 @@ import {
   readSync,
   realpathSync,
   rmSync,
+  symlinkSync,
   writeFileSync,
 } from 'node:fs'
 import { join } from 'node:path'
 import { shellQuote } from '../base/shell-quote.ts'
 import { trySystemCall } from '../node/os/system-error.ts'
 import { runForOutput } from './child-process.ts'
+import { developmentFilesOf, developmentLink } from './development-files.ts'
 import { toolsDirectory } from './environment.ts'
 import type { ClusterFiles } from './local-cluster.ts'
 
@@ -137,14 +139,20 @@ const toolScript = (root: string, tool: string): string => {
   return ['#!/bin/sh', ...lines, `exec ${command.map(shellQuote).join(' ')} "$@"\n`].join('\n')
 }
 
-/** Writes a script for each of Ceph's tools in `root` to the cluster's directory, for PATH; without a root, none. Errors: a message for the user. */
+/**
+ * Writes a script for each of Ceph's tools in `root` to the cluster's directory, for PATH, and a link to the root's development files;
+ * without a root, none. Errors: a message for the user.
+ */
 export const writeTools = (cluster: ClusterFiles, root: string | undefined): E.Either<string, void> => {
   const directory = toolsDirectory(cluster)
   return E.mapLeft((why: string) => `${directory}: ${why}`)(
     trySystemCall(() => {
       rmSync(directory, { recursive: true, force: true })
+      rmSync(developmentLink(cluster), { force: true })
       if (root === undefined) return
       mkdirSync(directory)
+      const development = developmentFilesOf(root)
+      if (development !== undefined) symlinkSync(development, developmentLink(cluster))
       for (const tool of PROGRAM_DIRECTORIES.flatMap((name) => namesIn(join(root, name))))
         if (TOOL.test(tool)) writeFileSync(join(directory, tool), toolScript(root, tool), { mode: 0o755 })
     }),

@@ -15,6 +15,7 @@ import { type CephPrograms, findPrograms } from './ceph-programs.ts'
 import { fetchedRoot, fetchHint, parseRelease, SUITES } from './fetched-ceph.ts'
 import { hasGateway } from './gateway-client.ts'
 import { type DaemonCounts, type LocalDaemon, plannedDaemons } from './local-daemons.ts'
+import { conflictWarnings } from './setting-conflict.ts'
 import { settingWarnings } from './setting-effect.ts'
 import { confValue, type Settings, settingOf } from './settings.ts'
 
@@ -73,7 +74,15 @@ export const chooseCeph = async (request: CephRequest): Promise<E.Either<string,
     ? chooseKeyType(request, release, found)
     : chooseKeyType(request, named.right ?? release, undefined)
   if (E.isLeft(keyType)) return keyType
-  const notes = [...settingWarnings(settings, { files, isNew, rgw, release, programs: found })]
+  const notes = [
+    ...settingWarnings(settings, { files, isNew, rgw, release, programs: found }),
+    ...conflictWarnings({
+      valueOf: (name) => settingOf(settings, name) ?? confValue(files, name, 'osd'),
+      osds: daemons.right.filter(({ kind }) => kind === 'osd').length,
+      hasDaemons: daemons.right.length > 0,
+      rgw,
+    }),
+  ]
   if (request.release !== undefined && parseRelease(request.release) !== named.right)
     notes.push(`warning: the option monclave_release takes precedence over the release ${request.release}`)
   if (isNew ? keyType.right === CRYPTO_TYPE.aes256k : hasAes256kKeys(directory)) notes.push(OLD_CLIENTS_NOTE)

@@ -3,10 +3,10 @@ import * as E from 'fp-ts/lib/Either.js'
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { RELEASE } from '../codec/type/release.ts'
 import { sha256Of } from '../node/download.ts'
 import { progressReporter } from '../node/fetch-rocksdb.ts'
 import { trySystemCall } from '../node/os/system-error.ts'
+import type { PackageSet } from './package-set.ts'
 import type { Apt } from './private-apt.ts'
 
 export type Output = Parameters<typeof progressReporter>[0]
@@ -17,32 +17,25 @@ export interface FetchFailure {
   readonly why: string
 }
 
+export interface Downloaded {
+  /** The paths of the packages. */
+  readonly files: readonly string[]
+  readonly version: string
+}
+
 interface Package {
   readonly path: string
   readonly bytes: number
   readonly sha256: string
 }
 
-const PACKAGES = [
-  ...['ceph-common', 'ceph-base', 'ceph-osd', 'ceph-mgr', 'ceph-mds', 'radosgw', 'ceph-mon', 'ceph-fuse'],
-  // Debian's packages rely on the first three without naming them. openssl makes the gateway's certificates.
-  ...['base-files', 'coreutils', 'dash', 'openssl', 'cephadm'],
-]
-/** The plugins for zlib and lz4 need this library without naming it. A pattern may match nothing, as on ARM. Source: apt-patterns(7). */
-const PLUGIN_LIBRARIES = '?and(?name(^libqatzip[0-9]+$),?architecture(amd64))'
 /** apt itself repeats a request neither after a 404, nor after a 503 without a body. */
 const DOWNLOAD_ATTEMPTS = 3
 const RETRY_MS = 1000
 
-const installArguments = (release: number): readonly string[] => [
-  'install',
-  ...PACKAGES,
-  ...(release >= RELEASE.tentacle ? [PLUGIN_LIBRARIES] : []),
-]
-
 const listPackages = async (
   apt: Apt,
-  release: number,
+  { release, packages: names }: PackageSet,
 ): Promise<E.Either<FetchFailure, { readonly version: string; readonly packages: readonly Package[] }>> => {
   const update = await apt.update()
   if (E.isLeft(update))
@@ -50,14 +43,10 @@ const listPackages = async (
       cause: update.left.includes('does not have a Release file') ? 'suite' : 'mirror',
       why: update.left,
     })
-  const list = await apt.run([
-    ...installArguments(release),
-    '--print-uris',
-    '-o',
-    'Acquire::ForceHash=SHA256',
-  ])
+  const list = await apt.run(['install', ...names, '--print-uris', '-o', 'Acquire::ForceHash=SHA256'])
   if (E.isLeft(list)) return E.left({ cause: 'suite', why: list.left })
-  const version = / ceph-osd_(?:\d+%3a)?([\d.]+)/.exec(list.right)?.[1] ?? 'of an unknown version'
+  const version =
+    new RegExp(` ${names[0] ?? ''}_(?:\\d+%3a)?([\\d.]+)`).exec(list.right)?.[1] ?? 'of an unknown version'
   if (parseInt(version) !== release)
     return E.left({ cause: 'suite', why: `this suite now has Ceph ${version}` })
   // Each line has a URL, a file's name, its size and its hash.
@@ -82,14 +71,14 @@ const reuseKept = (packages: readonly Package[], kept: string): void => {
   }
 }
 
-/** Returns the paths of the packages. The directory `kept` has the packages of failed downloads, named by their hashes. */
+/** The directory `kept` has the packages of failed downloads, named by their hashes. */
 export const downloadPackages = async (
   apt: Apt,
-  release: number,
+  set: PackageSet,
   kept: string,
   output: Output,
-): Promise<E.Either<FetchFailure, readonly string[]>> => {
-  const listed = await listPackages(apt, release)
+): Promise<E.Either<FetchFailure, Downloaded>> => {
+  const listed = await listPackages(apt, set)
   if (E.isLeft(listed)) return listed
   const { version, packages } = listed.right
   reuseKept(packages, kept)
@@ -99,14 +88,14 @@ export const downloadPackages = async (
     output.write(`downloading ${what}, ${Math.round(bytes / 1e6)} MB\n`)
     const report = progressReporter(output)
     // Source: apt doc/progress-reporting.md.
-    const args = [...installArguments(release), '--download-only', '-o', 'APT::Status-Fd=1']
+    const args = ['install', ...set.packages, '--download-only', '-o', 'APT::Status-Fd=1']
     const result = await apt.run(args, (text) => {
       const percent = Number([...text.matchAll(/^dlstatus:\d+:([\d.]+):/gm)].at(-1)?.[1] ?? 100)
       if (percent < 100) report((bytes * percent) / 100, bytes)
     })
     if (E.isRight(result)) {
       report(bytes, bytes)
-      return E.right(packages.map(({ path }) => path))
+      return E.right({ files: packages.map(({ path }) => path), version })
     }
     if (attempt === DOWNLOAD_ATTEMPTS) {
       for (const { path, sha256 } of packages.filter((one) => existsSync(one.path))) {

@@ -11,6 +11,7 @@ import { existsSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
 import { shellQuote } from '../base/shell-quote.ts'
 import { OPTIONS } from '../config/option.ts'
+import { buildPrefixes } from './development-files.ts'
 import type { ClusterFiles } from './local-cluster.ts'
 
 /** Numbers and switches that decide how a cluster is found or entered, or how a process runs. */
@@ -64,12 +65,25 @@ export const toolsDirectory = ({ directory }: ClusterFiles): string => join(dire
 export const pathVariable = (cluster: ClusterFiles, { PATH = '/usr/bin:/bin' }: NodeJS.ProcessEnv) =>
   existsSync(toolsDirectory(cluster)) ? { PATH: `${toolsDirectory(cluster)}${delimiter}${PATH}` } : {}
 
+/** Lets compilers find the headers and libraries of the cluster's release, if they have been fetched. */
+export const buildVariables = (
+  cluster: ClusterFiles,
+  inherited: NodeJS.ProcessEnv,
+): Readonly<Record<string, string>> =>
+  Object.fromEntries(
+    buildPrefixes(cluster).map(([name, value, separator]) => {
+      const rest = inherited[name] ?? ''
+      return [name, rest === '' ? value : value + separator + rest]
+    }),
+  )
+
 /** The variables that select the cluster, for a caller that can only add variables to `inherited`. */
 export const cephVariables = (
   cluster: ClusterFiles,
   inherited: NodeJS.ProcessEnv,
 ): Readonly<Record<string, string>> => ({
   ...pathVariable(cluster, inherited),
+  ...buildVariables(cluster, inherited),
   CEPH_CONF: cluster.conf,
   CEPH_ARGS: localArguments(inherited),
   // Ceph would use an empty value of these two.
@@ -84,4 +98,7 @@ export const shellCommands = (cluster: ClusterFiles): readonly string[] => [
   ...(existsSync(toolsDirectory(cluster))
     ? [`export PATH=${shellQuote(toolsDirectory(cluster))}:"$PATH"`]
     : []),
+  ...buildPrefixes(cluster).map(
+    ([name, value, separator]) => `export ${name}=${shellQuote(value)}"\${${name}:+${separator}$${name}}"`,
+  ),
 ]

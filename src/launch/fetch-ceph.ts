@@ -1,36 +1,26 @@
 /**
- * Downloads the programs of a Ceph release from Debian's archive, with all that they depend on, and unpacks them as a root file system in
+ * Downloads packages of a Ceph release from Debian's archive, with all that they depend on, and unpacks them as a root file system in
  * the cache. apt resolves the dependencies and checks the signature and the hashes. No script of a package runs.
  *
  * A root gets its name when it is complete, so the cache is usable whenever a fetch is interrupted.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import {
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  renameSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs'
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { RELEASE, releaseName } from '../codec/type/release.ts'
-import { cacheDirectories, whyCacheDirectoryUntrusted } from '../node/cache-directory.ts'
+import { cachedPath, cacheDirectories, whyCacheDirectoryUntrusted } from '../node/cache-directory.ts'
 import { createDirectory } from '../node/download.ts'
 import { progressReporter } from '../node/fetch-rocksdb.ts'
 import { now } from '../node/os/clock.ts'
 import { describeSystemError } from '../node/os/system-error.ts'
-import { findPrograms, isInstalled } from './ceph-programs.ts'
-import { invocationOf } from './ceph-root.ts'
+import { isInstalled } from './ceph-programs.ts'
 import { runForOutput } from './child-process.ts'
 import { claimDirectory } from './claim.ts'
 import { type Archive, defaultMirrors, SNAPSHOT } from './debian-archive.ts'
-import { downloadPackages, type FetchFailure, type Output } from './download-packages.ts'
-import { cacheNameOf, fetchedRoot, SUITES } from './fetched-ceph.ts'
+import { type Downloaded, downloadPackages, type FetchFailure, type Output } from './download-packages.ts'
+import { SUITES } from './fetched-ceph.ts'
+import type { PackageSet } from './package-set.ts'
 import { createApt } from './private-apt.ts'
 import { deleteOnExit } from './watchdog.ts'
 
@@ -40,13 +30,13 @@ const PART = '.part-'
 const PART_AGE_MAX_MS = 86_400_000
 const POLL_MS = 200
 
-/** Returns the root of `release`, and downloads it unless it is in the cache. Errors: a message for the user. */
+/** Returns the directory of `set`, and downloads it unless it is in the cache. Errors: a message for the user. */
 export const fetchCeph = async (
-  release: number,
+  set: PackageSet,
   archive: Archive,
   output: Output,
 ): Promise<E.Either<string, string>> => {
-  const found = fetchedRoot(release)
+  const found = cachedPath(cacheDirectories('ceph'), set.name)
   if (found !== undefined) return E.right(found)
   const missing = TOOLS.filter((tool) => !isInstalled(tool))
   if (missing.length > 0)
@@ -54,7 +44,7 @@ export const fetchCeph = async (
       `Ceph is fetched with Debian's tools, and this system lacks ${missing.join(', ')}. ` +
         'Install Ceph, or name a root file system that has it with: monclave run --ceph-root DIRECTORY',
     )
-  const cache = await writableCache(cacheNameOf(release))
+  const cache = await writableCache(set.name)
   if (E.isLeft(cache)) return cache
   const { root, work } = cache.right
   const onDeleted = deleteOnExit(work)
@@ -62,7 +52,7 @@ export const fetchCeph = async (
   try {
     if (existsSync(root)) return E.right(root)
     const kept = `${root}.downloads`
-    const built = await buildFromAnyMirror(release, archive, { work, kept }, output)
+    const built = await buildFromAnyMirror(set, archive, { work, kept }, output)
     if (E.isRight(built)) rmSync(kept, { recursive: true, force: true })
     // The claim does not exclude a fetch in another container, which may have been faster.
     if (E.isRight(built) && !existsSync(root)) renameSync(built.right, root)
@@ -110,22 +100,20 @@ const awaitClaim = async (root: string, output: Output): Promise<() => void> => 
 
 /** Tries each mirror, and then the snapshot. A mirror that the user has named is left only if its suite has moved on. */
 const buildFromAnyMirror = async (
-  release: number,
+  set: PackageSet,
   { mirror: named, keyring }: Archive,
   { work, kept }: { readonly work: string; readonly kept: string },
   output: Output,
 ): Promise<E.Either<string, string>> => {
-  const suite = SUITES.get(release) ?? ''
+  const suite = SUITES.get(set.release) ?? ''
   const attempt = join(work, 'attempt')
   let why = ''
   for (const mirror of new Set([...(named === undefined ? await defaultMirrors() : [named]), SNAPSHOT])) {
     rmSync(attempt, { recursive: true, force: true })
     output.write(`reading the packages of Debian ${suite} at ${mirror.replace(/\/\/[^/]*@/, '//')}\n`)
     const apt = await createApt(join(attempt, 'apt'), suite, mirror, keyring)
-    const files = await downloadPackages(apt, release, kept, output)
-    const built = E.isLeft(files)
-      ? files
-      : await buildRoot(release, files.right, join(attempt, 'tree'), output)
+    const files = await downloadPackages(apt, set, kept, output)
+    const built = E.isLeft(files) ? files : await buildRoot(set, files.right, join(attempt, 'tree'), output)
     if (E.isRight(built)) return built
     why = built.left.why
     if (built.left.cause === 'machine') return E.left(why)
@@ -134,7 +122,7 @@ const buildFromAnyMirror = async (
   }
   return E.left(
     [
-      `Ceph ${release} cannot be fetched.`,
+      `Ceph ${set.release} cannot be fetched.`,
       ...(existsSync(kept) ? [`The next fetch continues with the packages in ${kept}.`] : []),
       ...(why.includes('is not signed') ? ['If the archive has other keys, name them with --keyring.'] : []),
       'Choose another mirror of Debian with --mirror, or use monclave run --ceph-root',
@@ -143,28 +131,21 @@ const buildFromAnyMirror = async (
 }
 
 const buildRoot = async (
-  release: number,
-  files: readonly string[],
+  set: PackageSet,
+  { files: downloaded, version }: Downloaded,
   root: string,
   output: Output,
 ): Promise<E.Either<FetchFailure, string>> => {
   mkdirSync(root)
+  const files = set.toUnpack(downloaded)
   output.write(`unpacking ${files.length} packages\n`)
   const unpacked = await unpack(files, root, output)
   if (E.isLeft(unpacked)) return E.left({ cause: 'machine', why: unpacked.left })
-  if (release === RELEASE.reef) repairModules(root)
-  // Other users cannot write to root's cache, and would compile Python's modules at every start.
-  if (process.getuid?.() === 0) await compileModules(root)
+  const finished = await set.finish(root, version)
+  if (E.isLeft(finished)) return E.left({ cause: 'suite', why: finished.left })
   // Packages have set-user-ID programs, such as sudo, which would never get an update here.
   const modes = await runForOutput(['chmod', '-R', 'ug-s,go-w,a+rX', root])
   if (E.isLeft(modes)) return E.left({ cause: 'machine', why: modes.left })
-  const programs = await findPrograms(root, ['osd', 'mgr', 'mds'], true)
-  if (E.isLeft(programs)) return E.left({ cause: 'suite', why: programs.left })
-  if (programs.right.release !== release)
-    return E.left({
-      cause: 'suite',
-      why: `the packages contain Ceph ${programs.right.version}, not ${releaseName(release)}`,
-    })
   const synced = await runForOutput(['sync', '--file-system', root])
   return E.isLeft(synced) ? E.left({ cause: 'machine', why: synced.left }) : E.right(root)
 }
@@ -187,23 +168,4 @@ const unpack = async (
   }
   const results = await Promise.all(Array.from({ length: availableParallelism() }, unpackNext))
   return results.find(E.isLeft) ?? E.right(undefined)
-}
-
-/**
- * In Debian 13, managers load no modules, because all modules import bcrypt, which only one of them can load. Only the dashboard needs
- * it, to hash passwords, so an empty library is sufficient for the others. `restful` needs another library of that kind.
- */
-const repairModules = (root: string): void => {
-  const bcrypt = join(root, 'usr/lib/python3/dist-packages/bcrypt')
-  if (!existsSync(bcrypt)) return
-  for (const path of [bcrypt, join(root, 'usr/share/ceph/mgr/restful')])
-    rmSync(path, { recursive: true, force: true })
-  writeFileSync(`${bcrypt}.py`, '')
-}
-
-/** The result does not matter: a module that is not compiled is only slower. */
-const compileModules = async (root: string): Promise<void> => {
-  const compile = ['python3', '-m', 'compileall', '-q', '-x', '/tests?/', 'usr/lib', 'usr/share/ceph/mgr']
-  const { command, variables } = invocationOf(root, compile)
-  await runForOutput(command, { variables, cwd: root })
 }

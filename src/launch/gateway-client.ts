@@ -6,8 +6,8 @@ import { join } from 'node:path'
 import { shellQuote } from '../base/shell-quote.ts'
 import { trySystemCall } from '../node/os/system-error.ts'
 import { findFreePortBase, checkPortsFree } from './cluster-location.ts'
-import { cephVariables, pathVariable, withoutOverrides } from './environment.ts'
-import type { GatewayOptions } from './gateway-options.ts'
+import { buildVariables, cephVariables, pathVariable, withoutOverrides } from './environment.ts'
+import { type GatewayOptions, MAIN_USER, mainUserId } from './gateway-options.ts'
 import type { ClusterFiles } from './local-cluster.ts'
 
 /**
@@ -32,18 +32,19 @@ export const TRUST_VARIABLES = [
 ]
 export const REGION = 'us-east-1'
 
+type Located = Pick<ClusterFiles, 'directory'>
 type Variables = Readonly<Record<string, string>>
 
-export const gatewayFile = ({ directory }: ClusterFiles): string => join(directory, 's3.env')
+export const gatewayFile = ({ directory }: Located): string => join(directory, 's3.env')
 
-export const tlsFile = ({ directory }: ClusterFiles, name: string): string => join(directory, 'tls', name)
+export const tlsFile = ({ directory }: Located, name: string): string => join(directory, 'tls', name)
 
 const credentialsFile = ({ directory }: ClusterFiles): string => join(directory, 's3.credentials')
 
 /** Whether the cluster has ever had a gateway. Like the other daemons, the gateway is then started with the cluster every time. */
-export const hasGateway = (cluster: ClusterFiles): boolean => existsSync(gatewayFile(cluster))
+export const hasGateway = (cluster: Located): boolean => existsSync(gatewayFile(cluster))
 
-const gatewayVariables = (cluster: ClusterFiles): Variables => {
+const gatewayVariables = (cluster: Located): Variables => {
   const text = hasGateway(cluster) ? readFileSync(gatewayFile(cluster), 'utf8') : ''
   return Object.fromEntries(
     [...text.matchAll(/^export (\w+)=(.*)$/gm)].map(([, name = '', value = '']) => [
@@ -57,6 +58,8 @@ const gatewayVariables = (cluster: ClusterFiles): Variables => {
 /** How a client reaches the gateway as its main user. */
 export interface GatewayAccess {
   readonly url: string
+  /** `NAME` or `TENANT$NAME`. */
+  readonly user: string
   readonly accessKey: string
   readonly secretKey: string
   /** With TLS, the certificate of the cluster's authority, in PEM format. */
@@ -64,15 +67,22 @@ export interface GatewayAccess {
 }
 
 /** Undefined if the cluster has no gateway. */
-export const gatewayAccess = (cluster: ClusterFiles): GatewayAccess | undefined => {
+export const gatewayAccess = (cluster: Located): GatewayAccess | undefined => {
   const {
     AWS_ENDPOINT_URL: url,
+    MONCLAVE_S3_USER: user = MAIN_USER,
     AWS_ACCESS_KEY_ID: accessKey = '',
     AWS_SECRET_ACCESS_KEY: secretKey = '',
   } = gatewayVariables(cluster)
   if (url === undefined) return undefined
   const ca = trySystemCall(() => readFileSync(tlsFile(cluster, 'ca.pem'), 'utf8'))
-  return { url, accessKey, secretKey, ca: url.startsWith('https:') && E.isRight(ca) ? ca.right : undefined }
+  return {
+    url,
+    user,
+    accessKey,
+    secretKey,
+    ca: url.startsWith('https:') && E.isRight(ca) ? ca.right : undefined,
+  }
 }
 
 /** Undefined without TLS. Java splits JAVA_TOOL_OPTIONS at blanks outside of quotes, and has no escape character. */
@@ -133,6 +143,7 @@ export const commandVariables = (
   ...withoutOverrides(inherited),
   CEPH_CONF: cluster.conf,
   ...pathVariable(cluster, inherited),
+  ...buildVariables(cluster, inherited),
   ...extendedVariables(cluster, inherited),
   ...Object.fromEntries(hasGateway(cluster) ? REMOVED_VARIABLES.map((name) => [name, undefined]) : []),
 })
@@ -157,9 +168,13 @@ const chooseVariables = async (cluster: ClusterFiles, options: GatewayOptions) =
   const isFree = previousPort > 0 && (await checkPortsFree([previousPort])) === undefined
   const { port = 0, tls = previous?.url.startsWith('https:') === true } = options
   const url = `${tls ? 'https' : 'http'}://127.0.0.1:${port > 0 ? port : isFree ? previousPort : await findFreePortBase(1)}`
+  const user = mainUserId(options, previous?.user)
+  // A former main user keeps its keys.
+  const keys = previous?.user === user ? previous : undefined
   return {
-    AWS_ACCESS_KEY_ID: options.accessKey ?? previous?.accessKey ?? randomBytes(10).toString('hex'),
-    AWS_SECRET_ACCESS_KEY: options.secretKey ?? previous?.secretKey ?? randomBytes(20).toString('hex'),
+    MONCLAVE_S3_USER: user,
+    AWS_ACCESS_KEY_ID: options.accessKey ?? keys?.accessKey ?? randomBytes(10).toString('hex'),
+    AWS_SECRET_ACCESS_KEY: options.secretKey ?? keys?.secretKey ?? randomBytes(20).toString('hex'),
     AWS_ENDPOINT_URL: url,
     ...Object.fromEntries(tls ? TRUST_VARIABLES.map((name) => [name, tlsFile(cluster, 'bundle.pem')]) : []),
     // Set the following variables too; otherwise the values in the user's environment would take precedence.

@@ -1,7 +1,18 @@
 /** What a user can choose for the S3 gateway of a local cluster. */
 
-export interface GatewayUser {
+/** Who an S3 user is. */
+export interface GatewayIdentity {
   readonly name: string
+  /** Users of different tenants have separate names and buckets. */
+  readonly tenant?: string | undefined
+  /** By default the name. */
+  readonly displayName?: string | undefined
+  readonly email?: string | undefined
+  /** Capabilities for the admin API and IAM, as for radosgw-admin: `users=read;buckets=*`. They are added to those that the user has. */
+  readonly caps?: string | undefined
+}
+
+export interface GatewayUser extends GatewayIdentity {
   readonly accessKey: string
   readonly secretKey: string
 }
@@ -12,39 +23,88 @@ export interface GatewayOptions {
   readonly port?: number | undefined
   /** Whether to serve HTTPS, with a certificate authority that is made for the cluster. */
   readonly tls?: boolean | undefined
-  /** The keys of the user `test`, who may also use the admin API and IAM; by default random ones. */
+  /** The user whose keys clients get, and who may also use the admin API and IAM; by default `test`. */
+  readonly mainUser?: Partial<GatewayIdentity> | undefined
+  /** The keys of the main user; by default random ones. */
   readonly accessKey?: string | undefined
   readonly secretKey?: string | undefined
-  /** Buckets to create for the user `test`. */
+  /** Buckets to create for the main user. */
   readonly buckets?: readonly string[] | undefined
-  /** Further users, without administrative capabilities. */
+  /** Further users, by default without capabilities. */
   readonly users?: readonly GatewayUser[] | undefined
 }
 
 export const MAIN_USER = 'test'
+
+/** How Ceph names a user. Source: ceph doc/radosgw/multitenancy.rst. */
+export const userId = ({ name, tenant = '' }: GatewayIdentity): string =>
+  tenant === '' ? name : `${tenant}$${name}`
+
+export const parseUserId = (id: string): GatewayIdentity => {
+  const at = id.indexOf('$')
+  return at < 0 ? { name: id } : { tenant: id.slice(0, at), name: id.slice(at + 1) }
+}
+
+/** `former` is the main user of the cluster's previous start. */
+export const mainUserId = (
+  { mainUser: { name, tenant } = {} }: GatewayOptions,
+  former = MAIN_USER,
+): string =>
+  name === undefined && tenant === undefined
+    ? former
+    : userId({ name: name ?? parseUserId(former).name, tenant })
 
 const PORT_MAX = 65_535
 /** Source: ceph doc/radosgw/s3/bucketops.rst. The gateway checks the other rules. */
 const BUCKET = /^[\w.-]+$/
 /** Signatures separate an access key from its neighbours by other characters. */
 const NAME = /^\w[\w.@+=-]*$/
+/** Source: ceph src/rgw/rgw_user.cc rgw_validate_tenant_name. */
+const TENANT = /^\w*$/
+const CAP = /^[a-z-]+ *= *(?:\*|read|write)(?: *, *(?:read|write))?$/
 const SECRET = /^[!-~]+$/
 
+const identityProblem = ({
+  name,
+  tenant = '',
+  displayName,
+  caps = '',
+}: GatewayIdentity): string | undefined => {
+  if (!NAME.test(name))
+    return `the name of an S3 user '${name}' must consist of letters, digits and _ . @ + = -`
+  if (!TENANT.test(tenant)) return `the tenant '${tenant}' must consist of letters, digits and _`
+  if (displayName?.trim() === '') return `the display name of the S3 user ${name} is empty`
+  const cap = caps.split(';').find((one) => one.trim() !== '' && !CAP.test(one.trim()))
+  return cap === undefined
+    ? undefined
+    : `the capability '${cap}' of the S3 user ${name} must be TYPE=read, TYPE=write or TYPE=*, such as users=read`
+}
+
 /** Returns a message about the first value that cannot be used. */
-export const gatewayProblem = (options: GatewayOptions): string | undefined => {
+export const gatewayProblem = (options: GatewayOptions, formerMainUser?: string): string | undefined => {
   const { port = 0, accessKey, secretKey, buckets = [], users = [] } = options
   if (!Number.isInteger(port) || port < 0 || port > PORT_MAX)
     return `the gateway's port must be a number up to ${PORT_MAX}, not ${port}`
   const bucket = buckets.find((name) => !BUCKET.test(name))
   if (bucket !== undefined)
     return `'${bucket}' is not the name of a bucket: use letters, digits, dots and hyphens`
-  const names = [MAIN_USER, ...users.map(({ name }) => name)]
+  const mainId = mainUserId(options, formerMainUser)
+  const identities = [{ ...options.mainUser, ...parseUserId(mainId) }, ...users]
+  const problem = identities.map(identityProblem).find((text) => text !== undefined)
+  if (problem !== undefined) return problem
+  if (users.some((user) => userId(user) === mainId))
+    return `the name of an S3 user '${mainId}' is used twice; give the main user another with --rgw-main-user (in the library: rgw.mainUser)`
   const accessKeys = [...(accessKey === undefined ? [] : [accessKey]), ...users.map((user) => user.accessKey)]
-  for (const [what, values] of Object.entries({ 'name of an S3 user': names, 'access key': accessKeys }))
-    for (const [i, value] of values.entries()) {
-      if (!NAME.test(value)) return `the ${what} '${value}' must consist of letters, digits and _ . @ + = -`
-      if (values.indexOf(value) < i) return `the ${what} '${value}' is used twice`
-    }
+  const invalidKey = accessKeys.find((key) => !NAME.test(key))
+  if (invalidKey !== undefined)
+    return `the access key '${invalidKey}' must consist of letters, digits and _ . @ + = -`
+  for (const [what, values] of Object.entries({
+    'name of an S3 user': users.map(userId),
+    'access key': accessKeys,
+  })) {
+    const repeated = values.find((value, i) => values.indexOf(value) < i)
+    if (repeated !== undefined) return `the ${what} '${repeated}' is used twice`
+  }
   const secrets = [secretKey, ...users.map((user) => user.secretKey)]
   return secrets.some((secret) => secret !== undefined && !SECRET.test(secret))
     ? 'a secret key must consist of ASCII characters, without blanks'

@@ -13,7 +13,7 @@ import { prepareTls } from './certificates.ts'
 import { checkPortsFree } from './cluster-location.ts'
 import { awaitDaemon } from './daemon-control.ts'
 import { type GatewayAccess, gatewayAccess, tlsFile, writeClientFiles } from './gateway-client.ts'
-import { type GatewayOptions, type GatewayUser, MAIN_USER } from './gateway-options.ts'
+import { type GatewayOptions, type GatewayUser, parseUserId, userId } from './gateway-options.ts'
 import { askGateway } from './gateway-request.ts'
 import type { ClusterFiles } from './local-cluster.ts'
 import { createPools } from './pools.ts'
@@ -66,12 +66,34 @@ const prepareGateway = async (
   return E.as(await writeClientFiles(cluster, options), key.right)
 }
 
-const frontendOf = (cluster: ClusterFiles, { url, ca }: GatewayAccess): string => {
+const frontendOf = ({ url, ca }: GatewayAccess): string => {
   const address = url.replace(/^.*\/\//, '')
   if (ca === undefined) return `beast endpoint=${address}`
   // The option is split at blanks, which the directory's path may have. The gateway runs in that directory.
-  const file = (name: string): string => tlsFile({ ...cluster, directory: '.' }, name)
+  const file = (name: string): string => tlsFile({ directory: '.' }, name)
   return `beast ssl_endpoint=${address} ssl_certificate=${file('rgw.pem')} ssl_private_key=${file('rgw.key')}`
+}
+
+/** Creates or updates a user with radosgw-admin. Not through the admin API: release 20 takes a + in a key for a blank. */
+const saveUserWith = async (
+  admin: (...args: readonly string[]) => Promise<boolean>,
+  user: GatewayUser,
+  mayExist: boolean,
+): Promise<boolean> => {
+  const { name, displayName, email, caps = '', accessKey, secretKey } = user
+  const uid = `--uid=${userId(user)}`
+  const args = [
+    uid,
+    `--access-key=${accessKey}`,
+    `--secret-key=${secretKey}`,
+    ...(email === undefined ? [] : [`--email=${email}`]),
+  ]
+  const capsList = caps.split(';').filter((cap) => cap.trim() !== '')
+  const capsArgs = capsList.length === 0 ? [] : [`--caps=${capsList.join(';')}`]
+  const renamed = displayName === undefined ? [] : [`--display-name=${displayName}`]
+  return mayExist && (await admin('user', 'modify', ...args, ...renamed))
+    ? capsArgs.length === 0 || admin('caps', 'add', uid, ...capsArgs)
+    : admin('user', 'create', ...args, `--display-name=${displayName ?? name}`, ...capsArgs)
 }
 
 /** Starts the gateway and returns its URL once it serves requests. The OSDs may still be starting. Errors: a message for the user. */
@@ -95,32 +117,29 @@ export const startGateway = async (
       sleep(WAIT_MS, false, { ref: false }),
     ])
   const caps = USER_CAPS.flatMap(([release, names]) => (release <= programs.release ? names.split(' ') : []))
-  const capsArg = `--caps=${caps.map((cap) => `${cap}=*`).join(';')}`
-  // Not through the admin API: release 20 takes a + in a key for a blank.
-  const saveUser = async ({ name, accessKey, secretKey }: GatewayUser, ...more: readonly string[]) => {
-    const args = [
-      `--uid=${name}`,
-      `--display-name=${name}`,
-      `--access-key=${accessKey}`,
-      `--secret-key=${secretKey}`,
-      ...more,
-    ]
-    const isSaved =
-      mayHaveUser && (await admin('user', 'modify', ...args))
-        ? more.length === 0 || (await admin('caps', 'add', ...args))
-        : await admin('user', 'create', ...args)
-    return isSaved
+  const saveUser = async (user: GatewayUser) =>
+    (await saveUserWith(admin, user, mayHaveUser))
       ? E.right(undefined)
-      : E.left([`the S3 user ${name} cannot be created; from ${log}:`, ...exitLogLines(log)].join('\n  '))
-  }
+      : E.left(
+          [`the S3 user ${userId(user)} cannot be created; from ${log}:`, ...exitLogLines(log)].join('\n  '),
+        )
+  const mainCaps = [...caps.map((cap) => `${cap}=*`), options.mainUser?.caps ?? ''].join(';')
   // radosgw-admin must finish before the gateway starts, since both would create the default zone.
-  const mainUser = await saveUser({ ...access, name: MAIN_USER }, capsArg)
+  const mainUser = await saveUser({
+    ...options.mainUser,
+    ...access,
+    ...parseUserId(access.user),
+    caps: mainCaps,
+  })
   if (E.isLeft(mainUser)) return mainUser
-  const frontend = frontendOf(cluster, access)
+  const frontend = frontendOf(access)
   const stsKey = createHash('sha256').update(key.right).digest('hex').slice(0, STS_KEY_LENGTH)
   const args = [
     ...['-f', `--default-rgw-data=${dataDirectory(cluster)}`, '--rgw-frontends', frontend],
     ...['--default-rgw-s3-auth-use-sts=true', `--default-rgw-sts-key=${stsKey}`],
+    // Ceph's defaults for other clients. The gateway's own allow only cephx and secure mode, which the cluster may have turned off.
+    // Source: ceph src/rgw/rgw_main.cc main.
+    ...['--default-ms-mon-client-mode=secure crc', '--default-auth-client-required=cephx, none'],
     // SSE-C also without TLS: the keys do not leave this machine.
     '--default-rgw-crypt-require-ssl=false',
   ]
@@ -141,7 +160,7 @@ const prepareMainUser = async (
 ): Promise<E.Either<string, unknown>> => {
   const statement = { Effect: 'Allow', Action: 'sts:GetSessionToken', Resource: '*' }
   const policy = {
-    ...{ Action: 'PutUserPolicy', UserName: MAIN_USER, PolicyName: 'monclave-sts' },
+    ...{ Action: 'PutUserPolicy', UserName: access.user, PolicyName: 'monclave-sts' },
     PolicyDocument: JSON.stringify({ Version: '2012-10-17', Statement: [statement] }),
   }
   // A refusal is no reason to stop: the user may have turned IAM off. Source: ceph doc/radosgw/STSLite.rst.

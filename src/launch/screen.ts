@@ -37,3 +37,12 @@ export const createScreen = (fd: number, columns: () => number | undefined): Scr
     },
   }
 }
+
+/** The same screen, which also returns its last status line. */
+export const rememberingStatus = ({
+  print,
+  setStatus,
+}: Screen): Screen & { readonly status: () => string } => {
+  let status = ''
+  return { print, setStatus: (text) => setStatus((status = text)), status: () => status }
+}

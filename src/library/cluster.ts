@@ -66,7 +66,7 @@ export interface Cluster extends AsyncDisposable {
   readonly conf: string
   /** Environment variables for the cluster's clients: `CEPH_CONF`, `CEPH_ARGS` and, with `rgw`, `AWS_ENDPOINT_URL` and others. */
   readonly env: Readonly<Record<string, string>>
-  /** What the caller may not expect, such as an option without effect. The library prints nothing itself. */
+  /** What the caller may not expect, such as an option without effect. The library prints only those that explain a slow start. */
   readonly warnings: readonly string[]
   /** How this process reaches the S3 gateway: Node.js reads the variable for certificate authorities only when it starts. */
   readonly s3: () => S3Config

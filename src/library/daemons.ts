@@ -6,6 +6,7 @@ import { bringUpDaemons } from '../launch/bring-up.ts'
 import { chooseCeph } from '../launch/choose-ceph.ts'
 import { type DaemonRequest, prepareDaemonPlan } from '../launch/daemon-plan.ts'
 import { runCommands } from '../launch/first-commands.ts'
+import { gatewayAccess } from '../launch/gateway-client.ts'
 import { gatewayProblem } from '../launch/gateway-options.ts'
 import { createPools } from '../launch/pools.ts'
 import type { PreparedCluster } from '../launch/prepare-cluster.ts'
@@ -31,7 +32,7 @@ export const requestDaemons = async (
   if (E.isLeft(bytes)) return E.left(`osdSize ${osdSize}: ${bytes.left}`)
   // Callers in JavaScript also pass null or an empty string for no gateway.
   const gateway = rgw === true ? {} : rgw || undefined
-  const problem = gatewayProblem(gateway ?? {})
+  const problem = gatewayProblem(gateway ?? {}, gatewayAccess({ directory })?.user)
   if (problem !== undefined) return E.left(problem)
   const { osds: osd, managers: mgr, metadataServers: mds } = options
   const daemons = { osd, mgr, mds, rgw: gateway !== undefined }

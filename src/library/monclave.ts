@@ -14,7 +14,7 @@ export type {
   DaemonWishes,
   S3Config,
 } from './cluster.ts'
-export type { GatewayOptions, GatewayUser } from '../launch/gateway-options.ts'
+export type { GatewayIdentity, GatewayOptions, GatewayUser } from '../launch/gateway-options.ts'
 export type { ClusterEvent } from './cluster-event.ts'
 export type { Client, CommandArguments, ConnectOptions } from './client.ts'
 export type { LogLevel } from '../service/contract.ts'

@@ -7,6 +7,7 @@ import { prepareCluster } from '../launch/prepare-cluster.ts'
 import { prepareProcesses } from '../launch/reused-process.ts'
 import { CRYPTO_TYPE } from '../codec/type/crypto-type.ts'
 import { poolsProblem } from '../launch/pools.ts'
+import { isConflictWarning } from '../launch/setting-conflict.ts'
 import { settingsProblem } from '../launch/settings.ts'
 import { createTemporaryDirectory } from '../launch/temporary-directory.ts'
 import { hasRocksdb } from '../node/rocksdb-file.ts'
@@ -35,6 +36,7 @@ const LAUNCHER = {
 }
 /** Attempts to start a temporary cluster: another process may take a port between the check and its use. */
 const START_ATTEMPTS = 3
+const SLOW_START_MS = 5000
 const PORT_TAKEN = /^there is no quorum|^rgw has/
 /** The options that a temporary cluster of monitors alone can have; it starts sooner without the code for daemons. */
 const MONITOR_OPTIONS = ['monitors', 'inProcess', 'portBase']
@@ -49,7 +51,7 @@ export const startCluster = async (options: ClusterOptions = {}): Promise<Cluste
     if (E.isLeft(created)) return Promise.reject(new Error(created.left))
     const temporary = created.right
     const files = await findOrCreateFiles(temporary?.path ?? resolve(options.folder ?? ''), options)
-    const result = E.isLeft(files) ? files : await runCluster({ ...files.right, temporary }, options)
+    const result = E.isLeft(files) ? files : await runAndWarn({ ...files.right, temporary }, options)
     if (E.isRight(result)) return result.right
     const hasFreePorts = temporary !== undefined && (options.portBase ?? 0) === 0
     const isRetried = hasFreePorts && attempt < START_ATTEMPTS && PORT_TAKEN.test(result.left)
@@ -57,6 +59,20 @@ export const startCluster = async (options: ClusterOptions = {}): Promise<Cluste
     else temporary?.keepLogs()
     if (!isRetried) return Promise.reject(new Error(result.left))
   }
+}
+
+/** A caller gets `warnings` only with the cluster, so those that explain a start which fails or does not end are reported here. */
+const runAndWarn = async (
+  setup: ClusterSetup,
+  options: ClusterOptions,
+): Promise<E.Either<string, Cluster>> => {
+  const conflicts = setup.warnings.filter(isConflictWarning)
+  const timer = setTimeout(
+    () => conflicts.forEach((text) => process.emitWarning(text)),
+    SLOW_START_MS,
+  ).unref()
+  const result = await runCluster(setup, options).finally(() => clearTimeout(timer))
+  return E.mapLeft((why: string) => [why, ...conflicts].join('\n'))(result)
 }
 
 /** Starts processes or threads that load the monitors' code while the files are created. */

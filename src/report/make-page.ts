@@ -210,6 +210,7 @@ export const buildPage = (recording: Recording): Page => {
       events: columns,
       messages: buildMessageColumns(messages, numberOf),
       checks: toCheckResults(recording, numberOf),
+      ...(recording.verdict?.conclusion && { conclusion: recording.verdict.conclusion }),
       definitions,
       transitions: transitionCoverageOf(recording.transitions, lines),
       linesPerBlock: LINES_PER_BLOCK,

@@ -95,7 +95,15 @@ export interface PageData {
   readonly notes: readonly string[]
   readonly events: EventColumns
   readonly messages: MessageColumns
-  /** Empty when the trace has not been checked. */
+  /** The result for the whole trace, which takes precedence over `checks`. */
+  readonly conclusion?:
+    | {
+        readonly by: 'tlc' | 'handlers'
+        readonly verdict: 'conforms' | 'violates' | 'notChecked'
+        readonly text: string
+      }
+    | undefined
+  /** The results for each state machine, if there are any. */
   readonly checks: readonly CheckResult[]
   readonly definitions: readonly Definition[]
   readonly transitions: readonly TransitionCoverage[]

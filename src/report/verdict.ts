@@ -33,10 +33,25 @@ const Check = t.readonly(
   }),
 )
 
+/** The result of a check of the whole trace, by TLC or by a replay through the handlers. */
+const Conclusion = t.readonly(
+  t.type({
+    by: t.keyof({ tlc: null, handlers: null }),
+    verdict: t.keyof({ conforms: null, violates: null, notChecked: null }),
+    text: t.string,
+  }),
+)
+
 /** The results of the checks, and how many lines each monitor's trace had when it was checked. */
-const Verdict = t.readonly(t.type({ lines: t.record(t.string, t.number), checks: t.readonlyArray(Check) }))
+const Verdict = t.readonly(
+  t.intersection([
+    t.type({ lines: t.record(t.string, t.number), checks: t.readonlyArray(Check) }),
+    t.partial({ conclusion: Conclusion }),
+  ]),
+)
 
 export type Check = t.TypeOf<typeof Check>
+export type Conclusion = t.TypeOf<typeof Conclusion>
 export type Verdict = t.TypeOf<typeof Verdict>
 
 /** The name of the file beside the traces. */

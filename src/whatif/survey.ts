@@ -220,6 +220,7 @@ const itemsOfType = (map: OsdMap, type: string): E.Either<string, readonly numbe
     (id) => !isShadowItem(crush, id) && devicesUnder(crush, id).some((osd) => osdExists(map, osd)),
   )
   const ids = items.filter((id) => typeOf(id) === type).sort((a, b) => Math.abs(a) - Math.abs(b))
+  if (items.length === 0) return E.left(`--each ${type}: the cluster has no OSDs in its CRUSH map`)
   return ids.length > 0
     ? E.right(ids)
     : E.left(

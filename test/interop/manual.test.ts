@@ -64,13 +64,12 @@ describe('the examples of the manual', () => {
     rmSync(directory, { recursive: true })
   })
 
-  it('start a cluster, create a pool and predict an outage, as the README says', () => {
-    const [first, , predict, operate] = examplesIn('README.md')
-    // `make test` is a step of CI by itself, and a build would disturb the tests that run beside this one.
-    assert.match(first?.text ?? '', /^make run .*\nmake test .*\n$/)
+  it('start a cluster, as the README says', () => {
+    const [first] = examplesIn('README.md')
+    // `make check` and `make test` are steps of CI by themselves, and a build would disturb the tests that run beside this one.
+    assert.match(first?.text ?? '', /^make run .*\nmake check .*\nmake test .*\n$/)
     shell(`make -C '${resolve('.')}' -o build run DIR="$PWD/cluster" PORT=0 >log 2>&1 & monclave wait`)
-    follow(operate)
-    follow(predict, 1)
+    assert.match(shell('monclave ceph osd pool create rbd'), /pool 'rbd' created/)
   })
 
   it('start simulated OSDs, ask whatif about them, and copy their cluster', async () => {
@@ -82,7 +81,8 @@ describe('the examples of the manual', () => {
     // The monitors get the manager's statistics, which `ceph report` shows, some seconds later.
     const verdict = (): string => shell('ceph report | monclave whatif --from - down host1 || true')
     await until('current statistics', () => verdict().includes('No data would become'), verdict)
-    for (const example of examplesIn('docs/whatif.md')) follow(example)
+    for (const example of examplesIn('docs/whatif.md'))
+      follow(example, example.text.includes('BECOME UNAVAILABLE') ? 1 : 0)
     assert.match(shell('cat hold.sh'), /pg-upmap/)
     const questions = [...readFileSync('docs/whatif.md', 'utf8').matchAll(/\? +\| `([^`]+)`/g)]
     assert.ok(questions.length > 0)
@@ -114,6 +114,7 @@ describe('the examples of the manual', () => {
 
   it('record and check traces, and check logs', () => {
     for (const example of examplesIn('docs/traces.md')) follow(example)
+    assert.ok(existsSync(join(directory, 'checked.html')))
   })
 
   it('replay a recording, which differs with another option', () => {

@@ -38,6 +38,14 @@ const NO_NETWORK = /ENOTFOUND|EAI_AGAIN|ETIMEDOUT|ECONNREFUSED|ENETUNREACH/
 const examplesOf = (page: string, language = 'js'): readonly string[] =>
   examplesIn(page).flatMap((example) => (example.language === language ? [example.text] : []))
 
+const guideExample = (heading: string, language = 'sh', index = 0): string => {
+  const found = examplesIn('docs/testing.md').filter(
+    (one) => one.heading === heading && one.language === language,
+  )[index]
+  assert.ok(found !== undefined, `docs/testing.md has no such example under '${heading}'`)
+  return found.text
+}
+
 /** Of a project that others can reach; nothing connects to it. */
 const ADDRESS = 'https://git.example/ceph/monclave'
 
@@ -220,14 +228,6 @@ describe('the package', function () {
     assert.deepEqual(bare, [])
   })
 
-  it('the example of the README prints what its comment says', async () => {
-    writeFileSync(join(project, 'example.js'), examplesOf('README.md').join(''))
-    assert.match(
-      await inProject(process.execPath, 'example.js'),
-      /^\{ leader: 'b', members: \[ 'b', 'c' \], /,
-    )
-  })
-
   for (const [i, code] of examplesOf('docs/library.md').entries())
     it(`example ${i + 1} of docs/library.md runs as written`, async () => {
       writeFileSync(join(project, 'example.js'), code)
@@ -235,7 +235,7 @@ describe('the package', function () {
     })
 
   describe('with a fetched Ceph', () => {
-    const [script = '', pytestCommand = ''] = examplesOf('docs/testing.md', 'sh')
+    const [script, pytestCommand] = [guideExample('S3'), guideExample('pytest')]
 
     /** The commands after the first, which must install the clients. The test supplies these in fixed versions instead. */
     const afterInstall = (commands: string, install: string): string => {
@@ -296,16 +296,47 @@ describe('the package', function () {
       )
     })
 
-    it('lets a user without root write to CephFS', async () => {
-      const code =
-        "import cephfs; fs = cephfs.LibCephFS(conffile=''); fs.mount(); fs.mkdir('/d', 0o755); fs.chown('/d', 1, 1); print(fs.stat('/d').st_uid)"
-      const options = '-n 1 --metadata-servers 1 --managers 0 --osd-store memstore'
-      assert.equal(await asNewUser(`npx monclave run ${options} -- /usr/bin/python3 -c "${code}"`), '1\n')
+    it('runs the example of the README, which prints what its comment says', async () => {
+      writeFileSync(join(project, 'example.js'), examplesOf('README.md').join(''))
+      assert.equal(await asNewUser('node example.js'), 'hello\n')
+    })
+
+    it('gives an S3 user the tenant, display name and capabilities of docs/testing.md', async () => {
+      const output = await asNewUser(guideExample('Users'))
+      assert.match(
+        output,
+        /"user_id": "(acme\$)?alice"[^]*"display_name": "Alice Example"[^]*"user": "acme\$alice"/,
+      )
+      assert.match(output, /"type": "usage",\s+"perm": "\*"[^]*"type": "users",\s+"perm": "read"/)
+    })
+
+    it('runs the example of RBD', async () => {
+      assert.match(await asNewUser(guideExample('RBD')), /^hello$/m)
+    })
+
+    it('lets a user without root write to CephFS, and change an owner', async () => {
+      assert.equal(await asNewUser(guideExample('CephFS')), 'hello from uid 1\n')
+    })
+
+    it('makes two clusters peers for mirroring', async () => {
+      assert.match(await asNewUser(guideExample('Two clusters')), /Site Name: b[^]*^Name: a$/m)
+    })
+
+    it('builds a program against Ceph 20, whose keys the installed librados cannot read', async function () {
+      if (spawnSync('cc', ['--version']).status !== 0) {
+        console.log('      needs: cc')
+        this.skip()
+      }
+      writeFileSync(join(project, 'connect.c'), guideExample('Build against a release', 'c'))
+      assert.match(
+        await inProject('sh', '-e', '-c', guideExample('Build against a release')),
+        /^connected to [\da-f-]{36}$/m,
+      )
     })
   })
 
   it('runs the shell commands of docs/testing.md, after which no monitor is left', async () => {
-    const script = examplesOf('docs/testing.md', 'sh')[3] ?? ''
+    const script = guideExample('Keep a cluster')
     const ended = 'while [ -e cluster/monclave.pid ]; do sleep 0.1; done'
     await inProject('sh', '-e', '-c', `${script}${ended}`)
     // Its exit code says that there is no quorum.
@@ -318,7 +349,24 @@ describe('the package', function () {
     if ((await run('sh', ['-c', `${python} -c 'import rados, pytest' || echo none`])).stdout !== '')
       this.skip()
     writeFileSync(join(project, 'test_pools.py'), examplesOf('docs/testing.md', 'python')[1] ?? '')
-    assert.match(await inProject('sh', '-c', examplesOf('docs/testing.md', 'sh')[2] ?? ''), /1 passed/)
+    assert.match(await inProject('sh', '-c', guideExample('pytest', 'sh', 1)), /1 passed/)
+  })
+
+  it('gives all tests of mocha one cluster, with the set-up of docs/testing.md', async () => {
+    writeFileSync(
+      join(project, 'ceph-setup.mjs'),
+      guideExample('One cluster for a run of mocha or vitest', 'js'),
+    )
+    const test = `import { connect } from 'monclave'
+it('connects', async () => (await connect({ conf: process.env.CEPH_CONF })).close()).timeout(0)`
+    writeFileSync(join(project, 'connect.test.mjs'), test)
+    const mocha = [
+      resolve('node_modules/mocha/bin/mocha.js'),
+      '--require',
+      './ceph-setup.mjs',
+      'connect.test.mjs',
+    ]
+    assert.match(await inProject(process.execPath, ...mocha), /1 passing/)
   })
 
   it('has types with which a TypeScript program compiles', async () => {

@@ -14,6 +14,7 @@ import { ProcessGroup } from '../../src/launch/process-group.ts'
 import { awakeMs } from '../../src/node/os/clock.ts'
 import { type Implementation, startQuorum, waitForQuorum } from '../harness/real/quorum-cluster.ts'
 import { IMPLEMENTATIONS, printTable, TITLES } from './report.ts'
+import { exitOnProblem, onlyProblem } from './selection.ts'
 
 const FIRST_PORT = 22_350
 const GIGABYTE = 1n << 30n
@@ -33,6 +34,8 @@ const { values: options } = parseArgs({
     'metadata-servers': { type: 'string', default: '2' },
   },
 })
+
+exitOnProblem(onlyProblem(options.only, IMPLEMENTATIONS))
 
 const valueOf = <A>(result: E.Either<string, A>): A => {
   if (E.isLeft(result)) throw new Error(result.left)

@@ -31,6 +31,7 @@ import {
 import { leaveFigures, type Table } from './figures.ts'
 import { type Cell, IMPLEMENTATIONS, printComparison } from './report.ts'
 import { ofRuns } from './runs.ts'
+import { exitOnProblem, onlyProblem, rowsProblem } from './selection.ts'
 
 const USUAL_OSDS = 1000
 const FIRST_PORT = 22_600
@@ -81,8 +82,15 @@ interface Series {
   readonly rows: readonly Disaster[]
 }
 
-const isChosen = ({ title }: Disaster): boolean => new RegExp(options.rows).test(title)
 const BARE_START: Disaster = { ...FIRST_START, title: 'first start without pools' }
+exitOnProblem(
+  onlyProblem(options.only, IMPLEMENTATIONS),
+  rowsProblem(
+    options.rows,
+    [FIRST_START, poolCreation(Number(options.pools)), ...DISASTERS, BARE_START].map(({ title }) => title),
+  ),
+)
+const isChosen = ({ title }: Disaster): boolean => new RegExp(options.rows).test(title)
 const hasPools = options.pools === undefined
 const allSeries: readonly Series[] = [
   {

@@ -56,8 +56,9 @@ const gapDuring = async (
 }
 
 const faultGap = async (fault: Fault, cluster: QuorumCluster, links: Links): Promise<Cell> => {
-  const leader = await whole(cluster, NAMES)
+  await whole(cluster, NAMES)
   await sleep(REST_MS)
+  const leader = await whole(cluster, NAMES)
   const follower = NAMES.findLast((name) => name !== leader) ?? ''
   const scene: Scene = { cluster, links, leader, follower }
   return gapDuring(cluster, NAMES, async (flows) => {
@@ -131,12 +132,13 @@ export const measureFailover = async (
   implementation: Implementation,
   port: number,
   { title, measure }: GapRow,
+  settings: readonly string[] = [],
 ): Promise<Cell> => {
   process.stderr.write(`${implementation}: ${title}\n`)
   const cluster = makeQuorum(
     port,
     NAMES.map(() => implementation),
-    linkSettings(port, NAMES),
+    [...settings, ...linkSettings(port, NAMES)],
   )
   const links = await Links.open(cluster)
   try {

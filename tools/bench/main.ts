@@ -36,10 +36,10 @@ import { ETCD_ROWS, measureEtcd } from './etcd.ts'
 import { etcdVersion } from './etcd-cluster.ts'
 import { FAILOVER_ROWS, measureFailover } from './failover.ts'
 import { leaveFigures, type Table } from './figures.ts'
-import { printLastingFaults } from './lasting/table.ts'
+import { LASTING_ROWS, printLastingFaults } from './lasting/table.ts'
 import { load, rateText } from './load.ts'
 import { MEMORY_ROWS } from './memory.ts'
-import { printPauses } from './pause/table.ts'
+import { pauseRows, printPauses } from './pause/table.ts'
 import {
   type Cell,
   cpuMsOf,
@@ -50,6 +50,7 @@ import {
   TITLES,
 } from './report.ts'
 import { medianCell } from './runs.ts'
+import { countProblem, exitOnProblem, onlyProblem, rowsProblem } from './selection.ts'
 
 const FIRST_PORT = 22_300
 const POLL_MS = 10
@@ -65,12 +66,6 @@ const { values: options } = parseArgs({
     jobs: { type: 'string', default: String(availableParallelism()) },
   },
 })
-
-for (const name of ['fault-seconds', 'jobs', 'trials'] as const)
-  if (!/^[1-9]\d*$/.test(options[name])) {
-    process.stderr.write(`--${name} must be a positive integer, not '${options[name]}'\n`)
-    process.exit(2)
-  }
 
 /** Measures a load; its rate is compared. */
 const rateRow = (title: string, kind: string, clients: number, target?: string): Row => ({
@@ -167,40 +162,56 @@ interface Part {
 const chosenRows = <A extends Pick<Row, 'title'>>(rows: readonly A[]): readonly A[] =>
   rows.filter(({ title }) => new RegExp(options.rows).test(title))
 
-const PARTS: readonly Part[] = [
+const ALL_PARTS: readonly Part[] = [
   {
     heading: 'a quorum of 3',
     monitors: 3,
-    rows: chosenRows([
+    rows: [
       cpuRow('the first 200', 0, 200, '<= 1 x'),
       cpuRow('after 1,000', 800, 1000, '<= 0.5 x'),
       writeRow('warm', '<= 1 ms'),
       rateRow('writes', 'write', 128, '>= 15 x'),
       rateRow('pool creations', 'pool', 1),
       rateRow('pool creations', 'pool', 16),
-    ]),
+    ],
   },
   {
     // By default, Ceph collects the changes of a map for a second before it proposes them.
     heading: 'a quorum of 3, proposal delays of 1 ms',
     monitors: 3,
     settings: ['paxos propose interval = 0.001', 'paxos min wait = 0.001'],
-    rows: chosenRows([
+    rows: [
       rateRow('tuned: writes', 'write', 128),
       rateRow('tuned: pool creations', 'pool', 1),
       rateRow('tuned: pool creations', 'pool', 16),
-    ]),
+    ],
   },
   {
     heading: 'one monitor',
     monitors: 1,
-    rows: chosenRows([
+    rows: [
       rateRow('reads (mon stat)', 'read', 1, '>= 1 x'),
       rateRow('reads (mon stat)', 'read', 16, '>= 1.5 x'),
-    ]),
+    ],
   },
-  { heading: 'an idle quorum of 3', monitors: 3, isSlow: true, rows: chosenRows([idleRow]) },
+  { heading: 'an idle quorum of 3', monitors: 3, isSlow: true, rows: [idleRow] },
 ]
+
+exitOnProblem(
+  ...(['fault-seconds', 'jobs', 'trials', 'runs'] as const).map((name) => countProblem(name, options[name])),
+  onlyProblem(options.only, [...IMPLEMENTATIONS, 'etcd']),
+  rowsProblem(options.rows, [
+    ...(options.only === 'etcd'
+      ? ETCD_ROWS.map(({ title }) => title)
+      : [
+          ...[...ALL_PARTS.flatMap(({ rows }) => rows), ...FAILOVER_ROWS].map(({ title }) => title),
+          ...['memory', 'counts', ...pauseRows(options.rows)],
+        ]),
+    ...LASTING_ROWS,
+  ]),
+)
+
+const PARTS = ALL_PARTS.map((part) => ({ ...part, rows: chosenRows(part.rows) }))
 
 // Pools of one placement group: thousands of them must not run into a limit meant for full disks.
 const SETTINGS = ['mon max pg per osd = 100000', 'mon max pools = 100000']

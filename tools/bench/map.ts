@@ -32,6 +32,7 @@ import { load } from './load.ts'
 import { type Cell, cpuMsOf, IMPLEMENTATIONS, memoryRow, printComparison, type Row } from './report.ts'
 import { spreadMs } from './subscribers.ts'
 import { growth, processorMs, sentBytes } from './usage.ts'
+import { exitOnProblem, onlyProblem, rowsProblem } from './selection.ts'
 
 const FIRST_PORT = 22_400
 /** Light clients, each with a connection of its own. */
@@ -132,9 +133,17 @@ const ALL_ROWS: readonly Row[] = [
   commandRow('growth by an OSD (osd create)', 'osd create', '<= 0.2 x'),
 ]
 
+const BARE_ROW = { ...EPOCH_ROW, title: 'an epoch without pools: CPU of all three' }
+exitOnProblem(
+  onlyProblem(options.only, IMPLEMENTATIONS),
+  rowsProblem(
+    options.rows,
+    [...ALL_ROWS, BARE_ROW].map(({ title }) => title),
+  ),
+)
 const isChosen = ({ title }: Row): boolean => new RegExp(options.rows).test(title)
 const ROWS = ALL_ROWS.filter(isChosen)
-const BARE_ROWS = [{ ...EPOCH_ROW, title: 'an epoch without pools: CPU of all three' }].filter(isChosen)
+const BARE_ROWS = [BARE_ROW].filter(isChosen)
 
 const measure = async (
   implementation: Implementation,

@@ -33,6 +33,7 @@ import {
   Steps,
   TIMEOUT_S,
 } from './step-cluster.ts'
+import { exitOnProblem, onlyProblem } from './selection.ts'
 
 const MOVED_OSDS = 96
 const LAST = `osd.${OSDS - 1}`
@@ -285,6 +286,9 @@ const measure = async (name: string, play: () => void): Promise<void> => {
   const { ms, what } = expectDefined(longest[0], 'a step')
   rows.push([name, `${count}`, `${overLimit.length}`, `${ownCount}`, `${ms.toFixed(0)} ms`, what])
 }
+
+const NAMES = Object.keys({ ...DISASTERS, ...ROUTINES, ...OPERATIONS })
+exitOnProblem(...(options.only?.split(',') ?? []).map((name) => onlyProblem(name, NAMES)))
 
 await measure('a new cluster from a prepared map', () => cluster.create())
 for (const group of [DISASTERS, ROUTINES, OPERATIONS]) {

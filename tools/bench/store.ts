@@ -26,6 +26,7 @@ import {
 import { leaveFigures } from './figures.ts'
 import { IMPLEMENTATIONS, printTable, residentOf, TITLES } from './report.ts'
 import { right } from '../harness/store/right.ts'
+import { exitOnProblem, onlyProblem } from './selection.ts'
 
 const Latencies = t.type({ p50Ms: t.number, p99Ms: t.number, maxMs: t.number })
 const Load = t.type({ perSecond: t.number, p50Ms: t.number, p99Ms: t.number, failures: t.number })
@@ -118,6 +119,8 @@ const syncMs = async (cluster: QuorumCluster, implementation: Implementation): P
   await waitForQuorum(cluster, ['a', 'b'], SYNC_MS_MAX * Math.max(1, Number(options.gigabytes)))
   return performance.now() - began
 }
+
+exitOnProblem(onlyProblem(options.only, IMPLEMENTATIONS))
 
 const measure = async (implementation: Implementation, port: number): Promise<readonly string[]> => {
   const say = (text: string): void => void process.stderr.write(`${implementation}: ${text}\n`)

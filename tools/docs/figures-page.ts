@@ -3,7 +3,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { readFileSync } from 'node:fs'
 import { expectDefined } from '../../src/base/assert.ts'
 import { Figures, type Table } from '../bench/figures.ts'
-import { TIMER_SETS } from '../bench/pause/timers.ts'
+import { SHORT_LEASE, TIMER_SETS } from '../bench/pause/timers.ts'
 import { code, table, wrapped } from './markdown.ts'
 import { pauseChart } from './pause-chart.ts'
 import { gainText, ratioChart } from './ratio-chart.ts'
@@ -33,6 +33,12 @@ ${table(
   Object.entries(TIMER_SETS.short).map(([name, seconds]) => [code(name), String(seconds)]),
 )}`
 
+const SHORT_LEASE_TEXT = Object.entries(SHORT_LEASE)
+  .map(([name, seconds]) => code(`${name} = ${seconds}`))
+  .join(', ')
+const BUSY_MACHINE =
+  '**The machine was not idle:** compilers and test suites kept both cores busy, and the benchmark ran at a raised priority.'
+
 export const BENCHMARKS: readonly Benchmark[] = [
   {
     name: 'pause',
@@ -48,6 +54,15 @@ export const BENCHMARKS: readonly Benchmark[] = [
       'with two to eight clusters at a time and no other load. In the timelines of the worst trials, each pair of bars has its own scale.',
     plot: 'pause.svg',
     appendix: SHORT_TIMERS,
+  },
+  {
+    name: 'lease-io',
+    title: 'Pauses of I/O with a short lease',
+    command: 'make bench-lease ARGS="--rows ^I/O"',
+    about:
+      `Most of Ceph's pause after a crash of its leader comes from two timers. Here ceph-mon has a _short lease_: ${SHORT_LEASE_TEXT}. ` +
+      "Monclave keeps its defaults. The method is that of the table above, but with three trials, and with the two programs' clusters " +
+      `running at the same time. ${BUSY_MACHINE}`,
   },
   {
     name: 'quorum',
@@ -204,8 +219,8 @@ const section = ({ name, title, command, about, plot, shown, appendix }: Benchma
 
 export const figuresPage = (): string => `# Benchmarks
 
-Monclave's and Ceph's monitors are measured in one run on one machine, with the same options and the same clients. Unless a section says
-otherwise, they run one after the other. The column
+Monclave's and Ceph's monitors are measured in one run on one machine, with the same clients. Unless a section says
+otherwise, they have the same options, and run one after the other. The column
 "Monclave is" shows how many times better or worse Monclave is: it compares rates, times or sizes, and for the writes of one client the
 median latency. p50 and p99 are percentiles of the latency.
 \`make pages\` updates this page from the results of the last complete runs.
@@ -215,44 +230,66 @@ median latency. p50 and p99 are percentiles of the latency.
 ${BENCHMARKS.map(section).join('\n\n')}
 `
 
-/** Rows of `make bench` and `make bench-soak` that the README shows: the table, the row's title, and its title in the README. */
-const SHOWN: readonly (readonly [heading: string, title: string, words: string])[] = [
-  [
-    'longest write',
-    'an OSD and the leader are killed',
-    'pause of I/O after an OSD and the leader are killed',
-  ],
-  ['longest write', 'an OSD and the leader hang', 'the same, if both hang'],
-  ['no write is acknowledged for', 'leader killed', 'pause of commands, leader killed'],
-  ['a quorum of 3', 'writes, 128 clients', 'writing commands by 128 clients'],
-  [
-    'the leader and two peons',
-    'private memory (MiB), minutes 45 to 60',
-    "the leader's memory after an hour under load",
-  ],
-  [
-    'memory of the leader and two peons',
-    'private memory after 5,000 writes',
-    "the leader's memory after 5,000 writes",
-  ],
+const CRASH = 'an OSD and the leader are killed'
+const LOSS = 'an OSD and the leader hang'
+
+interface ShownRow {
+  /** Its title in the README. */
+  readonly words: string
+  readonly benchmark: string
+  readonly title: string
+  /** Monclave's column, which Ceph's follows; by default the first. */
+  readonly column?: number
+  /** The benchmark and the row with a short lease. */
+  readonly shortLease?: readonly [benchmark: string, title: string]
+}
+
+const pauseRows = (words: string, title: string): readonly ShownRow[] => [
+  { words, benchmark: 'pause', title, shortLease: ['lease-io', title] },
+  {
+    words: 'the same, with short timers',
+    benchmark: 'pause',
+    title,
+    column: 3,
+    shortLease: ['lease-io', `short timers: ${title}`],
+  },
+]
+
+const SHOWN: readonly ShownRow[] = [
+  ...pauseRows('I/O pause: processes crash', CRASH),
+  ...pauseRows('I/O pause: a machine is lost', LOSS),
+  { words: 'command pause: the leader crashes', benchmark: 'quorum', title: 'leader killed' },
+  {
+    words: '`config-key set`, one client',
+    benchmark: 'quorum',
+    title: 'writes, 1 client at the leader, warm',
+  },
+  { words: '`config-key set`, 128 clients', benchmark: 'quorum', title: 'writes, 128 clients' },
+  {
+    words: 'private memory after 5,000 writes',
+    benchmark: 'memory',
+    title: 'private memory after 5,000 writes',
+  },
 ]
 
 /** The benchmarks list the memory of the leader and two peons as `88, 72, 69`, latencies after a rate, and the worst trial after the median. */
 const firstFigure = (cell: string): string =>
   cell.replace(/^(\d+), \d+, \d+(?: MiB)?$/, '$1 MiB').replace(/, p50.*| \(.*/, '')
 
-export const figureLines = (): string => {
-  const tables = BENCHMARKS.flatMap(({ name }) => figuresOf(name).tables)
-  const rowOf = (heading: string, title: string): readonly string[] => {
-    const rows = tables.find(([head]) => head?.[0]?.split(':')[0] === heading)
-    return expectDefined(
-      rows?.find(([first]) => first === title),
-      `a row '${title}' of '${heading}'`,
-    )
-  }
-  const rows = SHOWN.map(([heading, title, words]) => {
-    const [, ours = '', real = ''] = rowOf(heading, title)
-    return [words, ...[ours, real].map(firstFigure)]
-  })
-  return `${table(['', 'Monclave', 'ceph-mon'], rows)}\n\nOne machine, default options, and Ceph 20.2.4 for I/O, otherwise 16.2.15. [Benchmarks](docs/reference/figures.md) has the methods.`
+const figureAt = (benchmark: string, title: string, column: number): string => {
+  const row = figuresOf(benchmark)
+    .tables.flat()
+    .find(([first]) => first === title)
+  return firstFigure(expectDefined(row?.[column], `a row '${title}' of '${benchmark}'`))
 }
+
+export const figureLines = (): string =>
+  table(
+    ['', 'Monclave', 'ceph-mon', 'ceph-mon, short lease'],
+    SHOWN.map(({ words, benchmark, title, column = 1, shortLease }) => [
+      words,
+      figureAt(benchmark, title, column),
+      figureAt(benchmark, title, column + 1),
+      shortLease === undefined ? '' : figureAt(...shortLease, 2),
+    ]),
+  )

@@ -84,7 +84,7 @@ const start = async (): Promise<void> => {
         ...legendView(),
       ),
     ),
-    el('main', { class: worstVerdictOf(checks) }, overview.element, chart.element, details.element),
+    el('main', { class: worstVerdictOf(trace.data) }, overview.element, chart.element, details.element),
   )
   show(rows)
   const goToEvent = (event: number): void => choose(Math.min(Math.max(0, event), trace.eventCount - 1))

@@ -1,5 +1,5 @@
 /** The top of the page: the verdict, and buttons that show what the colours mean and which statechart transitions the trace has taken. */
-import type { TransitionCoverage, CheckResult } from '../page-data.ts'
+import type { TransitionCoverage, CheckResult, PageData } from '../page-data.ts'
 import { button, formatCount, el, eventLink } from './dom.ts'
 import { MODE_STYLES } from './mode-style.ts'
 import type { Trace } from './trace.ts'
@@ -8,28 +8,33 @@ const MACHINE_LABELS = { election: 'Election', paxos: 'Paxos' }
 const VERDICT_TEXTS = { conforms: 'conforms', violates: 'does not conform', outOfModel: 'leaves the model' }
 
 /** The worst of several verdicts. */
-export const worstVerdictOf = (checks: readonly CheckResult[]): CheckResult['verdict'] | 'unchecked' =>
-  (['violates', 'outOfModel', 'conforms'] as const).find((verdict) =>
-    checks.some((check) => check.verdict === verdict),
+export const worstVerdictOf = ({ checks, conclusion }: PageData): CheckResult['verdict'] | 'unchecked' =>
+  (['violates', 'outOfModel', 'conforms'] as const).find(
+    (verdict) => conclusion?.verdict === verdict || checks.some((check) => check.verdict === verdict),
   ) ?? 'unchecked'
 
 const TITLES = {
-  // The page has no verdict of TLC, and a build with a bug in a handler agrees with its own trace.
+  // Without TLC: a build with a bug in a handler agrees with its own trace.
   conforms: 'This trace agrees with the handlers',
   violates: 'This trace does not follow the specification',
   outOfModel: 'The specification does not cover this trace',
   unchecked: 'This trace has not been checked against the specification',
 }
 
-const HOW_TO_CHECK = 'npx tsx conformance/run.ts DIRECTORY --report FILE'
+const TLC_TITLE = 'TLC accepts this trace: it follows the specification'
+const INCOMPLETE_TITLE = 'This trace could not be checked completely'
+
+const HOW_TO_CHECK = 'monclave check-traces DIRECTORY -o FILE'
 
 /** Returns the event that the first unsuccessful check rejected, if any. */
 export const firstRejected = (checks: readonly CheckResult[]): number | undefined =>
   checks.find(({ rejected }) => rejected.length > 0)?.rejected[0]?.event
 
 export const verdictView = (trace: Trace): HTMLElement => {
-  const { checks } = trace.data
-  const verdict = worstVerdictOf(checks)
+  const { checks, conclusion } = trace.data
+  const isIncomplete = conclusion?.verdict === 'notChecked' && worstVerdictOf(trace.data) !== 'violates'
+  const verdict = isIncomplete ? 'outOfModel' : worstVerdictOf(trace.data)
+  const isAccepted = verdict === 'conforms' && conclusion?.by === 'tlc'
   const rejected = firstRejected(checks)
   const checkSummaries = checks.map(
     (check) =>
@@ -41,8 +46,14 @@ export const verdictView = (trace: Trace): HTMLElement => {
   return el(
     'section',
     { class: `verdict ${verdict}`, 'aria-label': 'Verdict' },
-    el('h2', {}, TITLES[verdict]),
-    el('p', {}, verdict === 'unchecked' ? `To check it: ${HOW_TO_CHECK}` : `${checkSummaries.join('. ')}.`),
+    el('h2', {}, isIncomplete ? INCOMPLETE_TITLE : isAccepted ? TLC_TITLE : TITLES[verdict]),
+    el(
+      'p',
+      {},
+      verdict === 'unchecked'
+        ? `To check it: ${HOW_TO_CHECK}`
+        : `${[...(conclusion ? [conclusion.text] : []), ...checkSummaries].join('. ')}.`,
+    ),
     rejected === undefined ? '' : eventLink(rejected, 'Show where'),
   )
 }

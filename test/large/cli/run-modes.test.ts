@@ -39,7 +39,9 @@ describe('monclave run for scripts', () => {
     assert.equal(status, 7, stderr)
     assert.match(stdout, /^\S+\/tmp\/monclave-\w+\/ceph\.conf\n$/)
     assert.match(stderr, /pool 'one' created/)
-    assert.deepEqual(readdirSync(temporary), [])
+    const kept = dirname(stdout.trim())
+    assert.ok(stderr.endsWith(`the command has failed; the daemons' logs are in ${kept}\n`), stderr)
+    assert.deepEqual(readdirSync(kept).sort(), ['ceph.log', 'kept-after-failure', 'mon.a.log'])
   })
 
   it('keeps its data in a TMPDIR whose path neither a socket nor ceph.conf can have', () => {

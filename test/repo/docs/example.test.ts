@@ -5,11 +5,11 @@ import { examplesIn, writtenPages } from '../../../tools/docs/examples.ts'
 
 /** How many examples of each page a test runs. It takes their text from the page. */
 const RUN: Readonly<Record<string, Readonly<Record<string, number>>>> = {
-  'test/package/package.test.ts': { 'README.md': 1, 'docs/testing.md': 8, 'docs/library.md': 6 },
+  'test/package/package.test.ts': { 'README.md': 1, 'docs/testing.md': 15, 'docs/library.md': 6 },
   'test/interop/manual.test.ts': {
-    'README.md': 3,
+    'README.md': 1,
     'docs/simulated-osds.md': 2,
-    'docs/whatif.md': 3,
+    'docs/whatif.md': 4,
     'docs/keys.md': 4,
     'docs/traces.md': 2,
     'docs/replay.md': 1,
@@ -22,6 +22,7 @@ const RUN: Readonly<Record<string, Readonly<Record<string, number>>>> = {
   'test/interop/daemons/backup-page.test.ts': { 'docs/backup.md': 5, 'docs/disasters.md': 5 },
   'test/cluster/whole-upgrade.test.ts': { 'docs/releases.md': 1, 'docs/keys.md': 3 },
   'test/cluster/deploying.test.ts': { 'docs/deploying.md': 3 },
+  'test/repo/docs/readme.test.ts': { 'README.md': 3 },
   'test/repo/docs/new-command.test.ts': { 'docs/new-command.md': 4 },
 }
 

@@ -4,12 +4,15 @@
  */
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
+import { writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { expectDefined } from '../../../src/base/assert.ts'
 import { monotonicMs } from '../writers.ts'
-import { LASTING_FAULTS } from './fault.ts'
+import { FAKETIME, LASTING_FAULTS, LEASE_FAULTS } from './fault.ts'
 import { createNetwork, dropPackets, onHost, passPackets } from '../../harness/real/network.ts'
-import { PROGRAMS } from './program.ts'
+import { LEASE_PROGRAMS, PROGRAMS } from './program.ts'
 import { waitingShare } from './waiting.ts'
 
 /** Our monitors may use Ceph's timeouts for their first 15 s. */
@@ -24,19 +27,34 @@ for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => p
 
 const [programTitle, faultTitle, seconds] = process.argv.slice(2)
 const program = expectDefined(
-  PROGRAMS.find(({ title }) => title === programTitle),
+  [...PROGRAMS, ...LEASE_PROGRAMS].find(({ title }) => title === programTitle),
   'the program',
 )
 const fault = expectDefined(
-  LASTING_FAULTS.find(({ title }) => title === faultTitle),
+  [...LASTING_FAULTS, ...LEASE_FAULTS].find(({ title }) => title === faultTitle),
   'the fault',
 )
 const members = [...Array(fault.size).keys()]
 createNetwork(members)
 const cluster = program.create(members)
 
+const clockFile = (member: number): string => join(tmpdir(), `clock-${member}`)
+
+/** The time of day is shifted by the seconds in `clockFile`, which is read once a second. Source: libfaketime's README. */
+const fakeClock = (member: number): NodeJS.ProcessEnv => {
+  writeFileSync(clockFile(member), '+0')
+  return {
+    LD_PRELOAD: FAKETIME,
+    FAKETIME_TIMESTAMP_FILE: clockFile(member),
+    FAKETIME_CACHE_DURATION: '1',
+    FAKETIME_DONT_FAKE_MONOTONIC: '1',
+    FAKETIME_FORCE_MONOTONIC_FIX: '0',
+  }
+}
+
 const start = (member: number): ChildProcess => {
-  const child = spawn(...onHost(member, cluster.command(member)), { stdio: 'ignore' })
+  const env = { ...process.env, ...(fault.hasFakeClocks ? fakeClock(member) : {}) }
+  const child = spawn(...onHost(member, cluster.command(member)), { stdio: 'ignore', env })
   return child.on('exit', (code, signal) => {
     if (!child.killed) throw new Error(`member ${member} has exited with ${signal ?? code}`)
   })
@@ -77,6 +95,8 @@ void fault.inject({
       throw new Error(`strace has exited with ${code}`)
     })
   },
+  addClients: (each) => expectDefined(cluster.addClients, 'further clients')(each),
+  shiftClock: (at, by) => writeFileSync(clockFile(memberAt(at)), by > 0 ? `+${by}` : String(by)),
   restart: async (at) => {
     const child = expectDefined(processes[memberAt(at)], 'a process')
     child.kill('SIGKILL')

@@ -7,13 +7,21 @@ export interface Injector {
   readonly heal: (member: number) => void
   readonly delaySyncs: (member: number, ms: number) => void
   readonly restart: (member: number) => Promise<void>
+  /** Starts clients at each member that write without a pause. */
+  readonly addClients: (each: number) => Promise<unknown>
+  /** Needs `hasFakeClocks`. */
+  readonly shiftClock: (member: number, seconds: number) => void
 }
+
+/** For LD_PRELOAD; the dynamic loader expands `$LIB`. Source: ld.so(8). */
+export const FAKETIME = '/usr/$LIB/faketime/libfaketimeMT.so.1'
 
 interface Fault {
   readonly title: string
   readonly size: number
+  readonly hasFakeClocks?: true
   /** A fault that repeats never resolves. */
-  readonly inject: (injector: Injector) => void | Promise<void>
+  readonly inject: (injector: Injector) => unknown
 }
 
 const PERIOD_MS = 3000
@@ -61,4 +69,25 @@ export const LASTING_FAULTS: readonly Fault[] = [
   },
   { title: 'five members: two sites lose each other', size: 5, inject: separate([0, 1], [2, 3]) },
   { title: 'five members: only one reaches the others', size: 5, inject: separate([0], [1], [2], [3]) },
+]
+
+/** Conditions that a lease of 5 s tolerates, and under which a short one may cause elections or expire. */
+export const LEASE_FAULTS: readonly Fault[] = [
+  { title: '126 more clients write without a pause', size: 3, inject: ({ addClients }) => addClients(42) },
+  {
+    title: 'all disks take 0.3 s for each fsync',
+    size: 3,
+    inject: ({ delaySyncs }) => [0, 1, 2].forEach((member) => delaySyncs(member, 300)),
+  },
+  {
+    title: "a peon's disk takes 1 s for each fsync",
+    size: 3,
+    inject: ({ delaySyncs }) => delaySyncs(2, 1000),
+  },
+  ...[1, -1].map((seconds): Fault => ({
+    title: `the leader's clock is 1 s ${seconds > 0 ? 'ahead' : 'behind'}`,
+    size: 3,
+    hasFakeClocks: true,
+    inject: ({ shiftClock }) => shiftClock(0, seconds),
+  })),
 ]

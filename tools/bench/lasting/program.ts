@@ -6,6 +6,7 @@ import { expectDefined } from '../../../src/base/assert.ts'
 import { leaderOfAll, monStatus, wholeQuorum } from '../../harness/real/mon-status.ts'
 import { type Implementation, makeQuorum } from '../../harness/real/quorum-cluster.ts'
 import { etcdArguments, EtcdClient } from '../etcd-cluster.ts'
+import { confLines, SHORT_LEASE } from '../pause/timers.ts'
 import { IMPLEMENTATIONS, TITLES } from '../report.ts'
 import { monotonicMs, Writers } from '../writers.ts'
 import { type Command, ipOf } from '../../harness/real/network.ts'
@@ -16,6 +17,8 @@ interface Cluster {
   readonly command: (member: number) => Command
   /** Starts one client at each member. Returns the times of each client's replies, in lists that grow. */
   readonly startClients: () => Promise<readonly (readonly number[])[]>
+  /** Starts further clients at each member, which write without a pause. */
+  readonly addClients?: (each: number) => Promise<unknown>
   /** The member that all follow, or -1. */
   readonly leader: () => Promise<number>
   /** The number of elections that a member knows of; undefined if it does not reply. */
@@ -34,12 +37,17 @@ const ETCD_TIMEOUT_MS = 400
 const ETCD_RETRY_MS = 50
 const STATUS_TIMEOUT_MS = 2000
 
-const monitors = (implementation: Implementation, strategy: string, members: readonly number[]): Cluster => {
+const monitors = (
+  implementation: Implementation,
+  strategy: string,
+  members: readonly number[],
+  settings: readonly string[] = [],
+): Cluster => {
   const cluster = makeQuorum(
     (member) => `${ipOf(member)}:3300`,
     members.map(() => implementation),
     // The default, which makeQuorum lowers.
-    ['monclave probation max = 300'],
+    ['monclave probation max = 300', ...settings],
   )
   const { names, adminSocket } = cluster
   const nameOf = (member: number): string => expectDefined(names[member], `member ${member}`)
@@ -54,6 +62,7 @@ const monitors = (implementation: Implementation, strategy: string, members: rea
       await wholeQuorum(adminSocket, names, START_TIMEOUT_MS)
       return (await Writers.start(cluster, names, { clientsEach: 1, pauseMs: PAUSE_MS })).ackedMsByClient
     },
+    addClients: (clientsEach) => Writers.start(cluster, names, { clientsEach, pauseMs: 0 }),
     leader: async () => names.indexOf((await leaderOfAll(adminSocket, names)) ?? ''),
     elections: async (member) => {
       const status = await monStatus(adminSocket(nameOf(member)))
@@ -123,4 +132,17 @@ export const PROGRAMS: readonly Program[] = [
     })),
   ),
   { name: 'etcd', title: 'etcd with pre-vote', create: etcd },
+]
+
+export const LEASE_PROGRAMS: readonly Program[] = [
+  ...IMPLEMENTATIONS.map((name): Program => ({
+    name,
+    title: TITLES[name],
+    create: (members) => monitors(name, 'classic', members),
+  })),
+  {
+    name: 'real',
+    title: `${TITLES.real}, short lease`,
+    create: (members) => monitors('real', 'classic', members, confLines(SHORT_LEASE)),
+  },
 ]

@@ -10,7 +10,7 @@ const HEADING = 'lasting fault: share of time that clients wait, elections'
 /** The limit for all of a case except its measured time. */
 const SETUP_TIMEOUT_MS = 300_000
 
-const FAULT_NEEDS: readonly Need[] = [...NETWORK_NEEDS, ['strace', 'strace', '--version']]
+export const FAULT_NEEDS: readonly Need[] = [...NETWORK_NEEDS, ['strace', 'strace', '--version']]
 const CLIENT_NEEDS: readonly Need[] = [
   ["Debian's ceph-common", '/usr/bin/python3', '-c', 'import rados, ceph_daemon'],
   ["monmaptool (Debian's ceph-base)", 'monmaptool', '--version'],
@@ -29,6 +29,20 @@ interface Selection {
   /** The number of cases that run at the same time. */
   readonly jobs: number
 }
+
+/** The titles that `--rows` is matched against. */
+export const LASTING_ROWS = LASTING_FAULTS.map(({ title }) => `lasting: ${title}`)
+
+/** Returns the cell for the titles of a program and a fault; undefined after a failure. */
+export const measureLastingFault = (
+  program: string,
+  fault: string,
+  seconds: number,
+): Promise<string | undefined> =>
+  runIsolated(
+    [join(import.meta.dirname, 'case.ts'), program, fault, String(seconds)],
+    SETUP_TIMEOUT_MS + seconds * 1000,
+  )
 
 /**
  * Prints and returns the table, or none. Sets the exit code to 1 if a case fails, or if rows that were selected cannot be measured at all.
@@ -58,8 +72,7 @@ export const printLastingFaults = async ({
     `lasting faults: ${cases.length} cases, ${jobs} at a time, each about 40 + ${seconds} s\n`,
   )
   await forEachConcurrently(cases, jobs, async (one, at) => {
-    const args = [join(import.meta.dirname, 'case.ts'), one.program, one.fault, String(seconds)]
-    one.cell = (await runIsolated(args, SETUP_TIMEOUT_MS + seconds * 1000)) ?? 'failed'
+    one.cell = (await measureLastingFault(one.program, one.fault, seconds)) ?? 'failed'
     process.stderr.write(`[${at + 1}/${cases.length}] ${one.program}: ${one.fault}: ${one.cell}\n`)
   })
   const columnOf = (title: string): readonly string[] => [

@@ -1,7 +1,7 @@
 /**
  * Measures one event on one cluster, and prints the trials as JSON. table.ts starts this program in namespaces of its own:
  *
- *   case.ts ours|real default|short TITLE TRIALS
+ *   case.ts ours|real|short-lease default|short TITLE TRIALS
  *
  * A trial begins with a healthy cluster. The seed is fixed, so both programs get the same sessions.
  */
@@ -20,7 +20,7 @@ import { askSocket, decode, waitUntilHealthy } from '../../thrash/observe.ts'
 import { waitFor } from '../../thrash/wait.ts'
 import { PAUSE_EVENTS } from './events.ts'
 import { drawSessions, moveSessions } from './sessions.ts'
-import { TIMER_SETS } from './timers.ts'
+import { confLines, SHORT_LEASE, TIMER_SETS } from './timers.ts'
 import { entriesDuring, type Trial } from './trial.ts'
 import { objectPerPg, startWriter, type Write } from './writer.ts'
 
@@ -49,8 +49,8 @@ createNetwork(layout.monitors.map((name) => hostOf(layout, name)))
 const cluster = await createCluster(
   layout,
   expectDefined(findRelease(CLIENT_RELEASE), 'the release'),
-  program === 'real',
-  Object.entries(timers).map(([name, value]) => `${name} = ${value}`),
+  program !== 'ours',
+  confLines({ ...timers, ...(program === 'short-lease' ? SHORT_LEASE : {}) }),
 )
 const { processes, quorum } = cluster
 let roles = await waitUntilHealthy(cluster)

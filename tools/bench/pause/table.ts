@@ -36,6 +36,12 @@ const COLUMNS = Object.keys(TIMER_SETS).flatMap((timers) =>
 )
 const CASES: readonly Case[] = COLUMNS.flatMap((column) => TITLES.map((title) => ({ ...column, title })))
 
+const rowOf = ({ timers, title }: Case): string => `pause, ${timers} timers: ${title}`
+
+/** The titles that `rows` is matched against. Patterns such as 'killed' also select quick tables, and must not start hours of measurements. */
+export const pauseRows = (rows: string): readonly string[] =>
+  rows === '' || rows.includes('pause') ? CASES.map(rowOf) : []
+
 const fileOf = (directory: string, { program, timers, title }: Case): string =>
   join(directory, `${program}-${timers}-${title.replaceAll(/\W+/g, '-')}.json`)
 
@@ -44,12 +50,8 @@ const readTrials = (path: string): readonly Trial[] =>
 
 /** Measures the selected cases and prints the tables. If each row that has results is complete, writes them for `make pages`. */
 export const printPauses = async ({ only, rows, trials, jobs }: Selection): Promise<void> => {
-  // Titles such as 'killed' also occur in the quick tables, and must not start hours of measurements.
-  if (rows !== '' && !rows.includes('pause')) return
-  const cases = CASES.filter(
-    ({ program, timers, title }) =>
-      (only ?? program) === program && new RegExp(rows).test(`pause, ${timers} timers: ${title}`),
-  )
+  const chosen = pauseRows(rows).filter((title) => new RegExp(rows).test(title))
+  const cases = CASES.filter((one) => (only ?? one.program) === one.program && chosen.includes(rowOf(one)))
   if (cases.length === 0) return
   const release = findRelease(CLIENT_RELEASE)
   if (release === undefined)

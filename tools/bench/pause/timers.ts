@@ -16,3 +16,14 @@ export const TIMER_SETS = {
     mon_tick_interval: 1,
   },
 } as const satisfies Record<string, Record<string, number>>
+
+/** Makes ceph-mon fail over quickly: its lease is as short as `monclave_lease`, and it proposes at once. */
+export const SHORT_LEASE = {
+  mon_lease: 0.4,
+  mon_election_timeout: 0.4,
+  paxos_propose_interval: 0.01,
+  paxos_min_wait: 0.001,
+}
+
+export const confLines = (timers: Readonly<Record<string, number>>): readonly string[] =>
+  Object.entries(timers).map(([name, value]) => `${name} = ${value}`)

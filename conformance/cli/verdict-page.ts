@@ -1,27 +1,37 @@
-/** Keeps the last entries that a check has read, and creates the page that shows the one that has failed. */
+/** Keeps the last entries that a check has read, and creates the page that shows them with the verdict. */
 import { mkdtempSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import * as E from 'fp-ts/lib/Either.js'
 import { writePage } from '../../src/cli/write-report.ts'
-import type { Check } from '../../src/report/verdict.ts'
+import type { Check, Conclusion, Verdict } from '../../src/report/verdict.ts'
 import { type Entry, isStep } from '../trace/entry.ts'
 
 /** At least this many of each monitor, which is more than a window of TLC has. */
 const ENTRIES_KEPT = 12_000
 
-export class FailurePage {
+export class VerdictPage {
+  private isCut = false
   private readonly recent = new Map<string, Entry[]>()
 
   add(entry: Entry): void {
     const entries = this.recent.get(entry.node) ?? []
     entries.push(entry)
-    this.recent.set(entry.node, entries.length > 1.25 * ENTRIES_KEPT ? entries.slice(-ENTRIES_KEPT) : entries)
+    const isFull = entries.length > 1.25 * ENTRIES_KEPT
+    this.isCut ||= isFull
+    this.recent.set(entry.node, isFull ? entries.slice(-ENTRIES_KEPT) : entries)
+  }
+
+  /** For a trace without a failed line. Returns the link, or why there is none. */
+  write(conclusion: Conclusion, title: string, out: string): string {
+    const text = conclusion.text + (this.isCut ? '. This page shows only the end of the trace' : '')
+    const page = this.writeSteps({ lines: {}, checks: [], conclusion: { ...conclusion, text } }, title, out)
+    return E.isLeft(page) ? `no page: ${page.left}` : pathToFileURL(resolve(out)).href
   }
 
   /** Returns the link, or why there is none. The page has only steps, so an effect is shown at the step before it. */
-  write(
+  writeFailure(
     failed: Entry,
     reason: string,
     title: string,
@@ -32,8 +42,6 @@ export class FailurePage {
     const line = Math.max(0, own.slice(0, own.indexOf(failed) + 1).filter(isStep).length - 1)
     const step = own.filter(isStep)[line]
     if (step === undefined || !own.includes(failed)) return 'no page: no step is near this line'
-    const monitors = [...this.recent.keys()].filter((name) => this.recent.get(name)?.some(isStep)).sort()
-    const perNode = monitors.map((name) => this.recent.get(name)?.filter(isStep) ?? [])
     const rejected = [{ node, line, reason, successors: [] }]
     const check: Check = {
       machine: step.machine,
@@ -42,9 +50,17 @@ export class FailurePage {
       fieldCount: 0,
       rejected,
     }
-    const page = writePage({ monitors, perNode }, { title, verdict: { lines: {}, checks: [check] } }, out)
+    const page = this.writeSteps({ lines: {}, checks: [check] }, title, out)
     return E.isLeft(page)
       ? `no page: ${page.left}`
       : `${pathToFileURL(resolve(out)).href}#${page.right.lines.indexOf(step) + 1}`
+  }
+
+  private writeSteps(verdict: Verdict, title: string, out: string): ReturnType<typeof writePage> {
+    const monitors = [...this.recent.keys()].filter((name) => this.recent.get(name)?.some(isStep)).sort()
+    const perNode = monitors.map((name) => this.recent.get(name)?.filter(isStep) ?? [])
+    return monitors.length === 0
+      ? E.left('the traces have no steps')
+      : writePage({ monitors, perNode }, { title, verdict }, out)
   }
 }

@@ -72,9 +72,10 @@ const writeLossWarning = ({
     return `mon.${name} did not record when its quorum last replied: the other monitors may have continued without it`
   if (left.mayHaveWithdrawn)
     return `mon.${name} ran an earlier version, which did not record why it left its quorum: if its disk was slow, the other monitors continued without it`
-  if (Math.abs(left.atMs - left.confirmedMs) <= SILENCE_MS_MAX) return undefined
-  return left.wasFollower === true
-    ? describeFollower(name, left)
+  // Writes are acknowledged without a follower, so even one that was current lacks the last of them.
+  if (left.wasFollower === true) return describeFollower(name, left)
+  return Math.abs(left.atMs - left.confirmedMs) <= SILENCE_MS_MAX
+    ? undefined
     : `mon.${name} had no reply from its quorum from ${printTime(left.confirmedMs)} to ${printTime(left.atMs)}: if it was paused or cut off, the other monitors continued without it`
 }
 
@@ -140,9 +141,7 @@ export const factRows = (facts: RecoveryFacts): readonly Row[] => [
   [
     'writes',
     writeLossWarning(facts) ??
-      (facts.left?.wasFollower === true
-        ? describeFollower(facts.name, facts.left)
-        : `mon.${facts.name} has all writes that were acknowledged before ${printTime(facts.left?.confirmedMs ?? 0)}, when its quorum last replied. ` +
-          'If the other monitors continued without it after that time, their later writes are lost'),
+      `mon.${facts.name} has all writes that were acknowledged before ${printTime(facts.left?.confirmedMs ?? 0)}, when its quorum last replied. ` +
+        'If the other monitors continued without it after that time, their later writes are lost',
   ],
 ]

@@ -18,6 +18,18 @@ import { withMonmap } from './change.ts'
 export const isFullQuorum = ({ monmap, quorum }: Pick<Context, 'monmap' | 'quorum'>): boolean =>
   quorum.ranks.length === monmap.ranks.length
 
+/** For each monitor that follows the quorum: that it is no member, and what the operator can do about that. */
+export const followerRemedies = ({ copies }: Context): ReadonlyMap<string, string> =>
+  new Map(
+    (copies?.() ?? []).map(({ name, status }) => [
+      name,
+      status === 'incomplete'
+        ? `mon.${name} is not in quorum until its store sync has finished`
+        : `mon.${name} is running, but is left out of the quorum because it has stalled: see 'ceph health detail', ` +
+          `and repair it and wait until it has rejoined, or run 'ceph mon remove ${name}'`,
+    ]),
+  )
+
 /** The release that all members advertised at the election, unless the leader's monclave_release has been lowered since. */
 const advertisedRelease = ({ quorum, monmap, options }: Context): number =>
   Math.min(quorum.minRelease, offeredRelease(monmap, options))

@@ -1,4 +1,5 @@
 /** `mon feature set`: makes a feature persistent. Source: ceph src/mon/MonmapMonitor.cc MonmapMonitor::prepare_command. */
+import { pointFeaturesOfRelease } from '../../../map/ceph-version.ts'
 import { withRaisedRelease } from '../../../map/mon-map/edit.ts'
 import { MON_FEATURE, monFeatureNames, monFeatureOfName } from '../../../map/mon-map/mon-feature.ts'
 import { SINCE } from '../../../map/release-rule.ts'
@@ -8,7 +9,7 @@ import { replied, done, failed } from '../../reply.ts'
 import { changeMonmap } from '../change.ts'
 import { NEW_POLICY_NOTICE } from '../ciphers.ts'
 import { isSupportedByAll } from '../later-feature.ts'
-import { whyBlocked } from '../release.ts'
+import { followerRemedies, whyBlocked } from '../release.ts'
 
 const featuresText = (features: bigint, release: number): string => {
   const list = `[${monFeatureNames(features).join(',')}]`
@@ -45,13 +46,19 @@ export const monFeatureSet = serviceCommand({
             (feature === MON_FEATURE.cephxAes256k && monmap.ciphers === undefined ? POLICY_CONFIRMATION : ''),
         ),
       )
+    // The feature of a point release needs all monitors in the quorum.
+    const remedies =
+      (pointFeaturesOfRelease(context.release) & feature) === 0n
+        ? []
+        : [...followerRemedies(context).values()]
     if ((quorum.monFeatures & feature) === 0n && !isSupportedByAll(context, feature))
       return replied(
         request,
         failed(
           ERRNO.EINVAL,
           `current quorum does not support feature '${printFeatures(feature)}'; ` +
-            `supported features: ${printFeatures(quorum.monFeatures)}`,
+            `supported features: ${printFeatures(quorum.monFeatures)}` +
+            remedies.map((text) => `. ${text}`).join(''),
         ),
       )
     const reply = done(`setting feature '${printFeatures(feature)}'`)

@@ -16,7 +16,7 @@ import { OLDER_RELEASES_MAX } from '../../osdmap/osd/release.ts'
 import { replied, done, failed } from '../../reply.ts'
 import { changeMonmap } from '../change.ts'
 import { NEW_POLICY_NOTICE } from '../ciphers.ts'
-import { isFullQuorum, whyBlocked } from '../release.ts'
+import { followerRemedies, isFullQuorum, whyBlocked } from '../release.ts'
 
 export const monSetMinRelease = serviceCommand({
   service: 'monmap',
@@ -60,8 +60,10 @@ export const monSetMinRelease = serviceCommand({
 const upgradeError = (context: Context, release: number): string | undefined => {
   const { monmap, quorum } = context
   if (!isFullQuorum(context)) {
-    const outOfQuorum = monmap.ranks.filter((_, rank) => !quorum.ranks.includes(rank))
-    return `not in quorum: ${outOfQuorum.map((name) => `mon.${name}`).join(', ')}; start or remove them first`
+    const remedies = followerRemedies(context)
+    const down = monmap.ranks.filter((name, rank) => !quorum.ranks.includes(rank) && !remedies.has(name))
+    const downText = `not in quorum: ${down.map((name) => `mon.${name}`).join(', ')}; start or remove them first`
+    return [...(down.length === 0 ? [] : [downText]), ...remedies.values()].join('. ')
   }
   const tooOldMons = monmap.ranks.filter((_, rank) => newestReleaseOf(quorum.metadata.get(rank)) < release)
   return tooOldMons.length === 0

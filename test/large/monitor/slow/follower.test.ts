@@ -172,7 +172,7 @@ describe('a monitor that is left out', () => {
   })
 
   for (const [what, syncMs, refusal] of [
-    ['without consent if it was current', 1500, /^none$/],
+    ['only with consent although it was current', 1500, /may lack those of the \d\.\d s.*--accept-loss/],
     ['only with consent if it was behind', Infinity, /may lack those of the \d\d\.\d s.*--accept-loss/],
   ] as const)
     it(`is recovered ${what}`, () => {

@@ -28,6 +28,7 @@ import { handlePeerMessage } from './peer-message.ts'
 import { dispatchToService } from './service-dispatch.ts'
 import { wait } from './waiter.ts'
 import { runServiceEffects } from './service-effect.ts'
+import { referralPartOf } from '../session/referral.ts'
 import { closeSession } from '../session/session.ts'
 import { disconnectOtherSiteOsd } from '../session/site.ts'
 import { handleSubscribe } from '../session/subscription.ts'
@@ -59,6 +60,11 @@ export const dispatch = (turn: Turn<Owner>, request: Request): void => {
   const why = messageRefusal(rule, request)
   if (why !== undefined) {
     dropUnauthorized(turn, request, `${message._tag} -- dropping: ${why}`)
+    return
+  }
+  if (session.identity.isReferral === true) {
+    const part = referralPartOf(request)
+    if (part !== undefined && !handleBeforeReconnect(turn, part)) handleMessage(turn, part)
     return
   }
   // Probes and election messages carry the sender's history, which their handlers compare again.

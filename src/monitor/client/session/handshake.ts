@@ -15,7 +15,6 @@ import { withCommittedMax } from '../../../auth/global-id.ts'
 import type { EntityAddr } from '../../../codec/type/entity-addr.ts'
 import { ENTITY_TYPE } from '../../../codec/type/entity-name.ts'
 import { authOptions } from '../../../service/auth/auth-options.ts'
-import { WITHDRAWN_REASON } from '../../detection/peer/client.ts'
 import type { MonitorEvent } from '../../core/event.ts'
 import { isMoving } from '../../quorum/monmap/move.ts'
 import type { MonitorState } from '../../core/state.ts'
@@ -23,18 +22,16 @@ import type { Turn } from '../../core/turn.ts'
 import { wallClockOf } from '../../quorum/clock/majority-time.ts'
 import { ticketTimeMs } from '../../../service/auth/key-time.ts'
 import { HANDSHAKE_DELAY_MS } from '../../../detector/tuning.ts'
-import { whyClientsMove } from '../../detection/peer/client.ts'
-import { isWithdrawnForDisk } from '../../detection/peer/access.ts'
+import { refersClients, whyClientsMove } from '../../detection/peer/client.ts'
+import { asReferral, referringServer } from './referral.ts'
 
 const AUTH_ATTEMPTS_MAX = 4096
 
 /** Returns the reason for refusing a new handshake, or undefined if it may proceed. */
-export const whyNoHandshake = (state: MonitorState, peerType: number): string | undefined => {
-  if (isWithdrawnForDisk(state) && peerType !== ENTITY_TYPE.mon) return WITHDRAWN_REASON
-  return state.authAttempts.size >= AUTH_ATTEMPTS_MAX
+export const whyNoHandshake = (state: MonitorState): string | undefined =>
+  state.authAttempts.size >= AUTH_ATTEMPTS_MAX
     ? `the limit of ${AUTH_ATTEMPTS_MAX} concurrent handshakes has been reached`
     : undefined
-}
 
 export const authServerOf = (state: MonitorState): AuthServer => ({
   keys: { data: state.services.auth.keys, keyring: state.config.keyring },
@@ -86,14 +83,23 @@ export const handleAuthRequest = (
   event: Extract<MonitorEvent, { _tag: 'AuthRequestReceived' }>,
 ): void => {
   const { state } = turn
-  const reason = whyNoHandshake(state, event.peerType)
+  const reason = whyNoHandshake(state)
   if (reason !== undefined) {
     const reply = { _tag: 'AuthDrop' as const, reason }
     turn.emit({ _tag: 'AuthReplyReady', attempt: event.attempt, reply })
     return
   }
   const isDelayed = event.peerType !== ENTITY_TYPE.mon && whyClientsMove(state) !== undefined
-  finishAuthStep(turn, event, startAuth(authServerOf(state), event, authEvent(turn)), isDelayed)
+  const start = (server: AuthServer): AuthStep => startAuth(server, event, authEvent(turn))
+  if (!refersClients(state) || event.peerType === ENTITY_TYPE.mon)
+    finishAuthStep(turn, event, start(authServerOf(state)), isDelayed)
+  else
+    finishAuthStep(
+      turn,
+      event,
+      asReferral(start(referringServer(authServerOf(state), authEvent(turn))), false),
+      isDelayed,
+    )
 }
 
 export const handleAuthRequestMore = (
@@ -106,7 +112,16 @@ export const handleAuthRequestMore = (
     turn.emit({ _tag: 'AuthReplyReady', attempt: event.attempt, reply })
     return
   }
-  finishAuthStep(turn, event, continueAuth(authServerOf(turn.state), attempt, event.payload, authEvent(turn)))
+  const finish = (server: AuthServer): AuthStep =>
+    continueAuth(server, attempt, event.payload, authEvent(turn))
+  const server = authServerOf(turn.state)
+  // The kind of the attempt decides, because a client may claim to be a monitor.
+  const isReferral = attempt._tag === 'Client' && refersClients(turn.state)
+  finishAuthStep(
+    turn,
+    event,
+    isReferral ? asReferral(finish(referringServer(server, authEvent(turn))), true) : finish(server),
+  )
 }
 
 /** Forgets the handshake of a peer that disconnected before it was authenticated. */

@@ -11,7 +11,7 @@ import { minQuorum } from '../../../map/mon-map/rank.ts'
 import type { MonitorState } from '../../core/state.ts'
 import type { Turn } from '../../core/turn.ts'
 import { otherQuorumOf } from './gate.ts'
-import { isWithdrawn, linkTo, peerRanks, updatePeers } from './access.ts'
+import { isWithdrawn, isWithdrawnForDisk, linkTo, peerRanks, updatePeers } from './access.ts'
 
 /** Whether so many peers are silent that this monitor reaches no majority. They may have a quorum, unlike peers that refuse connections. */
 const isCutOff = (state: MonitorState): boolean => {
@@ -25,7 +25,8 @@ const isCutOff = (state: MonitorState): boolean => {
   )
 }
 
-export const WITHDRAWN_REASON = 'this monitor has left the quorum because its disk is slow'
+const WITHDRAWN_REASON = 'this monitor has left the quorum because its disk is slow'
+const CUT_OFF = 'this monitor reaches no majority'
 const LEFT_OUT = 'this monitor is left out of the quorum'
 
 /** Why this monitor closes the sessions of its clients; undefined if it does not. */
@@ -36,14 +37,18 @@ export const whyClientsMove = (state: MonitorState): string | undefined => {
   if (isWithdrawn(state) && peers.withdrawnRounds >= MOVE_CLIENTS_ROUNDS.withdrawn) return LEFT_OUT
   if (peers.roundsWithoutQuorum < MOVE_CLIENTS_ROUNDS.withoutQuorum || phase === 'synchronizing')
     return undefined
-  if (isCutOff(state)) return 'this monitor reaches no majority'
+  if (isCutOff(state)) return CUT_OFF
   return otherQuorumOf(state) === undefined ? undefined : LEFT_OUT
 }
+
+/** Whether new sessions only get the monmap; see client/session/referral.ts. A monitor that is cut off may have no quorum to refer to. */
+export const refersClients = (state: MonitorState): boolean =>
+  isWithdrawnForDisk(state) || (whyClientsMove(state) ?? CUT_OFF) !== CUT_OFF
 
 /** Closes the sessions now, and again at intervals: a client may find only monitors that are left out. */
 export const moveClients = (turn: Turn<'peer'>): void => {
   const reason = whyClientsMove(turn.state)
-  const intervalMs = reason === LEFT_OUT ? MOVE_CLIENTS_MS.leftOut : MOVE_CLIENTS_MS.other
+  const intervalMs = reason === CUT_OFF ? MOVE_CLIENTS_MS.other : MOVE_CLIENTS_MS.leftOut
   if (reason === undefined || turn.awakeMs - turn.state.peers.clientsMovedMs < intervalMs) return
   invariant(turn.state.quorum.ranks.length === 0, 'a member of a quorum moves its clients')
   updatePeers(turn, { clientsMovedMs: turn.awakeMs })

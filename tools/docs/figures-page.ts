@@ -65,6 +65,21 @@ export const BENCHMARKS: readonly Benchmark[] = [
       `running at the same time. ${BUSY_MACHINE}`,
   },
   {
+    name: 'lease-commands',
+    title: 'Pauses of commands with a short lease',
+    command: 'make bench-lease ARGS="--rows ^commands --trials 1"',
+    about: `The faults are those of [a quorum](#a-quorum). Each is measured once, on a new quorum, and the programs take turns. ${BUSY_MACHINE} Monclave's pauses are longer here than on the idle machine.`,
+  },
+  {
+    name: 'lease-cost',
+    title: 'What a short lease costs',
+    command: 'make bench-lease ARGS="--rows ^cost"',
+    about:
+      'No monitor fails here, so every election is needless. The method is that of [lasting faults](#lasting-faults): three clients ' +
+      'write five times a second for 30 s, and a write that takes over 0.5 s counts as waiting. Each case runs once, up to two at a time. ' +
+      `libfaketime shifts the clock. Whether reads are stale is not measured. The rows were measured in two parts. ${BUSY_MACHINE}`,
+  },
+  {
     name: 'quorum',
     title: 'A quorum',
     command: 'make bench',
@@ -258,7 +273,12 @@ const pauseRows = (words: string, title: string): readonly ShownRow[] => [
 const SHOWN: readonly ShownRow[] = [
   ...pauseRows('I/O pause: processes crash', CRASH),
   ...pauseRows('I/O pause: a machine is lost', LOSS),
-  { words: 'command pause: the leader crashes', benchmark: 'quorum', title: 'leader killed' },
+  {
+    words: 'command pause: the leader crashes',
+    benchmark: 'quorum',
+    title: 'leader killed',
+    shortLease: ['lease-commands', 'leader killed'],
+  },
   {
     words: '`config-key set`, one client',
     benchmark: 'quorum',

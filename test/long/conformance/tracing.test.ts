@@ -69,7 +69,7 @@ describe('monclave_tracing', () => {
     assertResult(
       ['check-traces', at('whole')],
       EXIT.conforms,
-      /checked: .* [1-9]\d* writes, [^]*\nconforms\n$/,
+      /checked: .* [1-9]\d* writes?, [^]*\nconforms\n$/,
     )
   })
 

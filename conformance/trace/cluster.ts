@@ -12,6 +12,7 @@ import { execFile, spawn, type ChildProcess } from 'node:child_process'
 import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
 import { copyFile, mkdir, mkdtemp, rm } from 'node:fs/promises'
+import { createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -28,13 +29,14 @@ import {
 import { cephCommand } from '../../src/client/ceph-command.ts'
 import { stopProcess } from '../../src/launch/child-process.ts'
 import { portProblem, isIntactMember, queryMonitorStatus } from '../../src/launch/monitor-process.ts'
+import { listenAt } from '../../src/net/early-port.ts'
 import { effectsPathOf } from '../../src/trace/effect.ts'
 
 const execFileAsync = promisify(execFile)
 
 const SIZE = 3
-/** The first port to try; `MONCLAVE_PORT` overrides it. */
-const PORT_FIRST = Number(process.env['MONCLAVE_PORT'] ?? 21_300)
+/** The first port to try, below those of test/interop/ports.ts; `MONCLAVE_PORT` overrides it. */
+const PORT_FIRST = Number(process.env['MONCLAVE_PORT'] ?? 18_300)
 const PORT_STEP = 10
 const PORT_TRIES = 50
 const QUORUM_MS_MAX = 60_000
@@ -82,10 +84,15 @@ const monitorProgram = (): string =>
 export const tracePathOf = (cluster: LocalCluster, { name }: LocalMonitor): string =>
   join(cluster.directory, `${name}.trace.ndjson`)
 
-/** Finds a first port for which all of `portsFrom` are free. */
+/**
+ * Finds a first port for which all of `portsFrom` are free. They are free again whenever their monitors are down, so this process reserves
+ * them until it exits: it listens on a port below PORT_FIRST that stands for them.
+ */
 export const freePort = async (portsFrom: (port: number) => readonly number[]): Promise<number | null> => {
   for (let tried = 0; tried < PORT_TRIES; tried++) {
     const port = PORT_FIRST + tried * PORT_STEP
+    const reservation = await listenAt(createServer().unref(), '127.0.0.1', PORT_FIRST - 1 - tried)
+    if (E.isLeft(reservation)) continue
     const problems = await Promise.all(portsFrom(port).map(portProblem))
     if (problems.every((problem) => problem === undefined)) return port
   }

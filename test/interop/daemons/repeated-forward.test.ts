@@ -27,6 +27,7 @@ const SETTINGS = [
   'osd class update on start = false',
 ]
 const TIMEOUT_MS = 200_000
+const READ_MS = 2000
 
 describe('requests that a peon of Ceph forwards again after an election', () => {
   let cluster: QuorumCluster
@@ -63,7 +64,20 @@ describe('requests that a peon of Ceph forwards again after an election', () => 
     )
     await cluster.okAt('c', ['config-key', 'set', 'first', 'yes'])
 
-    cluster.kill(['a', 'b'], 'SIGSTOP')
+    // A peon whose leader stops between BEGIN and COMMIT has no lease, and Ceph's then forwards nothing. A read shows that it has one.
+    const hasLease = async (): Promise<boolean> => {
+      const read = client?.command('config-key exists', { key: 'first' }).then(() => true)
+      return (await Promise.race([read, sleep(READ_MS, false, { ref: false })])) === true
+    }
+    for (let attempts = 1; ; attempts++) {
+      cluster.kill(['a', 'b'], 'SIGSTOP')
+      // A BEGIN that is on its way arrives first.
+      await sleep(500)
+      if (await hasLease()) break
+      assert.ok(attempts < 10, 'the peon never has a lease while its leader is stopped')
+      cluster.kill(['a', 'b'], 'SIGCONT')
+      await cluster.okAt('c', ['config-key', 'set', 'first', 'yes'])
+    }
     daemons.start('osd', '0', ['--no-mon-config', '-m', peon])
     const command = { prefix: 'config-key set', key: 'by-monclave', val: 'yes' }
     const writes = [

@@ -230,7 +230,7 @@ export const replyToClientHello = (
   if (assignment === undefined) return drop(server, 'no global id is available')
   const step =
     method === AUTH_METHOD.none
-      ? acceptClientWithoutKey(exchange, entityName, assignment.id)
+      ? acceptClientWithoutKey(exchange, { entityName, globalId: assignment.id }, claimedGlobalId === 0n)
       : challengeClient(exchange, entityName, assignment.id, claimedGlobalId === 0n)
   return { ...step, globalIds: assignment.ids }
 }
@@ -240,11 +240,12 @@ const newGlobalId = ({ server, event }: Exchange): ReturnType<typeof assignGloba
     ? { id: randomGlobalId(entropyU64(event.entropy, 'global id')), ids: server.globalIds }
     : assignGlobalId(server.globalIds, server.monCount, server.rank)
 
-const acceptClientWithoutKey = (exchange: Exchange, entityName: EntityName, globalId: bigint): AuthStep =>
-  finalStep(
-    exchange.server,
-    keylessDoneReply({ entityName, globalId, globalIdStatus: 'NONE', caps: ALLOW_ALL }),
-  )
+type KeylessLogin = Pick<AuthIdentity, 'entityName' | 'globalId'>
+
+const acceptClientWithoutKey = (exchange: Exchange, login: KeylessLogin, isNew: boolean): AuthStep => {
+  const identity = { ...login, globalIdStatus: 'NONE', caps: ALLOW_ALL } as const
+  return finalStep(exchange.server, keylessDoneReply(isNew ? identity : { ...identity, hasClaimedId: true }))
+}
 
 const keylessDoneReply = (identity: AuthIdentity): AuthReply => ({
   _tag: 'AuthDone',

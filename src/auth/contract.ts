@@ -28,6 +28,8 @@ export interface AuthIdentity {
   readonly entityName: EntityName
   readonly globalId: bigint
   readonly globalIdStatus: GlobalIdStatus
+  /** Set for a client without a key that has brought its global id from an earlier session; Ceph's status does not show that. */
+  readonly hasClaimedId?: true
   /** The challenge that cephx sent; a client that renews its auth ticket on this connection reuses the challenge for its proof. */
   readonly serverChallenge?: bigint
   /** The entity's record when it proved its key; `key` is the proven key. Absent when no entity key was required. */

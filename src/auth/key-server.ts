@@ -109,10 +109,12 @@ export const rotateServices = (
 ): RotatingByService | undefined => {
   const rotated = ROTATING_SERVICES.map((serviceId) => {
     const before = rotating.get(serviceId) ?? NO_SECRETS
-    const generate = (id: bigint): CryptoKey =>
-      generateKey(entropy, `rotating ${serviceId} ${id}`, now, options.serviceCipher)
     const ttlSeconds = ttlOf(options, serviceId)
-    const after = rotateSecrets(before, timeOf(serviceId, ttlSeconds), ttlSeconds, generate)
+    // One time for both dates of a key, because their distance limits the lifetime of its tickets.
+    const time = timeOf(serviceId, ttlSeconds)
+    const generate = (id: bigint): CryptoKey =>
+      generateKey(entropy, `rotating ${serviceId} ${id}`, time, options.serviceCipher)
+    const after = rotateSecrets(before, time, ttlSeconds, generate)
     return { serviceId, after, changed: after !== before }
   })
   if (!rotated.some(({ changed }) => changed)) return undefined

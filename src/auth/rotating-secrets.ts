@@ -102,7 +102,7 @@ const laterOf = (a: Utime, b: Utime): Utime => (compareUtime(a, b) >= 0 ? a : b)
 export interface ServiceSecret {
   readonly id: bigint
   readonly key: CryptoKey
-  /** Lifetime of a ticket issued now: `ttlSeconds`, but not beyond the newest key's expiration. */
+  /** Lifetime of a ticket issued now: `ttlSeconds`, but not beyond the newest key's expiration, nor longer than the key's own. */
   readonly ttlSeconds: number
 }
 
@@ -120,7 +120,19 @@ export const currentSecret = (
     compareUtime(second[1].expiration, now) < 0
       ? (keys[2] ?? newest)
       : (keyBeforeClockStep(keys, now) ?? second)
-  return { id, key: chosen.key, ttlSeconds: Math.min(ttlSeconds, secondsBetween(now, newest[1].expiration)) }
+  const limits = [ttlSeconds, secondsBetween(now, newest[1].expiration), lifetimeOf(chosen)]
+  return { id, key: chosen.key, ttlSeconds: Math.min(...limits) }
+}
+
+/**
+ * A key's lifetime in whole seconds. Daemons of 20.2.5 refuse a ticket with a longer one. A key whose dates a wrong clock has reversed sets
+ * no limit, because older daemons accept its tickets.
+ *
+ * Source: ceph src/auth/cephx/CephxProtocol.cc cephx_verify_authorizer, in pull request 71231.
+ */
+const lifetimeOf = ({ key, expiration }: ExpiringCryptoKey): number => {
+  const seconds = Math.floor(secondsBetween(key.created, expiration))
+  return seconds > 0 ? seconds : Infinity
 }
 
 /**

@@ -1,8 +1,8 @@
 /** The advice that `restore` and `recover` print for a cluster in stretch mode. */
 import { shellQuote } from '../base/shell-quote.ts'
-import { itemIdOfName } from '../map/crush/location.ts'
 import type { MonMap } from '../map/mon-map/mon-map.ts'
 import type { OsdMap } from '../map/osd-map/osd-map.ts'
+import { siteOfBucket } from '../service/osdmap/stretch/peering-bucket.ts'
 import { dataSites, dividingBucketTypeOf, siteOfMon } from '../service/osdmap/stretch/site.ts'
 import type { Row } from './text.ts'
 
@@ -49,11 +49,11 @@ const tiebreakerTexts = (monmap: MonMap, osdmap: OsdMap, names: readonly string[
 
 const degradedRows = (osdmap: OsdMap): readonly Row[] => {
   if (osdmap.stretchMode.degraded === 0) return []
-  const mandatorySiteIds = new Set<number | undefined>(
-    [...osdmap.pools.values()].map((pool) => pool.peeringCrushMandatoryMember),
+  const mandatorySites = new Set(
+    [...osdmap.pools.values()].map((pool) => siteOfBucket(osdmap.crush, pool.peeringCrushMandatoryMember)),
   )
   return dataSites(osdmap)
-    .filter((site) => mandatorySiteIds.has(itemIdOfName(osdmap.crush, site)))
+    .filter((site) => mandatorySites.has(site))
     .map((site) => [
       'stretch',
       `${dividingBucketTypeOf(osdmap)} ${site} has continued by itself and has the newest data: no PG is active without its OSDs`,

@@ -43,6 +43,7 @@ import { buildMonMap, monMapOf, withOwnName } from '../client/initial-monmap.ts'
 import { keyringPath } from '../client/keyring-path.ts'
 import { addrsTaken, findNeighbours } from './neighbour.ts'
 import { CREATED_BY_FILES, createdByFiles } from './created-by.ts'
+import { withCiphersForKeys } from './mkfs-ciphers.ts'
 import { withPublicAddr } from './public-network.ts'
 import { trySystemCall } from '../node/os/system-error.ts'
 import { readKeyring } from '../client/keyring-file.ts'
@@ -86,9 +87,16 @@ export const mkfs = (
   const directory = options.string('mon_data')
   return pipe(
     TE.fromEither(prepareDirectory(directory, warn)),
-    TE.bind('monmap', () => seedMonMap(options, conf, warn)),
+    TE.bind('seed', () => seedMonMap(options, conf, warn)),
     TE.bind('osdmap', () => TE.fromEither(seedOsdMap(osdmapPath))),
     TE.bind('keyring', () => TE.fromEither(seedKeyring(options))),
+    TE.bind('monmap', ({ seed, keyring }) =>
+      TE.fromEither(
+        E.mapLeft((text: string): MkfsExit => ({ code: 1, text: `ceph-mon: ${text}` }))(
+          withCiphersForKeys(seed, keyring, options, warn),
+        ),
+      ),
+    ),
     TE.tap(({ monmap, osdmap, keyring }) =>
       TE.mapLeft((text: string): MkfsExit => ({ code: 1, text }))(
         writeStore(join(directory, UNFINISHED_STORE), [

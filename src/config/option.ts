@@ -356,7 +356,7 @@ export const OPTIONS: ReadonlyMap<string, Option> = new Map([
 ])
 
 /**
- * Options of release 20 that were backported to release 19 in versions 19.2.1 to 19.2.6. Source: ceph doc/releases/squid.rst and the pull
+ * Options of release 20 that were backported to release 19 in versions 19.2.1 to 19.2.7. Source: ceph doc/releases/squid.rst and the pull
  * requests that it links to.
  */
 const BACKPORTED_TO_SQUID: ReadonlySet<string> = new Set([

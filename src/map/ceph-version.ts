@@ -26,7 +26,7 @@ export const parseVersion = (line: string): CephVersion | undefined => {
 const POINT_RELEASES = [
   { feature: MON_FEATURE.cephxAes256k, release: RELEASE.squid, patch: 6 },
   { feature: MON_FEATURE.cephxAes256k, release: RELEASE.tentacle, patch: 4 },
-  { feature: MON_FEATURE.nvmeofBeaconDiff, release: RELEASE.tentacle, patch: 4 },
+  { feature: MON_FEATURE.nvmeofBeaconDiff, release: RELEASE.tentacle, patch: 2 },
 ]
 const STABLE_MINOR = 2
 

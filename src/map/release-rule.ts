@@ -61,7 +61,7 @@ export const SINCE = {
   mdsMapExtras: RELEASE.reef,
   /** Failing an MDS that is behind on trimming or has an oversized cache needs confirmation. */
   confirmedMdsFail: RELEASE.reef,
-  /** `mgr dump` shows flags. */
+  /** The mgrmap always has flags, and `mgr dump` shows them. */
   mgrFlags: RELEASE.reef,
   /** `mgr module ls` prints a table. */
   moduleTable: RELEASE.reef,
@@ -113,10 +113,14 @@ export const SINCE = {
   fixedStretchStrategy: RELEASE.squid,
   /** Byte sizes in pool settings, quotas and a profile's stripe_unit may have units such as KiB. */
   longSizeUnits: RELEASE.squid,
+  /** An epoch removes the upmap primaries that no longer apply. */
+  cleanUpmapPrimaries: RELEASE.squid,
+  /** The weights of two sites may differ by mon_stretch_max_bucket_weight_delta. */
+  stretchWeightDelta: RELEASE.squid,
+  /** Pools show `is_stretch_pool`. */
+  stretchPoolField: RELEASE.squid,
 
   // Tentacle
-  /** An epoch removes the upmap primaries that no longer apply. */
-  cleanUpmapPrimaries: RELEASE.tentacle,
   /** Removing a snapshot does not increment the pool's snap_seq. */
   snapRemovalKeepsSeq: RELEASE.tentacle,
   /** An erasure code profile has at most 127 chunks, and with the plugin isa at most 32 coding chunks. */
@@ -131,14 +135,10 @@ export const SINCE = {
   paddedRepeer: RELEASE.tentacle,
   /** A requested pg_temp is compared with the acting set, which lacks the OSDs that are down. */
   pgTempAgainstActing: RELEASE.tentacle,
-  /** The weights of two sites may differ by mon_stretch_max_bucket_weight_delta. */
-  stretchWeightDelta: RELEASE.tentacle,
-  /** Pools show `is_stretch_pool` and `nonprimary_shards`. */
-  newerPoolFields: RELEASE.tentacle,
+  /** Pools show `nonprimary_shards`. */
+  nonprimaryShardsField: RELEASE.tentacle,
   /** Pools have the option `read_ratio`. */
   readRatio: RELEASE.tentacle,
-  /** The mgrmap always stores its flags and disabled modules. */
-  mgrControlStored: RELEASE.tentacle,
   /** The availability of pools is tracked. */
   poolAvailability: RELEASE.tentacle,
   /** Deleting an erasure-coded pool also removes its CRUSH rule, if no other pool uses the rule. */

@@ -32,7 +32,7 @@ export interface ReleaseInfo extends CephVersion {
   readonly connectionFeatures: bigint
 }
 
-/** The supported releases, oldest first. */
+/** The supported releases, oldest first, each with the newest point release whose behaviour Monclave has. */
 const RELEASES: readonly ReleaseInfo[] = [
   {
     release: RELEASE.pacific,
@@ -60,8 +60,8 @@ const RELEASES: readonly ReleaseInfo[] = [
   },
   {
     release: RELEASE.squid,
-    version: '19.2.3',
-    commit: 'c92aebb279828e9c3c1f5d24613efca272649e62',
+    version: '19.2.7',
+    commit: '9ec952b9f9668e9fa97e29a4c2b51e951674df2a',
     build: 'stable',
     monFeatures: 0x7ffn,
     connectionFeatures: FEATURES_19,

@@ -24,7 +24,8 @@ import { reconnectIfMgrChanged } from './client/mgr-client/session.ts'
 import { updateInsecureKeyDefault } from './operator/option/insecure-key.ts'
 import { adoptOwnConfig } from './operator/option/own-options.ts'
 import { probeOutsiders } from './quorum/admission/refusal.ts'
-import { recordJoined, clearAppliedLocation } from './quorum/monmap/joined.ts'
+import { recordJoined } from './quorum/monmap/joined.ts'
+import { clearAppliedLocation, requestLocation } from './quorum/monmap/location.ts'
 import { probeLostMonitors } from './quorum/lost-majority.ts'
 import { dropFinishedMoves, serveFormerAddrs } from './quorum/monmap/move.ts'
 import { tickPeon } from './quorum/peon-tick.ts'
@@ -73,6 +74,7 @@ const QUORUM_FORMED: readonly Reaction<WinElection | LoseElection>[] = [
   startTimecheck,
   beginTerm,
   resendRouted,
+  requestLocation,
   (turn) => scheduleScrub(turn),
 ]
 

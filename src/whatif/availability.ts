@@ -4,7 +4,7 @@
  * Source: ceph src/osd/PeeringState.cc recoverable, calc_replicated_acting, calc_replicated_acting_stretch, calc_ec_acting.
  */
 import { CRUSH_ITEM_NONE, isOsd } from '../map/crush/crush-map.ts'
-import { parentOf } from '../map/crush/location.ts'
+import { domainInRule } from '../map/crush/verify-upmap.ts'
 import { POOL_TYPE } from '../map/osd-map/constant.ts'
 import type { OsdMap } from '../map/osd-map/osd-map.ts'
 import { isStretchPool, type Pool } from '../map/osd-map/pool.ts'
@@ -70,9 +70,10 @@ const spansSites = ({ crush }: OsdMap, pool: Pool, copies: OsdSet): boolean => {
   const bySite = new Map<number, number>()
   const share = Math.ceil(pool.size / Math.max(1, pool.peeringCrushBucketTarget))
   for (const osd of copies) {
-    let site = parentOf(crush, osd)
-    while (site !== undefined && site.type !== pool.peeringCrushBucketBarrier) site = parentOf(crush, site.id)
-    if (site !== undefined) bySite.set(site.id, Math.min(share, (bySite.get(site.id) ?? 0) + 1))
+    if (!isOsd(osd)) continue
+    // To OSDs, all devices outside the rule's sites are in one further site, 0.
+    const site = domainInRule(crush, pool.crushRule, pool.peeringCrushBucketBarrier, osd) ?? 0
+    bySite.set(site, Math.min(share, (bySite.get(site) ?? 0) + 1))
   }
   const mandatory = pool.peeringCrushMandatoryMember
   return (

@@ -18,7 +18,7 @@ import { NO_OBJECTS } from '../map/pg-map-digest/object-stat-sum.ts'
 import { EMPTY_PG_MAP_DIGEST, type PgMapDigest } from '../map/pg-map-digest/pg-map-digest.ts'
 import { NO_POOL_STAT } from '../map/pg-map-digest/pool-stat.ts'
 import { releaseInfoOf } from '../map/release.ts'
-import { findKnownCommand, withArguments } from '../monitor/client/command/registry.ts'
+import { findKnownCommand, type KnownCommand, withArguments } from '../monitor/client/command/registry.ts'
 import { parseCommand } from '../service/command-parse.ts'
 import type { ServiceCommand } from '../service/command.ts'
 import type {
@@ -243,6 +243,10 @@ interface ResolvedCommand {
   readonly request: Request
 }
 
+/** The commands on the osdmap, and the one command on the monmap that changes all pools. */
+export const isRehearsable = ({ service, signature }: Pick<KnownCommand, 'service' | 'signature'>): boolean =>
+  service === 'osdmap' || signature.startsWith('mon disable_stretch_mode ')
+
 const resolveCommand = (
   copy: Context,
   json: CommandJson,
@@ -251,7 +255,8 @@ const resolveCommand = (
   const cmd = [JSON.stringify(json)]
   return E.flatMap(parseCommand(cmd, data), (parsed) => {
     const definition = findKnownCommand(parsed, copy.release)
-    if (definition?.service !== 'osdmap') return E.left(failed(ERRNO.EINVAL, 'command not known'))
+    if (definition?.service === undefined || !isRehearsable(definition))
+      return E.left(failed(ERRNO.EINVAL, 'command not known'))
     return E.map((command: Command): ResolvedCommand => {
       const message = { _tag: 'MMonCommand', version: 0n, fsid: copy.fsid, cmd, data } as const
       return { definition, command, request: { session: SESSION, message, tid: 0n, command } }

@@ -14,7 +14,7 @@ import { osdLimitsOf } from './osd-limits.ts'
 import { initialPower } from './power.ts'
 import { ActionRunner } from './procedure/action-runner.ts'
 import { finishRemovals } from './procedure/orchestrator.ts'
-import { actionOfStep } from './procedure/procedure.ts'
+import { actionOfStep, printStep } from './procedure/procedure.ts'
 import { settingFindings } from './unrehearsed.ts'
 import type { Evidence, Judge, StepFinding } from './verdict/judge.ts'
 import { existingOutages } from './verdict/outages.ts'
@@ -119,7 +119,7 @@ export const rehearse = (
       [first, last],
     )
     if (E.isLeft(result))
-      return E.left(`${source === undefined ? '' : `${source.place}: `}${words.join(' ')}: ${result.left}`)
+      return E.left(`${source === undefined ? '' : `${source.place}: `}${printStep(words)}: ${result.left}`)
     for (const reply of [...(batch?.replies.slice(0, -1) ?? []), result.right]) {
       const at = replies.length
       replies.push({ words: steps[at] ?? [], place: sources[at]?.place ?? `step ${at + 1}`, reply })

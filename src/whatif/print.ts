@@ -14,6 +14,7 @@ import type { Prediction, WhatifResult } from './evaluate.ts'
 import type { Snapshot } from './dumps.ts'
 import type { Hold } from './hold.ts'
 import { NAMES_MAX, truncatedList } from './name-list.ts'
+import { printStep } from './procedure/procedure.ts'
 import { isHarm } from './verdict/finding.ts'
 import type { StepFinding } from './verdict/judge.ts'
 
@@ -47,7 +48,7 @@ export const table = (
     .map((line) => line.trimEnd())
 
 const replyLines = ({ words, reply: { code, text, data } }: WhatifResult['replies'][number]): string[] => [
-  truncateLine(`> ${words.join(' ')}`),
+  truncateLine(`> ${printStep(words)}`),
   ...(code < 0 ? [`  Error ${errnoName(code)}: ${text.trim()}`] : []),
   ...(code >= 0 && text.trim() !== '' ? [truncateLine(`  ${text.trim().replaceAll('\n', ' ')}`)] : []),
   ...(data.length === 0

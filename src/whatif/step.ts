@@ -21,6 +21,7 @@ import { done } from '../service/reply.ts'
 import {
   type StepResult,
   type CommandJson,
+  isRehearsable,
   mapOf,
   withCommands,
   commitIncremental,
@@ -225,8 +226,8 @@ export const parseStepCommand = (
   if (FORWARDED_COMMANDS.includes(text))
     return E.right({ prefix: `${text}-actual`, id, yes_i_really_mean_it: true })
   const isOsdmapCommand = monCommands(release).some(
-    ({ service, signature }) =>
-      service === 'osdmap' && (signature === text || signature.startsWith(`${text} name=`)),
+    (known) =>
+      isRehearsable(known) && (known.signature === text || known.signature.startsWith(`${text} name=`)),
   )
   const hint = text === 'config set' ? '; --set NAME=VALUE supplies an option that the prediction uses' : ''
   return isOsdmapCommand ? json : E.left(NOT_REHEARSED + hint)

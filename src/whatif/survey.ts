@@ -29,6 +29,7 @@ import {
 import { truncatedList } from './name-list.ts'
 import { switchedOff, targetOfItem } from './power.ts'
 import type { CapacityReport } from './verdict/capacity.ts'
+import { degradedModeFindings } from './verdict/degraded-mode.ts'
 import { type Finding, type Verdict, verdictOf, VERDICTS } from './verdict/finding.ts'
 import { type Evidence, type Judge, outageFindings } from './verdict/judge.ts'
 import { judgeQuorum, type QuorumReport } from './verdict/monitors.ts'
@@ -161,6 +162,7 @@ const judgeFailure = (
       ...evidence.findings,
       ...judge.found,
       ...quorum.findings,
+      ...degradedModeFindings(map, down),
       ...pgFindings(tracker.risks),
       ...outageFindings(evidence, tracker, power, [map, down], stopped, id < 0 ? 'power' : 'process'),
     ],

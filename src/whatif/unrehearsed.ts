@@ -39,7 +39,7 @@ export const isHarmlessCommand = (words: readonly string[]): boolean => {
   const values = second === 'set' ? [''] : second === 'rm' ? [' 1', ' 0'] : []
   return (
     READ.test(line) ||
-    /^(?:balancer (?:on|off)|orch host label add \S+ _admin|orch apply osd .*--unmanaged(?:=true)?)$/.test(
+    /^(?:balancer (?:on|off)|crash archive(?:-all| \S+)|orch host label add \S+ _admin|orch apply osd .*--unmanaged(?:=true)?)$/.test(
       line,
     ) ||
     (first === 'config' && values.some((value) => PACE.test(setting.join(' ') + value)))

@@ -187,6 +187,14 @@ export const DIFFERENCES: readonly Intended[] = [
     file: 'service/osdmap/pool/command/pool-clear-availability-status.ts',
     pattern: /^osd pool clear-availability-status: code 0, Ceph -2:/,
   },
+  {
+    file: 'service/osdmap/stretch/new-pool.ts',
+    pattern: /^after .*osd dump .pools.*(\.size: ours 4, Ceph 2|bucket_target: ours 2, Ceph 1)/,
+  },
+  {
+    file: 'service/osdmap/stretch/peering-bucket.ts',
+    pattern: /^after .*osd dump .pools.*bucket_mandatory_member: ours -?\d+, Ceph -\d/,
+  },
   { file: 'election/guard.ts', pattern: /, after Ceph gave up a running site/ },
   {
     file: 'service/osdmap/stretch/advance-state.ts',

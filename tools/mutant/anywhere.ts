@@ -126,7 +126,11 @@ const REPEATED_WRITES: readonly Mutant[] = [
 ]
 
 const SUBSCRIBERS: readonly Mutant[] = [
-  inFile('monitor/client/request/dispatch.ts')('OlderMgrmapSent', "['config', 'mgrmap']", "['config']"),
+  inFile('monitor/client/request/dispatch.ts')(
+    'OlderMgrmapSent',
+    '([, { start }]) => (start === 0n)',
+    "([what, { start }]) => (what !== 'mgrmap' && start === 0n)",
+  ),
 ]
 
 const PROGRESS: readonly Mutant[] = [

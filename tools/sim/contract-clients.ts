@@ -43,6 +43,7 @@ export class ContractClients {
   private readonly dueMs = { round: 0, write: 0, move: 0 }
   private readonly follower: Client
   private subscriber: Session | undefined
+  private moves = 0
   private readonly seen = new Map<string, number>()
 
   constructor(cluster: Cluster, random: Random, leases: LeaseRules, workload: Workload) {
@@ -111,7 +112,9 @@ export class ContractClients {
     subscriber?.close()
     this.subscriber = this.follower.connect(mon)
     for (const what of ['config', 'mgrmap']) this.subscriber.subscribe(what, 0n)
+    // Any map may be asked for from version 0, as gateways do.
+    const tellsVersion = ++this.moves % 2 === 1
     for (const what of ['osdmap', 'kv:test/'])
-      this.subscriber.subscribe(what, BigInt((seen.get(what) ?? -1) + 1))
+      this.subscriber.subscribe(what, tellsVersion ? BigInt((seen.get(what) ?? -1) + 1) : 0n)
   }
 }

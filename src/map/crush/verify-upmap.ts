@@ -68,11 +68,20 @@ const domainOf = (map: CrushMap, root: number, type: number, osd: number): numbe
   return domainByOsd.get(osd)
 }
 
-/** The bucket of a type that holds the OSD, below one of the roots that the rule takes. */
-export const domainInRule = (map: CrushMap, ruleId: number, type: number, osd: number): number | undefined =>
-  map.rules[ruleId]?.steps
-    .map(({ op, arg1 }) => (op === RULE_OP.take ? domainOf(map, arg1, type, osd) : undefined))
-    .find((id) => id !== undefined)
+/** The bucket of a type that holds the OSD, below the root with the lowest id among those that the rule takes. */
+export const domainInRule = (
+  map: CrushMap,
+  ruleId: number,
+  type: number,
+  osd: number,
+): number | undefined => {
+  let [lowestRoot, domain]: [number, number | undefined] = [Infinity, undefined]
+  for (const { op, arg1: root } of map.rules[ruleId]?.steps ?? []) {
+    const found = op === RULE_OP.take && root < lowestRoot ? domainOf(map, root, type, osd) : undefined
+    if (found !== undefined) [lowestRoot, domain] = [root, found]
+  }
+  return domain
+}
 
 const domainsBelow = (map: CrushMap, root: number, type: number): ReadonlyMap<number, number> => {
   const domains = new Map<number, number>()

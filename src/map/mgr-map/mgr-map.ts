@@ -52,7 +52,7 @@ export interface MgrMap {
   readonly activeMgrFeatures: bigint
   readonly lastFailureOsdEpoch: number
   readonly clients: readonly MgrClientAddrs[]
-  /** The flags and force-disabled modules, since Reef. Before Tentacle, present only after an operator has set one of them. */
+  /** The flags and force-disabled modules, since Reef. Absent in maps of earlier releases. */
   readonly control?: MgrControl
 }
 
@@ -153,7 +153,7 @@ export const initialMgrMap = (
 
 /** Returns `map` with defaults for the fields that `release` requires and `map` lacks. */
 export const withReleaseDefaults = (map: MgrMap, release: number): MgrMap =>
-  release >= SINCE.mgrControlStored && map.control === undefined ? { ...map, control: NO_MGR_CONTROL } : map
+  release >= SINCE.mgrFlags && map.control === undefined ? { ...map, control: NO_MGR_CONTROL } : map
 
 const STANDBY_V = 4
 

@@ -39,7 +39,7 @@ export const poolJson = (
   peering_crush_bucket_target: pool.peeringCrushBucketTarget,
   peering_crush_bucket_barrier: pool.peeringCrushBucketBarrier,
   peering_crush_bucket_mandatory_member: pool.peeringCrushMandatoryMember,
-  ...(release >= SINCE.newerPoolFields ? { is_stretch_pool: isStretchPool(pool) } : {}),
+  ...(release >= SINCE.stretchPoolField ? { is_stretch_pool: isStretchPool(pool) } : {}),
   object_hash: pool.objectHash,
   pg_autoscale_mode: autoscaleModeName(pool.pgAutoscaleMode),
   pg_num: pool.pgNum,
@@ -59,7 +59,9 @@ export const poolJson = (
   stripe_width: pool.stripeWidth,
   expected_num_objects: pool.expectedNumObjects,
   fast_read: pool.fastRead,
-  ...(release >= SINCE.newerPoolFields ? { nonprimary_shards: printShards(pool.nonprimaryShards) } : {}),
+  ...(release >= SINCE.nonprimaryShardsField
+    ? { nonprimary_shards: printShards(pool.nonprimaryShards) }
+    : {}),
   options: poolOptionsJson(pool.options),
   application_metadata: applicationsJson(pool),
   ...(balance === undefined ? {} : { read_balance: readBalanceJson(balance, release) }),

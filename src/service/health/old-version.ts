@@ -3,9 +3,13 @@
  *
  * Differs (output): for DAEMON_OLD_VERSION, versions are compared numerically, and mon_warn_older_version_delay counts from when the
  * versions first differ. Ceph 16.2.15 compares versions as text, and counts the delay from the monitor's start.
+ * Differs (output): DAEMON_OLD_VERSION names the remedy for Monclave's monitors. The point release that they report by default makes no
+ * daemon of the same release count as old.
  * Source: ceph src/mon/HealthMonitor.cc HealthMonitor::check_for_older_version.
  */
 import { HEALTH, type HealthCheck } from '../../codec/type/health.ts'
+import { NEWEST_RELEASE_FIELD } from '../../codec/type/mon-metadata.ts'
+import { releaseInfoOf } from '../../map/release.ts'
 import { osdIsUp } from '../../map/osd-map/osd-map.ts'
 import { allDaemons } from '../../map/fs-map/fs-map-query.ts'
 import type { Context } from '../contract.ts'
@@ -78,10 +82,11 @@ export const updateVersions = (context: Context, before: Versions): Versions => 
     const scanSinceMs = before.checkedMs === 0 ? (before.scanSinceMs ?? steadyMs) : undefined
     return { ...previous, scan: { from, osds, filestores }, scanSinceMs }
   }
-  const older = allButNewest(
+  const older = olderDaemons(
     [groupByVersion(monDaemons(context)), osds, groupByVersion(mgrAndMdsDaemons(context))].reduce(
       mergeGroups,
     ),
+    monclaveMonitors(context),
   )
   return {
     checkedMs: steadyMs,
@@ -117,8 +122,15 @@ const continueScan = (
 
 const versionCollator = new Intl.Collator('en', { numeric: true })
 
-const allButNewest = (daemons: DaemonsByVersion): DaemonsByVersion =>
-  new Map([...daemons].sort(([a], [b]) => versionCollator.compare(a, b)).slice(0, -1))
+/** A version that only Monclave's monitors report, and by default, is no sign that newer packages of that release are installed. */
+const olderDaemons = (daemons: DaemonsByVersion, ownMonitors: ReadonlySet<string>): DaemonsByVersion => {
+  const older = [...daemons].sort(([a], [b]) => versionCollator.compare(a, b))
+  const [newest = '', names = []] = older.pop() ?? []
+  const release = Number.parseInt(newest, 10)
+  const isDefault = newest === releaseInfoOf(release).version && names.every((name) => ownMonitors.has(name))
+  const isSameRelease = Number.parseInt(older.at(-1)?.[0] ?? '', 10) === release
+  return new Map(isDefault && isSameRelease ? older.slice(0, -1) : older)
+}
 
 const groupByVersion = (daemons: readonly Daemon[]): DaemonsByVersion => {
   const names = new Map<string, string[]>()
@@ -143,6 +155,23 @@ type Daemon = readonly [name: string, fields: ReadonlyMap<string, string> | unde
 const monDaemons = ({ monmap, committed }: Context): readonly Daemon[] =>
   monmap.ranks.map((name, rank) => [`mon.${name}`, committed.monmap.metadata.get(rank)])
 
+const monclaveMonitors = (context: Context): ReadonlySet<string> =>
+  new Set(
+    monDaemons(context).flatMap(([name, fields]) => (fields?.has(NEWEST_RELEASE_FIELD) === true ? name : [])),
+  )
+
+/** No package of Ceph changes the version of Monclave's monitors. */
+const remedies = (context: Context, older: DaemonsByVersion): readonly string[] => {
+  const ownMonitors = monclaveMonitors(context)
+  const names = [...older.values()].flat().filter((name) => ownMonitors.has(name))
+  return names.length === 0
+    ? []
+    : [
+        `Ceph's packages do not update Monclave (${names.join(' ')}): upgrade it or its image, or set monclave_ceph_version to the output of ` +
+          "'ceph --version' and restart it; a newer release needs 'ceph mon set-min-release'",
+      ]
+}
+
 const mgrAndMdsDaemons = (context: Context): readonly Daemon[] => {
   const { mgr, mdsmap } = context.committed
   return [
@@ -152,9 +181,10 @@ const mgrAndMdsDaemons = (context: Context): readonly Daemon[] => {
 }
 
 export const oldVersionHealth = (
-  { steadyMs, options, committed }: Context,
-  { mixedSinceMs = steadyMs, older, checkedMs }: Versions,
+  context: Context,
+  { mixedSinceMs = context.steadyMs, older, checkedMs }: Versions,
 ): readonly (readonly [code: string, check: HealthCheck])[] => {
+  const { steadyMs, options, committed } = context
   if (!options.bool('mon_warn_on_older_version')) return []
   // A new leader keeps its predecessor's warning until its own first scan is complete.
   if (checkedMs === 0)
@@ -163,10 +193,11 @@ export const oldVersionHealth = (
   const count = [...older.values()].flat().length
   const who = count === 1 ? 'is a daemon' : 'are daemons'
   const what = older.size === 1 ? 'an older version' : 'multiple old versions'
-  const detail = [...older].map(
+  const lines = [...older].map(
     ([version, names]) =>
       `${names.join(' ')} ${names.length === 1 ? 'is' : 'are'} running an older version of ceph: ${version}`,
   )
+  const detail = [...lines, ...remedies(context, older)]
   const severity = older.size === 1 ? HEALTH.WARN : HEALTH.ERR
   const summary = `There ${who} running ${what} of ceph`
   return [['DAEMON_OLD_VERSION', { severity, summary, detail, count: BigInt(older.size) }]]

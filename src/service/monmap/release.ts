@@ -48,10 +48,10 @@ export const warnOfBlockedRelease = (context: Context): UpdateResult | undefined
 const advertisedFeatures = ({ quorum, monmap, options }: Context): bigint =>
   quorum.monFeatures & offeredMonFeatures(monmap, options)
 
-/** Whether all monitors are in the quorum and advertise a release or features that the monmap lacks, and the OSDs allow them. */
-export const isRiseDue = (context: Context): boolean => {
+/** Whether the members of the quorum advertise a release or features that the monmap lacks, and the OSDs allow them. */
+export const isRisePending = (context: Context): boolean => {
   const { persistentFeatures, minMonRelease } = context.monmap
-  if (!isFullQuorum(context) || minMonRelease === RELEASE.unknown) return false
+  if (minMonRelease === RELEASE.unknown) return false
   const release = advertisedRelease(context)
   const isAhead = release > minMonRelease || (advertisedFeatures(context) & ~persistentFeatures) !== 0n
   return isAhead && whyBlocked(context, release) === undefined
@@ -59,7 +59,7 @@ export const isRiseDue = (context: Context): boolean => {
 
 /** Proposes a rise that is due. Runs at each tick too, because the OSDs that block it are upgraded without an election. */
 export const applyMonFeatures = (context: Context, { monmap }: ServicePendings): UpdateResult | undefined => {
-  if (monmap.isChanged || !isRiseDue(context)) return undefined
+  if (monmap.isChanged || !isFullQuorum(context) || !isRisePending(context)) return undefined
   const raised = withMonmap(monmap, (map) =>
     withRaisedRelease(map, advertisedRelease(context), advertisedFeatures(context)),
   )

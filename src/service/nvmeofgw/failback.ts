@@ -1,6 +1,8 @@
 /**
  * Failback: an ANA group returns to its owner, or after a disaster to its owner's location. The gateway that serves it stops first.
  *
+ * Differs (timing): After `nvme-gw disaster-clear`, ANA groups return to their location as in Ceph 20.2.4. Ceph 20.2.5 has changed that
+ * procedure.
  * Source: `Failback` and `FailbackTimeout` in spec/MonNvmeof.tla; ceph src/mon/NVMeofGwMap.cc find_failback_gw, fsm_handle_to_expired,
  * check_relocate_ana_groups.
  */

@@ -5,6 +5,8 @@
  * pause longer than mon_nvmeofgw_beacon_grace can fail all gateways.
  * Differs (timing): The beacon of an unknown NVMe-oF gateway, or of one in another group, does not make a gateway time out before the next
  * tick, as it does in Ceph.
+ * Differs (output): An NVMe-oF gateway that falls silent in the state `created` keeps that state, as in Ceph 20.2.4. Ceph 20.2.5 shows
+ * it as unavailable.
  * Source: ceph src/mon/NVMeofGwMon.cc check_beacon_timeout; src/mon/NVMeofGwMap.cc update_active_timers.
  */
 import { extraMgrMdsGraceMs } from '../grace.ts'

@@ -16,8 +16,10 @@ import { type Osd, osdIsUp, type OsdMap } from '../../map/osd-map/osd-map.ts'
 import { upOsdFeatures } from '../../map/osd-map/up-features.ts'
 import { SINCE } from '../../map/release-rule.ts'
 import type { Context } from '../contract.ts'
+import { storedHealth } from '../health/gather.ts'
 import { splitOptionList } from '../../base/text.ts'
 import { areUneven, bucketsOfType, formatPercent, weightDeltaMax } from './stretch/enable.ts'
+import { splitSiteWarnings } from './stretch/peering-bucket.ts'
 
 type Check = readonly [code: string, check: HealthCheck]
 
@@ -25,6 +27,7 @@ export const checkReleaseHealth = (context: Context, map: OsdMap): HealthCheckMa
   new Map([
     ...checkUpgradeFinished(context.release, map),
     ...checkSiteWeights(context, map),
+    ...checkSplitSites(map),
     ...(context.release >= SINCE.unreachableOsdCheck
       ? checkUnreachableOsds(context.options.string('public_network'), map)
       : []),
@@ -56,6 +59,13 @@ const checkUpgradeFinished = (release: number, map: OsdMap): readonly Check[] =>
   return [['OSD_UPGRADE_FINISHED', { severity: HEALTH.WARN, summary: text, detail: [text], count: 0n }]]
 }
 
+/** Whether OSD_UPGRADE_FINISHED has become due without a new osdmap, because the cluster's release has risen. */
+export const lacksUpgradeWarning = ({ release, committed, store }: Context): boolean =>
+  committed.osdmap.map.requireOsdRelease < release &&
+  checkUpgradeFinished(release, committed.osdmap.map).some(
+    ([code]) => !storedHealth(store, 'osdmap').has(code),
+  )
+
 const createWarning = (code: string, summary: string): readonly Check[] => [
   [code, { severity: HEALTH.WARN, summary, detail: [], count: 0n }],
 ]
@@ -74,6 +84,16 @@ const checkSiteWeights = (context: Context, { crush, stretchMode }: OsdMap): rea
         'STRETCH_MODE_BUCKET_WEIGHT_IMBALANCE',
         `Stretch mode buckets differ in weight by more than ${formatPercent(delta)}`,
       )
+}
+
+// Differs (output): STRETCH_RULE_SPLITS_SITE and the replies to `mon enable_stretch_mode` and `osd pool set` warn of a rule that takes
+// several device classes from one site.
+const checkSplitSites = (map: OsdMap): readonly Check[] => {
+  const detail = splitSiteWarnings(map)
+  const summary = `${detail.length} crush rule(s) of stretch pools do not ensure copies at several sites`
+  return detail.length === 0
+    ? []
+    : [['STRETCH_RULE_SPLITS_SITE', { severity: HEALTH.WARN, summary, detail, count: BigInt(detail.length) }]]
 }
 
 // The results of the public_network check, cached per OSD object because an epoch shares most of these objects with the previous epoch.

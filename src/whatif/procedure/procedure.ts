@@ -13,6 +13,10 @@ export const PROSE = '##'
 /** Begins the step for a loop around `osd safe-to-destroy`; the names of OSDs or buckets follow. */
 export const UNTIL_SAFE = 'until-safe-to-destroy'
 
+/** A step as its user would recognize it. */
+export const printStep = ([first = '', ...rest]: readonly string[]): string =>
+  (first === UNTIL_SAFE ? ['until ceph osd safe-to-destroy', ...rest] : [first, ...rest]).join(' ')
+
 const proseAction = (words: readonly string[]): Action => {
   const quoted = `\`${words.slice(0, 6).join(' ')}\``
   return words.some((word) => ['ceph', 'systemctl', 'reboot'].includes(word))

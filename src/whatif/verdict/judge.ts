@@ -9,6 +9,7 @@ import type { OsdLimits } from '../osd-limits.ts'
 import { followMap, type Power } from '../power.ts'
 import type { StepOutcome } from '../step.ts'
 import { type CapacityReport, createCapacityCheck } from './capacity.ts'
+import { degradedModeFindings } from './degraded-mode.ts'
 import { doubt, type Finding, harm, REMEDY } from './finding.ts'
 import { blockingFlagFindings, featureFindings, mapChangeFindings, quotaFindings } from './map-changes.ts'
 import { mdsFindings } from './metadata-servers.ts'
@@ -129,6 +130,7 @@ export class Judge {
         ...pgFindings(tracker.risks),
         ...outageFindings(evidence, tracker, power, [before, map], stopped, end),
         ...siteFindings(snapshot, before, map),
+        ...degradedModeFindings(before, map),
         ...capacity.findings,
         ...mapChangeFindings(snapshot, before, commanded),
         ...blockingFlagFindings(before, map),

@@ -25,6 +25,7 @@ const KNOWN_MAP_FIELDS: readonly (keyof OsdMap)[] = [
   'fullRatio',
   'crushNodeFlags',
   'deviceClassFlags',
+  'stretchMode',
   // Checked below.
   'pools',
   'poolNames',

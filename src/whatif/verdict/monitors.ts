@@ -16,7 +16,8 @@ export interface QuorumReport {
 
 /** For OSDs that a step puts into a site without monitors. Source: ceph src/mon/Monitor.cc Monitor::session_stretch_allowed. */
 export const siteFindings = ({ monmap }: Snapshot, before: OsdMap, after: OsdMap): readonly Finding[] => {
-  if (monmap?.stretchModeEnabled !== true || before.crush === after.crush) return []
+  if (monmap?.stretchModeEnabled !== true || !after.stretchMode.enabled || before.crush === after.crush)
+    return []
   const countStranded = (map: OsdMap): number => {
     const sites = monmap.ranks.flatMap(
       (name) => itemIdOfName(map.crush, siteOfMon(map, monmap, name) ?? '') ?? [],
@@ -62,9 +63,10 @@ export const judgeQuorum = ({ monmap, quorum }: Snapshot, map: OsdMap, power: Po
       doubt(`the quorum depends on the unknown location of ${unlocated.join(', ')}`, locate, 'unlocated'),
     )
   // In stretch mode, an OSD talks only to the monitors of its own site.
-  const sites = monmap.stretchModeEnabled
-    ? new Set(members.flatMap(({ name }) => siteOfMon(map, monmap, name) ?? []))
-    : []
+  const sites =
+    monmap.stretchModeEnabled && map.stretchMode.enabled
+      ? new Set(members.flatMap(({ name }) => siteOfMon(map, monmap, name) ?? []))
+      : []
   for (const site of sites) {
     const [local, bucket] = [
       survivors.filter(({ name }) => siteOfMon(map, monmap, name) === site),

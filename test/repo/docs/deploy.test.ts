@@ -1,9 +1,11 @@
 /** Tests docs/deploy as far as possible without Docker: its files must agree with the project and with each other. */
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
-import { existsSync, readFileSync } from 'node:fs'
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { MON_PORT } from '../../../src/map/mon-map/mon-map.ts'
+import { NEWEST_TESTED_RELEASE } from '../../../src/map/release.ts'
 
 const textOf = (name: string): string => readFileSync(join('docs/deploy', name), 'utf8')
 const found = (text: string, pattern: RegExp): readonly string[] =>
@@ -35,6 +37,26 @@ describe('the container', () => {
     it(`is ${exitCode === 0 ? 'healthy' : 'not healthy'} if mon_status has ${JSON.stringify(status)}`, () => {
       const script = `monclave() { echo '${JSON.stringify(status, undefined, 4)}'; }\n${textOf('in-quorum')}`
       assert.equal(spawnSync('sh', ['-c', script]).status, exitCode)
+    })
+
+  for (const [version, isSupported] of [
+    ['15.2.17', false],
+    ['16.2.15', true],
+    [`${NEWEST_TESTED_RELEASE}.2.5`, true],
+    [`${NEWEST_TESTED_RELEASE}.3.0-17-gabc`, false],
+    [`${NEWEST_TESTED_RELEASE + 1}.2.0`, false],
+  ] as const)
+    it(`${isSupported ? 'replaces' : 'refuses to replace'} the monitor of Ceph ${version}`, () => {
+      const directory = mkdtempSync(join(tmpdir(), 'replace-'))
+      const [path, script] = [
+        join(directory, 'ceph-mon'),
+        `#!/bin/sh\necho 'ceph version ${version} (0) x (y)'\n`,
+      ]
+      writeFileSync(path, script, { mode: 0o755 })
+      const { status, stderr } = spawnSync('docs/deploy/replace-ceph-mon', ['monclave', path])
+      const isReplaced = readFileSync(path, 'utf8') !== script
+      rmSync(directory, { recursive: true })
+      assert.deepEqual([status === 0, isReplaced, !stderr.includes(version)], Array(3).fill(isSupported))
     })
 
   it('is built with the exact version of Node.js that the package contains', () => {

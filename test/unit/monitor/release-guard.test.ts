@@ -2,6 +2,8 @@
 import assert from 'node:assert/strict'
 import { abbreviated, LISTED_MAX } from '../../../src/base/abbreviated.ts'
 import { releaseName } from '../../../src/codec/type/release.ts'
+import { MON_FEATURE } from '../../../src/map/mon-map/mon-feature.ts'
+import { RISE_WAIT_MS } from '../../../src/monitor/client/command/pending-rise.ts'
 import { osdIsUp } from '../../../src/map/osd-map/osd-map.ts'
 import { defaultsOfVersion, releaseInfoOf } from '../../../src/map/release.ts'
 import { bootOf, peerOf } from '../../../tools/harness/service/osds.ts'
@@ -123,14 +125,18 @@ describe("a monitor in an image that is built on Ceph's", () => {
     ['18.2.4', 0x3ffn],
     ['19.2.5', 0x7ffn],
     ['19.2.6-1.el9', 0x8000_07ffn],
-    ['20.2.3', 0xfffn],
+    ['20.2.1', 0xfffn],
+    ['20.2.2', 0x1_0000_0fffn],
     ['20.2.4', 0x1_8000_0fffn],
   ] as const)
     it(`creates a cluster with the version and features of ${version}`, () => {
       start([], imageOf(version))
       const { persistentFeatures, ciphers } = quorum.mon(0).state.monmap
       assert.ok(ask('mon versions').data.includes(lineOf(version)))
-      assert.deepEqual([persistentFeatures, ciphers !== undefined], [features, features > 0xfffn])
+      assert.deepEqual(
+        [persistentFeatures, ciphers !== undefined],
+        [features, (features & MON_FEATURE.cephxAes256k) !== 0n],
+      )
     })
 
   it('raises the release once all monitors run that image, and accepts its commands at once', () => {
@@ -154,6 +160,62 @@ describe("a monitor in an image that is built on Ceph's", () => {
     quorum.until(() => codes().length === sent.length)
     assert.deepEqual([codes(), release()], [[0, 0], 20])
   })
+})
+
+describe('while the last monitor has not joined with its new image', () => {
+  const PREFER = { prefix: 'mon set', name: 'auth_preferred_cipher', value: 'aes256k' }
+  const upgradeAllButLast = (from: string, to: string): void => {
+    start([], imageOf(from), 3)
+    for (const index of quorum.mons.keys()) {
+      quorum.crash(index)
+      quorum.mon(index).options = imageOf(to)
+    }
+    for (const index of [0, 1]) quorum.start(index)
+    quorum.until(() => quorum.isQuorum(0, 1))
+  }
+
+  for (const [from, to] of [
+    ['18.2.7', '20.2.4'],
+    ['19.2.3', '19.2.7'],
+  ] as const)
+    it(`a command of ${to} waits for it in a cluster of ${from}, unless it repeats the coming cipher policy`, () => {
+      upgradeAllButLast(from, to)
+      const allowed = quorum.ask(1, { prefix: 'mon set', name: 'auth_allowed_ciphers', value: 'aes,aes256k' })
+      assert.deepEqual([allowed.code, allowed.text.includes('mon.c must first join')], [0, true])
+      const client = quorum.client(1)
+      const tid = client.command(PREFER)
+      quorum.wait(5000)
+      assert.deepEqual([client.replies(tid), quorum.mon(0).state.monmap.ciphers], [[], undefined])
+      quorum.start(2)
+      quorum.until(() => client.replies(tid).length > 0)
+      assert.equal(client.replies(tid)[0]?.result, 0)
+    })
+
+  it('such a command is refused after some minutes, with the name of that monitor', () => {
+    upgradeAllButLast('18.2.7', '20.2.4')
+    const commit = () => quorum.ask(0, { prefix: 'config-key set', key: 'k', val: String(quorum.now) })
+    quorum.wait(RISE_WAIT_MS - 5000)
+    const client = quorum.client(0)
+    const tid = client.command(PREFER)
+    commit()
+    assert.deepEqual(client.replies(tid), [])
+    quorum.wait(5000)
+    commit()
+    quorum.until(() => client.replies(tid).length > 0)
+    assert.match(quorum.ask(0, PREFER).text, /mon\.c must first join the quorum as tentacle, or be removed/)
+  })
+})
+
+it('a risen release raises OSD_UPGRADE_FINISHED without a change of the OSDs', () => {
+  start([18])
+  raise('reef')
+  quorum.wait(11_000)
+  assert.match(ask('health', { detail: 'detail' }).data, /OSD_UPGRADE_FINISHED/)
+})
+
+it('a cluster of release 19 reports a version that has the keys of type aes256k', () => {
+  start([], { monclave_release: 'squid' })
+  assert.match(ask('mon versions').data, /version 19\.2\.7 /)
 })
 
 it('what only a later release has is refused with the way to raise the release', () => {

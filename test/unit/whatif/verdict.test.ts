@@ -245,6 +245,21 @@ describe('the verdict on monitors and sites', () => {
     ])
       judged(line, CLEAR, { snapshot })
     judged('down rack0 then up rack0 then down rack1', /^unavailable/, { snapshot })
+    const withClass = (steps: string): string =>
+      `osd crush rm-device-class all then osd crush set-device-class ssd all then osd crush rule create-replicated r default host ssd then osd pool set replicated crush_rule r then wait then ${steps}`
+    judged(withClass('osd stat'), CLEAR, { snapshot })
+    judged(withClass('down rack0'), /^cannot_tell; under Ceph's monitor, the pool replicated is inactive/, {
+      snapshot,
+    })
+    judged('down rack0 then osd pool create new 1', /Ceph's monitor halves the size of the new pool new/, {
+      snapshot,
+    })
+    const squid = { ...snapshot, monmap: { ...snapshot.monmap, minMonRelease: RELEASE.squid } }
+    judged(`mon disable_stretch_mode ${SURE}`, /^(?!.*not modelled)/, { snapshot: squid })
+    assert.equal(
+      settled(`mon disable_stretch_mode ${SURE}`, { snapshot: squid }).map.stretchMode.enabled,
+      false,
+    )
     judged('osd crush rename-bucket rack0 east', /^cannot_tell; Ceph's monitor accepts/, { snapshot })
     judged('osd crush move host0 root=default rack=rack9', /^\w+;.*site without monitors/, { snapshot })
   })

@@ -148,7 +148,7 @@ export const monitorOf = (
   name: string,
   index: number,
   store: StoreView,
-  settings: Pick<SimulationOptions, 'options' | 'hosts' | 'haveMoved' | 'followsMonmap'> & {
+  settings: Pick<SimulationOptions, 'options' | 'hosts' | 'locations' | 'haveMoved' | 'followsMonmap'> & {
     readonly startedMs: number
     readonly awakeOriginMs?: number
     readonly isCurrentVersion?: boolean | undefined
@@ -168,7 +168,7 @@ export const monitorOf = (
     addrs,
     movedFrom: settings.haveMoved === true && !sameAddrvec(listed, addrs) ? listed : undefined,
     hosts: (settings.hosts ?? []).map(addrsOf),
-    location: undefined,
+    location: settings.locations?.get(name),
     options,
     keyring: new Map(),
     metadata: new Map([['hostname', 'h']]),

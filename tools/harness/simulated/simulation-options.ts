@@ -20,6 +20,8 @@ export interface SimulationOptions {
   readonly missChance?: number
   /** Monitors whose addresses are in everyone's `mon_host`; none when left out. */
   readonly hosts?: readonly number[]
+  /** A monitor's name → its --set-crush-location. */
+  readonly locations?: ReadonlyMap<string, ReadonlyMap<string, string>>
   /** Whether a monitor whose monmap has it elsewhere believes that its machine has moved. */
   readonly haveMoved?: boolean
   /** Whether a monitor starts at the addresses that its monmap has for it; otherwise always at its first ones. */

@@ -16,7 +16,6 @@ import { commandDescriptions } from '../../../service/command-descriptions.ts'
 import { parseCommand } from '../../../service/command-parse.ts'
 import type { CommandReply, Output, ParsedCommand, Request } from '../../../service/contract.ts'
 import { ERRNO } from '../../../service/errno.ts'
-import { isRiseDue } from '../../../service/monmap/release.ts'
 import { replyEffect, failed, output } from '../../../service/reply.ts'
 import { contextOf, releaseOf } from '../../core/context.ts'
 import { auditSubject, describeRequest, isAudited } from '../../operator/log/audit.ts'
@@ -33,6 +32,7 @@ import type { Turn } from '../../core/turn.ts'
 import { findCommand, withDeclaredFields } from './command-table.ts'
 import { withReleaseRemedy } from './later-release.ts'
 import type { MonitorCommand } from './monitor-command.ts'
+import { judgePendingRise } from './pending-rise.ts'
 import {
   findKnownCommand,
   type KnownCommand,
@@ -57,7 +57,7 @@ export const handleCommand = (
   if (E.isLeft(parsed)) sendReply(turn, request, parsed.left)
   else if (parsed.right.prefix === 'get_command_descriptions')
     sendReply(turn, withCommand(request, parsed.right), descriptionsReply(turn, request))
-  else routeCommand(turn, request, parsed.right, message)
+  else if (!handleBeforeRise(turn, request, parsed.right)) routeCommand(turn, request, parsed.right, message)
 }
 
 // Cached, because every invocation of the `ceph` CLI requests the descriptions of a thousand commands.
@@ -85,19 +85,25 @@ const withCommand = (request: Request, command: ParsedCommand, signature = comma
 })
 
 /**
- * Refuses an unknown command, unless it belongs to the release to which the cluster is just rising: cephadm sends such a command directly
- * after it has restarted the last monitor. The command is not attached to the request, so that it is not logged: any part of it, even
- * the name, may be a mistyped secret.
+ * Handles a command that needs a pending rise of the release, and returns false for any other.
  */
-const handleUnknown = (turn: Turn<'request' | 'commit'>, request: Request, parsed: ParsedCommand): void => {
+const handleBeforeRise = (
+  turn: Turn<'request' | 'commit'>,
+  request: Request,
+  parsed: ParsedCommand,
+): boolean => {
+  const outcome = judgePendingRise(turn, parsed)
+  if (outcome === undefined) return false
   const { phase, paxos } = turn.state
-  const isOffered = findCommand(monCommands(ownRelease(turn.state).release), parsed.prefix) !== undefined
-  if (isOffered && phase !== 'leader' && phase !== 'peon') wait(turn, { _tag: 'Quorum' }, request)
-  else if (!isOffered || !isRiseDue(contextOf(turn))) {
-    const refusal = failed(ERRNO.EINVAL, 'command not known')
-    sendReply(turn, request, withReleaseRemedy(refusal, parsed, releaseOf(turn.state)))
+  if (outcome !== 'wait') {
+    const entry = findCommand(monCommands(ownRelease(turn.state).release), parsed.prefix)
+    const refusal =
+      entry && authorizeCommand(turn, withCommand(request, parsed, entry.signature), parsed, entry)
+    sendReply(turn, request, refusal ?? outcome)
   } else if (phase === 'peon') forwardToLeader(turn, request)
-  else wait(turn, { _tag: 'Committed', version: paxos.stored.lastCommitted }, request)
+  else if (phase === 'leader') wait(turn, { _tag: 'Committed', version: paxos.stored.lastCommitted }, request)
+  else wait(turn, { _tag: 'Quorum' }, request)
+  return true
 }
 
 const routeCommand = (
@@ -113,7 +119,9 @@ const routeCommand = (
   const mgrEntry = findCommand(mgrCommands, parsed.prefix)
   const leaderEntry = findCommand(leaderCommands, parsed.prefix) ?? mgrEntry
   if (leaderEntry === undefined) {
-    handleUnknown(turn, request, parsed)
+    // The command is not attached to the request, so that it is not logged: even its name may be a mistyped secret.
+    const refusal = failed(ERRNO.EINVAL, 'command not known')
+    sendReply(turn, request, withReleaseRemedy(refusal, parsed, releaseOf(turn.state)))
     return
   }
   turn.log(10, () => {

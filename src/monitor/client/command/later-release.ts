@@ -21,7 +21,7 @@ const releaseArgumentOf = ({ prefix, fields }: ParsedCommand): unknown => {
 }
 
 /** Counts what `release` knows of the command: its prefix, the option or release that it names, and each choice. */
-const countKnownParts = (command: ParsedCommand, release: number): number => {
+export const countKnownParts = (command: ParsedCommand, release: number): number => {
   const { prefix, fields } = command
   const definition = findKnownCommand(command, release)
   if (definition === undefined) return 0

@@ -160,24 +160,23 @@ const handleGetVersion = (turn: Turn<Owner>, request: Request): void => {
 }
 
 /**
- * The subscriptions that carry no version: a client requests version 0 from each new monitor, and accepts whatever version it receives.
- * Source: ceph src/mon/MonClient.cc MonClient::handle_config; src/mgr/MgrClient.cc MgrClient::handle_mgr_map.
- */
-const UNVERSIONED_SUBSCRIPTIONS: readonly string[] = ['config', 'mgrmap']
-
-/**
- * Handles MMonSubscribe. If the client had an earlier session, its UNVERSIONED_SUBSCRIPTIONS wait like reads, so that the client never
- * receives an older state than before.
+ * Handles MMonSubscribe. A subscription from version 0 does not say what the client has: clients ask for `config`, `mgrmap` and `NVMeofGw`
+ * in that way in every session, and a gateway aborts if it gets an older map than before. So if the client had an earlier session, such
+ * subscriptions wait like reads.
+ *
+ * Source: ceph src/mon/MonClient.cc MonClient::handle_config; src/nvmeof/NVMeofGwMonitorClient.cc handle_nvmeof_gw_map.
  */
 const subscribe = (turn: Turn<Owner>, request: Request, message: MMonSubscribe): void => {
   const part = (isRead: boolean): MMonSubscribe => ({
     ...message,
-    what: new Map([...message.what].filter(([what]) => UNVERSIONED_SUBSCRIPTIONS.includes(what) === isRead)),
+    what: new Map([...message.what].filter(([, { start }]) => (start === 0n) === isRead)),
   })
+  const { globalIdStatus, hasClaimedId = false } = request.session.identity
+  const read = hasClaimedId || globalIdStatus.startsWith('RECLAIM') ? part(true) : undefined
   const waits =
-    request.session.identity.globalIdStatus.startsWith('RECLAIM') &&
-    UNVERSIONED_SUBSCRIPTIONS.some((what) => message.what.has(what)) &&
-    waitsToRead(turn, { ...request, message: part(true) }, readableFor(request, 'config'))
+    read !== undefined &&
+    read.what.size > 0 &&
+    waitsToRead(turn, { ...request, message: read }, readableFor(request, 'config'))
   handleSubscribe(turn, request.session.id, waits ? part(false) : message)
 }
 

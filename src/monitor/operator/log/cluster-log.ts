@@ -83,7 +83,7 @@ export const buildMLogRequest = (state: MonitorState, entries: readonly LogEntry
 })
 
 /** Creates the session through which the monitor acts as its own client. */
-const selfSession = ({ config, rank, election }: MonitorState): Session => ({
+export const selfSession = ({ config, rank, election }: MonitorState): Session => ({
   id: SELF_SESSION,
   ...senderFieldsOf({ type: ENTITY_TYPE.mon, num: BigInt(rank) }, MON_IDENTITY),
   addrs: config.addrs,

@@ -12,7 +12,8 @@
  * | rocksdb.rocksdb_write_…                               | Ceph measures them only with rocksdb_perf                    |
  * | throttle-msgr_…, and how often a throttle was taken   | back pressure is in request/request-bytes.ts                 |
  *
- * Differs (output): `perf dump` leaves out counters of parts that this monitor does not have, such as finishers.
+ * Differs (output): `perf dump` leaves out counters of parts that this monitor does not have, such as finishers, and those of
+ * Ceph 20.2.5 for the sizes of the data directory and the store.
  * Source: ceph src/common/perf_counters.cc.
  */
 import { byBytes } from '../../../base/ordered.ts'

@@ -1,17 +1,8 @@
-/** Tracks whether and where this monitor is in the monmap. Source: ceph src/mon/MonmapMonitor.cc MonmapMonitor::update_from_paxos. */
-import { sameEntries } from '../../../base/ordered.ts'
+/** Tracks whether this monitor is in the monmap. Source: ceph src/mon/MonmapMonitor.cc MonmapMonitor::update_from_paxos. */
 import { putU64 } from '../../../store/transaction.ts'
 import type { Turn } from '../../core/turn.ts'
 import { abstains } from '../admission/marker.ts'
 import { enterPhase } from '../phase.ts'
-
-/** Forgets the command line's CRUSH location once the monmap contains it, so that a later change by a command is not undone. */
-export const clearAppliedLocation = (turn: Turn<'quorum'>): void => {
-  const { newLocation, monmap, config } = turn.state
-  const ownEntry = monmap.mons.get(config.name)
-  if (newLocation !== undefined && ownEntry !== undefined && sameEntries(newLocation, ownEntry.crushLoc))
-    turn.update({ newLocation: undefined })
-}
 
 /** Records that a committed monmap contains this monitor. From then on, the process exits if it is removed from the monmap. */
 export const recordJoined = (turn: Turn<'quorum'>): void => {

@@ -20,6 +20,7 @@ import { mustSyncFlag, lacksTooManyBytes, lastVersionFor } from '../../commit/sy
 import { totalScore } from '../election/connection-tracker.ts'
 import { startElection } from '../election/election.ts'
 import { eraseRecordIfLeftBehind, handleLostMonitorReply } from '../lost-majority.ts'
+import { joinMessage } from '../monmap/location.ts'
 import { isMoving, recordMove } from '../monmap/move.ts'
 import { effectiveMonmap } from '../../core/peer-address.ts'
 import { sendToRank } from '../peer.ts'
@@ -262,15 +263,7 @@ const joinQuorum = (turn: Turn<'quorum'>, m: MMonProbe): void => {
   }
   if (monmap.stretchModeEnabled && newLocation === undefined && ownEntry === undefined)
     turn.log(0, 'the cluster is in stretch mode: start this monitor with --set-crush-location TYPE=NAME')
-  sendToRank(turn, m.leader, {
-    _tag: 'MMonJoin',
-    version: 0n,
-    fsid: config.fsid,
-    name: config.name,
-    addrs: config.addrs,
-    crushLoc: newLocation ?? new Map(),
-    forceLoc: newLocation !== undefined,
-  })
+  sendToRank(turn, m.leader, joinMessage(turn.state))
 }
 
 const countOutsideQuorum = (turn: Turn<'quorum'>, m: MMonProbe): void => {

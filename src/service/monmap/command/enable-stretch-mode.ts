@@ -2,7 +2,9 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { serviceCommand } from '../../command.ts'
 import { ERRNO } from '../../errno.ts'
+import { ruleIdOfName } from '../../osdmap/crush/crush-rule-start.ts'
 import { checkStretchablePools, withStretchModeEnabled } from '../../osdmap/stretch/enable.ts'
+import { splitSiteWarning } from '../../osdmap/stretch/peering-bucket.ts'
 import { replied, done, failed, prepared } from '../../reply.ts'
 import { noLeaderProblem, withMonmap } from '../change.ts'
 import { siteProblem, withTiebreaker } from '../stretch.ts'
@@ -30,6 +32,12 @@ export const monEnableStretchMode = serviceCommand({
       ...withTiebreaker(map, tiebreaker),
       stretchModeEnabled: true,
     }))
-    return prepared(request, { osdmap: osdmap.right, monmap: stretchedMonmap }, done())
+    const { crush } = context.committed.osdmap.map
+    const warning = splitSiteWarning(crush, {
+      crushRule: ruleIdOfName(crush, rule) ?? 0,
+      peeringCrushBucketBarrier: osdmap.right.inc.newStretchMode.bucket,
+    })
+    const reply = done(warning === undefined ? '' : `warning: ${warning}`)
+    return prepared(request, { osdmap: osdmap.right, monmap: stretchedMonmap }, reply)
   },
 })

@@ -5,8 +5,9 @@
  */
 import { parseCryptoTypes } from '../../../codec/type/crypto-type.ts'
 import { RELEASE } from '../../../codec/type/release.ts'
-import type { CipherPolicy } from '../../../map/mon-map/cipher-policy.ts'
+import { type CipherPolicy, UPGRADED_CIPHERS } from '../../../map/mon-map/cipher-policy.ts'
 import { serviceCommand } from '../../command.ts'
+import type { ParsedCommand } from '../../contract.ts'
 import { ERRNO, printErrno } from '../../errno.ts'
 import { updateAfterLoading } from '../../long-input.ts'
 import { replied, failed, done } from '../../reply.ts'
@@ -14,8 +15,11 @@ import { changeMonmap } from '../change.ts'
 import { checkCipherChange } from '../cipher-lock-out.ts'
 import { ciphersOf, NO_CIPHERS } from '../ciphers.ts'
 
-/** Returns the policy fields that change when `name` is set to `types`; undefined if the value is invalid for that setting. */
-const toPolicyChange = (name: string, types: readonly number[]): Partial<CipherPolicy> | undefined => {
+/** Returns the policy fields that change when `name` is set to `value`; undefined if the value is invalid for that setting. */
+const toPolicyChange = (name: string, value: string): Partial<CipherPolicy> | undefined => {
+  const parsed = parseCryptoTypes(value)
+  const types = parsed.flatMap((type) => type ?? [])
+  if (types.length < parsed.length) return undefined
   if (name === 'auth_allowed_ciphers') return { allowed: new Set(types) }
   const [type, ...more] = types
   if (type === undefined || more.length > 0) return undefined
@@ -29,6 +33,14 @@ const isSamePolicy = (a: CipherPolicy, b: CipherPolicy): boolean =>
   a.allowed.size === b.allowed.size &&
   [...a.allowed].every((type) => b.allowed.has(type))
 
+/** Whether the command only sets a value that an upgraded cluster starts with. */
+export const repeatsFirstPolicy = ({ prefix, fields }: ParsedCommand): boolean => {
+  const [name, value] = [fields.get('name'), fields.get('value')]
+  if (prefix !== 'mon set' || typeof name !== 'string' || typeof value !== 'string') return false
+  const change = toPolicyChange(name, value)
+  return change !== undefined && isSamePolicy({ ...UPGRADED_CIPHERS, ...change }, UPGRADED_CIPHERS)
+}
+
 export const monSetCipher = serviceCommand({
   service: 'monmap',
   signature:
@@ -40,9 +52,7 @@ export const monSetCipher = serviceCommand({
   update: (context, pendings, request, { args }) => {
     const ciphers = ciphersOf(context)
     if (ciphers === undefined) return replied(request, failed(ERRNO.EOPNOTSUPP, NO_CIPHERS))
-    const types = parseCryptoTypes(args.value)
-    const validTypes = types.flatMap((type) => type ?? [])
-    const change = validTypes.length === types.length ? toPolicyChange(args.name, validTypes) : undefined
+    const change = toPolicyChange(args.name, args.value)
     if (change === undefined) return replied(request, failed(ERRNO.EINVAL, printErrno(ERRNO.EINVAL)))
     const changed = { ...ciphers, ...change }
     // Each new monmap causes an election.

@@ -14,6 +14,7 @@
 import { devicesUnder, itemIdOfName } from '../../../map/crush/location.ts'
 import { osdIds, osdIsDown, osdIsUp } from '../../../map/osd-map/osd-map.ts'
 import type { Context, ServicePendings, UpdateResult } from '../../contract.ts'
+import { correctDegradedPools } from './degraded-pools.ts'
 import { deadSites, liveSites, siteOfMon, siteOfOsd, sitesWithoutMons } from './site.ts'
 import { enterDegradedMode, enterHealthyMode, enterRecoveryMode, type Transition } from './transition.ts'
 
@@ -34,6 +35,8 @@ export const advanceStretchState = (
 const nextTransition = (context: Context, pendings: ServicePendings): Transition => {
   const { degraded, recovering } = context.committed.osdmap.map.stretchMode
   if (degraded === 0) return checkSiteLoss(context, pendings)
+  const corrected = correctDegradedPools(context, pendings)
+  if (corrected !== undefined) return corrected
   if (recovering === 0) return isLostSiteBack(context) ? enterRecoveryMode(context, pendings) : undefined
   return hasRecovered(context, pendings) ? enterHealthyMode(context, pendings) : undefined
 }

@@ -16,6 +16,7 @@ import { ruleIdOfName } from '../crush/crush-rule-start.ts'
 import { nextPool, withInc, withPool } from '../pending.ts'
 import { defaultMinSize } from '../pool/pool-check.ts'
 import type { OsdmapPending } from '../state.ts'
+import { bucketsBelow } from './peering-bucket.ts'
 
 /** The number of sites in a stretch cluster, not counting the tiebreaker's site. */
 const SITE_COUNT = 2
@@ -105,15 +106,9 @@ export const withStretchModeEnabled = (
 }
 
 /** All buckets of a type, searched from each root down, lowest root id first. Source: CrushWrapper::get_subtree_of_type. */
-export const bucketsOfType = (crush: CrushMap, type: number): readonly number[] => {
-  const findBelow = (id: number): readonly number[] => {
-    const bucket = bucketOf(crush, id)
-    if (bucket === undefined || bucket.type < type) return []
-    return bucket.type === type ? [id] : bucket.items.flatMap(findBelow)
-  }
-  return crush.buckets
+export const bucketsOfType = (crush: CrushMap, type: number): readonly number[] =>
+  crush.buckets
     .flatMap((bucket) => bucket?.id ?? [])
     .filter((id) => parentOf(crush, id) === undefined && !isShadowItem(crush, id))
     .sort((a, b) => a - b)
-    .flatMap(findBelow)
-}
+    .flatMap((root) => bucketsBelow(crush, root, type))

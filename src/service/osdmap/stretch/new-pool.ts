@@ -31,19 +31,20 @@ export const stretchSize = ({ options }: Context, requested: number): E.Either<C
   return requested === 0 || requested === size ? E.right(size) : E.left(failed(ERRNO.EINVAL, text))
 }
 
-/** The stretch fields of a new pool, such as peering_crush_bucket_count, which make its PGs require all available sites. */
-export const stretchFields = (
-  { stretchMode }: OsdMap,
-  { size, minSize }: Pick<Pool, 'size' | 'minSize'>,
-): Partial<Pool> => {
+/**
+ * The stretch fields of a new pool, such as peering_crush_bucket_count, which make its PGs require all available sites.
+ *
+ * Differs (safe): A pool that is created in degraded stretch mode has the full size, like the other pools. Ceph halves the size for good,
+ * so the pool's PGs become inactive when the lost site is back.
+ */
+export const stretchFields = ({ stretchMode }: OsdMap, { minSize }: Pick<Pool, 'minSize'>): Partial<Pool> => {
   if (!stretchMode.enabled) return {}
   const { degraded, bucketCount, bucket } = stretchMode
-  const sites = degraded === 0 ? bucketCount : degraded
   return {
-    peeringCrushBucketCount: sites,
-    peeringCrushBucketTarget: sites,
+    peeringCrushBucketCount: degraded === 0 ? bucketCount : degraded,
+    peeringCrushBucketTarget: bucketCount,
     peeringCrushBucketBarrier: bucket,
     peeringCrushMandatoryMember: CRUSH_ITEM_NONE,
-    ...(degraded === 0 ? {} : { size: Math.trunc(size / 2), minSize: Math.trunc(minSize / 2) }),
+    ...(degraded === 0 ? {} : { minSize: Math.trunc(minSize / 2) }),
   }
 }

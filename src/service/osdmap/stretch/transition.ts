@@ -14,6 +14,7 @@ import type { MonmapPending } from '../../monmap/state.ts'
 import { replied, done, prepared } from '../../reply.ts'
 import { nextPool, withInc, withPool } from '../pending.ts'
 import type { OsdmapPending } from '../state.ts'
+import { mandatoryMember } from './peering-bucket.ts'
 import { dataSites, deadSites } from './site.ts'
 
 /** The pending changes; undefined when the current state does not allow the transition. */
@@ -31,10 +32,10 @@ export const enterDegradedMode = (
   const { stretchMode } = context.committed.osdmap.map
   const degradedMode = { ...stretchMode, degraded: stretchMode.bucketCount - 1, recovering: 0 }
   return {
-    osdmap: withStretch(context, osdmap, degradedMode, ({ minSize }) => ({
+    osdmap: withStretch(context, osdmap, degradedMode, (pool) => ({
       peeringCrushBucketCount: degradedMode.degraded,
-      peeringCrushMandatoryMember: remainingSite,
-      minSize: Math.trunc(minSize / 2),
+      peeringCrushMandatoryMember: mandatoryMember(context.committed.osdmap.map.crush, pool, remainingSite),
+      minSize: Math.trunc(pool.minSize / 2),
     })),
     ...(lostMons.length === 0
       ? {}

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { HEALTH, type HealthCheck } from '../../../../src/codec/type/health.ts'
+import { NEWEST_RELEASE_FIELD } from '../../../../src/codec/type/mon-metadata.ts'
 import { encodeStringMap } from '../../../../src/codec/type/string-map.ts'
 import { toBytes } from '../../../../src/codec/writer.ts'
 import { addMon, monInfo } from '../../../../src/map/mon-map/edit.ts'
@@ -26,13 +27,19 @@ const WEEK_MS = 7 * 86_400_000
 const UP: Osd = { ...NO_OSD, state: OSD_STATE.EXISTS | OSD_STATE.UP }
 const NOW = Date.UTC(2026, 0, 2)
 
-/** Monitors a, b, … with these versions. */
+/** Monitors a, b, … with these versions. A `*` behind a version marks Monclave. */
 const contextOf = (versions: readonly string[], now: number): Context => {
   const names = versions.map((_, i) => String.fromCharCode('a'.charCodeAt(0) + i))
   const monmap = names.reduce<MonMap>((map, name) => addMon(map, monInfo(name, [])), EMPTY_MON_MAP)
   const context = testContext({}, { monmap, now })
   const metadata = new Map(
-    versions.map((version, rank) => [rank, new Map([['ceph_version_short', version]])]),
+    versions.map((version, rank) => [
+      rank,
+      new Map([
+        ['ceph_version_short', version.replace('*', '')],
+        ...(version.endsWith('*') ? [[NEWEST_RELEASE_FIELD, 'tentacle'] as const] : []),
+      ]),
+    ]),
   )
   return {
     ...context,
@@ -59,6 +66,20 @@ describe('daemons that run different versions of Ceph', () => {
     const { summary, detail } = checkAfter(WEEK_MS + 1, ['16.2.9', '16.2.15', '16.2.15']) ?? {}
     assert.equal(summary, 'There is a daemon running an older version of ceph')
     assert.deepEqual(detail, ['mon.a is running an older version of ceph: 16.2.9'])
+  })
+
+  it('are reported with the remedy for the monitors of Monclave', () => {
+    const { detail = [] } = checkAfter(WEEK_MS + 1, ['20.2.4*', '20.2.4', '20.2.5']) ?? {}
+    assert.match(detail.at(-1) ?? '', /Monclave \(mon\.a\).*monclave_ceph_version/)
+  })
+
+  it('are not older than the point release that Monclave reports by default', () => {
+    const lines = (...versions: readonly string[]) => checkAfter(WEEK_MS + 1, versions)?.detail.length ?? 0
+    assert.equal(lines('19.2.7*', '19.2.3'), 0)
+    assert.deepEqual(
+      [lines('19.2.7*', '18.2.7'), lines('19.2.6*', '19.2.3'), lines('19.2.7*', '19.2.7', '19.2.3')],
+      [1, 1, 1],
+    )
   })
 
   it('are an error when there is more than one older version', () => {

@@ -23,9 +23,10 @@ describe('the sites of a stretch cluster', () => {
       assert.deepEqual(codesOf(release, 600), ['INCORRECT_NUM_BUCKETS_STRETCH_MODE'])
   })
 
-  it('must have the same weight in release 18, and nearly the same in release 20', () => {
+  it('must have the same weight in release 18, and nearly the same from release 19 on', () => {
     assert.deepEqual(codesOf(18, 400), [])
     assert.deepEqual(codesOf(18, 399), ['UNEVEN_WEIGHTS_STRETCH_MODE'])
+    assert.deepEqual(codesOf(19, 399), [])
     assert.deepEqual(codesOf(20, 399), [])
     assert.deepEqual(codesOf(20, 300), ['STRETCH_MODE_BUCKET_WEIGHT_IMBALANCE'])
   })

@@ -1,13 +1,14 @@
 /** `osd pool set`. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_pool_set. */
 import * as E from 'fp-ts/lib/Either.js'
 import { poolOfPgKey } from '../../../../codec/type/pg-key.ts'
-import type { Pool } from '../../../../map/osd-map/pool.ts'
+import { isStretchPool, type Pool } from '../../../../map/osd-map/pool.ts'
 import { hasEcOptimizations, pgTempOfActing } from '../../../../map/osd-map/shard-order.ts'
 import { serviceCommand } from '../../../command.ts'
 import type { CommandReply, Context } from '../../../contract.ts'
 import { done, prepared } from '../../../reply.ts'
 import { nextPool, withInc, withPool } from '../../pending.ts'
 import type { OsdmapPending } from '../../state.ts'
+import { splitSiteWarning } from '../../stretch/peering-bucket.ts'
 import { lookUpPool } from '../pool-name.ts'
 import { POOL_SETTERS } from '../pool-setter.ts'
 import { isPoolOption, setPoolOption } from '../pool-setter-option.ts'
@@ -49,7 +50,16 @@ export const poolSet = serviceCommand({
         ? withReorderedTemps(context, pendings.osdmap, poolId, updatedPool.right)
         : pendings.osdmap
     const osdmap = withPool(pending, poolId, { ...updatedPool.right, lastChange: epoch })
-    return prepared(request, { osdmap }, successReply(poolId, name, text))
+    const reply = successReply(poolId, name, text)
+    const warning =
+      name === 'crush_rule' && isStretchPool(pool)
+        ? splitSiteWarning(context.committed.osdmap.map.crush, updatedPool.right)
+        : undefined
+    return prepared(
+      request,
+      { osdmap },
+      warning === undefined ? reply : done(`${reply.text}; warning: ${warning}`),
+    )
   },
 })
 

@@ -12,6 +12,7 @@ const SPECIFICATIONS = [
   'MonRead',
   'MonSync',
   'MonFollow',
+  'MonHandover',
   'MonRequest',
   'MonRecover',
   'MonRestore',

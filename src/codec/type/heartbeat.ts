@@ -75,6 +75,9 @@ const LaterFields = t.partial({
   copies: t.readonlyArray(Copy),
   /** The last Paxos version that the sender has accepted or committed. */
   version: t.number,
+  /** The last version that the sender has committed, and that one of its peers has; see monitor/quorum/admission/handover.ts. */
+  committed: t.number,
+  heardCommitted: t.number,
   /** Whether the sender is short of CPU time; see detector/load.ts. */
   isStarved: t.boolean,
   /** From 0.5.0 on: the average time of the sender's durable writes, and `ownProbationsMs` of monitor/detection/peer/faults.ts. */

@@ -27,8 +27,14 @@ describe('make check', () => {
     const failing = manifest.models.filter(({ name, expect }) => name in MUST_FAIL && expect !== 'ok')
     const others = (models: readonly { readonly name: string }[]): readonly string[] =>
       specificationsOf(manifest.models).filter((name) => !specificationsOf(models).includes(name))
-    assert.deepEqual(others(holding), ['MonFollow', 'MonMembership', 'MonRecover', 'MonRestore'])
-    assert.deepEqual(others(failing), ['MonFollow', 'MonRecover', 'MonRestore'])
+    assert.deepEqual(others(holding), [
+      'MonFollow',
+      'MonHandover',
+      'MonMembership',
+      'MonRecover',
+      'MonRestore',
+    ])
+    assert.deepEqual(others(failing), ['MonFollow', 'MonHandover', 'MonRecover', 'MonRestore'])
   })
 
   it('runs each check of its table once', () => {

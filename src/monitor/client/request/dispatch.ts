@@ -72,7 +72,7 @@ export const dispatch = (turn: Turn<Owner>, request: Request): void => {
   if (!hasHistory && isRefused(turn.state, turn.state.monConnections.get(session.id)?.addrs)) return
   if (message._tag === 'MMonPing' && handlePeerMessage(turn, session.id, message)) return
   // A monitor that has withdrawn because of a slow disk ignores most messages: its replies would block, and peers would rely on its vote.
-  if (isWithdrawnForDisk(turn.state) && session.id >= 0 && !isForFollower(request)) return
+  if (isWithdrawnForDisk(turn.state) && session.id >= 0 && !isForFollower(turn, request)) return
   const fromMon = session.sender.kind === 'mon'
   if (!fromMon && turn.state.phase === 'synchronizing' && message._tag !== 'MPing')
     wait(turn, { _tag: 'Quorum' }, request)
@@ -82,9 +82,12 @@ export const dispatch = (turn: Turn<Owner>, request: Request): void => {
   }
 }
 
-/** Whether a message is one of those with which a follower fetches values; see sync/follower.ts. */
-const isForFollower = ({ message }: Request): boolean =>
-  message._tag === 'MMonSync' || (message._tag === 'MMonProbe' && message.op !== PROBE_OP.PROBE)
+/** Whether a message is one of those with which a follower fetches values (sync/follower.ts), or hands them over (admission/handover.ts). */
+const isForFollower = ({ state }: Turn, { message }: Request): boolean =>
+  message._tag === 'MMonSync' ||
+  (message._tag === 'MMonProbe' &&
+    (message.op !== PROBE_OP.PROBE ||
+      (message.paxosLastVersion > 0n && message.paxosLastVersion < state.paxos.stored.lastCommitted)))
 
 /** Drops an unauthorized request. If a peon forwarded the request, NoReply makes the peon drop it too. */
 const dropUnauthorized = (turn: Turn<Owner>, request: Request, why: string): void =>

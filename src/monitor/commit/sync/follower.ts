@@ -168,6 +168,7 @@ const takeChunk = (turn: Turn<'sync'>, before: Follower, m: MMonSync): void => {
     // The values may lead through earlier monmaps, under which a monitor that abstains must not restart.
     turn.write(abstains(state) ? [saveMonmapOp(turn), ...ops] : ops, true)
     turn.defer({ _tag: 'ValuesFetched', ops })
+    turn.update({ sync: { ...state.sync, hasFollowed: true } })
   }
   const follower = {
     ...before,

@@ -7,6 +7,8 @@ export interface SyncState {
   readonly requester: SyncRequester | undefined
   /** Set from this monitor's withdrawal until its return; see follower.ts. */
   readonly follower?: Follower | undefined
+  /** Whether this process has fetched values as a follower. */
+  readonly hasFollowed?: true
   /** The syncs that this monitor provides to peers, by cookie. */
   readonly providers: ReadonlyMap<bigint, SyncProvider>
   /** How many cookies this process has issued. */

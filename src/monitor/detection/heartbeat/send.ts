@@ -5,6 +5,7 @@ import { ownProbationsMs } from '../peer/faults.ts'
 import type { Turn } from '../../core/turn.ts'
 import { acceptedVersionOf, firstHandCopies } from '../peer/copy.ts'
 import { watchedRanks } from './round.ts'
+import { heardVersionOf } from '../../quorum/admission/handover.ts'
 import { linkTo, updateLink, updatePeers } from '../peer/access.ts'
 
 export const sendHeartbeat = (turn: Turn<'peer'>, rank: number): void => {
@@ -30,6 +31,8 @@ export const sendHeartbeat = (turn: Turn<'peer'>, rank: number): void => {
     probationsMs: ownProbationsMs(turn.state, turn.awakeMs),
     copies: firstHandCopies(turn.state, turn.steadyMs),
     version: acceptedVersionOf(turn.state),
+    committed: Number(turn.state.paxos.stored.lastCommitted),
+    heardCommitted: heardVersionOf(turn),
   })
 }
 

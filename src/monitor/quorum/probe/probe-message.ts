@@ -35,11 +35,12 @@ import {
   needsEveryVersion,
   showsCluster,
 } from '../admission/abstention.ts'
+import { isAwaitingHandover, mustKeepStore } from '../admission/handover.ts'
 import { abstains } from '../admission/marker.ts'
 import { isOutvoted, isRefused, refusalInfo, refuseIfDifferent } from '../admission/refusal.ts'
 import { recordStoreInfo } from '../admission/store-info.ts'
 import { hasEnoughIntact } from '../admission/intact.ts'
-import { isLeftOut, leadsPlan, mayCall } from '../../detection/peer/gate.ts'
+import { isLeftOut, leadsPlan, mayCall, planOf } from '../../detection/peer/gate.ts'
 import { isInEffect, isCephMon } from '../../detection/peer/support.ts'
 import { GRADE } from '../../../pre-vote/plan.ts'
 import { updateAdmission } from '../admission/update.ts'
@@ -144,7 +145,10 @@ const handleProbeReply = (turn: Turn<'quorum'>, connection: number, m: MMonProbe
   if (m.quorum.size > 0) turn.update({ quorum: { ...turn.state.quorum, previousMs: turn.steadyMs } })
   if (adoptNewerMap(turn, m) || learnPeer(turn, m, addrs) || phase !== 'probing') return
   if (followProvider(turn, m, addrs)) return
-  if (!mayCall(turn.state)) turn.defer({ _tag: 'PostponeJoin' })
+  if (isAwaitingHandover(turn.state)) {
+    if (fetchHandover(turn, m, addrs)) return
+  } else if (!mayCall(turn.state)) turn.defer({ _tag: 'PostponeJoin' })
+  else if (keepsOldStore(turn, m, addrs)) return void turn.defer({ _tag: 'PostponeJoin' })
   else if (!isBadProvider(turn, m) && startSyncIfBehind(turn, m, addrs)) return
   // Recorded again, because the monmap may have had no name for the peer until now.
   const name = recordStoreInfo(turn, connection, m)
@@ -215,15 +219,12 @@ const learnPeer = (turn: Turn<'quorum'>, m: MMonProbe, addrs: EntityAddrvec): bo
 
 /**
  * Continues a follower's batch if `m` is its provider's reply (sync/follower.ts). Returns true if a store sync has begun instead, because
- * the store is empty or the values are trimmed. A follower that a faulty link has made fall so far behind keeps its old store: it would
- * not finish a full sync over that link either.
+ * the store is empty or the values are trimmed.
  */
 const followProvider = (turn: Turn<'quorum'>, m: MMonProbe, addrs: EntityAddrvec): boolean => {
   const {
     sync: { follower },
     paxos,
-    peers,
-    monmap,
   } = turn.state
   const last = paxos.stored.lastCommitted
   if (follower?.awaits !== 'probe' || !sameAddrvec(addrs, follower.provider)) return false
@@ -232,18 +233,45 @@ const followProvider = (turn: Turn<'quorum'>, m: MMonProbe, addrs: EntityAddrvec
     turn.defer({ _tag: 'Fetch' })
     return false
   }
-  const hasGoodLink = peers.report?.grades[rankOfAddrs(monmap, addrs)] === GRADE.good
-  const hasFetched = follower.cookie !== 0n
-  return (last === 0n || hasGoodLink || !hasFetched) && startSyncIfBehind(turn, m, addrs)
+  return !keepsOldStore(turn, m, addrs) && startSyncIfBehind(turn, m, addrs)
 }
+
+/**
+ * Whether a monitor that has fallen too far behind a working quorum keeps its old store, because its link to `addrs` is faulty: it would
+ * not finish a full sync over that link either. It does try if the quorum needs it, or if it was already so far behind when it started.
+ * Each outage ends following, so this holds in every mode of the pre-vote.
+ */
+const keepsOldStore = (turn: Turn, m: MMonProbe, addrs: EntityAddrvec): boolean => {
+  const { state } = turn
+  const { peers, sync, paxos, exitedQuorumMs } = state
+  const plan = planOf(state)
+  return (
+    m.quorum.size > 0 &&
+    paxos.stored.lastCommitted > 0n &&
+    needsFullSync(turn, m) &&
+    (exitedQuorumMs > 0 || sync.hasFollowed === true) &&
+    isInEffect(state) &&
+    (peers.report?.grades[rankOfAddrs(state.monmap, addrs)] ?? GRADE.good) < GRADE.good &&
+    !(plan?.isSettled === true && plan.members.includes(state.rank))
+  )
+}
+
+/** Starts a sync and returns true if the sender of `m` is ahead at all, even if it is left out. Source: `Fetch` in spec/MonHandover.tla. */
+const fetchHandover = (turn: Turn<'quorum'>, m: MMonProbe, addrs: EntityAddrvec): boolean =>
+  !(needsFullSync(turn, m) && mustKeepStore(turn.state, rankOfAddrs(turn.state.monmap, addrs))) &&
+  startSyncIfBehind(turn, m, addrs)
+
+const needsFullSync = ({ state }: Turn, m: MMonProbe): boolean =>
+  state.paxos.stored.lastCommitted < m.paxosFirstVersion && m.paxosFirstVersion > 1n
 
 /** Starts a store sync and returns true if this monitor is too far behind for the leader to bring it up to date. */
 const startSyncIfBehind = (turn: Turn<'quorum'>, m: MMonProbe, addrs: EntityAddrvec): boolean => {
   const { paxos, sync, config } = turn.state
   const last = paxos.stored.lastCommitted
   if (m.paxosLastVersion < sync.lastCommittedFloor) return false
-  const drift = needsEveryVersion(turn.state, m) ? 0n : BigInt(config.options.int('paxos_max_join_drift'))
-  const full = last < m.paxosFirstVersion && m.paxosFirstVersion > 1n
+  const needsAll = needsEveryVersion(turn.state, m) || isAwaitingHandover(turn.state)
+  const drift = needsAll ? 0n : BigInt(config.options.int('paxos_max_join_drift'))
+  const full = needsFullSync(turn, m)
   if (!full && last + drift >= m.paxosLastVersion && !lacksTooManyBytes(turn, m)) return false
   turn.emit({ _tag: 'StopTimer', timer: 'probe' })
   enterPhase(turn, 'SyncStart')
@@ -312,5 +340,5 @@ const isBadProvider = (turn: Turn, m: MMonProbe): boolean => {
 }
 
 const callElection = (turn: Turn<'quorum'>, m: MMonProbe): void => {
-  if (mayCall(turn.state) && !isBadProvider(turn, m)) startElection(turn)
+  if (mayCall(turn.state) && !isAwaitingHandover(turn.state) && !isBadProvider(turn, m)) startElection(turn)
 }

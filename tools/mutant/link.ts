@@ -14,6 +14,7 @@ export const LINKS: MutantKind = {
     ['test/large/monitor/link/lasting.test.ts'],
     ['test/large/monitor/slow/follower.test.ts'],
     ['test/large/monitor/slow/cpu.test.ts'],
+    ['test/large/monitor/slow/handover.test.ts'],
     world('lasting'),
     world('second'),
   ],
@@ -52,6 +53,17 @@ export const LINKS: MutantKind = {
       'SitesAreIgnored',
       'monmap.stretchModeEnabled &&',
       'false &&',
+    ),
+    inLink(
+      'service/osdmap/stretch/transition',
+      'RecoveryNeedsTiebreaker',
+      'reasons.length === 0',
+      'deadSites(context).size === 0',
+    ),
+    inFile('monitor/quorum/admission/handover.ts')(
+      'NoHandover',
+      'version <= heldVersion',
+      'heldVersion >= 0',
     ),
     inLink(
       'monitor/commit/sync/follower',

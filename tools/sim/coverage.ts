@@ -37,6 +37,7 @@ const IN_LOG = {
   'a new monitor is not in the monmap yet': /it is not in the monmap yet/,
   'abstention leaves no quorum': /no quorum: .* abstains/,
   'a peer has other values': /has committed other values/,
+  'a quorum lacks the values of another monitor': /the members must fetch the values/,
   'an injected monmap is stored': /storing the injected monmap/,
   'a peer has a foreign monmap': /its monmap was not committed/,
 } satisfies Record<string, RegExp>

@@ -24,7 +24,12 @@ export const lasting = (random: Random, seed: number): World => {
 export const second = (random: Random, seed: number): World => {
   const isStretched = random.chance(0.4)
   const size = random.pick(isStretched ? [3, 5, 5, 5] : [3, 3, 3, 5])
-  const options = { paxos_min: '50', paxos_trim_min: '10', mon_sync_max_payload_keys: '5' }
+  const options = {
+    paxos_min: '50',
+    paxos_trim_min: '10',
+    mon_sync_max_payload_keys: '5',
+    mon_stretch_recovery_min_wait: '1',
+  }
   const simulation = {
     size,
     seed,

@@ -23,7 +23,8 @@
  * - `forget`: stores that are recreated, damaged or forced to sync; reused names; interrupted and chained syncs; 1 to 5 monitors
  * - `lasting`: only faults that never heal: cut and flapping links, MTU black holes, crash loops, disks that stall; waiting time and
  *   elections are judged
- * - `second`: a slow disk or a lossy monitor, and then a second failure or a rolling restart, also in stretch mode; see second-event.ts
+ * - `second`: a slow disk or a faulty link, and then a second failure, a rolling restart, a rollback of the other stores, or in stretch
+ *   mode the loss and return of a site; see second-event.ts
  * - `fork`: stores that are rolled back or cloned: the other history must be refused
  * - `procedures`: operators' procedures between crashes and partitions: injected monmaps, survivors, growth, moves; each must end with
  *   one quorum

@@ -8,25 +8,38 @@
  * - `SitesAreServed`: in stretch mode, each site with a running monitor has one in the quorum.
  * - `RestartsAreAllowed`: `mon ok-to-stop` allows each restart of a rolling upgrade.
  * - `NoOutage`: after one more monitor has stopped, a write succeeds.
+ * - `StretchHeals`: when a lost site is back, stretch mode becomes healthy again.
+ * - `RolledBackWritesAreKept`: if all other stores are rolled back, the next quorum has what the faulty monitor has committed.
  * - `Returns`: a monitor whose disk is fast most of the time is a member again after each episode.
  */
 import assert from 'node:assert/strict'
 import type { FaultRun } from './fault-run.ts'
 import { applyFault, type LastingFault } from './lasting-fault.ts'
-import { siteOf } from './stretch-setup.ts'
+import { newOsd } from './osd.ts'
+import { DATA_SITES, siteOf } from './stretch-setup.ts'
 import type { Monitor } from './system/monitor.ts'
 import { isWithdrawn } from '../../src/monitor/detection/peer/access.ts'
 
-/** The time that each rule allows. Over a lossy link, TCP's retransmissions can take many seconds. */
-const PATIENCE_MS = { slowDisk: 10_000, lossy: 90_000 }
+/**
+ * The time that each rule allows. Over a faulty link, TCP's retransmissions can take many seconds. A slow monitor is a member if it is
+ * needed or does not stall, and its store sync in small chunks, an election and the first commits then take `syncs` of its syncs.
+ */
+const PATIENCE = { disk: 10_000, syncs: 40, link: 90_000 }
+/** A disk with syncs of this length stalls, and is left out. With the shorter ones, its monitor stays a member. */
+const SYNC_MS = { stalling: 1500, slow: [150, 300] }
+const FLAP_MS = 1500
 const WRITE_PAUSE_MS = 300
+const FULL_SYNC_MS = 120_000
 const EPISODES = { count: 5, slowMs: 10_000, fastMs: 50_000 }
 
 interface Scene {
   readonly run: FaultRun
   readonly victim: Monitor
-  readonly fault: LastingFault & { readonly kind: keyof typeof PATIENCE_MS }
+  readonly fault: LastingFault
 }
+
+const patienceMs = ({ fault }: Scene): number =>
+  fault.kind === 'slowDisk' ? PATIENCE.disk + PATIENCE.syncs * fault.ms : PATIENCE.link
 
 const versionOf = ({ disk }: Monitor): bigint => disk.current.u64('paxos', 'last_committed')
 const isMember = ({ up, state }: Monitor): boolean => up && state.quorum.ranks.length > 0
@@ -46,7 +59,7 @@ const writeFor = (scene: Scene, ms: number): Promise<boolean> => writeUntil(scen
 
 const demand = async (scene: Scene, rule: string, holds: () => boolean): Promise<void> =>
   assert.ok(
-    await writeUntil(scene, holds, PATIENCE_MS[scene.fault.kind]),
+    await writeUntil(scene, holds, patienceMs(scene)),
     `${rule} is violated under ${JSON.stringify(scene.fault)}`,
   )
 
@@ -75,7 +88,7 @@ const stop = async ({ run }: Scene, mon: Monitor): Promise<void> => {
 
 const awaitConsent = async (scene: Scene, { name }: Monitor): Promise<void> => {
   const { cluster, random } = scene.run
-  for (const endMs = cluster.now + PATIENCE_MS[scene.fault.kind]; ; await writeFor(scene, 500)) {
+  for (const endMs = cluster.now + patienceMs(scene); ; await writeFor(scene, 500)) {
     const { result, text } = await cluster.ask(random.pick(healthyOf(scene)), {
       prefix: 'mon ok-to-stop',
       ids: [name],
@@ -128,6 +141,51 @@ const EVENTS = {
     return 1
   },
 
+  /** A site other than the victim's is lost, and returns with its OSD. */
+  siteReturns: async (scene) => {
+    const { run, victim } = scene
+    const { cluster, random, members } = run
+    const site = random.pick(DATA_SITES.filter((name) => name !== siteOf(victim.state)))
+    const lost = members.filter(({ state }) => siteOf(state) === site)
+    const boots = []
+    for (const id of DATA_SITES.keys()) boots.push(await newOsd(cluster, random.pick(healthyOf(scene)), id))
+    const isDegraded = (): boolean =>
+      members.some(({ up, state }) => up && state.services.osdmap.map.stretchMode.degraded > 0)
+    for (const mon of lost) mon.crash()
+    await demand(scene, 'NoOutage', isDegraded)
+    for (const mon of lost) run.start(mon)
+    await demandService(scene)
+    // The OSDs start later than their monitors, by when a monitor that stalls is left out again.
+    await writeFor(scene, random.pick([1000, 8000]))
+    for (const endMs = cluster.now + patienceMs(scene); isDegraded(); await writeFor(scene, 2000)) {
+      assert.ok(cluster.now < endMs, `StretchHeals is violated under ${JSON.stringify(scene.fault)}`)
+      for (const [id, boot] of boots.entries())
+        for (const mon of members.filter((one) => isMember(one) && siteOf(one.state) === DATA_SITES[id]))
+          boot(mon)
+    }
+    return 0
+  },
+
+  /** The machines of all other monitors crash, and their disks lose the last seconds. They may restart before the victim notices. */
+  othersRollBack: async (scene) => {
+    const { run, victim } = scene
+    const { cluster, random } = run
+    const stores = new Map(healthyOf(scene).map((mon) => [mon, mon.disk.synced]))
+    await writeFor(scene, random.pick([1, 2000, 12_000]))
+    await demandService(scene)
+    for (const mon of stores.keys()) mon.crash()
+    // This also delivers the messages that were on their way.
+    await run.pass(random.pick([50, 500, 5000]))
+    const kept = victim.state.store
+    const version = kept.u64('paxos', 'last_committed')
+    for (const [mon, store] of stores) mon.disk.replace(store)
+    run.beginTimeline(kept, version, -Infinity)
+    for (const mon of stores.keys()) run.start(mon)
+    const hasCommitted = (): boolean => [...stores.keys()].some((mon) => versionOf(mon) > version)
+    await cluster.until(hasCommitted, patienceMs(scene) + FULL_SYNC_MS, 'RolledBackWritesAreKept')
+    return 0
+  },
+
   episodes: async (scene) => {
     const { run, victim } = scene
     const { syncMs } = victim.disk
@@ -142,20 +200,47 @@ const EVENTS = {
   },
 } satisfies Record<string, (scene: Scene) => Promise<number>>
 
-/** Gives `victim`, a member of a whole quorum, a lasting fault, and draws the second event. The fault remains. */
-export const secondEvent = async (run: FaultRun, victim: Monitor): Promise<void> => {
-  const { cluster, random } = run
-  const event = random.pick([
-    'peerIsLost',
+type EventName = keyof typeof EVENTS
+
+/** These events need no disk fault, and no victim that is always reachable. */
+const WITH_LINK_FAULTS: readonly EventName[] = ['peerIsLost', 'rollingRestart', 'siteReturns']
+
+const drawFault = ({ random }: FaultRun, event: EventName, { index: mon }: Monitor): LastingFault => {
+  if (WITH_LINK_FAULTS.includes(event) && random.chance(0.3))
+    return random.pick([
+      { kind: 'lossy', mon, share: 0.1 },
+      { kind: 'flapping', mon, ms: FLAP_MS },
+    ])
+  const mustStall = event === 'episodes' || random.chance(0.7)
+  return { kind: 'slowDisk', mon, ms: mustStall ? SYNC_MS.stalling : random.pick(SYNC_MS.slow) }
+}
+
+/** Begins a fault, and returns the function that stops it from recurring. */
+const beginFault = ({ run: { cluster }, fault }: Scene): (() => void) => {
+  let cancel = (): void => undefined
+  const apply = (atMs: number): void => {
+    applyFault(cluster, fault, atMs)
+    if (fault.kind === 'flapping') cancel = cluster.loop.after(fault.ms, () => apply(atMs + fault.ms))
+  }
+  apply(0)
+  return () => cancel()
+}
+
+/** Gives a member of a whole quorum a lasting fault, and draws the second event. In stretch mode that is often the tiebreaker, else `any`. */
+export const secondEvent = async (run: FaultRun, any: Monitor): Promise<void> => {
+  const { cluster, random, monmap, members } = run
+  const tiebreaker = members.find(({ name }) => monmap.stretchModeEnabled && name === monmap.tiebreakerMon)
+  const victim = random.pick([any, tiebreaker ?? any])
+  const event = random.pick<EventName>([
     'peerIsLost',
     'rollingRestart',
     'restartDuringSync',
     'episodes',
-  ] as const)
-  const fault: Scene['fault'] =
-    (event === 'peerIsLost' || event === 'rollingRestart') && random.chance(0.3)
-      ? { kind: 'lossy', mon: victim.index, share: 0.1 }
-      : { kind: 'slowDisk', mon: victim.index, ms: random.pick([120, 150, 300]) }
+    'othersRollBack',
+    'othersRollBack',
+    ...(monmap.stretchModeEnabled ? (['siteReturns', 'siteReturns', 'siteReturns'] as const) : []),
+  ])
+  const fault = drawFault(run, event, victim)
   const scene = { run, victim, fault }
   let fullSyncs = 0
   run.watch({
@@ -165,11 +250,12 @@ export const secondEvent = async (run: FaultRun, victim: Monitor): Promise<void>
     },
   })
   cluster.note(`lasting: ${JSON.stringify(fault)}, and then ${event}`)
-  applyFault(cluster, fault, 0)
-  await writeUntil(scene, () => isWithdrawn(victim.state), 12_000)
+  const endRecurrence = beginFault(scene)
+  await writeUntil(scene, () => isWithdrawn(victim.state), 6000)
   await run.write(2000)
   const allowed = await EVENTS[event](scene)
   await demandService(scene)
+  endRecurrence()
   assert.ok(
     fullSyncs <= allowed,
     `${allowed === 0 ? 'StaysACopy' : 'SyncFinishes'} is violated: mon.${victim.name} has emptied its store ${fullSyncs} times`,

@@ -2,13 +2,16 @@
 import type { Fields } from '../harness/contract/workload.ts'
 import type { MonitorState } from '../../src/monitor/core/state.ts'
 
+/** The site of osd.0, and that of osd.1. */
+export const DATA_SITES: readonly string[] = ['s0', 's1']
+
 /** Two sites, and the last monitor as their tiebreaker. */
 export const stretchSetup = (size: number): readonly Fields[] => {
   const names = ['a', 'b', 'c', 'd', 'e'].slice(0, size)
   return [
-    ...[0, 1].flatMap((id) => [
+    ...DATA_SITES.flatMap((site, id) => [
       { prefix: 'osd create' },
-      { prefix: 'osd crush add', id, weight: 1, args: ['root=default', `datacenter=s${id}`, `host=h${id}`] },
+      { prefix: 'osd crush add', id, weight: 1, args: ['root=default', `datacenter=${site}`, `host=h${id}`] },
     ]),
     { prefix: 'mon set election_strategy', strategy: 'connectivity' },
     ...names.map((name, i) => ({

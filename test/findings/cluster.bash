@@ -69,3 +69,25 @@ shown_if() {
   if "$@"; then echo 'shown' && exit 0; fi
   echo 'not shown' && exit 3
 }
+
+# lose_site WORD...: stretches a cluster without running OSDs over `east` and `west`, with a rule that `osd crush rule create-replicated`
+# makes from the given words, and kills the monitor of `west`.
+lose_site() {
+  make_cluster 'a b c' mon_lease=2 mon_election_timeout=2
+  start a && start b && start c
+  {
+    ceph mon set election_strategy connectivity
+    ceph mon set_location a datacenter=east && ceph mon set_location b datacenter=west && ceph mon set_location c datacenter=third
+    ceph osd create && ceph osd crush add osd.0 1 host=h0 datacenter=east root=default
+    ceph osd create && ceph osd crush add osd.1 1 host=h1 datacenter=west root=default
+    ceph osd crush set-device-class ssd 0 1
+    ceph osd crush rule create-replicated sites "$@"
+    ceph osd pool create old 1
+    ceph mon enable_stretch_mode c sites datacenter
+  } &>/dev/null
+  eventually in_quorum 0,1,2
+  stop b
+  eventually is_degraded 1
+}
+
+is_degraded() { [[ $(ceph osd dump -f json | field degraded_stretch_mode) == "$1" ]]; }

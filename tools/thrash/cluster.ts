@@ -1,6 +1,7 @@
 /** Creates the cluster of a layout: each monitor on its own host, and Ceph's own OSDs, manager and metadata servers. */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { expectDefined } from '../../src/base/assert.ts'
 import { type Client, connect } from '../../src/library/client.ts'
 import { type CephRelease, runProgram } from '../harness/real/ceph-release.ts'
 import { DAEMON_SETTINGS, Daemons } from '../harness/real/daemons.ts'
@@ -53,12 +54,12 @@ const SETTINGS = [
   'mon stretch recovery min wait = 5',
 ]
 
-const STRETCH_RULE = `rule sites {
+const stretchRule = (deviceClass: string | undefined): string => `rule sites {
   id 1
   type replicated
   min_size 1
   max_size 10
-  step take default
+  step take default${deviceClass === undefined ? '' : ` class ${deviceClass}`}
   step choose firstn 0 type datacenter
   step choose firstn 2 type osd
   step emit
@@ -84,7 +85,12 @@ const startDaemons = ({ layout, release, quorum, processes }: Cluster): void => 
 const enableStretchMode = async ({ layout, release, quorum, client }: Cluster): Promise<void> => {
   const path = join(quorum.directory, 'crush')
   writeFileSync(path, await client.commandBytes('osd getcrushmap'))
-  writeFileSync(`${path}.txt`, runProgram(release.programs, 'crushtool', ['-d', path]) + STRETCH_RULE)
+  const text = runProgram(release.programs, 'crushtool', ['-d', path])
+  const deviceClass =
+    layout.hasClassAndLatePool === true
+      ? expectDefined(/^device 0 \S+ class (\w+)/m.exec(text)?.[1], 'the class of osd.0')
+      : undefined
+  writeFileSync(`${path}.txt`, text + stretchRule(deviceClass))
   runProgram(release.programs, 'crushtool', ['-c', `${path}.txt`, '-o', path])
   await client.commandBytes('osd setcrushmap', {}, readFileSync(path))
   await client.command('mon set election_strategy', { strategy: 'connectivity' })

@@ -32,6 +32,7 @@ export interface DaemonFault {
 }
 
 const NO_REPAIR: Repair = () => undefined
+const LATE_POOLS_MAX = 4
 const SLOW_SYNC_MS = 150
 const LOST_PACKETS_PERCENT = 10
 
@@ -135,6 +136,13 @@ const killSite = async (scene: Scene, faulty: string): Promise<Repair> => {
     `mds.${mds}`,
   ])
   await waitFor('degraded stretch mode', () => isDegradedStretch(scene))
+  if (scene.layout.hasClassAndLatePool === true) {
+    scene.say('a pool is created, unless it exists')
+    await scene.client.command('osd pool create', {
+      pool: `late${scene.random.below(LATE_POOLS_MAX)}`,
+      pg_num: 1,
+    })
+  }
   return repair
 }
 

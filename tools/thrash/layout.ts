@@ -16,6 +16,8 @@ export interface Layout {
   readonly pgs?: number
   /** Empty without stretch mode. */
   readonly sites: readonly Site[]
+  /** Whether the rule of stretch mode names a device class, and a pool is created while a site is lost. Ceph's monitor fails both. */
+  readonly hasClassAndLatePool?: boolean
 }
 
 export const OSDS = [0, 1, 2, 3]

@@ -53,10 +53,13 @@ process.on('uncaughtException', ({ message }) => {
 })
 
 const options = parseOptions(args)
-const layout = expectDefined(
-  LAYOUTS.find(({ name }) => name === layoutName),
-  'the layout',
-)
+const layout = {
+  ...expectDefined(
+    LAYOUTS.find(({ name }) => name === layoutName),
+    'the layout',
+  ),
+  hasClassAndLatePool: !options.real && options.seed % 2 === 0,
+}
 const release = expectDefined(findRelease(options.release), 'the release')
 
 say(`creating a cluster of Ceph ${release.version}`)

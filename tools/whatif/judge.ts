@@ -2,9 +2,9 @@
  * `make whatif-judge`: predicts random changes with a read-only key, applies them to a cluster of Ceph's own daemons, and compares.
  * It fails if a placement or the number of inactive or undersized PGs differs, and prints the errors of objects and bytes.
  *
- *   npx tsx tools/whatif/judge.ts [--release 16|18|20] [--trials N] [--rounds N] [--first N] [--seed N] [--save DIRECTORY]
+ *   npx tsx tools/whatif/judge.ts [--release 16|18|20] [--trials N] [--stretch N] [--rounds N] [--first N] [--seed N] [--save DIRECTORY]
  *
- * The trials come first, and judge the verdict; see verdicts.ts. The rounds judge the figures.
+ * The trials come first, and judge the verdict; see verdicts.ts, and stretch.ts for `--stretch`. The rounds judge the figures.
  * A round is one kind of change, and takes one to three minutes. The kinds take turns, from number `--first` on.
  * `--save` keeps the dumps of the cluster before the first change.
  */
@@ -22,6 +22,7 @@ import { cephReleases } from '../harness/real/ceph-release.ts'
 import { type Change, KINDS } from './changes.ts'
 import { type JudgedCluster, POOLS, startJudged } from './cluster.ts'
 import { type Observed, settled, writtenBytes } from './observe.ts'
+import { judgeStretchVerdicts } from './stretch.ts'
 import { judgeVerdicts } from './verdicts.ts'
 
 type Prediction = NonNullable<ReturnType<typeof whatifResultJson>['prediction']>
@@ -33,6 +34,7 @@ const { values: options } = parseArgs({
   options: {
     release: { type: 'string', default: '16' },
     trials: { type: 'string', default: '50' },
+    stretch: { type: 'string', default: '4' },
     rounds: { type: 'string', default: String(KINDS.length) },
     first: { type: 'string', default: '0' },
     save: { type: 'string' },
@@ -125,9 +127,11 @@ const release = cephReleases().find(({ version }) => version.startsWith(`${optio
 assert.ok(release !== undefined, `Ceph ${options.release} is not installed; see tools/ci/ceph-root`)
 console.log(`Ceph ${release.version}, seed ${options.seed}`)
 for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => process.exit(1))
-const areVerdictsRight =
+const areVerdictsRight = ![
   options.trials === '0' ||
-  (await judgeVerdicts(release, new Random(Number(options.seed)), Number(options.trials)))
+    (await judgeVerdicts(release, new Random(Number(options.seed)), Number(options.trials))),
+  await judgeStretchVerdicts(release, new Random(Number(options.seed)), Number(options.stretch)),
+].includes(false)
 if (options.rounds === '0' && options.save === undefined) process.exit(Number(!areVerdictsRight))
 const random = new Random(Number(options.seed))
 const cluster = await startJudged(await findFreePortBase(1), release)

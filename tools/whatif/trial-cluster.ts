@@ -1,9 +1,10 @@
 /** A cluster of Ceph's own daemons with OSDs in memory, on which steps are really carried out, and which is reset between trials. */
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { CephRelease } from '../harness/real/ceph-release.ts'
+import { type CephRelease, runProgram } from '../harness/real/ceph-release.ts'
 import { DAEMON_SETTINGS, Daemons } from '../harness/real/daemons.ts'
 import { makeQuorum, monmapMaker, type QuorumCluster } from '../harness/real/quorum-cluster.ts'
 import { type CommandResult, startStockClient } from '../harness/real/stock-client.ts'
@@ -55,6 +56,7 @@ const [POLL_MS, POLLS_MAX] = [300, 200]
 const QUIET_POLLS = 8
 
 interface Dump {
+  readonly stretch_mode: { readonly degraded_stretch_mode: number }
   readonly flags_set: readonly string[]
   readonly pools: readonly { pool: number; pool_name: string; flags_names: string }[]
   readonly osds: readonly {
@@ -81,8 +83,10 @@ export class TrialCluster {
   private readonly stopped = new Set<string>()
   private readonly stoppedMonitors = new Set<string>()
   private readonly crush: string
+  private readonly release: CephRelease
 
   constructor(port: number, release: CephRelease) {
+    this.release = release
     const hosts = Object.values(MONITOR_HOSTS)
     const addressOf = (rank: number): string => `${ipOfHost(hosts[rank]!)}:${port}`
     const programs = hosts.map(() => release.programs)
@@ -107,6 +111,31 @@ export class TrialCluster {
     for (const [name, profile] of Object.entries(PROFILES))
       await this.ok(`osd erasure-code-profile set ${name} ${profile}`)
     await this.ok(`osd getcrushmap -o ${this.crush}`)
+  }
+
+  /** Stretches a new cluster over its two racks, with a rule that names a device class or not, and fills the pools. */
+  async stretch(hasClass: boolean): Promise<void> {
+    const steps = `step take default${hasClass ? ' class hdd' : ''}\nstep choose firstn 0 type rack\nstep chooseleaf firstn 2 type host\nstep emit`
+    const text = runProgram(this.release.programs, 'crushtool', ['-d', this.crush])
+    writeFileSync(
+      `${this.crush}.txt`,
+      `${text}rule sites {\nid 9\ntype replicated\nmin_size 1\nmax_size 10\n${steps}\n}\n`,
+    )
+    runProgram(this.release.programs, 'crushtool', ['-c', `${this.crush}.txt`, '-o', this.crush])
+    for (const line of [
+      `osd setcrushmap -i ${this.crush}`,
+      'config set mon mon_stretch_recovery_min_wait 1',
+      'mon set election_strategy connectivity',
+      ...Object.entries(MONITOR_HOSTS).map(
+        ([name, host]) => `mon set_location ${name} rack=rack${host >> 1}`,
+      ),
+      ...POOLS.map((pool) => `osd pool create ${pool} ${PGS} ${PGS} replicated sites`),
+    ])
+      await this.ok(line)
+    await this.start(ALL_OSDS)
+    await this.ok('mon enable_stretch_mode c sites rack')
+    assert.equal(this.probe('fill', 40), 0, 'the objects are not written')
+    assert.ok(await this.recover(), 'the PGs are not clean')
   }
 
   stop(): void {

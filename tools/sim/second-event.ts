@@ -18,7 +18,10 @@ import { applyFault, type LastingFault } from './lasting-fault.ts'
 import { newOsd } from './osd.ts'
 import { DATA_SITES, siteOf } from './stretch-setup.ts'
 import type { Monitor } from './system/monitor.ts'
+import { isDisallowedLeader } from '../../src/map/mon-map/mon-map.ts'
 import { isWithdrawn } from '../../src/monitor/detection/peer/access.ts'
+import { put, transactionOf } from '../../src/store/transaction.ts'
+import { StoreView } from '../../src/store/view.ts'
 
 /**
  * The time that each rule allows. Over a faulty link, TCP's retransmissions can take many seconds. A slow monitor is a member if it is
@@ -45,6 +48,15 @@ const versionOf = ({ disk }: Monitor): bigint => disk.current.u64('paxos', 'last
 const isMember = ({ up, state }: Monitor): boolean => up && state.quorum.ranks.length > 0
 const healthyOf = ({ run, victim }: Scene): readonly Monitor[] =>
   run.members.filter((mon) => mon.up && mon !== victim)
+
+/** Whether a monitor other than `lost` may lead. Neither the tiebreaker nor a site that is marked down may, with Ceph's monitors too. */
+const leavesLeader = (scene: Scene, lost: readonly Monitor[]): boolean =>
+  scene.run.members.some(
+    (mon) =>
+      mon.up &&
+      !lost.includes(mon) &&
+      healthyOf(scene).every(({ state }) => !isDisallowedLeader(state.monmap, mon.name)),
+  )
 
 /** Writes a few times a second until `holds`, but no longer than `ms`; returns whether it holds. */
 const writeUntil = async ({ run }: Scene, holds: () => boolean, ms: number): Promise<boolean> => {
@@ -103,7 +115,7 @@ const EVENTS = {
   /** In stretch mode, the lost monitor is the other one at the victim's site, if there is one. */
   peerIsLost: async (scene) => {
     const { run, victim } = scene
-    const peers = run.random.shuffled(healthyOf(scene))
+    const peers = run.random.shuffled(healthyOf(scene)).filter((peer) => leavesLeader(scene, [peer]))
     const peer = peers.find(({ state }) => siteOf(state) === siteOf(victim.state)) ?? run.random.pick(peers)
     if (run.random.chance(0.5)) peer.crash()
     else await stop(scene, peer)
@@ -115,6 +127,7 @@ const EVENTS = {
   rollingRestart: async (scene) => {
     const { run } = scene
     for (const mon of run.random.shuffled(run.members)) {
+      if (!leavesLeader(scene, [mon])) continue
       await awaitConsent(scene, mon)
       await stop(scene, mon)
       await demandService(scene)
@@ -128,7 +141,7 @@ const EVENTS = {
   /** The victim's disk hangs until its values are trimmed. It is then needed for a moment, while a peer restarts. */
   restartDuringSync: async (scene) => {
     const { run, victim } = scene
-    const peer = run.random.pick(healthyOf(scene))
+    const peer = run.random.pick(healthyOf(scene).filter((mon) => leavesLeader(scene, [mon])))
     const { syncMs } = victim.disk
     victim.disk.syncMs = Infinity
     await writeUntil(scene, () => peer.state.paxos.stored.firstCommitted > versionOf(victim) + 20n, 90_000)
@@ -147,6 +160,7 @@ const EVENTS = {
     const { cluster, random, members } = run
     const site = random.pick(DATA_SITES.filter((name) => name !== siteOf(victim.state)))
     const lost = members.filter(({ state }) => siteOf(state) === site)
+    if (!leavesLeader(scene, lost)) return 0
     const boots = []
     for (const id of DATA_SITES.keys()) boots.push(await newOsd(cluster, random.pick(healthyOf(scene)), id))
     const isDegraded = (): boolean =>
@@ -176,7 +190,9 @@ const EVENTS = {
     for (const mon of stores.keys()) mon.crash()
     // This also delivers the messages that were on their way.
     await run.pass(random.pick([50, 500, 5000]))
-    const kept = victim.state.store
+    // A copy, because the view of a running monitor reads through to its disk.
+    const entries = victim.inspect(() => [...victim.state.store.after(undefined)])
+    const kept = StoreView.empty.apply(transactionOf(entries.map((entry) => put(...entry))))
     const version = kept.u64('paxos', 'last_committed')
     for (const [mon, store] of stores) mon.disk.replace(store)
     run.beginTimeline(kept, version, -Infinity)
@@ -230,7 +246,6 @@ const beginFault = ({ run: { cluster }, fault }: Scene): (() => void) => {
 export const secondEvent = async (run: FaultRun, any: Monitor): Promise<void> => {
   const { cluster, random, monmap, members } = run
   const tiebreaker = members.find(({ name }) => monmap.stretchModeEnabled && name === monmap.tiebreakerMon)
-  const victim = random.pick([any, tiebreaker ?? any])
   const event = random.pick<EventName>([
     'peerIsLost',
     'rollingRestart',
@@ -240,6 +255,7 @@ export const secondEvent = async (run: FaultRun, any: Monitor): Promise<void> =>
     'othersRollBack',
     ...(monmap.stretchModeEnabled ? (['siteReturns', 'siteReturns', 'siteReturns'] as const) : []),
   ])
+  const victim = random.chance(event === 'siteReturns' ? 0.7 : 0.3) ? (tiebreaker ?? any) : any
   const fault = drawFault(run, event, victim)
   const scene = { run, victim, fault }
   let fullSyncs = 0

@@ -12,7 +12,7 @@ import read from '../../fixture/config/read-by-ceph-mon.json' with { type: 'json
 
 // These have tables of options and do not read their values, or names of functions that begin like options, or are for clients only.
 const TABLES =
-  /^(?:config|report|library|backup\/vault)\/|^store\/rocksdb-library|^client\/(?:mon-target|link-options)/
+  /^(?:config|report|library|backup\/vault)\/|^store\/rocksdb-library|^client\/(?:mon-target|link-options)|^launch\/setting-conflict/
 /** So many letters of a name must be in a text with variables: `ms_bind_${version}`. */
 const LETTERS_MIN = 7
 

@@ -17,6 +17,7 @@ import { callSync, callAsync, resultOrError } from './rocksdb-call.ts'
 import type { ErrorOut, Out, Pointer, RocksdbLibrary } from './rocksdb-library.ts'
 import { SharedLoads } from './shared-loads.ts'
 import { StorePerfCounters } from './store-measures.ts'
+import { SYNC_NOTE } from './wal-damage.ts'
 
 /**
  * The file descriptors that a flush needs: for a new write-ahead log, an SST file and a compaction. After a flush that cannot open a file,
@@ -124,6 +125,8 @@ class RocksDb {
    * into it.
    */
   private spareBatch: Pointer | undefined
+  /** Whether the log ends with a completed sync. */
+  private isSynced = false
   private isClosing = false
 
   constructor(library: RocksdbLibrary, db: Pointer, cache: Pointer) {
@@ -216,19 +219,23 @@ class RocksDb {
   write(ops: readonly BatchOp[], { sync }: { readonly sync: boolean }): TE.TaskEither<Error, void> {
     const { library, db } = this
     return this.trackOperation(async () => {
-      if (ops.length === 0)
-        return sync
-          ? callAsync(library, (error, done) => {
-              library.flushWal.async(db, 1, error, done)
-            })
-          : E.right(undefined)
+      if (ops.length === 0) {
+        if (!sync) return E.right(undefined)
+        const flushed = await callAsync(library, (error, done) => {
+          library.flushWal.async(db, 1, error, done)
+        })
+        this.isSynced = E.isRight(flushed)
+        return flushed
+      }
       const batch = this.spareBatch ?? library.batchCreate()
       this.spareBatch = undefined
+      if (this.isSynced) library.batchPutLogData(batch, SYNC_NOTE, SYNC_NOTE.length)
       for (const op of ops) addToBatch(library, batch, op)
       const startMs = performance.now()
       const writeResult: E.Either<Error, void> = await callAsync(library, (error, done) => {
         library.write.async(db, sync ? library.syncedWrite : library.plainWrite, batch, error, done)
       })
+      this.isSynced = sync && E.isRight(writeResult)
       this.recycleBatch(batch, ops)
       const { submit, submitSync } = this.measures
       const times = sync ? submitSync : submit

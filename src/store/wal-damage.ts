@@ -22,6 +22,16 @@ const SECTOR_BYTES = 512
 const CRC_MASK_DELTA = 0xa282_ead8
 const CRC_POLYNOMIAL = 0x82f6_3b78
 
+/**
+ * The first write after a completed sync begins with this note, which says that all before it was on disk. It is RocksDB's "log data": it
+ * is only in the log, and every reader of the store ignores it.
+ */
+export const SYNC_NOTE = Buffer.from('synced')
+/** Before the note are the batch's sequence number and count, and the note's type and length. Source: rocksdb db/write_batch.cc. */
+const NOTE_AT = HEADER_BYTES + 12
+const LOG_DATA_TYPE = 3
+const ENCODED_NOTE = Buffer.from([LOG_DATA_TYPE, SYNC_NOTE.length, ...SYNC_NOTE])
+
 /** A record with its header, and whatever follows it in its block. */
 const restOfBlock = (log: Buffer, at: number): Buffer =>
   log.subarray(at, at - (at % BLOCK_BYTES) + BLOCK_BYTES)
@@ -85,10 +95,18 @@ const hasUnwrittenSector = (log: Buffer, from: number, until: number): boolean =
   isZero(log.subarray(from, from - (from % SECTOR_BYTES) + SECTOR_BYTES)) ||
   log.subarray(from, until).includes(Buffer.alloc(SECTOR_BYTES))
 
-/** Writes are issued one at a time, so a write that follows a synced one shows that the sync had completed. */
+const beginsWrite = (record: Buffer): boolean => record.readUInt8(TYPE_AT) <= TYPE.first
+
+const hasSyncNote = (record: Buffer): boolean =>
+  beginsWrite(record) && record.subarray(NOTE_AT, NOTE_AT + ENCODED_NOTE.length).equals(ENCODED_NOTE)
+
+/**
+ * Ceph's monitor and versions before 0.5.0 write no notes. But writes are issued one at a time, so a write that follows a synced one also
+ * shows that the sync had completed.
+ */
 const hasCompletedSync = (records: readonly Buffer[], syncedKeys: readonly string[]): boolean => {
   const synced = records.findIndex((record) => syncedKeys.some((key) => record.includes(key)))
-  return synced >= 0 && records.slice(synced + 1).some((record) => record.readUInt8(TYPE_AT) <= TYPE.first)
+  return records.some(hasSyncNote) || (synced >= 0 && records.slice(synced + 1).some(beginsWrite))
 }
 
 /**

@@ -83,6 +83,11 @@ export const circumstances = (
   (osdmap.pools.some((pool) => pool.tier_of >= 0 && pool.pool_name === writes.at(-1)?.['pool'])
     ? ', on a tier'
     : '') +
+  (osdmap.pools.some(
+    ({ pool, flags_names: flags }) => pool === writes.at(-1)?.['pool'] && flags.includes('pool_snaps'),
+  )
+    ? ', in a pool with pool snapshots'
+    : '') +
   (isUnlinked(before.crush, writes.at(-1)?.['id']) ? ', of an unlinked OSD' : '') +
   (JSON.stringify(before.fsmap).includes('up:starting') ? ', with a starting rank' : '') +
   (hasLinkedOsd(crush) ? ', with an OSD in several buckets' : '') +

@@ -12,7 +12,10 @@ import { decodeOsdMap } from '../../src/map/osd-map/codec.ts'
 import { decodeIncremental } from '../../src/map/osd-map/incremental-codec.ts'
 import type { OsdMap } from '../../src/map/osd-map/osd-map.ts'
 import type { Message } from '../../src/message/message.ts'
-import { decodePastIntervals } from '../../src/service/osdmap/pg/creating-pgs/past-intervals.ts'
+import {
+  decodePastIntervals,
+  type PastIntervals,
+} from '../../src/service/osdmap/pg/creating-pgs/past-intervals.ts'
 import { decodePgHistory } from '../../src/service/osdmap/pg/creating-pgs/pg-history.ts'
 import { decoded } from '../harness/decoded.ts'
 import { parsed } from './compare.ts'
@@ -66,11 +69,18 @@ const osdmap = (): Feed => {
   }
 }
 
+/** Names an interval's end by the epoch that follows it. Its last epoch may belong to any earlier step, since a step takes several. */
+const withEnd = <A extends { readonly last: number }>({ last, ...rest }: A) => ({
+  ...rest,
+  end: last === 0 ? 0 : last + 1,
+})
+const withEnds = (past: PastIntervals) => withEnd({ ...past, intervals: past.intervals.map(withEnd) })
+
 /** The PGs that an OSD has been told to create. It ignores a repeated request. */
 const pgCreates = (): Feed => {
   const pgs = new Map<string, object>()
   return {
-    epochs: { osdmap: /epoch|Since$|^(first|last|lastInterval\w+)$/i },
+    epochs: { osdmap: /epoch|Since$|^(first|end|lastInterval\w+)$/i },
     receive: (m) => {
       if (m._tag !== 'MOSDPGCreate2') return undefined
       for (const { pg, history, pastIntervals, ...rest } of m.pgs) {
@@ -79,7 +89,7 @@ const pgCreates = (): Feed => {
         pgs.set(name, {
           ...rest,
           history: decoded(decodePgHistory, history),
-          pastIntervals: decoded(decodePastIntervals, pastIntervals),
+          pastIntervals: withEnds(decoded(decodePastIntervals, pastIntervals)),
         })
       }
       return new Map(pgs)

@@ -283,6 +283,10 @@ export const DIFFERENCES: readonly Intended[] = [
       /^after (?!pool-op|osd (tier|pool \S*snap))[^:]*: osd dump .pools...(snap_seq|pool_snaps).*, with a tier|^after osd pool rmsnap: osd dump .pools...(snap_seq|pool_snaps).*, on a tier/,
   },
   {
+    file: 'service/osdmap/pool/message/remove-snaps.ts',
+    pattern: /^after remove-snaps: .*, in a pool with pool snapshots/,
+  },
+  {
     file: 'service/auth/fs-caps.ts',
     pattern:
       /^fs authorize: code 0, Ceph -22: ours "updated|^after fs authorize: .*\.caps\.mds: .*Ceph nothing/,

@@ -11,12 +11,12 @@ jobs:
   # Five minutes of model checking, with Node.js and Java only.
   check:
     runs-on: ubuntu-latest
-    timeout-minutes: 20
+    timeout-minutes: 30
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: 20
+          node-version: 24
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
@@ -33,7 +33,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v7
         with:
-          node-version: 20
+          node-version: 24
       - run: |
           curl --fail --location --output "$RUNNER_TEMP/tlapm.tar.gz" \
             https://github.com/tlaplus/tlapm/releases/download/1.6.0-pre/tlapm-1.6.0-pre-x86_64-linux-gnu.tar.gz
@@ -51,7 +51,18 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: 20
+          node-version: 24
+      - run: make test
+
+  # The oldest release that package.json allows. The other jobs use the one that the packages and images contain.
+  oldest-node:
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 20.19.0
       - run: make test
 
   # The tests and checks of `make ci`: up to an hour.
@@ -71,7 +82,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: 20
+          node-version: 24
       - uses: actions/cache@v6
         with:
           path: /var/cache/monclave

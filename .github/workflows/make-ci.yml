@@ -29,7 +29,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: 20
+          node-version: 24
       - uses: actions/checkout@v7
         with:
           repository: ceph/ceph-object-corpus

@@ -20,7 +20,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: 20
+          node-version: 24
       - uses: actions/cache@v6
         with:
           path: /var/cache/monclave
@@ -33,7 +33,8 @@ jobs:
           restore-keys: long-run-
       # Two of the mutants are found only by a test with Ceph's programs and strace.
       - run: tools/ci/packages
-      - run: make nightly ARGS="--minutes 150"
+      # A runner has 14 GB, and the checkpoint must fit beside its archive.
+      - run: make nightly ARGS="--minutes 150 --gigabytes 5"
 
   # Fails when a disaster cannot be played to its end. The times depend on the runner, so they are only reported.
   steps:
@@ -43,7 +44,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: 20
+          node-version: 24
       - run: make bench-steps
 
   thrash:
@@ -57,7 +58,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: 20
+          node-version: 24
       - run: tools/ci/packages && tools/ci/ceph-root .cache/ceph-root/forky forky && tools/ci/fetch-rocksdb
       - run: make thrash ARGS="--minutes 60"
       - if: failure()
@@ -79,7 +80,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: 20
+          node-version: 24
       - run: tools/ci/packages && make build && tools/ci/fetch-rocksdb
       - run: for suite in trixie forky; do tools/ci/ceph-root .cache/ceph-root/$suite $suite; done
       - run: npx mocha --exit --fail-zero --forbid-pending test/cluster/whole-upgrade.test.ts

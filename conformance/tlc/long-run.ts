@@ -1,14 +1,14 @@
 /**
  * Checks models that are too large to finish in one run, one after the other:
- * `npx tsx conformance/tlc/long-run.ts [--minutes N] [--workers N] [--folder DIR] [MODEL]...`.
+ * `npx tsx conformance/tlc/long-run.ts [--minutes N] [--gigabytes N] [--workers N] [--folder DIR] [MODEL]...`.
  *
  * TLC keeps its states in DIR and writes a checkpoint there every minute. After `--minutes`, TLC is stopped at its next
  * checkpoint; killing it is safe too. The next run resumes from the last checkpoint, unless the model has changed. The exit code
- * is 1 when TLC finds a violation or fails.
+ * is 1 when TLC finds a violation or fails. A model whose states need more than `--gigabytes` is ended there, and its states are deleted.
  */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { existsSync } from 'node:fs'
+import { existsSync, readdirSync, statSync } from 'node:fs'
 import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { availableParallelism } from 'node:os'
 import { join, resolve } from 'node:path'
@@ -22,7 +22,7 @@ import { findMismatches } from './model-run.ts'
 import { parseTlcOutput } from './tlc-output.ts'
 import { overrideConfig, tlcArguments } from './tlc.ts'
 
-/** The models to check if none is specified. MonSync-widest takes hours, MonQuorum-wide several nights. */
+/** The models to check if none is specified. Neither has been run to completion. */
 const DEFAULT_MODELS = ['MonSync-widest', 'MonQuorum-wide']
 /** Matches the lines of TLC's output that are echoed while it runs. */
 const PROGRESS_LINE = /^(?:Progress\(|Starting recovery|Recovery completed)/
@@ -34,6 +34,7 @@ interface RunSettings {
   /** The working directory, which is specific to this version of the model. */
   readonly directory: string
   readonly timeLimitMs: number
+  readonly bytesMax: number
   readonly workerCount: number
 }
 
@@ -47,12 +48,18 @@ const findCheckpoint = async (states: string): Promise<string | undefined> => {
   return resumableRun
 }
 
-/** Runs TLC until it exits, or until its first checkpoint after the time limit. Returns TLC's output, and whether TLC was killed. */
+/** TLC deletes files of its queue at any time. */
+const bytesIn = (directory: string): number =>
+  readdirSync(directory, { recursive: true, encoding: 'utf8' }).reduce(
+    (sum, name) => sum + (statSync(join(directory, name), { throwIfNoEntry: false })?.size ?? 0),
+    0,
+  )
+
+/** Runs TLC until it exits, or until its first checkpoint at which `isOver`. Returns TLC's output, and whether TLC was killed. */
 const runUntil = async (
   args: readonly string[],
-  timeLimitMs: number,
+  isOver: () => boolean,
 ): Promise<readonly [string, isStopped: boolean]> => {
-  const deadlineMs = performance.now() + timeLimitMs
   const tlc = spawn('java', args, { cwd: SPEC, stdio: ['ignore', 'pipe', 'inherit'] })
   const closed = once(tlc, 'close')
   const lines: string[] = []
@@ -62,7 +69,7 @@ const runUntil = async (
   for await (const line of createInterface({ input: tlc.stdout })) {
     lines.push(line)
     if (PROGRESS_LINE.test(line)) process.stdout.write(`${line}\n`)
-    if (line.startsWith('Progress(') && hasCheckpoint && performance.now() >= deadlineMs) tlc.kill('SIGKILL')
+    if (line.startsWith('Progress(') && hasCheckpoint && isOver()) tlc.kill('SIGKILL')
     hasCheckpoint ||= line.startsWith('Checkpointing completed')
   }
   await closed
@@ -78,6 +85,7 @@ const continueCheck = async ({
   model,
   directory,
   timeLimitMs,
+  bytesMax,
   workerCount,
 }: RunSettings): Promise<E.Either<string, string>> => {
   const [passedFile, failedFile] = [join(directory, 'passed.txt'), join(directory, 'failed.txt')]
@@ -96,9 +104,18 @@ const continueCheck = async ({
     workerCount: from === undefined ? workerCount : await countWorkers(from),
     checkpoints: { from },
   })
-  const [output, isStopped] = await runUntil(args, timeLimitMs)
+  const deadlineMs = performance.now() + timeLimitMs
+  const isTooLarge = (): boolean => bytesIn(directory) > bytesMax
+  const [output, isStopped] = await runUntil(args, () => performance.now() >= deadlineMs || isTooLarge())
   const result = parseTlcOutput(output)
-  if (result.verdict._tag === 'Failed' && !ERROR_MESSAGE_START.test(output))
+  const isUnfinished = result.verdict._tag === 'Failed' && !ERROR_MESSAGE_START.test(output)
+  if (isUnfinished && isStopped && isTooLarge()) {
+    const incomplete = `incomplete: no violation in ${bytesMax / 1e9} GB of states. To start over, remove ${directory}`
+    await writeFile(passedFile, incomplete)
+    await rm(join(directory, 'states'), { recursive: true })
+    return E.right(incomplete)
+  }
+  if (isUnfinished && result.verdict._tag === 'Failed')
     return isStopped
       ? E.right(UNFINISHED)
       : E.left(`TLC exited early; the same command continues\n${result.verdict.message}`)
@@ -134,11 +151,13 @@ const main = async (): Promise<E.Either<string, undefined>> => {
     allowPositionals: true,
     options: {
       minutes: { type: 'string', default: '480' },
+      gigabytes: { type: 'string', default: 'Infinity' },
       workers: { type: 'string', default: String(availableParallelism()) },
       folder: { type: 'string', default: join(SPEC, '..', '.cache', 'long-run') },
     },
   })
   if (!/^\d+$/.test(values.minutes)) return E.left(`--minutes ${values.minutes}: give a whole number`)
+  if (!(Number(values.gigabytes) >= 0)) return E.left(`--gigabytes ${values.gigabytes}: give a number`)
   if (!/^[1-9]\d*$/.test(values.workers))
     return E.left(`--workers ${values.workers}: give a whole number from 1 on`)
   const manifest = await readManifest()
@@ -158,6 +177,7 @@ const main = async (): Promise<E.Either<string, undefined>> => {
       model,
       directory,
       timeLimitMs: deadlineMs - performance.now(),
+      bytesMax: 1e9 * Number(values.gigabytes),
       workerCount: Number(values.workers),
     })
     if (E.isLeft(status)) return E.left(`FAIL ${model.name}: ${status.left}`)

@@ -17,10 +17,17 @@ step() {
   mkfifo "$log.pipe"
   tee "$log" <"$log.pipe" &
   local copier=$!
-  RESULTS_FILE=$PWD/$results/$name.json "$@" >"$log.pipe" 2>&1
-  local code=$?
+  # The subshell's `times` counts only this step. It misses daemons, which no process of the step waits for.
+  (
+    RESULTS_FILE=$PWD/$results/$name.json "$@" >"$log.pipe" 2>&1
+    code=$?
+    times >"$log.times"
+    exit $code
+  )
+  local code=$? cpu
+  cpu=$(tail -1 "$log.times" | tr ',ms' '.  ' | awk '{ printf "%d", 60 * ($1 + $3) + $2 + $4 }')
   await_end $copier
-  node tools/ci/summary.mjs record "$results/$name.json" "$code" $((SECONDS - began))
+  node tools/ci/summary.mjs record "$results/$name.json" "$code" $((SECONDS - began)) "$cpu"
   echo "--- $name: $([ $code -eq 0 ] && echo ok || echo "failed ($code)"), $((SECONDS - began)) s"
 }
 

@@ -2,7 +2,7 @@
  * The results of the steps of `make ci`, one file for each step: how many tests passed, failed and were skipped, and
  * which ones failed or were skipped.
  *
- *   record FILE CODE S   completes the results of a step that has ended after S seconds
+ *   record FILE CODE S [CPU]   completes the results of a step that has ended after S seconds, and CPU seconds of CPU time
  *   skip FILE WHY        records a step that could not run
  *   note FILE LINES      records lines that are printed before the total, and are not counted
  *   times DIRECTORY      prints the seconds of each step and of each test file, the slowest first
@@ -35,7 +35,7 @@ const tailOf = (log) => {
 const COUNTING =
   /^(unit|monitor|long|large|large-monitor|random-faults|graphs|simulations|traces|check|spec|conformance|package|interop|node-\d+)$/
 
-const record = (file, code, seconds) => {
+const record = (file, code, seconds, cpuSeconds) => {
   const isCutShort = !existsSync(file) && COUNTING.test(basename(file, '.json'))
   const ok = code === '0' && !isCutShort
   const results = existsSync(file) ? read(file) : { ...NOTHING, passed: ok ? 1 : 0, failed: ok ? 0 : 1 }
@@ -46,7 +46,7 @@ const record = (file, code, seconds) => {
       `${isCutShort ? 'cut short, ' : ''}exit code ${code}; its last lines:`,
       ...tailOf(file.replace(/\.json$/, '.log')),
     ]
-  write(file, { ...results, seconds })
+  write(file, { ...results, seconds, cpuSeconds })
 }
 
 /** If there are many titles, only their number for each suite. */
@@ -84,8 +84,8 @@ const readSteps = (directory) =>
 
 const times = (directory) => {
   const steps = readSteps(directory).filter(({ seconds }) => seconds !== undefined)
-  for (const { name, seconds, files = {} } of steps.sort((a, b) => b.seconds - a.seconds)) {
-    print(`${seconds} s ${name}`)
+  for (const { name, seconds, cpuSeconds, files = {} } of steps.sort((a, b) => b.seconds - a.seconds)) {
+    print(`${seconds} s ${name}${cpuSeconds === undefined ? '' : `, ${cpuSeconds} s of CPU time`}`)
     for (const [file, { ms }] of Object.entries(files).sort(([, a], [, b]) => b.ms - a.ms))
       print(`${(ms / 1000).toFixed(1).padStart(9)} s ${relative('.', file)}`)
   }
@@ -109,8 +109,8 @@ const sum = (directory) => {
   process.exitCode = failed > 0 || passed === 0 || (strict && unexpected > 0) ? 1 : 0
 }
 
-const [verb, path, argument = '', seconds] = process.argv.slice(2)
-if (verb === 'record') record(path, argument, Number(seconds))
+const [verb, path, argument = '', seconds, cpu] = process.argv.slice(2)
+if (verb === 'record') record(path, argument, Number(seconds), cpu && Number(cpu))
 else if (verb === 'skip') write(path, { ...NOTHING, skipped: 1, skips: argument.split('\n') })
 else if (verb === 'note') write(path, { ...NOTHING, notes: argument.split('\n') })
 else if (verb === 'times') times(path)

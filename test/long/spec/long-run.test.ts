@@ -46,6 +46,12 @@ describe('a long run of a model @nightly', function () {
     assert.equal(status, 0)
   })
 
+  it('ends a model whose states exceed the limit, and begins the next one', () => {
+    const [status, output] = sit('--gigabytes 0 MonSync-widest MonElection-alone', 60, 1)
+    assert.match(output, /^ok +MonSync-widest: incomplete: .*\nok +MonElection-alone: complete/m)
+    assert.equal(status, 0)
+  })
+
   it('does not resume after a violation', () => {
     const first = sit('MonRecover-mutant-AcceptedDropped', 60, 1)
     const second = sit('MonRecover-mutant-AcceptedDropped', 60, 1)

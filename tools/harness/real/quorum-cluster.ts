@@ -8,13 +8,14 @@
  */
 import { execFileSync, spawnSync } from 'node:child_process'
 import { randomUUID } from 'node:crypto'
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { decodeMonMap, monMapBytes } from '../../../src/map/mon-map/mon-map.ts'
 import { decoded } from '../decoded.ts'
 import { type CephPrograms, type CephRelease, systemPrograms } from './ceph-release.ts'
-import { waitForEnd } from './process-end.ts'
+import { hasEnded, lastLines, waitForEnd } from './process-end.ts'
 import { type CommandResult, startStockClient, type StockClient } from './stock-client.ts'
 
 export type Implementation = 'ours' | 'real'
@@ -40,6 +41,8 @@ export interface QuorumCluster {
   /** Sends SIGKILL or another signal, to several monitors at once. After SIGKILL and SIGTERM it waits for their end. */
   readonly kill: (names: string | readonly string[], signal?: NodeJS.Signals) => void
   readonly log: (name: string) => string
+  /** The last lines of its log, if `start` has started this monitor, and it has exited without `kill`. */
+  readonly whyExited: (name: string) => string | undefined
   readonly dataDirectory: (name: string) => string
   readonly adminSocket: (name: string) => string
   /** The program of monitor `name`, or of `as` if given, and its arguments. */
@@ -85,6 +88,7 @@ const OURS = resolve(import.meta.dirname, '../../../bin/ceph-mon')
 const SHORT_PROBATION = '--default-monclave-probation-max=1'
 const NAMES = ['a', 'b', 'c', 'd', 'e']
 const CLIENT_TIMEOUT_MS = 60_000
+const RESTART_MS = 10_000
 
 const run = (command: string, args: readonly string[]): string =>
   execFileSync(command, args, { encoding: 'utf8', stdio: ['ignore', 'pipe', 'pipe'] })
@@ -184,7 +188,11 @@ export const makeQuorum = (
     if (as === 'ours') return [OURS, made.size > 1 ? [...args, SHORT_PROBATION] : args]
     return typeof as === 'function' ? as('ceph-mon', args) : ['ceph-mon', args]
   }
-  const start = (name: string): void => void run(...program(name))
+  const started = new Set<string>()
+  const start = (name: string): void => {
+    run(...program(name))
+    started.add(name)
+  }
   let client: StockClient | undefined
   const adminSocket = (name: string): string => at(`ceph-mon.${name}.asok`)
   const pidOf = (name: string): number => Number(readFileSync(at(`mon.${name}.pid`), 'utf8'))
@@ -225,10 +233,15 @@ export const makeQuorum = (
     },
     kill: (doomed, signal = 'SIGKILL') => {
       const pids = [doomed].flat().map(pidOf)
+      for (const name of [doomed].flat()) started.delete(name)
       for (const pid of pids) process.kill(pid, signal)
       if (signal === 'SIGKILL' || signal === 'SIGTERM') pids.forEach(waitForEnd)
     },
     log: (name) => readFileSync(at(`mon.${name}.log`), 'utf8'),
+    whyExited: (name) =>
+      started.has(name) && (!existsSync(at(`mon.${name}.pid`)) || hasEnded(pidOf(name)))
+        ? `mon.${name} has exited:\n${lastLines(at(`mon.${name}.log`))}`
+        : undefined,
     dataDirectory: (name) => at(`mon.${name}`),
     adminSocket,
     program,
@@ -258,14 +271,18 @@ export const waitForQuorum = async (
   timeoutMs = 60_000,
 ): Promise<QuorumStatus> => {
   const until = Date.now() + timeoutMs
+  const whyExited = (): string | undefined => names.map(cluster.whyExited).find((why) => why !== undefined)
   for (;;) {
+    // A monitor whose addresses have changed exits too, and starts again by itself.
+    const why = whyExited() && (await sleep(RESTART_MS).then(whyExited))
+    if (why !== undefined) throw new Error(why)
     const { code, stdout } = cluster.ceph(['quorum_status'])
     if (code === 0) {
       const status = JSON.parse(stdout) as QuorumStatus
       if (status.quorum_names.join() === names.join()) return status
     }
     if (Date.now() > until) throw new Error(`no quorum of ${names.join()} within ${timeoutMs} ms: ${stdout}`)
-    await new Promise((wake) => setTimeout(wake, 300))
+    await sleep(300)
   }
 }
 

@@ -8,6 +8,6 @@ ClaimIsTrue == claimed <= own /\ own <= chosen
 \* The follower has to empty its store only after it has fallen too far behind.
 StaysACopy == [][~ IsTrimmed /\ IsTrimmed' => chosen - announced > HeldMax]_vars
 
-FairSpec == Spec /\ WF_vars(\E p \in Peers : Fetch(p) \/ FullSync(p))
+FairSpec == Spec /\ WF_vars(Fetch \/ FullSync)
 BecomesCurrent == <>[](own = chosen)
 =============================================================================

@@ -5,7 +5,9 @@ EXTENDS MonSync, TLC
 TypeOK ==
   /\ store \in unsynced
   /\ store.last <= Len(log)
-  /\ copy.kind \in {"none", "full", "recent"}
+  /\ requester.mode \in {"idle", "awaitingCookie", "copying", "applying", "failed"}
+  /\ follower.mode \in {"off", "paused", "awaitingProbe", "awaitingCookie", "awaitingChunk"}
+  /\ requester # Idle => follower.mode \in {"off", "paused"}
 
 \* S10. Whatever a power failure leaves is either marked, or exactly the result of the committed values up to its version.
 WholeOrMarked ==
@@ -20,21 +22,35 @@ NothingAccepted == \A s \in unsynced : s.marked \/ \A v \in Versions : v > s.las
 \* S6. A monitor keeps its own promise, and takes no other.
 PromiseStays == \A s \in unsynced : s.promise = "own"
 
+\* A monitor that has followed over a faulty link stays a copy, however often that link fails.
+StaysACopy == hasFollowed => ~ store.marked
+
+Safety == TypeOK /\ WholeOrMarked /\ NothingAccepted /\ PromiseStays /\ StaysACopy
+
 \* L4. When commits and faults have ended, the requester gets the last version.
-FairSpec == Spec /\ WF_vars(SyncStart \/ TakeValue \/ TakeKey \/ SyncFinish \/ (IsTrimmed /\ AbortSync))
+FairSpec ==
+  Spec /\ WF_vars(Probe \/ HandleProbeReply \/ HandleCookie \/ HandleNoCookie \/ HandleChunk \/ ApplyValues
+                    \/ ((AbortSync \/ AbortBatch) /\ UNCHANGED faults))
+       /\ WF_vars(ProvideAgain)
 CopyEnds == <>[](store.last = Len(log) /\ ~ store.marked)
 -----------------------------------------------------------------------------
 (* Reachability: a model that names one of these must violate it, which proves that it reaches the state *)
 
 \* The keys of a full sync are of no single version.
-Witness_Torn == ~ (copy.kind = "full" /\ copy.next > KeyCount /\ \A v \in 0 .. Len(log) : store.data # DataAt(v))
+Witness_Torn == ~ (requester.mode = "copying" /\ providers[requester.cookie].entry >= PromiseAt /\ \A v \in 0 .. Len(log) : store.data # DataAt(v))
 \* A value that was only accepted has been copied, and another one is committed in its place.
 Witness_Overruled == ~ \E v \in 1 .. Len(log) : store.values[v] \notin {log[v], None}
+\* A chunk arrives after its sync was aborted.
+Witness_StaleChunk == ~ (requester = Idle /\ follower.mode = "off" /\ replies # <<>> /\ Head(replies).op = "CHUNK")
+\* A trim overtakes a follower's batch.
+Witness_Overtaken == ~ (follower.mode = "awaitingChunk" /\ replies # <<>> /\ Head(replies).op = "NO_COOKIE")
 
 \* TLC's registers record which names have been printed.
-ASSUME \A i \in 1 .. 2 : TLCSet(i, FALSE)
+ASSUME \A i \in 1 .. 4 : TLCSet(i, FALSE)
 Reached(i, name, never) == never \/ TLCGet(i) \/ (TLCSet(i, TRUE) /\ PrintT(name))
 Reachability ==
   /\ Reached(1, "Witness_Torn", Witness_Torn)
   /\ Reached(2, "Witness_Overruled", Witness_Overruled)
+  /\ Reached(3, "Witness_StaleChunk", Witness_StaleChunk)
+  /\ Reached(4, "Witness_Overtaken", Witness_Overtaken)
 =============================================================================

@@ -6,91 +6,106 @@
 (* it knows up to which moment it has every acknowledged write, which      *)
 (* `monclave recover` prints.                                              *)
 (*                                                                         *)
-(* A batch is a sync of recent values in MonSync, and `Learn` in           *)
-(* MonMembership, whose proof lets any monitor learn at any time. So values*)
-(* are only version numbers here. Any majority of the other monitors may   *)
-(* commit, and a provider may have been deposed long ago.                  *)
+(* MonSync has the messages of a batch, which is `Learn` in MonMembership, *)
+(* whose proof lets any monitor learn at any time. So values are only      *)
+(* version numbers here. Any majority of the other monitors may commit.    *)
+(* A moment is named by the version that was chosen then; the code has the *)
+(* time instead.                                                           *)
+(*                                                                         *)
+(* conformance/follow/ compares this graph with that of the code.          *)
 (***************************************************************************)
 EXTENDS Integers, FiniteSets
 
 CONSTANTS
-  Peers,      \* the monitors other than the follower
+  PeerCount,  \* the number of monitors other than the follower
   MaxVersion,
-  HeldMax     \* the most versions that the quorum keeps for a follower
+  HeldMax,    \* the most versions that the quorum keeps for a follower
+  Trims,      \* the two parts are independent, so a model may leave one out
+  Claims
 
 VARIABLES
   chosen,     \* the last version that a client may have seen acknowledged
   first,      \* the first version that is not trimmed
   accepted,   \* each peer's last accepted or committed version
-  committed,  \* each peer's last committed version
   own,        \* the follower's last committed version
   announced,  \* the same, as the leader has last heard it
-  asked,      \* `chosen` when the follower sent the heartbeat whose echoes it collects; the code has the time instead
-  echoes,     \* for each peer, the version in its echo, or None
-  claimed     \* `asked` of the last confirmation
+  echoes,     \* each peer's last heartbeat: its version, and when the follower sent the heartbeat that it echoes
+  target,     \* once the follower has this version, it has all that was acknowledged at this moment
+  claimed     \* the moment of the last target that it has reached
 
-quorumVars == <<chosen, first, accepted, committed>>
-vars == <<quorumVars, own, announced, asked, echoes, claimed>>
+quorumVars == <<chosen, first, accepted>>
+claimVars == <<echoes, target, claimed>>
+vars == <<quorumVars, own, announced, claimVars>>
 
-None == -1
-IsMajority(count) == 2 * count > Cardinality(Peers) + 1
-NoEchoes == [p \in Peers |-> None]
+Peers == 1 .. PeerCount
+None == [moment |-> 0, version |-> 0]
+Max(set) == CHOOSE x \in set : \A y \in set : x >= y
+Min(set) == CHOOSE x \in set : \A y \in set : x <= y
+MajoritySize == (PeerCount + 1) \div 2 + 1
 
 Accept(p) ==
   /\ accepted[p] <= chosen /\ chosen < MaxVersion
-  /\ accepted' = [accepted EXCEPT ![p] = chosen + 1] /\ committed' = [committed EXCEPT ![p] = chosen]
-  /\ UNCHANGED <<chosen, first, own, announced, asked, echoes, claimed>>
+  /\ accepted' = [accepted EXCEPT ![p] = chosen + 1]
+  /\ UNCHANGED <<chosen, first, own, announced, claimVars>>
 
-\* Only the leader p knows of the commit at first.
-Commit(p) ==
-  /\ accepted[p] > chosen /\ IsMajority(Cardinality({q \in Peers : accepted[q] > chosen}))
-  /\ chosen' = chosen + 1 /\ committed' = [committed EXCEPT ![p] = chosen + 1]
-  /\ UNCHANGED <<first, accepted, own, announced, asked, echoes, claimed>>
+Commit ==
+  /\ Cardinality({p \in Peers : accepted[p] > chosen}) >= MajoritySize
+  /\ chosen' = chosen + 1
+  /\ UNCHANGED <<first, accepted, own, announced, claimVars>>
 
+\* The version that the follower has announced is kept, unless it is too old.
 Trim ==
-  /\ first < chosen /\ (first < announced \/ chosen - announced > HeldMax)
+  /\ Trims /\ first < chosen /\ (first # announced \/ chosen - announced > HeldMax)
   /\ first' = first + 1
-  /\ UNCHANGED <<chosen, accepted, committed, own, announced, asked, echoes, claimed>>
+  /\ UNCHANGED <<chosen, accepted, own, announced, claimVars>>
 
-IsTrimmed == own < first /\ first > 1
+IsTrimmed == own < first
 
 \* A batch may end at any version.
-Fetch(p) ==
-  /\ ~ IsTrimmed /\ own' \in own + 1 .. committed[p]
-  /\ UNCHANGED <<quorumVars, announced, asked, echoes, claimed>>
+Fetch ==
+  /\ ~ IsTrimmed /\ own' \in own + 1 .. chosen
+  /\ UNCHANGED <<quorumVars, announced, claimVars>>
 
-\* A whole sync of MonSync, as one step.
-FullSync(p) ==
-  /\ IsTrimmed /\ committed[p] >= first /\ own' = committed[p]
-  /\ UNCHANGED <<quorumVars, announced, asked, echoes, claimed>>
+\* A whole sync of MonSync, as one step. The follower announces its progress meanwhile.
+FullSync ==
+  /\ IsTrimmed /\ own' = chosen /\ announced' = chosen
+  /\ UNCHANGED <<quorumVars, claimVars>>
 
-Announce == announced' = own /\ UNCHANGED <<quorumVars, own, asked, echoes, claimed>>
+Announce == Trims /\ announced' = own /\ UNCHANGED <<quorumVars, own, claimVars>>
 
-Ask == asked' = chosen /\ echoes' = NoEchoes /\ UNCHANGED <<quorumVars, own, announced, claimed>>
-
+\* The follower's heartbeat may have been delayed.
 Echo(p) ==
-  /\ echoes[p] = None /\ echoes' = [echoes EXCEPT ![p] = accepted[p]]
-  /\ UNCHANGED <<quorumVars, own, announced, asked, claimed>>
+  /\ Claims
+  /\ \E moment \in Max({1, echoes[p].moment}) .. chosen : echoes' = [echoes EXCEPT ![p] = [moment |-> moment, version |-> accepted[p]]]
+  /\ UNCHANGED <<quorumVars, own, announced, target, claimed>>
 
-\* The follower has all that a majority had accepted. It is itself a part of that majority.
+\* The latest echoes that make a majority with the follower itself.
+SetTarget ==
+  LET IsLater(p, q) == echoes[p].moment > echoes[q].moment \/ (echoes[p].moment = echoes[q].moment /\ p < q)
+      latest == {p \in Peers : Cardinality({q \in Peers : IsLater(q, p)}) < MajoritySize - 1}
+  IN  /\ target = None /\ \A p \in latest : echoes[p] # None
+      /\ target' = [moment |-> Min({echoes[p].moment : p \in latest}), version |-> Max({own} \cup {echoes[p].version : p \in latest})]
+      /\ UNCHANGED <<quorumVars, own, announced, echoes, claimed>>
+
 Confirm ==
-  /\ IsMajority(1 + Cardinality({p \in Peers : echoes[p] \in 0 .. own}))
-  /\ claimed' = asked
-  /\ UNCHANGED <<quorumVars, own, announced, asked, echoes>>
+  /\ target # None /\ own >= target.version
+  /\ claimed' = target.moment /\ target' = None
+  /\ UNCHANGED <<quorumVars, own, announced, echoes>>
 
 Init ==
-  /\ chosen = 0 /\ first = 1 /\ accepted = [p \in Peers |-> 0] /\ committed = accepted
-  /\ own = 0 /\ announced = 0 /\ asked = 0 /\ echoes = NoEchoes /\ claimed = 0
+  /\ chosen = 1 /\ first = 1 /\ accepted = [p \in Peers |-> 1]
+  /\ own = 1 /\ announced = 1
+  /\ echoes = [p \in Peers |-> None] /\ target = None /\ claimed = 0
 
 Next ==
   \/ \E p \in Peers : Accept(p)
-  \/ \E p \in Peers : Commit(p)
+  \/ Commit
   \/ Trim
-  \/ \E p \in Peers : Fetch(p)
-  \/ \E p \in Peers : FullSync(p)
+  \/ Fetch
+  \/ FullSync
   \/ Announce
-  \/ Ask
   \/ \E p \in Peers : Echo(p)
+  \/ SetTarget
   \/ Confirm
 
 Spec == Init /\ [][Next]_vars

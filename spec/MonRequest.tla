@@ -20,6 +20,8 @@
 (* with its recovery is one step. A forwarded request takes no time: the   *)
 (* leader reads what its peons keep. It ignores what was forwarded to      *)
 (* earlier quorums. A lost reply is one that is never received.            *)
+(*                                                                         *)
+(* conformance/request/ compares this graph with that of the code.         *)
 (***************************************************************************)
 EXTENDS Integers, Sequences, FiniteSets
 
@@ -85,10 +87,14 @@ Send(r, m) ==
   /\ mon' = [mon EXCEPT ![m].held = @ \cup {r}]
   /\ UNCHANGED <<log, epoch, replies, restarts>>
 
-\* The leader l knows the reply to a request that p keeps, and the client gets it.
+IsProposing(l) == mon[l].accepted.value # <<>>
+
+\* The leader l reads what p keeps. A forwarded request waits while l is proposing.
+Reads(l, p) == mon[l].leads /\ ~ IsProposing(l) /\ p \in mon[l].quorum /\ mon[p].epoch = mon[l].epoch
+
+\* l knows the reply to a request that p keeps, and the client gets it. l is p's leader, or p itself, and may have been deposed.
 Reply(l, p, r) ==
-  /\ mon[l].leads /\ mon[l].epoch = epoch
-  /\ p \in mon[l].quorum /\ mon[p].epoch = epoch
+  /\ Reads(l, p) \/ (l = p /\ mon[p].epoch > 0)
   /\ r \in mon[p].held
   /\ \E v \in Effects(l, r) \cup (IF Mutant("ReplyWithoutCommit") THEN {mon[l].version + 1} ELSE {}) :
        /\ \A w \in Effects(l, r) : v <= w
@@ -99,11 +105,8 @@ Reply(l, p, r) ==
 -----------------------------------------------------------------------------
 (* The leader *)
 
-IsProposing(l) == mon[l].accepted.value # <<>>
-
 Prepare(l, p, r) ==
-  /\ mon[l].leads /\ ~ IsProposing(l)
-  /\ p \in mon[l].quorum /\ mon[p].epoch = mon[l].epoch
+  /\ Reads(l, p)
   /\ r \in mon[p].held
   /\ Effects(l, r) = {}
   /\ ~ In(mon[l].pending, r) \/ Mutant("PendingIgnored")

@@ -3,7 +3,10 @@ import type { Check } from './contract.ts'
 import { CHART_CHECK, GRAPH_CHECKS } from './graphs.ts'
 import { MODEL_CHECKS } from './models.ts'
 import { TRACE_CHECKS } from './trace.ts'
-import { SIMULATION_CHECK, TEST_CHECKS } from './unit-tests.ts'
+import { PROMISE_CHECKS, SIMULATION_CHECK, UNIT_CHECKS } from './unit-tests.ts'
+
+/** `make ci` runs the same test files in other steps. */
+const TEST_CHECKS = process.env['CHECK_TESTS'] === 'no' ? [] : [...UNIT_CHECKS, ...PROMISE_CHECKS]
 
 /** All checks, in the order of the result table. */
 export const CHECKS: readonly Check[] = [
@@ -21,7 +24,7 @@ export const CHECKS: readonly Check[] = [
  */
 export const JOBS: readonly (readonly Check[])[] = [
   TRACE_CHECKS,
-  ...[SIMULATION_CHECK, ...GRAPH_CHECKS, ...MODEL_CHECKS, ...TEST_CHECKS, CHART_CHECK].map((check) => [
+  ...[...TEST_CHECKS, SIMULATION_CHECK, ...GRAPH_CHECKS, ...MODEL_CHECKS, CHART_CHECK].map((check) => [
     check,
   ]),
 ]

@@ -6,15 +6,24 @@ import { stepPaxos } from '../../src/paxos/step.ts'
 import { ELECTION_MODELS, electionGraph } from '../election/graph.ts'
 import { worldText } from '../election/text.ts'
 import { type ElectionWorld, initialWorld, successors, type WorldBounds } from '../election/world.ts'
+import { FOLLOW_MODELS, followGraph } from '../follow/graph.ts'
+import { followCode } from '../follow/world.ts'
 import { generateChartFiles, ROOT } from '../generate/chart.ts'
 import { type Code, firstDifference } from '../graph/first-difference.ts'
 import { edgeCountOf, type TextGraph } from '../graph/graph.ts'
 import { membershipBounds, membershipGraph, SMALL_MODELS } from '../membership/graph.ts'
 import { membershipCode } from '../membership/world.ts'
+import { NVMEOF_MODELS, nvmeofGraph } from '../nvmeof/graph.ts'
+import { initialNvmeofWorld, nvmeofSuccessors, nvmeofText } from '../nvmeof/world.ts'
 import { PAXOS_MODELS, paxosGraph, paxosModel, type PaxosModel } from '../paxos/graph.ts'
 import { paxosWorldText } from '../paxos/text.ts'
 import { initialPaxosWorld, paxosSuccessors, type PaxosWorld } from '../paxos/world.ts'
 import { PRE_VOTE_MODELS, preVoteCode, preVoteGraph } from '../pre-vote/graph.ts'
+import { recoverCode, recoverGraph } from '../recover/world.ts'
+import { REQUEST_MODELS, requestGraph } from '../request/graph.ts'
+import { requestCode } from '../request/world.ts'
+import { SYNC_MODELS, syncGraph } from '../sync/graph.ts'
+import { syncCode } from '../sync/text.ts'
 import type { Check, CheckResult } from './contract.ts'
 
 const group = 'The code has exactly the states and steps of the specification'
@@ -85,6 +94,36 @@ export const GRAPH_CHECKS: readonly Check[] = [
     command: 'npx tsx conformance/membership/graph.ts removal',
     run: () =>
       compare([SMALL_MODELS.removal], membershipGraph, (model) => membershipCode(membershipBounds(model))),
+  },
+  {
+    group,
+    title: 'src/monitor: store syncs, a follower, trims, faults',
+    run: () => compare(Object.values(SYNC_MODELS), syncGraph, syncCode),
+  },
+  {
+    group,
+    title: "src/monitor: a follower's claim, and trims for it",
+    run: () => compare(Object.values(FOLLOW_MODELS), followGraph, followCode),
+  },
+  {
+    group,
+    title: 'src/monitor: forwarded and repeated requests',
+    run: () => compare(Object.values(REQUEST_MODELS), requestGraph, requestCode),
+  },
+  {
+    group,
+    title: 'src/monitor, src/backup: the verdict of recover',
+    run: () => compare([{ maxCrashes: 0 }], recoverGraph, recoverCode),
+  },
+  {
+    group,
+    title: 'src/service: NVMe-oF gateways, with two faults',
+    run: () =>
+      compare([NVMEOF_MODELS.PAIR], nvmeofGraph, (bounds) => ({
+        initial: initialNvmeofWorld(bounds),
+        textOf: nvmeofText,
+        successors: nvmeofSuccessors,
+      })),
   },
   {
     group,

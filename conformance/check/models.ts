@@ -14,9 +14,8 @@ export const MUST_HOLD = {
   'MonQuorum-failover': 'Both together: the leader crashes during a write',
   'MonLease-two-versions': 'Leases: no stale read, two quorums, two versions',
   'MonRead-lost': 'Reads without a lease: the leader is cut off',
-  MonSync: 'A monitor syncs its store',
+  'MonSync-live': 'Store sync: every sync ends with the last version',
   'MonRequest-contract': 'A repeated request takes effect once',
-  MonNvmeof: 'NVMe-oF: one gateway writes for an ANA group',
 }
 
 export const MUST_FAIL = {

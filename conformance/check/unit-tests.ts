@@ -1,28 +1,32 @@
 /** The tests that `make check` runs: those of each promise, runs of the simulator, and unit tests of what the models leave out. */
 import { PROMISES, SIMULATIONS, UNIT_TESTS } from '../../tools/mutant/promise.ts'
 import type { Check } from './contract.ts'
-import { type Runs, runTests } from './run-tests.ts'
+import { runTests, testFilesOf } from './run-tests.ts'
 
-const quoted = (word: string): string => (/^[\w./-]+$/.test(word) ? word : `'${word}'`)
-
-const testCheck = (group: string, title: string, runs: Runs): Check => ({
+const testCheck = (
+  group: string,
+  title: string,
+  paths: readonly string[],
+  except: readonly string[] = [],
+): Check => ({
   group,
   title,
-  command: runs.map((args) => `npx mocha ${args.map(quoted).join(' ')}`).join(' && '),
-  run: () => runTests(runs),
+  command: `npx mocha ${paths.join(' ')}`,
+  run: () => runTests(paths.flatMap(testFilesOf).filter((file) => !except.includes(file))),
 })
 
-export const TEST_CHECKS: readonly Check[] = [
-  ...PROMISES.map(({ title, checks }) =>
-    testCheck('Simulated monitors keep each promise of docs/guarantees.md', title, checks),
-  ),
-  ...Object.entries(UNIT_TESTS).map(([title, args]) =>
-    testCheck('Unit tests cover what the models leave out', title, [args]),
-  ),
-]
+const PROMISE_FILES = PROMISES.flatMap(({ checks }) => checks.flat()).flatMap(testFilesOf)
+
+export const PROMISE_CHECKS: readonly Check[] = PROMISES.map(({ title, checks }) =>
+  testCheck('Simulated monitors keep each promise of docs/guarantees.md', title, checks.flat()),
+)
+
+export const UNIT_CHECKS: readonly Check[] = Object.entries(UNIT_TESTS).map(([title, paths]) =>
+  testCheck('Unit tests cover what the models leave out', title, paths, PROMISE_FILES),
+)
 
 export const SIMULATION_CHECK = testCheck(
   'Five simulated monitors, the whole program, survive random faults',
   'Power failures, lost stores, clones, lasting faults',
-  [SIMULATIONS],
+  SIMULATIONS,
 )

@@ -14,6 +14,7 @@ import {
   preVoteModeTransitions,
 } from '../graph/projection.ts'
 import { PRE_VOTE_MODELS, preVoteGraph } from '../pre-vote/graph.ts'
+import { SYNC_MODELS, syncGraph, syncModeTransitions } from '../sync/graph.ts'
 
 export const ROOT = join(import.meta.dirname, '..', '..')
 
@@ -28,12 +29,14 @@ const DIRECTORIES = {
   Paxos: 'paxos',
   PreVote: 'pre-vote',
   Phase: 'monitor/quorum',
+  Sync: 'monitor/commit/sync',
   Nvmeof: 'service/nvmeofgw',
 }
 
 interface Chart {
   readonly name: keyof typeof DIRECTORIES
-  readonly initial: string
+  /** One mode for each region. */
+  readonly initial: readonly string[]
   readonly events: readonly string[]
   readonly transitions: readonly Transition[]
   /** Events that nearly every mode handles. The diagram omits them, because their transitions would hide the others. */
@@ -51,16 +54,16 @@ export const actionsOf = (module: string): readonly string[] => {
   return [...next.matchAll(/(?::|\\\/)\s+(\w+)/g)].map(([, name]) => name ?? '')
 }
 
-const collectTransitions = async <Model extends { readonly size: number }>(
+const collectTransitions = async <Model>(
   models: Readonly<Record<string, Model>>,
   graphOf: (model: Model) => Promise<E.Either<string, TextGraph>>,
-  project: (graph: TextGraph, size: number) => ReadonlySet<string>,
+  project: (graph: TextGraph, model: Model) => ReadonlySet<string>,
 ): Promise<readonly Transition[]> => {
   const transitions: string[] = []
   for (const model of Object.values(models)) {
     const graph = await graphOf(model)
     if (E.isLeft(graph)) throw new Error(graph.left)
-    transitions.push(...project(graph.right, model.size))
+    transitions.push(...project(graph.right, model))
   }
   return unique(transitions).map((transition) => {
     const [from = '', event = '', to = ''] = transition.split(/ -|-> /)
@@ -68,9 +71,14 @@ const collectTransitions = async <Model extends { readonly size: number }>(
   })
 }
 
+const bySize =
+  (project: (graph: TextGraph, size: number) => ReadonlySet<string>) =>
+  (graph: TextGraph, { size }: { readonly size: number }): ReadonlySet<string> =>
+    project(graph, size)
+
 const createChart = (
   name: Chart['name'],
-  initial: string,
+  initial: readonly string[],
   undrawn: readonly string[],
   transitions: readonly Transition[],
 ): Chart => {
@@ -161,7 +169,7 @@ const generateDiagram = (chart: Chart): string => {
 
 \`\`\`mermaid
 flowchart TD
-  start(( )) --> ${chart.initial}
+  ${chart.initial.map((mode, at) => `start${at === 0 ? '' : at}(( )) --> ${id(mode)}`).join('\n  ')}
   ${lines.join('\n  ')}
 \`\`\`
 
@@ -172,34 +180,40 @@ ${undrawn.length === 0 ? '' : `Not drawn, because nearly every mode has these tr
 const PAGE = `# Statecharts
 
 \`make generate\` writes this page from the state graphs of TLC, the TLA+ model checker. Each box is a _mode_: the election, Paxos or pre-vote
-state of one monitor, its phase, or the role of an NVMe-oF gateway in one ANA group. An event inside a box can occur without changing the mode. A Paxos timeout that causes an election is also shown
+state of one monitor, its phase, its part in a store sync, or the role of an NVMe-oF gateway in one ANA group. An event inside a box can occur without changing the mode. A Paxos timeout that causes an election is also shown
 inside its box, because it is the following \`Restart\` that changes the mode.
 [verification.md](../verification.md#the-specifications-generate-the-statecharts) explains how the code uses the same transitions.
 `
 
 /** Generates the content of each file, by path. Errors: rejects when TLC cannot run or finds an error. */
 export const generateChartFiles = async (): Promise<ReadonlyMap<string, string>> => {
-  const election = await collectTransitions(ELECTION_MODELS, electionGraph, electionModeTransitions)
+  const election = await collectTransitions(ELECTION_MODELS, electionGraph, bySize(electionModeTransitions))
   const charts = [
-    createChart('Election', 'down', ['Bootstrap', 'Shutdown'], election),
+    createChart('Election', ['down'], ['Bootstrap', 'Shutdown'], election),
     createChart(
       'Paxos',
-      'electing',
+      ['electing'],
       ['Restart'],
-      await collectTransitions(PAXOS_MODELS, paxosGraph, paxosModeTransitions),
+      await collectTransitions(PAXOS_MODELS, paxosGraph, bySize(paxosModeTransitions)),
     ),
     createChart(
       'PreVote',
-      'open',
+      ['open'],
       [],
-      await collectTransitions(PRE_VOTE_MODELS, preVoteGraph, preVoteModeTransitions),
+      await collectTransitions(PRE_VOTE_MODELS, preVoteGraph, bySize(preVoteModeTransitions)),
     ),
-    createChart('Phase', 'probing', ['Shutdown'], phaseTransitions(election)),
+    createChart('Phase', ['probing'], ['Shutdown'], phaseTransitions(election)),
+    createChart(
+      'Sync',
+      ['requester.idle', 'provider.closed', 'follower.off'],
+      [],
+      await collectTransitions(SYNC_MODELS, syncGraph, syncModeTransitions),
+    ),
     createChart(
       'Nvmeof',
-      'standby',
+      ['standby'],
       [],
-      await collectTransitions(NVMEOF_MODELS, nvmeofGraph, roleTransitions),
+      await collectTransitions(NVMEOF_MODELS, nvmeofGraph, bySize(roleTransitions)),
     ),
   ]
   const files = new Map(

@@ -1,4 +1,4 @@
-/** Splits a state's canonical text (of election/, paxos/, membership/ or pre-vote/) into named fields, to make differences readable. */
+/** Splits a state's canonical text into named fields, to make differences readable. */
 
 /** The values of a state, by name. */
 export type Fields = ReadonlyMap<string, string>
@@ -13,6 +13,7 @@ const PRE_VOTE_MONITOR =
   /^(?<mode>\S+) links (?<links>\S+) (?<reach>\S+) (?<offer>\S+) (?<plan>\S+) (?<leader>\S+) (?<quorum>\S+) (?<barred>\S+) (?<due>\S+)$/
 const STORE =
   /^\[(?<firstCommitted>\d+)\.\.(?<lastCommitted>\d+) (?<values>\S*) pn (?<lastPn>\d+) (?<acceptedPn>\d+) accepted (?<acceptedValue>\d+)@(?<acceptedValuePn>\d+)\]$/
+const VARIABLE = /^([a-zA-Z][\w.]*): (.*)$/
 const QUEUE = /^(\d+)>(\d+): (.*)$/
 
 type Entry = readonly [name: string, value: string]
@@ -39,6 +40,8 @@ export const fieldsOf = (text: string): Fields =>
         MEMBERSHIP_MONITOR.exec(line)
       )?.groups
       if (monitor !== undefined) return groupsOf(`mon[${at}]`, monitor)
+      const [, name, value = ''] = VARIABLE.exec(line) ?? []
+      if (name !== undefined) return [[name, value]]
       const [, from, to, messages] = QUEUE.exec(line) ?? []
       return [messages === undefined ? ['counters', line] : [`messages from ${from} to ${to}`, messages]]
     }),

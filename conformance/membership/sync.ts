@@ -46,7 +46,7 @@ export const beginFullSync = memoized((requester, provider) => withCookie(reques
 /** Requests chunks until the sync has ended or failed. */
 export const finishSync = memoized((requester, provider): MonitorState => {
   const sync = requester.sync.requester
-  if (sync === undefined || sync.failure !== undefined) return requester
+  if (sync?.mode !== 'copying') return requester
   const fields = {
     cookie: sync.cookie,
     lastCommitted: 0n,

@@ -85,8 +85,11 @@ const move = (
 ): Moves => {
   if (changed === undefined) return []
   const replaced = world.mon.map((old, m) => [changed].flat().find((state) => indexOf(state) === m) ?? old)
-  const hasLostCookie = (state: MonitorState): boolean =>
-    replaced[providerOf(state)]?.sync.providers.has(state.sync.requester?.cookie ?? 0n) === false
+  const hasLostCookie = (state: MonitorState): boolean => {
+    const { requester } = state.sync
+    const cookie = requester?.mode === 'copying' ? requester.cookie : 0n
+    return replaced[providerOf(state)]?.sync.providers.has(cookie) === false
+  }
   const mon = replaced.map((state) => withoutSurplusMarker(hasLostCookie(state) ? abortSync(state) : state))
   return [[{ action }, { ...world, mon }]]
 }

@@ -184,7 +184,11 @@ export const runTlc = async (options: TlcOptions): Promise<E.Either<string, TlcR
   if (E.isLeft(jar)) return jar
   const configPath = options.config ?? options.module.replace(/\.tla$/, '.cfg')
   const text = await readFile(configPath, 'utf8')
-  const configText = overrideConfig(text, options)
+  // With symmetry, a dump would have only one of the states that differ in names.
+  const configText = overrideConfig(
+    options.dump === undefined ? text : text.replace(/^SYMMETRY .*$/m, ''),
+    options,
+  )
   if (E.isLeft(configText)) return E.left(`${configPath}: ${configText.left}`)
   const directory = await mkdtemp(join(tmpdir(), 'monclave-tlc-'))
   try {

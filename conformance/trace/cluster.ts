@@ -1,40 +1,27 @@
 /**
  * A real quorum that writes traces: three processes that use sockets and keep their stores on disk. The cluster is made by
  * src/launch/, because tools/harness/real/quorum-cluster.ts needs Ceph's programs and `make check` must run without them.
- *
- * The scenario: the monitors start and form a quorum; a client writes, also through a peon; the leader is killed; the others
- * elect a new leader, and the client writes again; the killed monitor restarts and joins; the client writes once more.
- * Then a peon is killed and misses so many versions that it needs a store sync when it restarts. Finally it misses more
- * versions than the others keep, is killed during the full store sync, and syncs again. At the end a peon is
- * suspended with SIGSTOP during a write, so that the next quorum recovers an uncommitted value.
  */
 import { execFile, spawn, type ChildProcess } from 'node:child_process'
 import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
-import { copyFile, mkdir, mkdtemp, rm } from 'node:fs/promises'
+import { copyFile, mkdir } from 'node:fs/promises'
 import { createServer } from 'node:net'
-import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { promisify } from 'node:util'
 import * as E from 'fp-ts/lib/Either.js'
 import { expectDefined } from '../../src/base/assert.ts'
-import {
-  createCluster,
-  mkfsOptions,
-  portsOf,
-  type LocalCluster,
-  type LocalMonitor,
-} from '../../src/launch/local-cluster.ts'
+import { mkfsOptions, type LocalCluster, type LocalMonitor } from '../../src/launch/local-cluster.ts'
 import { cephCommand } from '../../src/client/ceph-command.ts'
 import { stopProcess } from '../../src/launch/child-process.ts'
 import { portProblem, isIntactMember, queryMonitorStatus } from '../../src/launch/monitor-process.ts'
 import { listenAt } from '../../src/net/early-port.ts'
 import { effectsPathOf } from '../../src/trace/effect.ts'
+import { lastLines } from '../../tools/harness/real/process-end.ts'
 
 const execFileAsync = promisify(execFile)
 
-const SIZE = 3
 /** The first port to try, below those of test/interop/ports.ts; `MONCLAVE_PORT` overrides it. */
 const PORT_FIRST = Number(process.env['MONCLAVE_PORT'] ?? 18_300)
 const PORT_STEP = 10
@@ -42,22 +29,15 @@ const PORT_TRIES = 50
 const QUORUM_MS_MAX = 60_000
 const CLIENT_MS_MAX = 30_000
 const POLL_MS = 200
-const SETTLE_MS = 2_000
-const KEYS = 3
+const LEFT_OUT_MS = 1000
 /** `paxos_max_join_drift`: how many versions a monitor may lack and still join without a store sync. Lowered from 10 for a short run. */
 const JOIN_DRIFT_MAX = 4
-const KEYS_MISSED = 6
 /** `paxos_min` and `paxos_trim_min`. A monitor that misses trimmed versions needs a full store sync. Both are lowered for speed. */
 const VERSIONS_MIN = 12
 const TRIM_MIN = 3
-const KEYS_TRIMMED = 20
-/** A store sync of a few hundred keys usually takes long enough for a kill to interrupt it; if not, the step is repeated. */
-const SYNC_TRIES = 3
-/** A write usually begins before the leader detects that a peon is stopped; if not, the step is repeated. */
-const RECOVERY_TRIES = 10
 const SYNC_POLL_MS = 2
 /** Makes a store sync slow enough to interrupt. Without it, a monitor that catches up stores several values in one write. */
-const SLOW_SYNC: readonly string[] = ['--mon-sync-max-payload-keys', '1']
+export const SLOW_SYNC: readonly string[] = ['--mon-sync-max-payload-keys', '1']
 
 export interface RealRun {
   /** The trace file of each monitor, by name. */
@@ -113,12 +93,12 @@ const hasStockClient = async (): Promise<boolean> => {
 export class Quorum {
   private readonly cluster: LocalCluster
   private readonly program: string
-  private readonly syncOptions: readonly string[]
+  private readonly options: readonly string[]
   private readonly children = new Map<string, ChildProcess>()
   readonly story: string[] = []
 
-  constructor(cluster: LocalCluster, program = monitorProgram(), syncOptions = SLOW_SYNC) {
-    this.syncOptions = syncOptions
+  constructor(cluster: LocalCluster, program = monitorProgram(), options = SLOW_SYNC) {
+    this.options = options
     this.program = program
     this.cluster = cluster
   }
@@ -129,7 +109,7 @@ export class Quorum {
       ...['--monclave-trace', tracePathOf(this.cluster, monitor)],
       ...['--paxos-max-join-drift', String(JOIN_DRIFT_MAX)],
       ...['--paxos-min', String(VERSIONS_MIN), '--paxos-trim-min', String(TRIM_MIN)],
-      ...['--paxos-propose-interval', '0.1', ...this.syncOptions],
+      ...['--paxos-propose-interval', '0.1', ...this.options],
       ...moreOptions,
     ]
     this.children.set(monitor.name, spawn(this.program, options, { stdio: 'ignore' }))
@@ -151,6 +131,11 @@ export class Quorum {
     this.story.push(`started mon.${name} again`)
   }
 
+  private hasExited(name: string): boolean {
+    const child = this.children.get(name)
+    return child !== undefined && (child.exitCode !== null || child.signalCode !== null)
+  }
+
   /** Waits until all `monitors` report a quorum of that size, and returns the leader's name. Errors: a message with their states. */
   async awaitQuorum(monitors: readonly LocalMonitor[]): Promise<E.Either<string, string>> {
     let states = ''
@@ -163,10 +148,26 @@ export class Quorum {
           return E.right(leader.name)
         }
       }
+      const exited = monitors.find(({ name }) => this.hasExited(name))
+      if (exited !== undefined) return E.left(`mon.${exited.name} has exited:\n${lastLines(exited.log)}`)
       states = monitors.map(({ name }, at) => `mon.${name} ${statuses[at]?.state ?? 'silent'}`).join(', ')
       await sleep(POLL_MS)
     }
     return E.left(`no quorum of ${monitors.length} within ${QUORUM_MS_MAX / 1000} s: ${states}`)
+  }
+
+  /** Waits until a monitor that has started is a member or is left out, and returns whether it is left out. */
+  async awaitVerdict(monitor: LocalMonitor): Promise<boolean> {
+    for (let waitedMs = 0, leftOutMs = 0; waitedMs < QUORUM_MS_MAX; waitedMs += POLL_MS) {
+      const status = await queryMonitorStatus(monitor)
+      // A monitor is also left out for a moment while its links come up.
+      leftOutMs = status !== undefined && 'left_out' in status ? leftOutMs + POLL_MS : 0
+      if (isIntactMember(status)) return false
+      if (leftOutMs > LEFT_OUT_MS) break
+      await sleep(POLL_MS)
+    }
+    this.story.push(`mon.${monitor.name} is left out`)
+    return true
   }
 
   /** Writes `count` config keys, through the monitor `target` if it is given, and reads the last one. Errors: the client's message. */
@@ -252,145 +253,4 @@ export class Quorum {
   async stopAll(): Promise<void> {
     await Promise.all([...this.children.values()].map((child) => stopProcess(child)))
   }
-}
-
-const monitorsExcept = (monitors: readonly LocalMonitor[], name: string): readonly LocalMonitor[] =>
-  monitors.filter((monitor) => monitor.name !== name)
-
-/** Kills the leader, lets the others continue, and restarts it. Returns the name of the final quorum's leader. */
-const loseLeader = async (
-  quorum: Quorum,
-  monitors: readonly LocalMonitor[],
-  leader: string,
-): Promise<E.Either<string, string>> => {
-  await quorum.kill(leader)
-  const rest = monitorsExcept(monitors, leader)
-  const secondLeader = await quorum.awaitQuorum(rest)
-  if (E.isLeft(secondLeader)) return secondLeader
-  const writesDuring = await quorum.write('during', KEYS)
-  if (E.isLeft(writesDuring)) return writesDuring
-  quorum.startAgain(leader)
-  const thirdLeader = await quorum.awaitQuorum(monitors)
-  if (E.isLeft(thirdLeader)) return thirdLeader
-  const writesAfter = await quorum.write('after', KEYS)
-  return E.isLeft(writesAfter) ? writesAfter : thirdLeader
-}
-
-/** Kills a peon, writes `count` keys to the others, and restarts the peon. */
-const missWrites = async (
-  quorum: Quorum,
-  monitors: readonly LocalMonitor[],
-  peon: LocalMonitor,
-  keyPrefix: string,
-  count: number,
-): Promise<E.Either<string, void>> => {
-  await quorum.kill(peon.name)
-  const rest = await quorum.awaitQuorum(monitorsExcept(monitors, peon.name))
-  if (E.isLeft(rest)) return rest
-  const missed = await quorum.write(keyPrefix, count)
-  if (E.isRight(missed)) quorum.startAgain(peon.name)
-  return missed
-}
-
-/** Kills a peon and restarts it when it lacks too many versions to join without a store sync. */
-const losePeon = async (
-  quorum: Quorum,
-  monitors: readonly LocalMonitor[],
-  leader: string,
-): Promise<E.Either<string, void>> => {
-  const peon = expectDefined(monitorsExcept(monitors, leader).at(-1), 'a peon')
-  const missed = await missWrites(quorum, monitors, peon, 'missed', KEYS_MISSED)
-  if (E.isLeft(missed)) return missed
-  const all = await quorum.awaitQuorum(monitors)
-  return E.isLeft(all) ? all : quorum.write('level', 1, peon)
-}
-
-/** Keeps a peon down until it has missed more versions than the others keep, then kills it again during its store sync. */
-const losePeonDuringSync = async (
-  quorum: Quorum,
-  monitors: readonly LocalMonitor[],
-  leader: string,
-): Promise<E.Either<string, void>> => {
-  const peon = expectDefined(monitorsExcept(monitors, leader).at(-1), 'a peon')
-  for (let tried = 0; tried < SYNC_TRIES; tried++) {
-    const missed = await missWrites(quorum, monitors, peon, `trimmed${tried}`, KEYS_TRIMMED)
-    if (E.isLeft(missed)) return missed
-    const wasCopying = await quorum.killDuringSync(peon)
-    if (E.isLeft(wasCopying)) return wasCopying
-    quorum.story.push(wasCopying.right ? 'it was copying a store' : 'it had copied a store')
-    quorum.startAgain(peon.name)
-    const all = await quorum.awaitQuorum(monitors)
-    if (E.isLeft(all)) return all
-    if (wasCopying.right) return quorum.write('copied', 1, peon)
-  }
-  return E.left(`mon.${peon.name} copied its store too fast, ${SYNC_TRIES} times`)
-}
-
-const recoverValue = async (
-  quorum: Quorum,
-  monitors: readonly LocalMonitor[],
-  leader: string,
-): Promise<E.Either<string, void>> => {
-  const { name } = expectDefined(monitorsExcept(monitors, leader).at(-1), 'a peon')
-  for (let tried = 0; tried < RECOVERY_TRIES; tried++) {
-    const hasRecovered = await quorum.stall(name, monitorsExcept(monitors, name))
-    if (E.isLeft(hasRecovered)) return hasRecovered
-    if (hasRecovered.right) return quorum.write('recovered', 1)
-  }
-  return E.left(`no quorum has recovered an uncommitted value in ${RECOVERY_TRIES} tries`)
-}
-
-/** The whole scenario, or only the part until the killed leader has rejoined. */
-export type Scenario = 'whole' | 'lostLeader'
-
-/** Runs the steps of the scenario, and stops at the first that fails. */
-const runScenario = async (
-  quorum: Quorum,
-  monitors: readonly LocalMonitor[],
-  scenario: Scenario,
-): Promise<E.Either<string, void>> => {
-  quorum.startAll()
-  const firstLeader = await quorum.awaitQuorum(monitors)
-  if (E.isLeft(firstLeader)) return firstLeader
-  const writesBefore = await quorum.write('before', KEYS)
-  if (E.isLeft(writesBefore)) return writesBefore
-  const peon = expectDefined(monitorsExcept(monitors, firstLeader.right)[0], 'a peon')
-  const forwarded = await quorum.write('forwarded', 1, peon)
-  if (E.isLeft(forwarded)) return forwarded
-  const finalLeader = await loseLeader(quorum, monitors, firstLeader.right)
-  if (E.isLeft(finalLeader)) return finalLeader
-  if (scenario === 'lostLeader') return E.right(undefined)
-  const caughtUp = await losePeon(quorum, monitors, finalLeader.right)
-  if (E.isLeft(caughtUp)) return caughtUp
-  const copied = await losePeonDuringSync(quorum, monitors, finalLeader.right)
-  if (E.isLeft(copied)) return copied
-  return recoverValue(quorum, monitors, finalLeader.right)
-}
-
-/** Creates a cluster and runs the scenario. Errors: a message with the reason and the cluster's directory, which is then kept. */
-export const runRealQuorum = async (
-  scenario: Scenario = 'whole',
-  program?: string,
-): Promise<E.Either<string, RealRun>> => {
-  const port = await freePort((first) => portsOf(SIZE, first).flat())
-  if (port === null) return E.left(`no ${SIZE} free ports above ${PORT_FIRST}`)
-  const directory = join(await mkdtemp(join(tmpdir(), 'monclave-conformance-')), 'cluster')
-  const cluster = createCluster(directory, SIZE, port)
-  if (E.isLeft(cluster)) return cluster
-  const { monitors } = cluster.right
-  const quorum = new Quorum(cluster.right, program, scenario === 'whole' ? SLOW_SYNC : [])
-  try {
-    const result = await runScenario(quorum, monitors, scenario)
-    if (E.isLeft(result)) return E.left(`${quorum.story.join('; ')}; then ${result.left} (${directory})`)
-    await sleep(SETTLE_MS)
-  } catch (error) {
-    return E.left(`${error instanceof Error ? error.message : String(error)} (${directory})`)
-  } finally {
-    await quorum.stopAll()
-  }
-  return E.right({
-    files: new Map(monitors.map((monitor) => [monitor.name, tracePathOf(cluster.right, monitor)])),
-    story: quorum.story,
-    remove: () => rm(join(directory, '..'), { recursive: true, force: true }),
-  })
 }

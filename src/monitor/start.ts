@@ -248,6 +248,7 @@ export const start = (turn: Turn<'quorum' | 'lease'>): void => {
  */
 const dropHalfSyncedStore = (turn: Turn): void => {
   if (!isSyncIncomplete(turn.state.store)) return
+  turn.reach('a start erases a half synced store')
   turn.log(0, 'a store sync was requested or did not finish: clearing the store')
   dropStore(turn)
 }

@@ -20,6 +20,7 @@ import type { MonitorState } from '../monitor/core/state.ts'
 import type { Disk } from '../store/disk.ts'
 import type { Transaction } from '../store/transaction.ts'
 import { StoreView } from '../store/view.ts'
+import { migrateSync } from './older-sync.ts'
 import { packReplies, type PackedReplies, packLog, type Chunks, unpackReplies, unpackLog } from './packed.ts'
 import { redactKeyTexts } from './redact.ts'
 import { type KindBuilder, readValue, ValueWriter } from './value.ts'
@@ -89,17 +90,6 @@ const readSnapshot = (
   )
 }
 
-/** Fills in each sync provider's `newest` version, which older recordings lack. */
-const migrateSync = ({ sync, paxos }: RecordedState): MonitorState['sync'] => {
-  const defaults = { newest: paxos.stored.lastCommitted }
-  return {
-    ...sync,
-    providers: new Map(
-      [...sync.providers].map(([cookie, provider]) => [cookie, { ...defaults, ...provider }]),
-    ),
-  }
-}
-
 /**
  * Before 0.5.0, the failure detector had no pace, and counted in other units. Its verdicts are kept, and its measurements begin again. The
  * earliest recordings have no detector.
@@ -130,7 +120,7 @@ export const restoreState = (bytes: Buffer, disk: Disk): E.Either<string, Monito
         leaderCommands: monCommands(release),
         ...state,
         subscribersToUpdate: { ...NOTHING_UNSENT, ...state.subscribersToUpdate },
-        sync: migrateSync(state),
+        sync: migrateSync(state.sync, state.paxos.stored.lastCommitted),
         peers: migratePeers(state.peers),
         lease: { ...NO_LEASES, ...state.lease },
         pings: { ...NO_PINGS, ...state.pings },

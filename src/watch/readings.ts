@@ -10,7 +10,7 @@ import type { Traffic } from './traffic.ts'
 import { sessionCounts, type Clocks } from './view.ts'
 import { lateMembersOf, linkFaultsOf, probationsOf } from '../monitor/detection/peer/faults.ts'
 import { describeSlowDisks } from '../service/health/slow-disk.ts'
-import { copiesOf } from '../monitor/detection/peer/copy.ts'
+import { copiesOf } from '../monitor/commit/sync/follower/copy.ts'
 import { instantOf } from '../monitor/core/steady-clock.ts'
 import { isAway } from '../monitor/detection/peer/access.ts'
 

@@ -23,7 +23,7 @@ const EVENTS = 100_000
 const ROWS_MAX = 80
 
 const ROOT = join(import.meta.dirname, '../..')
-const RECORDED = join(ROOT, 'traces', 'leader-and-peon-killed')
+const RECORDED = join(ROOT, 'test/fixture/trace/without-effects')
 const NAMES = ['a', 'b', 'c']
 
 type PerNode = readonly (readonly TraceLine[])[]

@@ -182,7 +182,7 @@ describe('the package', function () {
 
   it('checks a trace with TLC', async function () {
     if (E.isLeft(await tla2toolsJar())) this.skip()
-    const traces = resolve('traces/leader-and-peon-killed')
+    const traces = resolve('test/fixture/trace/without-effects')
     assert.match(
       await inProject('npx', '--no-install', 'monclave', 'check-traces', traces),
       /^TLC: [^]*^conforms$/m,

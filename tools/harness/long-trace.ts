@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 
-const RECORDED = join(import.meta.dirname, '..', '..', 'traces', 'leader-and-peon-killed')
+const RECORDED = join(import.meta.dirname, '../../test/fixture/trace/without-effects')
 
 /** Writes traces with at least `eventsMin` events to a directory; returns the number of events. */
 export const writeLongTrace = (directory: string, eventsMin: number): number => {

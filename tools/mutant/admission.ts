@@ -10,7 +10,7 @@ export const FORGETTING: MutantKind = {
   title: 'lost stores',
   checks: [['test/unit/monitor/quorum/admission/*.test.ts'], world('forget')],
   mutants: [
-    requester('CookieSurvives', 'requester, providers: new Map()', 'requester'),
+    requester('CookieSurvives', '  keepProviders(turn, () => false)\n', ''),
     requester('PartialStoreAccepted', "!turn.state.store.has(PAXOS_PREFIX, 'last_committed')", 'Boolean(0)'),
     intact('AbstainerCounts', 'intact.length >= needed', 'needed > 0'),
     abstention('EmptyStoreVotes', "'accepted_pn') > 0n", "'accepted_pn') >= 0n"),

@@ -5,7 +5,7 @@ export const LIMITS: MutantKind = {
   title: 'limits',
   checks: [['test/unit/monitor/large-values.test.ts'], world('large'), world('restart')],
   mutants: [
-    inFile('monitor/quorum/probe/probe-message.ts')(
+    inFile('monitor/commit/sync/choice.ts')(
       'SharesByCount',
       ' && !lacksTooManyBytes(turn, m)',
       '',

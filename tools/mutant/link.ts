@@ -66,7 +66,7 @@ export const LINKS: MutantKind = {
       'heldVersion >= 0',
     ),
     inLink(
-      'monitor/commit/sync/follower',
+      'monitor/commit/sync/follower/batch',
       'NobodyFollows',
       'providers[failed + 1] ?? providers[0]',
       'providers[-1]',
@@ -78,7 +78,7 @@ export const LINKS: MutantKind = {
       'false',
     ),
     inLink('detector/probation', 'DiskStaysOut', '?? laterMs', '?? laterMs * 20'),
-    inLink('monitor/detection/peer/copy', 'FollowerIsNotCounted', 'majority ?? members', 'members'),
+    inLink('monitor/commit/sync/follower/copy', 'FollowerIsNotCounted', 'majority ?? members', 'members'),
     inLink(
       'monitor/detection/peer/pace',
       'PaceIsNeverSlow',

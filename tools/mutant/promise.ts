@@ -17,11 +17,7 @@ const PROMISE_TESTS = 'test/unit/monitor/promise.test.ts'
 export const PROMISES: readonly MutantKind[] = [
   {
     title: 'Linearizability',
-    checks: [
-      ['test/unit/monitor/lease', '--grep', 'serves no reads|end a lease|may read|delayed lease'],
-      [PROMISE_TESTS, '--fgrep', 'linearizable'],
-      ['test/large/contract/request.test.ts', '--grep', 'arrive together do not'],
-    ],
+    checks: [['test/unit/monitor/lease', PROMISE_TESTS, 'test/large/contract/request.test.ts']],
     mutants: [
       ...known(
         'NoWait',
@@ -40,14 +36,12 @@ export const PROMISES: readonly MutantKind[] = [
   },
   {
     title: 'At most once',
-    checks: [
-      ['test/unit/monitor/once.test.ts', '--grep', 'seed 1|being proposed|copied|another client|15 minutes'],
-    ],
+    checks: [['test/unit/monitor/once.test.ts', 'test/unit/monitor/reply-cache.test.ts']],
     mutants: known('PendingIgnored', 'AnswersForgotten'),
   },
   {
     title: 'No effect after the reply',
-    checks: [[PROMISE_TESTS, '--fgrep', 'late duplicate']],
+    checks: [[PROMISE_TESTS, 'test/unit/monitor/late-request.test.ts']],
     mutants: [
       inFile('monitor/client/request/once.ts')(
         'ReplyWithoutCommit',
@@ -59,14 +53,9 @@ export const PROMISES: readonly MutantKind[] = [
   {
     title: 'Durable when acknowledged',
     checks: [
-      ['test/unit/monitor/quorum.test.ts', '--fgrep', 'power failure'],
-      [PROMISE_TESTS, '--fgrep', 'lost store'],
+      ['test/unit/monitor/quorum.test.ts', PROMISE_TESTS],
       ['test/check/pending.test.ts', 'test/check/upkeep.test.ts'],
-      [
-        'test/unit/monitor/quorum/admission',
-        '--grep',
-        'rank 0 has a damaged|needs a member|proposes no value|is refused and named',
-      ],
+      ['test/unit/monitor/quorum/admission', 'test/large/monitor/slow/handover.test.ts'],
     ],
     mutants: [
       ...known('AcceptNotSynced', 'SentBeforeSync', 'AbstainerCounts'),
@@ -85,7 +74,7 @@ export const PROMISES: readonly MutantKind[] = [
   },
   {
     title: 'Subscribers never get an older map',
-    checks: [[PROMISE_TESTS, '--fgrep', 'subscriber']],
+    checks: [[PROMISE_TESTS, 'test/unit/monitor/returning-subscriber.test.ts']],
     mutants: [
       inFile('monitor/client/request/dispatch.ts')(
         'StaleConfigSent',
@@ -101,17 +90,12 @@ export const PROMISES: readonly MutantKind[] = [
   },
   {
     title: 'Each request gets a reply',
-    checks: [
-      ['test/unit/monitor/quorum.test.ts', '--grep', 'leader dies|crashes|no quorum|outside a quorum'],
-    ],
+    checks: [['test/unit/monitor/quorum.test.ts', 'test/large/monitor/many-forwards.test.ts']],
     mutants: known('ForwardNotRepeated', 'ProbesWaitForAll'),
   },
   {
     title: 'A minority that stalls does not stop the majority',
-    checks: [
-      ['test/large/monitor/link', '--grep', 'in one direction'],
-      ['test/large/monitor/slow/disk.test.ts', '--grep', 'Infinity ms .* the peon'],
-    ],
+    checks: [['test/large/monitor/link/partition.test.ts'], ['test/large/monitor/slow/follower.test.ts']],
     mutants: known('NobodyIsBarred', 'StallsAreIgnored'),
   },
 ]
@@ -119,29 +103,19 @@ export const PROMISES: readonly MutantKind[] = [
 /** The runs of the simulator in `make check`. They share a process, so that the code is compiled once. */
 export const SIMULATIONS: Check = ['test/check/simulation.test.ts']
 
-/** The unit tests in `make check`, by title. */
+/** The unit tests in `make check`, by title. It leaves out the files that it runs for a promise. */
 export const UNIT_TESTS: Readonly<Record<string, Check>> = {
-  'Election and Paxos: repeated and invalid messages': ['test/unit/election', 'test/unit/paxos'],
-  'The store, and the order of events and messages': [
-    'test/unit/store/rocks-kv.test.ts',
-    'test/unit/store/wal-damage.test.ts',
-    'test/unit/node/event-queue.test.ts',
-    'test/unit/node/mon-sender.test.ts',
+  'Whole monitors: syncs, requests, sessions, access': ['test/unit/monitor'],
+  'Election, Paxos, pre-vote and failure detector': [
+    'test/unit/election',
+    'test/unit/paxos',
+    'test/unit/pre-vote',
+    'test/unit/detector',
   ],
-  'Services: full copies, trimming and pruning': [
-    'test/unit/service/auth/service.test.ts',
-    'test/unit/service/config/config.test.ts',
-    'test/unit/service/kv/encode.test.ts',
-    'test/unit/service/kv/subscribe.test.ts',
-    'test/unit/service/log/lines.test.ts',
-    'test/unit/service/log/log.test.ts',
-    'test/unit/service/osdmap/prune.test.ts',
-    'test/unit/service/osdmap/purged-snaps.test.ts',
-    'test/unit/service/osdmap/removed-snaps.test.ts',
-    'test/unit/service/osdmap/trash.test.ts',
-    'test/unit/monitor/fsmap-trim.test.ts',
-    'test/unit/monitor/reply-cache.test.ts',
-  ],
+  'The store, its write-ahead log, and the shell': ['test/unit/store', 'test/unit/node'],
+  'The messenger, cephx and capabilities': ['test/unit/net', 'test/unit/auth'],
+  'Services, and their trims': ['test/unit/service'],
+  'Backups, restore and recover': ['test/unit/backup'],
 }
 
 /** All tests of `make check`, and the bugs that measure them. */

@@ -4,6 +4,7 @@ import { inFile, type Mutant, type MutantKind, world } from './mutant.ts'
 const drop = inFile('monitor/commit/sync/drop.ts')
 const requester = inFile('monitor/commit/sync/requester.ts')
 const provider = inFile('monitor/commit/sync/provider.ts')
+const choice = inFile('monitor/commit/sync/choice.ts')
 const runtime = inFile('node/runtime.ts')
 const rocksKv = inFile('store/rocks-kv.ts')
 
@@ -83,7 +84,12 @@ export const SYNCS: MutantKind = {
 
 export const COPIES: MutantKind = {
   title: 'store copies',
-  checks: [['test/long/sim/long-copy.test.ts'], world('copy'), ['test/unit/monitor/store-sync.test.ts']],
+  checks: [
+    ['test/long/sim/long-copy.test.ts'],
+    world('copy'),
+    ['test/unit/monitor/store-sync.test.ts'],
+    ['test/long/conformance/counterexample.test.ts'],
+  ],
   mutants: [
     requester('NotMarked', "putU64('mon_sync', 'in_sync', 1n), ", ''),
     drop(
@@ -91,17 +97,24 @@ export const COPIES: MutantKind = {
       '  ...ERASE_SYNC_PREFIX_OPS,\n',
       "  ...ERASE_SYNC_PREFIX_OPS.filter(({ prefix }) => prefix === 'paxos'),\n",
     ),
-    requester('ValuesNotApplied', 'valuesAfter(store, startVersion,', 'valuesAfter(store, lastVersion,'),
+    requester('ValuesNotApplied', 'state.store, startVersion, last,', 'state.store, last, last,'),
     provider(
       'TrimIgnored',
       "'synchronizing' ||\n    isTrimmed ||\n    isLost(provider.lastCommitted + 1n)",
       "'synchronizing'",
     ),
-    requester('KeepsAccepted', ', eraseUnaccepted(lastVersion)]', ']'),
+    requester('KeepsAccepted', ', eraseUnaccepted(last)]', ']'),
     requester('TakesPromise', "  'last_pn',\n  'accepted_pn',\n", "  'last_pn',\n"),
     drop('DropForgetsPromise', "  putU64(PAXOS_PREFIX, 'accepted_pn', acceptedPn),\n", ''),
     inFile('monitor/start.ts')('HalfCopyKept', '  dropHalfSyncedStore(turn)\n', ''),
-    requester('AbortedCopyKept', '  if (requester.full) dropStore(turn)\n', ''),
+    requester('AbortedCopyKept', '  dropStore(turn)\n', ''),
+    choice(
+      'WrongKindOfSync',
+      'lastCommitted < m.paxosFirstVersion',
+      'lastCommitted + 1n < m.paxosFirstVersion',
+      'liveness',
+    ),
+    choice('ErasesOnFaultyLink', '  return keeps\n', '  return false\n'),
     inFile('monitor/commit/sync/state.ts')('PrefixLeftOut', "  'health',\n", ''),
     // The requester would apply one value more, to the same result. It is found because MonSync begins at the store's version.
     provider(
@@ -115,19 +128,19 @@ export const COPIES: MutantKind = {
       'lastCommitted } = turn.state.paxos.stored',
     ),
     provider('EndsBeforeLastValue', '!hasMoreKeys && lastCommitted >= paxosLast', '!hasMoreKeys'),
-    requester('ChunkDoesNotExtendTimeout', '    restartTimeout(turn)\n  }', '  }', 'liveness'),
+    requester(
+      'ChunkDoesNotExtendTimeout',
+      'cookie }))\n  restartTimeout(turn)\n',
+      'cookie }))\n',
+      'liveness',
+    ),
     provider(
       'ProviderForgetsSlowPeer',
       '{ ...chunk.provider, deadlineMs: deadlineMs(turn) }',
       'chunk.provider',
       'liveness',
     ),
-    inFile('monitor/quorum/probe/probe-message.ts')(
-      'ProbeTimerEndsCopy',
-      "  turn.emit({ _tag: 'StopTimer', timer: 'probe' })\n",
-      '',
-      'liveness',
-    ),
+    choice('ProbeTimerEndsCopy', "  turn.emit({ _tag: 'StopTimer', timer: 'probe' })\n", '', 'liveness'),
   ],
 }
 

@@ -1,16 +1,16 @@
 /**
  * The limits and rare branches that a run has reached. A simulation that finds nothing shows little unless it has reached them, so
- * `make sim` lists those that none of its runs has reached.
+ * `make sim` lists those that none of its runs has reached. They include the monitor's own marks.
  */
 import { PAXOS_OP } from '../../src/message/mon-paxos.ts'
 import { PROBE_OP } from '../../src/message/mon-probe.ts'
 import { SYNC_OP } from '../../src/message/mon-sync.ts'
 import { limitsOf } from '../../src/monitor/core/limits.ts'
+import { type Mark, MARKS } from '../../src/monitor/core/marks.ts'
 import type { Watcher } from './system/monitor.ts'
 
 /** Those that a line of a monitor's log shows. */
 const IN_LOG = {
-  'a value is too large': /can be committed at once/,
   "a client's frame is too large": /a message is too large/,
   'the queue to a peer monitor is full': /too many queued/,
   'the sockets together hold too many bytes': /all sockets together buffer/,
@@ -20,12 +20,7 @@ const IN_LOG = {
   'a peer monitor is silent': /is silent/,
   "a lease of Ceph's rule times out": /LeaseTimeout/,
   'a repeated request gets the stored reply': /was already executed/,
-  'a forwarded request is of an earlier quorum': /sent to an earlier quorum/,
-  'a monitor is made to probe and copy': /it must copy them first/,
-  'a whole store is copied': /store sync \(full\)/,
   'recent values are copied': /store sync \(recent\)/,
-  'a copy times out': /provider does not reply/,
-  'a half copied store is cleared': /did not finish: clearing/,
   'a monitor withdraws for its disk': /has left the quorum until its disk/,
   'a monitor is left out': /have a better majority without this one/,
   'a better majority ends a quorum': /can form a better quorum/,
@@ -33,13 +28,8 @@ const IN_LOG = {
   'a rank changes': /my rank is now \d \(was \d\)/,
   'a peer has a newer monmap': /a newer monmap/,
   'a monitor has moved': /has moved from/,
-  'a monitor abstains until it has caught up in a quorum': /it has caught up in a quorum/,
-  'a new monitor is not in the monmap yet': /it is not in the monmap yet/,
-  'abstention leaves no quorum': /no quorum: .* abstains/,
-  'a peer has other values': /has committed other values/,
   'a quorum lacks the values of another monitor': /the members must fetch the values/,
   'an injected monmap is stored': /storing the injected monmap/,
-  'a peer has a foreign monmap': /its monmap was not committed/,
 } satisfies Record<string, RegExp>
 
 /** Those that the simulator reports with `reach`. */
@@ -65,9 +55,9 @@ const OTHERS = [
   'restore in stretch mode',
 ] as const
 
-export type Point = keyof typeof IN_LOG | (typeof OTHERS)[number]
+export type Point = Mark | keyof typeof IN_LOG | (typeof OTHERS)[number]
 
-export const POINTS: readonly string[] = [...Object.keys(IN_LOG), ...OTHERS]
+export const POINTS: readonly string[] = [...MARKS, ...Object.keys(IN_LOG), ...OTHERS]
 
 export class Coverage {
   readonly reached = new Set<string>()
@@ -91,11 +81,12 @@ export class Coverage {
         if (state.batchBytes >= batchBytesMax) this.reach('a batch is full')
         if (state.forwarding.firstUnsent !== undefined) this.reach('the window of forwarded requests is full')
         if (state.waiters.size + state.routed.size >= requestsMax) this.reach('too many requests wait')
-        if (state.sync.requester?.lastVersion !== undefined)
+        if (state.sync.requester?.mode === 'applying')
           this.reach('a copy applies its values in several writes')
         if (event._tag === 'RemoteReset') this.reach('a session with a peer monitor is reset')
         for (const effect of effects)
-          if (effect._tag === 'Write' && !effect.durable && effect.transaction.bytes > unwrittenBytesMax)
+          if (effect._tag === 'Log' && effect.mark !== undefined) this.reach(effect.mark)
+          else if (effect._tag === 'Write' && !effect.durable && effect.transaction.bytes > unwrittenBytesMax)
             this.reach('too many bytes are not written yet')
       },
       sent: ({ state }, m) => {

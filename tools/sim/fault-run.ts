@@ -238,7 +238,7 @@ export class FaultRun {
    */
   private async awaitFullSyncs(mons = this.members): Promise<boolean> {
     const cookieOf = ({ up, state: { sync } }: Monitor): bigint | undefined =>
-      up && sync.requester?.full === true ? sync.requester.cookie : undefined
+      up && sync.requester?.full === true && 'cookie' in sync.requester ? sync.requester.cookie : undefined
     const syncs = mons
       .map((mon) => ({ mon, cookie: cookieOf(mon) }))
       .filter(({ cookie }) => cookie !== undefined)

@@ -52,7 +52,7 @@ const FirstFields = t.type({
   report: LinkReport,
 })
 
-/** The store of a monitor outside the quorum that follows it, or has no complete store; see monitor/detection/peer/copy.ts. */
+/** The store of a monitor outside the quorum that follows it, or has no complete store; see monitor/commit/sync/follower/copy.ts. */
 const Copy = t.type({
   name: t.string,
   /** `current`: it has had all of the quorum's values within FOLLOWER.currentMs. `incomplete`: it is empty, or in a full sync. */

@@ -39,7 +39,7 @@ import type { ProposalFailure } from '../core/task.ts'
 import type { Turn } from '../core/turn.ts'
 import { contextOf } from '../core/context.ts'
 import { termOps } from '../quorum/admission/history.ts'
-import { versionsToKeep } from '../detection/peer/copy.ts'
+import { versionsToKeep } from './sync/follower/copy.ts'
 
 /** Whether an update may be prepared now. */
 export const isWriteable = (turn: Turn): boolean =>

@@ -15,7 +15,7 @@ import { acceptedMoves } from './peer-address.ts'
 import { allowedSkew } from '../quorum/clock/skew.ts'
 import { wallClockOf } from '../quorum/clock/majority-time.ts'
 import { lateMembersOf, linkFaultsOf } from '../detection/peer/faults.ts'
-import { copiesOf } from '../detection/peer/copy.ts'
+import { copiesOf } from '../commit/sync/follower/copy.ts'
 
 /**
  * Returns the effective options: the process's own, then those of the cluster's configuration database, then the defaults of the

@@ -13,6 +13,7 @@ import type { Transaction } from '../../store/transaction.ts'
 import type { BackupRequest } from '../operator/backup/state.ts'
 import type { TimerName } from './event.ts'
 import type { TraceStep } from '../../trace/record.ts'
+import type { Mark } from './marks.ts'
 import type { Runnable } from './run-queue.ts'
 
 /**
@@ -87,6 +88,8 @@ export type MonitorEffect =
       readonly subsystem: LogSubsystem
       readonly level: number
       readonly text: LogText
+      /** Set by `Turn.reach`. */
+      readonly mark?: Mark
     }
   | {
       readonly _tag: 'WriteClusterLog'

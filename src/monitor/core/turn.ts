@@ -16,6 +16,7 @@ import type { LogLevel, Request } from '../../service/contract.ts'
 import { copyOfState } from './copy-state.ts'
 import type { LogSubsystem, LogText, MonitorEffect } from './effect.ts'
 import type { MonitorEvent, Stamp } from './event.ts'
+import type { Mark } from './marks.ts'
 import type { MonitorState, Owned, Owner, WriteCompletion } from './state.ts'
 import type { ClusterLogTask, Task } from './task.ts'
 import type { AveragePath, CounterPath } from '../operator/tell/counter-table.ts'
@@ -200,6 +201,11 @@ export class Turn<O extends Owner = never> {
   log(level: number, text: LogText, subsystem: LogSubsystem = 'mon'): void {
     if (level <= this.logLevelMax || this.state.config !== this.initialState.config)
       this.emit({ _tag: 'Log', subsystem, level, text })
+  }
+
+  /** Reports that a rare branch was taken, as a line of the debug log. */
+  reach(mark: Mark): void {
+    this.emit({ _tag: 'Log', subsystem: 'mon', level: 10, text: mark, mark })
   }
 
   /** Adds a line from this monitor to the cluster log. */

@@ -9,7 +9,7 @@ import { isAccept, withChangedLines, withoutSyncBefore } from '../../../conforma
 import { type EffectLine, type Effects, readEffects } from '../../../conformance/effect/read.ts'
 import { checkEffects, requireComplete, type Run, runOf } from '../../../conformance/effect/tlc-check.ts'
 import { tla2toolsJar } from '../../../conformance/tlc/fetch-tla2tools.ts'
-import { runRealQuorum } from '../../../conformance/trace/cluster.ts'
+import { runRealQuorum } from '../../../conformance/trace/scenario.ts'
 import { type Entry, isGap, isStep } from '../../../conformance/trace/entry.ts'
 import { judge, judgeCopies, type Judgement, judgementText } from '../../../conformance/trace/judge.ts'
 import { fieldsOf, items } from '../../../conformance/trace/tla.ts'

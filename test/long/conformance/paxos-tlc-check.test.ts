@@ -9,7 +9,7 @@ import type { TraceLine } from '../../../src/trace/line.ts'
 import { tla2toolsJar } from '../../../conformance/tlc/fetch-tla2tools.ts'
 import { FULL, TracedQuorum } from '../../unit/conformance/traced-quorum.ts'
 
-const DIRECTORY = join(import.meta.dirname, '../../../traces/leader-and-peon-killed')
+const DIRECTORY = join(import.meta.dirname, '../../fixture/trace/without-effects')
 const NAMES = ['a', 'b', 'c']
 
 /** Asserts that the lines conform with nothing assumed, and returns why each copy is refused. */

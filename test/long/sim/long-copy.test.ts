@@ -72,7 +72,7 @@ describe('a slow store sync', () => {
     }
     await commitUntil(() => provider.state.paxos.stored.firstCommitted > 1n)
     run.start(mon)
-    await run.cluster.until(() => (mon.state.sync.requester?.cookie ?? 0n) !== 0n)
+    await run.cluster.until(() => mon.state.sync.requester?.mode === 'copying')
     const { lastCommitted } = provider.state.paxos.stored
     // Its machine sleeps, so its own timer does not end the copy.
     mon.suspend()

@@ -25,7 +25,7 @@ const WORLDS: Readonly<Record<WorldKind, Runs>> = {
   plain: { seeds: 1, reaches: ['a peer monitor refuses connections'] },
   lease: { seeds: 4, reaches: ['a peer monitor is silent'] },
   mixed: { seeds: 3, reaches: ["a lease of Ceph's rule times out"] },
-  copy: { seeds: 3, reaches: ['a whole store is copied'] },
+  copy: { seeds: 3, reaches: ['a full sync erases the store'] },
   monmap: { seeds: 3, reaches: ['a rank changes'] },
   cold: { seeds: 1, reaches: ['a read misses the cache', 'a read blocks the process'] },
   overlap: { seeds: 2, rounds: 6, reaches: ['a session with a peer monitor is reset'] },

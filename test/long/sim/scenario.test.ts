@@ -19,7 +19,7 @@ const SCENARIOS: readonly (readonly [fault: FaultName, points: readonly Point[],
   ['stoppedReaders', ['the sockets together hold too many bytes']],
   ['overload', ['the window of forwarded requests is full', 'too many requests wait']],
   ['manyElections', ['the queue to a peer monitor is full']],
-  ['stallCopy', ['a copy times out']],
+  ['stallCopy', ['a sync times out']],
   ['loseMajority', ['recover in stretch mode', 'recover asks for --accept-loss'], { setup: stretchSetup(3) }],
   ['loseAll', ['restore in stretch mode'], { setup: stretchSetup(3) }],
 ]

@@ -24,7 +24,7 @@ const syncingCluster = async (): Promise<Cluster> => {
     assert.equal((await cluster.ask(leader, { prefix: 'config-key set', key: 'large', val })).result, 0)
   cluster.network.delayMs = (from, to) => (from === behind.index || to === behind.index ? DELAY_MS : 0)
   behind.start()
-  await cluster.until(() => (behind.state.sync.requester?.cookie ?? 0n) !== 0n)
+  await cluster.until(() => behind.state.sync.requester?.mode === 'copying')
   return cluster
 }
 
@@ -82,7 +82,7 @@ describe('a store sync to a slow disk', function () {
     }
     cluster.mon(2).start()
     await cluster.until(() => cluster.isQuorum(cluster.mons), 180_000)
-    assert.ok(cluster.coverage.reached.has('a whole store is copied'))
-    assert.ok(!cluster.coverage.reached.has('a copy times out'))
+    assert.ok(cluster.coverage.reached.has('a full sync erases the store'))
+    assert.ok(!cluster.coverage.reached.has('a sync times out'))
   })
 })

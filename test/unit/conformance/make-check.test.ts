@@ -22,7 +22,7 @@ const specificationsOf = (models: readonly { readonly name: string }[]): readonl
   [...new Set(models.map(({ name }) => name.replace(/-.*/, '')))].sort()
 
 describe('make check', () => {
-  it('has a model that must hold and one that must fail for each specification that it does not leave to make spec', () => {
+  it('has a model that must hold and one that must fail for each specification but these, whose graphs it compares or which it leaves to make spec', () => {
     const holding = manifest.models.filter(({ name, expect }) => name in MUST_HOLD && expect === 'ok')
     const failing = manifest.models.filter(({ name, expect }) => name in MUST_FAIL && expect !== 'ok')
     const others = (models: readonly { readonly name: string }[]): readonly string[] =>
@@ -31,6 +31,7 @@ describe('make check', () => {
       'MonFollow',
       'MonHandover',
       'MonMembership',
+      'MonNvmeof',
       'MonRecover',
       'MonRestore',
     ])

@@ -1,4 +1,4 @@
-/** Traces of real processes that are kept in `traces/`. */
+/** Traces of real processes that are kept in `traces/`, and one of the first release, which recorded no effects. */
 import { equal, ok } from 'node:assert/strict'
 import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
@@ -12,10 +12,15 @@ import { walk } from '../../../conformance/trace/walk.ts'
 
 const TRACES = join(import.meta.dirname, '../../../traces')
 const SUFFIX = '.trace.ndjson'
-const directories = readdirSync(TRACES, { withFileTypes: true }).filter((entry) => entry.isDirectory())
+const directories = [
+  ...readdirSync(TRACES, { withFileTypes: true }).flatMap((entry) =>
+    entry.isDirectory() ? [entry.name] : [],
+  ),
+  '../test/fixture/trace/without-effects',
+]
 
 describe('recorded traces', () => {
-  for (const { name: directory } of directories) {
+  for (const directory of directories) {
     const names = readdirSync(join(TRACES, directory))
       .filter((file) => file.endsWith(SUFFIX))
       .map((file) => file.slice(0, -SUFFIX.length))

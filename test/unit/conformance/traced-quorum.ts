@@ -59,7 +59,7 @@ export class TracedQuorum {
     // After several restarts it is on probation, and copies as a follower.
     const isCopying = (): boolean => {
       const { phase, sync } = quorum.mon(VICTIM).state
-      return phase === 'synchronizing' || sync.follower?.awaits === 'chunk'
+      return phase === 'synchronizing' || sync.follower?.batch.mode === 'awaitingChunk'
     }
     quorum.crash(VICTIM)
     for (let i = 0; i < times; i++) {

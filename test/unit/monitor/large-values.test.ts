@@ -196,7 +196,7 @@ describe('the values that are committed during a full copy', () => {
     for (let i = 0; i < 40; i++) write(quorum, 0, [1])
     quorum.start(2)
     const mon = quorum.mon(2)
-    quorum.until(() => (mon.state.sync.requester?.cookie ?? 0n) !== 0n)
+    quorum.until(() => mon.state.sync.requester?.mode === 'copying')
     quorum.suspend(2)
     for (const less of [0, 1, 2]) write(quorum, 0, [valueBytes / 2 - less])
     const sizes: number[] = []

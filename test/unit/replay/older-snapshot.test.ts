@@ -15,8 +15,16 @@ describe('the state in a recording of an older version', () => {
     quorum.startAll()
     quorum.wait(5000)
     const { state } = quorum.mon(0)
-    const provider = { connection: 3, full: false, lastCommitted: 1n, lastKey: undefined, deadlineMs: 9 }
-    const sync = { ...state.sync, providers: new Map([[7n, provider]]) }
+    const provider = { connection: 3, lastCommitted: 1n, lastKey: undefined, deadlineMs: 9 }
+    const requester = { provider: [], full: true, cookie: 4n, startVersion: 2n }
+    const batch = { sinceMs: 1, nextWrite: 2, provider: [], cookie: 3n }
+    const times = { timeoutMs: 4, progressMs: 5 }
+    const sync = {
+      ...state.sync,
+      providers: new Map([[7n, { ...provider, full: false }]]),
+      requester: { ...requester, lastVersion: 6n },
+      follower: { awaits: 'chunk', ...batch, ...times, confirmedMs: 6 },
+    }
     const older = { ...state, unsent: { to: {}, next: 5 }, sync } as unknown as MonitorState
     const read = restoreState(Buffer.concat([...encodeSnapshot(older, [])]), new RecordedDisk())
     assert.ok(E.isRight(read))
@@ -24,7 +32,19 @@ describe('the state in a recording of an older version', () => {
     assert.deepEqual([next, behind.size, nextBehind], [5, 0, 0])
     assert.deepEqual(read.right.sync.providers.get(7n), {
       ...provider,
+      mode: 'recent',
       newest: state.paxos.stored.lastCommitted,
+    })
+    assert.deepEqual(read.right.sync.requester, {
+      ...requester,
+      mode: 'applying',
+      receivedVersion: 6n,
+      beganMs: 0,
+    })
+    assert.deepEqual(read.right.sync.follower, {
+      ...times,
+      batch: { ...batch, mode: 'awaitingChunk' },
+      claim: { target: undefined, confirmedMs: 6 },
     })
   })
 

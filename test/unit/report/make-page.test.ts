@@ -31,7 +31,7 @@ describe('the page of a recorded trace', () => {
 
   before(async () => {
     for (const name of MONITORS) {
-      const lines = await readTrace(join(ROOT, 'traces', 'leader-and-peon-killed', `${name}.trace.ndjson`))
+      const lines = await readTrace(join(ROOT, 'test/fixture/trace/without-effects', `${name}.trace.ndjson`))
       ok(E.isRight(lines))
       perNode.push(lines.right)
     }

@@ -15,6 +15,7 @@ import { decodeMessage, encodeMessage } from '../../../src/message/message.ts'
 import { type MonitorEffect, printLogText } from '../../../src/monitor/core/effect.ts'
 import type { Stamp } from '../../../src/monitor/core/event.ts'
 import { Jobs } from '../../../src/monitor/jobs.ts'
+import type { Mark } from '../../../src/monitor/core/marks.ts'
 import { ownRelease } from '../../../src/monitor/core/release.ts'
 import type { MonitorState } from '../../../src/monitor/core/state.ts'
 import type { Peer } from '../../../src/net/contract.ts'
@@ -51,6 +52,8 @@ const ROOMY_DISK = { totalBytes: 100 * 2 ** 30, availableBytes: 90 * 2 ** 30, st
 export class SimulatedQuorum extends SimulatedNetwork {
   readonly mons: readonly SimulatedMon[]
   readonly log: string[] = []
+  /** The rare branches that a monitor has taken. */
+  readonly marks = new Set<Mark>()
   /** The clock that measures steps, in ms. */
   meterMs: () => number = () => performance.now()
   /** Every step with the real time that it took, and its effects, for tests that look at them. */
@@ -210,6 +213,12 @@ export class SimulatedQuorum extends SimulatedNetwork {
     if (!this.waitFor(holds, ms)) assert.fail(`after ${ms} ms still not: ${what}\n${this.describe()}`)
   }
 
+  /** Lets time pass until a monitor takes this branch; fails when none has after `ms`. */
+  untilMark(mark: Mark, ms?: number): void {
+    this.marks.delete(mark)
+    this.until(() => this.marks.has(mark), ms, mark)
+  }
+
   /** Whether these monitors, and no others, are in one quorum, and their leader can write. */
   isQuorum(...indices: readonly number[]): boolean {
     const members = indices.map((index) => this.mon(index))
@@ -278,6 +287,7 @@ export class SimulatedQuorum extends SimulatedNetwork {
         stopTimer(mon, effect.timer)
         return
       case 'Log':
+        if (effect.mark !== undefined) this.marks.add(effect.mark)
         if (effect.level <= 1) this.note(`mon.${mon.name} ${printLogText(effect.text)}`)
         return
       case 'Exit':

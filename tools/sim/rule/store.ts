@@ -79,10 +79,10 @@ export class StoreRules implements Watcher {
       )
   }
 
-  /** Source: spec/MonSync.tla SyncStart, TakeValue, SyncFinish. */
+  /** Source: spec/MonSync.tla HandleGetCookie, HandleGetChunk. */
   private checkReply({ name, state: { store, sync } }: Monitor, m: MMonSync): void {
     const last = store.u64('paxos', 'last_committed')
-    const beginsFull = m.op === SYNC_OP.COOKIE && sync.providers.get(m.cookie)?.full === true
+    const beginsFull = m.op === SYNC_OP.COOKIE && sync.providers.get(m.cookie)?.mode === 'full'
     if (beginsFull || m.op === SYNC_OP.LAST_CHUNK)
       assert.ok(
         m.lastCommitted >= last,

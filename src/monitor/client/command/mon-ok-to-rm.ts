@@ -3,7 +3,7 @@ import { ERRNO } from '../../../service/errno.ts'
 import { done, failed } from '../../../service/reply.ts'
 import { minQuorum } from '../../../map/mon-map/rank.ts'
 import { monitorCommand } from './monitor-command.ts'
-import { remainingWithout } from '../../detection/peer/copy.ts'
+import { remainingWithout } from '../../commit/sync/follower/copy.ts'
 
 export const monOkToRm = monitorCommand({
   signature: 'mon ok-to-rm name=id,type=CephString',

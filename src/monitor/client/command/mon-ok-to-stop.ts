@@ -2,7 +2,7 @@
 import { RELEASE } from '../../../codec/type/release.ts'
 import { ERRNO } from '../../../service/errno.ts'
 import { done, failed } from '../../../service/reply.ts'
-import { remainingWithout } from '../../detection/peer/copy.ts'
+import { remainingWithout } from '../../commit/sync/follower/copy.ts'
 import { minQuorum } from '../../../map/mon-map/rank.ts'
 import { monitorCommand } from './monitor-command.ts'
 

@@ -42,7 +42,7 @@ import type { Owner } from '../../core/state.ts'
 import type { Turn } from '../../core/turn.ts'
 import { printSender } from '../../../service/sender.ts'
 import { PROBE_OP } from '../../../message/mon-probe.ts'
-import { handleFollowerReply } from '../../commit/sync/follower.ts'
+import { handleFollowerReply } from '../../commit/sync/follower/batch.ts'
 import { isWithdrawnForDisk } from '../../detection/peer/access.ts'
 
 /** Dispatches a new or resumed request. `session.id` is negative for a forwarded request and for the monitor's own requests. */
@@ -82,7 +82,7 @@ export const dispatch = (turn: Turn<Owner>, request: Request): void => {
   }
 }
 
-/** Whether a message is one of those with which a follower fetches values (sync/follower.ts), or hands them over (admission/handover.ts). */
+/** Whether a message is one of those with which a follower fetches values (sync/follower/batch.ts), or hands them over (admission/handover.ts). */
 const isForFollower = ({ state }: Turn, { message }: Request): boolean =>
   message._tag === 'MMonSync' ||
   (message._tag === 'MMonProbe' &&

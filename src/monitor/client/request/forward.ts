@@ -160,6 +160,7 @@ export const handleForward = (
   const { phase, quorum } = turn.state
   const from = rankOfConnection(turn, connection)
   if (phase !== 'leader' || !quorum.ranks.some((member) => member === from)) {
+    turn.reach('a forwarded request is of an earlier quorum')
     turn.log(1, `handle_forward ${m.tid} from rank ${from} ignored: it was sent to an earlier quorum`)
     return undefined
   }

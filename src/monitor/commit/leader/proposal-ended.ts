@@ -47,6 +47,7 @@ export const handleProposalFailed = (
     return
   }
   const text = `the change needs ${why.valueBytes} bytes, and at most ${limitsOf(turn.state).valueBytesMax} can be committed at once`
+  turn.reach('a value is too large')
   turn.log(0, `${what} has failed: ${text}`)
   const reply = failed(ERRNO.EFBIG, `${text}: split it`)
   runCommitEffects(

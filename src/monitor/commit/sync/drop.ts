@@ -74,7 +74,7 @@ export const clearSyncMarkers = (turn: Turn<'sync'>): void => {
   const eraseOps = ['in_sync', 'force_sync', 'last_committed_floor'].map((key) => erase('mon_sync', key))
   turn.write(hasCaughtUp ? [...eraseOps, END_ABSTENTION_OP] : eraseOps, true)
   turn.update({
-    sync: { ...turn.state.sync, requester: undefined, lastCommittedFloor: 0n, isSyncForced: false },
+    sync: { ...turn.state.sync, lastCommittedFloor: 0n, isSyncForced: false },
   })
 }
 

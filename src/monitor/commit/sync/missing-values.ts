@@ -8,7 +8,7 @@
  *
  * Differs (timing): A monitor that is missing more than 16 MiB of Paxos values syncs them in chunks before it joins. Ceph's monitor does so
  * only when it is more than paxos_max_join_drift versions behind.
- * Source: `SyncStart` in spec/MonSync.tla, which any missing version enables; ceph src/mon/Monitor.cc handle_probe,
+ * Source: `HandleProbeReply` in spec/MonSync.tla, where any missing version starts a sync; ceph src/mon/Monitor.cc handle_probe,
  *         handle_probe_probe, handle_probe_reply; src/messages/MMonProbe.h.
  */
 import type { MMonProbe } from '../../../message/mon-probe.ts'

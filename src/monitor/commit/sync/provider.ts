@@ -20,6 +20,8 @@ import { limitsOf } from '../../core/limits.ts'
 import { REQUEST_PREFIX } from '../reply-cache.ts'
 import type { Turn } from '../../core/turn.ts'
 import { reportChunkRequest } from './back-pressure.ts'
+import { checkTransition } from './machine.ts'
+import type { SyncAction } from './transitions.ts'
 import { SYNC_PREFIXES, type SyncProvider } from './state.ts'
 import { paxosValues } from './values.ts'
 import { TIMER_PREFIX } from '../timer-record.ts'
@@ -49,10 +51,17 @@ const readVersions = (
   lastCommitted: store.u64(PAXOS_PREFIX, 'last_committed'),
 })
 
-const keepProviders = (turn: Turn<'sync'>, isKept: (provider: SyncProvider) => boolean): void => {
+/** Changes the mode of a cookie, or closes it. */
+const transition = (turn: Turn<'sync'>, action: SyncAction, cookie: bigint, next?: SyncProvider): void => {
   const { sync } = turn.state
-  const kept = [...sync.providers].filter(([, provider]) => isKept(provider))
-  if (kept.length < sync.providers.size) turn.update({ sync: { ...sync, providers: new Map(kept) } })
+  checkTransition('provider', sync.providers.get(cookie)?.mode ?? 'closed', action, next?.mode ?? 'closed')
+  const providers = next ? withEntry(sync.providers, cookie, next) : withoutEntry(sync.providers, cookie)
+  turn.update({ sync: { ...sync, providers } })
+}
+
+export const keepProviders = (turn: Turn<'sync'>, isKept: (provider: SyncProvider) => boolean): void => {
+  for (const [cookie, provider] of turn.state.sync.providers)
+    if (!isKept(provider)) transition(turn, 'DropProviders', cookie)
 }
 
 /** Forgets the syncs that their peers have abandoned: those on closed connections, and on `connection`, which starts a new sync. */
@@ -65,6 +74,7 @@ export const handleGetCookie = (turn: Turn<'sync'>, connection: number, m: MMonS
   // A store that was emptied for a sync has nothing to provide, even between two attempts.
   const isEmpty = readVersions(store).lastCommitted === 0n
   if (phase === 'synchronizing' || isEmpty || sync.providers.size >= PROVIDERS_MAX) {
+    turn.reach('a provider refuses a cookie')
     sendReply(turn, connection, { op: SYNC_OP.NO_COOKIE, cookie: m.cookie })
     return
   }
@@ -73,8 +83,8 @@ export const handleGetCookie = (turn: Turn<'sync'>, connection: number, m: MMonS
   const { firstCommitted, lastCommitted: last } = readVersions(store)
   const lastCommitted = full ? last : m.lastCommitted
   const provider: SyncProvider = {
+    mode: full ? 'full' : 'recent',
     connection,
-    full,
     // A full sync also sends the value of version `last`: ceph-mon applies the version in this reply too, and exits if that version was
     // trimmed meanwhile.
     lastCommitted: full && last > firstCommitted ? last - 1n : lastCommitted,
@@ -82,13 +92,8 @@ export const handleGetCookie = (turn: Turn<'sync'>, connection: number, m: MMonS
     lastKey: undefined,
     deadlineMs: deadlineMs(turn),
   }
-  turn.update({
-    sync: {
-      ...sync,
-      cookieCount: sync.cookieCount + 1n,
-      providers: withEntry(sync.providers, cookie, provider),
-    },
-  })
+  turn.update({ sync: { ...sync, cookieCount: sync.cookieCount + 1n } })
+  transition(turn, 'HandleGetCookie', cookie, provider)
   sendReply(turn, connection, { op: SYNC_OP.COOKIE, cookie, lastCommitted })
   reportChunkRequest(turn, connection, 0)
   if (!full && lastCommitted < last) readAhead(turn, provider, READ_AHEAD_CHUNKS * bytesMaxOf(turn))
@@ -107,20 +112,17 @@ export const handleGetChunk = (turn: Turn<'sync'>, connection: number, m: MMonSy
     isTrimmed ||
     isLost(provider.lastCommitted + 1n)
   ) {
-    turn.update({ sync: { ...sync, providers: withoutEntry(sync.providers, m.cookie) } })
+    turn.reach(
+      isTrimmed ? 'a provider has trimmed what a sync needs' : 'a provider lacks a cookie or a value',
+    )
+    if (provider !== undefined) transition(turn, 'HandleGetChunk', m.cookie)
     sendReply(turn, connection, { op: SYNC_OP.NO_COOKIE, cookie: m.cookie })
     return
   }
   const chunk = nextChunk(turn, provider, lastCommitted)
   const bytes = transactionBytes(transactionOf(chunk.ops))
-  turn.update({
-    sync: {
-      ...sync,
-      providers: chunk.last
-        ? withoutEntry(sync.providers, m.cookie)
-        : withEntry(sync.providers, m.cookie, { ...chunk.provider, deadlineMs: deadlineMs(turn) }),
-    },
-  })
+  const next = chunk.last ? undefined : { ...chunk.provider, deadlineMs: deadlineMs(turn) }
+  transition(turn, 'HandleGetChunk', m.cookie, next)
   sendReply(turn, connection, {
     op: chunk.last ? SYNC_OP.LAST_CHUNK : SYNC_OP.CHUNK,
     cookie: m.cookie,
@@ -129,7 +131,7 @@ export const handleGetChunk = (turn: Turn<'sync'>, connection: number, m: MMonSy
     chunk: bytes,
   })
   reportChunkRequest(turn, connection, deadlineMs(turn) - provider.deadlineMs)
-  if (!chunk.last) readAhead(turn, chunk.provider, provider.full ? bytesMaxOf(turn) : bytes.length)
+  if (!chunk.last) readAhead(turn, chunk.provider, provider.mode === 'full' ? bytesMaxOf(turn) : bytes.length)
 }
 
 const bytesMaxOf = (turn: Turn): number =>
@@ -170,7 +172,7 @@ const nextChunk = (turn: Turn, provider: SyncProvider, paxosLast: bigint): Chunk
     if (isFull()) break
   }
   let hasMoreKeys = false
-  if (provider.full)
+  if (provider.mode === 'full')
     for (const [prefix, key, value] of store.after(lastKey)) {
       if (!SYNC_PREFIXES.includes(prefix) && prefix !== REQUEST_PREFIX && prefix !== TIMER_PREFIX) continue
       if (isFull()) {

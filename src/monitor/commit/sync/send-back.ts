@@ -38,6 +38,7 @@ export const sendBackToProbing = (turn: Turn<'sync'>, connection: number, m: MMo
   if (name === undefined || sync.sentBack?.get(peerRank) === m.lastCommitted) return false
   if (!exceedsShareLimit(turn, m.lastCommitted + 1n)) return false
   const reason = `mon.${name} lacks the versions after ${m.lastCommitted}, which are too large for one message`
+  turn.reach('a monitor must sync before it joins')
   turn.log(0, `${reason}: it must copy them first`)
   turn.update({
     sync: {

@@ -5,7 +5,7 @@ import { eraseRange, type Op } from '../../../store/transaction.ts'
 export interface SyncState {
   /** Set while this monitor syncs its store from a peer. */
   readonly requester: SyncRequester | undefined
-  /** Set from this monitor's withdrawal until its return; see follower.ts. */
+  /** Set from this monitor's withdrawal until its return; see follower/batch.ts. */
   readonly follower?: Follower | undefined
   /** Whether this process has fetched values as a follower. */
   readonly hasFollowed?: true
@@ -26,48 +26,73 @@ export interface SyncState {
   readonly lastChunk: { readonly addrs: string; readonly atMs: number; readonly roundMs: number } | undefined
 }
 
-export interface SyncRequester {
+/** The fields of each mode of a requester; machine.ts has the transitions. An `idle` monitor has no requester. */
+export type RequesterMode =
+  | { readonly mode: 'awaitingCookie'; readonly isDisconnected: boolean }
+  | {
+      readonly mode: 'copying'
+      /** The socket to the provider is lost, and no new one is established yet. */
+      readonly isDisconnected: boolean
+      readonly cookie: bigint
+      /** The values after this Paxos version are not applied to the copied keys yet. */
+      readonly startVersion: bigint
+      /** The last Paxos version that has arrived in a chunk of a full sync; until then, `startVersion`. */
+      readonly receivedVersion: bigint
+    }
+  /** The last chunk of a full sync has arrived, and the values up to `receivedVersion` are applied in several writes. */
+  | {
+      readonly mode: 'applying'
+      readonly cookie: bigint
+      readonly startVersion: bigint
+      readonly receivedVersion: bigint
+    }
+  /** The delay before the next attempt. */
+  | { readonly mode: 'failed'; readonly failure: string }
+
+export type SyncRequester = RequesterMode & {
   readonly provider: EntityAddrvec
   readonly full: boolean
-  /** 0 until the provider has sent the cookie. */
-  readonly cookie: bigint
-  /** The values after this Paxos version are not applied to the copied keys yet. */
-  readonly startVersion: bigint
-  /** The last Paxos version of a full sync. Absent until its last chunk has arrived. */
-  readonly lastVersion?: bigint
-  /** The last Paxos version that has arrived in a chunk of a full sync. */
-  readonly receivedVersion?: bigint
-  /** The `awakeMs` at which the sync began. Older recordings lack it. */
-  readonly beganMs?: number
-  /** The socket to the provider is lost, and no new one is established yet. */
-  readonly isDisconnected?: boolean
-  /** Why the sync has failed; set during the delay before the next attempt. */
-  readonly failure?: string
+  /** The `awakeMs` at which the sync began. */
+  readonly beganMs: number
+}
+
+/** The request that a follower has sent. */
+export interface BatchRequest {
+  readonly provider: EntityAddrvec
+  /** The first write after the request, which leaves only when the earlier writes are on disk. */
+  readonly nextWrite: number
+}
+
+/** The fields of each mode of a follower, and since when it is in that mode. A monitor in the mode `off` has no follower. */
+export type Batch = { readonly sinceMs: number } & (
+  | { readonly mode: 'paused' }
+  | (BatchRequest & { readonly mode: 'awaitingProbe' | 'awaitingCookie' })
+  | (BatchRequest & { readonly mode: 'awaitingChunk'; readonly cookie: bigint })
+)
+
+/** Once a follower has `version`, it has every write that was acknowledged before `ms`. `confirmedMs` is the last such time. */
+export interface Claim {
+  readonly target?:
+    { readonly version: number; readonly ms: number; readonly monmapEpoch: number } | undefined
+  readonly confirmedMs?: number | undefined
 }
 
 /** A monitor that is left out, and fetches the quorum's values. Times are `steadyMs`. */
 export interface Follower {
-  /** The reply that it waits for, since when, and for how long. `nothing` is the pause between two batches. */
-  readonly awaits: 'nothing' | 'probe' | 'cookie' | 'chunk'
-  readonly sinceMs: number
+  readonly batch: Batch
+  readonly claim: Claim
+  /** How long it waits for a reply. */
   readonly timeoutMs: number
-  /** The first write after its last request. That request leaves only when the earlier writes are on disk. */
-  readonly nextWrite: number
-  readonly provider: EntityAddrvec
-  readonly cookie: bigint
   /** When it last received values, or began to follow. */
   readonly progressMs: number
   /** When it last asked for a chunk that ended with the provider's last version. */
   readonly currentMs?: number
-  /** Once it has `version`, it has every write that was acknowledged before `ms`. `confirmedMs` is the last such time. */
-  readonly target?:
-    { readonly version: number; readonly ms: number; readonly monmapEpoch: number } | undefined
-  readonly confirmedMs?: number
 }
 
+/** A cookie in the mode `closed` has no provider. */
 export interface SyncProvider {
+  readonly mode: 'full' | 'recent'
   readonly connection: number
-  readonly full: boolean
   /** Last Paxos version that the peer has been sent. */
   readonly lastCommitted: bigint
   /** This monitor's last Paxos version when it last replied to the peer. */

@@ -45,8 +45,8 @@ export const runDiskRound = (turn: Turn<'peer'>): void => {
     (status === 'suspect' && phase === 'probing') ||
     (isStalling && awakeMs - stalledMs >= DISK.testMs)
   // Each request of a store sync or of a follower's batch would wait for the test.
-  const isFetching =
-    sync.requester !== undefined || sync.follower?.awaits === 'cookie' || sync.follower?.awaits === 'chunk'
+  const mode = sync.follower?.batch.mode
+  const isFetching = sync.requester !== undefined || mode === 'awaitingCookie' || mode === 'awaitingChunk'
   if (needsTest && !isFetching) testDisk(turn)
 }
 

@@ -183,6 +183,7 @@ export const countPreVoteRound = (turn: Turn<'peer'>): void => {
     join: peers.join === 'rejected' ? 'postponed' : peers.join,
   })
   if (restrictedRounds * ROUND_MS < noQuorumMs(state)) return
+  turn.reach('the pre-vote is suspended')
   turn.log(0, `no quorum for ${noQuorumMs(state) / 1000} s: all monitors may take part in elections again`)
   updatePeers(turn, { suspendedMs: awakeMs })
 }

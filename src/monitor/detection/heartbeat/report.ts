@@ -29,7 +29,7 @@ import { shedsWork } from '../peer/pace.ts'
 import type { MonitorState } from '../../core/state.ts'
 import type { Turn } from '../../core/turn.ts'
 import { siteOfMon } from '../../../service/osdmap/stretch/site.ts'
-import { copiesOf } from '../peer/copy.ts'
+import { copiesOf } from '../../commit/sync/follower/copy.ts'
 import { clockOf, isWithdrawn, linkTo, peerRanks } from '../peer/access.ts'
 
 /** This monitor's own grade, by its disk and its restarts. A process cannot count its restarts, so it believes its peers. */

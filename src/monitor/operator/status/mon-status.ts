@@ -18,7 +18,7 @@ import { linkFaultsOf, probationsOf } from '../../detection/peer/faults.ts'
 import { whyPreVoteIsOff } from '../../detection/peer/support.ts'
 import { describeLinkFaults } from '../../../service/health/link.ts'
 import { isWorthReporting } from '../../../service/health/copy.ts'
-import { copiesOf } from '../../detection/peer/copy.ts'
+import { copiesOf } from '../../commit/sync/follower/copy.ts'
 import { describeDisk } from '../../../service/health/slow-disk.ts'
 import { isWithdrawn, isWithdrawnForDisk } from '../../detection/peer/access.ts'
 
@@ -135,8 +135,8 @@ const syncJson = ({ phase, sync }: MonitorState): JsonRecord =>
     : {
         sync: {
           sync_provider: printAddrvec(sync.requester.provider),
-          sync_cookie: sync.requester.cookie,
-          sync_start_version: sync.requester.startVersion,
+          sync_cookie: 'cookie' in sync.requester ? sync.requester.cookie : 0n,
+          sync_start_version: 'cookie' in sync.requester ? sync.requester.startVersion : 0n,
         },
       }
 

@@ -83,6 +83,8 @@ const findBlocked = (turn: Turn): Blocked | undefined => {
 export const reportIfBlocked = (turn: Turn<'quorum'>): void => {
   const blocked = findBlocked(turn)
   if (blocked?.message === turn.state.admission.blocked?.message) return
-  if (blocked !== undefined) turn.log(0, blocked.message)
   updateAdmission(turn, { blocked })
+  if (blocked === undefined) return
+  turn.reach('abstention leaves no quorum')
+  turn.log(0, blocked.message)
 }

@@ -14,7 +14,7 @@ import { GRADE, gradeOf } from '../../../pre-vote/plan.ts'
 import type { MonitorState } from '../../core/state.ts'
 import type { Turn } from '../../core/turn.ts'
 import { linkTo, peerRanks } from '../../detection/peer/access.ts'
-import { acceptedVersionOf } from '../../detection/peer/copy.ts'
+import { acceptedVersionOf } from '../../commit/sync/follower/copy.ts'
 import { isEnabled, reportsOf } from '../../detection/peer/support.ts'
 import { probePeers } from '../probe/probe.ts'
 import { namesOfRanks } from './intact.ts'
@@ -96,6 +96,7 @@ export const reviewHandover = (turn: Turn<'quorum'>): void => {
     updateAdmission(turn, { handover: { ...handover, heldVersion, progressMs: awakeMs } })
   else if (!isSyncing && awakeMs - handover.progressMs >= HANDOVER_TIMEOUT_MS) {
     updateAdmission(turn, { handover: { ...handover, isAbandoned: true } })
+    turn.reach('a handover is abandoned')
     turn.log(0, `no monitor hands over the versions ${heldVersion + 1} to ${version}: they count as lost`)
   }
   if (state.phase === 'probing' && !isAwaitingHandover(turn.state)) probePeers(turn)

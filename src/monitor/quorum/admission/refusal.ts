@@ -150,6 +150,8 @@ export const refuseIfDifferent = (turn: Turn<'quorum'>, connection: number, m: C
   const wasAdmitted = before?.wasAdmitted ?? admission.peers.has(member?.name ?? '')
   const peer = { name, addrs, difference, heardMs: turn.steadyMs, isInQuorum, wasAdmitted }
   if (before === undefined) turn.log(0, describeRefusal(peer))
+  if (difference !== 'refusal')
+    turn.reach(difference === 'values' ? 'a peer has other values' : 'a peer has a foreign monmap')
   if (member !== undefined && isRemovedBy(turn, m, peer)) {
     // The peer may only have a probe from before this monitor's last commits, and must record them (service/health/split.ts).
     if (difference === 'values')

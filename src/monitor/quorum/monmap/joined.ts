@@ -22,6 +22,7 @@ export const recordJoined = (turn: Turn<'quorum'>): void => {
 }
 
 export const exitAsRemoved = (turn: Turn<'quorum'>): void => {
+  turn.reach('a removed monitor exits')
   turn.emit({ _tag: 'Exit', code: 0, reason: 'this monitor was removed from the monmap' })
   enterPhase(turn, 'Shutdown')
 }

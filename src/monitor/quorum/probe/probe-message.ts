@@ -5,7 +5,7 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { sameEntries, withEntry } from '../../../base/ordered.ts'
-import { isBlankIp, printAddrvec, sameAddrvec, type EntityAddrvec } from '../../../codec/type/entity-addr.ts'
+import { isBlankIp, printAddrvec, type EntityAddrvec } from '../../../codec/type/entity-addr.ts'
 import type { WithStoreInfo } from '../../../codec/type/store-info.ts'
 import { replaceMon } from '../../../map/mon-map/edit.ts'
 import { ELECTION_STRATEGY, monMapBytes } from '../../../map/mon-map/mon-map.ts'
@@ -16,7 +16,8 @@ import { RELEASE, releaseName } from '../../../codec/type/release.ts'
 import { PROBE_OP, type MMonProbe } from '../../../message/mon-probe.ts'
 import { usesFastTimeouts } from '../../lease/option.ts'
 import { ownRelease } from '../../core/release.ts'
-import { mustSyncFlag, lacksTooManyBytes, lastVersionFor } from '../../commit/sync/missing-values.ts'
+import { fetchHandover, followProvider, keepsOldStore, startSyncIfBehind } from '../../commit/sync/choice.ts'
+import { mustSyncFlag, lastVersionFor } from '../../commit/sync/missing-values.ts'
 import { totalScore } from '../election/connection-tracker.ts'
 import { startElection } from '../election/election.ts'
 import { eraseRecordIfLeftBehind, handleLostMonitorReply } from '../lost-majority.ts'
@@ -25,24 +26,17 @@ import { isMoving, recordMove } from '../monmap/move.ts'
 import { effectiveMonmap } from '../../core/peer-address.ts'
 import { sendToRank } from '../peer.ts'
 import { decodePeerMonmap, isNewerMonmap } from '../monmap/peer-monmap.ts'
-import { enterPhase } from '../phase.ts'
 import { beginPing } from '../election/ping.ts'
 import { probeMessage } from './probe.ts'
 import type { Turn } from '../../core/turn.ts'
-import {
-  abstainIfEmpty,
-  endAbstentionIfNew,
-  needsEveryVersion,
-  showsCluster,
-} from '../admission/abstention.ts'
-import { isAwaitingHandover, mustKeepStore } from '../admission/handover.ts'
+import { abstainIfEmpty, endAbstentionIfNew, showsCluster } from '../admission/abstention.ts'
+import { isAwaitingHandover } from '../admission/handover.ts'
 import { abstains } from '../admission/marker.ts'
 import { isOutvoted, isRefused, refusalInfo, refuseIfDifferent } from '../admission/refusal.ts'
 import { recordStoreInfo } from '../admission/store-info.ts'
 import { hasEnoughIntact } from '../admission/intact.ts'
-import { isLeftOut, leadsPlan, mayCall, planOf } from '../../detection/peer/gate.ts'
+import { isLeftOut, leadsPlan, mayCall } from '../../detection/peer/gate.ts'
 import { isInEffect, isCephMon } from '../../detection/peer/support.ts'
-import { GRADE } from '../../../pre-vote/plan.ts'
 import { updateAdmission } from '../admission/update.ts'
 
 /** The maximum size of `extraProbePeers`: monitors that have probed this one but are not in the monmap. */
@@ -214,68 +208,6 @@ const learnPeer = (turn: Turn<'quorum'>, m: MMonProbe, addrs: EntityAddrvec): bo
   turn.update({ monmap: withAddrs })
   if (withAddrs === withName && phase !== 'electing') return false
   turn.defer({ _tag: 'Bootstrap', reason: `learned mon.${m.name} at ${printAddrvec(addrs)}` })
-  return true
-}
-
-/**
- * Continues a follower's batch if `m` is its provider's reply (sync/follower.ts). Returns true if a store sync has begun instead, because
- * the store is empty or the values are trimmed.
- */
-const followProvider = (turn: Turn<'quorum'>, m: MMonProbe, addrs: EntityAddrvec): boolean => {
-  const {
-    sync: { follower },
-    paxos,
-  } = turn.state
-  const last = paxos.stored.lastCommitted
-  if (follower?.awaits !== 'probe' || !sameAddrvec(addrs, follower.provider)) return false
-  if (m.quorum.size === 0 || m.paxosLastVersion < last) return false
-  if (last > 0n && last >= m.paxosFirstVersion) {
-    turn.defer({ _tag: 'Fetch' })
-    return false
-  }
-  return !keepsOldStore(turn, m, addrs) && startSyncIfBehind(turn, m, addrs)
-}
-
-/**
- * Whether a monitor that has fallen too far behind a working quorum keeps its old store, because its link to `addrs` is faulty: it would
- * not finish a full sync over that link either. It does try if the quorum needs it, or if it was already so far behind when it started.
- * Each outage ends following, so this holds in every mode of the pre-vote.
- */
-const keepsOldStore = (turn: Turn, m: MMonProbe, addrs: EntityAddrvec): boolean => {
-  const { state } = turn
-  const { peers, sync, paxos, exitedQuorumMs } = state
-  const plan = planOf(state)
-  return (
-    m.quorum.size > 0 &&
-    paxos.stored.lastCommitted > 0n &&
-    needsFullSync(turn, m) &&
-    (exitedQuorumMs > 0 || sync.hasFollowed === true) &&
-    isInEffect(state) &&
-    (peers.report?.grades[rankOfAddrs(state.monmap, addrs)] ?? GRADE.good) < GRADE.good &&
-    !(plan?.isSettled === true && plan.members.includes(state.rank))
-  )
-}
-
-/** Starts a sync and returns true if the sender of `m` is ahead at all, even if it is left out. Source: `Fetch` in spec/MonHandover.tla. */
-const fetchHandover = (turn: Turn<'quorum'>, m: MMonProbe, addrs: EntityAddrvec): boolean =>
-  !(needsFullSync(turn, m) && mustKeepStore(turn.state, rankOfAddrs(turn.state.monmap, addrs))) &&
-  startSyncIfBehind(turn, m, addrs)
-
-const needsFullSync = ({ state }: Turn, m: MMonProbe): boolean =>
-  state.paxos.stored.lastCommitted < m.paxosFirstVersion && m.paxosFirstVersion > 1n
-
-/** Starts a store sync and returns true if this monitor is too far behind for the leader to bring it up to date. */
-const startSyncIfBehind = (turn: Turn<'quorum'>, m: MMonProbe, addrs: EntityAddrvec): boolean => {
-  const { paxos, sync, config } = turn.state
-  const last = paxos.stored.lastCommitted
-  if (m.paxosLastVersion < sync.lastCommittedFloor) return false
-  const needsAll = needsEveryVersion(turn.state, m) || isAwaitingHandover(turn.state)
-  const drift = needsAll ? 0n : BigInt(config.options.int('paxos_max_join_drift'))
-  const full = needsFullSync(turn, m)
-  if (!full && last + drift >= m.paxosLastVersion && !lacksTooManyBytes(turn, m)) return false
-  turn.emit({ _tag: 'StopTimer', timer: 'probe' })
-  enterPhase(turn, 'SyncStart')
-  turn.defer({ _tag: 'SyncStart', provider: addrs, full })
   return true
 }
 

@@ -15,10 +15,11 @@ describe('a follower on a flapping link', () => {
       quorum.heal()
       quorum.wait(2500)
     }
-    const hasErased = (): boolean => quorum.log.some((line) => line.includes('store sync (full)'))
+    const hasErased = (): boolean => quorum.marks.has('a full sync erases the store')
     const versions = (index: number) => quorum.mon(index).state.paxos.stored
     for (const pauseMs of [1500, 1500, 1500, 5, 1500]) flap(pauseMs)
     assert.ok(!hasErased(), quorum.describe())
+    assert.ok(quorum.marks.has('a follower on a faulty link keeps its store'))
     assert.ok(versions(2).lastCommitted > 0n && versions(2).lastCommitted < versions(1).firstCommitted)
     quorum.until(() => isWhole(quorum), 15_000)
     assert.ok(hasErased())

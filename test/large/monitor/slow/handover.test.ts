@@ -121,7 +121,7 @@ describe('members whose stores are rolled back', () => {
       const scene = withFollowers({ options, writeMs: 3000, hasAcceptedValue: false })
       const { quorum } = scene
       rollBack(scene)
-      quorum.until(() => quorum.mons.some(({ state }) => (state.sync.requester?.cookie ?? 0n) > 0n))
+      quorum.until(() => quorum.mons.some(({ state }) => state.sync.requester?.mode === 'copying'))
       quorum[fault](2)
       assertGoesOn(quorum, HANDOVER_TIMEOUT_MS + 5000)
     })
@@ -130,7 +130,7 @@ describe('members whose stores are rolled back', () => {
     const scene = withFollowers({ options: SHORT_LOG, writeMs: 3000 })
     const { quorum } = scene
     rollBack(scene)
-    quorum.until(() => quorum.mons.some(({ state }) => state.sync.requester?.receivedVersion !== undefined))
+    quorum.untilMark('a full sync erases the store')
     quorum.crash(2)
     quorum.wait(HANDOVER_TIMEOUT_MS + 5000)
     assert.equal(count(quorum, 'store sync (full)'), 1)

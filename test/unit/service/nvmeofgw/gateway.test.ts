@@ -70,6 +70,13 @@ describe('two NVMe-oF gateways', () => {
     assert.deepEqual([served(side), checks(side)], ['1 | 2', []])
   })
 
+  for (const anaGroupId of [1, 2])
+    it(`blocklist a failed gateway's client whose only namespace is in ANA group ${anaGroupId}`, async () => {
+      side.harness.message(beaconOf(1, { subsystems: [subsystemOf(1, 0, [anaGroupId])] }), gatewaySession(1))
+      await run(side, [2], 20)
+      assert.deepEqual(side.blocklist, [gatewayClient(1)])
+    })
+
   it('do not both serve if one falls silent just before a failback', async () => {
     await run(side, [2], 20)
     await side.take({ _tag: 'Start', n: 1 })

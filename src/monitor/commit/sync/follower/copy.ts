@@ -1,16 +1,16 @@
 /**
- * What is known about the stores of monitors outside the quorum. A follower (sync/follower.ts), or a monitor without a complete store,
+ * What is known about the stores of monitors outside the quorum. A follower (batch.ts), or a monitor without a complete store,
  * describes its store in its heartbeats. Its peers repeat that in theirs, because a follower need not have a link to the leader.
  */
-import { invariant } from '../../../base/assert.ts'
-import type { Copy } from '../../../codec/type/heartbeat.ts'
-import { FOLLOWER } from '../../../detector/tuning.ts'
-import { minQuorum } from '../../../map/mon-map/rank.ts'
-import { GRADE, gradeOf } from '../../../pre-vote/plan.ts'
-import type { MonitorState } from '../../core/state.ts'
-import type { Turn } from '../../core/turn.ts'
-import { isEligible, reportsOf } from './support.ts'
-import { linkTo, peerRanks } from './access.ts'
+import { invariant } from '../../../../base/assert.ts'
+import type { Copy } from '../../../../codec/type/heartbeat.ts'
+import { FOLLOWER } from '../../../../detector/tuning.ts'
+import { minQuorum } from '../../../../map/mon-map/rank.ts'
+import { GRADE, gradeOf } from '../../../../pre-vote/plan.ts'
+import type { MonitorState } from '../../../core/state.ts'
+import type { Turn } from '../../../core/turn.ts'
+import { isEligible, reportsOf } from '../../../detection/peer/support.ts'
+import { linkTo, peerRanks } from '../../../detection/peer/access.ts'
 
 /** The last Paxos version that this monitor has accepted or committed. */
 export const acceptedVersionOf = ({ paxos: { stored } }: MonitorState): number =>
@@ -30,7 +30,7 @@ const ownCopy = (state: MonitorState, steadyMs: number): readonly Copy[] => {
   const status = lastCommitted === 0n ? 'incomplete' : isCurrent ? 'current' : 'behind'
   const isAdvancing = follower !== undefined && steadyMs - follower.progressMs < FOLLOWER.heldMs
   const version =
-    requester?.full === true ? (requester.receivedVersion ?? requester.startVersion) : lastCommitted
+    requester?.full === true && 'cookie' in requester ? requester.receivedVersion : lastCommitted
   return [{ name: config.name, status, lagMs, keepFrom: isAdvancing ? Number(version) : 0 }]
 }
 

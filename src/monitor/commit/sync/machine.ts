@@ -1,0 +1,75 @@
+/**
+ * The statecharts of a store sync's requester, of its provider, and of a follower. They consist of the transitions in TLC's state graphs.
+ * As in Paxos, a handler chooses the next mode, and the chart checks that choice.
+ *
+ * Source: spec/MonSync.tla.
+ */
+import { setup } from 'xstate'
+import { invariant } from '../../../base/assert.ts'
+import { drive, machineTypes } from '../../../base/drive.ts'
+import { SYNC_TRANSITIONS, type SyncAction } from './transitions.ts'
+
+type Role = 'requester' | 'provider' | 'follower'
+type ModeWithin<Name, R extends Role> = Name extends `${R}.${infer Mode}` ? Mode : never
+type ModeOf<R extends Role> = ModeWithin<keyof typeof SYNC_TRANSITIONS, R>
+
+const TRANSITIONS: Readonly<Record<string, Readonly<Record<string, readonly string[]>>>> = SYNC_TRANSITIONS
+
+const modeIn = (name: string): string => name.slice(name.indexOf('.') + 1)
+
+const regionOf = (role: Role, initial: string) => ({
+  initial,
+  states: Object.fromEntries(
+    Object.entries(TRANSITIONS)
+      .filter(([name]) => name.startsWith(`${role}.`))
+      .map(([name, events]) => {
+        const on = Object.entries(events).map(([event, targets]) => {
+          const choices = targets.map((to) => ({
+            target: modeIn(to),
+            guard: { type: 'isChosen', params: to } as const,
+          }))
+          return [event, choices] as const
+        })
+        return [modeIn(name), { on: Object.fromEntries(on) }] as const
+      }),
+  ),
+})
+
+const INITIAL = { requester: 'idle', provider: 'closed', follower: 'off' } as const
+
+const syncMachine = setup({
+  types: machineTypes<{ events: { readonly type: SyncAction; readonly to: string }; context: object }>(),
+  guards: { isChosen: ({ event }, to: string) => event.to === to },
+}).createMachine({
+  id: 'sync',
+  context: {},
+  type: 'parallel',
+  states: {
+    requester: regionOf('requester', INITIAL.requester),
+    provider: regionOf('provider', INITIAL.provider),
+    follower: regionOf('follower', INITIAL.follower),
+  },
+})
+
+const driver = drive(syncMachine)
+
+/** The transitions that the chart has accepted. A follower takes three for each batch. */
+const accepted = new Set<string>()
+
+/** Errors: asserts that the role's chart leads from the mode `from` to the mode `to` on `action`. */
+export const checkTransition = <R extends Role>(
+  role: R,
+  from: ModeOf<R>,
+  action: SyncAction,
+  to: ModeOf<R>,
+): void => {
+  const key = `${role}: ${from} -${action}-> ${to}`
+  if (accepted.has(key)) return
+  const before = syncMachine.resolveState({ value: { ...INITIAL, [role]: from }, context: {} })
+  const event = { type: action, to: `${role}.${to}` }
+  invariant(
+    before.can(event) && driver.next(before, event)[0].matches({ [role]: to }),
+    `spec/MonSync.tla has no transition ${key}`,
+  )
+  accepted.add(key)
+}

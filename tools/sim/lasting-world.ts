@@ -29,6 +29,8 @@ export const second = (random: Random, seed: number): World => {
     paxos_trim_min: '10',
     mon_sync_max_payload_keys: '5',
     mon_stretch_recovery_min_wait: '1',
+    // A link that has flapped must return before the end of a run.
+    monclave_probation_max: '64',
   }
   const simulation = {
     size,

@@ -51,7 +51,8 @@ export const BENCHMARKS: readonly Benchmark[] = [
       "after a loss of power. A reboot stops a host's OSD and monitor with SIGTERM, and includes their return. In stretch mode there " +
       'are five monitors, and the two sites are lost in turn, each with two monitors and two OSDs. Before each trial, the client moves ' +
       'to the next monitor, and the daemons to random ones, which are the same for both programs. The table was measured in parts, ' +
-      'with two to eight clusters at a time and no other load. In the timelines of the worst trials, each pair of bars has its own scale.',
+      'with two to eight clusters at a time and no other load; the loss of an MDS with the leader, at default timers, with Monclave 0.5.0. ' +
+      'In the timelines of the worst trials, each pair of bars has its own scale.',
     plot: 'pause.svg',
     appendix: SHORT_TIMERS,
   },
@@ -111,7 +112,8 @@ export const BENCHMARKS: readonly Benchmark[] = [
       'Each member has a network namespace, which needs root, iproute2 and nftables. One client starts at each member and writes five ' +
       'times a second. Writes that take over 0.5 s count as waiting, for 30 s from 10 s after the fault begins. In each case some member ' +
       'has good links to a majority. For the slow disk, strace delays each fsync. Each case runs once, and for all programs as many ' +
-      "cases run at a time as the machine has cores. etcd's client changes its member after 0.4 s, so such a change does not count as waiting.",
+      "cases run at a time as the machine has cores. etcd's client changes its member after 0.4 s, so such a change does not count as waiting. " +
+      "Monclave's columns come from a later run, of release 0.5.0, with three cases at a time.",
   },
   {
     name: 'soak',

@@ -1,4 +1,7 @@
-/** Long variants of other tests have the tag `@nightly` in their title. `make ci` leaves them out, unless TIER=nightly. */
+/**
+ * Long variants of other tests have the tag `@nightly` in their title. `make ci` runs a share of those in test/interop
+ * (tools/ci/rotation), and all with TIER=nightly.
+ */
 
 /** The end of a title. */
 export const nightlyIf = (isNightly: boolean): string => (isNightly ? ' @nightly' : '')

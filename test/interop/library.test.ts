@@ -185,7 +185,7 @@ print(*token['Credentials'])`
       /could not be created; from (.*):\n.*allocation failed/.exec(error) ?? assert.fail(error)
     assert.deepEqual(
       readdirSync(dirname(log)).filter((name) => !name.endsWith('.log')),
-      [],
+      ['kept-after-failure'],
     )
     assert.ok(existsSync(log))
     rmSync(dirname(log), { recursive: true })

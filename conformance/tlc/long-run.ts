@@ -108,17 +108,18 @@ const continueCheck = async ({
   const isTooLarge = (): boolean => bytesIn(directory) > bytesMax
   const [output, isStopped] = await runUntil(args, () => performance.now() >= deadlineMs || isTooLarge())
   const result = parseTlcOutput(output)
-  const isUnfinished = result.verdict._tag === 'Failed' && !ERROR_MESSAGE_START.test(output)
+  const { verdict } = result
+  const isUnfinished = verdict._tag === 'Failed' && !ERROR_MESSAGE_START.test(output)
   if (isUnfinished && isStopped && isTooLarge()) {
     const incomplete = `incomplete: no violation in ${bytesMax / 1e9} GB of states. To start over, remove ${directory}`
     await writeFile(passedFile, incomplete)
     await rm(join(directory, 'states'), { recursive: true })
     return E.right(incomplete)
   }
-  if (isUnfinished && result.verdict._tag === 'Failed')
+  if (isUnfinished)
     return isStopped
       ? E.right(UNFINISHED)
-      : E.left(`TLC exited early; the same command continues\n${result.verdict.message}`)
+      : E.left(`TLC exited early; the same command continues\n${verdict.message}`)
   const problems = findMismatches(
     { ...model, expect: 'ok', actions: [], witnesses: [] },
     { ...result, elapsedMs: 0 },

@@ -221,7 +221,7 @@ class RocksDb {
     return this.trackOperation(async () => {
       if (ops.length === 0) {
         if (!sync) return E.right(undefined)
-        const flushed = await callAsync(library, (error, done) => {
+        const flushed: E.Either<Error, void> = await callAsync(library, (error, done) => {
           library.flushWal.async(db, 1, error, done)
         })
         this.isSynced = E.isRight(flushed)

@@ -71,6 +71,7 @@ const MAY_IMPORT = {
     'auth',
     'store/(disk|key|transaction|read-error|view)[.]ts',
     'config',
+    'detector/tuning[.]ts',
     'paxos',
     'service',
     'monitor',

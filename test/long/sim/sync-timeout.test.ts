@@ -75,6 +75,7 @@ describe('a store sync to a slow disk', function () {
     }
     const limits = { ...LIMITS, store: { ...LIMITS.store, groupBytesMax: 256 }, unwrittenBytesMax: 100_000 }
     const cluster = new Cluster({ size: 3, seed: 1, options, limits, writeMsMax: [4, 4, 60] })
+    cluster.watchers = [cluster.coverage.watcher(limits.unwrittenBytesMax)]
     for (const mon of cluster.mons.slice(0, 2)) mon.start()
     for (let i = 0; i < 150; i++) {
       const fields = { prefix: 'config-key set', key: `k${i}`, val: 'x'.repeat(1000) }

@@ -52,9 +52,7 @@ describe('the private config keys of a daemon', () => {
   for (const profile of PROFILE_NAMES.filter((name) => !ADMINISTRATORS.includes(name)))
     it(`are closed to other names with the profile ${profile}`, () => {
       fc.assert(
-        fc.property(names, ([own = '', other = '']) =>
-          assert.deepEqual(allowedVerbs(profile, own, other), []),
-        ),
+        fc.property(names, ([own, other]) => assert.deepEqual(allowedVerbs(profile, own, other), [])),
         { numRuns: 6, examples: [[['1', '10']], [['10', '1']], [['.', 'a']]] },
       )
     })

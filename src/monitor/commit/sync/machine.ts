@@ -7,6 +7,7 @@
 import { setup } from 'xstate'
 import { invariant } from '../../../base/assert.ts'
 import { drive, machineTypes } from '../../../base/drive.ts'
+import { memoizeByValue } from '../../../base/memo.ts'
 import { SYNC_TRANSITIONS, type SyncAction } from './transitions.ts'
 
 type Role = 'requester' | 'provider' | 'follower'
@@ -53,8 +54,14 @@ const syncMachine = setup({
 
 const driver = drive(syncMachine)
 
-/** The transitions that the chart has accepted. A follower takes three for each batch. */
-const accepted = new Set<string>()
+/** Whether the chart has the transition "role from action to". It is memoized, because a follower takes three for each batch. */
+const hasTransition = memoizeByValue((transition: string): boolean => {
+  const [role = '', from = '', action, to = ''] = transition.split(' ')
+  const before = syncMachine.resolveState({ value: { ...INITIAL, [role]: from }, context: {} })
+  // `checkTransition` has put a SyncAction there.
+  const event = { type: action as SyncAction, to: `${role}.${to}` }
+  return before.can(event) && driver.next(before, event)[0].matches({ [role]: to })
+})
 
 /** Errors: asserts that the role's chart leads from the mode `from` to the mode `to` on `action`. */
 export const checkTransition = <R extends Role>(
@@ -62,14 +69,8 @@ export const checkTransition = <R extends Role>(
   from: ModeOf<R>,
   action: SyncAction,
   to: ModeOf<R>,
-): void => {
-  const key = `${role}: ${from} -${action}-> ${to}`
-  if (accepted.has(key)) return
-  const before = syncMachine.resolveState({ value: { ...INITIAL, [role]: from }, context: {} })
-  const event = { type: action, to: `${role}.${to}` }
+): void =>
   invariant(
-    before.can(event) && driver.next(before, event)[0].matches({ [role]: to }),
-    `spec/MonSync.tla has no transition ${key}`,
+    hasTransition([role, from, action, to].join(' ')),
+    `spec/MonSync.tla has no transition ${role}: ${from} -${action}-> ${to}`,
   )
-  accepted.add(key)
-}

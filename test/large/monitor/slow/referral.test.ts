@@ -85,10 +85,7 @@ describe('while a monitor is left out', () => {
       'a reply',
     ).reply
 
-  const logIn = (
-    index: number,
-    { key = KEY, peerType = CLIENT, id = 0n } = {},
-  ): AuthReply => {
+  const logIn = (index: number, { key = KEY, peerType = CLIENT, id = 0n } = {}): AuthReply => {
     const hello = toBytes((w) => {
       w.u8(MODE_CLIENT)
       encodeEntityName(w, NAME)

@@ -92,7 +92,7 @@ export const runFollowerRound = (turn: Turn<'sync'>): void => {
   const { batch } = sync.follower
   const restarted = { ...batch, sinceMs: steadyMs }
   if (phase !== 'probing')
-    return setFollower(turn, { ...sync.follower, batch: restarted, progressMs: steadyMs })
+    return void setFollower(turn, { ...sync.follower, batch: restarted, progressMs: steadyMs })
   const follower = { ...sync.follower, claim: advanceClaim(state, sync.follower.claim) }
   const isPause = batch.mode === 'paused'
   const isUnsent = !isPause && writes.some(({ write }) => write < batch.nextWrite)

@@ -67,7 +67,7 @@ run: build ## start a cluster: make run [N=3] [OSD=3 MGR=2 MDS=2]
 test: install ## run the tests that need only Node.js
 	@tools/ci/test
 
-check: build ## model checking: the specifications, the code and a real trace; needs Java, about five minutes
+check: build ## model checking: the specifications, the code and a real trace; needs Java, five to ten minutes
 	@tools/ci/fetch-rocksdb
 	@$(NODE_TS) conformance/check/main.ts
 

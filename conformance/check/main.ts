@@ -1,5 +1,5 @@
 /**
- * `make check`: model-checks the specifications, and checks the code and a real trace against them, in about five minutes.
+ * `make check`: model-checks the specifications, and checks the code and a real trace against them, in five to ten minutes.
  * The exit code is 1 when a check fails or cannot run.
  */
 import { type ChildProcess, fork } from 'node:child_process'
@@ -86,7 +86,7 @@ const main = async (): Promise<number> => {
     print(`${jar.left}\nNOT CHECKED`)
     return 1
   }
-  print(`${CHECKS.length} checks with the model checker TLC; about five minutes on two cores.`)
+  print(`${CHECKS.length} checks with the model checker TLC; five to ten minutes on two cores.`)
   await rm(TRACES, { recursive: true, force: true })
   const rows = await runChecks()
   print(reportText(rows, secondsSince(0)))

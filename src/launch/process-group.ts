@@ -169,9 +169,12 @@ export class ProcessGroup {
       await Promise.all(this.running(kind).map(({ child }) => stopProcess(child, timeoutMs)))
   }
 
-  /** Kills all processes except those of `exceptKind`. */
+  /** Kills all processes except those of `exceptKind`. Their exits are expected, so they are not reported. */
   killAll(exceptKind?: string): void {
-    for (const { name, child } of this.members) if (kindOf(name) !== exceptKind) child.kill('SIGKILL')
+    for (const { child } of this.members.filter(({ name }) => kindOf(name) !== exceptKind)) {
+      this.killed.add(child)
+      child.kill('SIGKILL')
+    }
   }
 }
 

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { once } from 'node:events'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -35,4 +36,17 @@ describe('the report about a monitor that has exited', () => {
       await reportAfter('this monitor was removed from the monmap'),
       /^mon.b has exited.*\n.*from the monmap$/,
     ))
+})
+
+describe('monitors that the group itself has killed', () => {
+  it('are neither reported nor counted as lost, even before the group is stopped', async () => {
+    const printed: string[] = []
+    const group = new ProcessGroup((text) => printed.push(text))
+    const child = startDetached(['sleep', '300'], ['ignore', 'ignore', 'ignore'])
+    group.keep({ name: 'mon.a', log: '/dev/null', start: () => child })
+    const exited = once(child, 'exit')
+    group.killAll()
+    await exited
+    assert.deepEqual([printed, group.hasLostMonitors], [[], false])
+  })
 })

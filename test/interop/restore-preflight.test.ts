@@ -18,6 +18,7 @@ import { StoreView } from '../../src/store/view.ts'
 import { OLD_FSID, OLD_PORT, unpackOld } from '../unit/backup/fixture.ts'
 import { until } from '../../tools/harness/real/daemons.ts'
 import { MONCLAVE, monclave } from './disaster-tools.ts'
+import { haveNamespaces } from './namespaces.ts'
 import { firstPort } from './ports.ts'
 import { right } from '../../tools/harness/store/right.ts'
 
@@ -115,6 +116,25 @@ describe('monclave restore', () => {
     restore(0, at('latest'))
     assert.deepEqual(filesOf(backup), before)
     assert.equal(fs.realpathSync(at('mon/a/store.db')), at('disk/a/store.db'))
+  })
+
+  it("replaces only the store and keyring in a mount point, which keeps cephadm's files and its own backups", async function () {
+    if (!haveNamespaces()) this.skip()
+    fs.mkdirSync(at('mon/a'), { recursive: true })
+    const script = `mount -t tmpfs none mon/a
+      cp -r backups mon/a; mkdir mon/a/store.db; echo old | tee mon/a/{keyring,unit.run,store.db/damaged}
+      "$@" mon/a/backups; cp -r mon/a result`
+    execFileSync('unshare', ['--mount', 'bash', '-ec', script, 'bash', MONCLAVE, ...command()], { cwd: root })
+    fs.renameSync(at('result'), at('mon/a'))
+    const [kept = '', ...others] = fs.readdirSync(at('mon/a')).filter((name) => /before|restoring/.test(name))
+    assert.deepEqual(
+      [filesOf(at(`mon/a/${kept}`)), others],
+      [['keyring', 'store.db', 'store.db/damaged'], []],
+    )
+    assert.equal(fs.readFileSync(at('mon/a/unit.run'), 'utf8'), 'old\n')
+    assert.deepEqual(fs.readFileSync(at('mon/a/keyring')), fs.readFileSync(join(backup, 'keyring')))
+    assert.deepEqual(filesOf(at('mon/a/backups')), filesOf(at('backups')))
+    assert.equal((await restored()).values.get('kept'), 'yes')
   })
 
   it('refuses a backup of another cluster, by name or in a shared directory', () => {

@@ -2,23 +2,13 @@
  * Creates a monitor's data directory from a backup, when no monitor of the cluster is left. First everything is read and the plan is
  * printed; only then, and only if the user has agreed, is anything changed. The former data directory is kept.
  */
-import {
-  existsSync,
-  lstatSync,
-  readdirSync,
-  readlinkSync,
-  realpathSync,
-  renameSync,
-  rmSync,
-  statSync,
-} from 'node:fs'
-import { dirname, join, resolve } from 'node:path'
+import { existsSync, statSync } from 'node:fs'
+import { dirname, join } from 'node:path'
 import { STORE } from '../../node/new-store.ts'
 import { printAddrvec } from '../../codec/type/entity-addr.ts'
 import type { MonMap } from '../../map/mon-map/mon-map.ts'
 import { now } from '../../node/os/clock.ts'
 import { makeDirectoryPrivate } from '../../node/os/private-directory.ts'
-import { trySystemCall } from '../../node/os/system-error.ts'
 import { PAXOS_PREFIX } from '../../paxos/state.ts'
 import { KV_PREFIX } from '../../service/kv/state.ts'
 import { UNCONFIRMED_KEY } from '../../service/osdmap/restored.ts'
@@ -26,15 +16,7 @@ import { StoreView } from '../../store/view.ts'
 import { reachableMonitors } from '../alive.ts'
 import { readStoreContents, contentsText } from '../contents.ts'
 import { rethrowWithPrefix, messageOf, getOrThrow, type PrintLine } from '../errors.ts'
-import {
-  preservedPath,
-  DIRECTORY_MODE,
-  chownTree,
-  makeDirectory,
-  type Owner,
-  fsyncPath,
-  syncTree,
-} from '../../node/backup/files.ts'
+import { chownTree, type Owner, syncTree } from '../../node/backup/files.ts'
 import {
   checkCluster,
   examineCluster,
@@ -50,6 +32,7 @@ import { DRY_RUN_TEXT, printRows, printTime } from '../text.ts'
 import { lineageOf } from '../timeline.ts'
 import { extractBackup, isEngineBackup } from './engine-backup.ts'
 import { openDirectorySource, findBackup, type Source, openVaultSource } from './source.ts'
+import { makeWorkspace, planReplacement, resolveLinks } from './target.ts'
 
 export interface RestoreOptions extends CommonOptions {
   /** The file with the private key of a vault. */
@@ -58,7 +41,6 @@ export interface RestoreOptions extends CommonOptions {
 }
 
 const MINUTE_MS = 60_000
-const PARENT_MODE = 0o755
 
 /** Runs `monclave restore`, and returns the final message for the user. `location` is a backup, a directory of backups, or a vault. */
 export const restore = (
@@ -70,7 +52,7 @@ export const restore = (
     const context = createCommandContext(request, scope, say)
     const target = resolveLinks(context.options.string('mon_data'))
     let workspacePromise: Promise<string> | undefined
-    const workspace = (): Promise<string> => (workspacePromise ??= makeWorkspace(context, target))
+    const workspace = (): Promise<string> => (workspacePromise ??= makeWorkspace(scope, target))
     const source = await openSource(
       context,
       request,
@@ -84,7 +66,7 @@ export const restore = (
     const otherStores = [...source.later, ...(existingStore === undefined ? [] : [existingStore.store])]
     const findings = await examineCluster(context, source, otherStores)
     const newerStoreWarning = existingStore && describeNewerStore(existingStore, source)
-    const preservedDirectory = existsSync(target) ? preservedPath(target) : undefined
+    const replacement = planReplacement(target)
     const owner = guessOwner(target, source)
     const age = `${printTime(source.madeMs)}, ${Math.round((now() - source.madeMs) / MINUTE_MS)} minutes ago`
     say(
@@ -96,12 +78,7 @@ export const restore = (
         ...(newerStoreWarning === undefined ? [] : [['WARNING', newerStoreWarning] as const]),
         ['monitors', monitorsText(request.id, monmap)],
         ...stretchRows(monmap, findings.history.newest, [request.id]),
-        [
-          'directory',
-          preservedDirectory === undefined
-            ? `${target} is created`
-            : `${target} is replaced, and kept as ${preservedDirectory}`,
-        ],
+        ['directory', replacement.text],
         ['owner', `uid ${owner.uid}, gid ${owner.gid}`],
       ]),
     )
@@ -120,32 +97,9 @@ export const restore = (
     }
     const newDirectory = join(await workspace(), 'data')
     await prepareDataDirectory(source, renewal, newDirectory, owner, say).catch(rethrowWithPrefix(target))
-    if (preservedDirectory !== undefined) renameOldDirectory(target, preservedDirectory)
-    renameSync(newDirectory, target)
-    await fsyncPath(dirname(target))
+    await replacement.apply(newDirectory)
     return `mon.${request.id} is restored: start it, then any OSDs that were stopped`
   })
-
-/** Resolves symbolic links, even dangling ones, so that the restore replaces the data directory itself and preserves a link to it. */
-const resolveLinks = (path: string): string => {
-  if (statSync(path, { throwIfNoEntry: false }) !== undefined) return realpathSync(path)
-  const isLink = lstatSync(path, { throwIfNoEntry: false }) !== undefined
-  return isLink ? resolveLinks(resolve(realpathSync(dirname(path)), readlinkSync(path))) : resolve(path)
-}
-
-/**
- * Creates the working directory next to the target, so that a rename completes the restore. Removes the files that a killed restore has
- * left there.
- */
-const makeWorkspace = async ({ scope }: CommandContext, target: string): Promise<string> => {
-  const path = `${target}.restoring`
-  if (lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink() === true) rmSync(path)
-  await makeDirectory(dirname(path), PARENT_MODE)
-  await makeDirectory(path, DIRECTORY_MODE)
-  if (!scope.lock(join(path, 'lock'))) throw new Error(`another restore of ${target} is running`)
-  for (const name of readdirSync(path)) if (name !== 'lock') rmSync(join(path, name), { recursive: true })
-  return scope.temporary(path)
-}
 
 const openSource = async (
   context: CommandContext,
@@ -233,17 +187,6 @@ const guessOwner = (target: string, source: Source): Owner => {
   const owners = [processOwner, statSync(target, { throwIfNoEntry: false }), statSync(parent), source.owner]
   return owners.find((owner) => owner !== undefined && owner.uid !== 0) ?? processOwner
 }
-
-/** The start of the error message that `trySystemCall` returns for EBUSY. */
-const EBUSY_PREFIX = '(16)'
-const MOUNT_POINT_HINT =
-  '. A mount point cannot be replaced: if this is a container, run the command outside of it.'
-
-const renameOldDirectory = (target: string, preservedDirectory: string): void =>
-  getOrThrow(
-    trySystemCall(() => renameSync(target, preservedDirectory)),
-    (why) => `${target}: ${why}${why.startsWith(EBUSY_PREFIX) ? MOUNT_POINT_HINT : ''}`,
-  )
 
 const prepareDataDirectory = async (
   source: Source,

@@ -33,7 +33,13 @@ import {
 const UNFINISHED_SUFFIX = '.unfinished'
 const KEYRING = 'keyring'
 /** The files to copy from the data directory besides the store. Not every Ceph release creates all of these files. */
-const COPIED_FILES = [KEYRING, 'kv_backend', 'min_mon_release', 'ceph_version_when_created', 'created_at']
+export const COPIED_FILES = [
+  KEYRING,
+  'kv_backend',
+  'min_mon_release',
+  'ceph_version_when_created',
+  'created_at',
+]
 
 type Setup = Pick<MonitorSetup, 'options' | 'kv' | 'monmap' | 'keyring'>
 

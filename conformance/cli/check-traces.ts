@@ -15,7 +15,14 @@ import { VerdictPage } from './verdict-page.ts'
 import { catchReadError } from './read-lines.ts'
 import { replayTraces } from './replay-traces.ts'
 import { RESTART, TraceReader } from './trace-reader.ts'
-import { type MonitorSurvey, type Period, type Survey, surveyTraces } from './trace-survey.ts'
+import {
+  commonPeriod,
+  hasDisjointPeers,
+  type MonitorSurvey,
+  type Period,
+  type Survey,
+  surveyTraces,
+} from './trace-survey.ts'
 
 export interface TraceOptions {
   readonly tlc?: boolean
@@ -44,27 +51,17 @@ const printSurvey = (
   for (const gap of gaps) print(`  gap${periodText(gap)}: ${gap.why}`)
 }
 
-/** The period in which all monitors were traced; undefined if some have no times. */
-const commonPeriod = ({ monitors, clocks }: Survey): { fromMs: number; untilMs: number } | undefined => {
-  const clockOf = clocks.relate(0)
-  const times = (end: keyof Period): readonly number[] =>
-    monitors.map((monitor) => (monitor[end] ?? NaN) - clockOf(monitor.reader.name).aheadMs)
-  const [fromMs, untilMs] = [Math.max(...times('fromMs')), Math.min(...times('untilMs'))]
-  return Number.isNaN(fromMs + untilMs) ? undefined : { fromMs, untilMs }
-}
-
 /** What keeps traces without a violation from conforming. The last lines before a restart or a copy are always missing, and do not. */
 const missingEvidence = (survey: Survey, { assumed }: Counts): readonly string[] => {
   const { monitors } = survey
   const untraced = new Set(monitors.flatMap(({ members }) => [...members]))
   for (const { reader, stepCount } of monitors) if (stepCount > 0) untraced.delete(reader.name)
-  const { fromMs = 0, untilMs = 0 } = commonPeriod(survey) ?? {}
   return [
     ...[...untraced].map((name) => `mon.${name} was in a quorum, but has no trace`),
     ...monitors
       .filter(({ gaps }) => gaps.some(({ why }) => why !== RESTART))
       .map(({ reader }) => `the trace of mon.${reader.name} has a gap`),
-    ...(assumed > 0 && fromMs > untilMs ? ['the traces have no period in common'] : []),
+    ...(assumed > 0 && hasDisjointPeers(survey) ? ['the traces have no period in common'] : []),
   ]
 }
 

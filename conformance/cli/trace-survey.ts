@@ -16,6 +16,8 @@ export class MonitorSurvey implements Period {
   readonly gaps: (Period & { readonly why: string })[] = []
   /** The monitors with which it was in a quorum. */
   readonly members = new Set<string>()
+  /** The monitors that its monmaps have listed. */
+  readonly peers = new Set<string>()
   fromMs: number | undefined
   untilMs: number | undefined
   stepCount = 0
@@ -45,6 +47,7 @@ export class MonitorSurvey implements Period {
 
   private addStep({ machine, action, args, after, monmap, store }: TraceLine): void {
     if (this.stepCount++ === 0) this.beginsLate = args['persistedEpoch'] !== 0 || store?.isEmpty === false
+    for (const name of monmap?.ranks ?? []) this.peers.add(name)
     if (machine !== 'paxos') return
     this.hasPaxos ||= action !== 'Checkpoint'
     this.lastCommitted = Number(after['lastCommitted'])
@@ -82,3 +85,25 @@ export const surveyTraces = async (
   }
   return { monitors, clocks }
 }
+
+/** The period in which all monitors were traced; undefined if some have no times. */
+export const commonPeriod = ({
+  monitors,
+  clocks,
+}: Survey): { fromMs: number; untilMs: number } | undefined => {
+  const clockOf = clocks.relate(0)
+  const times = (end: keyof Period): readonly number[] =>
+    monitors.map((monitor) => (monitor[end] ?? NaN) - clockOf(monitor.reader.name).aheadMs)
+  const [fromMs, untilMs] = [Math.max(...times('fromMs')), Math.min(...times('untilMs'))]
+  return Number.isNaN(fromMs + untilMs) ? undefined : { fromMs, untilMs }
+}
+
+/** Whether two monitors of one monmap were never traced at the same time. A monitor and its later replacement need not be. */
+export const hasDisjointPeers = (survey: Survey): boolean =>
+  survey.monitors.some((one) =>
+    survey.monitors.some((other) => {
+      if (!one.peers.has(other.reader.name)) return false
+      const { fromMs = 0, untilMs = 0 } = commonPeriod({ ...survey, monitors: [one, other] }) ?? {}
+      return fromMs > untilMs
+    }),
+  )

@@ -8,10 +8,8 @@ x-monitor: &monitor
   image: monclave
   # The service `new` builds it: several services that build one image do so in parallel, and all but one fail.
   pull_policy: never
+  # No `depends_on`: podman does not restart a container whose dependency has exited. The script `monitor` waits for the files of `new`.
   restart: unless-stopped
-  depends_on:
-    new:
-      condition: service_completed_successfully
 
 services:
   # Creates the cluster's keys and its monmap at the first start.

@@ -12,11 +12,13 @@ lose_site default host
 ceph osd pool create late 1 1 replicated sites &>/dev/null
 start b
 eventually in_quorum 0,1,2
-ceph osd force_recovery_stretch_mode --yes-i-really-mean-it &>/dev/null
-is_recovering() { [[ $(ceph osd dump -f json | field recovering_stretch_mode) == 1 ]]; }
-eventually is_recovering
-ceph osd force_healthy_stretch_mode --yes-i-really-mean-it &>/dev/null
-eventually is_degraded 0
+# force MODE FIELD VALUE. The command reports success even if it had no effect, so it is repeated.
+force() {
+  ceph osd "force_$1_stretch_mode" --yes-i-really-mean-it &>/dev/null
+  [[ $(ceph osd dump -f json | field "$2") == "$3" ]]
+}
+eventually force recovery recovering_stretch_mode 1
+eventually force healthy degraded_stretch_mode 0
 
 old=$(ceph osd pool get old size -f json | field size)
 late=$(ceph osd pool get late size -f json | field size)

@@ -77,6 +77,9 @@ ci: ## run the tests and checks of CI, for up to an hour: make ci [TIER=nightly]
 check-cluster: build ### run the tests with Ceph's own daemons, for every available release; prints a table
 	@tools/ci/check-cluster
 
+check-cephadm: build ### follow the manual under Ceph's cephadm on four hosts in containers, as root: make check-cephadm [ARGS=--short|--real]
+	@$(TSX) tools/cephadm/main.ts $(ARGS)
+
 qa: build ### run Ceph's own test scripts with this monitor: make qa CEPH_QA=DIR [ONLY='mon/*'] [ARGS="--alone"], DIR is a checkout of Ceph 16, or of 20 with CEPH_ROOT=DIR
 	@$(TSX) tools/qa/main.ts $(CEPH_QA) $(if $(ONLY),--only '$(ONLY)') $(ARGS)
 

@@ -20,6 +20,8 @@ jobs:
       image: debian:bookworm
       # Tests make mount and network namespaces, and daemons that have ended must be reaped.
       options: --init --privileged
+      # Podman cannot keep its images on the container's overlay file system.
+      volumes: [/var/tmp, /var/cache/monclave]
     timeout-minutes: ${{ inputs.minutes }}
     env:
       TIER: ${{ inputs.tier }}

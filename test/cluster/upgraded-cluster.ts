@@ -114,15 +114,6 @@ export class UpgradedCluster {
     return runProgram(this.packages.programs, 'sh', ['-ec', `cd ${directory}; export CEPH_CONF=${conf}; ${line}`])
   }
 
-  /** Monclave's monitor as an image has it that is built on the packages' release. */
-  image(): MonitorProgram {
-    const path = join(this.quorum.directory, `ceph-mon-${this.packages.version}`)
-    const original = this.packages.programs('ceph-mon', []).flat().map(shellQuote).join(' ')
-    writeFileSync(path, `#!/bin/sh\nexec ${original} "$@"\n`, { mode: 0o755 })
-    execFileSync('docs/deploy/replace-ceph-mon', [resolve('bin/ceph-mon'), path])
-    return (_, args) => [path, args]
-  }
-
   async restartMonitors(names = this.monitors, as?: MonitorProgram): Promise<void> {
     this.quorum.kill(names, 'SIGTERM')
     for (const name of names) {

@@ -68,102 +68,33 @@ const checkVersions = async (): Promise<void> => {
   await cluster.checkData()
 }
 
-/** The tests of both ways. `upgrade` begins when the packages of its release are installed. */
-const wholeWay = (
-  ours: () => MonitorProgram,
-  upgrade: (major: number) => Promise<void>,
-  replaceKeys: () => Promise<void>,
-): void => {
+// `make check-cephadm` has the upgrade by cephadm.
+scenario('the upgrade of the manual', 'ours', () => {
   const handOver = (major: number): void =>
     void it(`lets the monitors of Ceph ${major} take over, and admit an OSD`, async () => {
       await cluster.restartMonitors(cluster.monitors, cluster.packages.programs)
       await cluster.restart('osd', '0')
       await cluster.checkData()
-      await cluster.restartMonitors(cluster.monitors, ours())
+      await cluster.restartMonitors(cluster.monitors, 'ours')
     })
   for (const major of [18, 20]) {
     handOver(major - 2)
     it(`takes all daemons to ${major}`, async () => {
       cluster.packages = installed(major)
-      await upgrade(major)
+      await follow(linesOf('docs/releases.md', 'Upgrade Ceph', 0).map((line) => line.replace('reef', releaseName(major))))
       await checkVersions()
     })
   }
   it('ends with keys of type aes256k and HEALTH_OK, also after a restart of everything', async () => {
     await cluster.logIn()
-    await replaceKeys()
+    await replaceMonitorKey()
+    await replaceOtherKeys()
     await cluster.restartAll()
     assert.deepEqual(new Set((await cluster.ok('auth ls')).match(/key: ../g)), new Set(['key: Ag']))
     await cluster.until('health', /^HEALTH_OK\s*$/, { detail: 'detail' })
   })
   handOver(20)
-}
-
-scenario('the upgrade of the manual', 'ours', () =>
-  wholeWay(
-    () => 'ours',
-    (major) =>
-      follow(linesOf('docs/releases.md', 'Upgrade Ceph', 0).map((line) => line.replace('reef', releaseName(major)))),
-    () => replaceMonitorKey().then(replaceOtherKeys),
-  ),
-)
-
-const rotate = async (entity: string, holders = [entity]): Promise<void> => {
-  await cluster.ok('auth rotate', { entity, format: 'json', key_type: 'aes256k' })
-  const keyring = await cluster.ok('auth get', { entity })
-  for (const holder of holders) writeFileSync(cluster.keyringOf(holder), keyring)
-}
-
-/** With a single MDS or manager, cephadm does not ask the monitors whether it may stop. */
-const redeploy = async (kind: (typeof KINDS)[number], hasNewKeys = false): Promise<void> => {
-  for (const id of IDS[kind]) {
-    if (kind === 'osd') await cluster.until('osd ok-to-stop', /^/, { ids: [id] })
-    if (hasNewKeys) await rotate(`${kind}.${id}`)
-    await cluster.restart(kind, id)
-  }
-  await cluster.ok('config set', { who: kind, name: 'container_image', value: cluster.packages.version })
-}
-
-const MUTED = [
-  ...['KEYS_ALLOWED', 'KEYS_CREATABLE', 'SERVICE_TICKETS'],
-  ...['CLIENT_KEY_TYPE', 'SERVICE_KEY_TYPE', 'ROTATING_SERVICE_KEY_TYPE'],
-].map((name) => `AUTH_INSECURE_${name}`)
-
-/** Source: ceph src/pybind/mgr/cephadm/upgrade.py _check_target_version, _do_upgrade, _rotate_mgr_mon_auth_keys, _mark_upgrade_complete. */
-const upgradeAsCephadm = async (major: number): Promise<void> => {
-  const { monitors } = cluster
-  assert.match(await cluster.ok('mon dump'), new RegExp(`min_mon_release ${major - 2} `))
-  assert.match(await cluster.ok('osd dump'), new RegExp(`require_osd_release ${releaseName(major - 2)}`))
-  await redeploy('mgr')
-  if (major === 20) for (const code of MUTED) await cluster.ok('health mute', { code, sticky: true })
-  const image = cluster.image()
-  for (const name of monitors) {
-    await cluster.until('mon ok-to-stop', /^/, { ids: [name] })
-    await cluster.restartMonitors([name], image)
-  }
-  if (major === 20) {
-    await cluster.ok('mon set', { name: 'auth_allowed_ciphers', value: 'aes,aes256k' })
-    await redeploy('mgr', true)
-    await rotate('mon.', monitors.map((name) => `mon.${name}`))
-    for (const name of monitors) await cluster.restartMonitors([name])
-  }
-  await redeploy('osd')
-  await cluster.ok('osd require-osd-release', { release: releaseName(major) })
-  await redeploy('mds')
-  if (major < 20) return
-  await redeploy('osd', true)
-  await redeploy('mds', true)
-  await cluster.ok('mon set', { name: 'auth_service_cipher', value: 'aes256k' })
-  for (const code of MUTED) await cluster.ok('health unmute', { code })
-}
-
-scenario("the upgrade in cephadm's order", 'ours', () =>
-  wholeWay(
-    () => cluster.image(),
-    upgradeAsCephadm,
-    () => follow(keyLines(0).slice(0, 1)).then(replaceOtherKeys),
-  ),
-)
+})
 
 const step = (title: string, take: () => Promise<unknown>): void =>
   void it(title, async () => {
@@ -211,7 +142,7 @@ scenario('all daemons restart and clients log in after', 'real', () => {
   })
   step('require-osd-release tentacle', () => requireOsds(20))
   step("a policy of only aes256k, with the old key in the monitors' keyring files", async () => {
-    await rotate('mon.', [])
+    await cluster.ok('auth rotate', { entity: 'mon.', format: 'json', key_type: 'aes256k' })
     await replaceOtherKeys()
   })
   step('recover', async () => {

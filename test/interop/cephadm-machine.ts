@@ -39,21 +39,18 @@ interface Quorum {
 
 export class CephadmMachine {
   private readonly process: ChildProcess
-  private readonly cephadm: readonly string[]
   private init = ''
   private fsid = ''
   private conf = ''
 
-  private constructor(cephadm: readonly string[]) {
-    this.cephadm = cephadm
+  private constructor() {
     this.process = spawn('unshare', [...NAMESPACES, MACHINE, 'bash', '-ec', PREPARE], {
       stdio: ['pipe', 'pipe', 'inherit'],
     })
   }
 
-  /** `cephadm` is the command that runs it. */
-  static async start(cephadm: readonly string[]): Promise<CephadmMachine> {
-    const machine = new CephadmMachine(cephadm)
+  static async start(): Promise<CephadmMachine> {
+    const machine = new CephadmMachine()
     const { pid, stdout } = machine.process
     await once(stdout!, 'data')
     machine.init = readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').trim()
@@ -74,7 +71,7 @@ export class CephadmMachine {
   }
 
   bootstrap(image: string): void {
-    this.run([...this.cephadm, '--image', image, ...BOOTSTRAP])
+    this.run(['cephadm', '--image', image, ...BOOTSTRAP])
     this.fsid = this.ceph('fsid').trim()
     this.conf = this.ceph('config', 'generate-minimal-conf')
   }
@@ -83,29 +80,12 @@ export class CephadmMachine {
   deploy(image: string, name: string, host: number): void {
     const what = ['--fsid', this.fsid, '--name', `mon.${name}`, '--config-json', '-', '--skip-firewalld']
     const files = JSON.stringify(this.files(name, host))
-    this.run([...this.cephadm, '--image', image, 'deploy', ...what], files)
-  }
-
-  /** As the modules of release 18 and later do it. */
-  orchDeploy(image: string, name: string, host: number): void {
-    const order = {
-      fsid: this.fsid,
-      name: `mon.${name}`,
-      image,
-      deploy_arguments: ['--skip-firewalld'],
-      params: {},
-      meta: { service_name: 'mon' },
-      config_blobs: this.files(name, host),
-    }
-    this.run(
-      [...this.cephadm, '--image', image, '_orch', 'deploy', '--fsid', this.fsid],
-      JSON.stringify(order),
-    )
+    this.run(['cephadm', '--image', image, 'deploy', ...what], files)
   }
 
   remove(name: string): void {
     this.ceph('mon', 'rm', name)
-    this.run([...this.cephadm, 'rm-daemon', '--fsid', this.fsid, '--name', `mon.${name}`, '--force'])
+    this.run(['cephadm', 'rm-daemon', '--fsid', this.fsid, '--name', `mon.${name}`, '--force'])
   }
 
   private files(name: string, host: number): { readonly config: string; readonly keyring: string } {

@@ -1,4 +1,4 @@
-/** The program cephadm deploys, removes and upgrades monitors. */
+/** The program cephadm of release 16 deploys, removes and upgrades monitors. `make check-cephadm` tests releases 18 and 20. */
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
 import { until } from '../unit/net/loopback.ts'
@@ -14,7 +14,7 @@ describe('cephadm', () => {
       this.skip()
     }
     if (!haveNamespaces()) this.skip()
-    machine = await CephadmMachine.start(['cephadm'])
+    machine = await CephadmMachine.start()
   })
   after(async () => {
     await machine?.stop()

@@ -30,8 +30,10 @@ const LOST_MAJORITY = 'Inject a monmap'
 const COMMAND_MS_MAX = 120_000
 const QUORUM_MS_MAX = 90_000
 
-/** backup-page.test.ts runs the `console` blocks of docs/disasters.md. */
-const EXAMPLES = PAGES.flatMap(examplesIn).filter(({ language }) => language === 'sh')
+/** backup-page.test.ts runs the `console` blocks of docs/disasters.md, and `make check-cephadm` those for cephadm. */
+const EXAMPLES = PAGES.flatMap(examplesIn).filter(
+  ({ language, heading }) => language === 'sh' && heading !== 'With cephadm',
+)
 
 describe('the commands for operators', () => {
   const root = mkdtempSync(join(tmpdir(), 'operating-'))

@@ -12,6 +12,9 @@ WATCH_PROGRAMS=(chromium-headless-shell promtool systemd-analyze /bin/kill)
 WATCH_PACKAGES=(chromium-headless-shell prometheus systemd procps)
 # For `make thrash`: a virtual machine with Linux's rbd client, and packet loss.
 THRASH_PACKAGES=(qemu-system-x86 cpio kmod xz-utils nftables)
+# For `make check-cephadm`; and for a container with systemd and the kernel's clients, in the tests that CI runs in rotation.
+CONTAINER_PROGRAMS=(podman runc mmdebstrap systemd-nspawn jq)
+CONTAINER_PACKAGES=(podman runc mmdebstrap systemd-container jq)
 # The oldest release that package.json allows, and the newest of each supported major version.
 NODE_VERSIONS=(20.19.0 22.23.3 24.21.0 26.10.0)
 
@@ -26,6 +29,8 @@ have_watch_programs() {
   local program
   for program in "${WATCH_PROGRAMS[@]}"; do command -v "$program" >/dev/null || return 1; done
 }
+
+have_container_programs() { type "${CONTAINER_PROGRAMS[@]}" >/dev/null 2>&1; }
 
 have_thrash_programs() { type qemu-system-x86_64 cpio depmod xz nft >/dev/null 2>&1; }
 

@@ -22,6 +22,7 @@ const RUN: Readonly<Record<string, Readonly<Record<string, number>>>> = {
   'test/interop/daemons/backup-page.test.ts': { 'docs/backup.md': 5, 'docs/disasters.md': 5 },
   'test/cluster/whole-upgrade.test.ts': { 'docs/releases.md': 1, 'docs/keys.md': 3 },
   'test/cluster/deploying.test.ts': { 'docs/deploying.md': 3 },
+  'tools/cephadm/steps.ts': { 'docs/cephadm.md': 12, 'docs/migrating.md': 2 },
   'test/repo/docs/readme.test.ts': { 'README.md': 3 },
   'test/repo/docs/new-command.test.ts': { 'docs/new-command.md': 4 },
 }

@@ -20,7 +20,7 @@ const nft = (member: number, line: string): void => void execFileSync(...onHost(
 
 export const createNetwork = (members: readonly number[]): void => {
   invariant(
-    process.pid === 1 && Object.keys(networkInterfaces()).length === 0,
+    [process.pid, process.ppid].includes(1) && Object.keys(networkInterfaces()).length === 0,
     `this program needs unshare ${ISOLATED.join(' ')}`,
   )
   execFileSync('mount', ['-t', 'tmpfs', '-o', 'X-mount.mkdir', 'none', '/run/netns'])

@@ -89,7 +89,7 @@ fix: install ## apply the formatter and the linter
 
 pages: install ### update the generated parts of README.md and docs/, with the last results of the benchmarks
 	$(TSX) tools/docs/take-figures.ts
-	REWRITE=1 mocha test/repo/docs/page.test.ts
+	REWRITE=1 mocha test/standalone/repo/docs/page.test.ts
 
 docs: install ### generate the reference of the library's functions and types in .cache/docs
 	typedoc --tsconfig tools/build/tsconfig.types.json --out .cache/docs --readme docs/library.md --name Monclave \
@@ -167,7 +167,7 @@ nightly: build ### compare whole monitors with large models, run beyond-bounds a
 	@tools/ci/fetch-rocksdb
 	$(NODE_TS) conformance/quorum/graph.ts $(call if_short,MonQuorum-probes,MonQuorum-strict-any MonQuorum-return MonQuorum)
 	$(NODE_TS) conformance/membership/graph.ts $(call if_short,syncs,MonMembership)
-	mocha --fail-zero $(call if_short,--grep 'a monitor restarts @nightly' test/long/monitor/lease,--grep @nightly test/long)
+	mocha --fail-zero $(call if_short,--grep 'a monitor restarts @nightly' test/java/conformance/graph/lease.test.cpu.ts,--grep @nightly 'test/{standalone,java}/**/*.test*.ts')
 	$(NODE_TS) conformance/beyond/main.ts $(call if_short,--behaviours 1 --seconds 10 Random 'MonPaxos-single MaxCrashes')
 	$(MAKE) mutants ONLY=$(call if_short,PendingIgnored) ARGS=
 	$(MAKE) mutants ONLY=$(call if_short,LeaseNeverEnds) ARGS=--promises
@@ -202,7 +202,7 @@ conformance-hour: build ### trace monitors on three simulated machines for an ho
 	bin/monclave check-traces .cache/traces/hour -o .cache/traces/hour/report.html
 
 interop: build ### test our monitors with Ceph's own programs
-	mocha --parallel --jobs 2 --exit test/interop
+	mocha --parallel --jobs 2 --exit test/ceph test/privileged
 
 package: install ## create the npm package, the executable and the .deb
 	@node tools/package/pack.mjs

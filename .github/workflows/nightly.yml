@@ -83,7 +83,7 @@ jobs:
           node-version: 24
       - run: tools/ci/packages && make build && tools/ci/fetch-rocksdb
       - run: for suite in trixie forky; do tools/ci/ceph-root .cache/ceph-root/$suite $suite; done
-      - run: npx mocha --exit --fail-zero --forbid-pending test/cluster/whole-upgrade.test.ts
+      - run: npx mocha --exit --fail-zero --forbid-pending test/privileged/cluster/whole-upgrade.test.ts
 
   # The job of ci.yml, with the long variants of tests.
   ci:

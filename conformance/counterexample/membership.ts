@@ -1,7 +1,7 @@
 /**
  * Replays the actions of spec/MonMembership.tla on complete simulated monitors, which check the invariant OneValue after each step.
  * Only the monitors in an action's parameters can reach each other. Paxos rounds and syncs run to their end, so a bug that needs a fault
- * in the middle of one has its own test in test/unit/monitor/quorum/admission/.
+ * in the middle of one has its own test in test/standalone/monitor/quorum/admission/.
  */
 import assert from 'node:assert/strict'
 import { asInt, asItems, asRecord, byRank, formatValue, type TlaValue } from '../tlc/tla-value.ts'

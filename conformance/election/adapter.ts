@@ -227,7 +227,7 @@ const successors = (
  * The adapter for the election; `rankOf` numbers the monitors, and gives their ranks in lines without a monmap.
  *
  * The state space is that of the production handlers, without bounds. Within bounds it equals TLC's state graph,
- * node for node and edge for edge (test/long/election/projection.test.ts).
+ * node for node and edge for edge (test/java/conformance/graph/election.test.cpu.ts).
  */
 export const electionAdapter = (
   rankOf: ReadonlyMap<string, number>,

@@ -3,7 +3,7 @@
  *
  * Handlers only compare epochs, add one or two, and test for odd or even. So a world behaves the same when all its epochs
  * are lowered by the same even number. The first epoch is the exception, because a store without an epoch counts as 0: a
- * world with a 0 is not changed. test/long/conformance/rebase.test.ts checks this on worlds within the model's bounds and on
+ * world with a 0 is not changed. test/standalone/conformance/rebase.test.cpu.ts checks this on worlds within the model's bounds and on
  * worlds far beyond them.
  */
 import { epoch } from '../../src/base/brand.ts'

@@ -5,7 +5,7 @@
  * with `stepPaxos` in place of its handlers: moves have the names of the spec's actions, the bounds are the spec's constants, and a
  * world has the same canonical text (text.ts) as the spec's state. So the graph of worlds can be compared with TLC's state graph.
  *
- * Unlike the mutable clusters of test/unit/paxos/cluster.ts and test/story/cluster.ts, a world has no clock and no other state that
+ * Unlike the mutable clusters of test/standalone/paxos/cluster.ts and test/story/cluster.ts, a world has no clock and no other state that
  * the spec lacks.
  */
 import { invariant, expectDefined } from '../../src/base/assert.ts'

@@ -22,7 +22,7 @@ import { lastLines } from '../../tools/harness/real/process-end.ts'
 
 const execFileAsync = promisify(execFile)
 
-/** The first port to try, below those of test/interop/ports.ts; `MONCLAVE_PORT` overrides it. */
+/** The first port to try, below those of test/ceph/support/ports.ts; `MONCLAVE_PORT` overrides it. */
 const PORT_FIRST = Number(process.env['MONCLAVE_PORT'] ?? 18_300)
 const PORT_STEP = 10
 const PORT_TRIES = 50

@@ -47,13 +47,13 @@ interface SchemaChange {
   readonly rows: readonly Option[]
 }
 
-/** Options that Ceph's monitor uses and Monclave ignores; test/unit/config/inventory.test.ts checks the list. */
+/** Options that Ceph's monitor uses and Monclave ignores; test/standalone/config/inventory.test.ts checks the list. */
 export const IGNORED_OPTIONS: ReadonlySet<string> = new Set(ignored)
 
 const withIgnoredNote = (row: Option): Option =>
   IGNORED_OPTIONS.has(row.name) ? { ...row, desc: "Monclave's monitors ignore this option." } : row
 
-// test/unit/config/option.test.ts checks both files against these types: a check here would delay every start of a program.
+// test/standalone/config/option.test.ts checks both files against these types: a check here would delay every start of a program.
 const PACIFIC_ROWS = (table as readonly Option[]).map(withIgnoredNote)
 const SCHEMA_CHANGES = Object.entries(changes as Readonly<Record<string, SchemaChange>>).map(
   ([release, change]) => ({

@@ -4,7 +4,7 @@
  */
 
 // ── heartbeats ──
-// Tests: test/unit/monitor/idle-heartbeat.test.ts, test/unit/detector/link.test.ts
+// Tests: test/standalone/monitor/detection/idle-heartbeat.test.ts, test/standalone/detector/link.test.ts
 
 /** The interval of heartbeats and of looks at a pending sync. Waits are counted in rounds, so that a pause of this process counts as one. */
 export const ROUND_MS = 200
@@ -24,7 +24,7 @@ export const REPORT_DELAY_MS = 2
 export const RECONNECT_MS = 3000
 
 // ── late members, which health names ──
-// Tests: test/unit/detector/commit.test.ts, test/large/monitor/slow/member.test.ts
+// Tests: test/standalone/detector/commit.test.ts, test/standalone/monitor/detection/slow/member.test.cpu.ts
 
 /** A member is late if it adds this time to a commit. Clients notice 100 ms, and a member that adds exactly that must be found. */
 export const LATE_MS = 80
@@ -49,7 +49,7 @@ export const ROUND_TRIPS = 5
 export const BULK = { bytesMin: 32 << 10, bytesPerMs: 1000 }
 
 // ── the pace ──
-// Tests: test/unit/detector/pace.test.ts, test/unit/monitor/liveness/overload.test.ts, test/large/monitor/slow/cpu.test.ts
+// Tests: test/standalone/detector/pace.test.ts, test/standalone/monitor/detection/overload.test.ts, test/standalone/monitor/detection/slow/cpu.test.cpu.ts
 
 /** Each login or request of an OSD adds `eventMs` to a leaky bucket: a steady 20 per second are no overload, and 200 at once are. */
 export const OVERLOAD = { eventMs: 50, levelMs: 10_000 }
@@ -73,7 +73,7 @@ export const STARVATION = {
 }
 
 // ── the monitor's own disk ──
-// Tests: test/unit/detector/disk.test.ts, test/large/monitor/slow/disk.test.ts
+// Tests: test/standalone/detector/disk.test.ts, test/standalone/monitor/detection/slow/disk.test.cpu.ts
 
 export const DISK = {
   /** A disk keeps stalling when its stalls add up to this multiple of the threshold: a single sync of a second is below it. */
@@ -87,7 +87,7 @@ export const DISK = {
 }
 
 // ── probation ──
-// Tests: test/large/monitor/link/probation.test.ts, test/large/monitor/slow/follower.test.ts
+// Tests: test/standalone/monitor/detection/link/probation.test.cpu.ts, test/standalone/monitor/detection/slow/follower.test.cpu.ts
 
 /**
  * `lengthsMs`: for the first fault, and for each relapse; after the last, `laterMs`. monclave_probation_max limits all of them.
@@ -105,7 +105,7 @@ export const RELAPSE_WINDOW_MS = 300_000
 export const BACKOFF_FACTOR = 4
 
 // ── the pre-vote ──
-// Tests: test/large/monitor/link/partition.test.ts, test/unit/monitor/lease/failover.test.ts
+// Tests: test/standalone/monitor/detection/link/partition.test.cpu.ts, test/standalone/monitor/lease/failover.test.ts
 
 /**
  * A plan is settled after a majority has supported it for this many rounds. Monitors notice a lost peer up to two rounds apart, and until
@@ -124,7 +124,7 @@ export const MOVE_CLIENTS_MS = { leftOut: 1000, other: 4000 }
 export const HANDSHAKE_DELAY_MS = 500
 
 // ── followers ──
-// Tests: test/large/monitor/slow/follower.test.ts
+// Tests: test/standalone/monitor/detection/slow/follower.test.cpu.ts
 
 export const FOLLOWER = {
   /** The pause between two batches, which ends with the next round. Each batch costs the provider three messages. */

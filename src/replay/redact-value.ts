@@ -1,6 +1,6 @@
 /**
  * Redacts the secrets in the monitor's state and in events, recognizing the objects by their fields; see redact.ts.
- * test/large/replay/secrets.test.ts scans the state for secrets after every step, so it detects any case that is missing here.
+ * test/standalone/replay/secrets.test.slow.ts scans the state for secrets after every step, so it detects any case that is missing here.
  */
 import type { CryptoKey } from '../auth/crypto-key.ts'
 import { isMap } from '../base/shared-map.ts'

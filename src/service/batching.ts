@@ -3,7 +3,7 @@
  * of the services that it reads (monitor/commit/conflict.ts), so its handler sees no pending change.
  *
  * Writes of the same group with different keys must be independent of each other, or must read the pending value where they are not.
- * Writes to the osdmap also share their proposal with the messages of daemons. test/long/contract/proposal.test.ts checks the groups.
+ * Writes to the osdmap also share their proposal with the messages of daemons. test/standalone/contract/proposal.test.cpu.ts checks the groups.
  */
 import { addrKey } from '../codec/type/addr-key.ts'
 import { parseAddr } from '../codec/type/entity-addr.ts'

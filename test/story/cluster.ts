@@ -3,7 +3,7 @@
  *
  * Simpler than a real cluster in three things: a write is on disk at once, monitors do not probe (a story's `elect` says
  * that they have found each other), and time passes only when the story says so. The other two Paxos
- * clusters in memory, test/unit/paxos/cluster.ts and conformance/paxos/world.ts, lose writes in a crash but run no elections.
+ * clusters in memory, test/standalone/paxos/cluster.ts and conformance/paxos/world.ts, lose writes in a crash but run no elections.
  */
 import {
   messageEvent as electionMessageEvent,

@@ -1,5 +1,5 @@
 /**
- * Adds what a release offers to the names that test/large/cli/released.test.ts expects of every later build.
+ * Adds what a release offers to the names that test/standalone/cli/released.test.slow.ts expects of every later build.
  *
  *   npx tsx tools/capture/released-interface.ts BUILT_CHECKOUT…
  */

@@ -33,7 +33,7 @@ const tailOf = (log) => {
 
 /** Steps that write their own results. One that has written none was interrupted, whatever its exit code. */
 const COUNTING =
-  /^(unit|monitor|long|large|large-monitor|random-faults|graphs|simulations|traces|check|spec|conformance|package|interop|node-\d+)$/
+  /^(unit|monitor|java|slow|large-monitor|random-faults|graphs|simulations|traces|check|spec|conformance|package|interop|node-\d+)$/
 
 const record = (file, code, seconds, cpuSeconds) => {
   const isCutShort = !existsSync(file) && COUNTING.test(basename(file, '.json'))

@@ -25,77 +25,77 @@ const works = (): readonly Work[] => [
     part: 'quorum',
     works: 'all three election strategies, fail-over, membership changes, store syncs',
     shownBy: [
-      'test/interop/failover.test.ts',
-      'test/interop/membership.test.ts',
-      'test/interop/chaos.test.ts',
-      'test/interop/network.test.ts',
+      'test/ceph/monitor/client/failover.test.ts',
+      'test/ceph/monitor/quorum/membership.test.ts',
+      'test/ceph/monitor/quorum/chaos.test.ts',
+      'test/privileged/net/network.test.ts',
     ],
   },
   {
     part: 'with Ceph’s `ceph-mon`',
     works:
       'one quorum with each [tested release](../releases.md), as peon or leader; interchangeable data directories',
-    shownBy: ['test/interop/mixed-quorum.test.ts', 'test/interop/daemons/newer-quorum.test.ts'],
+    shownBy: ['test/ceph/monitor/quorum/mixed-quorum.test.ts', 'test/ceph/cluster/newer-quorum.test.ts'],
   },
   {
     part: 'clients',
     works: 'the stock `ceph`, librados and all daemons, over msgr v2.1 and v1, with cephx',
     shownBy: [
-      'test/interop/cephx.test.ts',
-      'test/interop/daemons/releases.test.ts',
-      'test/interop/daemons/legacy.test.ts',
+      'test/ceph/auth/cephx.test.ts',
+      'test/ceph/cluster/releases.test.ts',
+      'test/ceph/cluster/legacy.test.ts',
     ],
   },
   {
     part: 'kernel clients',
     works: 'rbd and CephFS of Linux 6.1, with `ms_mode` legacy, crc and secure',
-    shownBy: ['test/cluster/kernel.test.ts'],
+    shownBy: ['test/privileged/cluster/kernel.test.ts'],
   },
   {
     part: 'commands',
     works:
       `all ${commandCount(RELEASE.pacific)} of 16.2.15, all ${commandCount(RELEASE.tentacle)} of 20.2.4, ` +
       `and ${tellCommands(RELEASE.pacific).length} \`ceph tell\` commands in release 16`,
-    shownBy: ['test/interop/daemons/lines.test.ts', 'test/unit/service/command-table.test.ts'],
+    shownBy: ['test/ceph/cluster/lines.test.ts', 'test/standalone/service/command-table.test.ts'],
   },
   {
     part: 'options',
     works: `all ${options.length.toLocaleString('en')} of 16.2.15: \`ceph.conf\`, the configuration database, run-time changes; some [have no effect](options.md)`,
-    shownBy: ['test/interop/ceph-mon.test.ts'],
+    shownBy: ['test/ceph/cli/ceph-mon.test.ts'],
   },
   {
     part: 'pools and OSDs',
     works: 'replicated and erasure-coded pools, CRUSH, cache tiers, upmap, stretch mode; `rbd`, `radosgw`',
     shownBy: [
-      'test/interop/daemons/data.test.ts',
-      'test/interop/placement.test.ts',
-      'test/interop/daemons/stretch.test.ts',
+      'test/ceph/cluster/data.test.ts',
+      'test/ceph/map/placement.test.ts',
+      'test/ceph/cluster/stretch.test.ts',
     ],
   },
   {
     part: 'managers',
     works: 'fail-over, modules with their options and commands, health, `df`, progress',
-    shownBy: ['test/interop/daemons/manager.test.ts'],
+    shownBy: ['test/ceph/cluster/manager.test.ts'],
   },
   {
     part: 'file systems',
     works: 'several, with multiple ranks, standby-replay and fail-over',
-    shownBy: ['test/interop/daemons/metadata-server.test.ts'],
+    shownBy: ['test/ceph/cluster/metadata-server.test.ts'],
   },
   {
     part: 'disasters',
     works: 'backups, vault, pool trash; losing most or all monitors; changing all addresses',
     shownBy: [
-      'test/interop/daemons/backup-page.test.ts',
-      'test/interop/daemons/recover.test.ts',
-      'test/interop/daemons/move.test.ts',
-      'test/interop/daemons/trim-and-trash.test.ts',
+      'test/ceph/cluster/backup-page.test.ts',
+      'test/ceph/cluster/recover.test.ts',
+      'test/privileged/cluster/move.test.ts',
+      'test/ceph/cluster/trim-and-trash.test.ts',
     ],
   },
   {
     part: 'upgrades',
     works: 'from Ceph’s monitors of 16.2.15 to those of 20.2.4, while the cluster runs',
-    shownBy: ['test/interop/daemons/upgrade.test.ts'],
+    shownBy: ['test/ceph/cluster/upgrade.test.ts'],
   },
 ]
 

@@ -1,5 +1,5 @@
 /**
- * Long variants of other tests have the tag `@nightly` in their title. `make ci` runs a share of those in test/interop
+ * Long variants of other tests have the tag `@nightly` in their title. `make ci` runs a share of those in test/ceph
  * (tools/ci/rotation), and all with TIER=nightly.
  */
 

@@ -1,5 +1,5 @@
 /**
- * A test in test/unit/monitor that repeats another with a further seed or fault has the tag `@variant` in its title. `make test` leaves
+ * A test in test/standalone/monitor that repeats another with a further seed or fault has the tag `@variant` in its title. `make test` leaves
  * it to `make ci`.
  */
 

@@ -8,7 +8,7 @@ const requester = inFile('monitor/commit/sync/requester.ts')
 
 export const FORGETTING: MutantKind = {
   title: 'lost stores',
-  checks: [['test/unit/monitor/quorum/admission/*.test.ts'], world('forget')],
+  checks: [['test/standalone/monitor/quorum/admission/*.test.ts'], world('forget')],
   mutants: [
     requester('CookieSurvives', '  keepProviders(turn, () => false)\n', ''),
     requester('PartialStoreAccepted', "!turn.state.store.has(PAXOS_PREFIX, 'last_committed')", 'Boolean(0)'),
@@ -49,7 +49,7 @@ export const FORGETTING: MutantKind = {
 
 export const HISTORIES: MutantKind = {
   title: 'histories',
-  checks: [['test/unit/monitor/quorum/admission/history.test.ts'], world('fork')],
+  checks: [['test/standalone/monitor/quorum/admission/history.test.ts'], world('fork')],
   mutants: [
     refusal('HistoryIgnored', 'compareHistories(own, peer)', 'compareHistories(own, own)'),
     refusal('CloneFollowed', 'if (!isMember && isAhead', 'if (Boolean(0) && isAhead'),
@@ -71,7 +71,7 @@ const injection = inFile('monitor/quorum/monmap/injected-monmap.ts')
 
 export const INJECTIONS: MutantKind = {
   title: 'injected monmaps',
-  checks: [['test/unit/monitor/quorum/admission/injection.test.ts'], world('procedures')],
+  checks: [['test/standalone/monitor/quorum/admission/injection.test.ts'], world('procedures')],
   mutants: [
     injection('InjectedNotStored', 'if (monmap.epoch === 0 ||', 'if (monmap.epoch >= 0 ||'),
     injection('InjectedNotCommitted', '  isInjected(store, monmap.epoch)\n', '  isInjected(store, -1)\n'),

@@ -16,19 +16,28 @@ export const AREAS: readonly Area[] = [
     title: 'capabilities',
     files: /^auth\/cap\//,
     checks: [
-      [ALL, ['test/unit/auth/{*cap*,posix-regex}.test.ts']],
-      [ALL, ['test/unit/monitor/access.test.ts', 'test/unit/service/auth/*.test.ts']],
+      [ALL, ['test/standalone/auth/{*cap*,posix-regex}.test.ts']],
+      [
+        ALL,
+        ['test/standalone/monitor/client/session/access.test.ts', 'test/standalone/service/auth/*.test.ts'],
+      ],
     ],
   },
   {
     title: 'consensus',
     files: /^(?:paxos|election|monitor\/lease)\//,
     checks: [
-      [/^paxos/, ['test/{unit,large}/paxos/*.test.ts']],
-      [/^election/, ['test/unit/election/*.test.ts']],
-      [/^(?:paxos|election)/, ['test/{unit,large}/conformance/*.test.ts']],
-      [/^monitor/, ['test/{unit,large}/monitor/{lease,slow}/*.test.ts']],
-      [ALL, ['test/unit/monitor/quorum.test.ts', 'test/unit/monitor/election-strategy.test.ts']],
+      [/^paxos/, ['test/standalone/paxos/*.test*.ts']],
+      [/^election/, ['test/standalone/election/*.test.ts']],
+      [/^(?:paxos|election)/, ['test/standalone/conformance/*.test{,.slow}.ts']],
+      [/^monitor/, ['test/standalone/monitor/{lease,detection/slow}/*.test*.ts']],
+      [
+        ALL,
+        [
+          'test/standalone/monitor/quorum/quorum.test.ts',
+          'test/standalone/monitor/quorum/election/election-strategy.test.ts',
+        ],
+      ],
       [/^monitor/, world('overlap')],
     ],
   },
@@ -39,21 +48,21 @@ export const AREAS: readonly Area[] = [
       [
         ALL,
         [
-          'test/unit/monitor/{*once,late-*,forward,request-*,contain,access,quorum,operator/tell/commands}.test.ts',
+          'test/standalone/monitor/**/{*once,late-*,forward,request-*,contain,access,quorum,commands}.test.ts',
         ],
       ],
-      [/waiter|wake|reply-queue/, ['test/{unit,large}/monitor/*-waiters.test.ts']],
-      [/forward/, ['test/large/monitor/many-forwards.test.ts']],
-      [/dispatch/, ['test/unit/monitor/osds-ahead.test.ts']],
-      [/work\.ts/, ['test/large/monitor/long-reply.test.ts']],
+      [/waiter|wake|reply-queue/, ['test/standalone/monitor/client/request/*-waiters.test*.ts']],
+      [/forward/, ['test/standalone/monitor/client/request/many-forwards.test.cpu.ts']],
+      [/dispatch/, ['test/standalone/monitor/client/request/osds-ahead.test.ts']],
+      [/work\.ts/, ['test/standalone/monitor/client/request/long-reply.test.cpu.ts']],
     ],
   },
   {
     title: 'backup',
     files: /^(?:monitor\/operator\/|node\/)?backup\//,
     checks: [
-      [/^(backup|node)/, ['test/unit/backup/*.test.ts']],
-      [/^monitor/, ['test/unit/monitor/backup.test.ts']],
+      [/^(backup|node)/, ['test/standalone/backup/*.test.ts']],
+      [/^monitor/, ['test/standalone/monitor/operator/backup/backup.test.ts']],
     ],
   },
 ]

@@ -12,8 +12,8 @@ export const LEASES: MutantKind = {
     world('lease'),
     world('mixed'),
     world('overlap'),
-    ['test/unit/monitor/lease/failover.test.ts', 'test/unit/monitor/lease/stale-lease.test.ts'],
-    ['test/long/monitor/lease/projection.test.ts'],
+    ['test/standalone/monitor/lease/failover.test.ts', 'test/standalone/monitor/lease/stale-lease.test.ts'],
+    ['test/java/conformance/graph/lease.test.cpu.ts'],
   ],
   mutants: [
     lease('AnyAckCounts', 'last === undefined || number !== last.number ||', 'last === undefined ||'),

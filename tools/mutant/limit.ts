@@ -3,7 +3,7 @@ import { inFile, type MutantKind, world } from './mutant.ts'
 
 export const LIMITS: MutantKind = {
   title: 'limits',
-  checks: [['test/unit/monitor/large-values.test.ts'], world('large'), world('restart')],
+  checks: [['test/standalone/monitor/commit/large-values.test.ts'], world('large'), world('restart')],
   mutants: [
     inFile('monitor/commit/sync/choice.ts')(
       'SharesByCount',
@@ -35,8 +35,8 @@ export const LIMITS: MutantKind = {
 export const DISASTERS: MutantKind = {
   title: 'disasters',
   checks: [
-    ['test/unit/backup/stretch.test.ts'],
-    ['test/unit/monitor/left-quorum.test.ts'],
+    ['test/standalone/backup/stretch.test.ts'],
+    ['test/standalone/monitor/quorum/left-quorum.test.ts'],
     world('disaster'),
   ],
   mutants: [

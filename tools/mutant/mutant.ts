@@ -23,7 +23,11 @@ export interface MutantKind {
 }
 
 /** The random runs of one kind of world. */
-export const world = (kind: string): Check => ['test/long/sim/random-fault.test.ts', '--fgrep', `"${kind}"`]
+export const world = (kind: string): Check => [
+  'test/standalone/sim/random-fault.test.cpu.ts',
+  '--fgrep',
+  `"${kind}"`,
+]
 
 /** Makes mutants of one file. */
 export const inFile =

@@ -12,12 +12,14 @@ const known = (...names: readonly string[]): readonly Mutant[] =>
     ),
   )
 
-const PROMISE_TESTS = 'test/unit/monitor/promise.test.ts'
+const PROMISE_TESTS = 'test/standalone/monitor/core/promise.test.ts'
 
 export const PROMISES: readonly MutantKind[] = [
   {
     title: 'Linearizability',
-    checks: [['test/unit/monitor/lease', PROMISE_TESTS, 'test/large/contract/request.test.ts']],
+    checks: [
+      ['test/standalone/monitor/lease', PROMISE_TESTS, 'test/standalone/contract/request.test.cpu.ts'],
+    ],
     mutants: [
       ...known(
         'NoWait',
@@ -36,12 +38,17 @@ export const PROMISES: readonly MutantKind[] = [
   },
   {
     title: 'At most once',
-    checks: [['test/unit/monitor/once.test.ts', 'test/unit/monitor/reply-cache.test.ts']],
+    checks: [
+      [
+        'test/standalone/monitor/client/request/once.test.ts',
+        'test/standalone/monitor/commit/reply-cache.test.ts',
+      ],
+    ],
     mutants: known('PendingIgnored', 'AnswersForgotten'),
   },
   {
     title: 'No effect after the reply',
-    checks: [[PROMISE_TESTS, 'test/unit/monitor/late-request.test.ts']],
+    checks: [[PROMISE_TESTS, 'test/standalone/monitor/client/request/late-request.test.ts']],
     mutants: [
       inFile('monitor/client/request/once.ts')(
         'ReplyWithoutCommit',
@@ -53,9 +60,12 @@ export const PROMISES: readonly MutantKind[] = [
   {
     title: 'Durable when acknowledged',
     checks: [
-      ['test/unit/monitor/quorum.test.ts', PROMISE_TESTS],
-      ['test/check/pending.test.ts', 'test/check/upkeep.test.ts'],
-      ['test/unit/monitor/quorum/admission', 'test/large/monitor/slow/handover.test.ts'],
+      ['test/standalone/monitor/quorum/quorum.test.ts', PROMISE_TESTS],
+      ['test/standalone/sim/pending.test.cpu.ts', 'test/standalone/sim/upkeep.test.cpu.ts'],
+      [
+        'test/standalone/monitor/quorum/admission',
+        'test/standalone/monitor/detection/slow/handover.test.cpu.ts',
+      ],
     ],
     mutants: [
       ...known('AcceptNotSynced', 'SentBeforeSync', 'AbstainerCounts'),
@@ -74,7 +84,7 @@ export const PROMISES: readonly MutantKind[] = [
   },
   {
     title: 'Subscribers never get an older map',
-    checks: [[PROMISE_TESTS, 'test/unit/monitor/returning-subscriber.test.ts']],
+    checks: [[PROMISE_TESTS, 'test/standalone/monitor/client/session/returning-subscriber.test.ts']],
     mutants: [
       inFile('monitor/client/request/dispatch.ts')(
         'StaleConfigSent',
@@ -90,32 +100,40 @@ export const PROMISES: readonly MutantKind[] = [
   },
   {
     title: 'Each request gets a reply',
-    checks: [['test/unit/monitor/quorum.test.ts', 'test/large/monitor/many-forwards.test.ts']],
+    checks: [
+      [
+        'test/standalone/monitor/quorum/quorum.test.ts',
+        'test/standalone/monitor/client/request/many-forwards.test.cpu.ts',
+      ],
+    ],
     mutants: known('ForwardNotRepeated', 'ProbesWaitForAll'),
   },
   {
     title: 'A minority that stalls does not stop the majority',
-    checks: [['test/large/monitor/link/partition.test.ts'], ['test/large/monitor/slow/follower.test.ts']],
+    checks: [
+      ['test/standalone/monitor/detection/link/partition.test.cpu.ts'],
+      ['test/standalone/monitor/detection/slow/follower.test.cpu.ts'],
+    ],
     mutants: known('NobodyIsBarred', 'StallsAreIgnored'),
   },
 ]
 
 /** The runs of the simulator in `make check`. They share a process, so that the code is compiled once. */
-export const SIMULATIONS: Check = ['test/check/simulation.test.ts']
+export const SIMULATIONS: Check = ['test/standalone/sim/simulation.test.cpu.ts']
 
 /** The unit tests in `make check`, by title. It leaves out the files that it runs for a promise. */
 export const UNIT_TESTS: Readonly<Record<string, Check>> = {
-  'Whole monitors: syncs, requests, sessions, access': ['test/unit/monitor'],
+  'Whole monitors: syncs, requests, sessions, access': ['test/standalone/monitor'],
   'Election, Paxos, pre-vote and failure detector': [
-    'test/unit/election',
-    'test/unit/paxos',
-    'test/unit/pre-vote',
-    'test/unit/detector',
+    'test/standalone/election',
+    'test/standalone/paxos',
+    'test/standalone/pre-vote',
+    'test/standalone/detector',
   ],
-  'The store, its write-ahead log, and the shell': ['test/unit/store', 'test/unit/node'],
-  'The messenger, cephx and capabilities': ['test/unit/net', 'test/unit/auth'],
-  'Services, and their trims': ['test/unit/service'],
-  'Backups, restore and recover': ['test/unit/backup'],
+  'The store, its write-ahead log, and the shell': ['test/standalone/store', 'test/standalone/node'],
+  'The messenger, cephx and capabilities': ['test/standalone/net', 'test/standalone/auth'],
+  'Services, and their trims': ['test/standalone/service'],
+  'Backups, restore and recover': ['test/standalone/backup'],
 }
 
 /** All tests of `make check`, and the bugs that measure them. */

@@ -9,10 +9,13 @@ const ping = inFile('monitor/quorum/election/ping.ts')
 export const MONMAPS: MutantKind = {
   title: 'monmaps',
   checks: [
-    ['test/unit/monitor/newer-monmap.test.ts'],
+    ['test/standalone/monitor/quorum/monmap/newer-monmap.test.ts'],
     world('monmap'),
     world('move'),
-    ['test/unit/monitor/address-change.test.ts', 'test/unit/monitor/new-monitor.test.ts'],
+    [
+      'test/standalone/monitor/quorum/monmap/address-change.test.ts',
+      'test/standalone/monitor/quorum/monmap/new-monitor.test.ts',
+    ],
   ],
   mutants: [
     bootstrap('RankStays', 'if (rank !== state.rank) {', 'if (state.rank < 0 && rank >= 0) {'),
@@ -69,10 +72,10 @@ const handler = inFile('election/handler.ts')
 export const CONSENSUS: MutantKind = {
   title: 'election and Paxos',
   checks: [
-    ['test/{unit,large}/paxos/*.test.ts', 'test/unit/election/step.test.ts'],
+    ['test/standalone/paxos/*.test*.ts', 'test/standalone/election/step.test.ts'],
     world('plain'),
-    ['test/long/paxos/projection.test.ts'],
-    ['test/long/election/projection.test.ts'],
+    ['test/java/conformance/graph/paxos.test.cpu.ts'],
+    ['test/java/conformance/graph/election.test.cpu.ts'],
   ],
   mutants: [
     commit(
@@ -118,7 +121,7 @@ const election = inFile('monitor/quorum/election/election.ts')
 
 export const PHASES: MutantKind = {
   title: 'phases',
-  checks: [['test/long/monitor/quorum/projection.test.ts']],
+  checks: [['test/java/conformance/graph/quorum.test.cpu.ts']],
   mutants: [
     election(
       'TermOutlivesQuorum',
@@ -162,7 +165,9 @@ const once = inFile('monitor/client/request/once.ts')
 export const REQUESTS: MutantKind = {
   title: 'requests',
   checks: [
-    ['once', 'late-request', 'forward'].map((name) => `test/unit/monitor/${name}.test.ts`),
+    ['once', 'late-request', 'forward'].map(
+      (name) => `test/standalone/monitor/client/request/${name}.test.ts`,
+    ),
     world('plain'),
   ],
   mutants: [

@@ -51,7 +51,7 @@ interface Report {
 }
 
 export const startsMonitors = (check: Check): boolean =>
-  check.some((word) => word.startsWith('test/interop/'))
+  check.some((word) => /^test\/(ceph|privileged)\//.test(word))
 
 /** The first failure, or how many tests have passed. Errors: mocha has no result, as with a mutant that does not compile. */
 export const runCheck = async (

@@ -25,10 +25,10 @@ export const SYNCS: MutantKind = {
   title: 'syncs',
   checks: [
     world('plain'),
-    ['test/long/store/power-failure.test.ts'],
-    ['test/long/sim/long-copy.test.ts'],
+    ['test/external/store/power-failure.test.ts'],
+    ['test/standalone/sim/long-copy.test.cpu.ts'],
     world('monmap'),
-    ['test/interop/synced.test.ts'],
+    ['test/ceph/store/synced.test.ts'],
   ],
   mutants: [
     inFile('monitor/quorum/election/election.ts')(
@@ -85,10 +85,10 @@ export const SYNCS: MutantKind = {
 export const COPIES: MutantKind = {
   title: 'store copies',
   checks: [
-    ['test/long/sim/long-copy.test.ts'],
+    ['test/standalone/sim/long-copy.test.cpu.ts'],
     world('copy'),
-    ['test/unit/monitor/store-sync.test.ts'],
-    ['test/long/conformance/counterexample.test.ts'],
+    ['test/standalone/monitor/commit/sync/store-sync.test.ts'],
+    ['test/java/conformance/graph/counterexample.test.cpu.ts'],
   ],
   mutants: [
     requester('NotMarked', "putU64('mon_sync', 'in_sync', 1n), ", ''),
@@ -151,9 +151,9 @@ const view = inFile('store/view.ts')
 export const CACHES: MutantKind = {
   title: 'caches',
   checks: [
-    ['test/large/store/caches.test.ts'],
-    ['test/unit/store/memory-kv.test.ts'],
-    ['test/large/monitor/busy-tick.test.ts'],
+    ['test/standalone/store/caches.test.slow.ts'],
+    ['test/standalone/store/memory-kv.test.ts'],
+    ['test/standalone/monitor/core/busy-tick.test.cpu.ts'],
   ],
   mutants: [
     small(

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import { createHash } from 'node:crypto'
 import { decodeMessage } from '../../../src/message/message.ts'
 import { recordedMessages, wireDirectory } from '../../../tools/harness/recorded-messages.ts'
-import { RECORDED_SHA256 } from '../../unit/service/recorded-descriptions.ts'
+import { RECORDED_SHA256 } from '../../standalone/service/recorded-descriptions.ts'
 
 describe('command descriptions', () => {
   it('equal the recorded replies', function () {

@@ -3,7 +3,7 @@ import fc from 'fast-check'
 import assert from 'node:assert/strict'
 import { decodeMessage, encodeMessage } from '../../../src/message/message.ts'
 import type { RawMessage } from '../../../src/message/raw.ts'
-import { fixtures } from '../../unit/message/fixture.ts'
+import { fixtures } from '../../standalone/message/fixture.ts'
 import { recordedMessages, wireDirectory } from '../../../tools/harness/recorded-messages.ts'
 
 const FLIPS_PER_MESSAGE = 48

@@ -5,7 +5,7 @@ import { crcFramer } from '../../../src/net/msgr2/crc-framing.ts'
 import { encodeBanner } from '../../../src/net/msgr2/banner.ts'
 import { encodeFrame } from '../../../src/net/msgr2/frame.ts'
 import type { Outgoing } from '../../../src/net/outgoing.ts'
-import { fastestGcm, joined } from '../../unit/net/msgr2/outgoing.ts'
+import { fastestGcm, joined } from '../../standalone/net/msgr2/outgoing.ts'
 import { secureFramer, transcriptSignature } from '../../../src/net/msgr2/secure.ts'
 import {
   readStreamDirectory,
@@ -13,7 +13,7 @@ import {
   wireStreamNames,
   type StreamSide,
   type WireStream,
-} from '../../unit/net/wire-stream.ts'
+} from '../../standalone/net/wire-stream.ts'
 
 const STREAMS_MIN = 26
 const FIXTURES = join(import.meta.dirname, '../../fixture/msgr2')

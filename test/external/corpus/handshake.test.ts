@@ -22,14 +22,14 @@ import { AUTH_METHOD, type AuthClient, CON_MODE } from '../../../src/auth/contra
 import { calcClientServerChallenge, readSealedBlob, seal, unseal, USAGE } from '../../../src/auth/crypto.ts'
 import { openTicketBlob } from '../../../src/auth/cephx/service-ticket.ts'
 import { transcriptSignature } from '../../../src/net/msgr2/secure.ts'
-import { readWireStream, wireStreamNames } from '../../unit/net/wire-stream.ts'
+import { readWireStream, wireStreamNames } from '../../standalone/net/wire-stream.ts'
 import {
   CAPTURED_CLIENTS,
   CAPTURED_MONS,
   capturedHandshake,
   type Handshake,
   handshakeOf,
-} from '../../unit/auth/handshake.ts'
+} from '../../standalone/auth/handshake.ts'
 
 const ANY_ENTROPY = Buffer.alloc(32, 7)
 

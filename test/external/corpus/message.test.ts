@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import { describeDecodeError } from '../../../src/codec/error.ts'
 import { decodeMessage, encodeMessage, type Message } from '../../../src/message/message.ts'
 import type { RawMessage } from '../../../src/message/raw.ts'
-import { rewriteFixtures } from '../../unit/message/fixture.ts'
+import { rewriteFixtures } from '../../standalone/message/fixture.ts'
 import {
   recordedMessages,
   wireDirectory,

@@ -5,7 +5,7 @@ import { formatJson } from '../../../src/base/json.ts'
 import { finishWork } from '../../../src/base/work.ts'
 import { osdMapBytes } from '../../../src/map/osd-map/codec.ts'
 import { osdMapDump } from '../../../src/map/osd-map/dump.ts'
-import { applyAll } from '../../unit/map/osd-map/sequence.ts'
+import { applyAll } from '../../standalone/map/osd-map/sequence.ts'
 
 const SEQUENCES = { 'osdmap-sequence': 77, 'osdmap-sequence-2': 39 } as const
 

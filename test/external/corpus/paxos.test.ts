@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import { rank } from '../../../src/base/brand.ts'
 import { PAXOS_OP } from '../../../src/message/mon-paxos.ts'
 import type { PaxosMessage } from '../../../src/paxos/message.ts'
-import { Cluster } from '../../unit/paxos/cluster.ts'
+import { Cluster } from '../../standalone/paxos/cluster.ts'
 
 /** One message: operation and its fields as numbers. */
 interface Line {

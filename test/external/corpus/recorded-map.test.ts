@@ -21,7 +21,7 @@ import {
 import { decodeServiceMap, encodeServiceMap } from '../../../src/map/service-map.ts'
 import { decodeMessage, type Message } from '../../../src/message/message.ts'
 import { decoded } from '../../../tools/harness/decoded.ts'
-import { right } from '../../unit/map/osd-map/sequence.ts'
+import { right } from '../../standalone/map/osd-map/sequence.ts'
 import { recordedMessages, wireDirectory } from '../../../tools/harness/recorded-messages.ts'
 
 const reencoded = <A>(

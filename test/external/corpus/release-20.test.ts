@@ -6,7 +6,7 @@ import assert from 'node:assert/strict'
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { osdMapBytes } from '../../../src/map/osd-map/codec.ts'
-import { applyAll } from '../../unit/map/osd-map/sequence.ts'
+import { applyAll } from '../../standalone/map/osd-map/sequence.ts'
 import { FOREIGN_TYPES, TYPES } from './type-table.ts'
 
 /** Types that other tests cover. */
@@ -21,7 +21,7 @@ const ELSEWHERE: ReadonlyMap<string, string> = new Map([
     'KeyServerData',
     'MonCap',
     'RotatingSecrets',
-  ].map((type) => [type, 'test/unit/auth'] as const),
+  ].map((type) => [type, 'test/standalone/auth'] as const),
   ['FSMapUser', 'the message MFSMapUser'],
 ])
 

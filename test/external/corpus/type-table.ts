@@ -61,7 +61,7 @@ import {
 } from '../../../src/service/osdmap/pg/creating-pgs/creating-pgs.ts'
 import { decodePgHistory, encodePgHistory } from '../../../src/service/osdmap/pg/creating-pgs/pg-history.ts'
 import { decodeOp, decodeTransaction, encodeOp, encodeTransaction } from '../../../src/store/transaction.ts'
-import { right } from '../../unit/map/osd-map/sequence.ts'
+import { right } from '../../standalone/map/osd-map/sequence.ts'
 
 export interface TypeCodec {
   /** The value of all of the bytes; fails the test when they are refused. */

@@ -1,7 +1,7 @@
 /**
  * A disk that can lose power. Writes complete in order, some time after they are submitted. A durable write makes all earlier
  * writes durable too; of the writes after it, a crash keeps none, or a random prefix. A write that is torn counts as
- * lost, as RocksDB's checksums make it: test/long/store/power-failure.test.ts.
+ * lost, as RocksDB's checksums make it: test/external/store/power-failure.test.ts.
  */
 import { expectDefined } from '../../../src/base/assert.ts'
 import { memoryKv } from '../store/memory-kv.ts'

@@ -1,6 +1,6 @@
 /**
  * The disk of a simulated machine. A synced write makes all earlier writes durable too; of the writes after it, a power failure keeps
- * none, or a random prefix. A torn write counts as lost, as RocksDB's checksums make it: test/long/store/power-failure.test.ts.
+ * none, or a random prefix. A torn write counts as lost, as RocksDB's checksums make it: test/external/store/power-failure.test.ts.
  */
 import type { Transaction } from '../../../src/store/transaction.ts'
 import type { StoreView } from '../../../src/store/view.ts'

@@ -1,0 +1,108 @@
+/** Tests the status page of a monitor in a browser, also while the leader of its quorum is killed. */
+import assert from 'node:assert/strict'
+import type { Browser, Page } from 'playwright-core'
+import { barriers } from '../support/axe.ts'
+import { haveBrowser, startBrowser } from '../../../tools/harness/real/browser.ts'
+import { firstPort } from '../support/ports.ts'
+import { startQuorum, waitForQuorum, type QuorumCluster } from '../../../tools/harness/real/quorum-cluster.ts'
+import { haveCeph } from '../support/real-mon.ts'
+
+const PORT = firstPort(import.meta.filename)
+const PAGE_PORT = PORT + 10
+const PAGE = `http://127.0.0.1:${PAGE_PORT}/`
+const CHANGE_MS_MAX = 10_000
+const PHONE = { width: 360, height: 740 }
+const DESK = { width: 1280, height: 900 }
+
+const headline = (page: Page, text: string): Promise<void> =>
+  page.locator('h1', { hasText: text }).waitFor({ timeout: CHANGE_MS_MAX })
+
+describe('the status page of a monitor', () => {
+  let cluster: QuorumCluster | undefined
+  let browser: Browser | undefined
+
+  before(async function () {
+    if (!haveCeph() || !haveBrowser()) this.skip()
+    const settings = ['[mon.c]', `monclave metrics addr = ${PAGE_PORT}`]
+    cluster = startQuorum(PORT, ['ours', 'ours', 'ours'], settings)
+    await waitForQuorum(cluster)
+    browser = await startBrowser()
+  })
+  after(async () => {
+    await browser?.close()
+    cluster?.stop()
+  })
+
+  it('fits phone and desktop screens, light and dark, is usable by keyboard, and passes the axe checks', async () => {
+    for (const viewport of [PHONE, DESK])
+      for (const colorScheme of ['light', 'dark'] as const) {
+        const page = await browser!.newPage({ viewport, colorScheme })
+        await page.goto(PAGE)
+        await headline(page, 'mon.a leads, 3 of 3 in quorum')
+        const width = await page.evaluate('document.documentElement.scrollWidth')
+        assert.equal(width, viewport.width)
+        const listCount = await page.locator('[role=region]').count()
+        const reached = new Set<unknown>()
+        for (let i = 0; i < listCount + 2; i++) {
+          await page.keyboard.press('Tab')
+          reached.add(await page.evaluate("document.activeElement.getAttribute('aria-labelledby')"))
+        }
+        reached.delete(null)
+        assert.equal(reached.size, listCount)
+        assert.deepEqual(await barriers(page), [])
+        await page.close()
+      }
+  })
+
+  it('shows the proposals of the leader even on a peon, and the OSDs in their CRUSH buckets', async () => {
+    const page = await browser!.newPage({ viewport: DESK })
+    await page.goto(PAGE)
+    await headline(page, 'mon.a leads')
+    for (const args of [
+      ['osd', 'crush', 'add-bucket', 'h1', 'host'],
+      ['osd', 'crush', 'move', 'h1', 'root=default'],
+      ['osd', 'create'],
+      ['osd', 'crush', 'add', 'osd.0', '2.5', 'host=h1'],
+    ])
+      cluster!.ok(args)
+    const osd = page.locator('#osds details', { hasText: 'h1' }).locator('li', { hasText: 'osd.0' }).last()
+    await osd.getByText('down, in').waitFor({ timeout: CHANGE_MS_MAX })
+    await page.getByText('0 of 1 up, 1 in').first().waitFor()
+    assert.match(await page.locator('#osd-summary').innerText(), /^OSDs\s+0 of 1 up/)
+    const proposal = page.locator('#proposals tr', { hasText: 'osdmap' }).first()
+    await proposal.getByRole('img', { name: /disk \d.*, peers \d/ }).waitFor({ timeout: CHANGE_MS_MAX })
+    const rows = await page.locator('#monitors tr').allInnerTexts()
+    for (const row of rows) assert.match(row, /\d ms/)
+    assert.deepEqual(await barriers(page), [])
+    await page.close()
+  })
+
+  it('shows the new leader without a reload when the old one is killed', async () => {
+    const page = await browser!.newPage({ viewport: DESK })
+    const errors: string[] = []
+    page.on('pageerror', ({ message }) => errors.push(message))
+    page.on('console', (message) => {
+      if (message.type() === 'error') errors.push(message.text())
+    })
+    await page.goto(PAGE)
+    await headline(page, 'mon.a leads, 3 of 3 in quorum')
+    await page.evaluate("document.body.dataset.loaded = 'once'")
+    cluster!.kill('a')
+    await headline(page, 'mon.b leads, 2 of 3 in quorum')
+    // The monitor may notice only later that the old leader is gone, because it already follows the new one.
+    const picture = page.getByRole('img', { name: /^mon\.b leads.* Not connected: a and b; a and c$/ })
+    await picture.waitFor({ timeout: CHANGE_MS_MAX })
+    assert.equal(await picture.locator('.node.leader').count(), 1)
+    assert.match(await page.locator('#elections tr').first().innerText(), /mon\.b\s+mon\.b, mon\.c/)
+    assert.equal(await page.evaluate('document.body.dataset.loaded'), 'once')
+    assert.deepEqual(errors, [])
+  })
+
+  it('shows when its own monitor does not reply', async () => {
+    const page = await browser!.newPage()
+    await page.goto(PAGE)
+    await headline(page, 'in quorum')
+    cluster!.kill('c')
+    await page.getByRole('alert').filter({ hasText: 'mon.c does not reply' }).waitFor()
+  })
+})

@@ -1,0 +1,50 @@
+/** Needs Java. */
+import assert from 'node:assert/strict'
+import * as E from 'fp-ts/lib/Either.js'
+import { firstDifference } from '../../../../conformance/graph/first-difference.ts'
+import { PRE_VOTE_MODELS, preVoteCode, preVoteGraph } from '../../../../conformance/pre-vote/graph.ts'
+import type { PreVoteBounds } from '../../../../conformance/pre-vote/state.ts'
+import { tla2toolsJar } from '../../../../conformance/tlc/fetch-tla2tools.ts'
+import { GRADE } from '../../../../src/pre-vote/plan.ts'
+
+const { BROKEN, CHANGING } = PRE_VOTE_MODELS
+
+const differenceOf = async (spec: PreVoteBounds, code = spec): Promise<string | undefined> => {
+  const graph = await preVoteGraph(spec)
+  if (E.isLeft(graph)) assert.fail(graph.left)
+  return firstDifference(preVoteCode(code), graph.right)
+}
+
+describe("the pre-vote's state graph", function () {
+  this.timeout(0) // Bounded by states or steps, however busy the machine is.
+
+  before(async function () {
+    if (E.isLeft(await tla2toolsJar())) this.skip()
+  })
+
+  for (const [title, bounds] of Object.entries({
+    'broken links': BROKEN,
+    'faulty links that change, and a disallowed leader': CHANGING,
+    'two sites and a tiebreaker': { ...CHANGING, maxChanges: 1, sites: [[0], [1]] },
+    'two sites, a tiebreaker and broken links @nightly': {
+      ...BROKEN,
+      disallowed: [2],
+      sites: [[0], [1]],
+      grades: [GRADE.down, GRADE.faulty, GRADE.good],
+    },
+    'recovering links @nightly': {
+      ...BROKEN,
+      disallowed: [1, 2],
+      grades: [GRADE.faulty, GRADE.recovering, GRADE.good],
+    },
+    'elections that overtake reports @nightly': { ...BROKEN, overlap: true },
+  }))
+    it(`equals TLC's with ${title}`, async () => {
+      assert.equal(await differenceOf(bounds), undefined)
+    })
+
+  it("differs from TLC's if one monitor makes no offers", async () => {
+    const difference = await differenceOf(BROKEN, { ...BROKEN, disallowed: [2] })
+    assert.match(difference ?? '', /Only the specification can then take this step:[^]*mon\[2\]\.offer/)
+  })
+})

@@ -1,0 +1,162 @@
+/** Open sessions, while the key or the capability of their entity changes. */
+import * as E from 'fp-ts/lib/Either.js'
+import assert from 'node:assert/strict'
+import { parseMonCap } from '../../../../../src/auth/cap/mon-cap-grammar.ts'
+import { CEPHX_GET_AUTH_SESSION_KEY, encodeAuthenticate } from '../../../../../src/auth/cephx/protocol.ts'
+import { calcClientServerChallenge } from '../../../../../src/auth/crypto.ts'
+import { sameKey } from '../../../../../src/auth/crypto-key.ts'
+import { entryOf } from '../../../../../src/auth/entity-auth.ts'
+import { expectDefined } from '../../../../../src/base/assert.ts'
+import { ENTITY_TYPE, parseEntityName } from '../../../../../src/codec/type/entity-name.ts'
+import { toBytes } from '../../../../../src/codec/writer.ts'
+import { authServerOf } from '../../../../../src/monitor/client/session/handshake.ts'
+import type { SimulatedClient } from '../../../../../tools/harness/simulated/simulated-client.ts'
+import { adminPeer } from '../../../../../tools/harness/simulated/simulated-peer.ts'
+import { SimulatedQuorum } from '../../../../../tools/harness/simulated/simulated-quorum.ts'
+import { authenticate, credentialsOf } from '../../../auth/cluster.ts'
+import { doneReply } from '../../../auth/handshake.ts'
+
+const TICKET_TTL_MS = 30_000
+const OTHER_KEY = 'AQAAAAAAAAAAABAAAQEBAQEBAQEBAQEBAQEBAQ=='
+
+describe('an open session', () => {
+  let quorum: SimulatedQuorum
+  let count = 0
+  let entity = ''
+  let client: SimulatedClient
+
+  before(() => {
+    const options = { monclave_release: 'tentacle', auth_service_ticket_ttl: String(TICKET_TTL_MS / 1000) }
+    quorum = new SimulatedQuorum({ size: 3, seed: 7, options })
+    quorum.startAll()
+    quorum.until(() => quorum.isQuorum(0, 1, 2))
+    quorum.wait(10_000)
+  })
+
+  const run = (prefix: string, fields: Record<string, unknown> = {}): void =>
+    assert.equal(quorum.ask(0, { prefix, entity, ...fields }).code, 0, prefix)
+
+  const logIn = (cap: string): void => {
+    const entityName = { type: ENTITY_TYPE.client, id: `app${++count}` }
+    entity = `client.${entityName.id}`
+    run('auth add', { caps: ['mon', cap] })
+    quorum.wait(1000)
+    const proved = expectDefined(entryOf(quorum.mon(1).state.services.auth.keys.secrets, entityName), entity)
+    const caps = parseMonCap(cap)
+    assert(E.isRight(caps))
+    const identity = { entityName, globalId: 9n, globalIdStatus: 'NEW_OK', caps: caps.right, proved } as const
+    client = quorum.client(1, { ...adminPeer(4000 + count), identity })
+  }
+
+  const importKey = (key: string, cap: string): void => {
+    const admin = quorum.client(0, adminPeer(5000 + count))
+    const keyring = `[${entity}]\nkey = ${key}\ncaps mon = "${cap}"\n`
+    const tid = admin.commandText('{"prefix": "auth import"}', Buffer.from(keyring))
+    quorum.until(() => admin.replies(tid).length > 0)
+    assert.equal(admin.replies(tid)[0]?.result, 0)
+  }
+
+  /** What the session can do, after a tick has passed. */
+  const abilities = (): string => {
+    quorum.wait(6000)
+    const mapCount = client.all('MOSDMap').length
+    client.subscribe('osdmap', 0n, true)
+    const tids = [
+      client.command({ prefix: 'osd stat' }),
+      client.command({ prefix: 'osd unset', key: 'noout' }),
+    ]
+    quorum.wait(2000)
+    const [canRead, canWrite] = tids.map((tid) => client.replies(tid)[0]?.result === 0)
+    const found = { maps: client.all('MOSDMap').length > mapCount, read: canRead, write: canWrite }
+    return (
+      client.closed ??
+      Object.entries(found)
+        .flatMap(([name, can]) => (can === true ? [name] : []))
+        .join()
+    )
+  }
+
+  it('continues after `auth rotate`, `auth import` and `auth commit-pending`', () => {
+    logIn('allow rw')
+    run('auth rotate')
+    assert.equal(abilities(), 'maps,read,write')
+    importKey(OTHER_KEY, 'allow rw')
+    run('auth get-or-create-pending')
+    run('auth commit-pending')
+    quorum.wait(TICKET_TTL_MS)
+    assert.equal(abilities(), 'maps,read,write')
+  })
+
+  it('follows `auth caps`, and keeps receiving maps without any capability for monitors', () => {
+    logIn('allow r')
+    run('auth caps', { caps: ['mon', 'allow rw'] })
+    assert.equal(abilities(), 'maps,read,write')
+    run('auth caps', { caps: ['osd', 'allow r'] })
+    assert.equal(abilities(), 'maps')
+  })
+
+  it('can lose permissions after its key was replaced, but gains none', () => {
+    logIn('allow r')
+    importKey(OTHER_KEY, 'allow *')
+    assert.equal(abilities(), 'maps,read')
+    run('auth caps', { caps: ['mon', 'allow command fsid'] })
+    assert.equal(abilities(), 'maps')
+  })
+
+  it('loses its subscription to the config-key store with the capability', () => {
+    logIn('allow *')
+    client.subscribe('kv:secret', 0n)
+    quorum.wait(1000)
+    const updates = client.all('MKVData').length
+    assert.equal(updates, 1)
+    run('auth caps', { caps: ['mon', 'allow r'] })
+    quorum.ask(0, { prefix: 'config-key set', key: 'secret', val: 'x' })
+    client.subscribe('kv:', 0n)
+    quorum.wait(1000)
+    assert.equal(client.all('MKVData').length, updates)
+  })
+
+  it('only receives maps after `auth rm`, although the name gets a new key at once, and ends with its tickets', () => {
+    logIn('allow *')
+    run('auth rm')
+    importKey(OTHER_KEY, 'allow *')
+    assert.equal(abilities(), 'maps')
+    quorum.wait(TICKET_TTL_MS)
+    assert.equal(abilities(), 'its entity was removed')
+  })
+
+  it('makes a pending key the active one by renewing its auth ticket with it', () => {
+    logIn('allow r')
+    run('auth get-or-create-pending')
+    const name = expectDefined(parseEntityName(entity), entity)
+    const stored = () => expectDefined(entryOf(quorum.mon(0).state.services.auth.keys.secrets, name), entity)
+    const pendingKey = expectDefined(stored().pendingKey, 'a pending key')
+    const credentials = credentialsOf({ name, auth: stored() })
+    const { secrets, step } = authenticate(authServerOf(quorum.mon(0).state), credentials)
+    const { identity } = doneReply(step.reply)
+    const challenge = expectDefined(identity.serverChallenge, 'a challenge')
+    const payload = toBytes((w) => {
+      w.u16(CEPHX_GET_AUTH_SESSION_KEY)
+      encodeAuthenticate(w, {
+        structV: 3,
+        clientChallenge: 6n,
+        key: calcClientServerChallenge(pendingKey, challenge, 6n),
+        oldTicket: expectDefined(secrets.tickets.get(ENTITY_TYPE.auth), 'an auth ticket').ticket,
+        otherKeys: 0,
+      })
+    })
+    const daemon = quorum.client(1, { ...adminPeer(6000), identity })
+    daemon.send({ _tag: 'MAuth', version: 0n, protocol: 2, payload, monmapEpoch: 0 })
+    quorum.until(() => sameKey(stored().key, pendingKey), 30_000, 'the promotion of the pending key')
+  })
+
+  it('continues if its entity is removed and added again with the same key', () => {
+    logIn('allow rw')
+    const { data: key } = quorum.ask(0, { prefix: 'auth get-key', entity })
+    run('auth rm')
+    assert.equal(abilities(), 'maps')
+    importKey(key, 'allow rw')
+    quorum.wait(TICKET_TTL_MS)
+    assert.equal(abilities(), 'maps,read,write')
+  })
+})

@@ -1,0 +1,31 @@
+import assert from 'node:assert/strict'
+import { costOf } from '../../../../tools/harness/simulated/cost.ts'
+
+const ROUND = { 'frames in': 3, 'frames out': 5, ciphers: 16, 'synced writes': 1 }
+
+describe('the leader of three monitors', () => {
+  it('needs one round of Paxos for a write, and decodes each message and the value once', () => {
+    assert.deepEqual(costOf('write'), { ...ROUND, events: 5, decodes: 4, 'store reads': 6 })
+  })
+
+  it('serves a read from memory', () => {
+    assert.deepEqual(costOf('read'), {
+      'frames in': 1,
+      'frames out': 1,
+      ciphers: 4,
+      events: 1,
+      decodes: 1,
+      'store reads': 0,
+      'synced writes': 0,
+    })
+  })
+
+  it('needs one round for an osdmap epoch', () => {
+    assert.deepEqual(costOf('epoch'), { ...ROUND, events: 6, decodes: 8, 'store reads': 53 })
+  })
+
+  it('sends each LEASE as a separate message under Ceph’s lease rule', () => {
+    const cost = costOf('write', { monclave_strict_lease: 'false' })
+    assert.deepEqual([cost['frames in'], cost['frames out']], [5, 7])
+  })
+})

@@ -1,0 +1,140 @@
+/** A quorum of Monclave monitors moves to a newer release only when it is told to. */
+import assert from 'node:assert/strict'
+import { CRYPTO_TYPE } from '../../../../../src/codec/type/crypto-type.ts'
+import { RELEASE } from '../../../../../src/codec/type/release.ts'
+import { UPGRADED_CIPHERS } from '../../../../../src/map/mon-map/cipher-policy.ts'
+import { fsMapBytes } from '../../../../../src/map/fs-map/fs-map.ts'
+import type { MonMap } from '../../../../../src/map/mon-map/mon-map.ts'
+import { put, transactionOf } from '../../../../../src/store/transaction.ts'
+import { firstStore } from '../../../../../tools/harness/simulated/simulated-mon.ts'
+import { SimulatedQuorum } from '../../../../../tools/harness/simulated/simulated-quorum.ts'
+
+describe('the release of a quorum', () => {
+  const raise = (quorum: SimulatedQuorum, release: string, sure = true): ReturnType<typeof quorum.ask> =>
+    quorum.ask(0, { prefix: 'mon set-min-release', release, yes_i_really_mean_it: sure })
+
+  const formed = (seed: number, monmap: Partial<MonMap> = {}): SimulatedQuorum => {
+    const quorum = new SimulatedQuorum({ size: 3, seed, monmap })
+    quorum.startAll()
+    quorum.until(() => quorum.isQuorum(...quorum.mons.keys()))
+    return quorum
+  }
+
+  const releasesOf = (quorum: SimulatedQuorum): readonly number[] =>
+    quorum.mons.map(({ state }) => state.monmap.minMonRelease)
+
+  it('stays the same until a command raises it, and the command requires confirmation', () => {
+    const quorum = formed(61)
+    quorum.wait(60_000)
+    assert.deepEqual(releasesOf(quorum), [16, 16, 16])
+    const warned = raise(quorum, 'tentacle', false)
+    assert.match(warned.text, /There is no way back/)
+    assert.equal(warned.code, -1)
+  })
+
+  it('is not raised to an unknown release, which librados does not check', () => {
+    const quorum = formed(62)
+    for (const name of ['tentakel', 'umbrella']) {
+      const { code, text } = raise(quorum, name)
+      assert.deepEqual(
+        [code, text],
+        [-22, `unknown release '${name}': choose quincy, reef, squid or tentacle`],
+      )
+    }
+  })
+
+  for (const [release, monFeatures] of [
+    [RELEASE.quincy, 0x1ffn],
+    [RELEASE.squid, 0x7ffn],
+    [RELEASE.tentacle, 0x1_8000_0fffn],
+  ] as const)
+    it(`stays ${release}, with the features of ${release}, in a cluster of that release`, () => {
+      const quorum = formed(64 + release, { minMonRelease: release })
+      quorum.wait(8_000)
+      for (const { index } of quorum.mons) quorum.crash(index)
+      quorum.startAll()
+      quorum.until(() => quorum.isQuorum(...quorum.mons.keys()))
+      quorum.wait(8_000)
+      for (const { state } of quorum.mons) {
+        assert.equal(state.monmap.minMonRelease, release)
+        assert.equal(state.monmap.persistentFeatures, monFeatures)
+        assert.equal(state.quorum.minRelease, release)
+      }
+    })
+
+  it('keeps the features of 20.2.3, whose monitors could not rejoin otherwise', () => {
+    const quorum = formed(65, { minMonRelease: RELEASE.tentacle, epoch: 7, persistentFeatures: 0xfffn })
+    assert.equal(quorum.mon(0).state.quorum.monFeatures, 0xfffn)
+  })
+
+  it('keeps a monmap without a cipher policy until `mon feature set` adds one', () => {
+    const quorum = formed(66, { minMonRelease: RELEASE.squid })
+    const cipher = { prefix: 'mon set', name: 'auth_preferred_cipher', value: 'aes256k' }
+    const refused = quorum.ask(0, cipher)
+    assert.deepEqual(
+      [refused.code, refused.text.split('; see ')[0]],
+      [-95, 'all monitors must support FEATURE_CEPHX_AUTH_AES256K to use AES256KRB5'],
+    )
+    const feature = { prefix: 'mon feature set', feature_name: 'cephx_auth_aes256k' }
+    assert.equal(quorum.ask(0, { ...feature, yes_i_really_mean_it: true }).code, 0)
+    const hasPolicy = (): boolean => quorum.mons.every(({ state }) => state.monmap.ciphers !== undefined)
+    quorum.until(() => hasPolicy() && quorum.isQuorum(...quorum.mons.keys()))
+    assert.equal(quorum.ask(0, cipher).code, 0)
+    quorum.wait(8_000)
+    for (const { state } of quorum.mons) {
+      assert.equal(state.monmap.minMonRelease, RELEASE.squid)
+      assert.equal(state.monmap.persistentFeatures, 0x8000_07ffn)
+      assert.equal(state.monmap.ciphers?.preferred, CRYPTO_TYPE.aes256k)
+    }
+  })
+
+  it('can be raised to 18 and then to 20 without a restart, and cannot be lowered', () => {
+    const quorum = formed(62)
+    for (const [name, release] of [
+      ['reef', RELEASE.reef],
+      ['tentacle', RELEASE.tentacle],
+    ] as const) {
+      assert.equal(raise(quorum, name).code, 0)
+      quorum.until(() => releasesOf(quorum).every((one) => one === release))
+      quorum.until(() => quorum.isQuorum(...quorum.mons.keys()))
+      assert.equal(quorum.mon(0).state.quorum.minRelease, release)
+      assert.equal(quorum.ask(0, { prefix: 'config-key set', key: 'k', val: name }).code, 0)
+    }
+    assert.deepEqual(quorum.mon(2).state.monmap.ciphers, UPGRADED_CIPHERS)
+    assert.match(raise(quorum, 'reef').text, /cannot go back to reef/)
+  })
+
+  it('is learned from a refusal by a monitor whose first monmap names no release', () => {
+    const quorum = formed(67, { minMonRelease: RELEASE.reef })
+    quorum.crash(2)
+    quorum.start(2, firstStore(['a', 'b', 'c']))
+    assert.equal(quorum.mon(2).state.monmap.minMonRelease, RELEASE.unknown)
+    quorum.until(() => quorum.isQuorum(...quorum.mons.keys()))
+    assert.deepEqual(releasesOf(quorum), [18, 18, 18])
+  })
+
+  it('can be 21 if others have raised the quorum to it, unless its maps have unknown fields', () => {
+    const quorum = formed(68, { minMonRelease: RELEASE.umbrella })
+    assert.equal(quorum.mon(2).state.monmap.persistentFeatures, 0x1_8000_1fffn)
+    quorum.crash(2)
+    const { state } = quorum.mon(2)
+    const { lastCommitted, map } = state.services.mdsmap
+    const known = fsMapBytes(map)
+    // The length of a struct follows its two versions; a longer one has a field more.
+    const longer = Buffer.concat([known, Buffer.alloc(1)])
+    longer.writeUInt32LE(known.readUInt32LE(2) + 1, 2)
+    const { store } = quorum.mon(0).state
+    quorum.start(2, store.apply(transactionOf([put('mdsmap', lastCommitted.toString(), longer)])))
+    assert.match(
+      quorum.mon(2).exited ?? '',
+      /release 21 has a field of the fsmap that this monitor does not know/,
+    )
+  })
+
+  it('is not raised while a monitor is unreachable, because that monitor could not rejoin', () => {
+    const quorum = formed(63)
+    quorum.crash(2)
+    quorum.until(() => quorum.isQuorum(0, 1))
+    assert.match(raise(quorum, 'tentacle').text, /not in quorum: mon\.c/)
+  })
+})

@@ -156,19 +156,19 @@ prove: install ### check the proofs in spec/proof with the tlapm in PATH: make p
 	@$(TSX) spec/proof/prove.ts $(if $(PROOF),--proof $(PROOF)) $(ARGS)
 
 generate: install ### generate the statecharts' transitions and the counterexamples from the specifications
-	$(NODE_TS) conformance/generate/main.ts
+	$(NODE_TS) conformance/graph/generate/main.ts
 
 beyond-bounds: install ### replay random behaviours of five monitors on the code, and raise each bound of each model by one [ARGS="--seconds 60 MonLease"]
-	$(NODE_TS) conformance/beyond/main.ts $(ARGS)
+	$(NODE_TS) conformance/graph/beyond/main.ts $(ARGS)
 
 if_short = $(if $(filter-out 0 no false,$(SHORT)),$(1),$(2))
 
 nightly: build ### compare whole monitors with large models, run beyond-bounds and mutants, then continue the two largest: make nightly [ARGS="--minutes 480"] [SHORT=1]
 	@tools/ci/fetch-rocksdb
-	$(NODE_TS) conformance/quorum/graph.ts $(call if_short,MonQuorum-probes,MonQuorum-strict-any MonQuorum-return MonQuorum)
-	$(NODE_TS) conformance/membership/graph.ts $(call if_short,syncs,MonMembership)
+	$(NODE_TS) conformance/graph/quorum/graph.ts $(call if_short,MonQuorum-probes,MonQuorum-strict-any MonQuorum-return MonQuorum)
+	$(NODE_TS) conformance/graph/membership/graph.ts $(call if_short,syncs,MonMembership)
 	mocha --fail-zero $(call if_short,--grep 'a monitor restarts @nightly' test/java/conformance/graph/lease.test.cpu.ts,--grep @nightly 'test/{standalone,java}/**/*.test*.ts')
-	$(NODE_TS) conformance/beyond/main.ts $(call if_short,--behaviours 1 --seconds 10 Random 'MonPaxos-single MaxCrashes')
+	$(NODE_TS) conformance/graph/beyond/main.ts $(call if_short,--behaviours 1 --seconds 10 Random 'MonPaxos-single MaxCrashes')
 	$(MAKE) mutants ONLY=$(call if_short,PendingIgnored) ARGS=
 	$(MAKE) mutants ONLY=$(call if_short,LeaseNeverEnds) ARGS=--promises
 	$(NODE_TS) conformance/tlc/long-run.ts $(call if_short,--minutes 0 --folder .cache/long-run-short) $(ARGS)
@@ -194,7 +194,7 @@ replay: build ### record real quorums under random faults, and check that they r
 	$(TSX) tools/replay/main.ts $(ARGS)
 
 conformance: build ## check traces of quorums against the specification
-	$(NODE_TS) conformance/run.ts $(ARGS)
+	$(NODE_TS) conformance/trace/main.ts $(ARGS)
 
 conformance-hour: build ### trace monitors on three simulated machines for an hour, and check that; needs root [SHORT=1]
 	rm -rf .cache/traces/hour

@@ -71,7 +71,7 @@ export default tseslint.config(
     },
   },
   {
-    files: ['src/**', 'conformance/{cli,ceph-log}/**'],
+    files: ['src/**', 'conformance/{cli,ceph-log}/*'],
     plugins: { regexp },
     rules: {
       'max-lines-per-function': ['error', { max: 70, skipBlankLines: true, skipComments: true }],
@@ -98,7 +98,7 @@ export default tseslint.config(
   { files: ['src/node/os/clock.ts'], rules: { 'no-restricted-properties': 'off' } },
   {
     files: ['test/**', 'tools/**', 'conformance/**'],
-    ignores: ['conformance/{cli,ceph-log}/**'],
+    ignores: ['conformance/{cli,ceph-log}/*'],
     rules: {
       '@typescript-eslint/no-non-null-assertion': 'off',
       'no-console': 'off',

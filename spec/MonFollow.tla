@@ -12,7 +12,7 @@
 (* A moment is named by the version that was chosen then; the code has the *)
 (* time instead.                                                           *)
 (*                                                                         *)
-(* conformance/follow/ compares this graph with that of the code.          *)
+(* conformance/graph/follow/ compares this graph with that of the code.    *)
 (***************************************************************************)
 EXTENDS Integers, FiniteSets
 

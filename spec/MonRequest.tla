@@ -21,7 +21,7 @@
 (* leader reads what its peons keep. It ignores what was forwarded to      *)
 (* earlier quorums. A lost reply is one that is never received.            *)
 (*                                                                         *)
-(* conformance/request/ compares this graph with that of the code.         *)
+(* conformance/graph/request/ compares this graph with that of the code.   *)
 (***************************************************************************)
 EXTENDS Integers, Sequences, FiniteSets
 

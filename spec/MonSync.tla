@@ -17,7 +17,7 @@
 (* and the reply waits in a queue: a late request is equivalent to a late  *)
 (* reply before it. A trim is no value, so the requester never trims.      *)
 (*                                                                         *)
-(* conformance/sync/ compares this graph with that of the code.            *)
+(* conformance/graph/sync/ compares this graph with that of the code.      *)
 (***************************************************************************)
 EXTENDS Integers, Sequences, FiniteSets
 

@@ -6,7 +6,7 @@
 (* received must have been sent. The order of messages is not checked.     *)
 (*                                                                         *)
 (* A line's `ranks` are the monitors of its monmap, in order.              *)
-(* conformance/election/lines.ts creates the lines, and TraceMonProcess    *)
+(* conformance/graph/election/lines.ts creates the lines; TraceMonProcess  *)
 (* takes them.                                                             *)
 (***************************************************************************)
 EXTENDS Integers, Sequences, TLC

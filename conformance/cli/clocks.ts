@@ -6,7 +6,7 @@
  * drifted or was set, and the whole range counts as error.
  */
 import type { TracedTime } from '../../src/trace/effect.ts'
-import type { EffectLine } from '../effect/read.ts'
+import type { EffectLine } from '../trace/effect/read.ts'
 import { Recent } from '../trace/entry.ts'
 
 const ROUNDS_KEPT = 1000

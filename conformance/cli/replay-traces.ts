@@ -2,11 +2,11 @@
  * `monclave check-traces` without TLC: replays the steps of a quorum through this build's handlers, and checks the rules of membership. The
  * files are streamed three times: for the election, to find the proposals that trim, and for Paxos.
  */
-import { electionAdapter, electionLines } from '../election/adapter.ts'
+import { electionAdapter, electionLines } from '../graph/election/adapter.ts'
 import { longWalk, type LongReport } from '../trace/long-walk.ts'
-import { trimsOf, type Trims } from '../paxos/trims.ts'
-import type { Trim } from '../paxos/value.ts'
-import { paxosAdapter } from '../paxos/adapter.ts'
+import { trimsOf, type Trims } from '../graph/paxos/trims.ts'
+import type { Trim } from '../graph/paxos/value.ts'
+import { paxosAdapter } from '../graph/paxos/adapter.ts'
 import type { TraceLine } from '../../src/trace/line.ts'
 import { isStep } from '../trace/entry.ts'
 import { EXIT, progressReporter } from './check-result.ts'

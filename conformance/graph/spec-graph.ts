@@ -22,7 +22,7 @@ interface GraphRequest {
   /** The name of the module and of its .cfg file, such as `MCMonPaxos`. */
   readonly module: string
   readonly constants: Readonly<Record<string, string>>
-  /** `textOf` formats a state. `textFiles` are the files in conformance/ that implement it; they are part of the cache key. */
+  /** `textOf` formats a state. `textFiles` are the files in conformance/graph/ that implement it; they are part of the cache key. */
   readonly textOf: (state: TlaState) => string
   readonly textFiles: readonly string[]
   readonly isSmall: boolean
@@ -34,7 +34,7 @@ const fingerprintOf = ({ module, constants, textFiles }: GraphRequest, directory
   modelHash(
     join(directory, `${module}.tla`),
     constants,
-    textFiles.map((name) => join(import.meta.dirname, '..', name)),
+    textFiles.map((name) => join(import.meta.dirname, name)),
   )
 
 const readCachedGraph = async (file: string): Promise<StateGraph<string> | undefined> =>

@@ -1,6 +1,6 @@
 /** What TLC judges: the steps and effects of a monitor in their order, with a mark wherever some are missing. */
 import type { TraceLine } from '../../src/trace/line.ts'
-import type { EffectLine } from '../effect/read.ts'
+import type { EffectLine } from './effect/read.ts'
 
 /** A checkpoint or the start of a process follows. With `ofEffects`, the steps go on, and only their effects are missing. */
 export interface Gap {

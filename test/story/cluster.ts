@@ -3,13 +3,13 @@
  *
  * Simpler than a real cluster in three things: a write is on disk at once, monitors do not probe (a story's `elect` says
  * that they have found each other), and time passes only when the story says so. The other two Paxos
- * clusters in memory, test/standalone/paxos/cluster.ts and conformance/paxos/world.ts, lose writes in a crash but run no elections.
+ * clusters in memory, test/standalone/paxos/cluster.ts and conformance/graph/paxos/world.ts, lose writes in a crash but run no elections.
  */
 import {
   messageEvent as electionMessageEvent,
   outgoingItemsOf,
   type ElectionMessage,
-} from '../../conformance/election/world.ts'
+} from '../../conformance/graph/election/world.ts'
 import { invariant, expectDefined } from '../../src/base/assert.ts'
 import { epoch, rank, type Rank } from '../../src/base/brand.ts'
 import type { ElectionEvent } from '../../src/election/event.ts'

@@ -1,12 +1,12 @@
 /** The commands of a story about a store sync. It runs in the world that is compared with spec/MonSync.tla. */
-import { SYNC_MODELS } from '../../conformance/sync/graph.ts'
+import { SYNC_MODELS } from '../../conformance/graph/sync/graph.ts'
 import {
   firstOf,
   initialSyncWorld,
   type Reply,
   syncSuccessors,
   type SyncWorld,
-} from '../../conformance/sync/world.ts'
+} from '../../conformance/graph/sync/world.ts'
 import { expectDefined } from '../../src/base/assert.ts'
 import { SYNC_OP } from '../../src/message/mon-sync.ts'
 import { isSyncIncomplete } from '../../src/monitor/commit/sync/drop.ts'

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import * as E from 'fp-ts/lib/Either.js'
-import { generateChartFiles } from '../../../conformance/generate/chart.ts'
+import { generateChartFiles } from '../../../conformance/graph/generate/chart.ts'
 import { tla2toolsJar } from '../../../conformance/tlc/fetch-tla2tools.ts'
 
 describe('the generated statecharts', function () {

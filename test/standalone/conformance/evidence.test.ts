@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
 import { EXIT } from '../../../conformance/cli/check-result.ts'
 import { checkTraces } from '../../../conformance/cli/check-traces.ts'
-import { isTermStart, isVote } from '../../../conformance/membership/rules.ts'
+import { isTermStart, isVote } from '../../../conformance/graph/membership/rules.ts'
 import { parseTraceLines, type TraceLine } from '../../../src/trace/line.ts'
 
 type Lines = readonly TraceLine[]

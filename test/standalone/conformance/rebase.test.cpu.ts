@@ -6,10 +6,10 @@ import {
   successors,
   type ElectionWorld,
   type WorldBounds,
-} from '../../../conformance/election/world.ts'
-import { worldText } from '../../../conformance/election/text.ts'
-import { epochBaseOf, lowerEpochs } from '../../../conformance/election/rebase.ts'
-import { simulate } from '../../../conformance/election/simulate.ts'
+} from '../../../conformance/graph/election/world.ts'
+import { worldText } from '../../../conformance/graph/election/text.ts'
+import { epochBaseOf, lowerEpochs } from '../../../conformance/graph/election/rebase.ts'
+import { simulate } from '../../../conformance/graph/election/simulate.ts'
 import { equalScores } from '../../../src/election/scores.ts'
 
 /** The possible steps of a world: each action and its resulting world, with epochs lowered by `base`. */

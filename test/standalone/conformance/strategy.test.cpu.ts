@@ -1,6 +1,6 @@
 /** Elections by connectivity between whole monitors follow the specification. */
 import { equal, ok } from 'node:assert/strict'
-import { electionAdapter, electionLines } from '../../../conformance/election/adapter.ts'
+import { electionAdapter, electionLines } from '../../../conformance/graph/election/adapter.ts'
 import { walk } from '../../../conformance/trace/walk.ts'
 import { NAMES, TracedQuorum } from './traced-quorum.ts'
 

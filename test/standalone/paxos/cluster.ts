@@ -3,7 +3,7 @@
  * order on each connection and in any order between connections. Nothing happens by itself: each call is one step.
  *
  * This cluster is for long random schedules: it has a clock, separate steps for writing and syncing, and checks the safety properties
- * itself. conformance/paxos/world.ts has only the states and steps of the specification; test/story/cluster.ts adds real elections.
+ * itself. conformance/graph/paxos/world.ts has only the states and steps of the specification; test/story/cluster.ts adds real elections.
  */
 import { expectDefined } from '../../../src/base/assert.ts'
 import { epoch, rank, version, type Rank } from '../../../src/base/brand.ts'

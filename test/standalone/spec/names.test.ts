@@ -4,9 +4,9 @@
 import { deepEqual, ok } from 'node:assert/strict'
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { ELECTION_ACTIONS } from '../../../conformance/election/adapter.ts'
-import { PAXOS_ACTIONS } from '../../../conformance/paxos/adapter.ts'
-import { actionsOf } from '../../../conformance/generate/chart.ts'
+import { ELECTION_ACTIONS } from '../../../conformance/graph/election/adapter.ts'
+import { PAXOS_ACTIONS } from '../../../conformance/graph/paxos/adapter.ts'
+import { actionsOf } from '../../../conformance/graph/generate/chart.ts'
 import { electionMachine } from '../../../src/election/machine.ts'
 import { paxosMachine } from '../../../src/paxos/machine.ts'
 

@@ -11,9 +11,9 @@ import {
   initialWorld,
   successors,
   type ElectionStep,
-} from '../../../../conformance/election/world.ts'
-import { worldText } from '../../../../conformance/election/text.ts'
-import { ELECTION_MODELS, electionGraph } from '../../../../conformance/election/graph.ts'
+} from '../../../../conformance/graph/election/world.ts'
+import { worldText } from '../../../../conformance/graph/election/text.ts'
+import { ELECTION_MODELS, electionGraph } from '../../../../conformance/graph/election/graph.ts'
 import {
   edgeCountOf,
   enumerate,

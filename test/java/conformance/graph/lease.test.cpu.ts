@@ -10,19 +10,19 @@ import {
   graphDifference,
   type TextGraph,
 } from '../../../../conformance/graph/graph.ts'
-import { leaseSpecText, leaseText } from '../../../../conformance/lease/text.ts'
+import { leaseSpecText, leaseText } from '../../../../conformance/graph/lease/text.ts'
 import {
   initialLeaseWorld,
   type LeaseBounds,
   leaseSuccessors,
   specStateOf,
-} from '../../../../conformance/lease/world.ts'
+} from '../../../../conformance/graph/lease/world.ts'
 import {
   initialReadWorld,
   readMoves,
   readSpecText,
   readText,
-} from '../../../../conformance/lease/read-world.ts'
+} from '../../../../conformance/graph/lease/read-world.ts'
 import { specGraph } from '../../../../conformance/graph/spec-graph.ts'
 import { tla2toolsJar } from '../../../../conformance/tlc/fetch-tla2tools.ts'
 

@@ -2,8 +2,12 @@
 import assert from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
 import { firstDifference } from '../../../../conformance/graph/first-difference.ts'
-import { membershipBounds, membershipGraph, SMALL_MODELS } from '../../../../conformance/membership/graph.ts'
-import { membershipCode } from '../../../../conformance/membership/world.ts'
+import {
+  membershipBounds,
+  membershipGraph,
+  SMALL_MODELS,
+} from '../../../../conformance/graph/membership/graph.ts'
+import { membershipCode } from '../../../../conformance/graph/membership/world.ts'
 import { tla2toolsJar } from '../../../../conformance/tlc/fetch-tla2tools.ts'
 
 const differenceIn = async (constants: Readonly<Record<string, string>>): Promise<string> => {

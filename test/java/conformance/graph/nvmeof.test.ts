@@ -2,8 +2,12 @@
 import assert from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
 import { enumerate, graphDifference } from '../../../../conformance/graph/graph.ts'
-import { NVMEOF_MODELS, nvmeofGraph } from '../../../../conformance/nvmeof/graph.ts'
-import { initialNvmeofWorld, nvmeofSuccessors, nvmeofText } from '../../../../conformance/nvmeof/world.ts'
+import { NVMEOF_MODELS, nvmeofGraph } from '../../../../conformance/graph/nvmeof/graph.ts'
+import {
+  initialNvmeofWorld,
+  nvmeofSuccessors,
+  nvmeofText,
+} from '../../../../conformance/graph/nvmeof/world.ts'
 import { tla2toolsJar } from '../../../../conformance/tlc/fetch-tla2tools.ts'
 
 const { PAIR } = NVMEOF_MODELS

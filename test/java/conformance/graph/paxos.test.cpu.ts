@@ -13,9 +13,18 @@ import {
   type GraphDifference,
   type TextGraph,
 } from '../../../../conformance/graph/graph.ts'
-import { PAXOS_MODELS, paxosGraph, paxosModel, type PaxosModel } from '../../../../conformance/paxos/graph.ts'
-import { paxosWorldText } from '../../../../conformance/paxos/text.ts'
-import { initialPaxosWorld, paxosSuccessors, type StepPaxos } from '../../../../conformance/paxos/world.ts'
+import {
+  PAXOS_MODELS,
+  paxosGraph,
+  paxosModel,
+  type PaxosModel,
+} from '../../../../conformance/graph/paxos/graph.ts'
+import { paxosWorldText } from '../../../../conformance/graph/paxos/text.ts'
+import {
+  initialPaxosWorld,
+  paxosSuccessors,
+  type StepPaxos,
+} from '../../../../conformance/graph/paxos/world.ts'
 import { transitionDifference, paxosModeTransitions } from '../../../../conformance/graph/projection.ts'
 import { expectsEvent, paxosMachine } from '../../../../src/paxos/machine.ts'
 import { stepPaxos } from '../../../../src/paxos/step.ts'

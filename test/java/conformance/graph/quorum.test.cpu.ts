@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
-import { compareQuorum } from '../../../../conformance/quorum/graph.ts'
+import { compareQuorum } from '../../../../conformance/graph/quorum/graph.ts'
 import { tla2toolsJar } from '../../../../conformance/tlc/fetch-tla2tools.ts'
 import { nightlyIf } from '../../../../tools/harness/nightly.ts'
 

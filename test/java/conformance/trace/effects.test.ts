@@ -5,9 +5,18 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:f
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
-import { isAccept, withChangedLines, withoutSyncBefore } from '../../../../conformance/effect/corrupt.ts'
-import { type EffectLine, type Effects, readEffects } from '../../../../conformance/effect/read.ts'
-import { checkEffects, requireComplete, type Run, runOf } from '../../../../conformance/effect/tlc-check.ts'
+import {
+  isAccept,
+  withChangedLines,
+  withoutSyncBefore,
+} from '../../../../conformance/trace/effect/corrupt.ts'
+import { type EffectLine, type Effects, readEffects } from '../../../../conformance/trace/effect/read.ts'
+import {
+  checkEffects,
+  requireComplete,
+  type Run,
+  runOf,
+} from '../../../../conformance/trace/effect/tlc-check.ts'
 import { tla2toolsJar } from '../../../../conformance/tlc/fetch-tla2tools.ts'
 import { runRealQuorum } from '../../../../conformance/trace/scenario.ts'
 import { type Entry, isGap, isStep } from '../../../../conformance/trace/entry.ts'

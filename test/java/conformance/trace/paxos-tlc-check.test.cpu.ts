@@ -2,7 +2,7 @@
 import { deepEqual, equal, match, ok } from 'node:assert/strict'
 import { join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
-import { runOf } from '../../../../conformance/effect/tlc-check.ts'
+import { runOf } from '../../../../conformance/trace/effect/tlc-check.ts'
 import { judgeCopies, judgementText } from '../../../../conformance/trace/judge.ts'
 import { readTrace } from '../../../../src/cli/read-trace.ts'
 import type { TraceLine } from '../../../../src/trace/line.ts'

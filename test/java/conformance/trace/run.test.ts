@@ -21,7 +21,7 @@ describe('the conformance check fails', () => {
     it(when, () => {
       const { status, stdout } = spawnSync(
         process.execPath,
-        [TYPESCRIPT_OPTION, 'conformance/run.ts', ...args],
+        [TYPESCRIPT_OPTION, 'conformance/trace/main.ts', ...args],
         {
           encoding: 'utf8',
           env: { PATH: '/nonexistent' },
@@ -44,7 +44,10 @@ describe('the conformance check fails', () => {
       const file = join(traces, 'b.trace.ndjson')
       writeFileSync(file, readFileSync(file, 'utf8').replace('"HandleLease"', '"HandleLeaseAck"'))
       const options = ['--no-graph', '--copies', '0', '--report', join(directory, 'report.html')]
-      assert.match(run(TYPESCRIPT_OPTION, 'conformance/run.ts', ...options, traces), /DOES NOT CONFORM/)
+      assert.match(
+        run(TYPESCRIPT_OPTION, 'conformance/trace/main.ts', ...options, traces),
+        /DOES NOT CONFORM/,
+      )
       const summary = run('tools/ci/summary.mjs', 'sum', directory)
       assert.match(summary, /life: b#\d+ HandleLeaseAck: the oldest message .* is HandleLease$/m)
       assert.match(summary, /^2 passed, 1 failed/m)

@@ -1,0 +1,223 @@
+/**
+ * The actions of spec/MonNvmeof.tla, taken by the production handlers. This file has only their environment: the gateways' processes,
+ * commits, and the moments at which timers expire. The clock stands still.
+ */
+import { expectDefined } from '../../../src/base/assert.ts'
+import { addrOfKey } from '../../../src/codec/type/addr-key.ts'
+import { printAddrNoType } from '../../../src/codec/type/entity-addr.ts'
+import { isServing } from '../../../src/map/nvmeof-gw-map/gw-map.ts'
+import type { MNVMeofGwBeacon } from '../../../src/message/nvmeof-gw-beacon.ts'
+import type { Context } from '../../../src/service/contract.ts'
+import { prepareBeacon } from '../../../src/service/nvmeofgw/beacon.ts'
+import {
+  anaGroupsIn,
+  type GatewayPendings,
+  GroupDraft,
+  isAvailable,
+  type Member,
+  modeOf,
+  update,
+} from '../../../src/service/nvmeofgw/draft.ts'
+import { postponeFailovers } from '../../../src/service/nvmeofgw/failover.ts'
+import { isDown } from '../../../src/service/nvmeofgw/fence.ts'
+import {
+  addGateway,
+  deleteGateway,
+  isDeleting,
+  removeGateway,
+} from '../../../src/service/nvmeofgw/membership.ts'
+import { assignAnaGroup } from '../../../src/service/nvmeofgw/tick.ts'
+import { checkBeacons, expireTimer } from '../../../src/service/nvmeofgw/timeout.ts'
+import { osdmapService } from '../../../src/service/osdmap/service.ts'
+import {
+  beaconOf,
+  freshGateways,
+  gatewayClient,
+  gatewaySession,
+  GROUP,
+} from '../../../tools/harness/service/gateways.ts'
+import { gatewaysText } from './text.ts'
+
+export interface NvmeofBounds {
+  readonly size: number
+  readonly faults: readonly string[]
+  readonly maxFaults: number
+}
+
+interface Process {
+  readonly n: number
+  readonly isSilent: boolean
+  readonly writes: readonly number[]
+  /** The newest epoch that must not count as a release. */
+  readonly staleEpoch: number
+}
+
+interface World {
+  readonly bounds: NvmeofBounds
+  readonly context: Context
+  readonly pendings: GatewayPendings
+  readonly processes: readonly Process[]
+  readonly faults: number
+}
+
+const draftOf = ({ context, pendings }: World): GroupDraft => new GroupDraft(context, pendings, GROUP)
+const memberOf = (draft: GroupDraft, n: number): Member => expectDefined(draft.member(`gw${n}`), `gw${n}`)
+
+const servedBy = (draft: GroupDraft, n: number): readonly number[] =>
+  [...(draft.member(`gw${n}`)?.gateway.roles ?? [])].flatMap(([ana, { mode }]) =>
+    isServing(mode) ? [ana + 1] : [],
+  )
+
+const withProcess = (world: World, n: number, change: Partial<Process>): World => ({
+  ...world,
+  processes: world.processes.map((process) => (process.n === n ? { ...process, ...change } : process)),
+})
+
+/** Commits the pending values, ends all delays, and updates what each process can write for. */
+const commit = (world: World, pendings: GatewayPendings): World => {
+  const { context } = world
+  const [before, after] = [draftOf(world), draftOf({ ...world, pendings })]
+  for (const member of after.members) {
+    Object.assign(member.contact, { failoverMs: 0, failbackMs: 0, heardMs: context.steadyMs })
+    update(member, { isMapCurrent: member.contact.isMapCurrent })
+  }
+  const { nvmeofgw } = after.finish()
+  const fenced = [...pendings.osdmap.inc.newBlocklist.keys()].map((key) => printAddrNoType(addrOfKey(key)))
+  const processes = world.processes.map(({ n, isSilent, writes, staleEpoch }) => {
+    const served = servedBy(after, n)
+    const kept = fenced.includes(gatewayClient(n)) ? [] : writes.filter((ana) => after.member(`gw${ana}`))
+    const hasLost = servedBy(before, n).some((ana) => !served.includes(ana))
+    return {
+      n,
+      isSilent,
+      writes: [...new Set([...kept, ...served])],
+      staleEpoch: hasLost ? before.nextEpoch - 1 : staleEpoch,
+    }
+  })
+  const committed = { ...context.committed, nvmeofgw: { ...context.committed.nvmeofgw, map: nvmeofgw.map } }
+  return {
+    ...world,
+    context: { ...context, committed },
+    pendings: { ...world.pendings, nvmeofgw },
+    processes,
+  }
+}
+
+const handle = (world: World, handler: (draft: GroupDraft) => void): World => {
+  const draft = draftOf(world)
+  handler(draft)
+  return commit(world, draft.finish())
+}
+
+/** By default the beacon is in order, and has the newest epochs. */
+const send = (world: World, n: number, changes: Partial<MNVMeofGwBeacon> = {}): World => {
+  const draft = draftOf(world)
+  const { sequence, isOutOfOrder } = memberOf(draft, n).contact
+  const mapEpoch = draft.nextEpoch - 1
+  const message = beaconOf(n, {
+    sequence: sequence + 1n,
+    mapEpoch,
+    osdEpoch: draft.osdmap.inc.epoch,
+    ...changes,
+  })
+  const request = { session: gatewaySession(n), message, tid: 0n, command: undefined }
+  const { pendings } = prepareBeacon(world.context, world.pendings, request, message)
+  return commit(isOutOfOrder ? withProcess(world, n, { staleEpoch: message.mapEpoch }) : world, {
+    ...world.pendings,
+    ...pendings,
+  })
+}
+
+export const initialNvmeofWorld = (bounds: NvmeofBounds): World => {
+  const { context, pending } = freshGateways()
+  const processes = Array.from({ length: bounds.size }, (_, at) => ({
+    n: at + 1,
+    isSilent: false,
+    writes: [],
+    staleEpoch: 0,
+  }))
+  const pendings = { nvmeofgw: pending, osdmap: osdmapService.createPending(context) }
+  let world: World = { bounds, context, pendings, processes, faults: 0 }
+  for (const { n } of processes) world = handle(world, (draft) => addGateway(draft, `gw${n}`))
+  for (const { n } of processes) world = send(world, n)
+  return world
+}
+
+export const nvmeofText = (world: World): string => {
+  const draft = draftOf(world)
+  const gateways = world.processes.map(({ n, isSilent, writes }) => {
+    const { gateway, contact } = draft.member(`gw${n}`) ?? {}
+    return {
+      ...contact,
+      isSilent,
+      writes,
+      availability: gateway?.availability ?? 'removed',
+      modes: world.processes.map((_, ana) => (gateway ? modeOf(gateway, ana) : 'standby')),
+      hasClients: gateway !== undefined && gateway.subsystems.length > 0,
+      unreleased: contact?.unreleased.map((ana) => ana + 1) ?? [],
+    }
+  })
+  return gatewaysText(gateways, world.faults)
+}
+
+type Move = readonly [action: string, take: () => World, isFault?: boolean]
+
+const timeOut = (isPostponed: boolean) => (draft: GroupDraft, member: Member) => {
+  if (isPostponed) postponeFailovers(draft)
+  member.contact.heardMs = 0
+  checkBeacons(draft)
+}
+
+function* movesOf(world: World, { n, isSilent, staleEpoch }: Process): Generator<Move> {
+  const draft = draftOf(world)
+  const member = draft.member(`gw${n}`)
+  if (member === undefined) return
+  const { isOutOfOrder, sequence } = member.contact
+  const run = (handler: (copy: GroupDraft, own: Member) => void) => () =>
+    handle(world, (copy) => handler(copy, memberOf(copy, n)))
+  if (!isSilent && !isDown(member)) {
+    const stale = {
+      mapEpoch: Math.min(staleEpoch, draft.nextEpoch - 2),
+      osdEpoch: draft.osdmap.inc.epoch - 1,
+    }
+    yield ['Beacon', () => send(isOutOfOrder ? world : withProcess(world, n, { writes: [] }), n)]
+    yield ['StaleBeacon', () => send(world, n, stale), true]
+    yield ['OutOfOrder', () => send(world, n, { sequence: sequence + 2n }), !isOutOfOrder]
+    yield ['Silence', () => withProcess(world, n, { isSilent: true }), true]
+  } else if (!isDeleting(member)) {
+    const restarted = withProcess(world, n, { isSilent: false, writes: [] })
+    yield ['Restart', () => send(restarted, n, { availability: 'created', sequence: 0n })]
+    for (const isPostponed of [false, true]) yield ['BeaconTimeout', run(timeOut(isPostponed))]
+  }
+  yield [isAvailable(member) ? 'Failback' : 'Failover', run(assignAnaGroup)]
+  const expire = (ana: number) => run((copy, own) => expireTimer(copy, own, ana))
+  for (const ana of anaGroupsIn(member, 'waitBlocklist')) yield ['BlocklistTimeout', expire(ana), true]
+  for (const ana of anaGroupsIn(member, 'waitFailback')) yield ['FailbackTimeout', expire(ana)]
+  if (isDeleting(member)) yield ['Remove', run(removeGateway)]
+  else if (draft.members.some((other) => other !== member && !isDeleting(other)))
+    yield ['Delete', run(deleteGateway), true]
+}
+
+export const nvmeofSuccessors = (
+  world: World,
+): readonly (readonly [{ readonly action: string }, World])[] => {
+  const { bounds, pendings, faults } = world
+  const text = nvmeofText(world)
+  const moves: readonly Move[] = [
+    ...world.processes.flatMap((process) => [...movesOf(world, process)]),
+    ['NewLeader', () => commit(world, { ...pendings, nvmeofgw: { map: pendings.nvmeofgw.map } }), true],
+  ]
+  return moves.flatMap(([action, take, isFault = false]) => {
+    if (isFault && (faults >= bounds.maxFaults || !bounds.faults.includes(action))) return []
+    const next = take()
+    return nvmeofText(next) === text
+      ? []
+      : [[{ action }, { ...next, faults: faults + Number(isFault) }] as const]
+  })
+}
+
+/** `OneWriter`. */
+export const hasOneWriter = ({ processes }: World): boolean => {
+  const all = processes.flatMap(({ writes }) => writes)
+  return new Set(all).size === all.length
+}

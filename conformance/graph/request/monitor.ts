@@ -1,0 +1,221 @@
+/**
+ * The part of a monitor that spec/MonRequest.tla specifies, with the production dispatch, forwarding, proposals, services and reply
+ * cache. Each monitor is a copy of one real leader, and is given its role before each step; its peer is always that leader's rank 1.
+ */
+import { expectDefined, invariant } from '../../../src/base/assert.ts'
+import { fifoItems } from '../../../src/base/fifo.ts'
+import { sameAddrvec, withNonce } from '../../../src/codec/type/entity-addr.ts'
+import { ENTITY_TYPE } from '../../../src/codec/type/entity-name.ts'
+import { dispatch } from '../../../src/monitor/client/request/dispatch.ts'
+import { forwardToLeader, resendRouted } from '../../../src/monitor/client/request/forward.ts'
+import { extractRequests } from '../../../src/monitor/client/request/in-progress.ts'
+import { RequestTable } from '../../../src/monitor/client/request/request-table.ts'
+import { handleProposalCommitted } from '../../../src/monitor/commit/leader/proposal-ended.ts'
+import { createPendings, endProposals, handleProposeTimeout } from '../../../src/monitor/commit/proposal.ts'
+import { loadReplies } from '../../../src/monitor/commit/reply-cache.ts'
+import type { MonitorState } from '../../../src/monitor/core/state.ts'
+import type { Peer } from '../../../src/net/contract.ts'
+import { PAXOS_PREFIX, type PaxosState } from '../../../src/paxos/state.ts'
+import { acceptedTransaction } from '../../../src/paxos/value.ts'
+import type { Request } from '../../../src/service/contract.ts'
+import { put, putU64 } from '../../../src/store/transaction.ts'
+import { adminPeer } from '../../../tools/harness/simulated/simulated-peer.ts'
+import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
+import { type Act, arrival, happens, type Outcome, runHandler, STAMP } from '../handlers.ts'
+import type { RequestModel } from './graph.ts'
+
+const TID = 1n
+const FIRST_CLIENT_CONNECTION = 1000
+const PEER_RANK = 1
+
+const peerOf = (sender: RequestModel['sender'], number: number): Peer => {
+  const admin = adminPeer(1 + number)
+  const identity = expectDefined(admin.identity, 'an identity')
+  if (sender === 'client') return { ...admin, addrs: admin.addrs.map((addr) => withNonce(addr, 1 + number)) }
+  const type = ENTITY_TYPE.mgr
+  return {
+    ...admin,
+    type,
+    identity: { ...identity, globalId: BigInt(4000 + number), entityName: { type, id: 'x' } },
+  }
+}
+
+export class RequestCode {
+  readonly initial: MonitorState
+  private readonly model: RequestModel
+  private readonly stamp: typeof STAMP
+  private readonly peerConnection: number
+
+  constructor(model: RequestModel) {
+    const quorum = new SimulatedQuorum({ size: 2, seed: 1, options: { monclave_strict_lease: 'false' } })
+    quorum.startAll()
+    quorum.ask(0, { prefix: 'auth add', entity: 'client.x' })
+    const leader = quorum.mon(0)
+    quorum.until(
+      () => quorum.isQuorum(0, 1) && leader.state.dirty.size === 0 && leader.state.writes.length === 0,
+    )
+    this.model = model
+    this.stamp = { ...STAMP, ...quorum.stampOf(leader) }
+    this.peerConnection = expectDefined(leader.peers.get(PEER_RANK), 'the connection to the peon')
+    this.initial = model.requests.reduce((state, _, number) => {
+      const peer = peerOf(model.sender, number)
+      return this.run(
+        state,
+        happens({ _tag: 'ConnectionReady', connection: FIRST_CLIENT_CONNECTION + number, peer }),
+      ).state
+    }, leader.state)
+  }
+
+  private run(state: MonitorState, act: Act): Outcome {
+    return runHandler(state, act, this.stamp)
+  }
+
+  private inRole(state: MonitorState, mode: PaxosState['mode']): MonitorState {
+    const { quorum, paxos } = this.initial
+    const phase = mode === 'electing' ? 'probing' : mode === 'peon.active' ? 'peon' : 'leader'
+    return {
+      ...state,
+      phase,
+      quorum: phase === 'leader' ? quorum : { ...quorum, leader: PEER_RANK },
+      paxos: { ...paxos, mode, stored: state.paxos.stored },
+      areServicesActive: phase === 'leader',
+    }
+  }
+
+  /** Both requests have the same command. The second `auth rm` must see that the first has removed the entity. */
+  private requestAt(state: MonitorState, name: string): Request {
+    const fields = this.model.bounds.Conflicting
+      ? { prefix: 'auth rm', entity: 'client.x' }
+      : { prefix: 'config-key set', key: 'k', val: 'v' }
+    const cmd = [JSON.stringify(fields)]
+    const message = {
+      _tag: 'MMonCommand',
+      version: 0n,
+      fsid: state.config.fsid,
+      cmd,
+      data: Buffer.alloc(0),
+    } as const
+    const session = expectDefined(
+      state.sessions.get(FIRST_CLIENT_CONNECTION + this.model.requests.indexOf(name)),
+      'a session',
+    )
+    return { session, message, tid: TID, command: undefined, receivedMs: this.stamp.now }
+  }
+
+  private readonly nameOf = ({ session }: Request): string =>
+    expectDefined(
+      this.model.requests.find((_, number) =>
+        sameAddrvec([peerOf(this.model.sender, number).socketAddr], [session.socketAddr]),
+      ),
+      'the name of a request',
+    )
+
+  versionOf({ paxos }: MonitorState): number {
+    return Number(paxos.stored.lastCommitted - this.initial.paxos.stored.lastCommitted)
+  }
+
+  /** The last version whose replies the monitor does not remember. */
+  forgottenBy(state: MonitorState): number {
+    const base = this.initial.paxos.stored.lastCommitted
+    let version = this.versionOf(state)
+    while (version > 0 && (state.replies.versions.get(base + BigInt(version))?.length ?? 0) > 0) version--
+    return version
+  }
+
+  heldBy({ routed }: MonitorState): readonly string[] {
+    return [...routed.values()].map(({ request }) => this.nameOf(request))
+  }
+
+  pendingAt({ afterCommit }: MonitorState): readonly string[] {
+    return extractRequests(fifoItems(afterCommit)).map(this.nameOf)
+  }
+
+  hold(state: MonitorState, name: string): MonitorState {
+    return this.run(this.inRole(state, 'peon.active'), (turn) =>
+      forwardToLeader(turn, this.requestAt(state, name)),
+    ).state
+  }
+
+  private release(state: MonitorState, name: string): MonitorState {
+    const entry = [...state.routed.values()].find(({ request }) => this.nameOf(request) === name)
+    return { ...state, routed: state.routed.without(expectDefined(entry, 'a held request').tid) }
+  }
+
+  /** A monitor handles a request of its own client. Returns its state if it has replied or prepared the request. */
+  handle(
+    state: MonitorState,
+    mode: PaxosState['mode'],
+    name: string,
+  ): { readonly replied?: MonitorState; readonly prepared?: MonitorState } {
+    const outcome = this.run(this.inRole(state, mode), (turn) => dispatch(turn, this.requestAt(state, name)))
+    return hasReply(outcome) ? { replied: this.release(state, name) } : this.ifPrepared(state, outcome)
+  }
+
+  /** A peon forwards its requests again, and its leader handles one. Returns the peon after a reply, or the leader after a preparation. */
+  forward(
+    peon: MonitorState,
+    leader: MonitorState,
+    mode: PaxosState['mode'],
+    name: string,
+  ): ReturnType<RequestCode['handle']> {
+    const { state, sent } = this.run(this.inRole(peon, 'peon.active'), resendRouted)
+    const forward = expectDefined(sent[this.heldBy(peon).indexOf(name)], 'a forwarded request')
+    const outcome = this.run(this.inRole(leader, mode), happens(arrival(this.peerConnection, forward)))
+    const route = outcome.sent.find(({ message }) => message._tag === 'MRoute')
+    if (route === undefined) return this.ifPrepared(leader, outcome)
+    const routed = this.run(state, happens(arrival(this.peerConnection, route)))
+    invariant(hasReply(routed), 'the peon does not pass the reply on')
+    return { replied: routed.state }
+  }
+
+  private ifPrepared(before: MonitorState, { state }: Outcome): { readonly prepared?: MonitorState } {
+    return this.pendingAt(state).length > this.pendingAt(before).length ? { prepared: state } : {}
+  }
+
+  /** The leader, and the value that it proposes. */
+  propose(leader: MonitorState): readonly [MonitorState, Buffer] {
+    const { state } = this.run(this.inRole(leader, 'leader.active'), handleProposeTimeout)
+    const { value } = expectDefined(state.paxos.stored.accepted, 'a proposed value')
+    return [{ ...state, store: leader.store, paxos: leader.paxos }, value]
+  }
+
+  /** Stores a committed value. The reply cache reads its operations, or else the store, as after a sync. */
+  learn(before: MonitorState, value: Buffer, isSynced: boolean): MonitorState {
+    const version = before.paxos.stored.lastCommitted + 1n
+    const ops = [
+      put(PAXOS_PREFIX, `${version}`, value),
+      ...acceptedTransaction(value).ops,
+      putU64(PAXOS_PREFIX, 'last_committed', version),
+    ]
+    const { state } = this.run(this.inRole(before, 'electing'), (turn) => {
+      turn.write(ops, true)
+      turn.defer(
+        isSynced ? { _tag: 'StoreChanged', action: 'StoreReplaced' } : { _tag: 'ValuesFetched', ops },
+      )
+      turn.defer({ _tag: 'Refresh', then: undefined })
+    })
+    return { ...state, writes: [] }
+  }
+
+  /** The replies that the leader sends after its commit are lost. */
+  commit(leader: MonitorState, value: Buffer): MonitorState {
+    return this.run(this.inRole(this.learn(leader, value, false), 'leader.active'), (turn) => {
+      handleProposalCommitted(turn)
+      createPendings(turn)
+    }).state
+  }
+
+  beginTerm(state: MonitorState): MonitorState {
+    return this.run(this.inRole(state, 'leader.active'), (turn) => {
+      endProposals(turn)
+      createPendings(turn)
+    }).state
+  }
+
+  restart(state: MonitorState): MonitorState {
+    return { ...this.beginTerm(state), routed: RequestTable.empty(), replies: loadReplies(state.store) }
+  }
+}
+
+const hasReply = ({ sent }: Outcome): boolean =>
+  sent.some(({ message, tid }) => message._tag === 'MMonCommandAck' && tid === TID)

@@ -15,7 +15,7 @@ const NOT_SHOWN = 3
 const quoted = (word: string): string => `'${word.replaceAll("'", "'\\''")}'`
 
 for (const { version, programs } of cephReleases())
-  describe(`findings in ${version}`, () => {
+  describe(`findings in ${version} @nightly`, () => {
     let directory: string
 
     // The scripts call Ceph's programs by name, so those of this release come first in PATH.

@@ -1,4 +1,4 @@
-/** The rbd and CephFS clients of a running Linux kernel; kernel-client.sh has the checks. Only in `make check-cluster`. */
+/** The rbd and CephFS clients of a running Linux kernel; kernel-client.sh has the checks. */
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
 import { mkdtempSync, rmSync } from 'node:fs'
@@ -17,7 +17,7 @@ const script = (...args: string[]): string => {
   return stdout
 }
 
-describe("Debian's Linux kernel in QEMU", function () {
+describe("Debian's Linux kernel in QEMU @nightly", function () {
   this.timeout(2 * TIMEOUT_MS)
 
   it('maps images and mounts file systems in each ms_mode, while monitors and daemons fail', () => {

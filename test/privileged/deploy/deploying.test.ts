@@ -39,7 +39,7 @@ const libraryMount = async (): Promise<string> => {
   return `--bind-ro=${expectDefined(path, 'the library')}:/var/cache/monclave/${name}`
 }
 
-describe('a cluster created by the commands of docs/deploying.md, with a real systemd', () => {
+describe('a cluster created by the commands of docs/deploying.md, with a real systemd @nightly', () => {
   let machine: ChildProcess
   let init = ''
 

@@ -2,17 +2,22 @@
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
 import { readdirSync, readFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { join, resolve } from 'node:path'
 
 const list = (share: string) =>
   spawnSync('tools/ci/rotation', ['--list'], { env: { ...process.env, SHARE: share }, encoding: 'utf8' })
 
 describe('the rotation of CI', () => {
-  it('has each file of test/ceph with a nightly test in exactly one share', () => {
-    const tagged = readdirSync('test/ceph', { recursive: true, encoding: 'utf8' })
-      .map((name) => join('test/ceph', name))
-      .filter((path) => path.endsWith('.ts') && /nightly/i.test(readFileSync(path, 'utf8')))
-    const listed = ['1', '2', '3', '4'].flatMap((share) => list(share).stdout.trim().split('\n'))
+  it('has each file with a nightly test in exactly one share', () => {
+    const tagged = readdirSync('test', { recursive: true, encoding: 'utf8' })
+      .map((name) => join('test', name))
+      .filter(
+        (path) =>
+          path.endsWith('.ts') &&
+          resolve(path) !== import.meta.filename &&
+          /@nightly|nightlyIf/.test(readFileSync(path, 'utf8')),
+      )
+    const listed = ['1', '2', '3', '4'].flatMap((share) => list(share).stdout.match(/.+/g) ?? [])
     assert.deepEqual(listed.toSorted(), tagged.toSorted())
   })
 

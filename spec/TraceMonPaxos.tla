@@ -19,7 +19,7 @@
 (* ranks of the monmap. Who must abstain follows from the stores, not from *)
 (* what monitors report.                                                   *)
 (*                                                                         *)
-(* conformance/graph/paxos/lines.ts creates them, and TraceMonProcess takes *)
+(* conformance/graph/paxos/lines.ts makes the lines; TraceMonProcess takes *)
 (* them. An operator named ...Problem gives the reason why a line is not   *)
 (* allowed, or "". Its cases are tried in order, as TLC does.              *)
 (***************************************************************************)

@@ -34,7 +34,6 @@ const FOR_TESTS = [
   'encodeServiceTicketRequest',
   // Defaults and names, for pure code that runs without a monitor.
   'DEFAULT_AUTH_OPTIONS',
-  'PAXOS_OPTIONS',
   'PROFILE_NAMES',
 ]
 

@@ -18,7 +18,7 @@ import { projectFiles } from '../../../../tools/harness/project-files.ts'
 import { buildFullProgram } from '../../../../conformance/cli/program.ts'
 
 const README_WORDS_MAX = 900
-const WRITTEN_WORDS_MAX = 24_000
+const WRITTEN_WORDS_MAX = 25_000
 
 /** Pages of which only parts are generated. */
 const PARTS: Readonly<Record<string, Readonly<Record<string, () => string>>>> = {

@@ -1,6 +1,6 @@
 /** Takes real managers, OSDs and MDSs from Ceph 16 to 18 to 20 under Monclave's monitors, while a client checks its data. */
 import assert from 'node:assert/strict'
-import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { expectDefined } from '../../../src/base/assert.ts'
 import { releaseName } from '../../../src/codec/type/release.ts'

@@ -7,7 +7,7 @@ import { isDeepStrictEqual } from 'node:util'
 import { createNetwork } from '../harness/real/network.ts'
 import { waitFor } from '../thrash/wait.ts'
 import { type Client, startClient } from './client.ts'
-import { addressOf, createDisk, createHost, type Host, HOSTS, on } from './hosts.ts'
+import { addressOf, createDisk, createHost, type Host, HOSTS, on, waitOn } from './hosts.ts'
 import { imageOf } from './images.ts'
 
 export const FSID = '6d6f6e63-6c61-4665-8000-000000000001'
@@ -87,9 +87,7 @@ export class Cluster {
     await this.waitForQuorum()
     // LVM would need the machine's device mapper.
     for (const [i, host] of FIRST_HOSTS.entries()) {
-      await waitFor(`the disk of ${host}`, async () =>
-        (await on('a', `ceph orch device ls ${host}`)).includes('/dev/loop'),
-      )
+      await waitOn('a', `ceph orch device ls ${host} | grep /dev/loop`)
       await on('a', `ceph orch daemon add osd ${host}:${disks[i]} raw`)
     }
     await on('a', 'ceph osd pool create data 8; ceph osd pool application enable data test')

@@ -6,7 +6,7 @@ import { execFileSync } from 'node:child_process'
 import { mkdirSync, openSync, truncateSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { ipOf } from '../harness/real/network.ts'
-import { waitFor } from '../thrash/wait.ts'
+import { WAIT_MS } from '../thrash/wait.ts'
 import { IMAGE_STORE, podman, run } from './podman.ts'
 
 export const HOSTS = ['a', 'b', 'c', 'd'] as const
@@ -24,6 +24,12 @@ export const runOn = (host: Host, line: string, input?: string | Buffer): Promis
 export const on = async (host: Host, line: string, input?: string | Buffer): Promise<string> =>
   String(await runOn(host, line, input)).trim()
 
+/** Repeats a line of shell until it succeeds. The loop runs on the host, because each `podman exec` costs much CPU time. */
+export const waitOn = async (host: Host, condition: string): Promise<void> => {
+  const check = `((SECONDS < ${WAIT_MS / 1000})) || { echo 'timed out' >&2; exit 1; }`
+  await on(host, `until ${condition}; do ${check}; sleep 2; done`)
+}
+
 /** Returns a loop device. It is detached while this process has it open, so the kernel frees it when its last user exits. */
 export const createDisk = (file: string): string => {
   writeFileSync(file, '')
@@ -34,11 +40,7 @@ export const createDisk = (file: string): string => {
   return device
 }
 
-const waitForBoot = (host: Host): Promise<void> =>
-  waitFor(
-    `the boot of ${host}`,
-    async () => (await on(host, 'systemctl is-active ssh 2>&1 || true')) === 'active',
-  )
+const waitForBoot = (host: Host): Promise<void> => waitOn(host, 'systemctl is-active ssh')
 
 export const createHost = async (host: Host, directory: string, disk: string | undefined): Promise<void> => {
   const containers = join(directory, host)

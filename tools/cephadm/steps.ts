@@ -7,12 +7,13 @@ import { expectDefined } from '../../src/base/assert.ts'
 import { commandsOf, examplesIn } from '../docs/examples.ts'
 import { waitFor } from '../thrash/wait.ts'
 import { admin, type Cluster, FIRST_HOSTS, FSID } from './cluster.ts'
-import { cutPower, type Host, HOSTS, on, powerOn, reboot, runOn } from './hosts.ts'
+import { cutPower, type Host, HOSTS, on, powerOn, reboot, runOn, waitOn } from './hosts.ts'
 import { imageOf, type Monitor, REGISTRY, type Release } from './images.ts'
 import { run } from './podman.ts'
 
 const PAGE = 'docs/cephadm.md'
 const MIGRATING = 'docs/migrating.md'
+const CONTAINER = "podman ps --filter name=-mon- --format '{{.Image}} {{.ID}}'"
 const Counts = t.record(t.string, t.number)
 
 export class Operator {
@@ -52,20 +53,17 @@ export class Operator {
   }
 
   private containerOf(host: Host): Promise<string> {
-    return on(host, "podman ps --filter name=-mon- --format '{{.Image}} {{.ID}}'")
+    return on(host, CONTAINER)
   }
 
   /** Runs `action`, and waits until the monitor is in the quorum with a new container. */
   private async withNewContainer(host: Host, action: () => Promise<unknown>): Promise<void> {
     const old = await this.containerOf(host)
     await action()
-    await waitFor(
-      `a new container of mon.${host}`,
-      async () => ![old, ''].includes(await this.containerOf(host)),
-    )
-    const status = `ceph daemon /run/ceph/${FSID}/ceph-mon.${host}.asok mon_status 2>&1 || true`
-    await waitFor(`mon.${host} in the quorum`, async () =>
-      /"state": "(leader|peon)"/.test(await on(host, status)),
+    await waitOn(host, `${CONTAINER} | grep -v '${old}'`)
+    await waitOn(
+      host,
+      `ceph daemon /run/ceph/${FSID}/ceph-mon.${host}.asok mon_status | grep -E '"state": "(leader|peon)"'`,
     )
     await this.cluster.waitForQuorum()
   }
@@ -150,8 +148,7 @@ export class Operator {
 
   /** The PGs' states may be from before the host went down, so its OSD is asked too. */
   private async waitForDaemons(host: Host): Promise<void> {
-    const status = `ceph daemon /run/ceph/${FSID}/ceph-osd.*.asok status 2>&1 || true`
-    await waitFor(`the OSD of ${host}`, async () => (await on(host, status)).includes('"state": "active"'))
+    await waitOn(host, `ceph daemon /run/ceph/${FSID}/ceph-osd.*.asok status | grep '"state": "active"'`)
     await this.cluster.waitForHealth()
     // Otherwise cephadm would consider the host offline for up to ten minutes.
     await admin(`ceph cephadm check-host ${host}`)
@@ -187,8 +184,7 @@ export class Operator {
     await this.cluster.waitForQuorum()
     const changedS = Date.parse(/^last_changed (\S+)/m.exec(await admin('ceph mon dump'))?.[1] ?? '') / 1000
     const older = `find /var/lib/ceph/${FSID} -maxdepth 2 -name unit.configured ! -newermt @${changedS}`
-    for (const host of HOSTS)
-      await waitFor(`the reconfiguration of ${host}`, async () => (await on(host, older)) === '')
+    for (const host of HOSTS) await waitOn(host, `[ -z "$(${older})" ]`)
     for (const host of FIRST_HOSTS) await this.waitForDaemons(host)
     await this.expectProgram(this.monitor)
   }
@@ -253,9 +249,7 @@ export class Operator {
       await on(host, `cephadm unit --fsid ${FSID} --name osd.${osd} restart`)
       await this.waitForDaemons(host)
     }
-    await waitFor('the new PG', async () =>
-      (await admin(`ceph pg ls-by-pool ${osds}`)).includes('active+clean'),
-    )
+    await waitOn('d', `ceph pg ls-by-pool ${osds} | grep active+clean`)
     await this.lose(this.cluster.monitors)
     await on('a', `rm -rf /var/lib/ceph/${FSID}/removed /srv/backups`)
     const plan = await this.follow('a', [PAGE, heading])

@@ -4,7 +4,7 @@
  */
 import { execFile, spawn, type ChildProcess } from 'node:child_process'
 import { once } from 'node:events'
-import { readFileSync } from 'node:fs'
+import { closeSync, openSync, readFileSync } from 'node:fs'
 import { copyFile, mkdir } from 'node:fs/promises'
 import { createServer } from 'node:net'
 import { basename, join } from 'node:path'
@@ -64,6 +64,9 @@ const monitorProgram = (): string =>
 export const tracePathOf = (cluster: LocalCluster, { name }: LocalMonitor): string =>
   join(cluster.directory, `${name}.trace.ndjson`)
 
+/** Has the reason if a monitor exits before it opens its log. */
+const stderrPathOf = ({ log }: LocalMonitor): string => `${log}.stderr`
+
 /**
  * Finds a first port for which all of `portsFrom` are free. They are free again whenever their monitors are down, so this process reserves
  * them until it exits: it listens on a port below PORT_FIRST that stands for them.
@@ -112,7 +115,9 @@ export class Quorum {
       ...['--paxos-propose-interval', '0.1', ...this.options],
       ...moreOptions,
     ]
-    this.children.set(monitor.name, spawn(this.program, options, { stdio: 'ignore' }))
+    const stderr = openSync(stderrPathOf(monitor), 'w')
+    this.children.set(monitor.name, spawn(this.program, options, { stdio: ['ignore', 'ignore', stderr] }))
+    closeSync(stderr)
   }
 
   startAll(): void {
@@ -149,7 +154,10 @@ export class Quorum {
         }
       }
       const exited = monitors.find(({ name }) => this.hasExited(name))
-      if (exited !== undefined) return E.left(`mon.${exited.name} has exited:\n${lastLines(exited.log)}`)
+      if (exited !== undefined)
+        return E.left(
+          `mon.${exited.name} has exited:\n${lastLines(exited.log)}${lastLines(stderrPathOf(exited))}`,
+        )
       states = monitors.map(({ name }, at) => `mon.${name} ${statuses[at]?.state ?? 'silent'}`).join(', ')
       await sleep(POLL_MS)
     }

@@ -12,7 +12,7 @@ import { openKv } from '../../../src/node/open-kv.ts'
 import { rocksdbLibrary } from '../../../src/node/rocksdb.ts'
 import { combinedKey } from '../../../src/store/key.ts'
 import { openRocksKv } from '../../../src/store/rocks-kv.ts'
-import { put, transactionOf, type Op } from '../../../src/store/transaction.ts'
+import { put, transactionOf, type Op, type Transaction } from '../../../src/store/transaction.ts'
 import { StoreView } from '../../../src/store/view.ts'
 import { entriesOf } from '../../../tools/harness/store/entries.ts'
 import { anyOps, bytes, kvContract } from './kv-contract.ts'
@@ -153,7 +153,7 @@ describe('rocks-kv', () => {
     assert.equal(await errorAt('Resource temporarily unavailable'), 'StoreLocked')
   })
 
-  it('logs every commit, and has synced the log when a durable one returns, by the counters of RocksDB', async () => {
+  it('logs commits in order, and syncs each group that has a durable one, by the counters of RocksDB', async () => {
     const loaded = await rocksdbLibrary()
     assert.ok(E.isRight(loaded))
     const library = loaded.right
@@ -167,20 +167,26 @@ describe('rocks-kv', () => {
         },
     })
     const kv = await right(openRocksKv({ ...library, write }, directory(), { create: true }))
-    const commit = async (...syncs: readonly boolean[]): Promise<readonly number[]> => {
-      await Promise.all(
-        syncs.map((sync) => right(kv.commit(transactionOf([put('p', 'k', Buffer.from('v'))]), { sync }))),
-      )
+    const durable = new Set<Transaction>()
+    const written: Transaction[] = []
+    const expected = { writes: 0, syncs: 0 }
+    kv.watchWrites((group) => {
+      written.push(...group)
+      expected.writes++
+      if (group.some((transaction) => durable.has(transaction))) expected.syncs++
+    })
+    // Each sequence of five durable and other commits. Those that queue up behind a write become a group.
+    for (let bits = 0; bits < 32; bits++) {
+      const issued = [0, 1, 2, 3, 4].map((at) => transactionOf([put('p', `${bits}/${at}`, bytes('v'))]))
+      for (const [at, transaction] of issued.entries()) if ((bits >> at) % 2 === 1) durable.add(transaction)
+      await Promise.all(issued.map((one) => right(kv.commit(one, { sync: durable.has(one) }))))
+      assert.deepEqual(written.splice(0), issued)
       const counts = /Cumulative WAL: (\d+) writes, (\d+) syncs/.exec(library.property(db, 'rocksdb.dbstats'))
-      return counts?.slice(1).map(Number) ?? []
-    }
-    let before = await commit(true)
-    for (const syncs of [[true], [false], [false, true], [true, false], [true, true, false]]) {
-      const after = await commit(...syncs)
-      const [logged, synced] = after.map((count, at) => count - (before[at] ?? NaN))
-      assert.ok(Number(logged) > 0, `${syncs.join()}: nothing is logged`)
-      assert.equal(Number(synced) > 0, syncs.includes(true), `${syncs.join()}: ${synced} syncs`)
-      before = after
+      assert.deepEqual(
+        { writes: Number(counts?.[1]), syncs: Number(counts?.[2]) },
+        expected,
+        `sequence ${bits}`,
+      )
     }
     await right(kv.close)
   })

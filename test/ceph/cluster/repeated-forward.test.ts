@@ -21,6 +21,8 @@ const SETTINGS = [
   ...DAEMON_SETTINGS,
   // The peon must go on serving its clients while the leader is stopped.
   'mon lease = 300',
+  // A client that leaves a slow peon repeats its request by itself.
+  'mon client ping timeout = 300',
   'mon election timeout = 2',
   'paxos propose interval = 0.05',
   'osd crush update on start = false',
@@ -101,12 +103,16 @@ describe('requests that a peon of Ceph forwards again after an election', () => 
     await Promise.all(writes)
     const dump = (): string => cluster.ok(['osd', 'dump'])
     await until('osd.0 is up', () => /^osd\.0 up/m.test(dump()), dump)
-    const log = cluster.log('b')
-    assert.match(log, /MOSDBoot has no entity name/)
-    const nameless = (log.match(/MMonCommand has no entity name/g) ?? []).length
-    assert.ok(nameless >= writes.length, `only ${nameless} commands were forwarded again:\n${log}`)
+    // The log is written asynchronously.
+    const log = (): string => cluster.log('b')
+    const nameless = (type: string): number => log().split(`${type} has no entity name`).length - 1
+    await until(
+      'all requests were forwarded again',
+      () => nameless('MOSDBoot') > 0 && nameless('MMonCommand') >= writes.length,
+      log,
+    )
     // The peon's own lines for the cluster log have no name either, and are accepted.
-    assert.doesNotMatch(log, /MLog has no entity name/)
+    assert.equal(nameless('MLog'), 0)
     assert.doesNotMatch(cluster.ok(['log', 'last', '100', 'debug', 'audit']), /entity='' .*by-/)
   })
 })

@@ -1,6 +1,6 @@
 /** A cluster of Ceph 16 with three monitors, a manager, two OSDs, an MDS and a writing client, whose programs can be replaced. */
 import assert from 'node:assert/strict'
-import { execFileSync, spawn } from 'node:child_process'
+import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'

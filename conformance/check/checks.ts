@@ -6,7 +6,8 @@ import { TRACE_CHECKS } from './trace.ts'
 import { PROMISE_CHECKS, SIMULATION_CHECK, UNIT_CHECKS } from './unit-tests.ts'
 
 /** `make ci` runs the same test files in other steps. */
-const TEST_CHECKS = process.env['CHECK_TESTS'] === 'no' ? [] : [...UNIT_CHECKS, ...PROMISE_CHECKS]
+const TEST_CHECKS =
+  process.env['CHECK_TESTS'] === 'no' ? [] : [SIMULATION_CHECK, ...UNIT_CHECKS, ...PROMISE_CHECKS]
 
 /** All checks, in the order of the result table. */
 export const CHECKS: readonly Check[] = [
@@ -14,7 +15,6 @@ export const CHECKS: readonly Check[] = [
   ...GRAPH_CHECKS,
   CHART_CHECK,
   ...TRACE_CHECKS,
-  SIMULATION_CHECK,
   ...TEST_CHECKS,
 ]
 
@@ -24,7 +24,5 @@ export const CHECKS: readonly Check[] = [
  */
 export const JOBS: readonly (readonly Check[])[] = [
   TRACE_CHECKS,
-  ...[...TEST_CHECKS, SIMULATION_CHECK, ...GRAPH_CHECKS, ...MODEL_CHECKS, CHART_CHECK].map((check) => [
-    check,
-  ]),
+  ...[...TEST_CHECKS, ...GRAPH_CHECKS, ...MODEL_CHECKS, CHART_CHECK].map((check) => [check]),
 ]

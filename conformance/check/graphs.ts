@@ -11,6 +11,14 @@ import { followCode } from '../graph/follow/world.ts'
 import { generateChartFiles, ROOT } from '../graph/generate/chart.ts'
 import { type Code, firstDifference } from '../graph/first-difference.ts'
 import { edgeCountOf, type TextGraph } from '../graph/graph.ts'
+import {
+  LEASE_MODELS,
+  leaseCode,
+  leaseGraph,
+  READ_MODELS,
+  readCode,
+  readGraph,
+} from '../graph/lease/graph.ts'
 import { membershipBounds, membershipGraph, SMALL_MODELS } from '../graph/membership/graph.ts'
 import { membershipCode } from '../graph/membership/world.ts'
 import { NVMEOF_MODELS, nvmeofGraph } from '../graph/nvmeof/graph.ts'
@@ -88,6 +96,21 @@ export const GRAPH_CHECKS: readonly Check[] = [
   electionCheck('each election strategy', ...Object.values(SMALL_ELECTIONS)),
   paxosCheck('two changes of leader', paxosModel('rivals', 3, { maxProposals: 2 }), interrupted),
   paxosCheck('leases, timeouts, a lost message, a crash', one, single, overtaken),
+  {
+    group,
+    title: 'src/monitor: leases under clocks that drift',
+    run: () => compare([LEASE_MODELS['one clock is twice as fast as the others']], leaseGraph, leaseCode),
+  },
+  {
+    group,
+    title: 'src/monitor: reads without a lease',
+    run: () =>
+      compare(
+        [READ_MODELS['at a peon that goes on'], READ_MODELS['at one of five monitors']],
+        readGraph,
+        readCode,
+      ),
+  },
   {
     group,
     title: 'src/monitor: a removal, a sync or a lost store',

@@ -44,7 +44,7 @@ type ConfirmationMessage = Extract<PeerMessage, { number: number }> & {
   readonly to: number
 }
 
-interface ReadWorld {
+export interface ReadWorld {
   readonly rest: LeaseWorld
   /** The confirmation messages that have been sent, keyed by their text. */
   readonly notes: ReadonlyMap<string, ConfirmationMessage>

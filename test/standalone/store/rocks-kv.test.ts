@@ -170,6 +170,7 @@ describe('rocks-kv', () => {
     const durable = new Set<Transaction>()
     const written: Transaction[] = []
     const expected = { writes: 0, syncs: 0 }
+    assert.ok(kv.watchWrites !== undefined)
     kv.watchWrites((group) => {
       written.push(...group)
       expected.writes++

@@ -6,9 +6,11 @@ import assert from 'node:assert/strict'
 import { expectDefined } from '../../../../../src/base/assert.ts'
 import { withNonce } from '../../../../../src/codec/type/entity-addr.ts'
 import { ENTITY_TYPE } from '../../../../../src/codec/type/entity-name.ts'
+import { isWithdrawn } from '../../../../../src/monitor/detection/peer/access.ts'
 import type { SimulatedClient } from '../../../../../tools/harness/simulated/simulated-client.ts'
 import { adminPeer } from '../../../../../tools/harness/simulated/simulated-peer.ts'
 import { SimulatedQuorum } from '../../../../../tools/harness/simulated/simulated-quorum.ts'
+import { writes } from '../../detection/slow/load.ts'
 
 const SEEDS = [1, 2, 3]
 const ADDRS = adminPeer(0).addrs.map((addr) => withNonce(addr, 77))
@@ -163,21 +165,45 @@ describe('a write that is sent again', () => {
   })
 })
 
-describe('a leader that has copied the versions that it missed', () => {
-  it('does not carry out their writes again', () => {
-    const quorum = formed(1)
-    quorum.crash(0)
+describe('a leader that has missed a write does not carry it out again', () => {
+  const writeWithoutA = (quorum: SimulatedQuorum): void => {
     quorum.until(() => quorum.isQuorum(1, 2))
     at(quorum, 2).setKey('k', 'old', TID)
     quorum.until(() => valueOf(quorum) === 'old')
     for (let i = 0; i < 20; i++) quorum.ask(1, { prefix: 'config-key set', key: 'other', val: String(i) })
     overwrite(quorum)
-    quorum.start(0)
+  }
+  const repeatAtA = (quorum: SimulatedQuorum): void => {
     quorum.until(() => quorum.isQuorum(0, 1, 2))
-    assert.ok(quorum.log.some((line) => line.includes('store sync (recent)')))
     const again = at(quorum, 0)
     again.setKey('k', 'old', TID)
     quorum.until(() => again.replies(TID).length > 0)
     assert.equal(valueOf(quorum), 'newer')
+  }
+  const syncsOf = ({ log }: SimulatedQuorum): readonly string[] =>
+    log.flatMap((line) => /store sync \((\w+)\)/.exec(line)?.[1] ?? [])
+
+  for (const [kind, options] of Object.entries({ recent: {}, full: { paxos_min: '5', paxos_trim_min: '3' } }))
+    it(`after a ${kind} store sync`, () => {
+      const quorum = formed(1, options)
+      quorum.crash(0)
+      writeWithoutA(quorum)
+      quorum.start(0)
+      repeatAtA(quorum)
+      assert.deepEqual(syncsOf(quorum), [kind])
+    })
+
+  it('after it has followed the quorum', () => {
+    const quorum = formed(1)
+    const mon = quorum.mon(0)
+    const { syncMs } = mon.disk
+    mon.disk.syncMs = 1500
+    writes(quorum, 1, { forMs: 15_000, until: () => isWithdrawn(mon.state) })
+    writeWithoutA(quorum)
+    quorum.until(() => mon.state.store.get('mon_config_key', 'k')?.toString() === 'newer')
+    assert.ok(isWithdrawn(mon.state))
+    mon.disk.syncMs = syncMs
+    repeatAtA(quorum)
+    assert.deepEqual(syncsOf(quorum), [])
   })
 })

@@ -77,6 +77,8 @@ const ADMIN = 'client.admin'
 /** A write, whose reply follows all earlier commits. */
 const BARRIER: Step = { prefix: 'config-key set', key: 'barrier', val: '' }
 const DONE: Reply = { code: 0, text: '', data: NOTHING }
+const DIGEST_ATTEMPTS_MAX = 100
+const DIGEST_RETRY_MS = 200
 const BEACON_MS = 200
 const START_MS = 60_000
 /** Of the prefixes of commands for one monitor. */
@@ -195,11 +197,20 @@ export class Side {
   /** What the subscribers know after step number `step`, whose reply has named the osdmap `epoch`. */
   async received(step: number, hasDigest: boolean, epoch = 0): Promise<Received> {
     this.subscribers.timeline.step = step
-    for (const [entity, feeds] of Object.entries(CLIENT_FEEDS))
-      this.subscribers.follow(entity, await this.sessionOf(entity), feeds)
-    if (hasDigest) this.subscribers.renew(ADMIN, 'mgrdigest')
-    // A reply follows all that the monitor has sent to the session before.
-    await Promise.all(Object.keys(CLIENT_FEEDS).map((as) => this.run({ prefix: 'fsid', as })))
+    this.subscribers.discard(ADMIN, 'mgrdigest')
+    // Ceph sends no digest while Paxos recovers after an election. Source: ceph src/mon/MgrMonitor.cc MgrMonitor::send_digests.
+    for (let attempt = 1; ; attempt++) {
+      for (const [entity, feeds] of Object.entries(CLIENT_FEEDS))
+        this.subscribers.follow(entity, await this.sessionOf(entity), feeds)
+      if (hasDigest) this.subscribers.renew(ADMIN, 'mgrdigest')
+      // A reply follows all that the monitor has sent to the session before.
+      const replies = await Promise.all(
+        Object.keys(CLIENT_FEEDS).map((as) => this.run({ prefix: 'fsid', as })),
+      )
+      if (!hasDigest || this.subscribers.has(ADMIN, 'mgrdigest')) break
+      if (attempt === DIGEST_ATTEMPTS_MAX || replies.some(({ code }) => code === NO_REPLY)) break
+      await sleep(DIGEST_RETRY_MS)
+    }
     const received = new Map(this.subscribers.received())
     if (!hasDigest) received.delete(`mgrdigest of ${ADMIN}`)
     return received.set('reply', { epoch: this.subscribers.timeline.epoch('osdmap', epoch) })

@@ -42,6 +42,18 @@ export class Subscribers {
     session.send({ _tag: 'MMonSubscribe', what, hostname: HOSTNAME })
   }
 
+  /** Drops what a feed has delivered so far. */
+  discard(entity: string, name: string): void {
+    if (this.has(entity, name)) this.all.get(entity)?.states.delete(name)
+  }
+
+  has(entity: string, name: string): boolean {
+    const subscriber = this.all.get(entity)
+    if (subscriber === undefined) return false
+    this.read(subscriber)
+    return subscriber.states.has(name)
+  }
+
   forget(entity: string): void {
     this.all.delete(entity)
   }

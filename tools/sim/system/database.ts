@@ -99,6 +99,8 @@ export class SimulatedDatabase implements Database {
     () =>
       new Promise((resolve) => {
         const { disk, process, random } = this.around
+        if (disk.isFull)
+          return void process.after(1, () => resolve(E.left(new Error('No space left on device'))))
         const ops = batch.map(opOf)
         const finish = (syncedMs: number): void => {
           if (sync && syncedMs < disk.syncMs)

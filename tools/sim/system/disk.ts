@@ -12,6 +12,8 @@ export class Disk {
   readonly readMsMax: number
   /** How much longer each sync takes; Infinity while the disk hangs. */
   syncMs = 0
+  /** Every write fails. */
+  isFull = false
   /** The store as it survives any crash. */
   synced: StoreView
   /** The store after all completed writes. */

@@ -37,6 +37,10 @@ const record = async (directory: string): Promise<void> => {
       await cluster.command('config-key get', { key: 'k' })
     }
   }
+  const gapCount = (): number =>
+    readdirSync(traceOf('b')).filter((name) =>
+      readFileSync(join(traceOf('b'), name), 'utf8').includes('tracing was off'),
+    ).length
   try {
     await setTracing('true')
     await writeUntilNextFile()
@@ -45,9 +49,12 @@ const record = async (directory: string): Promise<void> => {
     await cluster.quorum()
     await writeUntilNextFile()
     copy('whole')
-    await setTracing('false')
-    await setTracing('true')
-    await writeUntilNextFile()
+    // The next file may be one that was begun before the gap, and a peon may apply both changes at once.
+    for (const before = gapCount(); gapCount() === before;) {
+      await setTracing('false')
+      await setTracing('true')
+      await writeUntilNextFile()
+    }
     copy('with-gap')
   } finally {
     await cluster.stop()

@@ -91,13 +91,17 @@ export const READ_MODELS = {
   },
 } satisfies Readonly<Record<string, ReadModel>>
 
-const graphWithoutLoops = (graph: TextGraph): TextGraph =>
+const withoutLoops = (graph: TextGraph): TextGraph =>
   new Map(
     [...graph].map(([text, edges]) => [
       text,
       new Set([...edges].filter((edge) => !edge.endsWith(`\t${text}`))),
     ]),
   )
+
+const graphWithoutLoops = async (
+  model: Omit<Parameters<typeof specGraph>[0], 'isSmall'>,
+): Promise<E.Either<string, TextGraph>> => E.map(withoutLoops)(await specGraph({ ...model, isSmall: true }))
 
 const codeWithoutLoops = <World extends object>(code: Code<World>): Code<World> => {
   const texts = new WeakMap<World, string>()
@@ -113,16 +117,8 @@ const codeWithoutLoops = <World extends object>(code: Code<World>): Code<World> 
   }
 }
 
-export const leaseGraph = async ({ constants }: LeaseModel): Promise<E.Either<string, TextGraph>> =>
-  E.map(graphWithoutLoops)(
-    await specGraph({
-      module: 'MCMonLease',
-      constants,
-      textOf: leaseSpecText,
-      textFiles: ['lease/text.ts'],
-      isSmall: true,
-    }),
-  )
+export const leaseGraph = ({ constants }: LeaseModel): Promise<E.Either<string, TextGraph>> =>
+  graphWithoutLoops({ module: 'MCMonLease', constants, textOf: leaseSpecText, textFiles: ['lease/text.ts'] })
 
 export const leaseCode = ({ bounds }: LeaseModel): Code<LeaseWorld> =>
   codeWithoutLoops({
@@ -131,16 +127,13 @@ export const leaseCode = ({ bounds }: LeaseModel): Code<LeaseWorld> =>
     successors: (world) => leaseSuccessors(world, bounds),
   })
 
-export const readGraph = async ({ constants }: ReadModel): Promise<E.Either<string, TextGraph>> =>
-  E.map(graphWithoutLoops)(
-    await specGraph({
-      module: 'MCMonRead',
-      constants,
-      textOf: readSpecText,
-      textFiles: ['lease/text.ts', 'lease/read-world.ts'],
-      isSmall: true,
-    }),
-  )
+export const readGraph = ({ constants }: ReadModel): Promise<E.Either<string, TextGraph>> =>
+  graphWithoutLoops({
+    module: 'MCMonRead',
+    constants,
+    textOf: readSpecText,
+    textFiles: ['lease/text.ts', 'lease/read-world.ts'],
+  })
 
 export const readCode = (model: ReadModel): Code<ReadWorld> => {
   const bounds = { ...model.bounds, reader: model.reader, maxConfirmations: 2 }

@@ -25,15 +25,14 @@ process.on('disconnect', () => {
     rmSync(currentRequest.directory, { recursive: true, force: true, maxRetries: REMOVE_TRIES })
   exitAtOnce(1)
 })
+wakeOnParentExit()
 process.on('message', (request: StartRequest) => void serve(request))
 
 const serve = async (request: StartRequest): Promise<void> => {
   currentRequest = request
   if (request.log !== log) redirectStderr(request.log, LOG_MODE)
   log = request.log
-  // `wakeOnParentExit` must run after the store is open: the store configures koffi, which is impossible once koffi has loaded a
-  // library.
-  const code = await runRequest(request, wakeOnParentExit)
+  const code = await runRequest(request)
   // The process is not reused after a failure, whose cause might also make the next monitor fail.
   if (code !== 0) exitAtOnce(code)
   currentRequest = undefined

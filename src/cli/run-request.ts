@@ -6,18 +6,11 @@ import type { StartRequest } from '../launch/monitor-request.ts'
 
 const { cephMon } = loadProgram()
 
-/** Runs a monitor until it stops; returns the exit code. `onRunning` is called once the monitor is listening. */
-export const runRequest = async (
-  { name, directory, options }: StartRequest,
-  onRunning: () => void = () => undefined,
-): Promise<number> => {
-  const onListening = (): void => {
-    onRunning()
-    saveCodeWhenQuiet()
-  }
+/** Runs a monitor until it stops; returns the exit code. */
+export const runRequest = async ({ name, directory, options }: StartRequest): Promise<number> => {
   const args = ['-f', '-i', name, '-c', join(directory, 'ceph.conf'), ...options]
   // The environment is not passed on: variables such as CEPH_ARGS are meant for another cluster.
-  const code = await cephMon(args, {}, { onRunning: onListening })
+  const code = await cephMon(args, {}, { onRunning: saveCodeWhenQuiet })
   saveCompiledCode()
   return code
 }

@@ -93,7 +93,7 @@ const findOrCreateFiles = async (
 ): Promise<E.Either<string, Omit<ClusterSetup, 'temporary'>>> => {
   const { monitors, options = {}, portBase } = clusterOptions
   if (!hasRocksdb()) {
-    // Fetch RocksDB once for all monitors. The import is lazy, as the calling program may use koffi (the FFI library) itself.
+    // Fetch RocksDB once for all monitors. The import is lazy, as this is needed only on first use.
     const { rocksdbLibrary } = await import('../node/rocksdb.ts')
     const library = await rocksdbLibrary()
     if (E.isLeft(library)) return E.left(library.left.message)

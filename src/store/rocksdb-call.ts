@@ -1,6 +1,7 @@
 /** Calls of RocksDB's functions, on this thread or in libuv's pool, and the errors that they report. */
 import * as E from 'fp-ts/lib/Either.js'
 import koffi from 'koffi'
+import { configureFfi } from './ffi.ts'
 import type { ErrorOut, RocksdbLibrary } from './rocksdb-library.ts'
 
 /** The delay before retrying a call that koffi has refused. */
@@ -36,7 +37,9 @@ export const callAsync = <A>(
       if (isRefused(started.left)) setTimeout(call, RETRY_DELAY_MS)
       else resolve(started)
     }
-    call()
+    const configured = configureFfi()
+    if (E.isLeft(configured)) resolve(configured)
+    else call()
   })
 
 /**

@@ -3,6 +3,7 @@ import koffi from 'koffi'
 import { closeSync, promises as fs, lchownSync, openSync, readdirSync } from 'node:fs'
 import { constants } from 'node:os'
 import { dirname, join, resolve } from 'node:path'
+import { loadLibrary } from '../../store/ffi.ts'
 import { now } from '../os/clock.ts'
 import { printErrno } from '../../service/errno.ts'
 
@@ -55,9 +56,11 @@ const F_TLOCK = 2
  * Source: lockf(3); rocksdb env/fs_posix.cc PosixFileSystem::LockFile.
  */
 export const tryLock = (path: string): number | undefined => {
-  const lockf: (file: number, command: number, length: number) => number = koffi
-    .load(null)
-    .func('lockf', 'int', ['int', 'int', 'long'])
+  const lockf: (file: number, command: number, length: number) => number = loadLibrary(null).func(
+    'lockf',
+    'int',
+    ['int', 'int', 'long'],
+  )
   const file = openSync(path, 'a', FILE_MODE)
   if (lockf(file, F_TLOCK, 0) === 0) return file
   const errno = koffi.errno()

@@ -1,5 +1,5 @@
 /** The system's clocks: wall-clock time, monotonic time with and without suspend, and thread CPU time. */
-import koffi from 'koffi'
+import { loadLibrary } from '../../store/ffi.ts'
 
 /** Wall-clock time, in milliseconds since 1970. It may jump at any time, so durations are measured with `awakeMs`. */
 export const now = (): number => Date.now()
@@ -19,9 +19,10 @@ const CLOCK_BOOTTIME = 7
 const TIMESPEC_BYTES = 16
 
 const openClock = (clock: number): (() => number) => {
-  const read: (clock: number, time: Buffer) => number = koffi
-    .load(null)
-    .func('clock_gettime', 'int', ['int', 'void *'])
+  const read: (clock: number, time: Buffer) => number = loadLibrary(null).func('clock_gettime', 'int', [
+    'int',
+    'void *',
+  ])
   const time = Buffer.alloc(TIMESPEC_BYTES)
   return () => {
     read(clock, time)
@@ -29,9 +30,7 @@ const openClock = (clock: number): (() => number) => {
   }
 }
 
-/**
- * Returns a reader for a Linux clock. libc is loaded on first use, because the store must configure koffi before koffi loads any library.
- */
+/** Returns a reader for a Linux clock. libc is loaded on first use. */
 const linuxClock = (clock: number): (() => number) => {
   if (process.platform !== 'linux') return awakeMs
   let read: (() => number) | undefined

@@ -9,8 +9,8 @@
  * Until then the daemon uses the terminal and stderr of the script. Source: ceph src/common/Preforker.h.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import koffi from 'koffi'
 import { closeSync, existsSync, readFileSync, rmSync, writeSync } from 'node:fs'
+import { loadLibrary } from '../../store/ffi.ts'
 import { openShared } from './file-mode.ts'
 import { redirectStderr } from './redirect-stderr.ts'
 import { trySystemCall } from './system-error.ts'
@@ -23,7 +23,7 @@ export const isBackground = (env: Readonly<Record<string, string | undefined>>):
 
 /** Detaches the daemon from the terminal and reports to the waiting script that the daemon is running. */
 export const reportReady = (): void => {
-  const setsid = koffi.load(null).func('setsid', 'int', []) as () => number
+  const setsid = loadLibrary(null).func('setsid', 'int', []) as () => number
   setsid()
   redirectStderr('/dev/null')
   sendStatus('ready')

@@ -6,6 +6,7 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import koffi from 'koffi'
+import { loadLibrary } from '../../store/ffi.ts'
 import { printErrno } from '../../service/errno.ts'
 
 const AF_UNIX = 1
@@ -28,11 +29,11 @@ interface Sockets {
   readonly close: (fd: number) => number
 }
 
-/** libc's socket functions. They are loaded on first use, because the store must configure koffi before koffi loads any library. */
+/** libc's socket functions, which are loaded on first use. */
 let sockets: Sockets | undefined
 
 const loadSocketFunctions = (): Sockets => {
-  const libc = koffi.load(null)
+  const libc = loadLibrary(null)
   return {
     socket: libc.func('socket', 'int', ['int', 'int', 'int']),
     sendto: libc.func('sendto', 'int64_t', ['int', 'void *', 'size_t', 'int', 'void *', 'uint32_t']),

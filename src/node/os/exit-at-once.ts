@@ -1,6 +1,6 @@
 /** Exits this process without waiting for anything. */
-import koffi from 'koffi'
 import { isMainThread } from 'node:worker_threads'
+import { loadLibrary } from '../../store/ffi.ts'
 
 /**
  * Calls `_exit`, because `process.exit` waits for the calls in libuv's pool, and so for a whole compaction. In a worker thread,
@@ -8,6 +8,6 @@ import { isMainThread } from 'node:worker_threads'
  */
 export const exitAtOnce = (code: number): void => {
   if (!isMainThread) process.exit(code)
-  const exit = koffi.load(null).func('_exit', 'void', ['int']) as (code: number) => void
+  const exit = loadLibrary(null).func('_exit', 'void', ['int']) as (code: number) => void
   exit(code)
 }

@@ -6,7 +6,7 @@
  * Source: OpenSSL EVP_EncryptInit(3), "GCM and OCB Modes". Node.js exports OpenSSL's functions for addons: its
  *         doc/api/addons.md, "Linking to libraries included with Node.js".
  */
-import koffi from 'koffi'
+import { loadLibrary } from '../../store/ffi.ts'
 import { invariant } from '../../base/assert.ts'
 import { type Gcm, type GcmRun, NODE_GCM, TAG_BYTES } from '../../net/msgr2/gcm.ts'
 
@@ -36,7 +36,7 @@ interface Evp {
 }
 
 const loadEvp = (): Evp => {
-  const library = koffi.load(null)
+  const library = loadLibrary(null)
   const p = 'void *'
   return {
     newContext: library.func('EVP_CIPHER_CTX_new', p, []),
@@ -119,10 +119,7 @@ const createOpensslGcm = (evp: Evp): Gcm => {
 
 let cachedGcm: Gcm | undefined
 
-/**
- * Returns an AES-GCM implementation that calls OpenSSL directly, or `node:crypto` if this Node.js does not export OpenSSL's functions. Must
- * not be called before the store has configured koffi.
- */
+/** Returns an AES-GCM implementation that calls OpenSSL directly, or `node:crypto` if this Node.js does not export OpenSSL's functions. */
 export const fastestGcm = (): Gcm => {
   try {
     cachedGcm ??= createOpensslGcm(loadEvp())

@@ -1,7 +1,7 @@
 /** Measures this process's memory usage, and returns unused memory to the system without a long pause. */
 import { readFileSync } from 'node:fs'
 import * as O from 'fp-ts/lib/Option.js'
-import koffi from 'koffi'
+import { loadLibrary } from '../../store/ffi.ts'
 
 /**
  * Returns the resident anonymous memory, which excludes the shared mappings of the executable and its libraries. Source:
@@ -18,7 +18,7 @@ export const privateBytes = (): number => {
 
 /** Looks up a native function; undefined if this process lacks it, as musl lacks `malloc_trim`. */
 const nativeFunction = (name: string, result: string, args: string[]) =>
-  O.toUndefined(O.tryCatch(() => koffi.load(null).func(name, result, args)))
+  O.toUndefined(O.tryCatch(() => loadLibrary(null).func(name, result, args)))
 
 /**
  * Binds the native functions. Node.js exports V8's functions for addons: its doc/api/addons.md, "Linking to libraries included with

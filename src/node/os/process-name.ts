@@ -7,11 +7,11 @@
  *
  * Source: ceph src/logrotate.conf; pthread_setname_np(3).
  */
-import koffi from 'koffi'
+import { loadLibrary } from '../../store/ffi.ts'
 
 export const nameProcess = (name: string): void => {
   if (process.platform !== 'linux') return
-  const library = koffi.load(null)
+  const library = loadLibrary(null)
   const self = library.func('pthread_self', 'size_t', []) as () => number
   const setName = library.func('pthread_setname_np', 'int', ['size_t', 'str']) as (
     thread: number,

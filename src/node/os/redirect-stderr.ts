@@ -1,6 +1,6 @@
 /** Redirects a process's stderr to a file. */
 import { closeSync, openSync } from 'node:fs'
-import koffi from 'koffi'
+import { loadLibrary } from '../../store/ffi.ts'
 
 const STDERR = 2
 
@@ -10,7 +10,7 @@ const STDERR = 2
  * Errors: throws when the file cannot be opened. Source: dup2(2).
  */
 export const redirectStderr = (path: string, mode?: number): void => {
-  const dup2 = koffi.load(null).func('dup2', 'int', ['int', 'int']) as (from: number, to: number) => number
+  const dup2 = loadLibrary(null).func('dup2', 'int', ['int', 'int']) as (from: number, to: number) => number
   const fd = openSync(path, 'a', mode)
   dup2(fd, STDERR)
   closeSync(fd)

@@ -1,5 +1,5 @@
 /** The options and counters of a TCP socket that Node.js does not expose. They are reached through libc, on Linux only. */
-import koffi from 'koffi'
+import { loadLibrary } from '../../store/ffi.ts'
 import type { TcpInfo } from '../../net/contract.ts'
 import { KERNEL_UNSENT_BYTES_MAX } from '../../net/limit.ts'
 import type { Server, Socket } from '../../net/system.ts'
@@ -28,7 +28,7 @@ export const descriptorOf = (socket: NodeSocket): number | undefined =>
 export const limitSendQueue = (socket: NodeSocket): void => {
   const fd = descriptorOf(socket)
   if (fd === undefined) return
-  setsockopt ??= koffi.load(null).func('int setsockopt(int, int, int, void *, uint32_t)')
+  setsockopt ??= loadLibrary(null).func('int setsockopt(int, int, int, void *, uint32_t)')
   setsockopt(fd, IPPROTO_TCP, TCP_NOTSENT_LOWAT, UNSENT_LIMIT_VALUE, UNSENT_LIMIT_VALUE.byteLength)
 }
 
@@ -36,7 +36,7 @@ export const limitSendQueue = (socket: NodeSocket): void => {
 const readTcpInfo = (socket: NodeSocket, bytes: number): Uint32Array | undefined => {
   const fd = descriptorOf(socket)
   if (fd === undefined) return undefined
-  getsockopt ??= koffi.load(null).func('int getsockopt(int, int, int, void *, void *)')
+  getsockopt ??= loadLibrary(null).func('int getsockopt(int, int, int, void *, void *)')
   const [info, length] = [new Uint32Array(bytes / 4), Uint32Array.of(bytes)]
   return getsockopt(fd, IPPROTO_TCP, TCP_INFO, info, length) === 0 && length[0] === bytes ? info : undefined
 }

@@ -1,5 +1,5 @@
 /** Lets a process exit with its parent process, even when it is stopped (SIGSTOP) at that time. */
-import koffi from 'koffi'
+import { loadLibrary } from '../../store/ffi.ts'
 
 const PR_SET_PDEATHSIG = 1
 const SIGCONT = 18
@@ -10,8 +10,9 @@ const SIGCONT = 18
  */
 export const wakeOnParentExit = (): void => {
   if (process.platform !== 'linux') return
-  const prctl: (option: number, signal: number) => number = koffi
-    .load(null)
-    .func('prctl', 'int', ['int', 'unsigned long'])
+  const prctl: (option: number, signal: number) => number = loadLibrary(null).func('prctl', 'int', [
+    'int',
+    'unsigned long',
+  ])
   prctl(PR_SET_PDEATHSIG, SIGCONT)
 }

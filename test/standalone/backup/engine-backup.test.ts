@@ -1,9 +1,9 @@
 /** A directory that RocksDB's own BackupEngine has written, with the files that Ceph 21 adds. */
-import koffi from 'koffi'
 import assert from 'node:assert/strict'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { loadLibrary } from '../../../src/store/ffi.ts'
 import { expectDefined } from '../../../src/base/assert.ts'
 import { extractBackup, isEngineBackup } from '../../../src/backup/restore/engine-backup.ts'
 import { getOrThrow } from '../../../src/backup/errors.ts'
@@ -22,7 +22,7 @@ describe('a backup in the format of Ceph 21', () => {
   /** Makes a database in which `k` has each of the values in turn, and a backup with each. */
   const makeBackups = (values: readonly string[]): void => {
     const file = expectDefined(FILES[platformName()], 'a library for this platform')
-    const library = koffi.load(
+    const library = loadLibrary(
       expectDefined(cachedPath(cacheDirectories('rocksdb'), cacheNameOf(file)), 'the library'),
     )
     const call = (name: string, result: string, ...args: readonly string[]) =>

@@ -49,6 +49,7 @@ const BANS: readonly Ban[] = [
     allowed:
       /^src\/(base\/assert|store\/(read-error|long-range)|replay\/tape|library\/map|(node\/)?backup\/[\w/-]+)\.ts$/,
   },
+  { pattern: /\bkoffi\.(load|config)\(/, instead: 'store/ffi.ts', allowed: /^src\/store\/ffi\.ts$/ },
   { pattern: /\bas any\b|: any\b|<any>/, instead: '`unknown` and a type guard', allowed: /^$/ },
   { pattern: /@ts-(ignore|nocheck|expect-error)/, instead: 'the correct type', allowed: /^$/ },
   { pattern: /\b(TODO|FIXME|XXX)\b/, instead: 'finished code', allowed: /^$/ },

@@ -4,7 +4,8 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
-import koffi, { type KoffiFunc } from 'koffi'
+import type { KoffiFunc } from 'koffi'
+import { loadLibrary } from '../../../src/store/ffi.ts'
 import { rocksdbLibrary } from '../../../src/node/rocksdb.ts'
 import { combinedKey } from '../../../src/store/key.ts'
 import type { Kv, StoreError } from '../../../src/store/kv.ts'
@@ -23,7 +24,7 @@ type Result = E.Either<StoreError, void>
 
 /** Calls that occupy a thread each until `release`. */
 const blockedCalls = () => {
-  const libc = koffi.load(null)
+  const libc = loadLibrary(null)
   const pipe = libc.func('pipe', 'int', ['void *']) as (ends: Buffer) => number
   const write = libc.func('write', 'long', ['int', 'void *', 'size_t']) as (
     fd: number,

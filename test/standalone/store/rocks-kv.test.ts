@@ -1,12 +1,12 @@
 import * as fc from 'fast-check'
 import * as E from 'fp-ts/lib/Either.js'
-import koffi from 'koffi'
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
 import { randomUUID } from 'node:crypto'
 import { cpSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { loadLibrary } from '../../../src/store/ffi.ts'
 import type { Kv } from '../../../src/store/kv.ts'
 import { openKv } from '../../../src/node/open-kv.ts'
 import { rocksdbLibrary } from '../../../src/node/rocksdb.ts'
@@ -133,7 +133,7 @@ describe('rocks-kv', () => {
     const library = await rocksdbLibrary()
     assert.ok(E.isRight(library))
     const { open } = library.right
-    const strdup = koffi.load(null).func('strdup', 'void *', ['str']) as (text: string) => bigint
+    const strdup = loadLibrary(null).func('strdup', 'void *', ['str']) as (text: string) => bigint
     const failing = (errno: string): typeof open =>
       new Proxy(open, {
         get:

@@ -1,6 +1,4 @@
 /** The output of a framer as bytes. */
-// It configures koffi, which is impossible once the cipher has loaded a library; in a monitor too it comes first.
-import '../../../../src/store/rocksdb-library.ts'
 import type { Outgoing } from '../../../../src/net/outgoing.ts'
 
 export { fastestGcm } from '../../../../src/node/os/openssl-gcm.ts'

@@ -1,6 +1,6 @@
 /** Receives the datagrams that are sent to a UNIX socket, which Node.js cannot. */
 import assert from 'node:assert/strict'
-import koffi from 'koffi'
+import { loadLibrary } from '../../../../src/store/ffi.ts'
 
 const AF_UNIX = 1
 const SOCK_DGRAM = 2
@@ -9,7 +9,7 @@ const BYTES_MAX = 65_536
 
 export class UnixReceiver {
   private readonly fd: number
-  private readonly libc = koffi.load(null)
+  private readonly libc = loadLibrary(null)
   private readonly recv = this.libc.func('recv', 'int64_t', ['int', 'void *', 'size_t', 'int'])
   private readonly closeFd = this.libc.func('close', 'int', ['int'])
 

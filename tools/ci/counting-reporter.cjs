@@ -40,7 +40,8 @@ module.exports = class CountingReporter extends reporters.Spec {
       counts.skipped++
       counts.skips.push(titleOf(test))
     })
-    runner.once('end', () => {
+    // In parallel mode, mocha emits this event again after each file that has failed to load.
+    runner.on('end', () => {
       writeFileSync(results, JSON.stringify({ ...sumOf(Object.values(files)), files }))
     })
   }

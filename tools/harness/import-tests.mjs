@@ -1,0 +1,16 @@
+/**
+ * Makes mocha load test files with `import` only. Loaded by .mocharc.json.
+ *
+ * Mocha tries `require` first, which bypasses the hooks that compile TypeScript. If the import then fails too, it reports the syntax
+ * error of the first attempt instead of the cause, and in parallel mode no file name.
+ * Source: mocha lib/nodejs/esm-utils.cjs requireModule; lib/runner.js _uncaught, which reads the error's `file`.
+ */
+import { createRequire } from 'node:module'
+import { pathToFileURL } from 'node:url'
+
+const loader = createRequire(import.meta.url)('mocha/lib/nodejs/esm-utils.cjs')
+
+loader.requireOrImport = (file) =>
+  import(pathToFileURL(file).href).catch((cause) => {
+    throw Object.assign(new Error(`${file} cannot be loaded: ${cause.stack ?? cause}`), { file })
+  })

@@ -208,7 +208,8 @@ export class Side {
         Object.keys(CLIENT_FEEDS).map((as) => this.run({ prefix: 'fsid', as })),
       )
       if (!hasDigest || this.subscribers.has(ADMIN, 'mgrdigest')) break
-      if (attempt === DIGEST_ATTEMPTS_MAX || replies.some(({ code }) => code === NO_REPLY)) break
+      if (replies.some(({ code }) => code === NO_REPLY)) break
+      assert.ok(attempt < DIGEST_ATTEMPTS_MAX, `the monitor on port ${this.port} sends no mgrdigest`)
       await sleep(DIGEST_RETRY_MS)
     }
     const received = new Map(this.subscribers.received())

@@ -103,16 +103,13 @@ describe('requests that a peon of Ceph forwards again after an election', () => 
     await Promise.all(writes)
     const dump = (): string => cluster.ok(['osd', 'dump'])
     await until('osd.0 is up', () => /^osd\.0 up/m.test(dump()), dump)
-    // The log is written asynchronously.
-    const log = (): string => cluster.log('b')
-    const nameless = (type: string): number => log().split(`${type} has no entity name`).length - 1
-    await until(
-      'all requests were forwarded again',
-      () => nameless('MOSDBoot') > 0 && nameless('MMonCommand') >= writes.length,
-      log,
-    )
+    assert.doesNotMatch(cluster.ok(['log', 'last', '100', 'debug', 'audit']), /entity='' .*by-/)
+    // The log is written asynchronously, and is complete after a shutdown.
+    cluster.kill('b', 'SIGTERM')
+    const nameless = (type: string): number => cluster.log('b').split(`${type} has no entity name`).length - 1
+    assert.ok(nameless('MOSDBoot') > 0, 'the boot was not forwarded again')
+    assert.ok(nameless('MMonCommand') >= writes.length, 'not all commands were forwarded again')
     // The peon's own lines for the cluster log have no name either, and are accepted.
     assert.equal(nameless('MLog'), 0)
-    assert.doesNotMatch(cluster.ok(['log', 'last', '100', 'debug', 'audit']), /entity='' .*by-/)
   })
 })

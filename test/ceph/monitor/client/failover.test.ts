@@ -12,6 +12,7 @@ import {
   startQuorum,
   waitForQuorum,
 } from '../../../../tools/harness/real/quorum-cluster.ts'
+import { until } from '../../../../tools/harness/real/daemons.ts'
 import { haveCeph } from '../../support/real-mon.ts'
 
 const PORT = firstPort(import.meta.filename)
@@ -42,17 +43,23 @@ describe('a quorum of ours', () => {
     let leader: readonly string[] = []
 
     // A client connects to any monitor: pools are created until a peon has received one of the commands.
-    before(() => {
+    before(async () => {
       for (let i = 0; peon === undefined; i++) {
         assert.ok(i < 20, 'no client came to a peon')
         const seen = new Map(cluster.names.map((name) => [name, cluster.log(name).length]))
         const { code, stderr } = cluster.ceph(['osd', 'pool', 'create', `path${i}`, '16'])
         assert.deepEqual({ code, stderr }, { code: 0, stderr: `pool 'path${i}' created\n` })
         const since = (name: string): readonly string[] => cluster.log(name).slice(seen.get(name)).split('\n')
+        // Logs are written asynchronously, so wait for the last line of the command.
+        const has = (name: string, line: RegExp): boolean => since(name).some((text) => line.test(text))
+        const hasReplied = (): boolean => has('a', /reply to osd pool create/)
+        await until('the leader has logged its reply', hasReplied, () => cluster.log('a'))
         leader = since('a')
-        peon = ['b', 'c']
-          .map(since)
-          .find((lines) => lines.some((line) => /handle_command .*pool create/.test(line)))
+        if (!has('a', /handle_forward \d+ for client\.admin/)) continue
+        const sender = (): string | undefined =>
+          ['b', 'c'].find((name) => has(name, /handle_command .*pool create/) && has(name, /handle_route/))
+        await until('a peon has logged the reply', () => sender() !== undefined, String)
+        peon = since(sender() ?? '')
       }
     })
 

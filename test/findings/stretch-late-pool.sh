@@ -11,14 +11,15 @@ source "$(dirname "$0")/cluster.bash"
 lose_site default host
 ceph osd pool create late 1 1 replicated sites &>/dev/null
 start b
-eventually in_quorum 0,1,2
-# force MODE FIELD VALUE. The command reports success even if it had no effect, so it is repeated.
-force() {
-  ceph osd "force_$1_stretch_mode" --yes-i-really-mean-it &>/dev/null
-  [[ $(ceph osd dump -f json | field "$2") == "$3" ]]
+# The commands report success even if they had no effect. The end of degraded stretch mode causes an election, and if that misses `b`,
+# the cluster is degraded again. So both commands are repeated.
+heal() {
+  in_quorum 0,1,2 || return
+  ceph osd force_recovery_stretch_mode --yes-i-really-mean-it &>/dev/null
+  ceph osd force_healthy_stretch_mode --yes-i-really-mean-it &>/dev/null
+  is_degraded 0
 }
-eventually force recovery recovering_stretch_mode 1
-eventually force healthy degraded_stretch_mode 0
+eventually heal
 
 old=$(ceph osd pool get old size -f json | field size)
 late=$(ceph osd pool get late size -f json | field size)

@@ -5,14 +5,15 @@ import { MODEL_CHECKS } from './models.ts'
 import { TRACE_CHECKS } from './trace.ts'
 import { PROMISE_CHECKS, SIMULATION_CHECK, UNIT_CHECKS } from './unit-tests.ts'
 
-/** `make ci` runs the same test files in other steps. */
-const TEST_CHECKS =
-  process.env['CHECK_TESTS'] === 'no' ? [] : [SIMULATION_CHECK, ...UNIT_CHECKS, ...PROMISE_CHECKS]
+/** `make ci` runs the same tests in other steps. */
+const HAS_TESTS = process.env['CHECK_TESTS'] !== 'no'
+const TEST_CHECKS = HAS_TESTS ? [SIMULATION_CHECK, ...UNIT_CHECKS, ...PROMISE_CHECKS] : []
+const COMPARISONS = GRAPH_CHECKS.filter(({ isAlsoTest }) => HAS_TESTS || isAlsoTest !== true)
 
 /** All checks, in the order of the result table. */
 export const CHECKS: readonly Check[] = [
   ...MODEL_CHECKS,
-  ...GRAPH_CHECKS,
+  ...COMPARISONS,
   CHART_CHECK,
   ...TRACE_CHECKS,
   ...TEST_CHECKS,
@@ -24,5 +25,5 @@ export const CHECKS: readonly Check[] = [
  */
 export const JOBS: readonly (readonly Check[])[] = [
   TRACE_CHECKS,
-  ...[...TEST_CHECKS, ...GRAPH_CHECKS, ...MODEL_CHECKS, CHART_CHECK].map((check) => [check]),
+  ...[...TEST_CHECKS, ...COMPARISONS, ...MODEL_CHECKS, CHART_CHECK].map((check) => [check]),
 ]

@@ -15,6 +15,8 @@ export interface Check {
   readonly title: string
   /** A shell command that runs only this check, or that fixes the problem which the check reports. */
   readonly command?: string
+  /** A test under test/java/conformance/graph/ makes the same comparison, so `make ci` leaves this one out. */
+  readonly isAlsoTest?: true
   /** Runs the check. Errors: rejects when the check cannot run, which counts as a failure. */
   readonly run: () => Promise<CheckResult>
 }

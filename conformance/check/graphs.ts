@@ -92,18 +92,20 @@ const { LONG, ...SMALL_ELECTIONS } = ELECTION_MODELS
 const { one, single, overtaken, interrupted } = PAXOS_MODELS
 
 export const GRAPH_CHECKS: readonly Check[] = [
-  electionCheck('three elections, one fault', LONG),
+  { ...electionCheck('three elections, one fault', LONG), isAlsoTest: true },
   electionCheck('each election strategy', ...Object.values(SMALL_ELECTIONS)),
   paxosCheck('two changes of leader', paxosModel('rivals', 3, { maxProposals: 2 }), interrupted),
-  paxosCheck('leases, timeouts, a lost message, a crash', one, single, overtaken),
+  { ...paxosCheck('leases, timeouts, a lost message, a crash', one, single, overtaken), isAlsoTest: true },
   {
     group,
     title: 'src/monitor: leases under clocks that drift',
+    isAlsoTest: true,
     run: () => compare([LEASE_MODELS['one clock is twice as fast as the others']], leaseGraph, leaseCode),
   },
   {
     group,
     title: 'src/monitor: reads without a lease',
+    isAlsoTest: true,
     run: () =>
       compare(
         [READ_MODELS['at a peon that goes on'], READ_MODELS['at one of five monitors']],
@@ -114,6 +116,7 @@ export const GRAPH_CHECKS: readonly Check[] = [
   {
     group,
     title: 'src/monitor: a removal, a sync or a lost store',
+    isAlsoTest: true,
     command: 'npx tsx conformance/graph/membership/graph.ts removal',
     run: () =>
       compare([SMALL_MODELS.removal], membershipGraph, (model) => membershipCode(membershipBounds(model))),
@@ -141,6 +144,7 @@ export const GRAPH_CHECKS: readonly Check[] = [
   {
     group,
     title: 'src/service: NVMe-oF gateways, with two faults',
+    isAlsoTest: true,
     run: () =>
       compare([NVMEOF_MODELS.PAIR], nvmeofGraph, (bounds) => ({
         initial: initialNvmeofWorld(bounds),
@@ -151,6 +155,7 @@ export const GRAPH_CHECKS: readonly Check[] = [
   {
     group,
     title: 'src/pre-vote: broken and faulty links',
+    isAlsoTest: true,
     run: () => compare(Object.values(PRE_VOTE_MODELS), preVoteGraph, preVoteCode),
   },
 ]

@@ -202,7 +202,7 @@ conformance-hour: build ### trace monitors on three simulated machines for an ho
 	bin/monclave check-traces .cache/traces/hour -o .cache/traces/hour/report.html
 
 interop: build ### test our monitors with Ceph's own programs
-	mocha --parallel --jobs 2 --exit test/ceph test/privileged
+	mocha --parallel --jobs 3 --exit test/ceph test/privileged
 
 package: install ## create the npm package, the executable and the .deb
 	@node tools/package/pack.mjs

@@ -1,5 +1,5 @@
 /**
- * Runs mocha on the given tests in two processes, and then the files with failed tests again: alone, one after the other. This is
+ * Runs mocha on the given tests in two processes, or as many as --jobs says, and then the files with failed tests again: alone, one after the other. This is
  * for tests in which dozens of Ceph's programs share a few cores with those of other tests, so that a timeout may expire. A
  * test that fails both times has failed. A test that passes the second time is named before the total: that it depends on
  * the load of the machine is also a defect. A violation of safety may depend on rare timing, so it is never tried again.
@@ -30,9 +30,9 @@ const results = process.env.RESULTS_FILE ?? '.cache/results/twice.json'
 const reporter = fileURLToPath(import.meta.resolve('./counting-reporter.cjs'))
 
 /** Returns the counts by file. If there are none, the run was interrupted, and this process exits with the same code. */
-const run = (args, file) => {
+const run = (words, file) => {
   const env = { ...process.env, RESULTS_FILE: file }
-  const { status } = spawnSync('mocha', [...args, '--exit', '--reporter', reporter], {
+  const { status } = spawnSync('mocha', [...words, '--exit', '--reporter', reporter], {
     stdio: 'inherit',
     env,
   })
@@ -43,13 +43,15 @@ const run = (args, file) => {
   }
 }
 
-const first = run(['--parallel', '--jobs=2', ...process.argv.slice(2)], results)
+const args = process.argv.slice(2)
+const jobs = args.some((arg) => arg.startsWith('--jobs=')) ? [] : ['--jobs=2']
+const first = run(['--parallel', ...jobs, ...args], results)
 const failing = Object.keys(first).filter(
   (file) => first[file].failed > 0 && !first[file].failures.some((failure) => isViolation(file, failure)),
 )
 if (failing.length > 0 && failing.length <= FILES_MAX && !failing.includes('')) {
   process.stdout.write(`--- run again, alone: ${failing.map((file) => basename(file)).join(' ')}\n`)
-  const options = process.argv.slice(2).filter((arg) => arg.startsWith('--'))
+  const options = args.filter((arg) => arg.startsWith('--'))
   const second = run([...options, ...failing], `${results}.second`)
   const files = { ...first, ...second }
   const notes = failing

@@ -158,7 +158,7 @@ class Stage {
   }
 }
 
-describe('the rotation of service keys in a busy cluster @nightly', () => {
+describe('the rotation of service keys in a busy cluster', () => {
   let ours: Stage
   const stages: Stage[] = []
 

@@ -240,7 +240,7 @@ describe('a restore drill', function () {
     ['newest', -1, '38'],
   ] as const)
     for (const seed of (process.env['DRILL_SEEDS'] ?? usual).trim().split(/\s+/))
-      it(`loses nothing with the ${which} release and seed ${seed}: ${drawn(seed).join(', ')} @nightly`, async function () {
+      it(`loses nothing with the ${which} release and seed ${seed}: ${drawn(seed).join(', ')}`, async function () {
         const release = haveCeph() ? cephReleases().at(index) : undefined
         if (release === undefined) this.skip()
         await new Drill(release, drawn(seed)).run()

@@ -4,7 +4,6 @@ import { execFileSync, spawnSync } from 'node:child_process'
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { nightlyIf } from '../../../tools/harness/nightly.ts'
 import { type QuorumCluster, startQuorum } from '../../../tools/harness/real/quorum-cluster.ts'
 import { firstPort } from '../support/ports.ts'
 import { haveCeph } from '../support/real-mon.ts'
@@ -71,12 +70,12 @@ describe("a store of Ceph's monitor", () => {
     assert.match(refusal(), /checksum mismatch[^]*has not been changed/)
   })
 
-  for (const [i, options] of [
+  for (const options of [
     'recycle_log_file_num=4',
     'compression=kLZ4Compression',
     'compaction_style=kCompactionStyleUniversal',
-  ].entries())
-    it(`is taken over and given back with ${options}${nightlyIf(i > 0)}`, () => {
+  ])
+    it(`is taken over and given back with ${options}`, () => {
       writeWith(`mon rocksdb options = ${options}`)
       takeOver()
       cluster.kill('a', 'SIGTERM')

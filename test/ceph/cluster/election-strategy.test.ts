@@ -26,7 +26,7 @@ const connectionsIn = (dump: string): readonly string[] =>
 
 const ALL_CONNECTED = ['0>1', '0>2', '1>0', '1>2', '2>0', '2>1'].map((pair) => `${pair} high true`)
 
-describe('election strategies of a mixed quorum @nightly', () => {
+describe('election strategies of a mixed quorum', () => {
   let cluster: QuorumCluster
   before(async () => {
     cluster = makeQuorum(PORT, ['real', 'ours', 'real'])

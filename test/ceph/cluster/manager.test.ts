@@ -186,7 +186,7 @@ describe('real managers with a quorum of ours', () => {
     await untilActive(1)
   })
 
-  it('the other takes over when the active one is killed @nightly', async () => {
+  it('the other takes over when the active one is killed', async () => {
     const active = await untilActive(1)
     daemons.kill('mgr', active)
     await untilActive(0, otherThan(active))

@@ -12,7 +12,7 @@ import { haveCeph } from '../support/real-mon.ts'
 
 const PORT = firstPort(import.meta.filename)
 
-describe('monclave recover with one of three monitors @nightly', () => {
+describe('monclave recover with one of three monitors', () => {
   let cluster: QuorumCluster
   const recover = (code: number, id: string, ...args: readonly string[]): string =>
     monclave(code, 'recover', '--id', id, '-c', cluster.conf, ...args)
@@ -101,7 +101,7 @@ describe('monclave recover with one of three monitors @nightly', () => {
   })
 })
 
-describe('monclave recover after two of three monitors were killed under load @nightly', () => {
+describe('monclave recover after two of three monitors were killed under load', () => {
   /** Returns the time from the command until a write is acknowledged. */
   const round = async (cluster: QuorumCluster, seed: number): Promise<number> => {
     await waitForQuorum(cluster)

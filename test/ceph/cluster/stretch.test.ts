@@ -104,7 +104,7 @@ const masking = (): ((text: string, at: number) => string) => {
   }
 }
 
-describe('a stretched cluster @nightly', () => {
+describe('a stretched cluster', () => {
   const live = async (as: Implementation, port: number): Promise<readonly string[]> => {
     const cluster: QuorumCluster = makeQuorum(port, [as, as, as], SETTINGS)
     const monitors = new MonProcesses(cluster)

@@ -22,7 +22,7 @@ import { haveCeph } from '../support/real-mon.ts'
 const PORT = firstPort(import.meta.filename)
 
 const upgrade = (reef: CephRelease, newest: CephRelease): void =>
-  void describe(`a cluster of real monitors is migrated to our monitors, and then to those of ${newest.version} @nightly`, function () {
+  void describe(`a cluster of real monitors is migrated to our monitors, and then to those of ${newest.version}`, function () {
     this.timeout(400_000)
     let cluster: QuorumCluster
     let daemons: Daemons

@@ -8,7 +8,6 @@ import { monclave, startVault, type Vault } from '../support/disaster-tools.ts'
 import { firstPort } from '../support/ports.ts'
 import { type QuorumCluster, startQuorum, waitForQuorum } from '../../../tools/harness/real/quorum-cluster.ts'
 import { haveCeph } from '../support/real-mon.ts'
-import { nightlyIf } from '../../../tools/harness/nightly.ts'
 
 const PORT = firstPort(import.meta.filename)
 const SETTINGS = [
@@ -18,7 +17,7 @@ const SETTINGS = [
 ]
 
 for (const [i, as] of (['ours', 'real'] as const).entries())
-  describe(`a vault (monitors: ${as})${nightlyIf(as === 'real')}`, () => {
+  describe(`a vault (monitors: ${as})`, () => {
     let cluster: QuorumCluster
     let daemons: Daemons
     let vault: Vault

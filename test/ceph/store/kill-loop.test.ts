@@ -57,7 +57,7 @@ const SETTINGS = [
 const MORE_SETTINGS = (process.env['KILL_SETTINGS'] ?? '').split(';')
 const PROGRESS_MS_MAX = 30_000
 
-describe(`monitors killed under load (KILL_SEED=${seed}) @nightly`, function () {
+describe(`monitors killed under load (KILL_SEED=${seed})`, function () {
   this.timeout(seconds * 1000 + 300_000)
   skipAfterFailure(this)
   let cluster: QuorumCluster

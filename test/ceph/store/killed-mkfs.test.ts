@@ -27,7 +27,7 @@ const START_MS_MAX = 60_000
 const HITS_MIN = 3
 const DEATHS_MAX = 80
 
-describe(`programs killed while they change a data directory (KILL_SEED=${seed}) @nightly`, function () {
+describe(`programs killed while they change a data directory (KILL_SEED=${seed})`, function () {
   skipAfterFailure(this)
   const random = new Random(seed)
   let cluster: QuorumCluster

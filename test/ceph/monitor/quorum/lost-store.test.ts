@@ -78,11 +78,8 @@ describe('a cluster with faulty stores', () => {
     cluster.kill(['a', 'b'])
   }
 
-  for (const [program, tier] of [
-    ['ours', ''],
-    ['real', ' @nightly'],
-  ] as const)
-    it(`waits for the monitor that has the write which a flipped bit has destroyed, beside ${program} monitors${tier}`, async () => {
+  for (const program of ['ours', 'real'] as const)
+    it(`waits for the monitor that has the write which a flipped bit has destroyed, beside ${program} monitors`, async () => {
       await found(program, 'ours', program)
       await writeWithoutC()
       fs.writeFileSync(
@@ -97,7 +94,7 @@ describe('a cluster with faulty stores', () => {
       assert.deepEqual([await read('b'), await read('c')], ['acknowledged', 'acknowledged'])
     })
 
-  it('continues with two recreated monitors only after `recover` has announced the loss @nightly', async () => {
+  it('continues with two recreated monitors only after `recover` has announced the loss', async () => {
     await found('ours', 'ours', 'ours')
     await writeWithoutC()
     for (const name of ['a', 'b']) recreate(name, '--monmap', at('current'))
@@ -145,7 +142,7 @@ describe('a cluster with faulty stores', () => {
 
   // Neither tool passes a monmap. Source: ceph src/pybind/mgr/cephadm/services/cephadmservice.py MonService; rook
   // pkg/operator/ceph/cluster/mon/spec.go.
-  it('accepts a replacement under the old name as cephadm makes it, and under a new name as Rook does @nightly', async () => {
+  it('accepts a replacement under the old name as cephadm makes it, and under a new name as Rook does', async () => {
     await found('ours', 'ours', 'ours')
     cluster.kill('c')
     cluster.ok(['mon', 'rm', 'c'])

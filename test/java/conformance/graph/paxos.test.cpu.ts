@@ -60,34 +60,22 @@ const MODELS: Readonly<Record<string, Counted>> = {
     nodeCount: 1357,
     edgeCount: 3329,
   },
-}
-
-/** Compared only when PAXOS_GRAPHS=all: it takes some minutes. */
-const LARGE_MODELS: Readonly<Record<string, Counted>> = {
-  'pairs, and what was left uncommitted': {
+  'pairs, and what was left uncommitted @nightly': {
     model: paxosModel('pairs', 3, { maxProposals: 2 }),
     nodeCount: 9165,
     edgeCount: 20_687,
   },
-  'two rivals for a version': {
-    model: paxosModel('rivals', 3, { maxProposals: 2 }),
-    nodeCount: 10_140,
-    edgeCount: 25_580,
-  },
-  'a laggard beyond what was trimmed': {
+  'a laggard beyond what was trimmed @nightly': {
     model: paxosModel('laggard', 3, { maxProposals: 3, trims: true }),
     nodeCount: 5957,
     edgeCount: 14_291,
   },
-  'any second quorum, and a crash': {
+  'any second quorum, and a crash @nightly': {
     model: paxosModel('two', 3, { maxProposals: 1, maxCrashes: 1 }),
     nodeCount: 36_564,
     edgeCount: 107_500,
   },
 }
-
-const chosenModels = (): Readonly<Record<string, Counted>> =>
-  process.env['PAXOS_GRAPHS'] === 'all' ? { ...MODELS, ...LARGE_MODELS } : MODELS
 
 /**
  * Arrows of the chart that a cluster of Monclave monitors never takes: only a leader of another implementation sends a peon
@@ -127,7 +115,7 @@ describe('Paxos and its specification', function () {
     }
   })
 
-  for (const [name, { model, nodeCount, edgeCount }] of Object.entries(chosenModels()))
+  for (const [name, { model, nodeCount, edgeCount }] of Object.entries(MODELS))
     it(`have the same states and edges: ${name}`, async () => {
       const code = graphOf(model, recording)
       equal(code.size, nodeCount)

@@ -9,7 +9,7 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { readFileSync } from 'node:fs'
-import { writeFile } from 'node:fs/promises'
+import { rename, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { LogEntry } from '../../codec/type/log-entry.ts'
 import { entryKey } from '../../service/log/summary.ts'
@@ -31,6 +31,8 @@ export class LogPosition {
   private timer: NodeJS.Timeout | undefined
   private saving = Promise.resolve()
   private isClosed = false
+  /** The length of the file, once this process has replaced it. */
+  private savedLength: number | undefined
 
   constructor(directory: string, store: StoreView) {
     this.path = join(directory, 'external_log_to')
@@ -65,8 +67,23 @@ export class LogPosition {
   }
 
   /** Writes the position. Errors are ignored: they only cause lines to be repeated after a restart. */
-  private save(version: bigint): Promise<void> {
-    return writeFile(this.path, `${version}\n`, { mode: FILE_MODE }).catch(() => undefined)
+  private async save(version: bigint): Promise<void> {
+    const text = `${version}\n`
+    this.savedLength = await this.write(text).then(
+      () => text.length,
+      () => undefined,
+    )
+  }
+
+  /**
+   * Never leaves the file empty, as ceph-mon aborts at startup if it has no number. A text of the same length overwrites the old one
+   * in place, which needs no sync.
+   */
+  private async write(text: string): Promise<void> {
+    if (text.length === this.savedLength) return writeFile(this.path, text, { flag: 'r+' })
+    const temporaryPath = `${this.path}.new`
+    await writeFile(temporaryPath, text, { mode: FILE_MODE, flush: true })
+    await rename(temporaryPath, this.path)
   }
 }
 

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { setImmediate as nextTurn } from 'node:timers/promises'
 import { CLOG, type LogEntry } from '../../../../src/codec/type/log-entry.ts'
 import { LogPosition } from '../../../../src/node/log/log-position.ts'
 import { logValueBytes } from '../../../../src/service/log/value.ts'
@@ -58,6 +59,26 @@ describe('the position in the cluster log', () => {
       await position.close()
       assert.equal(readFileSync(file(), 'utf8'), '4\n')
     })
+
+  // A kill leaves the file as a reader would find it, and ceph-mon aborts on an empty one.
+  it('is a whole number at every moment of a save, also when it becomes longer or shorter', async () => {
+    writeFileSync(file(), '3\n')
+    const position = new LogPosition(directory, STORE)
+    const versions = [4n, 5n, 9n, 10n, 11n, 100n, 7n, 8n]
+    const seen = new Set([readFileSync(file(), 'utf8')])
+    for (const version of versions) {
+      position.admit(lineOf(version), version)
+      const saved = position.close().then(() => true)
+      // Each system call of the save is a separate job in libuv's pool, so this reads between any two of them.
+      do seen.add(readFileSync(file(), 'utf8'))
+      while (!(await Promise.race([saved, nextTurn(false)])))
+      seen.add(readFileSync(file(), 'utf8'))
+    }
+    assert.deepEqual(
+      [...seen],
+      [3n, ...versions].map((version) => `${version}\n`),
+    )
+  })
 
   it('is saved while the monitor runs', async () => {
     writeFileSync(file(), '3\n')

@@ -26,6 +26,8 @@ export class Timeline {
   private readonly times = new Map<number, string>()
   /** Successive osdmaps share most of their objects. */
   private readonly converted = new WeakMap<object, unknown>()
+  /** How often an epoch was looked up that no subscriber has received yet. */
+  private futureCount = 0
 
   /** Records that `counter` has reached `epoch`. */
   reach(counter: string, epoch: number): void {
@@ -36,7 +38,10 @@ export class Timeline {
 
   epoch(counter: string, epoch: number): string | 0 {
     const step = this.epochs.get(counter)?.[epoch]
-    return epoch === 0 ? 0 : step === undefined ? 'a future epoch' : `step ${step}`
+    if (epoch === 0) return 0
+    if (step !== undefined) return `step ${step}`
+    this.futureCount++
+    return 'a future epoch'
   }
 
   time(time: Utime): string | 0 {
@@ -57,8 +62,12 @@ export class Timeline {
       return counter === undefined ? value : this.epoch(counter, value)
     }
     if (typeof value !== 'object' || value === null) return value
-    if (!this.converted.has(value)) this.converted.set(value, this.convert(value, fields, name))
-    return this.converted.get(value)
+    if (this.converted.has(value)) return this.converted.get(value)
+    const before = this.futureCount
+    const converted = this.convert(value, fields, name)
+    // One session may receive an epoch before the session whose maps are counted, so such a result is provisional.
+    if (this.futureCount === before) this.converted.set(value, converted)
+    return converted
   }
 
   private convert(value: object, fields: EpochFields, name: string): unknown {

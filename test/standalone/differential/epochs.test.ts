@@ -58,3 +58,16 @@ describe('the differential comparison of epochs', () => {
     assert.equal(masked('lfor 10/0/0'), 'lfor */0/0')
   })
 })
+
+describe('an epoch that one subscriber receives before the others', () => {
+  it('belongs to its step once they have received it too', () => {
+    const timeline = new Timeline()
+    const state = { fs: { epoch: 2 } }
+    const comparable = (): unknown => timeline.comparable(state, { fsmap: /^epoch$/ })
+    timeline.step = 7
+    timeline.reach('fsmap', 1)
+    assert.deepEqual(comparable(), { fs: { epoch: 'a future epoch' } })
+    timeline.reach('fsmap', 2)
+    assert.deepEqual(comparable(), { fs: { epoch: 'step 7' } })
+  })
+})

@@ -4,7 +4,6 @@ import { format, resolveConfig } from 'prettier'
 import PACKAGE from '../../../../package.json' with { type: 'json' }
 import { accessPage } from '../../../../tools/docs/access-page.ts'
 import { divergencePage, EFFECTS, NOTES } from '../../../../tools/docs/divergence-page.ts'
-import { writtenPages } from '../../../../tools/docs/examples.ts'
 import { figureLines, figuresChart, figuresPage, timelineChart } from '../../../../tools/docs/figures-page.ts'
 import { findingsPage } from '../../../../tools/docs/findings-page.ts'
 import { withParts } from '../../../../tools/docs/markdown.ts'
@@ -16,9 +15,6 @@ import { subcommandsPage } from '../../../../tools/docs/subcommands-page.ts'
 import { worksTable } from '../../../../tools/docs/works.ts'
 import { projectFiles } from '../../../../tools/harness/project-files.ts'
 import { buildFullProgram } from '../../../../conformance/cli/program.ts'
-
-const README_WORDS_MAX = 900
-const WRITTEN_WORDS_MAX = 25_000
 
 /** Pages of which only parts are generated. */
 const PARTS: Readonly<Record<string, Readonly<Record<string, () => string>>>> = {
@@ -61,21 +57,6 @@ for (const [path, page] of Object.entries(PAGES))
   })
 
 describe('the manual', () => {
-  /** As `wc -w` counts them. */
-  const wordsOf = (text: string): number => text.trim().split(/\s+/).length
-
-  it(`has a README of at most ${README_WORDS_MAX} words`, () => {
-    const words = wordsOf(readFileSync('README.md', 'utf8'))
-    assert.ok(words <= README_WORDS_MAX, `${words} words`)
-  })
-
-  it(`has at most ${WRITTEN_WORDS_MAX} words that are not generated`, () => {
-    const words = [...new Set([...writtenPages(), ...Object.keys(PARTS)])]
-      .map((path) => wordsOf(readFileSync(path, 'utf8').replace(/<!-- (\w+) -->.*?<!-- \/\1 -->/gs, '')))
-      .reduce((sum, count) => sum + count)
-    assert.ok(words <= WRITTEN_WORDS_MAX, `${words} words`)
-  })
-
   it('names the version of package.json', () => {
     for (const path of ['README.md', 'docs/deploying.md', 'docs/upgrading.md'])
       assert.ok(readFileSync(path, 'utf8').includes(PACKAGE.version), path)

@@ -1,11 +1,13 @@
 /**
- * Extends beacon timeouts while the leader is under load. Beacons wait in the same queues as all other messages. A leader that mistook its
- * own backlog for missing beacons would mark the daemons down, their boot messages would delay further beacons, and so on.
+ * Extends beacon timeouts after the loss of a monitor, and while the leader is under load. Beacons wait in the same queues as all other
+ * messages. A leader that mistook its own backlog for missing beacons would mark the daemons down, their boot messages would delay further
+ * beacons, and so on.
  *
  * Differs (timing): While more than a thousand requests wait at the leader, the beacon timeouts of managers, metadata servers and OSDs
  *          are five minutes longer. For OSDs this also applies during a sustained rate of over twenty logins or boots a second.
  *          Failure reports from other OSDs are handled as usual.
  */
+import type { Context } from './contract.ts'
 
 /**
  * The leader's load. For `overload`, see detector/load.ts; `behind` means that more than QUEUED_REQUESTS_MAX requests are
@@ -27,3 +29,22 @@ export const extraOsdGraceMs = (load: Load): number => (load === 'usual' ? 0 : E
  * failover.
  */
 export const extraMgrMdsGraceMs = (load: Load): number => (load === 'behind' ? EXTRA_GRACE_MS : 0)
+
+export const isMonMissing = ({ quorum, monmap }: Context): boolean =>
+  quorum.ranks.length < monmap.ranks.length
+
+/**
+ * Returns the extra beacon grace for a daemon from which the quorum has had no beacon yet, and whose grace period is `graceMs`. Ceph's
+ * monitors need 15 s by default to notice that one of them is lost and to elect a leader, and only then start the timeouts. A daemon that
+ * is cut off with that monitor must not lose this time to a faster election. The extra grace is at most `graceMs`, so that short timeouts
+ * stay short.
+ *
+ * Source: ceph src/mon/Paxos.cc Paxos::lease_ack_timeout, lease_timeout; src/mon/Elector.cc Elector::reset_timer.
+ */
+export const extraElectionGraceMs = (context: Context, graceMs: number): number => {
+  const { options } = context
+  const cephElectionMs =
+    options.ms('mon_lease') * options.float('mon_lease_ack_timeout_factor') +
+    options.ms('mon_election_timeout')
+  return isMonMissing(context) ? Math.min(graceMs, cephElectionMs) : 0
+}

@@ -55,8 +55,6 @@ export interface Session {
   readonly hostname?: string
   /** True for a session that exists only because a peon forwarded a request. */
   readonly isRouted: boolean
-  /** The name of that peon. */
-  readonly peon?: string | undefined
 }
 
 /** The identity of a peer that has authenticated with the monitors' shared key. It has all capabilities. */

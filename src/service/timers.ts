@@ -9,17 +9,15 @@ export type Timer = readonly [name: string, sinceMs: number]
 
 interface InheritedTimers {
   readonly sinceMs: ReadonlyMap<string, number>
-  /** False after minutes without a leader that stores its timers: daemons then need their whole grace period to reconnect. */
+  /** False after minutes without a leader that stores its timers. */
   readonly isRecent: boolean
-  /** Whether, in addition, no ceph-mon can have led meanwhile, and received beacons that the timers do not reflect. */
+  /** Whether, in addition, no ceph-mon can have led meanwhile, and received messages that the timers do not reflect. */
   readonly isComplete: boolean
 }
 
 export interface ServiceTimers {
-  /** The timers that are running on a leader that has been active since `activeMs`. A stable, healthy cluster has none. */
-  readonly running: (context: Context, pendings: ServicePendings, activeMs: number) => readonly Timer[]
-  /** What a successor must know besides the timers. Each note is stored as a timer of age 0, and causes a commit only when it changes. */
-  readonly notes?: (context: Context, pendings: ServicePendings) => readonly string[]
+  /** The timers that are running on the leader. A stable, healthy cluster has none. */
+  readonly running: (context: Context, pendings: ServicePendings) => readonly Timer[]
   /** Continues the timers on a leader that is becoming active. */
   readonly resume: (
     context: Context,

@@ -51,7 +51,8 @@ export const BENCHMARKS: readonly Benchmark[] = [
       "after a loss of power. A reboot stops a host's OSD and monitor with SIGTERM, and includes their return. In stretch mode there " +
       'are five monitors, and the two sites are lost in turn, each with two monitors and two OSDs. Before each trial, the client moves ' +
       'to the next monitor, and the daemons to random ones, which are the same for both programs. The table was measured in parts, ' +
-      'with two to eight clusters at a time and no other load; the loss of an MDS with the leader, at default timers, with Monclave 0.5.0. ' +
+      'with two to eight clusters at a time and no other load. The rows in which an MDS is lost with the leader are from versions ' +
+      'up to 0.5.0, whose grace period was shorter: [it is now](../troubleshooting.md#long-pauses-of-io) 75 s, or 8 s with short timers. ' +
       'In the timelines of the worst trials, each pair of bars has its own scale.',
     plot: 'pause.svg',
     appendix: SHORT_TIMERS,

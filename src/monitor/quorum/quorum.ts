@@ -25,12 +25,11 @@ export const NO_QUORUM: QuorumView = {
 
 export const leaveQuorum = (turn: Turn<'quorum'>): void => {
   const { quorum, exitedQuorumMs, election, timecheck } = turn.state
-  const previousMs = quorum.ranks.length > 0 ? turn.steadyMs : quorum.previousMs
   turn.emit({ _tag: 'StopTimer', timer: 'timecheck' })
   recordQuorumLoss(turn)
   turn.update({
     exitedQuorumMs: quorum.ranks.length > 0 ? turn.steadyMs : exitedQuorumMs,
-    quorum: { ...NO_QUORUM, leader: quorum.leader, epoch: election.epoch, previousMs },
+    quorum: { ...NO_QUORUM, leader: quorum.leader, epoch: election.epoch },
     leaderSinceMs: 0,
     outsideQuorum: new Set(),
     timecheck: { ...timecheck, round: undefined, skews: new Map(), latencies: new Map() },
@@ -70,7 +69,6 @@ const formQuorum = (
       monFeatures: outcome.monFeatures,
       minRelease: outcome.release,
       sinceMs: turn.steadyMs,
-      previousMs: turn.state.quorum.previousMs,
       ...leaderAndMetadata,
     },
   })

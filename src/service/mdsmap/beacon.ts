@@ -105,9 +105,9 @@ const hasChanges = ({ pendings, m }: ReceivedBeacon, info: MdsInfo): boolean => 
   )
 }
 
-const withBeaconTime = ({ context, pendings, request, m }: ReceivedBeacon): ServicePendings => {
+const withBeaconTime = ({ context, pendings, m }: ReceivedBeacon): ServicePendings => {
   const { mdsmap } = pendings
-  const leaderState = withBeacon(context, mdsmap.leaderState, m.globalId, request)
+  const leaderState = withBeacon(context, mdsmap.leaderState, m.globalId)
   return { ...pendings, mdsmap: { ...mdsmap, leaderState } }
 }
 

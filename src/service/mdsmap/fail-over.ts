@@ -13,34 +13,39 @@ import { MDS_STATE, type MdsInfo } from '../../map/fs-map/mds-info.ts'
 import { isFrozen, isJoinable, isLaggy } from '../../map/fs-map/mds-map-query.ts'
 import type { Context } from '../contract.ts'
 import { deadlinesOf, type Grace } from '../beacon-timeout.ts'
+import { extraElectionGraceMs, isMonMissing } from '../grace.ts'
 import { withDaemonFailed } from './remove-daemon.ts'
 import { withFsMap } from './fs-command.ts'
 import { pendingFsMap, foldFilesystems, withLogLine, type TickProgress, type TickStep } from './progress.ts'
 
-/** The long grace period is mds_beacon_mon_down_grace while a monitor is missing or the quorum is new. */
-export const mdsGrace = ({ steadyMs, options, quorum, monmap }: Context): Grace => {
+/**
+ * The grace period is mds_beacon_mon_down_grace while a monitor is missing, and while the quorum is younger than that.
+ *
+ * Differs (timing): If all monitors are members, and their quorum has had a beacon from an MDS, that MDS is replaced after
+ * mds_beacon_grace. Ceph waits for mds_beacon_mon_down_grace during the first minute of each quorum, but its elections are rarer.
+ */
+export const mdsGrace = (context: Context): Grace => {
+  const { steadyMs, options, quorum } = context
   const usualMs = 1000 * options.float('mds_beacon_grace')
-  const monDownMs = options.ms('mds_beacon_mon_down_grace')
-  const isLonger = quorum.ranks.length < monmap.ranks.length || steadyMs - quorum.sinceMs < monDownMs
-  return {
-    usualMs,
-    longMs: isLonger ? Math.max(usualMs, monDownMs) : usualMs,
-    stallMs: usualMs - 1000 * options.float('mds_beacon_interval'),
-  }
+  const longMs = Math.max(usualMs, options.ms('mds_beacon_mon_down_grace'))
+  const stallMs = usualMs - 1000 * options.float('mds_beacon_interval')
+  return isMonMissing(context)
+    ? { heardMs: longMs, unheardMs: longMs + extraElectionGraceMs(context, longMs), stallMs }
+    : { heardMs: usualMs, unheardMs: steadyMs - quorum.sinceMs < longMs ? longMs : usualMs, stallMs }
 }
 
 /** Marks daemons whose beacons have timed out as laggy, and removes them; one with a rank only if a standby can take over. */
 export const replaceTimedOut: TickStep = (context, progress) => {
   const { now, steadyMs, options } = context
-  const grace = mdsGrace(context)
   const { leaderState } = progress.pendings.mdsmap
-  const silent = [...deadlinesOf(context, leaderState, grace)]
+  const silent = [...deadlinesOf(context, leaderState, mdsGrace(context))]
     .filter(([, deadlineMs]) => steadyMs >= deadlineMs)
     .map(([gid]) => gid)
     .sort(byBigint)
   const lastBeaconAtMs = Math.max(0, ...leaderState.beacons.values())
   const mayReplace =
-    steadyMs - lastBeaconAtMs < Math.max(1000 * options.float('mds_beacon_interval'), grace.usualMs / 2)
+    steadyMs - lastBeaconAtMs <
+    1000 * Math.max(options.float('mds_beacon_interval'), options.float('mds_beacon_grace') / 2)
   const withLaggyMarked = silent.reduce((next, gid) => {
     const map = pendingFsMap(next)
     const info = daemonOf(map, gid)

@@ -17,9 +17,10 @@ import {
   promotionLog,
   withMap,
 } from './fail-over.ts'
+import { extraElectionGraceMs, isMonMissing } from '../grace.ts'
 import { mgrHealth } from './health.ts'
 import type { MgrPending } from './state.ts'
-import { beaconsAtTick, beaconTimers, deadlinesOf, type Grace, tickForBeacons } from '../beacon-timeout.ts'
+import { beaconsAtTick, deadlinesOf, type Grace, tickForBeacons } from '../beacon-timeout.ts'
 
 export const tick = (context: Context, pendings: ServicePendings): UpdateResult => {
   const grace = mgrGrace(context)
@@ -46,8 +47,6 @@ const gidsOf = (map: MgrMap): readonly bigint[] => [
   ...map.standbys.keys(),
 ]
 
-export const mgrTimers = beaconTimers('mgr', ({ committed }) => gidsOf(committed.mgr.map))
-
 /** The timers that a manager waits for, one after the other, until its beacon reaches another monitor (ceph src/mon/MonClient.cc tick). */
 const RECONNECT_OPTIONS = [
   'mon_client_ping_timeout',
@@ -56,18 +55,16 @@ const RECONNECT_OPTIONS = [
   'mgr_tick_period',
 ] as const
 
-/**
- * A manager whose monitor hangs can need longer than mon_mgr_beacon_grace to find another, so that time is the long grace period after a
- * monitor has left the quorum. Ceph's slower election has the same effect: 15 s and then 30 s by default.
- */
-const mgrGrace = ({ steadyMs, options, quorum, monmap }: Context): Grace => {
+/** A manager whose monitor hangs can need longer than mon_mgr_beacon_grace to find another, so it gets at least that time. */
+const mgrGrace = (context: Context): Grace => {
+  const { options } = context
   const usualMs = options.ms('mon_mgr_beacon_grace')
-  const reconnectMs = RECONNECT_OPTIONS.reduce((sum, name) => sum + options.ms(name), 0)
-  const mayBeReconnecting =
-    quorum.ranks.length < monmap.ranks.length && steadyMs - quorum.sinceMs < reconnectMs
+  const reconnectMs = isMonMissing(context)
+    ? RECONNECT_OPTIONS.reduce((sum, name) => sum + options.ms(name), 0)
+    : 0
   return {
-    usualMs,
-    longMs: Math.max(usualMs, mayBeReconnecting ? reconnectMs : 0),
+    heardMs: usualMs,
+    unheardMs: Math.max(usualMs + extraElectionGraceMs(context, usualMs), reconnectMs),
     stallMs: usualMs - options.ms('mgr_tick_period'),
   }
 }

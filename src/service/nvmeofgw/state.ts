@@ -12,6 +12,7 @@ export const BEACON_COUNT_MASK = 0xffff
 
 /** What the leader knows about a gateway besides the map. Times are on the `steadyMs` clock. */
 export interface Contact {
+  /** When the beacon timeout starts: at the last beacon, or later after an election. */
   readonly heardMs: number
   /** Whether the gateway has started or become available, and has not failed or withdrawn since. */
   readonly isWatched: boolean

@@ -9,7 +9,7 @@
  * it as unavailable.
  * Source: ceph src/mon/NVMeofGwMon.cc check_beacon_timeout; src/mon/NVMeofGwMap.cc update_active_timers.
  */
-import { extraMgrMdsGraceMs } from '../grace.ts'
+import { extraElectionGraceMs, extraMgrMdsGraceMs } from '../grace.ts'
 import { earliestNow } from '../time.ts'
 import type { ServiceTimers, Timer } from '../timers.ts'
 import { changeGroups, GroupDraft, type Member } from './draft.ts'
@@ -32,7 +32,7 @@ export const checkBeacons = (draft: GroupDraft): void => {
   const graceMs = options.ms('mon_nvmeofgw_beacon_grace') + extraMgrMdsGraceMs(load)
   draft.checkedMs = steadyMs
   for (const member of draft.members) {
-    if (hasPaused) member.contact.heardMs = steadyMs
+    if (hasPaused) member.contact.heardMs = Math.max(member.contact.heardMs, steadyMs)
     if (!mustSendBeacons(member) || steadyMs - member.contact.heardMs <= graceMs) continue
     member.contact.isWatched = false
     markDown(draft, member)
@@ -54,25 +54,25 @@ export const checkTimers = (draft: GroupDraft): void => {
         expireTimer(draft, member, ana)
 }
 
-const timerName = (key: string, member: Member): string =>
-  `nvmeofgw ${isDeleting(member) ? 'deleted' : 'silent'} ${key} ${member.id}`
+const timerName = (key: string, member: Member): string => `nvmeofgw deleted ${key} ${member.id}`
 
-/** Hands over for how long gateways have been `deleting`, and the silence of those from which this leader has not heard. */
+/** Hands over for how long gateways have been `deleting`. A new leader restarts the beacon timeouts, as in Ceph. */
 export const gatewayTimers: ServiceTimers = {
-  running: (context, pendings, activeMs) =>
+  running: (context, pendings) =>
     [...pendings.nvmeofgw.map.groups].flatMap(([key, group]) =>
-      new GroupDraft(context, pendings, group).members.flatMap((member): readonly Timer[] => {
-        const { heardMs, deletedMs } = member.contact
-        if (isDeleting(member)) return [[timerName(key, member), deletedMs]]
-        return mustSendBeacons(member) && heardMs <= activeMs ? [[timerName(key, member), heardMs]] : []
-      }),
+      new GroupDraft(context, pendings, group).members
+        .filter(isDeleting)
+        .map((member): Timer => [timerName(key, member), member.contact.deletedMs]),
     ),
   resume: (context, pendings, { sinceMs, isComplete }) => ({
     ...pendings,
     ...changeGroups(context, pendings, ({ members }, key) => {
-      for (const member of members)
-        member.contact[isDeleting(member) ? 'deletedMs' : 'heardMs'] =
-          (isComplete ? sinceMs.get(timerName(key, member)) : undefined) ?? context.steadyMs
+      const { steadyMs, options } = context
+      for (const member of members) {
+        member.contact.heardMs =
+          steadyMs + extraElectionGraceMs(context, options.ms('mon_nvmeofgw_beacon_grace'))
+        member.contact.deletedMs = (isComplete ? sinceMs.get(timerName(key, member)) : undefined) ?? steadyMs
+      }
     }),
   }),
 }

@@ -1,10 +1,8 @@
-/** The timers of the services end on time. Elections may delay them, but neither stop them nor make them end early. */
+/** The timers of the services end on time. Elections restart the beacon timeouts, and may delay the others, but end none early. */
 import assert from 'node:assert/strict'
 import { FEATURES_16 } from '../../../../src/codec/type/feature.ts'
-import { UTIME_ZERO } from '../../../../src/codec/type/utime.ts'
 import { MDS_STATE } from '../../../../src/map/fs-map/mds-info.ts'
 import { osdIsIn, osdIsUp } from '../../../../src/map/osd-map/osd-map.ts'
-import type { Message } from '../../../../src/message/message.ts'
 import { OSD_FAILURE } from '../../../../src/message/osd-failure.ts'
 import { ENTITY_TYPE } from '../../../../src/codec/type/entity-name.ts'
 import { contextOf } from '../../../../src/monitor/core/context.ts'
@@ -26,13 +24,6 @@ const OPTIONS = {
   mon_osd_min_in_ratio: '0',
   mon_osd_min_down_reporters: '1',
   osd_heartbeat_grace: '30',
-  mds_beacon_grace: '30',
-  mds_beacon_mon_down_grace: '30',
-}
-
-const OSD_BEACON: Message = {
-  ...{ _tag: 'MOSDBeacon', version: 1n, pgs: [], minLastEpochClean: 1 },
-  ...{ lastPurgedSnapsScrub: UTIME_ZERO, reportIntervalSeconds: 10 },
 }
 
 const servicesOf = (quorum: SimulatedQuorum) => (quorum.leader() ?? quorum.mon(0)).state.services
@@ -73,18 +64,12 @@ const FAULTS: Readonly<Record<string, Fault>> = {
 }
 
 /** Repeats the fault more often than the monitors tick, until `holds`. */
-const assertEndsInTime = (
-  quorum: SimulatedQuorum,
-  fault: Fault,
-  holds: () => boolean,
-  send?: () => void,
-): void => {
+const assertEndsInTime = (quorum: SimulatedQuorum, fault: Fault, holds: () => boolean): void => {
   const beganMs = quorum.now
   do {
     assert.ok(quorum.now - beganMs < 6 * LIMIT_MS, 'the timer does not end')
     fault(quorum)
     quorum.wait(1000)
-    send?.()
   } while (!quorum.waitFor(holds, 2000))
   assert.ok(quorum.now - beganMs > LIMIT_MS - 2000, `the timer has ended after ${quorum.now - beganMs} ms`)
 }
@@ -103,49 +88,6 @@ for (const [name, fault] of Object.entries(FAULTS))
       const quorum = started()
       quorum.ask(0, { prefix: 'osd down', ids: ['0'] })
       assertEndsInTime(quorum, fault, () => !osdIsIn(mapOf(quorum), 0))
-    })
-
-    it('only the OSD without beacons is marked down', () => {
-      const quorum = started({ mon_osd_report_timeout: '15', mon_osd_min_up_ratio: '0' })
-      assertEndsInTime(
-        quorum,
-        fault,
-        () => !osdIsUp(mapOf(quorum), 0),
-        () => quorum.client(1, peerOf(1)).send(OSD_BEACON),
-      )
-      assert.ok(osdIsUp(mapOf(quorum), 1))
-    })
-
-    it('a silent manager is replaced by its standby', () => {
-      const quorum = started()
-      const send = (id: string, gid: bigint): void => {
-        daemon(quorum, 'mgr', id, gid).send(beaconOf(id, gid, { mgrFeatures: FEATURES_16 }))
-      }
-      send('x', 7n)
-      quorum.until(() => servicesOf(quorum).mgr.map.activeName === 'x')
-      assertEndsInTime(
-        quorum,
-        fault,
-        () => servicesOf(quorum).mgr.map.activeName === 'y',
-        () => send('y', 8n),
-      )
-    })
-
-    it('only the silent metadata server is removed', () => {
-      const quorum = started()
-      const gids = () => [...servicesOf(quorum).mdsmap.map.mdsRoles.keys()]
-      daemon(quorum, 'mds', 'x', 7n).send(bootBeacon('x', 7n))
-      daemon(quorum, 'mds', 'y', 8n).send(bootBeacon('y', 8n))
-      quorum.until(() => gids().length === 2)
-      const version = BigInt(servicesOf(quorum).mdsmap.map.standbyEpochs.get(8n) ?? 0)
-      const beacon = { ...bootBeacon('y', 8n), state: MDS_STATE.STANDBY, version }
-      assertEndsInTime(
-        quorum,
-        fault,
-        () => gids().length < 2,
-        () => daemon(quorum, 'mds', 'y', 8n).send(beacon),
-      )
-      assert.deepEqual(gids(), [8n])
     })
 
     it('a missing monitor raises MON_DOWN', () => {
@@ -184,7 +126,7 @@ describe('the timers that a leader hands over', () => {
     const fresh = quorum.mon(0).state.pendings!
     const versions = { ...fresh.health.versions, mixedSinceMs: 1, scanSinceMs: 2 }
     const health = { ...fresh.health, versions, netsplits: new Map([['0-1', 3]]), incompleteSinceMs: 4 }
-    const sinceMs = new Map(healthTimers.running(context, { ...fresh, health }, 0))
+    const sinceMs = new Map(healthTimers.running(context, { ...fresh, health }))
     assert.deepEqual(
       healthTimers.resume(context, fresh, { sinceMs, isRecent: true, isComplete: true }).health,
       health,
@@ -220,29 +162,28 @@ describe('the timers that a leader hands over', () => {
     quorum.until(() => !osdIsIn(mapOf(quorum), 0), 17_000)
   })
 
-  it('reflect a late beacon that arrives just before a crash', () => {
-    const quorum = started({ mon_osd_report_timeout: '60', mon_osd_min_up_ratio: '0' })
-    quorum.wait(85_000)
-    restartAll(quorum)
-    quorum.wait(21_000)
-    quorum.client(0, peerOf(1)).send(OSD_BEACON)
-    quorum.wait(400)
-    restartAll(quorum)
-    quorum.until(() => !osdIsUp(mapOf(quorum), 0))
-    assert.ok(osdIsUp(mapOf(quorum), 1))
+  it('exclude the beacon timeouts of OSDs', () => {
+    const quorum = started({ mon_osd_report_timeout: '5', mon_osd_min_up_ratio: '0' })
+    for (let round = 0; round < 6; round++) {
+      restartAll(quorum)
+      quorum.wait(4000)
+    }
+    assert.ok(osdIsUp(mapOf(quorum), 0))
+    quorum.until(() => !osdIsUp(mapOf(quorum), 0), 20_000)
   })
 
   it('cost one commit a minute in a long term, and none once they have ended', () => {
-    const quorum = started()
+    const quorum = started({ mon_osd_down_out_interval: '600' })
     const commitsWithin = (ms: number): bigint => {
       const before = quorum.mon(0).state.paxos.stored.lastCommitted
       quorum.wait(ms)
       return quorum.mon(0).state.paxos.stored.lastCommitted - before
     }
     quorum.ask(0, { prefix: 'config set', who: 'mon', name: 'mon_health_to_clog', value: 'false' })
+    quorum.ask(0, { prefix: 'osd down', ids: ['0'] })
     quorum.wait(240_000)
     assert.equal(commitsWithin(120_000), 2n)
-    for (const osd of [0, 1]) quorum.client(0, peerOf(osd)).send(OSD_BEACON)
+    quorum.ask(0, { prefix: 'osd out', ids: ['0'] })
     quorum.wait(6000)
     assert.equal(commitsWithin(120_000), 0n)
   })

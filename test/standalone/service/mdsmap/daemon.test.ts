@@ -172,15 +172,9 @@ describe('a metadata server', () => {
     assert.doesNotMatch(cluster.ok({ prefix: 'mds stat' }), /laggy/)
   })
 
-  it("gets more time while any monitor is missing, if one of the monitors is Ceph's", () => {
+  it('gets more time while any monitor is missing', () => {
     const { cluster, a, b } = served()
-    const { quorum, committed } = cluster.context
-    const monmap = { ...committed.monmap, metadata: new Map([[0, new Map<string, string>()]]) }
-    cluster.context = {
-      ...cluster.context,
-      quorum: { ...quorum, ranks: [] },
-      committed: { ...committed, monmap },
-    }
+    cluster.context = { ...cluster.context, quorum: { ...cluster.context.quorum, ranks: [] } }
     cluster.tick()
     const silence = (seconds: number): void => {
       for (let t = 0; t < seconds; t += 5) {

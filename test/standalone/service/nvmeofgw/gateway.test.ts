@@ -96,26 +96,25 @@ describe('two NVMe-oF gateways', () => {
     }
   })
 
-  it('time out although no leader lasts for the beacon grace', () => {
-    const { harness } = side
-    // The timers read no other service.
-    const only = (nvmeofgw: ServicePendings['nvmeofgw']) => ({ nvmeofgw }) as ServicePendings
-    for (let term = 0; term < 3; term++) {
-      const sinceMs = new Map(
-        gatewayTimers.running(harness.context, only(harness.pending), harness.context.steadyMs),
-      )
-      harness.propose(
-        gatewayTimers.resume(harness.context, only({ map: harness.pending.map }), {
-          sinceMs,
-          isRecent: true,
-          isComplete: true,
-        }).nvmeofgw,
-      )
+  for (const [isWhole, seconds] of [
+    [true, 7],
+    [false, 14],
+  ] as const)
+    it(`have ${seconds} s to reach a new quorum of ${isWhole ? 'all' : 'some'} monitors`, () => {
+      const { harness } = side
+      const monmap = { ...harness.context.monmap, ranks: isWhole ? ['a'] : ['a', 'b'] }
+      // The timers read no other service.
+      const pendings = { nvmeofgw: { map: harness.pending.map } } as ServicePendings
       harness.wait(3000)
-      harness.tick()
-    }
-    assert.deepEqual(checks(side), ['NVMEOF_GATEWAY_DOWN'])
-  })
+      const inherited = { sinceMs: new Map(), isRecent: true, isComplete: true }
+      harness.propose(gatewayTimers.resume({ ...harness.context, monmap }, pendings, inherited).nvmeofgw)
+      for (let second = 0; second <= seconds; second++) {
+        assert.deepEqual(checks(side), [])
+        harness.wait(1000)
+        harness.tick()
+      }
+      assert.deepEqual(checks(side), ['NVMEOF_GATEWAY_DOWN'])
+    })
 
   it('cause no commit with beacons that change nothing, of either version', async () => {
     const { state } = side.harness

@@ -1,4 +1,4 @@
-/** How long a silent metadata server or manager is kept depends on the monitor through which its beacons came. */
+/** A silent metadata server or manager is kept as long as Ceph's monitors would keep it, whichever monitor had its beacons. */
 import assert from 'node:assert/strict'
 import { ENTITY_TYPE } from '../../../../src/codec/type/entity-name.ts'
 import { FEATURES_16 } from '../../../../src/codec/type/feature.ts'
@@ -12,11 +12,16 @@ import { bootBeacon } from '../../service/mdsmap/daemon.ts'
 const [A, B, C] = [0, 1, 2]
 const [SILENT, WITNESS] = [7n, 8n]
 const [USUAL, LONG] = [6, 18]
+/** What Ceph's monitors need to replace a lost one. */
+const CEPH_ELECTION = 15
 const OPTIONS = {
   mds_beacon_grace: String(USUAL),
   mds_beacon_mon_down_grace: String(LONG),
   mds_beacon_interval: '1',
   mon_mgr_beacon_grace: String(USUAL),
+  mgr_tick_period: '1',
+  mon_client_ping_timeout: '1',
+  mon_client_ping_interval: '1',
   mon_tick_interval: '1',
 }
 
@@ -94,78 +99,48 @@ class Scene {
 describe('a silent metadata server', () => {
   for (const [lost, via, what] of [
     [C, A, 'a peon is lost, and its beacons went to the leader'],
-    [C, B, 'a peon is lost, and its beacons came through the other'],
     [A, C, 'the leader is lost, and its beacons came through a peon'],
+    [C, C, 'its own monitor is lost'],
   ] as const)
-    it(`gets only mds_beacon_grace if ${what}`, () => {
+    it(`gets the time of Ceph's election and mds_beacon_mon_down_grace if ${what}`, () => {
       const scene = new Scene('mds', via)
       scene.lose(lost)
-      scene.assertRemovedAfter(USUAL)
+      scene.assertRemovedAfter(CEPH_ELECTION + LONG)
     })
 
-  for (const lost of [A, C])
-    it(`gets the long grace period if its beacons went to the lost ${lost === A ? 'leader' : 'peon'}`, () => {
-      const scene = new Scene('mds', lost)
-      scene.lose(lost)
-      scene.assertRemovedAfter(LONG)
-    })
-
-  it('gets the long grace period if it has just moved to the leader that is then lost', () => {
+  it('gets mds_beacon_mon_down_grace while a monitor is missing, although this quorum has had a beacon', () => {
     const scene = new Scene('mds', B)
-    scene.beacon(SILENT, A)
-    scene.quorum.wait(400)
-    scene.lose(A)
+    scene.lose(C)
+    scene.pass(1)
+    scene.beacon(SILENT, B)
     scene.assertRemovedAfter(LONG)
   })
 
-  for (const paused of [A, C])
-    it(`gets only mds_beacon_grace after a pause of the ${paused === A ? 'leader' : 'other peon'}`, () => {
-      const scene = new Scene('mds', B)
-      scene.pause(paused, 2)
-      scene.assertRemovedAfter(1, USUAL)
-    })
-
-  it('gets time for retransmissions when its own monitor returns', () => {
-    const scene = new Scene('mds', C)
-    scene.pause(C, 3)
-    scene.assertRemovedAfter(USUAL + 2, LONG - 5)
+  it('gets mds_beacon_mon_down_grace again when the missing monitor returns', () => {
+    const scene = new Scene('mds', B)
+    scene.pause(C, LONG - 2)
+    scene.assertRemovedAfter(LONG)
   })
 
-  it('gets the long grace period if its monitor has returned and another is missing, to which it may have moved', () => {
-    const scene = new Scene('mds', C)
+  it('gets only mds_beacon_grace in a new quorum of all monitors that has had a beacon', () => {
+    const scene = new Scene('mds', B)
     scene.pause(C, 1)
-    scene.lose(B)
-    scene.assertRemovedAfter(LONG - 6, LONG)
-  })
-
-  it('gets the long grace period after all monitors were down, because it may wait to connect again', () => {
-    const scene = new Scene('mds', B)
-    for (const index of [A, B, C]) scene.quorum.crash(index)
-    scene.quorum.wait(30_000)
-    for (const index of [B, C]) scene.quorum.start(index)
-    scene.quorum.until(() => scene.quorum.leader()?.state.areServicesActive === true)
-    scene.quorum.wait(100)
-    scene.quorum.start(A)
-    scene.assertRemovedAfter(LONG, LONG + 3)
-  })
-
-  it('causes no commits while it sends beacons through the same monitor', () => {
-    const scene = new Scene('mds', B)
-    const record = () => scene.quorum.mon(A).state.store.get('monclave_timer', 'services')?.toString()
-    const before = record()
-    assert.match(before ?? '', /"mdsmap 7 via b"/)
-    for (let round = 0; round < 2; round++) {
-      scene.beacon(SILENT, B)
-      scene.pass(4)
-    }
-    assert.equal(record(), before)
+    scene.pass(1)
+    scene.beacon(SILENT, B)
+    scene.assertRemovedAfter(USUAL)
   })
 })
 
 describe('a silent manager', () => {
-  it('is replaced after mon_mgr_beacon_grace if another monitor than its own is lost', () => {
+  it('gets at most twice mon_mgr_beacon_grace after the loss of a monitor', () => {
     const scene = new Scene('mgr', B)
     scene.lose(A)
+    scene.assertRemovedAfter(2 * USUAL)
+  })
+
+  it('gets mon_mgr_beacon_grace again when the missing monitor returns', () => {
+    const scene = new Scene('mgr', B)
+    scene.pause(C, USUAL - 1)
     scene.assertRemovedAfter(USUAL)
   })
 })

@@ -6,8 +6,6 @@ TypeOK ==
   /\ store \in unsynced
   /\ store.last <= Len(log)
   /\ requester.mode \in {"idle", "awaitingCookie", "copying", "applying", "failed"}
-  /\ follower.mode \in {"off", "paused", "awaitingProbe", "awaitingCookie", "awaitingChunk"}
-  /\ requester # Idle => follower.mode \in {"off", "paused"}
 
 \* S10. Whatever a power failure leaves is either marked, or exactly the result of the committed values up to its version.
 WholeOrMarked ==
@@ -22,15 +20,12 @@ NothingAccepted == \A s \in unsynced : s.marked \/ \A v \in Versions : v > s.las
 \* S6. A monitor keeps its own promise, and takes no other.
 PromiseStays == \A s \in unsynced : s.promise = "own"
 
-\* A monitor that has followed over a faulty link stays a copy, however often that link fails.
-StaysACopy == hasFollowed => ~ store.marked
-
-Safety == TypeOK /\ WholeOrMarked /\ NothingAccepted /\ PromiseStays /\ StaysACopy
+Safety == TypeOK /\ WholeOrMarked /\ NothingAccepted /\ PromiseStays
 
 \* L4. When commits and faults have ended, the requester gets the last version.
 FairSpec ==
   Spec /\ WF_vars(Probe \/ HandleProbeReply \/ HandleCookie \/ HandleNoCookie \/ HandleChunk \/ ApplyValues
-                    \/ ((AbortSync \/ AbortBatch) /\ UNCHANGED faults))
+                    \/ (AbortSync /\ UNCHANGED faults))
        /\ WF_vars(ProvideAgain)
 CopyEnds == <>[](store.last = Len(log) /\ ~ store.marked)
 -----------------------------------------------------------------------------
@@ -41,9 +36,9 @@ Witness_Torn == ~ (requester.mode = "copying" /\ providers[requester.cookie].ent
 \* A value that was only accepted has been copied, and another one is committed in its place.
 Witness_Overruled == ~ \E v \in 1 .. Len(log) : store.values[v] \notin {log[v], None}
 \* A chunk arrives after its sync was aborted.
-Witness_StaleChunk == ~ (requester = Idle /\ follower.mode = "off" /\ replies # <<>> /\ Head(replies).op = "CHUNK")
-\* A trim overtakes a follower's batch.
-Witness_Overtaken == ~ (follower.mode = "awaitingChunk" /\ replies # <<>> /\ Head(replies).op = "NO_COOKIE")
+Witness_StaleChunk == ~ (requester = Idle /\ replies # <<>> /\ Head(replies).op = "CHUNK")
+\* A trim overtakes a sync.
+Witness_Overtaken == ~ (requester.mode = "copying" /\ replies # <<>> /\ Head(replies).op = "NO_COOKIE")
 
 \* TLC's registers record which names have been printed.
 ASSUME \A i \in 1 .. 4 : TLCSet(i, FALSE)

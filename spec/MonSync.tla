@@ -9,8 +9,7 @@
 (* A full sync replaces the store. Its keys are read at different          *)
 (* versions, so the values committed meanwhile are sent too, and applied   *)
 (* at the end; until then the store is marked as incomplete. A sync of the *)
-(* recent values applies each chunk at once. A follower, which the         *)
-(* pre-vote has left out, repeats such a sync in batches.                  *)
+(* recent values applies each chunk at once.                               *)
 (*                                                                         *)
 (* Abstractions. The provider represents the quorum. A value puts or       *)
 (* erases one key. The provider replies in the step that sends the request,*)
@@ -27,8 +26,6 @@ CONSTANTS
   Erases,       \* whether a value may erase its key
   ChunkSize,    \* entries per chunk: mon_sync_max_payload_keys
   InSteps,      \* whether the values of a full sync are applied one per write; ceph-mon uses one write
-  Follows,      \* whether the pre-vote may leave the requester out
-  IsLinkFaulty, \* whether the requester rates its link to the provider as faulty
   Faults,       \* the names of the actions that may occur as faults
   MaxFaults,
   MutantId      \* "none", or the name of an injected bug
@@ -43,12 +40,10 @@ VARIABLES
   store,        \* the requester's store, see Empty
   unsynced,     \* the stores that a power failure can leave: the last synced one, and all later ones
   requester,
-  follower,
-  hasFollowed,  \* whether the requester's process has fetched values over the faulty link
   faults
 
 quorumVars == <<log, first, offered, isBusy>>
-vars == <<quorumVars, providers, replies, store, unsynced, requester, follower, hasFollowed, faults>>
+vars == <<quorumVars, providers, replies, store, unsynced, requester, faults>>
 
 Mutant(id) == MutantId = id
 Min(a, b) == IF a < b THEN a ELSE b
@@ -81,22 +76,22 @@ Fault(name) == name \in Faults /\ faults < MaxFaults /\ faults' = faults + 1
 Offer(value) ==
   /\ Fault("Offer") /\ offered = None
   /\ offered' = value
-  /\ UNCHANGED <<log, first, isBusy, providers, replies, store, unsynced, requester, follower, hasFollowed>>
+  /\ UNCHANGED <<log, first, isBusy, providers, replies, store, unsynced, requester>>
 
 Commit(value) ==
   /\ Len(log) < MaxVersion
   /\ log' = Append(log, value) /\ offered' = None
-  /\ UNCHANGED <<first, isBusy, providers, replies, store, unsynced, requester, follower, hasFollowed, faults>>
+  /\ UNCHANGED <<first, isBusy, providers, replies, store, unsynced, requester, faults>>
 
 Trim ==
   /\ first < Len(log)
   /\ first' = first + 1
-  /\ UNCHANGED <<log, offered, isBusy, providers, replies, store, unsynced, requester, follower, hasFollowed, faults>>
+  /\ UNCHANGED <<log, offered, isBusy, providers, replies, store, unsynced, requester, faults>>
 
 -----------------------------------------------------------------------------
 (* The provider. Each operator changes `providers`, and appends its reply to `queue`, which becomes `replies`. *)
 
-\* Each fault, and a batch that a trim has overtaken, can leave one behind.
+\* Each fault can leave one behind.
 Cookies == 1 .. MaxFaults + 2
 \* `sent`: the last version that was sent. `newest`: the provider's version at its last reply. `entry`: the last position that was sent.
 Closed == [mode |-> "closed", sent |-> 0, newest |-> 0, entry |-> 0]
@@ -151,11 +146,11 @@ HandleGetChunk(queue, cookie) ==
 DropProviders ==
   /\ Fault("DropProviders") /\ ~ isBusy
   /\ providers' = [c \in Cookies |-> Closed] /\ isBusy' = TRUE
-  /\ UNCHANGED <<log, first, offered, replies, store, unsynced, requester, follower, hasFollowed>>
+  /\ UNCHANGED <<log, first, offered, replies, store, unsynced, requester>>
 
 ProvideAgain ==
   /\ isBusy /\ isBusy' = FALSE
-  /\ UNCHANGED <<log, first, offered, providers, replies, store, unsynced, requester, follower, hasFollowed, faults>>
+  /\ UNCHANGED <<log, first, offered, providers, replies, store, unsynced, requester, faults>>
 
 \* A chunk lacks its last value, as if the provider had a bug.
 OmitValue ==
@@ -163,7 +158,7 @@ OmitValue ==
   /\ LET m == Head(replies)
      IN  /\ m.op \in {"CHUNK", "LAST_CHUNK"} /\ m.version > requester.start /\ m.entries.values[m.version] # None
          /\ replies' = [replies EXCEPT ![1].entries.values[m.version] = None]
-  /\ UNCHANGED <<quorumVars, providers, store, unsynced, requester, follower, hasFollowed>>
+  /\ UNCHANGED <<quorumVars, providers, store, unsynced, requester>>
 
 -----------------------------------------------------------------------------
 (* The requester's store *)
@@ -191,63 +186,47 @@ WithEntries(m) ==
                 !.promise = IF Mutant("TakesPromise") /\ m.entries.promise # "own" THEN m.entries.promise ELSE @]
 
 -----------------------------------------------------------------------------
-(* The requester and the follower *)
+(* The requester *)
 
 \* `start`: the values after it are not applied to the copied keys yet. `last`: the version of the last chunk.
 Idle == [mode |-> "idle", isFull |-> FALSE, cookie |-> 0, start |-> 0, last |-> 0]
 Failed == [Idle EXCEPT !.mode = "failed", !.isFull = requester.isFull]
-Following(mode) == [mode |-> mode, cookie |-> 0]
 
 Receives(ops) == replies # <<>> /\ Head(replies).op \in ops /\ UNCHANGED <<quorumVars, faults>>
-Ignore == SendNothing(Tail(replies)) /\ NoWrite /\ UNCHANGED <<requester, follower, hasFollowed>>
+Ignore == SendNothing(Tail(replies)) /\ NoWrite /\ UNCHANGED requester
 
 \* The end of a sync is a bootstrap, which probes again.
 Bootstrap(queue) == requester' = Idle /\ HandleProbe(queue)
 
 Probe ==
-  /\ requester = Idle
-  /\ \/ follower.mode = "paused" /\ follower' = Following("awaitingProbe")
-     \/ follower.mode = "off" /\ replies = <<>> /\ UNCHANGED follower
+  /\ requester = Idle /\ replies = <<>>
   /\ HandleProbe(replies) /\ NoWrite
-  /\ UNCHANGED <<quorumVars, requester, hasFollowed, faults>>
+  /\ UNCHANGED <<quorumVars, requester, faults>>
 
 \* The provider refuses to send values after a version that it has trimmed, even if it has the next one.
 NeedsFullSync(m) == store.last + (IF Mutant("WrongKindOfSync") THEN 1 ELSE 0) < m.first /\ m.first > 1
 
-\* A full sync would not finish over a faulty link either, so a monitor that has followed keeps what it has.
-KeepsOldStore(m) == NeedsFullSync(m) /\ hasFollowed /\ ~ Mutant("ErasesOnFaultyLink")
-
 HandleProbeReply ==
   /\ Receives({"PROBE_REPLY"})
   /\ LET m == Head(replies)
-     IN  IF requester # Idle \/ follower.mode \notin {"off", "awaitingProbe"} \/ m.version < store.last THEN Ignore
-         ELSE IF follower.mode = "awaitingProbe" /\ store.last >= m.first
-         THEN /\ follower' = Following("awaitingCookie")
-              /\ HandleGetCookie(Tail(replies), FALSE, store.last) /\ NoWrite
-              /\ UNCHANGED <<requester, hasFollowed>>
-         ELSE IF KeepsOldStore(m) \/ m.version = store.last THEN Ignore
+     IN  IF requester # Idle \/ m.version <= store.last THEN Ignore
          ELSE /\ requester' = [Idle EXCEPT !.mode = "awaitingCookie", !.isFull = NeedsFullSync(m)]
-              /\ follower' = IF follower.mode = "off" THEN follower ELSE Following("paused")
               /\ IF NeedsFullSync(m) THEN Write(Dropped(store), TRUE) ELSE NoWrite
               /\ HandleGetCookie(Tail(replies), NeedsFullSync(m), store.last)
-              /\ UNCHANGED hasFollowed
 
 \* The cookie may be the reply to a request that was abandoned.
 HandleCookie ==
   /\ Receives({"COOKIE"})
   /\ LET m == Head(replies)
-         Ask == HandleGetChunk(Tail(replies), m.cookie) /\ NoWrite /\ UNCHANGED hasFollowed
      IN  IF requester.mode = "awaitingCookie"
-         THEN requester' = [requester EXCEPT !.mode = "copying", !.cookie = m.cookie, !.start = m.version] /\ Ask /\ UNCHANGED follower
-         ELSE IF follower.mode = "awaitingCookie" /\ m.version = store.last
-         THEN follower' = [mode |-> "awaitingChunk", cookie |-> m.cookie] /\ Ask /\ UNCHANGED requester
+         THEN /\ requester' = [requester EXCEPT !.mode = "copying", !.cookie = m.cookie, !.start = m.version]
+              /\ HandleGetChunk(Tail(replies), m.cookie) /\ NoWrite
          ELSE Ignore
 
-\* A follower ignores it, so that its timeout leads to another provider.
 HandleNoCookie ==
   /\ Receives({"NO_COOKIE"})
   /\ IF requester.mode \in {"awaitingCookie", "copying"}
-     THEN requester' = Failed /\ SendNothing(Tail(replies)) /\ NoWrite /\ UNCHANGED <<follower, hasFollowed>>
+     THEN requester' = Failed /\ SendNothing(Tail(replies)) /\ NoWrite
      ELSE Ignore
 
 \* Applies the next values to the copied keys in `s`. The store stays marked until the last write.
@@ -277,25 +256,18 @@ TakeRecentChunk(m) ==
   ELSE /\ Write(WithValues(m), TRUE)
        /\ IF m.op = "CHUNK" THEN AskIfMore(m) /\ UNCHANGED requester ELSE Bootstrap(Tail(replies))
 
-TakeBatch(m) ==
-  /\ IF m.version > store.last THEN Write(WithValues(m), TRUE) /\ hasFollowed' = IsLinkFaulty ELSE NoWrite /\ UNCHANGED hasFollowed
-  /\ follower' = IF m.op = "CHUNK" THEN follower ELSE Following("paused")
-  /\ AskIfMore(m)
-
 HandleChunk ==
   /\ Receives({"CHUNK", "LAST_CHUNK"})
   /\ LET m == Head(replies)
      IN  IF requester.mode = "copying" /\ m.cookie = requester.cookie
-         THEN (IF requester.isFull THEN TakeFullChunk(m) ELSE TakeRecentChunk(m)) /\ UNCHANGED <<follower, hasFollowed>>
-         ELSE IF follower.mode = "awaitingChunk" /\ m.cookie = follower.cookie /\ HasValues(m.entries.values, store.last + 1, m.version)
-         THEN TakeBatch(m) /\ UNCHANGED requester
+         THEN IF requester.isFull THEN TakeFullChunk(m) ELSE TakeRecentChunk(m)
          ELSE Ignore
 
 \* The previous write has completed.
 ApplyValues ==
   /\ requester.mode = "applying"
   /\ Apply(store, requester.start, requester.last, replies)
-  /\ UNCHANGED <<quorumVars, follower, hasFollowed, faults>>
+  /\ UNCHANGED <<quorumVars, faults>>
 
 \* A timeout is a fault if the reply is only late.
 Timeout == IF replies = <<>> THEN UNCHANGED faults ELSE Fault("Timeout")
@@ -306,31 +278,13 @@ AbortSync ==
   /\ IF requester.mode = "failed" THEN UNCHANGED faults ELSE IF requester.mode = "applying" THEN Fault("Timeout") ELSE Timeout
   /\ IF requester.isFull THEN Write(Dropped(store), TRUE) ELSE NoWrite
   /\ Bootstrap(replies)
-  /\ UNCHANGED <<quorumVars, follower, hasFollowed>>
-
-AbortBatch ==
-  /\ follower.mode \notin {"off", "paused"} /\ Timeout
-  /\ follower' = Following("awaitingProbe")
-  /\ HandleProbe(replies) /\ NoWrite
-  /\ UNCHANGED <<quorumVars, requester, hasFollowed>>
-
-StartFollowing ==
-  /\ Follows /\ follower.mode = "off"
-  /\ follower' = Following("paused")
-  /\ UNCHANGED <<quorumVars, providers, replies, store, unsynced, requester, hasFollowed, faults>>
-
-\* The monitor may join, or it no longer hears the quorum, as in each outage of a flapping link.
-StopFollowing ==
-  /\ Fault("StopFollowing") /\ follower.mode # "off"
-  /\ follower' = Following("off")
-  /\ UNCHANGED <<quorumVars, providers, replies, store, unsynced, requester, hasFollowed>>
+  /\ UNCHANGED quorumVars
 
 \* The requester loses power, and starts again.
 Crash ==
   /\ Fault("Crash")
   /\ \E found \in unsynced : Write(IF found.marked THEN Dropped(found) ELSE found, TRUE)
   /\ Bootstrap(<<>>)
-  /\ follower' = Following("off") /\ hasFollowed' = FALSE
   /\ UNCHANGED quorumVars
 
 -----------------------------------------------------------------------------
@@ -339,7 +293,7 @@ Init ==
   /\ log = <<[key |-> 1, puts |-> TRUE]>> /\ first = 1 /\ offered = None /\ isBusy = FALSE
   /\ providers = [c \in Cookies |-> Closed] /\ replies = <<>>
   /\ store = Empty /\ unsynced = {Empty}
-  /\ requester = Idle /\ follower = Following("off") /\ hasFollowed = FALSE
+  /\ requester = Idle
   /\ faults = 0
 
 Next ==
@@ -356,9 +310,6 @@ Next ==
   \/ HandleChunk
   \/ ApplyValues
   \/ AbortSync
-  \/ AbortBatch
-  \/ StartFollowing
-  \/ StopFollowing
   \/ Crash
 
 Spec == Init /\ [][Next]_vars

@@ -6,8 +6,6 @@ import { stepPaxos } from '../../src/paxos/step.ts'
 import { ELECTION_MODELS, electionGraph } from '../graph/election/graph.ts'
 import { worldText } from '../graph/election/text.ts'
 import { type ElectionWorld, initialWorld, successors, type WorldBounds } from '../graph/election/world.ts'
-import { FOLLOW_MODELS, followGraph } from '../graph/follow/graph.ts'
-import { followCode } from '../graph/follow/world.ts'
 import { generateChartFiles, ROOT } from '../graph/generate/chart.ts'
 import { type Code, firstDifference } from '../graph/first-difference.ts'
 import { edgeCountOf, type TextGraph } from '../graph/graph.ts'
@@ -123,13 +121,8 @@ export const GRAPH_CHECKS: readonly Check[] = [
   },
   {
     group,
-    title: 'src/monitor: store syncs, a follower, trims, faults',
+    title: 'src/monitor: store syncs, trims, faults',
     run: () => compare(Object.values(SYNC_MODELS), syncGraph, syncCode),
-  },
-  {
-    group,
-    title: "src/monitor: a follower's claim, and trims for it",
-    run: () => compare(Object.values(FOLLOW_MODELS), followGraph, followCode),
   },
   {
     group,

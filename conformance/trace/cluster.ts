@@ -29,7 +29,6 @@ const PORT_TRIES = 50
 const QUORUM_MS_MAX = 60_000
 const CLIENT_MS_MAX = 30_000
 const POLL_MS = 200
-const LEFT_OUT_MS = 1000
 /** `paxos_max_join_drift`: how many versions a monitor may lack and still join without a store sync. Lowered from 10 for a short run. */
 const JOIN_DRIFT_MAX = 4
 /** `paxos_min` and `paxos_trim_min`. A monitor that misses trimmed versions needs a full store sync. Both are lowered for speed. */
@@ -162,20 +161,6 @@ export class Quorum {
       await sleep(POLL_MS)
     }
     return E.left(`no quorum of ${monitors.length} within ${QUORUM_MS_MAX / 1000} s: ${states}`)
-  }
-
-  /** Waits until a monitor that has started is a member or is left out, and returns whether it is left out. */
-  async awaitVerdict(monitor: LocalMonitor): Promise<boolean> {
-    for (let waitedMs = 0, leftOutMs = 0; waitedMs < QUORUM_MS_MAX; waitedMs += POLL_MS) {
-      const status = await queryMonitorStatus(monitor)
-      // A monitor is also left out for a moment while its links come up.
-      leftOutMs = status !== undefined && 'left_out' in status ? leftOutMs + POLL_MS : 0
-      if (isIntactMember(status)) return false
-      if (leftOutMs > LEFT_OUT_MS) break
-      await sleep(POLL_MS)
-    }
-    this.story.push(`mon.${monitor.name} is left out`)
-    return true
   }
 
   /** Writes `count` config keys, through the monitor `target` if it is given, and reads the last one. Errors: the client's message. */

@@ -10,7 +10,6 @@ const RUNS: Readonly<Record<string, readonly [Scenario, ...options: string[]]>> 
   'leader-and-peon-killed': ['lostPeon'],
   'value-recovered': ['whole'],
   'timers-of-ceph': ['whole', '--monclave-strict-lease=false'],
-  follower: ['follower'],
 }
 
 for (const name of process.argv.length > 2 ? process.argv.slice(2) : Object.keys(RUNS)) {

@@ -25,8 +25,6 @@ const KEYS_TRIMMED = 20
 const SYNC_TRIES = 3
 /** A write usually begins before the leader detects that a peon is stopped; if not, the step is repeated. */
 const RECOVERY_TRIES = 10
-/** The third restart within 15 s of the one before begins a probation. */
-const RESTARTS_MAX = 8
 
 const monitorsExcept = (monitors: readonly LocalMonitor[], name: string): readonly LocalMonitor[] =>
   monitors.filter((monitor) => monitor.name !== name)
@@ -114,30 +112,8 @@ const recoverValue = async (
   return E.left(`no quorum has recovered an uncommitted value in ${RECOVERY_TRIES} tries`)
 }
 
-/** Kills a peon again and again, until it is left out. It then follows the others' writes, and returns after its probation. */
-const follow = async (
-  quorum: Quorum,
-  monitors: readonly LocalMonitor[],
-  peon: LocalMonitor,
-): Promise<E.Either<string, void>> => {
-  const rest = monitorsExcept(monitors, peon.name)
-  for (let restarts = 0; restarts < RESTARTS_MAX; restarts++) {
-    await quorum.kill(peon.name)
-    quorum.startAgain(peon.name)
-    if (!(await quorum.awaitVerdict(peon))) continue
-    for (const key of ['followed', 'followed-again']) {
-      const written = await quorum.write(key, KEYS, rest[0])
-      if (E.isLeft(written)) return written
-      await sleep(SETTLE_MS)
-    }
-    const all = await quorum.awaitQuorum(monitors)
-    return E.isLeft(all) ? all : quorum.write('returned', 1, peon)
-  }
-  return E.left(`mon.${peon.name} is still a member after ${RESTARTS_MAX} restarts`)
-}
-
-/** The whole scenario; only the part until the killed leader or peon has rejoined; or a peon in a crash loop instead. */
-export type Scenario = 'whole' | 'lostLeader' | 'lostPeon' | 'follower'
+/** The whole scenario, or only the part until the killed leader or peon has rejoined. */
+export type Scenario = 'whole' | 'lostLeader' | 'lostPeon'
 
 /** Runs the steps of the scenario, and stops at the first that fails. */
 const runScenario = async (
@@ -153,7 +129,6 @@ const runScenario = async (
   const peon = expectDefined(monitorsExcept(monitors, firstLeader.right)[0], 'a peon')
   const forwarded = await quorum.write('forwarded', 1, peon)
   if (E.isLeft(forwarded)) return forwarded
-  if (scenario === 'follower') return follow(quorum, monitors, peon)
   const finalLeader = await loseLeader(quorum, monitors, firstLeader.right)
   if (E.isLeft(finalLeader)) return finalLeader
   if (scenario === 'lostLeader') return E.right(undefined)

@@ -40,8 +40,6 @@ export interface AuthIdentity {
   readonly loginCaps?: MonCap
   /** Set while the entity does not have the proven key. `removed` remains if the name gets another key. */
   readonly keyStatus?: 'replaced' | 'removed' | undefined
-  /** Set if the peer has logged in at a monitor that was left out; see monitor/client/session/referral.ts. */
-  readonly isReferral?: true
 }
 
 /**

@@ -40,14 +40,6 @@ export const assignGlobalId = (
   return id < ids.max ? { id, ids: { ...ids, lastAllocated: id } } : undefined
 }
 
-/**
- * Returns an id for a monitor that cannot rely on its maximum or its rank. It lies between 2^52 and 2^53: above all ids that are counted
- * up, and still exact in JSON. Among 10,000 clients with such ids, two are equal with a probability of 10^-8.
- */
-export const randomGlobalId = (random: bigint): bigint => RANDOM_IDS + (random % RANDOM_IDS)
-
-const RANDOM_IDS = 1n << 52n
-
 /** Returns whether fewer than half of `prealloc` ids remain. */
 export const shouldIncreaseMax = (ids: GlobalIds, prealloc: bigint): boolean =>
   ids.max < prealloc || ids.lastAllocated + 1n >= ids.max - prealloc / 2n

@@ -87,7 +87,7 @@ export const DISK = {
 }
 
 // ── probation ──
-// Tests: test/standalone/monitor/detection/link/probation.test.cpu.ts, test/standalone/monitor/detection/slow/follower.test.cpu.ts
+// Tests: test/standalone/monitor/detection/link/probation.test.cpu.ts
 
 /**
  * `lengthsMs`: for the first fault, and for each relapse; after the last, `laterMs`. monclave_probation_max limits all of them.
@@ -122,18 +122,3 @@ export const MOVE_CLIENTS_ROUNDS = { withdrawn: 2, withoutQuorum: 8 }
 export const MOVE_CLIENTS_MS = { leftOut: 1000, other: 4000 }
 /** A monitor that moves its clients replies this late to their handshakes, so that another monitor replies first. */
 export const HANDSHAKE_DELAY_MS = 500
-
-// ── followers ──
-// Tests: test/standalone/monitor/detection/slow/follower.test.cpu.ts
-
-export const FOLLOWER = {
-  /** The pause between two batches, which ends with the next round. Each batch costs the provider three messages. */
-  pauseMs: 300,
-  /** The shortest wait for a reply before another member is asked. It doubles with each timeout, because a link may be slow. */
-  timeoutMs: 2000,
-  /** A follower is current if it is at most this far behind. That allows for syncs of 2 s, or for one timeout. */
-  currentMs: 5000,
-  /** The quorum keeps the values that a follower lacks until that has made no progress for `heldMs`, up to `heldFactor` × paxos_min. */
-  heldMs: 60_000,
-  heldFactor: 20n,
-}

@@ -20,7 +20,6 @@ import type { MonitorState } from '../monitor/core/state.ts'
 import type { Disk } from '../store/disk.ts'
 import type { Transaction } from '../store/transaction.ts'
 import { StoreView } from '../store/view.ts'
-import { migrateSync } from './older-sync.ts'
 import { packReplies, type PackedReplies, packLog, type Chunks, unpackReplies, unpackLog } from './packed.ts'
 import { redactKeyTexts } from './redact.ts'
 import { type KindBuilder, readValue, ValueWriter } from './value.ts'
@@ -120,7 +119,6 @@ export const restoreState = (bytes: Buffer, disk: Disk): E.Either<string, Monito
         leaderCommands: monCommands(release),
         ...state,
         subscribersToUpdate: { ...NOTHING_UNSENT, ...state.subscribersToUpdate },
-        sync: migrateSync(state.sync, state.paxos.stored.lastCommitted),
         peers: migratePeers(state.peers),
         lease: { ...NO_LEASES, ...state.lease },
         pings: { ...NO_PINGS, ...state.pings },

@@ -10,7 +10,7 @@ import type { Traffic } from './traffic.ts'
 import { sessionCounts, type Clocks } from './view.ts'
 import { lateMembersOf, linkFaultsOf, probationsOf } from '../monitor/detection/peer/faults.ts'
 import { describeSlowDisks } from '../service/health/slow-disk.ts'
-import { copiesOf } from '../monitor/commit/sync/follower/copy.ts'
+import { incompleteStoresOf } from '../monitor/commit/sync/incomplete.ts'
 import { instantOf } from '../monitor/core/steady-clock.ts'
 import { isAway } from '../monitor/detection/peer/access.ts'
 
@@ -144,11 +144,11 @@ const QUORUM: readonly Reading[] = [
   },
   {
     name: 'follower_lag_seconds',
-    help: 'For a monitor that is left out, or has no complete store: the time since it last had all committed values',
+    help: 'For a running monitor that has no complete store: the time since it left the quorum, or started',
     kind: 'gauge',
     labels: ['mon'],
     read: ({ state, clocks }) =>
-      copiesOf(state, instantOf(state.config, clocks).steadyMs).map(({ name, lagMs }) => [
+      incompleteStoresOf(state, instantOf(state.config, clocks).steadyMs).map(({ name, lagMs }) => [
         lagMs / 1000,
         { mon: name },
       ]),

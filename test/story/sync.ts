@@ -24,14 +24,14 @@ const statusOf = (world: SyncWorld): string => {
     : `version ${store.u64('paxos', 'last_committed')}`
   return [
     `0 has versions ${firstOf(world)} to ${world.log.length}${providers.join('')}`,
-    `1 has ${contents}, follower.${sync.follower?.batch.mode ?? 'off'}, requester.${sync.requester?.mode ?? 'idle'}`,
+    `1 has ${contents}, requester.${sync.requester?.mode ?? 'idle'}`,
     ...world.replies.map((reply) => `  0->1 ${replyText(reply)}`),
   ].join('\n')
 }
 
 /** Returns a function that takes the actions on a line, and returns the status after them. */
 export const syncStory = (): ((line: string) => string) => {
-  let world = initialSyncWorld({ ...SYNC_MODELS.follower, MaxVersion: 9, MaxFaults: 0 })
+  let world = initialSyncWorld({ ...SYNC_MODELS.steps, MaxVersion: 9, MaxFaults: 0 })
   return (line) => {
     for (const name of line.split(' '))
       world = expectDefined(

@@ -11,8 +11,6 @@ const SPECIFICATIONS = [
   'MonLease',
   'MonRead',
   'MonSync',
-  'MonFollow',
-  'MonHandover',
   'MonRequest',
   'MonRecover',
   'MonRestore',

@@ -12,9 +12,8 @@ export const LINKS: MutantKind = {
     ['test/standalone/monitor/detection/link/probation.test.cpu.ts'],
     ['test/standalone/monitor/detection/link/partition.test.cpu.ts'],
     ['test/standalone/monitor/detection/link/lasting.test.cpu.ts'],
-    ['test/standalone/monitor/detection/slow/follower.test.cpu.ts'],
+    ['test/standalone/monitor/detection/link/left-out.test.cpu.ts'],
     ['test/standalone/monitor/detection/slow/cpu.test.cpu.ts'],
-    ['test/standalone/monitor/detection/slow/handover.test.cpu.ts'],
     world('lasting'),
     world('second'),
   ],
@@ -60,17 +59,6 @@ export const LINKS: MutantKind = {
       'reasons.length === 0',
       'deadSites(context).size === 0',
     ),
-    inFile('monitor/quorum/admission/handover.ts')(
-      'NoHandover',
-      'version <= heldVersion',
-      'heldVersion >= 0',
-    ),
-    inLink(
-      'monitor/commit/sync/follower/batch',
-      'NobodyFollows',
-      'providers[failed + 1] ?? providers[0]',
-      'providers[-1]',
-    ),
     inLink(
       'monitor/detection/heartbeat/pre-vote',
       'WithdrawalAbortsSync',
@@ -78,7 +66,6 @@ export const LINKS: MutantKind = {
       'false',
     ),
     inLink('detector/probation', 'DiskStaysOut', '?? laterMs', '?? laterMs * 20'),
-    inLink('monitor/commit/sync/follower/copy', 'FollowerIsNotCounted', 'majority ?? members', 'members'),
     inLink(
       'monitor/detection/peer/pace',
       'PaceIsNeverSlow',

@@ -62,10 +62,7 @@ export const PROMISES: readonly MutantKind[] = [
     checks: [
       ['test/standalone/monitor/quorum/quorum.test.ts', PROMISE_TESTS],
       ['test/standalone/sim/pending.test.cpu.ts', 'test/standalone/sim/upkeep.test.cpu.ts'],
-      [
-        'test/standalone/monitor/quorum/admission',
-        'test/standalone/monitor/detection/slow/handover.test.cpu.ts',
-      ],
+      ['test/standalone/monitor/quorum/admission'],
     ],
     mutants: [
       ...known('AcceptNotSynced', 'SentBeforeSync', 'AbstainerCounts'),
@@ -112,7 +109,7 @@ export const PROMISES: readonly MutantKind[] = [
     title: 'A minority that stalls does not stop the majority',
     checks: [
       ['test/standalone/monitor/detection/link/partition.test.cpu.ts'],
-      ['test/standalone/monitor/detection/slow/follower.test.cpu.ts'],
+      ['test/standalone/monitor/detection/slow/disk.test.cpu.ts'],
     ],
     mutants: known('NobodyIsBarred', 'StallsAreIgnored'),
   },

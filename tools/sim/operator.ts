@@ -177,7 +177,7 @@ export const loseMajority = async (run: FaultRun, survivor: Monitor): Promise<vo
   const refusal = recoveryRefusal(facts, consent)
   assert.equal(recoveryRefusal(facts, { ...consent, acceptLoss: true }), undefined)
   assert.ok(
-    refusal !== undefined || !knew || facts.mon !== survivor || facts.left?.wasFollower === true,
+    refusal !== undefined || !knew || facts.mon !== survivor,
     `recover asks for no consent, although mon.${facts.name} was told that the others continued`,
   )
   cluster.note(`recover on mon.${facts.name}: ${refusal ?? 'no consent is needed'}`)

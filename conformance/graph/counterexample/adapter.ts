@@ -39,7 +39,6 @@ import { quorumSpecText, quorumText } from '../quorum/text.ts'
 import { initialQuorumWorld, quorumSuccessors } from '../quorum/world.ts'
 import { initialReadWorld, readMoves, readSpecText, readText } from '../lease/read-world.ts'
 import { constantsOf } from './file.ts'
-import { HANDOVER } from './handover.ts'
 import { MEMBERSHIP } from './membership.ts'
 import { actionOf, type Adapter, replayStates } from './replay.ts'
 import { NVMEOF } from './nvmeof.ts'
@@ -277,7 +276,6 @@ export const ADAPTERS: Readonly<Record<string, Adapter>> = {
   'MCMonRead.tla': READ,
   'MCMonSync.tla': SYNC,
   'MCMonMembership.tla': MEMBERSHIP,
-  'MCMonHandover.tla': HANDOVER,
   'MCMonRequest.tla': REQUEST,
   'MCMonRecover.tla': RECOVER,
   'MCMonRestore.tla': RESTORE,

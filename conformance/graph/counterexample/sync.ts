@@ -1,4 +1,4 @@
-/** Replays the counterexamples of spec/MonSync.tla on the production provider, requester and follower. */
+/** Replays the counterexamples of spec/MonSync.tla on the production provider and requester. */
 import { specStateText } from '../plain.ts'
 import { syncCode } from '../sync/text.ts'
 import { constantsOf } from './file.ts'
@@ -18,8 +18,6 @@ export const SYNC: Adapter = {
       Erases: flag('Erases'),
       ChunkSize: number('ChunkSize'),
       InSteps: flag('InSteps'),
-      Follows: flag('Follows'),
-      IsLinkFaulty: flag('IsLinkFaulty'),
       Faults: constants['Faults']?.match(/\w+/g) ?? [],
       MaxFaults: number('MaxFaults'),
     })

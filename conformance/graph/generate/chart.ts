@@ -205,7 +205,7 @@ export const generateChartFiles = async (): Promise<ReadonlyMap<string, string>>
     createChart('Phase', ['probing'], ['Shutdown'], phaseTransitions(election)),
     createChart(
       'Sync',
-      ['requester.idle', 'provider.closed', 'follower.off'],
+      ['requester.idle', 'provider.closed'],
       [],
       await collectTransitions(SYNC_MODELS, syncGraph, syncModeTransitions),
     ),

@@ -11,11 +11,12 @@ import { forwardToLeader, resendRouted } from '../../../src/monitor/client/reque
 import { extractRequests } from '../../../src/monitor/client/request/in-progress.ts'
 import { RequestTable } from '../../../src/monitor/client/request/request-table.ts'
 import { handleProposalCommitted } from '../../../src/monitor/commit/leader/proposal-ended.ts'
+import { writeToStore } from '../../../src/monitor/commit/paxos.ts'
 import { createPendings, endProposals, handleProposeTimeout } from '../../../src/monitor/commit/proposal.ts'
 import { loadReplies } from '../../../src/monitor/commit/reply-cache.ts'
 import type { MonitorState } from '../../../src/monitor/core/state.ts'
 import type { Peer } from '../../../src/net/contract.ts'
-import { PAXOS_PREFIX, type PaxosState } from '../../../src/paxos/state.ts'
+import { loadPaxos, PAXOS_PREFIX, type PaxosState } from '../../../src/paxos/state.ts'
 import { acceptedTransaction } from '../../../src/paxos/value.ts'
 import type { Request } from '../../../src/service/contract.ts'
 import { put, putU64 } from '../../../src/store/transaction.ts'
@@ -188,10 +189,13 @@ export class RequestCode {
       putU64(PAXOS_PREFIX, 'last_committed', version),
     ]
     const { state } = this.run(this.inRole(before, 'electing'), (turn) => {
-      turn.write(ops, true)
-      turn.defer(
-        isSynced ? { _tag: 'StoreChanged', action: 'StoreReplaced' } : { _tag: 'ValuesFetched', ops },
-      )
+      if (isSynced) {
+        turn.write(ops, true)
+        turn.defer({ _tag: 'StoreChanged', action: 'StoreReplaced' })
+      } else {
+        writeToStore(turn, { _tag: 'Store', ops, durable: true, then: undefined }, 'paxos.commit_latency')
+        turn.update({ paxos: loadPaxos(turn.state.store) })
+      }
       turn.defer({ _tag: 'Refresh', then: undefined })
     })
     return { ...state, writes: [] }

@@ -5,7 +5,7 @@ import type { TextGraph } from '../graph.ts'
 import { specStateText, tlaConstants } from '../plain.ts'
 import { specGraph } from '../spec-graph.ts'
 
-const FAULTS = ['Offer', 'DropProviders', 'OmitValue', 'Timeout', 'StopFollowing', 'Crash']
+const FAULTS = ['Offer', 'DropProviders', 'OmitValue', 'Timeout', 'Crash']
 
 /** One chunk has room for the whole store. */
 const WHOLE = 20
@@ -16,8 +16,6 @@ const BASE = {
   Erases: false,
   ChunkSize: 2,
   InSteps: true,
-  Follows: false,
-  IsLinkFaulty: false,
   Faults: FAULTS,
   MaxFaults: 1,
 }
@@ -32,9 +30,7 @@ export const SYNC_MODELS = {
   /** Enough versions to apply them in three writes, or in two with a fault. */
   steps: { ...BASE, MaxVersion: 5, ChunkSize: WHOLE, MaxFaults: 0 },
   faultySteps: { ...BASE, MaxVersion: 4, ChunkSize: WHOLE, Faults: ['OmitValue', 'Timeout', 'Crash'] },
-  batches: { ...BASE, ChunkSize: 1, Follows: true, IsLinkFaulty: true, MaxFaults: 0 },
-  follower: { ...BASE, ChunkSize: WHOLE, Follows: true, Faults: ['Timeout', 'OmitValue'] },
-  flapping: { ...BASE, ChunkSize: WHOLE, Follows: true, IsLinkFaulty: true, Faults: ['StopFollowing'] },
+  smallChunks: { ...BASE, ChunkSize: 1, MaxFaults: 0 },
 } satisfies Record<string, SyncModel>
 
 /** Errors: a message when the model checker cannot be run or finds an error. */
@@ -51,13 +47,12 @@ export const syncGraph = (model: SyncModel): Promise<E.Either<string, TextGraph>
 const modeOf = (record = ''): string => /mode=(\w+)/.exec(record)?.[1] ?? ''
 
 /** The actions that are shown even if they leave the mode as it is. */
-const REPEATED_ACTIONS: ReadonlySet<string> = new Set(['HandleChunk', 'ApplyValues', 'AbortBatch'])
+const REPEATED_ACTIONS: ReadonlySet<string> = new Set(['HandleChunk', 'ApplyValues'])
 
 const rolesOf = (text: string) => {
   const fields = fieldsOf(text)
   return {
     requester: modeOf(fields.get('requester')),
-    follower: modeOf(fields.get('follower')),
     providers: fields.get('providers')?.match(/\[.*?\]/g) ?? [],
     replyCount: fields.get('replies')?.match(/op=/g)?.length ?? 0,
   }
@@ -75,10 +70,8 @@ export const syncModeTransitions = (graph: TextGraph): ReadonlySet<string> => {
       // A reply that is ignored leads to no request.
       const isRepeated =
         REPEATED_ACTIONS.has(action) && (action !== 'HandleChunk' || after.replyCount === before.replyCount)
-      const active = before.requester === 'idle' ? 'follower' : 'requester'
-      for (const role of ['requester', 'follower'] as const)
-        if (before[role] !== after[role] || (isRepeated && role === active))
-          transitions.add(`${role}.${before[role]} -${action}-> ${role}.${after[role]}`)
+      if (before.requester !== after.requester || (isRepeated && before.requester !== 'idle'))
+        transitions.add(`requester.${before.requester} -${action}-> requester.${after.requester}`)
       // The provider's handlers are part of the action that sends the request.
       for (const [at, provider] of before.providers.entries()) {
         const [from, to] = [modeOf(provider), modeOf(after.providers[at])]

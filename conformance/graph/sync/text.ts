@@ -72,8 +72,7 @@ const requesterRecord = ({ cookies }: SyncWorld, requester: SyncRequester | unde
 
 const syncText = (world: SyncWorld): string => {
   const { model, log, offered, cookies, provider, faults } = world
-  const { requester, follower, hasFollowed = false } = world.requester.sync
-  const batch = follower?.batch
+  const { requester } = world.requester.sync
   const storeText = (store: StoreView): string => memoized(store, () => recordOf(store, model))
   const providers = new Map(
     [...provider.sync.providers].map(([cookie, state]) => [cookies.get(cookie), state]),
@@ -89,11 +88,6 @@ const syncText = (world: SyncWorld): string => {
     store: storeText(world.requester.store),
     unsynced: new Set(world.unsynced.map(storeText)),
     requester: requesterRecord(world, requester),
-    follower: {
-      mode: batch?.mode ?? 'off',
-      cookie: batch?.mode === 'awaitingChunk' ? (cookies.get(batch.cookie) ?? 0) : 0,
-    },
-    hasFollowed: hasFollowed && model.IsLinkFaulty,
   })
 }
 

@@ -1,17 +1,15 @@
 /**
- * Implements spec/MonSync.tla with two production monitors: a provides, and b probes, syncs and follows. Their messages take the
- * production dispatch. This file supplies the provider's commits, the disk, the faults and the pre-vote's verdict.
+ * Implements spec/MonSync.tla with two production monitors: a provides, and b probes and syncs. Their messages take the
+ * production dispatch. This file supplies the provider's commits, the disk and the faults.
  */
 import { expectDefined, invariant } from '../../../src/base/assert.ts'
 import { sameAddrvec } from '../../../src/codec/type/entity-addr.ts'
 import { type MMonProbe, PROBE_OP } from '../../../src/message/mon-probe.ts'
 import { type MMonSync, SYNC_OP } from '../../../src/message/mon-sync.ts'
-import { reviewFollowing, runFollowerRound } from '../../../src/monitor/commit/sync/follower/batch.ts'
 import { resetRequester, syncStart } from '../../../src/monitor/commit/sync/requester.ts'
 import { MONITOR_LIMITS } from '../../../src/monitor/core/limits.ts'
 import type { MonitorState } from '../../../src/monitor/core/state.ts'
 import { loadPaxos, PAXOS_PREFIX } from '../../../src/paxos/state.ts'
-import { GRADE } from '../../../src/pre-vote/plan.ts'
 import {
   decodeTransaction,
   erase,
@@ -27,7 +25,6 @@ import { firstStore, monitorOf } from '../../../tools/harness/simulated/simulate
 import { addrsOf, monPeer } from '../../../tools/harness/simulated/simulated-peer.ts'
 import { type Act, arrival, happens, runHandler, type Sent, STAMP } from '../handlers.ts'
 import type { SyncModel } from './graph.ts'
-import { reportOf, withHeartbeat, withPreVoteMode } from '../links.ts'
 import { isSound, NONE, opsOf, PROMISES, upTo, type Value } from './store.ts'
 
 const [PROVIDER, REQUESTER] = [0, 1]
@@ -58,16 +55,6 @@ const startMonitor = (model: SyncModel, rank: number, store: StoreView) => {
   const limits = model.InSteps ? { ...MONITOR_LIMITS, shareBytesMax: 0 } : MONITOR_LIMITS
   const ready = { _tag: 'ConnectionReady', connection: CONNECTION, peer: monPeer(1 - rank) } as const
   return runHandler({ ...state, config: { ...state.config, limits } }, happens(ready)).state
-}
-
-/** While it follows, the requester hears that its provider is in a quorum. */
-const withVerdict = (state: MonitorState, { IsLinkFaulty }: SyncModel, isLeftOut: boolean): MonitorState => {
-  const own = reportOf(state, [])
-  const report = { ...own, grades: own.grades.with(PROVIDER, IsLinkFaulty ? GRADE.faulty : GRADE.good) }
-  const heard = withHeartbeat(state, PROVIDER, STAMP.awakeMs, {
-    report: reportOf(state, isLeftOut ? QUORUM : []),
-  })
-  return withPreVoteMode({ ...heard, peers: { ...heard.peers, report } }, isLeftOut ? 'withdrawn' : 'open')
 }
 
 const isReply = (message: Sent['message']): message is Reply =>
@@ -121,11 +108,7 @@ const MONMAP_OPS = [...firstStore(['a', 'b', 'c']).after(undefined)].map((entry)
 const restart = (world: SyncWorld, found: StoreView): SyncWorld => {
   const store = found.apply(transactionOf(MONMAP_OPS))
   const requester = startMonitor(world.model, REQUESTER, store)
-  const started = onRequester(
-    { ...world, requester, replies: [], unsynced: [store] },
-    happens({ _tag: 'Started' }),
-  )
-  return { ...started, requester: withVerdict(started.requester, world.model, false) }
+  return onRequester({ ...world, requester, replies: [], unsynced: [store] }, happens({ _tag: 'Started' }))
 }
 
 const onQuorum = (world: SyncWorld, ...ops: readonly Op[]): SyncWorld => ({
@@ -230,19 +213,8 @@ function* replyMoves(world: SyncWorld): Generator<Move> {
     })
 }
 
-/** Runs a follower's round when its pause or its timeout is over. */
-const afterWaiting = (world: SyncWorld): SyncWorld => {
-  const { requester } = world
-  const follower = expectDefined(requester.sync.follower, 'a follower')
-  const sync = { ...requester.sync, follower: { ...follower, batch: { ...follower.batch, sinceMs: 0 } } }
-  return onRequester({ ...world, requester: { ...requester, sync, writes: [] } }, runFollowerRound)
-}
-
-const withFollowing = (world: SyncWorld, isLeftOut: boolean): SyncWorld =>
-  onRequester({ ...world, requester: withVerdict(world.requester, world.model, isLeftOut) }, reviewFollowing)
-
 function* requesterMoves(world: SyncWorld): Generator<Move> {
-  const { requester, follower } = world.requester.sync
+  const { requester } = world.requester.sync
   const timedOut = world.replies.length === 0 ? [world] : withFault(world, 'Timeout')
   if (requester !== undefined) {
     const aborted = {
@@ -256,14 +228,8 @@ function* requesterMoves(world: SyncWorld): Generator<Move> {
     const write = world.requester.writes[0]?.write
     if (requester.mode === 'applying' && write !== undefined)
       yield move('ApplyValues', onRequester(world, happens({ _tag: 'WriteDone', write })))
-  } else if (follower?.batch.mode === 'paused') yield move('Probe', afterWaiting(world))
-  else if (follower !== undefined) for (const next of timedOut) yield move('AbortBatch', afterWaiting(next))
-  else if (world.replies.length === 0)
+  } else if (world.replies.length === 0)
     yield move('Probe', onRequester(world, happens({ _tag: 'TimerFired', timer: 'probe' })))
-  if (follower !== undefined)
-    for (const faulty of withFault(world, 'StopFollowing'))
-      yield move('StopFollowing', withFollowing(faulty, false))
-  else if (world.model.Follows) yield move('StartFollowing', withFollowing(world, true))
   for (const faulty of withFault(world, 'Crash'))
     for (const store of world.unsynced) yield move('Crash', restart(faulty, store))
 }

@@ -72,15 +72,14 @@ const writeLossWarning = ({
     return `mon.${name} did not record when its quorum last replied: the other monitors may have continued without it`
   if (left.mayHaveWithdrawn)
     return `mon.${name} ran an earlier version, which did not record why it left its quorum: if its disk was slow, the other monitors continued without it`
-  // Writes are acknowledged without a follower, so even one that was current lacks the last of them.
-  if (left.wasFollower === true) return describeFollower(name, left)
+  if (left.wasLeftOut === true) return describeLeftOut(name, left)
   return Math.abs(left.atMs - left.confirmedMs) <= SILENCE_MS_MAX
     ? undefined
     : `mon.${name} had no reply from its quorum from ${printTime(left.confirmedMs)} to ${printTime(left.atMs)}: if it was paused or cut off, the other monitors continued without it`
 }
 
-const describeFollower = (name: string, { confirmedMs, atMs }: QuorumLoss): string =>
-  `mon.${name} was left out of the quorum, and followed it. It has all writes that were acknowledged before ${printTime(confirmedMs)}, ` +
+const describeLeftOut = (name: string, { confirmedMs, atMs }: QuorumLoss): string =>
+  `mon.${name} ran an earlier version, which had left it out of the quorum. It has all writes that were acknowledged before ${printTime(confirmedMs)}, ` +
   `and may lack those of the ${((atMs - confirmedMs) / 1000).toFixed(1)} s until it lost contact, and any later ones`
 
 /** Returns the reason to refuse the recovery; undefined when the monitor may continue. */

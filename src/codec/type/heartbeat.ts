@@ -52,17 +52,6 @@ const FirstFields = t.type({
   report: LinkReport,
 })
 
-/** The store of a monitor outside the quorum that follows it, or has no complete store; see monitor/commit/sync/follower/copy.ts. */
-const Copy = t.type({
-  name: t.string,
-  /** `current`: it has had all of the quorum's values within FOLLOWER.currentMs. `incomplete`: it is empty, or in a full sync. */
-  status: t.keyof({ current: null, behind: null, incomplete: null }),
-  /** The time since it last had all of the quorum's values; until then, since it left the quorum or started. */
-  lagMs: t.number,
-  /** The Paxos version from which the quorum should not trim; 0 for none. */
-  keepFrom: t.number,
-})
-
 /** Version 0.2.0 does not send these. */
 const LaterFields = t.partial({
   /**
@@ -71,13 +60,8 @@ const LaterFields = t.partial({
    */
   late: Numbers,
   hasDsack: t.boolean,
-  /** The Copy of the sender, and of each peer that it hears. Versions without followers, up to 0.3.0, do not send it. */
-  copies: t.readonlyArray(Copy),
-  /** The last Paxos version that the sender has accepted or committed. */
-  version: t.number,
-  /** The last version that the sender has committed, and that one of its peers has; see monitor/quorum/admission/handover.ts. */
-  committed: t.number,
-  heardCommitted: t.number,
+  /** Present while the sender has no complete store; see monitor/commit/sync/incomplete.ts. */
+  incompleteMs: t.number,
   /** Whether the sender is short of CPU time; see detector/load.ts. */
   isStarved: t.boolean,
   /** From 0.5.0 on: the average time of the sender's durable writes, and `ownProbationsMs` of monitor/detection/peer/faults.ts. */
@@ -87,7 +71,6 @@ const LaterFields = t.partial({
 
 export const Heartbeat = t.intersection([FirstFields, LaterFields])
 
-export type Copy = Readonly<t.TypeOf<typeof Copy>>
 export type LinkReport = Readonly<t.TypeOf<typeof LinkReport>>
 export type Heartbeat = Readonly<t.TypeOf<typeof Heartbeat>>
 

@@ -15,7 +15,7 @@ import { acceptedMoves } from './peer-address.ts'
 import { allowedSkew } from '../quorum/clock/skew.ts'
 import { wallClockOf } from '../quorum/clock/majority-time.ts'
 import { lateMembersOf, linkFaultsOf } from '../detection/peer/faults.ts'
-import { copiesOf } from '../commit/sync/follower/copy.ts'
+import { incompleteStoresOf } from '../commit/sync/incomplete.ts'
 
 /**
  * Returns the effective options: the process's own, then those of the cluster's configuration database, then the defaults of the
@@ -99,7 +99,7 @@ export const contextOf = (turn: Turn): Context => {
     refusedPeers: state.admission.refused,
     linkFaults: () => linkFaultsOf(state),
     lateMembers: () => lateMembersOf(state),
-    copies: () => copiesOf(state, turn.steadyMs),
+    incompleteStores: () => incompleteStoresOf(state, turn.steadyMs),
     slowDisks: state.peers.slowDisks,
     addrChanges: acceptedMoves(state),
     osdsAhead: osdsAheadOf(state),

@@ -7,8 +7,6 @@ export const MARKS = [
   'a full sync erases the store',
   'an aborted full sync erases the store',
   'a start erases a half synced store',
-  'a follower on a faulty link keeps its store',
-  'a member keeps its store while another fetches a handover',
   // Abstaining
   'an empty store begins to abstain',
   'abstention leaves no quorum',
@@ -30,8 +28,6 @@ export const MARKS = [
   'a sync times out',
   'a sync gets an unusable chunk',
   'a sync loses its provider',
-  'a follower abandons a batch',
-  'a handover is abandoned',
   'the pre-vote is suspended',
   'a removed monitor exits',
 ] as const

@@ -34,10 +34,6 @@ export type Task =
   | { readonly _tag: 'Bootstrap'; readonly reason: string }
   /** Sync the store from a peer that is far ahead. */
   | { readonly _tag: 'SyncStart'; readonly provider: EntityAddrvec; readonly full: boolean }
-  /** The mode of the pre-vote has changed (ReviewFollowing), or a follower's provider has replied to its probe (Fetch). */
-  | { readonly _tag: 'ReviewFollowing' | 'Fetch' }
-  /** A follower has written committed values with these operations. */
-  | { readonly _tag: 'ValuesFetched'; readonly ops: readonly Op[] }
   /** Start a scrub, which compares the quorum members' stores. */
   | { readonly _tag: 'Scrub' }
   /** A read request has arrived, and this monitor's lease has expired or the time of the last read needs an update. */
@@ -54,7 +50,7 @@ export type Task =
       readonly ms: number
       readonly bytes: number
     }
-  /** The pre-vote does not allow a sync or an election yet. */
+  /** The pre-vote does not allow an election yet. */
   | { readonly _tag: 'PostponeJoin' }
   /** A client or daemon has authenticated. */
   | { readonly _tag: 'LoggedIn' }

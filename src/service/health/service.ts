@@ -46,7 +46,7 @@ import { dispatchMessages } from '../message-handler.ts'
 import type { MMonHealthChecks } from '../../message/mon-health-checks.ts'
 import { earliestNow } from '../time.ts'
 import { linkHealth } from './link.ts'
-import { incompleteStoreHealth, withLags } from './copy.ts'
+import { incompleteStoreHealth } from './incomplete-store.ts'
 
 const readHealthKey = <A>(context: Context, key: string, decode: (r: Reader) => A, fallback: A): A => {
   const bytes = context.store.get('health', key)
@@ -134,7 +134,6 @@ const refreshChecks = (context: Context, pendings: ServicePendings): UpdateResul
   const netsplits = updateNetsplits(context, pending.netsplits)
   const incompleteSinceMs = updateIncompleteSince(context, pending.incompleteSinceMs)
   const { slowDisks } = context
-  const copies = context.copies?.() ?? []
   const late = context.lateMembers?.() ?? []
   const leaderChecks = new Map([
     ...oldVersionHealth(context, versions),
@@ -142,15 +141,9 @@ const refreshChecks = (context: Context, pendings: ServicePendings): UpdateResul
     ...leaderHealth(context, incompleteSinceMs),
     ...splitHealth(context),
     ...historyHealth(context),
-    ...withLags(
-      slowDiskHealth(slowDisks, late),
-      copies.filter(({ name }) => slowDisks.has(name)),
-    ),
-    ...withLags(
-      linkHealth(context.linkFaults(), late),
-      copies.filter(({ name }) => !slowDisks.has(name)),
-    ),
-    ...incompleteStoreHealth(copies),
+    ...slowDiskHealth(slowDisks, late),
+    ...linkHealth(context.linkFaults(), late),
+    ...incompleteStoreHealth(context.incompleteStores?.() ?? []),
     ...movedHealth(context, pendings),
     ...vaultHealth(context),
     ...checkUntrimmedMaps(context, osdmap.leaderState),

@@ -18,15 +18,12 @@ import { withMonmap } from './change.ts'
 export const isFullQuorum = ({ monmap, quorum }: Pick<Context, 'monmap' | 'quorum'>): boolean =>
   quorum.ranks.length === monmap.ranks.length
 
-/** For each monitor that follows the quorum: that it is no member, and what the operator can do about that. */
-export const followerRemedies = ({ copies }: Context): ReadonlyMap<string, string> =>
+/** For each monitor without a complete store: that it is no member yet, although it is running. */
+export const syncingMonitors = ({ incompleteStores }: Context): ReadonlyMap<string, string> =>
   new Map(
-    (copies?.() ?? []).map(({ name, status }) => [
+    (incompleteStores?.() ?? []).map(({ name }) => [
       name,
-      status === 'incomplete'
-        ? `mon.${name} is not in quorum until its store sync has finished`
-        : `mon.${name} is running, but is left out of the quorum because it has stalled: see 'ceph health detail', ` +
-          `and repair it and wait until it has rejoined, or run 'ceph mon remove ${name}'`,
+      `mon.${name} is not in quorum until its store sync has finished`,
     ]),
   )
 

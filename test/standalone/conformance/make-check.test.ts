@@ -27,15 +27,8 @@ describe('make check', () => {
     const failing = manifest.models.filter(({ name, expect }) => name in MUST_FAIL && expect !== 'ok')
     const others = (models: readonly { readonly name: string }[]): readonly string[] =>
       specificationsOf(manifest.models).filter((name) => !specificationsOf(models).includes(name))
-    assert.deepEqual(others(holding), [
-      'MonFollow',
-      'MonHandover',
-      'MonMembership',
-      'MonNvmeof',
-      'MonRecover',
-      'MonRestore',
-    ])
-    assert.deepEqual(others(failing), ['MonFollow', 'MonHandover', 'MonRecover', 'MonRestore'])
+    assert.deepEqual(others(holding), ['MonMembership', 'MonNvmeof', 'MonRecover', 'MonRestore'])
+    assert.deepEqual(others(failing), ['MonRecover', 'MonRestore'])
   })
 
   it('runs each check of its table once', () => {

@@ -56,11 +56,7 @@ export class TracedQuorum {
   /** Starts the last monitor far behind the others and crashes it while it copies, `times` times. */
   dieCopying(times: number): void {
     const { quorum } = this
-    // After several restarts it is on probation, and copies as a follower.
-    const isCopying = (): boolean => {
-      const { phase, sync } = quorum.mon(VICTIM).state
-      return phase === 'synchronizing' || sync.follower?.batch.mode === 'awaitingChunk'
-    }
+    const isCopying = (): boolean => quorum.mon(VICTIM).state.phase === 'synchronizing'
     quorum.crash(VICTIM)
     for (let i = 0; i < times; i++) {
       this.write(20)

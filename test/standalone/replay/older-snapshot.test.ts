@@ -10,42 +10,16 @@ import { claimToShow } from '../../../src/service/sender.ts'
 import { peerOf } from '../../../tools/harness/service/osds.ts'
 
 describe('the state in a recording of an older version', () => {
-  it('gets the fields that subscriptions and store syncs have now', () => {
+  it('gets the fields that subscriptions have now', () => {
     const quorum = new SimulatedQuorum({ size: 1, seed: 1 })
     quorum.startAll()
     quorum.wait(5000)
     const { state } = quorum.mon(0)
-    const provider = { connection: 3, lastCommitted: 1n, lastKey: undefined, deadlineMs: 9 }
-    const requester = { provider: [], full: true, cookie: 4n, startVersion: 2n }
-    const batch = { sinceMs: 1, nextWrite: 2, provider: [], cookie: 3n }
-    const times = { timeoutMs: 4, progressMs: 5 }
-    const sync = {
-      ...state.sync,
-      providers: new Map([[7n, { ...provider, full: false }]]),
-      requester: { ...requester, lastVersion: 6n },
-      follower: { awaits: 'chunk', ...batch, ...times, confirmedMs: 6 },
-    }
-    const older = { ...state, unsent: { to: {}, next: 5 }, sync } as unknown as MonitorState
+    const older = { ...state, unsent: { to: {}, next: 5 } } as unknown as MonitorState
     const read = restoreState(Buffer.concat([...encodeSnapshot(older, [])]), new RecordedDisk())
     assert.ok(E.isRight(read))
     const { next, behind, nextBehind } = read.right.subscribersToUpdate
     assert.deepEqual([next, behind.size, nextBehind], [5, 0, 0])
-    assert.deepEqual(read.right.sync.providers.get(7n), {
-      ...provider,
-      mode: 'recent',
-      newest: state.paxos.stored.lastCommitted,
-    })
-    assert.deepEqual(read.right.sync.requester, {
-      ...requester,
-      mode: 'applying',
-      receivedVersion: 6n,
-      beganMs: 0,
-    })
-    assert.deepEqual(read.right.sync.follower, {
-      ...times,
-      batch: { ...batch, mode: 'awaitingChunk' },
-      claim: { target: undefined, confirmedMs: 6 },
-    })
   })
 
   it('gets a failure detector that knows nothing yet', () => {

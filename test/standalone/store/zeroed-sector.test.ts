@@ -10,7 +10,6 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expectDefined } from '../../../src/base/assert.ts'
 import type { MonitorEffect } from '../../../src/monitor/core/effect.ts'
-import { isWithdrawn } from '../../../src/monitor/detection/peer/access.ts'
 import { readAbstention } from '../../../src/monitor/quorum/admission/marker.ts'
 import { openCheckedKv } from '../../../src/node/open-checked-kv.ts'
 import { openKv } from '../../../src/node/open-kv.ts'
@@ -44,13 +43,13 @@ const writesOf = (then: (quorum: SimulatedQuorum, write: () => void) => void): r
   return writes
 }
 
-const follow = (quorum: SimulatedQuorum, write: () => void): void => {
-  quorum.mon(MON).disk.syncMs = 1500
-  while (!isWithdrawn(quorum.mon(MON).state)) write()
-  for (let i = 0; i < 3; i++) {
-    write()
-    quorum.wait(5000)
-  }
+/** Misses more versions than a leader would send it, and so syncs them. */
+const syncRecentValues = (quorum: SimulatedQuorum, write: () => void): void => {
+  quorum.crash(MON)
+  for (let i = 0; i < 12; i++) write()
+  quorum.start(MON)
+  quorum.until(() => quorum.mon(MON).state.phase === 'synchronizing')
+  quorum.until(() => quorum.mon(MON).state.phase !== 'synchronizing')
 }
 
 describe('a monitor whose write-ahead log has a zeroed sector', () => {
@@ -87,7 +86,7 @@ describe('a monitor whose write-ahead log has a zeroed sector', () => {
 
   for (const [what, then, isOwn] of [
     ['as a peon', () => undefined, true],
-    ['as a follower', follow, true],
+    ['in a store sync', syncRecentValues, true],
     ['as a peon under another program', () => undefined, false],
   ] as const)
     it(`abstains if it has lost a write that it has synced ${what}`, async () => {

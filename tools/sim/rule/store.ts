@@ -62,7 +62,7 @@ export class StoreRules implements Watcher {
     for (const effect of effects)
       if (effect._tag === 'Send' && effect.message._tag === 'MMonSync') this.checkReply(mon, effect.message)
     const isNewer = paxos.stored.lastCommitted !== before.paxos.stored.lastCommitted
-    const wasCopying = before.sync.requester !== undefined || (isNewer && before.sync.follower !== undefined)
+    const wasCopying = before.sync.requester !== undefined
     if (before.election.mode === 'down' || (wasCopying && (isNewer || sync.requester === undefined)))
       this.check(mon)
     if (wasCopying)

@@ -3,17 +3,14 @@ import { ERRNO } from '../../../service/errno.ts'
 import { done, failed } from '../../../service/reply.ts'
 import { minQuorum } from '../../../map/mon-map/rank.ts'
 import { monitorCommand } from './monitor-command.ts'
-import { remainingWithout } from '../../commit/sync/follower/copy.ts'
 
 export const monOkToAddOffline = monitorCommand({
   signature: 'mon ok-to-add-offline',
   help: 'check whether adding a mon and not starting it would break quorum',
   module: 'mon',
   perms: 'r',
-  run: (state, { steadyMs }) => {
-    const size = state.monmap.ranks.length + 1
-    return remainingWithout(state, steadyMs, [], size).length < minQuorum(size)
+  run: ({ monmap, quorum }) =>
+    quorum.ranks.length < minQuorum(monmap.ranks.length + 1)
       ? failed(ERRNO.EBUSY, 'adding a monitor may break quorum (until that monitor starts)')
-      : done('adding another mon that is not yet online will not break quorum')
-  },
+      : done('adding another mon that is not yet online will not break quorum'),
 })

@@ -3,21 +3,18 @@ import { ERRNO } from '../../../service/errno.ts'
 import { done, failed } from '../../../service/reply.ts'
 import { minQuorum } from '../../../map/mon-map/rank.ts'
 import { monitorCommand } from './monitor-command.ts'
-import { remainingWithout } from '../../commit/sync/follower/copy.ts'
 
 export const monOkToRm = monitorCommand({
   signature: 'mon ok-to-rm name=id,type=CephString',
   help: 'check whether removing the specified mon would break quorum',
   module: 'mon',
   perms: 'r',
-  run: (state, { steadyMs }, { args: { id }, fields }) => {
-    const { monmap, quorum } = state
+  run: ({ monmap, quorum }, _context, { args: { id }, fields }) => {
     if (!fields.has('id')) return failed(ERRNO.EINVAL, 'must specify a monitor id')
     const rank = monmap.ranks.indexOf(id)
     if (rank < 0) return done(`mon.${id} does not exist`)
-    const size = monmap.ranks.length - 1
     const breaksQuorum =
-      quorum.ranks.includes(rank) && remainingWithout(state, steadyMs, [id], size).length < minQuorum(size)
+      quorum.ranks.includes(rank) && quorum.ranks.length - 1 < minQuorum(monmap.ranks.length - 1)
     return breaksQuorum
       ? failed(ERRNO.EBUSY, `removing mon.${id} would break quorum`)
       : done(`safe to remove mon.${id}`)

@@ -2,7 +2,7 @@
 import { RELEASE } from '../../../codec/type/release.ts'
 import { ERRNO } from '../../../service/errno.ts'
 import { done, failed } from '../../../service/reply.ts'
-import { remainingWithout } from '../../commit/sync/follower/copy.ts'
+import { quorumNames } from '../../operator/status/mon-status.ts'
 import { minQuorum } from '../../../map/mon-map/rank.ts'
 import { monitorCommand } from './monitor-command.ts'
 
@@ -11,11 +11,11 @@ export const monOkToStop = monitorCommand({
   help: 'check whether mon(s) can be safely stopped without reducing immediate availability',
   module: 'mon',
   perms: 'r',
-  run: (state, { release, steadyMs }, { args: { ids }, fields }) => {
+  run: (state, { release }, { args: { ids }, fields }) => {
     if (!fields.has('ids')) return failed(ERRNO.EINVAL, 'unrecognized command')
     const unknownNames = release < RELEASE.reef ? [] : ids.filter((name) => !state.monmap.mons.has(name))
     if (unknownNames.length > 0) return done(`invalid mon(s) specified: [${unknownNames.join(',')}]`)
-    const remaining = remainingWithout(state, steadyMs, ids, state.monmap.ranks.length)
+    const remaining = quorumNames(state).filter((name) => !ids.includes(name))
     return remaining.length < minQuorum(state.monmap.ranks.length)
       ? failed(
           ERRNO.EBUSY,

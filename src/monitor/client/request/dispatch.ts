@@ -28,7 +28,6 @@ import { handlePeerMessage } from './peer-message.ts'
 import { dispatchToService } from './service-dispatch.ts'
 import { wait } from './waiter.ts'
 import { runServiceEffects } from './service-effect.ts'
-import { referralPartOf } from '../session/referral.ts'
 import { closeSession } from '../session/session.ts'
 import { disconnectOtherSiteOsd } from '../session/site.ts'
 import { handleSubscribe } from '../session/subscription.ts'
@@ -41,9 +40,6 @@ import { handleTimecheck } from '../../quorum/clock/timecheck.ts'
 import type { Owner } from '../../core/state.ts'
 import type { Turn } from '../../core/turn.ts'
 import { printSender } from '../../../service/sender.ts'
-import { PROBE_OP } from '../../../message/mon-probe.ts'
-import { handleFollowerReply } from '../../commit/sync/follower/batch.ts'
-import { isWithdrawnForDisk } from '../../detection/peer/access.ts'
 
 /** Dispatches a new or resumed request. `session.id` is negative for a forwarded request and for the monitor's own requests. */
 export const dispatch = (turn: Turn<Owner>, request: Request): void => {
@@ -62,17 +58,10 @@ export const dispatch = (turn: Turn<Owner>, request: Request): void => {
     dropUnauthorized(turn, request, `${message._tag} -- dropping: ${why}`)
     return
   }
-  if (session.identity.isReferral === true) {
-    const part = referralPartOf(request)
-    if (part !== undefined && !handleBeforeReconnect(turn, part)) handleMessage(turn, part)
-    return
-  }
   // Probes and election messages carry the sender's history, which their handlers compare again.
   const hasHistory = message._tag === 'MMonProbe' || message._tag === 'MMonElection'
   if (!hasHistory && isRefused(turn.state, turn.state.monConnections.get(session.id)?.addrs)) return
   if (message._tag === 'MMonPing' && handlePeerMessage(turn, session.id, message)) return
-  // A monitor that has withdrawn because of a slow disk ignores most messages: its replies would block, and peers would rely on its vote.
-  if (isWithdrawnForDisk(turn.state) && session.id >= 0 && !isForFollower(turn, request)) return
   const fromMon = session.sender.kind === 'mon'
   if (!fromMon && turn.state.phase === 'synchronizing' && message._tag !== 'MPing')
     wait(turn, { _tag: 'Quorum' }, request)
@@ -81,13 +70,6 @@ export const dispatch = (turn: Turn<Owner>, request: Request): void => {
     else dispatchToService(turn, rule.service, request)
   }
 }
-
-/** Whether a message is one of those with which a follower fetches values (sync/follower/batch.ts), or hands them over (admission/handover.ts). */
-const isForFollower = ({ state }: Turn, { message }: Request): boolean =>
-  message._tag === 'MMonSync' ||
-  (message._tag === 'MMonProbe' &&
-    (message.op !== PROBE_OP.PROBE ||
-      (message.paxosLastVersion > 0n && message.paxosLastVersion < state.paxos.stored.lastCommitted)))
 
 /** Drops an unauthorized request. If a peon forwarded the request, NoReply makes the peon drop it too. */
 const dropUnauthorized = (turn: Turn<Owner>, request: Request, why: string): void =>
@@ -229,7 +211,7 @@ const handleMessage = (turn: Turn<Owner>, request: Request): void => {
       if (message.op === SYNC_OP.GET_COOKIE_FULL || message.op === SYNC_OP.GET_COOKIE_RECENT)
         handleGetCookie(turn, session.id, message)
       else if (message.op === SYNC_OP.GET_CHUNK) handleGetChunk(turn, session.id, message)
-      else if (!handleFollowerReply(turn, session.id, message)) handleSyncReply(turn, session.id, message)
+      else handleSyncReply(turn, session.id, message)
       return
     default:
       turn.log(1, `dropping unexpected ${message._tag} from ${printSender(session)}`)

@@ -9,7 +9,6 @@ import type { ServiceStates } from '../../../service/contract.ts'
 import type { Refreshed } from '../../core/task.ts'
 import type { Turn } from '../../core/turn.ts'
 import { followEntity } from './key-change.ts'
-import { endReferral } from './referral.ts'
 import { trimSession } from './session.ts'
 import { isAtOtherSite, OTHER_SITE } from './site.ts'
 import type { SessionState } from './state.ts'
@@ -30,11 +29,7 @@ export const expireSessions = (turn: Turn<'session'>): void => {
     // No other monitor would accept a client with an old key, so it waits here for as long as at a monitor of Ceph.
     const canMove = session.identity.keyStatus === undefined
     const reason = whyExpired(turn, session) ?? (canMove ? moveReason : undefined) ?? quorumReason
-    if (session.identity.isReferral === true) {
-      if (turn.steadyMs < (session.closesAtMs ?? 0)) continue
-      endReferral(turn, session)
-      trimSession(turn, connection, 'it has logged in while this monitor was left out of the quorum')
-    } else if (reason !== undefined) trimSession(turn, connection, reason)
+    if (reason !== undefined) trimSession(turn, connection, reason)
     else if (!followEntity(turn, session)) continue
     if (++count >= STEP_ITEMS_MAX) {
       turn.schedule('expiry')

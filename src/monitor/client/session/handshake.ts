@@ -22,8 +22,7 @@ import type { Turn } from '../../core/turn.ts'
 import { wallClockOf } from '../../quorum/clock/majority-time.ts'
 import { ticketTimeMs } from '../../../service/auth/key-time.ts'
 import { HANDSHAKE_DELAY_MS } from '../../../detector/tuning.ts'
-import { refersClients, whyClientsMove } from '../../detection/peer/client.ts'
-import { asReferral, referringServer } from './referral.ts'
+import { whyClientsMove } from '../../detection/peer/client.ts'
 
 const AUTH_ATTEMPTS_MAX = 4096
 
@@ -90,16 +89,7 @@ export const handleAuthRequest = (
     return
   }
   const isDelayed = event.peerType !== ENTITY_TYPE.mon && whyClientsMove(state) !== undefined
-  const start = (server: AuthServer): AuthStep => startAuth(server, event, authEvent(turn))
-  if (!refersClients(state) || event.peerType === ENTITY_TYPE.mon)
-    finishAuthStep(turn, event, start(authServerOf(state)), isDelayed)
-  else
-    finishAuthStep(
-      turn,
-      event,
-      asReferral(start(referringServer(authServerOf(state), authEvent(turn))), false),
-      isDelayed,
-    )
+  finishAuthStep(turn, event, startAuth(authServerOf(state), event, authEvent(turn)), isDelayed)
 }
 
 export const handleAuthRequestMore = (
@@ -112,16 +102,7 @@ export const handleAuthRequestMore = (
     turn.emit({ _tag: 'AuthReplyReady', attempt: event.attempt, reply })
     return
   }
-  const finish = (server: AuthServer): AuthStep =>
-    continueAuth(server, attempt, event.payload, authEvent(turn))
-  const server = authServerOf(turn.state)
-  // The kind of the attempt decides, because a client may claim to be a monitor.
-  const isReferral = attempt._tag === 'Client' && refersClients(turn.state)
-  finishAuthStep(
-    turn,
-    event,
-    isReferral ? asReferral(finish(referringServer(server, authEvent(turn))), true) : finish(server),
-  )
+  finishAuthStep(turn, event, continueAuth(authServerOf(turn.state), attempt, event.payload, authEvent(turn)))
 }
 
 /** Forgets the handshake of a peer that disconnected before it was authenticated. */

@@ -9,15 +9,13 @@
  * Source: ceph src/mon/Monitor.cc _ms_dispatch, dispatch_op; src/mon/AuthMonitor.cc prep_auth.
  */
 import { continueLogin, startLogin } from '../../../auth/legacy-login.ts'
+import { monMapBytesFor } from '../../../map/mon-map/mon-map.ts'
 import { MAuth } from '../../../message/auth.ts'
 import { MPing } from '../../../message/ping.ts'
 import type { MonitorEvent } from '../../core/event.ts'
 import { pingReport } from '../../operator/tell/tell.ts'
 import type { Turn } from '../../core/turn.ts'
 import { authEvent, storeAuthStep, authServerOf, whyNoHandshake } from './handshake.ts'
-import { sendMonmap } from './referral.ts'
-import type { MonitorState } from '../../core/state.ts'
-import { refersClients } from '../../detection/peer/client.ts'
 
 const PONG_INTERVAL_MS = 1000
 
@@ -37,12 +35,7 @@ const logIn = (turn: Turn<'session'>, event: LoginMessageReceived, message: MAut
   const { authAttempts, monmap } = turn.state
   const server = authServerOf(turn.state)
   const { protocol, payload } = message
-  // The connection stays open without a reply, so that the client handles the monmap before it tries the next monitor.
-  if (refersClients(turn.state) && message.monmapEpoch < monmap.epoch) {
-    sendMonmap(turn, connection, event.features)
-    return
-  }
-  const reason = whyNoLogin(turn.state, protocol)
+  const reason = protocol === 0 ? whyNoHandshake(turn.state) : undefined
   if (reason !== undefined) {
     turn.emit({ _tag: 'CloseConnection', connection, reason })
     return
@@ -61,12 +54,8 @@ const logIn = (turn: Turn<'session'>, event: LoginMessageReceived, message: MAut
   turn.defer({ _tag: 'LoggedIn' })
   turn.emit({ _tag: 'Admit', attempt: connection, identity: step.identity })
   // Send the monmap, because msgr v1 clients wait for it without requesting it.
-  if (message.monmapEpoch < monmap.epoch) sendMonmap(turn, connection, event.features)
-}
-
-const whyNoLogin = (state: MonitorState, protocol: number): string | undefined => {
-  if (refersClients(state)) return 'this monitor is left out of the quorum, and the client has its monmap'
-  return protocol === 0 ? whyNoHandshake(state) : undefined
+  if (message.monmapEpoch < monmap.epoch)
+    turn.send(connection, { _tag: 'MMonMap', monmapBytes: monMapBytesFor(monmap, event.features) })
 }
 
 const cachedPingReport = (turn: Turn<'session'>): string => {

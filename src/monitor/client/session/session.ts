@@ -12,7 +12,6 @@ import { countSession, type FeatureMap } from '../../../codec/type/feature-map.t
 import type { Peer } from '../../../net/contract.ts'
 import type { SessionState } from './state.ts'
 import { dropSubscriptions } from './subscribers.ts'
-import { REFERRAL_SECONDS } from './referral.ts'
 import { recordUsedKey } from './used-key.ts'
 import type { Turn } from '../../core/turn.ts'
 import { claimToShow, senderFieldsOf, MON_IDENTITY } from '../../../service/sender.ts'
@@ -50,7 +49,6 @@ export const openSession = (turn: Turn<'session'>, connection: number, peer: Pee
     isRouted: false,
     subscriptions: new Map(),
     deadlineMs: turn.steadyMs + state.config.options.ms('mon_session_timeout'),
-    ...(identity.isReferral === true && { closesAtMs: turn.steadyMs + 1000 * REFERRAL_SECONDS }),
     openedMs: turn.now,
     hostname: '',
     osdmapSent: 0,

@@ -30,7 +30,7 @@ export interface SessionState extends Session {
   readonly subscriptions: ReadonlyMap<string, Omit<Subscription, 'what'>>
   /** The `steadyMs` at which the session times out; extended by messages and keepalives, at most once per second. */
   readonly deadlineMs: number
-  /** The `steadyMs` at which the session of a removed entity, or a referral, is closed. */
+  /** The `steadyMs` at which the session of a removed entity is closed. */
   readonly closesAtMs?: number | undefined
   readonly openedMs: number
   readonly hostname: string

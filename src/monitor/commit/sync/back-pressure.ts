@@ -38,15 +38,14 @@ const isFaulty = (turn: Turn, rank: number): boolean => {
 
 /**
  * On the provider, notifies the leader of a chunk request. `roundMs` is the time since the peer's last request. `monclave vault` is
- * ignored: it syncs too, but never probes or joins. So are the batches of a follower.
+ * ignored: it syncs too, but never probes or joins. So is a monitor that has withdrawn, which will not join.
  */
 export const reportChunkRequest = (turn: Turn<'sync'>, connection: number, roundMs: number): void => {
   const { phase, quorum, monConnections, extraProbePeers } = turn.state
   const addrs = printAddrvec(monConnections.get(connection)?.addrs ?? [])
   const rank = rankOfConnection(turn, connection)
   if (rank < 0 ? !extraProbePeers.has(addrs) : isFaulty(turn, rank)) return
-  const report = linkTo(turn.state, rank).heartbeat?.report
-  if (report?.isWithdrawn === true && !report.isSyncing) return
+  if (linkTo(turn.state, rank).heartbeat?.report.isWithdrawn === true) return
   if (phase === 'peon') sendPeerMessage(turn, quorum.leader, { _tag: 'ChunkAsked', addrs, roundMs })
   else handleChunkRequest(turn, addrs, roundMs)
 }

@@ -1,5 +1,5 @@
 /**
- * The statecharts of a store sync's requester, of its provider, and of a follower. They consist of the transitions in TLC's state graphs.
+ * The statecharts of a store sync's requester and of its provider. They consist of the transitions in TLC's state graphs.
  * As in Paxos, a handler chooses the next mode, and the chart checks that choice.
  *
  * Source: spec/MonSync.tla.
@@ -10,7 +10,7 @@ import { drive, machineTypes } from '../../../base/drive.ts'
 import { memoizeByValue } from '../../../base/memo.ts'
 import { SYNC_TRANSITIONS, type SyncAction } from './transitions.ts'
 
-type Role = 'requester' | 'provider' | 'follower'
+type Role = 'requester' | 'provider'
 type ModeWithin<Name, R extends Role> = Name extends `${R}.${infer Mode}` ? Mode : never
 type ModeOf<R extends Role> = ModeWithin<keyof typeof SYNC_TRANSITIONS, R>
 
@@ -36,7 +36,7 @@ const regionOf = (role: Role, initial: string) => ({
   ),
 })
 
-const INITIAL = { requester: 'idle', provider: 'closed', follower: 'off' } as const
+const INITIAL = { requester: 'idle', provider: 'closed' } as const
 
 const syncMachine = setup({
   types: machineTypes<{ events: { readonly type: SyncAction; readonly to: string }; context: object }>(),
@@ -48,13 +48,12 @@ const syncMachine = setup({
   states: {
     requester: regionOf('requester', INITIAL.requester),
     provider: regionOf('provider', INITIAL.provider),
-    follower: regionOf('follower', INITIAL.follower),
   },
 })
 
 const driver = drive(syncMachine)
 
-/** Whether the chart has the transition "role from action to". It is memoized, because a follower takes three for each batch. */
+/** Whether the chart has the transition "role from action to". It is memoized, because each chunk takes one. */
 const hasTransition = memoizeByValue((transition: string): boolean => {
   const [role = '', from = '', action, to = ''] = transition.split(' ')
   const before = syncMachine.resolveState({ value: { ...INITIAL, [role]: from }, context: {} })

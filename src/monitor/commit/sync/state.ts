@@ -5,10 +5,6 @@ import { eraseRange, type Op } from '../../../store/transaction.ts'
 export interface SyncState {
   /** Set while this monitor syncs its store from a peer. */
   readonly requester: SyncRequester | undefined
-  /** Set from this monitor's withdrawal until its return; see follower/batch.ts. */
-  readonly follower?: Follower | undefined
-  /** Whether this process has fetched values as a follower. */
-  readonly hasFollowed?: true
   /** The syncs that this monitor provides to peers, by cookie. */
   readonly providers: ReadonlyMap<bigint, SyncProvider>
   /** How many cookies this process has issued. */
@@ -54,39 +50,6 @@ export type SyncRequester = RequesterMode & {
   readonly full: boolean
   /** The `awakeMs` at which the sync began. */
   readonly beganMs: number
-}
-
-/** The request that a follower has sent. */
-export interface BatchRequest {
-  readonly provider: EntityAddrvec
-  /** The first write after the request, which leaves only when the earlier writes are on disk. */
-  readonly nextWrite: number
-}
-
-/** The fields of each mode of a follower, and since when it is in that mode. A monitor in the mode `off` has no follower. */
-export type Batch = { readonly sinceMs: number } & (
-  | { readonly mode: 'paused' }
-  | (BatchRequest & { readonly mode: 'awaitingProbe' | 'awaitingCookie' })
-  | (BatchRequest & { readonly mode: 'awaitingChunk'; readonly cookie: bigint })
-)
-
-/** Once a follower has `version`, it has every write that was acknowledged before `ms`. `confirmedMs` is the last such time. */
-export interface Claim {
-  readonly target?:
-    { readonly version: number; readonly ms: number; readonly monmapEpoch: number } | undefined
-  readonly confirmedMs?: number | undefined
-}
-
-/** A monitor that is left out, and fetches the quorum's values. Times are `steadyMs`. */
-export interface Follower {
-  readonly batch: Batch
-  readonly claim: Claim
-  /** How long it waits for a reply. */
-  readonly timeoutMs: number
-  /** When it last received values, or began to follow. */
-  readonly progressMs: number
-  /** When it last asked for a chunk that ended with the provider's last version. */
-  readonly currentMs?: number
 }
 
 /** A cookie in the mode `closed` has no provider. */

@@ -2,7 +2,6 @@
 
 /** The actions that are events of one monitor. */
 export type SyncAction =
-  | 'AbortBatch'
   | 'AbortSync'
   | 'ApplyValues'
   | 'DropProviders'
@@ -12,34 +11,9 @@ export type SyncAction =
   | 'HandleGetCookie'
   | 'HandleNoCookie'
   | 'HandleProbeReply'
-  | 'Probe'
-  | 'StartFollowing'
-  | 'StopFollowing'
 
 /** Mode → event → the modes that can follow. */
 export const SYNC_TRANSITIONS = {
-  'follower.awaitingChunk': {
-    AbortBatch: ['follower.awaitingProbe'],
-    HandleChunk: ['follower.awaitingChunk', 'follower.paused'],
-    StopFollowing: ['follower.off'],
-  },
-  'follower.awaitingCookie': {
-    AbortBatch: ['follower.awaitingProbe'],
-    HandleCookie: ['follower.awaitingChunk'],
-    StopFollowing: ['follower.off'],
-  },
-  'follower.awaitingProbe': {
-    AbortBatch: ['follower.awaitingProbe'],
-    HandleProbeReply: ['follower.awaitingCookie', 'follower.paused'],
-    StopFollowing: ['follower.off'],
-  },
-  'follower.off': {
-    StartFollowing: ['follower.paused'],
-  },
-  'follower.paused': {
-    Probe: ['follower.awaitingProbe'],
-    StopFollowing: ['follower.off'],
-  },
   'provider.closed': {
     HandleGetCookie: ['provider.full', 'provider.recent'],
   },

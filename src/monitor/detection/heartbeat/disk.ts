@@ -44,10 +44,8 @@ export const runDiskRound = (turn: Turn<'peer'>): void => {
     status === 'withdrawn' ||
     (status === 'suspect' && phase === 'probing') ||
     (isStalling && awakeMs - stalledMs >= DISK.testMs)
-  // Each request of a store sync or of a follower's batch would wait for the test.
-  const mode = sync.follower?.batch.mode
-  const isFetching = sync.requester !== undefined || mode === 'awaitingCookie' || mode === 'awaitingChunk'
-  if (needsTest && !isFetching) testDisk(turn)
+  // Each request of a store sync would wait for the test.
+  if (needsTest && sync.requester === undefined) testDisk(turn)
 }
 
 /** Records the end of a durable write that was issued at `sinceMs`. */

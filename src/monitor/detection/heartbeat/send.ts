@@ -3,15 +3,15 @@ import { isStarved } from '../../../detector/load.ts'
 import { sendPeerMessage } from '../../core/peer-message.ts'
 import { ownProbationsMs } from '../peer/faults.ts'
 import type { Turn } from '../../core/turn.ts'
-import { acceptedVersionOf, firstHandCopies } from '../../commit/sync/follower/copy.ts'
+import { incompleteMsOf } from '../../commit/sync/incomplete.ts'
 import { watchedRanks } from './round.ts'
-import { heardVersionOf } from '../../quorum/admission/handover.ts'
 import { linkTo, updateLink, updatePeers } from '../peer/access.ts'
 
 export const sendHeartbeat = (turn: Turn<'peer'>, rank: number): void => {
   const { peers, config } = turn.state
   const { heartbeat, receivedMs, status } = linkTo(turn.state, rank)
   if (peers.report === undefined) return
+  const incompleteMs = incompleteMsOf(turn.state, turn.steadyMs)
   updateLink(turn, rank, { sentMs: turn.awakeMs })
   sendPeerMessage(turn, rank, {
     _tag: 'Heartbeat',
@@ -29,10 +29,7 @@ export const sendHeartbeat = (turn: Turn<'peer'>, rank: number): void => {
     hasDsack: false,
     syncMs: Math.round(peers.disk.syncMs),
     probationsMs: ownProbationsMs(turn.state, turn.awakeMs),
-    copies: firstHandCopies(turn.state, turn.steadyMs),
-    version: acceptedVersionOf(turn.state),
-    committed: Number(turn.state.paxos.stored.lastCommitted),
-    heardCommitted: heardVersionOf(turn),
+    ...(incompleteMs !== undefined && { incompleteMs }),
   })
 }
 

@@ -34,6 +34,6 @@ export const isAway = ({ links }: PeerState, name: string): boolean => isDown(li
 /** Whether this monitor stays out of elections, because the others have a better majority without it. */
 export const isWithdrawn = ({ peers }: MonitorState): boolean => peers.mode === 'withdrawn'
 
-/** Whether this monitor is left out because of its disk. It then only follows the quorum, and answers only the probes of monitors that are behind it. */
+/** Whether this monitor is left out because of its disk. */
 export const isWithdrawnForDisk = (state: MonitorState): boolean =>
   isWithdrawn(state) && state.peers.disk.status === 'withdrawn'

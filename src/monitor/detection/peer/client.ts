@@ -11,7 +11,7 @@ import { minQuorum } from '../../../map/mon-map/rank.ts'
 import type { MonitorState } from '../../core/state.ts'
 import type { Turn } from '../../core/turn.ts'
 import { otherQuorumOf } from './gate.ts'
-import { isWithdrawn, isWithdrawnForDisk, linkTo, peerRanks, updatePeers } from './access.ts'
+import { isWithdrawn, linkTo, peerRanks, updatePeers } from './access.ts'
 
 /** Whether so many peers are silent that this monitor reaches no majority. They may have a quorum, unlike peers that refuse connections. */
 const isCutOff = (state: MonitorState): boolean => {
@@ -40,10 +40,6 @@ export const whyClientsMove = (state: MonitorState): string | undefined => {
   if (isCutOff(state)) return CUT_OFF
   return otherQuorumOf(state) === undefined ? undefined : LEFT_OUT
 }
-
-/** Whether new sessions only get the monmap; see client/session/referral.ts. A monitor that is cut off may have no quorum to refer to. */
-export const refersClients = (state: MonitorState): boolean =>
-  isWithdrawnForDisk(state) || (whyClientsMove(state) ?? CUT_OFF) !== CUT_OFF
 
 /** Closes the sessions now, and again at intervals: a client may find only monitors that are left out. */
 export const moveClients = (turn: Turn<'peer'>): void => {

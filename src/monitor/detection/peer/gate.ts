@@ -64,7 +64,7 @@ export const otherQuorumOf = (state: MonitorState): readonly number[] | undefine
     })
     .find((quorum) => quorum.length > 0 && !quorum.includes(state.rank))
 
-/** Whether this probing monitor may sync its store and call an election. Both delay a working quorum. Source: `MayCall`. */
+/** Whether this probing monitor may call an election, which interrupts a working quorum. Source: `MayCall`. */
 export const mayCall = (state: MonitorState): boolean => {
   if (state.participation !== 'full' || !isInEffect(state)) return true
   if (isWithdrawn(state) || state.peers.join === 'rejected') return false

@@ -49,7 +49,7 @@ export interface PeerState {
   readonly restrictedRounds: number
   /** When this monitor gave up the pre-vote, because it led to no quorum. */
   readonly suspendedMs: number | undefined
-  /** `postponed`: a probe reply would have led to a sync or an election. `rejected`: a peer has refused an election message in this round. */
+  /** `postponed`: a probe reply would have led to an election. `rejected`: a peer has refused an election message in this round. */
   readonly join: 'free' | 'postponed' | 'rejected'
 }
 

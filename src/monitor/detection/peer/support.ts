@@ -54,16 +54,6 @@ export const reportsOf = (state: MonitorState): Reports<LinkReport> =>
   })
 
 /**
- * Whether a monitor with a stalling disk must stay a member, because a running peer has a version without followers. That version would stop being a
- * copy, and its `mon ok-to-stop` counts only members, which would stall the upgrade.
- */
-export const mustKeepSlowMember = (state: MonitorState): boolean =>
-  peerRanks(state).some((rank) => {
-    const { status, heartbeat } = linkTo(state, rank)
-    return status === 'up' && heartbeat !== undefined && heartbeat.copies === undefined
-  }) && state.peers.slowDisks.size > 0
-
-/**
  * Why elections follow Ceph's rules alone; undefined if this monitor and all peers that it hears take part in the pre-vote. A peer with an
  * older monmap is ignored: it adopts this one when it probes.
  */
@@ -73,7 +63,6 @@ export const whyPreVoteIsOff = (state: MonitorState): string | undefined => {
   if (reason !== undefined) return reason
   if (peers.suspendedMs !== undefined) return 'it is suspended, because the chosen offer led to no quorum'
   if (shedsWork(state)) return 'the monitors are short of CPU time'
-  if (mustKeepSlowMember(state)) return 'a monitor is slow, and not all monitors are upgraded yet'
   for (const rank of peerRanks(state)) {
     const { status, heartbeat } = linkTo(state, rank)
     if (status !== 'up' || heartbeat === undefined || heartbeat.report.monmapEpoch < monmap.epoch) continue

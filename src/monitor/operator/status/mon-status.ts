@@ -17,8 +17,8 @@ import type { MonitorState } from '../../core/state.ts'
 import { linkFaultsOf, probationsOf } from '../../detection/peer/faults.ts'
 import { whyPreVoteIsOff } from '../../detection/peer/support.ts'
 import { describeLinkFaults } from '../../../service/health/link.ts'
-import { isWorthReporting } from '../../../service/health/copy.ts'
-import { copiesOf } from '../../commit/sync/follower/copy.ts'
+import { isWorthReporting } from '../../../service/health/incomplete-store.ts'
+import { incompleteStoresOf } from '../../commit/sync/incomplete.ts'
 import { describeDisk } from '../../../service/health/slow-disk.ts'
 import { isWithdrawn, isWithdrawnForDisk } from '../../detection/peer/access.ts'
 
@@ -74,7 +74,7 @@ export const monStatusJson = (state: MonitorState, at: Instant): JsonRecord => (
   ...(state.quorum.ranks.length > 0 && state.admission.isAbstainingMember && { catching_up: true }),
   ...(isWithdrawn(state) && { left_out: whyLeftOut(state) }),
   ...probationsJson(state, at),
-  ...followersJson(state, at),
+  ...incompleteStoresJson(state, at),
   ...paceJson(state),
   ...preVoteJson(state),
   ...commitDelaysJson(state),
@@ -104,11 +104,11 @@ const paceJson = ({ peers: { pace }, monmap }: MonitorState): JsonRecord =>
     ? {}
     : { slow_pace: { cause: pace.cause, silence_ms: Math.round(pace.silenceMs) } }
 
-/** The monitors outside the quorum that follow it or lack a complete store, which may include this one. */
-const followersJson = (state: MonitorState, { steadyMs }: Instant): JsonRecord => {
-  const followers = copiesOf(state, steadyMs)
+/** The monitors outside the quorum that lack a complete store, which may include this one. */
+const incompleteStoresJson = (state: MonitorState, { steadyMs }: Instant): JsonRecord => {
+  const followers = incompleteStoresOf(state, steadyMs)
     .filter(isWorthReporting)
-    .map(({ name, status, lagMs }) => ({ name, status, lag_ms: lagMs }))
+    .map(({ name, lagMs }) => ({ name, status: 'incomplete', lag_ms: lagMs }))
   const knowsQuorum = state.quorum.ranks.length > 0 || isWithdrawn(state)
   return followers.length > 0 && knowsQuorum ? { followers } : {}
 }

@@ -112,20 +112,11 @@ export const handleMessengerReport = (turn: Turn<'tell' | 'request'>, report: Me
 const OUTPUT_FILE_REFUSAL =
   '--daemon-output-file works only with `ceph daemon`; `-o FILE` saves the output on the client'
 
-/** The commands that a monitor runs while it is left out, and cannot tell whether a key is still valid. They show no more than a ping. */
-const REFERRAL_COMMANDS = ['get_command_descriptions', 'mon_status', 'version']
-
 const runIfAuthorized = (turn: TellTurn, session: Session, parsed: ParsedCommand): TellOutcome => {
   const command = withDeclaredFields(parsed, TELL_COMMANDS)
   const requiredCaps = { service: 'mon', perms: 'rwx', command: command.prefix }
   if (!isSessionCapable(session, requiredCaps, capabilityArgs(command)))
     return failed(ERRNO.EACCES, 'insufficient caps')
-  const { name } = turn.state.config
-  if (session.identity.isReferral === true && !REFERRAL_COMMANDS.includes(command.prefix))
-    return failed(
-      ERRNO.EAGAIN,
-      `mon.${name} is left out of the quorum, and its keys may be outdated; use 'ceph daemon mon.${name}' on its host`,
-    )
   return parsed.fields.has('output-file')
     ? failed(ERRNO.EPERM, OUTPUT_FILE_REFUSAL)
     : runRemoteTell(turn, session, command)

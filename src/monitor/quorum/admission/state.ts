@@ -17,20 +17,6 @@ export interface Blocked {
   readonly message: string
 }
 
-/** Committed values that all members of this monitor's last quorum lack; see handover.ts. */
-interface Handover {
-  /** The last of their versions. */
-  readonly version: number
-  readonly members: readonly string[]
-  /** Whether the monitors that only a peer hears count too. */
-  readonly isIndirect: boolean
-  /** The last version that a member has, and the `awakeMs` at which that last rose. */
-  readonly heldVersion: number
-  readonly progressMs: number
-  /** Whether the values count as lost. No later quorum waits for them. */
-  readonly isAbandoned: boolean
-}
-
 export interface AdmissionState {
   /** The monitors of the monmap, by name. */
   readonly peers: ReadonlyMap<string, PeerStore>
@@ -42,7 +28,6 @@ export interface AdmissionState {
   /** Whether this monitor abstained when its last quorum formed, and still does. It saves each step a read of the store. */
   readonly isAbstainingMember: boolean
   readonly blocked: Blocked | undefined
-  readonly handover?: Handover | undefined
 }
 
 export const INITIAL_ADMISSION: AdmissionState = {

@@ -19,7 +19,6 @@ import { NO_PINGS } from '../state.ts'
 import { shedsWork } from '../../detection/peer/pace.ts'
 import type { MonitorState } from '../../core/state.ts'
 import type { Turn } from '../../core/turn.ts'
-import { isWithdrawnForDisk } from '../../detection/peer/access.ts'
 
 /**
  * Resets the scores when the monmap changes the ranks, because scores are indexed by rank.
@@ -89,7 +88,7 @@ export const handlePingTimer = (turn: Turn<'quorum'>): void => {
   const ms = periodMs(turn.state)
   const timeoutMs = Math.max(config.options.ms('mon_elector_ping_timeout'), 2 * ms)
   for (const [rank, lastAckMs] of turn.state.pings.lastAckMs) {
-    if (rank >= monmap.ranks.length || isWithdrawnForDisk(turn.state)) continue
+    if (rank >= monmap.ranks.length) continue
     if (turn.steadyMs - lastAckMs > timeoutMs) scorePeer(turn, rank, false)
     ping(turn, rank)
   }

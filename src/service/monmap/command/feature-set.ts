@@ -9,7 +9,7 @@ import { replied, done, failed } from '../../reply.ts'
 import { changeMonmap } from '../change.ts'
 import { NEW_POLICY_NOTICE } from '../ciphers.ts'
 import { isSupportedByAll } from '../later-feature.ts'
-import { followerRemedies, whyBlocked } from '../release.ts'
+import { syncingMonitors, whyBlocked } from '../release.ts'
 
 const featuresText = (features: bigint, release: number): string => {
   const list = `[${monFeatureNames(features).join(',')}]`
@@ -48,9 +48,7 @@ export const monFeatureSet = serviceCommand({
       )
     // The feature of a point release needs all monitors in the quorum.
     const remedies =
-      (pointFeaturesOfRelease(context.release) & feature) === 0n
-        ? []
-        : [...followerRemedies(context).values()]
+      (pointFeaturesOfRelease(context.release) & feature) === 0n ? [] : [...syncingMonitors(context).values()]
     if ((quorum.monFeatures & feature) === 0n && !isSupportedByAll(context, feature))
       return replied(
         request,

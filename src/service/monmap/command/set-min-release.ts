@@ -16,7 +16,7 @@ import { OLDER_RELEASES_MAX } from '../../osdmap/osd/release.ts'
 import { replied, done, failed } from '../../reply.ts'
 import { changeMonmap } from '../change.ts'
 import { NEW_POLICY_NOTICE } from '../ciphers.ts'
-import { followerRemedies, isFullQuorum, whyBlocked } from '../release.ts'
+import { syncingMonitors, isFullQuorum, whyBlocked } from '../release.ts'
 
 export const monSetMinRelease = serviceCommand({
   service: 'monmap',
@@ -60,10 +60,10 @@ export const monSetMinRelease = serviceCommand({
 const upgradeError = (context: Context, release: number): string | undefined => {
   const { monmap, quorum } = context
   if (!isFullQuorum(context)) {
-    const remedies = followerRemedies(context)
-    const down = monmap.ranks.filter((name, rank) => !quorum.ranks.includes(rank) && !remedies.has(name))
+    const syncing = syncingMonitors(context)
+    const down = monmap.ranks.filter((name, rank) => !quorum.ranks.includes(rank) && !syncing.has(name))
     const downText = `not in quorum: ${down.map((name) => `mon.${name}`).join(', ')}; start or remove them first`
-    return [...(down.length === 0 ? [] : [downText]), ...remedies.values()].join('. ')
+    return [...(down.length === 0 ? [] : [downText]), ...syncing.values()].join('. ')
   }
   const tooOldMons = monmap.ranks.filter((_, rank) => newestReleaseOf(quorum.metadata.get(rank)) < release)
   return tooOldMons.length === 0

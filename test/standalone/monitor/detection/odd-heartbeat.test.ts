@@ -7,7 +7,7 @@ import { SimulatedQuorum } from '../../../../tools/harness/simulated/simulated-q
 const ODD_NUMBERS = ['-1', '0', '1', '2', '0.5', '99', '1e300', '1e999', '-1e999']
 
 describe('heartbeats with odd values', () => {
-  it('violate no invariant of a leader, a peon or a follower', () => {
+  it('violate no invariant of a leader, a peon or a monitor that is left out', () => {
     const quorum = new SimulatedQuorum({ size: 3, seed: 1 })
     const { random } = quorum
     const lastHeartbeats = new Map<number, MMonPing>()
@@ -26,7 +26,7 @@ describe('heartbeats with odd values', () => {
     quorum.until(() => quorum.isQuorum(0, 1, 2))
     quorum.mon(2).disk.syncMs = 2000
     quorum.ask(0, { prefix: 'config-key set', key: 'k', val: 'v' })
-    quorum.until(() => quorum.mon(2).state.sync.follower !== undefined)
+    quorum.until(() => quorum.isQuorum(0, 1))
     for (let i = 0; i < 50; i++) {
       for (const mon of quorum.mons)
         for (const [peer, connection] of mon.peers) {

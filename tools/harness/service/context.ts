@@ -112,6 +112,8 @@ export const testContext = (states: Partial<ServiceStates>, changes: Partial<Con
   ...changes,
 })
 
+type Handlers = Pick<PaxosService<ServiceName>, 'preprocessQuery' | 'prepareUpdate' | 'tick'>
+
 /** One service of a monitor that is alone in its quorum, and the other services that are committed with it. */
 export class Harness<N extends ServiceName> {
   /** The lines that updates have logged before their commits. */
@@ -219,16 +221,20 @@ export class Harness<N extends ServiceName> {
   }
 
   /** Handles a message; the effects of replying to it, in order. */
-  message(message: Message, session = this.session): readonly ServiceEffect[] {
+  message(
+    message: Message,
+    session = this.session,
+    service: Handlers = this.service,
+  ): readonly ServiceEffect[] {
     const request: Request = { session, message, tid: 1n, command: undefined }
-    const reply = this.service.preprocessQuery(this.context, request)
+    const reply = service.preprocessQuery(this.context, request)
     if (reply._tag === 'Replied') return reply.effects
-    return this.update((pendings) => this.service.prepareUpdate(this.context, pendings, request))
+    return this.update((pendings) => service.prepareUpdate(this.context, pendings, request))
   }
 
   /** Runs the service's tick; returns its effects. */
-  tick(): readonly ServiceEffect[] {
-    return this.update((pendings) => this.service.tick?.(this.context, pendings))
+  tick(service: Handlers = this.service): readonly ServiceEffect[] {
+    return this.update((pendings) => service.tick?.(this.context, pendings))
   }
 
   /** Tells the service that this monitor leads; returns its effects. */

@@ -1,0 +1,71 @@
+/** All services of a leader in one `Harness`. */
+import { expectDefined } from '../../../../src/base/assert.ts'
+import { RELEASE } from '../../../../src/codec/type/release.ts'
+import { UTIME_ZERO } from '../../../../src/codec/type/utime.ts'
+import { initialMonMap, monInfo } from '../../../../src/map/mon-map/edit.ts'
+import type { Message } from '../../../../src/message/message.ts'
+import {
+  SERVICE_ORDER,
+  type ServiceName,
+  type ServiceStates,
+  type Session,
+} from '../../../../src/service/contract.ts'
+import { MESSAGE_RULES } from '../../../../src/service/message-access.ts'
+import { INITIAL_SERVICES, SERVICES } from '../../../../src/service/registry.ts'
+import type { Op } from '../../../../src/store/transaction.ts'
+import type { StoreView } from '../../../../src/store/view.ts'
+import { addrsOf } from '../../simulated/simulated-peer.ts'
+import { FSID, Harness, testContext, testOptions } from '../context.ts'
+
+export interface Sent {
+  readonly message: Message
+  readonly session: Session
+}
+
+export const OSDMAP_EPOCHS_MIN = 2
+
+const NEW_CLUSTER = testContext(INITIAL_SERVICES, {
+  release: RELEASE.tentacle,
+  monmap: initialMonMap(FSID, [monInfo('a', addrsOf(0))], UTIME_ZERO),
+  options: testOptions({
+    mon_allow_pool_delete: 'true',
+    mon_min_osdmap_epochs: `${OSDMAP_EPOCHS_MIN}`,
+    mon_osd_min_up_ratio: '0',
+  }),
+})
+
+export class AllServices extends Harness<'osdmap'> {
+  /** A new cluster, or with `store` a leader that has just read that store. */
+  constructor(store?: StoreView, context = NEW_CLUSTER) {
+    super(SERVICES.osdmap, { ...context, committed: INITIAL_SERVICES }, SERVICE_ORDER)
+    this.keepsLeaderState = true
+    if (store === undefined) this.createInitial()
+    else for (const name of SERVICE_ORDER) this.load(name, store)
+  }
+
+  get services(): ServiceStates {
+    return this.context.committed
+  }
+
+  override commit(ops: readonly Op[]): void {
+    super.commit(ops)
+    this.context = { ...this.context, monmap: this.services.monmap.map }
+  }
+
+  deliver({ message, session }: Sent): void {
+    const name = expectDefined(MESSAGE_RULES[message._tag]?.service, `the service of ${message._tag}`)
+    this.message(message, session, SERVICES[name])
+  }
+
+  tickAll(): void {
+    for (const name of SERVICE_ORDER) this.tick(SERVICES[name])
+  }
+
+  private load<N extends ServiceName>(name: N, store: StoreView): void {
+    const service = SERVICES[name]
+    const state = service.updateFromPaxos({ ...this.context, store }, service.initial, 'everything')
+    const committed: ServiceStates = { ...this.services, [name]: state }
+    const monmap = name === 'monmap' ? committed.monmap.map : this.context.monmap
+    this.context = { ...this.context, store, committed, monmap }
+  }
+}

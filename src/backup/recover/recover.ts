@@ -141,6 +141,7 @@ const recoverStore = async (kv: Kv, context: CommandContext, request: RecoverOpt
       otherStores: [],
       isOfVault: false,
       nowMs: now(),
+      options,
     },
     leadingOps,
     say,

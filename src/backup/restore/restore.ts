@@ -94,6 +94,7 @@ export const restore = (
       otherStores,
       isOfVault: request.key !== undefined,
       nowMs: now(),
+      options: context.options,
     }
     const newDirectory = join(await workspace(), 'data')
     await prepareDataDirectory(source, renewal, newDirectory, owner, say).catch(rethrowWithPrefix(target))

@@ -23,7 +23,9 @@ import { splitSiteWarnings } from './stretch/peering-bucket.ts'
 
 type Check = readonly [code: string, check: HealthCheck]
 
-export const checkReleaseHealth = (context: Context, map: OsdMap): HealthCheckMap =>
+type ReleaseAndOptions = Pick<Context, 'release' | 'options'>
+
+export const checkReleaseHealth = (context: ReleaseAndOptions, map: OsdMap): HealthCheckMap =>
   new Map([
     ...checkUpgradeFinished(context.release, map),
     ...checkSiteWeights(context, map),
@@ -70,7 +72,7 @@ const createWarning = (code: string, summary: string): readonly Check[] => [
   [code, { severity: HEALTH.WARN, summary, detail: [], count: 0n }],
 ]
 
-const checkSiteWeights = (context: Context, { crush, stretchMode }: OsdMap): readonly Check[] => {
+const checkSiteWeights = (context: ReleaseAndOptions, { crush, stretchMode }: OsdMap): readonly Check[] => {
   if (!stretchMode.enabled) return []
   const weights = bucketsOfType(crush, stretchMode.bucket).map((id) => bucketOf(crush, id)?.weight ?? 0)
   if (weights.length !== 2)

@@ -17,7 +17,7 @@ import { forEachInRange, type StoreWork } from '../../../store/long-range.ts'
 import type { Context } from '../../contract.ts'
 import { countMetadata } from '../../count-metadata.ts'
 
-const METADATA_PREFIX = 'osd_metadata'
+export const METADATA_PREFIX = 'osd_metadata'
 const NO_FIELDS: StringMap = new Map()
 
 const decodeMetadata = (bytes: Buffer): StringMap | undefined => {

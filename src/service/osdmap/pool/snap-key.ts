@@ -63,7 +63,7 @@ export const purgedRangeOf = (store: StoreView, pool: bigint, snap: bigint): Pur
 
 /** Records the snapshots that a proposal purges. Adjacent ranges are merged. */
 export const purgedSnapOps = (
-  context: Context,
+  context: Pick<Context, 'store'>,
   inc: Incremental,
   pseudoPurged: ReadonlyMap<bigint, ReadonlySet<bigint>>,
 ): readonly Op[] => {

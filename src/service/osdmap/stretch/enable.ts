@@ -48,7 +48,7 @@ export const checkStretchablePools = (
 }
 
 /** By how much the weights of the sites may differ, as a fraction of the smaller weight. */
-export const weightDeltaMax = ({ release, options }: Context): number =>
+export const weightDeltaMax = ({ release, options }: Pick<Context, 'release' | 'options'>): number =>
   release >= SINCE.stretchWeightDelta ? options.float('mon_stretch_max_bucket_weight_delta') : 0
 
 export const areUneven = (firstWeight: number, secondWeight: number, delta: number): boolean =>

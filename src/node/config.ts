@@ -18,7 +18,6 @@ export const createMonitorConfig = (
   keyring,
   metadata,
   ...startOfClocks(),
-  isLegacy: false,
   trace: options.string('monclave_trace') !== '',
   // Recordings contain this configuration. The default limits are omitted, so that a replay uses the defaults of the replaying code.
   ...(limits.monitor === MONITOR_LIMITS ? {} : { limits: limits.monitor }),

@@ -157,10 +157,7 @@ export class MonitorReplay {
 
   private withSettings(config: MonitorConfig): MonitorConfig {
     const { options = new Map<string, string>(), trace = false } = this.settings
-    // Earlier versions recorded `checksStores` instead of `isLegacy`, and the earliest neither.
-    const recorded: { readonly isLegacy?: boolean; readonly checksStores?: boolean } = config
-    const isLegacy = recorded.isLegacy ?? recorded.checksStores !== true
-    return { ...config, isLegacy, trace, options: config.options.withAll('override', options).options }
+    return { ...config, trace, options: config.options.withAll('override', options).options }
   }
 
   private replay(record: StepRecord): void {

@@ -114,7 +114,6 @@ export const startMonitor = (
     keyring: new Map(),
     metadata: new Map(),
     startedMs: NOW_MS,
-    isLegacy: true,
     trace: false,
   }
   const store = withEpoch(StoreView.empty, 'strict_lease_epoch', 0)

@@ -47,8 +47,6 @@ export interface MonitorConfig {
   readonly startedMs: number
   /** Unix time in ms at which `awakeMs` was 0. Older recordings lack it: their durations are measured by the wall clock. */
   readonly awakeOriginMs?: number
-  /** True only in the replay of a recording that predates admission and the pre-vote, and lacks the keys and timers that they need. */
-  readonly isLegacy: boolean
   /** Whether to record trace lines even while `monclave_tracing` is off. */
   readonly trace: boolean
   /** Undefined means MONITOR_LIMITS; only simulations and tests set other limits. */

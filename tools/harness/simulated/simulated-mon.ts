@@ -39,7 +39,7 @@ export interface SimulatedMon {
   options: Readonly<Record<string, string>>
   /** Where its machine is from its next start on, whatever the monmap says. */
   movedTo?: EntityAddrvec
-  /** False makes it act from its next start on like a ceph-mon or an earlier version: without abstention, histories and pre-vote. */
+  /** False makes it look like a ceph-mon or an earlier version from its next start on; see earlier-version.ts. */
   isCurrentVersion?: boolean
   up: boolean
   /** While its process is stopped: what to run when it resumes, in this order. */
@@ -151,7 +151,6 @@ export const monitorOf = (
   settings: Pick<SimulationOptions, 'options' | 'hosts' | 'locations' | 'haveMoved' | 'followsMonmap'> & {
     readonly startedMs: number
     readonly awakeOriginMs?: number
-    readonly isCurrentVersion?: boolean | undefined
     readonly movedTo?: EntityAddrvec | undefined
   },
 ): MonitorState => {
@@ -174,7 +173,6 @@ export const monitorOf = (
     metadata: new Map([['hostname', 'h']]),
     startedMs: settings.startedMs,
     awakeOriginMs: settings.awakeOriginMs ?? 0,
-    isLegacy: settings.isCurrentVersion === false,
     trace: options.string('monclave_trace') !== '',
   }
   return initialMonitor(config, store, monmap.right)

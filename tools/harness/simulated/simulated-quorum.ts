@@ -23,6 +23,7 @@ import type { UnstampedEvent } from '../../../src/node/event-queue.ts'
 import { MonSender } from '../../../src/node/mon-sender.ts'
 import type { StoreView } from '../../../src/store/view.ts'
 import { Agreement } from './agreement.ts'
+import { asEarlierVersion } from './earlier-version.ts'
 import { sampledStep } from './purity.ts'
 import { SimulatedClient } from './simulated-client.ts'
 import { SimulatedDisk } from './simulated-disk.ts'
@@ -96,7 +97,8 @@ export class SimulatedQuorum extends SimulatedNetwork {
     assert.ok(!mon.up)
     const disk = new SimulatedDisk(store)
     Object.assign(mon, { up: true, life: mon.life + 1, exited: undefined, disk })
-    const jobs = new Jobs(sampledStep(disk, this.settings.purityPeriod))
+    const step = sampledStep(disk, this.settings.purityPeriod)
+    const jobs = new Jobs(mon.isCurrentVersion === false ? asEarlierVersion(step) : step)
     mon.events = eventsOf(
       disk,
       {
@@ -259,7 +261,6 @@ export class SimulatedQuorum extends SimulatedNetwork {
       ...this.settings,
       options,
       movedTo: mon.movedTo,
-      isCurrentVersion: mon.isCurrentVersion,
       ...clocks,
     })
   }

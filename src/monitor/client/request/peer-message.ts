@@ -32,7 +32,6 @@ export const handlePeerMessage = (
     case 'DiskIsFast':
       break
     case 'Heartbeat':
-      if (turn.state.config.isLegacy) return false
       handleHeartbeat(turn, from, peerMessage)
       break
     case 'Rejected':

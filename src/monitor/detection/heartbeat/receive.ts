@@ -80,7 +80,7 @@ export const observeMessage = (
   if (isPing && message.op === MON_PING_OP.PING_REPLY && message.stamp.sec === 0)
     updateLink(turn, from, { isUnsupported: true })
   const link = linkTo(turn.state, from)
-  if (programOf(turn.state, from) !== 'current' || turn.state.config.isLegacy) {
+  if (programOf(turn.state, from) !== 'current') {
     updateLink(turn, from, { ...afterEcho(link), heartbeat: undefined, receivedMs: turn.awakeMs })
     return
   }

@@ -13,8 +13,7 @@ import type { Turn } from '../../core/turn.ts'
 import { preferredLeaders } from './pre-vote.ts'
 import { linkTo, peerRanks, updatePeers } from '../peer/access.ts'
 
-export const hasPeers = ({ config, rank, monmap }: MonitorState): boolean =>
-  !config.isLegacy && rank >= 0 && monmap.ranks.length > 1
+export const hasPeers = ({ rank, monmap }: MonitorState): boolean => rank >= 0 && monmap.ranks.length > 1
 
 /** The monitors without which this monitor's quorum ends: a leader's peons, or a peon's leader. */
 export const partnerRanks = ({ phase, quorum, rank }: MonitorState): readonly number[] =>

@@ -27,8 +27,7 @@ export const isCephMon = (state: MonitorState, name: string): boolean =>
 
 /** Why this monitor takes no part in the pre-vote, which needs all monitors of the monmap to support it. */
 const whyDisabled = (state: MonitorState): string | undefined => {
-  const { config, rank, monmap } = state
-  if (config.isLegacy) return 'the recording is from a version without a pre-vote'
+  const { rank, monmap } = state
   if (rank < 0) return 'this monitor is not in the monmap'
   const [moved] = acceptedMoves(state).keys()
   if (moved !== undefined) return `the new address of mon.${moved} is not committed yet`

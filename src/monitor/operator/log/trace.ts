@@ -68,7 +68,7 @@ const membershipFields = (
   if (machine === 'paxos' && !beginsTerm && action !== 'StoreReplaced') return {}
   const monmap = { epoch: state.monmap.epoch, ranks: state.monmap.ranks }
   const isVote = out.some(({ kind }) => kind === 'propose' || kind === 'ack')
-  if (state.config.isLegacy || !(beginsTerm || isVote || action === 'Restart')) return { monmap }
+  if (!(beginsTerm || isVote || action === 'Restart')) return { monmap }
   const { lastCommitted, acceptedPn } = state.paxos.stored
   const store = {
     abstention: abstentionOf(state)?.reason ?? '',

@@ -115,7 +115,7 @@ const incompleteStoresJson = (state: MonitorState, { steadyMs }: Instant): JsonR
 
 const preVoteJson = (state: MonitorState): JsonRecord => {
   const reason = whyPreVoteIsOff(state)
-  return reason === undefined || state.config.isLegacy ? {} : { pre_vote_off: reason }
+  return reason === undefined ? {} : { pre_vote_off: reason }
 }
 
 /** On a leader with peons: what each member has added to the last commit, beyond the time that a majority has needed. */

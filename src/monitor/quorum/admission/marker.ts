@@ -41,8 +41,7 @@ export const readAbstention = (store: StoreView): Abstention | undefined => {
     : { reason, untilVersion: /^\d+$/.test(until) ? BigInt(until) : undefined }
 }
 
-export const abstentionOf = ({ config, store }: MonitorState): Abstention | undefined =>
-  config.isLegacy ? undefined : readAbstention(store)
+export const abstentionOf = ({ store }: MonitorState): Abstention | undefined => readAbstention(store)
 
 export const abstains = (state: MonitorState): boolean => abstentionOf(state) !== undefined
 

@@ -134,9 +134,9 @@ const reportsMajority = (turn: Turn, m: Checked): boolean => {
 
 /** Compares the history of the sender of `m` with this monitor's. Returns true if the sender is refused. */
 export const refuseIfDifferent = (turn: Turn<'quorum'>, connection: number, m: Checked): boolean => {
-  const { monConnections, admission, config } = turn.state
+  const { monConnections, admission } = turn.state
   const addrs = monConnections.get(connection)?.addrs
-  if (addrs === undefined || config.isLegacy) return false
+  if (addrs === undefined) return false
   const key = printAddrvec(addrs)
   const before = admission.refused.get(key)
   const member = monOfAddrs(effectiveMonmap(turn.state), addrs)
@@ -195,8 +195,8 @@ export const isOutvoted = ({ state: { admission, quorum, config }, steadyMs }: T
   quorum.ranks.length === 0 &&
   isRecent(admission.outvotedMs, steadyMs, config.options)
 
-const isOutsider = ({ phase, config, quorum }: MonitorState, rank: number): boolean =>
-  phase === 'leader' && !config.isLegacy && rank >= 0 && !quorum.ranks.includes(rank)
+const isOutsider = ({ phase, quorum }: MonitorState, rank: number): boolean =>
+  phase === 'leader' && rank >= 0 && !quorum.ranks.includes(rank)
 
 /**
  * On a leader, probes a peer outside the quorum as soon as it connects. If that peer is in another quorum, it ignores all other messages,

@@ -24,13 +24,9 @@ export const storeInfoOf = (state: MonitorState): StoreInfo => {
   }
 }
 
-/** The field for this monitor's probes and election messages. */
-export const withStoreInfo = (state: MonitorState): WithStoreInfo =>
-  state.config.isLegacy ? {} : { storeInfo: storeInfoOf(state) }
-
 /** The last known StoreInfo of the monitor `name`, which may be this one. */
 export const infoOf = (state: MonitorState, name: string): StoreInfo | undefined =>
-  name === state.config.name ? withStoreInfo(state).storeInfo : state.admission.peers.get(name)?.info
+  name === state.config.name ? storeInfoOf(state) : state.admission.peers.get(name)?.info
 
 /** Records the StoreInfo of a message if its sender is in the monmap, and returns the sender's name there. */
 export const recordStoreInfo = (
@@ -38,9 +34,9 @@ export const recordStoreInfo = (
   connection: number,
   { storeInfo }: WithStoreInfo,
 ): string | undefined => {
-  const { monmap, admission, config } = turn.state
+  const { monmap, admission } = turn.state
   const name = monmap.ranks[rankOfConnection(turn, connection)]
-  if (name === undefined || config.isLegacy) return undefined
+  if (name === undefined) return undefined
   const peers = new Map([...admission.peers].filter(([other]) => monmap.mons.has(other)))
   updateAdmission(turn, { peers: peers.set(name, { info: storeInfo, heardMs: turn.steadyMs }) })
   return name

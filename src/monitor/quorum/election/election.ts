@@ -33,7 +33,7 @@ import type { Turn } from '../../core/turn.ts'
 import { reportIfBlocked } from '../admission/blocked.ts'
 import { abstains } from '../admission/marker.ts'
 import { isOutvoted } from '../admission/refusal.ts'
-import { infoOf, withStoreInfo } from '../admission/store-info.ts'
+import { infoOf, storeInfoOf } from '../admission/store-info.ts'
 import { hasEnoughIntact, namesOfRanks, votersHaveEnoughIntact } from '../admission/intact.ts'
 
 /** Passes one event to the election and executes the resulting effects. */
@@ -202,7 +202,7 @@ const electionMessage = (
     release,
     scoring: trackerBytes(tracker),
     strategy: monmap.strategy,
-    ...withStoreInfo(turn.state),
+    storeInfo: storeInfoOf(turn.state),
     ...fields,
   }
 }

@@ -14,7 +14,7 @@ import { effectiveMonmap } from '../../core/peer-address.ts'
 import { sendToAddrs, sendToRank } from '../peer.ts'
 import { readHistory } from '../admission/history.ts'
 import { abstains } from '../admission/marker.ts'
-import { withStoreInfo } from '../admission/store-info.ts'
+import { storeInfoOf } from '../admission/store-info.ts'
 
 const NO_BYTES = Buffer.alloc(0)
 
@@ -40,7 +40,7 @@ export const probeMessage = ({ state }: Turn, op: number, fields: Partial<MMonPr
   // Lets the peer work out how much data this monitor is missing; see sync/missing-values.ts.
   ...(op === PROBE_OP.PROBE ? { paxosLastVersion: state.paxos.stored.lastCommitted } : {}),
   ...(op === PROBE_OP.PROBE && isMoving(state) ? { monmapBytes: MOVED_MARKER } : {}),
-  ...withStoreInfo(state),
+  storeInfo: storeInfoOf(state),
   ...fields,
 })
 
@@ -76,7 +76,7 @@ export const probePeers = (turn: Turn, hasElectionTimedOut = false): void => {
  * Source: ceph src/mon/Monitor.cc handle_probe_probe (extra_probe_peers), handle_probe_reply.
  */
 const withoutAbandoned = ({ state }: Turn, hosts: readonly EntityAddrvec[]): readonly EntityAddrvec[] => {
-  if (hosts.length === 0 || isMoving(state) || state.config.isLegacy) return hosts
+  if (hosts.length === 0 || isMoving(state)) return hosts
   const replacedMap = storedMonmap(state.store, readHistory(state.store).injectedEpoch - 1)
   return hosts.filter((addrs) => replacedMap === undefined || monOfAddrs(replacedMap, addrs) === undefined)
 }

@@ -3,6 +3,7 @@ import { printAddr } from '../../../../../src/codec/type/entity-addr.ts'
 import { PAXOS_OP } from '../../../../../src/message/mon-paxos.ts'
 import { abstains } from '../../../../../src/monitor/quorum/admission/marker.ts'
 import type { StoreView } from '../../../../../src/store/view.ts'
+import { withoutHistory } from '../../../../../tools/harness/simulated/earlier-version.ts'
 import { firstStore } from '../../../../../tools/harness/simulated/simulated-mon.ts'
 import { SimulatedQuorum } from '../../../../../tools/harness/simulated/simulated-quorum.ts'
 import {
@@ -227,6 +228,8 @@ describe('where nothing was forgotten, a quorum forms', () => {
     for (const index of [A, B]) quorum.mon(index).isCurrentVersion = false
     write(form(quorum, A, B), A, 'new')
     quorum.crash(A)
+    for (const name of ['b', 'c']) quorum.agreement.exempt.add(name)
+    quorum.start(B, withoutHistory(crashedStore(quorum, B)))
     assert.equal(read(form(quorum, B, C), C), 'new')
   })
 

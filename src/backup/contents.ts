@@ -1,9 +1,13 @@
 /** Reads the maps and auth keys from a monitor's store. */
 import * as E from 'fp-ts/lib/Either.js'
 import type { KeyServerData } from '../auth/key-server-data.ts'
+import { decodeFrom, type Reader } from '../codec/reader.ts'
 import type { FsMap } from '../map/fs-map/fs-map.ts'
+import { decodeMgrMap } from '../map/mgr-map/mgr-map.ts'
 import type { MonMap } from '../map/mon-map/mon-map.ts'
+import { decodeNvmeofGwMap } from '../map/nvmeof-gw-map/codec.ts'
 import type { OsdMap } from '../map/osd-map/osd-map.ts'
+import { incompleteMap } from '../monitor/quorum/monmap/unknown-format.ts'
 import { loadMonmap } from '../monitor/start.ts'
 import { isSyncIncomplete } from '../monitor/commit/sync/drop.ts'
 import { PAXOS_PREFIX } from '../paxos/state.ts'
@@ -50,6 +54,24 @@ export const readVerifiedContents = (store: StoreView, name: string): StoreConte
     return rethrowWithPrefix(`${name} is damaged`)(error)
   }
   throw new Error(`${name} has no complete store: use another monitor or backup`)
+}
+
+/** Throws if the maps that `restore` and `recover` rewrite have fields of a newer release. */
+export const checkRewritable = (store: StoreView, { monmap, osdmap, fsMap }: StoreContents): void => {
+  const latest = (service: string, decode: (r: Reader) => object): object | undefined => {
+    const bytes = store.get(service, store.u64(service, 'last_committed').toString())
+    return bytes && E.getOrElseW(() => undefined)(decodeFrom(decode, bytes))
+  }
+  const name = incompleteMap(monmap, {
+    osdmap,
+    fsmap: fsMap,
+    mgrmap: latest('mgr', decodeMgrMap),
+    'gateway map': latest('nvmeofgw', decodeNvmeofGwMap),
+  })
+  if (name !== undefined)
+    throw new Error(
+      `the ${name} of this cluster of release ${monmap.minMonRelease} has fields that Monclave does not know, and would lose: use Ceph's tools of that release`,
+    )
 }
 
 export const contentsText = ({ monmap, osdmap, fsMap, keys }: StoreContents): string =>

@@ -23,7 +23,7 @@ import { KV_PREFIX } from '../service/kv/state.ts'
 import { ABSENT_OSD_PREFIX, UNCONFIRMED_KEY } from '../service/osdmap/restored.ts'
 import type { StoreView } from '../store/view.ts'
 import { isListening } from './alive.ts'
-import { type StoreContents, readStoreContents } from './contents.ts'
+import { checkRewritable, type StoreContents, readStoreContents } from './contents.ts'
 import { daemonClient } from './daemon-link.ts'
 import { getOrThrow, type PrintLine } from './errors.ts'
 import { queryMdsDaemons, reconcileFsMap } from './file-systems.ts'
@@ -139,6 +139,7 @@ export const examineCluster = async (
   origin: OriginStore,
   laterStores: readonly StoreView[] = [],
 ): Promise<Findings & { readonly osdsEpoch: number; readonly rows: readonly Row[] }> => {
+  checkRewritable(origin.store, origin.contents)
   const { osdmap, monmap, fsMap } = origin.contents
   const ask = daemonClient(origin.contents, options)
   const [survey, mdss] = await Promise.all([

@@ -17,6 +17,7 @@ export class Reader {
   private at = 0
   private end: number
   private failure: DecodeError | undefined
+  private skips = 0
   private readonly bytes: Buffer
 
   constructor(bytes: Buffer) {
@@ -36,6 +37,11 @@ export class Reader {
 
   get failed(): boolean {
     return this.failure !== undefined
+  }
+
+  /** How often a newer version, or bytes that no decoder knows, have been passed over; see unknown-fields.ts. */
+  get skipCount(): number {
+    return this.skips
   }
 
   /** Fails the whole decode; only the first failure is kept. */
@@ -139,6 +145,11 @@ export class Reader {
     return this.raw(this.remaining)
   }
 
+  /** Passes over the remaining bytes in the current envelope, as fields of a newer version. */
+  skipUnknown(): void {
+    if (this.rest().length > 0) this.skips++
+  }
+
   /** Reads a Ceph bufferlist: u32 length, then the bytes. Returns a view of the input. */
   readonly blob = (): Buffer => this.raw(this.u32())
 
@@ -209,9 +220,20 @@ export class Reader {
     const outerEnd = this.end
     if (this.failure === undefined) this.end = this.at + length
     const value = body(structV)
+    if (structV > supported || this.at < this.end) this.skips++
     if (this.failure === undefined) this.at = this.end
     this.end = outerEnd
     return value
+  }
+
+  /** Reads a blob that contains an encoded value. Returns undefined, and fails, if that value is invalid. */
+  embedded<A>(decode: (r: Reader) => A): A | undefined {
+    const inner = new Reader(this.blob())
+    const value = decode(inner)
+    this.skips += inner.skips
+    if (inner.failure === undefined) return value
+    this.fail(inner.failure)
+    return undefined
   }
 
   /** Finishes decoding: returns `value`, or the first failure. Leftover bytes are not an error: Ceph's decoders ignore them too. */

@@ -2,13 +2,14 @@
  * Decoders and encoders for Ceph's maps, for tools that read or write them: `import … from 'monclave/map'`.
  *
  * Each `decode…` throws a MapError when the bytes are not such a map. Each `encode…` writes the same bytes as Ceph. 64-bit
- * integers are bigints.
+ * integers are bigints. A map with fields of a newer release can be decoded, but encoding it throws a MapError, because they would be lost.
  *
  * @module monclave/map
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { describeDecodeError, type DecodeError } from '../codec/error.ts'
 import { decodeFrom, type Reader } from '../codec/reader.ts'
+import { hasUnknownFields } from '../codec/unknown-fields.ts'
 import { printPgKey } from '../codec/type/pg-key.ts'
 import * as crush from '../map/crush/codec.ts'
 import { CRUSH_ITEM_NONE, type CrushMap } from '../map/crush/crush-map.ts'
@@ -59,7 +60,7 @@ export type { PoolOptions, PoolOptionValue } from '../map/osd-map/pool-option.ts
 export type { PoolSnap } from '../map/osd-map/pool-snap.ts'
 export type { Pool } from '../map/osd-map/pool.ts'
 
-/** An invalid map or incremental. The message states what is wrong with the bytes, and where. */
+/** An invalid map or incremental, or one that cannot be encoded without a loss. The message states what is wrong, and where. */
 export class MapError extends Error {
   override readonly name = 'MapError'
 }
@@ -74,24 +75,35 @@ const toBuffer = (bytes: Uint8Array): Buffer => Buffer.from(bytes.buffer, bytes.
 const decodeOrThrow = <A>(what: string, decode: (r: Reader) => A, bytes: Uint8Array): A =>
   valueOrThrow(what, decodeFrom(decode, toBuffer(bytes)))
 
+/** Returns `map`, unless the decoder of it, or of one of the maps that it contains, has skipped fields. */
+const complete = <A extends object>(what: string, map: A, parts: readonly object[] = []): A => {
+  if (![map, ...parts].some(hasUnknownFields)) return map
+  throw new MapError(
+    `this ${what} has fields of a newer Ceph, which encoding would lose; upgrade Monclave, or use Ceph's tools`,
+  )
+}
+
 /** Decodes the output of `ceph mon getmap`. */
 export const decodeMonMap = (bytes: Uint8Array): mon.MonMap =>
   decodeOrThrow('monmap', mon.decodeMonMap, bytes)
 /** Encodes a map for `monmaptool` and `ceph-mon --inject-monmap`. */
-export const encodeMonMap = (map: mon.MonMap): Buffer => mon.monMapBytes(map)
+export const encodeMonMap = (map: mon.MonMap): Buffer => mon.monMapBytes(complete('monmap', map))
 
 /** Decodes the output of `ceph osd getmap`, and verifies its checksum. */
 export const decodeOsdMap = (bytes: Uint8Array): OsdMap =>
   valueOrThrow('osdmap', osd.osdMapOf(toBuffer(bytes)))
 /** Encodes a map for `osdmaptool`. */
-export const encodeOsdMap = (map: OsdMap): Buffer => osd.osdMapBytes(map)
+export const encodeOsdMap = (map: OsdMap): Buffer => osd.osdMapBytes(complete('osdmap', map, [map.crush]))
 
 /** Decodes an incremental: the changes in one epoch of the osdmap, which monitors send to peers that have the epoch before. */
 export const decodeIncremental = (bytes: Uint8Array): Incremental =>
   valueOrThrow('incremental osdmap', incrementalOf(toBuffer(bytes)))
 /** Encodes an incremental. `next` is the map that results from it; that map's checksum is part of the encoding. */
 export const encodeIncremental = (incremental: Incremental, next: OsdMap): Buffer =>
-  incrementalBytes(incremental, osd.osdMapChecksum(next))
+  incrementalBytes(
+    complete('incremental osdmap', incremental),
+    osd.osdMapChecksum(complete('osdmap', next, [next.crush])),
+  )
 
 /** The osdmap of the next epoch. Throws a MapError when `incremental` does not follow `map`. */
 export const nextOsdMap = (map: OsdMap, incremental: Incremental): OsdMap => {
@@ -104,20 +116,27 @@ export const nextOsdMap = (map: OsdMap, incremental: Incremental): OsdMap => {
 export const decodeCrushMap = (bytes: Uint8Array): CrushMap =>
   decodeOrThrow('CRUSH map', crush.decodeCrushMap, bytes)
 /** Encodes a map for `crushtool` and `ceph osd setcrushmap`. */
-export const encodeCrushMap = (map: CrushMap): Buffer => crush.crushMapBytes(map)
+export const encodeCrushMap = (map: CrushMap): Buffer => crush.crushMapBytes(complete('CRUSH map', map))
 
 export const decodeMgrMap = (bytes: Uint8Array): mgr.MgrMap =>
   decodeOrThrow('mgrmap', mgr.decodeMgrMap, bytes)
-export const encodeMgrMap = (map: mgr.MgrMap): Buffer => mgr.mgrMapBytes(map)
+export const encodeMgrMap = (map: mgr.MgrMap): Buffer => mgr.mgrMapBytes(complete('mgrmap', map))
 
 /** Decodes an fsmap: all file systems, each with its MDSMap, and the standby metadata servers. */
 export const decodeFsMap = (bytes: Uint8Array): fs.FsMap => decodeOrThrow('fsmap', fs.decodeFsMap, bytes)
-export const encodeFsMap = (map: fs.FsMap): Buffer => fs.fsMapBytes(map)
+export const encodeFsMap = (map: fs.FsMap): Buffer =>
+  fs.fsMapBytes(
+    complete(
+      'fsmap',
+      map,
+      [...map.filesystems.values()].map(({ mdsMap }) => mdsMap),
+    ),
+  )
 
 /** Decodes the map of one file system, as its clients and metadata servers receive it. */
 export const decodeMdsMap = (bytes: Uint8Array): mds.MdsMap =>
   decodeOrThrow('mdsmap', mds.decodeMdsMap, bytes)
-export const encodeMdsMap = (map: mds.MdsMap): Buffer => mds.mdsMapBytes(map)
+export const encodeMdsMap = (map: mds.MdsMap): Buffer => mds.mdsMapBytes(complete('mdsmap', map))
 
 export interface ObjectPlace {
   /** The object's PG, such as `1.3f`. */

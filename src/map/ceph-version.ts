@@ -22,6 +22,19 @@ export const parseVersion = (line: string): CephVersion | undefined => {
   return release === undefined ? undefined : { release, version, commit, build }
 }
 
+const numbersOf = (version: string): readonly number[] =>
+  version.split('.').map((part) => Number.parseInt(part, 10))
+
+/** Whether `version`, such as `20.2.5-1.el9`, is `minimum` or later. */
+export const isAtLeast = (
+  version: string,
+  minimum: readonly [major: number, minor: number, patch: number],
+): boolean => {
+  const numbers = numbersOf(version)
+  const differences = minimum.map((part, i) => (numbers[i] ?? 0) - part)
+  return (differences.find((difference) => difference !== 0) ?? 0) >= 0
+}
+
 /** The features that not every monitor of a release has, each with the first patch level of N.2 that has it. */
 const POINT_RELEASES = [
   { feature: MON_FEATURE.cephxAes256k, release: RELEASE.squid, patch: 6 },
@@ -40,12 +53,10 @@ export const pointFeaturesOfRelease = (release: number): bigint =>
   unionOf(POINT_RELEASES.filter((entry) => entry.release === release))
 
 /** Those of them that `version`, such as `19.2.6-1.el9`, has. */
-export const pointFeaturesOfVersion = (version: string): bigint => {
-  const [major, minor = 0, patch = 0] = version.split('.').map((part) => Number.parseInt(part, 10))
-  return unionOf(
+export const pointFeaturesOfVersion = (version: string): bigint =>
+  unionOf(
     POINT_RELEASES.filter(
-      (entry) =>
-        entry.release === major && (minor > STABLE_MINOR || (minor === STABLE_MINOR && patch >= entry.patch)),
+      ({ release, patch }) =>
+        release === numbersOf(version)[0] && isAtLeast(version, [release, STABLE_MINOR, patch]),
     ),
   )
-}

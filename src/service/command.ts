@@ -35,6 +35,8 @@ export interface CommandSource<S extends string> extends ReleaseRange {
   readonly flags?: bigint
   /** Ceph's error text for a missing required argument. If this field is not set, a missing string argument is read as empty. */
   readonly absent?: string
+  /** Arguments that the command reads although its signature, in some or all releases, does not declare them. */
+  readonly undeclared?: readonly string[]
   /** Replies from committed state, on any monitor; returns undefined if the leader must prepare an update. */
   readonly query?: (context: Context, request: Request, command: Command<ArgsOf<S>>) => Output | undefined
   /** Changes pending values, on the leader. */
@@ -50,6 +52,7 @@ export interface CommandSource<S extends string> extends ReleaseRange {
 export interface ServiceCommand extends MonCommand, ReleaseRange {
   readonly service: ServiceName
   readonly absent?: string
+  readonly undeclared?: readonly string[]
   // Declared as methods, whose parameters are bivariant, so that handlers with any argument type are assignable.
   query?(this: void, context: Context, request: Request, command: Command): Output | undefined
   update?(

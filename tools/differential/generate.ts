@@ -66,6 +66,8 @@ const diceOf = (seed: number): Dice => {
 
 /** How often an optional argument is given, in percent. The epochs of the two clusters differ. */
 const frequency = (prefix: string, name: string): number => {
+  // The argument is newer than the versions that are compared.
+  if (prefix === 'osd rm-pg-upmap-primary-all') return 0
   if (/^(epoch|prior_version)$/.test(name)) return 0
   if (/^(yes_i|pool2|caps)/.test(name)) return 85
   return /^(osd pool create|fs new)$/.test(prefix) && !/^(pool_type|pg_num|force|erasure.*)$/.test(name)

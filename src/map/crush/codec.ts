@@ -11,6 +11,7 @@
 import { expectDefined } from '../../base/assert.ts'
 import { byBigint, byNumber } from '../../base/ordered.ts'
 import type { Reader } from '../../codec/reader.ts'
+import { markIfSkipped } from '../../codec/unknown-fields.ts'
 import { toBytes, type Writer } from '../../codec/writer.ts'
 import {
   BUCKET_ALG,
@@ -30,7 +31,10 @@ const BYTES_PER_WEIGHT = 4
 /** The size of the two MSR tunables. If fewer bytes remain, they are ignored. */
 const MSR_BYTES = 8
 
-export const decodeCrushMap = (r: Reader): CrushMap => {
+export const decodeCrushMap = (r: Reader): CrushMap => markIfSkipped(r, () => decodeFields(r))
+
+/** A CRUSH map has no version: it ends with its input, and each release appends its fields. */
+const decodeFields = (r: Reader): CrushMap => {
   const magic = r.u32()
   if (magic !== CRUSH_MAGIC) r.bad('bad magic number')
   const bucketSlots = r.i32()
@@ -53,6 +57,7 @@ export const decodeCrushMap = (r: Reader): CrushMap => {
       ? r.map(r.i64, (item) => decodeChooseArgs(item, buckets))
       : new Map<bigint, Map<number, ChooseArg>>()
   const msr = r.remaining >= MSR_BYTES ? { msrDescents: r.u32(), msrCollisionTries: r.u32() } : {}
+  r.skipUnknown()
   return {
     // The encoded max_devices is ignored: as in Ceph, it is recomputed from the buckets and names.
     maxDevices: [...itemNames.keys()].reduce((max, id) => Math.max(max, id + 1), maxDevicesOf(buckets)),

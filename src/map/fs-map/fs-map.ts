@@ -7,9 +7,9 @@
  *          Filesystem = versioned 2/1 { i32 fscid, blob MDSMap, MirrorInfo }
  * Source: ceph src/mds/FSMap.cc.
  */
-import * as E from 'fp-ts/lib/Either.js'
 import { byBigint, byNumber } from '../../base/ordered.ts'
-import { decodeFrom, type Reader } from '../../codec/reader.ts'
+import type { Reader } from '../../codec/reader.ts'
+import { markIfSkipped } from '../../codec/unknown-fields.ts'
 import { type CompatSet, decodeCompatSet, encodeCompatSet } from '../../codec/type/compat-set.ts'
 import { decodeUtime, encodeUtime, type Utime } from '../../codec/type/utime.ts'
 import { toBytes, type Writer } from '../../codec/writer.ts'
@@ -63,16 +63,9 @@ const COMPAT = 6
 export const decodeFilesystem = (r: Reader): Filesystem =>
   r.versioned(2, (structV) => ({
     fscid: r.i32(),
-    mdsMap: decodeEmbeddedMdsMap(r),
+    mdsMap: r.embedded(decodeMdsMap) ?? EMPTY_MDS_MAP,
     mirrorInfo: structV >= 2 ? decodeMirrorInfo(r) : { mirrored: false, peers: [] },
   }))
-
-const decodeEmbeddedMdsMap = (r: Reader): MdsMap => {
-  const map = decodeFrom(decodeMdsMap, r.blob())
-  if (E.isRight(map)) return map.right
-  r.fail(map.left)
-  return EMPTY_MDS_MAP
-}
 
 export const encodeFilesystem = (w: Writer, fs: Filesystem): void =>
   w.versioned(2, 1, () => {
@@ -82,22 +75,24 @@ export const encodeFilesystem = (w: Writer, fs: Filesystem): void =>
   })
 
 export const decodeFsMap = (r: Reader): FsMap =>
-  r.versioned(STRUCT_V_BTIME, (structV) => {
-    if (!r.failed && structV < STRUCT_V) r.bad(`unsupported FSMap version ${structV}`)
-    return {
-      epoch: r.u32(),
-      nextFilesystemId: r.u64(),
-      legacyClientFscid: r.i32(),
-      defaultCompat: decodeCompatSet(r),
-      enableMultiple: r.bool(),
-      filesystems: new Map(r.array(decodeFilesystem).map((fs) => [fs.fscid, fs])),
-      mdsRoles: r.map(r.u64, r.i32),
-      standbyDaemons: r.map(r.u64, decodeMdsInfo),
-      standbyEpochs: r.map(r.u64, r.u32),
-      everEnabledMultiple: r.bool(),
-      ...(structV >= STRUCT_V_BTIME ? { btime: decodeUtime(r) } : {}),
-    }
-  })
+  markIfSkipped(r, () =>
+    r.versioned(STRUCT_V_BTIME, (structV) => {
+      if (!r.failed && structV < STRUCT_V) r.bad(`unsupported FSMap version ${structV}`)
+      return {
+        epoch: r.u32(),
+        nextFilesystemId: r.u64(),
+        legacyClientFscid: r.i32(),
+        defaultCompat: decodeCompatSet(r),
+        enableMultiple: r.bool(),
+        filesystems: new Map(r.array(decodeFilesystem).map((fs) => [fs.fscid, fs])),
+        mdsRoles: r.map(r.u64, r.i32),
+        standbyDaemons: r.map(r.u64, decodeMdsInfo),
+        standbyEpochs: r.map(r.u64, r.u32),
+        everEnabledMultiple: r.bool(),
+        ...(structV >= STRUCT_V_BTIME ? { btime: decodeUtime(r) } : {}),
+      }
+    }),
+  )
 
 const u64 = (w: Writer, n: bigint): void => w.u64(n)
 

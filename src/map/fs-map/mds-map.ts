@@ -7,6 +7,7 @@
  */
 import { byBigint, byNumber } from '../../base/ordered.ts'
 import type { Reader } from '../../codec/reader.ts'
+import { markIfSkipped } from '../../codec/unknown-fields.ts'
 import {
   type CompatSet,
   decodeCompatSet,
@@ -135,40 +136,42 @@ const EXTENDED_V_XATTR_SIZE = 18
 const EXTENDED_V_QUIESCE_DB = 19
 
 export const decodeMdsMap = (r: Reader): MdsMap =>
-  r.versioned(STRUCT_V, () => {
-    const leadingFields = {
-      epoch: r.u32(),
-      flags: r.u32(),
-      lastFailure: r.u32(),
-      root: r.i32(),
-      sessionTimeoutSec: r.u32(),
-      sessionAutocloseSec: r.u32(),
-      maxFileSize: r.u64(),
-      maxMds: r.i32(),
-      mdsInfo: r.map(r.u64, decodeMdsInfo),
-      dataPools: r.array(r.i64),
-      casPool: r.i64(),
-    }
-    const extendedV = r.u16()
-    if (!r.failed && extendedV < EXTENDED_V) r.bad(`unsupported MDSMap extended version ${extendedV}`)
-    const middleFields = {
-      compat: decodeCompatSet(r),
-      metadataPool: r.i64(),
-      created: decodeUtime(r),
-      modified: decodeUtime(r),
-      tableserver: r.i32(),
-      in: r.set(r.i32),
-    }
-    r.map(r.i32, r.i32)
-    const rest = decodeRest(r)
-    const hasExtras = extendedV >= EXTENDED_V_RANK_MASK
-    return {
-      ...leadingFields,
-      ...middleFields,
-      ...rest,
-      ...(hasExtras ? { extras: decodeExtras(r, extendedV) } : {}),
-    }
-  })
+  markIfSkipped(r, () =>
+    r.versioned(STRUCT_V, () => {
+      const leadingFields = {
+        epoch: r.u32(),
+        flags: r.u32(),
+        lastFailure: r.u32(),
+        root: r.i32(),
+        sessionTimeoutSec: r.u32(),
+        sessionAutocloseSec: r.u32(),
+        maxFileSize: r.u64(),
+        maxMds: r.i32(),
+        mdsInfo: r.map(r.u64, decodeMdsInfo),
+        dataPools: r.array(r.i64),
+        casPool: r.i64(),
+      }
+      const extendedV = r.u16()
+      if (!r.failed && extendedV < EXTENDED_V) r.bad(`unsupported MDSMap extended version ${extendedV}`)
+      const middleFields = {
+        compat: decodeCompatSet(r),
+        metadataPool: r.i64(),
+        created: decodeUtime(r),
+        modified: decodeUtime(r),
+        tableserver: r.i32(),
+        in: r.set(r.i32),
+      }
+      r.map(r.i32, r.i32)
+      const rest = decodeRest(r)
+      const hasExtras = extendedV >= EXTENDED_V_RANK_MASK
+      return {
+        ...leadingFields,
+        ...middleFields,
+        ...rest,
+        ...(hasExtras ? { extras: decodeExtras(r, extendedV) } : {}),
+      }
+    }),
+  )
 
 const decodeExtras = (r: Reader, extendedV: number): MdsMapExtras => ({
   balRankMask: r.string(),

@@ -12,6 +12,7 @@
  */
 import { byBigint, byBytes, byNumber } from '../../base/ordered.ts'
 import type { Reader } from '../../codec/reader.ts'
+import { markIfSkipped } from '../../codec/unknown-fields.ts'
 import { decodeEntityAddrvec, encodeEntityAddrvec, type EntityAddrvec } from '../../codec/type/entity-addr.ts'
 import { decodeStringMap, encodeStringMap, type StringMap } from '../../codec/type/string-map.ts'
 import { decodeUtime, encodeUtime, type Utime, UTIME_ZERO } from '../../codec/type/utime.ts'
@@ -189,32 +190,34 @@ const MAP_V_CONTROL = 14
 const MAP_COMPAT = 6
 
 export const decodeMgrMap = (r: Reader): MgrMap =>
-  r.versioned(MAP_V_CONTROL, (structV) => {
-    if (!r.failed && structV < MAP_V_OLDEST) r.bad(`unsupported MgrMap version ${structV}`)
-    const fields = {
-      epoch: r.u32(),
-      activeAddrs: decodeEntityAddrvec(r),
-      activeGid: r.u64(),
-      available: r.bool(),
-      activeName: r.string(),
-      standbys: r.map(r.u64, decodeMgrStandby),
-      modules: r.set(r.string),
-      services: decodeStringMap(r),
-      availableModules: r.array(decodeModuleInfo),
-      activeChange: decodeUtime(r),
-      alwaysOnModules: r.map(r.u32, (item) => item.set(item.string)),
-      activeMgrFeatures: r.u64(),
-      lastFailureOsdEpoch: r.u32(),
-    }
-    const addrs = r.array(decodeEntityAddrvec)
-    const names = structV >= MAP_V_CLIENT_NAMES ? r.array(r.string) : addrs.map(() => '')
-    if (names.length !== addrs.length) r.bad(`${names.length} names for ${addrs.length} mgr clients`)
-    return {
-      ...fields,
-      clients: addrs.map((a, i) => ({ name: names[i] ?? '', addrs: a })),
-      ...(structV >= MAP_V_FLAGS ? { control: decodeControl(r, structV) } : {}),
-    }
-  })
+  markIfSkipped(r, () =>
+    r.versioned(MAP_V_CONTROL, (structV) => {
+      if (!r.failed && structV < MAP_V_OLDEST) r.bad(`unsupported MgrMap version ${structV}`)
+      const fields = {
+        epoch: r.u32(),
+        activeAddrs: decodeEntityAddrvec(r),
+        activeGid: r.u64(),
+        available: r.bool(),
+        activeName: r.string(),
+        standbys: r.map(r.u64, decodeMgrStandby),
+        modules: r.set(r.string),
+        services: decodeStringMap(r),
+        availableModules: r.array(decodeModuleInfo),
+        activeChange: decodeUtime(r),
+        alwaysOnModules: r.map(r.u32, (item) => item.set(item.string)),
+        activeMgrFeatures: r.u64(),
+        lastFailureOsdEpoch: r.u32(),
+      }
+      const addrs = r.array(decodeEntityAddrvec)
+      const names = structV >= MAP_V_CLIENT_NAMES ? r.array(r.string) : addrs.map(() => '')
+      if (names.length !== addrs.length) r.bad(`${names.length} names for ${addrs.length} mgr clients`)
+      return {
+        ...fields,
+        clients: addrs.map((a, i) => ({ name: names[i] ?? '', addrs: a })),
+        ...(structV >= MAP_V_FLAGS ? { control: decodeControl(r, structV) } : {}),
+      }
+    }),
+  )
 
 const decodeControl = (r: Reader, structV: number): MgrControl => ({
   flags: r.u64(),

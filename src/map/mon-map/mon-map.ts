@@ -11,6 +11,7 @@
  */
 import { byBytes, byNumber } from '../../base/ordered.ts'
 import type { Reader } from '../../codec/reader.ts'
+import { markIfSkipped } from '../../codec/unknown-fields.ts'
 import {
   decodeEntityAddrvec,
   encodeEntityAddrvec,
@@ -107,39 +108,41 @@ const putString = (w: Writer, text: string): void => w.string(text)
 const VERSION_OLDEST = 6
 
 export const decodeMonMap = (r: Reader): MonMap =>
-  r.versioned(10, (structV) => {
-    if (structV < VERSION_OLDEST) r.bad(`unsupported MonMap version ${structV}`)
-    const fsid = decodeUuid(r)
-    const epoch = r.u32()
-    const lastChanged = decodeUtime(r)
-    const created = decodeUtime(r)
-    const persistentFeatures = decodeMonFeature(r)
-    const optionalFeatures = decodeMonFeature(r)
-    const mons = r.map(r.string, decodeMonInfo)
-    const ranks = r.array(r.string)
-    const minMonRelease = structV >= 7 ? r.u8() : releaseOfMonFeatures(persistentFeatures)
-    const since8 = structV >= 8
-    const since9 = structV >= 9
-    if (ranks.some((name) => !mons.has(name))) r.bad('a rank without a monitor')
-    return {
-      fsid,
-      epoch,
-      lastChanged,
-      created,
-      persistentFeatures,
-      optionalFeatures,
-      mons,
-      ranks,
-      minMonRelease,
-      removedRanks: since8 ? r.set(r.i32) : new Set(),
-      strategy: since8 ? r.u8() : ELECTION_STRATEGY.classic,
-      disallowedLeaders: since8 ? r.set(r.string) : new Set(),
-      stretchModeEnabled: since9 && r.bool(),
-      tiebreakerMon: since9 ? r.string() : '',
-      stretchMarkedDownMons: since9 ? r.set(r.string) : new Set(),
-      ...(structV >= 10 ? { ciphers: decodeCipherPolicy(r) } : {}),
-    }
-  })
+  markIfSkipped(r, () =>
+    r.versioned(10, (structV) => {
+      if (structV < VERSION_OLDEST) r.bad(`unsupported MonMap version ${structV}`)
+      const fsid = decodeUuid(r)
+      const epoch = r.u32()
+      const lastChanged = decodeUtime(r)
+      const created = decodeUtime(r)
+      const persistentFeatures = decodeMonFeature(r)
+      const optionalFeatures = decodeMonFeature(r)
+      const mons = r.map(r.string, decodeMonInfo)
+      const ranks = r.array(r.string)
+      const minMonRelease = structV >= 7 ? r.u8() : releaseOfMonFeatures(persistentFeatures)
+      const since8 = structV >= 8
+      const since9 = structV >= 9
+      if (ranks.some((name) => !mons.has(name))) r.bad('a rank without a monitor')
+      return {
+        fsid,
+        epoch,
+        lastChanged,
+        created,
+        persistentFeatures,
+        optionalFeatures,
+        mons,
+        ranks,
+        minMonRelease,
+        removedRanks: since8 ? r.set(r.i32) : new Set(),
+        strategy: since8 ? r.u8() : ELECTION_STRATEGY.classic,
+        disallowedLeaders: since8 ? r.set(r.string) : new Set(),
+        stretchModeEnabled: since9 && r.bool(),
+        tiebreakerMon: since9 ? r.string() : '',
+        stretchMarkedDownMons: since9 ? r.set(r.string) : new Set(),
+        ...(structV >= 10 ? { ciphers: decodeCipherPolicy(r) } : {}),
+      }
+    }),
+  )
 
 export const encodeMonMap = (w: Writer, map: MonMap): void =>
   w.versioned(map.ciphers === undefined ? 9 : 10, 6, () => {

@@ -9,6 +9,7 @@
  */
 import { byBytes, byNumber } from '../../base/ordered.ts'
 import type { Reader } from '../../codec/reader.ts'
+import { markIfSkipped } from '../../codec/unknown-fields.ts'
 import { decodeEntityAddrvec, encodeEntityAddrvec } from '../../codec/type/entity-addr.ts'
 import {
   decodeChanges,
@@ -108,30 +109,32 @@ const withTimers = (gateways: Gateways, timers: ReadonlyMap<string, Timers> | un
 }
 
 export const decodeNvmeofGwMap = (r: Reader): NvmeofGwMap =>
-  r.versioned(3, (version) => {
-    const epoch = r.u32()
-    const basic = r.map(decodeName, decodeGateways)
-    const timers = decodeTable(r, () => r.versioned(1, () => r.map(r.string, decodeTimers)))
-    const epochs = version >= 2 ? decodeTable(r, r.u32) : undefined
-    const whole =
-      version >= 3
-        ? r.versioned(1, () => mapValues(basic, (gateways) => decodeAdditions(r, gateways)))
-        : basic
-    const disasters = version >= 3 ? decodeTable(r, () => r.map(r.string, r.bool)) : undefined
-    const [everEnabledFeatures, features] = version >= 3 ? [r.u64(), r.u64()] : [0n, 0n]
-    const groups = new Map<string, GatewayGroup>()
-    for (const [name, gateways] of whole) {
-      const key = groupKey(name)
-      if (gateways.size > 0)
-        groups.set(key, {
-          ...name,
-          epoch: epochs?.get(key) ?? epoch,
-          gateways: withTimers(gateways, timers.get(key)),
-          disasters: disasters?.get(key) ?? new Map(),
-        })
-    }
-    return { epoch, groups, features, everEnabledFeatures }
-  })
+  markIfSkipped(r, () =>
+    r.versioned(3, (version) => {
+      const epoch = r.u32()
+      const basic = r.map(decodeName, decodeGateways)
+      const timers = decodeTable(r, () => r.versioned(1, () => r.map(r.string, decodeTimers)))
+      const epochs = version >= 2 ? decodeTable(r, r.u32) : undefined
+      const whole =
+        version >= 3
+          ? r.versioned(1, () => mapValues(basic, (gateways) => decodeAdditions(r, gateways)))
+          : basic
+      const disasters = version >= 3 ? decodeTable(r, () => r.map(r.string, r.bool)) : undefined
+      const [everEnabledFeatures, features] = version >= 3 ? [r.u64(), r.u64()] : [0n, 0n]
+      const groups = new Map<string, GatewayGroup>()
+      for (const [name, gateways] of whole) {
+        const key = groupKey(name)
+        if (gateways.size > 0)
+          groups.set(key, {
+            ...name,
+            epoch: epochs?.get(key) ?? epoch,
+            gateways: withTimers(gateways, timers.get(key)),
+            disasters: disasters?.get(key) ?? new Map(),
+          })
+      }
+      return { epoch, groups, features, everEnabledFeatures }
+    }),
+  )
 
 const encodeByAnaGroup = <A>(w: Writer, map: ReadonlyMap<number, A>, write: (value: A) => void): void =>
   w.map(

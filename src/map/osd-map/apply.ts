@@ -7,6 +7,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { invariant } from '../../base/assert.ts'
 import type { DecodeError } from '../../codec/error.ts'
 import { decodeFrom } from '../../codec/reader.ts'
+import { markedLike } from '../../codec/unknown-fields.ts'
 import {
   containsSnaps,
   NO_SNAPS,
@@ -43,7 +44,7 @@ export const applyIncremental = (
   if (inc.fullmap.length > 0) return decodeFullMap(inc.fullmap)
   if (!purgesOnlyQueued(map, inc)) return badValue('purged snapshots that were not queued')
   const base: OsdMap = {
-    ...map,
+    ...markedLike(map, inc),
     fsid: inc.epoch === 1 ? inc.fsid : map.fsid,
     epoch: inc.epoch,
     modified: inc.modified,

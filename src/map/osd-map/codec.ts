@@ -11,7 +11,8 @@ import * as E from 'fp-ts/lib/Either.js'
 import { memoize } from '../../base/memo.ts'
 import { CRC_SEED, crc32c } from '../../codec/crc32c.ts'
 import type { DecodeError } from '../../codec/error.ts'
-import { decodeFrom, decodeWhole, type Reader } from '../../codec/reader.ts'
+import { decodeWhole, type Reader } from '../../codec/reader.ts'
+import { markIfSkipped } from '../../codec/unknown-fields.ts'
 import { decodePackedAddrsArray, NO_ADDRS } from '../../codec/type/packed-addrs.ts'
 import { decodeUtime, encodeUtime } from '../../codec/type/utime.ts'
 import { decodeUuid, encodeUuid } from '../../codec/type/uuid.ts'
@@ -213,15 +214,17 @@ export const crushChunks = memoize((crush: CrushMap): readonly Buffer[] => {
 export const decodeOsdMap = (r: Reader): OsdMap => decodeWithOptions(r, PLAIN_DECODING)
 
 const decodeWithOptions = (r: Reader, options: DecodeOptions): OsdMap =>
-  r.versioned(8, (structV) => {
-    if (!r.failed && structV < 8) r.bad(`unsupported OSDMap version ${structV}`)
-    const clientPart = r.versioned(CLIENT_V_REEF, (clientV) => decodeClientSection(r, clientV, options))
-    const osdPart = r.versioned(OSD_V_CRIMSON, (osdV) => decodeOsdSection(r, osdV, options))
-    r.u32()
-    const map = joinSections(r, clientPart, osdPart)
-    if (options.previous !== undefined) recordChangedCopy(options.previous.osds, map.osds)
-    return map
-  })
+  markIfSkipped(r, () =>
+    r.versioned(8, (structV) => {
+      if (!r.failed && structV < 8) r.bad(`unsupported OSDMap version ${structV}`)
+      const clientPart = r.versioned(CLIENT_V_REEF, (clientV) => decodeClientSection(r, clientV, options))
+      const osdPart = r.versioned(OSD_V_CRIMSON, (osdV) => decodeOsdSection(r, osdV, options))
+      r.u32()
+      const map = joinSections(r, clientPart, osdPart)
+      if (options.previous !== undefined) recordChangedCopy(options.previous.osds, map.osds)
+      return map
+    }),
+  )
 
 /** Skips `chunks` if the reader's next bytes equal them, and returns whether it did. */
 const skipIfEqual = (r: Reader, chunks: readonly Buffer[]): boolean => {
@@ -268,7 +271,7 @@ const decodeClientSection = (r: Reader, structV: number, { decodeTable, previous
       crush:
         previous !== undefined && skipIfEqual(r, crushChunks(previous.crush))
           ? previous.crush
-          : decodeEmbeddedCrush(r),
+          : (r.embedded(decodeCrushMap) ?? NO_CRUSH),
       erasureCodeProfiles: field.decodeProfiles(r),
       pgUpmap: decodeTable(r, OSD_LIST),
       pgUpmapItems: decodeTable(r, OSD_PAIRS),
@@ -283,14 +286,6 @@ const decodeClientSection = (r: Reader, structV: number, { decodeTable, previous
 }
 
 const NO_PRIMARIES: OsdMap['pgUpmapPrimaries'] = new Map()
-
-const decodeEmbeddedCrush = (r: Reader): CrushMap => {
-  const blob = r.blob()
-  const crush = decodeFrom(decodeCrushMap, blob)
-  if (E.isRight(crush)) return crush.right
-  r.fail(crush.left)
-  return NO_CRUSH
-}
 
 // Placeholder after a failed decode, whose value is never used.
 const NO_CRUSH = {} as CrushMap

@@ -13,6 +13,7 @@ import { byBigint } from '../../base/ordered.ts'
 import { CRC_SEED, crc32c } from '../../codec/crc32c.ts'
 import type { DecodeError } from '../../codec/error.ts'
 import { decodeWhole, type Reader } from '../../codec/reader.ts'
+import { markIfSkipped } from '../../codec/unknown-fields.ts'
 import { decodeUtime, encodeUtime } from '../../codec/type/utime.ts'
 import { decodeUuid, encodeUuid } from '../../codec/type/uuid.ts'
 import { toBytes, type Writer } from '../../codec/writer.ts'
@@ -156,14 +157,16 @@ const encodeStretchChange = (w: Writer, inc: Incremental): void => {
 
 /** Decodes an incremental without verifying its checksum; see `incrementalOf`. */
 export const decodeIncremental = (r: Reader): Incremental =>
-  r.versioned(8, (structV) => {
-    if (!r.failed && structV < 8) r.bad(`unsupported OSDMap::Incremental version ${structV}`)
-    const clientPart = r.versioned(CLIENT_V_REEF, (clientV) => decodeClientSection(r, clientV))
-    const osdPart = r.versioned(OSD_V_CRIMSON, (osdV) => decodeOsdSection(r, osdV))
-    r.u32()
-    r.u32()
-    return { ...clientPart, ...osdPart }
-  })
+  markIfSkipped(r, () =>
+    r.versioned(8, (structV) => {
+      if (!r.failed && structV < 8) r.bad(`unsupported OSDMap::Incremental version ${structV}`)
+      const clientPart = r.versioned(CLIENT_V_REEF, (clientV) => decodeClientSection(r, clientV))
+      const osdPart = r.versioned(OSD_V_CRIMSON, (osdV) => decodeOsdSection(r, osdV))
+      r.u32()
+      r.u32()
+      return { ...clientPart, ...osdPart }
+    }),
+  )
 
 const decodeClientSection = (r: Reader, structV: number) => {
   if (!r.failed && structV < CLIENT_V) r.bad(`unsupported Incremental client section version ${structV}`)

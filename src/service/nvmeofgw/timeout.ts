@@ -5,10 +5,11 @@
  * pause longer than mon_nvmeofgw_beacon_grace can fail all gateways.
  * Differs (timing): The beacon of an unknown NVMe-oF gateway, or of one in another group, does not make a gateway time out before the next
  * tick, as it does in Ceph.
- * Differs (output): An NVMe-oF gateway that falls silent in the state `created` keeps that state, as in Ceph 20.2.4. Ceph 20.2.5 shows
- * it as unavailable.
- * Source: ceph src/mon/NVMeofGwMon.cc check_beacon_timeout; src/mon/NVMeofGwMap.cc update_active_timers.
+ * Source: ceph src/mon/NVMeofGwMon.cc check_beacon_timeout; src/mon/NVMeofGwMap.cc update_active_timers; pull request 70319.
  */
+import { isAtLeast } from '../../map/ceph-version.ts'
+import { configuredInfoOf } from '../../map/release.ts'
+import type { Context } from '../contract.ts'
 import { extraElectionGraceMs, extraMgrMdsGraceMs } from '../grace.ts'
 import { earliestNow } from '../time.ts'
 import type { ServiceTimers, Timer } from '../timers.ts'
@@ -25,6 +26,12 @@ const PAUSE_MS_MIN = 1000
 const mustSendBeacons = (member: Member): boolean =>
   member.contact.isWatched || (member.contact.unreleased.length > 0 && !isDown(member))
 
+/** From 20.2.5 on, any gateway in the state `created` times out too, once it has an address: one that is still being deployed has none. */
+const isCreatedWatched = ({ release, options }: Context, { gateway }: Member): boolean =>
+  gateway.availability === 'created' &&
+  gateway.addrs.length > 0 &&
+  isAtLeast(configuredInfoOf(release, options).version, [20, 2, 5])
+
 /** `BeaconTimeout`. */
 export const checkBeacons = (draft: GroupDraft): void => {
   const { steadyMs, options, load } = draft.context
@@ -33,7 +40,8 @@ export const checkBeacons = (draft: GroupDraft): void => {
   draft.checkedMs = steadyMs
   for (const member of draft.members) {
     if (hasPaused) member.contact.heardMs = Math.max(member.contact.heardMs, steadyMs)
-    if (!mustSendBeacons(member) || steadyMs - member.contact.heardMs <= graceMs) continue
+    if (steadyMs - member.contact.heardMs <= graceMs) continue
+    if (!mustSendBeacons(member) && !isCreatedWatched(draft.context, member)) continue
     member.contact.isWatched = false
     markDown(draft, member)
   }

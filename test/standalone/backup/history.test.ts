@@ -1,6 +1,6 @@
 /** The osdmaps of a restored store, and how its monitor treats OSDs. Titles name the must-fail models of spec/MonRestore.tla. */
 import assert from 'node:assert/strict'
-import { readStoreContents } from '../../../src/backup/contents.ts'
+import { checkRewritable, readStoreContents } from '../../../src/backup/contents.ts'
 import { reconcileFsMap } from '../../../src/backup/file-systems.ts'
 import {
   epochOps,
@@ -256,6 +256,17 @@ describe('after a restore', () => {
       return readStoreContents(store()).maxGlobalId
     })
     assert.ok(second >= first + BigInt(TICKS_MS))
+  })
+
+  it('no field of a newer release is lost, because a store that has one is refused', () => {
+    const key = backup.u64('mgr', 'last_committed').toString()
+    const longer = Buffer.concat([backup.get('mgr', key)!, Buffer.alloc(1)])
+    longer.writeUInt32LE(longer.length - 6, 2)
+    const newer = backup.apply(transactionOf([put('mgr', key, longer)]))
+    const contents = readStoreContents(backup)
+    const of21 = { ...contents, monmap: { ...contents.monmap, minMonRelease: 21 } }
+    checkRewritable(backup, of21)
+    assert.throws(() => checkRewritable(newer, of21), /the mgrmap of this cluster of release 21 has fields/)
   })
 
   it('the commands for a file system that the fsmap lacks can be copied to a shell', () => {

@@ -1,10 +1,30 @@
 import assert from 'node:assert/strict'
 import { readdirSync } from 'node:fs'
+import { crc32c } from '../../../src/codec/crc32c.ts'
+import { Reader } from '../../../src/codec/reader.ts'
+import { markedLike } from '../../../src/codec/unknown-fields.ts'
 import * as map from '../../../src/library/map.ts'
 import { fixture } from '../../fixture/fixture.ts'
 
 const SEQUENCE = 'map/osdmap-sequence/'
 const FULL = `${SEQUENCE}full.044.bin`
+
+/** The offsets of the versioned structs that `decode` reads in `bytes`. */
+const structOffsets = (bytes: Buffer, decode: (bytes: Buffer) => unknown): readonly number[] => {
+  const offsets: number[] = []
+  const original = Object.getOwnPropertyDescriptors(Reader.prototype).versioned
+  Reader.prototype.versioned = function <A>(this: Reader, ...args: [number, (structV: number) => A]): A {
+    const rest = this.peekRest()
+    if (rest.buffer === bytes.buffer) offsets.push(rest.byteOffset - bytes.byteOffset)
+    return original.value!.apply(this, args) as A
+  }
+  try {
+    decode(bytes)
+  } finally {
+    Object.defineProperty(Reader.prototype, 'versioned', original)
+  }
+  return offsets.filter((at) => at >= 0 && at < bytes.length)
+}
 
 describe("Ceph's maps in the library", () => {
   const rewritten: Readonly<Record<string, (bytes: Buffer) => Buffer>> = {
@@ -18,6 +38,50 @@ describe("Ceph's maps in the library", () => {
     it(`${name} is decoded, and encoded to the same bytes`, () => {
       assert.deepEqual(rewrite(fixture(name)), fixture(name))
     })
+
+  const ofRelease20: typeof rewritten = {
+    'whatif/20/monmap': (bytes) => map.encodeMonMap(map.decodeMonMap(bytes)),
+    'map/release-20/mgr-1.bin': (bytes) => map.encodeMgrMap(map.decodeMgrMap(bytes)),
+    'map/release-20/mdsmap-4.bin': (bytes) => map.encodeFsMap(map.decodeFsMap(bytes)),
+    'whatif/20/osdmap': (bytes) => map.encodeOsdMap(map.decodeOsdMap(bytes)),
+  }
+  for (const [name, rewrite] of Object.entries(ofRelease20))
+    it(`${name} is not encoded with a loss, whichever of its structs has a newer version`, () => {
+      const bytes = Buffer.from(fixture(name))
+      const offsets = structOffsets(bytes, rewrite)
+      assert.ok(offsets.length > 0)
+      for (const at of offsets) {
+        const input = Buffer.from(bytes).fill(200, at, at + 1)
+        if (name.endsWith('osdmap'))
+          input.writeUInt32LE(crc32c(0xffff_ffff, input.subarray(0, -4)), input.length - 4)
+        // A struct that is not written in its newest known version is then too short.
+        assert.throws(() => rewrite(input), /^MapError: (this .* has fields of a newer Ceph|.*truncated)/)
+      }
+    })
+
+  it('a CRUSH map with further fields is not encoded, alone or in an osdmap', () => {
+    const osdMap = map.decodeOsdMap(fixture('whatif/20/osdmap'))
+    const crush = map.decodeCrushMap(Buffer.concat([map.encodeCrushMap(osdMap.crush), Buffer.alloc(12)]))
+    assert.throws(() => map.encodeCrushMap(crush), /newer Ceph/)
+    assert.throws(() => map.encodeOsdMap({ ...osdMap, crush }), /newer Ceph/)
+  })
+
+  it('a map with newer fields can be read, but neither its copies nor its successors can be encoded', () => {
+    const bytes = Buffer.from(fixture(FULL)).fill(200, 0, 1)
+    bytes.writeUInt32LE(crc32c(0xffff_ffff, bytes.subarray(0, -4)), bytes.length - 4)
+    const newer = map.decodeOsdMap(bytes)
+    assert.deepEqual(
+      map.encodeCrushMap(newer.crush),
+      map.encodeCrushMap(map.decodeOsdMap(fixture(FULL)).crush),
+    )
+    assert.throws(() => map.encodeOsdMap({ ...newer, flags: 0 }), map.MapError)
+    const incremental = { ...map.decodeIncremental(fixture(`${SEQUENCE}inc.044.bin`)), epoch: 45 }
+    assert.throws(() => map.encodeOsdMap(map.nextOsdMap(newer, incremental)), /newer Ceph/)
+    const marked = markedLike(incremental, newer)
+    const next = map.nextOsdMap(map.decodeOsdMap(fixture(FULL)), marked)
+    assert.throws(() => map.encodeOsdMap(next), /newer Ceph/)
+    assert.throws(() => map.encodeIncremental(marked, map.decodeOsdMap(fixture(FULL))), /newer Ceph/)
+  })
 
   it('the mdsmap of a file system can be encoded and decoded on its own', () => {
     const [fs] = map.decodeFsMap(fixture('map/release-20/mdsmap-4.bin')).filesystems.values()

@@ -78,9 +78,13 @@ describe('the command table', () => {
     const commands = [...mgrCommands(tentacle), ...monCommands(tentacle).filter(isCephs)]
     const rows = Object.values(JSON.parse(formatJson(commandDescriptions(commands, tentacle))) as object)
 
-    it('is that of ceph-mon 20.2.4, word for word', () => {
+    it('is that of ceph-mon 20.2.4, word for word, with the argument that 20.2.5 has added', () => {
       const text = (row: object): string => JSON.stringify(row)
-      assert.deepEqual(rows.map(text), table20.map(text))
+      const pool = { name: 'pool', req: false, type: 'CephPoolname' }
+      const expected = table20.map((row) =>
+        row.sig[1] === 'rm-pg-upmap-primary-all' ? { ...row, sig: [...row.sig, pool] } : row,
+      )
+      assert.deepEqual(rows.map(text), expected.map(text))
     })
   })
 

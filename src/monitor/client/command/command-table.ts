@@ -2,15 +2,18 @@
 import { memoize } from '../../../base/memo.ts'
 import { encodeCommandTable, type MonCommand } from '../../../codec/type/mon-command.ts'
 import { toBytes } from '../../../codec/writer.ts'
+import type { ServiceCommand } from '../../../service/command.ts'
 import { parseSignature } from '../../../service/command-signature.ts'
 import type { ParsedCommand } from '../../../service/contract.ts'
+
+type Table = readonly (MonCommand & Pick<ServiceCommand, 'undeclared'>)[]
 
 interface Entry {
   readonly command: MonCommand
   readonly argumentNames: ReadonlySet<string>
 }
 
-const prefixIndexOf = memoize((table: readonly MonCommand[]): ReadonlyMap<string, Entry> => {
+const prefixIndexOf = memoize((table: Table): ReadonlyMap<string, Entry> => {
   const index = new Map<string, Entry>()
   for (const command of table) {
     const { prefix, parameters } = parseSignature(command.signature)
@@ -19,7 +22,7 @@ const prefixIndexOf = memoize((table: readonly MonCommand[]): ReadonlyMap<string
     const first = index.get(prefix)
     index.set(prefix, {
       command: first?.command ?? command,
-      argumentNames: new Set([...(first?.argumentNames ?? []), ...names]),
+      argumentNames: new Set([...(first?.argumentNames ?? []), ...names, ...(command.undeclared ?? [])]),
     })
   }
   return index
@@ -34,12 +37,12 @@ export const tableBytes = memoize((table: readonly MonCommand[]) =>
 export const findCommand = (table: readonly MonCommand[], prefix: string): MonCommand | undefined =>
   prefixIndexOf(table).get(prefix)?.command
 
-/** Whether a signature of the command `prefix` declares the argument `name`. */
+/** Whether the command `prefix` has the argument `name`. */
 export const hasArgument = (table: readonly MonCommand[], prefix: string, name: string): boolean =>
   prefixIndexOf(table).get(prefix)?.argumentNames.has(name) === true
 
 /**
- * Returns `command` without the fields that none of its signatures declares. Capabilities do not check such fields, so no handler may read
+ * Returns `command` without the fields that are not among its arguments. Capabilities do not check such fields, so no handler may read
  * them.
  */
 export const withDeclaredFields = (command: ParsedCommand, table: readonly MonCommand[]): ParsedCommand => {

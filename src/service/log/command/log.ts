@@ -1,14 +1,17 @@
 /**
  * `log <text>…`: writes a line to the cluster log on behalf of the client.
  *
- * Differs (safe): `ceph log` always logs at level info. Ceph 16.2.15 reads an undeclared field `level` of the command; an unknown
- * value there aborts every monitor, and does so again after each restart.
+ * The signature lacks the argument `level`, with which radosgw sends its warnings (ceph src/rgw/driver/rados/rgw_tools.cc rgw_clog_warn).
+ *
+ * Differs (safe): `log` with an unknown `level` logs at level info. In Ceph 16.2.15 such a line aborts every monitor, and does so again
+ * after each restart.
  * Source: ceph src/mon/LogMonitor.cc LogMonitor::prepare_command.
  */
 import { utimeOfMs } from '../../../codec/type/utime.ts'
 import { CLOG } from '../../../codec/type/log-entry.ts'
 import { serviceCommand } from '../../command.ts'
 import { done, prepared } from '../../reply.ts'
+import { levelOfName } from '../level.ts'
 import { withLogEntry } from '../state.ts'
 import { claimToShow, NO_NAME } from '../../sender.ts'
 
@@ -18,7 +21,9 @@ export const log = serviceCommand({
   help: 'log supplied text to the monitor log',
   module: 'mon',
   perms: 'rw',
-  update: (context, { logm: pending }, request, { args: { logtext } }) => {
+  undeclared: ['level'],
+  update: (context, { logm: pending }, request, { args: { logtext }, fields }) => {
+    const level = fields.get('level')
     const { session } = request
     const entry = {
       name: session.identity.entityName ?? NO_NAME,
@@ -26,7 +31,7 @@ export const log = serviceCommand({
       addrs: session.addrs.slice(0, 1),
       stamp: utimeOfMs(context.now),
       seq: 0n,
-      prio: CLOG.info,
+      prio: (typeof level === 'string' ? levelOfName(level) : undefined) ?? CLOG.info,
       msg: logtext.join(' '),
       channel: 'cluster',
     }

@@ -14,6 +14,7 @@ import { put, putU64 } from '../../../../src/store/transaction.ts'
 import { OurSide } from '../../../../tools/differential/gateway/our-side.ts'
 import { drawSteps, gatewayCommand } from '../../../../tools/differential/gateway/step.ts'
 import { Random } from '../../../../tools/harness/random.ts'
+import { testOptions } from '../../../../tools/harness/service/context.ts'
 import {
   beaconOf,
   gatewayClient,
@@ -114,6 +115,29 @@ describe('two NVMe-oF gateways', () => {
         harness.tick()
       }
       assert.deepEqual(checks(side), ['NVMEOF_GATEWAY_DOWN'])
+    })
+
+  for (const [version, expected] of [
+    ['20.2.4', []],
+    ['20.2.5', ['NVMEOF_GATEWAY_DOWN']],
+  ] as const)
+    it(`report ${expected.length} problems in ${version} if one falls silent in the state CREATED`, async () => {
+      const { harness } = side
+      const options = testOptions({ monclave_ceph_version: `ceph version ${version} (0) tentacle (stable)` })
+      harness.context = { ...harness.context, options }
+      await side.take(gatewayCommand('create', { id: 'gw3' }))
+      // A gateway without listeners.
+      for (let second = 0; second < 20; second++) {
+        harness.message(
+          beaconOf(1, { subsystems: [], mapEpoch: side.draft.nextEpoch - 1 }),
+          gatewaySession(1),
+        )
+        await run(side, [2], 1)
+      }
+      assert.deepEqual([side.draft.member('gw1')?.gateway.availability, checks(side)], ['created', []])
+      await run(side, [2], 9)
+      assert.deepEqual(checks(side), expected)
+      assert.equal(side.draft.member('gw3')?.gateway.availability, 'created')
     })
 
   it('cause no commit with beacons that change nothing, of either version', async () => {

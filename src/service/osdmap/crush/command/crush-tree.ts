@@ -24,6 +24,7 @@ export const crushTree = serviceCommand({
   help: 'dump crush buckets and items in a tree view',
   module: 'osd',
   perms: 'r',
+  undeclared: ['shadow'],
   query: ({ committed }, _request, command) => {
     const { crush, poolNames } = committed.osdmap.map
     const { shadow = false, show_shadow: showShadow = shadow } = command.args

@@ -10,6 +10,7 @@
  */
 import { byBigint } from '../../../../base/ordered.ts'
 import type { Reader } from '../../../../codec/reader.ts'
+import { markIfSkipped } from '../../../../codec/unknown-fields.ts'
 import { byPgKey, decodePgKey, encodePgKey, type PgKey, poolOfPgKey } from '../../../../codec/type/pg-key.ts'
 import { decodeUtime, encodeUtime, type Utime, UTIME_ZERO } from '../../../../codec/type/utime.ts'
 import type { Writer } from '../../../../codec/writer.ts'
@@ -70,15 +71,17 @@ export const NO_CREATING_PGS: CreatingPgs = {
 const VERSION = 3
 
 export const decodeCreatingPgs = (r: Reader): CreatingPgs =>
-  r.versioned(VERSION, (structV) => {
-    if (!r.failed && structV < VERSION) r.bad(`unsupported creating_pgs_t version ${structV}`)
-    return {
-      lastScanEpoch: r.u32(),
-      pgs: r.map(decodePgKey, decodeCreatingPg),
-      createdPools: r.set(r.i64),
-      queue: r.map(r.i64, decodeQueuedPool),
-    }
-  })
+  markIfSkipped(r, () =>
+    r.versioned(VERSION, (structV) => {
+      if (!r.failed && structV < VERSION) r.bad(`unsupported creating_pgs_t version ${structV}`)
+      return {
+        lastScanEpoch: r.u32(),
+        pgs: r.map(decodePgKey, decodeCreatingPg),
+        createdPools: r.set(r.i64),
+        queue: r.map(r.i64, decodeQueuedPool),
+      }
+    }),
+  )
 
 export const encodeCreatingPgs = (w: Writer, creating: CreatingPgs): void =>
   w.versioned(VERSION, 1, () => {

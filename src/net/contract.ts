@@ -62,6 +62,8 @@ export type NetEvent =
   | { readonly _tag: 'ConnectionReady'; readonly connection: ConnectionId; readonly peer: Peer }
   | { readonly _tag: 'MessageReceived'; readonly connection: ConnectionId; readonly message: RawMessage }
   | { readonly _tag: 'KeepaliveReceived'; readonly connection: ConnectionId }
+  /** The result of `awaitDrain`. */
+  | { readonly _tag: 'Drained'; readonly connection: ConnectionId }
   /** A lossy connection has closed, or a lossless one was closed permanently. */
   | { readonly _tag: 'ConnectionClosed'; readonly connection: ConnectionId; readonly reason: string }
   /** A socket to a peer monitor was lost or could not be opened. `isRefused`: no process listens at its address. */

@@ -37,6 +37,7 @@ import { NODE_GCM } from './msgr2/gcm.ts'
 import { NET_LIMITS, type Connection, type MessengerOptions, type NetContext } from './net-context.ts'
 import { NetCounts } from './net-counts.ts'
 import { legacyAddrFor, Ports, withBoundPort } from './ports.ts'
+import { reportDrain } from './drain.ts'
 import { Pump } from './pump.ts'
 import { NO_MEMBERSHIP, StaggeredAccept } from './staggered-accept.ts'
 import { createSocketPool } from './socket-link.ts'
@@ -169,6 +170,10 @@ export class Messenger {
   /** Sends a keepalive, which the peer acknowledges; any frame resets the idle timeout on both sides. */
   keepalive(connection: ConnectionId): void {
     this.connections.get(connection)?.sendKeepalive()
+  }
+
+  awaitDrain(connection: ConnectionId): void {
+    reportDrain(this.net, connection, () => this.connections.get(connection))
   }
 
   /** When the last bytes arrived from the peer, by the monotonic clock; undefined without an established socket. */

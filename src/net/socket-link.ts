@@ -84,6 +84,7 @@ export interface LinkView {
   readonly socket: Socket
   readonly peerAddr: EntityAddr
   readonly lastReceivedMs: number
+  readonly isCongested: boolean
   readonly negotiated: Pick<SocketReport, 'mode' | 'revision'>
 }
 
@@ -278,11 +279,16 @@ export abstract class SocketLink<Handler extends ChunkHandler> {
     else this.retryRead()
   }
 
-  private isBlocked(): boolean {
+  /** Whether so much output is unsent, by this socket or by all of its kind, that the monitor should produce no more for it. */
+  get isCongested(): boolean {
     const { pressure, pool } = this
     if (pressure === undefined) return false
     if (this.outbox.unsentBytes > UNSENT_PAUSE_FRACTION * pool.limits.unsentBytesMax) return true
-    return ((pressure.isClient || pressure.isOsd) && this.outputGroup.isFull) || pressure.mustWait()
+    return (pressure.isClient || pressure.isOsd) && this.outputGroup.isFull
+  }
+
+  private isBlocked(): boolean {
+    return this.isCongested || this.pressure?.mustWait() === true
   }
 
   /**

@@ -55,7 +55,7 @@ const duringElection = (cluster: Cluster, send: () => void): void => {
 
 const untilCaughtUp = ({ quorum }: Cluster): void => {
   quorum.wait(1000)
-  quorum.until(() => quorum.mons.every(({ state }) => state.subscribersToUpdate.behind.size === 0))
+  quorum.until(() => quorum.mons.every(({ state }) => state.sendQueues.bySession.size === 0))
 }
 
 /** Each begins with a healthy cluster. */

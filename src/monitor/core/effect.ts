@@ -46,6 +46,8 @@ export type MonitorEffect =
   | { readonly _tag: 'ConnectToMgr'; readonly addrs: EntityAddrvec }
   /** Sends a keepalive that the peer must acknowledge. */
   | { readonly _tag: 'Keepalive'; readonly connection: number }
+  /** Requests the event Drained for when the connection's socket has room for more; no event follows if the connection closes first. */
+  | { readonly _tag: 'AwaitDrain'; readonly connection: number }
   | { readonly _tag: 'CloseConnection'; readonly connection: number; readonly reason: string }
   | {
       readonly _tag: 'AuthReplyReady'

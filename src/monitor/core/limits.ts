@@ -21,6 +21,8 @@ export interface MonitorLimits {
    * that a leader holds (request/held-report.ts), because only a further message from its sender may release such a report.
    */
   readonly requestsMax: number
+  /** The size of the keys and values in one message to a subscriber, if not the default of service/kv/subscribe.ts. */
+  readonly keysBytesMax?: number
 }
 
 export const MONITOR_LIMITS: MonitorLimits = {

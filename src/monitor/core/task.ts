@@ -66,8 +66,6 @@ export type Task =
   | { readonly _tag: 'SessionClosed'; readonly connection: number }
   // ── requests and logs ──
   | { readonly _tag: 'ServiceEffects'; readonly effects: readonly ServiceEffect[] }
-  /** Send an OSD the osdmaps that it lacks, starting at epoch `since`. */
-  | { readonly _tag: 'SendOsdmaps'; readonly connection: number; readonly since: number }
   /** Dispatch a request that has waited or was forwarded. */
   | { readonly _tag: 'Dispatch'; readonly request: Request }
   | {

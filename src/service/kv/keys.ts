@@ -34,18 +34,6 @@ export function* keysFrom(
 /** The size of an entry, as it counts towards REPLY_BYTES_MAX. */
 export const replyBytesOf = (key: string, value: Buffer): number => BYTES_PER_KEY + key.length + value.length
 
-/** Reads all entries whose keys start with `prefix`. Stops and returns undefined if they exceed REPLY_BYTES_MAX. */
-export const readEntries = (store: StoreView, prefix: string): ReadonlyMap<string, Buffer> | undefined => {
-  const entries = new Map<string, Buffer>()
-  let bytes = 0
-  for (const [key, value] of keysFrom(store, prefix)) {
-    bytes += replyBytesOf(key, value)
-    if (bytes > REPLY_BYTES_MAX) return undefined
-    entries.set(key, value)
-  }
-  return entries
-}
-
 /** Formats the output of config-key listings: indented JSON if no format was requested. Every format ends with exactly one newline. */
 export const listOutput = (command: Command, value: Json): Work<CommandReply> =>
   joinOutput(

@@ -1,50 +1,73 @@
 /**
  * The `kv:<prefix>` subscription: sends all entries under the prefix first, and then the changes of each new version.
  *
- * Differs (refuses): a `kv:PREFIX` subscription, such as a manager's, receives no keys if the keys and values under the prefix exceed
- * 30 MiB, and the monitor logs that. Ceph has no such limit.
+ * Differs (timing): If the keys and values under the prefix of a `kv:PREFIX` subscription exceed 30 MiB, the subscriber receives them in
+ * several messages, before anything else. Ceph sends one message of any size.
  *
  * Source: ceph src/mon/KVMonitor.cc KVMonitor::maybe_send_update; src/mgr/Mgr.cc Mgr::ms_dispatch2, which applies each message
  *         as it comes.
  */
 import { itemsInBytes, STEP_ITEMS_MAX } from '../../base/work.ts'
-import type { Session, Subscription, SubscriptionReply, Context } from '../contract.ts'
+import type { StoreView } from '../../store/view.ts'
+import type { Context, KeyCursor, Session, Subscription, SubscriptionReply } from '../contract.ts'
 import { readChangesBetween } from './changed.ts'
-import { REPLY_BYTES_MAX, readEntries } from './keys.ts'
+import { keysFrom, REPLY_BYTES_MAX, replyBytesOf } from './keys.ts'
+import type { KvChanges } from './state.ts'
 
 /** Subscription names start with this; the rest is the prefix of the keys. */
 export const KV_SUBSCRIPTION = 'kv:'
 
+/**
+ * The size of each message after the first. The first is as large as a reply may be, because it replaces the subscriber's keys: the modules
+ * of a running manager lack the others until those arrive.
+ */
+const LATER_BYTES_MAX = 2 << 20
+
 export const subscribeKv = (
-  context: Context,
+  { committed, store }: Context,
   _session: Session,
-  { what, start }: Subscription,
+  { what, start, cursor, bytesMax = REPLY_BYTES_MAX }: Subscription,
 ): SubscriptionReply | undefined => {
-  const { firstCommitted, lastCommitted } = context.committed.kv
+  const { firstCommitted, lastCommitted } = committed.kv
   if (start > lastCommitted) return undefined
   const prefix = what.slice(KV_SUBSCRIPTION.length)
-  const message = { _tag: 'MKVData', version: lastCommitted, prefix, incremental: false } as const
-  if (start > 0n && start > firstCommitted) {
-    const { changes, to, items } = readChangesBetween(
-      context.store,
-      prefix,
-      [start, lastCommitted],
-      STEP_ITEMS_MAX,
-    )
-    const messages = [{ ...message, version: to, incremental: true, data: changes }]
-    return { messages, next: to + 1n, items, isPartial: to < lastCommitted }
+  const from = cursor === undefined ? start : cursor.version + 1n
+  const incremental = from > firstCommitted
+  const reply = (data: KvChanges, version: bigint, items: number, rest?: string): SubscriptionReply => {
+    const message = { _tag: 'MKVData', version, prefix, incremental, data } as const
+    if (rest === undefined)
+      return { messages: [message], next: version + 1n, items, isPartial: version < lastCommitted }
+    // After a reconnection, the client subscribes from the version after the last one that it got (src/mon/MonSub.cc MonSub::got). So a
+    // message has version 0 while keys are missing, and the client then gets all keys again.
+    const next: KeyCursor = { key: rest, version }
+    return { messages: [{ ...message, version: 0n }], next: start, items, isPartial: true, cursor: next }
   }
-  const data = readEntries(context.store, prefix)
-  const next = lastCommitted + 1n
-  if (data === undefined) {
-    const omissionText = `keys that start with '${prefix}' do not fit in one message and are omitted`
-    return {
-      messages: [{ ...message, data: new Map() }],
-      next,
-      items: itemsInBytes(REPLY_BYTES_MAX),
-      omission: omissionText,
-    }
+  if (!incremental) {
+    const { entries, items, rest } = readKeys(store, prefix, prefix, bytesMax)
+    return reply(entries, lastCommitted, items, rest)
   }
-  const items = [...data].reduce((sum, [key, { length }]) => sum + itemsInBytes(key.length + length), 0)
-  return { messages: [{ ...message, data }], next, items }
+  const { changes, to, items } = readChangesBetween(store, prefix, [from, lastCommitted], STEP_ITEMS_MAX)
+  if (cursor === undefined || to < lastCommitted) return reply(changes, to, items, cursor?.key)
+  const keys = readKeys(store, prefix, cursor.key, Math.min(bytesMax, LATER_BYTES_MAX))
+  return reply(new Map([...changes, ...keys.entries]), to, items + keys.items, keys.rest)
+}
+
+interface KeyChunk {
+  readonly entries: KvChanges
+  readonly items: number
+  /** The first key that did not fit. */
+  readonly rest?: string
+}
+
+/** Reads the entries under `prefix` from the key `from` on, up to `bytesMax`, but at least one. */
+const readKeys = (store: StoreView, prefix: string, from: string, bytesMax: number): KeyChunk => {
+  const entries = new Map<string, Buffer>()
+  let [bytes, items] = [0, 0]
+  for (const [key, value] of keysFrom(store, prefix, from)) {
+    bytes += replyBytesOf(key, value)
+    if (bytes > bytesMax && entries.size > 0) return { entries, items, rest: key }
+    entries.set(key, value)
+    items += itemsInBytes(key.length + value.length)
+  }
+  return { entries, items }
 }

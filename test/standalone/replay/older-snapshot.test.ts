@@ -18,8 +18,7 @@ describe('the state in a recording of an older version', () => {
     const older = { ...state, unsent: { to: {}, next: 5 } } as unknown as MonitorState
     const read = restoreState(Buffer.concat([...encodeSnapshot(older, [])]), new RecordedDisk())
     assert.ok(E.isRight(read))
-    const { next, behind, nextBehind } = read.right.subscribersToUpdate
-    assert.deepEqual([next, behind.size, nextBehind], [5, 0, 0])
+    assert.deepEqual([read.right.subscribersToUpdate.next, read.right.sendQueues.bySession.size], [5, 0])
   })
 
   it('gets a failure detector that knows nothing yet', () => {

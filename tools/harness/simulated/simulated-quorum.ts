@@ -310,6 +310,9 @@ export class SimulatedQuorum extends SimulatedNetwork {
       case 'Yield':
         mon.events?.schedule(effect.runnable)
         return
+      case 'AwaitDrain':
+        this.afterInLife(mon, 1, () => this.happen(mon, { _tag: 'Drained', connection: effect.connection }))
+        return
       case 'MeasureDisk':
         this.afterInLife(mon, 1, () => this.happen(mon, { _tag: 'DiskMeasured', disk: ROOMY_DISK }))
         return

@@ -7,7 +7,6 @@
  */
 import { refusal, AUTH_ERRNO } from '../../../auth/refusal.ts'
 import { monMapBytesFor } from '../../../map/mon-map/mon-map.ts'
-import type { MMonSubscribe } from '../../../message/mon-subscribe.ts'
 import { SYNC_OP } from '../../../message/mon-sync.ts'
 import type { Request, ServiceName } from '../../../service/contract.ts'
 import { MESSAGE_RULES, messageRefusal } from '../../../service/message-access.ts'
@@ -28,6 +27,8 @@ import { handlePeerMessage } from './peer-message.ts'
 import { dispatchToService } from './service-dispatch.ts'
 import { wait } from './waiter.ts'
 import { runServiceEffects } from './service-effect.ts'
+import { waitsUntilCurrent } from '../session/returning-client.ts'
+import { sendInOrder } from '../session/send-queue.ts'
 import { closeSession } from '../session/session.ts'
 import { disconnectOtherSiteOsd } from '../session/site.ts'
 import { handleSubscribe } from '../session/subscription.ts'
@@ -65,7 +66,11 @@ export const dispatch = (turn: Turn<Owner>, request: Request): void => {
   const fromMon = session.sender.kind === 'mon'
   if (!fromMon && turn.state.phase === 'synchronizing' && message._tag !== 'MPing')
     wait(turn, { _tag: 'Quorum' }, request)
-  else if (!handleBeforeReconnect(turn, request) && !forceReconnect(turn, request)) {
+  else if (
+    !handleBeforeReconnect(turn, request) &&
+    !forceReconnect(turn, request) &&
+    !waitsUntilCurrent(turn, request)
+  ) {
     if (rule.service === undefined) handleMessage(turn, request)
     else dispatchToService(turn, rule.service, request)
   }
@@ -88,7 +93,7 @@ const handleBeforeReconnect = (turn: Turn<Owner>, request: Request): boolean => 
       return true
     case 'MMonGetMap': {
       const monmapBytes = monMapBytesFor(turn.state.monmap, session.features)
-      turn.send(session.id, { _tag: 'MMonMap', monmapBytes }, request.tid)
+      sendInOrder(turn, session.id, { _tag: 'MMonMap', monmapBytes }, request.tid)
       return true
     }
     default:
@@ -132,7 +137,8 @@ const handleGetVersion = (turn: Turn<Owner>, request: Request): void => {
   const epochs = turn.state.services[service]
   const { lastCommitted, firstCommitted } =
     service === 'osdmap' ? epochsShownTo(turn.state, session, epochs) : epochs
-  turn.send(
+  sendInOrder(
+    turn,
     session.id,
     {
       _tag: 'MMonGetVersionReply',
@@ -144,33 +150,12 @@ const handleGetVersion = (turn: Turn<Owner>, request: Request): void => {
   )
 }
 
-/**
- * Handles MMonSubscribe. A subscription from version 0 does not say what the client has: clients ask for `config`, `mgrmap` and `NVMeofGw`
- * in that way in every session, and a gateway aborts if it gets an older map than before. So if the client had an earlier session, such
- * subscriptions wait like reads.
- *
- * Source: ceph src/mon/MonClient.cc MonClient::handle_config; src/nvmeof/NVMeofGwMonitorClient.cc handle_nvmeof_gw_map.
- */
-const subscribe = (turn: Turn<Owner>, request: Request, message: MMonSubscribe): void => {
-  const part = (isRead: boolean): MMonSubscribe => ({
-    ...message,
-    what: new Map([...message.what].filter(([, { start }]) => (start === 0n) === isRead)),
-  })
-  const { globalIdStatus, hasClaimedId = false } = request.session.identity
-  const read = hasClaimedId || globalIdStatus.startsWith('RECLAIM') ? part(true) : undefined
-  const waits =
-    read !== undefined &&
-    read.what.size > 0 &&
-    waitsToRead(turn, { ...request, message: read }, readableFor(request, 'config'))
-  handleSubscribe(turn, request.session.id, waits ? part(false) : message)
-}
-
 /** Handles messages that belong to no service. */
 const handleMessage = (turn: Turn<Owner>, request: Request): void => {
   const { session, message } = request
   switch (message._tag) {
     case 'MMonSubscribe':
-      subscribe(turn, request, message)
+      handleSubscribe(turn, session.id, message)
       return
     case 'MMonCommand':
       if (request.command === undefined) handleCommand(turn, request, message)

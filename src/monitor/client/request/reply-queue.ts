@@ -41,8 +41,7 @@ export const enqueueReplies = (turn: Turn<'request'>, replies: readonly ServiceE
   if (replies.length === 0) return
   const { repliesDue } = turn.state
   turn.update({ repliesDue: replies.reduce(fifoPush, repliesDue) })
-  // SendOsdmaps gets its own step, because old osdmaps may have to be read from the disk.
-  if (repliesDue.length > 0 || replies.some(({ _tag }) => _tag === 'SendOsdmaps')) turn.schedule('replies')
+  if (repliesDue.length > 0) turn.schedule('replies')
   else sendReplies(turn)
 }
 

@@ -7,6 +7,7 @@
  */
 import { limitsOf } from '../../core/limits.ts'
 import type { MonitorState } from '../../core/state.ts'
+import { isSendQueueFull } from '../session/send-queue.ts'
 import { limitOptionOf, type LimitOption } from './request-table.ts'
 
 /** Returns the total size of the pending requests that count towards the limit `option`. */
@@ -14,6 +15,7 @@ export const pendingBytes = ({ waiters, routed, mgrClient }: MonitorState, optio
   waiters.bytesUnder(option) + routed.bytesUnder(option) + mgrClient.commands.bytesUnder(option)
 
 export const mustWait = (state: MonitorState, connection: number): boolean => {
+  if (isSendQueueFull(state, connection)) return true
   const { sessions, waiters, routed, config } = state
   const count = waiters.size + routed.size
   const session = count === 0 ? undefined : sessions.get(connection)

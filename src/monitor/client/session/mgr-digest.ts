@@ -10,7 +10,8 @@ import { SERVICE_ORDER } from '../../../service/contract.ts'
 import { healthDetailText } from '../../../service/health/status.ts'
 import { healthOf } from '../../../service/health/gather.ts'
 import { type Changes, hasChangedKey } from '../../../store/changes.ts'
-import type { SessionState, DigestHealth } from './state.ts'
+import { sendInOrder } from './send-queue.ts'
+import type { DigestHealth } from './state.ts'
 import { monStatusJson } from '../../operator/status/mon-status.ts'
 import { storeSubscriptions } from './subscribers.ts'
 import type { Turn } from '../../core/turn.ts'
@@ -18,11 +19,10 @@ import { contextOf } from '../../core/context.ts'
 
 export const MGR_DIGEST = 'mgrdigest'
 
-const subscribersOf = ({ state }: Turn): readonly (readonly [number, SessionState])[] =>
-  [...(state.subscribers.mgr?.keys() ?? [])].flatMap((connection) => {
-    const session = state.sessions.get(connection)
-    return session?.subscriptions.has(MGR_DIGEST) === true ? [[connection, session] as const] : []
-  })
+const subscribersOf = ({ state }: Turn): readonly number[] =>
+  [...(state.subscribers.mgr?.keys() ?? [])].filter(
+    (connection) => state.sessions.get(connection)?.subscriptions.has(MGR_DIGEST) === true,
+  )
 
 /**
  * Sends the digest to all subscribers, and restarts the timer while there are any. Without a quorum it only restarts the
@@ -37,13 +37,14 @@ export const sendMgrDigests = (turn: Turn<'session'>): void => {
   if (phase !== 'leader' && phase !== 'peon') return
   const monStatusJsonBytes = wireBytes(formatJson(monStatusJson(turn.state, turn), false))
   const healthJsonBytes = wireBytes(healthDetailText(healthOf(contextOf(turn))))
-  for (const [connection, session] of subscribers) {
-    turn.send(connection, {
+  for (const connection of subscribers) {
+    sendInOrder(turn, connection, {
       _tag: 'MMgrDigest',
       monStatusJson: monStatusJsonBytes,
       healthJson: healthJsonBytes,
     })
-    if (session.subscriptions.get(MGR_DIGEST)?.onetime !== true) continue
+    const session = turn.state.sessions.get(connection)
+    if (session?.subscriptions.get(MGR_DIGEST)?.onetime !== true) continue
     const subscriptions = new Map(session.subscriptions)
     subscriptions.delete(MGR_DIGEST)
     storeSubscriptions(turn, { ...session, subscriptions })

@@ -1,43 +1,11 @@
-/** Osdmaps sent to a daemon outside its subscription: as the reply to its message, or so that it shares them with other OSDs. */
+/** Sends each new osdmap to an OSD outside its subscription, so that it shares the map with other OSDs. */
 import { publicBytes } from '../../../auth/entropy.ts'
 import type { OsdMap } from '../../../map/osd-map/osd-map.ts'
-import type { Message } from '../../../message/message.ts'
 import { isKnownSender, isUpAtSender } from '../../../service/osdmap/message/sender.ts'
-import { SERVICES } from '../../../service/registry.ts'
+import { sendInOrder } from './send-queue.ts'
 import type { SessionState } from './state.ts'
+import { osdmapsFrom } from './update.ts'
 import type { Turn } from '../../core/turn.ts'
-import { contextOf } from '../../core/context.ts'
-
-/**
- * Sends incrementals from `since` on to a session of this monitor, except those that the session was already sent. An OSD may
- * have received newer maps since it sent its request. Resending those could fill the MOSDMap before it reaches the map in which a booting
- * OSD is up, and the OSD would not request that map.
- *
- * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::send_incremental; src/osd/OSD.cc OSD::handle_osd_map.
- */
-export const sendOsdmaps = (turn: Turn<'session'>, connection: number, since: number): void => {
-  const session = turn.state.sessions.get(connection)
-  if (session === undefined) return
-  const start = BigInt(Math.max(since, session.osdmapSent + 1))
-  const messages = osdmapsFrom(turn, session, start)
-  const updatedSession = { ...session, osdmapSent: maxOsdmapEpoch(messages, session.osdmapSent) }
-  turn.update({ sessions: turn.state.sessions.with(connection, updatedSession) })
-  for (const message of messages) turn.send(connection, message)
-}
-
-const osdmapsFrom = (turn: Turn, session: SessionState, start: bigint): readonly Message[] =>
-  SERVICES.osdmap.subscribe?.(contextOf(turn), session, { what: 'osdmap', start, onetime: true })?.messages ??
-  []
-
-/** Returns the newest osdmap epoch in `messages`, or `before` if that is newer. */
-export const maxOsdmapEpoch = (messages: readonly Message[], before: number): number =>
-  messages.reduce(
-    (newest, message) =>
-      message._tag === 'MOSDMap'
-        ? Math.max(newest, ...message.incrementals.keys(), ...message.fulls.keys())
-        : newest,
-    before,
-  )
 
 /** The maximum number of down OSDs that are sent a new map. The other OSDs get the map from them through heartbeats. */
 export const DOWN_OSDS_NOTIFIED_MAX = 16
@@ -52,7 +20,7 @@ export const DOWN_OSDS_NOTIFIED_MAX = 16
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::share_map_with_random_osd; src/osd/OSD.cc OSD::heartbeat, which asks for
  * maps only while the OSD has no peers.
  */
-export const shareOsdmap = (turn: Turn): void => {
+export const shareOsdmap = (turn: Turn<'session'>): void => {
   const { sessions, services } = turn.state
   const { map } = services.osdmap
   // Start at a random session id, to avoid a scan of all sessions.
@@ -64,7 +32,7 @@ export const shareOsdmap = (turn: Turn): void => {
   // `osdmapSent` is not updated, because the OSD may lack earlier maps.
   for (const recipient of upOsdSession === undefined ? justDownOsds(map, sessions.values()) : [upOsdSession])
     for (const message of osdmapsFrom(turn, recipient, BigInt(map.epoch - 1)))
-      turn.send(recipient.id, message)
+      sendInOrder(turn, recipient.id, message)
 }
 
 /** Sessions of OSDs that this epoch has marked down. */

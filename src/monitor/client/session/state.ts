@@ -3,9 +3,11 @@ import type { AuthAttempt } from '../../../auth/auth-server.ts'
 import type { AuthIdentity } from '../../../auth/contract.ts'
 import type { GlobalIds } from '../../../auth/global-id.ts'
 import type { UsedKeys } from '../../../auth/used-key.ts'
+import type { Fifo } from '../../../base/fifo.ts'
 import type { Table } from '../../../base/table.ts'
 import type { EntityAddrvec } from '../../../codec/type/entity-addr.ts'
 import type { FeatureMap } from '../../../codec/type/feature-map.ts'
+import type { Message } from '../../../message/message.ts'
 import type { Session, Subscription, ServiceName } from '../../../service/contract.ts'
 
 /** For each service, the sessions that have any subscription to it. */
@@ -16,9 +18,28 @@ export interface SubscriberBacklog {
   /** The sessions that are affected by a commit and have not been checked yet, and the session id at which checking continues. */
   readonly to: Subscribers
   readonly next: number
-  /** By session, the subscriptions that are more than one chunk behind; and the next session to get a chunk. */
-  readonly behind: Table<number, ReadonlySet<string>>
-  readonly nextBehind: number
+}
+
+/** An entry of a send queue: a message, a subscription's versions up to `until`, or the osdmaps from epoch `since` on. */
+export type Output =
+  | { readonly _tag: 'Message'; readonly message: Message; readonly tid: bigint; readonly bytes: number }
+  | { readonly _tag: 'Update'; readonly what: string; readonly until: bigint }
+  | { readonly _tag: 'Osdmaps'; readonly since: number }
+
+/** A postponed update of one session, and everything that has become due to the session since. Never empty. */
+export interface SendQueue {
+  readonly entries: Fifo<Output>
+  readonly bytes: number
+  /** Whether the queue continues only after the event Drained. */
+  readonly awaitsDrain: boolean
+}
+
+export interface SendQueues {
+  readonly bySession: Table<number, SendQueue>
+  /** The sessions whose queues can continue, and the session id at which the next step looks for one. */
+  readonly ready: Table<number, true>
+  readonly next: number
+  readonly bytes: number
 }
 
 /** The stored health checks of each service when the last digest was sent. */
@@ -36,6 +57,8 @@ export interface SessionState extends Session {
   readonly hostname: string
   /** Newest osdmap epoch that this session has been sent. */
   readonly osdmapSent: number
+  /** Whether this monitor is known to be current for a returning client, or the confirmation that will show it; see returning-client.ts. */
+  readonly currency?: 'confirmed' | number | undefined
 }
 
 /** A connection of a peer monitor. */
@@ -51,6 +74,8 @@ export interface SessionsState {
   readonly subscribers: Subscribers
   /** The subscribers that have not yet been sent the last commits; see subscription.ts. */
   readonly subscribersToUpdate: SubscriberBacklog
+  /** See send-queue.ts. */
+  readonly sendQueues: SendQueues
   /** Features of the sessions, including this monitor but no other monitor. */
   readonly features: FeatureMap
   readonly monConnections: ReadonlyMap<number, MonConnection>

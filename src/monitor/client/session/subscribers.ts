@@ -2,10 +2,12 @@
  * The subscriptions of each session, and the subscribers of each service, so that a commit checks only the sessions that
  * wait for it.
  */
+import { byBytes } from '../../../base/ordered.ts'
 import { Table } from '../../../base/table.ts'
 import { type RequiredCap, SERVICE_ORDER, type ServiceName } from '../../../service/contract.ts'
 import { SERVICES } from '../../../service/registry.ts'
-import type { SessionState, SubscriberBacklog } from './state.ts'
+import type { SendQueue, SendQueues, SessionState, SubscriberBacklog } from './state.ts'
+import type { MonitorState } from '../../core/state.ts'
 import type { Turn } from '../../core/turn.ts'
 
 /** A subscription as its service declares it. */
@@ -28,7 +30,48 @@ const PREFIX_RULES = SUBSCRIPTION_RULES.filter(({ name }) => /[:.]$/.test(name))
 export const ruleOf = (what: string): SubscriptionRule | undefined =>
   RULES_BY_NAME.get(what) ?? PREFIX_RULES.find(({ name }) => what.startsWith(name))
 
-export const NOTHING_UNSENT: SubscriberBacklog = { to: {}, next: 0, behind: Table.empty(), nextBehind: 0 }
+export const NOTHING_UNSENT: SubscriberBacklog = { to: {}, next: 0 }
+
+export const NO_SEND_QUEUES: SendQueues = {
+  bySession: Table.empty(),
+  ready: Table.empty(),
+  next: 0,
+  bytes: 0,
+}
+
+/** The services whose last commits some subscribers have not been sent yet, in the order of those commits. */
+export const dueServices = ({ subscribersToUpdate }: MonitorState): readonly ServiceName[] =>
+  // The cast is safe: `Object.keys` forgets the type of the keys.
+  Object.keys(subscribersToUpdate.to) as ServiceName[]
+
+const rankOf = (what: string): number => SUBSCRIPTION_RULES.findIndex((rule) => rule === ruleOf(what))
+
+/** A session's subscriptions to a service, in the order in which the service declares them: an osdmap precedes the PGs to create. */
+export const subscriptionsTo = (
+  { sessions }: MonitorState,
+  connection: number,
+  service: ServiceName,
+): readonly string[] =>
+  [...(sessions.get(connection)?.subscriptions.keys() ?? [])]
+    .filter((what) => ruleOf(what)?.service === service)
+    .sort((a, b) => rankOf(a) - rankOf(b) || byBytes(a, b))
+
+/** Stores a session's send queue, or removes it. */
+export const storeSendQueue = (
+  turn: Turn<'session'>,
+  connection: number,
+  queue: SendQueue | undefined,
+): void => {
+  const { bySession, ready, next, bytes } = turn.state.sendQueues
+  turn.update({
+    sendQueues: {
+      bySession: queue === undefined ? bySession.without(connection) : bySession.with(connection, queue),
+      ready: queue?.awaitsDrain === false ? ready.with(connection, true) : ready.without(connection),
+      next,
+      bytes: bytes - (bySession.get(connection)?.bytes ?? 0) + (queue?.bytes ?? 0),
+    },
+  })
+}
 
 const servicesOf = (names: Iterable<string>): ReadonlySet<ServiceName> =>
   new Set([...names].flatMap((what) => ruleOf(what)?.service ?? []))
@@ -53,8 +96,9 @@ export const storeSubscriptions = (turn: Turn<'session'>, session: SessionState)
   })
 }
 
-/** Removes the subscriptions of a session that ends. */
+/** Removes the subscriptions and the send queue of a session that ends. */
 export const dropSubscriptions = (turn: Turn<'session'>, connection: number): void => {
+  if (turn.state.sendQueues.bySession.has(connection)) storeSendQueue(turn, connection, undefined)
   const session = turn.state.sessions.get(connection)
   if (session !== undefined && session.subscriptions.size > 0)
     storeSubscriptions(turn, { ...session, subscriptions: new Map() })

@@ -1,24 +1,23 @@
 /**
  * Subscriptions: a session specifies the first version of a map that it wants, gets that version once it exists, and gets later versions as
- * they are committed. One-time subscriptions end with their first reply. A subscription that is many versions behind gets them in chunks,
- * and up-to-date subscriptions are served first.
+ * they are committed. One-time subscriptions end with their first reply. A subscription that is many versions behind gets them in chunks;
+ * send-queue.ts keeps the order.
  *
  * Limits: SUBSCRIPTIONS_MAX subscriptions of a session, NAME_CHARS_MAX characters of a name.
  * Source: ceph src/mon/Monitor.cc Monitor::handle_subscribe; check_sub of each service.
  */
 import { refusal, AUTH_ERRNO } from '../../../auth/refusal.ts'
+import { byBytes } from '../../../base/ordered.ts'
 import type { Table } from '../../../base/table.ts'
 import { STEP_ITEMS_MAX } from '../../../base/work.ts'
 import type { MMonSubscribe } from '../../../message/mon-subscribe.ts'
-import { SERVICE_ORDER, type ServiceName } from '../../../service/contract.ts'
-import { SERVICES } from '../../../service/registry.ts'
+import type { ServiceName } from '../../../service/contract.ts'
 import { subscriberFor } from './key-change.ts'
 import { MGR_DIGEST, sendMgrDigests } from './mgr-digest.ts'
-import { maxOsdmapEpoch } from './osdmap-push.ts'
+import { serveCommits, serveSubscriptions } from './send-queue.ts'
 import type { SessionState } from './state.ts'
-import { storeSubscriptions, ruleOf } from './subscribers.ts'
+import { dueServices, ruleOf, storeSubscriptions, subscriptionsTo } from './subscribers.ts'
 import type { Turn } from '../../core/turn.ts'
-import { contextOf } from '../../core/context.ts'
 
 const SUBSCRIPTIONS_MAX = 64
 /** The maximum length of a subscription's name and of a client's host name. */
@@ -43,6 +42,7 @@ const maySubscribe = (turn: Turn, session: SessionState, what: string): boolean 
 const LOG_SUBSCRIPTION = /^log-/
 
 export const handleSubscribe = (turn: Turn<'session'>, connection: number, m: MMonSubscribe): void => {
+  serveCommits(turn, connection)
   const session = turn.state.sessions.get(connection)
   if (session === undefined) return
   const subscriptions = new Map(session.subscriptions)
@@ -64,86 +64,13 @@ export const handleSubscribe = (turn: Turn<'session'>, connection: number, m: MM
     osdmapSent: needsResend ? 0 : session.osdmapSent,
   }
   storeSubscriptions(turn, updated)
-  const names = permittedItems.map(([what]) => what).filter((what) => subscriptions.has(what))
-  checkSubscriptions(turn, connection, names)
+  // Ceph serves them in the order of their names, whatever their order in the message.
+  const names = permittedItems.map(([what]) => what).sort(byBytes)
+  const digestAt = names.includes(MGR_DIGEST) ? names.indexOf(MGR_DIGEST) : names.length
+  serveSubscriptions(turn, connection, names.slice(0, digestAt))
   // A manager waits for its first digest before it starts.
-  if (m.what.has(MGR_DIGEST)) sendMgrDigests(turn)
-}
-
-/**
- * Serves a session's subscriptions and returns the number of items sent. Those that exceed the step's limit or need a disk read are left to
- * the `catchUp` queue.
- */
-const checkSubscriptions = (turn: Turn<'session'>, connection: number, names: Iterable<string>): number => {
-  let items = 0
-  for (const what of names) {
-    if (turn.state.subscribersToUpdate.behind.get(connection)?.has(what) === true) continue
-    const check = (): void => void (items += checkSubscription(turn, connection, what))
-    // While handling the client's own message, a disk read is fine: it delays only that client's connection.
-    if (items < STEP_ITEMS_MAX && turn.received?.connection === connection) check()
-    else if (items >= STEP_ITEMS_MAX || !turn.tryFromMemory(check)) markBehind(turn, connection, what)
-  }
-  return items
-}
-
-const markBehind = (turn: Turn<'session'>, connection: number, what: string): void => {
-  const { subscribersToUpdate } = turn.state
-  const names = new Set(subscribersToUpdate.behind.get(connection)).add(what)
-  turn.update({
-    subscribersToUpdate: {
-      ...subscribersToUpdate,
-      behind: subscribersToUpdate.behind.with(connection, names),
-    },
-  })
-  turn.schedule('catchUp')
-}
-
-/** The queue `catchUp`: sends a chunk to the next session that is behind. */
-export const pushCatchUpChunk = (turn: Turn<'session'>): void => {
-  const { subscribersToUpdate } = turn.state
-  const [connection] = roundRobinKeys(subscribersToUpdate.behind, subscribersToUpdate.nextBehind)
-  if (connection === undefined) return
-  const [what, ...others] = subscribersToUpdate.behind.get(connection) ?? []
-  const behind =
-    others.length === 0
-      ? subscribersToUpdate.behind.without(connection)
-      : subscribersToUpdate.behind.with(connection, new Set(others))
-  turn.update({ subscribersToUpdate: { ...subscribersToUpdate, behind, nextBehind: connection + 1 } })
-  if (what !== undefined) checkSubscription(turn, connection, what)
-  if (behind.size > 0) turn.schedule('catchUp')
-}
-
-/** Sends the versions that a subscription has not received yet, if there are any, or the first chunk of them. */
-const checkSubscription = (turn: Turn<'session'>, connection: number, what: string): number => {
-  const session = turn.state.sessions.get(connection)
-  const subscription = session?.subscriptions.get(what)
-  const name = ruleOf(what)?.service
-  if (session === undefined || subscription === undefined || name === undefined) return 0
-  const subscriber = session.identity.loginCaps === undefined ? session : subscriberFor(session, what)
-  const reply =
-    subscriber && SERVICES[name].subscribe?.(contextOf(turn), subscriber, { what, ...subscription })
-  if (reply === undefined) return 0
-  const subscriptions = new Map(session.subscriptions)
-  // A full map does not count: an OSD may still need the epochs before it.
-  const osdmapSent =
-    name === 'osdmap' && subscription.start > 0n
-      ? maxOsdmapEpoch(reply.messages, session.osdmapSent)
-      : session.osdmapSent
-  if (subscription.onetime && reply.isPartial !== true) {
-    subscriptions.delete(what)
-    storeSubscriptions(turn, { ...session, subscriptions, osdmapSent })
-  } else {
-    // The session still subscribes to the same names, now from a later version on.
-    const { next, place } = reply
-    subscriptions.set(what, { ...subscription, start: next, ...(place === undefined ? {} : { place }) })
-    turn.update({ sessions: turn.state.sessions.with(connection, { ...session, subscriptions, osdmapSent }) })
-  }
-  turn.log(10, () => `check_sub ${what}: ${reply.messages.length} messages to session ${connection}`)
-  if (reply.omission !== undefined)
-    turn.log(0, `check_sub ${what} of session ${connection}: ${reply.omission}`)
-  for (const message of reply.messages) turn.send(connection, message)
-  if (reply.isPartial === true) markBehind(turn, connection, what)
-  return reply.items ?? 1
+  if (digestAt < names.length) sendMgrDigests(turn)
+  serveSubscriptions(turn, connection, names.slice(digestAt + 1))
 }
 
 /**
@@ -170,7 +97,7 @@ export const pushSubscriptions = (turn: Turn<'session'>, changed: ReadonlySet<Se
 /** Checks the next sessions that have not yet been sent the last commits. */
 export const pushUnsent = (turn: Turn<'session'>): void => {
   let items = 0
-  for (const service of SERVICE_ORDER) {
+  for (const service of dueServices(turn.state)) {
     const { to, next } = turn.state.subscribersToUpdate
     const sessions = to[service]
     if (sessions === undefined) continue
@@ -178,9 +105,8 @@ export const pushUnsent = (turn: Turn<'session'>): void => {
     for (const connection of roundRobinKeys(sessions, next)) {
       if (items >= STEP_ITEMS_MAX) break
       checkedIds.push(connection)
-      const names = [...(turn.state.sessions.get(connection)?.subscriptions.keys() ?? [])]
-      const subscriptionNames = names.filter((what) => ruleOf(what)?.service === service)
-      items += Math.max(1, checkSubscriptions(turn, connection, subscriptionNames))
+      const names = subscriptionsTo(turn.state, connection, service)
+      items += Math.max(1, serveSubscriptions(turn, connection, names))
     }
     const { subscribersToUpdate } = turn.state
     const { [service]: _, ...others } = to
@@ -192,7 +118,7 @@ export const pushUnsent = (turn: Turn<'session'>): void => {
     turn.update({
       subscribersToUpdate: {
         ...subscribersToUpdate,
-        to: { ...others, [service]: uncheckedSessions },
+        to: { ...to, [service]: uncheckedSessions },
         next: 1 + (checkedIds.at(-1) ?? next - 1),
       },
     })

@@ -29,10 +29,10 @@ describe('keys and values that are too large for one reply', () => {
     assert.match(binary.data.toString(), /"binary\/0": "<<< binary blob of length 60000 >>>"/)
   })
 
-  it('are left out of a subscription, which reports the omission', () => {
+  it('reach a subscriber in several messages, of which the first is as large as a reply', () => {
     const reply = monitor.subscribe('kv:', 0n)
     const [message] = reply?.messages ?? []
-    assert.ok(message?._tag === 'MKVData' && message.data.size === 0)
-    assert.match(reply?.omission ?? '', /omitted/)
+    assert.ok(message?._tag === 'MKVData' && message.data.size > 0.99 * COUNT && message.data.size < COUNT)
+    assert.deepEqual([reply?.isPartial, reply?.next, message.version], [true, 0n, 0n])
   })
 })

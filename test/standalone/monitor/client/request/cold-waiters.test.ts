@@ -66,7 +66,7 @@ describe('clients whose data is not in memory', () => {
       const osd = quorum.client(index, osdPeer(3))
       osd.send(bootAt(seen, 3))
       quorum.until(() => osd.all('MOSDMap').some(({ incrementals }) => incrementals.has(seen + 1)))
-      assert.deepEqual(missed, new Set(['queue replies']))
+      assert.deepEqual(missed, new Set(['queue catchUp']))
       for (const life of lives) assertReplays(new Recording(life, { stepsPerFile: 97 }).files(), 'a monitor')
     })
 

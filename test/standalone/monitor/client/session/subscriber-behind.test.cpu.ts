@@ -126,12 +126,12 @@ describe('a subscriber that lacks many versions', () => {
     const client = quorum.client(0)
     client.subscribe('log-info', 1n)
     quorum.onStep = (_, before) => {
-      if (mon.state.subscribersToUpdate.behind.size > before.subscribersToUpdate.behind.size)
+      if (mon.state.sendQueues.bySession.size > before.sendQueues.bySession.size)
         quorum.happen(mon, { _tag: 'ConnectionClosed', connection: client.connection, reason: 'left' })
     }
     quorum.wait(SETTLE_MS)
     assert.equal(client.all('MLog').length, 1)
-    assert.equal(mon.state.subscribersToUpdate.behind.size, 0)
+    assert.equal(mon.state.sendQueues.bySession.size, 0)
   })
 })
 

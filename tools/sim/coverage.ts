@@ -42,6 +42,7 @@ const OTHERS = [
   'too many requests wait',
   'too many bytes are not written yet',
   'a session with a peer monitor is reset',
+  'a manager starts with its keys',
   'a read misses the cache',
   'a read blocks the process',
   'the block cache is full',

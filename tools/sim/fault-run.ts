@@ -19,6 +19,7 @@ import { assertAsInStore, assertPendingIsCurrent } from '../harness/service/from
 import { ContractClients } from './contract-clients.ts'
 import { FAULTS } from './fault.ts'
 import { LargeWrites } from './large-writes.ts'
+import { Manager } from './manager.ts'
 import { PatientClients } from './patient-clients.ts'
 import { Rules } from './rule/rules.ts'
 import type { Fields, Session } from './system/client.ts'
@@ -59,6 +60,7 @@ export class FaultRun {
   private patient: PatientClients
   readonly contract: ContractClients | undefined
   readonly large: LargeWrites
+  private readonly manager: Manager | undefined
   private nextKey = 1
   replies = 0
 
@@ -72,6 +74,7 @@ export class FaultRun {
     this.rules = new Rules(cluster)
     this.patient = new PatientClients(cluster, this.random, this.rules.leases)
     this.large = new LargeWrites(cluster, this.random)
+    if (world.hasManager === true) this.manager = new Manager(cluster, new Random(simulation.seed * 389))
     this.contract =
       workload && new ContractClients(cluster, new Random(simulation.seed * 613), this.rules.leases, workload)
     this.watch(cluster.coverage.watcher(cluster.limits.unwrittenBytesMax))
@@ -274,6 +277,7 @@ export class FaultRun {
       await this.cluster.wait(Math.min(TURN_MS, endMs - this.cluster.now))
       this.patient.turn()
       this.contract?.turn()
+      this.manager?.turn()
       this.collect()
     }
   }

@@ -14,7 +14,7 @@
  * - `slow`: round trips that are longer than a lease, and fsyncs that take seconds or hang
  * - `copy`: monitors that fall behind and sync their store, with as little as one key per chunk, on slow disks
  * - `monmap`: `mon add`, `rm`, `set-addrs`, `set-rank`, and monitors that join by themselves
- * - `cold`: reads of the store that have to wait for the disk
+ * - `cold`: reads of the store that have to wait for the disk, and a manager that checks the order of its messages
  * - `overlap`: monitors that are lost within one lease of each other, or restart under a lease that is longer than their own
  * - `restart`: a monitor that restarts with a slow disk: it must either join the quorum or withdraw from it
  * - `large`: values up to the limits and beyond, bursts, monitors that miss large values, clients that stop reading, long outages

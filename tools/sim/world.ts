@@ -21,6 +21,8 @@ export interface World {
   /** Writes, and reads, in a round. */
   readonly requests: number
   readonly workload?: Workload
+  /** Whether a manager checks the order of its messages; see manager.ts. */
+  readonly hasManager?: boolean
   /** Commands for the whole quorum, before the first fault. */
   readonly setup?: readonly Fields[]
   /** After the last round only a majority is healed, and it must serve. */
@@ -326,6 +328,7 @@ const focused = (
         simulation: { size: 3, seed, options: small(7), readMsMax: 30 },
         faults: [...faults, 'fallBehind'],
         requests: 3,
+        hasManager: true,
       }
     case 'overlap':
       return {
@@ -360,6 +363,7 @@ const focused = (
       return {
         simulation: { size, seed, options: random.chance(0.3) ? small(2000) : {} },
         faults: [...faults, ...OF_SIZES, ...OF_SIZES],
+        hasManager: true,
         requests: 1,
         roundsShare: 0.6,
       }

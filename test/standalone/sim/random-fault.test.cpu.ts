@@ -27,7 +27,10 @@ const WORLDS: Readonly<Record<WorldKind, Runs>> = {
   mixed: { seeds: 3, reaches: ["a lease of Ceph's rule times out"] },
   copy: { seeds: 3, reaches: ['a full sync erases the store'] },
   monmap: { seeds: 3, reaches: ['a rank changes'] },
-  cold: { seeds: 1, reaches: ['a read misses the cache', 'a read blocks the process'] },
+  cold: {
+    seeds: 1,
+    reaches: ['a read misses the cache', 'a read blocks the process', 'a manager starts with its keys'],
+  },
   overlap: { seeds: 2, rounds: 6, reaches: ['a session with a peer monitor is reset'] },
   slow: { seeds: 1, reaches: [] },
   move: { seeds: 1, rounds: 12, reaches: [] },

@@ -31,6 +31,8 @@ export class Session {
   readonly replies = new Map<bigint, Message[]>()
   /** Messages without such a number: maps. */
   readonly pushed: Message[] = []
+  /** If set, it gets all messages in their order, and they are not kept. */
+  onMessage: ((message: Message, tid: bigint) => void) | undefined
   private readonly client: Client
   private readonly connection: ConnectionId
 
@@ -185,6 +187,7 @@ export class Client {
     const message = decodeMessage(event.message)
     if (E.isLeft(message))
       this.around.loop.fail(new Error(`a client cannot decode a message of type ${type}`))
+    else if (session.onMessage !== undefined) session.onMessage(message.right, tid)
     else if (tid === 0n) session.pushed.push(message.right)
     else session.replies.set(tid, [...(session.replies.get(tid) ?? []), message.right])
   }

@@ -126,7 +126,7 @@ const REPEATED_WRITES: readonly Mutant[] = [
 ]
 
 const SUBSCRIBERS: readonly Mutant[] = [
-  inFile('monitor/client/request/dispatch.ts')(
+  inFile('monitor/client/session/returning-client.ts')(
     'OlderMgrmapSent',
     '([, { start }]) => (start === 0n)',
     "([what, { start }]) => (what !== 'mgrmap' && start === 0n)",

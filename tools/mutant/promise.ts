@@ -83,10 +83,10 @@ export const PROMISES: readonly MutantKind[] = [
     title: 'Subscribers never get an older map',
     checks: [[PROMISE_TESTS, 'test/standalone/monitor/client/session/returning-subscriber.test.ts']],
     mutants: [
-      inFile('monitor/client/request/dispatch.ts')(
+      inFile('monitor/client/session/returning-client.ts')(
         'StaleConfigSent',
-        'waits ? part(false) : message',
-        'waits ? part(true) : message',
+        'session.id, partOf(message, false))',
+        'session.id, message)',
       ),
       inFile('service/monmap/service.ts')(
         'OlderMonmapSent',

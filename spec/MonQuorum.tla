@@ -249,11 +249,10 @@ OnWritten(m, t, write) ==
   IF write.kind = "accept" /\ write.epoch # 0 /\ MustWait(t) THEN [t EXCEPT !.lease.written = write.epoch]
   ELSE IF P!IsOwnAccept(t.paxos, write) THEN RunPaxos(m, t, P!Accepted(t.paxos, m)) ELSE t
 
-\* A monitor that an election has left without a majority also probes: the others may have a newer monmap.
+\* A candidate without a majority returns to probing: the others may be gone, or have a newer monmap.
 OnTimer(m, t, timer) ==
-  CASE timer = "election" ->
-         RunElection(m, IF Majority(t.election.ackedMe) THEN t ELSE [t EXCEPT !.out = Probes(m)],
-                     E!OnTimeout(m, t.election, TRUE, <<>>))
+  CASE timer = "election" /\ (t.election.mode # "candidate" \/ Majority(t.election.ackedMe) \/ Mutant("MinorityLeads")) ->
+         RunElection(m, t, E!OnTimeout(m, t.election, TRUE, <<>>))
     [] timer = "leaseRenew" -> RunPaxos(m, t, P!ExtendLease(m, t.paxos, 0))
     [] OTHER -> Bootstrap(m, t)
 

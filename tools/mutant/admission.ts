@@ -92,7 +92,7 @@ export const INJECTIONS: MutantKind = {
       'isRecent(-Infinity, steadyMs, config.options)',
     ),
     intact('AddedMonitorsAwaited', 'demands.length > 0 ?', 'demands.length < 0 ?', 'liveness'),
-    inFile('monitor/quorum/probe/probe-message.ts')(
+    inFile('monitor/quorum/probe/probe-reply.ts')(
       'InitialMonmapKept',
       'paxos.stored.lastCommitted > 0n && services',
       'paxos.stored.lastCommitted >= 0n && services',

@@ -7,7 +7,7 @@ export const LIMITS: MutantKind = {
   mutants: [
     inFile('monitor/commit/sync/choice.ts')(
       'SharesByCount',
-      ' && !lacksTooManyBytes(turn, m)',
+      ' || lacksTooManyBytes(turn, m)',
       '',
       'liveness',
     ),

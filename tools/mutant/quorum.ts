@@ -2,7 +2,7 @@
 import { inFile, type MutantKind, world } from './mutant.ts'
 
 const bootstrap = inFile('monitor/quorum/bootstrap.ts')
-const probeMessage = inFile('monitor/quorum/probe/probe-message.ts')
+const probeReply = inFile('monitor/quorum/probe/probe-reply.ts')
 const paxos = inFile('monitor/commit/paxos.ts')
 const ping = inFile('monitor/quorum/election/ping.ts')
 
@@ -21,12 +21,12 @@ export const MONMAPS: MutantKind = {
     bootstrap('RankStays', 'if (rank !== state.rank) {', 'if (state.rank < 0 && rank >= 0) {'),
     bootstrap('RankNotAnnounced', "    turn.emit({ _tag: 'SetRank', rank })\n", '', 'liveness'),
     bootstrap('ElectionKeepsSize', 'Math.max(map.ranks.length, 1)', 'Math.max(turn.state.election.size, 1)'),
-    probeMessage(
+    probeReply(
       'OlderMonmapTaken',
       '!isNewerMonmap(turn.state, decoded.right, m.paxosLastVersion)',
       'decoded.right.epoch === monmap.epoch && Boolean(isNewerMonmap)',
     ),
-    probeMessage(
+    probeReply(
       'NewMonitorTakesAnyMonmap',
       '    hasAdoptedMonmap ||',
       '    (hasAdoptedMonmap && Boolean(0)) ||',
@@ -128,6 +128,12 @@ export const PHASES: MutantKind = {
       '  leaveQuorum(turn)\n',
       "  if (turn.state.phase !== 'peon') leaveQuorum(turn)\n",
     ),
+    election(
+      'LoneCandidateStays',
+      "election.mode === 'candidate' &&",
+      'election.ackedMe.size > 1 &&',
+      'liveness',
+    ),
     election('ProbeTimerStays', "  turn.emit({ _tag: 'StopTimer', timer: 'probe' })\n", '', 'liveness'),
     paxos('MissedElectionIgnored', 'if (m.epoch > state.election.epoch) {', 'if (false) {', 'liveness'),
     paxos(
@@ -136,25 +142,14 @@ export const PHASES: MutantKind = {
       'if (m.epoch !== state.election.epoch) {',
       'liveness',
     ),
-    probeMessage(
+    inFile('monitor/quorum/probe/decision.ts')(
       'QuorumNotJoined',
-      'if (m.quorum.size > 0) joinQuorum(turn, m)',
-      'if (m.quorum.size > 0) return',
+      "member: 'call',",
+      "member: 'wait',",
       'liveness',
     ),
-    probeMessage(
-      'ProbesWaitForAll',
-      '>= minQuorum(monmap.ranks.length)',
-      '>= monmap.ranks.length',
-      'liveness',
-    ),
+    probeReply('ProbesWaitForAll', '>= minQuorum(monmap.ranks.length)', '>= monmap.ranks.length', 'liveness'),
     bootstrap('BootstrapKeepsTerm', '  leaveQuorum(turn)\n', ''),
-    election(
-      'LonelyCandidateNeverProbes',
-      'ranks.length) probePeers(turn, true)',
-      'ranks.length) void 0',
-      'liveness',
-    ),
     inFile('monitor/order.ts')('ProposalOutlivesQuorum', '  endProposals,\n  forgetHealth', '  forgetHealth'),
   ],
 }

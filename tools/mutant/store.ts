@@ -114,7 +114,6 @@ export const COPIES: MutantKind = {
       'lastCommitted + 1n < m.paxosFirstVersion',
       'liveness',
     ),
-    choice('ErasesOnFaultyLink', '  return keeps\n', '  return false\n'),
     inFile('monitor/commit/sync/state.ts')('PrefixLeftOut', "  'health',\n", ''),
     // The requester would apply one value more, to the same result. It is found because MonSync begins at the store's version.
     provider(

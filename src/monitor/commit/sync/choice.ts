@@ -14,8 +14,8 @@ import { lacksTooManyBytes } from './missing-values.ts'
 const needsFullSync = ({ state }: Turn, m: MMonProbe): boolean =>
   state.paxos.stored.lastCommitted < m.paxosFirstVersion && m.paxosFirstVersion > 1n
 
-/** Starts a store sync and returns true if this monitor is too far behind for the leader to bring it up to date. */
-export const startSyncIfBehind = (turn: Turn<'quorum'>, m: MMonProbe, addrs: EntityAddrvec): boolean => {
+/** Whether this monitor is too far behind the sender of `m` for a leader to bring it up to date. */
+export const mustSync = (turn: Turn, m: MMonProbe): boolean => {
   const { paxos, sync, config } = turn.state
   const last = paxos.stored.lastCommitted
   if (m.paxosLastVersion < sync.lastCommittedFloor) {
@@ -23,10 +23,11 @@ export const startSyncIfBehind = (turn: Turn<'quorum'>, m: MMonProbe, addrs: Ent
     return false
   }
   const drift = needsEveryVersion(turn.state, m) ? 0n : BigInt(config.options.int('paxos_max_join_drift'))
-  const full = needsFullSync(turn, m)
-  if (!full && last + drift >= m.paxosLastVersion && !lacksTooManyBytes(turn, m)) return false
+  return needsFullSync(turn, m) || last + drift < m.paxosLastVersion || lacksTooManyBytes(turn, m)
+}
+
+export const beginSync = (turn: Turn<'quorum'>, m: MMonProbe, provider: EntityAddrvec): void => {
   turn.emit({ _tag: 'StopTimer', timer: 'probe' })
   enterPhase(turn, 'SyncStart')
-  turn.defer({ _tag: 'SyncStart', provider: addrs, full })
-  return true
+  turn.defer({ _tag: 'SyncStart', provider, full: needsFullSync(turn, m) })
 }

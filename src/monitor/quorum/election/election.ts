@@ -24,7 +24,6 @@ import { ownMetadata, ownRelease } from '../../core/release.ts'
 import { withEpoch } from './connection-tracker.ts'
 import { sendToRank } from '../peer.ts'
 import { ping } from './ping.ts'
-import { probePeers } from '../probe/probe.ts'
 import { currentScores, sharedScores, barredMetadata } from './peer-scores.ts'
 import { enterPhase } from '../phase.ts'
 import { leaveQuorum, loseElection, winElection } from '../quorum.ts'
@@ -225,8 +224,9 @@ export const startElection = (turn: Turn<'quorum'>): void => {
 /**
  * Handles the election timer, which ends a candidate's wait for votes, or a voter's wait for VICTORY.
  *
- * Differs (timing): A candidate that has votes but no majority when its election times out probes before it calls the next election. Ceph's
- * candidate calls the next election at once and keeps its voters, so a majority that needs one of those voters never forms.
+ * Differs (timing): A candidate that has no majority when its election times out returns to probing. Ceph's candidate calls the next election
+ * at once: it keeps its voters, so a majority that needs one of them never forms, and a lone survivor stays `electing`, which Rook's
+ * `restore-quorum` refuses.
  * Source: `Bootstrap` in spec/MonElection.tla.
  */
 export const handleElectionTimeout = (turn: Turn<'quorum'>): void => {
@@ -240,12 +240,10 @@ export const handleElectionTimeout = (turn: Turn<'quorum'>): void => {
     })
     return
   }
-  if (election.ackedMe.size > 1 && 2 * election.ackedMe.size <= monmap.ranks.length) {
+  if (election.mode === 'candidate' && 2 * election.ackedMe.size <= monmap.ranks.length) {
     turn.defer({ _tag: 'Bootstrap', reason: 'only a minority has voted for this monitor' })
     return
   }
   const scores = currentScores(turn)
-  // Probe too: the peers ignore this monitor's PROPOSE if their newer monmap omits it or lists it at another address.
-  if (2 * election.ackedMe.size <= monmap.ranks.length) probePeers(turn, true)
   turn.defer({ _tag: 'Election', event: { _tag: 'ElectionTimeout', hasEverJoined, scores } })
 }

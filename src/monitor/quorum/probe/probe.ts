@@ -51,12 +51,12 @@ export const probeMessage = ({ state }: Turn, op: number, fields: Partial<MMonPr
  * Differs (accepts): A monitor that finds no quorum also probes the addresses in `mon_host`, except those that `--inject-monmap` has
  * removed, and follows a monitor there if their histories agree. Ceph's uses these addresses only for the first monmap.
  */
-export const probePeers = (turn: Turn, hasElectionTimedOut = false): void => {
+export const probePeers = (turn: Turn): void => {
   const { state } = turn
   const { monmap, rank, extraProbePeers, hasProbeTimedOut, hasEverJoined } = state
   const message = probeMessage(turn, PROBE_OP.PROBE)
   for (const peer of monmap.ranks.keys()) if (peer !== rank) sendToRank(turn, peer, message)
-  if (hasEverJoined && !hasProbeTimedOut && !hasElectionTimedOut && !isMoving(state)) return
+  if (hasEverJoined && !hasProbeTimedOut && !isMoving(state)) return
   const hosts = hasProbeTimedOut || wouldCreateCluster(turn) || isMoving(state) ? otherHosts(turn) : []
   // A store that has lost writes may have a monmap without any of the current members, which keep connecting to it.
   const connected = abstains(state) ? [...state.monConnections.values()].map(({ addrs }) => addrs) : []

@@ -32,7 +32,7 @@ import { readCreatedBy } from './created-by.ts'
 import { detectNewAddrs } from './new-address.ts'
 import { withPublicAddr } from './public-network.ts'
 import { readMonKeyring } from '../client/mon-keyring.ts'
-import { STORE, STORE_MAGIC } from '../node/new-store.ts'
+import { STORE, STORE_MAGIC, storedFsid } from '../node/new-store.ts'
 import { UNFINISHED_STORE } from './mkfs.ts'
 
 /** An open store, and the view of its content. */
@@ -160,10 +160,10 @@ const checkMembership = (
 // Fails if the monmap's fsid differs from the store's, as when another cluster's monmap was injected. Source: ceph src/mon/Monitor.cc
 // Monitor::check_fsid.
 const checkFsid = (store: StoreView, { fsid }: MonMap): E.Either<StartProblem, void> => {
-  const [storedFsid] = store.get('monitor', 'cluster_uuid')?.toString().split('\n') ?? []
-  return storedFsid === undefined || storedFsid === fsid
+  const stored = storedFsid(store)
+  return stored === undefined || stored === fsid
     ? E.right(undefined)
-    : E.left(problem(`error: cluster_uuid file exists with value ${storedFsid}, != our uuid ${fsid}`))
+    : E.left(problem(`error: cluster_uuid file exists with value ${stored}, != our uuid ${fsid}`))
 }
 
 // Returns this monitor's addresses in the monmap; a monitor that is not in the monmap yet takes them from its options.

@@ -21,6 +21,7 @@ import { createLogger, type Logger } from '../node/log/logger.ts'
 import type { EarlyPort } from '../net/early-port.ts'
 import { startMonitor } from '../node/runtime.ts'
 import type { MonitorSetup } from '../node/setup.ts'
+import { reclaimBeforeStart } from '../node/space/before-start.ts'
 import { makeDirectoryPrivate, isOpenToOthers } from '../node/os/private-directory.ts'
 import { handleSignals } from '../node/os/signals.ts'
 import { trySystemCall } from '../node/os/system-error.ts'
@@ -45,6 +46,8 @@ export interface ProcessContext {
   readonly onSignals?: () => void
 }
 
+type StartContext = ProcessContext & Pick<MonitorSetup, 'reclaimed'>
+
 /** Runs the monitor, and resolves with the exit code once the monitor has stopped. */
 export const runMonitor = async (
   args: MonArguments,
@@ -52,10 +55,11 @@ export const runMonitor = async (
   context: ProcessContext,
 ): Promise<number> => {
   const logger = createLogger(loaded.options)
+  const reclaimed = await reclaimBeforeStart(loaded.options, logger.error)
   const directoryProblem = checkDirectory(loaded.options)
   if (directoryProblem !== undefined) return reportFailure(logger, directoryProblem)
   restrictDataDirectory(loaded.options.string('mon_data'), logger)
-  return runUntilExit(args, loaded, logger, context).catch((error: unknown) => {
+  return runUntilExit(args, loaded, logger, { ...context, reclaimed }).catch((error: unknown) => {
     if (error instanceof ReadError) return reportEarlyCrash(loaded, logger, error.message, error)
     logInternalError(logger, error)
     return reportEarlyCrash(loaded, logger, `internal error: ${String(error)}`, error)
@@ -82,7 +86,7 @@ const runUntilExit = async (
   args: MonArguments,
   loaded: LoadedOptions,
   logger: Logger,
-  context: ProcessContext,
+  context: StartContext,
 ): Promise<number> => {
   // A forced sync discards the store's content, and is the remedy for a damaged one.
   const refusal = args.forceSync ? undefined : await checkTakeover(loaded.options.string('mon_data'), logger)
@@ -127,7 +131,7 @@ const runDaemon = async (
   { options, conf }: LoadedOptions,
   open: OpenStore,
   logger: Logger,
-  context: ProcessContext,
+  context: StartContext,
 ): Promise<number | typeof RESTART> => {
   const setup = await pipe(
     prepareStore(args, options, open, logger),
@@ -149,12 +153,19 @@ const runDaemon = async (
     })
   }
   const removePidFile = written.right
-  const { earlyPorts = [], onRunning } = context
+  const { earlyPorts = [], onRunning, reclaimed } = context
   const location =
     args.crushLocation === undefined ? {} : { location: parseCrushLocationArg(args.crushLocation) }
   const logPosition = new LogPosition(options.string('mon_data'), open.store)
   const isSeedObsolete = open.store.u64('monmap', 'last_committed') > 0n && open.store.has('mkfs', 'monmap')
-  const running = await startMonitor({ ...setup.right, ...location, logger, logPosition, earlyPorts })()
+  const running = await startMonitor({
+    ...setup.right,
+    ...location,
+    logger,
+    logPosition,
+    earlyPorts,
+    reclaimed,
+  })()
   if (E.isLeft(running)) {
     removePidFile()
     return reportFailure(logger, { code: 1, text: `${running.left}${addrsRemedy(setup.right)}` })

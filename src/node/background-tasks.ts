@@ -1,5 +1,6 @@
-/** Tasks that the core requests without waiting for them: backups, compactions, dumping and reopening the log, measuring disk usage. */
+/** Tasks that the core requests without waiting for them: backups, compactions, dumping and reopening the log, measuring and freeing disk space. */
 import * as E from 'fp-ts/lib/Either.js'
+import type { Options } from '../config/options.ts'
 import type { BackgroundTask } from '../monitor/core/effect.ts'
 import { backUp } from './backup/back-up.ts'
 import { compactStore } from './compact-store.ts'
@@ -7,23 +8,41 @@ import type { UnstampedEvent } from './event-queue.ts'
 import { now } from './os/clock.ts'
 import { DiskMeter } from './os/disk-usage.ts'
 import type { MonitorSetup } from './setup.ts'
+import { Reclaimer } from './space/reclaimer.ts'
 
 export class BackgroundTasks {
   private readonly disk: DiskMeter
+  private readonly reclaimer: Reclaimer
   private readonly setup: MonitorSetup
   private readonly post: (event: UnstampedEvent) => void
+  /** The options at the last tick. */
+  private options: Options
+  private isBackingUp = false
 
   constructor(setup: MonitorSetup, post: BackgroundTasks['post']) {
     this.setup = setup
     this.post = post
     this.disk = new DiskMeter(setup.options.string('mon_data'))
+    this.options = setup.options
+    this.reclaimer = new Reclaimer({
+      kv: setup.kv,
+      fsid: setup.monmap.fsid,
+      reclaimed: setup.reclaimed,
+      isBackingUp: () => this.isBackingUp,
+      log: (text) => setup.logger.log('mon', 0, text),
+      onChange: () => void this.measureDisk(this.options),
+    })
   }
 
   async run(task: BackgroundTask): Promise<void> {
     const { setup } = this
-    if (typeof task === 'object')
-      this.post({ _tag: 'BackupEnded', outcome: await backUp(setup, task, now()) })
-    else if (task === 'CompactStore') await compactStore(setup, this.disk)
+    if (typeof task === 'object') {
+      this.isBackingUp = true
+      const outcome = await backUp(setup, task, now())
+      this.isBackingUp = false
+      this.post({ _tag: 'BackupEnded', outcome })
+      await this.measureDisk(this.options)
+    } else if (task === 'CompactStore') await compactStore(setup, this.disk)
     else if (task === 'DumpLog') setup.logger.dump()
     else setup.logger.reopen()
   }
@@ -32,9 +51,15 @@ export class BackgroundTasks {
     this.disk.storeChanged()
   }
 
-  async measureDisk(): Promise<void> {
+  async measureDisk(options: Options): Promise<void> {
+    this.options = options
     const disk = await this.disk.measure()
-    if (E.isRight(disk)) this.post({ _tag: 'DiskMeasured', disk: disk.right })
-    else this.setup.logger.log('mon', 0, `cannot read the disk usage of the data directory: ${disk.left}`)
+    if (E.isLeft(disk)) {
+      this.setup.logger.log('mon', 0, `cannot read the disk usage of the data directory: ${disk.left}`)
+      return
+    }
+    const { reclaimed } = this.reclaimer
+    this.post({ _tag: 'DiskMeasured', disk: { ...disk.right, ...(reclaimed && { reclaimed }) } })
+    await this.reclaimer.follow(disk.right, options)
   }
 }

@@ -8,6 +8,7 @@ import { toBytes } from '../codec/writer.ts'
 import { type MonMap, monMapBytes } from '../map/mon-map/mon-map.ts'
 import { describeStoreError } from '../store/kv.ts'
 import { type Op, put, transactionOf } from '../store/transaction.ts'
+import type { StoreView } from '../store/view.ts'
 import { openKv } from './open-kv.ts'
 import { seedMarkerOp } from '../monitor/quorum/admission/marker.ts'
 
@@ -25,6 +26,10 @@ export const identityOps = (fsid: string): readonly Op[] => [
   ),
   put('monitor', 'cluster_uuid', Buffer.from(`${fsid}\n`)),
 ]
+
+/** Returns the cluster to which a store belongs. */
+export const storedFsid = (store: StoreView): string | undefined =>
+  store.get('monitor', 'cluster_uuid')?.toString().split('\n')[0]
 
 /** The writes that store the monmap of `--mkfs`. Its epoch is reset, because this store has committed nothing yet. */
 export const seedMonMapOps = (map: MonMap): readonly Op[] => [

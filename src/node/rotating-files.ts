@@ -8,7 +8,7 @@ import { type FileHandle, mkdir, open, readdir, rm, stat } from 'node:fs/promise
 import { join } from 'node:path'
 import { numberedFile, parseNumberedFile } from '../base/numbered-file.ts'
 import type { Options } from '../config/options.ts'
-import { describeSystemError } from './os/system-error.ts'
+import { describeSystemError, unlessMissing } from './os/system-error.ts'
 
 const FILES_MAX = 256
 const BACKLOG_BYTES_MAX = 64 << 20
@@ -67,7 +67,8 @@ export class RotatingFiles {
       await mkdir(this.layout.directory, { recursive: true, mode: DIRECTORY_MODE })
       this.files = await this.list()
       // Each attempt on a full disk leaves an empty file. FILES_MAX of them would displace all others.
-      if (this.files.at(-1)?.bytes === 0) await rm(this.pathOf(this.files.pop()?.number ?? 0))
+      if (this.files.at(-1)?.bytes === 0)
+        await rm(this.pathOf(this.files.pop()?.number ?? 0), { force: true })
       const number = (this.files.at(-1)?.number ?? 0) + 1
       this.handle = await open(this.pathOf(number), 'ax', FILE_MODE)
       this.files.push({ number, bytes: 0 })
@@ -113,6 +114,11 @@ export class RotatingFiles {
     const { files, handle } = this
     const current = files.at(-1)
     if (handle === undefined || current === undefined) return
+    // A removed file keeps its space as long as it is open.
+    if ((await handle.stat()).nlink === 0) {
+      this.onProblem('its newest file was removed')
+      return this.closeFile()
+    }
     current.bytes += length
     const isFull = (): boolean =>
       files.length > FILES_MAX || files.reduce((sum, file) => sum + file.bytes, 0) > this.bytesMax
@@ -132,7 +138,8 @@ export class RotatingFiles {
     const files: NumberedFile[] = []
     for (const file of (await readdir(this.layout.directory)).sort()) {
       const { name, number = 0 } = parseNumberedFile(file, this.layout.suffix) ?? {}
-      if (name === this.layout.name) files.push({ number, bytes: (await stat(this.pathOf(number))).size })
+      const stats = name === this.layout.name ? await unlessMissing(stat(this.pathOf(number))) : undefined
+      if (stats !== undefined) files.push({ number, bytes: stats.size })
     }
     return files
   }

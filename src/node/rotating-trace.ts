@@ -14,6 +14,8 @@ export const PAUSE_MS = 10_000
 /** The part of `monclave_tracing_size` at which a new file is begun, and which is lost when the oldest file is removed. */
 const FILE_SHARE = 1 / 16
 
+export const traceDirectory = (options: Options): string => join(options.string('mon_data'), 'trace')
+
 export class RotatingTrace {
   private readonly files: RotatingFiles
   private readonly directory: string
@@ -26,7 +28,7 @@ export class RotatingTrace {
   private pausedUntilMs = 0
 
   constructor(options: Options, log: RotatingTrace['log']) {
-    this.directory = join(options.string('mon_data'), 'trace')
+    this.directory = traceDirectory(options)
     this.log = log
     this.files = new RotatingFiles(
       {

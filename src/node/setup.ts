@@ -5,6 +5,7 @@ import type { EntityAddrvec } from '../codec/type/entity-addr.ts'
 import type { Options } from '../config/options.ts'
 import type { MonMap } from '../map/mon-map/mon-map.ts'
 import type { EarlyPort } from '../net/early-port.ts'
+import type { Reclaimed } from '../service/health/disk.ts'
 import type { Kv } from '../store/kv.ts'
 import type { StoreView } from '../store/view.ts'
 import type { LogPosition } from './log/log-position.ts'
@@ -33,6 +34,8 @@ export interface MonitorSetup {
   readonly logger: Logger
   /** Tracks which cluster log lines have been written. Without it, the last lines are repeated at startup. */
   readonly logPosition?: LogPosition
+  /** The files that were removed to make room for this start. */
+  readonly reclaimed?: Reclaimed | undefined
   /** Ports that are already open; the runtime closes each port that is not among `bindAddrs`. */
   readonly earlyPorts?: readonly EarlyPort[]
 }

@@ -2,7 +2,7 @@
  * Records a monitor's trace: the steps that the core reports (trace/record.ts), and the effects (trace/effect.ts) at the edges of the
  * process, which are RocksDB, the messenger, and the clients' connections.
  *
- * `monclave_trace` writes them to two files that grow without a limit; `monclave_tracing` writes the same lines to rotating files.
+ * `monclave_trace` writes them to two files that grow until the store needs the space; `monclave_tracing` writes the same lines to rotating files.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { readFileSync } from 'node:fs'
@@ -81,8 +81,8 @@ const definitionOf = (state: MonitorState, message: Message): Request['definitio
 export class Tracer {
   private readonly setup: MonitorSetup
   private readonly node: string
-  private readonly stepFile: LineFile | undefined
-  private readonly effectFile: LineFile | undefined
+  private stepFile: LineFile | undefined
+  private effectFile: LineFile | undefined
   private readonly rotating: RotatingTrace
   private isRotating = false
   private stepCount = 0
@@ -119,6 +119,7 @@ export class Tracer {
   stepped(step: Step, effects: readonly MonitorEffect[]): void {
     const { after, event } = step
     const { options } = after.config
+    if (after.disk?.reclaimed?.isTraceStopped === true && this.stepFile !== undefined) this.stopFiles()
     const isWanted = options.bool('monclave_tracing')
     if (this.isRotating && !isWanted) this.stopRotating()
     if ((!isWanted && !this.isOn) || (after.election.mode === 'down' && this.count === 0)) return
@@ -132,6 +133,13 @@ export class Tracer {
 
   async close(): Promise<void> {
     await Promise.all([this.stepFile?.close(), this.effectFile?.close(), this.rotating.close()])
+  }
+
+  private stopFiles(): void {
+    for (const file of [this.stepFile, this.effectFile]) void file?.close()
+    this.stepFile = undefined
+    this.effectFile = undefined
+    if (!this.isRotating) this.requests.clear()
   }
 
   private stopRotating(): void {

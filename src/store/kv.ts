@@ -48,6 +48,8 @@ export interface Kv {
   readonly dropCaches: TE.TaskEither<StoreError, void>
   /** Rewrites all SST files, to free the space of erased keys. */
   readonly compact: TE.TaskEither<StoreError, void>
+  /** The size of the SST files that hold the store's content: without the output of a running compaction, and obsolete files. */
+  readonly liveTableBytes: TE.TaskEither<StoreError, number>
   /**
    * Copies the store as it is now to the directory `path`, which must not exist; commits continue. The copy is on disk when the
    * task completes. In the same file system it consists of hard links to the store's SST files.

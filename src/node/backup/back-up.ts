@@ -19,18 +19,19 @@ import { describeStoreError } from '../../store/kv.ts'
 import { openKv } from '../open-kv.ts'
 import type { MonitorSetup } from '../setup.ts'
 import { describeSystemError } from '../os/system-error.ts'
+import { whyNoRoomForCopy } from '../space/copy.ts'
 import { DIRECTORY_MODE, FILE_MODE, makeDirectory, fsyncPath, syncTree } from './files.ts'
-import { backupName, backupsOf, backupsToKeep } from './keep.ts'
+import { backupName, backupsToKeep } from './keep.ts'
+import { type DescribedBackup, listBackupFiles, MANIFEST, type Manifest, sha256Of } from './manifest.ts'
 import {
-  listBackups,
-  type DescribedBackup,
-  listBackupFiles,
-  MANIFEST,
-  type Manifest,
-  sha256Of,
-} from './manifest.ts'
+  isRemovable,
+  listOwnBackups,
+  listUnfinished,
+  removeBackup,
+  removeTree,
+  UNFINISHED_SUFFIX,
+} from './remove.ts'
 
-const UNFINISHED_SUFFIX = '.unfinished'
 const KEYRING = 'keyring'
 /** The files to copy from the data directory besides the store. Not every Ceph release creates all of these files. */
 export const COPIED_FILES = [
@@ -59,7 +60,7 @@ export const backUp = async (setup: Setup, request: BackupRequest, now: number):
     (why: string): BackupOutcome => ({ ...known, failure: `${directory}: ${why}` })
   const existingBackups = await tryDiskIo(async () => {
     if (make !== undefined) await makeDirectory(directory, DIRECTORY_MODE)
-    return listOwnBackups(setup, directory)
+    return ownBackups(setup, directory)
   })()
   if (E.isLeft(existingBackups)) return failedWith(EMPTY_OUTCOME)(existingBackups.left)
   const newest = existingBackups.right.find(({ madeMs }) => madeMs <= now)
@@ -76,14 +77,8 @@ export const backUp = async (setup: Setup, request: BackupRequest, now: number):
   return E.isLeft(pruneResult) ? failedWith(outcome)(pruneResult.left) : { ...outcome, ...pruneResult.right }
 }
 
-/** Lists this monitor's backups. Filters by fsid, because a monitor of another cluster may use the same name and directory. */
-const listOwnBackups = async (
-  { options, monmap }: Setup,
-  directory: string,
-): Promise<readonly DescribedBackup[]> =>
-  (await listBackups(directory, options.identity.id)).described.filter(
-    ({ manifest }) => manifest.fsid === monmap.fsid,
-  )
+const ownBackups = ({ options, monmap }: Setup, directory: string): Promise<readonly DescribedBackup[]> =>
+  listOwnBackups(directory, options.identity.id, monmap.fsid)
 
 const tryDiskIo = <A>(run: () => Promise<A>): TE.TaskEither<string, A> =>
   TE.tryCatch(run, describeSystemError)
@@ -101,17 +96,29 @@ const makeBackup = (
     TE.flatMap(() => tryDiskIo(() => fs.statfs(directory))),
     TE.flatMapEither(checkFreeSpace(availMin)),
     TE.flatMap(() => tryDiskIo(() => fs.mkdir(stagingPath, { mode: DIRECTORY_MODE }))),
+    TE.flatMap(() => checkRoomForStore(setup, stagingPath)),
     TE.flatMap(() => TE.mapLeft(describeStoreError)(setup.kv.checkpoint(join(stagingPath, 'store.db')))),
     TE.flatMap(() => checkOpens(join(stagingPath, 'store.db'))),
     TE.flatMap(() => tryDiskIo(() => finalizeBackup(setup, stagingPath, path, now, ranks))),
     TE.orElse((why) =>
       pipe(
-        tryDiskIo(() => fs.rm(stagingPath, { recursive: true, force: true })),
+        tryDiskIo(() => removeTree(stagingPath)),
         TE.flatMap(() => TE.left(why)),
       ),
     ),
   )
 }
+
+const checkRoomForStore = (setup: Setup, stagingPath: string): TE.TaskEither<string, void> =>
+  pipe(
+    tryDiskIo(async () => {
+      const backups = await ownBackups(setup, dirname(stagingPath))
+      const sizes = backups.flatMap(({ manifest }) => Object.values(manifest.files))
+      const backupBytes = sizes.reduce((sum, bytes) => sum + bytes, 0)
+      return whyNoRoomForCopy(setup.options.string('mon_data'), setup.kv, stagingPath, backupBytes)
+    }),
+    TE.flatMapEither((why) => (why === undefined ? E.right(undefined) : E.left(why))),
+  )
 
 /** Verifies that RocksDB can open the checkpoint, so that one with a missing MANIFEST or SST file never displaces a good backup. */
 const checkOpens = (store: string): TE.TaskEither<string, void> =>
@@ -124,13 +131,7 @@ const checkOpens = (store: string): TE.TaskEither<string, void> =>
 type CreatedBackup = NonNullable<BackupOutcome['made']>
 
 const removeUnfinished = async (monitor: string, directory: string): Promise<void> => {
-  const names = (await fs.readdir(directory)).filter((name) => name.endsWith(UNFINISHED_SUFFIX))
-  const unfinishedBackups = backupsOf(
-    monitor,
-    names.map((name) => name.slice(0, -UNFINISHED_SUFFIX.length)),
-  )
-  for (const { name } of unfinishedBackups)
-    await fs.rm(join(directory, `${name}${UNFINISHED_SUFFIX}`), { recursive: true })
+  for (const path of await listUnfinished(directory, monitor)) await removeTree(path)
 }
 
 const checkFreeSpace =
@@ -158,7 +159,7 @@ const finalizeBackup = async (
     files[name] = (await fs.stat(join(stagingPath, name))).size
     if (!name.endsWith('.sst')) sha256[name] = await sha256Of(join(stagingPath, name))
   }
-  const [newest] = await listOwnBackups(setup, dirname(path))
+  const [newest] = await ownBackups(setup, dirname(path))
   const manifest: Manifest = {
     monitor: setup.options.identity.id,
     fsid: setup.monmap.fsid,
@@ -190,14 +191,6 @@ const writePrivateFile = (path: string, text: string | Buffer): Promise<void> =>
   fs.writeFile(path, text, { mode: FILE_MODE, flush: true })
 
 /**
- * Whether the directory contains only the files in its manifest. False for a symbolic link, and for a backup with extra files, as when a
- * monitor has run in it.
- */
-const hasOnlyBackupFiles = async (path: string, { files }: Manifest): Promise<boolean> =>
-  (await fs.lstat(path)).isDirectory() &&
-  (await listBackupFiles(path)).every((name) => name === MANIFEST || name in files)
-
-/**
  * Removes the backups that the retention rules do not keep. Removes the oldest first, so that an interruption leaves the newest backups.
  */
 const removeOldBackups = async (
@@ -205,20 +198,14 @@ const removeOldBackups = async (
   directory: string,
   rules: RetentionRules,
 ): Promise<Pick<BackupOutcome, 'kept' | 'removed'>> => {
-  const all = await listOwnBackups(setup, directory)
+  const all = await ownBackups(setup, directory)
   const kept = backupsToKeep(all, rules)
   let removed = 0
   for (const backup of all.toReversed()) {
     const path = join(directory, backup.name)
-    if (kept.includes(backup) || !(await hasOnlyBackupFiles(path, backup.manifest))) continue
+    if (kept.includes(backup) || !(await isRemovable(path, backup.manifest))) continue
     await removeBackup(path)
     removed++
   }
   return { kept: all.length - removed, removed }
-}
-
-/** Deletes a backup. Renames it first, so that a partly deleted backup is not mistaken for a complete one. */
-const removeBackup = async (path: string): Promise<void> => {
-  await fs.rename(path, `${path}${UNFINISHED_SUFFIX}`)
-  await fs.rm(`${path}${UNFINISHED_SUFFIX}`, { recursive: true })
 }

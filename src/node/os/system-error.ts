@@ -21,3 +21,9 @@ export const describeSystemError = (error: unknown): string => {
     ? errnoText({ errno: error.errno, message: error.message }, process.platform)
     : error.message
 }
+
+/** Resolves with undefined if `operation` fails because its file does not exist. */
+export const unlessMissing = <A>(operation: Promise<A>): Promise<A | undefined> =>
+  operation.catch((error: unknown) =>
+    error instanceof Error && 'code' in error && error.code === 'ENOENT' ? undefined : operation,
+  )

@@ -49,6 +49,7 @@ export const memoryKv = (view: StoreView = StoreView.empty): Kv => {
       later(() => {
         current = current.apply(transaction)
       }),
+    liveTableBytes: later(() => 0),
     dropCaches: later(() => undefined),
     compact: later(() => undefined),
     checkpoint: () => later(() => undefined),

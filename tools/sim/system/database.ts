@@ -113,6 +113,8 @@ export class SimulatedDatabase implements Database {
         process.after(random.next() * disk.writeMsMax, () => finish(0))
       })
 
+  readonly liveTableBytes: Database['liveTableBytes'] = () => () => Promise.resolve(E.right(0))
+
   readonly dropCaches: Database['dropCaches'] = () =>
     this.later(0, () => {
       this.cache.clear()

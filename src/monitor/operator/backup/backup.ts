@@ -11,6 +11,7 @@
 import { formatJson } from '../../../base/json.ts'
 import type { CommandReply } from '../../../service/contract.ts'
 import { ERRNO } from '../../../service/errno.ts'
+import type { DiskUsage } from '../../../service/health/disk.ts'
 import { failed, output } from '../../../service/reply.ts'
 import { optionsOf } from '../../core/context.ts'
 import { runServiceEffects } from '../../client/request/service-effect.ts'
@@ -127,6 +128,14 @@ export const handleBackupEnded = (turn: Turn<'backup' | 'request'>, outcome: Bac
     sendReply(turn, finishedJob.requester, toCommandReply(finishedJob.work, outcome))
   const [next] = jobs
   if (next !== undefined) startJob(turn, next)
+}
+
+/** If the newest backup was removed for lack of space, it counts as failed: health says so, and the next attempt comes early. */
+export const handleDiskMeasured = (turn: Turn<'backup'>, { reclaimed }: DiskUsage): void => {
+  const { backup } = turn.state
+  const isRemoved = backup.newestMs !== undefined && backup.newestMs === reclaimed?.newestBackupMs
+  if (isRemoved && backup.failure === undefined)
+    turn.update({ backup: { ...backup, failure: 'its backup was removed to leave room for the store' } })
 }
 
 const countOutcome = (turn: Turn, { made, failure }: BackupOutcome): void => {

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict'
 import { EMPTY_MON_MAP } from '../../../../../src/map/mon-map/mon-map.ts'
 import {
   handleBackupEnded,
+  handleDiskMeasured,
   requestBackup,
   scheduleBackups,
 } from '../../../../../src/monitor/operator/backup/backup.ts'
@@ -93,6 +94,16 @@ describe('scheduled backups', () => {
     const failed = { ...NO_BACKUPS, triedMs: START, failure: 'full' }
     assert.deepEqual(scheduled(START + 599_999, failed), [])
     assert.deepEqual(scheduled(START + 600_000, failed), ['one, clean'])
+  })
+
+  it('are retried early if the newest was removed for lack of space', () => {
+    const after = (newestBackupMs: number): readonly string[] => {
+      const turn = turnAt(START, { ...NO_BACKUPS, newestMs: START, triedMs: START })
+      const reclaimed = { counts: {}, newestBackupMs, isTraceStopped: false, roomBytes: 0, rewriteBytes: 0 }
+      handleDiskMeasured(turn, { totalBytes: 1, availableBytes: 0, storeBytes: 0, reclaimed })
+      return scheduled(START + 600_000, turn.state.backup)
+    }
+    assert.deepEqual([after(START - HOUR), after(START)], [[], ['one, clean']])
   })
 
   it('leave the removal of old backups to mon_backup_cleanup_interval if it is set', () => {

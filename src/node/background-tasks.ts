@@ -9,6 +9,7 @@ import { now } from './os/clock.ts'
 import { DiskMeter } from './os/disk-usage.ts'
 import type { MonitorSetup } from './setup.ts'
 import { Reclaimer } from './space/reclaimer.ts'
+import { releaseMemory } from './watch-memory.ts'
 
 export class BackgroundTasks {
   private readonly disk: DiskMeter
@@ -43,6 +44,7 @@ export class BackgroundTasks {
       this.post({ _tag: 'BackupEnded', outcome })
       await this.measureDisk(this.options)
     } else if (task === 'CompactStore') await compactStore(setup, this.disk)
+    else if (task === 'ReleaseMemory') await releaseMemory(setup)
     else if (task === 'DumpLog') setup.logger.dump()
     else setup.logger.reopen()
   }

@@ -29,6 +29,14 @@ const cpuTimeMs = (): number => {
   return (user + system) / 1000
 }
 
+/** Releases memory once, at the operator's request. */
+export const releaseMemory = async ({ kv, logger }: MonitorSetup): Promise<void> => {
+  const dropped = await kv.dropCaches()
+  if (E.isLeft(dropped)) logger.log('mon', 1, `cannot release memory: ${describeStoreError(dropped.left)}`)
+  await startCollection()
+  await trimAllocator()
+}
+
 /** Starts the periodic memory check; returns a function that stops it. */
 export const watchMemory = (
   { options, kv, logger }: MonitorSetup,

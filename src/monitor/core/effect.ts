@@ -17,10 +17,10 @@ import type { Mark } from './marks.ts'
 import type { Runnable } from './run-queue.ts'
 
 /**
- * Maintenance tasks: compact the store online, dump the in-memory log lines to the monitor's log, reopen the log after rotation, and create
- * or remove backups (the result arrives as the event BackupEnded).
+ * Maintenance tasks: compact the store online, release unused memory, dump the in-memory log lines to the monitor's log, reopen the log
+ * after rotation, and create or remove backups (the result arrives as the event BackupEnded).
  */
-export type BackgroundTask = 'CompactStore' | 'DumpLog' | 'ReopenLog' | BackupRequest
+export type BackgroundTask = 'CompactStore' | 'ReleaseMemory' | 'DumpLog' | 'ReopenLog' | BackupRequest
 
 export const LOG_SUBSYSTEMS = ['mon', 'paxos', 'auth'] as const
 export type LogSubsystem = (typeof LOG_SUBSYSTEMS)[number]

@@ -54,6 +54,15 @@ describe('commands to one monitor', () => {
     for (const [prefix, args, why] of cases) assert.deepEqual(ask(turnOf({}), prefix, args), [-22, why, ''])
   })
 
+  it('release memory with `heap release`', () => {
+    const turn = turnOf({ ...OPTIONS, monmap: { epoch: 1, minMonRelease: RELEASE.pacific } })
+    assert.equal(ask(turn, 'heap', { heapcmd: 'release' })[0], 0)
+    assert.deepEqual(
+      turn.effects.filter(({ _tag }) => _tag === 'Maintain'),
+      [{ _tag: 'Maintain', task: 'ReleaseMemory' }],
+    )
+  })
+
   it('that do not apply to this program report that, or return nothing', () => {
     const turn = turnOf({ ...OPTIONS, monmap: { epoch: 1, minMonRelease: RELEASE.pacific } })
     assert.deepEqual(ask(turn, 'heap', { heapcmd: 'stats' }), [

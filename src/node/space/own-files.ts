@@ -27,7 +27,7 @@ export interface Owner {
   readonly isBackingUp: () => boolean
 }
 
-export interface Place {
+interface Place {
   readonly directory: string
   readonly list: () => Promise<readonly RemovableFile[]>
 }

@@ -24,7 +24,7 @@ const STAT_TIMEOUT_MS = 1000
 /** The warning ends this long after the last removal, or when the free space has grown by what the store needed then. */
 const WARNING_MS = 86_400_000
 
-export interface ReclaimerSetup extends Omit<Owner, 'options'> {
+interface ReclaimerSetup extends Omit<Owner, 'options'> {
   readonly kv: Kv
   readonly log: (text: string) => void
   /** Called after `reclaimed` has changed. */

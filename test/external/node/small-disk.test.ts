@@ -103,7 +103,11 @@ describe('a monitor with its own files on a small disk', function () {
     const tableMib = (): number =>
       list('mon', 'store.db')
         .filter((name) => name.endsWith('.sst'))
-        .reduce((sum, name) => sum + (fs.statSync(at('mon', 'store.db', name), { throwIfNoEntry: false })?.size ?? 0), 0) / MIB
+        .reduce(
+          (sum, name) =>
+            sum + (fs.statSync(at('mon', 'store.db', name), { throwIfNoEntry: false })?.size ?? 0),
+          0,
+        ) / MIB
     for (let mib = 0; tableMib() < 0.3 * DISK_MIB; mib += 10) {
       await write(running, mib, 10)
       await compact()

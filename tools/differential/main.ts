@@ -1,6 +1,7 @@
 /**
  * `make differential`: random commands for our monitors and for Ceph's. It compares each reply's errno and JSON, and after
- * a write also the dumps, the health checks, and what subscribers have received (feed.ts). Besides commands, the steps are requests of
+ * a write also the dumps, the health checks, and what subscribers have received (feed.ts), and in which order (order.ts).
+ * Besides commands, the steps are requests of
  * librados and messages of daemons. Unintended differences are saved in .cache/differential/.
  *
  * `--procedures N` instead runs N sequences of operators' procedures, `--jobs` at a time, each of `--steps` procedures.

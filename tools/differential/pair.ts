@@ -10,6 +10,7 @@ import { masked } from './compare-text.ts'
 import { BINARY, compareLogs, compareTexts, WIDE_SETTINGS } from './compare-wide.ts'
 import { commandsOf } from './generate.ts'
 import { DIFFERENCES, REFUSALS } from './intended.ts'
+import { compareOrder, MANAGER_START } from './order.ts'
 import { NO_REPLY, type Reply } from './session.ts'
 import { commandText, SETTINGS, Side, TOLD } from './side.ts'
 import { CLIENTS, type CrushDump, type FsDump, type Model, type OsdDump, type Step } from './step.ts'
@@ -178,6 +179,8 @@ export class Pair {
     // A monitor that is killed loses the lines that are not in its log file yet.
     if (this.isWide && given.prefix === 'mon restart')
       await Promise.all([this.ours.clusterLog(), this.real.clusterLog()])
+    // Of the messages before this step, only those of the first manager have not been compared yet.
+    const earlierOrder = this.compareOrder().filter(({ detail }) => detail.endsWith(MANAGER_START))
     const isRead = this.reads.has(given.prefix) || (TOLD.test(given.prefix) && given.prefix.endsWith(' get'))
     // A write can be sent only once, so writes take turns with the formats.
     const formats = ['', 'json', '', 'xml']
@@ -228,10 +231,12 @@ export class Pair {
     const isEqual = (!isCrush && state.every(isDerived)) || (await this.realign(step, isCrush))
     if (isCrush) this.subscribers.ignoreCreations(this.model.osdmap.pools.map(({ pool }) => pool))
     const isRepaired = isExplained || isCrush || !state.every(isDerived)
-    const received =
-      !isRead && isEqual && !isLost
-        ? await this.compareSubscribers(step, [ours.epoch, real.epoch], isRepaired)
-        : []
+    const isCompared = !isRead && isEqual && !isLost
+    const contents = isCompared
+      ? await this.compareSubscribers(step, [ours.epoch, real.epoch], isRepaired)
+      : []
+    const order = this.compareOrder().filter(() => isCompared && !isRepaired)
+    const received = [...contents, ...earlierOrder, ...order]
     const isUnlisted = (each: Difference): boolean => noteOf(step, each) === undefined
     return {
       code,
@@ -274,6 +279,10 @@ export class Pair {
       }
       await sleep(ms)
     }
+  }
+
+  private compareOrder(): readonly Difference[] {
+    return compareOrder(this.ours.takeArrivals(), this.real.takeArrivals())
   }
 
   private described({ kind, detail }: Difference): Difference {

@@ -1,7 +1,7 @@
 /** One connection to a monitor, as a client or daemon of a given release. It repeats no request. */
 import * as E from 'fp-ts/lib/Either.js'
 import { randomBytes } from 'node:crypto'
-import { entityClient } from '../../src/auth/cephx/client.ts'
+import type { EntityCredentials } from '../../src/auth/cephx/client.ts'
 import { CON_MODE } from '../../src/auth/contract.ts'
 import type { CryptoKey } from '../../src/auth/crypto-key.ts'
 import { BLANK_ADDR, type EntityAddrvec, withNonce } from '../../src/codec/type/entity-addr.ts'
@@ -9,6 +9,7 @@ import { ENTITY_TYPE, type EntityName } from '../../src/codec/type/entity-name.t
 import { decodeMessage, encodeMessage, type Message } from '../../src/message/message.ts'
 import type { ConnectionId, NetEvent } from '../../src/net/contract.ts'
 import { Messenger } from '../../src/net/messenger.ts'
+import { rememberingTicket } from '../harness/remembering-ticket.ts'
 
 export interface Identity {
   readonly entityName: EntityName
@@ -29,6 +30,8 @@ export interface Reply {
 /** The code of a request whose connection was closed, or that timed out. */
 export const NO_REPLY = -9999
 export const NOTHING: Buffer = Buffer.alloc(0)
+/** In `arrivals`, the reply to any request. */
+export const REPLY = 'a reply'
 const TIMEOUT_MS = 30_000
 
 const figures = (...values: readonly unknown[]): Reply => ({
@@ -51,13 +54,22 @@ export class Session {
   isClosed = false
   /** Gets each message that is not a reply to `ask`. */
   onMessage: ((message: Message) => void) | undefined
+  /** The kinds of the messages that have come, in order. */
+  readonly arrivals: string[] = []
+  readonly monitor: EntityAddrvec
+  readonly identity: Identity
+  /** After the login, those with which a further session reclaims the global id. */
+  credentials: EntityCredentials
   private readonly messenger: Messenger
   private readonly connection: ConnectionId
   private tid = 0n
   private readonly waiting = new Map<bigint, (reply: Reply) => void>()
 
-  constructor(monitor: EntityAddrvec, { entityName, key, features, daemon }: Identity) {
-    const credentials = {
+  constructor(monitor: EntityAddrvec, identity: Identity, credentials?: EntityCredentials) {
+    const { entityName, key, features, daemon } = identity
+    this.monitor = monitor
+    this.identity = identity
+    this.credentials = credentials ?? {
       entityName,
       key,
       globalId: 0n,
@@ -73,7 +85,13 @@ export class Session {
       clock: { awakeMs: () => performance.now(), now: Date.now },
       random: { bytes: randomBytes },
       log: { debug: () => undefined, info: () => undefined, warn: () => undefined },
-      authClientFor: () => entityClient(credentials, [CON_MODE.crc], randomBytes(32)),
+      authClientFor: () =>
+        rememberingTicket(
+          this.credentials,
+          CON_MODE.crc,
+          randomBytes(32),
+          (next) => (this.credentials = next),
+        ),
       onEvent: (event) => this.onEvent(event),
     })
     this.connection = this.messenger.connectTo({ type: ENTITY_TYPE.mon, addrs: monitor, lossy: true })
@@ -110,10 +128,11 @@ export class Session {
     }
     if (event._tag !== 'MessageReceived') return
     const finish = this.waiting.get(event.message.tid)
-    if (finish === undefined && this.onMessage === undefined) return
     const decoded = decodeMessage(event.message)
     if (E.isLeft(decoded)) throw new Error(`a message of type ${event.message.type} cannot be decoded`)
     const reply = replyOf(decoded.right)
+    const { right: message } = decoded
+    this.arrivals.push(reply ? REPLY : message._tag === 'MKVData' ? `kv:${message.prefix}` : message._tag)
     if (reply === undefined) this.onMessage?.(decoded.right)
     else finish?.(reply)
   }

@@ -26,6 +26,7 @@ import { SENDERS, type Sent } from './daemon-step.ts'
 import { CLIENT_FEEDS } from './feed.ts'
 import { GraylogSink } from './graylog-sink.ts'
 import { REQUESTS } from './librados-step.ts'
+import { type Arrivals, MANAGER_START, startManager } from './order.ts'
 import { type Identity, NO_REPLY, NOTHING, type Reply, Session } from './session.ts'
 import { CLIENTS, type Step } from './step.ts'
 import { runStoreTool } from './store-tool.ts'
@@ -99,6 +100,8 @@ export class Side {
   private readonly sessions = new Map<string, Session>()
   private readonly killed = new Set<string>()
   private readonly subscribers = new Subscribers()
+  /** What a manager has got at its first start and after the last restart of the monitors, until `takeArrivals`. */
+  private managerArrivals: readonly string[] = []
   private serial = 0
   /** The message of the last daemon step, if it had one. */
   private lastSent: Sent | undefined
@@ -149,6 +152,7 @@ export class Side {
 
   async ready(): Promise<void> {
     assert.ok(await this.hasQuorum(), `no quorum:\n${this.logs()}`)
+    this.managerArrivals = await startManager(await this.open(ADMIN, ''), this.fsid)
   }
 
   logs(): string {
@@ -217,6 +221,14 @@ export class Side {
     return received.set('reply', { epoch: this.subscribers.timeline.epoch('osdmap', epoch) })
   }
 
+  /** The order of the messages since the last call. */
+  takeArrivals(): Arrivals {
+    const all = new Map([...this.sessions].map(([entity, { arrivals }]) => [entity, arrivals.splice(0)]))
+    all.set(MANAGER_START, [...this.managerArrivals])
+    this.managerArrivals = []
+    return all
+  }
+
   async endTimeout(): Promise<void> {
     for (const step of this.restoring.splice(0)) assert.equal((await this.run(step)).code, 0)
     clearInterval(this.beacons)
@@ -282,6 +294,7 @@ export class Side {
       this.toggle(name)
     }
     await this.closeSessions()
+    this.managerArrivals = await startManager(await this.open(ADMIN, ''), this.fsid)
     return DONE
   }
 

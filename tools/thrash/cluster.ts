@@ -131,6 +131,7 @@ export const createCluster = async (
   release: CephRelease,
   isReal: boolean,
   settings: readonly string[],
+  beforeDaemons?: (cluster: Cluster) => Promise<void>,
 ): Promise<Cluster> => {
   const { monitors, pools } = layout
   const quorum = makeQuorum(
@@ -149,6 +150,7 @@ export const createCluster = async (
   await wholeQuorum(quorum.adminSocket, monitors, WAIT_MS)
   const client = await connect({ conf: quorum.conf, timeoutMs: WAIT_MS })
   const cluster = { layout, release, quorum, processes, client }
+  await beforeDaemons?.(cluster)
   startDaemons(cluster)
   await waitFor(
     'the OSDs to boot',

@@ -3,6 +3,7 @@ import type { Random } from '../harness/random.ts'
 import { dropPackets, passPackets } from '../harness/real/network.ts'
 import type { Cluster } from './cluster.ts'
 import { hostOf, type Layout, OSDS } from './layout.ts'
+import { failManager } from './manager.ts'
 import { isDegradedStretch, osdDump, type Roles, upOsds, waitUntilClean } from './observe.ts'
 import { waitFor } from './wait.ts'
 
@@ -164,6 +165,7 @@ export const DAEMON_FAULTS: readonly DaemonFault[] = [
   // An OSD of 20.2.4 can abort if PGs have merged in epochs that were trimmed while it was away. It dates the merge to the oldest map that
   // it gets, and then loads the one before (ceph src/osd/OSD.cc OSDShard::prime_merges).
   { name: 'trim', appliesTo: isLocal, forbidsMerge: true, inject: trimPastOsd },
+  { name: 'fail-mgr', inject: (scene) => failManager(scene).then(() => NO_REPAIR) },
   { name: 'kill-mds', inject: (scene) => kill(scene, [`mds.${scene.activeMds}`]) },
   { name: 'freeze-mds', inject: (scene) => freeze(scene, `mds.${scene.activeMds}`) },
 ]

@@ -12,6 +12,7 @@ import { createNetwork } from '../harness/real/network.ts'
 import { createCluster } from './cluster.ts'
 import { bootGuest, startBlockWorkload } from './guest.ts'
 import { FILE_POOL, hostOf, INITIAL_PGS, LAYOUTS } from './layout.ts'
+import { MANAGER_SETTINGS, prepareManagers } from './manager.ts'
 import { findRelease } from './needs.ts'
 import { areAllPgs, mdsIds, osdDump, waitUntilHealthy } from './observe.ts'
 import { parseOptions } from './options.ts'
@@ -23,6 +24,7 @@ import { startFileWorkload, startObjectWorkload } from './workload.ts'
 const GAPS_MS = [0, 1000, 10_000]
 
 const SETTINGS = [
+  ...MANAGER_SETTINGS,
   'mon tick interval = 1',
   'mon osd reporter subtree level = osd',
   // Frequent failures would otherwise lengthen the grace period beyond the limit for a request.
@@ -64,7 +66,7 @@ const release = expectDefined(findRelease(options.release), 'the release')
 
 say(`creating a cluster of Ceph ${release.version}`)
 createNetwork(layout.monitors.map((name) => hostOf(layout, name)))
-const cluster = await createCluster(layout, release, options.real, SETTINGS)
+const cluster = await createCluster(layout, release, options.real, SETTINGS, prepareManagers)
 bootGuest(cluster)
 let roles = await waitUntilHealthy(cluster)
 say('starting the clients')

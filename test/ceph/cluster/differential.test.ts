@@ -62,6 +62,15 @@ for (const ceph of releases)
       }
     })
 
+    it('send a manager its messages in the same order after a restart', async () => {
+      const steps = [
+        ...['a', 'b'].map((key) => ({ prefix: 'config-key set', key: `mgr/${key}`, val: 'x'.repeat(60_000) })),
+        { prefix: 'mon restart' },
+        { prefix: 'osd set', key: 'noout' },
+      ]
+      assert.deepEqual(texts(await runSteps(setting, steps, () => undefined)), [])
+    })
+
     it('give the same results for a random sequence', async () => {
       assert.deepEqual(texts(await runSeed(setting, release, SEED_STEPS)), [])
     })

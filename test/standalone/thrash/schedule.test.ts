@@ -16,8 +16,8 @@ describe('the schedule of `make thrash`', () => {
     assert.notDeepEqual(rounds(1, 20), rounds(2, 20))
   })
 
-  it('has every fault within seven rounds of each layout', () => {
-    assert.deepEqual(new Set(rounds(1, 7).flat()), new Set([...MONITOR_FAULTS, ...DAEMON_FAULTS]))
+  it('has every fault within eight rounds of each layout', () => {
+    assert.deepEqual(new Set(rounds(1, 8).flat()), new Set([...MONITOR_FAULTS, ...DAEMON_FAULTS]))
   })
 
   it('leaves a majority of monitors when a site is lost', () => {

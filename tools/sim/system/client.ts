@@ -1,7 +1,7 @@
 /** A client or daemon of a simulated cluster: the production messenger, with a key of cephx. */
 import assert from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
-import { entityClient, type EntityCredentials } from '../../../src/auth/cephx/client.ts'
+import type { EntityCredentials } from '../../../src/auth/cephx/client.ts'
 import { type AuthClient, CON_MODE } from '../../../src/auth/contract.ts'
 import type { CryptoKey } from '../../../src/auth/crypto-key.ts'
 import { entityAddr } from '../../../src/codec/type/entity-addr.ts'
@@ -10,6 +10,7 @@ import { FEATURES_16 } from '../../../src/codec/type/feature.ts'
 import { decodeMessage, encodeMessage, type Message } from '../../../src/message/message.ts'
 import type { ConnectionId, NetEvent } from '../../../src/net/contract.ts'
 import { Messenger } from '../../../src/net/messenger.ts'
+import { rememberingTicket } from '../../harness/remembering-ticket.ts'
 import { SimulatedMachine } from '../../harness/simulated/simulated-machine.ts'
 import type { Monitor, MonitorEnvironment } from './monitor.ts'
 import { CLIENT_MACHINE } from './network.ts'
@@ -152,23 +153,8 @@ export class Client {
 
   /** As librados does, it reclaims its global id with the ticket of its last login. */
   private login(): AuthClient {
-    const first = entityClient(this.credentials, [CON_MODE.secure], this.around.random.bytes(32))
-    const remembering = (client: typeof first): AuthClient => ({
-      request: client.request,
-      more: (payload) =>
-        E.map((more: { payload: Buffer; next: typeof first }) => ({ ...more, next: remembering(more.next) }))(
-          client.more(payload),
-        ),
-      done: (frame) => {
-        const done = client.done(frame)
-        if (E.isRight(done)) {
-          const { globalId, tickets } = done.right
-          this.credentials = { ...this.credentials, globalId, oldTicket: tickets.get(ENTITY_TYPE.auth) }
-        }
-        return done
-      },
-    })
-    return remembering(first)
+    const remember = (next: EntityCredentials): unknown => (this.credentials = next)
+    return rememberingTicket(this.credentials, CON_MODE.secure, this.around.random.bytes(32), remember)
   }
 
   private receive(event: NetEvent): void {

@@ -27,6 +27,8 @@ const PeerMessage = t.union([
   // See monitor/detection/heartbeat/.
   Heartbeat,
   t.type({ _tag: t.literal('Rejected'), epoch: t.number }),
+  // See monitor/client/request/route.ts.
+  t.type({ _tag: t.literal('Abandoned'), tids: t.array(t.number) }),
   // See monitor/commit/sync/back-pressure.ts.
   t.type({ _tag: t.literal('ChunkAsked'), addrs: t.string, roundMs: t.number }),
 ])

@@ -15,7 +15,12 @@ import { effectiveMonmap } from './peer-address.ts'
  * Sends a PeerMessage to the monitor with `rank`. A peer that cannot decode it sends an ordinary ping reply. That reply has no timestamp,
  * so it is not mistaken for the reply to another ping.
  */
-export const sendPeerMessage = (turn: Turn, rank: number, peerMessage: PeerMessage): void => {
+export const sendPeerMessage = (
+  turn: Turn,
+  rank: number,
+  peerMessage: PeerMessage,
+  { overtakes = true } = {},
+): void => {
   const { state } = turn
   const addrs = addrsOfRank(effectiveMonmap(state), rank)
   if (addrs.every(isBlankIp)) return
@@ -26,5 +31,5 @@ export const sendPeerMessage = (turn: Turn, rank: number, peerMessage: PeerMessa
     tracker: trackerBytes(state.tracker),
     padding: encodePeerMessage(peerMessage),
   } as const
-  turn.emit({ _tag: 'SendToMon', addrs, message, tid: 0n, overtakes: true })
+  turn.emit({ _tag: 'SendToMon', addrs, message, tid: 0n, ...(overtakes && { overtakes }) })
 }

@@ -19,6 +19,7 @@ import { ERRNO } from '../../../service/errno.ts'
 import { replyEffect, failed, output } from '../../../service/reply.ts'
 import { contextOf, releaseOf } from '../../core/context.ts'
 import { auditSubject, describeRequest, isAudited } from '../../operator/log/audit.ts'
+import { DEBUG_QUEUE_MAX } from '../../operator/log/cluster-log.ts'
 import { forwardToMgr } from '../mgr-client/command.ts'
 import { ownRelease } from '../../core/release.ts'
 import { readableFor, waitsToRead } from '../request/may-read.ts'
@@ -84,26 +85,46 @@ const withCommand = (request: Request, command: ParsedCommand, signature = comma
   command: Object.assign({ signature, args: undefined }, command),
 })
 
-/**
- * Handles a command that needs a pending rise of the release, and returns false for any other.
- */
+/** Handles a command that needs a pending rise of the release, and returns false for any other. */
 const handleBeforeRise = (
   turn: Turn<'request' | 'commit'>,
   request: Request,
   parsed: ParsedCommand,
 ): boolean => {
-  const outcome = judgePendingRise(turn, parsed)
-  if (outcome === undefined) return false
+  if (judgePendingRise(turn, parsed) === undefined) return false
+  const table = monCommands(ownRelease(turn.state).release)
+  const entry = findCommand(table, parsed.prefix)
+  const command = withDeclaredFields(parsed, table)
+  const outcome = judgePendingRise(turn, command)
+  if (entry === undefined || outcome === undefined) return false
   const { phase, paxos } = turn.state
-  if (outcome !== 'wait') {
-    const entry = findCommand(monCommands(ownRelease(turn.state).release), parsed.prefix)
-    const refusal =
-      entry && authorizeCommand(turn, withCommand(request, parsed, entry.signature), parsed, entry)
-    sendReply(turn, request, refusal ?? outcome)
+  // A waiting command comes here again after each commit, so only its end is audited: each audit line causes a commit.
+  if (outcome !== 'wait' || !isPermitted(request, command, entry)) {
+    const refusal = authorizeCommand(turn, withCommand(request, command, entry.signature), command, entry)
+    sendReply(turn, request, refusal ?? (outcome === 'wait' ? ACCESS_DENIED : outcome))
   } else if (phase === 'peon') forwardToLeader(turn, request)
   else if (phase === 'leader') wait(turn, { _tag: 'Committed', version: paxos.stored.lastCommitted }, request)
   else wait(turn, { _tag: 'Quorum' }, request)
   return true
+}
+
+const ACCESS_DENIED = failed(ERRNO.EACCES, 'access denied')
+
+const isPermitted = ({ session }: Request, command: ParsedCommand, entry: MonCommand): boolean =>
+  isSessionCapable(
+    session,
+    { service: entry.module, perms: entry.perms, command: command.prefix },
+    capabilityArgs(command),
+  )
+
+/** Whether `handleCommand` would refuse the command at once, because it is malformed or not permitted. */
+export const isCommandDenied = ({ state }: Turn, request: Request, message: MMonCommand): boolean => {
+  const parsed = parseCommand(message.cmd, message.data)
+  if (E.isLeft(parsed)) return true
+  const { prefix } = parsed.right
+  const entry =
+    findCommand(monCommands(releaseOf(state)), prefix) ?? findCommand(state.services.mgr.commandDescs, prefix)
+  return entry !== undefined && !isPermitted(request, parsed.right, entry)
 }
 
 const routeCommand = (
@@ -132,7 +153,13 @@ const routeCommand = (
   const entry = localEntry ?? mgrEntry
   if (entry === undefined || (phase === 'peon' && !isCompatible(entry, leaderEntry))) {
     // A leader of another release may define other commands: forward the request, or wait until there is a leader.
-    if (phase === 'peon') forwardToLeader(turn, request)
+    if (!isPermitted(request, parsed, leaderEntry))
+      sendReply(
+        turn,
+        request,
+        authorizeCommand(turn, withCommand(request, parsed), parsed, leaderEntry) ?? ACCESS_DENIED,
+      )
+    else if (phase === 'peon') forwardToLeader(turn, request)
     else wait(turn, { _tag: 'Quorum' }, request)
     return
   }
@@ -165,9 +192,9 @@ const authorizeCommand = (
     return failed(ERRNO.ENOTSUP, 'command is obsolete; please check usage and/or man page')
   if (request.session.isRouted && (entry.flags & COMMAND_FLAG.noforward) !== 0n)
     return failed(ERRNO.EINVAL, 'forward for noforward command')
-  const need = { service: entry.module, perms: entry.perms, command: command.prefix }
-  const allowed = isSessionCapable(request.session, need, capabilityArgs(command))
-  if (isAudited(command.prefix)) {
+  const allowed = isPermitted(request, command, entry)
+  // Any key can cause denials, so their lines get only the part of the queue that debug lines get.
+  if (isAudited(command.prefix) && (allowed || turn.state.logQueue.length < DEBUG_QUEUE_MAX)) {
     const level = /[wx]/.test(entry.perms) ? 'info' : 'debug'
     turn.clusterLog(
       'audit',
@@ -176,7 +203,7 @@ const authorizeCommand = (
     )
   }
   turn.log(10, () => `_allowed_command ${allowed ? 'capable' : 'not capable'}: ${command.prefix}`)
-  return allowed ? undefined : failed(ERRNO.EACCES, 'access denied')
+  return allowed ? undefined : ACCESS_DENIED
 }
 
 const decodeAndRun = (

@@ -2,8 +2,8 @@
  * Proxies manager commands that were sent to a monitor, as old clients do: forwards each command to the active manager and returns the
  * reply to the client. Commands wait while no manager is active.
  *
- * Limits: mon_client_bytes × mon_mgr_proxy_client_bytes_ratio bytes and COMMANDS_MAX commands in flight; `COMMAND_TIMEOUT_MS`
- *         until a reply; SENDS_MAX sessions that end without a reply; OUTPUT_BYTES_MAX of output.
+ * Limits: mon_client_bytes × mon_mgr_proxy_client_bytes_ratio bytes and COMMANDS_MAX commands in flight for one key, and twice that in all;
+ *         `COMMAND_TIMEOUT_MS` until a reply; SENDS_MAX sessions that end without a reply; OUTPUT_BYTES_MAX of output.
  * Differs (refuses): Ceph limits only the bytes of the commands that a monitor forwards to the manager, and keeps those of
  *          disconnected clients; this monitor also limits their number, time, resends and output, and drops those of
  *          disconnected clients.
@@ -16,7 +16,7 @@ import type { CommandReply, ParsedCommand, Request } from '../../../service/cont
 import { ERRNO } from '../../../service/errno.ts'
 import { failed } from '../../../service/reply.ts'
 import { runOrRollBack } from '../request/rollback.ts'
-import { bytesOf } from '../request/request-table.ts'
+import { bytesOf, haveSameKey } from '../request/request-table.ts'
 import { reply } from '../request/service-effect.ts'
 import type { Turn } from '../../core/turn.ts'
 import { authorizedJson } from './authorized-json.ts'
@@ -62,9 +62,17 @@ const hasRoom = ({ state }: Turn, request: Request): boolean => {
   const { options } = state.config
   const { commands } = state.mgrClient
   const bytesMax = options.int('mon_client_bytes') * options.float('mon_mgr_proxy_client_bytes_ratio')
-  let bytes = bytesOf(request)
-  for (const { request: pendingRequest } of commands.values()) bytes += bytesOf(pendingRequest)
-  return commands.size < COMMANDS_MAX && bytes <= bytesMax
+  const pending = [request, ...[...commands.values()].map((command) => command.request)]
+  const fits = (requests: readonly Request[], shares: number): boolean =>
+    requests.length <= shares * COMMANDS_MAX &&
+    requests.reduce((sum, one) => sum + bytesOf(one), 0) <= shares * bytesMax
+  return (
+    fits(pending, 2) &&
+    fits(
+      pending.filter(({ session }) => haveSameKey(session, request.session)),
+      1,
+    )
+  )
 }
 
 // Sends a command to the manager. The fsid is zero, because the manager treats a command with the cluster's fsid as `ceph tell`.

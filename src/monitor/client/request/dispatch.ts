@@ -10,11 +10,12 @@ import { monMapBytesFor } from '../../../map/mon-map/mon-map.ts'
 import { SYNC_OP } from '../../../message/mon-sync.ts'
 import type { Request, ServiceName } from '../../../service/contract.ts'
 import { MESSAGE_RULES, messageRefusal } from '../../../service/message-access.ts'
+import { poolOpDenial } from '../../../service/osdmap/pool/message/pool-op.ts'
 import { epochsShownTo } from '../../../service/osdmap/restored.ts'
 import { isRefused } from '../../quorum/admission/refusal.ts'
 import { abandonReusedNumber } from '../../quorum/admission/intact.ts'
 import { handleProbe } from '../../quorum/probe/probe-message.ts'
-import { handleCommand, resumeCommand } from '../command/command.ts'
+import { handleCommand, isCommandDenied, resumeCommand } from '../command/command.ts'
 import { handleElection } from '../../quorum/election/election-message.ts'
 import { handleForward, handleRoute } from './forward.ts'
 import { rejectIfNameless } from './forwarded-sender.ts'
@@ -36,8 +37,9 @@ import { handleScrub } from '../../commit/scrub/scrub.ts'
 import { handleGetChunk, handleGetCookie } from '../../commit/sync/provider.ts'
 import { handleSyncReply } from '../../commit/sync/requester.ts'
 import { sendBackToProbing } from '../../commit/sync/send-back.ts'
-import { handleTell } from '../../operator/tell/tell.ts'
+import { handleTell, isTellDenied } from '../../operator/tell/tell.ts'
 import { handleTimecheck } from '../../quorum/clock/timecheck.ts'
+import { contextOf } from '../../core/context.ts'
 import type { Owner } from '../../core/state.ts'
 import type { Turn } from '../../core/turn.ts'
 import { printSender } from '../../../service/sender.ts'
@@ -63,17 +65,32 @@ export const dispatch = (turn: Turn<Owner>, request: Request): void => {
   const hasHistory = message._tag === 'MMonProbe' || message._tag === 'MMonElection'
   if (!hasHistory && isRefused(turn.state, turn.state.monConnections.get(session.id)?.addrs)) return
   if (message._tag === 'MMonPing' && handlePeerMessage(turn, session.id, message)) return
-  const fromMon = session.sender.kind === 'mon'
-  if (!fromMon && turn.state.phase === 'synchronizing' && message._tag !== 'MPing')
-    wait(turn, { _tag: 'Quorum' }, request)
+  if (message._tag === 'MPoolOp') {
+    const denial = poolOpDenial(contextOf(turn), request, message)
+    if (denial !== undefined) return void runServiceEffects(turn, [denial])
+  }
+  const awaitsSync =
+    session.sender.kind !== 'mon' && turn.state.phase === 'synchronizing' && message._tag !== 'MPing'
+  // A command that is denied does not wait, but goes on to its handler, which refuses it.
+  const awaitsCurrency = typeof turn.state.sessions.get(session.id)?.currency === 'number'
+  const isDenied = (awaitsSync || awaitsCurrency) && isDeniedCommand(turn, request)
+  if (awaitsSync && !isDenied) wait(turn, { _tag: 'Quorum' }, request)
   else if (
     !handleBeforeReconnect(turn, request) &&
     !forceReconnect(turn, request) &&
-    !waitsUntilCurrent(turn, request)
+    (isDenied || !waitsUntilCurrent(turn, request))
   ) {
     if (rule.service === undefined) handleMessage(turn, request)
     else dispatchToService(turn, rule.service, request)
   }
+}
+
+const isDeniedCommand = (turn: Turn, request: Request): boolean => {
+  const { session, message } = request
+  if (message._tag === 'MCommand') return isTellDenied(session, message)
+  return (
+    message._tag === 'MMonCommand' && request.command === undefined && isCommandDenied(turn, request, message)
+  )
 }
 
 /** Drops an unauthorized request. If a peon forwarded the request, NoReply makes the peon drop it too. */

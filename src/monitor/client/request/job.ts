@@ -3,13 +3,13 @@ import { EMPTY_FIFO, fifoItems, fifoPeek, fifoPush } from '../../../base/fifo.ts
 import type { Request } from '../../../service/contract.ts'
 import type { StoreWork } from '../../../store/long-range.ts'
 import type { Turn } from '../../core/turn.ts'
-import { bytesOf } from './request-table.ts'
+import { bytesOf, haveSameKey } from './request-table.ts'
 import type { RequestJob } from './state.ts'
 import { wait } from './waiter.ts'
 
 /**
  * The maximum number of concurrent jobs of each kind (input and output). It is above one, so that a slow job does not block all others,
- * but small, because jobs need memory.
+ * but small, because jobs need memory. One more is reserved for a key without a running job, so that no key keeps the others waiting.
  */
 export const JOBS_MAX = 2
 const REQUESTS_PER_JOB_MAX = 20_000
@@ -27,6 +27,12 @@ export const TELL_JOBS_MAX = 16
 
 export const mayStartJob = ({ state }: Turn, kind: RequestJob['of'], max = JOBS_MAX): boolean =>
   [...state.jobs.values()].filter((job) => job.of === kind).length < max
+
+const hasJob = ({ state }: Turn, { session }: Request, kind: RequestJob['of']): boolean =>
+  [...state.jobs.values()].some((job) => {
+    const first = fifoPeek(job.requests)
+    return job.of === kind && first !== undefined && haveSameKey(first.session, session)
+  })
 
 /** Returns the running job that a request with this key can join. */
 export const jobWithKey = (
@@ -51,7 +57,8 @@ export const awaitJob = (
   const { jobs } = turn.state
   const joinableJob = jobWithKey(turn, request, key)
   const canWait = request.message._tag !== 'MCommand'
-  if (joinableJob === undefined && !mayStartJob(turn, kind, canWait ? JOBS_MAX : TELL_JOBS_MAX)) {
+  const jobsMax = canWait ? JOBS_MAX + Number(!hasJob(turn, request, kind)) : TELL_JOBS_MAX
+  if (joinableJob === undefined && !mayStartJob(turn, kind, jobsMax)) {
     if (canWait) wait(turn, { _tag: 'JobFree', of: kind }, request)
     return canWait
   }

@@ -9,7 +9,7 @@ import { lastItems } from '../../../base/ordered.ts'
 import { BLANK_ADDR, printAddr } from '../../../codec/type/entity-addr.ts'
 import { printEntityNumber } from '../../../codec/type/entity-name.ts'
 import type { Request } from '../../../service/contract.ts'
-import { describeRequest } from '../../operator/log/audit.ts'
+import { describeRequest, truncateForAudit } from '../../operator/log/audit.ts'
 import type { Turn } from '../../core/turn.ts'
 import { claimToShow } from '../../../service/sender.ts'
 import type { Op, DoneOp, OpHistory } from './state.ts'
@@ -25,7 +25,7 @@ export const NO_OP_HISTORY: OpHistory = { longest: [], slow: [] }
 export const toTrackedOp = (request: Request, receivedMs: number, isForwarded = false): Op => {
   const { session, raw } = request
   return {
-    description: describeRequest(request),
+    description: truncateForAudit(describeRequest(request)),
     receivedMs,
     seq: raw?.seq ?? 0n,
     isFromMon: session.sender.kind === 'mon',

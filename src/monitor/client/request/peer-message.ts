@@ -5,13 +5,14 @@ import { handleDiskStatus } from '../../detection/heartbeat/disk.ts'
 import { takeConfirm, takeConfirmed } from '../../lease/confirm.ts'
 import { rankOfConnection } from '../../quorum/peer.ts'
 import { handleChunkRequest } from '../../commit/sync/back-pressure.ts'
+import { handleAbandoned } from './route.ts'
 import type { Turn } from '../../core/turn.ts'
 import { handleHeartbeat } from '../../detection/heartbeat/receive.ts'
 import { handleRejected } from '../../detection/heartbeat/pre-vote.ts'
 
 /** Handles the PeerMessage in `m`. Returns false for an ordinary ping. */
 export const handlePeerMessage = (
-  turn: Turn<'lease' | 'peer' | 'sync'>,
+  turn: Turn<'lease' | 'peer' | 'sync' | 'request' | 'mgrClient'>,
   connection: number,
   m: MMonPing,
 ): boolean => {
@@ -36,6 +37,9 @@ export const handlePeerMessage = (
       break
     case 'Rejected':
       handleRejected(turn, from, peerMessage.epoch)
+      break
+    case 'Abandoned':
+      handleAbandoned(turn, connection, peerMessage.tids)
       break
     case 'ChunkAsked':
       handleChunkRequest(turn, peerMessage.addrs, peerMessage.roundMs)

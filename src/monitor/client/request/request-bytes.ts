@@ -1,18 +1,69 @@
 /**
- * Back pressure on sessions whose requests wait: the messenger calls `mustWait` before it reads each frame. Clients and daemons have
- * separate byte limits, and share one limit on the number of requests. Forwarded requests are limited by the peon that forwards them.
+ * The limits of pending requests; docs/reference/protocol.md lists all places where they wait. Clients and daemons have separate byte
+ * limits, and share one limit on the number of requests. No single key can use up a limit for the others.
  *
- * Differs (safe): At `mon_client_bytes` or `mon_daemon_bytes`, Ceph stops reading from all peers of that kind. This monitor
- *          still reads from peers without a pending request, up to twice the limit.
+ * Direct sessions get back pressure: the messenger calls `mustWait` before it reads each frame. A peon's connection also carries its votes,
+ * and is never paused. So the leader admits what its peons can have pending together, and refuses the rest. Only requests whose clients have
+ * gone add up to that, behind a peon that does not report them (route.ts).
+ *
+ * Differs (safe): At `mon_client_bytes` or `mon_daemon_bytes`, Ceph stops reading from all peers of that kind. This monitor still reads from
+ * peers without a pending request, up to 1.5 times the limit for one key, and twice the limit for all.
+ * Differs (refuses): The leader refuses a forwarded command with `EAGAIN` while it has more requests of that key than its peons admit. Ceph's
+ * leader has no limit.
  */
+import type { Session } from '../../../service/contract.ts'
 import { limitsOf } from '../../core/limits.ts'
 import type { MonitorState } from '../../core/state.ts'
 import { isSendQueueFull } from '../session/send-queue.ts'
-import { limitOptionOf, type LimitOption } from './request-table.ts'
+import { limitOptionOf, type LimitOption, ROUTED_OVERHEAD_BYTES } from './request-table.ts'
+
+/** The largest request that a client or daemon can send, and so the most by which one that was admitted exceeds a limit. */
+export const REQUEST_BYTES_MAX = 64 << 20
 
 /** Returns the total size of the pending requests that count towards the limit `option`. */
-export const pendingBytes = ({ waiters, routed, mgrClient }: MonitorState, option: LimitOption): number =>
-  waiters.bytesUnder(option) + routed.bytesUnder(option) + mgrClient.commands.bytesUnder(option)
+export const pendingBytes = (
+  { waiters, routed, mgrClient }: MonitorState,
+  option: LimitOption,
+  isRouted = false,
+): number =>
+  waiters.bytesUnder(option, isRouted) +
+  routed.bytesUnder(option, isRouted) +
+  mgrClient.commands.bytesUnder(option, isRouted)
+
+const pendingBytesOfKey = ({ waiters, routed, mgrClient }: MonitorState, session: Session): number =>
+  waiters.bytesOfKey(session) + routed.bytesOfKey(session) + mgrClient.commands.bytesOfKey(session)
+
+/** How much of the option's value one key may have pending: more than one session may, because many clients share a key. */
+const KEY_FACTOR = 1.5
+/** A key that has less than this part of its limit pending may use the reserve. */
+const RESERVE_FRACTION = 1 / 16
+
+/**
+ * Whether the key of `session` has `keyMax` bytes pending, or all keys together `totalMax`. Beyond that total there is a reserve for keys
+ * with few requests, which the last request of another key cannot use up.
+ */
+const isFull = (
+  state: MonitorState,
+  session: Session,
+  option: LimitOption,
+  keyMax: number,
+  totalMax: number,
+): boolean => {
+  const total = pendingBytes(state, option, session.isRouted)
+  if (total < keyMax) return false
+  const ofKey = pendingBytesOfKey(state, session)
+  const reserve = ofKey < RESERVE_FRACTION * keyMax ? REQUEST_BYTES_MAX + ROUTED_OVERHEAD_BYTES : 0
+  return ofKey >= keyMax || total >= totalMax + reserve
+}
+
+/** On the leader: whether a request that a peon has forwarded for `session` exceeds the limits. */
+export const exceedsForwardLimit = (state: MonitorState, session: Session): boolean => {
+  const option = limitOptionOf({ session })
+  if (option === undefined || session.sender.kind === 'mon') return false
+  const bytesMax = state.config.options.int(option)
+  const keyMax = (state.quorum.ranks.length - 1) * (KEY_FACTOR * bytesMax + REQUEST_BYTES_MAX)
+  return bytesMax > 0 && isFull(state, session, option, keyMax, 2 * keyMax)
+}
 
 export const mustWait = (state: MonitorState, connection: number): boolean => {
   if (isSendQueueFull(state, connection)) return true
@@ -20,10 +71,14 @@ export const mustWait = (state: MonitorState, connection: number): boolean => {
   const count = waiters.size + routed.size
   const session = count === 0 ? undefined : sessions.get(connection)
   const option = session === undefined ? undefined : limitOptionOf({ session })
-  if (option === undefined) return false
+  if (session === undefined || option === undefined) return false
   const sessionCount = waiters.countOfSession(connection) + routed.countOfSession(connection)
   const { requestsMax } = limitsOf(state)
   if (count >= requestsMax && sessionCount * sessions.size >= requestsMax) return true
   const bytesMax = config.options.int(option)
-  return bytesMax > 0 && pendingBytes(state, option) >= (sessionCount > 0 ? bytesMax : 2 * bytesMax)
+  if (bytesMax <= 0) return false
+  return (
+    (sessionCount > 0 && pendingBytes(state, option) >= bytesMax) ||
+    isFull(state, session, option, KEY_FACTOR * bytesMax, 2 * bytesMax)
+  )
 }

@@ -1,26 +1,46 @@
 /**
  * A table of pending requests in the order of their keys: requests that wait on this monitor, or that were forwarded to the leader or the
- * manager. The table maintains their total size and an index by session, so that adding or removing a request needs no scan.
+ * manager. The table maintains their size, in total and for each cephx key, and an index by session, so that no change needs a scan.
  */
 import { Table } from '../../../base/table.ts'
-import type { Request } from '../../../service/contract.ts'
+import type { Request, Session } from '../../../service/contract.ts'
 
 /** The options that limit the memory of requests: one for clients, one for daemons. */
 export type LimitOption = 'mon_client_bytes' | 'mon_daemon_bytes'
 
-/**
- * Returns the option whose limit applies to a request. Returns undefined for this monitor's own requests, and for forwarded requests, which
- * the peon counts against its own limits.
- */
+/** Returns the option whose limit applies to a request; undefined for this monitor's own requests. */
 export const limitOptionOf = ({ session }: Pick<Request, 'session'>): LimitOption | undefined => {
-  if (session.id < 0) return undefined
+  if (session.id < 0 && !session.isRouted) return undefined
   return session.sender.kind === 'client' ? 'mon_client_bytes' : 'mon_daemon_bytes'
 }
+
+/**
+ * The requests of sessions are counted in four totals: those of clients and of daemons, each either direct or forwarded by a peon.
+ * Totals have the numbers 0 to 3, and the sums of single keys negative numbers.
+ */
+const TOTALS = 4
+const totalNumber = (option: LimitOption, isRouted: boolean): number =>
+  (option === 'mon_client_bytes' ? 0 : 1) + (isRouted ? 2 : 0)
+
+/** The number of a key's sum, from the FNV-1a hash of its entity's name. Two keys with the same hash merely share a limit. */
+const keyNumber = ({ entityName }: Session['identity'], total: number): number => {
+  const { type = 0, id = '' } = entityName ?? {}
+  let hash = 0x811c9dc5 ^ (type << 16)
+  for (let i = 0; i < id.length; i++) hash = Math.imul(hash ^ id.charCodeAt(i), 0x01000193)
+  return -1 - (TOTALS * (hash >>> 0) + total)
+}
+
+export const haveSameKey = ({ identity: a }: Session, { identity: b }: Session): boolean =>
+  a.entityName?.type === b.entityName?.type && a.entityName?.id === b.entityName?.id
+
+/** What a forwarded request counts besides its size. This limits their number, as `requestsMax` does for direct requests. */
+export const ROUTED_OVERHEAD_BYTES = 1024
 
 export const bytesOf = ({ raw }: Request): number =>
   raw === undefined ? 0 : raw.front.length + raw.middle.length + raw.data.length
 
-type Bytes = Readonly<Record<LimitOption, number>>
+/** By the number of a total or of a key's sum; sums of 0 are absent. */
+type Bytes = Table<number, number>
 
 interface Parts<K extends number | bigint, V> {
   readonly entries: Table<K, V>
@@ -42,7 +62,7 @@ export class RequestTable<K extends number | bigint, V extends { readonly reques
     return new RequestTable<K, V>({
       entries: Table.empty(),
       sessions: Table.empty(),
-      bytes: { mon_client_bytes: 0, mon_daemon_bytes: 0 },
+      bytes: Table.empty(),
     })
   }
 
@@ -51,16 +71,15 @@ export class RequestTable<K extends number | bigint, V extends { readonly reques
     entries: readonly (readonly [K, V])[],
   ): RequestTable<K, V> {
     const keys = new Map<number, (readonly [K, true])[]>()
-    const bytes = { mon_client_bytes: 0, mon_daemon_bytes: 0 }
+    const bytes = new Map<number, number>()
     for (const [key, { request }] of entries) {
       const sessionKeys = keys.get(request.session.id)
       if (sessionKeys === undefined) keys.set(request.session.id, [[key, true]])
       else sessionKeys.push([key, true])
-      const option = limitOptionOf(request)
-      if (option !== undefined) bytes[option] += bytesOf(request)
+      for (const sum of sumsOf(request.session)) bytes.set(sum, (bytes.get(sum) ?? 0) + weightOf(request))
     }
     const sessions = Table.of([...keys].map(([id, sessionKeys]) => [id, Table.of(sessionKeys)] as const))
-    return new RequestTable<K, V>({ entries: Table.of(entries), sessions, bytes })
+    return new RequestTable<K, V>({ entries: Table.of(entries), sessions, bytes: Table.of(bytes) })
   }
 
   get lastKey(): K | undefined {
@@ -86,9 +105,15 @@ export class RequestTable<K extends number | bigint, V extends { readonly reques
     return this.parts.entries.entries()
   }
 
-  /** Returns the total size of the requests that count towards the limit `option`. */
-  bytesUnder(option: LimitOption): number {
-    return this.parts.bytes[option]
+  /** Returns the total size of the direct, or else the forwarded, requests that count towards the limit `option`. */
+  bytesUnder(option: LimitOption, isRouted = false): number {
+    return this.parts.bytes.get(totalNumber(option, isRouted)) ?? 0
+  }
+
+  /** Returns the part of the total of `session` that was sent with its key. */
+  bytesOfKey(session: Session): number {
+    const [, sum] = sumsOf(session)
+    return sum === undefined ? 0 : (this.parts.bytes.get(sum) ?? 0)
   }
 
   with(key: K, value: V): RequestTable<K, V> {
@@ -133,11 +158,21 @@ export class RequestTable<K extends number | bigint, V extends { readonly reques
   }
 }
 
+const sumsOf = (session: Session): readonly [] | readonly [total: number, ofKey: number] => {
+  const option = limitOptionOf({ session })
+  if (option === undefined) return []
+  const total = totalNumber(option, session.isRouted)
+  return [total, keyNumber(session.identity, total)]
+}
+
+const weightOf = (request: Request): number =>
+  bytesOf(request) + (request.session.isRouted ? ROUTED_OVERHEAD_BYTES : 0)
+
 const withBytesOf = (bytes: Bytes, request: Request, sign: 1 | -1): Bytes => {
-  const option = limitOptionOf(request)
-  if (option === undefined) return bytes
-  // In V8, an object literal with a computed key needs a runtime call, which is much slower than a copy and an assignment.
-  const next = { ...bytes }
-  next[option] += sign * bytesOf(request)
+  let next = bytes
+  for (const sum of sumsOf(request.session)) {
+    const value = (next.get(sum) ?? 0) + sign * weightOf(request)
+    next = value === 0 ? next.without(sum) : next.with(sum, value)
+  }
   return next
 }

@@ -48,7 +48,7 @@ interface Forwarding {
 export const NO_FORWARDING: Forwarding = { firstUnsent: undefined, unread: 0, barrier: undefined }
 
 /** On the leader: which peon a routed session's replies go to. */
-interface RouteBack {
+export interface RouteBack {
   readonly connection: number
   readonly tid: bigint
 }
@@ -72,6 +72,8 @@ export interface RequestState {
   readonly nextRoutedTid: bigint
   readonly forwarding: Forwarding
   readonly routeBack: Table<number, RouteBack>
+  /** The inverse of `routeBack`; see route.ts. */
+  readonly routedSessions: Table<bigint, number>
   /** On the leader: pending reports of failed OSDs, by target and reporter; see held-report.ts. */
   readonly heldReports: Table<number, Request>
   /** On the leader: OSDs that have sent a newer osdmap epoch than it had; see osds-ahead.ts. */

@@ -31,8 +31,11 @@ export const auditSubject = (request: Request, release: number): string =>
   `${auditSource(request)}cmd=${release >= RELEASE.tentacle ? `${textOf(request)} ` : `[${textOf(request)}]`}`
 
 // Truncates text for the audit log. Every monitor stores the line, so an unauthorized client could otherwise fill their disks.
+// The characters are copied, because a slice would keep the whole text in memory.
 export const truncateForAudit = (text: string): string =>
-  text.length <= AUDIT_TEXT_MAX ? text : `${text.slice(0, AUDIT_TEXT_MAX)}… (${text.length} characters)`
+  text.length <= AUDIT_TEXT_MAX
+    ? text
+    : `${text.slice(0, AUDIT_TEXT_MAX).split('').join('')}… (${text.length} characters)`
 
 const textOf = ({ command }: Request): string =>
   command === undefined ? '' : truncateForAudit(commandForLog(command))

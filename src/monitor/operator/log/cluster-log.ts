@@ -3,7 +3,7 @@
  * like a client's MLog; a peon's lines go to the leader.
  *
  * Limits: LOG_QUEUE_MAX queued lines; debug lines are dropped once DEBUG_QUEUE_MAX lines are queued.
- *         One MLog per interval, with at most mon_client_max_log_entries_per_message lines.
+ *         One MLog per interval, with at most mon_client_max_log_entries_per_message lines; at most WAITING_MESSAGES_MAX wait.
  * Source: ceph src/common/LogClient.cc; option mon_client_log_interval.
  */
 import { fifoPush, fifoTake } from '../../../base/fifo.ts'
@@ -22,7 +22,8 @@ const LOG_QUEUE_MAX = 20_000
 /**
  * The lower limit for debug lines. Each read-only command adds one, and a flood must not displace warnings or the audit lines of writes.
  */
-const DEBUG_QUEUE_MAX = 10_000
+export const DEBUG_QUEUE_MAX = 10_000
+const WAITING_MESSAGES_MAX = 8
 /** The id of the session through which this monitor sends requests to its own services. */
 export const SELF_SESSION = -1
 
@@ -67,6 +68,11 @@ export const flushClusterLog = (turn: Turn<'log'>): void => {
   const { state } = turn
   if (state.logQueue.length === 0) return
   const { options } = state.config
+  // While earlier messages wait, as they do without a quorum, further lines stay in the queue, which has a limit.
+  if (state.waiters.countOfSession(SELF_SESSION) >= WAITING_MESSAGES_MAX) {
+    turn.emit({ _tag: 'StartTimer', timer: 'log', ms: options.ms('mon_client_log_interval') })
+    return
+  }
   const max = options.int('mon_client_max_log_entries_per_message')
   const [entries, logQueue] = fifoTake(state.logQueue, max > 0 ? max : LOG_QUEUE_MAX)
   turn.update({ logQueue })

@@ -7,6 +7,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { formatJson } from '../../../base/json.ts'
 import type { MessengerReport } from '../../../net/contract.ts'
+import type { MCommand } from '../../../message/command.ts'
 import { isSessionCapable } from '../../../service/access.ts'
 import { capabilityArgs } from '../../../service/capability-args.ts'
 import { parseCommand } from '../../../service/command-parse.ts'
@@ -112,11 +113,22 @@ export const handleMessengerReport = (turn: Turn<'tell' | 'request'>, report: Me
 const OUTPUT_FILE_REFUSAL =
   '--daemon-output-file works only with `ceph daemon`; `-o FILE` saves the output on the client'
 
+const mayTell = (session: Session, command: ParsedCommand): boolean =>
+  isSessionCapable(
+    session,
+    { service: 'mon', perms: 'rwx', command: command.prefix },
+    capabilityArgs(command),
+  )
+
+/** Whether `handleTell` would refuse the command at once, because it is malformed or not permitted. */
+export const isTellDenied = (session: Session, { cmd, data }: MCommand): boolean => {
+  const parsed = parseCommand(cmd, data)
+  return E.isLeft(parsed) || !mayTell(session, withDeclaredFields(parsed.right, TELL_COMMANDS))
+}
+
 const runIfAuthorized = (turn: TellTurn, session: Session, parsed: ParsedCommand): TellOutcome => {
   const command = withDeclaredFields(parsed, TELL_COMMANDS)
-  const requiredCaps = { service: 'mon', perms: 'rwx', command: command.prefix }
-  if (!isSessionCapable(session, requiredCaps, capabilityArgs(command)))
-    return failed(ERRNO.EACCES, 'insufficient caps')
+  if (!mayTell(session, command)) return failed(ERRNO.EACCES, 'insufficient caps')
   return parsed.fields.has('output-file')
     ? failed(ERRNO.EPERM, OUTPUT_FILE_REFUSAL)
     : runRemoteTell(turn, session, command)

@@ -93,6 +93,15 @@ const isAllowed = (
   )
 }
 
+/**
+ * The refusal of an operation that the session's own capabilities exclude, which needs no current map; undefined for any other. The right
+ * to unmanaged snapshots depends on the pool's name and on the entity's stored capabilities.
+ */
+export const poolOpDenial = (context: Context, request: Request, m: MPoolOp): ServiceEffect | undefined =>
+  isUnmanagedOp(m.op) || isAllowed(context, request, m, undefined)
+    ? undefined
+    : replyEffect(context, request, ERRNO.EPERM)
+
 const query = (context: Context, request: Request, m: MPoolOp): QueryResult => {
   const { map } = context.committed.osdmap
   const id = BigInt(m.pool)

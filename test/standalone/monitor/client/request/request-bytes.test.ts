@@ -21,13 +21,13 @@ describe('requests that wait for a quorum', () => {
     return { clients, mon, write, paused }
   }
 
-  it('pause their senders at mon_client_bytes and all clients at twice that, and close no session', () => {
+  it('pause their senders at mon_client_bytes and all clients of their key at 1.5 times that, and close no session', () => {
     const { clients, mon, write, paused } = begin(LIMIT)
     write(0, 0.9 * LIMIT)
     assert.deepEqual(paused(), [false, false, false])
     write(0, 0.2 * LIMIT)
     assert.deepEqual(paused(), [true, false, false])
-    write(1, LIMIT)
+    write(1, 0.4 * LIMIT)
     assert.deepEqual(paused(), [true, true, true])
     assert.deepEqual(
       clients.map(({ closed }) => closed),

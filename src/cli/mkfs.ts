@@ -20,7 +20,6 @@ import { pipe } from 'fp-ts/lib/function.js'
 import type * as T from 'fp-ts/lib/Task.js'
 import * as TE from 'fp-ts/lib/TaskEither.js'
 import { existsSync, mkdirSync, readFileSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs'
-import { networkInterfaces } from 'node:os'
 import { join } from 'node:path'
 import { isUsableKey, parseCryptoKey } from '../auth/crypto-key.ts'
 import { capsMapOf, keyMapOf, type KeyMap } from '../auth/entity-auth.ts'
@@ -44,6 +43,7 @@ import { keyringPath } from '../client/keyring-path.ts'
 import { addrsTaken, findNeighbours } from './neighbour.ts'
 import { CREATED_BY_FILES, createdByFiles } from './created-by.ts'
 import { withCiphersForKeys } from './mkfs-ciphers.ts'
+import { localAddresses } from '../node/os/interfaces.ts'
 import { withPublicAddr } from './public-network.ts'
 import { trySystemCall } from '../node/os/system-error.ts'
 import { readKeyring } from '../client/keyring-file.ts'
@@ -167,7 +167,7 @@ const seedMonMap = (
         )(
           TE.fromEither(
             E.mapLeft((text: string): MkfsExit => ({ code: 1, text }))(
-              withPublicAddr(options, networkInterfaces()),
+              withPublicAddr(options, localAddresses()),
             ),
           ),
         )
@@ -202,7 +202,10 @@ const generateMonMap =
       await findNeighbours(options, options.string('fsid'))(),
       options.identity.id,
     )
-    const map = E.isLeft(built) ? monMapOf(options, [], time) : withOwnName(built.right, options, takenAddrs)
+    const localIps = localAddresses().map(({ ip }) => ip)
+    const map = E.isLeft(built)
+      ? monMapOf(options, [], time)
+      : withOwnName(built.right, options, localIps, takenAddrs)
     if (map.mons.size === 0)
       warn('ceph-mon: warning: no initial monitors; must use admin socket to feed hints')
     return map

@@ -5,7 +5,6 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { createServer } from 'node:net'
-import { networkInterfaces } from 'node:os'
 import { ownAddrs } from '../client/initial-monmap.ts'
 import {
   ADDR_TYPE,
@@ -17,6 +16,7 @@ import {
 } from '../codec/type/entity-addr.ts'
 import type { Options } from '../config/options.ts'
 import { listenAt } from '../net/early-port.ts'
+import { localAddresses } from '../node/os/interfaces.ts'
 import { withPublicAddr } from './public-network.ts'
 
 type IsLocal = (ip: string) => Promise<boolean>
@@ -26,8 +26,7 @@ type IsLocal = (ip: string) => Promise<boolean>
  * tested by binding to it, which is slower.
  */
 export const isLocalIp: IsLocal = async (ip) => {
-  if (Object.values(networkInterfaces()).some((addrs) => addrs?.some(({ address }) => address === ip)))
-    return true
+  if (localAddresses().some((local) => local.ip === ip)) return true
   const server = await listenAt(createServer(), ip, 0)
   if (E.isRight(server)) server.right.close()
   return E.isRight(server) || server.left.code !== 'EADDRNOTAVAIL'
@@ -64,7 +63,7 @@ export const detectNewAddrs = async (
 }
 
 const ipInPublicNetwork = (options: Options): string | undefined => {
-  const optionsWithAddr = withPublicAddr(options, networkInterfaces())
+  const optionsWithAddr = withPublicAddr(options, localAddresses())
   const [addr] = E.isRight(optionsWithAddr) ? ownAddrs(optionsWithAddr.right) : []
   return addr === undefined ? undefined : ipOf(addr)
 }

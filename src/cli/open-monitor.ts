@@ -7,7 +7,6 @@ import * as E from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
 import * as TE from 'fp-ts/lib/TaskEither.js'
 import { existsSync } from 'node:fs'
-import { networkInterfaces } from 'node:os'
 import { join } from 'node:path'
 import { decodeFrom } from '../codec/reader.ts'
 import { decodeCompatSet, isWriteableBy, printUnsupportedFeatures } from '../codec/type/compat-set.ts'
@@ -17,6 +16,7 @@ import type { ConfFile } from '../config/conf-file.ts'
 import type { Options } from '../config/options.ts'
 import { SUPPORTED_COMPAT } from '../codec/type/mon-compat.ts'
 import type { MonMap } from '../map/mon-map/mon-map.ts'
+import { monOfAddrs } from '../map/mon-map/rank.ts'
 import { loadMonmap } from '../monitor/start.ts'
 import { now } from '../node/os/clock.ts'
 import { hostMetadata } from '../node/metadata.ts'
@@ -30,6 +30,7 @@ import { buildMonMap, ownAddrs, ownMonAddrs } from '../client/initial-monmap.ts'
 import { discoverCluster } from './first-start.ts'
 import { readCreatedBy } from './created-by.ts'
 import { detectNewAddrs } from './new-address.ts'
+import { localAddresses } from '../node/os/interfaces.ts'
 import { withPublicAddr } from './public-network.ts'
 import { readMonKeyring } from '../client/mon-keyring.ts'
 import { STORE, STORE_MAGIC, storedFsid } from '../node/new-store.ts'
@@ -166,7 +167,8 @@ const checkFsid = (store: StoreView, { fsid }: MonMap): E.Either<StartProblem, v
     : E.left(problem(`error: cluster_uuid file exists with value ${stored}, != our uuid ${fsid}`))
 }
 
-// Returns this monitor's addresses in the monmap; a monitor that is not in the monmap yet takes them from its options.
+// Returns this monitor's addresses in the monmap; a monitor that is not in the monmap yet takes them from its options. If an
+// entry has one of those addresses, all of that entry's apply, as bootstrap would restart the monitor for them.
 const addrsOf = (
   monmap: MonMap,
   options: Options,
@@ -175,10 +177,11 @@ const addrsOf = (
   const name = options.identity.id
   const member = monmap.mons.get(name)
   if (member !== undefined) return TE.right(member.publicAddrs)
-  const optionsWithAddr = withPublicAddr(options, networkInterfaces())
+  const optionsWithAddr = withPublicAddr(options, localAddresses())
   if (E.isLeft(optionsWithAddr)) return TE.left(problem(optionsWithAddr.left))
   const configuredAddrs = ownAddrs(optionsWithAddr.right)
-  if (configuredAddrs.length > 0) return TE.right(configuredAddrs)
+  if (configuredAddrs.length > 0)
+    return TE.right(monOfAddrs(monmap, configuredAddrs)?.publicAddrs ?? configuredAddrs)
   const noAddressMessage = `no public_addr or public_network specified, and mon.${name} not present in monmap or ceph.conf`
   return pipe(
     buildMonMap(options, conf, utimeOfMs(now())),

@@ -4,17 +4,15 @@
  *
  * Differs (accepts): `ceph-mon --mkfs --monmap FILE` ignores `public_network`, as the file contains the addresses; Ceph fails if this
  * machine has no address in the network.
- * Source: ceph src/common/pick_address.cc fill_in_one_address, find_ip_in_subnet_list; src/common/ipaddr.cc.
+ * Differs (safe): Of several addresses in `public_network`, a monitor prefers one whose interface has a carrier; Ceph takes the first.
+ * Source: ceph src/common/pick_address.cc fill_in_one_address, grade_addr, find_ip_in_subnet_list; src/common/ipaddr.cc.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { BlockList, isIP } from 'node:net'
-import type { NetworkInterfaceInfo } from 'node:os'
 import { splitOptionList } from '../base/text.ts'
 import { isBlankIp, parseAddr } from '../codec/type/entity-addr.ts'
 import type { Options } from '../config/options.ts'
-
-/** Interface → its addresses, as node:os returns them. */
-export type Interfaces = Readonly<Record<string, readonly NetworkInterfaceInfo[] | undefined>>
+import type { LocalAddress } from '../node/os/interfaces.ts'
 
 /** Whether `public_addr` is set to an IP address. */
 const hasAddr = (options: Options): boolean => {
@@ -22,13 +20,19 @@ const hasAddr = (options: Options): boolean => {
   return addr !== undefined && !isBlankIp(addr)
 }
 
+/** Prefers an interface that is up, then one that is not a loopback device, then one with a carrier. */
+const gradeOf = ({ isUp, isLoopback, hasCarrier }: LocalAddress): number =>
+  4 * Number(isUp) + 2 * Number(!isLoopback) + Number(hasCarrier)
+
 /**
- * Returns `options` with `public_addr` filled in, if only the network is configured. Loopback addresses, such as
- * 127.0.0.1, are chosen last.
+ * Returns `options` with `public_addr` filled in from `addresses`, if only the network is configured.
  *
  * Errors: Ceph's message, when a network is malformed or this machine has no address in any.
  */
-export const withPublicAddr = (options: Options, interfaces: Interfaces): E.Either<string, Options> => {
+export const withPublicAddr = (
+  options: Options,
+  addresses: readonly LocalAddress[],
+): E.Either<string, Options> => {
   const networks = splitOptionList(options.string('public_network'))
   if (networks.length === 0 || hasAddr(options) || options.string('public_addrv') !== '')
     return E.right(options)
@@ -36,18 +40,15 @@ export const withPublicAddr = (options: Options, interfaces: Interfaces): E.Eith
   for (const network of networks)
     if (!addNetwork(allowed, network)) return E.left(`unable to parse network: ${network}`)
   const names = splitOptionList(options.string('public_network_interface'))
-  const candidates = Object.entries(interfaces)
-    .filter(([name]) => names.length === 0 || names.includes(name))
-    .flatMap(([, addrs]) => addrs ?? [])
-    .filter(({ address, family }) => !isLinkLocal(address) && allowed.check(address, familyOf(family)))
-  const chosen = candidates.find(({ internal }) => !internal) ?? candidates[0]
+  const [chosen] = addresses
+    .filter(({ interfaceName }) => names.length === 0 || names.includes(interfaceName))
+    .filter(({ ip }) => !isLinkLocal(ip) && allowed.check(ip, isIP(ip) === 4 ? 'ipv4' : 'ipv6'))
+    .toSorted((a, b) => gradeOf(b) - gradeOf(a))
   return chosen === undefined
     ? E.left(
         `unable to find any IP address in networks '${options.string('public_network')}' interfaces '${options.string('public_network_interface')}'`,
       )
-    : E.mapLeft(() => `unable to use ${chosen.address}`)(
-        options.with('override', 'public_addr', chosen.address),
-      )
+    : E.mapLeft(() => `unable to use ${chosen.ip}`)(options.with('override', 'public_addr', chosen.ip))
 }
 
 const IP_BITS: ReadonlyMap<number, number> = new Map([
@@ -64,7 +65,5 @@ const addNetwork = (list: BlockList, network: string): boolean => {
   list.addSubnet(ip, Math.min(Number(prefix), bits), version === 4 ? 'ipv4' : 'ipv6')
   return true
 }
-
-const familyOf = (family: 'IPv4' | 'IPv6'): 'ipv4' | 'ipv6' => (family === 'IPv4' ? 'ipv4' : 'ipv6')
 
 const isLinkLocal = (address: string): boolean => /^fe[89ab]/i.test(address)

@@ -34,6 +34,7 @@ import { checkDirectory, reportFailure, problem, type StartProblem } from './che
 import type { LoadedOptions } from '../client/load-options.ts'
 import type { MonArguments } from '../client/mon-arguments.ts'
 import { openStore, loadMonitorSetup, type OpenStore } from './open-monitor.ts'
+import { Starts } from './restart.ts'
 import { checkTakeover } from './takeover.ts'
 
 /** The pre-opened ports and lifecycle callbacks that the entry point passes to the monitor. */
@@ -92,10 +93,11 @@ const runUntilExit = async (
   const refusal = args.forceSync ? undefined : await checkTakeover(loaded.options.string('mon_data'), logger)
   if (refusal !== undefined) return reportStoreProblem(loaded, logger, refusal)
   let [currentArgs, currentContext] = [args, context]
+  const starts = new Starts()
   for (;;) {
     const open = await openStore(loaded.options, logger)()
     if (E.isLeft(open)) return reportStoreProblem(loaded, logger, open.left)
-    const code = await runDaemon(currentArgs, loaded, open.right, logger, currentContext)
+    const code = await runDaemon(currentArgs, loaded, open.right, logger, currentContext, starts)
     if (code !== RESTART) {
       await logger.close()
       return code
@@ -132,11 +134,13 @@ const runDaemon = async (
   open: OpenStore,
   logger: Logger,
   context: StartContext,
+  starts: Starts,
 ): Promise<number | typeof RESTART> => {
   const setup = await pipe(
     prepareStore(args, options, open, logger),
     TE.flatMap((ready) => loadMonitorSetup(ready, options, conf)),
     TE.tap(() => eraseNewerMonmap(open)),
+    TE.tapEither((ready) => E.mapLeft(problem)(starts.check(ready))),
   )()
   if (E.isLeft(setup)) {
     await open.kv.close()
@@ -194,6 +198,7 @@ const runDaemon = async (
   // A fatal error is on stderr already. Any other unrequested exit must be reported there too.
   logger.log('mon', code === 0 && !again && reason !== SHUTDOWN_REQUESTED ? -1 : 0, `stopped: ${reason}`)
   removePidFile()
+  starts.ended(reason)
   return again ? RESTART : code
 }
 

@@ -9,7 +9,6 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import * as TE from 'fp-ts/lib/TaskEither.js'
-import { networkInterfaces } from 'node:os'
 import {
   ADDR_TYPE,
   entityAddr,
@@ -56,17 +55,22 @@ export const monMapOf = (options: Options, mons: readonly MonInfo[], now: Utime)
 })
 
 /**
- * Gives this monitor's name to the entry with its address: the address in the options, else a local address that is
+ * Gives this monitor's name to the entry with its address: the address in the options, else one of `localIps` that is
  * not in `takenAddrs`.
  *
  * Differs (safe): A new monitor without an address takes one of this machine's addresses from `mon_host`, unless a data directory next to
  * its own shows that the address belongs to another monitor. Ceph always takes the first local address.
  */
-export const withOwnName = (map: MonMap, options: Options, takenAddrs: EntityAddrvec = []): MonMap => {
+export const withOwnName = (
+  map: MonMap,
+  options: Options,
+  localIps: readonly string[],
+  takenAddrs: EntityAddrvec = [],
+): MonMap => {
   const name = options.identity.id
   if (map.mons.has(name)) return map
   const ownAddress = ownAddrs(options)
-  const mon = ownAddress.length > 0 ? monOfAddrs(map, ownAddress) : findLocalMon(map, takenAddrs)
+  const mon = ownAddress.length > 0 ? monOfAddrs(map, ownAddress) : findLocalMon(map, localIps, takenAddrs)
   return mon === undefined || (ownAddress.length === 0 && !mon.name.startsWith(UNNAMED_PREFIX))
     ? map
     : renameMon(map, mon.name, name)
@@ -102,13 +106,14 @@ export const monAddrs = (addr: EntityAddr): EntityAddrvec => {
   return [entityAddr(port === MON_PORT.legacy ? 'legacy' : 'msgr2', ip, port)]
 }
 
-const findLocalMon = (map: MonMap, takenAddrs: EntityAddrvec): MonInfo | undefined => {
-  const localIps = new Set(
-    Object.values(networkInterfaces()).flatMap((addrs) => (addrs ?? []).map((a) => a.address)),
-  )
+const findLocalMon = (
+  map: MonMap,
+  localIps: readonly string[],
+  takenAddrs: EntityAddrvec,
+): MonInfo | undefined => {
   const addrs = map.ranks.flatMap((name) => map.mons.get(name)?.publicAddrs ?? [])
   const ownAddress = addrs.find(
-    (addr) => localIps.has(ipOf(addr)) && !takenAddrs.some((other) => isSameIpAndPort(addr, other)),
+    (addr) => localIps.includes(ipOf(addr)) && !takenAddrs.some((other) => isSameIpAndPort(addr, other)),
   )
   return ownAddress === undefined ? undefined : monOfAddr(map, ownAddress)
 }

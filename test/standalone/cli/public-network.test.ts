@@ -1,19 +1,23 @@
 import * as E from 'fp-ts/lib/Either.js'
 import assert from 'node:assert/strict'
-import type { NetworkInterfaceInfo } from 'node:os'
-import { withPublicAddr, type Interfaces } from '../../../src/cli/public-network.ts'
+import { withPublicAddr } from '../../../src/cli/public-network.ts'
 import { Options } from '../../../src/config/options.ts'
+import type { LocalAddress } from '../../../src/node/os/interfaces.ts'
 
-const info = (address: string, internal = false): NetworkInterfaceInfo => {
-  const common = { address, netmask: '', mac: '', internal, cidr: null }
-  return address.includes(':') ? { ...common, family: 'IPv6', scopeid: 0 } : { ...common, family: 'IPv4' }
-}
+const on = (
+  interfaceName: string,
+  ips: readonly string[],
+  flags: Partial<LocalAddress> = {},
+): readonly LocalAddress[] =>
+  ips.map((ip) => ({ interfaceName, ip, isUp: true, hasCarrier: true, isLoopback: false, ...flags }))
 
-const INTERFACES: Interfaces = {
-  lo: [info('127.0.0.1', true), info('10.9.0.5', true), info('::1', true)],
-  eth0: [info('10.1.0.5'), info('fd00::5'), info('fe80::5')],
-  eth1: [info('10.2.0.5'), info('10.9.0.6')],
-}
+const INTERFACES = [
+  ...on('lo', ['127.0.0.1', '10.9.0.5', '::1'], { isLoopback: true }),
+  ...on('down', ['10.4.0.1', '10.5.0.1'], { isUp: false, hasCarrier: false }),
+  ...on('unplugged', ['10.2.0.1', '10.4.0.2'], { hasCarrier: false }),
+  ...on('eth0', ['10.1.0.5', 'fd00::5', 'fe80::5']),
+  ...on('eth1', ['10.2.0.5', '10.9.0.6']),
+]
 
 const pick = (settings: Record<string, string>): string => {
   const { options, errors } = Options.of({
@@ -43,6 +47,12 @@ describe('the address that public_network gives a monitor', () => {
       'is one of the loopback interface only if there is no other',
       { public_network: '10.9.0.0/24' },
       'v2:10.9.0.6:0/0',
+    ],
+    ['may lack a carrier', { public_network: '10.4.0.0/16' }, 'v2:10.4.0.2:0/0'],
+    [
+      'is of an interface that is down if there is no other',
+      { public_network: '10.5.0.0/16' },
+      'v2:10.5.0.1:0/0',
     ],
     ['may be a single address', { public_network: '127.0.0.1/32' }, 'v2:127.0.0.1:0/0'],
     [

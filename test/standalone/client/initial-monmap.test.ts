@@ -101,7 +101,7 @@ describe('the monmap that a monitor builds from its options', () => {
 
   it('has this monitor’s name at its public address', async () => {
     const settings = { mon_host: '10.0.0.1:3300 10.0.0.2:3300', public_addr: '10.0.0.2:3300' }
-    assert.deepEqual(shown(withOwnName(await built(settings), optionsWith(settings, 'x'))), [
+    assert.deepEqual(shown(withOwnName(await built(settings), optionsWith(settings, 'x'), ['127.0.0.1'])), [
       'noname-a v2:10.0.0.1:3300/0',
       'x v2:10.0.0.2:3300/0',
     ])
@@ -110,7 +110,7 @@ describe('the monmap that a monitor builds from its options', () => {
   it('has this monitor’s name at an address of this machine when public_addr is not set', async () => {
     const settings = { mon_host: '10.0.0.1:3300 127.0.0.1:3300' }
     assert.deepEqual(
-      shown(withOwnName(await built(settings), optionsWith(settings, 'x'))).at(1),
+      shown(withOwnName(await built(settings), optionsWith(settings, 'x'), ['127.0.0.1'])).at(1),
       'x v2:127.0.0.1:3300/0',
     )
   })

@@ -8,13 +8,14 @@ import * as TE from 'fp-ts/lib/TaskEither.js'
 import { closeSync, readFileSync, writeFileSync } from 'node:fs'
 import { describeDecodeError } from '../codec/error.ts'
 import { decodeFrom } from '../codec/reader.ts'
+import { describeInjection, mergeInjected } from '../map/mon-map/injection.ts'
 import { decodeMonMap, type MonMap, monMapBytes } from '../map/mon-map/mon-map.ts'
 import { loadMonmap } from '../monitor/start.ts'
 import { openShared } from '../node/os/file-mode.ts'
 import { describeStoreError } from '../store/kv.ts'
-import { erase, type Op, transactionOf, type Transaction } from '../store/transaction.ts'
+import { erase, type Op, transactionOf } from '../store/transaction.ts'
 import type { StoreView } from '../store/view.ts'
-import type { OpenStore } from './open-monitor.ts'
+import { clusterUuidOf, type OpenStore } from './open-monitor.ts'
 import { trySystemCall } from '../node/os/system-error.ts'
 import { newMonMapOps } from '../monitor/quorum/monmap/injected-monmap.ts'
 import { END_ABSTENTION_OP, seedMarkerOp } from '../monitor/quorum/admission/marker.ts'
@@ -38,20 +39,51 @@ export const extractMonMap = (store: StoreView, path: string): E.Either<string, 
     ),
   )
 
-/** Stores the monmap in `path` as the latest monmap, with the next epoch. Errors: a message for the user. */
-export const injectMonMap = ({ kv, store }: OpenStore, path: string): TE.TaskEither<string, void> =>
+/**
+ * Stores the monmap in `path` as the latest monmap, with the next epoch. Returns lines about the settings that were kept or changed.
+ * Errors: a message for the user.
+ */
+export const injectMonMap = (
+  { kv, store }: OpenStore,
+  path: string,
+): TE.TaskEither<string, readonly string[]> =>
   pipe(
     trySystemCall(() => readFileSync(path)),
     E.mapLeft((why) => `unable to read monmap from ${path}: can't open ${path}: ${why}`),
-    E.flatMap((bytes) => buildInjectTransaction(store, bytes)),
+    E.flatMap((bytes) => E.mapLeft(describeDecodeError)(decodeFrom(decodeMonMap, bytes))),
+    E.flatMap((file) => planInjection(store, file)),
     TE.fromEither,
-    TE.flatMap((transaction) => TE.mapLeft(describeStoreError)(kv.commit(transaction, { sync: true }))),
+    TE.tap(({ map }) =>
+      TE.mapLeft(describeStoreError)(kv.commit(transactionOf(injectOps(store, map)), { sync: true })),
+    ),
+    TE.map(({ lines }) => lines),
   )
 
-const buildInjectTransaction = (store: StoreView, bytes: Buffer): E.Either<string, Transaction> =>
-  E.bimap(describeDecodeError, (map: MonMap) => transactionOf(injectOps(store, map)))(
-    decodeFrom(decodeMonMap, bytes),
-  )
+/**
+ * Returns the monmap to store, and what to tell the operator. Errors: a message for the user.
+ *
+ * Differs (refuses): `--inject-monmap` refuses a map from `monmaptool --create` with another fsid, which the tool invents unless it is
+ * given one. Ceph stores it, and the monitor then no longer starts.
+ */
+export const planInjection = (
+  store: StoreView,
+  file: MonMap,
+): E.Either<string, { readonly map: MonMap; readonly lines: readonly string[] }> => {
+  const fsid = clusterUuidOf(store) ?? file.fsid
+  if (file.epoch === 0 && file.fsid !== fsid)
+    return E.left(
+      `the monmap has fsid ${file.fsid}, but this monitor belongs to cluster ${fsid}: give monmaptool --fsid ${fsid}`,
+    )
+  const own = loadMonmap(store)
+  // An injection is also the remedy for a monmap that is damaged or belongs to another cluster.
+  if (E.isLeft(own) || own.right.fsid !== file.fsid)
+    return E.right({
+      map: file,
+      lines: ['the store has no monmap of this cluster, so all settings are taken from the file'],
+    })
+  const map = mergeInjected(file, own.right)
+  return E.right({ map, lines: describeInjection(file, own.right, map) })
+}
 
 /**
  * The writes of `--inject-monmap`. A monmap of one monitor is the operator's decision to continue with this store, whatever it has

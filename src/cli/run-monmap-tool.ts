@@ -19,11 +19,13 @@ export const runMonmapTool = async (args: MonArguments, { options }: LoadedOptio
 const editMonMap = async (args: MonArguments, open: OpenStore, logger: Logger): Promise<number> => {
   const result =
     args.injectMonmap === undefined
-      ? extractMonMap(open.store, args.extractMonmap ?? '')
+      ? E.as(extractMonMap(open.store, args.extractMonmap ?? ''), [
+          `wrote monmap to ${args.extractMonmap ?? ''}`,
+        ])
       : await injectMonMap(open, args.injectMonmap)()
   await open.kv.close()
   if (E.isLeft(result)) return reportFailure(logger, { code: 1, text: result.left })
-  if (args.injectMonmap === undefined) logger.error(`wrote monmap to ${args.extractMonmap ?? ''}\n`)
+  if (result.right.length > 0) logger.error(`${result.right.join('\n')}\n`)
   await logger.close()
   return 0
 }

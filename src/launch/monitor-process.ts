@@ -12,7 +12,10 @@ import type { LocalCluster, LocalMonitor } from './local-cluster.ts'
 const CEPH_MON = fileURLToPath(new URL('../../bin/ceph-mon', import.meta.url))
 const HOST = '127.0.0.1'
 
-/** Starts a monitor. `onLine` gets each line of its stderr; `options` are further arguments of `ceph-mon`. */
+/**
+ * Starts a monitor. `onLine` gets each line of its stderr, except the cluster log's errors, which are normal while a cluster is set up;
+ * `options` are further arguments of `ceph-mon`.
+ */
 export const startMonitorProcess = (
   cluster: LocalCluster,
   { name }: LocalMonitor,
@@ -27,7 +30,7 @@ export const startMonitorProcess = (
   child.stderr?.on('data', (chunk: Buffer) => {
     const lines = (partialLine + chunk.toString()).split('\n')
     partialLine = lines.pop() ?? ''
-    for (const line of lines) if (line !== '') onLine(line)
+    for (const line of lines) if (line !== '' && !line.includes(' log_channel(')) onLine(line)
   })
   return child
 }

@@ -23,7 +23,8 @@ import type { Runnable } from './run-queue.ts'
 export type BackgroundTask = 'CompactStore' | 'ReleaseMemory' | 'DumpLog' | 'ReopenLog' | BackupRequest
 
 export const LOG_SUBSYSTEMS = ['mon', 'paxos', 'auth'] as const
-export type LogSubsystem = (typeof LOG_SUBSYSTEMS)[number]
+/** `monc` has only the copies of cluster log lines, whose level is at most 0. */
+export type LogSubsystem = (typeof LOG_SUBSYSTEMS)[number] | 'monc'
 
 /** The text of a log line, or a function that is called only if the line is actually written. */
 export type LogText = string | (() => string)

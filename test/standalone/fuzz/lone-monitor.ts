@@ -87,7 +87,8 @@ export class LoneMonitor {
     if (effect._tag === 'CloseConnection') this.closed.push(effect)
     if (effect._tag === 'WriteClusterLog') this.log.push(printLogEntry(effect.entry))
     if (effect._tag === 'Log') this.log.push(printLogText(effect.text))
-    if (effect._tag === 'Log' && effect.level < 0) this.errors.push(printLogText(effect.text))
+    if (effect._tag === 'Log' && effect.level < 0 && effect.subsystem !== 'monc')
+      this.errors.push(printLogText(effect.text))
   }
 
   forgetSent(): void {

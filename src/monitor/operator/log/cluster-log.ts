@@ -13,6 +13,7 @@ import type { LogEntry } from '../../../codec/type/log-entry.ts'
 import { BLANK_ADDR } from '../../../codec/type/entity-addr.ts'
 import type { Request, Session } from '../../../service/contract.ts'
 import { channelSetting } from '../../../service/log/channel-setting.ts'
+import { levelLabelOf } from '../../../service/log/level.ts'
 import type { MonitorState } from '../../core/state.ts'
 import type { ClusterLogTask } from '../../core/task.ts'
 import type { Turn } from '../../core/turn.ts'
@@ -32,9 +33,18 @@ const CLOG_OUTPUT_OPTIONS = ['clog_to_syslog', 'clog_to_graylog']
 
 const PRIO = { debug: 0, info: 1, sec: 2, warn: 3, error: 4 } as const
 
-/** Queues lines until the next flush. */
+/** Copies a line to this monitor's own log, which may be the only one that is collected. Source: ceph LogClient.cc LogChannel::do_log. */
+const logLocally = (turn: Turn<'log'>, { channel, level, text }: ClusterLogTask): void =>
+  turn.log(
+    level === 'error' ? -1 : 0,
+    `log_channel(${channel}) log ${levelLabelOf(PRIO[level])} : ${text}`,
+    'monc',
+  )
+
+/** Queues lines until the next flush. The monitor's own log also gets those for which the queue has no room. */
 export const appendClusterLog = (turn: Turn<'log'>, lines: readonly ClusterLogTask[]): void => {
   const { state } = turn
+  for (const line of lines) logLocally(turn, line)
   const newLines: ClusterLogTask[] = []
   for (const line of lines)
     if (state.logQueue.length + newLines.length < (line.level === 'debug' ? DEBUG_QUEUE_MAX : LOG_QUEUE_MAX))

@@ -122,6 +122,13 @@ describe('the logs of a monitor', () => {
     )
   })
 
+  it("contain the audit line at once in the monitor's own log, in Ceph's words", () => {
+    assert.match(
+      logged(admin, 'MMonCommand', '{"prefix": "osd set", "key": "noout"}'),
+      /^log_channel\(audit\) log \[INF\] : from=.* entity='client\.admin' cmd=.*noout.*: dispatch$/m,
+    )
+  })
+
   it('contain the whole text of a command whose arguments are not secret', () => {
     for (const command of [
       { prefix: 'osd pool application get', pool: 'a', app: 'b', key: 'c' },

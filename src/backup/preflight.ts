@@ -83,13 +83,13 @@ const endpointOf = (addr: EntityAddr): string => `${ipOf(addr)} port ${portOf(ad
 
 /**
  * Throws if the store belongs to another cluster, or if its monmap lacks this monitor. Returns the monitors that are missing from that
- * monmap, but appear in the configuration or in the monmap `other`. Such monitors were added later, so this function also throws if any
+ * monmap, but appear in the configuration or in the monmaps `others`. Such monitors were added later, so this function also throws if any
  * of them is running.
  */
 export const checkCluster = async (
   { request, options, conf, say }: CommandContext,
   { name, contents: { monmap } }: OriginStore,
-  other?: MonMap,
+  others: readonly MonMap[] = [],
 ): Promise<readonly MonInfo[]> => {
   const fsid = options.string('fsid')
   if (fsid !== UUID_ZERO && fsid !== monmap.fsid)
@@ -110,7 +110,7 @@ export const checkCluster = async (
   const knownEndpoints = new Set(
     [...monmap.mons.values()].flatMap(({ publicAddrs }) => publicAddrs.map(endpointOf)),
   )
-  const unknownMonitors = [other, E.isRight(configuredMonmap) ? configuredMonmap.right : undefined]
+  const unknownMonitors = [...others, E.isRight(configuredMonmap) ? configuredMonmap.right : undefined]
     .flatMap((map) => [...(map?.mons.values() ?? [])])
     .filter(({ publicAddrs }) => !publicAddrs.some((addr) => knownEndpoints.has(endpointOf(addr))))
   for (const { publicAddrs } of unknownMonitors)
@@ -250,7 +250,7 @@ const osdmapText = (storedMap: OsdMap, { newest, first, sources }: History): str
 }
 
 const STOPPED_OSD_HINT =
-  'Preferably, stop an OSD that was up until the monitors were lost, and add --osd /var/lib/ceph/osd/ceph-ID'
+  'Preferably, stop an OSD that was up until the monitors were lost, and name its data directory with --osd'
 
 const osdRows = ({ keys }: StoreContents, { history, awaited, absent, held }: Findings): readonly Row[] => {
   const rowOf = (subject: string, osds: readonly number[], text: string): readonly Row[] =>

@@ -13,6 +13,7 @@ import { parseVersion } from '../map/ceph-version.ts'
 import { releaseInfoOf, printVersion, VERSION_VARIABLE } from '../map/release.ts'
 import { requestForeground, isBackground } from '../node/os/daemonize.ts'
 import { keepFilesPrivate } from '../node/os/file-mode.ts'
+import { keepingOwner, restoreOwner } from '../node/os/owner.ts'
 import { createLogger } from '../node/log/logger.ts'
 import { MONCLAVE_VERSION } from '../node/version.ts'
 import { orReadError } from '../store/read-error.ts'
@@ -94,9 +95,25 @@ const run = async (args: MonArguments, loaded: LoadedOptions, context: ProcessCo
   if (args.showConfig) return showConfig(options)
   if (args.showConfigValue !== undefined) return showConfigValue(options, args.showConfigValue)
   keepFilesPrivate()
+  const directory = options.string('mon_data')
+  // With setuser_match_path, the present owner decides as which user the monitor runs.
+  const mayChown = options.string('setuser_match_path') === ''
+  // Root may have written here before, also with Ceph's tools.
+  const restored = mayChown ? restoreOwner(directory) : E.right(undefined)
+  if (E.isLeft(restored)) printLine(restored.left)
   const privilegeDrop = await becomeUser(options)
   if (E.isLeft(privilegeDrop)) return failWith(privilegeDrop.left)
   for (const warning of privilegeDrop.right) printLine(warning)
+  const work = (): Promise<number> => runInDirectory(args, loaded, context)
+  return mayChown ? keepingOwner(directory, printLine, work) : work()
+}
+
+const runInDirectory = async (
+  args: MonArguments,
+  loaded: LoadedOptions,
+  context: ProcessContext,
+): Promise<number> => {
+  const { options } = loaded
   if (args.mkfs) return runMkfs(args, loaded)
   const runDirectoryWarning = isMonmapTool(args) ? undefined : createRunDirectory(options.string('run_dir'))
   if (runDirectoryWarning !== undefined) printLine(runDirectoryWarning)

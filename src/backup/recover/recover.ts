@@ -3,9 +3,7 @@
  * transaction. Other surviving monitors stay in the monmap, and sync their stores from this monitor.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { realpathSync, statSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { shellQuote } from '../../base/shell-quote.ts'
 import { monKeyOf } from '../../auth/key-server.ts'
 import { STORE } from '../../node/new-store.ts'
 import { readMonKeyring } from '../../client/mon-keyring.ts'
@@ -20,6 +18,7 @@ import { readQuorumLoss } from '../../monitor/quorum/lost-majority.ts'
 import { newProbe } from '../../monitor/quorum/probe/probe.ts'
 import { openCheckedKv } from '../../node/open-checked-kv.ts'
 import { now } from '../../node/os/clock.ts'
+import { keepingOwner } from '../../node/os/owner.ts'
 import { loadPaxos, PAXOS_PREFIX } from '../../paxos/state.ts'
 import { acceptedTransaction } from '../../paxos/value.ts'
 import { authOptions } from '../../service/auth/auth-options.ts'
@@ -28,8 +27,9 @@ import { type Op, putU64, transactionOf } from '../../store/transaction.ts'
 import { StoreView } from '../../store/view.ts'
 import { isListening } from '../alive.ts'
 import { readVerifiedContents } from '../contents.ts'
+import { adviceFor } from '../deployment.ts'
 import { getOrThrow, type PrintLine } from '../errors.ts'
-import { preservedPath, chownTree, fsyncPath, syncTree } from '../../node/backup/files.ts'
+import { preservedPath, fsyncPath, syncTree } from '../../node/backup/files.ts'
 import {
   checkCluster,
   examineCluster,
@@ -52,19 +52,18 @@ export const recover = (request: RecoverOptions, say: PrintLine): Promise<string
   inScope(async (scope) => {
     const context = createCommandContext(request, scope, say)
     const directory = context.options.string('mon_data')
-    const kv = getOrThrow(await openCheckedKv(join(directory, STORE), say)(), (error) =>
-      error._tag === 'StoreLocked'
-        ? `mon.${request.id} runs: stop it first, with systemctl stop ${shellQuote(`ceph-mon@${request.id}`)}`
-        : describeStoreError(error),
-    )
-    try {
-      return await recoverStore(kv, context, request)
-    } finally {
-      await kv.close()
-      // Opening a store writes files, and the monitor's user must be able to read them. Both directories may be symbolic links.
-      for (const path of [directory, join(directory, STORE)])
-        chownTree(statSync(directory), realpathSync(path))
-    }
+    return keepingOwner(directory, say, async () => {
+      const kv = getOrThrow(await openCheckedKv(join(directory, STORE), say)(), (error) =>
+        error._tag === 'StoreLocked'
+          ? `mon.${request.id} runs: stop it first${adviceFor(request.id).howToStop}`
+          : describeStoreError(error),
+      )
+      try {
+        return await recoverStore(kv, context, request)
+      } finally {
+        await kv.close()
+      }
+    })
   })
 
 /**
@@ -146,7 +145,7 @@ const recoverStore = async (kv: Kv, context: CommandContext, request: RecoverOpt
     leadingOps,
     say,
   )
-  return `mon.${name} is recovered: start it, then add monitors with empty directories, as described in docs/operating.md`
+  return `mon.${name} is recovered: start it, then add monitors with empty directories, as described in ${adviceFor(name).page}`
 }
 
 const statusOfReply = (

@@ -15,6 +15,10 @@ export const restoreCommand = (
       .description('create a monitor’s data directory from a backup, when all monitors are lost')
       .argument('[backup]', 'a backup, a directory with backups, or a vault (default: mon_backup_path)')
       .requiredOption('-i, --id <name>', 'the monitor, such as a')
+      .option(
+        '--public-addr <address>',
+        'the address of the monitor, if it is new or has moved since the backup',
+      )
       .option('--key <file>', 'the private key of the vault')
       .option('--timeline <number>', 'the timeline of the vault (default: the newest)'),
   ).action(async (backup: string | undefined, request: RestoreOptions) => {

@@ -2,11 +2,13 @@
  * Creates a monitor's data directory from a backup, when no monitor of the cluster is left. First everything is read and the plan is
  * printed; only then, and only if the user has agreed, is anything changed. The former data directory is kept.
  */
-import { existsSync, statSync } from 'node:fs'
+import * as E from 'fp-ts/lib/Either.js'
+import { chownSync, existsSync, statSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { STORE } from '../../node/new-store.ts'
 import { printAddrvec } from '../../codec/type/entity-addr.ts'
 import type { MonMap } from '../../map/mon-map/mon-map.ts'
+import { loadMonmap } from '../../monitor/start.ts'
 import { now } from '../../node/os/clock.ts'
 import { makeDirectoryPrivate } from '../../node/os/private-directory.ts'
 import { PAXOS_PREFIX } from '../../paxos/state.ts'
@@ -16,7 +18,9 @@ import { StoreView } from '../../store/view.ts'
 import { reachableMonitors } from '../alive.ts'
 import { readStoreContents, contentsText } from '../contents.ts'
 import { rethrowWithPrefix, messageOf, getOrThrow, type PrintLine } from '../errors.ts'
-import { chownTree, type Owner, syncTree } from '../../node/backup/files.ts'
+import { syncTree } from '../../node/backup/files.ts'
+import { isRoot, type Owner, restoreOwner } from '../../node/os/owner.ts'
+import { adviceFor } from '../deployment.ts'
 import {
   checkCluster,
   examineCluster,
@@ -31,13 +35,16 @@ import { stretchRows } from '../stretch.ts'
 import { DRY_RUN_TEXT, printRows, printTime } from '../text.ts'
 import { lineageOf } from '../timeline.ts'
 import { extractBackup, isEngineBackup } from './engine-backup.ts'
-import { openDirectorySource, findBackup, type Source, openVaultSource } from './source.ts'
+import { placeMonitor } from './place.ts'
+import { defaultLocation, openDirectorySource, findBackup, type Source, openVaultSource } from './source.ts'
 import { makeWorkspace, planReplacement, resolveLinks } from './target.ts'
 
 export interface RestoreOptions extends CommonOptions {
   /** The file with the private key of a vault. */
   readonly key?: string
   readonly timeline?: string
+  /** The address of the restored monitor, if it is not the one in the backup. */
+  readonly publicAddr?: string
 }
 
 const MINUTE_MS = 60_000
@@ -53,15 +60,16 @@ export const restore = (
     const target = resolveLinks(context.options.string('mon_data'))
     let workspacePromise: Promise<string> | undefined
     const workspace = (): Promise<string> => (workspacePromise ??= makeWorkspace(scope, target))
-    const source = await openSource(
-      context,
-      request,
-      location ?? context.options.string('mon_backup_path'),
-      workspace,
-    )
-    const { monmap } = source.contents
-    const existingStore = await readExistingStore(context, target)
-    const unknownMonitors = await checkCluster(context, source, existingStore?.contents.monmap)
+    const source = await openSource(context, request, location ?? (await defaultLocation(context)), workspace)
+    const { existingStore, existingMonmap } = await readExistingStore(context, target)
+    const placed = getOrThrow(placeMonitor(source, request, existingMonmap))
+    const { monmap } = placed
+    const placedSource = { ...source, contents: { ...source.contents, monmap } }
+    const otherMonmaps = [
+      source.contents.monmap,
+      ...(existingMonmap?.fsid === monmap.fsid ? [existingMonmap] : []),
+    ]
+    const unknownMonitors = await checkCluster(context, placedSource, otherMonmaps)
     await checkTarget(context, target, monmap, existingStore)
     const otherStores = [...source.later, ...(existingStore === undefined ? [] : [existingStore.store])]
     const findings = await examineCluster(context, source, otherStores)
@@ -77,6 +85,7 @@ export const restore = (
         ['lost', `changes to keys, settings and file systems since ${printTime(source.madeMs)}`],
         ...(newerStoreWarning === undefined ? [] : [['WARNING', newerStoreWarning] as const]),
         ['monitors', monitorsText(request.id, monmap)],
+        ...placed.rows,
         ...stretchRows(monmap, findings.history.newest, [request.id]),
         ['directory', replacement.text],
         ['owner', `uid ${owner.uid}, gid ${owner.gid}`],
@@ -90,6 +99,7 @@ export const restore = (
     const renewal = {
       ...findings,
       names: [request.id],
+      monmap,
       lostOutsideMonmap: unknownMonitors,
       otherStores,
       isOfVault: request.key !== undefined,
@@ -117,18 +127,23 @@ const openSource = async (
   return { ...(await openDirectorySource(context, extracted)), name: location, owner: statSync(location) }
 }
 
-/** Opens the existing store in the target directory; returns undefined if the store is missing or unreadable. */
+/**
+ * Opens the existing store in the target directory. A part of the result is missing if it cannot be read; a store that `--mkfs` has just
+ * created has only a monmap.
+ */
 const readExistingStore = async (
   { scope, say }: CommandContext,
   target: string,
-): Promise<OriginStore | undefined> => {
-  if (!existsSync(join(target, STORE))) return undefined
+): Promise<{ readonly existingStore?: OriginStore; readonly existingMonmap?: MonMap | undefined }> => {
+  if (!existsSync(join(target, STORE))) return {}
+  let existingMonmap: MonMap | undefined
   try {
     const store = StoreView.over((await scope.open(join(target, STORE))).disk)
-    return { name: target, store, contents: readStoreContents(store) }
+    existingMonmap = E.getOrElseW(() => undefined)(loadMonmap(store))
+    return { existingStore: { name: target, store, contents: readStoreContents(store) }, existingMonmap }
   } catch (error) {
     say(`the existing store cannot be read: ${messageOf(error)}`)
-    return undefined
+    return { existingMonmap }
   }
 }
 
@@ -177,7 +192,7 @@ const monitorsText = (monitor: string, monmap: MonMap): string => {
   const thisMonText = `mon.${monitor} at ${printAddrvec(monmap.mons.get(monitor)?.publicAddrs ?? [])}`
   return others.length === 0
     ? thisMonText
-    : `only ${thisMonText}. Never start mon.${others.join(', mon.')} again with the old data directories: recreate these monitors as described in docs/operating.md`
+    : `only ${thisMonText}. Never start mon.${others.join(', mon.')} again with the old data directories: recreate these monitors as described in ${adviceFor(monitor).page}`
 }
 
 /** Guesses which user runs the monitor. Prefers any user to root, who may own a directory merely by having created or downloaded it. */
@@ -202,6 +217,7 @@ const prepareDataDirectory = async (
     await renewStore(kv, source.store, renewal, [], say)
   })
   makeDirectoryPrivate(newDirectory)
-  chownTree(owner, newDirectory)
+  if (isRoot()) chownSync(newDirectory, owner.uid, owner.gid)
+  getOrThrow(restoreOwner(newDirectory))
   await syncTree(newDirectory)
 }

@@ -16,7 +16,8 @@ import { type Op, put, transactionOf } from '../../store/transaction.ts'
 import { StoreView } from '../../store/view.ts'
 import { readVerifiedContents, readStoreContents } from '../contents.ts'
 import { messageOf, getOrThrow } from '../errors.ts'
-import { DIRECTORY_MODE, FILE_MODE, type Owner } from '../../node/backup/files.ts'
+import { DIRECTORY_MODE, FILE_MODE } from '../../node/backup/files.ts'
+import type { Owner } from '../../node/os/owner.ts'
 import { listBackups, MANIFEST, type Manifest, readManifest, sha256Of } from '../../node/backup/manifest.ts'
 import type { OriginStore, CommandContext } from '../preflight.ts'
 import { inScope } from '../scope.ts'
@@ -32,7 +33,46 @@ export interface Source extends OriginStore {
   readonly copyTo: (directory: string) => Promise<void>
 }
 
-/** Returns `location` if it is a data directory, otherwise this monitor's newest backup under `location`. */
+/**
+ * Returns the directory with this monitor's backups. Unless mon_backup_path is set, they may also be in the data directory, where the
+ * image for cephadm and Rook has them written (docs/deploy/replace-ceph-mon). The place with the newest backup is chosen.
+ */
+export const defaultLocation = async ({ request: { id }, options }: CommandContext): Promise<string> => {
+  const configured = options.string('mon_backup_path')
+  if (options.levelOf('mon_backup_path') !== 'default') return configured
+  const places = [configured, join(options.string('mon_data'), 'backups')]
+  const existing = places.filter((place) => existsSync(place))
+  const times = await Promise.all(
+    existing.map(async (place) => (await listBackups(place, id)).described[0]?.madeMs ?? 0),
+  )
+  const newest = existing[times.indexOf(Math.max(...times))]
+  if (newest === undefined)
+    throw new Error(
+      `there are no backups in ${places.join(' or ')}: name a backup, a directory with backups, or a vault`,
+    )
+  return newest
+}
+
+/** Returns `id` if `directory` has backups of that monitor, otherwise the monitor of this cluster with the newest backup there. */
+const monitorWithBackups = async (
+  directory: string,
+  id: string,
+  isOfCluster: (manifest: Manifest) => boolean,
+): Promise<string> => {
+  const { described, unreadable } = await listBackups(directory, id)
+  if (unreadable.length > 0 || described.some(({ manifest }) => isOfCluster(manifest))) return id
+  const manifests: Manifest[] = []
+  for (const name of await fs.readdir(directory)) {
+    const manifest = await readManifest(join(directory, name))
+    if (E.isRight(manifest) && isOfCluster(manifest.right)) manifests.push(manifest.right)
+  }
+  return manifests.sort((a, b) => Date.parse(b.made) - Date.parse(a.made))[0]?.monitor ?? id
+}
+
+/**
+ * Returns `location` if it is a data directory, otherwise this monitor's newest backup under `location`. If it has none, as after Rook has
+ * replaced a monitor under a new name, another monitor's backup is taken.
+ */
 export const findBackup = async (
   { request: { id }, options }: CommandContext,
   location: string,
@@ -42,8 +82,12 @@ export const findBackup = async (
   if (names === undefined || names.some((name) => name.endsWith('.age')))
     throw new Error(`${location} is a vault: specify its private key with --key FILE`)
   const fsid = options.string('fsid')
-  const { described, unreadable } = await listBackups(location, id)
-  const clusterBackups = described.filter(({ manifest }) => fsid === UUID_ZERO || manifest.fsid === fsid)
+  const isOfCluster = (manifest: Manifest): boolean => fsid === UUID_ZERO || manifest.fsid === fsid
+  const { described, unreadable } = await listBackups(
+    location,
+    await monitorWithBackups(location, id, isOfCluster),
+  )
+  const clusterBackups = described.filter(({ manifest }) => isOfCluster(manifest))
   const clusters = [...new Set(clusterBackups.map(({ manifest }) => manifest.fsid))]
   if (clusters.length > 1)
     throw new Error(

@@ -1,6 +1,6 @@
-/** File system helpers for backups, vaults and data directories: locking, ownership and fsync. */
+/** File system helpers for backups, vaults and data directories: locking and fsync. */
 import koffi from 'koffi'
-import { closeSync, promises as fs, lchownSync, openSync, readdirSync } from 'node:fs'
+import { closeSync, promises as fs, openSync, readdirSync } from 'node:fs'
 import { constants } from 'node:os'
 import { dirname, join, resolve } from 'node:path'
 import { loadLibrary } from '../../store/ffi.ts'
@@ -10,18 +10,8 @@ import { printErrno } from '../../service/errno.ts'
 export const DIRECTORY_MODE = 0o700
 export const FILE_MODE = 0o600
 
-export interface Owner {
-  readonly uid: number
-  readonly gid: number
-}
-
 const pathsUnder = (directory: string): readonly string[] =>
   [...readdirSync(directory, { recursive: true, encoding: 'utf8' }), ''].map((name) => join(directory, name))
-
-/** Changes the owner of a directory tree. Does nothing unless the process runs as root, since no other user can change owners. */
-export const chownTree = ({ uid, gid }: Owner, directory: string): void => {
-  if (process.getuid?.() === 0) for (const path of pathsUnder(directory)) lchownSync(path, uid, gid)
-}
 
 export const fsyncPath = async (path: string): Promise<void> => {
   const handle = await fs.open(path)

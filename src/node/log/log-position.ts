@@ -9,12 +9,13 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { readFileSync } from 'node:fs'
-import { rename, writeFile } from 'node:fs/promises'
+import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { LogEntry } from '../../codec/type/log-entry.ts'
 import { entryKey } from '../../service/log/summary.ts'
 import { readLogValue } from '../../service/log/value.ts'
 import type { StoreView } from '../../store/view.ts'
+import { replaceFile } from '../os/replace-file.ts'
 import { trySystemCall } from '../os/system-error.ts'
 
 const FILE_MODE = 0o600
@@ -79,11 +80,10 @@ export class LogPosition {
    * Never leaves the file empty, as ceph-mon aborts at startup if it has no number. A text of the same length overwrites the old one
    * in place, which needs no sync.
    */
-  private async write(text: string): Promise<void> {
-    if (text.length === this.savedLength) return writeFile(this.path, text, { flag: 'r+' })
-    const temporaryPath = `${this.path}.new`
-    await writeFile(temporaryPath, text, { mode: FILE_MODE, flush: true })
-    await rename(temporaryPath, this.path)
+  private write(text: string): Promise<void> {
+    return text.length === this.savedLength
+      ? writeFile(this.path, text, { flag: 'r+' })
+      : replaceFile(this.path, text, { mode: FILE_MODE, flush: true })
   }
 }
 

@@ -1,5 +1,15 @@
 /** Atomic replacement of a small file. */
-import { chmodSync, chownSync, realpathSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import * as E from 'fp-ts/lib/Either.js'
+import {
+  chmodSync,
+  chownSync,
+  promises as fs,
+  realpathSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs'
 
 interface ReplaceOptions {
   /** By default, an existing file keeps its mode. */
@@ -25,4 +35,27 @@ export const replaceFileSync = (path: string, text: string, options: ReplaceOpti
   // Restores the permissions that the umask has removed.
   if (mode !== undefined) chmodSync(temporaryPath, mode)
   renameSync(temporaryPath, target)
+}
+
+const unlessMissing = (error: unknown): undefined | Promise<never> =>
+  error instanceof Error && 'code' in error && error.code === 'ENOENT'
+    ? undefined
+    : Promise.reject(E.toError(error))
+
+/** Like `replaceFileSync`, for a running monitor, which must not wait for a disk. Rejects with system errors. */
+export const replaceFile = async (
+  path: string,
+  text: string,
+  options: ReplaceOptions = {},
+): Promise<void> => {
+  const existing = await fs.stat(path).catch(unlessMissing)
+  const target = existing === undefined ? path : await fs.realpath(path)
+  const temporaryPath = `${target}.new`
+  await fs.rm(temporaryPath, { force: true })
+  const mode = options.mode ?? existing?.mode
+  await fs.writeFile(temporaryPath, text, { ...options, mode, flag: 'wx' })
+  if (existing !== undefined && process.geteuid?.() === 0)
+    await fs.chown(temporaryPath, existing.uid, existing.gid)
+  if (mode !== undefined) await fs.chmod(temporaryPath, mode)
+  await fs.rename(temporaryPath, target)
 }

@@ -12,6 +12,7 @@ import { readStoreContents } from '../../../src/backup/contents.ts'
 import { getOrThrow } from '../../../src/backup/errors.ts'
 import { readManifest, sha256Of } from '../../../src/node/backup/manifest.ts'
 import { inScope } from '../../../src/backup/scope.ts'
+import { printAddrvec } from '../../../src/codec/type/entity-addr.ts'
 import { KV_PREFIX } from '../../../src/service/kv/state.ts'
 import { put, transactionOf } from '../../../src/store/transaction.ts'
 import { StoreView } from '../../../src/store/view.ts'
@@ -141,6 +142,66 @@ describe('monclave restore', () => {
     configure(OTHER)
     assert.match(restore(1, backup), /belongs to cluster 146a.*the configuration has fsid 1111/)
     assert.match(restore(1, at('backups')), /has no backup of mon\.a of cluster 1111/)
+  })
+
+  it('finds the newest backup in the data directory, where the image has them written', async () => {
+    assert.match(
+      restore(1),
+      /no backups in \/var\/backups\/ceph\/mon\/ceph-a or \S+\/mon\/a\/backups: name a backup/,
+    )
+    fs.cpSync(at('backups'), at('mon/a/backups'), { recursive: true })
+    restore(0)
+    assert.equal((await restored()).values.get('kept'), 'yes')
+  })
+
+  describe('for a monitor that is newer than the backup', () => {
+    const address = `v2:127.0.0.1:${PORT}`
+    const restoreF = (code: number, ...args: readonly string[]): string =>
+      restore(code, at('backups'), '--id', 'f', ...args)
+    const assertRestored = async (): Promise<void> => {
+      const { monmap, values } = await restored()
+      const lost = values.get('monclave/lost-monitors') ?? ''
+      assert.deepEqual(
+        [...monmap.mons.values()].map(({ name, publicAddrs }) => `${name} ${printAddrvec(publicAddrs)}`),
+        [`f ${address}/0`],
+      )
+      assert.deepEqual(
+        [values.get('kept'), lost.includes(`:${OLD_PORT}/`), lost.includes(`:${PORT}/`)],
+        ['yes', true, false],
+      )
+    }
+
+    it('takes its address from --public-addr, and names that flag', async () => {
+      assert.match(restoreF(1), /has no mon\.f; its monitors are a\. .*--public-addr/)
+      assert.match(restoreF(1, '--public-addr', 'nowhere'), /--public-addr nowhere is not an address/)
+      restoreF(0, '--public-addr', address)
+      await assertRestored()
+    })
+
+    it("takes its address from the empty store that Rook's pod has created", async () => {
+      fs.mkdirSync(at('mon'))
+      const args = [
+        '-c',
+        at('ceph.conf'),
+        '-i',
+        'f',
+        '--keyring',
+        join(backup, 'keyring'),
+        '--public-addr',
+        address,
+      ]
+      execFileSync('bin/ceph-mon', [...args, '--mkfs', '--log-file='])
+      assert.match(restoreF(0), /^address +mon\.f is newer than the backup/m)
+      await assertRestored()
+    })
+  })
+
+  it('gives a monitor another address, and watches its old one', async () => {
+    fs.writeFileSync(at('ceph.conf'), `[global]\nmon data = ${at('mon/a')}\n`)
+    restore(0, backup, '--public-addr', `127.0.0.1:${PORT}`)
+    const { monmap, values } = await restored()
+    assert.equal(printAddrvec(monmap.mons.get('a')?.publicAddrs ?? []), `v2:127.0.0.1:${PORT}/0`)
+    assert.ok(values.get('monclave/lost-monitors')?.includes(`:${OLD_PORT}/`))
   })
 
   it('refuses while the existing store is open', async () => {

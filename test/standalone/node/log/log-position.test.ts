@@ -1,5 +1,14 @@
 import assert from 'node:assert/strict'
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import {
+  chownSync,
+  lstatSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setImmediate as nextTurn } from 'node:timers/promises'
@@ -77,6 +86,26 @@ describe('the position in the cluster log', () => {
     assert.deepEqual(
       [...seen],
       [3n, ...versions].map((version) => `${version}\n`),
+    )
+  })
+
+  it('is saved through a symbolic link, and keeps the owner of its file', async () => {
+    const target = join(directory, 'elsewhere')
+    writeFileSync(target, '3\n')
+    if (process.geteuid?.() === 0) chownSync(target, 1234, 1235)
+    const { uid, gid } = statSync(target)
+    symlinkSync(target, file())
+    const position = new LogPosition(directory, STORE)
+    position.admit(lineOf(10n), 10n)
+    await position.close()
+    assert.deepEqual(
+      [
+        readFileSync(target, 'utf8'),
+        statSync(target).uid,
+        statSync(target).gid,
+        lstatSync(file()).isSymbolicLink(),
+      ],
+      ['10\n', uid, gid, true],
     )
   })
 

@@ -38,6 +38,14 @@ const NOT_RUN = [
     heading: 'With a deployment tool',
     reason: "it needs Docker, Ceph's image and a registry; deploy.test.ts compares it with the Dockerfiles",
   },
+  ...[
+    'Move a cluster to Monclave, and back',
+    'Backups, traces and logs',
+    'When two data directories are empty',
+    'When two data directories are empty',
+    'When a majority is lost',
+    'When all monitors are lost',
+  ].map((heading) => ({ page: 'docs/rook.md', heading, reason: "it needs Kubernetes and Rook's operator" })),
 ]
 
 describe('the examples of the manual', () => {

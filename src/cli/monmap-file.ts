@@ -15,7 +15,8 @@ import { openShared } from '../node/os/file-mode.ts'
 import { describeStoreError } from '../store/kv.ts'
 import { erase, type Op, transactionOf } from '../store/transaction.ts'
 import type { StoreView } from '../store/view.ts'
-import { clusterUuidOf, type OpenStore } from './open-monitor.ts'
+import type { OpenStore } from './open-monitor.ts'
+import { storedFsid } from '../node/new-store.ts'
 import { trySystemCall } from '../node/os/system-error.ts'
 import { newMonMapOps } from '../monitor/quorum/monmap/injected-monmap.ts'
 import { END_ABSTENTION_OP, seedMarkerOp } from '../monitor/quorum/admission/marker.ts'
@@ -69,7 +70,7 @@ export const planInjection = (
   store: StoreView,
   file: MonMap,
 ): E.Either<string, { readonly map: MonMap; readonly lines: readonly string[] }> => {
-  const fsid = clusterUuidOf(store) ?? file.fsid
+  const fsid = storedFsid(store) ?? file.fsid
   if (file.epoch === 0 && file.fsid !== fsid)
     return E.left(
       `the monmap has fsid ${file.fsid}, but this monitor belongs to cluster ${fsid}: give monmaptool --fsid ${fsid}`,

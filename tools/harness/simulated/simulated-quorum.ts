@@ -289,7 +289,8 @@ export class SimulatedQuorum extends SimulatedNetwork {
         return
       case 'Log':
         if (effect.mark !== undefined) this.marks.add(effect.mark)
-        if (effect.level <= 1) this.note(`mon.${mon.name} ${printLogText(effect.text)}`)
+        if (effect.level <= 1 && effect.subsystem !== 'monc')
+          this.note(`mon.${mon.name} ${printLogText(effect.text)}`)
         return
       case 'Exit':
         mon.disk.close()

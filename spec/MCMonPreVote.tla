@@ -2,7 +2,7 @@
 (* Properties that MonPreVote must have, and states that must be reachable. *)
 EXTENDS MonPreVote, TLC
 
-Plans == [members : SUBSET Ranks, barred : SUBSET Ranks, grade : Down .. Good, isSettled : BOOLEAN]
+Plans == [members : SUBSET Ranks, barred : SUBSET Ranks, isSettled : BOOLEAN]
 
 TypeOK ==
   \A m \in Ranks : /\ report[m].offer \in Plans /\ report[m].plan \in Plans
@@ -27,28 +27,28 @@ LiveSpec == Spec /\ Progresses /\ IsFairTo("Report") /\ IsFairTo("Settle")
 
 \* No quorum is possible that serves more sites than these monitors do.
 ServeMostSites(members) ==
-  \A m \in Ranks \ Disallowed : Majority(Heard(m)) => Cardinality(SitesOf(Heard(m))) <= Cardinality(SitesOf(members))
+  \A m \in Ranks \ Disallowed : Majority(Reach(m)) => Cardinality(SitesOf(Reach(m))) <= Cardinality(SitesOf(members))
 
-SomeoneCanLead(grade) == \E m \in Ranks \ Disallowed : Majority(ReachedBy(m, grade)) /\ ServeMostSites(ReachedBy(m, grade))
+CanLead(m) == m \notin Disallowed /\ Majority(Reach(m))
 
-\* All members follow one leader over links of this grade or better, and no other monitor is in a quorum.
-HasOneQuorum(grade) ==
-  \E m \in Ranks : /\ IsLeader(m) /\ mon[m].quorum \subseteq ReachedBy(m, grade) /\ ServeMostSites(mon[m].quorum)
+\* All members follow one leader that reaches them, and no other monitor is in a quorum.
+HasOneQuorum ==
+  \E m \in Ranks : /\ IsLeader(m) /\ mon[m].quorum \subseteq Reach(m) /\ ServeMostSites(mon[m].quorum)
                    /\ \A n \in Ranks : IF n \in mon[m].quorum THEN mon[n] = mon[m] ELSE ~ IsInQuorum(n)
 
 \* If an eligible monitor reaches a majority, there is eventually one quorum, for ever: between two quorums lies a state with
-\* none. It serves as many sites as possible, and has a faulty link only if every such quorum has one.
-OneQuorumInTheEnd == <>[] \A grade \in {Faulty, Recovering} : SomeoneCanLead(grade) => HasOneQuorum(grade)
+\* none. It serves as many sites as possible.
+OneQuorumInTheEnd == <>[] \A m \in Ranks : CanLead(m) => HasOneQuorum
 
-\* If all links are good, the lowest eligible rank eventually leads all monitors, as in Ceph.
+\* If nothing fails, the lowest eligible rank eventually leads all monitors, as in Ceph.
 BestLeadsInTheEnd ==
-  <>[] ((\A m \in Ranks : ReachedBy(m, Good) = Ranks) => \A m \in Ranks : mon[m] = Member(Min(Ranks \ Disallowed), Ranks))
+  <>[] ((\A m \in Ranks : Reach(m) = Ranks) => \A m \in Ranks : mon[m] = Member(Min(Ranks \ Disallowed), Ranks))
 
 -----------------------------------------------------------------------------
 (* Reachability: a model that names one of these must violate it, which proves that it reaches the state *)
 
 Witness_HighestRankLeadsAll == mon[Size - 1] # Member(Size - 1, Ranks)
-Witness_WithdrawnBesideQuorum == ~ (HasOneQuorum(Good) /\ \E m \in Ranks : mode[m] = "withdrawn")
+Witness_WithdrawnBesideQuorum == ~ (HasOneQuorum /\ \E m \in Ranks : mode[m] = "withdrawn")
 Witness_OutsiderRejected ==
   ~ \E m \in Ranks : IsInQuorum(m) /\ \E n \in Heard(m) \ mon[m].quorum : IsCandidate(n) /\ ~ Accepts(m, n)
 

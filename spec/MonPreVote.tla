@@ -1,15 +1,16 @@
 ----------------------------- MODULE MonPreVote -----------------------------
 (***************************************************************************)
 (* The pre-vote (src/pre-vote, src/monitor/detection): which monitors take *)
-(* part in elections while links are broken, and which of them may lead.   *)
+(* part in elections while links or disks fail, and which may lead.        *)
 (* Each monitor that reaches a majority offers a plan, and each supports   *)
 (* the best offer that it hears. This specification is about liveness;     *)
 (* safety is that of MonElection.                                          *)
 (*                                                                         *)
-(* The grades of the links are input, and the same at both ends. Every     *)
-(* link that is not down delivers messages. A monitor reads the last       *)
-(* reports of its peers, which may describe an earlier network, and their  *)
-(* current quorums.                                                        *)
+(* The failure detector's verdicts are input: which links are down, at     *)
+(* both ends, and whose disks hang. A monitor whose disk hangs sends       *)
+(* reports, but no election messages. A monitor reads the last reports of  *)
+(* its peers, which may describe an earlier network, and their current     *)
+(* quorums.                                                                *)
 (*                                                                         *)
 (* The election has no epochs and no queues: a proposal and its vote are   *)
 (* one step, and so is a victory. A proposal that is accepted ends the     *)
@@ -22,8 +23,8 @@ CONSTANTS
   Size,       \* monitors in the map; ranks are 0 .. Size - 1
   Disallowed, \* monitors that the monmap does not let lead
   Sites,      \* in stretch mode, the set of monitors at each site with OSDs
-  Grades,     \* the grades that a link may get
-  MaxChanges, \* changes of the network
+  Faults,     \* what may fail: a subset of {"link", "disk"}
+  MaxChanges, \* changes of the faults
   Overlap,    \* whether election messages may overtake reports
   MutantId    \* "none", or the name of an injected bug
 
@@ -33,23 +34,19 @@ Pairs == { pair \in SUBSET Ranks : Cardinality(pair) = 2 }
 Majority(set) == Cardinality(set) * 2 > Size
 Min(set) == CHOOSE n \in set : \A o \in set : n <= o
 
-Down == 0
-Faulty == 1
-Recovering == 2
-Good == 3
-
 VARIABLES
-  link,    \* link[m][n]: the grade of the link between m and n
+  link,    \* link[m]: the monitors to which the links of m are up, and m
+  hung,    \* the monitors whose disks hang
   report,  \* each monitor's last report
   mode,    \* each monitor's mode in the statechart
   mon,     \* each monitor's part in the election
   due,     \* each monitor's next action of the pre-vote, see Due; a variable only so that TLC computes it once
-  changes  \* number of changes of the network so far
+  changes  \* number of changes of the faults so far
 
-vars == <<link, report, mode, mon, due, changes>>
+vars == <<link, hung, report, mode, mon, due, changes>>
 
-NoPlan == [members |-> {}, barred |-> {}, grade |-> Down, isSettled |-> FALSE]
-NoReport == [reach |-> [n \in Ranks |-> Down], offer |-> NoPlan, plan |-> NoPlan]
+NoPlan == [members |-> {}, barred |-> {}, isSettled |-> FALSE]
+NoReport == [reach |-> {}, offer |-> NoPlan, plan |-> NoPlan]
 
 \* While a monitor is electing, `leader` has its vote, and `barred` may not lead by the scores with which it began.
 Probing == [leader |-> None, quorum |-> {}, barred |-> {}]
@@ -61,8 +58,9 @@ IsElecting(m) == ~ IsProbing(m) /\ ~ IsInQuorum(m)
 IsCandidate(m) == mon[m].leader = m /\ ~ IsInQuorum(m)
 IsLeader(m) == mon[m].leader = m /\ IsInQuorum(m)
 
-ReachedBy(m, grade) == { n \in Ranks : link[m][n] >= grade }
-Heard(m) == ReachedBy(m, Faulty)
+\* The monitors with which m exchanges reports, and those with which it can hold an election.
+Heard(m) == link[m]
+Reach(m) == IF m \in hung THEN {} ELSE link[m] \ hung
 PlanOf(m) == report[m].plan
 
 \* The monitors with which a member exchanges leases.
@@ -80,26 +78,21 @@ LeavesOut(plan, m) == plan.members # {} /\ m \notin plan.members
 \* OSDs use only the monitors of their own site.
 SitesOf(members) == { site \in Sites : site \cap members # {} }
 
-RECURSIVE OfferAt(_, _)
-OfferAt(m, grade) ==
-  IF grade = Down THEN NoPlan
-  ELSE With(ReachedBy(m, grade), LAMBDA members :
-         IF ~ Majority(members) \/ SitesOf(members) # SitesOf(Heard(m)) THEN OfferAt(m, grade - 1)
-         ELSE [members |-> members, grade |-> grade, isSettled |-> FALSE,
-               barred |-> IF MutantId = "NobodyIsBarred" THEN {}
-                          ELSE { n \in members \ {m} : \E o \in members : report[n].reach[o] < grade }])
+\* All monitors that m reaches, if they are a majority. Without offers, Ceph's rules remain.
+Offer(m) ==
+  IF m \in Disallowed \/ ~ Majority(Reach(m)) \/ MutantId = "NoPreVote" THEN NoPlan
+  ELSE [members |-> Reach(m), isSettled |-> FALSE,
+        barred |-> IF MutantId = "NobodyIsBarred" THEN {}
+                   ELSE { n \in Reach(m) \ {m} : ~ (Reach(m) \subseteq report[n].reach) }]
 
-\* All monitors that m reaches with the best grade at which they are a majority, and serve all sites that m hears.
-\* Without offers, Ceph's rules remain.
-Offer(m) == IF m \in Disallowed \/ MutantId = "NoPreVote" THEN NoPlan ELSE OfferAt(m, Good)
-
-\* More sites, then better links, then more members, then the current leader, then the lower rank. `own` is m's offer.
+\* More sites, then more members, then the current leader, then the lower rank. `own` is m's offer.
 BestOffer(m, own) ==
-  LET offer(n) == IF n = m THEN own ELSE report[n].offer
-      quality(n) == (Good + 1) * Cardinality(SitesOf(offer(n).members)) + offer(n).grade
-      merit(n) == 2 * ((Size + 1) * quality(n) + Cardinality(offer(n).members)) + (IF IsLeader(n) THEN 1 ELSE 0)
+  LET members(n) == IF n = m THEN own.members ELSE report[n].offer.members
+      size(n) == (Size + 1) * Cardinality(SitesOf(members(n))) + Cardinality(members(n))
+      merit(n) == 2 * size(n) + (IF IsLeader(n) THEN 1 ELSE 0)
   IN  With([n \in Heard(m) |-> Size * merit(n) - n], LAMBDA order :
-        With(CHOOSE n \in DOMAIN order : \A o \in DOMAIN order : order[n] >= order[o], offer))
+        With(CHOOSE n \in DOMAIN order : \A o \in DOMAIN order : order[n] >= order[o], LAMBDA n :
+          IF n = m THEN own ELSE report[n].offer))
 
 \* Whether a majority supports the offer in m's report `own`.
 IsSupported(m, own) ==
@@ -107,9 +100,6 @@ IsSupported(m, own) ==
 
 MayJoin(plan, m, quorum) ==
   m \in plan.members /\ (plan.isSettled \/ (plan.barred = {} /\ quorum \subseteq plan.members))
-
-IsBetter(plan, quorumGrade) ==
-  plan.isSettled /\ quorumGrade <= Faulty /\ plan.grade > quorumGrade /\ MutantId # "FaultyQuorumStays"
 
 \* The mode that follows from the reports.
 Verdict(m) ==
@@ -122,7 +112,7 @@ Verdict(m) ==
 -----------------------------------------------------------------------------
 (* Reports, and what they allow: src/monitor/detection/peer *)
 
-ReportWith(m, offer) == With(offer, LAMBDA own : [reach |-> link[m], offer |-> own, plan |-> BestOffer(m, own)])
+ReportWith(m, offer) == With(offer, LAMBDA own : [reach |-> Reach(m), offer |-> own, plan |-> BestOffer(m, own)])
 Settled(m, own) == ReportWith(m, [own.offer EXCEPT !.isSettled = TRUE])
 
 NextReport(m) ==
@@ -132,8 +122,7 @@ NextReport(m) ==
 
 Barred(m) == Disallowed \cup (IF PlanOf(m).isSettled THEN PlanOf(m).barred ELSE {})
 
-IsLeftOut(m, n) ==
-  LeavesOut(PlanOf(m), n) /\ (PlanOf(m).isSettled \/ (PlanOf(m).grade > Faulty /\ link[m][n] < Good))
+IsLeftOut(m, n) == PlanOf(m).isSettled /\ LeavesOut(PlanOf(m), n)
 
 \* Whether m handles a proposal or a vote of n.
 Accepts(m, n) ==
@@ -147,16 +136,17 @@ MayCall(m) ==
           others # {} => \A n \in {m} \cup (PlanOf(m).members \cap Heard(m)) :
                            IsSamePlan(PlanOf(n), PlanOf(m)) /\ MayJoin(PlanOf(n), m, mon[Min(others)].quorum)
 
-QuorumGrade(m) ==
-  IF mon[m].leader \in Heard(m) THEN Min({ report[mon[m].leader].reach[n] : n \in mon[m].quorum }) ELSE Down
+\* Whether m knows that its leader does not reach all members.
+IsBroken(m) ==
+  \/ mon[m].leader \notin Heard(m)
+  \/ report[mon[m].leader] # NoReport /\ ~ (mon[m].quorum \subseteq report[mon[m].leader].reach)
 
-\* A partner has withdrawn, a better majority exists, or the monitor that Ceph would elect can lead again.
+\* A partner has withdrawn, the plan replaces a broken quorum, or the monitor that Ceph would elect can lead again.
 QuorumEnds(m) ==
   \/ \E n \in Partners(m) \cap Heard(m) : mode[n] = "withdrawn"
-  \/ /\ mon[m].leader \in Heard(m) => report[mon[m].leader] # NoReport
+  \/ /\ IsBroken(m) /\ MutantId # "FaultyQuorumStays"
      /\ mon[m].quorum \subseteq PlanOf(m).members => mon[m].leader \in PlanOf(m).barred
-     /\ IsBetter(PlanOf(m), QuorumGrade(m))
-  \/ /\ IsLeader(m) /\ PlanOf(m).grade = Good /\ mon[m].quorum \subseteq PlanOf(m).members
+  \/ /\ IsLeader(m) /\ mon[m].quorum \subseteq PlanOf(m).members
      /\ \E n \in mon[m].quorum \ Barred(m) : n < m
 
 ElectionEnds(m) == mon[m].barred # Barred(m) \/ mon[m].leader \notin PlanOf(m).members
@@ -164,7 +154,7 @@ ElectionEnds(m) == mon[m].barred # Barred(m) \/ mon[m].leader \notin PlanOf(m).m
 \* The rounds for which an offer waits are enough for its members to measure their links.
 MaySettle(m) ==
   /\ ~ report[m].offer.isSettled /\ IsSupported(m, report[m])
-  /\ \A n \in report[m].offer.members : report[n].reach = link[n]
+  /\ \A n \in report[m].offer.members : report[n].reach = Reach(n)
 
 EventTo == [open |-> "Reopen", admitted |-> "Admit", withdrawn |-> "Withdraw"]
 
@@ -198,7 +188,7 @@ Vote(m, from) ==
 \* `mon` after a proposal. A rejected candidate probes again, unless its settled plan leaves the receiver out. A member's
 \* proposal ends the quorum even if it is rejected.
 AfterProposal(from, to) ==
-  IF ~ IsCandidate(from) \/ from = to \/ link[from][to] = Down \/ IsProbing(to) THEN mon
+  IF ~ IsCandidate(from) \/ from = to \/ to \notin Reach(from) \/ IsProbing(to) THEN mon
   ELSE IF Accepts(to, from) THEN [mon EXCEPT ![to] = Vote(to, from)]
   ELSE [mon EXCEPT ![from] = IF PlanOf(from).isSettled /\ LeavesOut(PlanOf(from), to) THEN @ ELSE Probing,
                    ![to] = IF from \in @.quorum THEN Probing ELSE @]
@@ -206,15 +196,15 @@ AfterProposal(from, to) ==
 \* A peer's reply to a probe shows a quorum, a majority outside a quorum, or a possible leader of the settled plan.
 CanStart(m) ==
   /\ IsProbing(m) /\ MayCall(m)
-  /\ \E n \in Heard(m) \ {m} :
+  /\ \E n \in Reach(m) \ {m} :
        /\ ~ IsLeftOut(m, n)
        /\ \/ IsInQuorum(n)
-          \/ Majority({ o \in Heard(m) : ~ IsInQuorum(o) })
+          \/ Majority({ o \in Reach(m) : ~ IsInQuorum(o) })
           \/ PlanOf(m).isSettled /\ n \in PlanOf(m).members \ PlanOf(m).barred
 
-Voters(m) == {m} \cup { n \in Heard(m) : IsElecting(n) /\ mon[n].leader = m /\ Accepts(m, n) }
+Voters(m) == {m} \cup { n \in Reach(m) : IsElecting(n) /\ mon[n].leader = m /\ Accepts(m, n) }
 CanWin(m) == IsCandidate(m) /\ Majority(Voters(m))
-HasLostQuorum(m) == IsInQuorum(m) /\ \E n \in Partners(m) : link[m][n] = Down \/ mon[n] # mon[m]
+HasLostQuorum(m) == IsInQuorum(m) /\ \E n \in Partners(m) : n \notin Heard(m) \/ mon[n] # mon[m]
 
 MayDeliver == IF Overlap THEN HaveActed ELSE AreCurrent
 
@@ -228,12 +218,12 @@ IsAtRest == (\A m \in Ranks : due[m] = "none" /\ ~ CanWin(m) /\ ~ HasLostQuorum(
 
 RenewDue == due' = [m \in Ranks |-> Due(m)']
 
-SetReport(m, own) == UNCHANGED <<link, mode, mon, changes>> /\ report' = [report EXCEPT ![m] = own] /\ RenewDue
-SetMons(mons) == UNCHANGED <<link, report, mode, changes>> /\ mon' = mons /\ RenewDue
+SetReport(m, own) == UNCHANGED <<link, hung, mode, mon, changes>> /\ report' = [report EXCEPT ![m] = own] /\ RenewDue
+SetMons(mons) == UNCHANGED <<link, hung, report, mode, changes>> /\ mon' = mons /\ RenewDue
 SetMon(m, s) == SetMons([mon EXCEPT ![m] = s])
 
 SetMode(m, to) ==
-  /\ UNCHANGED <<link, report, changes>>
+  /\ UNCHANGED <<link, hung, report, changes>>
   /\ mode' = [mode EXCEPT ![m] = to]
   /\ mon' = IF to = "withdrawn" THEN [mon EXCEPT ![m] = Probing] ELSE mon
   /\ RenewDue
@@ -265,20 +255,23 @@ ElectionTimeout(m) ==
 
 LeaseTimeout(m) == (HasLostQuorum(m) /\ IsQuiet) = TRUE /\ SetMon(m, Probing)
 
-SetLinks ==
+SetFaults ==
   /\ UNCHANGED <<report, mode>>
   /\ changes' = changes + 1
-  /\ \E grades \in [Pairs -> Grades] : link' = [m \in Ranks |-> [n \in Ranks |-> IF m = n THEN Good ELSE grades[{m, n}]]]
+  /\ \E cut \in SUBSET (IF "link" \in Faults THEN Pairs ELSE {}) :
+       link' = [m \in Ranks |-> { n \in Ranks : {m, n} \notin cut }]
+  /\ hung' \in SUBSET (IF "disk" \in Faults THEN Ranks ELSE {})
   /\ RenewDue
 
-ChangeLinks == changes < MaxChanges /\ IsAtRest = TRUE /\ UNCHANGED mon /\ SetLinks
+ChangeFaults == changes < MaxChanges /\ IsAtRest = TRUE /\ UNCHANGED mon /\ SetFaults
 
 \* All monitors start during the fault.
-ColdStart == changes = 0 /\ mon' = [m \in Ranks |-> Probing] /\ SetLinks
+ColdStart == changes = 0 /\ mon' = [m \in Ranks |-> Probing] /\ SetFaults
 
 \* A healthy quorum, which sends no reports.
 Init ==
-  /\ link = [m \in Ranks |-> [n \in Ranks |-> Good]]
+  /\ link = [m \in Ranks |-> Ranks]
+  /\ hung = {}
   /\ report = [m \in Ranks |-> NoReport]
   /\ mode = [m \in Ranks |-> "open"]
   /\ mon = [m \in Ranks |-> Member(Min(Ranks \ Disallowed), Ranks)]
@@ -298,7 +291,7 @@ Next ==
   \/ \E m \in Ranks : Elect(m)
   \/ \E m \in Ranks : ElectionTimeout(m)
   \/ \E m \in Ranks : LeaseTimeout(m)
-  \/ ChangeLinks
+  \/ ChangeFaults
   \/ ColdStart
 
 Spec == Init /\ [][Next]_vars

@@ -147,7 +147,7 @@ export const GRAPH_CHECKS: readonly Check[] = [
   },
   {
     group,
-    title: 'src/pre-vote: broken and faulty links',
+    title: 'src/pre-vote: broken links and hung disks',
     isAlsoTest: true,
     run: () => compare(Object.values(PRE_VOTE_MODELS), preVoteGraph, preVoteCode),
   },

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { awakeMs } from '../node/os/clock.ts'
 import { rocksdbLibrary } from '../node/rocksdb.ts'
 import { trySystemCall } from '../node/os/system-error.ts'
-import { mkfsOptions, SHORT_PROBATION, TEMPORARY_OPTIONS } from '../launch/local-cluster.ts'
+import { mkfsOptions, FORGET_STALLS, TEMPORARY_OPTIONS } from '../launch/local-cluster.ts'
 import { freePorts } from '../launch/monitor-process.ts'
 import type { Screen } from '../launch/screen.ts'
 import { confValue } from '../launch/settings.ts'
@@ -83,7 +83,7 @@ const runPrepared = async (
     statusPageAddrs: pages,
     optionsOf: ({ name }) => [
       ...mkfsOptions(cluster),
-      SHORT_PROBATION,
+      FORGET_STALLS,
       ...(options.isTemporary ? TEMPORARY_OPTIONS : []),
       ...['--monclave-metrics-addr', pages.get(name) ?? ''],
       ...(traceDirectory === undefined

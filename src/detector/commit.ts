@@ -19,7 +19,7 @@ export interface Accept {
   readonly ms: number
   /** The shortest round trip to the member. */
   readonly distanceMs: number
-  /** What the member says of its syncs, of its rounds and of its load. Versions before 0.5.0 do not report their syncs. */
+  /** What the member says of its syncs, of its rounds and of its load. Another version reports nothing. */
   readonly syncMs: number | undefined
   readonly lagMs: number
   readonly slackMs: number

@@ -1,20 +1,10 @@
 /**
- * The link to one peer. It is down while the peer echoes no heartbeats, and on probation after repeated outages or restarts. Delays and
- * lost packets count only if they add up to such a silence.
+ * The link to one peer. It is down from when the peer has echoed no heartbeat for its timeout, until the next echo. Delays and lost packets
+ * count only if they add up to such a silence.
  */
-import { GRADE } from '../pre-vote/plan.ts'
 import type { Pace } from './pace.ts'
-import { afterFault, type Clock, type Fault, isRunning, type Probation } from './probation.ts'
-import {
-  BACKOFF_FACTOR,
-  ECHO_DUE_MS,
-  ECHO_MS,
-  IDLE_ROUND_MS,
-  PROBATION_RULES,
-  RECONNECT_MS,
-  ROUND_MS,
-  ROUND_TRIPS,
-} from './tuning.ts'
+import { afterStall, type Clock, recentStalls, type Stalls, timeoutMs } from './stall.ts'
+import { ECHO_DUE_MS, ECHO_MS, IDLE_ROUND_MS, RECONNECT_MS, ROUND_MS, ROUND_TRIPS } from './tuning.ts'
 
 /** The fields of a heartbeat that measure its link; see codec/type/heartbeat.ts. */
 type Beat = Readonly<Record<'startedMs' | 'sentMs' | 'echoMs' | 'heldMs' | 'slackMs', number>>
@@ -30,10 +20,9 @@ export interface Link<B extends Beat = Beat> {
   /** The process that sent the last new echo, and the shortest round trip to it; undefined if the link was never up. */
   readonly peerStartedMs: number | undefined
   readonly roundTripMs: number | undefined
-  /** The outage in progress. */
-  readonly outage: Fault | undefined
-  /** The last probation for each cause. */
-  readonly probations: readonly Probation[]
+  /** When the stall in progress began, and the stalls that have ended. */
+  readonly stallBeganMs: number | undefined
+  readonly stalls: Stalls
 }
 
 export const NEW_LINK: Link<never> = {
@@ -43,61 +32,45 @@ export const NEW_LINK: Link<never> = {
   receivedMs: -Infinity,
   peerStartedMs: undefined,
   roundTripMs: undefined,
-  outage: undefined,
-  probations: [],
+  stallBeganMs: undefined,
+  stalls: [],
 }
 
 export const isDown = ({ status }: Link): boolean => status === 'down' || status === 'refused'
 
-/** A running probation. A crash loop causes outages too, so it comes first. */
-export const probationOf = (clock: Clock, { probations }: Link): Probation | undefined => {
-  const running = probations.filter((probation) => isRunning(clock, probation))
-  return running.find(({ cause }) => cause === 'restarts') ?? running[0]
-}
-
-export const gradeOfLink = (clock: Clock, link: Link): number =>
-  link.status !== 'up' ? GRADE.down : probationOf(clock, link) === undefined ? GRADE.good : GRADE.recovering
-
-const withFault = <L extends Link>(clock: Clock, link: L, fault: Fault): L => {
-  const last = link.probations.find(({ cause }) => cause === fault.cause)
-  const others = link.probations.filter((other) => other !== last)
-  return { ...link, probations: [...others, afterFault(clock, last, fault)] }
-}
-
-const withOutage = <L extends Link>({ nowMs }: Clock, link: L, wasMember: boolean): L =>
-  link.outage === undefined ? { ...link, outage: { cause: 'outages', beganMs: nowMs, wasMember } } : link
-
-export const afterRefusal = <L extends Link>(clock: Clock, link: L, isMember: boolean): L => ({
-  ...withOutage(clock, link, isMember),
+/** A process that has exited has not stalled. */
+export const afterRefusal = <L extends Link>(link: L): L => ({
+  ...link,
   status: 'refused',
+  stallBeganMs: undefined,
 })
 
-/** How long the peer may be silent; README.md has the cases in a table. A flapping peer that is a member all the same gets longer. */
-export const timeoutMs = (clock: Clock, pace: Pace, link: Link, isMember: boolean): number => {
-  const flapping = link.probations.find(({ cause }) => cause === 'outages')
-  const isRecent = flapping !== undefined && clock.nowMs - flapping.sinceMs < PROBATION_RULES.outages.windowMs
-  const relapses = isMember && isRecent && isRunning(clock, flapping) ? flapping.relapses : 0
-  const longestMs = Math.max(
-    pace.silenceMs * BACKOFF_FACTOR ** relapses,
+/** The longest silence that is no stall, because load or distance explains it; README.md has the cases. */
+export const thresholdMs = (pace: Pace, link: Link): number => {
+  const explainedMs = Math.max(
+    pace.silenceMs,
     ROUND_TRIPS * (link.roundTripMs ?? 0),
     link.status === 'up' ? (link.heartbeat?.slackMs ?? 0) : 0,
   )
-  return Math.max(ECHO_MS, Math.min(longestMs, pace.silenceMsMax))
+  return Math.max(ECHO_MS, Math.min(explainedMs, pace.silenceMsMax))
 }
 
-/** The link after a round of `lengthMs` in which a heartbeat was sent on it. */
-export const afterRound = <L extends Link>(
-  clock: Clock,
-  pace: Pace,
-  before: L,
-  { lengthMs, isMember }: { readonly lengthMs: number; readonly isMember: boolean },
-): L => {
-  const addedMs = before.silentMs === 0 ? Math.min(lengthMs, clock.nowMs - before.receivedMs) : lengthMs
-  const link = { ...before, silentMs: before.silentMs + addedMs }
-  const stalledMs = link.silentMs - ECHO_DUE_MS
-  if (stalledMs <= timeoutMs(clock, pace, link, false)) return link
-  const status = stalledMs > timeoutMs(clock, pace, link, isMember) ? 'down' : link.status
-  return { ...withOutage(clock, link, isMember), status }
+interface Round {
+  readonly lengthMs: number
+  /** The longest recent stall of its disk that the peer has announced. */
+  readonly diskStallMs: number
+}
+
+/** The link after a round in which a heartbeat was sent on it. */
+export const afterRound = <L extends Link>(clock: Clock, pace: Pace, link: L, round: Round): L => {
+  const { lengthMs, diskStallMs } = round
+  const addedMs = link.silentMs === 0 ? Math.min(lengthMs, clock.nowMs - link.receivedMs) : lengthMs
+  const silentMs = link.silentMs + addedMs
+  const [stalledMs, limitMs] = [silentMs - ECHO_DUE_MS, thresholdMs(pace, link)]
+  if (stalledMs <= limitMs) return { ...link, silentMs }
+  const longestMs = Math.max(recentStalls(clock, link.stalls).longestMs, diskStallMs)
+  const status = stalledMs > timeoutMs(pace, limitMs, longestMs) ? 'down' : link.status
+  return { ...link, silentMs, status, stallBeganMs: link.stallBeganMs ?? clock.nowMs - stalledMs }
 }
 
 /**
@@ -110,40 +83,35 @@ export const afterIdleRound = <L extends Link>({ nowMs }: Clock, link: L): L =>
     : { ...link, silentMs: ECHO_MS + ROUND_MS }
 
 /** The link after an echo, or after any message from a peer that sends no heartbeats. */
-export const afterEcho = <L extends Link>(link: L): L => ({
-  ...link,
-  status: 'up',
-  silentMs: 0,
-  outage: undefined,
-})
+export const afterEcho = <L extends Link>(clock: Clock, link: L): L => {
+  const { stallBeganMs: beganMs } = link
+  const stalls = beganMs === undefined ? link.stalls : afterStall(clock, link.stalls, clock.nowMs - beganMs)
+  return { ...link, status: 'up', silentMs: 0, stallBeganMs: undefined, stalls }
+}
 
 interface Arrival<B extends Beat> {
   readonly heartbeat: B
   /** The time on the clock of `echoMs`. */
   readonly steadyMs: number
-  /** Whether the monmap has just changed. A monitor with a new rank or release closes its connections, and that outage is no fault. */
+  /** Whether the monmap has just changed. A monitor with a new rank or release closes its connections, and that is no stall. */
   readonly isReconnecting: boolean
 }
 
 export const afterHeartbeat = <B extends Beat>(
   clock: Clock,
-  pace: Pace,
   before: Link<B>,
   { heartbeat, steadyMs, isReconnecting }: Arrival<B>,
 ): Link<B> => {
-  const { echoMs, heldMs, startedMs, sentMs } = heartbeat
-  let link: Link<B> = { ...before, heartbeat, receivedMs: clock.nowMs }
+  const { echoMs, heldMs, startedMs } = heartbeat
+  const link: Link<B> = { ...before, heartbeat, receivedMs: clock.nowMs }
   if (echoMs === 0 || echoMs === before.heartbeat?.echoMs) return link
   const hasRestarted = before.peerStartedMs !== startedMs
-  if (hasRestarted && before.peerStartedMs !== undefined)
-    link = withFault(clock, link, { ...before.outage, cause: 'restarts', wasMember: false })
-  const isExcused = isReconnecting && clock.nowMs - before.receivedMs < RECONNECT_MS
-  // A new process was merely absent, unless it has been running for longer than a link may be silent.
-  if (before.outage !== undefined && !isExcused && (!hasRestarted || sentMs - startedMs > pace.silenceMs))
-    link = withFault(clock, link, before.outage)
+  // A new process was absent, and has not stalled.
+  const isExcused = hasRestarted || (isReconnecting && clock.nowMs - before.receivedMs < RECONNECT_MS)
+  const echoed = afterEcho(clock, isExcused ? { ...link, stallBeganMs: undefined } : link)
   // While an echo is held, the clocks drift apart.
   const sampleMs = heldMs <= ECHO_MS ? Math.max(0, steadyMs - echoMs - heldMs) : undefined
   const lastMs = hasRestarted ? undefined : link.roundTripMs
   const roundTripMs = sampleMs === undefined ? lastMs : Math.min(sampleMs, lastMs ?? Infinity)
-  return { ...afterEcho(link), peerStartedMs: startedMs, roundTripMs }
+  return { ...echoed, peerStartedMs: startedMs, roundTripMs }
 }

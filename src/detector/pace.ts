@@ -32,7 +32,7 @@ export interface Pace {
   readonly reportDelayMs: number | undefined
   /** How long a candidate with a majority waits for the votes of running monitors; undefined for the rest of the election. */
   readonly voteGraceMs: number | undefined
-  /** Probes, elections, pings and sockets get this multiple of their timeouts. */
+  /** Probes, pings and sockets get this multiple of their timeouts. */
   readonly waitFactor: number
 }
 

@@ -20,7 +20,7 @@ export const ECHO_DUE_MS = ROUND_MS - 20
 export const LEADER_WAIT_MS = { active: 40, idle: ECHO_MS }
 /** A changed report is sent after this time, together with the changes that follow from it. */
 export const REPORT_DELAY_MS = 2
-/** Outages are not counted for this long after a new monmap, while the monitors reconnect. */
+/** Stalls are not counted for this long after a new monmap, while the monitors reconnect. */
 export const RECONNECT_MS = 3000
 
 // ── late members, which health names ──
@@ -68,41 +68,19 @@ export const STARVATION = {
   /** Starvation ends after this time without a late round. A shortage that lasts shows again within `relapseWindowMs`. */
   holdMs: 60_000,
   relapseWindowMs: 20_000,
-  /** Probes, elections and sockets get this multiple of their timeouts: one garbage collection stops a starved monitor for seconds. */
+  /** Probes, pings and sockets get this multiple of their timeouts: one garbage collection stops a starved monitor for seconds. */
   waitFactor: 3,
 }
 
-// ── the monitor's own disk ──
-// Tests: test/standalone/detector/disk.test.ts, test/standalone/monitor/detection/slow/disk.test.cpu.ts
+// ── stalls ──
+// Tests: test/standalone/detector/stall.test.ts, test/standalone/monitor/detection/link/stall.test.cpu.ts
 
-export const DISK = {
-  /** A disk keeps stalling when its stalls add up to this multiple of the threshold: a single sync of a second is below it. */
-  delayFactor: 1.4,
-  /** It counts as faulty until it has been fast for this long. */
-  recoveryMs: 1000,
-  /** After this delay it is reported although its monitor stays in the quorum. Peers forget a report after the same time. */
-  reportMs: 3000,
-  /** A member whose last sync has stalled tests its idle disk only at this interval, because a test delays the next commit. */
-  testMs: 5000,
+export const STALL = {
+  /** A timeout is this multiple of the longest recent stall, so that stalls of a similar length cost no further election. */
+  factor: 2,
+  /** Lengths are rounded to this, because each new figure in health needs a commit. */
+  precisionMs: 100,
 }
-
-// ── probation ──
-// Tests: test/standalone/monitor/detection/link/probation.test.cpu.ts
-
-/**
- * `lengthsMs`: for the first fault, and for each relapse; after the last, `laterMs`. monclave_probation_max limits all of them.
- * `windowMs`: a fault is a relapse for so long after a fault without probation.
- */
-export const PROBATION_RULES = {
-  restarts: { lengthsMs: [0, 0, 8000, 32_000, 128_000], laterMs: Infinity, windowMs: 15_000 },
-  outages: { lengthsMs: [0, 16_000, 64_000], laterMs: Infinity, windowMs: 60_000 },
-  // Tests show whether a disk still stalls. With longer probations, one that stalls for a few seconds of each minute would never return.
-  disk: { lengthsMs: [1000, 4000], laterMs: 16_000, windowMs: 0 },
-}
-/** A fault is a relapse for so long after a probation. */
-export const RELAPSE_WINDOW_MS = 300_000
-/** Each relapse of a flapping member that is needed multiplies its timeout by this factor: another election would not replace it. */
-export const BACKOFF_FACTOR = 4
 
 // ── the pre-vote ──
 // Tests: test/standalone/monitor/detection/link/partition.test.cpu.ts, test/standalone/monitor/lease/failover.test.ts

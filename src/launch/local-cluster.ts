@@ -104,8 +104,8 @@ export const mkfsOptions = ({ monmap, directory }: LocalCluster): readonly strin
 /** Options for the monitors of a temporary cluster. They change only the default, so that `ceph config set` can override them. */
 export const TEMPORARY_OPTIONS: readonly string[] = ['--default-mon-allow-pool-delete=true']
 
-/** A test that injects one fault after another expects each monitor to rejoin soon. */
-export const SHORT_PROBATION = '--default-monclave-probation-max=1'
+/** A test that injects one fault after another expects a fast failover each time, and good health in between. */
+export const FORGET_STALLS = '--default-monclave-probation-max=1'
 
 const makeLocalCluster = (
   directory: string,

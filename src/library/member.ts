@@ -7,7 +7,7 @@ import { queryAdminSocket } from '../admin/client.ts'
 import { hasExited, type Child } from '../launch/child-process.ts'
 import {
   mkfsOptions,
-  SHORT_PROBATION,
+  FORGET_STALLS,
   TEMPORARY_OPTIONS,
   type LocalCluster,
   type LocalMonitor,
@@ -17,7 +17,7 @@ import type { ProcessGroup } from '../launch/process-group.ts'
 import { ReusedProcess } from '../launch/reused-process.ts'
 import { CUT_OFF } from '../node/cut-off.ts'
 
-const OPTIONS = [SHORT_PROBATION, '--monclave-allow-cut-off', '--default-err-to-stderr=false']
+const OPTIONS = [FORGET_STALLS, '--monclave-allow-cut-off', '--default-err-to-stderr=false']
 
 interface MemberSetup {
   readonly cluster: LocalCluster

@@ -7,7 +7,7 @@
 import { and, not, or, setup } from 'xstate'
 import { expectDefined } from '../base/assert.ts'
 import { drive, machineTypes } from '../base/drive.ts'
-import type { Plan, Report, Reports } from './plan.ts'
+import { excludes, type Plan, type Report, type Reports } from './plan.ts'
 import { PREVOTE_TRANSITIONS, type PreVoteAction } from './transitions.ts'
 
 type Generated = typeof PREVOTE_TRANSITIONS
@@ -44,7 +44,7 @@ const preVoteMachine = setup({
       reports[rank]?.plan?.isSettled === true && !leavesOut(reports[rank].plan, rank),
     isInQuorum: ({ event }) => event.isInQuorum,
     hearsSettledPlanWithoutIt: ({ event: { reports, rank } }) =>
-      reports.some((report) => report?.plan?.isSettled === true && leavesOut(report.plan, rank)),
+      reports.some((report) => excludes(report?.plan, rank)),
     isLeftOutOfBestOffer: ({ event: { reports, rank } }) => leavesOut(reports[rank]?.plan, rank),
 
     mustWithdraw: and([not('isInSettledPlan'), not('isInQuorum'), 'hearsSettledPlanWithoutIt']),

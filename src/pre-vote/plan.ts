@@ -5,25 +5,19 @@
  *
  * Source: spec/MonPreVote.tla.
  */
-import { invariant } from '../base/assert.ts'
-
-/** The quality of a link, or of a monitor, whose grade caps that of its links. `faulty` and `recovering` are both on probation. */
-export const GRADE = { down: 0, faulty: 1, recovering: 2, good: 3 } as const
 
 export interface Plan {
   /** The ranks that take part in the election, ascending. */
   readonly members: readonly number[]
   /** The members that may not lead, because they do not reach all other members. */
   readonly barred: readonly number[]
-  /** The worst grade of a link from the offering monitor to a member. */
-  readonly grade: number
   /** Whether a majority supports the plan, and has done so for long enough that all reports are current. */
   readonly isSettled: boolean
 }
 
 /** What a monitor tells its peers. */
 export interface Report {
-  /** By rank, the grade of each link: the worse of the grades at its two ends. At the monitor's own rank, its own grade. */
+  /** The ranks with which the monitor can hold an election, ascending and with its own. It is empty if the monitor cannot vote. */
   readonly reach: readonly number[]
   readonly offer: Plan | null
   /** The best offer that the monitor has heard. */
@@ -37,48 +31,30 @@ export type Reports<R = Report> = readonly (R | undefined)[]
 export const isSamePlan = (a: Plan | null, b: Plan | null): boolean =>
   a?.members.join() === b?.members.join() && a?.barred.join() === b?.barred.join()
 
-/** The worst grade of the links in `reach` to `ranks`. */
-export const gradeOf = (reach: readonly number[] | undefined, ranks: readonly number[]): number =>
-  Math.min(...ranks.map((rank) => reach?.[rank] ?? GRADE.down))
+const includesAll = (set: readonly number[] | undefined, ranks: readonly number[]): boolean =>
+  ranks.every((rank) => set?.includes(rank) === true)
 
-/** Sets of ranks, of each of which a plan should have one. An example is the monitors of a site, whose OSDs may use no others. */
-export type Groups = readonly (readonly number[])[]
+/** The plan of a monitor that may lead, and whose `reach` can form a quorum. Source: `Offer`. */
+export const offerOf = (reach: readonly number[], reports: Reports<Pick<Report, 'reach'>>): Plan => ({
+  members: reach,
+  barred: reach.filter((member) => !includesAll(reports[member]?.reach, reach)),
+  isSettled: false,
+})
 
-/** How many of `groups` have one of `members`. Source: `SitesOf`. */
-const countServed = (groups: Groups, members: readonly number[]): number =>
-  groups.filter((group) => group.some((rank) => members.includes(rank))).length
+/** In stretch mode, the ranks at each site with OSDs, which use no other monitors. */
+export type Sites = readonly (readonly number[])[]
 
-/**
- * The plan that a monitor with `reach` offers: all monitors to which its links have the best grade at which they `canElect`, and include
- * one of each group that it reaches at all. So monitors on probation are members only if one of them is needed. Source: `Offer`.
- */
-export const offerOf = (
-  reach: readonly number[],
-  reachOf: (rank: number) => readonly number[] | undefined,
-  canElect: (members: readonly number[]) => boolean,
-  groups: Groups,
-): Plan | null => {
-  const reachedWith = (grade: number): readonly number[] =>
-    [...reach.keys()].filter((rank) => gradeOf(reach, [rank]) >= grade)
-  const reachableCount = countServed(groups, reachedWith(GRADE.faulty))
-  for (const grade of [GRADE.good, GRADE.recovering, GRADE.faulty]) {
-    const members = reachedWith(grade)
-    if (!canElect(members) || countServed(groups, members) < reachableCount) continue
-    invariant(2 * members.length > reach.length, 'an offer has no majority')
-    const barred = members.filter((member) => gradeOf(reachOf(member), members) < grade)
-    return { members, barred, grade, isSettled: false }
-  }
-  return null
-}
+/** How many of `sites` have a member of the plan. Source: `SitesOf`. */
+const countServed = (sites: Sites, { members }: Plan): number =>
+  sites.filter((site) => site.some((rank) => members.includes(rank))).length
 
-/** Prefers more sites, then better links, then more members, then the current leader, then the lower rank. Source: `BestOffer`. */
-export const bestOffer = (reports: Reports<Pick<Report, 'offer' | 'isLeader'>>, sites: Groups): Plan | null =>
+/** Prefers more sites, then more members, then the current leader, then the lower rank. Source: `BestOffer`. */
+export const bestOffer = (reports: Reports<Pick<Report, 'offer' | 'isLeader'>>, sites: Sites): Plan | null =>
   reports
     .flatMap((report) => (report?.offer ? [{ offer: report.offer, isLeader: report.isLeader }] : []))
     .sort(
       (a, b) =>
-        countServed(sites, b.offer.members) - countServed(sites, a.offer.members) ||
-        b.offer.grade - a.offer.grade ||
+        countServed(sites, b.offer) - countServed(sites, a.offer) ||
         b.offer.members.length - a.offer.members.length ||
         Number(b.isLeader) - Number(a.isLeader),
     )[0]?.offer ?? null
@@ -88,6 +64,10 @@ export const isSupported = (reports: Reports<Pick<Report, 'plan'>>, offer: Plan)
   2 * offer.members.filter((member) => isSamePlan(reports[member]?.plan ?? null, offer)).length >
   reports.length
 
+/** Whether elections go on without `rank`. Source: `IsLeftOut`. */
+export const excludes = (plan: Plan | null | undefined, rank: number): boolean =>
+  plan?.isSettled === true && !plan.members.includes(rank)
+
 /**
  * Whether a monitor outside the quorum may call an election, because it would join. The usual case, in which all members reach each
  * other and nobody is displaced, does not wait for the plan to settle. Source: `MayJoin`.
@@ -95,8 +75,12 @@ export const isSupported = (reports: Reports<Pick<Report, 'plan'>>, offer: Plan)
 export const mayJoin = (plan: Plan | null, rank: number, quorum: readonly number[]): boolean =>
   plan !== null &&
   plan.members.includes(rank) &&
-  (plan.isSettled || (plan.barred.length === 0 && quorum.every((member) => plan.members.includes(member))))
+  (plan.isSettled || (plan.barred.length === 0 && includesAll(plan.members, quorum)))
 
-/** Whether a quorum whose worst link has `quorumGrade` should end, because a better majority exists. Source: `IsBetter`. */
-export const isBetter = (plan: Plan, quorumGrade: number): boolean =>
-  plan.isSettled && quorumGrade <= GRADE.faulty && plan.grade > quorumGrade
+/** Whether a settled plan replaces a quorum, because its leader does not reach all members. Source: `QuorumEnds`. */
+export const replaces = (
+  plan: Plan,
+  { leader, ranks }: { readonly leader: number; readonly ranks: readonly number[] },
+  leaderReach: readonly number[] | undefined,
+): boolean =>
+  !includesAll(leaderReach, ranks) && (!includesAll(plan.members, ranks) || plan.barred.includes(leader))

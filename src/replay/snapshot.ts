@@ -7,8 +7,6 @@ import { Memo } from '../base/memo.ts'
 import { describeDecodeError } from '../codec/error.ts'
 import { Reader } from '../codec/reader.ts'
 import { Writer } from '../codec/writer.ts'
-import { PROBATION_RULES } from '../detector/tuning.ts'
-import { NO_LINK } from '../monitor/detection/peer/access.ts'
 import { NO_PEERS, type PeerState } from '../monitor/detection/peer/state.ts'
 import { monCommands } from '../monitor/client/command/registry.ts'
 import { releaseOf } from '../monitor/core/context.ts'
@@ -89,23 +87,19 @@ const readSnapshot = (
   )
 }
 
-/**
- * Before 0.5.0, the failure detector had no pace, and counted in other units. Its verdicts are kept, and its measurements begin again. The
- * earliest recordings have no detector.
- */
+/** Up to 0.5.0, links, reports and commits had other fields, so their measurements begin again. The earliest recordings have no detector. */
 const migratePeers = (peers: Partial<PeerState> = {}): PeerState => {
   const merged = { ...NO_PEERS, ...peers }
-  if (peers.pace !== undefined) return merged
-  const links = [...merged.links].map(([name, link]) => {
-    const probations = link.probations.filter(({ cause }) => cause in PROBATION_RULES)
-    return [name, { ...NO_LINK, ...link, probations }] as const
-  })
+  if (peers.disk?.stalls !== undefined) return merged
+  const { links, report, mode, commits, load, disk } = NO_PEERS
   return {
     ...merged,
-    links: new Map(links),
-    load: { ...NO_PEERS.load, ...merged.load },
-    disk: { ...NO_PEERS.disk, ...merged.disk },
-    commits: NO_PEERS.commits,
+    links,
+    report,
+    mode,
+    commits,
+    load: { ...load, ...merged.load },
+    disk: { ...disk, ...merged.disk },
   }
 }
 

@@ -8,7 +8,7 @@ import type { ReadCounts } from '../store/kv.ts'
 import type { History } from './history.ts'
 import type { Traffic } from './traffic.ts'
 import { sessionCounts, type Clocks } from './view.ts'
-import { lateMembersOf, linkFaultsOf, probationsOf } from '../monitor/detection/peer/faults.ts'
+import { faultsOf } from '../monitor/detection/peer/faults.ts'
 import { describeSlowDisks } from '../service/health/slow-disk.ts'
 import { incompleteStoresOf } from '../monitor/commit/sync/incomplete.ts'
 import { instantOf } from '../monitor/core/steady-clock.ts'
@@ -115,21 +115,20 @@ const QUORUM: readonly Reading[] = [
   },
   {
     name: 'disk_slow',
-    help: '1 for a monitor whose disk keeps stalling; on the leader, also if it delays commits',
+    help: '1 for a monitor whose disk hangs or keeps stalling; on the leader, also if it delays commits',
     kind: 'gauge',
     labels: ['mon'],
     read: ({ state }) => {
-      const slow = describeSlowDisks(state.peers.slowDisks, lateMembersOf(state))
+      const slow = describeSlowDisks(faultsOf(state))
       return state.monmap.ranks.map((mon) => [slow.has(mon) ? 1 : 0, { mon }])
     },
   },
   {
     name: 'probation_remaining_seconds',
-    help: 'For a monitor that is left out: the time until it returns, if its fault does not recur',
+    help: 'The time for which a monitor that answers is kept out of the quorum, which is always 0',
     kind: 'gauge',
     labels: ['mon'],
-    read: ({ state, clocks }) =>
-      probationsOf(state, clocks.awakeMs).map(({ name, remainingMs }) => [remainingMs / 1000, { mon: name }]),
+    read: ({ state }) => state.monmap.ranks.map((mon) => [0, { mon }]),
   },
   {
     name: 'slow_pace',
@@ -166,13 +165,19 @@ const QUORUM: readonly Reading[] = [
   },
   {
     name: 'link_fault',
-    help: '1 for a running monitor whose link to this one is down or on probation; on the leader, also if its link or process delays commits',
+    help: '1 for a running monitor that keeps stalling, or whose link to this one does or is down; on the leader, also if its link or process delays commits',
     kind: 'gauge',
     labels: ['mon'],
     read: ({ state }) => {
-      const own = linkFaultsOf(state).filter(({ from, to }) => from === state.config.name || from === to)
-      const late = lateMembersOf(state).filter(({ cause }) => cause !== 'disk')
-      const faulty = [...own.map(({ to }) => to), ...late.map(({ name }) => name)]
+      const { name: self } = state.config
+      const { downLinks, stalls, late } = faultsOf(state)
+      const faulty = [
+        ...downLinks.filter(({ from }) => from === self).map(({ to }) => to),
+        ...stalls
+          .filter(({ cause, isRepeated }) => cause !== 'disk' && isRepeated)
+          .flatMap(({ name, peer = self }) => (peer === self ? name : name === self ? peer : [])),
+        ...late.filter(({ cause }) => cause !== 'disk').map(({ name }) => name),
+      ]
       return state.monmap.ranks.map((mon) => [faulty.includes(mon) ? 1 : 0, { mon }])
     },
   },

@@ -47,6 +47,7 @@ import { finishWorkOn } from '../store/long-range.ts'
 import { erase, put, transactionOf } from '../store/transaction.ts'
 import { StoreView } from '../store/view.ts'
 import type { Setting, Snapshot } from './dumps.ts'
+import { NO_PEER_FAULTS } from '../service/health/peer-findings.ts'
 
 /** A command as clients send it: its prefix and its arguments. */
 export type CommandJson = Readonly<Record<string, unknown>>
@@ -145,8 +146,7 @@ export const createClusterCopy = (snapshot: Snapshot, settings: readonly Setting
     clocks: { skews: new Map(), latencies: new Map(), allowed: 0 },
     otherQuorum: new Map(),
     refusedPeers: new Map(),
-    linkFaults: () => [],
-    slowDisks: new Map(),
+    peerFaults: () => NO_PEER_FAULTS,
     addrChanges: new Map(),
     osdsAhead: new Map(),
     load: 'usual',

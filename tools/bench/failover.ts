@@ -127,7 +127,7 @@ export const FAILOVER_ROWS: readonly GapRow[] = [
   { title: 'the leader removed (mon rm)', target: targetOf(1), measure: removedGap },
 ]
 
-/** Each row gets a new quorum: the probation after one fault would change the leader during the next. */
+/** Each row gets a new quorum: the stall of one fault would lengthen the timeout for the next. */
 export const measureFailover = async (
   implementation: Implementation,
   port: number,

@@ -211,5 +211,5 @@ export const FEED_MASKS: readonly RegExp[] = [
   // They describe the process: its age, its elections and its connections.
   /^mgrdigest \.status\.(uptime|quorum_age|election_epoch|feature_map)/,
   // Monclave's additions about its peers, which depend on timing; see monitor/operator/status/mon-status.ts.
-  /^mgrdigest \.status\.(commit_delays|catching_up|left_out|pre_vote|probations|slow_pace)/,
+  /^mgrdigest \.status\.(commit_delays|catching_up|left_out|pre_vote|slow_pace|stalls)/,
 ]

@@ -1,4 +1,4 @@
-/** Bugs with which a minority that stalls stops the others, or a healthy monitor is left out. */
+/** Bugs with which a lost minority stops the others, or a healthy monitor is left out. */
 import { inFile, type Mutant, type MutantKind, world } from './mutant.ts'
 
 const inLink = (file: string, name: string, from: string, to: string): Mutant =>
@@ -9,7 +9,7 @@ export const LINKS: MutantKind = {
   checks: [
     ['test/standalone/detector'],
     ['test/standalone/monitor/detection/slow/disk.test.cpu.ts'],
-    ['test/standalone/monitor/detection/link/probation.test.cpu.ts'],
+    ['test/standalone/monitor/detection/link/stall.test.cpu.ts'],
     ['test/standalone/monitor/detection/link/partition.test.cpu.ts'],
     ['test/standalone/monitor/detection/link/lasting.test.cpu.ts'],
     ['test/standalone/monitor/detection/link/left-out.test.cpu.ts'],
@@ -19,16 +19,16 @@ export const LINKS: MutantKind = {
   ],
   mutants: [
     inLink('monitor/detection/peer/gate', 'NobodyIsBarred', 'settledPlanOf(state)?.barred ?? []', '[]'),
-    inLink('detector/probation', 'ProbationNeverGrows', 'last.relapses + 1', 'last.relapses'),
+    inLink('detector/stall', 'TimeoutNeverGrows', 'STALL.factor * longestStallMs', '0'),
     inLink('detector/pace', 'CommonLagIsIgnored', 'majorityLagMs - COMMON_LAG.minMs', '0'),
-    inLink('detector/disk', 'StallsAreIgnored', 'isStalling && totalMs', 'false && totalMs'),
+    inLink('detector/disk', 'StallsAreIgnored', 'waitedMs >= timeoutMs(', '0 >= timeoutMs('),
     inLink(
       'detector/link',
       'SilenceIsCountedInRounds',
-      'before.silentMs + addedMs',
-      'before.silentMs + ROUND_MS',
+      'link.silentMs + addedMs',
+      'link.silentMs + ROUND_MS',
     ),
-    inLink('detector/link', 'OutageAtStartIsIgnored', ' || sentMs - startedMs > pace.silenceMs', ''),
+    inLink('detector/link', 'RestartIsAStall', 'hasRestarted || (', 'false || ('),
     inLink(
       'detector/commit',
       'DistanceIsLate',
@@ -36,22 +36,22 @@ export const LINKS: MutantKind = {
       '0',
     ),
     inLink(
-      'monitor/detection/heartbeat/pre-vote',
-      'EvenStallsLeaveOneOut',
-      'hasSteadyDisks(state, plan)',
-      'true',
+      'monitor/quorum/election/vote-wait',
+      'NewCandidateDoesNotWait',
+      'exitedQuorumMs === 0',
+      'exitedQuorumMs < 0',
     ),
     inLink(
       'monitor/detection/heartbeat/pre-vote',
       'LeaderIsNotRestored',
-      'isWhole && preferred.length > 0',
+      'keepsMembers && preferred.length > 0',
       'false',
     ),
     inLink(
       'monitor/detection/heartbeat/report',
       'SitesAreIgnored',
-      'monmap.stretchModeEnabled &&',
-      'false &&',
+      '!monmap.stretchModeEnabled',
+      'monmap.epoch >= 0',
     ),
     inLink(
       'service/osdmap/stretch/transition',
@@ -65,7 +65,7 @@ export const LINKS: MutantKind = {
       "phase === 'synchronizing'",
       'false',
     ),
-    inLink('detector/probation', 'DiskStaysOut', '?? laterMs', '?? laterMs * 20'),
+    inLink('monitor/commit/sync/follower/copy', 'FollowerIsNotCounted', 'majority ?? members', 'members'),
     inLink(
       'monitor/detection/peer/pace',
       'PaceIsNeverSlow',

@@ -106,7 +106,7 @@ export const PROMISES: readonly MutantKind[] = [
     mutants: known('ForwardNotRepeated', 'ProbesWaitForAll'),
   },
   {
-    title: 'A minority that stalls does not stop the majority',
+    title: 'A lost minority does not stop the majority',
     checks: [
       ['test/standalone/monitor/detection/link/partition.test.cpu.ts'],
       ['test/standalone/monitor/detection/slow/disk.test.cpu.ts'],

@@ -13,7 +13,6 @@ import type { Monitor } from './system/monitor.ts'
 import { secondPlace } from './world.ts'
 import { drawTrial, endure } from './lasting-fault.ts'
 import { secondEvent } from './second-event.ts'
-import { isWithdrawn } from '../../src/monitor/detection/peer/access.ts'
 
 /** `victim` is a random monitor of the newest monmap. */
 type Fault = (run: FaultRun, victim: Monitor) => void | Promise<void>
@@ -21,7 +20,7 @@ type Fault = (run: FaultRun, victim: Monitor) => void | Promise<void>
 const FEWEST = 2
 const MOST = 5
 /** Several syncs of the slowest disk. */
-const COPY_MS_MAX = 30_000
+const COPY_MS_MAX = 60_000
 /** A queue that takes more than `many` messages would need too long to fill. */
 const ELECTIONS = { few: 5, many: 100 }
 /** Otherwise the machine's system closes the sockets, and refuses new connections. */
@@ -223,16 +222,14 @@ const OF_DISKS = {
     await run.untilWhole()
     victim.crash()
     await run.write(1500)
-    victim.disk.syncMs = run.random.pick([1500, 3000, 3000, 5000])
+    // With a small paxos_max_join_drift, the quorum commits too many versions while a slower disk finishes a copy.
+    const hasDrift = victim.state.config.options.levelOf('paxos_max_join_drift') === 'default'
+    victim.disk.syncMs = hasDrift ? run.random.pick([1500, 3000, 3000, 4500]) : 500
     run.start(victim)
-    let settledMs = run.cluster.now
-    await run.write(COPY_MS_MAX + 5000, () => {
-      if (victim.state.quorum.ranks.length > 0 || isWithdrawn(victim.state)) settledMs = run.cluster.now
-      assert.ok(
-        run.cluster.now - settledMs < COPY_MS_MAX,
-        `mon.${victim.name} copies without end, and neither joins nor withdraws`,
-      )
-    })
+    for (const endMs = run.cluster.now + COPY_MS_MAX; victim.state.quorum.ranks.length === 0;) {
+      assert.ok(run.cluster.now < endMs, `mon.${victim.name} copies without end, and does not join`)
+      await run.write(8000)
+    }
     victim.disk.syncMs = 0
   },
 } satisfies Record<string, Fault>

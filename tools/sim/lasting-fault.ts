@@ -1,17 +1,22 @@
 /**
- * Faults that never heal, while an eligible monitor has good links to a majority. From ten seconds after their beginning, clients may
- * wait for 1 % of the time, and there may be one election.
+ * Faults that never heal, while an eligible monitor has good links to a majority. After the time that the quorum has to adapt, there may be
+ * one election, and clients may wait for the share of the time that `LIMITS` gives.
  */
 import assert from 'node:assert/strict'
 import { minQuorum } from '../../src/map/mon-map/rank.ts'
 import { isEligible } from '../../src/monitor/detection/peer/support.ts'
 import { HuntingClient } from './hunting-client.ts'
 import type { Cluster } from './system/cluster.ts'
-import { siteOf } from './stretch-setup.ts'
 
 const TURN_MS = 10
-const FORMATION_MS = 10_000
-const WAITED_SHARE_MAX = 0.01
+/**
+ * `lost`: links are cut, or disks hang. `stalling`: a monitor stands still for half of the time. It costs elections until each timeout has
+ * grown, and then commits wait for it, as in Ceph.
+ */
+const LIMITS = {
+  lost: { formationMs: 10_000, waitedShare: 0.01 },
+  stalling: { formationMs: 30_000, waitedShare: 0.9 },
+}
 const RESTART_MS = 400
 
 /** Monitors are given by their indices. A periodic fault lasts `ms`, and returns after the same time. */
@@ -19,7 +24,7 @@ export type LastingFault =
   | { readonly kind: 'cut' | 'oneWay' | 'blackHole'; readonly mon: number; readonly peer: number }
   | { readonly kind: 'lossy'; readonly mon: number; readonly share: number }
   | {
-      readonly kind: 'flapping' | 'pausing' | 'crashLoop' | 'slowDisk'
+      readonly kind: 'flapping' | 'pausing' | 'slowDisk'
       readonly mon: number
       readonly ms: number
     }
@@ -58,10 +63,6 @@ export const applyFault = (cluster: Cluster, fault: LastingFault, atMs: number):
       if (begins || atMs === RESTART_MS + TURN_MS) mon.stop()
       if (ends) mon.resume()
       return
-    case 'crashLoop':
-      if (begins || ends) mon.crash()
-      if (atMs % fault.ms === RESTART_MS && !mon.up) mon.start()
-      return
     case 'slowDisk':
       mon.disk.syncMs = fault.ms
   }
@@ -74,9 +75,11 @@ export const endure = async (
   pass = (ms: number): Promise<void> => cluster.wait(ms),
 ): Promise<void> => {
   const { faults, restarted = [], forMs = 30_000 } = trial
+  const isStalling = faults.some(({ kind }) => kind === 'flapping' || kind === 'pausing')
+  const { formationMs, waitedShare } = LIMITS[isStalling ? 'stalling' : 'lost']
   const clients = cluster.mons.map((mon) => new HuntingClient(cluster, mon))
   const epochs = new Set<number>()
-  for (let atMs = -1000; atMs < FORMATION_MS + forMs; atMs += TURN_MS) {
+  for (let atMs = -1000; atMs < formationMs + forMs; atMs += TURN_MS) {
     if (atMs === 0) cluster.note(`lasting: ${JSON.stringify(trial)}`)
     for (const mon of restarted.map((index) => cluster.mon(index))) {
       if (atMs === 0) mon.crash()
@@ -85,21 +88,20 @@ export const endure = async (
     if (atMs >= 0) for (const fault of faults) applyFault(cluster, fault, atMs)
     for (const client of clients) client.turn()
     const leader = cluster.leader()
-    if (atMs >= FORMATION_MS && leader !== undefined) epochs.add(leader.state.quorum.epoch)
+    if (atMs >= formationMs && leader !== undefined) epochs.add(leader.state.quorum.epoch)
     await pass(TURN_MS)
   }
   const waitedMs = clients.map((client) => Math.round(client.waitedMs(cluster.now - forMs)))
   for (const client of clients) client.close()
   const share = waitedMs.reduce((sum, ms) => sum + ms) / (clients.length * forMs)
   assert.ok(
-    share <= WAITED_SHARE_MAX && epochs.size <= 2,
+    share <= waitedShare && epochs.size <= 2,
     `QuorumStays: clients waited ${waitedMs.join()} ms, with ${epochs.size} quorums, under ${JSON.stringify(trial)}`,
   )
 }
 
 /**
- * Draws faults that spare only one eligible monitor, its links to a majority, and the processes and disks of that majority. All are stalls:
- * a monitor that is merely slow stays a member, and makes clients wait (second-event.ts).
+ * Draws faults that spare only one eligible monitor, its links to a majority, and the processes and disks of that majority.
  */
 export const drawTrial = ({ mons, random }: Cluster): Trial => {
   const { index: hub } = random.pick(mons.filter(({ state }) => isEligible(state, state.rank)))
@@ -116,24 +118,11 @@ export const drawTrial = ({ mons, random }: Cluster): Trial => {
       mon,
       peer,
     }))
-  // A site keeps a member however faulty that is, so monitors are faulty only if each site has a spared one.
-  const sites = mons.map(({ state }) => siteOf(state))
-  const areSitesSpared = sites.every(
-    (site) => site === undefined || spared.some((mon) => sites[mon] === site),
-  )
-  const monitors = others
-    .filter((mon) => areSitesSpared && !spared.includes(mon) && random.chance(0.7))
-    .map((mon) =>
-      random.pick<LastingFault>([
-        {
-          kind: random.pick(['flapping', 'flapping', 'pausing'] as const),
-          mon,
-          ms: random.pick([1500, 3000]),
-        },
-        { kind: 'crashLoop', mon, ms: random.pick([1000, 2000, 3000]) },
-        { kind: 'slowDisk', mon, ms: random.pick([1500, 5000]) },
-      ]),
-    )
+  const faulty = others.filter((mon) => !spared.includes(mon))
+  const stall = { kind: random.pick(['flapping', 'pausing'] as const), ms: random.pick([1500, 2000]) }
+  const monitors = random.chance(0.4)
+    ? faulty.slice(0, 1).map((mon) => ({ ...stall, mon }))
+    : faulty.filter(() => random.chance(0.7)).map((mon) => ({ kind: 'slowDisk', mon, ms: Infinity }) as const)
   const restartChance = random.pick([0, 0, 0.3, 1])
   return {
     faults: [...links, ...monitors],

@@ -20,7 +20,7 @@ export const lasting = (random: Random, seed: number): World => {
   return { simulation, faults: ['lasting'], requests: 2, roundsShare: 0.04, setup }
 }
 
-/** The log is short and the chunks are small, so that a monitor which does not follow soon needs a long full sync. */
+/** The log is short and the chunks are small, so that a monitor which is out of the quorum soon needs a long full sync. */
 export const second = (random: Random, seed: number): World => {
   const isStretched = random.chance(0.4)
   const size = random.pick(isStretched ? [3, 5, 5, 5] : [3, 3, 3, 5])
@@ -29,8 +29,6 @@ export const second = (random: Random, seed: number): World => {
     paxos_trim_min: '10',
     mon_sync_max_payload_keys: '5',
     mon_stretch_recovery_min_wait: '1',
-    // A link that has flapped must return before the end of a run.
-    monclave_probation_max: '64',
   }
   const simulation = {
     size,

@@ -16,12 +16,12 @@
  * - `monmap`: `mon add`, `rm`, `set-addrs`, `set-rank`, and monitors that join by themselves
  * - `cold`: reads of the store that have to wait for the disk, and a manager that checks the order of its messages
  * - `overlap`: monitors that are lost within one lease of each other, or restart under a lease that is longer than their own
- * - `restart`: a monitor that restarts with a slow disk: it must either join the quorum or withdraw from it
+ * - `restart`: a monitor that restarts with a slow disk: it must join the quorum
  * - `large`: values up to the limits and beyond, bursts, monitors that miss large values, clients that stop reading, long outages
  * - `disaster`: a majority or all monitors are lost; `recover` or `restore`, then new monitors join; 1 to 5 monitors, with and without
  *   stretch mode
  * - `forget`: stores that are recreated, damaged or forced to sync; reused names; interrupted and chained syncs; 1 to 5 monitors
- * - `lasting`: only faults that never heal: cut and flapping links, MTU black holes, crash loops, disks that stall; waiting time and
+ * - `lasting`: only faults that never heal: cut and flapping links, MTU black holes, pauses, disks that hang; waiting time and
  *   elections are judged
  * - `second`: a slow disk or a faulty link, and then a second failure, a rolling restart, a rollback of the other stores, or in stretch
  *   mode the loss and return of a site; see second-event.ts

@@ -1,16 +1,14 @@
 /**
  * A lasting fault that Ceph tolerates, and then a second failure or an operator's step. The cluster must be no worse off than with Ceph's
- * monitors, whose quorum would have kept the faulty one. The rules, by the names in their messages:
+ * monitors, whose quorum keeps the faulty one. The rules, by the names in their messages:
  *
  * - `StaysACopy`: the faulty monitor never empties its store, unless it was down or its disk hung.
  * - `SyncFinishes`: in that case, it empties its store only once.
- * - `BecomesCurrent`: each running monitor gets every committed value.
- * - `SitesAreServed`: in stretch mode, each site with a running monitor has one in the quorum.
+ * - `IsAMember`: each running monitor is in the quorum, and gets every committed value.
  * - `RestartsAreAllowed`: `mon ok-to-stop` allows each restart of a rolling upgrade.
  * - `NoOutage`: after one more monitor has stopped, a write succeeds.
  * - `StretchHeals`: when a lost site is back, stretch mode becomes healthy again.
  * - `RolledBackWritesAreKept`: if all other stores are rolled back, the next quorum has what the faulty monitor has committed.
- * - `Returns`: a monitor whose disk is fast most of the time is a member again after each episode.
  */
 import assert from 'node:assert/strict'
 import type { FaultRun } from './fault-run.ts'
@@ -19,21 +17,19 @@ import { newOsd } from './osd.ts'
 import { DATA_SITES, siteOf } from './stretch-setup.ts'
 import type { Monitor } from './system/monitor.ts'
 import { isDisallowedLeader } from '../../src/map/mon-map/mon-map.ts'
-import { isWithdrawn } from '../../src/monitor/detection/peer/access.ts'
 import { put, transactionOf } from '../../src/store/transaction.ts'
 import { StoreView } from '../../src/store/view.ts'
 
 /**
- * The time that each rule allows. Over a faulty link, TCP's retransmissions can take many seconds. A slow monitor is a member if it is
- * needed or does not stall, and its store sync in small chunks, an election and the first commits then take `syncs` of its syncs.
+ * The time that each rule allows. Over a faulty link, TCP's retransmissions can take many seconds. A slow monitor's store sync in
+ * small chunks, an election and the first commits take `syncs` of its syncs.
  */
 const PATIENCE = { disk: 10_000, syncs: 40, link: 90_000 }
-/** A disk with syncs of this length stalls, and is left out. With the shorter ones, its monitor stays a member. */
+/** A disk with syncs of this length stalls, and one with the shorter ones is only slow. */
 const SYNC_MS = { stalling: 1500, slow: [150, 300] }
 const FLAP_MS = 1500
 const WRITE_PAUSE_MS = 300
 const FULL_SYNC_MS = 120_000
-const EPISODES = { count: 5, slowMs: 10_000, fastMs: 50_000 }
 
 interface Scene {
   readonly run: FaultRun
@@ -84,13 +80,7 @@ const demandService = async (scene: Scene): Promise<void> => {
   await demand(scene, 'NoOutage', () => run.acknowledged.length > length)
   const running = run.members.filter(({ up }) => up)
   const newest = running.map(versionOf).reduce((a, b) => (a > b ? a : b))
-  await demand(scene, 'BecomesCurrent', () =>
-    running.every((mon) => versionOf(mon) >= newest && mon.state.sync.requester === undefined),
-  )
-  const isServed = (mon: Monitor): boolean =>
-    siteOf(mon.state) === undefined ||
-    running.some((other) => isMember(other) && siteOf(other.state) === siteOf(mon.state))
-  await demand(scene, 'SitesAreServed', () => running.every(isServed))
+  await demand(scene, 'IsAMember', () => running.every((mon) => isMember(mon) && versionOf(mon) >= newest))
 }
 
 const stop = async ({ run }: Scene, mon: Monitor): Promise<void> => {
@@ -169,7 +159,7 @@ const EVENTS = {
     await demand(scene, 'NoOutage', isDegraded)
     for (const mon of lost) run.start(mon)
     await demandService(scene)
-    // The OSDs start later than their monitors, by when a monitor that stalls is left out again.
+    // The OSDs start later than their monitors.
     await writeFor(scene, random.pick([1000, 8000]))
     for (const endMs = cluster.now + patienceMs(scene); isDegraded(); await writeFor(scene, 2000)) {
       assert.ok(cluster.now < endMs, `StretchHeals is violated under ${JSON.stringify(scene.fault)}`)
@@ -201,19 +191,6 @@ const EVENTS = {
     await cluster.until(hasCommitted, patienceMs(scene) + FULL_SYNC_MS, 'RolledBackWritesAreKept')
     return 0
   },
-
-  episodes: async (scene) => {
-    const { run, victim } = scene
-    const { syncMs } = victim.disk
-    for (let i = 0; i < EPISODES.count; i++) {
-      victim.disk.syncMs = 0
-      await run.cluster.wait(EPISODES.fastMs)
-      assert.ok(isMember(victim), `Returns is violated after episode ${i + 1} of mon.${victim.name}`)
-      victim.disk.syncMs = syncMs
-      await writeFor(scene, EPISODES.slowMs)
-    }
-    return 0
-  },
 } satisfies Record<string, (scene: Scene) => Promise<number>>
 
 type EventName = keyof typeof EVENTS
@@ -227,7 +204,7 @@ const drawFault = ({ random }: FaultRun, event: EventName, { index: mon }: Monit
       { kind: 'lossy', mon, share: 0.1 },
       { kind: 'flapping', mon, ms: FLAP_MS },
     ])
-  const mustStall = event === 'episodes' || random.chance(0.7)
+  const mustStall = random.chance(0.7)
   return { kind: 'slowDisk', mon, ms: mustStall ? SYNC_MS.stalling : random.pick(SYNC_MS.slow) }
 }
 
@@ -250,7 +227,6 @@ export const secondEvent = async (run: FaultRun, any: Monitor): Promise<void> =>
     'peerIsLost',
     'rollingRestart',
     'restartDuringSync',
-    'episodes',
     'othersRollBack',
     'othersRollBack',
     ...(monmap.stretchModeEnabled ? (['siteReturns', 'siteReturns', 'siteReturns'] as const) : []),
@@ -267,8 +243,7 @@ export const secondEvent = async (run: FaultRun, any: Monitor): Promise<void> =>
   })
   cluster.note(`lasting: ${JSON.stringify(fault)}, and then ${event}`)
   const endRecurrence = beginFault(scene)
-  await writeUntil(scene, () => isWithdrawn(victim.state), 6000)
-  await run.write(2000)
+  await writeFor(scene, 6000)
   const allowed = await EVENTS[event](scene)
   await demandService(scene)
   endRecurrence()

@@ -210,15 +210,15 @@ export const worldOf = (kind: WorldKind, seed: number): World => {
       ? { ...drawn, store: { ...drawn.store, groupBytesMax: STORE_LIMITS.groupBytesMax } }
       : drawn
   const maps = random.pick(MAPS_PER_MESSAGE)
-  // Faults follow each other within seconds, so the default would leave most of them to monitors outside the quorum.
-  const probation = { monclave_probation_max: random.pick(['1', '3', '10']) }
+  // Faults follow each other within seconds, so the default would leave most of them to the longest timeout.
+  const stalls = { monclave_probation_max: random.pick(['1', '3', '10']) }
   const { simulation } = world
   return {
     ...world,
     simulation: {
       ...simulation,
       limits,
-      options: { ...LARGE_OPTIONS, ...maps, ...probation, ...simulation.options },
+      options: { ...LARGE_OPTIONS, ...maps, ...stalls, ...simulation.options },
     },
   }
 }

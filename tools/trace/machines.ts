@@ -9,7 +9,7 @@ import {
   type LocalCluster,
   type LocalMonitor,
   mkfsOptions,
-  SHORT_PROBATION,
+  FORGET_STALLS,
 } from '../../src/launch/local-cluster.ts'
 import { type Client, connect } from '../../src/library/client.ts'
 import { decodeMonMap, monMapBytes } from '../../src/map/mon-map/mon-map.ts'
@@ -64,7 +64,7 @@ export class Machines {
         `NODE_OPTIONS=--require=${clock}`,
       ],
       expectDefined(this.programs[rank] ?? this.programs[0], 'a program'),
-      ...['-f', '-i', name, '-c', this.cluster.conf, SHORT_PROBATION, ...mkfsOptions(this.cluster)],
+      ...['-f', '-i', name, '-c', this.cluster.conf, FORGET_STALLS, ...mkfsOptions(this.cluster)],
     ]
     this.processes.start(name, onHost(rank, ['unshare', args]))
   }

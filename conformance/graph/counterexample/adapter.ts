@@ -107,7 +107,7 @@ const PRE_VOTE: Adapter = {
       size: asInt(constantOf(model, 'Size')),
       disallowed: ints(constantOf(model, 'Disallowed')),
       sites: asItems(constantOf(model, 'Sites')).map(ints),
-      grades: ints(constantOf(model, 'Grades')),
+      faults: asItems(constantOf(model, 'Faults')).map(asString),
       maxChanges: asInt(constantOf(model, 'MaxChanges')),
       overlap: asBool(constantOf(model, 'Overlap')),
     })

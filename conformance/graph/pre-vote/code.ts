@@ -5,14 +5,13 @@
 import { reviewMode } from '../../../src/pre-vote/machine.ts'
 import {
   bestOffer,
-  GRADE,
-  gradeOf,
-  isBetter,
+  excludes,
   isSamePlan,
   isSupported,
   mayJoin,
   offerOf,
   type Plan,
+  replaces,
   type Reports,
 } from '../../../src/pre-vote/plan.ts'
 import {
@@ -28,6 +27,7 @@ import {
   partnersOf,
   type PreVoteWorld,
   PROBING,
+  reachedBy,
   reportText,
 } from './state.ts'
 
@@ -36,19 +36,19 @@ const reportsOf = ({ mons }: PreVoteWorld, mon: Mon): Reports =>
     .with(mon.rank, mon)
     .map((other) => (hears(mon, other) ? { ...other, isLeader: isLeader(other) } : undefined))
 
+const reachOf = (world: PreVoteWorld, mon: Mon): readonly number[] =>
+  reachedBy(world, mon).map(({ rank }) => rank)
+
 const reportWith = (world: PreVoteWorld, mon: Mon, offer: Plan | null): OwnReport => ({
-  reach: mon.link,
+  reach: reachOf(world, mon),
   offer,
   plan: bestOffer(reportsOf(world, { ...mon, offer }), world.bounds.sites),
 })
 
 const nextReport = (world: PreVoteWorld, mon: Mon): OwnReport => {
-  const offer = offerOf(
-    mon.link,
-    (rank) => (rank === mon.rank ? mon.link : monAt(world, rank).reach),
-    (members) => !world.bounds.disallowed.includes(mon.rank) && isMajority(world, members),
-    world.bounds.sites,
-  )
+  const reach = reachOf(world, mon)
+  const mayOffer = !world.bounds.disallowed.includes(mon.rank) && isMajority(world, reach)
+  const offer = mayOffer ? offerOf(reach, reportsOf(world, { ...mon, reach })) : null
   const report = reportWith(world, mon, offer)
   const staysSettled =
     offer !== null &&
@@ -63,15 +63,10 @@ export const barredOf = ({ mons, bounds }: PreVoteWorld, { plan }: Mon): readonl
     (rank) => bounds.disallowed.includes(rank) || (plan?.isSettled === true && plan.barred.includes(rank)),
   )
 
-export const isLeftOut = ({ plan, link }: Mon, { rank }: Mon): boolean =>
-  plan !== null &&
-  !plan.members.includes(rank) &&
-  (plan.isSettled || (plan.grade > GRADE.faulty && gradeOf(link, [rank]) < GRADE.good))
-
 export const accepts = (mon: Mon, from: Mon): boolean =>
   isInQuorum(mon) && !mon.quorum.includes(from.rank)
     ? mon.plan === null || mayJoin(mon.plan, from.rank, mon.quorum)
-    : !isLeftOut(mon, from)
+    : !excludes(mon.plan, from.rank)
 
 export const mayCall = (world: PreVoteWorld, mon: Mon): boolean => {
   if (mon.mode === 'withdrawn') return false
@@ -86,13 +81,12 @@ export const mayCall = (world: PreVoteWorld, mon: Mon): boolean => {
 
 const quorumEnds = (world: PreVoteWorld, mon: Mon, plan: Plan): boolean => {
   if (partnersOf(world, mon).some((other) => hears(mon, other) && other.mode === 'withdrawn')) return true
-  const reach = reportsOf(world, mon)[mon.leader]?.reach
-  const isKnown = reach?.[mon.leader] !== GRADE.down
+  const report = reportsOf(world, mon)[mon.leader]
+  const isKnown = report === undefined || report.reach.length > 0 || report.plan !== null
+  if (isKnown && replaces(plan, { leader: mon.leader, ranks: mon.quorum }, report?.reach)) return true
   const keepsMembers = mon.quorum.every((rank) => plan.members.includes(rank))
-  const differs = !keepsMembers || plan.barred.includes(mon.leader)
-  if (isKnown && differs && isBetter(plan, gradeOf(reach, mon.quorum))) return true
   const hasPreferred = mon.quorum.some((rank) => rank < mon.rank && !barredOf(world, mon).includes(rank))
-  return isLeader(mon) && plan.grade === GRADE.good && keepsMembers && hasPreferred
+  return isLeader(mon) && keepsMembers && hasPreferred
 }
 
 const electionEnds = (world: PreVoteWorld, mon: Mon, plan: Plan): boolean =>
@@ -112,7 +106,7 @@ export const dueStep = (world: PreVoteWorld, mon: Mon): readonly [action: string
     if (isElecting(mon) && electionEnds(world, mon, plan)) return ['Reelect', PROBING]
   }
   const hasMeasured = (rank: number): boolean =>
-    monAt(world, rank).reach.join() === monAt(world, rank).link.join()
+    monAt(world, rank).reach.join() === reachOf(world, monAt(world, rank)).join()
   return offer?.isSettled === false && isSupported(reports, offer) && offer.members.every(hasMeasured)
     ? ['Settle', reportWith(world, mon, { ...offer, isSettled: true })]
     : ['none', {}]

@@ -1,6 +1,5 @@
 /** The state graphs of spec/MonPreVote.tla that are compared with the code. */
 import type * as E from 'fp-ts/lib/Either.js'
-import { GRADE } from '../../../src/pre-vote/plan.ts'
 import type { Code } from '../first-difference.ts'
 import type { TextGraph } from '../graph.ts'
 import { specGraph } from '../spec-graph.ts'
@@ -11,19 +10,15 @@ const BROKEN: PreVoteBounds = {
   size: 3,
   disallowed: [],
   sites: [],
-  grades: [GRADE.down, GRADE.good],
+  faults: ['link'],
   maxChanges: 1,
   overlap: false,
 }
-const CHANGING: PreVoteBounds = {
-  ...BROKEN,
-  disallowed: [2],
-  grades: [GRADE.faulty, GRADE.good],
-  maxChanges: 2,
-}
+const CHANGING: PreVoteBounds = { ...BROKEN, disallowed: [2], maxChanges: 2 }
+const HUNG: PreVoteBounds = { ...BROKEN, faults: ['disk'] }
 
 /** The models from which the statechart is generated. */
-export const PRE_VOTE_MODELS = { BROKEN, CHANGING }
+export const PRE_VOTE_MODELS = { BROKEN, CHANGING, HUNG }
 
 /** Errors: a message when the model checker cannot be run or finds an error. */
 export const preVoteGraph = (bounds: PreVoteBounds): Promise<E.Either<string, TextGraph>> =>
@@ -33,7 +28,7 @@ export const preVoteGraph = (bounds: PreVoteBounds): Promise<E.Either<string, Te
       Size: String(bounds.size),
       Disallowed: `{${bounds.disallowed.join()}}`,
       Sites: `{${bounds.sites.map((site) => `{${site.join()}}`).join()}}`,
-      Grades: `{${bounds.grades.join()}}`,
+      Faults: `{${bounds.faults.map((fault) => `"${fault}"`).join()}}`,
       MaxChanges: String(bounds.maxChanges),
       Overlap: bounds.overlap ? 'TRUE' : 'FALSE',
     },

@@ -11,13 +11,14 @@ import {
 } from '../../tlc/tla-value.ts'
 import { expectDefined } from '../../../src/base/assert.ts'
 import type { PreVoteMode } from '../../../src/pre-vote/machine.ts'
-import { GRADE, gradeOf, type Groups, type Plan, type Report } from '../../../src/pre-vote/plan.ts'
+import { type Plan, type Report, type Sites } from '../../../src/pre-vote/plan.ts'
 
 export interface PreVoteBounds {
   readonly size: number
   readonly disallowed: readonly number[]
-  readonly sites: Groups
-  readonly grades: readonly number[]
+  readonly sites: Sites
+  /** `link` and `disk`. */
+  readonly faults: readonly string[]
   readonly maxChanges: number
   readonly overlap: boolean
 }
@@ -34,6 +35,7 @@ export type OwnReport = Omit<Report, 'isLeader'>
 export interface Mon<Mode = PreVoteMode> extends Role, OwnReport {
   readonly rank: number
   readonly link: readonly number[]
+  readonly isHung: boolean
   readonly mode: Mode
   readonly due: string
 }
@@ -50,13 +52,15 @@ export const isProbing = ({ leader }: Role): boolean => leader === PROBING.leade
 export const isInQuorum = ({ quorum }: Role): boolean => quorum.length > 0
 export const isElecting = (mon: Role): boolean => !isProbing(mon) && !isInQuorum(mon)
 export const isLeader = (mon: Mon): boolean => mon.leader === mon.rank && isInQuorum(mon)
-export const hears = ({ link }: Mon, { rank }: Mon): boolean => gradeOf(link, [rank]) > GRADE.down
+export const hears = ({ link }: Mon, { rank }: Mon): boolean => link.includes(rank)
 export const isMajority = ({ mons }: PreVoteWorld, { length }: readonly unknown[]): boolean =>
   2 * length > mons.length
 
 export const monAt = ({ mons }: PreVoteWorld, rank: number): Mon => expectDefined(mons[rank], `rank ${rank}`)
 export const heardBy = ({ mons }: PreVoteWorld, mon: Mon): readonly Mon[] =>
   mons.filter((other) => hears(mon, other))
+export const reachedBy = (world: PreVoteWorld, mon: Mon): readonly Mon[] =>
+  mon.isHung ? [] : heardBy(world, mon).filter(({ isHung }) => !isHung)
 export const partnersOf = (world: PreVoteWorld, mon: Mon): readonly Mon[] =>
   (isLeader(mon) ? mon.quorum : [mon.leader]).map((rank) => monAt(world, rank))
 
@@ -66,12 +70,10 @@ export const withMon = (world: PreVoteWorld, { rank }: Mon, change: Partial<Mon>
 })
 
 const planText = (plan: Plan | null): string =>
-  plan === null
-    ? '-'
-    : `{${plan.members.join()}}-{${plan.barred.join()}}@${plan.grade}${plan.isSettled ? ',settled' : ''}`
+  plan === null ? '-' : `{${plan.members.join()}}-{${plan.barred.join()}}${plan.isSettled ? ',settled' : ''}`
 
 export const reportText = ({ reach, offer, plan }: OwnReport): string =>
-  `${reach.join()} ${planText(offer)} ${planText(plan)}`
+  `{${reach.join()}} ${planText(offer)} ${planText(plan)}`
 export const roleText = ({ leader, quorum, barred }: Role): string =>
   `${leader} {${quorum.join()}} {${barred.join()}}`
 
@@ -84,7 +86,8 @@ export const preVoteText = ({
 }): string =>
   [
     ...mons.map(
-      (mon) => `${mon.mode} links ${mon.link.join()} ${reportText(mon)} ${roleText(mon)} ${mon.due}`,
+      (mon) =>
+        `${mon.mode} links ${mon.link.join()}${mon.isHung ? ' hung' : ''} ${reportText(mon)} ${roleText(mon)} ${mon.due}`,
     ),
     `changes ${changes}`,
   ].join('\n')
@@ -101,7 +104,6 @@ const asPlan = (value: TlaValue | undefined): Plan | null => {
   return {
     members,
     barred: asInts(fields.get('barred')),
-    grade: asInt(fields.get('grade')),
     isSettled: asBool(fields.get('isSettled')),
   }
 }
@@ -114,10 +116,11 @@ export const preVoteSpecText = (state: TlaState): string =>
       const [report, role] = [asRecord(own('report')), asRecord(own('mon'))]
       return {
         rank,
-        link: byRank(link).map(asInt),
+        link: asInts(link),
+        isHung: asInts(state.get('hung')).includes(rank),
         mode: asString(own('mode')),
         due: asString(own('due')),
-        reach: byRank(report.get('reach')).map(asInt),
+        reach: asInts(report.get('reach')),
         offer: asPlan(report.get('offer')),
         plan: asPlan(report.get('plan')),
         leader: asInt(role.get('leader')),

@@ -1,10 +1,9 @@
 /** The network and the abstract election of spec/MonPreVote.tla, around the pre-vote of code.ts. */
 import { rank as toRank } from '../../../src/base/brand.ts'
 import { MAY_NOT_LEAD, prefers, type Scores } from '../../../src/election/scores.ts'
-import { GRADE } from '../../../src/pre-vote/plan.ts'
-import { accepts, barredOf, dueStep, isLeftOut, mayCall } from './code.ts'
+import { excludes } from '../../../src/pre-vote/plan.ts'
+import { accepts, barredOf, dueStep, mayCall } from './code.ts'
 import {
-  heardBy,
   hears,
   isElecting,
   isInQuorum,
@@ -16,6 +15,7 @@ import {
   type PreVoteBounds,
   type PreVoteWorld,
   PROBING,
+  reachedBy,
   type Role,
   roleText,
   withMon,
@@ -27,8 +27,9 @@ export const initialPreVoteWorld = (bounds: PreVoteBounds): PreVoteWorld => {
   const ranks = [...Array(bounds.size).keys()]
   const mons = ranks.map((rank): Mon => ({
     rank,
-    link: ranks.map(() => GRADE.good),
-    reach: ranks.map(() => GRADE.down),
+    link: ranks,
+    isHung: false,
+    reach: [],
     offer: null,
     plan: null,
     mode: 'open',
@@ -65,7 +66,7 @@ const vote = (world: PreVoteWorld, mon: Mon, from: Mon): Role => {
 const afterProposal = (world: PreVoteWorld, from: Mon, to: Mon): PreVoteWorld => {
   if (from === to || isProbing(to)) return world
   if (accepts(to, from)) return withMon(world, to, vote(world, to, from))
-  const goesOn = from.plan?.isSettled === true && !from.plan.members.includes(to.rank)
+  const goesOn = excludes(from.plan, to.rank)
   return withMon(
     withMon(world, from, goesOn ? {} : PROBING),
     to,
@@ -76,14 +77,14 @@ const afterProposal = (world: PreVoteWorld, from: Mon, to: Mon): PreVoteWorld =>
 const canStart = (world: PreVoteWorld, mon: Mon): boolean => {
   if (!isProbing(mon) || !mayCall(world, mon)) return false
   const { plan } = mon
-  const heard = heardBy(world, mon)
-  const outside = heard.filter((other) => !isInQuorum(other))
+  const reached = reachedBy(world, mon)
+  const outside = reached.filter((other) => !isInQuorum(other))
   const leadsPlan = ({ rank }: Mon): boolean =>
     plan?.isSettled === true && plan.members.includes(rank) && !plan.barred.includes(rank)
-  return heard.some(
+  return reached.some(
     (peer) =>
       peer !== mon &&
-      !isLeftOut(mon, peer) &&
+      !excludes(plan, peer.rank) &&
       (isInQuorum(peer) || isMajority(world, outside) || leadsPlan(peer)),
   )
 }
@@ -91,14 +92,14 @@ const canStart = (world: PreVoteWorld, mon: Mon): boolean => {
 const messageMoves = (world: PreVoteWorld): readonly Move[] =>
   world.mons.flatMap((mon) => {
     if (canStart(world, mon)) return [move('StartElection', withMon(world, mon, candidate(world, mon)))]
-    return (isCandidate(mon) ? heardBy(world, mon) : [])
+    return (isCandidate(mon) ? reachedBy(world, mon) : [])
       .map((to) => afterProposal(world, mon, to))
       .filter(({ mons }) => mons.map(roleText).join() !== world.mons.map(roleText).join())
       .map((next) => move('ReceivePropose', next))
   })
 
 const votersOf = (world: PreVoteWorld, mon: Mon): readonly Mon[] =>
-  heardBy(world, mon).filter(
+  reachedBy(world, mon).filter(
     (other) => other === mon || (isElecting(other) && other.leader === mon.rank && accepts(mon, other)),
   )
 
@@ -127,18 +128,25 @@ const timeouts = (world: PreVoteWorld): readonly Move[] =>
       : []
   })
 
-const withGrade = (world: PreVoteWorld, from: Mon, to: Mon, grade: number): PreVoteWorld =>
-  withMon(world, from, { link: monAt(world, from.rank).link.with(to.rank, grade) })
+const subsetsOf = <A>(items: readonly A[]): readonly (readonly A[])[] =>
+  items.reduce<readonly (readonly A[])[]>((sets, item) => sets.flatMap((set) => [set, [...set, item]]), [[]])
 
-/** One move for each assignment of grades to the links. */
-const linkChanges = (action: string, world: PreVoteWorld): readonly Move[] => {
-  let worlds: readonly PreVoteWorld[] = [{ ...world, changes: world.changes + 1 }]
-  for (const a of world.mons)
-    for (const b of world.mons.slice(0, a.rank))
-      worlds = worlds.flatMap((each) =>
-        world.bounds.grades.map((grade) => withGrade(withGrade(each, a, b, grade), b, a, grade)),
-      )
-  return worlds.map((next) => move(action, next))
+/** One move for each set of cut links and hung disks. */
+const faultChanges = (action: string, { mons, bounds, changes }: PreVoteWorld): readonly Move[] => {
+  const ranks = [...mons.keys()]
+  const pairs = ranks.flatMap((a) => ranks.slice(0, a).map((b) => [a, b]))
+  return subsetsOf(bounds.faults.includes('link') ? pairs : []).flatMap((cut) =>
+    subsetsOf(bounds.faults.includes('disk') ? ranks : []).map((hung) => {
+      const isUp = (a: number, b: number): boolean =>
+        a === b || !cut.some((pair) => pair.includes(a) && pair.includes(b))
+      const changed = mons.map((mon) => ({
+        ...mon,
+        link: ranks.filter((rank) => isUp(mon.rank, rank)),
+        isHung: hung.includes(mon.rank),
+      }))
+      return move(action, { bounds, mons: changed, changes: changes + 1 })
+    }),
+  )
 }
 
 export const preVoteSuccessors = (world: PreVoteWorld): readonly Move[] => {
@@ -158,9 +166,9 @@ export const preVoteSuccessors = (world: PreVoteWorld): readonly Move[] => {
   return [
     ...moves,
     ...(isQuiet ? timeouts(world) : []),
-    ...(isAtRest && changes < bounds.maxChanges ? linkChanges('ChangeLinks', world) : []),
+    ...(isAtRest && changes < bounds.maxChanges ? faultChanges('ChangeFaults', world) : []),
     ...(changes === 0
-      ? linkChanges('ColdStart', { ...world, mons: mons.map((mon) => ({ ...mon, ...PROBING })) })
+      ? faultChanges('ColdStart', { ...world, mons: mons.map((mon) => ({ ...mon, ...PROBING })) })
       : []),
   ]
 }

@@ -1,13 +1,17 @@
 /** The PeerMessage with which monitors measure their links and hold the pre-vote; see detector/ and pre-vote/plan.ts. */
 import * as Eq from 'fp-ts/lib/Eq.js'
+import * as RA from 'fp-ts/lib/ReadonlyArray.js'
 import * as t from 'io-ts'
 import { sameNumbers, sameStrings } from '../../base/ordered.ts'
 
+/** Changes whenever a field or its meaning does. Monitors of different versions hold no pre-vote; those up to 0.5.0 send no version. */
+export const HEARTBEAT_PROTOCOL = 2
+
 const Numbers = t.readonlyArray(t.number)
-const Plan = t.union([
-  t.null,
-  t.type({ members: Numbers, barred: Numbers, grade: t.number, isSettled: t.boolean }),
-])
+const Plan = t.union([t.null, t.type({ members: Numbers, barred: Numbers, isSettled: t.boolean })])
+
+/** See `RecentStalls` in detector/stall.ts. */
+const RecentStalls = t.type({ longestMs: t.number, isRepeated: t.boolean })
 
 const LinkReport = t.type({
   /** The monmap to which all ranks refer. */
@@ -15,13 +19,15 @@ const LinkReport = t.type({
   names: t.readonlyArray(t.string),
   /** False if the sender holds elections by Ceph's rules only. */
   isEnabled: t.boolean,
-  /** By rank, the grade of each link at the sender's end, and its LinkFault or ''. At its own rank, the sender's own grade. */
-  grades: Numbers,
-  faults: t.readonlyArray(t.string),
-  /** All peers, if the sender's disk may be stalling. Up to 0.4.0, also those whose links have had some delays. */
-  suspects: Numbers,
+  /** By rank, the status of each link at the sender's end; see detector/link.ts. */
+  links: t.readonlyArray(t.keyof({ unknown: null, up: null, down: null, refused: null })),
+  /** By rank, the stalls that the sender has seen of each peer. At its own rank, those of its disk. */
+  stalls: t.readonlyArray(RecentStalls),
+  diskHangs: t.boolean,
   /** Whether each link is known to be up or down. */
   isComplete: t.boolean,
+  /** False while the sender's disk hangs, and after `quorum exit`. */
+  canVote: t.boolean,
   reach: Numbers,
   offer: Plan,
   plan: Plan,
@@ -34,8 +40,10 @@ const LinkReport = t.type({
   quorumEpoch: t.number,
 })
 
-const FirstFields = t.type({
+export const Heartbeat = t.type({
   _tag: t.literal('Heartbeat'),
+  protocol: t.literal(HEARTBEAT_PROTOCOL),
+  fsid: t.string,
   /** Identifies the sender's process. */
   startedMs: t.number,
   sentMs: t.number,
@@ -47,29 +55,16 @@ const FirstFields = t.type({
   /** How late the sender's rounds are, and how much delay its load may explain. */
   lagMs: t.number,
   slackMs: t.number,
+  /** Whether the sender is short of CPU time; see detector/load.ts. */
+  isStarved: t.boolean,
+  /** The average time of the sender's durable writes. */
+  syncMs: t.number,
+  /** For how long the sender has been without a complete store; see monitor/commit/sync/incomplete.ts. */
+  incompleteMs: t.union([t.null, t.number]),
   /** For how many more rounds the sender's heartbeats are frequent. */
   roundsLeft: t.number,
   report: LinkReport,
 })
-
-/** Version 0.2.0 does not send these. */
-const LaterFields = t.partial({
-  /**
-   * Always empty and false. Versions up to 0.4.0 would otherwise send frequent heartbeats for ever, and leave out a monitor for lost
-   * packets. Their own `late` names the members that delay commits.
-   */
-  late: Numbers,
-  hasDsack: t.boolean,
-  /** Present while the sender has no complete store; see monitor/commit/sync/incomplete.ts. */
-  incompleteMs: t.number,
-  /** Whether the sender is short of CPU time; see detector/load.ts. */
-  isStarved: t.boolean,
-  /** From 0.5.0 on: the average time of the sender's durable writes, and `ownProbationsMs` of monitor/detection/peer/faults.ts. */
-  syncMs: t.number,
-  probationsMs: Numbers,
-})
-
-export const Heartbeat = t.intersection([FirstFields, LaterFields])
 
 export type LinkReport = Readonly<t.TypeOf<typeof LinkReport>>
 export type Heartbeat = Readonly<t.TypeOf<typeof Heartbeat>>
@@ -78,19 +73,21 @@ const [value, numbers, strings] = [Eq.eqStrict, Eq.fromEquals(sameNumbers), Eq.f
 const planFields = Eq.struct<NonNullable<LinkReport['plan']>>({
   members: numbers,
   barred: numbers,
-  grade: value,
   isSettled: value,
 })
 const plan = Eq.fromEquals<LinkReport['plan']>((a, b) => a !== null && b !== null && planFields.equals(a, b))
+
+const stalls = RA.getEq(Eq.struct<LinkReport['stalls'][number]>({ longestMs: value, isRepeated: value }))
 
 export const { equals: isSameReport } = Eq.struct<LinkReport>({
   monmapEpoch: value,
   names: strings,
   isEnabled: value,
-  grades: numbers,
-  faults: strings,
-  suspects: numbers,
+  links: strings,
+  stalls,
+  diskHangs: value,
   isComplete: value,
+  canVote: value,
   reach: numbers,
   offer: plan,
   plan,

@@ -12,18 +12,9 @@ const PEER_MESSAGE_BYTES_MAX = 64 << 10
 /** A heartbeat is padded to exceed Ethernet's usual MTU, so that a link which drops only large packets is down. */
 const HEARTBEAT_BYTES_MIN = 2000
 
-/**
- * `well`: the disk is healthy. `suspect`: a write is taking long. `slow`: writes have been slow for some time. `withdrawn`: the monitor
- * stays out of the quorum because of its slow disk.
- */
-const DiskStatus = t.keyof({ well: null, suspect: null, slow: null, withdrawn: null })
-
 const PeerMessage = t.union([
   // See monitor/lease/confirm.ts.
   t.type({ _tag: t.keyof({ Confirm: null, Confirmed: null }), epoch: t.number, number: t.number }),
-  // See monitor/detection/heartbeat/disk.ts.
-  t.type({ _tag: t.literal('DiskStatus'), status: DiskStatus }),
-  t.type({ _tag: t.literal('DiskIsFast'), hasQuorum: t.boolean }),
   // See monitor/detection/heartbeat/.
   Heartbeat,
   t.type({ _tag: t.literal('Rejected'), epoch: t.number }),
@@ -33,14 +24,13 @@ const PeerMessage = t.union([
   t.type({ _tag: t.literal('ChunkAsked'), addrs: t.string, roundMs: t.number }),
 ])
 
-export type DiskStatus = t.TypeOf<typeof DiskStatus>
 export type PeerMessage = Readonly<t.TypeOf<typeof PeerMessage>>
 
 export const encodePeerMessage = (peerMessage: PeerMessage): Buffer =>
   Buffer.from(JSON.stringify(peerMessage).padEnd(peerMessage._tag === 'Heartbeat' ? HEARTBEAT_BYTES_MIN : 0))
 
 /**
- * Decodes the PeerMessage in a ping's padding; undefined for Ceph's padding of zeros, and for a message that only a later version
+ * Decodes the PeerMessage in a ping's padding; undefined for Ceph's padding of zeros, and for a message that only another version
  * understands.
  */
 export const decodePeerMessage = (padding: Buffer | undefined): PeerMessage | undefined => {

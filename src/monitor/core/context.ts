@@ -14,7 +14,7 @@ import type { Turn } from './turn.ts'
 import { acceptedMoves } from './peer-address.ts'
 import { allowedSkew } from '../quorum/clock/skew.ts'
 import { wallClockOf } from '../quorum/clock/majority-time.ts'
-import { lateMembersOf, linkFaultsOf } from '../detection/peer/faults.ts'
+import { faultsOf } from '../detection/peer/faults.ts'
 import { incompleteStoresOf } from '../commit/sync/incomplete.ts'
 
 /**
@@ -97,10 +97,8 @@ export const contextOf = (turn: Turn): Context => {
     clocks: new Clocks(state),
     otherQuorum: state.otherQuorum,
     refusedPeers: state.admission.refused,
-    linkFaults: () => linkFaultsOf(state),
-    lateMembers: () => lateMembersOf(state),
+    peerFaults: () => faultsOf(state),
     incompleteStores: () => incompleteStoresOf(state, turn.steadyMs),
-    slowDisks: state.peers.slowDisks,
     addrChanges: acceptedMoves(state),
     osdsAhead: osdsAheadOf(state),
     load: state.waiters.size > QUEUED_REQUESTS_MAX ? 'behind' : isOverloaded(turn) ? 'overload' : 'usual',

@@ -2,16 +2,25 @@
 import type { RefusedPeers } from './history.ts'
 import type { IncompleteStore } from './incomplete-store.ts'
 import type { LateMember } from './late-member.ts'
-import type { LinkFault } from './link.ts'
-import type { SlowDisks } from './slow-disk.ts'
+import type { LinkStatus } from './link.ts'
 import type { OtherQuorum } from './split.ts'
+import type { Stall } from './stall.ts'
+
+/** What the failure detector has found. */
+export interface PeerFaults {
+  readonly downLinks: readonly LinkStatus[]
+  /** The names of the monitors whose disks hang now. */
+  readonly hungDisks: readonly string[]
+  readonly stalls: readonly Stall[]
+  readonly late: readonly LateMember[]
+}
+
+export const NO_PEER_FAULTS: PeerFaults = { downLinks: [], hungDisks: [], stalls: [], late: [] }
 
 export interface PeerFindings {
   readonly otherQuorum: OtherQuorum
   readonly refusedPeers: RefusedPeers
-  readonly slowDisks: SlowDisks
-  /** The monitors without a complete store, and the members that delay commits; absent where services run without a monitor. */
+  /** The monitors without a complete store; absent where services run without a monitor. */
   readonly incompleteStores?: () => readonly IncompleteStore[]
-  readonly lateMembers?: () => readonly LateMember[]
-  readonly linkFaults: () => readonly LinkFault[]
+  readonly peerFaults: () => PeerFaults
 }

@@ -133,16 +133,15 @@ const refreshChecks = (context: Context, pendings: ServicePendings): UpdateResul
   const { versions } = pending
   const netsplits = updateNetsplits(context, pending.netsplits)
   const incompleteSinceMs = updateIncompleteSince(context, pending.incompleteSinceMs)
-  const { slowDisks } = context
-  const late = context.lateMembers?.() ?? []
+  const faults = context.peerFaults()
   const leaderChecks = new Map([
     ...oldVersionHealth(context, versions),
     ...filestoreHealth(context, versions.filestores),
     ...leaderHealth(context, incompleteSinceMs),
     ...splitHealth(context),
     ...historyHealth(context),
-    ...slowDiskHealth(slowDisks, late),
-    ...linkHealth(context.linkFaults(), late),
+    ...slowDiskHealth(faults),
+    ...linkHealth(faults),
     ...incompleteStoreHealth(context.incompleteStores?.() ?? []),
     ...movedHealth(context, pendings),
     ...vaultHealth(context),

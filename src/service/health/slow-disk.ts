@@ -1,40 +1,29 @@
-/** MON_DISK_SLOW: monitors whose disks keep stalling, or delay the commits of the others. */
+/** MON_DISK_SLOW: monitors whose disks hang, keep stalling, or delay the commits of the others. */
 import { byBytes, sortedEntries } from '../../base/ordered.ts'
 import { HEALTH, type HealthCheck } from '../../codec/type/health.ts'
-import { describeLateMember, type LateMember } from './late-member.ts'
+import { describeLateMember } from './late-member.ts'
+import type { PeerFaults } from './peer-findings.ts'
+import { describeStall } from './stall.ts'
 
-/** Monitor name → its disk status. `heardMs` is the `awakeMs` when the monitor last reported that status. */
-export type SlowDisks = ReadonlyMap<
-  string,
-  { readonly status: 'slow' | 'withdrawn'; readonly heardMs: number }
->
+export const describeHungDisk = (name: string): string =>
+  `the disk of mon.${name} hangs: a sync has lasted for longer than its timeout`
 
-const DESCRIPTIONS = {
-  well: 'has a fast disk again',
-  slow: 'has a slow disk: its syncs take long, and commits wait for every member of the quorum',
-  withdrawn: 'has left the quorum until its disk is fast again: its syncs keep stalling',
-}
-
-/** A description of a disk status, phrased to follow the monitor's name. */
-export const describeDisk = (status: keyof typeof DESCRIPTIONS): string => DESCRIPTIONS[status]
-
-/** The description of each slow disk, by its monitor's name. */
-export const describeSlowDisks = (
-  disks: SlowDisks,
-  late: readonly LateMember[],
-): ReadonlyMap<string, string> =>
+/** The worst fault of each disk, by its monitor's name. */
+export const describeSlowDisks = ({ late, stalls, hungDisks }: PeerFaults): ReadonlyMap<string, string> =>
   new Map([
-    ...[...disks].map(([name, { status }]) => [name, `mon.${name} ${describeDisk(status)}`] as const),
     ...late
       .filter(({ cause }) => cause === 'disk')
       .map((member) => [member.name, describeLateMember(member)] as const),
+    ...stalls
+      .filter(({ cause, isRepeated }) => cause === 'disk' && isRepeated)
+      .map((stall) => [stall.name, describeStall(stall)] as const),
+    ...hungDisks.map((name) => [name, describeHungDisk(name)] as const),
   ])
 
 export const slowDiskHealth = (
-  disks: SlowDisks,
-  late: readonly LateMember[],
+  faults: PeerFaults,
 ): readonly (readonly [code: string, check: HealthCheck])[] => {
-  const slow = sortedEntries(describeSlowDisks(disks, late), byBytes)
+  const slow = sortedEntries(describeSlowDisks(faults), byBytes)
   if (slow.length === 0) return []
   const names = slow.map(([name]) => name).join()
   const summary = slow.length === 1 ? `mon ${names} has a slow disk` : `mons ${names} have slow disks`

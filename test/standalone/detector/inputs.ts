@@ -1,8 +1,8 @@
 /** The clock and the pace of an idle monitor with default options. */
 import { type Pace, type PaceInputs, paceOf } from '../../../src/detector/pace.ts'
-import type { Clock } from '../../../src/detector/probation.ts'
+import type { Clock } from '../../../src/detector/stall.ts'
 
-export const clockAt = (nowMs: number): Clock => ({ nowMs, probationMsMax: 300_000 })
+export const clockAt = (nowMs: number): Clock => ({ nowMs, recentMs: 300_000 })
 
 export const paceWith = (inputs: Partial<PaceInputs> = {}): Pace =>
   paceOf({

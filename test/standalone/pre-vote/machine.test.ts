@@ -1,11 +1,10 @@
 import assert from 'node:assert/strict'
 import { reviewMode } from '../../../src/pre-vote/machine.ts'
-import { GRADE, type Plan } from '../../../src/pre-vote/plan.ts'
+import type { Plan } from '../../../src/pre-vote/plan.ts'
 
 const plan = (members: readonly number[], isSettled: boolean): Plan => ({
   members,
   barred: [],
-  grade: GRADE.good,
   isSettled,
 })
 const [WITH, WITHOUT] = [

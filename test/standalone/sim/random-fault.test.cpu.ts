@@ -34,7 +34,7 @@ const WORLDS: Readonly<Record<WorldKind, Runs>> = {
   overlap: { seeds: 2, rounds: 6, reaches: ['a session with a peer monitor is reset'] },
   slow: { seeds: 1, reaches: [] },
   move: { seeds: 1, rounds: 12, reaches: [] },
-  restart: { seeds: 2, rounds: 8, reaches: ['a monitor withdraws for its disk'] },
+  restart: { seeds: 2, rounds: 8, reaches: ['a disk hangs'] },
   large: {
     seeds: 2,
     reaches: [
@@ -52,7 +52,7 @@ const WORLDS: Readonly<Record<WorldKind, Runs>> = {
     reaches: ['abstention leaves no quorum', 'a name is reused', 'a provider begins its own sync'],
   },
   lasting: { seeds: 1, reaches: ['a monitor is left out', 'a better majority ends a quorum'] },
-  second: { seeds: 1, reaches: ['a monitor withdraws for its disk'] },
+  second: { seeds: 1, reaches: ['a disk hangs'] },
   procedures: { seeds: 1, reaches: ['an injected monmap is stored'] },
   fork: { seeds: 2, reaches: ['a peer has other values', 'a peer has a foreign monmap'] },
 }

@@ -82,10 +82,10 @@ export const LEGACY_PORT_OFFSET = 5
 
 const OURS = resolve(import.meta.dirname, '../../../bin/ceph-mon')
 /**
- * Tests and benchmarks inject one fault after another, and wait for the monitor to rejoin. A single monitor does not get the option, so
+ * Tests and benchmarks inject one fault after another, and expect a fast failover each time. A single monitor does not get the option, so
  * that its `config diff` can be compared with Ceph's.
  */
-const SHORT_PROBATION = '--default-monclave-probation-max=1'
+const FORGET_STALLS = '--default-monclave-probation-max=1'
 const NAMES = ['a', 'b', 'c', 'd', 'e']
 const CLIENT_TIMEOUT_MS = 60_000
 const RESTART_MS = 10_000
@@ -185,7 +185,7 @@ export const makeQuorum = (
   const made = new Map(names.map((name, i) => [name, implementations[i]]))
   const program: QuorumCluster['program'] = (name, as = made.get(name)) => {
     const args = ['-c', at('ceph.conf'), '-i', name]
-    if (as === 'ours') return [OURS, made.size > 1 ? [...args, SHORT_PROBATION] : args]
+    if (as === 'ours') return [OURS, made.size > 1 ? [...args, FORGET_STALLS] : args]
     return typeof as === 'function' ? as('ceph-mon', args) : ['ceph-mon', args]
   }
   const started = new Set<string>()

@@ -33,6 +33,7 @@ import { pendingOps, replyOf } from './completed.ts'
 import { senderFieldsOf } from '../../../src/service/sender.ts'
 import { ENTITY_TYPE, type EntityTypeName } from '../../../src/codec/type/entity-name.ts'
 import type { AuthIdentity } from '../../../src/auth/contract.ts'
+import { NO_PEER_FAULTS } from '../../../src/service/health/peer-findings.ts'
 
 const ADDR: EntityAddr = entityAddr('msgr2', '127.0.0.1', 21600)
 export const FSID = '59b9cebe-caae-4653-9c65-c861d9e195dd'
@@ -104,8 +105,7 @@ export const testContext = (states: Partial<ServiceStates>, changes: Partial<Con
   clocks: { skews: new Map(), latencies: new Map(), allowed: 0.05 },
   otherQuorum: new Map(),
   refusedPeers: new Map(),
-  linkFaults: () => [],
-  slowDisks: new Map(),
+  peerFaults: () => NO_PEER_FAULTS,
   addrChanges: new Map(),
   osdsAhead: new Map(),
   load: 'usual',

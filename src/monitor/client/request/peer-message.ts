@@ -1,7 +1,6 @@
 /** Dispatches PeerMessages. Each is a message between Monclave monitors that is carried in the padding of an MMonPing. */
 import { decodePeerMessage } from '../../../codec/type/peer-message.ts'
 import type { MMonPing } from '../../../message/mon-ping.ts'
-import { handleDiskStatus } from '../../detection/heartbeat/disk.ts'
 import { takeConfirm, takeConfirmed } from '../../lease/confirm.ts'
 import { rankOfConnection } from '../../quorum/peer.ts'
 import { handleChunkRequest } from '../../commit/sync/back-pressure.ts'
@@ -25,12 +24,6 @@ export const handlePeerMessage = (
       break
     case 'Confirmed':
       takeConfirmed(turn, from, peerMessage)
-      break
-    case 'DiskStatus':
-      handleDiskStatus(turn, from, peerMessage.status)
-      break
-    // Earlier versions reply with this to a DiskStatus.
-    case 'DiskIsFast':
       break
     case 'Heartbeat':
       handleHeartbeat(turn, from, peerMessage)

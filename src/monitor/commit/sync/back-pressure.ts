@@ -5,7 +5,7 @@
  * meanwhile, at about the pace that the quorum will have once that monitor has joined.
  *
  * When the requests stop, as after the last chunk, the pause doubles with each commit: few versions are added until the
- * monitor has loaded its store and called an election.
+ * monitor has loaded its store and called an election. That takes about three syncs of its disk, so the pause is at least half of one.
  */
 import { printAddrvec } from '../../../codec/type/entity-addr.ts'
 import { isDown } from '../../../detector/link.ts'
@@ -15,25 +15,21 @@ import { sendPeerMessage } from '../../core/peer-message.ts'
 import { rankOfConnection } from '../../quorum/peer.ts'
 import type { Turn } from '../../core/turn.ts'
 import type { SyncState } from './state.ts'
-import { isLeftOut } from '../../detection/peer/gate.ts'
-import { isEnabled, isOnProbationAnywhere } from '../../detection/peer/support.ts'
-import { linkTo } from '../../detection/peer/access.ts'
+import { isEnabled } from '../../detection/peer/support.ts'
+import { linkTo, peerRanks } from '../../detection/peer/access.ts'
 
 /** The bounds of the pause between proposals. The maximum is Ceph's default paxos_propose_interval. */
 const PAUSE_MS = { min: 10, max: 1000 }
 /** After this time plus four request intervals without a request, the syncing monitor is assumed to have given up. */
 const REQUEST_TIMEOUT_MS = 4000
 
-/**
- * Whether a monitor is lost, or left out for its disk or for a probation at any monitor. A distant new monitor may be left out too, but only
- * until its links have come up.
- */
-const isFaulty = (turn: Turn, rank: number): boolean => {
-  const { state } = turn
+/** Whether a monitor is lost. The link to a distant new monitor is down too, but only until its first echo. */
+const isLost = ({ state }: Turn, rank: number): boolean => {
   const link = linkTo(state, rank)
-  if (isDown(link) && link.peerStartedMs !== undefined && isEnabled(state)) return true
-  const hasSlowDisk = state.peers.slowDisks.has(state.monmap.ranks[rank] ?? '')
-  return isLeftOut(turn, rank) && (hasSlowDisk || isOnProbationAnywhere(state, rank))
+  return (
+    (isDown(link) && link.peerStartedMs !== undefined && isEnabled(state)) ||
+    link.heartbeat?.report.diskHangs === true
+  )
 }
 
 /**
@@ -44,7 +40,7 @@ export const reportChunkRequest = (turn: Turn<'sync'>, connection: number, round
   const { phase, quorum, monConnections, extraProbePeers } = turn.state
   const addrs = printAddrvec(monConnections.get(connection)?.addrs ?? [])
   const rank = rankOfConnection(turn, connection)
-  if (rank < 0 ? !extraProbePeers.has(addrs) : isFaulty(turn, rank)) return
+  if (rank < 0 ? !extraProbePeers.has(addrs) : isLost(turn, rank)) return
   if (linkTo(turn.state, rank).heartbeat?.report.isWithdrawn === true) return
   if (phase === 'peon') sendPeerMessage(turn, quorum.leader, { _tag: 'ChunkAsked', addrs, roundMs })
   else handleChunkRequest(turn, addrs, roundMs)
@@ -56,19 +52,25 @@ export const handleChunkRequest = (turn: Turn<'sync'>, addrs: string, roundMs: n
   if (phase === 'leader') turn.update({ sync: { ...sync, lastChunk } })
 }
 
-const recentChunkRequest = ({
-  state: {
-    sync: { lastChunk },
-  },
-  steadyMs,
-}: Turn): SyncState['lastChunk'] =>
-  lastChunk !== undefined && steadyMs - lastChunk.atMs <= REQUEST_TIMEOUT_MS + 4 * lastChunk.roundMs
-    ? lastChunk
-    : undefined
+const hasAsked = ({ state }: Turn, rank: number): boolean =>
+  state.sync.lastChunk?.addrs === printAddrvec(addrsOfRank(effectiveMonmap(state), rank))
+
+/** The time of a sync on the disk of the monitor that has asked last. It counts only if that has a store, because a full sync may take hours. */
+const requesterSyncMs = (turn: Turn): number => {
+  const { heartbeat } = linkTo(turn.state, peerRanks(turn.state).find((rank) => hasAsked(turn, rank)) ?? -1)
+  return heartbeat?.incompleteMs === null ? Math.min(heartbeat.syncMs, turn.state.peers.pace.silenceMsMax) : 0
+}
+
+const recentChunkRequest = (turn: Turn): SyncState['lastChunk'] => {
+  const { lastChunk } = turn.state.sync
+  if (lastChunk === undefined) return undefined
+  const timeoutMs = REQUEST_TIMEOUT_MS + 4 * Math.max(lastChunk.roundMs, requesterSyncMs(turn))
+  return turn.steadyMs - lastChunk.atMs <= timeoutMs ? lastChunk : undefined
+}
 
 /** Whether the leader is delaying proposals for the monitor with `rank`. */
 export const isCatchingUp = (turn: Turn, rank: number): boolean =>
-  recentChunkRequest(turn)?.addrs === printAddrvec(addrsOfRank(effectiveMonmap(turn.state), rank))
+  recentChunkRequest(turn) !== undefined && hasAsked(turn, rank)
 
 /**
  * Ends back pressure when a quorum has formed, but only if the syncing monitor is a member: a new monitor may miss the first quorum after
@@ -80,16 +82,16 @@ export const endBackPressure = (turn: Turn<'sync'>): void => {
     turn.update({ sync: { ...sync, lastChunk: undefined } })
 }
 
-/** Whether the syncing monitor has been found faulty since its last chunk request, which may have waited for a slow disk or link. */
-const isRequesterFaulty = (turn: Turn): boolean =>
-  turn.state.monmap.ranks.some((_, rank) => isCatchingUp(turn, rank) && isFaulty(turn, rank))
+/** Whether the syncing monitor has been lost since its last chunk request, which may have waited for a slow disk or link. */
+const isRequesterLost = (turn: Turn): boolean =>
+  turn.state.monmap.ranks.some((_, rank) => isCatchingUp(turn, rank) && isLost(turn, rank))
 
 /** Returns how much longer the next proposal must wait for a syncing monitor. */
 export const backPressureMs = (turn: Turn): number => {
   const chunk = recentChunkRequest(turn)
-  if (chunk === undefined || isRequesterFaulty(turn)) return 0
+  if (chunk === undefined || isRequesterLost(turn)) return 0
   const { atMs, roundMs } = chunk
   const { lastCommitMs } = turn.state
   const pauseMs = Math.min(Math.max(PAUSE_MS.min, roundMs, lastCommitMs - atMs), PAUSE_MS.max)
-  return Math.max(0, lastCommitMs + pauseMs - turn.steadyMs)
+  return Math.max(0, lastCommitMs + Math.max(pauseMs, requesterSyncMs(turn) / 2) - turn.steadyMs)
 }

@@ -16,7 +16,7 @@ export const incompleteMsOf = (
 export const incompleteStoresOf = (state: MonitorState, steadyMs: number): readonly IncompleteStore[] =>
   state.monmap.ranks.flatMap((name, rank) => {
     const { status, heartbeat } = linkTo(state, rank)
-    const announcedMs = status === 'up' ? heartbeat?.incompleteMs : undefined
+    const announcedMs = status === 'up' ? (heartbeat?.incompleteMs ?? undefined) : undefined
     const lagMs = rank === state.rank ? incompleteMsOf(state, steadyMs) : announcedMs
     return lagMs === undefined || state.quorum.ranks.includes(rank) ? [] : [{ name, lagMs }]
   })

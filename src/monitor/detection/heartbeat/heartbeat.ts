@@ -6,12 +6,12 @@
  * wait for that peon. Ceph's monitors notice the same after two lease periods; their timeouts remain as a backstop.
  */
 import { isSameReport, type LinkReport } from '../../../codec/type/heartbeat.ts'
-import { afterIdleRound, afterRound, isDown } from '../../../detector/link.ts'
+import { afterIdleRound, afterRound, isDown, type Link } from '../../../detector/link.ts'
 import { afterLateness, NO_LOAD } from '../../../detector/load.ts'
-import { describeLinkFault } from '../../../service/health/link.ts'
+import { describeLink, type LinkStatus } from '../../../service/health/link.ts'
 import { usesFastTimeouts } from '../../lease/option.ts'
 import { moveClients } from '../peer/client.ts'
-import { isEnabled } from '../peer/support.ts'
+import { isEnabled, reportsOf } from '../peer/support.ts'
 import { shortenVoteWait } from '../../quorum/election/vote-wait.ts'
 import { reviewPace } from '../peer/pace.ts'
 import type { Turn } from '../../core/turn.ts'
@@ -30,11 +30,13 @@ import {
 import { sendReport } from './send.ts'
 import { clockOf, linkTo, updateLink, updatePeers } from '../peer/access.ts'
 
-const logFaults = (turn: Turn, { names, faults }: LinkReport, last: LinkReport | undefined): void => {
+const logLinks = (turn: Turn, { names, links }: LinkReport, last: LinkReport | undefined): void => {
+  const known = (status: Link['status'] = 'up'): LinkStatus['status'] =>
+    status === 'unknown' ? 'up' : status
   for (const [rank, name] of last === undefined || !isEnabled(turn.state) ? [] : names.entries()) {
-    const fault = faults[rank] ?? ''
-    if (fault !== (last?.faults[last.names.indexOf(name)] ?? ''))
-      turn.log(0, describeLinkFault({ from: turn.state.config.name, to: name, fault }))
+    const status = known(links[rank])
+    if (status !== known(last?.links[last.names.indexOf(name)]))
+      turn.log(0, describeLink({ from: turn.state.config.name, to: name, status }))
   }
 }
 
@@ -49,7 +51,7 @@ export const renewReport = (turn: Turn<'peer'>): void => {
   updatePeers(turn, { report, supportedRounds })
   if (last !== undefined && last.monmapEpoch > 0 && last.monmapEpoch !== report.monmapEpoch)
     updatePeers(turn, { monmapChangedMs: turn.awakeMs })
-  logFaults(turn, report, last)
+  logLinks(turn, report, last)
   applyPlan(turn, last?.plan ?? null)
   moveClients(turn)
   if (!hasChanged) return
@@ -91,15 +93,16 @@ export const runHeartbeatRound = (turn: Turn<'peer'>): void => {
   reviewPace(turn)
   startRound(turn, Math.max(0, roundsLeft - 1))
   const [ranks, clock, { pace }] = [watchedRanks(state), clockOf(state, awakeMs), turn.state.peers]
+  const reports = reportsOf(state)
   // Peers slow down a round before this monitor does, which is not silence.
   const expectsEcho = roundsLeft > 1
   for (const rank of ranks) {
     const link = linkTo(state, rank)
-    const isMember = state.quorum.ranks.includes(rank)
+    const diskStallMs = reports[rank]?.stalls[rank]?.longestMs ?? 0
     updateLink(
       turn,
       rank,
-      expectsEcho ? afterRound(clock, pace, link, { lengthMs, isMember }) : afterIdleRound(clock, link),
+      expectsEcho ? afterRound(clock, pace, link, { lengthMs, diskStallMs }) : afterIdleRound(clock, link),
     )
   }
   if (ranks.some((rank) => isDown(linkTo(turn.state, rank)))) shortenVoteWait(turn)

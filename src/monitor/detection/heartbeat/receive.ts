@@ -30,26 +30,27 @@ export const handlePeerLost = (turn: Turn<'peer'>, addrs: EntityAddrvec, isRefus
   const link = linkTo(state, rank)
   if (!isRefused && partnerRanks(state).includes(rank) && usesFastTimeouts(turn)) ping(turn, rank)
   if (!isRefused || rank < 0 || link.status === 'refused') return
-  updateLink(turn, rank, afterRefusal(clockOf(state, turn.awakeMs), link, state.quorum.ranks.includes(rank)))
+  updateLink(turn, rank, afterRefusal(link))
   shortenVoteWait(turn)
   endQuorumIfPartnerIsGone(turn)
   renewReport(turn)
 }
 
-/** Updates the sender's link, and renews the report if anything is new. */
+/** Updates the sender's link, and renews the report if anything is new. A monitor of another cluster may have a peer's address and key. */
 export const handleHeartbeat = (turn: Turn<'peer'>, from: number, heartbeat: Heartbeat): void => {
   const { state, steadyMs, awakeMs } = turn
-  const { pace, monmapChangedMs = -Infinity } = state.peers
+  if (heartbeat.fsid !== state.config.fsid) return
+  const { monmapChangedMs = -Infinity } = state.peers
   const before = linkTo(state, from)
   const isReconnecting =
     heartbeat.report.monmapEpoch > state.monmap.epoch || awakeMs - monmapChangedMs < RECONNECT_MS
-  const link = afterHeartbeat(clockOf(state, awakeMs), pace, before, { heartbeat, steadyMs, isReconnecting })
+  const link = afterHeartbeat(clockOf(state, awakeMs), before, { heartbeat, steadyMs, isReconnecting })
   updateLink(turn, from, { ...link, isUnsupported: false })
   hurry(turn, Math.min(heartbeat.roundsLeft - 1, ACTIVE_ROUNDS))
   endMissedElection(turn, heartbeat.report, before.heartbeat?.report)
   const isNews =
     link.status !== before.status ||
-    link.probations !== before.probations ||
+    link.stalls !== before.stalls ||
     heartbeat.status !== before.heartbeat?.status ||
     !isSameReport(heartbeat.report, before.heartbeat.report)
   if (isNews) renewReport(turn)
@@ -59,7 +60,7 @@ export const handleHeartbeat = (turn: Turn<'peer'>, from: number, heartbeat: Hea
 }
 
 /**
- * Runs before each peer message is dispatched. It allows for the transfer time of large messages, recognizes peers without heartbeats, and
+ * Runs before each peer message is dispatched. It allows for the transfer time of large messages, recognizes peers of another version, and
  * takes their messages as signs of life. It answers a probe with a heartbeat first, so that the prober knows this monitor's plan before it
  * calls an election; starved monitors have no plan.
  */
@@ -81,7 +82,8 @@ export const observeMessage = (
     updateLink(turn, from, { isUnsupported: true })
   const link = linkTo(turn.state, from)
   if (programOf(turn.state, from) !== 'current') {
-    updateLink(turn, from, { ...afterEcho(link), heartbeat: undefined, receivedMs: turn.awakeMs })
+    const echoed = afterEcho(clockOf(turn.state, turn.awakeMs), link)
+    updateLink(turn, from, { ...echoed, heartbeat: undefined, receivedMs: turn.awakeMs })
     return
   }
   const mayBeBack = isPing && isDown(link) && turn.awakeMs - link.sentMs >= ROUND_MS

@@ -5,7 +5,6 @@
  */
 import { isDown } from '../../../detector/link.ts'
 import { ACTIVE_ROUNDS, ECHO_MS, IDLE_ROUND_MS, LEADER_WAIT_MS } from '../../../detector/tuning.ts'
-import { GRADE } from '../../../pre-vote/plan.ts'
 import { isOverloaded, shedsWork } from '../peer/pace.ts'
 import { programOf } from '../peer/support.ts'
 import type { MonitorState } from '../../core/state.ts'
@@ -25,7 +24,7 @@ export const partnerRanks = ({ phase, quorum, rank }: MonitorState): readonly nu
 
 /**
  * The peers that get heartbeats. On a link that is down they would only be queued; the queued ones, or the peer's next message, bring it
- * up again. A peer without heartbeats replies to them as to pings, which is worth the traffic only where it makes failover faster.
+ * up again. A peer of another version replies to them as to pings, which is worth the traffic only where it makes failover faster.
  */
 export const watchedRanks = (state: MonitorState): readonly number[] =>
   peerRanks(state).filter(
@@ -86,23 +85,14 @@ export const scheduleReport = (turn: Turn<'peer'>): void => {
 export const isInTrouble = (turn: Turn): boolean => {
   const { state } = turn
   const { quorum, peers } = state
-  const isImpaired = (grade: number, rank: number): boolean =>
-    grade === GRADE.down
-      ? peers.report?.isEnabled === true && quorum.ranks.includes(rank)
-      : grade < GRADE.good
-  const needsHeartbeats = (rank: number): boolean => {
-    const { silentMs, heartbeat } = linkTo(state, rank)
-    // The first version with heartbeats, whose heartbeats lack `late`, sends them only while they are frequent.
-    const isFirstVersion = heartbeat !== undefined && heartbeat.late === undefined
-    return silentMs > ECHO_MS || isFirstVersion
-  }
+  const { report } = peers
   return (
     quorum.ranks.length === 0 ||
     isOverloaded(turn) ||
     shedsWork(state) ||
-    peers.disk.status !== 'well' ||
-    peers.report?.grades.some(isImpaired) === true ||
-    watchedRanks(state).some(needsHeartbeats) ||
+    peers.disk.hangs ||
+    (report?.isEnabled === true && quorum.ranks.some((rank) => !report.reach.includes(rank))) ||
+    watchedRanks(state).some((rank) => linkTo(state, rank).silentMs > ECHO_MS) ||
     preferredLeaders(state).length > 0
   )
 }

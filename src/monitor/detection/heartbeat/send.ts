@@ -1,7 +1,7 @@
 /** Sends heartbeats. Each echoes the receiver's last one, which measures the link, and carries this monitor's report. */
+import { HEARTBEAT_PROTOCOL } from '../../../codec/type/heartbeat.ts'
 import { isStarved } from '../../../detector/load.ts'
 import { sendPeerMessage } from '../../core/peer-message.ts'
-import { ownProbationsMs } from '../peer/faults.ts'
 import type { Turn } from '../../core/turn.ts'
 import { incompleteMsOf } from '../../commit/sync/incomplete.ts'
 import { watchedRanks } from './round.ts'
@@ -11,10 +11,11 @@ export const sendHeartbeat = (turn: Turn<'peer'>, rank: number): void => {
   const { peers, config } = turn.state
   const { heartbeat, receivedMs, status } = linkTo(turn.state, rank)
   if (peers.report === undefined) return
-  const incompleteMs = incompleteMsOf(turn.state, turn.steadyMs)
   updateLink(turn, rank, { sentMs: turn.awakeMs })
   sendPeerMessage(turn, rank, {
     _tag: 'Heartbeat',
+    protocol: HEARTBEAT_PROTOCOL,
+    fsid: config.fsid,
     startedMs: config.startedMs,
     sentMs: turn.steadyMs,
     echoMs: heartbeat?.sentMs ?? 0,
@@ -25,11 +26,8 @@ export const sendHeartbeat = (turn: Turn<'peer'>, rank: number): void => {
     slackMs: peers.pace.slackMs,
     roundsLeft: peers.roundsLeft,
     report: peers.report,
-    late: [],
-    hasDsack: false,
     syncMs: Math.round(peers.disk.syncMs),
-    probationsMs: ownProbationsMs(turn.state, turn.awakeMs),
-    ...(incompleteMs !== undefined && { incompleteMs }),
+    incompleteMs: incompleteMsOf(turn.state, turn.steadyMs) ?? null,
   })
 }
 

@@ -1,6 +1,6 @@
 /** Reads and updates the state of state.ts within that of the monitor. */
 import { isDown, NEW_LINK } from '../../../detector/link.ts'
-import type { Clock } from '../../../detector/probation.ts'
+import type { Clock } from '../../../detector/stall.ts'
 import type { MonitorState } from '../../core/state.ts'
 import type { Turn } from '../../core/turn.ts'
 import type { PeerLink, PeerState } from './state.ts'
@@ -9,7 +9,7 @@ export const NO_LINK: PeerLink = { ...NEW_LINK, isUnsupported: false, sentMs: -I
 
 export const clockOf = ({ config }: MonitorState, awakeMs: number): Clock => ({
   nowMs: awakeMs,
-  probationMsMax: config.options.ms('monclave_probation_max'),
+  recentMs: config.options.ms('monclave_probation_max'),
 })
 
 export const updatePeers = (turn: Turn<'peer'>, patch: Partial<PeerState>): void =>
@@ -33,7 +33,3 @@ export const isAway = ({ links }: PeerState, name: string): boolean => isDown(li
 
 /** Whether this monitor stays out of elections, because the others have a better majority without it. */
 export const isWithdrawn = ({ peers }: MonitorState): boolean => peers.mode === 'withdrawn'
-
-/** Whether this monitor is left out because of its disk. */
-export const isWithdrawnForDisk = (state: MonitorState): boolean =>
-  isWithdrawn(state) && state.peers.disk.status === 'withdrawn'

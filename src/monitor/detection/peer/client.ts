@@ -25,7 +25,7 @@ const isCutOff = (state: MonitorState): boolean => {
   )
 }
 
-const WITHDRAWN_REASON = 'this monitor has left the quorum because its disk is slow'
+const WITHDRAWN_REASON = 'this monitor has left the quorum because its disk hangs'
 const CUT_OFF = 'this monitor reaches no majority'
 const LEFT_OUT = 'this monitor is left out of the quorum'
 
@@ -33,7 +33,7 @@ const LEFT_OUT = 'this monitor is left out of the quorum'
 export const whyClientsMove = (state: MonitorState): string | undefined => {
   const { quorum, peers, phase } = state
   if (quorum.ranks.length > 0 || peers.report?.isEnabled !== true) return undefined
-  if (isWithdrawn(state) && peers.disk.status !== 'well') return WITHDRAWN_REASON
+  if (isWithdrawn(state) && peers.disk.hangs) return WITHDRAWN_REASON
   if (isWithdrawn(state) && peers.withdrawnRounds >= MOVE_CLIENTS_ROUNDS.withdrawn) return LEFT_OUT
   if (peers.roundsWithoutQuorum < MOVE_CLIENTS_ROUNDS.withoutQuorum || phase === 'synchronizing')
     return undefined

@@ -5,12 +5,12 @@
  * Differs (timing): A monitor outside a working quorum calls an election only if it would join, and a monitor that does not reach all
  * members of the best majority does not lead, with any election strategy. Ceph's repeat elections while the fault lasts.
  */
-import { isDown, probationOf } from '../../../detector/link.ts'
-import { GRADE, isSamePlan, mayJoin, type Plan } from '../../../pre-vote/plan.ts'
+import { isDown } from '../../../detector/link.ts'
+import { excludes, isSamePlan, mayJoin, type Plan } from '../../../pre-vote/plan.ts'
 import type { MonitorState } from '../../core/state.ts'
 import type { Turn } from '../../core/turn.ts'
 import { hasSameRanks, isInEffect, reportsOf } from './support.ts'
-import { clockOf, isWithdrawn, linkTo, peerRanks } from './access.ts'
+import { isWithdrawn, linkTo, peerRanks } from './access.ts'
 
 /** The best offer that this monitor has heard. */
 export const planOf = (state: MonitorState): Plan | null => {
@@ -32,17 +32,7 @@ export const leadsPlan = (state: MonitorState, rank: number): boolean => {
 }
 
 /** Whether elections go on without `rank`. */
-export const isLeftOut = (turn: Turn, rank: number): boolean => {
-  const plan = planOf(turn.state)
-  if (plan === null || plan.members.includes(rank)) return false
-  const link = linkTo(turn.state, rank)
-  return (
-    plan.isSettled ||
-    (link.status === 'up' &&
-      plan.grade > GRADE.faulty &&
-      probationOf(clockOf(turn.state, turn.awakeMs), link) !== undefined)
-  )
-}
+export const isLeftOut = (turn: Turn, rank: number): boolean => excludes(planOf(turn.state), rank)
 
 /** Whether to ignore a PROPOSE or an ACK of `rank`. Source: `Accepts` in spec/MonPreVote.tla. */
 export const rejects = (turn: Turn, rank: number): boolean => {
@@ -70,7 +60,6 @@ export const mayCall = (state: MonitorState): boolean => {
   if (isWithdrawn(state) || state.peers.join === 'rejected') return false
   const quorum = otherQuorumOf(state)
   if (quorum === undefined) return true
-  if (state.peers.disk.status === 'suspect') return false
   const [plan, reports] = [planOf(state), reportsOf(state)]
   const agrees = (member: number): boolean => {
     const other = reports[member]?.plan

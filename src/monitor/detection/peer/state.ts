@@ -6,10 +6,9 @@ import type { Link } from '../../../detector/link.ts'
 import { type Load, NO_LOAD } from '../../../detector/load.ts'
 import { FIRST_PACE, type Pace } from '../../../detector/pace.ts'
 import type { PreVoteMode } from '../../../pre-vote/machine.ts'
-import type { SlowDisks } from '../../../service/health/slow-disk.ts'
 
 export type PeerLink = Link<Heartbeat> & {
-  /** Whether the peer has replied to a heartbeat as to an ordinary ping. */
+  /** Whether the peer has replied to a heartbeat as to an ordinary ping, because it has another version of the protocol. */
   readonly isUnsupported: boolean
   readonly sentMs: number
 }
@@ -28,8 +27,6 @@ export interface PeerState {
   /** Whether the timers `disk` and `report` are running. */
   readonly isDiskWatched: boolean
   readonly isReportDue: boolean
-  /** The monitors whose disks keep stalling, this one included. */
-  readonly slowDisks: SlowDisks
   /** On a leader: who has accepted the current proposal after how long, and its earlier commits. */
   readonly accepts: readonly (readonly [rank: number, ms: number])[]
   readonly commits: Commits
@@ -62,7 +59,6 @@ export const NO_PEERS: PeerState = {
   disk: FAST_DISK,
   isDiskWatched: false,
   isReportDue: false,
-  slowDisks: new Map(),
   accepts: [],
   commits: NO_COMMITS,
   lateVoters: new Set(),

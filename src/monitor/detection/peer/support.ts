@@ -10,15 +10,15 @@ import { acceptedMoves } from '../../core/peer-address.ts'
 import { linkTo, peerRanks } from './access.ts'
 
 /**
- * The program that a peer runs; `earlier` is a version of Monclave without heartbeats. What the peer has sent counts before the committed
- * metadata, which describes its last vote. A peer is assumed to be `current` until something shows that it is not.
+ * The program that a peer runs; `other` is a version of Monclave that does not know this one's heartbeats. What the peer has sent counts
+ * before the committed metadata, which describes its last vote. A peer is assumed to be `current` until something shows that it is not.
  */
-export const programOf = (state: MonitorState, rank: number): 'current' | 'earlier' | 'ceph' => {
+export const programOf = (state: MonitorState, rank: number): 'current' | 'other' | 'ceph' => {
   const name = state.monmap.ranks[rank] ?? ''
   const peer = state.admission.peers.get(name)
   if (peer?.info === undefined && wasCephMon(state, name)) return 'ceph'
   return linkTo(state, rank).isUnsupported || (peer !== undefined && peer.info === undefined)
-    ? 'earlier'
+    ? 'other'
     : 'current'
 }
 
@@ -78,12 +78,8 @@ export const isInEffect = (state: MonitorState): boolean =>
 export const isEligible = ({ monmap }: MonitorState, rank: number): boolean =>
   monmap.strategy === ELECTION_STRATEGY.classic || !isDisallowedLeader(monmap, monmap.ranks[rank] ?? '')
 
-/** Whether this monitor, or a peer that it hears, has put its link to `rank` on probation. */
-export const isOnProbationAnywhere = (state: MonitorState, rank: number): boolean =>
-  reportsOf(state).some((report) => !['', 'down', 'refused'].includes(report?.faults[rank] ?? ''))
-
 /** Whether the link to `rank` is down here and at every peer that this monitor hears, of which there is at least one. */
 export const isDownForAll = (state: MonitorState, rank: number): boolean => {
-  const faults = reportsOf(state).flatMap((report) => report?.faults[rank] ?? [])
-  return faults.length > 1 && faults.every((fault) => fault === 'down' || fault === 'refused')
+  const links = reportsOf(state).flatMap((report) => report?.links[rank] ?? [])
+  return links.length > 1 && links.every((status) => status === 'down' || status === 'refused')
 }

@@ -1,5 +1,5 @@
 /** `mon_status` and `quorum_status`. Source: ceph src/mon/Monitor.cc get_mon_status, _quorum_status. */
-import { awakeMsOf, type Instant, timeOfDayMs } from '../../core/steady-clock.ts'
+import { type Instant, timeOfDayMs } from '../../core/steady-clock.ts'
 import type { Json, JsonRecord } from '../../../base/json.ts'
 import { byBytes, byNumber, sortedEntries } from '../../../base/ordered.ts'
 import { addrvecJson } from '../../../codec/type/entity-addr-json.ts'
@@ -14,13 +14,14 @@ import { requiredMonFeatures } from '../../../map/mon-map/edit.ts'
 import { monMapJson } from '../../../map/mon-map/print.ts'
 import { releaseOf } from '../../core/context.ts'
 import type { MonitorState } from '../../core/state.ts'
-import { linkFaultsOf, probationsOf } from '../../detection/peer/faults.ts'
+import { faultsOf } from '../../detection/peer/faults.ts'
+import { stallsOf } from '../../detection/peer/stalls.ts'
 import { whyPreVoteIsOff } from '../../detection/peer/support.ts'
-import { describeLinkFaults } from '../../../service/health/link.ts'
+import { describeLinks } from '../../../service/health/link.ts'
 import { isWorthReporting } from '../../../service/health/incomplete-store.ts'
 import { incompleteStoresOf } from '../../commit/sync/incomplete.ts'
-import { describeDisk } from '../../../service/health/slow-disk.ts'
-import { isWithdrawn, isWithdrawnForDisk } from '../../detection/peer/access.ts'
+import { describeHungDisk } from '../../../service/health/slow-disk.ts'
+import { isWithdrawn } from '../../detection/peer/access.ts'
 
 /** Whole seconds since the quorum formed. */
 export const quorumAgeSeconds = (state: MonitorState, steadyMs: number): number =>
@@ -73,7 +74,7 @@ export const monStatusJson = (state: MonitorState, at: Instant): JsonRecord => (
   ...(state.admission.blocked && { quorum_blocked: { ...state.admission.blocked } }),
   ...(state.quorum.ranks.length > 0 && state.admission.isAbstainingMember && { catching_up: true }),
   ...(isWithdrawn(state) && { left_out: whyLeftOut(state) }),
-  ...probationsJson(state, at),
+  ...stallsJson(state),
   ...incompleteStoresJson(state, at),
   ...paceJson(state),
   ...preVoteJson(state),
@@ -84,18 +85,20 @@ export const monStatusJson = (state: MonitorState, at: Instant): JsonRecord => (
 })
 
 const whyLeftOut = (state: MonitorState): readonly string[] => [
-  ...(isWithdrawnForDisk(state) ? [`mon.${state.config.name} ${describeDisk('withdrawn')}`] : []),
-  ...describeLinkFaults(linkFaultsOf(state)),
+  ...(state.peers.disk.hangs ? [describeHungDisk(state.config.name)] : []),
+  ...describeLinks(faultsOf(state).downLinks),
 ]
 
-/** When each monitor that is left out will return, if its fault does not recur. */
-const probationsJson = (state: MonitorState, at: Instant): JsonRecord => {
-  const probations = probationsOf(state, awakeMsOf(state.config, at)).map(({ name, cause, remainingMs }) => ({
+/** The monitors and links that have stalled recently, even once. */
+const stallsJson = (state: MonitorState): JsonRecord => {
+  const stalls = stallsOf(state).map(({ name, cause, peer, longestMs, timeoutMs }) => ({
     name,
     cause,
-    remaining_ms: remainingMs,
+    ...(peer !== undefined && { peer }),
+    longest_ms: longestMs,
+    timeout_ms: timeoutMs,
   }))
-  return probations.length > 0 ? { probations } : {}
+  return stalls.length > 0 ? { stalls } : {}
 }
 
 /** Why a lost peer is noticed later than usual, and after how long. */

@@ -1,11 +1,16 @@
 /**
  * Ceph's candidate waits five seconds for the vote of a dead monitor. Where the strict lease protocol protects reads, a candidate with a
  * majority hardly waits for monitors that are down or left out. It does not wait long for the others either: a vote may be lost in an
- * asymmetric network partition. A monitor whose vote came too late is only slow, so the next election waits for it as long as Ceph does.
+ * asymmetric network partition. It waits as long as Ceph's in two cases:
+ *
+ * - The missing monitor is only slow: it has stalled recently, or its last vote came too late.
+ * - The candidate has just started, and the missing monitor is connected. The voters' stores may have been rolled back, and then only that
+ *   monitor has the last writes.
  */
 import { VOTE_WAIT_MS } from '../../../detector/tuning.ts'
 import { usesFastTimeouts } from '../../lease/option.ts'
 import { isLeftOut } from '../../detection/peer/gate.ts'
+import { hasStalled } from '../../detection/peer/stalls.ts'
 import type { Turn } from '../../core/turn.ts'
 import { votersHaveEnoughIntact } from '../admission/intact.ts'
 import { isAway, updatePeers } from '../../detection/peer/access.ts'
@@ -21,7 +26,7 @@ export const resetLateVoters = (turn: Turn<'peer'>): void => updatePeers(turn, {
 
 /** Shortens the wait for the remaining votes, once a majority has voted. */
 export const shortenVoteWait = (turn: Turn): void => {
-  const { election, lease, peers, monmap, rank } = turn.state
+  const { election, lease, peers, monmap, rank, exitedQuorumMs } = turn.state
   const voters = [...election.ackedMe.keys()]
   if (election.mode !== 'candidate' || 2 * voters.length <= monmap.ranks.length || !usesFastTimeouts(turn))
     return
@@ -29,10 +34,13 @@ export const shortenVoteWait = (turn: Turn): void => {
   const areStrict = voters.every(
     (voter) => voter === rank || lease.strictVoters.get(voter) === election.epoch,
   )
-  const awaitedRanks = monmap.ranks.flatMap((name, other) =>
-    isAway(peers, name) || isLeftOut(turn, other) || voters.some((v) => v === other) ? [] : [other],
+  const connected = monmap.ranks.flatMap((name, other) =>
+    isAway(peers, name) || voters.some((voter) => voter === other) ? [] : [other],
   )
-  if (awaitedRanks.some((other) => peers.lateVoters.has(other))) return
+  const hasJustStarted = exitedQuorumMs === 0
+  if (hasJustStarted && connected.length > 0) return
+  const awaitedRanks = connected.filter((other) => !isLeftOut(turn, other))
+  if (awaitedRanks.some((other) => peers.lateVoters.has(other) || hasStalled(turn.state, other))) return
   const ms = awaitedRanks.length === 0 ? VOTE_WAIT_MS : peers.pace.voteGraceMs
   if (areStrict && ms !== undefined) turn.emit({ _tag: 'StartTimer', timer: 'election', ms })
 }

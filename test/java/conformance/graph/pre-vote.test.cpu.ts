@@ -5,9 +5,8 @@ import { firstDifference } from '../../../../conformance/graph/first-difference.
 import { PRE_VOTE_MODELS, preVoteCode, preVoteGraph } from '../../../../conformance/graph/pre-vote/graph.ts'
 import type { PreVoteBounds } from '../../../../conformance/graph/pre-vote/state.ts'
 import { tla2toolsJar } from '../../../../conformance/tlc/fetch-tla2tools.ts'
-import { GRADE } from '../../../../src/pre-vote/plan.ts'
 
-const { BROKEN, CHANGING } = PRE_VOTE_MODELS
+const { BROKEN, CHANGING, HUNG } = PRE_VOTE_MODELS
 
 const differenceOf = async (spec: PreVoteBounds, code = spec): Promise<string | undefined> => {
   const graph = await preVoteGraph(spec)
@@ -24,18 +23,15 @@ describe("the pre-vote's state graph", function () {
 
   for (const [title, bounds] of Object.entries({
     'broken links': BROKEN,
-    'faulty links that change, and a disallowed leader': CHANGING,
-    'two sites and a tiebreaker': { ...CHANGING, maxChanges: 1, sites: [[0], [1]] },
-    'two sites, a tiebreaker and broken links @nightly': {
+    'hung disks': HUNG,
+    'disks that hang and recover @nightly': { ...HUNG, disallowed: [2], maxChanges: 2 },
+    'broken links that change, and a disallowed leader': CHANGING,
+    'two sites and a tiebreaker': { ...BROKEN, disallowed: [2], sites: [[0], [1]] },
+    'two sites, a tiebreaker, broken links and hung disks @nightly': {
       ...BROKEN,
       disallowed: [2],
       sites: [[0], [1]],
-      grades: [GRADE.down, GRADE.faulty, GRADE.good],
-    },
-    'recovering links @nightly': {
-      ...BROKEN,
-      disallowed: [1, 2],
-      grades: [GRADE.faulty, GRADE.recovering, GRADE.good],
+      faults: ['link', 'disk'],
     },
     'elections that overtake reports @nightly': { ...BROKEN, overlap: true },
   }))

@@ -81,7 +81,7 @@ describe('the survivor of three monitors', () => {
 
   it('needs confirmation if it withdrew during an election', () => {
     const { disk } = quorum.mon(2)
-    disk.syncMs = 3000
+    disk.syncMs = 8000
     quorum.crash(0)
     quorum.until(() => readQuorumLoss(quorum.mon(2).state.store) !== undefined)
     quorum.start(0)

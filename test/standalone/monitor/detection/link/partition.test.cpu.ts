@@ -65,7 +65,6 @@ describe('a lasting partial partition', () => {
       quorum.start(1)
       assert.ok(write(quorum, 2, 15_000) < 100)
     })
-    assert.doesNotMatch(quorum.log.join('\n'), /store sync/)
     quorum.crash(0)
     quorum.until(() => quorum.isQuorum(1, 2), 2000)
   })

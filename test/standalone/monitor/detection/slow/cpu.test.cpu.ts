@@ -74,6 +74,7 @@ describe('monitors that are short of CPU time', () => {
     writeCount(quorum, 30_000)
     assert.ok(!shedsWork(quorum.mon(1).state))
     quorum.crash(0)
+    quorum.until(() => quorum.isQuorum(1, 2))
     assert.ok(writeCount(quorum, 40_000) >= 6, quorum.describe())
     assert.ok(shedsWork(quorum.mon(1).state))
   })

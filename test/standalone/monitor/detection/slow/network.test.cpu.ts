@@ -90,7 +90,7 @@ describe('a monitor that is stopped for 1.3 s of every 5', () => {
     ['leader', 0],
     ['peon', 2],
   ] as const)
-    it(`is left out, as ${what}; once the stalls have ended, it rejoins, and is replaced quickly when it hangs`, () => {
+    it(`stays a member, as ${what}, and is replaced after its longer timeout when it hangs`, () => {
       const quorum = settled(newQuorum(3))
       const throttle = (times: number) => (): void => {
         for (let i = 0; i < times; i++) {
@@ -100,12 +100,11 @@ describe('a monitor that is stopped for 1.3 s of every 5', () => {
           quorum.resume(index)
         }
       }
-      throttle(4)()
+      throttle(2)()
       assert.equal(electionsDuring(quorum, throttle(12)), 0, quorum.describe())
-      assert.ok(!quorum.mon(1).state.quorum.ranks.includes(index))
-      quorum.until(() => isWhole(quorum), 17_000)
-      quorum.wait(1000)
+      assert.ok(isWhole(quorum))
+      writes(quorum, 1, { forMs: 1000 })
       quorum.stop(index)
-      assert.ok(commandMs(quorum, 1, { prefix: 'config-key set', key: 'k', val: 'v' }) < 2000)
+      assert.ok(commandMs(quorum, 1, { prefix: 'config-key set', key: 'k', val: 'v' }) < 3500)
     })
 })

@@ -1,0 +1,58 @@
+/** Combines the stalls in all reports, to find the monitor or link that has caused them. */
+import type { LinkReport } from '../../../codec/type/heartbeat.ts'
+import { type RecentStalls, timeoutMs } from '../../../detector/stall.ts'
+import type { Reports } from '../../../pre-vote/plan.ts'
+import type { Stall } from '../../../service/health/stall.ts'
+import type { MonitorState } from '../../core/state.ts'
+import { reportsOf } from './support.ts'
+
+const NO_STALLS: RecentStalls = { longestMs: 0, isRepeated: false }
+
+/** What `from` has seen of `to`, or of its own disk. */
+const seenBy = (reports: Reports<LinkReport>, from: number, to: number): RecentStalls =>
+  reports[from]?.stalls[to] ?? NO_STALLS
+
+/**
+ * The stalls of a monitor's process or network, which all of its peers have seen. One report does not show them: a monitor that is cut off
+ * sees all others stall.
+ */
+export const seenByAll = (reports: Reports<LinkReport>, rank: number): RecentStalls =>
+  reports
+    .flatMap((report, from) => (report === undefined || from === rank ? [] : [seenBy(reports, from, rank)]))
+    .sort((a, b) => a.longestMs - b.longestMs)[0] ?? NO_STALLS
+
+export const hasStalled = (state: MonitorState, rank: number): boolean => {
+  const reports = reportsOf(state)
+  return seenBy(reports, rank, rank).longestMs > 0 || seenByAll(reports, rank).longestMs > 0
+}
+
+/** The recent stalls of the monitors that this one hears, and of the links between those that have none of their own. */
+export const stallsOf = (state: MonitorState): readonly Stall[] => {
+  const { monmap, peers } = state
+  const reports = reportsOf(state)
+  const heard = [...monmap.ranks.entries()].filter(([rank]) => reports[rank] !== undefined)
+  const steady = heard.filter(([rank]) => seenByAll(reports, rank).longestMs === 0)
+  const timeoutAfter = (...stalls: readonly RecentStalls[]): number =>
+    timeoutMs(peers.pace, peers.pace.silenceMsMin, Math.max(...stalls.map(({ longestMs }) => longestMs)))
+  const ofMonitors = heard.flatMap(([rank, name]): readonly Stall[] => {
+    const [disk, silence] = [seenBy(reports, rank, rank), seenByAll(reports, rank)]
+    const monitor = { name, timeoutMs: timeoutAfter(disk, silence) }
+    return [
+      { ...monitor, cause: 'disk', ...disk },
+      { ...monitor, cause: 'silence', ...silence },
+    ]
+  })
+  const ofLinks = steady.flatMap(([a, name], at) =>
+    steady.slice(at + 1).map(([b, peer]): Stall => {
+      const [there, back] = [seenBy(reports, a, b), seenBy(reports, b, a)]
+      const link = there.longestMs >= back.longestMs ? there : back
+      return { name, peer, cause: 'link', ...link, timeoutMs: timeoutAfter(link) }
+    }),
+  )
+  return [...ofMonitors, ...ofLinks].filter(({ longestMs }) => longestMs > 0)
+}
+
+export const hungDisksOf = (state: MonitorState): readonly string[] => {
+  const reports = reportsOf(state)
+  return state.monmap.ranks.filter((_, rank) => reports[rank]?.diskHangs === true)
+}

@@ -20,13 +20,22 @@ import { storedFsid } from '../node/new-store.ts'
 import { trySystemCall } from '../node/os/system-error.ts'
 import { newMonMapOps } from '../monitor/quorum/monmap/injected-monmap.ts'
 import { END_ABSTENTION_OP, seedMarkerOp } from '../monitor/quorum/admission/marker.ts'
+import { incompleteMap } from '../monitor/quorum/monmap/unknown-format.ts'
 import { isSyncIncomplete } from '../monitor/commit/sync/drop.ts'
 import { PAXOS_PREFIX } from '../paxos/state.ts'
+
+const refuseIncomplete = (map: MonMap): E.Either<string, MonMap> =>
+  incompleteMap(map) === undefined
+    ? E.right(map)
+    : E.left(
+        `the monmap has fields that Monclave does not know, and would lose: use a ceph-mon of release ${map.minMonRelease}`,
+      )
 
 /** Writes the monmap that the monitor would start with to `path`. Errors: a message for the user. */
 export const extractMonMap = (store: StoreView, path: string): E.Either<string, void> =>
   pipe(
     loadMonmap(store),
+    E.flatMap(refuseIncomplete),
     E.mapLeft((why) => `unable to obtain a monmap: ${why}`),
     E.flatMap((map) =>
       E.mapLeft((why: string) => `error writing monmap to ${path}: ${why}`)(
@@ -52,6 +61,7 @@ export const injectMonMap = (
     trySystemCall(() => readFileSync(path)),
     E.mapLeft((why) => `unable to read monmap from ${path}: can't open ${path}: ${why}`),
     E.flatMap((bytes) => E.mapLeft(describeDecodeError)(decodeFrom(decodeMonMap, bytes))),
+    E.flatMap(refuseIncomplete),
     E.flatMap((file) => planInjection(store, file)),
     TE.fromEither,
     TE.tap(({ map }) =>

@@ -19,7 +19,9 @@ export const incompleteMap = (
 ): string | undefined =>
   monmap.minMonRelease <= NEWEST_TESTED_RELEASE
     ? undefined
-    : Object.entries({ monmap, ...others }).find(([, map]) => map !== undefined && hasUnknownFields(map))?.[0]
+    : Object.entries<object | undefined>({ monmap, ...others }).find(
+        ([, map]) => map !== undefined && hasUnknownFields(map),
+      )?.[0]
 
 /** Describes a feature or field that this monitor does not understand, for an error message; undefined if there is none. */
 export const unknownFormat = ({ monmap, services }: MonitorState): string | undefined => {

@@ -1,11 +1,13 @@
 /** A quorum of Monclave monitors moves to a newer release only when it is told to. */
 import assert from 'node:assert/strict'
+import { extractMonMap } from '../../../../../src/cli/monmap-file.ts'
 import { CRYPTO_TYPE } from '../../../../../src/codec/type/crypto-type.ts'
 import { RELEASE } from '../../../../../src/codec/type/release.ts'
 import { UPGRADED_CIPHERS } from '../../../../../src/map/mon-map/cipher-policy.ts'
 import { fsMapBytes } from '../../../../../src/map/fs-map/fs-map.ts'
-import type { MonMap } from '../../../../../src/map/mon-map/mon-map.ts'
-import { put, transactionOf } from '../../../../../src/store/transaction.ts'
+import { EMPTY_MON_MAP, type MonMap, monMapBytes } from '../../../../../src/map/mon-map/mon-map.ts'
+import { put, putU64, transactionOf } from '../../../../../src/store/transaction.ts'
+import { StoreView } from '../../../../../src/store/view.ts'
 import { firstStore } from '../../../../../tools/harness/simulated/simulated-mon.ts'
 import { SimulatedQuorum } from '../../../../../tools/harness/simulated/simulated-quorum.ts'
 
@@ -129,6 +131,16 @@ describe('the release of a quorum', () => {
       quorum.mon(2).exited ?? '',
       /release 21 has a field of the fsmap that this monitor does not know/,
     )
+  })
+
+  it('of 21 keeps a monmap with unknown fields from being extracted without them', () => {
+    const known = monMapBytes({ ...EMPTY_MON_MAP, epoch: 1, minMonRelease: RELEASE.umbrella })
+    const longer = Buffer.concat([known, Buffer.alloc(1)])
+    longer.writeUInt32LE(known.readUInt32LE(2) + 1, 2)
+    const store = StoreView.empty.apply(
+      transactionOf([put('monmap', '1', longer), putU64('monmap', 'last_committed', 1n)]),
+    )
+    assert.match(JSON.stringify(extractMonMap(store, '/nonexistent/monmap')), /use a ceph-mon of release 21/)
   })
 
   it('is not raised while a monitor is unreachable, because that monitor could not rejoin', () => {

@@ -1,15 +1,14 @@
 /**
  * Reads a bucket's connection settings from the environment or, failing that, from the profile in the AWS configuration files. The SDK's
  * default credential chain is not used, because it falls back to a cloud's metadata service.
- * Source: @smithy/core getEndpointUrlConfig, loadSharedConfigFiles.
+ * Source: @smithy/core getEndpointUrlConfig.
  */
-import { loadSharedConfigFiles } from '@smithy/core/config'
 import { readFile } from 'node:fs/promises'
 import { homedir } from 'node:os'
-import { join } from 'node:path'
 import { rootCertificates } from 'node:tls'
 import { now } from '../../node/os/clock.ts'
 import { rethrowWithPrefix } from '../errors.ts'
+import { type AwsFile, readAwsFile, sectionOf } from './aws-file.ts'
 
 type Environment = NodeJS.ProcessEnv
 
@@ -38,17 +37,21 @@ const findVariable = (env: Environment, ...names: readonly string[]): Setting | 
   names.map((source) => ({ source, value: env[source] ?? '' })).find(({ value }) => value !== '')
 
 const readProfile = async (env: Environment) => {
-  const directory = join(valueOf(env, 'HOME') ?? homedir(), '.aws')
-  const filepath = valueOf(env, 'AWS_SHARED_CREDENTIALS_FILE') ?? join(directory, 'credentials')
-  const configFilepath = valueOf(env, 'AWS_CONFIG_FILE') ?? join(directory, 'config')
+  const home = valueOf(env, 'HOME') ?? homedir()
+  const read = (variable: string, name: string): Promise<AwsFile> =>
+    readAwsFile((valueOf(env, variable) ?? `~/.aws/${name}`).replace(/^~\//, () => `${home}/`))
+  const [configFile, credentialsFile] = await Promise.all([
+    read('AWS_CONFIG_FILE', 'config'),
+    read('AWS_SHARED_CREDENTIALS_FILE', 'credentials'),
+  ])
   const name = valueOf(env, 'AWS_PROFILE') ?? 'default'
-  const files = await loadSharedConfigFiles({ filepath, configFilepath, ignoreCache: true })
-  const [config, credentials] = [files.configFile[name] ?? {}, files.credentialsFile[name] ?? {}]
+  const config = sectionOf(configFile, `profile ${name}`, ...(name === 'default' ? [name] : [])) ?? {}
+  const credentials = sectionOf(credentialsFile, name) ?? {}
   const setting = (key: string, values: Environment = { ...config, ...credentials }): Setting | undefined => {
     const value = values[key]
     return value === undefined ? undefined : { value, source: `${key} of the profile ${name}` }
   }
-  return { name, filepath, configFilepath, sections: files.configFile, config, credentials, setting }
+  return { name, configFile, credentialsFile, config, credentials, setting }
 }
 
 type Profile = Awaited<ReturnType<typeof readProfile>>
@@ -71,9 +74,12 @@ export const loadCredentials = async (env: Environment) => {
     'AWS_SESSION_TOKEN',
   ].map((name) => valueOf(values ?? {}, name, name.toLowerCase()))
   if (accessKeyId === undefined || secretAccessKey === undefined) {
-    const { name, filepath } = profile ?? (await readProfile(env))
+    const {
+      name,
+      credentialsFile: { path, error },
+    } = profile ?? (await readProfile(env))
     throw new Error(
-      `a bucket needs AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY in the environment, or keys under [${name}] in ${filepath}`,
+      `a bucket needs AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY in the environment, or keys under [${name}] in ${path}${error?.exists === true ? `: ${error.message}` : ''}`,
     )
   }
   return {
@@ -84,18 +90,68 @@ export const loadCredentials = async (env: Environment) => {
   }
 }
 
+/** Keys and variables that may be meant to name the server of S3, unlike `use_fips_endpoint` or `sts.endpoint_url`. */
+const ENDPOINT_NAME =
+  /^(?:aws[\W_]?)?(?:s3(?:api)?[\W_]?)?end[\W_]?point(?:[\W_]?ur[il]s?)?(?:_s3)?(?:$|[^\w-])/i
+const TO_CHOOSE =
+  'name the server with AWS_ENDPOINT_URL, or choose Amazon with AWS_IGNORE_CONFIGURED_ENDPOINT_URLS=true'
+
+/** Throws if the files may name a server that has not been understood. Mere hints get a warning, because Amazon may be right. */
+const checkAmazonIsMeant = (env: Environment, profile: Profile): void => {
+  const { name, configFile, credentialsFile, config, credentials } = profile
+  const isMissing =
+    valueOf(env, 'AWS_PROFILE') !== undefined && Object.keys({ ...config, ...credentials }).length === 0
+  const names = [name, valueOf(env, 'AWS_PROFILE', 'AWS_DEFAULT_PROFILE'), profile.setting('services')?.value]
+  const mayBeMeant = (section: string | undefined): boolean =>
+    section === undefined ||
+    isMissing ||
+    names.some((one) => one?.toLowerCase() === section.replace(/^\S+ /, '').toLowerCase())
+  for (const { path, lines, error } of [configFile, credentialsFile]) {
+    if (error?.exists === true)
+      throw new Error(
+        `${path} may name the bucket's server, but cannot be read: ${error.message}; ${TO_CHOOSE}`,
+      )
+    const unread = lines.find(
+      ({ section, key, value }) =>
+        mayBeMeant(section) && ENDPOINT_NAME.test(key) && (value !== '' || !/^[\w.]+$/.test(key)),
+    )
+    if (unread !== undefined)
+      throw new Error(
+        `${path}:${unread.number} seems to name a server, but is not endpoint_url = URL of the profile ${name}; correct it, ${TO_CHOOSE}`,
+      )
+  }
+  const hints = [
+    ...(configFile.error !== undefined && valueOf(env, 'AWS_CONFIG_FILE') !== undefined
+      ? [`AWS_CONFIG_FILE cannot be read: ${configFile.error.message}`]
+      : []),
+    ...(isMissing ? [`there is no profile ${name}`] : []),
+    ...Object.keys(env).flatMap((one) =>
+      ENDPOINT_NAME.test(one) && /aws|s3/i.test(one) && valueOf(env, one) !== undefined
+        ? `the variable ${one} is not read`
+        : [],
+    ),
+  ]
+  if (hints.length > 0)
+    process.emitWarning(`the bucket is taken to be at Amazon, but ${hints.join(', and ')}; ${TO_CHOOSE}`)
+}
+
 const profileEndpoint = (env: Environment, profile: Profile): Setting | undefined => {
   const ignored =
     findVariable(env, 'AWS_IGNORE_CONFIGURED_ENDPOINT_URLS') ??
     profile.setting('ignore_configured_endpoint_urls')
-  if (ignored?.value === 'true') return undefined
+  if (ignored?.value.toLowerCase() === 'true') return undefined
   const services = profile.setting('services')
-  const section = services === undefined ? {} : profile.sections[`services.${services.value}`]
+  const section = services === undefined ? {} : sectionOf(profile.configFile, `services ${services.value}`)
   if (section === undefined)
     throw new Error(
-      `the profile ${profile.name} names [services ${services?.value ?? ''}], which is not in ${profile.configFilepath}`,
+      `the profile ${profile.name} names [services ${services?.value ?? ''}], which is not in ${profile.configFile.path}`,
     )
-  return profile.setting('s3.endpoint_url', section) ?? profile.setting('endpoint_url')
+  const endpoint =
+    profile.setting('s3.endpoint_url', section) ??
+    profile.setting('endpoint_url') ??
+    profile.setting('s3.endpoint_url')
+  if (endpoint === undefined) checkAmazonIsMeant(env, profile)
+  return endpoint
 }
 
 const endpointOf = (env: Environment, profile: Profile): string | undefined => {

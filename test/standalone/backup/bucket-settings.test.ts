@@ -63,6 +63,43 @@ describe('the settings of a bucket', () => {
       assert.deepEqual([endpoint, region, forcePathStyle], expected)
     })
 
+  const withConfig = (content: string | Buffer, env: NodeJS.ProcessEnv = {}) => {
+    const AWS_CONFIG_FILE = join(HOME, 'other')
+    writeFileSync(AWS_CONFIG_FILE, content)
+    return settings({ AWS_CONFIG_FILE, ...env })
+  }
+  const OWN = 'https://own.test'
+
+  it('find the server in each way in which a file may be saved', async () => {
+    for (const content of [
+      `[default]\nENDPOINT_URL = ${OWN}`,
+      `\uFEFF[default]\rregion = a\rendpoint_url = "${OWN}"\r`,
+      `[ default ] # mine\r\n  endpoint_url: ${OWN}\r\n`,
+      `[profile  "default"]\ns3 =\n  endpoint_url = ${OWN}`,
+      Buffer.from(`\uFEFF[default]\r\nendpoint_url = ${OWN}`, 'utf16le'),
+    ])
+      assert.equal((await withConfig(content)).endpoint, OWN, String(content))
+  })
+
+  it('do not choose Amazon if a server may be meant, and name the line', async () => {
+    for (const [content, env] of [
+      [`[default]\nendpoint-url = ${OWN}`, {}],
+      [`[default]\nendpoint_url ${OWN}`, {}],
+      [`[default\nendpoint_url = ${OWN}`, {}],
+      [`[work]\nendpoint_url = ${OWN}`, { AWS_PROFILE: 'work' }],
+      [`[profile work]\nendpoint_url = ${OWN}`, { AWS_PROFILE: 'wrok' }],
+    ] as const)
+      await assert.rejects(withConfig(content, env), /other:2 seems to name a server/, content)
+    await assert.rejects(withConfig(`[default]\nendpoint_url =\n  ${OWN}`), /other:3 seems to name a server/)
+    await assert.rejects(settings({ AWS_CONFIG_FILE: HOME }), /cannot be read: EISDIR/)
+  })
+
+  it('choose Amazon beside settings for other services and profiles', async () => {
+    const content = `[default]\nuse_fips_endpoint = true\nendpoint_discovery_enabled = true\nendpoint_url =\nservices = mine
+[services mine]\nsts =\n  endpoint_url = ${OWN}\n[profile other]\nendpoint_url = ${OWN}`
+    assert.equal((await withConfig(content)).endpoint, undefined)
+  })
+
   it('keep the server that the URL names', async () => {
     const { endpoint } = await settings({ AWS_PROFILE: 'plain' }, 'https://named.test/bucket')
     assert.equal(endpoint, 'https://named.test')

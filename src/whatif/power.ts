@@ -9,6 +9,8 @@ import { isHost, type Machine, type Machines, type Place } from './machines.ts'
 /** A host or a larger bucket that is switched off, and may contain daemons of unknown place. */
 interface Area {
   readonly isHost: boolean
+  /** The only type of daemons that has stopped there, such as `mon`; undefined for all. */
+  readonly type?: string
   /** Its buckets, and those above them, by their first names; see bucket-names.ts. */
   readonly path: readonly string[]
   readonly buckets: readonly string[]
@@ -183,6 +185,20 @@ export const targetOf = (power: Power, map: OsdMap, names: readonly string[]): E
   })
 }
 
+/** The OSDs, the monitors or the MDSs of a host. */
+export const daemonsOfType = (host: Target, type: string): Target => {
+  const isOfType = (daemon: string): boolean => daemon.startsWith(`${type}.`)
+  return type === 'osd'
+    ? { ...host, daemons: [], areas: [], neighbours: [] }
+    : {
+        osds: [],
+        named: [],
+        daemons: host.daemons.filter(isOfType),
+        areas: host.areas.map((area) => ({ ...area, type })),
+        neighbours: host.neighbours.filter(isOfType),
+      }
+}
+
 /** Undefined if the host is unknown. */
 export const osdsOfHost = (
   power: Power,
@@ -195,7 +211,10 @@ export const osdsOfHost = (
 
 const areasOutside = (areas: readonly Area[], others: readonly Area[]): readonly Area[] =>
   areas.filter(
-    ({ buckets }) => !others.some((other) => buckets.every((name) => other.buckets.includes(name))),
+    ({ buckets, type }) =>
+      !others.some(
+        (other) => (other.type ?? type) === type && buckets.every((name) => other.buckets.includes(name)),
+      ),
   )
 
 /** `map` is the map before the step. */
@@ -252,7 +271,10 @@ export const canStart = (
 export const countAtRisk = (places: readonly Place[], { areas }: Power): number => {
   const mayBeIn = (place: Place, isOnHost: boolean): boolean =>
     areas.some(
-      (area) => area.isHost === isOnHost && place.buckets.every((known) => area.path.includes(known)),
+      (area) =>
+        area.isHost === isOnHost &&
+        place.daemon.startsWith(area.type ?? '') &&
+        place.buckets.every((known) => area.path.includes(known)),
     )
   const inRacks = places.filter((place) => place.unknown !== 'none' && mayBeIn(place, false))
   const onHosts = places.filter(

@@ -91,8 +91,12 @@ const stepOf = (words: readonly string[], host: string | undefined): E.Either<st
   if (STEP_VERBS.includes(program)) return E.right(words)
   if (SHELL_WORDS.includes(program)) return E.right([PROSE, ...words])
   if (isHostProgram(program)) return E.right(host === undefined ? words : ['ssh', host, ...words])
-  // The remote shell splits the words again, and would interpret other characters.
-  if (program === 'ssh' && !login.startsWith('-') && /^[\w@.,:=/ -]+$/.test(remote.join(' ')))
+  // The remote shell splits the words again, and would interpret other characters. A pattern of units matches no file there.
+  if (
+    program === 'ssh' &&
+    !login.startsWith('-') &&
+    /^[\w@.,:=/ -]+$/.test(remote.join(' ').replaceAll('@*', '@'))
+  )
     return stepOf(withoutWrappers(remote.join(' ').trim().split(/ +/)), hostOf(login))
   return E.left(
     `\`${program}\` is not \`ceph\`; write \`down NAME\` and \`up NAME\` for stopping and starting OSDs or hosts, and \`wait\` to wait for recovery`,

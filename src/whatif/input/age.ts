@@ -10,7 +10,7 @@ import { placementsOf } from '../../map/osd-map/placement.ts'
 import { pgStateOfName } from '../../map/pg-map-digest/pg-state.ts'
 import { sumOf } from '../health.ts'
 import { PG_STATES, type PgStat, type Statistics } from '../statistics.ts'
-import { isSettled, type ReportSums, spaceOf } from './estimate.ts'
+import { isSettled, mayBeInSums, type ReportSums, spaceOf } from './estimate.ts'
 import { utimeOfText } from './osdmap-json.ts'
 
 /** The part of the capacity by which the usage may grow between two files of one collection. */
@@ -50,7 +50,8 @@ export const countInactive = (sums: ReportSums): number =>
 
 /** Whether the OSDs have filled up since `usages` were taken. */
 export const hasGrown = (usages: Statistics['osds'], sums: ReportSums = {}): boolean => {
-  const [all, now] = [[...usages.values()], spaceOf(sums.osd_sum)]
+  const [isCovered, now] = [mayBeInSums(sums), spaceOf(sums.osd_sum)]
+  const all = [...usages].flatMap(([osd, usage]) => (isCovered(osd) ? usage : []))
   return now.used / now.total > sumOf(all, ({ used }) => used) / sumOf(all, ({ total }) => total) + GROWTH_MAX
 }
 

@@ -20,7 +20,11 @@ import {
 import { I32, record, U32 } from './json-text.ts'
 import { sizeOfSum, SPACE, StatSum } from './statistics-json.ts'
 
-const SpaceSum = t.partial({ ...SPACE, statfs: t.type({ total: t.number, available: t.number }) })
+const SpaceSum = t.partial({
+  ...SPACE,
+  num_osds: t.number,
+  statfs: t.type({ total: t.number, available: t.number }),
+})
 export const ReportSums = t.partial({
   pool_stats: t.array(record({ poolid: I32, stat_sum: StatSum }, { log_size: t.number })),
   num_pg_by_state: t.array(t.type({ state: t.string, num: U32 })),
@@ -38,6 +42,22 @@ export const isSettled = (state: number): boolean =>
   (state & (PG_STATES.recovering | PG_STATES.damaged)) === 0 &&
   ((state & PG_STATES.degraded) === 0 || (state & PG_STATES.undersized) !== 0)
 
+/**
+ * The part of each pool that its sum covers. A manager has no statistics of a PG whose OSDs have all been down since its own start, and
+ * counts it as unknown.
+ */
+const reportedFractions = (map: OsdMap, unknownPgs: number): ReadonlyMap<bigint, number> => {
+  const pools = (unknownPgs === 0 ? [] : [...map.pools]).map(([id, { pgNum }]) => ({
+    id,
+    silent: [...placementsOf(map, id).entries()].flatMap(([seed, { acting }]) =>
+      acting.some(isOsd) ? [] : hashFractionOf(seed, pgNum),
+    ),
+  }))
+  // Otherwise some of them have reported, and are stale.
+  const areAllUnknown = sumOf(pools, ({ silent }) => silent.length) <= unknownPgs
+  return new Map(areAllUnknown ? pools.map(({ id, silent }) => [id, 1 - sumOf(silent, (one) => one)]) : [])
+}
+
 /** A report counts states without naming the PGs, so a PG gets only the state bits that hold for all PGs that it could be. */
 export const estimatePgs = (
   map: OsdMap,
@@ -53,6 +73,10 @@ export const estimatePgs = (
     ? states.reduce((all, state) => all & state, PG_STATES.active | PG_STATES.clean)
     : 0
   const isKnown = age !== 'outdated' && states.length > 0 && !states.includes(0)
+  const reported = reportedFractions(
+    map,
+    sumOf(counts, ({ state, num }) => (pgStateOfName(state) === 0 ? num : 0)),
+  )
   return new Map(
     sums.map(({ poolid, stat_sum: sum, log_size: logSize = Infinity }) => {
       const [pgNum = 0, { objects, bytes }] = [map.pools.get(BigInt(poolid))?.pgNum, sizeOfSum(sum)]
@@ -63,10 +87,11 @@ export const estimatePgs = (
         )
       // Each object has needed at least one log entry.
       const stat = { ...NO_PG_STAT, isKnown, state: isIntact ? common : 0, hasWholeLog: logSize >= objects }
+      const covered = (reported.get(BigInt(poolid)) ?? 1) || 1
       const statOf = (fraction: number): PgStat => ({
         ...stat,
-        objects: objects * fraction,
-        bytes: bytes * fraction,
+        objects: (objects * fraction) / covered,
+        bytes: (bytes * fraction) / covered,
       })
       return [
         BigInt(poolid),
@@ -96,6 +121,15 @@ const provenRatio = (map: OsdMap, osd: number): number => {
 /** The part of an OSD's usage that may be put down to allocation units, as a multiple of its data. The rest is taken as fixed overhead. */
 const AMPLIFICATION_MAX = 2
 
+/**
+ * Whether the sums of a report may include an OSD. They lack one that has been down since the manager's start, or was marked out.
+ * Source: ceph src/mon/PGMap.cc PGMap::stat_osd_add, PGMapUpdater::check_osd_map.
+ */
+export const mayBeInSums = ({ osd_stats: stats = [] }: ReportSums): ((osd: number) => boolean) => {
+  const reported = new Set(stats.flatMap(({ osd, seq }) => (seq > 0 ? osd : [])))
+  return (osd) => reported.size === 0 || reported.has(osd)
+}
+
 /** Divides the space of each device class among its OSDs: the capacity by `deviceSizes` or CRUSH weights, the usage by their PGs. */
 export const estimateOsds = (
   map: OsdMap,
@@ -112,23 +146,28 @@ export const estimateOsds = (
     stored.set(id, byOsd)
   }
   const storedOn = (osd: number): number => sumOf([...stored.values()], (byOsd) => byOsd.get(osd) ?? 0)
-  const members = osdIds(map).filter((osd) => osdIsIn(map, osd))
+  const members = osdIds(map)
+    .filter((osd) => osdIsIn(map, osd))
+    .filter(mayBeInSums(sums))
   const classes = Object.entries(sums.osd_sum_by_class ?? {}).map(
     ([name, sum]) => [members.filter((osd) => classOfItem(map.crush, osd) === name), sum] as const,
   )
   const groups =
     sumOf(classes, ([ids]) => ids.length) === members.length ? classes : [[members, sums.osd_sum] as const]
   const osds = new Map<number, OsdUsage>()
-  for (const [ids, sum] of groups) {
-    const space = spaceOf(sum)
-    const hasSizes = ids.every((osd) => deviceSizes.has(osd))
+  for (const [candidates, sum] of groups) {
+    const ids = candidates.filter((osd) => osdIsUp(map, osd))
+    const covered = (sum?.num_osds ?? Infinity) <= ids.length ? ids : candidates
+    const hasSizes = covered.every((osd) => deviceSizes.has(osd))
     const shareOf = (osd: number): number =>
       hasSizes ? (deviceSizes.get(osd) ?? 0) : crushWeightOf(map, osd)
-    const [shares, data] = [sumOf(ids, shareOf), sumOf(ids, storedOn)]
-    const amplification = data === 0 ? 1 : Math.min(AMPLIFICATION_MAX, space.used / data)
-    for (const osd of ids.filter((id) => osdIsUp(map, id))) {
+    const [space, shares, data] = [spaceOf(sum), sumOf(covered, shareOf), sumOf(ids, storedOn)]
+    // An OSD that has stopped since its last report still has its part of the usage, although it serves no PGs.
+    const usedByRunning = (space.used * sumOf(ids, shareOf)) / shares
+    const amplification = data === 0 || shares === 0 ? 1 : Math.min(AMPLIFICATION_MAX, usedByRunning / data)
+    for (const osd of ids) {
       const total = Math.round((space.total * shareOf(osd)) / shares)
-      const used = storedOn(osd) * amplification + (space.used - data * amplification) / ids.length
+      const used = storedOn(osd) * amplification + (usedByRunning - data * amplification) / ids.length
       if (total > 0)
         osds.set(osd, {
           total,

@@ -24,15 +24,40 @@ export const endsLikeJson = (bytes: Buffer): boolean => {
   return !tail.includes('\0') && tail.slice(0, end).includes('":') && (rest === '' || STATUS_LINE.test(rest))
 }
 
+const DAMAGED = 'its JSON is truncated or damaged; save it again'
+
+/** The index after the bracket that closes the first one from `start` on; undefined if there is none. */
+const endOf = (text: string, start: number): number | undefined => {
+  let [depth, isInString] = [0, false]
+  for (let at = start; at < text.length; at++) {
+    const char = text[at]
+    if (char === '"') isInString = !isInString
+    else if (isInString) at += Number(char === '\\')
+    else if (char === '{' || char === '[') depth++
+    else if ((char === '}' || char === ']') && --depth === 0) return at + 1
+  }
+  return undefined
+}
+
+/** Text after the JSON, such as a prompt or the last words of ssh, is ignored, unless it has fields of JSON too. */
 export const parseCephJson = (bytes: Buffer): E.Either<string, unknown> => {
   if (!looksLikeJson(bytes)) return E.left('it is not JSON')
   const whole = bytes.toString()
-  const end = Math.max(whole.lastIndexOf('}'), whole.lastIndexOf(']')) + 1
-  const text = whole.slice(startOf(whole), STATUS_LINE.test(whole.slice(end).trim()) ? end : undefined).trim()
+  const start = startOf(whole)
+  const end = endOf(whole, start)
+  if (end === undefined) return E.left(DAMAGED)
+  const rest = whole.slice(end)
+  if (/"\w+":/.test(rest))
+    return E.left(
+      startOf(rest) < 0
+        ? DAMAGED
+        : 'it has the output of more than one command; save each in a file of its own',
+    )
+  const text = whole.slice(start, end).trim()
   return E.tryCatch(
     // Ceph prints `inf` and `nan` for some ratios.
     (): unknown => JSON.parse(text.replace(/": ?-?(?:inf|nan)\b/g, '":null')),
-    () => 'its JSON is truncated or damaged; save it again',
+    () => DAMAGED,
   )
 }
 

@@ -6,7 +6,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { osdExists, osdIsUp } from '../../map/osd-map/osd-map.ts'
 import { mapOf } from '../copy.ts'
-import { isNew, osdsOfHost, targetOf } from '../power.ts'
+import { daemonsOfType, isNew, osdsOfHost, targetOf } from '../power.ts'
 import { withDown, withUp } from '../step.ts'
 import { type Action, cannotTell, caveat, disable, sequence, step, switchOsds } from './action.ts'
 import { createOsd, DESCRIBE_OSDS, eraseDevice, eraseOsds } from './disks.ts'
@@ -17,25 +17,57 @@ const UNKNOWN_HOST = cannotTell(
   'write `ssh HOST` before it, with a host of `osd tree`',
 )
 
-/** The unit of one daemon, as Ceph's packages and as cephadm name it. */
-const DAEMON_UNIT = /^ceph-(?:[\da-f-]{36}@)?(osd|mon|mds)[@.](?!target$)(\S+?)(?:\.service)?$/
+/** The daemons of a unit on its host: those of one type, or of all if that is undefined; one, or all if `id` is undefined. */
+interface Unit {
+  readonly type: string | undefined
+  readonly id: string | undefined
+}
 
-const switchUnit = (verb: 'down' | 'up', unit: string, host: string | undefined): Action | undefined => {
-  const [, type, id = ''] = DAEMON_UNIT.exec(unit) ?? []
-  if (type === 'osd' && verb === 'down' && /^\d+$/.test(id))
+/** The units of Ceph's packages, and cephadm's, which have the cluster's fsid. Source: ceph systemd/; src/cephadm/cephadmlib/systemd_unit.py. */
+const UNITS = [
+  /^ceph(?:-[\da-f-]{36})?\.target$/,
+  /^ceph-[\da-f-]{36}@(?<type>[a-z][\w-]*)\.(?<id>\S+)$/,
+  /^ceph-(?<type>osd|mon|mds|mgr|radosgw|rbd-mirror|fuse|immutable-object-cache|exporter|volume|crash)(?:\.target|[@.](?<id>\S+))$/,
+  /^(?<type>cephfs-mirror)(?:\.target|@(?<id>\S+))$/,
+  /^(?<type>ceph-crash|ceph-exporter|rbdmap)$/,
+]
+/** The types of daemons that a prediction follows. */
+const MODELLED = ['osd', 'mon', 'mds']
+
+const parseUnit = (name: string): Unit | undefined => {
+  const match = UNITS.map((pattern) => pattern.exec(name.replace(/\.service$/, ''))).find(
+    (one) => one !== null,
+  )
+  const { type, id } = match?.groups ?? {}
+  return match ? { type, id: id === '*' ? undefined : id } : undefined
+}
+
+const switchDaemon = (verb: 'down' | 'up', type: string, id: string): Action =>
+  sequence(({ copy, power }) => {
     // The unit of a purged OSD still exists.
-    return sequence(({ copy, power }) =>
-      osdExists(power.first, Number(id)) && !osdExists(mapOf(copy), Number(id))
-        ? []
-        : [step(verb, `osd.${id}`)],
-    )
-  if (type !== undefined) return step(verb, `${type}.${id}`)
-  if (unit !== 'ceph.target' && unit !== 'ceph-osd.target') return undefined
+    const isPurged =
+      type === 'osd' && osdExists(power.first, Number(id)) && !osdExists(mapOf(copy), Number(id))
+    return isPurged && verb === 'down' ? [] : [step(verb, `${type}.${id}`)]
+  })
+
+const notPredicted = (unit: string): Action =>
+  caveat(`Not predicted: what the clients of ${unit} notice. It is no OSD, monitor or MDS.`)
+
+const switchUnit = (verb: 'down' | 'up', name: string, host: string | undefined): Action | undefined => {
+  const unit = parseUnit(name)
+  if (unit === undefined) return undefined
+  const { type, id } = unit
+  if (type === 'volume') {
+    // It runs once, to start the OSD in its name.
+    const osd = /^[a-z]+-(\d+)-/.exec(id ?? '')?.[1]
+    return osd === undefined ? undefined : verb === 'up' ? switchDaemon(verb, 'osd', osd) : NOTHING
+  }
+  if (type !== undefined && !MODELLED.includes(type)) return notPredicted(name)
+  if (type !== undefined && id !== undefined) return switchDaemon(verb, type, id)
   return ({ copy, power }) => {
     const found = targetOf(power, mapOf(copy), host === undefined ? [] : [host])
     if (E.isLeft(found)) return E.right([UNKNOWN_HOST])
-    const target =
-      unit === 'ceph.target' ? found.right : { ...found.right, daemons: [], areas: [], neighbours: [] }
+    const target = type === undefined ? found.right : daemonsOfType(found.right, type)
     return E.right(
       verb === 'up' ? withUp(copy, power, target) : { ...withDown(copy, power, target), end: 'process' },
     )
@@ -50,10 +82,15 @@ const VERBS: ReadonlyMap<string, readonly ('down' | 'up')[]> = new Map([
   ['restart', ['down', 'up']],
   ['enable', []],
   ['status', []],
+  ['is-active', []],
+  ['reset-failed', []],
+  ['daemon-reload', []],
 ] as const)
 
-const disableUnits = (units: readonly string[], stops: boolean): Action | undefined => {
-  const osds = units.map((unit) => Number(/^ceph-osd@(\d+)(?:\.service)?$/.exec(unit)?.[1]))
+const disableUnits = (names: readonly string[], stops: boolean): Action | undefined => {
+  const others = names.filter((name) => ![...MODELLED, 'volume'].includes(parseUnit(name)?.type ?? 'osd'))
+  const units = names.filter((name) => !others.includes(name)).map(parseUnit)
+  const osds = units.map((unit) => (unit?.type === 'osd' ? Number(unit.id) : NaN))
   if (osds.some(Number.isNaN)) return undefined
   return sequence(({ copy }) => [
     switchOsds(
@@ -61,6 +98,7 @@ const disableUnits = (units: readonly string[], stops: boolean): Action | undefi
       osds.filter((osd) => stops && osdIsUp(mapOf(copy), osd)),
     ),
     disable(osds),
+    ...others.map(notPredicted),
   ])
 }
 

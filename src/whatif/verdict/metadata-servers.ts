@@ -28,7 +28,7 @@ const ranksOf = ({
 export const mdsFindings = ({ fsDump, fileSystems = [] }: Snapshot, power: Power): readonly Finding[] => {
   if (power.off.size + power.areas.length === 0) return []
   if (fsDump === undefined)
-    return fileSystems.length === 0 || power.areas.length === 0
+    return fileSystems.length === 0 || power.areas.every(({ type }) => type === 'mon')
       ? []
       : [
           doubt(

@@ -96,6 +96,34 @@ describe('the input of a prediction', () => {
     )
   })
 
+  it('may be followed by a prompt, but not by the output of another command', () => {
+    for (const rest of ['\n[root@host0 ~]# ', 'root@host0:~# exit\r\nConnection to host0 closed.\r\n'])
+      assert.equal(right(read({ a: text('report') + rest })).map.epoch, recovering('saved').map.epoch)
+    assert.match(wrong(read({ a: `${text('report')}\n${text('osd-df')}` })), /more than one command/)
+  })
+
+  for (const hasReported of [true, false])
+    it(`gives running OSDs their own usage if others are down, and have ${hasReported ? '' : 'not '}reported`, () => {
+      const report = JSON.parse(text('report')) as {
+        osdmap: { osds: { osd: number; up: number; state: string[] }[] }
+        osd_stats: { osd: number; seq: number }[]
+      }
+      const isDown = ({ osd }: { osd: number }): boolean => osd % 4 >= 2
+      for (const osd of report.osdmap.osds.filter(isDown)) Object.assign(osd, { up: 0, state: ['exists'] })
+      if (!hasReported) for (const stat of report.osd_stats.filter(isDown)) stat.seq = 0
+      const count = hasReported ? 8 : 4
+      const sum = { statfs: { total: count * 2 ** 30, available: count * 2 ** 29 } }
+      const { osds } = right(
+        read({ a: JSON.stringify({ ...report, osd_sum: sum, osd_sum_by_class: {} }) }),
+      ).statistics!
+      const usages = [...osds.values()]
+      assert.deepEqual(
+        usages.map(({ total }) => total),
+        Array(4).fill(2 ** 30),
+      )
+      assert.equal(Math.round(usages.reduce((all, { used }) => all + used, 0) / 2 ** 20), 4 * 512)
+    })
+
   it("has a monitor's location in the formats of releases 16 and 20", () => {
     for (const location of ['"{rack=r,room=s}"', '[{"key":"rack","val":"r"},{"key":"room","val":"s"}]']) {
       const { monmap } = right(

@@ -118,6 +118,22 @@ describe('a procedure', () => {
   ] as const)
     it(`leads to ${expected.source} in \`${text.slice(0, 70)}\``, () => judged('', expected, runbook(text)))
 
+  const FSID = '11111111-2222-3333-4444-555555555555'
+  const onHosts = (line: string, ...hosts: readonly number[]): string =>
+    hosts.map((host) => `ssh host${host} systemctl ${line}`).join('; ')
+  const OTHER_UNITS = `ceph-mgr.target ceph-mgr@x ceph-radosgw@rgw.a.service ceph-crash cephfs-mirror.target ceph-${FSID}@mgr.a.b`
+  for (const [text, monitors, expected] of [
+    [onHosts('restart ceph-mon.target', 0, 1, 2), 'host0 host1 host2', CLEAR],
+    [onHosts('stop ceph-mon.target', 0, 1), 'host0 host1 host2', /^unavailable.*quorum/],
+    [onHosts("stop 'ceph-mon@*'", 0, 1), 'host0 host1 host2', /^unavailable.*quorum/],
+    [onHosts('stop ceph-mon.target', 0, 1), 'a b c', /^cannot_tell.*unknown location/],
+    [onHosts('stop ceph-mds.target', 0, 1), 'a b c', CLEAR],
+    [onHosts(`stop ceph-${FSID}.target`, 0, 1), 'host0 host1 host2', /^unavailable/],
+    [`systemctl stop ${OTHER_UNITS}`, 'host0 host1 host2', CLEAR],
+  ] as const)
+    it(`leads to ${expected.source} in \`${text.slice(0, 50)}\`, with the monitors ${monitors}`, () =>
+      judged('', expected, runbook(text, { snapshot: withMonitors(snapshot, monitors.split(' ')) })))
+
   it('is judged without its sentences, and names them', () => {
     const { verdict, caveats } = predicted('', runbook('date of the change: Monday\nceph osd out 3'))
     assert.equal(verdict, 'available')

@@ -1,8 +1,18 @@
 /** The input and output of `monclave ceph` and `monclave daemon`. Source: ceph src/ceph.in main. */
 import * as E from 'fp-ts/lib/Either.js'
+import { spawnSync } from 'node:child_process'
 import { closeSync, openSync, readFileSync, writeFileSync } from 'node:fs'
 import { type CephArguments, parseWithCephArgs } from '../client/ceph-arguments.ts'
-import { cephCommand, type CommandOutput, runAdminSocketCommand } from '../client/ceph-command.ts'
+import {
+  cephCommand,
+  type CommandOutput,
+  runAdminSocketCommand,
+  targetOfArguments,
+} from '../client/ceph-command.ts'
+import { asksForVersion, type Watch, watchOf } from '../client/ceph-options.ts'
+import { watchLog } from '../client/watch-log.ts'
+import { NEWEST_TESTED_RELEASE, printVersion, releaseInfoOf } from '../map/release.ts'
+import { MONCLAVE_VERSION } from '../node/version.ts'
 import { describeSystemError, trySystemCall } from '../node/os/system-error.ts'
 import { ERRNO } from '../service/errno.ts'
 
@@ -48,17 +58,36 @@ export const runDaemonCommand = async (socket: string, words: readonly string[])
   return print(output, output.code === 0 ? asLines(output.out) : output.out)
 }
 
+/** As with `ceph-mon --version`, stdout has only Ceph's line. It names the newest release that this client speaks. */
+const printVersions = (): Promise<number> => {
+  const out = Buffer.from(`${printVersion(releaseInfoOf(NEWEST_TESTED_RELEASE))}\n`)
+  return print({ code: 0, out, err: `Monclave ${MONCLAVE_VERSION}` }, out)
+}
+
+const runWatch = async (args: CephArguments, watch: Watch): Promise<number> => {
+  // The callback of `write` gets the error too.
+  process.stdout.on('error', () => undefined)
+  const write = (text: string): Promise<boolean> =>
+    new Promise((resolve) => void process.stdout.write(text, (error) => resolve(!error)))
+  const target = await targetOfArguments(args, process.env)()
+  const result = E.isLeft(target) ? target : await watchLog(target.right, watch, write)
+  return E.isLeft(result) ? exitWith(1, result.left) : 0
+}
+
 /** Returns the exit code. */
 export const runCeph = async (argv: readonly string[]): Promise<number> => {
   const args = parseWithCephArgs(process.env, argv)
   if (E.isLeft(args)) return exitWith(ERRNO.EINVAL, args.left)
-  const { inFile, outFile } = args.right
+  const { inFile, outFile, words, help } = args.right
+  if (asksForVersion(words)) return printVersions()
+  const watch = help ? undefined : watchOf(words)
+  if (watch !== undefined) return runWatch(args.right, watch)
   const input = trySystemCall(() =>
     inFile === undefined ? Buffer.alloc(0) : readFileSync(inFile === '-' ? STDIN : inFile),
   )
   if (E.isLeft(input)) return exitWith(1, `Can't open input file ${inFile ?? ''}: ${input.left}`)
   const run = (): Promise<CommandOutput> => cephCommand(args.right, process.env, input.right)
-  if (outFile !== undefined && outFile !== '-') return runToFile(outFile, run)
+  if (outFile !== undefined && outFile !== '-') return runToFile(outFile, args.right, run)
   const output = await run()
   return print(output, outFile === '-' ? output.out : forStdout(output, args.right))
 }
@@ -67,9 +96,23 @@ export const runCeph = async (argv: readonly string[]): Promise<number> => {
  * Opens the file first, so that no command runs whose reply would be lost. The file is truncated only afterwards: it may be the
  * client's own keyring or ceph.conf.
  */
-const runToFile = async (path: string, run: () => Promise<CommandOutput>): Promise<number> => {
+const runToFile = async (
+  path: string,
+  { outUser = '', outGroup = '' }: CephArguments,
+  run: () => Promise<CommandOutput>,
+): Promise<number> => {
   const file = trySystemCall(() => openSync(path, 'a', OUTPUT_MODE))
   if (E.isLeft(file)) return exitWith(1, `Can't open output file ${path}: ${file.left}`)
+  const owner = outGroup === '' ? outUser : `${outUser}:${outGroup}`
+  // Node.js cannot look up the names.
+  const chown = owner === '' ? undefined : spawnSync('chown', ['--', owner, path], { encoding: 'utf8' })
+  if (chown !== undefined && chown.status !== 0) {
+    closeSync(file.right)
+    return exitWith(
+      1,
+      `Failed to change ownership of ${path} to ${owner}: ${chown.error?.message ?? chown.stderr.trim()}`,
+    )
+  }
   const { code, out, err } = await run()
   const written = trySystemCall(() => writeFileSync(path, out))
   closeSync(file.right)

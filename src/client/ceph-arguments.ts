@@ -7,7 +7,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { parseCryptoKey } from '../auth/crypto-key.ts'
 import { parseEntityName } from '../codec/type/entity-name.ts'
-import { splitArgument } from '../config/split-argument.ts'
+import { type SplitArgument, splitArgument } from '../config/split-argument.ts'
 import { findSetting, type Setting } from '../config/argument.ts'
 import { type Environment, mergeCephArgs } from './find-conf.ts'
 
@@ -26,6 +26,10 @@ export interface CephArguments {
   /** The file with the command's input data. `-` means stdin here, and stdout in `outFile`. */
   readonly inFile?: string
   readonly outFile?: string
+  /** The owner and the group of `outFile`. */
+  readonly outUser?: string
+  readonly outGroup?: string
+  readonly isVerbose?: boolean
   readonly connectTimeoutS?: number
   /** An admin socket to send the command to, instead of the quorum. */
   readonly adminSocket?: string
@@ -36,13 +40,17 @@ export interface CephArguments {
 }
 
 type ValueOption =
-  | Exclude<keyof CephArguments, 'help' | 'words' | 'settings' | 'connectTimeoutS' | 'entityType'>
+  | Exclude<
+      keyof CephArguments,
+      'help' | 'words' | 'settings' | 'connectTimeoutS' | 'entityType' | 'isVerbose'
+    >
   | 'connectTimeout'
   | 'name'
 
 const VALUE_OPTIONS: ReadonlyMap<string, ValueOption> = new Map([
   ['-d', 'directory'],
   ['--dir', 'directory'],
+  ['--folder', 'directory'],
   ['-c', 'conf'],
   ['--conf', 'conf'],
   ['--cluster', 'cluster'],
@@ -60,6 +68,8 @@ const VALUE_OPTIONS: ReadonlyMap<string, ValueOption> = new Map([
   ['--in_file', 'inFile'],
   ['-o', 'outFile'],
   ['--out_file', 'outFile'],
+  ['--setuser', 'outUser'],
+  ['--setgroup', 'outGroup'],
   ['--connect_timeout', 'connectTimeout'],
   ['--admin_daemon', 'adminSocket'],
 ])
@@ -76,12 +86,20 @@ const isSetting = ({ name, text = '' }: Setting, words: readonly string[]): bool
     !words.includes('--') &&
     (CLIENT_OPTION.test(name) || (name === 'key' && parseCryptoKey(text) !== undefined)))
 
+/** Python's argparse lets a value follow a short option directly, as in `-fjson`. A word with a blank is no option to it. */
+const splitOption = (arg: string, words: readonly string[]): SplitArgument => {
+  const [, name = '', inline = ''] = /^(-[cfino])([^\s=]\S*)$/.exec(arg) ?? []
+  const isValue =
+    name === '-f' ? FORMATS.includes(inline) : name === '-n' ? inline.includes('.') : name !== ''
+  return isValue && !words.includes('--') ? { name, inline } : splitArgument(arg)
+}
+
 /** Parses the arguments of `monclave ceph`. Errors: a message for the user. */
 export const parseCephArguments = (argv: readonly string[]): E.Either<string, CephArguments> => {
   let result: CephArguments = { help: false, words: [] }
   for (let at = 0; at < argv.length; at++) {
     const arg = argv[at] ?? ''
-    const { name, inline } = splitArgument(arg)
+    const { name, inline } = splitOption(arg, result.words)
     const field = VALUE_OPTIONS.get(name)
     if (field !== undefined) {
       const value = inline ?? argv[++at]
@@ -90,6 +108,8 @@ export const parseCephArguments = (argv: readonly string[]): E.Either<string, Ce
       if (E.isLeft(next)) return next
       result = next.right
     } else if (arg === '-h' || arg === '--help') result = { ...result, help: true }
+    else if (['--verbose', '--concise'].includes(arg) && !result.words.includes('--'))
+      result = { ...result, isVerbose: arg === '--verbose' }
     else if (arg === '-s' || arg === '--status') result = { ...result, words: [...result.words, 'status'] }
     else {
       const found = findSetting(arg, argv[at + 1])
@@ -137,6 +157,8 @@ const withField = (
     }
     case 'connectTimeout': {
       const seconds = Number(value)
+      // The stock program takes 0 for no such option.
+      if (value === '0') return E.right(result)
       return seconds > 0
         ? E.right({ ...result, connectTimeoutS: seconds })
         : E.left(`--connect-timeout ${value}: not a number of seconds`)

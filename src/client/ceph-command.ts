@@ -18,23 +18,20 @@ import { monCommands } from '../monitor/client/command/registry.ts'
 import { mgrCommands } from '../service/mgr/command-table.ts'
 import { ERRNO, errnoName } from '../service/errno.ts'
 import { type CephArguments, settingsOf } from './ceph-arguments.ts'
+import { unsupportedMessage } from './ceph-options.ts'
+import { type CommandOutput, errorOutput } from './command-output.ts'
+import { askEach, joinOutputs, monitorsNamed, ping } from './each-monitor.ts'
 import { commandOfArgv, commandUsage, type CommandJson } from '../service/command-argv.ts'
 import type { Environment } from './find-conf.ts'
 import { loadOptions, type ConfArguments } from './load-options.ts'
 import { prefixOf } from '../service/command-signature.ts'
 import { type DescribedCommand, fetchCommands } from './described-commands.ts'
 import { type MonReply, type MonSession, withSession } from './mon-session.ts'
-import { monAddressesOf, type MonTarget, resolveMonTarget } from './mon-target.ts'
+import { type MonTarget, resolveMonTarget } from './mon-target.ts'
 import type { Timeouts } from './link-options.ts'
 import { isStopped } from './run-file.ts'
 
-export interface CommandOutput {
-  /** 0, or an errno. */
-  readonly code: number
-  /** The bytes of the reply. */
-  readonly out: Buffer
-  readonly err: string
-}
+export type { CommandOutput }
 
 export const DEFAULT_DIRECTORY = 'cluster'
 
@@ -50,7 +47,7 @@ const quorumCommands = (release: number): readonly MonCommand[] => [
   ...mgrCommands(release),
 ]
 
-const errorOutput = (err: string, code = 1): CommandOutput => ({ code, out: Buffer.alloc(0), err })
+const isForMonitors = ({ words: [first] }: CephArguments): boolean => first === 'tell' || first === 'ping'
 
 /** Runs the command in `args`; `input` is the command's input data. For `endsWithCluster`, see MonTarget. */
 export const cephCommand = async (
@@ -61,15 +58,18 @@ export const cephCommand = async (
 ): Promise<CommandOutput> => {
   if (args.help || args.words.length === 0) return usageOutput(args, env)
   const [first = '', second = '', ...rest] = args.words
-  if (args.adminSocket !== undefined) return runAdminSocketCommand(args.adminSocket, args.words)
+  if (args.adminSocket !== undefined) return runAdminSocketCommand(args.adminSocket, args.words, args.format)
   const loaded = loadOptions(confArguments(args), env, 'client')
   if (E.isLeft(loaded)) return errorOutput(loaded.left)
-  if (first === 'daemon') return runAdminSocketCommand(adminSocketPathOf(second, args, env), rest)
+  if (first === 'ping' && !second.startsWith('mon.'))
+    return errorOutput('ping needs a monitor: ping mon.NAME, or ping mon.*')
+  if (first === 'daemon')
+    return runAdminSocketCommand(adminSocketPathOf(second, args, env), rest, args.format)
   const output = await TE.flatMap(
     resolveMonTarget(loaded.right, TIMEOUTS, timeoutMsOf(args)),
     (target) => () =>
       withSession({ ...target, endsWithCluster }, (session) =>
-        first === 'tell' ? tellMonitor(session, target, args, input) : askQuorum(session, args, input),
+        isForMonitors(args) ? askMonitors(session, target, args, input) : askQuorum(session, args, input),
       ),
   )()
   const result = E.isRight(output) ? output.right : await connectionErrorOutput(output.left, args)
@@ -142,6 +142,10 @@ const findClusterConf = (directory: string | undefined): string | undefined => {
   return process.env['CEPH_CONF'] === undefined && existsSync(path) ? path : undefined
 }
 
+/** The first `--` only ends the program's own options. */
+const withoutSeparator = (words: readonly string[]): readonly string[] =>
+  words.filter((_, i) => i !== words.indexOf('--') || i === words.length - 1)
+
 const parseWords = (
   commands: readonly DescribedCommand[],
   { words, format }: CephArguments,
@@ -149,10 +153,11 @@ const parseWords = (
   pipe(
     commandOfArgv(
       commands.map(({ signature }) => signature),
-      words[0] === 'tell' ? words.slice(2) : words,
+      withoutSeparator(words[0] === 'tell' ? words.slice(2) : words),
     ),
     E.bimap(
-      (why) => errorOutput(`${why}\nError EINVAL: invalid command`, ERRNO.EINVAL),
+      (why) =>
+        errorOutput(`${unsupportedMessage(words) ?? why}\nError EINVAL: invalid command`, ERRNO.EINVAL),
       (command) => (format === undefined ? command : { ...command, format }),
     ),
   )
@@ -173,7 +178,7 @@ const askQuorum = async (
     if (E.isLeft(described)) return described
     command = parseWords([...quorumCommands(release), ...withoutBuiltIn(described.right, release)], args)
   }
-  return E.right(E.isLeft(command) ? command.left : outputOf(await session.command(command.right, input)))
+  return E.right(E.isLeft(command) ? command.left : await submit(session, command.right, args, input))
 }
 
 /** The built-in signatures are stricter: they say which parameters must be named. */
@@ -185,33 +190,37 @@ const withoutBuiltIn = (
   return commands.filter(({ signature }) => !builtIn.has(prefixOf(signature)))
 }
 
-/** Sends the command once: a monitor does not recognize a repeated `tell`. */
-const tellMonitor = async (
+/** Runs `tell` or `ping`. A command is sent once: a monitor does not recognize a repeated `tell`. */
+const askMonitors = async (
   { monmap }: MonSession,
   target: MonTarget,
   args: CephArguments,
   input: Buffer,
 ): Promise<E.Either<string, CommandOutput>> => {
-  const [, name = ''] = args.words
-  const command = parseBuiltIn(monmap.minMonRelease, args)
-  if (E.isLeft(command)) return E.right(command.left)
-  const id = name.replace(/^mon\./, '')
-  const mon =
-    monmap.mons.get(id) ?? monmap.mons.get(monmap.ranks.find((_, rank) => String(rank) === id) ?? '')
-  const monitors = monAddressesOf(mon === undefined ? [] : [mon])
-  if (monitors.length === 0)
-    return E.right(errorOutput(`error handling command target: no monitor ${name}`, ERRNO.EINVAL))
+  const [verb, name = ''] = args.words
+  const names = monitorsNamed(monmap, name)
+  if (E.isLeft(names)) return E.right(names.left)
+  const command = verb === 'ping' ? undefined : parseBuiltIn(monmap.minMonRelease, args)
+  if (command !== undefined && E.isLeft(command)) return E.right(command.left)
   const loginTimeoutMs = timeoutMsOf(args) ?? Math.min(target.loginTimeoutMs, TELL_LOGIN_TIMEOUT_MS)
-  const output = await withSession({ ...target, monitors, loginTimeoutMs, isPinned: true }, async (session) =>
-    E.right(outputOf(await session.command(command.right, input, 'MCommand'))),
+  const outputs = await askEach({ ...target, loginTimeoutMs }, monmap, names.right, async (session) =>
+    command === undefined ? ping(session) : E.right(await submit(session, command.right, args, input)),
   )
-  return E.right(
-    E.isLeft(output)
-      ? errorOutput(
-          `${output.left} (error connecting to ${name})\noutside the quorum, a monitor replies only to: monclave ceph daemon ${name} …`,
-        )
-      : output.right,
+  return E.right(joinOutputs(outputs, args))
+}
+
+const submit = async (
+  session: MonSession,
+  command: CommandJson,
+  args: CephArguments,
+  input: Buffer,
+): Promise<CommandOutput> => {
+  const output = outputOf(
+    await session.command(command, input, args.words[0] === 'tell' ? 'MCommand' : 'MMonCommand'),
   )
+  return args.isVerbose === true
+    ? { ...output, err: `Submitting command: ${JSON.stringify(command)}\n${output.err}`.trimEnd() }
+    : output
 }
 
 const connectionErrorOutput = async (why: string, args: CephArguments): Promise<CommandOutput> => {
@@ -224,7 +233,7 @@ const connectionErrorOutput = async (why: string, args: CephArguments): Promise<
   const err = `${why} (error connecting to the cluster)${remedy}`
   // Without a cluster, a command that no release has is invalid.
   const [oldest, newest] = [parseBuiltIn(RELEASE.pacific, args), parseBuiltIn(RELEASE.tentacle, args)]
-  return E.isLeft(oldest) && E.isLeft(newest)
+  return args.words[0] !== 'ping' && E.isLeft(oldest) && E.isLeft(newest)
     ? { ...oldest.left, err: `${err}\n${oldest.left.err}` }
     : errorOutput(err)
 }
@@ -239,12 +248,9 @@ const outputOf = (reply: E.Either<string, MonReply>): CommandOutput => {
 
 // Returns the path of an admin socket. `target` is either that path, or a name such as `mon.a`, whose configuration provides the path.
 const adminSocketPathOf = (target: string, args: CephArguments, env: Environment): string => {
-  if (target.includes('/') || !target.startsWith('mon.')) return target
-  const loaded = loadOptions(
-    { ...confArguments(args), entityType: 'mon', id: target.slice('mon.'.length) },
-    env,
-    'mon',
-  )
+  const [, entityType, id = ''] = /^(mon|mgr|osd|mds)\.([^/]+)$/.exec(target) ?? []
+  if (entityType === undefined || (entityType !== 'mon' && existsSync(target))) return target
+  const loaded = loadOptions({ ...confArguments(args), entityType, id }, env, 'mon')
   return E.isLeft(loaded) ? target : loaded.right.options.string('admin_socket')
 }
 
@@ -266,8 +272,9 @@ export const runQuorumCommand = async (
 export const runAdminSocketCommand = async (
   socket: string,
   words: readonly string[],
+  format = 'json-pretty',
 ): Promise<CommandOutput> => {
-  const reply = await queryAdminSocket(socket, { prefix: words.join(' '), format: 'json-pretty' })()
+  const reply = await queryAdminSocket(socket, { prefix: words.join(' '), format })()
   if (E.isLeft(reply))
     return errorOutput(
       `admin_socket: ${socket}: ${reply.left.cause.message}\nthe socket of a running monitor is needed, such as /run/ceph/ceph-mon.a.asok`,

@@ -70,12 +70,13 @@ const daemonCommand =
   (finish: (code: number) => void, writeError: Print): Command =>
     new Command(verb)
       .description(description)
-      .argument('<daemon>', 'such as osd.0, mon.a, mgr.x, mds.a or rgw')
+      .argument('<daemon>', 'such as osd.0, mon.a or only a, mgr.x, mds.a or rgw')
       .option(
         '-d, --dir <directory>',
         `directory of the cluster (default: that of CEPH_CONF, or ${DEFAULT_DIRECTORY})`,
       )
-      .action(async (name: string, { dir }: { dir?: string }) => {
+      .action(async (given: string, { dir }: { dir?: string }) => {
+        const name = /^[a-z]$/.test(given) ? `mon.${given}` : given
         const result = await control(
           verb,
           resolve(dir ?? directoryOfEnvironment() ?? DEFAULT_DIRECTORY),

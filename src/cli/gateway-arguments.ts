@@ -13,6 +13,8 @@ import {
 export interface GatewayArguments {
   readonly rgw?: boolean
   readonly rgwPort?: string
+  readonly rgwAddress?: string
+  readonly rgwHostname?: string
   readonly rgwTls?: boolean
   readonly rgwMainUser?: string
   readonly rgwAccessKey?: string
@@ -22,6 +24,14 @@ export interface GatewayArguments {
   readonly rgwDisplayName?: readonly string[]
   readonly rgwEmail?: readonly string[]
   readonly rgwCaps?: readonly string[]
+}
+
+/** Unlike an argument of `npx`, a variable is hidden from other users. */
+const SECRET_VARIABLE = 'MONCLAVE_S3_SECRET_KEY'
+
+/** Replaces this process's command line, which every user of the machine can read, if it has secret keys. */
+export const hideSecretKeys = ({ rgwSecretKey, rgwUser }: GatewayArguments): void => {
+  if ((rgwSecretKey ?? rgwUser) !== undefined) process.title = 'monclave run'
 }
 
 /** For an option that may be repeated. */
@@ -35,10 +45,21 @@ export const withGatewayOptions = (command: Command): Command =>
     .optionsGroup('S3 (each option implies --rgw; a user of a tenant is named TENANT$NAME):')
     .option('--rgw', 'start Ceph’s S3 gateway, and set AWS_ENDPOINT_URL and the keys for the command')
     .option('--rgw-port <port>', 'port of the gateway (default: a free one)')
+    .option(
+      '--rgw-address <ip>',
+      'also listen at this address, or at all with 0.0.0.0; others can then connect',
+    )
+    .option(
+      '--rgw-hostname <name>',
+      'the name by which those clients know this machine; the certificate covers it',
+    )
     .option('--rgw-tls', 'serve HTTPS, and make the command trust the cluster’s certificate authority')
     .option('--rgw-main-user <name>', 'the user whose keys the command gets (default: test)')
     .option('--rgw-access-key <key>', 'access key of the main user (default: a random one)')
-    .option('--rgw-secret-key <key>', 'secret key of the main user (default: a random one)')
+    .option(
+      '--rgw-secret-key <key>',
+      `secret key of the main user (default: $${SECRET_VARIABLE}, or a random one)`,
+    )
     .option('--rgw-bucket <name>', 'a bucket to create; may be repeated', collect)
     .option('--rgw-user <name:access:secret>', 'a further user with its keys; may be repeated', collect)
     .option('--rgw-display-name <name:text>', 'the display name of a user; may be repeated', collect)
@@ -87,9 +108,11 @@ export const gatewayOf = (
   }
   const options = {
     port: args.rgwPort === undefined ? undefined : Number(args.rgwPort),
+    address: args.rgwAddress,
+    hostname: args.rgwHostname,
     tls: args.rgwTls,
     accessKey: args.rgwAccessKey,
-    secretKey: args.rgwSecretKey,
+    secretKey: args.rgwSecretKey ?? process.env[SECRET_VARIABLE],
     buckets: args.rgwBucket,
     mainUser,
     users,

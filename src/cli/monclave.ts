@@ -1,5 +1,5 @@
 /** The `monclave` program: runs and inspects local clusters, and hosts the other subcommands. */
-import { Command } from 'commander'
+import { Command, Option } from 'commander'
 import * as E from 'fp-ts/lib/Either.js'
 import { existsSync, writeSync } from 'node:fs'
 import { resolve } from 'node:path'
@@ -76,7 +76,10 @@ export const monclave = (finish: (code: number) => void): Command => {
     .description(
       'send a command to the quorum, as with Ceph’s own client: monclave ceph osd pool create rbd 8\n\n' +
         'Options, anywhere among the arguments: -d DIRECTORY (of monclave run), -c CONF, -m ADDR, -n NAME, --id ID, ' +
-        '-k KEYRING, -f FORMAT, -i FILE, -o FILE, --connect-timeout SECONDS, -s, -h [WORD…] (lists commands)\n\n' +
+        '-k KEYRING, -f FORMAT, -i FILE, -o FILE, --setuser USER, --setgroup GROUP, --connect-timeout SECONDS, ' +
+        '--admin-daemon SOCKET, --verbose, -s, -w, -W CHANNEL, --watch-LEVEL, --version, -h [WORD…] (lists commands)\n\n' +
+        'Unlike Ceph’s client, it can tell and ping only monitors, ping needs a quorum, and it lacks daemonperf, --block, --completion, ' +
+        '--daemon-output-file, --period, abbreviated options and the interactive mode.\n\n' +
         'Without -d, -c and CEPH_CONF: the cluster in ./cluster, else /etc/ceph/ceph.conf.',
     )
     .argument('[words...]', 'for example: status, mon dump, tell mon.a mon_status, daemon mon.a config show')
@@ -86,7 +89,28 @@ export const monclave = (finish: (code: number) => void): Command => {
     .action(async (words: readonly string[]) => {
       finish(await runCeph(words))
     })
+  for (const command of program.commands) addLibraryNames(command)
   return program
+}
+
+/** Options that have another name in `startCluster`. */
+const LIBRARY_NAMES = new Map([
+  ['dir', 'folder'],
+  ['port', 'port-base'],
+  ['pool', 'pools'],
+  ['set', 'options'],
+])
+
+const addLibraryNames = (command: Command): void => {
+  for (const option of [...command.options]) {
+    const alias = LIBRARY_NAMES.get(option.name())
+    if (alias === undefined) continue
+    const attribute = option.attributeName()
+    command.addOption(new Option(`--${alias} <value>`).hideHelp()).on(`option:${alias}`, (value: string) => {
+      const parsed = option.parseArg?.<unknown>(value, command.getOptionValue(attribute)) ?? value
+      command.setOptionValueWithSource(attribute, parsed, 'cli')
+    })
+  }
 }
 
 /** Adds the commands that create, simulate or restore daemons. */

@@ -5,13 +5,19 @@ import { join } from 'node:path'
 import { awakeMs } from '../node/os/clock.ts'
 import { rocksdbLibrary } from '../node/rocksdb.ts'
 import { trySystemCall } from '../node/os/system-error.ts'
-import { mkfsOptions, FORGET_STALLS, TEMPORARY_OPTIONS } from '../launch/local-cluster.ts'
+import { checkPortsFree } from '../launch/cluster-location.ts'
+import { mkfsOptions, MONITORS_MAX, portsOf, FORGET_STALLS, TEST_OPTIONS } from '../launch/local-cluster.ts'
 import { freePorts } from '../launch/monitor-process.ts'
 import type { Screen } from '../launch/screen.ts'
 import { confValue } from '../launch/settings.ts'
 import { supervise, type SuperviseOptions } from './supervise.ts'
 import { type DaemonRequest, prepareDaemonPlan } from '../launch/daemon-plan.ts'
-import { type ClusterRequest, prepareCluster, type PreparedCluster } from '../launch/prepare-cluster.ts'
+import {
+  type ClusterRequest,
+  MONITORS_DEFAULT,
+  prepareCluster,
+  type PreparedCluster,
+} from '../launch/prepare-cluster.ts'
 
 interface RunOptions extends ClusterRequest, DaemonRequest {
   /** A directory for a trace of each monitor; undefined for none. */
@@ -19,7 +25,7 @@ interface RunOptions extends ClusterRequest, DaemonRequest {
   /** The directory for `monclave_recorder`; undefined for no recording. */
   readonly recorderDirectory: string | undefined
   readonly screen: Screen
-  readonly isTemporary: boolean
+  readonly ancestors: SuperviseOptions['ancestors']
   readonly pools: SuperviseOptions['pools']
   readonly command: SuperviseOptions['command']
   readonly needsAll: SuperviseOptions['needsAll']
@@ -28,12 +34,23 @@ interface RunOptions extends ClusterRequest, DaemonRequest {
   readonly howToStop: SuperviseOptions['howToStop']
 }
 
+const DEFAULT_PORT = 3300
 const LAUNCHER = {
-  defaultPort: 3300,
   optionNames: '--monitors and --port (N and PORT of make)',
   otherPortsHint:
     'choose others: --port N --dir DIRECTORY (0 for free ones), or PORT=N DIR=DIRECTORY with make',
   allowsCustomMonData: false,
+}
+
+/** A command finds its cluster through CEPH_CONF, so it gets free ports if the usual ones are taken, as with a temporary cluster. */
+const defaultPortOf = async ({
+  command,
+  port,
+  monitors = MONITORS_DEFAULT,
+}: RunOptions): Promise<number | undefined> => {
+  if (command === undefined || port !== undefined) return DEFAULT_PORT
+  const ports = portsOf(Math.min(monitors, MONITORS_MAX), DEFAULT_PORT).flat()
+  return (await checkPortsFree(ports)) === undefined ? DEFAULT_PORT : undefined
 }
 
 /** Runs until SIGINT, SIGTERM or SIGHUP, or until the user's command or every monitor has exited; returns the exit code. */
@@ -44,7 +61,7 @@ export const runCluster = async (options: RunOptions): Promise<number> => {
   const library = await rocksdbLibrary()
   const prepared = E.isLeft(library)
     ? E.left(library.left.message)
-    : await prepareCluster(options, { ...LAUNCHER, print })
+    : await prepareCluster(options, { ...LAUNCHER, defaultPort: await defaultPortOf(options), print })
   if (E.isRight(prepared))
     return runPrepared(options, prepared.right, startedMs).finally(prepared.right.release)
   print(prepared.left)
@@ -84,7 +101,7 @@ const runPrepared = async (
     optionsOf: ({ name }) => [
       ...mkfsOptions(cluster),
       FORGET_STALLS,
-      ...(options.isTemporary ? TEMPORARY_OPTIONS : []),
+      ...(options.command === undefined ? [] : TEST_OPTIONS),
       ...['--monclave-metrics-addr', pages.get(name) ?? ''],
       ...(traceDirectory === undefined
         ? []

@@ -11,18 +11,26 @@ import { createBackgroundScreen, runInBackground } from './background.ts'
 import { DEFAULT_DIRECTORY } from '../client/ceph-command.ts'
 import { chooseCeph } from '../launch/choose-ceph.ts'
 import { overrideWarnings } from '../launch/environment.ts'
-import { collect, type GatewayArguments, gatewayOf, withGatewayOptions } from './gateway-arguments.ts'
+import {
+  collect,
+  type GatewayArguments,
+  gatewayOf,
+  hideSecretKeys,
+  withGatewayOptions,
+} from './gateway-arguments.ts'
 import { createTemporaryDirectory, KEPT_LOGS_MAX } from '../launch/temporary-directory.ts'
 import type { OsdStore } from '../launch/create-daemons.ts'
 import { poolsProblem } from '../launch/pools.ts'
 import { parseSettings } from '../launch/settings.ts'
 import { withSimulation } from '../launch/simulated-kind.ts'
+import { waitingAncestors } from './parent.ts'
 import { runCluster } from './run-cluster.ts'
 import { createScreen, type Screen } from '../launch/screen.ts'
 import { deleteOnExit } from '../launch/watchdog.ts'
 
 const STDOUT = 1
 const STDERR = 2
+const OSD_SIZE_DEFAULT = '10G'
 const KEY_TYPES = [CRYPTO_TYPE.aes, CRYPTO_TYPE.aes256k].map(cryptoTypeName)
 
 interface RunArguments extends GatewayArguments {
@@ -68,9 +76,10 @@ const describeCommand = (): Command =>
         'with the command’s exit code. Without --dir, that cluster is temporary and uses free ports. After a failure its logs stay in TMPDIR, until ' +
         `${KEPT_LOGS_MAX} later clusters have failed.\n\n` +
         'SIGINT and SIGTERM are passed on to the command, which may clean up while the cluster still runs. A second signal, or ' +
-        'SIGKILL, kills the command and the cluster. If a whole container is killed, a directory monclave-… stays in TMPDIR.\n\n' +
+        'SIGKILL, kills the command and the cluster. Processes that the command leaves are stopped too. If a whole container is killed, a directory monclave-… stays in TMPDIR.\n\n' +
         'Ceph’s programs are the first of these: those under --ceph-root, such as an unpacked container image; those with which the ' +
-        'cluster has run before; the fetched ones of --release; the installed ones; without --release, the newest fetched ones.',
+        'cluster has run before; the fetched ones of --release; the installed ones; without --release, the newest fetched ones.\n\n' +
+        'The library’s names are accepted too: --folder, --port-base, --pools and --options.',
     )
     .argument('[command...]', 'a command to run beside the cluster, after --')
     .option('-d, --dir <directory>', 'directory of the cluster', DEFAULT_DIRECTORY)
@@ -111,7 +120,7 @@ const describeCommand = (): Command =>
         .choices(['bluestore', 'memstore'])
         .default('bluestore'),
     )
-    .option('--osd-size <bytes>', 'size of a new OSD; it uses disk space only as needed', '10G')
+    .option('--osd-size <bytes>', 'size of a new OSD; it uses disk space only as needed', OSD_SIZE_DEFAULT)
     .option(
       '--ceph-root <directory>',
       'use the daemons and tools of the Ceph installed in this root directory (env: CEPH_ROOT)',
@@ -151,7 +160,10 @@ const run = async (
   userCommand?: readonly string[],
   onFailure?: () => void,
 ): Promise<number> => {
+  // Before anything slow, during which one of them may be killed.
+  const ancestors = waitingAncestors()
   const directory = resolve(args.dir)
+  hideSecretKeys(args)
   // With a user command, our own messages go to stderr, so that stdout has only that command's output.
   const terminal = createScreen(userCommand === undefined ? STDOUT : STDERR, () => process.stdout.columns)
   if (args.detach === true)
@@ -172,7 +184,7 @@ const run = async (
   }
   return runCluster({
     ...request.right,
-    isTemporary: onFailure !== undefined,
+    ancestors,
     directory,
     command: userCommand,
     needsAll,
@@ -212,8 +224,21 @@ const requestOf = async (
     rgw: gateway !== undefined,
   }
   const simulation = { simulate: parseOptionalNumber(args.simulate), like: args.like }
+  const forOsds = [
+    ...(pools.length > 0 ? ['--pool'] : []),
+    ...(args.osdSize === OSD_SIZE_DEFAULT ? [] : ['--osd-size']),
+  ]
   const cephRoot = toAbsolutePath(args.cephRoot ?? rootOfEnvironment(print))
-  const choice = await chooseCeph({ directory, release, keyType, cephRoot, daemons, settings, simulation })
+  const choice = await chooseCeph({
+    directory,
+    release,
+    keyType,
+    cephRoot,
+    daemons,
+    settings,
+    simulation,
+    forOsds,
+  })
   if (E.isLeft(choice)) return choice
   const ceph = choice.right
   const spec = { release: ceph.release, keyType: ceph.keyType, settings }

@@ -22,7 +22,7 @@ import {
   type MonitorStatus,
 } from '../launch/monitor-process.ts'
 import { listenForControl } from './daemon-command.ts'
-import { awaitShellExit } from './parent.ts'
+import { awaitAncestorExit } from './parent.ts'
 import { ProcessGroup } from '../launch/process-group.ts'
 import { markStopped, markIncomplete, markReady, markRunning, markStopping } from '../client/run-file.ts'
 import type { Screen } from '../launch/screen.ts'
@@ -42,6 +42,8 @@ const SIGNAL_DEBOUNCE_MS = 500
 const STOPPED = 'stopped'
 /** How often to check whether the terminal still exists. */
 const TERMINAL_POLL_MS = 500
+/** How long the command may clean up when nobody waits for this process any more, and so nobody sends a second signal. */
+const ORPHAN_GRACE_MS = 10_000
 
 /** What to run, and how. */
 export interface SuperviseOptions {
@@ -66,6 +68,8 @@ export interface SuperviseOptions {
   readonly onReady: () => void
   /** Called after the cluster has stopped, if its start or the user's command has failed. An interruption is no failure. */
   readonly onFailure: () => void
+  /** The processes that wait for this one; the cluster stops when one of them exits. */
+  readonly ancestors: readonly number[]
   /** How to stop the cluster, as shown to the user, such as `Ctrl-C`. */
   readonly howToStop: string
 }
@@ -97,12 +101,9 @@ export const supervise = async (supervision: SuperviseOptions): Promise<number> 
     group.killAll()
   })
   const watch = new AbortController()
-  const stopTriggers = [
-    group.monitorsExited,
-    signals.first,
-    awaitTerminalClose(watch.signal),
-    awaitShellExit(watch.signal),
-  ]
+  const orphaned = awaitAncestorExit(supervision.ancestors, watch.signal)
+  void orphaned.then(() => setTimeout(() => userCommand?.kill(), ORPHAN_GRACE_MS).unref())
+  const stopTriggers = [group.monitorsExited, signals.first, awaitTerminalClose(watch.signal), orphaned]
   const stopped = Promise.race(stopTriggers).then((why) => (why === 'SIGINT' ? why : 'SIGTERM'))
   const startupError = await Promise.race([stopped.then(() => STOPPED), bringUp(supervision, group)])
   if (startupError === undefined) {
@@ -133,9 +134,13 @@ export const supervise = async (supervision: SuperviseOptions): Promise<number> 
   markStopped(cluster.directory)
   if (!isRunning) screen.print('every monitor has exited')
   const hasCommandFailed = userCommand !== undefined && code !== 0 && (!isInterrupted || !isRunning)
-  if (hasCommandFailed) screen.print(`the command has failed; the daemons' logs are in ${cluster.directory}`)
-  if (hasCommandFailed || (startupError !== undefined && (startupError !== STOPPED || !isRunning)))
+  const hasStartFailed = startupError !== undefined && (startupError !== STOPPED || !isRunning)
+  if (hasCommandFailed || hasStartFailed) {
+    screen.print(
+      `the ${hasStartFailed ? 'start' : 'command'} has failed; the daemons' logs are in ${cluster.directory}`,
+    )
     supervision.onFailure()
+  }
   return code ?? (isRunning ? 0 : 1)
 }
 
@@ -218,6 +223,8 @@ To use it from another terminal:
 
   ${shellCommands(cluster).join('\n  ')}${hasGateway(cluster) ? `\n  . ${shellQuote(gatewayFile(cluster))}` : ''}
   ${isInstalled('ceph') || 'PATH' in pathVariable(cluster, {}) ? 'ceph' : `${shellQuote(process.argv[1] ?? 'monclave')} ceph`} -s
+
+Its pools are protected from deletion by default; --set mon_allow_pool_delete=true allows it.
 
 To watch it in a browser, as each monitor sees it (metrics for Prometheus are at /metrics there):
 

@@ -1,19 +1,23 @@
 /** The command that `monclave run -- COMMAND` runs beside its cluster. */
 import { spawn } from 'node:child_process'
+import { randomUUID } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { constants } from 'node:os'
 import { delimiter, join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { PYTHON } from '../launch/ceph-root.ts'
 import { hasExited } from '../launch/child-process.ts'
-import { sharesGroup, signalTrees } from '../launch/process-tree.ts'
-import { killOnExit } from '../launch/watchdog.ts'
+import { killRun, processesOfRun, RUN_VARIABLE, sharesGroup, signalTrees } from '../launch/process-tree.ts'
+import { killOnExit, killRunOnExit } from '../launch/watchdog.ts'
+import { awakeMs } from '../node/os/clock.ts'
 import { describeSystemError } from '../node/os/system-error.ts'
 
 export interface UserCommand {
-  /** Resolves with the command's exit code, as a shell would report it. */
+  /** Resolves with the command's exit code, as a shell would report it, when the processes that it has left are gone too. */
   readonly ended: Promise<number>
   /** Forwards the signal to the command, unless the command has already received it: a second signal would interrupt its clean-up. */
   readonly stop: (signal: 'SIGINT' | 'SIGTERM') => Promise<void>
-  /** Kills the command and its descendants. */
+  /** Kills the command and all that it has started. */
   readonly kill: () => void
 }
 
@@ -21,6 +25,26 @@ export interface UserCommand {
 const EXIT_NOT_FOUND = 127
 const EXIT_CANNOT_EXECUTE = 126
 const EXIT_SIGNAL_BASE = 128
+
+/** How long the processes that a command has left may take to end by themselves, as `tee` does, and then after SIGTERM. */
+const LEFTOVER_WAIT_MS = 1000
+const LEFTOVER_TERM_MS = 5000
+const POLL_MS = 50
+
+const stopLeftovers = async (id: string, print: (text: string) => void): Promise<void> => {
+  const remainingAfter = async (waitMs: number): Promise<readonly number[]> => {
+    for (const deadlineMs = awakeMs() + waitMs; ; await sleep(POLL_MS)) {
+      const pids = processesOfRun(id)
+      if (pids.length === 0 || awakeMs() >= deadlineMs) return pids
+    }
+  }
+  const pids = await remainingAfter(LEFTOVER_WAIT_MS)
+  if (pids.length === 0) return
+  print(`stopping the processes that the command has left: ${pids.join(', ')}`)
+  signalTrees(pids, 'SIGTERM')
+  await remainingAfter(LEFTOVER_TERM_MS)
+  killRun(id)
+}
 
 const isInPath = (program: string): boolean =>
   program.includes('/') ||
@@ -50,7 +74,13 @@ export const startUserCommand = (
   print: (text: string) => void,
 ): UserCommand => {
   const endWatch = watchOwnGroup()
-  const child = spawn(program, args, { stdio: 'inherit', env: { ...process.env, ...variables } })
+  const id = randomUUID()
+  const runs = `${process.env[RUN_VARIABLE] ?? ''} ${id}`.trim()
+  const onStopped = killRunOnExit(id)
+  const child = spawn(program, args, {
+    stdio: 'inherit',
+    env: { ...process.env, ...variables, [RUN_VARIABLE]: runs },
+  })
   killOnExit(child)
   const ended = new Promise<number>((resolve) => {
     child.once('error', (error: NodeJS.ErrnoException) => {
@@ -60,6 +90,8 @@ export const startUserCommand = (
         ? 'No such file in the directories of PATH that can be read'
         : describeSystemError(error)
       print(`${program} cannot be started: ${why}`)
+      if (program === PYTHON)
+        print('it comes with a fetched release: see monclave fetch --ceph, and pass --release')
       resolve(error.code === 'ENOENT' || isHidden ? EXIT_NOT_FOUND : EXIT_CANNOT_EXECUTE)
     })
     child.once('exit', (code, signal) => {
@@ -70,7 +102,11 @@ export const startUserCommand = (
     if (child.pid !== undefined && !hasExited(child)) signalTrees([child.pid], signal)
   }
   return {
-    ended: ended.then((code) => endWatch().then(() => code)),
+    ended: ended.then(async (code) => {
+      await Promise.all([endWatch(), stopLeftovers(id, print)])
+      onStopped()
+      return code
+    }),
     stop: async (signal) => {
       // A signal to this process group has already reached the command, unless the command has left the group, as `timeout` does.
       if ((await endWatch()) && sharesGroup(child.pid ?? 0)) return
@@ -78,6 +114,9 @@ export const startUserCommand = (
       if (signal === 'SIGINT') signalAll(signal)
       else child.kill(signal)
     },
-    kill: () => signalAll('SIGKILL'),
+    kill: () => {
+      signalAll('SIGKILL')
+      killRun(id)
+    },
   }
 }

@@ -1,9 +1,9 @@
 /**
- * Cleans up after a launcher that was killed. The argument is the last list of process ids and directories that launch/watchdog.ts has
+ * Cleans up after a launcher that was killed. The argument is the last list of process ids, runs and directories that launch/watchdog.ts has
  * sent, as JSON.
  */
 import { rmSync } from 'node:fs'
-import { signalTrees } from '../launch/process-tree.ts'
+import { killRun, signalTrees } from '../launch/process-tree.ts'
 import { trySystemCall } from '../node/os/system-error.ts'
 
 /** The number of retries for removing a directory: a process that was killed may still finish a write to the directory. */
@@ -16,5 +16,6 @@ signalTrees(
   entries.filter((entry) => typeof entry === 'number'),
   'SIGKILL',
 )
+for (const entry of entries) if (entry instanceof Object && 'run' in entry) killRun(String(entry.run))
 for (const directory of entries.filter((entry) => typeof entry === 'string'))
   trySystemCall(() => rmSync(directory, { recursive: true, force: true, maxRetries: REMOVE_TRIES }))

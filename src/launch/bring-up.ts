@@ -15,7 +15,7 @@ import {
 } from './cluster-state.ts'
 import { startGateway } from './gateway.ts'
 import type { GatewayOptions } from './gateway-options.ts'
-import type { ClusterFiles } from './local-cluster.ts'
+import { type ClusterFiles, HOST } from './local-cluster.ts'
 import type { DaemonKind, LocalDaemon } from './local-daemons.ts'
 import {
   isMemstore,
@@ -93,10 +93,12 @@ export const bringUpDaemons = (
   }
   const serveS3 = async (options: GatewayOptions): Promise<E.Either<string, void>> => {
     screen.setStatus('waiting for the S3 gateway, which needs active PGs')
-    const url = await startGateway(programs, cluster, group, options)
-    return E.map((text: string) => screen.print(`S3 at ${text} after ${secondsSince(context.startedMs)}`))(
-      url,
-    )
+    const access = await startGateway(programs, cluster, group, options)
+    if (E.isLeft(access)) return access
+    const { url, address = HOST, externalUrl = address } = access.right
+    screen.print(`S3 at ${url} after ${secondsSince(context.startedMs)}`)
+    if (address !== HOST) screen.print(`S3 also at ${externalUrl}, for everyone who can reach ${address}`)
+    return E.right(undefined)
   }
   const bringUp = async (): Promise<E.Either<string, void>> => {
     const managers = daemons.filter(({ kind }) => kind === 'mgr')

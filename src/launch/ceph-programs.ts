@@ -7,6 +7,7 @@ import { RELEASE, releaseOfName } from '../codec/type/release.ts'
 import { trySystemCall } from '../node/os/system-error.ts'
 import { invocationOf } from './ceph-root.ts'
 import { runForOutput, startProcess } from './child-process.ts'
+import { withoutOverrides } from './environment.ts'
 import type { ClusterFiles } from './local-cluster.ts'
 import type { DaemonKind, LocalDaemon } from './local-daemons.ts'
 
@@ -69,23 +70,33 @@ export const startDaemon = (
 ): ChildProcess => {
   // Disable --err-to-stderr: stderr is redirected to the log, so errors would appear there twice.
   const commonArgs = ['-i', id, '-c', cluster.conf, '--keyring', keyring, '--default-err-to-stderr=false']
-  return startProgram(programs, [`ceph-${kind}`, ...commonArgs, ...options], log, cluster.conf)
+  return startProgram(programs, [`ceph-${kind}`, ...commonArgs, ...options], log, { conf: cluster.conf })
+}
+
+interface ProgramOptions {
+  readonly conf?: string
+  /** By default the root: Debian's daemons look for their plugins under the relative path lib/…. */
+  readonly cwd?: string
+  /** Configuration options without blanks, which are passed in the environment: every user of the machine can read arguments. */
+  readonly secretOptions?: readonly string[]
+  /** Whether stdin and stdout are pipes. */
+  readonly hasPipes?: boolean
 }
 
 export const startProgram = (
   { root }: Pick<CephPrograms, 'root'>,
   commandLine: readonly string[],
   log: string,
-  conf?: string,
-  // Debian's daemons look for their plugins under the relative path lib/….
-  cwd = '/',
+  { conf, cwd = '/', secretOptions = [], hasPipes = false }: ProgramOptions = {},
 ): ChildProcess => {
   const fd = trySystemCall(() => openSync(log, 'a'))
   const { command, variables } = invocationOf(root, commandLine)
-  const child = startProcess(command, ['ignore', 'ignore', E.isRight(fd) ? fd.right : 'ignore'], {
+  const stream = hasPipes ? 'pipe' : 'ignore'
+  const options = [withoutOverrides(process.env).CEPH_ARGS ?? [], secretOptions].flat().join(' ')
+  const child = startProcess(command, [stream, stream, E.isRight(fd) ? fd.right : 'ignore'], {
     cwd,
     // For the programs that a daemon starts, which would otherwise read /etc/ceph.
-    variables: { ...variables, CEPH_CONF: conf },
+    variables: { ...variables, CEPH_CONF: conf, CEPH_ARGS: options || undefined },
   })
   if (E.isRight(fd)) closeSync(fd.right)
   return child

@@ -12,14 +12,13 @@ import {
   readSync,
   realpathSync,
   rmSync,
-  symlinkSync,
   writeFileSync,
 } from 'node:fs'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { shellQuote } from '../base/shell-quote.ts'
 import { trySystemCall } from '../node/os/system-error.ts'
 import { runForOutput } from './child-process.ts'
-import { developmentFilesOf, developmentLink } from './development-files.ts'
+import { developmentFilesOf, useDevelopmentFiles } from './development-files.ts'
 import { toolsDirectory } from './environment.ts'
 import type { ClusterFiles } from './local-cluster.ts'
 
@@ -139,8 +138,30 @@ const toolScript = (root: string, tool: string): string => {
   return ['#!/bin/sh', ...lines, `exec ${command.map(shellQuote).join(' ')} "$@"\n`].join('\n')
 }
 
+/** The name of a root's Python among the tools. It is not `python3`, which stays the user's own. */
+export const PYTHON = 'ceph-python'
+
 /**
- * Writes a script for each of Ceph's tools in `root` to the cluster's directory, for PATH, and a link to the root's development files;
+ * Offers the Python of `root`, with Ceph's bindings, as a virtual environment. PYTHONHOME would break the user's own Python in child
+ * processes. The script passes its own path as argv[0], so that `sys.executable` can be run. Source: PEP 405; ld.so(8).
+ */
+const writePython = (cluster: ClusterFiles, root: string): void => {
+  const [python, loader] = [join(root, 'usr/bin/python3'), loaderOf(libraryDirectories(root))]
+  if (loader === undefined || !existsSync(python)) return
+  const environment = join(cluster.directory, PYTHON)
+  const program = join(environment, 'bin', PYTHON)
+  mkdirSync(dirname(program), { recursive: true })
+  writeFileSync(
+    join(environment, 'pyvenv.cfg'),
+    `home = ${dirname(python)}\ninclude-system-site-packages = true\n`,
+  )
+  const command = [...loader, '--argv0', program, python].map(shellQuote).join(' ')
+  for (const path of [program, join(toolsDirectory(cluster), PYTHON)])
+    writeFileSync(path, `#!/bin/sh\nunset PYTHONHOME\nexec ${command} "$@"\n`, { mode: 0o755 })
+}
+
+/**
+ * Writes a script for each of Ceph's tools in `root` to the cluster's directory, for PATH, and what builds against the root's development files;
  * without a root, none. Errors: a message for the user.
  */
 export const writeTools = (cluster: ClusterFiles, root: string | undefined): E.Either<string, void> => {
@@ -148,11 +169,10 @@ export const writeTools = (cluster: ClusterFiles, root: string | undefined): E.E
   return E.mapLeft((why: string) => `${directory}: ${why}`)(
     trySystemCall(() => {
       rmSync(directory, { recursive: true, force: true })
-      rmSync(developmentLink(cluster), { force: true })
+      useDevelopmentFiles(cluster, root === undefined ? undefined : developmentFilesOf(root))
       if (root === undefined) return
       mkdirSync(directory)
-      const development = developmentFilesOf(root)
-      if (development !== undefined) symlinkSync(development, developmentLink(cluster))
+      writePython(cluster, root)
       for (const tool of PROGRAM_DIRECTORIES.flatMap((name) => namesIn(join(root, name))))
         if (TOOL.test(tool)) writeFileSync(join(directory, tool), toolScript(root, tool), { mode: 0o755 })
     }),

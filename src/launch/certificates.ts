@@ -1,18 +1,20 @@
 /** The certificate authority of a local cluster, and the gateway's certificate. */
 import * as E from 'fp-ts/lib/Either.js'
-import { generateKeyPairSync, randomUUID } from 'node:crypto'
+import { generateKeyPairSync, randomUUID, X509Certificate } from 'node:crypto'
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { isIP } from 'node:net'
 import { join } from 'node:path'
 import { rootCertificates } from 'node:tls'
 import { trySystemCall } from '../node/os/system-error.ts'
 import { invocationOf, programInRoot } from './ceph-root.ts'
 import { runForOutput } from './child-process.ts'
+import { externalHosts, type GatewayAddress, wildcardAddresses } from './gateway-address.ts'
 import { JAVA_TRUST_STORE, TRUST_VARIABLES, tlsFile } from './gateway-client.ts'
 import { encodeTrustStore, javaAuthorities } from './java-trust.ts'
-import type { ClusterFiles } from './local-cluster.ts'
+import { type ClusterFiles, HOST } from './local-cluster.ts'
 
 /** Python 3.13 and later insist on the key usage and the key identifiers. */
-const OPENSSL_CONF = `[req]
+const opensslConf = (hosts: readonly string[]): string => `[req]
 distinguished_name = name
 [name]
 [authority]
@@ -23,7 +25,7 @@ subjectKeyIdentifier = hash
 keyUsage = critical, digitalSignature
 extendedKeyUsage = serverAuth
 authorityKeyIdentifier = keyid
-subjectAltName = IP:127.0.0.1, DNS:localhost
+subjectAltName = ${hosts.map((host) => `${isIP(host) === 0 ? 'DNS' : 'IP'}:${host}`).join(', ')}
 `
 const DAYS = '-days 3650'
 /** Where Debian and Fedora keep the machine's authorities. */
@@ -32,11 +34,15 @@ const SYSTEM_BUNDLES = ['/etc/ssl/certs/ca-certificates.crt', '/etc/pki/tls/cert
 const createCertificates = async (
   cluster: ClusterFiles,
   root: string | undefined,
+  address: GatewayAddress,
 ): Promise<E.Either<string, void>> => {
   const at = (name: string): string => tlsFile(cluster, name)
   const written = trySystemCall(() => {
     mkdirSync(at(''), { recursive: true })
-    writeFileSync(at('openssl.cnf'), OPENSSL_CONF)
+    // Its presence says that the others are complete.
+    rmSync(at('ca.pem'), { force: true })
+    const hosts = new Set([HOST, 'localhost', ...externalHosts(address), ...wildcardAddresses(address)])
+    writeFileSync(at('openssl.cnf'), opensslConf([...hosts]))
     for (const name of ['ca.key', 'rgw.key']) {
       const { privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' })
       writeFileSync(at(name), privateKey.export({ type: 'pkcs8', format: 'pem' }), { mode: 0o600 })
@@ -67,16 +73,27 @@ const certificatesOf = (text: string): readonly string[] =>
 const certificatesIn = (path: string): readonly string[] =>
   certificatesOf(E.getOrElse(() => '')(trySystemCall(() => readFileSync(path, 'utf8'))))
 
+const covers = (path: string, host: string): boolean =>
+  certificatesIn(path)
+    .map((text) => new X509Certificate(text))
+    .some(
+      (certificate) =>
+        (isIP(host) === 0 ? certificate.checkHost(host) : certificate.checkIP(host)) !== undefined,
+    )
+
 /**
- * Creates the certificates unless they exist, and a bundle of the cluster's authority and those that the user trusts already: the
+ * Creates the certificates unless they exist and cover the gateway's names, and a bundle of the cluster's authority and those that the user trusts already: the
  * variables that name the bundle replace a client's authorities. Errors: a message for the user.
  */
 export const prepareTls = async (
   cluster: ClusterFiles,
   root: string | undefined,
+  address: GatewayAddress,
 ): Promise<E.Either<string, void>> => {
   const authority = tlsFile(cluster, 'ca.pem')
-  const created = existsSync(authority) ? E.right(undefined) : await createCertificates(cluster, root)
+  const isCurrent =
+    existsSync(authority) && externalHosts(address).every((host) => covers(tlsFile(cluster, 'rgw.pem'), host))
+  const created = isCurrent ? E.right(undefined) : await createCertificates(cluster, root, address)
   const system = SYSTEM_BUNDLES.flatMap(certificatesIn)
   const named = [authority, ...TRUST_VARIABLES.flatMap((name) => process.env[name] ?? [])]
   const all = new Set([...named.flatMap(certificatesIn), ...(system.length > 0 ? system : rootCertificates)])

@@ -11,6 +11,7 @@ import { CRYPTO_TYPE, cryptoTypeOfName } from '../codec/type/crypto-type.ts'
 import { RELEASE, releaseName } from '../codec/type/release.ts'
 import { NEWEST_TESTED_RELEASE, RELEASE_NAMES } from '../map/release.ts'
 import { trySystemCall } from '../node/os/system-error.ts'
+import { PLAN_FILE } from '../simulation/plan.ts'
 import { type CephPrograms, findPrograms } from './ceph-programs.ts'
 import { fetchedRoot, fetchHint, parseRelease, SUITES } from './fetched-ceph.ts'
 import { hasGateway } from './gateway-client.ts'
@@ -30,6 +31,8 @@ export interface CephRequest {
   readonly daemons: DaemonCounts
   readonly settings: Settings
   readonly simulation: { readonly simulate?: number | undefined; readonly like?: string | undefined }
+  /** The names of the user's options that need OSDs. */
+  readonly forOsds?: readonly string[]
 }
 
 export interface CephChoice {
@@ -50,7 +53,10 @@ export const ROOT_FILE = 'ceph-root'
 const WITHOUT_AES256K = /^20\.(?:[01]\.|2\.[0-3]\b)/
 /** Such a client cannot parse the keyring, and never reaches a monitor that could explain. */
 const OLD_CLIENTS_NOTE =
-  'a librados older than 20.2.4 fails with an I/O error on this cluster’s keys; it needs a cluster created with --key-type aes'
+  'note: the keys have the type aes256k; a librados older than 20.2.4 needs a cluster created with --key-type aes'
+
+const noOsdWarning = (option: string): string =>
+  `warning: ${option} is given, but the cluster has no OSDs, so reads and writes of objects wait for ever; add one with --osds 1 (in the library: osds)`
 
 /** Errors: a message for the user, if the request contradicts itself or the cluster. */
 export const chooseCeph = async (request: CephRequest): Promise<E.Either<string, CephChoice>> => {
@@ -74,18 +80,26 @@ export const chooseCeph = async (request: CephRequest): Promise<E.Either<string,
     ? chooseKeyType(request, release, found)
     : chooseKeyType(request, named.right ?? release, undefined)
   if (E.isLeft(keyType)) return keyType
+  const osds = daemons.right.filter(({ kind }) => kind === 'osd').length
+  const hasOsds = osds > 0 || isSimulated || existsSync(join(directory, PLAN_FILE))
   const notes = [
+    ...(hasOsds ? [] : (request.forOsds ?? []).map(noOsdWarning)),
     ...settingWarnings(settings, { files, isNew, rgw, release, programs: found }),
     ...conflictWarnings({
       valueOf: (name) => settingOf(settings, name) ?? confValue(files, name, 'osd'),
-      osds: daemons.right.filter(({ kind }) => kind === 'osd').length,
+      osds,
       hasDaemons: daemons.right.length > 0,
       rgw,
     }),
   ]
   if (request.release !== undefined && parseRelease(request.release) !== named.right)
     notes.push(`warning: the option monclave_release takes precedence over the release ${request.release}`)
-  if (isNew ? keyType.right === CRYPTO_TYPE.aes256k : hasAes256kKeys(directory)) notes.push(OLD_CLIENTS_NOTE)
+  const isAes256k = isNew ? keyType.right === CRYPTO_TYPE.aes256k : hasAes256kKeys(directory)
+  if (request.keyType !== undefined && isAes256k !== (keyType.right === CRYPTO_TYPE.aes256k))
+    notes.push(
+      `warning: the key type ${request.keyType} has no effect: the cluster in ${directory} keeps its keys`,
+    )
+  if (isAes256k) notes.push(OLD_CLIENTS_NOTE)
   const name = release === undefined ? undefined : releaseName(release)
   const choice = { release: name, keyType: keyType.right, root, programs, notes }
   if (named.right !== undefined && wanted !== undefined && named.right !== wanted)
@@ -93,7 +107,7 @@ export const chooseCeph = async (request: CephRequest): Promise<E.Either<string,
   if (found !== undefined && release !== undefined && found.release !== release) {
     const text = `the cluster's release is ${releaseName(release)}, and its daemons are of Ceph ${found.version}`
     // Source: ceph src/mon/OSDMonitor.cc preprocess_boot, which ignores an OSD that is older than require_osd_release.
-    if (isNew && found.release < release && daemons.right.some(({ kind }) => kind === 'osd'))
+    if (isNew && found.release < release && osds > 0)
       return E.right({
         ...choice,
         programs: E.left(

@@ -41,6 +41,7 @@ const Status = t.type({
   health: Health,
   mgrmap: t.type({ available: t.boolean, num_standbys: t.number }),
   osdmap: t.type({ num_in_osds: t.number }),
+  pgmap: t.partial({ pgs_by_state: t.array(t.type({ state_name: t.string, count: t.number })) }),
 })
 const PgStat = t.type({
   pg_ready: t.boolean,
@@ -79,7 +80,7 @@ export const queryClusterState = async (
       mds: countInState('mds', (state) => state === 'up:active' || state.startsWith('up:standby')),
     },
     hasFileSystem: countInState('mds', (state) => state === 'up:active') > 0,
-    pgs: hasManager ? await queryPgCounts(directory) : undefined,
+    pgs: hasManager ? await queryPgCounts(directory, status.pgmap) : undefined,
     health: formatHealth(status.health),
     isSettled: Object.entries(status.health.checks).every(
       ([code, { muted }]) => muted || code.startsWith('AUTH_INSECURE_'),
@@ -87,15 +88,30 @@ export const queryClusterState = async (
   }
 }
 
-// Queries the manager: the monitors' copy of the statistics may come from the previous manager.
-const queryPgCounts = async (directory: string): Promise<ClusterState['pgs']> => {
+// The monitors' copy of the statistics may come from the previous manager. It must agree nevertheless, because `ceph status` shows it.
+const queryPgCounts = async (
+  directory: string,
+  { pgs_by_state: copy = [] }: t.TypeOf<typeof Status>['pgmap'],
+): Promise<ClusterState['pgs']> => {
   const options = { format: 'json', connectTimeoutS: MANAGER_TIMEOUT_S }
   const output = await runQuorumCommand(directory, ['pg', 'stat'], options)
   const stat = E.isRight(output) ? decodeJson(PgStat, output.right) : undefined
   if (stat?.pg_ready !== true) return undefined
   const { num_pgs: total, num_pg_by_state: states } = stat.pg_summary
   const countOf = (state: string): number => states.find(({ name }) => name === state)?.num ?? 0
-  return { total, clean: countOf(CLEAN), reported: total - countOf('unknown') }
+  const copied = (counts: (state: string) => boolean): number =>
+    copy.reduce((sum, { state_name: state, count }) => sum + (counts(state) ? count : 0), 0)
+  return {
+    total,
+    clean: Math.min(
+      countOf(CLEAN),
+      copied((state) => state === CLEAN),
+    ),
+    reported: Math.min(
+      total - countOf('unknown'),
+      copied((state) => state !== 'unknown'),
+    ),
+  }
 }
 
 const formatHealth = ({ status, checks }: t.TypeOf<typeof Health>): string => {

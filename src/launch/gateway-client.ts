@@ -7,8 +7,9 @@ import { shellQuote } from '../base/shell-quote.ts'
 import { trySystemCall } from '../node/os/system-error.ts'
 import { findFreePortBase, checkPortsFree } from './cluster-location.ts'
 import { buildVariables, cephVariables, pathVariable, withoutOverrides } from './environment.ts'
+import { externalHosts, type GatewayAddress, withPort } from './gateway-address.ts'
 import { type GatewayOptions, MAIN_USER, mainUserId } from './gateway-options.ts'
-import type { ClusterFiles } from './local-cluster.ts'
+import { type ClusterFiles, HOST } from './local-cluster.ts'
 
 /**
  * The variables that a client must not inherit, because the AWS JavaScript SDK prefers a profile to the keys in the environment.
@@ -56,8 +57,11 @@ const gatewayVariables = (cluster: Located): Variables => {
 }
 
 /** How a client reaches the gateway as its main user. */
-export interface GatewayAccess {
+export interface GatewayAccess extends GatewayAddress {
+  /** On loopback. */
   readonly url: string
+  /** For other clients, if the user has named an address or a host name. */
+  readonly externalUrl: string | undefined
   /** `NAME` or `TENANT$NAME`. */
   readonly user: string
   readonly accessKey: string
@@ -71,6 +75,9 @@ export const gatewayAccess = (cluster: Located): GatewayAccess | undefined => {
   const {
     AWS_ENDPOINT_URL: url,
     MONCLAVE_S3_USER: user = MAIN_USER,
+    MONCLAVE_S3_ADDRESS: address,
+    MONCLAVE_S3_HOSTNAME: hostname,
+    MONCLAVE_S3_EXTERNAL_URL: externalUrl,
     AWS_ACCESS_KEY_ID: accessKey = '',
     AWS_SECRET_ACCESS_KEY: secretKey = '',
   } = gatewayVariables(cluster)
@@ -78,12 +85,17 @@ export const gatewayAccess = (cluster: Located): GatewayAccess | undefined => {
   const ca = trySystemCall(() => readFileSync(tlsFile(cluster, 'ca.pem'), 'utf8'))
   return {
     url,
+    externalUrl,
+    address,
+    hostname,
     user,
     accessKey,
     secretKey,
     ca: url.startsWith('https:') && E.isRight(ca) ? ca.right : undefined,
   }
 }
+
+export const portOf = ({ url }: GatewayAccess): number => Number(url.split(':').at(-1))
 
 /** Undefined without TLS. Java splits JAVA_TOOL_OPTIONS at blanks outside of quotes, and has no escape character. */
 const javaTrustOption = (cluster: ClusterFiles, url: string): string | undefined => {
@@ -164,10 +176,14 @@ export const clientVariables = (cluster: ClusterFiles, inherited = process.env):
 /** What `options` leave open is as at the previous start; the port only if it is still free. */
 const chooseVariables = async (cluster: ClusterFiles, options: GatewayOptions) => {
   const previous = gatewayAccess(cluster)
-  const previousPort = Number(previous?.url.split(':').at(-1))
+  const previousPort = previous === undefined ? 0 : portOf(previous)
   const isFree = previousPort > 0 && (await checkPortsFree([previousPort])) === undefined
   const { port = 0, tls = previous?.url.startsWith('https:') === true } = options
-  const url = `${tls ? 'https' : 'http'}://127.0.0.1:${port > 0 ? port : isFree ? previousPort : await findFreePortBase(1)}`
+  const { address = previous?.address, hostname = previous?.hostname } = options
+  const chosenPort = port > 0 ? port : isFree ? previousPort : await findFreePortBase(1)
+  const urlAt = (host: string): string => `${tls ? 'https' : 'http'}://${withPort(host, chosenPort)}`
+  const url = urlAt(HOST)
+  const [external] = externalHosts({ address, hostname })
   const user = mainUserId(options, previous?.user)
   // A former main user keeps its keys.
   const keys = previous?.user === user ? previous : undefined
@@ -176,6 +192,9 @@ const chooseVariables = async (cluster: ClusterFiles, options: GatewayOptions) =
     AWS_ACCESS_KEY_ID: options.accessKey ?? keys?.accessKey ?? randomBytes(10).toString('hex'),
     AWS_SECRET_ACCESS_KEY: options.secretKey ?? keys?.secretKey ?? randomBytes(20).toString('hex'),
     AWS_ENDPOINT_URL: url,
+    ...(address === undefined ? {} : { MONCLAVE_S3_ADDRESS: address }),
+    ...(hostname === undefined ? {} : { MONCLAVE_S3_HOSTNAME: hostname }),
+    ...(external === undefined ? {} : { MONCLAVE_S3_EXTERNAL_URL: urlAt(external) }),
     ...Object.fromEntries(tls ? TRUST_VARIABLES.map((name) => [name, tlsFile(cluster, 'bundle.pem')]) : []),
     // Set the following variables too; otherwise the values in the user's environment would take precedence.
     AWS_ENDPOINT_URL_S3: url,

@@ -1,4 +1,5 @@
 /** What a user can choose for the S3 gateway of a local cluster. */
+import { isIP } from 'node:net'
 
 /** Who an S3 user is. */
 export interface GatewayIdentity {
@@ -19,8 +20,12 @@ export interface GatewayUser extends GatewayIdentity {
 
 /** A cluster in a permanent directory keeps all of these for its next start. */
 export interface GatewayOptions {
-  /** The port on 127.0.0.1; by default a free one. */
+  /** By default a free one. */
   readonly port?: number | undefined
+  /** An IP address of this machine at which the gateway listens besides 127.0.0.1, or `0.0.0.0` for all. Others can then connect. */
+  readonly address?: string | undefined
+  /** The name or IP address by which those clients know the machine, such as `host.docker.internal`. The certificate covers it. */
+  readonly hostname?: string | undefined
   /** Whether to serve HTTPS, with a certificate authority that is made for the cluster. */
   readonly tls?: boolean | undefined
   /** The user whose keys clients get, and who may also use the admin API and IAM; by default `test`. */
@@ -62,7 +67,11 @@ const NAME = /^\w[\w.@+=-]*$/
 /** Source: ceph src/rgw/rgw_user.cc rgw_validate_tenant_name. */
 const TENANT = /^\w*$/
 const CAP = /^[a-z-]+ *= *(?:\*|read|write)(?: *, *(?:read|write))?$/
+const HOSTNAME = /^\w[\w-]*(?:\.[\w-]+)*$/
 const SECRET = /^[!-~]+$/
+
+/** Neither Ceph nor a certificate takes the zone of an IPv6 address. */
+const isAddress = (text: string): boolean => isIP(text) !== 0 && !text.includes('%')
 
 const identityProblem = ({
   name,
@@ -82,9 +91,13 @@ const identityProblem = ({
 
 /** Returns a message about the first value that cannot be used. */
 export const gatewayProblem = (options: GatewayOptions, formerMainUser?: string): string | undefined => {
-  const { port = 0, accessKey, secretKey, buckets = [], users = [] } = options
+  const { port = 0, address, hostname, accessKey, secretKey, buckets = [], users = [] } = options
   if (!Number.isInteger(port) || port < 0 || port > PORT_MAX)
     return `the gateway's port must be a number up to ${PORT_MAX}, not ${port}`
+  if (address !== undefined && !isAddress(address))
+    return `the gateway's address '${address}' must be an IP address, such as 0.0.0.0; a name goes in --rgw-hostname (in the library: rgw.hostname)`
+  if (hostname !== undefined && !isAddress(hostname) && !HOSTNAME.test(hostname))
+    return `the gateway's host name '${hostname}' must be a name or an IP address, without a scheme or a port`
   const bucket = buckets.find((name) => !BUCKET.test(name))
   if (bucket !== undefined)
     return `'${bucket}' is not the name of a bucket: use letters, digits, dots and hyphens`

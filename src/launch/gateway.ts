@@ -1,21 +1,27 @@
 /** Runs radosgw in a local cluster, and creates its users and buckets. */
 import * as E from 'fp-ts/lib/Either.js'
+import * as TE from 'fp-ts/lib/TaskEither.js'
+import type { ChildProcess } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { text } from 'node:stream/consumers'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { expectDefined } from '../base/assert.ts'
 import { runQuorumCommand } from '../client/ceph-command.ts'
 import { RELEASE } from '../codec/type/release.ts'
-import { trySystemCall } from '../node/os/system-error.ts'
+import { describeSystemError, trySystemCall } from '../node/os/system-error.ts'
 import { type CephPrograms, startProgram } from './ceph-programs.ts'
 import { prepareTls } from './certificates.ts'
 import { checkPortsFree } from './cluster-location.ts'
 import { awaitDaemon } from './daemon-control.ts'
-import { type GatewayAccess, gatewayAccess, tlsFile, writeClientFiles } from './gateway-client.ts'
+import { listeningAddresses, withPort } from './gateway-address.ts'
+import { type GatewayAccess, gatewayAccess, portOf, tlsFile, writeClientFiles } from './gateway-client.ts'
 import { type GatewayOptions, type GatewayUser, parseUserId, userId } from './gateway-options.ts'
 import { askGateway } from './gateway-request.ts'
+import { type Admin, type SavedUser, saveIdentity, saveKeys } from './gateway-users.ts'
 import type { ClusterFiles } from './local-cluster.ts'
+import { portProblemAt } from './monitor-process.ts'
 import { createPools } from './pools.ts'
 import { exitLogLines, type ProcessGroup } from './process-group.ts'
 
@@ -46,14 +52,21 @@ const prepareGateway = async (
   cluster: ClusterFiles,
   options: GatewayOptions,
 ): Promise<E.Either<string, string>> => {
-  const { port = 0, tls = gatewayAccess(cluster)?.url.startsWith('https:') === true } = options
+  const previous = gatewayAccess(cluster)
+  const { port = 0, tls = previous?.url.startsWith('https:') === true } = options
+  const { address = previous?.address, hostname = previous?.hostname } = options
   const portError = port === 0 ? undefined : await checkPortsFree([port])
   if (portError !== undefined) return E.left(`the S3 gateway's ${portError}`)
+  const addressError = address === undefined ? undefined : await portProblemAt(address, port)
+  if (addressError !== undefined)
+    return E.left(
+      `the S3 gateway cannot listen at ${address ?? ''}: ${describeSystemError(addressError)}; choose another with --rgw-address (in the library: rgw.address)`,
+    )
   const pools = POOLS.map((pool) => `default.rgw.${pool}:rgw`)
   const [key, ...others] = await Promise.all([
     runQuorumCommand(cluster.directory, ['auth', 'get-or-create', ENTITY, ...CAPS]),
     createPools(cluster, pools, 1),
-    tls ? prepareTls(cluster, root) : E.right(undefined),
+    tls ? prepareTls(cluster, root, { address, hostname }) : E.right(undefined),
   ])
   if (E.isLeft(key)) return key
   const failure = others.find(E.isLeft)
@@ -66,91 +79,97 @@ const prepareGateway = async (
   return E.as(await writeClientFiles(cluster, options), key.right)
 }
 
-const frontendOf = ({ url, ca }: GatewayAccess): string => {
-  const address = url.replace(/^.*\/\//, '')
-  if (ca === undefined) return `beast endpoint=${address}`
+const frontendOf = (access: GatewayAccess): string => {
+  const endpoints = listeningAddresses(access).map((address) => withPort(address, portOf(access)))
+  if (access.ca === undefined) return `beast ${endpoints.map((one) => `endpoint=${one}`).join(' ')}`
   // The option is split at blanks, which the directory's path may have. The gateway runs in that directory.
   const file = (name: string): string => tlsFile({ directory: '.' }, name)
-  return `beast ssl_endpoint=${address} ssl_certificate=${file('rgw.pem')} ssl_private_key=${file('rgw.key')}`
+  return `beast ${endpoints.map((one) => `ssl_endpoint=${one}`).join(' ')} ssl_certificate=${file('rgw.pem')} ssl_private_key=${file('rgw.key')}`
 }
 
-/** Creates or updates a user with radosgw-admin. Not through the admin API: release 20 takes a + in a key for a blank. */
-const saveUserWith = async (
-  admin: (...args: readonly string[]) => Promise<boolean>,
-  user: GatewayUser,
-  mayExist: boolean,
-): Promise<boolean> => {
-  const { name, displayName, email, caps = '', accessKey, secretKey } = user
-  const uid = `--uid=${userId(user)}`
-  const args = [
-    uid,
-    `--access-key=${accessKey}`,
-    `--secret-key=${secretKey}`,
-    ...(email === undefined ? [] : [`--email=${email}`]),
-  ]
-  const capsList = caps.split(';').filter((cap) => cap.trim() !== '')
-  const capsArgs = capsList.length === 0 ? [] : [`--caps=${capsList.join(';')}`]
-  const renamed = displayName === undefined ? [] : [`--display-name=${displayName}`]
-  return mayExist && (await admin('user', 'modify', ...args, ...renamed))
-    ? capsArgs.length === 0 || admin('caps', 'add', uid, ...capsArgs)
-    : admin('user', 'create', ...args, `--display-name=${displayName ?? name}`, ...capsArgs)
+/** Returns the output of a process that has succeeded in time. */
+const outputOf = async (
+  group: ProcessGroup,
+  log: string,
+  child: ChildProcess,
+  input: string,
+): Promise<string | undefined> => {
+  // The exit code tells if the process has not read its input.
+  child.stdin?.on('error', () => undefined).end(input)
+  const finished = Promise.all([
+    group.run({ name: 'rgw.admin', log, child }),
+    child.stdout === null ? '' : text(child.stdout),
+  ])
+  const [hasSucceeded, output] = await Promise.race([
+    finished,
+    sleep(WAIT_MS, [false, ''] as const, { ref: false }),
+  ])
+  return hasSucceeded ? output : undefined
 }
 
-/** Starts the gateway and returns its URL once it serves requests. The OSDs may still be starting. Errors: a message for the user. */
+/** Starts the gateway, and returns once it serves requests. The OSDs may still be starting. Errors: a message for the user. */
 export const startGateway = async (
   programs: CephPrograms,
   cluster: ClusterFiles,
   group: ProcessGroup,
   options: GatewayOptions,
-): Promise<E.Either<string, string>> => {
+): Promise<E.Either<string, GatewayAccess>> => {
   const log = join(cluster.directory, `${ENTITY}.log`)
   const mayHaveUser = gatewayAccess(cluster) !== undefined
   const key = await prepareGateway(programs, cluster, options)
   if (E.isLeft(key)) return key
   const access = expectDefined(gatewayAccess(cluster), 'the address of the gateway')
   const identity = ['-n', ENTITY, '-c', cluster.conf, '--keyring', join(dataDirectory(cluster), 'keyring')]
-  const start = (...command: readonly string[]) =>
-    startProgram(programs, [...command, ...identity], log, cluster.conf, cluster.directory)
-  const admin = (...args: readonly string[]): Promise<boolean> =>
-    Promise.race([
-      group.run({ name: 'rgw.admin', log, child: start('radosgw-admin', ...args) }),
-      sleep(WAIT_MS, false, { ref: false }),
-    ])
+  const place = { conf: cluster.conf, cwd: cluster.directory }
+  const admin: Admin = (args, input = '') =>
+    outputOf(
+      group,
+      log,
+      startProgram(programs, ['radosgw-admin', ...args, ...identity], log, { ...place, hasPipes: true }),
+      input,
+    )
   const caps = USER_CAPS.flatMap(([release, names]) => (release <= programs.release ? names.split(' ') : []))
-  const saveUser = async (user: GatewayUser) =>
-    (await saveUserWith(admin, user, mayHaveUser))
+  const completeUser = async (user: GatewayUser, saved: SavedUser | undefined) =>
+    saved !== undefined && (await saveKeys(admin, user, saved))
       ? E.right(undefined)
       : E.left(
           [`the S3 user ${userId(user)} cannot be created; from ${log}:`, ...exitLogLines(log)].join('\n  '),
         )
   const mainCaps = [...caps.map((cap) => `${cap}=*`), options.mainUser?.caps ?? ''].join(';')
-  // radosgw-admin must finish before the gateway starts, since both would create the default zone.
-  const mainUser = await saveUser({
-    ...options.mainUser,
-    ...access,
-    ...parseUserId(access.user),
-    caps: mainCaps,
-  })
-  if (E.isLeft(mainUser)) return mainUser
+  const mainUser = { ...options.mainUser, ...access, ...parseUserId(access.user), caps: mainCaps }
+  // radosgw-admin must finish once before the gateway starts, since both would create the default zone.
+  const savedMainUser = await saveIdentity(admin, mainUser, mayHaveUser)
   const frontend = frontendOf(access)
   const stsKey = createHash('sha256').update(key.right).digest('hex').slice(0, STS_KEY_LENGTH)
-  const args = [
-    ...['-f', `--default-rgw-data=${dataDirectory(cluster)}`, '--rgw-frontends', frontend],
-    ...['--default-rgw-s3-auth-use-sts=true', `--default-rgw-sts-key=${stsKey}`],
+  const command = [
+    ...['radosgw', '-f', `--default-rgw-data=${dataDirectory(cluster)}`, '--rgw-frontends', frontend],
+    '--default-rgw-s3-auth-use-sts=true',
     // Ceph's defaults for other clients. The gateway's own allow only cephx and secure mode, which the cluster may have turned off.
     // Source: ceph src/rgw/rgw_main.cc main.
     ...['--default-ms-mon-client-mode=secure crc', '--default-auth-client-required=cephx, none'],
-    // SSE-C also without TLS: the keys do not leave this machine.
-    '--default-rgw-crypt-require-ssl=false',
+    // SSE-C also without TLS: the keys are those of a test.
+    ...['--default-rgw-crypt-require-ssl=false', ...identity],
   ]
-  group.keep({ name: 'rgw', log, start: () => start('radosgw', ...args) })
+  const secretOptions = [`--default-rgw-sts-key=${stsKey}`]
+  if (savedMainUser !== undefined)
+    group.keep({
+      name: 'rgw',
+      log,
+      start: () => startProgram(programs, command, log, { ...place, secretOptions }),
+    })
   const results = await Promise.all([
-    awaitDaemon(cluster, 'rgw', () => Promise.resolve(group.isRunning('rgw'))),
+    // No request before the key is saved, so that the gateway does not cache the user without it.
+    TE.flatMap(
+      () => completeUser(mainUser, savedMainUser),
+      () => () => awaitDaemon(cluster, 'rgw', () => Promise.resolve(group.isRunning('rgw'))),
+    )(),
     // For the status page: without a manager, the monitors have no other way to know the address.
     runQuorumCommand(cluster.directory, ['config', 'set', ENTITY, 'rgw_frontends', frontend]),
-    ...(options.users ?? []).map((user) => saveUser(user)),
+    ...(options.users ?? []).map(async (user) =>
+      completeUser(user, await saveIdentity(admin, user, mayHaveUser)),
+    ),
   ])
-  return results.find(E.isLeft) ?? E.as(await prepareMainUser(access, options.buckets ?? []), access.url)
+  return results.find(E.isLeft) ?? E.as(await prepareMainUser(access, options.buckets ?? []), access)
 }
 
 /** Lets the main user get session tokens, and creates the buckets that it lacks. Errors: a message for the user. */

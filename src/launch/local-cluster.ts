@@ -101,8 +101,11 @@ export const mkfsOptions = ({ monmap, directory }: LocalCluster): readonly strin
   return ['--monclave-mkfs', '--monmap', monmap, ...(existsSync(osdmap) ? ['--osdmap', osdmap] : [])]
 }
 
-/** Options for the monitors of a temporary cluster. They change only the default, so that `ceph config set` can override them. */
-export const TEMPORARY_OPTIONS: readonly string[] = ['--default-mon-allow-pool-delete=true']
+/**
+ * Options for the monitors that serve a command or the library, whether or not their data is kept. They change only the default, so that
+ * `ceph config set` can override them.
+ */
+export const TEST_OPTIONS: readonly string[] = ['--default-mon-allow-pool-delete=true']
 
 /** A test that injects one fault after another expects a fast failover each time, and good health in between. */
 export const FORGET_STALLS = '--default-monclave-probation-max=1'

@@ -35,13 +35,15 @@ export const startMonitorProcess = (
   return child
 }
 
-/** Tries to listen on the loopback port `port`, and returns the error; undefined when the port is free. */
-export const portProblem = async (port: number): Promise<Error | undefined> => {
-  const probe = await listenAt(createServer(), HOST, port)
+/** Tries to listen on `port`, and returns the error; undefined when the port is free. */
+export const portProblemAt = async (host: string, port: number): Promise<Error | undefined> => {
+  const probe = await listenAt(createServer(), host, port)
   if (E.isLeft(probe)) return probe.left
   await new Promise((resolve) => probe.right.close(resolve))
   return undefined
 }
+
+export const portProblem = (port: number): Promise<Error | undefined> => portProblemAt(HOST, port)
 
 /** Returns `count` ephemeral loopback ports that are currently free. */
 export const freePorts = async (count: number): Promise<readonly number[]> => {

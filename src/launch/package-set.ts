@@ -100,7 +100,6 @@ export const developmentFiles = (release: number): PackageSet => ({
     const libraries = join(directory, LIBRARY_DIRECTORY)
     const loader = readdirSync(libraries).find((name) => LOADER.test(name))
     const path = `${libraries}/ceph:${libraries}`
-    const needed = new Set<string>()
     for (const name of CLIENT_LIBRARIES) {
       const library = join(libraries, `lib${name}.so`)
       const list = await (loader === undefined
@@ -115,11 +114,8 @@ export const developmentFiles = (release: number): PackageSet => ({
           ]))
       if (E.isLeft(list)) return list
       if (list.right.includes('not found')) return E.left(`lib${name} cannot be loaded:\n${list.right}`)
-      for (const [, soname = '', found = ''] of list.right.matchAll(/^\t(lib\S+) => (.*)/gm))
-        // The program gets the symbols of the C library whose headers it has used.
-        if (found.startsWith(libraries) && !soname.startsWith('libc.so')) needed.add(soname)
     }
-    writeBuildFiles(directory, version, loader, [...needed])
+    writeBuildFiles(directory, version)
     return E.right(undefined)
   },
 })

@@ -51,7 +51,7 @@ export interface PreparedCluster {
   readonly release: () => void
 }
 
-const MONITORS_DEFAULT = 3
+export const MONITORS_DEFAULT = 3
 
 /** Errors: a message for the user. The files of a running cluster are not changed. */
 export const prepareCluster = async (

@@ -16,16 +16,22 @@ const parseEntry = (...[pid, parent, group]: readonly string[]): ProcessEntry =>
   group: Number(group),
 })
 
-/** Lists processes from /proc, as containers often lack `ps`. Source: proc_pid_stat(5); the name in parentheses may have any character. */
-export const processesInProc = (): readonly ProcessEntry[] =>
-  E.getOrElse((): string[] => [])(trySystemCall(() => readdirSync('/proc')))
-    .filter((name) => /^\d+$/.test(name))
-    .flatMap((pid) => {
-      const stat = trySystemCall(() => readFileSync(`/proc/${pid}/stat`, 'latin1'))
-      if (E.isLeft(stat)) return []
-      const afterState = stat.right.slice(stat.right.lastIndexOf(')')).split(' ').slice(2)
-      return [parseEntry(pid, ...afterState)]
-    })
+const readProc = (pid: number | string, name: string): string =>
+  E.getOrElse(() => '')(trySystemCall(() => readFileSync(`/proc/${pid}/${name}`, 'latin1')))
+
+/** Source: proc_pid_stat(5); the name in parentheses may have any character. */
+const entryInProc = (pid: string): readonly ProcessEntry[] => {
+  const stat = readProc(pid, 'stat')
+  return stat === '' ? [] : [parseEntry(pid, ...stat.slice(stat.lastIndexOf(')')).split(' ').slice(2))]
+}
+
+const pidsInProc = (): readonly string[] =>
+  E.getOrElse((): string[] => [])(trySystemCall(() => readdirSync('/proc'))).filter((name) =>
+    /^\d+$/.test(name),
+  )
+
+/** Lists processes from /proc, as containers often lack `ps`. */
+export const processesInProc = (): readonly ProcessEntry[] => pidsInProc().flatMap(entryInProc)
 
 /** Lists processes with `ps`, using only POSIX options. */
 export const processesOfPs = (): readonly ProcessEntry[] => {
@@ -37,6 +43,12 @@ export const processesOfPs = (): readonly ProcessEntry[] => {
 }
 
 const listProcesses = process.platform === 'linux' ? processesInProc : processesOfPs
+
+export const parentOf = (pid: number): number | undefined => {
+  if (pid === process.pid) return process.ppid
+  const entries = process.platform === 'linux' ? entryInProc(String(pid)) : processesOfPs()
+  return entries.find((entry) => entry.pid === pid)?.parent
+}
 
 /** Whether `pid` is in the process group of this process. */
 export const sharesGroup = (pid: number): boolean => {
@@ -51,4 +63,29 @@ export const signalTrees = (roots: readonly number[], signal: NodeJS.Signals): v
   // The loop also visits the entries that it adds.
   for (const pid of tree) for (const entry of entries) if (entry.parent === pid) tree.add(entry.pid)
   for (const pid of tree) trySystemCall(() => process.kill(pid, signal))
+}
+
+/** Has an id for each `monclave run` whose command has started a process. Unlike its ancestry, a process keeps it when its parent exits. */
+export const RUN_VARIABLE = 'MONCLAVE_RUN'
+
+/** The processes that have inherited the id of a run; none without /proc. A process that has exited has no environment. */
+export const processesOfRun = (id: string): readonly number[] =>
+  pidsInProc()
+    .filter((pid) =>
+      readProc(pid, 'environ')
+        .split('\0')
+        .some((entry) => entry.startsWith(`${RUN_VARIABLE}=`) && entry.includes(id)),
+    )
+    .map(Number)
+
+/** A process may start another while it is being killed, or stay in a system call for ever. */
+const KILL_ROUNDS_MAX = 20
+
+/** Kills the processes of a run, and their descendants. */
+export const killRun = (id: string): void => {
+  for (let round = 0; round < KILL_ROUNDS_MAX; round++) {
+    const pids = processesOfRun(id)
+    if (pids.length === 0) return
+    signalTrees(pids, 'SIGKILL')
+  }
 }

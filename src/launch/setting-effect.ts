@@ -21,9 +21,9 @@ const ONLY_FOR_MONITORS = /^(?:mon_(?!dns_srv_name|host_override)|paxos_)/
 const whyIneffective = (name: string, value: string, context: Context): string | undefined => {
   const { files, isNew, rgw, release, programs } = context
   if (name === 'rgw_frontends' && rgw)
-    return 'the gateway’s address is chosen with --rgw-port and --rgw-tls (in the library: rgw.port and rgw.tls)'
+    return 'the gateway’s address is chosen with --rgw-address, --rgw-port and --rgw-tls (in the library: rgw.address, rgw.port and rgw.tls)'
   if (ADDRESS.test(name) && !LOOPBACK.test(value))
-    return 'the monitors and the gateway listen only on 127.0.0.1'
+    return 'the monitors listen only on 127.0.0.1, and so does the gateway without --rgw-address'
   if (name === 'daemonize' && !/^(?:false|0)$/.test(value)) return 'the daemons run in the foreground'
   if (name === 'osd_uuid' && programs !== undefined) return 'each OSD gets a UUID of its own'
   if (IGNORED_OPTIONS.has(name) && ONLY_FOR_MONITORS.test(name)) return 'Monclave’s monitors ignore it'

@@ -12,8 +12,10 @@ import { fileURLToPath } from 'node:url'
 const PROGRAM = fileURLToPath(new URL('../../dist/cli/watchdog-main.cjs', import.meta.url))
 const SCRIPT = 'list=; while read -r line; do list=$line; done; [ -z "$list" ] || exec "$0" "$1" "$list"'
 
-/** Process ids, and absolute paths of directories. */
-const cleanupEntries = new Set<number | string>()
+/** A process id, the absolute path of a directory, or the id of a run. */
+type Entry = number | string | { readonly run: string }
+
+const cleanupEntries = new Set<Entry>()
 let watchdog: ChildProcess | undefined
 
 const startWatchdog = (): ChildProcess => {
@@ -42,7 +44,7 @@ const sendList = (): void => {
   }
 }
 
-const registerCleanup = (entry: number | string): (() => void) => {
+const registerCleanup = (entry: Entry): (() => void) => {
   cleanupEntries.add(entry)
   sendList()
   return () => {
@@ -55,6 +57,9 @@ const registerCleanup = (entry: number | string): (() => void) => {
 export const killOnExit = (child: ChildProcess): void => {
   if (child.pid !== undefined) child.once('exit', registerCleanup(child.pid))
 }
+
+/** Registers the processes of a run to be killed if this process exits before the returned function is called. */
+export const killRunOnExit = (id: string): (() => void) => registerCleanup({ run: id })
 
 /** Registers `directory`, an absolute path, to be deleted if this process exits before the returned function is called. */
 export const deleteOnExit = (directory: string): (() => void) => registerCleanup(directory)

@@ -11,6 +11,7 @@ import { errnoName } from '../service/errno.ts'
 import { LogFeed, type LogLine } from './log-feed.ts'
 import { MapFeed, type Maps } from './map-feed.ts'
 import { type MonReply, MonSession } from '../client/mon-session.ts'
+import { emitWarnings, type KnownNames, unknownNameWarnings } from './option-names.ts'
 import { RESULTS, type ResultOf, type Results } from './result.ts'
 
 export interface ConnectOptions {
@@ -62,6 +63,7 @@ export class CommandError extends Error {
   }
 }
 
+const CONNECT_NAMES: KnownNames<ConnectOptions> = { conf: true, id: true, timeoutMs: true }
 const TIMEOUT_MS = 30_000
 const NO_INPUT = Buffer.alloc(0)
 
@@ -73,7 +75,9 @@ export const unwrapTask = async <A>(task: TE.TaskEither<string | Error, A>): Pro
 }
 
 /** Connects to the cluster that `conf` describes. Rejects when no monitor accepts the client in time. */
-export const connect = async ({ conf, id, timeoutMs }: ConnectOptions): Promise<Client> => {
+export const connect = async (options: ConnectOptions): Promise<Client> => {
+  emitWarnings(unknownNameWarnings('connect', options, CONNECT_NAMES))
+  const { conf, id, timeoutMs } = options
   const idOption = id === undefined ? {} : { id }
   const target = await unwrapTask(
     pipe(

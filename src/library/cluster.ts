@@ -3,7 +3,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import * as TE from 'fp-ts/lib/TaskEither.js'
 import { expectDefined } from '../base/assert.ts'
 import type { DaemonRequest } from '../launch/daemon-plan.ts'
-import { clientVariables, gatewayAccess, REGION } from '../launch/gateway-client.ts'
+import { clientVariables, gatewayAccess, portOf, REGION } from '../launch/gateway-client.ts'
 import type { GatewayOptions } from '../launch/gateway-options.ts'
 import type { TemporaryDirectory } from '../launch/temporary-directory.ts'
 import type { LocalMonitor } from '../launch/local-cluster.ts'
@@ -17,6 +17,7 @@ import { createEventStream, type ClusterEvent } from './cluster-event.ts'
 import { Member } from './member.ts'
 import { pollUntil, queryQuorum, type Quorum } from './quorum.ts'
 import { type SimulatedOsds, createSimulationClient } from './simulation.ts'
+import { trustAtPort } from './trust.ts'
 import type { SimulationOptions } from '../launch/simulated-kind.ts'
 import { spawn, type ChildProcess } from 'node:child_process'
 
@@ -66,16 +67,21 @@ export interface Cluster extends AsyncDisposable {
   readonly conf: string
   /** Environment variables for the cluster's clients: `CEPH_CONF`, `CEPH_ARGS` and, with `rgw`, `AWS_ENDPOINT_URL` and others. */
   readonly env: Readonly<Record<string, string>>
-  /** What the caller may not expect, such as an option without effect. The library prints only those that explain a slow start. */
+  /** What the caller may not expect, such as an option without effect. Those that begin with `warning:` are also printed, at once. */
   readonly warnings: readonly string[]
   /** How this process reaches the S3 gateway: Node.js reads the variable for certificate authorities only when it starts. */
   readonly s3: () => S3Config
+  /**
+   * Makes this process's HTTPS clients trust the gateway's certificate, until the cluster stops. Connections to other ports are not
+   * affected. It does nothing without TLS.
+   */
+  readonly trustGateway: () => void
   /** Path of the keyring for `client.admin` and `mon.`. */
   readonly keyring: string
   readonly fsid: string
   /** The monitors' addresses, in the format of the option `mon_host`. */
   readonly monHost: string
-  /** Names of the monitors: `a`, `b`, `c`. */
+  /** Names of the monitors: `a`, `b`, `c`. The methods also take `mon.a`. */
   readonly monitors: readonly string[]
   /** A client that has logged in as `client.admin`. */
   readonly client: Client
@@ -188,6 +194,7 @@ class RunningCluster implements Cluster {
   readonly command: Client['command']
   readonly simulation: SimulatedOsds
   private readonly parts: ClusterParts
+  private endTrust: (() => void) | undefined
 
   constructor(parts: ClusterParts) {
     const { files, client } = parts
@@ -213,6 +220,11 @@ class RunningCluster implements Cluster {
       requestChecksumCalculation: 'WHEN_REQUIRED',
       requestHandler: { httpsAgent: access.ca === undefined ? {} : { ca: access.ca } },
     }
+  }
+
+  readonly trustGateway = (): void => {
+    const access = gatewayAccess(this.parts.files)
+    if (access?.ca !== undefined) this.endTrust ??= trustAtPort(portOf(access), access.ca)
   }
 
   readonly kill = async (name: string): Promise<void> => {
@@ -257,8 +269,8 @@ class RunningCluster implements Cluster {
     else await unwrapTask(() => this.member(name).resume())
   }
 
-  readonly partition = async (...sides: readonly (readonly string[])[]): Promise<void> => {
-    for (const name of sides.flat()) this.member(name)
+  readonly partition = async (...given: readonly (readonly string[])[]): Promise<void> => {
+    const sides = given.map((side) => side.map((name) => this.member(name).monitor.name))
     const results = await Promise.all(
       this.parts.members.map((member) => {
         const memberSide = sides.find((side) => side.includes(member.monitor.name))
@@ -272,7 +284,8 @@ class RunningCluster implements Cluster {
 
   readonly heal = (): Promise<void> => this.partition()
 
-  readonly quorum = async (members: readonly string[] = this.monitors): Promise<Quorum> => {
+  readonly quorum = async (given: readonly string[] = this.monitors): Promise<Quorum> => {
+    const members = given.map((name) => name.replace(/^mon\./, ''))
     let quorum: Quorum | undefined
     const hasFormed = await pollUntil(async () => {
       quorum = await readQuorum(this.parts.members)
@@ -291,6 +304,7 @@ class RunningCluster implements Cluster {
 
   readonly stop = async (): Promise<void> => {
     const { client, group, members, temporary, release } = this.parts
+    this.endTrust?.()
     await client.close()
     // Kill all daemons except the monitors: after a clean shutdown, a monitor's process is reused by the next cluster.
     if (temporary !== undefined) group.killAll('mon')
@@ -310,7 +324,9 @@ class RunningCluster implements Cluster {
   }
 
   private member(name: string): Member {
-    const member = this.parts.members.find(({ monitor }) => monitor.name === name)
+    const member = this.parts.members.find(({ monitor }) =>
+      [monitor.name, `mon.${monitor.name}`].includes(name),
+    )
     const { daemonNames } = this.parts.group
     const others = daemonNames.length === 0 ? '' : `, or one of the daemons ${daemonNames.join()}`
     return expectDefined(member, `a monitor called ${name}, one of ${this.monitors.join()}${others}`)

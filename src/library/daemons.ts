@@ -38,6 +38,10 @@ export const requestDaemons = async (
   const daemons = { osd, mgr, mds, rgw: gateway !== undefined }
   const choice = await chooseCeph({
     ...{ directory, daemons, settings, simulation: options },
+    forOsds: [
+      ...((options.pools ?? []).length > 0 ? ['pools'] : []),
+      ...(options.osdSize === undefined ? [] : ['osdSize']),
+    ],
     release: release?.toString(),
     keyType: options.keyType,
     cephRoot: cephRoot === '' ? undefined : resolve(cephRoot),

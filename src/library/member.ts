@@ -8,7 +8,7 @@ import { hasExited, type Child } from '../launch/child-process.ts'
 import {
   mkfsOptions,
   FORGET_STALLS,
-  TEMPORARY_OPTIONS,
+  TEST_OPTIONS,
   type LocalCluster,
   type LocalMonitor,
 } from '../launch/local-cluster.ts'
@@ -17,7 +17,7 @@ import type { ProcessGroup } from '../launch/process-group.ts'
 import { ReusedProcess } from '../launch/reused-process.ts'
 import { CUT_OFF } from '../node/cut-off.ts'
 
-const OPTIONS = [FORGET_STALLS, '--monclave-allow-cut-off', '--default-err-to-stderr=false']
+const OPTIONS = [FORGET_STALLS, ...TEST_OPTIONS, '--monclave-allow-cut-off', '--default-err-to-stderr=false']
 
 interface MemberSetup {
   readonly cluster: LocalCluster
@@ -56,7 +56,7 @@ export class Member {
   start(): void {
     const { cluster, group, isTemporary, inProcess } = this.setup
     const { name, log } = this.monitor
-    const options = [...OPTIONS, ...mkfsOptions(cluster), ...(isTemporary ? TEMPORARY_OPTIONS : [])]
+    const options = [...OPTIONS, ...mkfsOptions(cluster)]
     const request = { name, directory: cluster.directory, isTemporary, log, options }
     this.child = inProcess ? new MonitorThread(request) : new ReusedProcess(request)
     this.isPaused = false

@@ -5,7 +5,7 @@
  */
 export { startCluster } from './start-cluster.ts'
 export { CommandError, connect } from './client.ts'
-export type { ClusterOptions } from './start-cluster.ts'
+export type { ClusterOptions } from './cluster-options.ts'
 export type {
   BaseClusterOptions,
   Cluster,

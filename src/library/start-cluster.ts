@@ -11,21 +11,9 @@ import { isConflictWarning } from '../launch/setting-conflict.ts'
 import { settingsProblem } from '../launch/settings.ts'
 import { createTemporaryDirectory } from '../launch/temporary-directory.ts'
 import { hasRocksdb } from '../node/rocksdb-file.ts'
-import { runCluster, type Cluster, type ClusterSetup, type BaseClusterOptions } from './cluster.ts'
-
-export interface ClusterOptions extends BaseClusterOptions {
-  /** Number of monitors, from 1 to 9; the default is 3. */
-  readonly monitors?: number
-  /** Additional options for the cluster's ceph.conf, by Ceph option name, and those of manager modules, as `mgr/MODULE/OPTION`. */
-  readonly options?: Readonly<Record<string, string | number | boolean>>
-  /**
-   * The cluster's directory. It is kept, and the next start continues with its data. Without it the cluster is in the system's
-   * temporary directory, and is deleted when the cluster stops.
-   */
-  readonly folder?: string
-  /** The first port; each monitor uses two. By default, or with 0, free ports are chosen. */
-  readonly portBase?: number
-}
+import { runCluster, type Cluster, type ClusterSetup } from './cluster.ts'
+import { type ClusterOptions, normalizeOptions } from './cluster-options.ts'
+import { emitWarnings } from './option-names.ts'
 
 const LAUNCHER = {
   defaultPort: undefined,
@@ -36,43 +24,41 @@ const LAUNCHER = {
 }
 /** Attempts to start a temporary cluster: another process may take a port between the check and its use. */
 const START_ATTEMPTS = 3
-const SLOW_START_MS = 5000
 const PORT_TAKEN = /^there is no quorum|^rgw has/
 /** The options that a temporary cluster of monitors alone can have; it starts sooner without the code for daemons. */
 const MONITOR_OPTIONS = ['monitors', 'inProcess', 'portBase']
 
 /**
  * Starts monitors and, if requested, Ceph's own daemons; resolves when all of them are ready. Rejects with an error message
- * that includes, where applicable, the end of the relevant log.
+ * that includes, where applicable, the end of the relevant log, and ends with the directory of the logs.
  */
-export const startCluster = async (options: ClusterOptions = {}): Promise<Cluster> => {
+export const startCluster = async (given: ClusterOptions = {}): Promise<Cluster> => {
+  const { options, warnings: ignored } = normalizeOptions(given)
+  emitWarnings(ignored)
   for (let attempt = 1; ; attempt++) {
     const created = options.folder === undefined ? createTemporaryDirectory() : E.right(undefined)
     if (E.isLeft(created)) return Promise.reject(new Error(created.left))
     const temporary = created.right
     const files = await findOrCreateFiles(temporary?.path ?? resolve(options.folder ?? ''), options)
-    const result = E.isLeft(files) ? files : await runAndWarn({ ...files.right, temporary }, options)
+    if (E.isLeft(files)) {
+      temporary?.remove()
+      return Promise.reject(new Error(files.left))
+    }
+    const { warnings, files: cluster } = files.right
+    if (attempt === 1) emitWarnings(warnings)
+    const result = await runCluster(
+      { ...files.right, temporary, warnings: [...ignored, ...warnings] },
+      options,
+    )
     if (E.isRight(result)) return result.right
     const hasFreePorts = temporary !== undefined && (options.portBase ?? 0) === 0
-    const isRetried = hasFreePorts && attempt < START_ATTEMPTS && PORT_TAKEN.test(result.left)
-    if (isRetried || E.isLeft(files)) temporary?.remove()
-    else temporary?.keepLogs()
-    if (!isRetried) return Promise.reject(new Error(result.left))
+    if (hasFreePorts && attempt < START_ATTEMPTS && PORT_TAKEN.test(result.left)) temporary.remove()
+    else {
+      temporary?.keepLogs()
+      const logs = `the daemons' logs are in ${cluster.directory}`
+      return Promise.reject(new Error([result.left, ...warnings.filter(isConflictWarning), logs].join('\n')))
+    }
   }
-}
-
-/** A caller gets `warnings` only with the cluster, so those that explain a start which fails or does not end are reported here. */
-const runAndWarn = async (
-  setup: ClusterSetup,
-  options: ClusterOptions,
-): Promise<E.Either<string, Cluster>> => {
-  const conflicts = setup.warnings.filter(isConflictWarning)
-  const timer = setTimeout(
-    () => conflicts.forEach((text) => process.emitWarning(text)),
-    SLOW_START_MS,
-  ).unref()
-  const result = await runCluster(setup, options).finally(() => clearTimeout(timer))
-  return E.mapLeft((why: string) => [why, ...conflicts].join('\n'))(result)
 }
 
 /** Starts processes or threads that load the monitors' code while the files are created. */
@@ -94,8 +80,8 @@ const findOrCreateFiles = async (
   const { monitors, options = {}, portBase } = clusterOptions
   if (!hasRocksdb()) {
     // Fetch RocksDB once for all monitors. The import is lazy, as this is needed only on first use.
-    const { rocksdbLibrary } = await import('../node/rocksdb.ts')
-    const library = await rocksdbLibrary()
+    const { downloadRocksdb } = await import('../node/rocksdb.ts')
+    const library = await downloadRocksdb()
     if (E.isLeft(library)) return E.left(library.left.message)
   }
   const settings = Object.entries(options).map(([name, value]) => [name, String(value)] as const)

@@ -25,6 +25,9 @@ import {
 
 type Fetch = (file: JarFile) => Promise<E.Either<Error, string>>
 
+const unknownPlatform = (): Error =>
+  new Error(`there is no RocksDB library for ${platformName()}: build one and set ${LIBRARY_VARIABLE_HINT}`)
+
 /**
  * Loads the library; `fetch` downloads it and returns its path when it is not in the cache. Errors: what was tried, and what the user can
  * do.
@@ -37,12 +40,8 @@ export const rocksdbFrom =
       return E.mapLeft(
         ({ message }: Error) => new Error(`MONCLAVE_ROCKSDB=${userPath} cannot be used: ${message}`),
       )(loadRocksdb(userPath))
-    const platform = platformName()
-    const file = FILES[platform]
-    if (file === undefined)
-      return E.left(
-        new Error(`there is no RocksDB library for ${platform}: build one and set ${LIBRARY_VARIABLE_HINT}`),
-      )
+    const file = FILES[platformName()]
+    if (file === undefined) return E.left(unknownPlatform())
     const cachedLibrary = cachedPath(cacheDirectories('rocksdb'), cacheNameOf(file))
     const library = cachedLibrary === undefined ? undefined : loadRocksdb(cachedLibrary)
     if (library !== undefined && E.isRight(library)) return library
@@ -59,3 +58,13 @@ export const rocksdbLibrary = rocksdbFrom(async (file) => {
   const { fetchInChild } = await import('./fetch-in-child.ts')
   return fetchInChild(file)
 })
+
+/** Gets the library without loading it, for `startCluster`: once koffi has loaded a library, its caller could no longer configure koffi. */
+export const downloadRocksdb = async (): Promise<E.Either<Error, string>> => {
+  const file = FILES[platformName()]
+  if (file === undefined) return E.left(unknownPlatform())
+  const previousPath = previousLibraryPath(file)
+  return previousPath === undefined
+    ? (await import('./fetch-in-child.ts')).fetchInChild(file)
+    : E.right(previousPath)
+}

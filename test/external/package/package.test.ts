@@ -22,7 +22,7 @@ import { buildSync } from 'esbuild'
 import * as E from 'fp-ts/lib/Either.js'
 import { tla2toolsJar } from '../../../conformance/tlc/fetch-tla2tools.ts'
 import { fetchedRoot } from '../../../src/launch/fetched-ceph.ts'
-import { examplesIn } from '../../../tools/docs/examples.ts'
+import { examplesIn, patternOf } from '../../../tools/docs/examples.ts'
 import { projectFiles } from '../../../tools/harness/project-files.ts'
 
 const run = promisify(execFile)
@@ -277,11 +277,27 @@ describe('the package', function () {
       assert.match(await inProject('sh', '-e', '-c', steps.slice(1).join('\n')), /^hello over https:$/m)
     })
 
-    it('runs the first example of docs/testing.md', async () => {
-      assert.match(
-        await asNewUser(afterInstall(script, 'npm install @aws-sdk/client-s3')),
-        /^hello over https:$/m,
-      )
+    it('runs the first example of docs/testing.md, which prints what the page shows', async () => {
+      const output = await asNewUser(`exec 2>&1\n${afterInstall(script, 'npm install @aws-sdk/client-s3')}`)
+      for (const line of guideExample('S3', 'text').trimEnd().split('\n'))
+        assert.match(output, patternOf(line.replace(/(?:(?:leader|peon) +)?\/tmp\/monclave-\w+/, '…')))
+    })
+
+    it('tells the address for containers', async () => {
+      // A test must not listen on the machine's interfaces.
+      const example = guideExample('Clients in containers').replace('0.0.0.0', '127.0.0.2')
+      assert.match(await asNewUser(example), /^https:\/\/host\.docker\.internal:\d+\n$/)
+    })
+
+    it('runs pytest in the Python of the release', async () => {
+      writeFileSync(join(project, 'test_pools.py'), examplesOf('docs/testing.md', 'python')[1] ?? '')
+      for (const name of ['pytest', '_pytest', 'pluggy', 'iniconfig', 'attr', 'py.py']) {
+        const installed = join('/usr/lib/python3/dist-packages', name)
+        if (existsSync(installed)) cpSync(installed, join(project, 'packages', name), { recursive: true })
+      }
+      const commands = afterInstall(guideExample('pytest', 'sh', 1), 'pip install --target packages pytest')
+      // The installed pytest may be too old to rewrite the assertions of a newer Python.
+      assert.match(await asNewUser(`export PYTEST_ADDOPTS=--assert=plain\n${commands}`), /1 passed/)
     })
 
     it('runs the test of docs/testing.md with pytest and boto3', async () => {
@@ -344,18 +360,10 @@ describe('the package', function () {
     assert.match(listed, /^(mon\.\w .* not running\n){3}$/)
   })
 
-  it('runs the test of docs/testing.md with pytest and librados', async function () {
-    const python = '/usr/bin/python3'
-    if ((await run('sh', ['-c', `${python} -c 'import rados, pytest' || echo none`])).stdout !== '')
-      this.skip()
-    writeFileSync(join(project, 'test_pools.py'), examplesOf('docs/testing.md', 'python')[1] ?? '')
-    assert.match(await inProject('sh', '-c', guideExample('pytest', 'sh', 1)), /1 passed/)
-  })
-
   it('gives all tests of mocha one cluster, with the set-up of docs/testing.md', async () => {
     writeFileSync(
       join(project, 'ceph-setup.mjs'),
-      guideExample('One cluster for a run of mocha or vitest', 'js'),
+      guideExample('One cluster for a run of mocha, vitest or Jest', 'js'),
     )
     const test = `import { connect } from 'monclave'
 it('connects', async () => (await connect({ conf: process.env.CEPH_CONF })).close()).timeout(0)`

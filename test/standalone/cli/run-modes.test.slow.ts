@@ -5,7 +5,7 @@ import { once } from 'node:events'
 import { existsSync, lstatSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
-import { isWaitingShell } from '../../../src/cli/parent.ts'
+import { isRunner, isWaitingShell } from '../../../src/cli/parent.ts'
 import { until } from '../net/loopback.ts'
 import { findFreePortBase } from '../../../src/launch/cluster-location.ts'
 
@@ -68,7 +68,7 @@ describe('monclave run for scripts', () => {
       assert.equal(monclave(['kill', 'mon.a', ...dir]).status, 0)
       assert.match(monclave(['status', ...dir]).stdout, /^mon\.a .* not running\n$/)
       assert.match(monclave(['start', 'osd.0', ...dir]).stderr, /no daemon osd\.0; the cluster has mon\.a\n/)
-      assert.equal(monclave(['start', 'mon.a', ...dir]).status, 0)
+      assert.equal(monclave(['start', 'a', '--folder', join(directory, 'free')]).status, 0)
       const { stdout } = monclave(['status', ...dir])
       assert.match(stdout, /^pool p +replicated, size 3 +8 PGs +rbd\n\nstatus page of mon\.a +http:/m)
     } finally {
@@ -76,14 +76,19 @@ describe('monclave run for scripts', () => {
     }
   })
 
-  it('creates pools and sets options, also at a later start, and only a temporary cluster allows deletion', async () => {
+  it('creates pools and sets options, also at a later start, and allows deletion unless an option forbids it', async () => {
     const script =
       'c="$0 bin/monclave ceph"; $c osd pool ls detail; $c osd pool rm p p --yes-i-really-really-mean-it'
     const run = (...args: readonly string[]) =>
       monclave(['run', ...ONE, ...args, '--', 'sh', '-c', script, process.execPath])
     const kept = ['--dir', join(directory, 'kept'), '--port', String(await findFreePortBase(1))]
     assert.match(run('--pool', 'p').stderr, /pool 'p' removed/)
-    assert.match(run(...kept, '--pool', 'p:rbd', '--set', 'osd_pool_default_size=4').stderr, /EPERM/)
+    assert.match(run(...kept, '--pools', 'p').stderr, /^warning: --pool .* no OSDs[^]*pool 'p' removed/)
+    const forbidden = ['--options', 'mon_allow_pool_delete=false']
+    assert.match(
+      run(...kept, '--pool', 'p:rbd', '--set', 'osd_pool_default_size=4', ...forbidden).stderr,
+      /EPERM/,
+    )
     const again = run(...kept, '--pool', 'p', '--pool', 'q', '--set', 'osd pool default size=5')
     assert.match(
       again.stdout,
@@ -201,6 +206,7 @@ describe('monclave run for scripts', () => {
       "sh -c 'monclave' 'run'",
       '/bin/sh -ec monclave run && true',
       'bash -e -c monclave run 2>&1',
+      "sh -c monclave run -- sh -c 'server & test'",
     ]
     const others = [
       'sh -c monclave run & sleep 1',
@@ -212,6 +218,18 @@ describe('monclave run for scripts', () => {
     ]
     assert.deepEqual(waiting.filter(isWaitingShell), waiting)
     assert.deepEqual(others.filter(isWaitingShell), [])
+  })
+
+  it('knows the programs that always wait for it', () => {
+    const runners = [
+      'npm exec monclave run',
+      'node /usr/bin/npx monclave run',
+      '/usr/bin/node /my project/node_modules/pnpm/bin/pnpm.cjs exec monclave',
+      'node .yarn/releases/yarn-4.9.1.cjs monclave',
+      'make run',
+    ]
+    assert.deepEqual(runners.filter(isRunner), runners)
+    assert.deepEqual(['node test.js npm', 'makefile-daemon', 'vim make', '/sbin/init'].filter(isRunner), [])
   })
 
   it('wait reports when there is no cluster', () => {

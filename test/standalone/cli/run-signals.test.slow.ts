@@ -6,6 +6,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { commandLineOfPid } from '../../../src/client/process-table.ts'
+import { linuxOnly } from '../../../tools/harness/linux-only.ts'
 import { until } from '../net/loopback.ts'
 
 /** Prints each signal. After the first one it cleans up, which needs the cluster, and exits with 5. */
@@ -43,10 +44,14 @@ describe('monclave run with a command', () => {
     rmSync(temporary, { recursive: true })
   })
 
-  const start = async (command: readonly string[], env: NodeJS.ProcessEnv = {}) => {
+  const start = async (
+    command: readonly string[],
+    env: NodeJS.ProcessEnv = {},
+    before: readonly string[] = [],
+  ) => {
     const child = spawn(
       process.execPath,
-      ['bin/monclave', 'run', '-n', '1', '--pool', 'p', '--', ...command],
+      [...before, 'bin/monclave', 'run', '-n', '1', '--pool', 'p', '--', ...command],
       {
         detached: true,
         stdio: ['ignore', 'pipe', 'ignore'],
@@ -108,6 +113,24 @@ describe('monclave run with a command', () => {
       clearInterval(repeat),
     )
     await ended
+    await nothingIsLeft(pids)
+  })
+
+  /** Leaves a process without a parent, and waits for a signal. */
+  const LEAVES_ORPHAN = ['/bin/sh', '-c', '(sleep 600 >/dev/null & echo ready $!); exec sleep 600']
+
+  for (const signal of ['SIGTERM', 'SIGKILL'] as const)
+    linuxOnly('/proc').it(`leaves no orphan of the command after ${signal}`, async () => {
+      const { pids } = await start(LEAVES_ORPHAN)
+      process.kill(launcher, signal)
+      await nothingIsLeft(pids)
+    })
+
+  linuxOnly('/proc').it('stops when npx alone is killed, although its shell remains', async () => {
+    const npx = `process.title = 'npm exec monclave'
+      child_process.spawn('sh', ['-c', process.argv.map((word) => "'" + word + "' ").join('') + '; exit'], { stdio: 'inherit' })`
+    const { pids } = await start(LEAVES_ORPHAN, {}, ['--eval', npx, '--'])
+    process.kill(launcher, 'SIGKILL')
     await nothingIsLeft(pids)
   })
 

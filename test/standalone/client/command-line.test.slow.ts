@@ -1,11 +1,12 @@
 /** `monclave ceph` and `monclave run` as processes, beside a cluster that stands for the user's real one. */
 import assert from 'node:assert/strict'
-import { spawnSync } from 'node:child_process'
+import { spawn, spawnSync } from 'node:child_process'
 import { mkdtempSync, readFileSync, rmSync, statSync, symlinkSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { shellCommands } from '../../../src/launch/environment.ts'
 import { type Cluster, startCluster } from '../../../src/library/monclave.ts'
+import { pollUntil } from '../../../src/library/quorum.ts'
 import { linuxOnly } from '../../../tools/harness/linux-only.ts'
 
 describe('the programs of a local cluster', () => {
@@ -57,6 +58,31 @@ describe('the programs of a local cluster', () => {
       assert.equal(sh(`bin/monclave ceph -d "$0" config-key get k ${output}`).stdout, key)
   })
 
+  it('have the forms that the stock client handles itself', () => {
+    for (const [line, expected] of [
+      ['tell "mon.*" version -fjson', /^\n\{"version":"16/],
+      ['ping "mon.*" --concise --connect-timeout 0', /^mon\.a\n\{[^]*"state": "leader"/],
+      ['--version', /^ceph version 20\./],
+      ['config-key set k -- -ofile && bin/monclave ceph -d "$0" config-key get k', /^-ofile/],
+      ['tell osd.0 version', /only monitors, not osd\.0/],
+      ['--block osd scrub 0', /does not have --block/],
+    ] as const) {
+      const { stdout, stderr } = sh(`bin/monclave ceph -d "$0" ${line}`)
+      assert.match(stdout + stderr, expected)
+    }
+  })
+
+  it('follow the cluster log with -w', async () => {
+    const watcher = spawn('bin/monclave', ['ceph', '-d', folder, '-w'])
+    let output = ''
+    watcher.stdout.on('data', (chunk: Buffer) => (output += chunk.toString()))
+    const hasLine = async (): Promise<boolean> => {
+      await local.command('log', { logtext: ['watched'] })
+      return /cluster:[^]*client\.admin \[INF\] watched\n/.test(output)
+    }
+    assert.ok(await pollUntil(hasLine, 120_000).finally(() => watcher.kill()), output)
+  })
+
   it('run no command whose output file cannot be opened', async () => {
     assert.match(sh('bin/monclave ceph -d "$0" osd create -o "$1/no/out"').stderr, /^Can't open output file/)
     assert.equal((await local.command('osd ls', { format: 'json' })).trim(), '[]')
@@ -68,7 +94,7 @@ describe('the programs of a local cluster', () => {
       const conf = readFileSync(local.conf, 'utf8')
       symlinkSync(folder, join(work, 'link'))
       await assert.rejects(startCluster({ folder, options: { mon_lease: 7 } }), /is running already/)
-      await local.kill('a')
+      await local.kill('mon.a')
       await assert.rejects(startCluster({ folder: join(work, 'link') }), /is running already/)
       assert.match(sh('bin/monclave run -d "$0" -- true').stderr, /is running already/)
       assert.equal(readFileSync(local.conf, 'utf8'), conf)

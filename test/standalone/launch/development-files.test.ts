@@ -1,10 +1,14 @@
 /** Building against the fetched libraries, with a linker that prints its arguments. test/external/package/ uses a real one. */
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
-import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { developmentLink, LIBRARY_DIRECTORY, writeBuildFiles } from '../../../src/launch/development-files.ts'
+import {
+  LIBRARY_DIRECTORY,
+  useDevelopmentFiles,
+  writeBuildFiles,
+} from '../../../src/launch/development-files.ts'
 import { buildVariables } from '../../../src/launch/environment.ts'
 import { withNewestRuntime } from '../../../src/launch/package-set.ts'
 
@@ -15,17 +19,32 @@ describe('the development files of a release', () => {
   const libraries = join(files, LIBRARY_DIRECTORY)
 
   before(() => {
-    for (const path of [files, other]) mkdirSync(path)
-    writeBuildFiles(files, '20.2.4', 'ld-linux.so', ['libceph-common.so.2'])
+    for (const path of [libraries, other]) mkdirSync(path, { recursive: true })
+    writeBuildFiles(files, '20.2.4')
+    const found = [
+      `libceph-common.so.2 => ${libraries}/ceph`,
+      `libc.so.6 => ${libraries}`,
+      'libz.so.1 => /lib',
+    ]
+    const list = found.map((line) => `echo '\t${line}/file (0x1)'`).join('\n')
+    writeFileSync(join(libraries, 'ld-linux.so'), `#!/bin/sh\n${list}\n`, { mode: 0o755 })
+    writeFileSync(join(other, 'ld.lld'), '#!/bin/sh\necho lld\n', { mode: 0o755 })
+    writeFileSync(join(other, 'libindirect.so'), 'libceph-common.so.2')
+    writeFileSync(join(other, 'libplain.so'), 'libc.so.6')
     writeFileSync(join(other, 'ld'), `#!/bin/sh\nprintf '%s\\n' "$@"\n`, { mode: 0o755 })
     writeFileSync(join(directory, 'arguments'), 'a.o\n"-lrbd"\n')
-    symlinkSync(files, developmentLink(cluster))
+    useDevelopmentFiles(cluster, files)
   })
   after(() => rmSync(directory, { recursive: true }))
 
   const link = (...args: readonly string[]): readonly string[] => {
-    const env = { ...process.env, ...buildVariables(cluster, { COMPILER_PATH: other }) }
-    return execFileSync(join(files, 'linker/ld'), args, { env, encoding: 'utf8' }).trimEnd().split('\n')
+    const env: NodeJS.ProcessEnv = { ...process.env, ...buildVariables(cluster, { COMPILER_PATH: other }) }
+    return execFileSync(join(env['COMPILER_PATH']?.split(':')[0] ?? '', 'real-ld'), args, {
+      env,
+      encoding: 'utf8',
+    })
+      .trimEnd()
+      .split('\n')
   }
 
   it('give their loader and libraries to a program that links Ceph', () => {
@@ -34,8 +53,10 @@ describe('the development files of a release', () => {
       '-l:libcephfs.so.2',
       `${libraries}/librbd.so`,
       `@${directory}/arguments`,
+      `${other}/libindirect.so`,
+      '-lindirect',
     ]) {
-      const args = link(argument)
+      const args = link(`-L${other}`, argument)
       assert.equal(args[0], `-L${libraries}`, argument)
       assert.deepEqual(args.slice(-4), [
         '--dynamic-linker',
@@ -47,8 +68,19 @@ describe('the development files of a release', () => {
   })
 
   it('leave the linking of other programs unchanged', () => {
-    const args = ['-o', 'rados', 'my rbd.o', '-lradosgw', `-L${libraries}`]
+    const args = ['-o', 'rados', 'my rbd.o', '-lradosgw', `-L${libraries}`, '-L', other, '-lplain']
     assert.deepEqual(link(...args), args)
+  })
+
+  it('reach the linker that the compiler has chosen, as rustc chooses its own', () => {
+    assert.deepEqual(link('-fuse-ld=lld', '-lrados'), ['lld'])
+  })
+
+  it('replace a library that a build system has found on the machine', () => {
+    assert.deepEqual(
+      link('/usr/lib/librados.so').filter((word) => word.includes('librados')),
+      [`${libraries}/librados.so`],
+    )
   })
 
   it('come before the inherited values of the variables, and only in a cluster that has them', () => {

@@ -30,7 +30,6 @@ describe('a store in a process that has loaded another shared library', () => {
     ])
   })
 
-  // `startCluster` loads RocksDB in the calling program, to check a download.
   it('loads RocksDB if the program itself uses koffi, but makes no call with a stack that is too small', () => {
     assert.deepEqual(outcomesAfter("(await import('koffi')).default.load(null)"), ['Right', 'refused'])
   })

@@ -5,6 +5,7 @@
  *
  * Source: npm @npmcli/run-script lib/signal-manager.js; dash src/eval.c, which starts the last command in a new process.
  */
+import { basename } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { commandLineOfPid } from '../client/process-table.ts'
 import { parentOf } from '../launch/process-tree.ts'
@@ -15,8 +16,7 @@ const SHELL_WITH_COMMAND = /^(?:\S*\/)?(?:sh|dash|bash|zsh|ksh|ash|busybox sh) (
 const IN_BACKGROUND = /(?<![&>])&(?![&>])/
 const QUOTED = /'[^']*'|"(?:[^"\\]|\\.)*"|\\./gs
 /** Programs that wait for each process that they start. npm replaces its command line by one such as `npm exec monclave`. */
-const RUNNER =
-  /^(?:(?:\S*\/)?node (?:-\S+ )*(?:\/.*?\/)?)?(?:\S*\/)?(?:np[mx]|pnp[mx]|yarn|make|timeout)(?:-cli|-[\d.]+)?(?:\.[cm]?js)?(?: |$)/
+const RUNNER = /^(?:np[mx]|pnp[mx]|yarn|make|timeout)(?:-cli|-[\d.]+)?(?:\.[cm]?js)?$/
 
 /**
  * Whether the process with this command line is a shell that runs a `-c` command string and waits for each of its commands. Any other
@@ -27,7 +27,13 @@ export const isWaitingShell = (command: string): boolean => {
   return text !== undefined && !IN_BACKGROUND.test(text.replace(QUOTED, ''))
 }
 
-export const isRunner = (command: string): boolean => RUNNER.test(command)
+export const isRunner = (command: string): boolean => {
+  const [program = '', ...args] = command.split(' ').filter((word) => !word.startsWith('-'))
+  // The path of a script may have blanks.
+  const names =
+    basename(program) === 'node' ? [args[0], args.find((word) => /\.[cm]?js$/.test(word))] : [program]
+  return names.some((name = '') => RUNNER.test(basename(name)))
+}
 
 /** The parent, its parent and so on, as long as each waits for its child. */
 export const waitingAncestors = (pid = process.pid): readonly number[] => {

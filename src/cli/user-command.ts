@@ -33,9 +33,11 @@ const POLL_MS = 50
 
 const stopLeftovers = async (id: string, print: (text: string) => void): Promise<void> => {
   const remainingAfter = async (waitMs: number): Promise<readonly number[]> => {
-    for (const deadlineMs = awakeMs() + waitMs; ; await sleep(POLL_MS)) {
+    const deadlineMs = awakeMs() + waitMs
+    for (;;) {
       const pids = processesOfRun(id)
       if (pids.length === 0 || awakeMs() >= deadlineMs) return pids
+      await sleep(POLL_MS)
     }
   }
   const pids = await remainingAfter(LEFTOVER_WAIT_MS)

@@ -61,7 +61,7 @@ export const normalizeOptions = (
   const { dir, port, pool, set, ...rest } = given
   const { folder = dir, portBase = port } = rest
   const conflict = (alias: string, name: string): string =>
-    `warning: startCluster ignores the option ${alias}, because ${name} is given too`
+    `warning: the option ${alias} is ignored, because ${name} is given too`
   return {
     options: {
       ...rest,

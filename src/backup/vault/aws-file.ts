@@ -6,7 +6,7 @@
  */
 import { readFile, stat } from 'node:fs/promises'
 
-export interface AwsLine {
+interface AwsLine {
   readonly number: number
   /** Such as `default` or `profile work`; undefined before the first heading, and after a damaged one. */
   readonly section: string | undefined
@@ -24,7 +24,7 @@ export interface AwsFile {
 
 const unquoted = (text: string): string => text.replace(/^(["'])(.*)\1$/, '$2')
 
-export const parseAwsFile = (text: string): readonly AwsLine[] => {
+const parseAwsFile = (text: string): readonly AwsLine[] => {
   const lines: AwsLine[] = []
   let section: string | undefined
   let parent: { readonly key: string; readonly indent: number } | undefined
@@ -35,7 +35,7 @@ export const parseAwsFile = (text: string): readonly AwsLine[] => {
       section = /^\[(.*)\]/
         .exec(line)?.[1]
         ?.trim()
-        .replace(/\s+(\S.*)/, (_, name: string) => ` ${unquoted(name)}`)
+        .replace(/\s(.*)/, (_, name: string) => ` ${unquoted(name.trim())}`)
       parent = undefined
     } else if (line !== '') {
       const [, name = line, value = ''] = /^([^=:]*)[=:](.*)$/.exec(line) ?? []

@@ -12,7 +12,7 @@ describe('the options of startCluster', () => {
   it('keep the library’s name if both are given, with a warning', () => {
     const { options, warnings } = normalizeOptions({ dir: 'one', folder: 'other' })
     assert.deepEqual(options, { folder: 'other' })
-    assert.match(warnings.join(), /ignores the option dir/)
+    assert.match(warnings.join(), /option dir is ignored/)
   })
 
   for (const [given, unknown, nearest] of [

@@ -1,8 +1,9 @@
-/** Explores the code along TLC's state graph, and describes a shortest behaviour after which the two differ. */
-import { changesText, stepText } from '../tlc/steps.ts'
+/** Explores the code along TLC's state graph, and describes where the two first differ, and a shortest path to that. */
+import { stepText, wrap } from '../tlc/steps.ts'
 import { expectDefined } from '../../src/base/assert.ts'
-import { fieldsOf } from './fields.ts'
+import { ABSENT, changesBetween, differingNames, finestFieldsOf } from './fields.ts'
 import type { TextGraph } from './graph.ts'
+import { placesOf, type Specification } from './places.ts'
 
 /** The production handlers in a model of disks and network. */
 export interface Code<World> {
@@ -14,44 +15,98 @@ export interface Code<World> {
 /** For each state, the state and the action by which it was first reached. */
 type Predecessors = ReadonlyMap<string, readonly [text: string, action: string] | undefined>
 
-const EDGES_SHOWN_MAX = 2
+type Edge = readonly [action: string, to: string]
 
-const changedLines = (before: string, after: string): readonly string[] =>
-  changesText(fieldsOf(before), fieldsOf(after))
+const FIELDS_SHOWN_MAX = 5
+const FRAMES_SHOWN_MAX = 4
 
 const stepsTo = (text: string, predecessors: Predecessors): readonly string[] => {
-  const path: (readonly [action: string, details: readonly string[]])[] = []
+  const path: (readonly [action: string, before: string, after: string])[] = []
   for (let at = text, from = predecessors.get(at); from !== undefined; from = predecessors.get(at)) {
-    path.unshift([from[1], changedLines(from[0], at)])
+    path.unshift([from[1], from[0], at])
     at = from[0]
   }
-  return path.map(([action, details], at) => stepText(at + 1, action, details))
+  return path.map(([action, before, after], at) => stepText(at + 1, action, changesBetween(before, after)))
 }
 
-const describeUniqueEdges = (
-  side: string,
-  sideEdges: ReadonlySet<string>,
-  other: ReadonlySet<string>,
+const edgesOnlyIn = (edges: ReadonlySet<string>, others: ReadonlySet<string>): readonly Edge[] =>
+  [...edges]
+    .filter((edge) => !others.has(edge))
+    .map((edge) => [edge.slice(0, edge.indexOf('\t')), edge.slice(edge.indexOf('\t') + 1)])
+
+/** A line for each field in which two states differ. */
+const fieldLines = (code: string, spec: string): readonly string[] => {
+  const [ours, theirs] = [finestFieldsOf(code), finestFieldsOf(spec)]
+  return differingNames(ours, theirs).map(
+    (name) =>
+      `  ${name} is ${ours.get(name) ?? ABSENT} in the code, and ${theirs.get(name) ?? ABSENT} in the specification`,
+  )
+}
+
+interface Mismatch {
+  readonly action: string
+  readonly reason: readonly string[]
+  /** The step that only one side takes, or both versions of it. */
+  readonly sides: readonly (readonly [side: string, edge: Edge])[]
+}
+
+/** Of the steps that both sides take with different results, selects the two that are most alike: they are of the same monitor. */
+const mismatchOf = (onlyCode: readonly Edge[], onlySpec: readonly Edge[]): Mismatch => {
+  const [closest] = onlyCode
+    .flatMap((code) =>
+      onlySpec
+        .filter(([action]) => action === code[0])
+        .map((spec) => ({ code, spec, lines: fieldLines(code[1], spec[1]) })),
+    )
+    .sort((a, b) => a.lines.length - b.lines.length)
+  const [code, spec] = closest === undefined ? [onlyCode[0], onlySpec[0]] : [closest.code, closest.spec]
+  const sides = [
+    ...(code ? [['the code', code] as const] : []),
+    ...(spec ? [['the specification', spec] as const] : []),
+  ]
+  const [side, [action]] = expectDefined(sides[0], 'a step that differs')
+  if (closest === undefined) return { action, sides, reason: [`Only ${side} has a step ${action}.`] }
+  const hidden = closest.lines.length - FIELDS_SHOWN_MAX
+  const shown = [...closest.lines.slice(0, FIELDS_SHOWN_MAX), ...(hidden > 0 ? [`  and ${hidden} more`] : [])]
+  return { action, sides, reason: [`${action} has different results:`, ...shown] }
+}
+
+const pathLines = (steps: readonly string[]): readonly string[] =>
+  steps.length === 0
+    ? []
+    : ['', 'The shortest path, which the code and the specification both take:', ...steps]
+
+const mismatchText = (
+  { action, reason, sides }: Mismatch,
   from: string,
-  number: number,
-): readonly string[] => {
-  const edges = [...sideEdges].filter((edge) => !other.has(edge)).slice(0, EDGES_SHOWN_MAX)
-  return edges.flatMap((edge) => {
-    const [action = '', to = ''] = edge.split('\t')
-    return [`Only ${side} can then take this step:`, stepText(number, action, changedLines(from, to))]
-  })
-}
+  steps: readonly string[],
+  module?: Specification,
+): string =>
+  [
+    ...[...reason, ...(module === undefined ? [] : placesOf(module, action))].flatMap(wrap),
+    ...pathLines(steps),
+    ...sides.flatMap(([side, [name, to]]) => [
+      `Only ${side} can then take this step:`,
+      stepText(steps.length + 1, name, changesBetween(from, to)),
+    ]),
+  ].join('\n')
 
-/** Describes the first difference; undefined when the code has exactly the states and edges of `spec`. */
-export const firstDifference = <World>(code: Code<World>, spec: TextGraph): string | undefined => {
+/**
+ * Describes the first difference; undefined when the code has exactly the states and edges of `spec`. With `module`, the description says
+ * where the action is defined and implemented.
+ */
+export const firstDifference = <World>(
+  code: Code<World>,
+  spec: TextGraph,
+  module?: Specification,
+): string | undefined => {
   const initial = code.textOf(code.initial)
-  if (!spec.has(initial)) return `The specification lacks the code's initial state:\n${initial}`
+  if (!spec.has(initial))
+    return [
+      'The initial states differ:',
+      ...fieldLines(initial, [...spec.keys()][0] ?? '').flatMap(wrap),
+    ].join('\n')
   const predecessors = new Map<string, readonly [string, string] | undefined>([[initial, undefined]])
-  const report = (text: string, end: (number: number) => readonly string[]): string => {
-    const steps = stepsTo(text, predecessors)
-    const start = steps.length === 0 ? [] : ['The code and the specification both take these steps:']
-    return [...start, ...steps, ...end(steps.length + 1)].join('\n')
-  }
   // Breadth first: a Map is iterated in the order of insertion, also over entries that are added meanwhile.
   const frontier = new Map([[initial, code.initial]])
   for (const [text, world] of frontier) {
@@ -60,15 +115,23 @@ export const firstDifference = <World>(code: Code<World>, spec: TextGraph): stri
     try {
       moves = code.successors(world).map(([{ action }, next]) => [action, code.textOf(next), next])
     } catch (error) {
-      return report(text, () => [`Then the code fails: ${String(error)}`])
+      const frames =
+        error instanceof Error ? (error.stack?.match(/\bsrc\/(?!base\/)[\w/.-]+:\d+/g) ?? []) : []
+      const reason = [
+        `The code fails: ${String(error)}`,
+        ...frames.slice(0, FRAMES_SHOWN_MAX).map((frame) => `  at ${frame}`),
+      ]
+      return [...reason.flatMap(wrap), ...pathLines(stepsTo(text, predecessors))].join('\n')
     }
     const codeEdges = new Set(moves.map(([action, to]) => `${action}\t${to}`))
     const specEdges = expectDefined(spec.get(text), 'the end of an edge of the specification')
     if (codeEdges.size !== specEdges.size || [...codeEdges].some((edge) => !specEdges.has(edge)))
-      return report(text, (number) => [
-        ...describeUniqueEdges('the code', codeEdges, specEdges, text, number),
-        ...describeUniqueEdges('the specification', specEdges, codeEdges, text, number),
-      ])
+      return mismatchText(
+        mismatchOf(edgesOnlyIn(codeEdges, specEdges), edgesOnlyIn(specEdges, codeEdges)),
+        text,
+        stepsTo(text, predecessors),
+        module,
+      )
     for (const [action, to, next] of moves) {
       if (predecessors.has(to)) continue
       predecessors.set(to, [text, action])

@@ -10,7 +10,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { readStateGraph, type StateGraph } from '../tlc/dot.ts'
 import { SPEC } from '../tlc/manifest.ts'
 import { modelHash } from '../tlc/model-hash.ts'
-import { stepsText } from '../tlc/steps.ts'
+import { counterexampleText } from '../tlc/steps.ts'
 import type { TlaState } from '../tlc/tla-value.ts'
 import { runTlc } from '../tlc/tlc.ts'
 import { textGraph, type TextGraph } from './graph.ts'
@@ -78,7 +78,9 @@ export const specGraph = async (
     if (E.isLeft(run)) return run
     const { verdict } = run.right
     if (verdict._tag === 'Violated')
-      return E.left(`${request.module} violates ${verdict.property}:\n${stepsText(verdict.trace)}`)
+      return E.left(
+        `${request.module} violates ${verdict.property}:\n${counterexampleText(request.module, verdict)}`,
+      )
     if (verdict._tag !== 'Ok')
       return E.left(
         `TLC failed on ${request.module}: ${verdict._tag === 'Failed' ? verdict.message : 'stopped'}`,

@@ -1,7 +1,7 @@
 /** Builds the TLC options for a model in the manifest, and compares TLC's result with the manifest's expectations. */
-import { join } from 'node:path'
+import { basename, join } from 'node:path'
 import { type Model, SPEC } from './manifest.ts'
-import { stepsText } from './steps.ts'
+import { counterexampleText } from './steps.ts'
 import type { TlcOptions, TlcRun } from './tlc.ts'
 
 /** Compares a run with the manifest's expectations. Returns a message for each mismatch. */
@@ -14,7 +14,10 @@ export const findMismatches = (model: Model, run: TlcRun): readonly string[] => 
       problems.push(`found no violation of ${model.expect.violates} before it was stopped`)
     return problems
   } else if (model.expect === 'ok') {
-    if (verdict._tag === 'Violated') return [`${verdict.property} is violated:\n${stepsText(verdict.trace)}`]
+    if (verdict._tag === 'Violated')
+      return [
+        `${verdict.property} is violated:\n${counterexampleText(basename(model.module, '.tla'), verdict)}`,
+      ]
   } else if (verdict._tag === 'Ok')
     problems.push(`expected a violation of ${model.expect.violates}, found none`)
   else if (verdict.property !== model.expect.violates)

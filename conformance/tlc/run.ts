@@ -8,10 +8,11 @@
  * manifest's expectation.
  */
 import { writeFile } from 'node:fs/promises'
+import { basename } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
 import { findMismatches, tlcOptionsOf } from './model-run.ts'
 import { readManifest, type Model } from './manifest.ts'
-import { stepsText } from './steps.ts'
+import { counterexampleText, wrap } from './steps.ts'
 import { runTlc, type TlcRun } from './tlc.ts'
 
 const TIERS = ['check', 'everyday', 'nightly'] as const
@@ -21,25 +22,36 @@ const formatSeconds = (elapsedMs: number): string => `${(elapsedMs / 1000).toFix
 const summarizeRun = (run: TlcRun): string => {
   const verdict =
     run.verdict._tag === 'Violated'
-      ? `violates ${run.verdict.property} in ${run.verdict.trace.length} states`
-      : run.verdict._tag
-  return `${verdict}; ${run.distinctCount} distinct, ${run.generatedCount} generated, depth ${run.depth}, ${formatSeconds(run.elapsedMs)}`
+      ? `step ${Math.max(0, run.verdict.trace.length - 1)} breaks ${run.verdict.property}`
+      : { Ok: 'no error', Failed: 'TLC has failed', Stopped: 'no error so far' }[run.verdict._tag]
+  return `${verdict}; ${run.distinctCount} states, ${formatSeconds(run.elapsedMs)}`
 }
 
 /** Prints the result of a run. Returns a one-line summary of its problems, or undefined if there are none. */
 const report = (name: string, problems: readonly string[], text: string): string | undefined => {
-  process.stdout.write(`${problems.length === 0 ? 'ok  ' : 'FAIL'} ${name}: ${text}\n`)
-  for (const problem of problems) process.stdout.write(`     ${problem}\n`)
+  const lines = [
+    `${problems.length === 0 ? 'ok  ' : 'FAIL'} ${name}: ${text}`,
+    ...problems.flatMap((problem) => problem.split('\n')),
+  ]
+  process.stdout.write(`${lines.flatMap(wrap).join('\n')}\n`)
   return problems.length === 0 ? undefined : `${name}: ${problems.join('; ').split('\n', 1)[0] ?? ''}`
 }
 
-/** Checks one model and prints the result; with `showsSteps`, also an expected counterexample. Returns the failure, if any. */
+/**
+ * Checks one model and prints the result. With `showsSteps` it also prints an expected counterexample, and TLC has one worker, so that it
+ * finds the same shortest one each time. Returns the failure, if any.
+ */
 const checkModel = async (model: Model, showsSteps: boolean): Promise<string | undefined> => {
-  const run = await runTlc(tlcOptionsOf(model))
+  const run = await runTlc({
+    ...tlcOptionsOf(model),
+    ...(showsSteps && model.tier !== 'nightly' && { workerCount: 1 }),
+  })
   if (E.isLeft(run)) return report(model.name, [run.left], 'TLC did not run')
   const { verdict } = run.right
   if (showsSteps && model.expect !== 'ok' && verdict._tag === 'Violated')
-    process.stdout.write(`${model.about}\n${stepsText(verdict.trace)}\n`)
+    process.stdout.write(
+      `${wrap(model.about).join('\n')}\n${counterexampleText(basename(model.module, '.tla'), verdict)}\n`,
+    )
   return report(model.name, findMismatches(model, run.right), summarizeRun(run.right))
 }
 

@@ -4,7 +4,7 @@
  * The parser relies on the message codes, and reads a message's text only to extract a count or a name.
  */
 
-/** The outcome of a run. `property` is the name of the violated invariant or property, or `Deadlock`. */
+/** The outcome of a run. `property` is the name of the violated invariant or property, `Deadlock`, or `Temporal properties`. */
 export type TlcVerdict =
   | { readonly _tag: 'Ok' }
   | { readonly _tag: 'Violated'; readonly property: string; readonly trace: readonly TraceState[] }
@@ -51,18 +51,17 @@ const PROGRESS = 2200
 const DEPTH = 2194
 const ACTION_COVERAGE = 2772
 const TRACE_STATE = 2217
-const TRACE_LOOP = [2122, 2218]
+const TRACE_LOOP = 2122
+const TRACE_STUTTERING = 2218
 const SEVERITY_ERROR = 1
 const SEVERITY_WARNING = 2
-const VIOLATIONS: readonly (readonly [number, RegExp])[] = [
-  [2107, /Invariant (\S+) is violated/],
-  [2108, /Property (\S+) is violated/],
-  [2110, /Invariant (\S+) is violated/],
-  [2112, /Action property (\S+) is violated/],
-  [2114, /(Deadlock)/],
-  [2115, /(Deadlock)/],
-  [2116, /(Temporal properties)/],
-]
+/** An invariant or a property, in the initial state or later. The text names it. */
+const SAFETY_VIOLATIONS = [2107, 2108, 2110, 2112]
+/** Only newer releases name the liveness property, so these violations have one name each. */
+const OTHER_VIOLATIONS: ReadonlyMap<number, string> = new Map([
+  [2114, 'Deadlock'],
+  [2116, 'Temporal properties'],
+])
 
 const parseMessages = (output: string): readonly Message[] => {
   const messages: Message[] = []
@@ -81,7 +80,10 @@ const parseMessages = (output: string): readonly Message[] => {
 
 const traceOf = (messages: readonly Message[]): readonly TraceState[] =>
   messages.flatMap(({ code, text }): TraceState[] => {
-    if (TRACE_LOOP.includes(code)) return [{ action: text.trim(), state: '' }]
+    // TLC counts states from 1, so state n follows step n - 1.
+    if (code === TRACE_LOOP)
+      return [{ action: `The steps from ${parseInt(text, 10)} on repeat for ever`, state: '' }]
+    if (code === TRACE_STUTTERING) return [{ action: 'Nothing more happens', state: '' }]
     if (code !== TRACE_STATE) return []
     const newline = text.indexOf('\n')
     const action = /<(\w+)/.exec(text.slice(0, newline))?.[1] ?? ''
@@ -89,14 +91,13 @@ const traceOf = (messages: readonly Message[]): readonly TraceState[] =>
   })
 
 const verdictOf = (messages: readonly Message[]): TlcVerdict => {
-  for (const [code, pattern] of VIOLATIONS) {
-    const message = messages.find((candidate) => candidate.code === code)
-    if (message !== undefined)
-      return {
-        _tag: 'Violated',
-        property: pattern.exec(message.text)?.[1] ?? message.text,
-        trace: traceOf(messages),
-      }
+  const violation = messages.find(
+    ({ code }) => SAFETY_VIOLATIONS.includes(code) || OTHER_VIOLATIONS.has(code),
+  )
+  if (violation !== undefined) {
+    const { code, text } = violation
+    const property = OTHER_VIOLATIONS.get(code) ?? /(?:invariant|property) (\w+)/i.exec(text)?.[1] ?? text
+    return { _tag: 'Violated', property, trace: traceOf(messages) }
   }
   if (messages.some(({ code }) => code === SUCCESS)) return { _tag: 'Ok' }
   const errors = messages.filter(

@@ -57,6 +57,17 @@ describe('the output of TLC', () => {
     deepEqual(verdict, { _tag: 'Violated', property: 'Small', trace: [] })
   })
 
+  it('gives one verdict for a liveness property, in the wording of each release', () => {
+    const loop = message(2122, 4, '2: Back to state: <Inc line 6, col 11 to line 6, col 46 of module T>\n')
+    const trace = [{ action: 'The steps from 2 on repeat for ever', state: '' }]
+    for (const text of ['Temporal properties were violated.', 'Temporal property Ends was violated.'])
+      deepEqual(parseTlcOutput(message(2116, 1, text) + loop).verdict, {
+        _tag: 'Violated',
+        property: 'Temporal properties',
+        trace,
+      })
+  })
+
   it('is a failure with the printed text if it reports neither success nor a violation', () => {
     const { verdict } = parseTlcOutput(`*** Errors: 1\n${message(3002, 1, 'Parsing failed.')}`)
     ok(verdict._tag === 'Failed')

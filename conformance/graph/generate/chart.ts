@@ -185,41 +185,61 @@ inside its box, because it is the following \`Restart\` that changes the mode.
 [verification.md](../verification.md#the-specifications-generate-the-statecharts) explains how the code uses the same transitions.
 `
 
-/** Generates the content of each file, by path. Errors: rejects when TLC cannot run or finds an error. */
-export const generateChartFiles = async (): Promise<ReadonlyMap<string, string>> => {
-  const election = await collectTransitions(ELECTION_MODELS, electionGraph, bySize(electionModeTransitions))
-  const charts = [
-    createChart('Election', ['down'], ['Bootstrap', 'Shutdown'], election),
+const electionTransitions = () =>
+  collectTransitions(ELECTION_MODELS, electionGraph, bySize(electionModeTransitions))
+
+/** In the order of the page. */
+const CHARTS: Readonly<Record<Chart['name'], () => Promise<Chart>>> = {
+  Election: async () =>
+    createChart('Election', ['down'], ['Bootstrap', 'Shutdown'], await electionTransitions()),
+  Paxos: async () =>
     createChart(
       'Paxos',
       ['electing'],
       ['Restart'],
       await collectTransitions(PAXOS_MODELS, paxosGraph, bySize(paxosModeTransitions)),
     ),
+  PreVote: async () =>
     createChart(
       'PreVote',
       ['open'],
       [],
       await collectTransitions(PRE_VOTE_MODELS, preVoteGraph, bySize(preVoteModeTransitions)),
     ),
-    createChart('Phase', ['probing'], ['Shutdown'], phaseTransitions(election)),
+  Phase: async () =>
+    createChart('Phase', ['probing'], ['Shutdown'], phaseTransitions(await electionTransitions())),
+  Sync: async () =>
     createChart(
       'Sync',
       ['requester.idle', 'provider.closed'],
       [],
       await collectTransitions(SYNC_MODELS, syncGraph, syncModeTransitions),
     ),
+  Nvmeof: async () =>
     createChart(
       'Nvmeof',
       ['standby'],
       [],
       await collectTransitions(NVMEOF_MODELS, nvmeofGraph, bySize(roleTransitions)),
     ),
-  ]
+}
+
+export const CHART_NAMES = Object.keys(CHARTS)
+
+/**
+ * Generates the content of each file, by path; with `only`, just the transitions of that statechart.
+ *
+ * Errors: rejects when TLC cannot run or finds an error.
+ */
+export const generateChartFiles = async (only?: string): Promise<ReadonlyMap<string, string>> => {
+  const charts: Chart[] = []
+  for (const [name, create] of Object.entries(CHARTS))
+    if (only === undefined || name === only) charts.push(await create())
   const files = new Map(
     charts.map((chart) => [`src/${DIRECTORIES[chart.name]}/transitions.ts`, generateSource(chart)]),
   )
-  files.set('docs/reference/statecharts.md', [PAGE, ...charts.map(generateDiagram)].join('\n'))
+  if (only === undefined)
+    files.set('docs/reference/statecharts.md', [PAGE, ...charts.map(generateDiagram)].join('\n'))
   for (const [filepath, text] of files)
     files.set(filepath, await format(text, { ...(await resolveConfig(join(ROOT, filepath))), filepath }))
   return files

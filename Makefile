@@ -18,7 +18,8 @@ RELEASE ?=
 KEY_TYPE ?=
 # For `make bench-disaster`: the number of OSDs, 1000 by default.
 OSDS ?=
-# For `make qa`: a checkout of Ceph 16 or 20, and the names of the cases to run; for `make mutants`, those of the bugs.
+# For `make qa`: a checkout of Ceph 16 or 20, and the names of the cases to run; for `make mutants`, those of the bugs;
+# for `make check`, the beginning of the names of checks; for `make generate`, one statechart.
 CEPH_QA ?=
 ONLY ?=
 # For `make spec`: a model's name, or all models up to a tier: check, everyday (default) or nightly.
@@ -67,9 +68,9 @@ run: build ## start a cluster: make run [N=3] [OSD=3 MGR=2 MDS=2]
 test: install ## run the tests that need only Node.js
 	@tools/ci/test
 
-check: build ## model checking: the specifications, the code and a real trace; needs Java, five to ten minutes
+check: build ## model checking: the specifications, the code and a real trace; needs Java: make check [ONLY=graph/paxos]
 	@tools/ci/fetch-rocksdb
-	@$(NODE_TS) conformance/check/main.ts
+	@$(NODE_TS) $$(tools/ci/v8-options) conformance/check/main.ts $(ONLY)
 
 ci: ## run the tests and checks of CI, for up to an hour: make ci [TIER=nightly]; as root, INSTALL=1 installs the programs that they need
 	@.ci/run
@@ -150,13 +151,13 @@ bench-trace: build ### record a long trace of real processes, and measure its ch
 	$(TSX) tools/bench/trace.ts $(ARGS)
 
 spec: install ## check the TLA+ models with TLC: make spec [MODEL=name]
-	$(NODE_TS) conformance/tlc/run.ts $(if $(TIER),--tier $(TIER)) $(MODEL)
+	@$(NODE_TS) conformance/tlc/run.ts $(if $(TIER),--tier $(TIER)) $(MODEL)
 
 prove: install ### check the proofs in spec/proof with the tlapm in PATH: make prove [PROOF=paxos] [ARGS="--stretch 20 --threads 1"]
 	@$(TSX) spec/proof/prove.ts $(if $(PROOF),--proof $(PROOF)) $(ARGS)
 
-generate: install ### generate the statecharts' transitions and the counterexamples from the specifications
-	$(NODE_TS) conformance/graph/generate/main.ts
+generate: install ### generate the statecharts' transitions and the counterexamples from the specifications: make generate [ONLY=Paxos]
+	@$(NODE_TS) conformance/graph/generate/main.ts $(ONLY)
 
 beyond-bounds: install ### replay random behaviours of five monitors on the code, and raise each bound of each model by one [ARGS="--seconds 60 MonLease"]
 	$(NODE_TS) conformance/graph/beyond/main.ts $(ARGS)

@@ -8,7 +8,7 @@ permissions:
   contents: read
 
 jobs:
-  # Five minutes of model checking, with Node.js and Java only.
+  # A few minutes of model checking, with Node.js and Java only.
   check:
     runs-on: ubuntu-latest
     timeout-minutes: 30

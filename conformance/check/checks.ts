@@ -2,28 +2,27 @@
 import type { Check } from './contract.ts'
 import { CHART_CHECK, GRAPH_CHECKS } from './graphs.ts'
 import { MODEL_CHECKS } from './models.ts'
+import { SIMULATOR_CHECK } from './simulator.ts'
 import { TRACE_CHECKS } from './trace.ts'
-import { PROMISE_CHECKS, SIMULATION_CHECK, UNIT_CHECKS } from './unit-tests.ts'
-
-/** `make ci` runs the same tests in other steps. */
-const HAS_TESTS = process.env['CHECK_TESTS'] !== 'no'
-const TEST_CHECKS = HAS_TESTS ? [SIMULATION_CHECK, ...UNIT_CHECKS, ...PROMISE_CHECKS] : []
-const COMPARISONS = GRAPH_CHECKS.filter(({ isAlsoTest }) => HAS_TESTS || isAlsoTest !== true)
 
 /** All checks, in the order of the result table. */
 export const CHECKS: readonly Check[] = [
   ...MODEL_CHECKS,
-  ...COMPARISONS,
+  ...GRAPH_CHECKS,
   CHART_CHECK,
   ...TRACE_CHECKS,
-  ...TEST_CHECKS,
+  SIMULATOR_CHECK,
 ]
 
+/** The checks whose names begin with `only`. `make ci` sets `withoutTests`, because it runs those checks as tests. */
+export const selectChecks = (only: string, withoutTests: boolean): readonly Check[] =>
+  CHECKS.filter(({ name, isAlsoTest }) => name.startsWith(only) && !(withoutTests && isAlsoTest === true))
+
 /**
- * The checks, grouped into jobs, in starting order. One process runs the checks of a job in sequence. The longest jobs come first, so
+ * Groups checks into jobs, in starting order. One process runs the checks of a job in sequence. The longest jobs come first, so
  * that all processes finish at about the same time, and so that the statechart check finds TLC's graphs in the cache.
  */
-export const JOBS: readonly (readonly Check[])[] = [
-  TRACE_CHECKS,
-  ...[...TEST_CHECKS, ...COMPARISONS, ...MODEL_CHECKS, CHART_CHECK].map((check) => [check]),
-]
+export const jobsOf = (checks: readonly Check[]): readonly (readonly Check[])[] =>
+  [TRACE_CHECKS, ...[SIMULATOR_CHECK, ...GRAPH_CHECKS, ...MODEL_CHECKS, CHART_CHECK].map((check) => [check])]
+    .map((job) => job.filter((check) => checks.includes(check)))
+    .filter((job) => job.length > 0)

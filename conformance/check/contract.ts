@@ -9,13 +9,19 @@ export interface CheckResult {
   readonly failure?: string
 }
 
-export interface Check {
+export interface Group {
+  /** Begins each progress line. */
+  readonly label: string
   /** The heading in the table. */
-  readonly group: string
+  readonly heading: string
+}
+
+export interface Check {
+  /** For `make check ONLY=NAME`. */
+  readonly name: string
+  readonly group: Group
   readonly title: string
-  /** A shell command that runs only this check, or that fixes the problem which the check reports. */
-  readonly command?: string
-  /** A test under test/java/conformance/graph/ makes the same comparison, so `make ci` leaves this one out. */
+  /** A test that `make ci` runs at low priority does the same, so `make ci` leaves this check out. */
   readonly isAlsoTest?: true
   /** Runs the check. Errors: rejects when the check cannot run, which counts as a failure. */
   readonly run: () => Promise<CheckResult>

@@ -24,6 +24,7 @@ import { initialNvmeofWorld, nvmeofSuccessors, nvmeofText } from '../graph/nvmeo
 import { PAXOS_MODELS, paxosGraph, paxosModel, type PaxosModel } from '../graph/paxos/graph.ts'
 import { paxosWorldText } from '../graph/paxos/text.ts'
 import { initialPaxosWorld, paxosSuccessors, type PaxosWorld } from '../graph/paxos/world.ts'
+import type { Specification } from '../graph/places.ts'
 import { PRE_VOTE_MODELS, preVoteCode, preVoteGraph } from '../graph/pre-vote/graph.ts'
 import { recoverCode, recoverGraph } from '../graph/recover/world.ts'
 import { REQUEST_MODELS, requestGraph } from '../graph/request/graph.ts'
@@ -32,10 +33,11 @@ import { SYNC_MODELS, syncGraph } from '../graph/sync/graph.ts'
 import { syncCode } from '../graph/sync/text.ts'
 import type { Check, CheckResult } from './contract.ts'
 
-const group = 'The code has exactly the states and steps of the specification'
+const group = { label: 'Graphs', heading: 'The code has exactly the states and steps of the specification' }
 
 /** Compares the code with TLC's graph of each model, and stops at the first difference. */
 const compare = async <Model, World>(
+  module: Specification,
   models: readonly Model[],
   graphOf: (model: Model) => Promise<E.Either<string, TextGraph>>,
   codeOf: (model: Model) => Code<World>,
@@ -46,28 +48,30 @@ const compare = async <Model, World>(
     if (E.isLeft(graph)) throw new Error(graph.left)
     states += graph.right.size
     edges += edgeCountOf(graph.right)
-    const failure = firstDifference(codeOf(model), graph.right)
-    if (failure !== undefined) return { states, summary: 'the graphs differ', failure }
+    const failure = firstDifference(codeOf(model), graph.right, module)
+    if (failure !== undefined) return { states, summary: 'they differ', failure }
   }
   return { states, summary: `equal, with ${edges.toLocaleString('en')} steps` }
 }
 
-const electionCheck = (title: string, ...models: readonly WorldBounds[]): Check => ({
+const electionCheck = (name: string, title: string, ...models: readonly WorldBounds[]): Check => ({
+  name: `graph/election-${name}`,
   group,
   title: `src/election: ${title}`,
   run: () =>
-    compare(models, electionGraph, (bounds: WorldBounds) => ({
+    compare('MonElection', models, electionGraph, (bounds: WorldBounds) => ({
       initial: initialWorld(bounds.size),
       textOf: worldText,
       successors: (world: ElectionWorld) => successors(world, bounds),
     })),
 })
 
-const paxosCheck = (title: string, ...models: readonly PaxosModel[]): Check => ({
+const paxosCheck = (name: string, title: string, ...models: readonly PaxosModel[]): Check => ({
+  name: `graph/paxos-${name}`,
   group,
   title: `src/paxos: ${title}`,
   run: () =>
-    compare(models, paxosGraph, (model: PaxosModel) => ({
+    compare('MonPaxos', models, paxosGraph, (model: PaxosModel) => ({
       initial: initialPaxosWorld(model.size),
       textOf: paxosWorldText,
       successors: (world: PaxosWorld) => paxosSuccessors(world, model, stepPaxos),
@@ -82,7 +86,7 @@ const checkCharts = async (): Promise<CheckResult> => {
     ? { summary: 'up to date' }
     : {
         summary: 'stale',
-        failure: `The specifications generate different content for ${stalePaths.join(', ')}.`,
+        failure: `The specifications generate different content for ${stalePaths.join(', ')}. Run: make generate`,
       }
 }
 
@@ -90,73 +94,96 @@ const { LONG, ...SMALL_ELECTIONS } = ELECTION_MODELS
 const { one, single, overtaken, interrupted } = PAXOS_MODELS
 
 export const GRAPH_CHECKS: readonly Check[] = [
-  { ...electionCheck('three elections, one fault', LONG), isAlsoTest: true },
-  electionCheck('each election strategy', ...Object.values(SMALL_ELECTIONS)),
-  paxosCheck('two changes of leader', paxosModel('rivals', 3, { maxProposals: 2 }), interrupted),
-  { ...paxosCheck('leases, timeouts, a lost message, a crash', one, single, overtaken), isAlsoTest: true },
+  { ...electionCheck('long', 'three elections, one fault', LONG), isAlsoTest: true },
+  electionCheck('strategies', 'each election strategy', ...Object.values(SMALL_ELECTIONS)),
+  paxosCheck('leaders', 'two changes of leader', paxosModel('rivals', 3, { maxProposals: 2 }), interrupted),
   {
-    group,
-    title: 'src/monitor: leases under clocks that drift',
+    ...paxosCheck('faults', 'leases, timeouts, a lost message, a crash', one, single, overtaken),
     isAlsoTest: true,
-    run: () => compare([LEASE_MODELS['one clock is twice as fast as the others']], leaseGraph, leaseCode),
   },
   {
+    name: 'graph/lease',
+    group,
+    title: 'src/monitor: leases with drift, and with three of five monitors',
+    isAlsoTest: true,
+    run: () =>
+      compare(
+        'MonLease',
+        [
+          LEASE_MODELS['a quorum has three of five monitors'],
+          LEASE_MODELS['one clock is twice as fast as the others'],
+        ],
+        leaseGraph,
+        leaseCode,
+      ),
+  },
+  {
+    name: 'graph/read',
     group,
     title: 'src/monitor: reads without a lease',
     isAlsoTest: true,
     run: () =>
       compare(
+        'MonRead',
         [READ_MODELS['at a peon that goes on'], READ_MODELS['at one of five monitors']],
         readGraph,
         readCode,
       ),
   },
   {
+    name: 'graph/membership',
     group,
     title: 'src/monitor: a removal, a sync or a lost store',
     isAlsoTest: true,
-    command: 'npx tsx conformance/graph/membership/graph.ts removal',
     run: () =>
-      compare([SMALL_MODELS.removal], membershipGraph, (model) => membershipCode(membershipBounds(model))),
+      compare('MonMembership', [SMALL_MODELS.removal], membershipGraph, (model) =>
+        membershipCode(membershipBounds(model)),
+      ),
   },
   {
+    name: 'graph/sync',
     group,
     title: 'src/monitor: store syncs, trims, faults',
-    run: () => compare(Object.values(SYNC_MODELS), syncGraph, syncCode),
+    run: () => compare('MonSync', Object.values(SYNC_MODELS), syncGraph, syncCode),
   },
   {
+    name: 'graph/request',
     group,
     title: 'src/monitor: forwarded and repeated requests',
-    run: () => compare(Object.values(REQUEST_MODELS), requestGraph, requestCode),
+    run: () => compare('MonRequest', Object.values(REQUEST_MODELS), requestGraph, requestCode),
   },
   {
+    name: 'graph/recover',
     group,
     title: 'src/monitor, src/backup: the verdict of recover',
-    run: () => compare([{ maxCrashes: 0 }], recoverGraph, recoverCode),
+    run: () => compare('MonRecover', [{ maxCrashes: 0 }], recoverGraph, recoverCode),
   },
   {
+    name: 'graph/nvmeof',
     group,
     title: 'src/service: NVMe-oF gateways, with two faults',
     isAlsoTest: true,
     run: () =>
-      compare([NVMEOF_MODELS.PAIR], nvmeofGraph, (bounds) => ({
+      compare('MonNvmeof', [NVMEOF_MODELS.PAIR], nvmeofGraph, (bounds) => ({
         initial: initialNvmeofWorld(bounds),
         textOf: nvmeofText,
         successors: nvmeofSuccessors,
       })),
   },
   {
+    name: 'graph/pre-vote',
     group,
     title: 'src/pre-vote: broken links and hung disks',
     isAlsoTest: true,
-    run: () => compare(Object.values(PRE_VOTE_MODELS), preVoteGraph, preVoteCode),
+    run: () => compare('MonPreVote', Object.values(PRE_VOTE_MODELS), preVoteGraph, preVoteCode),
   },
 ]
 
 /** Checks that the generated statecharts are up to date, using the graphs that GRAPH_CHECKS have cached. */
 export const CHART_CHECK: Check = {
+  name: 'statecharts',
   group,
   title: 'The xstate statecharts are generated from these',
-  command: 'make generate',
+  isAlsoTest: true,
   run: checkCharts,
 }

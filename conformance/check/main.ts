@@ -1,19 +1,20 @@
 /**
- * `make check`: model-checks the specifications, and checks the code and a real trace against them, in five to ten minutes.
+ * `make check`: model-checks the specifications, checks the code and a real trace against them, and runs the fault simulator briefly.
+ * With an argument, it runs only the checks whose names begin with it.
  * The exit code is 1 when a check fails or cannot run.
  */
 import { type ChildProcess, fork } from 'node:child_process'
-import { existsSync } from 'node:fs'
-import { rm, writeFile } from 'node:fs/promises'
+import { statSync } from 'node:fs'
+import { writeFile } from 'node:fs/promises'
 import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
 import { tla2toolsJar } from '../tlc/fetch-tla2tools.ts'
 import { expectDefined } from '../../src/base/assert.ts'
-import { CHECKS, JOBS } from './checks.ts'
+import { CHECKS, jobsOf, selectChecks } from './checks.ts'
 import type { Check, CheckResult, Row } from './contract.ts'
-import { durationText, hasFailed, reportText, resultText } from './table.ts'
-import { PAGE, TRACES } from './trace.ts'
+import { durationText, hasFailed, progressText, reportText } from './table.ts'
+import { PAGE } from './trace.ts'
 
 /** Limits the worker processes, each of which runs TLC with its own Java heap. */
 const WORKERS_MAX = 4
@@ -42,15 +43,15 @@ const runInWorker = (worker: ChildProcess, check: Check): Promise<CheckResult> =
     worker.send(CHECKS.indexOf(check))
   })
 
-const runChecks = async (): Promise<readonly Row[]> => {
+const runChecks = async (checks: readonly Check[]): Promise<readonly Row[]> => {
   const rows = new Map<Check, Row>()
   const running = new Set<Check>()
-  const progressPrefix = (): string =>
-    `[${String(rows.size).padStart(2)}/${CHECKS.length}] ${durationText(secondsSince(0))}`
+  const progressPrefix = (): string => `[${rows.size}/${checks.length}]`
   const progress = setInterval(() => {
-    print(`${progressPrefix()}  still running: ${[...running].map(({ title }) => title).join('; ')}`)
+    const names = [...running].map(({ name }) => name).join(', ')
+    print(`${progressPrefix()} still running after ${durationText(secondsSince(0))}: ${names}`)
   }, PROGRESS_INTERVAL_MS)
-  const jobs = JOBS.values()
+  const jobs = jobsOf(checks).values()
   const work = async (): Promise<void> => {
     let worker: ChildProcess | undefined
     for (const job of jobs)
@@ -61,14 +62,14 @@ const runChecks = async (): Promise<readonly Row[]> => {
         const row = { ...check, ...(await runInWorker(worker, check)), seconds: secondsSince(startedMs) }
         running.delete(check)
         rows.set(check, row)
-        print(`${progressPrefix()}  ${check.title}: ${resultText(row)}`)
+        print(progressText(progressPrefix(), row))
         progress.refresh()
       }
     if (worker?.connected === true) worker.disconnect()
   }
   await Promise.all(Array.from({ length: Math.min(availableParallelism(), WORKERS_MAX) }, work))
   clearInterval(progress)
-  return CHECKS.map((check) => expectDefined(rows.get(check), `the result of ${check.title}`))
+  return checks.map((check) => expectDefined(rows.get(check), `the result of ${check.title}`))
 }
 
 /** Writes the counts to RESULTS_FILE for `make ci`, which counts each check as a test. */
@@ -80,17 +81,27 @@ const writeResults = async (rows: readonly Row[]): Promise<void> => {
   await writeFile(file, JSON.stringify({ ...counts, failures, skips: [] }))
 }
 
-const main = async (): Promise<number> => {
+const main = async (only = ''): Promise<number> => {
+  const checks = selectChecks(only, process.env['CHECK_TESTS'] === 'no')
+  if (checks.length === 0) {
+    print(
+      [
+        `No check begins with '${only}'. ONLY takes the beginning of one of these:`,
+        ...CHECKS.map(({ name }) => `  ${name}`),
+      ].join('\n'),
+    )
+    return 1
+  }
   const jar = await tla2toolsJar()
   if (E.isLeft(jar)) {
     print(`${jar.left}\nNOT CHECKED`)
     return 1
   }
-  print(`${CHECKS.length} checks with the model checker TLC; five to ten minutes on two cores.`)
-  await rm(TRACES, { recursive: true, force: true })
-  const rows = await runChecks()
-  print(reportText(rows, secondsSince(0)))
-  if (existsSync(PAGE))
+  if (only === '')
+    print(`${checks.length} checks with the model checker TLC; about three minutes on two cores.`)
+  const rows = await runChecks(checks)
+  if (only === '') print(reportText(rows, secondsSince(0)))
+  if ((statSync(PAGE, { throwIfNoEntry: false })?.mtimeMs ?? 0) > performance.timeOrigin)
     print(
       `To see the real monitors' run, with the statechart and the TLA+ action of each step, open\n${PAGE}`,
     )
@@ -98,4 +109,4 @@ const main = async (): Promise<number> => {
   return rows.some(hasFailed) ? 1 : 0
 }
 
-process.exitCode = await main()
+process.exitCode = await main(process.argv[2])

@@ -4,7 +4,7 @@ import { readManifest } from '../tlc/manifest.ts'
 import { findMismatches, tlcOptionsOf } from '../tlc/model-run.ts'
 import { runTlc } from '../tlc/tlc.ts'
 import { expectDefined } from '../../src/base/assert.ts'
-import type { Check, CheckResult } from './contract.ts'
+import type { Check, CheckResult, Group } from './contract.ts'
 
 /** Maps model names in spec/manifest.json to their titles in the result table. */
 export const MUST_HOLD = {
@@ -43,24 +43,33 @@ const checkModel = async (name: string): Promise<CheckResult> => {
   if (E.isLeft(run)) throw new Error(run.left)
   const { verdict, distinctCount: states } = run.right
   const problems = findMismatches(model, run.right)
-  const summary =
-    verdict._tag === 'Violated'
-      ? `${verdict.property} violated in ${verdict.trace.length - 1} steps`
-      : undefined
-  return problems.length === 0
-    ? { states, summary: summary ?? 'holds' }
-    : { states, summary: summary ?? 'not as in spec/manifest.json', failure: problems.join('\n') }
+  if (problems.length > 0)
+    return { states, summary: 'not as in spec/manifest.json', failure: problems.join('\n') }
+  if (verdict._tag !== 'Violated') return { states, summary: 'holds' }
+  return { states, summary: `found by ${model.properties?.join(' or ') ?? verdict.property}` }
 }
 
-const createChecks = (group: string, titles: Readonly<Record<string, string>>): readonly Check[] =>
+const createChecks = (
+  prefix: string,
+  group: Group,
+  titles: Readonly<Record<string, string>>,
+): readonly Check[] =>
   Object.entries(titles).map(([name, title]) => ({
+    name: `${prefix}/${name}`,
     group,
     title,
-    command: `make spec MODEL=${name}`,
     run: () => checkModel(name),
   }))
 
 export const MODEL_CHECKS: readonly Check[] = [
-  ...createChecks('TLC finds no error in the specifications', MUST_HOLD),
-  ...createChecks('TLC finds a bug that is put into a specification', MUST_FAIL),
+  ...createChecks(
+    'model',
+    { label: 'Model', heading: 'TLC finds no error in the specifications' },
+    MUST_HOLD,
+  ),
+  ...createChecks(
+    'bug',
+    { label: 'Injected bug', heading: 'TLC finds a bug that is put into a specification' },
+    MUST_FAIL,
+  ),
 ]

@@ -1,17 +1,21 @@
-/** The output of `make check`: the counterexamples of failed checks, then one table. */
+/** The output of `make check`: a line for each check as it ends, with the reason if it has failed, and then one table. */
+import { wrap } from '../tlc/steps.ts'
 import type { Row } from './contract.ts'
 
 export const hasFailed = ({ failure }: Row): boolean => failure !== undefined
 
-export const resultText = (row: Row): string => `${hasFailed(row) ? 'FAILED' : 'ok'}: ${row.summary}`
+const resultText = (row: Row): string => `${hasFailed(row) ? 'FAILED' : 'ok'}: ${row.summary}`
 
 export const durationText = (seconds: number): string =>
   `${Math.floor(Math.round(seconds) / 60)} min ${Math.round(seconds) % 60} s`
 
-const failureText = ({ group, title, failure = '', command }: Row): string =>
-  [`FAILED: ${group}: ${title}`, failure, ...(command === undefined ? [] : [`Run: ${command}`]), ''].join(
-    '\n',
-  )
+const commandOf = ({ name }: Row): string => `make check ONLY=${name}`
+
+/** What is printed as soon as a check has ended. */
+export const progressText = (prefix: string, row: Row): string => {
+  const line = wrap(`${prefix} ${row.group.label}: ${row.title}: ${resultText(row)}`)
+  return [...line, ...(row.failure === undefined ? [] : ['', row.failure, ''])].join('\n')
+}
 
 const tableLines = (rows: readonly Row[]): readonly string[] => {
   const width = Math.max(...rows.map(({ title }) => title.length)) + 2
@@ -20,7 +24,7 @@ const tableLines = (rows: readonly Row[]): readonly string[] => {
   return [
     line('What was checked', 'states', 'seconds', 'result'),
     ...rows.flatMap((row, at) => [
-      ...(row.group === rows[at - 1]?.group ? [] : ['', row.group]),
+      ...(row.group === rows[at - 1]?.group ? [] : ['', row.group.heading]),
       line(`  ${row.title}`, row.states?.toLocaleString('en') ?? '', row.seconds.toFixed(0), resultText(row)),
     ]),
   ]
@@ -30,7 +34,12 @@ export const reportText = (rows: readonly Row[], seconds: number): string => {
   const failed = rows.filter(hasFailed)
   const total =
     failed.length === 0
-      ? `All ${rows.length} checks passed in ${durationText(seconds)}. docs/verification.md says what that proves, and what not.`
-      : `${failed.length} of ${rows.length} checks FAILED in ${durationText(seconds)}. The reasons are above the table.`
-  return ['', ...failed.map(failureText), ...tableLines(rows), '', total].join('\n')
+      ? [
+          `All ${rows.length} checks passed in ${durationText(seconds)}. docs/verification.md says what that proves, and what not.`,
+        ]
+      : [
+          `${failed.length} of ${rows.length} checks FAILED in ${durationText(seconds)}. The reasons are above the table. To repeat one:`,
+          ...failed.map((row) => `  ${commandOf(row)}`),
+        ]
+  return ['', ...tableLines(rows), '', ...total].join('\n')
 }

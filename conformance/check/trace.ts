@@ -1,4 +1,5 @@
 /** The checks of `make check` with real monitors: their leader is killed, and TLC checks their traces and corrupted copies. */
+import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
 import { expectDefined } from '../../src/base/assert.ts'
@@ -17,10 +18,10 @@ import { judgeCopies, type Judgement } from '../trace/judge.ts'
 import { walk } from '../trace/walk.ts'
 import type { Check, CheckResult } from './contract.ts'
 
-const group = 'Three real monitors take writes, and their leader is killed'
+const group = { label: 'Real trace', heading: 'Three real monitors take writes, and their leader is killed' }
 
 /** Keeps the traces of the last run, and their page. */
-export const TRACES = join(ROOT, '.cache/check')
+const TRACES = join(ROOT, '.cache/check')
 export const PAGE = join(TRACES, 'trace.html')
 
 const monitorWith = (run: Run, action: string): string =>
@@ -62,6 +63,7 @@ const orThrow = <A>(result: E.Either<string, A>): A => {
 
 /** Runs the monitors, reads their traces, and writes PAGE. Errors: rejects when the cluster fails to run, or a trace is incomplete. */
 const recordTrace = async (): Promise<Trace> => {
+  await rm(TRACES, { recursive: true, force: true })
   const run = orThrow(await runRealQuorum('lostLeader'))
   const files = await copyTraces(run, TRACES)
   await run.remove()
@@ -108,8 +110,9 @@ const checkCopy = async (at: number, reason: RegExp): Promise<CheckResult> => {
 
 /** The checks of the real traces and of their corrupted copies. In one process, they share a run of the monitors and of TLC. */
 export const TRACE_CHECKS: readonly Check[] = [
-  { group, title: 'TLC accepts their steps, syncs, messages and replies', run: checkTrace },
+  { name: 'trace', group, title: 'TLC accepts their steps, syncs, messages and replies', run: checkTrace },
   ...CORRUPTIONS.map(([what, reason], at) => ({
+    name: `trace/copy-${at + 1}`,
     group,
     title: `TLC refuses a copy with ${what}`,
     run: () => checkCopy(at, reason),

@@ -1,6 +1,6 @@
 /**
  * Thirty bugs around the handlers that are compared with the specifications, each of which breaks a promise of docs/guarantees.md. They
- * measure how much `make check` finds.
+ * measure how much the quick tests find.
  */
 import { inFile, type Mutant } from './mutant.ts'
 

@@ -52,7 +52,7 @@ export const AREAS: readonly Area[] = [
         ],
       ],
       [/waiter|wake|reply-queue/, ['test/standalone/monitor/client/request/*-waiters.test*.ts']],
-      [/forward/, ['test/standalone/monitor/client/request/many-forwards.test.cpu.ts']],
+      [/forward/, ['test/standalone/monitor/client/request/many-forwards.test.ts']],
       [/dispatch/, ['test/standalone/monitor/client/request/osds-ahead.test.ts']],
       [/work\.ts/, ['test/standalone/monitor/client/request/long-reply.test.cpu.ts']],
     ],

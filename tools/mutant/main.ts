@@ -6,8 +6,8 @@
  * REGEXP selects by the name of a bug or of its kind. A test that finds one is run without a bug too, and must pass then.
  * finder.json has the test, with its seed, that has found each bug before: it runs first, and the other checks of the kind only
  * if it passes. `--remember` updates that file.
- * `--promises` tries the bugs of promise.ts instead, each only with the tests that `make check` has for its promise; all must be found.
- * `--check` tries the bugs of anywhere.ts with all tests of `make check`; its graphs and real traces are not run.
+ * `--promises` tries the bugs of promise.ts instead, each only with the tests that it lists for the promise; all must be found.
+ * `--check` tries the bugs of anywhere.ts with the simulator of `make check` and a part of `make test`; graphs and traces are not run.
  * The exit code is 1 when a bug of safety is not found, or fewer than 95 % of all.
  */
 import { readFileSync, writeFileSync } from 'node:fs'

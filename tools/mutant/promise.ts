@@ -1,4 +1,4 @@
-/** For each promise of docs/guarantees.md: the tests that `make check` runs, and bugs that these tests alone must find. */
+/** For each promise of docs/guarantees.md: its tests, and bugs that these tests alone must find. */
 import { expectDefined } from '../../src/base/assert.ts'
 import { ANYWHERE } from './anywhere.ts'
 import { KINDS } from './kinds.ts'
@@ -17,9 +17,7 @@ const PROMISE_TESTS = 'test/standalone/monitor/core/promise.test.ts'
 export const PROMISES: readonly MutantKind[] = [
   {
     title: 'Linearizability',
-    checks: [
-      ['test/standalone/monitor/lease', PROMISE_TESTS, 'test/standalone/contract/request.test.cpu.ts'],
-    ],
+    checks: [['test/standalone/monitor/lease', PROMISE_TESTS, 'test/standalone/contract/request.test.ts']],
     mutants: [
       ...known(
         'NoWait',
@@ -61,7 +59,7 @@ export const PROMISES: readonly MutantKind[] = [
     title: 'Durable when acknowledged',
     checks: [
       ['test/standalone/monitor/quorum/quorum.test.ts', PROMISE_TESTS],
-      ['test/standalone/sim/pending.test.cpu.ts', 'test/standalone/sim/upkeep.test.cpu.ts'],
+      ['test/standalone/sim/pending.test.ts', 'test/standalone/sim/upkeep.test.ts'],
       ['test/standalone/monitor/quorum/admission'],
     ],
     mutants: [
@@ -100,7 +98,7 @@ export const PROMISES: readonly MutantKind[] = [
     checks: [
       [
         'test/standalone/monitor/quorum/quorum.test.ts',
-        'test/standalone/monitor/client/request/many-forwards.test.cpu.ts',
+        'test/standalone/monitor/client/request/many-forwards.test.ts',
       ],
     ],
     mutants: known('ForwardNotRepeated', 'ProbesWaitForAll'),
@@ -118,7 +116,7 @@ export const PROMISES: readonly MutantKind[] = [
 /** The runs of the simulator in `make check`. They share a process, so that the code is compiled once. */
 export const SIMULATIONS: Check = ['test/standalone/sim/simulation.test.cpu.ts']
 
-/** The unit tests in `make check`, by title. It leaves out the files that it runs for a promise. */
+/** The unit tests of the monitor's core and services, by title. */
 export const UNIT_TESTS: Readonly<Record<string, Check>> = {
   'Whole monitors: syncs, requests, sessions, access': ['test/standalone/monitor'],
   'Election, Paxos, pre-vote and failure detector': [
@@ -133,9 +131,9 @@ export const UNIT_TESTS: Readonly<Record<string, Check>> = {
   'Backups, restore and recover': ['test/standalone/backup'],
 }
 
-/** All tests of `make check`, and the bugs that measure them. */
+/** All these tests, and the bugs that measure them. */
 export const WHOLE_CHECK: MutantKind = {
-  title: 'make check',
+  title: 'make check and make test',
   checks: [...Object.values(UNIT_TESTS), ...PROMISES.flatMap(({ checks }) => checks), SIMULATIONS],
   mutants: ANYWHERE,
 }

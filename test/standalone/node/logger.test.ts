@@ -1,19 +1,22 @@
 import * as E from 'fp-ts/lib/Either.js'
 import assert from 'node:assert/strict'
+import { spawnSync } from 'node:child_process'
 import { mkdtempSync, readFileSync, renameSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Options } from '../../../src/config/options.ts'
 import { createLogger, logTime } from '../../../src/node/log/logger.ts'
 import { linuxOnly } from '../../../tools/harness/linux-only.ts'
+import { TYPESCRIPT_OPTION } from '../../../tools/harness/typescript-option.ts'
 
 const directory = mkdtempSync(join(tmpdir(), 'logger-'))
 const path = join(directory, 'mon.log')
 
+const IDENTITY = { cluster: 'ceph', type: 'mon', id: 'a', host: 'h', pid: 1, home: '/' }
+
 const optionsWith = (settings: Record<string, string>): Options => {
-  const identity = { cluster: 'ceph', type: 'mon', id: 'a', host: 'h', pid: 1, home: '/' }
   const all = { log_file: path, err_to_stderr: 'false', ...settings }
-  return Options.of(identity).withAll('file', Object.entries(all)).options
+  return Options.of(IDENTITY).withAll('file', Object.entries(all)).options
 }
 
 const lines = (file = path): readonly string[] => readFileSync(file, 'utf8').split('\n').slice(0, -1)
@@ -84,10 +87,16 @@ describe('the log', () => {
     assert.deepEqual(texts(), ['0 after'])
   })
 
-  linuxOnly('/dev/full').it('loses lines when the disk is full, but does not throw', async () => {
-    const logger = createLogger(optionsWith({ log_file: '/dev/full' }))
-    assert.doesNotThrow(() => logger.log('mon', 0, 'lost'))
-    await logger.close()
+  linuxOnly('/dev/full').it('loses lines when the disk is full, and says so on stderr', () => {
+    const program = `import { Options } from './src/config/options.ts'
+      import { createLogger } from './src/node/log/logger.ts'
+      const logger = createLogger(Options.of(${JSON.stringify(IDENTITY)}).withAll('file', [['log_file', '/dev/full'], ['err_to_stderr', 'false']]).options)
+      logger.log('mon', 0, 'lost')
+      await logger.close()`
+    const args = [TYPESCRIPT_OPTION, '--input-type=module', '--eval', program]
+    const { status, stderr } = spawnSync(process.execPath, args, { encoding: 'utf8' })
+    assert.equal(status, 0, stderr)
+    assert.match(stderr, /No space left on device/)
   })
 
   it('follows options that change at run time', async () => {

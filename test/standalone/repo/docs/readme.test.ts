@@ -17,7 +17,7 @@ describe('the README', () => {
     })
 
   it('shows only rows that `make check` has', () => {
-    const titles = [...GRAPH_CHECKS, ...TRACE_CHECKS].flatMap(({ group, title }) => [group, title])
+    const titles = [...GRAPH_CHECKS, ...TRACE_CHECKS].flatMap(({ group, title }) => [group.heading, title])
     for (const line of quoted('text')) assert.ok(titles.includes(line.replace(/ {2}.*/, '')), line)
   })
 })

@@ -4,6 +4,7 @@
  */
 import assert from 'node:assert/strict'
 import type { Message } from '../../src/message/message.ts'
+import type { MonitorState } from '../../src/monitor/core/state.ts'
 import type { Random } from '../harness/random.ts'
 import { ManagerStore, MODULE_KEYS } from '../harness/simulated/manager-store.ts'
 import type { Client, Session } from './system/client.ts'
@@ -20,6 +21,8 @@ interface Write {
   readonly tid: bigint
   /** Undefined for a change of the osdmap. */
   readonly key: string | undefined
+  /** The quorum of the session's monitor when the write was sent. */
+  readonly quorum: MonitorState['quorum']
 }
 
 export class Manager {
@@ -51,7 +54,8 @@ export class Manager {
       const n = this.count++
       const key = random.chance(0.8) ? `${MODULE_KEYS}${n % KEYS}` : undefined
       const flag = { prefix: n % 2 === 0 ? 'osd set' : 'osd unset', key: 'noscrub' }
-      this.write = { key, tid: key === undefined ? session.command(flag) : session.setKey(key, `${n}`) }
+      const tid = key === undefined ? session.command(flag) : session.setKey(key, `${n}`)
+      this.write = { key, tid, quorum: session.mon.state.quorum }
       this.nextWriteMs = cluster.now + random.below(PAUSE_MS_MAX)
     }
   }
@@ -85,7 +89,12 @@ export class Manager {
       this.write = undefined
       if (message.result !== 0) return
       const received = write.key === undefined ? BigInt(this.osdmapEpoch ?? 0) : (store.version ?? 0n)
-      assert.ok(received >= message.version, `a reply names version ${message.version} after ${received}`)
+      // A peon that has left its quorum ignores the commit, but passes the reply on. Source: ceph src/mon/Monitor.cc Monitor::handle_route.
+      const hasLeft = this.session?.mon.state.quorum !== write.quorum
+      assert.ok(
+        hasLeft || received >= message.version,
+        `a reply names version ${message.version} after ${received}`,
+      )
       if (write.key !== undefined && !this.acknowledged.has(write.key))
         this.acknowledged.set(write.key, message.version)
     }

@@ -15,6 +15,8 @@ const MONITOR_LINES = [
 ]
 /** The last line: the counters that bound a model, and the variables for its properties. */
 const LAST_LINES = [
+  /^changes (?<changes>\d+)$/,
+  /^faults (?<faults>\d+)$/,
   /^(?<elections>\d+) (?<proposals>\d+) (?<crashes>\d+) (?<losses>\d+) (?<renewals>\d+) (?<chosen>\S*) (?<acked>\d+) (?<exposed>\d+)$/,
   /^quorums (?<quorums>\S+) chosen (?<chosen>\S*) faults (?<faults>\d+)$/,
   /^newest (?<newest>\d+) epoch (?<epoch>\d+) restarts (?<restarts>\d+)(?:\[(?<confirmations>\[.*\]\]\]\]),(?<notes>\[[^[\]]*\]),(?<read>.*)\])?$/,

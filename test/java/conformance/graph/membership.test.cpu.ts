@@ -30,6 +30,6 @@ describe('membership and its specification', function () {
   it('differ when the specification has a bug', async () =>
     assert.match(
       await differenceIn({ ...SMALL_MODELS.syncs, MaxFaults: '1', MutantId: '"EmptiedStoreVotes"' }),
-      /Only the code can then take this step:\s+\d+\. SyncStart[^]*needs: 0 → 1/,
+      /^SyncStart has different results:\n +mon\[1\]\.needs is 1 in the code, and 0 in the specification/,
     ))
 })

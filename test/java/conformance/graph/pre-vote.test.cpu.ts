@@ -41,6 +41,9 @@ describe("the pre-vote's state graph", function () {
 
   it("differs from TLC's if one monitor makes no offers", async () => {
     const difference = await differenceOf(BROKEN, { ...BROKEN, disallowed: [2] })
-    assert.match(difference ?? '', /Only the specification can then take this step:[^]*mon\[2\]\.offer/)
+    assert.match(
+      difference ?? '',
+      /^Report has different results:\n +mon\[2\]\.offer is - in the code, and \{/,
+    )
   })
 })

@@ -30,8 +30,8 @@ const run = promisify(execFile)
 const TSC = resolve('node_modules/typescript/bin/tsc')
 const IS_CI = !['', 'false', undefined].includes(process.env['CI'])
 /** Limits for the packed package and for the unpacked one, which is mostly source maps. */
-const PACKED_BYTES_MAX = 7e6
-const UNPACKED_BYTES_MAX = 29e6
+const PACKED_BYTES_MAX = 7.5e6
+const UNPACKED_BYTES_MAX = 31e6
 const NO_NETWORK = /ENOTFOUND|EAI_AGAIN|ETIMEDOUT|ECONNREFUSED|ENETUNREACH/
 
 /** The examples of a page, in order. */

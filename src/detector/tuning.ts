@@ -83,7 +83,7 @@ export const STALL = {
 }
 
 // ── the pre-vote ──
-// Tests: test/standalone/monitor/detection/link/partition.test.cpu.ts, test/standalone/monitor/lease/failover.test.ts
+// Tests: test/standalone/monitor/detection/link/partition.test.ts, test/standalone/monitor/lease/failover.test.ts
 
 /**
  * A plan is settled after a majority has supported it for this many rounds. Monitors notice a lost peer up to two rounds apart, and until

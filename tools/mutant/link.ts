@@ -10,7 +10,7 @@ export const LINKS: MutantKind = {
     ['test/standalone/detector'],
     ['test/standalone/monitor/detection/slow/disk.test.cpu.ts'],
     ['test/standalone/monitor/detection/link/stall.test.cpu.ts'],
-    ['test/standalone/monitor/detection/link/partition.test.cpu.ts'],
+    ['test/standalone/monitor/detection/link/partition.test.ts'],
     ['test/standalone/monitor/detection/link/lasting.test.cpu.ts'],
     ['test/standalone/monitor/detection/link/left-out.test.cpu.ts'],
     ['test/standalone/monitor/detection/slow/cpu.test.cpu.ts'],

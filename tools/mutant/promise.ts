@@ -106,7 +106,7 @@ export const PROMISES: readonly MutantKind[] = [
   {
     title: 'A lost minority does not stop the majority',
     checks: [
-      ['test/standalone/monitor/detection/link/partition.test.cpu.ts'],
+      ['test/standalone/monitor/detection/link/partition.test.ts'],
       ['test/standalone/monitor/detection/slow/disk.test.cpu.ts'],
     ],
     mutants: known('NobodyIsBarred', 'StallsAreIgnored'),

@@ -162,14 +162,8 @@ const runDaemon = async (
     args.crushLocation === undefined ? {} : { location: parseCrushLocationArg(args.crushLocation) }
   const logPosition = new LogPosition(options.string('mon_data'), open.store)
   const isSeedObsolete = open.store.u64('monmap', 'last_committed') > 0n && open.store.has('mkfs', 'monmap')
-  const running = await startMonitor({
-    ...setup.right,
-    ...location,
-    logger,
-    logPosition,
-    earlyPorts,
-    reclaimed,
-  })()
+  const fullSetup = { ...setup.right, ...location, logger, logPosition, earlyPorts, reclaimed }
+  const running = await startMonitor(fullSetup)()
   if (E.isLeft(running)) {
     removePidFile()
     return reportFailure(logger, { code: 1, text: `${running.left}${addrsRemedy(setup.right)}` })

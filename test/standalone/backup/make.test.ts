@@ -90,6 +90,12 @@ describe('a backup', () => {
     rmSync(directory, { recursive: true })
   })
 
+  it('has a manifest of RocksDB that is rewritten at 16 MiB', async () => {
+    const store = join((await run()).made?.path ?? '', 'store.db')
+    const options = readdirSync(store).find((name) => name.startsWith('OPTIONS-')) ?? ''
+    assert.match(readFileSync(join(store, options), 'utf8'), /max_manifest_file_size=16777216\n/)
+  })
+
   it('of another cluster in the same directory is not removed', async () => {
     const [foreign, own] = [NOON - 2 * HOUR, NOON - HOUR]
     for (const time of [foreign, own]) await run({}, time)

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict'
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { setImmediate as nextTurn } from 'node:timers/promises'
 import type { Options } from '../../../src/config/options.ts'
 import { PAUSE_MS, RotatingTrace } from '../../../src/node/rotating-trace.ts'
 import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
@@ -65,6 +66,15 @@ describe('a rotating trace', () => {
     await trace.close()
     assert.equal(trace.isFileDue(options, PAUSE_MS), true)
     assert.match(trace.beginFile() ?? '', /too slow/)
+    await trace.close()
+  })
+
+  it('pauses when its file has been removed, so that the space is freed', async () => {
+    write('removed\n')
+    while (!existsSync(at('a.00000001.trace.ndjson'))) await nextTurn()
+    rmSync(at('a.00000001.trace.ndjson'))
+    write('lost\n')
+    assert.match(await new Promise<string>((resolve) => (onLog = resolve)), /its newest file was removed/)
     await trace.close()
   })
 

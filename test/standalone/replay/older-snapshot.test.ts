@@ -3,9 +3,12 @@ import * as E from 'fp-ts/lib/Either.js'
 import { Table } from '../../../src/base/table.ts'
 import { NO_PEERS } from '../../../src/monitor/detection/peer/state.ts'
 import type { MonitorState } from '../../../src/monitor/core/state.ts'
+import { printFinding } from '../../../src/replay/describe.ts'
 import { RecordedDisk } from '../../../src/replay/recorded-disk.ts'
 import { firstDifference, encodeSnapshot, restoreState } from '../../../src/replay/snapshot.ts'
 import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
+import { replayed } from '../../../tools/replay/recording.ts'
+import { fixture } from '../../fixture/fixture.ts'
 import { claimToShow } from '../../../src/service/sender.ts'
 import { peerOf } from '../../../tools/harness/service/osds.ts'
 
@@ -19,6 +22,14 @@ describe('the state in a recording of an older version', () => {
     const read = restoreState(Buffer.concat([...encodeSnapshot(older, [])]), new RecordedDisk())
     assert.ok(E.isRight(read))
     assert.deepEqual([read.right.subscribersToUpdate.next, read.right.sendQueues.bySession.size], [5, 0])
+  })
+
+  // Version 0.5.0 has recorded this file in the in-memory quorum, while mon.c was outside the quorum and fetched its values in batches.
+  it('opens although it has a mode that no longer exists, and the first step that differs is named', () => {
+    const { findings } = replayed([fixture('replay/follower-0.5.0.recording')])
+    const told = findings.map((finding) => `${finding.number} ${printFinding(finding)}`)
+    assert.match(told[0] ?? '', /^0 differs in its /)
+    assert.doesNotMatch(told.join(), /fails|cannot read/)
   })
 
   it('gets a failure detector that knows nothing yet', () => {

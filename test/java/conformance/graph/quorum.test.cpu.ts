@@ -10,14 +10,14 @@ import { nightlyIf } from '../../../../tools/harness/nightly.ts'
 
 /** The numbers of states and of edges. The manifest may count more states, which differ only in history variables. */
 const MODELS = {
-  'MonQuorum-probes': [203, 355],
-  'MonQuorum-failover': [4043, 10_728],
+  'MonQuorum-probes': [146, 235],
+  'MonQuorum-failover': [3229, 8104],
   'MonQuorum-any': [4745, 16_442],
-  'MonQuorum-pair': [9978, 19_987],
-  'MonQuorum-strict-deposed': [80, 138],
+  'MonQuorum-pair': [9102, 17_760],
+  'MonQuorum-strict-deposed': [88, 151],
   'MonQuorum-strict-restart': [902, 1509],
-  'MonQuorum-strict-pair': [2208, 3977],
-  'MonQuorum-strict-failover': [3145, 7697],
+  'MonQuorum-strict-pair': [2103, 3724],
+  'MonQuorum-strict-failover': [2701, 6433],
 }
 
 /** `make ci` compares their variants with strict leases. */

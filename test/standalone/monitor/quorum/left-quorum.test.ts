@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import { acceptedOps } from '../../../../src/backup/recover/recover.ts'
 import { type PeerStatus, recoveryRefusal } from '../../../../src/backup/recover/verdict.ts'
 import { readQuorumLoss } from '../../../../src/monitor/quorum/lost-majority.ts'
-import { erase, transactionOf } from '../../../../src/store/transaction.ts'
+import { erase, putU64, transactionOf } from '../../../../src/store/transaction.ts'
 import type { StoreView } from '../../../../src/store/view.ts'
 import { SimulatedQuorum } from '../../../../tools/harness/simulated/simulated-quorum.ts'
 import { isWithdrawn } from '../../../../src/monitor/detection/peer/access.ts'
@@ -88,6 +88,17 @@ describe('the survivor of three monitors', () => {
     quorum.until(() => isWithdrawn(quorum.mon(2).state) && quorum.isQuorum(0, 1))
     loseAllBut(2)
     assert.match(verdictOf(2).refusal, /did not see its last quorum end/)
+  })
+
+  it('needs confirmation if an earlier version has left it out, and recorded that', () => {
+    loseAllBut(2)
+    const asLeftOut = (store: StoreView): StoreView =>
+      store.apply(
+        transactionOf([
+          putU64('monitor', 'left_quorum_as_follower_at', store.u64('monitor', 'left_quorum_at')),
+        ]),
+      )
+    assert.match(verdictOf(2, asLeftOut).refusal, /had left it out.*may lack those of the .*--accept-loss/)
   })
 
   it('needs confirmation if its record is from an earlier version, which also wrote one on withdrawal', () => {

@@ -104,7 +104,7 @@ recording: build ### record the terminal sessions at the top of README.md
 bench-store: build ### measure monitors with a store of 1 GB: make bench-store [ARGS="--only ours --gigabytes 8"]
 	$(TSX) tools/bench/store.ts $(ARGS)
 
-bench-soak: build ### plot memory, descriptors and store size under an hour's load: make bench-soak [ARGS="--minutes 10 --rate 50"]
+bench-soak: build ### count leaks, and plot memory, descriptors and store size under an hour's load: make bench-soak [ARGS=--retained|"--minutes 10"]
 	$(TSX) tools/bench/soak.ts $(ARGS)
 
 bench-map: build ### measure the cost of an osdmap epoch: make bench-map [ARGS="--osds 1000,10000"]

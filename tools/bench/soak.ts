@@ -4,7 +4,12 @@
  *
  *   npx tsx tools/bench/soak.ts [--only ours|real] [--minutes N] [--rate WRITES_PER_SECOND] [--port FIRST]
  *
- * Fails if the memory of one of our monitors grows in the second half. Caches fill in the first quarter of an hour.
+ * Without options, it first counts what each kind of work leaves behind in our monitors (retained/). To count only that:
+ *
+ *   npx tsx tools/bench/soak.ts --retained [--work REGEX] [--factor FOR_N]
+ *
+ * Fails if those leaks exceed 20 MB a year, or if the memory of one of our monitors grows in the second half of the hour. Caches fill in
+ * its first quarter.
  */
 import assert from 'node:assert/strict'
 import { execFile } from 'node:child_process'
@@ -26,6 +31,8 @@ import {
 } from '../harness/real/quorum-cluster.ts'
 import { FIGURES_DIRECTORY, leaveFigures } from './figures.ts'
 import { type Cell, cpuMsOf, IMPLEMENTATIONS, pidOf, printComparison, residentMiB } from './report.ts'
+import { printRetained } from './retained/table.ts'
+import { WORKS } from './retained/work.ts'
 import { MEASURES, type Measure, type Sample, soakPlot } from './soak-plot.ts'
 
 const { values: options, tokens } = parseArgs({
@@ -34,6 +41,9 @@ const { values: options, tokens } = parseArgs({
     only: { type: 'string' },
     minutes: { type: 'string', default: '60' },
     rate: { type: 'string', default: '5' },
+    retained: { type: 'boolean', default: false },
+    work: { type: 'string', default: '' },
+    factor: { type: 'string', default: '1' },
     port: { type: 'string', default: '22900' },
   },
 })
@@ -165,6 +175,16 @@ const soak = async (
 }
 
 for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => process.exit(1))
+if (options.retained || tokens.length === 0) {
+  const factor = Number(options.factor)
+  const works = WORKS.filter(({ title }) => new RegExp(options.work).test(title))
+  assert.ok(factor > 0 && works.length > 0, '--factor takes a positive number, --work a part of a title')
+  const scaled = works.map((work) => ({ ...work, n: Math.ceil(factor * work.n) }))
+  const retained = await printRetained(Number(options.port), scaled)
+  if (works.length === WORKS.length) leaveFigures('retained', [retained.table])
+  if (retained.hasFailed) process.exitCode = 1
+  if (options.retained) process.exit()
+}
 const clusters = chosen.map((implementation, i) => {
   const cluster = startQuorum(
     Number(options.port) + 10 * i,
@@ -192,5 +212,5 @@ if (samples.has('ours')) {
   process.stdout.write(
     `memory in the last quarter: ${growth.toFixed(3)} x the third, at most ${GROWTH_MAX} x allowed\n`,
   )
-  process.exitCode = growth <= GROWTH_MAX ? 0 : 1
+  if (growth > GROWTH_MAX) process.exitCode = 1
 }

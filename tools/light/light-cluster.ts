@@ -19,6 +19,7 @@ import { OSD_STATE, OSD_WEIGHT_IN } from '../../src/map/osd-map/constant.ts'
 import {
   type Implementation,
   makeQuorum,
+  type Protocols,
   type QuorumCluster,
   waitForQuorum,
 } from '../harness/real/quorum-cluster.ts'
@@ -103,6 +104,7 @@ export const startLightCluster = async (
   osds: number,
   settings: readonly string[],
   hasPools = false,
+  protocols: Protocols = 'v2',
 ): Promise<QuorumCluster> => {
   const directory = mkdtempSync(join(tmpdir(), 'light-'))
   const map = writeOsdMap(directory, osds, hasPools)
@@ -111,6 +113,7 @@ export const startLightCluster = async (
     monitors,
     [...(hasPools ? POOL_SETTINGS : []), ...settings],
     ['--osdmap', map],
+    protocols,
   )
   rmSync(directory, { recursive: true })
   try {

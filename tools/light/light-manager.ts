@@ -7,7 +7,7 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { randomInt } from 'node:crypto'
-import { invariant } from '../../src/base/assert.ts'
+import { expectDefined, invariant } from '../../src/base/assert.ts'
 import { entityAddr, type EntityAddrvec } from '../../src/codec/type/entity-addr.ts'
 import { ENTITY_TYPE } from '../../src/codec/type/entity-name.ts'
 import { FEATURES_16 } from '../../src/codec/type/feature.ts'
@@ -71,6 +71,13 @@ export class LightManager {
     this.timer = undefined
     this.link?.kill()
     this.link = undefined
+  }
+
+  /** Sends a beacon and a report now, and waits until the monitor has read them. */
+  async report(): Promise<void> {
+    const link = expectDefined(this.link, 'a running manager')
+    this.tick(link)
+    await link.command('{"prefix": "fsid"}')
   }
 
   private receive(link: MonLink, message: Message): void {

@@ -85,7 +85,7 @@ export const COALESCE_DELAY_MS = 5
 export const UNSENT_BYTES_MAX = 128 * 1024 * 1024
 /**
  * A separate limit for each of three totals: unsent bytes for all OSDs, unsent bytes for all other peers, and large incomplete frames.
- * Beyond it, OSDs or clients are paused.
+ * Beyond it, OSDs or clients are paused. Only the key that buffers the most is counted while all others together have at most half of it.
  */
 export const BUFFERED_BYTES_MAX = 160 * 1024 * 1024
 /** After this time above BUFFERED_BYTES_MAX, or immediately at twice that limit, the sockets that buffer the most bytes are closed. */

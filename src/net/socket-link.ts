@@ -66,6 +66,8 @@ interface BackPressure {
   /** Only clients and OSDs are paused when the shared buffers are full: manager and MDS beacons must arrive within seconds. */
   readonly isClient: boolean
   readonly isOsd: boolean
+  /** The name of the peer's cephx key. */
+  readonly key: string | undefined
   readonly mustWait: () => boolean
   readonly throttle: Throttle | undefined
 }
@@ -114,12 +116,15 @@ export abstract class SocketLink<Handler extends ChunkHandler> {
   private outCount = 0
   private flushScheduled = false
   private cancelLateFlush: Cancel | undefined
+  private readonly key = (): string | undefined => this.pressure?.key
   private readonly input: BufferingSocket = {
+    key: this.key,
     bytes: () => Math.max(0, this.undeliveredBytes - SMALL_FRAME_BYTES - READ_BYTES),
     isBlocked: () => this.isThrottled || this.pressure?.mustWait() === true,
     close: (reason) => this.failLink(reason),
   }
   private readonly output: BufferingSocket = {
+    key: this.key,
     bytes: () => this.outbox.memoryBytes,
     isStalled: () =>
       this.pressure?.isOsd === true &&
@@ -284,7 +289,7 @@ export abstract class SocketLink<Handler extends ChunkHandler> {
     const { pressure, pool } = this
     if (pressure === undefined) return false
     if (this.outbox.unsentBytes > UNSENT_PAUSE_FRACTION * pool.limits.unsentBytesMax) return true
-    return (pressure.isClient || pressure.isOsd) && this.outputGroup.isFull
+    return (pressure.isClient || pressure.isOsd) && this.outputGroup.isFullFor(this.output)
   }
 
   private isBlocked(): boolean {
@@ -296,10 +301,9 @@ export abstract class SocketLink<Handler extends ChunkHandler> {
    * paused, no frame would complete and free its memory.
    */
   private mayBufferMore(): boolean {
-    const { largest = this.input } = this.pool.input
-    return (
-      largest === this.input || this.pendingBytes <= SMALL_FRAME_BYTES || this.pressure?.isClient !== true
-    )
+    const { input } = this.pool
+    if (!input.isFullFor(this.input) || input.largest === this.input) return true
+    return this.pendingBytes <= SMALL_FRAME_BYTES || this.pressure?.isClient !== true
   }
 
   private retryRead(): void {

@@ -174,6 +174,41 @@ describe('back pressure', () => {
       await hearFrom('osd')
     })
 
+  describe('while one key fills the buffers', () => {
+    const limits = { bufferedBytesMax: 8 * MB }
+    const found = { entityName: { type: ENTITY_TYPE.client, id: '' } }
+    beforeEach(() => {
+      found.entityName = { ...found.entityName, id: 'weak' }
+    })
+    const logInAsAdmin = (): void => {
+      found.entityName = { ...found.entityName, id: 'admin' }
+    }
+
+    it('with replies, another key is served, and the first loses nothing once it reads', async () => {
+      await listen(8, { limits, found, onEvent: replyWithMB })
+      sendFromEach(20)
+      await until(() => countOf('request') > 8, 'the limit')
+      logInAsAdmin()
+      await hearFrom('client')
+      assert.ok(countOf('request') < 120, `${countOf('request')} replies were made`)
+      for (const socket of sockets) socket.resume()
+      await assertAllArrive(160)
+    })
+
+    it('with incomplete frames, the large frame of another key is read', async () => {
+      await listen(1, { limits, found })
+      const frame = messageBytesOf({ ...testMessage('request'), seq: 1n, data: Buffer.alloc(20 * MB) })
+      // This is above the limit, and below twice the limit, at which the socket would be closed.
+      await new Promise((resolve) => sockets[0]!.write(frame.subarray(0, 15.5 * MB), resolve))
+      await hearFrom('osd')
+      logInAsAdmin()
+      const admin = await openRawSession(portOf(mon.messenger.addrs[0]!), testAuthClient('crc'))
+      sockets.push(admin)
+      admin.write(messageBytesOf({ ...testMessage('request'), seq: 1n, data: Buffer.alloc(2 * MB) }))
+      await assertAllArrive(1)
+    })
+  })
+
   it('reads large frames one after the other when they do not fit together', async () => {
     await listen(8, { limits: { bufferedBytesMax: 8 * MB } })
     sendFromEach(2, Buffer.alloc(5 * MB))

@@ -121,6 +121,18 @@ describe('BufferLimiter', () => {
     assert.deepEqual(closedAt(9000), [])
   })
 
+  for (const [otherBytes, isSpared] of [
+    [50, true],
+    [51, false],
+  ] as const)
+    it(`${isSpared ? 'spares' : 'pauses and closes'} other keys that hold ${otherBytes} % of the limit`, () => {
+      for (const bytes of [40, 35, 30]) add(bytes)
+      const other = { key: () => 'other', bytes: () => otherBytes, close: () => closed.push(otherBytes) }
+      held.add(other, 100)
+      assert.deepEqual([held.isFullFor(add(0)), held.isFullFor(other)], [true, !isSpared])
+      assert.deepEqual(closedAt(1000), isSpared ? [40] : [51, 40])
+    })
+
   it('queries the size of an idle holder only once', () => {
     const sizes = [0, 1000]
     held.add({ bytes: () => sizes.shift() ?? 0, close: (reason) => assert.fail(reason) }, 1)

@@ -2,7 +2,9 @@ import * as E from 'fp-ts/lib/Either.js'
 import assert from 'node:assert/strict'
 import { encodeMessage } from '../../../src/message/message.ts'
 import {
+  ALL_LANES_BYTES_MAX,
   BACKLOG_SLICE_MS_MAX,
+  EVENT_BYTES,
   EventQueue,
   LANE_BYTES_MAX,
   LANE_EVENTS_MAX,
@@ -171,6 +173,30 @@ describe('an event that needs data that is not in memory', () => {
     assert.deepEqual(handled, [])
     queue.add(received(1, 1))
     assert.deepEqual(handled, ['MessageReceived 1 waits'])
+  })
+
+  it('waits for the disk beyond a total over all connections, which loaded events free again', () => {
+    const { queue, missing, handled, loads, loaded } = setUp()
+    const LANES = 16
+    for (let round = 0; round < 2; round++) {
+      for (let connection = -1; connection <= LANES; connection++) missing.add(connection)
+      for (let connection = 0; connection < LANES; connection++)
+        queue.add(received(connection, ALL_LANES_BYTES_MAX / LANES - EVENT_BYTES))
+      queue.add({ _tag: 'TimerFired', timer: 'tick' })
+      assert.equal(handled.length, 0)
+      for (const event of [received(LANES, 0), keepalive(0)]) queue.add(event)
+      assert.deepEqual(handled, [`MessageReceived ${LANES} waits`, 'MessageReceived 0 waits'])
+      missing.clear()
+      while (loads.length > 0) loaded()
+      assert.equal(handled.splice(0).length, LANES + 3)
+    }
+  })
+
+  it('keeps waiting for the disk until its lane is within the limits again', () => {
+    const { queue, missing, handled } = setUp()
+    missing.add(1)
+    for (const bytes of [0, 0, 0, LANE_BYTES_MAX + 1]) queue.add(received(1, bytes))
+    assert.deepEqual(handled, Array(3).fill('MessageReceived 1 waits'))
   })
 
   it('is dropped when it comes from a timer that is then stopped', () => {

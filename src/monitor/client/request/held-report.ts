@@ -11,7 +11,7 @@ import { osdOfRequest } from '../../../service/osdmap/message/sender.ts'
 import type { Turn } from '../../core/turn.ts'
 import { bytesOf } from './request-table.ts'
 
-const FAILURE_REPORTS_MAX = 50_000
+export const FAILURE_REPORTS_MAX = 50_000
 /** The size limit for a held report. A normal report is a few hundred bytes long. */
 export const REPORT_BYTES_MAX = 2048
 

@@ -22,12 +22,12 @@ const TOTALS = 4
 const totalNumber = (option: LimitOption, isRouted: boolean): number =>
   (option === 'mon_client_bytes' ? 0 : 1) + (isRouted ? 2 : 0)
 
-/** The number of a key's sum, from the FNV-1a hash of its entity's name. Two keys with the same hash merely share a limit. */
-const keyNumber = ({ entityName }: Session['identity'], total: number): number => {
+/** The FNV-1a hash of the name of a session's key. Two keys with the same hash merely share a limit. */
+export const keyHash = ({ identity: { entityName } }: Session): number => {
   const { type = 0, id = '' } = entityName ?? {}
   let hash = 0x811c9dc5 ^ (type << 16)
   for (let i = 0; i < id.length; i++) hash = Math.imul(hash ^ id.charCodeAt(i), 0x01000193)
-  return -1 - (TOTALS * (hash >>> 0) + total)
+  return hash >>> 0
 }
 
 export const haveSameKey = ({ identity: a }: Session, { identity: b }: Session): boolean =>
@@ -162,7 +162,7 @@ const sumsOf = (session: Session): readonly [] | readonly [total: number, ofKey:
   const option = limitOptionOf({ session })
   if (option === undefined) return []
   const total = totalNumber(option, session.isRouted)
-  return [total, keyNumber(session.identity, total)]
+  return [total, -1 - (TOTALS * keyHash(session) + total)]
 }
 
 const weightOf = (request: Request): number =>

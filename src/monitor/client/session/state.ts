@@ -28,6 +28,8 @@ export type Output =
 
 /** A postponed update of one session, and everything that has become due to the session since. Never empty. */
 export interface SendQueue {
+  /** The `keyHash` of the session. */
+  readonly key: number
   readonly entries: Fifo<Output>
   readonly bytes: number
   /** Whether the queue continues only after the event Drained. */
@@ -40,6 +42,8 @@ export interface SendQueues {
   readonly ready: Table<number, true>
   readonly next: number
   readonly bytes: number
+  /** The part of `bytes` of each key that has a queue. */
+  readonly bytesByKey: Table<number, number>
 }
 
 /** The stored health checks of each service when the last digest was sent. */

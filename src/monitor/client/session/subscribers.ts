@@ -37,6 +37,7 @@ export const NO_SEND_QUEUES: SendQueues = {
   ready: Table.empty(),
   next: 0,
   bytes: 0,
+  bytesByKey: Table.empty(),
 }
 
 /** The services whose last commits some subscribers have not been sent yet, in the order of those commits. */
@@ -62,13 +63,19 @@ export const storeSendQueue = (
   connection: number,
   queue: SendQueue | undefined,
 ): void => {
-  const { bySession, ready, next, bytes } = turn.state.sendQueues
+  const { bySession, ready, next, bytes, bytesByKey } = turn.state.sendQueues
+  const before = bySession.get(connection)
+  const key = (queue ?? before)?.key
+  if (key === undefined) return
+  const addedBytes = (queue?.bytes ?? 0) - (before?.bytes ?? 0)
+  const keyBytes = (bytesByKey.get(key) ?? 0) + addedBytes
   turn.update({
     sendQueues: {
       bySession: queue === undefined ? bySession.without(connection) : bySession.with(connection, queue),
       ready: queue?.awaitsDrain === false ? ready.with(connection, true) : ready.without(connection),
       next,
-      bytes: bytes - (bySession.get(connection)?.bytes ?? 0) + (queue?.bytes ?? 0),
+      bytes: bytes + addedBytes,
+      bytesByKey: keyBytes === 0 ? bytesByKey.without(key) : bytesByKey.with(key, keyBytes),
     },
   })
 }
@@ -98,7 +105,7 @@ export const storeSubscriptions = (turn: Turn<'session'>, session: SessionState)
 
 /** Removes the subscriptions and the send queue of a session that ends. */
 export const dropSubscriptions = (turn: Turn<'session'>, connection: number): void => {
-  if (turn.state.sendQueues.bySession.has(connection)) storeSendQueue(turn, connection, undefined)
+  storeSendQueue(turn, connection, undefined)
   const session = turn.state.sessions.get(connection)
   if (session !== undefined && session.subscriptions.size > 0)
     storeSubscriptions(turn, { ...session, subscriptions: new Map() })

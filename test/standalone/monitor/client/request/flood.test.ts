@@ -1,6 +1,7 @@
 /**
  * A weak key floods each place where requests wait in the core, while an administrator is served. docs/reference/protocol.md lists the
- * places; send-order.test.ts and test/standalone/net/back-pressure.test.ts cover the send queues and the sockets.
+ * places. The others are flooded in sent-once.test.ts (failure reports), send-order.test.ts (send queues),
+ * test/standalone/node/event-queue.test.ts (the disk) and test/standalone/net/back-pressure.test.ts (sockets).
  */
 import assert from 'node:assert/strict'
 import { parseMonCap } from '../../../../../src/auth/cap/mon-cap-grammar.ts'

@@ -2,7 +2,11 @@
 import assert from 'node:assert/strict'
 import { osdIsUp } from '../../../../../src/map/osd-map/osd-map.ts'
 import { OSD_FAILURE } from '../../../../../src/message/osd-failure.ts'
-import { keepFailureReport, REPORT_BYTES_MAX } from '../../../../../src/monitor/client/request/held-report.ts'
+import {
+  FAILURE_REPORTS_MAX,
+  keepFailureReport,
+  REPORT_BYTES_MAX,
+} from '../../../../../src/monitor/client/request/held-report.ts'
 import { Turn } from '../../../../../src/monitor/core/turn.ts'
 import { FSID } from '../../../../../tools/harness/service/context.ts'
 import { addrOf, bootOf, peerOf } from '../../../../../tools/harness/service/osds.ts'
@@ -73,6 +77,33 @@ describe('the report that an OSD has failed', () => {
       )
     }
     assert.deepEqual([REPORT_BYTES_MAX, REPORT_BYTES_MAX + 1].map(isEnded), [false, true])
+  })
+
+  it('is held once however often an OSD repeats it, while an administrator and other OSDs are served', () => {
+    const { quorum, osds } = withOsds(LEADER, PEON, PEON)
+    for (let i = 0; i < 200; i++) report(quorum, osds[1])
+    quorum.wait(2000)
+    assert.deepEqual([quorum.mon(LEADER).state.heldReports.size, quorum.mon(PEON).state.routed.size], [1, 1])
+    assert.equal(quorum.ask(PEON, { prefix: 'config-key set', key: 'k', val: 'v' }).code, 0)
+    report(quorum, osds[2])
+    quorum.until(() => !osdIsUp(mapOf(quorum), 0), 10_000, 'osd.0 down')
+  })
+
+  it('is not held beyond a total number, but still counts', () => {
+    const { quorum, osds } = withOsds(LEADER, LEADER, LEADER)
+    report(quorum, osds[1])
+    quorum.wait(100)
+    const leader = quorum.mon(LEADER)
+    const [held] = leader.state.heldReports.values()
+    assert.ok(held !== undefined)
+    const turn = new Turn<'request'>(leader.state, quorum.stampOf(leader))
+    for (let target = 1; target < FAILURE_REPORTS_MAX; target++)
+      assert.equal(keepFailureReport(turn, held, target), undefined)
+    assert.equal(keepFailureReport(turn, held, FAILURE_REPORTS_MAX), held)
+    assert.equal(turn.state.heldReports.size, FAILURE_REPORTS_MAX)
+    leader.state = { ...leader.state, heldReports: turn.state.heldReports }
+    report(quorum, osds[2])
+    quorum.until(() => !osdIsUp(mapOf(quorum), 0), 10_000, 'osd.0 down')
   })
 
   it('counts after `nodown` is unset', () => {

@@ -6,9 +6,12 @@ import { encodeMessage, type Message } from '../../../../../src/message/message.
 import { mustWait } from '../../../../../src/monitor/client/request/request-bytes.ts'
 import {
   SEND_QUEUE_BYTES_MAX,
+  SEND_QUEUE_KEY_PAUSE_BYTES,
   SEND_QUEUE_PAUSE_BYTES,
+  sendInOrder,
 } from '../../../../../src/monitor/client/session/send-queue.ts'
 import { MONITOR_LIMITS } from '../../../../../src/monitor/core/limits.ts'
+import { Turn } from '../../../../../src/monitor/core/turn.ts'
 import { combinedKey } from '../../../../../src/store/key.ts'
 import { addrOf, bootOf, peerOf } from '../../../../../tools/harness/service/osds.ts'
 import { ManagerStore } from '../../../../../tools/harness/simulated/manager-store.ts'
@@ -252,5 +255,72 @@ describe('keys that do not fit in one message', () => {
     fill(SEND_QUEUE_BYTES_MAX)
     assert.match(client.closed ?? '', /wait behind a subscription/)
     assert.equal(mon.state.sendQueues.bytes, 0)
+  })
+})
+
+describe('the send queues of sessions that read nothing', () => {
+  const MIB = 1 << 20
+  const REPLY: Message = { _tag: 'MMonMap', monmapBytes: Buffer.alloc(MIB) }
+  let quorum: SimulatedQuorum
+  const stateOf = () => quorum.mon(0).state
+  const isOpen = ({ connection }: SimulatedClient): boolean => stateOf().sessions.has(connection)
+  const isPaused = ({ connection }: SimulatedClient): boolean => mustWait(stateOf(), connection)
+
+  const connect = (id: string): SimulatedClient => {
+    const identity = expectDefined(adminPeer(0).identity, 'an identity')
+    return quorum.client(0, { identity: { ...identity, entityName: { ...identity.entityName, id } } })
+  }
+  /** Opens sessions whose keys wait for room in the socket. */
+  const stall = (id: string, count: number): readonly SimulatedClient[] =>
+    Array.from({ length: count }, () => {
+      const client = connect(id)
+      client.subscribe('kv:mgr/', 0n)
+      quorum.wait(20)
+      return client
+    })
+  /** Sends each session this many MiB, as updates and replies to earlier requests do even while it is paused. */
+  const send = (clients: readonly SimulatedClient[], mib: number): void => {
+    const mon = quorum.mon(0)
+    const turn = new Turn<'session'>(mon.state, quorum.stampOf(mon))
+    for (let i = 0; i < mib; i++) for (const { connection } of clients) sendInOrder(turn, connection, REPLY)
+    mon.state = turn.state
+  }
+
+  beforeEach(() => {
+    quorum = formed(1000)
+    congest(quorum, quorum.client(0))
+  })
+
+  it('are paused at the limit of their key, unlike its sessions without a queue', () => {
+    const weak = stall('weak', SEND_QUEUE_KEY_PAUSE_BYTES / (8 * MIB))
+    const others = [...stall('manager', 1), connect('weak')]
+    send(weak, 7)
+    assert.ok(!weak.some(isPaused))
+    send(weak, 1)
+    assert.deepEqual([weak.every(isPaused), others.some(isPaused)], [true, false])
+  })
+
+  it('are closed beyond the total only for the key that fills it, and are freed when their clients leave', () => {
+    const [weak, manager] = [stall('weak', 32), stall('manager', 1)]
+    // Many keys with short queues make an equal share small.
+    const osds = Array.from({ length: 20 }, (_, i) => stall(`${i}`, 1)).flat()
+    send(weak, 3)
+    send(manager, 40)
+    assert.ok(stateOf().sendQueues.bytes > SEND_QUEUE_BYTES_MAX)
+    send(weak, 8)
+    assert.ok(stateOf().sendQueues.bytes <= SEND_QUEUE_BYTES_MAX)
+    assert.deepEqual([weak.every(isOpen), [...manager, ...osds].every(isOpen)], [false, true])
+    assert.equal(quorum.ask(0, { prefix: 'config-key set', key: 'k', val: 'v' }).code, 0)
+    for (const client of [...weak, ...manager, ...osds]) quorum.leave(client)
+    quorum.wait(100)
+    assert.deepEqual([stateOf().sendQueues.bytes, stateOf().sendQueues.bytesByKey.size], [0, 0])
+  })
+
+  it('are closed beyond twice the total if many keys fill it', () => {
+    const clients = Array.from({ length: 8 }, (_, i) => stall(`${i}`, 1)).flat()
+    send(clients, (2 * SEND_QUEUE_BYTES_MAX) / (8 * MIB) - 1)
+    assert.ok(clients.every(isOpen))
+    send(clients, 1)
+    assert.equal(clients.filter(isOpen).length, 7)
   })
 })

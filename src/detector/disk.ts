@@ -6,7 +6,7 @@
  * sync has ended. Ceph's monitor stays until a sync takes ten seconds.
  */
 import type { Pace } from './pace.ts'
-import { afterStall, type Clock, recentStalls, type Stalls, timeoutMs } from './stall.ts'
+import { afterStall, type Clock, longestBeforeMs, type Stalls, timeoutMs } from './stall.ts'
 import { SMOOTHING } from './tuning.ts'
 
 export interface Disk {
@@ -47,7 +47,7 @@ interface DiskRound {
 /** The disk after a round of the pace in which a sync is in progress. */
 export const afterDiskRound = (clock: Clock, pace: Pace, disk: Disk, round: DiskRound): Disk => {
   const waitedMs = waitedAt(clock, pace, disk, round.sinceMs)
-  const stallMs = Math.max(recentStalls(clock, disk.stalls).longestMs, round.otherStallMs)
+  const stallMs = Math.max(longestBeforeMs(clock, disk.stalls, waitedMs), round.otherStallMs)
   const hangs = disk.hangs || waitedMs >= timeoutMs(pace, pace.silenceMs, stallMs)
   return { ...disk, waitedMs, countedMs: clock.nowMs, hangs }
 }

@@ -3,7 +3,7 @@
  * count only if they add up to such a silence.
  */
 import type { Pace } from './pace.ts'
-import { afterStall, type Clock, recentStalls, type Stalls, timeoutMs } from './stall.ts'
+import { afterStall, type Clock, longestBeforeMs, type Stalls, timeoutMs } from './stall.ts'
 import { ECHO_DUE_MS, ECHO_MS, IDLE_ROUND_MS, RECONNECT_MS, ROUND_MS, ROUND_TRIPS } from './tuning.ts'
 
 /** The fields of a heartbeat that measure its link; see codec/type/heartbeat.ts. */
@@ -68,7 +68,7 @@ export const afterRound = <L extends Link>(clock: Clock, pace: Pace, link: L, ro
   const silentMs = link.silentMs + addedMs
   const [stalledMs, limitMs] = [silentMs - ECHO_DUE_MS, thresholdMs(pace, link)]
   if (stalledMs <= limitMs) return { ...link, silentMs }
-  const longestMs = Math.max(recentStalls(clock, link.stalls).longestMs, diskStallMs)
+  const longestMs = Math.max(longestBeforeMs(clock, link.stalls, stalledMs), diskStallMs)
   const status = stalledMs > timeoutMs(pace, limitMs, longestMs) ? 'down' : link.status
   return { ...link, silentMs, status, stallBeganMs: link.stallBeganMs ?? clock.nowMs - stalledMs }
 }

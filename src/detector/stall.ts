@@ -24,7 +24,7 @@ export interface RecentStalls {
 }
 
 const recentOf = ({ nowMs, recentMs }: Clock, stalls: Stalls): Stalls =>
-  stalls.filter(({ endedMs }) => nowMs - endedMs < recentMs)
+  stalls.filter(({ endedMs }) => Math.max(0, nowMs - endedMs) < recentMs)
 
 /** Adds a stall that ends now. */
 export const afterStall = (clock: Clock, stalls: Stalls, measuredMs: number): Stalls => {
@@ -40,6 +40,10 @@ export const recentStalls = (clock: Clock, stalls: Stalls): RecentStalls => {
   const lengthsMs = recentOf(clock, stalls).map(({ lengthMs }) => lengthMs)
   return { longestMs: Math.max(0, ...lengthsMs), isRepeated: lengthsMs.length > 1 }
 }
+
+/** The longest stall that was recent when the present one began, `stalledMs` ago. So a timeout does not shrink while it runs. */
+export const longestBeforeMs = (clock: Clock, stalls: Stalls, stalledMs: number): number =>
+  recentStalls({ ...clock, nowMs: clock.nowMs - stalledMs }, stalls).longestMs
 
 /** How long something may stand still before it is lost, if anything over `thresholdMs` is a stall. */
 export const timeoutMs = (pace: Pace, thresholdMs: number, longestStallMs: number): number =>

@@ -222,9 +222,7 @@ const OF_DISKS = {
     await run.untilWhole()
     victim.crash()
     await run.write(1500)
-    // With a small paxos_max_join_drift, the quorum commits too many versions while a slower disk finishes a copy.
-    const hasDrift = victim.state.config.options.levelOf('paxos_max_join_drift') === 'default'
-    victim.disk.syncMs = hasDrift ? run.random.pick([1500, 3000, 3000, 4500]) : 500
+    victim.disk.syncMs = run.random.pick([1500, 3000, 3000, 4500])
     run.start(victim)
     for (const endMs = run.cluster.now + COPY_MS_MAX; victim.state.quorum.ranks.length === 0;) {
       assert.ok(run.cluster.now < endMs, `mon.${victim.name} copies without end, and does not join`)

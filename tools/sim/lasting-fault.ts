@@ -4,6 +4,7 @@
  */
 import assert from 'node:assert/strict'
 import { minQuorum } from '../../src/map/mon-map/rank.ts'
+import { stallsOf } from '../../src/monitor/detection/peer/stalls.ts'
 import { isEligible } from '../../src/monitor/detection/peer/support.ts'
 import { HuntingClient } from './hunting-client.ts'
 import type { Cluster } from './system/cluster.ts'
@@ -14,8 +15,8 @@ const TURN_MS = 10
  * grown, and then commits wait for it, as in Ceph.
  */
 const LIMITS = {
-  lost: { formationMs: 10_000, waitedShare: 0.01 },
-  stalling: { formationMs: 30_000, waitedShare: 0.9 },
+  lost: { adaptingMs: 10_000, waitedShare: 0.01 },
+  stalling: { adaptingMs: 30_000, waitedShare: 0.9 },
 }
 const RESTART_MS = 400
 
@@ -76,7 +77,10 @@ export const endure = async (
 ): Promise<void> => {
   const { faults, restarted = [], forMs = 30_000 } = trial
   const isStalling = faults.some(({ kind }) => kind === 'flapping' || kind === 'pausing')
-  const { formationMs, waitedShare } = LIMITS[isStalling ? 'stalling' : 'lost']
+  const { adaptingMs, waitedShare } = LIMITS[isStalling ? 'stalling' : 'lost']
+  // The faults of an earlier trial have lengthened the timeouts.
+  const timeoutsMs = cluster.mons.flatMap(({ state }) => stallsOf(state).map(({ timeoutMs }) => timeoutMs))
+  const formationMs = adaptingMs + Math.max(0, ...timeoutsMs)
   const clients = cluster.mons.map((mon) => new HuntingClient(cluster, mon))
   const epochs = new Set<number>()
   for (let atMs = -1000; atMs < formationMs + forMs; atMs += TURN_MS) {

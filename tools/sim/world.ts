@@ -199,6 +199,8 @@ export const worldOf = (kind: WorldKind, seed: number): World => {
           : kind === 'forget' || kind === 'fork'
             ? faultyStores(kind, random, seed, size)
             : focused(kind, random, seed, size)
+  // With small chunks, a monitor whose syncs take seconds copies more slowly than clients write.
+  if (kind === 'restart') return world
   const drawn = drawLimits(
     random,
     random.pick(SMALL_CHANCES[kind] ?? [0, 0.5, 0.9]),

@@ -20,7 +20,7 @@ import { schedule } from './schedule.ts'
 import { waitForRequests } from './wait.ts'
 import { startFileWorkload, startObjectWorkload } from './workload.ts'
 
-/** The second fault comes at once, during the election, or after a monitor that stalls was left out. */
+/** The second fault comes at once, during the election, or after the quorum has gone on without the first. */
 const GAPS_MS = [0, 1000, 10_000]
 
 const SETTINGS = [

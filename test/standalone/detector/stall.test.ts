@@ -1,5 +1,11 @@
 import assert from 'node:assert/strict'
-import { afterStall, recentStalls, type Stalls, timeoutMs } from '../../../src/detector/stall.ts'
+import {
+  afterStall,
+  longestBeforeMs,
+  recentStalls,
+  type Stalls,
+  timeoutMs,
+} from '../../../src/detector/stall.ts'
 import { clockAt, paceWith } from './inputs.ts'
 
 /** Stalls of these lengths, which end every 100 s, beginning at 0. */
@@ -23,6 +29,11 @@ describe('the timeout', () => {
       assert.equal(timeoutMs(paceWith(), 1000, recent.longestMs), expectedMs)
       assert.equal(recent.isRepeated, isRepeated)
     })
+
+  it('does not shrink during a stall', () => {
+    const longestMs = [1001, 1000].map((ms) => longestBeforeMs(clockAt(301_000), stallsOf([1500]), ms))
+    assert.deepEqual(longestMs, [1500, 0])
+  })
 
   it('needs few stalls to be kept, however many are recent', () => {
     let stalls: Stalls = []

@@ -88,7 +88,7 @@ export const handlePingTimer = (turn: Turn<'quorum'>): void => {
   const ms = periodMs(turn.state)
   const timeoutMs = Math.max(config.options.ms('mon_elector_ping_timeout'), 2 * ms)
   for (const [rank, lastAckMs] of turn.state.pings.lastAckMs) {
-    if (rank >= monmap.ranks.length) continue
+    if (rank >= monmap.ranks.length || turn.state.peers.disk.hangs) continue
     if (turn.steadyMs - lastAckMs > timeoutMs) scorePeer(turn, rank, false)
     ping(turn, rank)
   }

@@ -54,6 +54,8 @@ export const probeMessage = ({ state }: Turn, op: number, fields: Partial<MMonPr
 export const probePeers = (turn: Turn): void => {
   const { state } = turn
   const { monmap, rank, extraProbePeers, hasProbeTimedOut, hasEverJoined } = state
+  // Probes wait for the disk, so they would pile up for as long as it hangs.
+  if (state.peers.disk.hangs) return
   const message = probeMessage(turn, PROBE_OP.PROBE)
   for (const peer of monmap.ranks.keys()) if (peer !== rank) sendToRank(turn, peer, message)
   if (hasEverJoined && !hasProbeTimedOut && !isMoving(state)) return

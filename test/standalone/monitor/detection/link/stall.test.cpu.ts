@@ -118,6 +118,29 @@ describe('a monitor', () => {
   })
 })
 
+describe('a candidate that has just started', () => {
+  for (const [syncMs, expected, withinMs] of [
+    [2000, 'a: abc', 10_000],
+    [Infinity, 'a: ab', 5100],
+  ] as const)
+    it(`forms the quorum ${expected} within ${withinMs} ms if the syncs of mon.c take ${syncMs} ms`, () => {
+      const quorum = settled(newQuorum(3))
+      quorum.mon(2).disk.syncMs = syncMs
+      for (const index of [0, 1]) quorum.crash(index)
+      for (const index of [0, 1]) quorum.start(index)
+      quorum.until(() => quorum.mon(0).state.phase === 'leader', withinMs)
+      assert.equal(describeQuorum(quorum), expected)
+    })
+
+  it('waits for a silent monitor only until its timeout', () => {
+    const quorum = settled(newQuorum(3))
+    quorum.stop(2)
+    quorum.crash(0)
+    quorum.start(0)
+    quorum.until(() => quorum.mon(0).state.phase === 'leader', 1500)
+  })
+})
+
 describe('the failure detector', () => {
   it('names a link that keeps stalling, and neither of its monitors', () => {
     const quorum = settled(newQuorum(3))

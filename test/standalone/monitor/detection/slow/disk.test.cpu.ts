@@ -23,6 +23,8 @@ describe('a slow disk', () => {
       assert.match(health(quorum), new RegExp(`MON_DISK_SLOW.*\\n *the disk of mon.${name} hangs`))
       assert.match(JSON.stringify(monStatus(quorum, index)['left_out']), /hangs/)
       assert.match(client.closed ?? '', /disk/)
+      let probes = 0
+      quorum.watchers.push({ sent: (_, message) => void (probes += Number(message._tag === 'MMonProbe')) })
       assert.equal(
         electionsDuring(quorum, () => quorum.wait(120_000)),
         0,
@@ -30,6 +32,8 @@ describe('a slow disk', () => {
       assert.ok(quorum.mon(index).state.writes.length < 10, 'writes do not pile up')
       disk.syncMs = 0
       quorum.until(() => isWhole(quorum), 1000)
+      // The members probe it with each tick. Its own probes, every 2 s, and their replies would add 240.
+      assert.ok(probes < 150, `${probes} probes`)
       quorum.wait(6000)
       assert.doesNotMatch(health(quorum), /MON_DISK_SLOW/)
     })

@@ -25,8 +25,8 @@ export const LIMITS: MutantKind = {
     ),
     inFile('monitor/detection/heartbeat/disk.ts')(
       'CopiesWithSlowDisk',
-      'sync.requester?.full !== true',
-      'sync.requester === undefined',
+      'sync.requester?.full === true',
+      'sync.requester !== undefined',
       'liveness',
     ),
   ],

@@ -65,7 +65,6 @@ export const LINKS: MutantKind = {
       "phase === 'synchronizing'",
       'false',
     ),
-    inLink('monitor/commit/sync/follower/copy', 'FollowerIsNotCounted', 'majority ?? members', 'members'),
     inLink(
       'monitor/detection/peer/pace',
       'PaceIsNeverSlow',

@@ -17,12 +17,6 @@ export const instantOf = (
   { now, awakeMs }: { readonly now: number; readonly awakeMs: number },
 ): Instant => ({ now, steadyMs: awakeOriginMs === undefined ? now : Math.floor(awakeOriginMs + awakeMs) })
 
-/** The reading of `awakeMs` at an instant, to within a millisecond. */
-export const awakeMsOf = (
-  { awakeOriginMs = 0 }: { readonly awakeOriginMs?: number },
-  { steadyMs }: Instant,
-): number => steadyMs - awakeOriginMs
-
 /** Returns how far the wall clock has been set forward since the process started. */
 // eslint-disable-next-line no-restricted-syntax -- Compares the two clocks.
 export const steppedMs = ({ now, steadyMs }: Instant): number => now - steadyMs

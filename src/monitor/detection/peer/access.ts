@@ -5,7 +5,7 @@ import type { MonitorState } from '../../core/state.ts'
 import type { Turn } from '../../core/turn.ts'
 import type { PeerLink, PeerState } from './state.ts'
 
-export const NO_LINK: PeerLink = { ...NEW_LINK, isUnsupported: false, sentMs: -Infinity }
+const NO_LINK: PeerLink = { ...NEW_LINK, isUnsupported: false, sentMs: -Infinity }
 
 export const clockOf = ({ config }: MonitorState, awakeMs: number): Clock => ({
   nowMs: awakeMs,

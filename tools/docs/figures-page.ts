@@ -79,7 +79,8 @@ export const BENCHMARKS: readonly Benchmark[] = [
     about:
       'No monitor fails here, so every election is needless. The method is that of [lasting faults](#lasting-faults): three clients ' +
       'write five times a second for 30 s, and a write that takes over 0.5 s counts as waiting. Each case runs once, up to two at a time. ' +
-      `libfaketime shifts the clock. Whether reads are stale is not measured. The rows were measured in two parts. ${BUSY_MACHINE}`,
+      `libfaketime shifts the clock. Whether reads are stale is not measured. The rows were measured in two parts. ` +
+      `At that commit, a peon whose fsyncs take 1 s was left out; now it stays a member, and clients wait for it. ${BUSY_MACHINE}`,
   },
   {
     name: 'quorum',
@@ -114,7 +115,9 @@ export const BENCHMARKS: readonly Benchmark[] = [
       'times a second. Writes that take over 0.5 s count as waiting, for 30 s from 10 s after the fault begins. In each case some member ' +
       'has good links to a majority. For the slow disk, strace delays each fsync. Each case runs once, and for all programs as many ' +
       "cases run at a time as the machine has cores. etcd's client changes its member after 0.4 s, so such a change does not count as waiting. " +
-      "Monclave's columns come from a later run, of release 0.5.0, with three cases at a time.",
+      "Monclave's columns come from a later run, of release 0.5.0, with three cases at a time. That release left out a monitor " +
+      'that keeps stalling or crashing. Such a monitor now stays a member, so expect more waiting in the rows with lost packets, with 3 s of ' +
+      'every 6 and with crashes, which have not been measured again.',
   },
   {
     name: 'soak',

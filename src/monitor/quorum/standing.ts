@@ -1,5 +1,5 @@
 /**
- * A monitor's standing says whether it takes part in a quorum, and if not, what it waits for. It is derived from the phase, `quorum exit`,
+ * A monitor's standing says whether it takes part in a quorum, and if not, what it waits for. It is derived from the phase,
  * the pre-vote, the monmap and the store, so that no handler has to combine these itself.
  */
 import { invariant } from '../../base/assert.ts'
@@ -16,8 +16,7 @@ export type Standing =
   | 'stopped'
   | 'member'
   | 'syncing'
-  /** It has called its last election after `quorum exit`. */
-  | 'exited'
+  /** After `quorum exit`, it stays here without voting, as Ceph's monitor does. */
   | 'electing'
   /** The pre-vote does not let it call an election. */
   | 'leftOut'
@@ -38,11 +37,10 @@ const isListed = ({ monmap, config, newLocation }: MonitorState): boolean => {
 }
 
 export const standingOf = (state: MonitorState): Standing => {
-  const { phase, participation } = state
+  const { phase } = state
   if (phase === 'shutdown') return 'stopped'
   if (phase === 'leader' || phase === 'peon') return 'member'
   if (phase === 'synchronizing') return 'syncing'
-  if (participation === 'none') return 'exited'
   if (phase === 'electing') return 'electing'
   if (!mayCall(state)) return 'leftOut'
   if (isMoving(state)) return 'moving'

@@ -30,7 +30,6 @@ export const REPLY_DECISIONS: Readonly<
   stopped: 'ignore',
   member: 'ignore',
   syncing: 'ignore',
-  exited: 'learn',
   electing: 'learn',
   leftOut: { ahead: 'sync', member: 'postpone', voter: 'postpone', other: 'postpone' },
   // The quorum first updates the monmap. Votes would only disturb Ceph's monitors, which cannot reply to the new address.

@@ -13,8 +13,10 @@ import { MON_PING_OP } from '../../../../src/message/mon-ping.ts'
 import { PROBE_OP } from '../../../../src/message/mon-probe.ts'
 import { SYNC_OP } from '../../../../src/message/mon-sync.ts'
 import type { RawMessage } from '../../../../src/message/raw.ts'
-import type { MonitorState } from '../../../../src/monitor/core/state.ts'
-import { step } from '../../../../src/monitor/step.ts'
+import type { MonitorState, Owner } from '../../../../src/monitor/core/state.ts'
+import { Turn } from '../../../../src/monitor/core/turn.ts'
+import { startElection } from '../../../../src/monitor/quorum/election/election.ts'
+import { runTask, step } from '../../../../src/monitor/step.ts'
 import { paxosMessage } from '../../../../src/paxos/message.ts'
 import { transactionBytes, transactionOf } from '../../../../src/store/transaction.ts'
 import { fixtures } from '../../message/fixture.ts'
@@ -100,12 +102,22 @@ describe('a monitor survives', () => {
     const lone = new SimulatedQuorum({ size: 3, seed: 1 })
     lone.start(0)
     const probing = withPeer(lone, 0, 1)
+    const after = (task: (turn: Turn<Owner>) => void): MonitorState => {
+      const turn = new Turn<Owner>(probing, { ...stampAt(lone.now), entropy: ENTROPY })
+      task(turn)
+      for (let next = turn.nextTask(); next !== undefined; next = turn.nextTask()) runTask(turn, next)
+      return turn.state
+    }
     const phases = [
       probing,
-      { ...probing, phase: 'electing' as const },
-      { ...probing, phase: 'synchronizing' as const },
+      after(startElection),
+      after((turn) => turn.defer({ _tag: 'SyncStart', provider: monPeer(1).addrs, full: false })),
       { ...probing, phase: 'shutdown' as const },
     ]
+    assert.deepEqual(
+      phases.map(({ phase }) => phase),
+      ['probing', 'electing', 'synchronizing', 'shutdown'],
+    )
     for (const phase of phases) {
       let state = phase
       for (const { raw } of fixtures()) {

@@ -34,7 +34,6 @@ describe('the standing of a monitor', () => {
     stopped: () => ({ ...probing, phase: 'shutdown' }),
     member: () => peon,
     syncing: () => ({ ...probing, phase: 'synchronizing' }),
-    exited: () => ({ ...probing, participation: 'none' }),
     electing: () => ({ ...probing, phase: 'electing' }),
     leftOut: () => ({ ...probing, peers: { ...probing.peers, mode: 'withdrawn' } }),
     moving: () => ({
@@ -68,7 +67,6 @@ describe('the standing of a monitor', () => {
     ['stopped', 'nothing', 'nothing', 'nothing'],
     ['member', 'nothing', 'nothing', 'nothing'],
     ['syncing', 'nothing', 'nothing', 'nothing'],
-    ['exited', 'nothing', 'nothing', 'nothing'],
     ['electing', 'nothing', 'nothing', 'nothing'],
     ['leftOut', 'synchronizing', 'PostponeJoin', 'PostponeJoin'],
     ['moving', 'synchronizing', 'nothing', 'electing'],

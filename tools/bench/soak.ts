@@ -180,9 +180,7 @@ if (options.retained || tokens.length === 0) {
   const works = WORKS.filter(({ title }) => new RegExp(options.work).test(title))
   assert.ok(factor > 0 && works.length > 0, '--factor takes a positive number, --work a part of a title')
   const scaled = works.map((work) => ({ ...work, n: Math.ceil(factor * work.n) }))
-  const retained = await printRetained(Number(options.port), scaled)
-  if (works.length === WORKS.length) leaveFigures('retained', [retained.table])
-  if (retained.hasFailed) process.exitCode = 1
+  if (!(await printRetained(Number(options.port), scaled))) process.exitCode = 1
   if (options.retained) process.exit()
 }
 const clusters = chosen.map((implementation, i) => {

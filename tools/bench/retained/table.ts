@@ -1,5 +1,4 @@
 /** Measures the chosen kinds of work in one quorum, and prints what they leave behind. */
-import type { Table } from '../figures.ts'
 import { printTable } from '../report.ts'
 import { bytesPerYear, leaksOf, measureRetained, type Retained } from './measure.ts'
 import { ProbedQuorum } from './probed-quorum.ts'
@@ -25,11 +24,8 @@ const YEAR_COLUMNS = { found: 'leaks in a year (MB)', unseen: 'resolution (MB)' 
 /** The aim for one monitor. */
 const YEAR_BYTES_MAX = 20e6
 
-/** Returns the printed table, and whether the aim is missed or any descriptors or timers leak. */
-export const printRetained = async (
-  port: number,
-  works: readonly Work[],
-): Promise<{ table: Table; hasFailed: boolean }> => {
+/** Returns whether the aim is met, and no descriptors or timers leak. */
+export const printRetained = async (port: number, works: readonly Work[]): Promise<boolean> => {
   const quorum = await ProbedQuorum.start(port, OSDS)
   const rows: (readonly [Work, Retained])[] = []
   for (const work of works) {
@@ -40,7 +36,7 @@ export const printRetained = async (
   await quorum.stop()
   const years = rows.map((row) => bytesPerYear(...row))
   const total = (key: keyof typeof YEAR_COLUMNS): number => years.reduce((sum, year) => sum + year[key], 0)
-  const table = printTable([
+  printTable([
     ...Object.entries(COLUMNS).map(([title, cellOf], i) => [
       title,
       ...rows.map((row) => cellOf(...row)),
@@ -52,8 +48,5 @@ export const printRetained = async (
     ]),
   ])
   const leaks = rows.flatMap((row) => leaksOf(...row))
-  return {
-    table,
-    hasFailed: total('found') > YEAR_BYTES_MAX || leaks.includes('descriptors') || leaks.includes('timers'),
-  }
+  return total('found') <= YEAR_BYTES_MAX && !leaks.includes('descriptors') && !leaks.includes('timers')
 }

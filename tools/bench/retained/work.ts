@@ -102,17 +102,18 @@ const storeSyncs = (quorum: ProbedQuorum): Running => {
   }
 }
 
+/** Each monitor has the session of one OSD. */
 const beacons = async (quorum: ProbedQuorum): Promise<Running> => {
   const settings = { beaconSeconds: 300, heartbeatSeconds: 6, hasPgs: false, maps: new SharedMaps() }
-  const monitors = [0, 1, 2].map((rank) => monitorAddrs(quorum, rank))
-  const osd = new SimulatedOsd(
-    { id: 0, key: lightKey('osd.0'), monitors, ...settings },
-    emptyDisk(osdUuid(0)),
-  )
-  osd.start()
-  await until('the OSD boots', () => osd.isServing)
+  const osds = [0, 1, 2].map((id) => {
+    const options = { id, key: lightKey(`osd.${id}`), monitors: [monitorAddrs(quorum, id)], ...settings }
+    return new SimulatedOsd(options, emptyDisk(osdUuid(id)))
+  })
+  for (const osd of osds) osd.start()
+  await until('the OSDs boot', () => osds.every(({ isServing }) => isServing))
   return {
     operation: async (i) => {
+      const osd = expectDefined(osds[i % osds.length], 'an OSD')
       assert.ok(osd.isServing)
       const clean = { pgs: [], minLastEpochClean: osd.epoch, lastPurgedSnapsScrub: UTIME_ZERO }
       osd.sendToMonitor({
@@ -121,12 +122,12 @@ const beacons = async (quorum: ProbedQuorum): Promise<Running> => {
         reportIntervalSeconds: 300,
         ...clean,
       })
-      // A beacon has no reply to wait for.
-      if (i % 10 === 0) await sleep(10)
+      // A beacon has no reply. This command passes through the leader too, so that no backlog builds up.
+      if (i % 30 === 0) await quorum.command({ prefix: 'osd unset', key: 'noout' })
     },
     end: async () => {
-      osd.kill()
-      await quorum.command({ prefix: 'osd down', ids: ['0'] })
+      for (const osd of osds) osd.kill()
+      await quorum.command({ prefix: 'osd down', ids: osds.map(({ id }) => String(id)) })
     },
   }
 }

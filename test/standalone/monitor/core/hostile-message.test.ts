@@ -16,6 +16,7 @@ import type { RawMessage } from '../../../../src/message/raw.ts'
 import type { MonitorState, Owner } from '../../../../src/monitor/core/state.ts'
 import { Turn } from '../../../../src/monitor/core/turn.ts'
 import { startElection } from '../../../../src/monitor/quorum/election/election.ts'
+import { enterPhase } from '../../../../src/monitor/quorum/phase.ts'
 import { runTask, step } from '../../../../src/monitor/step.ts'
 import { paxosMessage } from '../../../../src/paxos/message.ts'
 import { transactionBytes, transactionOf } from '../../../../src/store/transaction.ts'
@@ -111,7 +112,10 @@ describe('a monitor survives', () => {
     const phases = [
       probing,
       after(startElection),
-      after((turn) => turn.defer({ _tag: 'SyncStart', provider: monPeer(1).addrs, full: false })),
+      after((turn) => {
+        enterPhase(turn, 'SyncStart')
+        turn.defer({ _tag: 'SyncStart', provider: monPeer(1).addrs, full: false })
+      }),
       { ...probing, phase: 'shutdown' as const },
     ]
     assert.deepEqual(

@@ -23,10 +23,10 @@ export const LIMITS: MutantKind = {
       'false',
       'liveness',
     ),
-    inFile('monitor/detection/heartbeat/disk.ts')(
+    inFile('monitor/commit/sync/back-pressure.ts')(
       'CopiesWithSlowDisk',
-      'sync.requester?.full === true',
-      'sync.requester !== undefined',
+      'incompleteMs === null',
+      'incompleteMs === -1',
       'liveness',
     ),
   ],

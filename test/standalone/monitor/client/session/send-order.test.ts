@@ -251,7 +251,7 @@ describe('keys that do not fit in one message', () => {
     fill(SEND_QUEUE_PAUSE_BYTES)
     assert.equal(mustWait(mon.state, client.connection), true)
     fill(SEND_QUEUE_BYTES_MAX - 2 * val.length)
-    assert.equal(client.closed, undefined)
+    assert.ok(mon.state.sessions.has(client.connection))
     fill(SEND_QUEUE_BYTES_MAX)
     assert.match(client.closed ?? '', /wait behind a subscription/)
     assert.equal(mon.state.sendQueues.bytes, 0)

@@ -78,7 +78,11 @@ export const SYNCS: MutantKind = {
     UNSYNCED.leader,
     UNSYNCED.peon,
     runtime('ShellIgnoresDurable', '{ sync: durable }', '{ sync: false }'),
-    runtime('ShellSendsAtOnce', '    else this.sender.post(transmit)\n', '    else transmit()\n'),
+    runtime(
+      'ShellSendsAtOnce',
+      '    else this.sender.post(transmit, effect.message)\n',
+      '    else transmit()\n',
+    ),
   ],
 }
 

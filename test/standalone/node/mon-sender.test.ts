@@ -1,5 +1,10 @@
 import assert from 'node:assert/strict'
-import { type Send, MonSender, UNWRITTEN_BYTES_MAX } from '../../../src/node/mon-sender.ts'
+import {
+  DEFERRED_MESSAGES_MAX,
+  type Send,
+  MonSender,
+  UNWRITTEN_BYTES_MAX,
+} from '../../../src/node/mon-sender.ts'
 
 const ordered = (write: number, durable = true, bytes = 100) => ({
   write,
@@ -21,6 +26,16 @@ describe('messages to peer monitors', () => {
     const { sender, sent, message } = newSender()
     sender.post(message(1))
     assert.deepEqual(sent, [1])
+  })
+
+  it('are limited while the disk hangs, but only probes and pings are dropped', () => {
+    const { sender, sent, message } = newSender()
+    sender.writeIssued(ordered(1))
+    for (let i = 0; i <= DEFERRED_MESSAGES_MAX; i++) sender.post(message(i), { _tag: 'MMonProbe' })
+    sender.post(message(-1), { _tag: 'MMonPing' })
+    sender.post(message(-2), { _tag: 'MMonElection' })
+    sender.writeDone(1)
+    assert.deepEqual(sent, [...Array(DEFERRED_MESSAGES_MAX).keys(), -2])
   })
 
   it('wait for the durable writes requested before them, and for no later ones', () => {

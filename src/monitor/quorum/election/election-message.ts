@@ -87,7 +87,8 @@ export const handleElection = (
   beginPing(turn, from)
   const withCurrentScores = 'scores' in event ? { ...event, scores: currentScores(turn) } : event
   if (event._tag === 'ReceiveAck') recordVoteLeaseInfo(turn, from, event.epoch, m.sharing)
-  if (event._tag === 'ReceiveAck' && state.phase === 'leader') recordLateVoter(turn, from)
+  // A distant monitor that was probing has ignored the PROPOSE. Its own arrives too late, and would end each new quorum in the same way.
+  if (event._tag !== 'ReceiveVictory' && state.phase === 'leader') recordLateVoter(turn, from)
   if (event._tag !== 'ReceiveAck' && isCatchingUp(turn, from)) recordLateVoter(turn, from)
   if (withCurrentScores._tag === 'ReceivePropose' && ignoresProposal(turn, from))
     traceRefusal(turn, withCurrentScores)

@@ -3,7 +3,7 @@
  * majority hardly waits for monitors that are down or left out. It does not wait long for the others either: a vote may be lost in an
  * asymmetric network partition. It waits as long as Ceph's in two cases:
  *
- * - The missing monitor is only slow: it has stalled recently, or its last vote came too late.
+ * - The missing monitor is only slow: it has stalled recently, or its last vote or PROPOSE came too late.
  * - The candidate has just started, and the missing monitor is connected. The voters' stores may have been rolled back, and then only that
  *   monitor has the last writes.
  */

@@ -1,6 +1,5 @@
 /** The state graphs of spec/MonSync.tla that are compared with the code, and their projection on the modes of the statecharts. */
 import type * as E from 'fp-ts/lib/Either.js'
-import { fieldsOf } from '../fields.ts'
 import type { TextGraph } from '../graph.ts'
 import { specStateText, tlaConstants } from '../plain.ts'
 import { specGraph } from '../spec-graph.ts'
@@ -50,11 +49,11 @@ const modeOf = (record = ''): string => /mode=(\w+)/.exec(record)?.[1] ?? ''
 const REPEATED_ACTIONS: ReadonlySet<string> = new Set(['HandleChunk', 'ApplyValues'])
 
 const rolesOf = (text: string) => {
-  const fields = fieldsOf(text)
+  const variable = (name: string): string | undefined => new RegExp(`^${name}: (.*)$`, 'm').exec(text)?.[1]
   return {
-    requester: modeOf(fields.get('requester')),
-    providers: fields.get('providers')?.match(/\[.*?\]/g) ?? [],
-    replyCount: fields.get('replies')?.match(/op=/g)?.length ?? 0,
+    requester: modeOf(variable('requester')),
+    providers: variable('providers')?.match(/\[.*?\]/g) ?? [],
+    replyCount: variable('replies')?.match(/op=/g)?.length ?? 0,
   }
 }
 

@@ -250,7 +250,7 @@ const osdmapText = (storedMap: OsdMap, { newest, first, sources }: History): str
 }
 
 const STOPPED_OSD_HINT =
-  'Preferably, stop an OSD that was up until the monitors were lost, and name its data directory with --osd'
+  'Preferably, stop an OSD that was up until the monitors were lost, and add --osd with its data directory'
 
 const osdRows = ({ keys }: StoreContents, { history, awaited, absent, held }: Findings): readonly Row[] => {
   const rowOf = (subject: string, osds: readonly number[], text: string): readonly Row[] =>

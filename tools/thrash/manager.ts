@@ -45,7 +45,8 @@ const counts = (cluster: Cluster): readonly number[] =>
 export const failManager = async (cluster: Cluster): Promise<void> => {
   const { client } = cluster
   await waitFor('an active and a standby manager', async () => {
-    const { available, num_standby } = decode(MgrStat, await client.command('mgr stat'))
+    const bytes = await client.commandBytes('mgr stat', { format: 'json' })
+    const { available, num_standby } = decode(MgrStat, JSON.parse(bytes.toString()))
     return available && num_standby > 0
   })
   const { length } = counts(cluster)

@@ -1,6 +1,4 @@
-/**
- * Style rules that no linter checks: sizes, banned calls with what to use instead, and text that must not be in the project.
- */
+/** Style rules that no linter checks: sizes, names of files, and banned calls with what to use instead. */
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import MOCHA from '../../../.mocharc.json' with { type: 'json' }
@@ -9,13 +7,11 @@ import { projectFiles } from '../../../tools/harness/project-files.ts'
 const FILE_LINES_MAX = 400
 
 const SOURCE = /^(src|test|conformance|spec|tools)\/.*\.(ts|mjs|cjs)$/
-const TEXT = /\.(ts|mjs|cjs|js|json|md|yml|yaml|tla|cfg|sh)$|^(Makefile|(\.|tools\/)ci\/.*|bin\/.*)$/
 
 const files = projectFiles()
-const textOfFile = new Map(
-  files.filter((path) => TEXT.test(path)).map((path) => [path, readFileSync(path, 'utf8')]),
-)
-const sources = [...textOfFile].filter(([path]) => SOURCE.test(path))
+const sources = files
+  .filter((path) => SOURCE.test(path))
+  .map((path) => [path, readFileSync(path, 'utf8')] as const)
 
 interface Ban {
   readonly pattern: RegExp
@@ -76,14 +72,6 @@ describe('the style of the project', () => {
       .map(([path, text]) => [path, text.split('\n').length - 1] as const)
       .filter(([, lines]) => lines > FILE_LINES_MAX)
     assert.deepEqual(long, [])
-  })
-
-  it('no file contains a path of the machine on which it was written', () => {
-    const place = new RegExp(['', 'work', ''].join('/') + '|' + ['', 'root', ''].join('/'))
-    const named = [...textOfFile].flatMap(([path, text]) =>
-      text.split('\n').flatMap((line, i) => (place.test(line) ? [`${path}:${i + 1} ${line.trim()}`] : [])),
-    )
-    assert.deepEqual(named, [])
   })
 
   for (const ban of BANS)

@@ -86,7 +86,7 @@ describe('a monitor', () => {
     ['ceph.log', [], /a marker/],
     ['trace', ['--monclave-trace=$run_dir/trace'], /\n\n\{/],
   ] as const)
-    it(`serves, loses nothing and can exit while nobody reads its ${name}`, async () => {
+    it(`serves while nobody reads its ${name}, writes the queued lines later, and counts those that its exit drops`, async () => {
       const pipe = pipeAt(name)
       await start(['--debug-mon=10', ...options])
       pipe.fill()

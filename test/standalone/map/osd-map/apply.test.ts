@@ -81,10 +81,16 @@ describe('applyIncremental', () => {
   })
 
   it('clears AUTOOUT and the old weight when an OSD is marked in', () => {
-    const out = after(twoOsds, { newState: new Map([[0, OSD_STATE.AUTOOUT]]), newWeight: new Map([[0, 0]]) })
+    const out = after(twoOsds, {
+      newState: new Map([[0, OSD_STATE.AUTOOUT]]),
+      newWeight: new Map([[0, 0]]),
+      newXinfo: new Map([[0, { ...twoOsds.osds[0]!.xinfo, oldWeight: 0x10000 }]]),
+    })
+    assert.equal(out.osds[0]?.xinfo.oldWeight, 0x10000)
     assert.equal((out.osds[0]?.state ?? 0) & OSD_STATE.AUTOOUT, OSD_STATE.AUTOOUT)
     const back = after(out, { newWeight: new Map([[0, 0x8000]]) })
     assert.equal(back.osds[0]?.state, OSD_STATE.EXISTS)
+    assert.equal(back.osds[0].xinfo.oldWeight, 0)
   })
 
   it('boots an OSD with its addresses and the epoch', () => {

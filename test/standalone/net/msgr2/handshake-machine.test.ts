@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { entityAddr } from '../../../../src/codec/type/entity-addr.ts'
 import type { AuthReply } from '../../../../src/auth/contract.ts'
 import { ALLOW_ALL } from '../../../../src/auth/cap/mon-cap.ts'
+import { SESSION_ROUNDS_MAX } from '../../../../src/net/limit.ts'
 import type { ClientIdent, ControlFrame } from '../../../../src/net/msgr2/frame.ts'
 import {
   authRepliedEvent,
@@ -330,10 +331,10 @@ describe('the handshake, connecting', () => {
         messageSeq: 5n,
       },
     }
-    const loop = Array.from({ length: 30 }, () => [
-      got({ _tag: 'SESSION_RETRY', connectSeq: 3n }),
-      reconnect,
-    ]).flat()
-    assert.equal(run(connecting, [...upToSession, reconnect, ...loop]).state, 'CLOSED')
+    const round = [reconnect, got({ _tag: 'SESSION_RETRY', connectSeq: 3n })]
+    const events = [...upToSession, ...Array.from({ length: SESSION_ROUNDS_MAX }, () => round).flat()]
+    assert.notEqual(run(connecting, events).state, 'CLOSED')
+    const { state, last } = run(connecting, [...events, ...round])
+    assert.deepEqual([state, reasonOf(last)], ['CLOSED', 'too many rounds'])
   })
 })

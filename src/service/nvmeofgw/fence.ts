@@ -31,7 +31,10 @@ export const clientsOf = (namespaces: Subsystem['namespaces']): EntityAddrvec =>
 export const isDown = ({ gateway: { availability } }: Member): boolean =>
   availability === 'unavailable' || availability === 'deleting'
 
-/** Blocklists the clients of the gateway's namespaces in existing ANA groups. Returns false if it has none. */
+/**
+ * Blocklists the clients of the gateway's namespaces in existing ANA groups, and returns false if it has none. In both cases it empties the
+ * gateway's list of unreleased ANA groups, because a gateway without clients cannot write either.
+ */
 export const fence = (draft: GroupDraft, { gateway, contact }: Member): boolean => {
   const { context } = draft
   const clients = clientsOf(

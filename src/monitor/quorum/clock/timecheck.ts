@@ -127,15 +127,15 @@ const handlePong = (turn: Turn<'quorum'>, from: number, m: MTimeCheck2): void =>
   const { timecheck } = turn.state
   const sentMs = timecheck.round?.waiting.get(from)
   if (timecheck.round === undefined || sentMs === undefined || m.round !== timecheck.roundNumber) return
-  const measuredLatency = (turn.steadyMs - sentMs) / 1000
-  const previousLatency = timecheck.latencies.get(from)
-  const latency =
-    previousLatency === undefined
-      ? measuredLatency
-      : previousLatency * LATENCY_WEIGHT_OLD + measuredLatency * (1 - LATENCY_WEIGHT_OLD)
-  const delta = (msOfUtime(m.timestamp) - turn.now) / 1000
-  const bound = Math.max(0, Math.abs(delta) - latency)
-  warnOfSkew(turn, from, bound)
+  const roundTripSeconds = (turn.steadyMs - sentMs) / 1000
+  const previousSeconds = timecheck.latencies.get(from)
+  const latencySeconds =
+    previousSeconds === undefined
+      ? roundTripSeconds
+      : previousSeconds * LATENCY_WEIGHT_OLD + roundTripSeconds * (1 - LATENCY_WEIGHT_OLD)
+  const aheadSeconds = (msOfUtime(m.timestamp) - turn.now) / 1000
+  const skewSeconds = Math.max(0, Math.abs(aheadSeconds) - latencySeconds)
+  warnOfSkew(turn, from, skewSeconds)
   const waiting = new Map(timecheck.round.waiting)
   waiting.delete(from)
   turn.update({
@@ -143,24 +143,25 @@ const handlePong = (turn: Turn<'quorum'>, from: number, m: MTimeCheck2): void =>
       ...timecheck,
       round: { ...timecheck.round, waiting },
       offsetsMs: new Map(timecheck.offsetsMs).set(from, peonOffsetMs(turn, m, turn.steadyMs - sentMs)),
-      latencies: new Map(timecheck.latencies).set(from, latency),
-      skews: new Map(timecheck.skews).set(from, delta < 0 ? -bound : bound),
+      latencies: new Map(timecheck.latencies).set(from, latencySeconds),
+      skews: new Map(timecheck.skews).set(from, aheadSeconds < 0 ? -skewSeconds : skewSeconds),
     },
   })
   if (waiting.size === 0) finishRound(turn)
 }
 
-const warnOfSkew = (turn: Turn, from: number, skew: number): void => {
+const warnOfSkew = (turn: Turn, from: number, skewSeconds: number): void => {
   const { lease, config } = turn.state
-  const allowed = allowedSkew(lease.rule, config.options)
-  if (skew > allowed) turn.clusterLog('cluster', 'warn', `${from} ${describeSkew(skew, allowed)}`)
+  const allowedSeconds = allowedSkew(lease.rule, config.options)
+  if (skewSeconds > allowedSeconds)
+    turn.clusterLog('cluster', 'warn', `${from} ${describeSkew(skewSeconds, allowedSeconds)}`)
 }
 
 const finishRound = (turn: Turn<'quorum'>): void => {
   const { state } = turn
   const { timecheck, quorum, lease, config } = state
-  const allowed = allowedSkew(lease.rule, config.options)
-  const hasSkew = [...timecheck.skews.values()].some((skew) => Math.abs(skew) > allowed)
+  const allowedSeconds = allowedSkew(lease.rule, config.options)
+  const hasSkew = [...timecheck.skews.values()].some((seconds) => Math.abs(seconds) > allowedSeconds)
   const roundNumber = timecheck.roundNumber + 1n
   turn.update({
     timecheck: {

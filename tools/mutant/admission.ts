@@ -38,8 +38,8 @@ export const FORGETTING: MutantKind = {
     ),
     inFile('monitor/quorum/bootstrap.ts')(
       'RemovalNotSynced',
-      'turn.write([], true)',
-      'turn.write([], false)',
+      'turn.write([], { durable: true })',
+      'turn.write([], { durable: false })',
       'liveness',
     ),
     intact('MonmapWithoutLog', ' && names.some(hasMonmap)', ''),

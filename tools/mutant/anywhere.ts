@@ -14,8 +14,8 @@ const view = inFile('store/view.ts')
 const DURABILITY: readonly Mutant[] = [
   paxos(
     'LeaderCountsItselfEarly',
-    'event, latency)\n  if (!durable && then !== undefined)',
-    "then?._tag === 'BeginWritten' ? undefined : event, latency)\n  if (then !== undefined && (!durable || then._tag === 'BeginWritten'))",
+    'event, latency })\n  if (!durable && then !== undefined)',
+    "then?._tag === 'BeginWritten' ? undefined : event, latency })\n  if (then !== undefined && (!durable || then._tag === 'BeginWritten'))",
   ),
   runtime(
     'PackedAcceptOvertakes',

@@ -1,4 +1,4 @@
-/** Bugs on the way to the disk: lost syncs, store syncs, and caches. */
+/** Bugs on the way to the disk: lost fsyncs, store syncs, and caches. */
 import { inFile, type Mutant, type MutantKind, world } from './mutant.ts'
 
 const drop = inFile('monitor/commit/sync/drop.ts')
@@ -15,14 +15,14 @@ const unsynced = (name: string, mode: string): Mutant =>
     `const durable = (needsDurability && !turn.state.paxos.mode.startsWith('${mode}')) ||`,
   )
 
-/** The handlers ask for a sync of the accepted value, but the monitor does none. */
+/** The handlers ask for an fsync of the accepted value, but the monitor does none. */
 export const UNSYNCED = {
   leader: unsynced('LeaderDoesNotSync', 'leader.updating'),
   peon: unsynced('PeonDoesNotSync', 'peon.updating'),
 }
 
 export const SYNCS: MutantKind = {
-  title: 'syncs',
+  title: 'fsyncs',
   checks: [
     world('plain'),
     ['test/external/store/power-failure.test.ts'],
@@ -33,10 +33,14 @@ export const SYNCS: MutantKind = {
   mutants: [
     inFile('monitor/quorum/election/election.ts')(
       'EpochNotSynced',
-      '    ],\n    true,',
-      '    ],\n    false,',
+      '    ],\n    { durable: true,',
+      '    ],\n    { durable: false,',
     ),
-    inFile('monitor/lease/lease.ts')('RuleNotSynced', 'quorum.epoch))], true)', 'quorum.epoch))], false)'),
+    inFile('monitor/lease/lease.ts')(
+      'RuleNotSynced',
+      'quorum.epoch))], { durable: true })',
+      'quorum.epoch))], { durable: false })',
+    ),
     inFile('monitor/lease/lease.ts')(
       'LeaseOvertakesRule',
       '!writes.some(({ write }) => write === lease.noteWrite)',
@@ -54,14 +58,22 @@ export const SYNCS: MutantKind = {
       '          durable: false,\n',
     ),
     inFile('monitor/commit/paxos.ts')('CommitAloneNotSynced', 'quorum.length === 1)', 'quorum.length === 0)'),
-    inFile('monitor/quorum/monmap/joined.ts')('JoinedNotSynced', '1n)], true)', '1n)], false)'),
+    inFile('monitor/quorum/monmap/joined.ts')(
+      'JoinedNotSynced',
+      '1n)], { durable: true })',
+      '1n)], { durable: false })',
+    ),
     inFile('monitor/quorum/bootstrap.ts')(
       'NewAddressNotSynced',
-      'state.monmap))], true)',
-      'state.monmap))], false)',
+      'state.monmap))], { durable: true })',
+      'state.monmap))], { durable: false })',
     ),
-    drop('MarkNotSynced', 'paxos.stored)],\n    true,', 'paxos.stored)],\n    false,'),
-    drop('EndOfCopyNotSynced', 'eraseOps, true)', 'eraseOps, false)'),
+    drop(
+      'MarkNotSynced',
+      'paxos.stored)],\n    { durable: true },',
+      'paxos.stored)],\n    { durable: false },',
+    ),
+    drop('EndOfCopyNotSynced', 'eraseOps, { durable: true })', 'eraseOps, { durable: false })'),
     inFile('node/mon-sender.ts')('SentBeforeSync', 'holds: durable', 'holds: false'),
     inFile('node/mon-sender.ts')('SentAfterFirstSync', 'this.pending.findLast(', 'this.pending.find('),
     rocksKv(

@@ -190,7 +190,7 @@ export class RequestCode {
     ]
     const { state } = this.run(this.inRole(before, 'electing'), (turn) => {
       if (isSynced) {
-        turn.write(ops, true)
+        turn.write(ops, { durable: true })
         turn.defer({ _tag: 'StoreChanged', action: 'StoreReplaced' })
       } else {
         writeToStore(turn, { _tag: 'Store', ops, durable: true, then: undefined }, 'paxos.commit_latency')

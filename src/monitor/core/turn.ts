@@ -32,6 +32,15 @@ interface TurnMark {
   readonly taskCount: number
 }
 
+interface WriteOptions {
+  /** Whether the write is complete only after an fsync. */
+  readonly durable: boolean
+  /** The event that is delivered when this write and all earlier writes are complete. */
+  readonly then?: WriteCompletion | undefined
+  /** The counter to which the duration of the write is added. */
+  readonly latency?: AveragePath
+}
+
 /** Whether two states differ in any field that could unblock a waiting request. */
 const differsInWaitConditions = (a: MonitorState, b: MonitorState): boolean =>
   a.phase !== b.phase ||
@@ -219,16 +228,10 @@ export class Turn<O extends Owner = never> {
   }
 
   /**
-   * Starts a write. The store view reflects it at once, so that later decisions see it; `then` is delivered when this write and all earlier
-   * writes are done. Later messages to peer monitors wait for a durable write: see MonitorEffect. The write's duration is added to the
-   * counter `latency`.
+   * Starts a write. The store view reflects it at once, so that later decisions see it. Later messages to peer monitors wait for a
+   * durable write: see MonitorEffect.
    */
-  write(
-    change: Transaction | readonly Op[],
-    durable: boolean,
-    then?: WriteCompletion,
-    latency?: AveragePath,
-  ): void {
+  write(change: Transaction | readonly Op[], { durable, then, latency }: WriteOptions): void {
     const transaction = 'ops' in change ? change : transactionOf(change)
     const { nextWrite: write, writes, store } = this.state
     this.state = Object.assign(copyOfState(this.state), {

@@ -155,8 +155,7 @@ const persistEpoch = (turn: Turn, epoch: Epoch): void => {
       put('monitor', 'connectivity_scores', trackerBytes(state.tracker)),
       ...(beginsQuorum ? [] : keepStrictEpoch(state, epoch)),
     ],
-    true,
-    { machine: 'election', event: { _tag: 'EpochPersisted', epoch } },
+    { durable: true, then: { machine: 'election', event: { _tag: 'EpochPersisted', epoch } } },
   )
 }
 

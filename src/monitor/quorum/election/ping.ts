@@ -105,7 +105,7 @@ const scorePeer = (turn: Turn<'quorum'>, rank: number, alive: boolean): void => 
   })
   const interval = BigInt(config.options.int('mon_con_tracker_persist_interval'))
   if (next.version % interval === 0n)
-    turn.write([put('monitor', 'connectivity_scores', trackerBytes(turn.state.tracker))], false)
+    turn.write([put('monitor', 'connectivity_scores', trackerBytes(turn.state.tracker))], { durable: false })
 }
 
 export const handleMonPing = (turn: Turn<'quorum'>, connection: number, m: MMonPing): void => {

@@ -62,7 +62,7 @@ export const storeInjectedMonmap = (turn: Turn<'commit'>): boolean => {
   const epoch = Math.max(monmap.epoch, storedEpoch + 1)
   turn.log(0, `storing the injected monmap of this quorum as epoch ${epoch}`)
   const ops = newMonMapOps(monmap, BigInt(epoch))
-  turn.write(ops, true)
+  turn.write(ops, { durable: true })
   turn.update({ unread: withChanges(unread, ops) })
   return true
 }

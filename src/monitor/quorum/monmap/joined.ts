@@ -18,7 +18,7 @@ export const recordJoined = (turn: Turn<'quorum'>): void => {
   // Until a new monitor has caught up, the name may be that of a former monitor, which a later monmap removes.
   if (abstains(turn.state)) return
   turn.update({ hasEverJoined: true })
-  turn.write([putU64('monitor', 'joined', 1n)], true)
+  turn.write([putU64('monitor', 'joined', 1n)], { durable: true })
 }
 
 export const exitAsRemoved = (turn: Turn<'quorum'>): void => {

@@ -10,5 +10,5 @@ export const writeStoreFeatures = (turn: Turn): void => {
   if (monmap.epoch === 0) return
   const features = toBytes((w) => encodeCompatSet(w, compatOfMonFeatures(monmap.persistentFeatures)))
   if (store.get('monitor', 'feature_set')?.equals(features) === true) return
-  turn.write([put('monitor', 'feature_set', features)], false)
+  turn.write([put('monitor', 'feature_set', features)], { durable: false })
 }

@@ -25,7 +25,7 @@ const outcomes = (quorum: SimulatedQuorum): readonly string[] =>
 const corrupt = (quorum: SimulatedQuorum, index: number): void => {
   const mon = quorum.mon(index)
   const turn = new Turn(mon.state, stampAt(quorum.now))
-  turn.write([put('mon_config_key', 'zz', Buffer.from('odd'))], false)
+  turn.write([put('mon_config_key', 'zz', Buffer.from('odd'))], { durable: false })
   mon.state = { ...mon.state, store: turn.state.store }
 }
 

@@ -1,6 +1,6 @@
 -------------------------- MODULE TraceMonEffects --------------------------
 (***************************************************************************)
-(* Checks what real monitors did: the writes and syncs that RocksDB        *)
+(* Checks what real monitors did: the writes and fsyncs that RocksDB       *)
 (* returned, the messages that were sent, and the requests and replies of  *)
 (* clients. It reads the monitors' files NAME.effects.ndjson, whose lines  *)
 (* src/trace/effect.ts describes, and takes the lines in the order of the  *)
@@ -8,7 +8,7 @@
 (*                                                                         *)
 (* The stores must satisfy OneValue and Holds of MCMonPaxos. The clients'  *)
 (* writes must be a behaviour of MonContract. A message must not be sent   *)
-(* before the sync that it relies on, and a read must not be stale.        *)
+(* before the fsync that it relies on, and a read must not be stale.       *)
 (*                                                                         *)
 (* The behaviour has no branches. It ends after the last line, or with a   *)
 (* violation of Conforms, where `problem` gives the reason and `step` the  *)
@@ -27,7 +27,7 @@ VARIABLES
   step,    \* the last line that was taken
   problem, \* why that line is not allowed; empty if it is
   store,   \* store[m]: the result of all writes that RocksDB has returned
-  disk,    \* disk[m]: the same, up to the last sync
+  disk,    \* disk[m]: the same, up to the last fsync
   emptied, \* the monitors that have lost or emptied their store, and have accepted no value since
   accepts, \* accepts[m]: the last version for which m has sent an ACCEPT
   chosen,  \* as in MonPaxos
@@ -99,14 +99,14 @@ With(s, line, erased) ==
 Allow == problem' = ""
 Refuse(reason) == problem' = reason
 
-\* A process starts with all that was synced, unless its store is new or it knows that the store is incomplete.
+\* A process starts with all that was fsynced, unless its store is new or it knows that the store is incomplete.
 OnStart(m, line) ==
   \E s \in {With(EmptyStore, line, {})} :
     LET old == disk[m]
         isLost == line.abstains \/ s = EmptyStore
         hasAll == /\ s.acceptedPn >= old.acceptedPn /\ s.epoch >= old.epoch /\ Last(s) >= Last(old)
                   /\ HasAccepted(old) => Last(s) > Last(old) \/ HasAccepted(s)
-    IN  /\ IF isLost \/ hasAll THEN Allow ELSE Refuse("its store lacks writes that were synced before the restart")
+    IN  /\ IF isLost \/ hasAll THEN Allow ELSE Refuse("its store lacks writes that were fsynced before the restart")
         /\ store' = [store EXCEPT ![m] = s]
         /\ disk' = [disk EXCEPT ![m] = s]
         /\ emptied' = IF isLost /\ old # EmptyStore THEN emptied \cup {m} ELSE emptied
@@ -130,17 +130,17 @@ OnSync(m) == Allow /\ disk' = [disk EXCEPT ![m] = store[m]] /\ UNCHANGED <<store
 -----------------------------------------------------------------------------
 (* Messages and commits *)
 
-\* The disk may be ahead of the message, because one sync can cover several writes.
+\* The disk may be ahead of the message, because one fsync can cover several writes.
 OnSend(m, line) ==
   LET d == disk[m]
       version == line.lastCommitted + 1
       isAccepted == m \in emptied \/ Last(d) >= version \/ (version \in DOMAIN d.ahead /\ d.pendingPn >= line.pn)
   IN  /\ CASE line.op \in {"PROPOSE", "ACK", "VICTORY"} /\ d.epoch < line.epoch ->
-                Refuse("it sends " \o line.op \o " before it has synced the election epoch " \o Str(line.epoch))
+                Refuse("it sends " \o line.op \o " before it has fsynced the election epoch " \o Str(line.epoch))
            [] d.acceptedPn < line.pn ->
-                Refuse("it sends " \o line.op \o " before it has synced the promise of " \o Str(line.pn))
+                Refuse("it sends " \o line.op \o " before it has fsynced the promise of " \o Str(line.pn))
            [] line.op = "ACCEPT" /\ ~ isAccepted ->
-                Refuse("it sends ACCEPT before it has synced the value of version " \o Str(version))
+                Refuse("it sends ACCEPT before it has fsynced the value of version " \o Str(version))
            [] OTHER -> Allow
       /\ accepts' = IF line.op = "ACCEPT" THEN [accepts EXCEPT ![m] = version] ELSE accepts
 
@@ -154,8 +154,8 @@ OnCommit(m, line) ==
       Before(set, what) == Refuse("it commits version " \o Str(v) \o " before mon." \o (CHOOSE n \in set : TRUE) \o what)
   IN  IF v <= Len(chosen) THEN Allow /\ UNCHANGED <<chosen, due>>
       ELSE /\ CASE v > Len(chosen) + 1 -> Refuse("no leader has committed version " \o Str(v - 1))
-                [] m \in unsynced -> Before({m}, ", the leader, has synced its value")
-                [] m \notin unsynced /\ unsynced # {} -> Before(unsynced, " has synced its value")
+                [] m \in unsynced -> Before({m}, ", the leader, has fsynced its value")
+                [] m \notin unsynced /\ unsynced # {} -> Before(unsynced, " has fsynced its value")
                 [] unsynced = {} /\ silent # {} -> Before(silent, " has sent ACCEPT")
                 [] OTHER -> Allow
            /\ chosen' = Append(chosen, value.value)

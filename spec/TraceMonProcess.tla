@@ -8,7 +8,7 @@
 (* appended to the monitor's queue `asked`. A Write must be the oldest     *)
 (* transaction in it, and a Sync removes those that are written. A Send or *)
 (* a Commit must be in it, with no durable write before it. In turn, a     *)
-(* step that relies on a sync or on a message is refused while that is     *)
+(* step that relies on an fsync or on a message is refused while that is   *)
 (* still queued. For example, HandleBegin queues a value and an ACCEPT;    *)
 (* the leader's HandleAccept is possible only after the peon's Write, Sync *)
 (* and Send.                                                               *)
@@ -45,9 +45,9 @@ NoKeys == [lastCommitted |-> 0, acceptedPn |-> 0, pendingPn |-> 0, epoch |-> 0, 
 Unrecorded ==
   [isRecorded |-> FALSE,
    keys |-> NoKeys,     \* the result of all writes that RocksDB has returned
-   synced |-> NoKeys,   \* the same, up to the last durable write that was synced
+   synced |-> NoKeys,   \* the same, up to the last durable write that was fsynced
    shown |-> NoKeys,    \* the store in the last Start or Checkpoint
-   isCopying |-> FALSE] \* whether the store was emptied, and no complete copy is synced yet
+   isCopying |-> FALSE] \* whether the store was emptied, and no complete copy is fsynced yet
 
 Versions(values) == { entry[1] : entry \in values }
 Contradicts(values, log) == \E known \in {Versions(log)} : \E entry \in values \ log : entry[1] \in known
@@ -141,11 +141,11 @@ OnSync(m) ==
                ELSE [real EXCEPT ![m].synced = real[m].keys, ![m].isCopying = @ /\ ~ (isSettled /\ Last(mon[m].store) > 0)]
     /\ older' = IF isSettled THEN [older EXCEPT ![m] = {}] ELSE older
 
-\* For a Send or a Commit, which is item i. The sync that a commit needs is a condition of BeginWritten.
+\* For a Send or a Commit, which is item i. The fsync that a commit needs is a condition of BeginWritten.
 DoneProblem(items, item, i) ==
   LET gate == Find(SubSeq(items, 1, i), IsUnsynced) IN
   CASE i = 0 -> IF item.kind = "send" THEN "no step has asked for this " \o item.op ELSE "no step commits this version with this quorum"
-    [] item.kind = "send" /\ gate > 0 -> "it sends " \o item.op \o " before it has synced " \o Name(items[gate])
+    [] item.kind = "send" /\ gate > 0 -> "it sends " \o item.op \o " before it has fsynced " \o Name(items[gate])
     [] OTHER -> ""
 
 \* A monitor may discard the messages of a term that it has left.
@@ -155,7 +155,7 @@ OnDone(m, item, i) ==
 
 \* Why a step is too early for the effects.
 EarlyProblem(m, line) ==
-  CASE line.action = "BeginWritten" /\ Awaits(m, "pendingPn") -> "it counts itself as an acceptor before it has synced its value"
+  CASE line.action = "BeginWritten" /\ Awaits(m, "pendingPn") -> "it counts itself as an acceptor before it has fsynced its value"
     [] line.action = "BeginWritten" /\ \E item \in Range(asked[m]) : item.kind = "commit" -> "its last commit is not recorded"
     [] /\ line.action = "Receive" /\ line.message.op = "ACCEPT" /\ ~ line.isAssumed
        /\ SendOf(line.message) \in Range(asked[line.from]) -> "its sender has not sent this ACCEPT"
@@ -164,20 +164,20 @@ EarlyProblem(m, line) ==
 EpochProblem(m, line) ==
   CASE ~ real[m].isRecorded -> ""
     [] line.event = "EpochPersisted" /\ real[m].synced.epoch < line.epoch
-       /\ \E item \in Range(asked[m]) : IsUnsynced(item) /\ item.numbers = [epoch |-> line.epoch] -> "it has not synced this epoch"
+       /\ \E item \in Range(asked[m]) : IsUnsynced(item) /\ item.numbers = [epoch |-> line.epoch] -> "it has not fsynced this epoch"
     [] \/ line.event = "Restart" /\ line.persisted # real[m].shown.epoch
        \/ line.event = "Checkpoint" /\ line.after.stored # real[m].shown.epoch -> "its store has the epoch " \o Str(real[m].shown.epoch)
     [] OTHER -> ""
 
-\* A process starts with all that was synced, unless its store is new or it knows that the store is incomplete.
+\* A process starts with all that was fsynced, unless its store is new or it knows that the store is incomplete.
 StoreProblem(old, keys, line) ==
   CASE Contradicts(line.values, line.log) -> "its store has another value than the committed one (OneValue)"
     [] line.action = "Checkpoint" \/ line.abstains \/ keys = NoKeys -> ""
     [] \/ keys.acceptedPn < old.acceptedPn \/ keys.epoch < old.epoch \/ keys.lastCommitted < old.lastCommitted
-       \/ keys.lastCommitted + 1 \in Versions(old.ahead) \ Versions(keys.ahead) -> "its store lacks writes that were synced before the restart"
+       \/ keys.lastCommitted + 1 \in Versions(old.ahead) \ Versions(keys.ahead) -> "its store lacks writes that were fsynced before the restart"
     [] OTHER -> ""
 
-\* A checkpoint includes the unfinished writes, so it does not show what is synced.
+\* A checkpoint includes the unfinished writes, so it does not show what is fsynced.
 OnStore(m, keys, line) ==
   IF line.action = "Checkpoint" /\ real[m].isRecorded THEN real' = [real EXCEPT ![m].shown = keys] /\ UNCHANGED asked
   ELSE /\ real' = [real EXCEPT ![m] = [isRecorded |-> TRUE, keys |-> keys, shown |-> keys,

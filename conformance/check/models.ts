@@ -21,7 +21,7 @@ export const MUST_HOLD = {
 export const MUST_FAIL = {
   'MonElection-mutant-RestartForgetsEpoch': 'Election: a restart forgets the epoch',
   'MonPreVote-mutant-NoPreVote': 'No pre-vote: a broken link repeats elections',
-  'MonPaxos-mutant-AcceptBeforeDisk': 'Paxos: a peon accepts before its disk has synced',
+  'MonPaxos-mutant-AcceptBeforeDisk': 'Paxos: a peon accepts before its disk has fsynced',
   'MonQuorum-mutant-MinorityLeads': 'Both together: a minority elects a leader',
   'MonLease-mutant-NoWait': 'Leases: a new quorum does not wait for old leases',
   'MonRead-mutant-AcceptedReads': 'Reads: a peon reads while a commit is unknown',

@@ -43,7 +43,7 @@ const CORRUPTIONS: readonly (readonly [what: string, reason: RegExp, corrupt: (r
       ),
   ],
   [
-    'an ACCEPT before its sync',
+    'an ACCEPT before its fsync',
     /sends ACCEPT before/,
     (run) => withChangedLines(run, monitorWith(run, 'HandleBegin'), withoutSyncBefore(isAccept)),
   ],
@@ -110,7 +110,7 @@ const checkCopy = async (at: number, reason: RegExp): Promise<CheckResult> => {
 
 /** The checks of the real traces and of their corrupted copies. In one process, they share a run of the monitors and of TLC. */
 export const TRACE_CHECKS: readonly Check[] = [
-  { name: 'trace', group, title: 'TLC accepts their steps, syncs, messages and replies', run: checkTrace },
+  { name: 'trace', group, title: 'TLC accepts their steps, fsyncs, messages and replies', run: checkTrace },
   ...CORRUPTIONS.map(([what, reason], at) => ({
     name: `trace/copy-${at + 1}`,
     group,

@@ -87,8 +87,8 @@ async function* timedEntries(
   }
 }
 
-const checkedText = ({ steps, commits, syncs, messages, writes, reads }: Counts): string =>
-  countsText({ steps, commits, syncs, messages, writes, reads })
+const checkedText = ({ steps, commits, fsyncs, messages, writes, reads }: Counts): string =>
+  countsText({ steps, commits, fsyncs, messages, writes, reads })
 
 const printCounts = (survey: Survey, counts: Counts, print: Print): void => {
   const period = commonPeriod(survey)
@@ -101,7 +101,7 @@ const printCounts = (survey: Survey, counts: Counts, print: Print): void => {
   if (assumed > 0)
     print(`assumed: the causes of messages and replies that are in no trace, ${countText(assumed)} in all`)
   for (const { reader, effectCount } of survey.monitors)
-    if (effectCount === 0) print(`not compared: the syncs, messages and replies of mon.${reader.name}`)
+    if (effectCount === 0) print(`not compared: the fsyncs, messages and replies of mon.${reader.name}`)
 }
 
 const checkWithTlc = async (

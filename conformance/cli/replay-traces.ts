@@ -45,7 +45,7 @@ const VERDICT = {
 } as const
 
 const SCOPE =
-  'not compared: the steps with the specification, and the syncs, messages and replies that really happened; these need TLC'
+  'not compared: the steps with the specification, and the fsyncs, messages and replies that really happened; these need TLC'
 
 const resourceUsageText = (events: number): string => {
   const { userCPUTime, systemCPUTime, maxRSS } = process.resourceUsage()

@@ -163,7 +163,7 @@ export class TraceReader {
         const start = (
           await collect(takeWhile(({ action }) => step.hasEffects === true && action === 'Start'))
         ).at(-1)
-        // The files are not synced, so a reboot may lose their last lines.
+        // The files are not fsynced, so a reboot may lose their last lines.
         if (orphans.length > 0 || (start !== undefined && start.clock !== clock)) yield this.gap(RESTART)
         clock = start?.clock ?? clock
         hasEffects = start !== undefined

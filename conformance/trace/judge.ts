@@ -42,7 +42,7 @@ const judgementOf = (
   if (result?._tag === 'Ended') {
     const names =
       counts.effects > 0
-        ? (['steps', 'syncs', 'messages', 'commits', 'writes', 'reads'] as const)
+        ? (['steps', 'fsyncs', 'messages', 'commits', 'writes', 'reads'] as const)
         : (['steps', 'commits'] as const)
     const text = names.map((name) => `${counts[name]} ${name}`).join(', ')
     return counts.steps === 0 ? NO_STEPS : { verdict: 'conforms', text, counts, stateCount }

@@ -13,7 +13,7 @@ import { type SpecLine, type Tla, tlaRecord, tlaString } from './tla.ts'
 export interface Counts {
   steps: number
   effects: number
-  syncs: number
+  fsyncs: number
   messages: number
   commits: number
   /** Replies to writes, and to reads. */
@@ -28,7 +28,7 @@ export interface Counts {
 export const NO_COUNTS: Readonly<Counts> = {
   steps: 0,
   effects: 0,
-  syncs: 0,
+  fsyncs: 0,
   messages: 0,
   commits: 0,
   writes: 0,
@@ -211,7 +211,7 @@ export class Translator {
     const process = this.processes.get(node)
     if (process === undefined || process.isAskedInGap(line)) return []
     this.counts.effects++
-    if (action === 'Sync') this.counts.syncs++
+    if (action === 'Sync') this.counts.fsyncs++
     if (action === 'Send') this.counts.messages++
     if (action === 'Reply') this.counts[line.isWrite === true ? 'writes' : 'reads']++
     if (isAssumed && line['result'] === 0) this.counts.assumed++

@@ -19,13 +19,13 @@ export interface Accept {
   readonly ms: number
   /** The shortest round trip to the member. */
   readonly distanceMs: number
-  /** What the member says of its syncs, of its rounds and of its load. Another version reports nothing. */
+  /** What the member says of its fsyncs, of its rounds and of its load. Another version reports nothing. */
   readonly syncMs: number | undefined
   readonly lagMs: number
   readonly slackMs: number
 }
 
-/** `link` is what remains if neither the member's syncs nor its process explain the delay. */
+/** `link` is what remains if neither the member's fsyncs nor its process explain the delay. */
 type DelayCause = 'disk' | 'process' | 'link' | 'unknown'
 
 /** What health says of a late member. It changes rarely, because each change needs a commit. */

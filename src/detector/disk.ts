@@ -1,16 +1,16 @@
 /**
- * A monitor's own disk. It stalls when a sync takes the pace's `silenceMs` or longer. It hangs from when a sync has lasted for the
- * monitor's timeout, until that sync ends.
+ * Judges a monitor's own disk. An fsync that takes the pace's `silenceMs` or longer is a stall. Once an fsync has lasted for the monitor's
+ * timeout, the disk counts as hanging until that fsync ends.
  *
  * Differs (timing): A monitor whose disk hangs leaves the quorum after its timeout, if the others are a majority, and returns when the
- * sync has ended. Ceph's monitor stays until a sync takes ten seconds.
+ * fsync has ended. Ceph's monitor stays until an fsync takes ten seconds.
  */
 import type { Pace } from './pace.ts'
 import { afterStall, type Clock, longestBeforeMs, type Stalls, timeoutMs } from './stall.ts'
 import { SMOOTHING } from './tuning.ts'
 
 export interface Disk {
-  /** How long the sync in progress had lasted at the time `countedMs`. */
+  /** How long the fsync in progress had lasted at the time `countedMs`. */
   readonly waitedMs: number
   readonly countedMs: number
   readonly hangs: boolean
@@ -21,7 +21,10 @@ export interface Disk {
 
 export const FAST_DISK: Disk = { waitedMs: 0, countedMs: -Infinity, hangs: false, stalls: [], syncMs: 0 }
 
-/** How long the sync in progress has lasted. Writes may share a sync, or wait for one. Of a pause of this process, one round counts. */
+/**
+ * How long the fsync in progress has lasted. Writes may share an fsync, or wait for one. A pause of this process is not the disk's fault,
+ * so it counts as at most one round.
+ */
 const waitedAt = ({ nowMs }: Clock, pace: Pace, disk: Disk, sinceMs: number): number =>
   disk.waitedMs + Math.min(nowMs - Math.max(disk.countedMs, sinceMs), pace.roundMs)
 
@@ -44,7 +47,7 @@ interface DiskRound {
   readonly otherStallMs: number
 }
 
-/** The disk after a round of the pace in which a sync is in progress. */
+/** The disk after a round of the pace in which an fsync is in progress. */
 export const afterDiskRound = (clock: Clock, pace: Pace, disk: Disk, round: DiskRound): Disk => {
   const waitedMs = waitedAt(clock, pace, disk, round.sinceMs)
   const stallMs = Math.max(longestBeforeMs(clock, disk.stalls, waitedMs), round.otherStallMs)

@@ -6,7 +6,7 @@
 // ── heartbeats ──
 // Tests: test/standalone/monitor/detection/idle-heartbeat.test.ts, test/standalone/detector/link.test.ts
 
-/** The interval of heartbeats and of looks at a pending sync. Waits are counted in rounds, so that a pause of this process counts as one. */
+/** The interval of heartbeats and of checks of a pending fsync. Waits count rounds, so that a pause of this process counts as one. */
 export const ROUND_MS = 200
 /** The interval of heartbeats without clients or faults: each wakeup costs an idle process more than the work that it does. */
 export const IDLE_ROUND_MS = 3000
@@ -28,7 +28,7 @@ export const RECONNECT_MS = 3000
 
 /** A member is late if it adds this time to a commit. Clients notice 100 ms, and a member that adds exactly that must be found. */
 export const LATE_MS = 80
-/** A member is late only if it also adds this multiple of the majority's time. A sync that waits behind one other sync adds less. */
+/** A member is late only if it also adds this multiple of the majority's time. An fsync that waits behind one other fsync adds less. */
 export const LATE_FACTOR = 1.5
 /** A member is named when late commits have filled this much time. Shorter bursts are usual on shared disks. */
 export const LATE_LEVEL_MS = 3500

@@ -4,8 +4,8 @@
  * Rules for running them:
  *
  * 1. `Store`: apply `ops` to the store view at once, so that the next step and a `Refresh` in the same list see them.
- *    Write every `Store` to disk, atomically and in the order given. `durable: true` is synced; `durable: false` is only
- *    ordered behind earlier writes. For a durable write, deliver the event `then` when the write is synced. For any other write,
+ *    Write every `Store` to disk, atomically and in the order given. `durable: true` is fsynced; `durable: false` is only
+ *    ordered behind earlier writes. For a durable write, deliver the event `then` when the write is fsynced. For any other write,
  *    deliver it once the view reflects the write, which may be in the same turn.
  * 2. `Send`: send the message only when every durable `Store` before it, in this list or an earlier one, is on disk.
  *    Messages to one peer keep their order. A message may be lost only with its connection.
@@ -14,11 +14,11 @@
  * 4. `StartTimer` replaces a running timer of the same name. After `StopTimer` it must not fire.
  * 5. `CallBootstrap`: leave the quorum; `Restart` follows.
  *
- * Why a commit needs no sync: it is written only after every member of the quorum has the value on disk as accepted
+ * Why a commit needs no fsync: it is written only after every member of the quorum has the value on disk as accepted
  * (`durable: true`, before ACCEPT is sent). A crash that loses the commit keeps the accepted value. Recovery finds it like
  * any other value that may have been committed, also in a quorum of one. At most the last commit can be lost, because the
- * write of the next value is synced and ordered behind it. spec/MonPaxos.tla models this disk: a crash loses any suffix of
- * the writes that are not synced, and acknowledged values survive.
+ * write of the next value is fsynced and ordered behind it. spec/MonPaxos.tla models this disk: a crash loses any suffix of
+ * the writes that are not fsynced, and acknowledged values survive.
  */
 import type { Rank, Version } from '../base/brand.ts'
 import type { Op } from '../store/transaction.ts'

@@ -48,7 +48,7 @@ interface Payloads {
   readonly Propose: { readonly value: Buffer } & TimedPayload
   /** The leader's own write of a proposed value is on disk. */
   readonly BeginWritten: ProposalId & TimedPayload
-  /** The leader's commit is in the store, ordered behind all earlier writes but not necessarily synced. */
+  /** The leader's commit is in the store, ordered behind all earlier writes but not necessarily fsynced. */
   readonly CommitWritten: ProposalId & TimedPayload
   /** The services have re-read the store for the round that is ending. */
   readonly RefreshDone: ProposalId & TimedPayload

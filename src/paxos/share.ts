@@ -51,7 +51,7 @@ const newVersions = (stored: PersistentState, message: PaxosMessage): readonly V
 /**
  * Stores the committed values of a COMMIT or LAST that this monitor lacks.
  *
- * The write needs no sync: a quorum has these values on disk already.
+ * The write needs no fsync: a quorum has these values on disk already.
  *
  * Result: lastCommitted becomes the last new version before a gap; an accepted value up to that version is dropped from
  *         `stored` and from the leader's `collecting`.

@@ -12,7 +12,7 @@
  *   accepted_pn: the highest number promised                last_pn: the last number created by this monitor
  * ```
  *
- * A round, as the leader and two peons see it ([d] a synced write, [w] a write in order but not synced):
+ * A round, as the leader and two peons see it ([d] an fsynced write, [w] a write in order but not fsynced):
  *
  * ```text
  *   leader  Propose ─ BEGIN ─┬─ [d] BeginWritten ────────┐

@@ -30,7 +30,7 @@ const validateTerm = (term: Term): Term => {
  * from its store. In a larger quorum, recovery starts.
  *
  * Differs (output): A leader that is alone in its quorum and finds an uncommitted Paxos value in its store proposes it again. Ceph
- *          drops the value, which is safe because its commits are synced. This monitor's commits are not always synced: after a crash
+ *          drops the value, which is safe because its commits are fsynced. This monitor's commits are not always fsynced: after a crash
  *          the uncommitted value may be all that is left of a write that was acknowledged to a client.
  * Source: ceph src/mon/Paxos.cc Paxos::leader_init; `LeaderInit` in spec/MonPaxos.tla.
  */

@@ -80,7 +80,7 @@ const effectLines = (effect: MonitorEffect, state: MonitorState | undefined): re
     case 'SendToMon':
       return [`to mon. ${printAddrvec(effect.addrs)}: ${printMessage(effect.message)}`]
     case 'Write':
-      return effect.transaction.ops.map((op) => `${effect.durable ? 'synced ' : ''}write: ${printOp(op)}`)
+      return effect.transaction.ops.map((op) => `${effect.durable ? 'durable ' : ''}write: ${printOp(op)}`)
     case 'Log':
       return [`log ${effect.level}: ${printLogText(effect.text)}`]
     default:

@@ -13,7 +13,7 @@ export class LatencyCounter {
 export class StorePerfCounters {
   /** Reads of one key, from memory or from disk. */
   readonly get = new LatencyCounter()
-  /** Unsynced and synced writes. One write may contain several transactions. */
+  /** Writes without and with an fsync. One write may contain several transactions. */
   readonly submit = new LatencyCounter()
   readonly submitSync = new LatencyCounter()
   /** Finished compactions, of the whole store or of a range. */

@@ -2,7 +2,7 @@
  * Tells a damaged write-ahead log from one that a power failure has torn. RocksDB treats both alike: it keeps the writes before the
  * first bad record and deletes the rest. So the log is read before RocksDB opens the store.
  *
- * A power failure affects only what follows the last completed sync. It cuts the log short, or leaves sectors unwritten. Damage that
+ * A power failure affects only what follows the last completed fsync. It cuts the log short, or leaves sectors unwritten. Damage that
  * looks the same cannot be detected here.
  *
  * Grammar: blocks of 32 KiB with records { u32 masked crc32c of type and payload, u16 length, u8 type, payload }. A write that does
@@ -23,7 +23,7 @@ const CRC_MASK_DELTA = 0xa282_ead8
 const CRC_POLYNOMIAL = 0x82f6_3b78
 
 /**
- * The first write after a completed sync begins with this note, which says that all before it was on disk. It is RocksDB's "log data": it
+ * The first write after a completed fsync begins with this note, which says that all before it was on disk. It is RocksDB's "log data": it
  * is only in the log, and every reader of the store ignores it.
  */
 export const SYNC_NOTE = Buffer.from('synced')
@@ -101,8 +101,8 @@ const hasSyncNote = (record: Buffer): boolean =>
   beginsWrite(record) && record.subarray(NOTE_AT, NOTE_AT + ENCODED_NOTE.length).equals(ENCODED_NOTE)
 
 /**
- * Ceph's monitor and versions before 0.5.0 write no notes. But writes are issued one at a time, so a write that follows a synced one also
- * shows that the sync had completed.
+ * Ceph's monitor and versions before 0.5.0 write no notes. But writes are issued one at a time, so a write that follows an fsynced one also
+ * shows that the fsync had completed.
  */
 const hasCompletedSync = (records: readonly Buffer[], syncedKeys: readonly string[]): boolean => {
   const synced = records.findIndex((record) => syncedKeys.some((key) => record.includes(key)))
@@ -120,7 +120,7 @@ const isRecyclable = (log: Buffer): boolean => {
   return syndromeOf(first) === 0
 }
 
-/** Describes the damage in `log`, if any. `syncedKeys` are keys that only synced writes contain. */
+/** Describes the damage in `log`, if any. `syncedKeys` are keys that only fsynced writes contain. */
 export const findLogDamage = (
   log: Buffer,
   laterLogs: readonly Buffer[],
@@ -140,7 +140,7 @@ export const findLogDamage = (
   const records = [...following, ...laterLogs.flatMap((later) => [...intactRecords(later, 0)])].map(
     ({ bytes }) => bytes,
   )
-  return hasCompletedSync(records, syncedKeys) ? `${where}, before synced writes` : undefined
+  return hasCompletedSync(records, syncedKeys) ? `${where}, before fsynced writes` : undefined
 }
 
 /** The files whose names match `pattern`, which captures their number, in the order of these numbers. */

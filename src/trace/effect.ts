@@ -59,7 +59,7 @@ export type TracedEffect =
       readonly values: readonly TracedValue[]
       readonly erased: readonly number[]
     }
-  /** RocksDB has returned from a write with a sync: all earlier transactions are on disk. */
+  /** RocksDB has returned from a write with an fsync: all earlier transactions are on disk. */
   | { readonly action: 'Sync' }
   /** A message that relies on the sender's disk is handed to the messenger. */
   | {

@@ -47,7 +47,7 @@ make_newer_ceph() {
 # For tests in which the network between monitors fails.
 have_ip() { command -v ip >/dev/null; }
 
-# Records and delays the syncs of a store.
+# Records and delays the fsyncs of a store.
 have_strace() { command -v strace >/dev/null; }
 
 # Signs the archive in the tests of `monclave fetch`.

@@ -23,7 +23,7 @@
  *
  * Epochs and times are compared by the step at which they were set (timeline.ts); mask.ts and feed.ts list what is ignored. The comparison
  * does not cover the lengths of timeouts, trimming, priming of pg_temp, encodings for older clients, positional weight sets, the monitor's
- * own log, and commands about the process or quorum membership. `TMPDIR=/dev/shm` avoids the cost of disk syncs.
+ * own log, and commands about the process or quorum membership. `TMPDIR=/dev/shm` avoids the cost of fsyncs.
  */
 import assert from 'node:assert/strict'
 import { randomInt } from 'node:crypto'

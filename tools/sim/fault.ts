@@ -19,7 +19,7 @@ type Fault = (run: FaultRun, victim: Monitor) => void | Promise<void>
 
 const FEWEST = 2
 const MOST = 5
-/** Several syncs of the slowest disk. */
+/** Several fsyncs of the slowest disk. */
 const COPY_MS_MAX = 60_000
 /** A queue that takes more than `many` messages would need too long to fill. */
 const ELECTIONS = { few: 5, many: 100 }

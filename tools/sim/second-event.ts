@@ -22,10 +22,10 @@ import { StoreView } from '../../src/store/view.ts'
 
 /**
  * The time that each rule allows. Over a faulty link, TCP's retransmissions can take many seconds. A slow monitor's store sync in
- * small chunks, an election and the first commits take `syncs` of its syncs.
+ * small chunks, an election and the first commits take `syncs` of its fsyncs.
  */
 const PATIENCE = { disk: 10_000, syncs: 40, link: 90_000 }
-/** A disk with syncs of this length stalls, and one with the shorter ones is only slow. */
+/** A disk with fsyncs of this length stalls, and one with the shorter ones is only slow. */
 const SYNC_MS = { stalling: 1500, slow: [150, 300] }
 const FLAP_MS = 1500
 const WRITE_PAUSE_MS = 300

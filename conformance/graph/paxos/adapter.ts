@@ -279,7 +279,7 @@ export const paxosAdapter = (
     if (lacksEvidence(world.membership, line))
       return { _tag: 'OutOfModel', reason: 'the line lacks the field store or monmap' }
     if (acceptsWithoutSync(line))
-      return { _tag: 'Rejects', reason: 'it sends ACCEPT, but has not asked for a sync before' }
+      return { _tag: 'Rejects', reason: 'it sends ACCEPT, but has not asked for an fsync before' }
     if (line.machine === 'election' && line.action === 'Restart')
       return anyOf(
         worldsAfterRestart(world, node, line.store?.isEmpty === true).map((restarted) =>

@@ -8,7 +8,7 @@ type Entries = readonly Entry[]
 export const withChangedLines = (run: Run, name: string, change: (lines: Entries) => Entries): Run =>
   new Map(run).set(name, change(run.get(name) ?? []))
 
-/** Removes the syncs between the last line for which `follows` holds and the last write of `key` before it. */
+/** Removes the fsyncs between the last line for which `follows` holds and the last write of `key` before it. */
 export const withoutSyncBefore =
   (follows: (line: Entry) => boolean, key = 'pendingPn') =>
   (lines: Entries): Entries => {

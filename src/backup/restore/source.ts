@@ -171,7 +171,7 @@ export const openDirectorySource = async (context: CommandContext, givenPath: st
 /** A commit copies its transaction in memory, so a large store is written in transactions of about this size. */
 const TRANSACTION_BYTES = 16 * 2 ** 20
 
-/** Creates a store. The caller syncs its files. */
+/** Creates a store. The caller fsyncs its files. */
 const writeInBatches = (path: string, ops: readonly Op[]): Promise<void> =>
   inScope(async ({ open }) => {
     const kv = await open(path, { create: true, readOnly: false })

@@ -38,7 +38,7 @@ export type MonitorEvent = Stamp &
     /** Follows a Yield. For a job, `step` receives only the final Resume, which carries the outcome. */
     | { readonly _tag: 'Resume'; readonly runnable: Runnable; readonly outcome?: JobOutcome }
     | { readonly _tag: 'TimerFired'; readonly timer: TimerName }
-    /** The write with this number and all earlier writes have been applied; a durable write has also been synced to disk. */
+    /** The write with this number and all earlier writes have been applied; a durable write has also been fsynced to disk. */
     | { readonly _tag: 'WriteDone'; readonly write: number }
     | Exclude<NetEvent, { readonly _tag: 'MessageReceived' | 'LoginMessageReceived' }>
     | {

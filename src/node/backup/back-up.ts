@@ -5,7 +5,7 @@
  *   a-2026-12-21T22-17-26.123Z/   store.db, keyring, kv_backend, …
  *     backup.json                 the monitor, the cluster, and the sizes and checksums of the files
  *
- * A backup has a temporary name until it is complete and synced. So an interrupted backup is never mistaken for a valid backup, and
+ * A backup has a temporary name until it is complete and fsynced. So an interrupted backup is never mistaken for a valid backup, and
  * the next attempt removes it.
  */
 import * as E from 'fp-ts/lib/Either.js'
@@ -170,7 +170,7 @@ const finalizeBackup = async (
     sha256,
   }
   await writePrivateFile(join(stagingPath, MANIFEST), `${JSON.stringify(manifest, undefined, 2)}\n`)
-  // Sync every file: RocksDB before 9.4 may hard-link an unsynced write-ahead log (github.com/facebook/rocksdb/pull/12731).
+  // Fsync every file: RocksDB before 9.4 may link a write-ahead log without an fsync (github.com/facebook/rocksdb/pull/12731).
   await syncTree(stagingPath)
   await fs.rename(stagingPath, path)
   await fsyncPath(dirname(path))

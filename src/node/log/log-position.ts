@@ -78,7 +78,7 @@ export class LogPosition {
 
   /**
    * Never leaves the file empty, as ceph-mon aborts at startup if it has no number. A text of the same length overwrites the old one
-   * in place, which needs no sync.
+   * in place, which needs no fsync.
    */
   private write(text: string): Promise<void> {
     return text.length === this.savedLength

@@ -1,4 +1,4 @@
-/** The entry point of a trace's page: assembles its components and keeps their selected event in sync. */
+/** The entry point of a trace's page: assembles its components and lets them all show the same selected event. */
 import type { PageData } from '../page-data.ts'
 import { Chart } from './chart.ts'
 import { Details } from './details.ts'

@@ -8,7 +8,7 @@ export interface LateMember {
 }
 
 const CAUSES: Readonly<Record<LateMember['cause'], string>> = {
-  disk: 'its syncs are slow',
+  disk: 'its fsyncs are slow',
   process: 'its process keeps pausing, as for lack of CPU time',
   link: 'its link to the leader delays messages, as by packet loss or congestion',
   unknown: 'its version does not report the cause',

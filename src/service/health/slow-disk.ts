@@ -6,7 +6,7 @@ import type { PeerFaults } from './peer-findings.ts'
 import { describeStall } from './stall.ts'
 
 export const describeHungDisk = (name: string): string =>
-  `the disk of mon.${name} hangs: a sync has lasted for longer than its timeout`
+  `the disk of mon.${name} hangs: an fsync has lasted for longer than its timeout`
 
 /** The worst fault of each disk, by its monitor's name. */
 export const describeSlowDisks = ({ late, stalls, hungDisks }: PeerFaults): ReadonlyMap<string, string> =>

@@ -1,4 +1,4 @@
-/** Running monitors whose syncs strace delays: no write is acknowledged before every member has synced it. */
+/** Running monitors whose fsyncs strace delays: no write is acknowledged before every member has fsynced it. */
 import assert from 'node:assert/strict'
 import { spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
@@ -30,7 +30,7 @@ describe('a write to a quorum', () => {
     ['a', 'its leader'],
     ['c', 'each peon'],
   ] as const)
-    it(`waits for the sync of ${role}`, async () => {
+    it(`waits for the fsync of ${role}`, async () => {
       assert.ok(cluster)
       const pid = readFileSync(join(cluster.directory, `mon.${name}.pid`), 'utf8').trim()
       const delay = [

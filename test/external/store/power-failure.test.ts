@@ -1,5 +1,5 @@
 /**
- * Simulates a power failure for the real store: strace records what a writer has written and synced when it acknowledges a
+ * Simulates a power failure for the real store: strace records what a writer has written and fsynced when it acknowledges a
  * commit, and the store is opened with only that much of its log, and with a torn end.
  */
 import assert from 'node:assert/strict'
@@ -16,7 +16,7 @@ import { right } from '../../../tools/harness/store/right.ts'
 
 const TRANSACTIONS = 60
 
-/** An acknowledgement, and how much of the log was synced by then. */
+/** An acknowledgement, and how much of the log was fsynced by then. */
 interface Moment {
   readonly acknowledged: number
   readonly syncedBytes: number
@@ -25,7 +25,7 @@ interface Moment {
 const CALL = /^(\d+) +(\w+)\((\d+)<([^>]*)>(?:, "([^"]*)")?/
 const RESUMED = /^(\d+) +<\.\.\. \w+ resumed>/
 
-/** A sync covers the writes that had ended when it began, and counts when it has ended. */
+/** An fsync covers the writes that had ended when it began, and counts when it has ended. */
 const momentsIn = (trace: string): { readonly log: string; readonly moments: readonly Moment[] } => {
   const moments: Moment[] = []
   const logs = new Set<string>()
@@ -88,9 +88,9 @@ describe('a store after a power failure', () => {
 
   after(() => rmSync(directory, { recursive: true }))
 
-  /** What follows the synced part: nothing, a part of the next writes, or that and a block which the disk has not written. */
+  /** What follows the fsynced part: nothing, a part of the next writes, or that and a block which the disk has not written. */
   const ends: Readonly<Record<string, (unsynced: Buffer, random: Random) => Buffer>> = {
-    'all that was not synced is lost': () => Buffer.alloc(0),
+    'all that was not fsynced is lost': () => Buffer.alloc(0),
     'the last write is cut off': (unsynced, random) => unsynced.subarray(0, random.below(2000)),
     'a block of zeros comes before later writes': (unsynced, random) => {
       const from = random.below(2000)
@@ -104,7 +104,7 @@ describe('a store after a power failure', () => {
     it(`has every acknowledged transaction, and no partial one, when ${title}`, async () => {
       const random = new Random(1)
       const log = readFileSync(join(path, recorded.log))
-      // For each sync, the acknowledgement that promises most.
+      // For each fsync, the acknowledgement that promises most.
       const promised = new Map(
         recorded.moments
           .toSorted((a, b) => a.acknowledged - b.acknowledged)

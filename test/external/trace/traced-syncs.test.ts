@@ -1,4 +1,4 @@
-/** Compares the trace of effects with the kernel's view, so that a store that only claims to sync is found. Needs strace. */
+/** Compares the trace of effects with the kernel's view, so that a store that only claims to fsync is found. Needs strace. */
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
@@ -54,7 +54,7 @@ describe('the line Sync in a trace of effects', () => {
     }
     const claimed =
       readFileSync(join(directory, 'cluster/a.effects.ndjson'), 'utf8').split('"Sync"').length - 1
-    assert.ok(claimed > WRITES, `${claimed} syncs`)
+    assert.ok(claimed > WRITES, `${claimed} fsyncs`)
     // The process of strace outlives the monitor.
     const read = (): readonly Call[] => callsOf(readFileSync(output, 'utf8'))
     while (read().filter((call) => call === 'syncLine').length < claimed) await sleep(50)
@@ -62,10 +62,10 @@ describe('the line Sync in a trace of effects', () => {
     for (const call of read()) {
       if (call === 'logSync' && isDirty) unclaimed++
       if (call === 'syncLine')
-        assert.ok(--unclaimed >= 0, 'the trace claims a sync that the kernel has not seen')
+        assert.ok(--unclaimed >= 0, 'the trace claims an fsync that the kernel has not seen')
       else isDirty = call === 'logWrite'
     }
-    // `--mkfs` syncs before the trace begins. A larger surplus could hide a missing sync.
-    assert.ok(unclaimed <= 2, `${unclaimed} syncs are not in the trace`)
+    // `--mkfs` fsyncs before the trace begins. A larger surplus could hide a missing fsync.
+    assert.ok(unclaimed <= 2, `${unclaimed} fsyncs are not in the trace`)
   })
 })

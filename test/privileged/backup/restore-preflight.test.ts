@@ -288,7 +288,7 @@ describe('monclave restore', () => {
     assert.match(restore(1, backup), /its checksum differs/)
   })
 
-  it('syncs every file before it renames the directory, and the parent before it reports success', function () {
+  it('fsyncs every file before it renames the directory, and the parent before it reports success', function () {
     if (spawnSync('strace', ['-V']).status !== 0) this.skip()
     const calls = syncsOf(at('calls'), [MONCLAVE, ...command(), backup])
     assertDurable(calls, at('mon/a'))
@@ -297,7 +297,7 @@ describe('monclave restore', () => {
     )
   })
 
-  it('has sources that are durable too: backups and vault objects are synced in the same way', function () {
+  it('has sources that are durable too: backups and vault objects are fsynced in the same way', function () {
     if (spawnSync('strace', ['-V']).status !== 0) this.skip()
     const writer = join(import.meta.dirname, '../../standalone/backup/write-once.ts')
     const calls = syncsOf(at('calls'), [process.execPath, '--import=tsx', writer, backup, at('new')])

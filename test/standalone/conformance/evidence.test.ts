@@ -66,14 +66,14 @@ describe('check-traces', () => {
     ],
     ['rejects a quorum with two monmaps', withEpoch(99, 'c'), EXIT.violates, /with another monmap/],
     [
-      'rejects an ACCEPT without a sync, whatever the handlers do',
+      'rejects an ACCEPT without an fsync, whatever the handlers do',
       each((line) =>
         line.action === 'HandleBegin'
           ? { ...line, out: line.out.filter(({ kind }) => kind !== 'write') }
           : line,
       ),
       EXIT.violates,
-      /has not asked for a sync/,
+      /has not asked for an fsync/,
     ],
   ] as const)
     it(what, async () => {

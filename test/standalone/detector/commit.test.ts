@@ -46,9 +46,9 @@ const SLOW_PEON = (): readonly number[] => [2, 3, 300]
 
 const CASES: readonly (readonly [situation: string, load: Load, late: string])[] = [
   ['a peon needs 300 ms', { times: SLOW_PEON }, '2 link 300'],
-  ['its syncs need that', { times: SLOW_PEON, last: { syncMs: 299, lagMs: 160 } }, '2 disk 300'],
+  ['its fsyncs need that', { times: SLOW_PEON, last: { syncMs: 299, lagMs: 160 } }, '2 disk 300'],
   ['its rounds are as late', { times: SLOW_PEON, last: { syncMs: 200, lagMs: 290 } }, '2 process 300'],
-  ['its version reports no syncs', { times: SLOW_PEON, last: { syncMs: undefined } }, '2 unknown 300'],
+  ['its version reports no fsyncs', { times: SLOW_PEON, last: { syncMs: undefined } }, '2 unknown 300'],
   ['the leader needs 300 ms', { times: () => [300, 3, 3] }, '0 link 300'],
   ['a peon adds 100 ms', { times: () => [2, 3, 103] }, '2 link 100'],
   ['a peon adds 70 ms', { times: () => [2, 3, 73] }, 'nobody'],

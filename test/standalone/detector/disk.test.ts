@@ -6,19 +6,19 @@ import { ROUND_MS } from '../../../src/detector/tuning.ts'
 import { clockAt, paceWith } from './inputs.ts'
 
 interface Run {
-  /** The duration of the sync that begins at `atMs`. */
+  /** The duration of the fsync that begins at `atMs`. */
   readonly syncMs: (atMs: number) => number
   readonly forMs: number
   readonly inputs?: Partial<PaceInputs>
   readonly otherStallMs?: number
-  /** Whether each write is issued when the previous sync begins, and whether a second write shares its sync. */
+  /** Whether each write is issued when the previous fsync begins, and whether a second write shares its fsync. */
   readonly isQueued?: boolean
   readonly isShared?: boolean
   /** The process stands still between these times. */
   readonly pauseMs?: readonly [from: number, to: number]
 }
 
-/** How often a disk that does one sync after another has hung, and its longest recent stall. */
+/** How often a disk that does one fsync after another has hung, and its longest recent stall. */
 const diskAfter = ({
   syncMs,
   forMs,

@@ -1,8 +1,8 @@
 /**
- * A simulated quorum: the production handlers, disks that lose what was not synced, and a network that delivers in
+ * A simulated quorum: the production handlers, disks that lose what was not fsynced, and a network that delivers in
  * order on each connection and in any order between connections. Nothing happens by itself: each call is one step.
  *
- * This cluster is for long random schedules: it has a clock, separate steps for writing and syncing, and checks the safety properties
+ * This cluster is for long random schedules: it has a clock, separate steps for writing and fsyncing, and checks the safety properties
  * itself. conformance/graph/paxos/world.ts has only the states and steps of the specification; test/story/cluster.ts adds real elections.
  */
 import { expectDefined } from '../../../src/base/assert.ts'

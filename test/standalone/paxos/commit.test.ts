@@ -46,7 +46,7 @@ describe('COMMIT', () => {
     assert.equal(all.mode, 'leader.writing')
   })
 
-  it('is written without a sync', () => {
+  it('is written without an fsync', () => {
     const [, effects] = steps(view, accepted)
     assert.deepEqual(effects, [
       { _tag: 'StopTimer', timer: 'accept' },
@@ -118,7 +118,7 @@ describe('COMMIT', () => {
     assert.deepEqual(effects, [])
   })
 
-  it('of a single monitor needs no messages and only one synced write', () => {
+  it('of a single monitor needs no messages and only one fsynced write', () => {
     const alone = [leads([A])].map((event): PaxosEvent =>
       event._tag === 'LeaderInit' ? { ...event, term: { ...event.term, monCount: 1 } } : event,
     )

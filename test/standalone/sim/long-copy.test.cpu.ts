@@ -83,7 +83,7 @@ describe('a slow store sync', () => {
     assert.equal(copiesOf(run, mon), 2)
   })
 
-  // A monitor alone syncs each commit, and its store is ahead of Paxos meanwhile.
+  // A monitor alone fsyncs each commit, and its store is ahead of Paxos meanwhile.
   it('from a single monitor is correct at whichever point of a commit it begins and ends', async () => {
     for (let seed = 2; seed <= 13; seed++) {
       // In one chunk, the services' keys are read in the same step as the last version.

@@ -1,6 +1,6 @@
 /**
  * Commits one transaction after the other to the store named by its argument until it is killed; by itself, after
- * the last one that a third argument names. When the commit of a synced
+ * the last one that a third argument names. When the commit of an fsynced
  * transaction has ended, the writer acknowledges it by printing its number.
  *
  * Transaction n puts n under `last`, and under KEYS_PER_TRANSACTION keys of its own; every tenth erases the keys of the ten

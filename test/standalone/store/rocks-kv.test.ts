@@ -153,7 +153,7 @@ describe('rocks-kv', () => {
     assert.equal(await errorAt('Resource temporarily unavailable'), 'StoreLocked')
   })
 
-  it('logs commits in order, and syncs each group that has a durable one, by the counters of RocksDB', async () => {
+  it('logs commits in order, and fsyncs each group that has a durable one, by the counters of RocksDB', async () => {
     const loaded = await rocksdbLibrary()
     assert.ok(E.isRight(loaded))
     const library = loaded.right

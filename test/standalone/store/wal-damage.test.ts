@@ -1,4 +1,4 @@
-/** Changes the write-ahead log of a real store. Of its writes, every second one is synced, like an accepted value before its commit. */
+/** Changes the write-ahead log of a real store. Of its writes, every second one is fsynced, like an accepted value before its commit. */
 import assert from 'node:assert/strict'
 import * as fs from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -22,7 +22,7 @@ describe('a write-ahead log', () => {
   const starts: number[] = []
   let name: string
   let log: Buffer
-  /** The last write is a synced one, so a power failure may tear it and the write before it. */
+  /** The last write is an fsynced one, so a power failure may tear it and the write before it. */
   let unsyncedAt: number
 
   before(async () => {
@@ -59,14 +59,14 @@ describe('a write-ahead log', () => {
         assert.match(damageOf(flipped(at, bit)) ?? '', /flipped bit/, `bit ${bit} of byte ${at}`)
   })
 
-  it('is damaged if a sector before the last completed sync is zeroed or overwritten', () => {
+  it('is damaged if a sector before the last completed fsync is zeroed or overwritten', () => {
     for (let at = 0; at + SECTOR <= (starts.at(-3) ?? 0); at += 3 * SECTOR)
       for (const sector of [Buffer.alloc(SECTOR), random.bytes(SECTOR)])
         assert.notEqual(damageOf(Buffer.from(log).fill(sector, at, at + SECTOR)), undefined, `byte ${at}`)
   })
 
-  it('is damaged if it is cut short, and the next log has a completed sync', () => {
-    assert.match(damageOf(log.subarray(0, -9), log) ?? '', /before synced writes/)
+  it('is damaged if it is cut short, and the next log has a completed fsync', () => {
+    assert.match(damageOf(log.subarray(0, -9), log) ?? '', /before fsynced writes/)
   })
 
   it('is only torn if it is cut short, or ends in zeros or other bytes', () => {
@@ -80,7 +80,7 @@ describe('a write-ahead log', () => {
         assert.equal(damageOf(Buffer.concat([log.subarray(0, at), rest])), undefined, `byte ${at}`)
   })
 
-  it('is only torn if a sector after the last completed sync was not written, but later ones were', () => {
+  it('is only torn if a sector after the last completed fsync was not written, but later ones were', () => {
     for (let at = unsyncedAt - (unsyncedAt % SECTOR); at + SECTOR < log.length; at += SECTOR)
       assert.equal(
         damageOf(Buffer.from(log).fill(0, Math.max(at, unsyncedAt), at + SECTOR)),

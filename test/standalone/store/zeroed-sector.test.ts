@@ -1,8 +1,8 @@
 /**
- * Whichever sector of a monitor's write-ahead log is zeroed, the monitor abstains, or has every synced write. The log is that of a real
+ * Whichever sector of a monitor's write-ahead log is zeroed, the monitor abstains, or has every fsynced write. The log is that of a real
  * store, with the writes of a whole monitor, and is opened as at a start.
  *
- * The exception is the end of the log, which looks as if a power failure had interrupted the last sync.
+ * The exception is the end of the log, which looks as if a power failure had interrupted the last fsync.
  */
 import assert from 'node:assert/strict'
 import * as fs from 'node:fs'
@@ -57,7 +57,7 @@ describe('a monitor whose write-ahead log has a zeroed sector', () => {
   beforeEach(() => (directory = fs.mkdtempSync(join(tmpdir(), 'sector-'))))
   afterEach(() => fs.rmSync(directory, { recursive: true }))
 
-  /** Returns the log's name, and the offset of each write. Another program is imitated by syncing nothing, so that it leaves no notes. */
+  /** Returns the log's name, and the offset of each write. Another program is imitated by fsyncing nothing, so that it leaves no notes. */
   const writeStore = async (path: string, writes: readonly Write[], isOwn: boolean) => {
     const kv = await right(openKv(path, { create: true }))
     const name = expectDefined(
@@ -89,19 +89,19 @@ describe('a monitor whose write-ahead log has a zeroed sector', () => {
     ['in a store sync', syncRecentValues, true],
     ['as a peon under another program', () => undefined, false],
   ] as const)
-    it(`abstains if it has lost a write that it has synced ${what}`, async () => {
+    it(`abstains if it has lost a write that it has fsynced ${what}`, async () => {
       const writes = writesOf(then).filter(({ transaction }) => transaction.ops.length > 0)
       const path = join(directory, 'store.db')
       const { name, offsets } = await writeStore(path, writes, isOwn)
       const lastSync = writes.slice(0, -1).findLastIndex(({ durable }) => durable)
-      // Without notes, the last synced write must itself be intact.
+      // Without notes, the last fsynced write must itself be intact.
       const end = expectDefined(offsets[isOwn ? lastSync + 1 : lastSync], 'a write')
       assert.ok(end > 4 * SECTOR)
       for (let at = 0; at + SECTOR <= end; at += SECTOR)
         assert.ok(await abstainsWithout(path, name, at), `the sector at byte ${at} of ${end}`)
     })
 
-  it('votes if the sector follows its last sync, as after a power failure', async () => {
+  it('votes if the sector follows its last fsync, as after a power failure', async () => {
     const writes = writesOf(() => undefined)
     const unsynced = writes
       .map((write) => ({ ...write, durable: false }))

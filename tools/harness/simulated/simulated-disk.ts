@@ -18,13 +18,13 @@ export interface DiskWrite {
 
 type After = (ms: number, run: () => void) => void
 
-/** How soon a sync in progress notices a change of `syncMs`. */
+/** How soon an fsync in progress notices a change of `syncMs`. */
 const POLL_MS = 50
 
 export class SimulatedDisk {
   /** Whether reads wait for the disk, so that none misses. */
   wait = true
-  /** How much longer each sync takes; Infinity while the disk hangs. */
+  /** How much longer each fsync takes; Infinity while the disk hangs. */
   syncMs = 0
   /** Combined keys that cannot be read. */
   readonly damaged = new Set<string>()
@@ -32,10 +32,10 @@ export class SimulatedDisk {
   evicted: (key: string) => boolean = () => false
   /** The store as it survives any crash. */
   synced: StoreView
-  /** Transactions that are completed but not synced. */
+  /** Transactions that are completed but not fsynced. */
   private cached: Transaction[] = []
   private ordered: DiskWrite[] = []
-  /** Callbacks of the writes that wait for a slow sync. */
+  /** Callbacks of the writes that wait for a slow fsync. */
   private readonly waiting: ((done: DiskWrite) => void)[] = []
   private readonly kv: ReturnType<typeof memoryKv>
 
@@ -61,7 +61,7 @@ export class SimulatedDisk {
     this.ordered.push(write)
   }
 
-  /** Completes the next write, after `syncMs` if it is durable. Writes that wait meanwhile share the next sync, as in the store. */
+  /** Completes the next write, after `syncMs` if it is durable. Writes that wait meanwhile share the next fsync, as in the store. */
   finish(after: After, then: (done: DiskWrite) => void): void {
     if (this.waiting.push(then) === 1) this.writeGroup(after, 1, 0)
   }

@@ -1,6 +1,6 @@
 /**
  * What a monitor sends to its peers must survive a power failure. So each message is compared, when it leaves, with the part of the
- * sender's disk that is synced; a missing sync is found without waiting for the crash that would show it.
+ * sender's disk that is fsynced; a missing fsync is found without waiting for the crash that would show it.
  *
  * Source: spec/MCMonElection.tla SentIsStored; spec/MCMonPaxos.tla PromisesGrow, CommittedIsOnDisks.
  */
@@ -17,7 +17,7 @@ import { decoded } from '../../harness/decoded.ts'
 import type { Cluster } from '../system/cluster.ts'
 import type { Monitor, Watcher } from '../system/monitor.ts'
 
-/** Keys that decide what the next start does, whether of this program or of ceph-mon. A write of one of them is synced. */
+/** Keys that decide what the next start does, whether of this program or of ceph-mon. A write of one of them is fsynced. */
 const DECIDING: ReadonlySet<string> = new Set([
   'monitor election_epoch',
   'monitor strict_lease_epoch',
@@ -68,7 +68,7 @@ export class DiskRules implements Watcher {
     for (const effect of effects)
       if (effect._tag === 'Write' && !effect.durable)
         for (const { prefix, key } of effect.transaction.ops)
-          assert.ok(!DECIDING.has(`${prefix} ${key}`), `mon.${name} writes ${prefix} ${key} without a sync`)
+          assert.ok(!DECIDING.has(`${prefix} ${key}`), `mon.${name} writes ${prefix} ${key} without an fsync`)
     if (before.paxos.proposing !== undefined && lastCommitted > before.paxos.stored.lastCommitted)
       this.committedIsOnDisks(before, before.paxos.stored.lastCommitted + 1n)
     // A ceph-mon that is alone forgets a value that it finds only accepted.
@@ -80,7 +80,7 @@ export class DiskRules implements Watcher {
       assert.equal(
         mon.disk.synced.u64('paxos', 'last_committed'),
         lastCommitted,
-        `mon.${name} is alone, and has not synced its commit`,
+        `mon.${name} is alone, and has not fsynced its commit`,
       )
   }
 

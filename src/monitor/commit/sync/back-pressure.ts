@@ -5,7 +5,7 @@
  * meanwhile, at about the pace that the quorum will have once that monitor has joined.
  *
  * When the requests stop, as after the last chunk, the pause doubles with each commit: few versions are added until the
- * monitor has loaded its store and called an election. That takes about three syncs of its disk, so the pause is at least half of one.
+ * monitor has loaded its store and called an election. That takes about three fsyncs of its disk, so the pause is at least half of one.
  */
 import { printAddrvec } from '../../../codec/type/entity-addr.ts'
 import { isDown } from '../../../detector/link.ts'
@@ -55,7 +55,7 @@ export const handleChunkRequest = (turn: Turn<'sync'>, addrs: string, roundMs: n
 const hasAsked = ({ state }: Turn, rank: number): boolean =>
   state.sync.lastChunk?.addrs === printAddrvec(addrsOfRank(effectiveMonmap(state), rank))
 
-/** The time of a sync on the disk of the monitor that has asked last. It counts only if that has a store, because a full sync may take hours. */
+/** The time of an fsync on the monitor that has asked last. It counts only if that has a store, because a full sync may take hours. */
 const requesterSyncMs = (turn: Turn): number => {
   const { heartbeat } = linkTo(turn.state, peerRanks(turn.state).find((rank) => hasAsked(turn, rank)) ?? -1)
   return heartbeat?.incompleteMs === null ? Math.min(heartbeat.syncMs, turn.state.peers.pace.silenceMsMax) : 0

@@ -12,7 +12,7 @@ import { hurry } from './round.ts'
 const pendingSinceMs = ({ writes, sync }: MonitorState): number | undefined =>
   sync.requester?.full === true ? undefined : writes.find(({ durable }) => durable)?.sinceMs
 
-/** Called at the end of each step: keeps the timer running while a sync is in progress. */
+/** Called at the end of each step: keeps the timer running while an fsync is in progress. */
 export const watchDisk = (turn: Turn<'peer'>): void => {
   const { peers } = turn.state
   if (peers.isDiskWatched || pendingSinceMs(turn.state) === undefined) return
@@ -30,10 +30,10 @@ export const runDiskRound = (turn: Turn<'peer'>): void => {
   const otherStallMs = seenByAll(reportsOf(state), state.rank).longestMs
   const disk = afterDiskRound(clockOf(state, awakeMs), pace, last, { sinceMs, otherStallMs })
   updatePeers(turn, { disk })
-  // Other messages wait for the sync, so only heartbeats show a peer of another version that this monitor runs.
+  // Other messages wait for the fsync, so only heartbeats show a peer of another version that this monitor runs.
   if (disk.waitedMs > pace.roundMs) hurry(turn)
   if (disk.hangs === last.hangs) return
-  turn.log(0, `the disk hangs: a sync has lasted for ${Math.round(disk.waitedMs)} ms`)
+  turn.log(0, `the disk hangs: an fsync has lasted for ${Math.round(disk.waitedMs)} ms`)
   turn.defer({ _tag: 'ReviewLinks' })
 }
 

@@ -171,7 +171,7 @@ describe('Paxos and its specification', function () {
           ? [next, effects.filter(({ _tag }) => _tag !== 'Store')]
           : [next, effects]
       },
-      'syncs a commit that need not be': (state, event, context) => {
+      'fsyncs a commit that need not be': (state, event, context) => {
         const [next, effects] = stepPaxos(state, event, context)
         return [
           next,

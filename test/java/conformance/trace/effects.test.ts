@@ -72,18 +72,23 @@ const replyAtOnce =
   }
 
 const CORRUPTIONS: readonly (readonly [string, string, (lines: Lines) => Lines, RegExp])[] = [
-  ['an ACCEPT without a sync', 'b', withoutSyncBefore(isAccept), /Send .*sends ACCEPT before it has synced/],
   [
-    'a promise without a sync',
+    'an ACCEPT without an fsync',
     'b',
-    withoutSyncBefore((line) => isEffect(line) && line['op'] === 'LAST', 'acceptedPn'),
-    /before it has synced the promise|not synced this epoch/,
+    withoutSyncBefore(isAccept),
+    /Send .*sends ACCEPT before it has fsynced/,
   ],
   [
-    'a commit that the leader has not synced',
+    'a promise without an fsync',
+    'b',
+    withoutSyncBefore((line) => isEffect(line) && line['op'] === 'LAST', 'acceptedPn'),
+    /before it has fsynced the promise|not fsynced this epoch/,
+  ],
+  [
+    'a commit that the leader has not fsynced',
     'a',
     withoutSyncBefore(({ action }) => action === 'BeginWritten'),
-    /BeginWritten .*before it has synced its value/,
+    /BeginWritten .*before it has fsynced its value/,
   ],
   [
     'a commit of one member alone',
@@ -163,7 +168,7 @@ describe('TLC, given the effects of real monitors', function () {
   })
 
   it('accepts them unchanged', () =>
-    assertVerdict(judgements[0], /^conforms: \d+ steps, \d+ syncs, .* [1-9]\d* writes, [1-9]\d* reads$/))
+    assertVerdict(judgements[0], /^conforms: \d+ steps, \d+ fsyncs, .* [1-9]\d* writes, [1-9]\d* reads$/))
 
   for (const [at, [what, name, , reason]] of CORRUPTIONS.entries())
     it(`rejects ${what}, with the line and the reason`, () =>
@@ -193,10 +198,10 @@ describe('TLC, given the effects of real monitors', function () {
     }
   })
 
-  // The sync of another write may happen to cover the first values.
+  // The fsync of another write may happen to cover the first values.
   for (const [{ name, file, from, to }, reason] of [
-    [UNSYNCED.leader, /^violates: .*BeginWritten .*before it has synced its value/],
-    [UNSYNCED.peon, /^violates: .*Send .*it sends ACCEPT before it has synced the value of version \d+$/],
+    [UNSYNCED.leader, /^violates: .*BeginWritten .*before it has fsynced its value/],
+    [UNSYNCED.peon, /^violates: .*Send .*it sends ACCEPT before it has fsynced the value of version \d+$/],
   ] as const)
     it(`rejects the run of a build with the bug ${name} @nightly`, async () => {
       const directory = makeCopy('effects')

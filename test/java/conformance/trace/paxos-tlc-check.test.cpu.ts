@@ -37,7 +37,7 @@ describe('the model checker', function () {
     }
   })
 
-  it('accepts a real trace, and names a changed line, a missing one, and a value without a sync', async () => {
+  it('accepts a real trace, and names a changed line, a missing one, and a value without an fsync', async () => {
     const lines = perNode.flat()
     const at = lines.findIndex(({ action }) => action === 'HandleAccept')
     const accept = lines[at]!

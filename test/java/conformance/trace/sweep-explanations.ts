@@ -26,7 +26,7 @@ export const EXPLANATIONS: readonly (readonly [corruptions: RegExp, why: string]
   [/^(Start|Checkpoint): (values\.0\.)?versions\./, 'They are only an upper bound for reads.'],
   [
     /^Start: (numbers\.(lastCommitted|acceptedPn|pendingPn)|values\.(length|0\.value|1\.version))$/,
-    'After a gap, a store may have more than was synced. Paxos is compared with the checkpoint that follows.',
+    'After a gap, a store may have more than was fsynced. Paxos is compared with the checkpoint that follows.',
   ],
   [/^(Start|Checkpoint): abstains$|^election \w+: store\.abstention$/, 'A monitor may abstain without need.'],
   [

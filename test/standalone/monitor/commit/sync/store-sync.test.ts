@@ -289,7 +289,7 @@ describe('a monitor that is behind', () => {
     assert.ok(last > 1n)
     quorum.crash(2)
     quorum.start(2)
-    // The last commit may not have been synced when the power failed. A store marked for a copy would be empty.
+    // The last commit may not have been fsynced when the power failed. A store marked for a copy would be empty.
     assert.ok(quorum.mon(2).state.paxos.stored.lastCommitted >= last - 1n)
     rejoin(quorum)
   })

@@ -123,7 +123,7 @@ describe('a candidate that has just started', () => {
     [2000, 'a: abc', 10_000],
     [Infinity, 'a: ab', 5100],
   ] as const)
-    it(`forms the quorum ${expected} within ${withinMs} ms if the syncs of mon.c take ${syncMs} ms`, () => {
+    it(`forms the quorum ${expected} within ${withinMs} ms if the fsyncs of mon.c take ${syncMs} ms`, () => {
       const quorum = settled(newQuorum(3))
       quorum.mon(2).disk.syncMs = syncMs
       for (const index of [0, 1]) quorum.crash(index)

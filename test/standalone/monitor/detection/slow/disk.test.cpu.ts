@@ -1,4 +1,4 @@
-/** Monitors whose disks take seconds for a sync, or hang. */
+/** Monitors whose disks take seconds for an fsync, or hang. */
 import assert from 'node:assert/strict'
 import type { SimulatedQuorum } from '../../../../../tools/harness/simulated/simulated-quorum.ts'
 import { assertStays, monStatus } from '../link/scenario.ts'
@@ -39,7 +39,7 @@ describe('a slow disk', () => {
     })
 
     for (const syncMs of [1200, 2000, 4500])
-      it(`with syncs of ${syncMs} ms keeps the ${what} in the quorum after its first stall, and is reported`, () => {
+      it(`with fsyncs of ${syncMs} ms keeps the ${what} in the quorum after its first stall, and is reported`, () => {
         const quorum = settled(newQuorum(3))
         const { name, disk } = quorum.mon(index)
         disk.syncMs = syncMs

@@ -6,8 +6,8 @@ const CASES = [
   { what: '80 ms away', roundTripMs: 80, syncMs: 0, bytes: 10, withinMs: 3000 },
   { what: '900 ms away', roundTripMs: 900, syncMs: 0, bytes: 10, withinMs: 12_000 },
   { what: '80 ms away, with values of 60 kB', roundTripMs: 80, syncMs: 0, bytes: 60_000, withinMs: 15_000 },
-  { what: 'with syncs of 300 ms', roundTripMs: 0, syncMs: 300, bytes: 10, withinMs: 7000 },
-  { what: 'with syncs of 700 ms', roundTripMs: 0, syncMs: 700, bytes: 10, withinMs: 9000 },
+  { what: 'with fsyncs of 300 ms', roundTripMs: 0, syncMs: 300, bytes: 10, withinMs: 7000 },
+  { what: 'with fsyncs of 700 ms', roundTripMs: 0, syncMs: 700, bytes: 10, withinMs: 9000 },
 ]
 
 describe('while a client writes without a pause', () => {

@@ -26,12 +26,12 @@ for (const [what, index, name] of [
       [200, '200'],
       [950, '(900|1000)'],
     ] as const)
-      it(`if its syncs take ${syncMs} ms, and health names its disk until they are fast again`, () => {
+      it(`if its fsyncs take ${syncMs} ms, and health names its disk until they are fast again`, () => {
         const quorum = settled(newQuorum(3))
         assertStays(quorum, 'a: abc', () => {
           quorum.mon(index).disk.syncMs = syncMs
           writes(quorum, 1, { forMs: 12_000, pauseMs: 300 })
-          const detail = `mon.${name} adds about ${added} ms to each commit: its syncs are slow`
+          const detail = `mon.${name} adds about ${added} ms to each commit: its fsyncs are slow`
           assert.match(
             health(quorum, 1),
             new RegExp(`MON_DISK_SLOW: mon ${name} has a slow disk\n *${detail}\n`),
@@ -70,7 +70,7 @@ describe('health names', () => {
     assert.doesNotMatch(health(quorum, 1), /MON_DISK_SLOW/)
   })
 
-  it('none of three members whose syncs all take 300 ms', () => {
+  it('none of three members whose fsyncs all take 300 ms', () => {
     const quorum = settled(newQuorum(3))
     for (const { disk } of quorum.mons) disk.syncMs = 300
     assertStays(quorum, 'a: abc', () => writes(quorum, 1, { forMs: 20_000, pauseMs: 0 }))

@@ -27,7 +27,7 @@ export const form = (quorum: SimulatedQuorum, ...members: readonly number[]): Si
 export const founded = (founders: number, settings: Partial<SimulationOptions> = {}): SimulatedQuorum =>
   form(new SimulatedQuorum({ size: 5, founders, seed: 1, ...settings }), ...Array(founders).keys())
 
-/** Writes the key `count` times, so that the earlier commits are synced. */
+/** Writes the key `count` times, so that the earlier commits are fsynced. */
 export const write = (quorum: SimulatedQuorum, index: number, val: string, count = 3): void => {
   for (let i = 0; i < count; i++)
     assert.equal(quorum.ask(index, { prefix: 'config-key set', key: 'k', val }).code, 0)

@@ -16,8 +16,6 @@ OSD_SIZE ?=
 # For a new cluster: its release of Ceph (pacific, quincy, reef, squid, tentacle), and the type of its keys (aes, aes256k).
 RELEASE ?=
 KEY_TYPE ?=
-# For `make bench-disaster`: the number of OSDs, 1000 by default.
-OSDS ?=
 # For `make qa`: a checkout of Ceph 16 or 20, and the names of the cases to run; for `make mutants`, those of the bugs;
 # for `make check`, the beginning of the names of checks; for `make generate`, one statechart.
 CEPH_QA ?=
@@ -101,54 +99,18 @@ docs: install ### generate the reference of the library's functions and types in
 recording: build ### record the terminal sessions at the top of README.md
 	$(TSX) tools/docs/recording/record.ts
 
-bench-store: build ### measure monitors with a store of 1 GB: make bench-store [ARGS="--only ours --gigabytes 8"]
-	$(TSX) tools/bench/store.ts $(ARGS)
-
-bench-soak: build ### count leaks, and plot memory, descriptors and store size under an hour's load: make bench-soak [ARGS=--retained|"--minutes 10"]
-	$(TSX) tools/bench/soak.ts $(ARGS)
-
-bench-map: build ### measure the cost of an osdmap epoch: make bench-map [ARGS="--osds 1000,10000"]
-	$(TSX) tools/bench/map.ts $(ARGS)
-
 whatif-judge: build ### compare predictions of `monclave whatif` with real OSDs: make whatif-judge [ARGS="--release 20 --trials 100"]
 	$(TSX) tools/whatif/judge.ts $(ARGS)
 
 simulation-judge: build ### compare the PGs of simulated OSDs with those of real ones under the same faults
 	$(TSX) tools/whatif/simulation.ts
 
-bench-whatif: build ### measure `monclave whatif` beside osdmaptool: make bench-whatif [ARGS="--osds 1000"]
-	$(TSX) tools/whatif/bench.ts $(ARGS)
-
-bench-disaster: build ### measure how a large cluster recovers: make bench-disaster [OSDS=10000] [ARGS="--only ours --rows power"]
-	$(TSX) tools/bench/disaster.ts $(if $(OSDS),--osds $(OSDS)) $(ARGS)
-
-bench-steps: install ### measure the longest steps of monitors when a large cluster fails: make bench-steps [ARGS="--osds 3000"]
-	esbuild tools/bench/steps.ts --bundle --platform=node --format=esm --packages=external --log-level=warning --outfile=.cache/steps.mjs
-	node=node; eval "$$(sed -n '/^threads=/,/^$$/p' bin/ceph-mon)"; node $${options?} .cache/steps.mjs $(ARGS)
-
-bench-library: build ### measure how long a cluster inside a test takes to start
-	$(TSX) tools/bench/library.ts
-
-bench: build ## measure a quorum of three through librados
+bench: build ## compare with ceph-mon; docs/reference/figures.md lists the benchmarks: make bench [ARGS="--rows quorum"]
 	$(TSX) tools/bench/main.ts $(ARGS)
 
-bench-lease: build ### compare with a ceph-mon that has a short lease: make bench-lease [ARGS="--rows ^cost"]
-	$(TSX) tools/bench/short-lease.ts $(ARGS)
-
-bench-cluster: build ### measure how long a whole cluster takes to start: make bench-cluster [ARGS="--only ours --osds 1"]
-	$(TSX) tools/bench/cluster.ts $(ARGS)
-
-bench-watch: build ### measure how soon the status page shows that a leader was killed: make bench-watch [ARGS="--rounds 10"]
-	$(TSX) tools/bench/watch.ts $(ARGS)
-
-bench-recorder: build ### measure what monclave_recorder costs: make bench-recorder [ARGS="--only write-16"]
-	$(TSX) tools/replay/cost.ts $(ARGS)
-
-bench-page: build ### measure the HTML trace viewer in Chromium: make bench-page [ARGS="--events 100000"]
-	$(TSX) tools/bench/page.ts $(ARGS)
-
-bench-trace: build ### record a long trace of real processes, and measure its check: make bench-trace [ARGS=1000000]
-	$(TSX) tools/bench/trace.ts $(ARGS)
+# `make bench-NAME` is `make bench ARGS="--rows NAME"`.
+$(addprefix bench-,cluster disaster lease library map page recorder soak steps store trace watch whatif): build
+	$(TSX) tools/bench/main.ts --rows $(@:bench-%=%) $(if $(and $(OSDS),$(filter bench-disaster,$@)),--osds $(OSDS)) $(ARGS)
 
 spec: install ## check the TLA+ models with TLC: make spec [MODEL=name]
 	@$(NODE_TS) conformance/tlc/run.ts $(if $(TIER),--tier $(TIER)) $(MODEL)

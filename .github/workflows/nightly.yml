@@ -45,7 +45,7 @@ jobs:
       - uses: actions/setup-node@v7
         with:
           node-version: 24
-      - run: make bench-steps
+      - run: make bench ARGS="--rows steps"
 
   thrash:
     runs-on: ubuntu-latest

@@ -1,5 +1,5 @@
 /**
- * `make bench-cluster`: measures how many seconds a whole Ceph cluster takes on this machine, from nothing to HEALTH_OK,
+ * `make bench ARGS="--rows cluster"`: measures how many seconds a whole Ceph cluster takes on this machine, from nothing to HEALTH_OK,
  * with our monitors and with three real ceph-mon, in one run. Everything else is the same: Ceph's own daemons, and the
  * code that starts them.
  *

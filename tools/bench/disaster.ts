@@ -1,8 +1,8 @@
 /**
- * `make bench-disaster`: measures how a large cluster recovers from disasters, with our monitors and with real ceph-mon, in
+ * `make bench ARGS="--rows disaster"`: measures how a large cluster recovers from disasters, with our monitors and with real ceph-mon, in
  * one run on one machine.
  *
- *   npx tsx tools/bench/disaster.ts [--only ours|real] [--osds N] [--clients N] [--pools N] [--rows REGEXP] [--limit SECONDS]
+ *   npx tsx tools/bench/disaster.ts [--only ours|real|short-lease] [--osds N] [--clients N] [--pools N] [--rows REGEXP] [--limit SECONDS]
  *     [--runs N]
  *
  * The OSDs, the clients and the manager are light ones (tools/light), which behave towards monitors like real ones. There are half as many
@@ -12,12 +12,12 @@
  * The cluster has pools and upmaps from the start (tools/light/light-pools.ts). The last row is the first start of a second cluster,
  * without pools. With --pools, the only cluster starts without pools, and that many pools of 8,192 PGs are created after its first start.
  *
- * With --runs, the two kinds of monitors alternate for that many runs, each with a new cluster; see runs.ts.
+ * With --runs, the monitors take that many turns, each with a new cluster; see runs.ts.
  */
 import { parseArgs } from 'node:util'
 import { Fleet } from '../light/fleet.ts'
 import { startLightCluster } from '../light/light-cluster.ts'
-import type { Implementation } from '../harness/real/quorum-cluster.ts'
+import { type Contender, CONTENDERS, implementationOf, settingsOf, takeTurns } from './contender.ts'
 import {
   type Disaster,
   DISASTERS,
@@ -29,7 +29,7 @@ import {
   poolCreation,
 } from './endure.ts'
 import { leaveFigures, type Table } from './figures.ts'
-import { type Cell, IMPLEMENTATIONS, printComparison } from './report.ts'
+import { type Cell, printComparison } from './report.ts'
 import { ofRuns } from './runs.ts'
 import { exitOnProblem, onlyProblem, rowsProblem } from './selection.ts'
 
@@ -84,7 +84,7 @@ interface Series {
 
 const BARE_START: Disaster = { ...FIRST_START, title: 'first start without pools' }
 exitOnProblem(
-  onlyProblem(options.only, IMPLEMENTATIONS),
+  onlyProblem(options.only, CONTENDERS),
   rowsProblem(
     options.rows,
     [FIRST_START, poolCreation(Number(options.pools)), ...DISASTERS, BARE_START].map(({ title }) => title),
@@ -101,11 +101,18 @@ const allSeries: readonly Series[] = [
 ]
 const rows = allSeries.flatMap((series) => series.rows)
 
-const measure = async (implementation: Implementation, series: Series): Promise<readonly Outcome[]> => {
-  const port = FIRST_PORT + PORTS * IMPLEMENTATIONS.indexOf(implementation)
-  process.stderr.write(`${implementation}: making a cluster of ${osds} OSDs\n`)
+const measure = async (contender: Contender, series: Series): Promise<readonly Outcome[]> => {
+  const implementation = implementationOf(contender)
+  const port = FIRST_PORT + PORTS * CONTENDERS.indexOf(contender)
+  process.stderr.write(`${contender}: making a cluster of ${osds} OSDs\n`)
   const monitors = [implementation, implementation, implementation]
-  const cluster = await startLightCluster(port, monitors, osds, settingsFor(port), series.hasPools)
+  const cluster = await startLightCluster(
+    port,
+    monitors,
+    osds,
+    [...settingsOf(contender), ...settingsFor(port)],
+    series.hasPools,
+  )
   const size = {
     osds,
     clients,
@@ -121,9 +128,7 @@ const measure = async (implementation: Implementation, series: Series): Promise<
     const outcomes: Outcome[] = []
     for (const disaster of series.rows) {
       const outcome = outcomes.every(({ isWhole }) => isWhole) ? await endure(disaster, scene) : NOT_REACHED
-      tell(
-        `${implementation}: ${disaster.title}: ${outcome.recovery.text}; elections ${outcome.elections.text}`,
-      )
+      tell(`${contender}: ${disaster.title}: ${outcome.recovery.text}; elections ${outcome.elections.text}`)
       outcomes.push(outcome)
     }
     return outcomes
@@ -133,14 +138,12 @@ const measure = async (implementation: Implementation, series: Series): Promise<
   }
 }
 
-const chosen = IMPLEMENTATIONS.filter((name) => options.only === undefined || options.only === name)
-const runs = new Map(chosen.map((name) => [name, new Array<readonly Outcome[]>()]))
-for (let run = 0; run < runCount; run++)
-  for (const [name, all] of runs) {
-    const outcomes: Outcome[] = []
-    for (const series of allSeries) outcomes.push(...(await measure(name, series)))
-    all.push(outcomes)
-  }
+const chosen = CONTENDERS.filter((name) => (options.only ?? name) === name)
+const runs = await takeTurns(chosen, runCount, async (name) => {
+  const outcomes: Outcome[] = []
+  for (const series of allSeries) outcomes.push(...(await measure(name, series)))
+  return outcomes
+})
 const measured = new Map(
   [...runs].map(([name, all]) => [
     name,

@@ -82,13 +82,18 @@ export const ETCD_ROWS: readonly { readonly title: string; readonly measure: Mea
   ]),
 ]
 
-export const measureEtcd = async (port: number, measure: Measure, durationS: number): Promise<Cell> => {
+/** Undefined if etcd has no such row. */
+export const measureEtcd = async (
+  port: number,
+  title: string,
+  durationS: number,
+): Promise<Cell | undefined> => {
+  const measure = ETCD_ROWS.find((row) => row.title === title)?.measure
+  if (measure === undefined) return undefined
   const cluster = new EtcdCluster(port)
   try {
     for (const client of MEMBERS.map((member) => cluster.client(member)))
-      await until(`etcd takes writes at the ports from ${port} on`, () =>
-        client.put('ready', '', PROGRESS_MS),
-      )
+      await until(`etcd takes writes at the ports from ${port} on`, () => client.put('ready', '', REST_MS))
     return await measure(cluster, durationS)
   } finally {
     await cluster.stop()

@@ -6,7 +6,8 @@ import { promisify } from 'node:util'
 import { FAULTS, type Fault, longestGap, type Scene } from '../harness/real/faults.ts'
 import { Links, linkSettings } from '../harness/real/links.ts'
 import { wholeQuorum } from '../harness/real/mon-status.ts'
-import { type Implementation, makeQuorum, type QuorumCluster } from '../harness/real/quorum-cluster.ts'
+import { makeQuorum, type QuorumCluster } from '../harness/real/quorum-cluster.ts'
+import { type Contender, implementationOf, settingsOf } from './contender.ts'
 import type { Cell, Row } from './report.ts'
 import { monotonicMs, Writers } from './writers.ts'
 
@@ -14,11 +15,11 @@ const NAMES = ['a', 'b', 'c']
 const NEW_NAME = 'd'
 const POLL_MS = 20
 /** A one-way cut that stops writes is noticed within this time. */
-export const WATCHED_MS = 4000
-export const PROGRESS_MS = 1000
+export const WATCHED_MS = 2000
+export const PROGRESS_MS = 500
 const RECOVERY_MS_MAX = 90_000
 /** Time for leases, elections and clients to settle. */
-export const REST_MS = 2000
+export const REST_MS = 1000
 
 export const until = async (what: string, holds: () => Promise<boolean> | boolean): Promise<void> => {
   const end = monotonicMs() + RECOVERY_MS_MAX
@@ -129,16 +130,14 @@ export const FAILOVER_ROWS: readonly GapRow[] = [
 
 /** Each row gets a new quorum: the stall of one fault would lengthen the timeout for the next. */
 export const measureFailover = async (
-  implementation: Implementation,
+  contender: Contender,
   port: number,
-  { title, measure }: GapRow,
-  settings: readonly string[] = [],
+  { measure }: GapRow,
 ): Promise<Cell> => {
-  process.stderr.write(`${implementation}: ${title}\n`)
   const cluster = makeQuorum(
     port,
-    NAMES.map(() => implementation),
-    [...settings, ...linkSettings(port, NAMES)],
+    NAMES.map(() => implementationOf(contender)),
+    [...settingsOf(contender), ...linkSettings(port, NAMES)],
   )
   const links = await Links.open(cluster)
   try {

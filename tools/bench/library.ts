@@ -1,5 +1,5 @@
 /**
- * `make bench-library`: measures how long `startCluster` takes until its quorum replies, and `stop` until all monitors
+ * `make bench ARGS="--rows library"`: measures how long `startCluster` takes until its quorum replies, and `stop` until all monitors
  * have exited. The first cluster of a program needs new processes or threads; each later one reuses those of the one
  * before.
  */

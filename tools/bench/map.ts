@@ -1,5 +1,5 @@
 /**
- * `make bench-map`: measures the cost of an osdmap epoch for a quorum of our monitors and one of real ceph-mon, in one
+ * `make bench ARGS="--rows map"`: measures the cost of an osdmap epoch for a quorum of our monitors and one of real ceph-mon, in one
  * run, as the cluster grows.
  *
  *   npx tsx tools/bench/map.ts [--only ours|real] [--osds 100,1000,10000] [--rows REGEXP] [--seconds N]

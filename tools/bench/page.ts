@@ -1,5 +1,5 @@
 /**
- * `make bench-page`: measures how fast the page of a long trace is.
+ * `make bench ARGS="--rows page"`: measures how fast the page of a long trace is.
  *
  *   npx tsx tools/bench/page.ts [--events N] [--frames N]
  *

@@ -3,12 +3,17 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { aligned } from '../harness/aligned.ts'
 import type { Implementation, QuorumCluster } from '../harness/real/quorum-cluster.ts'
+import type { Contender } from './contender.ts'
 import type { Table } from './figures.ts'
 
 export const IMPLEMENTATIONS: readonly Implementation[] = ['ours', 'real']
-export const TITLES: Readonly<Record<Implementation, string>> = {
+
+export type Column = Contender | 'etcd'
+export const TITLES: Readonly<Record<Column, string>> = {
   ours: 'Monclave',
   real: 'ceph-mon 16.2.15',
+  'short-lease': 'ceph-mon 16.2.15, short lease',
+  etcd: 'etcd',
 }
 
 /** A measurement as text, and the number in it that is compared with the other implementation's. */
@@ -21,6 +26,8 @@ export interface Row {
   readonly title: string
   /** The target for our monitor, as text: an absolute figure, or a multiple of Ceph's. */
   readonly target?: string
+  /** More is better. Otherwise less is. */
+  readonly isRate?: true
   readonly measure: (cluster: QuorumCluster) => Cell | Promise<Cell>
 }
 
@@ -72,23 +79,24 @@ export const printTable = (columns: readonly (readonly string[])[]): Table => {
 }
 
 /**
- * Prints a line for each row: the measurement of each implementation, the ratio of the first to the second, and the
- * target. Returns the printed table.
+ * Prints a line for each row: the measurement of each program, the ratio of ours to the better of Ceph's, and the target. Returns the
+ * printed table.
  */
 export const printComparison = (
   heading: string,
   rows: readonly Omit<Row, 'measure'>[],
-  measured: ReadonlyMap<Implementation, readonly Cell[]>,
+  measured: ReadonlyMap<Column, readonly (Cell | undefined)[]>,
 ): Table => {
-  const [ours, real] = IMPLEMENTATIONS.map((name) => measured.get(name))
   const ratio = (i: number): string => {
-    const [own, other] = [ours?.[i]?.figure, real?.[i]?.figure]
-    const is = own === undefined || other === undefined ? NaN : own / other
+    const figuresOf = (column: Column) => measured.get(column)?.[i]?.figure ?? []
+    const others = [figuresOf('real'), figuresOf('short-lease')].flat()
+    const best = rows[i]?.isRate ? Math.max(...others) : Math.min(...others)
+    const is = others.length === 0 ? NaN : (measured.get('ours')?.[i]?.figure ?? NaN) / best
     return Number.isFinite(is) ? `${is.toFixed(2)} x` : ''
   }
   return printTable([
     [heading, ...rows.map(({ title }) => title)],
-    ...[...measured].map(([name, cells]) => [TITLES[name], ...cells.map(({ text }) => text)]),
+    ...[...measured].map(([name, cells]) => [TITLES[name], ...cells.map((cell) => cell?.text ?? '')]),
     ['ratio', ...rows.map((_, i) => ratio(i))],
     ['target', ...rows.map(({ target = '' }) => target)],
   ])

@@ -1,4 +1,4 @@
-/** Combines several runs of a disaster into one outcome. On a busy machine, single times differ by a quarter. */
+/** Combines several runs of a measurement into one result. On a busy machine, single times differ by a quarter. */
 import { expectDefined } from '../../src/base/assert.ts'
 import { medianBy } from '../harness/median.ts'
 import type { Outcome } from './endure.ts'
@@ -8,6 +8,12 @@ const ordered = (cells: readonly Cell[]): readonly Cell[] => [...cells].sort((a,
 const at = (cells: readonly Cell[], index: number): Cell => expectDefined(ordered(cells).at(index), 'a run')
 
 export const medianCell = (cells: readonly Cell[]): Cell => medianBy(cells, ({ figure }) => figure)
+
+/** Of times. */
+export const medianAndWorst = (cells: readonly Cell[]): Cell | undefined =>
+  cells.length <= 1
+    ? cells[0]
+    : { ...medianCell(cells), text: `${medianCell(cells).text} (${at(cells, -1).text})` }
 
 const withRange = (cells: readonly Cell[]): Cell => {
   const { text, figure } = medianCell(cells)

@@ -1,6 +1,29 @@
-/** Checks the options that select the parts of a benchmark, so that a mistyped one does not pass for a finished measurement. */
+/** Reads the options that select a benchmark and its parts, and checks them, so that a mistyped one does not pass for a finished measurement. */
 
 const EXIT_USAGE = 2
+
+/** The benchmarks that are programs of their own, and their files relative to this directory. */
+export const PROGRAMS: ReadonlyMap<string, string> = new Map([
+  ...['cluster', 'disaster', 'library', 'map', 'page', 'soak', 'steps', 'store', 'trace', 'watch'].map(
+    (name) => [name, `${name}.ts`] as const,
+  ),
+  ['lease', 'short-lease.ts'],
+  ['recorder', '../replay/cost.ts'],
+  ['whatif', '../whatif/bench.ts'],
+])
+
+/** The file and the arguments for a command line of `make bench`, whose first `--rows` may be `NAME` or `NAME: ROWS`. */
+export const chooseProgram = (given: readonly string[]): readonly [file: string, args: readonly string[]] => {
+  const args = given.flatMap((arg) =>
+    arg.startsWith('--rows=') ? ['--rows', arg.slice('--rows='.length)] : arg,
+  )
+  const at = args.indexOf('--rows')
+  const [, name = '', rows] = /^(\w+)(?:: ?(.*))?$/.exec(at < 0 ? '' : (args[at + 1] ?? '')) ?? []
+  const file = PROGRAMS.get(name)
+  return file === undefined
+    ? ['quorum.ts', args]
+    : [file, [...args.slice(0, at), ...(rows === undefined ? [] : ['--rows', rows]), ...args.slice(at + 2)]]
+}
 
 /** A message if `pattern`, the value of `--rows`, is no regular expression or matches none of `titles`. */
 export const rowsProblem = (pattern: string, titles: readonly string[]): string | undefined => {

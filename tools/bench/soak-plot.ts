@@ -1,4 +1,4 @@
-/** The plot of `make bench-soak`, as SVG: a panel for each measure, and in it a line for each monitor. */
+/** The plot of `make bench ARGS="--rows soak"`, as SVG: a panel for each measure, and in it a line for each monitor. */
 import type { Implementation } from '../harness/real/quorum-cluster.ts'
 import { TITLES } from './report.ts'
 

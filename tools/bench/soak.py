@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""The load of `make bench-soak`, through librados. usage: soak.py CONF SECONDS RATE; prints one line of JSON.
+"""The load of `make bench ARGS="--rows soak"`, through librados. usage: soak.py CONF SECONDS RATE; prints one line of JSON.
 
 Each kind of work has a client, and together they offer RATE writes a second. They remove what they create, so that only the
 history of `config set` grows. One more client opens a session, reads and leaves, once for ten writes.

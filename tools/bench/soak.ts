@@ -1,5 +1,5 @@
 /**
- * `make bench-soak`: a quorum of our monitors and one of Ceph's, side by side under the steady load of soak.py, with elections and
+ * `make bench ARGS="--rows soak"`: a quorum of our monitors and one of Ceph's, side by side under the steady load of soak.py, with elections and
  * short ticket lifetimes; then they rest. The plot in .cache/bench/soak.svg is updated every minute.
  *
  *   npx tsx tools/bench/soak.ts [--only ours|real] [--minutes N] [--rate WRITES_PER_SECOND] [--port FIRST]

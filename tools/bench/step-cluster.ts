@@ -1,4 +1,4 @@
-/** The simulated cluster of `make bench-steps`, of the size that the command line asks for, and the times of its steps. */
+/** The simulated cluster of `make bench ARGS="--rows steps"`, of the size that the command line asks for, and the times of its steps. */
 import { parseArgs } from 'node:util'
 import { printCryptoKey } from '../../src/auth/crypto-key.ts'
 import { expectDefined } from '../../src/base/assert.ts'

@@ -1,4 +1,4 @@
-/** The messages that the daemons and clients of `make bench-steps` send. */
+/** The messages that the daemons and clients of `make bench ARGS="--rows steps"` send. */
 import { ENTITY_TYPE } from '../../src/codec/type/entity-name.ts'
 import { CLOG } from '../../src/codec/type/log-entry.ts'
 import { utimeOfMs } from '../../src/codec/type/utime.ts'

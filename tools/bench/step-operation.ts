@@ -1,4 +1,4 @@
-/** Operator commands that affect a whole large cluster: the last rows of `make bench-steps`. */
+/** Operator commands that affect a whole large cluster: the last rows of `make bench ARGS="--rows steps"`. */
 import { expectDefined } from '../../src/base/assert.ts'
 import { crushMapBytes } from '../../src/map/crush/codec.ts'
 import { OSD_WEIGHT_IN } from '../../src/map/osd-map/constant.ts'

@@ -1,4 +1,4 @@
-/** The everyday work of a large cluster, with all daemons and clients active at once: further rows of `make bench-steps`. */
+/** The everyday work of a large cluster, with all daemons and clients active at once: further rows of `make bench ARGS="--rows steps"`. */
 import { expectDefined } from '../../src/base/assert.ts'
 import { ENTITY_TYPE } from '../../src/codec/type/entity-name.ts'
 import { pgOfKey } from '../../src/codec/type/pg-key.ts'

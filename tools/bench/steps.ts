@@ -1,5 +1,5 @@
 /**
- * `make bench-steps`: runs disasters of a large cluster against a simulated quorum of three, and prints the longest steps of
+ * `make bench ARGS="--rows steps"`: runs disasters of a large cluster against a simulated quorum of three, and prints the longest steps of
  * each. While a monitor is in a step it handles no messages, and after a second of silence the others depose it. A step is measured
  * by the processor time of its thread. Stores are in memory; the messenger and the time slices of jobs are not measured.
  *

@@ -1,5 +1,5 @@
 /**
- * `make bench-store`: compares one of our monitors with a real ceph-mon, both with a large store, in one run.
+ * `make bench ARGS="--rows store"`: compares one of our monitors with a real ceph-mon, both with a large store, in one run.
  *
  *   npx tsx tools/bench/store.ts [--only ours|real] [--gigabytes N]
  *

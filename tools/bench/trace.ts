@@ -1,5 +1,5 @@
 /**
- * `make bench-trace`: records a long trace of three real processes, and prints what it costs to replay it through the handlers.
+ * `make bench ARGS="--rows trace"`: records a long trace of three real processes, and prints what it costs to replay it through the handlers.
  *
  *   npx tsx tools/bench/trace.ts [EVENTS]
  *

@@ -1,5 +1,5 @@
 /**
- * `make bench-watch`: measures how soon the status page shows that the leader was killed.
+ * `make bench ARGS="--rows watch"`: measures how soon the status page shows that the leader was killed.
  *
  *   npx tsx tools/bench/watch.ts [--rounds N]
  *

@@ -1,5 +1,5 @@
 /**
- * `make bench-recorder`: how much more processor time a monitor takes when it records, under three loads from librados. All threads
+ * `make bench ARGS="--rows recorder"`: how much more processor time a monitor takes when it records, under three loads from librados. All threads
  * count, with their time in the kernel and in the garbage collector; share.ts has the method. It needs `perf`. MONCLAVE_NODE chooses
  * the monitors' Node.js.
  *

@@ -1,4 +1,4 @@
-/** The short form of the count of leaks in `make bench-soak`. */
+/** The short form of the count of leaks in `make bench ARGS="--rows soak"`. */
 import assert from 'node:assert/strict'
 import { leaksOf, measureRetained } from '../../../tools/bench/retained/measure.ts'
 import { ProbedQuorum } from '../../../tools/bench/retained/probed-quorum.ts'

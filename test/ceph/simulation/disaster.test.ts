@@ -1,5 +1,5 @@
 /**
- * Sixty light OSDs, their manager and their clients after a power failure of everything. `make bench-disaster` does the same with
+ * Sixty light OSDs, their manager and their clients after a power failure of everything. `make bench ARGS="--rows disaster"` does the same with
  * thousands.
  */
 import assert from 'node:assert/strict'

@@ -1,7 +1,10 @@
 /** The options that select the parts of a benchmark. */
 import assert from 'node:assert/strict'
+import { execFileSync } from 'node:child_process'
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
 import { pauseRows } from '../../../tools/bench/pause/table.ts'
-import { onlyProblem, rowsProblem } from '../../../tools/bench/selection.ts'
+import { chooseProgram, onlyProblem, PROGRAMS, rowsProblem } from '../../../tools/bench/selection.ts'
 
 describe('a selection of benchmarks', () => {
   it('is an error if it selects nothing', () => {
@@ -11,5 +14,24 @@ describe('a selection of benchmarks', () => {
       assert.match(problemOf(pattern) ?? '', /matches none.*\n {2}memory/)
     assert.match(problemOf('(') ?? '', /Invalid regular expression/)
     assert.match(onlyProblem('our', ['ours', 'real']) ?? '', /one of ours, real, not 'our'/)
+  })
+})
+
+describe('the command line of `make bench`', () => {
+  it('runs the benchmark that --rows names, with its rows and the other arguments', () => {
+    const chosen = (...args: string[]) => chooseProgram(args).flat().join(' ')
+    assert.equal(chosen('--rows', 'store', '--only', 'ours'), 'store.ts --only ours')
+    assert.equal(chosen('--osds', '9', '--rows=disaster: power'), 'disaster.ts --osds 9 --rows power')
+    assert.equal(chosen('--rows', 'lease', '--rows', '^cost'), 'short-lease.ts --rows ^cost')
+    assert.equal(chosen('--rows', 'lasting: five'), 'quorum.ts --rows lasting: five')
+    assert.equal(chosen(), 'quorum.ts')
+  })
+
+  it('has a program and a target of its own name for each benchmark', () => {
+    for (const [name, file] of PROGRAMS) {
+      assert.ok(existsSync(join('tools/bench', file)), file)
+      const commands = execFileSync('make', ['--dry-run', `bench-${name}`, 'ARGS=-x'], { encoding: 'utf8' })
+      assert.match(commands, new RegExp(`tools/bench/main.ts --rows ${name} +-x$`, 'm'))
+    }
   })
 })

@@ -1,4 +1,4 @@
-/** Tests the arithmetic of `make bench-recorder`, and the attribution of profiler samples. */
+/** Tests the arithmetic of `make bench ARGS="--rows recorder"`, and the attribution of profiler samples. */
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { Recorder } from '../../../src/node/recorder.ts'

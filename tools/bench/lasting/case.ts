@@ -110,4 +110,4 @@ const fromMs = monotonicMs()
 await sleep(Number(seconds) * 1000)
 const share = waitingShare(clients, fromMs, monotonicMs())
 const elections = (await countElections()) - earlierElections
-process.stdout.write(`${(100 * share).toFixed(0)} %, ${elections}`, () => process.exit(0))
+process.stdout.write(`${(100 * share).toFixed(0)} %, ${elections}\n`, () => process.exit(0))

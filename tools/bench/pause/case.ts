@@ -1,12 +1,14 @@
 /**
- * Measures one event on one cluster, and prints the trials as JSON. table.ts starts this program in namespaces of its own:
+ * Measures one event on one cluster. table.ts starts this program in namespaces of its own:
  *
- *   case.ts ours|real|short-lease default|short TITLE TRIALS
+ *   case.ts ours|real|short-lease default|short TITLE
  *
- * A trial begins with a healthy cluster. The seed is fixed, so both programs get the same sessions.
+ * It replies to the first line of its input when the cluster is ready, and to each further one with a trial, as JSON. A trial begins and
+ * ends with a healthy cluster. The seed is fixed, so all programs get the same sessions.
  */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { createInterface } from 'node:readline'
 import { setTimeout as sleep } from 'node:timers/promises'
 import * as t from 'io-ts'
 import { expectDefined } from '../../../src/base/assert.ts'
@@ -28,7 +30,7 @@ const WRITE_INTERVAL_MS = 200
 /** Writes continue for this long after the first one has completed, to catch a second pause. */
 const AFTER_MS = 1000
 
-const [program, timerSet, title, trials] = process.argv.slice(2)
+const [program, timerSet, title] = process.argv.slice(2)
 const event = expectDefined(
   PAUSE_EVENTS.find((one) => one.title === title),
   'the event',
@@ -107,8 +109,8 @@ const waitForOldQuorum = (): Promise<void> =>
 const secondsOf = ({ beganMs, endedMs }: Write): number => (endedMs - beganMs) / 1000
 
 const random = new Random(1)
-const results: Trial[] = []
-for (let trial = 0; trial < Number(trials); trial++) {
+
+const measure = async (trial: number): Promise<Trial> => {
   const groups = event.victims({ ...roles, trial, osd: random.pick(objects).acting_primary })
   if (groups.flat().every((name) => name.startsWith('mds.'))) await waitForOldQuorum()
   const sessions = drawSessions(layout, trial, random)
@@ -119,15 +121,18 @@ for (let trial = 0; trial < Number(trials); trial++) {
   for (const names of groups) writes.push(...(await (signal === 'SIGTERM' ? reboot : fail)(names)))
   const longest = writes.reduce((a, b) => (secondsOf(b) > secondsOf(a) ? b : a))
   const victims = groups.flat()
-  results.push({
+  return {
     seconds: secondsOf(longest),
     disconnected: Object.keys(sessions).filter(
       (name) => !victims.includes(name) && victims.includes(`mon.${sessions[name]}`),
     ),
     log: entriesDuring(readFileSync(join(quorum.directory, 'ceph.log'), 'utf8'), longest),
-  })
-  process.stderr.write(
-    `${program}, ${timerSet} timers: ${title}: trial ${trial + 1} of ${trials}: ${secondsOf(longest).toFixed(2)} s\n`,
-  )
+  }
 }
-process.stdout.write(JSON.stringify(results), () => process.exit(0))
+
+const requests = createInterface(process.stdin)[Symbol.asyncIterator]()
+await requests.next()
+process.stdout.write('ready\n')
+for (let trial = 0; (await requests.next()).done !== true; trial++)
+  process.stdout.write(`${JSON.stringify(await measure(trial))}\n`)
+process.exit(0)

@@ -1,92 +1,115 @@
 /**
- * The table of I/O pauses. The trials of each case are kept for the current commit, with their cluster logs, so the table may be measured
- * in parts.
+ * The table of I/O pauses. In a row, each program has a cluster, and they take turns. The trials of each row are kept for the current
+ * commit, with their cluster logs, so the rows may be measured in several runs.
  */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import * as t from 'io-ts'
-import type { Implementation } from '../../harness/real/quorum-cluster.ts'
 import { CLIENT_RELEASE, findRelease } from '../../thrash/needs.ts'
 import { decode } from '../../thrash/observe.ts'
 import { WAIT_MS } from '../../thrash/wait.ts'
+import { type Contender, CONTENDERS, PUBLISHED_TURNS_MIN, takeTurns } from '../contender.ts'
 import { currentCommit, leaveFigures } from '../figures.ts'
-import { checkNeeds, forEachConcurrently, NETWORK_NEEDS, runIsolated } from '../isolated.ts'
-import { IMPLEMENTATIONS, printTable } from '../report.ts'
+import { checkNeeds, forEachConcurrently, NETWORK_NEEDS, startIsolated } from '../isolated.ts'
+import { printTable, TITLES } from '../report.ts'
 import { PAUSE_EVENTS } from './events.ts'
 import { TIMER_SETS } from './timers.ts'
 import { pauseText, timelineText, Trial } from './trial.ts'
 
-interface Case {
-  readonly program: Implementation
+interface PauseRow {
   readonly timers: string
-  readonly title: string
+  readonly event: string
 }
 
-interface Selection {
-  readonly only: string | undefined
-  /** Matched against `pause, short timers: an OSD is killed` and the like. */
-  readonly rows: string
-  readonly trials: number
-  readonly jobs: number
-}
-
-const TITLES = PAUSE_EVENTS.map(({ title }) => title)
-const COLUMNS = Object.keys(TIMER_SETS).flatMap((timers) =>
-  IMPLEMENTATIONS.map((program) => ({ timers, program })),
+export const PAUSE_ROWS: readonly PauseRow[] = Object.keys(TIMER_SETS).flatMap((timers) =>
+  PAUSE_EVENTS.map(({ title }) => ({ timers, event: title })),
 )
-const CASES: readonly Case[] = COLUMNS.flatMap((column) => TITLES.map((title) => ({ ...column, title })))
 
-const rowOf = ({ timers, title }: Case): string => `pause, ${timers} timers: ${title}`
+export const titleOf = ({ timers, event }: PauseRow): string =>
+  timers === 'default' ? event : `${timers} timers: ${event}`
 
-/** The titles that `rows` is matched against. Patterns such as 'killed' also select quick tables, and must not start hours of measurements. */
+const nameOf = ({ timers, event }: PauseRow): string => `pause, ${timers} timers: ${event}`
+
+/** The names that `rows` is matched against. Patterns such as 'killed' also select quick tables, and must not start hours of measurements. */
 export const pauseRows = (rows: string): readonly string[] =>
-  rows === '' || rows.includes('pause') ? CASES.map(rowOf) : []
+  rows === '' || rows.includes('pause') ? PAUSE_ROWS.map(nameOf) : []
 
-const fileOf = (directory: string, { program, timers, title }: Case): string =>
-  join(directory, `${program}-${timers}-${title.replaceAll(/\W+/g, '-')}.json`)
+/** Program → its trials. */
+const Results = t.record(t.string, t.readonlyArray(Trial))
+type Results = t.TypeOf<typeof Results>
 
-const readTrials = (path: string): readonly Trial[] =>
-  existsSync(path) ? decode(t.array(Trial), JSON.parse(readFileSync(path, 'utf8'))) : []
+const measureRow = async (
+  row: PauseRow,
+  contenders: readonly Contender[],
+  trials: number,
+): Promise<Results> => {
+  const cases = []
+  for (const contender of contenders) {
+    const args = [join(import.meta.dirname, 'case.ts'), contender, row.timers, row.event]
+    const program = await startIsolated(args, 2 * WAIT_MS)
+    await program.ask()
+    cases.push({ contender, ...program })
+  }
+  const results = await takeTurns(cases, trials, async ({ contender, ask }) => {
+    const line = await ask()
+    if (line === undefined) return []
+    const trial = decode(Trial, JSON.parse(line))
+    process.stderr.write(`${contender}: ${titleOf(row)}: ${trial.seconds.toFixed(2)} s\n`)
+    return [trial]
+  })
+  for (const { end } of cases) await end()
+  return Object.fromEntries([...results].map(([{ contender }, all]) => [contender, all.flat()]))
+}
 
-/** Measures the selected cases and prints the tables. If each row that has results is complete, writes them for `make pages`. */
-export const printPauses = async ({ only, rows, trials, jobs }: Selection): Promise<void> => {
-  const chosen = pauseRows(rows).filter((title) => new RegExp(rows).test(title))
-  const cases = CASES.filter((one) => (only ?? one.program) === one.program && chosen.includes(rowOf(one)))
-  if (cases.length === 0) return
+/**
+ * Measures the rows, `jobs` at a time, and prints all that have results. If those are complete, writes them for `make pages`. Returns
+ * false if this machine cannot measure them.
+ */
+export const printPauseRows = async (
+  rows: readonly PauseRow[],
+  contenders: readonly Contender[],
+  trials: number,
+  jobs: number,
+): Promise<boolean> => {
+  if (rows.length === 0 || contenders.length === 0) return true
   const release = findRelease(CLIENT_RELEASE)
   if (release === undefined)
     process.stderr.write(
       'I/O pauses were NOT MEASURED: as root, run tools/ci/ceph-root .cache/ceph-root/forky forky\n',
     )
-  if (release === undefined || !checkNeeds('The table of I/O pauses', NETWORK_NEEDS)) {
-    if (rows !== '') process.exitCode = 1
-    return
-  }
+  if (release === undefined || !checkNeeds('The table of I/O pauses', NETWORK_NEEDS)) return false
   const directory = join('.cache/bench-pause', currentCommit())
   mkdirSync(directory, { recursive: true })
+  const fileOf = (row: PauseRow): string => join(directory, `${titleOf(row).replaceAll(/\W+/g, '-')}.json`)
   process.stderr.write(
-    `I/O pauses: ${cases.length} cases, ${jobs} at a time, each with ${trials} trials of up to 2 minutes; results in ${directory}\n`,
+    `I/O pauses: ${rows.length} rows, ${jobs} at a time, with ${trials} trials of up to 2 minutes for each program; results in ${directory}\n`,
   )
-  await forEachConcurrently(cases, jobs, async (one) => {
-    const args = [join(import.meta.dirname, 'case.ts'), one.program, one.timers, one.title, String(trials)]
-    writeFileSync(fileOf(directory, one), (await runIsolated(args, (trials + 1) * WAIT_MS)) ?? '[]')
+  await forEachConcurrently(rows, jobs, async (row) => {
+    writeFileSync(fileOf(row), JSON.stringify(await measureRow(row, contenders, trials)))
   })
-  const trialsOf = (one: Case) => readTrials(fileOf(directory, one))
-  const titles = TITLES.filter((title) => COLUMNS.some((column) => trialsOf({ ...column, title }).length > 0))
-  const print = (heading: string, textOf: (results: readonly Trial[]) => string) =>
+  const shown = PAUSE_ROWS.filter((row) => existsSync(fileOf(row)))
+  const results = shown.map((row) => decode(Results, JSON.parse(readFileSync(fileOf(row), 'utf8'))))
+  const print = (heading: string, textOf: (all: readonly Trial[]) => string) =>
     printTable([
-      [heading, ...titles],
-      ...COLUMNS.map((column) => [
-        `${column.program === 'ours' ? 'Monclave' : `ceph-mon ${release.version}`}, ${column.timers} timers`,
-        ...titles
-          .map((title) => trialsOf({ ...column, title }))
-          .map((results) => (results.length === 0 ? '' : textOf(results))),
+      [heading, ...shown.map(titleOf)],
+      ...CONTENDERS.map((contender) => [
+        TITLES[contender].replace(/[\d.]+/, release.version),
+        ...results.map(({ [contender]: all = [] }) => (all.length === 0 ? '' : textOf(all))),
       ]),
     ])
   const tables = [
     print(`longest write: median (worst) of ${trials} trials`, pauseText),
     print('worst trial: new leader, daemon down, write done (s)', timelineText),
   ]
-  const shown = CASES.filter(({ title }) => titles.includes(title))
-  if (shown.length > 0 && shown.every((one) => trialsOf(one).length === trials)) leaveFigures('pause', tables)
+  const isComplete = results.every((one) =>
+    CONTENDERS.every((contender) => one[contender]?.length === trials),
+  )
+  if (isComplete && trials >= PUBLISHED_TURNS_MIN) leaveFigures('pause', tables)
+  return true
 }
+
+/** The rows whose names match `pattern`. */
+export const choosePauseRows = (pattern: string): readonly PauseRow[] =>
+  PAUSE_ROWS.filter(
+    (row) => pauseRows(pattern).includes(nameOf(row)) && new RegExp(pattern).test(nameOf(row)),
+  )

@@ -1,0 +1,323 @@
+/**
+ * `make bench`: compares our monitors with ceph-mon, and with a ceph-mon that has a short lease, on one machine, through librados.
+ *
+ *   [--only ours|real|short-lease|etcd] [--rows REGEXP] [--seconds N] [--runs N] [--fault-seconds N] [--jobs N] [--trials N]
+ *
+ * `--rows` is matched against each row's title, and against `TABLE: TITLE`. A complete table is written for `make pages`.
+ *
+ * - `quorum`: the start, and loads of `--seconds` each. `commands`: how long writes stop when monitors fail; `busy`: the same beside
+ *   four busy loops. `memory`. In these tables the programs take `--runs` turns, and each figure is the median. If `etcd` is in PATH,
+ *   it has a column in the first two.
+ * - `idle`, `counts` and `tuned` are measured once.
+ * - `lasting` needs root, iproute2, nftables and strace. Each case runs once, and is measured for `--fault-seconds`. `--jobs` cases run
+ *   at the same time, by default one per processor.
+ * - `pause`, the pauses of I/O (`--rows 'pause, short.*MDS'`), also needs Ceph 20. Each of its `--trials` takes about 35 minutes,
+ *   divided by the `--jobs` rows that run at the same time. A row has three clusters, and their daemons lengthen the short pauses of others.
+ */
+import { execFile } from 'node:child_process'
+import { availableParallelism } from 'node:os'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { parseArgs, promisify } from 'node:util'
+import { monStatus } from '../harness/real/mon-status.ts'
+import { makeQuorum, type QuorumCluster, waitForQuorum } from '../harness/real/quorum-cluster.ts'
+import { printCommandPauses } from './commands.ts'
+import {
+  type Contender,
+  CONTENDERS,
+  implementationOf,
+  PUBLISHED_TURNS_MIN,
+  settingsOf,
+  takeTurns,
+} from './contender.ts'
+import { printCounts } from './counts.ts'
+import { ETCD_ROWS, measureEtcd } from './etcd.ts'
+import { etcdVersion } from './etcd-cluster.ts'
+import { FAILOVER_ROWS } from './failover.ts'
+import { leaveFigures, type Table } from './figures.ts'
+import { LASTING_ROWS, printLastingFaults } from './lasting/table.ts'
+import { load, rateText } from './load.ts'
+import { MEMORY_ROWS } from './memory.ts'
+import { choosePauseRows, pauseRows, printPauseRows } from './pause/table.ts'
+import { type Cell, type Column, cpuMsOf, IMPLEMENTATIONS, printComparison, type Row } from './report.ts'
+import { medianCell } from './runs.ts'
+import { countProblem, exitOnProblem, onlyProblem, PROGRAMS, rowsProblem } from './selection.ts'
+
+const FIRST_PORT = 22_300
+const POLL_MS = 10
+
+const { values: options } = parseArgs({
+  options: {
+    only: { type: 'string' },
+    rows: { type: 'string', default: '' },
+    runs: { type: 'string', default: '1' },
+    seconds: { type: 'string', default: '5' },
+    'fault-seconds': { type: 'string', default: '30' },
+    trials: { type: 'string', default: '10' },
+    jobs: { type: 'string', default: String(availableParallelism()) },
+  },
+})
+
+/** Measures a load; its rate is compared. */
+const rateRow = (title: string, kind: string, clients: number, target?: string): Row => ({
+  title: `${title}, ${clients} client${clients === 1 ? '' : 's'}`,
+  ...(target === undefined ? {} : { target }),
+  isRate: true,
+  measure: (cluster) => {
+    const result = load(cluster, kind, clients, Number(options.seconds))
+    return { text: rateText(result), figure: result.perSecond }
+  },
+})
+
+/** The lowest rank leads. */
+const LEADER = 'a'
+
+/**
+ * Measures the latency of one client's writes, which is compared, and the leader's processor time for each write. The
+ * client connects to the leader, because a peon forwards each request, which takes longer.
+ */
+const writeRow = (when: string, cpuTarget: string): Row => ({
+  title: `writes, 1 client at the leader, ${when}`,
+  target: `p50 <= 0.5 x, CPU ${cpuTarget}`,
+  measure: (cluster) => {
+    const before = cpuMsOf(cluster, LEADER)
+    const { count, perSecond, p50Ms } = load(cluster, 'write', 1, Number(options.seconds), LEADER)
+    const cpuMs = (cpuMsOf(cluster, LEADER) - before) / count
+    return {
+      text: `${perSecond.toFixed(0)}/s, p50 ${p50Ms.toFixed(1)} ms, leader's CPU ${cpuMs.toFixed(1)} ms each`,
+      figure: p50Ms,
+    }
+  },
+})
+
+/** The leader's processor time for each of `count` writes, which follow `earlier` more. */
+const cpuRow = (when: string, earlier: number, count: number, target: string): Row => ({
+  title: `writes, the leader's CPU for each, ${when}`,
+  target,
+  measure: (cluster) => {
+    if (earlier > 0) load(cluster, 'write', 1, `${earlier}x`, LEADER)
+    const before = cpuMsOf(cluster, LEADER)
+    load(cluster, 'write', 1, `${count}x`, LEADER)
+    const figure = (cpuMsOf(cluster, LEADER) - before) / count
+    return { text: `${figure.toFixed(2)} ms`, figure }
+  },
+})
+
+const leads = async (cluster: QuorumCluster, name: string): Promise<boolean> => {
+  const status = await monStatus(cluster.adminSocket(name))
+  return status?.state === 'leader' && status.quorum.length === cluster.names.length
+}
+
+/** Time from the start of all processes until one monitor leads a quorum of all. */
+const startRow: Row = {
+  title: 'start until one leads all',
+  target: '<= 0.5 s',
+  measure: async (cluster) => {
+    const began = performance.now()
+    const started = cluster.names.map((name) => promisify(execFile)(...cluster.program(name)))
+    while (!(await leads(cluster, LEADER))) await sleep(POLL_MS)
+    const seconds = (performance.now() - began) / 1000
+    await Promise.all(started)
+    await waitForQuorum(cluster)
+    return { text: `${seconds.toFixed(2)} s`, figure: seconds }
+  },
+}
+
+/** An idle monitor releases memory about this often, which would dominate a shorter period, or be missing from it. */
+const IDLE_S = 120
+/** After this time leases are rare, and V8 has collected the garbage of the start, which it does after 25 to 40 s. */
+const REST_S = 60
+
+/** Processor time of the busiest monitor in an idle quorum that has settled. */
+const idleRow: Row = {
+  title: 'idle: CPU of the busiest monitor',
+  target: '<= 2 x',
+  measure: async (cluster) => {
+    await sleep(REST_S * 1000)
+    const before = cluster.names.map((name) => cpuMsOf(cluster, name))
+    await sleep(IDLE_S * 1000)
+    const each = cluster.names.map((name, i) => (cpuMsOf(cluster, name) - (before[i] ?? 0)) / IDLE_S)
+    return { text: `${Math.max(...each).toFixed(1)} ms/s`, figure: Math.max(...each) }
+  },
+}
+
+/** Rows that are measured on one quorum, in this order, after its start. */
+interface Part {
+  /** The name for `--rows` and for `make pages`. */
+  readonly table: string
+  readonly heading: string
+  readonly monitors: number
+  /** Measured once, however many runs the others have. */
+  readonly isOnce?: true
+  /** Further lines of ceph.conf, for all monitors. */
+  readonly settings?: readonly string[]
+  readonly rows: readonly Row[]
+}
+
+const PARTS: readonly Part[] = [
+  {
+    table: 'quorum',
+    heading: 'a quorum of 3',
+    monitors: 3,
+    rows: [
+      cpuRow('the first 200', 0, 200, '<= 1 x'),
+      cpuRow('after 1,000', 800, 1000, '<= 0.5 x'),
+      writeRow('warm', '<= 1 ms'),
+      rateRow('writes', 'write', 128, '>= 15 x'),
+      rateRow('pool creations', 'pool', 1),
+      rateRow('pool creations', 'pool', 16),
+    ],
+  },
+  {
+    table: 'quorum',
+    heading: 'one monitor',
+    monitors: 1,
+    rows: [
+      rateRow('reads (mon stat)', 'read', 1, '>= 1 x'),
+      rateRow('reads (mon stat)', 'read', 16, '>= 1.5 x'),
+    ],
+  },
+  {
+    // By default, Ceph collects the changes of a map for a second before it proposes them.
+    table: 'tuned',
+    heading: 'a quorum of 3, proposal delays of 1 ms',
+    monitors: 3,
+    isOnce: true,
+    settings: ['paxos propose interval = 0.001', 'paxos min wait = 0.001'],
+    rows: [
+      rateRow('tuned: writes', 'write', 128),
+      rateRow('tuned: pool creations', 'pool', 1),
+      rateRow('tuned: pool creations', 'pool', 16),
+    ],
+  },
+  { table: 'idle', heading: 'an idle quorum of 3', monitors: 3, isOnce: true, rows: [idleRow] },
+  { table: 'memory', heading: 'memory of the leader and two peons', monitors: 3, rows: MEMORY_ROWS },
+]
+
+const namesOf = (table: string, title: string): readonly string[] => [title, `${table}: ${title}`]
+const isChosen = (table: string, title: string): boolean =>
+  namesOf(table, title).some((name) => new RegExp(options.rows).test(name))
+
+exitOnProblem(
+  ...(['fault-seconds', 'jobs', 'trials', 'runs'] as const).map((name) => countProblem(name, options[name])),
+  onlyProblem(options.only, [...CONTENDERS, 'etcd']),
+  rowsProblem(options.rows, [
+    ...PARTS.flatMap(({ table, rows }) => rows.flatMap(({ title }) => namesOf(table, title))),
+    ...FAILOVER_ROWS.flatMap(({ title }) => [...namesOf('commands', title), `busy: ${title}`]),
+    ...['counts', ...pauseRows(options.rows), ...LASTING_ROWS],
+  ])?.concat(
+    `\nThese benchmarks are selected by their whole names: ${[...PROGRAMS.keys()].sort().join(', ')}`,
+  ),
+)
+
+// Pools of one placement group: thousands of them must not run into a limit meant for full disks.
+const SETTINGS = ['mon max pg per osd = 100000', 'mon max pools = 100000']
+
+const measureMonitors = async (
+  contender: Contender,
+  part: Part,
+  rows: readonly Row[],
+): Promise<readonly Cell[]> => {
+  const cluster = makeQuorum(
+    FIRST_PORT + 10 * CONTENDERS.indexOf(contender),
+    Array.from({ length: part.monitors }, () => implementationOf(contender)),
+    [...SETTINGS, ...settingsOf(contender), ...(part.settings ?? [])],
+  )
+  try {
+    const cells: Cell[] = []
+    for (const row of rows) {
+      cells.push(await row.measure(cluster))
+      process.stderr.write(`${contender}: ${row.title}: ${cells.at(-1)?.text}\n`)
+    }
+    return cells
+  } finally {
+    cluster.stop()
+  }
+}
+
+const measure = async (
+  column: Column,
+  part: Part,
+  rows: readonly Row[],
+): Promise<readonly (Cell | undefined)[]> => {
+  if (column !== 'etcd') return measureMonitors(column, part, rows)
+  const cells = []
+  for (const { title } of rows)
+    cells.push(await measureEtcd(FIRST_PORT + 200, title, Number(options.seconds)))
+  return cells
+}
+
+const runs = Number(options.runs)
+const contenders = CONTENDERS.filter((name) => (options.only ?? name) === name)
+
+/** With etcd, if it has one of the chosen rows of the table. */
+const columnsOf = (table: string, rows: readonly Pick<Row, 'title'>[]): readonly Column[] => {
+  const isWanted =
+    (options.only ?? 'etcd') === 'etcd' &&
+    ETCD_ROWS.some(({ title }) => isChosen(table, title) && rows.some((row) => row.title === title))
+  if (!isWanted) return contenders
+  if (etcdVersion() !== undefined) return [...contenders, 'etcd']
+  process.stderr.write("etcd is not measured: it is not in PATH. Debian's package is etcd-server\n")
+  if (options.only === 'etcd') process.exitCode = 1
+  return contenders
+}
+
+const printPart = async (part: Part): Promise<readonly Table[]> => {
+  // Each row of memory continues the load of the one before.
+  const last = part.rows.findLastIndex(({ title }) => isChosen(part.table, title))
+  const chosen = part.rows.filter(({ title }, i) =>
+    part.table === 'memory' ? i <= last : isChosen(part.table, title),
+  )
+  const columns = columnsOf(part.table, chosen)
+  if (chosen.length === 0 || columns.length === 0) return []
+  const rows = [startRow, ...chosen]
+  const results = await takeTurns(columns, part.isOnce ? 1 : runs, (column) => measure(column, part, rows))
+  const from = part.table === 'quorum' ? 0 : 1
+  const medians = [...results].map(([column, turns]) => {
+    const byRow = rows.map((_, i) => turns.flatMap((cells) => cells[i] ?? []))
+    return [
+      column,
+      byRow.slice(from).map((cells) => (cells.length === 0 ? undefined : medianCell(cells))),
+    ] as const
+  })
+  return [printComparison(part.heading, rows.slice(from), new Map(medians))]
+}
+
+for (const table of new Set(PARTS.map((part) => part.table))) {
+  const parts = PARTS.filter((part) => part.table === table)
+  const tables: Table[] = []
+  for (const part of parts) tables.push(...(await printPart(part)))
+  const isComplete = parts.every(
+    ({ rows, isOnce }) =>
+      rows.every(({ title }) => isChosen(table, title)) && (isOnce ?? runs >= PUBLISHED_TURNS_MIN),
+  )
+  if (isComplete && options.only === undefined) leaveFigures(table, tables)
+}
+
+const counted = IMPLEMENTATIONS.filter((name) => contenders.includes(name))
+if (counted.length > 0 && new RegExp(options.rows).test('counts')) {
+  const table = await printCounts(FIRST_PORT + 50, counted)
+  if (options.only === undefined) leaveFigures('counts', [table])
+}
+
+await printCommandPauses(
+  'commands',
+  (title) => isChosen('commands', title),
+  columnsOf('commands', FAILOVER_ROWS),
+  runs,
+)
+// A pattern such as 'killed' must not start the busy loops.
+if (options.rows === '' || options.rows.includes('busy'))
+  await printCommandPauses('busy', (title) => isChosen('busy', title), contenders, runs)
+
+const lasting = await printLastingFaults({
+  only: options.only,
+  rows: options.rows,
+  seconds: Number(options['fault-seconds']),
+  jobs: Number(options.jobs),
+})
+if (options.only === undefined && ['', 'lasting'].includes(options.rows) && lasting.length > 0)
+  leaveFigures('lasting', lasting)
+
+const pauses = choosePauseRows(options.rows)
+const hasPauses = await printPauseRows(pauses, contenders, Number(options.trials), Number(options.jobs))
+if (!hasPauses && options.rows !== '') process.exitCode = 1

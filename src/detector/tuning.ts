@@ -98,5 +98,8 @@ export const VOTE_WAIT_MS = 50
 export const MOVE_CLIENTS_ROUNDS = { withdrawn: 2, withoutQuorum: 8 }
 /** Clients are moved again at these intervals; less often if there may be no quorum to move to. */
 export const MOVE_CLIENTS_MS = { leftOut: 1000, other: 4000 }
-/** A monitor that moves its clients replies this late to their handshakes, so that another monitor replies first. */
-export const HANDSHAKE_DELAY_MS = 500
+/**
+ * A monitor that moves its clients replies to their handshakes `minMs` later than its most distant peer could, so that a member replies
+ * first. A handshake takes `roundTrips`. After 3 s, the default of `mon_client_hunt_interval`, `ceph tell` would start again.
+ */
+export const HANDSHAKE_DELAY = { minMs: 500, roundTrips: 5, maxMs: 2500 }

@@ -21,8 +21,7 @@ import type { MonitorState } from '../../core/state.ts'
 import type { Turn } from '../../core/turn.ts'
 import { wallClockOf } from '../../quorum/clock/majority-time.ts'
 import { ticketTimeMs } from '../../../service/auth/key-time.ts'
-import { HANDSHAKE_DELAY_MS } from '../../../detector/tuning.ts'
-import { whyClientsMove } from '../../detection/peer/client.ts'
+import { handshakeDelayMs } from '../../detection/peer/client.ts'
 
 const AUTH_ATTEMPTS_MAX = 4096
 
@@ -64,7 +63,7 @@ const finishAuthStep = (
   turn: Turn<'session'>,
   event: { readonly attempt: number; readonly socketAddr: EntityAddr },
   step: AuthStep,
-  isDelayed = false,
+  delayMs?: number,
 ): void => {
   storeAuthStep(turn, event, step)
   if (step.reply._tag === 'AuthDone' && step.reply.identity.entityName.type !== ENTITY_TYPE.mon)
@@ -73,7 +72,7 @@ const finishAuthStep = (
     _tag: 'AuthReplyReady',
     attempt: event.attempt,
     reply: step.reply,
-    ...(isDelayed && { delayMs: HANDSHAKE_DELAY_MS }),
+    ...(delayMs !== undefined && { delayMs }),
   })
 }
 
@@ -88,8 +87,8 @@ export const handleAuthRequest = (
     turn.emit({ _tag: 'AuthReplyReady', attempt: event.attempt, reply })
     return
   }
-  const isDelayed = event.peerType !== ENTITY_TYPE.mon && whyClientsMove(state) !== undefined
-  finishAuthStep(turn, event, startAuth(authServerOf(state), event, authEvent(turn)), isDelayed)
+  const delayMs = event.peerType === ENTITY_TYPE.mon ? undefined : handshakeDelayMs(state)
+  finishAuthStep(turn, event, startAuth(authServerOf(state), event, authEvent(turn)), delayMs)
 }
 
 export const handleAuthRequestMore = (

@@ -6,7 +6,7 @@
  *         OSD's reports in the new session.
  */
 import { invariant } from '../../../base/assert.ts'
-import { MOVE_CLIENTS_MS, MOVE_CLIENTS_ROUNDS } from '../../../detector/tuning.ts'
+import { HANDSHAKE_DELAY, MOVE_CLIENTS_MS, MOVE_CLIENTS_ROUNDS } from '../../../detector/tuning.ts'
 import { minQuorum } from '../../../map/mon-map/rank.ts'
 import type { MonitorState } from '../../core/state.ts'
 import type { Turn } from '../../core/turn.ts'
@@ -39,6 +39,14 @@ export const whyClientsMove = (state: MonitorState): string | undefined => {
     return undefined
   if (isCutOff(state)) return CUT_OFF
   return otherQuorumOf(state) === undefined ? undefined : LEFT_OUT
+}
+
+/** The delay of the reply to a client's handshake; undefined for none. A client beside this monitor is as far from its peers as it is. */
+export const handshakeDelayMs = (state: MonitorState): number | undefined => {
+  if (whyClientsMove(state) === undefined) return undefined
+  const { minMs, roundTrips, maxMs } = HANDSHAKE_DELAY
+  const roundTripMs = Math.max(0, ...peerRanks(state).map((rank) => linkTo(state, rank).roundTripMs ?? 0))
+  return Math.min(maxMs, minMs + Math.round(roundTrips * roundTripMs))
 }
 
 /** Closes the sessions now, and again at intervals: a client may find only monitors that are left out. */

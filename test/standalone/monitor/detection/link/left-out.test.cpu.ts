@@ -1,6 +1,7 @@
 /** A monitor that the pre-vote leaves out for its links probes and syncs like any other monitor outside the quorum. */
 import assert from 'node:assert/strict'
 import { isWithdrawn } from '../../../../../src/monitor/detection/peer/access.ts'
+import { handshakeDelayMs } from '../../../../../src/monitor/detection/peer/client.ts'
 import { ERRNO } from '../../../../../src/service/errno.ts'
 import type { SimulatedQuorum } from '../../../../../tools/harness/simulated/simulated-quorum.ts'
 import { isWhole, newQuorum, settled, writes } from '../slow/load.ts'
@@ -17,6 +18,22 @@ const versionOf = (quorum: SimulatedQuorum, index: number): bigint =>
   quorum.mon(index).state.paxos.stored.lastCommitted
 
 describe('a monitor that is left out', () => {
+  for (const [roundTripMs, [least, most]] of [
+    [0, [500, 550]],
+    [200, [1500, 1600]],
+    [500, [2500, 2500]],
+  ] as const)
+    it(`lets members that are ${roundTripMs} ms away finish a handshake with its clients first`, () => {
+      const quorum = newQuorum(5)
+      quorum.delayMs = (from, to) => ([from, to].includes(OUTSIDER) ? roundTripMs / 2 : 0)
+      settled(quorum)
+      assert.equal(handshakeDelayMs(quorum.mon(OUTSIDER).state), undefined)
+      cut(quorum, CUTS)
+      writes(quorum, 1, { forMs: 10_000, pauseMs: 1000 })
+      const delayMs = handshakeDelayMs(quorum.mon(OUTSIDER).state) ?? 0
+      assert.ok(delayMs >= least && delayMs <= most, `${delayMs} ms`)
+    })
+
   it('moves its clients, syncs from a peon, and delays no commit', () => {
     const quorum = settled(newQuorum(5))
     const client = quorum.client(OUTSIDER)

@@ -160,7 +160,7 @@ export class Cluster implements MonitorEnvironment {
 
   readonly logged: MonitorEnvironment['logged'] = ({ name }, subsystem, level, text) => {
     // The copies of the cluster log would displace everything else from a failure's description.
-    if (text.startsWith('log_channel(')) return
+    if (subsystem === 'monc') return
     this.coverage.logged(text)
     if (subsystem !== 'ms') this.note(text)
     else if (level <= 0) this.note(`mon.${name} ${text}`)

@@ -9,15 +9,14 @@ const RELEASED_S = 80
 
 const privateRow = (when: string): Row => memoryRow(`private memory ${when}`, '<= 1.5 x', 'RssAnon')
 
-/** Continues from `earlier` writes to `total`. */
-const rowsAfter = (earlier: number, total: number): readonly Row[] => {
+const rowsAfter = (total: number): readonly Row[] => {
   const when = `after ${total.toLocaleString('en-US')} writes`
   const row = privateRow(when)
   return [
     {
       ...row,
       measure: (cluster) => {
-        load(cluster, 'write', CLIENTS, `${(total - earlier) / CLIENTS}x`)
+        load(cluster, 'write', CLIENTS, `${total / CLIENTS}x`)
         return row.measure(cluster)
       },
     },
@@ -27,9 +26,11 @@ const rowsAfter = (earlier: number, total: number): readonly Row[] => {
 
 const restRow = privateRow(`after ${RELEASED_S} s of rest`)
 
-/** For one quorum, in this order. */
-export const MEMORY_ROWS: readonly Row[] = [
-  ...rowsAfter(0, 5000),
-  ...rowsAfter(5000, 20_000),
-  { ...restRow, measure: (cluster) => sleep(RELEASED_S * 1000).then(() => restRow.measure(cluster)) },
-]
+/** Each list is for one quorum, in this order. */
+export const MEMORY_ROWS: Readonly<Record<'early' | 'late', readonly Row[]>> = {
+  early: rowsAfter(5000),
+  late: [
+    ...rowsAfter(20_000),
+    { ...restRow, measure: (cluster) => sleep(RELEASED_S * 1000).then(() => restRow.measure(cluster)) },
+  ],
+}

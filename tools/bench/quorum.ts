@@ -5,10 +5,10 @@
  *
  * `--rows` is matched against each row's title, and against `TABLE: TITLE`. A complete table is written for `make pages`.
  *
- * - `quorum`: the start, and loads of `--seconds` each. `commands`: how long writes stop when monitors fail; `busy`: the same beside
- *   four busy loops. `memory`. In these tables the programs take `--runs` turns, and each figure is the median. If `etcd` is in PATH,
- *   it has a column in the first two.
- * - `idle`, `counts` and `tuned` are measured once.
+ * - `quorum`: the start, loads of `--seconds` each, and memory. `commands`: how long writes stop when monitors fail; `busy`: the same
+ *   beside four busy loops. In these tables the programs take `--runs` turns, and each figure is the median. If `etcd` is in PATH, it
+ *   has a column in the first two.
+ * - `memory`, `idle`, `counts` and `tuned` are measured once.
  * - `lasting` needs root, iproute2, nftables and strace. Each case runs once, and is measured for `--fault-seconds`. `--jobs` cases run
  *   at the same time, by default one per processor.
  * - `pause`, the pauses of I/O (`--rows 'pause, short.*MDS'`), also needs Ceph 20. Each of its `--trials` takes about 35 minutes,
@@ -148,10 +148,14 @@ interface Part {
   readonly monitors: number
   /** Measured once, however many runs the others have. */
   readonly isOnce?: true
+  /** Each row depends on the one before, so all are measured if one is chosen. */
+  readonly isWhole?: true
   /** Further lines of ceph.conf, for all monitors. */
   readonly settings?: readonly string[]
   readonly rows: readonly Row[]
 }
+
+const MEMORY_PART = { heading: 'memory of the leader and two peons', monitors: 3, isWhole: true } as const
 
 const PARTS: readonly Part[] = [
   {
@@ -176,6 +180,7 @@ const PARTS: readonly Part[] = [
       rateRow('reads (mon stat)', 'read', 16, '>= 1.5 x'),
     ],
   },
+  { ...MEMORY_PART, table: 'quorum', rows: MEMORY_ROWS.early },
   {
     // By default, Ceph collects the changes of a map for a second before it proposes them.
     table: 'tuned',
@@ -190,7 +195,7 @@ const PARTS: readonly Part[] = [
     ],
   },
   { table: 'idle', heading: 'an idle quorum of 3', monitors: 3, isOnce: true, rows: [idleRow] },
-  { table: 'memory', heading: 'memory of the leader and two peons', monitors: 3, rows: MEMORY_ROWS },
+  { ...MEMORY_PART, table: 'memory', isOnce: true, rows: MEMORY_ROWS.late },
 ]
 
 const namesOf = (table: string, title: string): readonly string[] => [title, `${table}: ${title}`]
@@ -262,16 +267,14 @@ const columnsOf = (table: string, rows: readonly Pick<Row, 'title'>[]): readonly
 }
 
 const printPart = async (part: Part): Promise<readonly Table[]> => {
-  // Each row of memory continues the load of the one before.
-  const last = part.rows.findLastIndex(({ title }) => isChosen(part.table, title))
-  const chosen = part.rows.filter(({ title }, i) =>
-    part.table === 'memory' ? i <= last : isChosen(part.table, title),
-  )
+  const matching = part.rows.filter(({ title }) => isChosen(part.table, title))
+  const chosen = part.isWhole && matching.length > 0 ? part.rows : matching
   const columns = columnsOf(part.table, chosen)
   if (chosen.length === 0 || columns.length === 0) return []
   const rows = [startRow, ...chosen]
   const results = await takeTurns(columns, part.isOnce ? 1 : runs, (column) => measure(column, part, rows))
-  const from = part.table === 'quorum' ? 0 : 1
+  // The start is shown once for each number of monitors.
+  const from = part === PARTS.find(({ monitors }) => monitors === part.monitors) ? 0 : 1
   const medians = [...results].map(([column, turns]) => {
     const byRow = rows.map((_, i) => turns.flatMap((cells) => cells[i] ?? []))
     return [

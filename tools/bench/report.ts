@@ -92,7 +92,7 @@ export const printComparison = (
     const others = [figuresOf('real'), figuresOf('short-lease')].flat()
     const best = rows[i]?.isRate ? Math.max(...others) : Math.min(...others)
     const is = others.length === 0 ? NaN : (measured.get('ours')?.[i]?.figure ?? NaN) / best
-    return Number.isFinite(is) ? `${is.toFixed(2)} x` : ''
+    return Number.isFinite(is) ? `${Number(is.toPrecision(3))} x` : ''
   }
   return printTable([
     [heading, ...rows.map(({ title }) => title)],

@@ -20,6 +20,11 @@ describe('the README', () => {
     const titles = [...GRAPH_CHECKS, ...TRACE_CHECKS].flatMap(({ group, title }) => [group.heading, title])
     for (const line of quoted('text')) assert.ok(titles.includes(line.replace(/ {2}.*/, '')), line)
   })
+
+  it('counts the findings in Ceph', () => {
+    const findings = readFileSync('docs/reference/findings.md', 'utf8').match(/^## /gm) ?? []
+    assert.ok(readFileSync('README.md', 'utf8').includes(`[${findings.length} faults in Ceph]`))
+  })
 })
 
 describe('the pages for operators', () => {

@@ -22,16 +22,15 @@ export interface Violation {
 }
 
 const SHOWN = 20
+const LABEL_LENGTH_MAX = 100
 
 const labelOf = ({ fields, outcome, sends = 1 }: Operation): string => {
   const words = Object.values(fields)
     .filter((value) => value !== true && value !== 'json')
     .flat()
     .join(' ')
-  return `${words}${sends > 1 ? ` (sent ${sends} times)` : ''} → ${outcome.replace(/\s+/g, ' ')}`.slice(
-    0,
-    100,
-  )
+  const label = `${words}${sends > 1 ? ` (sent ${sends} times)` : ''} → ${outcome.replace(/\s+/g, ' ')}`
+  return label.length > LABEL_LENGTH_MAX ? `${label.slice(0, LABEL_LENGTH_MAX - 1)}…` : label
 }
 
 const verdictOf = ({ operation, expected, isProved }: Violation): readonly string[] => {

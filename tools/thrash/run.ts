@@ -41,6 +41,9 @@ const SETTINGS = [
   'mon client hunt interval max multiple = 1',
   // A client whose monitor hangs hears of a new metadata server late, and must not be evicted for that.
   'mds reconnect timeout = 300',
+  // The manager's module `volumes` unmounts when it is idle. If no metadata server replies within this timeout, it abandons its sessions,
+  // and the next one waits for them as above. Source: ceph src/client/Client.cc Client::_close_sessions.
+  'client shutdown timeout = 0',
 ]
 
 const [layoutName, ...args] = process.argv.slice(2)

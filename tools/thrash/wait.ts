@@ -3,8 +3,8 @@ import { setTimeout as sleep } from 'node:timers/promises'
 
 /** For anything that the cluster does by itself, such as an election or a recovery. */
 export const WAIT_MS = 600_000
-/** Twice the longest wait that Ceph's timers explain: 30 s to give up on a monitor, then 15 s and a replay to replace a metadata server. */
-export const HANG_MS = 120_000
+/** Twice the longest wait that Ceph's timers explain: 75 s to replace a metadata server after an election, and 30 s to give up on a monitor. */
+export const HANG_MS = 210_000
 const POLL_MS = 1000
 
 export interface Clock {

@@ -16,9 +16,9 @@ describe('the check of `make thrash` for requests that hang', () => {
   it('accepts a request that completes at the limit', () => judge(HANG_MS, 0))
 
   it('names the one request that exceeds it, although others complete', () =>
-    assert.rejects(judge(HANG_MS + 2000, 0), /all PGs have been active for 120 s:\n {2}slow$/))
+    assert.rejects(judge(HANG_MS + 2000, 0), /all PGs have been active for 210 s:\n {2}slow$/))
 
-  it('does not count the time in which PGs are inactive', () => judge(3 * HANG_MS, 2.5 * HANG_MS))
+  it('does not count the time in which PGs are inactive', () => judge(2.5 * HANG_MS, 2 * HANG_MS))
 
   it('tries the remedy once, after half of the limit', async () => {
     const remedies: number[] = []

@@ -87,7 +87,7 @@ describe('applyIncremental', () => {
       newXinfo: new Map([[0, { ...twoOsds.osds[0]!.xinfo, oldWeight: 0x10000 }]]),
     })
     assert.equal(out.osds[0]?.xinfo.oldWeight, 0x10000)
-    assert.equal((out.osds[0]?.state ?? 0) & OSD_STATE.AUTOOUT, OSD_STATE.AUTOOUT)
+    assert.equal(out.osds[0].state & OSD_STATE.AUTOOUT, OSD_STATE.AUTOOUT)
     const back = after(out, { newWeight: new Map([[0, 0x8000]]) })
     assert.equal(back.osds[0]?.state, OSD_STATE.EXISTS)
     assert.equal(back.osds[0].xinfo.oldWeight, 0)

@@ -28,9 +28,10 @@ describe('the command line of `make bench`', () => {
   })
 
   it('has a program and a target of its own name for each benchmark', () => {
+    const targets = [...PROGRAMS.keys()].map((name) => `bench-${name}`)
+    const commands = execFileSync('make', ['--dry-run', ...targets, 'ARGS=-x'], { encoding: 'utf8' })
     for (const [name, file] of PROGRAMS) {
       assert.ok(existsSync(join('tools/bench', file)), file)
-      const commands = execFileSync('make', ['--dry-run', `bench-${name}`, 'ARGS=-x'], { encoding: 'utf8' })
       assert.match(commands, new RegExp(`tools/bench/main.ts --rows ${name} +-x$`, 'm'))
     }
   })

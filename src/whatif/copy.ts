@@ -110,6 +110,7 @@ export const createClusterCopy = (snapshot: Snapshot, settings: readonly Setting
   return {
     now,
     steadyMs: 0,
+    startedMs: 0,
     // Only keys are generated from the entropy, and they are discarded.
     entropy: Buffer.alloc(32),
     options: optionsOfCopy([...(snapshot.settings ?? []), ...settings], release),

@@ -76,6 +76,7 @@ export const contextOf = (turn: Turn): Context => {
     now,
     majorityTime,
     steadyMs: turn.steadyMs,
+    startedMs: config.startedMs,
     entropy: turn.entropy,
     options: optionsOfRelease(config.options, release),
     store: state.store,

@@ -65,19 +65,19 @@ export const updateIncompleteSince = (
   return steadyMs - quorum.sinceMs < options.ms('mon_down_uptime_grace') ? beforeMs : undefined
 }
 
-// From release 18 on, MON_DOWN has a grace period: for all monitors after the first has left, and for a recently added monitor if the
+// From release 18 on, MON_DOWN has a grace period: for all monitors after the leader's start, and for a recently added monitor if the
 // monmap records when it was added.
-// Differs (timing): the grace period of MON_DOWN, mon_down_uptime_grace, counts from the first quorum that lacks a monitor. In Ceph it
-// counts from the start of the leader's process.
+// Differs (timing): the grace period of MON_DOWN, mon_down_uptime_grace, also ends once a monitor has been missing for that long. In Ceph
+// each restart of the leader begins it again.
 const isWithinGrace = (
-  { monmap, now, steadyMs, options, release }: Context,
+  { monmap, now, steadyMs, startedMs, options, release }: Context,
   rank: number,
   incompleteSinceMs: number,
 ): boolean => {
   if (release < SINCE.monDownGrace) return false
   const addedTime = monmap.mons.get(monmap.ranks[rank] ?? '')?.timeAdded
   return (
-    steadyMs - incompleteSinceMs < options.ms('mon_down_uptime_grace') ||
+    steadyMs - Math.min(startedMs, incompleteSinceMs) < options.ms('mon_down_uptime_grace') ||
     (addedTime !== undefined && now - msOfUtime(addedTime) < options.ms('mon_down_added_grace'))
   )
 }

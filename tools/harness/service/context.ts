@@ -75,6 +75,7 @@ export const testSession = (changes: Partial<Session> = {}): Session => ({
 export const testContext = (states: Partial<ServiceStates>, changes: Partial<Context> = {}): Context => ({
   now: START_MS,
   steadyMs: changes.now ?? START_MS,
+  startedMs: changes.now ?? START_MS,
   entropy: Buffer.alloc(32, 7),
   options: testOptions(),
   store: StoreView.empty,

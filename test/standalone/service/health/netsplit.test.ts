@@ -90,16 +90,18 @@ describe('monitors that cannot reach each other', () => {
   })
 })
 
-it('in release 20, a monitor missing from a new quorum, or just added, does not raise MON_DOWN yet', () => {
-  const isMissed = (quorumSec: number, nowMs = NOW): boolean => {
+it('in release 20, a missing monitor raises MON_DOWN, unless it was just added or the leader has just started', () => {
+  const isMissed = (quorumSec: number, nowMs = NOW, uptimeSec = 0): boolean => {
     const context = splitContext()
     const quorum = { ...context.quorum, ranks: [0, 1], sinceMs: nowMs - 1000 * quorumSec }
-    return leaderHealth({ ...context, quorum, now: nowMs, steadyMs: nowMs }).has('MON_DOWN')
+    const startedMs = nowMs - 1000 * uptimeSec
+    return leaderHealth({ ...context, quorum, now: nowMs, steadyMs: nowMs, startedMs }).has('MON_DOWN')
   }
   assert.deepEqual(
     [isMissed(61), isMissed(59, NOW + 200_000), isMissed(61, NOW + 200_000)],
     [false, false, true],
   )
+  assert.deepEqual([isMissed(0, NOW + 200_000, 59), isMissed(0, NOW + 200_000, 61)], [false, true])
 })
 
 it('MON_DOWN counts a monitor that was just added, once another one is down', () => {

@@ -16,8 +16,6 @@ export class MonitorSurvey implements Period {
   readonly gaps: (Period & { readonly why: string })[] = []
   /** The monitors with which it was in a quorum. */
   readonly members = new Set<string>()
-  /** The monitors that its monmaps have listed. */
-  readonly peers = new Set<string>()
   fromMs: number | undefined
   untilMs: number | undefined
   stepCount = 0
@@ -47,7 +45,6 @@ export class MonitorSurvey implements Period {
 
   private addStep({ machine, action, args, after, monmap, store }: TraceLine): void {
     if (this.stepCount++ === 0) this.beginsLate = args['persistedEpoch'] !== 0 || store?.isEmpty === false
-    for (const name of monmap?.ranks ?? []) this.peers.add(name)
     if (machine !== 'paxos') return
     this.hasPaxos ||= action !== 'Checkpoint'
     this.lastCommitted = Number(after['lastCommitted'])
@@ -98,11 +95,14 @@ export const commonPeriod = ({
   return Number.isNaN(fromMs + untilMs) ? undefined : { fromMs, untilMs }
 }
 
-/** Whether two monitors of one monmap were never traced at the same time. A monitor and its later replacement need not be. */
+/**
+ * Whether two monitors of one quorum were never traced at the same time. A lost monitor and its replacement need not be, although one
+ * monmap lists both if the replacement is added first.
+ */
 export const hasDisjointPeers = (survey: Survey): boolean =>
   survey.monitors.some((one) =>
     survey.monitors.some((other) => {
-      if (!one.peers.has(other.reader.name)) return false
+      if (!one.members.has(other.reader.name)) return false
       const { fromMs = 0, untilMs = 0 } = commonPeriod({ ...survey, monitors: [one, other] }) ?? {}
       return fromMs > untilMs
     }),

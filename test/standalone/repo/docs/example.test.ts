@@ -46,6 +46,7 @@ const NOT_RUN = [
     'When two data directories are empty',
     'When a majority is lost',
     'When all monitors are lost',
+    'When all monitors are lost',
   ].map((heading) => ({ page: 'docs/rook.md', heading, reason: "it needs Kubernetes and Rook's operator" })),
 ]
 

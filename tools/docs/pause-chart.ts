@@ -1,4 +1,4 @@
-/** Draws the timelines of the worst trials of I/O pauses as SVG: a panel for each set of timers, with a bar for each program. */
+/** Draws the timelines of the worst trials of I/O pauses as SVG: a bar for each row and program. */
 import type { Table } from '../bench/figures.ts'
 
 const PHASES = [
@@ -6,7 +6,7 @@ const PHASES = [
   { text: 'waiting for reports or a grace period', colour: '#bbb' },
   { text: 'new maps, peering, reconnecting to a monitor', colour: '#0072b2' },
 ]
-const [WIDTH, LEFT, PANEL, BAR, TOP, ROW, LINE] = [960, 330, 315, 250, 62, 40, 15]
+const [WIDTH, LEFT, LEGEND, BAR, TOP, LINE, GAP] = [960, 490, 300, 410, 46, 15, 10]
 
 const label = (x: number, y: number, text: string, anchor = 'start'): string =>
   `<text x="${x.toFixed(0)}" y="${y}" text-anchor="${anchor}">${text}</text>`
@@ -24,33 +24,27 @@ const bar = (x: number, y: number, ends: readonly number[], scale: number): stri
   ]
 }
 
-/** The table has two columns for each set of timers. The two bars of a row in a panel have their own scale. */
+/** The bars of each row have their own scale. */
 export const pauseChart = ([head = [], ...rows]: Table): string => {
-  const panels = [0, 1]
-  const height = TOP + ROW * rows.length
+  const programs = head.slice(1)
+  const rowHeight = LINE * programs.length + GAP
+  const height = TOP + rowHeight * rows.length
   const lines = rows.flatMap(([title = '', ...cells], row) => {
-    const y = TOP + ROW * row
+    const y = TOP + rowHeight * row
+    const timelines = cells.map((cell) => cell.split(', ').map(Number))
     return [
-      label(10, y + 7, title),
-      ...['Monclave', 'ceph-mon'].map((name, i) => label(LEFT - 6, y + LINE * i, name, 'end')),
-      ...panels.flatMap((panel) => {
-        const pair = cells.slice(2 * panel, 2 * panel + 2).map((cell) => cell.split(', ').map(Number))
-        return pair.flatMap((ends, i) =>
-          bar(LEFT + PANEL * panel, y + LINE * i, ends, BAR / Math.max(...pair.flat())),
-        )
-      }),
+      label(10, y, title),
+      ...programs.map((name, i) => label(LEFT - 6, y + LINE * i, name.replace(/ [\d.]+/, ''), 'end')),
+      ...timelines.flatMap((ends, i) => bar(LEFT, y + LINE * i, ends, BAR / Math.max(...timelines.flat()))),
     ]
   })
   return [
     `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${WIDTH} ${height}" font-family="sans-serif" font-size="12" fill="#222">`,
     `<rect width="${WIDTH}" height="${height}" fill="#fff"/>`,
     ...PHASES.flatMap(({ text, colour }, i) => [
-      box(LEFT + PANEL * (i - 1), 18, 12, colour),
-      label(LEFT + PANEL * (i - 1) + 18, 18, text),
+      box(10 + LEGEND * i, 18, 12, colour),
+      label(28 + LEGEND * i, 18, text),
     ]),
-    ...panels.map((panel) =>
-      label(LEFT + PANEL * panel, 42, `worst trial, ${head[1 + 2 * panel]?.split(', ')[1]}`),
-    ),
     ...lines,
     '</svg>\n',
   ].join('\n')

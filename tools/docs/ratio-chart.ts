@@ -1,15 +1,12 @@
 /** A bar for each row of `make bench`: how many times better or worse Monclave is than ceph-mon, on a logarithmic scale. */
 import type { Table } from '../bench/figures.ts'
 
-const [WIDTH, AXIS, DECADE, LINE] = [860, 520, 130, 19]
+const [WIDTH, AXIS, DECADE, LINE] = [960, 600, 200, 19]
 
 /** Of a rate, more is better; of a time or a size, less. */
-const gainOf = ([, ours = '', real = '', ratio = '']: readonly string[]): number => {
-  if (/\/s, p50.*p99/.test(ours)) return parseFloat(ratio)
-  // The printed ratio has too few digits for the gaps of a fail-over.
-  return parseFloat(ratio) < 0.2 && ours.endsWith(' s')
-    ? parseFloat(real) / parseFloat(ours)
-    : 1 / parseFloat(ratio)
+const gainOf = (row: readonly string[]): number => {
+  const ratio = parseFloat(row.find((cell) => /^[\d.]+ x$/.test(cell)) ?? '')
+  return /\/s, p50.*p99/.test(row[1] ?? '') ? ratio : 1 / ratio
 }
 
 /** `8.4 × better`, for rates and times alike; empty when the row has no ratio. */
@@ -29,7 +26,7 @@ const bar = (row: readonly string[]): string => {
 
 export const ratioChart = (tables: readonly Table[]): string => {
   const lines = tables
-    .filter(([head]) => head?.[3] === 'ratio')
+    .filter(([head]) => head?.includes('ratio'))
     .flatMap(([head, ...rows]) => [
       `<text x="10" font-weight="bold">${head?.[0]}</text>`,
       ...rows.filter((row) => Number.isFinite(Math.log(gainOf(row)))).map(bar),
@@ -38,7 +35,7 @@ export const ratioChart = (tables: readonly Table[]): string => {
   return [
     `<svg xmlns="http://www.w3.org/2000/svg" width="${WIDTH}" height="${height}" font-family="sans-serif" font-size="12">`,
     '<rect width="100%" height="100%" fill="white"/>',
-    `<text x="${AXIS}" y="${LINE}" text-anchor="middle">Monclave against ceph-mon, logarithmic</text>`,
+    `<text x="${AXIS}" y="${LINE}" text-anchor="middle">Monclave against the better ceph-mon, with or without a short lease; logarithmic</text>`,
     `<path d="M${AXIS} ${2 * LINE}V${height - LINE / 2}" stroke="#555"/>`,
     ...lines.map((line, i) => `<g transform="translate(0 ${LINE * (i + 2)})">${line}</g>`),
     '</svg>\n',

@@ -3,7 +3,8 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { format, resolveConfig } from 'prettier'
 import { FIGURES_DIRECTORY } from '../bench/figures.ts'
-import { BENCHMARKS, FIGURES_FILE } from './figures-page.ts'
+import { BENCHMARKS } from './benchmarks.ts'
+import { FIGURES_FILE } from './figures-page.ts'
 
 const read = (path: string): object => JSON.parse(readFileSync(path, 'utf8')) as object
 

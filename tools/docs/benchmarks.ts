@@ -1,0 +1,175 @@
+/** The benchmarks that docs/reference/figures.md describes: the command and the method of each. */
+import { SHORT_LEASE, TIMER_SETS } from '../bench/pause/timers.ts'
+import { code, table } from './markdown.ts'
+
+export interface Benchmark {
+  readonly name: string
+  readonly title: string
+  readonly command: string
+  readonly about: string
+  /** A file in docs/reference/. */
+  readonly plot?: string
+  /** The headings of tables with the same rows, which are shown as one. */
+  readonly shown?: RegExp
+  /** Markdown that follows the tables. */
+  readonly appendix?: string
+}
+
+const SHORT_TIMERS = `### Short timers
+
+They apply to all daemons and clients, and to both kinds of monitors, whose timers for elections and leases keep their defaults.
+[Troubleshooting](../troubleshooting.md#long-pauses-of-io) states their risk.
+
+${table(
+  ['option', 'seconds'],
+  Object.entries(TIMER_SETS.short).map(([name, seconds]) => [code(name), String(seconds)]),
+)}`
+
+export const SHORT_LEASE_TEXT = Object.entries(SHORT_LEASE)
+  .map(([name, seconds]) => code(`${name} = ${seconds}`))
+  .join(', ')
+
+export const bench = (args: string): string => `make bench ARGS="--rows ${args}"`
+
+export const BENCHMARKS: readonly Benchmark[] = [
+  {
+    name: 'commands',
+    title: 'Pauses of commands',
+    command: bench('commands --runs 5'),
+    about:
+      'Two clients of librados begin at each of three monitors, and set keys with pauses of 5 ms. A trial shows the longest time in ' +
+      'which no write is acknowledged. It has a new quorum, and its fault lasts for 2 s, or until writes resume. The return of the ' +
+      'failed monitor is part of the trial. "All killed and started" counts from the start of the processes. A pause of ceph-mon is ' +
+      'sometimes longer by its `mon_election_timeout`. etcd, in version 3.4.16, commits with a majority, and monitors with their whole quorum. etcd has ' +
+      'its default timeouts; its clients use gRPC from Node.js, do not authenticate, and retry after 0.1 s, and its failed member does not return.',
+  },
+  {
+    name: 'busy',
+    title: 'Pauses of commands on a busy machine',
+    command: bench('busy --runs 5'),
+    about:
+      'The command repeats the faults of the table above beside four busy loops. **This table has only one trial of each, and its load ' +
+      'was not controlled:** compilers and test suites kept both cores busy, and the benchmark ran at a raised priority.',
+  },
+  {
+    name: 'pause',
+    title: 'Pauses of I/O',
+    command: bench('pause'),
+    about:
+      'Each program has its own cluster of Ceph 20, with three monitors, four OSDs, and an active and a standby MDS. A client of ' +
+      'librados writes to all eight PGs of a pool at once, and a trial shows the longest such write. In the rows of the MDS, a client ' +
+      'of libcephfs creates a directory and calls fsync. Killed processes get SIGKILL. Those that hang get SIGSTOP, and answer as little ' +
+      "as after a loss of power. A reboot stops a host's OSD and monitor with SIGTERM, and includes their return. In stretch mode there " +
+      'are five monitors, and the two sites are lost in turn, each with two monitors and two OSDs. Before each trial, the client moves ' +
+      'to the next monitor, and the daemons to random ones, which are the same for all programs. Monclave forgets each stall before ' +
+      'the next trial. **In this table the programs did not take turns:** two to eight clusters ran at a time, without other load. ' +
+      'It has no rows for an MDS that is lost with the leader; [its grace period](../troubleshooting.md#long-pauses-of-io) decides that pause. ' +
+      'In the timelines of the worst trials, the bars of each row have their own scale.',
+    plot: 'pause.svg',
+    appendix: SHORT_TIMERS,
+  },
+  {
+    name: 'lease-io',
+    title: 'Pauses of I/O on a busy machine',
+    command: bench('pause --trials 3'),
+    about:
+      "The method is that of the table above, with the two programs' clusters running at the same time. Compilers and test suites " +
+      'kept both cores busy, and the benchmark ran at a raised priority.',
+  },
+  {
+    name: 'lease-cost',
+    title: 'What a short lease costs',
+    command: bench("'lease: cost'"),
+    about:
+      'No monitor fails here, so every election is needless. The method is that of [lasting faults](#lasting-faults). Each case runs ' +
+      'once, up to two at a time. libfaketime shifts the clock. Whether reads are stale is not measured. **The machine was not idle:** ' +
+      'compilers and test suites kept both cores busy, and the benchmark ran at a raised priority.',
+  },
+  {
+    name: 'quorum',
+    title: 'A quorum',
+    command: bench('quorum --runs 5'),
+    about:
+      'Each figure is the median of five turns, each with a new quorum. Clients use librados. A write is a `config-key set`, ' +
+      'acknowledged when a quorum has it on disk. Three monitors share one machine and its disk. The default ceph-mon creates pools ' +
+      'slowly because of its `paxos_propose_interval` of one second. For the memory, a new quorum gets its writes from 100 clients, as ' +
+      "fast as it accepts them. Private memory is `RssAnon`. Resident memory also counts the program's files, which the monitors of " +
+      'one machine share.',
+    plot: 'figures.svg',
+  },
+  {
+    name: 'memory',
+    title: 'Memory after more writes',
+    command: bench('^memory'),
+    about: 'The method is that of the table above, with one turn.',
+  },
+  {
+    name: 'idle',
+    title: 'An idle quorum',
+    command: bench('idle'),
+    about: 'The CPU time is counted once, for two minutes, after a minute without clients.',
+  },
+  {
+    name: 'counts',
+    title: 'Operations per command',
+    command: bench('counts'),
+    about: 'These counts hardly depend on the machine. "Epoch" is a command that creates an osdmap epoch.',
+  },
+  {
+    name: 'lasting',
+    title: 'Lasting faults',
+    command: bench('lasting --jobs 4'),
+    about:
+      'Each member has a network namespace, which needs root, iproute2 and nftables. One client starts at each member and writes five ' +
+      'times a second. Writes that take over 0.5 s count as waiting, for 30 s from 10 s after the fault begins. In each case some member ' +
+      'has good links to a majority. For the slow disk, strace delays each fsync. Each case runs once, and the four cases of a row run ' +
+      'at the same time. The rows with lost packets are random, so small differences there mean nothing. Elections are counted by their ' +
+      'epochs, and the return of a leader can take two. **The machine was not idle:** compilers and short tests ran beside the cases.',
+  },
+  {
+    name: 'soak',
+    title: 'An hour under load',
+    command: bench('soak'),
+    about:
+      'Both quorums run at the same time. Each gets 5 writes per second, to keys, options, the log, health mutes and the maps; a tenth ' +
+      'are values of 60 kB. There is a short session every 2 s and an election every 2 minutes, and tickets last 1 to 2 minutes. No ' +
+      "OSD or manager runs. Figures for a period are means. Ceph's monitors may fill caches up to `mon_memory_target`.",
+    // .cache/bench/soak.svg, converted with rsvg-convert.
+    plot: 'soak.png',
+  },
+  {
+    name: 'disaster-in-use',
+    title: 'Disasters',
+    command: bench('disaster'),
+    about:
+      'Simulated OSDs, clients and a manager, which talk to monitors as real ones do, share the machine with the three monitors. ' +
+      'The cluster has pools and upmaps, except in the last row.',
+    shown: /until all|memory|processor time of|bytes sent/,
+  },
+  {
+    name: 'disaster-10000',
+    title: 'Disasters of 10,000 OSDs',
+    command: bench('disaster --osds 10000 --only ours --pools 0 --limit 2400'),
+    about:
+      'The two cores are the bottleneck here, for the monitors and the simulated daemons together. The cluster has no pools. ' +
+      'Each OSD sends a beacon every 40 s. Times differ by up to a factor of two between runs. When every OSD is reported as ' +
+      'failed, the simulated OSDs fall so far behind in reading maps that their sessions may be [closed](protocol.md#limits). ' +
+      'The longest step is listed with the event or message that it handled.',
+    shown: /until all|longest step|elections|memory/,
+  },
+]
+
+/** The benchmarks without a table on the page. */
+export const OTHERS: readonly (readonly [name: string, subject: string])[] = [
+  ['cluster', "the start of a cluster with Ceph's daemons"],
+  ['library', 'the start of monitors inside a test'],
+  ['map', 'an osdmap epoch, with up to 10,000 OSDs'],
+  ['store', 'a store of 1 GB'],
+  ['steps', 'the slowest event handlers when a large cluster fails'],
+  ['tuned', 'writes and pool creations with proposal delays of 1 ms'],
+  ['watch', 'how soon the status page shows a failover'],
+  ['whatif', '`monclave whatif`, beside `osdmaptool`'],
+  ['recorder', 'the cost of `monclave_recorder`'],
+  ['trace', 'the check of a long trace'],
+  ['page', 'the page of a long trace, in Chromium'],
+]

@@ -48,13 +48,13 @@ export const BENCHMARKS: readonly Benchmark[] = [
     title: 'Pauses of commands on a busy machine',
     command: bench('busy --runs 5'),
     about:
-      'The command repeats the faults of the table above beside four busy loops. **This table has only one trial of each, and its load ' +
-      'was not controlled:** compilers and test suites kept both cores busy, and the benchmark ran at a raised priority.',
+      'The trials are those of the table above, beside four busy loops. Each loop has the priority of the monitors, and a session of its ' +
+      'own, as a daemon has. A process that has just started needs the most CPU time, so the load slows restarts more than failovers.',
   },
   {
     name: 'pause',
     title: 'Pauses of I/O',
-    command: bench('pause'),
+    command: bench('pause --trials 5'),
     about:
       'Each program has its own cluster of Ceph 20, with three monitors, four OSDs, and an active and a standby MDS. A client of ' +
       'librados writes to all eight PGs of a pool at once, and a trial shows the longest such write. In the rows of the MDS, a client ' +
@@ -62,19 +62,13 @@ export const BENCHMARKS: readonly Benchmark[] = [
       "as after a loss of power. A reboot stops a host's OSD and monitor with SIGTERM, and includes their return. In stretch mode there " +
       'are five monitors, and the two sites are lost in turn, each with two monitors and two OSDs. Before each trial, the client moves ' +
       'to the next monitor, and the daemons to random ones, which are the same for all programs. Monclave forgets each stall before ' +
-      'the next trial. **In this table the programs did not take turns:** two to eight clusters ran at a time, without other load. ' +
-      'It has no rows for an MDS that is lost with the leader; [its grace period](../troubleshooting.md#long-pauses-of-io) decides that pause. ' +
-      'In the timelines of the worst trials, the bars of each row have their own scale.',
+      'the next trial. The table has ten of the 18 rows that the command measures. The two rows of a killed OSD ran alone, those of ' +
+      "the reboot and the killed site together, and the others, which wait for Ceph's timers, four at a time. A killed OSD is reported " +
+      'by its peers after either 0.04 or 0.24 s, under every monitor, and that decides the first row. An MDS that is lost with the ' +
+      'leader gets [a longer grace period](../troubleshooting.md#long-pauses-of-io). In the timelines of the worst trials, the bars of ' +
+      'each row have their own scale.',
     plot: 'pause.svg',
     appendix: SHORT_TIMERS,
-  },
-  {
-    name: 'lease-io',
-    title: 'Pauses of I/O on a busy machine',
-    command: bench('pause --trials 3'),
-    about:
-      "The method is that of the table above, with the two programs' clusters running at the same time. Compilers and test suites " +
-      'kept both cores busy, and the benchmark ran at a raised priority.',
   },
   {
     name: 'lease-cost',

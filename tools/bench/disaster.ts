@@ -17,7 +17,14 @@
 import { parseArgs } from 'node:util'
 import { Fleet } from '../light/fleet.ts'
 import { startLightCluster } from '../light/light-cluster.ts'
-import { type Contender, CONTENDERS, implementationOf, settingsOf, takeTurns } from './contender.ts'
+import {
+  type Contender,
+  CONTENDERS,
+  implementationOf,
+  PUBLISHED_TURNS_MIN,
+  settingsOf,
+  takeTurns,
+} from './contender.ts'
 import {
   type Disaster,
   DISASTERS,
@@ -169,6 +176,9 @@ for (const [heading, target, cell] of figures) {
   process.stdout.write('\n')
 }
 const name = `disaster${osds === USUAL_OSDS ? '' : `-${osds}`}${hasPools ? '-in-use' : pools === 0 ? '' : '-pools'}`
-if (options.rows === '' && options.only === (osds === USUAL_OSDS ? undefined : 'ours'))
-  leaveFigures(name, tables)
+const isComplete =
+  osds === USUAL_OSDS
+    ? options.only === undefined && runCount >= PUBLISHED_TURNS_MIN
+    : options.only === 'ours'
+if (options.rows === '' && isComplete) leaveFigures(name, tables)
 process.exit()

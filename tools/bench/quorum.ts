@@ -8,7 +8,7 @@
  * - `quorum`: the start, loads of `--seconds` each, and memory. `commands`: how long writes stop when monitors fail; `busy`: the same
  *   beside four busy loops. In these tables the programs take `--runs` turns, and each figure is the median. If `etcd` is in PATH, it
  *   has a column in the first two.
- * - `memory`, `idle`, `counts` and `tuned` are measured once.
+ * - `memory`, `idle` and `tuned` have `--runs` turns too, and `counts` has one.
  * - `lasting` needs root, iproute2, nftables and strace. Each case runs once, and is measured for `--fault-seconds`. `--jobs` cases run
  *   at the same time, by default one per processor.
  * - `pause`, the pauses of I/O (`--rows 'pause, short.*MDS'`), also needs Ceph 20. Each of its `--trials` takes about 35 minutes,
@@ -26,6 +26,7 @@ import {
   CONTENDERS,
   implementationOf,
   PUBLISHED_TURNS_MIN,
+  runConcurrently,
   settingsOf,
   takeTurns,
 } from './contender.ts'
@@ -146,8 +147,8 @@ interface Part {
   readonly table: string
   readonly heading: string
   readonly monitors: number
-  /** Measured once, however many runs the others have. */
-  readonly isOnce?: true
+  /** The quorums need so little CPU time that they can run at the same time. */
+  readonly isConcurrent?: true
   /** Each row depends on the one before, so all are measured if one is chosen. */
   readonly isWhole?: true
   /** Further lines of ceph.conf, for all monitors. */
@@ -186,7 +187,6 @@ const PARTS: readonly Part[] = [
     table: 'tuned',
     heading: 'a quorum of 3, proposal delays of 1 ms',
     monitors: 3,
-    isOnce: true,
     settings: ['paxos propose interval = 0.001', 'paxos min wait = 0.001'],
     rows: [
       rateRow('tuned: writes', 'write', 128),
@@ -194,8 +194,8 @@ const PARTS: readonly Part[] = [
       rateRow('tuned: pool creations', 'pool', 16),
     ],
   },
-  { table: 'idle', heading: 'an idle quorum of 3', monitors: 3, isOnce: true, rows: [idleRow] },
-  { ...MEMORY_PART, table: 'memory', isOnce: true, rows: MEMORY_ROWS.late },
+  { table: 'idle', heading: 'an idle quorum of 3', monitors: 3, isConcurrent: true, rows: [idleRow] },
+  { ...MEMORY_PART, table: 'memory', rows: MEMORY_ROWS.late },
 ]
 
 const namesOf = (table: string, title: string): readonly string[] => [title, `${table}: ${title}`]
@@ -272,7 +272,9 @@ const printPart = async (part: Part): Promise<readonly Table[]> => {
   const columns = columnsOf(part.table, chosen)
   if (chosen.length === 0 || columns.length === 0) return []
   const rows = [startRow, ...chosen]
-  const results = await takeTurns(columns, part.isOnce ? 1 : runs, (column) => measure(column, part, rows))
+  const results = await (part.isConcurrent ? runConcurrently : takeTurns)(columns, runs, (column) =>
+    measure(column, part, rows),
+  )
   // The start is shown once for each number of monitors.
   const from = part === PARTS.find(({ monitors }) => monitors === part.monitors) ? 0 : 1
   const medians = [...results].map(([column, turns]) => {
@@ -289,11 +291,8 @@ for (const table of new Set(PARTS.map((part) => part.table))) {
   const parts = PARTS.filter((part) => part.table === table)
   const tables: Table[] = []
   for (const part of parts) tables.push(...(await printPart(part)))
-  const isComplete = parts.every(
-    ({ rows, isOnce }) =>
-      rows.every(({ title }) => isChosen(table, title)) && (isOnce ?? runs >= PUBLISHED_TURNS_MIN),
-  )
-  if (isComplete && options.only === undefined) leaveFigures(table, tables)
+  const isComplete = parts.every(({ rows }) => rows.every(({ title }) => isChosen(table, title)))
+  if (isComplete && runs >= PUBLISHED_TURNS_MIN && options.only === undefined) leaveFigures(table, tables)
 }
 
 const counted = IMPLEMENTATIONS.filter((name) => contenders.includes(name))

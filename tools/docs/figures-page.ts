@@ -154,6 +154,7 @@ const SHOWN: readonly {
     rows: [
       ['the leader crashes', 'leader killed'],
       ['the leader hangs', 'leader stopped (SIGSTOP)'],
+      ['a peon hangs', 'follower stopped (SIGSTOP)'],
       ['all monitors restart', 'all killed and started'],
     ],
   },

@@ -47,7 +47,8 @@ describe('monclave run for scripts', () => {
   it('keeps its data in a TMPDIR whose path neither a socket nor ceph.conf can have', () => {
     const temporary = join(directory, 'a#'.repeat(70))
     mkdirSync(temporary)
-    const script = 'echo "$CEPH_CONF"; ls "$TMPDIR"/*/ceph.conf; "$0" bin/monclave status'
+    // In the checkout, `status` would show the cluster that `make run` has left in ./cluster.
+    const script = 'echo "$CEPH_CONF"; ls "$TMPDIR"/*/ceph.conf; cd / && "$0" "$OLDPWD/bin/monclave" status'
     const { status, stdout, stderr } = monclave(['run', ...ONE, '--', 'sh', '-c', script, process.execPath], {
       ...process.env,
       TMPDIR: temporary,

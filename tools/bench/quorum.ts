@@ -9,8 +9,8 @@
  *   beside four busy loops. In these tables the programs take `--runs` turns, and each figure is the median. If `etcd` is in PATH, it
  *   has a column in the first two.
  * - `memory`, `idle` and `tuned` have `--runs` turns too, and `counts` has one.
- * - `lasting` needs root, iproute2, nftables and strace. Each case runs once, and is measured for `--fault-seconds`. `--jobs` cases run
- *   at the same time, by default one per processor.
+ * - `lasting` needs root, iproute2, nftables and strace. Each case has `--runs` turns, and is measured for `--fault-seconds`. `--jobs`
+ *   cases run at the same time, by default one per processor.
  * - `pause`, the pauses of I/O (`--rows 'pause, short.*MDS'`), also needs Ceph 20. Each of its `--trials` takes about 35 minutes,
  *   divided by the `--jobs` rows that run at the same time. A row has three clusters, and their daemons lengthen the short pauses of others.
  */
@@ -311,14 +311,13 @@ await printCommandPauses(
 if (options.rows === '' || options.rows.includes('busy'))
   await printCommandPauses('busy', (title) => isChosen('busy', title), contenders, runs)
 
-const lasting = await printLastingFaults({
+await printLastingFaults({
   only: options.only,
   rows: options.rows,
   seconds: Number(options['fault-seconds']),
+  turns: runs,
   jobs: Number(options.jobs),
 })
-if (options.only === undefined && ['', 'lasting'].includes(options.rows) && lasting.length > 0)
-  leaveFigures('lasting', lasting)
 
 const pauses = choosePauseRows(options.rows)
 const hasPauses = await printPauseRows(pauses, contenders, Number(options.trials), Number(options.jobs))

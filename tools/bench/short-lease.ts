@@ -12,12 +12,11 @@ import { printCommandPauses } from './commands.ts'
 import { CONTENDERS } from './contender.ts'
 import { FAILOVER_ROWS } from './failover.ts'
 import { leaveFigures } from './figures.ts'
-import { checkNeeds, forEachConcurrently, type Need } from './isolated.ts'
+import { checkNeeds, type Need } from './isolated.ts'
 import { FAKETIME, LEASE_FAULTS } from './lasting/fault.ts'
 import { LEASE_PROGRAMS } from './lasting/program.ts'
-import { FAULT_NEEDS, measureLastingFault } from './lasting/table.ts'
+import { FAULT_NEEDS, printFaults } from './lasting/table.ts'
 import { PAUSE_ROWS, printPauseRows, titleOf } from './pause/table.ts'
-import { printTable } from './report.ts'
 import { countProblem, exitOnProblem, rowsProblem } from './selection.ts'
 
 const FAULT_SECONDS = 30
@@ -47,22 +46,10 @@ const isChosen = (name: string): boolean => new RegExp(options.rows).test(name)
 const [trials, jobs] = [Number(options.trials), Number(options.jobs)]
 
 const printCost = async (titles: readonly string[]): Promise<void> => {
-  const cases = titles.flatMap((title) =>
-    LEASE_PROGRAMS.map((program) => ({ title, program, cell: 'failed' })),
-  )
-  await forEachConcurrently(cases, jobs, async (one, at) => {
-    one.cell = (await measureLastingFault(one.program.title, one.title, FAULT_SECONDS)) ?? 'failed'
-    process.stderr.write(`[${at + 1}/${cases.length}] ${one.program.title}: ${one.title}: ${one.cell}\n`)
-  })
-  const table = printTable([
-    ['no monitor fails: share of time that clients wait, elections', ...titles],
-    ...LEASE_PROGRAMS.map((program) => [
-      program.title,
-      ...cases.filter((one) => one.program === program).map(({ cell }) => cell),
-    ]),
-  ])
-  if (titles.length === LEASE_FAULTS.length && cases.every(({ cell }) => cell !== 'failed'))
-    leaveFigures('lease-cost', [table])
+  const programs = LEASE_PROGRAMS.map(({ title }) => title)
+  const method = { seconds: FAULT_SECONDS, turns: trials, jobs }
+  const table = await printFaults('no monitor fails', titles, programs, method)
+  if (table !== undefined && titles.length === LEASE_FAULTS.length) leaveFigures('lease-cost', [table])
 }
 
 const pauses = PAUSE_ROWS.filter((row) => isChosen(`I/O: ${titleOf(row)}`))

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
-import { waitingShare } from '../../../tools/bench/lasting/waiting.ts'
+import { cellOfTurns, waitingShare } from '../../../tools/bench/lasting/waiting.ts'
 import { TYPESCRIPT_OPTION } from '../../../tools/harness/typescript-option.ts'
 
 describe('the benchmark of lasting faults', () => {
@@ -14,6 +14,12 @@ describe('the benchmark of lasting faults', () => {
   it('counts the measured part of a write that began earlier or has no reply', () => {
     assert.equal(waitingShare([[0, 1500, 1800]], 1000, 3000), 0.75)
     assert.equal(waitingShare([[0], []], 1000, 3000), 1)
+  })
+
+  it('shows the median and the worst of several turns, unless one has failed', () => {
+    assert.equal(cellOfTurns(['9 %, 2', '100 %, 0', '20 %, 11']), '20 % (100 %), 2')
+    assert.equal(cellOfTurns(['9 %, 2']), '9 %, 2')
+    assert.equal(cellOfTurns(['9 %, 2', undefined]), 'failed')
   })
 
   it('fails with the reason when it cannot create namespaces', () => {

@@ -1,12 +1,13 @@
 /** The table of lasting faults: for each fault and program, the share of time that clients wait, and the number of elections. */
 import { join } from 'node:path'
-import type { Table } from '../figures.ts'
+import { PUBLISHED_TURNS_MIN } from '../contender.ts'
+import { leaveFigures, type Table } from '../figures.ts'
 import { printTable } from '../report.ts'
 import { LASTING_FAULTS } from './fault.ts'
 import { checkNeeds, forEachConcurrently, type Need, NETWORK_NEEDS, runIsolated } from '../isolated.ts'
 import { type Program, PROGRAMS } from './program.ts'
+import { cellOfTurns } from './waiting.ts'
 
-const HEADING = 'lasting fault: share of time that clients wait, elections'
 /** The limit for all of a case except its measured time. */
 const SETUP_TIMEOUT_MS = 300_000
 
@@ -21,42 +22,66 @@ const PROGRAM_NEEDS: Readonly<Record<Program['name'], readonly Need[]>> = {
   etcd: [["etcd (Debian's etcd-server)", 'etcd', '--version']],
 }
 
-interface Selection {
+interface Method {
+  /** The measured time of each case. */
+  readonly seconds: number
+  readonly turns: number
+  /** The number of cases that run at the same time. */
+  readonly jobs: number
+}
+
+interface Selection extends Method {
   readonly only: string | undefined
   /** Matched against `lasting: ` and a fault's title. */
   readonly rows: string
-  readonly seconds: number
-  /** The number of cases that run at the same time. */
-  readonly jobs: number
 }
 
 /** The titles that `--rows` is matched against. */
 export const LASTING_ROWS = LASTING_FAULTS.map(({ title }) => `lasting: ${title}`)
 
-/** Returns the cell for the titles of a program and a fault; undefined after a failure. */
-export const measureLastingFault = (
-  program: string,
-  fault: string,
-  seconds: number,
-): Promise<string | undefined> =>
-  runIsolated(
-    [join(import.meta.dirname, 'case.ts'), program, fault, String(seconds)],
-    SETUP_TIMEOUT_MS + seconds * 1000,
+/**
+ * Measures each program under each fault, both given by their titles, and prints the table. Returns it if it may be published: there
+ * were enough turns, and no case has failed.
+ */
+export const printFaults = async (
+  subject: string,
+  faults: readonly string[],
+  programs: readonly string[],
+  { seconds, turns, jobs }: Method,
+): Promise<Table | undefined> => {
+  const cases = faults.flatMap((fault) =>
+    programs.map((program) => ({ fault, program, lines: new Array<string | undefined>() })),
   )
+  const queue = Array.from({ length: turns }, () => cases).flat()
+  process.stderr.write(`${subject}: ${queue.length} cases, ${jobs} at a time, each about 40 + ${seconds} s\n`)
+  await forEachConcurrently(queue, jobs, async ({ fault, program, lines }, at) => {
+    const line = await runIsolated(
+      [join(import.meta.dirname, 'case.ts'), program, fault, String(seconds)],
+      SETUP_TIMEOUT_MS + seconds * 1000,
+    )
+    lines.push(line)
+    process.stderr.write(`[${at + 1}/${queue.length}] ${program}: ${fault}: ${line ?? 'failed'}\n`)
+  })
+  const table = printTable([
+    [`${subject}: share of time that clients wait, elections`, ...faults],
+    ...programs.map((title) => [
+      title,
+      ...cases.filter(({ program }) => program === title).map(({ lines }) => cellOfTurns(lines)),
+    ]),
+  ])
+  const hasFailed = cases.some(({ lines }) => lines.includes(undefined))
+  return turns < PUBLISHED_TURNS_MIN || hasFailed ? undefined : table
+}
 
 /**
- * Prints and returns the table, or none. Sets the exit code to 1 if a case fails, or if rows that were selected cannot be measured at all.
+ * Prints the selected rows, and writes a complete table for `make pages`. Sets the exit code to 1 if a case fails, or if rows that were
+ * selected cannot be measured at all.
  */
-export const printLastingFaults = async ({
-  only,
-  rows,
-  seconds,
-  jobs,
-}: Selection): Promise<readonly Table[]> => {
+export const printLastingFaults = async ({ only, rows, ...method }: Selection): Promise<void> => {
   const faults = LASTING_FAULTS.map(({ title }) => title).filter((title) =>
     new RegExp(rows).test(`lasting: ${title}`),
   )
-  if (faults.length === 0) return []
+  if (faults.length === 0) return
   const programs = (checkNeeds('The table of lasting faults', FAULT_NEEDS) ? PROGRAMS : [])
     .filter(
       ({ name, title }) =>
@@ -65,19 +90,9 @@ export const printLastingFaults = async ({
     .map(({ title }) => title)
   if (programs.length === 0) {
     if (rows !== '') process.exitCode = 1
-    return []
+    return
   }
-  const cases = faults.flatMap((fault) => programs.map((program) => ({ fault, program, cell: '' })))
-  process.stderr.write(
-    `lasting faults: ${cases.length} cases, ${jobs} at a time, each about 40 + ${seconds} s\n`,
-  )
-  await forEachConcurrently(cases, jobs, async (one, at) => {
-    one.cell = (await measureLastingFault(one.program, one.fault, seconds)) ?? 'failed'
-    process.stderr.write(`[${at + 1}/${cases.length}] ${one.program}: ${one.fault}: ${one.cell}\n`)
-  })
-  const columnOf = (title: string): readonly string[] => [
-    title,
-    ...cases.filter(({ program }) => program === title).map(({ cell }) => cell),
-  ]
-  return [printTable([[HEADING, ...faults], ...programs.map(columnOf)])]
+  const table = await printFaults('lasting fault', faults, programs, method)
+  if (table !== undefined && only === undefined && faults.length === LASTING_FAULTS.length)
+    leaveFigures('lasting', [table])
 }

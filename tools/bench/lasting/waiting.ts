@@ -1,4 +1,5 @@
 /** The share of time that clients wait. */
+import { median } from '../../harness/median.ts'
 
 /** A client's pause between a reply and its next write. */
 export const PAUSE_MS = 200
@@ -22,4 +23,16 @@ export const waitingShare = (
     }
   }
   return waitedMs / (clients.length * (toMs - fromMs))
+}
+
+/**
+ * Combines the lines that the turns of a case have printed, such as `66 %, 5`, into the median share, the worst share, and the median
+ * number of elections. A turn that has failed has no line.
+ */
+export const cellOfTurns = (lines: readonly (string | undefined)[]): string => {
+  const turns = lines.map((line) => /^(\d+) %, (\d+)$/.exec(line ?? ''))
+  if (turns.includes(null)) return 'failed'
+  const shares = turns.map((turn) => Number(turn?.[1]))
+  const worst = lines.length === 1 ? '' : ` (${Math.max(...shares)} %)`
+  return `${median(shares)} %${worst}, ${median(turns.map((turn) => Number(turn?.[2])))}`
 }

@@ -10,8 +10,11 @@ import { runWithFaults } from '../../../tools/sim/fault-run.ts'
 import { WORLD_KINDS, type WorldKind, worldOf } from '../../../tools/sim/world.ts'
 
 const ROUNDS = 20
-/** Further seeds are tried for the coverage points, so a change of the code that shifts a run does not fail the test. */
-const SEEDS_MAX = 10
+/**
+ * Further seeds are tried for the coverage points, so a change of the code that shifts a run does not fail the test. A chained sync needs
+ * five members, and about one run in seven has one.
+ */
+const SEEDS_MAX = 40
 
 interface Runs {
   readonly seeds: number

@@ -12,6 +12,7 @@ import {
   startQuorum,
   waitForQuorum,
 } from '../harness/real/quorum-cluster.ts'
+import { median } from '../harness/median.ts'
 import { costOf } from '../harness/simulated/cost.ts'
 import type { Table } from './figures.ts'
 import { load } from './load.ts'
@@ -23,6 +24,8 @@ const LOADS = [
   ['epoch', 'flag'],
 ] as const
 const COMMANDS = 200
+/** A count includes the client's connection and the monitor's periodic work, so single counts differ. */
+const TURNS = 5
 const CALLS: Readonly<Record<string, RegExp>> = {
   writes: /^(p?writev?(64)?|sendmsg|sendto)$/,
   'wake-ups': /^epoll_p?wait$/,
@@ -30,20 +33,26 @@ const CALLS: Readonly<Record<string, RegExp>> = {
   'all system calls': /^total$/,
 }
 
-const callsFor = async (cluster: QuorumCluster, kind: string): Promise<readonly string[]> => {
+/** The calls per command, in the order of `CALLS`. */
+const countCalls = async (cluster: QuorumCluster, kind: string): Promise<readonly number[]> => {
   const file = join(cluster.directory, 'calls')
-  load(cluster, kind, 1, `${COMMANDS}x`, 'a')
   const strace = spawn('strace', ['-f', '-c', '-U', 'name,calls', '-o', file, '-p', pidOf(cluster, 'a')])
   await once(strace.stderr, 'data')
   load(cluster, kind, 1, `${COMMANDS}x`, 'a')
   strace.kill('SIGINT')
   await once(strace, 'close')
   const lines = [...readFileSync(file, 'utf8').matchAll(/^(\w+) +(\d+)$/gm)]
-  return Object.values(CALLS).map((names) =>
-    (
-      lines.reduce((sum, [, name = '', count]) => sum + (names.test(name) ? Number(count) : 0), 0) / COMMANDS
-    ).toFixed(1),
+  return Object.values(CALLS).map(
+    (names) =>
+      lines.reduce((sum, [, name = '', count]) => sum + (names.test(name) ? Number(count) : 0), 0) / COMMANDS,
   )
+}
+
+const callsFor = async (cluster: QuorumCluster, kind: string): Promise<readonly string[]> => {
+  load(cluster, kind, 1, `${COMMANDS}x`, 'a')
+  const turns: (readonly number[])[] = []
+  for (let turn = 0; turn < TURNS; turn++) turns.push(await countCalls(cluster, kind))
+  return Object.keys(CALLS).map((_, i) => median(turns.flatMap((counts) => counts[i] ?? [])).toFixed(1))
 }
 
 export const printCounts = async (port: number, chosen: readonly Implementation[]): Promise<Table> => {

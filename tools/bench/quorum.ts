@@ -8,7 +8,7 @@
  * - `quorum`: the start, loads of `--seconds` each, and memory. `commands`: how long writes stop when monitors fail; `busy`: the same
  *   beside four busy loops. In these tables the programs take `--runs` turns, and each figure is the median. If `etcd` is in PATH, it
  *   has a column in the first two.
- * - `memory`, `idle` and `tuned` have `--runs` turns too, and `counts` has one.
+ * - `memory`, `idle` and `tuned` have `--runs` turns too, and `counts` always has five.
  * - `lasting` needs root, iproute2, nftables and strace. Each case has `--runs` turns, and is measured for `--fault-seconds`. `--jobs`
  *   cases run at the same time, by default one per processor.
  * - `pause`, the pauses of I/O (`--rows 'pause, short.*MDS'`), also needs Ceph 20. Each of its `--trials` takes about 35 minutes,

@@ -2,9 +2,8 @@
  * Counts the work that the leader of three monitors does for one command in a simulated quorum, and compares its system calls with those of
  * ceph-mon.
  */
-import { spawn, spawnSync } from 'node:child_process'
-import { once } from 'node:events'
-import { readFileSync } from 'node:fs'
+import { spawnSync } from 'node:child_process'
+import { readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import {
   type Implementation,
@@ -24,7 +23,7 @@ const LOADS = [
   ['epoch', 'flag'],
 ] as const
 const COMMANDS = 200
-/** A count includes the client's connection and the monitor's periodic work, so single counts differ. */
+/** A count includes the monitor's periodic work, so single counts differ. */
 const TURNS = 5
 const CALLS: Readonly<Record<string, RegExp>> = {
   writes: /^(p?writev?(64)?|sendmsg|sendto)$/,
@@ -34,13 +33,12 @@ const CALLS: Readonly<Record<string, RegExp>> = {
 }
 
 /** The calls per command, in the order of `CALLS`. */
-const countCalls = async (cluster: QuorumCluster, kind: string): Promise<readonly number[]> => {
+const countCalls = (cluster: QuorumCluster, kind: string): readonly number[] => {
   const file = join(cluster.directory, 'calls')
-  const strace = spawn('strace', ['-f', '-c', '-U', 'name,calls', '-o', file, '-p', pidOf(cluster, 'a')])
-  await once(strace.stderr, 'data')
-  load(cluster, kind, 1, `${COMMANDS}x`, 'a')
-  strace.kill('SIGINT')
-  await once(strace, 'close')
+  rmSync(file, { force: true })
+  // strace must start after the client has connected: a traced monitor is slow, so the client would need many attempts to reach it.
+  const strace = ['strace', '-f', '-c', '-U', 'name,calls', '-o', file, '-p', pidOf(cluster, 'a')]
+  load(cluster, kind, 1, `${COMMANDS}x`, 'a', strace)
   const lines = [...readFileSync(file, 'utf8').matchAll(/^(\w+) +(\d+)$/gm)]
   return Object.values(CALLS).map(
     (names) =>
@@ -48,10 +46,9 @@ const countCalls = async (cluster: QuorumCluster, kind: string): Promise<readonl
   )
 }
 
-const callsFor = async (cluster: QuorumCluster, kind: string): Promise<readonly string[]> => {
+const callsFor = (cluster: QuorumCluster, kind: string): readonly string[] => {
   load(cluster, kind, 1, `${COMMANDS}x`, 'a')
-  const turns: (readonly number[])[] = []
-  for (let turn = 0; turn < TURNS; turn++) turns.push(await countCalls(cluster, kind))
+  const turns = Array.from({ length: TURNS }, () => countCalls(cluster, kind))
   return Object.keys(CALLS).map((_, i) => median(turns.flatMap((counts) => counts[i] ?? [])).toFixed(1))
 }
 
@@ -72,7 +69,7 @@ export const printCounts = async (port: number, chosen: readonly Implementation[
     try {
       await waitForQuorum(cluster)
       titles.push(...Object.keys(CALLS).map((name) => `${name}, ${TITLES[as]}`))
-      for (const [i, [, kind]] of LOADS.entries()) columns[i]?.push(...(await callsFor(cluster, kind)))
+      for (const [i, [, kind]] of LOADS.entries()) columns[i]?.push(...callsFor(cluster, kind))
     } finally {
       cluster.stop()
     }

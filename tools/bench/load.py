@@ -1,13 +1,17 @@
 #!/usr/bin/python3
-"""Loads a quorum through librados. usage: load.py CONF KIND SECONDS CLIENTS [SOCKET]; prints one line of JSON.
+"""Loads a quorum through librados. usage: load.py CONF KIND SECONDS CLIENTS [SOCKET [TRACER...]]; prints one line of JSON.
 
 KIND is write (config-key set), pool (osd pool create), read (mon stat), flag (osd set and unset: an osdmap epoch each),
 find (osd find), out:3 or in:3 (the eight OSDs of host 3), or a command's prefix. Each client is a connection of its own with
 one request under way at a time, to the monitor with the admin socket SOCKET, or to any.
 In place of SECONDS, `200x` is a number of requests for each client.
+TRACER is a command that starts when the clients are connected. The requests begin after its first line on stderr, and
+it gets SIGINT after the last reply.
 """
 import json
 import os
+import signal
+import subprocess
 import sys
 import threading
 import time
@@ -37,6 +41,9 @@ def command(client: int, i: int) -> dict:
 socket = sys.argv[5] if len(sys.argv) > 5 else None
 
 handles = [connected(conf, socket) for _ in range(clients)]
+tracer = subprocess.Popen(sys.argv[6:], stderr=subprocess.PIPE) if len(sys.argv) > 6 else None
+if tracer:
+    tracer.stderr.readline()
 latencies = []
 failures = []
 lock = threading.Lock()
@@ -64,6 +71,9 @@ for thread in threads:
 for thread in threads:
     thread.join()
 took = time.monotonic() - began
+if tracer:
+    tracer.send_signal(signal.SIGINT)
+    tracer.communicate()
 latencies.sort()
 count = len(latencies)
 print(json.dumps({

@@ -9,6 +9,8 @@ export interface Benchmark {
   readonly about: string
   /** A file in docs/reference/. */
   readonly plot?: string
+  /** With `shown`: the headings of tables that precede the joined one, as they are. */
+  readonly separate?: RegExp
   /** The headings of tables with the same rows, which are shown as one. */
   readonly shown?: RegExp
   /** Markdown that follows the tables. */
@@ -73,11 +75,12 @@ export const BENCHMARKS: readonly Benchmark[] = [
   {
     name: 'lease-cost',
     title: 'What a short lease costs',
-    command: bench("'lease: cost'"),
+    command: bench("'lease: cost' --trials 5 --jobs 3"),
     about:
-      'No monitor fails here, so every election is needless. The method is that of [lasting faults](#lasting-faults). Each case runs ' +
-      'once, up to two at a time. libfaketime shifts the clock. Whether reads are stale is not measured. **The machine was not idle:** ' +
-      'compilers and test suites kept both cores busy, and the benchmark ran at a raised priority.',
+      'No monitor fails here, so every election is needless. The method is that of [lasting faults](#lasting-faults), but only the ' +
+      'three cases of a row run at the same time. In the first row they overload the two cores, and the waits are queues of writes. ' +
+      'A short lease can also help: it leaves out a peon with a very slow disk, for which the others wait. libfaketime shifts the ' +
+      'clock. Whether reads are stale is not measured.',
   },
   {
     name: 'quorum',
@@ -92,33 +95,32 @@ export const BENCHMARKS: readonly Benchmark[] = [
     plot: 'figures.svg',
   },
   {
-    name: 'memory',
-    title: 'Memory after more writes',
-    command: bench('^memory'),
-    about: 'The method is that of the table above, with one turn.',
-  },
-  {
     name: 'idle',
     title: 'An idle quorum',
-    command: bench('idle'),
-    about: 'The CPU time is counted once, for two minutes, after a minute without clients.',
+    command: bench('idle --runs 5'),
+    about:
+      'The CPU time is counted for two minutes, after a minute without clients. The three quorums run at the same time, and each ' +
+      'figure is the median of five runs.',
   },
   {
     name: 'counts',
     title: 'Operations per command',
     command: bench('counts'),
-    about: 'These counts hardly depend on the machine. "Epoch" is a command that creates an osdmap epoch.',
+    about:
+      'The first seven counts come from a simulated quorum, and do not depend on the machine. System calls are counted with strace, as ' +
+      'the median of five times 200 commands. "Epoch" is a command that creates an osdmap epoch.',
   },
   {
     name: 'lasting',
     title: 'Lasting faults',
-    command: bench('lasting --jobs 4'),
+    command: bench('lasting --runs 5 --jobs 6'),
     about:
       'Each member has a network namespace, which needs root, iproute2 and nftables. One client starts at each member and writes five ' +
       'times a second. Writes that take over 0.5 s count as waiting, for 30 s from 10 s after the fault begins. In each case some member ' +
-      'has good links to a majority. For the slow disk, strace delays each fsync. Each case runs once, and the four cases of a row run ' +
-      'at the same time. The rows with lost packets are random, so small differences there mean nothing. Elections are counted by their ' +
-      'epochs, and the return of a leader can take two. **The machine was not idle:** compilers and short tests ran beside the cases.',
+      'has good links to a majority. For the slow disk, strace delays each fsync. Each case runs five times, and six cases ' +
+      'run at the same time. A cell has the median share, the worst share in parentheses, and the median number of elections. The rows ' +
+      'with lost packets are random, so small differences there mean nothing. Elections are counted by their epochs, and the return of ' +
+      'a leader can take two.',
   },
   {
     name: 'soak',
@@ -134,11 +136,13 @@ export const BENCHMARKS: readonly Benchmark[] = [
   {
     name: 'disaster-in-use',
     title: 'Disasters',
-    command: bench('disaster'),
+    command: bench('disaster --runs 5'),
     about:
       'Simulated OSDs, clients and a manager, which talk to monitors as real ones do, share the machine with the three monitors. ' +
-      'The cluster has pools and upmaps, except in the last row.',
-    shown: /until all|memory|processor time of|bytes sent/,
+      'The cluster has pools and upmaps, except in the last row. Each figure is the median of five turns, each with a new cluster; ' +
+      'the first table has the range in parentheses.',
+    separate: /until all/,
+    shown: /memory|processor time of|bytes sent/,
   },
   {
     name: 'disaster-10000',
@@ -160,6 +164,7 @@ export const OTHERS: readonly (readonly [name: string, subject: string])[] = [
   ['map', 'an osdmap epoch, with up to 10,000 OSDs'],
   ['store', 'a store of 1 GB'],
   ['steps', 'the slowest event handlers when a large cluster fails'],
+  ['^memory', 'memory after 20,000 writes, and after a rest'],
   ['tuned', 'writes and pool creations with proposal delays of 1 ms'],
   ['watch', 'how soon the status page shows a failover'],
   ['whatif', '`monclave whatif`, beside `osdmaptool`'],

@@ -81,15 +81,17 @@ export const timelineChart = (): string =>
 /** The plot shows these. */
 const EARLIER_PERIODS = /minutes \d+ to (?:15|30|45)$/
 
-const section = ({ name, title, command, about, plot, shown, appendix }: Benchmark): string => {
+const section = ({ name, title, command, about, plot, separate, shown, appendix }: Benchmark): string => {
   const picture = plot === undefined ? '' : `\n\n![${title}](${plot})`
   const figures = figuresOf(name)
+  const matching = (heading: RegExp): readonly Table[] =>
+    figures.tables.filter(([head]) => heading.test(head?.[0] ?? ''))
   const tables =
     shown === undefined
       ? figures.tables
           .filter((rows) => !isTimeline(rows))
           .map((rows) => rows.filter(([label = '']) => !EARLIER_PERIODS.test(label)))
-      : [joined(figures.tables.filter(([head]) => shown.test(head?.[0] ?? '')))]
+      : [...(separate === undefined ? [] : matching(separate)), joined(matching(shown))]
   const body = withFullLabels(tables.map(markdownOf).join('\n\n'))
   return `## ${title}\n\n${wrapped(about)}${picture}\n\n\`${command}\`. ${measured(figures)}\n\n${body}${appendix === undefined ? '' : `\n\n${appendix}`}`
 }

@@ -13,6 +13,7 @@ import {
 } from '../harness/real/quorum-cluster.ts'
 import { median } from '../harness/median.ts'
 import { costOf } from '../harness/simulated/cost.ts'
+import { PUBLISHED_TURNS_MIN } from './contender.ts'
 import type { Table } from './figures.ts'
 import { load } from './load.ts'
 import { pidOf, printTable, TITLES } from './report.ts'
@@ -23,8 +24,6 @@ const LOADS = [
   ['epoch', 'flag'],
 ] as const
 const COMMANDS = 200
-/** A count includes the monitor's periodic work, so single counts differ. */
-const TURNS = 5
 const CALLS: Readonly<Record<string, RegExp>> = {
   writes: /^(p?writev?(64)?|sendmsg|sendto)$/,
   'wake-ups': /^epoll_p?wait$/,
@@ -48,7 +47,8 @@ const countCalls = (cluster: QuorumCluster, kind: string): readonly number[] => 
 
 const callsFor = (cluster: QuorumCluster, kind: string): readonly string[] => {
   load(cluster, kind, 1, `${COMMANDS}x`, 'a')
-  const turns = Array.from({ length: TURNS }, () => countCalls(cluster, kind))
+  // A count includes the monitor's periodic work, so single counts differ.
+  const turns = Array.from({ length: PUBLISHED_TURNS_MIN }, () => countCalls(cluster, kind))
   return Object.keys(CALLS).map((_, i) => median(turns.flatMap((counts) => counts[i] ?? [])).toFixed(1))
 }
 

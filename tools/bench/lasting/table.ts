@@ -69,7 +69,7 @@ export const printFaults = async (
       ...cases.filter(({ program }) => program === title).map(({ lines }) => cellOfTurns(lines)),
     ]),
   ])
-  const hasFailed = cases.some(({ lines }) => lines.includes(undefined))
+  const hasFailed = cases.some(({ lines }) => cellOfTurns(lines) === 'failed')
   return turns < PUBLISHED_TURNS_MIN || hasFailed ? undefined : table
 }
 

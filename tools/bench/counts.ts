@@ -31,18 +31,26 @@ const CALLS: Readonly<Record<string, RegExp>> = {
   'all system calls': /^total$/,
 }
 
-/** The calls per command, in the order of `CALLS`. */
+/** Reads strace's summary, which is empty if it could not attach. The result is in the order of `CALLS`. */
+export const callsPerCommand = (summary: string): readonly number[] => {
+  const lines = [...summary.matchAll(/^(\w+) +(\d+)$/gm)]
+  if (lines.length === 0)
+    throw new Error(
+      'strace has counted nothing: it needs the right to trace the monitor, so run this as root',
+    )
+  return Object.values(CALLS).map(
+    (names) =>
+      lines.reduce((sum, [, name = '', count]) => sum + (names.test(name) ? Number(count) : 0), 0) / COMMANDS,
+  )
+}
+
 const countCalls = (cluster: QuorumCluster, kind: string): readonly number[] => {
   const file = join(cluster.directory, 'calls')
   rmSync(file, { force: true })
   // strace must start after the client has connected: a traced monitor is slow, so the client would need many attempts to reach it.
   const strace = ['strace', '-f', '-c', '-U', 'name,calls', '-o', file, '-p', pidOf(cluster, 'a')]
   load(cluster, kind, 1, `${COMMANDS}x`, 'a', strace)
-  const lines = [...readFileSync(file, 'utf8').matchAll(/^(\w+) +(\d+)$/gm)]
-  return Object.values(CALLS).map(
-    (names) =>
-      lines.reduce((sum, [, name = '', count]) => sum + (names.test(name) ? Number(count) : 0), 0) / COMMANDS,
-  )
+  return callsPerCommand(readFileSync(file, 'utf8'))
 }
 
 const callsFor = (cluster: QuorumCluster, kind: string): readonly string[] => {

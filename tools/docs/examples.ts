@@ -4,6 +4,7 @@ import { readdirSync, readFileSync } from 'node:fs'
 /** The pages of the manual that are not in its generated reference. */
 export const writtenPages = (): readonly string[] => [
   'README.md',
+  'CHANGELOG.md',
   'SECURITY.md',
   '.github/CONTRIBUTING.md',
   'spec/README.md',

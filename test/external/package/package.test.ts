@@ -196,6 +196,7 @@ describe('the package', function () {
       'LICENSE',
       'NOTICE',
       'README.md',
+      'CHANGELOG.md',
       'SECURITY.md',
       'bin',
       'dist',

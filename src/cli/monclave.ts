@@ -65,7 +65,8 @@ export const monclave = (finish: (code: number) => void): Command => {
     .command('daemon')
     .description('send a command to one monitor’s admin socket and print the reply')
     .argument('<socket>', 'path of the socket, such as cluster/ceph-mon.a.asok')
-    .argument('<command...>', 'for example: mon_status, config show, perf dump')
+    .argument('<command...>', 'for example: mon_status, config get debug_mon, perf dump')
+    .passThroughOptions()
     .action(async (socket: string, words: readonly string[]) => {
       finish(await runDaemonCommand(socket, words))
     })

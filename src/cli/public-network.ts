@@ -20,9 +20,14 @@ const hasAddr = (options: Options): boolean => {
   return addr !== undefined && !isBlankIp(addr)
 }
 
-/** Prefers an interface that is up, then one that is not a loopback device, then one with a carrier. */
-const gradeOf = ({ isUp, isLoopback, hasCarrier }: LocalAddress): number =>
-  4 * Number(isUp) + 2 * Number(!isLoopback) + Number(hasCarrier)
+const isLoopback = (ip: string): boolean => ip.startsWith('127.') || ip === '::1'
+
+/**
+ * Prefers an interface that is up, then an address that other machines can reach, then an interface with a carrier. A routed host has its
+ * own address on the loopback device, so the kind of interface says nothing.
+ */
+const gradeOf = ({ isUp, ip, hasCarrier }: LocalAddress): number =>
+  4 * Number(isUp) + 2 * Number(!isLoopback(ip)) + Number(hasCarrier)
 
 /**
  * Returns `options` with `public_addr` filled in from `addresses`, if only the network is configured.
@@ -36,13 +41,14 @@ export const withPublicAddr = (
   const networks = splitOptionList(options.string('public_network'))
   if (networks.length === 0 || hasAddr(options) || options.string('public_addrv') !== '')
     return E.right(options)
-  const allowed = new BlockList()
+  // In a common list, an IPv6 network such as ::/0 would also contain IPv4 addresses.
+  const allowed = { ipv4: new BlockList(), ipv6: new BlockList() }
   for (const network of networks)
     if (!addNetwork(allowed, network)) return E.left(`unable to parse network: ${network}`)
   const names = splitOptionList(options.string('public_network_interface'))
   const [chosen] = addresses
     .filter(({ interfaceName }) => names.length === 0 || names.includes(interfaceName))
-    .filter(({ ip }) => !isLinkLocal(ip) && allowed.check(ip, isIP(ip) === 4 ? 'ipv4' : 'ipv6'))
+    .filter(({ ip }) => !isLinkLocal(ip) && allowed[familyOf(ip)].check(ip, familyOf(ip)))
     .toSorted((a, b) => gradeOf(b) - gradeOf(a))
   return chosen === undefined
     ? E.left(
@@ -51,18 +57,21 @@ export const withPublicAddr = (
     : E.mapLeft(() => `unable to use ${chosen.ip}`)(options.with('override', 'public_addr', chosen.ip))
 }
 
+type Family = 'ipv4' | 'ipv6'
+
+const familyOf = (ip: string): Family => (isIP(ip) === 4 ? 'ipv4' : 'ipv6')
+
 const IP_BITS: ReadonlyMap<number, number> = new Map([
   [4, 32],
   [6, 128],
 ])
 
-// Adds a CIDR network to `list`; returns false if it is malformed. A prefix length that is too large is clamped to the address length.
-const addNetwork = (list: BlockList, network: string): boolean => {
+// Adds a CIDR network to its list; returns false if it is malformed. A prefix length that is too large is clamped to the address length.
+const addNetwork = (lists: Readonly<Record<Family, BlockList>>, network: string): boolean => {
   const [, ip = '', prefix = ''] = /^([^/]+)\/(\d+)$/.exec(network) ?? []
-  const version = isIP(ip)
-  const bits = IP_BITS.get(version)
+  const bits = IP_BITS.get(isIP(ip))
   if (bits === undefined) return false
-  list.addSubnet(ip, Math.min(Number(prefix), bits), version === 4 ? 'ipv4' : 'ipv6')
+  lists[familyOf(ip)].addSubnet(ip, Math.min(Number(prefix), bits), familyOf(ip))
   return true
 }
 

@@ -20,12 +20,12 @@ import { ERRNO, errnoName } from '../service/errno.ts'
 import { type CephArguments, settingsOf } from './ceph-arguments.ts'
 import { unsupportedMessage } from './ceph-options.ts'
 import { type CommandOutput, errorOutput } from './command-output.ts'
-import { askEach, joinOutputs, monitorsNamed, ping } from './each-monitor.ts'
+import { askEach, isPgId, joinOutputs, monitorsNamed, notAMonitorOutput, ping } from './each-monitor.ts'
 import { commandOfArgv, commandUsage, type CommandJson } from '../service/command-argv.ts'
 import type { Environment } from './find-conf.ts'
 import { loadOptions, type ConfArguments } from './load-options.ts'
 import { prefixOf } from '../service/command-signature.ts'
-import { type DescribedCommand, fetchCommands } from './described-commands.ts'
+import { decodeDescriptions, type DescribedCommand, fetchCommands } from './described-commands.ts'
 import { type MonReply, type MonSession, withSession } from './mon-session.ts'
 import { type MonTarget, resolveMonTarget } from './mon-target.ts'
 import type { Timeouts } from './link-options.ts'
@@ -63,6 +63,9 @@ export const cephCommand = async (
   if (E.isLeft(loaded)) return errorOutput(loaded.left)
   if (first === 'ping' && !second.startsWith('mon.'))
     return errorOutput('ping needs a monitor: ping mon.NAME, or ping mon.*')
+  if (first === 'daemon' && rest.length === 0)
+    return errorOutput('daemon needs a name or a socket, and a command: daemon mon.a help', ERRNO.EINVAL)
+  if (first === 'pg' && isPgId(second)) return notAMonitorOutput(second)
   if (first === 'daemon')
     return runAdminSocketCommand(adminSocketPathOf(second, args, env), rest, args.format)
   const output = await TE.flatMap(
@@ -148,7 +151,7 @@ const withoutSeparator = (words: readonly string[]): readonly string[] =>
 
 const parseWords = (
   commands: readonly DescribedCommand[],
-  { words, format }: CephArguments,
+  { words, format }: Pick<CephArguments, 'words' | 'format'>,
 ): E.Either<CommandOutput, CommandJson> =>
   pipe(
     commandOfArgv(
@@ -268,13 +271,23 @@ export const runQuorumCommand = async (
     : E.left(`ceph ${words.map(shellQuote).join(' ')}: ${output.err.trim()}`)
 }
 
-/** Sends a command to one monitor's admin socket. */
+/** Sends a command to the admin socket of a daemon. The words are parsed with the signatures that the daemon describes. */
 export const runAdminSocketCommand = async (
   socket: string,
   words: readonly string[],
   format = 'json-pretty',
 ): Promise<CommandOutput> => {
-  const reply = await queryAdminSocket(socket, { prefix: words.join(' '), format })()
+  const described = await askAdminSocket(socket, { prefix: 'get_command_descriptions' })
+  if (described.code !== 0) return described
+  const commands = decodeDescriptions(described.out)
+  if (commands === undefined)
+    return errorOutput(`admin_socket: ${socket}: its list of commands cannot be decoded`, ERRNO.EINVAL)
+  const command = parseWords(commands, { words, format })
+  return E.isLeft(command) ? command.left : askAdminSocket(socket, command.right)
+}
+
+const askAdminSocket = async (socket: string, command: CommandJson): Promise<CommandOutput> => {
+  const reply = await queryAdminSocket(socket, command)()
   if (E.isLeft(reply))
     return errorOutput(
       `admin_socket: ${socket}: ${reply.left.cause.message}\nthe socket of a running monitor is needed, such as /run/ceph/ceph-mon.a.asok`,

@@ -18,15 +18,20 @@ const printPart = (part: t.TypeOf<typeof Part>): string =>
         .map(([key, value]) => `${key}=${key === 'req' ? String(value).toLowerCase() : String(value)}`)
         .join(',')
 
+/** Decodes the reply to `get_command_descriptions`; undefined if it is malformed. */
+export const decodeDescriptions = (data: Buffer): readonly DescribedCommand[] | undefined => {
+  const json = E.toUnion(E.tryCatch((): unknown => JSON.parse(data.toString()), String))
+  return Descriptions.is(json)
+    ? Object.values(json).map(({ sig, help }) => ({ signature: sig.map(printPart).join(' '), help }))
+    : undefined
+}
+
 /** Errors: a message for the user. */
 export const fetchCommands = async (
   session: MonSession,
 ): Promise<E.Either<string, readonly DescribedCommand[]>> =>
-  E.flatMap(await session.command({ prefix: 'get_command_descriptions' }), ({ code, text, data }) => {
-    const json = E.toUnion(E.tryCatch((): unknown => JSON.parse(data.toString()), String))
-    return Descriptions.is(json)
-      ? E.right(
-          Object.values(json).map(({ sig, help }) => ({ signature: sig.map(printPart).join(' '), help })),
-        )
-      : E.left(`get_command_descriptions: ${code < 0 ? text : 'the reply cannot be decoded'}`)
-  })
+  E.flatMap(await session.command({ prefix: 'get_command_descriptions' }), ({ code, text, data }) =>
+    E.fromNullable(`get_command_descriptions: ${code < 0 ? text : 'the reply cannot be decoded'}`)(
+      decodeDescriptions(data),
+    ),
+  )

@@ -18,11 +18,21 @@ export const monitorsNamed = (
   const id = target.replace(/^mon\./, '')
   const name = mons.has(id) ? id : ranks.find((_, rank) => String(rank) === id)
   if (name !== undefined) return E.right([name])
-  const why = /^(?:osd|mds|mgr|client)\b|^\d+\.[\da-f]+$/.test(target)
-    ? `monclave ceph can tell and ping only monitors, not ${target}; use Ceph's own ceph`
-    : `no monitor ${target}`
-  return E.left(errorOutput(`error handling command target: ${why}`, ERRNO.EINVAL))
+  return E.left(
+    /^(?:osd|mds|mgr|client)\b/.test(target) || isPgId(target)
+      ? notAMonitorOutput(target)
+      : targetErrorOutput(`no monitor ${target}`),
+  )
 }
+
+export const isPgId = (word: string): boolean => /^\d+\.[\da-f]+$/i.test(word)
+
+const targetErrorOutput = (why: string): CommandOutput =>
+  errorOutput(`error handling command target: ${why}`, ERRNO.EINVAL)
+
+/** For a daemon, or a PG, to which the stock program would connect itself. */
+export const notAMonitorOutput = (target: string): CommandOutput =>
+  targetErrorOutput(`monclave ceph can tell and ping only monitors, not ${target}; use Ceph's own ceph`)
 
 /** Asks in a session of its own with each monitor. One that fails does not keep the others from being asked. */
 export const askEach = async (

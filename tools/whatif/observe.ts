@@ -76,7 +76,7 @@ export const writtenBytes = async (cluster: JudgedCluster): Promise<ReadonlyMap<
   for (const osd of await ask<readonly number[]>(cluster, 'osd ls')) {
     const { code, out } = await runAdminSocketCommand(
       join(cluster.quorum.directory, `ceph-osd.${osd}.asok`),
-      ['perf dump'],
+      ['perf', 'dump'],
     )
     if (code !== 0) continue
     const { bluestore } = JSON.parse(out.toString()) as { bluestore: Record<string, number> }

@@ -16,11 +16,9 @@ export interface LocalAddress {
   readonly ip: string
   readonly isUp: boolean
   readonly hasCarrier: boolean
-  /** Whether the interface is a loopback device. */
-  readonly isLoopback: boolean
 }
 
-const IFF = { up: 0x1, loopback: 0x8, running: 0x40 } as const
+const IFF = { up: 0x1, running: 0x40 } as const
 /** AF_INET and AF_INET6 → the size of their `sockaddr`. */
 const SOCKADDR_BYTES: ReadonlyMap<number, number> = new Map([
   [2, 16],
@@ -52,19 +50,17 @@ const addressOf = ({ name, flags, addr }: Entry): readonly LocalAddress[] => {
       ip,
       isUp: has(IFF.up),
       hasCarrier: has(IFF.running),
-      isLoopback: has(IFF.loopback),
     },
   ]
 }
 
 const runningAddresses = (): readonly LocalAddress[] =>
   Object.entries(networkInterfaces()).flatMap(([interfaceName, addrs = []]) =>
-    addrs.map(({ address, internal }) => ({
+    addrs.map(({ address }) => ({
       interfaceName,
       ip: address,
       isUp: true,
       hasCarrier: true,
-      isLoopback: internal,
     })),
   )
 

@@ -8,15 +8,14 @@ const on = (
   interfaceName: string,
   ips: readonly string[],
   flags: Partial<LocalAddress> = {},
-): readonly LocalAddress[] =>
-  ips.map((ip) => ({ interfaceName, ip, isUp: true, hasCarrier: true, isLoopback: false, ...flags }))
+): readonly LocalAddress[] => ips.map((ip) => ({ interfaceName, ip, isUp: true, hasCarrier: true, ...flags }))
 
 const INTERFACES = [
-  ...on('lo', ['127.0.0.1', '10.9.0.5', '::1'], { isLoopback: true }),
+  ...on('lo', ['127.0.0.1', '10.9.0.5', '::1', 'fd09::5']),
   ...on('down', ['10.4.0.1', '10.5.0.1'], { isUp: false, hasCarrier: false }),
   ...on('unplugged', ['10.2.0.1', '10.4.0.2'], { hasCarrier: false }),
   ...on('eth0', ['10.1.0.5', 'fd00::5', 'fe80::5']),
-  ...on('eth1', ['10.2.0.5', '10.9.0.6']),
+  ...on('eth1', ['10.2.0.5', '10.9.0.6', 'fd09::6']),
 ]
 
 const pick = (settings: Record<string, string>): string => {
@@ -44,10 +43,13 @@ describe('the address that public_network gives a monitor', () => {
       'v2:10.2.0.5:0/0',
     ],
     [
-      'is one of the loopback interface only if there is no other',
+      'is that of a routed host, on its loopback device',
       { public_network: '10.9.0.0/24' },
-      'v2:10.9.0.6:0/0',
+      'v2:10.9.0.5:0/0',
     ],
+    ['is that of a routed host with IPv6', { public_network: 'fd09::/64' }, 'v2:[fd09::5]:0/0'],
+    ['is not in 127/8 if there is another', { public_network: '0.0.0.0/0' }, 'v2:10.9.0.5:0/0'],
+    ['is of the network’s family, and not ::1', { public_network: '::/0' }, 'v2:[fd09::5]:0/0'],
     ['may lack a carrier', { public_network: '10.4.0.0/16' }, 'v2:10.4.0.2:0/0'],
     [
       'is of an interface that is down if there is no other',

@@ -65,6 +65,12 @@ describe('the programs of a local cluster', () => {
       ['--version', /^ceph version 20\./],
       ['config-key set k -- -ofile && bin/monclave ceph -d "$0" config-key get k', /^-ofile/],
       ['tell osd.0 version', /only monitors, not osd\.0/],
+      ['pg 2.1f query', /only monitors, not 2\.1f/],
+      ['daemon mon.a config set debug_mon 7', /"success"/],
+      ['daemon mon.a config get debug_mon', /"debug_mon": "7\/7"/],
+      ['daemon mon.a perf dump paxos commit -f json', /^\{"paxos":\{"commit":\d+\}\}/],
+      ['daemon mon.a config get', /missing required parameter var/],
+      ['daemon mon.a', /needs a name or a socket, and a command/],
       ['--block osd scrub 0', /does not have --block/],
     ] as const) {
       const { stdout, stderr } = sh(`bin/monclave ceph -d "$0" ${line}`)

@@ -1,25 +1,28 @@
 /** The lease options, as this monitor applies them. Units: milliseconds. */
+import { optionNamed } from '../../config/option.ts'
 import type { Options } from '../../config/options.ts'
 import type { Turn } from '../core/turn.ts'
 import { LEASE_MS_MAX } from './rule.ts'
 
-/** If the operator sets any of these Ceph timers, this monitor honours them and does not use the strict lease protocol. */
-const CEPH_TIMER_OPTIONS = [
+/** The options from which Ceph's timeouts follow, with their defaults. */
+const CEPH_TIMERS = [
   'mon_lease',
-  'mon_lease_renew_interval_factor',
   'mon_lease_ack_timeout_factor',
   'mon_accept_timeout_factor',
   'mon_election_timeout',
-] as const
+].map((name) => [name, Number(optionNamed(name).default)] as const)
 
 /** Whether this monitor uses the strict lease protocol, provided that all other members of its quorum support it. */
-export const supportsStrictLeases = (options: Options): boolean =>
-  options.bool('monclave_strict_lease') &&
-  CEPH_TIMER_OPTIONS.every((name) => options.levelOf(name) === 'default')
+export const supportsStrictLeases = (options: Options): boolean => options.bool('monclave_strict_lease')
 
-/** Whether timers may be shorter than Ceph's: no monitor outside the quorum can still hold a lease under Ceph's protocol. */
-export const usesFastTimeouts = (turn: Turn): boolean =>
-  supportsStrictLeases(turn.state.config.options) && turn.awakeMs >= turn.state.lease.cautionUntilMs
+/**
+ * Whether timers may be shorter than Ceph's: no monitor outside the quorum can still hold a lease under Ceph's protocol, and the operator
+ * has not asked for longer ones.
+ */
+export const usesFastTimeouts = ({ state: { config, lease }, awakeMs }: Turn): boolean =>
+  supportsStrictLeases(config.options) &&
+  awakeMs >= lease.cautionUntilMs &&
+  CEPH_TIMERS.every(([name, usual]) => config.options.float(name) <= usual)
 
 export const leaseLengthMs = (options: Options): number =>
   Math.min(options.ms('monclave_lease'), LEASE_MS_MAX)

@@ -1,6 +1,6 @@
 /**
  * `monclave check-traces`: lets TLC judge the steps and effects of a cluster's monitors. The files are streamed twice, for the survey and
- * for TLC, so they may have any length. Without TLC, replay-traces.ts checks what it can.
+ * for TLC, so they may have any length. With --no-tlc, replay-traces.ts checks what it can.
  */
 import { basename, resolve } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
@@ -51,6 +51,9 @@ const printSurvey = (
   for (const gap of gaps) print(`  gap${periodText(gap)}: ${gap.why}`)
 }
 
+/** The share of a monitor's steps that may come after the end of its effects. */
+const BARE_SHARE_MAX = 0.1
+
 /** What keeps traces without a violation from conforming. The last lines before a restart or a copy are always missing, and do not. */
 const missingEvidence = (survey: Survey, { assumed }: Counts): readonly string[] => {
   const { monitors } = survey
@@ -61,6 +64,12 @@ const missingEvidence = (survey: Survey, { assumed }: Counts): readonly string[]
     ...monitors
       .filter(({ gaps }) => gaps.some(({ why }) => why !== RESTART))
       .map(({ reader }) => `the trace of mon.${reader.name} has a gap`),
+    ...monitors
+      .filter(({ stepCount, bareStepCount }) => bareStepCount > BARE_SHARE_MAX * stepCount)
+      .map(
+        ({ reader, stepCount, bareStepCount }) =>
+          `the effects of mon.${reader.name} are missing for ${countText(bareStepCount)} of ${countText(stepCount)} steps`,
+      ),
     ...(assumed > 0 && hasDisjointPeers(survey) ? ['the traces have no period in common'] : []),
   ]
 }
@@ -100,8 +109,11 @@ const printCounts = (survey: Survey, counts: Counts, print: Print): void => {
     print(`undecided: ${countsText({ reads: undecided })}, which may be stale within the error of the clocks`)
   if (assumed > 0)
     print(`assumed: the causes of messages and replies that are in no trace, ${countText(assumed)} in all`)
-  for (const { reader, effectCount } of survey.monitors)
-    if (effectCount === 0) print(`not compared: the fsyncs, messages and replies of mon.${reader.name}`)
+  for (const { reader, effectCount, bareStepCount } of survey.monitors)
+    if (effectCount === 0 || bareStepCount > 0)
+      print(
+        `not compared: the fsyncs, messages and replies of mon.${reader.name}${effectCount === 0 ? '' : ` in ${countsText({ steps: bareStepCount })}`}`,
+      )
 }
 
 const checkWithTlc = async (
@@ -184,10 +196,17 @@ const check = async (
 ): Promise<number> => {
   const { since, tlc } = options
   const readers = since === undefined ? all : await Promise.all(all.map((reader) => reader.since(since)))
-  const jar = tlc === false ? E.left('--no-tlc') : await tla2toolsJar()
+  const jar = tlc === false ? undefined : await tla2toolsJar()
+  if (jar !== undefined && E.isLeft(jar)) {
+    print(jar.left)
+    print(
+      'NOT CHECKED: TLC cannot run. With --no-tlc, the steps are only replayed through the handlers of this build.',
+    )
+    return EXIT.notChecked
+  }
   const survey = await surveyTraces(
     readers,
-    E.isRight(jar),
+    jar !== undefined,
     progressReporter((text) => print(`read ${text}`)),
   )
   for (const monitor of survey.monitors) printSurvey(monitor, print)
@@ -195,9 +214,7 @@ const check = async (
     print(`NOT CHECKED: the traces have no Paxos events${periodText({ fromMs: since, untilMs: undefined })}`)
     return EXIT.notChecked
   }
-  if (E.isRight(jar)) return checkWithTlc(directory, survey, options, print)
-  print(`without TLC: ${jar.left}`)
-  return checkWithHandlers(directory, survey, options, print)
+  return (jar === undefined ? checkWithHandlers : checkWithTlc)(directory, survey, options, print)
 }
 
 /** Prints the result and returns the exit code. Errors: a message when a file cannot be read, or is not a trace. */

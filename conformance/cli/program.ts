@@ -67,7 +67,7 @@ export const buildFullProgram = (finish: (code: number) => void): Command => {
       '-o, --out <file>',
       'write a page with the trace and the verdict; by default only after a violation, to a temporary file',
     )
-    .option('--no-tlc', 'only replay the steps through the handlers of this build, as without Java')
+    .option('--no-tlc', 'only replay the steps through the handlers of this build; needs no Java')
     .action(async (directory: string, options: TraceOptions) => {
       const { checkTraces } = await import('./check-traces.ts')
       finish(exitCodeOf(await checkTraces(directory, write, options)))

@@ -39,13 +39,13 @@ const collectTrims = async (monitors: readonly MonitorSurvey[]): Promise<Trims> 
 const UNSEEN_CAUSE = /^no (such message|message of epoch|other monitor has)/
 
 const VERDICT = {
-  conforms: [EXIT.conforms, 'conforms'],
+  conforms: [
+    EXIT.conforms,
+    'agrees with the handlers of this build. Left out by --no-tlc: the specification, and the fsyncs, messages and replies that really happened',
+  ],
   violates: [EXIT.violates, 'DOES NOT CONFORM'],
   outOfModel: [EXIT.notChecked, 'NOT CHECKED from there on'],
 } as const
-
-const SCOPE =
-  'not compared: the steps with the specification, and the fsyncs, messages and replies that really happened; these need TLC'
 
 const resourceUsageText = (events: number): string => {
   const { userCPUTime, systemCPUTime, maxRSS } = process.resourceUsage()
@@ -107,7 +107,6 @@ export const replayTraces = async (
     print(text)
     return code
   }
-  print(SCOPE)
   print(resourceUsageText(events))
   print(VERDICT.conforms[1])
   return VERDICT.conforms[0]

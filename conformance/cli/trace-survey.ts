@@ -20,9 +20,13 @@ export class MonitorSurvey implements Period {
   untilMs: number | undefined
   stepCount = 0
   effectCount = 0
+  /** The steps whose effects were recorded, but are not in the files. */
+  bareStepCount = 0
   hasPaxos = false
   beginsLate = false
   lastCommitted = 0
+  private hasJustStarted = false
+  private lacksEffects = false
 
   constructor(reader: TraceReader) {
     this.reader = reader
@@ -31,6 +35,7 @@ export class MonitorSurvey implements Period {
   add(entry: Entry, clocks: Clocks): void {
     if (isStep(entry)) this.addStep(entry)
     else if (isGap(entry)) {
+      this.lacksEffects ||= entry.ofEffects === true
       const why = this.reader.origins.get(entry)
       if (why !== undefined) this.gaps.push({ why, fromMs: this.untilMs, untilMs: undefined })
     } else {
@@ -41,9 +46,12 @@ export class MonitorSurvey implements Period {
       const gap = this.gaps.at(-1)
       if (gap !== undefined) gap.untilMs ??= this.untilMs
     }
+    this.hasJustStarted = entry.action === 'Start'
   }
 
-  private addStep({ machine, action, args, after, monmap, store }: TraceLine): void {
+  private addStep({ n, hasEffects, machine, action, args, after, monmap, store }: TraceLine): void {
+    if (n === 0) this.lacksEffects = hasEffects === true && !this.hasJustStarted
+    if (this.lacksEffects) this.bareStepCount++
     if (this.stepCount++ === 0) this.beginsLate = args['persistedEpoch'] !== 0 || store?.isEmpty === false
     if (machine !== 'paxos') return
     this.hasPaxos ||= action !== 'Checkpoint'

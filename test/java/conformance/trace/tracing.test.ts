@@ -81,9 +81,26 @@ describe('monclave_tracing', () => {
   })
 
   it('is not checked without Java', () => {
-    assertResult(['check-traces', at('whole')], EXIT.notChecked, /needs Java.*\nNOT CHECKED/, {
-      PATH: directory,
-    })
+    for (const traces of [at('whole'), 'traces/value-recovered'])
+      assertResult(['check-traces', traces], EXIT.notChecked, /needs Java.*\nNOT CHECKED/, {
+        PATH: directory,
+      })
+    assertResult(
+      ['check-traces', '--no-tlc', 'traces/value-recovered'],
+      0,
+      /Left out by --no-tlc: .*fsyncs.*\n$/,
+      { PATH: directory },
+    )
+  })
+
+  it('is not checked without the effects of a monitor', () => {
+    cpSync('traces/value-recovered', at('no-effects'), { recursive: true })
+    rmSync(at('no-effects', 'b.effects.ndjson'))
+    assertResult(
+      ['check-traces', at('no-effects')],
+      EXIT.notChecked,
+      /NOT CHECKED: the effects of mon\.b are missing/,
+    )
   })
 
   it('has a page', () => {

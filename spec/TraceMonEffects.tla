@@ -47,6 +47,8 @@ Get(f, x, default) == IF x \in DOMAIN f THEN f[x] ELSE default
 Only(f, set) == [x \in DOMAIN f \cap set |-> f[x]]
 Str(n) == ToString(n)
 ENOENT == -2
+\* The reply to a committed write whose own reply was evicted.
+ESTALE == -116
 
 -----------------------------------------------------------------------------
 (* The specifications that the trace is compared with *)
@@ -185,7 +187,7 @@ ShowsState(line) == line.result \in {0, ENOENT}
 
 OnReplyToWrite(line) ==
   IF line.id \in DOMAIN results
-  THEN /\ IF line.result = results[line.id] THEN Allow
+  THEN /\ IF line.result \in {results[line.id], ESTALE} THEN Allow
           ELSE Refuse("it replies " \o Str(line.result) \o " to a write whose committed result is " \o Str(results[line.id]))
        /\ Contract!Reply(line.id)
   ELSE /\ IF ShowsState(line) THEN Refuse("it replies to a write that is not committed") ELSE Allow

@@ -204,6 +204,8 @@ Place(command, earlier) == Len(earlier)
 Contract == INSTANCE MonContract WITH Commands <- WriteIds, Subscribers <- {}, Result <- Place
 
 ENOENT == -2
+\* The reply to a committed write whose own reply was evicted: Evicted in MonRequest.
+ESTALE == -116
 \* Other errors, such as a missing capability, may be sent without a commit or a lease.
 ShowsState(line) == line.result \in {0, ENOENT}
 
@@ -217,7 +219,7 @@ ClientProblem(line) ==
     [] ~ line.isRequested -> "it replies to no request"
     [] line.action = "Reply" ->
          (CASE line.history.result = {} -> IF ShowsState(line) /\ ~ line.isAssumed THEN "it replies to a write that is not committed" ELSE ""
-            [] line.history.result # {line.result} ->
+            [] line.history.result # {line.result} /\ line.result # ESTALE ->
                  "it replies " \o Str(line.result) \o " to a write whose committed result is " \o Str(The(line.history.result))
             [] OTHER -> "")
     \* `shown` is the newest version that a reply had certainly shown when the read arrived.

@@ -18,8 +18,10 @@ export type Chunks = readonly Buffer[]
 
 export interface PackedReplies extends Pick<ReplyCache, 'bytes' | 'storedFrom'> {
   readonly chunks: Chunks
-  /** Older recordings lack this field. */
+  /** Older recordings lack these fields. */
   readonly ticks?: readonly bigint[]
+  readonly evicted?: readonly (readonly [bigint, Buffer])[]
+  readonly expired?: bigint
 }
 
 /** A chunk takes about a millisecond to encode. */
@@ -57,15 +59,24 @@ export function* packReplies({
   bytes,
   storedFrom,
   ticks,
+  evicted,
+  expired,
 }: ReplyCache): Generator<Buffer, PackedReplies> {
   const chunks = yield* encodeChunks(byId.values(), (w, reply) => {
     w.u64(reply.version)
     encodeRememberedReply(w, reply)
   })
-  return { bytes, storedFrom, chunks, ticks: fifoItems(ticks) }
+  return { bytes, storedFrom, chunks, ticks: fifoItems(ticks), evicted: [...evicted], expired }
 }
 
-export const unpackReplies = ({ bytes, storedFrom, chunks, ticks = [] }: PackedReplies): ReplyCache => {
+export const unpackReplies = ({
+  bytes,
+  storedFrom,
+  chunks,
+  ticks = [],
+  evicted = [],
+  expired = 0n,
+}: PackedReplies): ReplyCache => {
   const byId: (readonly [bigint, CommittedReply])[] = []
   const versions = new Map<bigint, bigint[]>()
   for (const [version, reply] of decodeChunks(chunks, (r) => [r.u64(), decodeRememberedReply(r)] as const)) {
@@ -80,6 +91,8 @@ export const unpackReplies = ({ bytes, storedFrom, chunks, ticks = [] }: PackedR
     bytes,
     storedFrom,
     ticks: ticks.reduce<Fifo<bigint>>(fifoPush, EMPTY_FIFO),
+    evicted: Table.of(evicted),
+    expired,
   }
 }
 

@@ -114,8 +114,8 @@ const REPEATED_WRITES: readonly Mutant[] = [
   ),
   paxos(
     'SyncBringsNoReplies',
-    "if (action === 'StoreReplaced')\n    turn.update({ replies",
-    "if (action === 'StoreDropped')\n    turn.update({ replies",
+    "if (action === 'StoreReplaced')\n    turn.update({",
+    "if (action === 'StoreDropped')\n    turn.update({",
   ),
   proposal('OneReplyPerValue', '[...state.prepared.values()]', '[...state.prepared.values()].slice(0, 1)'),
   update(

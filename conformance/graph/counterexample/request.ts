@@ -18,6 +18,8 @@ import type { SimulatedClient } from '../../../tools/harness/simulated/simulated
 import { adminPeer } from '../../../tools/harness/simulated/simulated-peer.ts'
 import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
 import { type Adapter, replayActions } from './replay.ts'
+import { MONITOR_LIMITS } from '../../../src/monitor/core/limits.ts'
+import { ERRNO } from '../../../src/service/errno.ts'
 
 const RANKS = [0, 1, 2]
 const COMMANDS = [
@@ -47,12 +49,16 @@ export const REQUEST: Adapter = {
         ? pending.slice(listOf(old, rank, 'pending').length)
         : []
       const replied = listOf(old, rank, 'held').filter((name) => !held.includes(name))
-      return [...prepared, ...replied].flatMap((name) => ['rs'.indexOf(name), rank])
+      return [...prepared, ...replied].flatMap((name) => ['rst'.indexOf(name), rank])
     })
   },
-  replay: ({ steps }) => {
+  replay: ({ steps }, model) => {
+    const isEvicting = model.constants?.['KeptReplies'] === '1'
+    const limits = { ...MONITOR_LIMITS, ...(isEvicting && { repliesMax: 1 }) }
     const quorum = new SimulatedQuorum({ size: RANKS.length, seed: 1, options: OPTIONS })
     quorum.startAll()
+    for (const mon of RANKS.map((rank) => quorum.mon(rank)))
+      mon.state = { ...mon.state, config: { ...mon.state.config, limits } }
     quorum.ask(0, { prefix: 'auth add', entity: 'client.x' })
     const copies = new Map<number, readonly SimulatedClient[]>()
     const arrive = (request: number, rank: number): void => {
@@ -84,7 +90,14 @@ export const REQUEST: Adapter = {
     settle()
     const { services, replies } = quorum.leader()?.state ?? assert.fail('no leader')
     assert.equal(services.osdmap.map.osds.length, copies.size, 'EffectOnce')
-    assert.equal(replies.byId.size, copies.size * COMMANDS.length, 'KeepsContract: a reply without a commit')
+    if (!isEvicting)
+      assert.equal(
+        replies.byId.size,
+        copies.size * COMMANDS.length,
+        'KeepsContract: a reply without a commit',
+      )
+    for (const [first] of copies.values())
+      assert.equal(first?.replies(1n)[0]?.result === -ERRNO.ESTALE, false, 'ErrorAfterEffect')
     const removals = [...copies.values()].filter((clients) =>
       clients.some((client) => client.replies(2n)[0]?.text === 'updated'),
     )

@@ -10,6 +10,8 @@ export interface RequestModel {
   /** A client is recognized by its nonce, and a daemon by its global id. Each request has its own process, with the same name and tid. */
   readonly sender: 'client' | 'daemon'
   readonly bounds: {
+    /** 1, or at least MaxVersion. */
+    readonly KeptReplies: number
     readonly Conflicting: boolean
     readonly MaxSends: number
     readonly MaxVersion: number
@@ -18,7 +20,7 @@ export interface RequestModel {
   }
 }
 
-const BOUNDS = { Conflicting: false, MaxSends: 1, MaxVersion: 2, MaxEpoch: 2, MaxRestarts: 0 }
+const BOUNDS = { KeptReplies: 2, Conflicting: false, MaxSends: 1, MaxVersion: 2, MaxEpoch: 2, MaxRestarts: 0 }
 
 export const REQUEST_MODELS = {
   /** A daemon sends its request to a second monitor, and a monitor restarts. */
@@ -41,6 +43,13 @@ export const REQUEST_MODELS = {
     requests: ['r', 's'],
     sender: 'client',
     bounds: { ...BOUNDS, Conflicting: true },
+  },
+  /** The second value evicts the reply of the first. */
+  evicted: {
+    monitors: ['a', 'b'],
+    requests: ['r', 's'],
+    sender: 'client',
+    bounds: { ...BOUNDS, KeptReplies: 1, MaxEpoch: 1, MaxRestarts: 1 },
   },
 } satisfies Record<string, RequestModel>
 

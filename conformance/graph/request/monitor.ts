@@ -24,6 +24,8 @@ import { adminPeer } from '../../../tools/harness/simulated/simulated-peer.ts'
 import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
 import { type Act, arrival, happens, type Outcome, runHandler, STAMP } from '../handlers.ts'
 import type { RequestModel } from './graph.ts'
+import { MONITOR_LIMITS } from '../../../src/monitor/core/limits.ts'
+import { ERRNO } from '../../../src/service/errno.ts'
 
 const TID = 1n
 const FIRST_CLIENT_CONNECTION = 1000
@@ -58,13 +60,17 @@ export class RequestCode {
     this.model = model
     this.stamp = { ...STAMP, ...quorum.stampOf(leader) }
     this.peerConnection = expectDefined(leader.peers.get(PEER_RANK), 'the connection to the peon')
-    this.initial = model.requests.reduce((state, _, number) => {
-      const peer = peerOf(model.sender, number)
-      return this.run(
-        state,
-        happens({ _tag: 'ConnectionReady', connection: FIRST_CLIENT_CONNECTION + number, peer }),
-      ).state
-    }, leader.state)
+    const limits = { ...MONITOR_LIMITS, ...(model.bounds.KeptReplies === 1 && { repliesMax: 1 }) }
+    this.initial = model.requests.reduce<MonitorState>(
+      (state, _, number) => {
+        const peer = peerOf(model.sender, number)
+        return this.run(
+          state,
+          happens({ _tag: 'ConnectionReady', connection: FIRST_CLIENT_CONNECTION + number, peer }),
+        ).state
+      },
+      { ...leader.state, config: { ...leader.state.config, limits } },
+    )
   }
 
   private run(state: MonitorState, act: Act): Outcome {
@@ -115,11 +121,14 @@ export class RequestCode {
     return Number(paxos.stored.lastCommitted - this.initial.paxos.stored.lastCommitted)
   }
 
-  /** The last version whose replies the monitor does not remember. */
+  /** The last version whose requests the monitor does not remember. */
   forgottenBy(state: MonitorState): number {
     const base = this.initial.paxos.stored.lastCommitted
     let version = this.versionOf(state)
-    while (version > 0 && (state.replies.versions.get(base + BigInt(version))?.length ?? 0) > 0) version--
+    const { versions, evicted } = state.replies
+    const isKnown = (at: bigint): boolean =>
+      (versions.get(at)?.length ?? 0) > 0 || at <= (evicted.lastKey ?? 0n)
+    while (version > 0 && isKnown(base + BigInt(version))) version--
     return version
   }
 
@@ -147,9 +156,11 @@ export class RequestCode {
     state: MonitorState,
     mode: PaxosState['mode'],
     name: string,
-  ): { readonly replied?: MonitorState; readonly prepared?: MonitorState } {
+  ): { readonly replied?: MonitorState; readonly isEvicted?: boolean; readonly prepared?: MonitorState } {
     const outcome = this.run(this.inRole(state, mode), (turn) => dispatch(turn, this.requestAt(state, name)))
-    return hasReply(outcome) ? { replied: this.release(state, name) } : this.ifPrepared(state, outcome)
+    return hasReply(outcome)
+      ? { replied: this.release(state, name), isEvicted: hasError(outcome) }
+      : this.ifPrepared(state, outcome)
   }
 
   /** A peon forwards its requests again, and its leader handles one. Returns the peon after a reply, or the leader after a preparation. */
@@ -166,7 +177,7 @@ export class RequestCode {
     if (route === undefined) return this.ifPrepared(leader, outcome)
     const routed = this.run(state, happens(arrival(this.peerConnection, route)))
     invariant(hasReply(routed), 'the peon does not pass the reply on')
-    return { replied: routed.state }
+    return { replied: routed.state, isEvicted: hasError(routed) }
   }
 
   private ifPrepared(before: MonitorState, { state }: Outcome): { readonly prepared?: MonitorState } {
@@ -223,3 +234,6 @@ export class RequestCode {
 
 const hasReply = ({ sent }: Outcome): boolean =>
   sent.some(({ message, tid }) => message._tag === 'MMonCommandAck' && tid === TID)
+
+const hasError = ({ sent }: Outcome): boolean =>
+  sent.some(({ message }) => message._tag === 'MMonCommandAck' && message.result === -ERRNO.ESTALE)

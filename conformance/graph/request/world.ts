@@ -34,6 +34,7 @@ interface RequestWorld {
 
 type Move = readonly [{ readonly action: string }, RequestWorld]
 
+const EVICTED = 0
 const NO_TERM = { epoch: 0, leads: false, quorum: [], own: 0 }
 
 const withMonitor = (world: RequestWorld, at: number, fields: Partial<Monitor>): RequestWorld => ({
@@ -66,11 +67,12 @@ export const requestCode = (model: RequestModel): Code<RequestWorld> => {
     const isOwnLeader = leader.leads && leader.quorum.includes(p) && leader.epoch === peon.epoch
     if (!isOwnLeader && (l !== p || peon.epoch === 0)) return
     const mode = !leader.leads ? 'peon.active' : leader.accepted ? 'leader.updating' : 'leader.active'
-    const { replied, prepared } =
+    const { replied, isEvicted, prepared } =
       l === p ? code.handle(peon.state, mode, name) : code.forward(peon.state, leader.state, mode, name)
     if (prepared !== undefined) yield [{ action: 'Prepare' }, withMonitor(world, l, { state: prepared })]
     if (replied === undefined) return
-    const version = 1 + world.log.findIndex(({ requests }) => requests.includes(name))
+    const version =
+      isEvicted === true ? EVICTED : 1 + world.log.findIndex(({ requests }) => requests.includes(name))
     const replies = { ...world.replies, [name]: [...(world.replies[name] ?? []), version] }
     yield [{ action: 'Reply' }, withMonitor({ ...world, replies }, p, { state: replied })]
   }

@@ -23,6 +23,8 @@ export interface MonitorLimits {
   readonly requestsMax: number
   /** The size of the keys and values in one message to a subscriber, if not the default of service/kv/subscribe.ts. */
   readonly keysBytesMax?: number
+  /** The number of cached replies, if not the default of commit/reply-cache.ts. */
+  readonly repliesMax?: number
 }
 
 export const MONITOR_LIMITS: MonitorLimits = {

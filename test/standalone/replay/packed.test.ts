@@ -26,15 +26,21 @@ describe('the large parts of a snapshot', () => {
         text: `café ${version}`,
         data: Buffer.alloc(Number(n), 'x'),
       }))
-      memory = withStoredReplies(memory, replyOps(memory, version, replies))
+      memory = withStoredReplies(memory, replyOps(memory, version, replies, version === 8n ? 3 : undefined))
     }
     memory = ageReplyCache(memory, 5000)
     const [packed, pauses] = packedWithPauses(packReplies(memory))
     assert.equal(pauses, 5)
-    const { byId, versions, ...sizes } = unpackReplies(packed)
+    const { byId, versions, evicted, ...sizes } = unpackReplies(packed)
+    assert.deepEqual([evicted.size, ...evicted], [1, ...memory.evicted])
     assert.deepEqual([...byId], [...memory.byId])
     assert.deepEqual([...versions], [...memory.versions])
-    assert.deepEqual(sizes, { bytes: memory.bytes, storedFrom: memory.storedFrom, ticks: memory.ticks })
+    assert.deepEqual(sizes, {
+      bytes: memory.bytes,
+      storedFrom: memory.storedFrom,
+      ticks: memory.ticks,
+      expired: memory.expired,
+    })
   })
 
   it('the lines that wait for the cluster log are packed in the same way', () => {

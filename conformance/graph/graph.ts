@@ -40,14 +40,16 @@ export const enumerate = <World>(
   return graph
 }
 
-/** Converts a graph that TLC has dumped, with texts as nodes, to a TextGraph. */
-export const textGraph = ({ nodes, edges }: StateGraph<string>): TextGraph =>
-  new Map(
-    nodes.map((text, at) => [
-      text,
-      new Set((edges[at] ?? []).map(({ action, to }) => `${action}\t${nodes[to] ?? ''}`)),
-    ]),
-  )
+/** Converts a graph that TLC has dumped to a TextGraph. States with the same text become one node with all their edges: see merge.ts. */
+export const textGraph = ({ nodes, edges }: StateGraph<string>): TextGraph => {
+  const graph = new Map<string, Set<string>>()
+  for (const [at, text] of nodes.entries()) {
+    const out = graph.get(text) ?? new Set()
+    for (const { action, to } of edges[at] ?? []) out.add(`${action}\t${nodes[to] ?? ''}`)
+    graph.set(text, out)
+  }
+  return graph
+}
 
 export interface GraphDifference {
   readonly onlyInLeft: readonly string[]

@@ -3,6 +3,7 @@
  * text has a line for each variable, and omits fields that are 0, false or empty.
  */
 import type { TlaState, TlaValue } from '../tlc/tla-value.ts'
+import { specTextOf } from './spec-text.ts'
 
 export type Plain = number | boolean | string | readonly Plain[] | ReadonlySet<Plain> | Variables
 
@@ -54,7 +55,7 @@ const plainOf = (value: TlaValue): Plain => {
 const variablesOf = (state: TlaState): Variables =>
   Object.fromEntries([...state].map(([name, value]) => [name, plainOf(value)]))
 
-export const specStateText = (state: TlaState): string => variablesText(variablesOf(state))
+export const specStateText = specTextOf({}, (state: TlaState): string => variablesText(variablesOf(state)))
 
 /** The constants of a model in TLA+. A list becomes a set of strings. */
 export const tlaConstants = (

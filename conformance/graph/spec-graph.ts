@@ -7,13 +7,14 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { gunzipSync, gzipSync } from 'node:zlib'
 import * as E from 'fp-ts/lib/Either.js'
-import { readStateGraph, type StateGraph } from '../tlc/dot.ts'
+import type { StateGraph } from '../tlc/dot.ts'
 import { SPEC } from '../tlc/manifest.ts'
 import { modelHash } from '../tlc/model-hash.ts'
 import { counterexampleText } from '../tlc/steps.ts'
-import type { TlaState } from '../tlc/tla-value.ts'
 import { runTlc } from '../tlc/tlc.ts'
 import { textGraph, type TextGraph } from './graph.ts'
+import { readComparedGraph } from './merge.ts'
+import type { SpecText } from './spec-text.ts'
 
 /** The cache directory. Each file is named after the hash of its graph's inputs. */
 const CACHE_DIRECTORY = join(import.meta.dirname, '../../.cache/graph')
@@ -23,7 +24,7 @@ interface GraphRequest {
   readonly module: string
   readonly constants: Readonly<Record<string, string>>
   /** `textOf` formats a state. `textFiles` are the files in conformance/graph/ that implement it; they are part of the cache key. */
-  readonly textOf: (state: TlaState) => string
+  readonly textOf: SpecText
   readonly textFiles: readonly string[]
   readonly isSmall: boolean
   /** Checked in place of the invariants of the .cfg file; `TypeOK` by default. */
@@ -34,7 +35,9 @@ const fingerprintOf = ({ module, constants, textFiles }: GraphRequest, directory
   modelHash(
     join(directory, `${module}.tla`),
     constants,
-    textFiles.map((name) => join(import.meta.dirname, name)),
+    [...textFiles, 'merge.ts', 'spec-text.ts', '../tlc/dot.ts', '../tlc/tla-value.ts'].map((name) =>
+      join(import.meta.dirname, name),
+    ),
   )
 
 const readCachedGraph = async (file: string): Promise<StateGraph<string> | undefined> =>
@@ -55,7 +58,7 @@ const writeCachedGraph = async (file: string, graph: StateGraph<string>): Promis
  * Runs the model checker and returns its graph. `directory` is the directory of the modules. Graphs are cached in
  * .cache/graph, because several tests and `make conformance` need the same graphs, which can take minutes to compute.
  *
- * Errors: a message when the model checker cannot be run or finds an error.
+ * Errors: a message when the model checker cannot be run or finds an error, or when the texts leave out a part of the states.
  */
 export const specGraph = async (
   request: GraphRequest,
@@ -85,9 +88,10 @@ export const specGraph = async (
       return E.left(
         `TLC failed on ${request.module}: ${verdict._tag === 'Failed' ? verdict.message : 'stopped'}`,
       )
-    const graph = await readStateGraph(dump, request.textOf)
-    await writeCachedGraph(file, graph)
-    return E.right(textGraph(graph))
+    const graph = await readComparedGraph(dump, request.textOf)
+    if (E.isLeft(graph)) return E.left(`${request.module}: ${graph.left}`)
+    await writeCachedGraph(file, graph.right)
+    return E.right(textGraph(graph.right))
   } finally {
     await rm(dumpDirectory, { recursive: true, force: true })
   }

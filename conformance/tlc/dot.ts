@@ -38,7 +38,7 @@ export const actionName = (label: string): string => /^\w+/.exec(label)?.[0] ?? 
  */
 export const readStateGraph = async <Node>(
   path: string,
-  project: (state: TlaState) => Node,
+  project: (state: TlaState, at: number) => Node,
 ): Promise<StateGraph<Node>> => {
   const indexOf = new Map<string, number>()
   const nodes: Node[] = []
@@ -68,7 +68,7 @@ export const readStateGraph = async <Node>(
     if (node[3] !== undefined) initial.push(at)
     if (hasState[at] === true) continue
     hasState[at] = true
-    nodes[at] = project(parseState(unescape(node[2] ?? '')))
+    nodes[at] = project(parseState(unescape(node[2] ?? '')), at)
   }
   for (let at = 0; at < edges.length; at++)
     invariant(hasState[at] === true, `node ${at} of ${path} has edges but no state`)

@@ -133,7 +133,7 @@ const changesOf = (
   return items.length > 0 ? items : whole()
 }
 
-const stateChanges = (before: string, after: string): readonly Change[] => {
+export const stateChanges = (before: string, after: string): readonly Change[] => {
   const old = parseState(before)
   return [...parseState(after)].sort(byName).flatMap(([name, value]) => changesOf(name, old.get(name), value))
 }

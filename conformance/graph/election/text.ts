@@ -19,6 +19,7 @@ import {
   type TlaValue,
 } from '../../tlc/tla-value.ts'
 import type { ElectionMessage, ElectionWorld, Outgoing } from './world.ts'
+import { specTextOf } from '../spec-text.ts'
 
 /** The state of one monitor in the spec. */
 export interface MonitorFields {
@@ -152,7 +153,7 @@ const outgoingOf = (value: TlaValue): Outgoing => {
 }
 
 /** Formats a state that TLC has dumped as canonical text. */
-export const specText = (state: TlaState): string =>
+export const specText = specTextOf({}, (state: TlaState): string =>
   stateText(
     byRank(state.get('mon')).map(monitorOf),
     byRank(state.get('disk')).map(asInt),
@@ -161,4 +162,5 @@ export const specText = (state: TlaState): string =>
       byRank(queues).map((queue) => asItems(queue).map((message) => messageOf(asRecord(message)))),
     ),
     asInt(state.get('faults')),
-  )
+  ),
+)

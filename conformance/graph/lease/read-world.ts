@@ -33,6 +33,7 @@ import {
   movesOf,
   specStateOf,
 } from './world.ts'
+import { specTextOf, variablesWhere } from '../spec-text.ts'
 
 export interface ReadBounds extends LeaseBounds {
   readonly reader: number
@@ -129,7 +130,7 @@ export const readText = ({ rest, notes, read }: ReadWorld): string =>
 const field = (value: TlaValue | undefined, name: string): TlaValue | undefined => asRecord(value).get(name)
 const int = (value: TlaValue | undefined, name: string): number => asInt(field(value, name))
 
-export const readSpecText = (state: TlaState): string => {
+export const readSpecText = specTextOf(leaseSpecText.hidden, (state: TlaState): string => {
   const conf = byRank(state.get('conf'))
   const noteText = (n: TlaValue): string =>
     [
@@ -140,7 +141,7 @@ export const readSpecText = (state: TlaState): string => {
       int(n, 'number'),
     ].join()
   return (
-    leaseSpecText(state) +
+    leaseSpecText(variablesWhere(state, (name) => !['conf', 'notes', 'read'].includes(name))) +
     JSON.stringify([
       conf.map((c) => [
         int(c, 'started'),
@@ -155,4 +156,4 @@ export const readSpecText = (state: TlaState): string => {
       }),
     ])
   )
-}
+})

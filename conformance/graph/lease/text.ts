@@ -1,9 +1,4 @@
-/**
- * Formats a state of spec/MonLease.tla as canonical text, whether the state comes from TLC or from the production code.
- *
- * The text omits two things that the code does not keep and that no step of these models depends on: acknowledgements beyond a
- * majority, and the variable `length`, in place of which the code assumes the longest possible lease.
- */
+/** Formats a state of spec/MonLease.tla as canonical text, whether the state comes from TLC or from the production code. */
 import {
   asBool,
   asInt,
@@ -15,6 +10,7 @@ import {
   type TlaState,
   type TlaValue,
 } from '../../tlc/tla-value.ts'
+import { specTextOf } from '../spec-text.ts'
 
 /** One monitor's variables, with the field names of the specification. Monitors are identified by rank. */
 export interface SpecMonitor {
@@ -119,11 +115,17 @@ const messageOf = (value: TlaValue): SpecMessage => {
   }
 }
 
-export const leaseSpecText = (state: TlaState): string =>
+const HIDDEN = {
+  'mon.length': 'The code does not store it, and assumes the longest possible lease after a restart.',
+  'mon.ackedBy': 'It is compared up to a majority. The code does not keep further acknowledgements.',
+}
+
+export const leaseSpecText = specTextOf(HIDDEN, (state: TlaState): string =>
   leaseText({
     mon: byRank(state.get('mon')).map(monitorOf),
     net: asItems(state.get('net')).map(messageOf),
     newest: asInt(state.get('newest')),
     epoch: asInt(state.get('epoch')),
     restarts: asInt(state.get('restarts')),
-  })
+  }),
+)

@@ -86,7 +86,7 @@ export const membershipGraph = (constants: Constants): Promise<E.Either<string, 
     module: 'MCMonMembership',
     constants,
     invariant: 'OneHistoryInQuorum',
-    textOf: (state) => specText(state, Number(constants['MaxVersion'])),
+    textOf: specText(Number(constants['MaxVersion'])),
     textFiles: ['membership/text.ts', 'membership/value.ts'],
     isSmall: Object.values<Constants>(SMALL_MODELS).includes(constants),
   })

@@ -1,7 +1,4 @@
-/**
- * One canonical text for a state of spec/MonMembership.tla, from TLC and from the code. It has every variable and field but those that
- * only an injection needs: `injected`, and the epoch of a value.
- */
+/** One canonical text for a state of spec/MonMembership.tla, from TLC and from the code. */
 import { asInt, asItems, asRecord, byRank, type TlaState, type TlaValue } from '../../tlc/tla-value.ts'
 import { sameAddrvec } from '../../../src/codec/type/entity-addr.ts'
 import { abstentionOf } from '../../../src/monitor/quorum/admission/marker.ts'
@@ -9,6 +6,7 @@ import type { MonitorState } from '../../../src/monitor/core/state.ts'
 import { decodeValueNumber, logOf } from '../paxos/value.ts'
 import { membersOf, memoized } from './monitor.ts'
 import { valueNumber, valueText } from './value.ts'
+import { type SpecText, specTextOf } from '../spec-text.ts'
 
 const NOBODY = -1
 
@@ -87,7 +85,7 @@ const specValue = (value: TlaValue | undefined): number =>
 
 const specLog = (log: TlaValue | undefined): string => valuesText(asItems(log).map(specValue))
 
-export const specText = (state: TlaState, maxVersion: number): string => {
+const stateText = (state: TlaState, maxVersion: number): string => {
   const monitors = byRank(state.get('mon'))
     .map(asRecord)
     .map((mon) => {
@@ -115,3 +113,14 @@ export const specText = (state: TlaState, maxVersion: number): string => {
   ]
   return clusterText(monitors, quorums, chosen, asInt(state.get('faults')))
 }
+
+const EPOCH = 'Without injected monmaps, the epoch of a value follows from its version.'
+const HIDDEN = {
+  injected: 'The models that are compared inject no monmap.',
+  'mon.accepted.value.epoch': EPOCH,
+  'mon.log.epoch': EPOCH,
+  'chosen.epoch': EPOCH,
+}
+
+export const specText = (maxVersion: number): SpecText =>
+  specTextOf(HIDDEN, (state) => stateText(state, maxVersion))

@@ -25,6 +25,7 @@ import {
 } from '../../tlc/tla-value.ts'
 import { logOf, decodeValueNumber, extractValueNumbers, firstKeptVersionOf } from './value.ts'
 import { hasLease, type Outgoing, type PaxosWorld } from './world.ts'
+import { specTextOf } from '../spec-text.ts'
 
 const list = (items: readonly (number | string)[]): string => items.join(',')
 const set = (items: readonly number[]): string => `{${list([...items].sort(byNumber))}}`
@@ -154,8 +155,12 @@ const ourMessage = (m: PaxosMessage): MessageFields => {
   }
 }
 
+/** Only commits are written without an fsync, so the text names only the exceptions. */
+const withDurability = (write: string, isDurable: boolean): string =>
+  write.startsWith('learn') === isDurable ? `${write} durable=${isDurable}` : write
+
 /** The text of a pending write. `epoch` is the epoch of the write's completion event, or 0 if it has none. */
-const ourWrite = (ops: readonly Op[], epoch: number): string => {
+const ourWriteContent = (ops: readonly Op[], epoch: number): string => {
   const keys = new Map(
     ops.flatMap((op) => (op.type === 'put' && op.prefix === 'paxos' ? [[op.key, op.value]] : [])),
   )
@@ -168,10 +173,13 @@ const ourWrite = (ops: readonly Op[], epoch: number): string => {
   return `promise ${u64Of(keys.get('accepted_pn'))} ${keys.has('last_pn') ? 'own' : 'given'}`
 }
 
+const ourWrite = (ops: readonly Op[], epoch: number, isDurable: boolean): string =>
+  withDurability(ourWriteContent(ops, epoch), isDurable)
+
 const ourItem = (item: Outgoing): string =>
   item._tag === 'Send'
     ? `>${item.to} ${messageText(ourMessage(item.message))}`
-    : ourWrite(item.ops, item.then?.epoch ?? 0)
+    : ourWrite(item.ops, item.then?.epoch ?? 0, item.durable)
 
 /** Formatters for the implementation's monitors, stores, messages and writes; also used by models that include more than Paxos. */
 export const implFormatters = {
@@ -261,13 +269,16 @@ const specMessage = (record: ReadonlyMap<string, TlaValue>): MessageFields => ({
 
 const specItem = (value: TlaValue): string => {
   const record = asRecord(value)
+  const write = (text: string): string => withDurability(text, asBool(record.get('durable')))
   switch (asString(record.get('kind'))) {
     case 'promise':
-      return `promise ${asInt(record.get('pn'))} ${asBool(record.get('own')) ? 'own' : 'given'}`
+      return write(`promise ${asInt(record.get('pn'))} ${asBool(record.get('own')) ? 'own' : 'given'}`)
     case 'accept':
-      return `accept ${asInt(record.get('pn'))} ${asInt(record.get('value'))} ${asInt(record.get('epoch'))}`
+      return write(
+        `accept ${asInt(record.get('pn'))} ${asInt(record.get('value'))} ${asInt(record.get('epoch'))}`,
+      )
     case 'learn':
-      return `learn ${list(ints(record.get('values')))}`
+      return write(`learn ${list(ints(record.get('values')))}`)
     default:
       return `>${asInt(record.get('to'))} ${messageText(specMessage(record))}`
   }
@@ -280,8 +291,13 @@ export const specFormatters = {
   item: specItem,
 }
 
+const HIDDEN = {
+  'net.kind': 'All items of a queue are messages.',
+  'net.to': 'It is the receiver of the queue, and is compared while the message is in the outbox.',
+}
+
 /** The text of a state that the model checker dumped. */
-export const paxosSpecText = (state: TlaState): string => {
+export const paxosSpecText = specTextOf(HIDDEN, (state: TlaState): string => {
   const disks = byRank(state.get('disk'))
   const outboxes = byRank(state.get('outbox'))
   return worldLines(
@@ -299,4 +315,4 @@ export const paxosSpecText = (state: TlaState): string => {
       asInt(state.get('exposed')),
     ],
   )
-}
+})

@@ -12,6 +12,7 @@ import {
 import { expectDefined } from '../../../src/base/assert.ts'
 import type { PreVoteMode } from '../../../src/pre-vote/machine.ts'
 import { type Plan, type Report, type Sites } from '../../../src/pre-vote/plan.ts'
+import { specTextOf } from '../spec-text.ts'
 
 export interface PreVoteBounds {
   readonly size: number
@@ -99,16 +100,12 @@ const asInts = (set: TlaValue | undefined): readonly number[] =>
 
 const asPlan = (value: TlaValue | undefined): Plan | null => {
   const fields = asRecord(value)
-  const members = asInts(fields.get('members'))
-  if (members.length === 0) return null
-  return {
-    members,
-    barred: asInts(fields.get('barred')),
-    isSettled: asBool(fields.get('isSettled')),
-  }
+  const [members, barred] = [asInts(fields.get('members')), asInts(fields.get('barred'))]
+  const isSettled = asBool(fields.get('isSettled'))
+  return members.length + barred.length === 0 && !isSettled ? null : { members, barred, isSettled }
 }
 
-export const preVoteSpecText = (state: TlaState): string =>
+export const preVoteSpecText = specTextOf({}, (state: TlaState): string =>
   preVoteText({
     changes: asInt(state.get('changes')),
     mons: byRank(state.get('link')).map((link, rank) => {
@@ -128,4 +125,5 @@ export const preVoteSpecText = (state: TlaState): string =>
         barred: asInts(role.get('barred')),
       }
     }),
-  })
+  }),
+)

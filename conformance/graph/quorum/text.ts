@@ -30,6 +30,7 @@ import { implElectionText, specElectionText } from '../election/text.ts'
 import { implFormatters, specFormatters } from '../paxos/text.ts'
 import { isWrite, type Monitor, type SentMessage, type Write } from './code.ts'
 import type { QuorumWorld } from './world.ts'
+import { specTextOf } from '../spec-text.ts'
 
 const formatSet = (items: Iterable<number | string>): string => `{${[...items].sort().join()}}`
 
@@ -137,7 +138,7 @@ const implWriteTexts = (
   const rule = ops.find(({ key }) => key === 'strict_lease_epoch')
   if (rule?.type === 'put' && durable) return [`rule ${u64Of(rule.value)}`]
   if (!ops.some(({ prefix }) => prefix === 'paxos')) return durable ? ['another durable write'] : []
-  return [implFormatters.write(ops, then?.machine === 'paxos' ? then.event.epoch : 0)]
+  return [implFormatters.write(ops, then?.machine === 'paxos' ? then.event.epoch : 0, durable)]
 }
 
 const implLease = ({ state, rank, disk, awakeMs }: Monitor): LeaseParts => {
@@ -206,7 +207,7 @@ const specItem = (value: TlaValue): string => {
     kind,
     ...epoch,
     ...quorum,
-    ...(field.has('caution') ? ['caution'] : []),
+    ...(field.has('caution') && asBool(field.get('caution')) ? ['caution'] : []),
   ].join(' ')
 }
 
@@ -225,7 +226,21 @@ const specLease = (state: TlaState, rank: number): LeaseParts => {
   }
 }
 
-export const quorumSpecText = (state: TlaState): string => {
+const HISTORY = 'A history variable for the invariants, which no step reads.'
+const WAITING =
+  'Only the number of these messages is compared. Their fields are compared as soon as they are sent.'
+const CLASSIC = 'These models use the classic strategy, which has no scores.'
+const HIDDEN = {
+  'lease.promised': HISTORY,
+  'lease.expired': HISTORY,
+  'lease.held': WAITING,
+  'lease.owed': WAITING,
+  'outbox.scores': CLASSIC,
+  'net.scores': CLASSIC,
+  'outbox.beginsNoQuorum': 'Its only effect is on `noted`, which is compared when the write has finished.',
+}
+
+export const quorumSpecText = specTextOf(HIDDEN, (state: TlaState): string => {
   const [elections, terms, epochs, disks, outboxes] = ['election', 'paxos', 'stored', 'disk', 'outbox'].map(
     (name) => byRank(state.get(name)),
   )
@@ -248,4 +263,4 @@ export const quorumSpecText = (state: TlaState): string => {
     byRank(queues).map((queue) => asItems(queue).map(specItem)),
   )
   return worldText(monitors, net, asInt(state.get('faults')), ints(state.get('chosen')))
-}
+})

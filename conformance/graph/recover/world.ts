@@ -29,6 +29,7 @@ import { paxosModel } from '../paxos/graph.ts'
 import { paxosSpecText, paxosWorldText } from '../paxos/text.ts'
 import { logOf } from '../paxos/value.ts'
 import { initialPaxosWorld, paxosSuccessors, type PaxosWorld } from '../paxos/world.ts'
+import { specTextOf, variablesWhere } from '../spec-text.ts'
 
 export interface RecoverModel {
   readonly maxCrashes: number
@@ -36,13 +37,19 @@ export interface RecoverModel {
 
 const OWN_VARIABLES = ['confirmed', 'claimed', 'survivor', 'recovered']
 
+export const recoverSpecText = specTextOf(paxosSpecText.hidden, (state) =>
+  [
+    paxosSpecText(variablesWhere(state, (name) => !OWN_VARIABLES.includes(name))),
+    specStateText(variablesWhere(state, (name) => OWN_VARIABLES.includes(name))),
+  ].join('\n'),
+)
+
 /** Errors: a message when the model checker cannot be run or finds an error. */
 export const recoverGraph = ({ maxCrashes }: RecoverModel): Promise<E.Either<string, TextGraph>> =>
   specGraph({
     module: 'MCMonRecover',
     constants: { MaxCrashes: String(maxCrashes) },
-    textOf: (state) =>
-      `${paxosSpecText(state)}\n${specStateText(new Map([...state].filter(([name]) => OWN_VARIABLES.includes(name))))}`,
+    textOf: recoverSpecText,
     textFiles: ['recover/world.ts', 'plain.ts', 'paxos/text.ts', 'paxos/value.ts'],
     isSmall: true,
     invariant: 'NothingLost',

@@ -50,7 +50,7 @@ interface DiskRound {
 /** The disk after a round of the pace in which an fsync is in progress. */
 export const afterDiskRound = (clock: Clock, pace: Pace, disk: Disk, round: DiskRound): Disk => {
   const waitedMs = waitedAt(clock, pace, disk, round.sinceMs)
-  const stallMs = Math.max(longestBeforeMs(clock, disk.stalls, waitedMs), round.otherStallMs)
-  const hangs = disk.hangs || waitedMs >= timeoutMs(pace, pace.silenceMs, stallMs)
+  const stallsMs = [longestBeforeMs(clock, disk.stalls, waitedMs), round.otherStallMs]
+  const hangs = disk.hangs || waitedMs >= timeoutMs(clock, pace, pace.silenceMs, stallsMs)
   return { ...disk, waitedMs, countedMs: clock.nowMs, hangs }
 }

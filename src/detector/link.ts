@@ -3,7 +3,7 @@
  * count only if they add up to such a silence.
  */
 import type { Pace } from './pace.ts'
-import { afterStall, type Clock, longestBeforeMs, type Stalls, timeoutMs } from './stall.ts'
+import { afterStall, type Clock, longestBeforeMs, type Stalls, timeoutMs, withoutOwn } from './stall.ts'
 import { ECHO_DUE_MS, ECHO_MS, IDLE_ROUND_MS, RECONNECT_MS, ROUND_MS, ROUND_TRIPS } from './tuning.ts'
 
 /** The fields of a heartbeat that measure its link; see codec/type/heartbeat.ts. */
@@ -20,8 +20,9 @@ export interface Link<B extends Beat = Beat> {
   /** The process that sent the last new echo, and the shortest round trip to it; undefined if the link was never up. */
   readonly peerStartedMs: number | undefined
   readonly roundTripMs: number | undefined
-  /** When the stall in progress began, and the stalls that have ended. */
+  /** When the stall in progress began, and whether this monitor was cut off then; the stalls that have ended. */
   readonly stallBeganMs: number | undefined
+  readonly isOwnStall?: boolean
   readonly stalls: Stalls
 }
 
@@ -37,6 +38,9 @@ export const NEW_LINK: Link<never> = {
 }
 
 export const isDown = ({ status }: Link): boolean => status === 'down' || status === 'refused'
+
+/** Whether an echo is overdue, which may be the beginning of a stall. */
+export const isSilent = ({ silentMs }: Link): boolean => silentMs > ECHO_MS
 
 /** A process that has exited has not stalled. */
 export const afterRefusal = <L extends Link>(link: L): L => ({
@@ -59,6 +63,10 @@ interface Round {
   readonly lengthMs: number
   /** The longest recent stall of its disk that the peer has announced. */
   readonly diskStallMs: number
+  /** Whether a majority of the monitors is silent. */
+  readonly isCutOff: boolean
+  /** Whether the peer's timeout has expired at another monitor, so that earlier stalls of this link do not explain its silence. */
+  readonly isDownElsewhere: boolean
 }
 
 /** The link after a round in which a heartbeat was sent on it. */
@@ -68,9 +76,11 @@ export const afterRound = <L extends Link>(clock: Clock, pace: Pace, link: L, ro
   const silentMs = link.silentMs + addedMs
   const [stalledMs, limitMs] = [silentMs - ECHO_DUE_MS, thresholdMs(pace, link)]
   if (stalledMs <= limitMs) return { ...link, silentMs }
-  const longestMs = Math.max(longestBeforeMs(clock, link.stalls, stalledMs), diskStallMs)
-  const status = stalledMs > timeoutMs(pace, limitMs, longestMs) ? 'down' : link.status
-  return { ...link, silentMs, status, stallBeganMs: link.stallBeganMs ?? clock.nowMs - stalledMs }
+  const isOwnStall = link.stallBeganMs === undefined ? round.isCutOff : link.isOwnStall === true
+  const stalls = isOwnStall ? link.stalls : withoutOwn(link.stalls)
+  const stallsMs = round.isDownElsewhere ? [] : [longestBeforeMs(clock, stalls, stalledMs), diskStallMs]
+  const status = stalledMs > timeoutMs(clock, pace, limitMs, stallsMs) ? 'down' : link.status
+  return { ...link, silentMs, status, stallBeganMs: link.stallBeganMs ?? clock.nowMs - stalledMs, isOwnStall }
 }
 
 /**
@@ -85,7 +95,10 @@ export const afterIdleRound = <L extends Link>({ nowMs }: Clock, link: L): L =>
 /** The link after an echo, or after any message from a peer that sends no heartbeats. */
 export const afterEcho = <L extends Link>(clock: Clock, link: L): L => {
   const { stallBeganMs: beganMs } = link
-  const stalls = beganMs === undefined ? link.stalls : afterStall(clock, link.stalls, clock.nowMs - beganMs)
+  const stalls =
+    beganMs === undefined
+      ? link.stalls
+      : afterStall(clock, link.stalls, clock.nowMs - beganMs, link.isOwnStall)
   return { ...link, status: 'up', silentMs: 0, stallBeganMs: undefined, stalls }
 }
 

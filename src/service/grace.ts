@@ -3,15 +3,15 @@
  * messages. A leader that mistook its own backlog for missing beacons would mark the daemons down, their boot messages would delay further
  * beacons, and so on.
  *
- * Differs (timing): While more than a thousand requests wait at the leader, the beacon timeouts of managers, metadata servers and OSDs
- *          are five minutes longer. For OSDs this also applies during a sustained rate of over twenty logins or boots a second.
+ * Differs (timing): While more than a thousand requests wait for their turn at the leader, the beacon timeouts of managers, metadata servers and
+ *          OSDs are five minutes longer. For OSDs this also applies during a sustained rate of over twenty logins or boots a second.
  *          Failure reports from other OSDs are handled as usual.
  */
 import type { Context } from './contract.ts'
 
 /**
- * The leader's load. For `overload`, see detector/load.ts; `behind` means that more than QUEUED_REQUESTS_MAX requests are
- * queued.
+ * The leader's load. For `overload`, see detector/load.ts; `behind` means that more than QUEUED_REQUESTS_MAX requests
+ * wait for their turn.
  */
 export type Load = 'usual' | 'overload' | 'behind'
 

@@ -7,7 +7,7 @@ import { optionsOfRelease } from '../../config/release-defaults.ts'
 import type { Options } from '../../config/options.ts'
 import type { Context, Session } from '../../service/contract.ts'
 import { QUEUED_REQUESTS_MAX } from '../../service/grace.ts'
-import { isOverloaded } from '../detection/peer/pace.ts'
+import { backlogOf, isOverloaded } from '../detection/peer/pace.ts'
 import type { MonitorState } from './state.ts'
 import { osdsAheadOf } from '../commit/osds-ahead.ts'
 import type { Turn } from './turn.ts'
@@ -102,6 +102,6 @@ export const contextOf = (turn: Turn): Context => {
     incompleteStores: () => incompleteStoresOf(state, turn.steadyMs),
     addrChanges: acceptedMoves(state),
     osdsAhead: osdsAheadOf(state),
-    load: state.waiters.size > QUEUED_REQUESTS_MAX ? 'behind' : isOverloaded(turn) ? 'overload' : 'usual',
+    load: backlogOf(state) > QUEUED_REQUESTS_MAX ? 'behind' : isOverloaded(turn) ? 'overload' : 'usual',
   }
 }

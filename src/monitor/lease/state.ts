@@ -53,7 +53,7 @@ export interface LeaseState {
   readonly ackedBy: ReadonlyMap<number, boolean>
   /** For a leader under Ceph's lease protocol: rank → `bootMs` when the last message of this term came from that peon. */
   readonly heardMs: ReadonlyMap<number, number>
-  /** For a leader: the time from the last LEASE to the next one, as announced. Peons of earlier versions time their leader out by it. */
+  /** For a leader: the time from the last LEASE to the next one, as announced. */
   readonly nextMs: number
   /** `awakeMs` of the last read request, at this monitor or at a peon that has reported it to this leader. */
   readonly lastReadMs: number

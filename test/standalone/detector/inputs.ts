@@ -2,7 +2,7 @@
 import { type Pace, type PaceInputs, paceOf } from '../../../src/detector/pace.ts'
 import type { Clock } from '../../../src/detector/stall.ts'
 
-export const clockAt = (nowMs: number): Clock => ({ nowMs, recentMs: 300_000 })
+export const clockAt = (nowMs: number): Clock => ({ nowMs, recentMs: 300_000, voteMs: 5000 })
 
 export const paceWith = (inputs: Partial<PaceInputs> = {}): Pace =>
   paceOf({

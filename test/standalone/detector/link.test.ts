@@ -7,6 +7,8 @@ import { clockAt, paceWith } from './inputs.ts'
 
 const START_MS = 100_000
 
+const ROUND = { lengthMs: ROUND_MS, diskStallMs: 0, isCutOff: false, isDownElsewhere: false }
+
 const announcing = (slackMs: number): Partial<Link> => ({
   status: 'up',
   heartbeat: { startedMs: 0, sentMs: 0, echoMs: 0, heldMs: 0, slackMs },
@@ -32,7 +34,7 @@ describe('a peer may be silent without a stall', () => {
     const pace = paceWith({ needsStarvedMonitor: true })
     let link: Link = { ...NEW_LINK, status: 'up' }
     const statuses = [1, 2, 3, 4].map((round) => {
-      link = afterRound(clockAt(round * pace.roundMs), pace, link, { lengthMs: pace.roundMs, diskStallMs: 0 })
+      link = afterRound(clockAt(round * pace.roundMs), pace, link, { ...ROUND, lengthMs: pace.roundMs })
       return link.status
     })
     assert.deepEqual(statuses, ['up', 'up', 'up', 'down'])
@@ -61,7 +63,7 @@ const runLink = ({
     const [sentMs, ms] = [START_MS + round * ROUND_MS, transitMs(round)]
     nowMs = Math.max(nowMs, sentMs + (ms ?? 0))
     const clock = clockAt(nowMs)
-    if (link.status !== 'down') link = afterRound(clock, pace, link, { lengthMs: ROUND_MS, diskStallMs })
+    if (link.status !== 'down') link = afterRound(clock, pace, link, { ...ROUND, diskStallMs })
     if (ms === undefined) continue
     const heartbeat = { startedMs: startedMs(round), sentMs, echoMs: sentMs - ms, heldMs: 0, slackMs: 0 }
     link = afterHeartbeat(clock, link, { heartbeat, steadyMs: nowMs, isReconnecting })

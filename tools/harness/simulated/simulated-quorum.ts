@@ -268,12 +268,13 @@ export class SimulatedQuorum extends SimulatedNetwork {
   private run(mon: SimulatedMon, effect: MonitorEffect): void {
     switch (effect._tag) {
       case 'Send':
-        if (mon.state.monConnections.has(effect.connection)) mon.sender.post(() => this.send(mon, effect))
+        if (mon.state.monConnections.has(effect.connection))
+          mon.sender.post(() => this.send(mon, effect), effect.message)
         else this.send(mon, effect)
         return
       case 'SendToMon':
         if (effect.overtakes === true) this.post(mon, effect)
-        else mon.sender.post(() => this.post(mon, effect))
+        else mon.sender.post(() => this.post(mon, effect), effect.message)
         return
       case 'CloseConnection':
         this.close(mon, effect.connection, effect.reason)

@@ -5,7 +5,7 @@
  * meanwhile, at about the pace that the quorum will have once that monitor has joined.
  *
  * When the requests stop, as after the last chunk, the pause doubles with each commit: few versions are added until the
- * monitor has loaded its store and called an election. That takes about three fsyncs of its disk, so the pause is at least half of one.
+ * monitor has loaded its store and called an election.
  */
 import { printAddrvec } from '../../../codec/type/entity-addr.ts'
 import { isDown } from '../../../detector/link.ts'
@@ -16,7 +16,7 @@ import { rankOfConnection } from '../../quorum/peer.ts'
 import type { Turn } from '../../core/turn.ts'
 import type { SyncState } from './state.ts'
 import { isEnabled } from '../../detection/peer/support.ts'
-import { linkTo, peerRanks } from '../../detection/peer/access.ts'
+import { linkTo } from '../../detection/peer/access.ts'
 
 /** The bounds of the pause between proposals. The maximum is Ceph's default paxos_propose_interval. */
 const PAUSE_MS = { min: 10, max: 1000 }
@@ -55,16 +55,10 @@ export const handleChunkRequest = (turn: Turn<'sync'>, addrs: string, roundMs: n
 const hasAsked = ({ state }: Turn, rank: number): boolean =>
   state.sync.lastChunk?.addrs === printAddrvec(addrsOfRank(effectiveMonmap(state), rank))
 
-/** The time of an fsync on the monitor that has asked last. It counts only if that has a store, because a full sync may take hours. */
-const requesterSyncMs = (turn: Turn): number => {
-  const { heartbeat } = linkTo(turn.state, peerRanks(turn.state).find((rank) => hasAsked(turn, rank)) ?? -1)
-  return heartbeat?.incompleteMs === null ? Math.min(heartbeat.syncMs, turn.state.peers.pace.silenceMsMax) : 0
-}
-
 const recentChunkRequest = (turn: Turn): SyncState['lastChunk'] => {
   const { lastChunk } = turn.state.sync
   if (lastChunk === undefined) return undefined
-  const timeoutMs = REQUEST_TIMEOUT_MS + 4 * Math.max(lastChunk.roundMs, requesterSyncMs(turn))
+  const timeoutMs = REQUEST_TIMEOUT_MS + 4 * lastChunk.roundMs
   return turn.steadyMs - lastChunk.atMs <= timeoutMs ? lastChunk : undefined
 }
 
@@ -93,5 +87,5 @@ export const backPressureMs = (turn: Turn): number => {
   const { atMs, roundMs } = chunk
   const { lastCommitMs } = turn.state
   const pauseMs = Math.min(Math.max(PAUSE_MS.min, roundMs, lastCommitMs - atMs), PAUSE_MS.max)
-  return Math.max(0, lastCommitMs + Math.max(pauseMs, requesterSyncMs(turn) / 2) - turn.steadyMs)
+  return Math.max(0, lastCommitMs + pauseMs - turn.steadyMs)
 }

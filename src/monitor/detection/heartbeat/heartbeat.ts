@@ -6,8 +6,9 @@
  * wait for that peon. Ceph's monitors notice the same after two lease periods; their timeouts remain as a backstop.
  */
 import { isSameReport, type LinkReport } from '../../../codec/type/heartbeat.ts'
-import { afterIdleRound, afterRound, isDown, type Link } from '../../../detector/link.ts'
+import { afterIdleRound, afterRound, isDown, isSilent, type Link } from '../../../detector/link.ts'
 import { afterLateness, NO_LOAD } from '../../../detector/load.ts'
+import { minQuorum } from '../../../map/mon-map/rank.ts'
 import { describeLink, type LinkStatus } from '../../../service/health/link.ts'
 import { usesFastTimeouts } from '../../lease/option.ts'
 import { moveClients } from '../peer/client.ts'
@@ -28,7 +29,7 @@ import {
   watchedRanks,
 } from './round.ts'
 import { sendReport } from './send.ts'
-import { clockOf, linkTo, updateLink, updatePeers } from '../peer/access.ts'
+import { clockOf, linkTo, peerRanks, updateLink, updatePeers } from '../peer/access.ts'
 
 const logLinks = (turn: Turn, { names, links }: LinkReport, last: LinkReport | undefined): void => {
   const known = (status: Link['status'] = 'up'): LinkStatus['status'] =>
@@ -96,14 +97,18 @@ export const runHeartbeatRound = (turn: Turn<'peer'>): void => {
   const reports = reportsOf(state)
   // Peers slow down a round before this monitor does, which is not silence.
   const expectsEcho = roundsLeft > 1
+  const silent = peerRanks(state)
+    .map((rank) => linkTo(state, rank))
+    .filter((link) => link.status !== 'refused' && isSilent(link))
+  const isCutOff = silent.length >= minQuorum(state.monmap.ranks.length)
   for (const rank of ranks) {
     const link = linkTo(state, rank)
     const diskStallMs = reports[rank]?.stalls[rank]?.longestMs ?? 0
-    updateLink(
-      turn,
-      rank,
-      expectsEcho ? afterRound(clock, pace, link, { lengthMs, diskStallMs }) : afterIdleRound(clock, link),
+    const isDownElsewhere = reports.some(
+      (report, from) => from !== state.rank && report?.links[rank] === 'down',
     )
+    const round = { lengthMs, diskStallMs, isCutOff, isDownElsewhere }
+    updateLink(turn, rank, expectsEcho ? afterRound(clock, pace, link, round) : afterIdleRound(clock, link))
   }
   if (ranks.some((rank) => isDown(linkTo(turn.state, rank)))) shortenVoteWait(turn)
   endQuorumIfPartnerIsGone(turn)

@@ -3,8 +3,8 @@
  * heartbeat says for how many rounds its sender stays fast, and the receiver follows. So one write at a peon makes all monitors send five
  * heartbeats a second, and ACTIVE_ROUNDS later they are back at one every three seconds.
  */
-import { isDown } from '../../../detector/link.ts'
-import { ACTIVE_ROUNDS, ECHO_MS, IDLE_ROUND_MS, LEADER_WAIT_MS } from '../../../detector/tuning.ts'
+import { isDown, isSilent } from '../../../detector/link.ts'
+import { ACTIVE_ROUNDS, IDLE_ROUND_MS, LEADER_WAIT_MS } from '../../../detector/tuning.ts'
 import { isOverloaded, shedsWork } from '../peer/pace.ts'
 import { programOf } from '../peer/support.ts'
 import type { MonitorState } from '../../core/state.ts'
@@ -92,7 +92,7 @@ export const isInTrouble = (turn: Turn): boolean => {
     shedsWork(state) ||
     peers.disk.hangs ||
     (report?.isEnabled === true && quorum.ranks.some((rank) => !report.reach.includes(rank))) ||
-    watchedRanks(state).some((rank) => linkTo(state, rank).silentMs > ECHO_MS) ||
+    watchedRanks(state).some((rank) => isSilent(linkTo(state, rank))) ||
     preferredLeaders(state).length > 0
   )
 }

@@ -10,6 +10,7 @@ const NO_LINK: PeerLink = { ...NEW_LINK, isUnsupported: false, sentMs: -Infinity
 export const clockOf = ({ config }: MonitorState, awakeMs: number): Clock => ({
   nowMs: awakeMs,
   recentMs: config.options.ms('monclave_probation_max'),
+  voteMs: config.options.ms('mon_election_timeout'),
 })
 
 export const updatePeers = (turn: Turn<'peer'>, patch: Partial<PeerState>): void =>

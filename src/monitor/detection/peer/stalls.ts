@@ -1,9 +1,10 @@
 /** Combines the stalls in all reports, to find the monitor or link that has caused them. */
 import type { LinkReport } from '../../../codec/type/heartbeat.ts'
-import { type RecentStalls, timeoutMs } from '../../../detector/stall.ts'
+import { allowsVote, type RecentStalls, timeoutMs } from '../../../detector/stall.ts'
 import type { Reports } from '../../../pre-vote/plan.ts'
 import type { Stall } from '../../../service/health/stall.ts'
 import type { MonitorState } from '../../core/state.ts'
+import { clockOf } from './access.ts'
 import { reportsOf } from './support.ts'
 
 const NO_STALLS: RecentStalls = { longestMs: 0, isRepeated: false }
@@ -13,17 +14,20 @@ const seenBy = (reports: Reports<LinkReport>, from: number, to: number): RecentS
   reports[from]?.stalls[to] ?? NO_STALLS
 
 /**
- * The stalls of a monitor's process or network, which all of its peers have seen. One report does not show them: a monitor that is cut off
- * sees all others stall.
+ * The stalls of a monitor's process or network, which all of its peers have seen. One report does not show them, because the link may be
+ * the cause.
  */
 export const seenByAll = (reports: Reports<LinkReport>, rank: number): RecentStalls =>
   reports
     .flatMap((report, from) => (report === undefined || from === rank ? [] : [seenBy(reports, from, rank)]))
     .sort((a, b) => a.longestMs - b.longestMs)[0] ?? NO_STALLS
 
+/** Whether a recent stall of `rank` has lengthened its timeout. */
 export const hasStalled = (state: MonitorState, rank: number): boolean => {
-  const reports = reportsOf(state)
-  return seenBy(reports, rank, rank).longestMs > 0 || seenByAll(reports, rank).longestMs > 0
+  const [reports, clock] = [reportsOf(state), clockOf(state, 0)]
+  return [seenBy(reports, rank, rank), seenByAll(reports, rank)].some(
+    ({ longestMs }) => longestMs > 0 && allowsVote(clock, longestMs),
+  )
 }
 
 /** The recent stalls of the monitors that this one hears, and of the links between those that have none of their own. */
@@ -33,7 +37,12 @@ export const stallsOf = (state: MonitorState): readonly Stall[] => {
   const heard = [...monmap.ranks.entries()].filter(([rank]) => reports[rank] !== undefined)
   const steady = heard.filter(([rank]) => seenByAll(reports, rank).longestMs === 0)
   const timeoutAfter = (...stalls: readonly RecentStalls[]): number =>
-    timeoutMs(peers.pace, peers.pace.silenceMsMin, Math.max(...stalls.map(({ longestMs }) => longestMs)))
+    timeoutMs(
+      clockOf(state, 0),
+      peers.pace,
+      peers.pace.silenceMsMin,
+      stalls.map(({ longestMs }) => longestMs),
+    )
   const ofMonitors = heard.flatMap(([rank, name]): readonly Stall[] => {
     const [disk, silence] = [seenBy(reports, rank, rank), seenByAll(reports, rank)]
     const monitor = { name, timeoutMs: timeoutAfter(disk, silence) }

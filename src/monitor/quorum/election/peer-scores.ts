@@ -18,7 +18,7 @@ import type { MMonElection } from '../../../message/mon-election.ts'
 import type { Turn } from '../../core/turn.ts'
 import { receivePeerReport, withinRanks } from './connection-tracker.ts'
 import { electionScores, keepsLeader } from './strategy.ts'
-import { barredRanks } from '../../detection/peer/gate.ts'
+import { barredRanks, planOf } from '../../detection/peer/gate.ts'
 import { isEligible } from '../../detection/peer/support.ts'
 
 /** A peer's reports on connections between monitors of the monmap; undefined when they cannot be decoded. */
@@ -75,6 +75,9 @@ export const sharedScores = (turn: Turn): Buffer =>
 /**
  * Whether to ignore a PROPOSE. A peon ignores it if the sender is outside the quorum and the peon would vote as before. The tiebreaker
  * ignores it if the sender's site is down; that site's monitors rejoin through the other site.
+ *
+ * Differs (timing): A peon ignores no sender that the pre-vote admits. After a short absence the sender may still have the best score, so
+ * the leader would vote for it, and the peons would notice only when their leases expire.
  */
 export const ignoresProposal = (turn: Turn, from: number): boolean => {
   const { phase, quorum, config, monmap } = turn.state
@@ -86,6 +89,7 @@ export const ignoresProposal = (turn: Turn, from: number): boolean => {
     return usesConnectivityStrategy(turn)
   return (
     usesConnectivityStrategy(turn) &&
+    planOf(turn.state) === null &&
     phase === 'peon' &&
     !quorum.ranks.some((member) => member === from) &&
     keepsLeader(currentScores(turn), quorum.leader, config.options.float('mon_elector_ignore_propose_margin'))

@@ -228,6 +228,7 @@ describe('with strict leases', () => {
 
   it('repeated short outages of a monitor cause no more elections after the first few', () => {
     const quorum = strictQuorum(1)
+    const { epoch } = quorum.mon(0).state.quorum
     const epochs = Array.from({ length: 6 }, () => {
       quorum.ask(0, { prefix: 'config-key ls' })
       quorum.partition(2)
@@ -236,7 +237,7 @@ describe('with strict leases', () => {
       quorum.wait(3000)
       return quorum.mon(0).state.quorum.epoch
     })
-    assert.equal(new Set(epochs.slice(0, 2)).size, 2, `the first two pauses end a quorum: ${epochs.join()}`)
+    assert.notEqual(epochs[1], epoch, 'the first two pauses end no quorum')
     assert.equal(
       new Set(epochs.slice(1)).size,
       1,

@@ -10,6 +10,7 @@ describe('a peon that has joined a newer quorum', () => {
     const quorum = new SimulatedQuorum({ size: 3, seed: 1, options: { monclave_strict_lease: 'true' } })
     quorum.startAll()
     quorum.until(() => quorum.isQuorum(0, 1, 2))
+    quorum.wait(1000)
     quorum.ask(0, { prefix: 'config-key ls' })
     const peon = quorum.mon(2)
     const delayedLeases: MMonPaxos[] = []

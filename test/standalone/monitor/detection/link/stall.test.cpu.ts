@@ -1,5 +1,6 @@
 /** Monitors that work only part of the time. */
 import assert from 'node:assert/strict'
+import { ELECTION_STRATEGY } from '../../../../../src/map/mon-map/mon-map.ts'
 import type { SimulatedQuorum } from '../../../../../tools/harness/simulated/simulated-quorum.ts'
 import { commandMs, electionsDuring, isWhole, newQuorum, settled } from '../slow/load.ts'
 import { assertStays, describeQuorum, health, metric, monStatus, write } from './scenario.ts'
@@ -90,12 +91,35 @@ describe('a monitor', () => {
     assert.ok(failoverMs(quorum, 0) < 1500)
   })
 
-  it("that was cut off for a minute gets Ceph's timeout", () => {
+  for (const ms of [5500, 60_000])
+    it(`that was cut off for ${ms} ms, which is too long for a vote, keeps its short timeout`, () => {
+      const quorum = settled(newQuorum(3))
+      FAULTS['is cut off'](active(quorum), 2, ms)
+      assert.equal(secondsUntilWhole(quorum), 0)
+      assert.ok(failoverMs(quorum, 2) < 1500)
+    })
+
+  for (const size of [3, 5])
+    for (const stalled of [[0], [0, 1], [1, 0, 1, 0]])
+      it(`of ${size} that has never stalled keeps its short timeout after rank ${stalled.join()} was cut off`, () => {
+        const quorum = settled(newQuorum(size))
+        for (const [turn, index] of stalled.entries()) {
+          FAULTS['is cut off'](active(quorum), index, 4000 - 500 * turn)
+          secondsUntilWhole(quorum)
+        }
+        assert.doesNotMatch(JSON.stringify(monStatus(active(quorum), 1)['stalls']), /"c"/)
+        const ms = failoverMs(quorum, 2)
+        assert.ok(ms < 1500, `${ms} ms`)
+      })
+
+  it('keeps its short timeout after its link to the leader has stalled', () => {
     const quorum = settled(newQuorum(3))
-    FAULTS['is cut off'](quorum, 2, 60_000)
-    assert.equal(secondsUntilWhole(quorum), 0)
-    assertStays(quorum, 'a: abc', () => FAULTS.pauses(active(quorum), 2, 6000))
-    assert.ok(failoverMs(quorum, 2) < 11_000)
+    active(quorum).cutPair(0, 2)
+    quorum.wait(4000)
+    quorum.heal()
+    secondsUntilWhole(quorum)
+    const ms = failoverMs(quorum, 2)
+    assert.ok(ms < 1800, `${ms} ms`)
   })
 
   for (const stalled of [1, 2])
@@ -115,6 +139,17 @@ describe('a monitor', () => {
       quorum.until(() => describeQuorum(quorum) === 'a: abc', 150)
     }
     assert.ok(failoverMs(quorum, 0) < 1500)
+  })
+})
+
+describe('with the strategy connectivity', () => {
+  it('a monitor that returns with the best score is a member at once', () => {
+    const quorum = settled(newQuorum(5, { monmap: { strategy: ELECTION_STRATEGY.connectivity } }))
+    // Outages lower the scores of all but the last, which then does not lead.
+    for (const index of [0, 1, 2, 3, 0, 1, 2, 3, 4]) {
+      FAULTS.pauses(active(quorum), index, index === 4 ? 1500 : 6000)
+      assert.equal(secondsUntilWhole(quorum), 0, quorum.describe())
+    }
   })
 })
 

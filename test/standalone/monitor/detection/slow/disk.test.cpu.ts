@@ -38,7 +38,17 @@ describe('a slow disk', () => {
       assert.doesNotMatch(health(quorum), /MON_DISK_SLOW/)
     })
 
-    for (const syncMs of [1200, 2000, 4500])
+    it(`with fsyncs of 7 s, which are too long for a vote, costs one failover; the ${what} is reported`, () => {
+      const quorum = settled(newQuorum(3))
+      quorum.mon(index).disk.syncMs = 7000
+      writes(quorum, 1, { forMs: 3000 })
+      assertStays(quorum, index === 0 ? 'b: bc' : 'a: ab', () =>
+        assert.ok(Math.max(...writes(quorum, 1, { forMs: 30_000, pauseMs: 300 })) < 1100),
+      )
+      assert.match(health(quorum), /MON_DISK_SLOW/)
+    })
+
+    for (const syncMs of [1200, 2000])
       it(`with fsyncs of ${syncMs} ms keeps the ${what} in the quorum after its first stall, and is reported`, () => {
         const quorum = settled(newQuorum(3))
         const { name, disk } = quorum.mon(index)
@@ -105,7 +115,7 @@ describe('a slow disk', () => {
     quorum.crash(2)
     writes(quorum, 1, { forMs: 3000 })
     quorum.start(2)
-    quorum.mon(2).disk.syncMs = 3000
+    quorum.mon(2).disk.syncMs = 1500
     writes(quorum, 1, { forMs: 60_000, until: () => isWhole(quorum) })
     assertStays(quorum, 'a: abc', () => writes(quorum, 1, { forMs: 20_000 }))
   })

@@ -24,8 +24,8 @@ const DURABILITY: readonly Mutant[] = [
   ),
   inFile('node/mon-sender.ts')(
     'EarlierWriteReleases',
-    'this.deferredSends.push({ after, send })',
-    'this.deferredSends.push({ after: this.pending[0]?.write ?? after, send })',
+    'this.deferredSends.push({ after, send, isProbe })',
+    'this.deferredSends.push({ after: this.pending[0]?.write ?? after, send, isProbe })',
   ),
   paxos('VersionKeysOmitted', 'op.value === accepted.value && ', ''),
   inFile('store/rocks-kv.ts')(

@@ -23,12 +23,6 @@ export const LIMITS: MutantKind = {
       'false',
       'liveness',
     ),
-    inFile('monitor/commit/sync/back-pressure.ts')(
-      'CopiesWithSlowDisk',
-      'incompleteMs === null',
-      'incompleteMs === -1',
-      'liveness',
-    ),
   ],
 }
 

@@ -13,6 +13,7 @@ import { decodeRememberedReply, encodeRememberedReply } from '../codec/type/reme
 import { decodeLogEntry, encodeLogEntry, type LogEntry } from '../codec/type/log-entry.ts'
 import { Writer } from '../codec/writer.ts'
 import type { ReplyCache, CommittedReply } from '../monitor/commit/reply-cache.ts'
+import { redactInReplyData } from './redact.ts'
 
 export type Chunks = readonly Buffer[]
 
@@ -64,7 +65,9 @@ export function* packReplies({
 }: ReplyCache): Generator<Buffer, PackedReplies> {
   const chunks = yield* encodeChunks(byId.values(), (w, reply) => {
     w.u64(reply.version)
-    encodeRememberedReply(w, reply)
+    const data = Buffer.from(reply.data)
+    redactInReplyData(data)
+    encodeRememberedReply(w, { ...reply, data })
   })
   return { bytes, storedFrom, chunks, ticks: fifoItems(ticks), evicted: [...evicted], expired }
 }

@@ -4,10 +4,15 @@ import { readJson } from '../base/loose-json.ts'
 import { textOf, wireBytes, wireLength } from '../base/text.ts'
 import { decodeMessage, type Message } from '../message/message.ts'
 import type { RawMessage } from '../message/raw.ts'
+import { Reader } from '../codec/reader.ts'
+import { SECRET_NAME } from '../monitor/operator/log/secret-argument.ts'
+import { KV_PREFIX } from '../service/kv/state.ts'
 import { toBytes } from '../codec/writer.ts'
 import { hasTextAt, findStringEnd, findStringField } from './json-fields.ts'
+import { commandRedaction } from './redact-argument.ts'
+import { PLACEHOLDER, redactEncodedSettings } from './redact-option.ts'
 import {
-  PLACEHOLDER,
+  redactInStoredValue,
   redactInTransaction,
   redactKey,
   redactKeyTexts,
@@ -15,15 +20,15 @@ import {
   isHiddenKeyAt,
 } from './redact.ts'
 
+const MAY_BE_SECRET = new RegExp(`config|inject|tell|${SECRET_NAME.source}`, 'i')
+
 /** A quick check of whether `redactInMessage` might find a secret; false for most messages. */
 export const mayHaveSecret = (message: Message): boolean => {
   switch (message._tag) {
     case 'MMonPaxos':
       return message.values.size > 0
     case 'MMonCommand':
-      return (
-        message.data.length > 0 || message.cmd.length > 1 || message.cmd[0]?.includes('config-key') === true
-      )
+      return message.data.length > 0 || message.cmd.length > 1 || MAY_BE_SECRET.test(message.cmd[0] ?? '')
     default:
       return true
   }
@@ -58,19 +63,37 @@ export const redactInMessage = (message: Message, raw: RawMessage, copy: Segment
       if (inner !== undefined) redactInRaw(inner, { front: inCopy(inner.front), data: inCopy(inner.data) })
       return
     }
-    case 'MMonCommand':
+    case 'MConfig':
+      redactEncodedSettings(new Reader(copy.front))
+      return
+    case 'MKVData':
+      for (const [key, value] of message.data) if (value) redactInStoredValue(KV_PREFIX, key, inCopy(value))
+      return
+    case 'MCommandReply':
+    case 'MMgrCommandReply':
+      redactReply(message.text, copy)
+      return
     case 'MMonCommandAck':
+      if (commandRedaction(wireBytes(message.cmd.join(''))).isForeign) redactReply(message.text, copy)
+      redactInPieces(message.cmd, copy)
+      return
+    case 'MMonCommand':
     case 'MCommand':
-      if (message.cmd.length > 1) redactInSplitCommand(message.cmd, copy)
-      // For a reply, pass the decoded command: the status text precedes the command in the message, and may quote any other command.
-      else if (message._tag === 'MMonCommandAck') redactInCommand(copy, wireBytes(message.cmd.join('')))
-      else redactInCommand(copy)
+      // The most frequent command is not decoded.
+      if (message.cmd.length === 1 && hasHiddenValue(copy.front)) redactInCommand(copy)
+      else redactInPieces(message.cmd, copy)
       return
     default:
   }
 }
 
 type Segments = Pick<RawMessage, 'front' | 'data'>
+
+const redactReply = (text: string, { front, data }: Segments): void => {
+  const offset = front.indexOf(toBytes((w) => w.string(text))) + Uint32Array.BYTES_PER_ELEMENT
+  redactRange(front, offset, offset + wireLength(text))
+  data.fill(PLACEHOLDER)
+}
 
 /** Like `redactInMessage`, for a message that is not decoded yet. */
 export const redactInRaw = (raw: RawMessage, copy: Segments): void => {
@@ -90,12 +113,16 @@ export const hasHiddenValue = (text: Buffer): boolean => {
   return key < 0 || isHiddenKeyAt(text, key, text.length)
 }
 
-/** Redacts a command in place. `front` contains the command's `text`, and `data` is its input or its output. */
-const redactInCommand = ({ front, data }: Segments, text = front): void => {
-  if (hasHiddenValue(text)) {
+/** Redacts a command in place. `front` contains the command's text, and `data` is its input or its output. */
+const redactInCommand = ({ front, data }: Segments): void => {
+  if (hasHiddenValue(front)) {
     redactFields(front, 'val')
     redactRange(data, 0, data.length)
-  } else if (data.length > 0) asOneBytePerCharacter(data, redactInInput)
+  } else
+    asOneBytePerCharacter(data, (bytes) => {
+      redactInInput(bytes)
+      commandRedaction(front).apply(bytes)
+    })
 }
 
 /** Redacted copies of the strings that form a command's text, and of its input or output. */
@@ -111,9 +138,9 @@ export const redactCommand = (
 }
 
 /**
- * Redacts a command that consists of several strings. In the message each string is preceded by its length, and a value may span strings.
+ * Redacts a command, which may consist of several strings. In the message each string is preceded by its length, and a value may span strings.
  */
-const redactInSplitCommand = (cmd: readonly string[], copy: Segments): void => {
+const redactInPieces = (cmd: readonly string[], copy: Segments): void => {
   const { pieces, data } = redactCommand(cmd, copy.data)
   const offset = copy.front.lastIndexOf(toBytes((w) => w.array(cmd, (out, piece) => out.string(piece))))
   copy.front.set(

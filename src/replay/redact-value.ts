@@ -8,7 +8,11 @@ import { textOf, wireBytes, wireLength } from '../base/text.ts'
 import type { RawMessage } from '../message/raw.ts'
 import type { ParsedCommand } from '../service/contract.ts'
 import { KV_PREFIX } from '../service/kv/state.ts'
-import { PLACEHOLDER, redactInStoredValue, redactedKey } from './redact.ts'
+import { Reader } from '../codec/reader.ts'
+import { splitConfigKey } from '../service/config/config-map.ts'
+import { commandRedaction } from './redact-argument.ts'
+import { PLACEHOLDER, redactReportedSettings, redactSetting } from './redact-option.ts'
+import { redactInReplyData, redactInStoredValue, redactedKey } from './redact.ts'
 import { hasHiddenValue, redactCommand, redactInRaw } from './redact-message.ts'
 
 type Fields = Readonly<Record<string, unknown>>
@@ -26,38 +30,73 @@ export const redactObject = (o: Fields): Fields => {
     return { ...o, ...copy }
   }
   if (isCommand(o)) return redactParsedCommand(o)
-  const { prefix, key, value, cmd, data, changes } = o
+  const { prefix, key, name, value, cmd, data, text, json, config } = o
   // An operation of a transaction.
   if (typeof prefix === 'string' && typeof key === 'string' && Buffer.isBuffer(value))
     return { ...o, value: redactStoredValue(prefix, key, value) }
   // A command message or its reply.
   if (Array.isArray(cmd) && Buffer.isBuffer(data)) {
     const hidden = redactCommand(cmd.map(String), data)
-    return { ...o, cmd: hidden.pieces.map(textOf), data: hidden.data }
+    const isForeign = commandRedaction(wireBytes(cmd.join(''))).isForeign
+    return { ...o, cmd: hidden.pieces.map(textOf), data: hidden.data, ...(isForeign && hiddenStatus(text)) }
   }
-  // The pending changes of `config-key`.
-  if (isMap(changes)) return { ...o, changes: new Map([...changes].map(redactChange)) }
-  return o
+  if (Buffer.isBuffer(data) && 'result' in o)
+    return { ...o, data: Buffer.alloc(data.length, PLACEHOLDER), ...hiddenStatus(text) }
+  if (Buffer.isBuffer(data) && 'code' in o) return { ...o, data: redactedCopy(data, redactInReplyData) }
+  // A command that waits for the manager.
+  if (typeof json === 'string')
+    return { ...o, json: redactCommand([json], Buffer.alloc(0)).pieces.map(textOf).join('') }
+  // A value of the configuration database.
+  if (typeof name === 'string' && typeof value === 'string' && 'mask' in o)
+    return { ...o, value: redactSetting(name, value) }
+  if (Buffer.isBuffer(config) && config.length > 0)
+    return { ...o, config: redactedCopy(config, (copy) => redactReportedSettings(new Reader(copy))) }
+  return MAP_FIELDS.reduce((all, field) => {
+    const map = all[field]
+    return isMap(map) ? { ...all, [field]: new Map([...map].map(redactEntry)) } : all
+  }, o)
 }
 
-const redactStoredValue = (prefix: string, key: string, value: Buffer): Buffer => {
-  const copy = Buffer.from(value)
-  redactInStoredValue(prefix, key, copy)
+/** The fields that map config-keys or options to their values: in the services kv and config, MConfig and MKVData. */
+const MAP_FIELDS = ['changes', 'current', 'cleanup', 'config', 'data']
+
+const hiddenStatus = (text: unknown): Fields =>
+  typeof text === 'string' ? { text: PLACEHOLDER.repeat(wireLength(text)) } : {}
+
+const redactedCopy = (bytes: Buffer, redact: (copy: Buffer) => void): Buffer => {
+  const copy = Buffer.from(bytes)
+  redact(copy)
   return copy
 }
 
-const redactChange = ([key, value]: readonly [unknown, unknown]): readonly [unknown, unknown] => [
-  key,
-  typeof key === 'string' && Buffer.isBuffer(value) ? redactStoredValue(KV_PREFIX, key, value) : value,
-]
+const redactStoredValue = (prefix: string, key: string, value: Buffer): Buffer =>
+  redactedCopy(value, (copy) => redactInStoredValue(prefix, key, copy))
+
+const redactEntry = ([key, value]: readonly [unknown, unknown]): readonly [unknown, unknown] => {
+  if (typeof key !== 'string') return [key, value]
+  if (Buffer.isBuffer(value)) return [key, redactStoredValue(KV_PREFIX, key, value)]
+  const name = key.startsWith('mgr/') && !key.includes('/mgr/') ? key : splitConfigKey(key)[1]
+  return [key, typeof value === 'string' ? redactSetting(name, value) : value]
+}
 
 const redactParsedCommand = (command: Fields & ParsedCommand): Fields => {
   const { text, fields, args } = command
   const { pieces, data } = redactCommand([text], command.input)
-  const hidden = { ...command, text: pieces.map(textOf).join(''), input: data }
-  const originalValue = fields.get('val')
-  if (typeof originalValue !== 'string' || !hasHiddenValue(wireBytes(text))) return hidden
-  const val = PLACEHOLDER.repeat(wireLength(originalValue))
-  const redactedArgs = typeof args === 'object' ? { args: { ...args, val } } : {}
-  return { ...hidden, fields: new Map(fields).set('val', val), ...redactedArgs }
+  const { argument } = commandRedaction(wireBytes(text))
+  const isHidden = hasHiddenValue(wireBytes(text))
+  const redactField = ([field, value]: readonly [string, unknown]): readonly [string, unknown] => {
+    const redact = (one: unknown): unknown => {
+      if (typeof one !== 'string') return one
+      return isHidden && field === 'val' ? PLACEHOLDER.repeat(wireLength(one)) : argument(field, one)
+    }
+    return [field, Array.isArray(value) ? value.map(redact) : redact(value)]
+  }
+  return {
+    ...command,
+    text: pieces.map(textOf).join(''),
+    input: data,
+    fields: new Map([...fields].map(redactField)),
+    ...(typeof args === 'object' &&
+      args !== null && { args: Object.fromEntries(Object.entries(args).map(redactField)) }),
+  }
 }

@@ -10,14 +10,15 @@ import { type CryptoKey, parseCryptoKey, printCryptoKey } from '../auth/crypto-k
 import type { EntityAuth } from '../auth/entity-auth.ts'
 import type { RotatingByService } from '../auth/key-server-data.ts'
 import { decodeFrom } from '../codec/reader.ts'
+import { decodeRememberedReplies } from '../codec/type/remembered-reply.ts'
 import { encodeUtime } from '../codec/type/utime.ts'
 import { toBytes } from '../codec/writer.ts'
+import { REQUEST_PREFIX } from '../monitor/commit/reply-cache.ts'
 import { PAXOS_PREFIX } from '../paxos/state.ts'
 import { CONFIG_PREFIX, HISTORY_PREFIX } from '../service/config/load.ts'
 import { KV_PREFIX } from '../service/kv/state.ts'
 import { hasTextAt } from './json-fields.ts'
-
-export const PLACEHOLDER = 'x'
+import { optionOfKey, PLACEHOLDER, redactConf, redactSettingBytes } from './redact-option.ts'
 
 export const redactKey = ({ created, secret }: CryptoKey): void =>
   void secret.fill(toBytes((w) => encodeUtime(w, created)))
@@ -56,7 +57,7 @@ export const redactKeyTexts = (whole: Buffer): void => {
   }
 }
 
-/** The monitor itself reads the values of config-keys with these prefixes, so a replay needs them unredacted. */
+/** The monitor itself reads the values of config-keys with these prefixes. For those that are options, see redact-option.ts. */
 const UNREDACTED_PREFIXES = [CONFIG_PREFIX, HISTORY_PREFIX, 'monclave/']
 
 /** Whether the value of this config-key is redacted. */
@@ -71,12 +72,29 @@ export const redactInStoredValue = (prefix: string, key: string, value: Buffer):
 }
 
 const tryHideSecrets = (prefix: string, key: string, value: Buffer): boolean => {
-  if (prefix === KV_PREFIX) return !isHiddenKey(key)
+  if (prefix === KV_PREFIX) {
+    redactSettingBytes(optionOfKey(key), value)
+    return !isHiddenKey(key)
+  }
+  if (prefix === REQUEST_PREFIX) redactInReplies(value)
   if (prefix === 'auth' && FULL_VERSION.test(key)) return redactAllKeys(value)
   if (!VERSION.test(key)) return true
   if (prefix === PAXOS_PREFIX) return redactInTransaction(value)
   if (prefix === 'kv') return redactDelta(value, 0, value.length)
   return prefix !== 'auth' || redactChangedKeys(value)
+}
+
+/** The reply to `config assimilate-conf` has the lines that were not stored, each of which begins with a tab. */
+export const redactInReplyData = (data: Buffer): void => {
+  if (data.includes(']\n\t')) redactConf(data)
+}
+
+const redactInReplies = (value: Buffer): void => {
+  if (!value.includes(']\n\t')) return
+  for (const { data } of E.getOrElseW(() => [])(decodeFrom(decodeRememberedReplies, value))) {
+    const at = value.indexOf(data)
+    redactInReplyData(value.subarray(at, at + data.length))
+  }
 }
 
 const redactEntity = ({ key, pendingKey }: EntityAuth): void => {
@@ -126,7 +144,7 @@ const SHORT_BYTES_MAX = 64
 const COMPAT_MAX = 2
 const PLACEHOLDER_BYTE = PLACEHOLDER.charCodeAt(0)
 const LAST_DIGIT = 0x39
-const DECODED_PREFIXES = ['auth', PAXOS_PREFIX]
+const DECODED_PREFIXES = ['auth', PAXOS_PREFIX, REQUEST_PREFIX]
 
 /** Returns the end offset of the blob or string at `offset`; the result exceeds `end` if the blob does not fit. */
 const blobEnd = (bytes: Buffer, offset: number, end: number): number =>
@@ -151,6 +169,16 @@ export const redactRange = (bytes: Buffer, from: number, end: number): void => {
   else for (let offset = from; offset < end; offset++) bytes[offset] = PLACEHOLDER_BYTE
 }
 
+/** Redacts the value of a config-key, from `from` to `end`. The key is the encoded string from `keyAt` to `keyEnd`. */
+const redactKeyValue = (bytes: Buffer, keyAt: number, keyEnd: number, from: number, end: number): void => {
+  if (isHiddenKeyAt(bytes, keyAt + LENGTH_BYTES, keyEnd)) redactRange(bytes, from, end)
+  else
+    redactSettingBytes(
+      optionOfKey(bytes.toString('utf8', keyAt + LENGTH_BYTES, keyEnd)),
+      bytes.subarray(from, end),
+    )
+}
+
 /** Redacts the values in an encoded kv delta; false if it is malformed. Grammar: service/kv/delta.ts. */
 const redactDelta = (bytes: Buffer, from: number, end: number): boolean => {
   if (end - from < LENGTH_BYTES) return false
@@ -162,8 +190,7 @@ const redactDelta = (bytes: Buffer, from: number, end: number): boolean => {
     const keyEnd = blobEnd(bytes, offset, end)
     const next = bytes[keyEnd] === 0 ? keyEnd + 1 : blobEnd(bytes, keyEnd + 1, end)
     if (next > end) return false
-    if (isHiddenKeyAt(bytes, offset + LENGTH_BYTES, keyEnd))
-      redactRange(bytes, keyEnd + 1 + LENGTH_BYTES, next)
+    redactKeyValue(bytes, offset, keyEnd, keyEnd + 1 + LENGTH_BYTES, next)
     offset = next
   }
   return true
@@ -178,9 +205,9 @@ const redactInOp = (bytes: Buffer, offset: number, end: number): boolean => {
   const from = valueAt + LENGTH_BYTES
   // Prefixes other than KV_PREFIX have secrets only in versions, whose keys end with a digit.
   const mayBeVersion = (bytes[valueAt - 1] ?? 0) <= LAST_DIGIT
-  if (isEncodedString(bytes, prefixAt, keyAt, KV_PREFIX)) {
-    if (isHiddenKeyAt(bytes, keyAt + LENGTH_BYTES, valueAt)) redactRange(bytes, from, valueEnd)
-  } else if (mayBeVersion && isEncodedString(bytes, prefixAt, keyAt, 'kv')) {
+  if (isEncodedString(bytes, prefixAt, keyAt, KV_PREFIX))
+    redactKeyValue(bytes, keyAt, valueAt, from, valueEnd)
+  else if (mayBeVersion && isEncodedString(bytes, prefixAt, keyAt, 'kv')) {
     if (!redactDelta(bytes, from, valueEnd)) redactRange(bytes, from, valueEnd)
   } else if (mayBeVersion)
     for (const prefix of DECODED_PREFIXES)

@@ -7,7 +7,7 @@ import { Options } from '../config/options.ts'
 import { commandOfSignature } from '../monitor/client/command/registry.ts'
 import { RequestTable } from '../monitor/client/request/request-table.ts'
 import { WaiterTable } from '../monitor/client/request/waiter-table.ts'
-import { PLACEHOLDER } from './redact.ts'
+import { redactSetting } from './redact-option.ts'
 
 interface Kind {
   /** The name of the kind in recordings. */
@@ -48,12 +48,14 @@ const defineMapKind = (
     ),
   )
 
-const SECRET_OPTION = 'monclave_metrics_token'
-
 const optionParts = ({ identity, values }: Options): readonly Pick<Options, 'identity' | 'values'>[] => {
-  const token = [...(values.get(SECRET_OPTION) ?? [])]
-  const hidden = new Map(token.map(([level, text]) => [level, PLACEHOLDER.repeat(String(text).length)]))
-  return [{ identity, values: token.length === 0 ? values : new Map(values).set(SECRET_OPTION, hidden) }]
+  const redacted = [...values].map(([name, levels]) => {
+    const entries = [...levels].map(
+      ([level, value]) => [level, typeof value === 'string' ? redactSetting(name, value) : value] as const,
+    )
+    return [name, new Map(entries)] as const
+  })
+  return [{ identity, values: new Map(redacted) }]
 }
 
 /** Whether `value` is a command definition. Its functions cannot be recorded, so only its signature is. */

@@ -4,6 +4,7 @@
  * Source: ceph src/common/options.h Option; src/mon/MgrMonitor.cc MgrMonitor::find_module_option, update_from_paxos.
  */
 import * as E from 'fp-ts/lib/Either.js'
+import { recordedResult } from '../../auth/entropy.ts'
 import { parseOptionValue } from '../../config/option-value.ts'
 import { optionsForRelease, type Option, type OptionValue } from '../../config/option.ts'
 import {
@@ -28,6 +29,16 @@ const NON_RUNTIME_FLAGS = 0x4 | 0x8 | 0x10
 export const findOption = (context: Context, name: string): Option | undefined =>
   optionsForRelease(context.release).get(name) ??
   findModuleOption(context.committed.mgr.map.availableModules, name)
+
+/** Parses a value for the database. A recording hides the text of a module's option, so it keeps the result, unless any text is valid. */
+export const parseStoredValue = (
+  context: Context,
+  option: Option,
+  text: string,
+): E.Either<string, OptionValue> =>
+  option.name.startsWith('mgr/') && (option.type !== 'str' || option.enumValues !== undefined)
+    ? recordedResult(context.entropy, 'module option', () => parseOptionValue(option, text))
+    : parseOptionValue(option, text)
 
 /** Returns the names of all manager module options, sorted. */
 export const moduleOptionNames = (context: Context): readonly string[] =>

@@ -2,14 +2,22 @@
 import assert from 'node:assert/strict'
 import fc from 'fast-check'
 import { toBytes } from '../../../src/codec/writer.ts'
+import { IGNORED_OPTIONS } from '../../../src/config/option.ts'
+import { redactSetting } from '../../../src/replay/redact-option.ts'
 import { redactCommand } from '../../../src/replay/redact-message.ts'
 import { redactInTransaction, redactKeyTexts } from '../../../src/replay/redact.ts'
 import { deltaBytes } from '../../../src/service/kv/delta.ts'
 import { encodeTransaction, erase, type Op, put, transactionOf } from '../../../src/store/transaction.ts'
+import read from '../../fixture/config/read-by-ceph-mon.json' with { type: 'json' }
 
 const RUNS = { seed: 1, numRuns: 300 }
 const HIDDEN_KEYS = ['', 'k', 'config', 'dm-crypt/7', 'mgr/config/x', 'é']
-const READ_KEYS = ['config/', 'config/global/x', 'config-history/3/', 'monclave/x']
+const READ_KEYS = [
+  'config/global/mon_lease',
+  'config-history/3/',
+  'config-history/3/+mon/public_network',
+  'monclave/x',
+]
 
 const key = fc.constantFrom(...HIDDEN_KEYS, ...READ_KEYS)
 const value = fc.uint8Array({ maxLength: 150, size: 'max' }).map((bytes) => Buffer.from(bytes))
@@ -90,6 +98,18 @@ describe('redacted values in a command', () => {
       }),
       RUNS,
     )
+  })
+})
+
+describe('the value of an option', () => {
+  it('is kept if a monitor reads it, unless it is a key', () => {
+    const hidden = read.filter((name) => !IGNORED_OPTIONS.has(name) && redactSetting(name, 'text') !== 'text')
+    assert.deepEqual(hidden, ['key'])
+  })
+
+  it('is hidden if it is other text, and keeps its length in JSON', () => {
+    for (const name of ['rgw_keystone_admin_password', 'rgw ldap secret', 'mgr/dashboard/RGW_API_HOST'])
+      assert.equal(redactSetting(name, 'a "é"\nb'), 'x "xx"\nx')
   })
 })
 

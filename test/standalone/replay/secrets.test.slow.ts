@@ -26,6 +26,22 @@ const VALUES = {
   wideDisk: 'key-of-a-disk-in-utf-16',
 }
 
+const PASSWORDS = {
+  conf: 'password-in-ceph-conf',
+  first: 'password-of-keystone-1',
+  second: 'password-of-keystone-2',
+  quoted: 'password-with-quotes',
+  module: 'password-of-a-module',
+  number: '8675309123',
+  assimilated: 'password-from-a-file',
+  conflicting: 'password-that-conflicts',
+  asKey: 'password-as-a-config-key',
+  told: 'password-told-to-a-monitor',
+  injected: 'password-that-is-injected',
+  argument: 'password-for-the-manager',
+  managerInput: 'password-in-the-input',
+}
+
 const newKey = (sec: number): CryptoKey => generateKey(randomBytes(32), 'key', { sec, nsec: 0 })
 const GIVEN = [1, 2, 3, 4, 5].map(newKey)
 const given = (i: number): string => printCryptoKey(expectDefined(GIVEN[i], 'a key'))
@@ -61,6 +77,44 @@ const useSecrets = (quorum: SimulatedQuorum): void => {
   quorum.start(2)
   quorum.until(() => quorum.isQuorum(0, 1, 2))
   ask({ prefix: 'mon scrub' })
+  quorum.wait(500)
+}
+
+/** Sets and reads passwords in every way, through a peon, beside a client that subscribes to them. */
+const usePasswords = (quorum: SimulatedQuorum): void => {
+  const client = quorum.client(PEON)
+  const what = new Map(['config', 'kv:config/'].map((name) => [name, { start: 0n, onetime: false }]))
+  client.send({ _tag: 'MMonSubscribe', what, hostname: '' })
+  const ask = (fields: Readonly<Record<string, unknown>>, input = ''): string => {
+    const tid = client.commandText(JSON.stringify(fields), Buffer.from(input))
+    quorum.until(() => client.replies(tid).length > 0)
+    assert.equal(client.replies(tid)[0]?.result, 0, client.replies(tid)[0]?.text)
+    return String(client.replies(tid)[0]?.data)
+  }
+  const set = (name: string, value: string, force = false): string =>
+    ask({ prefix: 'config set', who: 'global', name, value, force })
+  for (const value of [PASSWORDS.first, PASSWORDS.second, PASSWORDS.second])
+    set('rgw_keystone_admin_password', value)
+  set('rgw_keystone_admin_token', `"é\n${PASSWORDS.quoted}\\`)
+  set('mgr/dashboard/ALERTMANAGER_API_HOST', PASSWORDS.module, true)
+  set('mgr/influx/password', PASSWORDS.number, true)
+  const conf = `[global]\nrgw sts key = "${PASSWORDS.assimilated}" # new\nrgw_keystone_admin_password = ${PASSWORDS.conflicting}\nmon_max_pg_per_osd = 300\n`
+  assert.ok(ask({ prefix: 'config assimilate-conf' }, conf).includes(PASSWORDS.conflicting))
+  ask({ prefix: 'config-key set', key: 'config/client/rgw_ldap_secret', val: PASSWORDS.asKey })
+  assert.ok(ask({ prefix: 'config dump', format: 'json' }).includes(PASSWORDS.quoted))
+  for (const prefix of ['config dump', 'config log']) ask({ prefix })
+  ask({ prefix: 'config get', who: 'client', key: 'rgw_sts_key' })
+  ask({ prefix: 'config reset', num: 2 })
+  client.commandText(
+    JSON.stringify({ prefix: 'dashboard ac-user-create', password: PASSWORDS.argument }),
+    Buffer.from(PASSWORDS.managerInput),
+  )
+  const { fsid } = quorum.mon(0).state.config
+  for (const fields of [
+    { prefix: 'config set', var: 'rgw_keystone_admin_user', val: [PASSWORDS.told] },
+    { prefix: 'injectargs', injected_args: ['--rgw-keystone-admin-user', PASSWORDS.injected] },
+  ])
+    client.send({ _tag: 'MCommand', fsid, cmd: [JSON.stringify(fields)], data: Buffer.alloc(0) })
   quorum.wait(500)
 }
 
@@ -121,11 +175,17 @@ describe('the recording of a quorum that handles secrets', () => {
   let randomness: readonly Buffer[]
 
   before(() => {
-    const options = { monclave_metrics_token: TOKEN, paxos_min: '3', paxos_trim_min: '2' }
+    const options = {
+      monclave_metrics_token: TOKEN,
+      rgw_keystone_barbican_password: PASSWORDS.conf,
+      paxos_min: '3',
+      paxos_trim_min: '2',
+    }
     const quorum = new SimulatedQuorum({ size: 3, seed: 5, writeMsMax: [4, 4, 4], options })
     const lives = livesOf(quorum)
     for (const index of [0, 1]) quorum.start(index)
     quorum.until(() => quorum.isQuorum(0, 1))
+    usePasswords(quorum)
     useSecrets(quorum)
     assert.ok(quorum.log.some((line) => line.includes('store sync (full)')))
     const compared = lives
@@ -157,6 +217,11 @@ describe('the recording of a quorum that handles secrets', () => {
   it('has no value of config-key, and not the token of the status page', () => {
     assert.ok(found('dm-crypt/osd/'))
     assert.deepEqual([...Object.values(VALUES), TOKEN].filter(found), [])
+  })
+
+  it('has no password in an option, or in a command for the manager', () => {
+    assert.ok(found('rgw_keystone_admin_password') && found('dashboard ac-user-create'))
+    assert.deepEqual(Object.values(PASSWORDS).filter(found), [])
   })
 
   it('has no secret of a session, and no random bytes of an event', () => {

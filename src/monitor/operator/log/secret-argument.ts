@@ -25,7 +25,7 @@ const SECRET_COMMANDS: ReadonlyMap<string, string> = new Map([
 ])
 
 // Argument names that suggest a secret. A module's `config-set` calls an option's new value `val` or `value`; a URL may contain a password.
-const SECRET_NAME = /pass|secret|token|cred|cert|key|val|url/i
+export const SECRET_NAME = /pass|secret|token|cred|cert|key|val|url/i
 
 /** Whether every use of the command may contain a secret. */
 export const isSecretCommand = (prefix: string): boolean => SECRET_COMMANDS.has(prefix)
@@ -33,9 +33,10 @@ export const isSecretCommand = (prefix: string): boolean => SECRET_COMMANDS.has(
 /** Whether this use of a command may contain a secret. */
 export const mayHoldSecret = ({ prefix, fields, ignoredFields = [] }: ParsedCommand): boolean =>
   isSecretCommand(prefix) ||
-  [...fields.keys(), ...ignoredFields].some(
-    (name) => SECRET_NAME.test(name) && !isKnownArgument(prefix, name),
-  )
+  [...fields.keys(), ...ignoredFields].some((name) => isSecretArgument(prefix, name))
 
-const isKnownArgument = (prefix: string, name: string): boolean =>
-  hasArgument(ALL_COMMANDS, prefix, name) || hasArgument(MGR_COMMAND_TABLE, prefix, name)
+/** Whether the name suggests a secret, and belongs to no built-in command. */
+export const isSecretArgument = (prefix: string, name: string): boolean =>
+  SECRET_NAME.test(name) &&
+  !hasArgument(ALL_COMMANDS, prefix, name) &&
+  !hasArgument(MGR_COMMAND_TABLE, prefix, name)

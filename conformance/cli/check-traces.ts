@@ -5,6 +5,8 @@
 import { basename, resolve } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
 import { listTraceFiles } from '../../src/cli/read-trace.ts'
+import { inputsBeside } from '../../src/cli/write-report.ts'
+import { outputProblem } from '../../src/node/os/write-output.ts'
 import { tla2toolsJar } from '../tlc/fetch-tla2tools.ts'
 import { type Entry, isGap, isStep } from '../trace/entry.ts'
 import { judge } from '../trace/judge.ts'
@@ -225,6 +227,10 @@ export const checkTraces = async (
 ): Promise<E.Either<string, number>> => {
   const files = await listTraceFiles(directory)
   if (E.isLeft(files)) return files
+  const { out } = options
+  const problem =
+    out === undefined ? undefined : outputProblem(out, [...files.right.values()].flat().flatMap(inputsBeside))
+  if (problem !== undefined) return E.left(`${out ?? ''}: ${problem}`)
   if (files.right.size === 0)
     return E.left(
       `${directory}: no traces found; set monclave_tracing, and copy the files in trace/ of each monitor's data directory here`,

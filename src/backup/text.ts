@@ -1,4 +1,6 @@
 /** Formats the plans that `restore` and `recover` print. */
+import { printable } from '../base/text.ts'
+
 export type Row = readonly [subject: string, text: string]
 
 const LISTED_MAX = 20
@@ -7,7 +9,7 @@ export const DRY_RUN_TEXT =
   'Nothing has been changed. To carry out this plan, run the same command with --yes.'
 
 export const printRows = (rows: readonly Row[]): string =>
-  rows.map(([subject, text]) => `${subject.padEnd(9)} ${text}`).join('\n')
+  printable(rows.map(([subject, text]) => `${subject.padEnd(9)} ${text}`))
 
 export const printTime = (ms: number): string => new Date(ms).toISOString().replace(/\.\d+/, '')
 

@@ -111,11 +111,20 @@ const CONTROL_CHARS = /[\u0000-\u001f\u007f-\u009f\u2028\u2029]/g
  * Sanitizes `text` for a log line: truncates it to `charsMax` characters and escapes control characters, as in `\x0a`. Text from a peer
  * must not be able to forge a log line or control a terminal.
  */
-export const oneLine = (text: string, charsMax: number): string => {
+export const oneLine = (text: string, charsMax = Infinity): string => {
   const truncated =
     text.length <= charsMax ? text : `${copyString(text.slice(0, charsMax))}… (${text.length} characters)`
   return truncated.replace(CONTROL_CHARS, (char) => `\\x${char.charCodeAt(0).toString(16).padStart(2, '0')}`)
 }
+
+/**
+ * What the tools print for people. Tabs are kept, and so are the line ends of a string. Each item of a list is one line, so a line end in a name cannot
+ * forge another.
+ */
+export const printable = (text: string | readonly string[]): string =>
+  (typeof text === 'string' ? text.split('\n') : text)
+    .map((line) => line.replace(/[^\t]+/g, (part) => oneLine(part)))
+    .join('\n')
 
 /** Returns the index of the first unescaped occurrence of any of `chars`, at or after `start`; -1 if there is none. */
 export const indexOfUnescaped = (text: string, chars: string, start = 0): number => {

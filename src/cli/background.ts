@@ -3,10 +3,11 @@
  * and prints the output of the background process, which also goes to `monclave.log` in the cluster's directory.
  */
 import { spawn } from 'node:child_process'
-import { appendFileSync, closeSync } from 'node:fs'
+import { appendFileSync, chmodSync, closeSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Readable } from 'node:stream'
 import * as E from 'fp-ts/lib/Either.js'
+import { printable } from '../base/text.ts'
 import { rocksdbLibrary } from '../node/rocksdb.ts'
 import { trySystemCall } from '../node/os/system-error.ts'
 import { readStartupProblem, launcherPidOf } from '../client/run-file.ts'
@@ -61,7 +62,13 @@ export const createBackgroundScreen = (
       print: (text) => {
         foreground?.print(text)
         // Errors are ignored: the directory may not exist if the command was refused.
-        trySystemCall(() => appendFileSync(join(directory, 'monclave.log'), `${text}\n`))
+        trySystemCall(() => {
+          const log = join(directory, 'monclave.log')
+          appendFileSync(log, '')
+          // It has the token of the status pages.
+          chmodSync(log, 0o600)
+          appendFileSync(log, `${printable(text)}\n`)
+        })
       },
       setStatus: () => undefined,
     },

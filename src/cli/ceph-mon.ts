@@ -6,6 +6,7 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { writeSync } from 'node:fs'
+import { printable } from '../base/text.ts'
 import { optionNameOf, OPTIONS } from '../config/option.ts'
 import type { Options } from '../config/options.ts'
 import { RELEASE } from '../codec/type/release.ts'
@@ -18,6 +19,7 @@ import { createLogger } from '../node/log/logger.ts'
 import { MONCLAVE_VERSION } from '../node/version.ts'
 import { orReadError } from '../store/read-error.ts'
 import { reportFailure, problem } from './check-directory.ts'
+import { ownOptionProblems } from './check-own-options.ts'
 import { createRunDirectory } from '../node/os/run-directory.ts'
 import { mergeCephArgs, type Environment } from '../client/find-conf.ts'
 import { loadOptions, type LoadedOptions } from '../client/load-options.ts'
@@ -60,6 +62,8 @@ export const cephMon = async (
     requestForeground()
     return 0
   }
+  const mistakes = ownOptionProblems(args.right, loaded.right)
+  if (mistakes.length > 0) return failWith(printable(mistakes))
   for (const warning of loaded.right.warnings) printLine(warning)
   const errorMessage = checkArguments(args.right, loaded.right.options)
   return errorMessage === undefined ? run(args.right, loaded.right, context) : failWith(errorMessage)

@@ -1,15 +1,14 @@
 /** `monclave kill` and `monclave start`, and the socket at which `monclave run` serves them. */
 import { Command } from 'commander'
 import * as E from 'fp-ts/lib/Either.js'
-import { existsSync } from 'node:fs'
-import { dirname, join, resolve } from 'node:path'
+import { join } from 'node:path'
 import { queryAdminSocket } from '../admin/client.ts'
 import { listenAdminSocket } from '../admin/socket.ts'
-import { DEFAULT_DIRECTORY } from '../client/ceph-command.ts'
 import { awaitDaemon } from '../launch/daemon-control.ts'
 import type { ClusterFiles } from '../launch/local-cluster.ts'
 import type { ProcessGroup } from '../launch/process-group.ts'
 import { ERRNO } from '../service/errno.ts'
+import { directoryOf, directoryOption } from './cluster-directory.ts'
 
 type Print = (text: string) => void
 type Verb = 'kill' | 'start'
@@ -52,12 +51,6 @@ const ask = async (directory: string, prefix: Verb | 'status', name: string) => 
     : E.right(text === RUNNING)
 }
 
-/** The directory of the local cluster that CEPH_CONF names, as in the command of `monclave run -- COMMAND`. */
-export const directoryOfEnvironment = (): string | undefined => {
-  const conf = process.env['CEPH_CONF'] ?? ''
-  return conf !== '' && existsSync(join(dirname(conf), 'monmap')) ? dirname(conf) : undefined
-}
-
 const control = async (verb: Verb, directory: string, name: string): Promise<E.Either<string, unknown>> => {
   const reply = await ask(directory, verb, name)
   if (E.isLeft(reply) || verb === 'kill') return reply
@@ -71,17 +64,10 @@ const daemonCommand =
     new Command(verb)
       .description(description)
       .argument('<daemon>', 'such as osd.0, mon.a or only a, mgr.x, mds.a or rgw')
-      .option(
-        '-d, --dir <directory>',
-        `directory of the cluster (default: that of CEPH_CONF, or ${DEFAULT_DIRECTORY})`,
-      )
-      .action(async (given: string, { dir }: { dir?: string }) => {
+      .addOption(directoryOption())
+      .action(async (given: string, _: unknown, command: Command) => {
         const name = /^[a-z]$/.test(given) ? `mon.${given}` : given
-        const result = await control(
-          verb,
-          resolve(dir ?? directoryOfEnvironment() ?? DEFAULT_DIRECTORY),
-          name,
-        )
+        const result = await control(verb, directoryOf(command), name)
         if (E.isLeft(result)) writeError(result.left)
         finish(E.isLeft(result) ? 1 : 0)
       })

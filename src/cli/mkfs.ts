@@ -19,7 +19,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
 import type * as T from 'fp-ts/lib/Task.js'
 import * as TE from 'fp-ts/lib/TaskEither.js'
-import { existsSync, mkdirSync, readFileSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { isUsableKey, parseCryptoKey } from '../auth/crypto-key.ts'
 import { capsMapOf, keyMapOf, type KeyMap } from '../auth/entity-auth.ts'
@@ -45,6 +45,7 @@ import { CREATED_BY_FILES, createdByFiles } from './created-by.ts'
 import { withCiphersForKeys } from './mkfs-ciphers.ts'
 import { localAddresses } from '../node/os/interfaces.ts'
 import { withPublicAddr } from './public-network.ts'
+import { readLimited } from '../node/os/read-file.ts'
 import { trySystemCall } from '../node/os/system-error.ts'
 import { readKeyring } from '../client/keyring-file.ts'
 import { identityOps, seedMonMapOps, STORE, writeStore } from '../node/new-store.ts'
@@ -152,7 +153,7 @@ const isUnfinished = (names: readonly string[]): boolean =>
   names.includes(UNFINISHED_STORE) && names.every((name) => MKFS_FILES.includes(name))
 
 const readInput = (path: string): E.Either<string, Buffer> =>
-  E.mapLeft((why: string) => `can't open ${path}: ${why}`)(trySystemCall(() => readFileSync(path)))
+  E.mapLeft((why: string) => `can't open ${path}: ${why}`)(readLimited(path, 'input'))
 
 const seedMonMap = (
   options: Options,

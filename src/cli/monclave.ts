@@ -1,12 +1,12 @@
 /** The `monclave` program: runs and inspects local clusters, and hosts the other subcommands. */
 import { Command, Option } from 'commander'
 import * as E from 'fp-ts/lib/Either.js'
-import { existsSync, writeSync } from 'node:fs'
-import { resolve } from 'node:path'
-import { DEFAULT_DIRECTORY } from '../client/ceph-command.ts'
+import { writeSync } from 'node:fs'
+import { printable } from '../base/text.ts'
 import { MONCLAVE_VERSION } from '../node/version.ts'
 import { findCluster, type LocalCluster } from '../launch/local-cluster.ts'
-import { directoryOfEnvironment, killCommand, startCommand } from './daemon-command.ts'
+import { directoryOf, directoryOption } from './cluster-directory.ts'
+import { killCommand, startCommand } from './daemon-command.ts'
 import { fetchCommand } from './fetch-command.ts'
 import { newCommand } from './new-command.ts'
 import { recoverCommand } from '../backup/recover/command.ts'
@@ -26,7 +26,7 @@ const STDERR = 2
 
 // Writes a line and ignores errors: the reader may have closed the pipe.
 export const write = (text: string, fd = STDOUT): void => {
-  E.tryCatch(() => writeSync(fd, `${text}\n`), String)
+  E.tryCatch(() => writeSync(fd, `${printable(text)}\n`), String)
 }
 
 export const writeError = (text: string): void => {
@@ -43,10 +43,9 @@ export const monclave = (finish: (code: number) => void): Command => {
   program
     .command('status')
     .description('show the monitors, daemons, pools and addresses of a running cluster')
-    .option('-d, --dir <directory>', 'directory of the cluster', DEFAULT_DIRECTORY)
-    .action(async ({ dir }: { dir: string }, command: Command) => {
-      const isUnnamed = command.getOptionValueSource('dir') === 'default' && !existsSync(dir)
-      const cluster = findClusterOrReport(resolve((isUnnamed ? directoryOfEnvironment() : undefined) ?? dir))
+    .addOption(directoryOption())
+    .action(async (_: unknown, command: Command) => {
+      const cluster = findClusterOrReport(directoryOf(command))
       finish(cluster === undefined ? 1 : await showStatus(cluster, write))
     })
   addWaitAndStop(program, finish)
@@ -55,9 +54,9 @@ export const monclave = (finish: (code: number) => void): Command => {
   program
     .command('top')
     .description('show the monitors of a running cluster, updated every two seconds')
-    .option('-d, --dir <directory>', 'directory of the cluster', DEFAULT_DIRECTORY)
-    .action(async ({ dir }: { dir: string }) => {
-      const cluster = findClusterOrReport(resolve(dir))
+    .addOption(directoryOption())
+    .action(async (_: unknown, command: Command) => {
+      const cluster = findClusterOrReport(directoryOf(command))
       finish(cluster === undefined ? 1 : await top(cluster))
     })
   program.addCommand(fetchCommand(finish, write, writeError))
@@ -81,7 +80,7 @@ export const monclave = (finish: (code: number) => void): Command => {
         '--admin-daemon SOCKET, --verbose, -s, -w, -W CHANNEL, --watch-LEVEL, --version, -h [WORD…] (lists commands)\n\n' +
         'Unlike Ceph’s client, it can tell and ping only monitors, ping needs a quorum, and it lacks daemonperf, --block, --completion, ' +
         '--daemon-output-file, --period, abbreviated options and the interactive mode.\n\n' +
-        'Without -d, -c and CEPH_CONF: the cluster in ./cluster, else /etc/ceph/ceph.conf.',
+        'Without -d, -c, --cluster and CEPH_CONF: the cluster in ./cluster, else /etc/ceph/ceph.conf.',
     )
     .argument('[words...]', 'for example: status, mon dump, tell mon.a mon_status, daemon mon.a config show')
     .helpOption(false)
@@ -141,19 +140,20 @@ const addWaitAndStop = (program: Command, finish: (code: number) => void): void 
   program
     .command('wait')
     .description('wait until pools can be created in a cluster that `run` is starting')
-    .option('-d, --dir <directory>', 'directory of the cluster', DEFAULT_DIRECTORY)
+    .addOption(directoryOption())
     .option('-t, --timeout <seconds>', 'how long to wait at most', '300')
-    .action(async ({ dir, timeout }: { dir: string; timeout: string }) => {
+    .action(async ({ timeout }: { timeout: string }, command: Command) => {
+      const directory = directoryOf(command, { followsRun: true })
       const seconds = Number(timeout)
       if (!(seconds >= 0)) write(`--timeout ${timeout}: not a number of seconds`, STDERR)
-      finish(seconds >= 0 ? await awaitCluster(resolve(dir), seconds, writeError) : 1)
+      finish(seconds >= 0 ? await awaitCluster(directory, seconds, writeError) : 1)
     })
   program
     .command('stop')
     .description('stop a cluster that `run` has started, and keep its data')
-    .option('-d, --dir <directory>', 'directory of the cluster', DEFAULT_DIRECTORY)
-    .action(async ({ dir }: { dir: string }) => {
-      finish(await stopCluster(resolve(dir), writeError))
+    .addOption(directoryOption())
+    .action(async (_: unknown, command: Command) => {
+      finish(await stopCluster(directoryOf(command, { followsRun: true }), writeError))
     })
 }
 

@@ -5,19 +5,19 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
 import * as TE from 'fp-ts/lib/TaskEither.js'
-import { closeSync, readFileSync, writeFileSync } from 'node:fs'
 import { describeDecodeError } from '../codec/error.ts'
 import { decodeFrom } from '../codec/reader.ts'
 import { describeInjection, mergeInjected } from '../map/mon-map/injection.ts'
 import { decodeMonMap, type MonMap, monMapBytes } from '../map/mon-map/mon-map.ts'
 import { loadMonmap } from '../monitor/start.ts'
-import { openShared } from '../node/os/file-mode.ts'
+import { sharedMode } from '../node/os/file-mode.ts'
 import { describeStoreError } from '../store/kv.ts'
 import { erase, type Op, transactionOf } from '../store/transaction.ts'
 import type { StoreView } from '../store/view.ts'
 import type { OpenStore } from './open-monitor.ts'
 import { storedFsid } from '../node/new-store.ts'
-import { trySystemCall } from '../node/os/system-error.ts'
+import { readLimited } from '../node/os/read-file.ts'
+import { writeOutput } from '../node/os/write-output.ts'
 import { newMonMapOps } from '../monitor/quorum/monmap/injected-monmap.ts'
 import { END_ABSTENTION_OP, seedMarkerOp } from '../monitor/quorum/admission/marker.ts'
 import { incompleteMap } from '../monitor/quorum/monmap/unknown-format.ts'
@@ -39,12 +39,8 @@ export const extractMonMap = (store: StoreView, path: string): E.Either<string, 
     E.mapLeft((why) => `unable to obtain a monmap: ${why}`),
     E.flatMap((map) =>
       E.mapLeft((why: string) => `error writing monmap to ${path}: ${why}`)(
-        trySystemCall(() => {
-          // The file is world-readable: the monmap has no secrets, and the user who edits it need not be the monitor's user.
-          const file = openShared(path, 0o644)
-          writeFileSync(file, monMapBytes(map))
-          closeSync(file)
-        }),
+        // The file is world-readable: the monmap has no secrets, and the user who edits it need not be the monitor's user.
+        writeOutput(path, monMapBytes(map), { mode: sharedMode(0o644) ?? 0o644 }),
       ),
     ),
   )
@@ -58,7 +54,7 @@ export const injectMonMap = (
   path: string,
 ): TE.TaskEither<string, readonly string[]> =>
   pipe(
-    trySystemCall(() => readFileSync(path)),
+    readLimited(path, 'input'),
     E.mapLeft((why) => `unable to read monmap from ${path}: can't open ${path}: ${why}`),
     E.flatMap((bytes) => E.mapLeft(describeDecodeError)(decodeFrom(decodeMonMap, bytes))),
     E.flatMap(refuseIncomplete),

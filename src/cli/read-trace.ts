@@ -1,8 +1,9 @@
 /** Finds and reads the traces that monitors have written. */
-import { readdir, readFile } from 'node:fs/promises'
+import { readdir } from 'node:fs/promises'
 import { basename, join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
 import { parseNumberedFile } from '../base/numbered-file.ts'
+import { readLimited } from '../node/os/read-file.ts'
 import { describeSystemError } from '../node/os/system-error.ts'
 import { TRACE_SUFFIX } from '../trace/effect.ts'
 import { parseTraceLines, type TraceLine } from '../trace/line.ts'
@@ -44,8 +45,9 @@ export const listTraceFiles = async (
 }
 
 /** Reads all steps in one file. Errors: system errors and parse errors, prefixed with the path. */
-export const readTrace = async (path: string): Promise<E.Either<string, readonly TraceLine[]>> => {
-  const text = await catchWithPath(path, readFile(path, 'utf8'))
-  if (E.isLeft(text)) return text
-  return E.mapLeft((problem: string) => `${path}: ${problem}`)(parseTraceLines(text.right))
-}
+export const readTrace = (path: string): Promise<E.Either<string, readonly TraceLine[]>> =>
+  Promise.resolve(
+    E.mapLeft((problem: string) => `${path}: ${problem}`)(
+      E.flatMap(readLimited(path, 'dump'), (bytes) => parseTraceLines(bytes.toString())),
+    ),
+  )

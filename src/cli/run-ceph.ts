@@ -1,7 +1,8 @@
 /** The input and output of `monclave ceph` and `monclave daemon`. Source: ceph src/ceph.in main. */
 import * as E from 'fp-ts/lib/Either.js'
 import { spawnSync } from 'node:child_process'
-import { closeSync, openSync, readFileSync, writeFileSync } from 'node:fs'
+import { existsSync } from 'node:fs'
+import { printable, textOf, wireBytes } from '../base/text.ts'
 import { type CephArguments, parseWithCephArgs } from '../client/ceph-arguments.ts'
 import {
   cephCommand,
@@ -13,12 +14,11 @@ import { asksForVersion, type Watch, watchOf } from '../client/ceph-options.ts'
 import { watchLog } from '../client/watch-log.ts'
 import { NEWEST_TESTED_RELEASE, printVersion, releaseInfoOf } from '../map/release.ts'
 import { MONCLAVE_VERSION } from '../node/version.ts'
-import { describeSystemError, trySystemCall } from '../node/os/system-error.ts'
+import { fileOfArgument, readLimited } from '../node/os/read-file.ts'
+import { describeSystemError } from '../node/os/system-error.ts'
+import { outputProblem, writeOutput } from '../node/os/write-output.ts'
 import { ERRNO } from '../service/errno.ts'
 
-const STDIN = 0
-/** Mode of a new output file: a reply may contain a key. */
-const OUTPUT_MODE = 0o600
 const NEWLINE = Buffer.from('\n')
 
 /** Waits for a slow reader. Returns the error, unless the reader has only closed the pipe. */
@@ -30,13 +30,15 @@ const writeTo = (stream: NodeJS.WriteStream, bytes: string | Buffer): Promise<Er
   })
 
 const exitWith = async (code: number, err: string): Promise<number> => {
-  if (err !== '') await writeTo(process.stderr, `${err}\n`)
+  if (err !== '') await writeTo(process.stderr, `${printable(err)}\n`)
   return code
 }
 
 const print = async ({ code, err }: CommandOutput, out: Buffer): Promise<number> => {
   await exitWith(code, err)
-  const error = out.length === 0 ? undefined : await writeTo(process.stdout, out)
+  // A pipe or a file gets the reply's own bytes.
+  const bytes = process.stdout.isTTY ? wireBytes(printable(textOf(out))) : out
+  const error = out.length === 0 ? undefined : await writeTo(process.stdout, bytes)
   return error === undefined ? code : exitWith(1, `stdout: ${describeSystemError(error)}`)
 }
 
@@ -68,7 +70,7 @@ const runWatch = async (args: CephArguments, watch: Watch): Promise<number> => {
   // The callback of `write` gets the error too.
   process.stdout.on('error', () => undefined)
   const write = (text: string): Promise<boolean> =>
-    new Promise((resolve) => void process.stdout.write(text, (error) => resolve(!error)))
+    new Promise((resolve) => void process.stdout.write(printable(text), (error) => resolve(!error)))
   const target = await targetOfArguments(args, process.env)()
   const result = E.isLeft(target) ? target : await watchLog(target.right, watch, write)
   return E.isLeft(result) ? exitWith(1, result.left) : 0
@@ -82,9 +84,7 @@ export const runCeph = async (argv: readonly string[]): Promise<number> => {
   if (asksForVersion(words)) return printVersions()
   const watch = help ? undefined : watchOf(words)
   if (watch !== undefined) return runWatch(args.right, watch)
-  const input = trySystemCall(() =>
-    inFile === undefined ? Buffer.alloc(0) : readFileSync(inFile === '-' ? STDIN : inFile),
-  )
+  const input = inFile === undefined ? E.right(Buffer.alloc(0)) : readLimited(fileOfArgument(inFile), 'input')
   if (E.isLeft(input)) return exitWith(1, `Can't open input file ${inFile ?? ''}: ${input.left}`)
   const run = (): Promise<CommandOutput> => cephCommand(args.right, process.env, input.right)
   if (outFile !== undefined && outFile !== '-') return runToFile(outFile, args.right, run)
@@ -92,31 +92,37 @@ export const runCeph = async (argv: readonly string[]): Promise<number> => {
   return print(output, outFile === '-' ? output.out : forStdout(output, args.right))
 }
 
+/** Node.js cannot look up the names. */
+const chown = (owner: string, path: string): string | undefined => {
+  const { status, error, stderr } = spawnSync('chown', ['--', owner, path], { encoding: 'utf8' })
+  return status === 0 ? undefined : (error?.message ?? stderr.trim())
+}
+
 /**
- * Opens the file first, so that no command runs whose reply would be lost. The file is truncated only afterwards: it may be the
- * client's own keyring or ceph.conf.
+ * Checks the file first, so that no command runs whose reply would be lost.
+ *
+ * Differs (safe): If a command fails, `monclave ceph -o FILE` leaves the file as it was, and prints the reply. Ceph's client empties the file,
+ * which may have had the only copy of a key.
  */
 const runToFile = async (
   path: string,
-  { outUser = '', outGroup = '' }: CephArguments,
+  { inFile, outUser = '', outGroup = '' }: CephArguments,
   run: () => Promise<CommandOutput>,
 ): Promise<number> => {
-  const file = trySystemCall(() => openSync(path, 'a', OUTPUT_MODE))
-  if (E.isLeft(file)) return exitWith(1, `Can't open output file ${path}: ${file.left}`)
+  const problem = outputProblem(path, inFile === undefined ? [] : [inFile === '-' ? '/dev/stdin' : inFile])
+  if (problem !== undefined) return exitWith(1, `Can't open output file ${path}: ${problem}`)
   const owner = outGroup === '' ? outUser : `${outUser}:${outGroup}`
-  // Node.js cannot look up the names.
-  const chown = owner === '' ? undefined : spawnSync('chown', ['--', owner, path], { encoding: 'utf8' })
-  if (chown !== undefined && chown.status !== 0) {
-    closeSync(file.right)
-    return exitWith(
-      1,
-      `Failed to change ownership of ${path} to ${owner}: ${chown.error?.message ?? chown.stderr.trim()}`,
-    )
+  const isNew = !existsSync(path)
+  if (owner !== '') {
+    // The reply keeps the owner of this file.
+    if (isNew) writeOutput(path, '')
+    const why = chown(owner, path)
+    if (why !== undefined) return exitWith(1, `Failed to change ownership of ${path} to ${owner}: ${why}`)
   }
-  const { code, out, err } = await run()
-  const written = trySystemCall(() => writeFileSync(path, out))
-  closeSync(file.right)
+  const output = await run()
+  if (output.code !== 0) return print(output, output.out)
+  const written = writeOutput(path, output.out)
   return E.isLeft(written)
     ? exitWith(1, `Can't write output file ${path}: ${written.left}`)
-    : exitWith(code, err)
+    : exitWith(0, output.err)
 }

@@ -7,9 +7,8 @@ import { rocksdbLibrary } from '../node/rocksdb.ts'
 import { trySystemCall } from '../node/os/system-error.ts'
 import { checkPortsFree } from '../launch/cluster-location.ts'
 import { mkfsOptions, MONITORS_MAX, portsOf, FORGET_STALLS, TEST_OPTIONS } from '../launch/local-cluster.ts'
-import { freePorts } from '../launch/monitor-process.ts'
 import type { Screen } from '../launch/screen.ts'
-import { confValue } from '../launch/settings.ts'
+import { chooseStatusPages } from './status-pages.ts'
 import { supervise, type SuperviseOptions } from './supervise.ts'
 import { type DaemonRequest, prepareDaemonPlan } from '../launch/daemon-plan.ts'
 import {
@@ -86,23 +85,19 @@ const runPrepared = async (
     screen.print(plan)
     return 1
   }
-  const { monitors } = cluster
-  const ports = await freePorts(monitors.length)
-  // The monitors cannot share an address, so the option is that of the first.
-  const chosen = [confValue(cluster, 'monclave_metrics_addr')?.replace(/^\d+$/, '127.0.0.1:$&')]
-  const pages = new Map(monitors.map(({ name }, i) => [name, chosen[i] ?? `127.0.0.1:${ports[i] ?? 0}`]))
+  const pages = await chooseStatusPages(cluster)
   return supervise({
     ...options,
     cluster,
     startedMs,
     plan,
     firstCommands,
-    statusPageAddrs: pages,
+    statusPages: pages,
     optionsOf: ({ name }) => [
       ...mkfsOptions(cluster),
       FORGET_STALLS,
       ...(options.command === undefined ? [] : TEST_OPTIONS),
-      ...['--monclave-metrics-addr', pages.get(name) ?? ''],
+      ...['--monclave-metrics-addr', pages.get(name)?.address ?? ''],
       ...(traceDirectory === undefined
         ? []
         : ['--monclave-trace', join(traceDirectory, `${name}.trace.ndjson`)]),

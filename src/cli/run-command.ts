@@ -4,7 +4,6 @@ import * as E from 'fp-ts/lib/Either.js'
 import { existsSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { shellQuote } from '../base/shell-quote.ts'
-import { CRYPTO_TYPE, cryptoTypeName } from '../codec/type/crypto-type.ts'
 import { parseSize } from '../config/parse-number.ts'
 import { RELEASE_NAMES } from '../map/release.ts'
 import { createBackgroundScreen, runInBackground } from './background.ts'
@@ -19,10 +18,11 @@ import {
   withGatewayOptions,
 } from './gateway-arguments.ts'
 import { createTemporaryDirectory, KEPT_LOGS_MAX } from '../launch/temporary-directory.ts'
-import type { OsdStore } from '../launch/create-daemons.ts'
+import type { OsdStore } from '../launch/osd-store.ts'
 import { poolsProblem } from '../launch/pools.ts'
 import { parseSettings } from '../launch/settings.ts'
 import { withSimulation } from '../launch/simulated-kind.ts'
+import { keyTypeOption } from './new-command.ts'
 import { waitingAncestors } from './parent.ts'
 import { runCluster } from './run-cluster.ts'
 import { createScreen, type Screen } from '../launch/screen.ts'
@@ -31,7 +31,6 @@ import { deleteOnExit } from '../launch/watchdog.ts'
 const STDOUT = 1
 const STDERR = 2
 const OSD_SIZE_DEFAULT = '10G'
-const KEY_TYPES = [CRYPTO_TYPE.aes, CRYPTO_TYPE.aes256k].map(cryptoTypeName)
 
 interface RunArguments extends GatewayArguments {
   readonly dir: string
@@ -46,8 +45,8 @@ interface RunArguments extends GatewayArguments {
   readonly like?: string
   readonly set?: readonly string[]
   readonly pool?: readonly string[]
-  readonly osdStore: OsdStore['kind']
-  readonly osdSize: string
+  readonly osdStore?: OsdStore['kind']
+  readonly osdSize?: string
   readonly cephRoot?: string
   readonly monclaveTrace?: string
   readonly monclaveRecorder?: string
@@ -60,6 +59,9 @@ interface RunArguments extends GatewayArguments {
 export const runCommand = (finish: (code: number) => void): Command =>
   withGatewayOptions(describeCommand()).action(
     async (userCommand: readonly string[], args: RunArguments, command: Command) => {
+      const empty = command.options.find((option) => command.getOptionValue(option.attributeName()) === '')
+      if (empty !== undefined)
+        command.error(`error: --${empty.name()} is empty; give a value, or leave it out`)
       if (userCommand.length === 0) finish(await run(args))
       else if (args.detach === true) command.error('error: --detach cannot be combined with a command')
       else if (command.getOptionValueSource('dir') !== 'default') finish(await run(args, userCommand))
@@ -89,12 +91,7 @@ const describeCommand = (): Command =>
       '--release <name>',
       `Ceph release of a new cluster: ${RELEASE_NAMES.join(', ')}, or its number (default: that of its daemons; see monclave fetch)`,
     )
-    .addOption(
-      new Option(
-        '--key-type <type>',
-        'key type of a new cluster; programs older than 20.2.4 support only aes (default: aes256k with --release tentacle, else aes)',
-      ).choices(KEY_TYPES),
-    )
+    .addOption(keyTypeOption())
     .option(
       '--set <name=value>',
       'an option for the cluster’s ceph.conf, or mgr/MODULE/OPTION; may be repeated',
@@ -116,11 +113,15 @@ const describeCommand = (): Command =>
       'number of metadata servers; the first one also creates a file system',
     )
     .addOption(
-      new Option('--osd-store <kind>', 'how new OSDs store data; memstore loses it at SIGKILL')
-        .choices(['bluestore', 'memstore'])
-        .default('bluestore'),
+      new Option(
+        '--osd-store <kind>',
+        'how new OSDs store data; memstore loses it at SIGKILL (default: bluestore)',
+      ).choices(['bluestore', 'memstore']),
     )
-    .option('--osd-size <bytes>', 'size of a new OSD; it uses disk space only as needed', OSD_SIZE_DEFAULT)
+    .option(
+      '--osd-size <bytes>',
+      `size of a new OSD; it uses disk space only as needed (default: ${OSD_SIZE_DEFAULT})`,
+    )
     .option(
       '--ceph-root <directory>',
       'use the daemons and tools of the Ceph installed in this root directory (env: CEPH_ROOT)',
@@ -206,8 +207,9 @@ const requestOf = async (
   needsAll: boolean,
   print: Screen['print'],
 ) => {
-  const size = parseSize(args.osdSize)
-  if (E.isLeft(size)) return E.left(`--osd-size ${args.osdSize}: ${size.left}`)
+  const { osdSize = OSD_SIZE_DEFAULT, osdStore = 'bluestore' } = args
+  const size = parseSize(osdSize)
+  if (E.isLeft(size)) return E.left(`--osd-size ${osdSize}: ${size.left}`)
   const { set = [], pool: pools = [], release, keyType } = args
   const parsedSettings = parseSettings(set)
   if (E.isLeft(parsedSettings)) return parsedSettings
@@ -224,10 +226,6 @@ const requestOf = async (
     rgw: gateway !== undefined,
   }
   const simulation = { simulate: parseOptionalNumber(args.simulate), like: args.like }
-  const forOsds = [
-    ...(pools.length > 0 ? ['--pool'] : []),
-    ...(args.osdSize === OSD_SIZE_DEFAULT ? [] : ['--osd-size']),
-  ]
   const cephRoot = toAbsolutePath(args.cephRoot ?? rootOfEnvironment(print))
   const choice = await chooseCeph({
     directory,
@@ -237,7 +235,8 @@ const requestOf = async (
     daemons,
     settings,
     simulation,
-    forOsds,
+    hasPools: pools.length > 0,
+    store: { kind: args.osdStore, bytes: args.osdSize === undefined ? undefined : size.right },
   })
   if (E.isLeft(choice)) return choice
   const ceph = choice.right
@@ -246,7 +245,7 @@ const requestOf = async (
   if (E.isLeft(kind)) return kind
   if (needsAll && ceph.programs !== undefined && E.isLeft(ceph.programs)) return ceph.programs
   for (const note of [...ceph.notes, ...overrideWarnings(process.env)]) print(note)
-  const store = { kind: args.osdStore, bytes: size.right }
+  const store = { kind: osdStore, bytes: size.right }
   return E.right({ kind: kind.right, pools, daemons, ceph, gateway, store })
 }
 

@@ -1,17 +1,12 @@
 /** `monclave simulate`: changes the simulated OSDs of a running cluster. */
 import { Command } from 'commander'
 import * as E from 'fp-ts/lib/Either.js'
-import { resolve } from 'node:path'
 import { printBytes } from '../base/si-units.ts'
-import { DEFAULT_DIRECTORY } from '../client/ceph-command.ts'
 import { sendSimulationRequest } from '../launch/simulation.ts'
 import type { SimulationRequest, SimulationStatus } from '../simulation/contract.ts'
+import { directoryOf, directoryOption } from './cluster-directory.ts'
 
 type Print = (text: string) => void
-
-interface DirectoryOption {
-  readonly dir: string
-}
 
 const NAMES_HELP = 'OSDs or CRUSH buckets, such as osd.3, host2 or rack0'
 
@@ -25,18 +20,15 @@ export const simulateCommand = (finish: (code: number) => void, print: Print, pr
     'change the simulated OSDs of a cluster from monclave run --simulate',
   )
   const command = (name: string, description: string): Command =>
-    simulate
-      .command(name)
-      .description(description)
-      .option('-d, --dir <directory>', 'directory of the cluster', DEFAULT_DIRECTORY)
-  const send = async ({ dir }: DirectoryOption, request: SimulationRequest): Promise<void> => {
-    const status = await sendSimulationRequest(resolve(dir), request)
+    simulate.command(name).description(description).addOption(directoryOption())
+  const send = async (self: Command, request: SimulationRequest): Promise<void> => {
+    const status = await sendSimulationRequest(directoryOf(self), request)
     if (E.isLeft(status)) printError(status.left)
     else print(printStatus(status.right))
     finish(E.isLeft(status) ? 1 : 0)
   }
-  command('status', 'show the numbers of OSDs and PGs').action((options: DirectoryOption) =>
-    send(options, { prefix: 'status' }),
+  command('status', 'show the numbers of OSDs and PGs').action((_: unknown, self: Command) =>
+    send(self, { prefix: 'status' }),
   )
   for (const [prefix, result] of [
     ['stop', 'down'],
@@ -44,15 +36,15 @@ export const simulateCommand = (finish: (code: number) => void, print: Print, pr
   ] as const)
     command(prefix, `${prefix} OSDs, and wait until they are ${result}`)
       .argument('<names...>', NAMES_HELP)
-      .action((names: readonly string[], options: DirectoryOption) => send(options, { prefix, names }))
+      .action((names: readonly string[], _: unknown, self: Command) => send(self, { prefix, names }))
   command('fill', 'set the amount of data in a pool')
     .argument('<pool>', 'name of the pool')
     .argument('<size>', 'what it stores, such as 20T; or its share of the raw capacity, such as 60%')
-    .action((pool: string, size: string, options: DirectoryOption) =>
-      send(options, { prefix: 'fill', pool, size }),
+    .action((pool: string, size: string, _: unknown, self: Command) =>
+      send(self, { prefix: 'fill', pool, size }),
     )
   command('rate', 'set the rate of backfill')
     .argument('<size>', 'what each OSD receives in a second, such as 100M or 50G; 0 stops backfill')
-    .action((size: string, options: DirectoryOption) => send(options, { prefix: 'rate', size }))
+    .action((size: string, _: unknown, self: Command) => send(self, { prefix: 'rate', size }))
   return simulate
 }

@@ -3,12 +3,14 @@ import * as E from 'fp-ts/lib/Either.js'
 import * as t from 'io-ts'
 import { existsSync } from 'node:fs'
 import { queryAdminSocket } from '../admin/client.ts'
+import { printable } from '../base/text.ts'
 import { runQuorumCommand } from '../client/ceph-command.ts'
 import { daemonState } from '../launch/daemon-control.ts'
 import { gatewayAccess } from '../launch/gateway-client.ts'
 import type { LocalCluster, LocalMonitor } from '../launch/local-cluster.ts'
 import { plannedDaemons } from '../launch/local-daemons.ts'
 import { queryMonitorStatus } from '../launch/monitor-process.ts'
+import { pageUrl } from '../watch/access.ts'
 
 const TIMEOUT_S = 5
 const NO_COUNTS = { mgr: undefined, osd: undefined, mds: undefined }
@@ -31,17 +33,23 @@ const decodeJson = <A>(codec: t.Decoder<unknown, A>, text: E.Either<unknown, str
   return E.getOrElseW(() => undefined)(E.flatMap(json, codec.decode))
 }
 
-const table = (rows: readonly (readonly string[])[]): readonly string[] => {
+const table = (cells: readonly (readonly string[])[]): readonly string[] => {
+  const rows = cells.map((row) => row.map((text) => printable([text])))
   const widths = (rows[0] ?? []).map((_, i) => Math.max(...rows.map((row) => row[i]?.length ?? 0)))
   const lines = rows.map((row) => row.map((text, i) => text.padEnd(widths[i] ?? 0)).join('  '))
   return rows.length === 0 ? [] : ['', ...lines.map((line) => line.trimEnd())]
 }
 
 const pageRows = async ({ name, adminSocket }: LocalMonitor) => {
-  const request = { prefix: 'config get', var: 'monclave_metrics_addr', format: 'json' }
-  const reply = await queryAdminSocket(adminSocket, request)()
-  const address = decodeJson(t.record(t.string, t.string), reply)?.[request.var] ?? ''
-  return address === '' ? [] : [[`status page of mon.${name}`, `http://${address}/`]]
+  const option = async (key: string): Promise<string> => {
+    const reply = await queryAdminSocket(adminSocket, { prefix: 'config get', var: key, format: 'json' })()
+    return decodeJson(t.record(t.string, t.string), reply)?.[key] ?? ''
+  }
+  const [address, token] = await Promise.all([
+    option('monclave_metrics_addr'),
+    option('monclave_metrics_token'),
+  ])
+  return address === '' ? [] : [[`status page of mon.${name}`, pageUrl(address, token)]]
 }
 
 const describeRest = async (cluster: LocalCluster, hasQuorum: boolean): Promise<readonly string[]> => {

@@ -26,6 +26,7 @@ import { awaitAncestorExit } from './parent.ts'
 import { ProcessGroup } from '../launch/process-group.ts'
 import { markStopped, markIncomplete, markReady, markRunning, markStopping } from '../client/run-file.ts'
 import type { Screen } from '../launch/screen.ts'
+import type { StatusPage } from './status-pages.ts'
 import { startUserCommand, type UserCommand } from './user-command.ts'
 
 const QUORUM_WAIT_MS = 60_000
@@ -56,8 +57,8 @@ export interface SuperviseOptions {
   readonly firstCommands: Commands
   /** The pools to create, as NAME[:APPLICATION]. */
   readonly pools: readonly string[]
-  /** Address of each monitor's status page and metrics, by the monitor's name. */
-  readonly statusPageAddrs: ReadonlyMap<string, string>
+  /** By the monitor's name. */
+  readonly statusPages: ReadonlyMap<string, StatusPage>
   /** Options of `ceph-mon` for one monitor. */
   readonly optionsOf: (monitor: LocalMonitor) => readonly string[]
   /** The user's command. The cluster stops when the command exits or, without a command, when a signal arrives. */
@@ -91,7 +92,8 @@ export const supervise = async (supervision: SuperviseOptions): Promise<number> 
     const onLine = (line: string): void => {
       if (!group.isStopping()) screen.print(`${name}: ${line}`)
     }
-    const start = () => startMonitorProcess(cluster, monitor, onLine, optionsOf(monitor))
+    const secretOptions = supervision.statusPages.get(monitor.name)?.secretOptions
+    const start = () => startMonitorProcess(cluster, monitor, onLine, optionsOf(monitor), secretOptions)
     group.keep({ name, log: monitor.log, start })
   }
   let userCommand: UserCommand | undefined
@@ -212,10 +214,7 @@ const bringUp = async (supervision: SuperviseOptions, group: ProcessGroup): Prom
 }
 
 /** Shows the cluster's state, and how to use it. */
-const printUsageHints = (
-  { cluster, screen, statusPageAddrs: pages }: SuperviseOptions,
-  status: string,
-): void => {
+const printUsageHints = ({ cluster, screen, statusPages: pages }: SuperviseOptions, status: string): void => {
   screen.print(`
 ${status.trimEnd()}
 
@@ -226,9 +225,9 @@ To use it from another terminal:
 
 Its pools are protected from deletion by default; --set mon_allow_pool_delete=true allows it.
 
-To watch it in a browser, as each monitor sees it (metrics for Prometheus are at /metrics there):
+To watch it in a browser, as each monitor sees it (metrics for Prometheus are at /metrics, with the same token):
 
-${[...pages].map(([name, address]) => `  mon.${name}  http://${address}/\n`).join('')}`)
+${[...pages].map(([name, { url }]) => `  mon.${name}  ${url}\n`).join('')}`)
 }
 
 /** Waits until all monitors are in the quorum, a monitor has exited, or the timeout has expired; returns whether there is a quorum. */

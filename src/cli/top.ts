@@ -9,6 +9,7 @@ import * as t from 'io-ts'
 import { writeSync } from 'node:fs'
 import { isatty } from 'node:tty'
 import { queryAdminSocket } from '../admin/client.ts'
+import { printable } from '../base/text.ts'
 import { awakeMs } from '../node/os/clock.ts'
 import { runQuorumCommand } from '../client/ceph-command.ts'
 import type { LocalCluster, LocalMonitor } from '../launch/local-cluster.ts'
@@ -97,7 +98,10 @@ export const topLines = (sample: Sample, previousSample: Sample | undefined): re
       .join(COLUMN_GAP)
       .trimEnd()
   // One line for each health check, aligned with the text of the first check.
-  const health = sample.health.replaceAll('; ', `\n${' '.repeat(sample.health.indexOf(' ') + 1)}`)
+  const health = printable([sample.health]).replaceAll(
+    '; ',
+    `\n${' '.repeat(sample.health.indexOf(' ') + 1)}`,
+  )
   return [...health.split('\n'), '', line(COLUMN_TITLES), ...rows.map(line)]
 }
 
@@ -139,7 +143,7 @@ const draw = (lines: readonly string[], directory: string): void => {
   const { columns, rows } = process.stdout
   const width = columns > 0 ? columns : COLUMNS_DEFAULT
   const height = rows > 0 ? rows : ROWS_DEFAULT
-  const all = [`monclave top (q to quit)  ${directory}`, ...lines]
+  const all = [`monclave top (q to quit)  ${printable([directory])}`, ...lines]
   // The bottom row stays empty, because the last line break moves the cursor there.
   const text = all
     .slice(0, height - 1)

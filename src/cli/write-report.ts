@@ -2,17 +2,19 @@
  * `monclave report`: writes the traces of monitors as one self-contained HTML page.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { readFileSync, statSync, writeFileSync } from 'node:fs'
+import { readFileSync, statSync } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
 import { append } from '../base/append.ts'
 import { electionMachine } from '../election/machine.ts'
 import { trySystemCall } from '../node/os/system-error.ts'
+import { outputProblem, writeOutput } from '../node/os/write-output.ts'
 import { paxosMachine } from '../paxos/machine.ts'
 import { electionTransitions, paxosTransitions } from '../report/chart.ts'
 import type { SpecText } from '../report/definition.ts'
 import { buildPage, verdictFits } from '../report/make-page.ts'
 import { packPage } from '../report/pack-page.ts'
 import { parseVerdict, VERDICT_FILE, type Verdict } from '../report/verdict.ts'
+import { effectsPathOf } from '../trace/effect.ts'
 import type { TraceLine } from '../trace/line.ts'
 import { readTrace, listTraces, rotationNumberOf } from './read-trace.ts'
 
@@ -21,8 +23,6 @@ const ASSET_DIRECTORY = join(import.meta.dirname, '..', 'report')
 const MODULES = ['MonElection', 'MonPaxos', 'TraceMonPaxos']
 /** The maximum number of events on a page: browsers limit the height of a page, and cannot scroll beyond it. */
 export const EVENTS_MAX = 500_000
-/** File mode of the page, the same as that of a trace. */
-export const OUTPUT_MODE = 0o600
 
 interface Traces {
   readonly monitors: readonly string[]
@@ -93,6 +93,13 @@ const readSpecText = (): E.Either<string, SpecText> => {
   )
 }
 
+/** A trace, and the files that belong to it. */
+export const inputsBeside = (trace: string): readonly string[] => [
+  trace,
+  effectsPathOf(trace) ?? trace,
+  join(dirname(trace), VERDICT_FILE),
+]
+
 /**
  * Writes the page for the trace files or directories in `paths` to `out`; returns a summary for the user.
  *
@@ -105,6 +112,8 @@ export const writeReport = async (
 ): Promise<E.Either<string, string>> => {
   const files = await findTraceFiles(paths)
   if (E.isLeft(files)) return files
+  const problem = outputProblem(out, files.right.flatMap(inputsBeside))
+  if (problem !== undefined) return E.left(`${out}: ${problem}`)
   const traces = await readTraces(files.right, print)
   if (E.isLeft(traces)) return traces
   const [first = ''] = files.right
@@ -136,7 +145,7 @@ export const writePage = (
     spec: spec.right,
   })
   const html = packPage(template.right, page)
-  const written = trySystemCall(() => writeFileSync(out, html, { mode: OUTPUT_MODE }))
+  const written = writeOutput(out, html)
   if (E.isLeft(written)) return E.left(`${out}: ${written.left}`)
   const summary = `${out}: ${page.lines.length} events, ${(html.length / 1e6).toFixed(1)} MB`
   return E.right({ summary, lines: page.lines })

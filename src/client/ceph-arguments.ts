@@ -9,7 +9,7 @@ import { parseCryptoKey } from '../auth/crypto-key.ts'
 import { parseEntityName } from '../codec/type/entity-name.ts'
 import { type SplitArgument, splitArgument } from '../config/split-argument.ts'
 import { findSetting, type Setting } from '../config/argument.ts'
-import { type Environment, mergeCephArgs } from './find-conf.ts'
+import { clusterOfConf, DEFAULT_CLUSTER, type Environment, mergeCephArgs } from './find-conf.ts'
 
 export interface CephArguments {
   /** The cluster directory of `monclave run`; its ceph.conf is used. */
@@ -133,9 +133,27 @@ export const parseWithCephArgs = (
 ): E.Either<string, CephArguments> => {
   const [own, inherited] = [parseCephArguments(argv), parseCephArguments(mergeCephArgs(env, []))]
   const isLocal = E.isRight(own) && own.right.directory !== undefined
-  return isLocal && (E.isLeft(inherited) || namesCluster(inherited.right))
-    ? own
-    : parseCephArguments(mergeCephArgs(env, argv))
+  const args =
+    isLocal && (E.isLeft(inherited) || namesCluster(inherited.right))
+      ? own
+      : parseCephArguments(mergeCephArgs(env, argv))
+  return E.flatMap(args, (found) => {
+    const problem = twoClusters(found, env['CEPH_CONF'])
+    return problem === undefined ? E.right(found) : E.left(problem)
+  })
+}
+
+/** Says so if the user has named two clusters, of which one would be ignored. */
+const twoClusters = ({ directory, conf, cluster }: CephArguments, confVariable = ''): string | undefined => {
+  if (directory === '') return '--dir is empty; for the current directory, give .'
+  if (directory !== undefined)
+    return conf === undefined && (cluster ?? DEFAULT_CLUSTER) === DEFAULT_CLUSTER
+      ? undefined
+      : `--dir and ${conf === undefined ? '--cluster' : '--conf'} both name a cluster; give only one`
+  const fits = confVariable === '' || [cluster, '$cluster'].includes(clusterOfConf(confVariable))
+  return cluster === undefined || conf !== undefined || fits
+    ? undefined
+    : `--cluster is ${cluster}, but CEPH_CONF is ${confVariable}; unset the variable, or name the file with --conf`
 }
 
 const CLUSTER_OPTIONS = /^(?:mon_host.*|monmap|mon_dns_srv_name|no_config_file|admin_socket)$/

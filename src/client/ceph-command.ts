@@ -125,8 +125,8 @@ const usageOutput = async (args: CephArguments, env: Environment): Promise<Comma
 }
 
 const confArguments = (args: CephArguments): ConfArguments => {
-  const { directory, conf, cluster, id, entityType } = args
-  const path = conf ?? findClusterConf(directory)
+  const { conf, cluster, id, entityType } = args
+  const path = conf ?? findClusterConf(args)
   return {
     ...(path === undefined ? {} : { conf: path }),
     ...(cluster === undefined ? {} : { cluster }),
@@ -137,12 +137,11 @@ const confArguments = (args: CephArguments): ConfArguments => {
   }
 }
 
-// Returns the path of the cluster's ceph.conf. Without a directory option and without CEPH_CONF, the default is the cluster of `make run`,
-// if it exists.
-const findClusterConf = (directory: string | undefined): string | undefined => {
+// Returns the path of a local cluster's ceph.conf. If the user has named no cluster, it is that of `make run`, if it exists.
+const findClusterConf = ({ directory, cluster }: CephArguments): string | undefined => {
   if (directory !== undefined) return join(resolve(directory), 'ceph.conf')
   const path = join(resolve(DEFAULT_DIRECTORY), 'ceph.conf')
-  return process.env['CEPH_CONF'] === undefined && existsSync(path) ? path : undefined
+  return (cluster ?? process.env['CEPH_CONF']) === undefined && existsSync(path) ? path : undefined
 }
 
 /** The first `--` only ends the program's own options. */
@@ -227,9 +226,7 @@ const submit = async (
 }
 
 const connectionErrorOutput = async (why: string, args: CephArguments): Promise<CommandOutput> => {
-  const directory = dirname(
-    resolve(args.conf ?? findClusterConf(args.directory) ?? process.env['CEPH_CONF'] ?? ''),
-  )
+  const directory = dirname(resolve(args.conf ?? findClusterConf(args) ?? process.env['CEPH_CONF'] ?? ''))
   const remedy = (await isStopped(directory))
     ? `\nthe cluster in ${directory} is not running; to start it: monclave run --dir ${shellQuote(directory)}`
     : ''

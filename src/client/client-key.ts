@@ -1,12 +1,12 @@
 /** A client's key. Source: ceph src/auth/KeyRing.cc KeyRing::from_ceph_context; src/auth/AuthRegistry.cc _refresh_config. */
 import * as E from 'fp-ts/lib/Either.js'
-import { readFileSync } from 'node:fs'
 import { AUTH_METHOD } from '../auth/contract.ts'
 import { type CryptoKey, isUsableKey, parseCryptoKey } from '../auth/crypto-key.ts'
 import { entryOf } from '../auth/entity-auth.ts'
+import { fileText } from '../base/text.ts'
 import { type EntityName, printEntityName } from '../codec/type/entity-name.ts'
 import type { Options } from '../config/options.ts'
-import { trySystemCall } from '../node/os/system-error.ts'
+import { readLimited } from '../node/os/read-file.ts'
 import { readKeyring } from './keyring-file.ts'
 import { keyringPath } from './keyring-path.ts'
 
@@ -29,7 +29,7 @@ const findKey = (options: Options, name: EntityName): E.Either<string, ClientKey
   const [key, keyfile] = [options.string('key'), options.string('keyfile')]
   if (key !== '') return parseKey(key)
   if (keyfile !== '') {
-    const text = trySystemCall(() => readFileSync(keyfile, 'utf8'))
+    const text = E.map(fileText)(readLimited(keyfile, 'configuration'))
     return E.isLeft(text) ? E.left(`keyfile ${keyfile}: ${text.left}`) : parseKey(text.right)
   }
   const path = keyringPath(options)

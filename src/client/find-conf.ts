@@ -1,9 +1,9 @@
 /** Finds and reads a program's configuration file. Source: ceph src/common/config.cc md_config_t::parse_config_files. */
 import * as E from 'fp-ts/lib/Either.js'
-import { readFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { fileText } from '../base/text.ts'
 import { EMPTY_CONF, oldSectionWarning, parseConfFile, type ConfFile } from '../config/conf-file.ts'
+import { readLimited, tooLarge } from '../node/os/read-file.ts'
 import { splitSearchList } from './keyring-path.ts'
 
 export type Environment = Readonly<Record<string, string | undefined>>
@@ -47,27 +47,21 @@ export const findConf = (args: ConfSearch, env: Environment): E.Either<string, F
     ...(args.dataDirectory === undefined ? [] : [join(args.dataDirectory, 'config')]),
   ]
   for (const path of paths) {
-    const text = readText(path)
-    if (text === undefined) continue
+    const bytes = readLimited(path, 'configuration')
+    if (E.isLeft(bytes) && bytes.left === tooLarge('configuration'))
+      return E.left(`global_init: error reading config file. ${path}: ${bytes.left}`)
+    if (E.isLeft(bytes)) continue
     return E.bimap(
       (why: string) => `global_init: error reading config file. ${why}`,
       (conf: ConfFile): FoundConf => {
         const warning = oldSectionWarning(conf)
         return { path, conf, warnings: warning === undefined ? [] : [warning] }
       },
-    )(parseConfFile(text))
+    )(parseConfFile(fileText(bytes.right)))
   }
   return specifiedPaths === undefined
     ? E.right({ ...NO_FILE, warnings: ['did not load config file, using default settings.'] })
     : E.left(`global_init: unable to open config file from search list ${specifiedPaths}`)
-}
-
-const readText = (path: string): string | undefined => {
-  try {
-    return fileText(readFileSync(path))
-  } catch {
-    return undefined
-  }
 }
 
 /**

@@ -4,9 +4,9 @@
  * Source: ceph src/global/global_init.cc, src/common/config.cc md_config_t::parse_config_files.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { readFileSync } from 'node:fs'
 import { hostname } from 'node:os'
 import { append } from '../base/append.ts'
+import { fileText } from '../base/text.ts'
 import { confValues, type ConfFile } from '../config/conf-file.ts'
 import { expand, type Identity } from '../config/expand.ts'
 import { Options, type OptionError } from '../config/options.ts'
@@ -21,9 +21,7 @@ import {
   type FoundConf,
 } from './find-conf.ts'
 import type { MonArguments } from './mon-arguments.ts'
-import { trySystemCall } from '../node/os/system-error.ts'
-
-const STDIN = 0
+import { fileOfArgument, readLimited } from '../node/os/read-file.ts'
 
 export interface LoadedOptions {
   readonly options: Options
@@ -117,7 +115,7 @@ export const loadOptions = (
 const resolveKeyfile = (setting: readonly [string, string]): readonly [string, string] => {
   const [name, path] = setting
   if (name !== 'keyfile') return setting
-  const key = trySystemCall(() => readFileSync(path === '-' ? STDIN : path, 'utf8'))
+  const key = E.map(fileText)(readLimited(fileOfArgument(path), 'configuration'))
   return E.isLeft(key) ? setting : ['key', key.right.trim()]
 }
 

@@ -2,7 +2,6 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
 import * as TE from 'fp-ts/lib/TaskEither.js'
-import { readFileSync } from 'node:fs'
 import { expectDefined } from '../base/assert.ts'
 import { decodeFrom } from '../codec/reader.ts'
 import { type EntityAddr, legacyAddr, msgr2Addr } from '../codec/type/entity-addr.ts'
@@ -10,7 +9,7 @@ import { type EntityName, parseEntityName } from '../codec/type/entity-name.ts'
 import { utimeOfMs } from '../codec/type/utime.ts'
 import { decodeMonMap, type MonInfo, type MonMap } from '../map/mon-map/mon-map.ts'
 import { now } from '../node/os/clock.ts'
-import { trySystemCall } from '../node/os/system-error.ts'
+import { readLimited } from '../node/os/read-file.ts'
 import { type ClientKey, readClientKey } from './client-key.ts'
 import { findMonitorsBySrv } from './dns-srv.ts'
 import { buildMonMap } from './initial-monmap.ts'
@@ -46,7 +45,7 @@ const NO_MONITORS =
 
 const readMonMap = (path: string): E.Either<string, MonMap> =>
   pipe(
-    trySystemCall(() => readFileSync(path)),
+    readLimited(path, 'input'),
     E.flatMap((bytes) => E.mapLeft(() => 'it is not a monmap')(decodeFrom(decodeMonMap, bytes))),
     E.mapLeft((why) => `unable to read/decode monmap from ${path}: ${why}`),
   )

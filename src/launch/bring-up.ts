@@ -18,14 +18,13 @@ import type { GatewayOptions } from './gateway-options.ts'
 import { type ClusterFiles, HOST } from './local-cluster.ts'
 import type { DaemonKind, LocalDaemon } from './local-daemons.ts'
 import {
-  isMemstore,
   isProvisioned,
   runOptions,
   createOsdStore,
   registerDaemon,
   configureForDaemons,
-  type OsdStore,
 } from './create-daemons.ts'
+import { isMemstore, type OsdStore } from './osd-store.ts'
 import { createPools } from './pools.ts'
 import type { ProcessGroup } from './process-group.ts'
 import { rememberingStatus, type Screen } from './screen.ts'

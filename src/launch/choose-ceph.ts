@@ -6,7 +6,7 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { existsSync, readFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { delimiter, join } from 'node:path'
 import { CRYPTO_TYPE, cryptoTypeOfName } from '../codec/type/crypto-type.ts'
 import { RELEASE, releaseName } from '../codec/type/release.ts'
 import { NEWEST_TESTED_RELEASE, RELEASE_NAMES } from '../map/release.ts'
@@ -16,6 +16,7 @@ import { type CephPrograms, findPrograms } from './ceph-programs.ts'
 import { fetchedRoot, fetchHint, parseRelease, SUITES } from './fetched-ceph.ts'
 import { hasGateway } from './gateway-client.ts'
 import { type DaemonCounts, type LocalDaemon, plannedDaemons } from './local-daemons.ts'
+import { type NamedStore, storeProblem } from './osd-store.ts'
 import { conflictWarnings } from './setting-conflict.ts'
 import { settingWarnings } from './setting-effect.ts'
 import { confValue, type Settings, settingOf } from './settings.ts'
@@ -31,8 +32,9 @@ export interface CephRequest {
   readonly daemons: DaemonCounts
   readonly settings: Settings
   readonly simulation: { readonly simulate?: number | undefined; readonly like?: string | undefined }
-  /** The names of the user's options that need OSDs. */
-  readonly forOsds?: readonly string[]
+  readonly hasPools?: boolean
+  /** What the user has said about the stores of OSDs. */
+  readonly store?: NamedStore
 }
 
 export interface CephChoice {
@@ -55,8 +57,8 @@ const WITHOUT_AES256K = /^20\.(?:[01]\.|2\.[0-3]\b)/
 const OLD_CLIENTS_NOTE =
   'note: the keys have the type aes256k; a librados older than 20.2.4 needs a cluster created with --key-type aes'
 
-const noOsdWarning = (option: string): string =>
-  `warning: ${option} is given, but the cluster has no OSDs, so reads and writes of objects wait for ever; add one with --osds 1 (in the library: osds)`
+const NO_OSD_WARNING =
+  'warning: the cluster has pools but no OSDs, so reads and writes of objects wait for ever; add one with --osds 1 (in the library: osds)'
 
 /** Errors: a message for the user, if the request contradicts itself or the cluster. */
 export const chooseCeph = async (request: CephRequest): Promise<E.Either<string, CephChoice>> => {
@@ -82,8 +84,19 @@ export const chooseCeph = async (request: CephRequest): Promise<E.Either<string,
   if (E.isLeft(keyType)) return keyType
   const osds = daemons.right.filter(({ kind }) => kind === 'osd').length
   const hasOsds = osds > 0 || isSimulated || existsSync(join(directory, PLAN_FILE))
+  const isAes256k = isNew ? keyType.right === CRYPTO_TYPE.aes256k : hasAes256kKeys(directory)
+  const problem =
+    releaseProblem(request, named.right, wanted) ??
+    (request.keyType !== undefined && isAes256k !== (keyType.right === CRYPTO_TYPE.aes256k)
+      ? `the cluster in ${directory} keeps its keys, which are not of type ${request.keyType}; ${LEAVE_OUT}`
+      : undefined) ??
+    storeProblem(daemons.right, request.store ?? {}) ??
+    (root !== undefined && directory.includes(delimiter)
+      ? `${directory}: the cluster's tools cannot be put into PATH, which is split at ${delimiter}; choose a directory without that character`
+      : undefined)
+  if (problem !== undefined) return E.left(problem)
   const notes = [
-    ...(hasOsds ? [] : (request.forOsds ?? []).map(noOsdWarning)),
+    ...(!hasOsds && request.hasPools === true ? [NO_OSD_WARNING] : []),
     ...settingWarnings(settings, { files, isNew, rgw, release, programs: found }),
     ...conflictWarnings({
       valueOf: (name) => settingOf(settings, name) ?? confValue(files, name, 'osd'),
@@ -92,18 +105,9 @@ export const chooseCeph = async (request: CephRequest): Promise<E.Either<string,
       rgw,
     }),
   ]
-  if (request.release !== undefined && parseRelease(request.release) !== named.right)
-    notes.push(`warning: the option monclave_release takes precedence over the release ${request.release}`)
-  const isAes256k = isNew ? keyType.right === CRYPTO_TYPE.aes256k : hasAes256kKeys(directory)
-  if (request.keyType !== undefined && isAes256k !== (keyType.right === CRYPTO_TYPE.aes256k))
-    notes.push(
-      `warning: the key type ${request.keyType} has no effect: the cluster in ${directory} keeps its keys`,
-    )
   if (isAes256k) notes.push(OLD_CLIENTS_NOTE)
   const name = release === undefined ? undefined : releaseName(release)
   const choice = { release: name, keyType: keyType.right, root, programs, notes }
-  if (named.right !== undefined && wanted !== undefined && named.right !== wanted)
-    notes.push(`the cluster in ${directory} keeps its release, ${releaseName(wanted)}`)
   if (found !== undefined && release !== undefined && found.release !== release) {
     const text = `the cluster's release is ${releaseName(release)}, and its daemons are of Ceph ${found.version}`
     // Source: ceph src/mon/OSDMonitor.cc preprocess_boot, which ignores an OSD that is older than require_osd_release.
@@ -119,13 +123,32 @@ export const chooseCeph = async (request: CephRequest): Promise<E.Either<string,
   return E.right(choice)
 }
 
+const LEAVE_OUT = 'leave that option out, or create another cluster in a different directory'
+
+/** Why the cluster cannot have the release that the user has named. */
+const releaseProblem = (
+  { release, directory }: CephRequest,
+  named: number | undefined,
+  wanted: number | undefined,
+): string | undefined => {
+  if (release === undefined || named === undefined || wanted === undefined) return undefined
+  if (parseRelease(release) !== named)
+    return `the release is given as ${release}, and in monclave_release as ${releaseName(named)}; give only one`
+  return named === wanted
+    ? undefined
+    : `the cluster in ${directory} has the release ${releaseName(wanted)}, not ${release}; ${LEAVE_OUT}`
+}
+
 /** A key begins with its type, which for aes256k is `Ag` in base64. */
 const hasAes256kKeys = (directory: string): boolean =>
   E.exists((text: string) => text.includes('key = Ag'))(
     trySystemCall(() => readFileSync(join(directory, 'keyring'), 'utf8')),
   )
 
-const namedRelease = ({ release, settings }: CephRequest): E.Either<string, number | undefined> => {
+const namedRelease = ({
+  release,
+  settings,
+}: Pick<CephRequest, 'release' | 'settings'>): E.Either<string, number | undefined> => {
   const text = settingOf(settings, 'monclave_release') ?? release
   if (text === undefined) return E.right(undefined)
   const name = releaseName(parseRelease(text) ?? RELEASE.unknown)
@@ -163,9 +186,20 @@ const choosePrograms = async (
     : { root: newest, programs: await findPrograms(newest, kinds, rgw) }
 }
 
+/** The release and the key type of a new cluster whose daemons are not known. Errors: a message for the user. */
+export const chooseForNewCluster = (
+  request: Pick<CephRequest, 'release' | 'keyType'>,
+): E.Either<string, Pick<CephChoice, 'release' | 'keyType'>> =>
+  E.flatMap(namedRelease({ ...request, settings: [] }), (release) =>
+    E.map((keyType: number) => ({
+      release: release === undefined ? undefined : releaseName(release),
+      keyType,
+    }))(chooseKeyType(request, release, undefined)),
+  )
+
 /** The default is aes256k only if the user has named the release: otherwise the machine's older clients must be able to log in. */
 const chooseKeyType = (
-  { keyType: name, release: named }: CephRequest,
+  { keyType: name, release: named }: Pick<CephRequest, 'release' | 'keyType'>,
   release: number | undefined,
   programs: CephPrograms | undefined,
 ): E.Either<string, number> => {

@@ -9,8 +9,14 @@ import { portProblem } from './monitor-process.ts'
 /** The lowest port that is chosen for a temporary cluster. */
 export const PORT_MIN = 10_000
 const PORT_TRIES = 100
-/** These characters have a special meaning in ceph.conf and in lists of files. */
-export const SPECIAL_CHARACTERS = /[,;#$"\\\n]/
+/** These characters have a special meaning in ceph.conf and in lists of files. A value in ceph.conf loses a blank at its end. */
+export const SPECIAL_CHARACTERS = /[,;#$"\\\p{Cc}]|\s$/u
+
+/** Why no cluster can run in `directory`, whether it is new or has been moved there. */
+export const directoryNameProblem = (directory: string): string | undefined =>
+  SPECIAL_CHARACTERS.test(directory)
+    ? `${directory}: the name of a cluster's directory must not contain a control character or any of , ; # $ " \\, or end with a blank`
+    : undefined
 
 /** Returns an error message if `directory`, or the ports from `port` on, cannot be used for a new cluster of `count` monitors. */
 export const checkClusterLocation = (directory: string, count: number, port: number): string | undefined =>
@@ -25,8 +31,6 @@ const checkNumbers = (count: number, port: number): string | undefined => {
 }
 
 const checkDirectory = (directory: string): string | undefined => {
-  if (SPECIAL_CHARACTERS.test(directory))
-    return `${directory}: the name of a cluster's directory must not contain any of , ; # $ " \\`
   if (!existsSync(directory)) return undefined
   const names = trySystemCall(() => readdirSync(directory))
   if (E.isLeft(names)) return `${directory}: ${names.left}`

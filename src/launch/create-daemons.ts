@@ -13,16 +13,10 @@ import { startDaemon, type CephPrograms } from './ceph-programs.ts'
 import { type Commands, moduleOptionCommand, muteCommand, runCommands } from './first-commands.ts'
 import { type ClusterFiles, HOST } from './local-cluster.ts'
 import type { DaemonKind, LocalDaemon } from './local-daemons.ts'
+import { hasStore, isMemstore, type OsdStore, SIZE_FILE, storeSizeOf } from './osd-store.ts'
 import { exitLogLines, type ProcessGroup } from './process-group.ts'
 import { confValue } from './settings.ts'
 import { hasSimulation } from './simulation.ts'
-
-/** The type and size of an OSD's object store. */
-export interface OsdStore {
-  readonly kind: 'bluestore' | 'memstore'
-  /** The capacity; the store takes up space only as it fills. */
-  readonly bytes: bigint
-}
 
 const SECRET_MODE = 0o600
 const DIRECTORY_MODE = 0o700
@@ -31,9 +25,6 @@ const POOL_SIZE = 3
 const TEN_YEARS_S = 3650 * 86_400
 /** A size that is sufficient for BlueStore. Ceph 16 aborts with 256 MiB, as it allocates 282 MiB for BlueStore's log. */
 const BLUESTORE_BYTES_ENOUGH = 1n << 30n
-
-/** The file with an OSD's size, in its directory: memstore reads its size from an option at every start. */
-const SIZE_FILE = 'monclave-size'
 
 const CAPS: Readonly<Record<DaemonKind, readonly string[]>> = {
   mgr: ['mon', 'allow profile mgr', 'osd', 'allow *', 'mds', 'allow *'],
@@ -51,7 +42,7 @@ export const createOsdStore = async (
   osd: LocalDaemon,
   { kind, bytes }: OsdStore,
 ): Promise<E.Either<string, void>> => {
-  if (existsSync(join(osd.directory, 'ready'))) return E.right(undefined)
+  if (hasStore(osd)) return E.right(undefined)
   const uuid = trySystemCall(() => {
     // Keeps the UUID, as the osdmap may already contain the OSD with this UUID.
     const osdUuid = readOrGenerateUuid(osd)
@@ -84,7 +75,7 @@ export const storeRemedy = ({ kind, bytes }: OsdStore): readonly string[] => {
     bytes < BLUESTORE_BYTES_ENOUGH
       ? `A size of ${bytes} bytes may be too small for BlueStore: give --osd-size 1G (OSD_SIZE of make) or more, or`
       : 'Its directory must be on a file system with direct and asynchronous I/O: choose another with --dir (DIR of make), or',
-    'keep the data in memory with --osd-store memstore (OSD_STORE).',
+    'keep the data in memory with --osd-store memstore (OSD_STORE; in the library: osdStore).',
   ]
 }
 
@@ -93,15 +84,9 @@ const uuidFile = ({ directory }: LocalDaemon): string => join(directory, 'fsid')
 const readOrGenerateUuid = (osd: LocalDaemon): string =>
   existsSync(uuidFile(osd)) ? readFileSync(uuidFile(osd), 'utf8').trim() : randomUUID()
 
-const readOsdFile = ({ directory }: LocalDaemon, name: string): string | undefined =>
-  E.getOrElseW(() => undefined)(trySystemCall(() => readFileSync(join(directory, name), 'utf8').trim()))
-
-/** Whether the daemon is an OSD that writes its data to its directory only when it shuts down. */
-export const isMemstore = (daemon: LocalDaemon): boolean => readOsdFile(daemon, 'type') === 'memstore'
-
 /** Options for running a daemon, as opposed to creating it. */
 export const runOptions = ({ release }: CephPrograms, daemon: LocalDaemon): readonly string[] => {
-  const bytes = readOsdFile(daemon, SIZE_FILE)
+  const bytes = storeSizeOf(daemon)
   const memstore = { 'osd-fast-shutdown': 'false', 'memstore-device-bytes': bytes }
   // The benchmark writes 400 MiB before the OSD boots. Source: ceph src/osd/OSD.cc maybe_override_max_osd_capacity_for_qos.
   const mclock = release >= RELEASE.quincy ? { 'osd-mclock-skip-benchmark': 'true' } : {}

@@ -1,21 +1,18 @@
 /** Finds, reads and decompresses the files for `monclave whatif --from` and `monclave run --like`. */
 import * as E from 'fp-ts/lib/Either.js'
+import { pipe } from 'fp-ts/lib/function.js'
 import { spawnSync } from 'node:child_process'
-import { closeSync, existsSync, openSync, readdirSync, readSync, statSync } from 'node:fs'
+import { existsSync, readdirSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { gunzipSync } from 'node:zlib'
-import { describeSystemError, trySystemCall } from '../node/os/system-error.ts'
+import { FILE_MIB_MAX, fileOfArgument, readLimited, tooLarge } from '../node/os/read-file.ts'
+import { trySystemCall } from '../node/os/system-error.ts'
 import { ALL_DUMP_NAMES } from '../whatif/dumps.ts'
 import type { InputFile } from '../whatif/input/parts.ts'
 
-/** Just below the longest string of Node.js. */
-const FILE_MIB_MAX = 500
-const FILE_BYTES_MAX = FILE_MIB_MAX * 2 ** 20
-const TOO_LARGE = `it has more than ${FILE_MIB_MAX} MiB; for PG statistics, \`ceph pg getmap -o pgmap\` writes a smaller file`
-const CHUNK_BYTES = 1 << 16
+const FILE_BYTES_MAX = FILE_MIB_MAX.dump * 2 ** 20
+const TOO_LARGE = `${tooLarge('dump')}; for PG statistics, \`ceph pg getmap -o pgmap\` writes a smaller file`
 const DEPTH_MAX = 8
-const STDIN = 0
-const RETRY_MS = 10
 
 /**
  * The names that sos and must-gather give to the outputs of the commands, such as `ceph_osd_dump_--format_json-pretty`.
@@ -62,38 +59,17 @@ const decompress = (bytes: Buffer): E.Either<string, Buffer> => {
   return status === 0 ? E.right(stdout) : E.left(damaged)
 }
 
-const readAll = (descriptor: number): E.Either<string, Buffer> => {
-  const [chunks, chunk]: [Buffer[], Buffer] = [[], Buffer.alloc(CHUNK_BYTES)]
-  for (let size = 0; size <= FILE_BYTES_MAX;) {
-    const read = E.tryCatch(
-      () => readSync(descriptor, chunk),
-      (error) => error,
-    )
-    if (E.isRight(read)) {
-      if (read.right === 0) return E.right(Buffer.concat(chunks))
-      chunks.push(Buffer.from(chunk.subarray(0, read.right)))
-      size += read.right
-    } else if (String(read.left).includes('EAGAIN')) {
-      // A pipe may be non-blocking, and its writer slow.
-      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, RETRY_MS)
-    } else return E.left(describeSystemError(read.left))
-  }
-  return E.left(TOO_LARGE)
-}
-
 /** Reads a file, or stdin for `-`, and decompresses it. Errors: the reason, without the path. */
 export const readInputFile = (path: string): E.Either<string, Buffer> =>
-  E.flatMap(
-    trySystemCall(() => (path === '-' ? STDIN : openSync(path, 'r'))),
-    (descriptor) => {
-      const bytes = readAll(descriptor)
-      if (path !== '-') closeSync(descriptor)
-      return E.flatMap(E.flatMap(bytes, decompress), (plain) =>
-        plain.toString('latin1', 257, 262) === 'ustar'
-          ? E.left('it is an archive; unpack it with `tar xf`, and name the directory')
-          : E.right(asUtf8(plain)),
-      )
-    },
+  pipe(
+    readLimited(fileOfArgument(path), 'dump'),
+    E.mapLeft((why) => (why === tooLarge('dump') ? TOO_LARGE : why)),
+    E.flatMap(decompress),
+    E.flatMap((plain) =>
+      plain.toString('latin1', 257, 262) === 'ustar'
+        ? E.left('it is an archive; unpack it with `tar xf`, and name the directory')
+        : E.right(asUtf8(plain)),
+    ),
   )
 
 const search = (directory: string, depth: number): readonly string[] =>
@@ -115,6 +91,12 @@ const listFiles = (path: string): readonly Omit<InputFile, 'bytes'>[] => {
         .toSorted()
         .map((name) => ({ name, isOptional: true }))
 }
+
+/** The paths of the files that `readInputs` would read. */
+export const inputFilesAt = (paths: readonly string[]): readonly string[] =>
+  paths
+    .flatMap((path) => E.getOrElseW(() => [])(trySystemCall(() => listFiles(path))))
+    .map(({ name }) => (name === '-' ? '/dev/stdin' : name))
 
 /** Reads the files at `paths`, and the relevant files of directories. Errors: a message that begins with a path. */
 export const readInputs = (paths: readonly string[]): E.Either<string, readonly InputFile[]> => {

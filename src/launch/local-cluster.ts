@@ -8,7 +8,16 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { randomBytes, randomUUID } from 'node:crypto'
-import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import {
+  chmodSync,
+  constants,
+  existsSync,
+  mkdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs'
 import { dirname, join } from 'node:path'
 import { generateKey } from '../auth/crypto-key.ts'
 import { capsMapOf, keyMapOf } from '../auth/entity-auth.ts'
@@ -25,6 +34,7 @@ import { optionsForRelease } from '../config/option.ts'
 import { initialMonMap, monInfo } from '../map/mon-map/edit.ts'
 import { decodeMonMap, monMapBytes } from '../map/mon-map/mon-map.ts'
 import { now } from '../node/os/clock.ts'
+import { replaceFileSync } from '../node/os/replace-file.ts'
 import { trySystemCall } from '../node/os/system-error.ts'
 import { FIRST_MAP_FILE } from '../simulation/plan.ts'
 import { type Settings, withQuotes, withSettings } from './settings.ts'
@@ -209,7 +219,7 @@ export const relocateCluster = (
     return quotedConf === text.right
       ? E.right(undefined)
       : E.as(
-          trySystemCall(() => writeFileSync(conf, quotedConf)),
+          trySystemCall(() => replaceFileSync(conf, quotedConf, { flush: true })),
           undefined,
         )
   }
@@ -221,7 +231,7 @@ export const relocateCluster = (
     return isInside ? `${name} = ${directory}${value.slice(previousDirectory.length)}` : line
   })
   return E.map(() => previousDirectory)(
-    trySystemCall(() => writeFileSync(conf, withQuotes(lines.join('\n')))),
+    trySystemCall(() => replaceFileSync(conf, withQuotes(lines.join('\n')), { flush: true })),
   )
 }
 
@@ -230,6 +240,9 @@ const writeCluster = (cluster: LocalCluster, { release, keyType, settings, files
   const infos = cluster.monitors.map(({ name, addrs }) => monInfo(name, addrs))
   mkdirSync(dirname(cluster.directory), { recursive: true })
   if (!existsSync(cluster.directory)) mkdirSync(cluster.directory, { mode: DIRECTORY_MODE })
+  // Ceph's daemons let everybody read their logs, so others are kept out of a directory that the user has created, too.
+  const { uid, mode } = statSync(cluster.directory)
+  if (uid === process.geteuid?.()) chmodSync(cluster.directory, mode & ~constants.S_IRWXO)
   writeFileSync(
     cluster.conf,
     withSettings(renderConf(cluster, release), [...releaseSetting(release), ...(settings ?? [])]),

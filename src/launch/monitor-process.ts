@@ -7,6 +7,7 @@ import * as t from 'io-ts'
 import { queryAdminSocket } from '../admin/client.ts'
 import { listenAt } from '../net/early-port.ts'
 import { startProcess } from './child-process.ts'
+import { withoutOverrides } from './environment.ts'
 import type { LocalCluster, LocalMonitor } from './local-cluster.ts'
 
 const CEPH_MON = fileURLToPath(new URL('../../bin/ceph-mon', import.meta.url))
@@ -14,17 +15,23 @@ const HOST = '127.0.0.1'
 
 /**
  * Starts a monitor. `onLine` gets each line of its stderr, except the cluster log's errors, which are normal while a cluster is set up;
- * `options` are further arguments of `ceph-mon`.
+ * `options` are further arguments of `ceph-mon`. `secretOptions` go through the environment, which other users cannot read.
  */
 export const startMonitorProcess = (
   cluster: LocalCluster,
   { name }: LocalMonitor,
   onLine: (line: string) => void,
   options: readonly string[] = [],
+  secretOptions: readonly string[] = [],
 ): ChildProcess => {
   const child = startProcess(
     [CEPH_MON, '-f', '-i', name, '-c', cluster.conf, ...options],
     ['ignore', 'ignore', 'pipe'],
+    {
+      variables: {
+        CEPH_ARGS: [withoutOverrides(process.env).CEPH_ARGS ?? [], secretOptions].flat().join(' '),
+      },
+    },
   )
   let partialLine = ''
   child.stderr?.on('data', (chunk: Buffer) => {

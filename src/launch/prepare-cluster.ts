@@ -4,7 +4,13 @@ import { shellQuote } from '../base/shell-quote.ts'
 import { launcherPidOf } from '../client/run-file.ts'
 import { portOf } from '../codec/type/entity-addr.ts'
 import { claimDirectory } from './claim.ts'
-import { checkClusterLocation, checkPortsFree, findFreePortBase, PORT_MIN } from './cluster-location.ts'
+import {
+  checkClusterLocation,
+  checkPortsFree,
+  directoryNameProblem,
+  findFreePortBase,
+  PORT_MIN,
+} from './cluster-location.ts'
 import { type Commands, firstCommandsOf } from './first-commands.ts'
 import {
   createCluster,
@@ -36,8 +42,6 @@ interface Launcher {
   readonly optionNames: string
   readonly otherPortsHint: string
   readonly allowsCustomMonData: boolean
-  /** Gets the warning that an existing cluster has other monitors or ports than requested. Without it, that is an error. */
-  readonly onMismatch?: (warning: string) => void
   readonly print: (text: string) => void
   /** Called before the files of a new cluster are created. */
   readonly onCreate?: (monitors: number) => void
@@ -58,6 +62,8 @@ export const prepareCluster = async (
   request: ClusterRequest,
   launcher: Launcher,
 ): Promise<E.Either<string, PreparedCluster>> => {
+  const nameProblem = directoryNameProblem(request.directory)
+  if (nameProblem !== undefined) return E.left(nameProblem)
   const release = await claimDirectory(request.directory)
   if (release === undefined)
     return E.left(
@@ -106,13 +112,11 @@ const reuse = async (
 ): Promise<E.Either<string, LocalCluster>> => {
   const firstPort = cluster.monitors[0]?.port
   const hasOtherPort = port !== undefined && port !== 0 && port !== firstPort
-  if ((monitors ?? cluster.monitors.length) !== cluster.monitors.length || hasOtherPort) {
-    const text =
+  if ((monitors ?? cluster.monitors.length) !== cluster.monitors.length || hasOtherPort)
+    return E.left(
       `${directory} already has a cluster of ${cluster.monitors.length} with ports from ${firstPort ?? 0}; ` +
-      `start it without ${launcher.optionNames}, or create another in a different directory`
-    if (launcher.onMismatch === undefined) return E.left(text)
-    launcher.onMismatch(`warning: ${text}`)
-  }
+        `start it without ${launcher.optionNames}, or create another in a different directory`,
+    )
   const statuses = await Promise.all(cluster.monitors.map(queryMonitorStatus))
   const running = statuses.find((status) => status !== undefined)
   if (running !== undefined) {

@@ -2,6 +2,7 @@
 import { writeSync } from 'node:fs'
 import { isatty } from 'node:tty'
 import * as E from 'fp-ts/lib/Either.js'
+import { printable } from '../base/text.ts'
 
 export interface Screen {
   /** Adds a permanent line. */
@@ -25,13 +26,13 @@ export const createScreen = (fd: number, columns: () => number | undefined): Scr
   return {
     print: (text) => {
       clear()
-      write(`${text}\n`)
+      write(`${printable(text)}\n`)
     },
     setStatus: (text) => {
       if (!isatty(fd)) return
       // Truncate the status to the terminal's width, because a wrapped line could not be overwritten.
       const width = columns() ?? 0
-      const line = text.slice(0, (width > 0 ? width : COLUMNS_DEFAULT) - 1)
+      const line = printable([text]).slice(0, (width > 0 ? width : COLUMNS_DEFAULT) - 1)
       write(`\r${line.padEnd(statusLength)}`)
       statusLength = line.length
     },

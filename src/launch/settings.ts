@@ -1,6 +1,7 @@
 /** The user's options in the ceph.conf of a local cluster. */
 import * as E from 'fp-ts/lib/Either.js'
 import { readFileSync } from 'node:fs'
+import { nearestName } from '../base/nearest.ts'
 import { loadOptions } from '../client/load-options.ts'
 import { confValues, parseConfFile } from '../config/conf-file.ts'
 import { OPTIONS, optionNameOf } from '../config/option.ts'
@@ -37,7 +38,8 @@ export const confValue = (
 export const settingsProblem = (settings: Settings): string | undefined => {
   if (settings.length === 0) return undefined
   for (const [name, value] of forConf(settings)) {
-    if (!OPTIONS.has(optionNameOf(name))) return `there is no option ${name}`
+    if (!OPTIONS.has(optionNameOf(name)))
+      return `there is no option ${name}; the nearest is ${nearestName(name, OPTIONS.keys())}`
     if (/[\n\r]/.test(value)) return `the value of ${name} must be one line`
   }
   const loadResult = loadOptions(

@@ -7,16 +7,20 @@ import { loadOptions } from '../client/load-options.ts'
 import { type MonTarget, resolveMonTarget } from '../client/mon-target.ts'
 import type { Message } from '../message/message.ts'
 import type { LogLevel } from '../service/contract.ts'
-import { errnoName } from '../service/errno.ts'
+import { ERRNO, errnoName } from '../service/errno.ts'
 import { LogFeed, type LogLine } from './log-feed.ts'
 import { MapFeed, type Maps } from './map-feed.ts'
 import { type MonReply, MonSession } from '../client/mon-session.ts'
-import { emitWarnings, type KnownNames, unknownNameWarnings } from './option-names.ts'
+import { argumentCheck } from './command-arguments.ts'
+import { ofType, optionsProblem, type OptionTypes } from './option-names.ts'
 import { RESULTS, type ResultOf, type Results } from './result.ts'
 
 export interface ConnectOptions {
-  /** Path of a `ceph.conf` with `keyring`, and with `mon_host` unless the monitors have DNS SRV records. */
-  readonly conf: string
+  /**
+   * Path of a `ceph.conf` with `keyring`, and with `mon_host` unless the monitors have DNS SRV records. Without this key, the client searches
+   * as librados does: `CEPH_CONF`, `/etc/ceph`, `~/.ceph`, the current directory. The value `undefined` is rejected.
+   */
+  readonly conf?: string
   /** The client's name without its type: `admin`, the default, means `client.admin`. */
   readonly id?: string
   /** How long to wait for a reply; by default as in `conf`, or 30 s. Units: milliseconds. */
@@ -30,7 +34,7 @@ export interface Client extends AsyncDisposable {
   readonly fsid: string
   /**
    * Sends a command to the quorum. The replies to the most common commands are typed; all others return the text that `ceph`
-   * prints, or JSON as text with `format: 'json'`. Rejects with a CommandError when the command is refused.
+   * prints, or JSON as text with `format: 'json'`. Rejects with a CommandError when the command is refused, or has no such argument.
    */
   readonly command: <P extends string>(prefix: P, args?: CommandArguments) => Promise<ResultOf<P>>
   /** Sends a command whose input or output is not text, such as `osd getmap` and `osd setcrushmap`. */
@@ -63,7 +67,11 @@ export class CommandError extends Error {
   }
 }
 
-const CONNECT_NAMES: KnownNames<ConnectOptions> = { conf: true, id: true, timeoutMs: true }
+const CONNECT_TYPES: OptionTypes<ConnectOptions> = {
+  conf: ofType('string'),
+  id: ofType('string'),
+  timeoutMs: ofType('number'),
+}
 const TIMEOUT_MS = 30_000
 const NO_INPUT = Buffer.alloc(0)
 
@@ -74,14 +82,23 @@ export const unwrapTask = async <A>(task: TE.TaskEither<string | Error, A>): Pro
   return Promise.reject(result.left instanceof Error ? result.left : new Error(result.left))
 }
 
-/** Connects to the cluster that `conf` describes. Rejects when no monitor accepts the client in time. */
-export const connect = async (options: ConnectOptions): Promise<Client> => {
-  emitWarnings(unknownNameWarnings('connect', options, CONNECT_NAMES))
-  const { conf, id, timeoutMs } = options
-  const idOption = id === undefined ? {} : { id }
+/** An empty `conf` or `id` usually comes from a variable that is not set. The default would be a real cluster, or its administrator. */
+const connectProblem = (options: ConnectOptions): string | undefined => {
+  const empty = (['conf', 'id'] as const).find((name) => name in options && (options[name] ?? '') === '')
+  if (empty !== undefined) return `connect has got no value for ${empty}; give one, or leave the key out`
+  const { timeoutMs = TIMEOUT_MS } = options
+  return timeoutMs > 0 ? undefined : `connect needs a timeoutMs above 0, not ${timeoutMs}`
+}
+
+/** Connects to the cluster that `conf` describes. Rejects when an option is wrong, or no monitor accepts the client in time. */
+export const connect = async (options: ConnectOptions = {}): Promise<Client> => {
+  const problem = optionsProblem('connect', options, CONNECT_TYPES) ?? connectProblem(options)
+  if (problem !== undefined) return Promise.reject(new Error(problem))
+  const { timeoutMs, ...named } = options
+  const env = named.conf === undefined ? process.env : { HOME: process.env['HOME'] }
   const target = await unwrapTask(
     pipe(
-      TE.fromEither(loadOptions({ conf, ...idOption, settings: [], problems: [] }, {}, 'client')),
+      TE.fromEither(loadOptions({ ...named, settings: [], problems: [] }, env, 'client')),
       TE.flatMap((loaded) =>
         resolveMonTarget(loaded, { loginTimeoutMs: TIMEOUT_MS, replyTimeoutMs: TIMEOUT_MS }, timeoutMs),
       ),
@@ -91,12 +108,14 @@ export const connect = async (options: ConnectOptions): Promise<Client> => {
   const openResult = await client.open()
   if (E.isRight(openResult)) return client
   await client.close()
-  return Promise.reject(new Error(`cannot connect to the cluster of ${conf}: ${openResult.left}`))
+  const cluster = named.conf === undefined ? 'the cluster' : `the cluster of ${named.conf}`
+  return Promise.reject(new Error(`cannot connect to ${cluster}: ${openResult.left}`))
 }
 
 class MonClient implements Client {
   fsid = ''
   private readonly session: MonSession
+  private readonly checkArguments: ReturnType<typeof argumentCheck>
   private readonly feeds: { readonly [M in keyof Maps]: MapFeed<M> } = {
     osdmap: new MapFeed('osdmap'),
     monmap: new MapFeed('monmap'),
@@ -116,6 +135,7 @@ class MonClient implements Client {
         for (const feed of [...Object.values(this.feeds), this.logFeed]) feed.receive(message)
       },
     })
+    this.checkArguments = argumentCheck(this.session)
   }
 
   /** Fetches the cluster's fsid from a monitor. */
@@ -139,7 +159,9 @@ class MonClient implements Client {
 
   /** Sends a command and returns its reply. Rejects when the command is refused. */
   private async sendCommand(prefix: string, args: CommandArguments, data: Buffer): Promise<MonReply> {
-    const reply = await unwrapTask(() => this.session.command({ prefix, ...args }, data))
+    const problem = await unwrapTask(() => this.checkArguments(prefix, args))
+    if (problem !== undefined) return Promise.reject(new CommandError(prefix, -ERRNO.EINVAL, problem))
+    const reply = await unwrapTask(() => this.session.command({ ...args, prefix }, data))
     return reply.code < 0 ? Promise.reject(new CommandError(prefix, reply.code, reply.text)) : reply
   }
 

@@ -1,7 +1,8 @@
 /** The options of `startCluster`, under the library's names and under those of the command line. */
+import * as E from 'fp-ts/lib/Either.js'
 import type { GatewayIdentity, GatewayOptions, GatewayUser } from '../launch/gateway-options.ts'
 import type { BaseClusterOptions } from './cluster.ts'
-import { type KnownNames, unknownNameWarnings } from './option-names.ts'
+import { ofType, optionsProblem, type OptionTypes } from './option-names.ts'
 
 export interface ClusterOptions extends BaseClusterOptions {
   /** Number of monitors, from 1 to 9; the default is 3. */
@@ -25,55 +26,70 @@ export interface ClusterOptions extends BaseClusterOptions {
   readonly set?: ClusterOptions['options'] | string | readonly string[]
 }
 
-const IDENTITY: KnownNames<GatewayIdentity> = {
-  name: true,
-  tenant: true,
-  displayName: true,
-  email: true,
-  caps: true,
+const [TEXT, NUMBER, FLAG] = [ofType('string'), ofType('number'), ofType('boolean')]
+
+const IDENTITY: OptionTypes<GatewayIdentity> = {
+  name: TEXT,
+  tenant: TEXT,
+  displayName: TEXT,
+  email: TEXT,
+  caps: TEXT,
 }
-const USER: KnownNames<GatewayUser> = { ...IDENTITY, accessKey: true, secretKey: true }
-const GATEWAY: KnownNames<GatewayOptions> = {
-  ...{ port: true, address: true, hostname: true, tls: true, accessKey: true, secretKey: true },
-  ...{ buckets: true, mainUser: IDENTITY, users: USER },
+const USER: OptionTypes<GatewayUser> = { ...IDENTITY, accessKey: TEXT, secretKey: TEXT }
+const GATEWAY: OptionTypes<GatewayOptions> = {
+  ...{ port: NUMBER, address: TEXT, hostname: TEXT, tls: FLAG, accessKey: TEXT, secretKey: TEXT },
+  buckets: ofType('array'),
+  mainUser: { ...ofType('object'), inner: IDENTITY },
+  users: { ...ofType('array'), inner: USER },
 }
-const NAMES: KnownNames<ClusterOptions> = {
-  ...{ monitors: true, options: true, folder: true, portBase: true, inProcess: true, pools: true },
-  ...{ release: true, keyType: true, cephRoot: true, osds: true, osdStore: true, osdSize: true },
-  ...{ managers: true, metadataServers: true, rgw: GATEWAY, simulate: true, like: true },
-  ...{ dir: true, port: true, pool: true, set: true },
+const TYPES: OptionTypes<ClusterOptions> = {
+  ...{ monitors: NUMBER, options: ofType('object'), folder: TEXT, portBase: NUMBER, inProcess: FLAG },
+  ...{ release: ofType('string', 'number'), keyType: TEXT, cephRoot: TEXT, pools: ofType('array') },
+  ...{ osds: NUMBER, osdStore: TEXT, osdSize: ofType('string', 'number') },
+  ...{ managers: NUMBER, metadataServers: NUMBER, simulate: NUMBER, like: TEXT },
+  rgw: { ...ofType('boolean', 'object'), inner: GATEWAY },
+  ...{ dir: TEXT, port: NUMBER, pool: ofType('string', 'array'), set: ofType('object', 'string', 'array') },
 }
 
 const isTexts = (value: unknown): value is string | readonly string[] =>
   typeof value === 'string' || Array.isArray(value)
 
-const settingsOf = (set: NonNullable<ClusterOptions['set']>): ClusterOptions['options'] =>
+const settingsOf = (set: ClusterOptions['set']): NonNullable<ClusterOptions['options']> =>
   isTexts(set)
     ? Object.fromEntries(
         [set].flat().map((text) => [text.replace(/=.*/s, ''), text.replace(/^[^=]*=?/, '')] as const),
       )
-    : set
+    : { ...set }
 
-/** Returns the options under the library's names, which take precedence, and the warnings about those that are ignored. */
-export const normalizeOptions = (
-  given: ClusterOptions,
-): { readonly options: ClusterOptions; readonly warnings: readonly string[] } => {
+/** Names an option that has two values, under its two names. */
+const contradiction = ({ dir, folder, port, portBase, set, options }: ClusterOptions): string | undefined => {
+  const settings = settingsOf(set)
+  type Value = string | number | boolean | undefined
+  const pairs: readonly (readonly [string, Value, string, Value])[] = [
+    ['dir', dir, 'folder', folder] as const,
+    ['port', port, 'portBase', portBase] as const,
+    ...Object.entries(options ?? {}).map(
+      ([name, value]) => [`set.${name}`, settings[name], `options.${name}`, value] as const,
+    ),
+  ]
+  const [alias, , name] = pairs.find(([, a, , b]) => String(a ?? b) !== String(b ?? a)) ?? []
+  return alias && `startCluster has got different values for ${alias} and ${name ?? ''}; give only one`
+}
+
+/** Returns the options under the library's names. Errors: a message for the user. */
+export const normalizeOptions = (given: ClusterOptions): E.Either<string, ClusterOptions> => {
+  const problem = optionsProblem('startCluster', given, TYPES) ?? contradiction(given)
+  if (problem !== undefined) return E.left(problem)
   const { dir, port, pool, set, ...rest } = given
-  const { folder = dir, portBase = port } = rest
-  const conflict = (alias: string, name: string): string =>
-    `warning: the option ${alias} is ignored, because ${name} is given too`
-  return {
-    options: {
-      ...rest,
-      ...(folder === undefined ? {} : { folder }),
-      ...(portBase === undefined ? {} : { portBase }),
-      ...(pool === undefined ? {} : { pools: [rest.pools ?? [], pool].flat() }),
-      ...(set === undefined ? {} : { options: { ...settingsOf(set), ...rest.options } }),
-    },
-    warnings: [
-      ...unknownNameWarnings('startCluster', given, NAMES),
-      ...((dir ?? folder) === folder ? [] : [conflict('dir', 'folder')]),
-      ...((port ?? portBase) === portBase ? [] : [conflict('port', 'portBase')]),
-    ],
+  const [folder, portBase] = [rest.folder ?? dir, rest.portBase ?? port]
+  if (folder === '')
+    return E.left("startCluster has got an empty folder; for the current directory, give '.'")
+  const merged = {
+    ...rest,
+    ...{ folder, portBase },
+    ...(pool === undefined ? {} : { pools: [rest.pools ?? [], pool].flat() }),
+    ...(set === undefined ? {} : { options: { ...settingsOf(set), ...rest.options } }),
   }
+  const isGiven = ([, value]: readonly [string, unknown]): boolean => value !== undefined && value !== null
+  return E.right(Object.fromEntries(Object.entries(merged).filter(isGiven)))
 }

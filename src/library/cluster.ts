@@ -29,7 +29,7 @@ export interface DaemonOptions extends SimulationOptions {
   readonly keyType?: 'aes' | 'aes256k'
   /** Number of OSDs. One manager is started with them. */
   readonly osds?: number
-  /** How new OSDs store data; by default in memory. */
+  /** How new OSDs store data; by default with BlueStore if the cluster has a `folder`, and otherwise in memory. */
   readonly osdStore?: 'memstore' | 'bluestore'
   /** The size of a new OSD, in bytes or as a text such as `5G`; by default 1G with memstore, and 10G with BlueStore. */
   readonly osdSize?: number | string
@@ -67,7 +67,7 @@ export interface Cluster extends AsyncDisposable {
   readonly conf: string
   /** Environment variables for the cluster's clients: `CEPH_CONF`, `CEPH_ARGS` and, with `rgw`, `AWS_ENDPOINT_URL` and others. */
   readonly env: Readonly<Record<string, string>>
-  /** What the caller may not expect, such as an option without effect. Those that begin with `warning:` are also printed, at once. */
+  /** What the caller may not expect, such as an option of Ceph without effect. Those that begin with `warning:` are also printed, at once. */
   readonly warnings: readonly string[]
   /** How this process reaches the S3 gateway: Node.js reads the variable for certificate authorities only when it starts. */
   readonly s3: () => S3Config

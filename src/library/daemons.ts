@@ -13,7 +13,7 @@ import type { PreparedCluster } from '../launch/prepare-cluster.ts'
 import type { ProcessGroup } from '../launch/process-group.ts'
 import type { Settings } from '../launch/settings.ts'
 import { awakeMs } from '../node/os/clock.ts'
-import type { DaemonOptions } from './cluster.ts'
+import type { ClusterOptions } from './cluster-options.ts'
 
 const SILENT_SCREEN = { print: () => undefined, setStatus: () => undefined }
 const STORES: readonly string[] = ['memstore', 'bluestore']
@@ -21,16 +21,16 @@ const STORES: readonly string[] = ['memstore', 'bluestore']
 /** Checks the options before the cluster's files are created. Errors: a message for the user. */
 export const requestDaemons = async (
   directory: string,
-  options: DaemonOptions,
+  options: ClusterOptions,
   settings: Settings,
 ): Promise<E.Either<string, DaemonRequest>> => {
-  // The default is memstore, because temporary directories are often on file systems without direct I/O.
-  const { cephRoot = '', rgw = false, osdStore = 'memstore', release } = options
+  const { cephRoot = '', rgw = false, release, folder } = options
+  // Temporary directories are often on file systems without direct I/O. But memstore loses its objects unless it shuts down cleanly.
+  const { osdStore = folder === undefined ? 'memstore' : 'bluestore' } = options
   const { osdSize = osdStore === 'memstore' ? '1G' : '10G' } = options
   if (!STORES.includes(osdStore)) return E.left(`osdStore ${osdStore}: expected ${STORES.join(' or ')}`)
   const bytes = parseSize(String(osdSize))
   if (E.isLeft(bytes)) return E.left(`osdSize ${osdSize}: ${bytes.left}`)
-  // Callers in JavaScript also pass null or an empty string for no gateway.
   const gateway = rgw === true ? {} : rgw || undefined
   const problem = gatewayProblem(gateway ?? {}, gatewayAccess({ directory })?.user)
   if (problem !== undefined) return E.left(problem)
@@ -38,10 +38,8 @@ export const requestDaemons = async (
   const daemons = { osd, mgr, mds, rgw: gateway !== undefined }
   const choice = await chooseCeph({
     ...{ directory, daemons, settings, simulation: options },
-    forOsds: [
-      ...((options.pools ?? []).length > 0 ? ['pools'] : []),
-      ...(options.osdSize === undefined ? [] : ['osdSize']),
-    ],
+    hasPools: (options.pools ?? []).length > 0,
+    store: { kind: options.osdStore, bytes: options.osdSize === undefined ? undefined : bytes.right },
     release: release?.toString(),
     keyType: options.keyType,
     cephRoot: cephRoot === '' ? undefined : resolve(cephRoot),

@@ -1,23 +1,22 @@
-/** Finds the names in a caller's options that the library does not know. JavaScript has no compiler that would. */
+/** Checks the names and types of a caller's options. JavaScript has no compiler that would. */
+import { inspect } from 'node:util'
+import { nameDistance, nearestName } from '../base/nearest.ts'
 
-/** The names of `T`. As a record, the compiler checks that none is missing. A nested record is for an object, or a list of objects. */
-export type KnownNames<T> = { readonly [Name in keyof Required<T>]: true | Names }
+/** What `typeof` says, and `array`. */
+type TypeName = 'string' | 'number' | 'boolean' | 'array' | 'object'
 
-interface Names {
-  readonly [name: string]: true | Names
+interface OptionType {
+  readonly types: readonly TypeName[]
+  /** The options of an object, or of each object in an array. */
+  readonly inner?: Types
 }
 
-/** The number of insertions, deletions and replacements that turn `a` into `b`. */
-const editDistance = (a: string, b: string): number => {
-  let row = Array.from({ length: b.length + 1 }, (_, j) => j)
-  for (let i = 0; i < a.length; i++) {
-    const next = [i + 1]
-    for (let j = 0; j < b.length; j++)
-      next.push(Math.min((row[j] ?? 0) + Number(a[i] !== b[j]), (row[j + 1] ?? 0) + 1, (next[j] ?? 0) + 1))
-    row = next
-  }
-  return row.at(-1) ?? 0
-}
+type Types = Readonly<Record<string, OptionType>>
+
+/** The options of `T`. As a record, the compiler checks that none is missing. */
+export type OptionTypes<T> = { readonly [Name in keyof Required<T>]: OptionType }
+
+export const ofType = (...types: readonly TypeName[]): OptionType => ({ types })
 
 /** Other words for an option, as Ceph or make have them. */
 const SYNONYMS = new Map([
@@ -28,51 +27,46 @@ const SYNONYMS = new Map([
   ['s3', 'rgw'],
   ['ssl', 'rgw.tls'],
   ['config', 'options'],
+  ['user', 'id'],
+  ['name', 'id'],
 ])
 
-const pathsOf = (names: Names, prefix = ''): readonly string[] =>
-  Object.entries(names).flatMap(([name, inner]) => [
+const pathsOf = (types: Types, prefix = ''): readonly string[] =>
+  Object.entries(types).flatMap(([name, { inner = {} }]) => [
     prefix + name,
-    ...(inner === true ? [] : pathsOf(inner, `${prefix}${name}.`)),
+    ...pathsOf(inner, `${prefix}${name}.`),
   ])
 
-/** Ignores case and punctuation, so that `rgwTls` is nearest to `rgw.tls`. A name may also be right, but at the wrong level. */
-const nearestOf = (path: string, known: readonly string[]): string => {
-  const plain = (text: string): string => text.toLowerCase().replace(/[^a-z\d]/g, '')
-  const last = (text: string): string => plain(text.slice(text.lastIndexOf('.') + 1))
-  const synonym = SYNONYMS.get(last(path)) ?? SYNONYMS.get(last(path).replace(/s$/, '')) ?? ''
-  const distanceTo = (other: string): number =>
-    other === synonym
-      ? 0
-      : Math.min(editDistance(plain(path), plain(other)), editDistance(last(path), last(other)) + 1.5)
-  return known.reduce((best, other) => (distanceTo(other) < distanceTo(best) ? other : best))
+/** `rgwTls` is nearest to `rgw.tls`. A name may also be right, but at the wrong level. */
+const pathDistance = (path: string, other: string): number => {
+  const last = (text: string): string => text.slice(text.lastIndexOf('.') + 1).toLowerCase()
+  const synonym = SYNONYMS.get(last(path)) ?? SYNONYMS.get(last(path).replace(/s$/, ''))
+  return other === synonym
+    ? 0
+    : Math.min(nameDistance(path, other), nameDistance(last(path), last(other)) + 1.5)
 }
 
-const unknownPaths = (value: unknown, names: Names, prefix = ''): readonly string[] => {
-  if (Array.isArray(value)) return value.flatMap((item) => unknownPaths(item, names, prefix))
-  if (typeof value !== 'object' || value === null) return []
-  return Object.entries(value).flatMap(([name, inner]) => {
-    const known = Object.hasOwn(names, name) ? names[name] : undefined
-    if (known === undefined) return inner === undefined ? [] : [prefix + name]
-    return known === true ? [] : unknownPaths(inner, known, `${prefix}${name}.`)
+/** Says what is wrong with each option, such as `has no option x; …`. An option that is undefined or null counts as absent. */
+const problemsOf = (options: unknown, types: Types, all: Types, prefix: string): readonly string[] => {
+  if (typeof options !== 'object' || options === null || Array.isArray(options))
+    return [`needs an object${prefix && ` in ${prefix.slice(0, -1)}`}, not ${inspect(options)}`]
+  return Object.entries(options).flatMap(([name, value]: [string, unknown]) => {
+    const path = prefix + name
+    const known = Object.hasOwn(types, name) ? types[name] : undefined
+    if (known === undefined)
+      return [`has no option ${path}; the nearest is ${nearestName(path, pathsOf(all), pathDistance)}`]
+    if (value === undefined || value === null) return []
+    const type = Array.isArray(value) ? 'array' : typeof value
+    if (!known.types.some((one) => one === type))
+      return [`needs the type ${known.types.join(' or ')} for ${path}, not ${inspect(value)}`]
+    const { inner } = known
+    return inner === undefined || typeof value !== 'object'
+      ? []
+      : [value].flat().flatMap((item) => problemsOf(item, inner, all, `${path}.`))
   })
 }
 
-/** A warning for each unknown name in `options`, with the nearest known one. */
-export const unknownNameWarnings = (
-  functionName: string,
-  options: unknown,
-  names: Names,
-): readonly string[] =>
-  [...new Set(unknownPaths(options, names))].map(
-    (path) =>
-      `warning: ${functionName} ignores the unknown option ${path}; the nearest is ${nearestOf(path, pathsOf(names))}`,
-  )
-
-const PREFIX = 'warning: '
-
-/** Prints those of `notes` that are warnings, in the way of Node.js, which a program can intercept or turn off. */
-export const emitWarnings = (notes: readonly string[]): void => {
-  for (const note of notes)
-    if (note.startsWith(PREFIX)) process.emitWarning(note.slice(PREFIX.length), 'MonclaveWarning')
-}
+/** One line for each unknown name and each wrong type in `options`; undefined if there is none. */
+export const optionsProblem = (functionName: string, options: unknown, types: Types): string | undefined =>
+  [...new Set(problemsOf(options, types, types, ''))].map((text) => `${functionName} ${text}`).join('\n') ||
+  undefined

@@ -13,7 +13,6 @@ import { createTemporaryDirectory } from '../launch/temporary-directory.ts'
 import { hasRocksdb } from '../node/rocksdb-file.ts'
 import { runCluster, type Cluster, type ClusterSetup } from './cluster.ts'
 import { type ClusterOptions, normalizeOptions } from './cluster-options.ts'
-import { emitWarnings } from './option-names.ts'
 
 const LAUNCHER = {
   defaultPort: undefined,
@@ -28,13 +27,22 @@ const PORT_TAKEN = /^there is no quorum|^rgw has/
 /** The options that a temporary cluster of monitors alone can have; it starts sooner without the code for daemons. */
 const MONITOR_OPTIONS = ['monitors', 'inProcess', 'portBase']
 
+const WARNING = 'warning: '
+
+/** Prints those of `notes` that are warnings, in the way of Node.js, which a program can intercept or turn off. */
+const emitWarnings = (notes: readonly string[]): void => {
+  for (const note of notes)
+    if (note.startsWith(WARNING)) process.emitWarning(note.slice(WARNING.length), 'MonclaveWarning')
+}
+
 /**
  * Starts monitors and, if requested, Ceph's own daemons; resolves when all of them are ready. Rejects with an error message
  * that includes, where applicable, the end of the relevant log, and ends with the directory of the logs.
  */
 export const startCluster = async (given: ClusterOptions = {}): Promise<Cluster> => {
-  const { options, warnings: ignored } = normalizeOptions(given)
-  emitWarnings(ignored)
+  const normalized = normalizeOptions(given)
+  if (E.isLeft(normalized)) return Promise.reject(new Error(normalized.left))
+  const options = normalized.right
   for (let attempt = 1; ; attempt++) {
     const created = options.folder === undefined ? createTemporaryDirectory() : E.right(undefined)
     if (E.isLeft(created)) return Promise.reject(new Error(created.left))
@@ -46,10 +54,7 @@ export const startCluster = async (given: ClusterOptions = {}): Promise<Cluster>
     }
     const { warnings, files: cluster } = files.right
     if (attempt === 1) emitWarnings(warnings)
-    const result = await runCluster(
-      { ...files.right, temporary, warnings: [...ignored, ...warnings] },
-      options,
-    )
+    const result = await runCluster({ ...files.right, temporary }, options)
     if (E.isRight(result)) return result.right
     const hasFreePorts = temporary !== undefined && (options.portBase ?? 0) === 0
     if (hasFreePorts && attempt < START_ATTEMPTS && PORT_TAKEN.test(result.left)) temporary.remove()
@@ -98,9 +103,8 @@ const findOrCreateFiles = async (
     if (clusterOptions.folder === undefined) preloadMonitors(directory, count, clusterOptions)
   }
   const cluster = { directory, monitors, port: portBase, kind: kind.right }
-  const warnings = [...(request.right?.ceph.notes ?? [])]
-  const onMismatch = (warning: string): void => void warnings.push(warning)
-  const prepared = await prepareCluster(cluster, { ...LAUNCHER, onCreate, onMismatch })
+  const warnings = request.right?.ceph.notes ?? []
+  const prepared = await prepareCluster(cluster, { ...LAUNCHER, onCreate })
   return E.isLeft(prepared) ? prepared : E.right({ ...prepared.right, request: request.right, warnings })
 }
 

@@ -2,7 +2,8 @@
  * Access control for the metrics and the status page. On loopback every user of this machine has access, unless there is a token; on
  * any other address a token is required.
  *
- * Clients send the token as a bearer token, like Prometheus, or as the HTTP Basic password with any user name, as browsers do.
+ * Clients send the token as a bearer token, like Prometheus; as the HTTP Basic password with any user name, as browsers do; or in the
+ * address, as `?token=`.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { createHash, timingSafeEqual } from 'node:crypto'
@@ -30,6 +31,17 @@ export const parseWatchAddress = (text: string): E.Either<string, WatchAddress> 
 
 export const isLoopback = (host: string): boolean => /^127(\.\d+){3}$/.test(host) || host === '::1'
 
+/** The address at which a server with this token may listen. Errors: a message for the user. */
+export const parseServedAddress = (text: string, token: string): E.Either<string, WatchAddress> =>
+  E.filterOrElse(
+    ({ host }: WatchAddress) => token !== '' || isLoopback(host),
+    () => `other machines can reach ${text}: set monclave_metrics_token`,
+  )(parseWatchAddress(text))
+
+/** The address that opens the status page. */
+export const pageUrl = (address: string, token: string): string =>
+  `http://${address}/${token === '' ? '' : `?token=${encodeURIComponent(token)}`}`
+
 /**
  * Whether a request for this host may be served without a token. The check prevents DNS rebinding: another site could point its own host
  * name at this machine, and its page could read the responses in the browser of a local user.
@@ -39,10 +51,11 @@ export const isLocalName = (hostHeader: string): boolean => {
   return name === 'localhost' || isLoopback(name)
 }
 
-export const hasToken = (token: string, authorization: string): boolean => {
+export const hasToken = (token: string, authorization: string, url = ''): boolean => {
   const [, scheme = '', value = ''] = /^(\S+) (.*)$/.exec(authorization) ?? []
   const password = scheme.toLowerCase() === 'basic' ? passwordOf(value) : value
-  return timingSafeEqual(digest(password), digest(token))
+  const inUrl = new URLSearchParams(url.replace(/^[^?]*/, '')).get('token') ?? ''
+  return [password, inUrl].some((given) => timingSafeEqual(digest(given), digest(token)))
 }
 
 /** Extracts the password from base64-encoded `user:password`. */

@@ -154,7 +154,7 @@ const handleRequest = async (
     refuse(response, 403, 'without a token, only requests to localhost are allowed')
     return
   }
-  if (token !== '' && !hasToken(token, headers.authorization ?? '')) {
+  if (token !== '' && !hasToken(token, headers.authorization ?? '', url)) {
     const challenge = { 'WWW-Authenticate': 'Basic realm="monclave, password: monclave_metrics_token"' }
     refuse(response, 401, 'the token is missing or wrong', challenge)
     return

@@ -14,7 +14,7 @@ import { gatherHealth } from '../service/health/gather.ts'
 import type { Health } from '../service/health/status.ts'
 import type { ReadCounts } from '../store/kv.ts'
 import { catchMiss, type StoreMiss } from '../store/read-error.ts'
-import { isLoopback, parseWatchAddress, type WatchAddress } from './access.ts'
+import { parseServedAddress, type WatchAddress } from './access.ts'
 import type { Step } from './history.ts'
 import { listenHttp, type Document, type HttpServer, type StreamEvent } from './http.ts'
 import { LongSteps, type StepClocks } from './long-steps.ts'
@@ -88,11 +88,7 @@ export class Watch {
   /** Starts the HTTP server. Errors: a message for the operator. */
   static open(options: WatchOptions): TE.TaskEither<string, Watch> {
     return pipe(
-      TE.fromEither(parseWatchAddress(options.address)),
-      TE.filterOrElse(
-        ({ host }) => options.token !== '' || isLoopback(host),
-        () => `other machines can reach ${options.address}: set monclave_metrics_token`,
-      ),
+      TE.fromEither(parseServedAddress(options.address, options.token)),
       TE.bindTo('address'),
       TE.bind('page', () => TE.fromEither(E.tryCatch(readPage, String))),
       TE.flatMap(({ address, page }) => new Watch(options).listen(address, page)),

@@ -1,4 +1,5 @@
 /** Finds the pg_upmap_items that keep data on its present OSDs after a change, and tries them with the monitor's code. */
+import { printable } from '../base/text.ts'
 import { type PgKey, pgKey, printPgKey } from '../codec/type/pg-key.ts'
 import { isOsd } from '../map/crush/crush-map.ts'
 import { haveWeights } from '../map/crush/verify-upmap.ts'
@@ -158,6 +159,8 @@ export const holdFileText = ({ fsid, epoch }: OsdMap, { commands, unheld }: Hold
     `# For cluster ${fsid} at epoch ${epoch}. Turn the balancer off and set norebalance and nobackfill,`,
     '# make the change, run these commands, and unset the flags.',
     ...commands,
-    ...unheld.map(({ pgid, reason }) => `# ${pgid} cannot be held: ${reason.replaceAll('\n', ' ')}`),
+    ...unheld.map(
+      ({ pgid, reason }) => `# ${pgid} cannot be held: ${printable([reason.replaceAll('\n', ' ')])}`,
+    ),
     '',
   ].join('\n')

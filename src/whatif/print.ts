@@ -2,6 +2,7 @@
 import { isUtf8 } from 'node:buffer'
 import { printBytes, printCount } from '../base/si-units.ts'
 import { type Column, printTable } from '../base/text-table.ts'
+import { printable } from '../base/text.ts'
 import { healthStatusName } from '../codec/type/health.ts'
 import { releaseName } from '../codec/type/release.ts'
 import { ancestorName } from '../map/crush/location.ts'
@@ -41,7 +42,7 @@ export const table = (
 ): string[] =>
   printTable(
     headings.map((heading, i): Column => ({ heading, align: i < leftCount ? 'left' : 'right' })),
-    rows,
+    rows.map((row) => row.map((cell) => printable([cell]))),
   )
     .trimEnd()
     .split('\n')
@@ -53,11 +54,9 @@ const replyLines = ({ words, reply: { code, text, data } }: WhatifResult['replie
   ...(code >= 0 && text.trim() !== '' ? [truncateLine(`  ${text.trim().replaceAll('\n', ' ')}`)] : []),
   ...(data.length === 0
     ? []
-    : [
-        isUtf8(data) && !data.includes(0)
-          ? data.toString().trimEnd()
-          : `  ${data.length} bytes of binary output; -o FILE saves those of the last command`,
-      ]),
+    : isUtf8(data) && !data.includes(0)
+      ? data.toString().trimEnd().split('\n')
+      : [`  ${data.length} bytes of binary output; -o FILE saves those of the last command`]),
 ]
 
 export const stepLines = (replies: WhatifResult['replies']): readonly string[] =>
@@ -244,7 +243,7 @@ export const clusterLine = ({ map }: Snapshot, release: number): string =>
   `Cluster ${map.fsid} (${releaseName(release)}), epoch ${map.epoch}: ${countOsds(map)} OSDs, ${sumOf([...map.pools.values()], ({ pgNum }) => pgNum)} PGs`
 
 export const joinSections = (sections: readonly (readonly string[])[]): string =>
-  sections.flatMap((lines) => (lines.length === 0 ? [] : [lines.join('\n')])).join('\n\n')
+  sections.flatMap((lines) => (lines.length === 0 ? [] : [printable(lines)])).join('\n\n')
 
 /** Formats the replies and the prediction as text, without a final newline. `notes` are printed above the verdict. */
 export const printWhatifResult = (result: WhatifResult, notes: readonly string[] = []): string => {

@@ -101,8 +101,10 @@ const BUNDLED = [
   'commander',
   'fp-ts',
   'io-ts',
+  'leven',
   'prom-client',
   'sorted-btree',
+  'write-file-atomic',
   'xstate',
 ]
 

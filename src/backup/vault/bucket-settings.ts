@@ -96,7 +96,7 @@ const ENDPOINT_NAME =
 const TO_CHOOSE =
   'name the server with AWS_ENDPOINT_URL, or choose Amazon with AWS_IGNORE_CONFIGURED_ENDPOINT_URLS=true'
 
-/** Throws if the files may name a server that has not been understood. Mere hints get a warning, because Amazon may be right. */
+/** Throws if the files or variables may name a server that has not been understood. */
 const checkAmazonIsMeant = (env: Environment, profile: Profile): void => {
   const { name, configFile, credentialsFile, config, credentials } = profile
   const isMissing =
@@ -132,7 +132,7 @@ const checkAmazonIsMeant = (env: Environment, profile: Profile): void => {
     ),
   ]
   if (hints.length > 0)
-    process.emitWarning(`the bucket is taken to be at Amazon, but ${hints.join(', and ')}; ${TO_CHOOSE}`)
+    throw new Error(`the bucket's server is not known: ${hints.join(', and ')}; ${TO_CHOOSE}`)
 }
 
 const profileEndpoint = (env: Environment, profile: Profile): Setting | undefined => {

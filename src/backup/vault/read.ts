@@ -1,7 +1,8 @@
 /** Builds a store in memory from a timeline of a vault. */
-import { readFile } from 'node:fs/promises'
+import * as E from 'fp-ts/lib/Either.js'
 import { fileText } from '../../base/text.ts'
 import { identityOps } from '../../node/new-store.ts'
+import { readLimited } from '../../node/os/read-file.ts'
 import { UUID_ZERO } from '../../codec/type/uuid.ts'
 import { osdMapBytes } from '../../map/osd-map/codec.ts'
 import { loadMonmap } from '../../monitor/start.ts'
@@ -46,7 +47,10 @@ interface VaultContents extends ChainState {
 const OBJECTS_PER_PROGRESS_LINE = 500
 
 export const readVault = async (readOptions: ReadVaultOptions, say: PrintLine): Promise<VaultContents> => {
-  const identities = fileText(await readFile(readOptions.key)).match(/AGE-SECRET-KEY-[\w-]+/g)
+  const key = E.mapLeft((why: string) => `${readOptions.key}: ${why}`)(
+    readLimited(readOptions.key, 'configuration'),
+  )
+  const identities = fileText(getOrThrow(key)).match(/AGE-SECRET-KEY-[\w-]+/g)
   if (identities === null)
     throw new Error(`${readOptions.key} has no private key: a line that begins with AGE-SECRET-KEY-`)
   const storage = await openStorage(readOptions.where, process.env)

@@ -1,7 +1,8 @@
 /** Finds and replays the files of a recording. */
-import { readdirSync, readFileSync } from 'node:fs'
+import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
+import { readLimited } from '../../node/os/read-file.ts'
 import { trySystemCall } from '../../node/os/system-error.ts'
 import { parseNumberedFile } from '../../base/numbered-file.ts'
 import { parseFile, RECORDING_SUFFIX } from '../../replay/file.ts'
@@ -45,10 +46,7 @@ export const replayFiles = (
 ): E.Either<string, ReplayResult> => {
   const replay = new MonitorReplay(settings)
   for (const path of paths) {
-    const file = E.flatMap(
-      trySystemCall(() => readFileSync(path)),
-      parseFile,
-    )
+    const file = E.flatMap(readLimited(path, 'dump'), parseFile)
     if (E.isLeft(file)) return E.left(`${path}: ${file.left}`)
     if (file.right === undefined) continue
     const blocks = replay.play(file.right)

@@ -1,15 +1,17 @@
 /** Runs `monclave replay` and prints the result. */
-import { mkdirSync, writeFileSync } from 'node:fs'
+import { mkdirSync } from 'node:fs'
 import { basename, join, resolve } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
 import { Options } from '../../config/options.ts'
 import { createScreen } from '../../launch/screen.ts'
+import { replaceFileSync } from '../../node/os/replace-file.ts'
 import { trySystemCall } from '../../node/os/system-error.ts'
+import { outputProblem } from '../../node/os/write-output.ts'
 import { outcomeLines, printCause, printFinding, printResult } from '../../replay/describe.ts'
 import type { ReplayedStep, ReplayResult, ReplaySettings } from '../../replay/replay.ts'
 import type { TraceLine } from '../../trace/line.ts'
 import { TRACE_SUFFIX } from '../../trace/effect.ts'
-import { EVENTS_MAX, OUTPUT_MODE, writePage } from '../write-report.ts'
+import { EVENTS_MAX, writePage } from '../write-report.ts'
 import type { ReplayArguments } from './command.ts'
 import { listRecordedMonitors, type RecordedMonitor, replayFiles } from './directory.ts'
 
@@ -153,6 +155,11 @@ const replayAll = (
   options: OptionTexts,
   { out, traces }: ReplayArguments,
 ): E.Either<string, number> => {
+  const problem = outputProblem(
+    out,
+    monitors.flatMap(({ paths }) => paths),
+  )
+  if (problem !== undefined) return E.left(`${out}: ${problem}`)
   const replays: ReplayedMonitor[] = []
   for (const monitor of monitors) {
     const { name } = monitor
@@ -251,7 +258,7 @@ const writeTraces = (directory: string, replays: readonly ReplayedMonitor[]): E.
     mkdirSync(directory, { recursive: true })
     for (const { name, trace } of replays) {
       const text = trace.retainedLines().map((line) => `${JSON.stringify(line)}\n`)
-      writeFileSync(join(directory, name + TRACE_SUFFIX), text.join(''), { mode: OUTPUT_MODE })
+      replaceFileSync(join(directory, name + TRACE_SUFFIX), text.join(''), { mode: 0o600 })
     }
   })
 

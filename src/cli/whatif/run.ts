@@ -2,11 +2,11 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
 import * as TE from 'fp-ts/lib/TaskEither.js'
-import { writeFileSync } from 'node:fs'
+import { printable } from '../../base/text.ts'
 import { targetOfArguments } from '../../client/ceph-command.ts'
 import { saveDumps } from './dump-directory.ts'
-import { readInputs } from '../../launch/input-files.ts'
-import { trySystemCall } from '../../node/os/system-error.ts'
+import { inputFilesAt, readInputs } from '../../launch/input-files.ts'
+import { outputProblem, writeOutput } from '../../node/os/write-output.ts'
 import { decodeSnapshot, type Snapshot } from '../../whatif/dumps.ts'
 import {
   evaluateWhatif,
@@ -30,7 +30,8 @@ const PROGRESS_MS = 2000
 // Writes through the stream, which waits for a slow reader. A reader that has closed the pipe must not change the exit code.
 const print = (stream: NodeJS.WriteStream, text: string): void => {
   if (stream.listenerCount('error') === 0) stream.on('error', () => undefined)
-  stream.write(`${text}\n`)
+  // The result on stdout may be JSON, and is escaped where it is formatted.
+  stream.write(`${stream === process.stderr ? printable(text) : text}\n`)
 }
 
 const progressOf = (what: string): OnProgress => {
@@ -76,14 +77,14 @@ const outputResult = (args: Arguments, whatifResult: WhatifResult): E.Either<str
   const last = replies.at(-1)
   let resultToPrint = whatifResult
   if (outFile !== undefined && outFile !== '-' && last !== undefined && prediction !== undefined) {
-    const written = trySystemCall(() => writeFileSync(outFile, last.reply.data))
+    const written = writeOutput(outFile, last.reply.data)
     if (E.isLeft(written)) return E.left(`-o ${outFile}: ${written.left}`)
     const reply = { ...last.reply, data: Buffer.alloc(0) }
     resultToPrint = { ...whatifResult, replies: replies.with(-1, { ...last, reply }) }
   }
   const hold = args.hold === undefined ? undefined : prediction && planHold(snapshot.map, prediction)
   if (hold !== undefined) {
-    const written = trySystemCall(() => writeFileSync(holdFile, holdFileText(snapshot.map, hold)))
+    const written = writeOutput(holdFile, holdFileText(snapshot.map, hold))
     if (E.isLeft(written)) return E.left(`--hold ${holdFile}: ${written.left}`)
   }
   output(
@@ -110,6 +111,15 @@ const answer = (args: Arguments, snapshot: Snapshot, request: WhatifRequest): E.
         return E.right(EXIT[surveyVerdict(survey)])
       })
 
+const outputsProblem = ({ from, steps, inFile, outFile, hold }: Arguments): string | undefined => {
+  const inputs = inputFilesAt([...from, ...steps, ...(inFile === undefined ? [] : [inFile])])
+  const problems = Object.entries({ '-o': outFile, '--hold': hold }).flatMap(([option, path = '-']) => {
+    const problem = path === '-' ? undefined : outputProblem(path, inputs)
+    return problem === undefined ? [] : [`${option} ${path}: ${problem}`]
+  })
+  return problems[0]
+}
+
 const execute = async (args: Arguments, help: string): Promise<E.Either<string, number>> => {
   if (args.help) {
     print(process.stdout, help.trimEnd())
@@ -117,6 +127,8 @@ const execute = async (args: Arguments, help: string): Promise<E.Either<string, 
   }
   const hasQuestion = hasSteps(args) || args.each !== undefined
   if (!hasQuestion && args.save === undefined) return E.left(help.trimEnd())
+  const problem = outputsProblem(args)
+  if (problem !== undefined) return E.left(problem)
   const request = buildRequest(args)
   if (E.isLeft(request)) return request
   const snapshot = await loadSnapshot(args)()

@@ -1,61 +1,39 @@
-/** Atomic replacement of a small file. */
-import * as E from 'fp-ts/lib/Either.js'
-import {
-  chmodSync,
-  chownSync,
-  promises as fs,
-  realpathSync,
-  renameSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs'
+/**
+ * Atomic replacement of a file: a reader sees the old content or the whole new one. A symbolic link is followed, and an existing file keeps
+ * its owner. Both functions throw system errors.
+ *
+ * The content is written in `tmpfileCreated`, because write-file-atomic 6 ignores a short write, and would install half a file on a full disk.
+ */
+import { promises as fs, writeFileSync } from 'node:fs'
+import writeFileAtomic from 'write-file-atomic'
 
 interface ReplaceOptions {
   /** By default, an existing file keeps its mode. */
-  readonly mode?: number
-  /** Whether to fsync the new contents before the rename. */
+  readonly mode?: number | undefined
+  /** Whether to fsync the new content before the rename. */
   readonly flush?: boolean
 }
 
-/**
- * Writes `PATH.new` and renames it to `path`, so that a reader never sees a partial file. A symbolic link is followed. An existing file
- * keeps its owner if this process runs as root. Throws system errors.
- */
-export const replaceFileSync = (path: string, text: string, options: ReplaceOptions = {}): void => {
-  const existing = statSync(path, { throwIfNoEntry: false })
-  const target = existing === undefined ? path : realpathSync(path)
-  const temporaryPath = `${target}.new`
-  // A file that an interrupted call has left would keep its own mode.
-  rmSync(temporaryPath, { force: true })
-  const mode = options.mode ?? existing?.mode
-  writeFileSync(temporaryPath, text, { ...options, mode, flag: 'wx' })
-  if (existing !== undefined && process.geteuid?.() === 0)
-    chownSync(temporaryPath, existing.uid, existing.gid)
-  // Restores the permissions that the umask has removed.
-  if (mode !== undefined) chmodSync(temporaryPath, mode)
-  renameSync(temporaryPath, target)
-}
-
-const unlessMissing = (error: unknown): undefined | Promise<never> =>
-  error instanceof Error && 'code' in error && error.code === 'ENOENT'
-    ? undefined
-    : Promise.reject(E.toError(error))
-
-/** Like `replaceFileSync`, for a running monitor, which must not wait for a disk. Rejects with system errors. */
-export const replaceFile = async (
+export const replaceFileSync = (
   path: string,
-  text: string,
-  options: ReplaceOptions = {},
-): Promise<void> => {
-  const existing = await fs.stat(path).catch(unlessMissing)
-  const target = existing === undefined ? path : await fs.realpath(path)
-  const temporaryPath = `${target}.new`
-  await fs.rm(temporaryPath, { force: true })
-  const mode = options.mode ?? existing?.mode
-  await fs.writeFile(temporaryPath, text, { ...options, mode, flag: 'wx' })
-  if (existing !== undefined && process.geteuid?.() === 0)
-    await fs.chown(temporaryPath, existing.uid, existing.gid)
-  if (mode !== undefined) await fs.chmod(temporaryPath, mode)
-  await fs.rename(temporaryPath, target)
-}
+  content: string | Uint8Array,
+  { mode, flush = false }: ReplaceOptions = {},
+): void =>
+  writeFileAtomic.sync(path, '', {
+    mode,
+    fsync: flush,
+    tmpfileCreated: (temporary) => writeFileSync(temporary, content),
+  })
+
+/** For a running monitor, which must not wait for a disk. */
+export const replaceFile = (
+  path: string,
+  content: string | Uint8Array,
+  { mode, flush = false }: ReplaceOptions = {},
+): Promise<void> =>
+  writeFileAtomic(path, '', {
+    mode,
+    fsync: flush,
+    // eslint-disable-next-line @typescript-eslint/no-misused-promises -- the library awaits the result, although its types do not say so
+    tmpfileCreated: (temporary) => fs.writeFile(temporary, content),
+  })

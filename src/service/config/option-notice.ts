@@ -10,8 +10,15 @@ import { splitOptionList } from '../../base/text.ts'
 import { parseCryptoTypes } from '../../codec/type/crypto-type.ts'
 import { RELEASE, releaseOfName } from '../../codec/type/release.ts'
 import { MONITOR_PATH_OPTIONS, PATH_OPTION_HINT } from '../../config/guarded-option.ts'
-import { IGNORED_OPTIONS, OPTIONS, optionsForRelease } from '../../config/option.ts'
+import {
+  IGNORED_OPTIONS,
+  isMonitorSection,
+  OPTIONS,
+  optionsForRelease,
+  OWN_OPTIONS,
+} from '../../config/option.ts'
 import { APPLIED_STARTUP_OPTIONS } from '../../config/options.ts'
+import { parseVersion } from '../../map/ceph-version.ts'
 import { channelValuesOf, FACILITIES, SEVERITY_BY_NAME } from '../log/channel-setting.ts'
 import { NEW_POLICY_NOTICE } from '../monmap/ciphers.ts'
 
@@ -84,6 +91,16 @@ const VALUE_RULES: readonly ValueRule[] = [
     isUsable: isPerChannel((value) => /^(?:true|false|1|0)$/.test(value)),
     expected: 'true or false',
   },
+  {
+    names: /^monclave_ceph_version$/,
+    isUsable: (text) => text === '' || parseVersion(text) !== undefined,
+    expected: 'the whole line that `ceph-mon --version` prints',
+  },
+  {
+    names: /^monclave_accept_older_osdmap$/,
+    isUsable: (text) => splitOptionList(text).every((word) => /^(?:osd\.)?\d+$/.test(word)),
+    expected: 'a list of OSD ids, such as 3,7',
+  },
 ]
 
 /** Whether the value allows no connection mode or authentication method, and so no login. */
@@ -124,6 +141,21 @@ export const isReadFromDatabase = (name: string, release: number): boolean =>
   (APPLIED_STARTUP_OPTIONS.has(name) ||
     [OPTIONS, optionsForRelease(release)].some((schema) => schema.get(name)?.runtime === true))
 
+/** Why one of Monclave's own options would have no effect in this section of the configuration database; undefined if it would have. */
+export const whyNotStored = (
+  section: string,
+  name: string,
+  text: string,
+  release: number,
+): string | undefined => {
+  if (!OWN_OPTIONS.has(name)) return undefined
+  if (!isMonitorSection(section))
+    return `${name} is an option of monitors: set it for mon, not for ${section}`
+  return isReadFromDatabase(name, release)
+    ? whyUnusable(name, text)
+    : `${name} is not stored: ${PATH_OPTION_HINT}`
+}
+
 /** Ceph's monitors ignore startup options in the database too. These are the ones that an operator has no reason to expect that of. */
 const SURPRISING_STARTUP_OPTION = /^(?:monclave|auth)_/
 
@@ -137,7 +169,7 @@ export const storedOptionNotice = (
   text: string,
   release: number,
 ): string | undefined => {
-  if (!/^(?:|global|mon|mon\..*)$/.test(section)) return undefined
+  if (!isMonitorSection(section)) return undefined
   const isLocal =
     MONITOR_PATH_OPTIONS.has(name) ||
     (SURPRISING_STARTUP_OPTION.test(name) && !isReadFromDatabase(name, release))

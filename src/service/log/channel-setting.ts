@@ -1,6 +1,8 @@
 /**
  * Parses cluster log options that may differ per channel: `default=/a/$channel.log cluster=/b.log`, or one value for all channels.
  *
+ * Differs (safe): A value of `mon_cluster_log_file` that begins with `/` is one path. If the path has a blank or `=`, Ceph reads it as a list of
+ *          channels, and writes no cluster log.
  * Source: ceph src/mon/LogMonitor.cc LogMonitor::update_log_channels; src/common/str_map.cc get_conf_str_map_helper.
  */
 import { memoize } from '../../base/memo.ts'
@@ -27,6 +29,7 @@ export const channelSetting = (options: OptionsView, name: string, channel: stri
 export const channelValuesOf = (text: string): readonly string[] => [...parseSetting(text).values()]
 
 const parseSetting = (text: string): ValueByChannel => {
+  if (text.startsWith('/')) return new Map([[DEFAULT_CHANNEL, text]])
   const tokens = text.split(/[,;\s]+/).filter((token) => token !== '')
   const [only = ''] = tokens
   return new Map(

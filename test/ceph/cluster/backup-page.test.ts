@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict'
 import { type ChildProcess, execFileSync, spawn, spawnSync } from 'node:child_process'
-import { mkdirSync, openSync, readFileSync, rmSync } from 'node:fs'
+import { mkdirSync, openSync, readFileSync, rmSync, statSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { commandsOf, examplesIn, patternOf } from '../../../tools/docs/examples.ts'
@@ -119,7 +119,8 @@ describe('the commands for backups and disasters', () => {
     assert.match(follow('ceph tell mon.a backup'), /"path": ".*\/var\/backups\/ceph\/mon\/ceph-a\/a-/)
     mkdirSync(at('srv'))
     recipient = /age1\w+/.exec(follow('monclave vault key'))?.[0] ?? ''
-    follow('ceph auth get mon.')
+    spawnSync('bash', ['-c', ['umask', 'ceph auth get mon.'].map(commandOf).join('\n')], shell())
+    assert.equal(statSync(at('mon.keyring')).mode & 0o777, 0o600)
     const log = openSync(at('vault.log'), 'w')
     vault = spawn('bash', ['-c', `exec ${commandOf('monclave vault run')}`], {
       ...shell(),

@@ -54,6 +54,7 @@ describe('startCluster with an OSD and a manager', () => {
     })
     const { osdmap, mgrmap } = await cluster.command('status')
     assert.deepEqual([osdmap.num_up_osds, osdmap.num_in_osds, mgrmap.available], [1, 1, true])
+    assert.equal(readFileSync(join(directory, 'osd.0/type'), 'utf8').trim(), 'bluestore')
     await askS3(access(), 'PUT', '/bucket')
     rados('put', 'object', cluster.conf)
   })

@@ -193,10 +193,10 @@ describe('the package', function () {
     const names = readdirSync(join(project, 'node_modules/monclave')).sort()
     assert.deepEqual(names, [
       '.github',
+      'CHANGELOG.md',
       'LICENSE',
       'NOTICE',
       'README.md',
-      'CHANGELOG.md',
       'SECURITY.md',
       'bin',
       'dist',

@@ -43,7 +43,7 @@ describe('the settings of a bucket', () => {
   after(() => rmSync(HOME, { recursive: true }))
 
   for (const [what, env, expected] of [
-    ['no file', { AWS_CONFIG_FILE: '/missing' }, [undefined, 'us-east-1', false]],
+    ['no file', { HOME: '/missing' }, [undefined, 'us-east-1', false]],
     ['the default profile', {}, [undefined, 'first', false]],
     ['a named profile', { AWS_PROFILE: 'plain' }, ['https://plain.test', 'second', true]],
     ['the section of services first', { AWS_PROFILE: 'nested' }, ['https://nested.test', 'us-east-1', false]],
@@ -116,6 +116,9 @@ describe('the settings of a bucket', () => {
   })
 
   for (const [env, message] of [
+    [{ AWS_CONFIG_FILE: '/missing' }, /server is not known: AWS_CONFIG_FILE cannot be read/],
+    [{ AWS_PROFILE: 'plian' }, /server is not known: there is no profile plian/],
+    [{ AWS_ENDPOINT: 'https://plain.test' }, /server is not known: the variable AWS_ENDPOINT is not read/],
     [{ AWS_PROFILE: 'dangling' }, /the profile dangling names \[services missing\], which is not in/],
     [{ AWS_PROFILE: 'bare' }, /endpoint_url of the profile bare is plain\.test, and not an address/],
     [{ AWS_CA_BUNDLE: '/missing' }, /AWS_CA_BUNDLE cannot be read: ENOENT/],

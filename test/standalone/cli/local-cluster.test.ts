@@ -36,9 +36,9 @@ describe('a new cluster in a directory', () => {
     assert.deepEqual([modeOf('new', 'cluster'), modeOf('new', 'cluster', 'keyring')], [0o700, 0o600])
   })
 
-  it('keeps the mode of a directory that already exists', () => {
+  it('keeps other users out of a directory that already exists, but not its group', () => {
     mkdirSync(join(parent, 'made'))
-    chmodSync(join(parent, 'made'), 0o750)
+    chmodSync(join(parent, 'made'), 0o755)
     assert.ok(E.isRight(createCluster(join(parent, 'made'), 1, 3300)))
     assert.deepEqual([modeOf('made'), modeOf('made', 'keyring')], [0o750, 0o600])
   })

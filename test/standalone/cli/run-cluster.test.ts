@@ -50,7 +50,9 @@ describe('monclave run', () => {
       const [, page = ''] = /mon\.a {2}(http:\S+)/.exec(text) ?? []
       // The reply comes when the line is committed.
       spawnSync(process.execPath, ['bin/monclave', 'ceph', '-d', join(directory, 'cluster'), 'log', 'a line'])
-      metrics = await (await fetch(`${page}metrics`)).text()
+      assert.ok(status.includes(page), status)
+      assert.equal((await fetch(page.replace(/\?.*/, 'events'))).status, 401)
+      metrics = await (await fetch(page.replace('?', 'metrics?'))).text()
     })
     assert.match(said, /quorum after .*services:\s+mon: 3 daemons, quorum a,b,c/s)
     assert.match(status, /mon\.a .* leader +3 of 3 in quorum\n/)

@@ -84,7 +84,10 @@ describe('monclave run for scripts', () => {
       monclave(['run', ...ONE, ...args, '--', 'sh', '-c', script, process.execPath])
     const kept = ['--dir', join(directory, 'kept'), '--port', String(await findFreePortBase(1))]
     assert.match(run('--pool', 'p').stderr, /pool 'p' removed/)
-    assert.match(run(...kept, '--pools', 'p').stderr, /^warning: --pool .* no OSDs[^]*pool 'p' removed/)
+    assert.match(
+      run(...kept, '--pools', 'p').stderr,
+      /^warning: the cluster has pools but no OSDs[^]*pool 'p' removed/,
+    )
     const forbidden = ['--options', 'mon_allow_pool_delete=false']
     assert.match(
       run(...kept, '--pool', 'p:rbd', '--set', 'osd_pool_default_size=4', ...forbidden).stderr,

@@ -22,12 +22,12 @@ describe('saving a setting in ceph.conf', () => {
     assert.deepEqual(saveSettings(path, [['mon_lease', '7']]), E.right(undefined))
 
   for (const mode of [0o600, 0o666])
-    it(`keeps mode ${mode.toString(8)}, also after an interrupted attempt`, () => {
+    it(`keeps mode ${mode.toString(8)}, and the files beside it`, () => {
       fs.chmodSync(conf, mode)
-      fs.writeFileSync(`${conf}.new`, 'partial', { mode: 0o644 })
+      fs.writeFileSync(`${conf}.new`, 'a draft', { mode: 0o644 })
       save()
       assert.equal(fs.statSync(conf).mode & 0o777, mode)
-      assert.deepEqual(fs.readdirSync(directory), ['ceph.conf'])
+      assert.deepEqual(fs.readdirSync(directory), ['ceph.conf', 'ceph.conf.new'])
     })
 
   it('keeps the owner', () => {

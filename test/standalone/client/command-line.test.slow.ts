@@ -5,7 +5,7 @@ import { mkdtempSync, readFileSync, rmSync, statSync, symlinkSync } from 'node:f
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { shellCommands } from '../../../src/launch/environment.ts'
-import { type Cluster, startCluster } from '../../../src/library/monclave.ts'
+import { type Cluster, connect, startCluster } from '../../../src/library/monclave.ts'
 import { pollUntil } from '../../../src/library/quorum.ts'
 import { linuxOnly } from '../../../tools/harness/linux-only.ts'
 
@@ -94,8 +94,83 @@ describe('the programs of a local cluster', () => {
     assert.equal((await local.command('osd ls', { format: 'json' })).trim(), '[]')
   })
 
+  it('keep an output file if the command fails, or if it is the input', () => {
+    const tried = (words: string) =>
+      sh(`echo kept >"$1/out"; bin/monclave ceph -d "$0" ${words} -o "$1/out"; cat "$1/out"`)
+    assert.equal(tried('auth get client.nobody').stdout, 'kept\n')
+    const { stdout, stderr } = tried('config-key set k -i "$1/../${1##*/}/out"')
+    assert.deepEqual([stdout, /is also an input/.test(stderr)], ['kept\n', true])
+  })
+
+  it('use the cluster that is named, although ./cluster exists, or refuse', () => {
+    const inWork = (line: string, env = {}) =>
+      sh(
+        `m=$PWD/bin/monclave; cd "$1"; mkdir -p .ceph; cp ${real.conf} .ceph/real.conf; HOME=$1 $m ${line}`,
+        env,
+      )
+    assert.equal(inWork('ceph fsid').stdout.trim(), local.fsid)
+    assert.equal(inWork('ceph --cluster real fsid').stdout.trim(), real.fsid)
+    assert.ok(inWork('status', { CEPH_CONF: real.conf }).stdout.includes(real.conf))
+    for (const [line, env, expected] of [
+      ['ceph --cluster real fsid', { CEPH_CONF: local.conf }, /--cluster is real, but CEPH_CONF is/],
+      [`ceph -d cluster -c ${real.conf} fsid`, {}, /--dir and --conf both name a cluster/],
+      ['ceph -d "" fsid', {}, /--dir is empty/],
+      ['top', { CEPH_CONF: '.ceph/real.conf' }, /no cluster of monclave run/],
+      ['kill a', { CEPH_CONF: '.ceph/real.conf' }, /no cluster of monclave run/],
+    ] as const)
+      assert.match(inWork(line, env).stderr, expected)
+  })
+
+  it('print the control characters of a name as text', async () => {
+    const name = 'p\nforged\x1b[8m'
+    await local.command('osd pool create', { pool: name, pg_num: 1 })
+    await local.command('health mute', { code: name, sticky: true })
+    for (const command of ['status', 'top'])
+      assert.ok(sh(`bin/monclave ${command} -d "$0"`).stdout.includes('p\\x0aforged\\x1b[8m'), command)
+  })
+
+  linuxOnly('a limit of address space').it('refuse a file without end, within a limit of memory', () => {
+    for (const [line, mib] of [
+      ['monclave ceph -c /dev/zero fsid', 16],
+      ['monclave ceph -d "$0" -k /dev/zero fsid', 16],
+      ['monclave ceph -d "$0" --keyfile /dev/zero fsid', 16],
+      ['monclave ceph -d "$0" --monmap /dev/zero fsid', 64],
+      ['monclave ceph -d "$0" -i - config-key set k </dev/zero', 64],
+      ['monclave vault check "$1" --key /dev/zero', 16],
+      ['monclave report /dev/zero -o "$1/page"', 500],
+      ['ceph-mon -f -i a -c /dev/zero', 16],
+      ['ceph-mon --mkfs -i a -c "$0/ceph.conf" --mon-data "$1/mon" --monmap /dev/zero', 64],
+    ] as const) {
+      const { stdout, stderr } = sh(`ulimit -d 1500000; bin/${line}`, {
+        NODE_OPTIONS: '--max-old-space-size=256',
+      })
+      assert.ok((stdout + stderr).includes(`larger than the limit of ${mib} MiB`), `${line}: ${stderr}`)
+    }
+  })
+
+  it('reject a library call that names no cluster, user or argument correctly', async () => {
+    const { conf } = local
+    for (const [options, expected] of [
+      [{ conf: undefined }, /no value for conf/],
+      [{ conf, id: '' }, /no value for id/],
+      [{ conf, user: 'reader' }, /no option user; the nearest is id/],
+      [{ conf, timeoutMs: '5s' }, /needs the type number for timeoutMs, not '5s'/],
+    ] as readonly (readonly [object, RegExp])[])
+      await assert.rejects(connect(options), expected)
+    await assert.rejects(local.command('osd pool create', { pool: 'ec', type: 'erasure' }), {
+      code: 'EINVAL',
+      message: /there is no argument type; the nearest is pool_type/,
+    })
+    assert.ok(!(await local.command('osd pool ls')).includes('ec'))
+    const program = `import { connect } from 'monclave'; const c = await connect(); console.log(c.fsid); await c.close()`
+    assert.equal(
+      sh(`node --input-type=module -e "${program}"`, { CEPH_CONF: conf }).stdout.trim(),
+      local.fsid,
+    )
+  })
+
   linuxOnly('abstract sockets').it(
-    'refuse a second start until the first has stopped, and then warn of another size',
+    'refuse a second start until the first has stopped, and then another size',
     async () => {
       const conf = readFileSync(local.conf, 'utf8')
       symlinkSync(folder, join(work, 'link'))
@@ -105,8 +180,8 @@ describe('the programs of a local cluster', () => {
       assert.match(sh('bin/monclave run -d "$0" -- true').stderr, /is running already/)
       assert.equal(readFileSync(local.conf, 'utf8'), conf)
       await local.stop()
-      local = await startCluster({ folder, monitors: 3 })
-      assert.match(local.warnings.join(), /already has a cluster of 1/)
+      await assert.rejects(startCluster({ folder, monitors: 3 }), /already has a cluster of 1/)
+      local = await startCluster({ folder })
       assert.deepEqual(local.monitors, ['a'])
     },
   )

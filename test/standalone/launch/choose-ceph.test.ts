@@ -64,9 +64,30 @@ describe('the choices of the launcher', () => {
     )
   })
 
-  it('keeps the release of an existing cluster, and says so', async () => {
-    const said = await choose({ directory: existing('old'), release: 'tentacle' })
-    assert.match(said, /^pacific .* keeps its release, pacific .* daemons are of Ceph 20\.2\.4$/)
+  it('refuses what cannot take effect', async () => {
+    const [directory, daemons] = [existing('old'), { osd: 0, mgr: 0, mds: undefined }]
+    const withOsd = existing('with-osd')
+    mkdirSync(join(withOsd, 'osd.0'))
+    for (const name of ['ready', 'type']) writeFileSync(join(withOsd, 'osd.0', name), 'memstore')
+    for (const [request, expected] of [
+      [{ directory, release: 'tentacle' }, /has the release pacific, not tentacle; leave that option out/],
+      [
+        { release: 'reef', settings: [['monclave_release', 'squid']] },
+        /given as reef, and in monclave_release as squid/,
+      ],
+      [
+        { directory: existing('new-keys', 'tentacle'), keyType: 'aes256k' },
+        /keeps its keys, which are not of type aes256k/,
+      ],
+      [{ daemons, store: { bytes: 1n << 30n } }, /^--osd-size .* the cluster has no OSDs/],
+      [
+        { directory: withOsd, store: { kind: 'bluestore' } },
+        /^--osd-store .* existing OSDs keep their stores/,
+      ],
+      [{ directory: join(work, '12:30') }, /cannot be put into PATH/],
+    ] as const)
+      assert.match(await choose(request), expected)
+    assert.match(await choose({ directory: withOsd, store: { kind: 'memstore' } }), /^pacific aes /)
   })
 
   it('refuses OSDs that are too old for the release, and names the remedy', async () => {

@@ -10,15 +10,15 @@ import { byBytes, sortedEntries } from '../../../base/ordered.ts'
 import { fileText } from '../../../base/text.ts'
 import { mapItems, type Work } from '../../../base/work.ts'
 import { parseConfFileWork } from '../../../config/conf-file.ts'
-import { parseOptionValue, printOptionValue } from '../../../config/option-value.ts'
+import { printOptionValue } from '../../../config/option-value.ts'
 import { serviceCommand } from '../../command.ts'
 import type { Context } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
 import { CHANGES_MAX, tooManyChangesError, updateAfterLoading } from '../../long-input.ts'
 import { replied, failed, output } from '../../reply.ts'
 import { sectionNamed } from '../config-map.ts'
-import { findOption, hasFlag } from '../known-option.ts'
-import { storedOptionNotice } from '../option-notice.ts'
+import { findOption, hasFlag, parseStoredValue } from '../known-option.ts'
+import { storedOptionNotice, whyNotStored } from '../option-notice.ts'
 import { prepareChanges } from '../prepare.ts'
 import type { ConfigChanges } from '../state.ts'
 
@@ -59,7 +59,10 @@ function* parseSections(context: Context, input: Buffer): Work<E.Either<string, 
     const settings = yield* mapItems(sortedEntries(keys, byBytes), ([name, text]) => ({
       name,
       text,
-      value: storableValue(context, name, text),
+      value:
+        whyNotStored(section, name, text, context.release) === undefined
+          ? storableValue(context, name, text)
+          : undefined,
     }))
     sections.push([section, settings])
   }
@@ -94,6 +97,6 @@ const storableValue = (context: Context, name: string, text: string): string | u
   const option = findOption(context, name)
   if (option === undefined || hasFlag(option, 'no_mon_update') || hasFlag(option, 'cluster_create'))
     return undefined
-  const value = parseOptionValue(option, text)
+  const value = parseStoredValue(context, option, text)
   return E.isLeft(value) ? undefined : printOptionValue(value.right)
 }

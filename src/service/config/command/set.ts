@@ -1,14 +1,14 @@
 /** `config set <who> <name> <value> [--force]`. Source: ceph src/mon/ConfigMonitor.cc ConfigMonitor::prepare_command. */
 import * as E from 'fp-ts/lib/Either.js'
 import { optionNameOf } from '../../../config/option.ts'
-import { OUT_OF_RANGE, parseOptionValue, printOptionValue } from '../../../config/option-value.ts'
+import { OUT_OF_RANGE, printOptionValue } from '../../../config/option-value.ts'
 import { serviceCommand } from '../../command.ts'
 import type { CommandReply, Context } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
 import { replied, done, failed } from '../../reply.ts'
 import { configKey, parseTrimmedTarget } from '../config-map.ts'
-import { findOption, hasFlag } from '../known-option.ts'
-import { locksEverybodyOut, storedOptionNotice, whyUnusable } from '../option-notice.ts'
+import { findOption, hasFlag, parseStoredValue } from '../known-option.ts'
+import { locksEverybodyOut, storedOptionNotice, whyNotStored, whyUnusable } from '../option-notice.ts'
 import { prepareChanges } from '../prepare.ts'
 
 export const configSet = serviceCommand({
@@ -24,6 +24,8 @@ export const configSet = serviceCommand({
     if (E.isLeft(normalized)) return normalized
     const target = parseTrimmedTarget(who)
     if (target === undefined) return replied(request, unrecognizedTargetError(who))
+    const refusal = force === true ? undefined : whyNotStored(target.section, name, value, context.release)
+    if (refusal !== undefined) return replied(request, failed(ERRNO.EINVAL, refusal))
     const changes = new Map([[configKey(target, name), normalized.right]])
     const notice =
       storedOptionNotice(target.section, name, normalized.right, context.release) ??
@@ -53,7 +55,7 @@ const normalizeValue = (context: Context, name: string, text: string): E.Either<
   if (option === undefined) return E.left(failed(ERRNO.EINVAL, `unrecognized config option '${name}'`))
   // An empty string parses as the blank address, which ceph.conf allows; `config set` refuses it.
   const isEmptyAddr = text === '' && (option.type === 'addr' || option.type === 'addrvec')
-  const value = isEmptyAddr ? E.left('') : parseOptionValue(option, text)
+  const value = isEmptyAddr ? E.left('') : parseStoredValue(context, option, text)
   if (E.isLeft(value))
     return E.left(
       failed(value.left === OUT_OF_RANGE ? ERRNO.ERANGE : ERRNO.EINVAL, `error parsing value: ${value.left}`),

@@ -1,0 +1,31 @@
+/** Which cluster of `monclave run` a subcommand acts on. */
+import { type Command, Option } from 'commander'
+import { existsSync } from 'node:fs'
+import { dirname, join, resolve } from 'node:path'
+import { printable } from '../base/text.ts'
+import { DEFAULT_DIRECTORY } from '../client/ceph-command.ts'
+
+export const directoryOption = (): Option =>
+  new Option(
+    '-d, --dir <directory>',
+    `directory of the cluster (default: that of CEPH_CONF, or ${DEFAULT_DIRECTORY})`,
+  )
+
+/**
+ * The absolute path of the directory: that of `--dir`, or that of CEPH_CONF, which the command of `monclave run -- COMMAND` has. Ends the
+ * program if CEPH_CONF names a cluster of another kind, unless the subcommand only continues a `monclave run`, which ignores the variable.
+ */
+export const directoryOf = (command: Command, { followsRun = false } = {}): string => {
+  const { dir } = command.opts<{ dir?: string }>()
+  const conf = process.env['CEPH_CONF'] ?? ''
+  if (dir === '') return command.error('error: --dir is empty; for the current directory, give .')
+  if (dir !== undefined) return resolve(dir)
+  if (conf !== '' && existsSync(join(dirname(conf), 'monmap'))) return resolve(dirname(conf))
+  return conf === '' || followsRun
+    ? resolve(DEFAULT_DIRECTORY)
+    : command.error(
+        printable(
+          `CEPH_CONF is ${conf}, which is no cluster of monclave run; name one with --dir, or use monclave ceph`,
+        ),
+      )
+}

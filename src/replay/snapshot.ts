@@ -19,6 +19,8 @@ import type { Disk } from '../store/disk.ts'
 import type { Transaction } from '../store/transaction.ts'
 import { StoreView } from '../store/view.ts'
 import { packReplies, type PackedReplies, packLog, type Chunks, unpackReplies, unpackLog } from './packed.ts'
+import { wireBytes } from '../base/text.ts'
+import { PLACEHOLDER } from './redact-option.ts'
 import { redactKeyTexts } from './redact.ts'
 import { type KindBuilder, readValue, ValueWriter } from './value.ts'
 
@@ -144,18 +146,26 @@ export const firstDifference = (state: MonitorState, recorded: Buffer): string |
   ]
   for (let pair = pairs.pop(); pair !== undefined; pair = pairs.pop()) {
     const [path, a, b] = pair
-    if (Object.is(a, b)) continue
+    if (Object.is(a, b) || isRedactionOf(a, b)) continue
     if (!isObject(a) || !isObject(b) || a['length'] !== b['length']) return path.slice(1)
     if (seen.get(a) === b) continue
     seen.set(a, b)
-    if (Buffer.isBuffer(a)) {
-      if (!Buffer.isBuffer(b) || !a.equals(b)) return path.slice(1)
-    } else {
-      // Skip a field that only one side has: it is from another version of the code.
-      for (const name of Object.keys(a)) if (name in b) pairs.push([`${path}.${name}`, a[name], b[name]])
-    }
+    if (Buffer.isBuffer(a)) return path.slice(1)
+    // Skip a field that only one side has: it is from another version of the code.
+    for (const name of Object.keys(a)) if (name in b) pairs.push([`${path}.${name}`, a[name], b[name]])
   }
   return undefined
+}
+
+/** Whether `ours` differs from `theirs` only by placeholders. Older recordings have the values of all options. */
+const isRedactionOf = (ours: unknown, theirs: unknown): boolean => {
+  const [a, b] = [ours, theirs].map((one) => (typeof one === 'string' ? wireBytes(one) : one))
+  return (
+    Buffer.isBuffer(a) &&
+    Buffer.isBuffer(b) &&
+    a.length === b.length &&
+    (a.equals(b) || a.every((byte, i) => byte === b[i] || byte === PLACEHOLDER.charCodeAt(0)))
+  )
 }
 
 const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>

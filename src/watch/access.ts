@@ -29,7 +29,7 @@ export const parseWatchAddress = (text: string): E.Either<string, WatchAddress> 
     : E.left(`'${text}' is neither a port nor IP:PORT`)
 }
 
-export const isLoopback = (host: string): boolean => /^127(\.\d+){3}$/.test(host) || host === '::1'
+const isLoopback = (host: string): boolean => /^127(\.\d+){3}$/.test(host) || host === '::1'
 
 /** The address at which a server with this token may listen. Errors: a message for the user. */
 export const parseServedAddress = (text: string, token: string): E.Either<string, WatchAddress> =>

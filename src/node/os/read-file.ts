@@ -15,7 +15,7 @@ export const FILE_MIB_MAX = {
 
 type FileKind = keyof typeof FILE_MIB_MAX
 
-export const STDIN = 0
+const STDIN = 0
 const CHUNK_BYTES = 1 << 16
 const RETRY_MS = 10
 

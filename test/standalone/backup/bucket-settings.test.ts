@@ -117,7 +117,7 @@ describe('the settings of a bucket', () => {
 
   for (const [env, message] of [
     [{ AWS_CONFIG_FILE: '/missing' }, /server is not known: AWS_CONFIG_FILE cannot be read/],
-    [{ AWS_PROFILE: 'plian' }, /server is not known: there is no profile plian/],
+    [{ HOME: '/missing', AWS_PROFILE: 'plian' }, /server is not known: there is no profile plian/],
     [{ AWS_ENDPOINT: 'https://plain.test' }, /server is not known: the variable AWS_ENDPOINT is not read/],
     [{ AWS_PROFILE: 'dangling' }, /the profile dangling names \[services missing\], which is not in/],
     [{ AWS_PROFILE: 'bare' }, /endpoint_url of the profile bare is plain\.test, and not an address/],

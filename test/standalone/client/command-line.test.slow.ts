@@ -129,6 +129,27 @@ describe('the programs of a local cluster', () => {
       assert.ok(sh(`bin/monclave ${command} -d "$0"`).stdout.includes('p\\x0aforged\\x1b[8m'), command)
   })
 
+  it('let no name forge the verdict of whatif', () => {
+    const { stdout } = sh(
+      'bin/monclave whatif -d "$0" osd pool set "$(printf \'p\\nforged\\033[8m\')" size 2',
+    )
+    assert.ok(
+      stdout.includes('forged\\x1b[8m') && !/^forged/m.test(stdout) && !stdout.includes('\x1b'),
+      stdout,
+    )
+  })
+
+  it('replace no input with a page or another output', () => {
+    sh('cp -r traces/leader-and-peon-killed "$1/t" && cp -r test/fixture/whatif/20 "$1/dumps"')
+    for (const line of [
+      'report "$1/t" -o "$1/t/a.trace.ndjson"',
+      'check-traces --no-tlc "$1/t" -o "$1/t/a.effects.ndjson"',
+      'whatif --from "$1/dumps" osd getcrushmap -o "$1/dumps/osdmap"',
+      'whatif --from "$1/dumps" osd out 1 --hold "$1/dumps/osdmap"',
+    ])
+      assert.match(sh(`bin/monclave ${line}`).stderr, /is also an input/, line)
+  })
+
   linuxOnly('a limit of address space').it('refuse a file without end, within a limit of memory', () => {
     for (const [line, mib] of [
       ['monclave ceph -c /dev/zero fsid', 16],

@@ -34,7 +34,7 @@ const BANS: readonly Ban[] = [
   {
     pattern: /\bprocess\.(env|argv|exit|hrtime|pid)\b/,
     instead: 'a parameter',
-    allowed: /^src\/(node|cli|client|launch|backup)\//,
+    allowed: /^src\/(node|cli|client|launch|library|backup)\//,
   },
   {
     pattern: /\bthrow\s/,

@@ -32,7 +32,7 @@ export interface AuthIdentity {
   readonly hasClaimedId?: true
   /** The challenge that cephx sent; a client that renews its auth ticket on this connection reuses the challenge for its proof. */
   readonly serverChallenge?: bigint
-  /** The entity's record when it proved its key; `key` is the proven key. Absent when no entity key was required. */
+  /** The proven key, with the entity's last capabilities while it had that key. Absent when no entity key was required. */
   readonly proved?: EntityAuth
   /** The entity's monitor capability; for a peer monitor, it allows everything. */
   readonly caps: MonCap

@@ -24,6 +24,7 @@ import {
 } from './msgr2/handshake-event.ts'
 import { handshake } from './msgr2/handshake-machine.ts'
 import type { HandshakeEffect, HandshakeInput } from './msgr2/handshake-setup.ts'
+import { peerRefusalOf } from './peer-refusal.ts'
 import type { Cancel, Scheduler } from './system.ts'
 
 type EffectOfType<Type extends HandshakeEffect['type']> = Extract<HandshakeEffect, { readonly type: Type }>
@@ -64,6 +65,7 @@ export class HandshakeAttempt implements LinkHandler {
   private running = false
   private readonly cancelTimeout: Cancel
   private isFinished = false
+  private lastFrame: Frame | undefined
 
   constructor(options: {
     readonly id: ConnectionId
@@ -96,6 +98,11 @@ export class HandshakeAttempt implements LinkHandler {
     this.feed(authRepliedEvent(reply))
   }
 
+  /** Client side, after a failure: why the peer does not admit this process, if the failure shows that. */
+  refusalOf(reason: string): string | undefined {
+    return peerRefusalOf({ request: this.authClient?.request, lastFrame: this.lastFrame }, reason)
+  }
+
   /** Ends the attempt without notifying the host. */
   abandon(): void {
     this.end()
@@ -109,6 +116,7 @@ export class HandshakeAttempt implements LinkHandler {
 
   frameReceived(frame: Frame): void {
     this.host.progressed(this)
+    this.lastFrame = frame
     this.feed(toHandshakeEvent(frame))
   }
 

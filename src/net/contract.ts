@@ -72,6 +72,8 @@ export type NetEvent =
       readonly connection: ConnectionId
       readonly addrs: EntityAddrvec
       readonly isRefused: boolean
+      /** Why the peer has not admitted this monitor, for the operator. */
+      readonly refusal?: string
     }
   /** The lossless peer restarted: its side of the session is new. */
   | { readonly _tag: 'RemoteReset'; readonly connection: ConnectionId }

@@ -8,7 +8,7 @@ export const MON_FRAME_BYTES_MAX = 1024 * 1024 * 1024
 export const FRAME_BYTES_MAX_BEFORE_READY = 64 * 1024
 /** The maximum number of bytes that a peer may send before AUTH_DONE; they are kept for AUTH_SIGNATURE. */
 export const TRANSCRIPT_BYTES_MAX = 1024 * 1024
-/** The maximum size of a message's front, except from a monitor. The front is decoded in one go; bulk data belongs in the data part. */
+/** The maximum size of a message's front, except from a monitor and in a manager's report. The front is decoded in one go; bulk data belongs in the data part. */
 export const FRONT_BYTES_MAX = 8 * 1024 * 1024
 /** The maximum size of the banner's payload. It is two u64 today; a later revision may add fields. */
 export const BANNER_PAYLOAD_BYTES_MAX = 1024

@@ -23,7 +23,11 @@ export const isSessionCapable = (
     entity: identity.entityName,
     address: socketAddr,
   }
-  // What is granted after a key was replaced is meant for the holder of the new key.
-  const limit = identity.keyStatus === undefined ? undefined : identity.loginCaps
-  return isCapable(identity.caps, request) && (limit === undefined || isCapable(limit, request))
+  if (identity.keyStatus === undefined) return isCapable(identity.caps, request)
+  // New secrets, and what is granted after a key was replaced, are meant for the holder of the new key.
+  const showsSecrets = service === 'auth' || (service === 'config-key' && !request.opW)
+  return (
+    !showsSecrets &&
+    [identity.caps, identity.loginCaps ?? identity.caps].every((cap) => isCapable(cap, request))
+  )
 }

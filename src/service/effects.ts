@@ -16,14 +16,27 @@ export const ignoreRequest = (request: Request): Extract<QueryResult, { _tag: 'R
   effects: [{ _tag: 'NoReply', request }],
 })
 
-/** Rejects a daemon's message that has invalid content: nothing changes, no reply is sent, and the reason is logged. */
+/** Also logs what was left out of a message whose other parts take effect; see cut.ts. */
+export const withLeftOut = (
+  request: Request,
+  notes: readonly string[],
+  result: UpdateResult,
+): UpdateResult =>
+  notes.length === 0 || !('effects' in result)
+    ? result
+    : { ...result, effects: [...notes.map((why) => malformed(request, why)), ...(result.effects ?? [])] }
+
+const malformed = (request: Request, why: string): ServiceEffect => ({
+  _tag: 'Refused',
+  request,
+  refusal: refusal('Malformed', AUTH_ERRNO.EINVAL, why),
+})
+
+/** Rejects a message that no healthy daemon sends: nothing changes, no reply is sent, and the reason is logged. */
 export const rejectAsInvalid = (
   request: Request,
   why: string,
 ): Extract<UpdateResult, { _tag: 'Replied' }> => ({
   _tag: 'Replied',
-  effects: [
-    { _tag: 'Refused', request, refusal: refusal('Malformed', AUTH_ERRNO.EINVAL, why) },
-    { _tag: 'NoReply', request },
-  ],
+  effects: [malformed(request, why), { _tag: 'NoReply', request }],
 })

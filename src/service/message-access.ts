@@ -111,7 +111,7 @@ export const messageRefusal = (rule: MessageRule, { session, message }: Request)
   if (rule.from !== 'anybody' && rule.from !== session.sender.kind)
     return `only ${SENDERS[rule.from]} may send it`
   if (rule.needs === undefined || isSessionCapable(session, rule.needs)) return undefined
-  const about = rule.aboutEntity?.(message)
+  const about = session.identity.keyStatus === 'removed' ? undefined : rule.aboutEntity?.(message)
   return about !== undefined && isSameEntity(about, session.identity.entityName)
     ? undefined
     : `it needs ${rule.needs.service} ${rule.needs.perms}`

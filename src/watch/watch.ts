@@ -171,7 +171,14 @@ export class Watch {
   }
 
   private publishSoon(): void {
-    if (this.hasReaders) this.publishTimer ??= setTimeout(() => this.publish(), SOON_MS)
+    if (this.hasReaders) this.publishTimer ??= setTimeout(() => this.publishOrWarn(), SOON_MS)
+  }
+
+  /** A bug in the page must not end the monitor. */
+  private publishOrWarn(): void {
+    const published = E.tryCatch(() => this.publish(), E.toError)
+    if (E.isLeft(published))
+      this.options.warn(`internal error: ${published.left.stack ?? published.left.message}`)
   }
 
   private publish(): void {

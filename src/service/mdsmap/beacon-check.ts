@@ -1,13 +1,14 @@
 /**
- * Validates an MDS daemon's beacon. An invalid beacon changes nothing.
+ * Validates an MDS daemon's beacon. An invalid beacon changes nothing; health metrics and metadata are cut to their limits.
  *
  * Limits: NAME_CHARS_MAX characters per name, DAEMONS_MAX daemons, METRICS_MAX health metrics; BYTES_MAX bounds the encoded metadata,
  *         health metrics and compat set.
  * Differs (refuses): an invalid MDS beacon, such as one in the name of another MDS, is logged and ignored.
  */
+import { oneLine } from '../../base/text.ts'
 import { portOf } from '../../codec/type/entity-addr.ts'
 import { encodeCompatSet } from '../../codec/type/compat-set.ts'
-import { encodeStringMap } from '../../codec/type/string-map.ts'
+import type { MdsHealth } from '../../codec/type/mds-health.ts'
 import { toBytes } from '../../codec/writer.ts'
 import type { FsMap } from '../../map/fs-map/fs-map.ts'
 import { daemonOf } from '../../map/fs-map/fs-map-query.ts'
@@ -15,12 +16,15 @@ import { MDS_STATE } from '../../map/fs-map/mds-info.ts'
 import { HEALTH } from '../../codec/type/health.ts'
 import type { MMDSBeacon } from '../../message/mds-beacon.ts'
 import type { Session, Context } from '../contract.ts'
+import { type Cut, fitting, fittingEntries, noteIfFewer } from '../cut.ts'
 import { mdsHealthBytes } from './reports.ts'
 import { daemonNameOf } from '../sender.ts'
 
 const NAME_CHARS_MAX = 255
 const DAEMONS_MAX = 1024
 const METRICS_MAX = 1024
+/** For the message and for the metadata of a metric, if the metrics exceed their limits. */
+const METRIC_BYTES_MAX = 1024
 const BYTES_MAX = { metadata: 1 << 16, health: 1 << 18, compat: 1 << 13 } as const
 
 const STATES: ReadonlySet<number> = new Set(Object.values(MDS_STATE))
@@ -45,20 +49,36 @@ export const beaconError = (
 }
 
 const beaconLimitError = (map: FsMap, m: MMDSBeacon): string | undefined => {
-  if (m.fs.length > NAME_CHARS_MAX) return `the name of its file system has ${m.fs.length} characters`
-  if (m.health.length > METRICS_MAX)
-    return `it has ${m.health.length} health reports, more than ${METRICS_MAX}`
-  if (m.health.some(({ type, severity }) => type === 0 || severity > HEALTH.OK))
-    return 'one of its health reports has no type or an unknown severity'
-  const bytes: Readonly<Record<keyof typeof BYTES_MAX, number>> = {
-    metadata: toBytes((w) => encodeStringMap(w, m.sysInfo)).length,
-    health: mdsHealthBytes(m.health).length,
-    compat: toBytes((w) => encodeCompatSet(w, m.compat)).length,
-  }
-  for (const part of ['metadata', 'health', 'compat'] as const)
-    if (bytes[part] > BYTES_MAX[part])
-      return `its ${part} takes ${bytes[part]} bytes, more than ${BYTES_MAX[part]}`
+  const { length } = toBytes((w) => encodeCompatSet(w, m.compat))
+  if (length > BYTES_MAX.compat) return `its compat takes ${length} bytes, more than ${BYTES_MAX.compat}`
   return map.mdsRoles.size >= DAEMONS_MAX && !map.mdsRoles.has(m.globalId)
     ? `there are ${DAEMONS_MAX} MDS daemons already`
     : undefined
+}
+
+/** An MDS may report a metric for each of thousands of clients. The first of each type is preferred, so that no health check is lost. */
+const fittingHealth = (health: MdsHealth): MdsHealth => {
+  const known = health.filter(({ type, severity }) => type !== 0 && severity <= HEALTH.OK)
+  if (known.length <= METRICS_MAX && mdsHealthBytes(known).length <= BYTES_MAX.health) return known
+  const short = known.map((metric) => ({
+    ...metric,
+    message: oneLine(metric.message, METRIC_BYTES_MAX),
+    metadata: fittingEntries(metric.metadata, METRIC_BYTES_MAX),
+  }))
+  const firsts = new Set(new Map(short.toReversed().map((metric) => [metric.type, metric])).values())
+  const preferred = [...firsts, ...short.filter((metric) => !firsts.has(metric))].slice(0, METRICS_MAX)
+  const kept = new Set(fitting(preferred, BYTES_MAX.health, (metric) => mdsHealthBytes([metric]).length))
+  return short.filter((metric) => kept.has(metric))
+}
+
+/** The beacon with the health metrics and metadata that can be stored. */
+export const cutBeacon = (m: MMDSBeacon): Cut<MMDSBeacon> => {
+  const [health, sysInfo] = [fittingHealth(m.health), fittingEntries(m.sysInfo, BYTES_MAX.metadata)]
+  return {
+    kept: { ...m, health, sysInfo },
+    notes: [
+      ...noteIfFewer('health metrics', m.health.length, health.length),
+      ...noteIfFewer('entries of metadata', m.sysInfo.size, sysInfo.size),
+    ],
+  }
 }

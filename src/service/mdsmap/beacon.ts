@@ -33,8 +33,8 @@ import { isLaggy } from '../../map/fs-map/mds-map-query.ts'
 import type { MMDSBeacon } from '../../message/mds-beacon.ts'
 import { withBeacon } from '../beacon-timeout.ts'
 import type { Request, ServiceEffect, ServicePendings, UpdateResult, Context } from '../contract.ts'
-import { clusterLog, ignoreRequest, rejectAsInvalid } from '../effects.ts'
-import { beaconError } from './beacon-check.ts'
+import { clusterLog, ignoreRequest, rejectAsInvalid, withLeftOut } from '../effects.ts'
+import { beaconError, cutBeacon } from './beacon-check.ts'
 import { withDaemonFailed, withDaemonsFailed } from './remove-daemon.ts'
 import { withFsMap } from './fs-command.ts'
 import { changedPendings } from './outcome.ts'
@@ -58,7 +58,12 @@ export const prepareBeacon = (
 ): UpdateResult => {
   const why = beaconError(context, pendings.mdsmap.map, request.session, m)
   if (why !== undefined) return rejectAsInvalid(request, why)
-  const received: ReceivedBeacon = { context, pendings, request, m }
+  const { kept, notes } = cutBeacon(m)
+  return withLeftOut(request, notes, handleBeacon({ context, pendings, request, m: kept }))
+}
+
+const handleBeacon = (received: ReceivedBeacon): UpdateResult => {
+  const { context, pendings, request, m } = received
   const info = daemonOf(context.committed.mdsmap.map, m.globalId)
   const pendingInfo = daemonOf(pendings.mdsmap.map, m.globalId)
   if (pendingInfo === undefined)

@@ -32,7 +32,7 @@ interface VariableInput extends FsCommandInput {
 
 type Setter = (input: VariableInput) => Outcome
 
-const MAX_MDS = 256
+export const MAX_MDS = 256
 const STRIPE_UNIT_MIN = 65_536n
 const SESSION_SECONDS_MIN = 30n
 const U32_MAX = 0xffff_ffffn

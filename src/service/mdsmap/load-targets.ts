@@ -1,7 +1,7 @@
 /**
  * MMDSLoadTargets: an active MDS reports the ranks to which it exports load.
  *
- * Differs (refuses): an MDS's report of its export targets is logged and ignored if it contains a rank that does not exist.
+ * The report names a rank for about 100 s after it has stopped, and the MDS exports only to ranks that the map lists for it.
  * Source: ceph src/mon/MDSMonitor.cc preprocess_offload_targets, prepare_offload_targets.
  */
 import { withDaemon } from '../../map/fs-map/fs-map-change.ts'
@@ -9,6 +9,7 @@ import { daemonOf, filesystemOfDaemon } from '../../map/fs-map/fs-map-query.ts'
 import type { Context, Request, ServiceEffect, ServicePendings, UpdateResult } from '../contract.ts'
 import { rejectAsInvalid } from '../effects.ts'
 import { withFsMap } from './fs-command.ts'
+import { MAX_MDS } from './fs-variable.ts'
 import { changedPendings } from './outcome.ts'
 import { daemonNameOf } from '../sender.ts'
 import type { MMDSLoadTargets } from '../../message/mds-load-targets.ts'
@@ -27,13 +28,11 @@ export const prepareLoadTargets = (
   const { name } = info
   if (name !== daemonNameOf(request.session))
     return rejectAsInvalid(request, `its load targets have the global id of mds.${name}`)
-  const unknownRank = [...m.targets].find((rank) => !fs.mdsMap.in.has(rank))
-  if (unknownRank !== undefined)
-    return rejectAsInvalid(request, `its load targets include rank ${unknownRank}, which does not exist`)
+  const targets = new Set([...m.targets].filter((rank) => rank >= 0 && rank < MAX_MDS))
   const areTargetsUnchanged =
-    m.targets.size === info.exportTargets.size && [...m.targets].every((rank) => info.exportTargets.has(rank))
+    targets.size === info.exportTargets.size && [...targets].every((rank) => info.exportTargets.has(rank))
   if (areTargetsUnchanged) return { _tag: 'Replied', effects: [noReply] }
-  const after = withFsMap(pendings, withDaemon(map, info.gid, { exportTargets: m.targets }))
+  const after = withFsMap(pendings, withDaemon(map, info.gid, { exportTargets: targets }))
   return {
     _tag: 'Prepared',
     pendings: changedPendings(pendings, after),

@@ -1,20 +1,23 @@
 /**
- * Validates a manager's beacon. An invalid beacon changes nothing.
+ * Validates a manager's beacon. An invalid beacon changes nothing; parts that are invalid or too large are left out.
  *
  * Limits: NAME_CHARS_MAX characters per name, CLIENTS_MAX RADOS clients, BYTES_MAX for each stored part.
  * Differs (refuses): an invalid manager beacon, such as one in the name of another manager, is logged and ignored.
  */
-import { type Writer, toBytes } from '../../codec/writer.ts'
-import { encodeStringMap } from '../../codec/type/string-map.ts'
+import { memoize } from '../../base/memo.ts'
+import { oneLine } from '../../base/text.ts'
+import { toBytes } from '../../codec/writer.ts'
 import type { MgrMap } from '../../map/mgr-map/mgr-map.ts'
-import { encodeModuleInfo } from '../../map/mgr-map/module-info.ts'
+import { encodeModuleInfo, type ModuleInfo } from '../../map/mgr-map/module-info.ts'
 import { encodeMonCommand, type MonCommand } from '../../codec/type/mon-command.ts'
 import type { MMgrBeacon } from '../../message/mgr-beacon.ts'
 import { parseSignature } from '../command-signature.ts'
 import type { Session, Context } from '../contract.ts'
+import { type Cut, fitting, fittingEntries, noteIfFewer } from '../cut.ts'
 import { daemonNameOf } from '../sender.ts'
 
 const NAME_CHARS_MAX = 255
+const ERROR_CHARS_MAX = 1024
 export const CLIENTS_MAX = 1024
 /**
  * The size limits of a beacon's parts. The descriptions of Ceph's bundled modules total about 70 KiB; they are sent to every mgrmap
@@ -40,26 +43,54 @@ export const beaconSenderError = (
   if (id === '' || id.length > NAME_CHARS_MAX)
     return `a manager's name must have 1 to ${NAME_CHARS_MAX} characters`
   if (m.gid === 0n) return 'its beacon has no global id'
+  if (m.available && m.serverAddrs.length === 0) return 'it is available, but has no address'
   const owner = m.gid === map.activeGid ? map.activeName : map.standbys.get(m.gid)?.name
   return owner === undefined || owner === m.name ? undefined : `its beacon has the global id of mgr.${owner}`
 }
 
-/** Returns what is wrong with the content of `m`; undefined if it is valid. */
-export const beaconContentError = (m: MMgrBeacon): string | undefined => {
-  if (m.available && m.serverAddrs.length === 0) return 'it is available, but has no address'
-  if (m.clients.length > CLIENTS_MAX) return `it has ${m.clients.length} clients, more than ${CLIENTS_MAX}`
-  const parts: Readonly<Record<keyof typeof BYTES_MAX, (w: Writer) => void>> = {
-    metadata: (w) => encodeStringMap(w, m.metadata),
-    services: (w) => encodeStringMap(w, m.services),
-    modules: (w) => w.array(m.modules, encodeModuleInfo),
-    commands: (w) => w.array(m.commandDescs, encodeMonCommand),
+/** Each beacon repeats all modules with their options, so each list is encoded only once. */
+export const bytesOfModules = memoize((modules: readonly ModuleInfo[]) =>
+  toBytes((w) => w.array(modules, encodeModuleInfo)),
+)
+
+const moduleBytes = (module: ModuleInfo): number => toBytes((w) => encodeModuleInfo(w, module)).length
+
+/** A module that is too large keeps its name, so that it can still be enabled and disabled. */
+const fittingModules = (modules: readonly ModuleInfo[]): readonly ModuleInfo[] => {
+  if (bytesOfModules(modules).length <= BYTES_MAX.modules) return modules
+  const whole = new Set(fitting(modules, BYTES_MAX.modules, moduleBytes))
+  const named = modules.map((module) =>
+    whole.has(module)
+      ? module
+      : { ...module, errorString: oneLine(module.errorString, ERROR_CHARS_MAX), options: new Map() },
+  )
+  return fitting(named, 2 * BYTES_MAX.modules, moduleBytes)
+}
+
+/** The beacon with the parts that can be stored. Modules come from anywhere, and one of them must not cost the manager its role. */
+export const cutBeacon = (m: MMgrBeacon): Cut<MMgrBeacon> => {
+  const kept = {
+    ...m,
+    metadata: fittingEntries(m.metadata, BYTES_MAX.metadata),
+    services: fittingEntries(m.services, BYTES_MAX.services),
+    clients: m.clients.slice(0, CLIENTS_MAX),
+    modules: fittingModules(m.modules),
+    commandDescs: fitting(
+      m.commandDescs.filter(isValidCommand),
+      BYTES_MAX.commands,
+      (command) => toBytes((w) => encodeMonCommand(w, command)).length,
+    ),
   }
-  for (const part of ['metadata', 'services', 'modules', 'commands'] as const) {
-    const { length } = toBytes(parts[part])
-    if (length > BYTES_MAX[part]) return `its ${part} take ${length} bytes, more than ${BYTES_MAX[part]}`
-  }
-  const invalidIndex = m.commandDescs.findIndex((command) => !isValidCommand(command))
-  return invalidIndex < 0 ? undefined : `entry ${invalidIndex} of its command table is not a command`
+  const wholeModules =
+    kept.modules === m.modules ? m.modules : kept.modules.filter((one) => m.modules.includes(one))
+  const notes = [
+    ...noteIfFewer('entries of metadata', m.metadata.size, kept.metadata.size),
+    ...noteIfFewer('services', m.services.size, kept.services.size),
+    ...noteIfFewer('clients', m.clients.length, kept.clients.length),
+    ...noteIfFewer('descriptions of modules', m.modules.length, wholeModules.length),
+    ...noteIfFewer('commands', m.commandDescs.length, kept.commandDescs.length),
+  ]
+  return { kept, notes }
 }
 
 const isValidCommand = ({ signature, module, perms }: MonCommand): boolean => {

@@ -182,7 +182,7 @@ describe('a refused monitor is reported to the operator', () => {
     const ticket = expectDefined(secrets.tickets.get(ENTITY_TYPE.mon), 'mon ticket')
     assert.equal(
       why(authorizerClient(ticket, secrets.globalId, BOTH, entropyFor('mon'))),
-      'invalid authorizer: its ticket is sealed with key 2 of service mon, not with the key that all monitors share',
+      'invalid authorizer: its ticket is sealed with key 2 of service mon, not with the key that all monitors share; compare the keys of mon.',
     )
   })
 

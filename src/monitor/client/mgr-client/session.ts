@@ -10,6 +10,7 @@ import { type EntityAddrvec, printAddrvec, sameAddrvec } from '../../../codec/ty
 import type { Message } from '../../../message/message.ts'
 import { MESSAGE_RULES } from '../../../service/message-access.ts'
 import { ownMetadata, ownRelease } from '../../core/release.ts'
+import { readOrLog } from '../request/rollback.ts'
 import type { Turn } from '../../core/turn.ts'
 import { handleCommandReply, resendCommands } from './command.ts'
 import { configBytes, openingMessage, buildMgrReport } from './report.ts'
@@ -115,7 +116,11 @@ export const reportToMgr = (turn: Turn<'mgrClient'>): void => {
   const { mgrClient } = turn.state
   const { session } = mgrClient
   if (session?.connection === undefined || session.reportMs === 0) return
-  const [report, next] = buildMgrReport(turn.state, session, turn.steadyMs)
+  const built = readOrLog(turn, 'the report to the manager', () =>
+    buildMgrReport(turn.state, session, turn.steadyMs),
+  )
+  if (built === undefined) return
+  const [report, next] = built
   const { release } = ownRelease(turn.state)
   turn.update({ mgrClient: { ...mgrClient, session: next, sentRelease: release } })
   // MMgrUpdate is not sent in every session: a new manager fetches the metadata itself, and a manager before 16.2.11 cannot decode the

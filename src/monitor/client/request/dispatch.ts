@@ -28,6 +28,7 @@ import { handlePeerMessage } from './peer-message.ts'
 import { dispatchToService } from './service-dispatch.ts'
 import { wait } from './waiter.ts'
 import { runServiceEffects } from './service-effect.ts'
+import { asAtLogin, recordMissed } from '../session/key-change.ts'
 import { waitsUntilCurrent } from '../session/returning-client.ts'
 import { sendInOrder } from '../session/send-queue.ts'
 import { closeSession } from '../session/session.ts'
@@ -45,7 +46,8 @@ import type { Turn } from '../../core/turn.ts'
 import { printSender } from '../../../service/sender.ts'
 
 /** Dispatches a new or resumed request. `session.id` is negative for a forwarded request and for the monitor's own requests. */
-export const dispatch = (turn: Turn<Owner>, request: Request): void => {
+export const dispatch = (turn: Turn<Owner>, received: Request): void => {
+  const request = withReportingRights(received)
   const { session, message } = request
   if (!session.isRouted && session.id >= 0 && !turn.state.sessions.has(session.id)) return
   countOsdRequest(turn, request)
@@ -59,6 +61,7 @@ export const dispatch = (turn: Turn<Owner>, request: Request): void => {
   const why = messageRefusal(rule, request)
   if (why !== undefined) {
     dropUnauthorized(turn, request, `${message._tag} -- dropping: ${why}`)
+    if (rule.needs !== undefined) recordMissed(turn, session.id, message._tag, rule.needs)
     return
   }
   // Probes and election messages carry the sender's history, which their handlers compare again.
@@ -83,6 +86,15 @@ export const dispatch = (turn: Turn<Owner>, request: Request): void => {
     if (rule.service === undefined) handleMessage(turn, request)
     else dispatchToService(turn, rule.service, request)
   }
+}
+
+/** A daemon's reports about itself and its peers remain allowed after `auth caps`. Without them it would be replaced, or its PGs would stall. */
+const withReportingRights = (request: Request): Request => {
+  const { session, message } = request
+  const rule = session.identity.loginCaps && MESSAGE_RULES[message._tag]
+  return rule?.from === session.sender.kind && messageRefusal(rule, request) !== undefined
+    ? { ...request, session: asAtLogin(session) }
+    : request
 }
 
 const isDeniedCommand = (turn: Turn, request: Request): boolean => {

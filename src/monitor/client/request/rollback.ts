@@ -32,7 +32,20 @@ export const runOrRollBack = (turn: Turn<'request'>, request: Request, handle: (
   }
 }
 
-const INTERNAL_ERROR = failed(ERRNO.EIO, 'internal error; see the log of the monitor')
+/** Runs `read`, which only formats the state for an operator, a manager or a ping. Undefined if it throws; the stack trace is logged. */
+export const readOrLog = <A>(turn: Turn, what: string, read: () => A): A | undefined => {
+  const before = turn.mark()
+  try {
+    return read()
+  } catch (error) {
+    rethrowMiss(error)
+    turn.rollback(before)
+    logInternalError(turn, what, error)
+    return undefined
+  }
+}
+
+export const INTERNAL_ERROR = failed(ERRNO.EIO, 'internal error; see the log of the monitor')
 
 /** Returns the effect that completes a failed request. Only commands get an error reply. */
 export const internalErrorReply = (request: Request, reply = INTERNAL_ERROR): ServiceEffect =>

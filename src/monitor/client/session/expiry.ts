@@ -56,6 +56,5 @@ export const disconnectOtherSiteOsds = (turn: Turn<'session'>, { before }: Refre
 
 const whyExpired = (turn: Turn, session: SessionState): string | undefined => {
   if (session.deadlineMs <= turn.steadyMs) return 'session timeout'
-  if ((session.closesAtMs ?? Infinity) <= turn.steadyMs) return 'its entity was removed'
   return isAtOtherSite(turn, session) ? OTHER_SITE : undefined
 }

@@ -13,6 +13,7 @@ import { monMapBytesFor } from '../../../map/mon-map/mon-map.ts'
 import { MAuth } from '../../../message/auth.ts'
 import { MPing } from '../../../message/ping.ts'
 import type { MonitorEvent } from '../../core/event.ts'
+import { readOrLog } from '../request/rollback.ts'
 import { pingReport } from '../../operator/tell/tell.ts'
 import type { Turn } from '../../core/turn.ts'
 import { authEvent, storeAuthStep, authServerOf, whyNoHandshake } from './handshake.ts'
@@ -62,7 +63,7 @@ const cachedPingReport = (turn: Turn<'session'>): string => {
   const last = turn.state.cachedPingReply
   const ageMs = turn.steadyMs - last.sinceMs
   if (ageMs < PONG_INTERVAL_MS) return last.report
-  const report = pingReport(turn)
+  const report = readOrLog(turn, 'the reply to a ping', () => pingReport(turn)) ?? ''
   turn.update({ cachedPingReply: { sinceMs: turn.steadyMs, report } })
   return report
 }

@@ -10,6 +10,7 @@ import { SERVICE_ORDER } from '../../../service/contract.ts'
 import { healthDetailText } from '../../../service/health/status.ts'
 import { healthOf } from '../../../service/health/gather.ts'
 import { type Changes, hasChangedKey } from '../../../store/changes.ts'
+import { readOrLog } from '../request/rollback.ts'
 import { sendInOrder } from './send-queue.ts'
 import type { DigestHealth } from './state.ts'
 import { monStatusJson } from '../../operator/status/mon-status.ts'
@@ -35,14 +36,13 @@ export const sendMgrDigests = (turn: Turn<'session'>): void => {
   turn.emit({ _tag: 'StartTimer', timer: 'mgrDigest', ms: periodMs })
   const { phase } = turn.state
   if (phase !== 'leader' && phase !== 'peon') return
-  const monStatusJsonBytes = wireBytes(formatJson(monStatusJson(turn.state, turn), false))
-  const healthJsonBytes = wireBytes(healthDetailText(healthOf(contextOf(turn))))
+  const digest = readOrLog(turn, 'the digest for the manager', () => ({
+    monStatusJson: wireBytes(formatJson(monStatusJson(turn.state, turn), false)),
+    healthJson: wireBytes(healthDetailText(healthOf(contextOf(turn)))),
+  }))
+  if (digest === undefined) return
   for (const connection of subscribers) {
-    sendInOrder(turn, connection, {
-      _tag: 'MMgrDigest',
-      monStatusJson: monStatusJsonBytes,
-      healthJson: healthJsonBytes,
-    })
+    sendInOrder(turn, connection, { _tag: 'MMgrDigest', ...digest })
     const session = turn.state.sessions.get(connection)
     if (session?.subscriptions.get(MGR_DIGEST)?.onetime !== true) continue
     const subscriptions = new Map(session.subscriptions)

@@ -49,6 +49,11 @@ const justDownOsds = (map: OsdMap, sessions: Iterable<SessionState>): readonly S
 
 const firstUpOsd = (map: OsdMap, sessions: Iterable<SessionState>): SessionState | undefined => {
   for (const session of sessions)
-    if (session.sender.kind === 'osd' && isUpAtSender(map, session.sender.id, { session })) return session
+    if (
+      session.sender.kind === 'osd' &&
+      session.identity.keyStatus !== 'removed' &&
+      isUpAtSender(map, session.sender.id, { session })
+    )
+      return session
   return undefined
 }

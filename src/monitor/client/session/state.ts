@@ -8,7 +8,7 @@ import type { Table } from '../../../base/table.ts'
 import type { EntityAddrvec } from '../../../codec/type/entity-addr.ts'
 import type { FeatureMap } from '../../../codec/type/feature-map.ts'
 import type { Message } from '../../../message/message.ts'
-import type { Session, Subscription, ServiceName } from '../../../service/contract.ts'
+import type { RequiredCap, Session, Subscription, ServiceName } from '../../../service/contract.ts'
 
 /** For each service, the sessions that have any subscription to it. */
 type Subscribers = { readonly [N in ServiceName]?: Table<number, true> }
@@ -55,8 +55,8 @@ export interface SessionState extends Session {
   readonly subscriptions: ReadonlyMap<string, Omit<Subscription, 'what'>>
   /** The `steadyMs` at which the session times out; extended by messages and keepalives, at most once per second. */
   readonly deadlineMs: number
-  /** The `steadyMs` at which the session of a removed entity is closed. */
-  readonly closesAtMs?: number | undefined
+  /** The kinds of messages and subscriptions that the session was denied, and what each needs; see key-change.ts. */
+  readonly missed?: ReadonlyMap<string, readonly RequiredCap[]>
   readonly openedMs: number
   readonly hostname: string
   /** Newest osdmap epoch that this session has been sent. */

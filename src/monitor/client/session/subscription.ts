@@ -12,7 +12,7 @@ import type { Table } from '../../../base/table.ts'
 import { STEP_ITEMS_MAX } from '../../../base/work.ts'
 import type { MMonSubscribe } from '../../../message/mon-subscribe.ts'
 import type { ServiceName } from '../../../service/contract.ts'
-import { subscriberFor } from './key-change.ts'
+import { subscriberFor, withMissedSubscriptions } from './key-change.ts'
 import { MGR_DIGEST, sendMgrDigests } from './mgr-digest.ts'
 import { serveCommits, serveSubscriptions } from './send-queue.ts'
 import type { SessionState } from './state.ts'
@@ -63,7 +63,8 @@ export const handleSubscribe = (turn: Turn<'session'>, connection: number, m: MM
     hostname: m.hostname === '' ? session.hostname : m.hostname.slice(0, NAME_CHARS_MAX),
     osdmapSent: needsResend ? 0 : session.osdmapSent,
   }
-  storeSubscriptions(turn, updated)
+  const denied = [...m.what.keys()].filter((what) => subscriberFor(session, what) === undefined)
+  storeSubscriptions(turn, withMissedSubscriptions(updated, denied))
   // Ceph serves them in the order of their names, whatever their order in the message.
   const names = permittedItems.map(([what]) => what).sort(byBytes)
   const digestAt = names.includes(MGR_DIGEST) ? names.indexOf(MGR_DIGEST) : names.length

@@ -69,8 +69,10 @@ export const takeOsdmaps = (turn: Turn<'session'>, connection: number, since: nu
 }
 
 export const osdmapsFrom = (turn: Turn, session: SessionState, start: bigint): readonly Message[] =>
-  SERVICES.osdmap.subscribe?.(contextOf(turn), session, { what: 'osdmap', start, onetime: true })?.messages ??
-  []
+  session.identity.keyStatus === 'removed'
+    ? []
+    : (SERVICES.osdmap.subscribe?.(contextOf(turn), session, { what: 'osdmap', start, onetime: true })
+        ?.messages ?? [])
 
 /** Returns the newest osdmap epoch in `messages`, or `before` if that is newer. */
 const maxOsdmapEpoch = (messages: readonly Message[], before: number): number =>

@@ -25,7 +25,7 @@ const clusterGauge = (
   kind: COUNTER_KIND.u64,
   priority: 0,
   unit,
-  value: (state) => Number(value(state)),
+  value: (state) => BigInt.asUintN(64, BigInt(value(state))),
 })
 
 const fromOsdMap =

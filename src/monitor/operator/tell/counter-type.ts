@@ -14,8 +14,8 @@ export interface Average {
   readonly sum: number
 }
 
-/** The value of a counter: an Average for the averaging kinds, otherwise a number. */
-export type CounterValue = number | Average
+/** The value of a counter: an Average for the averaging kinds, otherwise a number; a bigint where it can exceed 2^53. */
+export type CounterValue = number | bigint | Average
 
 export const NO_AVERAGE: Average = { count: 0, sum: 0 }
 
@@ -77,9 +77,10 @@ const secondsJson = (ms: number): Json => jsonFixed(ms / 1000, NS_DIGITS)
 
 export const counterValueJson = (kind: number, amount: CounterValue): Json => {
   const isTime = (kind & time) !== 0
-  if (typeof amount === 'number') return isTime ? secondsJson(amount) : amount
+  if (typeof amount === 'bigint') return amount
+  if (typeof amount === 'number') return isTime ? secondsJson(amount) : BigInt(Math.round(amount))
   const { count: avgcount, sum } = amount
-  if (!isTime) return { avgcount, sum }
+  if (!isTime) return { avgcount, sum: BigInt(Math.round(sum)) }
   return { avgcount, sum: secondsJson(sum), avgtime: secondsJson(avgcount === 0 ? 0 : sum / avgcount) }
 }
 
@@ -89,10 +90,8 @@ export const counterValueJson = (kind: number, amount: CounterValue): Json => {
 export const writeCounterValue = (w: Writer, kind: number, amount: CounterValue): void => {
   const write = (value: number): void =>
     w.u64(BigInt(Math.round((kind & time) === 0 ? value : value * NS_PER_MS)))
-  if (typeof amount === 'number') {
-    write(amount)
-    return
-  }
+  if (typeof amount === 'bigint') return void w.u64(amount)
+  if (typeof amount === 'number') return void write(amount)
   write(amount.sum)
   w.u64(BigInt(amount.count))
   w.u64(BigInt(amount.count))

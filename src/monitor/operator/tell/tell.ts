@@ -22,6 +22,7 @@ import { requestBackup } from '../backup/backup.ts'
 import type { Requester } from '../backup/state.ts'
 import { withDeclaredFields } from '../../client/command/command-table.ts'
 import { contextOf, releaseOf } from '../../core/context.ts'
+import { INTERNAL_ERROR, readOrLog } from '../../client/request/rollback.ts'
 import { reply, runServiceEffects } from '../../client/request/service-effect.ts'
 import { monStatusJson } from '../status/mon-status.ts'
 import type { Turn } from '../../core/turn.ts'
@@ -94,14 +95,15 @@ const sendOutput = (turn: Turn<'request'>, requester: Requester, output: Output)
 }
 
 /** Replies to the oldest `messenger dump`. */
-export const handleMessengerReport = (turn: Turn<'tell' | 'request'>, report: MessengerReport): void => {
+export const handleMessengerReport = (
+  turn: Turn<'tell' | 'backup' | 'request'>,
+  report: MessengerReport,
+): void => {
   const [oldest, ...messengerQueries] = turn.state.messengerQueries ?? []
   if (oldest === undefined) return
   turn.update({ messengerQueries })
   const { query, requester } = oldest
-  sendOutput(
-    turn,
-    requester,
+  respondOrFail(turn, requester, query.command, () =>
     longReply(longStructured(query.command, messengerJson(turn.state, query, report))),
   )
 }
@@ -147,8 +149,22 @@ export const handleAdminRequest = (
   parsed: ParsedCommand,
 ): void => {
   const found = findTell(parsed, releaseOf(turn.state))
-  const outcome = E.isLeft(found) ? found.left : runAudited(turn, found.right.definition, found.right.command)
-  respond(turn, { _tag: 'AdminSocket', id }, outcome)
+  if (E.isLeft(found)) return void respond(turn, { _tag: 'AdminSocket', id }, found.left)
+  const { definition, command } = found.right
+  respondOrFail(turn, { _tag: 'AdminSocket', id }, command, () => runAudited(turn, definition, command))
+}
+
+const respondOrFail = (
+  turn: Turn<'tell' | 'backup' | 'request'>,
+  requester: Requester,
+  { prefix }: ParsedCommand,
+  run: () => TellOutcome,
+): void => {
+  const isDone = readOrLog(turn, `the admin command '${prefix}'`, () => {
+    respond(turn, requester, run())
+    return true
+  })
+  if (isDone === undefined) sendOutput(turn, requester, INTERNAL_ERROR)
 }
 
 /**

@@ -1,10 +1,12 @@
 /** Explains, in the log and in `mon_status`, that there is no quorum because monitors abstain or are refused. */
 import { shellQuote } from '../../../base/shell-quote.ts'
+import { printAddrvec } from '../../../codec/type/entity-addr.ts'
 import { minQuorum, monOfAddrs } from '../../../map/mon-map/rank.ts'
 import { isRecent } from '../../../service/health/history.ts'
 import type { Turn } from '../../core/turn.ts'
 import { describeAbstention } from './marker.ts'
 import { isOutvoted } from './refusal.ts'
+import { refusalsByPeers } from './refused-by.ts'
 import type { Blocked } from './state.ts'
 import { infoOf } from './store-info.ts'
 import { abstentionOfMember, hasEnoughIntact } from './intact.ts'
@@ -48,6 +50,24 @@ const adviceOf = (turn: Turn, present: readonly string[], awaited: readonly stri
   return `Waiting for ${others}, which may have acknowledged writes that the others lack. If that data is lost for good, ${wayOut(turn, present)}`
 }
 
+/** The refusals by peers, unless the other monitors suffice for a quorum with this one. */
+const findRefusals = (turn: Turn, present: readonly string[]): Blocked | undefined => {
+  const { monmap, config } = turn.state
+  const refusals = refusalsByPeers(turn).map((one) => ({ ...one, name: monOfAddrs(monmap, one.addrs)?.name }))
+  const willing = present.filter((name) => !refusals.some((one) => one.name === name))
+  if (
+    refusals.length === 0 ||
+    (willing.includes(config.name) && willing.length >= minQuorum(monmap.ranks.length))
+  )
+    return undefined
+  const causes = refusals.map(
+    ({ name, addrs, why }) =>
+      `${name === undefined ? printAddrvec(addrs) : `mon.${name}`} refuses mon.${config.name}: ${why}`,
+  )
+  const awaited = monmap.ranks.filter((name) => !willing.includes(name))
+  return { awaited, abstaining: [], refused: [], message: `no quorum: ${causes.sort().join('; ')}` }
+}
+
 const findBlocked = (turn: Turn): Blocked | undefined => {
   const { state, steadyMs } = turn
   const { monmap, config, admission } = state
@@ -65,6 +85,8 @@ const findBlocked = (turn: Turn): Blocked | undefined => {
     return { awaited: [], abstaining: [], refused, message }
   }
   const present = monmap.ranks.filter((name) => name === config.name || isHeard(admission.peers.get(name)))
+  const byPeers = findRefusals(turn, present)
+  if (byPeers !== undefined) return byPeers
   const abstaining = present.filter((name) => abstentionOfMember(state, name) !== '')
   const canElect = present.length >= minQuorum(monmap.ranks.length) && hasEnoughIntact(state, present)
   if (canElect || abstaining.length + refused.length === 0) return undefined

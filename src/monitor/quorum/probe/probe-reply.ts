@@ -18,6 +18,7 @@ import { isInEffect, isCephMon } from '../../detection/peer/support.ts'
 import { endAbstentionIfNew } from '../admission/abstention.ts'
 import { hasEnoughIntact } from '../admission/intact.ts'
 import { abstains } from '../admission/marker.ts'
+import { recordRefusalBy } from '../admission/refused-by.ts'
 import { recordStoreInfo } from '../admission/store-info.ts'
 import { updateAdmission } from '../admission/update.ts'
 import { totalScore } from '../election/connection-tracker.ts'
@@ -72,10 +73,17 @@ const ACTIONS: Readonly<
   callIfMajority: (turn, m) => {
     if (hasMajority(turn) || repliesForMajority(turn, m) || isOnlyWayToQuorum(turn, m)) callElection(turn, m)
   },
-  requestJoin: (turn, m) => {
+  requestJoin: (turn, m, addrs) => {
     const { monmap, config, newLocation } = turn.state
-    if (monmap.stretchModeEnabled && newLocation === undefined && !monmap.mons.has(config.name))
-      turn.log(0, 'the cluster is in stretch mode: start this monitor with --set-crush-location TYPE=NAME')
+    // A request to join gets no reply. This reason is reported only if the monitor is still no member when its probes time out.
+    if (monmap.stretchModeEnabled && !monmap.mons.has(config.name))
+      recordRefusalBy(
+        turn,
+        addrs,
+        newLocation === undefined
+          ? 'the cluster is in stretch mode: start this monitor with --set-crush-location TYPE=NAME'
+          : 'the cluster is in stretch mode, and its log says what is wrong with --set-crush-location',
+      )
     sendToRank(turn, m.leader, joinMessage(turn.state))
   },
   postpone: (turn) => turn.defer({ _tag: 'PostponeJoin' }),

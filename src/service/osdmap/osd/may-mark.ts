@@ -58,12 +58,14 @@ export const countGoingOut = (map: OsdMap, { newWeight }: Incremental): number =
   return count
 }
 
+/** Ceph divides with single precision, so 7 of 10 OSDs are less than 0.7. */
+const meetsRatio = (map: OsdMap, count: number, ratio: number): boolean =>
+  countOsds(map) > 0 && Math.fround(count / countOsds(map)) >= ratio
+
 /** Whether the OSD may be marked down: `nodown` does not apply, and mon_osd_min_up_ratio is still met when `goingDown` others go down. */
-export const canMarkDown = (options: OptionsView, map: OsdMap, goingDown: number, osd: number): boolean => {
-  if (hasBlockingFlag(map, osd, 'NODOWN')) return false
-  const count = countOsds(map)
-  return count > 0 && (countUpOsds(map) - goingDown) / count >= options.float('mon_osd_min_up_ratio')
-}
+export const canMarkDown = (options: OptionsView, map: OsdMap, goingDown: number, osd: number): boolean =>
+  !hasBlockingFlag(map, osd, 'NODOWN') &&
+  meetsRatio(map, countUpOsds(map) - goingDown, options.float('mon_osd_min_up_ratio'))
 
 /** Like `canMarkDown`, given the OSDs that `inc` already marks down. They are counted exactly only if a cheap upper bound fails. */
 export const canMarkDownWithPending = (
@@ -75,9 +77,11 @@ export const canMarkDownWithPending = (
   canMarkDown(options, map, inc.newState.size, osd) ||
   canMarkDown(options, map, countGoingDown(map, inc), osd)
 
-/** Whether the OSD may be marked out: `noout` does not apply, and mon_osd_min_in_ratio is still met when `goingOut` others go out. */
-export const canMarkOut = (options: OptionsView, map: OsdMap, goingOut: number, osd: number): boolean => {
-  if (hasBlockingFlag(map, osd, 'NOOUT')) return false
-  const count = countOsds(map)
-  return count > 0 && (countInOsds(map) - goingOut) / count >= options.float('mon_osd_min_in_ratio')
-}
+/** Whether the cluster-wide `noout` is not set, and mon_osd_min_in_ratio is still met when `goingOut` OSDs go out. */
+export const canMarkAnyOut = (options: OptionsView, map: OsdMap, goingOut: number): boolean =>
+  (map.flags & OSDMAP_FLAG.NOOUT) === 0 &&
+  meetsRatio(map, countInOsds(map) - goingOut, options.float('mon_osd_min_in_ratio'))
+
+/** Whether, in addition, no `noout` of its own, of a bucket or of a device class protects the OSD. */
+export const canMarkOut = (options: OptionsView, map: OsdMap, goingOut: number, osd: number): boolean =>
+  !hasBlockingFlag(map, osd, 'NOOUT') && canMarkAnyOut(options, map, goingOut)

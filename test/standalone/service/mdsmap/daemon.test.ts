@@ -302,12 +302,6 @@ describe('a beacon is refused and changes nothing', () => {
     ['with the global id of another', { globalId: 4102n }, /has the global id of mds\.\w/],
     ['without a global id', { globalId: 0n }, /no global id/],
     ['with a state that does not exist', { state: 99 }, /99 is not an MDS state/],
-    [
-      'with a report of no type',
-      { health: [{ type: 0, severity: 1, message: '', metadata: new Map() }] },
-      /no type/,
-    ],
-    ['with endless metadata', { sysInfo: new Map([['x', 'x'.repeat(1 << 17)]]) }, /metadata takes/],
   ]
   for (const [title, changes, why] of refused)
     it(title, () => {
@@ -317,10 +311,39 @@ describe('a beacon is refused and changes nothing', () => {
       assert.match(refusalsOf(sender.beacon(changes)).join(), why)
       assert.equal(cluster.map.epoch, epoch)
     })
+})
 
-  it('as are load targets for a rank that does not exist', () => {
+describe('an MDS whose message has an odd part', () => {
+  it('gets the export targets that it asks for, also a rank that has stopped', () => {
     const { cluster, a } = served()
-    const targets = { _tag: 'MMDSLoadTargets', version: 0n, globalId: a.gid, targets: new Set([7]) } as const
-    assert.match(refusalsOf(cluster.message(targets, a.session)).join(), /rank 7, which does not exist/)
+    const targets = new Set([-1, 0, 7, 1 << 20])
+    cluster.message({ _tag: 'MMDSLoadTargets', version: 0n, globalId: a.gid, targets }, a.session)
+    assert.deepEqual([...(a.info?.exportTargets ?? [])], [0, 7])
+  })
+
+  const metric = (type: number, message: string) => ({ type, severity: 1, message, metadata: new Map() })
+  for (const [title, odd] of [
+    ['a metric of no type', [metric(0, '')]],
+    ['a metric of a megabyte', [metric(2, 'x'.repeat(1 << 20))]],
+    [
+      'metrics for 20,000 clients',
+      Array.from({ length: 20_000 }, (_, i) => metric(2, `client ${i} is late`)),
+    ],
+  ] as const)
+    it(`has its beacon acknowledged, and its other health metrics stored, beside ${title}`, () => {
+      const { cluster, a } = served()
+      const replies = repliesOf(a.beacon({ health: [...odd, metric(10, '3 slow requests')] }))
+      assert.equal(replies[0]?._tag, 'MMDSBeacon')
+      const stored = cluster.context.store.get('health', 'mdsmap')
+      assert.ok(stored?.includes('3 slow requests') === true && stored.length < 1 << 19)
+    })
+
+  it('boots with endless metadata, or an endless mds_join_fs', () => {
+    const c = new Daemon(served().cluster, 'c', 4103)
+    const effects = c.beacon({ sysInfo: new Map([['x', 'x'.repeat(1 << 17)]]), fs: 'f'.repeat(1000) })
+    assert.deepEqual(
+      [c.state, refusalsOf(effects)],
+      [STANDBY, ['1 of its 1 entries of metadata are left out']],
+    )
   })
 })

@@ -142,25 +142,12 @@ describe('mgr fail', () => {
 })
 
 describe('a beacon changes nothing when', () => {
-  const text = 'a'.repeat(BYTES_MAX.metadata)
-  const table = (signature: string): Partial<MMgrBeacon> => ({
-    commandDescs: [{ signature, help: '', module: 'mgr', perms: 'r', flags: 0n }],
-  })
-  const client = { name: 'rbd', addrs: [] }
   const CASES: Readonly<Record<string, readonly [Partial<MMgrBeacon>, RegExp]>> = {
     'it is for another cluster': [{ fsid: '00000000-0000-0000-0000-000000000001' }, /for the cluster/],
     'it is in another name': [{ name: 'z' }, /has the name of another/],
     'it has no global id': [{ gid: 0n }, /no global id/],
     'it has the id of another manager': [{ gid: 11n }, /global id of mgr.y/],
     'it is available nowhere': [{ serverAddrs: [] }, /has no address/],
-    'its metadata are too large': [{ metadata: new Map([['k', text]]) }, /metadata take 655\d\d bytes/],
-    'its services are too large': [{ services: new Map([['k', text]]) }, /services take/],
-    'it has too many clients': [
-      { clients: Array.from({ length: CLIENTS_MAX + 1 }, () => client) },
-      /1025 clients/,
-    ],
-    'its command table has a nameless command': [table('name=who,type=CephString'), /entry 0/],
-    'its command table has a parameter without a type': [table('pg stat name=who'), /entry 0/],
   }
   for (const [title, [changes, why]] of Object.entries(CASES))
     it(title, () => {
@@ -171,6 +158,41 @@ describe('a beacon changes nothing when', () => {
       assert.equal(refused.length, 1)
       assert.match(refused[0] ?? '', why)
       assert.equal(cluster.harness.context.store, before)
+    })
+})
+
+describe('a manager becomes available without the part of its beacon that has', () => {
+  const huge = (bytes: number): string => 'a'.repeat(bytes)
+  const table = (signature: string): Partial<MMgrBeacon> => ({
+    commandDescs: [signature, 'pg stat'].map((one) => ({
+      signature: one,
+      help: '',
+      module: 'mgr',
+      perms: 'r',
+      flags: 0n,
+    })),
+  })
+  const client = { name: 'rbd', addrs: [] }
+  const module = { name: 'm', canRun: false, errorString: huge(BYTES_MAX.modules), options: new Map() }
+  const CASES: Readonly<Record<string, readonly [Partial<MMgrBeacon>, string]>> = {
+    'too much metadata': [{ metadata: new Map([['k', huge(BYTES_MAX.metadata)]]) }, '1 entries of metadata'],
+    'too long a service': [{ services: new Map([['k', huge(BYTES_MAX.services)]]) }, '1 services'],
+    'too many clients': [{ clients: Array.from({ length: CLIENTS_MAX + 1 }, () => client) }, '1025 clients'],
+    'too long an error of a module': [{ modules: [module] }, '1 descriptions of modules'],
+    'a nameless command': [table('name=who,type=CephString'), '2 commands'],
+    'a parameter without a type': [table('pg dump name=who'), '2 commands'],
+  }
+  for (const [title, [changes, what]] of Object.entries(CASES))
+    it(title, () => {
+      const cluster = withTwo()
+      cluster.beacon(startedOf('x', 10n, { available: false }))
+      assert.ok(
+        cluster
+          .beacon(startedOf('x', 10n, changes), 'x')
+          .join()
+          .includes(`1 of its ${what} are left out`),
+      )
+      assert.ok(cluster.map.available)
     })
 })
 

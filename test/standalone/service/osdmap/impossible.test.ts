@@ -1,22 +1,18 @@
 /** A message that no correct OSD can send is refused with a reason, and changes nothing. */
 import assert from 'node:assert/strict'
+import { OSD_STATE } from '../../../../src/map/osd-map/constant.ts'
+import { osdOf } from '../../../../src/map/osd-map/osd-map.ts'
 import type { Message } from '../../../../src/message/message.ts'
 import { bootOf, sessionOf, withOsdsUp } from '../../../../tools/harness/service/osds.ts'
 
-const POOL = { pool: 1n, seed: 0 }
 const NO_POOL = { pool: 1n << 40n, seed: 0 }
 
 const MESSAGES: Readonly<Record<string, readonly [osd: number, message: Message]>> = {
   'a boot under an id that nobody created': [7000, bootOf(7000)],
   'a boot with the data of another': [0, bootOf(1)],
-  'an unknown state of being full': [0, { _tag: 'MOSDFull', version: 1n, mapEpoch: 1, state: 1 }],
   'a placement group created in a pool that there never was': [
     0,
     { _tag: 'MOSDPGCreated', version: 1n, pg: NO_POOL },
-  ],
-  'a placement group served by an OSD that there is not': [
-    0,
-    { _tag: 'MOSDPGTemp', version: 1n, mapEpoch: 1, pgTemp: [[POOL, [0, 77_777]]], forced: true },
   ],
 }
 
@@ -39,4 +35,24 @@ describe('an OSD that sends an impossible message', () => {
       )
       assert.equal(harness.state.map, map)
     })
+})
+
+describe('a message with one impossible part', () => {
+  it('sets the known states of being full', () => {
+    const harness = withOsdsUp(1)
+    const { state } = osdOf(harness.state.map, 0)
+    harness.message(
+      { _tag: 'MOSDFull', version: 1n, mapEpoch: 1, state: OSD_STATE.FULL | (1 << 30) },
+      sessionOf(0),
+    )
+    assert.equal(osdOf(harness.state.map, 0).state, state | OSD_STATE.FULL)
+  })
+
+  it('sets the pg_temp of the other PGs', () => {
+    const harness = withOsdsUp(2)
+    harness.command({ prefix: 'osd pool create', pool: 'p', pg_num: 2 })
+    const pgTemp = [[0, 77_777], [1]].map((osds, seed) => [{ pool: 1n, seed }, osds] as const)
+    harness.message({ _tag: 'MOSDPGTemp', version: 1n, mapEpoch: 1, pgTemp, forced: true }, sessionOf(0))
+    assert.deepEqual([...harness.state.map.pgTemp.values()], [[1]])
+  })
 })

@@ -46,9 +46,7 @@ describe('snapshots that a metadata server removes', () => {
     assert.equal(harness.state.map, map)
   })
 
-  it('are all refused when one of them is impossible', () => {
-    const harness = withPools('p', 'q')
-    const { map } = harness.state
+  it('are removed although another in the same message is impossible', () => {
     const many = (pool: number, id: bigint): MRemoveSnaps => ({
       ...removal(1, 3n),
       snaps: new Map([
@@ -57,8 +55,9 @@ describe('snapshots that a metadata server removes', () => {
       ]),
     })
     for (const message of [many(9, 3n), many(-1, 3n), many(2, 0n), many(2, (1n << 64n) - 2n)]) {
-      assert.equal(harness.message(message)[0]?._tag, 'Refused')
-      assert.equal(harness.state.map, map)
+      const harness = withPools('p', 'q')
+      assert.equal(harness.message(message)[0]?._tag, 'Reply')
+      assert.deepEqual([...harness.state.map.removedSnapsQueue], [[1n, [[3n, 1n]]]])
     }
   })
 })

@@ -1,8 +1,8 @@
 /**
  * An OSD reports that another OSD has failed, or cancels such a report.
  *
- * Differs (safe): failure reports are kept while `nodown` or mon_osd_min_up_ratio protects an OSD. Ceph drops them, and the reporting
- * OSDs never repeat them.
+ * Differs (safe): failure reports are kept while `nodown` or mon_osd_min_up_ratio protects an OSD, until they are stale or their
+ * reporter fails. Ceph drops them at once, and the reporting OSDs never repeat them.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::preprocess_failure, prepare_failure, force_failure.
  */
 import { withEntry } from '../../../../base/ordered.ts'

@@ -5,7 +5,7 @@
 import { withEntry } from '../../../../base/ordered.ts'
 import { OSD_STATE } from '../../../../map/osd-map/constant.ts'
 import { osdExists, osdOf, osdIsUp } from '../../../../map/osd-map/osd-map.ts'
-import { ignoreRequest, rejectAsInvalid } from '../../../effects.ts'
+import { ignoreRequest } from '../../../effects.ts'
 import { withInc } from '../../pending.ts'
 import { type MessageHandler, NEEDS_UPDATE } from '../../../message-handler.ts'
 import { replyWithMaps, isKnownSender, osdOfRequest, proposeWithMaps } from '../../message/sender.ts'
@@ -22,9 +22,7 @@ export const osdFull: MessageHandler<MOSDFull> = {
     // Source: ceph src/osd/OSD.cc OSD::_preboot.
     const isCurrentProcess = osdIsUp(map, osd) === isKnownSender(map, osd, request)
     if (!isCurrentProcess) return ignoreRequest(request)
-    if ((m.state & ~FULL_STATE_MASK) !== 0)
-      return rejectAsInvalid(request, `it sent the unknown full state ${m.state}`)
-    return (osdOf(map, osd).state & FULL_STATE_MASK) === m.state
+    return (osdOf(map, osd).state & FULL_STATE_MASK) === (m.state & FULL_STATE_MASK)
       ? replyWithMaps(request, Number(m.version))
       : NEEDS_UPDATE
   },

@@ -10,7 +10,7 @@ import { placementOf } from '../../../../map/osd-map/placement.ts'
 import { pgTempOfActing } from '../../../../map/osd-map/shard-order.ts'
 import { SINCE } from '../../../../map/release-rule.ts'
 import type { MOSDPGTemp } from '../../../../message/osd-pg-temp.ts'
-import { ignoreRequest, rejectAsInvalid } from '../../../effects.ts'
+import { ignoreRequest } from '../../../effects.ts'
 import { nextPool, withInc } from '../../pending.ts'
 import { withUpThru } from '../../osd/up-thru.ts'
 import { type MessageHandler, NEEDS_UPDATE } from '../../../message-handler.ts'
@@ -30,19 +30,17 @@ const changesMapping = (map: OsdMap, release: number, [pg, osds]: PgTempEntry): 
   return !sameNumbers(osds, release >= SINCE.pgTempAgainstActing ? placementOf(map, key).acting : temp)
 }
 
-const isKnownOsd = (map: OsdMap, osd: number): boolean =>
-  osd === CRUSH_ITEM_NONE || map.osds[osd] !== undefined
+/** An entry with an OSD beyond max_osd comes from before `osd setmaxosd`. The OSD does not repeat the other entries. */
+const possibleEntries = (map: OsdMap, { pgTemp }: MOSDPGTemp): readonly PgTempEntry[] =>
+  pgTemp.filter(([, osds]) => osds.every((osd) => osd === CRUSH_ITEM_NONE || map.osds[osd] !== undefined))
 
 export const osdPgTemp: MessageHandler<MOSDPGTemp> = {
   query: (context, request, m) => {
     const { map } = context.committed.osdmap
     const osd = osdOfRequest(request)
     if (!isUpAtSender(map, osd, request)) return ignoreRequest(request)
-    const unknownOsd = m.pgTemp.flatMap(([, osds]) => osds).find((id) => !isKnownOsd(map, id))
-    if (unknownOsd !== undefined)
-      return rejectAsInvalid(request, `its pg_temp request contains osd.${unknownOsd}, which does not exist`)
     if (m.forced) return NEEDS_UPDATE
-    const currentEntries = m.pgTemp.filter((entry) => isFromCurrentPrimary(map, osd, entry))
+    const currentEntries = possibleEntries(map, m).filter((entry) => isFromCurrentPrimary(map, osd, entry))
     if (currentEntries.some((entry) => changesMapping(map, context.release, entry))) return NEEDS_UPDATE
     return currentEntries.length === 0 ? ignoreRequest(request) : replyWithMaps(request, m.mapEpoch)
   },
@@ -51,7 +49,7 @@ export const osdPgTemp: MessageHandler<MOSDPGTemp> = {
     const osd = osdOfRequest(request)
     const { inc } = pendings.osdmap
     let { newPgTemp, newPrimaryTemp } = inc
-    for (const [pg, osds] of m.pgTemp) {
+    for (const [pg, osds] of possibleEntries(map, m)) {
       if (inc.oldPools.has(pg.pool) || !map.pools.has(pg.pool)) continue
       const key = pgKey(pg)
       newPgTemp = withEntry(newPgTemp, key, pgTempOfActing(nextPool(context, pendings.osdmap, pg.pool), osds))

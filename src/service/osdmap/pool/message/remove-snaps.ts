@@ -3,16 +3,14 @@
  *
  * Limits: SNAP_ID_MAX, because the pool's next snapshot gets a greater id than any that was removed.
  * Differs (refuses): When a metadata server removes snapshots, Ceph accepts any id, and mixes unmanaged snapshots into a pool
- *          that has pool snapshots. This monitor does neither.
+ *          that has pool snapshots. This monitor skips such ids and pools, and removes the others.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::preprocess_remove_snaps, prepare_remove_snaps.
  */
 import { hasSnap, NO_SNAPS } from '../../../../codec/type/snap-intervals.ts'
 import { FEATURE } from '../../../../codec/type/feature.ts'
 import { POOL_FLAG } from '../../../../map/osd-map/constant.ts'
-import type { OsdMap } from '../../../../map/osd-map/osd-map.ts'
 import type { MRemoveSnaps } from '../../../../message/remove-snaps.ts'
 import type { Request, ServiceEffect, Context } from '../../../contract.ts'
-import { rejectAsInvalid } from '../../../effects.ts'
 import { nextPool, withPool } from '../../pending.ts'
 import { hasPoolSnaps } from '../pool-snap.ts'
 import { isRemovedSnap, withRemovedSnaps } from '../removed-snaps.ts'
@@ -20,16 +18,6 @@ import type { OsdmapPending } from '../../state.ts'
 import { type MessageHandler, NEEDS_UPDATE } from '../../../message-handler.ts'
 
 const SNAP_ID_MAX = 1n << 63n
-
-const validationError = (map: OsdMap, { snaps }: MRemoveSnaps): string | undefined => {
-  for (const [pool, ids] of snaps) {
-    if (pool < 1 || pool > map.poolMax) return `it removes snapshots of pool ${pool}, which never existed`
-    const invalidId = ids.find((id) => id < 1n || id > SNAP_ID_MAX)
-    if (invalidId !== undefined)
-      return `it removes snapshot ${invalidId} of pool ${pool}, but ids are 1 to 2^63`
-  }
-  return undefined
-}
 
 /** Pool → the snapshots that are still to be removed. */
 const findUnremovedSnaps = (
@@ -42,7 +30,9 @@ const findUnremovedSnaps = (
     const id = BigInt(key)
     const pool = pools.get(id)
     if (pool === undefined || hasPoolSnaps(pool)) continue
-    const unremovedIds = ids.filter((snap) => !isRemovedSnap(context, id, snap))
+    const unremovedIds = ids.filter(
+      (snap) => snap >= 1n && snap <= SNAP_ID_MAX && !isRemovedSnap(context, id, snap),
+    )
     if (unremovedIds.length > 0) snapsByPool.set(id, unremovedIds)
   }
   return snapsByPool
@@ -74,13 +64,10 @@ const withoutSnaps = (
 }
 
 export const removeSnaps: MessageHandler<MRemoveSnaps> = {
-  query: (context, request, m) => {
-    const reason = validationError(context.committed.osdmap.map, m)
-    if (reason !== undefined) return rejectAsInvalid(request, reason)
-    return findUnremovedSnaps(context, m).size === 0
+  query: (context, request, m) =>
+    findUnremovedSnaps(context, m).size === 0
       ? { _tag: 'Replied', effects: ackEffects(request, m) }
-      : NEEDS_UPDATE
-  },
+      : NEEDS_UPDATE,
   update: (context, pendings, request, m) => {
     const osdmap = [...findUnremovedSnaps(context, m)].reduce<OsdmapPending>(
       (pending, [id, ids]) => withoutSnaps(context, pending, id, ids),

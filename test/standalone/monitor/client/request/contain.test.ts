@@ -1,11 +1,13 @@
 import assert from 'node:assert/strict'
 import { encodeMessage } from '../../../../../src/message/message.ts'
+import { step } from '../../../../../src/monitor/step.ts'
 import { SERVICES } from '../../../../../src/service/registry.ts'
 import { combinedKey } from '../../../../../src/store/key.ts'
 import { LoneMonitor } from '../../../fuzz/lone-monitor.ts'
 import { goodCommand } from '../../../../../tools/harness/service/command-of.ts'
 import { FSID } from '../../../../../tools/harness/service/context.ts'
 import { adminPeer } from '../../../../../tools/harness/simulated/simulated-peer.ts'
+import { stampAt } from '../../../../../tools/harness/simulated/stamp.ts'
 import { SimulatedQuorum } from '../../../../../tools/harness/simulated/simulated-quorum.ts'
 
 const PREFIX = 'config-key set'
@@ -55,6 +57,40 @@ describe('a request whose handler has a bug', () => {
       assert.equal(monitor.state.services.kv.lastCommitted, lastCommitted + 1n)
       assert.equal(monitor.state.store.has('mon_config_key', 'first'), false)
     })
+})
+
+describe('a reply that cannot be formatted', () => {
+  /** JSON has no such integer, so `mon_status` fails an assertion. */
+  const damaged = (): LoneMonitor => {
+    const monitor = new LoneMonitor()
+    monitor.state = { ...monitor.state, quorum: { ...monitor.state.quorum, sinceMs: -(2 ** 70) } }
+    return monitor
+  }
+
+  it('fails its command on the admin socket with EIO, and is logged', () => {
+    const monitor = damaged()
+    const { command } = goodCommand({ prefix: 'osd stat' })
+    const event = { _tag: 'AdminRequest', id: 1, command: { ...command, prefix: 'mon_status' } } as const
+    const [, effects] = step(monitor.state, { ...stampAt(monitor.now), ...event })
+    assert.deepEqual(
+      effects.flatMap((one) => (one._tag === 'AdminReply' ? one.code : [])),
+      [-5],
+    )
+    monitor.handle(event)
+    assert.match(monitor.errors.join('\n'), /'mon_status' internal error:\nAssertionError/)
+  })
+
+  it("leaves out a manager's digest, and is logged", () => {
+    const monitor = damaged()
+    const what = new Map([['mgrdigest', { start: 0n, onetime: false }]])
+    monitor.receive(
+      monitor.connect(adminPeer(1)),
+      encodeMessage({ _tag: 'MMonSubscribe', what, hostname: '' }, { tid: 1n }),
+    )
+    monitor.forgetSent()
+    monitor.handle({ _tag: 'TimerFired', timer: 'mgrDigest' })
+    assert.deepEqual([monitor.sent, monitor.errors[0]], [[], 'the digest for the manager internal error:'])
+  })
 })
 
 describe('a store with one damaged key', () => {

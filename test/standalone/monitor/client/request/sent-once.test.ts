@@ -110,7 +110,7 @@ describe('the report that an OSD has failed', () => {
     const { quorum, osds } = withOsds(LEADER, LEADER, PEON)
     quorum.ask(LEADER, { prefix: 'osd set', key: 'nodown' })
     for (const osd of osds.slice(1)) report(quorum, osd)
-    quorum.wait(12 * 60_000)
+    quorum.wait(9 * 60_000)
     quorum.ask(LEADER, { prefix: 'osd unset', key: 'nodown' })
     quorum.until(() => !osdIsUp(mapOf(quorum), 0), 10_000, 'osd.0 down')
   })

@@ -7,9 +7,16 @@ import { calcClientServerChallenge } from '../../../../../src/auth/crypto.ts'
 import { sameKey } from '../../../../../src/auth/crypto-key.ts'
 import { entryOf } from '../../../../../src/auth/entity-auth.ts'
 import { expectDefined } from '../../../../../src/base/assert.ts'
-import { ENTITY_TYPE, parseEntityName } from '../../../../../src/codec/type/entity-name.ts'
+import {
+  ENTITY_TYPE,
+  type EntityName,
+  parseEntityName,
+  printEntityName,
+} from '../../../../../src/codec/type/entity-name.ts'
 import { toBytes } from '../../../../../src/codec/writer.ts'
+import { osdIsUp } from '../../../../../src/map/osd-map/osd-map.ts'
 import { authServerOf } from '../../../../../src/monitor/client/session/handshake.ts'
+import { bootOf, peerOf } from '../../../../../tools/harness/service/osds.ts'
 import type { SimulatedClient } from '../../../../../tools/harness/simulated/simulated-client.ts'
 import { adminPeer } from '../../../../../tools/harness/simulated/simulated-peer.ts'
 import { SimulatedQuorum } from '../../../../../tools/harness/simulated/simulated-quorum.ts'
@@ -17,6 +24,7 @@ import { authenticate, credentialsOf } from '../../../auth/cluster.ts'
 import { doneReply } from '../../../auth/handshake.ts'
 
 const TICKET_TTL_MS = 30_000
+const CLOSED = 'it has missed what it may have again'
 const OTHER_KEY = 'AQAAAAAAAAAAABAAAQEBAQEBAQEBAQEBAQEBAQ=='
 
 describe('an open session', () => {
@@ -36,21 +44,26 @@ describe('an open session', () => {
   const run = (prefix: string, fields: Record<string, unknown> = {}): void =>
     assert.equal(quorum.ask(0, { prefix, entity, ...fields }).code, 0, prefix)
 
-  const logIn = (cap: string): void => {
-    const entityName = { type: ENTITY_TYPE.client, id: `app${++count}` }
-    entity = `client.${entityName.id}`
+  const logIn = (
+    cap: string,
+    entityName: EntityName = { type: ENTITY_TYPE.client, id: `app${++count}` },
+  ): void => {
+    entity = printEntityName(entityName)
     run('auth add', { caps: ['mon', cap] })
     quorum.wait(1000)
     const proved = expectDefined(entryOf(quorum.mon(1).state.services.auth.keys.secrets, entityName), entity)
     const caps = parseMonCap(cap)
     assert(E.isRight(caps))
     const identity = { entityName, globalId: 9n, globalIdStatus: 'NEW_OK', caps: caps.right, proved } as const
-    client = quorum.client(1, { ...adminPeer(4000 + count), identity })
+    client = quorum.client(1, {
+      ...(entityName.type === ENTITY_TYPE.osd ? peerOf(0) : adminPeer(4000 + count)),
+      identity,
+    })
   }
 
   const importKey = (key: string, cap: string): void => {
     const admin = quorum.client(0, adminPeer(5000 + count))
-    const keyring = `[${entity}]\nkey = ${key}\ncaps mon = "${cap}"\n`
+    const keyring = `[${entity}]\nkey = ${key}\ncaps ${cap === '' ? 'osd = "allow r"' : `mon = "${cap}"`}\n`
     const tid = admin.commandText('{"prefix": "auth import"}', Buffer.from(keyring))
     quorum.until(() => admin.replies(tid).length > 0)
     assert.equal(admin.replies(tid)[0]?.result, 0)
@@ -116,13 +129,11 @@ describe('an open session', () => {
     assert.equal(client.all('MKVData').length, updates)
   })
 
-  it('only receives maps after `auth rm`, although the name gets a new key at once, and ends with its tickets', () => {
+  it('gets nothing after `auth rm`, although the name gets a new key at once', () => {
     logIn('allow *')
     run('auth rm')
     importKey(OTHER_KEY, 'allow *')
-    assert.equal(abilities(), 'maps')
-    quorum.wait(TICKET_TTL_MS)
-    assert.equal(abilities(), 'its entity was removed')
+    assert.equal(abilities(), '')
   })
 
   it('makes a pending key the active one by renewing its auth ticket with it', () => {
@@ -150,13 +161,40 @@ describe('an open session', () => {
     quorum.until(() => sameKey(stored().key, pendingKey), 30_000, 'the promotion of the pending key')
   })
 
-  it('continues if its entity is removed and added again with the same key', () => {
+  it('is closed when its key is back, however late, so that its client repeats what it has missed', () => {
     logIn('allow rw')
     const { data: key } = quorum.ask(0, { prefix: 'auth get-key', entity })
     run('auth rm')
+    assert.equal(abilities(), '')
+    quorum.wait(2 * TICKET_TTL_MS)
+    // Without a capability for monitors, the client could not log in again.
+    importKey(key, '')
     assert.equal(abilities(), 'maps')
-    importKey(key, 'allow rw')
-    quorum.wait(TICKET_TTL_MS)
-    assert.equal(abilities(), 'maps,read,write')
+    run('auth caps', { caps: ['mon', 'allow rw'] })
+    assert.equal(abilities(), CLOSED)
+  })
+
+  for (const [what, miss] of [
+    ['subscription', () => client.subscribe('kv:', 0n)],
+    ['message', () => client.send({ _tag: 'MMonGetVersion', handle: 1n, what: 'osdmap' })],
+  ] as const)
+    it(`is closed when \`auth caps\` allows a ${what} that it was denied, and not before`, () => {
+      logIn('allow *')
+      run('auth caps', { caps: ['mon', 'allow command fsid'] })
+      quorum.wait(1000)
+      miss()
+      run('auth caps', { caps: ['mon', 'allow command status'] })
+      assert.equal(abilities(), 'maps')
+      run('auth caps', { caps: ['mon', 'allow *'] })
+      assert.equal(abilities(), CLOSED)
+    })
+
+  it('of an OSD still reports to the leader after a mistake in `auth caps`', () => {
+    logIn('allow profile osd', { type: ENTITY_TYPE.osd, id: '0' })
+    quorum.ask(0, { prefix: 'osd create' })
+    run('auth caps', { caps: ['osd', 'allow *'] })
+    quorum.wait(1000)
+    client.send(bootOf(0))
+    quorum.until(() => osdIsUp(quorum.mon(0).state.services.osdmap.map, 0))
   })
 })

@@ -10,6 +10,8 @@
  * - `--commands N`, `--length N`, `--seed N`: total steps (5,000), maximum steps per seed (1,000), first seed (random)
  * - `--stretch`: three monitors per cluster, in stretch mode; three of four seeds begin with a site outage
  * - `--ticks`: waits for a tick (`mon_tick_interval`) after writes, and lets timeouts pass (timeout-step.ts); otherwise monitors never tick
+ * - `--times PATTERN`: instead, compares when OSDs, MDSs and managers time out, and when a daemon continues after its key is restored.
+ *   It runs the scenarios of times/scenario.ts whose names match, such as `noout` or `.`, `--jobs` at a time
  * - `--wide`: the wider comparison below
  * - `--gateways`: instead, beacons, silences and commands of NVMe-oF gateways, with release 20 (gateway/compare.ts)
  * - `--shrink`: minimizes each difference
@@ -22,7 +24,7 @@
  * its CRUSH map.
  *
  * Epochs and times are compared by the step at which they were set (timeline.ts); mask.ts and feed.ts list what is ignored. The comparison
- * does not cover the lengths of timeouts, trimming, priming of pg_temp, encodings for older clients, positional weight sets, the monitor's
+ * does not cover trimming, priming of pg_temp, encodings for older clients, positional weight sets, the monitor's
  * own log, and commands about the process or quorum membership. `TMPDIR=/dev/shm` avoids the cost of fsyncs.
  */
 import assert from 'node:assert/strict'
@@ -35,6 +37,8 @@ import { commandsOf } from './generate.ts'
 import type { Setting } from './pair.ts'
 import { compareProcedures } from './procedures.ts'
 import { type Finding, runSeed, runSteps, shrink } from './sequence.ts'
+import { compareTimes } from './times/compare.ts'
+import { SCENARIOS } from './times/scenario.ts'
 import { runWithDaemons } from './with-daemons.ts'
 
 const { values: options } = parseArgs({
@@ -51,6 +55,7 @@ const { values: options } = parseArgs({
     gateways: { type: 'boolean', default: false },
     shrink: { type: 'boolean', default: false },
     replay: { type: 'string' },
+    times: { type: 'string' },
     procedures: { type: 'string' },
     steps: { type: 'string', default: '3' },
     jobs: { type: 'string', default: '4' },
@@ -144,6 +149,14 @@ for (const release of options.gateways ? ['20'] : options.releases.split(',')) {
     const first = { ceph, seed: numberOf('seed'), length: numberOf('steps'), signal: interrupt.signal }
     if (!(await compareProcedures(first, numberOf('procedures'), numberOf('jobs'), setting.port)))
       process.exitCode = 1
+  } else if (options.times !== undefined) {
+    const pattern = new RegExp(options.times)
+    const scenarios = SCENARIOS.filter(({ name }) => pattern.test(name))
+    assert.ok(
+      scenarios.length > 0,
+      `no scenario matches ${options.times}: ${SCENARIOS.map(({ name }) => name).join(' ')}`,
+    )
+    if (!(await compareTimes(setting, scenarios, numberOf('jobs')))) process.exitCode = 1
   } else if (options.gateways) {
     const run = {
       ...setting,

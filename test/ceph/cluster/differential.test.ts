@@ -6,6 +6,8 @@ import { DIFFERENCES, REFUSALS, REWORDINGS } from '../../../tools/differential/i
 import { BEACON_TIMEOUTS, OSD_TIMEOUTS, rareSequences } from '../../../tools/differential/rare.ts'
 import { type Finding, runSeed, runSteps } from '../../../tools/differential/sequence.ts'
 import type { Model, Step } from '../../../tools/differential/step.ts'
+import { runScenario } from '../../../tools/differential/times/compare.ts'
+import { SCENARIOS } from '../../../tools/differential/times/scenario.ts'
 import { NOTES } from '../../../tools/docs/divergence-page.ts'
 import { nightlyIf } from '../../../tools/harness/nightly.ts'
 import { cephReleases } from '../../../tools/harness/real/ceph-release.ts'
@@ -107,6 +109,13 @@ for (const ceph of releases)
       )
       assert.equal(holder, 'm3')
     })
+
+    if (ceph === releases.at(-1))
+      it("mark an OSD out at the same time after its host's `noout`, and serve it again after `auth rm` @nightly", async () => {
+        const scenarios = SCENARIOS.filter(({ name }) => ['noout/host', 'key/removed'].includes(name))
+        assert.equal(scenarios.length, 2)
+        for (const scenario of scenarios) assert.deepEqual((await runScenario(ceph, port, scenario)).differences, [])
+      })
 
     if (ceph === releases.at(-1))
       it('give the same texts, formats and logs for a short random sequence', async () => {

@@ -33,7 +33,7 @@ export const snapshotCaveats = (
   ...caveatIf(settings === undefined, "The monitors' options are unknown, so their defaults apply."),
   ...caveatIf(
     fileSystems === undefined,
-    'File systems are unknown, so their MDSs are left out, and the monitor may refuse more commands on their pools.',
+    'File systems are unknown, so the monitor may refuse more commands on their pools.',
   ),
   ...caveatIf(release > NEWEST_TESTED_RELEASE, `Release ${releaseName(release)} has not been tried.`),
 ]

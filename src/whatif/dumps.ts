@@ -58,6 +58,12 @@ export interface Snapshot {
   readonly estimates?: readonly string[]
 }
 
+/** For a user who vouches that all options which the input lacks have their defaults. */
+export const withDefaultOptions = (snapshot: Snapshot): Snapshot => {
+  const { settings = [], osdSettings = { common: settings, specific: [] } } = snapshot
+  return { ...snapshot, settings, osdSettings }
+}
+
 export const manifestFile = (): Buffer => jsonFile({ version: DUMPS_VERSION })
 
 /** Decodes the dump files; see `decodeInputs`. */

@@ -39,6 +39,8 @@ export interface Machines {
   readonly ofBucket: ReadonlyMap<string, ReadonlySet<Machine>>
   readonly named: (name: string) => Machine | undefined
   readonly places: readonly Place[]
+  /** False if OSDs in different buckets and at different addresses may still share a machine. */
+  readonly areKnown: boolean
   /** Sentences for the user. */
   readonly assumptions: readonly string[]
 }
@@ -212,7 +214,11 @@ const placeOf = (
   }
 }
 
-const assumptionsOf = ({ ofBucket, shared, hasHostnames }: OsdMachines, places: readonly Place[]) => {
+/** Whether all OSDs are on the loopback device. */
+const isTestCluster = ({ shared }: OsdMachines): boolean =>
+  [...shared].some((ip) => /^(?:127\.|::1$)/.test(ip))
+
+const assumptionsOf = ({ ofBucket, shared }: OsdMachines, places: readonly Place[]) => {
   const joined = [
     ...groupBy([...ofBucket].flatMap(([bucket, all]) => [...all].map((one) => [one, bucket] as const))),
   ]
@@ -225,10 +231,6 @@ const assumptionsOf = ({ ofBucket, shared, hasHostnames }: OsdMachines, places: 
     [
       shared.size > 0,
       `Assumed: this is a test cluster, and its hosts fail separately, although all are on ${[...shared].join(' and ')}.`,
-    ],
-    [
-      !hasHostnames && shared.size === 0,
-      'Assumed: OSDs with different addresses and hosts are on different machines. `ceph osd metadata` tells.',
     ],
     [daemons('racks') !== '', `Assumed to be on no OSD host, but in any rack: ${daemons('racks')}.`],
     [
@@ -259,6 +261,8 @@ export const locateDaemons = (
     ofBucket: found.ofBucket,
     named: (name) => found.byIdentifier.get(found.normalize(name)),
     places,
+    areKnown:
+      isTestCluster(found) || osdIds(snapshot.map).some((osd) => snapshot.hostnames?.has(`osd.${osd}`)),
     assumptions: assumptionsOf(found, places),
   })
 }

@@ -1,4 +1,4 @@
-/** The limits that OSDs enforce themselves, with their own options rather than the monitors'. */
+/** The limits that OSDs enforce themselves, and what they do when they start. Both follow their own options rather than the monitors'. */
 import { optionsOfCopy } from './copy.ts'
 import type { Setting, Snapshot } from './dumps.ts'
 
@@ -10,6 +10,9 @@ export interface OsdLimits {
   readonly isFailsafeLowered: boolean
   /** False if these are only the defaults. */
   readonly isKnown: boolean
+  /** Whether any OSD updates its CRUSH location, or its device class. */
+  readonly movesOnStart: boolean
+  readonly setsClassOnStart: boolean
 }
 
 /** If OSDs have different values, the lowest applies to all. `overrides` replace the cluster's values. */
@@ -18,7 +21,9 @@ export const osdLimitsOf = (
   overrides: readonly Setting[],
   release: number,
 ): OsdLimits => {
-  const common = osdSettings?.common ?? settings ?? []
+  // Dumps up to version 0.6.0 have the options for the start only among the monitors', if they are global.
+  const forStart = (settings ?? []).filter(([name]) => name.endsWith('_update_on_start'))
+  const common = [...forStart, ...(osdSettings?.common ?? settings ?? [])]
   const variants = [[], ...(osdSettings?.specific ?? []).map((setting) => [setting])].map((specific) =>
     optionsOfCopy([...common, ...specific, ...overrides], release),
   )
@@ -30,6 +35,8 @@ export const osdLimitsOf = (
     isFailsafeLowered:
       overrides.some(([name]) => name === 'osd_failsafe_full_ratio') &&
       lowest('osd_failsafe_full_ratio') < optionsOfCopy(common, release).float('osd_failsafe_full_ratio'),
+    movesOnStart: variants.some((options) => options.bool('osd_crush_update_on_start')),
+    setsClassOnStart: variants.some((options) => options.bool('osd_class_update_on_start')),
     isKnown: settings !== undefined || overrides.some(([name]) => name === 'osd_max_pg_per_osd_hard_ratio'),
   }
 }

@@ -1,48 +1,98 @@
 /** What is known about the commands and options whose effect the copy of the cluster does not show. */
+import * as E from 'fp-ts/lib/Either.js'
+import { memoizeByValue } from '../base/memo.ts'
+import { RELEASE } from '../codec/type/release.ts'
+import { parseOptionValue } from '../config/option-value.ts'
+import { optionsForRelease } from '../config/option.ts'
 import { SINCE } from '../map/release-rule.ts'
+import { parseSignature } from '../service/command-signature.ts'
+import { mgrCommands } from '../service/mgr/command-table.ts'
 import type { Setting } from './dumps.ts'
+import moduleCommands from './module-commands.json' with { type: 'json' }
 import { doubt, type Finding, REMEDY } from './verdict/finding.ts'
 
 const anyOf = (...patterns: readonly RegExp[]): RegExp =>
   new RegExp(`^(?:${patterns.map(({ source }) => source).join('|')})(?: |$)`)
 
-/** The commands of the manager's modules and of the `ceph` program itself, which the command table lacks. */
-const MODULE_COMMAND = anyOf(
-  /balancer|orch|cephadm|crash|progress|tell|daemon|dashboard|telemetry|nfs|rbd|device/,
-  /fs (?:volume|subvolume|subvolumegroup|snap-schedule|snapshot|clone)/,
+/** The words of each command of release 20 that the manager runs, and its permissions; tools/capture/module-commands.ts writes those of modules. */
+const managerCommands = memoizeByValue((release: number) =>
+  [
+    ...Object.entries<string>(moduleCommands),
+    ...mgrCommands(release).map(({ signature, perms }) => [parseSignature(signature).prefix, perms] as const),
+  ].sort(([a], [b]) => b.length - a.length),
 )
 
-/** Those of them that only read, and reads for which the copy lacks the data. Source: ceph src/pybind/mgr/NAME/module.py. */
-const READ = anyOf(
-  /(?:-w|--watch|-v|--version|iostat|progress|progress json)$/,
-  /(?:fs|osd|balancer|telemetry) status|osd metadata|osd pool autoscale-status|osd pool get noautoscale/,
-  /balancer (?:eval|eval-verbose|ls|show|dump|pool ls)|crash (?:ls|ls-new|info|stat)|mgr services/,
-  /orch (?:ps|ls|status|(?:host|device|upgrade) ls|host ok-to-stop|upgrade (?:status|check)|osd rm status)/,
-  /fs (?:volume|subvolume|subvolumegroup) (?:ls|info|getpath)|nfs (?:cluster|export) (?:ls|info)/,
-  /orch host rescan|orch apply (?:.* )?--dry[-_]run|cephadm (?:get-pub-key|check-host)/,
-  /device (?:ls-lights|get-health-metrics)|pg \S+ (?:query|list_unfound)/,
+const managerCommandOf = (line: string) =>
+  managerCommands(RELEASE.tentacle).find(([prefix]) => `${line} `.startsWith(`${prefix} `))
+
+/** The commands of the `ceph` program itself, and of the modules that are packaged separately. */
+const UNLISTED = anyOf(/tell|daemon|cephadm|dashboard|rook|pg \d+\.[\da-f]+/)
+
+/** The modules declare these as reads. Source: ceph src/pybind/mgr/{balancer,volumes,orchestrator}/module.py. */
+const FALSE_READ = anyOf(/balancer execute|fs clone cancel|orch (?:device replace|certmgr reload)/)
+
+/** The reads that are in no table or are declared as writes, and those for which the copy lacks the data. */
+const OTHER_READ = anyOf(
+  /(?:-w|--watch|-v|--version|osd pool get noautoscale)$/,
+  /osd metadata|mgr services|fs subvolume getpath|pg \S+ (?:query|list_unfound)/,
+  /orch (?:host (?:ok-to-stop|rescan)|upgrade (?:status|check)|osd rm status|apply (?:.* )?--dry[-_]run)/,
+  /cephadm (?:get-pub-key|check-host)/,
   /(?:tell|daemon) \S+ (?:version|status|mon_status|sessions|query|perf dump|config (?:get|show|diff))/,
 )
 
-/** Options that only change the pace of recovery, or the logs, with the values that stop nothing. */
-const PACE = anyOf(
-  /osd_(?:max_backfills|recovery_max_active(?:_hdd|_ssd)?) [1-9]\d?/,
-  /osd_recovery_sleep(?:_hdd|_ssd|_hybrid)? 0(?:\.\d+)?/,
-  /debug_(?:osd|mon|mgr|mds|ms|paxos) [\d/]+/,
+/** The writes that stop no request. No table says that. The balancer and the autoscaler keep data available, and are not predicted. */
+const HARMLESS_WRITE = anyOf(
+  /(?:osd pool (?:(?:un)?set noautoscale|set threshold [\d.]+)|orch host label add \S+ _admin)$/,
+  /(?:pg|osd|osd pool) (?:(?:deep-)?scrub|repair|(?:cancel-)?force-(?:recovery|backfill))/,
+  /balancer (?:on|off|reset|rm|pool|mode (?:none|upmap|crush-compat))/,
+  /crash|progress|telemetry|healthcheck|device|orch apply osd .*--unmanaged(?:=true)?$/,
 )
 
-export const isModuleCommand = (words: readonly string[]): boolean => MODULE_COMMAND.test(words.join(' '))
+/** Options that only change the pace of recovery or scrubbing, with the values that stop nothing. */
+const PACE = anyOf(
+  /osd_(?:max_backfills|max_scrubs|recovery_max_(?:active(?:_hdd|_ssd)?|single_start)) [1-9]\d?$/,
+  /osd_(?:recovery|scrub)_sleep\w* 0(?:\.\d+)?$/,
+  /osd_mclock_(?:profile (?:balanced|high_client_ops|high_recovery_ops)|override_recovery_settings)/,
+  /osd_(?:scrub_(?:(?:begin|end)_\w+|m(?:in|ax)_interval|load_threshold|during_recovery)|deep_scrub_interval)/,
+)
+
+/** Whether release 20 accepts the value, and it only changes a pace or a debug level. Without a value, the default is restored. */
+const isHarmlessSetting = (text: string, given?: string): boolean => {
+  const option = optionsForRelease(RELEASE.tentacle).get(text.replaceAll('-', '_'))
+  if (option === undefined || (given !== undefined && E.isLeft(parseOptionValue(option, given)))) return false
+  // 1, 0 and `balanced` stand for the default.
+  const values = given === undefined ? ['1', '0', 'balanced'] : [given]
+  return option.subsystem === true || values.some((value) => PACE.test(`${option.name} ${value}`))
+}
+
+/** For `config set`, `config rm`, and their forms for running daemons. */
+const setsHarmlessOptions = (line: string): boolean => {
+  const [, name, value] =
+    /^(?:config set \S+|(?:tell|daemon) \S+ config set) (\S+) (\S+)$/.exec(line) ??
+    /^(?:config rm \S+|(?:tell|daemon) \S+ config unset) (\S+)$/.exec(line) ??
+    []
+  if (name !== undefined) return isHarmlessSetting(name, value)
+  const injected = /^tell \S+ injectargs(?: --)?( --\S.*)$/.exec(line)?.[1]?.split(' --').slice(1)
+  return (
+    injected?.every((setting) => {
+      const [, option = '', given = ''] = /^([\w-]+)[ =](\S+)$/.exec(setting.trim()) ?? []
+      return isHarmlessSetting(option, given)
+    }) ?? false
+  )
+}
+
+/** Whether the manager or a daemon would run the command. */
+export const isModuleCommand = (words: readonly string[]): boolean =>
+  managerCommandOf(words.join(' ')) !== undefined || UNLISTED.test(words.join(' '))
 
 export const isHarmlessCommand = (words: readonly string[]): boolean => {
-  const [line, [first, second, , ...setting]] = [words.join(' '), words]
-  // `config rm` restores a default, which 1 and 0 stand for.
-  const values = second === 'set' ? [''] : second === 'rm' ? [' 1', ' 0'] : []
+  const line = words.join(' ')
+  const perms = managerCommandOf(line)?.[1]
   return (
-    READ.test(line) ||
-    /^(?:balancer (?:on|off)|crash archive(?:-all| \S+)|orch host label add \S+ _admin|orch apply osd .*--unmanaged(?:=true)?)$/.test(
-      line,
-    ) ||
-    (first === 'config' && values.some((value) => PACE.test(setting.join(' ') + value)))
+    (perms !== undefined &&
+      ((!perms.includes('w') && !FALSE_READ.test(line)) || HARMLESS_WRITE.test(line))) ||
+    OTHER_READ.test(line) ||
+    setsHarmlessOptions(line)
   )
 }
 
@@ -53,13 +103,13 @@ const USED_OPTION = anyOf(
   /mon_osd_(?:reporter_subtree_level|max_initial_pgs|crush_smoke_test|blocklist_default_expire|warn_\w+)|monclave_pool_trash/,
   /mon_debug_(?:no_require_\w+|unsafe_allow_tier_with_nonempty_snaps)|debug_allow_any_pool_priority/,
   /osd_(?:pool_default_(?!read_lease)\w+|pool_erasure_code_stripe_unit|pool_use_gmt_hitset|tier_default_\w+)/,
-  /osd_(?:crush_chooseleaf_type|crush_update_weight_set|max_pg_per_osd_hard_ratio|failsafe_full_ratio)/,
+  /osd_(?:crush_chooseleaf_type|crush_update_weight_set|(?:crush|class)_update_on_start|max_pg_per_osd_hard_ratio|failsafe_full_ratio)/,
 )
 
 /** A doubt for each value of `--set` whose effect is not predicted. */
 export const settingFindings = (settings: readonly Setting[]): readonly Finding[] =>
   settings
-    .filter(([name, value]) => !USED_OPTION.test(name) && !PACE.test(`${name} ${value}`))
+    .filter(([name, value]) => !USED_OPTION.test(name) && !isHarmlessSetting(name, value))
     .map(([name]) => doubt(`the effect of the option ${name} is not modelled`, REMEDY.trial))
 
 /** The refusals that only Monclave's monitor makes, of commands that Ceph's carries out; docs/reference/divergence.md lists them. */

@@ -132,6 +132,7 @@ export const largeDumps = (osds: number): Dumps => {
     osdmap: osdMapBytes(map),
     pgmap: toBytes((w) => w.versioned(8, 8, () => encodePgMap(w, map, random))),
     'config.json': Buffer.from('[]'),
+    'osd-config.json': Buffer.from('[]'),
     'fs.json': Buffer.from('[]'),
   }
 }

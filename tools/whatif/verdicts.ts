@@ -33,6 +33,9 @@ const SHORT_WAIT_POLLS = 50
 const NOT_IN_FILES = [
   '--set=mon_allow_pool_delete=true',
   '--set=mon_allow_pool_size_one=true',
+  '--set=osd_crush_update_on_start=false',
+  '--set=osd_class_update_on_start=false',
+  '--default-options',
   '--mon=c=none',
 ]
 /** The time for the monitor's tick and for the OSDs' reports. */

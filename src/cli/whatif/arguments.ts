@@ -15,7 +15,7 @@ import { splitSteps } from '../../whatif/step.ts'
 
 const LIST_OPTIONS = ['from', 'set', 'mon', 'steps'] as const
 const VALUE_OPTIONS = ['save', 'each', 'hold', 'clients'] as const
-const EVERY_STEP = '--every-step'
+const [EVERY_STEP, DEFAULT_OPTIONS] = ['--every-step', '--default-options']
 
 export interface Arguments
   extends
@@ -23,6 +23,7 @@ export interface Arguments
     Readonly<Record<(typeof LIST_OPTIONS)[number], readonly string[]>>,
     Readonly<Record<(typeof VALUE_OPTIONS)[number], string | undefined>> {
   readonly judgesEveryStep: boolean
+  readonly hasDefaultOptions: boolean
 }
 
 export const hasSteps = ({ words, steps }: Arguments): boolean => words.length + steps.length > 0
@@ -54,7 +55,7 @@ export const parseArguments = (argv: readonly string[]): E.Either<string, Argume
     const values = optionValues.get(name)
     const value = values === undefined ? argument : (inline ?? argv[++at])
     if (value === undefined) return E.left(`${argument} needs a value`)
-    if (argument !== EVERY_STEP) (values ?? rest).push(value)
+    if (argument !== EVERY_STEP && argument !== DEFAULT_OPTIONS) (values ?? rest).push(value)
   }
   const [from = [], set = [], mon = [], steps = []] = LIST_OPTIONS.map((name) =>
     optionValues.get(`--${name}`),
@@ -72,6 +73,7 @@ export const parseArguments = (argv: readonly string[]): E.Either<string, Argume
       hold,
       clients,
       judgesEveryStep: argv.includes(EVERY_STEP),
+      hasDefaultOptions: argv.includes(DEFAULT_OPTIONS),
     }
     const conflict = findConflict(args)
     return conflict === undefined ? E.right(args) : E.left(conflict)
@@ -93,6 +95,10 @@ const stepOfCommand = (path: string, { line, words }: RunbookCommand) =>
     E.filterOrElse(
       ({ args }) => args.inFile !== '-',
       () => '-i - needs a shell; name a file',
+    ),
+    E.filterOrElse(
+      ({ args }) => !args.help,
+      () => 'with --help, the command is not run; remove the line',
     ),
     // Keyrings and service specifications are not used, and may be on other hosts.
     E.bind('input', ({ args }) =>

@@ -24,6 +24,7 @@ Options, anywhere among the arguments:
                             directory of a sosreport or must-gather; - is stdin; may be repeated
   --save DIRECTORY          save the dumps, which have no secrets; needs no step
   --set NAME=VALUE          an option that the prediction uses, and the input lacks; may be repeated
+  --default-options         if the input has no options, as a report, assume that all others have their defaults
   --mon NAME=BUCKET|none    where a monitor or mds.NAME runs, if the input does not show it; may be repeated
   --clients RELEASE         the release whose features all clients have
   --every-step              also judge a long sequence of weights step by step

@@ -7,7 +7,7 @@ import { targetOfArguments } from '../../client/ceph-command.ts'
 import { saveDumps } from './dump-directory.ts'
 import { inputFilesAt, readInputs } from '../../launch/input-files.ts'
 import { outputProblem, writeOutput } from '../../node/os/write-output.ts'
-import { decodeSnapshot, type Snapshot } from '../../whatif/dumps.ts'
+import { decodeSnapshot, type Snapshot, withDefaultOptions } from '../../whatif/dumps.ts'
 import {
   evaluateWhatif,
   type OnProgress,
@@ -134,7 +134,8 @@ const execute = async (args: Arguments, help: string): Promise<E.Either<string, 
   const snapshot = await loadSnapshot(args)()
   if (E.isLeft(snapshot)) return snapshot
   if (args.save !== undefined) print(process.stderr, `saved the dumps in ${args.save}`)
-  return hasQuestion ? answer(args, snapshot.right, request.right) : E.right(EXIT.available)
+  const cluster = args.hasDefaultOptions ? withDefaultOptions(snapshot.right) : snapshot.right
+  return hasQuestion ? answer(args, cluster, request.right) : E.right(EXIT.available)
 }
 
 /** Runs the command and returns its exit code. */

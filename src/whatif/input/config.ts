@@ -3,10 +3,10 @@ import * as E from 'fp-ts/lib/Either.js'
 import * as t from 'io-ts'
 import { OPTIONS } from '../../config/option.ts'
 import type { Setting, Snapshot } from '../dumps.ts'
-import { parseCephJson, shaped } from './json-text.ts'
+import { list, parseCephJson, shaped } from './json-text.ts'
 
 /** Rows of `config dump` have a section and a mask; rows of `config show` have a source. */
-export const ConfigRows = t.array(
+export const ConfigRows = list(
   t.intersection([
     t.type({ name: t.string, value: t.string }),
     t.partial({ section: t.string, mask: t.string, source: t.string }),
@@ -60,7 +60,13 @@ export const configFile = (
   return jsonFile(settingsOf([...(stored ?? []), ...localRows]).map(([name, value]) => ({ name, value })))
 }
 
-const OSD_LIMIT_OPTIONS = ['mon_max_pg_per_osd', 'osd_max_pg_per_osd_hard_ratio', 'osd_failsafe_full_ratio']
+const OSD_LIMIT_OPTIONS = [
+  'mon_max_pg_per_osd',
+  'osd_max_pg_per_osd_hard_ratio',
+  'osd_failsafe_full_ratio',
+  'osd_crush_update_on_start',
+  'osd_class_update_on_start',
+]
 
 const osdLimitRows = (rows: t.TypeOf<typeof ConfigRows>) =>
   rows

@@ -14,7 +14,7 @@ import {
 } from '../../map/crush/crush-map.ts'
 import { ANY_SIZE } from '../../map/crush/rule-edit.ts'
 import { findCrushFault, findHierarchyFault } from '../../map/crush/smoke-test.ts'
-import { I32, ID_MAX, integer, matching, OsdId, record, shaped, U32, U8 } from './json-text.ts'
+import { I32, ID_MAX, integer, list, matching, OsdId, record, shaped, U32, U8 } from './json-text.ts'
 
 const BucketId = integer(-ID_MAX, -1)
 const TypeId = integer(0, 0xffff)
@@ -29,21 +29,21 @@ const Step = t.partial({
 })
 const CrushDump = record(
   {
-    devices: t.array(record({ id: OsdId, name: t.string }, { class: t.string })),
-    types: t.array(t.type({ type_id: TypeId, name: t.string })),
-    buckets: t.array(
+    devices: list(record({ id: OsdId, name: t.string }, { class: t.string })),
+    types: list(t.type({ type_id: TypeId, name: t.string })),
+    buckets: list(
       t.type({
         id: BucketId,
         name: t.string,
         type_id: TypeId,
         weight: U32,
         alg: t.keyof(BUCKET_ALG),
-        items: t.array(t.type({ id: integer(-ID_MAX, ID_MAX), weight: U32 })),
+        items: list(t.type({ id: integer(-ID_MAX, ID_MAX), weight: U32 })),
       }),
     ),
-    rules: t.array(
+    rules: list(
       record(
-        { rule_id: U8, rule_name: t.string, type: U8, steps: t.array(Step) },
+        { rule_id: U8, rule_name: t.string, type: U8, steps: list(Step) },
         { ruleset: U8, min_size: U8, max_size: U8 },
       ),
     ),
@@ -63,7 +63,7 @@ const CrushDump = record(
   {
     choose_args: t.record(
       matching(/^-?\d+$/),
-      t.array(record({ bucket_id: BucketId }, { weight_set: t.array(t.array(t.number)), ids: t.array(I32) })),
+      list(record({ bucket_id: BucketId }, { weight_set: list(list(t.number)), ids: list(I32) })),
     ),
   },
 )

@@ -2,9 +2,9 @@
 import * as E from 'fp-ts/lib/Either.js'
 import * as t from 'io-ts'
 import { jsonFile } from './config.ts'
-import { I32, OsdId, parseCephJson, record, shaped } from './json-text.ts'
+import { I32, list, OsdId, parseCephJson, record, shaped } from './json-text.ts'
 
-export const Metadata = t.array(
+export const Metadata = list(
   t.partial({
     id: OsdId,
     name: t.string,
@@ -46,14 +46,14 @@ export type Mds = t.TypeOf<typeof Mds>
 
 const MdsMap = t.exact(
   record(
-    { metadata_pool: I32, data_pools: t.array(I32) },
+    { metadata_pool: I32, data_pools: list(I32) },
     { fs_name: t.string, flags: t.number, info: t.record(t.string, Mds) },
   ),
 )
 export const FsDump = t.exact(
   record(
-    { filesystems: t.array(t.exact(record({ mdsmap: MdsMap }, { id: I32 }))) },
-    { epoch: t.number, standbys: t.array(Mds) },
+    { filesystems: list(t.exact(record({ mdsmap: MdsMap }, { id: I32 }))) },
+    { epoch: t.number, standbys: list(Mds) },
   ),
 )
 export type FsDump = t.TypeOf<typeof FsDump>

@@ -17,7 +17,7 @@ import {
   type PgStat,
   type Statistics,
 } from '../statistics.ts'
-import { I32, record, U32 } from './json-text.ts'
+import { I32, list, record, U32 } from './json-text.ts'
 import { sizeOfSum, SPACE, StatSum } from './statistics-json.ts'
 
 const SpaceSum = t.partial({
@@ -26,10 +26,10 @@ const SpaceSum = t.partial({
   statfs: t.type({ total: t.number, available: t.number }),
 })
 export const ReportSums = t.partial({
-  pool_stats: t.array(record({ poolid: I32, stat_sum: StatSum }, { log_size: t.number })),
-  num_pg_by_state: t.array(t.type({ state: t.string, num: U32 })),
-  num_pg_by_osd: t.array(t.type({ osd: I32, num_acting_pg: U32 })),
-  osd_stats: t.array(t.type({ osd: I32, seq: t.number })),
+  pool_stats: list(record({ poolid: I32, stat_sum: StatSum }, { log_size: t.number })),
+  num_pg_by_state: list(t.type({ state: t.string, num: U32 })),
+  num_pg_by_osd: list(t.type({ osd: I32, num_acting_pg: U32 })),
+  osd_stats: list(t.type({ osd: I32, seq: t.number })),
   health: t.partial({ checks: t.UnknownRecord }),
   timestamp: t.string,
   osd_sum: SpaceSum,

@@ -26,17 +26,27 @@ export const endsLikeJson = (bytes: Buffer): boolean => {
 
 const DAMAGED = 'its JSON is truncated or damaged; save it again'
 
-/** The index after the bracket that closes the first one from `start` on; undefined if there is none. */
-const endOf = (text: string, start: number): number | undefined => {
-  let [depth, isInString] = [0, false]
+/**
+ * Parsed JSON needs memory for each value, however short its text is. The largest file of real `pg dump` has about 1.5 million objects
+ * and lists, and 20 million values.
+ */
+export const [CONTAINERS_MAX, VALUES_MAX] = [3_000_000, 30_000_000]
+const TOO_MANY = `its JSON has over ${CONTAINERS_MAX} objects and lists, or over ${VALUES_MAX} values; \`ceph osd getmap\` and \`ceph pg getmap\` write smaller files`
+
+/** The index after the bracket that closes the first one from `start` on. Errors: there is none, or a limit comes first. */
+const endOf = (text: string, start: number): E.Either<string, number> => {
+  let [depth, isInString, containers, commas] = [0, false, 0, 0]
   for (let at = start; at < text.length; at++) {
     const char = text[at]
     if (char === '"') isInString = !isInString
     else if (isInString) at += Number(char === '\\')
-    else if (char === '{' || char === '[') depth++
-    else if ((char === '}' || char === ']') && --depth === 0) return at + 1
+    else if (char === '{' || char === '[') {
+      depth++
+      if (++containers > CONTAINERS_MAX) return E.left(TOO_MANY)
+    } else if (char === ',' && ++commas >= VALUES_MAX) return E.left(TOO_MANY)
+    else if ((char === '}' || char === ']') && --depth === 0) return E.right(at + 1)
   }
-  return undefined
+  return E.left(DAMAGED)
 }
 
 /** Text after the JSON, such as a prompt or the last words of ssh, is ignored, unless it has fields of JSON too. */
@@ -45,15 +55,15 @@ export const parseCephJson = (bytes: Buffer): E.Either<string, unknown> => {
   const whole = bytes.toString()
   const start = startOf(whole)
   const end = endOf(whole, start)
-  if (end === undefined) return E.left(DAMAGED)
-  const rest = whole.slice(end)
+  if (E.isLeft(end)) return end
+  const rest = whole.slice(end.right)
   if (/"\w+":/.test(rest))
     return E.left(
       startOf(rest) < 0
         ? DAMAGED
         : 'it has the output of more than one command; save each in a file of its own',
     )
-  const text = whole.slice(start, end).trim()
+  const text = whole.slice(start, end.right).trim()
   return E.tryCatch(
     // Ceph prints `inf` and `nan` for some ratios.
     (): unknown => JSON.parse(text.replace(/": ?-?(?:inf|nan)\b/g, '":null')),
@@ -70,6 +80,22 @@ export const shaped = <A>(type: t.Decoder<unknown, A>, json: unknown): E.Either<
     )
     return `its field ${path.map(({ key }) => key).join('.') || 'at the top'} is ${error?.value === undefined ? 'missing' : 'invalid'}`
   })(type.decode(json))
+
+/** Like `t.array`, but stops at the first invalid item: the errors of a million items would exhaust the memory. */
+export const list = <C extends t.Mixed>(item: C): t.ArrayC<C> => {
+  const { name, is, encode } = t.array(item)
+  const validate: t.Validate<unknown, t.TypeOf<C>[]> = (value, context) =>
+    E.flatMap(t.UnknownArray.validate(value, context), (values) => {
+      const items: unknown[] = []
+      for (const [at, one] of values.entries()) {
+        const result = item.validate(one, t.appendContext(context, String(at), item, one))
+        if (E.isLeft(result)) return result
+        items.push(result.right)
+      }
+      return t.success(items)
+    })
+  return new t.ArrayType(name, is, validate, encode, item)
+}
 
 export const record = <R extends t.Props, O extends t.Props>(required: R, optional: O) =>
   t.intersection([t.type(required), t.partial(optional)])

@@ -1,19 +1,17 @@
 /** Builds a monmap from the JSON of `ceph mon dump`, which `ceph report` and `ceph quorum_status` contain too. */
 import * as t from 'io-ts'
 import { EMPTY_MON_MAP, type MonMap } from '../../map/mon-map/mon-map.ts'
-import { record, U32, U8, Uuid } from './json-text.ts'
+import { list, record, U32, U8, Uuid } from './json-text.ts'
 import { Addrs, addrsOfJson } from './osdmap-json.ts'
 
 /** Text such as `{datacenter=a,rack=b}`; a list in the newest releases. */
-const Location = t.union([t.string, t.array(t.type({ key: t.string, val: t.string }))])
+const Location = t.union([t.string, list(t.type({ key: t.string, val: t.string }))])
 
 export const MonDump = record(
   {
     epoch: U32,
     fsid: Uuid,
-    mons: t.array(
-      record({ name: t.string }, { public_addrs: Addrs, addr: t.string, crush_location: Location }),
-    ),
+    mons: list(record({ name: t.string }, { public_addrs: Addrs, addr: t.string, crush_location: Location })),
   },
   // Some releases print the colon as part of the name.
   {

@@ -12,16 +12,29 @@ import { emptyOsdMap, NO_OSD, type Osd, type OsdMap } from '../../map/osd-map/os
 import { withPackedOverrides } from '../../map/osd-map/pg-overrides.ts'
 import { POOL_OPTIONS, type PoolOptionValue } from '../../map/osd-map/pool-option.ts'
 import { EMPTY_POOL, type Pool } from '../../map/osd-map/pool.ts'
-import { checked, I32, integer, OsdId, PgId, pgOfText, record, U32, U64, U8, Uuid } from './json-text.ts'
+import {
+  checked,
+  I32,
+  integer,
+  list,
+  OsdId,
+  PgId,
+  pgOfText,
+  record,
+  U32,
+  U64,
+  U8,
+  Uuid,
+} from './json-text.ts'
 
 /** 64 times the default of mon_max_pool_pg_num. */
 const PgCount = integer(1, 2 ** 22)
 const Fraction = checked((value): value is number => typeof value === 'number' && value >= 0 && value <= 1)
 const Tables = t.record(t.string, t.record(t.string, t.string))
-const Flags = t.record(t.string, t.array(t.string))
+const Flags = t.record(t.string, list(t.string))
 const Blocklist = t.record(t.string, t.string)
-const PgOsds = t.array(t.type({ pgid: PgId, osds: t.array(I32) }))
-export const Addrs = t.type({ addrvec: t.array(t.type({ type: t.string, addr: t.string, nonce: U32 })) })
+const PgOsds = list(t.type({ pgid: PgId, osds: list(I32) }))
+export const Addrs = t.type({ addrvec: list(t.type({ type: t.string, addr: t.string, nonce: U32 })) })
 
 const PoolDump = record(
   {
@@ -36,10 +49,10 @@ const PoolDump = record(
     pg_num: PgCount,
     pg_placement_num: PgCount,
     snap_seq: U64,
-    pool_snaps: t.array(t.type({ snapid: U64, name: t.string })),
+    pool_snaps: list(t.type({ snapid: U64, name: t.string })),
     quota_max_bytes: U64,
     quota_max_objects: U64,
-    tiers: t.array(U32),
+    tiers: list(U32),
     tier_of: I32,
     read_tier: I32,
     write_tier: I32,
@@ -90,8 +103,8 @@ export const OsdDump = record(
     max_osd: OsdId,
     require_min_compat_client: t.string,
     require_osd_release: t.string,
-    pools: t.array(PoolDump),
-    osds: t.array(
+    pools: list(PoolDump),
+    osds: list(
       record(
         {
           osd: OsdId,
@@ -103,25 +116,23 @@ export const OsdDump = record(
           down_at: U32,
           lost_at: U32,
           // An OSD without `exists` would be left out unnoticed.
-          state: checked(
-            (words): words is string[] => t.array(t.string).is(words) && words.includes('exists'),
-          ),
+          state: checked((words): words is string[] => list(t.string).is(words) && words.includes('exists')),
         },
         { up: U8, public_addr: t.string, cluster_addr: t.string, public_addrs: Addrs, cluster_addrs: Addrs },
       ),
     ),
-    osd_xinfo: t.array(t.type({ osd: OsdId, old_weight: U32, features: integer(-(2 ** 63), 2 ** 64) })),
+    osd_xinfo: list(t.type({ osd: OsdId, old_weight: U32, features: integer(-(2 ** 63), 2 ** 64) })),
     pg_upmap: PgOsds,
-    pg_upmap_items: t.array(t.type({ pgid: PgId, mappings: t.array(t.type({ from: I32, to: I32 })) })),
+    pg_upmap_items: list(t.type({ pgid: PgId, mappings: list(t.type({ from: I32, to: I32 })) })),
     pg_temp: PgOsds,
-    primary_temp: t.array(t.union([PgId, I32])),
+    primary_temp: list(t.union([PgId, I32])),
     erasure_code_profiles: Tables,
   },
   {
     flags_num: U32,
     last_up_change: t.string,
     last_in_change: t.string,
-    pg_upmap_primaries: t.array(t.type({ pgid: PgId, primary_osd: I32 })),
+    pg_upmap_primaries: list(t.type({ pgid: PgId, primary_osd: I32 })),
     blocklist: Blocklist,
     blacklist: Blocklist,
     crush_node_flags: Flags,

@@ -14,7 +14,7 @@ import { ConfigRows, osdSettingsOf, settingsOf } from './config.ts'
 import { crushOfJson } from './crush-json.ts'
 import { FsDump, Hostnames, hostnamesOf, Metadata } from './daemons-json.ts'
 import { ReportSums } from './estimate.ts'
-import { endsLikeJson, I32, looksLikeJson, parseCephJson, record, shaped } from './json-text.ts'
+import { endsLikeJson, I32, list, looksLikeJson, parseCephJson, record, shaped } from './json-text.ts'
 import { MonDump, monMapOfDump } from './monmap-json.ts'
 import { oldOsdMapOf } from './old-osdmap.ts'
 import { OsdDump } from './osdmap-json.ts'
@@ -56,7 +56,7 @@ const decoder =
   (json) =>
     E.map(partsOf)(shaped(type, json))
 
-const MonStatus = record({ monmap: MonDump }, { quorum: t.array(I32) })
+const MonStatus = record({ monmap: MonDump }, { quorum: list(I32) })
 const monitorParts = ({ monmap, quorum }: t.TypeOf<typeof MonStatus>): Parts => ({
   monmap: monMapOfDump(monmap),
   quorum: quorum?.flatMap((rank) => monmap.mons[rank]?.name ?? []),
@@ -96,7 +96,7 @@ const decodeConfig = decoder(ConfigRows, (rows) => ({
   osdSettings: rows.some(({ section }) => section !== undefined) ? osdSettingsOf(rows) : undefined,
 }))
 const decodeFileSystems = decoder(
-  t.array(t.type({ metadata_pool_id: I32, data_pool_ids: t.array(I32) })),
+  list(t.type({ metadata_pool_id: I32, data_pool_ids: list(I32) })),
   (fileSystems) => ({ fileSystems }),
 )
 const decodeMonStatus = decoder(MonStatus, monitorParts)
@@ -118,7 +118,7 @@ const OBJECT_KINDS: readonly JsonKind[] = [
   [['monmap', 'quorum_leader_name'], decodeMonStatus],
   [
     ['mons', 'fsid'],
-    decoder(t.intersection([MonDump, t.partial({ quorum: t.array(I32) })]), (monmap) =>
+    decoder(t.intersection([MonDump, t.partial({ quorum: list(I32) })]), (monmap) =>
       monitorParts({ ...monmap, monmap }),
     ),
   ],
@@ -198,7 +198,11 @@ const decodeJson = (json: unknown, baseName: string): Decoded | undefined => {
   // Only its name tells what an empty list is.
   if (isList && json.length === 0)
     return E.right(
-      baseName.includes('conf') ? { settings: [] } : baseName.includes('fs') ? { fileSystems: [] } : {},
+      baseName.includes('conf')
+        ? { settings: [], osdSettings: osdSettingsOf([]) }
+        : baseName.includes('fs')
+          ? { fileSystems: [] }
+          : {},
     )
   const matches = ([fields]: JsonKind): boolean =>
     (isList ? json : [json]).some(
@@ -221,7 +225,7 @@ export const decodeParts = ({ name, bytes, isOptional = false }: InputFile): Dec
   const truncated = E.right({ whySkipped: 'its JSON is truncated or damaged' })
   if (looksLikeJson(bytes)) {
     const json = parseCephJson(bytes)
-    if (E.isLeft(json)) return isOptional ? truncated : json
+    if (E.isLeft(json)) return isOptional ? E.right({ whySkipped: json.left.replace(/;.*/, '') }) : json
     return decodeJson(json.right, baseName) ?? unknown()
   }
   if (endsLikeJson(bytes))

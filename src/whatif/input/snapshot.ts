@@ -3,6 +3,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { RELEASE, releaseName } from '../../codec/type/release.ts'
 import type { OsdMap } from '../../map/osd-map/osd-map.ts'
 import type { Snapshot } from '../dumps.ts'
+import { whyTooManyPgs } from '../pg-limit.ts'
 import { countInactive, hasGrown, whyReportIsOutdated, withoutOutdatedPgs } from './age.ts'
 import { estimateOsds, estimatePgs } from './estimate.ts'
 import { findMismatch } from './mismatch.ts'
@@ -150,6 +151,8 @@ export const decodeInputs = (files: readonly InputFile[], isLive = false): E.Eit
     if (other !== fsid) return E.left(`${name} is of cluster ${other}, but ${main.name} is of ${fsid}`)
   }
   return E.flatMap(mapOfSource(main, sources), (map) => {
+    const tooMany = whyTooManyPgs(map)
+    if (tooMany !== undefined) return E.left(`${main.name} is too large: ${tooMany}`)
     for (const source of isLive ? [] : sources) {
       const mismatch = findMismatch(map, source, lastOf(sources, 'isSaved') === true)
       if (mismatch !== undefined)

@@ -9,7 +9,7 @@ import {
   type PgStat,
   type Statistics,
 } from '../statistics.ts'
-import { I32, matching, OsdId, PgId, pgOfText, record, U32 } from './json-text.ts'
+import { I32, list, matching, OsdId, PgId, pgOfText, record, U32 } from './json-text.ts'
 import { utimeOfText } from './osdmap-json.ts'
 
 export const StatSum = record(
@@ -25,13 +25,13 @@ export const SPACE = { kb: t.number, kb_avail: t.number }
 
 export const PgDump = record(
   {
-    pg_stats: t.array(
+    pg_stats: list(
       record(
-        { pgid: PgId, state: t.string, acting: t.array(I32) },
+        { pgid: PgId, state: t.string, acting: list(I32) },
         {
           stat_sum: StatSum,
           log_start: t.string,
-          avail_no_missing: t.array(t.string),
+          avail_no_missing: list(t.string),
           // Older releases print it as a string.
           reported_epoch: t.union([U32, matching(/^\d{1,10}$/)]),
         },
@@ -40,17 +40,17 @@ export const PgDump = record(
   },
   {
     stamp: t.string,
-    osd_stats: t.array(
+    osd_stats: list(
       record(
         { osd: OsdId },
         { ...SPACE, up_from: U32, statfs: t.type({ total: t.number, available: t.number }) },
       ),
     ),
-    pool_statfs: t.array(t.type({ poolid: I32, osd: OsdId, allocated: t.number, omap_allocated: t.number })),
+    pool_statfs: list(t.type({ poolid: I32, osd: OsdId, allocated: t.number, omap_allocated: t.number })),
   },
 )
 
-const DfNodes = t.array(record({ id: I32, ...SPACE }, { crush_weight: t.number }))
+const DfNodes = list(record({ id: I32, ...SPACE }, { crush_weight: t.number }))
 export const OsdDf = record({ nodes: DfNodes }, { stray: DfNodes })
 export type OsdDf = t.TypeOf<typeof OsdDf>
 

@@ -4,6 +4,7 @@ import type { OsdMap } from '../../map/osd-map/osd-map.ts'
 import type { CommandReply, Context } from '../../service/contract.ts'
 import { done } from '../../service/reply.ts'
 import { mapOf } from '../copy.ts'
+import { whyTooManyPgs } from '../pg-limit.ts'
 import type { StepContext } from '../step.ts'
 import { type Evidence, Judge, type StepFinding } from '../verdict/judge.ts'
 import type { Action } from './action.ts'
@@ -44,6 +45,8 @@ export class ActionRunner {
       if (!('reply' in outcome)) queue = [...outcome, ...queue]
       else if (outcome.reply.code < 0) return E.right(outcome.reply)
       else {
+        const tooMany = whyTooManyPgs(mapOf(outcome.copy))
+        if (tooMany !== undefined) return E.left(tooMany)
         this.copy = this.judgeFor(mapOf(outcome.copy)).afterStep(mapOf(copy), outcome, steps)
         replies.push(outcome.reply)
       }

@@ -50,8 +50,17 @@ const switchDaemon = (verb: 'down' | 'up', type: string, id: string): Action =>
     return isPurged && verb === 'down' ? [] : [step(verb, `${type}.${id}`)]
   })
 
-const notPredicted = (unit: string): Action =>
-  caveat(`Not predicted: what the clients of ${unit} notice. It is no OSD, monitor or MDS.`)
+/** The types of daemons that serve no client's data. */
+const WITHOUT_CLIENTS =
+  /^(?:mgr|(?:ceph-)?(?:crash|exporter)|(?:rbd|cephfs)-mirror|node-exporter|prometheus|alertmanager|grafana)$/
+
+const stopOther = (unit: string): Action =>
+  WITHOUT_CLIENTS.test(parseUnit(unit)?.type ?? '')
+    ? caveat(`Assumed: no client needs ${unit} to read or write.`)
+    : cannotTell(
+        `the clients of ${unit} may lose access`,
+        'check that other instances serve them, and remove the line',
+      )
 
 const switchUnit = (verb: 'down' | 'up', name: string, host: string | undefined): Action | undefined => {
   const unit = parseUnit(name)
@@ -62,7 +71,7 @@ const switchUnit = (verb: 'down' | 'up', name: string, host: string | undefined)
     const osd = /^[a-z]+-(\d+)-/.exec(id ?? '')?.[1]
     return osd === undefined ? undefined : verb === 'up' ? switchDaemon(verb, 'osd', osd) : NOTHING
   }
-  if (type !== undefined && !MODELLED.includes(type)) return notPredicted(name)
+  if (type !== undefined && !MODELLED.includes(type)) return verb === 'down' ? stopOther(name) : NOTHING
   if (type !== undefined && id !== undefined) return switchDaemon(verb, type, id)
   return ({ copy, power }) => {
     const found = targetOf(power, mapOf(copy), host === undefined ? [] : [host])
@@ -98,7 +107,7 @@ const disableUnits = (names: readonly string[], stops: boolean): Action | undefi
       osds.filter((osd) => stops && osdIsUp(mapOf(copy), osd)),
     ),
     disable(osds),
-    ...others.map(notPredicted),
+    ...others.map(stopOther),
   ])
 }
 
@@ -143,6 +152,10 @@ const changeDirectory = (id: string | undefined): Action | undefined =>
         return isNew(power.first, map, osd) && !osdIsUp(map, osd) && isEmpty(osd) ? [] : [eraseOsds([osd])]
       })
 
+/** smartctl has options that change a disk or keep it busy. */
+const WITHOUT_EFFECT =
+  /^(?:(?:mkdir|ssh-copy-id|cd|lsblk)(?: .*)?|smartctl(?: -[aAHix]+| --(?:x?all|health|info))+ \/\S+)$/
+
 const actionOf = (
   [program = '', ...args]: readonly string[],
   host: string | undefined,
@@ -150,16 +163,16 @@ const actionOf = (
   const line = args.join(' ')
   if (program === 'systemctl') return systemctl(args, host)
   if (program === 'ceph-volume') return cephVolume(line, host)
-  if (program === 'mkdir' || program === 'ssh-copy-id') return NOTHING
+  if (WITHOUT_EFFECT.test(`${program} ${line}`.trim())) return NOTHING
   if (program.startsWith('mkfs')) return eraseOn(host)
   if (program === 'ceph-osd')
     return args.includes('--mkfs') ? changeDirectory(/(?:^| )-i (\d+)/.exec(line)?.[1]) : undefined
   if (program.endsWith('mount')) return changeDirectory(/\/osd\/ceph-(\d+)\/?$/.exec(line)?.[1])
-  return caveat(`Not predicted: the effect of \`${program} ${line}\`.`)
+  return undefined
 }
 
 const HOST_PROGRAM =
-  /^(?:systemctl|ceph-volume|ceph-osd|mkdir|mkfs(?:\.\w+)?|u?mount|ssh-copy-id|cd|vim?|nano)$/
+  /^(?:systemctl|ceph-volume|ceph-osd|mkdir|mkfs(?:\.\w+)?|u?mount|ssh-copy-id|cd|vim?|nano|lsblk|smartctl|pveceph)$/
 
 export const isHostProgram = (program: string): boolean => HOST_PROGRAM.test(program)
 

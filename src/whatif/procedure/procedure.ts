@@ -4,7 +4,7 @@ import { osdIsUp } from '../../map/osd-map/osd-map.ts'
 import { mapOf } from '../copy.ts'
 import { isNew } from '../power.ts'
 import { osdsNamed, withStep } from '../step.ts'
-import { type Action, cannotTell, caveat, disable, sequence, step, untilSafeToDestroy } from './action.ts'
+import { type Action, cannotTell, disable, sequence, step, untilSafeToDestroy } from './action.ts'
 import { hostAction, isHostProgram } from './host-programs.ts'
 import { orchestratorAction, removeDrained } from './orchestrator.ts'
 
@@ -17,15 +17,11 @@ export const UNTIL_SAFE = 'until-safe-to-destroy'
 export const printStep = ([first = '', ...rest]: readonly string[]): string =>
   (first === UNTIL_SAFE ? ['until ceph osd safe-to-destroy', ...rest] : [first, ...rest]).join(' ')
 
-const proseAction = (words: readonly string[]): Action => {
-  const quoted = `\`${words.slice(0, 6).join(' ')}\``
-  return words.some((word) => ['ceph', 'systemctl', 'reboot'].includes(word))
-    ? cannotTell(
-        `the sentence ${quoted} may contain a command`,
-        'put the command on a line of its own, or write `##` before a remark',
-      )
-    : caveat(`Ignored, because it is no command: ${quoted}. Only \`wait\` alone waits for recovery.`)
-}
+const proseAction = (words: readonly string[]): Action =>
+  cannotTell(
+    `\`${words.slice(0, 6).join(' ')}\` is no known command, and was not judged`,
+    'write the whole command on a line of its own, such as `ceph osd set noout` or `wait`, or write `##` before a remark',
+  )
 
 /** For the commands that remove the key of an OSD, or create that of a new OSD. */
 const keyAction = (words: readonly string[]): Action | undefined => {

@@ -23,9 +23,11 @@ import {
   wipedOsds,
   wipeFindings,
 } from './osd-changes.ts'
+import { startFindings } from './osd-start.ts'
 import { pgFindings } from './pg-state.ts'
 import { PgTracker } from './pg-tracker.ts'
 import { obstacleFinding } from './recovery.ts'
+import { unknownMachineFindings, unknownOptionFindings } from './unknown-input.ts'
 
 /** Everything that is known about the cluster before the first step. */
 export interface Evidence {
@@ -72,6 +74,8 @@ export const outageFindings = (
     ...(end === undefined ? [] : undetectedFindings(options, before, stopped, tracker)),
     ...(end === 'power' && serving.length > 0 ? reporterFindings(options, after) : []),
     ...mdsFindings(snapshot, power),
+    ...unknownOptionFindings(snapshot, before, after),
+    ...unknownMachineFindings(power),
   ]
 }
 
@@ -129,6 +133,7 @@ export class Judge {
         ...quorum.findings,
         ...pgFindings(tracker.risks),
         ...outageFindings(evidence, tracker, power, [before, map], stopped, end),
+        ...startFindings(snapshot, evidence.limits, before, commanded),
         ...siteFindings(snapshot, before, map),
         ...degradedModeFindings(before, map),
         ...capacity.findings,

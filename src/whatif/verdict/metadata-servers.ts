@@ -25,10 +25,15 @@ const ranksOf = ({
     )
 }
 
-export const mdsFindings = ({ fsDump, fileSystems = [] }: Snapshot, power: Power): readonly Finding[] => {
+export const mdsFindings = ({ map, fsDump, fileSystems }: Snapshot, power: Power): readonly Finding[] => {
   if (power.off.size + power.areas.length === 0) return []
+  // `fs new` tags the pools of a file system.
+  const hasFileSystem =
+    fileSystems === undefined
+      ? [...map.pools.values()].some(({ applicationMetadata }) => applicationMetadata.has('cephfs'))
+      : fileSystems.length > 0
   if (fsDump === undefined)
-    return fileSystems.length === 0 || power.areas.every(({ type }) => type === 'mon')
+    return !hasFileSystem || power.areas.every(({ type }) => type === 'mon')
       ? []
       : [
           doubt(

@@ -79,7 +79,8 @@ describe('the examples of the manual', () => {
     const summary = (): string => shell('ceph pg stat')
     await until('clean PGs', () => /^(\d+) pgs: \1 active\+clean;/.test(summary()), summary)
     // The monitors get the manager's statistics, which `ceph report` shows, some seconds later.
-    const verdict = (): string => shell('ceph report | monclave whatif --from - down host1 || true')
+    const verdict = (): string =>
+      shell('ceph report | monclave whatif --from - --default-options down host1 || true')
     await until('current statistics', () => verdict().includes('No data would become'), verdict)
     for (const example of examplesIn('docs/whatif.md'))
       follow(example, example.text.includes('BECOME UNAVAILABLE') ? 1 : 0)

@@ -1,6 +1,7 @@
 /** Inputs that are older than the osdmap. They come from a recovering cluster, and are edited to say that all PGs are clean. */
 import assert from 'node:assert/strict'
 import { gunzipSync } from 'node:zlib'
+import { withDefaultOptions } from '../../../src/whatif/dumps.ts'
 import { decodeInputs } from '../../../src/whatif/input/snapshot.ts'
 import { fixture } from '../../fixture/fixture.ts'
 import { predicted, right } from './recorded.ts'
@@ -24,7 +25,10 @@ const answer = (...texts: readonly string[]): string => {
   const snapshot = right(
     decodeInputs(texts.map((text, i) => ({ name: `file${i}`, bytes: Buffer.from(text) }))),
   )
-  const { verdict, caveats } = predicted('down host1', { snapshot, now: Date.parse('2027-01-02') })
+  const { verdict, caveats } = predicted('down host1', {
+    snapshot: withDefaultOptions(snapshot),
+    now: Date.parse('2027-01-02'),
+  })
   return [verdict, ...caveats].join('\n')
 }
 

@@ -43,7 +43,7 @@ const upOsds = (line: string, snapshot: Snapshot): readonly number[] =>
 describe('a machine', () => {
   it('stops with all its buckets, which its name or its address shows', () => {
     for (const snapshot of [
-      withAddresses([1, 1, 2, 3]),
+      { ...withAddresses([1, 1, 2, 3]), hostnames: new Map([['osd.3', 'host3']]) },
       withHostnames(['n1', 'n1.example.com', 'n2', 'n3']),
     ]) {
       assert.deepEqual(upOsds('down host0', snapshot), [2, 3, 6, 7])
@@ -112,7 +112,7 @@ describe('a machine', () => {
       const { fsDump } = recorded({
         'fs-dump.json': fsDumpFile(json({ filesystems: [{ id: 1, mdsmap }], standbys })),
       })
-      return { snapshot: { ...withAddresses([0, 1, 2, 3]), fsDump } }
+      return { snapshot: { ...withHostnames(['host0', 'host1', 'host2', 'host3']), fsDump } }
     }
     const LOST = /^unavailable; file system f loses an MDS/
     judged('down host0', LOST, served([mds('x', 0)]))

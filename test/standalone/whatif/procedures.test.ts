@@ -113,15 +113,15 @@ describe('a procedure', () => {
     ['ceph orch apply osd --all-available-devices --dry-run', CLEAR],
     ['ceph orch osd rm 99', /^cannot_tell; there is no osd.99/],
     ['ceph orch osd rm 3 --unknown', /^cannot_tell.*cannot be rehearsed/],
-    ['wait for HEALTH_OK, then run ceph osd pause', /^cannot_tell.*may contain a command/],
-    ['set the flag with ceph osd pause', /^cannot_tell.*may contain a command/],
+    ['wait for HEALTH_OK, then run ceph osd pause', /^cannot_tell.*is no known command/],
+    ['set the flag with ceph osd pause', /^cannot_tell.*is no known command/],
   ] as const)
     it(`leads to ${expected.source} in \`${text.slice(0, 70)}\``, () => judged('', expected, runbook(text)))
 
   const FSID = '11111111-2222-3333-4444-555555555555'
   const onHosts = (line: string, ...hosts: readonly number[]): string =>
     hosts.map((host) => `ssh host${host} systemctl ${line}`).join('; ')
-  const OTHER_UNITS = `ceph-mgr.target ceph-mgr@x ceph-radosgw@rgw.a.service ceph-crash cephfs-mirror.target ceph-${FSID}@mgr.a.b`
+  const OTHER_UNITS = `ceph-mgr.target ceph-mgr@x ceph-crash cephfs-mirror.target ceph-${FSID}@mgr.a.b`
   for (const [text, monitors, expected] of [
     [onHosts('restart ceph-mon.target', 0, 1, 2), 'host0 host1 host2', CLEAR],
     [onHosts('stop ceph-mon.target', 0, 1), 'host0 host1 host2', /^unavailable.*quorum/],
@@ -133,12 +133,6 @@ describe('a procedure', () => {
   ] as const)
     it(`leads to ${expected.source} in \`${text.slice(0, 50)}\`, with the monitors ${monitors}`, () =>
       judged('', expected, runbook(text, { snapshot: withMonitors(snapshot, monitors.split(' ')) })))
-
-  it('is judged without its sentences, and names them', () => {
-    const { verdict, caveats } = predicted('', runbook('date of the change: Monday\nceph osd out 3'))
-    assert.equal(verdict, 'available')
-    assert.match(caveats.join(), /Ignored.*date of the change/)
-  })
 
   it('of cephadm leaves the map as cephadm does, also on the command line', () => {
     const mapAfter = (line: string) => rehearsed(line, { snapshot }).prediction!.map

@@ -15,7 +15,9 @@ export const right = <A>(result: E.Either<string, A>): A =>
   E.isRight(result) ? result.right : assert.fail(result.left)
 
 export const recordedDumps = (release = 16): Dumps =>
-  Object.fromEntries(DUMP_NAMES.map((name) => [name, fixture(`whatif/${release}/${name}`)]))
+  Object.fromEntries(
+    [...DUMP_NAMES, 'osd-config.json'].map((name) => [name, fixture(`whatif/${release}/${name}`)]),
+  )
 
 export const recorded = (changes: Dumps = {}, release = 16): Snapshot =>
   right(decodeSnapshot({ ...recordedDumps(release), ...changes }))

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { RELEASE } from '../../../src/codec/type/release.ts'
 import { computePeering } from '../../../src/simulation/peering.ts'
-import { osdConfigFile, type Snapshot } from '../../../src/whatif/dumps.ts'
+import { osdConfigFile, type Snapshot, withDefaultOptions } from '../../../src/whatif/dumps.ts'
 import { printWhatifResult } from '../../../src/whatif/print.ts'
 import { PG_STATES } from '../../../src/whatif/statistics.ts'
 import {
@@ -174,11 +174,14 @@ describe('the verdict with doubtful PGs', () => {
   })
 
   it('stops only the recovering host during a recovery', () => {
-    for (const snapshot of [recovering('saved'), recovering('report.json.gz', 'pg-dump.json.gz')]) {
+    for (const snapshot of [
+      recovering('saved'),
+      withDefaultOptions(recovering('report.json.gz', 'pg-dump.json.gz')),
+    ]) {
       judged('down host1', /^unavailable.*newest writes/, { snapshot })
       judged('down host0', CLEAR, { snapshot })
     }
-    judged('down host1', /^cannot_tell/, { snapshot: recovering('report.json.gz') })
+    judged('down host1', /^cannot_tell/, { snapshot: withDefaultOptions(recovering('report.json.gz')) })
   })
 })
 

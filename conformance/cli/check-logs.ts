@@ -59,7 +59,7 @@ const refusedText = ({ step, place, reason }: RefusedStep): string =>
   `${positionText(place)}: mon.${step.node}, ${step.action} at ${step.entry.time}: ${reason}`
 
 const conclusionOf = (
-  { verdict, refused, actions }: LogVerdict,
+  { verdict, refused, actions, assumed }: LogVerdict,
   { isClassic, size }: LoggedQuorum,
   logs: readonly MonitorLog[],
 ): readonly [code: number, ...lines: string[]] => {
@@ -86,6 +86,11 @@ const conclusionOf = (
     return [
       EXIT.notChecked,
       'Paxos conforms. Elections are NOT CHECKED: their strategy is not the classic one.',
+    ]
+  if (logs.length < size && assumed.messages > 0)
+    return [
+      EXIT.notChecked,
+      `NOT CHECKED: a monitor that took part has no log. There is no violation in the logs of ${logs.length} of ${size} monitors`,
     ]
   return [
     EXIT.conforms,

@@ -88,8 +88,13 @@ const main = async (args: readonly string[]): Promise<number> => {
     names.length > 0
       ? allModels.filter((model) => names.some((pattern) => matches(model.name, pattern)))
       : manifest.right.filter((model) => TIERS.indexOf(model.tier) <= highestTier)
-  if (selectedModels.length === 0) {
-    report(names.join(' '), [`known: ${allModels.map((m) => m.name).join(' ')}`], 'no such model')
+  const unknownNames = names.filter((pattern) => !allModels.some((model) => matches(model.name, pattern)))
+  if (selectedModels.length === 0 || unknownNames.length > 0) {
+    report(
+      unknownNames.join(' ') || `--tier ${tier}`,
+      [`known: ${allModels.map((m) => m.name).join(' ')}`],
+      'no such model',
+    )
     return 1
   }
   const failures: string[] = []

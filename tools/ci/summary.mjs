@@ -39,6 +39,8 @@ const record = (file, code, seconds, cpuSeconds) => {
   const isCutShort = !existsSync(file) && COUNTING.test(basename(file, '.json'))
   const ok = code === '0' && !isCutShort
   const results = existsSync(file) ? read(file) : { ...NOTHING, passed: ok ? 1 : 0, failed: ok ? 0 : 1 }
+  if (ok && COUNTING.test(basename(file, '.json')) && results.passed + results.failed + results.skipped === 0)
+    Object.assign(results, { failed: 1, failures: ['it has run no test'] })
   // A step that failed without counting its failures counts as one failure.
   if (!ok && results.failed === 0) results.failed = 1
   if (!ok && results.failures.length === 0)

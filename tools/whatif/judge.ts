@@ -41,6 +41,12 @@ const { values: options } = parseArgs({
     seed: { type: 'string', default: String(Date.now() % 100_000) },
   },
 })
+const counts = [options.trials, options.stretch, options.rounds]
+if (
+  counts.some((text) => !/^\d+$/.test(text)) ||
+  (counts.every((text) => Number(text) === 0) && options.save === undefined)
+)
+  throw new Error('--trials, --stretch and --rounds take whole numbers, and not all may be 0')
 
 const predict = ({ reader }: JudgedCluster, words: readonly string[]): Prediction => {
   const { stdout, stderr } = spawnSync(MONCLAVE, ['whatif', ...reader, '-f', 'json', ...words], {

@@ -47,6 +47,9 @@ const checks = [
   ]),
 ].filter(([name]) => positionals.length === 0 || positionals.some((prefix) => name.startsWith(prefix)))
 
+const unknown = positionals.find((prefix) => !checks.some(([name]) => name.startsWith(prefix)))
+if (unknown !== undefined) throw new Error(`no check begins with '${unknown}'`)
+
 console.log(`${checks.length} checks, seed ${seed}`)
 let failedCount = 0
 for (const [index, [name, run]] of checks.entries()) {

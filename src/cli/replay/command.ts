@@ -18,7 +18,7 @@ export const replayCommand = (finish: (code: number) => void): Command =>
     )
     .description(
       'run recorded monitors again, name the steps that differ from the recording, and create the page of their trace\n\n' +
-        'The exit code is 0 if all steps are as recorded, 1 if one differs or fails, and 2 if nothing can be replayed.',
+        'The exit code is 0 if all steps are as recorded, 1 if one differs or fails, and 2 if some cannot be replayed.',
     )
     .argument('<directory>', 'the directory that monclave_recorder was set to')
     .option('-o, --out <file>', 'the page', 'replay.html')

@@ -178,7 +178,15 @@ const replayAll = (
   if (E.isLeft(written)) return E.left(`${traces ?? ''}: ${written.left}`)
   const overridesText = [...options].map(([name, text]) => `${name}=${text}`).join(' ')
   const page = writeReplayPage(overridesText === '' ? title : `${title} with ${overridesText}`, replays, out)
-  return E.map(() => (replays.some(({ result }) => result.findingCount > 0) ? EXIT.differs : EXIT.same))(page)
+  return E.flatMap(page, () => {
+    if (replays.some(({ result }) => result.findingCount > 0)) return E.right(EXIT.differs)
+    const partial = replays.filter(({ result }) => result.replayedCount < Math.max(1, result.stepCount))
+    return partial.length === 0
+      ? E.right(EXIT.same)
+      : E.left(
+          `NOT CHECKED: not all steps of ${partial.map(({ name }) => `mon.${name}`).join(', ')} can be replayed. The rest is as recorded.`,
+        )
+  })
 }
 
 /** Describes the step of each finding; with `--option`, also how its effects differ from those without the option. */

@@ -183,7 +183,7 @@ describe('check-logs', () => {
 
   it('counts the messages of a monitor whose log is not given', async () => {
     const { code, text } = await checked(logs.slice(1))
-    assert.equal(code, EXIT.conforms, text)
+    assert.equal(code, EXIT.notChecked, text)
     const sent = logs.slice(1).flatMap((lines) => lines.filter((line) => /<== mon\.0 .* paxos\(/.test(line)))
     assert.ok(countOf(text, 'messages whose sending') > sent.length * 0.95, text)
     assert.match(text, /in the logs of 2 of 3 monitors$/)

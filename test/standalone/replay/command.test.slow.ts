@@ -86,6 +86,12 @@ describe('a recording', () => {
     assert.equal(code, 0, out)
   })
 
+  it('is not checked if the steps of one monitor are missing', () => {
+    const { code, out, err } = replay(changed('headless', (path) => truncateSync(path, 400)))
+    assert.match(err, /NOT CHECKED: not all steps of mon\.a /, out)
+    assert.equal(code, 2)
+  })
+
   it('is refused with the reason if it is damaged or of a later format, and so are wrong arguments', () => {
     const edit = (change: (bytes: Buffer) => unknown) => (path: string) => {
       const bytes = readFileSync(path)

@@ -41,3 +41,24 @@ describe('a skipped test in CI', () => {
     )
   })
 })
+
+describe('a suite that has run no test', () => {
+  it('fails the run', () => {
+    const directory = mkdtempSync(join(tmpdir(), 'summary-'))
+    const summary = (...args: readonly string[]) =>
+      spawnSync(process.execPath, ['tools/ci/summary.mjs', ...args], { encoding: 'utf8' })
+    for (const [name, passed] of [
+      ['unit', 1],
+      ['monitor', 0],
+    ] as const) {
+      writeFileSync(join(directory, `${name}.json`), JSON.stringify({ passed }))
+      summary('record', join(directory, `${name}.json`), '0', '1')
+    }
+    const { status, stdout } = summary('sum', directory)
+    rmSync(directory, { recursive: true })
+    assert.deepEqual(
+      [status, stdout],
+      [1, 'FAILED in monitor: 1\n    it has run no test\n1 passed, 1 failed, 0 skipped\n'],
+    )
+  })
+})

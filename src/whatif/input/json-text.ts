@@ -27,10 +27,10 @@ export const endsLikeJson = (bytes: Buffer): boolean => {
 const DAMAGED = 'its JSON is truncated or damaged; save it again'
 
 /**
- * Parsed JSON needs memory for each value, however short its text is. The largest file of real `pg dump` has about 1.5 million objects
- * and lists, and 20 million values.
+ * Parsed JSON needs memory for each value, however short its text is. 500 MiB of a real `pg dump` have about 5 million objects
+ * and lists, and 24 million values.
  */
-export const [CONTAINERS_MAX, VALUES_MAX] = [3_000_000, 30_000_000]
+export const [CONTAINERS_MAX, VALUES_MAX] = [6_000_000, 30_000_000]
 const TOO_MANY = `its JSON has over ${CONTAINERS_MAX} objects and lists, or over ${VALUES_MAX} values; \`ceph osd getmap\` and \`ceph pg getmap\` write smaller files`
 
 /** The index after the bracket that closes the first one from `start` on. Errors: there is none, or a limit comes first. */

@@ -248,7 +248,7 @@ describe('the limits of whatif', () => {
 
   for (const [what, input, said] of [
     ['13 million PGs', () => withPools(200), /the pools have 13107200 PGs in all/],
-    ['90 MB of empty objects', () => listOf('{}', 10 * CONTAINERS_MAX), /over 3000000 objects/],
+    ['90 MB of empty objects', () => listOf('{}', 5 * CONTAINERS_MAX), /over 6000000 objects/],
     [
       'a million invalid PGs',
       () => `{"pg_stats":${listOf('{}', 1e6)}}`,

@@ -140,6 +140,9 @@ sim: install ## run the fault simulator: whole quorums under random faults
 	esbuild tools/sim/main.ts --bundle --platform=node --format=esm --packages=external --sourcemap --log-level=warning --outfile=.cache/sim.mjs
 	node --enable-source-maps .cache/sim.mjs $(ARGS)
 
+sweep: install ### simulate faults of each length, and compare the clients' waits with a model of ceph-mon: make sweep [ARGS="--rows fsync --seed 2 --log"]
+	@$(NODE_TS) $$(tools/ci/v8-options) tools/sim/sweep/main.ts $(ARGS)
+
 differential: build ### send random commands to our monitor and to Ceph's, and compare: make differential [ARGS="--releases 20 --shrink"]
 	$(TSX) tools/differential/main.ts $(ARGS)
 

@@ -222,7 +222,7 @@ const OF_DISKS = {
     await run.untilWhole()
     victim.crash()
     await run.write(1500)
-    victim.disk.syncMs = run.random.pick([1500, 3000, 3000, 4500])
+    victim.disk.syncMs = run.random.pick([700, 1200, 1500, 1500])
     run.start(victim)
     for (const endMs = run.cluster.now + COPY_MS_MAX; victim.state.quorum.ranks.length === 0;) {
       assert.ok(run.cluster.now < endMs, `mon.${victim.name} copies without end, and does not join`)

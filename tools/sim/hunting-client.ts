@@ -16,7 +16,7 @@ const WAIT_MS_MIN = 500
 export class HuntingClient {
   private readonly cluster: Cluster
   private readonly client: Client
-  private readonly writes: { readonly tid: bigint; readonly fromMs: number; toMs: number }[] = []
+  readonly writes: { readonly tid: bigint; readonly fromMs: number; toMs: number }[] = []
   private attempts: readonly Session[]
   private session: Session | undefined
 

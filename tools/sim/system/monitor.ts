@@ -237,7 +237,7 @@ export class Monitor {
     }
     return {
       step: (state, event) => {
-        const stepped = step(state, event)
+        const stepped = (this.around.settings.step ?? step)(state, event)
         if (++this.steps % PURITY_PERIOD === 0) check(() => assertPure(step, state, event))
         return stepped
       },

@@ -15,6 +15,8 @@ const LATENCY_MS_MAX = 3
 const BYTES_PER_MS = 125_000
 /** TCP repeats a lost segment after a while. */
 const RETRANSMIT_MS_MAX = 200
+/** Linux's first timeouts for a SYN and for data on a local network, and the longest one. Source: RFC 6298, 2.1; tcp(7). */
+const TCP_TIMEOUT_MS = { syn: 1000, data: RETRANSMIT_MS_MAX, max: 120_000 }
 /** The largest segment that passes an MTU black hole. */
 const SMALL_SEGMENT_BYTES_MAX = 1400
 const ROUNDING_MS = 0.01
@@ -50,6 +52,8 @@ export class SimulatedNetwork {
   lateness = { chance: 0, msMax: 0 }
   /** The time that a segment takes from one monitor to another, beyond that of a local network. */
   delayMs: (from: number, to: number) => number = () => 0
+  /** Whether TCP doubles its timeout while a wire is cut. Otherwise a route resumes as soon as its wire works, which saves time. */
+  backsOff = false
   private readonly loop: Loop
   private readonly random: Random
   private readonly windowBytes: number
@@ -207,6 +211,11 @@ export class SimulatedNetwork {
     const segments: Segment[] = []
     let lastMs = 0
     let hasLost = false
+    let timeoutMs = TCP_TIMEOUT_MS.syn
+    const retransmit = (): void => {
+      loop.after(timeoutMs, deliver)
+      timeoutMs = Math.min(2 * timeoutMs, TCP_TIMEOUT_MS.max)
+    }
     /** Set while the first segment waits for its retransmission. */
     let wake: (() => void) | undefined
     const awaitRepair = (atMs: number): void => {
@@ -226,7 +235,8 @@ export class SimulatedNetwork {
       const isUnplugged =
         Math.min(from, to) !== CLIENT_MACHINE && (this.unplugged.has(from) || this.unplugged.has(to))
       if (this.cut.has(name) || this.withoutPower.has(to) || isTooLarge || isUnplugged)
-        return void this.stalled.push(deliver)
+        return void (this.backsOff ? retransmit() : this.stalled.push(deliver))
+      timeoutMs = TCP_TIMEOUT_MS.data
       segments.shift()
       if (next !== undefined) loop.after(Math.max(0, next.atMs - loop.now), deliver)
       first?.arrive()

@@ -1,4 +1,5 @@
 import type { MonMap } from '../../../src/map/mon-map/mon-map.ts'
+import type { step } from '../../../src/monitor/step.ts'
 import type { Limits } from '../../../src/node/limits.ts'
 import type { StoreView } from '../../../src/store/view.ts'
 
@@ -14,6 +15,8 @@ export interface ClusterOptions {
   /** What `ceph-mon --mkfs` has left, in place of a store that the simulator makes. */
   readonly firstStore?: StoreView
   readonly options?: Readonly<Record<string, string>>
+  /** The core of all monitors, in place of the production one. */
+  readonly step?: typeof step
   /** Those of production when left out. */
   readonly limits?: Limits
   /** The longest write of each monitor's disk; drawn from the seed when left out. */

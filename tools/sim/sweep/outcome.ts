@@ -1,0 +1,77 @@
+/** Runs one cell with our monitors and with the control, and compares them. */
+import { aftermathOf, conditionOf } from './aftermath.ts'
+import { type Cell, titleOf } from './cell.ts'
+import { freshCluster, type Program } from './cluster.ts'
+import { isKnownPrice } from './price.ts'
+import { endure, type Experience, rolesOf } from './trial.ts'
+import { printWaits } from './waits.ts'
+
+/** By how much our clients may be worse off than the control's: in points of the blocked share, and in seconds of the longest wait. */
+export const MARGIN = { blocked: 10, longest: 2 }
+
+export interface Outcome {
+  readonly cell: Cell
+  readonly ours: Experience
+  readonly control: Experience
+  /** What does not hold after the fault has healed. */
+  readonly aftermath: readonly string[]
+}
+
+export interface Settings {
+  readonly seed?: number
+  /** Gets each line of the monitors' logs. */
+  readonly log?: (line: string) => void
+}
+
+const begin = async (cell: Cell, program: Program, { seed = 1, log }: Settings) => {
+  const cluster = await freshCluster(cell.layout, program, seed)
+  if (log !== undefined) cluster.onLine = (line) => log(`${program} ${line}`)
+  return { cluster, roles: rolesOf(cluster, cell) }
+}
+
+export const experienceOf = async (
+  cell: Cell,
+  program: Program,
+  settings: Settings = {},
+): Promise<Experience> => {
+  const { cluster, roles } = await begin(cell, program, settings)
+  return endure(cluster, cell, program, roles)
+}
+
+const runCell = async (cell: Cell, settings: Settings = {}): Promise<Outcome> => {
+  const { cluster, roles } = await begin(cell, 'ours', settings)
+  const fresh = await conditionOf(cluster)
+  const ours = await endure(cluster, cell, 'ours', roles)
+  const aftermath = await aftermathOf(cluster, cell, roles, fresh)
+  return { cell, ours, control: await experienceOf(cell, 'control', settings), aftermath }
+}
+
+/** The first failover counts only for the longest wait, because Ceph's 15 s would hide a lasting disadvantage in the blocked share. */
+export const isWorse = ({ ours, control }: Pick<Outcome, 'ours' | 'control'>): boolean =>
+  ours.lasting.blocked > control.lasting.blocked + MARGIN.blocked ||
+  ours.lasting.longest > control.lasting.longest + MARGIN.longest ||
+  ours.whole.longest > control.whole.longest + MARGIN.longest
+
+/** Some faults are random, and a wait may be just over a second. So a cell counts as worse only if it is so with two of three seeds. */
+export const outcomeOf = async (cell: Cell, settings: Settings = {}): Promise<Outcome> => {
+  const first = await runCell(cell, settings)
+  if (!isWorse(first) || first.aftermath.length > 0) return first
+  const again = (turn: number): Promise<Outcome> =>
+    runCell(cell, { ...settings, seed: (settings.seed ?? 1) + turn })
+  const second = await again(1)
+  return isWorse(second) || second.aftermath.length > 0 ? second : again(2)
+}
+
+/** What fails the sweep. */
+export const problemsOf = (outcome: Outcome): readonly string[] =>
+  [
+    ...(isWorse(outcome) && !isKnownPrice(outcome.cell, outcome.ours) ? ['worse than the control'] : []),
+    ...outcome.aftermath,
+  ].map((problem) => `${printOutcome(outcome)}: ${problem}`)
+
+/** The blocked share and the longest wait of the lasting effect, and in parentheses the longest wait of all. */
+export const printExperience = ({ lasting, whole }: Experience): string =>
+  `${printWaits(lasting)} (${whole.longest.toFixed(1)} s)`
+
+export const printOutcome = ({ cell, ours, control }: Outcome): string =>
+  `${titleOf(cell)}: ${printExperience(ours)}; the control ${printExperience(control)}`

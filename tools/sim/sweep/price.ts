@@ -1,0 +1,25 @@
+/** The cells in which only a new mechanism would make our monitors as good as the control. docs/guarantees.md has the same table. */
+import type { Cell, Kind } from './cell.ts'
+import type { Experience } from './trial.ts'
+
+interface Price {
+  readonly kinds: readonly Kind[]
+  readonly from: number
+  readonly to: number
+  /** The longest wait that the cause explains, in seconds. */
+  readonly longestMax: (value: number) => number
+}
+
+const PRICES: readonly Price[] = [
+  // The return of the slow monitor takes an election and a recovery, whose steps each wait for it.
+  { kinds: ['fsync', 'round trip'], from: 1.2, to: 4.5, longestMax: (seconds) => 2 + 10 * seconds },
+  // A monitor is a candidate whenever one of its heartbeats gets through.
+  { kinds: ['loss'], from: 50, to: 70, longestMax: () => 60 },
+]
+
+export const isKnownPrice = ({ kind, value, victim }: Cell, { whole }: Experience): boolean =>
+  victim !== 'all' &&
+  PRICES.some(
+    ({ kinds, from, to, longestMax }) =>
+      kinds.includes(kind) && value >= from && value <= to && whole.longest <= longestMax(value),
+  )

@@ -1,0 +1,101 @@
+/** Runs the fault of one cell on a simulated cluster, while a client of a healthy peon writes. */
+import { expectDefined } from '../../../src/base/assert.ts'
+import { HuntingClient } from '../hunting-client.ts'
+import type { Cluster } from '../system/cluster.ts'
+import type { Monitor } from '../system/monitor.ts'
+import { type Cell, scheduleOf } from './cell.ts'
+import type { Program } from './cluster.ts'
+import { blockingSyncs } from './control.ts'
+import { type Waits, waitsOf } from './waits.ts'
+
+const TURN_MS = 50
+/** The client writes for this time before the fault, so that heartbeats are frequent. */
+const LEAD_MS = 1000
+/** The longest wait for the last write, after the fault has healed. */
+const HEALING_MS = 60_000
+
+export interface Roles {
+  readonly victims: readonly Monitor[]
+  /** The other end of a faulty link. */
+  readonly peer: Monitor
+  /** The client's first monitor. */
+  readonly healthy: Monitor
+}
+
+/** The faulty peon is never the tiebreaker of stretch mode, which is the last monitor. */
+export const rolesOf = (cluster: Cluster, { victim, kind }: Cell): Roles => {
+  const leader = expectDefined(cluster.leader(), 'a leader')
+  const peons = cluster.mons.filter((mon) => mon !== leader)
+  const peon = (at: number): Monitor => expectDefined(peons[at], 'a peon')
+  const victims = { leader: [leader], peon: [peon(1)], all: cluster.mons }[victim]
+  // Three monitors have one link between peons, so there the client is at the leader.
+  if (kind === 'link' && victim === 'peon') return { victims, peer: peon(0), healthy: peons[2] ?? leader }
+  return { victims, peer: peon(1), healthy: peon(0) }
+}
+
+/** Returns a function that begins or ends the fault. */
+const switchOf = (cluster: Cluster, cell: Cell, program: Program, { victims, peer }: Roles) => {
+  const { network, mons } = cluster
+  const ms = 1000 * cell.value
+  const isFaulty = (index: number): boolean => victims.includes(cluster.mon(index))
+  const begin: Record<Cell['kind'], (mon: Monitor) => unknown> = {
+    fsync: (mon) =>
+      program === 'ours'
+        ? (mon.disk.syncMs = ms)
+        : (cluster.watchers = [blockingSyncs(({ index }) => (isFaulty(index) ? ms : 0))]),
+    'round trip': () => (network.delayMs = (from, to) => (isFaulty(from) || isFaulty(to) ? ms / 2 : 0)),
+    loss: (mon) => mons.forEach(({ index }) => network.losePackets(index, mon.index, cell.value / 100)),
+    pause: (mon) => mon.stop(),
+    outage: (mon) => network.setUnplugged(mon.index, true),
+    link: (mon) => cluster.cutPair(mon, peer),
+  }
+  return (isOn: boolean): void => {
+    if (isOn) return void victims.forEach(begin[cell.kind])
+    cluster.heal()
+    cluster.watchers = []
+    network.delayMs = () => 0
+    for (const mon of victims) {
+      mon.disk.syncMs = 0
+      mon.resume()
+    }
+  }
+}
+
+export interface Experience {
+  /** While the fault has its lasting effect. */
+  readonly lasting: Waits
+  /** From its beginning until the first reply after its end. */
+  readonly whole: Waits
+}
+
+export const endure = async (
+  cluster: Cluster,
+  cell: Cell,
+  program: Program,
+  roles: Roles,
+): Promise<Experience> => {
+  const { onsetMs, lastingMs } = scheduleOf(cell)
+  const setFault = switchOf(cluster, cell, program, roles)
+  const client = new HuntingClient(cluster, roles.healthy)
+  const cancel = cluster.admin.process.scheduler.every(TURN_MS, () => client.turn())
+  await cluster.wait(LEAD_MS + cluster.random.below(LEAD_MS))
+  const beganMs = cluster.now
+  const endMs = beganMs + onsetMs + lastingMs
+  const [onMs, offMs] =
+    cell.gap === undefined ? [onsetMs + lastingMs, 0] : [1000 * cell.value, 1000 * cell.gap]
+  for (let count = Math.round((onsetMs + lastingMs) / (onMs + offMs)); count > 0; count--) {
+    cluster.note('the fault begins')
+    setFault(true)
+    await cluster.wait(onMs)
+    cluster.note('the fault ends')
+    setFault(false)
+    await cluster.wait(offMs)
+  }
+  await cluster.waitFor(() => client.writes.at(-1)?.toMs !== Infinity, HEALING_MS)
+  cancel()
+  client.close()
+  return {
+    lasting: waitsOf(client.writes, beganMs + onsetMs, endMs),
+    whole: waitsOf(client.writes, beganMs, cluster.now),
+  }
+}

@@ -12,7 +12,7 @@ import { monCommands } from '../monitor/client/command/registry.ts'
 import { releaseOf } from '../monitor/core/context.ts'
 import { NO_LEASES } from '../monitor/lease/state.ts'
 import { NO_PINGS } from '../monitor/quorum/state.ts'
-import { NOTHING_UNSENT } from '../monitor/client/session/subscribers.ts'
+import { NO_SEND_QUEUES, NOTHING_UNSENT } from '../monitor/client/session/subscribers.ts'
 import { initialMonitor } from '../monitor/start.ts'
 import type { MonitorState } from '../monitor/core/state.ts'
 import type { Disk } from '../store/disk.ts'
@@ -115,6 +115,7 @@ export const restoreState = (bytes: Buffer, disk: Disk): E.Either<string, Monito
         leaderCommands: monCommands(release),
         ...state,
         subscribersToUpdate: { ...NOTHING_UNSENT, ...state.subscribersToUpdate },
+        sendQueues: { ...NO_SEND_QUEUES, ...state.sendQueues },
         peers: migratePeers(state.peers),
         lease: { ...NO_LEASES, ...state.lease },
         pings: { ...NO_PINGS, ...state.pings },

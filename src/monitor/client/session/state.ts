@@ -22,7 +22,14 @@ export interface SubscriberBacklog {
 
 /** An entry of a send queue: a message, a subscription's versions up to `until`, or the osdmaps from epoch `since` on. */
 export type Output =
-  | { readonly _tag: 'Message'; readonly message: Message; readonly tid: bigint; readonly bytes: number }
+  | {
+      readonly _tag: 'Message'
+      readonly message: Message
+      readonly tid: bigint
+      readonly bytes: number
+      /** Identifies a map that other queues may hold too. */
+      readonly sharedMap?: bigint
+    }
   | { readonly _tag: 'Update'; readonly what: string; readonly until: bigint }
   | { readonly _tag: 'Osdmaps'; readonly since: number }
 
@@ -41,9 +48,12 @@ export interface SendQueues {
   /** The sessions whose queues can continue, and the session id at which the next step looks for one. */
   readonly ready: Table<number, true>
   readonly next: number
+  /** The memory of all queues, in which a shared map counts once. */
   readonly bytes: number
-  /** The part of `bytes` of each key that has a queue. */
+  /** The sum of the queues of each key that has one. */
   readonly bytesByKey: Table<number, number>
+  /** The number of entries that hold each shared map. */
+  readonly holders: Table<bigint, number>
 }
 
 /** The stored health checks of each service when the last digest was sent. */

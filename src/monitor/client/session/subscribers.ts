@@ -2,11 +2,12 @@
  * The subscriptions of each session, and the subscribers of each service, so that a commit checks only the sessions that
  * wait for it.
  */
+import { EMPTY_FIFO, fifoItems } from '../../../base/fifo.ts'
 import { byBytes } from '../../../base/ordered.ts'
 import { Table } from '../../../base/table.ts'
 import { type RequiredCap, SERVICE_ORDER, type ServiceName } from '../../../service/contract.ts'
 import { SERVICES } from '../../../service/registry.ts'
-import type { SendQueue, SendQueues, SessionState, SubscriberBacklog } from './state.ts'
+import type { Output, SendQueue, SendQueues, SessionState, SubscriberBacklog } from './state.ts'
 import type { MonitorState } from '../../core/state.ts'
 import type { Turn } from '../../core/turn.ts'
 
@@ -38,6 +39,7 @@ export const NO_SEND_QUEUES: SendQueues = {
   next: 0,
   bytes: 0,
   bytesByKey: Table.empty(),
+  holders: Table.empty(),
 }
 
 /** The services whose last commits some subscribers have not been sent yet, in the order of those commits. */
@@ -63,7 +65,7 @@ export const storeSendQueue = (
   connection: number,
   queue: SendQueue | undefined,
 ): void => {
-  const { bySession, ready, next, bytes, bytesByKey } = turn.state.sendQueues
+  const { bySession, ready, next, bytes, bytesByKey, holders } = turn.state.sendQueues
   const before = bySession.get(connection)
   const key = (queue ?? before)?.key
   if (key === undefined) return
@@ -76,6 +78,23 @@ export const storeSendQueue = (
       next,
       bytes: bytes + addedBytes,
       bytesByKey: keyBytes === 0 ? bytesByKey.without(key) : bytesByKey.with(key, keyBytes),
+      holders,
+    },
+  })
+}
+
+/** Counts an entry that is added to a queue, or removed. If another entry holds the same map, the total does not change by its size. */
+export const countHolder = (turn: Turn<'session'>, output: Output, change: 1 | -1): void => {
+  if (output._tag !== 'Message' || output.sharedMap === undefined) return
+  const { sendQueues } = turn.state
+  const { holders, bytes } = sendQueues
+  const before = holders.get(output.sharedMap) ?? 0
+  const after = before + change
+  turn.update({
+    sendQueues: {
+      ...sendQueues,
+      bytes: Math.min(before, after) > 0 ? bytes - change * output.bytes : bytes,
+      holders: after === 0 ? holders.without(output.sharedMap) : holders.with(output.sharedMap, after),
     },
   })
 }
@@ -105,6 +124,8 @@ export const storeSubscriptions = (turn: Turn<'session'>, session: SessionState)
 
 /** Removes the subscriptions and the send queue of a session that ends. */
 export const dropSubscriptions = (turn: Turn<'session'>, connection: number): void => {
+  const { entries = EMPTY_FIFO } = turn.state.sendQueues.bySession.get(connection) ?? {}
+  for (const output of fifoItems(entries)) countHolder(turn, output, -1)
   storeSendQueue(turn, connection, undefined)
   const session = turn.state.sessions.get(connection)
   if (session !== undefined && session.subscriptions.size > 0)

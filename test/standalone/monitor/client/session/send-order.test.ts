@@ -13,9 +13,11 @@ import {
 import { MONITOR_LIMITS } from '../../../../../src/monitor/core/limits.ts'
 import { Turn } from '../../../../../src/monitor/core/turn.ts'
 import { combinedKey } from '../../../../../src/store/key.ts'
+import { beaconOf, startedOf } from '../../../../../tools/harness/service/managers.ts'
 import { addrOf, bootOf, peerOf } from '../../../../../tools/harness/service/osds.ts'
 import { ManagerStore } from '../../../../../tools/harness/simulated/manager-store.ts'
 import type { SimulatedClient } from '../../../../../tools/harness/simulated/simulated-client.ts'
+import { managerPeer } from '../../../../../tools/harness/simulated/simulated-manager.ts'
 import { adminPeer } from '../../../../../tools/harness/simulated/simulated-peer.ts'
 import { SimulatedQuorum } from '../../../../../tools/harness/simulated/simulated-quorum.ts'
 import { COLD_SETTINGS, evict } from '../request/cold-keys.ts'
@@ -314,6 +316,27 @@ describe('the send queues of sessions that read nothing', () => {
     for (const client of [...weak, ...manager, ...osds]) quorum.leave(client)
     quorum.wait(100)
     assert.deepEqual([stateOf().sendQueues.bytes, stateOf().sendQueues.bytesByKey.size], [0, 0])
+  })
+
+  it('hold a new map of the managers once, however many they are', () => {
+    const clients = Array.from({ length: 40 }, (_, i) => stall(`${i}`, 1)).flat()
+    for (const client of clients) client.subscribe('mgrmap', 0n)
+    quorum.wait(100)
+    const before = stateOf().sendQueues.bytes
+    const services = new Map([['dashboard', 'x'.repeat(60_000)]])
+    const manager = quorum.client(0, managerPeer('x'))
+    manager.send(beaconOf('x', 5n))
+    quorum.wait(3000)
+    manager.send(startedOf('x', 5n, { services }))
+    quorum.wait(3000)
+    const added = stateOf().sendQueues.bytes - before
+    assert.ok(added > 60_000 && added < 90_000, `${added} bytes`)
+    for (const client of clients.slice(0, -1)) quorum.leave(client)
+    quorum.wait(100)
+    assert.ok(stateOf().sendQueues.bytes > 60_000)
+    for (const client of clients.slice(-1)) quorum.leave(client)
+    quorum.wait(100)
+    assert.deepEqual([stateOf().sendQueues.bytes, stateOf().sendQueues.holders.size], [0, 0])
   })
 
   it('are closed beyond twice the total if many keys fill it', () => {

@@ -101,13 +101,15 @@ export const runHeartbeatRound = (turn: Turn<'peer'>): void => {
     .map((rank) => linkTo(state, rank))
     .filter((link) => link.status !== 'refused' && isSilent(link))
   const isCutOff = silent.length >= minQuorum(state.monmap.ranks.length)
+  // A long round that ends a shortage of CPU time counts as a short one.
+  const silenceMs = Math.min(lengthMs, roundLengthMs(turn.state, roundsLeft))
   for (const rank of ranks) {
-    const link = linkTo(state, rank)
+    const link = linkTo(turn.state, rank)
     const diskStallMs = reports[rank]?.stalls[rank]?.longestMs ?? 0
     const isDownElsewhere = reports.some(
       (report, from) => from !== state.rank && report?.links[rank] === 'down',
     )
-    const round = { lengthMs, diskStallMs, isCutOff, isDownElsewhere }
+    const round = { lengthMs: silenceMs, diskStallMs, isCutOff, isDownElsewhere }
     updateLink(turn, rank, expectsEcho ? afterRound(clock, pace, link, round) : afterIdleRound(clock, link))
   }
   if (ranks.some((rank) => isDown(linkTo(turn.state, rank)))) shortenVoteWait(turn)

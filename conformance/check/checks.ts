@@ -2,7 +2,7 @@
 import type { Check } from './contract.ts'
 import { CHART_CHECK, GRAPH_CHECKS } from './graphs.ts'
 import { MODEL_CHECKS } from './models.ts'
-import { SIMULATOR_CHECK } from './simulator.ts'
+import { SIMULATOR_CHECK, SWEEP_CHECK } from './simulator.ts'
 import { TRACE_CHECKS } from './trace.ts'
 
 /** All checks, in the order of the result table. */
@@ -12,6 +12,7 @@ export const CHECKS: readonly Check[] = [
   CHART_CHECK,
   ...TRACE_CHECKS,
   SIMULATOR_CHECK,
+  SWEEP_CHECK,
 ]
 
 /** The checks whose names begin with `only`. `make ci` sets `withoutTests`, because it runs those checks as tests. */
@@ -23,6 +24,9 @@ export const selectChecks = (only: string, withoutTests: boolean): readonly Chec
  * that all processes finish at about the same time, and so that the statechart check finds TLC's graphs in the cache.
  */
 export const jobsOf = (checks: readonly Check[]): readonly (readonly Check[])[] =>
-  [TRACE_CHECKS, ...[SIMULATOR_CHECK, ...GRAPH_CHECKS, ...MODEL_CHECKS, CHART_CHECK].map((check) => [check])]
+  [
+    TRACE_CHECKS,
+    ...[SIMULATOR_CHECK, SWEEP_CHECK, ...GRAPH_CHECKS, ...MODEL_CHECKS, CHART_CHECK].map((check) => [check]),
+  ]
     .map((job) => job.filter((check) => checks.includes(check)))
     .filter((job) => job.length > 0)

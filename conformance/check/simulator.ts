@@ -1,11 +1,13 @@
-/** The check of `make check` that runs the fault simulator, with fixed seeds. */
+/** The checks of `make check` that run the fault simulator, with fixed seeds. */
 import { runWithFaults } from '../../tools/sim/fault-run.ts'
 import { FIVE_MONITOR_RUNS } from '../../tools/sim/five-monitors.ts'
+import { cellOf } from '../../tools/sim/sweep/cell.ts'
+import { outcomeOf, problemsOf } from '../../tools/sim/sweep/outcome.ts'
 import type { Check, CheckResult } from './contract.ts'
 
 const group = {
   label: 'Simulator',
-  heading: 'Five simulated monitors, the whole program, survive random faults',
+  heading: 'Simulated monitors, the whole program, survive faults',
 }
 
 const simulate = async (): Promise<CheckResult> => {
@@ -29,4 +31,26 @@ export const SIMULATOR_CHECK: Check = {
   title: 'Power failures, lost stores, clones, lasting faults',
   isAlsoTest: true,
   run: simulate,
+}
+
+/** Each of these cells has shown a fault. */
+const SWEPT_CELLS = [
+  'three, peon: fsync: 7 s',
+  'three, peon: outage, gap 3 s: 17 s',
+  'three, leader: outage, gap 12 s: 4.5 s',
+  'three, all: pause, gap 0.1 s: 1.7 s',
+].map(cellOf)
+
+const sweep = async (): Promise<CheckResult> => {
+  const problems: string[] = []
+  for (const cell of SWEPT_CELLS) problems.push(...problemsOf(await outcomeOf(cell)))
+  const summary = `${SWEPT_CELLS.length} cells of \`make sweep\``
+  return problems.length === 0 ? { summary } : { summary, failure: problems.join('\n') }
+}
+
+export const SWEEP_CHECK: Check = {
+  name: 'sweep',
+  group,
+  title: 'Stalls: no worse than a model of ceph-mon',
+  run: sweep,
 }

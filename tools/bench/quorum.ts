@@ -10,7 +10,7 @@
  *   has a column in the first two.
  * - `memory`, `idle` and `tuned` have `--runs` turns too, and `counts` always has five.
  * - `lasting` needs root, iproute2, nftables and strace. Each case has `--runs` turns, and is measured for `--fault-seconds`. `--jobs`
- *   cases run at the same time, by default one per processor.
+ *   cases run at the same time, by default one per processor. `lasting: model` compares ceph-mon with the control of `make sweep`, once.
  * - `pause`, the pauses of I/O (`--rows 'pause, short.*MDS'`), also needs Ceph 20. Each of its `--trials` takes about 35 minutes,
  *   divided by the `--jobs` rows that run at the same time. A row has three clusters, and their daemons lengthen the short pauses of others.
  */
@@ -35,6 +35,7 @@ import { ETCD_ROWS, measureEtcd } from './etcd.ts'
 import { etcdVersion } from './etcd-cluster.ts'
 import { FAILOVER_ROWS } from './failover.ts'
 import { leaveFigures, type Table } from './figures.ts'
+import { MODEL_ROWS, printModel } from './lasting/model.ts'
 import { LASTING_ROWS, printLastingFaults } from './lasting/table.ts'
 import { load, rateText } from './load.ts'
 import { MEMORY_ROWS } from './memory.ts'
@@ -208,7 +209,7 @@ exitOnProblem(
   rowsProblem(options.rows, [
     ...PARTS.flatMap(({ table, rows }) => rows.flatMap(({ title }) => namesOf(table, title))),
     ...FAILOVER_ROWS.flatMap(({ title }) => [...namesOf('commands', title), `busy: ${title}`]),
-    ...['counts', ...pauseRows(options.rows), ...LASTING_ROWS],
+    ...['counts', ...pauseRows(options.rows), ...LASTING_ROWS, ...MODEL_ROWS],
   ])?.concat(
     `\nThese benchmarks are selected by their whole names: ${[...PROGRAMS.keys()].sort().join(', ')}`,
   ),
@@ -318,6 +319,8 @@ await printLastingFaults({
   turns: runs,
   jobs: Number(options.jobs),
 })
+
+if ((options.only ?? 'real') === 'real') await printModel(options.rows, Number(options.jobs))
 
 const pauses = choosePauseRows(options.rows)
 const hasPauses = await printPauseRows(pauses, contenders, Number(options.trials), Number(options.jobs))

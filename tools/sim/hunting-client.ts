@@ -3,13 +3,13 @@
  * authenticates it, and stays there until the connection is closed.
  */
 import assert from 'node:assert/strict'
+import { PAUSE_MS } from './sweep/waits.ts'
 import type { Client, Session } from './system/client.ts'
 import type { Cluster } from './system/cluster.ts'
 import type { Monitor } from './system/monitor.ts'
 
 /** mon_client_hunt_parallel. */
 const HUNT_PARALLEL = 3
-const PAUSE_MS = 500
 /** A write that takes longer counts as waiting. */
 const WAIT_MS_MIN = 500
 

@@ -10,7 +10,7 @@ import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { expectDefined } from '../../../src/base/assert.ts'
 import { monotonicMs } from '../writers.ts'
-import { FAKETIME, LASTING_FAULTS, LEASE_FAULTS } from './fault.ts'
+import { FAKETIME, LASTING_FAULTS, LEASE_FAULTS, slowSyncs } from './fault.ts'
 import { createNetwork, dropPackets, onHost, passPackets } from '../../harness/real/network.ts'
 import { LEASE_PROGRAMS, PROGRAMS } from './program.ts'
 import { waitingShare } from './waiting.ts'
@@ -88,13 +88,7 @@ const memberAt = (at: number): number => expectDefined(leaderFirst[at], `member 
 void fault.inject({
   drop: (to, from, percent) => dropPackets(memberAt(to), from.map(memberAt), percent),
   heal: (at) => passPackets(memberAt(at)),
-  delaySyncs: (at, ms) => {
-    const { pid } = expectDefined(processes[memberAt(at)], 'a process')
-    const delay = ['--trace=fsync,fdatasync', `--inject=fsync,fdatasync:delay_exit=${ms}ms`]
-    spawn('strace', ['-f', ...delay, '-p', String(pid)], { stdio: 'ignore' }).on('exit', (code) => {
-      throw new Error(`strace has exited with ${code}`)
-    })
-  },
+  delaySyncs: (at, ms) => slowSyncs(expectDefined(processes[memberAt(at)], 'a process'), ms),
   addClients: (each) => expectDefined(cluster.addClients, 'further clients')(each),
   shiftClock: (at, by) => writeFileSync(clockFile(memberAt(at)), by > 0 ? `+${by}` : String(by)),
   restart: async (at) => {

@@ -1,4 +1,5 @@
 /** The lasting faults. In each of them, some member still has good links to a majority. */
+import { type ChildProcess, spawn } from 'node:child_process'
 import { setTimeout as sleep } from 'node:timers/promises'
 
 /** What a fault can do to a cluster. Member 0 is the leader when the fault begins. */
@@ -11,6 +12,14 @@ export interface Injector {
   readonly addClients: (each: number) => Promise<unknown>
   /** Needs `hasFakeClocks`. */
   readonly shiftClock: (member: number, seconds: number) => void
+}
+
+/** Makes each later fsync of a process take `ms` longer. */
+export const slowSyncs = ({ pid }: ChildProcess, ms: number): void => {
+  const delay = ['--trace=fsync,fdatasync', `--inject=fsync,fdatasync:delay_exit=${ms}ms`]
+  spawn('strace', ['-f', ...delay, '-p', String(pid)], { stdio: 'ignore' }).on('exit', (code) => {
+    throw new Error(`strace has exited with ${code}`)
+  })
 }
 
 /** For LD_PRELOAD; the dynamic loader expands `$LIB`. Source: ld.so(8). */

@@ -16,7 +16,7 @@ const CLIENT_NEEDS: readonly Need[] = [
   ["Debian's ceph-common", '/usr/bin/python3', '-c', 'import rados, ceph_daemon'],
   ["monmaptool (Debian's ceph-base)", 'monmaptool', '--version'],
 ]
-const PROGRAM_NEEDS: Readonly<Record<Program['name'], readonly Need[]>> = {
+export const PROGRAM_NEEDS: Readonly<Record<Program['name'], readonly Need[]>> = {
   ours: CLIENT_NEEDS,
   real: [...CLIENT_NEEDS, ['ceph-mon', 'ceph-mon', '--version']],
   etcd: [["etcd (Debian's etcd-server)", 'etcd', '--version']],

@@ -88,6 +88,10 @@ export interface Schedule {
   /** The time for the first failover, and the time after it in which the fault has its lasting effect. Both are whole periods. */
   readonly onsetMs: number
   readonly lastingMs: number
+  /** In each period, the fault lasts for `onMs`, and is then absent for `offMs`. */
+  readonly periods: number
+  readonly onMs: number
+  readonly offMs: number
 }
 
 /** Ceph's first failover takes 15 s. A short fault cannot cause one, and shows its effect sooner. */
@@ -95,8 +99,10 @@ export const scheduleOf = ({ kind, value, gap }: Cell): Schedule => {
   const seconds = kind === 'loss' ? value / 5 : value
   const periodMs = gap === undefined ? 1000 : Math.round(1000 * (value + gap))
   const wholePeriodsMs = (length: number): number => Math.ceil((1000 * length) / periodMs) * periodMs
-  return {
-    onsetMs: wholePeriodsMs(Math.min(20, 3 + 4 * seconds)),
-    lastingMs: wholePeriodsMs(Math.min(40, 8 + 8 * seconds)),
-  }
+  const onsetMs = wholePeriodsMs(Math.min(20, 3 + 4 * seconds))
+  const lastingMs = wholePeriodsMs(Math.min(40, 8 + 8 * seconds))
+  const totalMs = onsetMs + lastingMs
+  return gap === undefined
+    ? { onsetMs, lastingMs, periods: 1, onMs: totalMs, offMs: 0 }
+    : { onsetMs, lastingMs, periods: totalMs / periodMs, onMs: 1000 * value, offMs: 1000 * gap }
 }

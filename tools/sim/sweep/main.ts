@@ -13,7 +13,8 @@ import { parseArgs } from 'node:util'
 import { leaveFigures } from '../../bench/figures.ts'
 import { countProblem, exitOnProblem, rowsProblem } from '../../bench/selection.ts'
 import { type Cell, CELLS, titleOf } from './cell.ts'
-import { isWorse, type Outcome, outcomeOf, printExperience, printOutcome, problemsOf } from './outcome.ts'
+import { isWorse, type Outcome, outcomeOf, printOutcome, problemsOf } from './outcome.ts'
+import { printExperience } from './waits.ts'
 
 const { values: options } = parseArgs({
   options: {

@@ -3,8 +3,8 @@ import { aftermathOf, conditionOf } from './aftermath.ts'
 import { type Cell, titleOf } from './cell.ts'
 import { freshCluster, type Program } from './cluster.ts'
 import { isKnownPrice } from './price.ts'
-import { endure, type Experience, rolesOf } from './trial.ts'
-import { printWaits } from './waits.ts'
+import { endure, rolesOf } from './trial.ts'
+import { type Experience, printExperience } from './waits.ts'
 
 /** By how much our clients may be worse off than the control's: in points of the blocked share, and in seconds of the longest wait. */
 export const MARGIN = { blocked: 10, longest: 2 }
@@ -68,10 +68,6 @@ export const problemsOf = (outcome: Outcome): readonly string[] =>
     ...(isWorse(outcome) && !isKnownPrice(outcome.cell, outcome.ours) ? ['worse than the control'] : []),
     ...outcome.aftermath,
   ].map((problem) => `${printOutcome(outcome)}: ${problem}`)
-
-/** The blocked share and the longest wait of the lasting effect, and in parentheses the longest wait of all. */
-export const printExperience = ({ lasting, whole }: Experience): string =>
-  `${printWaits(lasting)} (${whole.longest.toFixed(1)} s)`
 
 export const printOutcome = ({ cell, ours, control }: Outcome): string =>
   `${titleOf(cell)}: ${printExperience(ours)}; the control ${printExperience(control)}`

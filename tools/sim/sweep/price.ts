@@ -1,11 +1,13 @@
 /** The cells in which only a new mechanism would make our monitors as good as the control. docs/guarantees.md has the same table. */
 import type { Cell, Kind } from './cell.ts'
-import type { Experience } from './trial.ts'
+import type { Experience } from './waits.ts'
 
 interface Price {
   readonly kinds: readonly Kind[]
   readonly from: number
   readonly to: number
+  /** For faults that repeat. */
+  readonly gapMax?: number
   /** The longest wait that the cause explains, in seconds. */
   readonly longestMax: (value: number) => number
 }
@@ -15,11 +17,19 @@ const PRICES: readonly Price[] = [
   { kinds: ['fsync', 'round trip'], from: 1.2, to: 4.5, longestMax: (seconds) => 2 + 10 * seconds },
   // A monitor is a candidate whenever one of its heartbeats gets through.
   { kinds: ['loss'], from: 50, to: 70, longestMax: () => 60 },
+  // The monitor stays a member, and its heartbeats make TCP back off from the beginning of each outage.
+  { kinds: ['outage', 'link'], from: 1.2, to: 4.5, gapMax: 3, longestMax: () => 20 },
+  // The monitor joins in each gap, so each outage costs a failover.
+  { kinds: ['outage', 'link'], from: 7, to: 12, gapMax: 3, longestMax: () => 3 },
 ]
 
-export const isKnownPrice = ({ kind, value, victim }: Cell, { whole }: Experience): boolean =>
+export const isKnownPrice = ({ kind, value, victim, gap = 0 }: Cell, { whole }: Experience): boolean =>
   victim !== 'all' &&
   PRICES.some(
-    ({ kinds, from, to, longestMax }) =>
-      kinds.includes(kind) && value >= from && value <= to && whole.longest <= longestMax(value),
+    ({ kinds, from, to, gapMax = 0, longestMax }) =>
+      kinds.includes(kind) &&
+      value >= from &&
+      value <= to &&
+      gap <= gapMax &&
+      whole.longest <= longestMax(value),
   )

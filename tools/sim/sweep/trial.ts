@@ -6,7 +6,7 @@ import type { Monitor } from '../system/monitor.ts'
 import { type Cell, scheduleOf } from './cell.ts'
 import type { Program } from './cluster.ts'
 import { blockingSyncs } from './control.ts'
-import { type Waits, waitsOf } from './waits.ts'
+import { type Experience, experienceIn } from './waits.ts'
 
 const TURN_MS = 50
 /** The client writes for this time before the fault, so that heartbeats are frequent. */
@@ -61,41 +61,28 @@ const switchOf = (cluster: Cluster, cell: Cell, program: Program, { victims, pee
   }
 }
 
-export interface Experience {
-  /** While the fault has its lasting effect. */
-  readonly lasting: Waits
-  /** From its beginning until the first reply after its end. */
-  readonly whole: Waits
-}
-
 export const endure = async (
   cluster: Cluster,
   cell: Cell,
   program: Program,
   roles: Roles,
 ): Promise<Experience> => {
-  const { onsetMs, lastingMs } = scheduleOf(cell)
+  const schedule = scheduleOf(cell)
   const setFault = switchOf(cluster, cell, program, roles)
   const client = new HuntingClient(cluster, roles.healthy)
   const cancel = cluster.admin.process.scheduler.every(TURN_MS, () => client.turn())
   await cluster.wait(LEAD_MS + cluster.random.below(LEAD_MS))
   const beganMs = cluster.now
-  const endMs = beganMs + onsetMs + lastingMs
-  const [onMs, offMs] =
-    cell.gap === undefined ? [onsetMs + lastingMs, 0] : [1000 * cell.value, 1000 * cell.gap]
-  for (let count = Math.round((onsetMs + lastingMs) / (onMs + offMs)); count > 0; count--) {
+  for (let period = 0; period < schedule.periods; period++) {
     cluster.note('the fault begins')
     setFault(true)
-    await cluster.wait(onMs)
+    await cluster.wait(schedule.onMs)
     cluster.note('the fault ends')
     setFault(false)
-    await cluster.wait(offMs)
+    await cluster.wait(schedule.offMs)
   }
   await cluster.waitFor(() => client.writes.at(-1)?.toMs !== Infinity, HEALING_MS)
   cancel()
   client.close()
-  return {
-    lasting: waitsOf(client.writes, beganMs + onsetMs, endMs),
-    whole: waitsOf(client.writes, beganMs, cluster.now),
-  }
+  return experienceIn(client.writes, schedule, beganMs, cluster.now)
 }

@@ -1,0 +1,3 @@
+import { partOfSweep } from './part.ts'
+
+describe('in part 1 of the sweep @nightly', partOfSweep(1))

@@ -168,6 +168,7 @@ conformance-hour: build ### trace monitors on three simulated machines for an ho
 	bin/monclave check-traces .cache/traces/hour -o .cache/traces/hour/report.html
 
 interop: build ### test our monitors with Ceph's own programs
+	@source tools/ci/needs.bash && have_ceph || { tools/ci/packages; echo 'NOT CHECKED: the programs of Ceph are missing'; exit 1; }
 	mocha --parallel --jobs 3 --exit test/ceph test/privileged
 
 package: install ## create the npm package, the executable and the .deb

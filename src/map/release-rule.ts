@@ -11,6 +11,8 @@ export const SINCE = {
   // Quincy
   /** `osd pool rmsnap` makes OSDs trim the snapshot. */
   rmsnapTrims: RELEASE.quincy,
+  /** An OSD that is down and in does not keep old osdmaps from being trimmed, once all PGs are clean. */
+  trimsPastDownOsds: RELEASE.quincy,
   /** Pools have the flag `eio`. */
   poolEioFlag: RELEASE.quincy,
   /** A pool name that begins with a dot needs confirmation. */

@@ -75,9 +75,7 @@ const handleBeacon = (received: ReceivedBeacon): UpdateResult => {
 
 const handleKnownDaemon = (received: ReceivedBeacon, info: MdsInfo, pendingInfo: MdsInfo): UpdateResult => {
   const { context, m, request } = received
-  // Differs (timing): an MDS that shuts down receives only an empty MDS map in reply. Ceph 20 also acknowledges its last beacon before the
-  // commit.
-  if (m.state === MDS_STATE.DNE) return evict(received)
+  if (m.state === MDS_STATE.DNE) return handleShutdown(received)
   if (info.stateSeq > m.seq) return ignoreRequest(request)
   const epoch = epochFor(context.committed.mdsmap.map, m.globalId)
   const isOutdated =
@@ -141,6 +139,16 @@ const sendNullMap = (
 
 const evict = (received: ReceivedBeacon): UpdateResult =>
   sendNullMap(received, withDaemonFailed(received.context, received.pendings, received.m.globalId))
+
+/** The daemon waits up to a second for the acknowledgement before it exits. Source: ceph src/mds/MDSDaemon.cc MDSDaemon::suicide. */
+const handleShutdown = (received: ReceivedBeacon): UpdateResult => {
+  const { context, request } = received
+  const message = beaconReply(received, context.committed.mdsmap.map.epoch)
+  const result = evict(received)
+  return result._tag === 'Prepared'
+    ? { ...result, afterCommit: [{ _tag: 'Reply', request, message }, ...result.afterCommit] }
+    : result
+}
 
 /** Proposes the changes in `after`. The daemon gets its reply after the commit, following the new map from its subscription. */
 const proposeAndAck = (

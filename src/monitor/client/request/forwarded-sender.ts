@@ -58,7 +58,7 @@ const runsWithoutName = ({ message, session }: Request): boolean =>
     !hasFeature(session.features, FEATURE.SERVER_OCTOPUS) &&
     message.cmd.some((text) => /"osd bl(?:ock|ack)list"/.test(text)))
 
-const redirect = (turn: Turn, request: Request): ServiceEffect => {
+export const redirect = (turn: Turn, request: Request): ServiceEffect => {
   const { monmap, routeBack } = turn.state
   const { connection } = expectDefined(routeBack.get(request.session.id), 'the route of a forwarded request')
   const peon = expectDefined(

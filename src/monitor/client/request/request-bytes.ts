@@ -8,8 +8,8 @@
  *
  * Differs (safe): At `mon_client_bytes` or `mon_daemon_bytes`, Ceph stops reading from all peers of that kind. This monitor still reads from
  * peers without a pending request, up to 1.5 times the limit for one key, and twice the limit for all.
- * Differs (refuses): The leader refuses a forwarded command with `EAGAIN` while it has more requests of that key than its peons admit. Ceph's
- * leader has no limit.
+ * Differs (refuses): While the leader has more requests of a key than its peons admit, it refuses a client's forwarded command with `EAGAIN`,
+ * and makes a daemon repeat its request at another monitor. Ceph's leader has no limit.
  */
 import type { Session } from '../../../service/contract.ts'
 import { limitsOf } from '../../core/limits.ts'

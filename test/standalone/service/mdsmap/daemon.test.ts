@@ -154,6 +154,12 @@ describe('a metadata server', () => {
     assert.equal(a.info, undefined)
   })
 
+  it('that shuts down has its last beacon acknowledged, for which it would wait a second', () => {
+    const { a } = served()
+    const replies = repliesOf(a.beacon({ state: MDS_STATE.DNE }))
+    assert.deepEqual([replies.map(({ _tag }) => _tag), a.info], [['MMDSBeacon', 'MMDSMap'], undefined])
+  })
+
   it('stays in the map, marked laggy, while no standby can replace it', () => {
     const { cluster, a, b } = served()
     b.beacon({ state: MDS_STATE.DNE })

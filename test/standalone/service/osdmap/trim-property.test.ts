@@ -1,8 +1,10 @@
 /** No trim of osdmaps passes what a PG or an OSD still needs, whichever beacons arrive while pools and OSDs change. */
 import assert from 'node:assert/strict'
 import fc from 'fast-check'
+import { RELEASE } from '../../../../src/codec/type/release.ts'
 import { UTIME_ZERO } from '../../../../src/codec/type/utime.ts'
 import { osdIsIn, osdIsUp } from '../../../../src/map/osd-map/osd-map.ts'
+import { withInc } from '../../../../src/service/osdmap/pending.ts'
 import { SERVICES } from '../../../../src/service/registry.ts'
 import { testOptions } from '../../../../tools/harness/service/context.ts'
 import { sessionOf, withOsdsUp } from '../../../../tools/harness/service/osds.ts'
@@ -32,9 +34,13 @@ const step = fc.oneof(
 describe('the trim of osdmaps', () => {
   it('keeps exactly the epochs that a PG or an OSD may need, and mon_min_osdmap_epochs', () => {
     let trims = 0
-    const property = fc.property(fc.array(step, { minLength: 10, maxLength: 30 }), (steps) => {
+    const property = fc.property(fc.array(step, { minLength: 10, maxLength: 30 }), fc.boolean(), (steps, is16) => {
       const harness = withOsdsUp(OSDS, { options: testOptions({ mon_min_osdmap_epochs: `${EPOCHS_MIN}` }) })
       harness.keepsLeaderState = true
+      if (!is16) {
+        const { pending } = harness
+        harness.propose(withInc(pending, { newRequireOsdRelease: RELEASE.quincy }))
+      }
       harness.command({ prefix: 'osd pool create', pool: 'p', pg_num: PGS })
       const seeds = Array.from({ length: PGS }, (_, seed) => seed)
       const trimTo = (): bigint | undefined => SERVICES.osdmap.trimTo?.(harness.context, harness.pending)
@@ -66,7 +72,7 @@ describe('the trim of osdmaps', () => {
         }
         const now = harness.state.map
         const needed = [...osdEpochs].flatMap(([id, epoch]) =>
-          osdIsUp(now, id) || osdIsIn(now, id) ? [epoch] : [],
+          osdIsUp(now, id) || (is16 && osdIsIn(now, id)) ? [epoch] : [],
         )
         const oldest = Math.min(now.epoch - EPOCHS_MIN, ...cleanEpochs, ...needed)
         assert.equal(trimTo(), oldest > harness.state.firstCommitted ? BigInt(oldest) : 0n)

@@ -20,13 +20,14 @@ import { FRAME_BYTES_MAX } from '../../../../../src/net/limit.ts'
 import { ERRNO } from '../../../../../src/service/errno.ts'
 import { largeMap } from '../../../../../tools/harness/simulated/large-cluster.ts'
 import type { SimulatedClient } from '../../../../../tools/harness/simulated/simulated-client.ts'
+import { managerPeer } from '../../../../../tools/harness/simulated/simulated-manager.ts'
 import { SimulatedQuorum } from '../../../../../tools/harness/simulated/simulated-quorum.ts'
 import { startWithMap } from '../../core/start-with-map.ts'
 
 const [LEADER, PEON, LAST] = [0, 1, 2]
 const LIMIT = 1 << 20
 const INPUT = Buffer.alloc(LIMIT / 4)
-const OPTIONS = { mon_client_bytes: String(LIMIT) }
+const OPTIONS = { mon_client_bytes: String(LIMIT), mon_daemon_bytes: String(LIMIT) }
 /** A command of release 20. */
 const WIPE = 'auth wipe-rotating-service-keys'
 const [ONLY_VERSION, MAY_WIPE] = ['allow command version', `allow command "${WIPE}"`]
@@ -146,6 +147,20 @@ describe('before a rise of the release, commands that need it', () => {
     })
     assert.deepEqual([results(clients.slice(0, -1)), results(clients)], [[], [-ERRNO.EAGAIN]])
     assertAdminIsServed(PEON)
+  })
+
+  it('make a daemon beyond that limit repeat its command at another monitor', () => {
+    const peon = quorum.mon(PEON)
+    const { routed } = peon.state
+    const input = Buffer.alloc(REQUEST_BYTES_MAX / 4)
+    const daemons = Array.from({ length: 6 }, () => {
+      const daemon = quorum.client(PEON, managerPeer('x'))
+      command({ prefix: WIPE }, input)(daemon)
+      quorum.wait(1000)
+      peon.state = { ...peon.state, routed }
+      return daemon
+    })
+    assert.deepEqual(daemons.flatMap(({ received }) => received.map(({ message }) => message._tag)), ['MMonMap'])
   })
 })
 

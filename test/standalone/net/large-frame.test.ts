@@ -7,6 +7,7 @@ import { ENTITY_TYPE } from '../../../src/codec/type/entity-name.ts'
 import { decodeMessage } from '../../../src/message/message.ts'
 import { MMonCommand } from '../../../src/message/mon-command.ts'
 import type { RawMessage } from '../../../src/message/raw.ts'
+import { MMonMgrReport } from '../../../src/message/mon-mgr-report.ts'
 import { FRAME_BYTES_MAX, FRONT_BYTES_MAX, MON_FRAME_BYTES_MAX } from '../../../src/net/limit.ts'
 import { PREAMBLE_BYTES } from '../../../src/net/msgr2/preamble.ts'
 import { tooLargeReply } from '../../../src/node/too-large.ts'
@@ -49,6 +50,18 @@ describe('a large frame', () => {
     from.messenger.send(connection, withData(FRAME_BYTES_MAX + 1))
     await until(() => to.messages().length + to.of('PeerLost').length > 0, 'the message')
     assert.equal(to.messages()[0]?.data.length, FRAME_BYTES_MAX + 1)
+  })
+
+  it('is read if it is the report of a manager, whose health details may be of any length', async () => {
+    const [mon, manager] = [await listen({}), testPeer({ type: 'mgr' })]
+    peers.push(manager)
+    const connection = manager.messenger.connectTo({ type: ENTITY_TYPE.mon, addrs: mon.messenger.addrs })
+    manager.messenger.send(connection, {
+      ...testMessage(Buffer.alloc(FRONT_BYTES_MAX + 1)),
+      type: MMonMgrReport.type,
+    })
+    await until(() => mon.messages().length + mon.of('ConnectionClosed').length > 0, 'the report')
+    assert.equal(mon.messages().length, 1)
   })
 
   for (const mode of ['crc', 'secure'] as const)

@@ -160,7 +160,10 @@ describe('before a rise of the release, commands that need it', () => {
       peon.state = { ...peon.state, routed }
       return daemon
     })
-    assert.deepEqual(daemons.flatMap(({ received }) => received.map(({ message }) => message._tag)), ['MMonMap'])
+    assert.deepEqual(
+      daemons.flatMap(({ received }) => received.map(({ message }) => message._tag)),
+      ['MMonMap'],
+    )
   })
 })
 

@@ -144,10 +144,9 @@ const evict = (received: ReceivedBeacon): UpdateResult =>
 const handleShutdown = (received: ReceivedBeacon): UpdateResult => {
   const { context, request } = received
   const message = beaconReply(received, context.committed.mdsmap.map.epoch)
+  const ack: ServiceEffect = { _tag: 'Reply', request, message }
   const result = evict(received)
-  return result._tag === 'Prepared'
-    ? { ...result, afterCommit: [{ _tag: 'Reply', request, message }, ...result.afterCommit] }
-    : result
+  return result._tag === 'Prepared' ? { ...result, afterCommit: [ack, ...result.afterCommit] } : result
 }
 
 /** Proposes the changes in `after`. The daemon gets its reply after the commit, following the new map from its subscription. */

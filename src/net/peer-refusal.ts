@@ -1,10 +1,9 @@
 /** Explains to the operator why a handshake that this monitor has begun with another monitor has failed. */
 import { AUTH_METHOD, type AuthClient, CON_MODE } from '../auth/contract.ts'
-import { printErrno } from '../service/errno.ts'
 import type { Frame } from './msgr2/frame.ts'
 
 /** How far a handshake has come. */
-export interface HandshakeProgress {
+interface HandshakeProgress {
   readonly request: AuthClient['request'] | undefined
   /** The peer's last frame. */
   readonly lastFrame: Frame | undefined
@@ -27,7 +26,7 @@ const describeBadMethod = (
     )
   if (!modes.some((mode) => allowedModes.includes(mode)))
     return differs('ms_mon_cluster_mode', namesOf(CON_MODE, allowedModes), namesOf(CON_MODE, modes))
-  return `${printErrno(result)}: the key of mon. in this monitor's keyring is not the one that it accepts`
+  return `authentication fails with ${result}: the key of mon. in this monitor's keyring is not the one that it accepts`
 }
 
 /**

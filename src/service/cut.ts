@@ -14,7 +14,7 @@ export interface Cut<A> {
 /** The encoded size of a string. */
 export const textBytes = (text: string): number => 4 + wireLength(text)
 
-export const stringMapBytes = (map: StringMap): number =>
+const stringMapBytes = (map: StringMap): number =>
   [...map].reduce((sum, [key, value]) => sum + textBytes(key) + textBytes(value), 0)
 
 /** The items that fit into `bytesMax`, in their order. One that does not fit leaves its room to the later ones. */

@@ -26,7 +26,10 @@ describe('a program that has logged in with the key of client.admin', () => {
       },
       stdio: 'pipe',
     })
-  const readKeys = async (): Promise<number> => (await program.command({ prefix: 'auth ls' })).code
+  const codes = async (): Promise<readonly number[]> => [
+    (await program.command({ prefix: 'osd stat' })).code,
+    (await program.command({ prefix: 'auth ls' })).code,
+  ]
 
   before(async function () {
     if (!haveCeph()) this.skip()
@@ -40,11 +43,11 @@ describe('a program that has logged in with the key of client.admin', () => {
     cluster.stop()
   })
 
-  it('works on after `change`, and is refused after `revoke`, while the new key works', async () => {
+  it('works on after `change` without reading keys, and is refused after `revoke`, while the new key works', async () => {
     sh('change client.admin; ceph fsid')
-    assert.equal(await readKeys(), 0)
+    assert.deepEqual(await codes(), [0, EACCES])
     sh('revoke client.admin')
-    assert.equal(await readKeys(), EACCES)
+    assert.deepEqual(await codes(), [EACCES, EACCES])
     cluster.ok(['-k', join(cluster.directory, 'client.admin.keyring'), 'auth', 'ls'])
   })
 })

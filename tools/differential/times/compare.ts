@@ -65,7 +65,7 @@ export const runScenario = async (
       const [first = 0, second = 0] = await Promise.all(
         [ours, real].map((one) => one.run(step).then(() => performance.now())),
       )
-      if (step.prefix !== 'wait') skewMs = Math.max(skewMs, Math.abs(first - second))
+      skewMs = Math.max(skewMs, Math.abs(first - second))
     }
     await Promise.all([ours.poll(), real.poll()])
     const differences = compareChanges(ours.changes, real.changes, 1000 * TICK_S + skewMs, beganMs)

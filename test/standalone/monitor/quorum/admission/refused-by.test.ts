@@ -9,7 +9,7 @@ import { listeningPeer, testPeer, until } from '../../../net/loopback.ts'
 describe('a handshake with a monitor', () => {
   const { none, cephx } = AUTH_METHOD
   const CASES = [
-    ['another key', -13, cephx, CON_MODE.crc, /Permission denied: the key of mon\. /],
+    ['another key', -13, cephx, CON_MODE.crc, /fails with -13: the key of mon\. /],
     [
       'another mode',
       -95,

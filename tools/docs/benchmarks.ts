@@ -9,6 +9,7 @@ export interface Benchmark {
   readonly about: string
   /** A file in docs/reference/. */
   readonly plot?: string
+  readonly isPlotOnly?: true
   /** With `shown`: the headings of tables that precede the joined one, as they are. */
   readonly separate?: RegExp
   /** The headings of tables with the same rows, which are shown as one. */
@@ -121,6 +122,28 @@ export const BENCHMARKS: readonly Benchmark[] = [
       'run at the same time. A cell has the median share, the worst share in parentheses, and the median number of elections. The rows ' +
       'with lost packets are random, so small differences there mean nothing. Elections are counted by their epochs, and the return of ' +
       'a leader can take two.',
+  },
+  {
+    name: 'sweep',
+    title: 'Simulated faults of each length',
+    command: 'make sweep',
+    about:
+      'A client of a healthy monitor writes, with pauses of 0.5 s, and is _blocked_ in writes of over a second. The share is counted ' +
+      'after the time for a first failover. A fault repeats after its _gap_. In an _outage_, a monitor reaches only clients; in the ' +
+      'rows _link_, it loses one peon. _Loss_ is the share of its incoming packets. The control is [a model of ' +
+      'ceph-mon](#the-control-and-ceph-mon). A cell is worse if the share is over 10 points higher, or the longest wait over 2 s ' +
+      'longer, with two of three seeds. [These cells have known causes](../guarantees.md#where-ceph-does-better).',
+    plot: 'sweep.svg',
+    isPlotOnly: true,
+  },
+  {
+    name: 'model',
+    title: 'The control and ceph-mon',
+    command: bench("'lasting: model' --jobs 5"),
+    about:
+      "The control is Monclave with Ceph's leases and timers, and without heartbeats and the pre-vote. Like ceph-mon, it stands still " +
+      'during each fsync, and keeps a silent socket while TCP backs off. Each cell is one run, on a busy machine. The two agree for ' +
+      'pauses and outages. With lost packets and slow disks, they agree only roughly.',
   },
   {
     name: 'soak',

@@ -7,6 +7,7 @@ import { bench, type Benchmark, BENCHMARKS, OTHERS, SHORT_LEASE_TEXT } from './b
 import { code, table, wrapped } from './markdown.ts'
 import { pauseChart } from './pause-chart.ts'
 import { gainText, ratioChart } from './ratio-chart.ts'
+import { sweepChart } from './sweep-chart.ts'
 
 export const FIGURES_FILE = 'docs/figures.json'
 
@@ -78,10 +79,22 @@ const isTimeline = ([head]: Table): boolean => head?.[0]?.startsWith('worst tria
 export const timelineChart = (): string =>
   pauseChart(expectDefined(figuresOf('pause').tables.find(isTimeline), 'the timelines'))
 
+export const heatMap = (): string => sweepChart(expectDefined(figuresOf('sweep').tables[0], 'the cells'))
+
 /** The plot shows these. */
 const EARLIER_PERIODS = /minutes \d+ to (?:15|30|45)$/
 
-const section = ({ name, title, command, about, plot, separate, shown, appendix }: Benchmark): string => {
+const section = ({
+  name,
+  title,
+  command,
+  about,
+  plot,
+  separate,
+  shown,
+  appendix,
+  isPlotOnly,
+}: Benchmark): string => {
   const picture = plot === undefined ? '' : `\n\n![${title}](${plot})`
   const figures = figuresOf(name)
   const matching = (heading: RegExp): readonly Table[] =>
@@ -92,7 +105,7 @@ const section = ({ name, title, command, about, plot, separate, shown, appendix 
           .filter((rows) => !isTimeline(rows))
           .map((rows) => rows.filter(([label = '']) => !EARLIER_PERIODS.test(label)))
       : [...(separate === undefined ? [] : matching(separate)), joined(matching(shown))]
-  const body = withFullLabels(tables.map(markdownOf).join('\n\n'))
+  const body = withFullLabels(isPlotOnly ? '' : tables.map(markdownOf).join('\n\n'))
   return `## ${title}\n\n${wrapped(about)}${picture}\n\n\`${command}\`. ${measured(figures)}\n\n${body}${appendix === undefined ? '' : `\n\n${appendix}`}`
 }
 

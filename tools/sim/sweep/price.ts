@@ -14,7 +14,8 @@ interface Price {
 
 const PRICES: readonly Price[] = [
   // The return of the slow monitor takes an election and a recovery, whose steps each wait for it.
-  { kinds: ['fsync', 'round trip'], from: 1.2, to: 4.5, longestMax: (seconds) => 2 + 10 * seconds },
+  { kinds: ['fsync'], from: 1.2, to: 4.5, longestMax: (seconds) => 2 + 10 * seconds },
+  { kinds: ['round trip'], from: 1.2, to: 7, longestMax: (seconds) => 2 + 10 * seconds },
   // A monitor is a candidate whenever one of its heartbeats gets through.
   { kinds: ['loss'], from: 50, to: 70, longestMax: () => 60 },
   // The monitor stays a member, and its heartbeats make TCP back off from the beginning of each outage.

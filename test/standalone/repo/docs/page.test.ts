@@ -4,7 +4,13 @@ import { format, resolveConfig } from 'prettier'
 import PACKAGE from '../../../../package.json' with { type: 'json' }
 import { accessPage } from '../../../../tools/docs/access-page.ts'
 import { divergencePage, EFFECTS, NOTES } from '../../../../tools/docs/divergence-page.ts'
-import { figureLines, figuresChart, figuresPage, timelineChart } from '../../../../tools/docs/figures-page.ts'
+import {
+  figureLines,
+  figuresChart,
+  figuresPage,
+  heatMap,
+  timelineChart,
+} from '../../../../tools/docs/figures-page.ts'
 import { findingsPage } from '../../../../tools/docs/findings-page.ts'
 import { withParts } from '../../../../tools/docs/markdown.ts'
 import { metricsTable } from '../../../../tools/docs/metrics.ts'
@@ -39,6 +45,7 @@ const PAGES: Readonly<Record<string, () => string>> = {
   'docs/reference/figures.svg': figuresChart,
   'docs/reference/findings.md': findingsPage,
   'docs/reference/pause.svg': timelineChart,
+  'docs/reference/sweep.svg': heatMap,
   'docs/reference/subcommands.md': () => subcommandsPage(buildFullProgram(() => undefined)),
   ...Object.fromEntries(
     Object.entries(PARTS).map(([path, parts]) => [path, () => withFreshParts(path, parts)]),

@@ -20,6 +20,8 @@ const STDOUT = 1
 const REFRESH_INTERVAL_MS = 2000
 /** Timeout of the `health` command, which gets no reply without a quorum. */
 const HEALTH_WAIT_S = 1
+/** Replaces the last sample while the next one is late, as it is when a monitor hangs. */
+const OVERDUE_TEXT = 'health is unknown: waiting for a monitor that does not reply'
 const COLUMNS_DEFAULT = 80
 const ROWS_DEFAULT = 24
 
@@ -129,7 +131,9 @@ export const top = async (cluster: LocalCluster): Promise<number> => {
       draw(topLines(sample, previousSample), cluster.directory)
       previousSample = sample
       if (await quit.within(REFRESH_INTERVAL_MS)) break
+      const overdue = setTimeout(() => draw([OVERDUE_TEXT], cluster.directory), REFRESH_INTERVAL_MS)
       sample = await takeSample(cluster)
+      clearTimeout(overdue)
     } while (!quit.isRequested())
     write(LEAVE_ALTERNATE_SCREEN)
     quit.end()

@@ -7,20 +7,9 @@ import { type EntityAddrvec, printSockaddr } from '../codec/type/entity-addr.ts'
 import { mdsStateName } from '../map/fs-map/mds-info.ts'
 import { poolTypeName } from '../map/osd-map/constant.ts'
 import type { ServiceStates } from '../service/contract.ts'
+import type { ClusterView } from './page-data.ts'
 
 const ROWS_MAX = 100
-
-export interface ClusterView {
-  readonly daemons: readonly { readonly name: string; readonly state: string; readonly address: string }[]
-  readonly poolCount: number
-  readonly pools: readonly {
-    readonly name: string
-    readonly type: string
-    readonly size: number
-    readonly pgs: number
-    readonly applications: readonly string[]
-  }[]
-}
 
 const first = <T>(items: Iterable<T>): readonly T[] => {
   const taken: T[] = []

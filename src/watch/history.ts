@@ -9,7 +9,7 @@ import { instantOf } from '../monitor/core/steady-clock.ts'
 import type { RefusalKind } from '../auth/refusal.ts'
 import { lastItems } from '../base/ordered.ts'
 import { printEntityName } from '../codec/type/entity-name.ts'
-import { CLOG, type LogEntry } from '../codec/type/log-entry.ts'
+import { CLOG, type LogEntry, type LogSummary } from '../codec/type/log-entry.ts'
 import { msOfUtime } from '../codec/type/utime.ts'
 import { rankOfAddrs } from '../map/mon-map/rank.ts'
 import { PAXOS_OP } from '../message/mon-paxos.ts'
@@ -17,6 +17,7 @@ import type { MonitorEvent } from '../monitor/core/event.ts'
 import type { MonitorState } from '../monitor/core/state.ts'
 import { SERVICE_ORDER } from '../service/contract.ts'
 import { levelLabelOf } from '../service/log/level.ts'
+import type { LogLine } from './page-data.ts'
 import type { Election, Proposal } from './peer-report.ts'
 
 export const ELECTIONS_MAX = 20
@@ -24,6 +25,8 @@ export const PROPOSALS_MAX = 50
 const LINES_MAX = 100
 /** The only log channel that is recorded. The audit channel reveals who ran which command, so it is left to the log file. */
 const CHANNEL = 'cluster'
+
+const GAP_TEXT = '… this monitor may have missed lines here; `ceph log last` has them'
 
 /** One step of the monitor: its state before and after an event. */
 export interface Step {
@@ -34,17 +37,15 @@ export interface Step {
   readonly endedAwakeMs: number
 }
 
-export interface LogLine {
-  readonly atMs: number
-  /** The line's author, such as `mon.a`. */
-  readonly who: string
-  /** The level as in the log, such as `[WRN]`. */
-  readonly level: string
-  readonly text: string
-}
-
 /** Why a monitor left its quorum. */
 type QuorumLossCause = Pick<Election, 'why' | 'isHearsay'>
+
+interface Departure extends QuorumLossCause {
+  readonly isSinceStart: boolean
+  /** By the monotonic clock. */
+  readonly sinceMs: number
+  readonly atMs: number
+}
 
 interface ProposalInProgress {
   readonly sinceMs: number
@@ -66,12 +67,12 @@ export class History {
   /** Proposals whose quorum ended before they were committed. */
   abandonedCount = 0
   /** When and why this monitor last left a quorum, or started; undefined until the first step. */
-  private lastDeparture: (QuorumLossCause & { readonly sinceMs: number }) | undefined
+  private lastDeparture: Departure | undefined
   private inProgress: ProposalInProgress | undefined
 
-  /** When this monitor last left a quorum, or started, by the monotonic clock. */
-  get leftQuorumAtMs(): number {
-    return this.lastDeparture?.sinceMs ?? 0
+  /** When this monitor last left a quorum, or started; undefined until the first step. */
+  get leftQuorumAtMs(): number | undefined {
+    return this.lastDeparture?.atMs
   }
 
   /** Records a step. Returns the proposal that was committed in this step, if any. */
@@ -89,15 +90,22 @@ export class History {
     this.lastDeparture ??= {
       why: `mon.${after.config.name} has started`,
       isHearsay: false,
+      isSinceStart: true,
       sinceMs: event.awakeMs,
+      atMs: event.now,
     }
     if (before.quorum === after.quorum) return
     if (before.quorum.ranks.length > 0)
-      this.lastDeparture = { ...quorumLossCause(step), sinceMs: event.awakeMs }
+      this.lastDeparture = {
+        ...quorumLossCause(step),
+        isSinceStart: false,
+        sinceMs: event.awakeMs,
+        atMs: event.now,
+      }
     const { ranks, epoch, leader } = after.quorum
     if (ranks.length === 0) return
     const nameOf = (rank: number): string => after.monmap.ranks[rank] ?? `rank ${rank}`
-    const { sinceMs, ...cause } = this.lastDeparture
+    const { sinceMs, atMs: _atMs, ...cause } = this.lastDeparture
     const election = { atMs: event.now, epoch, leader: nameOf(leader), members: ranks.map(nameOf) }
     const tookMs = event.awakeMs - sinceMs
     this.elections = appendBounded(this.elections, [{ ...election, ...cause, tookMs }], ELECTIONS_MAX)
@@ -166,15 +174,13 @@ export class History {
   }
 
   /** Records the lines that `ceph -w` shows, except for debug lines, of which the manager writes one every two seconds. */
-  private recordLogLines({ before, after }: Step): void {
-    const { logm } = after.services
-    if (logm === before.services.logm) return
-    const isFirst = before.services.logm.lastCommitted === 0n
-    const retained = (logm.summary.tailByChannel.get(CHANNEL) ?? []).map(([, entry]) => entry)
-    const fresh = (isFirst && retained.length > 0 ? retained : logm.fresh).filter(
-      ({ channel, prio }) => (channel === CHANNEL || channel === '') && prio !== CLOG.debug,
-    )
-    this.lines = appendBounded(this.lines, fresh.map(toLogLine), LINES_MAX)
+  private recordLogLines({ before, after, event }: Step): void {
+    const [old, { summary, fresh }] = [before.services.logm, after.services.logm]
+    if (summary === old.summary) return
+    const { entries, hasGap } = entriesSince(old.summary, summary, fresh)
+    const lines = entries.filter(({ prio }) => prio !== CLOG.debug).map(toLogLine)
+    const gap = { atMs: lines[0]?.atMs ?? event.now, who: '', level: '', text: GAP_TEXT }
+    this.lines = appendBounded(this.lines, hasGap ? [gap, ...lines] : lines, LINES_MAX)
   }
 
   /** Accumulates the counts of refused logins, which the monitor's state resets every minute. */
@@ -186,6 +192,28 @@ export class History {
       const increase = count - (isSameInterval ? (before.refusalLog.counts.get(kind) ?? 0) : 0)
       if (increase > 0) this.refusals.set(kind, (this.refusals.get(kind) ?? 0) + increase)
     }
+  }
+}
+
+/**
+ * The entries of the channel between two summaries. A monitor that catches up jumps to the newest full summary, so `fresh` lacks the
+ * entries before that. Up to release 16 the summary has the last of them; later ones only count them.
+ */
+const entriesSince = (
+  old: LogSummary,
+  summary: LogSummary,
+  fresh: readonly LogEntry[],
+): { readonly entries: readonly LogEntry[]; readonly hasGap: boolean } => {
+  const entries = fresh.filter(({ channel }) => channel === CHANNEL || channel === '')
+  const countOf = ({ index }: LogSummary): bigint => index?.bounds.get(CHANNEL)?.end ?? 0n
+  if (summary.index !== undefined)
+    return { entries, hasGap: countOf(summary) - countOf(old) > entries.length }
+  if (summary.seq - old.seq <= fresh.length) return { entries, hasGap: false }
+  const tail = summary.tailByChannel.get(CHANNEL) ?? []
+  const retained = tail.filter(([seq]) => seq > old.seq).map(([, entry]) => entry)
+  return {
+    entries: retained.length < entries.length ? entries : retained,
+    hasGap: retained.length > 0 && retained.length === tail.length && old.seq > 0n,
   }
 }
 

@@ -18,16 +18,18 @@ const groupByNumber = <A>(
 }
 
 /**
- * Merges the reports of each election, preferring a monitor that observed its cause. The shortest reported outage is used: the cluster had
- * no quorum only while no monitor was in one.
+ * Merges the reports of each election. The cause is that of the monitor that observed one first. The shortest outage is used, because the
+ * cluster had no quorum only while no monitor was in one. But a monitor that has started meanwhile has seen only the end of it.
  */
 export const mergeElections = (reports: readonly (readonly Election[])[]): readonly Election[] =>
   groupByNumber(reports, ({ epoch }) => epoch)
     .slice(0, ELECTIONS_MAX)
-    .map((groupItems) => ({
-      ...(groupItems.find(({ isHearsay }) => !isHearsay) ?? groupItems[0]),
-      tookMs: Math.min(...groupItems.map(({ tookMs }) => tookMs)),
-    }))
+    .map((group) => {
+      const longestFirst = group.toSorted((a, b) => b.tookMs - a.tookMs)
+      const [longest = group[0]] = longestFirst
+      const { tookMs, isSinceStart } = longestFirst.findLast((one) => one.isSinceStart !== true) ?? longest
+      return { ...(longestFirst.find(({ isHearsay }) => !isHearsay) ?? longest), tookMs, isSinceStart }
+    })
 
 /** Merges the reports of each proposal, preferring the leader's report. */
 export const mergeProposals = (reports: readonly (readonly Proposal[])[]): readonly Proposal[] =>

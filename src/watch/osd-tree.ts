@@ -16,45 +16,10 @@ import {
   osdStatus,
   type OsdMap,
 } from '../map/osd-map/osd-map.ts'
+import type { BucketRow, Counts, OsdRow, OsdTree } from './page-data.ts'
 
 const OSDS_SHOWN_MAX = 1000
 const ROWS_MAX = 5000
-
-interface Counts {
-  readonly osds: number
-  readonly up: number
-  readonly in: number
-}
-
-interface TreeRow {
-  /** 0 for a root, and for an OSD that is in no bucket. */
-  readonly depth: number
-  readonly name: string
-  /** The CRUSH weight: 1.0 is usually 1 TiB. */
-  readonly weight: number
-}
-
-interface BucketRow extends TreeRow {
-  /** The bucket type, such as `host` or `rack`. */
-  readonly type: string
-  /** Counts of all OSDs below the bucket. */
-  readonly counts: Counts
-}
-
-interface OsdRow extends TreeRow {
-  readonly deviceClass: string
-  readonly state: 'up' | 'down' | 'destroyed' | 'missing'
-  readonly isIn: boolean
-  /** The fraction of its weight that is used: `ceph osd reweight`. */
-  readonly reweight: number
-}
-
-interface OsdTree {
-  readonly counts: Counts
-  /** Depth first: the contents of a bucket follow it. */
-  readonly rows: readonly (BucketRow | OsdRow)[]
-  readonly hiddenCount: number
-}
 
 type Mutable<A> = { -readonly [K in keyof A]: A[K] }
 

@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import type { Document } from './http.ts'
 
-// This path is valid from the source and from dist/, where the program is in a directory beside this one.
+// In dist/, the program is in a directory beside this one, and the build has put the script and the style of page/ into the file.
 const FILE = new URL('../watch/page.html', import.meta.url)
 
 export const readPage = (): Document => {

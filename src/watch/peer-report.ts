@@ -8,48 +8,11 @@ import { ownMetadata } from '../monitor/core/release.ts'
 import { quorumNames } from '../monitor/operator/status/mon-status.ts'
 import type { MonitorState } from '../monitor/core/state.ts'
 import type { History } from './history.ts'
+import { Election, Proposal } from './timeline.ts'
 import { isAway } from '../monitor/detection/peer/access.ts'
 
 /** The size limit of a report, far above what a `PeerReport` can reach within the limits of `History`. */
 const REPORT_BYTES_MAX = 1 << 18
-
-const MaybeMs = t.union([t.number, t.undefined])
-
-const Election = t.readonly(
-  t.type({
-    /** Milliseconds since 1970. */
-    atMs: t.number,
-    epoch: t.number,
-    leader: t.string,
-    members: t.readonlyArray(t.string),
-    /** Why the previous quorum ended, as this monitor saw it. */
-    why: t.string,
-    /** True if another monitor called the election. `why` then only names that monitor, whose own report has the cause. */
-    isHearsay: t.boolean,
-    /** How long this monitor was out of quorum. */
-    tookMs: t.number,
-  }),
-)
-
-const Proposal = t.readonly(
-  t.type({
-    /** The time of the commit, in ms since 1970. */
-    atMs: t.number,
-    version: t.number,
-    services: t.readonlyArray(t.string),
-    bytes: t.number,
-    /** Time from the arrival of the oldest request at the leader to BEGIN; undefined on a peon, or if no request was waiting. */
-    queueMs: MaybeMs,
-    /** Time from BEGIN until the value was on the leader's disk; undefined on a peon. */
-    diskMs: MaybeMs,
-    /** Time from BEGIN until the last peon had accepted the value; undefined on a peon, and for a monitor alone in its quorum. */
-    peersMs: MaybeMs,
-    /** Time from BEGIN to the commit. */
-    commitMs: t.number,
-    /** Time from the commit until all services had read the value, and replies were ready. */
-    applyMs: t.number,
-  }),
-)
 
 const PeerReport = t.readonly(
   t.type({
@@ -69,8 +32,7 @@ const PeerReport = t.readonly(
   }),
 )
 
-export type Election = t.TypeOf<typeof Election>
-export type Proposal = t.TypeOf<typeof Proposal>
+export type { Election, Proposal }
 export type PeerReport = t.TypeOf<typeof PeerReport>
 
 /** Parses a peer's report; undefined if it is too large or cannot be decoded, as may happen with another version. */

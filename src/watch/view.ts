@@ -10,16 +10,21 @@ import { addrsOfRank } from '../map/mon-map/rank.ts'
 import { whyPreVoteIsOff } from '../monitor/detection/peer/support.ts'
 import type { MonitorState } from '../monitor/core/state.ts'
 import { overallHealth, type Health } from '../service/health/status.ts'
-import { buildClusterView, type ClusterView } from './cluster-view.ts'
+import { buildClusterView } from './cluster-view.ts'
 import { medianCommitMs, mergeElections, mergeProposals } from './merge-reports.ts'
-import type { History, LogLine } from './history.ts'
+import type { History } from './history.ts'
+import { adviceFor, hasLostQuorum } from './outage.ts'
+import type { LinkState, MonitorView, View } from './page-data.ts'
 import type { PeerReply } from './peer-poller.ts'
-import { peerReportOf, type Election, type Proposal, type PeerReport } from './peer-report.ts'
+import { peerReportOf, type PeerReport } from './peer-report.ts'
 import { claimToShow } from '../service/sender.ts'
 import { isAway } from '../monitor/detection/peer/access.ts'
 
 /** The maximum number of sessions that are listed; the rest are only counted. */
 const SESSIONS_SHOWN_MAX = 100
+
+/** An older report is from before the page was opened, or from a monitor that is no longer polled. */
+const REPORT_AGE_MAX_MS = 5000
 
 export interface Clocks {
   /** ms since 1970. */
@@ -39,61 +44,23 @@ interface ViewInput {
   readonly clocks: Clocks
 }
 
-type LinkState = 'up' | 'down' | 'unknown'
-
-interface MonitorView {
-  readonly name: string
-  readonly address: string
-  readonly host: string
-  readonly version: string
-  readonly role: 'leader' | 'peon' | 'outside'
-  /** The phase that the monitor reports; empty when it has reported none. */
-  readonly phase: string
-  /** Whether the monitor refuses our connections, or does not reply. */
-  readonly isAway: boolean
-  /** How much longer the monitor may serve reads under its lease, at most. */
-  readonly leaseMs: number
-  /** The skew of its clock, as the leader last measured it; null if it has not been measured. */
-  readonly skewMs: number | null
-  /** The median commit latency, from BEGIN, of the monitor's recent proposals; null when it reports none. */
-  readonly commitMs: number | null
-}
-
-interface View {
-  readonly self: { readonly name: string; readonly phase: string; readonly startedMs: number }
-  readonly nowMs: number
-  readonly fsid: string
-  readonly cluster: ClusterView
-  readonly quorum: { readonly epoch: number; readonly sinceMs: number; readonly leader: string | null }
-  readonly monitors: readonly MonitorView[]
-  readonly links: readonly { readonly between: readonly [string, string]; readonly reach: LinkState }[]
-  /** Why the pre-vote is off; null while it is on. */
-  readonly preVoteOff: string | null
-  readonly lastCommitted: number
-  /** Null while the health cannot be read. */
-  readonly health: {
-    readonly status: string
-    readonly checks: readonly { readonly code: string; readonly severity: string; readonly text: string }[]
-  } | null
-  readonly elections: readonly Election[]
-  readonly proposals: readonly Proposal[]
-  readonly lines: readonly LogLine[]
-  readonly sessions: {
-    readonly count: number
-    readonly byType: Readonly<Record<string, number>>
-    readonly shown: readonly { readonly name: string; readonly address: string; readonly sinceMs: number }[]
-  }
-}
-
 /** Builds the page's data. Lists of events have the newest first. */
 export const buildView = (input: ViewInput): View => {
   const { state, history, replies, health, clocks } = input
   const { config, monmap, phase } = state
   const ownReport = peerReportOf(state, history)
-  const reports = new Map([[config.name, ownReport], ...currentReports(state, replies)])
+  const reports = new Map([[config.name, ownReport], ...currentReports(input)])
   // Unreachable peers are included here: the history that they reported remains valid.
   const allReports = [ownReport, ...[...replies.values()].flatMap(({ report }) => report ?? [])]
-  const quorum = newestQuorum(input, ownReport)
+  const isMember = ownReport.quorum.members.length > 0 && !hasLostQuorum(state)
+  const quorum = newestQuorum(
+    [...reports.values()].map((report) => report.quorum),
+    isMember ? ownReport.quorum : { ...ownReport.quorum, members: [] },
+    config.name,
+  )
+  const isCurrent = quorum.members.includes(config.name)
+  // While the monitor has not left its quorum yet, the outage has just begun.
+  const leftAtMs = state.quorum.ranks.length > 0 ? clocks.now : (history.leftQuorumAtMs ?? config.startedMs)
   return {
     self: { name: config.name, phase, startedMs: config.startedMs },
     nowMs: clocks.now,
@@ -113,7 +80,8 @@ export const buildView = (input: ViewInput): View => {
     ),
     preVoteOff: whyPreVoteIsOff(state) ?? null,
     lastCommitted: Math.max(...allReports.map(({ committed }) => committed)),
-    health: health === undefined ? null : healthView(health),
+    outage: isCurrent ? null : { sinceMs: leftAtMs, advice: adviceFor(state, quorum.members) },
+    health: health === undefined || !isCurrent ? null : healthView(health),
     elections: mergeElections(allReports.map(({ elections }) => elections)),
     proposals: mergeProposals(allReports.map(({ proposals }) => proposals)),
     lines: history.lines.toReversed(),
@@ -122,28 +90,28 @@ export const buildView = (input: ViewInput): View => {
 }
 
 /** The reports of the peers that currently reply. */
-const currentReports = (
-  { peers }: MonitorState,
-  replies: ReadonlyMap<string, PeerReply>,
-): readonly (readonly [string, PeerReport])[] =>
-  [...replies].flatMap(([name, { report, isSilent }]) =>
-    report === undefined || isSilent || isAway(peers, name) ? [] : [[name, report] as const],
+const currentReports = ({ state, replies, clocks }: ViewInput): readonly (readonly [string, PeerReport])[] =>
+  [...replies].flatMap(([name, { report, isSilent, lastReplyMs }]) =>
+    report === undefined ||
+    isSilent ||
+    isAway(state.peers, name) ||
+    clocks.awakeMs - lastReplyMs > REPORT_AGE_MAX_MS
+      ? []
+      : [[name, report] as const],
   )
 
-/**
- * The quorum of the highest epoch that any monitor is in. Replies from before this monitor left its own quorum are ignored:
- * they may be about that quorum, which has ended.
- */
-const newestQuorum = ({ replies, history }: ViewInput, ownReport: PeerReport): PeerReport['quorum'] => {
-  const others = [...replies.values()].flatMap(({ report, lastReplyMs, isSilent }) =>
-    report === undefined || isSilent || lastReplyMs <= history.leftQuorumAtMs ? [] : [report.quorum],
-  )
-  const formedQuorums = [ownReport.quorum, ...others].filter(({ members }) => members.length > 0)
-  return formedQuorums.reduce(
-    (newest, candidate) => (candidate.epoch > newest.epoch ? candidate : newest),
-    formedQuorums[0] ?? ownReport.quorum,
-  )
-}
+/** The quorum of the highest epoch. About a quorum with this monitor, only its own word counts: a peer may not know yet that it has ended. */
+const newestQuorum = (
+  reported: readonly PeerReport['quorum'][],
+  own: PeerReport['quorum'],
+  name: string,
+): PeerReport['quorum'] =>
+  reported
+    .filter(({ members }) => members.length > 0 && !members.includes(name))
+    .reduce(
+      (newest, other) => (newest.members.length === 0 || other.epoch > newest.epoch ? other : newest),
+      own,
+    )
 
 const monitorView = (
   { state, replies, clocks }: ViewInput,
@@ -209,6 +177,7 @@ const canReach = (
 
 const healthView = (health: Health): View['health'] => ({
   status: healthStatusName(overallHealth(health)),
+  muted: [...health.mutes.keys()].sort(),
   checks: [...health.checks]
     .filter(([code]) => !health.mutes.has(code))
     .map(([code, { severity, summary }]) => ({ code, severity: healthStatusName(severity), text: summary })),

@@ -68,6 +68,7 @@ describe('the status page of a monitor', () => {
     const osd = page.locator('#osds details', { hasText: 'h1' }).locator('li', { hasText: 'osd.0' }).last()
     await osd.getByText('down, in').waitFor({ timeout: CHANGE_MS_MAX })
     await page.getByText('0 of 1 up, 1 in').first().waitFor()
+    await page.locator('header').getByText('Down: osd.0').waitFor()
     assert.match(await page.locator('#osd-summary').innerText(), /^OSDs\s+0 of 1 up/)
     const proposal = page.locator('#proposals tr', { hasText: 'osdmap' }).first()
     await proposal.getByRole('img', { name: /disk \d.*, peers \d/ }).waitFor({ timeout: CHANGE_MS_MAX })
@@ -98,10 +99,32 @@ describe('the status page of a monitor', () => {
     assert.deepEqual(errors, [])
   })
 
+  it('shows the health as unknown while its monitor is stopped, and without a quorum', async () => {
+    const page = await browser!.newPage({ viewport: PHONE })
+    await page.goto(PAGE)
+    await headline(page, 'in quorum')
+    cluster!.kill('c', 'SIGSTOP')
+    try {
+      await page.locator('h1', { hasText: 'mon.c does not reply' }).waitFor()
+      assert.match(await page.locator('#health').innerText(), /^Health is unknown/)
+      assert.equal(await page.locator('section:not([data-old])').count(), 0)
+      assert.doesNotMatch(await page.title(), /leads/)
+    } finally {
+      cluster!.kill('c', 'SIGCONT')
+    }
+    await page.locator('#health', { hasText: 'HEALTH_' }).waitFor()
+    cluster!.kill('b')
+    await page.getByText('Start 1 of them').waitFor()
+    assert.match(await page.locator('header').innerText(), /^No quorum[^]*Health is unknown since/)
+    assert.equal(await page.evaluate('document.documentElement.scrollWidth'), PHONE.width)
+    assert.deepEqual(await barriers(page), [])
+    await page.close()
+  })
+
   it('shows when its own monitor does not reply', async () => {
     const page = await browser!.newPage()
     await page.goto(PAGE)
-    await headline(page, 'in quorum')
+    await headline(page, 'quorum')
     cluster!.kill('c')
     await page.getByRole('alert').filter({ hasText: 'mon.c does not reply' }).waitFor()
   })

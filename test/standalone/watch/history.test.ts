@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import type { Message } from '../../../src/message/message.ts'
+import { mergeElections } from '../../../src/watch/merge-reports.ts'
 import { parsePeerReport, peerReportOf } from '../../../src/watch/peer-report.ts'
 import { WatchedQuorum } from './watched-quorum.ts'
 
@@ -129,6 +130,51 @@ describe('the view of a monitor', () => {
     assert.deepEqual(
       monitors.map(({ role }) => role),
       ['leader', 'peon', 'outside'],
+    )
+  })
+
+  it('shows no health without a quorum, but since when, and which monitors are needed', () => {
+    const quorum = new WatchedQuorum()
+    quorum.poller(2).poll()
+    assert.deepEqual([quorum.view(2).health?.status, quorum.view(2).outage], ['HEALTH_OK', null])
+    const crashedMs = quorum.now
+    quorum.crash(0)
+    quorum.crash(1)
+    quorum.wait(60_000)
+    const { health, outage, quorum: seen } = quorum.view(2)
+    assert.deepEqual([health, seen.leader], [null, null])
+    assert.ok(outage !== null && outage.sinceMs >= crashedMs && outage.sinceMs < crashedMs + 15_000)
+    assert.match(outage.advice.join('\n'), /needs 2 of 3 monitors.* mon\.a, mon\.b\.\nStart 1 of them/)
+  })
+
+  it('gives an outage its whole length, although a restarted monitor has seen only its end', () => {
+    const election = { atMs: 0, epoch: 8, leader: 'a', members: ['a', 'c'], isHearsay: false }
+    const survivor = { ...election, why: 'mon.a refuses connections', tookMs: 66_000, isSinceStart: false }
+    const restarted = { ...election, why: 'mon.a has started', tookMs: 1500, isSinceStart: true }
+    assert.deepEqual(mergeElections([[restarted], [survivor]]), [survivor])
+    assert.deepEqual(mergeElections([[survivor], [restarted]]), [survivor])
+    assert.deepEqual(mergeElections([[restarted]]), [restarted])
+  })
+
+  it('has the lines that were logged while its monitor was down, or marks the gap', () => {
+    const quorum = new WatchedQuorum()
+    quorum.crash(1)
+    quorum.until(() => quorum.isQuorum(0, 2))
+    for (let i = 0; i < 40; i++) {
+      quorum.ask(0, { prefix: 'log', logtext: [`line ${i}`] })
+      quorum.wait(2000)
+    }
+    const knownCount = quorum.history(1).lines.length
+    quorum.start(1)
+    quorum.until(() => quorum.isQuorum(0, 1, 2))
+    quorum.wait(5000)
+    const texts = quorum
+      .history(1)
+      .lines.slice(knownCount)
+      .map(({ text }) => text)
+    assert.ok(
+      texts.includes('line 0') || texts.some((text) => text.includes('missed lines')),
+      texts.join('\n'),
     )
   })
 

@@ -50,7 +50,7 @@ export class WatchedQuorum extends SimulatedQuorum {
       state: this.mon(index).state,
       history,
       replies: told,
-      health: undefined,
+      health: { checks: new Map(), mutes: new Map() },
       clocks: this.clocks,
     })
   }

@@ -1,0 +1,48 @@
+/** Creates and updates elements. Text from the cluster becomes text on the page, never markup. */
+
+type Attributes = Readonly<Record<string, string | number>>
+type Child = Node | string
+
+const filled = <E extends Element>(node: E, attributes: Attributes, children: readonly Child[]): E => {
+  for (const [name, value] of Object.entries(attributes)) node.setAttribute(name, String(value))
+  node.append(...children)
+  return node
+}
+
+export const html = <Tag extends keyof HTMLElementTagNameMap>(
+  tag: Tag,
+  attributes: Attributes = {},
+  ...children: readonly Child[]
+): HTMLElementTagNameMap[Tag] => filled(document.createElement(tag), attributes, children)
+
+export const svg = (tag: string, attributes: Attributes = {}, ...children: readonly Child[]): Element =>
+  filled(document.createElementNS('http://www.w3.org/2000/svg', tag), attributes, children)
+
+const shown = new Map<string, string>()
+
+/** Draws an element's content anew if `value` has changed. Otherwise it stays: the user may have selected it, or be listening to it. */
+export const whenChanged = (id: string, value: unknown, draw: () => readonly Child[]): void => {
+  const key = JSON.stringify(value)
+  if (shown.get(id) === key) return
+  shown.set(id, key)
+  document.getElementById(id)?.replaceChildren(...draw())
+}
+
+export const setText = (id: string, text: string): void => whenChanged(id, text, () => [text])
+
+export const row = (...cells: readonly Child[]): HTMLElement => html('tr', {}, ...cells)
+
+export const cell = (content: Child, kind = ''): HTMLElement =>
+  html('td', kind === '' ? {} : { class: kind }, content)
+
+/** Fills the body of a table that has `columns` columns, or shows the text `none`. */
+export const setRows = <A>(
+  id: string,
+  items: readonly A[],
+  draw: (item: A) => HTMLElement,
+  none: string,
+  columns: number,
+): void =>
+  whenChanged(id, items, () =>
+    items.length === 0 ? [row(html('td', { colspan: columns, class: 'quiet' }, none))] : items.map(draw),
+  )

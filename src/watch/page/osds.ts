@@ -1,0 +1,66 @@
+/** Draws the CRUSH tree, whose branches the reader can close. */
+import type { BucketRow, Counts, OsdRow, OsdTree } from '../page-data.ts'
+import { cell, html, row, setText, whenChanged } from './dom.ts'
+
+const countWords = ({ osds, up, in: inside }: Counts): string => {
+  if (osds === 0) return 'no OSDs'
+  return up === osds && inside === osds ? `all ${osds} up` : `${up} of ${osds} up, ${inside} in`
+}
+
+const osdWords = ({ state, isIn, reweight }: OsdRow): string =>
+  `${state}, ${!isIn ? 'out' : reweight === 1 ? 'in' : `in by ${Math.round(100 * reweight)} %`}`
+
+const drawRow = (one: BucketRow | OsdRow): HTMLElement => {
+  const [kind, words, isBad] =
+    'counts' in one
+      ? [one.type, countWords(one.counts), one.counts.up < one.counts.osds]
+      : [one.deviceClass, osdWords(one), one.state !== 'up' || !one.isIn]
+  return html(
+    'span',
+    { class: 'place' },
+    html('span', {}, html('b', {}, one.name), ' ', html('span', { class: 'quiet' }, kind)),
+    html('span', isBad ? { class: 'bad' } : {}, words),
+    html('span', { class: 'quiet wide' }, `weight ${Number(one.weight.toPrecision(3))}`),
+  )
+}
+
+/** Branches stay closed when the tree changes. */
+const closed = new Set<string>()
+
+const drawBranch = (one: BucketRow | OsdRow, below: HTMLElement): HTMLElement => {
+  const summary = html('summary', { id: `bucket-${one.name}` }, drawRow(one))
+  const branch = html('details', closed.has(one.name) ? {} : { open: '' }, summary, below)
+  branch.addEventListener('toggle', () => {
+    if (branch.open) closed.delete(one.name)
+    else closed.add(one.name)
+  })
+  return branch
+}
+
+const drawTree = ({ rows }: OsdTree): readonly Node[] => {
+  const top = document.createDocumentFragment()
+  /** The lists of the buckets above a row, by depth. */
+  const lists: ParentNode[] = [top]
+  for (const [i, one] of rows.entries()) {
+    lists.length = one.depth + 1
+    const isBranch = (rows[i + 1]?.depth ?? 0) > one.depth
+    const below = html('ul')
+    lists[one.depth]?.append(html('li', {}, isBranch ? drawBranch(one, below) : drawRow(one)))
+    if (isBranch) lists.push(below)
+  }
+  return [top]
+}
+
+export const showOsds = (tree: OsdTree): void => {
+  const { counts, hiddenCount } = tree
+  setText(
+    'osd-counts',
+    `${countWords(counts)}${hiddenCount === 0 ? '' : `; ${hiddenCount} of them are not listed`}`,
+  )
+  const focused = document.activeElement?.id ?? ''
+  whenChanged('osds', tree, () => drawTree(tree))
+  if (focused.startsWith('bucket-')) document.getElementById(focused)?.focus({ preventScroll: true })
+  whenChanged('osd-summary', counts, () => [
+    row(cell('OSDs'), cell(countWords(counts), counts.up < counts.osds ? 'bad' : ''), cell('')),
+  ])
+}

@@ -47,8 +47,8 @@ WasSent(line) ==
   /\ line.from + 1 \in DOMAIN line.ranks
   /\ line.isAssumed \/ <<line.ranks[line.from + 1], line.node, Kinds[line.event], line.epoch, line.quorum>> \in sent
 
-\* The fields in which two records differ, with the values of the first.
-Differing(ours, theirs) == ToString([f \in { g \in DOMAIN ours : ours[g] # theirs[g] } |-> ours[f]])
+\* Both sides of a comparison that has failed. conformance/trace/difference.ts finds the fields in which they differ.
+Differing(ours, theirs) == "DIFFERING " \o ToString(<<ours, theirs>>)
 
 \* Why a line is not allowed; empty if it is. `isFirst` is set in the first line of a process, and after a gap.
 ElectionProblem(line) ==
@@ -58,7 +58,7 @@ ElectionProblem(line) ==
         [] ~ IsEnabled(line, s) -> "MonElection has no such step in the mode " \o s.mode
         [] line.event \in DOMAIN Kinds /\ ~ WasSent(line) -> "no such message was sent to it"
         [] step.mon # line.after -> "after this step MonElection has " \o Differing(step.mon, line.after)
-        [] step.out # line.out -> "in this step MonElection asks for " \o ToString(step.out)
+        [] step.out # line.out -> "in this step MonElection asks for " \o Differing(step.out, line.out)
         [] \E i \in DOMAIN line.out : line.out[i].kind # "write" /\ line.out[i].to >= Len(line.ranks) -> "its monmap lacks a receiver"
         [] OTHER -> ""
 

@@ -258,8 +258,8 @@ KeepsOneValue(out, log) == \A i \in DOMAIN out : IsCommit(out[i]) => out[i].valu
 ResultProblem(s, step, out, line) ==
   LET reported == line.after @@ View(s) IN
   CASE View(step.mon) # reported -> "after this step MonPaxos has " \o Differing(View(step.mon), reported)
-    [] out # line.out -> "in this step MonPaxos asks for " \o Str(out)
-    [] step.ack # line.ack -> "in this step MonPaxos acknowledges version " \o Str(step.ack)
+    [] out # line.out -> "in this step MonPaxos asks for " \o Differing(out, line.out)
+    [] step.ack # line.ack -> "in this step MonPaxos acknowledges version " \o Differing(step.ack, line.ack)
     [] ~ KeepsOneValue(out, line.log) -> "it commits another value than another monitor has (OneValue)"
     [] step.mon.store.first > Last(step.mon.store) -> "it trims its last version"
     [] OTHER -> ""

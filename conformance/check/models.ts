@@ -1,5 +1,6 @@
 /** The models of `make check`: small ones that must hold, and ones with a bug that TLC must find. `make spec` has all. */
 import * as E from 'fp-ts/lib/Either.js'
+import { writeCounterexamplePage } from '../tlc/counterexample-page.ts'
 import { readManifest } from '../tlc/manifest.ts'
 import { findMismatches, tlcOptionsOf } from '../tlc/model-run.ts'
 import { runTlc } from '../tlc/tlc.ts'
@@ -43,8 +44,10 @@ const checkModel = async (name: string): Promise<CheckResult> => {
   if (E.isLeft(run)) throw new Error(run.left)
   const { verdict, distinctCount: states } = run.right
   const problems = findMismatches(model, run.right)
-  if (problems.length > 0)
-    return { states, summary: 'not as in spec/manifest.json', failure: problems.join('\n') }
+  if (problems.length > 0) {
+    const page = verdict._tag === 'Violated' ? writeCounterexamplePage(model, verdict) : []
+    return { states, summary: 'not as in spec/manifest.json', failure: [...problems, ...page].join('\n') }
+  }
   if (verdict._tag !== 'Violated') return { states, summary: 'holds' }
   return { states, summary: `found by ${model.properties?.join(' or ') ?? verdict.property}` }
 }

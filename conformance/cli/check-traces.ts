@@ -15,7 +15,7 @@ import { CLOCK_ERROR_MS, countsText, countText, EXIT, progressReporter } from '.
 import { type Clock, msOf } from './clocks.ts'
 import { VerdictPage } from './verdict-page.ts'
 import { catchReadError } from './read-lines.ts'
-import { replayTraces } from './replay-traces.ts'
+import { type Refusal, replayTraces } from './replay-traces.ts'
 import { RESTART, TraceReader } from './trace-reader.ts'
 import {
   commonPeriod,
@@ -93,7 +93,7 @@ async function* timedEntries(
         entry.wall === undefined ? [0, Infinity] : [msOf(entry.wall) - clock.aheadMs, clock.errorMs]
       entry['at'] = [ms - errorMs, ms + errorMs]
     }
-    page.add(entry)
+    page.add(entry, reader.origins.get(entry))
     yield entry
   }
 }
@@ -165,6 +165,9 @@ const checkWithTlc = async (
   return missing.length === 0 ? EXIT.conforms : EXIT.notChecked
 }
 
+/** A page keeps only the last entries of each monitor, which must include the refused one. */
+const ENTRIES_AFTER_REFUSAL = 5000
+
 const checkWithHandlers = async (
   directory: string,
   { monitors }: Survey,
@@ -173,18 +176,31 @@ const checkWithHandlers = async (
 ): Promise<number> => {
   if (out === undefined) return replayTraces(monitors, print)
   const lines: string[] = []
-  const code = await replayTraces(monitors, (text) => {
+  const refusals: Refusal[] = []
+  const record = (text: string): void => {
     print(text)
     if (!/ so far$| of CPU time/.test(text)) lines.push(text)
-  })
+  }
+  const code = await replayTraces(monitors, record, (refusal) => refusals.push(refusal))
+  const refusal = code === EXIT.violates ? refusals[0] : undefined
   const page = new VerdictPage()
-  for (const { reader } of monitors) for await (const entry of reader.entries(false)) page.add(entry)
+  let refused: Entry | undefined
+  for (const { reader } of monitors) {
+    let leftCount = Infinity
+    for await (const entry of reader.entries(false)) {
+      const origin = reader.origins.get(entry)
+      page.add(entry, origin)
+      if (origin !== undefined && origin === refusal?.origin)
+        [refused, leftCount] = [entry, ENTRIES_AFTER_REFUSAL]
+      if (leftCount-- === 0) break
+    }
+  }
   const verdict = code === EXIT.conforms ? 'conforms' : code === EXIT.violates ? 'violates' : 'notChecked'
-  const link = page.write(
-    { by: 'handlers', verdict, text: lines.join('; ') },
-    basename(resolve(directory)),
-    out,
-  )
+  const title = basename(resolve(directory))
+  const link =
+    refused === undefined || refusal === undefined
+      ? page.write({ by: 'handlers', verdict, text: lines.join('; ') }, title, out)
+      : page.writeFailure(refused, refusal.reason, title, out)
   // The verdict stays the last line of stdout.
   process.stderr.write(`${link}\n`)
   return code

@@ -54,10 +54,17 @@ const resourceUsageText = (events: number): string => {
   return `${events.toLocaleString('en')} events in ${seconds.toFixed(1)} s of CPU time, ${rate} events/s, at most ${Math.round(maxRSS / 1024)} MiB of memory`
 }
 
+/** A line that the handlers do not allow. `origin` is its path and line number. */
+export interface Refusal {
+  readonly origin: string | undefined
+  readonly reason: string
+}
+
 /** Prints the result and returns the exit code. */
 export const replayTraces = async (
   monitors: readonly MonitorSurvey[],
   print: (text: string) => void,
+  onRefusal?: (refusal: Refusal) => void,
 ): Promise<number> => {
   const partial = monitors.find(({ beginsLate, gaps }) => beginsLate || gaps.length > 0)
   if (partial !== undefined) {
@@ -97,9 +104,16 @@ export const replayTraces = async (
       return EXIT.notChecked
     }
     if (verdict === 'conforms') continue
-    const heads = rejected()
-    for (const { line, reason } of heads)
-      print(`mon.${line.node}, event ${line.n} of its process, ${line.action}: ${reason}`)
+    // A line that lacks its cause may only be waiting for the one that is wrong.
+    const heads = rejected().toSorted(
+      (a, b) => Number(UNSEEN_CAUSE.test(a.reason)) - Number(UNSEEN_CAUSE.test(b.reason)),
+    )
+    for (const [at, { line, reason }] of heads.entries()) {
+      const origin = monitors.find(({ reader }) => reader.name === line.node)?.reader.origins.get(line)
+      const text = `${origin === undefined ? '' : `${origin}: `}mon.${line.node}, event ${line.n} of its process, ${line.action}: ${reason}`
+      print(at === 0 ? text : `  also stopped: ${text}`)
+      if (at === 0) onRefusal?.({ origin, reason: text })
+    }
     // A trace has ended, and the others wait for its messages: it may have been copied before them.
     const hasEndedEarly =
       heads.length < monitors.length && heads.every(({ reason }) => UNSEEN_CAUSE.test(reason))

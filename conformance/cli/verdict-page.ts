@@ -1,7 +1,7 @@
 /** Keeps the last entries that a check has read, and creates the page that shows them with the verdict. */
 import { mkdtempSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join, resolve } from 'node:path'
+import { basename, join, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import * as E from 'fp-ts/lib/Either.js'
 import { writePage } from '../../src/cli/write-report.ts'
@@ -15,7 +15,11 @@ export class VerdictPage {
   private isCut = false
   private readonly recent = new Map<string, Entry[]>()
 
-  add(entry: Entry): void {
+  private readonly origins = new WeakMap<Entry, string>()
+
+  /** `origin` is the entry's path and line number. */
+  add(entry: Entry, origin: string | undefined): void {
+    if (origin !== undefined) this.origins.set(entry, origin)
     const entries = this.recent.get(entry.node) ?? []
     entries.push(entry)
     const isFull = entries.length > 1.25 * ENTRIES_KEPT
@@ -59,8 +63,12 @@ export class VerdictPage {
   private writeSteps(verdict: Verdict, title: string, out: string): ReturnType<typeof writePage> {
     const monitors = [...this.recent.keys()].filter((name) => this.recent.get(name)?.some(isStep)).sort()
     const perNode = monitors.map((name) => this.recent.get(name)?.filter(isStep) ?? [])
+    const originOf = (line: Entry): string | undefined => {
+      const origin = this.origins.get(line)
+      return origin === undefined ? undefined : basename(origin)
+    }
     return monitors.length === 0
       ? E.left('the traces have no steps')
-      : writePage({ monitors, perNode }, { title, verdict }, out)
+      : writePage({ monitors, perNode, originOf }, { title, verdict }, out)
   }
 }

@@ -4,16 +4,21 @@
  * A trailing `*` matches every model whose name has that prefix; `MODEL/WITNESS` prints a trace that reaches the witness state.
  * Without arguments, the tiers `check` and `everyday` are run.
  *
+ * With UPDATE=1 in the environment, new counts of states are entered into the manifest; smaller ones only with UPDATE=shrink.
+ *
  * Prints one line per model, and the counterexample if only one model is selected. Exits with 1 if any result differs from the
  * manifest's expectation.
  */
-import { writeFile } from 'node:fs/promises'
-import { basename } from 'node:path'
+import { readFile, writeFile } from 'node:fs/promises'
+import { basename, join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
+import { writeCounterexamplePage } from './counterexample-page.ts'
 import { findMismatches, tlcOptionsOf } from './model-run.ts'
-import { readManifest, type Model } from './manifest.ts'
+import { readManifest, SPEC, type Model } from './manifest.ts'
+import { showTlcProgress } from './progress.ts'
 import { counterexampleText, wrap } from './steps.ts'
 import { runTlc, type TlcRun } from './tlc.ts'
+import { withCount } from './update-count.ts'
 
 const TIERS = ['check', 'everyday', 'nightly'] as const
 
@@ -37,6 +42,21 @@ const report = (name: string, problems: readonly string[], text: string): string
   return problems.length === 0 ? undefined : `${name}: ${problems.join('; ').split('\n', 1)[0] ?? ''}`
 }
 
+/** Returns the problems of a run, after entering its count of states if that is asked for, and is the only one. */
+const problemsAfterUpdate = async (model: Model, run: TlcRun): Promise<readonly string[]> => {
+  const problems = findMismatches(model, run)
+  const update = process.env['UPDATE'] ?? ''
+  const distinct = run.distinctCount
+  if (problems.length === 0 || findMismatches({ ...model, distinct }, run).length > 0) return problems
+  if (update !== '1' && update !== 'shrink') return [...problems, 'UPDATE=1 enters the new count']
+  const path = join(SPEC, 'manifest.json')
+  const text = withCount(await readFile(path, 'utf8'), model.name, distinct, update === 'shrink')
+  if (E.isLeft(text)) return [...problems, text.left]
+  await writeFile(path, text.right)
+  process.stdout.write(`     ${model.name}: entered ${distinct} states instead of ${model.distinct ?? 0}\n`)
+  return []
+}
+
 /**
  * Checks one model and prints the result. With `showsSteps` it also prints an expected counterexample, and TLC has one worker, so that it
  * finds the same shortest one each time. Returns the failure, if any.
@@ -52,7 +72,10 @@ const checkModel = async (model: Model, showsSteps: boolean): Promise<string | u
     process.stdout.write(
       `${wrap(model.about).join('\n')}\n${counterexampleText(basename(model.module, '.tla'), verdict)}\n`,
     )
-  return report(model.name, findMismatches(model, run.right), summarizeRun(run.right))
+  const failure = report(model.name, await problemsAfterUpdate(model, run.right), summarizeRun(run.right))
+  if (verdict._tag === 'Violated' && (showsSteps || failure !== undefined))
+    for (const line of writeCounterexamplePage(model, verdict)) process.stdout.write(`${line}\n`)
+  return failure
 }
 
 /** Returns a model that checks `witness` as an invariant, so that TLC prints the shortest trace to the witness state. */
@@ -113,4 +136,5 @@ const main = async (args: readonly string[]): Promise<number> => {
   return failures.length === 0 ? 0 : 1
 }
 
+showTlcProgress()
 process.exitCode = await main(process.argv.slice(2))

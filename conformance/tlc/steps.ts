@@ -49,7 +49,7 @@ const stringsFirst = (a: Field, b: Field): number =>
 const EMPTY = /^(?:0|FALSE|<<>>|\{\})$/
 
 /** Formats a value as in TLA+, but without quotes, and records without their empty fields: `[op: BEGIN, pn: 100]`. */
-const valueText = (value: TlaValue): string => {
+export const valueText = (value: TlaValue): string => {
   switch (value._tag) {
     case 'String':
       return value.value === '' ? '""' : value.value
@@ -138,6 +138,18 @@ export const stateChanges = (before: string, after: string): readonly Change[] =
   return [...parseState(after)].sort(byName).flatMap(([name, value]) => changesOf(name, old.get(name), value))
 }
 
+/** The records that a step has added or changed, with all their fields: an empty one may have the wrong type. */
+const wholeItems = (before: string, after: string): readonly string[] => {
+  const recordsOf = (value: TlaValue): readonly string[] => {
+    if (value._tag === 'Record') return [formatValue(value)]
+    return (itemsOf(value) ?? [...(partsOf(value)?.values() ?? [])]).flatMap(recordsOf)
+  }
+  const [old = [], changed = []] = [before, after].map((state) =>
+    [...parseState(state).values()].flatMap(recordsOf),
+  )
+  return [...new Set(changed)].filter((text) => !old.includes(text)).flatMap((text) => wrap(INDENT + text))
+}
+
 const LEGEND =
   '+ adds an item and - removes one. An item is shown without its fields that are 0, FALSE or empty.'
 
@@ -161,5 +173,10 @@ export const counterexampleText = (
         state === '' ? [] : stateChanges(trace[at]?.state ?? state, state),
       ),
     )
-  return [...(steps.some((step) => /[:,] [+-] /.test(step)) ? [LEGEND] : []), ...steps].join('\n')
+  const whole = property === 'TypeOK' ? wholeItems(trace.at(-2)?.state ?? '', trace.at(-1)?.state ?? '') : []
+  return [
+    ...(steps.some((step) => /[:,] [+-] /.test(step)) ? [LEGEND] : []),
+    ...steps,
+    ...(whole.length === 0 ? [] : ['The new records of the last step, with all their fields:', ...whole]),
+  ].join('\n')
 }

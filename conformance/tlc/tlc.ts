@@ -11,6 +11,7 @@ import { tmpdir } from 'node:os'
 import { basename, dirname, join, resolve } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
 import { tla2toolsJar } from './fetch-tla2tools.ts'
+import { followProgress } from './progress.ts'
 import { hasInitialStates, parseTlcOutput, type TlcResult, type TlcVerdict } from './tlc-output.ts'
 
 /** Selects TLC's fingerprint function. It is fixed so that the node ids in a dump are the same in every run. */
@@ -109,6 +110,7 @@ const runJava = async (
     const child = spawn('java', [...args], { cwd, stdio: ['ignore', 'pipe', 'pipe'] })
     const parts: Buffer[] = []
     const outputText = (): string => Buffer.concat(parts).toString('utf8')
+    const endProgress = followProgress(args.at(-1) ?? '', outputText)
     let timer: NodeJS.Timeout | undefined
     const stop = (): void => {
       isStopped = true
@@ -121,9 +123,11 @@ const runJava = async (
     })
     child.stderr.on('data', (part: Buffer) => parts.push(part))
     child.on('error', (problem) => {
+      endProgress()
       done(E.left(`java did not start: ${problem.message}`))
     })
     child.on('close', () => {
+      endProgress()
       clearTimeout(timer)
       done(E.right({ text: outputText(), isStopped }))
     })

@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
 import { SPEC } from '../tlc/manifest.ts'
 import { runTlc } from '../tlc/tlc.ts'
+import { explainRefusal } from './difference.ts'
 import { type Tla, tlaSet, tlaString } from './tla.ts'
 import type { Window } from './translate.ts'
 
@@ -80,7 +81,7 @@ const resultsOf = (printed: Iterable<string>): ReadonlyMap<number, WindowResult>
     if (what === 'ended')
       results.set(index, { _tag: 'Ended', states: [...(old?._tag === 'Ended' ? old.states : []), text] })
     else if (old === undefined || (old._tag === 'Refused' && old.at < Number(at)))
-      results.set(index, { _tag: 'Refused', at: Number(at), reason: text })
+      results.set(index, { _tag: 'Refused', at: Number(at), reason: explainRefusal(text) })
   }
   return results
 }

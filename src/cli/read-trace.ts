@@ -44,10 +44,20 @@ export const listTraceFiles = async (
   return E.right(files)
 }
 
-/** Reads all steps in one file. Errors: system errors and parse errors, prefixed with the path. */
-export const readTrace = (path: string): Promise<E.Either<string, readonly TraceLine[]>> =>
+/** Reads all steps in one file, and adds the file and line number of each to `origins`. Errors: system and parse errors, prefixed with the path. */
+export const readTraceWithOrigins = (
+  path: string,
+  origins: Map<TraceLine, string> | undefined,
+): Promise<E.Either<string, readonly TraceLine[]>> =>
   Promise.resolve(
     E.mapLeft((problem: string) => `${path}: ${problem}`)(
-      E.flatMap(readLimited(path, 'dump'), (bytes) => parseTraceLines(bytes.toString())),
+      E.flatMap(readLimited(path, 'dump'), (bytes) =>
+        parseTraceLines(bytes.toString(), (line, number) =>
+          origins?.set(line, `${basename(path)}:${number}`),
+        ),
+      ),
     ),
   )
+
+export const readTrace = (path: string): Promise<E.Either<string, readonly TraceLine[]>> =>
+  readTraceWithOrigins(path, undefined)

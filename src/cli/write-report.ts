@@ -16,7 +16,7 @@ import { packPage } from '../report/pack-page.ts'
 import { parseVerdict, VERDICT_FILE, type Verdict } from '../report/verdict.ts'
 import { effectsPathOf } from '../trace/effect.ts'
 import type { TraceLine } from '../trace/line.ts'
-import { readTrace, listTraces, rotationNumberOf } from './read-trace.ts'
+import { readTraceWithOrigins, listTraces, rotationNumberOf } from './read-trace.ts'
 
 /** The directory in which the build puts the page template and the TLA+ specification. */
 const ASSET_DIRECTORY = join(import.meta.dirname, '..', 'report')
@@ -27,6 +27,8 @@ export const EVENTS_MAX = 500_000
 interface Traces {
   readonly monitors: readonly string[]
   readonly perNode: readonly (readonly TraceLine[])[]
+  /** The file and the line number of each line. */
+  readonly originOf?: (line: TraceLine) => string | undefined
 }
 
 const readTextFile = (path: string): E.Either<string, string> =>
@@ -35,7 +37,10 @@ const readTextFile = (path: string): E.Either<string, string> =>
 /** Expands `paths` to a list of files: each directory is replaced by the traces in it. */
 const findTraceFiles = async (paths: readonly string[]): Promise<E.Either<string, readonly string[]>> => {
   const files: string[] = []
-  for (const path of paths) {
+  // `DIRECTORY/*` also names the effects and the verdict.
+  const companions = new Set(paths.flatMap((path) => inputsBeside(path).filter((other) => other !== path)))
+  const traces = paths.filter((path) => !companions.has(path))
+  for (const path of traces) {
     const isDirectory = statSync(path, { throwIfNoEntry: false })?.isDirectory() === true
     const found = isDirectory ? await listTraces(path) : E.right(new Map([[path, path]]))
     if (E.isLeft(found)) return found
@@ -50,9 +55,10 @@ const readTraces = async (
   print: (text: string) => void,
 ): Promise<E.Either<string, Traces>> => {
   const traces = new Map<string, readonly TraceLine[]>()
+  const origins = new Map<TraceLine, string>()
   let count = 0
   for (const file of files) {
-    const lines = await readTrace(file)
+    const lines = await readTraceWithOrigins(file, origins)
     if (E.isLeft(lines)) return lines
     const [first] = lines.right
     const isRotating = rotationNumberOf(file) !== undefined
@@ -66,7 +72,11 @@ const readTraces = async (
     print(`mon.${first.node}: ${lines.right.length} events`)
   }
   if (traces.size === 0) return E.left('the traces have no events')
-  return E.right({ monitors: [...traces.keys()], perNode: [...traces.values()] })
+  return E.right({
+    monitors: [...traces.keys()],
+    perNode: [...traces.values()],
+    originOf: (line) => origins.get(line),
+  })
 }
 
 /** Reads the conformance check's verdict in the traces' directory; undefined if it is missing, invalid or belongs to other traces. */

@@ -26,16 +26,26 @@ interface Recording {
   /** All transitions of each statechart, as `mode -action-> mode`. */
   readonly transitions: Readonly<Record<Machine, ReadonlySet<string>>>
   readonly spec: SpecText
+  /** The file and the line number of each line. */
+  readonly originOf?: ((line: TraceLine) => string | undefined) | undefined
+  /** For a counterexample of TLC, whose order of events and messages are known. */
+  readonly counterexample?: {
+    readonly property: string
+    readonly events: readonly LinePosition[]
+    readonly messages: readonly Message[]
+  }
 }
 
 export interface Page {
   readonly data: PageData
   /** The trace lines of all monitors, in display order. */
   readonly lines: readonly TraceLine[]
+  readonly originOf: Recording['originOf']
 }
 
 const LINES_PER_BLOCK = 500
 const NONE = -1
+const PROPOSAL_ACTIONS: ReadonlySet<string> = new Set(['Propose', 'HandleBegin'])
 
 /** Interns strings: each distinct string gets an index, in order of first use. */
 class StringTable {
@@ -60,12 +70,15 @@ const withoutUnchangedRole = (before: string, mode: string): string => {
 }
 
 /** Returns a short summary of what a line changed: mode, epoch, committed version. */
-const changeSummaryOf = ({ before, after }: TraceLine): string => {
+const changeSummaryOf = ({ machine, action, before, after }: TraceLine): string => {
   const describeChange = (name: string, text: (value: string) => string): readonly string[] => {
     const [was, is] = [String(before[name]), String(after[name])]
     return was === is || !(name in after) ? [] : [text(is)]
   }
+  const proposed = Number(before['lastCommitted']) + 1
   return [
+    ...(machine === 'paxos' && action === 'Restart' ? ['of Paxos only'] : []),
+    ...(PROPOSAL_ACTIONS.has(action) && !Number.isNaN(proposed) ? [`for v${proposed}`] : []),
     ...describeChange('mode', (mode) => withoutUnchangedRole(String(before['mode']), mode)),
     ...describeChange('epoch', (epoch) => `epoch ${epoch}`),
     ...describeChange('lastCommitted', (version) => `v${version}`),
@@ -78,7 +91,7 @@ const modeOf = (election: string, paxos: string): string =>
 
 const buildEventColumns = (
   events: readonly LinePosition[],
-  perNode: Recording['perNode'],
+  { perNode, counterexample }: Recording,
 ): {
   readonly columns: EventColumns
   readonly actions: StringTable
@@ -96,12 +109,16 @@ const buildEventColumns = (
     monitorModes[line.machine] = String(line.after['mode'])
     // A killed process leaves no last line; the first line of the next process shows that the previous process has exited.
     const isLastBeforeRestart = lines[at + 1]?.n === 0
+    const isLast = at === lines.length - 1 && counterexample === undefined
+    const end = isLastBeforeRestart ? 'down' : isLast ? 'trace ends' : undefined
+    const note = [
+      changeSummaryOf(line),
+      isLastBeforeRestart ? 'then the process stops' : isLast ? 'then its trace ends' : '',
+    ]
     columns.monitor.push(monitor)
     columns.action.push(actions.indexOf(`${line.machine} ${line.action}`))
-    columns.mode.push(
-      modes.indexOf(isLastBeforeRestart ? 'down' : modeOf(monitorModes.election, monitorModes.paxos)),
-    )
-    columns.note.push(notes.indexOf(changeSummaryOf(line)))
+    columns.mode.push(modes.indexOf(end ?? modeOf(monitorModes.election, monitorModes.paxos)))
+    columns.note.push(notes.indexOf(note.filter((part) => part !== '').join(', ')))
   }
   return { columns, actions, modes, notes }
 }
@@ -180,10 +197,10 @@ export const verdictFits = (
 
 /** Builds the page's data from the traces. Pre: `monitors` and `perNode` have the same length. */
 export const buildPage = (recording: Recording): Page => {
-  const { title, monitors, perNode, spec } = recording
+  const { title, monitors, perNode, spec, originOf, counterexample } = recording
   invariant(monitors.length === perNode.length, 'a monitor without lines, or lines without a monitor')
-  const messages = matchMessages(perNode)
-  const events = orderEvents(perNode, messages)
+  const messages = counterexample?.messages ?? matchMessages(perNode)
+  const events = counterexample?.events ?? orderEvents(perNode, messages)
   const numbers = perNode.map((lines) => new Int32Array(lines.length))
   for (const [event, { monitor, at }] of events.entries())
     expectDefined(numbers[monitor], 'a monitor')[at] = event
@@ -191,13 +208,15 @@ export const buildPage = (recording: Recording): Page => {
     expectDefined(numbers[monitor]?.[at], 'a line of the trace')
 
   const lines = events.map(({ monitor, at }) => expectDefined(perNode[monitor]?.[at], 'a line'))
-  const { columns, actions, modes, notes } = buildEventColumns(events, perNode)
+  const { columns, actions, modes, notes } = buildEventColumns(events, recording)
   const definitions = [...spec.modules].flatMap(([module, text]) => parseDefinitions(module, text))
   const ceph = { election: cephNames(spec.names, 'election'), paxos: cephNames(spec.names, 'paxos') }
   return {
     lines,
+    originOf,
     data: {
       title,
+      brokenProperty: counterexample?.property,
       monitors,
       actions: actions.items.map((text): Action => {
         const [first, name = ''] = text.split(' ')

@@ -4,6 +4,7 @@
  */
 import { deflateSync } from 'node:zlib'
 import type { Page } from './make-page.ts'
+import type { PageLine } from './page-data.ts'
 
 /** Marks the place of the data in the template. */
 const DATA_MARKER = '<!-- data -->'
@@ -12,10 +13,13 @@ const packElement = (name: string, value: unknown): string =>
   `<script type="text/plain" id="${name}">${deflateSync(JSON.stringify(value)).toString('base64')}</script>`
 
 /** Returns the page as HTML. */
-export const packPage = (template: string, { data, lines }: Page): string => {
+export const packPage = (template: string, { data, lines, originOf }: Page): string => {
   const blocks: string[] = []
+  const withOrigin = (line: PageLine): PageLine => ({ ...line, origin: originOf?.(line) })
   for (let first = 0; first < lines.length; first += data.linesPerBlock)
-    blocks.push(packElement(`block-${blocks.length}`, lines.slice(first, first + data.linesPerBlock)))
+    blocks.push(
+      packElement(`block-${blocks.length}`, lines.slice(first, first + data.linesPerBlock).map(withOrigin)),
+    )
   // The replacement is a function, because `replace` would interpret dollar signs in a string.
   return template.replace(DATA_MARKER, () => [packElement('data', data), ...blocks].join('\n'))
 }

@@ -8,6 +8,9 @@ import type { TraceLine } from '../trace/line.ts'
 
 export type Machine = TraceLine['machine']
 
+/** A line as the page has it, with its file and line number if they are known: `a.trace.ndjson:132`. */
+export type PageLine = TraceLine & { readonly origin?: string | undefined }
+
 /** A next step that the model allows a monitor. */
 export interface Successor {
   readonly action: string
@@ -71,7 +74,7 @@ export interface TransitionCoverage {
 export interface EventColumns {
   readonly monitor: readonly number[]
   readonly action: readonly number[]
-  /** Index in `modes` of the monitor's mode after this event; `down` after the last event before a restart. */
+  /** Index in `modes` of the monitor's mode after this event; `down` before a restart, and `trace ends` after its last event. */
   readonly mode: readonly number[]
   /** Index in `notes` of a short text about what has changed. */
   readonly note: readonly number[]
@@ -89,6 +92,8 @@ export interface MessageColumns {
 
 export interface PageData {
   readonly title: string
+  /** Set if the events are a counterexample of TLC: the property that it breaks. */
+  readonly brokenProperty?: string | undefined
   readonly monitors: readonly string[]
   readonly actions: readonly Action[]
   readonly modes: readonly string[]

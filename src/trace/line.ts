@@ -89,7 +89,10 @@ class SequenceChecker {
  * Errors: the first line that is malformed, whose counter `n` is not consecutive, or whose message arrived after a later one of
  *         its session. Each process counts from 0. A last line that was truncated by a crash is skipped.
  */
-export const parseTraceLines = (text: string): E.Either<string, readonly TraceLine[]> => {
+export const parseTraceLines = (
+  text: string,
+  onLine?: (line: TraceLine, lineNumber: number) => void,
+): E.Either<string, readonly TraceLine[]> => {
   const lines: TraceLine[] = []
   let sequenceChecker = new SequenceChecker()
   const texts = text.split('\n')
@@ -108,6 +111,7 @@ export const parseTraceLines = (text: string): E.Either<string, readonly TraceLi
     const problem = sequenceChecker.checkOrder(line.right)
     if (problem !== undefined) return E.left(`line ${index + 1}: ${problem}`)
     lines.push(line.right)
+    onLine?.(line.right, index + 1)
   }
   return E.right(lines)
 }

@@ -132,7 +132,7 @@ const monitorView = (
     role: !members.includes(name) ? 'outside' : name === leader ? 'leader' : 'peon',
     phase: report?.phase ?? '',
     isAway: isAway(peers, name) || replies.get(name)?.isSilent === true,
-    leaseMs: Math.max(0, Math.round(leaseMs(state, rank, clocks))),
+    leaseMs: isAway(peers, name) ? 0 : Math.max(0, Math.round(leaseMs(state, rank, clocks))),
     skewMs: skew === undefined ? null : skew * 1000,
     commitMs: medianCommitMs(report?.proposals ?? []),
   }

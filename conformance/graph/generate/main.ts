@@ -8,6 +8,7 @@ import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
 import { readManifest } from '../../tlc/manifest.ts'
+import { showTlcProgress } from '../../tlc/progress.ts'
 import { ADAPTERS } from '../counterexample/adapter.ts'
 import { counterexamplePath, readCounterexamples, sourceHashOf } from '../counterexample/file.ts'
 import { CHART_NAMES, generateChartFiles, ROOT } from './chart.ts'
@@ -41,6 +42,7 @@ const writeCounterexamples = async (): Promise<void> => {
   }
 }
 
+showTlcProgress()
 const [only] = process.argv.slice(2)
 if (only === undefined) {
   console.log(

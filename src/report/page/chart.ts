@@ -73,6 +73,10 @@ export class Chart {
     this.rowElements.get(this.chosen)?.setAttribute('aria-selected', 'false')
     this.chosen = event
     this.reveal(event, isCentred)
+    const x = this.geometry.line(this.trace.monitorOf(event))
+    const { scrollLeft, clientWidth } = this.list
+    if (clientWidth > 0 && (x < scrollLeft || x > scrollLeft + clientWidth))
+      this.list.scrollLeft = x - clientWidth / 2
     this.draw()
   }
 

@@ -1,6 +1,5 @@
 /** The panel with the details of the selected event. */
-import type { TraceLine } from '../../trace/line.ts'
-import type { RejectedEvent } from '../page-data.ts'
+import type { PageLine, RejectedEvent } from '../page-data.ts'
 import { formatCount, el, eventLink } from './dom.ts'
 import { rejectionView } from './rejection.ts'
 import { SpecView } from './spec-view.ts'
@@ -27,16 +26,19 @@ export class Details {
   private readonly spec: SpecView
   /** The events at which the checks ended, with the text for each. */
   private readonly rejected: ReadonlyMap<number, readonly [string, RejectedEvent]>
-  private readonly blocks = new Map<number, Promise<readonly TraceLine[]>>()
+  private readonly blocks = new Map<number, Promise<readonly PageLine[]>>()
   private chosen = -1
 
   constructor(trace: Trace) {
     this.trace = trace
     this.spec = new SpecView(trace.data.definitions)
+    const { brokenProperty } = trace.data
+    const broken = brokenProperty === undefined ? undefined : `This step breaks ${brokenProperty}`
     this.rejected = new Map(
       trace.data.checks.flatMap(({ verdict, rejected }) =>
         rejected.map(
-          (one, at) => [one.event, [at === 0 ? REJECTION_TITLES[verdict] : NOT_REACHED, one]] as const,
+          (one, at) =>
+            [one.event, [at === 0 ? (broken ?? REJECTION_TITLES[verdict]) : NOT_REACHED, one]] as const,
         ),
       ),
     )
@@ -54,17 +56,17 @@ export class Details {
     this.element.scrollTop = 0
   }
 
-  private loadBlock(number: number): Promise<readonly TraceLine[]> {
+  private loadBlock(number: number): Promise<readonly PageLine[]> {
     const cachedBlock = this.blocks.get(number)
     if (cachedBlock !== undefined) return cachedBlock
-    const unpacked = unpack<readonly TraceLine[]>(`block-${number}`)
+    const unpacked = unpack<readonly PageLine[]>(`block-${number}`)
     this.blocks.set(number, unpacked)
     const [first] = this.blocks.keys()
     if (this.blocks.size > BLOCKS_MAX && first !== undefined) this.blocks.delete(first)
     return unpacked
   }
 
-  private renderSections(event: number, line: TraceLine): readonly HTMLElement[] {
+  private renderSections(event: number, line: PageLine): readonly HTMLElement[] {
     const { trace } = this
     const { machine, name, ceph } = trace.actionOf(event)
     const rejected = this.rejected.get(event)
@@ -76,7 +78,7 @@ export class Details {
         'p',
         { class: 'quiet' },
         eventLink(event, `Event ${formatCount(event + 1)}`),
-        ` ${MACHINE_LABELS[machine]}, line ${formatCount(lineIndex + 1)} of its monitor’s trace`,
+        ` ${MACHINE_LABELS[machine]}, ${line.origin ?? `step ${formatCount(lineIndex + 1)} of its monitor`}`,
         ceph === '' ? '.' : `. In Ceph: ${ceph}.`,
       ),
       ...(rejected === undefined ? [] : [rejectionView(line, ...rejected)]),
@@ -93,7 +95,7 @@ export class Details {
   }
 
   /** The statechart's transitions from the mode before the event; the one that it has taken is marked. */
-  private renderTransitions(line: TraceLine): readonly HTMLElement[] {
+  private renderTransitions(line: PageLine): readonly HTMLElement[] {
     const mode = String(line.before['mode'])
     const items = this.trace.data.transitions
       .filter(({ machine, from }) => machine === line.machine && from === mode)

@@ -7,6 +7,7 @@ import { filtersView } from './filters.ts'
 import { bindKeys } from './keys.ts'
 import { Overview } from './overview.ts'
 import { Rows } from './rows.ts'
+import { searchView } from './search.ts'
 import { coverageView, firstRejected, legendView, verdictView, worstVerdictOf } from './summary.ts'
 import { Trace } from './trace.ts'
 import { unpack } from './unpack.ts'
@@ -24,8 +25,6 @@ const eventInHash = (): number | undefined => {
 const followLinks = (chosen: () => number, goToEvent: (event: number) => void): void => {
   document.addEventListener('click', ({ target }) => {
     if (!(target instanceof HTMLAnchorElement)) return
-    // Keys and clicks in the chart do not update the URL, so the current event is written to it first.
-    history.replaceState(null, '', `#${chosen() + 1}`)
     if (target.hash === location.hash) goToEvent(chosen())
   })
   addEventListener('hashchange', () => goToEvent(eventInHash() ?? chosen()))
@@ -40,6 +39,7 @@ const start = async (): Promise<void> => {
 
   const choose = (event: number, isCentred = true): void => {
     chosen = event
+    history.replaceState(null, '', `#${event + 1}`)
     chart.select(event, isCentred)
     void details.show(event)
     updateStatus()
@@ -79,8 +79,9 @@ const start = async (): Promise<void> => {
         'div',
         { class: 'tools' },
         filtersView(trace, (filter) => show(new Rows(trace, filter))),
+        searchView(trace, () => chosen, choose),
         status,
-        ...coverageView(trace),
+        ...(trace.data.transitions.length === 0 ? [] : coverageView(trace)),
         ...legendView(),
       ),
     ),

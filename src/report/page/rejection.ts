@@ -39,13 +39,10 @@ export const rejectionView = (
     { class: 'rejection' },
     el('h3', {}, title),
     el('ul', {}, ...reason.split('; ').map((one) => el('li', {}, one))),
-    el(
-      'h4',
-      {},
-      successors.length === 0
-        ? `The specification allows no event of mon.${line.node} here`
-        : `The specification allows these events of mon.${line.node} here`,
-    ),
+    // Not every check lists them.
+    successors.length === 0
+      ? ''
+      : el('h4', {}, `The specification allows these events of mon.${line.node} here`),
     // Successors by the same action come first.
     ...[...successors]
       .sort((a, b) => Number(b.action === line.action) - Number(a.action === line.action))

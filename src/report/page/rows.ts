@@ -7,7 +7,13 @@ export interface Filter {
 }
 
 /** The labels of the filter choices that cover more than one action. */
-export const KINDS = { all: 'all events', election: 'the election', paxos: 'Paxos', modes: 'changes of mode' }
+export const KINDS = {
+  all: 'all events',
+  election: 'the election',
+  paxos: 'Paxos',
+  roles: 'changes of role',
+  modes: 'changes of mode',
+}
 
 export class Rows {
   readonly events: Int32Array
@@ -17,9 +23,10 @@ export class Rows {
     const isActionShown = actions.map(
       ({ machine, name }) => kind === 'all' || kind === machine || kind === `${machine} ${name}`,
     )
-    const lastModes = trace.data.monitors.map(() => -1)
+    const names = trace.data.modes.map((mode) => (kind === 'roles' ? mode.split('.')[0] : mode))
+    const lastModes = trace.data.monitors.map((): string | undefined => undefined)
     const isModeChange = (event: number, monitor: number): boolean => {
-      const mode = events.mode[event] ?? -1
+      const mode = names[events.mode[event] ?? -1]
       const isChange = mode !== lastModes[monitor]
       lastModes[monitor] = mode
       return isChange
@@ -28,7 +35,9 @@ export class Rows {
     for (let event = 0; event < trace.eventCount; event++) {
       const monitor = trace.monitorOf(event)
       const isShown =
-        kind === 'modes' ? isModeChange(event, monitor) : isActionShown[events.action[event] ?? 0] === true
+        kind === 'modes' || kind === 'roles'
+          ? isModeChange(event, monitor)
+          : isActionShown[events.action[event] ?? 0] === true
       if (isShown && monitors.has(monitor)) shownEvents.push(event)
     }
     this.events = Int32Array.from(shownEvents)

@@ -31,12 +31,13 @@ export const firstRejected = (checks: readonly CheckResult[]): number | undefine
   checks.find(({ rejected }) => rejected.length > 0)?.rejected[0]?.event
 
 export const verdictView = (trace: Trace): HTMLElement => {
-  const { checks, conclusion } = trace.data
+  const { checks, conclusion, brokenProperty } = trace.data
   const isIncomplete = conclusion?.verdict === 'notChecked' && worstVerdictOf(trace.data) !== 'violates'
   const verdict = isIncomplete ? 'outOfModel' : worstVerdictOf(trace.data)
   const isAccepted = verdict === 'conforms' && conclusion?.by === 'tlc'
   const rejected = firstRejected(checks)
-  const checkSummaries = checks.map(
+  const title = isIncomplete ? INCOMPLETE_TITLE : isAccepted ? TLC_TITLE : TITLES[verdict]
+  const checkSummaries = (brokenProperty === undefined ? checks : []).map(
     (check) =>
       `${MACHINE_LABELS[check.machine]} ${VERDICT_TEXTS[check.verdict]}` +
       (check.takenCount === 0
@@ -46,7 +47,11 @@ export const verdictView = (trace: Trace): HTMLElement => {
   return el(
     'section',
     { class: `verdict ${verdict}`, 'aria-label': 'Verdict' },
-    el('h2', {}, isIncomplete ? INCOMPLETE_TITLE : isAccepted ? TLC_TITLE : TITLES[verdict]),
+    el(
+      'h2',
+      {},
+      brokenProperty === undefined ? title : `A counterexample: the specification breaks ${brokenProperty}`,
+    ),
     el(
       'p',
       {},
@@ -95,7 +100,7 @@ export const legendView = (): readonly HTMLElement[] =>
       {},
       'An arrow connects the event that sent a message with the one that received it. A short dashed arrow is a message that was not received within the trace; a short solid arrow leads to an event that is filtered out or missing.',
     ),
-    el('h2', {}, 'Keys, in the chart'),
+    el('h2', {}, 'Keys'),
     el(
       'dl',
       {},

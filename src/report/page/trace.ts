@@ -96,10 +96,4 @@ export class Trace {
       peers.push({ monitor: to[message] ?? NONE, event: received[message] ?? NONE })
     return peers
   }
-
-  /** The event of the same monitor that is `steps` later, or `event` itself if there is none. */
-  neighbour(event: number, steps: number): number {
-    const monitorEvents = this.eventsByMonitor[this.monitorOf(event)] ?? new Int32Array()
-    return monitorEvents[lastUpTo(monitorEvents, event) + steps] ?? event
-  }
 }

@@ -72,6 +72,12 @@ describe('the page of a recorded trace', () => {
     }
   })
 
+  it('shows where the trace of each monitor ends, so that a killed leader does not seem to lead', () => {
+    const { events, modes } = page.data
+    for (const monitor of MONITORS.keys())
+      equal(modes[events.mode[events.monitor.lastIndexOf(monitor)] ?? 0], 'trace ends')
+  })
+
   it('names for every action its operator in the specification and its function in Ceph', () => {
     const { actions, definitions } = page.data
     const text = (name: string): string | undefined =>

@@ -1,0 +1,174 @@
+/** Shows a counterexample of MonElection or MonPaxos on the page of traces. A step gets an event for each monitor that it concerns. */
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { dirname, join, relative } from 'node:path'
+import { buildPage, type Page } from '../../src/report/make-page.ts'
+import type { LinePosition, Message } from '../../src/report/match-messages.ts'
+import { packPage } from '../../src/report/pack-page.ts'
+import type { Machine } from '../../src/report/page-data.ts'
+import type { TraceLine } from '../../src/trace/line.ts'
+import { type Model, SPEC } from './manifest.ts'
+import { stateChanges, valueText } from './steps.ts'
+import { asItems, byRank, formatValue, parseState, type TlaState, type TlaValue } from './tla-value.ts'
+import type { TraceState } from './tlc-output.ts'
+
+const ROOT = join(SPEC, '..')
+const TEMPLATE = join(ROOT, 'dist/report/page.html')
+const MODULES = ['MonElection', 'MonPaxos']
+const RECEIVES = /^(?:Handle|Receive|Ignore)/
+const OF_A_MONITOR = /^(?:mon|disk|outbox|net)\b/
+
+interface Violation {
+  readonly property: string
+  readonly trace: readonly TraceState[]
+}
+
+type Fields = Readonly<Record<string, string>>
+
+/** The fields of nested records, by their paths. */
+const flatten = (value: TlaValue | undefined, path: string): Fields => {
+  if (value?._tag !== 'Record') return value === undefined ? {} : { [path]: valueText(value) }
+  return Object.fromEntries(
+    [...value.fields].flatMap(([name, field]) =>
+      Object.entries(flatten(field, path === '' ? name : `${path}.${name}`)),
+    ),
+  )
+}
+
+const monitorFields = (state: TlaState, rank: number): Fields => ({
+  ...flatten(byRank(state.get('mon'))[rank], ''),
+  ...flatten(byRank(state.get('disk'))[rank], 'disk'),
+  ...flatten(byRank(state.get('outbox'))[rank], 'outbox'),
+})
+
+/** What a step does to the queue from one monitor to another. */
+interface QueueChange {
+  readonly from: number
+  readonly to: number
+  readonly removed: readonly TlaValue[]
+  readonly added: readonly TlaValue[]
+}
+
+const queueChanges = (before: TlaState, after: TlaState): readonly QueueChange[] =>
+  byRank(before.get('net')).flatMap((queues, from) =>
+    byRank(queues).map((queue, to) => {
+      const [old, changed] = [asItems(queue), asItems(byRank(byRank(after.get('net'))[from])[to])]
+      const texts = changed.map(formatValue)
+      const count = [...old, undefined].findIndex((_, at) =>
+        old.slice(at).every((item, i) => formatValue(item) === texts[i]),
+      )
+      return { from, to, removed: old.slice(0, count), added: changed.slice(old.length - count) }
+    }),
+  )
+
+class Behaviour {
+  readonly perNode: TraceLine[][]
+  readonly events: LinePosition[] = []
+  readonly messages: Message[] = []
+  private readonly machine: Machine
+  /** The indexes in `messages` of those in transit, by sender and receiver. */
+  private readonly queues = new Map<string, number[]>()
+
+  constructor(machine: Machine, size: number) {
+    this.machine = machine
+    this.perNode = Array.from({ length: size }, () => [])
+  }
+
+  add(step: number, { state: old }: TraceState, { action, state }: TraceState): void {
+    const [before, after] = [parseState(old), parseState(state)]
+    const changes = queueChanges(before, after)
+    const taken = changes.find(({ removed }) => removed.length > 0)
+    const received = RECEIVES.test(action) ? taken : undefined
+    const concerned = [...this.perNode.keys()].filter(
+      (rank) =>
+        rank === received?.to ||
+        changes.some(({ from, added }) => from === rank && added.length > 0) ||
+        JSON.stringify(monitorFields(before, rank)) !== JSON.stringify(monitorFields(after, rank)),
+    )
+    const positionOf = (monitor: number): LinePosition => ({
+      monitor,
+      at: this.perNode[monitor]?.length ?? 0,
+    })
+    for (const change of changes) this.move(change, change === received, positionOf)
+    const others = stateChanges(old, state).filter(([path]) => !OF_A_MONITOR.test(path))
+    for (const rank of concerned.length > 0 ? concerned : [taken?.to ?? 0]) {
+      const message = rank === received?.to ? flatten(received.removed[0], '') : {}
+      this.events.push(positionOf(rank))
+      this.perNode[rank]?.push({
+        node: String(rank),
+        n: step,
+        machine: this.machine,
+        action,
+        args: { ...message, ...Object.fromEntries(others) },
+        before: monitorFields(before, rank),
+        after: monitorFields(after, rank),
+        out: changes.flatMap(({ from, to, added }) =>
+          from === rank ? added.map((item) => ({ ...flatten(item, ''), to })) : [],
+        ),
+      })
+    }
+  }
+
+  private move(
+    { from, to, removed, added }: QueueChange,
+    isReceived: boolean,
+    positionOf: (rank: number) => LinePosition,
+  ): void {
+    const queue = this.queues.get(`${from} ${to}`) ?? []
+    this.queues.set(`${from} ${to}`, queue)
+    const [first = -1] = queue.splice(0, removed.length)
+    const message = this.messages[first]
+    if (isReceived && message !== undefined) this.messages[first] = { ...message, received: positionOf(to) }
+    for (let i = 0; i < added.length; i++)
+      queue.push(this.messages.push({ sent: positionOf(from), received: undefined, from, to }) - 1)
+  }
+}
+
+/** Returns undefined if the initial state already breaks the property. */
+export const counterexamplePage = (
+  title: string,
+  machine: Machine,
+  { property, trace }: Violation,
+): Page | undefined => {
+  // The last item of a liveness violation only describes the loop.
+  const [initial, ...steps] = trace.filter(({ state }) => state !== '')
+  if (initial === undefined) return undefined
+  const behaviour = new Behaviour(machine, byRank(parseState(initial.state).get('mon')).length)
+  for (const [at, step] of steps.entries()) behaviour.add(at + 1, steps[at - 1] ?? initial, step)
+  const { perNode, events, messages } = behaviour
+  const last = events.at(-1)
+  if (last === undefined) return undefined
+  const loop = trace.find(({ state }) => state === '')?.action
+  const text = loop ?? `TLC has reached a state that breaks it in ${steps.length} steps`
+  const rejected = [{ node: String(last.monitor), line: last.at, reason: text, successors: [] }]
+  const read = (file: string): string => readFileSync(join(SPEC, file), 'utf8')
+  return buildPage({
+    title,
+    monitors: [...perNode.keys()].map(String),
+    perNode,
+    verdict: {
+      lines: {},
+      checks: [{ machine, verdict: 'violates', takenCount: 0, fieldCount: 0, rejected }],
+      conclusion: { by: 'tlc', verdict: 'violates', text },
+    },
+    transitions: { election: new Set(), paxos: new Set() },
+    spec: { modules: new Map(MODULES.map((name) => [name, read(`${name}.tla`)])), names: read('names.md') },
+    originOf: ({ n }) => `step ${n} of the counterexample`,
+    counterexample: { property, events, messages },
+  })
+}
+
+/** Writes the page into `.cache/counterexample`. Returns a line with its path, or none for other specifications. */
+export const writeCounterexamplePage = ({ name, module }: Model, violation: Violation): readonly string[] => {
+  const machine = module.startsWith('MCMonElection')
+    ? 'election'
+    : module.startsWith('MCMonPaxos')
+      ? 'paxos'
+      : undefined
+  const page = machine && counterexamplePage(name, machine, violation)
+  if (page === undefined) return []
+  if (!existsSync(TEMPLATE)) return ['After `make build`, this command also writes these steps as a page.']
+  const file = join(ROOT, '.cache/counterexample', `${name.replace('/', '-')}.html`)
+  mkdirSync(dirname(file), { recursive: true })
+  writeFileSync(file, packPage(readFileSync(TEMPLATE, 'utf8'), page))
+  return [`page: ${relative(process.cwd(), file)}`]
+}

@@ -1,0 +1,38 @@
+/** Searches the events for a version, such as `12` or `v12`, or for a part of an action's name or of its note. */
+import { el } from './dom.ts'
+import type { Trace } from './trace.ts'
+
+/** Returns the first match after the event `from`; the search continues at the beginning. */
+const findNext = (trace: Trace, query: string, from: number): number | undefined => {
+  const version = /^v?(\d+)$/.exec(query)?.[1]
+  const matches = (event: number): boolean => {
+    const note = trace.noteOf(event)
+    return version === undefined
+      ? `${trace.actionOf(event).name} ${note}`.toLowerCase().includes(query)
+      : note.split(/[ ,]/).includes(`v${version}`)
+  }
+  for (let offset = 1; offset <= trace.eventCount; offset++) {
+    const event = (from + offset) % trace.eventCount
+    if (matches(event)) return event
+  }
+  return undefined
+}
+
+/** Creates the search field. Enter selects the next match. */
+export const searchView = (
+  trace: Trace,
+  chosen: () => number,
+  choose: (event: number) => void,
+): HTMLElement => {
+  const label = 'Find a version or action'
+  const input = el('input', { type: 'search', placeholder: label, 'aria-label': label })
+  input.addEventListener('input', () => input.setCustomValidity(''))
+  input.addEventListener('keydown', ({ key }) => {
+    if (key !== 'Enter') return
+    const event = findNext(trace, input.value.trim().toLowerCase(), chosen())
+    input.setCustomValidity(event === undefined ? 'No event matches.' : '')
+    if (event === undefined) input.reportValidity()
+    else choose(event)
+  })
+  return input
+}

@@ -1,0 +1,57 @@
+/** What a developer is shown after a change of a specification. */
+import assert from 'node:assert/strict'
+import * as E from 'fp-ts/lib/Either.js'
+import { counterexamplePage } from '../../../conformance/tlc/counterexample-page.ts'
+import { counterexampleText } from '../../../conformance/tlc/steps.ts'
+import { withCount } from '../../../conformance/tlc/update-count.ts'
+import { explainRefusal } from '../../../conformance/trace/difference.ts'
+
+describe('a refusal by TLC', () => {
+  it('names the field that differs as the trace does, with both values', () => {
+    const collect = (last: number): string => `<<[op |-> "COLLECT", pn |-> 100, last |-> ${last}]>>`
+    assert.equal(
+      explainRefusal(`MonPaxos asks for DIFFERING <<${collect(3)}, ${collect(4711)}>>`),
+      'MonPaxos asks for output 1 (COLLECT).lastCommitted = 3, but the trace has 4711',
+    )
+    assert.equal(
+      explainRefusal(`DIFFERING <<<<>>, ${collect(3)}>>`),
+      'output 1 = nothing, but the trace has COLLECT',
+    )
+  })
+})
+
+describe('a counterexample', () => {
+  const state = (mode: string, queue: string): string =>
+    `/\\ mon = (0 :> [mode |-> "candidate"] @@ 1 :> [mode |-> "${mode}"])\n` +
+    `/\\ net = (0 :> (0 :> <<>> @@ 1 :> <<${queue}>>) @@ 1 :> (0 :> <<>> @@ 1 :> <<>>))`
+  const trace = [
+    { action: 'Initial', state: state('probing', '') },
+    { action: 'EpochPersisted', state: state('probing', '[kind |-> "propose", epoch |-> FALSE]') },
+    { action: 'ReceivePropose', state: state('deferring', '') },
+  ]
+
+  it('has a page with its monitors, its messages and the step that breaks the property', () => {
+    const data = counterexamplePage('model', 'election', { property: 'OneLeader', trace })?.data
+    assert.deepEqual(data?.events.monitor, [0, 1])
+    assert.deepEqual(data.messages, { sent: [0], received: [1], from: [0], to: [1] })
+    assert.deepEqual([data.brokenProperty, data.checks[0]?.rejected[0]?.event], ['OneLeader', 1])
+  })
+
+  it('shows empty fields if it breaks TypeOK', () => {
+    assert.match(
+      counterexampleText('MCMonElection', { property: 'TypeOK', trace: trace.slice(0, 2) }),
+      /epoch.*FALSE/,
+    )
+  })
+})
+
+describe('a new count of states', () => {
+  const manifest = (count: number): string =>
+    `{"name": "A-b", "distinct": 10}, {"name": "A", "distinct": ${count}}`
+
+  it('is entered for its model alone, and a smaller one only with consent', () => {
+    assert.deepEqual(withCount(manifest(10), 'A', 120, false), E.right(manifest(120)))
+    assert.ok(E.isLeft(withCount(manifest(10), 'A', 9, false)))
+    assert.deepEqual(withCount(manifest(10), 'A', 9, true), E.right(manifest(9)))
+  })
+})

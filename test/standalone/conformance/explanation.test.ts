@@ -23,6 +23,7 @@ describe('a refusal by TLC', () => {
 describe('a counterexample', () => {
   const state = (mode: string, queue: string): string =>
     `/\\ mon = (0 :> [mode |-> "candidate"] @@ 1 :> [mode |-> "${mode}"])\n` +
+    '/\\ disk = (0 :> 0 @@ 1 :> 0)\n/\\ outbox = (0 :> <<>> @@ 1 :> <<>>)\n' +
     `/\\ net = (0 :> (0 :> <<>> @@ 1 :> <<${queue}>>) @@ 1 :> (0 :> <<>> @@ 1 :> <<>>))`
   const trace = [
     { action: 'Initial', state: state('probing', '') },

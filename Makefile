@@ -67,7 +67,7 @@ test: install ## run the tests that need only Node.js
 	@tools/ci/test
 
 check: build ## model checking: the specifications, the code and a real trace; needs Java: make check [ONLY=graph/paxos]
-	@tools/ci/fetch-rocksdb
+	@bin/monclave fetch
 	@$(NODE_TS) $$(tools/ci/v8-options) conformance/check/main.ts $(ONLY)
 
 ci: ## run the tests and checks of CI, for up to an hour: make ci [TIER=nightly]; as root, INSTALL=1 installs the programs that they need
@@ -108,10 +108,6 @@ simulation-judge: build ### compare the PGs of simulated OSDs with those of real
 bench: build ## compare with ceph-mon; docs/reference/figures.md lists the benchmarks: make bench [ARGS="--rows quorum"]
 	$(TSX) tools/bench/main.ts $(ARGS)
 
-# `make bench-NAME` is `make bench ARGS="--rows NAME"`.
-$(addprefix bench-,cluster disaster lease library map page recorder soak steps store trace watch whatif): build
-	$(TSX) tools/bench/main.ts --rows $(@:bench-%=%) $(if $(and $(OSDS),$(filter bench-disaster,$@)),--osds $(OSDS)) $(ARGS)
-
 spec: install ## check the TLA+ models with TLC: make spec [MODEL=name]
 	@$(NODE_TS) conformance/tlc/run.ts $(if $(TIER),--tier $(TIER)) $(MODEL)
 
@@ -127,7 +123,7 @@ beyond-bounds: install ### replay random behaviours of five monitors on the code
 if_short = $(if $(filter-out 0 no false,$(SHORT)),$(1),$(2))
 
 nightly: build ### compare whole monitors with large models, run beyond-bounds and mutants, then continue the two largest: make nightly [ARGS="--minutes 480"] [SHORT=1]
-	@tools/ci/fetch-rocksdb
+	@bin/monclave fetch
 	$(NODE_TS) conformance/graph/quorum/graph.ts $(call if_short,MonQuorum-probes,MonQuorum-strict-any MonQuorum-return MonQuorum)
 	$(NODE_TS) conformance/graph/membership/graph.ts $(call if_short,syncs,MonMembership)
 	mocha --fail-zero $(call if_short,--grep 'a monitor restarts @nightly' test/java/conformance/graph/lease.test.cpu.ts,--grep @nightly 'test/{standalone,java}/**/*.test*.ts')
@@ -147,7 +143,7 @@ differential: build ### send random commands to our monitor and to Ceph's, and c
 	$(TSX) tools/differential/main.ts $(ARGS)
 
 thrash: build ### let daemons and sites fail under clients that check their data, as root: make thrash [ARGS="--minutes 60 --seed 1"]
-	@tools/ci/fetch-rocksdb
+	@bin/monclave fetch
 	@$(TSX) tools/thrash/main.ts $(ARGS)
 
 mutants: install ### put known bugs into the code, and print which test finds each: make mutants [ONLY=leases] [ARGS=--remember|--promises|--check]

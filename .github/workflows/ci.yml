@@ -78,7 +78,7 @@ jobs:
       options: --init --privileged
     timeout-minutes: 60
     steps:
-      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git make maven default-jre-headless iproute2 nftables
+      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git make default-jre-headless iproute2 nftables
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:

@@ -16,7 +16,7 @@ jobs:
     container: debian:bookworm
     timeout-minutes: 350
     steps:
-      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git make maven default-jre-headless zstd
+      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git make default-jre-headless zstd
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
@@ -59,7 +59,7 @@ jobs:
       - uses: actions/setup-node@v7
         with:
           node-version: 24
-      - run: tools/ci/packages && tools/ci/ceph-root .cache/ceph-root/forky forky && tools/ci/fetch-rocksdb
+      - run: tools/ci/packages && tools/ci/ceph-root .cache/ceph-root/forky forky && bin/monclave fetch
       - run: make thrash ARGS="--minutes 60"
       - if: failure()
         uses: actions/upload-artifact@v7
@@ -81,7 +81,7 @@ jobs:
       - uses: actions/setup-node@v7
         with:
           node-version: 24
-      - run: tools/ci/packages && make build && tools/ci/fetch-rocksdb
+      - run: tools/ci/packages && make build && bin/monclave fetch
       - run: for suite in trixie forky; do tools/ci/ceph-root .cache/ceph-root/$suite $suite; done
       - run: npx mocha --exit --fail-zero --forbid-pending test/privileged/cluster/whole-upgrade.test.ts
 

@@ -2,7 +2,8 @@
 import { createReadStream } from 'node:fs'
 import { open } from 'node:fs/promises'
 import { pipeline } from 'node:stream'
-import { StringDecoder } from 'node:string_decoder'
+import { TextDecoder } from 'node:util'
+import { encodingOf } from '../../src/base/text.ts'
 import { createGunzip } from 'node:zlib'
 import * as E from 'fp-ts/lib/Either.js'
 import { describeSystemError } from '../../src/node/os/system-error.ts'
@@ -33,21 +34,6 @@ const readChunks = async (path: string): Promise<AsyncIterable<Buffer>> => {
 }
 
 /**
- * Chooses a UTF-8 or UTF-16 decoder from the first two bytes; Windows shells write UTF-16. Without a byte order mark, UTF-16 is recognized
- * by the zero byte in the first character, which is ASCII.
- */
-const decoderFor = ([first, second]: Buffer): ((chunk: Buffer) => string) => {
-  const isLittleEndian = (first === 0xff && second === 0xfe) || (first !== 0 && second === 0)
-  const isBigEndian = (first === 0xfe && second === 0xff) || (first === 0 && second !== 0)
-  if (isLittleEndian || isBigEndian) {
-    const utf16 = new TextDecoder(isLittleEndian ? 'utf-16le' : 'utf-16be')
-    return (chunk) => utf16.decode(chunk, { stream: true })
-  }
-  const utf8 = new StringDecoder()
-  return (chunk) => utf8.write(chunk)
-}
-
-/**
  * Yields the lines in chunks, without trailing white space or a byte order mark. The file may be UTF-8 or UTF-16, and gzipped.
  * A last line without a newline is left out: a crash or a copy has cut it short.
  *
@@ -55,11 +41,10 @@ const decoderFor = ([first, second]: Buffer): ((chunk: Buffer) => string) => {
  */
 export async function* linesOf(path: string): AsyncGenerator<readonly string[]> {
   let rest = ''
-  let decode: ReturnType<typeof decoderFor> | undefined
+  let decoder: TextDecoder | undefined
   for await (const chunk of await readChunks(path)) {
-    const text =
-      decode === undefined ? (decode = decoderFor(chunk))(chunk).replace(/^\ufeff/, '') : decode(chunk)
-    const lines = text.split('\n')
+    decoder ??= new TextDecoder(encodingOf(chunk))
+    const lines = decoder.decode(chunk, { stream: true }).split('\n')
     lines[0] = rest.length > LINE_CHARS_MAX ? rest : rest + (lines[0] ?? '')
     rest = lines.pop() ?? ''
     yield lines.map((line) => line.trimEnd())

@@ -66,8 +66,6 @@ const parseOptions = (args: string[]): Options => {
       copies: { type: 'string', default: '10' },
       simulated: { type: 'boolean', default: false },
       'no-graph': { type: 'boolean', default: false },
-      // `--whole` is accepted but has no effect: every step is always checked.
-      whole: { type: 'boolean' },
       keep: { type: 'string' },
       report: { type: 'string' },
     },

@@ -42,28 +42,25 @@ export const textOf = (bytes: Buffer): string => {
 export const splitOptionList = (text: string): readonly string[] =>
   text.split(/[;,=\s]+/).filter((item) => item !== '')
 
-const UTF16_LE = Buffer.from([0xff, 0xfe])
-const UTF16_BE = Buffer.from([0xfe, 0xff])
-const BYTE_ORDER_MARK = '\ufeff'
+/** The encoding of a file that begins with `head`. Windows shells write UTF-16, which has a byte order mark, or zero bytes beside ASCII. */
+export const encodingOf = (head: Buffer): 'utf-8' | 'utf-16le' | 'utf-16be' => {
+  const hex = head.toString('hex', 0, 16)
+  if (/^(?:fffe|(?:(?:0[9ad]|[2-7].)00){8})/.test(hex)) return 'utf-16le'
+  return /^(?:feff|(?:00(?:0[9ad]|[2-7].)){8})/.test(hex) ? 'utf-16be' : 'utf-8'
+}
 
 /**
- * Decodes a UTF-8 or UTF-16 text file. A byte order mark indicates whether the file is UTF-16, and is removed.
+ * Decodes a text file, without its byte order mark. Invalid UTF-8 is preserved, as by `textOf`.
  * In a file without any newline, carriage returns are converted to newlines.
  *
  * Differs (accepts): Keyrings, ceph.conf and the secrets of `osd new` may begin with a byte order mark and may be UTF-16.
  *          Ceph's monitor (16.2.15) terminates when a client sends it a keyring or ceph.conf with a byte order mark, and refuses UTF-16.
  */
 export const fileText = (bytes: Buffer): string => {
-  const [isLittleEndian, isBigEndian] = [UTF16_LE, UTF16_BE].map((mark) => bytes.subarray(0, 2).equals(mark))
-  const hasEvenLength = bytes.length % 2 === 0
+  const encoding = encodingOf(bytes)
   const text =
-    hasEvenLength && isLittleEndian === true
-      ? bytes.toString('utf16le')
-      : hasEvenLength && isBigEndian === true
-        ? Buffer.from(bytes).swap16().toString('utf16le')
-        : textOf(bytes)
-  const textWithoutBom = text.startsWith(BYTE_ORDER_MARK) ? text.slice(1) : text
-  return textWithoutBom.includes('\n') ? textWithoutBom : textWithoutBom.replaceAll('\r', '\n')
+    encoding === 'utf-8' && !isUtf8(bytes) ? textOf(bytes) : new TextDecoder(encoding).decode(bytes)
+  return text.includes('\n') ? text : text.replaceAll('\r', '\n')
 }
 
 /** Length of the UTF-8 sequence that begins with `first`. */

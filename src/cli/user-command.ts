@@ -1,9 +1,8 @@
 /** The command that `monclave run -- COMMAND` runs beside its cluster. */
 import { spawn } from 'node:child_process'
 import { randomUUID } from 'node:crypto'
-import { existsSync } from 'node:fs'
 import { constants } from 'node:os'
-import { delimiter, join } from 'node:path'
+import { isInstalled } from '../launch/ceph-programs.ts'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { PYTHON } from '../launch/ceph-root.ts'
 import { hasExited } from '../launch/child-process.ts'
@@ -48,10 +47,6 @@ const stopLeftovers = async (id: string, print: (text: string) => void): Promise
   killRun(id)
 }
 
-const isInPath = (program: string): boolean =>
-  program.includes('/') ||
-  (process.env['PATH'] ?? '').split(delimiter).some((directory) => existsSync(join(directory, program)))
-
 /**
  * Starts an idle shell in this process group, to detect signals that are sent to the whole group, as a terminal sends Ctrl-C. Node.js
  * does not report whether a signal was sent to the group or to this process alone. The returned function stops the shell, and resolves with
@@ -87,7 +82,7 @@ export const startUserCommand = (
   const ended = new Promise<number>((resolve) => {
     child.once('error', (error: NodeJS.ErrnoException) => {
       // EACCES is also reported for a program that does not exist, when PATH contains a directory that this user may not read.
-      const isHidden = error.code === 'EACCES' && !isInPath(program)
+      const isHidden = error.code === 'EACCES' && !(program.includes('/') || isInstalled(program))
       const why = isHidden
         ? 'No such file in the directories of PATH that can be read'
         : describeSystemError(error)

@@ -1,7 +1,7 @@
 /** Finds and starts Ceph's binaries: those installed on this machine, or those in another root file system. */
 import type { ChildProcess } from 'node:child_process'
 import { closeSync, existsSync, openSync } from 'node:fs'
-import { delimiter, join } from 'node:path'
+import which from 'which'
 import * as E from 'fp-ts/lib/Either.js'
 import { RELEASE, releaseOfName } from '../codec/type/release.ts'
 import { trySystemCall } from '../node/os/system-error.ts'
@@ -48,8 +48,7 @@ export const findPrograms = async (
 }
 
 /** Whether `program` exists in a directory on the PATH. */
-export const isInstalled = (program: string): boolean =>
-  (process.env['PATH'] ?? '').split(delimiter).some((directory) => existsSync(join(directory, program)))
+export const isInstalled = (program: string): boolean => which.sync(program, { nothrow: true }) !== null
 
 const listWithVerb = (programs: readonly string[]): string =>
   `${programs.join(', ')} ${programs.length === 1 ? 'is' : 'are'}`

@@ -2,7 +2,6 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { readFileSync } from 'node:fs'
 import { trySystemCall } from '../node/os/system-error.ts'
-import { proxyFor, readVariable } from '../node/proxy.ts'
 import { runForOutput } from './child-process.ts'
 import keys from './debian-keys.json' with { type: 'json' }
 
@@ -56,18 +55,18 @@ export const debianKeyring = (): Buffer =>
  * the first translates them; a proxy for HTTPS usually serves HTTP too. The second changes nothing, for an internal mirror that such
  * a proxy cannot reach. Source: apt-transport-http(1).
  */
-export const proxyRoutes = (mirror: string, env: NodeJS.ProcessEnv): readonly NodeJS.ProcessEnv[] => {
-  const firstOf = (...names: readonly string[]): string | undefined =>
-    names.flatMap((name) => readVariable(env, name) ?? [])[0]?.replace(/^(?!\w+:\/\/)/, 'http://')
+export const proxyRoutes = (env: NodeJS.ProcessEnv): readonly NodeJS.ProcessEnv[] => {
+  const valueOf = (...names: readonly string[]): string | undefined =>
+    names.flatMap((name) => [env[name.toLowerCase()], env[name]]).find(Boolean)
+  const firstOf = (...names: readonly string[]) => valueOf(...names)?.replace(/^(?!\w+:\/\/)/, 'http://')
   const proxies = {
     http_proxy: firstOf('HTTP_PROXY', 'ALL_PROXY', 'HTTPS_PROXY'),
     https_proxy: firstOf('HTTPS_PROXY', 'ALL_PROXY'),
   }
   if (proxies.http_proxy === undefined) return [{}]
-  // apt knows neither networks nor ports nor `*` in no_proxy.
-  const url = URL.canParse(mirror) ? new URL(mirror) : undefined
-  const isDirect = url !== undefined && proxyFor(url, { ...env, all_proxy: proxies.http_proxy }) === undefined
-  const direct = [readVariable(env, 'NO_PROXY') ?? [], isDirect ? url.hostname : []].flat().join(',')
-  const translated = { ...proxies, no_proxy: direct || undefined }
+  const direct = valueOf('NO_PROXY')
+  // apt does not know `*`.
+  if (direct === '*') return [{ http_proxy: undefined, https_proxy: undefined }]
+  const translated = { ...proxies, no_proxy: direct }
   return Object.entries(translated).every(([name, value]) => env[name] === value) ? [{}] : [translated, {}]
 }

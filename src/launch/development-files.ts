@@ -107,9 +107,8 @@ Cflags: -I\${includedir} -D_FILE_OFFSET_BITS=64
 Libs: -L\${libdir} -l${library}
 `
 
-/** Adds the files of pkg-config to unpacked packages, and the linker for earlier releases of Monclave, which may share the cache. */
+/** Adds the files of pkg-config to unpacked packages. */
 export const writeBuildFiles = (directory: string, version: string): void => {
-  writeLinker(join(directory, 'linker'), '..')
   mkdirSync(join(directory, 'pkgconfig-monclave'))
   for (const library of CLIENT_LIBRARIES)
     for (const name of [library, `lib${library}`])
@@ -119,7 +118,7 @@ export const writeBuildFiles = (directory: string, version: string): void => {
 const LINK_NAME = 'ceph-dev'
 const linkerDirectory = ({ directory }: Located): string => join(directory, 'ceph-linker')
 
-/** Gives the cluster a link to `files`, and a linker. That is written here, because the one in the cache may be of an earlier release. */
+/** Gives the cluster a link to `files`, and a linker. */
 export const useDevelopmentFiles = (cluster: Located, files: string | undefined): void => {
   const link = join(cluster.directory, LINK_NAME)
   for (const path of [link, linkerDirectory(cluster)]) rmSync(path, { recursive: true, force: true })

@@ -5,6 +5,7 @@ import { spawnSync } from 'node:child_process'
 import { existsSync, readdirSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { gunzipSync } from 'node:zlib'
+import { encodingOf, fileText } from '../base/text.ts'
 import { FILE_MIB_MAX, fileOfArgument, readLimited, tooLarge } from '../node/os/read-file.ts'
 import { trySystemCall } from '../node/os/system-error.ts'
 import { ALL_DUMP_NAMES } from '../whatif/dumps.ts'
@@ -32,13 +33,9 @@ const DECOMPRESSORS = [
   [/^425a68/, 'bzip2'],
 ] as const
 
-/** Converts UTF-16, as PowerShell writes it, to UTF-8. Without a byte order mark, it is recognized by the ASCII at its start. */
-const asUtf8 = (bytes: Buffer): Buffer => {
-  const head = bytes.toString('hex', 0, 16)
-  const isBigEndian = /^(?:feff|(?:00(?:0[9ad]|[2-7].)){8})/.test(head)
-  if (!isBigEndian && !/^(?:fffe|(?:(?:0[9ad]|[2-7].)00){8})/.test(head)) return bytes
-  return Buffer.from(new TextDecoder(isBigEndian ? 'utf-16be' : 'utf-16le').decode(bytes))
-}
+/** A file that is not UTF-16 may be a binary map. */
+const asUtf8 = (bytes: Buffer): Buffer =>
+  encodingOf(bytes) === 'utf-8' ? bytes : Buffer.from(fileText(bytes))
 
 const decompress = (bytes: Buffer): E.Either<string, Buffer> => {
   const magic = bytes.toString('hex', 0, 6)

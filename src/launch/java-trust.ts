@@ -3,18 +3,15 @@
  * here, because keytool would need one start of Java for each certificate.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { createHash, X509Certificate } from 'node:crypto'
-import { existsSync, readFileSync, realpathSync } from 'node:fs'
+import { createHash } from 'node:crypto'
+import { existsSync, realpathSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
-import { trySystemCall } from '../node/os/system-error.ts'
+import which from 'which'
 import { runForOutput } from './child-process.ts'
 
 const JKS = { magic: 0xfeedfeed, version: 2, certificateTag: 2, salt: 'Mighty Aphrodite' }
 /** That of Java's own store. It only protects a checksum, which Java skips if it is given no password. */
 const PASSWORD = 'changeit'
-/** The first bytes of a DER sequence whose length has two bytes. A certificate begins with two such sequences. */
-const SEQUENCE = Buffer.from([0x30, 0x82])
-const SEQUENCE_HEADER_BYTES = 4
 
 const unsigned = (value: number, bytes = 4): Buffer =>
   Buffer.from(value.toString(16).padStart(2 * bytes, '0'), 'hex')
@@ -36,18 +33,6 @@ export const encodeTrustStore = (certificates: readonly string[]): Buffer => {
   return Buffer.concat([body, checksum.update(body).digest()])
 }
 
-/** The certificates of a store that does not encrypt them, such as Java's own, in PEM. */
-const plainCertificatesOf = (store: Buffer): string => {
-  let text = ''
-  for (let at = store.indexOf(SEQUENCE); at >= 0; at = store.indexOf(SEQUENCE, at + 1)) {
-    const content = at + SEQUENCE_HEADER_BYTES
-    if (store.indexOf(SEQUENCE, content) !== content) continue
-    const der = store.subarray(at, content + store.readUInt16BE(at + SEQUENCE.length))
-    text += E.getOrElse(() => '')(E.tryCatch(() => new X509Certificate(der).toString(), String))
-  }
-  return text
-}
-
 /**
  * What the user's Java trusts so far, as a text with certificates in PEM; empty without Java. Companies add their authorities there.
  * Source: OpenJDK sun/security/ssl/TrustStoreManager.java.
@@ -59,23 +44,19 @@ export const javaAuthorities = async (env: NodeJS.ProcessEnv): Promise<string> =
   )
   const property = (name: string): string | undefined =>
     words.findLast((word) => word.startsWith(`-Djavax.net.ssl.${name}=`))?.replace(/^[^=]*=/, '')
-  const java = [...(JAVA_HOME === '' ? [] : [join(JAVA_HOME, 'bin')]), ...PATH.split(delimiter)]
-    .map((directory) => join(directory, 'java'))
-    .find((path) => existsSync(path))
-  if (java === undefined) return ''
+  const path = JAVA_HOME === '' ? PATH : [join(JAVA_HOME, 'bin'), PATH].join(delimiter)
+  const java = await which('java', { path, nothrow: true })
+  if (java === null) return ''
   const home = join(realpathSync(java), '../..')
   const defaults = ['jssecacerts', 'cacerts'].map((name) => join(home, 'lib/security', name))
-  const path = [property('trustStore') ?? '', ...defaults].find((one) => existsSync(one)) ?? ''
-  const store = trySystemCall(() => readFileSync(path))
-  if (E.isLeft(store)) return ''
-  const plain = plainCertificatesOf(store.right)
-  if (plain !== '') return plain
+  const store = [property('trustStore') ?? '', ...defaults].find((one) => existsSync(one))
+  if (store === undefined) return ''
   const list = [
     join(home, 'bin/keytool'),
     '-list',
     '-rfc',
     '-keystore',
-    path,
+    store,
     '-storepass:env',
     'STORE_PASSWORD',
   ]

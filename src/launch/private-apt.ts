@@ -65,7 +65,7 @@ export const createApt = async (
     )
   const update: Apt['update'] = async () => {
     const errors = new Set<string>()
-    for (route of proxyRoutes(mirror, process.env)) {
+    for (route of proxyRoutes(process.env)) {
       const result = await run(['update', '--error-on=any'])
       if (E.isRight(result)) return result
       errors.add(result.left)

@@ -344,9 +344,3 @@ const removeOnExit = (directory: string): ChildProcess =>
     cwd: '/',
     detached: true,
   })
-
-/** The former name of `BaseClusterOptions`. */
-export type ClusterWishes = BaseClusterOptions
-
-/** The former name of `DaemonOptions`. */
-export type DaemonWishes = DaemonOptions

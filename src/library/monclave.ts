@@ -9,9 +9,7 @@ export type { ClusterOptions } from './cluster-options.ts'
 export type {
   BaseClusterOptions,
   Cluster,
-  ClusterWishes,
   DaemonOptions,
-  DaemonWishes,
   S3Config,
 } from './cluster.ts'
 export type { GatewayIdentity, GatewayOptions, GatewayUser } from '../launch/gateway-options.ts'

@@ -4,19 +4,28 @@
  * Pausing does not help against peers that never read, or never finish a frame. So the sockets that hold the most are closed when the group
  * stays full for the stall timeout, or reaches a multiple of its limit.
  *
- * One key must not stop the others. While all other keys together fit into a reserve, only the sockets of the key that holds the most
- * are counted, paused and closed.
+ * One key must not stop the others, so only the sockets of keys that have used up their share are counted, paused and closed.
  */
+import { isFullFor, type SharedLimit } from '../base/shared-limit.ts'
 import type { Pump } from './pump.ts'
 
 /** The total is recomputed whenever this fraction of the limit has been added. */
 const CHECK_FRACTION = 1 / 32
-/** The size of the reserve, as a fraction of the limit. By default, it holds the largest frame or reply. */
-const RESERVE_FRACTION = 1 / 2
+
+/** At these multiples of the limit, sockets are closed without delay. */
+export const CLOSE_FACTOR = 2
+export const OSD_CLOSE_FACTOR = 3
+
+/** A key may hold `bytesMax`. By default, the rest of the total holds the largest frame or reply. */
+const limitOf = (bytesMax: number): SharedLimit => ({
+  keyMax: bytesMax + 1,
+  totalMax: 1.5 * bytesMax + 2,
+  reserve: 0,
+})
 
 export interface BufferingSocket {
-  /** The name of the peer's cephx key; undefined until it has logged in. */
-  readonly key?: () => string | undefined
+  /** The identity of the peer's cephx key; undefined until it has logged in. */
+  readonly key?: () => number | undefined
   readonly bytes: () => number
   /** The socket waits for this monitor, not for its peer, so the stall timeout does not run. */
   readonly isBlocked?: () => boolean
@@ -26,23 +35,17 @@ export interface BufferingSocket {
 }
 
 interface Usage {
-  readonly holder: BufferingSocket
-  readonly key: string | undefined
+  readonly key: number | undefined
   readonly bytes: number
 }
 
-/** Returns the key that holds the most, and the bytes of all other keys. */
-const largestKeyOf = (usages: readonly Usage[]): readonly [key: string | undefined, otherBytes: number] => {
-  const bytesByKey = new Map<string | undefined, number>()
-  let largestKey: string | undefined
-  let [largestBytes, total] = [0, 0]
-  for (const { key, bytes } of usages) {
-    const keyBytes = (bytesByKey.get(key) ?? 0) + bytes
-    bytesByKey.set(key, keyBytes)
-    total += bytes
-    if (keyBytes > largestBytes) [largestKey, largestBytes] = [key, keyBytes]
-  }
-  return [largestKey, total - largestBytes]
+/** Tells which keys have used up their share. What a key holds beyond its share does not count against the others. */
+const fullKeysOf = (usages: readonly Usage[], bytesMax: number): ((key: number | undefined) => boolean) => {
+  const limit = limitOf(bytesMax)
+  const bytesByKey = new Map<number | undefined, number>()
+  for (const { key, bytes } of usages) bytesByKey.set(key, (bytesByKey.get(key) ?? 0) + bytes)
+  const total = [...bytesByKey.values()].reduce((sum, bytes) => sum + Math.min(bytes, limit.keyMax), 0)
+  return (key) => isFullFor(() => bytesByKey.get(key) ?? 0, total, limit)
 }
 
 export class BufferLimiter {
@@ -54,11 +57,11 @@ export class BufferLimiter {
   private readonly limits: { readonly bufferedBytesMax: number; readonly stallTimeoutMs: number }
   private readonly closeFactor: number
   /** The keys to whose sockets the limit applies, as of the last check. */
-  private countedKeys: 'all' | { readonly only: string | undefined } = 'all'
+  private isCounted = fullKeysOf([], 0)
   private addedBytes = 0
   private fullSinceMs: number | undefined
 
-  constructor(pump: Pump, limits: BufferLimiter['limits'], closeFactor = 2) {
+  constructor(pump: Pump, limits: BufferLimiter['limits'], closeFactor = CLOSE_FACTOR) {
     this.closeFactor = closeFactor
     this.pump = pump
     this.limits = limits
@@ -82,16 +85,11 @@ export class BufferLimiter {
     if (this.holders.delete(holder) && holder === this.largest) this.fullSinceMs = undefined
   }
 
-  private isCounted(key: string | undefined): boolean {
-    return this.countedKeys === 'all' || this.countedKeys.only === key
-  }
-
   private readonly check = (): void => {
     const { bufferedBytesMax, stallTimeoutMs } = this.limits
     const all = [...this.holders].map((holder) => ({ holder, key: holder.key?.(), bytes: holder.bytes() }))
     for (const { holder, bytes } of all) if (bytes === 0) this.holders.delete(holder)
-    const [largestKey, otherBytes] = largestKeyOf(all)
-    this.countedKeys = otherBytes > RESERVE_FRACTION * bufferedBytesMax ? 'all' : { only: largestKey }
+    this.isCounted = fullKeysOf(all, bufferedBytesMax)
     const usages = all.filter(({ key }) => this.isCounted(key))
     let total = usages.reduce((sum, { bytes }) => sum + bytes, 0)
     this.addedBytes = 0

@@ -11,7 +11,7 @@
  */
 import { BLANK_ADDR, entityAddr, type AddrType, type EntityAddr } from '../codec/type/entity-addr.ts'
 import { BulkQueue } from './bulk-queue.ts'
-import { BufferLimiter, type BufferingSocket } from './buffer-limiter.ts'
+import { BufferLimiter, OSD_CLOSE_FACTOR, type BufferingSocket } from './buffer-limiter.ts'
 import type { SocketReport } from './contract.ts'
 import { COALESCE_DELAY_MS, type OptionalCrcs, READ_AHEAD_MAX, UNREAD_BYTES_MAX } from './limit.ts'
 import type { NetLimits } from './net-context.ts'
@@ -51,7 +51,7 @@ export const createSocketPool = (pump: Pump, limits: NetLimits): SocketPool => (
   input: new BufferLimiter(pump, limits),
   output: new BufferLimiter(pump, limits),
   // `osdOutput` has no stall timeout: replies to pending requests keep it over its limit for a long time, even while all OSDs are reading.
-  osdOutput: new BufferLimiter(pump, { ...limits, stallTimeoutMs: Infinity }, 3),
+  osdOutput: new BufferLimiter(pump, { ...limits, stallTimeoutMs: Infinity }, OSD_CLOSE_FACTOR),
   limits,
 })
 
@@ -66,8 +66,8 @@ interface BackPressure {
   /** Only clients and OSDs are paused when the shared buffers are full: manager and MDS beacons must arrive within seconds. */
   readonly isClient: boolean
   readonly isOsd: boolean
-  /** The name of the peer's cephx key. */
-  readonly key: string | undefined
+  /** The identity of the peer's cephx key. */
+  readonly key: number | undefined
   readonly mustWait: () => boolean
   readonly throttle: Throttle | undefined
 }
@@ -116,7 +116,7 @@ export abstract class SocketLink<Handler extends ChunkHandler> {
   private outCount = 0
   private flushScheduled = false
   private cancelLateFlush: Cancel | undefined
-  private readonly key = (): string | undefined => this.pressure?.key
+  private readonly key = (): number | undefined => this.pressure?.key
   private readonly input: BufferingSocket = {
     key: this.key,
     bytes: () => Math.max(0, this.undeliveredBytes - SMALL_FRAME_BYTES - READ_BYTES),

@@ -13,24 +13,14 @@
  * run, up to RUNS_MAX processes. Node.js' own module cache exists only since release 22, in a directory that all users share.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { randomUUID } from 'node:crypto'
-import {
-  accessSync,
-  chmodSync,
-  constants,
-  mkdirSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs'
+import { accessSync, constants, mkdirSync, readFileSync, statSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { basename, dirname, join } from 'node:path'
 import { cachedDataVersionTag } from 'node:v8'
 import { Script } from 'node:vm'
 import { CRC_SEED, crc32c } from '../codec/crc32c.ts'
 import { cachedPath, cacheDirectories, whyCacheDirectoryUntrusted } from './cache-directory.ts'
+import { replaceFileSync } from './os/replace-file.ts'
 import { isTrustedUser } from './trusted-path.ts'
 
 const HEADER_BYTES = 8
@@ -164,16 +154,8 @@ const writeCode = (codePath: string, mode: number, bytes: Buffer, script: Script
   const header = Buffer.alloc(HEADER_BYTES)
   header.writeUInt32LE(checksumOf(code, bytes))
   header.writeUInt32LE(runs, RUNS_OFFSET)
-  // Write a temporary file and rename it, because other processes may write the file at the same time.
-  const temporaryPath = `${codePath}.${randomUUID()}`
-  try {
-    writeFileSync(temporaryPath, Buffer.concat([header, code]), { flag: 'wx', mode })
-    // Set the mode explicitly: the monitor's umask would hide the file from other users who may read the script.
-    chmodSync(temporaryPath, mode)
-    renameSync(temporaryPath, codePath)
-  } finally {
-    rmSync(temporaryPath, { force: true })
-  }
+  // Other processes may write the file at the same time. Without the mode, the monitor's umask would hide it from other users.
+  replaceFileSync(codePath, Buffer.concat([header, code]), { mode })
 }
 
 /** Returns the first directory of the user's cache that exists or can be created, and that only this user can write to. */

@@ -3,22 +3,16 @@
  * The caller verifies the file against a pinned hash.
  *
  * MVNW_REPOURL specifies a repository to use instead of Maven Central, and MVNW_USERNAME and MVNW_PASSWORD are its credentials, as for
- * Maven's own wrapper. The URL may also contain the password, or point to a directory (file:). If the user has specified no repository and
- * Maven Central is unreachable, the `mvn` program is tried, because its settings may define a mirror.
- */
+ * Maven's own wrapper. The URL may also contain the password, or point to a directory (file:). */
 import * as E from 'fp-ts/lib/Either.js'
-import { execFile } from 'node:child_process'
-import { createHash, randomUUID } from 'node:crypto'
+import { createHash } from 'node:crypto'
 import type { IncomingMessage } from 'node:http'
-import { chmod, mkdir, mkdtemp, open, readFile, rename, rm } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
+import { chmod, mkdir, readFile } from 'node:fs/promises'
 import { dirname, join, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { promisify } from 'node:util'
 import { whyCacheDirectoryUntrusted } from './cache-directory.ts'
 import { httpGet } from './http-get.ts'
-
-const run = promisify(execFile)
+import { replaceFile } from './os/replace-file.ts'
 
 export interface Artifact {
   readonly group: string
@@ -38,6 +32,7 @@ const MAVEN_CENTRAL = 'https://repo.maven.apache.org/maven2'
 const FETCH_MS_MAX = 600_000
 const OK = 200
 const PARTIAL_CONTENT = 206
+const PROXY_LOGIN = 407
 const FILE_MODE = 0o644
 const DIRECTORY_MODE = 0o755
 
@@ -53,27 +48,18 @@ export const jarUrl = (artifact: Artifact, repository = MAVEN_CENTRAL): string =
     jarFileName(artifact),
   ].join('/')
 
-/**
- * Downloads the artifact's jar, or a byte range of the jar.
- *
- * Errors: one line per failed download method, with the reason.
- */
-export const fetchJar = async (
+/** Downloads the artifact's jar, or a byte range of the jar. Errors: as for `fetchUrl`. */
+export const fetchJar = (
   artifact: Artifact,
   part?: ByteRange,
   onProgress?: Progress,
 ): Promise<E.Either<string, Buffer>> => {
-  const repository = process.env['MVNW_REPOURL']
-  if (repository !== undefined && repository !== '')
-    return fetchUrl(jarUrl(artifact, withCredentials(repository)), part, onProgress)
-  const fetched = await fetchUrl(jarUrl(artifact), part, onProgress)
-  if (E.isRight(fetched)) return fetched
-  const copied = await copyWithMaven(artifact)
-  if (copied === undefined) return fetched
-  return E.bimap(
-    (why: string) => `${fetched.left}\n${why}`,
-    (file: Buffer) => sliceRange(file, part),
-  )(copied)
+  const repository = process.env['MVNW_REPOURL'] ?? ''
+  return fetchUrl(
+    jarUrl(artifact, repository === '' ? undefined : withCredentials(repository)),
+    part,
+    onProgress,
+  )
 }
 
 /** Returns the repository's URL with the user name and password from the environment, unless the URL already contains credentials. */
@@ -90,32 +76,6 @@ const withCredentials = (repository: string): string => {
 
 const sliceRange = (file: Buffer, part: ByteRange | undefined): Buffer =>
   part === undefined ? file : file.subarray(part.offset, part.offset + part.length)
-
-/** Fetches the jar with `mvn`; undefined when Maven is not installed. */
-const copyWithMaven = async (artifact: Artifact): Promise<E.Either<string, Buffer> | undefined> => {
-  const coordinates = `${artifact.group}:${artifact.name}:${artifact.version}`
-  const directory = await mkdtemp(join(tmpdir(), 'monclave-maven-'))
-  try {
-    const args = [
-      '-q',
-      '-B',
-      'dependency:copy',
-      `-Dartifact=${coordinates}`,
-      `-DoutputDirectory=${directory}`,
-    ]
-    await run('mvn', args, { cwd: directory, timeout: FETCH_MS_MAX })
-    return E.right(await readFile(join(directory, jarFileName(artifact))))
-  } catch (problem) {
-    return isMissing(problem)
-      ? undefined
-      : E.left(`mvn dependency:copy ${coordinates}: ${describeError(problem)}`)
-  } finally {
-    await rm(directory, { recursive: true, force: true })
-  }
-}
-
-const isMissing = (problem: unknown): boolean =>
-  problem instanceof Error && 'code' in problem && problem.code === 'ENOENT'
 
 /** Downloads the content of `url`, or a byte range of it. Errors: the URL, without a password, and why it could not be read. */
 export const fetchUrl = async (
@@ -136,7 +96,9 @@ export const fetchUrl = async (
     const { statusCode = 0 } = response
     if (statusCode !== OK && statusCode !== PARTIAL_CONTENT) {
       response.destroy()
-      return E.left(`${withoutCredentials(url)}: HTTP ${statusCode}`)
+      return E.left(
+        `${withoutCredentials(url)}: HTTP ${statusCode}${statusCode === PROXY_LOGIN ? ', from the proxy' : ''}`,
+      )
     }
     const content = await readBody(response, onProgress)
     // A server without range support sends the whole file, so the range is then cut out here.
@@ -165,7 +127,7 @@ const readBody = async (response: IncomingMessage, onProgress?: Progress): Promi
 /** Strips the credentials from a URL for use in messages. They extend to the last @, as they may contain an unencoded / or @. */
 const withoutCredentials = (url: string): string => url.replace(/^([a-z]+:\/\/).*@/i, '$1')
 
-/** Formats the error of a failed program or connection as one line. */
+/** Formats the error of a failed connection as one line. */
 const describeError = (problem: unknown): string => {
   if (!(problem instanceof Error)) return String(problem)
   // A server with several addresses has an error for each, and the message is empty.
@@ -187,8 +149,6 @@ export const saveInCache = async (
   const problems: string[] = []
   for (const directory of directories) {
     const path = join(directory, file)
-    // Write a temporary file and rename it, because other processes may download the file at the same time, or already use it.
-    const temporaryPath = `${path}.${randomUUID()}`
     try {
       if (whyCacheDirectoryUntrusted(directory) === undefined) await createDirectory(directory)
       // Check again, because another user may have created the directory meanwhile.
@@ -197,18 +157,10 @@ export const saveInCache = async (
         problems.push(why)
         continue
       }
-      const handle = await open(temporaryPath, 'wx', FILE_MODE)
-      try {
-        await handle.chmod(FILE_MODE)
-        await handle.writeFile(bytes)
-        await handle.sync()
-      } finally {
-        await handle.close()
-      }
-      await rename(temporaryPath, path)
+      // Other processes may download the file at the same time, or already use it.
+      await replaceFile(path, bytes, { mode: FILE_MODE, flush: true })
       return E.right(path)
     } catch (problem) {
-      await rm(temporaryPath, { force: true }).catch(() => undefined)
       problems.push(describeError(problem))
     }
   }

@@ -3,11 +3,17 @@
  * violated, some message could never be delivered. Production uses LIMITS; the simulator picks small random limits (tools/sim/limits.ts).
  */
 import { invariant } from '../base/assert.ts'
+import type { SharedLimit } from '../base/shared-limit.ts'
+import type { Options } from '../config/options.ts'
+import { proxyLimit } from '../monitor/client/mgr-client/command.ts'
+import { directLimit, forwardLimit } from '../monitor/client/request/request-bytes.ts'
+import { SEND_QUEUE_LIMIT } from '../monitor/client/session/send-queue.ts'
+import { CLOSE_FACTOR, OSD_CLOSE_FACTOR } from '../net/buffer-limiter.ts'
 import { MONITOR_LIMITS, type MonitorLimits } from '../monitor/core/limits.ts'
 import { NET_SIZES, type NetSizes } from '../net/net-context.ts'
 import { OUTPUT_BYTES_MAX } from '../service/long-reply.ts'
 import { STORE_LIMITS, type StoreLimits } from '../store/limit.ts'
-import { EVENT_LIMITS, type EventLimits } from './event-queue.ts'
+import { ALL_LANES_BYTES_MAX, EVENT_LIMITS, type EventLimits } from './event-queue.ts'
 import { UNWRITTEN_BYTES_MAX } from './mon-sender.ts'
 
 export interface Limits {
@@ -44,7 +50,6 @@ const constraintsOf = ({ monitor, net, store, events, outputBytes }: Limits): re
   const { frameBytesMax: frame, queueBytesMax: queue, ackBytesMax: ack } = net
   return [
     ['a full batch of config-keys fits a value', 2 * batch, value],
-    // Earlier versions of Monclave accept no larger frames from monitors than from clients.
     ["a value fits a client's frame", value, frame],
     ['shared values and an accepted one fit a queue', ack + Math.max(share, value) + value, queue],
     ['a chunk of a store sync fits a queue', ack + monitor.chunkBytesMax + recentValues + 2 * value, queue],
@@ -57,6 +62,25 @@ const constraintsOf = ({ monitor, net, store, events, outputBytes }: Limits): re
     ['the loaded ranges fit the block cache', store.loadedBytesMax, store.blockCacheBytes],
     ['a value fits the block cache', value, store.blockCacheBytes],
   ]
+}
+
+const boundOf = ({ totalMax, reserve }: SharedLimit): number => totalMax + reserve
+
+/** The bytes that can wait in each place of a leader with `peons`, if all are full at once. The maps themselves come on top. */
+export const memoryBounds = (options: Options, peons: number): Readonly<Record<string, number>> => {
+  const { monitor, net, store } = LIMITS
+  const ofBothKinds = (limitOf: (bytesMax: number) => SharedLimit): number =>
+    boundOf(limitOf(options.int('mon_client_bytes'))) + boundOf(limitOf(options.int('mon_daemon_bytes')))
+  return {
+    'requests of its own sessions': ofBothKinds(directLimit),
+    'requests that peons have forwarded': ofBothKinds((bytesMax) => forwardLimit(bytesMax, peons)),
+    'commands for the manager': boundOf(proxyLimit(options)),
+    'messages behind a subscription': boundOf(SEND_QUEUE_LIMIT),
+    'messages that wait for the disk': ALL_LANES_BYTES_MAX,
+    'sockets of clients and daemons': (2 * CLOSE_FACTOR + OSD_CLOSE_FACTOR) * net.bufferedBytesMax,
+    'queues and frames between monitors': peons * 2 * net.queueBytesMax,
+    'the proposal and the caches of the store': monitor.valueBytesMax + store.blockCacheBytes + 2 * store.memtableBytes,
+  }
 }
 
 /** Describes the first constraint that `limits` violate; undefined if all hold. */

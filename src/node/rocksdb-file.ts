@@ -8,8 +8,6 @@ import type { Artifact, ByteRange } from './download.ts'
  * 9.0.0.
  */
 export const VERSION = '8.11.4'
-/** The RocksDB version that earlier versions of Monclave have downloaded. */
-const PREVIOUS_VERSION = '7.10.2'
 export const JAR: Artifact = { group: 'org.rocksdb', name: 'rocksdbjni', version: VERSION }
 
 /** A file that is stored deflated in a jar; the hash is that of the inflated file. */
@@ -75,10 +73,6 @@ export const hasRocksdb = (): boolean => {
     (file !== undefined && cachedPath(cacheDirectories('rocksdb'), cacheNameOf(file)) !== undefined)
   )
 }
-
-/** Returns the path of the previous RocksDB version's library, if it is in the cache. */
-export const previousLibraryPath = ({ name }: JarFile): string | undefined =>
-  cachedPath(cacheDirectories('rocksdb'), `${PREVIOUS_VERSION}-${name}`)
 
 /** The file's name in the cache. */
 export const cacheNameOf = ({ name }: JarFile): string => `${VERSION}-${name}`

@@ -1,7 +1,7 @@
 /**
  * Finds the RocksDB library that the store uses, and downloads it on first use.
  *
- * Search order: the file specified by MONCLAVE_ROCKSDB; the cache; for `rocksdbLibrary`, a cached previous version; Maven Central.
+ * Search order: the file specified by MONCLAVE_ROCKSDB; the cache; Maven Central.
  *
  * The library is not part of the package, because each platform needs a different file of 3 to 5 MB. No npm package is suitable as a
  * dependency: `rocksdb-native` is the only one whose files export RocksDB's C interface, and it contains RocksDB 10 for all platforms, in
@@ -14,14 +14,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import type * as TE from 'fp-ts/lib/TaskEither.js'
 import { loadRocksdb, type RocksdbLibrary } from '../store/rocksdb-library.ts'
 import { cachedPath, cacheDirectories } from './cache-directory.ts'
-import {
-  LIBRARY_VARIABLE_HINT,
-  FILES,
-  previousLibraryPath,
-  type JarFile,
-  cacheNameOf,
-  platformName,
-} from './rocksdb-file.ts'
+import { LIBRARY_VARIABLE_HINT, FILES, type JarFile, cacheNameOf, platformName } from './rocksdb-file.ts'
 
 type Fetch = (file: JarFile) => Promise<E.Either<Error, string>>
 
@@ -48,23 +41,14 @@ export const rocksdbFrom =
     return E.flatMap(loadRocksdb)(await fetch(file))
   }
 
+// Imported lazily, to keep startup fast.
+const fetchInChild: Fetch = async (file) => (await import('./fetch-in-child.ts')).fetchInChild(file)
+
 /** Loads the library for a program or a monitor; a child process downloads it if necessary. */
-export const rocksdbLibrary = rocksdbFrom(async (file) => {
-  // The previous version is used if it is cached, as an upgraded monitor must start without network access. `monclave fetch` gets the
-  // current one.
-  const previousPath = previousLibraryPath(file)
-  if (previousPath !== undefined && E.isRight(loadRocksdb(previousPath))) return E.right(previousPath)
-  // Imported lazily, to keep startup fast.
-  const { fetchInChild } = await import('./fetch-in-child.ts')
-  return fetchInChild(file)
-})
+export const rocksdbLibrary = rocksdbFrom(fetchInChild)
 
 /** Gets the library without loading it, for `startCluster`: once koffi has loaded a library, its caller could no longer configure koffi. */
 export const downloadRocksdb = async (): Promise<E.Either<Error, string>> => {
   const file = FILES[platformName()]
-  if (file === undefined) return E.left(unknownPlatform())
-  const previousPath = previousLibraryPath(file)
-  return previousPath === undefined
-    ? (await import('./fetch-in-child.ts')).fetchInChild(file)
-    : E.right(previousPath)
+  return file === undefined ? E.left(unknownPlatform()) : fetchInChild(file)
 }

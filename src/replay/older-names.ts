@@ -1,7 +1,4 @@
-/**
- * Maps former names of fields and tags, which older recordings contain, to the current names. A former name in these tables must not be
- * reused for anything that is recorded.
- */
+/** Maps the names of fields and tags in recordings of versions before 0.3.0 to the current names. */
 
 const RENAMED_FIELDS: ReadonlyMap<string, string> = new Map([
   ['able', 'strictVoters'],
@@ -29,7 +26,6 @@ const RENAMED_FIELDS: ReadonlyMap<string, string> = new Map([
   ['soughtWhy', 'bootstrapReason'],
   ['toldFeatures', 'reportedFeatures'],
   ['toldMs', 'statusSentMs'],
-  ['unpacking', 'unpackingVoters'],
   ['unsent', 'subscribersToUpdate'],
   ['wantedMs', 'lastReadMs'],
 ])
@@ -37,5 +33,12 @@ const RENAMED_FIELDS: ReadonlyMap<string, string> = new Map([
 const RENAMED_TAGS: ReadonlyMap<unknown, string> = new Map([['CommandAnswer', 'CommandReply']])
 
 /** Converts a recorded field to its current name, and a recorded `_tag` to its current value. */
-export const migrateField = (name: string, value: unknown): readonly [name: string, value: unknown] =>
+export type Rename = (name: string, value: unknown) => readonly [name: string, value: unknown]
+
+export const CURRENT_NAMES: Rename = (name, value) => [name, value]
+
+const OLDER_NAMES: Rename = (name, value) =>
   name === '_tag' ? [name, RENAMED_TAGS.get(value) ?? value] : [RENAMED_FIELDS.get(name) ?? name, value]
+
+export const namesOfVersion = (version: string): Rename =>
+  /^0\.[0-2]\./.test(version) ? OLDER_NAMES : CURRENT_NAMES

@@ -51,8 +51,8 @@ export class RecordedDisk implements Disk {
     for (const read of this.reads)
       if (read.of === 'failure' && read.key === key) throwReadFailure(key, read.why)
     const [prefix, name] = splitKey(key)
-    // The recordings of versions that stored no timers lack these reads.
-    const isKnown = this.knownKeys.has(key) || prefix === TIMER_PREFIX
+    // Older recordings lack the reads of timers, and of the first version of an unchanged service; see `restoreState`.
+    const isKnown = this.knownKeys.has(key) || prefix === TIMER_PREFIX || name === 'first_committed'
     return isKnown ? this.values.get(prefix, name) : throwReadFailure(key, 'missed')
   }
 

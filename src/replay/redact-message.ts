@@ -1,7 +1,7 @@
 /** Redacts the secrets in messages and commands; see redact.ts. Base64 cephx keys are left to `redactKeyTexts`. */
 import * as E from 'fp-ts/lib/Either.js'
 import { readJson } from '../base/loose-json.ts'
-import { textOf, wireBytes, wireLength } from '../base/text.ts'
+import { encodingOf, textOf, wireBytes, wireLength } from '../base/text.ts'
 import { decodeMessage, type Message } from '../message/message.ts'
 import type { RawMessage } from '../message/raw.ts'
 import { Reader } from '../codec/reader.ts'
@@ -183,7 +183,7 @@ const valueLength = (quoted: Buffer): number => {
 
 /** Calls `hide` with one byte per character, because input may be UTF-16: see `fileText` in base/text.ts. */
 const asOneBytePerCharacter = (input: Buffer, hide: (bytes: Buffer) => void): void => {
-  const lowByteOffset = input.length < 2 ? -1 : [0xfffe, 0xfeff].indexOf(input.readUInt16BE())
+  const lowByteOffset = ['utf-16le', 'utf-16be'].indexOf(encodingOf(input))
   if (lowByteOffset < 0) {
     hide(input)
     return

@@ -19,6 +19,7 @@ import { ReadError } from '../store/read-error.ts'
 import { StoreView } from '../store/view.ts'
 import { type Digest, computeDigest, mixWord, type DigestPart, DIGEST_PARTS, stateHashOf } from './digest.ts'
 import type { RecordingFile } from './file.ts'
+import { namesOfVersion } from './older-names.ts'
 import { RecordedDisk } from './recorded-disk.ts'
 import { firstDifference, restoreState } from './snapshot.ts'
 import { type Cause, readSteps, type StepRecord } from './step-record.ts'
@@ -68,6 +69,9 @@ export interface ReplayResult {
 }
 
 const FINDINGS_MAX = 8
+
+/** False for the earliest recordings, which lack the field. */
+const hasSteadyClock = (config: MonitorConfig): boolean => Number.isFinite(config.awakeOriginMs)
 
 const findingKey = (finding: Finding): string =>
   finding._tag === 'Differs'
@@ -131,7 +135,7 @@ export class MonitorReplay {
   *play(file: RecordingFile): Generator<undefined, string | undefined> {
     this.begin(file)
     for (const block of file.blocks) {
-      const records = E.flatten(E.tryCatch(() => readSteps(block), String))
+      const records = E.flatten(E.tryCatch(() => readSteps(block, namesOfVersion(file.head.version)), String))
       if (E.isLeft(records))
         return `step ${this.result.stepCount} or a later one cannot be read: ${records.left}`
       for (const record of records.right) this.replay(record)
@@ -140,16 +144,17 @@ export class MonitorReplay {
     return undefined
   }
 
-  private begin({ head: { startedMs, firstStep }, snapshot }: RecordingFile): void {
+  private begin({ head: { startedMs, firstStep, version }, snapshot }: RecordingFile): void {
+    const rename = namesOfVersion(version)
     if (startedMs !== this.next.startedMs || firstStep !== this.next.firstStep) this.state = undefined
     this.next = { startedMs, firstStep }
-    const field = this.state && snapshot && firstDifference(this.state, snapshot)
+    const field = this.state && snapshot && firstDifference(this.state, snapshot, rename)
     if (field !== undefined) this.addFinding({ _tag: 'StateDiffers', field })
     Memo.clear('inputs')
     this.missedStepResults.clear()
     if (this.state !== undefined && field === undefined) return
     this.disk = new RecordedDisk()
-    const state = snapshot === undefined ? E.right(undefined) : restoreState(snapshot, this.disk)
+    const state = snapshot === undefined ? E.right(undefined) : restoreState(snapshot, this.disk, rename)
     if (E.isLeft(state)) this.addFinding({ _tag: 'SnapshotUnreadable', why: state.left })
     const snapshotState = E.isLeft(state) ? undefined : state.right
     this.state = snapshotState && { ...snapshotState, config: this.withSettings(snapshotState.config) }
@@ -189,9 +194,12 @@ export class MonitorReplay {
       (): StepResult => {
         if (cause._tag !== 'Start') {
           const state = expectDefined(this.state, 'a state')
-          // A recording without `awakeOriginMs` is from a release that ran each job within one step, so its replay must do the same.
-          const run = state.config.awakeOriginMs === undefined ? this.jobs.runToCompletion : this.jobs.step
-          return run(state, { ...cause, entropy: this.entropy })
+          const event = { ...cause, entropy: this.entropy }
+          if (hasSteadyClock(state.config)) return this.jobs.step(state, event)
+          // That release measured durations by the wall clock, and ran each job within one step. Half a millisecond covers rounding.
+          const config = { ...state.config, awakeOriginMs: cause.now + 0.5 - cause.awakeMs }
+          const [after, effects] = this.jobs.runToCompletion({ ...state, config }, event)
+          return [{ ...after, config: { ...after.config, awakeOriginMs: NaN } }, effects]
         }
         const monmap = E.getOrElseW(() => undefined)(decodeFrom(decodeMonMap, cause.monmap))
         return [

@@ -15,10 +15,14 @@ import { NO_PINGS } from '../monitor/quorum/state.ts'
 import { NO_SEND_QUEUES, NOTHING_UNSENT } from '../monitor/client/session/subscribers.ts'
 import { initialMonitor } from '../monitor/start.ts'
 import type { MonitorState } from '../monitor/core/state.ts'
-import type { Disk } from '../store/disk.ts'
-import type { Transaction } from '../store/transaction.ts'
+import { NO_SYNC } from '../monitor/commit/sync/state.ts'
+import { NO_BACKUPS } from '../monitor/operator/backup/state.ts'
+import { NO_TIMECHECK } from '../monitor/quorum/clock/timecheck-state.ts'
+import type { RecordedDisk } from './recorded-disk.ts'
+import { putU64, type Transaction, transactionOf } from '../store/transaction.ts'
 import { StoreView } from '../store/view.ts'
 import { packReplies, type PackedReplies, packLog, type Chunks, unpackReplies, unpackLog } from './packed.ts'
+import { CURRENT_NAMES, type Rename } from './older-names.ts'
 import { wireBytes } from '../base/text.ts'
 import { PLACEHOLDER } from './redact-option.ts'
 import { redactKeyTexts } from './redact.ts'
@@ -76,6 +80,7 @@ function* snapshotChunks(
 
 const readSnapshot = (
   bytes: Buffer,
+  rename: Rename,
   make?: KindBuilder,
 ): E.Either<string, readonly [release: number, Snapshot]> => {
   const r = new Reader(bytes)
@@ -84,7 +89,7 @@ const readSnapshot = (
   monCommands(release)
   return E.flatMap(
     // The cast is safe unless the state's type has changed since the recording, in which case the replay differs or fails.
-    E.tryCatch(() => readValue(r, make) as Snapshot, String),
+    E.tryCatch(() => readValue(r, rename, make) as Snapshot, String),
     (snapshot) => E.mapLeft(describeDecodeError)(r.doneWhole([release, snapshot] as const)),
   )
 }
@@ -105,10 +110,15 @@ const migratePeers = (peers: Partial<PeerState> = {}): PeerState => {
   }
 }
 
+const TRIMMED_SERVICES = ['mdsmap', 'mgr', 'mgrstat', 'nvmeofgw'] as const
+
 /** Restores a monitor's state from a snapshot. Parts that the recording's release did not have get their initial values. */
-export const restoreState = (bytes: Buffer, disk: Disk): E.Either<string, MonitorState> =>
-  E.flatMap(readSnapshot(bytes), ([release, snapshot]) => {
+export const restoreState = (bytes: Buffer, disk: RecordedDisk, rename = CURRENT_NAMES): E.Either<string, MonitorState> =>
+  E.flatMap(readSnapshot(bytes, rename), ([release, snapshot]) => {
     const { packedReplies, packedLog, ...state } = snapshot.state
+    // Older recordings lack the read that finds a trim after a store sync.
+    for (const name of TRIMMED_SERVICES)
+      disk.write(transactionOf([putU64(name, 'first_committed', state.services[name]?.firstCommitted ?? 0n)]))
     return E.tryCatch(
       () => ({
         ...initialMonitor(state.config, StoreView.empty, state.monmap),
@@ -116,6 +126,11 @@ export const restoreState = (bytes: Buffer, disk: Disk): E.Either<string, Monito
         ...state,
         subscribersToUpdate: { ...NOTHING_UNSENT, ...state.subscribersToUpdate },
         sendQueues: { ...NO_SEND_QUEUES, ...state.sendQueues },
+        isFirstOfTerm: state.extraOps.some(({ key }) => key === 'last_metadata'),
+        proposal: state.proposal && { ...{ sinceMs: 0 }, ...state.proposal },
+        sync: { ...NO_SYNC, ...state.sync },
+        backup: { ...NO_BACKUPS, ...state.backup },
+        timecheck: { ...NO_TIMECHECK, ...state.timecheck },
         peers: migratePeers(state.peers),
         lease: { ...NO_LEASES, ...state.lease },
         pings: { ...NO_PINGS, ...state.pings },
@@ -131,10 +146,11 @@ export const restoreState = (bytes: Buffer, disk: Disk): E.Either<string, Monito
   })
 
 /** The first field in which `state` differs from a snapshot, such as `paxos.stored.lastPn`. Options are not compared. */
-export const firstDifference = (state: MonitorState, recorded: Buffer): string | undefined => {
-  const [ours, theirs] = [Buffer.concat([...encodeSnapshot(state, [])]), recorded].map((bytes) =>
-    E.getOrElseW(() => undefined)(readSnapshot(bytes, (_name, parts) => parts)),
-  )
+export const firstDifference = (state: MonitorState, recorded: Buffer, rename = CURRENT_NAMES): string | undefined => {
+  const partsOf = (bytes: Buffer, names: Rename) =>
+    E.getOrElseW(() => undefined)(readSnapshot(bytes, names, (_name, parts) => parts))
+  const ours = partsOf(Buffer.concat([...encodeSnapshot(state, [])]), CURRENT_NAMES)
+  const theirs = partsOf(recorded, rename)
   if (ours === undefined || theirs === undefined) return 'the encoding'
   // The reply cache of an older recording is not compared, because its entries did not expire.
   const ignoredFields = {

@@ -22,6 +22,7 @@ import { splitKey } from '../store/key.ts'
 import type { Digest } from './digest.ts'
 import { redactInStoredValue } from './redact.ts'
 import { redactInMessage, mayHaveSecret } from './redact-message.ts'
+import type { Rename } from './older-names.ts'
 import { readValue, writeCopy, writeValue } from './value.ts'
 
 const TAG = {
@@ -226,10 +227,10 @@ const NO_ENTROPY = Buffer.alloc(32)
 
 // The casts in the rest of this file give values the types that they had when they were recorded.
 
-const readCause = (r: Reader): Cause => {
+const readCause = (r: Reader, rename: Rename): Cause => {
   const tag = r.u8()
-  if (tag === TAG.start) return readValue(r) as Start
-  const unstamped = readEvent(r, tag === TAG.unused ? r.u8() : tag)
+  if (tag === TAG.start) return readValue(r, rename) as Start
+  const unstamped = readEvent(r, tag === TAG.unused ? r.u8() : tag, rename)
   return {
     ...unstamped,
     now: r.f64(),
@@ -248,7 +249,7 @@ const LEGACY_TIMERS: Readonly<Record<string, Queue>> = {
   versions: 'versions',
 }
 
-const readEvent = (r: Reader, tag: number): object => {
+const readEvent = (r: Reader, tag: number, rename: Rename): object => {
   if (tag === TAG.resume) return { _tag: 'Resume', runnable: r.string() }
   if (tag === TAG.timer) {
     const timer = r.string()
@@ -256,7 +257,7 @@ const readEvent = (r: Reader, tag: number): object => {
     return runnable === undefined ? { _tag: 'TimerFired', timer } : { _tag: 'Resume', runnable }
   }
   if (tag === TAG.written) return { _tag: 'WriteDone', write: r.u32() }
-  if (tag === TAG.event) return readValue(r) as object
+  if (tag === TAG.event) return readValue(r, rename) as object
   if (tag !== TAG.message) r.bad(`unknown kind of event ${tag}`)
   const connection = r.i32()
   const head = {
@@ -274,15 +275,15 @@ const readEvent = (r: Reader, tag: number): object => {
   return { _tag: 'MessageReceived', connection, raw, message: E.isRight(message) ? message.right : undefined }
 }
 
-const readStep = (r: Reader): StepRecord => {
-  const cause = readCause(r)
+const readStep = (r: Reader, rename: Rename): StepRecord => {
+  const cause = readCause(r, rename)
   const values: [string, Buffer | undefined][] = []
   const reads: RecordedRead[] = []
   const recordedResults: [string, unknown][] = []
   for (let tag = r.u8(); tag !== TAG.end && !r.failed; tag = r.u8())
     if (tag === TAG.value) values.push([r.string(), r.optional(r.blob)])
-    else if (tag === TAG.read) reads.push(readValue(r) as RecordedRead)
-    else if (tag === TAG.tap) recordedResults.push([r.string(), readValue(r)])
+    else if (tag === TAG.read) reads.push(readValue(r, rename) as RecordedRead)
+    else if (tag === TAG.tap) recordedResults.push([r.string(), readValue(r, rename)])
     else r.bad(`unknown tag ${tag} in a step record`)
   const outcomeName = OUTCOMES[r.u8()] ?? 'failed'
   const digest = { state: r.i32(), writes: r.i32(), messages: r.i32(), timers: r.i32() }
@@ -290,9 +291,9 @@ const readStep = (r: Reader): StepRecord => {
 }
 
 /** Decodes the steps in one block of a recording. Errors: a description of the decoding error. */
-export const readSteps = (block: Buffer): E.Either<string, readonly StepRecord[]> => {
+export const readSteps = (block: Buffer, rename: Rename): E.Either<string, readonly StepRecord[]> => {
   const r = new Reader(block)
   const steps: StepRecord[] = []
-  while (r.remaining > 0 && !r.failed) steps.push(readStep(r))
+  while (r.remaining > 0 && !r.failed) steps.push(readStep(r, rename))
   return E.mapLeft(describeDecodeError)(r.done(steps))
 }

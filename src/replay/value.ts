@@ -12,7 +12,7 @@ import { invariant, expectDefined } from '../base/assert.ts'
 import type { Reader } from '../codec/reader.ts'
 import type { Writer } from '../codec/writer.ts'
 import { withGatewayGroups } from './older-gateway-map.ts'
-import { migrateField } from './older-names.ts'
+import { CURRENT_NAMES } from './older-names.ts'
 import { withSender } from './older-session.ts'
 import { redactInTransaction, isTransaction } from './redact.ts'
 import { redactObject } from './redact-value.ts'
@@ -187,7 +187,7 @@ const makeKind: KindBuilder = (name, parts) =>
   ).make(parts)
 
 /** Inverse of `writeValue`. Malformed input marks the reader `r` as failed. Asserts on an object that this release cannot rebuild. */
-export const readValue = (r: Reader, make = makeKind): unknown => {
+export const readValue = (r: Reader, rename = CURRENT_NAMES, make = makeKind): unknown => {
   const stack: unknown[] = []
   const numberedValues: unknown[] = []
   const nameLists: (readonly string[])[] = []
@@ -206,7 +206,7 @@ export const readValue = (r: Reader, make = makeKind): unknown => {
       const parts = pop(names.length)
       push(
         withGatewayGroups(
-          withSender(Object.fromEntries(names.map((name, i) => migrateField(name, parts[i])))),
+          withSender(Object.fromEntries(names.map((name, i) => rename(name, parts[i])))),
         ),
       )
     } else stack.push(readPrimitive(r, tag))

@@ -1,5 +1,4 @@
 /** A trim is a commit without a new version of its service. A leader whose state overlooks it proposes it again at every tick. */
-import type { Changes } from '../store/changes.ts'
 import type { Context, ServiceName } from './contract.ts'
 
 /** Updates the state of a service that has no new version; the same object if it was not trimmed either. */
@@ -7,10 +6,7 @@ export const withFirstCommitted = <S extends { readonly firstCommitted: bigint }
   store: Context['store'],
   service: ServiceName,
   state: S,
-  changes: Changes,
 ): S => {
-  // Recordings of releases up to 0.3.0 lack this read at a start or after a sync. A trim that is missed there is repeated only once.
-  if (changes === 'everything') return state
   const firstCommitted = store.u64(service, 'first_committed')
   return firstCommitted === state.firstCommitted ? state : { ...state, firstCommitted }
 }

@@ -77,14 +77,7 @@ export class Metrics {
     this.openMetricsRegistry.setContentType(Registry.OPENMETRICS_CONTENT_TYPE)
     const formats: readonly Registers[] = [[this.text], [this.openMetricsRegistry]]
     this.latencies = formats.map((registers) => {
-      for (const reading of READINGS)
-        register(
-          registers.includes(this.openMetricsRegistry)
-            ? { ...reading, kind: reading.openKind ?? reading.kind }
-            : reading,
-          registers,
-          readInput,
-        )
+      for (const reading of READINGS) register(reading, registers, readInput)
       this.registerLoop(registers)
       registerLongSteps(longSteps, registers)
       return new Histogram({

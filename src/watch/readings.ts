@@ -32,8 +32,6 @@ export interface Reading {
   readonly name: string
   readonly help: string
   readonly kind: 'gauge' | 'counter'
-  /** The kind in OpenMetrics, where a counter's own name omits `_total` and so may collide with another metric's name. */
-  readonly openKind?: 'gauge'
   readonly labels?: readonly string[]
   /** Returns the current values; empty when they are unknown. */
   readonly read: (input: ReadingInput) => readonly Value[]
@@ -122,13 +120,6 @@ const QUORUM: readonly Reading[] = [
       const slow = describeSlowDisks(faultsOf(state))
       return state.monmap.ranks.map((mon) => [slow.has(mon) ? 1 : 0, { mon }])
     },
-  },
-  {
-    name: 'probation_remaining_seconds',
-    help: 'The time for which a monitor that answers is kept out of the quorum, which is always 0',
-    kind: 'gauge',
-    labels: ['mon'],
-    read: ({ state }) => state.monmap.ranks.map((mon) => [0, { mon }]),
   },
   {
     name: 'slow_pace',
@@ -243,14 +234,6 @@ const NETWORK: readonly Reading[] = [
     name: 'session_events_total',
     help: 'Session events: opened, closed, and trimmed (closed by this monitor)',
     kind: 'counter',
-    labels: ['event'],
-    read: sessionEvents,
-  },
-  {
-    name: 'sessions_total',
-    help: 'Deprecated: monclave_session_events_total has the same values',
-    kind: 'counter',
-    openKind: 'gauge',
     labels: ['event'],
     read: sessionEvents,
   },

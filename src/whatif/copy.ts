@@ -47,7 +47,7 @@ import { finishWorkOn } from '../store/long-range.ts'
 import { erase, put, transactionOf } from '../store/transaction.ts'
 import { StoreView } from '../store/view.ts'
 import type { Setting, Snapshot } from './dumps.ts'
-import { NO_PEER_FAULTS } from '../service/health/peer-findings.ts'
+import { loneContext } from '../monitor/lone-context.ts'
 
 /** A command as clients send it: its prefix and its arguments. */
 export type CommandJson = Readonly<Record<string, unknown>>
@@ -107,16 +107,12 @@ export const createClusterCopy = (snapshot: Snapshot, settings: readonly Setting
   const versions = { firstCommitted: BigInt(map.epoch), lastCommitted: BigInt(map.epoch) }
   const { osdmap, mdsmap, mgrstat } = INITIAL_SERVICES
   const ranks = [...monmap.ranks.keys()]
+  const options = optionsOfCopy([...(snapshot.settings ?? []), ...settings], release)
   return {
-    now,
-    steadyMs: 0,
-    startedMs: 0,
-    // Only keys are generated from the entropy, and they are discarded.
-    entropy: Buffer.alloc(32),
-    options: optionsOfCopy([...(snapshot.settings ?? []), ...settings], release),
+    ...loneContext(IDENTITY.id, Options.of(IDENTITY), now),
+    options,
     store: StoreView.empty.apply(transactionOf([put('osdmap', `full_${map.epoch}`, osdMapBytes(map))])),
     fsid: map.fsid,
-    self: { name: IDENTITY.id, rank: 0, isLeader: true, addrs: [] },
     quorum: {
       ranks,
       epoch: 0,
@@ -136,21 +132,6 @@ export const createClusterCopy = (snapshot: Snapshot, settings: readonly Setting
     },
     monmap: { ...monmap, minMonRelease: release },
     release,
-    monKeyring: new Map(),
-    globalIds: { lastAllocated: 0n, max: 0n },
-    usedPendingKeys: new Map(),
-    sessions: [],
-    connectedFeatures: () => new Map(),
-    disk: undefined,
-    backup: { newestMs: undefined, triedMs: undefined, failure: undefined },
-    connections: { rank: 0, epoch: 0, version: 0n, halfLife: 0, reports: new Map() },
-    clocks: { skews: new Map(), latencies: new Map(), allowed: 0 },
-    otherQuorum: new Map(),
-    refusedPeers: new Map(),
-    peerFaults: () => NO_PEER_FAULTS,
-    addrChanges: new Map(),
-    osdsAhead: new Map(),
-    load: 'usual',
   }
 }
 

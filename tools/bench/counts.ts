@@ -25,7 +25,7 @@ const LOADS = [
 ] as const
 const COMMANDS = 200
 const CALLS: Readonly<Record<string, RegExp>> = {
-  writes: /^(p?writev?(64)?|sendmsg|sendto)$/,
+  'write and send system calls': /^(p?writev?(64)?|sendmsg|sendto)$/,
   'wake-ups': /^epoll_p?wait$/,
   futex: /^futex$/,
   'all system calls': /^total$/,
@@ -62,7 +62,7 @@ const callsFor = (cluster: QuorumCluster, kind: string): readonly string[] => {
 
 export const printCounts = async (port: number, chosen: readonly Implementation[]): Promise<Table> => {
   const costs = LOADS.map(([kind]) => costOf(kind))
-  const titles = ["the leader's counts for one", ...Object.keys(costs[0] ?? {})]
+  const titles = ["the leader's operations per command", ...Object.keys(costs[0] ?? {})]
   const columns = LOADS.map(([kind], i) => [kind, ...Object.values(costs[i] ?? {}).map(String)])
   const hasStrace = spawnSync('strace', ['-V']).status === 0
   if (!hasStrace) process.stderr.write('system calls are not counted: install strace\n')

@@ -161,11 +161,11 @@ const size = `${osds} OSDs, ${clients} clients${runCount === 1 ? '' : `, ${runCo
 
 const figures: readonly (readonly [heading: string, target: string, cell: (outcome: Outcome) => Cell])[] = [
   ['until all are up and served', '<= 1 x', ({ recovery }) => recovery],
-  ['longest step, in processor time', '<= 200 ms', ({ step }) => step],
+  ['longest step, in CPU time', '<= 200 ms', ({ step }) => step],
   ['longest delay of the event loop', '', ({ delay }) => delay],
-  ['elections, those after the quorum was whole', '0 after', ({ elections }) => elections],
+  ['elections: total, and after the quorum was complete', '0 after', ({ elections }) => elections],
   ['memory of the busiest monitor', '', ({ memory }) => memory],
-  ['processor time of all monitors', '', ({ processor }) => processor],
+  ['CPU time of all monitors', '', ({ processor }) => processor],
   ['bytes sent by all monitors', '', ({ sent }) => sent],
 ]
 const tables: Table[] = []

@@ -149,7 +149,7 @@ export const poolCreation = (pools: number): Disaster => ({
 
 export const DISASTERS: readonly Disaster[] = [
   {
-    title: 'power failure of all',
+    title: 'power failure of all machines',
     restartsMonitors: true,
     strike: async (scene) => {
       killMonitors(scene)
@@ -176,7 +176,7 @@ export const DISASTERS: readonly Disaster[] = [
     },
   },
   {
-    title: `every OSD reported by ${REPORTERS} others`,
+    title: `every OSD reported as failed by ${REPORTERS} others`,
     restartsMonitors: false,
     strike: async ({ fleet }) => {
       fleet.order({ _tag: 'LosePeers', peers: REPORTERS, forMs: SILENT_MS })
@@ -197,7 +197,7 @@ export const DISASTERS: readonly Disaster[] = [
     },
   },
   {
-    title: 'all clients return at once',
+    title: 'all clients reconnect at once',
     restartsMonitors: false,
     strike: async (scene) => {
       await killInFleet(scene, CLIENTS)
@@ -246,7 +246,7 @@ const scrape = ({ cluster, metricsPort }: Scene): Promise<readonly string[]> =>
 const NOT_OURS: Cell = { text: 'n/a', figure: NaN }
 const STEPS_TOLD = 5
 
-/** In processor time. */
+/** In CPU time. */
 const longestStep = ({ cluster, tell }: Scene, pages: readonly string[]): Cell => {
   if (pages.length === 0) return NOT_OURS
   const steps = pages

@@ -60,8 +60,8 @@ const faultGap = async (fault: Fault, cluster: QuorumCluster, links: Links): Pro
   await whole(cluster, NAMES)
   await sleep(REST_MS)
   const leader = await whole(cluster, NAMES)
-  const follower = NAMES.findLast((name) => name !== leader) ?? ''
-  const scene: Scene = { cluster, links, leader, follower }
+  const peon = NAMES.findLast((name) => name !== leader) ?? ''
+  const scene: Scene = { cluster, links, leader, peon }
   return gapDuring(cluster, NAMES, async (flows) => {
     assert.equal(await whole(cluster, NAMES), leader, 'the leader has changed before the fault')
     fault.begin(scene)

@@ -40,7 +40,7 @@ const SUBSCRIBERS = 2000
 const SETTINGS = ['mon osd report timeout = 100000', 'mon max pg per osd = 100000', ...POOL_SETTINGS]
 /** Each of these hosts is marked out once. */
 const HOSTS_OUT = 3
-/** A leader counts as idle when it uses less processor time than `cpuMs` in `ms`. */
+/** A leader counts as idle when it uses less CPU time than `cpuMs` in `ms`. */
 const IDLE = { ms: 500, cpuMs: 10 }
 
 const OSDS_DEFAULT = '100,1000,10000'
@@ -81,7 +81,7 @@ const EPOCH_ROW: Row = {
   },
 }
 
-/** The monitor's processor time so far, once it is idle: ceph-mon goes on mapping PGs after its reply. */
+/** The monitor's CPU time so far, once it is idle: ceph-mon goes on mapping PGs after its reply. */
 const cpuMsWhenIdle = async (cluster: QuorumCluster, name: string): Promise<number> => {
   for (;;) {
     const before = cpuMsOf(cluster, name)

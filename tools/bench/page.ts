@@ -5,7 +5,7 @@
  *
  * First paint is measured from the request and includes reading and unpacking the page. A frame is measured from one to
  * the next, while each frame scrolls the chart by half a window. On a busy machine both include waiting for a processor.
- * So the processor time of the page's own thread is measured too: scripts, style, layout and paint.
+ * So the CPU time of the page's own thread is measured too: scripts, style, layout and paint.
  */
 import { execFileSync } from 'node:child_process'
 import { mkdirSync, mkdtempSync, rmSync, statSync } from 'node:fs'

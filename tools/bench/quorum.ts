@@ -74,7 +74,7 @@ const rateRow = (title: string, kind: string, clients: number, target?: string):
 const LEADER = 'a'
 
 /**
- * Measures the latency of one client's writes, which is compared, and the leader's processor time for each write. The
+ * Measures the latency of one client's writes, which is compared, and the leader's CPU time for each write. The
  * client connects to the leader, because a peon forwards each request, which takes longer.
  */
 const writeRow = (when: string, cpuTarget: string): Row => ({
@@ -91,9 +91,9 @@ const writeRow = (when: string, cpuTarget: string): Row => ({
   },
 })
 
-/** The leader's processor time for each of `count` writes, which follow `earlier` more. */
+/** The leader's CPU time for each of `count` writes, which follow `earlier` more. */
 const cpuRow = (when: string, earlier: number, count: number, target: string): Row => ({
-  title: `writes, the leader's CPU for each, ${when}`,
+  title: `the leader's CPU time per write, ${when}`,
   target,
   measure: (cluster) => {
     if (earlier > 0) load(cluster, 'write', 1, `${earlier}x`, LEADER)
@@ -111,7 +111,7 @@ const leads = async (cluster: QuorumCluster, name: string): Promise<boolean> => 
 
 /** Time from the start of all processes until one monitor leads a quorum of all. */
 const startRow: Row = {
-  title: 'start until one leads all',
+  title: 'time from the start until all are in the quorum',
   target: '<= 0.5 s',
   measure: async (cluster) => {
     const began = performance.now()

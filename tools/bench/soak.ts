@@ -166,11 +166,11 @@ const soak = async (
     [`${MEASURES.memory}, at rest`, cellOf(...means(implementation, 'memory', end - 0.1, end))],
     ...rowsOf('descriptors', [3, 4]),
     ...rowsOf('store', [3, 4]),
-    ['processor time (s)', cellOf(...NAMES.map((name) => cpuMsOf(cluster, name) / 1000))],
+    ['CPU time (s)', cellOf(...NAMES.map((name) => cpuMsOf(cluster, name) / 1000))],
     ['writes', cellOf(writes)],
     ['short sessions', cellOf(sessions)],
     ['failed writes and sessions', cellOf(failures)],
-    [`elections, of which ${called} were called for`, cellOf(((await epochOf(cluster)) - firstEpoch) / 2)],
+    [`elections, of which ${called} were forced`, cellOf(((await epochOf(cluster)) - firstEpoch) / 2)],
   ])
 }
 

@@ -1,7 +1,7 @@
 /**
  * `make bench ARGS="--rows steps"`: runs disasters of a large cluster against a simulated quorum of three, and prints the longest steps of
  * each. While a monitor is in a step it handles no messages, and after a second of silence the others depose it. A step is measured
- * by the processor time of its thread. Stores are in memory; the messenger and the time slices of jobs are not measured.
+ * by the CPU time of its thread. Stores are in memory; the messenger and the time slices of jobs are not measured.
  *
  *   npx tsx tools/bench/steps.ts [--osds 10000] [--pgs 262144] [--clients 5000] [--upmaps 20000] [--pools 200]
  *     [--release pacific] [--only silent,boots] [--top 3] [--profile]

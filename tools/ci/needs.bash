@@ -68,17 +68,6 @@ have_java() {
   [ "${major:-0}" -ge $JAVA_MAJOR_MIN ]
 }
 
-# TLC's jar is configured or cached, or Maven can download it. Without Maven, a download over HTTPS is tried.
-have_tlc_source() {
-  local directory
-  [ -n "${TLA2TOOLS_JAR:-}" ] || command -v mvn >/dev/null && return
-  # src/node/cache-directory.ts
-  for directory in "${XDG_CACHE_HOME:-$HOME/.cache}/monclave" /var/cache/monclave .cache/tla; do
-    compgen -G "$directory/*.jar" >/dev/null && return
-  done
-  return 1
-}
-
 is_debian() { command -v apt-get >/dev/null && grep -qx 'ID=debian' /etc/os-release 2>/dev/null; }
 
 is_ci() { [ -n "${CI:-}" ] && [ "$CI" != false ]; }

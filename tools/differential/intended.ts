@@ -184,10 +184,6 @@ export const DIFFERENCES: readonly Intended[] = [
     pattern: /^after \S*( pool create)?: osd dump .pools...flags.*, with a pool below its rule's size/,
   },
   {
-    file: 'service/osdmap/pool/command/pool-clear-availability-status.ts',
-    pattern: /^osd pool clear-availability-status: code 0, Ceph -2:/,
-  },
-  {
     file: 'service/osdmap/stretch/new-pool.ts',
     pattern: /^after .*osd dump .pools.*(\.size: ours 4, Ceph 2|bucket_target: ours 2, Ceph 1)/,
   },

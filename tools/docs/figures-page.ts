@@ -18,29 +18,6 @@ const figuresOf = (name: string): Figures => {
   return figures.right
 }
 
-/** Labels of the benchmarks, and their longer text on the page. The benchmarks keep theirs, because `--rows` selects rows by label. */
-const LABELS: readonly (readonly [label: string, text: string])[] = [
-  ['start until one leads all', 'time from the start until all are in the quorum'],
-  ["the leader's counts for one", "the leader's operations per command"],
-  ["writes, the leader's CPU for each", "the leader's CPU time per write"],
-  ['reported by 10 others', 'reported as failed by 10 others'],
-  ['elections, those after the quorum was whole', 'elections: total, and after the quorum was complete'],
-  ['were called for', 'were forced'],
-  ['leader does not hear a follower', 'one-way partition, peon to leader'],
-  ['follower does not hear a leader', 'one-way partition, leader to peon'],
-  ['follower', 'peon'],
-  ['synced writes', 'writes with an fsync'],
-  ['ciphers', 'encryptions and decryptions'],
-  ['processor time', 'CPU time'],
-  ['writes, Monclave', 'write and send system calls, Monclave'],
-  ['writes, ceph-mon', 'write and send system calls, ceph-mon'],
-  ['all clients return at once', 'all clients reconnect at once'],
-  ['power failure of all', 'power failure of all machines'],
-]
-
-const withFullLabels = (text: string): string =>
-  LABELS.reduce((result, [label, full]) => result.replaceAll(label, full), text)
-
 const measured = ({ date, commit, machine }: Figures): string =>
   `Measured on ${date}, at commit ${commit}: ${machine}.`
 
@@ -72,7 +49,7 @@ const joined = (tables: readonly Table[]): Table => {
 }
 
 export const figuresChart = (): string =>
-  withFullLabels(ratioChart([...figuresOf('commands').tables, ...figuresOf('quorum').tables]))
+  ratioChart([...figuresOf('commands').tables, ...figuresOf('quorum').tables])
 
 const isTimeline = ([head]: Table): boolean => head?.[0]?.startsWith('worst trial') === true
 
@@ -105,7 +82,7 @@ const section = ({
           .filter((rows) => !isTimeline(rows))
           .map((rows) => rows.filter(([label = '']) => !EARLIER_PERIODS.test(label)))
       : [...(separate === undefined ? [] : matching(separate)), joined(matching(shown))]
-  const body = withFullLabels(isPlotOnly ? '' : tables.map(markdownOf).join('\n\n'))
+  const body = isPlotOnly ? '' : tables.map(markdownOf).join('\n\n')
   return `## ${title}\n\n${wrapped(about)}${picture}\n\n\`${command}\`. ${measured(figures)}\n\n${body}${appendix === undefined ? '' : `\n\n${appendix}`}`
 }
 
@@ -160,7 +137,7 @@ const SHOWN: readonly {
     rows: [
       ['the leader crashes', 'leader killed'],
       ['the leader hangs', 'leader stopped (SIGSTOP)'],
-      ['a peon hangs', 'follower stopped (SIGSTOP)'],
+      ['a peon hangs', 'peon stopped (SIGSTOP)'],
       ['all monitors restart', 'all killed and started'],
     ],
   },
@@ -169,7 +146,7 @@ const SHOWN: readonly {
     rows: [
       ['the leader crashes', 'leader killed'],
       ['the leader hangs', 'leader stopped (SIGSTOP)'],
-      ['a peon hangs', 'follower stopped (SIGSTOP)'],
+      ['a peon hangs', 'peon stopped (SIGSTOP)'],
       ['all monitors restart', 'all killed and started'],
     ],
   },

@@ -6,6 +6,8 @@ import { MESSAGE_TABLE } from '../../src/message/table.ts'
 import * as PAXOS_LIMITS from '../../src/monitor/commit/limit.ts'
 import * as LIMITS from '../../src/net/limit.ts'
 import { TAG } from '../../src/net/msgr2/frame.ts'
+import { memoryBounds } from '../../src/node/limits.ts'
+import { testOptions } from '../harness/service/context.ts'
 import { code, table } from './markdown.ts'
 
 /** The lines of a comment, without the comment markers. */
@@ -119,6 +121,19 @@ const amount = (name: string, value: number): string => {
   if (name.includes('_MS')) return value < 1000 ? `${value} ms` : `${value / 1000} s`
   if (!name.includes('BYTES')) return value.toLocaleString('en')
   return value < 1 << 20 ? `${value / 1024} KiB` : `${value / 2 ** 20} MiB`
+}
+
+/** The sum of all limits, with the default options and three monitors. */
+export const memory = (): string => {
+  const bounds = Object.entries(memoryBounds(testOptions(), 2))
+  const total = bounds.reduce((sum, [, bytes]) => sum + bytes, 0)
+  return table(
+    ['on the leader of three monitors', 'at most'],
+    [...bounds, ['**all together**', total] as const].map(([place, bytes]) => [
+      place,
+      `${Math.ceil(bytes / 2 ** 20).toLocaleString('en')} MiB`,
+    ]),
+  )
 }
 
 export const limits = (): string => {

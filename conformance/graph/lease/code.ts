@@ -114,6 +114,7 @@ export const startMonitor = (
     keyring: new Map(),
     metadata: new Map(),
     startedMs: NOW_MS,
+    awakeOriginMs: NOW_MS,
     trace: false,
   }
   const store = withEpoch(StoreView.empty, 'strict_lease_epoch', 0)

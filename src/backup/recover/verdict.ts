@@ -111,9 +111,8 @@ export const recoveryRefusal = (facts: RecoveryFacts, { lost, acceptLoss }: Cons
       `${namesOf(silentUnlisted)}: no reply, so perhaps only unreachable from here, and two quorums would destroy the cluster. ` +
       `Make sure that these monitors are permanently lost, then add --lost ${silentUnlisted.map((peer) => shellQuote(peer.name)).join(' ')}`
     )
-  // More monitors are unreachable than are needed to lose the quorum, so one of them may be a survivor that was only stopped.
   const stoppedUnlisted = peersThatAre('not running').filter((peer) => !lost.includes(peer.name))
-  if (stoppedUnlisted.length > 0 && alive.length + 2 < minQuorum(others.length + 1))
+  if (stoppedUnlisted.length > 0)
     return (
       `${namesOf(stoppedUnlisted)}: not running, but perhaps not lost, and two recoveries would create two quorums. ` +
       `Start every other survivor, or make sure that these monitors are permanently lost and add --lost ${stoppedUnlisted.map((peer) => shellQuote(peer.name)).join(' ')}`

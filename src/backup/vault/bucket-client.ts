@@ -38,9 +38,8 @@ class RetriesWithoutQuota extends StandardRetryStrategy {
   }
 }
 
-const createAgents = ({ endpoint, region, authorities }: BucketSettings, env: NodeJS.ProcessEnv) => {
-  const proxy = proxyFor(new URL(endpoint ?? `https://s3.${region}.amazonaws.com`), env)
-  if (typeof proxy === 'string') throw new Error(proxy)
+const createAgents = ({ endpoint, region, authorities }: BucketSettings) => {
+  const proxy = proxyFor(new URL(endpoint ?? `https://s3.${region}.amazonaws.com`))
   const tls =
     authorities === undefined ? {} : { secureContext: createSecureContext({ ca: [...authorities] }) }
   if (proxy === undefined) return { httpsAgent: tls }
@@ -75,14 +74,12 @@ const redirectRegionOf = (error: unknown): string | undefined => {
 /** Returns a function that creates clients for one bucket. */
 export const createClientFactory = (settings: BucketSettings, env: NodeJS.ProcessEnv) => {
   const { endpoint, forcePathStyle } = settings
-  const agents = createAgents(settings, env)
+  const agents = createAgents(settings)
   let { region } = settings
-  // Suppress the SDK's warning about the Node.js version: it concerns future SDK releases, and the SDK is bundled.
-  process.env['AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED'] = 'true'
   return ({ timeoutMs, attempts }: RequestLimits): S3Client => {
     const client = new S3Client({
       // If any of the next three options is omitted, the client may query a cloud's metadata service.
-      credentials: () => loadCredentials(env),
+      credentials: (caller) => loadCredentials(env, endpoint, caller),
       region: () => Promise.resolve(region),
       defaultsMode: 'standard',
       ...(endpoint === undefined ? { ignoreConfiguredEndpointUrls: true } : { endpoint }),

@@ -3,14 +3,16 @@
  * default credential chain is not used, because it falls back to a cloud's metadata service.
  * Source: @smithy/core getEndpointUrlConfig.
  */
+import { fromIni } from '@aws-sdk/credential-provider-ini'
 import { readFile } from 'node:fs/promises'
-import { homedir } from 'node:os'
 import { rootCertificates } from 'node:tls'
 import { now } from '../../node/os/clock.ts'
 import { rethrowWithPrefix } from '../errors.ts'
-import { type AwsFile, readAwsFile, sectionOf } from './aws-file.ts'
+import { type Profile, readProfile } from './aws-profile.ts'
 
 type Environment = NodeJS.ProcessEnv
+
+const DEFAULT_REGION = 'us-east-1'
 
 export interface BucketSettings {
   readonly bucket: string
@@ -36,122 +38,78 @@ const valueOf = (env: Environment, ...names: readonly string[]): string | undefi
 const findVariable = (env: Environment, ...names: readonly string[]): Setting | undefined =>
   names.map((source) => ({ source, value: env[source] ?? '' })).find(({ value }) => value !== '')
 
-const readProfile = async (env: Environment) => {
-  const home = valueOf(env, 'HOME') ?? homedir()
-  const read = (variable: string, name: string): Promise<AwsFile> =>
-    readAwsFile((valueOf(env, variable) ?? `~/.aws/${name}`).replace(/^~\//, () => `${home}/`))
-  const [configFile, credentialsFile] = await Promise.all([
-    read('AWS_CONFIG_FILE', 'config'),
-    read('AWS_SHARED_CREDENTIALS_FILE', 'credentials'),
-  ])
-  const name = valueOf(env, 'AWS_PROFILE') ?? 'default'
-  const config = sectionOf(configFile, `profile ${name}`, ...(name === 'default' ? [name] : [])) ?? {}
-  const credentials = sectionOf(credentialsFile, name) ?? {}
-  const setting = (key: string, values: Environment = { ...config, ...credentials }): Setting | undefined => {
-    const value = values[key]
-    return value === undefined ? undefined : { value, source: `${key} of the profile ${name}` }
-  }
-  return { name, configFile, credentialsFile, config, credentials, setting }
+const settingOf = ({ init, sections }: Profile, key: string, section = init.profile): Setting | undefined => {
+  const value = sections[section]?.[key]
+  return value === undefined ? undefined : { value, source: `${key} of the profile ${init.profile}` }
 }
-
-type Profile = Awaited<ReturnType<typeof readProfile>>
 
 /**
- * Reads the credentials. They are marked as already expired, so that the SDK reloads them for each request: another program may renew the
- * session token.
+ * The keys in the environment, or else those of the profile. Static keys are marked as expired, so that the SDK reloads them for each request:
+ * another program may renew the session token. A role is assumed at `endpoint`, the bucket's own server, unless a variable names another.
  */
-export const loadCredentials = async (env: Environment) => {
-  const profile = valueOf(env, 'AWS_ACCESS_KEY_ID') === undefined ? await readProfile(env) : undefined
-  const values =
-    profile === undefined
-      ? env
-      : [profile.credentials, profile.config].find(
-          (one) => valueOf(one, 'AWS_ACCESS_KEY_ID', 'aws_access_key_id') !== undefined,
-        )
+export const loadCredentials = async (
+  env: Environment,
+  endpoint: string | undefined,
+  caller?: Parameters<ReturnType<typeof fromIni>>[0],
+) => {
   const [accessKeyId, secretAccessKey, sessionToken] = [
-    'AWS_ACCESS_KEY_ID',
-    'AWS_SECRET_ACCESS_KEY',
-    'AWS_SESSION_TOKEN',
-  ].map((name) => valueOf(values ?? {}, name, name.toLowerCase()))
-  if (accessKeyId === undefined || secretAccessKey === undefined) {
-    const {
-      name,
-      credentialsFile: { path, error },
-    } = profile ?? (await readProfile(env))
-    throw new Error(
-      `a bucket needs AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY in the environment, or keys under [${name}] in ${path}${error?.exists === true ? `: ${error.message}` : ''}`,
-    )
-  }
-  return {
-    accessKeyId,
-    secretAccessKey,
-    ...(sessionToken === undefined ? {} : { sessionToken }),
-    expiration: new Date(now()),
-  }
+    'ACCESS_KEY_ID',
+    'SECRET_ACCESS_KEY',
+    'SESSION_TOKEN',
+  ].map((name) => valueOf(env, `AWS_${name}`))
+  const expiration = new Date(now())
+  if (accessKeyId !== undefined && secretAccessKey !== undefined)
+    return {
+      accessKeyId,
+      secretAccessKey,
+      ...(sessionToken === undefined ? {} : { sessionToken }),
+      expiration,
+    }
+  const { init, problems } = await readProfile(env)
+  const needed = `a bucket needs AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY in the environment, or keys under [${init.profile}] in ${init.filepath}`
+  if (accessKeyId !== undefined) throw new Error(needed)
+  const sts = valueOf(env, 'AWS_ENDPOINT_URL_STS') ?? endpoint
+  const region = valueOf(env, 'AWS_REGION', 'AWS_DEFAULT_REGION') ?? DEFAULT_REGION
+  const clientConfig = {
+    defaultsMode: 'standard',
+    region,
+    ...(sts === undefined ? {} : { endpoint: sts }),
+  } as const
+  const credentials = await fromIni({ ...init, clientConfig })(caller).catch(
+    rethrowWithPrefix([needed, ...problems].join('; ')),
+  )
+  return { expiration, ...credentials }
 }
 
-/** Keys and variables that may be meant to name the server of S3, unlike `use_fips_endpoint` or `sts.endpoint_url`. */
-const ENDPOINT_NAME =
-  /^(?:aws[\W_]?)?(?:s3(?:api)?[\W_]?)?end[\W_]?point(?:[\W_]?ur[il]s?)?(?:_s3)?(?:$|[^\w-])/i
-const TO_CHOOSE =
-  'name the server with AWS_ENDPOINT_URL, or choose Amazon with AWS_IGNORE_CONFIGURED_ENDPOINT_URLS=true'
+// The SDK's warning about the Node.js version concerns its future releases, and the SDK is bundled.
+process.env['AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED'] = 'true'
 
-/** Throws if the files or variables may name a server that has not been understood. */
-const checkAmazonIsMeant = (env: Environment, profile: Profile): void => {
-  const { name, configFile, credentialsFile, config, credentials } = profile
-  const isMissing =
-    valueOf(env, 'AWS_PROFILE') !== undefined && Object.keys({ ...config, ...credentials }).length === 0
-  const names = [name, valueOf(env, 'AWS_PROFILE', 'AWS_DEFAULT_PROFILE'), profile.setting('services')?.value]
-  const mayBeMeant = (section: string | undefined): boolean =>
-    section === undefined ||
-    isMissing ||
-    names.some((one) => one?.toLowerCase() === section.replace(/^\S+ /, '').toLowerCase())
-  for (const { path, lines, error } of [configFile, credentialsFile]) {
-    if (error?.exists === true)
-      throw new Error(
-        `${path} may name the bucket's server, but cannot be read: ${error.message}; ${TO_CHOOSE}`,
-      )
-    const unread = lines.find(
-      ({ section, key, value }) =>
-        mayBeMeant(section) && ENDPOINT_NAME.test(key) && (value !== '' || !/^[\w.]+$/.test(key)),
-    )
-    if (unread !== undefined)
-      throw new Error(
-        `${path}:${unread.number} seems to name a server, but is not endpoint_url = URL of the profile ${name}; correct it, ${TO_CHOOSE}`,
-      )
-  }
-  const hints = [
-    ...(configFile.error !== undefined && valueOf(env, 'AWS_CONFIG_FILE') !== undefined
-      ? [`AWS_CONFIG_FILE cannot be read: ${configFile.error.message}`]
-      : []),
-    ...(isMissing ? [`there is no profile ${name}`] : []),
-    ...Object.keys(env).flatMap((one) =>
-      ENDPOINT_NAME.test(one) && /aws|s3/i.test(one) && valueOf(env, one) !== undefined
-        ? `the variable ${one} is not read`
-        : [],
-    ),
-  ]
-  if (hints.length > 0)
-    throw new Error(`the bucket's server is not known: ${hints.join(', and ')}; ${TO_CHOOSE}`)
-}
+/** Variables that may be meant to name the server of S3. */
+const ENDPOINT_VARIABLE = /^(?:aws_?(?:s3_?)?|s3_?)end_?point(?:_?ur[il]s?)?(?:_s3)?$/i
 
+/** Undefined for Amazon, which is chosen only if nothing suggests another server. */
 const profileEndpoint = (env: Environment, profile: Profile): Setting | undefined => {
   const ignored =
     findVariable(env, 'AWS_IGNORE_CONFIGURED_ENDPOINT_URLS') ??
-    profile.setting('ignore_configured_endpoint_urls')
+    settingOf(profile, 'ignore_configured_endpoint_urls')
   if (ignored?.value.toLowerCase() === 'true') return undefined
-  const services = profile.setting('services')
-  const section = services === undefined ? {} : sectionOf(profile.configFile, `services ${services.value}`)
-  if (section === undefined)
+  const services = settingOf(profile, 'services')?.value
+  if (services !== undefined && profile.sections[`services.${services}`] === undefined)
     throw new Error(
-      `the profile ${profile.name} names [services ${services?.value ?? ''}], which is not in ${profile.configFile.path}`,
+      `the profile ${profile.init.profile} names [services ${services}], which is not in ${profile.init.configFilepath}`,
     )
   const endpoint =
-    profile.setting('s3.endpoint_url', section) ??
-    profile.setting('endpoint_url') ??
-    profile.setting('s3.endpoint_url')
-  if (endpoint === undefined) checkAmazonIsMeant(env, profile)
-  return endpoint
+    settingOf(profile, 's3.endpoint_url', `services.${services ?? ''}`) ??
+    settingOf(profile, 'endpoint_url') ??
+    settingOf(profile, 's3.endpoint_url')
+  const unread = Object.keys(env).filter(
+    (name) => ENDPOINT_VARIABLE.test(name) && valueOf(env, name) !== undefined,
+  )
+  const problems = [...profile.problems, ...unread.map((name) => `the variable ${name} is not read`)]
+  if (endpoint !== undefined || problems.length === 0) return endpoint
+  throw new Error(
+    `the bucket's server is not known: ${problems.join(', and ')}; name the server with AWS_ENDPOINT_URL, or choose Amazon with AWS_IGNORE_CONFIGURED_ENDPOINT_URLS=true`,
+  )
 }
 
 const endpointOf = (env: Environment, profile: Profile): string | undefined => {
@@ -163,7 +121,7 @@ const endpointOf = (env: Environment, profile: Profile): string | undefined => {
 }
 
 const isPathStyle = (env: Environment, profile: Profile, endpoint: string | undefined): boolean => {
-  const style = findVariable(env, 'AWS_S3_ADDRESSING_STYLE') ?? profile.setting('s3.addressing_style')
+  const style = findVariable(env, 'AWS_S3_ADDRESSING_STYLE') ?? settingOf(profile, 's3.addressing_style')
   if (style === undefined || style.value === 'auto') return endpoint !== undefined
   if (style.value !== 'path' && style.value !== 'virtual')
     throw new Error(`${style.source} is ${style.value}, and neither path nor virtual`)
@@ -185,7 +143,7 @@ const loadCaCertificates = async (
   env: Environment,
   profile: Profile,
 ): Promise<readonly string[] | undefined> => {
-  const bundle = findVariable(env, 'AWS_CA_BUNDLE') ?? profile.setting('ca_bundle')
+  const bundle = findVariable(env, 'AWS_CA_BUNDLE') ?? settingOf(profile, 'ca_bundle')
   if (bundle === undefined && valueOf(env, 'SSL_CERT_FILE') === undefined) return undefined
   // These variables are also set for other programs, so a missing file is not an error.
   const systemBundles = ['SSL_CERT_FILE', 'NODE_EXTRA_CA_CERTS']
@@ -211,8 +169,8 @@ export const bucketSettings = async (location: string, env: Environment): Promis
     prefix: parts.map((part) => `${part}/`).join(''),
     endpoint,
     region:
-      (findVariable(env, 'AWS_REGION', 'AWS_DEFAULT_REGION') ?? profile.setting('region'))?.value ??
-      'us-east-1',
+      (findVariable(env, 'AWS_REGION', 'AWS_DEFAULT_REGION') ?? settingOf(profile, 'region'))?.value ??
+      DEFAULT_REGION,
     forcePathStyle: isPathStyle(env, profile, endpoint),
     authorities: endpoint?.startsWith('http:') === true ? undefined : await loadCaCertificates(env, profile),
   }

@@ -125,7 +125,7 @@ const reasonOf = (error: unknown): string => {
 export const openBucket = async (bucketUrl: string, env: NodeJS.ProcessEnv): Promise<StorageBackend> => {
   const settings = await bucketSettings(bucketUrl, env)
   const { bucket: Bucket, prefix } = settings
-  await loadCredentials(env)
+  await loadCredentials(env, settings.endpoint)
   const createClient = createClientFactory(settings, env)
   const [client, uploader, downloader] = [
     createClient(SMALL_REQUEST),

@@ -6,9 +6,9 @@ import type * as Vault from './vault.ts'
 
 const RUN_SUMMARY = 'follow the monitors, Monclave’s or Ceph’s, and write their changes to the vault'
 const BUCKET_HELP = `The settings of a bucket come from the environment, or else from the profile in
-~/.aws/config and ~/.aws/credentials. Only static keys work: no roles, single
-sign-on, credential_process or metadata service. Amazon is not chosen if one of
-these files is unreadable, or seems to name a server in another way.
+~/.aws/config and ~/.aws/credentials. A profile may have keys, a role or another source
+of credentials; nothing else is tried. Amazon is not chosen if the profile or one
+of these files is missing or unreadable, or seems to name a server in another way.
   profile      AWS_PROFILE, AWS_CONFIG_FILE, AWS_SHARED_CREDENTIALS_FILE
   keys         AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_SESSION_TOKEN
   server       AWS_ENDPOINT_URL_S3, AWS_ENDPOINT_URL (default: Amazon),

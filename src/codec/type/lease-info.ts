@@ -3,7 +3,8 @@
  * `latestValue` of LEASE and LEASE_ACK, and `sharing` of an election's ACK. Ceph's monitors ignore it.
  *
  * Grammar: LeaseInfo = versioned 2/1 { u32 lease number, u32 last acknowledged, u32 time left, u32 lease length,
- *          u32 time of Ceph's timers, u32 time to next lease, bool wanted, since version 2: bool supports packed leases }
+ *          u32 time of Ceph's timers, u32 time to next lease, bool wanted, bool true }
+ *          Version 0.6.0 packs a LEASE into a COMMIT only for a voter that sends the last field.
  */
 import type { Reader } from '../reader.ts'
 import type { Writer } from '../writer.ts'
@@ -27,12 +28,10 @@ export interface LeaseInfo {
   readonly isWanted: boolean
   /** For how much longer Ceph's timers apply, because a monitor that uses Ceph's lease protocol was in the quorum recently. */
   readonly cautionMs: number
-  /** In an election's ACK: the sender understands a COMMIT that carries a LEASE. */
-  readonly supportsPackedLease: boolean
 }
 
 export const decodeLeaseInfo = (r: Reader): LeaseInfo =>
-  r.versioned(2, (structV) => ({
+  r.versioned(2, () => ({
     number: r.u32(),
     lastAckedNumber: r.u32(),
     leftMs: r.u32(),
@@ -40,7 +39,6 @@ export const decodeLeaseInfo = (r: Reader): LeaseInfo =>
     cautionMs: r.u32(),
     nextMs: r.u32(),
     isWanted: r.bool(),
-    supportsPackedLease: structV >= 2 && r.bool(),
   }))
 
 export const encodeLeaseInfo = (w: Writer, info: LeaseInfo): void =>
@@ -52,5 +50,5 @@ export const encodeLeaseInfo = (w: Writer, info: LeaseInfo): void =>
     w.u32(info.cautionMs)
     w.u32(info.nextMs)
     w.bool(info.isWanted)
-    w.bool(info.supportsPackedLease)
+    w.bool(true)
   })

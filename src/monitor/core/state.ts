@@ -45,8 +45,8 @@ export interface MonitorConfig {
   readonly metadata: ReadonlyMap<string, string>
   /** Unix time in ms at which the process started. */
   readonly startedMs: number
-  /** Unix time in ms at which `awakeMs` was 0. Older recordings lack it: their durations are measured by the wall clock. */
-  readonly awakeOriginMs?: number
+  /** Unix time in ms at which `awakeMs` was 0. */
+  readonly awakeOriginMs: number
   /** Whether to record trace lines even while `monclave_tracing` is off. */
   readonly trace: boolean
   /** Undefined means MONITOR_LIMITS; only simulations and tests set other limits. */

@@ -13,9 +13,9 @@ export interface Instant {
 }
 
 export const instantOf = (
-  { awakeOriginMs }: { readonly awakeOriginMs?: number },
+  { awakeOriginMs }: { readonly awakeOriginMs: number },
   { now, awakeMs }: { readonly now: number; readonly awakeMs: number },
-): Instant => ({ now, steadyMs: awakeOriginMs === undefined ? now : Math.floor(awakeOriginMs + awakeMs) })
+): Instant => ({ now, steadyMs: Math.floor(awakeOriginMs + awakeMs) })
 
 /** Returns how far the wall clock has been set forward since the process started. */
 // eslint-disable-next-line no-restricted-syntax -- Compares the two clocks.

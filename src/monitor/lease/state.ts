@@ -39,8 +39,6 @@ export interface LeaseState {
   readonly rule: 'strict' | 'ceph' | 'none'
   /** Monitors whose vote for this monitor announced support for the strict lease protocol: rank → the epoch of the vote. */
   readonly strictVoters: ReadonlyMap<number, Epoch>
-  /** Like `strictVoters`, for voters that can unpack messages; see commit/packing.ts. */
-  readonly unpackingVoters: ReadonlyMap<number, Epoch>
   /** For a peon: the acknowledgement of a Paxos lease, deferred until the next ACCEPT. */
   readonly deferredAck: PaxosMessage | undefined
   /** For a peon: the features of its sessions in the last acknowledgement that was sent without delay. */
@@ -76,7 +74,6 @@ export const NOTHING_HELD: HeldAccepts = { accepts: [], written: undefined }
 export const NO_LEASES: LeaseState = {
   rule: 'none',
   strictVoters: new Map(),
-  unpackingVoters: new Map(),
   deferredAck: undefined,
   reportedFeatures: undefined,
   readUntilMs: 0,

@@ -18,8 +18,10 @@ export type Standing =
   | 'syncing'
   /** After `quorum exit`, it stays here without voting, as Ceph's monitor does. */
   | 'electing'
-  /** The pre-vote does not let it call an election. */
+  /** The others' plan goes on without it, or its disk hangs; `left_out` in `mon_status` gives the reason. */
   | 'leftOut'
+  /** The pre-vote does not let it interrupt the working quorum yet. */
+  | 'postponed'
   /** Its addresses differ from those in the monmap; see monmap/move.ts. */
   | 'moving'
   /** The monmap lacks the monitor, its address or its new location. */
@@ -42,7 +44,7 @@ export const standingOf = (state: MonitorState): Standing => {
   if (phase === 'leader' || phase === 'peon') return 'member'
   if (phase === 'synchronizing') return 'syncing'
   if (phase === 'electing') return 'electing'
-  if (!mayCall(state)) return 'leftOut'
+  if (!mayCall(state)) return isWithdrawn(state) ? 'leftOut' : 'postponed'
   if (isMoving(state)) return 'moving'
   if (!isListed(state)) return 'unlisted'
   return abstains(state) ? 'abstaining' : 'eligible'

@@ -28,12 +28,11 @@ import { subscribeFsMap } from './subscribe.ts'
 import { mdsSummary } from './summary.ts'
 import { tick } from './tick.ts'
 import { dispatchMessages } from '../message-handler.ts'
-import type { Changes } from '../../store/changes.ts'
 import { withFirstCommitted } from '../trimmed.ts'
 
-const updateFromPaxos = ({ store }: Context, state: MdsmapState, changes: Changes): MdsmapState => {
+const updateFromPaxos = ({ store }: Context, state: MdsmapState): MdsmapState => {
   const lastCommitted = store.u64('mdsmap', 'last_committed')
-  if (lastCommitted === state.lastCommitted) return withFirstCommitted(store, 'mdsmap', state, changes)
+  if (lastCommitted === state.lastCommitted) return withFirstCommitted(store, 'mdsmap', state)
   const bytes = store.get('mdsmap', lastCommitted.toString())
   invariant(bytes !== undefined, `fsmap ${lastCommitted} is committed, but missing in the store`)
   const map = readFsMap(bytes)

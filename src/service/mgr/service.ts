@@ -31,7 +31,6 @@ import { INITIAL_MGR_STATE, type MgrPending, type MgrState } from './state.ts'
 import { printMgrSummary } from './summary.ts'
 import { onActive, tick } from './tick.ts'
 import { dispatchMessages } from '../message-handler.ts'
-import type { Changes } from '../../store/changes.ts'
 import { withFirstCommitted } from '../trimmed.ts'
 
 const COMMAND_DESCS = 'mgr_command_descs'
@@ -52,10 +51,10 @@ const readMetadata = (store: StoreView): MgrState['metadata'] =>
     }),
   )
 
-const updateFromPaxos = (context: Context, state: MgrState, changes: Changes): MgrState => {
+const updateFromPaxos = (context: Context, state: MgrState): MgrState => {
   const { store, steadyMs } = context
   const lastCommitted = store.u64('mgr', 'last_committed')
-  if (lastCommitted === state.lastCommitted) return withFirstCommitted(store, 'mgr', state, changes)
+  if (lastCommitted === state.lastCommitted) return withFirstCommitted(store, 'mgr', state)
   const bytes = store.get('mgr', lastCommitted.toString())
   invariant(bytes !== undefined, `mgrmap ${lastCommitted} is committed, but missing in the store`)
   const map = decodeFrom(decodeMgrMap, bytes)

@@ -35,12 +35,11 @@ import { freeSpace, isPerPool } from './pool-usage.ts'
 import { preprocessReport, prepareReport } from './report.ts'
 import { INITIAL_MGRSTAT_STATE, type MgrstatPending, type MgrstatState } from './state.ts'
 import { dispatchMessages } from '../message-handler.ts'
-import type { Changes } from '../../store/changes.ts'
 import { withFirstCommitted } from '../trimmed.ts'
 
-const updateFromPaxos = ({ store }: Context, state: MgrstatState, changes: Changes): MgrstatState => {
+const updateFromPaxos = ({ store }: Context, state: MgrstatState): MgrstatState => {
   const lastCommitted = store.u64('mgrstat', 'last_committed')
-  if (lastCommitted === state.lastCommitted) return withFirstCommitted(store, 'mgrstat', state, changes)
+  if (lastCommitted === state.lastCommitted) return withFirstCommitted(store, 'mgrstat', state)
   const bytes = store.get('mgrstat', lastCommitted.toString())
   invariant(bytes !== undefined, `mgrstat ${lastCommitted} is committed, but missing in the store`)
   const value = decodeFrom(

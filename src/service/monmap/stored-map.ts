@@ -1,5 +1,6 @@
 /** Reads the monmap of any stored epoch. Source: ceph src/mon/MonmapMonitor.cc preprocess_command. */
 import * as E from 'fp-ts/lib/Either.js'
+import { type DecodeError, describeDecodeError } from '../../codec/error.ts'
 import { decodeFrom } from '../../codec/reader.ts'
 import { decodeMonMap, type MonMap } from '../../map/mon-map/mon-map.ts'
 import type { StoreView } from '../../store/view.ts'
@@ -7,20 +8,23 @@ import type { CommandReply, Context } from '../contract.ts'
 import { ERRNO } from '../errno.ts'
 import { failed } from '../reply.ts'
 
-/** Undefined if the epoch is not stored, or cannot be decoded. */
-export const storedMonmap = (store: StoreView, epoch: number): MonMap | undefined => {
+const readMonmap = (store: StoreView, epoch: number): E.Either<CommandReply, MonMap> => {
   const bytes = store.get('monmap', String(epoch))
-  const map = bytes === undefined ? undefined : decodeFrom(decodeMonMap, bytes)
-  return map !== undefined && E.isRight(map) ? map.right : undefined
+  if (bytes === undefined) return E.left(failed(ERRNO.ENOENT, `there is no map for epoch ${epoch}`))
+  return E.mapLeft((error: DecodeError) =>
+    failed(ERRNO.EIO, `the stored monmap of epoch ${epoch} cannot be decoded: ${describeDecodeError(error)}`),
+  )(decodeFrom(decodeMonMap, bytes))
 }
 
-/** Returns the committed map of `epoch` (by default the newest); an error reply if the epoch is not stored. */
+/** For callers that can do without an old map. An adopted cluster may have its first maps in encodings that are no longer read. */
+export const storedMonmap = (store: StoreView, epoch: number): MonMap | undefined =>
+  E.getOrElseW(() => undefined)(readMonmap(store, epoch))
+
+/** Returns the committed map of `epoch` (by default the newest); an error reply if the epoch is missing or damaged. */
 export const monmapOfEpoch = (
   context: Context,
   epoch: number | undefined,
 ): E.Either<CommandReply, MonMap> => {
   if (epoch === undefined || epoch === 0) return E.right(context.monmap)
-  return E.fromNullable(failed(ERRNO.ENOENT, `there is no map for epoch ${epoch}`))(
-    storedMonmap(context.store, epoch),
-  )
+  return readMonmap(context.store, epoch)
 }

@@ -15,7 +15,6 @@ import { READ_MON } from '../access.ts'
 import type { Context, PaxosService } from '../contract.ts'
 import { putHealth, putVersion } from '../encode.ts'
 import { dispatchMessages } from '../message-handler.ts'
-import type { Changes } from '../../store/changes.ts'
 import { withFirstCommitted } from '../trimmed.ts'
 import { prepareBeacon } from './beacon.ts'
 import { gatewayHealth } from './health.ts'
@@ -23,10 +22,10 @@ import { subscribe } from './publish.ts'
 import { INITIAL_NVMEOFGW_STATE, type NvmeofgwPending, type NvmeofgwState } from './state.ts'
 import { tick } from './tick.ts'
 
-const updateFromPaxos = ({ store }: Context, state: NvmeofgwState, changes: Changes): NvmeofgwState => {
+const updateFromPaxos = ({ store }: Context, state: NvmeofgwState): NvmeofgwState => {
   const lastCommitted = store.u64('nvmeofgw', 'last_committed')
   const firstCommitted = store.u64('nvmeofgw', 'first_committed')
-  if (lastCommitted === state.lastCommitted) return withFirstCommitted(store, 'nvmeofgw', state, changes)
+  if (lastCommitted === state.lastCommitted) return withFirstCommitted(store, 'nvmeofgw', state)
   const bytes = store.get('nvmeofgw', lastCommitted.toString())
   const map = bytes === undefined ? E.right(EMPTY_NVMEOF_GW_MAP) : decodeWhole(decodeNvmeofGwMap, bytes)
   return E.isRight(map)

@@ -3,7 +3,8 @@ import * as E from 'fp-ts/lib/Either.js'
 import * as t from 'io-ts'
 import { OPTIONS } from '../../config/option.ts'
 import type { Setting, Snapshot } from '../dumps.ts'
-import { list, parseCephJson, shaped } from './json-text.ts'
+import { parseCephJson } from './json-text.ts'
+import { list, shaped } from './shape.ts'
 
 /** Rows of `config dump` have a section and a mask; rows of `config show` have a source. */
 export const ConfigRows = list(

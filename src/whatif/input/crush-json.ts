@@ -14,7 +14,7 @@ import {
 } from '../../map/crush/crush-map.ts'
 import { ANY_SIZE } from '../../map/crush/rule-edit.ts'
 import { findCrushFault, findHierarchyFault } from '../../map/crush/smoke-test.ts'
-import { I32, ID_MAX, integer, list, matching, OsdId, record, shaped, U32, U8 } from './json-text.ts'
+import { I32, ID_MAX, integer, list, matching, OsdId, record, shaped, U32, U8 } from './shape.ts'
 
 const BucketId = integer(-ID_MAX, -1)
 const TypeId = integer(0, 0xffff)

@@ -9,7 +9,7 @@ import { CrushDraft } from '../../map/crush/draft.ts'
 import { rebuildShadows } from '../../map/crush/shadow.ts'
 import { POOL_TYPE } from '../../map/osd-map/constant.ts'
 import { chooseArgsOfDump, type CrushDump, crushOfJson, OPCODES, TUNABLE_FIELDS } from './crush-json.ts'
-import { ID_MAX } from './json-text.ts'
+import { ID_MAX } from './shape.ts'
 import { Tokens } from './tokens.ts'
 
 const RULE_TYPES: ReadonlyMap<string, number> = new Map([

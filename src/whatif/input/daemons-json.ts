@@ -2,7 +2,8 @@
 import * as E from 'fp-ts/lib/Either.js'
 import * as t from 'io-ts'
 import { jsonFile } from './config.ts'
-import { I32, list, OsdId, parseCephJson, record, shaped } from './json-text.ts'
+import { parseCephJson } from './json-text.ts'
+import { I32, list, OsdId, record, shaped } from './shape.ts'
 
 export const Metadata = list(
   t.partial({

@@ -17,7 +17,7 @@ import {
   type PgStat,
   type Statistics,
 } from '../statistics.ts'
-import { I32, list, record, U32 } from './json-text.ts'
+import { I32, list, record, U32 } from './shape.ts'
 import { sizeOfSum, SPACE, StatSum } from './statistics-json.ts'
 
 const SpaceSum = t.partial({

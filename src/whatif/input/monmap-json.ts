@@ -1,7 +1,7 @@
 /** Builds a monmap from the JSON of `ceph mon dump`, which `ceph report` and `ceph quorum_status` contain too. */
 import * as t from 'io-ts'
 import { EMPTY_MON_MAP, type MonMap } from '../../map/mon-map/mon-map.ts'
-import { list, record, U32, U8, Uuid } from './json-text.ts'
+import { list, record, U32, U8, Uuid } from './shape.ts'
 import { Addrs, addrsOfJson } from './osdmap-json.ts'
 
 /** Text such as `{datacenter=a,rack=b}`; a list in the newest releases. */

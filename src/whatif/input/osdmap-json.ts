@@ -12,20 +12,7 @@ import { emptyOsdMap, NO_OSD, type Osd, type OsdMap } from '../../map/osd-map/os
 import { withPackedOverrides } from '../../map/osd-map/pg-overrides.ts'
 import { POOL_OPTIONS, type PoolOptionValue } from '../../map/osd-map/pool-option.ts'
 import { EMPTY_POOL, type Pool } from '../../map/osd-map/pool.ts'
-import {
-  checked,
-  I32,
-  integer,
-  list,
-  OsdId,
-  PgId,
-  pgOfText,
-  record,
-  U32,
-  U64,
-  U8,
-  Uuid,
-} from './json-text.ts'
+import { checked, I32, integer, list, OsdId, PgId, pgOfText, record, U32, U64, U8, Uuid } from './shape.ts'
 
 /** 64 times the default of mon_max_pool_pg_num. */
 const PgCount = integer(1, 2 ** 22)

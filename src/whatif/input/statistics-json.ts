@@ -9,7 +9,7 @@ import {
   type PgStat,
   type Statistics,
 } from '../statistics.ts'
-import { I32, list, matching, OsdId, PgId, pgOfText, record, U32 } from './json-text.ts'
+import { I32, list, matching, OsdId, PgId, pgOfText, record, U32 } from './shape.ts'
 import { utimeOfText } from './osdmap-json.ts'
 
 export const StatSum = record(

@@ -58,8 +58,8 @@ describe('monclave recover with one of three monitors', () => {
     )
   })
 
-  it('needs no --lost for two of three monitors that are not running, as in earlier versions', () => {
-    assert.match(recover(0, 'c', '--accept-loss'), /Nothing has been changed/)
+  it('needs --lost for monitors that are not running', () => {
+    assert.match(recover(1, 'c', '--accept-loss'), /perhaps not lost.*--lost a b\n/)
   })
 
   it('prints its plan first, and then forms a quorum of one with every acknowledged write', () => {

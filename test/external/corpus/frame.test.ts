@@ -90,6 +90,7 @@ describe('recorded streams of 16.2.15', () => {
   for (const chunkBytes of [1, 7, 96, 1448])
     it(`are read the same in chunks of ${chunkBytes} bytes`, () => {
       const small = names.filter((name) => name.startsWith('cli-mon-stat') || name.endsWith('-wait'))
+      assert(small.length >= 2, `only these streams are small: ${small.join()}`)
       for (const name of small) {
         const whole = readWireStream(name)
         const split = readWireStream(name, chunkBytes)

@@ -199,10 +199,10 @@ describe('monclave fetch --ceph', () => {
     publish('16.2.15')
     await assertFetched({ http_proxy: undefined, HTTP_PROXY: proxy() })
     for (const name of ['http_proxy', 'HTTP_PROXY', 'https_proxy', 'HTTPS_PROXY', 'all_proxy', 'ALL_PROXY']) {
-      const [first = {}, ...others] = proxyRoutes(MIRROR, { [name]: 'proxy:3128', NO_PROXY: '127.0.0.0/8' })
+      const [first = {}, ...others] = proxyRoutes({ [name]: 'proxy:3128', NO_PROXY: 'localhost' })
       assert.deepEqual(
         [first['http_proxy'], first['no_proxy'], others],
-        ['http://proxy:3128', '127.0.0.0/8,127.0.0.1', [{}]],
+        ['http://proxy:3128', 'localhost', [{}]],
       )
     }
   })

@@ -1,6 +1,8 @@
-/** These tests send no request. */
+/** These tests send requests only to their own server. */
 import assert from 'node:assert/strict'
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { createServer } from 'node:http'
+import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { rootCertificates } from 'node:tls'
@@ -87,11 +89,10 @@ describe('the settings of a bucket', () => {
       [`[default]\nendpoint_url ${OWN}`, {}],
       [`[default\nendpoint_url = ${OWN}`, {}],
       [`[work]\nendpoint_url = ${OWN}`, { AWS_PROFILE: 'work' }],
-      [`[profile work]\nendpoint_url = ${OWN}`, { AWS_PROFILE: 'wrok' }],
     ] as const)
       await assert.rejects(withConfig(content, env), /other:2 seems to name a server/, content)
     await assert.rejects(withConfig(`[default]\nendpoint_url =\n  ${OWN}`), /other:3 seems to name a server/)
-    await assert.rejects(settings({ AWS_CONFIG_FILE: HOME }), /cannot be read: EISDIR/)
+    await assert.rejects(settings({ AWS_CONFIG_FILE: HOME }), /cannot be read: .* Is a directory/)
   })
 
   it('choose Amazon beside settings for other services and profiles', async () => {
@@ -106,7 +107,30 @@ describe('the settings of a bucket', () => {
   })
 
   it('take keys from the configuration file', async () => {
-    assert.equal((await loadCredentials({ HOME, AWS_PROFILE: 'plain' })).accessKeyId, 'id')
+    assert.equal((await loadCredentials({ HOME, AWS_PROFILE: 'plain' }, undefined)).accessKeyId, 'id')
+  })
+
+  it('take keys from nowhere else if the profile has none', async () => {
+    assert.equal(process.env['AWS_EC2_METADATA_DISABLED'], 'true')
+    await assert.rejects(loadCredentials({ HOME }, undefined), /needs AWS_ACCESS_KEY_ID .* under \[default\]/)
+    const half = { HOME, AWS_PROFILE: 'plain', AWS_ACCESS_KEY_ID: 'other' }
+    await assert.rejects(loadCredentials(half, undefined), /needs AWS_ACCESS_KEY_ID/)
+  })
+
+  it("assume a role at the bucket's own server", async () => {
+    const keys =
+      '<AccessKeyId>role</AccessKeyId><SecretAccessKey>s</SecretAccessKey><SessionToken>t</SessionToken>'
+    const reply = `<AssumeRoleResponse><AssumeRoleResult><Credentials>${keys}</Credentials></AssumeRoleResult></AssumeRoleResponse>`
+    const server = createServer((_request, response) => response.setHeader('connection', 'close').end(reply))
+    await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
+    const AWS_CONFIG_FILE = join(HOME, 'role')
+    writeFileSync(
+      AWS_CONFIG_FILE,
+      `${CONFIG}[profile vault]\nrole_arn = arn:aws:iam:::role/vault\nsource_profile = plain\n`,
+    )
+    const endpoint = `http://127.0.0.1:${(server.address() as AddressInfo).port}`
+    const loaded = loadCredentials({ HOME, AWS_CONFIG_FILE, AWS_PROFILE: 'vault' }, endpoint)
+    assert.equal((await loaded.finally(() => server.close())).accessKeyId, 'role')
   })
 
   it("add a profile's certificate authorities to those of Node.js", async () => {

@@ -63,7 +63,11 @@ describe('the location of a vault', () => {
     replies = []
     requests = []
   })
-  afterEach(() => rmSync(root, { recursive: true }))
+  const inherited = process.env
+  afterEach(() => {
+    process.env = inherited
+    rmSync(root, { recursive: true })
+  })
   after(() => server.close().closeAllConnections())
 
   it('is never a directory that only looks like a URL', async () => {
@@ -178,8 +182,8 @@ describe('the location of a vault', () => {
     const env = {
       AWS_ENDPOINT_URL: `http://localhost:${port}`,
       AWS_S3_ADDRESSING_STYLE: 'virtual',
-      HTTP_PROXY: `127.0.0.1:${port}`,
     }
+    process.env = { http_proxy: `127.0.0.1:${port}` }
     await (await bucket(env)).write('o', Buffer.from('abc'))
     assert.deepEqual(paths(), [`http://bucket.localhost:${port}/x/o`])
   })
@@ -207,6 +211,7 @@ describe('the location of a vault', () => {
     }
     assert.equal(await listed('mirror.test'), 'a,b')
     assert.match(await listed('other.test'), /does not match certificate/)
+    process.env = env
     await assert.rejects(
       (await bucket(env, 'https://mirror.test/bucket/x')).list(''),
       /self-signed.*set AWS_CA_BUNDLE/,

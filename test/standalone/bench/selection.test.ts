@@ -1,6 +1,5 @@
 /** The options that select the parts of a benchmark. */
 import assert from 'node:assert/strict'
-import { execFileSync } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { pauseRows } from '../../../tools/bench/pause/table.ts'
@@ -27,12 +26,7 @@ describe('the command line of `make bench`', () => {
     assert.equal(chosen(), 'quorum.ts')
   })
 
-  it('has a program and a target of its own name for each benchmark', () => {
-    const targets = [...PROGRAMS.keys()].map((name) => `bench-${name}`)
-    const commands = execFileSync('make', ['--dry-run', ...targets, 'ARGS=-x'], { encoding: 'utf8' })
-    for (const [name, file] of PROGRAMS) {
-      assert.ok(existsSync(join('tools/bench', file)), file)
-      assert.match(commands, new RegExp(`tools/bench/main.ts --rows ${name} +-x$`, 'm'))
-    }
+  it('has a program for each benchmark', () => {
+    for (const file of PROGRAMS.values()) assert.ok(existsSync(join('tools/bench', file)), file)
   })
 })

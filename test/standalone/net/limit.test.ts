@@ -127,7 +127,7 @@ describe('BufferLimiter', () => {
   ] as const)
     it(`${isSpared ? 'spares' : 'pauses and closes'} other keys that hold ${otherBytes} % of the limit`, () => {
       for (const bytes of [40, 35, 30]) add(bytes)
-      const other = { key: () => 'other', bytes: () => otherBytes, close: () => closed.push(otherBytes) }
+      const other = { key: () => 7, bytes: () => otherBytes, close: () => closed.push(otherBytes) }
       held.add(other, 100)
       assert.deepEqual([held.isFullFor(add(0)), held.isFullFor(other)], [true, !isSpared])
       assert.deepEqual(closedAt(1000), isSpared ? [40] : [51, 40])

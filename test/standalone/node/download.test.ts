@@ -13,7 +13,6 @@ import { promisify } from 'node:util'
 import { cacheDirectories } from '../../../src/node/cache-directory.ts'
 import { fetchJar, fetchUrl, saveInCache } from '../../../src/node/download.ts'
 import { progressReporter } from '../../../src/node/fetch-rocksdb.ts'
-import { proxyFor } from '../../../src/node/proxy.ts'
 import { TYPESCRIPT_OPTION } from '../../../tools/harness/typescript-option.ts'
 
 const ARTIFACT = { group: 'org.example', name: 'thing', version: '1.2' }
@@ -111,11 +110,14 @@ describe('a download', () => {
     process.env['HTTPS_PROXY'] = `http://${LOGIN}@127.0.0.1:${port}`
     assert.deepEqual(
       await fetchUrl('https://mirror.test/'),
-      E.left(`https://mirror.test/: the proxy 127.0.0.1:${port} returned HTTP 407`),
+      E.left('https://mirror.test/: HTTP 407, from the proxy'),
     )
     process.env['HTTPS_PROXY'] = `socks5://${LOGIN}@127.0.0.1:${port}`
     const refused = await fetchUrl('https://mirror.test/')
-    assert.ok(E.isLeft(refused) && refused.left.includes('HTTPS_PROXY is not the address of an HTTP proxy'))
+    assert.ok(
+      E.isLeft(refused) &&
+        refused.left.includes('HTTPS_PROXY or ALL_PROXY is not the address of an HTTP proxy'),
+    )
     assert.ok(!refused.left.includes('user'))
   })
 
@@ -155,6 +157,18 @@ describe('a download', () => {
     assert.deepEqual(seen, [undefined])
   })
 
+  it('chooses the proxy again after a redirect', async () => {
+    const proxy = await serve(({ url }, response) => response.end(url))
+    const port = await serve((_request, response) => {
+      response.writeHead(302, { location: 'http://mirror.test:81/moved' }).end()
+    })
+    Object.assign(process.env, { ALL_PROXY: `127.0.0.1:${proxy}`, NO_PROXY: '127.0.0.1' })
+    assert.deepEqual(
+      await fetchUrl(`http://127.0.0.1:${port}/`),
+      E.right(Buffer.from('http://mirror.test:81/moved')),
+    )
+  })
+
   it('reads a repository in a directory, such as that of Maven', async () => {
     const directory = mkdtempSync(join(tmpdir(), 'repository-'))
     mkdirSync(join(directory, JAR, '..'), { recursive: true })
@@ -175,42 +189,6 @@ describe('a download', () => {
       '  3.0 of 4.0 MB\n',
       '  4.0 of 4.0 MB\n',
     ])
-  })
-})
-
-describe('the proxy for a URL', () => {
-  const choose = (url: string, env: Readonly<Record<string, string>>): string | undefined => {
-    const proxy = proxyFor(new URL(url), env)
-    return proxy instanceof URL ? proxy.host : proxy
-  }
-
-  it('is that of its protocol, else ALL_PROXY; names in lower case win', () => {
-    const env = { HTTP_PROXY: 'http://plain:1', HTTPS_PROXY: 'http://no:2', https_proxy: 'secure:2' }
-    assert.equal(choose('http://host/', env), 'plain:1')
-    assert.equal(choose('https://host/', env), 'secure:2')
-    assert.equal(choose('https://host/', { ALL_PROXY: 'http://all:3', https_proxy: '' }), 'all:3')
-    assert.equal(choose('https://host/', {}), undefined)
-  })
-
-  it('is not used for hosts and domains in NO_PROXY', () => {
-    const isDirect = (url: string, list: string): boolean =>
-      choose(url, { ALL_PROXY: 'http://all:3', NO_PROXY: list }) === undefined
-    for (const list of [
-      '*',
-      'example.org',
-      '.example.org',
-      '*.example.org',
-      'x,EXAMPLE.org:443',
-      'repo.example.org',
-    ])
-      assert.ok(isDirect('https://repo.example.org/', list), list)
-    for (const list of ['', 'ample.org', 'example.org:80', 'org.example', 'a.repo.example.org'])
-      assert.ok(!isDirect('https://repo.example.org/', list), list)
-    for (const list of ['[::1]', '::1', '0:0::1', '::/64'])
-      assert.ok(isDirect('http://[::1]:8080/', list), list)
-    assert.ok(isDirect('http://192.0.2.200/', 'x,192.0.2.128/25'))
-    for (const list of ['192.0.2.0/25', '192.0.2.200/33', '::/0', '/8'])
-      assert.ok(!isDirect('http://192.0.2.200/', list), list)
   })
 })
 

@@ -40,10 +40,10 @@ const BANS: readonly Ban[] = [
     pattern: /\bthrow\s/,
     instead: 'a Left, or an assertion of base/assert.ts',
     // A step may read the store anywhere, and has no result when a read fails; users of the library expect exceptions.
-    // A job passes on what its work has thrown. Backups and vaults reject promises, as their libraries do.
+    // A job passes on what its work has thrown. Backups, vaults and downloads reject promises, as their libraries do.
     // The recorder passes on the errors of reads that it notes.
     allowed:
-      /^src\/(base\/assert|store\/(read-error|long-range)|replay\/tape|library\/map|(node\/)?backup\/[\w/-]+)\.ts$/,
+      /^src\/(base\/assert|store\/(read-error|long-range)|replay\/tape|library\/map|node\/proxy|(node\/)?backup\/[\w/-]+)\.ts$/,
   },
   { pattern: /\bkoffi\.(load|config)\(/, instead: 'store/ffi.ts', allowed: /^src\/store\/ffi\.ts$/ },
   { pattern: /\bas any\b|: any\b|<any>/, instead: '`unknown` and a type guard', allowed: /^$/ },

@@ -111,7 +111,7 @@ describe('the HTTP server of a monitor', () => {
     }
   })
 
-  it('gives every OpenMetrics metric a unique name, and serves sessions_total beside its new name', async () => {
+  it('gives every OpenMetrics metric a unique name', async () => {
     await start('0')
     const { text } = await ask(watch.port, '/metrics', { accept: 'application/openmetrics-text' })
     const suffixes: Readonly<Record<string, readonly string[]>> = {
@@ -125,8 +125,6 @@ describe('the HTTP server of a monitor', () => {
       names.filter((name, i) => names.indexOf(name) < i),
       [],
     )
-    const opened = /^monclave_(?:sessions|session_events)_total\{event="opened"\} \d+$/gm
-    assert.equal(text.match(opened)?.length, 2)
   })
 
   it('serves every metric that the Grafana dashboard queries', async () => {

@@ -2,12 +2,12 @@
 import type { Links } from './links.ts'
 import type { QuorumCluster } from './quorum-cluster.ts'
 
-/** A complete quorum, its leader and one of its followers. */
+/** A complete quorum, its leader and one of its peons. */
 export interface Scene {
   readonly cluster: QuorumCluster
   readonly links: Links
   readonly leader: string
-  readonly follower: string
+  readonly peon: string
 }
 
 export interface Fault {
@@ -15,7 +15,7 @@ export interface Fault {
   /** Maximum time without an acknowledged write, in seconds. */
   readonly gapMax: number
   /** The monitor that has the fault. */
-  readonly victim: 'leader' | 'follower'
+  readonly victim: 'leader' | 'peon'
   readonly begin: (scene: Scene) => void
   readonly end: (scene: Scene) => void
 }
@@ -59,7 +59,7 @@ const cutOff = (victim: Fault['victim']): Fault => ({
 })
 
 const deaf = (victim: Fault['victim'], other: Fault['victim']): Fault => ({
-  title: `${victim} does not hear a ${other}`,
+  title: `one-way partition, ${other} to ${victim}`,
   gapMax: 2,
   victim,
   begin: (scene) => {
@@ -72,11 +72,11 @@ export const FAULTS: readonly Fault[] = [
   killed('leader'),
   stopped('leader'),
   cutOff('leader'),
-  deaf('leader', 'follower'),
-  deaf('follower', 'leader'),
-  killed('follower'),
-  stopped('follower'),
-  cutOff('follower'),
+  deaf('leader', 'peon'),
+  deaf('peon', 'leader'),
+  killed('peon'),
+  stopped('peon'),
+  cutOff('peon'),
 ]
 
 /** The longest time between `from` and `to` that has none of `times` in it. `times` are ascending, in any unit. */

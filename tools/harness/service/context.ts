@@ -7,7 +7,6 @@ import assert from 'node:assert/strict'
 import { ALLOW_ALL } from '../../../src/auth/cap/mon-cap.ts'
 import { type EntityAddr, entityAddr } from '../../../src/codec/type/entity-addr.ts'
 import { Options } from '../../../src/config/options.ts'
-import { EMPTY_MON_MAP } from '../../../src/map/mon-map/mon-map.ts'
 import type { Message } from '../../../src/message/message.ts'
 import {
   type CommandReply,
@@ -27,13 +26,12 @@ import { SERVICES } from '../../../src/service/registry.ts'
 import { RELEASE } from '../../../src/codec/type/release.ts'
 import { transactionOf, type Op } from '../../../src/store/transaction.ts'
 import { NO_CHANGES, withChanges } from '../../../src/store/changes.ts'
-import { StoreView } from '../../../src/store/view.ts'
 import { type CommandJson, commandOf } from './command-of.ts'
 import { pendingOps, replyOf } from './completed.ts'
 import { senderFieldsOf } from '../../../src/service/sender.ts'
 import { ENTITY_TYPE, type EntityTypeName } from '../../../src/codec/type/entity-name.ts'
 import type { AuthIdentity } from '../../../src/auth/contract.ts'
-import { NO_PEER_FAULTS } from '../../../src/service/health/peer-findings.ts'
+import { loneContext } from '../../../src/monitor/lone-context.ts'
 
 const ADDR: EntityAddr = entityAddr('msgr2', '127.0.0.1', 21600)
 export const FSID = '59b9cebe-caae-4653-9c65-c861d9e195dd'
@@ -73,12 +71,9 @@ export const testSession = (changes: Partial<Session> = {}): Session => ({
 
 /** The leader of a quorum of one; `states` are those of the services that the test is about. */
 export const testContext = (states: Partial<ServiceStates>, changes: Partial<Context> = {}): Context => ({
-  now: START_MS,
-  steadyMs: changes.now ?? START_MS,
-  startedMs: changes.now ?? START_MS,
+  ...loneContext('a', testOptions(), changes.now ?? START_MS),
   entropy: Buffer.alloc(32, 7),
   options: testOptions(),
-  store: StoreView.empty,
   fsid: FSID,
   self: { name: 'a', rank: 0, isLeader: true, addrs: [ADDR] },
   quorum: {
@@ -93,23 +88,8 @@ export const testContext = (states: Partial<ServiceStates>, changes: Partial<Con
   },
   // The states of services that the test leaves out are never read.
   committed: states as ServiceStates,
-  monKeyring: new Map(),
   globalIds: { lastAllocated: 4096n, max: 14096n },
-  usedPendingKeys: new Map(),
-  monmap: EMPTY_MON_MAP,
   release: RELEASE.pacific,
-  sessions: [],
-  connectedFeatures: () => new Map(),
-  disk: undefined,
-  backup: { newestMs: undefined, triedMs: undefined, failure: undefined },
-  connections: { rank: 0, epoch: 0, version: 0n, halfLife: 0, reports: new Map() },
-  clocks: { skews: new Map(), latencies: new Map(), allowed: 0.05 },
-  otherQuorum: new Map(),
-  refusedPeers: new Map(),
-  peerFaults: () => NO_PEER_FAULTS,
-  addrChanges: new Map(),
-  osdsAhead: new Map(),
-  load: 'usual',
   ...changes,
 })
 

@@ -9,6 +9,8 @@
  *          disconnected clients.
  * Source: ceph src/mon/Monitor.cc Monitor::handle_command, C_MgrProxyCommand; src/mgr/MgrClient.cc start_command.
  */
+import { isFullFor, type SharedLimit } from '../../../base/shared-limit.ts'
+import type { Options } from '../../../config/options.ts'
 import { UUID_ZERO } from '../../../codec/type/uuid.ts'
 import { FEATURE, hasFeature } from '../../../codec/type/feature.ts'
 import type { MMonCommand } from '../../../message/mon-command.ts'
@@ -16,7 +18,7 @@ import type { CommandReply, ParsedCommand, Request } from '../../../service/cont
 import { ERRNO } from '../../../service/errno.ts'
 import { failed } from '../../../service/reply.ts'
 import { runOrRollBack } from '../request/rollback.ts'
-import { bytesOf, haveSameKey } from '../request/request-table.ts'
+import { bytesOf, keyOf } from '../request/request-table.ts'
 import { reply } from '../request/service-effect.ts'
 import type { Turn } from '../../core/turn.ts'
 import { authorizedJson } from './authorized-json.ts'
@@ -58,20 +60,19 @@ export const forwardToMgr = (
   else sendCommand(turn, connection, tid, proxiedCommand)
 }
 
+const limitOf = (keyMax: number): SharedLimit => ({ keyMax, totalMax: 2 * keyMax, reserve: 0 })
+
+export const proxyLimit = (options: Options): SharedLimit =>
+  limitOf(options.int('mon_client_bytes') * options.float('mon_mgr_proxy_client_bytes_ratio'))
+
 const hasRoom = ({ state }: Turn, request: Request): boolean => {
-  const { options } = state.config
   const { commands } = state.mgrClient
-  const bytesMax = options.int('mon_client_bytes') * options.float('mon_mgr_proxy_client_bytes_ratio')
-  const pending = [request, ...[...commands.values()].map((command) => command.request)]
-  const fits = (requests: readonly Request[], shares: number): boolean =>
-    requests.length <= shares * COMMANDS_MAX &&
-    requests.reduce((sum, one) => sum + bytesOf(one), 0) <= shares * bytesMax
+  const [key, bytes] = [keyOf(request.session), bytesOf(request)]
+  const count = (): number => [...commands.values()].filter((one) => keyOf(one.request.session) === key).length
+  const bytesOfKey = (): number => bytes + commands.bytesOfKey(request.session)
   return (
-    fits(pending, 2) &&
-    fits(
-      pending.filter(({ session }) => haveSameKey(session, request.session)),
-      1,
-    )
+    !isFullFor(count, commands.size, limitOf(COMMANDS_MAX)) &&
+    !isFullFor(bytesOfKey, bytes + commands.totalBytes, proxyLimit(state.config.options))
   )
 }
 

@@ -1,9 +1,10 @@
 /** Background jobs of requests: an output job computes a long reply, and an input job loads the data that an update needs. */
 import { EMPTY_FIFO, fifoItems, fifoPeek, fifoPush } from '../../../base/fifo.ts'
+import { isFullFor } from '../../../base/shared-limit.ts'
 import type { Request } from '../../../service/contract.ts'
 import type { StoreWork } from '../../../store/long-range.ts'
 import type { Turn } from '../../core/turn.ts'
-import { bytesOf, haveSameKey } from './request-table.ts'
+import { bytesOf, keyOf } from './request-table.ts'
 import type { RequestJob } from './state.ts'
 import { wait } from './waiter.ts'
 
@@ -28,11 +29,15 @@ export const TELL_JOBS_MAX = 16
 export const mayStartJob = ({ state }: Turn, kind: RequestJob['of'], max = JOBS_MAX): boolean =>
   [...state.jobs.values()].filter((job) => job.of === kind).length < max
 
-const hasJob = ({ state }: Turn, { session }: Request, kind: RequestJob['of']): boolean =>
-  [...state.jobs.values()].some((job) => {
-    const first = fifoPeek(job.requests)
-    return job.of === kind && first !== undefined && haveSameKey(first.session, session)
-  })
+const isFull = ({ state }: Turn, { session }: Request, kind: RequestJob['of']): boolean => {
+  const jobs = [...state.jobs.values()].filter((job) => job.of === kind)
+  const isOwn = ({ requests }: RequestJob): boolean => {
+    const first = fifoPeek(requests)
+    return first !== undefined && keyOf(first.session) === keyOf(session)
+  }
+  const limit = { keyMax: JOBS_MAX, totalMax: JOBS_MAX, reserve: 1 }
+  return isFullFor(() => jobs.filter(isOwn).length, jobs.length, limit)
+}
 
 /** Returns the running job that a request with this key can join. */
 export const jobWithKey = (
@@ -57,8 +62,8 @@ export const awaitJob = (
   const { jobs } = turn.state
   const joinableJob = jobWithKey(turn, request, key)
   const canWait = request.message._tag !== 'MCommand'
-  const jobsMax = canWait ? JOBS_MAX + Number(!hasJob(turn, request, kind)) : TELL_JOBS_MAX
-  if (joinableJob === undefined && !mayStartJob(turn, kind, jobsMax)) {
+  const hasRoom = canWait ? !isFull(turn, request, kind) : mayStartJob(turn, kind, TELL_JOBS_MAX)
+  if (joinableJob === undefined && !hasRoom) {
     if (canWait) wait(turn, { _tag: 'JobFree', of: kind }, request)
     return canWait
   }

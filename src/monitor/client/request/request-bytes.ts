@@ -11,6 +11,7 @@
  * Differs (refuses): While the leader has more requests of a key than its peons admit, it refuses a client's forwarded command with `EAGAIN`,
  * and makes a daemon repeat its request at another monitor. Ceph's leader has no limit.
  */
+import { isFullFor, type SharedLimit } from '../../../base/shared-limit.ts'
 import type { Session } from '../../../service/contract.ts'
 import { limitsOf } from '../../core/limits.ts'
 import type { MonitorState } from '../../core/state.ts'
@@ -35,34 +36,32 @@ const pendingBytesOfKey = ({ waiters, routed, mgrClient }: MonitorState, session
 
 /** How much of the option's value one key may have pending: more than one session may, because many clients share a key. */
 const KEY_FACTOR = 1.5
-/** A key that has less than this part of its limit pending may use the reserve. */
-const RESERVE_FRACTION = 1 / 16
 
-/**
- * Whether the key of `session` has `keyMax` bytes pending, or all keys together `totalMax`. Beyond that total there is a reserve for keys
- * with few requests, which the last request of another key cannot use up.
- */
-const isFull = (
-  state: MonitorState,
-  session: Session,
-  option: LimitOption,
-  keyMax: number,
-  totalMax: number,
-): boolean => {
-  const total = pendingBytes(state, option, session.isRouted)
-  if (total < keyMax) return false
-  const ofKey = pendingBytesOfKey(state, session)
-  const reserve = ofKey < RESERVE_FRACTION * keyMax ? REQUEST_BYTES_MAX + ROUTED_OVERHEAD_BYTES : 0
-  return ofKey >= keyMax || total >= totalMax + reserve
+/** The reserve holds the largest request, so the last request of another key cannot use it up. */
+const limitOf = (keyMax: number, totalMax: number): SharedLimit => ({
+  keyMax,
+  totalMax,
+  reserve: REQUEST_BYTES_MAX + ROUTED_OVERHEAD_BYTES,
+})
+
+/** The limit for direct sessions, if the option's value is `bytesMax`. */
+export const directLimit = (bytesMax: number): SharedLimit => limitOf(KEY_FACTOR * bytesMax, 2 * bytesMax)
+
+/** The leader's limit for the clients of its peons. */
+export const forwardLimit = (bytesMax: number, peons: number): SharedLimit => {
+  const keyMax = peons * (KEY_FACTOR * bytesMax + REQUEST_BYTES_MAX)
+  return limitOf(keyMax, 2 * keyMax)
 }
+
+const isFull = (state: MonitorState, session: Session, option: LimitOption, limit: SharedLimit): boolean =>
+  isFullFor(() => pendingBytesOfKey(state, session), pendingBytes(state, option, session.isRouted), limit)
 
 /** On the leader: whether a request that a peon has forwarded for `session` exceeds the limits. */
 export const exceedsForwardLimit = (state: MonitorState, session: Session): boolean => {
   const option = limitOptionOf({ session })
   if (option === undefined || session.sender.kind === 'mon') return false
   const bytesMax = state.config.options.int(option)
-  const keyMax = (state.quorum.ranks.length - 1) * (KEY_FACTOR * bytesMax + REQUEST_BYTES_MAX)
-  return bytesMax > 0 && isFull(state, session, option, keyMax, 2 * keyMax)
+  return bytesMax > 0 && isFull(state, session, option, forwardLimit(bytesMax, state.quorum.ranks.length - 1))
 }
 
 export const mustWait = (state: MonitorState, connection: number): boolean => {
@@ -79,6 +78,6 @@ export const mustWait = (state: MonitorState, connection: number): boolean => {
   if (bytesMax <= 0) return false
   return (
     (sessionCount > 0 && pendingBytes(state, option) >= bytesMax) ||
-    isFull(state, session, option, KEY_FACTOR * bytesMax, 2 * bytesMax)
+    isFull(state, session, option, directLimit(bytesMax))
   )
 }

@@ -2,6 +2,7 @@
  * A table of pending requests in the order of their keys: requests that wait on this monitor, or that were forwarded to the leader or the
  * manager. The table maintains their size, in total and for each cephx key, and an index by session, so that no change needs a scan.
  */
+import { keyIdOf } from '../../../base/shared-limit.ts'
 import { Table } from '../../../base/table.ts'
 import type { Request, Session } from '../../../service/contract.ts'
 
@@ -22,16 +23,7 @@ const TOTALS = 4
 const totalNumber = (option: LimitOption, isRouted: boolean): number =>
   (option === 'mon_client_bytes' ? 0 : 1) + (isRouted ? 2 : 0)
 
-/** The FNV-1a hash of the name of a session's key. Two keys with the same hash merely share a limit. */
-export const keyHash = ({ identity: { entityName } }: Session): number => {
-  const { type = 0, id = '' } = entityName ?? {}
-  let hash = 0x811c9dc5 ^ (type << 16)
-  for (let i = 0; i < id.length; i++) hash = Math.imul(hash ^ id.charCodeAt(i), 0x01000193)
-  return hash >>> 0
-}
-
-export const haveSameKey = ({ identity: a }: Session, { identity: b }: Session): boolean =>
-  a.entityName?.type === b.entityName?.type && a.entityName?.id === b.entityName?.id
+export const keyOf = (session: Session): number => keyIdOf(session.identity.entityName)
 
 /** What a forwarded request counts besides its size. This limits their number, as `requestsMax` does for direct requests. */
 export const ROUTED_OVERHEAD_BYTES = 1024
@@ -110,6 +102,10 @@ export class RequestTable<K extends number | bigint, V extends { readonly reques
     return this.parts.bytes.get(totalNumber(option, isRouted)) ?? 0
   }
 
+  get totalBytes(): number {
+    return [...this.parts.bytes.values(0)].reduce((sum, bytes) => sum + bytes, 0)
+  }
+
   /** Returns the part of the total of `session` that was sent with its key. */
   bytesOfKey(session: Session): number {
     const [, sum] = sumsOf(session)
@@ -162,7 +158,7 @@ const sumsOf = (session: Session): readonly [] | readonly [total: number, ofKey:
   const option = limitOptionOf({ session })
   if (option === undefined) return []
   const total = totalNumber(option, session.isRouted)
-  return [total, -1 - (TOTALS * keyHash(session) + total)]
+  return [total, -1 - (TOTALS * keyOf(session) + total)]
 }
 
 const weightOf = (request: Request): number =>

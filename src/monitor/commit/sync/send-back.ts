@@ -35,7 +35,7 @@ export const sendBackToProbing = (turn: Turn<'sync'>, connection: number, m: MMo
     return false
   const peerRank = rankOfConnection(turn, connection)
   const name = monmap.ranks[peerRank]
-  if (name === undefined || sync.sentBack?.get(peerRank) === m.lastCommitted) return false
+  if (name === undefined || sync.sentBack.get(peerRank) === m.lastCommitted) return false
   if (!exceedsShareLimit(turn, m.lastCommitted + 1n)) return false
   const reason = `mon.${name} lacks the versions after ${m.lastCommitted}, which are too large for one message`
   turn.reach('a monitor must sync before it joins')
@@ -43,7 +43,7 @@ export const sendBackToProbing = (turn: Turn<'sync'>, connection: number, m: MMo
   turn.update({
     sync: {
       ...sync,
-      sentBack: withEntry(sync.sentBack ?? new Map<number, bigint>(), peerRank, m.lastCommitted),
+      sentBack: withEntry(sync.sentBack, peerRank, m.lastCommitted),
     },
   })
   turn.send(connection, probeMessage(turn, PROBE_OP.PROBE, { paxosFirstVersion: lastCommitted }))

@@ -13,8 +13,8 @@ export interface SyncState {
   readonly lastCommittedFloor: bigint
   /** Whether the next start must sync the store, regardless of what is committed until then. */
   readonly isSyncForced: boolean
-  /** By rank, each peer's last committed version when it was last forced to probe; see send-back.ts. Absent until that first happens. */
-  readonly sentBack?: ReadonlyMap<number, bigint>
+  /** By rank, each peer's last committed version when it was last forced to probe; see send-back.ts. */
+  readonly sentBack: ReadonlyMap<number, bigint>
   /**
    * On the leader: the sender of the last chunk request, the request's `steadyMs`, and the time since the previous request; see
    * back-pressure.ts.
@@ -71,6 +71,7 @@ export const NO_SYNC: SyncState = {
   cookieCount: 0n,
   lastCommittedFloor: 0n,
   isSyncForced: false,
+  sentBack: new Map(),
   lastChunk: undefined,
 }
 

@@ -11,6 +11,7 @@ import { minQuorum } from '../../../map/mon-map/rank.ts'
 import type { MonitorState } from '../../core/state.ts'
 import type { Turn } from '../../core/turn.ts'
 import { otherQuorumOf } from './gate.ts'
+import { standingOf } from '../../quorum/standing.ts'
 import { isWithdrawn, linkTo, peerRanks, updatePeers } from './access.ts'
 
 /** Whether so many peers are silent that this monitor reaches no majority. They may have a quorum, unlike peers that refuse connections. */
@@ -28,17 +29,19 @@ const isCutOff = (state: MonitorState): boolean => {
 const WITHDRAWN_REASON = 'this monitor has left the quorum because its disk hangs'
 const CUT_OFF = 'this monitor reaches no majority'
 const LEFT_OUT = 'this monitor is left out of the quorum'
+const OUTSIDE = 'the other monitors have a quorum without this one'
 
 /** Why this monitor closes the sessions of its clients; undefined if it does not. */
 export const whyClientsMove = (state: MonitorState): string | undefined => {
-  const { quorum, peers, phase } = state
-  if (quorum.ranks.length > 0 || peers.report?.isEnabled !== true) return undefined
+  const { peers } = state
+  const standing = standingOf(state)
+  if (standing === 'member' || peers.report?.isEnabled !== true) return undefined
   if (isWithdrawn(state) && peers.disk.hangs) return WITHDRAWN_REASON
   if (isWithdrawn(state) && peers.withdrawnRounds >= MOVE_CLIENTS_ROUNDS.withdrawn) return LEFT_OUT
-  if (peers.roundsWithoutQuorum < MOVE_CLIENTS_ROUNDS.withoutQuorum || phase === 'synchronizing')
+  if (peers.roundsWithoutQuorum < MOVE_CLIENTS_ROUNDS.withoutQuorum || standing === 'syncing')
     return undefined
   if (isCutOff(state)) return CUT_OFF
-  return otherQuorumOf(state) === undefined ? undefined : LEFT_OUT
+  return otherQuorumOf(state) === undefined ? undefined : OUTSIDE
 }
 
 /** The delay of the reply to a client's handshake; undefined for none. A client beside this monitor is as far from its peers as it is. */

@@ -17,7 +17,7 @@ export interface BackupJob {
 
 export interface BackupState extends BackupHealth {
   /** For `monclave recover`: rank → the send time of the last ping to which that monitor replied in this monitor's election epoch. */
-  readonly repliedMs?: ReadonlyMap<number, number>
+  readonly repliedMs: ReadonlyMap<number, number>
   /** The `ranks` field of the last BackupRequest that asked for a new backup. */
   readonly ranks?: string
   /** The queue; its first job is running. */
@@ -30,6 +30,7 @@ export const NO_BACKUPS: BackupState = {
   newestMs: undefined,
   triedMs: undefined,
   failure: undefined,
+  repliedMs: new Map(),
   jobs: [],
   cleanedMs: undefined,
 }

@@ -75,7 +75,7 @@ export const monStatusJson = (state: MonitorState, at: Instant): JsonRecord => (
   ...(state.quorum.ranks.length > 0 && state.admission.isAbstainingMember && { catching_up: true }),
   ...(isWithdrawn(state) && { left_out: whyLeftOut(state) }),
   ...stallsJson(state),
-  ...incompleteStoresJson(state, at),
+
   ...paceJson(state),
   ...preVoteJson(state),
   ...commitDelaysJson(state),
@@ -106,15 +106,6 @@ const paceJson = ({ peers: { pace }, monmap }: MonitorState): JsonRecord =>
   pace.cause === 'none' || monmap.ranks.length === 1
     ? {}
     : { slow_pace: { cause: pace.cause, silence_ms: Math.round(pace.silenceMs) } }
-
-/** The monitors outside the quorum that lack a complete store, which may include this one. */
-const incompleteStoresJson = (state: MonitorState, { steadyMs }: Instant): JsonRecord => {
-  const followers = incompleteStoresOf(state, steadyMs)
-    .filter(isWorthReporting)
-    .map(({ name, lagMs }) => ({ name, status: 'incomplete', lag_ms: lagMs }))
-  const knowsQuorum = state.quorum.ranks.length > 0 || isWithdrawn(state)
-  return followers.length > 0 && knowsQuorum ? { followers } : {}
-}
 
 const preVoteJson = (state: MonitorState): JsonRecord => {
   const reason = whyPreVoteIsOff(state)

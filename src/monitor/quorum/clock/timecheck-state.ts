@@ -19,7 +19,7 @@ export interface TimecheckState {
   /** The leader's `steppedMs` when the last round began. */
   readonly steppedAtRoundMs?: number
   /** Rank → the wall clock in this round, as an offset from `bootMs`. A peon has only its own. */
-  readonly offsetsMs?: ReadonlyMap<number, number>
+  readonly offsetsMs: ReadonlyMap<number, number>
   /** The result of the last complete round, also of an earlier quorum; see majority-time.ts. */
   readonly majority?: OffsetRange | undefined
 }
@@ -30,4 +30,5 @@ export const NO_TIMECHECK: TimecheckState = {
   skews: new Map(),
   latencies: new Map(),
   roundsSinceClean: 0,
+  offsetsMs: new Map(),
 }

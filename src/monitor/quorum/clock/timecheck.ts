@@ -112,7 +112,7 @@ export const handleTimecheck = (turn: Turn<'quorum'>, connection: number, m: MTi
 
 /** The clocks of the quorum, on a peon. The skews are relative to the leader's clock, which the peon's own skew relates to its own. */
 const reportedOffsetsMs = ({ state }: Turn, { skews }: MTimeCheck2): readonly number[] => {
-  const [offsetMs, ownSkew] = [state.timecheck.offsetsMs?.get(state.rank), skews.get(state.rank)]
+  const [offsetMs, ownSkew] = [state.timecheck.offsetsMs.get(state.rank), skews.get(state.rank)]
   if (offsetMs === undefined || ownSkew === undefined) return []
   return [...skews.values()].map((skew) => offsetMs + 1000 * (skew - ownSkew))
 }
@@ -169,7 +169,7 @@ const finishRound = (turn: Turn<'quorum'>): void => {
       roundNumber,
       round: undefined,
       majority: majorityRange(
-        [...(timecheck.offsetsMs?.values() ?? [])],
+        [...timecheck.offsetsMs.values()],
         state.monmap.ranks.length,
         timecheck.majority,
       ),

@@ -32,6 +32,7 @@ export const REPLY_DECISIONS: Readonly<
   syncing: 'ignore',
   electing: 'learn',
   leftOut: { ahead: 'sync', member: 'postpone', voter: 'postpone', other: 'postpone' },
+  postponed: { ahead: 'sync', member: 'postpone', voter: 'postpone', other: 'postpone' },
   // The quorum first updates the monmap. Votes would only disturb Ceph's monitors, which cannot reply to the new address.
   moving: { ahead: 'sync', member: 'wait', voter: 'callIfMajority', other: 'wait' },
   unlisted: { ahead: 'sync', member: 'requestJoin', voter: 'callIfMajority', other: 'wait' },

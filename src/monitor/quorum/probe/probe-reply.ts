@@ -59,7 +59,7 @@ const recordReply = (turn: Turn<'quorum'>, connection: number, m: MMonProbe, sen
 /** Calls an election, unless the sender is left out: its reply does not show whether this monitor is behind the members. */
 const callElection = (turn: Turn<'quorum'>, m: MMonProbe): void => {
   const rank = turn.state.monmap.ranks.indexOf(m.name)
-  if (rank < 0 || abstains(turn.state) || !isLeftOut(turn, rank)) startElection(turn)
+  if (rank < 0 || standingOf(turn.state) === 'abstaining' || !isLeftOut(turn, rank)) startElection(turn)
 }
 
 const ACTIONS: Readonly<

@@ -14,19 +14,8 @@ const started = (): SimulatedQuorum => {
 }
 
 describe('a COMMIT that carries the lease instead of the value', () => {
-  it('is not requested by the vote of an earlier version of Monclave', () => {
-    const r = new Reader(Buffer.concat([Buffer.from('010119000000', 'hex'), Buffer.alloc(25)]))
-    assert.deepEqual([decodeLeaseInfo(r).supportsPackedLease, r.failed], [false, false])
-  })
-
-  it('is sent only to peons that have requested it', () => {
+  it('goes to every peon', () => {
     const quorum = started()
-    const leader = quorum.mon(0)
-    const { lease } = leader.state
-    leader.state = {
-      ...leader.state,
-      lease: { ...lease, unpackingVoters: withoutEntry(lease.unpackingVoters, 2) },
-    }
     const commits = new Set<string>()
     quorum.onEffect = (_mon, effect) => {
       if (
@@ -42,7 +31,7 @@ describe('a COMMIT that carries the lease instead of the value', () => {
     quorum.ask(0, { prefix: 'config-key set', key: 'k', val: 'v' })
     for (const peon of [1, 2])
       assert.equal(quorum.ask(peon, { prefix: 'config-key get', key: 'k' }).data, 'v')
-    assert.deepEqual([...commits], ['1: 0 values', '2: 1 values'])
+    assert.deepEqual([...commits], ['1: 0 values', '2: 0 values'])
   })
 
   it('is acknowledged in time when no other round follows', () => {

@@ -36,6 +36,7 @@ describe('the standing of a monitor', () => {
     syncing: () => ({ ...probing, phase: 'synchronizing' }),
     electing: () => ({ ...probing, phase: 'electing' }),
     leftOut: () => ({ ...probing, peers: { ...probing.peers, mode: 'withdrawn' } }),
+    postponed: () => ({ ...probing, peers: { ...probing.peers, join: 'rejected' } }),
     moving: () => ({
       ...probing,
       addrChanges: new Map([['c', { from: addrsOf(C), to: addrsOf(7), disputedMs: undefined }]]),
@@ -69,6 +70,7 @@ describe('the standing of a monitor', () => {
     ['syncing', 'nothing', 'nothing', 'nothing'],
     ['electing', 'nothing', 'nothing', 'nothing'],
     ['leftOut', 'synchronizing', 'PostponeJoin', 'PostponeJoin'],
+    ['postponed', 'synchronizing', 'PostponeJoin', 'PostponeJoin'],
     ['moving', 'synchronizing', 'nothing', 'electing'],
     ['unlisted', 'synchronizing', 'MMonJoin', 'electing'],
     ['abstaining', 'synchronizing', 'nothing', 'nothing'],

@@ -16,7 +16,7 @@ import { withParts } from '../../../../tools/docs/markdown.ts'
 import { metricsTable } from '../../../../tools/docs/metrics.ts'
 import { modelList, models } from '../../../../tools/docs/models.ts'
 import { ownOptions } from '../../../../tools/docs/own-options.ts'
-import { frames, grammars, limits, messages } from '../../../../tools/docs/protocol-parts.ts'
+import { frames, grammars, limits, memory, messages } from '../../../../tools/docs/protocol-parts.ts'
 import { subcommandsPage } from '../../../../tools/docs/subcommands-page.ts'
 import { worksTable } from '../../../../tools/docs/works.ts'
 import { projectFiles } from '../../../../tools/harness/project-files.ts'
@@ -26,7 +26,7 @@ import { buildFullProgram } from '../../../../conformance/cli/program.ts'
 const PARTS: Readonly<Record<string, Readonly<Record<string, () => string>>>> = {
   'README.md': { figures: figureLines },
   'docs/reference/options.md': { options: ownOptions },
-  'docs/reference/protocol.md': { grammars, frames, messages, limits },
+  'docs/reference/protocol.md': { grammars, frames, messages, limits, memory },
   'docs/reference/metrics.md': { metrics: metricsTable },
   'docs/reference/features.md': { works: worksTable },
   'docs/reference/models.md': { counts: models, models: modelList },

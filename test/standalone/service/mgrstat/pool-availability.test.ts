@@ -103,6 +103,11 @@ describe('osd pool availability-status', () => {
     assert.deepEqual(status(cluster), [row])
   })
 
+  it('refuses to clear a pool that no manager has reported', () => {
+    const { code, text } = newCluster().command({ prefix: 'osd pool clear-availability-status', pool: 'rbd' })
+    assert.deepEqual([code, text], [-2, "unrecognized pool 'rbd'"])
+  })
+
   it('does not count the time while tracking is disabled', () => {
     const cluster = newCluster()
     report(cluster, 0)

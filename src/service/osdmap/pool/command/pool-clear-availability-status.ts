@@ -1,7 +1,5 @@
 /**
  * `osd pool clear-availability-status`: resets the counters.
- * Differs (accepts): Clearing the availability of a pool that no manager has reported yet succeeds; Ceph replies that the pool is
- * unrecognized.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::preprocess_command.
  */
 import * as E from 'fp-ts/lib/Either.js'
@@ -34,7 +32,8 @@ export const poolClearAvailabilityStatus = serviceCommand({
     if (E.isLeft(pool)) return pool
     const { id, name } = pool.right
     const availabilityByPool = mgrstat.poolAvailability
-    if (availabilityByPool?.has(id) !== true) return replied(request, done())
+    if (availabilityByPool?.has(id) !== true) 
+      return replied(request, failed(ERRNO.ENOENT, `unrecognized pool '${args.pool}'`))
     const poolAvailability = withEntry(availabilityByPool, id, { ...initialAvailability(now), name })
     return prepared(request, { mgrstat: { ...mgrstat, poolAvailability } }, done())
   },

@@ -40,6 +40,7 @@ const DIFFERENT: Readonly<Record<string, readonly string[]>> = {
     'mgr fail',
     'mgr module enable balancer',
     'mgr module enable iostat',
+    'osd pool clear-availability-status s1',
     'osd pool get-quota rep',
   ],
   'there is no metadata server': [

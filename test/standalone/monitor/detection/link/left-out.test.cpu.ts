@@ -67,7 +67,7 @@ describe('a monitor that is left out', () => {
 })
 
 describe('a store sync', () => {
-  it('is shown by health, mon_status and a metric while it is a full one', () => {
+  it('is shown by health and a metric while it is a full one', () => {
     const quorum = settled(newQuorum(3, { options: TINY_CHUNKS }))
     quorum.crash(2)
     writes(quorum, 1, { forMs: 3000 })
@@ -75,7 +75,6 @@ describe('a store sync', () => {
     quorum.start(2)
     quorum.wait(12_000)
     assert.match(health(quorum, 1), /MON_STORE_INCOMPLETE: mon c has no complete store/)
-    assert.match(JSON.stringify(monStatus(quorum, 1)['followers']), /^\[{"name":"c","status":"incomplete"/)
     assert.match(metric(quorum, 0, 'follower_lag_seconds'), /^c (9|1\d)$/)
     const { text } = quorum.ask(1, {
       prefix: 'mon set-min-release',
@@ -86,10 +85,7 @@ describe('a store sync', () => {
     quorum.until(() => isWhole(quorum))
     quorum.wait(6000)
     assert.doesNotMatch(health(quorum, 1), /MON_STORE_INCOMPLETE/)
-    assert.deepEqual(
-      [monStatus(quorum, 1)['followers'], metric(quorum, 0, 'follower_lag_seconds')],
-      [undefined, ''],
-    )
+    assert.equal(metric(quorum, 0, 'follower_lag_seconds'), '')
   })
 
   it('turns to another provider within seconds if all monitors miss its own', () => {

@@ -16,13 +16,14 @@ const REPLY_TIMEOUT_MS = 30_000
 export const queryAdminSocket = (
   path: string,
   request: Readonly<Record<string, unknown>>,
+  timeoutMs = REPLY_TIMEOUT_MS,
 ): TE.TaskEither<AdminClientError, Buffer> =>
   TE.tryCatch(
     () =>
       new Promise<Buffer>((resolve, reject) => {
         const chunks: Buffer[] = []
         const socket = connect(path, () => socket.write(`${JSON.stringify(request)}\0`))
-        socket.setTimeout(REPLY_TIMEOUT_MS, () => socket.destroy(new Error('no reply in time')))
+        socket.setTimeout(timeoutMs, () => socket.destroy(new Error('no reply in time')))
         socket.on('data', (chunk) => chunks.push(chunk))
         socket.once('error', reject)
         socket.once('close', () => {

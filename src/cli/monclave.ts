@@ -4,9 +4,11 @@ import * as E from 'fp-ts/lib/Either.js'
 import { writeSync } from 'node:fs'
 import { printable } from '../base/text.ts'
 import { MONCLAVE_VERSION } from '../node/version.ts'
-import { findCluster, type LocalCluster } from '../launch/local-cluster.ts'
+import { shellQuote } from '../base/shell-quote.ts'
+import { runsInItsDirectory, findCluster, type LocalCluster } from '../launch/local-cluster.ts'
 import { directoryOf, directoryOption } from './cluster-directory.ts'
-import { killCommand, startCommand } from './daemon-command.ts'
+import { daemonCommands } from './daemon-command.ts'
+import { faultCommands } from './fault-commands.ts'
 import { fetchCommand } from './fetch-command.ts'
 import { newCommand } from './new-command.ts'
 import { recoverCommand } from '../backup/recover/command.ts'
@@ -49,7 +51,8 @@ export const monclave = (finish: (code: number) => void): Command => {
       finish(cluster === undefined ? 1 : await showStatus(cluster, write))
     })
   addWaitAndStop(program, finish)
-  for (const command of [killCommand, startCommand]) program.addCommand(command(finish, writeError))
+  for (const command of [daemonCommands, faultCommands].flatMap((create) => create(finish, writeError)))
+    program.addCommand(command)
   for (const command of [whatifCommand, replayCommand]) program.addCommand(command(finish))
   program
     .command('top')
@@ -160,7 +163,12 @@ const addWaitAndStop = (program: Command, finish: (code: number) => void): void 
 /** Returns the cluster in `directory`. If there is none, prints an error and returns undefined. */
 const findClusterOrReport = (directory: string): LocalCluster | undefined => {
   const cluster = findCluster(directory)
-  if (E.isRight(cluster) && cluster.right !== undefined) return cluster.right
-  write(E.isLeft(cluster) ? cluster.left : `there is no cluster in ${directory}`, STDERR)
+  if (E.isLeft(cluster) || cluster.right === undefined)
+    writeError(E.isLeft(cluster) ? cluster.left : `there is no cluster in ${directory}`)
+  else if (runsInItsDirectory(cluster.right)) return cluster.right
+  else
+    writeError(
+      `${directory} has no cluster of monclave run; ask its monitors with: monclave ceph -c ${shellQuote(cluster.right.conf)} -s`,
+    )
   return undefined
 }

@@ -11,6 +11,7 @@ import type { LocalCluster, LocalMonitor } from '../launch/local-cluster.ts'
 import { plannedDaemons } from '../launch/local-daemons.ts'
 import { queryMonitorStatus } from '../launch/monitor-process.ts'
 import { pageUrl } from '../watch/access.ts'
+import { isPaused } from './daemon-command.ts'
 
 const TIMEOUT_S = 5
 const NO_COUNTS = { mgr: undefined, osd: undefined, mds: undefined }
@@ -52,7 +53,11 @@ const pageRows = async ({ name, adminSocket }: LocalMonitor) => {
   return address === '' ? [] : [[`status page of mon.${name}`, pageUrl(address, token)]]
 }
 
-const describeRest = async (cluster: LocalCluster, hasQuorum: boolean): Promise<readonly string[]> => {
+const describeRest = async (
+  cluster: LocalCluster,
+  replying: readonly LocalMonitor[],
+  hasQuorum: boolean,
+): Promise<readonly string[]> => {
   const ask = async <A>(codec: t.Decoder<unknown, A>, ...words: readonly string[]) => {
     const options = { format: 'json', connectTimeoutS: TIMEOUT_S }
     return hasQuorum
@@ -68,8 +73,12 @@ const describeRest = async (cluster: LocalCluster, hasQuorum: boolean): Promise<
   const [dump, services = {}, states, pages] = await Promise.all([
     ask(OsdDump, 'osd', 'dump'),
     ask(t.record(t.string, t.string), 'mgr', 'services'),
-    Promise.all(names.map((name) => daemonState(cluster, name))),
-    Promise.all(cluster.monitors.map(pageRows)),
+    Promise.all(
+      names.map(async (name) =>
+        (await isPaused(cluster.directory, name)) ? 'paused' : daemonState(cluster, name),
+      ),
+    ),
+    Promise.all(replying.map(pageRows)),
   ])
   const daemonRows = names.map((name, i) => {
     const osd = dump?.osds.find(({ osd: id }) => name === `osd.${id}`)
@@ -93,19 +102,24 @@ const describeRest = async (cluster: LocalCluster, hasQuorum: boolean): Promise<
 /** Returns the exit code: 0 if there is a quorum. */
 export const showStatus = async (cluster: LocalCluster, write: (text: string) => void): Promise<number> => {
   const { monitors } = cluster
-  const statuses = await Promise.all(monitors.map(queryMonitorStatus))
+  const paused = await Promise.all(monitors.map(({ name }) => isPaused(cluster.directory, `mon.${name}`)))
+  const statuses = await Promise.all(
+    monitors.map(async (monitor, i) => (paused[i] === true ? undefined : queryMonitorStatus(monitor))),
+  )
   for (const [i, { name, port }] of monitors.entries()) {
     const monStatus = statuses[i]
     const state =
       monStatus === undefined
-        ? 'not running'
+        ? paused[i] === true
+          ? 'paused'
+          : 'not running'
         : `${monStatus.state.padEnd(13)} ${monStatus.quorum.length} of ${monitors.length} in quorum`
     write(`mon.${name}  127.0.0.1:${port}  ${state}`)
   }
   for (const message of new Set(statuses.flatMap((monStatus) => monStatus?.quorum_blocked?.message ?? [])))
     write(`\n${message}`)
   const hasQuorum = statuses.some((monStatus) => (monStatus?.quorum.length ?? 0) > monitors.length / 2)
-  if (statuses.some((status) => status !== undefined))
-    write((await describeRest(cluster, hasQuorum)).join('\n'))
+  const replying = monitors.filter((_, i) => statuses[i] !== undefined)
+  if (replying.length > 0) write((await describeRest(cluster, replying, hasQuorum)).join('\n'))
   return hasQuorum ? 0 : 1
 }

@@ -12,6 +12,7 @@ import {
   readSync,
   realpathSync,
   rmSync,
+  symlinkSync,
   writeFileSync,
 } from 'node:fs'
 import { dirname, join } from 'node:path'
@@ -143,7 +144,8 @@ export const PYTHON = 'ceph-python'
 
 /**
  * Offers the Python of `root`, with Ceph's bindings, as a virtual environment. PYTHONHOME would break the user's own Python in child
- * processes. The script passes its own path as argv[0], so that `sys.executable` can be run. Source: PEP 405; ld.so(8).
+ * processes. The script passes its own path as argv[0], so that `sys.executable` can be run. The base installation has the same script, for
+ * the user's own virtual environments. Source: PEP 405; ld.so(8).
  */
 const writePython = (cluster: ClusterFiles, root: string): void => {
   const [python, loader] = [join(root, 'usr/bin/python3'), loaderOf(libraryDirectories(root))]
@@ -151,13 +153,21 @@ const writePython = (cluster: ClusterFiles, root: string): void => {
   const environment = join(cluster.directory, PYTHON)
   const program = join(environment, 'bin', PYTHON)
   mkdirSync(dirname(program), { recursive: true })
+  const base = join(environment, 'base')
+  rmSync(base, { recursive: true, force: true })
+  mkdirSync(join(base, 'bin'), { recursive: true })
+  for (const name of namesIn(join(root, 'usr')))
+    if (name !== 'bin') symlinkSync(join(root, 'usr', name), join(base, name))
   writeFileSync(
     join(environment, 'pyvenv.cfg'),
-    `home = ${dirname(python)}\ninclude-system-site-packages = true\n`,
+    `home = ${join(base, 'bin')}\ninclude-system-site-packages = true\n`,
   )
-  const command = [...loader, '--argv0', program, python].map(shellQuote).join(' ')
-  for (const path of [program, join(toolsDirectory(cluster), PYTHON)])
+  const writeScript = (path: string, argv0: string): void => {
+    const command = `${loader.map(shellQuote).join(' ')} --argv0 ${argv0} ${shellQuote(python)}`
     writeFileSync(path, `#!/bin/sh\nunset PYTHONHOME\nexec ${command} "$@"\n`, { mode: 0o755 })
+  }
+  for (const path of [program, join(toolsDirectory(cluster), PYTHON)]) writeScript(path, shellQuote(program))
+  writeScript(join(base, 'bin/python3'), '"$0"')
 }
 
 /**

@@ -8,7 +8,7 @@ import { rootCertificates } from 'node:tls'
 import { trySystemCall } from '../node/os/system-error.ts'
 import { invocationOf, programInRoot } from './ceph-root.ts'
 import { runForOutput } from './child-process.ts'
-import { externalHosts, type GatewayAddress, wildcardAddresses } from './gateway-address.ts'
+import { externalHosts, type GatewayAddress, gatewayDomains, wildcardAddresses } from './gateway-address.ts'
 import { JAVA_TRUST_STORE, TRUST_VARIABLES, tlsFile } from './gateway-client.ts'
 import { encodeTrustStore, javaAuthorities } from './java-trust.ts'
 import { type ClusterFiles, HOST } from './local-cluster.ts'
@@ -35,13 +35,17 @@ const createCertificates = async (
   cluster: ClusterFiles,
   root: string | undefined,
   address: GatewayAddress,
+  buckets: readonly string[],
 ): Promise<E.Either<string, void>> => {
   const at = (name: string): string => tlsFile(cluster, name)
   const written = trySystemCall(() => {
     mkdirSync(at(''), { recursive: true })
     // Its presence says that the others are complete.
     rmSync(at('ca.pem'), { force: true })
-    const hosts = new Set([HOST, 'localhost', ...externalHosts(address), ...wildcardAddresses(address)])
+    // A wildcard covers neither a name with a dot nor, for most clients, one directly below `localhost`.
+    const labels = ['', '*.', ...buckets.map((bucket) => `${bucket}.`)]
+    const names = gatewayDomains(address).flatMap((domain) => labels.map((label) => label + domain))
+    const hosts = new Set([HOST, ...names, ...externalHosts(address), ...wildcardAddresses(address)])
     writeFileSync(at('openssl.cnf'), opensslConf([...hosts]))
     for (const name of ['ca.key', 'rgw.key']) {
       const { privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' })
@@ -73,7 +77,7 @@ const certificatesOf = (text: string): readonly string[] =>
 const certificatesIn = (path: string): readonly string[] =>
   certificatesOf(E.getOrElse(() => '')(trySystemCall(() => readFileSync(path, 'utf8'))))
 
-const covers = (path: string, host: string): boolean =>
+export const covers = (path: string, host: string): boolean =>
   certificatesIn(path)
     .map((text) => new X509Certificate(text))
     .some(
@@ -89,11 +93,12 @@ export const prepareTls = async (
   cluster: ClusterFiles,
   root: string | undefined,
   address: GatewayAddress,
+  buckets: readonly string[] = [],
 ): Promise<E.Either<string, void>> => {
   const authority = tlsFile(cluster, 'ca.pem')
   const isCurrent =
     existsSync(authority) && externalHosts(address).every((host) => covers(tlsFile(cluster, 'rgw.pem'), host))
-  const created = isCurrent ? E.right(undefined) : await createCertificates(cluster, root, address)
+  const created = isCurrent ? E.right(undefined) : await createCertificates(cluster, root, address, buckets)
   const system = SYSTEM_BUNDLES.flatMap(certificatesIn)
   const named = [authority, ...TRUST_VARIABLES.flatMap((name) => process.env[name] ?? [])]
   const all = new Set([...named.flatMap(certificatesIn), ...(system.length > 0 ? system : rootCertificates)])

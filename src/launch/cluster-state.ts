@@ -52,7 +52,7 @@ const PgStat = t.type({
 })
 const DaemonStatus = t.type({ state: t.string })
 
-const decodeJson = <A>(codec: t.Decoder<unknown, A>, text: string): A | undefined => {
+export const decodeJson = <A>(codec: t.Decoder<unknown, A>, text: string): A | undefined => {
   const json = E.tryCatch((): unknown => JSON.parse(text), String)
   const value = E.flatMap(json, (found) => E.mapLeft(String)(codec.decode(found)))
   return E.isRight(value) ? value.right : undefined

@@ -84,6 +84,9 @@ const uuidFile = ({ directory }: LocalDaemon): string => join(directory, 'fsid')
 const readOrGenerateUuid = (osd: LocalDaemon): string =>
   existsSync(uuidFile(osd)) ? readFileSync(uuidFile(osd), 'utf8').trim() : randomUUID()
 
+/** An OSD would exit when a test has paused it six times. Only connections that begin with a delay type can be made slow later. */
+const FOR_FAULTS = { 'osd-max-markdown-count': 1000, 'ms-inject-delay-type': 'client osd' }
+
 /** Options for running a daemon, as opposed to creating it. */
 export const runOptions = ({ release }: CephPrograms, daemon: LocalDaemon): readonly string[] => {
   const bytes = storeSizeOf(daemon)
@@ -93,7 +96,7 @@ export const runOptions = ({ release }: CephPrograms, daemon: LocalDaemon): read
   const defaults = {
     mgr: {},
     // An OSD would listen for other OSDs on all interfaces.
-    osd: { 'cluster-addr': HOST, ...mclock, ...(isMemstore(daemon) ? memstore : {}) },
+    osd: { 'cluster-addr': HOST, ...FOR_FAULTS, ...mclock, ...(isMemstore(daemon) ? memstore : {}) },
     // The root directory of a new file system belongs to the user.
     mds: { 'mds-root-ino-uid': process.getuid?.(), 'mds-root-ino-gid': process.getgid?.() },
   }[daemon.kind]
@@ -115,10 +118,17 @@ const moduleAddressCommands = async ({ directory }: ClusterFiles): Promise<Comma
   return (await Promise.all(commands)).flat()
 }
 
-/** Sets osd_pool_default_size to POOL_SIZE, or to `osdCount` if that is lower. */
-const poolSizeCommands = (osdCount: number): Commands => {
+/** Adapts the size of pools, and the number of reports that mark an OSD down, to `osdCount` OSDs on one host. */
+const osdCountCommands = (osdCount: number): Commands => {
   const size = Math.min(osdCount, POOL_SIZE)
   const settings = [['global', 'osd_pool_default_size', String(size)]]
+  if (osdCount > 1)
+    settings.push(
+      ['mon', 'mon_osd_reporter_subtree_level', 'osd'],
+      ['mon', 'mon_osd_min_down_reporters', String(Math.min(2, osdCount - 1))],
+      // Each pause of a test would lengthen the grace of the next.
+      ['mon', 'mon_osd_adjust_heartbeat_grace', 'false'],
+    )
   if (size === 1)
     settings.push(
       ['mon', 'mon_allow_pool_size_one', 'true'],
@@ -145,7 +155,7 @@ export const configureForDaemons = async (
   }
   const release = releaseOfName(confValue(cluster, 'monclave_release') ?? '') ?? RELEASE.pacific
   return runCommands(cluster, [
-    ...(osds.every(isProvisioned) ? [] : poolSizeCommands(osds.length)),
+    ...(osds.every(isProvisioned) ? [] : osdCountCommands(osds.length)),
     ...(areFirst(managers) ? await moduleAddressCommands(cluster) : []),
     ...whileNone(managers, 'mon', 'mon_mgr_mkfs_grace', String(TEN_YEARS_S)),
     ...(hasSimulation(cluster.directory) ? [] : whileNone(osds, 'mgr', 'mon_warn_on_too_few_osds', 'false')),

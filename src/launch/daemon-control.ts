@@ -7,6 +7,7 @@ import { queryDaemonState } from './cluster-state.ts'
 import { gatewayAccess } from './gateway-client.ts'
 import { askGateway } from './gateway-request.ts'
 import type { ClusterFiles } from './local-cluster.ts'
+import { awaitOsdUp } from './osd-faults.ts'
 import { exitLogLines } from './process-group.ts'
 
 const WAIT_MS = 180_000
@@ -22,6 +23,12 @@ export const daemonState = async (cluster: ClusterFiles, name: string): Promise<
   const reply = access && (await askGateway(access, 'GET', '/', {}, GATEWAY_TIMEOUT_MS))
   // An error code is a reply too: a test may have changed the user's keys.
   return reply !== undefined && (E.isRight(reply) || /^\w+$/.test(reply.left)) ? 'active' : undefined
+}
+
+/** Waits until a daemon that was paused serves again. Errors: a message for the user. */
+export const awaitResumed: typeof awaitDaemon = async (cluster, name, isRunning) => {
+  const started = await awaitDaemon(cluster, name, isRunning)
+  return E.isRight(started) && name.startsWith('osd.') ? awaitOsdUp(cluster, name) : started
 }
 
 /** Waits until a daemon has started. Errors: a message with lines of its log. */

@@ -1,6 +1,6 @@
 /** Where a gateway listens, and the names under which its clients know it. */
-import { isIPv6 } from 'node:net'
-import { networkInterfaces } from 'node:os'
+import { isIP, isIPv6 } from 'node:net'
+import { hostname as machineName, networkInterfaces } from 'node:os'
 import type { GatewayOptions } from './gateway-options.ts'
 import { HOST } from './local-cluster.ts'
 
@@ -20,6 +20,22 @@ export const listeningAddresses = ({ address = HOST }: GatewayAddress): readonly
 export const externalHosts = ({ address = HOST, hostname }: GatewayAddress): readonly string[] => [
   ...(hostname === undefined ? [] : [hostname]),
   ...(address === HOST || isWildcard(address) ? [] : [address]),
+]
+
+/**
+ * Certificates cannot have a wildcard directly below `localhost`. The gateway takes the first of its sorted domains that a name ends with,
+ * so this one must sort before `localhost`. Source: ceph src/rgw/rgw_rest.cc rgw_find_host_in_domains.
+ */
+const LOCAL_DOMAIN = 'ceph.localhost'
+
+/** The names below which a bucket is a host name. The gateway takes any other name for that of a bucket. */
+export const gatewayDomains = ({ address = HOST, hostname }: GatewayAddress): readonly string[] => [
+  ...new Set([
+    LOCAL_DOMAIN,
+    'localhost',
+    ...(hostname === undefined || isIP(hostname) !== 0 ? [] : [hostname]),
+    ...(address === HOST ? [] : [machineName()]),
+  ]),
 ]
 
 /** The addresses that a wildcard stands for at present. */

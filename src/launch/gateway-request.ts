@@ -10,7 +10,7 @@ const TIMEOUT_MS = 180_000
 const OK = 200
 
 /**
- * Sends a request with a signature of version 2. Errors: the gateway's error code, such as `AccessDenied`, or why it has
+ * Sends a request with a signature of version 2, and returns the reply's body. Errors: the gateway's error code, such as `AccessDenied`, or why it has
  * not replied. Source: ceph doc/radosgw/s3/authentication.rst.
  */
 export const askGateway = (
@@ -20,13 +20,13 @@ export const askGateway = (
   /** The parameters of IAM. */
   fields: Readonly<Record<string, string>> = {},
   timeoutMs = TIMEOUT_MS,
-): Promise<E.Either<string, void>> =>
+): Promise<E.Either<string, string>> =>
   new Promise((resolve) => {
     const date = new Date(now()).toUTCString()
     const form = new URLSearchParams(fields).toString()
     const type = form === '' ? '' : 'application/x-www-form-urlencoded'
     const signature = createHmac('sha1', secretKey)
-      .update(`${method}\n\n${type}\n${date}\n${path}`)
+      .update(`${method}\n\n${type}\n${date}\n${path.replace(/\?.*/, '')}`)
       .digest('base64')
     const headers = {
       date,
@@ -41,7 +41,7 @@ export const askGateway = (
       reply.on('data', (chunk: Buffer) => (body += chunk.toString()))
       reply.on('close', () => {
         const code = /Code(?:>|":")(\w+)/.exec(body)?.[1] ?? `HTTP ${reply.statusCode ?? 0}`
-        resolve(reply.statusCode === OK ? E.right(undefined) : E.left(code))
+        resolve(reply.statusCode === OK ? E.right(body) : E.left(code))
       })
     })
       .on('error', ({ message }) => resolve(E.left(message)))

@@ -21,6 +21,17 @@ const decoded = <A>(type: t.Type<A>, text: string | undefined): A | undefined =>
   return E.isRight(json) && type.is(json.right) ? json.right : undefined
 }
 
+const Zonegroup = t.type({ hostnames: t.array(t.string) })
+
+/** For releases whose `rgw_dns_name` takes only one name. Returns whether the zonegroup has `domains` now. */
+export const saveDomains = async (admin: Admin, domains: readonly string[]): Promise<boolean> => {
+  const group = decoded(Zonegroup, await admin(['zonegroup', 'get']))
+  if (group === undefined) return false
+  if (domains.every((domain) => group.hostnames.includes(domain))) return true
+  const hostnames = [...new Set([...group.hostnames, ...domains])]
+  return (await admin(['zonegroup', 'set'], JSON.stringify({ ...group, hostnames }))) !== undefined
+}
+
 export interface SavedUser {
   readonly info: t.TypeOf<typeof UserInfo>
   readonly isNew: boolean

@@ -15,11 +15,12 @@ import { type CephPrograms, startProgram } from './ceph-programs.ts'
 import { prepareTls } from './certificates.ts'
 import { checkPortsFree } from './cluster-location.ts'
 import { awaitDaemon } from './daemon-control.ts'
-import { listeningAddresses, withPort } from './gateway-address.ts'
+import { gatewayDomains, listeningAddresses, withPort } from './gateway-address.ts'
+import { createBuckets } from './gateway-buckets.ts'
 import { type GatewayAccess, gatewayAccess, portOf, tlsFile, writeClientFiles } from './gateway-client.ts'
 import { type GatewayOptions, type GatewayUser, parseUserId, userId } from './gateway-options.ts'
 import { askGateway } from './gateway-request.ts'
-import { type Admin, type SavedUser, saveIdentity, saveKeys } from './gateway-users.ts'
+import { type Admin, type SavedUser, saveDomains, saveIdentity, saveKeys } from './gateway-users.ts'
 import type { ClusterFiles } from './local-cluster.ts'
 import { portProblemAt } from './monitor-process.ts'
 import { createPools } from './pools.ts'
@@ -31,7 +32,9 @@ const CAPS = ['mon', 'allow rw', 'mgr', 'allow rw', 'osd', 'allow rwx']
  * Pools that are created in advance, as the gateway would create them one by one. `.rgw.root` is left to the gateway: newer releases refuse
  * a name with a leading dot in `osd pool create`.
  */
-const POOLS = ['log', 'control', 'meta', 'buckets.index', 'buckets.data', 'buckets.non-ec']
+const POOLS = ['log', 'control', 'meta', 'buckets.index', 'buckets.non-ec']
+/** This one has several PGs, so that the fault of one OSD hits only some objects. */
+const DATA_POOL = 'default.rgw.buckets.data:rgw'
 /**
  * The capabilities of the main user, by the release that has introduced them; an unknown one is an error.
  * Source: ceph src/rgw/rgw_common.cc RGWUserCaps::is_valid_cap_type.
@@ -66,7 +69,8 @@ const prepareGateway = async (
   const [key, ...others] = await Promise.all([
     runQuorumCommand(cluster.directory, ['auth', 'get-or-create', ENTITY, ...CAPS]),
     createPools(cluster, pools, 1),
-    tls ? prepareTls(cluster, root, { address, hostname }) : E.right(undefined),
+    createPools(cluster, [DATA_POOL]),
+    tls ? prepareTls(cluster, root, { address, hostname }, options.buckets) : E.right(undefined),
   ])
   if (E.isLeft(key)) return key
   const failure = others.find(E.isLeft)
@@ -139,11 +143,16 @@ export const startGateway = async (
   const mainUser = { ...options.mainUser, ...access, ...parseUserId(access.user), caps: mainCaps }
   // radosgw-admin must finish once before the gateway starts, since both would create the default zone.
   const savedMainUser = await saveIdentity(admin, mainUser, mayHaveUser)
+  const domains = gatewayDomains(access)
+  const takesList = programs.release >= RELEASE.tentacle
+  if (savedMainUser !== undefined && !takesList && !(await saveDomains(admin, domains)))
+    return E.left([`the gateway's host names cannot be set; from ${log}:`, ...exitLogLines(log)].join('\n  '))
   const frontend = frontendOf(access)
   const stsKey = createHash('sha256').update(key.right).digest('hex').slice(0, STS_KEY_LENGTH)
   const command = [
     ...['radosgw', '-f', `--default-rgw-data=${dataDirectory(cluster)}`, '--rgw-frontends', frontend],
     '--default-rgw-s3-auth-use-sts=true',
+    ...(takesList ? [`--default-rgw-dns-name=${domains.join()}`] : []),
     // Ceph's defaults for other clients. The gateway's own allow only cephx and secure mode, which the cluster may have turned off.
     // Source: ceph src/rgw/rgw_main.cc main.
     ...['--default-ms-mon-client-mode=secure crc', '--default-auth-client-required=cephx, none'],
@@ -169,14 +178,13 @@ export const startGateway = async (
       completeUser(user, await saveIdentity(admin, user, mayHaveUser)),
     ),
   ])
-  return results.find(E.isLeft) ?? E.as(await prepareMainUser(access, options.buckets ?? []), access)
+  const failure = results.find(E.isLeft)
+  if (failure !== undefined) return failure
+  await allowSessionTokens(access)
+  return E.as(await createBuckets(cluster, access, options.buckets ?? []), access)
 }
 
-/** Lets the main user get session tokens, and creates the buckets that it lacks. Errors: a message for the user. */
-const prepareMainUser = async (
-  access: GatewayAccess,
-  buckets: readonly string[],
-): Promise<E.Either<string, unknown>> => {
+const allowSessionTokens = async (access: GatewayAccess): Promise<void> => {
   const statement = { Effect: 'Allow', Action: 'sts:GetSessionToken', Resource: '*' }
   const policy = {
     ...{ Action: 'PutUserPolicy', UserName: access.user, PolicyName: 'monclave-sts' },
@@ -184,10 +192,4 @@ const prepareMainUser = async (
   }
   // A refusal is no reason to stop: the user may have turned IAM off. Source: ceph doc/radosgw/STSLite.rst.
   await askGateway(access, 'POST', '/', policy)
-  for (const name of buckets) {
-    const found = await askGateway(access, 'HEAD', `/${name}`)
-    const created = E.isRight(found) ? found : await askGateway(access, 'PUT', `/${name}`)
-    if (E.isLeft(created)) return E.left(`the bucket ${name} cannot be created: ${created.left}`)
-  }
-  return E.right(undefined)
 }

@@ -195,6 +195,10 @@ export const socketProblem = (
     : `${tooLong.adminSocket} is too long for the path of a socket, which may have ${bytesMax} bytes; choose a directory with a shorter path (TMPDIR for a temporary cluster)`
 }
 
+/** False for the files of `monclave new`, whose monitors run on other machines. */
+export const runsInItsDirectory = ({ conf }: ClusterFiles): boolean =>
+  E.exists((text: string) => /^run dir = /m.test(text))(trySystemCall(() => readFileSync(conf, 'utf8')))
+
 const MON_DATA = /^mon data = "?(.+)\/mon\.\$id"?$/m
 
 /**

@@ -53,6 +53,7 @@ export class ProcessGroup {
   private members: readonly Member[] = []
   private readonly daemons = new Map<string, Daemon>()
   private readonly killed = new WeakSet<Child>()
+  private readonly paused = new WeakSet<Child>()
   /** Takes the report of an unexpected exit while daemons are starting. */
   private onStartFailure: ((report: string) => void) | undefined
   private onNoMonitors = (): void => undefined
@@ -137,6 +138,28 @@ export class ProcessGroup {
     const daemon = this.daemons.get(name)
     if (daemon !== undefined && !this.stopping && !this.isRunning(name))
       this.add({ ...daemon, child: daemon.start() })
+  }
+
+  isPaused(name: string): boolean {
+    const child = this.childOf(name)
+    return child !== undefined && this.paused.has(child)
+  }
+
+  pause(name: string): E.Either<string, void> {
+    return this.signal(name, 'SIGSTOP')
+  }
+
+  resume(name: string): E.Either<string, void> {
+    return this.signal(name, 'SIGCONT')
+  }
+
+  private signal(name: string, signal: 'SIGSTOP' | 'SIGCONT'): E.Either<string, void> {
+    const child = this.childOf(name)
+    if (child === undefined) return E.left(`${name} is not running; start it first`)
+    child.kill(signal)
+    if (signal === 'SIGSTOP') this.paused.add(child)
+    else this.paused.delete(child)
+    return E.right(undefined)
   }
 
   /** Kills a daemon, and waits until it has exited. */

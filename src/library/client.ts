@@ -13,7 +13,7 @@ import { MapFeed, type Maps } from './map-feed.ts'
 import { type MonReply, MonSession } from '../client/mon-session.ts'
 import { argumentCheck } from './command-arguments.ts'
 import { ofType, optionsProblem, type OptionTypes } from './option-names.ts'
-import { RESULTS, type ResultOf, type Results } from './result.ts'
+import { RESULTS, type ResultKey, resultKeyOf, type ResultOf, type Results } from './result.ts'
 
 export interface ConnectOptions {
   /**
@@ -36,7 +36,10 @@ export interface Client extends AsyncDisposable {
    * Sends a command to the quorum. The replies to the most common commands are typed; all others return the text that `ceph`
    * prints, or JSON as text with `format: 'json'`. Rejects with a CommandError when the command is refused, or has no such argument.
    */
-  readonly command: <P extends string>(prefix: P, args?: CommandArguments) => Promise<ResultOf<P>>
+  readonly command: <P extends string, A extends CommandArguments = Record<string, never>>(
+    prefix: P,
+    args?: A,
+  ) => Promise<ResultOf<ResultKey<P, A>>>
   /** Sends a command whose input or output is not text, such as `osd getmap` and `osd setcrushmap`. */
   readonly commandBytes: (prefix: string, args?: CommandArguments, input?: Uint8Array) => Promise<Buffer>
   /** Yields the current map, then every later epoch, until the loop is left or the client is closed. */
@@ -145,13 +148,10 @@ class MonClient implements Client {
     return opened
   }
 
-  readonly command = async <P extends string>(
-    prefix: P,
-    args: CommandArguments = {},
-  ): Promise<ResultOf<P>> => {
+  readonly command: Client['command'] = async (prefix, args) => {
     const format = hasTypedResult(prefix) ? { format: 'json' } : {}
     const reply = await this.sendCommand(prefix, { ...args, ...format }, NO_INPUT)
-    return unwrapTask(() => Promise.resolve(parseReply(prefix, reply)))
+    return unwrapTask(() => Promise.resolve(parseReply(resultKeyOf(prefix, args), reply)))
   }
 
   readonly commandBytes: Client['commandBytes'] = async (prefix, args = {}, input = NO_INPUT) =>

@@ -1,9 +1,10 @@
 /** A running cluster, and the operations with which a test controls it. */
 import * as E from 'fp-ts/lib/Either.js'
 import * as TE from 'fp-ts/lib/TaskEither.js'
-import { expectDefined } from '../base/assert.ts'
+import { expectDefined, invariant } from '../base/assert.ts'
+import { covers } from '../launch/certificates.ts'
 import type { DaemonRequest } from '../launch/daemon-plan.ts'
-import { clientVariables, gatewayAccess, portOf, REGION } from '../launch/gateway-client.ts'
+import { clientVariables, gatewayAccess, portOf, REGION, tlsFile } from '../launch/gateway-client.ts'
 import type { GatewayOptions } from '../launch/gateway-options.ts'
 import type { TemporaryDirectory } from '../launch/temporary-directory.ts'
 import type { LocalMonitor } from '../launch/local-cluster.ts'
@@ -72,7 +73,7 @@ export interface Cluster extends AsyncDisposable {
   /** How this process reaches the S3 gateway: Node.js reads the variable for certificate authorities only when it starts. */
   readonly s3: () => S3Config
   /**
-   * Makes this process's HTTPS clients trust the gateway's certificate, until the cluster stops. Connections to other ports are not
+   * Makes this process's HTTPS clients trust the gateway's certificate, until the cluster stops. Connections to other servers are not
    * affected. It does nothing without TLS.
    */
   readonly trustGateway: () => void
@@ -96,9 +97,18 @@ export interface Cluster extends AsyncDisposable {
    * partition or no majority.
    */
   readonly start: (name: string) => Promise<void>
-  /** Pauses a monitor or daemon with SIGSTOP, or blocks its thread; its connections stay open. */
+  /** Pauses a monitor or daemon with SIGSTOP, or blocks its thread; its connections stay open. Throws if it is not running. */
   readonly pause: (name: string) => void
+  /** Resolves when a daemon serves again. An OSD must be up for that. */
   readonly resume: (name: string) => Promise<void>
+  /** Delays each message that an OSD receives, by `seconds` on average, until the delay is set to 0 or the OSD restarts. */
+  readonly slow: (osd: string, seconds: number) => Promise<void>
+  /** Makes the cluster full, or with `false` ends that. Resolves when all OSDs that are up have followed. */
+  readonly full: (isFull?: boolean) => Promise<void>
+  /** Waits until all PGs are active and clean; rejects after `seconds`, by default 120. */
+  readonly waitClean: (seconds?: number) => Promise<void>
+  /** Deletes all buckets with their objects, and creates those of `rgw.buckets` again. Users stay. */
+  readonly resetS3: () => Promise<void>
   /** Partitions the network: monitors on different sides cannot reach each other. A monitor on no side reaches all others. */
   readonly partition: (...sides: readonly (readonly string[])[]) => Promise<void>
   readonly heal: () => Promise<void>
@@ -125,6 +135,8 @@ interface ClusterParts extends ClusterSetup {
   readonly members: readonly Member[]
   readonly client: Client
 }
+
+const loadOsdFaults = () => import('../launch/osd-faults.ts')
 
 const QUORUM_TIMEOUT_MS = 30_000
 const LOGIN_TIMEOUT_MS = 10_000
@@ -224,7 +236,9 @@ class RunningCluster implements Cluster {
 
   readonly trustGateway = (): void => {
     const access = gatewayAccess(this.parts.files)
-    if (access?.ca !== undefined) this.endTrust ??= trustAtPort(portOf(access), access.ca)
+    if (access?.ca === undefined) return
+    const hasName = (host: string): boolean => covers(tlsFile(this.parts.files, 'rgw.pem'), host)
+    this.endTrust ??= trustAtPort(portOf(access), { ca: access.ca, hasName })
   }
 
   readonly kill = async (name: string): Promise<void> => {
@@ -234,6 +248,7 @@ class RunningCluster implements Cluster {
   readonly start = async (name: string): Promise<void> => {
     if (!this.isDaemon(name)) return this.startMonitor(this.member(name))
     const { group, files } = this.parts
+    if (group.isPaused(name)) await Promise.reject(new Error(`${name} is paused; resume it`))
     group.start(name)
     const { awaitDaemon } = await import('../launch/daemon-control.ts')
     await unwrapTask(() => awaitDaemon(files, name, () => Promise.resolve(group.isRunning(name))))
@@ -260,17 +275,34 @@ class RunningCluster implements Cluster {
   }
 
   readonly pause = (name: string): void => {
-    if (this.isDaemon(name)) this.parts.group.childOf(name)?.kill('SIGSTOP')
-    else this.member(name).pause()
+    const isDaemon = this.isDaemon(name)
+    const isRunning = isDaemon ? E.isRight(this.parts.group.pause(name)) : this.member(name).isRunning
+    invariant(isRunning, `${name} is not running; start it first`)
+    if (!isDaemon) this.member(name).pause()
   }
 
   readonly resume = async (name: string): Promise<void> => {
-    if (this.isDaemon(name)) this.parts.group.childOf(name)?.kill('SIGCONT')
-    else await unwrapTask(() => this.member(name).resume())
+    if (!this.isDaemon(name)) return unwrapTask(() => this.member(name).resume())
+    const { group, files } = this.parts
+    await unwrapTask(TE.fromEither(group.resume(name)))
+    const { awaitResumed } = await import('../launch/daemon-control.ts')
+    await unwrapTask(() => awaitResumed(files, name, () => Promise.resolve(group.isRunning(name))))
   }
 
+  readonly slow = (osd: string, seconds: number): Promise<void> =>
+    unwrapTask(async () => (await loadOsdFaults()).slow(this.parts.files, osd, seconds))
+
+  readonly full = (isFull = true): Promise<void> =>
+    unwrapTask(async () => (await loadOsdFaults()).full(this.parts.files, isFull))
+
+  readonly waitClean = (seconds?: number): Promise<void> =>
+    unwrapTask(async () => (await loadOsdFaults()).waitClean(this.parts.files, seconds))
+
+  readonly resetS3 = (): Promise<void> =>
+    unwrapTask(async () => (await import('../launch/gateway-buckets.ts')).resetS3(this.parts.files))
+
   readonly partition = async (...given: readonly (readonly string[])[]): Promise<void> => {
-    const sides = given.map((side) => side.map((name) => this.member(name).monitor.name))
+    const sides = given.map((side) => side.map((name) => this.member(name, []).monitor.name))
     const results = await Promise.all(
       this.parts.members.map((member) => {
         const memberSide = sides.find((side) => side.includes(member.monitor.name))
@@ -323,11 +355,11 @@ class RunningCluster implements Cluster {
     return this.parts.group.daemonNames.includes(name)
   }
 
-  private member(name: string): Member {
+  /** `daemonNames` are the other names that the caller accepts. */
+  private member(name: string, daemonNames = this.parts.group.daemonNames): Member {
     const member = this.parts.members.find(({ monitor }) =>
       [monitor.name, `mon.${monitor.name}`].includes(name),
     )
-    const { daemonNames } = this.parts.group
     const others = daemonNames.length === 0 ? '' : `, or one of the daemons ${daemonNames.join()}`
     return expectDefined(member, `a monitor called ${name}, one of ${this.monitors.join()}${others}`)
   }

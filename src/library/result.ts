@@ -57,6 +57,12 @@ export interface Results {
       readonly status?: string
     }[]
   }
+  /** The result of `osd pool ls` with the argument `detail`. */
+  readonly 'osd pool ls detail': readonly {
+    readonly pool_name: string
+    readonly size: number
+    readonly pg_num: number
+  }[]
   readonly 'mon dump': {
     readonly epoch: number
     readonly fsid: string
@@ -84,6 +90,22 @@ export interface Results {
 }
 
 export type ResultOf<P extends string> = P extends keyof Results ? Results[P] : string
+
+/** The key in `Results`: one argument changes the form of a reply. */
+export type ResultKey<P extends string, A> = [P, A] extends ['osd pool ls', { readonly detail: infer D }]
+  ? [D] extends [never]
+    ? P
+    : 'osd pool ls detail'
+  : P
+
+export const resultKeyOf = <P extends string, A extends object>(
+  prefix: P,
+  args: A | undefined,
+): ResultKey<P, A> =>
+  // The cast is safe: the type has the same condition.
+  (prefix === 'osd pool ls' && args !== undefined && 'detail' in args && Boolean(args.detail)
+    ? 'osd pool ls detail'
+    : prefix) as ResultKey<P, A>
 
 const HealthReply = t.type({
   status: t.string,
@@ -121,6 +143,7 @@ export const RESULTS: { readonly [P in keyof Results]: t.Decoder<unknown, Result
     osds: t.readonlyArray(t.type({ osd: t.number, up: t.number, in: t.number })),
   }),
   'osd pool ls': t.readonlyArray(t.string),
+  'osd pool ls detail': t.readonlyArray(t.type({ pool_name: t.string, size: t.number, pg_num: t.number })),
   'osd tree': t.type({
     nodes: t.readonlyArray(
       t.intersection([

@@ -6,13 +6,23 @@
  */
 import tls from 'node:tls'
 
-const authorities = new Map<number, string>()
+interface Gateway {
+  readonly ca: string
+  /** Another server may have the same port at another address. */
+  readonly hasName: (host: string) => boolean
+}
+
+const authorities = new Map<number, Gateway>()
 let unwrap: (() => void) | undefined
 
 const withAuthority = (argument: unknown): unknown => {
   if (typeof argument !== 'object' || argument === null || !('port' in argument)) return argument
-  const ca = authorities.get(Number(argument.port))
-  return ca === undefined || ('ca' in argument && Boolean(argument.ca)) ? argument : { ...argument, ca }
+  const gateway = authorities.get(Number(argument.port))
+  const host = 'host' in argument && typeof argument.host === 'string' ? argument.host : 'localhost'
+  const hasOwn = 'ca' in argument && Boolean(argument.ca)
+  return gateway === undefined || hasOwn || !gateway.hasName(host)
+    ? argument
+    : { ...argument, ca: gateway.ca }
 }
 
 const wrapConnect = (): (() => void) => {
@@ -28,12 +38,12 @@ const wrapConnect = (): (() => void) => {
   }
 }
 
-/** Trusts `ca` for connections to `port` that name no authorities of their own, until the returned function is called. */
-export const trustAtPort = (port: number, ca: string): (() => void) => {
-  authorities.set(port, ca)
+/** Trusts a gateway in connections to its names at `port` that name no authorities of their own, until the returned function is called. */
+export const trustAtPort = (port: number, gateway: Gateway): (() => void) => {
+  authorities.set(port, gateway)
   unwrap ??= wrapConnect()
   return () => {
-    if (authorities.get(port) === ca) authorities.delete(port)
+    if (authorities.get(port) === gateway) authorities.delete(port)
     if (authorities.size > 0) return
     unwrap?.()
     unwrap = undefined

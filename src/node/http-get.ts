@@ -29,7 +29,9 @@ export const httpGet = (
     }
     // As a header, the login follows redirects within the host, and only those.
     const { auth } = urlToHttpOptions(url)
-    const login = typeof auth === 'string' && { authorization: `Basic ${Buffer.from(auth).toString('base64')}` }
+    const login = typeof auth === 'string' && {
+      authorization: `Basic ${Buffer.from(auth).toString('base64')}`,
+    }
     const request = redirects[url.protocol === 'https:' ? 'https' : 'http']
       .get(
         url,

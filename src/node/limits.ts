@@ -79,7 +79,8 @@ export const memoryBounds = (options: Options, peons: number): Readonly<Record<s
     'messages that wait for the disk': ALL_LANES_BYTES_MAX,
     'sockets of clients and daemons': (2 * CLOSE_FACTOR + OSD_CLOSE_FACTOR) * net.bufferedBytesMax,
     'queues and frames between monitors': peons * 2 * net.queueBytesMax,
-    'the proposal and the caches of the store': monitor.valueBytesMax + store.blockCacheBytes + 2 * store.memtableBytes,
+    'the proposal and the caches of the store':
+      monitor.valueBytesMax + store.blockCacheBytes + 2 * store.memtableBytes,
   }
 }
 

@@ -197,6 +197,7 @@ export class MonitorReplay {
           const event = { ...cause, entropy: this.entropy }
           if (hasSteadyClock(state.config)) return this.jobs.step(state, event)
           // That release measured durations by the wall clock, and ran each job within one step. Half a millisecond covers rounding.
+          // eslint-disable-next-line no-restricted-syntax -- Makes the steady clock show the time of day.
           const config = { ...state.config, awakeOriginMs: cause.now + 0.5 - cause.awakeMs }
           const [after, effects] = this.jobs.runToCompletion({ ...state, config }, event)
           return [{ ...after, config: { ...after.config, awakeOriginMs: NaN } }, effects]

@@ -18,6 +18,7 @@ import type { MonitorState } from '../monitor/core/state.ts'
 import { NO_SYNC } from '../monitor/commit/sync/state.ts'
 import { NO_BACKUPS } from '../monitor/operator/backup/state.ts'
 import { NO_TIMECHECK } from '../monitor/quorum/clock/timecheck-state.ts'
+import { INITIAL_SERVICES } from '../service/registry.ts'
 import type { RecordedDisk } from './recorded-disk.ts'
 import { putU64, type Transaction, transactionOf } from '../store/transaction.ts'
 import { StoreView } from '../store/view.ts'
@@ -113,12 +114,17 @@ const migratePeers = (peers: Partial<PeerState> = {}): PeerState => {
 const TRIMMED_SERVICES = ['mdsmap', 'mgr', 'mgrstat', 'nvmeofgw'] as const
 
 /** Restores a monitor's state from a snapshot. Parts that the recording's release did not have get their initial values. */
-export const restoreState = (bytes: Buffer, disk: RecordedDisk, rename = CURRENT_NAMES): E.Either<string, MonitorState> =>
+export const restoreState = (
+  bytes: Buffer,
+  disk: RecordedDisk,
+  rename = CURRENT_NAMES,
+): E.Either<string, MonitorState> =>
   E.flatMap(readSnapshot(bytes, rename), ([release, snapshot]) => {
     const { packedReplies, packedLog, ...state } = snapshot.state
     // Older recordings lack the read that finds a trim after a store sync.
+    const services = { ...INITIAL_SERVICES, ...state.services }
     for (const name of TRIMMED_SERVICES)
-      disk.write(transactionOf([putU64(name, 'first_committed', state.services[name]?.firstCommitted ?? 0n)]))
+      disk.write(transactionOf([putU64(name, 'first_committed', services[name].firstCommitted)]))
     return E.tryCatch(
       () => ({
         ...initialMonitor(state.config, StoreView.empty, state.monmap),
@@ -146,7 +152,11 @@ export const restoreState = (bytes: Buffer, disk: RecordedDisk, rename = CURRENT
   })
 
 /** The first field in which `state` differs from a snapshot, such as `paxos.stored.lastPn`. Options are not compared. */
-export const firstDifference = (state: MonitorState, recorded: Buffer, rename = CURRENT_NAMES): string | undefined => {
+export const firstDifference = (
+  state: MonitorState,
+  recorded: Buffer,
+  rename = CURRENT_NAMES,
+): string | undefined => {
   const partsOf = (bytes: Buffer, names: Rename) =>
     E.getOrElseW(() => undefined)(readSnapshot(bytes, names, (_name, parts) => parts))
   const ours = partsOf(Buffer.concat([...encodeSnapshot(state, [])]), CURRENT_NAMES)

@@ -204,11 +204,7 @@ export const readValue = (r: Reader, rename = CURRENT_NAMES, make = makeKind): u
     else if (tag === TAG.object) {
       const names = nameLists[r.u32()] ?? []
       const parts = pop(names.length)
-      push(
-        withGatewayGroups(
-          withSender(Object.fromEntries(names.map((name, i) => rename(name, parts[i])))),
-        ),
-      )
+      push(withGatewayGroups(withSender(Object.fromEntries(names.map((name, i) => rename(name, parts[i]))))))
     } else stack.push(readPrimitive(r, tag))
   if (stack.length !== 1) r.bad(`${stack.length} values instead of one`)
   return stack[0]

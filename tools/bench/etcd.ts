@@ -48,7 +48,7 @@ const writes =
   }
 
 const gap =
-  (victim: 'leader' | 'follower', signal: NodeJS.Signals): Measure =>
+  (victim: 'leader' | 'peon', signal: NodeJS.Signals): Measure =>
   async (cluster) => {
     const ackedMs: number[] = []
     const end = new AbortController()
@@ -76,7 +76,7 @@ const gap =
 export const ETCD_ROWS: readonly { readonly title: string; readonly measure: Measure }[] = [
   { title: 'writes, 1 client at the leader, warm', measure: writes(1) },
   { title: 'writes, 128 clients', measure: writes(128) },
-  ...(['leader', 'follower'] as const).flatMap((victim) => [
+  ...(['leader', 'peon'] as const).flatMap((victim) => [
     { title: `${victim} killed`, measure: gap(victim, 'SIGKILL') },
     { title: `${victim} stopped (SIGSTOP)`, measure: gap(victim, 'SIGSTOP') },
   ]),

@@ -161,7 +161,7 @@ const SHOWN: readonly {
   {
     name: 'quorum',
     rows: [
-      ['its start', 'start until one leads all'],
+      ['its start', 'time from the start until all are in the quorum'],
       ['`config-key set`, one client', 'writes, 1 client at the leader, warm'],
       ['`config-key set`, 128 clients', 'writes, 128 clients'],
       ["the leader's private memory after 5,000 writes", 'private memory after 5,000 writes'],

@@ -10,7 +10,7 @@ export interface IncompleteStore {
 /** Every new monitor begins with an empty store, so that is reported only after this time. */
 const INCOMPLETE_GRACE_MS = 5000
 
-export const isWorthReporting = ({ lagMs }: IncompleteStore): boolean => lagMs > INCOMPLETE_GRACE_MS
+const isWorthReporting = ({ lagMs }: IncompleteStore): boolean => lagMs > INCOMPLETE_GRACE_MS
 
 export const incompleteStoreHealth = (
   stores: readonly IncompleteStore[],

@@ -1,9 +1,7 @@
 /** The package as its users get it: packed, installed into an empty project, and used as its documentation says. */
 import assert from 'node:assert/strict'
-import { execFile, spawnSync } from 'node:child_process'
+import { spawnSync } from 'node:child_process'
 import {
-  chmodSync,
-  chownSync,
   cpSync,
   existsSync,
   mkdirSync,
@@ -17,15 +15,13 @@ import {
 import { tmpdir } from 'node:os'
 import { dirname, join, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { promisify } from 'node:util'
 import { buildSync } from 'esbuild'
 import * as E from 'fp-ts/lib/Either.js'
 import { tla2toolsJar } from '../../../conformance/tlc/fetch-tla2tools.ts'
 import { fetchedRoot } from '../../../src/launch/fetched-ceph.ts'
-import { examplesIn, patternOf } from '../../../tools/docs/examples.ts'
+import { patternOf } from '../../../tools/docs/examples.ts'
 import { projectFiles } from '../../../tools/harness/project-files.ts'
-
-const run = promisify(execFile)
+import { afterInstall, env, examplesOf, guideExample, run, runAsNewUser } from './guide.ts'
 
 const TSC = resolve('node_modules/typescript/bin/tsc')
 const IS_CI = !['', 'false', undefined].includes(process.env['CI'])
@@ -34,25 +30,11 @@ const PACKED_BYTES_MAX = 7.5e6
 const UNPACKED_BYTES_MAX = 31e6
 const NO_NETWORK = /ENOTFOUND|EAI_AGAIN|ETIMEDOUT|ECONNREFUSED|ENETUNREACH/
 
-/** The examples of a page, in order. */
-const examplesOf = (page: string, language = 'js'): readonly string[] =>
-  examplesIn(page).flatMap((example) => (example.language === language ? [example.text] : []))
-
-const guideExample = (heading: string, language = 'sh', index = 0): string => {
-  const found = examplesIn('docs/testing.md').filter(
-    (one) => one.heading === heading && one.language === language,
-  )[index]
-  assert.ok(found !== undefined, `docs/testing.md has no such example under '${heading}'`)
-  return found.text
-}
-
 /** Of a project that others can reach; nothing connects to it. */
 const ADDRESS = 'https://git.example/ceph/monclave'
 
 const megabytes = (bytes: number): string => `${(bytes / 1e6).toFixed(1)} MB`
 
-/** As npm is run by a user without the checkout: its variables are not those of an npm that runs this test. */
-const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !/^npm_/i.test(name)))
 const INSTALL = ['install', '--prefer-offline', '--no-audit', '--no-fund']
 
 const emptyProject = (directory: string): string => {
@@ -238,24 +220,7 @@ describe('the package', function () {
   describe('with a fetched Ceph', () => {
     const [script, pytestCommand] = [guideExample('S3'), guideExample('pytest')]
 
-    /** The commands after the first, which must install the clients. The test supplies these in fixed versions instead. */
-    const afterInstall = (commands: string, install: string): string => {
-      const [first = '', ...rest] = commands.split('\n')
-      assert.ok(first.endsWith(install), first)
-      return rest.join('\n')
-    }
-
-    /** Runs shell commands in an empty home, and without root if that user can run this Node.js. */
-    const asNewUser = async (commands: string): Promise<string> => {
-      const home = mkdtempSync(join(directory, 'home-'))
-      chmodSync(directory, 0o755)
-      const nobody = { uid: 65_534, gid: 65_534 }
-      const isOther = process.getuid?.() === 0 && spawnSync(process.execPath, ['-v'], nobody).status === 0
-      if (isOther) chownSync(home, nobody.uid, nobody.gid)
-      const PATH = `${dirname(process.execPath)}:/usr/bin:/bin`
-      const user = isOther ? { ...nobody, env: { PATH, HOME: home, PYTHONDONTWRITEBYTECODE: '1' } } : { env }
-      return (await run('sh', ['-e', '-c', commands], { cwd: project, ...user })).stdout
-    }
+    const asNewUser = (commands: string): Promise<string> => runAsNewUser(project, commands)
 
     before(function () {
       if (!IS_CI && fetchedRoot(20) === undefined) {
@@ -311,6 +276,36 @@ describe('the package', function () {
         ),
         /1 passed/,
       )
+    })
+
+    for (const [release, error] of [
+      ['tentacle', 'InsufficientCapacity'],
+      ['pacific', 'AbortError'],
+    ] as const) {
+      const example = (language: string): string =>
+        examplesOf('docs/faults.md', language).join('').replace('tentacle', release)
+
+      it(`survives a hung OSD and gets an error from a full cluster of ${release}, in JavaScript`, async () => {
+        writeFileSync(join(project, 'faults.mjs'), example('js'))
+        assert.equal(await asNewUser('node faults.mjs'), `${error}\n`)
+      })
+
+      it(`does the same with ${release} in pytest`, async () => {
+        writeFileSync(join(project, 'test_faults.py'), example('python'))
+        assert.match(
+          await asNewUser(example('sh').replace('venv/bin/python3', '/usr/bin/python3')),
+          /2 passed/,
+        )
+      })
+    }
+
+    it('makes a virtual environment from the Python of the release', async () => {
+      const commands = `ceph-python -m venv --without-pip --system-site-packages ~/venv
+        ~/venv/bin/python -c "import rados, sys; print(sys.prefix)"`
+      const output = await asNewUser(
+        `npx monclave run --release tentacle --monitors 1 -- sh -e -c '${commands}'`,
+      )
+      assert.match(output, /\/venv\n$/)
     })
 
     it('runs the example of the README, which prints what its comment says', async () => {

@@ -21,9 +21,14 @@ describe('the trust in a gateway', () => {
       }).on('error', () => resolve(false))
     })
 
+  it('leaves another host at its port alone', async () => {
+    const end = trustAtPort(ports()[0]!, { ca: cert, hasName: (host) => host === '127.0.0.2' })
+    assert.equal(await isTrusted(ports()[0]!).finally(end), false)
+  })
+
   it('holds only for its port, and leaves the process as it was', async () => {
     const { connect } = tls
-    const end = trustAtPort(ports()[0]!, cert)
+    const end = trustAtPort(ports()[0]!, { ca: cert, hasName: (host) => host === '127.0.0.1' })
     assert.deepEqual(await Promise.all(ports().map(isTrusted)).finally(end), [true, false])
     assert.equal(await isTrusted(ports()[0]!), false)
     assert.equal(tls.connect, connect)

@@ -4,6 +4,7 @@ import { Table } from '../../../src/base/table.ts'
 import { NO_PEERS } from '../../../src/monitor/detection/peer/state.ts'
 import type { MonitorState } from '../../../src/monitor/core/state.ts'
 import { printFinding } from '../../../src/replay/describe.ts'
+import { namesOfVersion } from '../../../src/replay/older-names.ts'
 import { RecordedDisk } from '../../../src/replay/recorded-disk.ts'
 import { firstDifference, encodeSnapshot, restoreState } from '../../../src/replay/snapshot.ts'
 import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
@@ -19,9 +20,9 @@ describe('the state in a recording of an older version', () => {
     quorum.wait(5000)
     const { state } = quorum.mon(0)
     const older = { ...state, unsent: { to: {}, next: 5 } } as unknown as MonitorState
-    const read = restoreState(Buffer.concat([...encodeSnapshot(older, [])]), new RecordedDisk())
+    const read = restoreState(Buffer.concat([...encodeSnapshot(older, [])]), new RecordedDisk(), namesOfVersion('0.2.0'))
     assert.ok(E.isRight(read))
-    assert.deepEqual([read.right.subscribersToUpdate.next, read.right.sendQueues.bySession.size], [5, 0])
+     assert.deepEqual([read.right.subscribersToUpdate.next, read.right.sendQueues.bySession.size], [5, 0])
   })
 
   // Version 0.5.0 has recorded this file in the in-memory quorum, while mon.c was outside the quorum and fetched its values in batches.

@@ -11,11 +11,11 @@ import { SimulatedQuorum } from './simulated-quorum.ts'
 const NOTHING = {
   'frames in': 0,
   'frames out': 0,
-  ciphers: 0,
+  'encryptions and decryptions': 0,
   events: 0,
   decodes: 0,
   'store reads': 0,
-  'synced writes': 0,
+  'writes with an fsync': 0,
 }
 export type Cost = typeof NOTHING
 
@@ -56,13 +56,13 @@ export const costOf = (kind: keyof typeof COMMANDS, options: Readonly<Record<str
     if (event._tag !== 'MessageReceived') return
     cost['frames in']++
     cost.decodes++
-    cost.ciphers += ciphersOf(event.raw)
+    cost['encryptions and decryptions'] += ciphersOf(event.raw)
   }
   quorum.onEffect = ({ index }, effect) => {
-    if (index === 0 && effect._tag === 'Write' && effect.durable) cost['synced writes']++
+    if (index === 0 && effect._tag === 'Write' && effect.durable) cost['writes with an fsync']++
     if (index !== 0 || (effect._tag !== 'Send' && effect._tag !== 'SendToMon')) return
     cost['frames out']++
-    cost.ciphers += ciphersOf(encodeMessage(effect.message, effect))
+    cost['encryptions and decryptions'] += ciphersOf(encodeMessage(effect.message, effect))
   }
   try {
     const costs = Array.from({ length: ROUNDS }, (_, i) => {

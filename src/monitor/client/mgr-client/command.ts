@@ -68,7 +68,8 @@ export const proxyLimit = (options: Options): SharedLimit =>
 const hasRoom = ({ state }: Turn, request: Request): boolean => {
   const { commands } = state.mgrClient
   const [key, bytes] = [keyOf(request.session), bytesOf(request)]
-  const count = (): number => [...commands.values()].filter((one) => keyOf(one.request.session) === key).length
+  const count = (): number =>
+    [...commands.values()].filter((one) => keyOf(one.request.session) === key).length
   const bytesOfKey = (): number => bytes + commands.bytesOfKey(request.session)
   return (
     !isFullFor(count, commands.size, limitOf(COMMANDS_MAX)) &&

@@ -18,8 +18,6 @@ import { faultsOf } from '../../detection/peer/faults.ts'
 import { stallsOf } from '../../detection/peer/stalls.ts'
 import { whyPreVoteIsOff } from '../../detection/peer/support.ts'
 import { describeLinks } from '../../../service/health/link.ts'
-import { isWorthReporting } from '../../../service/health/incomplete-store.ts'
-import { incompleteStoresOf } from '../../commit/sync/incomplete.ts'
 import { describeHungDisk } from '../../../service/health/slow-disk.ts'
 import { isWithdrawn } from '../../detection/peer/access.ts'
 

@@ -74,7 +74,7 @@ describe('a quorum of processes under faults', () => {
           cluster,
           links,
           leader,
-          follower: random.pick(NAMES.filter((name) => name !== leader)),
+          peon: random.pick(NAMES.filter((name) => name !== leader)),
         }
         const fault = random.pick(FAULTS)
         await sleep(random.below(300))

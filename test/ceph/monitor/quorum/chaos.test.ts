@@ -103,7 +103,7 @@ describe(`a quorum whose monitors are killed, stopped and cut off (CHAOS_SEED=${
         cluster,
         links,
         leader,
-        follower: random.pick(NAMES.filter((name) => name !== leader)),
+        peon: random.pick(NAMES.filter((name) => name !== leader)),
       }
       const fault = random.pick(faults)
       const from = monotonicSeconds()

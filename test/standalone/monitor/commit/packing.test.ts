@@ -1,8 +1,5 @@
 import assert from 'node:assert/strict'
-import { withoutEntry } from '../../../../src/base/ordered.ts'
-import { Reader } from '../../../../src/codec/reader.ts'
 import { sameAddrvec } from '../../../../src/codec/type/entity-addr.ts'
-import { decodeLeaseInfo } from '../../../../src/codec/type/lease-info.ts'
 import { PAXOS_OP } from '../../../../src/message/mon-paxos.ts'
 import { SimulatedQuorum } from '../../../../tools/harness/simulated/simulated-quorum.ts'
 

@@ -1,7 +1,12 @@
 import assert from 'node:assert/strict'
 import { costOf } from '../../../../tools/harness/simulated/cost.ts'
 
-const ROUND = { 'frames in': 3, 'frames out': 5, ciphers: 16, 'synced writes': 1 }
+const ROUND = {
+  'frames in': 3,
+  'frames out': 5,
+  'encryptions and decryptions': 16,
+  'writes with an fsync': 1,
+}
 
 describe('the leader of three monitors', () => {
   it('needs one round of Paxos for a write, and decodes each message and the value once', () => {
@@ -12,11 +17,11 @@ describe('the leader of three monitors', () => {
     assert.deepEqual(costOf('read'), {
       'frames in': 1,
       'frames out': 1,
-      ciphers: 4,
+      'encryptions and decryptions': 4,
       events: 1,
       decodes: 1,
       'store reads': 0,
-      'synced writes': 0,
+      'writes with an fsync': 0,
     })
   })
 

@@ -5,7 +5,12 @@ import { examplesIn, writtenPages } from '../../../../tools/docs/examples.ts'
 
 /** How many examples of each page a test runs. It takes their text from the page. */
 const RUN: Readonly<Record<string, Readonly<Record<string, number>>>> = {
-  'test/external/package/package.test.ts': { 'README.md': 1, 'docs/testing.md': 17, 'docs/library.md': 6 },
+  'test/external/package/package.test.ts': {
+    'README.md': 1,
+    'docs/testing.md': 17,
+    'docs/library.md': 6,
+    'docs/faults.md': 3,
+  },
   'test/ceph/cli/manual.test.ts': {
     'README.md': 1,
     'docs/simulated-osds.md': 2,

@@ -32,7 +32,7 @@ export const poolClearAvailabilityStatus = serviceCommand({
     if (E.isLeft(pool)) return pool
     const { id, name } = pool.right
     const availabilityByPool = mgrstat.poolAvailability
-    if (availabilityByPool?.has(id) !== true) 
+    if (availabilityByPool?.has(id) !== true)
       return replied(request, failed(ERRNO.ENOENT, `unrecognized pool '${args.pool}'`))
     const poolAvailability = withEntry(availabilityByPool, id, { ...initialAvailability(now), name })
     return prepared(request, { mgrstat: { ...mgrstat, poolAvailability } }, done())

@@ -5,7 +5,7 @@ import { handshakeDelayMs } from '../../../../../src/monitor/detection/peer/clie
 import { ERRNO } from '../../../../../src/service/errno.ts'
 import type { SimulatedQuorum } from '../../../../../tools/harness/simulated/simulated-quorum.ts'
 import { isWhole, newQuorum, settled, writes } from '../slow/load.ts'
-import { assertStays, cut, health, metric, monStatus } from './scenario.ts'
+import { assertStays, cut, health, metric } from './scenario.ts'
 
 const TINY_CHUNKS = { paxos_min: '10', paxos_trim_min: '5', mon_sync_max_payload_keys: '1' }
 const OUTSIDER = 4

@@ -20,6 +20,7 @@ import { runCommand } from './run-command.ts'
 import { awaitCluster, stopCluster } from './running-cluster.ts'
 import { simulateCommand } from './simulate-command.ts'
 import { showStatus } from './status.ts'
+import { storeCommand } from './store-command.ts'
 import { top } from './top.ts'
 import { whatifCommand } from './whatif/command.ts'
 
@@ -116,10 +117,10 @@ const addLibraryNames = (command: Command): void => {
   }
 }
 
-/** Adds the commands that create, simulate or restore daemons. */
+/** Adds the commands that create, simulate, restore or inspect daemons. */
 const addLifecycle = (program: Command, finish: (code: number) => void): void => {
   program.addCommand(runCommand(finish))
-  for (const command of [newCommand, simulateCommand, vaultCommand, recoverCommand, restoreCommand])
+  for (const command of [newCommand, simulateCommand, vaultCommand, recoverCommand, restoreCommand, storeCommand])
     program.addCommand(command(finish, write, writeError))
 }
 

@@ -1,4 +1,4 @@
-/** Formats the result of `monclave whatif` as JSON, with nothing left out. docs/formats.md describes the fields. */
+/** Formats the result of `monclave whatif` as JSON, with nothing left out. docs/reference/formats.md describes the fields. */
 import { isUtf8 } from 'node:buffer'
 import { healthStatusName } from '../codec/type/health.ts'
 import { releaseName } from '../codec/type/release.ts'

@@ -12,7 +12,6 @@ import { imageOf, type Monitor, REGISTRY, type Release } from './images.ts'
 import { run } from './podman.ts'
 
 const PAGE = 'docs/cephadm.md'
-const MIGRATING = 'docs/migrating.md'
 const CONTAINER = "podman ps --filter name=-mon- --format '{{.Image}} {{.ID}}'"
 const Counts = t.record(t.string, t.number)
 
@@ -83,12 +82,12 @@ export class Operator {
   }
 
   async replaceMonitors(monitor = this.monitor): Promise<void> {
-    await this.follow('d', [MIGRATING, 'With cephadm'], (line) =>
+    await this.follow('d', [PAGE, 'Replace the monitors'], (line) =>
       line.replace(/REGISTRY\S+/, imageOf(monitor, this.release)),
     )
     for (const host of this.cluster.monitors)
       await this.withNewContainer(host, () =>
-        this.follow('d', [MIGRATING, 'With cephadm', 1], (line) => line.replace('mon.a', `mon.${host}`)),
+        this.follow('d', [PAGE, 'Replace the monitors', 1], (line) => line.replace('mon.a', `mon.${host}`)),
       )
     await this.expectProgram(monitor)
   }

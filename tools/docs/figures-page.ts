@@ -89,7 +89,7 @@ const section = ({
 export const figuresPage = (): string => `# Benchmarks
 
 ${wrapped(
-  'Each table comes from one run, at one commit, on one machine, and with one release of Ceph. Compare figures only within a table. ' +
+  'Each table was measured in several turns, whose medians it shows, at one commit, on one machine, and with one release of Ceph. Compare figures only within a table. ' +
     'Unless a section says otherwise, the programs take turns, have the same clients and options, and nothing else runs.',
 )}
 
@@ -128,65 +128,31 @@ ${table(
 `
 
 /** The README's title of each row that it shows, and the row's own. */
-const SHOWN: readonly {
-  readonly name: string
-  readonly rows: readonly (readonly [words: string, title: string])[]
-}[] = [
-  {
-    name: 'commands',
-    rows: [
-      ['the leader crashes', 'leader killed'],
-      ['the leader hangs', 'leader stopped (SIGSTOP)'],
-      ['a peon hangs', 'peon stopped (SIGSTOP)'],
-      ['all monitors restart', 'all killed and started'],
-    ],
-  },
-  {
-    name: 'busy',
-    rows: [
-      ['the leader crashes', 'leader killed'],
-      ['the leader hangs', 'leader stopped (SIGSTOP)'],
-      ['a peon hangs', 'peon stopped (SIGSTOP)'],
-      ['all monitors restart', 'all killed and started'],
-    ],
-  },
-  {
-    name: 'pause',
-    rows: [
-      ['an OSD and the leader crash', 'an OSD and the leader are killed'],
-      ['their machine is lost', 'an OSD and the leader hang'],
-      ['the same, with short timers', 'short timers: an OSD and the leader hang'],
-    ],
-  },
-  {
-    name: 'quorum',
-    rows: [
-      ['its start', 'time from the start until all are in the quorum'],
-      ['`config-key set`, one client', 'writes, 1 client at the leader, warm'],
-      ['`config-key set`, 128 clients', 'writes, 128 clients'],
-      ["the leader's private memory after 5,000 writes", 'private memory after 5,000 writes'],
-    ],
-  },
+const SHOWN: readonly (readonly [name: string, words: string, title: string])[] = [
+  ['commands', 'pause when the leader crashes', 'leader killed'],
+  ['commands', 'pause when the leader hangs', 'leader stopped (SIGSTOP)'],
+  ['commands', 'pause when all monitors restart', 'all killed and started'],
+  ['quorum', 'writes of one client', 'writes, 1 client at the leader, warm'],
+  ['quorum', 'writes of 128 clients', 'writes, 128 clients'],
 ]
 
-/** The benchmarks list the memory of the leader and two peons as `88, 72, 69`, latencies after a rate, and the worst trial after the median. */
+/** The benchmarks list latencies after a rate, and the worst trial after the median. */
 const firstFigure = (cell: string): string =>
-  cell.replace(/^(\d+), \d+, \d+(?: MiB)?$/, '$1 MiB').replace(/, p50.*| \(.*/, '')
+  cell.replace(/, p50.*| \(.*/, '')
 
 const COLUMNS = [/^Monclave$/, /^ceph-mon [\d.]+$/, /short lease$/]
 
-/** Each group of rows begins with a link to its table, and that table's release of Ceph. */
+/** Each row links to its table. */
 export const figureLines = (): string =>
   table(
     ['', 'Monclave', 'ceph-mon', 'ceph-mon, short lease'],
-    SHOWN.flatMap(({ name, rows }) => {
+    SHOWN.map(([name, words, shownLabel]) => {
       const { tables } = figuresOf(name)
       const { title } = expectDefined(
         BENCHMARKS.find((one) => one.name === name),
         name,
       )
       const anchor = title.toLowerCase().replaceAll('/', '').replaceAll(' ', '-')
-      const release = /ceph-mon (\d+)/.exec(tables[0]?.[0]?.join() ?? '')?.[1]
       const cellsOf = (label: string): readonly string[] => {
         const [head = [], ...all] = tables.find((one) => one.some(([first]) => first === label)) ?? []
         const row = expectDefined(
@@ -195,9 +161,6 @@ export const figureLines = (): string =>
         )
         return COLUMNS.map((column) => firstFigure(row[head.findIndex((one) => column.test(one))] ?? ''))
       }
-      return [
-        [`**[${title}](docs/reference/figures.md#${anchor})**, Ceph ${release}`, '', '', ''],
-        ...rows.map(([words, label]) => [words, ...cellsOf(label)]),
-      ]
+      return [`[${words}](docs/reference/figures.md#${anchor})`, ...cellsOf(shownLabel)]
     }),
   )

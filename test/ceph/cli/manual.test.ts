@@ -15,6 +15,7 @@ const ADAPTED = [
   ['--simulate 1000', '--simulate 12 --monitors 1 --port 0'],
   ['--like dumps', '--like dumps --monitors 1'],
   ['/var/lib/ceph/mon/ceph-a', 'cluster/mon.a'],
+  ['127.0.0.1:3301', "$(monclave status | awk '/^mon.b/ { print $2 }')"],
   ['/dev/vg/osd-block', 'disk'],
   ['luksAddKey', 'luksAddKey --pbkdf-force-iterations 1000'],
 ] as const
@@ -70,6 +71,15 @@ describe('the examples of the manual', () => {
     assert.match(first?.text ?? '', /^make run .*\nmake check .*\nmake test .*\n$/)
     shell(`make -C '${resolve('.')}' -o build run DIR="$PWD/cluster" PORT=0 >log 2>&1 & monclave wait`)
     assert.match(shell('monclave ceph osd pool create rbd'), /pool 'rbd' created/)
+  })
+
+  it('show the layers at work, and a store without its secrets', () => {
+    shell('monclave run --port 0 --detach')
+    for (const example of examplesIn('docs/architecture.md')) follow(example)
+    shell('monclave ceph config-key set last_committed hidden')
+    for (const words of ['auth 1', 'mkfs keyring', 'paxos 1', 'mon_config_key last_committed'])
+      assert.match(shell(`monclave store cluster/mon.a ${words}`, 1), /^\S+ has \d+ bytes; only maps are shown/)
+    assert.match(shell('monclave store cluster', 1), /has no store\.db/)
   })
 
   it('start simulated OSDs, ask whatif about them, and copy their cluster', async () => {

@@ -16,10 +16,10 @@ export const examplesOf = (page: string, language = 'js'): readonly string[] =>
   examplesIn(page).flatMap((example) => (example.language === language ? [example.text] : []))
 
 export const guideExample = (heading: string, language = 'sh', index = 0): string => {
-  const found = examplesIn('docs/testing.md').filter(
+  const found = ['docs/testing.md', 'docs/recipes.md'].flatMap(examplesIn).filter(
     (one) => one.heading === heading && one.language === language,
   )[index]
-  assert.ok(found !== undefined, `docs/testing.md has no such example under '${heading}'`)
+  assert.ok(found !== undefined, `the guide has no such example under '${heading}'`)
   return found.text
 }
 

@@ -236,8 +236,8 @@ describe('the package', function () {
     })
 
     // First, so that the other users find the release in the machine's cache.
-    it('runs the workflow of docs/testing.md', async () => {
-      const [workflow = ''] = examplesOf('docs/testing.md', 'yaml')
+    it('runs the workflow of docs/recipes.md', async () => {
+      const [workflow = ''] = examplesOf('docs/recipes.md', 'yaml')
       const steps = [...workflow.matchAll(/- run: (.*)$/gm)].map(([, step = '']) => step)
       assert.match(steps[0] ?? '', /^npm install .* @aws-sdk\/client-s3$/)
       assert.match(await inProject('sh', '-e', '-c', steps.slice(1).join('\n')), /^hello over https:$/m)
@@ -314,7 +314,7 @@ describe('the package', function () {
     })
 
     it('gives an S3 user the tenant, display name and capabilities of docs/testing.md', async () => {
-      const output = await asNewUser(guideExample('Users'))
+      const output = await asNewUser(guideExample('Users of S3'))
       assert.match(
         output,
         /"user_id": "(acme\$)?alice"[^]*"display_name": "Alice Example"[^]*"user": "acme\$alice"/,

@@ -7,12 +7,13 @@ import { examplesIn, writtenPages } from '../../../../tools/docs/examples.ts'
 const RUN: Readonly<Record<string, Readonly<Record<string, number>>>> = {
   'test/external/package/package.test.ts': {
     'README.md': 1,
-    'docs/testing.md': 17,
+    'docs/testing.md': 9, 'docs/recipes.md': 8,
     'docs/library.md': 6,
     'docs/faults.md': 3,
   },
   'test/ceph/cli/manual.test.ts': {
     'README.md': 1,
+    'docs/architecture.md': 6,
     'docs/simulated-osds.md': 2,
     'docs/whatif.md': 4,
     'docs/keys.md': 4,
@@ -24,10 +25,10 @@ const RUN: Readonly<Record<string, Readonly<Record<string, number>>>> = {
     'docs/migrating.md': 3,
     'docs/disasters.md': 3,
   },
-  'test/ceph/cluster/backup-page.test.ts': { 'docs/backup.md': 5, 'docs/disasters.md': 5 },
+  'test/ceph/cluster/backup-page.test.ts': { 'docs/backup.md': 4, 'docs/disasters.md': 6 },
   'test/privileged/cluster/whole-upgrade.test.ts': { 'docs/releases.md': 1, 'docs/keys.md': 3 },
   'test/privileged/deploy/deploying.test.ts': { 'docs/deploying.md': 3 },
-  'tools/cephadm/steps.ts': { 'docs/cephadm.md': 12, 'docs/migrating.md': 2 },
+  'tools/cephadm/steps.ts': { 'docs/cephadm.md': 14 },
   'test/standalone/repo/docs/readme.test.ts': { 'README.md': 3 },
   'test/java/repo/changing-paxos.test.ts': { 'docs/changing-paxos.md': 14 },
   'test/standalone/repo/docs/new-command.test.ts': { 'docs/new-command.md': 4 },

@@ -51,6 +51,26 @@ const createChoiceCheck = (old: MapInputs, next: MapInputs, bucket: CrushBucket)
   }
 }
 
+/** Whether nothing has changed that the rule reads: the tunables, the rule itself, and the buckets below its roots with their weight sets. */
+export const hasSameSubtrees = (old: MapInputs, next: MapInputs, ruleId: number): boolean => {
+  if (old.map === next.map) return true
+  const isSame = (item: number): boolean => {
+    if (item >= 0) return item < old.map.maxDevices === item < next.map.maxDevices
+    const bucket = bucketOf(old.map, item)
+    return (
+      isEqual(bucket, bucketOf(next.map, item)) &&
+      isEqual(old.chooseArgs?.get(-1 - item), next.chooseArgs?.get(-1 - item)) &&
+      (bucket?.items ?? []).every(isSame)
+    )
+  }
+  const rule = old.map.rules[ruleId]
+  return (
+    isEqual(old.map.tunables, next.map.tunables) &&
+    isEqual(rule, next.map.rules[ruleId]) &&
+    (rule?.steps ?? []).every(({ op, arg1 }) => op !== RULE_OP.take || isSame(arg1))
+  )
+}
+
 /** Whether both maps have the same rule and tunables, and each old item still exists with the same type. Always false for MSR rules. */
 const hasSameShape = (old: CrushMap, next: CrushMap, ruleId: number): boolean => {
   const rule = old.rules[ruleId]

@@ -9,7 +9,7 @@ import { allowsOsds, haveWeights } from '../crush/verify-upmap.ts'
 import { OSD_WEIGHT_OUT } from './constant.ts'
 import type { Incremental } from './incremental.ts'
 import type { OsdMap, UpmapItems } from './osd-map.ts'
-import { hasSameCrushInputs, mappedOsds } from './placement.ts'
+import { hasSamePlacementInputs, mappedOsds } from './placement.ts'
 import type { Pool } from './pool.ts'
 
 /** Amends `inc`, which turns `old` into `next`, so that the resulting map has no invalid or redundant upmaps, new or existing. */
@@ -34,7 +34,7 @@ export function* withCleanUpmaps(old: OsdMap, next: OsdMap, inc: Incremental): W
 
 /**
  * The PGs whose upmaps must be validated again, because `inc` changes something that their validity depends on. A balanced cluster
- * has upmaps for a large share of its PGs, and an OSD that goes down or up affects none of them.
+ * has upmaps for a large share of its PGs, and an OSD that goes down, a snapshot or a new bucket affects none of them.
  */
 const pgsToValidate = (old: OsdMap, next: OsdMap, inc: Incremental): Iterable<PgKey> => {
   const upmapTables = [next.pgUpmap, next.pgUpmapItems, next.pgUpmapPrimaries]
@@ -44,8 +44,8 @@ const pgsToValidate = (old: OsdMap, next: OsdMap, inc: Incremental): Iterable<Pg
     ...next.pgUpmapItems.keys(),
     ...next.pgUpmapPrimaries.keys(),
   ]
-  if (!hasSameCrushInputs(old, next)) return allUpmappedPgs()
-  const pools = new Set([...inc.newPools.keys(), ...inc.oldPools])
+  const poolIds = [...old.pools.keys(), ...inc.newPools.keys()]
+  const pools = new Set(poolIds.filter((pool) => !hasSamePlacementInputs(old, next, pool)))
   return new Set([
     ...(pools.size === 0 ? [] : allUpmappedPgs().filter((pg) => pools.has(poolOfPgKey(pg)))),
     ...[inc.newPgUpmap, inc.newPgUpmapItems, inc.newPgUpmapPrimaries, inc.oldPgUpmap, inc.oldPgUpmapItems]

@@ -11,7 +11,7 @@ import type { MappingObserver } from '../crush/choose.ts'
 import { CRUSH_ITEM_NONE } from '../crush/crush-map.ts'
 import { chooseArgsOf, findRule, runRule } from '../crush/do-rule.ts'
 import { hash2, hashBytes, hashBytesLinux } from '../crush/hash.ts'
-import { sameChoiceObserver } from '../crush/same-choice.ts'
+import { hasSameSubtrees, sameChoiceObserver } from '../crush/same-choice.ts'
 import { SINCE } from '../release-rule.ts'
 import { OSD_STATE, OSD_WEIGHT_OUT, POOL_FLAG, POOL_TYPE, PRIMARY_AFFINITY_DEFAULT } from './constant.ts'
 import {
@@ -291,9 +291,23 @@ const outTestRecorder = (
 const rawOsds = (map: OsdMap, pool: Pool, poolId: bigint, seed: number): readonly number[] =>
   createOsdChooser(map, pool, poolId)(seed)
 
-/** Whether two maps have the same CRUSH map, weights and OSDs, so that CRUSH gives the same results. */
-export const hasSameCrushInputs = (a: OsdMap, b: OsdMap): boolean =>
-  a.crush === b.crush && deviceStatesOf(a) === deviceStatesOf(b)
+const PLACEMENT_FIELDS = ['type', 'size', 'crushRule', 'flags', 'pgNum', 'pgpNum', 'pgNumPending'] as const
+
+/** Whether the pool exists in both maps, and has the same PGs and the same inputs of CRUSH there. */
+export const hasSamePlacementInputs = (a: OsdMap, b: OsdMap, poolId: bigint): boolean => {
+  const [poolA, poolB] = [a.pools.get(poolId), b.pools.get(poolId)]
+  if (poolA === undefined || poolB === undefined || deviceStatesOf(a) !== deviceStatesOf(b)) return false
+  const inputOf = (map: OsdMap) => ({
+    map: map.crush,
+    weights: deviceStatesOf(map).weights,
+    chooseArgs: chooseArgsOf(map.crush, poolId),
+  })
+  return (
+    PLACEMENT_FIELDS.every((field) => poolA[field] === poolB[field]) &&
+    [a, b].every((map) => ruleOfPool(map, poolA) === poolA.crushRule) &&
+    hasSameSubtrees(inputOf(a), inputOf(b), poolA.crushRule)
+  )
+}
 
 // An OSD that is out cannot be the target of an upmap; one that is not in the map can.
 const isOutTarget = (map: OsdMap, osd: number): boolean => map.osds[osd]?.weight === OSD_WEIGHT_OUT

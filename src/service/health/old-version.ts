@@ -120,11 +120,9 @@ const continueScan = (
   return { from: next, osds: mergeGroups(osds, groupByVersion(upOsds)), filestores }
 }
 
-const versionCollator = new Intl.Collator('en', { numeric: true })
-
 /** A version that only Monclave's monitors report, and by default, is no sign that newer packages of that release are installed. */
 const olderDaemons = (daemons: DaemonsByVersion, ownMonitors: ReadonlySet<string>): DaemonsByVersion => {
-  const older = [...daemons].sort(([a], [b]) => versionCollator.compare(a, b))
+  const older = [...daemons].sort(([a], [b]) => a.localeCompare(b, 'en', { numeric: true }))
   const [newest = '', names = []] = older.pop() ?? []
   const release = Number.parseInt(newest, 10)
   const isDefault = newest === releaseInfoOf(release).version && names.every((name) => ownMonitors.has(name))

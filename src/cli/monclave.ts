@@ -120,7 +120,14 @@ const addLibraryNames = (command: Command): void => {
 /** Adds the commands that create, simulate, restore or inspect daemons. */
 const addLifecycle = (program: Command, finish: (code: number) => void): void => {
   program.addCommand(runCommand(finish))
-  for (const command of [newCommand, simulateCommand, vaultCommand, recoverCommand, restoreCommand, storeCommand])
+  for (const command of [
+    newCommand,
+    simulateCommand,
+    vaultCommand,
+    recoverCommand,
+    restoreCommand,
+    storeCommand,
+  ])
     program.addCommand(command(finish, write, writeError))
 }
 

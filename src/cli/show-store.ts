@@ -25,7 +25,9 @@ const fieldsOf = (value: object): string => inspect(value, { depth: null, maxArr
 const printIncremental = (bytes: Buffer): string => {
   const unchanged = new Map<string, unknown>(Object.entries(emptyIncremental('', 0, UTIME_ZERO)))
   const fields = Object.entries(decodeIncremental(bytes))
-  return fieldsOf(Object.fromEntries(fields.filter(([name, value]) => !isDeepStrictEqual(value, unchanged.get(name)))))
+  return fieldsOf(
+    Object.fromEntries(fields.filter(([name, value]) => !isDeepStrictEqual(value, unchanged.get(name)))),
+  )
 }
 
 /** By `prefix/key`. */
@@ -72,8 +74,14 @@ const showValue = (disk: Disk, prefix: string, key: string): Lines => {
   const [name, bytes] = [`${prefix}/${key}`, disk.get(combinedKey(prefix, key))]
   if (bytes === undefined) return E.left(`the store has no key ${name}; leave the key out to list them`)
   const [, print] = PRINTERS.find(([pattern]) => prefix !== USER_PREFIX && pattern.test(name)) ?? []
-  if (print === undefined) return E.left(`${name} has ${bytes.length} bytes; only maps are shown, because other values may be secret`)
-  return E.tryCatch(() => [print(bytes).trimEnd()], (error) => `${name}: ${E.toError(error).message}`)
+  if (print === undefined)
+    return E.left(
+      `${name} has ${bytes.length} bytes; only maps are shown, because other values may be secret`,
+    )
+  return E.tryCatch(
+    () => [print(bytes).trimEnd()],
+    (error) => `${name}: ${E.toError(error).message}`,
+  )
 }
 
 /** Returns a message for the user if it fails. */
@@ -84,13 +92,21 @@ export const showStore = async (
   write: (text: string) => void,
 ): Promise<string | undefined> => {
   const path = join(directory, STORE)
-  if (!existsSync(path)) return `${directory} has no ${STORE}; name a monitor’s data directory, such as cluster/mon.a`
+  if (!existsSync(path))
+    return `${directory} has no ${STORE}; name a monitor’s data directory, such as cluster/mon.a`
   const kv = await openKv(path, { create: false, readOnly: true })()
   if (E.isLeft(kv)) return describeStoreError(kv.left)
   const { disk, close } = kv.right
   const read = (): Lines =>
-    prefix === undefined ? listPrefixes(disk) : key === undefined ? listKeys(disk, prefix) : showValue(disk, prefix, key)
-  const lines = await orReadError(() => Promise.resolve(read()), ({ message }) => E.left(message)).finally(() => close())
+    prefix === undefined
+      ? listPrefixes(disk)
+      : key === undefined
+        ? listKeys(disk, prefix)
+        : showValue(disk, prefix, key)
+  const lines = await orReadError(
+    () => Promise.resolve(read()),
+    ({ message }) => E.left(message),
+  ).finally(() => close())
   if (E.isLeft(lines)) return lines.left
   for (const line of lines.right) write(line)
   return undefined

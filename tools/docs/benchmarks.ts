@@ -165,7 +165,7 @@ export const BENCHMARKS: readonly Benchmark[] = [
       'The cluster has pools and upmaps, except in the last row. Each figure is the median of five turns, each with a new cluster; ' +
       'the first table has the range in parentheses.',
     separate: /until all/,
-    shown: /memory|processor time of|bytes sent/,
+    shown: /memory|CPU time of|bytes sent/,
   },
   {
     name: 'disaster-10000',

@@ -137,8 +137,7 @@ const SHOWN: readonly (readonly [name: string, words: string, title: string])[] 
 ]
 
 /** The benchmarks list latencies after a rate, and the worst trial after the median. */
-const firstFigure = (cell: string): string =>
-  cell.replace(/, p50.*| \(.*/, '')
+const firstFigure = (cell: string): string => cell.replace(/, p50.*| \(.*/, '')
 
 const COLUMNS = [/^Monclave$/, /^ceph-mon [\d.]+$/, /short lease$/]
 

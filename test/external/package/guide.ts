@@ -16,9 +16,9 @@ export const examplesOf = (page: string, language = 'js'): readonly string[] =>
   examplesIn(page).flatMap((example) => (example.language === language ? [example.text] : []))
 
 export const guideExample = (heading: string, language = 'sh', index = 0): string => {
-  const found = ['docs/testing.md', 'docs/recipes.md'].flatMap(examplesIn).filter(
-    (one) => one.heading === heading && one.language === language,
-  )[index]
+  const found = ['docs/testing.md', 'docs/recipes.md']
+    .flatMap(examplesIn)
+    .filter((one) => one.heading === heading && one.language === language)[index]
   assert.ok(found !== undefined, `the guide has no such example under '${heading}'`)
   return found.text
 }

@@ -20,9 +20,13 @@ describe('the state in a recording of an older version', () => {
     quorum.wait(5000)
     const { state } = quorum.mon(0)
     const older = { ...state, unsent: { to: {}, next: 5 } } as unknown as MonitorState
-    const read = restoreState(Buffer.concat([...encodeSnapshot(older, [])]), new RecordedDisk(), namesOfVersion('0.2.0'))
+    const read = restoreState(
+      Buffer.concat([...encodeSnapshot(older, [])]),
+      new RecordedDisk(),
+      namesOfVersion('0.2.0'),
+    )
     assert.ok(E.isRight(read))
-     assert.deepEqual([read.right.subscribersToUpdate.next, read.right.sendQueues.bySession.size], [5, 0])
+    assert.deepEqual([read.right.subscribersToUpdate.next, read.right.sendQueues.bySession.size], [5, 0])
   })
 
   // Version 0.5.0 has recorded this file in the in-memory quorum, while mon.c was outside the quorum and fetched its values in batches.

@@ -7,7 +7,8 @@ import { examplesIn, writtenPages } from '../../../../tools/docs/examples.ts'
 const RUN: Readonly<Record<string, Readonly<Record<string, number>>>> = {
   'test/external/package/package.test.ts': {
     'README.md': 1,
-    'docs/testing.md': 9, 'docs/recipes.md': 8,
+    'docs/testing.md': 9,
+    'docs/recipes.md': 8,
     'docs/library.md': 6,
     'docs/faults.md': 3,
   },

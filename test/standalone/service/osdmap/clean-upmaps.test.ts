@@ -69,19 +69,40 @@ describe('an upmap', () => {
   it('is valid after every change, although an epoch checks only those that it can affect', () => {
     const random = new Random(1)
     const { harness } = withUpmap()
-    const [osds, hosts] = [[0, 1, 2, 3], ['h0', 'h1', 'h2']]
-    const setPool = (variable: string, val: unknown) => ({ prefix: 'osd pool set', pool: 'p', var: variable, val: String(val) })
+    const [osds, hosts] = [
+      [0, 1, 2, 3],
+      ['h0', 'h1', 'h2'],
+    ]
+    const setPool = (variable: string, val: unknown) => ({
+      prefix: 'osd pool set',
+      pool: 'p',
+      var: variable,
+      val: String(val),
+    })
     for (const variable of ['pg_num_actual', 'pgp_num_actual']) harness.command(setPool(variable, 16))
     run(harness, 'osd crush rule create-replicated', { name: 'any', root: 'default', type: 'osd' })
     const osd = (): number => random.pick(osds)
     const changes = [
-      () => ({ prefix: 'osd crush set', id: osd(), weight: 1, args: ['root=default', `host=${random.pick(hosts)}`] }),
-      () => ({ prefix: 'osd crush move', name: random.pick(hosts), args: [random.pick(['root=default', 'root=default', 'root=other'])] }),
+      () => ({
+        prefix: 'osd crush set',
+        id: osd(),
+        weight: 1,
+        args: ['root=default', `host=${random.pick(hosts)}`],
+      }),
+      () => ({
+        prefix: 'osd crush move',
+        name: random.pick(hosts),
+        args: [random.pick(['root=default', 'root=default', 'root=other'])],
+      }),
       () => ({ prefix: 'osd crush reweight', name: `osd.${osd()}`, weight: random.pick([0, 1, 3]) }),
       () => ({ prefix: 'osd crush add-bucket', name: `rack${osd()}`, type: 'rack' }),
       () => ({ prefix: 'osd crush tunables', profile: random.pick(['firefly', 'optimal']) }),
       () => ({ prefix: 'osd crush weight-set create-compat' }),
-      () => ({ prefix: 'osd crush weight-set reweight-compat', item: `osd.${osd()}`, weight: [random.pick([0.1, 5])] }),
+      () => ({
+        prefix: 'osd crush weight-set reweight-compat',
+        item: `osd.${osd()}`,
+        weight: [random.pick([0.1, 5])],
+      }),
       () => ({ prefix: 'osd reweight', id: osd(), weight: random.pick([0, 1, 1]) }),
       () => ({ prefix: 'osd pool mksnap', pool: 'p', snap: `s${osd()}` }),
       () => setPool('size', random.pick([2, 3])),
@@ -97,7 +118,10 @@ describe('an upmap', () => {
       const { map } = harness.state
       removedCount += before - map.pgUpmapItems.size
       // An incremental that sets all upmaps again has them all checked.
-      const all = { ...emptyIncremental(map.fsid, map.epoch + 1, map.modified), newPgUpmapItems: map.pgUpmapItems }
+      const all = {
+        ...emptyIncremental(map.fsid, map.epoch + 1, map.modified),
+        newPgUpmapItems: map.pgUpmapItems,
+      }
       assert.deepEqual(finishWork(withCleanUpmaps(map, map, all)), all, JSON.stringify(change))
     }
     assert.ok(removedCount > 25, `only ${removedCount} upmaps have become invalid`)

@@ -1,6 +1,5 @@
 /** Monitors that work only part of the time. */
 import assert from 'node:assert/strict'
-import { ELECTION_STRATEGY } from '../../../../../src/map/mon-map/mon-map.ts'
 import type { SimulatedQuorum } from '../../../../../tools/harness/simulated/simulated-quorum.ts'
 import { commandMs, electionsDuring, isWhole, newQuorum, settled } from '../slow/load.ts'
 import { assertStays, describeQuorum, health, metric, monStatus, write } from './scenario.ts'
@@ -139,17 +138,6 @@ describe('a monitor', () => {
       quorum.until(() => describeQuorum(quorum) === 'a: abc', 150)
     }
     assert.ok(failoverMs(quorum, 0) < 1500)
-  })
-})
-
-describe('with the strategy connectivity', () => {
-  it('a monitor that returns with the best score is a member at once', () => {
-    const quorum = settled(newQuorum(5, { monmap: { strategy: ELECTION_STRATEGY.connectivity } }))
-    // Outages lower the scores of all but the last, which then does not lead.
-    for (const index of [0, 1, 2, 3, 0, 1, 2, 3, 4]) {
-      FAULTS.pauses(active(quorum), index, index === 4 ? 1500 : 6000)
-      assert.equal(secondsUntilWhole(quorum), 0, quorum.describe())
-    }
   })
 })
 

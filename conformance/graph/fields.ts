@@ -108,11 +108,20 @@ export const ABSENT = '(none)'
 export const differingNames = (a: Fields, b: Fields): readonly string[] =>
   [...new Set([...a.keys(), ...b.keys()])].filter((name) => a.get(name) !== b.get(name))
 
+const PAXOS_MESSAGES = new RegExp(PAXOS_MESSAGE.source.slice(1, -1).replace('\\S*', '[^\\s;]*'), 'g')
+
+/** Names the fields of each message of Paxos in a value, as `make spec` does: `[op: BEGIN, epoch: 2, pn: 100]`. */
+const withNamedFields = (value: string): string =>
+  value.replace(PAXOS_MESSAGES, (message) => {
+    const fields = Object.entries(PAXOS_MESSAGE.exec(message)?.groups ?? {})
+    return `[${fields.flatMap(([name, text]) => (text === '' || text === '0' ? [] : `${name}: ${text}`)).join(', ')}]`
+  })
+
 /** What a step changes. */
 export const changesBetween = (before: string, after: string): readonly Change[] => {
   const [old, changed] = [fieldsOf(before), fieldsOf(after)]
   return differingNames(old, changed).map((name) => [
     name,
-    `${old.get(name) ?? ABSENT} → ${changed.get(name) ?? ABSENT}`,
+    withNamedFields(`${old.get(name) ?? ABSENT} → ${changed.get(name) ?? ABSENT}`),
   ])
 }

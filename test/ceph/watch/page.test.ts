@@ -129,3 +129,28 @@ describe('the status page of a monitor', () => {
     await page.getByRole('alert').filter({ hasText: 'mon.c does not reply' }).waitFor()
   })
 })
+
+describe('the status page of a monitor in a quorum with Ceph’s monitors', () => {
+  it('shows their quorum, and an unknown health when they are killed', async function () {
+    if (!haveCeph() || !haveBrowser()) this.skip()
+    const browser = await startBrowser()
+    const cluster = startQuorum(
+      PORT,
+      ['real', 'real', 'ours'],
+      ['[mon.c]', `monclave metrics addr = ${PAGE_PORT}`],
+    )
+    try {
+      await waitForQuorum(cluster)
+      const page = await browser.newPage({ viewport: PHONE })
+      await page.goto(PAGE)
+      await page.locator('h1', { hasText: 'mon.a leads, 3 of 3 in quorum' }).waitFor()
+      await page.locator('#health', { hasText: 'HEALTH_' }).waitFor()
+      cluster.kill(['a', 'b'])
+      await page.getByText('mon.c cannot reach mon.a, mon.b').waitFor()
+      assert.match(await page.locator('header').innerText(), /^No quorum[^]*Health is unknown since/)
+    } finally {
+      await browser.close()
+      cluster.stop()
+    }
+  })
+})

@@ -1,6 +1,7 @@
 /** What a developer is shown after a change of a specification. */
 import assert from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
+import { changesBetween } from '../../../conformance/graph/fields.ts'
 import { counterexamplePage } from '../../../conformance/tlc/counterexample-page.ts'
 import { counterexampleText } from '../../../conformance/tlc/steps.ts'
 import { withCount } from '../../../conformance/tlc/update-count.ts'
@@ -42,6 +43,20 @@ describe('a counterexample', () => {
     assert.match(
       counterexampleText('MCMonElection', { property: 'TypeOK', trace: trace.slice(0, 2) }),
       /epoch.*FALSE/,
+    )
+  })
+})
+
+describe('a difference of graphs', () => {
+  it('names the fields of each message', () => {
+    assert.deepEqual(
+      changesBetween('0>1: LEASE 2 0..0 pn 0 0 0:', '0>1: LEASE 2 0..0 pn 0 0 0:; BEGIN 2 0..0 pn 100 0 1:1'),
+      [
+        [
+          'net[0][1]',
+          '[op: LEASE, epoch: 2] → [op: LEASE, epoch: 2]; [op: BEGIN, epoch: 2, pn: 100, start: 1, values: 1]',
+        ],
+      ],
     )
   })
 })

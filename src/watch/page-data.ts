@@ -2,7 +2,7 @@
 import type { Election, Proposal } from './timeline.ts'
 
 /** The monitor is in no quorum, so its maps, health and cluster log may be outdated. */
-export interface Outage {
+interface Outage {
   /** When it left its last quorum, or started. */
   readonly sinceMs: number
   /** What is missing, and what the operator can do. */
@@ -36,7 +36,7 @@ export interface Counts {
   readonly in: number
 }
 
-export interface TreeRow {
+interface TreeRow {
   /** 0 for a root, and for an OSD that is in no bucket. */
   readonly depth: number
   readonly name: string

@@ -163,7 +163,7 @@ const figures: readonly (readonly [heading: string, target: string, cell: (outco
   ['until all are up and served', '<= 1 x', ({ recovery }) => recovery],
   ['longest step, in CPU time', '<= 200 ms', ({ step }) => step],
   ['longest delay of the event loop', '', ({ delay }) => delay],
-  ['elections: total, and after the quorum was complete', '0 after', ({ elections }) => elections],
+  ['elections in total, and after the quorum was complete', '0 after', ({ elections }) => elections],
   ['memory of the busiest monitor', '', ({ memory }) => memory],
   ['CPU time of all monitors', '', ({ processor }) => processor],
   ['bytes sent by all monitors', '', ({ sent }) => sent],

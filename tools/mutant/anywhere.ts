@@ -55,8 +55,8 @@ const DURABILITY: readonly Mutant[] = [
   ),
   proposal(
     'OnlyFirstTermHasId',
-    "key === 'last_metadata') ?",
-    "key === 'last_metadata') && state.paxos.stored.lastCommitted === 0n ?",
+    'state.isFirstOfTerm ?',
+    'state.isFirstOfTerm && state.paxos.stored.lastCommitted === 0n ?',
   ),
   update(
     'ForwardedReplyBeforeCommit',

@@ -66,8 +66,8 @@ export const PROMISES: readonly MutantKind[] = [
       ...known('AcceptNotSynced', 'SentBeforeSync', 'AbstainerCounts'),
       inFile('monitor/commit/proposal.ts')(
         'PreparedSurvivesElection',
-        "lateTick: 'none',\n    afterCommit: EMPTY_FIFO,\n    prepared: Table.empty(),",
-        "lateTick: 'none',\n    afterCommit: EMPTY_FIFO,",
+        "lateTick: 'none',\n    prepared: Table.empty(),",
+        "lateTick: 'none',",
       ),
       inFile('service/trimmed.ts')('TrimOverlooked', '=== state.firstCommitted', '>= state.firstCommitted'),
       inFile('service/auth/encode.ts')(

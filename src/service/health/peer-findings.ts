@@ -15,7 +15,6 @@ export interface PeerFaults {
   readonly late: readonly LateMember[]
 }
 
-export const NO_PEER_FAULTS: PeerFaults = { downLinks: [], hungDisks: [], stalls: [], late: [] }
 
 export interface PeerFindings {
   readonly otherQuorum: OtherQuorum

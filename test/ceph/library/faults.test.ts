@@ -5,8 +5,7 @@ import { S3 } from '@aws-sdk/client-s3'
 import type { Cluster } from '../../../src/library/monclave.ts'
 import { startCluster } from '../../../src/library/start-cluster.ts'
 
-describe('the faults of a test cluster', function () {
-  this.timeout(240_000)
+describe('the faults of a test cluster', () => {
   let cluster: Cluster
   let s3: S3
   const alice = { tenant: 'acme', name: 'alice', accessKey: 'ALICE', secretKey: 'secret' }

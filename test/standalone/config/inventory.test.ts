@@ -10,9 +10,9 @@ import { OPTIONS } from '../../../src/config/option.ts'
 import ignored from '../../../src/config/without-effect.json' with { type: 'json' }
 import read from '../../fixture/config/read-by-ceph-mon.json' with { type: 'json' }
 
-// These have tables of options and do not read their values, or names of functions that begin like options, or are for clients only.
+// These have tables of options and do not read their values, or names of functions that begin like options, or are for clients or OSDs only.
 const TABLES =
-  /^(?:config|report|library|backup\/vault)\/|^store\/rocksdb-library|^client\/(?:mon-target|link-options)|^launch\/setting-conflict/
+  /^(?:config|report|library|backup\/vault)\/|^store\/rocksdb-library|^client\/(?:mon-target|link-options)|^launch\/(?:setting\/setting-conflict|daemon\/osd-faults)/
 /** So many letters of a name must be in a text with variables: `ms_bind_${version}`. */
 const LETTERS_MIN = 7
 

@@ -43,7 +43,7 @@ const BANS: readonly Ban[] = [
     // A job passes on what its work has thrown. Backups, vaults and downloads reject promises, as their libraries do.
     // The recorder passes on the errors of reads that it notes.
     allowed:
-      /^src\/(base\/assert|store\/(read-error|long-range)|replay\/tape|library\/map|node\/proxy|(node\/)?backup\/[\w/-]+)\.ts$/,
+      /^src\/(base\/assert|store\/(read-error|long-range)|replay\/tape|library\/map|node\/download\/proxy|(node\/)?backup\/[\w/-]+)\.ts$/,
   },
   { pattern: /\bkoffi\.(load|config)\(/, instead: 'store/ffi.ts', allowed: /^src\/store\/ffi\.ts$/ },
   { pattern: /\bas any\b|: any\b|<any>/, instead: '`unknown` and a type guard', allowed: /^$/ },

@@ -35,6 +35,9 @@ const FOR_TESTS = [
   // Defaults and names, for pure code that runs without a monitor.
   'DEFAULT_AUTH_OPTIONS',
   'PROFILE_NAMES',
+  // For the manual's sum of the limits, and for the checks in conformance/.
+  'memoryBounds',
+  'readTrace',
 ]
 
 describe('every export of a module of src', () => {

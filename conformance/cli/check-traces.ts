@@ -4,8 +4,8 @@
  */
 import { basename, resolve } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
-import { listTraceFiles } from '../../src/cli/read-trace.ts'
-import { inputsBeside } from '../../src/cli/write-report.ts'
+import { listTraceFiles } from '../../src/cli/monclave/read-trace.ts'
+import { inputsBeside } from '../../src/cli/monclave/write-report.ts'
 import { outputProblem } from '../../src/node/os/write-output.ts'
 import { tla2toolsJar } from '../tlc/fetch-tla2tools.ts'
 import { type Entry, isGap, isStep } from '../trace/entry.ts'

@@ -1,7 +1,7 @@
 /** Reads the files of one monitor as a stream of steps and effects, and marks where lines are missing. */
 import { existsSync, statSync } from 'node:fs'
 import * as E from 'fp-ts/lib/Either.js'
-import { rotationNumberOf } from '../../src/cli/read-trace.ts'
+import { rotationNumberOf } from '../../src/cli/monclave/read-trace.ts'
 import { effectsPathOf } from '../../src/trace/effect.ts'
 import { TraceLine } from '../../src/trace/line.ts'
 import { interleave } from '../trace/effect/interleave.ts'

@@ -30,7 +30,7 @@ import type { TextGraph } from '../graph/graph.ts'
 import { writeReportPage, type CheckedTrace } from './verdict.ts'
 import { tla2toolsJar } from '../tlc/fetch-tla2tools.ts'
 import { expectDefined } from '../../src/base/assert.ts'
-import { readTrace, listTraces } from '../../src/cli/read-trace.ts'
+import { readTrace, listTraces } from '../../src/cli/monclave/read-trace.ts'
 import type { TraceLine } from '../../src/trace/line.ts'
 
 interface Options {

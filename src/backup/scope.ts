@@ -3,7 +3,7 @@
  * the command.
  */
 import { closeSync, rmSync } from 'node:fs'
-import { openKv } from '../node/open-kv.ts'
+import { openKv } from '../node/store/open-kv.ts'
 import { describeStoreError, type Kv } from '../store/kv.ts'
 import type { OpenOptions } from '../store/rocks-db.ts'
 import { getOrThrow } from './errors.ts'

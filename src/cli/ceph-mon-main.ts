@@ -5,8 +5,8 @@ import { nameProcess } from '../node/os/process-name.ts'
 import { setVisibleCommandLine } from '../node/os/command-line.ts'
 import { exitAtOnce } from '../node/os/exit-at-once.ts'
 import { sizeThreadPool } from '../node/os/thread-pool.ts'
-import { loadProgram } from './load-program.ts'
-import { openLastPorts } from './open-last-ports.ts'
+import { loadProgram } from './ceph-mon/load-program.ts'
+import { openLastPorts } from './ceph-mon/open-last-ports.ts'
 
 const FORCED_EXIT_DELAY_MS = 500
 

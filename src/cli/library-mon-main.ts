@@ -9,8 +9,8 @@ import { exitAtOnce } from '../node/os/exit-at-once.ts'
 import { redirectStderr } from '../node/os/redirect-stderr.ts'
 import { sizeThreadPool } from '../node/os/thread-pool.ts'
 import { wakeOnParentExit } from '../node/os/wake-on-parent-exit.ts'
-import { IS_FREE, LOG_MODE, type StartRequest } from '../launch/monitor-request.ts'
-import { runRequest } from './run-request.ts'
+import { IS_FREE, LOG_MODE, type StartRequest } from '../launch/process/monitor-request.ts'
+import { runRequest } from './ceph-mon/run-request.ts'
 
 /** The number of retries for removing the cluster's directory: the other monitors stop at the same time and may still write to it. */
 const REMOVE_TRIES = 10

@@ -3,8 +3,8 @@
  * requests see MonitorThread.
  */
 import { parentPort, workerData } from 'node:worker_threads'
-import { GATE, type Gate, IS_FREE, type ThreadRequest } from '../launch/monitor-request.ts'
-import { runRequest } from './run-request.ts'
+import { GATE, type Gate, IS_FREE, type ThreadRequest } from '../launch/process/monitor-request.ts'
+import { runRequest } from './ceph-mon/run-request.ts'
 
 // The cast is safe: only MonitorThread starts this thread, and it passes a `Gate` as `workerData`.
 const gate = workerData as Gate

@@ -1,9 +1,9 @@
 /**
- * Cleans up after a launcher that was killed. The argument is the last list of process ids, runs and directories that launch/watchdog.ts has
+ * Cleans up after a launcher that was killed. The argument is the last list of process ids, runs and directories that launch/process/watchdog.ts has
  * sent, as JSON.
  */
 import { rmSync } from 'node:fs'
-import { killRun, signalTrees } from '../launch/process-tree.ts'
+import { killRun, signalTrees } from '../launch/process/process-tree.ts'
 import { trySystemCall } from '../node/os/system-error.ts'
 
 /** The number of retries for removing a directory: a process that was killed may still finish a write to the directory. */

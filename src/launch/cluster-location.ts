@@ -4,7 +4,7 @@ import { randomInt } from 'node:crypto'
 import { existsSync, readdirSync } from 'node:fs'
 import { describeSystemError, trySystemCall } from '../node/os/system-error.ts'
 import { MONITORS_MAX, PORT_END, portsOf } from './local-cluster.ts'
-import { portProblem } from './monitor-process.ts'
+import { portProblem } from './process/monitor-process.ts'
 
 /** The lowest port that is chosen for a temporary cluster. */
 export const PORT_MIN = 10_000

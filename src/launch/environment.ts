@@ -11,7 +11,7 @@ import { existsSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
 import { shellQuote } from '../base/shell-quote.ts'
 import { OPTIONS } from '../config/option.ts'
-import { buildPrefixes } from './development-files.ts'
+import { buildPrefixes } from './ceph/development-files.ts'
 import type { ClusterFiles } from './local-cluster.ts'
 
 /** Numbers and switches that decide how a cluster is found or entered, or how a process runs. */

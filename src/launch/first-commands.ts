@@ -3,7 +3,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { CRYPTO_TYPE } from '../codec/type/crypto-type.ts'
 import { RELEASE, releaseOfName } from '../codec/type/release.ts'
 import type { ClusterFiles, ClusterSpec } from './local-cluster.ts'
-import { isModuleOption } from './settings.ts'
+import { isModuleOption } from './setting/settings.ts'
 
 export type Commands = readonly (readonly string[])[]
 

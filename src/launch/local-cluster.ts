@@ -37,7 +37,7 @@ import { now } from '../node/os/clock.ts'
 import { replaceFileSync } from '../node/os/replace-file.ts'
 import { trySystemCall } from '../node/os/system-error.ts'
 import { FIRST_MAP_FILE } from '../simulation/plan.ts'
-import { type Settings, withQuotes, withSettings } from './settings.ts'
+import { type Settings, withQuotes, withSettings } from './setting/settings.ts'
 
 export interface LocalMonitor {
   readonly name: string

@@ -20,8 +20,8 @@ import {
   type ClusterSpec,
   type LocalCluster,
 } from './local-cluster.ts'
-import { queryMonitorStatus } from './monitor-process.ts'
-import { saveSettings } from './settings.ts'
+import { queryMonitorStatus } from './process/monitor-process.ts'
+import { saveSettings } from './setting/settings.ts'
 
 export interface ClusterRequest {
   /** Absolute path of the cluster's directory. */

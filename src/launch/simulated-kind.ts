@@ -13,8 +13,8 @@ import type { InputFile } from '../whatif/input/parts.ts'
 import { decodeInputs, NO_OSDMAP } from '../whatif/input/snapshot.ts'
 import { osdCountError, generatedLayout, type Layout } from '../simulation/layout.ts'
 import type { ClusterSpec } from './local-cluster.ts'
-import { type DaemonCounts, needsOsds, NO_REAL_OSDS } from './local-daemons.ts'
-import type { Settings } from './settings.ts'
+import { type DaemonCounts, needsOsds, NO_REAL_OSDS } from './daemon/local-daemons.ts'
+import type { Settings } from './setting/settings.ts'
 import { hasSimulation, simulationFiles } from './simulation.ts'
 
 export interface SimulationOptions {

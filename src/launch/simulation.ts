@@ -12,8 +12,8 @@ import { osdExists } from '../map/osd-map/osd-map.ts'
 import type { SimulationRequest, SimulationStatus } from '../simulation/contract.ts'
 import type { Layout } from '../simulation/layout.ts'
 import { FIRST_MAP_FILE, type Plan, PLAN_FILE, PLAN_VERSION, SIMULATION_SOCKET } from '../simulation/plan.ts'
-import { startProgram } from './ceph-programs.ts'
-import type { ProcessGroup } from './process-group.ts'
+import { startProgram } from './ceph/ceph-programs.ts'
+import type { ProcessGroup } from './process/process-group.ts'
 
 const PROGRAM = fileURLToPath(new URL('../../dist/cli/simulation-main.js', import.meta.url))
 const SECRET_BYTES = 32

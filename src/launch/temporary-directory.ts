@@ -14,7 +14,7 @@ import { basename, dirname, join, resolve } from 'node:path'
 import { trySystemCall } from '../node/os/system-error.ts'
 import { SPECIAL_CHARACTERS } from './cluster-location.ts'
 import { socketPathBytesMax } from './local-cluster.ts'
-import { deleteOnExit } from './watchdog.ts'
+import { deleteOnExit } from './process/watchdog.ts'
 
 export interface TemporaryDirectory {
   readonly path: string

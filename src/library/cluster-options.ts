@@ -1,6 +1,6 @@
 /** The options of `startCluster`, under the library's names and under those of the command line. */
 import * as E from 'fp-ts/lib/Either.js'
-import type { GatewayIdentity, GatewayOptions, GatewayUser } from '../launch/gateway-options.ts'
+import type { GatewayIdentity, GatewayOptions, GatewayUser } from '../launch/gateway/gateway-options.ts'
 import type { BaseClusterOptions } from './cluster.ts'
 import { ofType, optionsProblem, type OptionTypes } from './option-names.ts'
 

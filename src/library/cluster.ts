@@ -2,15 +2,15 @@
 import * as E from 'fp-ts/lib/Either.js'
 import * as TE from 'fp-ts/lib/TaskEither.js'
 import { expectDefined, invariant } from '../base/assert.ts'
-import { covers } from '../launch/certificates.ts'
-import type { DaemonRequest } from '../launch/daemon-plan.ts'
-import { clientVariables, gatewayAccess, portOf, REGION, tlsFile } from '../launch/gateway-client.ts'
-import type { GatewayOptions } from '../launch/gateway-options.ts'
+import { covers } from '../launch/gateway/certificates.ts'
+import type { DaemonRequest } from '../launch/daemon/daemon-plan.ts'
+import { clientVariables, gatewayAccess, portOf, REGION, tlsFile } from '../launch/gateway/gateway-client.ts'
+import type { GatewayOptions } from '../launch/gateway/gateway-options.ts'
 import type { TemporaryDirectory } from '../launch/temporary-directory.ts'
 import type { LocalMonitor } from '../launch/local-cluster.ts'
-import { queryMonitorStatus } from '../launch/monitor-process.ts'
+import { queryMonitorStatus } from '../launch/process/monitor-process.ts'
 import type { PreparedCluster } from '../launch/prepare-cluster.ts'
-import { exitLogLines, ProcessGroup } from '../launch/process-group.ts'
+import { exitLogLines, ProcessGroup } from '../launch/process/process-group.ts'
 import { printAddrvec } from '../codec/type/entity-addr.ts'
 import { describeSystemError } from '../node/os/system-error.ts'
 import { connect, unwrapTask, type Client } from './client.ts'
@@ -136,7 +136,7 @@ interface ClusterParts extends ClusterSetup {
   readonly client: Client
 }
 
-const loadOsdFaults = () => import('../launch/osd-faults.ts')
+const loadOsdFaults = () => import('../launch/daemon/osd-faults.ts')
 
 const QUORUM_TIMEOUT_MS = 30_000
 const LOGIN_TIMEOUT_MS = 10_000
@@ -250,7 +250,7 @@ class RunningCluster implements Cluster {
     const { group, files } = this.parts
     if (group.isPaused(name)) await Promise.reject(new Error(`${name} is paused; resume it`))
     group.start(name)
-    const { awaitDaemon } = await import('../launch/daemon-control.ts')
+    const { awaitDaemon } = await import('../launch/daemon/daemon-control.ts')
     await unwrapTask(() => awaitDaemon(files, name, () => Promise.resolve(group.isRunning(name))))
   }
 
@@ -285,7 +285,7 @@ class RunningCluster implements Cluster {
     if (!this.isDaemon(name)) return unwrapTask(() => this.member(name).resume())
     const { group, files } = this.parts
     await unwrapTask(TE.fromEither(group.resume(name)))
-    const { awaitResumed } = await import('../launch/daemon-control.ts')
+    const { awaitResumed } = await import('../launch/daemon/daemon-control.ts')
     await unwrapTask(() => awaitResumed(files, name, () => Promise.resolve(group.isRunning(name))))
   }
 
@@ -299,7 +299,7 @@ class RunningCluster implements Cluster {
     unwrapTask(async () => (await loadOsdFaults()).waitClean(this.parts.files, seconds))
 
   readonly resetS3 = (): Promise<void> =>
-    unwrapTask(async () => (await import('../launch/gateway-buckets.ts')).resetS3(this.parts.files))
+    unwrapTask(async () => (await import('../launch/gateway/gateway-buckets.ts')).resetS3(this.parts.files))
 
   readonly partition = async (...given: readonly (readonly string[])[]): Promise<void> => {
     const sides = given.map((side) => side.map((name) => this.member(name, []).monitor.name))

@@ -4,7 +4,7 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { queryAdminSocket } from '../admin/client.ts'
-import { hasExited, type Child } from '../launch/child-process.ts'
+import { hasExited, type Child } from '../launch/process/child-process.ts'
 import {
   mkfsOptions,
   FORGET_STALLS,
@@ -12,10 +12,10 @@ import {
   type LocalCluster,
   type LocalMonitor,
 } from '../launch/local-cluster.ts'
-import { MonitorThread } from '../launch/monitor-thread.ts'
-import type { ProcessGroup } from '../launch/process-group.ts'
-import { ReusedProcess } from '../launch/reused-process.ts'
-import { CUT_OFF } from '../node/cut-off.ts'
+import { MonitorThread } from '../launch/process/monitor-thread.ts'
+import type { ProcessGroup } from '../launch/process/process-group.ts'
+import { ReusedProcess } from '../launch/process/reused-process.ts'
+import { CUT_OFF } from '../node/net/cut-off.ts'
 
 const OPTIONS = [FORGET_STALLS, ...TEST_OPTIONS, '--monclave-allow-cut-off', '--default-err-to-stderr=false']
 

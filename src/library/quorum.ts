@@ -1,7 +1,7 @@
 /** Finds the quorum of a cluster on this machine, from the status of its monitors. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { LocalMonitor } from '../launch/local-cluster.ts'
-import { isIntactMember, queryMonitorStatus, type MonitorStatus } from '../launch/monitor-process.ts'
+import { isIntactMember, queryMonitorStatus, type MonitorStatus } from '../launch/process/monitor-process.ts'
 import { awakeMs } from '../node/os/clock.ts'
 
 export interface Quorum {

@@ -2,15 +2,15 @@
 import { resolve } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
 import { monitorLogPaths, type ClusterSpec } from '../launch/local-cluster.ts'
-import { prepareThreads } from '../launch/monitor-thread.ts'
+import { prepareThreads } from '../launch/process/monitor-thread.ts'
 import { prepareCluster } from '../launch/prepare-cluster.ts'
-import { prepareProcesses } from '../launch/reused-process.ts'
+import { prepareProcesses } from '../launch/process/reused-process.ts'
 import { CRYPTO_TYPE } from '../codec/type/crypto-type.ts'
-import { poolsProblem } from '../launch/pools.ts'
-import { isConflictWarning } from '../launch/setting-conflict.ts'
-import { settingsProblem } from '../launch/settings.ts'
+import { poolsProblem } from '../launch/daemon/pools.ts'
+import { isConflictWarning } from '../launch/setting/setting-conflict.ts'
+import { settingsProblem } from '../launch/setting/settings.ts'
 import { createTemporaryDirectory } from '../launch/temporary-directory.ts'
-import { hasRocksdb } from '../node/rocksdb-file.ts'
+import { hasRocksdb } from '../node/download/rocksdb-file.ts'
 import { runCluster, type Cluster, type ClusterSetup } from './cluster.ts'
 import { type ClusterOptions, normalizeOptions } from './cluster-options.ts'
 
@@ -85,7 +85,7 @@ const findOrCreateFiles = async (
   const { monitors, options = {}, portBase } = clusterOptions
   if (!hasRocksdb()) {
     // Fetch RocksDB once for all monitors. The import is lazy, as this is needed only on first use.
-    const { downloadRocksdb } = await import('../node/rocksdb.ts')
+    const { downloadRocksdb } = await import('../node/download/rocksdb.ts')
     const library = await downloadRocksdb()
     if (E.isLeft(library)) return E.left(library.left.message)
   }

@@ -5,7 +5,7 @@ import { listenAdminSocket, type AdminError, type AdminSocket } from '../admin/s
 import type { ParsedCommand } from '../service/contract.ts'
 import { structuredFormat } from '../service/format.ts'
 import { ERRNO, printErrno } from '../service/errno.ts'
-import { CUT_OFF } from './cut-off.ts'
+import { CUT_OFF } from './net/cut-off.ts'
 import type { UnstampedEvent } from './event-queue.ts'
 import { sharedMode } from './os/file-mode.ts'
 import { replyIntoFile } from './output-file.ts'

@@ -19,9 +19,9 @@ import { basename, dirname, join } from 'node:path'
 import { cachedDataVersionTag } from 'node:v8'
 import { Script } from 'node:vm'
 import { CRC_SEED, crc32c } from '../codec/crc32c.ts'
-import { cachedPath, cacheDirectories, whyCacheDirectoryUntrusted } from './cache-directory.ts'
+import { cachedPath, cacheDirectories, whyCacheDirectoryUntrusted } from './download/cache-directory.ts'
 import { replaceFileSync } from './os/replace-file.ts'
-import { isTrustedUser } from './trusted-path.ts'
+import { isTrustedUser } from './download/trusted-path.ts'
 
 const HEADER_BYTES = 8
 const RUNS_OFFSET = 4

@@ -14,7 +14,7 @@ import { NET_SIZES, type NetSizes } from '../net/net-context.ts'
 import { OUTPUT_BYTES_MAX } from '../service/long-reply.ts'
 import { STORE_LIMITS, type StoreLimits } from '../store/limit.ts'
 import { ALL_LANES_BYTES_MAX, EVENT_LIMITS, type EventLimits } from './event-queue.ts'
-import { UNWRITTEN_BYTES_MAX } from './mon-sender.ts'
+import { UNWRITTEN_BYTES_MAX } from './net/mon-sender.ts'
 
 export interface Limits {
   readonly monitor: MonitorLimits

@@ -1,5 +1,5 @@
 /**
- * Runs the steps of a monitor and records all that they depend on: see step-record.ts. node/recorder.ts stores the records.
+ * Runs the steps of a monitor and records all that they depend on: see step-record.ts. node/trace/recorder.ts stores the records.
  *
  * Events, states and effects are immutable, so they are only buffered at first. Several steps are hashed and written together,
  * which is faster: between two steps, the monitor's other work evicts this code from the CPU caches.

@@ -14,7 +14,7 @@ import { parseArgs } from 'node:util'
 import * as E from 'fp-ts/lib/Either.js'
 import * as t from 'io-ts'
 import { queryAdminSocket } from '../../src/admin/client.ts'
-import { openKv } from '../../src/node/open-kv.ts'
+import { openKv } from '../../src/node/store/open-kv.ts'
 import { put, transactionOf } from '../../src/store/transaction.ts'
 import { StoreView } from '../../src/store/view.ts'
 import {

@@ -17,7 +17,7 @@ import { Reader } from '../../src/codec/reader.ts'
 import { decodeCommandTable, decodeMonCommand, type MonCommand } from '../../src/codec/type/mon-command.ts'
 import { ELECTION_OP } from '../../src/message/mon-election.ts'
 import { decodeMessage } from '../../src/message/message.ts'
-import { openKv } from '../../src/node/open-kv.ts'
+import { openKv } from '../../src/node/store/open-kv.ts'
 import { recordedMessages, wireDirectory } from '../harness/recorded-messages.ts'
 import { entriesOf } from '../harness/store/entries.ts'
 

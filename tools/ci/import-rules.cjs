@@ -194,7 +194,7 @@ module.exports = {
     {
       name: 'ceph-mon-reaches-no-tools',
       severity: 'error',
-      comment: 'cli/ has files of both programs, so the rule above does not cover it.',
+      comment: 'cli/ has the entry points of both programs, so the rule above does not cover it.',
       from: { path: '^src/cli/ceph-mon(-main)?[.]ts$' },
       to: { path: `^src/(${TOOLS})/`, reachable: true },
     },

@@ -22,7 +22,7 @@ const DURABILITY: readonly Mutant[] = [
     'if (effect.overtakes === true) transmit()',
     "if (effect.overtakes === true || (effect.message._tag === 'MMonPaxos' && effect.message.leaseTimestamp.sec > 0)) transmit()",
   ),
-  inFile('node/mon-sender.ts')(
+  inFile('node/net/mon-sender.ts')(
     'EarlierWriteReleases',
     'this.deferredSends.push({ after, send, isProbe })',
     'this.deferredSends.push({ after: this.pending[0]?.write ?? after, send, isProbe })',
@@ -38,7 +38,7 @@ const DURABILITY: readonly Mutant[] = [
     "if (E.isLeft(result)) {\n        // The store's",
     "if (E.isLeft(result) && result.left._tag !== 'StoreFailed') {\n        // The store's",
   ),
-  inFile('node/open-checked-kv.ts')(
+  inFile('node/store/open-checked-kv.ts')(
     'DamageNotMarked',
     "transactionOf([abstentionOp('damaged')])",
     "transactionOf([abstentionOp('damaged')].slice(1))",

@@ -74,8 +74,8 @@ export const SYNCS: MutantKind = {
       'paxos.stored)],\n    { durable: false },',
     ),
     drop('EndOfCopyNotSynced', 'eraseOps, { durable: true })', 'eraseOps, { durable: false })'),
-    inFile('node/mon-sender.ts')('SentBeforeSync', 'holds: durable', 'holds: false'),
-    inFile('node/mon-sender.ts')('SentAfterFirstSync', 'this.pending.findLast(', 'this.pending.find('),
+    inFile('node/net/mon-sender.ts')('SentBeforeSync', 'holds: durable', 'holds: false'),
+    inFile('node/net/mon-sender.ts')('SentAfterFirstSync', 'this.pending.findLast(', 'this.pending.find('),
     rocksKv(
       'GroupSyncsIfAllAsk',
       'group.some((queued) => queued.sync)',

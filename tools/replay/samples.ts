@@ -14,7 +14,11 @@ const PAGE_BYTES = 4096
 const SCRIPT = 'ceph-mon.cjs'
 /** The calls into and out of the recorder; see `filesByLine`. */
 export const CROSSINGS = [
-  { from: 'src/node/runtime.ts', call: /recorder \?\? this\.jobs\)\.step\(/, to: 'src/node/recorder.ts' },
+  {
+    from: 'src/node/runtime.ts',
+    call: /recorder \?\? this\.jobs\)\.step\(/,
+    to: 'src/node/trace/recorder.ts',
+  },
   { from: 'src/replay/tape.ts', call: /= this\.jobs\.step\(/, to: 'src/monitor/jobs.ts' },
 ] as const
 

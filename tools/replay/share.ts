@@ -15,9 +15,9 @@ export type Kind = 'recorder' | 'garbage' | 'rest' | 'full' | 'compiler'
 /** The samples of one stretch of time. */
 export type Counts = Record<Kind, number>
 
-const RECORDER = /^src\/(?:replay\/|node\/recorder)/
+const RECORDER = /^src\/(?:replay\/|node\/trace\/recorder)/
 /** The functions of these files also call the monitor's own work: its step, reads of the store, and tapped computations. */
-const CALLERS = ['src/replay/tape.ts', 'src/node/recorder.ts']
+const CALLERS = ['src/replay/tape.ts', 'src/node/trace/recorder.ts']
 /** Not the tables, whose sizes the recorder asks for. */
 const MONITOR = /^src\/(?:monitor|store|auth|service|paxos|election)\/(?!.*-table\.ts)/
 const FULL = /v8::internal::.*(?:MarkCompact|(?:Concurrent|Incremental)Marking|MarkingVisitor|::Sweeper::)/

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { getOrThrow } from '../../src/backup/errors.ts'
 import { expectDefined } from '../../src/base/assert.ts'
-import { injectOps } from '../../src/cli/monmap-file.ts'
+import { injectOps } from '../../src/cli/ceph-mon/monmap-file.ts'
 import { decodeMonMap } from '../../src/map/mon-map/mon-map.ts'
 import { loadMonmap } from '../../src/monitor/start.ts'
 import { transactionOf } from '../../src/store/transaction.ts'

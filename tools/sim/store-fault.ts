@@ -3,7 +3,7 @@
  * cloned begins a second history, which must be refused and reported.
  */
 import assert from 'node:assert/strict'
-import { injectOps } from '../../src/cli/monmap-file.ts'
+import { injectOps } from '../../src/cli/ceph-mon/monmap-file.ts'
 import { addMon, monInfo, withOnlyMons } from '../../src/map/mon-map/edit.ts'
 import { minQuorum } from '../../src/map/mon-map/rank.ts'
 import { readHistory } from '../../src/monitor/quorum/admission/history.ts'

@@ -9,10 +9,10 @@ import { copyFileSync, existsSync, mkdirSync, readdirSync, rmSync, writeFileSync
 import { join } from 'node:path'
 import { DIRECTORY_MODE } from '../../node/backup/files.ts'
 import { MANIFEST, type Manifest } from '../../node/backup/manifest.ts'
-import { rocksdbLibrary } from '../../node/rocksdb.ts'
+import { rocksdbLibrary } from '../../node/download/rocksdb.ts'
 import { trySystemCall } from '../../node/os/system-error.ts'
 import { extractNewestBackup } from '../../store/backup-engine.ts'
-import { STORE } from '../../node/new-store.ts'
+import { STORE } from '../../node/store/new-store.ts'
 
 export const isEngineBackup = (directory: string): boolean =>
   ['meta', 'private'].every((name) => existsSync(join(directory, name)))

@@ -5,7 +5,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { chownSync, existsSync, statSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { STORE } from '../../node/new-store.ts'
+import { STORE } from '../../node/store/new-store.ts'
 import { printAddrvec } from '../../codec/type/entity-addr.ts'
 import type { MonMap } from '../../map/mon-map/mon-map.ts'
 import { loadMonmap } from '../../monitor/start.ts'

@@ -15,7 +15,7 @@ import {
 import { dirname, join, resolve } from 'node:path'
 import { COPIED_FILES } from '../../node/backup/back-up.ts'
 import { DIRECTORY_MODE, fsyncPath, makeDirectory, preservedPath } from '../../node/backup/files.ts'
-import { STORE } from '../../node/new-store.ts'
+import { STORE } from '../../node/store/new-store.ts'
 import { trySystemCall } from '../../node/os/system-error.ts'
 import { getOrThrow } from '../errors.ts'
 import type { Scope } from '../scope.ts'

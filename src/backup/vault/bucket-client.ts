@@ -5,7 +5,7 @@ import { HttpProxyAgent } from 'http-proxy-agent'
 import { HttpsProxyAgent } from 'https-proxy-agent'
 import { createHash } from 'node:crypto'
 import { createSecureContext } from 'node:tls'
-import { proxyFor } from '../../node/proxy.ts'
+import { proxyFor } from '../../node/download/proxy.ts'
 import { type BucketSettings, loadCredentials } from './bucket-settings.ts'
 
 export interface RequestLimits {

@@ -1,7 +1,7 @@
 /** Builds a store in memory from a timeline of a vault. */
 import * as E from 'fp-ts/lib/Either.js'
 import { fileText } from '../../base/text.ts'
-import { identityOps } from '../../node/new-store.ts'
+import { identityOps } from '../../node/store/new-store.ts'
 import { readLimited } from '../../node/os/read-file.ts'
 import { UUID_ZERO } from '../../codec/type/uuid.ts'
 import { osdMapBytes } from '../../map/osd-map/codec.ts'

@@ -19,7 +19,7 @@ import {
   watch,
 } from 'node:fs'
 import { join } from 'node:path'
-import { STORE } from '../new-store.ts'
+import { STORE } from '../store/new-store.ts'
 import { trySystemCall } from './system-error.ts'
 
 const ROOT = 0

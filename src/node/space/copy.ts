@@ -6,7 +6,7 @@ import { promises as fs } from 'node:fs'
 import { join } from 'node:path'
 import { printBytes } from '../../base/si-units.ts'
 import type { Kv } from '../../store/kv.ts'
-import { STORE } from '../new-store.ts'
+import { STORE } from '../store/new-store.ts'
 import { measureSpace } from './measure.ts'
 import { rewriteBytes } from './plan.ts'
 

@@ -3,7 +3,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { promises as fs } from 'node:fs'
 import { join } from 'node:path'
 import type { Kv } from '../../store/kv.ts'
-import { STORE } from '../new-store.ts'
+import { STORE } from '../store/new-store.ts'
 import { unlessMissing } from '../os/system-error.ts'
 import type { Space } from './plan.ts'
 

@@ -12,7 +12,7 @@ import { TRACE_SUFFIX } from '../../trace/effect.ts'
 import { listBackupFiles } from '../backup/manifest.ts'
 import { listRemovable, listUnfinished, removeBackup, removeTree } from '../backup/remove.ts'
 import { unlessMissing } from '../os/system-error.ts'
-import { traceDirectory } from '../rotating-trace.ts'
+import { traceDirectory } from '../trace/rotating-trace.ts'
 import { BLOCK_BYTES } from './measure.ts'
 import type { Inode, OwnFile } from './plan.ts'
 

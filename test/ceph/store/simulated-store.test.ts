@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
-import { openKv } from '../../../src/node/open-kv.ts'
+import { openKv } from '../../../src/node/store/open-kv.ts'
 import { erase, put, transactionOf } from '../../../src/store/transaction.ts'
 import type { StoreView } from '../../../src/store/view.ts'
 import { runWithFaults } from '../../../tools/sim/fault-run.ts'

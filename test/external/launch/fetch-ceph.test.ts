@@ -18,9 +18,9 @@ import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
-import { proxyRoutes, SNAPSHOT } from '../../../src/launch/debian-archive.ts'
-import keys from '../../../src/launch/debian-keys.json' with { type: 'json' }
-import { fetchedRoot } from '../../../src/launch/fetched-ceph.ts'
+import { proxyRoutes, SNAPSHOT } from '../../../src/launch/ceph/debian-archive.ts'
+import keys from '../../../src/launch/ceph/debian-keys.json' with { type: 'json' }
+import { fetchedRoot } from '../../../src/launch/ceph/fetched-ceph.ts'
 import { until } from '../../standalone/net/loopback.ts'
 
 /** CI fetches the other releases into the machine's cache, where every user finds them. */

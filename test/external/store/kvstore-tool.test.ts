@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { openKv } from '../../../src/node/open-kv.ts'
+import { openKv } from '../../../src/node/store/open-kv.ts'
 import { put, transactionOf } from '../../../src/store/transaction.ts'
 import { right } from '../../../tools/harness/store/right.ts'
 

@@ -8,7 +8,7 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:f
 import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
 import { expectDefined } from '../../../src/base/assert.ts'
-import { openKv } from '../../../src/node/open-kv.ts'
+import { openKv } from '../../../src/node/store/open-kv.ts'
 import { Random } from '../../../tools/harness/random.ts'
 import { entriesAfter } from '../../standalone/store/crash-key.ts'
 import { entriesOf } from '../../../tools/harness/store/entries.ts'

@@ -9,9 +9,9 @@ import { existsSync, readFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
 import { expectDefined } from '../../../src/base/assert.ts'
-import { cachedPath, cacheDirectories } from '../../../src/node/cache-directory.ts'
-import { FILES, cacheNameOf, platformName } from '../../../src/node/rocksdb-file.ts'
-import { rocksdbLibrary } from '../../../src/node/rocksdb.ts'
+import { cachedPath, cacheDirectories } from '../../../src/node/download/cache-directory.ts'
+import { FILES, cacheNameOf, platformName } from '../../../src/node/download/rocksdb-file.ts'
+import { rocksdbLibrary } from '../../../src/node/download/rocksdb.ts'
 import { until } from '../../standalone/net/loopback.ts'
 
 const PROJECT = resolve('.')

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { backUp } from '../../../src/node/backup/back-up.ts'
 import { openStorage } from '../../../src/backup/vault/storage.ts'
 import { EMPTY_MON_MAP } from '../../../src/map/mon-map/mon-map.ts'
-import { openKv } from '../../../src/node/open-kv.ts'
+import { openKv } from '../../../src/node/store/open-kv.ts'
 import { testOptions } from '../../../tools/harness/service/context.ts'
 import { right } from '../../../tools/harness/store/right.ts'
 

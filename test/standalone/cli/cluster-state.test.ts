@@ -4,7 +4,7 @@ import {
   isStepComplete,
   stepsOf,
   type ClusterState,
-} from '../../../src/launch/cluster-state.ts'
+} from '../../../src/launch/daemon/cluster-state.ts'
 
 describe('the wait for a starting cluster', () => {
   const STATE: ClusterState = {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { createdByFiles, readCreatedBy } from '../../../src/cli/created-by.ts'
+import { createdByFiles, readCreatedBy } from '../../../src/cli/ceph-mon/created-by.ts'
 import { RELEASE } from '../../../src/codec/type/release.ts'
 import { releaseInfoOf } from '../../../src/map/release.ts'
 

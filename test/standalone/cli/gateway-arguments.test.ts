@@ -1,7 +1,7 @@
 /** The S3 users on the command line of `monclave run`. */
 import assert from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
-import { type GatewayArguments, gatewayOf } from '../../../src/cli/gateway-arguments.ts'
+import { type GatewayArguments, gatewayOf } from '../../../src/cli/monclave/cluster/gateway-arguments.ts'
 
 const parse = (args: GatewayArguments) => gatewayOf(args, '/nonexistent')
 

@@ -9,7 +9,7 @@ import {
   commandVariables,
   gatewayFile,
   writeClientFiles,
-} from '../../../src/launch/gateway-client.ts'
+} from '../../../src/launch/gateway/gateway-client.ts'
 
 describe('the environment of a gateway’s clients', () => {
   const directory = mkdtempSync(join(tmpdir(), "gateway 'a' -"))

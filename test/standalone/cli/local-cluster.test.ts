@@ -14,8 +14,8 @@ import {
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { loadOptions } from '../../../src/client/load-options.ts'
-import { storeRemedy } from '../../../src/launch/create-daemons.ts'
-import { saveSettings } from '../../../src/launch/settings.ts'
+import { storeRemedy } from '../../../src/launch/daemon/create-daemons.ts'
+import { saveSettings } from '../../../src/launch/setting/settings.ts'
 import {
   createCluster,
   findCluster,

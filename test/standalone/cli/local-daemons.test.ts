@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
-import { plannedIds, type DaemonCounts } from '../../../src/launch/local-daemons.ts'
+import { plannedIds, type DaemonCounts } from '../../../src/launch/daemon/local-daemons.ts'
 
 describe('the planned daemons of a cluster', () => {
   const NONE: DaemonCounts = { mgr: undefined, osd: undefined, mds: undefined }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { expectDefined } from '../../../src/base/assert.ts'
-import { isLocalIp, detectNewAddrs } from '../../../src/cli/new-address.ts'
+import { isLocalIp, detectNewAddrs } from '../../../src/cli/ceph-mon/new-address.ts'
 import { type EntityAddrvec, parseAddrvec, printAddrvec } from '../../../src/codec/type/entity-addr.ts'
 import { Options } from '../../../src/config/options.ts'
 

@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process'
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
-import { nodeOptions } from '../../../src/launch/reused-process.ts'
+import { nodeOptions } from '../../../src/launch/process/reused-process.ts'
 
 const TRIED = [20, 22, 24, 26]
 const UNTRIED = 28

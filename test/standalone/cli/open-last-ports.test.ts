@@ -6,9 +6,9 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { loadOptions } from '../../../src/client/load-options.ts'
 import { parseMonArguments } from '../../../src/client/mon-arguments.ts'
-import { freePorts } from '../../../src/launch/monitor-process.ts'
-import { findDataDirectory, openLastPorts } from '../../../src/cli/open-last-ports.ts'
-import { readLastPorts, writeLastPorts } from '../../../src/node/last-ports.ts'
+import { freePorts } from '../../../src/launch/process/monitor-process.ts'
+import { findDataDirectory, openLastPorts } from '../../../src/cli/ceph-mon/open-last-ports.ts'
+import { readLastPorts, writeLastPorts } from '../../../src/node/net/last-ports.ts'
 
 describe('the ports of a monitor’s previous process', () => {
   const directory = mkdtempSync(join(tmpdir(), 'last-ports-'))

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { existsSync } from 'node:fs'
-import { processesInProc, processesOfPs } from '../../../src/launch/process-tree.ts'
+import { processesInProc, processesOfPs } from '../../../src/launch/process/process-tree.ts'
 import { linuxOnly } from '../../../tools/harness/linux-only.ts'
 
 describe('the list of processes', () => {

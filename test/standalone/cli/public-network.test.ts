@@ -1,6 +1,6 @@
 import * as E from 'fp-ts/lib/Either.js'
 import assert from 'node:assert/strict'
-import { withPublicAddr } from '../../../src/cli/public-network.ts'
+import { withPublicAddr } from '../../../src/cli/ceph-mon/public-network.ts'
 import { Options } from '../../../src/config/options.ts'
 import type { LocalAddress } from '../../../src/node/os/interfaces.ts'
 

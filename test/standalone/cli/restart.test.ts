@@ -1,6 +1,6 @@
 import * as E from 'fp-ts/lib/Either.js'
 import assert from 'node:assert/strict'
-import { Starts } from '../../../src/cli/restart.ts'
+import { Starts } from '../../../src/cli/ceph-mon/restart.ts'
 import { entityAddr } from '../../../src/codec/type/entity-addr.ts'
 import { EMPTY_MON_MAP } from '../../../src/map/mon-map/mon-map.ts'
 

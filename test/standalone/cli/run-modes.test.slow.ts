@@ -5,7 +5,7 @@ import { once } from 'node:events'
 import { existsSync, lstatSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
-import { isRunner, isWaitingShell } from '../../../src/cli/parent.ts'
+import { isRunner, isWaitingShell } from '../../../src/cli/monclave/cluster/parent.ts'
 import { until } from '../net/loopback.ts'
 import { findFreePortBase } from '../../../src/launch/cluster-location.ts'
 

@@ -4,7 +4,7 @@ import * as fs from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
-import { saveSettings } from '../../../src/launch/settings.ts'
+import { saveSettings } from '../../../src/launch/setting/settings.ts'
 
 describe('saving a setting in ceph.conf', () => {
   let directory: string

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { topLines, type Sample } from '../../../src/cli/top.ts'
+import { topLines, type Sample } from '../../../src/cli/monclave/cluster/top.ts'
 
 const sample = (atMs: number, commit: number): Sample => ({
   atMs,

@@ -6,7 +6,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { electionAdapter, electionLines } from '../../../conformance/graph/election/adapter.ts'
 import { paxosAdapter } from '../../../conformance/graph/paxos/adapter.ts'
 import { trimsOf } from '../../../conformance/graph/paxos/trims.ts'
-import { readTrace } from '../../../src/cli/read-trace.ts'
+import { readTrace } from '../../../src/cli/monclave/read-trace.ts'
 import type { TraceLine } from '../../../src/trace/line.ts'
 import { walk } from '../../../conformance/trace/walk.ts'
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { text } from 'node:stream/consumers'
 import { expectDefined } from '../../../src/base/assert.ts'
-import { startDetached } from '../../../src/launch/child-process.ts'
+import { startDetached } from '../../../src/launch/process/child-process.ts'
 
 describe('a process of a local cluster', () => {
   it('gets no small heap unless the user asks for one, because that slows writes', async () => {

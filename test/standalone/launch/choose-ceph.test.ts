@@ -4,11 +4,11 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
 import { cryptoTypeName } from '../../../src/codec/type/crypto-type.ts'
-import { type CephRequest, chooseCeph } from '../../../src/launch/choose-ceph.ts'
-import { gatewayProblem } from '../../../src/launch/gateway-options.ts'
+import { type CephRequest, chooseCeph } from '../../../src/launch/ceph/choose-ceph.ts'
+import { gatewayProblem } from '../../../src/launch/gateway/gateway-options.ts'
 import { createCluster } from '../../../src/launch/local-cluster.ts'
-import { exitLogLines } from '../../../src/launch/process-group.ts'
-import { confValue } from '../../../src/launch/settings.ts'
+import { exitLogLines } from '../../../src/launch/process/process-group.ts'
+import { confValue } from '../../../src/launch/setting/settings.ts'
 
 describe('the choices of the launcher', () => {
   const work = mkdtempSync(join(tmpdir(), 'choose-'))

@@ -8,9 +8,9 @@ import {
   LIBRARY_DIRECTORY,
   useDevelopmentFiles,
   writeBuildFiles,
-} from '../../../src/launch/development-files.ts'
+} from '../../../src/launch/ceph/development-files.ts'
 import { buildVariables } from '../../../src/launch/environment.ts'
-import { withNewestRuntime } from '../../../src/launch/package-set.ts'
+import { withNewestRuntime } from '../../../src/launch/ceph/package-set.ts'
 
 describe('the development files of a release', () => {
   const directory = realpathSync(mkdtempSync(join(tmpdir(), 'development files-')))

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { formatJson } from '../../../src/base/json.ts'
-import { isIntactMember, type MonitorStatus } from '../../../src/launch/monitor-process.ts'
+import { isIntactMember, type MonitorStatus } from '../../../src/launch/process/monitor-process.ts'
 import { monStatusJson } from '../../../src/monitor/operator/status/mon-status.ts'
 import type { SimulatedMon } from '../../../tools/harness/simulated/simulated-mon.ts'
 import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'

@@ -3,8 +3,8 @@ import { once } from 'node:events'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { startDetached } from '../../../src/launch/child-process.ts'
-import { ProcessGroup } from '../../../src/launch/process-group.ts'
+import { startDetached } from '../../../src/launch/process/child-process.ts'
+import { ProcessGroup } from '../../../src/launch/process/process-group.ts'
 
 /** What is printed when one of two monitors exits after it has logged `line`. */
 const reportAfter = async (line: string): Promise<string> => {

@@ -1,6 +1,6 @@
 /** The warnings about options that keep a local cluster from starting. */
 import assert from 'node:assert/strict'
-import { conflictWarnings } from '../../../src/launch/setting-conflict.ts'
+import { conflictWarnings } from '../../../src/launch/setting/setting-conflict.ts'
 
 type Values = Readonly<Record<string, string>>
 

@@ -6,7 +6,7 @@ import { expectDefined } from '../../../src/base/assert.ts'
 import { entityAddr } from '../../../src/codec/type/entity-addr.ts'
 import { ENTITY_TYPE } from '../../../src/codec/type/entity-name.ts'
 import { EarlyPort } from '../../../src/net/early-port.ts'
-import { freePorts } from '../../../src/launch/monitor-process.ts'
+import { freePorts } from '../../../src/launch/process/monitor-process.ts'
 import { testMessage, testPeer, until, type TestPeer } from './loopback.ts'
 
 describe('an early port', () => {

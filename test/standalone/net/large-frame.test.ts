@@ -10,7 +10,7 @@ import type { RawMessage } from '../../../src/message/raw.ts'
 import { MMonMgrReport } from '../../../src/message/mon-mgr-report.ts'
 import { FRAME_BYTES_MAX, FRONT_BYTES_MAX, MON_FRAME_BYTES_MAX } from '../../../src/net/limit.ts'
 import { PREAMBLE_BYTES } from '../../../src/net/msgr2/preamble.ts'
-import { tooLargeReply } from '../../../src/node/too-large.ts'
+import { tooLargeReply } from '../../../src/node/net/too-large.ts'
 import { ERRNO } from '../../../src/service/errno.ts'
 import {
   listeningPeer,

@@ -9,7 +9,7 @@ import { FRAME_BYTES_MAX } from '../../../src/net/limit.ts'
 import { encodeBanner, OUR_BANNER } from '../../../src/net/msgr2/banner.ts'
 import type { NetLimits } from '../../../src/net/net-context.ts'
 import { messageFrame } from '../../../src/net/ready-frame.ts'
-import { tooLargeReply } from '../../../src/node/too-large.ts'
+import { tooLargeReply } from '../../../src/node/net/too-large.ts'
 import { ERRNO } from '../../../src/service/errno.ts'
 import {
   KERNEL_FEATURES,

@@ -3,7 +3,7 @@ import { Options } from '../../../src/config/options.ts'
 import { entityAddr, type EntityAddrvec } from '../../../src/codec/type/entity-addr.ts'
 import { UTIME_ZERO } from '../../../src/codec/type/utime.ts'
 import { initialMonMap, monInfo } from '../../../src/map/mon-map/edit.ts'
-import { cutOff } from '../../../src/node/cut-off.ts'
+import { cutOff } from '../../../src/node/net/cut-off.ts'
 
 const addrs = [entityAddr('msgr2', '127.0.0.1', 3301)]
 const fsid = '00000000-0000-4000-8000-000000000001'

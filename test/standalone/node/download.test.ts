@@ -10,9 +10,9 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { promisify } from 'node:util'
-import { cacheDirectories } from '../../../src/node/cache-directory.ts'
-import { fetchJar, fetchUrl, saveInCache } from '../../../src/node/download.ts'
-import { progressReporter } from '../../../src/node/fetch-rocksdb.ts'
+import { cacheDirectories } from '../../../src/node/download/cache-directory.ts'
+import { fetchJar, fetchUrl, saveInCache } from '../../../src/node/download/download.ts'
+import { progressReporter } from '../../../src/node/download/fetch-rocksdb.ts'
 import { TYPESCRIPT_OPTION } from '../../../tools/harness/typescript-option.ts'
 
 const ARTIFACT = { group: 'org.example', name: 'thing', version: '1.2' }

@@ -3,7 +3,7 @@
  * start.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { fetchUrl } from '../../../src/node/download.ts'
+import { fetchUrl } from '../../../src/node/download/download.ts'
 
 const fetched = await fetchUrl(process.argv[2] ?? '')
 process.stdout.write(E.isRight(fetched) ? fetched.right : fetched.left)

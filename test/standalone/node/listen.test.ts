@@ -2,7 +2,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import assert from 'node:assert/strict'
 import { entityAddr, type EntityAddr } from '../../../src/codec/type/entity-addr.ts'
 import type { NetError } from '../../../src/net/contract.ts'
-import { listenOn } from '../../../src/node/listen.ts'
+import { listenOn } from '../../../src/node/net/listen.ts'
 import { testOptions } from '../../../tools/harness/service/context.ts'
 
 const [V2, V1] = [entityAddr('msgr2', '127.0.0.1', 3300), entityAddr('legacy', '127.0.0.1', 6789)]

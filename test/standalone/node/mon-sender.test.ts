@@ -8,7 +8,7 @@ import {
   type Send,
   MonSender,
   UNWRITTEN_BYTES_MAX,
-} from '../../../src/node/mon-sender.ts'
+} from '../../../src/node/net/mon-sender.ts'
 
 const PING: Message = { _tag: 'MMonPing', op: MON_PING_OP.PING, stamp: UTIME_ZERO, tracker: Buffer.alloc(0) }
 const OTHER: Message = { _tag: 'MMonMap', monmapBytes: Buffer.alloc(0) }

@@ -6,11 +6,11 @@ import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { deflateRawSync } from 'node:zlib'
-import { cachedPath } from '../../../src/node/cache-directory.ts'
-import { saveInCache, sha256Of } from '../../../src/node/download.ts'
-import { fetchJarFile } from '../../../src/node/fetch-rocksdb.ts'
+import { cachedPath } from '../../../src/node/download/cache-directory.ts'
+import { saveInCache, sha256Of } from '../../../src/node/download/download.ts'
+import { fetchJarFile } from '../../../src/node/download/fetch-rocksdb.ts'
 import { keepFilesPrivate } from '../../../src/node/os/file-mode.ts'
-import { rocksdbLibrary } from '../../../src/node/rocksdb.ts'
+import { rocksdbLibrary } from '../../../src/node/download/rocksdb.ts'
 
 const ARTIFACT = { group: 'org.example', name: 'thing', version: '1.2' }
 const CONTENT = Buffer.from('what the jar holds, '.repeat(1000))

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import type { Options } from '../../../src/config/options.ts'
-import { PAUSE_MS, RotatingTrace } from '../../../src/node/rotating-trace.ts'
+import { PAUSE_MS, RotatingTrace } from '../../../src/node/trace/rotating-trace.ts'
 import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
 
 const SIZE = 1 << 20

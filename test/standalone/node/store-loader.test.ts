@@ -3,7 +3,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { encodeMessage, type Message } from '../../../src/message/message.ts'
 import { SYNC_OP } from '../../../src/message/mon-sync.ts'
 import type { UnstampedEvent } from '../../../src/node/event-queue.ts'
-import { SLOW_MS, storeLoader } from '../../../src/node/store-loader.ts'
+import { SLOW_MS, storeLoader } from '../../../src/node/store/store-loader.ts'
 import { combinedKey } from '../../../src/store/key.ts'
 
 const [PEER, CLIENT] = [1, 2]

@@ -11,7 +11,11 @@ import {
 } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { cachedPath, ignoredCopies, whyCacheDirectoryUntrusted } from '../../../src/node/cache-directory.ts'
+import {
+  cachedPath,
+  ignoredCopies,
+  whyCacheDirectoryUntrusted,
+} from '../../../src/node/download/cache-directory.ts'
 
 const OTHER_USER = 54_321
 

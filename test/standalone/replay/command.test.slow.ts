@@ -15,7 +15,7 @@ import {
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
-import { readTrace } from '../../../src/cli/read-trace.ts'
+import { readTrace } from '../../../src/cli/monclave/read-trace.ts'
 import { startCluster } from '../../../src/library/monclave.ts'
 import { assertDirectoryReplays } from '../../../tools/replay/chaos.ts'
 

@@ -6,7 +6,7 @@ import assert from 'node:assert/strict'
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
-import { listRecordedMonitors, replayFiles } from '../../../src/cli/replay/directory.ts'
+import { listRecordedMonitors, replayFiles } from '../../../src/cli/monclave/replay/directory.ts'
 import { printFinding } from '../../../src/replay/describe.ts'
 
 const RECORDINGS = join(import.meta.dirname, 'recordings')

@@ -1,7 +1,7 @@
 /** Tests the arithmetic of `make bench ARGS="--rows recorder"`, and the attribution of profiler samples. */
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
-import { Recorder } from '../../../src/node/recorder.ts'
+import { Recorder } from '../../../src/node/trace/recorder.ts'
 import { CROSSINGS, type Frame } from '../../../tools/replay/samples.ts'
 import { type Counts, excessOf, isSnapshot, kindOf, STRETCHES_MIN } from '../../../tools/replay/share.ts'
 
@@ -10,7 +10,7 @@ const stack = (...names: readonly string[]): readonly Frame[] =>
   names.map((name) => ({ name, file: name.startsWith('src/') ? name : '' }))
 
 describe('a profiler sample of a monitor', () => {
-  const outer = ['src/replay/tape.ts', 'src/node/recorder.ts', 'src/node/runtime.ts']
+  const outer = ['src/replay/tape.ts', 'src/node/trace/recorder.ts', 'src/node/runtime.ts']
 
   it('is attributed by calls and methods that exist in the source', () => {
     for (const { from, call } of CROSSINGS) assert.match(readFileSync(from, 'utf8'), call)

@@ -7,7 +7,7 @@
  * before it as a range.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { openKv } from '../../../src/node/open-kv.ts'
+import { openKv } from '../../../src/node/store/open-kv.ts'
 import { eraseRange, put, transactionOf } from '../../../src/store/transaction.ts'
 import { KEYS_PER_TRANSACTION, paddedKey } from './crash-key.ts'
 

@@ -14,7 +14,7 @@ describe('a store in a process that has loaded another shared library', () => {
   /** Runs `first`, and only then imports the store. Returns the outcomes of loading RocksDB and of an asynchronous call. */
   const outcomesAfter = (first: string): unknown => {
     const program = `${first}
-      const library = await (await import('./src/node/rocksdb.ts')).rocksdbLibrary()
+      const library = await (await import('./src/node/download/rocksdb.ts')).rocksdbLibrary()
       const { callAsync } = await import('./src/store/rocksdb-call.ts')
       const { open, optionsCreate } = library.right
       const opened = await callAsync(library.right, (error, done) => open.async(optionsCreate(), process.argv[1], error, done))

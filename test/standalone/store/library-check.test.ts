@@ -4,9 +4,9 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expectDefined } from '../../../src/base/assert.ts'
-import { cachedPath, cacheDirectories } from '../../../src/node/cache-directory.ts'
-import { rocksdbFrom, rocksdbLibrary } from '../../../src/node/rocksdb.ts'
-import { FILES, cacheNameOf, platformName } from '../../../src/node/rocksdb-file.ts'
+import { cachedPath, cacheDirectories } from '../../../src/node/download/cache-directory.ts'
+import { rocksdbFrom, rocksdbLibrary } from '../../../src/node/download/rocksdb.ts'
+import { FILES, cacheNameOf, platformName } from '../../../src/node/download/rocksdb-file.ts'
 import { linuxOnly } from '../../../tools/harness/linux-only.ts'
 
 const withElf = linuxOnly('src/store/library-check.ts checks the length of ELF files only')

@@ -17,7 +17,7 @@ import {
   type UnstampedEvent,
   SLICE_MS,
 } from '../../../src/node/event-queue.ts'
-import { MonSender } from '../../../src/node/mon-sender.ts'
+import { MonSender } from '../../../src/node/net/mon-sender.ts'
 import { put, transactionOf } from '../../../src/store/transaction.ts'
 import { StoreView } from '../../../src/store/view.ts'
 import { FSID } from '../service/context.ts'

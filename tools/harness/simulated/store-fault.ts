@@ -1,9 +1,9 @@
 /** Faults of stores in a SimulatedQuorum. Each returns the store to start a monitor with. */
-import { injectOps } from '../../../src/cli/monmap-file.ts'
+import { injectOps } from '../../../src/cli/ceph-mon/monmap-file.ts'
 import { initialMonMap, monInfo } from '../../../src/map/mon-map/edit.ts'
 import type { MonMap } from '../../../src/map/mon-map/mon-map.ts'
 import { abstentionOp } from '../../../src/monitor/quorum/admission/marker.ts'
-import { seedMonMapOps } from '../../../src/node/new-store.ts'
+import { seedMonMapOps } from '../../../src/node/store/new-store.ts'
 import { putU64, transactionOf } from '../../../src/store/transaction.ts'
 import { StoreView } from '../../../src/store/view.ts'
 import { addrsOf } from './simulated-peer.ts'

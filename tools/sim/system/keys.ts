@@ -5,7 +5,7 @@ import { capsMapOf, entryOf, type KeyEntry, keyMapOf } from '../../../src/auth/e
 import { MON_ENTITY } from '../../../src/auth/key-server.ts'
 import { parseKeyring, printKeyring } from '../../../src/auth/keyring.ts'
 import { getOrThrow } from '../../../src/backup/errors.ts'
-import { identityOps, seedMonMapOps } from '../../../src/node/new-store.ts'
+import { identityOps, seedMonMapOps } from '../../../src/node/store/new-store.ts'
 import { ENTITY_TYPE, type EntityName, printEntityName } from '../../../src/codec/type/entity-name.ts'
 import { UTIME_ZERO } from '../../../src/codec/type/utime.ts'
 import { type MonMap } from '../../../src/map/mon-map/mon-map.ts'

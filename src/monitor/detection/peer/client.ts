@@ -11,7 +11,6 @@ import { minQuorum } from '../../../map/mon-map/rank.ts'
 import type { MonitorState } from '../../core/state.ts'
 import type { Turn } from '../../core/turn.ts'
 import { otherQuorumOf } from './gate.ts'
-import { standingOf } from '../../quorum/standing.ts'
 import { isWithdrawn, linkTo, peerRanks, updatePeers } from './access.ts'
 
 /** Whether so many peers are silent that this monitor reaches no majority. They may have a quorum, unlike peers that refuse connections. */
@@ -33,12 +32,11 @@ const OUTSIDE = 'the other monitors have a quorum without this one'
 
 /** Why this monitor closes the sessions of its clients; undefined if it does not. */
 export const whyClientsMove = (state: MonitorState): string | undefined => {
-  const { peers } = state
-  const standing = standingOf(state)
-  if (standing === 'member' || peers.report?.isEnabled !== true) return undefined
+  const { quorum, peers, phase } = state
+  if (quorum.ranks.length > 0 || peers.report?.isEnabled !== true) return undefined
   if (isWithdrawn(state) && peers.disk.hangs) return WITHDRAWN_REASON
   if (isWithdrawn(state) && peers.withdrawnRounds >= MOVE_CLIENTS_ROUNDS.withdrawn) return LEFT_OUT
-  if (peers.roundsWithoutQuorum < MOVE_CLIENTS_ROUNDS.withoutQuorum || standing === 'syncing')
+  if (peers.roundsWithoutQuorum < MOVE_CLIENTS_ROUNDS.withoutQuorum || phase === 'synchronizing')
     return undefined
   if (isCutOff(state)) return CUT_OFF
   return otherQuorumOf(state) === undefined ? undefined : OUTSIDE

@@ -1,5 +1,5 @@
 /**
- * Handles moved monitors, whose hosts' addresses differ from those in the monmap; cli/new-address.ts decides when a monitor has moved. Such
+ * Handles moved monitors, whose hosts' addresses differ from those in the monmap; cli/ceph-mon/new-address.ts decides when a monitor has moved. Such
  * a monitor announces the move in each probe. Its peers reach it at the new addresses until the leader has committed them
  * (service/monmap/moved.ts). Names and ranks stay, so majorities are unchanged, and the election and Paxos are not affected.
  *

@@ -23,7 +23,7 @@ import { type Entry, isGap, isStep } from '../../../../conformance/trace/entry.t
 import { judge, judgeCopies, type Judgement, judgementText } from '../../../../conformance/trace/judge.ts'
 import { fieldsOf, items } from '../../../../conformance/trace/tla.ts'
 import type { TraceLine } from '../../../../src/trace/line.ts'
-import { listTraces, readTrace } from '../../../../src/cli/read-trace.ts'
+import { listTraces, readTrace } from '../../../../src/cli/monclave/read-trace.ts'
 import { UNSYNCED } from '../../../../tools/mutant/store.ts'
 import { makeCopy } from '../../../../tools/mutant/run-check.ts'
 

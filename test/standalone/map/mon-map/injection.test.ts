@@ -1,6 +1,6 @@
 import * as E from 'fp-ts/lib/Either.js'
 import assert from 'node:assert/strict'
-import { planInjection } from '../../../../src/cli/monmap-file.ts'
+import { planInjection } from '../../../../src/cli/ceph-mon/monmap-file.ts'
 import { CRYPTO_TYPE } from '../../../../src/codec/type/crypto-type.ts'
 import { parseAddrvec } from '../../../../src/codec/type/entity-addr.ts'
 import { RELEASE } from '../../../../src/codec/type/release.ts'
@@ -11,7 +11,7 @@ import { describeInjection, mergeInjected } from '../../../../src/map/mon-map/in
 import { MON_FEATURE } from '../../../../src/map/mon-map/mon-feature.ts'
 import { ELECTION_STRATEGY, type MonInfo, type MonMap } from '../../../../src/map/mon-map/mon-map.ts'
 import { newMonMapOps } from '../../../../src/monitor/quorum/monmap/injected-monmap.ts'
-import { identityOps } from '../../../../src/node/new-store.ts'
+import { identityOps } from '../../../../src/node/store/new-store.ts'
 import { transactionOf } from '../../../../src/store/transaction.ts'
 import { StoreView } from '../../../../src/store/view.ts'
 

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { pluginLines } from '../../../../src/cli/run-monitor.ts'
+import { pluginLines } from '../../../../src/cli/ceph-mon/run-monitor.ts'
 import { testOptions } from '../../../../tools/harness/service/context.ts'
 import { freshOsdmap } from '../../../../tools/harness/service/transcript.ts'
 

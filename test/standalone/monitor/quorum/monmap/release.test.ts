@@ -1,6 +1,6 @@
 /** A quorum of Monclave monitors moves to a newer release only when it is told to. */
 import assert from 'node:assert/strict'
-import { extractMonMap } from '../../../../../src/cli/monmap-file.ts'
+import { extractMonMap } from '../../../../../src/cli/ceph-mon/monmap-file.ts'
 import { CRYPTO_TYPE } from '../../../../../src/codec/type/crypto-type.ts'
 import { RELEASE } from '../../../../../src/codec/type/release.ts'
 import { UPGRADED_CIPHERS } from '../../../../../src/map/mon-map/cipher-policy.ts'

@@ -1,0 +1,46 @@
+/**
+ * The first start on a store that one of Ceph's programs wrote last. Opening a store for writing already rewrites its log and manifest, so
+ * it is first read from end to end in read-only mode. A store that is refused is then exactly as Ceph's monitor left it.
+ *
+ * Differs (refuses): A monitor does not take over a store of Ceph's that has an unreadable block. Ceph's monitor runs until it reads the block.
+ */
+import * as E from 'fp-ts/lib/Either.js'
+import { join } from 'node:path'
+import type { Logger } from '../../node/log/logger.ts'
+import { STORE } from '../../node/store/new-store.ts'
+import { openKv } from '../../node/store/open-kv.ts'
+import { trySystemCall } from '../../node/os/system-error.ts'
+import type { Disk } from '../../store/disk.ts'
+import { isForeignStore } from '../../store/foreign-layout.ts'
+import { orReadError } from '../../store/read-error.ts'
+import { StoreView } from '../../store/view.ts'
+import { problem, type StartProblem } from './check-directory.ts'
+import { checkStore, openProblem } from './open-monitor.ts'
+
+const KEYS_PER_LOG_LINE = 20_000
+
+const readAll = async (disk: Disk, logger: Logger): Promise<undefined> => {
+  const entries = disk.entries('')[Symbol.iterator]()
+  for (let count = 1; entries.next().done !== true; count++) {
+    if (count % KEYS_PER_LOG_LINE !== 0) continue
+    logger.log('mon', 0, `checking the store before taking it over: ${count} keys read`)
+    await logger.flush()
+  }
+}
+
+/** Returns why the monitor must not take over the store of the data directory; undefined if it may, or has done so before. */
+export const checkTakeover = async (directory: string, logger: Logger): Promise<StartProblem | undefined> => {
+  const path = join(directory, STORE)
+  // If the files cannot be listed, opening the store fails too, and reports that.
+  if (!E.getOrElse(() => false)(trySystemCall(() => isForeignStore(path)))) return undefined
+  const kv = await openKv(path, { create: false, readOnly: true })()
+  if (E.isLeft(kv)) return openProblem(kv.left, directory)
+  const { disk, close } = kv.right
+  return orReadError(
+    async () => checkStore(StoreView.over(disk)) ?? (await readAll(disk, logger)),
+    ({ message }) => ({
+      ...problem(`${message}\nthe store has not been changed: recreate this monitor, or restore a backup`),
+      isCrash: true,
+    }),
+  ).finally(() => close())
+}

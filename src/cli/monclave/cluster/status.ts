@@ -1,0 +1,125 @@
+/** `monclave status`: the monitors of a local cluster and, while it runs, its daemons, pools and addresses. */
+import * as E from 'fp-ts/lib/Either.js'
+import * as t from 'io-ts'
+import { existsSync } from 'node:fs'
+import { queryAdminSocket } from '../../../admin/client.ts'
+import { printable } from '../../../base/text.ts'
+import { runQuorumCommand } from '../../../client/ceph-command.ts'
+import { daemonState } from '../../../launch/daemon/daemon-control.ts'
+import { gatewayAccess } from '../../../launch/gateway/gateway-client.ts'
+import type { LocalCluster, LocalMonitor } from '../../../launch/local-cluster.ts'
+import { plannedDaemons } from '../../../launch/daemon/local-daemons.ts'
+import { queryMonitorStatus } from '../../../launch/process/monitor-process.ts'
+import { pageUrl } from '../../../watch/access.ts'
+import { isPaused } from './daemon-command.ts'
+
+const TIMEOUT_S = 5
+const NO_COUNTS = { mgr: undefined, osd: undefined, mds: undefined }
+
+const OsdDump = t.type({
+  osds: t.array(t.type({ osd: t.number, up: t.number, in: t.number, public_addr: t.string })),
+  pools: t.array(
+    t.type({
+      pool_name: t.string,
+      size: t.number,
+      pg_num: t.number,
+      erasure_code_profile: t.string,
+      application_metadata: t.UnknownRecord,
+    }),
+  ),
+})
+
+const decodeJson = <A>(codec: t.Decoder<unknown, A>, text: E.Either<unknown, string | Buffer>) => {
+  const json = E.flatMap(text, (found) => E.tryCatch((): unknown => JSON.parse(found.toString()), String))
+  return E.getOrElseW(() => undefined)(E.flatMap(json, codec.decode))
+}
+
+const table = (cells: readonly (readonly string[])[]): readonly string[] => {
+  const rows = cells.map((row) => row.map((text) => printable([text])))
+  const widths = (rows[0] ?? []).map((_, i) => Math.max(...rows.map((row) => row[i]?.length ?? 0)))
+  const lines = rows.map((row) => row.map((text, i) => text.padEnd(widths[i] ?? 0)).join('  '))
+  return rows.length === 0 ? [] : ['', ...lines.map((line) => line.trimEnd())]
+}
+
+const pageRows = async ({ name, adminSocket }: LocalMonitor) => {
+  const option = async (key: string): Promise<string> => {
+    const reply = await queryAdminSocket(adminSocket, { prefix: 'config get', var: key, format: 'json' })()
+    return decodeJson(t.record(t.string, t.string), reply)?.[key] ?? ''
+  }
+  const [address, token] = await Promise.all([
+    option('monclave_metrics_addr'),
+    option('monclave_metrics_token'),
+  ])
+  return address === '' ? [] : [[`status page of mon.${name}`, pageUrl(address, token)]]
+}
+
+const describeRest = async (
+  cluster: LocalCluster,
+  replying: readonly LocalMonitor[],
+  hasQuorum: boolean,
+): Promise<readonly string[]> => {
+  const ask = async <A>(codec: t.Decoder<unknown, A>, ...words: readonly string[]) => {
+    const options = { format: 'json', connectTimeoutS: TIMEOUT_S }
+    return hasQuorum
+      ? decodeJson(codec, await runQuorumCommand(cluster.directory, words, options))
+      : undefined
+  }
+  const daemons = E.getOrElseW(() => [])(plannedDaemons(cluster, NO_COUNTS))
+  const url = gatewayAccess(cluster)?.url
+  const names = [
+    ...daemons.filter(({ directory }) => existsSync(directory)).map(({ name }) => name),
+    ...(url === undefined ? [] : ['rgw']),
+  ]
+  const [dump, services = {}, states, pages] = await Promise.all([
+    ask(OsdDump, 'osd', 'dump'),
+    ask(t.record(t.string, t.string), 'mgr', 'services'),
+    Promise.all(
+      names.map(async (name) =>
+        (await isPaused(cluster.directory, name)) ? 'paused' : daemonState(cluster, name),
+      ),
+    ),
+    Promise.all(replying.map(pageRows)),
+  ])
+  const daemonRows = names.map((name, i) => {
+    const osd = dump?.osds.find(({ osd: id }) => name === `osd.${id}`)
+    const inMap = osd && `osdmap: ${osd.up === 1 ? 'up' : 'down'}, ${osd.in === 1 ? 'in' : 'out'}`
+    return [name, states[i] ?? 'not running', osd?.public_addr.replace(/\/\d+$/, '') ?? '', inMap ?? '']
+  })
+  const poolRows = (dump?.pools ?? []).map((pool) => [
+    `pool ${pool.pool_name}`,
+    `${pool.erasure_code_profile === '' ? 'replicated' : 'erasure'}, size ${pool.size}`,
+    `${pool.pg_num} ${pool.pg_num === 1 ? 'PG' : 'PGs'}`,
+    Object.keys(pool.application_metadata).join(', '),
+  ])
+  const addresses = [
+    ...(url === undefined ? [] : [['S3', url]]),
+    ...Object.entries(services),
+    ...pages.flat(),
+  ]
+  return [daemonRows, poolRows, [...addresses, ['CEPH_CONF', cluster.conf]]].flatMap(table)
+}
+
+/** Returns the exit code: 0 if there is a quorum. */
+export const showStatus = async (cluster: LocalCluster, write: (text: string) => void): Promise<number> => {
+  const { monitors } = cluster
+  const paused = await Promise.all(monitors.map(({ name }) => isPaused(cluster.directory, `mon.${name}`)))
+  const statuses = await Promise.all(
+    monitors.map(async (monitor, i) => (paused[i] === true ? undefined : queryMonitorStatus(monitor))),
+  )
+  for (const [i, { name, port }] of monitors.entries()) {
+    const monStatus = statuses[i]
+    const state =
+      monStatus === undefined
+        ? paused[i] === true
+          ? 'paused'
+          : 'not running'
+        : `${monStatus.state.padEnd(13)} ${monStatus.quorum.length} of ${monitors.length} in quorum`
+    write(`mon.${name}  127.0.0.1:${port}  ${state}`)
+  }
+  for (const message of new Set(statuses.flatMap((monStatus) => monStatus?.quorum_blocked?.message ?? [])))
+    write(`\n${message}`)
+  const hasQuorum = statuses.some((monStatus) => (monStatus?.quorum.length ?? 0) > monitors.length / 2)
+  const replying = monitors.filter((_, i) => statuses[i] !== undefined)
+  if (replying.length > 0) write((await describeRest(cluster, replying, hasQuorum)).join('\n'))
+  return hasQuorum ? 0 : 1
+}

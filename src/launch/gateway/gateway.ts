@@ -1,0 +1,195 @@
+/** Runs radosgw in a local cluster, and creates its users and buckets. */
+import * as E from 'fp-ts/lib/Either.js'
+import * as TE from 'fp-ts/lib/TaskEither.js'
+import type { ChildProcess } from 'node:child_process'
+import { createHash } from 'node:crypto'
+import { mkdirSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { text } from 'node:stream/consumers'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { expectDefined } from '../../base/assert.ts'
+import { runQuorumCommand } from '../../client/ceph-command.ts'
+import { RELEASE } from '../../codec/type/release.ts'
+import { describeSystemError, trySystemCall } from '../../node/os/system-error.ts'
+import { type CephPrograms, startProgram } from '../ceph/ceph-programs.ts'
+import { prepareTls } from './certificates.ts'
+import { checkPortsFree } from '../cluster-location.ts'
+import { awaitDaemon } from '../daemon/daemon-control.ts'
+import { gatewayDomains, listeningAddresses, withPort } from './gateway-address.ts'
+import { createBuckets } from './gateway-buckets.ts'
+import { type GatewayAccess, gatewayAccess, portOf, tlsFile, writeClientFiles } from './gateway-client.ts'
+import { type GatewayOptions, type GatewayUser, parseUserId, userId } from './gateway-options.ts'
+import { askGateway } from './gateway-request.ts'
+import { type Admin, type SavedUser, saveDomains, saveIdentity, saveKeys } from './gateway-users.ts'
+import type { ClusterFiles } from '../local-cluster.ts'
+import { portProblemAt } from '../process/monitor-process.ts'
+import { createPools } from '../daemon/pools.ts'
+import { exitLogLines, type ProcessGroup } from '../process/process-group.ts'
+
+const ENTITY = 'client.rgw'
+const CAPS = ['mon', 'allow rw', 'mgr', 'allow rw', 'osd', 'allow rwx']
+/**
+ * Pools that are created in advance, as the gateway would create them one by one. `.rgw.root` is left to the gateway: newer releases refuse
+ * a name with a leading dot in `osd pool create`.
+ */
+const POOLS = ['log', 'control', 'meta', 'buckets.index', 'buckets.non-ec']
+/** This one has several PGs, so that the fault of one OSD hits only some objects. */
+const DATA_POOL = 'default.rgw.buckets.data:rgw'
+/**
+ * The capabilities of the main user, by the release that has introduced them; an unknown one is an error.
+ * Source: ceph src/rgw/rgw_common.cc RGWUserCaps::is_valid_cap_type.
+ */
+const USER_CAPS = [
+  [RELEASE.pacific, 'users buckets metadata usage zone roles user-policy oidc-provider'],
+  [RELEASE.reef, 'info ratelimit'],
+  [RELEASE.tentacle, 'accounts'],
+] as const
+const WAIT_MS = 180_000
+const STS_KEY_LENGTH = 16
+
+const dataDirectory = ({ directory }: ClusterFiles): string => join(directory, 'rgw')
+
+/** Creates what the gateway needs, and returns its key. Errors: a message for the user. */
+const prepareGateway = async (
+  { root }: CephPrograms,
+  cluster: ClusterFiles,
+  options: GatewayOptions,
+): Promise<E.Either<string, string>> => {
+  const previous = gatewayAccess(cluster)
+  const { port = 0, tls = previous?.url.startsWith('https:') === true } = options
+  const { address = previous?.address, hostname = previous?.hostname } = options
+  const portError = port === 0 ? undefined : await checkPortsFree([port])
+  if (portError !== undefined) return E.left(`the S3 gateway's ${portError}`)
+  const addressError = address === undefined ? undefined : await portProblemAt(address, port)
+  if (addressError !== undefined)
+    return E.left(
+      `the S3 gateway cannot listen at ${address ?? ''}: ${describeSystemError(addressError)}; choose another with --rgw-address (in the library: rgw.address)`,
+    )
+  const pools = POOLS.map((pool) => `default.rgw.${pool}:rgw`)
+  const [key, ...others] = await Promise.all([
+    runQuorumCommand(cluster.directory, ['auth', 'get-or-create', ENTITY, ...CAPS]),
+    createPools(cluster, pools, 1),
+    createPools(cluster, [DATA_POOL]),
+    tls ? prepareTls(cluster, root, { address, hostname }, options.buckets) : E.right(undefined),
+  ])
+  if (E.isLeft(key)) return key
+  const failure = others.find(E.isLeft)
+  if (failure !== undefined) return failure
+  const writeResult = trySystemCall(() => {
+    mkdirSync(dataDirectory(cluster), { recursive: true })
+    writeFileSync(join(dataDirectory(cluster), 'keyring'), key.right, { mode: 0o600 })
+  })
+  if (E.isLeft(writeResult)) return E.left(`${dataDirectory(cluster)}: ${writeResult.left}`)
+  return E.as(await writeClientFiles(cluster, options), key.right)
+}
+
+const frontendOf = (access: GatewayAccess): string => {
+  const endpoints = listeningAddresses(access).map((address) => withPort(address, portOf(access)))
+  if (access.ca === undefined) return `beast ${endpoints.map((one) => `endpoint=${one}`).join(' ')}`
+  // The option is split at blanks, which the directory's path may have. The gateway runs in that directory.
+  const file = (name: string): string => tlsFile({ directory: '.' }, name)
+  return `beast ${endpoints.map((one) => `ssl_endpoint=${one}`).join(' ')} ssl_certificate=${file('rgw.pem')} ssl_private_key=${file('rgw.key')}`
+}
+
+/** Returns the output of a process that has succeeded in time. */
+const outputOf = async (
+  group: ProcessGroup,
+  log: string,
+  child: ChildProcess,
+  input: string,
+): Promise<string | undefined> => {
+  // The exit code tells if the process has not read its input.
+  child.stdin?.on('error', () => undefined).end(input)
+  const finished = Promise.all([
+    group.run({ name: 'rgw.admin', log, child }),
+    child.stdout === null ? '' : text(child.stdout),
+  ])
+  const [hasSucceeded, output] = await Promise.race([
+    finished,
+    sleep(WAIT_MS, [false, ''] as const, { ref: false }),
+  ])
+  return hasSucceeded ? output : undefined
+}
+
+/** Starts the gateway, and returns once it serves requests. The OSDs may still be starting. Errors: a message for the user. */
+export const startGateway = async (
+  programs: CephPrograms,
+  cluster: ClusterFiles,
+  group: ProcessGroup,
+  options: GatewayOptions,
+): Promise<E.Either<string, GatewayAccess>> => {
+  const log = join(cluster.directory, `${ENTITY}.log`)
+  const mayHaveUser = gatewayAccess(cluster) !== undefined
+  const key = await prepareGateway(programs, cluster, options)
+  if (E.isLeft(key)) return key
+  const access = expectDefined(gatewayAccess(cluster), 'the address of the gateway')
+  const identity = ['-n', ENTITY, '-c', cluster.conf, '--keyring', join(dataDirectory(cluster), 'keyring')]
+  const place = { conf: cluster.conf, cwd: cluster.directory }
+  const admin: Admin = (args, input = '') =>
+    outputOf(
+      group,
+      log,
+      startProgram(programs, ['radosgw-admin', ...args, ...identity], log, { ...place, hasPipes: true }),
+      input,
+    )
+  const caps = USER_CAPS.flatMap(([release, names]) => (release <= programs.release ? names.split(' ') : []))
+  const completeUser = async (user: GatewayUser, saved: SavedUser | undefined) =>
+    saved !== undefined && (await saveKeys(admin, user, saved))
+      ? E.right(undefined)
+      : E.left(
+          [`the S3 user ${userId(user)} cannot be created; from ${log}:`, ...exitLogLines(log)].join('\n  '),
+        )
+  const mainCaps = [...caps.map((cap) => `${cap}=*`), options.mainUser?.caps ?? ''].join(';')
+  const mainUser = { ...options.mainUser, ...access, ...parseUserId(access.user), caps: mainCaps }
+  // radosgw-admin must finish once before the gateway starts, since both would create the default zone.
+  const savedMainUser = await saveIdentity(admin, mainUser, mayHaveUser)
+  const domains = gatewayDomains(access)
+  const takesList = programs.release >= RELEASE.tentacle
+  if (savedMainUser !== undefined && !takesList && !(await saveDomains(admin, domains)))
+    return E.left([`the gateway's host names cannot be set; from ${log}:`, ...exitLogLines(log)].join('\n  '))
+  const frontend = frontendOf(access)
+  const stsKey = createHash('sha256').update(key.right).digest('hex').slice(0, STS_KEY_LENGTH)
+  const command = [
+    ...['radosgw', '-f', `--default-rgw-data=${dataDirectory(cluster)}`, '--rgw-frontends', frontend],
+    '--default-rgw-s3-auth-use-sts=true',
+    ...(takesList ? [`--default-rgw-dns-name=${domains.join()}`] : []),
+    // Ceph's defaults for other clients. The gateway's own allow only cephx and secure mode, which the cluster may have turned off.
+    // Source: ceph src/rgw/rgw_main.cc main.
+    ...['--default-ms-mon-client-mode=secure crc', '--default-auth-client-required=cephx, none'],
+    // SSE-C also without TLS: the keys are those of a test.
+    ...['--default-rgw-crypt-require-ssl=false', ...identity],
+  ]
+  const secretOptions = [`--default-rgw-sts-key=${stsKey}`]
+  if (savedMainUser !== undefined)
+    group.keep({
+      name: 'rgw',
+      log,
+      start: () => startProgram(programs, command, log, { ...place, secretOptions }),
+    })
+  const results = await Promise.all([
+    // No request before the key is saved, so that the gateway does not cache the user without it.
+    TE.flatMap(
+      () => completeUser(mainUser, savedMainUser),
+      () => () => awaitDaemon(cluster, 'rgw', () => Promise.resolve(group.isRunning('rgw'))),
+    )(),
+    // For the status page: without a manager, the monitors have no other way to know the address.
+    runQuorumCommand(cluster.directory, ['config', 'set', ENTITY, 'rgw_frontends', frontend]),
+    ...(options.users ?? []).map(async (user) =>
+      completeUser(user, await saveIdentity(admin, user, mayHaveUser)),
+    ),
+  ])
+  const failure = results.find(E.isLeft)
+  if (failure !== undefined) return failure
+  await allowSessionTokens(access)
+  return E.as(await createBuckets(cluster, access, options.buckets ?? []), access)
+}
+
+const allowSessionTokens = async (access: GatewayAccess): Promise<void> => {
+  const statement = { Effect: 'Allow', Action: 'sts:GetSessionToken', Resource: '*' }
+  const policy = {
+    ...{ Action: 'PutUserPolicy', UserName: access.user, PolicyName: 'monclave-sts' },
+    PolicyDocument: JSON.stringify({ Version: '2012-10-17', Statement: [statement] }),
+  }
+  // A refusal is no reason to stop: the user may have turned IAM off. Source: ceph doc/radosgw/STSLite.rst.
+  await askGateway(access, 'POST', '/', policy)
+}

@@ -1,0 +1,19 @@
+/**
+ * The reply to a message that exceeds a limit of the messenger. Without a reply, librados sends a command again on each new
+ * connection, until its own timeout.
+ *
+ * Differs (refuses): A command of more than 8 MiB, or with more than 64 MiB of input, fails with `EFBIG`; Ceph has no such limit.
+ */
+import { MCommand } from '../../message/command.ts'
+import { encodeMessage } from '../../message/message.ts'
+import { MMonCommand } from '../../message/mon-command.ts'
+import type { RawMessage } from '../../message/raw.ts'
+import { ERRNO } from '../../service/errno.ts'
+
+/** Builds the `EFBIG` reply; undefined for a message type whose reply cannot carry an errno. */
+export const tooLargeReply = ({ type, tid }: RawMessage, why: string): RawMessage | undefined => {
+  const fields = { result: -ERRNO.EFBIG, text: `${why}: send less at once`, data: Buffer.alloc(0) }
+  if (type === MMonCommand.type)
+    return encodeMessage({ _tag: 'MMonCommandAck', version: 0n, cmd: [], ...fields }, { tid })
+  return type === MCommand.type ? encodeMessage({ _tag: 'MCommandReply', ...fields }, { tid }) : undefined
+}

@@ -197,7 +197,7 @@ export const socketProblem = (
 
 /** False for the files of `monclave new`, whose monitors run on other machines. */
 export const runsInItsDirectory = ({ conf }: ClusterFiles): boolean =>
-  E.exists((text: string) => /^run dir = /m.test(text))(trySystemCall(() => readFileSync(conf, 'utf8')))
+  E.exists((text: string) => /^run[ _-]dir *=/m.test(text))(trySystemCall(() => readFileSync(conf, 'utf8')))
 
 const MON_DATA = /^mon data = "?(.+)\/mon\.\$id"?$/m
 

@@ -2,7 +2,8 @@
  * The reply to a message that exceeds a limit of the messenger. Without a reply, librados sends a command again on each new
  * connection, until its own timeout.
  *
- * Differs (refuses): A command of more than 8 MiB, or with more than 64 MiB of input, fails with `EFBIG`; Ceph has no such limit.
+ * Differs (refuses): A command fails with `EINVAL` if its JSON has more than 1 MiB, and with `EFBIG` above 8 MiB or with more than 64 MiB of
+ * input; Ceph has no such limits.
  */
 import { MCommand } from '../../message/command.ts'
 import { encodeMessage } from '../../message/message.ts'

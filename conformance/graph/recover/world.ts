@@ -113,7 +113,7 @@ const recover = (world: RecoverWorld, confirmed: MonitorState): readonly Move[] 
   const others = ['x', 'y'].map((name): PeerStatus => ({ name, is: 'not running' }))
   const version = store.u64(PAXOS_PREFIX, 'last_committed')
   const facts = { name: 'z', version, osdmapEpoch: 1, osdsEpoch: 1, left, others }
-  if (recoveryRefusal(facts, { lost: [], acceptLoss: false }) !== undefined) return []
+  if (recoveryRefusal(facts, { lost: ['x', 'y'], acceptLoss: false }) !== undefined) return []
   const claimed = (left?.confirmedMs ?? 0) - BEGAN_MS
   return [
     [{ action: 'Recover' }, { ...world, claimed, recovered: logOf(loadPaxos(store).stored, store).values }],

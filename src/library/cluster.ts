@@ -101,7 +101,7 @@ export interface Cluster extends AsyncDisposable {
   readonly pause: (name: string) => void
   /** Resolves when a daemon serves again. An OSD must be up for that. */
   readonly resume: (name: string) => Promise<void>
-  /** Delays each message that an OSD receives, by `seconds` on average, until the delay is set to 0 or the OSD restarts. */
+  /** Delays each request of clients to an OSD, by `seconds` on average, until the delay is set to 0 or the OSD restarts. */
   readonly slow: (osd: string, seconds: number) => Promise<void>
   /** Makes the cluster full, or with `false` ends that. Resolves when all OSDs that are up have followed. */
   readonly full: (isFull?: boolean) => Promise<void>

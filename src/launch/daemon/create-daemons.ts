@@ -84,8 +84,11 @@ const uuidFile = ({ directory }: LocalDaemon): string => join(directory, 'fsid')
 const readOrGenerateUuid = (osd: LocalDaemon): string =>
   existsSync(uuidFile(osd)) ? readFileSync(uuidFile(osd), 'utf8').trim() : randomUUID()
 
-/** An OSD would exit when a test has paused it six times. Only connections that begin with a delay type can be made slow later. */
-const FOR_FAULTS = { 'osd-max-markdown-count': 1000, 'ms-inject-delay-type': 'client osd' }
+/**
+ * An OSD would exit when a test has paused it six times. Only connections that begin with a delay type can be made slow later. With the
+ * type `osd`, an OSD of 20.2.4 fails the assertion `delay_state->ready()` of ProtocolV2.cc when it reconnects after a pause.
+ */
+const FOR_FAULTS = { 'osd-max-markdown-count': 1000, 'ms-inject-delay-type': 'client' }
 
 /** Options for running a daemon, as opposed to creating it. */
 export const runOptions = ({ release }: CephPrograms, daemon: LocalDaemon): readonly string[] => {

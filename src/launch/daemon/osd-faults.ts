@@ -93,7 +93,7 @@ export const awaitOsdUp = (cluster: ClusterFiles, name: string): Outcome =>
   )
 
 /**
- * Delays each message from clients and other OSDs, by a random time with the mean `seconds`; `runOptions` prepares the OSD for that.
+ * Delays each message from clients, by a random time with the mean `seconds`; `runOptions` prepares the OSD for that.
  * `osd_debug_inject_dispatch_delay_*` would block a thread for each message, so that the delays add up without limit.
  * Source: ceph src/msg/async/AsyncConnection.cc maybe_start_delay_thread; ProtocolV2.cc handle_message.
  */

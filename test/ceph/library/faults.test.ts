@@ -39,13 +39,13 @@ describe('the faults of a test cluster', () => {
     assert.ok((await cluster.command('osd pool ls')).includes('default.rgw.buckets.data'))
   })
 
-  it('delays writes while an OSD is slow', async () => {
-    await cluster.slow('osd.0', 0.2)
+  it('delays writes while the OSDs are slow', async () => {
+    for (const osd of ['osd.0', 'osd.1']) await cluster.slow(osd, 0.2)
     const startedMs = performance.now()
     for (let i = 0; i < 5; i++) await put()
-    // Each write passes the OSD at least twice. Ten delays add up to less than this once in 400 million runs.
+    // Each write needs at least two requests. Ten delays add up to less than this once in 400 million runs.
     assert.ok(performance.now() - startedMs > 250)
-    assert.equal(monclave('slow', 'osd.0', '0').status, 0)
+    for (const osd of ['osd.0', 'osd.1']) assert.equal(monclave('slow', osd, '0').status, 0)
   })
 
   it('restores the ratios that a full cluster had, however often it is told', async () => {

@@ -24,7 +24,7 @@ export const faultCommands = (finish: (code: number) => void, writeError: (text:
   return [
     running(
       new Command('slow')
-        .description('delay each message that one OSD receives')
+        .description('delay each request of clients to one OSD')
         .argument('<osd>', 'such as osd.0')
         .argument('<seconds>', 'the mean delay; 0 ends it'),
       (cluster, self) => slow(cluster, self.args[0] ?? '', secondsOf(self, self.args[1] ?? '')),

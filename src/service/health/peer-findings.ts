@@ -15,7 +15,6 @@ export interface PeerFaults {
   readonly late: readonly LateMember[]
 }
 
-
 export interface PeerFindings {
   readonly otherQuorum: OtherQuorum
   readonly refusedPeers: RefusedPeers

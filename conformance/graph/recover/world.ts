@@ -96,7 +96,7 @@ const confirmPing = (world: RecoverWorld, rank: number): readonly Move[] => {
       recordPingReply(turn, other, { _tag: 'MMonPing', op: MON_PING_OP.PING_REPLY, stamp, tracker })
     }
   })
-  const times = [...(state.backup.repliedMs?.values() ?? [])]
+  const times = [...state.backup.repliedMs.values()]
   return times.length < others.length
     ? []
     : [[{ action: 'ConfirmPing' }, { ...world, confirmed: state, claimed: Math.min(...times) - BEGAN_MS }]]

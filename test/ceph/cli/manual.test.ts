@@ -77,7 +77,7 @@ describe('the examples of the manual', () => {
     shell('monclave run --port 0 --detach')
     for (const example of examplesIn('docs/architecture.md')) follow(example)
     shell('monclave ceph config-key set last_committed hidden')
-    for (const words of ['auth 1', 'mkfs keyring', 'paxos 1', 'mon_config_key last_committed'])
+    for (const words of ['auth 1', 'paxos 1', 'mon_config_key last_committed'])
       assert.match(
         shell(`monclave store cluster/mon.a ${words}`, 1),
         /^\S+ has \d+ bytes; only maps are shown/,

@@ -48,12 +48,13 @@ export const commandsOf = ({ language, text }: Example): readonly ShownCommand[]
       return { line, output }
     })
 
-/** In a line of output, `…` stands for any text, and a number for any number. */
+/** In a line of output, `…` stands for any text, and a number for any number, which may change the blanks between columns. */
 export const patternOf = (shown: string): RegExp =>
   new RegExp(
     shown
       .trim()
       .replace(/[$()*+.?[\\\]^{|}]/g, '\\$&')
       .replace(/\d+/g, '\\d+')
+      .replace(/ {2,}/g, ' +')
       .replaceAll('…', '.*'),
   )

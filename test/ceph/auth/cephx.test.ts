@@ -137,8 +137,10 @@ describe('authentication and capabilities, compared with the real monitor', () =
     start('real', PORT + 2, [])
     // Only one test has short tickets: when one expires, librados writes to the stderr that the others compare.
     start('ours-renewing', PORT + 8, [...TICKET_TTL, ...debug])
-    start('ours-secure', PORT + 4, ['ms mon service mode = secure'])
-    start('real-secure', PORT + 6, ['ms mon service mode = secure'])
+    // librados 16 opens a new session if a keepalive is answered within the tick that has sent it. Source: MonClient::tick.
+    const secure = ['ms mon service mode = secure', 'mon client ping timeout = 0']
+    start('ours-secure', PORT + 4, secure)
+    start('real-secure', PORT + 6, secure)
     for (const cluster of clusters.values()) await waitForQuorum(cluster)
     for (const which of ['ours', 'real']) {
       clients.set(which, startStockClient())
@@ -178,7 +180,6 @@ describe('authentication and capabilities, compared with the real monitor', () =
     assert.ok(refused > 5 && refused < CAPS.length - 5, `${refused} of ${CAPS.length} refused`)
   })
 
-  // With a new ticket, a session of the real monitor would get new rights too.
   it('an open session gets the changed capabilities of its entity; with the real monitor it keeps the old ones', async () => {
     const identity = ['-n', 'client.open']
     const pair = ['ours-secure', 'real-secure'].map(at)

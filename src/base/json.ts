@@ -179,8 +179,11 @@ const ESCAPES: ReadonlyMap<string, string> = new Map([
   ['\n', '\\n'],
 ])
 
+// eslint-disable-next-line no-control-regex -- the pattern is meant to match control characters
+const ESCAPED = /["\\\x00-\x1f\x7f]/g
+const escaped = (c: string): string => ESCAPES.get(c) ?? `\\u${c.charCodeAt(0).toString(16).padStart(4, '0')}`
+
 // Prints a quoted string. As in Ceph, only quotes, backslashes and control characters are escaped, and only in values: field names are
 // printed verbatim.
 const printString = (text: string): string =>
-  // eslint-disable-next-line no-control-regex -- the pattern is meant to match control characters
-  `"${text.replace(/["\\\x00-\x1f\x7f]/g, (c) => ESCAPES.get(c) ?? `\\u${c.charCodeAt(0).toString(16).padStart(4, '0')}`)}"`
+  `"${text.search(ESCAPED) < 0 ? text : text.replace(ESCAPED, escaped)}"`

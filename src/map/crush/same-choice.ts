@@ -3,6 +3,7 @@
  * second mapping. A mapping is a sequence of choices from buckets and of tests whether a device is out. If each of them has the same
  * outcome in both maps, the results are equal. When in doubt, the results are reported as different.
  */
+import { memoize } from '../../base/memo.ts'
 import { sameNumbers } from '../../base/ordered.ts'
 import { straw2Draw } from './choose-bucket.ts'
 import type { ChooseContext, MappingObserver } from './choose.ts'
@@ -16,7 +17,11 @@ type ChoiceCheck = (x: number, r: number, item: number) => boolean
 const ALWAYS_SAME_CHOICE: ChoiceCheck = () => true
 const NEVER_SAME_CHOICE: ChoiceCheck = () => false
 
-const isEqual = (a: unknown, b: unknown): boolean => a === b || JSON.stringify(a) === JSON.stringify(b)
+// Each pool compares the same buckets.
+const textOf = memoize((value: object): string => JSON.stringify(value))
+
+const isEqual = (a: object | undefined, b: object | undefined): boolean =>
+  a === b || (a !== undefined && b !== undefined && textOf(a) === textOf(b))
 
 /** The weights that a bucket draws with; undefined unless it is straw2, uses its items' own ids, and has one row of weights. */
 const straw2WeightsOf = (bucket: CrushBucket, arg: ChooseArg | undefined): readonly number[] | undefined =>

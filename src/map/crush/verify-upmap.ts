@@ -31,6 +31,12 @@ export const allowsOsds = (
   )
 }
 
+/** Whether the OSD is below a root that the rule takes. */
+export const ruleReaches = (map: CrushMap, ruleId: number, osd: number): boolean =>
+  (map.rules[ruleId]?.steps ?? []).some(
+    ({ op, arg1: root }) => op === RULE_OP.take && (root === osd || subtreeOf(map, root).devices.has(osd)),
+  )
+
 /** The devices and failure domains below a root. */
 interface Subtree {
   readonly devices: ReadonlySet<number>
@@ -96,6 +102,8 @@ const domainsBelow = (map: CrushMap, root: number, type: number): ReadonlyMap<nu
 
 const countOf = ({ arg1 }: CrushRuleStep, poolSize: number): number => (arg1 <= 0 ? arg1 + poolSize : arg1)
 
+const isFirst = (item: number, at: number, all: readonly number[]): boolean => all.indexOf(item) === at
+
 const satisfiesFailureDomains = (
   map: CrushMap,
   ruleId: number,
@@ -106,8 +114,11 @@ const satisfiesFailureDomains = (
   const type = step.arg2
   const isChooseleaf = CHOOSELEAF_OPS.includes(step.op)
   if (type === 0 || !(isChooseleaf || CHOOSE_OPS.includes(step.op))) return true
-  const domains = [...new Set(osds)].flatMap((osd) => domainInRule(map, ruleId, type, osd) ?? [])
-  const distinctCount = new Set(domains).size
+  const domains = osds
+    .filter(isFirst)
+    .map((osd) => domainInRule(map, ruleId, type, osd))
+    .filter((domain) => domain !== undefined)
+  const distinctCount = domains.filter(isFirst).length
   return isChooseleaf ? distinctCount === domains.length : distinctCount <= countOf(step, poolSize)
 }
 

@@ -7,9 +7,10 @@ import type { Work } from '../../base/work.ts'
 import { type PgKey, pgOfKey, poolOfPgKey } from '../../codec/type/pg-key.ts'
 import { allowsOsds, haveWeights } from '../crush/verify-upmap.ts'
 import { OSD_WEIGHT_OUT } from './constant.ts'
+import { affectedUpmaps } from './affected-upmaps.ts'
 import type { Incremental } from './incremental.ts'
 import type { OsdMap, UpmapItems } from './osd-map.ts'
-import { hasSamePlacementInputs, mappedOsds } from './placement.ts'
+import { mappedOsds } from './placement.ts'
 import type { Pool } from './pool.ts'
 
 /** Amends `inc`, which turns `old` into `next`, so that the resulting map has no invalid or redundant upmaps, new or existing. */
@@ -18,7 +19,7 @@ export function* withCleanUpmaps(old: OsdMap, next: OsdMap, inc: Incremental): W
   const oldPgUpmap = new Set(inc.oldPgUpmap)
   const newPgUpmapItems = new Map(inc.newPgUpmapItems)
   const oldPgUpmapItems = new Set(inc.oldPgUpmapItems)
-  for (const pg of pgsToValidate(old, next, inc)) {
+  for (const pg of yield* affectedUpmaps(old, next, inc)) {
     const items = next.pgUpmapItems.get(pg)
     const validItems = validUpmapItems(next, pg)
     if (validItems === 'none') {
@@ -30,28 +31,6 @@ export function* withCleanUpmaps(old: OsdMap, next: OsdMap, inc: Incremental): W
     yield 1
   }
   return { ...inc, newPgUpmap, oldPgUpmap, newPgUpmapItems, oldPgUpmapItems }
-}
-
-/**
- * The PGs whose upmaps must be validated again, because `inc` changes something that their validity depends on. A balanced cluster
- * has upmaps for a large share of its PGs, and an OSD that goes down, a snapshot or a new bucket affects none of them.
- */
-const pgsToValidate = (old: OsdMap, next: OsdMap, inc: Incremental): Iterable<PgKey> => {
-  const upmapTables = [next.pgUpmap, next.pgUpmapItems, next.pgUpmapPrimaries]
-  if (upmapTables.every(({ size }) => size === 0)) return []
-  const allUpmappedPgs = (): readonly PgKey[] => [
-    ...next.pgUpmap.keys(),
-    ...next.pgUpmapItems.keys(),
-    ...next.pgUpmapPrimaries.keys(),
-  ]
-  const poolIds = [...old.pools.keys(), ...inc.newPools.keys()]
-  const pools = new Set(poolIds.filter((pool) => !hasSamePlacementInputs(old, next, pool)))
-  return new Set([
-    ...(pools.size === 0 ? [] : allUpmappedPgs().filter((pg) => pools.has(poolOfPgKey(pg)))),
-    ...[inc.newPgUpmap, inc.newPgUpmapItems, inc.newPgUpmapPrimaries, inc.oldPgUpmap, inc.oldPgUpmapItems]
-      .flatMap((changed) => [...changed.keys()])
-      .filter((pg) => upmapTables.some((table) => table.has(pg))),
-  ])
 }
 
 /**
@@ -67,7 +46,7 @@ export function* withCleanPrimaries(old: OsdMap, next: OsdMap, inc: Incremental)
     oldPgUpmapPrimaries.add(pg)
   }
   const mergingPools = new Set<bigint>()
-  for (const pg of pgsToValidate(old, next, inc)) {
+  for (const pg of yield* affectedUpmaps(old, next, inc)) {
     const primary = next.pgUpmapPrimaries.get(pg)
     if (isGoneOrMerging(next, pg)) mergingPools.add(poolOfPgKey(pg))
     else if (

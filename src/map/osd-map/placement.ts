@@ -288,15 +288,21 @@ const outTestRecorder = (
   },
 })
 
-const rawOsds = (map: OsdMap, pool: Pool, poolId: bigint, seed: number): readonly number[] =>
-  createOsdChooser(map, pool, poolId)(seed)
+const choosersOf = memoize((_: OsdMap) => new Map<bigint, ReturnType<typeof createOsdChooser>>())
+
+const rawOsds = (map: OsdMap, pool: Pool, poolId: bigint, seed: number): readonly number[] => {
+  const choosers = choosersOf(map)
+  const choose = choosers.get(poolId) ?? createOsdChooser(map, pool, poolId)
+  choosers.set(poolId, choose)
+  return choose(seed)
+}
 
 const PLACEMENT_FIELDS = ['type', 'size', 'crushRule', 'flags', 'pgNum', 'pgpNum', 'pgNumPending'] as const
 
-/** Whether the pool exists in both maps, and has the same PGs and the same inputs of CRUSH there. */
-export const hasSamePlacementInputs = (a: OsdMap, b: OsdMap, poolId: bigint): boolean => {
+/** Whether the pool exists in both maps with the same PGs, rule and buckets, so that only the state of OSDs can move its PGs. */
+export const hasSameLayout = (a: OsdMap, b: OsdMap, poolId: bigint): boolean => {
   const [poolA, poolB] = [a.pools.get(poolId), b.pools.get(poolId)]
-  if (poolA === undefined || poolB === undefined || deviceStatesOf(a) !== deviceStatesOf(b)) return false
+  if (poolA === undefined || poolB === undefined) return false
   const inputOf = (map: OsdMap) => ({
     map: map.crush,
     weights: deviceStatesOf(map).weights,

@@ -14,7 +14,7 @@ import {
   type ServiceName,
   type ServicePendings,
 } from '../../service/contract.ts'
-import type { BatchClass } from '../../service/batching.ts'
+import { type BatchClass, PURGE_GROUP } from '../../service/batching.ts'
 
 /** The services and keys that the open proposal (the one still being prepared) has changed. */
 export interface Locks {
@@ -30,6 +30,9 @@ export const NO_LOCKS: Locks = { groups: new Map(), keys: new Map(), blocked: ne
 /** Special groups: a service was changed by a write that belongs to no group, or only by daemons' messages and ticks. */
 const NO_GROUP = 'none'
 const DAEMON_GROUP = 'daemons'
+
+const sharesWithDaemons = (service: ServiceName, group: string): boolean =>
+  service === 'osdmap' && group !== NO_GROUP && group !== PURGE_GROUP
 
 /** Every handler reads these services, through the options and the release. */
 const READ_BY_ALL: readonly ServiceName[] = ['monmap', 'config', 'kv']
@@ -56,7 +59,7 @@ export const withLocks = (
 /** Whether ticks and daemons' messages to `service` must wait for the next proposal, because they also read the committed state. */
 export const isLockedByClient = ({ groups }: Locks, service: ServiceName): boolean => {
   const group = groups.get(service) ?? DAEMON_GROUP
-  return service === 'osdmap' ? group === NO_GROUP : group !== DAEMON_GROUP
+  return group !== DAEMON_GROUP && !sharesWithDaemons(service, group)
 }
 
 export const withBlocked = (locks: Locks, service: ServiceName): Locks => ({
@@ -80,7 +83,8 @@ export const runUnlessConflicting = <A>(
   const lockedServices = [...groups]
     .filter(
       ([name, group]) =>
-        share === undefined || (group !== share.group && !(name === 'osdmap' && group === DAEMON_GROUP)),
+        share === undefined ||
+        (group !== share.group && !(group === DAEMON_GROUP && sharesWithDaemons(name, share.group))),
     )
     .map(([name]) => name)
   const key = keyOf(share)

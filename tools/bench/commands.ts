@@ -1,6 +1,6 @@
 /** The two tables of the pauses of commands: on an idle machine, and beside busy loops. */
 import { spawn } from 'node:child_process'
-import { CONTENDERS, PUBLISHED_TURNS_MIN, takeTurns } from './contender.ts'
+import { FAILOVER_CONTENDERS, PUBLISHED_TURNS_MIN, takeTurns } from './contender.ts'
 import { measureEtcd } from './etcd.ts'
 import { FAILOVER_ROWS, measureFailover } from './failover.ts'
 import { leaveFigures } from './figures.ts'
@@ -50,6 +50,7 @@ export const printCommandPauses = async (
   })
   const heading = `pause of commands${turns === 1 ? '' : `: median (worst) of ${turns} trials`}`
   const printed = printComparison(heading, rows, measured)
-  const isComplete = rows.length === FAILOVER_ROWS.length && CONTENDERS.every((one) => columns.includes(one))
+  const isComplete =
+    rows.length === FAILOVER_ROWS.length && FAILOVER_CONTENDERS.every((one) => columns.includes(one))
   if (isComplete && turns >= PUBLISHED_TURNS_MIN) leaveFigures(table, [printed])
 }

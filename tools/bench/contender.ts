@@ -2,18 +2,21 @@
 import type { Implementation } from '../harness/real/quorum-cluster.ts'
 import { confLines, SHORT_LEASE } from './pause/timers.ts'
 
-export type Contender = Implementation | 'short-lease'
+export type Contender = Implementation | 'short-lease' | 'short-silence'
 export const CONTENDERS: readonly Contender[] = ['ours', 'real', 'short-lease']
+/** The tables of failovers also have a tuned Monclave. */
+export const FAILOVER_CONTENDERS: readonly Contender[] = ['ours', 'short-silence', 'real', 'short-lease']
+export const SHORT_SILENCE = { monclave_silence: 0.4 }
 
 /** Results of fewer turns are printed, but not written for `make pages`. */
 export const PUBLISHED_TURNS_MIN = 5
 
 export const implementationOf = (contender: Contender): Implementation =>
-  contender === 'ours' ? 'ours' : 'real'
+  contender === 'ours' || contender === 'short-silence' ? 'ours' : 'real'
 
 /** Its lines of ceph.conf. */
 export const settingsOf = (contender: Contender): readonly string[] =>
-  contender === 'short-lease' ? confLines(SHORT_LEASE) : []
+  confLines({ ours: {}, real: {}, 'short-lease': SHORT_LEASE, 'short-silence': SHORT_SILENCE }[contender])
 
 /** Measures one after the other, `turns` times, so that a change in the machine's speed affects all alike. */
 export const takeTurns = async <C, A>(

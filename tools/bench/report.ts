@@ -11,6 +11,7 @@ export const IMPLEMENTATIONS: readonly Implementation[] = ['ours', 'real']
 export type Column = Contender | 'etcd'
 export const TITLES: Readonly<Record<Column, string>> = {
   ours: 'Monclave',
+  'short-silence': 'Monclave, short silence',
   real: 'ceph-mon 16.2.15',
   'short-lease': 'ceph-mon 16.2.15, short lease',
   etcd: 'etcd',

@@ -4,9 +4,19 @@ const EXIT_USAGE = 2
 
 /** The benchmarks that are programs of their own, and their files relative to this directory. */
 export const PROGRAMS: ReadonlyMap<string, string> = new Map([
-  ...['cluster', 'disaster', 'library', 'map', 'page', 'soak', 'steps', 'store', 'trace', 'watch'].map(
-    (name) => [name, `${name}.ts`] as const,
-  ),
+  ...[
+    'cluster',
+    'daily',
+    'disaster',
+    'library',
+    'map',
+    'page',
+    'soak',
+    'steps',
+    'store',
+    'trace',
+    'watch',
+  ].map((name) => [name, `${name}.ts`] as const),
   ['lease', 'short-lease.ts'],
   ['recorder', '../replay/cost.ts'],
   ['whatif', '../whatif/bench.ts'],

@@ -9,7 +9,7 @@
  */
 import { parseArgs } from 'node:util'
 import { printCommandPauses } from './commands.ts'
-import { CONTENDERS } from './contender.ts'
+import { CONTENDERS, FAILOVER_CONTENDERS } from './contender.ts'
 import { FAILOVER_ROWS } from './failover.ts'
 import { leaveFigures } from './figures.ts'
 import { checkNeeds, type Need } from './isolated.ts'
@@ -54,7 +54,7 @@ const printCost = async (titles: readonly string[]): Promise<void> => {
 
 const pauses = PAUSE_ROWS.filter((row) => isChosen(`I/O: ${titleOf(row)}`))
 if (!(await printPauseRows(pauses, CONTENDERS, trials, jobs))) process.exitCode = 1
-await printCommandPauses('commands', (title) => isChosen(`commands: ${title}`), CONTENDERS, trials)
+await printCommandPauses('commands', (title) => isChosen(`commands: ${title}`), FAILOVER_CONTENDERS, trials)
 const costs = LEASE_FAULTS.map(({ title }) => title).filter((title) => isChosen(`cost: ${title}`))
 if (costs.length > 0 && checkNeeds('The table cost', COST_NEEDS)) await printCost(costs)
 else if (costs.length > 0) process.exitCode = 1

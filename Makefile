@@ -108,7 +108,7 @@ simulation-judge: build ### compare the PGs of simulated OSDs with those of real
 bench: build ## compare with ceph-mon; docs/reference/figures.md lists the benchmarks: make bench [ARGS="--rows quorum"]
 	$(TSX) tools/bench/main.ts $(ARGS)
 
-spec: install ## check the TLA+ models with TLC: make spec [MODEL=name]
+spec: build ## check the TLA+ models with TLC: make spec [MODEL=name]
 	@$(NODE_TS) conformance/tlc/run.ts $(if $(TIER),--tier $(TIER)) $(MODEL)
 
 prove: install ### check the proofs in spec/proof with the tlapm in PATH: make prove [PROOF=paxos] [ARGS="--stretch 20 --threads 1"]

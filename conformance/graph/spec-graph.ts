@@ -7,6 +7,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { gunzipSync, gzipSync } from 'node:zlib'
 import * as E from 'fp-ts/lib/Either.js'
+import { writeCounterexamplePage } from '../tlc/counterexample-page.ts'
 import type { StateGraph } from '../tlc/dot.ts'
 import { SPEC } from '../tlc/manifest.ts'
 import { modelHash } from '../tlc/model-hash.ts'
@@ -82,7 +83,11 @@ export const specGraph = async (
     const { verdict } = run.right
     if (verdict._tag === 'Violated')
       return E.left(
-        `${request.module} violates ${verdict.property}:\n${counterexampleText(request.module, verdict)}`,
+        [
+          `${request.module} violates ${verdict.property}:`,
+          counterexampleText(request.module, verdict),
+          ...writeCounterexamplePage({ name: request.module, module: request.module }, verdict),
+        ].join('\n'),
       )
     if (verdict._tag !== 'Ok')
       return E.left(

@@ -158,7 +158,10 @@ export const counterexamplePage = (
 }
 
 /** Writes the page into `.cache/counterexample`. Returns a line with its path, or none for other specifications. */
-export const writeCounterexamplePage = ({ name, module }: Model, violation: Violation): readonly string[] => {
+export const writeCounterexamplePage = (
+  { name, module }: Pick<Model, 'name' | 'module'>,
+  violation: Violation,
+): readonly string[] => {
   const machine = module.startsWith('MCMonElection')
     ? 'election'
     : module.startsWith('MCMonPaxos')

@@ -2,6 +2,7 @@
 import { definitionOf } from './definition.ts'
 import { formatValue, parseState, type TlaValue } from './tla-value.ts'
 import type { TraceState } from './tlc-output.ts'
+import { wrongFields } from './wrong-field.ts'
 
 export const COLUMNS_MAX = 100
 const INDENT = ' '.repeat(6)
@@ -138,16 +139,24 @@ export const stateChanges = (before: string, after: string): readonly Change[] =
   return [...parseState(after)].sort(byName).flatMap(([name, value]) => changesOf(name, old.get(name), value))
 }
 
-/** The records that a step has added or changed, with all their fields: an empty one may have the wrong type. */
-const wholeItems = (before: string, after: string): readonly string[] => {
-  const recordsOf = (value: TlaValue): readonly string[] => {
-    if (value._tag === 'Record') return [formatValue(value)]
-    return (itemsOf(value) ?? [...(partsOf(value)?.values() ?? [])]).flatMap(recordsOf)
-  }
-  const [old = [], changed = []] = [before, after].map((state) =>
-    [...parseState(state).values()].flatMap(recordsOf),
+type TlaRecord = Extract<TlaValue, { _tag: 'Record' }>
+
+const recordsOf = (value: TlaValue): readonly TlaRecord[] =>
+  value._tag === 'Record'
+    ? [value]
+    : (itemsOf(value) ?? [...(partsOf(value)?.values() ?? [])]).flatMap(recordsOf)
+
+/** Names the wrong fields of the records that are new in the last state. Otherwise shows all their fields: an empty one may be wrong. */
+const typeErrorLines = (module: string, trace: readonly TraceState[]): readonly string[] => {
+  const [old = [], last = []] = [-2, -1].map((at) =>
+    [...parseState(trace.at(at)?.state ?? '').values()].flatMap(recordsOf),
   )
-  return [...new Set(changed)].filter((text) => !old.includes(text)).flatMap((text) => wrap(INDENT + text))
+  const oldTexts = old.map(formatValue)
+  const records = last.filter((record) => !oldTexts.includes(formatValue(record)))
+  const wrong = records.flatMap(({ fields }) => wrongFields(module, [...fields.keys()]))
+  if (wrong.length > 0 || records.length === 0) return [...new Set(wrong)]
+  const texts = [...new Set(records.map(formatValue))]
+  return ['The new records, with all their fields:', ...texts.flatMap((text) => wrap(INDENT + text))]
 }
 
 const LEGEND =
@@ -163,7 +172,8 @@ export const counterexampleText = (
 ): string => {
   const place = definitionOf(module, property)
   const broken = `${property}${place === undefined ? '' : ` (${place})`}`
-  if (trace.length < 2) return `The initial state breaks ${broken}.`
+  const typeErrors = property === 'TypeOK' ? typeErrorLines(module, trace) : []
+  if (trace.length < 2) return [`The initial state breaks ${broken}.`, ...typeErrors].join('\n')
   const steps = trace
     .slice(1)
     .map(({ action, state }, at) =>
@@ -173,10 +183,7 @@ export const counterexampleText = (
         state === '' ? [] : stateChanges(trace[at]?.state ?? state, state),
       ),
     )
-  const whole = property === 'TypeOK' ? wholeItems(trace.at(-2)?.state ?? '', trace.at(-1)?.state ?? '') : []
-  return [
-    ...(steps.some((step) => /[:,] [+-] /.test(step)) ? [LEGEND] : []),
-    ...steps,
-    ...(whole.length === 0 ? [] : ['The new records of the last step, with all their fields:', ...whole]),
-  ].join('\n')
+  return [...(steps.some((step) => /[:,] [+-] /.test(step)) ? [LEGEND] : []), ...steps, ...typeErrors].join(
+    '\n',
+  )
 }

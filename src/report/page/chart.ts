@@ -4,7 +4,7 @@
  */
 import { formatCount, el } from './dom.ts'
 import { drawScene } from './drawing.ts'
-import { computeGeometry, ROW_HEIGHT, type Geometry } from './geometry.ts'
+import { computeGeometry, GUTTER_WIDTH, ROW_HEIGHT, type Geometry } from './geometry.ts'
 import type { Rows } from './rows.ts'
 import type { Trace } from './trace.ts'
 import { styleOfMode } from './mode-style.ts'
@@ -42,7 +42,7 @@ export class Chart {
     this.choose = choose
     // Only the first rejected event of each check is marked; the others are merely blocked by it.
     this.rejected = new Set(trace.data.checks.flatMap(({ rejected }) => rejected[0]?.event ?? []))
-    this.geometry = computeGeometry(trace.eventsByMonitor.length, 0)
+    this.geometry = computeGeometry(rows.monitors, 0)
     this.pills = trace.eventsByMonitor.map(() => el('span', { class: 'pill' }))
     this.heads.append(
       ...this.pills.map((pill, monitor) => el('div', {}, el('b', {}, trace.nameOf(monitor)), ' ', pill)),
@@ -64,8 +64,10 @@ export class Chart {
     for (const row of this.rowElements.values()) row.remove()
     this.rowElements.clear()
     this.content.style.height = `${rows.count * ROW_HEIGHT}px`
+    for (const [monitor, head] of [...this.heads.children].entries())
+      head.toggleAttribute('hidden', !rows.monitors.has(monitor))
     this.reveal(this.chosen, true)
-    this.draw()
+    this.measure()
   }
 
   /** Marks an event and scrolls to it when it is not visible. */
@@ -116,7 +118,7 @@ export class Chart {
   }
 
   private measure(): void {
-    this.geometry = computeGeometry(this.trace.eventsByMonitor.length, this.list.clientWidth)
+    this.geometry = computeGeometry(this.rows.monitors, this.list.clientWidth)
     this.content.style.width = `${this.geometry.width}px`
     this.element.style.setProperty('--column', `${this.geometry.columnWidth}px`)
     for (const [event, row] of this.rowElements) this.positionLabel(event, row)
@@ -210,7 +212,7 @@ export class Chart {
 
   private positionLabel(event: number, row: HTMLElement): void {
     const { isTurned, from } = this.geometry.label(this.trace.monitorOf(event))
-    row.style.padding = isTurned ? `0 ${from}px 0 0` : `0 0 0 ${from}px`
+    row.style.padding = isTurned ? `0 ${from}px 0 ${GUTTER_WIDTH}px` : `0 0 0 ${from}px`
     row.classList.toggle('turned', isTurned)
   }
 }

@@ -31,7 +31,7 @@ const rowCentreOf = (scene: Scene, row: number): number => (row - scene.first + 
 const drawBands = (scene: Scene): string => {
   const { trace, rows, geometry, first, last } = scene
   const paths = new Paths()
-  for (let monitor = 0; monitor < trace.eventsByMonitor.length; monitor++) {
+  for (const monitor of rows.monitors) {
     const x = geometry.line(monitor)
     let from = first
     let style = styleOfMode(trace.modeAt(monitor, rows.event(first)))

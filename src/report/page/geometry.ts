@@ -2,7 +2,7 @@
 
 export const ROW_HEIGHT = 26
 /** Width of the margin left of the first monitor, which shows the events' numbers. */
-const GUTTER_WIDTH = 58
+export const GUTTER_WIDTH = 58
 /** The distance from the left edge of a monitor's column to its line. */
 const LINE_OFFSET = 14
 const COLUMN_MIN = 100
@@ -20,11 +20,16 @@ export interface Geometry {
   readonly label: (monitor: number) => { readonly isTurned: boolean; readonly from: number }
 }
 
-export const computeGeometry = (monitorCount: number, availableWidth: number): Geometry => {
-  const columnWidth = Math.max(COLUMN_MIN, Math.floor((availableWidth - GUTTER_WIDTH) / monitorCount))
-  const column = (monitor: number): number => GUTTER_WIDTH + monitor * columnWidth
+/** Only the monitors in `shown` have columns. */
+export const computeGeometry = (shown: ReadonlySet<number>, availableWidth: number): Geometry => {
+  const columnWidth = Math.max(
+    COLUMN_MIN,
+    Math.floor((availableWidth - GUTTER_WIDTH) / Math.max(1, shown.size)),
+  )
+  const column = (monitor: number): number =>
+    GUTTER_WIDTH + [...shown].filter((other) => other < monitor).length * columnWidth
   const line = (monitor: number): number => column(monitor) + LINE_OFFSET
-  const width = column(monitorCount)
+  const width = column(Infinity)
   return {
     columnWidth,
     width,

@@ -17,6 +17,7 @@ export const KINDS = {
 
 export class Rows {
   readonly events: Int32Array
+  readonly monitors: ReadonlySet<number>
 
   constructor(trace: Trace, { monitors, kind }: Filter) {
     const { events, actions } = trace.data
@@ -40,6 +41,7 @@ export class Rows {
           : isActionShown[events.action[event] ?? 0] === true
       if (isShown && monitors.has(monitor)) shownEvents.push(event)
     }
+    this.monitors = monitors
     this.events = Int32Array.from(shownEvents)
   }
 

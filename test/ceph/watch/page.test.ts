@@ -3,8 +3,15 @@ import assert from 'node:assert/strict'
 import type { Browser, Page } from 'playwright-core'
 import { barriers } from '../support/axe.ts'
 import { haveBrowser, startBrowser } from '../../../tools/harness/real/browser.ts'
+import { Links, linkSettings } from '../../../tools/harness/real/links.ts'
+import { wholeQuorum } from '../../../tools/harness/real/mon-status.ts'
 import { firstPort } from '../support/ports.ts'
-import { startQuorum, waitForQuorum, type QuorumCluster } from '../../../tools/harness/real/quorum-cluster.ts'
+import {
+  makeQuorum,
+  startQuorum,
+  waitForQuorum,
+  type QuorumCluster,
+} from '../../../tools/harness/real/quorum-cluster.ts'
 import { haveCeph } from '../support/real-mon.ts'
 
 const PORT = firstPort(import.meta.filename)
@@ -127,6 +134,40 @@ describe('the status page of a monitor', () => {
     await headline(page, 'quorum')
     cluster!.kill('c')
     await page.getByRole('alert').filter({ hasText: 'mon.c does not reply' }).waitFor()
+  })
+})
+
+describe('the status pages on both sides of a partition', () => {
+  it('show who leads, and that the former leader knows no health until the links are mended', async function () {
+    if (!haveCeph() || !haveBrowser()) this.skip()
+    const names = ['a', 'b', 'c']
+    const pagePorts = names.flatMap((name, i) => [
+      `[mon.${name}]`,
+      `monclave metrics addr = ${PAGE_PORT + i}`,
+    ])
+    const cluster = makeQuorum(PORT, ['ours', 'ours', 'ours'], [...linkSettings(PORT, names), ...pagePorts])
+    const [browser, links] = await Promise.all([startBrowser(), Links.open(cluster)])
+    const open = async (rank: number): Promise<Page> => {
+      const page = await browser.newPage({ viewport: PHONE })
+      await page.goto(`http://127.0.0.1:${PAGE_PORT + rank}/`)
+      await page.locator('h1', { hasText: '3 of 3 in quorum' }).waitFor()
+      return page
+    }
+    try {
+      for (const name of names) cluster.start(name)
+      await wholeQuorum(cluster.adminSocket, names, 60_000)
+      const [minority, majority] = [await open(0), await open(1)]
+      links.cutOff('a', false)
+      await majority.locator('h1', { hasText: '2 of 3 in quorum' }).waitFor()
+      await minority.getByText('mon.a cannot reach mon.b, mon.c').waitFor()
+      assert.match(await minority.locator('header').innerText(), /^No quorum[^]*Health is unknown since/)
+      links.mend()
+      await minority.locator('#health', { hasText: 'HEALTH_' }).waitFor()
+    } finally {
+      await browser.close()
+      links.close()
+      cluster.stop()
+    }
   })
 })
 

@@ -39,6 +39,27 @@ describe('a counterexample', () => {
     assert.deepEqual([data.brokenProperty, data.checks[0]?.rejected[0]?.event], ['OneLeader', 1])
   })
 
+  it('names a field that the type of its record lacks, and one that the record lacks', () => {
+    const names = [
+      'kind',
+      'op',
+      'epoch',
+      'to',
+      'first',
+      'last',
+      'uncommittedPn',
+      'start',
+      'values',
+      'members',
+    ]
+    const sent = state('probing', `[${names.map((name) => `${name} |-> 0`).join(', ')}]`)
+    const steps = [...trace.slice(0, 1), { action: 'Send', state: sent }]
+    assert.match(
+      counterexampleText('MCMonPaxos', { property: 'TypeOK', trace: steps }),
+      /\nThe field members is missing in Messages \(spec\/MCMonPaxos\.tla:\d+\)\.\nA new record lacks the field pn of Messages \S+$/,
+    )
+  })
+
   it('shows empty fields if it breaks TypeOK', () => {
     assert.match(
       counterexampleText('MCMonElection', { property: 'TypeOK', trace: trace.slice(0, 2) }),

@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict'
-import { epoch, proposalNumber } from '../../../../src/base/brand.ts'
+import { epoch, proposalNumber, rank } from '../../../../src/base/brand.ts'
 import { PAXOS_OP } from '../../../../src/message/mon-paxos.ts'
-import { packEffects, unpackMessage } from '../../../../src/monitor/commit/packing.ts'
+import { packEffects, sendPaxos, unpackMessage } from '../../../../src/monitor/commit/packing.ts'
 import { isPaxosMessage, paxosMessage, type PaxosMessage } from '../../../../src/paxos/message.ts'
 import { SimulatedQuorum } from '../../../../tools/harness/simulated/simulated-quorum.ts'
+import { Turn } from '../../../../src/monitor/core/turn.ts'
 
 /** A LEASE and its COMMIT have the same values in these. */
 const SHARED = ['_tag', 'op', 'epoch', 'lastCommitted', 'sentTimestamp']
@@ -13,6 +14,32 @@ const UNUSED = ['pn', 'pnFrom', 'uncommittedPn', 'latestVersion', 'values', 'fea
 const MARK = { sec: 7, nsec: 7 }
 
 describe('packing and unpacking', () => {
+  it('keep each field of a LEASE_ACK, and add none to its ACCEPT', () => {
+    const quorum = new SimulatedQuorum({ size: 3, seed: 2 })
+    quorum.startAll()
+    quorum.wait(20_000)
+    const { state } = quorum.mon(1)
+    const accept = paxosMessage(epoch(2), PAXOS_OP.ACCEPT, 0, { pn: proposalNumber(100n) })
+    const plain = paxosMessage(epoch(2), PAXOS_OP.LEASE_ACK, 0, { leaseTimestamp: MARK })
+    for (const field of Object.keys(plain).filter((name) => ![...SHARED, ...UNUSED].includes(name))) {
+      const deferredAck: PaxosMessage = { ...plain, [field]: MARK }
+      const turn = new Turn<'lease'>(
+        { ...state, lease: { ...state.lease, deferredAck } },
+        quorum.stampOf(quorum.mon(1)),
+      )
+      sendPaxos(turn, rank(0), accept, false)
+      const [packed] = turn.effects
+      assert.ok(
+        packed?._tag === 'SendToMon' && packed.message._tag === 'MMonPaxos' && isPaxosMessage(packed.message),
+      )
+      assert.deepEqual(
+        unpackMessage(packed.message, state.paxos.stored),
+        [deferredAck, accept],
+        `src/monitor/commit/packing.ts does not carry ${field}`,
+      )
+    }
+  })
+
   it('keep each field of a LEASE, and add none to its COMMIT', () => {
     const quorum = new SimulatedQuorum({ size: 3, seed: 2 })
     for (const { index } of quorum.mons) quorum.start(index)

@@ -12,6 +12,16 @@ type AdminClientError = {
 /** How long to wait for a reply. */
 const REPLY_TIMEOUT_MS = 30_000
 
+/** Tells a process that hangs from one that does not run: the kernel still accepts connections for it, until its backlog is full. */
+export const describeSilence = (path: string): Promise<'does not reply' | 'not running'> =>
+  new Promise((resolve) => {
+    const socket = connect(path, () => socket.destroy())
+    socket.once('error', ({ code }: NodeJS.ErrnoException) =>
+      resolve(code === 'EAGAIN' ? 'does not reply' : 'not running'),
+    )
+    socket.once('close', () => resolve('does not reply'))
+  })
+
 /** Sends `request` to the admin socket at `path`; returns the reply's payload. */
 export const queryAdminSocket = (
   path: string,

@@ -117,7 +117,7 @@ const reuse = async (
       `${directory} already has a cluster of ${cluster.monitors.length} with ports from ${firstPort ?? 0}; ` +
         `start it without ${launcher.optionNames}, or create another in a different directory`,
     )
-  const statuses = await Promise.all(cluster.monitors.map(queryMonitorStatus))
+  const statuses = await Promise.all(cluster.monitors.map((monitor) => queryMonitorStatus(monitor)))
   const running = statuses.find((status) => status !== undefined)
   if (running !== undefined) {
     const remedy = `If it does not run in a terminal, stop it with: kill $(cat ${shellQuote(directory)}/mon.*.pid)`

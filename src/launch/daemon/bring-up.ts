@@ -24,6 +24,7 @@ import {
   registerDaemon,
   configureForDaemons,
 } from './create-daemons.ts'
+import { restoreRatios } from './osd-faults.ts'
 import { isMemstore, type OsdStore } from './osd-store.ts'
 import { createPools } from './pools.ts'
 import type { ProcessGroup } from '../process/process-group.ts'
@@ -75,6 +76,7 @@ export const bringUpDaemons = (
   const { cluster, group, screen } = context
   const { programs, daemons, store, pools = [], rgw } = plan
   const osds = daemons.filter(({ kind }) => kind === 'osd')
+  const hasKeptOsds = osds.some(isProvisioned)
   const mkfsPromises = new Map(osds.map((osd) => [osd, createOsdStore(programs, cluster, group, osd, store)]))
   const start = async (daemon: LocalDaemon): Promise<E.Either<string, void>> => {
     const mkfsResult = await mkfsPromises.get(daemon)
@@ -106,6 +108,8 @@ export const bringUpDaemons = (
     screen.setStatus('creating and starting the daemons')
     const configured = await configureForDaemons(cluster, programs, daemons)
     if (E.isLeft(configured)) return configured
+    const restored = hasKeptOsds ? await restoreRatios(cluster) : configured
+    if (E.isLeft(restored)) return restored
     const simulationResult = await startSimulation(cluster.directory, group, !daemons.some(isProvisioned))
     if (E.isLeft(simulationResult)) return simulationResult
     const startResults = await Promise.all([...daemons.map(start), createPools(cluster, pools)])

@@ -5,6 +5,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import * as t from 'io-ts'
 import { queryAdminSocket } from '../../admin/client.ts'
+import { decodeJson, decodeJsonReply } from '../../base/decode-json.ts'
 import { runQuorumCommand } from '../../client/ceph-command.ts'
 import type { SimulationStatus } from '../../simulation/contract.ts'
 import type { DaemonKind, LocalDaemon } from './local-daemons.ts'
@@ -52,12 +53,6 @@ const PgStat = t.type({
 })
 const DaemonStatus = t.type({ state: t.string })
 
-export const decodeJson = <A>(codec: t.Decoder<unknown, A>, text: string): A | undefined => {
-  const json = E.tryCatch((): unknown => JSON.parse(text), String)
-  const value = E.flatMap(json, (found) => E.mapLeft(String)(codec.decode(found)))
-  return E.isRight(value) ? value.right : undefined
-}
-
 /** Queries monitors and daemons; returns undefined while there is no quorum. */
 export const queryClusterState = async (
   directory: string,
@@ -67,7 +62,7 @@ export const queryClusterState = async (
     runQuorumCommand(directory, ['status'], { format: 'json' }),
     Promise.all(daemons.map(({ name, adminSocket }) => queryDaemonState(name, adminSocket))),
   ])
-  const status = E.isRight(output) ? decodeJson(Status, output.right) : undefined
+  const status = decodeJsonReply(Status, output)
   if (status === undefined) return undefined
   const countInState = (kind: DaemonKind, isReady: (state: string) => boolean): number =>
     daemons.filter((daemon, i) => daemon.kind === kind && isReady(states[i] ?? '')).length
@@ -95,7 +90,7 @@ const queryPgCounts = async (
 ): Promise<ClusterState['pgs']> => {
   const options = { format: 'json', connectTimeoutS: MANAGER_TIMEOUT_S }
   const output = await runQuorumCommand(directory, ['pg', 'stat'], options)
-  const stat = E.isRight(output) ? decodeJson(PgStat, output.right) : undefined
+  const stat = decodeJsonReply(PgStat, output)
   if (stat?.pg_ready !== true) return undefined
   const { num_pgs: total, num_pg_by_state: states } = stat.pg_summary
   const countOf = (state: string): number => states.find(({ name }) => name === state)?.num ?? 0
@@ -120,10 +115,14 @@ const formatHealth = ({ status, checks }: t.TypeOf<typeof Health>): string => {
 }
 
 /** The state that a daemon reports. Only the active manager has the command `mgr_status`. */
-export const queryDaemonState = async (name: string, adminSocket: string): Promise<string | undefined> => {
+export const queryDaemonState = async (
+  name: string,
+  adminSocket: string,
+  timeoutMs?: number,
+): Promise<string | undefined> => {
   const [kind] = name.split('.')
   const prefix = kind === 'mgr' ? 'help' : kind === 'mon' ? 'mon_status' : 'status'
-  const reply = await queryAdminSocket(adminSocket, { prefix, format: 'json' })()
+  const reply = await queryAdminSocket(adminSocket, { prefix, format: 'json' }, timeoutMs)()
   if (E.isLeft(reply)) return undefined
   const text = reply.right.toString()
   if (kind === 'mgr') return text.includes('mgr_status') ? 'active' : 'standby'

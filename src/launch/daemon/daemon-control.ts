@@ -17,8 +17,12 @@ const GATEWAY_TIMEOUT_MS = 5000
 const STARTED = /^(?:active|standby|up:active|up:standby.*|leader|peon|probing)$/
 
 /** The state that the daemon reports; undefined if it does not reply. */
-export const daemonState = async (cluster: ClusterFiles, name: string): Promise<string | undefined> => {
-  if (name !== 'rgw') return queryDaemonState(name, join(cluster.directory, `ceph-${name}.asok`))
+export const daemonState = async (
+  cluster: ClusterFiles,
+  name: string,
+  timeoutMs?: number,
+): Promise<string | undefined> => {
+  if (name !== 'rgw') return queryDaemonState(name, join(cluster.directory, `ceph-${name}.asok`), timeoutMs)
   const access = gatewayAccess(cluster)
   const reply = access && (await askGateway(access, 'GET', '/', {}, GATEWAY_TIMEOUT_MS))
   // An error code is a reply too: a test may have changed the user's keys.

@@ -83,6 +83,12 @@ export const plannedDaemons = (
   )(E.mapLeft((why: string) => `${cluster.directory}: ${why}`)(ids))
 }
 
+/** The daemons that have a directory in `cluster`. */
+export const existingDaemons = ({ directory }: ClusterFiles): readonly LocalDaemon[] =>
+  START_ORDER.flatMap((kind) => KINDS[kind].ids.map((id) => makeLocalDaemon(directory, kind, id))).filter(
+    (daemon) => existsSync(daemon.directory),
+  )
+
 export const NO_REAL_OSDS =
   'simulated OSDs store no objects, so their cluster can have no other OSDs, metadata servers or gateway'
 

@@ -9,10 +9,11 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { queryAdminSocket } from '../../admin/client.ts'
 import { runQuorumCommand } from '../../client/ceph-command.ts'
 import { awakeMs } from '../../node/os/clock.ts'
-import { decodeJson, queryClusterState } from './cluster-state.ts'
+import { decodeJson } from '../../base/decode-json.ts'
+import { queryClusterState } from './cluster-state.ts'
 import { runCommands } from '../first-commands.ts'
 import type { ClusterFiles } from '../local-cluster.ts'
-import { plannedDaemons } from './local-daemons.ts'
+import { existingDaemons } from './local-daemons.ts'
 
 export const WAIT_SECONDS = 120
 const POLL_MS = 200
@@ -48,9 +49,7 @@ const askOsd = async (cluster: ClusterFiles, name: string, request: Readonly<Rec
 }
 
 const osdNamesOf = (cluster: ClusterFiles): readonly string[] =>
-  E.getOrElseW(() => [])(plannedDaemons(cluster, { mgr: undefined, osd: undefined, mds: undefined })).flatMap(
-    ({ kind, name }) => (kind === 'osd' ? name : []),
-  )
+  existingDaemons(cluster).flatMap(({ kind, name }) => (kind === 'osd' ? name : []))
 
 const upOsdsOf = ({ osds }: OsdDump): readonly string[] =>
   osds.flatMap(({ osd, up }) => (up === 1 ? `osd.${osd}` : []))
@@ -117,6 +116,23 @@ export const slow = async (cluster: ClusterFiles, name: string, seconds: number)
 const FULL_DIVISOR = 2 ** 40
 const RATIOS = ['nearfull', 'backfillfull', 'full'] as const
 
+const setRatios = (cluster: ClusterFiles, map: OsdDump, isFull: boolean): Outcome =>
+  runCommands(
+    cluster,
+    RATIOS.flatMap((name) => {
+      const ratio = map[`${name}_ratio`]
+      const isDivided = ratio * FULL_DIVISOR <= 1
+      const wanted = isFull ? ratio / FULL_DIVISOR : ratio * FULL_DIVISOR
+      return isDivided === isFull ? [] : [['osd', `set-${name}-ratio`, wanted.toFixed(30)]]
+    }),
+  )
+
+/** Undoes `full` when a cluster starts again: the osdmap has kept the ratios, and a gateway or an MDS cannot start without writes. */
+export const restoreRatios = async (cluster: ClusterFiles): Outcome => {
+  const map = await readOsdmap(cluster)
+  return E.isLeft(map) ? map : setRatios(cluster, map.right, false)
+}
+
 /** An OSD takes the largest of the three ratios for `full`. Source: ceph src/osd/OSD.cc OSDService::recalc_full_state. */
 export const full = async (cluster: ClusterFiles, isFull: boolean): Outcome => {
   if (typeof isFull !== 'boolean') return E.left(`full takes true or false, not ${String(isFull)}`)
@@ -124,13 +140,7 @@ export const full = async (cluster: ClusterFiles, isFull: boolean): Outcome => {
   const before = await readOsdmap(cluster)
   if (E.isLeft(before)) return before
   if (isFull && upOsdsOf(before.right).length === 0) return E.left('no OSD is up, so none can become full')
-  const commands = RATIOS.flatMap((name) => {
-    const ratio = before.right[`${name}_ratio`]
-    const isDivided = ratio * FULL_DIVISOR <= 1
-    const wanted = isFull ? ratio / FULL_DIVISOR : ratio * FULL_DIVISOR
-    return isDivided === isFull ? [] : [['osd', `set-${name}-ratio`, wanted.toFixed(30)]]
-  })
-  const result = await runCommands(cluster, commands)
+  const result = await setRatios(cluster, before.right, isFull)
   if (E.isLeft(result)) return result
   return awaitOsdmap(
     cluster,
@@ -175,10 +185,7 @@ const uncleanPgs = async (cluster: ClusterFiles, map: OsdDump): Promise<string |
 export const waitClean = async (cluster: ClusterFiles, seconds = WAIT_SECONDS): Outcome => {
   if (typeof seconds !== 'number' || !(seconds >= 0))
     return E.left(`the timeout must be a number of seconds, not ${String(seconds)}`)
-  const daemons = E.getOrElseW(() => [])(
-    plannedDaemons(cluster, { mgr: undefined, osd: undefined, mds: undefined }),
-  )
-  const managers = daemons.filter(({ kind }) => kind === 'mgr')
+  const managers = existingDaemons(cluster).filter(({ kind }) => kind === 'mgr')
   const hasOsds = osdNamesOf(cluster).length > 0
   if (!hasOsds && managers.length === 0)
     return E.left('the cluster has no OSDs, so its PGs never become clean')

@@ -4,7 +4,7 @@ import * as t from 'io-ts'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { trySystemCall } from '../../node/os/system-error.ts'
-import { decodeJson } from '../daemon/cluster-state.ts'
+import { decodeJsonReply } from '../../base/decode-json.ts'
 import { type GatewayAccess, gatewayAccess } from './gateway-client.ts'
 import { askGateway } from './gateway-request.ts'
 import type { ClusterFiles } from '../local-cluster.ts'
@@ -39,7 +39,7 @@ export const resetS3 = async (cluster: ClusterFiles): Outcome => {
   if (E.isLeft(first))
     return E.left(`${bucketsFile(cluster)}: ${first.left}; wait until the gateway has started`)
   const listing = await askGateway(access, 'GET', '/admin/metadata/bucket?format=json')
-  const names = E.isRight(listing) ? decodeJson(t.array(t.string), listing.right) : undefined
+  const names = decodeJsonReply(t.array(t.string), listing)
   if (names === undefined)
     return E.left(`the gateway's admin API does not list the buckets: ${E.toUnion(listing)}`)
   const failures: string[] = []

@@ -5,8 +5,8 @@
  * `user create` takes a secret key only as an argument, which every user of the machine can read. So it generates one, which is then
  * replaced through the user's metadata. Source: ceph src/rgw/rgw_metadata.cc RGWMetadataManager::put.
  */
-import * as E from 'fp-ts/lib/Either.js'
 import * as t from 'io-ts'
+import { decodeJson } from '../../base/decode-json.ts'
 import { type GatewayUser, userId } from './gateway-options.ts'
 
 /** Runs radosgw-admin with `input` on its stdin. Returns its output; undefined if it has failed. */
@@ -16,16 +16,11 @@ export type Admin = (args: readonly string[], input?: string) => Promise<string 
 const UserInfo = t.type({ keys: t.array(t.type({ access_key: t.string, secret_key: t.string })) })
 const Metadata = t.type({ data: UserInfo })
 
-const decoded = <A>(type: t.Type<A>, text: string | undefined): A | undefined => {
-  const json = E.tryCatch((): unknown => JSON.parse(text ?? ''), String)
-  return E.isRight(json) && type.is(json.right) ? json.right : undefined
-}
-
 const Zonegroup = t.type({ hostnames: t.array(t.string) })
 
 /** For releases whose `rgw_dns_name` takes only one name. Returns whether the zonegroup has `domains` now. */
 export const saveDomains = async (admin: Admin, domains: readonly string[]): Promise<boolean> => {
-  const group = decoded(Zonegroup, await admin(['zonegroup', 'get']))
+  const group = decodeJson(Zonegroup, await admin(['zonegroup', 'get']))
   if (group === undefined) return false
   if (domains.every((domain) => group.hostnames.includes(domain))) return true
   const hostnames = [...new Set([...group.hostnames, ...domains])]
@@ -53,7 +48,7 @@ export const saveIdentity = async (
   const isNew = modified === undefined
   const newArgs = [`--display-name=${displayName ?? name}`, `--access-key=${accessKey}`, '--gen-secret']
   const next = isNew ? ['user', 'create', ...args, ...newArgs] : ['caps', 'add', uid]
-  const info = decoded(
+  const info = decodeJson(
     UserInfo,
     isNew || capsArgs.length > 0 ? await admin([...next, ...capsArgs]) : modified,
   )
@@ -71,7 +66,7 @@ export const saveKeys = async (
     return true
   const key = `user:${pair.user}`
   // Only the metadata has the policies of a user that exists.
-  const metadata = isNew ? { data: info } : decoded(Metadata, await admin(['metadata', 'get', key]))
+  const metadata = isNew ? { data: info } : decodeJson(Metadata, await admin(['metadata', 'get', key]))
   if (metadata === undefined) return false
   const keys = [...metadata.data.keys.filter((other) => other.access_key !== pair.access_key), pair]
   const input = JSON.stringify({ ...metadata, key, data: { ...metadata.data, keys } })

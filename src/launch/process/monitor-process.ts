@@ -4,6 +4,7 @@ import type { ChildProcess } from 'node:child_process'
 import { createServer } from 'node:net'
 import * as t from 'io-ts'
 import { queryAdminSocket } from '../../admin/client.ts'
+import { decodeJsonReply } from '../../base/decode-json.ts'
 import { listenAt } from '../../net/early-port.ts'
 import { startProcess } from './child-process.ts'
 import { withoutOverrides } from '../environment.ts'
@@ -84,12 +85,11 @@ export const isIntactMember = (status: MonitorStatus | undefined): status is Mon
   (status?.state === 'leader' || status?.state === 'peon') && status.catching_up !== true
 
 /** Queries `mon_status` at the monitor's admin socket; undefined if there is no valid reply. */
-export const queryMonitorStatus = async ({
-  adminSocket,
-}: LocalMonitor): Promise<MonitorStatus | undefined> => {
-  const reply = await queryAdminSocket(adminSocket, { prefix: 'mon_status', format: 'json' })()
-  if (E.isLeft(reply)) return undefined
-  const json = E.tryCatch((): unknown => JSON.parse(reply.right.toString()), String)
-  const status = E.flatMap(json, (value) => E.mapLeft(String)(Status.decode(value)))
-  return E.isRight(status) ? status.right : undefined
-}
+export const queryMonitorStatus = async (
+  { adminSocket }: LocalMonitor,
+  timeoutMs?: number,
+): Promise<MonitorStatus | undefined> =>
+  decodeJsonReply(
+    Status,
+    await queryAdminSocket(adminSocket, { prefix: 'mon_status', format: 'json' }, timeoutMs)(),
+  )

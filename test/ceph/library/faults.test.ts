@@ -1,6 +1,9 @@
 /** What the examples of docs/faults.md do not show: a slow OSD, the refusals, the reset, and buckets as host names. */
 import assert from 'node:assert/strict'
 import { execFileSync, spawnSync } from 'node:child_process'
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { S3 } from '@aws-sdk/client-s3'
 import type { Cluster } from '../../../src/library/monclave.ts'
 import { startCluster } from '../../../src/library/start-cluster.ts'
@@ -82,5 +85,25 @@ describe('the faults of a test cluster', () => {
     await assert.rejects(cluster.waitClean(1), /not all PGs are clean after 1 s: .*osd\.1/)
     await cluster.start('osd.1')
     await cluster.waitClean()
+  })
+})
+
+describe('a kept cluster that was full when it stopped', () => {
+  it('takes writes after its next start', async () => {
+    const folder = mkdtempSync(join(tmpdir(), 'full-'))
+    const start = (): Promise<Cluster> =>
+      startCluster({ folder, monitors: 1, managers: 0, osds: 1, rgw: { buckets: ['data'] } })
+    let cluster = await start()
+    try {
+      await cluster.full()
+      await cluster.stop()
+      cluster = await start()
+      const s3 = new S3(cluster.s3())
+      await s3.putObject({ Bucket: 'data', Key: 'k', Body: 'v' })
+      assert.equal((await s3.listObjectsV2({ Bucket: 'data' })).KeyCount, 1)
+    } finally {
+      await cluster.stop()
+      rmSync(folder, { recursive: true })
+    }
   })
 })

@@ -77,6 +77,26 @@ describe('monclave run for scripts', () => {
     }
   })
 
+  it('does not take a monitor that hangs for one that does not run', () => {
+    const dir = ['--dir', join(directory, 'hung')]
+    assert.equal(monclave(['run', '--detach', '--port', '0', ...ONE, ...dir]).status, 0)
+    const pid = Number(
+      spawnSync('pgrep', ['-f', `ceph-mon.*${join(directory, 'hung')}`], { encoding: 'utf8' }).stdout,
+    )
+    try {
+      assert.ok(pid > 0)
+      process.kill(pid, 'SIGSTOP')
+      for (const command of ['status', 'top']) {
+        const { status, stdout } = monclave([command, ...dir])
+        assert.match(stdout, /^mon\.a .* does not reply$/m)
+        assert.equal(status, 1)
+      }
+    } finally {
+      if (pid > 0) process.kill(pid, 'SIGCONT')
+      monclave(['stop', ...dir])
+    }
+  })
+
   it('creates pools and sets options, also at a later start, and allows deletion unless an option forbids it', async () => {
     const script =
       'c="$0 bin/monclave ceph"; $c osd pool ls detail; $c osd pool rm p p --yes-i-really-really-mean-it'

@@ -8,10 +8,11 @@ const sample = (atMs: number, commit: number): Sample => ({
     {
       name: 'a',
       port: 3300,
+      state: 'leader',
       status: { name: 'a', rank: 0, state: 'leader', election_epoch: 6, quorum: [0] },
       counters: { mon: { num_sessions: 4, num_elections: 1 }, paxos: { commit } },
     },
-    { name: 'b', port: 3301, status: undefined, counters: undefined },
+    { name: 'b', port: 3301, state: 'not running', status: undefined, counters: undefined },
   ],
 })
 

@@ -1,20 +1,19 @@
 /** `monclave status`: the monitors of a local cluster and, while it runs, its daemons, pools and addresses. */
-import * as E from 'fp-ts/lib/Either.js'
 import * as t from 'io-ts'
-import { existsSync } from 'node:fs'
-import { queryAdminSocket } from '../../../admin/client.ts'
+import { describeSilence, queryAdminSocket } from '../../../admin/client.ts'
+import { decodeJsonReply } from '../../../base/decode-json.ts'
 import { printable } from '../../../base/text.ts'
 import { runQuorumCommand } from '../../../client/ceph-command.ts'
 import { daemonState } from '../../../launch/daemon/daemon-control.ts'
 import { gatewayAccess } from '../../../launch/gateway/gateway-client.ts'
 import type { LocalCluster, LocalMonitor } from '../../../launch/local-cluster.ts'
-import { plannedDaemons } from '../../../launch/daemon/local-daemons.ts'
+import { existingDaemons } from '../../../launch/daemon/local-daemons.ts'
 import { queryMonitorStatus } from '../../../launch/process/monitor-process.ts'
 import { pageUrl } from '../../../watch/access.ts'
 import { isPaused } from './daemon-command.ts'
 
 const TIMEOUT_S = 5
-const NO_COUNTS = { mgr: undefined, osd: undefined, mds: undefined }
+const TIMEOUT_MS = 1000 * TIMEOUT_S
 
 const OsdDump = t.type({
   osds: t.array(t.type({ osd: t.number, up: t.number, in: t.number, public_addr: t.string })),
@@ -29,11 +28,6 @@ const OsdDump = t.type({
   ),
 })
 
-const decodeJson = <A>(codec: t.Decoder<unknown, A>, text: E.Either<unknown, string | Buffer>) => {
-  const json = E.flatMap(text, (found) => E.tryCatch((): unknown => JSON.parse(found.toString()), String))
-  return E.getOrElseW(() => undefined)(E.flatMap(json, codec.decode))
-}
-
 const table = (cells: readonly (readonly string[])[]): readonly string[] => {
   const rows = cells.map((row) => row.map((text) => printable([text])))
   const widths = (rows[0] ?? []).map((_, i) => Math.max(...rows.map((row) => row[i]?.length ?? 0)))
@@ -44,7 +38,7 @@ const table = (cells: readonly (readonly string[])[]): readonly string[] => {
 const pageRows = async ({ name, adminSocket }: LocalMonitor) => {
   const option = async (key: string): Promise<string> => {
     const reply = await queryAdminSocket(adminSocket, { prefix: 'config get', var: key, format: 'json' })()
-    return decodeJson(t.record(t.string, t.string), reply)?.[key] ?? ''
+    return decodeJsonReply(t.record(t.string, t.string), reply)?.[key] ?? ''
   }
   const [address, token] = await Promise.all([
     option('monclave_metrics_addr'),
@@ -61,29 +55,28 @@ const describeRest = async (
   const ask = async <A>(codec: t.Decoder<unknown, A>, ...words: readonly string[]) => {
     const options = { format: 'json', connectTimeoutS: TIMEOUT_S }
     return hasQuorum
-      ? decodeJson(codec, await runQuorumCommand(cluster.directory, words, options))
+      ? decodeJsonReply(codec, await runQuorumCommand(cluster.directory, words, options))
       : undefined
   }
-  const daemons = E.getOrElseW(() => [])(plannedDaemons(cluster, NO_COUNTS))
+  const daemons = existingDaemons(cluster)
   const url = gatewayAccess(cluster)?.url
-  const names = [
-    ...daemons.filter(({ directory }) => existsSync(directory)).map(({ name }) => name),
-    ...(url === undefined ? [] : ['rgw']),
-  ]
+  const names = [...daemons.map(({ name }) => name), ...(url === undefined ? [] : ['rgw'])]
+  const stateOf = async (name: string): Promise<string> => {
+    if (await isPaused(cluster.directory, name)) return 'paused'
+    const socket = daemons.find((daemon) => daemon.name === name)?.adminSocket
+    const state = await daemonState(cluster, name, TIMEOUT_MS)
+    return state ?? (socket === undefined ? 'does not reply' : describeSilence(socket))
+  }
   const [dump, services = {}, states, pages] = await Promise.all([
     ask(OsdDump, 'osd', 'dump'),
     ask(t.record(t.string, t.string), 'mgr', 'services'),
-    Promise.all(
-      names.map(async (name) =>
-        (await isPaused(cluster.directory, name)) ? 'paused' : daemonState(cluster, name),
-      ),
-    ),
+    Promise.all(names.map(stateOf)),
     Promise.all(replying.map(pageRows)),
   ])
   const daemonRows = names.map((name, i) => {
     const osd = dump?.osds.find(({ osd: id }) => name === `osd.${id}`)
     const inMap = osd && `osdmap: ${osd.up === 1 ? 'up' : 'down'}, ${osd.in === 1 ? 'in' : 'out'}`
-    return [name, states[i] ?? 'not running', osd?.public_addr.replace(/\/\d+$/, '') ?? '', inMap ?? '']
+    return [name, states[i] ?? '', osd?.public_addr.replace(/\/\d+$/, '') ?? '', inMap ?? '']
   })
   const poolRows = (dump?.pools ?? []).map((pool) => [
     `pool ${pool.pool_name}`,
@@ -104,15 +97,15 @@ export const showStatus = async (cluster: LocalCluster, write: (text: string) =>
   const { monitors } = cluster
   const paused = await Promise.all(monitors.map(({ name }) => isPaused(cluster.directory, `mon.${name}`)))
   const statuses = await Promise.all(
-    monitors.map(async (monitor, i) => (paused[i] === true ? undefined : queryMonitorStatus(monitor))),
+    monitors.map(async (monitor, i) => (paused[i] === true ? undefined : queryMonitorStatus(monitor, TIMEOUT_MS))),
   )
-  for (const [i, { name, port }] of monitors.entries()) {
+  for (const [i, { name, port, adminSocket }] of monitors.entries()) {
     const monStatus = statuses[i]
     const state =
       monStatus === undefined
         ? paused[i] === true
           ? 'paused'
-          : 'not running'
+          : await describeSilence(adminSocket)
         : `${monStatus.state.padEnd(13)} ${monStatus.quorum.length} of ${monitors.length} in quorum`
     write(`mon.${name}  127.0.0.1:${port}  ${state}`)
   }

@@ -241,7 +241,7 @@ const awaitQuorum = async (
     statuses.every((status) => isIntactMember(status) && status.quorum.length === monitors.length)
   do {
     await sleep(POLL_MS)
-    statuses = await Promise.all(monitors.map(queryMonitorStatus))
+    statuses = await Promise.all(monitors.map((monitor) => queryMonitorStatus(monitor)))
   } while (!isComplete() && group.running('mon').length === monitors.length && awakeMs() < deadlineMs)
   if (group.isStopping() || group.running('mon').length === 0) return false
   const seconds = ((awakeMs() - startedMs) / 1000).toFixed(1)

@@ -8,7 +8,8 @@ import * as E from 'fp-ts/lib/Either.js'
 import * as t from 'io-ts'
 import { writeSync } from 'node:fs'
 import { isatty } from 'node:tty'
-import { queryAdminSocket } from '../../../admin/client.ts'
+import { describeSilence, queryAdminSocket } from '../../../admin/client.ts'
+import { decodeJsonReply } from '../../../base/decode-json.ts'
 import { printable } from '../../../base/text.ts'
 import { awakeMs } from '../../../node/os/clock.ts'
 import { runQuorumCommand } from '../../../client/ceph-command.ts'
@@ -20,8 +21,7 @@ const STDOUT = 1
 const REFRESH_INTERVAL_MS = 2000
 /** Timeout of the `health` command, which gets no reply without a quorum. */
 const HEALTH_WAIT_S = 1
-/** Replaces the last sample while the next one is late, as it is when a monitor hangs. */
-const OVERDUE_TEXT = 'health is unknown: waiting for a monitor that does not reply'
+const SOCKET_TIMEOUT_MS = 2000
 const COLUMNS_DEFAULT = 80
 const ROWS_DEFAULT = 24
 
@@ -38,28 +38,23 @@ export interface Sample {
   readonly monitors: readonly {
     readonly name: string
     readonly port: number
+    readonly state: string
     /** Undefined while the monitor does not reply. */
     readonly status: MonitorStatus | undefined
     readonly counters: t.TypeOf<typeof Counters> | undefined
   }[]
 }
 
-const fetchCounters = async ({
-  adminSocket,
-}: LocalMonitor): Promise<t.TypeOf<typeof Counters> | undefined> => {
-  const reply = await queryAdminSocket(adminSocket, { prefix: 'perf dump', format: 'json' })()
-  if (E.isLeft(reply)) return undefined
-  const json = E.tryCatch((): unknown => JSON.parse(reply.right.toString()), String)
-  const counters = E.flatMap(json, (value) => E.mapLeft(String)(Counters.decode(value)))
-  return E.isRight(counters) ? counters.right : undefined
-}
+const fetchCounters = async ({ adminSocket }: LocalMonitor): Promise<t.TypeOf<typeof Counters> | undefined> =>
+  decodeJsonReply(Counters, await queryAdminSocket(adminSocket, { prefix: 'perf dump', format: 'json' }, SOCKET_TIMEOUT_MS)())
 
 const takeSample = async ({ directory, monitors }: LocalCluster): Promise<Sample> => {
   const [health, ...monitorSamples] = await Promise.all([
     runQuorumCommand(directory, ['health'], { connectTimeoutS: HEALTH_WAIT_S }),
     ...monitors.map(async (monitor) => {
-      const [status, counters] = await Promise.all([queryMonitorStatus(monitor), fetchCounters(monitor)])
-      return { name: monitor.name, port: monitor.port, status, counters }
+      const [status, counters] = await Promise.all([queryMonitorStatus(monitor, SOCKET_TIMEOUT_MS), fetchCounters(monitor)])
+      const state = status?.state ?? (await describeSilence(monitor.adminSocket))
+      return { name: monitor.name, port: monitor.port, state, status, counters }
     }),
   ])
   return {
@@ -75,7 +70,7 @@ const COLUMN_GAP = '  '
 /** Returns the lines to display. Rates are computed since `previousSample`, if there is one. */
 export const topLines = (sample: Sample, previousSample: Sample | undefined): readonly string[] => {
   const seconds = previousSample === undefined ? 0 : (sample.atMs - previousSample.atMs) / 1000
-  const rows = sample.monitors.map(({ name, port, status, counters }, i) => {
+  const rows = sample.monitors.map(({ name, port, state, status, counters }, i) => {
     const commits = counters?.paxos.commit
     const previousCommits = previousSample?.monitors[i]?.counters?.paxos.commit
     const hasRate =
@@ -83,7 +78,7 @@ export const topLines = (sample: Sample, previousSample: Sample | undefined): re
     return [
       `mon.${name}`,
       String(port),
-      status?.state ?? 'not running',
+      state,
       status === undefined ? '' : `${status.quorum.length} of ${sample.monitors.length}`,
       String(commits ?? ''),
       hasRate ? ((commits - previousCommits) / seconds).toFixed(1) : '',
@@ -131,9 +126,7 @@ export const top = async (cluster: LocalCluster): Promise<number> => {
       draw(topLines(sample, previousSample), cluster.directory)
       previousSample = sample
       if (await quit.within(REFRESH_INTERVAL_MS)) break
-      const overdue = setTimeout(() => draw([OVERDUE_TEXT], cluster.directory), REFRESH_INTERVAL_MS)
       sample = await takeSample(cluster)
-      clearTimeout(overdue)
     } while (!quit.isRequested())
     write(LEAVE_ALTERNATE_SCREEN)
     quit.end()

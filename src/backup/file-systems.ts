@@ -2,7 +2,6 @@
  * Brings an old fsmap in line with the pools of the newest osdmap, and with the ranks that running MDSs hold.
  * Source: ceph doc/cephfs/recover-fs-after-mon-store-loss.rst.
  */
-import * as E from 'fp-ts/lib/Either.js'
 import * as t from 'io-ts'
 import { withEntry, withoutEntry } from '../base/ordered.ts'
 import { shellQuote } from '../base/shell-quote.ts'
@@ -12,6 +11,7 @@ import type { Filesystem, FsMap } from '../map/fs-map/fs-map.ts'
 import type { OsdMap } from '../map/osd-map/osd-map.ts'
 import { encodeMessage } from '../message/message.ts'
 import type { QueryDaemon } from './daemon-link.ts'
+import { decodeJson } from '../base/decode-json.ts'
 
 /** The output of an MDS's `status` command; `whoami` is the rank, or -1. Source: ceph src/mds/MDSDaemon.cc MDSDaemon::dump_status. */
 const MdsStatus = t.intersection([t.type({ whoami: t.number }), t.partial({ fs_name: t.string })])
@@ -34,8 +34,8 @@ export const queryMdsDaemons = async (
     const data = await ask({ type: ENTITY_TYPE.mds, addrs }, message, (m) =>
       m._tag === 'MCommandReply' ? m.data : undefined,
     )
-    const json = E.tryCatch((): unknown => JSON.parse(data?.toString() ?? ''), E.toError)
-    return E.isRight(json) && MdsStatus.is(json.right) ? [{ ...json.right, gid }] : []
+    const status = decodeJson(MdsStatus, data)
+    return status === undefined ? [] : [{ ...status, gid }]
   })
   return (await Promise.all(replies)).flat()
 }

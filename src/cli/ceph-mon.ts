@@ -7,7 +7,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { writeSync } from 'node:fs'
 import { printable } from '../base/text.ts'
-import { optionNameOf, OPTIONS } from '../config/option.ts'
+import { OPTIONS } from '../config/option.ts'
 import type { Options } from '../config/options.ts'
 import { RELEASE } from '../codec/type/release.ts'
 import { parseVersion } from '../map/ceph-version.ts'
@@ -28,6 +28,7 @@ import { hasStore, mkfs } from './ceph-mon/mkfs.ts'
 import { parseCrushLocationArg, runMonitor, type ProcessContext } from './ceph-mon/run-monitor.ts'
 import { runMonmapTool } from './ceph-mon/run-monmap-tool.ts'
 import { CEPH_MON_USAGE } from './ceph-mon/usage.ts'
+import { optionNameOf } from '../config/conf-file.ts'
 
 const STDOUT = 1
 const STDERR = 2

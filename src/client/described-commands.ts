@@ -3,6 +3,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import * as t from 'io-ts'
 import type { MonCommand } from '../codec/type/mon-command.ts'
 import type { MonSession } from './mon-session.ts'
+import { decodeJson } from '../base/decode-json.ts'
 
 export type DescribedCommand = Pick<MonCommand, 'signature' | 'help'>
 
@@ -20,10 +21,10 @@ const printPart = (part: t.TypeOf<typeof Part>): string =>
 
 /** Decodes the reply to `get_command_descriptions`; undefined if it is malformed. */
 export const decodeDescriptions = (data: Buffer): readonly DescribedCommand[] | undefined => {
-  const json = E.toUnion(E.tryCatch((): unknown => JSON.parse(data.toString()), String))
-  return Descriptions.is(json)
-    ? Object.values(json).map(({ sig, help }) => ({ signature: sig.map(printPart).join(' '), help }))
-    : undefined
+  const json = decodeJson(Descriptions, data)
+  return (
+    json && Object.values(json).map(({ sig, help }) => ({ signature: sig.map(printPart).join(' '), help }))
+  )
 }
 
 /** Errors: a message for the user. */

@@ -16,7 +16,6 @@ import * as E from 'fp-ts/lib/Either.js'
 import { byBytes } from '../base/ordered.ts'
 import { indexOfUnescaped } from '../base/text.ts'
 import { finishWork, type Work } from '../base/work.ts'
-import { optionNameOf } from './option.ts'
 
 /** section → key → value, as written; nothing is expanded or checked. */
 export type ConfFile = ReadonlyMap<string, ReadonlyMap<string, string>>
@@ -138,3 +137,6 @@ const parseEntry = (line: Line): E.Either<string, readonly [key: string, value: 
     return E.left(formatParseError('<empty_line>', line.number, line.text.length - rest.length + closing + 2))
   return E.right([name, unescapeText(rest.slice(1, closing)).trim()])
 }
+
+/** Normalizes an option name by replacing white space with underscores. Source: ceph src/common/ConfUtils.cc normalize_key_name. */
+export const optionNameOf = (text: string): string => text.trim().replace(/\s+/g, '_')

@@ -124,6 +124,3 @@ export const optionsForRelease = memoizeByValue((release: number): ReadonlyMap<s
 /** Looks up the option `name`, and asserts that it exists. */
 export const optionNamed = (name: string): Option =>
   expectDefined(OPTIONS.get(name), `an option named ${name}`)
-
-/** Normalizes an option name by replacing white space with underscores. Source: ceph src/common/ConfUtils.cc normalize_key_name. */
-export const optionNameOf = (text: string): string => text.trim().replace(/\s+/g, '_')

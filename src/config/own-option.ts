@@ -130,7 +130,7 @@ export const MONCLAVE_OPTIONS: readonly Option[] = [
     type: 'float',
     level: 'advanced',
     default: '300',
-    desc: 'Seconds for which a stall counts as recent. The timeout of a monitor is twice its longest recent stall; with 0, stalls lengthen no timeout.',
+    desc: 'Seconds for which a stall counts as recent. The timeout of a monitor is twice its longest recent stall of under 5 seconds; with 0, stalls lengthen no timeout.',
     min: '0',
     runtime: true,
   },

@@ -3,7 +3,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { readJson } from '../base/loose-json.ts'
 import { textOf } from '../base/text.ts'
 import { RELEASE } from '../codec/type/release.ts'
-import { optionNameOf, OPTIONS } from '../config/option.ts'
+import { OPTIONS } from '../config/option.ts'
 import { findCommand } from '../monitor/client/command/command-table.ts'
 import { ALL_COMMANDS } from '../monitor/client/command/registry.ts'
 import { isSecretArgument } from '../monitor/operator/log/secret-argument.ts'
@@ -16,6 +16,7 @@ import {
   redactSettingBytes,
   redactText,
 } from './redact-option.ts'
+import { optionNameOf } from '../config/conf-file.ts'
 
 /** Each string in a command's JSON, which may be malformed, with the field that it belongs to. */
 function* stringsOf(text: Buffer) {

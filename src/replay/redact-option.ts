@@ -6,10 +6,11 @@ import { textOf, wireBytes, wireLength } from '../base/text.ts'
 import type { Reader } from '../codec/reader.ts'
 import { MONITOR_PATH_OPTIONS } from '../config/guarded-option.ts'
 import { OPTION_RULES } from '../config/option-rule.ts'
-import { optionNameOf, OPTIONS } from '../config/option.ts'
+import { OPTIONS } from '../config/option.ts'
 import { SECRET_NAME } from '../monitor/operator/log/secret-argument.ts'
 import { splitConfigKey } from '../service/config/config-map.ts'
 import { CONFIG_PREFIX, HISTORY_PREFIX } from '../service/config/load.ts'
+import { optionNameOf } from '../config/conf-file.ts'
 
 export const PLACEHOLDER = 'x'
 

@@ -18,6 +18,8 @@ import type { MonitorState } from '../monitor/core/state.ts'
 import { NO_SYNC } from '../monitor/commit/sync/state.ts'
 import { NO_BACKUPS } from '../monitor/operator/backup/state.ts'
 import { NO_TIMECHECK } from '../monitor/quorum/clock/timecheck-state.ts'
+import { INITIAL_ADMISSION } from '../monitor/quorum/admission/state.ts'
+import { newOsdLeaderState } from '../service/osdmap/leader-state.ts'
 import { INITIAL_SERVICES } from '../service/registry.ts'
 import type { RecordedDisk } from './recorded-disk.ts'
 import { putU64, type Transaction, transactionOf } from '../store/transaction.ts'
@@ -111,6 +113,12 @@ const migratePeers = (peers: Partial<PeerState> = {}): PeerState => {
   }
 }
 
+const migratePendings = (pendings: MonitorState['pendings']): MonitorState['pendings'] =>
+  pendings && {
+    ...pendings,
+    osdmap: { ...pendings.osdmap, leaderState: { ...newOsdLeaderState(0), ...pendings.osdmap.leaderState } },
+  }
+
 const TRIMMED_SERVICES = ['mdsmap', 'mgr', 'mgrstat', 'nvmeofgw'] as const
 
 /** Restores a monitor's state from a snapshot. Parts that the recording's release did not have get their initial values. */
@@ -130,6 +138,9 @@ export const restoreState = (
         ...initialMonitor(state.config, StoreView.empty, state.monmap),
         leaderCommands: monCommands(release),
         ...state,
+        services: { ...services, auth: { ...INITIAL_SERVICES.auth, ...services.auth } },
+        pendings: migratePendings(state.pendings),
+        admission: { ...INITIAL_ADMISSION, ...state.admission },
         subscribersToUpdate: { ...NOTHING_UNSENT, ...state.subscribersToUpdate },
         sendQueues: { ...NO_SEND_QUEUES, ...state.sendQueues },
         isFirstOfTerm: state.extraOps.some(({ key }) => key === 'last_metadata'),

@@ -4,9 +4,9 @@
  *
  * Grammar: PeerMessage = JSON; a message of an unknown kind is ignored.
  */
-import * as E from 'fp-ts/lib/Either.js'
 import * as t from 'io-ts'
 import { Heartbeat } from './heartbeat.ts'
+import { decodeJson } from '../../base/decode-json.ts'
 
 const PEER_MESSAGE_BYTES_MAX = 64 << 10
 /** A heartbeat is padded to exceed Ethernet's usual MTU, so that a link which drops only large packets is down. */
@@ -35,6 +35,5 @@ export const encodePeerMessage = (peerMessage: PeerMessage): Buffer =>
  */
 export const decodePeerMessage = (padding: Buffer | undefined): PeerMessage | undefined => {
   if (padding === undefined || padding.length > PEER_MESSAGE_BYTES_MAX) return undefined
-  const json = E.tryCatch((): unknown => JSON.parse(padding.toString()), String)
-  return E.isRight(json) && PeerMessage.is(json.right) ? json.right : undefined
+  return decodeJson(PeerMessage, padding)
 }

@@ -1,9 +1,10 @@
 /** Finds the user's options that a local cluster accepts without effect. They get a warning, so that one list of options serves many clusters. */
 import { releaseName } from '../../codec/type/release.ts'
-import { IGNORED_OPTIONS, OPTIONS, optionNameOf, optionsForRelease } from '../../config/option.ts'
+import { IGNORED_OPTIONS, OPTIONS, optionsForRelease } from '../../config/option.ts'
 import type { CephPrograms } from '../ceph/ceph-programs.ts'
 import type { ClusterFiles } from '../local-cluster.ts'
 import { confValue, isModuleOption, type Settings } from './settings.ts'
+import { optionNameOf } from '../../config/conf-file.ts'
 
 interface Context {
   readonly files: ClusterFiles

@@ -3,10 +3,10 @@
  *
  * Keys: monclave_timer/services and monclave_timer/scrub, in JSON.
  */
-import * as E from 'fp-ts/lib/Either.js'
 import type * as t from 'io-ts'
 import { put } from '../../store/transaction.ts'
 import type { Turn } from '../core/turn.ts'
+import { decodeJson } from '../../base/decode-json.ts'
 
 export const TIMER_PREFIX = 'monclave_timer'
 
@@ -19,8 +19,7 @@ interface TimerRecord<A> {
 export const readTimerRecord = <A>({ state }: Turn, { key, type }: TimerRecord<A>): A | undefined => {
   const bytes = state.store.get(TIMER_PREFIX, key)
   if (bytes === undefined) return undefined
-  const json = E.tryCatch((): unknown => JSON.parse(bytes.toString()), E.toError)
-  return E.isRight(json) && type.is(json.right) ? json.right : undefined
+  return decodeJson(type, bytes)
 }
 
 /** Adds the record to the next proposal, without causing one. */

@@ -11,15 +11,15 @@ import { mayCall } from '../detection/peer/gate.ts'
 import { abstains } from './admission/marker.ts'
 import { isMoving } from './monmap/move.ts'
 
-/** The first of these that applies. From `leftOut` on, the monitor is probing. */
+/** The first of these that applies. From `withdrawn` on, the monitor is probing. */
 export type Standing =
   | 'stopped'
   | 'member'
   | 'syncing'
   /** After `quorum exit`, it stays here without voting, as Ceph's monitor does. */
   | 'electing'
-  /** The others' plan goes on without it, or its disk hangs; `left_out` in `mon_status` gives the reason. */
-  | 'leftOut'
+  /** A settled plan leaves it out, or its disk hangs; `left_out` in `mon_status` gives the reason. */
+  | 'withdrawn'
   /** The pre-vote does not let it interrupt the working quorum yet. */
   | 'postponed'
   /** Its addresses differ from those in the monmap; see monmap/move.ts. */
@@ -44,7 +44,7 @@ export const standingOf = (state: MonitorState): Standing => {
   if (phase === 'leader' || phase === 'peon') return 'member'
   if (phase === 'synchronizing') return 'syncing'
   if (phase === 'electing') return 'electing'
-  if (!mayCall(state)) return isWithdrawn(state) ? 'leftOut' : 'postponed'
+  if (!mayCall(state)) return isWithdrawn(state) ? 'withdrawn' : 'postponed'
   if (isMoving(state)) return 'moving'
   if (!isListed(state)) return 'unlisted'
   return abstains(state) ? 'abstaining' : 'eligible'

@@ -11,7 +11,7 @@ export const withRotationTimes = (before: AuthState, after: AuthState, steadyMs:
   if (after === before) return after
   const times = [...after.keys.rotating].map(([service, { maxId }]) => {
     const isUnchanged = before.keys.rotating.get(service)?.maxId === maxId
-    return [service, (isUnchanged ? before.rotatedMs?.get(service) : undefined) ?? steadyMs] as const
+    return [service, (isUnchanged ? before.rotatedMs.get(service) : undefined) ?? steadyMs] as const
   })
   return { ...after, rotatedMs: new Map(times) }
 }
@@ -24,7 +24,7 @@ export const rotationTime = (context: Context, service: number, ttlSeconds: numb
   if (expiration === undefined) return utimeOfMs(context.now)
   const isDisputed =
     earliestNow(context) < msOfUtime(expiration) && msOfUtime(expiration) <= latestNow(context)
-  const ageMs = steadyMs - (committed.auth.rotatedMs?.get(service) ?? steadyMs)
+  const ageMs = steadyMs - (committed.auth.rotatedMs.get(service) ?? steadyMs)
   return isDisputed && ageMs >= 1000 * ttlSeconds ? expiration : utimeOfMs(earliestNow(context))
 }
 

@@ -8,7 +8,7 @@ import type { Committed } from '../committed.ts'
 /** All keys and max_global_id, at version `lastCommitted`. */
 export interface AuthState extends Committed, AuthVersion {
   /** Service → when this monitor loaded its rotating keys, on the `steadyMs` clock. */
-  readonly rotatedMs?: ReadonlyMap<number, number>
+  readonly rotatedMs: ReadonlyMap<number, number>
 }
 
 export interface AuthPending {
@@ -23,7 +23,12 @@ export interface AuthPending {
   readonly healthInputsKey?: string | undefined
 }
 
-export const INITIAL_AUTH_STATE: AuthState = { firstCommitted: 0n, lastCommitted: 0n, ...NO_AUTH_VERSION }
+export const INITIAL_AUTH_STATE: AuthState = {
+  firstCommitted: 0n,
+  lastCommitted: 0n,
+  ...NO_AUTH_VERSION,
+  rotatedMs: new Map(),
+}
 
 export const withChanges = (pending: AuthPending, changes: readonly AuthChange[]): AuthPending => ({
   ...pending,

@@ -9,7 +9,6 @@
  *       cannot make monitors listen on arbitrary ports.
  * Source: ceph src/mon/MonClient.cc MonClient::handle_monmap, build_initial_monmap.
  */
-import * as E from 'fp-ts/lib/Either.js'
 import * as t from 'io-ts'
 import { type EntityAddrvec, ipOf, printAddrvec } from '../../codec/type/entity-addr.ts'
 import { HEALTH, type HealthCheck } from '../../codec/type/health.ts'
@@ -24,6 +23,7 @@ import { KV_PREFIX, withChanges } from '../kv/state.ts'
 import { withMonmap } from './change.ts'
 import { earliestNow, latestNow } from '../time.ts'
 import { storedMonmap } from './stored-map.ts'
+import { decodeJson } from '../../base/decode-json.ts'
 
 const MOVED_KEY = 'monclave/moved'
 const RECORD_TTL_MS = 30 * 86_400_000
@@ -44,11 +44,8 @@ type MoveRecord = t.TypeOf<typeof MoveRecord>
 const readMoveRecord = (store: StoreView, now: number): MoveRecord | undefined => {
   const bytes = store.get(KV_PREFIX, MOVED_KEY)
   if (bytes === undefined) return undefined
-  const json = E.tryCatch((): unknown => JSON.parse(bytes.toString()), E.toError)
-  const moveRecord = E.isRight(json) ? MoveRecord.decode(json.right) : undefined
-  return moveRecord !== undefined && E.isRight(moveRecord) && now < Date.parse(moveRecord.right.until)
-    ? moveRecord.right
-    : undefined
+  const moveRecord = decodeJson(MoveRecord, bytes)
+  return moveRecord !== undefined && now < Date.parse(moveRecord.until) ? moveRecord : undefined
 }
 
 const previousMonmaps = (store: StoreView, now: number): readonly MonMap[] =>

@@ -4,7 +4,6 @@ import { pipe } from 'fp-ts/lib/function.js'
 import { type CephArguments, parseCephArguments, parseWithCephArgs } from '../../../client/ceph-arguments.ts'
 import { readInputFile } from '../../../launch/input-files.ts'
 import { releaseOfName } from '../../../codec/type/release.ts'
-import { optionNameOf } from '../../../config/option.ts'
 import { splitArgument } from '../../../config/split-argument.ts'
 import { parseSettings } from '../../../launch/setting/settings.ts'
 import { now } from '../../../node/os/clock.ts'
@@ -12,6 +11,7 @@ import type { WhatifRequest } from '../../../whatif/evaluate.ts'
 import { isForeignStep } from '../../../whatif/procedure/procedure.ts'
 import { parseRunbook, type RunbookCommand } from '../../../whatif/runbook.ts'
 import { splitSteps } from '../../../whatif/step.ts'
+import { optionNameOf } from '../../../config/conf-file.ts'
 
 const LIST_OPTIONS = ['from', 'set', 'mon', 'steps'] as const
 const VALUE_OPTIONS = ['save', 'each', 'hold', 'clients'] as const

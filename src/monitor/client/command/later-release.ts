@@ -7,12 +7,13 @@
  * raise the release.
  */
 import { releaseName, releaseOfName } from '../../../codec/type/release.ts'
-import { optionNameOf, optionsForRelease } from '../../../config/option.ts'
+import { optionsForRelease } from '../../../config/option.ts'
 import { NEWEST_TESTED_RELEASE } from '../../../map/release.ts'
 import { parseSignature } from '../../../service/command-signature.ts'
 import type { CommandReply, ParsedCommand } from '../../../service/contract.ts'
 import { ERRNO } from '../../../service/errno.ts'
 import { findKnownCommand } from './registry.ts'
+import { optionNameOf } from '../../../config/conf-file.ts'
 
 /** The argument that names a release, for commands whose signatures do not list its choices. */
 const releaseArgumentOf = ({ prefix, fields }: ParsedCommand): unknown => {

@@ -26,11 +26,14 @@ export const JOINED_BYTES_MAX = 2048
  */
 export const TELL_JOBS_MAX = 16
 
-export const mayStartJob = ({ state }: Turn, kind: RequestJob['of'], max = JOBS_MAX): boolean =>
-  [...state.jobs.values()].filter((job) => job.of === kind).length < max
+const jobsOf = ({ state }: Turn, kind: RequestJob['of']): readonly RequestJob[] =>
+  [...state.jobs.values()].filter((job) => job.of === kind)
 
-const isFull = ({ state }: Turn, { session }: Request, kind: RequestJob['of']): boolean => {
-  const jobs = [...state.jobs.values()].filter((job) => job.of === kind)
+export const mayStartJob = (turn: Turn, kind: RequestJob['of'], max = JOBS_MAX): boolean =>
+  jobsOf(turn, kind).length < max
+
+const isFull = (turn: Turn, { session }: Request, kind: RequestJob['of']): boolean => {
+  const jobs = jobsOf(turn, kind)
   const isOwn = ({ requests }: RequestJob): boolean => {
     const first = fifoPeek(requests)
     return first !== undefined && keyOf(first.session) === keyOf(session)
@@ -62,8 +65,9 @@ export const awaitJob = (
   const { jobs } = turn.state
   const joinableJob = jobWithKey(turn, request, key)
   const canWait = request.message._tag !== 'MCommand'
-  const hasRoom = canWait ? !isFull(turn, request, kind) : mayStartJob(turn, kind, TELL_JOBS_MAX)
-  if (joinableJob === undefined && !hasRoom) {
+  const hasRoom = (): boolean =>
+    canWait ? !isFull(turn, request, kind) : mayStartJob(turn, kind, TELL_JOBS_MAX)
+  if (joinableJob === undefined && !hasRoom()) {
     if (canWait) wait(turn, { _tag: 'JobFree', of: kind }, request)
     return canWait
   }

@@ -40,7 +40,7 @@ export const handlePeerLost = (turn: Turn<'peer'>, addrs: EntityAddrvec, isRefus
 export const handleHeartbeat = (turn: Turn<'peer'>, from: number, heartbeat: Heartbeat): void => {
   const { state, steadyMs, awakeMs } = turn
   if (heartbeat.fsid !== state.config.fsid) return
-  const { monmapChangedMs = -Infinity } = state.peers
+  const { monmapChangedMs } = state.peers
   const before = linkTo(state, from)
   const isReconnecting =
     heartbeat.report.monmapEpoch > state.monmap.epoch || awakeMs - monmapChangedMs < RECONNECT_MS

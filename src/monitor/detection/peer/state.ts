@@ -22,7 +22,7 @@ export interface PeerState {
   readonly load: Load
   readonly pace: Pace
   /** When this monitor last got a new monmap; see `isReconnecting` in detector/link.ts. */
-  readonly monmapChangedMs?: number
+  readonly monmapChangedMs: number
   readonly disk: Disk
   /** Whether the timers `disk` and `report` are running. */
   readonly isDiskWatched: boolean
@@ -56,6 +56,7 @@ export const NO_PEERS: PeerState = {
   roundDueMs: Infinity,
   load: NO_LOAD,
   pace: FIRST_PACE,
+  monmapChangedMs: -Infinity,
   disk: FAST_DISK,
   isDiskWatched: false,
   isReportDue: false,

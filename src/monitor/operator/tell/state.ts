@@ -12,5 +12,5 @@ export interface MessengerQuery {
 
 export interface TellState {
   /** Oldest first. Each has its MessengerMeasured in the event queue, which limits their number. */
-  readonly messengerQueries?: readonly { readonly query: MessengerQuery; readonly requester: Requester }[]
+  readonly messengerQueries: readonly { readonly query: MessengerQuery; readonly requester: Requester }[]
 }

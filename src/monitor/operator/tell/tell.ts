@@ -78,7 +78,7 @@ const respond = (
   if (!('after' in outcome)) sendOutput(turn, requester, outcome)
   else if (typeof outcome.after === 'string') requestBackup(turn, outcome.after, requester)
   else {
-    const { messengerQueries = [] } = turn.state
+    const { messengerQueries } = turn.state
     turn.update({ messengerQueries: [...messengerQueries, { query: outcome.after, requester }] })
     turn.emit({ _tag: 'MeasureMessenger', withTcpInfo: outcome.after.withTcpInfo })
   }
@@ -99,7 +99,7 @@ export const handleMessengerReport = (
   turn: Turn<'tell' | 'backup' | 'request'>,
   report: MessengerReport,
 ): void => {
-  const [oldest, ...messengerQueries] = turn.state.messengerQueries ?? []
+  const [oldest, ...messengerQueries] = turn.state.messengerQueries
   if (oldest === undefined) return
   turn.update({ messengerQueries })
   const { query, requester } = oldest

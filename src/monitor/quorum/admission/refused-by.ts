@@ -9,9 +9,7 @@ import { updateAdmission } from './update.ts'
 
 /** A peer repeats its refusal at each attempt, so an old one has ended. */
 export const refusalsByPeers = ({ state: { admission, config }, steadyMs }: Turn): readonly RefusalByPeer[] =>
-  [...(admission.refusedBy?.values() ?? [])].filter(({ heardMs }) =>
-    isRecent(heardMs, steadyMs, config.options),
-  )
+  [...admission.refusedBy.values()].filter(({ heardMs }) => isRecent(heardMs, steadyMs, config.options))
 
 export const recordRefusalBy = (turn: Turn<'quorum'>, addrs: EntityAddrvec, why: string): void => {
   const refusals = [...refusalsByPeers(turn), { addrs, why, heardMs: turn.steadyMs }]
@@ -21,8 +19,7 @@ export const recordRefusalBy = (turn: Turn<'quorum'>, addrs: EntityAddrvec, why:
 /** The peer has admitted this monitor, or has exited. */
 export const forgetRefusalBy = (turn: Turn<'quorum'>, addrs: EntityAddrvec): void => {
   const { refusedBy } = turn.state.admission
-  if (refusedBy !== undefined && refusedBy.size > 0)
-    updateAdmission(turn, { refusedBy: withoutEntry(refusedBy, printAddrvec(addrs)) })
+  if (refusedBy.size > 0) updateAdmission(turn, { refusedBy: withoutEntry(refusedBy, printAddrvec(addrs)) })
 }
 
 export const recordHandshakeFailure = (

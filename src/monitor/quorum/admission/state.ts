@@ -31,7 +31,7 @@ export interface AdmissionState {
   readonly replied: ReadonlySet<string>
   readonly refused: RefusedPeers
   /** The peers that refuse this monitor, by their addresses. */
-  readonly refusedBy?: ReadonlyMap<string, RefusalByPeer>
+  readonly refusedBy: ReadonlyMap<string, RefusalByPeer>
   /** The `steadyMs` at which a refused peer last reported a quorum that is a majority of this monitor's monmap. */
   readonly outvotedMs: number | undefined
   /** Whether this monitor abstained when its last quorum formed, and still does. It saves each step a read of the store. */
@@ -43,6 +43,7 @@ export const INITIAL_ADMISSION: AdmissionState = {
   peers: new Map(),
   replied: new Set(),
   refused: new Map(),
+  refusedBy: new Map(),
   outvotedMs: undefined,
   isAbstainingMember: false,
   blocked: undefined,

@@ -16,12 +16,12 @@ export interface TimecheckState {
   /** Rank → round-trip time in seconds, averaged. */
   readonly latencies: ReadonlyMap<number, number>
   readonly roundsSinceClean: number
-  /** The leader's `steppedMs` when the last round began. */
-  readonly steppedAtRoundMs?: number
+  /** The leader's `steppedMs` when the last round began; undefined before the first. */
+  readonly steppedAtRoundMs: number | undefined
   /** Rank → the wall clock in this round, as an offset from `bootMs`. A peon has only its own. */
   readonly offsetsMs: ReadonlyMap<number, number>
   /** The result of the last complete round, also of an earlier quorum; see majority-time.ts. */
-  readonly majority?: OffsetRange | undefined
+  readonly majority: OffsetRange | undefined
 }
 
 export const NO_TIMECHECK: TimecheckState = {
@@ -30,5 +30,7 @@ export const NO_TIMECHECK: TimecheckState = {
   skews: new Map(),
   latencies: new Map(),
   roundsSinceClean: 0,
+  steppedAtRoundMs: undefined,
   offsetsMs: new Map(),
+  majority: undefined,
 }

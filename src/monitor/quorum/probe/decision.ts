@@ -31,7 +31,7 @@ export const REPLY_DECISIONS: Readonly<
   member: 'ignore',
   syncing: 'ignore',
   electing: 'learn',
-  leftOut: { ahead: 'sync', member: 'postpone', voter: 'postpone', other: 'postpone' },
+  withdrawn: { ahead: 'sync', member: 'postpone', voter: 'postpone', other: 'postpone' },
   postponed: { ahead: 'sync', member: 'postpone', voter: 'postpone', other: 'postpone' },
   // The quorum first updates the monmap. Votes would only disturb Ceph's monitors, which cannot reply to the new address.
   moving: { ahead: 'sync', member: 'wait', voter: 'callIfMajority', other: 'wait' },

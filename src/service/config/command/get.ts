@@ -2,7 +2,7 @@
 import { finishWork } from '../../../base/work.ts'
 import { parseEntityName, ENTITY_TYPE, type EntityName } from '../../../codec/type/entity-name.ts'
 import { defaultValue, printOptionValue } from '../../../config/option-value.ts'
-import { type Option, optionNameOf } from '../../../config/option.ts'
+import { type Option } from '../../../config/option.ts'
 import { serviceCommand } from '../../command.ts'
 import type { CommandReply, Context } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
@@ -11,6 +11,7 @@ import { entityConfig, type EntityValue, NO_LOCATION, entityLocationOf } from '.
 import { findOption, hasFlag, isRuntime, unknownOption } from '../known-option.ts'
 import { maskJson, printValues } from '../print.ts'
 import { specialOptionError } from './set.ts'
+import { optionNameOf } from '../../../config/conf-file.ts'
 
 export const configGet = serviceCommand({
   service: 'config',

@@ -1,5 +1,4 @@
 /** `config rm <who> <name>`. Source: ceph src/mon/ConfigMonitor.cc ConfigMonitor::prepare_command. */
-import { optionNameOf } from '../../../config/option.ts'
 import { serviceCommand } from '../../command.ts'
 import { replied, done } from '../../reply.ts'
 import {
@@ -13,6 +12,7 @@ import {
 } from '../config-map.ts'
 import { prepareChanges } from '../prepare.ts'
 import { unrecognizedTargetError } from './set.ts'
+import { optionNameOf } from '../../../config/conf-file.ts'
 
 const hasValue = (map: ConfigMap, { section, mask }: ConfigTarget, name: string): boolean =>
   sectionNamed(map, section).some((one) => one.name === name && printMask(one.mask) === printMask(mask))

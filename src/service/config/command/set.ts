@@ -1,6 +1,5 @@
 /** `config set <who> <name> <value> [--force]`. Source: ceph src/mon/ConfigMonitor.cc ConfigMonitor::prepare_command. */
 import * as E from 'fp-ts/lib/Either.js'
-import { optionNameOf } from '../../../config/option.ts'
 import { OUT_OF_RANGE, printOptionValue } from '../../../config/option-value.ts'
 import { serviceCommand } from '../../command.ts'
 import type { CommandReply, Context } from '../../contract.ts'
@@ -10,6 +9,7 @@ import { configKey, parseTrimmedTarget } from '../config-map.ts'
 import { findOption, hasFlag, parseStoredValue } from '../known-option.ts'
 import { locksEverybodyOut, storedOptionNotice, whyNotStored, whyUnusable } from '../option-notice.ts'
 import { prepareChanges } from '../prepare.ts'
+import { optionNameOf } from '../../../config/conf-file.ts'
 
 export const configSet = serviceCommand({
   service: 'config',

@@ -35,7 +35,7 @@ describe('the standing of a monitor', () => {
     member: () => peon,
     syncing: () => ({ ...probing, phase: 'synchronizing' }),
     electing: () => ({ ...probing, phase: 'electing' }),
-    leftOut: () => ({ ...probing, peers: { ...probing.peers, mode: 'withdrawn' } }),
+    withdrawn: () => ({ ...probing, peers: { ...probing.peers, mode: 'withdrawn' } }),
     postponed: () => ({ ...probing, peers: { ...probing.peers, join: 'rejected' } }),
     moving: () => ({
       ...probing,
@@ -69,7 +69,7 @@ describe('the standing of a monitor', () => {
     ['member', 'nothing', 'nothing', 'nothing'],
     ['syncing', 'nothing', 'nothing', 'nothing'],
     ['electing', 'nothing', 'nothing', 'nothing'],
-    ['leftOut', 'synchronizing', 'PostponeJoin', 'PostponeJoin'],
+    ['withdrawn', 'synchronizing', 'PostponeJoin', 'PostponeJoin'],
     ['postponed', 'synchronizing', 'PostponeJoin', 'PostponeJoin'],
     ['moving', 'synchronizing', 'nothing', 'electing'],
     ['unlisted', 'synchronizing', 'MMonJoin', 'electing'],
@@ -92,7 +92,7 @@ describe('the standing of a monitor', () => {
     [/a monitor votes/, STATES.electing],
     [/has the role/, () => ({ ...peon, election: probing.election })],
     [/the leader of the quorum/, () => ({ ...peon, rank: A })],
-    [/has withdrawn/, () => ({ ...peon, peers: STATES.leftOut().peers })],
+    [/has withdrawn/, () => ({ ...peon, peers: STATES.withdrawn().peers })],
   ] as const)
     it(`is asserted: ${message.source}`, () => assert.throws(() => assertStanding(contradictory()), message))
 

@@ -98,7 +98,7 @@ export const divergencePage = (): string => `# Differences from Ceph's monitor
 This page lists the intended differences, by subject and by effect. Others probably remain; please report them. The largest differences
 are also explained elsewhere: [leases, failure detection and the pre-vote](../leases.md), [abstention](../guarantees.md#faults-of-a-store), and
 [health checks](../troubleshooting.md#health-checks) such as \`MON_LINK_FAULT\`.
-[releases.md](../releases.md#differences-within-a-release) covers point releases. \`make pages\` generates this page from
+[releases.md](features.md#differences-within-a-release) covers point releases. \`make pages\` generates this page from
 comments in the source.
 
 ${SUBJECTS.map(([title]) => section(title)).join('\n\n')}

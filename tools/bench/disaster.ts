@@ -166,6 +166,7 @@ const figures: readonly (readonly [heading: string, target: string, cell: (outco
   ['elections in total, and after the quorum was complete', '0 after', ({ elections }) => elections],
   ['memory of the busiest monitor', '', ({ memory }) => memory],
   ['CPU time of all monitors', '', ({ processor }) => processor],
+  ["the simulated daemons' share of the CPU time", '', ({ daemons }) => daemons],
   ['bytes sent by all monitors', '', ({ sent }) => sent],
 ]
 const tables: Table[] = []

@@ -7,7 +7,7 @@ import { LONG_MS } from '../../src/watch/long-steps.ts'
 import { monStatus } from '../harness/real/mon-status.ts'
 import type { Implementation, QuorumCluster } from '../harness/real/quorum-cluster.ts'
 import type { Fleet } from '../light/fleet.ts'
-import { pidOf, type Cell } from './report.ts'
+import { cpuMsOfProcess, pidOf, type Cell } from './report.ts'
 import { growth, peakMiB, processorMs, resetPeakMemory, sentBytes, tcpShortages } from './usage.ts'
 
 export interface Scene {
@@ -40,6 +40,8 @@ export interface Outcome {
   readonly elections: Cell
   readonly memory: Cell
   readonly processor: Cell
+  /** The share of the simulated daemons in their and the monitors' CPU time. */
+  readonly daemons: Cell
   readonly sent: Cell
 }
 
@@ -52,6 +54,7 @@ export const NOT_REACHED: Outcome = {
   elections: NO_CELL,
   memory: NO_CELL,
   processor: NO_CELL,
+  daemons: NO_CELL,
   sent: NO_CELL,
 }
 
@@ -343,6 +346,8 @@ export const endure = async (disaster: Disaster, scene: Scene): Promise<Outcome>
   resetPeakMemory(scene.cluster)
   const sentBefore = await sentBytes(scene.cluster)
   const processorBefore = processorMs(scene.cluster)
+  const fleetSeconds = (): number => scene.fleet.pids.reduce((sum, pid) => sum + cpuMsOfProcess(pid), 0) / 1000
+  const fleetBefore = fleetSeconds()
   const shortagesBefore = tcpShortages()
   const { boots } = scene.fleet.counts
   const unnoticed = await disaster.strike(scene)
@@ -362,6 +367,7 @@ export const endure = async (disaster: Disaster, scene: Scene): Promise<Outcome>
   if (late > 0) tellElections(scene)
   const mib = peakMiB(scene.cluster)
   const processor = growth(processorBefore, processorMs(scene.cluster)) / 1000
+  const daemons = 100 / (1 + processor / (fleetSeconds() - fleetBefore))
   const sentMB = growth(sentBefore, await sentBytes(scene.cluster)) / 1e6
   return {
     isWhole,
@@ -371,6 +377,7 @@ export const endure = async (disaster: Disaster, scene: Scene): Promise<Outcome>
     elections: { text: `${all}, ${late} after`, figure: late },
     memory: { text: `${mib.toFixed(0)} MiB`, figure: mib },
     processor: { text: `${processor.toFixed(1)} s`, figure: processor },
+    daemons: { text: `${daemons.toFixed(0)} %`, figure: daemons },
     sent: { text: `${sentMB.toFixed(1)} MB`, figure: sentMB },
   }
 }

@@ -51,16 +51,18 @@ export const residentOf = (cluster: QuorumCluster, name: string): string =>
   `${residentMiB(cluster, name).toFixed(0)} MiB`
 
 /**
- * Processor time of a monitor's threads, ms, as the scheduler measures it. `/proc/PID/stat` would show several times as
+ * Processor time of a process's threads, ms, as the scheduler measures it. `/proc/PID/stat` would show several times as
  * much for a process that mostly runs timers: it is sampled at clock ticks, which is when timers run.
  */
-export const cpuMsOf = (cluster: QuorumCluster, name: string): number => {
-  const tasks = `/proc/${pidOf(cluster, name)}/task`
+export const cpuMsOfProcess = (pid: string | number): number => {
+  const tasks = `/proc/${pid}/task`
   const nanoseconds = readdirSync(tasks).map((task) =>
     Number(readFileSync(`${tasks}/${task}/schedstat`, 'utf8').split(' ')[0]),
   )
   return nanoseconds.reduce((sum, each) => sum + each, 0) / 1e6
 }
+
+export const cpuMsOf = (cluster: QuorumCluster, name: string): number => cpuMsOfProcess(pidOf(cluster, name))
 
 /** The memory of every monitor; the largest is compared. */
 export const memoryRow = (title: string, target: string, field?: 'RssAnon'): Row => ({

@@ -40,5 +40,6 @@ export const ofRuns = (runs: readonly Outcome[]): Outcome =>
     ),
     memory: medianCell(runs.map(({ memory }) => memory)),
     processor: medianCell(runs.map(({ processor }) => processor)),
+    daemons: medianCell(runs.map(({ daemons }) => daemons)),
     sent: medianCell(runs.map(({ sent }) => sent)),
   }

@@ -91,6 +91,10 @@ export class Fleet {
     }
   }
 
+  get pids(): readonly number[] {
+    return this.members.flatMap(({ process }) => process.pid ?? [])
+  }
+
   get isWhole(): boolean {
     const { active, served, managers } = this.counts
     return active === this.size.osds && served === this.size.clients && managers === 1

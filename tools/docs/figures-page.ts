@@ -107,14 +107,14 @@ ${BENCHMARKS.map(section).join('\n\n')}
 ${wrapped(
   'Starting and stopping `monclave run --release tentacle --rgw-tls --rgw-bucket data --managers 0` takes 5.2 s of CPU time. When the ' +
     'cluster is ready, its processes have 390 MB of memory, as the sum of their proportional set sizes. These are medians of three ' +
-    'runs on two cores of an AMD EPYC, from `time` and `/proc/PID/smaps_rollup`.',
+    'runs on two cores of an AMD EPYC, from `time` and `/proc/PID/smaps_rollup`, recorded on 2027-01-04 in commit 32fb2797.',
 )}
 
 ## Traces
 
 ${wrapped(
   'On two busy cores, checking the 7,901 commits of `make conformance-hour` takes 7.6 minutes of CPU time, and 1 GB of memory. In ' +
-    "that run, tracing lowers one client's rate of writes by about 10 %, and raises the CPU time per write by up to 26 %.",
+    "that run, tracing lowers one client's rate of writes by about 10 %, and raises the CPU time per write by up to 26 %. These figures were recorded on 2027-01-03 in commit e9d54bd8.",
 )}
 
 ## Other benchmarks

@@ -152,6 +152,19 @@ describe('the HTML trace viewer, in a browser', () => {
     await page.close()
   })
 
+  it('gives a hidden monitor no column, and keeps labels off the numbers in a narrow window', async () => {
+    const file = join(directory, 'narrow.html')
+    await checkedPage('narrow', await recorded(), file)
+    const page = await open(file)
+    await page.setViewportSize({ width: 390, height: 800 })
+    await page.getByRole('checkbox', { name: 'mon.a' }).uncheck()
+    deepEqual(await page.locator('.heads b:visible').allInnerTexts(), ['mon.b', 'mon.c'])
+    const [rows, labels] = [await page.locator('.row').all(), await page.locator('.row .label').all()]
+    const left = (await rows[0]?.boundingBox())?.x ?? NaN
+    for (const label of labels.slice(0, 20)) ok(((await label.boundingBox())?.x ?? NaN) >= left + 50)
+    await page.close()
+  })
+
   it('follows links to events, and returns to the previous event with the back button', async () => {
     const page = await open(join(directory, 'good.html'))
     const before = page.getByRole('heading', { name: 'StartElection on mon.a' })

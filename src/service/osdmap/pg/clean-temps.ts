@@ -109,7 +109,8 @@ const primePgTemp = (old: OsdMap, next: OsdMap, pg: PgKey): readonly number[] | 
  * has missed writes; the PG's primary requests a new pg_temp when it needs the OSD (src/osd/PeeringState.cc Active::react(MNotifyRec)).
  *
  * Differs (timing): The monitor rewrites (primes) a pg_temp only when one of its OSDs comes up. Unless it is busy, Ceph's monitor
- * also does so when one of the OSDs goes down or the PG moves, so that the same OSDs keep serving the PG.
+ * also does so when one of the OSDs goes down or the PG moves, so that the same OSDs keep serving the PG. That needs a mapping of all
+ * PGs in each epoch, which is most of what an epoch costs Ceph. Here the PG's primary requests the pg_temp, as it does when Ceph runs out of time.
  */
 export function* withPrimedTemps(old: OsdMap, next: OsdMap, inc: Incremental): Work<Incremental> {
   if (inc.newUpClient.size === 0) return inc

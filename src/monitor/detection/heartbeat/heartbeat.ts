@@ -12,7 +12,7 @@ import { minQuorum } from '../../../map/mon-map/rank.ts'
 import { describeLink, type LinkStatus } from '../../../service/health/link.ts'
 import { usesFastTimeouts } from '../../lease/option.ts'
 import { moveClients } from '../peer/client.ts'
-import { isEnabled, reportsOf } from '../peer/support.ts'
+import { isEnabled, isListedByName, reportsOf } from '../peer/support.ts'
 import { shortenVoteWait } from '../../quorum/election/vote-wait.ts'
 import { reviewPace } from '../peer/pace.ts'
 import type { Turn } from '../../core/turn.ts'
@@ -45,7 +45,7 @@ const logLinks = (turn: Turn, { names, links }: LinkReport, last: LinkReport | u
 export const renewReport = (turn: Turn<'peer'>): void => {
   const { state } = turn
   const { report: last } = state.peers
-  if (state.phase === 'shutdown' || state.monmap.ranks[state.rank] !== state.config.name) return
+  if (state.phase === 'shutdown' || !isListedByName(state)) return
   if (last === undefined && !hasPeers(state)) return
   const { report, supportedRounds } = nextReport(turn)
   const hasChanged = last === undefined || !isSameReport(report, last)

@@ -25,10 +25,13 @@ export const programOf = (state: MonitorState, rank: number): 'current' | 'other
 export const isCephMon = (state: MonitorState, name: string): boolean =>
   programOf(state, state.monmap.ranks.indexOf(name)) === 'ceph'
 
+/** A monitor may have a rank without that: the first quorum lists a monitor that it has not met as `noname-c`, by its address. */
+export const isListedByName = ({ monmap, rank, config }: MonitorState): boolean => monmap.ranks[rank] === config.name
+
 /** Why this monitor takes no part in the pre-vote, which needs all monitors of the monmap to support it. */
 const whyDisabled = (state: MonitorState): string | undefined => {
-  const { rank, monmap } = state
-  if (rank < 0) return 'this monitor is not in the monmap'
+  const { monmap } = state
+  if (!isListedByName(state)) return 'this monitor is not in the monmap'
   const [moved] = acceptedMoves(state).keys()
   if (moved !== undefined) return `the new address of mon.${moved} is not committed yet`
   const other = peerRanks(state).find((peer) => programOf(state, peer) !== 'current')

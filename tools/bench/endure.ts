@@ -346,7 +346,8 @@ export const endure = async (disaster: Disaster, scene: Scene): Promise<Outcome>
   resetPeakMemory(scene.cluster)
   const sentBefore = await sentBytes(scene.cluster)
   const processorBefore = processorMs(scene.cluster)
-  const fleetSeconds = (): number => scene.fleet.pids.reduce((sum, pid) => sum + cpuMsOfProcess(pid), 0) / 1000
+  const fleetSeconds = (): number =>
+    scene.fleet.pids.reduce((sum, pid) => sum + cpuMsOfProcess(pid), 0) / 1000
   const fleetBefore = fleetSeconds()
   const shortagesBefore = tcpShortages()
   const { boots } = scene.fleet.counts

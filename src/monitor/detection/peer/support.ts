@@ -26,7 +26,8 @@ export const isCephMon = (state: MonitorState, name: string): boolean =>
   programOf(state, state.monmap.ranks.indexOf(name)) === 'ceph'
 
 /** A monitor may have a rank without that: the first quorum lists a monitor that it has not met as `noname-c`, by its address. */
-export const isListedByName = ({ monmap, rank, config }: MonitorState): boolean => monmap.ranks[rank] === config.name
+export const isListedByName = ({ monmap, rank, config }: MonitorState): boolean =>
+  monmap.ranks[rank] === config.name
 
 /** Why this monitor takes no part in the pre-vote, which needs all monitors of the monmap to support it. */
 const whyDisabled = (state: MonitorState): string | undefined => {

@@ -297,7 +297,7 @@ const rawOsds = (map: OsdMap, pool: Pool, poolId: bigint, seed: number): readonl
   return choose(seed)
 }
 
-const PLACEMENT_FIELDS = ['type', 'size', 'crushRule', 'flags', 'pgNum', 'pgpNum', 'pgNumPending'] as const
+const PLACEMENT_FIELDS = ['type', 'size', 'crushRule', 'pgNum', 'pgpNum', 'pgNumPending'] as const
 
 /** Whether the pool exists in both maps with the same PGs, rule and buckets, so that only the state of OSDs can move its PGs. */
 export const hasSameLayout = (a: OsdMap, b: OsdMap, poolId: bigint): boolean => {
@@ -310,6 +310,7 @@ export const hasSameLayout = (a: OsdMap, b: OsdMap, poolId: bigint): boolean => 
   })
   return (
     PLACEMENT_FIELDS.every((field) => poolA[field] === poolB[field]) &&
+    ((poolA.flags ^ poolB.flags) & POOL_FLAG.HASHPSPOOL) === 0n &&
     [a, b].every((map) => ruleOfPool(map, poolA) === poolA.crushRule) &&
     hasSameSubtrees(inputOf(a), inputOf(b), poolA.crushRule)
   )

@@ -107,6 +107,7 @@ describe('an upmap', () => {
       () => ({ prefix: random.pick(['osd in', 'osd out']), ids: [String(osd())] }),
       () => ({ prefix: 'osd create' }),
       () => ({ prefix: 'osd pool mksnap', pool: 'p', snap: `s${osd()}` }),
+      () => ({ ...setPool('hashpspool', random.pick([true, false])), yes_i_really_mean_it: true }),
       () => setPool('size', random.pick([2, 3])),
       () => setPool('pgp_num_actual', random.pick([4, 16])),
       () => setPool('crush_rule', random.pick(['any', 'replicated_rule'])),

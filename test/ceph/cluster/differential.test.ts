@@ -66,7 +66,11 @@ for (const ceph of releases)
 
     it('send a manager its messages in the same order after a restart', async () => {
       const steps = [
-        ...['a', 'b'].map((key) => ({ prefix: 'config-key set', key: `mgr/${key}`, val: 'x'.repeat(60_000) })),
+        ...['a', 'b'].map((key) => ({
+          prefix: 'config-key set',
+          key: `mgr/${key}`,
+          val: 'x'.repeat(60_000),
+        })),
         { prefix: 'mon restart' },
         { prefix: 'osd set', key: 'noout' },
       ]
@@ -114,7 +118,8 @@ for (const ceph of releases)
       it("mark an OSD out at the same time after its host's `noout`, and serve it again after `auth rm` @nightly", async () => {
         const scenarios = SCENARIOS.filter(({ name }) => ['noout/host', 'key/removed'].includes(name))
         assert.equal(scenarios.length, 2)
-        for (const scenario of scenarios) assert.deepEqual((await runScenario(ceph, port, scenario)).differences, [])
+        for (const scenario of scenarios)
+          assert.deepEqual((await runScenario(ceph, port, scenario)).differences, [])
       })
 
     if (ceph === releases.at(-1))

@@ -7,7 +7,12 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { until } from '../../../tools/harness/real/daemons.ts'
 import { judgeTimes, ROUNDS } from '../../ceph/support/disaster-tools.ts'
 import { startQuorum, waitForQuorum } from '../../../tools/harness/real/quorum-cluster.ts'
-import { instancesOf, startDaemons, startWriters, WORKING_SETTINGS } from '../../ceph/support/working-cluster.ts'
+import {
+  instancesOf,
+  startDaemons,
+  startWriters,
+  WORKING_SETTINGS,
+} from '../../ceph/support/working-cluster.ts'
 
 const PORT = 3300
 const FIRST = '127.0.0.1'

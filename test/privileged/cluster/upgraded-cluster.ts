@@ -9,7 +9,11 @@ import { expectDefined } from '../../../src/base/assert.ts'
 import { type CephRelease, cephReleases, runProgram } from '../../../tools/harness/real/ceph-release.ts'
 import { DAEMON_SETTINGS, type DaemonKind, Daemons } from '../../../tools/harness/real/daemons.ts'
 import { wholeQuorum } from '../../../tools/harness/real/mon-status.ts'
-import { type MonitorProgram, type QuorumCluster, startQuorum } from '../../../tools/harness/real/quorum-cluster.ts'
+import {
+  type MonitorProgram,
+  type QuorumCluster,
+  startQuorum,
+} from '../../../tools/harness/real/quorum-cluster.ts'
 
 const WAIT_MS = 300_000
 export const STEP_MS = 4 * WAIT_MS
@@ -87,7 +91,10 @@ export class UpgradedCluster {
   }
 
   /** Sends a command as a manager's module does, without the checks of the `ceph` program. */
-  async send(prefix: string, args: object = {}): Promise<readonly [code: number, output: string, text: string]> {
+  async send(
+    prefix: string,
+    args: object = {},
+  ): Promise<readonly [code: number, output: string, text: string]> {
     return (await this.commands.ask(JSON.stringify({ prefix, ...args }))) as [number, string, string]
   }
 
@@ -99,7 +106,7 @@ export class UpgradedCluster {
 
   /** Repeats a command until it succeeds with an output that matches. */
   async until(prefix: string, pattern: Pick<RegExp, 'test'> = /^/, args: object = {}): Promise<void> {
-    for (const end = Date.now() + WAIT_MS; ; ) {
+    for (const end = Date.now() + WAIT_MS; ;) {
       const [code, output, text] = await this.send(prefix, args)
       if (code === 0 && pattern.test(output)) return
       assert.ok(Date.now() < end, `${prefix}: ${output}${text}`)
@@ -109,7 +116,10 @@ export class UpgradedCluster {
 
   shell(line: string): string {
     const { directory, conf } = this.quorum
-    return runProgram(this.packages.programs, 'sh', ['-ec', `cd ${directory}; export CEPH_CONF=${conf}; ${line}`])
+    return runProgram(this.packages.programs, 'sh', [
+      '-ec',
+      `cd ${directory}; export CEPH_CONF=${conf}; ${line}`,
+    ])
   }
 
   async restartMonitors(names = this.monitors, as?: MonitorProgram): Promise<void> {

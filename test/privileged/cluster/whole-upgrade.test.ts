@@ -36,7 +36,8 @@ const follow = async (lines: readonly string[]): Promise<void> => {
     const kind = KINDS.find((one) => one === type)
     if (type === undefined) cluster.shell(line)
     else if (type === 'mon') await cluster.restartMonitors([id ?? ''])
-    else if (kind !== undefined) for (const one of id === undefined ? IDS[kind] : [id]) await cluster.restart(kind, one)
+    else if (kind !== undefined)
+      for (const one of id === undefined ? IDS[kind] : [id]) await cluster.restart(kind, one)
     else if (id === 'admin') await cluster.logIn()
   }
 }
@@ -81,7 +82,11 @@ scenario('the upgrade of the manual', 'ours', () => {
     handOver(major - 2)
     it(`takes all daemons to ${major}`, async () => {
       cluster.packages = installed(major)
-      await follow(linesOf('docs/releases.md', 'Upgrade Ceph', 0).map((line) => line.replace('reef', releaseName(major))))
+      await follow(
+        linesOf('docs/releases.md', 'Upgrade Ceph', 0).map((line) =>
+          line.replace('reef', releaseName(major)),
+        ),
+      )
       await checkVersions()
     })
   }
@@ -158,7 +163,11 @@ scenario('all daemons restart and clients log in after', 'real', () => {
     const backups = join(quorum.directory, 'backups')
     mkdirSync(backups, { recursive: true, mode: 0o700 })
     cluster.shell('ceph tell mon.a backup')
-    await until('a backup', () => readdirSync(backups).some((name) => name.endsWith('Z')), () => quorum.log('a'))
+    await until(
+      'a backup',
+      () => readdirSync(backups).some((name) => name.endsWith('Z')),
+      () => quorum.log('a'),
+    )
     await cluster.restart('osd', '0')
     quorum.kill('a')
     rmSync(quorum.dataDirectory('a'), { recursive: true })

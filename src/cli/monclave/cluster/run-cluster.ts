@@ -6,7 +6,13 @@ import { awakeMs } from '../../../node/os/clock.ts'
 import { rocksdbLibrary } from '../../../node/download/rocksdb.ts'
 import { trySystemCall } from '../../../node/os/system-error.ts'
 import { checkPortsFree } from '../../../launch/cluster-location.ts'
-import { mkfsOptions, MONITORS_MAX, portsOf, FORGET_STALLS, TEST_OPTIONS } from '../../../launch/local-cluster.ts'
+import {
+  mkfsOptions,
+  MONITORS_MAX,
+  portsOf,
+  FORGET_STALLS,
+  TEST_OPTIONS,
+} from '../../../launch/local-cluster.ts'
 import type { Screen } from '../../../launch/screen.ts'
 import { chooseStatusPages } from './status-pages.ts'
 import { supervise, type SuperviseOptions } from './supervise.ts'

@@ -97,7 +97,9 @@ export const showStatus = async (cluster: LocalCluster, write: (text: string) =>
   const { monitors } = cluster
   const paused = await Promise.all(monitors.map(({ name }) => isPaused(cluster.directory, `mon.${name}`)))
   const statuses = await Promise.all(
-    monitors.map(async (monitor, i) => (paused[i] === true ? undefined : queryMonitorStatus(monitor, TIMEOUT_MS))),
+    monitors.map(async (monitor, i) =>
+      paused[i] === true ? undefined : queryMonitorStatus(monitor, TIMEOUT_MS),
+    ),
   )
   for (const [i, { name, port, adminSocket }] of monitors.entries()) {
     const monStatus = statuses[i]

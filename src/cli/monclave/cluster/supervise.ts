@@ -24,7 +24,13 @@ import {
 import { listenForControl } from './daemon-command.ts'
 import { awaitAncestorExit } from './parent.ts'
 import { ProcessGroup } from '../../../launch/process/process-group.ts'
-import { markStopped, markIncomplete, markReady, markRunning, markStopping } from '../../../client/run-file.ts'
+import {
+  markStopped,
+  markIncomplete,
+  markReady,
+  markRunning,
+  markStopping,
+} from '../../../client/run-file.ts'
 import type { Screen } from '../../../launch/screen.ts'
 import type { StatusPage } from './status-pages.ts'
 import { startUserCommand, type UserCommand } from './user-command.ts'

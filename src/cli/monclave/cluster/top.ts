@@ -46,13 +46,19 @@ export interface Sample {
 }
 
 const fetchCounters = async ({ adminSocket }: LocalMonitor): Promise<t.TypeOf<typeof Counters> | undefined> =>
-  decodeJsonReply(Counters, await queryAdminSocket(adminSocket, { prefix: 'perf dump', format: 'json' }, SOCKET_TIMEOUT_MS)())
+  decodeJsonReply(
+    Counters,
+    await queryAdminSocket(adminSocket, { prefix: 'perf dump', format: 'json' }, SOCKET_TIMEOUT_MS)(),
+  )
 
 const takeSample = async ({ directory, monitors }: LocalCluster): Promise<Sample> => {
   const [health, ...monitorSamples] = await Promise.all([
     runQuorumCommand(directory, ['health'], { connectTimeoutS: HEALTH_WAIT_S }),
     ...monitors.map(async (monitor) => {
-      const [status, counters] = await Promise.all([queryMonitorStatus(monitor, SOCKET_TIMEOUT_MS), fetchCounters(monitor)])
+      const [status, counters] = await Promise.all([
+        queryMonitorStatus(monitor, SOCKET_TIMEOUT_MS),
+        fetchCounters(monitor),
+      ])
       const state = status?.state ?? (await describeSilence(monitor.adminSocket))
       return { name: monitor.name, port: monitor.port, state, status, counters }
     }),

@@ -6,7 +6,13 @@ import { isInstalled } from '../../../launch/ceph/ceph-programs.ts'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { PYTHON } from '../../../launch/ceph/ceph-root.ts'
 import { hasExited } from '../../../launch/process/child-process.ts'
-import { killRun, processesOfRun, RUN_VARIABLE, sharesGroup, signalTrees } from '../../../launch/process/process-tree.ts'
+import {
+  killRun,
+  processesOfRun,
+  RUN_VARIABLE,
+  sharesGroup,
+  signalTrees,
+} from '../../../launch/process/process-tree.ts'
 import { killOnExit, killRunOnExit } from '../../../launch/process/watchdog.ts'
 import { awakeMs } from '../../../node/os/clock.ts'
 import { describeSystemError } from '../../../node/os/system-error.ts'

@@ -112,6 +112,17 @@ export const BENCHMARKS: readonly Benchmark[] = [
       'the median of five times 200 commands. "Epoch" is a command that creates an osdmap epoch.',
   },
   {
+    name: 'daily',
+    title: 'The daily work of a large cluster',
+    command: bench('daily --runs 5'),
+    about:
+      'These are the dearest operations of one monitor, in the CPU time of all its threads but those of RocksDB. Both programs get ' +
+      'copies of one generated store, with 41,000 PGs, 8,000 upmaps, 5,000 entities, 20,000 config keys and 10,000 blocklist ' +
+      'entries. Each operation runs once in each of five new processes, so Monclave also pays for compiling its code. In parentheses ' +
+      'is the further time of the threads in which ceph-mon maps all PGs and checks all upmaps after an epoch. The last column ' +
+      "leaves that out, although Monclave's time includes its own check of the upmaps.",
+  },
+  {
     name: 'lasting',
     title: 'Lasting faults',
     command: bench('lasting --runs 5 --jobs 6'),
@@ -139,11 +150,11 @@ export const BENCHMARKS: readonly Benchmark[] = [
   {
     name: 'model',
     title: 'The control and ceph-mon',
-    command: bench("'lasting: model' --jobs 5"),
+    command: bench("'lasting: model' --jobs 8"),
     about:
       "The control is Monclave with Ceph's leases and timers, and without heartbeats and the pre-vote. Like ceph-mon, it stands still " +
-      'during each fsync, and keeps a silent socket while TCP backs off. Each cell is one run, on a busy machine. The two agree for ' +
-      'pauses and outages. With lost packets and slow disks, they agree only roughly.',
+      'during each fsync, and keeps a silent socket while TCP backs off. Each cell is one run. Where the two differ most, chance decides whether ' +
+      'the faulty monitor stays a member: with a loss of 70 %, four seeds of the control gave 24 to 87 %.',
   },
   {
     name: 'soak',

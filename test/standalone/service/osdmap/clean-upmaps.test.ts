@@ -104,7 +104,7 @@ describe('an upmap', () => {
         weight: [random.pick([0.1, 5])],
       }),
       () => ({ prefix: 'osd reweight', id: osd(), weight: random.pick([0, 0.5, 1, 1]) }),
-      () => ({ prefix: random.pick(['osd in', 'osd out']), ids: [String(osd())] }),
+      () => ({ prefix: random.pick(['osd in', 'osd in', 'osd in', 'osd out']), ids: [String(osd())] }),
       () => ({ prefix: 'osd create' }),
       () => ({ prefix: 'osd pool mksnap', pool: 'p', snap: `s${osd()}` }),
       () => ({ ...setPool('hashpspool', random.pick([true, false])), yes_i_really_mean_it: true }),
@@ -113,7 +113,7 @@ describe('an upmap', () => {
       () => setPool('crush_rule', random.pick(['any', 'replicated_rule'])),
     ]
     let removedCount = 0
-    for (let round = 0; round < 300; round++) {
+    for (let round = 0; round < 600; round++) {
       for (let seed = 0; seed < 8; seed++)
         harness.command({ prefix: 'osd pg-upmap-items', pgid: `1.${seed}`, id: [osd(), osd()] })
       const [before, change] = [harness.state.map.pgUpmapItems.size, random.pick(changes)()]

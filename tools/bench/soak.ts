@@ -35,12 +35,14 @@ import { printRetained } from './retained/table.ts'
 import { WORKS } from './retained/work.ts'
 import { MEASURES, type Measure, type Sample, soakPlot } from './soak-plot.ts'
 
+const PUBLISHED = { minutes: '60', rate: '5' }
+
 const { values: options, tokens } = parseArgs({
   tokens: true,
   options: {
     only: { type: 'string' },
-    minutes: { type: 'string', default: '60' },
-    rate: { type: 'string', default: '5' },
+    minutes: { type: 'string', default: PUBLISHED.minutes },
+    rate: { type: 'string', default: PUBLISHED.rate },
     retained: { type: 'boolean', default: false },
     work: { type: 'string', default: '' },
     factor: { type: 'string', default: '1' },
@@ -201,7 +203,8 @@ const table = printComparison(
   [...expectDefined(results[0], 'a result')[1].keys()].map((title) => ({ title })),
   new Map(results.map(([name, cells]) => [name, [...cells.values()]])),
 )
-if (tokens.length === 0) leaveFigures('soak', [table])
+if (options.only === undefined && options.minutes === PUBLISHED.minutes && options.rate === PUBLISHED.rate)
+  leaveFigures('soak', [table])
 if (samples.has('ours')) {
   const third = means('ours', 'memory', ...quarter(3))
   const growth = Math.max(

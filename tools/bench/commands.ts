@@ -33,11 +33,11 @@ const besideLoops = async (count: number, run: () => Promise<void>): Promise<voi
 
 /**
  * After a fault, the default ceph-mon waits for 15 s without work, so these trials run beside the others. They have a process of their
- * own, because the commands that make a quorum block the event loop.
+ * own, because the commands that make a quorum block the event loop, and a session, so that they do not use the others' share of the CPU.
  */
 const waitingTrials = async (title: string, turns: number): Promise<readonly Cell[]> => {
   const args = [join(import.meta.dirname, 'failover-trials.ts'), `${WAITING_PORT}`, title, `${turns}`]
-  const { stdout } = await promisify(execFile)(process.execPath, [...process.execArgv, ...args])
+  const { stdout } = await promisify(execFile)('setsid', [process.execPath, ...process.execArgv, ...args])
   return stdout.trim().split('\n').map(Number).map(seconds)
 }
 

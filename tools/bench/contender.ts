@@ -4,8 +4,9 @@ import { confLines, SHORT_LEASE } from './pause/timers.ts'
 
 export type Contender = Implementation | 'short-lease' | 'short-silence'
 export const CONTENDERS: readonly Contender[] = ['ours', 'real', 'short-lease']
-/** The tables of failovers also have a tuned Monclave. */
-export const FAILOVER_CONTENDERS: readonly Contender[] = ['ours', 'short-silence', 'real', 'short-lease']
+/** Both kinds of monitors, tuned for a fast failover. */
+export const TUNED_CONTENDERS: readonly Contender[] = ['short-silence', 'short-lease']
+export const ALL_CONTENDERS: readonly Contender[] = ['ours', 'short-silence', 'real', 'short-lease']
 export const SHORT_SILENCE = { monclave_silence: 0.4 }
 
 /** Results of fewer turns are printed, but not written for `make pages`. */

@@ -1,7 +1,7 @@
 /**
  * `make bench`: compares our monitors with ceph-mon, and with a ceph-mon that has a short lease, on one machine, through librados.
  *
- *   [--only ours|real|short-lease|short-silence|etcd] [--rows REGEXP] [--seconds N] [--runs N] [--fault-seconds N] [--jobs N] [--trials N]
+ *   [--only ours|real|short-lease|etcd] [--rows REGEXP] [--seconds N] [--runs N] [--fault-seconds N] [--jobs N] [--trials N]
  *
  * `--rows` is matched against each row's title, and against `TABLE: TITLE`. A complete table is written for `make pages`.
  *
@@ -24,7 +24,6 @@ import { printCommandPauses } from './commands.ts'
 import {
   type Contender,
   CONTENDERS,
-  FAILOVER_CONTENDERS,
   implementationOf,
   PUBLISHED_TURNS_MIN,
   runConcurrently,
@@ -206,7 +205,7 @@ const isChosen = (table: string, title: string): boolean =>
 
 exitOnProblem(
   ...(['fault-seconds', 'jobs', 'trials', 'runs'] as const).map((name) => countProblem(name, options[name])),
-  onlyProblem(options.only, [...FAILOVER_CONTENDERS, 'etcd']),
+  onlyProblem(options.only, [...CONTENDERS, 'etcd']),
   rowsProblem(options.rows, [
     ...PARTS.flatMap(({ table, rows }) => rows.flatMap(({ title }) => namesOf(table, title))),
     ...FAILOVER_ROWS.flatMap(({ title }) => [...namesOf('commands', title), `busy: ${title}`]),
@@ -254,24 +253,18 @@ const measure = async (
 }
 
 const runs = Number(options.runs)
-const isWantedContender = (name: Contender): boolean => (options.only ?? name) === name
-const contenders = CONTENDERS.filter(isWantedContender)
-const failoverContenders = FAILOVER_CONTENDERS.filter(isWantedContender)
+const contenders = CONTENDERS.filter((name) => (options.only ?? name) === name)
 
 /** With etcd, if it has one of the chosen rows of the table. */
-const columnsOf = (
-  table: string,
-  rows: readonly Pick<Row, 'title'>[],
-  monitors = contenders,
-): readonly Column[] => {
+const columnsOf = (table: string, rows: readonly Pick<Row, 'title'>[]): readonly Column[] => {
   const isWanted =
     (options.only ?? 'etcd') === 'etcd' &&
     ETCD_ROWS.some(({ title }) => isChosen(table, title) && rows.some((row) => row.title === title))
-  if (!isWanted) return monitors
-  if (etcdVersion() !== undefined) return [...monitors, 'etcd']
+  if (!isWanted) return contenders
+  if (etcdVersion() !== undefined) return [...contenders, 'etcd']
   process.stderr.write("etcd is not measured: it is not in PATH. Debian's package is etcd-server\n")
   if (options.only === 'etcd') process.exitCode = 1
-  return monitors
+  return contenders
 }
 
 const printPart = async (part: Part): Promise<readonly Table[]> => {
@@ -312,12 +305,12 @@ if (counted.length > 0 && new RegExp(options.rows).test('counts')) {
 await printCommandPauses(
   'commands',
   (title) => isChosen('commands', title),
-  columnsOf('commands', FAILOVER_ROWS, failoverContenders),
+  columnsOf('commands', FAILOVER_ROWS),
   runs,
 )
 // A pattern such as 'killed' must not start the busy loops.
 if (options.rows === '' || options.rows.includes('busy'))
-  await printCommandPauses('busy', (title) => isChosen('busy', title), failoverContenders, runs)
+  await printCommandPauses('busy', (title) => isChosen('busy', title), contenders, runs)
 
 await printLastingFaults({
   only: options.only,

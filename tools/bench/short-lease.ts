@@ -1,16 +1,15 @@
 /**
- * `make bench ARGS="--rows lease"`: the tables that compare our monitors, with their default lease, with a ceph-mon that is tuned for a
- * fast failover.
+ * `make bench ARGS="--rows lease"`: the tables that compare our monitors with a ceph-mon that is tuned for a fast failover.
  *
  *   [--rows REGEXP] [--trials N] [--jobs N]
  *
- * `--rows` is matched against `TABLE: ROW`. The tables `I/O` and `commands` are `pause` and `commands` of quorum.ts. The table `cost`
- * needs what its lasting faults need, and libfaketime; if complete, it is written for `make pages`.
+ * `--rows` is matched against `TABLE: ROW`. The table `I/O` is `pause` of quorum.ts. `commands` and `busy` are the faults of
+ * its tables of these names, with both kinds of monitors tuned. The table `cost` needs what its lasting faults need, and libfaketime. A
+ * complete table is written for `make pages`.
  */
 import { parseArgs } from 'node:util'
-import { printCommandPauses } from './commands.ts'
-import { CONTENDERS, FAILOVER_CONTENDERS } from './contender.ts'
-import { FAILOVER_ROWS } from './failover.ts'
+import { FAULT_ROWS, printCommandPauses } from './commands.ts'
+import { CONTENDERS, TUNED_CONTENDERS } from './contender.ts'
 import { leaveFigures } from './figures.ts'
 import { checkNeeds, type Need } from './isolated.ts'
 import { FAKETIME, LEASE_FAULTS } from './lasting/fault.ts'
@@ -38,7 +37,7 @@ exitOnProblem(
   countProblem('jobs', options.jobs),
   rowsProblem(options.rows, [
     ...PAUSE_ROWS.map((row) => `I/O: ${titleOf(row)}`),
-    ...FAILOVER_ROWS.map(({ title }) => `commands: ${title}`),
+    ...FAULT_ROWS.flatMap(({ title }) => [`commands: ${title}`, `busy: ${title}`]),
     ...LEASE_FAULTS.map(({ title }) => `cost: ${title}`),
   ]),
 )
@@ -54,7 +53,8 @@ const printCost = async (titles: readonly string[]): Promise<void> => {
 
 const pauses = PAUSE_ROWS.filter((row) => isChosen(`I/O: ${titleOf(row)}`))
 if (!(await printPauseRows(pauses, CONTENDERS, trials, jobs))) process.exitCode = 1
-await printCommandPauses('commands', (title) => isChosen(`commands: ${title}`), FAILOVER_CONTENDERS, trials)
+for (const table of ['commands', 'busy'] as const)
+  await printCommandPauses(`lease-${table}`, (row) => isChosen(`${table}: ${row}`), TUNED_CONTENDERS, trials)
 const costs = LEASE_FAULTS.map(({ title }) => title).filter((title) => isChosen(`cost: ${title}`))
 if (costs.length > 0 && checkNeeds('The table cost', COST_NEEDS)) await printCost(costs)
 else if (costs.length > 0) process.exitCode = 1

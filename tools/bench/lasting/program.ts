@@ -6,7 +6,7 @@ import { expectDefined } from '../../../src/base/assert.ts'
 import { leaderOfAll, monStatus, wholeQuorum } from '../../harness/real/mon-status.ts'
 import { type Implementation, makeQuorum } from '../../harness/real/quorum-cluster.ts'
 import { etcdArguments, EtcdClient } from '../etcd-cluster.ts'
-import { FAILOVER_CONTENDERS, implementationOf, settingsOf } from '../contender.ts'
+import { ALL_CONTENDERS, implementationOf, settingsOf } from '../contender.ts'
 import { IMPLEMENTATIONS, TITLES } from '../report.ts'
 import { monotonicMs, Writers } from '../writers.ts'
 import { type Command, ipOf } from '../../harness/real/network.ts'
@@ -134,7 +134,7 @@ export const PROGRAMS: readonly Program[] = [
   { name: 'etcd', title: 'etcd with pre-vote', create: etcd },
 ]
 
-export const LEASE_PROGRAMS: readonly Program[] = FAILOVER_CONTENDERS.map((contender) => ({
+export const LEASE_PROGRAMS: readonly Program[] = ALL_CONTENDERS.map((contender) => ({
   name: implementationOf(contender),
   title: TITLES[contender],
   create: (members) => monitors(implementationOf(contender), 'classic', members, settingsOf(contender)),

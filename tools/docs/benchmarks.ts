@@ -1,4 +1,5 @@
 /** The benchmarks that docs/reference/figures.md describes: the command and the method of each. */
+import { SHORT_SILENCE } from '../bench/contender.ts'
 import { SHORT_LEASE, TIMER_SETS } from '../bench/pause/timers.ts'
 import { code, table } from './markdown.ts'
 
@@ -28,9 +29,13 @@ ${table(
   Object.entries(TIMER_SETS.short).map(([name, seconds]) => [code(name), String(seconds)]),
 )}`
 
-export const SHORT_LEASE_TEXT = Object.entries(SHORT_LEASE)
-  .map(([name, seconds]) => code(`${name} = ${seconds}`))
-  .join(', ')
+const settingsText = (settings: Readonly<Record<string, number>>): string =>
+  Object.entries(settings)
+    .map(([name, seconds]) => code(`${name} = ${seconds}`))
+    .join(', ')
+
+export const SHORT_LEASE_TEXT = settingsText(SHORT_LEASE)
+export const SHORT_SILENCE_TEXT = settingsText(SHORT_SILENCE)
 
 export const bench = (args: string): string => `make bench ARGS="--rows ${args}"`
 
@@ -55,6 +60,22 @@ export const BENCHMARKS: readonly Benchmark[] = [
       'own, as a daemon has. A process that has just started needs the most CPU time, so the load slows restarts more than failovers.',
   },
   {
+    name: 'lease-commands',
+    title: 'Pauses of commands with a short silence',
+    command: bench("'lease: commands' --trials 5"),
+    about:
+      'These are the faults of [the first table](#pauses-of-commands), with both programs tuned for a fast failover. A shorter silence ' +
+      'notices a hang sooner, but shorter stalls then cause a failover too.',
+  },
+  {
+    name: 'lease-busy',
+    title: 'Pauses of commands with a short silence on a busy machine',
+    command: bench("'lease: busy' --trials 5"),
+    about:
+      'The trials are those of the table above, beside four busy loops. The six monitors of [the hour under load](#an-hour-under-load) ' +
+      'ran at the same time, so the machine was busier than for the defaults.',
+  },
+  {
     name: 'pause',
     title: 'Pauses of I/O',
     command: bench('pause --trials 5'),
@@ -76,10 +97,11 @@ export const BENCHMARKS: readonly Benchmark[] = [
   {
     name: 'lease-cost',
     title: 'What a short lease costs',
-    command: bench("'lease: cost' --trials 5 --jobs 3"),
+    command: bench("'lease: cost' --trials 5 --jobs 4"),
     about:
       'No monitor fails here, so every election is needless. The method is that of [lasting faults](#lasting-faults), but only the ' +
-      'three cases of a row run at the same time. In the first row they overload the two cores, and the waits are queues of writes. ' +
+      'four cases of a row run at the same time, beside [the hour under load](#an-hour-under-load). In the first row they overload ' +
+      'the two cores, and the waits are queues of writes, which vary much between runs. ' +
       'A short lease can also help: it leaves out a peon with a very slow disk, for which the others wait. libfaketime shifts the ' +
       'clock. Whether reads are stale is not measured.',
   },
@@ -159,11 +181,12 @@ export const BENCHMARKS: readonly Benchmark[] = [
   {
     name: 'soak',
     title: 'An hour under load',
-    command: bench('soak'),
+    command: bench('soak --minutes 60'),
     about:
       'Both quorums run at the same time. Each gets 5 writes per second, to keys, options, the log, health mutes and the maps; a tenth ' +
       'are values of 60 kB. There is a short session every 2 s and an election every 2 minutes, and tickets last 1 to 2 minutes. No ' +
-      "OSD or manager runs. Figures for a period are means. Ceph's monitors may fill caches up to `mon_memory_target`.",
+      "OSD or manager runs. Figures for a period are means. Ceph's monitors may fill caches up to `mon_memory_target`. " +
+      'Other benchmarks shared the machine with both quorums.',
     // .cache/bench/soak.svg, converted with rsvg-convert.
     plot: 'soak.png',
   },
@@ -179,15 +202,16 @@ export const BENCHMARKS: readonly Benchmark[] = [
     shown: /memory|CPU time of|bytes sent/,
   },
   {
-    name: 'disaster-10000',
-    title: 'Disasters of 10,000 OSDs',
-    command: bench('disaster --osds 10000 --only ours --pools 0 --limit 2400'),
+    name: 'disaster-8000',
+    title: 'Disasters of 8,000 OSDs',
+    command: bench('disaster --osds 8000 --only ours --pools 0'),
     about:
       'The two cores are the bottleneck here, for the monitors and the simulated daemons together. The cluster has no pools. ' +
-      'Each OSD sends a beacon every 40 s. Times differ by up to a factor of two between runs. When every OSD is reported as ' +
-      'failed, the simulated OSDs fall so far behind in reading maps that their sessions may be [closed](protocol.md#limits). ' +
+      'Each OSD sends a beacon every 32 s. Times differ by up to a factor of two between runs. When every OSD is reported as ' +
+      'failed, the simulated OSDs fall so far behind in reading maps that the kernel runs short of memory for TCP, and ' +
+      'their sessions may be [closed](protocol.md#limits). ' +
       'The longest step is listed with the event or message that it handled.',
-    shown: /until all|longest step|elections|memory/,
+    shown: /until all|longest step|elections|memory|share/,
   },
 ]
 

@@ -3,7 +3,14 @@ import * as E from 'fp-ts/lib/Either.js'
 import { readFileSync } from 'node:fs'
 import { expectDefined } from '../../src/base/assert.ts'
 import { Figures, type Table } from '../bench/figures.ts'
-import { bench, type Benchmark, BENCHMARKS, OTHERS, SHORT_LEASE_TEXT } from './benchmarks.ts'
+import {
+  bench,
+  type Benchmark,
+  BENCHMARKS,
+  OTHERS,
+  SHORT_LEASE_TEXT,
+  SHORT_SILENCE_TEXT,
+} from './benchmarks.ts'
 import { code, table, wrapped } from './markdown.ts'
 import { pauseChart } from './pause-chart.ts'
 import { gainText, ratioChart } from './ratio-chart.ts'
@@ -23,9 +30,9 @@ const measured = ({ date, commit, machine }: Figures): string =>
 
 /** Benchmarks compare their results with targets, which are for developers only. */
 const markdownOf = ([head = [], ...rows]: Table): string => {
-  // A ratio needs two kinds of monitors before it.
-  const columns = head.filter((title, i) => title !== 'target' && (title !== 'ratio' || i > 2)).length
   const ratioAt = head.indexOf('ratio')
+  const hasRatios = rows.some((row) => row[ratioAt] !== '')
+  const columns = head.filter((title) => title !== 'target' && (title !== 'ratio' || hasRatios)).length
   return table(
     head.slice(0, columns).map((title, i) => (i === ratioAt ? 'Monclave is' : title)),
     rows.map((row) => row.slice(0, columns).map((cell, i) => (i === ratioAt ? gainText(row) : cell))),
@@ -95,7 +102,8 @@ ${wrapped(
 
 ${wrapped(
   `Most of Ceph's pause after a crash of its leader comes from two timers. So the tables also have a ceph-mon with a _short lease_: ${SHORT_LEASE_TEXT}. ` +
-    'Monclave keeps its defaults. The column "Monclave is" shows how many times better or worse Monclave is than the better ' +
+    `Monclave keeps its defaults, except in the columns with a _short silence_: ${SHORT_SILENCE_TEXT}. ` +
+    'The column "Monclave is" shows how many times better or worse the default Monclave is than the better ' +
     'ceph-mon of that row. It compares rates, times or sizes, and for the writes of one client the median latency. p50 and p99 are ' +
     'percentiles of the latency.',
 )}

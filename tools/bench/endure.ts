@@ -150,17 +150,19 @@ export const poolCreation = (pools: number): Disaster => ({
   },
 })
 
-export const DISASTERS: readonly Disaster[] = [
-  {
-    title: 'power failure of all machines',
-    restartsMonitors: true,
-    strike: async (scene) => {
-      killMonitors(scene)
-      await killInFleet(scene, ALL)
-      scene.fleet.order({ _tag: 'Start', ...ALL })
-      void startMonitors(scene)
-    },
+export const POWER_FAILURE: Disaster = {
+  title: 'power failure of all machines',
+  restartsMonitors: true,
+  strike: async (scene) => {
+    killMonitors(scene)
+    await killInFleet(scene, ALL)
+    scene.fleet.order({ _tag: 'Start', ...ALL })
+    void startMonitors(scene)
   },
+}
+
+export const DISASTERS: readonly Disaster[] = [
+  POWER_FAILURE,
   {
     title: 'power failure of a third of the OSDs',
     restartsMonitors: false,

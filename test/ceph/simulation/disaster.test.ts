@@ -3,7 +3,7 @@
  * thousands.
  */
 import assert from 'node:assert/strict'
-import { DISASTERS, endure, FIRST_START, type Scene } from '../../../tools/bench/endure.ts'
+import { endure, FIRST_START, POWER_FAILURE, type Scene } from '../../../tools/bench/endure.ts'
 import { Fleet } from '../../../tools/light/fleet.ts'
 import { startLightCluster } from '../../../tools/light/light-cluster.ts'
 import { firstPort } from '../support/ports.ts'
@@ -46,9 +46,7 @@ describe('a cluster of sixty OSDs @nightly', function () {
       limitMs: LIMIT_MS,
       tell: () => undefined,
     }
-    const failure = DISASTERS.find(({ title }) => title === 'power failure of all')
-    assert.ok(failure !== undefined)
-    for (const disaster of [FIRST_START, failure]) {
+    for (const disaster of [FIRST_START, POWER_FAILURE]) {
       const { recovery, elections } = await endure(disaster, scene)
       assert.ok(fleet.isWhole, recovery.text)
       assert.equal(elections.figure, 0, elections.text)

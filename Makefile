@@ -31,9 +31,6 @@ INSTALL ?=
 
 export MONCLAVE_INSTALL := $(if $(filter-out 0 no false,$(INSTALL) $(CI)),yes,no)
 export PATH := $(CURDIR)/node_modules/.bin:$(PATH)
-TSX := node --import=tsx
-# The loader of the tests, under which simulated monitors run faster: tools/harness/typescript-hooks.mjs.
-NODE_TS := node --import=./tools/harness/register-typescript.mjs
 SOURCES = $(shell find src conformance -type f) $(wildcard spec/*.tla) spec/names.md
 
 .PHONY: $(shell sed -nE 's/^([a-z-]+):.*/\1/p' Makefile)
@@ -68,7 +65,7 @@ test: install ## run the tests that need only Node.js
 
 check: build ## model checking: the specifications, the code and a real trace; needs Java: make check [ONLY=graph/paxos]
 	@bin/monclave fetch
-	@$(NODE_TS) $$(tools/ci/v8-options) conformance/check/main.ts $(ONLY)
+	@node $$(tools/ci/v8-options) conformance/check/main.ts $(ONLY)
 
 ci: ## run the tests and checks of CI, for up to an hour: make ci [TIER=nightly]; as root, INSTALL=1 installs the programs that they need
 	@.ci/run
@@ -77,17 +74,17 @@ check-cluster: build ### run the tests with Ceph's own daemons, for every availa
 	@tools/ci/check-cluster
 
 check-cephadm: build ### follow the manual under Ceph's cephadm on four hosts in containers, as root: make check-cephadm [ARGS=--short|--real]
-	@$(TSX) tools/cephadm/main.ts $(ARGS)
+	@node tools/cephadm/main.ts $(ARGS)
 
 qa: build ### run Ceph's own test scripts with this monitor: make qa CEPH_QA=DIR [ONLY='mon/*'] [ARGS="--alone"], DIR is a checkout of Ceph 16, or of 20 with CEPH_ROOT=DIR
-	@$(TSX) tools/qa/main.ts $(CEPH_QA) $(if $(ONLY),--only '$(ONLY)') $(ARGS)
+	@node tools/qa/main.ts $(CEPH_QA) $(if $(ONLY),--only '$(ONLY)') $(ARGS)
 
 fix: install ## apply the formatter and the linter
 	prettier --write .
 	eslint --fix .
 
 pages: install ### update the generated parts of README.md and docs/, with the last results of the benchmarks
-	$(TSX) tools/docs/take-figures.ts
+	node tools/docs/take-figures.ts
 	REWRITE=1 mocha test/standalone/repo/docs/page.test.ts
 
 docs: install ### generate the reference of the library's functions and types in .cache/docs
@@ -97,70 +94,70 @@ docs: install ### generate the reference of the library's functions and types in
 	  src/library/monclave.ts src/library/map.ts
 
 recording: build ### record the terminal sessions at the top of README.md
-	$(TSX) tools/docs/recording/record.ts
+	node tools/docs/recording/record.ts
 
 whatif-judge: build ### compare predictions of `monclave whatif` with real OSDs: make whatif-judge [ARGS="--release 20 --trials 100"]
-	$(TSX) tools/whatif/judge.ts $(ARGS)
+	node tools/whatif/judge.ts $(ARGS)
 
 simulation-judge: build ### compare the PGs of simulated OSDs with those of real ones under the same faults
-	$(TSX) tools/whatif/simulation.ts
+	node tools/whatif/simulation.ts
 
 bench: build ## compare with ceph-mon; docs/reference/figures.md lists the benchmarks: make bench [ARGS="--rows quorum"]
-	$(TSX) tools/bench/main.ts $(ARGS)
+	node tools/bench/main.ts $(ARGS)
 
 spec: build ## check the TLA+ models with TLC: make spec [MODEL=name]
-	@$(NODE_TS) conformance/tlc/run.ts $(if $(TIER),--tier $(TIER)) $(MODEL)
+	@node conformance/tlc/run.ts $(if $(TIER),--tier $(TIER)) $(MODEL)
 
 prove: install ### check the proofs in spec/proof with the tlapm in PATH: make prove [PROOF=paxos] [ARGS="--stretch 20 --threads 1"]
-	@$(TSX) spec/proof/prove.ts $(if $(PROOF),--proof $(PROOF)) $(ARGS)
+	@node spec/proof/prove.ts $(if $(PROOF),--proof $(PROOF)) $(ARGS)
 
 generate: install ### generate the statecharts' transitions and the counterexamples from the specifications: make generate [ONLY=Paxos]
-	@$(NODE_TS) conformance/graph/generate/main.ts $(ONLY)
+	@node conformance/graph/generate/main.ts $(ONLY)
 
 beyond-bounds: install ### replay random behaviours of five monitors on the code, and raise each bound of each model by one [ARGS="--seconds 60 MonLease"]
-	$(NODE_TS) conformance/graph/beyond/main.ts $(ARGS)
+	node conformance/graph/beyond/main.ts $(ARGS)
 
 if_short = $(if $(filter-out 0 no false,$(SHORT)),$(1),$(2))
 
 nightly: build ### compare whole monitors with large models, run beyond-bounds and mutants, then continue the two largest: make nightly [ARGS="--minutes 480"] [SHORT=1]
 	@bin/monclave fetch
-	$(NODE_TS) conformance/graph/quorum/graph.ts $(call if_short,MonQuorum-probes,MonQuorum-strict-any MonQuorum-return MonQuorum)
-	$(NODE_TS) conformance/graph/membership/graph.ts $(call if_short,syncs,MonMembership)
+	node conformance/graph/quorum/graph.ts $(call if_short,MonQuorum-probes,MonQuorum-strict-any MonQuorum-return MonQuorum)
+	node conformance/graph/membership/graph.ts $(call if_short,syncs,MonMembership)
 	mocha --fail-zero $(call if_short,--grep 'a monitor restarts @nightly' test/java/conformance/graph/lease.test.cpu.ts,--grep @nightly 'test/{standalone,java}/**/*.test*.ts')
-	$(NODE_TS) conformance/graph/beyond/main.ts $(call if_short,--behaviours 1 --seconds 10 Random 'MonPaxos-single MaxCrashes')
+	node conformance/graph/beyond/main.ts $(call if_short,--behaviours 1 --seconds 10 Random 'MonPaxos-single MaxCrashes')
 	$(MAKE) mutants ONLY=$(call if_short,PendingIgnored) ARGS=
 	$(MAKE) mutants ONLY=$(call if_short,LeaseNeverEnds) ARGS=--promises
-	$(NODE_TS) conformance/tlc/long-run.ts $(call if_short,--minutes 0 --folder .cache/long-run-short) $(ARGS)
+	node conformance/tlc/long-run.ts $(call if_short,--minutes 0 --folder .cache/long-run-short) $(ARGS)
 
 sim: install ## run the fault simulator: whole quorums under random faults
 	esbuild tools/sim/main.ts --bundle --platform=node --format=esm --packages=external --sourcemap --log-level=warning --outfile=.cache/sim.mjs
 	node --enable-source-maps .cache/sim.mjs $(ARGS)
 
 sweep: install ### simulate faults of each length, and compare the clients' waits with a model of ceph-mon: make sweep [ARGS="--rows fsync --seed 2 --log"]
-	@$(NODE_TS) $$(tools/ci/v8-options) tools/sim/sweep/main.ts $(ARGS)
+	@node $$(tools/ci/v8-options) tools/sim/sweep/main.ts $(ARGS)
 
 differential: build ### send random commands to our monitor and to Ceph's, and compare: make differential [ARGS="--releases 20 --shrink"]
-	$(TSX) tools/differential/main.ts $(ARGS)
+	node tools/differential/main.ts $(ARGS)
 
 thrash: build ### let daemons and sites fail under clients that check their data, as root: make thrash [ARGS="--minutes 60 --seed 1"]
 	@bin/monclave fetch
-	@$(TSX) tools/thrash/main.ts $(ARGS)
+	@node tools/thrash/main.ts $(ARGS)
 
 mutants: install ### put known bugs into the code, and print which test finds each: make mutants [ONLY=leases] [ARGS=--remember|--promises|--check]
-	@$(TSX) tools/mutant/main.ts $(if $(ONLY),--only '$(ONLY)') $(ARGS)
+	@node tools/mutant/main.ts $(if $(ONLY),--only '$(ONLY)') $(ARGS)
 
 mutation-sample: install ### test a random sample of Stryker's mutants: make mutation-sample [ONLY=backup] [ARGS="--seed 2 --size 50"]
-	@$(TSX) tools/mutant/sample.ts $(if $(ONLY),--only '$(ONLY)') $(ARGS)
+	@node tools/mutant/sample.ts $(if $(ONLY),--only '$(ONLY)') $(ARGS)
 
 replay: build ### record real quorums under random faults, and check that they replay: make replay [ARGS="--runs 100"]
-	$(TSX) tools/replay/main.ts $(ARGS)
+	node tools/replay/main.ts $(ARGS)
 
 conformance: build ## check traces of quorums against the specification
-	$(NODE_TS) conformance/trace/main.ts $(ARGS)
+	node conformance/trace/main.ts $(ARGS)
 
 conformance-hour: build ### trace monitors on three simulated machines for an hour, and check that; needs root [SHORT=1]
 	rm -rf .cache/traces/hour
-	$(NODE_TS) tools/trace/main.ts .cache/traces/hour $(call if_short,--untraced 2 --traced 16)
+	node tools/trace/main.ts .cache/traces/hour $(call if_short,--untraced 2 --traced 16)
 	bin/monclave check-traces .cache/traces/hour -o .cache/traces/hour/report.html
 
 interop: build ### test our monitors with Ceph's own programs

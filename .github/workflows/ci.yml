@@ -16,11 +16,11 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: 24
+          node-version: 26
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
       - run: make check
 
   # The proofs of spec/proof. Only the rolling pre-release of TLAPS has `--strict`; its archive changes, so no hash is pinned.
@@ -33,7 +33,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v7
         with:
-          node-version: 24
+          node-version: 26
       - run: |
           curl --fail --location --output "$RUNNER_TEMP/tlapm.tar.gz" \
             https://github.com/tlaplus/tlapm/releases/download/1.6.0-pre/tlapm-1.6.0-pre-x86_64-linux-gnu.tar.gz
@@ -51,7 +51,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: 24
+          node-version: 26
       - run: make test
 
   # The oldest release that package.json allows. The other jobs use the one that the packages and images contain.
@@ -62,7 +62,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: 20.19.0
+          node-version: 26.4.0
       - run: make test
 
   # The tests and checks of `make ci`: up to an hour.
@@ -78,11 +78,11 @@ jobs:
       options: --init --privileged
     timeout-minutes: 60
     steps:
-      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git make default-jre-headless iproute2 nftables
+      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git libatomic1 make default-jre-headless iproute2 nftables
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: 24
+          node-version: 26
       - uses: actions/cache@v6
         with:
           path: /var/cache/monclave

@@ -24,14 +24,15 @@ jobs:
       volumes: [/var/tmp, /var/cache/monclave]
     timeout-minutes: ${{ inputs.minutes }}
     env:
+      CC: clang-22
       TIER: ${{ inputs.tier }}
       PERMITTED_SKIPS: tools/ci/skips/public-corpus.txt
     steps:
-      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git make
+      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git libatomic1 make clang-22 libc6-dev
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: 24
+          node-version: 26
       - uses: actions/checkout@v7
         with:
           repository: ceph/ceph-object-corpus

@@ -16,11 +16,11 @@ jobs:
     container: debian:bookworm
     timeout-minutes: 350
     steps:
-      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git make default-jre-headless zstd
+      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git libatomic1 make default-jre-headless zstd
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: 24
+          node-version: 26
       - uses: actions/cache@v6
         with:
           path: /var/cache/monclave
@@ -44,7 +44,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: 24
+          node-version: 26
       - run: make bench ARGS="--rows steps"
 
   thrash:
@@ -54,11 +54,11 @@ jobs:
       options: --init --privileged
     timeout-minutes: 120
     steps:
-      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git make
+      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git libatomic1 make
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: 24
+          node-version: 26
       - run: tools/ci/packages && tools/ci/ceph-root .cache/ceph-root/forky forky && bin/monclave fetch
       - run: make thrash ARGS="--minutes 60"
       - if: failure()
@@ -76,11 +76,11 @@ jobs:
       options: --init --privileged
     timeout-minutes: 120
     steps:
-      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git make
+      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git libatomic1 make
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: 24
+          node-version: 26
       - run: tools/ci/packages && make build && bin/monclave fetch
       - run: for suite in trixie forky; do tools/ci/ceph-root .cache/ceph-root/$suite $suite; done
       - run: npx mocha --exit --fail-zero --forbid-pending test/privileged/cluster/whole-upgrade.test.ts

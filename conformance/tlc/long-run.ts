@@ -1,6 +1,6 @@
 /**
  * Checks models that are too large to finish in one run, one after the other:
- * `npx tsx conformance/tlc/long-run.ts [--minutes N] [--gigabytes N] [--workers N] [--folder DIR] [MODEL]...`.
+ * `node conformance/tlc/long-run.ts [--minutes N] [--gigabytes N] [--workers N] [--folder DIR] [MODEL]...`.
  *
  * TLC keeps its states in DIR and writes a checkpoint there every minute. After `--minutes`, TLC is stopped at its next
  * checkpoint; killing it is safe too. The next run resumes from the last checkpoint, unless the model has changed. The exit code

@@ -1,5 +1,5 @@
 /**
- * Checks the models of the manifest: `npx tsx conformance/tlc/run.ts [--tier check|everyday|nightly] [MODEL …]`.
+ * Checks the models of the manifest: `node conformance/tlc/run.ts [--tier check|everyday|nightly] [MODEL …]`.
  *
  * A trailing `*` matches every model whose name has that prefix; `MODEL/WITNESS` prints a trace that reaches the witness state.
  * Without arguments, the tiers `check` and `everyday` are run.

@@ -1,7 +1,7 @@
 /**
  * `make conformance`: checks that the traces of monitors follow the specification.
  *
- *   npx tsx conformance/trace/main.ts [--seeds N] [--moves N] [--copies N] [--simulated] [--no-graph] [--keep DIR]
+ *   node conformance/trace/main.ts [--seeds N] [--moves N] [--copies N] [--simulated] [--no-graph] [--keep DIR]
  *                              [--report FILE] [DIR …]
  *
  * Checks simulated clusters, the runs in traces/, a real quorum of three processes, and a cluster's life (trace/life.ts), on ports from

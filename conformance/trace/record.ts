@@ -1,4 +1,4 @@
-/** `npx tsx conformance/trace/record.ts [NAME …]`: records the runs of real quorums in traces/ again. Needs `make build`. */
+/** `node conformance/trace/record.ts [NAME …]`: records the runs of real quorums in traces/ again. Needs `make build`. */
 import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'

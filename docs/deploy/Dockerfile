@@ -2,7 +2,7 @@
 #
 #   docker build --tag monclave --build-arg MONCLAVE_COMMIT=$(git rev-parse HEAD) --file docs/deploy/Dockerfile .
 
-FROM node:24.21.0-bookworm-slim AS build
+FROM node:26.15.1-bookworm-slim AS build
 WORKDIR /build
 COPY package.json package-lock.json .npmrc ./
 RUN npm ci --ignore-scripts
@@ -10,10 +10,13 @@ COPY . .
 # For `--version`: the build does not get .git.
 ARG MONCLAVE_COMMIT
 RUN node tools/build/build.mjs && tools/package/build.sh /out && /out/monclave-*-linux-* --unpack /usr/lib/monclave
+# Node.js needs this library, which small images lack.
+RUN cp --dereference /usr/lib/*/libatomic.so.1 /out/
 
 FROM debian:12-slim
 COPY --from=build /usr/lib/monclave /usr/lib/monclave
-RUN ln --symbolic /usr/lib/monclave/bin/* /usr/local/bin/ && ceph-mon --version
+COPY --from=build /out/libatomic.so.1 /usr/local/lib/
+RUN ldconfig && ln --symbolic /usr/lib/monclave/bin/* /usr/local/bin/ && ceph-mon --version
 COPY docs/deploy/monitor docs/deploy/in-quorum docs/deploy/replace-ceph-mon /usr/local/bin/
 # The user has the same id as in Ceph's own images, so that data directories can be moved between the two.
 RUN useradd --system --uid 167 --home-dir /var/lib/ceph ceph \

@@ -34,7 +34,7 @@ export const queryAdminSocket = (
         const chunks: Buffer[] = []
         const socket = connect(path, () => socket.write(`${JSON.stringify(request)}\0`))
         socket.setTimeout(timeoutMs, () => socket.destroy(new Error('no reply in time')))
-        socket.on('data', (chunk) => chunks.push(chunk))
+        socket.on('data', (chunk: Buffer) => chunks.push(chunk))
         socket.once('error', reject)
         socket.once('close', () => {
           const reply = extractReplyPayload(Buffer.concat(chunks))

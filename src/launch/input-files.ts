@@ -25,7 +25,7 @@ const COLLECTED =
 const SAVED = /\.json(?:\.\w+)?$|report|dump|df|metadata|(?:osd|mon|pg|crush).?map/
 const SKIPPED_DIRECTORIES = ['proc', 'sys', 'dev', 'usr', 'lib', 'etc', 'var', 'run', 'node_modules']
 
-/** The first bytes of the formats that Node.js 20 cannot decompress, and the programs that can. */
+/** The first bytes of other formats than gzip, and their programs. The zstd of Node.js 26.4 silently stops after the first frame. */
 const DECOMPRESSORS = [
   [/^fd377a585a00/, 'xz'],
   // A file may begin with a skippable frame, and have a window of up to 2 GiB. Source: RFC 8878, sections 3.1.1.1.2 and 3.1.2.

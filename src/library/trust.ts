@@ -1,6 +1,7 @@
 /**
- * Adds a certificate authority to a running process. Node.js reads NODE_EXTRA_CA_CERTS only at its start, and before version 22.19 has no
- * other way to change its defaults. So `tls.connect`, through which `https` and `fetch` connect, is wrapped while a gateway is trusted.
+ * Adds a certificate authority to a running process. Node.js reads NODE_EXTRA_CA_CERTS only at its start, and
+ * `tls.setDefaultCACertificates` would trust the authority for all hosts. So `tls.connect`, through which `https` and `fetch` connect, is
+ * wrapped while a gateway is trusted.
  *
  * Source: Node.js lib/https.js createConnection; undici lib/core/connect.js.
  */

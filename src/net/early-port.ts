@@ -9,20 +9,6 @@ import { park } from './parked-socket.ts'
 
 const BACKLOG = 512
 
-/** `net.BoundSocket`, a socket that is bound at once. It exists only in releases of Node.js newer than the type declarations used here. */
-interface NewerNet {
-  readonly BoundSocket?: new (endpoint: { readonly host: string; readonly port: number }) => object
-}
-
-const { BoundSocket }: typeof net & NewerNet = net
-
-/**
- * The first argument for `Server.listen`. Given a host, newer releases of Node.js compile a long regular expression at the first call,
- * which takes 11 ms; a BoundSocket avoids that.
- */
-const listenTarget = (host: string, port: number): object =>
-  BoundSocket === undefined ? { host, port } : new BoundSocket({ host, port })
-
 /** Makes `server` listen on `host`, which must be an IP address. Resolves with the server or the system error. */
 export const listenAt = (
   server: Server,
@@ -31,7 +17,8 @@ export const listenAt = (
 ): Promise<E.Either<NodeJS.ErrnoException, Server>> =>
   new Promise((resolve) => {
     const refuse = (error: Error): void => resolve(E.left(error))
-    const endpoint = E.tryCatch(() => listenTarget(host, port), E.toError)
+    // Given a host, `listen` compiles a long regular expression at its first call, which takes 11 ms. A BoundSocket avoids that.
+    const endpoint = E.tryCatch(() => new net.BoundSocket({ host, port }), E.toError)
     if (E.isLeft(endpoint)) {
       refuse(endpoint.left)
       return

@@ -10,7 +10,7 @@
  * The file contains executable code, so only users who can change the script itself may write it. A process that may not write beside the
  * script, such as a service of an installed package, keeps the file in its user's cache instead. V8 saves the functions that have run. The
  * first process has rarely served a client or been leader when it saves them; later processes add the functions that they have
- * run, up to RUNS_MAX processes. Node.js' own module cache exists only since release 22, in a directory that all users share.
+ * run, up to RUNS_MAX processes. Node.js' own module cache is in a directory that all users share.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { accessSync, constants, mkdirSync, readFileSync, statSync } from 'node:fs'

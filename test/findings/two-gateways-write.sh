@@ -12,6 +12,6 @@ source "$(dirname "$0")/cluster.bash"
 
 [[ $(ceph-mon --version) == *'version 2'* ]] || shown_if false
 cd "$(dirname "$0")/../.."
-outcome=$(node --import=tsx test/findings/two-gateways-write.ts "$PORT")
+outcome=$(node test/findings/two-gateways-write.ts "$PORT")
 echo "$outcome"
 shown_if [ "$outcome" = 'gw1 serves 1; gw2 serves 1,2, and is not blocklisted' ]

@@ -3,7 +3,7 @@
  * with our monitors and with three real ceph-mon, in one run. Everything else is the same: Ceph's own daemons, and the
  * code that starts them.
  *
- *   npx tsx tools/bench/cluster.ts [--only ours|real] [--osds 3] [--managers 2] [--metadata-servers 2]
+ *   node tools/bench/cluster.ts [--only ours|real] [--osds 3] [--managers 2] [--metadata-servers 2]
  */
 import { parseArgs } from 'node:util'
 import * as E from 'fp-ts/lib/Either.js'

@@ -2,7 +2,7 @@
  * `make bench ARGS="--rows disaster"`: measures how a large cluster recovers from disasters, with our monitors and with real ceph-mon, in
  * one run on one machine.
  *
- *   npx tsx tools/bench/disaster.ts [--only ours|real|short-lease] [--osds N] [--clients N] [--pools N] [--rows REGEXP] [--limit SECONDS]
+ *   node tools/bench/disaster.ts [--only ours|real|short-lease] [--osds N] [--clients N] [--pools N] [--rows REGEXP] [--limit SECONDS]
  *     [--runs N]
  *
  * The OSDs, the clients and the manager are light ones (tools/light), which behave towards monitors like real ones. There are half as many

@@ -36,7 +36,7 @@ export const startIsolated = async (args: readonly string[], timeoutMs: number):
   // With the signal, the cluster also ends if this process is killed.
   const child = spawn(
     'setpriv',
-    ['--pdeathsig=KILL', 'unshare', ...ISOLATED, process.execPath, '--import=tsx', ...args],
+    ['--pdeathsig=KILL', 'unshare', ...ISOLATED, process.execPath, ...args],
     { stdio: ['pipe', 'pipe', 'inherit'], env: { ...process.env, TMPDIR: directory } },
   )
   const exited = once(child, 'exit')

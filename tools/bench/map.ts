@@ -2,7 +2,7 @@
  * `make bench ARGS="--rows map"`: measures the cost of an osdmap epoch for a quorum of our monitors and one of real ceph-mon, in one
  * run, as the cluster grows.
  *
- *   npx tsx tools/bench/map.ts [--only ours|real] [--osds 100,1000,10000] [--rows REGEXP] [--seconds N]
+ *   node tools/bench/map.ts [--only ours|real] [--osds 100,1000,10000] [--rows REGEXP] [--seconds N]
  *
  * The OSDs are up and in according to the map, eight per host, with realistic addresses, but none of them runs. The map has pools and
  * upmaps (tools/light/light-pools.ts), except in the last row, and a light manager runs.

@@ -1,7 +1,7 @@
 /**
  * `make bench ARGS="--rows page"`: measures how fast the page of a long trace is.
  *
- *   npx tsx tools/bench/page.ts [--events N] [--frames N]
+ *   node tools/bench/page.ts [--events N] [--frames N]
  *
  * First paint is measured from the request and includes reading and unpacking the page. A frame is measured from one to
  * the next, while each frame scrolls the chart by half a window. On a busy machine both include waiting for a processor.

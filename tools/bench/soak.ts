@@ -2,11 +2,11 @@
  * `make bench ARGS="--rows soak"`: a quorum of our monitors and one of Ceph's, side by side under the steady load of soak.py, with elections and
  * short ticket lifetimes; then they rest. The plot in .cache/bench/soak.svg is updated every minute.
  *
- *   npx tsx tools/bench/soak.ts [--only ours|real] [--minutes N] [--rate WRITES_PER_SECOND] [--port FIRST]
+ *   node tools/bench/soak.ts [--only ours|real] [--minutes N] [--rate WRITES_PER_SECOND] [--port FIRST]
  *
  * Without options, it first counts what each kind of work leaves behind in our monitors (retained/). To count only that:
  *
- *   npx tsx tools/bench/soak.ts --retained [--work REGEX] [--factor FOR_N]
+ *   node tools/bench/soak.ts --retained [--work REGEX] [--factor FOR_N]
  *
  * Fails if those leaks exceed 20 MB a year, or if the memory of one of our monitors grows in the second half of the hour. Caches fill in
  * its first quarter.

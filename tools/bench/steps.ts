@@ -3,7 +3,7 @@
  * each. While a monitor is in a step it handles no messages, and after a second of silence the others depose it. A step is measured
  * by the CPU time of its thread. Stores are in memory; the messenger and the time slices of jobs are not measured.
  *
- *   npx tsx tools/bench/steps.ts [--osds 10000] [--pgs 262144] [--clients 5000] [--upmaps 20000] [--pools 200]
+ *   node tools/bench/steps.ts [--osds 10000] [--pgs 262144] [--clients 5000] [--upmaps 20000] [--pools 200]
  *     [--release pacific] [--only silent,boots] [--top 3] [--profile]
  */
 import { expectDefined } from '../../src/base/assert.ts'

@@ -1,7 +1,7 @@
 /**
  * `make bench ARGS="--rows store"`: compares one of our monitors with a real ceph-mon, both with a large store, in one run.
  *
- *   npx tsx tools/bench/store.ts [--only ours|real] [--gigabytes N]
+ *   node tools/bench/store.ts [--only ours|real] [--gigabytes N]
  *
  * The store has config-keys of 60 kB, N GB of them (1 by default). Values that are not in the monitor's cache may still
  * be in the system's page cache.

@@ -1,7 +1,7 @@
 /**
  * `make bench ARGS="--rows trace"`: records a long trace of three real processes, and prints what it costs to replay it through the handlers.
  *
- *   npx tsx tools/bench/trace.ts [EVENTS]
+ *   node tools/bench/trace.ts [EVENTS]
  *
  * Clients write all the time, and every 100,000 events a monitor is killed and restarted. The trace stays in .cache/ and
  * is used again; 1,000,000 events are about 1 GB.

@@ -1,7 +1,7 @@
 /**
  * `make bench ARGS="--rows watch"`: measures how soon the status page shows that the leader was killed.
  *
- *   npx tsx tools/bench/watch.ts [--rounds N]
+ *   node tools/bench/watch.ts [--rounds N]
  *
  * The time is from the signal until another monitor's page names a new leader, in Chromium. The old leader restarts
  * before the next round.

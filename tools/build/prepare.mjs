@@ -25,7 +25,7 @@ const filesIn = (path) =>
   statSync(path).isDirectory()
     ? readdirSync(path, { recursive: true, withFileTypes: true })
         .filter((entry) => entry.isFile() && /\.(ts|json|html|css|tla|md)$/.test(entry.name))
-        .map((entry) => join(entry.parentPath ?? entry.path, entry.name))
+        .map((entry) => join(entry.parentPath, entry.name))
     : [path]
 
 const isMade = ({ script, stamp, sources }) => {

@@ -3,7 +3,7 @@
  * own. test/fixture/service/ gets the commands that a leader sends to its peons in VICTORY (command-table.json) and those of
  * the admin socket (tell-command-table.json); tests compare our commands with them.
  *
- *   CEPH_OBJECT_CORPUS=… node --import=tsx tools/capture/command-table.ts STORE.DB ceph-mon.a.asok
+ *   CEPH_OBJECT_CORPUS=… node tools/capture/command-table.ts STORE.DB ceph-mon.a.asok
  *
  * STORE.DB is the store of a monitor that was started once and stopped, without any manager. The tables in the repository
  * come from ceph-mon 16.2.15 (Debian 16.2.15+ds): a recorded mon-mon stream, a store, and a running monitor. Later releases

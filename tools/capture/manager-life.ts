@@ -1,7 +1,7 @@
 /**
  * Writes tools/light/manager-life.json: what a real ceph-mgr sends to its monitor, as tools/light/manager-life.ts sums it up.
  *
- *   node --import=tsx tools/capture/manager-life.ts > tools/light/manager-life.json
+ *   node tools/capture/manager-life.ts > tools/light/manager-life.json
  *
  * The file in the repository comes from ceph-mgr 16.2.15 (Debian 16.2.15+ds) with the package ceph-mgr-modules-core.
  */

@@ -1,7 +1,7 @@
 /**
  * Writes src/whatif/module-commands.json: the commands of the manager's modules, and whether they only read.
  *
- *   monclave run --release tentacle --managers 1 --set mgr_disabled_modules= -- node --import=tsx tools/capture/module-commands.ts
+ *   monclave run --release tentacle --managers 1 --set mgr_disabled_modules= -- node tools/capture/module-commands.ts
  *
  * The table in the repository comes from ceph-mgr 20.2.4 (Debian 20.2.4+ds), without the packages of cephadm, Rook and the dashboard.
  */

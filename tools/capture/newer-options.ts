@@ -1,7 +1,7 @@
 /**
  * Writes src/config/newer-options.json: the changes of later releases to the table of options.json.
  *
- *   node --import=tsx tools/capture/newer-options.ts 18=reef.json 20=tentacle.json > src/config/newer-options.json
+ *   node tools/capture/newer-options.ts 18=reef.json 20=tentacle.json > src/config/newer-options.json
  *
  * Each file is the output of option-table.ts for a monitor of that release. The table in the repository comes from ceph-mon
  * 18.2.7 and 20.2.4 (Debian 18.2.7+ds and 20.2.4+ds).

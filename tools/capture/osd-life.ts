@@ -1,7 +1,7 @@
 /**
  * Writes tools/light/osd-life.json: what a real ceph-osd sends to its monitor in the situations of tools/light/osd-life.ts.
  *
- *   node --import=tsx tools/capture/osd-life.ts > tools/light/osd-life.json
+ *   node tools/capture/osd-life.ts > tools/light/osd-life.json
  *
  * The file in the repository comes from ceph-osd 16.2.15 (Debian 16.2.15+ds) with BlueStore.
  */

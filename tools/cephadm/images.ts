@@ -1,5 +1,5 @@
 /** Builds both Dockerfiles of docs/deploy, unchanged, on stand-ins for their base images. No image is pulled. */
-import { copyFileSync, cpSync, mkdtempSync, readFileSync, realpathSync, rmSync } from 'node:fs'
+import { copyFileSync, cpSync, globSync, mkdtempSync, readFileSync, realpathSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { expectDefined } from '../../src/base/assert.ts'
@@ -55,6 +55,8 @@ const buildNode = async (): Promise<void> => {
   const context = mkdtempSync(join(tmpdir(), 'node-'))
   const npm = realpathSync(String(await run('sh', ['-c', 'command -v npm'])).trim())
   copyFileSync(String(await run('tools/ci/fetch-node', [version])).trim(), join(context, 'node'))
+  const [libatomic] = globSync('/usr/lib/*/libatomic.so.1')
+  copyFileSync(expectDefined(libatomic, 'libatomic'), join(context, 'libatomic.so.1'))
   cpSync(dirname(dirname(npm)), join(context, 'npm'), { recursive: true })
   copyFileSync(
     process.env['NODE_EXTRA_CA_CERTS'] ?? '/etc/ssl/certs/ca-certificates.crt',

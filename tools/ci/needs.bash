@@ -15,8 +15,6 @@ THRASH_PACKAGES=(qemu-system-x86 cpio kmod xz-utils nftables)
 # For `make check-cephadm`; and for a container with systemd and the kernel's clients, in the tests that CI runs in rotation.
 CONTAINER_PROGRAMS=(podman runc mmdebstrap systemd-nspawn jq)
 CONTAINER_PACKAGES=(podman runc mmdebstrap systemd-container jq)
-# The oldest release that package.json allows, and the newest of each supported major version.
-NODE_VERSIONS=(20.19.0 22.23.3 24.21.0 26.10.0)
 
 have_ceph() {
   local program
@@ -57,9 +55,10 @@ have_gpg() { command -v gpg >/dev/null && command -v gpg-agent >/dev/null; }
 have_cephadm() { command -v cephadm >/dev/null; }
 
 # Compiles the stepped clock under which Ceph's monitor serves NVMe-oF gateways.
-have_cc() { command -v cc >/dev/null; }
+have_cc() { command -v "${CC:-cc}" >/dev/null; }
+have_c23() { "${CC:-cc}" -std=c23 -E - </dev/null >/dev/null 2>&1; }
 
-# The official build of Node.js 26 links to it.
+# The Node.js in the executable and the .deb links to it.
 have_libatomic() { ! is_debian || compgen -G '/usr/lib/*/libatomic.so.1' >/dev/null; }
 
 have_java() {

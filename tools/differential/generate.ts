@@ -1,9 +1,8 @@
 /** Seeded steps from the command table of a release. Each is chosen with the cluster's state after the one before. */
-import fc from 'fast-check'
-import { expectDefined } from '../../src/base/assert.ts'
 import { COMMAND_FLAG } from '../../src/codec/type/mon-command.ts'
 import { monCommands } from '../../src/monitor/client/command/registry.ts'
 import { parseSignature, type Signature } from '../../src/service/command-signature.ts'
+import { Random } from '../harness/random.ts'
 import {
   mdsStep,
   mgrStep,
@@ -53,15 +52,8 @@ export const commandsOf = (release: number): readonly Entry[] =>
     .filter(({ prefix }) => !LEFT_OUT.some((pattern) => pattern.test(prefix)))
 
 const diceOf = (seed: number): Dice => {
-  const numbers = expectDefined(
-    fc.sample(fc.noBias(fc.infiniteStream(fc.nat())), { seed, numRuns: 1 })[0],
-    'a stream',
-  )
-  const below = (limit: number): number => Number(numbers.next().value) % limit
-  return {
-    pick: (values) => expectDefined(values[below(values.length)], 'a value'),
-    chance: (percent) => below(100) < percent,
-  }
+  const random = new Random(seed)
+  return { pick: (values) => random.pick(values), chance: (percent) => random.below(100) < percent }
 }
 
 /** How often an optional argument is given, in percent. The epochs of the two clusters differ. */

@@ -1,8 +1,7 @@
 /**
  * Makes mocha load test files with `import` only. Loaded by .mocharc.json.
  *
- * Mocha tries `require` first, which bypasses the hooks that compile TypeScript. If the import then fails too, it reports the syntax
- * error of the first attempt instead of the cause, and in parallel mode no file name.
+ * Mocha tries `require` first, and `import` if that fails. Its report of a file that cannot be loaded has no file name in parallel mode.
  * Source: mocha lib/nodejs/esm-utils.cjs requireModule; lib/runner.js _uncaught, which reads the error's `file`.
  */
 import { createRequire } from 'node:module'

@@ -2,38 +2,20 @@
 import { type ChildProcess, fork } from 'node:child_process'
 import { once } from 'node:events'
 import { join } from 'node:path'
-import { buildSync } from 'esbuild'
 import type { QuorumCluster } from '../harness/real/quorum-cluster.ts'
 import type { FleetCounts, FleetOrder, FleetPlan, FleetReport } from './fleet-message.ts'
 
-/**
- * The program of the processes as one file. tsx would compile it with the names of all functions, which takes a sixth of the
- * processor time of a login.
- */
-const PROGRAM = join(import.meta.dirname, '../../.cache/fleet-process.mjs')
-
-const compile = (): void => {
-  buildSync({
-    entryPoints: [join(import.meta.dirname, 'fleet-process.ts')],
-    outfile: PROGRAM,
-    bundle: true,
-    platform: 'node',
-    format: 'esm',
-    packages: 'external',
-  })
-}
+const PROGRAM = join(import.meta.dirname, 'fleet-process.ts')
 
 const OSDS_PER_PROCESS = 2500
 const CLIENTS_PER_PROCESS = 5000
 const MEMORY_MB = 4096
 /** Otherwise every few maps that arrive cause a full garbage collection, and the fleet takes longer than the monitors. */
-const BUFFER_OPTIONS = process.version.startsWith('v26.')
-  ? [
+const BUFFER_OPTIONS = [
       '--external-memory-accounted-in-global-limit',
       '--external-memory-max-growing-factor=4',
       '--heap-growing-percent=150',
     ]
-  : []
 /** glibc keeps the memory of freed maps for the next ones, instead of asking the system for new pages. Source: mallopt(3). */
 const MALLOC = { MALLOC_MMAP_THRESHOLD_: String(32 << 20), MALLOC_TRIM_THRESHOLD_: String(256 << 20) }
 const NONE: FleetCounts = { active: 0, stopped: 0, served: 0, managers: 0, epoch: 0, boots: 0 }
@@ -55,7 +37,6 @@ export class Fleet {
 
   /** Starts the processes, whose daemons wait for the order to start. */
   static async launch(cluster: QuorumCluster, size: FleetSize): Promise<Fleet> {
-    compile()
     const fleet = new Fleet(cluster, size)
     await Promise.all(fleet.members.map(({ process }) => once(process, 'message')))
     return fleet

@@ -20,7 +20,7 @@ export class Recording {
   static async start(port: number, target: number): Promise<Recording> {
     const directory = mkdtempSync(join(tmpdir(), 'recording-'))
     const program = join(import.meta.dirname, 'recording-proxy.ts')
-    const proxy = fork(program, [String(port), String(target), directory], { execArgv: ['--import=tsx'] })
+    const proxy = fork(program, [String(port), String(target), directory], { execArgv: [] })
     await once(proxy, 'message')
     return new Recording(proxy, directory)
   }

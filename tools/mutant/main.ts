@@ -1,7 +1,7 @@
 /**
  * `make mutants`: puts known bugs into a copy of the source, one at a time, and prints which test finds each.
  *
- *   npx tsx tools/mutant/main.ts [--only REGEXP] [--jobs N] [--remember | --promises | --check]
+ *   node tools/mutant/main.ts [--only REGEXP] [--jobs N] [--remember | --promises | --check]
  *
  * REGEXP selects by the name of a bug or of its kind. A test that finds one is run without a bug too, and must pass then.
  * finder.json has the test, with its seed, that has found each bug before: it runs first, and the other checks of the kind only

@@ -18,9 +18,8 @@ const COPIED = [
   'package.json',
   'tsconfig.json',
 ]
-const LOADER = '--import=./tools/harness/register-typescript.mjs'
-/** Their files are named by the hash of their inputs, so a bug cannot affect another copy. */
-const SHARED_CACHES = ['.cache/graph', '.cache/typescript']
+/** Its files are named by the hash of their inputs, so a bug cannot affect another copy. */
+const SHARED_CACHE = '.cache/graph'
 const CHECK_MS_MAX = 900_000
 
 export interface Failure {
@@ -35,9 +34,9 @@ export const makeCopy = (job: string): string => {
   const directory = join(ROOT, '.cache/mutant', job)
   rmSync(directory, { recursive: true, force: true })
   for (const name of COPIED) cpSync(join(ROOT, name), join(directory, name), { recursive: true })
-  for (const name of SHARED_CACHES) mkdirSync(join(ROOT, name), { recursive: true })
+  mkdirSync(join(ROOT, SHARED_CACHE), { recursive: true })
   mkdirSync(join(directory, '.cache'))
-  for (const name of ['node_modules', ...SHARED_CACHES]) symlinkSync(join(ROOT, name), join(directory, name))
+  for (const name of ['node_modules', SHARED_CACHE]) symlinkSync(join(ROOT, name), join(directory, name))
   return directory
 }
 
@@ -78,7 +77,7 @@ export const runCheck = async (
     '--timeout=300000',
     '--reporter=json',
   ]
-  const error = await run(LOADER, ...mocha, `--reporter-option=output=${output}`, ...check).then(
+  const error = await run(...mocha, `--reporter-option=output=${output}`, ...check).then(
     () => undefined,
     (cause: unknown) => cause,
   )

@@ -1,7 +1,7 @@
 /**
  * `make mutation-sample`: which share of a random sample of Stryker's mutants the tests kill.
  *
- *   npx tsx tools/mutant/sample.ts [--seed N] [--size N] [--only REGEXP]
+ *   node tools/mutant/sample.ts [--seed N] [--size N] [--only REGEXP]
  *
  * `--size` is per area; REGEXP selects among the sample by area or ID. Stryker's instrumenter generates the mutants. Its runner
  * is not used: it cannot draw a sample, and it counts a timeout as detected, which rewards a busy machine.
@@ -52,6 +52,7 @@ const mutationsOf = async (file: string): Promise<readonly Mutation[]> => {
     plugins: null,
     excludedMutations: [],
     ignorers: [],
+    legacyDecorators: false,
   })
   const lines = content.split('\n')
   const offsetOf = ({ line, column }: { line: number; column: number }): number =>

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # tools/package/build.sh DIRECTORY: makes the executable and the .deb for this machine's architecture, from a built checkout.
 set -euo pipefail
-NODE_VERSION=24.21.0
+NODE_VERSION=26.15.1
 
 if ! getconf GNU_LIBC_VERSION >/dev/null 2>&1; then
   echo 'No executable and no .deb: they are built on Linux with glibc'
@@ -13,7 +13,7 @@ version=$(node -p 'require("./package.json").version')
 arch=$(node -p process.arch)
 node=$(tools/ci/fetch-node $NODE_VERSION)
 bin/monclave fetch
-rocksdb=$(node --import=tsx --input-type=module -e "
+rocksdb=$(node --input-type=module -e "
   import { cachedPath, cacheDirectories } from './src/node/download/cache-directory.ts'
   import { FILES, cacheNameOf, platformName } from './src/node/download/rocksdb-file.ts'
   import { sha256Of } from './src/node/download/download.ts'
@@ -90,7 +90,7 @@ Version: $version
 Architecture: $(dpkg --print-architecture)
 Maintainer: $maintainer
 Installed-Size: $(du -sk "$root/usr" | cut -f1)
-Depends: libc6 (>= 2.28), libstdc++6
+Depends: libc6 (>= 2.28), libstdc++6, libatomic1
 Suggests: ceph-osd, ceph-mgr, ceph-mds, radosgw
 Section: admin
 Priority: optional

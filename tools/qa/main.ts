@@ -1,7 +1,7 @@
 /**
  * `make qa CEPH_QA=DIR [CEPH_ROOT=DIR] [ONLY=globs]`: runs Ceph's own tests with our monitor and with the real one.
  *
- *   npx tsx tools/qa/main.ts DIR [--only GLOB,…] [--as ours,real] [--real-if-failed] [--alone] [--rest] [--jobs N]
+ *   node tools/qa/main.ts DIR [--only GLOB,…] [--as ours,real] [--real-if-failed] [--alone] [--rest] [--jobs N]
  *                                [--timeout SECONDS] [--list]
  *
  * DIR is a checkout of Ceph 16 or 20; for 20, the variable CEPH_ROOT names a root directory with its programs. Each case runs on a

@@ -3,7 +3,7 @@
  * count, with their time in the kernel and in the garbage collector; share.ts has the method. It needs `perf`. MONCLAVE_NODE chooses
  * the monitors' Node.js.
  *
- *   npx tsx tools/replay/cost.ts [--seconds 60] [--only write-1|write-16|read-4|idle]
+ *   node tools/replay/cost.ts [--seconds 60] [--only write-1|write-16|read-4|idle]
  */
 import { execFile, execFileSync, spawnSync } from 'node:child_process'
 import { readdirSync, statSync } from 'node:fs'

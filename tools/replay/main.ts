@@ -1,7 +1,7 @@
 /**
  * `make replay`: runs of real processes under random faults, each of which must replay to the hashes that it recorded.
  *
- *   npx tsx tools/replay/main.ts [--runs 100] [--seed 1]
+ *   node tools/replay/main.ts [--runs 100] [--seed 1]
  *
  * A seed chooses faults and commands; the resulting behaviour of the processes differs every time. The recording of a run that fails is
  * kept.

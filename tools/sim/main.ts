@@ -1,7 +1,7 @@
 /**
  * `make sim`, the fault simulator: random runs of whole quorums on all processors, until the time is over.
  *
- *   npx tsx tools/sim/main.ts [--minutes N] [--kinds lease,copy] [--seed FIRST] [--rounds N] [--jobs N] [--limit SECONDS] [--log]
+ *   node tools/sim/main.ts [--minutes N] [--kinds lease,copy] [--seed FIRST] [--rounds N] [--jobs N] [--limit SECONDS] [--log]
  *
  * With `--runs N` instead of the time, it ends after N seeds of each kind. Without `--seed` the seeds are new ones. A run that
  * takes longer than the limit is killed, and counts as failed. `--log` prints the options and limits of each run, and its monitors' logs.

@@ -2,7 +2,7 @@
  * `make bench ARGS="--rows whatif"`: the processor time of `monclave whatif` for a large cluster, beside that of the two runs of
  * `osdmaptool --test-map-pgs-dump` that it replaces. It fails if their placements differ. It also times `--each host` and runbooks.
  *
- *   npx tsx tools/whatif/bench.ts [--osds 4000] [--runs 3] [--keep DIRECTORY]
+ *   node tools/whatif/bench.ts [--osds 4000] [--runs 3] [--keep DIRECTORY]
  *
  * The dumps in the directory of `--keep` are generated once, and kept.
  */

@@ -2,7 +2,7 @@
  * `make whatif-judge`: predicts random changes with a read-only key, applies them to a cluster of Ceph's own daemons, and compares.
  * It fails if a placement or the number of inactive or undersized PGs differs, and prints the errors of objects and bytes.
  *
- *   npx tsx tools/whatif/judge.ts [--release 16|18|20] [--trials N] [--stretch N] [--rounds N] [--first N] [--seed N] [--save DIRECTORY]
+ *   node tools/whatif/judge.ts [--release 16|18|20] [--trials N] [--stretch N] [--rounds N] [--first N] [--seed N] [--save DIRECTORY]
  *
  * The trials come first, and judge the verdict; see verdicts.ts, and stretch.ts for `--stretch`. The rounds judge the figures.
  * A round is one kind of change, and takes one to three minutes. The kinds take turns, from number `--first` on.

@@ -1,7 +1,7 @@
 /**
  * Compares the election's state graph in the production code with TLC's, under the given bounds:
  *
- *   npx tsx conformance/graph/election/equal.ts [--epoch 6] [--faults 2] [--queue 2] [--writes 1]
+ *   node conformance/graph/election/equal.ts [--epoch 6] [--faults 2] [--queue 2] [--writes 1]
  *
  * The tests do this with smaller bounds. Memory: about 2 KB per state.
  */

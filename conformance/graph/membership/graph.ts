@@ -1,7 +1,7 @@
 /**
  * Compares the state graph of the production code with TLC's, for models of spec/MonMembership.tla:
  *
- *   npx tsx conformance/graph/membership/graph.ts [MODEL …]
+ *   node conformance/graph/membership/graph.ts [MODEL …]
  *
  * MODEL is one of SMALL_MODELS, which the tests compare, or a model of the manifest. The default is `MonMembership`.
  */

@@ -1,7 +1,7 @@
 /**
  * Compares the state graph of complete production monitors with TLC's, for models of spec/MonQuorum.tla:
  *
- *   npx tsx conformance/graph/quorum/graph.ts [MODEL …]
+ *   node conformance/graph/quorum/graph.ts [MODEL …]
  *
  * The tests do this for the small models. The default is `MonQuorum`, which needs some minutes and 1 GB in the temporary directory.
  */

@@ -81,9 +81,6 @@ export const loadCredentials = async (
   return { expiration, ...credentials }
 }
 
-// The SDK's warning about the Node.js version concerns its future releases, and the SDK is bundled.
-process.env['AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED'] = 'true'
-
 /** Variables that may be meant to name the server of S3. */
 const ENDPOINT_VARIABLE = /^(?:aws_?(?:s3_?)?|s3_?)end_?point(?:_?ur[il]s?)?(?:_s3)?$/i
 

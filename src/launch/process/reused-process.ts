@@ -13,14 +13,11 @@ import { inPackage } from '../../node/package-path.ts'
 const PROGRAM = inPackage('dist/cli/library-mon-main.cjs')
 
 /**
- * Node.js options, similar to those of `bin/ceph-mon`: no concurrent Sparkplug compilation and, on Node.js 26, a larger initial young
- * generation, which would make older releases recompile their built-in modules.
+ * Node.js options, similar to those of `bin/ceph-mon`: a larger initial young generation, and no concurrent Sparkplug compilation.
  * An untested release of Node.js gets no options, because it may reject them.
  */
-export const nodeOptions = (major: number): readonly string[] => {
-  if (major > 26) return []
-  return [...(major < 26 ? [] : ['--min-semi-space-size=16']), '--no-concurrent-sparkplug']
-}
+export const nodeOptions = (major: number): readonly string[] =>
+  major === 26 ? ['--min-semi-space-size=16', '--no-concurrent-sparkplug'] : []
 
 const idleProcesses = new IdlePool<ChildProcess>()
 

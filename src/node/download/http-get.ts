@@ -1,6 +1,6 @@
 /**
- * Sends GET requests over HTTP and HTTPS, through the user's proxy if there is one. The built-in `fetch` supports no proxies before Node.js
- * 22.21 and 24.5, and refuses URLs with a password.
+ * Sends GET requests over HTTP and HTTPS, through the user's proxy if there is one. The built-in `fetch` uses a proxy only if the whole
+ * process does, and refuses URLs with a password.
  */
 import redirects from 'follow-redirects'
 import { HttpProxyAgent } from 'http-proxy-agent'

@@ -2,7 +2,7 @@
  * Atomic replacement of a file: a reader sees the old content or the whole new one. A symbolic link is followed, and an existing file keeps
  * its owner. Both functions throw system errors.
  *
- * The content is written in `tmpfileCreated`, because write-file-atomic 6 ignores a short write, and would install half a file on a full disk.
+ * The content is written in `tmpfileCreated`, because write-file-atomic 8 ignores a short write, and would install half a file on a full disk.
  */
 import { promises as fs, writeFileSync } from 'node:fs'
 import writeFileAtomic from 'write-file-atomic'

@@ -1,5 +1,5 @@
 import * as E from 'fp-ts/lib/Either.js'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import assert from 'node:assert/strict'
 import { decodeMessage, encodeMessage } from '../../../src/message/message.ts'
 import type { RawMessage } from '../../../src/message/raw.ts'
@@ -54,9 +54,9 @@ describe('damaged messages', () => {
       }
   })
 
-  it('of random bytes never make the decoder throw or invent data', () => {
+  it('of random bytes never make the decoder throw or invent data', async () => {
     const kinds = fixtures().map(({ raw }) => raw)
-    fc.assert(
+    await fc.assert(
       fc.property(fc.constantFrom(...kinds), fc.uint8Array({ maxLength: 400 }), (raw, bytes) =>
         assertTame({ ...raw, front: Buffer.from(bytes) }),
       ),

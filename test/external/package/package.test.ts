@@ -23,7 +23,7 @@ import { patternOf } from '../../../tools/docs/examples.ts'
 import { projectFiles } from '../../../tools/harness/project-files.ts'
 import { afterInstall, env, examplesOf, guideExample, run, runAsNewUser } from './guide.ts'
 
-const TSC = resolve('node_modules/typescript/bin/tsc')
+const TSC = resolve('node_modules/.bin/tsc')
 const IS_CI = !['', 'false', undefined].includes(process.env['CI'])
 /** Limits for the packed package and for the unpacked one, which is mostly source maps. */
 const PACKED_BYTES_MAX = 7.5e6

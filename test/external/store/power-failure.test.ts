@@ -63,7 +63,6 @@ describe('a store after a power failure', () => {
     if (spawnSync('strace', ['-V']).status !== 0) this.skip()
     const writer = [
       process.execPath,
-      '--import=tsx',
       'test/standalone/store/crash-writer.ts',
       path,
       '1',

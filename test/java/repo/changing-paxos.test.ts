@@ -71,11 +71,11 @@ describe(PAGE, function () {
 
   before(async function () {
     if (E.isLeft(await tla2toolsJar())) this.skip()
-    mkdirSync('.cache/typescript', { recursive: true })
+    mkdirSync('.cache', { recursive: true })
     copy = mkdtempSync(resolve('.cache/changing-paxos-'))
     for (const name of COPIED) cpSync(name, join(copy, name), { recursive: true })
     mkdirSync(join(copy, '.cache'))
-    for (const name of ['node_modules', '.cache/typescript']) symlinkSync(resolve(name), join(copy, name))
+    symlinkSync(resolve('node_modules'), join(copy, 'node_modules'))
     // So that make does not install the packages again.
     utimesSync(join(copy, 'package-lock.json'), 0, 0)
   })

@@ -25,7 +25,6 @@ describe('a long run of a model @nightly', function () {
   ): readonly [status: number | null, output: string] => {
     const options = ['--minutes', `${minutes}`, '--workers', `${workers}`, '--folder', directory]
     const { status, stdout } = spawnSync(process.execPath, [
-      '--import=tsx',
       'conformance/tlc/long-run.ts',
       ...options,
       ...models.split(' '),

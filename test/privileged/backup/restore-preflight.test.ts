@@ -300,7 +300,7 @@ describe('monclave restore', () => {
   it('has sources that are durable too: backups and vault objects are fsynced in the same way', function () {
     if (spawnSync('strace', ['-V']).status !== 0) this.skip()
     const writer = join(import.meta.dirname, '../../standalone/backup/write-once.ts')
-    const calls = syncsOf(at('calls'), [process.execPath, '--import=tsx', writer, backup, at('new')])
+    const calls = syncsOf(at('calls'), [process.execPath, writer, backup, at('new')])
     for (const name of ['backups/a-1970-01-01T00-00-00.000Z', 'vault/object'])
       assertDurable(calls, at(`new/${name}`))
     for (const parent of [root, at('new')]) assert.ok(calls.includes(`sync ${parent}`), parent)

@@ -16,7 +16,7 @@ describe('monitors whose machines have all moved @nightly', () => {
       console.log('      skipped: needs ip and the permission to create networks')
       this.skip()
     }
-    const scene = [process.execPath, '--import=tsx', join(import.meta.dirname, 'move-scene.ts')]
+    const scene = [process.execPath, join(import.meta.dirname, 'move-scene.ts')]
     const child = spawn('unshare', [...ALONE, ...scene], { stdio: ['ignore', 'pipe', 'pipe'] })
     const [said, errors] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'exit')])
     assert.equal(child.exitCode, 0, said + errors)

@@ -9,7 +9,7 @@ const thrash = (layout: string, ...faults: readonly string[]): string => {
   const args = ['--minutes', '0', '--seed', '1', '--layouts', layout, '--only', ...faults]
   const { status, stdout, stderr } = spawnSync(
     process.execPath,
-    ['--import=tsx', 'tools/thrash/main.ts', ...args],
+    ['tools/thrash/main.ts', ...args],
     {
       encoding: 'utf8',
       timeout: TIMEOUT_MS,

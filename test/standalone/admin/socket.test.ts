@@ -18,7 +18,7 @@ const exchange = (...pieces: readonly Buffer[]): Promise<Buffer | undefined> =>
   new Promise((resolve) => {
     const chunks: Buffer[] = []
     const socket = connect(path)
-    socket.on('data', (chunk) => chunks.push(chunk))
+    socket.on('data', (chunk: Buffer) => chunks.push(chunk))
     socket.on('error', () => undefined)
     socket.on('close', () => {
       resolve(chunks.length === 0 ? undefined : Buffer.concat(chunks))

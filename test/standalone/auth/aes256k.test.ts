@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { decryptAes256k, encryptAes256k } from '../../../src/auth/aes256k.ts'
 
 const hex = (text: string): Buffer => Buffer.from(text, 'hex')
@@ -40,8 +40,8 @@ describe('the cipher of keys of type aes256k', () => {
     }
   })
 
-  it('decrypts what it has encrypted, at any length', () => {
-    fc.assert(
+  it('decrypts what it has encrypted, at any length', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 100 }), (bytes) => {
         const encrypted = encryptAes256k(SECRET, 0x30, Buffer.alloc(16, 1), Buffer.from(bytes))
         assert.equal(encrypted.length, bytes.length + 40)

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { Reader } from '../../../src/codec/reader.ts'
 import { CRYPTO_TYPE } from '../../../src/codec/type/crypto-type.ts'
 import { UTIME_ZERO } from '../../../src/codec/type/utime.ts'
@@ -25,8 +25,8 @@ const OTHER = aesKey(Buffer.from('100102030405060708090a0b0c0d0e0f', 'hex'))
 describe('sealed bytes', () => {
   const bodies = fc.uint8Array({ maxLength: 200 }).map((bytes) => Buffer.from(bytes))
 
-  it('can be opened only with their own key', () => {
-    fc.assert(
+  it('can be opened only with their own key', async () => {
+    await fc.assert(
       fc.property(bodies, (body) => {
         const sealed = seal(KEY, USAGE.authorize, (w) => w.blob(body))
         assert.equal(sealed.length % 16, 0)

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expectDefined } from '../../../src/base/assert.ts'
 import { ENTITY_TYPE } from '../../../src/codec/type/entity-name.ts'
 import { continueAuth, startAuth } from '../../../src/auth/auth-server.ts'
@@ -63,7 +63,7 @@ describe('damaged payloads', () => {
     assert(refused > more.right.payload.length * 4, `only ${refused} flips refused`)
   })
 
-  it('no payload makes the server throw', () => {
+  it('no payload makes the server throw', async () => {
     const client = entityClient(credentialsOf(ENTRIES.ADMIN), BOTH, entropyFor('client'))
     const more = client.more(
       moreReply(startAuth(SERVER, { peerType: ENTITY_TYPE.client, ...client.request }, event).reply).payload,
@@ -84,7 +84,7 @@ describe('damaged payloads', () => {
       fc.uint8Array({ maxLength: 300 }).map((bytes) => Buffer.from(bytes)),
       fc.tuple(base, anyBit, fc.nat(400)).map(([bytes, bit, cut]) => flipped(bytes, bit).subarray(0, cut)),
     )
-    fc.assert(
+    await fc.assert(
       fc.property(
         damaged,
         fc.constantFrom(1, 8),
@@ -98,11 +98,11 @@ describe('damaged payloads', () => {
     )
   })
 
-  it('no payload makes a client throw', () => {
+  it('no payload makes a client throw', async () => {
     const client = entityClient(credentialsOf(ENTRIES.ADMIN), BOTH, entropyFor('client'))
     const { step, client: last } = converse(SERVER, client, ENTITY_TYPE.client)
     const done = doneReply(step.reply)
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(anyBit, fc.uint8Array()), (damage) => {
         const payload = typeof damage === 'number' ? flipped(done.payload, damage) : Buffer.from(damage)
         last.done({ ...done, payload })

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {
   assignGlobalId,
   type GlobalIds,
@@ -37,8 +37,8 @@ describe('global ids', () => {
     assert.equal(assignGlobalId(raised, 1, 0)?.id, 4097n)
   })
 
-  it('of different monitors never collide, and stay below the maximum', () => {
-    fc.assert(
+  it('of different monitors never collide, and stay below the maximum', async () => {
+    await fc.assert(
       fc.property(
         fc.integer({ min: 1, max: 7 }),
         fc.bigInt(1n, 100000n),

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { type EntityName, ENTITY_TYPE, printEntityName } from '../../../src/codec/type/entity-name.ts'
 import { NO_KEY, parseCryptoKey, printCryptoKey } from '../../../src/auth/crypto-key.ts'
 import { capsMapOf, type KeyMap, keyMapOf } from '../../../src/auth/entity-auth.ts'
@@ -137,19 +137,19 @@ describe('a keyring', () => {
   const entries = fc.record({ name: names, auth: fc.record({ key: keys, caps }, plain) }, plain)
   const keyrings = fc.array(entries, { maxLength: 5 }).map(keyMapOf)
 
-  it('is read back from its binary form', () => {
-    fc.assert(
+  it('is read back from its binary form', async () => {
+    await fc.assert(
       fc.property(keyrings, (keyring) => {
         assert.deepEqual(parseKeyring(keyringBytes(keyring)), E.right(keyring))
       }),
     )
   })
 
-  it('is read back from its text, except for backslashes, which are not escaped', () => {
+  it('is read back from its text, except for backslashes, which are not escaped', async () => {
     const withoutBackslash = keyrings.filter(
       (keyring) => !printKeyring(keyring).replaceAll('\\"', '').includes('\\'),
     )
-    fc.assert(
+    await fc.assert(
       fc.property(withoutBackslash, (keyring) => {
         assert.deepEqual(
           parsed(printKeyring(keyring)),
@@ -159,7 +159,7 @@ describe('a keyring', () => {
     )
   })
 
-  it('never throws, whatever the bytes', () => {
+  it('never throws, whatever the bytes', async () => {
     const pieces = fc.constantFrom(
       '[client.a]',
       '\n',
@@ -173,7 +173,7 @@ describe('a keyring', () => {
       '[',
       ']',
     )
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.oneof(
           fc.array(pieces).map((p) => Buffer.from(p.join(''))),

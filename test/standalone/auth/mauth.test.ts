@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expectDefined } from '../../../src/base/assert.ts'
 import { Reader } from '../../../src/codec/reader.ts'
 import { type EntityName, ENTITY_TYPE } from '../../../src/codec/type/entity-name.ts'
@@ -229,10 +229,10 @@ describe('MAuth', () => {
     })
   })
 
-  it('does not throw whatever it is sent', () => {
+  it('does not throw whatever it is sent', async () => {
     const { auth, globalId } = adminSession()
     const request = ticketRequest(auth, globalId, 0x35)
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(request.length * 8 - 1), fc.nat(request.length), (bit, cut) => {
         const damaged = Buffer.from(request)
         damaged.writeUInt8(damaged.readUInt8(bit >> 3) ^ (1 << (bit & 7)), bit >> 3)

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { BLANK_ADDR, type EntityAddr, entityAddr } from '../../../src/codec/type/entity-addr.ts'
 import { type EntityName, ENTITY_TYPE } from '../../../src/codec/type/entity-name.ts'
 import { decodeWhole } from '../../../src/codec/reader.ts'
@@ -273,7 +273,7 @@ describe('monitor capabilities', () => {
     assert.deepEqual(decodeWhole(decodeMonCap, bytes), E.right(allow))
   })
 
-  it('never throw, whatever the text', () => {
+  it('never throw, whatever the text', async () => {
     const pieces = fc.constantFrom(
       'allow',
       ' ',
@@ -294,7 +294,7 @@ describe('monitor capabilities', () => {
       'network',
       '/',
     )
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(pieces, { maxLength: 20 }), fc.string(), (parts, arg) => {
         const parsed = parseMonCap(parts.join(''))
         if (E.isRight(parsed))

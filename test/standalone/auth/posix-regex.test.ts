@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expandProfile, PROFILE_NAMES } from '../../../src/auth/cap/mon-cap-profile.ts'
 import { matchesPosixExtended, STEPS_MAX, VISITS_MAX } from '../../../src/auth/cap/posix-regex.ts'
 import { ENTITY_TYPE } from '../../../src/codec/type/entity-name.ts'
@@ -97,8 +97,8 @@ describe('POSIX expressions of capabilities', () => {
       }
   })
 
-  it('match what the same JavaScript expression matches', () => {
-    fc.assert(
+  it('match what the same JavaScript expression matches', async () => {
+    await fc.assert(
       fc.property(expression, fc.array(text, { minLength: 1, maxLength: 8 }), ({ posix, js }, samples) => {
         const reference = new RegExp(`^(?:${js})$`, 's')
         for (const sample of samples)

@@ -1,6 +1,6 @@
 /** No profile gives one name access to another's private config keys, even if one name is a prefix of the other. */
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import * as E from 'fp-ts/lib/Either.js'
 import { expectDefined } from '../../../src/base/assert.ts'
 import { parseMonCap } from '../../../src/auth/cap/mon-cap-grammar.ts'
@@ -50,8 +50,8 @@ describe('the private config keys of a daemon', () => {
   }
 
   for (const profile of PROFILE_NAMES.filter((name) => !ADMINISTRATORS.includes(name)))
-    it(`are closed to other names with the profile ${profile}`, () => {
-      fc.assert(
+    it(`are closed to other names with the profile ${profile}`, async () => {
+      await fc.assert(
         fc.property(names, ([own, other]) => assert.deepEqual(allowedVerbs(profile, own, other), [])),
         { numRuns: 6, examples: [[['1', '10']], [['10', '1']], [['.', 'a']]] },
       )

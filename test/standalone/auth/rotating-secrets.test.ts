@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expectDefined } from '../../../src/base/assert.ts'
 import { addSeconds, compareUtime, type Utime, utimeOfMs } from '../../../src/codec/type/utime.ts'
 import { generateKey } from '../../../src/auth/crypto-key.ts'
@@ -69,8 +69,8 @@ describe('rotating secrets', () => {
     assert.equal(currentSecret(NO_SECRETS, start, TTL), undefined)
   })
 
-  it('are always three in order of expiration, with a valid middle key, whenever they rotate', () => {
-    fc.assert(
+  it('are always three in order of expiration, with a valid middle key, whenever they rotate', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.integer({ min: 0, max: 5 * TTL }), { maxLength: 30 }), (pauses) => {
         let secrets = NO_SECRETS
         let at = start

@@ -3,7 +3,7 @@
  * Source: ceph src/auth/cephx/CephxProtocol.cc cephx_verify_authorizer, in pull request 71231.
  */
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { encodeAuthTicket } from '../../../src/auth/cephx/auth-ticket.ts'
 import { buildSessionAuthInfo } from '../../../src/auth/cephx/service-ticket.ts'
 import { rotateServices } from '../../../src/auth/key-server.ts'
@@ -45,13 +45,13 @@ describe('a service ticket', () => {
     )
   })
 
-  it('never lives longer than the key that seals it, however its ttl changes and the clocks disagree', () => {
+  it('never lives longer than the key that seals it, however its ttl changes and the clocks disagree', async () => {
     const step = fc.record({
       pauseMs: fc.nat(20_000_000),
       ttl: fc.constantFrom(1.5, 30, 3600, 86_400),
       aheadMs: fc.constantFrom(0, 5_000_000),
     })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 10 }), (steps) => {
         let [keys, nowMs] = [SERVER.keys, NOW]
         for (const { pauseMs, ttl, aheadMs } of steps) {

@@ -12,7 +12,6 @@ import { Readable } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
 import { promisify } from 'node:util'
 import { type StorageBackend, openStorage } from '../../../src/backup/vault/storage.ts'
-import { TYPESCRIPT_OPTION } from '../../../tools/harness/typescript-option.ts'
 
 type Reply = string | ((response: ServerResponse) => void)
 
@@ -202,7 +201,7 @@ describe('the location of a vault', () => {
       HOME: root,
     }
     const listed = async (host: string): Promise<string> => {
-      const args = [TYPESCRIPT_OPTION, 'test/standalone/backup/list-one.ts', `https://${host}/bucket/x`]
+      const args = ['test/standalone/backup/list-one.ts', `https://${host}/bucket/x`]
       return (
         await promisify(execFile)(process.execPath, args, {
           env: { ...env, NODE_EXTRA_CA_CERTS: certificate },

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { formatJson, jsonFixed, jsonFloat, type Json, printGeneral } from '../../../src/base/json.ts'
 
 describe('formatJson', () => {
@@ -48,8 +48,8 @@ describe('formatJson', () => {
     assert.throws(() => formatJson(2 ** 60), /not a safe integer/)
   })
 
-  it('prints what JSON.parse reads back', () => {
-    fc.assert(
+  it('prints what JSON.parse reads back', async () => {
+    await fc.assert(
       fc.property(
         fc.dictionary(fc.string(), fc.array(fc.oneof(fc.string(), fc.maxSafeInteger()))),
         (value) => {
@@ -90,8 +90,8 @@ describe('floats', () => {
     assert.equal(formatJson(jsonFixed(1.5)), '1.500000')
   })
 
-  it('prints every double without loss of precision', () => {
-    fc.assert(
+  it('prints every double without loss of precision', async () => {
+    await fc.assert(
       fc.property(fc.double({ noNaN: true, noDefaultInfinity: true }), (value) => {
         assert.ok(Number(printGeneral(value, 17)) === value)
       }),

@@ -5,8 +5,8 @@ import { Table } from '../../../src/base/table.ts'
 const change = fc.tuple(fc.integer({ min: 0, max: 60 }), fc.option(fc.integer()))
 
 describe('a persistent table', () => {
-  it('iterates in the order of its keys, and older versions never change', () => {
-    fc.assert(
+  it('iterates in the order of its keys, and older versions never change', async () => {
+    await fc.assert(
       fc.property(fc.array(change, { maxLength: 200 }), (changes) => {
         const model = new Map<number, number>()
         let table = Table.empty<number, number>()

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { oneLine, textOf, wireBytes } from '../../../src/base/text.ts'
 
 describe('text on the wire', () => {
@@ -8,12 +8,12 @@ describe('text on the wire', () => {
     assert.deepEqual(wireBytes('aé€😀'), Buffer.from('aé€😀'))
   })
 
-  it('keeps every byte that is not valid UTF-8', () => {
+  it('keeps every byte that is not valid UTF-8', async () => {
     const parts = fc.oneof(
       fc.uint8Array({ maxLength: 8 }).map((bytes) => Buffer.from(bytes)),
       fc.string({ unit: 'binary', maxLength: 8 }).map((text) => Buffer.from(text)),
     )
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(parts), (all) => {
         const bytes = Buffer.concat(all)
         assert.deepEqual(wireBytes(textOf(bytes)), bytes)

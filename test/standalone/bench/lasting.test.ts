@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
 import { cellOfTurns, waitingShare } from '../../../tools/bench/lasting/waiting.ts'
-import { TYPESCRIPT_OPTION } from '../../../tools/harness/typescript-option.ts'
 
 describe('the benchmark of lasting faults', () => {
   const steady = [900, 1300, 1700, 2100, 2500, 2900]
@@ -23,7 +22,7 @@ describe('the benchmark of lasting faults', () => {
   })
 
   it('fails with the reason when it cannot create namespaces', () => {
-    const args = [TYPESCRIPT_OPTION, 'tools/bench/main.ts', '--rows', 'lasting']
+    const args = ['tools/bench/main.ts', '--rows', 'lasting']
     const { status, stderr } = spawnSync(process.execPath, args, {
       env: { ...process.env, PATH: '/nonexistent' },
       encoding: 'utf8',

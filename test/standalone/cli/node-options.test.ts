@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { nodeOptions } from '../../../src/launch/process/reused-process.ts'
 
-const TRIED = [20, 22, 24, 26]
+const TRIED = [26]
 const UNTRIED = 28
 
 describe('the options with which Node.js is started', () => {
@@ -31,7 +31,7 @@ describe('the options with which Node.js is started', () => {
 
   /** What `bin/ceph-mon` passes to a Node.js of this release, before the program. */
   const optionsOf = (major: number, heap = 'normal', NODE_OPTIONS = ''): readonly string[] => {
-    const script = `#!/bin/sh\nif [ "$1" = --version ]; then echo v${major}.1.0; else echo "$@"; fi\n`
+    const script = `#!/bin/sh\nif [ "$1" = --version ]; then echo v${major}.15.0; else echo "$@"; fi\n`
     writeFileSync(node, script, { mode: 0o755 })
     const env = { ...process.env, MONCLAVE_NODE: node, MONCLAVE_HEAP: heap, NODE_OPTIONS }
     const { stdout } = spawnSync(join(directory, 'bin/ceph-mon'), ['--help'], { env, encoding: 'utf8' })
@@ -70,7 +70,7 @@ describe('the options with which Node.js is started', () => {
           mkdirSync(dirname(join(directory, path)), { recursive: true })
           writeFileSync(join(directory, path), `${text}\n`)
         }
-        return /--max-old-space-size=(\d+)/.exec(optionsOf(24, 'normal', given).join(' '))?.[1]
+        return /--max-old-space-size=(\d+)/.exec(optionsOf(26, 'normal', given).join(' '))?.[1]
       }
       assert.deepEqual(
         [

@@ -20,7 +20,6 @@ import { fieldsOf, finestFieldsOf } from '../../../conformance/graph/fields.ts'
 import { enumerate } from '../../../conformance/graph/graph.ts'
 import manifest from '../../../spec/manifest.json' with { type: 'json' }
 import { COLUMNS_MAX, counterexampleText } from '../../../conformance/tlc/steps.ts'
-import { TYPESCRIPT_OPTION } from '../../../tools/harness/typescript-option.ts'
 
 const specificationsOf = (models: readonly { readonly name: string }[]): readonly string[] =>
   [...new Set(models.map(({ name }) => name.replace(/-.*/, '')))].sort()
@@ -47,7 +46,7 @@ describe('make check', () => {
   })
 
   it('fails with the remedy when there is no Java', () => {
-    const { status, stdout } = spawnSync(process.execPath, [TYPESCRIPT_OPTION, 'conformance/check/main.ts'], {
+    const { status, stdout } = spawnSync(process.execPath, ['conformance/check/main.ts'], {
       env: { ...process.env, PATH: '/nonexistent' },
       encoding: 'utf8',
     })
@@ -64,7 +63,7 @@ describe('make check', () => {
     assert.equal(new Set(namesOf('')).size, CHECKS.length)
     assert.deepEqual(namesOf('graph/paxos'), ['graph/paxos-leaders', 'graph/paxos-faults'])
     assert.deepEqual(namesOf('graph/paxos', true), ['graph/paxos-leaders'])
-    const args = [TYPESCRIPT_OPTION, 'conformance/check/main.ts', 'raft']
+    const args = ['conformance/check/main.ts', 'raft']
     const { status, stdout } = spawnSync(process.execPath, args, { encoding: 'utf8' })
     assert.match(stdout, /^No check begins with 'raft'.*\n {2}graph\/lease\n/s)
     assert.equal(status, 1)

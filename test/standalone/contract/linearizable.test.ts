@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { inventedReads, type Line } from '../../../tools/harness/contract/register-history.ts'
 import { conflicts } from '../../../tools/harness/contract/linearizable.ts'
 
@@ -42,7 +42,7 @@ describe('the linearizability check', () => {
     assert.ok(!hasOrder(write('1', 0, 1), read(null, 2, 3)))
   })
 
-  it('agrees with a brute-force search of all orders', () => {
+  it('agrees with a brute-force search of all orders', async () => {
     const time = fc.integer({ min: 0, max: 12 })
     const access = fc.record({
       isWrite: fc.boolean(),
@@ -51,7 +51,7 @@ describe('the linearizability check', () => {
       b: time,
     })
     let without = 0
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(access, { minLength: 2, maxLength: 7 }), (accesses) => {
         const written = new Set<number>()
         const lines = accesses.map(({ isWrite, value, a, b }, i): Line => {

@@ -73,7 +73,7 @@ export class LegacySession {
   constructor(port: number) {
     this.socket = connect(port, '127.0.0.1')
     this.socket
-      .on('data', (chunk) => {
+      .on('data', (chunk: Buffer) => {
         this.bytes.push(chunk)
         this.wake()
       })

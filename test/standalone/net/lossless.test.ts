@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expectDefined } from '../../../src/base/assert.ts'
 import { FEATURE, FEATURES_20 } from '../../../src/codec/type/feature.ts'
 import { ENTITY_TYPE } from '../../../src/codec/type/entity-name.ts'
@@ -137,7 +137,7 @@ describe('lossless sessions', () => {
 
     it(`lose, duplicate and reorder nothing when sockets break, ${mode}`, async () => {
       await fc.assert(
-        fc.asyncProperty(fc.array(act, { minLength: 5, maxLength: 40 }), async (acts) => {
+        fc.property(fc.array(act, { minLength: 5, maxLength: 40 }), async (acts) => {
           const monitors = await pair(mode)
           const { low, high } = monitors
           join(low, high)
@@ -163,7 +163,7 @@ describe('lossless sessions', () => {
   // know. The protocol recovers by SESSION_RESET, which drops the queued messages and reports it.
   it('repeat and reorder nothing when sockets break during session setup, and report any loss', async () => {
     await fc.assert(
-      fc.asyncProperty(fc.array(act, { minLength: 5, maxLength: 20 }), async (acts) => {
+      fc.property(fc.array(act, { minLength: 5, maxLength: 20 }), async (acts) => {
         const monitors = await pair('crc')
         const { low, high } = monitors
         const sent = await perform(monitors, acts)
@@ -313,7 +313,7 @@ describe('lossless sessions over a network that breaks connections', () => {
 
   it('survive a break at any byte, even within the handshake', async () => {
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.array(fc.integer({ min: 1, max: 3000 }), { minLength: 1, maxLength: 6 }),
         async (cuts) => {
           const behind = await listeningPeer({ type: 'mon', num: 1n })

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { connect } from 'node:net'
 import { join } from 'node:path'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { NO_KEY } from '../../../src/auth/crypto-key.ts'
 import { expectDefined } from '../../../src/base/assert.ts'
 import { ENTITY_TYPE } from '../../../src/codec/type/entity-name.ts'
@@ -260,7 +260,7 @@ describe('Messenger', () => {
     const cli = client({ type: 'client' })
     const connection = cli.messenger.connectTo({ type: ENTITY_TYPE.mon, addrs: mon.messenger.addrs })
     const capture = readFileSync(join(import.meta.dirname, '../../fixture/msgr2/cli-bootstrap-crc/c2s.bin'))
-    const garbage = fc.sample(fc.tuple(fc.nat(capture.length), fc.nat(255), fc.boolean()), {
+    const garbage = await fc.sample(fc.tuple(fc.nat(capture.length), fc.nat(255), fc.boolean()), {
       numRuns: 200,
       seed: 1,
     })

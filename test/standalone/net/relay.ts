@@ -17,7 +17,7 @@ export const startRelay = async (target: number, cuts: number[] = []): Promise<R
     sockets.push(from, to)
     let left = cuts.shift() ?? Infinity
     const pass = (a: Socket, b: Socket): void => {
-      a.on('data', (chunk) => {
+      a.on('data', (chunk: Buffer) => {
         if (left <= 0) return
         const part = chunk.subarray(0, left)
         left -= chunk.length

@@ -13,7 +13,6 @@ import { promisify } from 'node:util'
 import { cacheDirectories } from '../../../src/node/download/cache-directory.ts'
 import { fetchJar, fetchUrl, saveInCache } from '../../../src/node/download/download.ts'
 import { progressReporter } from '../../../src/node/download/fetch-rocksdb.ts'
-import { TYPESCRIPT_OPTION } from '../../../tools/harness/typescript-option.ts'
 
 const ARTIFACT = { group: 'org.example', name: 'thing', version: '1.2' }
 const JAR = '/org/example/thing/1.2/thing-1.2.jar'
@@ -86,7 +85,7 @@ describe('a download', () => {
     })
     const proxy = await listen(server)
     const fetched = async (env: NodeJS.ProcessEnv, host = 'mirror.test'): Promise<string> => {
-      const args = [TYPESCRIPT_OPTION, 'test/standalone/node/fetch-one.ts', `https://${host}/thing`]
+      const args = ['test/standalone/node/fetch-one.ts', `https://${host}/thing`]
       const proxied = { ...process.env, https_proxy: `${LOGIN}@127.0.0.1:${proxy}`, ...env }
       return (await promisify(execFile)(process.execPath, args, { env: proxied })).stdout
     }

@@ -7,7 +7,6 @@ import { join } from 'node:path'
 import { Options } from '../../../src/config/options.ts'
 import { createLogger, logTime } from '../../../src/node/log/logger.ts'
 import { linuxOnly } from '../../../tools/harness/linux-only.ts'
-import { TYPESCRIPT_OPTION } from '../../../tools/harness/typescript-option.ts'
 
 const directory = mkdtempSync(join(tmpdir(), 'logger-'))
 const path = join(directory, 'mon.log')
@@ -93,7 +92,7 @@ describe('the log', () => {
       const logger = createLogger(Options.of(${JSON.stringify(IDENTITY)}).withAll('file', [['log_file', '/dev/full'], ['err_to_stderr', 'false']]).options)
       logger.log('mon', 0, 'lost')
       await logger.close()`
-    const args = [TYPESCRIPT_OPTION, '--input-type=module', '--eval', program]
+    const args = ['--input-type=module', '--eval', program]
     const { status, stderr } = spawnSync(process.execPath, args, { encoding: 'utf8' })
     assert.equal(status, 0, stderr)
     assert.match(stderr, /No space left on device/)

@@ -15,7 +15,7 @@ const PROGRAM = `
 
 describe('the second signal to stop', () => {
   it('terminates a process whose calls to the store have not returned', async () => {
-    const child = spawn(process.execPath, ['--import=tsx', '--input-type=module', '--eval', PROGRAM], {
+    const child = spawn(process.execPath, ['--input-type=module', '--eval', PROGRAM], {
       stdio: ['pipe', 'pipe', 'inherit'],
     })
     const killer = setTimeout(() => child.kill('SIGKILL'), 240_000)

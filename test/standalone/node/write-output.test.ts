@@ -15,7 +15,7 @@ describe('an output file', () => {
   /** Runs `code` in a process that has imported the functions, after the shell's `setup`. */
   const inProcess = (setup: string, code: string) => {
     const imports = `import { writeOutput } from './src/node/os/write-output.ts'; import { replaceFile } from './src/node/os/replace-file.ts'`
-    const node = `exec node --import=./tools/harness/register-typescript.mjs --input-type=module -e "$0" "$1"`
+    const node = `exec node --input-type=module -e "$0" "$1"`
     return spawnSync('sh', ['-c', `${setup}; ${node}`, `${imports}; ${code}`, at('out')], {
       encoding: 'utf8',
     })

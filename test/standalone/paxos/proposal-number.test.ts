@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { proposalNumber, rank } from '../../../src/base/brand.ts'
 import { highestPn, newProposalNumber } from '../../../src/paxos/proposal-number.ts'
 
@@ -10,8 +10,8 @@ describe('proposal numbers', () => {
     assert.equal(newProposalNumber(proposalNumber(302n), rank(1)), 401n)
   })
 
-  it('are greater than the last one, and identify the monitor that generated them', () => {
-    fc.assert(
+  it('are greater than the last one, and identify the monitor that generated them', async () => {
+    await fc.assert(
       fc.property(fc.bigInt(0n, 1n << 60n), fc.integer({ min: 0, max: 99 }), (last, owner) => {
         const made = newProposalNumber(proposalNumber(last), rank(owner))
         assert.ok(made > last)
@@ -20,8 +20,8 @@ describe('proposal numbers', () => {
     )
   })
 
-  it('never collide between two monitors', () => {
-    fc.assert(
+  it('never collide between two monitors', async () => {
+    await fc.assert(
       fc.property(
         fc.bigInt(0n, 1_000_000n),
         fc.bigInt(0n, 1_000_000n),

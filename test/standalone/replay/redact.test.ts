@@ -1,6 +1,6 @@
 /** The redacted values are written into bytes that are not decoded; the encoders provide the expected result. */
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { toBytes } from '../../../src/codec/writer.ts'
 import { IGNORED_OPTIONS } from '../../../src/config/option.ts'
 import { redactSetting } from '../../../src/replay/redact-option.ts'
@@ -41,8 +41,8 @@ const transactionWith = (changes: Changes): Buffer => {
 describe('redacted values in a transaction', () => {
   const changes = fc.array(fc.tuple(key, fc.option(value, { nil: undefined })))
 
-  it('replace the values of config-key that the monitor does not read, and nothing else', () => {
-    fc.assert(
+  it('replace the values of config-key that the monitor does not read, and nothing else', async () => {
+    await fc.assert(
       fc.property(changes, (given) => {
         const bytes = transactionWith(given)
         assert.ok(redactInTransaction(bytes))
@@ -76,10 +76,10 @@ describe('redacted values in a transaction', () => {
 })
 
 describe('redacted values in a command', () => {
-  it('replace the value with the same number of bytes, however the text is formatted and split', () => {
+  it('replace the value with the same number of bytes, however the text is formatted and split', async () => {
     const val = fc.oneof(fc.string({ unit: 'grapheme' }), fc.constantFrom('"key":"config/"', '\\', 'a\n"'))
     const order = fc.shuffledSubarray(['prefix', 'key', 'val'], { minLength: 3 })
-    fc.assert(
+    await fc.assert(
       fc.property(key, val, order, fc.nat(2), fc.nat(60), (name, given, fields, indent, cut) => {
         const command = { prefix: 'config-key set', key: name, val: given }
         const characters = Array.from(JSON.stringify(command, fields, indent))
@@ -121,11 +121,11 @@ describe('a key as text', () => {
     return bytes.toString()
   }
 
-  it('is redacted at any position, even after text that resembles a key', () => {
+  it('is redacted at any position, even after text that resembles a key', async () => {
     const standIn = hidden(KEY)
     assert.notEqual(standIn.slice(16), KEY.slice(16))
     const filler = fc.string({ unit: fc.constantFrom('A', '-'), maxLength: 40, size: 'max' })
-    fc.assert(
+    await fc.assert(
       fc.property(filler, filler, (a, b) =>
         assert.equal(hidden(a + KEY + b + KEY), a + standIn + b + standIn),
       ),

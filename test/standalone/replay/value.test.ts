@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { EMPTY_FIFO, type Fifo, fifoItems, fifoPush } from '../../../src/base/fifo.ts'
 import { SharedMap } from '../../../src/base/shared-map.ts'
 import { Table } from '../../../src/base/table.ts'
@@ -16,9 +16,9 @@ const again = <A>(value: A): A => {
 }
 
 describe('a recorded value', () => {
-  it('is read as it was written', () => {
+  it('is read as it was written', async () => {
     const anything = fc.anything({ withBigInt: true, withMap: true, withSet: true, withNullPrototype: false })
-    fc.assert(
+    await fc.assert(
       fc.property(anything, (value) => assert.deepEqual(again(value), value)),
       { seed: 1, numRuns: 500 },
     )

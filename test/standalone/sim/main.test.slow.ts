@@ -8,7 +8,6 @@ describe('a numeric option with which nothing would be tested', () => {
   ] as const)
     it(`is refused by tools/${program}/main.ts`, () => {
       const { status, stderr } = spawnSync(process.execPath, [
-        '--import=tsx',
         `tools/${program}/main.ts`,
         `--${option}`,
         value,

@@ -24,7 +24,7 @@ describe('rocks-kv under SIGKILL', () => {
     new Promise((resolve, reject) => {
       const child = spawn(
         process.execPath,
-        ['--import=tsx', 'test/standalone/store/crash-writer.ts', path, String(first)],
+        ['test/standalone/store/crash-writer.ts', path, String(first)],
         {
           stdio: ['ignore', 'pipe', 'inherit'],
         },

@@ -19,7 +19,7 @@ describe('a store in a process that has loaded another shared library', () => {
       const { open, optionsCreate } = library.right
       const opened = await callAsync(library.right, (error, done) => open.async(optionsCreate(), process.argv[1], error, done))
       console.log(JSON.stringify([library._tag, opened.left.message.includes('does not exist') ? 'called' : 'refused']))`
-    const args = ['--import=./tools/harness/register-typescript.mjs', '--input-type=module', '-e', program]
+    const args = ['--input-type=module', '-e', program]
     return JSON.parse(execFileSync(process.execPath, [...args, directory], { encoding: 'utf8' }))
   }
 

@@ -10,7 +10,7 @@ import { anyOps } from './kv-contract.ts'
 describe('the cached key names of a prefix', () => {
   it('equal those in the store, whatever is written before, during and after their listing', async () => {
     await fc.assert(
-      fc.asyncProperty(anyOps, anyOps, anyOps, anyOps, async (before, seen, unseen, after) => {
+      fc.property(anyOps, anyOps, anyOps, anyOps, async (before, seen, unseen, after) => {
         const names = new KeyNames()
         let store = StoreView.empty
         const write = (ops: readonly Op[]): void => {

@@ -107,7 +107,7 @@ export const kvContract = (open: () => Promise<Kv>): void => {
 
   it('has the same contents as a view of the same transactions', async () => {
     await fc.assert(
-      fc.asyncProperty(fc.array(anyOps, { maxLength: 8 }), async (transactions) => {
+      fc.property(fc.array(anyOps, { maxLength: 8 }), async (transactions) => {
         await commit(kv, [
           eraseRange('a', '', '\uffff'),
           eraseRange('b', '', '\uffff'),

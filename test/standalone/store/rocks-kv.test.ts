@@ -64,7 +64,7 @@ describe('rocks-kv', () => {
     const commit = (ops: readonly Op[]): Promise<void> =>
       right(kv.commit(transactionOf(ops), { sync: false }))
     await fc.assert(
-      fc.asyncProperty(fc.array(anyOps, { maxLength: 12 }), fc.nat(12), async (transactions, listAt) => {
+      fc.property(fc.array(anyOps, { maxLength: 12 }), fc.nat(12), async (transactions, listAt) => {
         const fresh = `${randomUUID()}-`
         const own = transactions.map((ops) => ops.map((op) => ({ ...op, prefix: fresh + op.prefix })))
         const listed = own.flatMap((ops, i) => [

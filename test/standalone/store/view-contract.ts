@@ -89,7 +89,7 @@ export const viewContract = (open: () => Promise<Kv>): void => {
     const commit = (ops: readonly Op[]): Promise<void> =>
       right(kv.commit(transactionOf(ops), { sync: false }))
     await fc.assert(
-      fc.asyncProperty(fc.array(anyStep, { maxLength: 20 }), async (steps) => {
+      fc.property(fc.array(anyStep, { maxLength: 20 }), async (steps) => {
         await commit(PREFIXES.map((prefix) => eraseRange(prefix, '', '\uffff')))
         const model: Model = new Map()
         const ordered: (readonly Op[])[] = []

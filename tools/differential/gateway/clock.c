@@ -14,26 +14,27 @@
 #include <time.h>
 #include <unistd.h>
 
-enum { POLL_NS = 20000000, SECOND_NS = 1000000000 };
+constexpr long POLL_NS = 20'000'000;
+constexpr long SECOND_NS = 1'000'000'000;
 
-static int64_t seconds(void) {
+static int64_t seconds() {
   static const volatile int64_t *shared;
   // System calls, because the allocator replaces mmap, and reads the clock.
   if (!shared)
-    shared = (void *)syscall(SYS_mmap, NULL, sizeof *shared, PROT_READ, MAP_SHARED, open(getenv("STEPPED_CLOCK"), O_RDONLY), 0L);
+    shared = (void *)syscall(SYS_mmap, nullptr, sizeof *shared, PROT_READ, MAP_SHARED, open(getenv("STEPPED_CLOCK"), O_RDONLY), 0L);
   if (shared == MAP_FAILED) abort();
   return *shared;
 }
 
-int clock_gettime(clockid_t clock, struct timespec *now) {
+int clock_gettime(clockid_t, struct timespec *now) {
   *now = (struct timespec){seconds(), 0};
   return 0;
 }
 
 time_t time(time_t *now) { return now ? *now = seconds() : seconds(); }
 
-int pthread_cond_clockwait(pthread_cond_t *condition, pthread_mutex_t *mutex, clockid_t clock, const struct timespec *end) {
-  static __typeof__(pthread_cond_clockwait) *wait;
+int pthread_cond_clockwait(pthread_cond_t *condition, pthread_mutex_t *mutex, clockid_t, const struct timespec *end) {
+  static typeof(pthread_cond_clockwait) *wait;
   if (!wait) wait = dlsym(RTLD_NEXT, "pthread_cond_clockwait");
   struct timespec soon;
   syscall(SYS_clock_gettime, CLOCK_MONOTONIC, &soon);

@@ -43,7 +43,7 @@ class Flow {
     this.direction = direction
     this.sink = sink
     flows.add(this)
-    source.on('data', (chunk) => {
+    source.on('data', (chunk: Buffer) => {
       this.held.push(chunk)
       this.pass()
     })

@@ -54,7 +54,7 @@ export class Links {
       return { name, port, bindPort: port + BIND_OFFSET, pidFile: join(directory, `mon.${name}.pid`) }
     })
     const program = join(import.meta.dirname, 'link-proxy.ts')
-    const proxy = fork(program, [JSON.stringify(monitors)], { execArgv: ['--import=tsx'] })
+    const proxy = fork(program, [JSON.stringify(monitors)], { execArgv: [] })
     await once(proxy, 'message')
     return new Links(names, proxy)
   }

@@ -21,7 +21,7 @@ export const startRecorder = async (port: number, target: number): Promise<Recor
     const chunks: Buffer[] = []
     recorded.push(chunks)
     const to = connect(target, '127.0.0.1')
-    from.on('data', (chunk) => chunks.push(chunk))
+    from.on('data', (chunk: Buffer) => chunks.push(chunk))
     const pass = (a: Socket, b: Socket): void => {
       sockets.add(a)
       a.pipe(b)
@@ -96,7 +96,7 @@ export class Dialogue {
 
   constructor(port: number) {
     this.socket = connect(port, '127.0.0.1')
-    this.socket.on('data', (chunk) => {
+    this.socket.on('data', (chunk: Buffer) => {
       this.reader.push(chunk)
       this.wake()
     })

@@ -53,7 +53,7 @@ const launch = (root: string, qaCase: QaCase, as: Implementation, directory: str
   prepare(directory, as)
   const [file, ...args] = qaCase.command
   const program = [join(root, file), ...args]
-  const command = qaCase.needsCluster ? ['node', '--import=tsx', CLUSTER, as, ...program] : program
+  const command = qaCase.needsCluster ? ['node', CLUSTER, as, ...program] : program
   return {
     command: [join(import.meta.dirname, 'alone.sh'), directory, ...command],
     env: {

@@ -1,7 +1,7 @@
 /**
  * Runs a program beside a cluster of three monitors, OSDs, a manager and three metadata servers.
  *
- *   npx tsx tools/qa/release-16/with-cluster.ts ours|real COMMAND...
+ *   node tools/qa/release-16/with-cluster.ts ours|real COMMAND...
  */
 import { spawnSync } from 'node:child_process'
 import { DAEMON_SETTINGS, Daemons, until } from '../../harness/real/daemons.ts'

@@ -39,7 +39,7 @@ export class SimulatedSocket extends Duplex implements Socket {
   private isGone = false
 
   constructor(owner: Process, remoteAddress: string, remotePort: number) {
-    // The default has changed with Node.js 22, and a seed must repeat its run on each release.
+    // The default may change with Node.js, and a seed must repeat its run on each release.
     super({ allowHalfOpen: false, highWaterMark: 16 << 10 })
     this.owner = owner
     this.remoteAddress = remoteAddress

@@ -4,7 +4,6 @@ import { spawnSync } from 'node:child_process'
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { TYPESCRIPT_OPTION } from '../../../../tools/harness/typescript-option.ts'
 
 describe('the conformance check fails', () => {
   for (const [when, args, why] of [
@@ -21,7 +20,7 @@ describe('the conformance check fails', () => {
     it(when, () => {
       const { status, stdout } = spawnSync(
         process.execPath,
-        [TYPESCRIPT_OPTION, 'conformance/trace/main.ts', ...args],
+        ['conformance/trace/main.ts', ...args],
         {
           encoding: 'utf8',
           env: { PATH: '/nonexistent' },
@@ -45,7 +44,7 @@ describe('the conformance check fails', () => {
       writeFileSync(file, readFileSync(file, 'utf8').replace('"HandleLease"', '"HandleLeaseAck"'))
       const options = ['--no-graph', '--copies', '0', '--report', join(directory, 'report.html')]
       assert.match(
-        run(TYPESCRIPT_OPTION, 'conformance/trace/main.ts', ...options, traces),
+        run('conformance/trace/main.ts', ...options, traces),
         /DOES NOT CONFORM/,
       )
       const summary = run('tools/ci/summary.mjs', 'sum', directory)

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {
   type CompatSet,
   compatMask,
@@ -63,8 +63,8 @@ describe('CompatSet', () => {
 })
 
 describe('feature_bitset_t', () => {
-  it('round-trips in whole words', () => {
-    fc.assert(
+  it('round-trips in whole words', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.nat(300)), (bits) => {
         const set = new Set(bits)
         const bytes = toBytes((w) => encodeFeatureBitset(w, set))

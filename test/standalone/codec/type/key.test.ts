@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { addrKey, addrOfKey, byAddrKey } from '../../../../src/codec/type/addr-key.ts'
 import { addrvecJson, legacyAddrText } from '../../../../src/codec/type/entity-addr-json.ts'
 import {
@@ -25,8 +25,8 @@ const someAddr = fc
   .map(([type, ip, port, nonce]) => entityAddr(type, ip, port, nonce))
 
 describe('keys of JavaScript maps', () => {
-  it('for addresses preserve the address and its sort order', () => {
-    fc.assert(
+  it('for addresses preserve the address and its sort order', async () => {
+    await fc.assert(
       fc.property(someAddr, someAddr, (a, b) => {
         assert.deepEqual(addrOfKey(addrKey(a)), a)
         assert.equal(Math.sign(byAddrKey(addrKey(a), addrKey(b))), Math.sign(compareAddr(a, b)))
@@ -34,11 +34,11 @@ describe('keys of JavaScript maps', () => {
     )
   })
 
-  it('for PGs preserve the PG id, its sort order and its text', () => {
+  it('for PGs preserve the PG id, its sort order and its text', async () => {
     const somePg = fc
       .tuple(fc.bigInt(0n, (1n << 63n) - 1n), fc.nat(U32_MAX))
       .map(([pool, seed]) => ({ pool, seed }))
-    fc.assert(
+    await fc.assert(
       fc.property(somePg, somePg, (a, b) => {
         assert.deepEqual(pgOfKey(pgKey(a)), a)
         assert.equal(parsePgKey(printPgKey(pgKey(a))), pgKey(a))

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {
   containsSnaps,
   countSnaps,
@@ -26,8 +26,8 @@ const someSet = fc.array(fc.nat(MEMBERS - 1)).map((members) => new Set(members))
 const sorted = (set: ReadonlySet<number>): readonly number[] => [...set].sort((a, b) => a - b)
 
 describe('snapshot intervals', () => {
-  it('behave like sets in union, difference, membership and size', () => {
-    fc.assert(
+  it('behave like sets in union, difference, membership and size', async () => {
+    await fc.assert(
       fc.property(someSet, someSet, (a, b) => {
         const [x, y] = [intervalsOf(a), intervalsOf(b)]
         assert.deepEqual(membersOf(unionSnaps(x, y)), sorted(new Set([...a, ...b])))
@@ -51,8 +51,8 @@ describe('snapshot intervals', () => {
     )
   })
 
-  it('have a canonical form: sorted, with gaps between them', () => {
-    fc.assert(
+  it('have a canonical form: sorted, with gaps between them', async () => {
+    await fc.assert(
       fc.property(someSet, someSet, (a, b) => {
         const union = unionSnaps(intervalsOf(a), intervalsOf(b))
         union.forEach(([start], i) => {

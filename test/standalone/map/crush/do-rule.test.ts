@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { crushMapBytes, decodeCrushMap } from '../../../../src/map/crush/codec.ts'
 import { CRUSH_ITEM_NONE } from '../../../../src/map/crush/crush-map.ts'
 import { doRule, findRule } from '../../../../src/map/crush/do-rule.ts'
@@ -64,8 +64,8 @@ describe('CRUSH map bytes', () => {
 describe('doRule', () => {
   const map = mapOf('straw2')
 
-  it('gives distinct devices on distinct hosts', () => {
-    fc.assert(
+  it('gives distinct devices on distinct hosts', async () => {
+    await fc.assert(
       fc.property(fc.nat(0xffffffff), (x) => {
         const hosts = doRule(map, 0, x, REPLICAS, ALL_IN).map((device) => Math.floor(device / 3))
         assert.equal(new Set(hosts).size, REPLICAS)
@@ -73,8 +73,8 @@ describe('doRule', () => {
     )
   })
 
-  it('never gives an out device, or the same device twice, for any rule', () => {
-    fc.assert(
+  it('never gives an out device, or the same device twice, for any rule', async () => {
+    await fc.assert(
       fc.property(fc.nat(0xffffffff), fc.nat(DEVICES - 1), fc.nat(4), (x, out, rule) => {
         const devices = doRule(map, rule, x, 6, ALL_IN.with(out, 0))
         const real = devices.filter((device) => device !== CRUSH_ITEM_NONE)

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { readdirSync } from 'node:fs'
 import * as E from 'fp-ts/lib/Either.js'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { formatJson } from '../../../../src/base/json.ts'
 import { finishWork } from '../../../../src/base/work.ts'
 import { addrKey } from '../../../../src/codec/type/addr-key.ts'
@@ -238,8 +238,8 @@ describe('applyIncremental', () => {
 describe('damaged OSDMap bytes', () => {
   const bytes = osdMapBytes(booted)
 
-  it('are refused by the checksum or the decoder, whichever byte is changed', () => {
-    fc.assert(
+  it('are refused by the checksum or the decoder, whichever byte is changed', async () => {
+    await fc.assert(
       fc.property(fc.nat(bytes.length - 1), fc.integer({ min: 1, max: 255 }), (at, change) => {
         const damaged = Buffer.from(bytes)
         damaged.writeUInt8(damaged.readUInt8(at) ^ change, at)
@@ -249,8 +249,8 @@ describe('damaged OSDMap bytes', () => {
     )
   })
 
-  it('are refused when truncated', () => {
-    fc.assert(
+  it('are refused when truncated', async () => {
+    await fc.assert(
       fc.property(fc.nat(bytes.length - 1), (length) => {
         assert.ok(E.isLeft(osdMapOf(Buffer.from(bytes.subarray(0, length)))))
       }),

@@ -27,7 +27,7 @@ describe(`a leader and a peon retain no more memory after ${10 * N} operations t
 
   before(() => {
     child = fork(join(import.meta.dirname, 'kept-bytes.ts'), {
-      execArgv: ['--import=tsx', ...STEADY_HEAP],
+      execArgv: STEADY_HEAP,
     })
   })
   after(() => child.kill())

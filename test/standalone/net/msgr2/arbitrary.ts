@@ -1,5 +1,5 @@
 /** Generators of frames for property tests. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type { EntityAddr } from '../../../../src/codec/type/entity-addr.ts'
 import type { ControlFrame, Frame } from '../../../../src/net/msgr2/frame.ts'
 import { SIGNATURE_BYTES } from '../../../../src/net/msgr2/secure.ts'

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import * as E from 'fp-ts/lib/Either.js'
 import { crc32c } from '../../../../src/codec/crc32c.ts'
 import { ByteQueue } from '../../../../src/net/byte-queue.ts'
@@ -96,8 +96,8 @@ describe('framing', () => {
   })
 
   for (const [name, framer, deframer] of framings) {
-    it(`returns every frame from any split of the bytes: ${name}`, () => {
-      fc.assert(
+    it(`returns every frame from any split of the bytes: ${name}`, async () => {
+      await fc.assert(
         fc.property(
           fc.array(frames, { maxLength: 6 }),
           fc.array(fc.nat(5000), { maxLength: 12 }),

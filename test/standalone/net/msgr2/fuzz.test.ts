@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import * as E from 'fp-ts/lib/Either.js'
 import { entityAddr } from '../../../../src/codec/type/entity-addr.ts'
 import { decodeFrame, encodeFrame, TAG } from '../../../../src/net/msgr2/frame.ts'
@@ -71,8 +71,8 @@ const inputs: readonly HandshakeInput[] = [
 ]
 
 describe('input from a hostile peer', () => {
-  it('never makes the reader throw, hang, or return more frames than the bytes allow', () => {
-    fc.assert(
+  it('never makes the reader throw, hang, or return more frames than the bytes allow', async () => {
+    await fc.assert(
       fc.property(
         fc.constantFrom(...captures),
         mutations,
@@ -86,9 +86,9 @@ describe('input from a hostile peer', () => {
     )
   })
 
-  it('never makes the reader throw on noise after a banner', () => {
+  it('never makes the reader throw on noise after a banner', async () => {
     const banner = captures[0]?.subarray(0, 26) ?? Buffer.alloc(0)
-    fc.assert(
+    await fc.assert(
       fc.property(bytes(300), (noise) => {
         readStream([banner, noise])
         readStream([noise])
@@ -107,8 +107,8 @@ describe('input from a hostile peer', () => {
     assert(process.memoryUsage().arrayBuffers - before < 64 * 1024 * 1024)
   })
 
-  it('never makes a control-frame decoder throw', () => {
-    fc.assert(
+  it('never makes a control-frame decoder throw', async () => {
+    await fc.assert(
       fc.property(fc.nat(25), fc.array(bytes(120), { minLength: 1, maxLength: 4 }), (tag, segments) => {
         decodeFrame({ tag, segments })
       }),
@@ -116,8 +116,8 @@ describe('input from a hostile peer', () => {
     )
   })
 
-  it('never makes a decoder throw on a changed frame', () => {
-    fc.assert(
+  it('never makes a decoder throw on a changed frame', async () => {
+    await fc.assert(
       fc.property(frames, mutations, (frame, changes) => {
         const { tag, segments } = encodeFrame(frame)
         const decoded = decodeFrame({ tag, segments: segments.map((segment) => mutated(segment, changes)) })
@@ -127,7 +127,7 @@ describe('input from a hostile peer', () => {
     )
   })
 
-  it('never makes the handshake throw or continue forever', () => {
+  it('never makes the handshake throw or continue forever', async () => {
     const replies: fc.Arbitrary<HandshakeEvent> = fc.oneof(
       frames.map(toHandshakeEvent),
       record({
@@ -142,7 +142,7 @@ describe('input from a hostile peer', () => {
         expected: bytes(32, 32),
       }),
     )
-    fc.assert(
+    await fc.assert(
       fc.property(fc.constantFrom(...inputs), fc.array(replies, { maxLength: 60 }), (input, events) => {
         let [snapshot] = handshake.initial(input)
         let sent = 0

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import * as E from 'fp-ts/lib/Either.js'
 import { entityAddr } from '../../../../src/codec/type/entity-addr.ts'
 import { encodeBanner, OUR_BANNER, takeBanner } from '../../../../src/net/msgr2/banner.ts'
@@ -61,12 +61,12 @@ describe('ByteQueue', () => {
     for (let i = 0; i < count; i += 997) assert.equal(all[i], i & 0xff)
   })
 
-  it('returns the same bytes however they are split', () => {
+  it('returns the same bytes however they are split', async () => {
     const bytesAndCuts = fc.tuple(
       fc.array(fc.nat({ max: 1500 }), { maxLength: 40 }),
       fc.array(fc.nat({ max: 1500 }), { maxLength: 40 }),
     )
-    fc.assert(
+    await fc.assert(
       fc.property(bytesAndCuts, ([pushes, takes]) => {
         const queue = new ByteQueue()
         let pushed = 0

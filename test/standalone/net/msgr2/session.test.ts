@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import * as E from 'fp-ts/lib/Either.js'
 import { expectDefined } from '../../../../src/base/assert.ts'
 import { entityAddr } from '../../../../src/codec/type/entity-addr.ts'
@@ -48,9 +48,9 @@ const established = (session: Session): Session => ({
 })
 
 describe('Fifo', () => {
-  it('is an array with push and shift', () => {
+  it('is an array with push and shift', async () => {
     const acts = fc.array(fc.option(fc.nat(), { nil: undefined }), { maxLength: 60 })
-    fc.assert(
+    await fc.assert(
       fc.property(acts, (all) => {
         let fifo: Fifo<number> = EMPTY_FIFO
         const model: number[] = []

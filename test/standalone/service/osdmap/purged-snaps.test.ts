@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { UTIME_ZERO } from '../../../../src/codec/type/utime.ts'
 import { emptyIncremental } from '../../../../src/map/osd-map/incremental.ts'
 import { purgedRangeOf, purgedSnapOps } from '../../../../src/service/osdmap/pool/snap-key.ts'
@@ -24,8 +24,8 @@ const purge = (store: StoreView, snaps: readonly bigint[], epoch: number): Store
 }
 
 describe('the records of purged snapshots', () => {
-  it('contain exactly the purged snapshots, however these are distributed over epochs', () => {
-    fc.assert(
+  it('contain exactly the purged snapshots, however these are distributed over epochs', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.subarray(SNAPS), { maxLength: 4 }), (epochs) => {
         const store = epochs.reduce(purge, StoreView.empty)
         assert.deepEqual(

@@ -1,6 +1,6 @@
 /** No trim of osdmaps passes what a PG or an OSD still needs, whichever beacons arrive while pools and OSDs change. */
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { RELEASE } from '../../../../src/codec/type/release.ts'
 import { UTIME_ZERO } from '../../../../src/codec/type/utime.ts'
 import { osdIsIn, osdIsUp } from '../../../../src/map/osd-map/osd-map.ts'
@@ -32,7 +32,7 @@ const step = fc.oneof(
 )
 
 describe('the trim of osdmaps', () => {
-  it('keeps exactly the epochs that a PG or an OSD may need, and mon_min_osdmap_epochs', () => {
+  it('keeps exactly the epochs that a PG or an OSD may need, and mon_min_osdmap_epochs', async () => {
     let trims = 0
     const property = fc.property(
       fc.array(step, { minLength: 10, maxLength: 30 }),
@@ -84,7 +84,7 @@ describe('the trim of osdmaps', () => {
         }
       },
     )
-    fc.assert(property, { numRuns: 30 })
+    await fc.assert(property, { numRuns: 30 })
     assert.ok(trims > 0)
   })
 })

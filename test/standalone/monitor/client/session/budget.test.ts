@@ -2,7 +2,7 @@
  * Budgets change nothing but time. Sessions subscribe to amounts on both sides of the budget of a step, with large and small chunks, and
  * with warm and cold caches. Each must get what Ceph sends at once: everything, by the names of its subscriptions, before its next reply.
  */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import assert from 'node:assert/strict'
 import { STEP_ITEMS_MAX } from '../../../../../src/base/work.ts'
 import type { Message } from '../../../../../src/message/message.ts'
@@ -114,14 +114,14 @@ for (const { title, missChance, options, limits } of SETTINGS)
       return name === 'log-info' ? lines : (keys.get(name) ?? [name])
     }
 
-    it('gets the whole content of any subscriptions, in their order and before a reply', () => {
+    it('gets the whole content of any subscriptions, in their order and before a reply', async () => {
       const property = fc.property(fc.subarray(NAMES), (names) => {
         const client = subscribed(names)
         const delivered = deliveredBefore(client, runAll(client, [{ prefix: 'fsid' }]))
         quorum.leave(client)
         assert.deepEqual(delivered, names.toSorted().flatMap(contentOf))
       })
-      fc.assert(property, { numRuns: 25, examples: [[NAMES]] })
+      await fc.assert(property, { numRuns: 25, examples: [[NAMES]] })
     })
 
     it('gets every change of a large commit before the reply, beside other subscribers', () => {

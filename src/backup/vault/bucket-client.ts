@@ -2,10 +2,10 @@
 import { S3Client, S3ServiceException } from '@aws-sdk/client-s3'
 import { StandardRetryStrategy } from '@smithy/core/retry'
 import { HttpProxyAgent } from 'http-proxy-agent'
-import { HttpsProxyAgent } from 'https-proxy-agent'
 import { createHash } from 'node:crypto'
 import { createSecureContext } from 'node:tls'
 import { proxyFor } from '../../node/download/proxy.ts'
+import { TunnelAgent } from '../../node/download/tunnel-agent.ts'
 import { type BucketSettings, loadCredentials } from './bucket-settings.ts'
 
 export interface RequestLimits {
@@ -38,13 +38,13 @@ class RetriesWithoutQuota extends StandardRetryStrategy {
   }
 }
 
-const createAgents = ({ endpoint, region, authorities }: BucketSettings) => {
+const createAgents = ({ endpoint, region, authorities }: BucketSettings, timeoutMs: number) => {
   const proxy = proxyFor(new URL(endpoint ?? `https://s3.${region}.amazonaws.com`))
   const tls =
     authorities === undefined ? {} : { secureContext: createSecureContext({ ca: [...authorities] }) }
   if (proxy === undefined) return { httpsAgent: tls }
   // The constructor's options apply to the connection to the proxy, and the agent's `options` to the tunneled connection.
-  const httpsAgent = new HttpsProxyAgent(proxy, tls)
+  const httpsAgent = new TunnelAgent(proxy, { ...tls, timeout: timeoutMs })
   Object.assign(httpsAgent.options, tls)
   return { httpAgent: new HttpProxyAgent(proxy), httpsAgent }
 }
@@ -74,9 +74,9 @@ const redirectRegionOf = (error: unknown): string | undefined => {
 /** Returns a function that creates clients for one bucket. */
 export const createClientFactory = (settings: BucketSettings, env: NodeJS.ProcessEnv) => {
   const { endpoint, forcePathStyle } = settings
-  const agents = createAgents(settings)
   let { region } = settings
   return ({ timeoutMs, attempts }: RequestLimits): S3Client => {
+    const agents = createAgents(settings, timeoutMs)
     const client = new S3Client({
       // If any of the next three options is omitted, the client may query a cloud's metadata service.
       credentials: (caller) => loadCredentials(env, endpoint, caller),

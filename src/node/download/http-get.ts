@@ -4,10 +4,10 @@
  */
 import redirects from 'follow-redirects'
 import { HttpProxyAgent } from 'http-proxy-agent'
-import { HttpsProxyAgent } from 'https-proxy-agent'
 import type { IncomingMessage, RequestOptions } from 'node:http'
 import { urlToHttpOptions } from 'node:url'
 import { proxyFor } from './proxy.ts'
+import { TunnelAgent } from './tunnel-agent.ts'
 
 /** A request times out when the server or proxy sends nothing for this long. */
 const IDLE_TIMEOUT_MS = 30_000
@@ -24,7 +24,7 @@ export const httpGet = (
       const proxy = proxyFor(target)
       return (
         proxy !== undefined &&
-        new (target.protocol === 'https:' ? HttpsProxyAgent : HttpProxyAgent)(proxy, limits)
+        new (target.protocol === 'https:' ? TunnelAgent : HttpProxyAgent)(proxy, limits)
       )
     }
     // As a header, the login follows redirects within the host, and only those.

@@ -2,9 +2,10 @@
 import * as E from 'fp-ts/lib/Either.js'
 import assert from 'node:assert/strict'
 import { execFile } from 'node:child_process'
+import { once } from 'node:events'
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { createServer, type RequestListener } from 'node:http'
-import { createServer as createSecureServer } from 'node:https'
+import { createServer as createSecureServer, get } from 'node:https'
 import { connect, type AddressInfo, type Server, type Socket } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -13,6 +14,7 @@ import { promisify } from 'node:util'
 import { cacheDirectories } from '../../../src/node/download/cache-directory.ts'
 import { fetchJar, fetchUrl, saveInCache } from '../../../src/node/download/download.ts'
 import { progressReporter } from '../../../src/node/download/fetch-rocksdb.ts'
+import { TunnelAgent } from '../../../src/node/download/tunnel-agent.ts'
 
 const ARTIFACT = { group: 'org.example', name: 'thing', version: '1.2' }
 const JAR = '/org/example/thing/1.2/thing-1.2.jar'
@@ -84,8 +86,11 @@ describe('a download', () => {
       for (const one of [onward, socket]) one.on('error', () => onward.destroy())
     })
     const proxy = await listen(server)
-    const fetched = async (env: NodeJS.ProcessEnv, host = 'mirror.test'): Promise<string> => {
-      const args = ['test/standalone/node/fetch-one.ts', `https://${host}/thing`]
+    const fetched = async (env: NodeJS.ProcessEnv, host = 'mirror.test', times = 1): Promise<string> => {
+      const args = [
+        'test/standalone/node/fetch-one.ts',
+        ...Array<string>(times).fill(`https://${host}/thing`),
+      ]
       const proxied = { ...process.env, https_proxy: `${LOGIN}@127.0.0.1:${proxy}`, ...env }
       return (await promisify(execFile)(process.execPath, args, { env: proxied })).stdout
     }
@@ -100,6 +105,23 @@ describe('a download', () => {
       await fetched({ NODE_EXTRA_CA_CERTS: CERTIFICATE }, `127.0.0.1:${mirror}`),
       /IP: 127.0.0.1 is not in/,
     )
+    // Some of the server's first replies arrive before the request has its socket.
+    assert.equal(
+      await fetched({ NODE_EXTRA_CA_CERTS: CERTIFICATE }, 'mirror.test', 100),
+      'over TLS'.repeat(100),
+    )
+  })
+
+  it('gives up on a tunnel in which the server does not reply', async () => {
+    const proxy = createServer()
+    proxy.on('connect', (_request, socket) =>
+      socket
+        .resume()
+        .on('end', () => socket.end())
+        .write('HTTP/1.1 200 OK\r\n\r\n'),
+    )
+    const agent = new TunnelAgent(`http://127.0.0.1:${await listen(proxy)}`, { timeout: 1000 })
+    await assert.rejects(once(get('https://mirror.test/', { agent }), 'response'), /no TLS handshake/)
   })
 
   it('that a proxy refuses is reported without its password', async () => {

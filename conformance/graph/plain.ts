@@ -55,7 +55,7 @@ const plainOf = (value: TlaValue): Plain => {
 const variablesOf = (state: TlaState): Variables =>
   Object.fromEntries([...state].map(([name, value]) => [name, plainOf(value)]))
 
-export const specStateText = specTextOf({}, (state: TlaState): string => variablesText(variablesOf(state)))
+export const specStateText = specTextOf({}, (state): string => variablesText(variablesOf(state)))
 
 /** The constants of a model in TLA+. A list becomes a set of strings. */
 export const tlaConstants = (

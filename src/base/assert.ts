@@ -21,6 +21,7 @@ export const expectDefined = <A>(value: A | undefined, what: string): A => {
 
 /** Marks a branch that the types rule out. Only the tag of `value` is logged: the rest may contain a key. */
 export const unreachable = (value: never): never => {
+  // eslint-disable-next-line @typescript-eslint/no-unsafe-never -- this runs only if the types are wrong
   const { _tag: tag } = value as { readonly _tag: string }
   throw new AssertionError(`unreachable: ${tag}`)
 }

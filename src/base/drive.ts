@@ -123,6 +123,7 @@ export const drive = <Machine extends AnyStateMachine>(machine: Machine): Drive<
     },
   }
 
+  /* eslint-disable @typescript-eslint/no-unsafe-never -- the linter takes the snapshot of an unknown machine for `never` */
   const collect = (run: () => SnapshotFrom<Machine>): Step => {
     effects = []
     const snapshot = run()
@@ -139,4 +140,5 @@ export const drive = <Machine extends AnyStateMachine>(machine: Machine): Drive<
         ? [snapshot, []]
         : collect(() => machine.transition(snapshot, event, scope) as SnapshotFrom<Machine>),
   }
+  /* eslint-enable @typescript-eslint/no-unsafe-never */
 }

@@ -46,9 +46,5 @@ export const memoize = <K extends object, V>(compute: (key: K) => V, kind?: Memo
 /** Memoizes a function over a small, fixed set of keys, such as the Ceph releases. Results are never evicted. */
 export const memoizeByValue = <K, V>(compute: (key: K) => V): ((key: K) => V) => {
   const table = new Map<K, V>()
-  return (key) => {
-    let value = table.get(key)
-    if (value === undefined) table.set(key, (value = compute(key)))
-    return value
-  }
+  return (key) => table.getOrInsertComputed(key, compute)
 }

@@ -29,7 +29,7 @@ export const systemLookup: Lookup = async (name) =>
 /** The parts of `text` with names replaced by addresses. Errors: a message with the first name that cannot be resolved. */
 export const resolveHosts = (
   text: string,
-  lookup: Lookup = systemLookup,
+  lookup = systemLookup,
 ): TE.TaskEither<string, readonly string[]> => {
   const parts = splitHosts(text).map((part) => resolvePart(part, lookup))
   return TE.map((found: readonly (readonly string[])[]) => found.flat())(TE.sequenceArray(parts))

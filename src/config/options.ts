@@ -16,7 +16,7 @@ import { byBytes, withEntry, withoutEntry } from '../base/ordered.ts'
 import { RELEASE } from '../codec/type/release.ts'
 import { expand, type Identity } from './expand.ts'
 import { defaultValue, optionValueJson, parseOptionValue, printOptionValue } from './option-value.ts'
-import { OPTIONS, optionNamed, optionsForRelease, type Option, type OptionValue } from './option.ts'
+import { OPTIONS, optionNamed, optionsForRelease, type OptionValue } from './option.ts'
 import type { OptionsView } from './view.ts'
 
 /** In ascending precedence: a later level overrides the earlier ones. */
@@ -249,7 +249,7 @@ export class Options implements OptionsView {
   }
 
   private lookup(name: string): string | undefined {
-    const option: Option | undefined = OPTIONS.get(name)
+    const option = OPTIONS.get(name)
     return option === undefined ? undefined : printOptionValue(this.rawValue(name))
   }
 }

@@ -11,7 +11,7 @@ import type { ElectionState } from './state.ts'
 import { DOWN_ELECTION, nextElection } from './machine.ts'
 
 /** A process that is not running: the state before `Restart`. */
-export const downElection: ElectionState = DOWN_ELECTION
+export const downElection = DOWN_ELECTION
 
 /**
  * Handles one event.

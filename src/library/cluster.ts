@@ -316,7 +316,7 @@ class RunningCluster implements Cluster {
 
   readonly heal = (): Promise<void> => this.partition()
 
-  readonly quorum = async (given: readonly string[] = this.monitors): Promise<Quorum> => {
+  readonly quorum = async (given = this.monitors): Promise<Quorum> => {
     const members = given.map((name) => name.replace(/^mon\./, ''))
     let quorum: Quorum | undefined
     const hasFormed = await pollUntil(async () => {

@@ -14,7 +14,7 @@
  *
  * Source: ceph src/messages/MMonPaxos.h, src/mon/Paxos.cc; fields compared with recorded streams.
  */
-import { proposalNumber, version, type Epoch, type ProposalNumber, type Version } from '../base/brand.ts'
+import { proposalNumber, version, type Epoch } from '../base/brand.ts'
 import { utimeOfMs, UTIME_ZERO } from '../codec/type/utime.ts'
 import { PAXOS_OP, type MMonPaxos, type PaxosOp } from '../message/mon-paxos.ts'
 
@@ -28,8 +28,8 @@ export const isPaxosMessage = (message: MMonPaxos): message is PaxosMessage =>
   message.op >= PAXOS_OP.COLLECT && message.op <= PAXOS_OP.LEASE_ACK
 
 const EMPTY_BYTES: Buffer = Buffer.alloc(0)
-const NO_VERSION: Version = version(0n)
-export const NO_PN: ProposalNumber = proposalNumber(0n)
+const NO_VERSION = version(0n)
+export const NO_PN = proposalNumber(0n)
 
 /** Creates a message for `op`; fields that are not given are zero. `nowMs` is in milliseconds since 1970. */
 export const paxosMessage = (

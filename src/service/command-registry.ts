@@ -108,10 +108,10 @@ export class CommandRegistry<C extends HasSignature> {
   private tableOf(release: number): Table<C> {
     const cached = this.tables.get(release)
     if (cached !== undefined) return cached
-    const byPrefix = new Map<string, readonly Entry<C>[]>()
+    const byPrefix = new Map<string, Entry<C>[]>()
     for (const source of this.sources.filter((one) => isInReleaseRange(one, release))) {
       const entry = this.entryOf(source, release)
-      byPrefix.set(entry.prefix, [...(byPrefix.get(entry.prefix) ?? []), entry])
+      byPrefix.getOrInsert(entry.prefix, []).push(entry)
     }
     // When several commands share a prefix, the nth occurrence of that prefix in `order` stands for the nth command.
     const counts = new Map<string, number>()

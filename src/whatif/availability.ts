@@ -87,12 +87,7 @@ const spansSites = ({ crush }: OsdMap, pool: Pool, copies: OsdSet): boolean => {
  * The condition of a PG whose running OSDs have `copies`, and to which the osdmap assigns the OSDs `assigned`. Copies elsewhere serve only
  * if an assigned OSD requests a pg_temp for them, so a PG without an assigned OSD is down.
  */
-export const conditionOf = (
-  map: OsdMap,
-  pool: Pool,
-  copies: OsdSet,
-  assigned: OsdSet = copies,
-): Condition => {
+export const conditionOf = (map: OsdMap, pool: Pool, copies: OsdSet, assigned = copies): Condition => {
   if (!assigned.some(isOsd) || canDecode(map, pool, copies) === false) return 'down'
   const count = countCopies(copies)
   if (count < pool.minSize || (isStretchPool(pool) && !spansSites(map, pool, copies))) return 'inactive'

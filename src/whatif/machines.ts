@@ -52,7 +52,7 @@ const ipsOf = (addrs: EntityAddrvec): readonly string[] => addrs.filter((addr) =
 
 const groupBy = <K, V>(pairs: readonly (readonly [K, V])[]): Map<K, Set<V>> => {
   const groups = new Map<K, Set<V>>()
-  for (const [key, value] of pairs) groups.set(key, (groups.get(key) ?? new Set<V>()).add(value))
+  for (const [key, value] of pairs) groups.getOrInsert(key, new Set()).add(value)
   return groups
 }
 

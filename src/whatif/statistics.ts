@@ -155,21 +155,13 @@ const decodePgStat = (r: Reader): PgStat =>
     }
   })
 
-export const getOrCreateEntry = <V>(pools: Map<bigint, Map<number, V>>, pool: bigint): Map<number, V> => {
-  const found = pools.get(pool)
-  if (found !== undefined) return found
-  const entry = new Map<number, V>()
-  pools.set(pool, entry)
-  return entry
-}
-
 export const decodeStatistics = (r: Reader): Statistics =>
   r.versioned(PG_MAP_V, () => {
     r.u64()
     const pgs = new Map<bigint, Map<number, PgStat>>()
     for (let left = r.count(); left > 0 && !r.failed; left--) {
       const { pool, seed } = decodePgId(r)
-      getOrCreateEntry(pgs, pool).set(seed, decodePgStat(r))
+      pgs.getOrInsertComputed(pool, () => new Map()).set(seed, decodePgStat(r))
     }
     const osds = new Map<number, OsdUsage>()
     const upFrom = new Map<number, number>()
@@ -184,7 +176,9 @@ export const decodeStatistics = (r: Reader): Statistics =>
     const allocated = new Map<bigint, Map<number, number>>()
     for (let left = r.count(); left > 0 && !r.failed; left--) {
       const [pool, osd, statfs] = [r.i64(), r.i32(), decodeStoreStatfs(r)]
-      getOrCreateEntry(allocated, pool).set(osd, Number(statfs.allocated + statfs.omapAllocated))
+      allocated
+        .getOrInsertComputed(pool, () => new Map())
+        .set(osd, Number(statfs.allocated + statfs.omapAllocated))
     }
     return { pgs, osds, upFrom, stamp, allocated }
   })

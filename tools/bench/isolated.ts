@@ -34,11 +34,10 @@ export interface Isolated {
 export const startIsolated = async (args: readonly string[], timeoutMs: number): Promise<Isolated> => {
   const directory = await mkdtemp(join(tmpdir(), 'bench-'))
   // With the signal, the cluster also ends if this process is killed.
-  const child = spawn(
-    'setpriv',
-    ['--pdeathsig=KILL', 'unshare', ...ISOLATED, process.execPath, ...args],
-    { stdio: ['pipe', 'pipe', 'inherit'], env: { ...process.env, TMPDIR: directory } },
-  )
+  const child = spawn('setpriv', ['--pdeathsig=KILL', 'unshare', ...ISOLATED, process.execPath, ...args], {
+    stdio: ['pipe', 'pipe', 'inherit'],
+    env: { ...process.env, TMPDIR: directory },
+  })
   const exited = once(child, 'exit')
   const lines = createInterface(child.stdout)[Symbol.asyncIterator]()
   // A write to a program that has ended fails; `end` reports why it has ended.

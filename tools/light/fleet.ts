@@ -12,10 +12,10 @@ const CLIENTS_PER_PROCESS = 5000
 const MEMORY_MB = 4096
 /** Otherwise every few maps that arrive cause a full garbage collection, and the fleet takes longer than the monitors. */
 const BUFFER_OPTIONS = [
-      '--external-memory-accounted-in-global-limit',
-      '--external-memory-max-growing-factor=4',
-      '--heap-growing-percent=150',
-    ]
+  '--external-memory-accounted-in-global-limit',
+  '--external-memory-max-growing-factor=4',
+  '--heap-growing-percent=150',
+]
 /** glibc keeps the memory of freed maps for the next ones, instead of asking the system for new pages. Source: mallopt(3). */
 const MALLOC = { MALLOC_MMAP_THRESHOLD_: String(32 << 20), MALLOC_TRIM_THRESHOLD_: String(256 << 20) }
 const NONE: FleetCounts = { active: 0, stopped: 0, served: 0, managers: 0, epoch: 0, boots: 0 }

@@ -106,6 +106,6 @@ export const casesIn = (root: string): readonly QaCase[] => {
 /** Whether one of `patterns` matches the name of a case. Commas separate them, and `*` stands for any text. */
 export const isChosen = ({ name }: Named, patterns: string): boolean =>
   patterns.split(',').some((pattern) => {
-    const parts = pattern.split('*').map((part) => part.replace(/[^\w\s]/g, '\\$&'))
+    const parts = pattern.split('*').map((part) => RegExp.escape(part))
     return new RegExp(`^${parts.join('.*')}$`).test(name)
   })

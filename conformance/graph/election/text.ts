@@ -8,16 +8,7 @@
 import { invariant } from '../../../src/base/assert.ts'
 import { byNumber } from '../../../src/base/ordered.ts'
 import type { ElectionState } from '../../../src/election/state.ts'
-import {
-  asFunction,
-  asInt,
-  asItems,
-  asRecord,
-  asString,
-  byRank,
-  type TlaState,
-  type TlaValue,
-} from '../../tlc/tla-value.ts'
+import { asFunction, asInt, asItems, asRecord, asString, byRank, type TlaValue } from '../../tlc/tla-value.ts'
 import type { ElectionMessage, ElectionWorld, Outgoing } from './world.ts'
 import { specTextOf } from '../spec-text.ts'
 
@@ -153,7 +144,7 @@ const outgoingOf = (value: TlaValue): Outgoing => {
 }
 
 /** Formats a state that TLC has dumped as canonical text. */
-export const specText = specTextOf({}, (state: TlaState): string =>
+export const specText = specTextOf({}, (state): string =>
   stateText(
     byRank(state.get('mon')).map(monitorOf),
     byRank(state.get('disk')).map(asInt),

@@ -2,15 +2,7 @@
  * Implements spec/MonRead.tla with the production code for confirmed reads in place of its rules. The other actions come from world.ts. A
  * "world" is the state of a model cluster.
  */
-import {
-  asInt,
-  asItems,
-  asRecord,
-  asString,
-  byRank,
-  type TlaState,
-  type TlaValue,
-} from '../../tlc/tla-value.ts'
+import { asInt, asItems, asRecord, asString, byRank, type TlaValue } from '../../tlc/tla-value.ts'
 import { expectDefined } from '../../../src/base/assert.ts'
 import { type PeerMessage, decodePeerMessage } from '../../../src/codec/type/peer-message.ts'
 import { rankOfAddrs } from '../../../src/map/mon-map/rank.ts'
@@ -130,7 +122,7 @@ export const readText = ({ rest, notes, read }: ReadWorld): string =>
 const field = (value: TlaValue | undefined, name: string): TlaValue | undefined => asRecord(value).get(name)
 const int = (value: TlaValue | undefined, name: string): number => asInt(field(value, name))
 
-export const readSpecText = specTextOf(leaseSpecText.hidden, (state: TlaState): string => {
+export const readSpecText = specTextOf(leaseSpecText.hidden, (state): string => {
   const conf = byRank(state.get('conf'))
   const noteText = (n: TlaValue): string =>
     [

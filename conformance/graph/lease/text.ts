@@ -7,7 +7,6 @@ import {
   asString,
   byRank,
   formatValue,
-  type TlaState,
   type TlaValue,
 } from '../../tlc/tla-value.ts'
 import { specTextOf } from '../spec-text.ts'
@@ -120,7 +119,7 @@ const HIDDEN = {
   'mon.ackedBy': 'It is compared up to a majority. The code does not keep further acknowledgements.',
 }
 
-export const leaseSpecText = specTextOf(HIDDEN, (state: TlaState): string =>
+export const leaseSpecText = specTextOf(HIDDEN, (state): string =>
   leaseText({
     mon: byRank(state.get('mon')).map(monitorOf),
     net: asItems(state.get('net')).map(messageOf),

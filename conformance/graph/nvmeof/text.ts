@@ -1,5 +1,5 @@
 /** The canonical text of a state of spec/MonNvmeof.tla: a line for each gateway, which begins with its modes, and the number of faults. */
-import { asBool, asInt, asItems, asRecord, asString, type TlaState } from '../../tlc/tla-value.ts'
+import { asBool, asInt, asItems, asRecord, asString } from '../../tlc/tla-value.ts'
 import { specTextOf } from '../spec-text.ts'
 
 const FLAGS = ['hasClients', 'isWatched', 'isMapCurrent', 'isOutOfOrder', 'isSilent'] as const
@@ -23,7 +23,7 @@ const lineOf = (g: SpecGateway): string =>
 export const gatewaysText = (gateways: readonly SpecGateway[], faults: number): string =>
   [...gateways.map(lineOf), `faults ${faults}`].join('\n')
 
-export const nvmeofSpecText = specTextOf({}, (state: TlaState): string =>
+export const nvmeofSpecText = specTextOf({}, (state): string =>
   gatewaysText(
     asItems(state.get('gw'))
       .map(asRecord)

@@ -266,7 +266,7 @@ const acceptsWithoutSync = ({ out }: TraceLine): boolean => {
  */
 export const paxosAdapter = (
   rankOf: ReadonlyMap<string, number>,
-  trims: Trims = NO_TRIMS,
+  trims = NO_TRIMS,
 ): Adapter<TracedPaxos> => ({
   machine: 'paxos',
   initial: initialTracedPaxos(rankOf.size),

@@ -13,16 +13,7 @@ import { loadPaxos, type PaxosState, type PersistentState } from '../../../src/p
 import { u64Of } from '../../../src/store/key.ts'
 import type { Op } from '../../../src/store/transaction.ts'
 import type { StoreView } from '../../../src/store/view.ts'
-import {
-  asBool,
-  asInt,
-  asItems,
-  asRecord,
-  asString,
-  byRank,
-  type TlaState,
-  type TlaValue,
-} from '../../tlc/tla-value.ts'
+import { asBool, asInt, asItems, asRecord, asString, byRank, type TlaValue } from '../../tlc/tla-value.ts'
 import { logOf, decodeValueNumber, extractValueNumbers, firstKeptVersionOf } from './value.ts'
 import { hasLease, type Outgoing, type PaxosWorld } from './world.ts'
 import { specTextOf } from '../spec-text.ts'
@@ -297,7 +288,7 @@ const HIDDEN = {
 }
 
 /** The text of a state that the model checker dumped. */
-export const paxosSpecText = specTextOf(HIDDEN, (state: TlaState): string => {
+export const paxosSpecText = specTextOf(HIDDEN, (state): string => {
   const disks = byRank(state.get('disk'))
   const outboxes = byRank(state.get('outbox'))
   return worldLines(

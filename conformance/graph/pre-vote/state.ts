@@ -1,14 +1,5 @@
 /** The variables of spec/MonPreVote.tla, and their canonical text. */
-import {
-  asBool,
-  asInt,
-  asItems,
-  asRecord,
-  asString,
-  byRank,
-  type TlaState,
-  type TlaValue,
-} from '../../tlc/tla-value.ts'
+import { asBool, asInt, asItems, asRecord, asString, byRank, type TlaValue } from '../../tlc/tla-value.ts'
 import { expectDefined } from '../../../src/base/assert.ts'
 import type { PreVoteMode } from '../../../src/pre-vote/machine.ts'
 import { type Plan, type Report, type Sites } from '../../../src/pre-vote/plan.ts'
@@ -105,7 +96,7 @@ const asPlan = (value: TlaValue | undefined): Plan | null => {
   return members.length + barred.length === 0 && !isSettled ? null : { members, barred, isSettled }
 }
 
-export const preVoteSpecText = specTextOf({}, (state: TlaState): string =>
+export const preVoteSpecText = specTextOf({}, (state): string =>
   preVoteText({
     changes: asInt(state.get('changes')),
     mons: byRank(state.get('link')).map((link, rank) => {

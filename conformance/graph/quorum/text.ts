@@ -240,7 +240,7 @@ const HIDDEN = {
   'outbox.beginsNoQuorum': 'Its only effect is on `noted`, which is compared when the write has finished.',
 }
 
-export const quorumSpecText = specTextOf(HIDDEN, (state: TlaState): string => {
+export const quorumSpecText = specTextOf(HIDDEN, (state): string => {
   const [elections, terms, epochs, disks, outboxes] = ['election', 'paxos', 'stored', 'disk', 'outbox'].map(
     (name) => byRank(state.get(name)),
   )

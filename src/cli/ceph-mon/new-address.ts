@@ -40,7 +40,7 @@ export const detectNewAddrs = async (
   monmapAddrs: EntityAddrvec,
   hosts: readonly EntityAddrvec[],
   options: Options,
-  isLocal: IsLocal = isLocalIp,
+  isLocal = isLocalIp,
 ): Promise<EntityAddrvec | undefined> => {
   const [oldAddr] = monmapAddrs
   // With public_bind_addr, the monmap's address is not expected on this machine: its traffic is forwarded to the bind address.

@@ -32,14 +32,14 @@ export const listTraceFiles = async (
 ): Promise<E.Either<string, ReadonlyMap<string, readonly string[]>>> => {
   const traces = await listTraces(directory)
   if (E.isLeft(traces)) return traces
-  const files = new Map<string, readonly string[]>()
+  const files = new Map<string, string[]>()
   for (const [stem, path] of traces.right) {
     const name = parseNumberedFile(basename(path), TRACE_SUFFIX)?.name ?? stem
     if (name !== stem && traces.right.has(name))
       return E.left(
         `${path}: mon.${name} also has the trace ${name}${TRACE_SUFFIX}; move that to another directory`,
       )
-    files.set(name, [...(files.get(name) ?? []), path])
+    files.getOrInsert(name, []).push(path)
   }
   return E.right(files)
 }

@@ -56,12 +56,12 @@ export class ProcessGroup {
   private readonly paused = new WeakSet<Child>()
   /** Takes the report of an unexpected exit while daemons are starting. */
   private onStartFailure: ((report: string) => void) | undefined
-  private onNoMonitors = (): void => undefined
+  private readonly noMonitors = Promise.withResolvers<undefined>()
   private stopping = false
   /** Whether the last monitor has exited without being asked to. */
   hasLostMonitors = false
   /** Resolves when `hasLostMonitors` becomes true. */
-  readonly monitorsExited = new Promise<void>((resolve) => (this.onNoMonitors = resolve))
+  readonly monitorsExited = this.noMonitors.promise
 
   constructor(print: (text: string) => void, restartHint: (name: string) => string = () => '') {
     this.print = print
@@ -104,7 +104,7 @@ export class ProcessGroup {
       this.print(`${report}${canRestart ? `\nThe others continue. ${this.restartHint(name)}` : ''}`)
     }
     this.hasLostMonitors ||= kindOf(name) === 'mon' && this.running('mon').length === 0
-    if (this.hasLostMonitors) this.onNoMonitors()
+    if (this.hasLostMonitors) this.noMonitors.resolve(undefined)
   }
 
   /** Returns the result of `startup`, or the report about a daemon that exits before: without it, the others would wait in vain. */

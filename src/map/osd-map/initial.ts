@@ -41,7 +41,7 @@ export const INITIAL_OSD_MAP_OPTIONS: InitialOsdMapOptions = {
 export const initialOsdMap = (
   fsid: string,
   now: Utime,
-  options: InitialOsdMapOptions = INITIAL_OSD_MAP_OPTIONS,
+  options = INITIAL_OSD_MAP_OPTIONS,
   seed?: OsdMap,
 ): OsdMap => ({
   ...(seed ?? {

@@ -39,7 +39,7 @@ const currentUser = (): CacheUser => {
  */
 export const cacheDirectories = (
   name: string,
-  { xdgCacheHome = '', home = '', isRoot }: CacheUser = currentUser(),
+  { xdgCacheHome = '', home = '', isRoot } = currentUser(),
 ): readonly string[] => {
   const xdgCache = isAbsolute(xdgCacheHome) ? [join(xdgCacheHome, 'monclave')] : []
   const homeCache = isAbsolute(home) ? [join(home, '.cache', 'monclave')] : []

@@ -143,7 +143,7 @@ export class Chart {
     let below: HTMLElement | null = null
     for (let row = last - 1; row >= first; row--) {
       const event = rows.event(row)
-      const element: HTMLElement = this.rowElements.get(event) ?? this.createRow(event, row)
+      const element = this.rowElements.get(event) ?? this.createRow(event, row)
       if (element.parentElement === null) this.content.insertBefore(element, below)
       below = element
     }

@@ -110,7 +110,7 @@ export const configFor = (
   { committed }: Pick<Context, 'committed'>,
   name: EntityName,
   placement: EntityLocation,
-  map: ConfigMap = committed.config.map,
+  map = committed.config.map,
 ): ReadonlyMap<string, string> =>
   new Map(
     [...entityConfig(map, committed.osdmap.map.crush, name, placement)].map(([option, { value }]) => [

@@ -41,7 +41,10 @@ const noDownOutIntervalCheck = ({ options, self }: Context): readonly (readonly 
     : []
 
 /** The merged checks of all monitors, with the %placeholders% of their summaries filled in. */
-export const quorumHealth = (checks: ReadonlyMap<number, HealthCheckMap>, monmap: MonMap): HealthCheckMap => {
+export const quorumHealth = (
+  checks: ReadonlyMap<number, HealthCheckMap>,
+  monmap: Pick<MonMap, 'ranks'>,
+): HealthCheckMap => {
   const inRankOrder = sortedEntries(checks, byNumber)
   return new Map(
     [...mergeHealth(inRankOrder.map(([, monChecks]) => monChecks))].map(([code, check]) => {

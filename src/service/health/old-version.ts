@@ -135,9 +135,7 @@ const groupByVersion = (daemons: readonly Daemon[]): DaemonsByVersion => {
   for (const [name, fields] of daemons) {
     const version = fields?.get('ceph_version_short')
     if (version === undefined) continue
-    const versionNames = names.get(version)
-    if (versionNames === undefined) names.set(version, [name])
-    else versionNames.push(name)
+    names.getOrInsert(version, []).push(name)
   }
   return names
 }

@@ -9,7 +9,7 @@ import type { Json } from '../../base/json.ts'
 import type { Work } from '../../base/work.ts'
 
 /** The error for a `config-key set` or `rm` without the `key` argument; an empty key is valid. */
-export const MISSING_KEY_ERROR: CommandReply = failed(ERRNO.EINVAL, 'must specify a key')
+export const MISSING_KEY_ERROR = failed(ERRNO.EINVAL, 'must specify a key')
 
 /**
  * The maximum size of the stored keys and values in one reply. JSON escaping may double the size, and a client with 64 MiB of unread data

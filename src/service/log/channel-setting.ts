@@ -19,9 +19,7 @@ const parsedOptionsOf = memoize((_: OptionsView) => new Map<string, ValueByChann
 
 /** Returns the value of the option `name` for `channel`; empty if there is none. */
 export const channelSetting = (options: OptionsView, name: string, channel: string): string => {
-  const parsedOptions = parsedOptionsOf(options)
-  let values = parsedOptions.get(name)
-  if (values === undefined) parsedOptions.set(name, (values = parseSetting(options.string(name))))
+  const values = parsedOptionsOf(options).getOrInsertComputed(name, () => parseSetting(options.string(name)))
   return (values.get(channel) ?? values.get(DEFAULT_CHANNEL) ?? '').replaceAll(CHANNEL_VARIABLE, channel)
 }
 

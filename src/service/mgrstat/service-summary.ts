@@ -47,7 +47,7 @@ export const printTasks = ({ services }: ServiceMap): string => {
     const byTask = new Map<string, string[]>()
     for (const [id, { taskStatus }] of sortedEntries(daemons, byBytes))
       for (const [task, status] of taskStatus)
-        byTask.set(task, [...(byTask.get(task) ?? []), `        ${name}.${id}: ${status}\n`])
+        byTask.getOrInsert(task, []).push(`        ${name}.${id}: ${status}\n`)
     return sortedEntries(byTask, byBytes).map(([task, lines]) => `    ${task}:\n${lines.join('')}`)
   })
   return tasks.length === 0 ? '' : `\n \n  task status:\n${tasks.join('')}`

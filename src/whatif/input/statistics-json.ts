@@ -1,14 +1,7 @@
 /** Reads statistics from the JSON of `ceph pg dump` and `ceph osd df`. */
 import * as t from 'io-ts'
 import { pgStateOfName } from '../../map/pg-map-digest/pg-state.ts'
-import {
-  getOrCreateEntry,
-  mayLackObjects,
-  type OsdUsage,
-  PG_STATES,
-  type PgStat,
-  type Statistics,
-} from '../statistics.ts'
+import { mayLackObjects, type OsdUsage, PG_STATES, type PgStat, type Statistics } from '../statistics.ts'
 import { I32, list, matching, OsdId, PgId, pgOfText, record, U32 } from './shape.ts'
 import { utimeOfText } from './osdmap-json.ts'
 
@@ -88,20 +81,24 @@ export const statisticsOfDump = ({
     avail_no_missing: shards = [],
   } of reports) {
     const [{ pool, seed }, state] = [pgOfText(pgid), pgStateOfName(name)]
-    getOrCreateEntry(pgs, pool).set(seed, {
-      ...sizeOfSum(sum),
-      isKnown: state !== 0 && sum !== undefined,
-      isRecovering: (state & PG_STATES.recovering) !== 0,
-      state,
-      epoch: Number(epoch),
-      acting,
-      // A shard is printed as `OSD(POSITION)`.
-      complete: mayLackObjects(state) ? shards.map((shard) => parseInt(shard, 10)) : undefined,
-      hasWholeLog: logStart.endsWith("'0"),
-    })
+    pgs
+      .getOrInsertComputed(pool, () => new Map())
+      .set(seed, {
+        ...sizeOfSum(sum),
+        isKnown: state !== 0 && sum !== undefined,
+        isRecovering: (state & PG_STATES.recovering) !== 0,
+        state,
+        epoch: Number(epoch),
+        acting,
+        // A shard is printed as `OSD(POSITION)`.
+        complete: mayLackObjects(state) ? shards.map((shard) => parseInt(shard, 10)) : undefined,
+        hasWholeLog: logStart.endsWith("'0"),
+      })
   }
   for (const entry of pools)
-    getOrCreateEntry(allocated, BigInt(entry.poolid)).set(entry.osd, entry.allocated + entry.omap_allocated)
+    allocated
+      .getOrInsertComputed(BigInt(entry.poolid), () => new Map())
+      .set(entry.osd, entry.allocated + entry.omap_allocated)
   return {
     pgs,
     allocated,

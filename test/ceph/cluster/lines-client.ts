@@ -32,7 +32,7 @@ export const startLinesClient = (confs: readonly string[]): LinesClient => {
   return {
     ask: async (lines) => {
       child.stdin.write(`${JSON.stringify(lines)}\n`)
-      const reply: IteratorResult<string, undefined> = await replies.next()
+      const reply = await replies.next()
       if (reply.done === true)
         throw new Error(`the client ended at one of: ${lines.map(([line]) => line).join('\n')}`)
       return JSON.parse(reply.value) as readonly (readonly (readonly LineReply[])[])[]

@@ -5,12 +5,7 @@ import assert from 'node:assert/strict'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { MonProcesses } from '../support/mon-process.ts'
 import { firstPort } from '../support/ports.ts'
-import {
-  type Implementation,
-  makeQuorum,
-  type QuorumCluster,
-  waitForQuorum,
-} from '../../../tools/harness/real/quorum-cluster.ts'
+import { type Implementation, makeQuorum, waitForQuorum } from '../../../tools/harness/real/quorum-cluster.ts'
 import { haveCeph } from '../support/real-mon.ts'
 import { type CommandResult, startStockClient } from '../../../tools/harness/real/stock-client.ts'
 
@@ -106,7 +101,7 @@ const masking = (): ((text: string, at: number) => string) => {
 
 describe('a stretched cluster', () => {
   const live = async (as: Implementation, port: number): Promise<readonly string[]> => {
-    const cluster: QuorumCluster = makeQuorum(port, [as, as, as], SETTINGS)
+    const cluster = makeQuorum(port, [as, as, as], SETTINGS)
     const monitors = new MonProcesses(cluster)
     const client = startStockClient()
     const lines: string[] = []

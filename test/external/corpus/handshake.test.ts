@@ -18,7 +18,7 @@ import {
   encodeServiceTicketInfo,
   SECRET_ID_SHARED,
 } from '../../../src/auth/cephx/protocol.ts'
-import { AUTH_METHOD, type AuthClient, CON_MODE } from '../../../src/auth/contract.ts'
+import { AUTH_METHOD, CON_MODE } from '../../../src/auth/contract.ts'
 import { calcClientServerChallenge, readSealedBlob, seal, unseal, USAGE } from '../../../src/auth/crypto.ts'
 import { openTicketBlob } from '../../../src/auth/cephx/service-ticket.ts'
 import { transcriptSignature } from '../../../src/net/msgr2/secure.ts'
@@ -150,7 +150,7 @@ describe('recorded handshakes', () => {
       sessionKey: opened.info.sessionKey,
       ticket: { secretId: 0n, blob: Buffer.alloc(0) },
     }
-    const client: AuthClient = authorizerClient(ticket, 0n, [CON_MODE.crc], ANY_ENTROPY)
+    const client = authorizerClient(ticket, 0n, [CON_MODE.crc], ANY_ENTROPY)
     const { next } = right(client.more(h.replyMore))
     assert(E.isLeft(next.done(h.done)))
   })

@@ -7,14 +7,10 @@ const TIMEOUT_MS = 900_000
 
 const thrash = (layout: string, ...faults: readonly string[]): string => {
   const args = ['--minutes', '0', '--seed', '1', '--layouts', layout, '--only', ...faults]
-  const { status, stdout, stderr } = spawnSync(
-    process.execPath,
-    ['tools/thrash/main.ts', ...args],
-    {
-      encoding: 'utf8',
-      timeout: TIMEOUT_MS,
-    },
-  )
+  const { status, stdout, stderr } = spawnSync(process.execPath, ['tools/thrash/main.ts', ...args], {
+    encoding: 'utf8',
+    timeout: TIMEOUT_MS,
+  })
   assert.equal(status, 0, `${/FAILED.*/.exec(stdout)?.[0] ?? ''}\n${stdout}${stderr}`)
   return stdout
 }

@@ -5,10 +5,10 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { nodeOptions } from '../../../src/launch/process/reused-process.ts'
 
-const TRIED = [26]
+const TRIED = 26
 const UNTRIED = 28
 
-describe('the options with which Node.js is started', () => {
+describe('the start of Node.js', () => {
   const directory = mkdtempSync(join(tmpdir(), 'node-options-'))
   const node = join(directory, 'node')
 
@@ -29,23 +29,25 @@ describe('the options with which Node.js is started', () => {
     rmSync(directory, { recursive: true })
   })
 
+  const startWith = (release: string, variables: NodeJS.ProcessEnv = {}) => {
+    const script = `#!/bin/sh\nif [ "$1" = --version ]; then echo v${release}; else echo "$@"; fi\n`
+    writeFileSync(node, script, { mode: 0o755 })
+    const env = { ...process.env, MONCLAVE_NODE: node, ...variables }
+    return spawnSync(join(directory, 'bin/ceph-mon'), ['--help'], { env, encoding: 'utf8' })
+  }
+
   /** What `bin/ceph-mon` passes to a Node.js of this release, before the program. */
   const optionsOf = (major: number, heap = 'normal', NODE_OPTIONS = ''): readonly string[] => {
-    const script = `#!/bin/sh\nif [ "$1" = --version ]; then echo v${major}.15.0; else echo "$@"; fi\n`
-    writeFileSync(node, script, { mode: 0o755 })
-    const env = { ...process.env, MONCLAVE_NODE: node, MONCLAVE_HEAP: heap, NODE_OPTIONS }
-    const { stdout } = spawnSync(join(directory, 'bin/ceph-mon'), ['--help'], { env, encoding: 'utf8' })
+    const { stdout } = startWith(`${major}.15.0`, { MONCLAVE_HEAP: heap, NODE_OPTIONS })
     const words = stdout.trim().split(' ')
     assert.equal(words.at(-1), '--help')
     return words.slice(0, -2)
   }
 
-  it('select a small heap only with MONCLAVE_HEAP=small', () => {
-    for (const major of TRIED) {
-      const sizes = optionsOf(major, 'small').filter((option) => /(for|space)-size|heap-growing/.test(option))
-      assert.deepEqual(sizes, ['--optimize-for-size', '--max-semi-space-size=1'])
-      assert.ok(!optionsOf(major).includes('--optimize-for-size'))
-    }
+  it('selects a small heap only with MONCLAVE_HEAP=small', () => {
+    const sizes = optionsOf(TRIED, 'small').filter((option) => /(for|space)-size|heap-growing/.test(option))
+    assert.deepEqual(sizes, ['--optimize-for-size', '--max-semi-space-size=1'])
+    assert.ok(!optionsOf(TRIED).includes('--optimize-for-size'))
   })
 
   const GIB = 2 ** 30
@@ -59,7 +61,7 @@ describe('the options with which Node.js is started', () => {
     ],
     [2, '0::/mon', 'mon/memory.max', 'mon/memory.high', 'max'],
   ] as const)
-    it(`let the heap use the hard limit of a cgroup of version ${version}, unless NODE_OPTIONS has a size`, () => {
+    it(`lets the heap use the hard limit of a cgroup of version ${version}, unless NODE_OPTIONS has a size`, () => {
       const heapWith = (hard: string | number, soft: string | number, given = ''): string | undefined => {
         for (const [path, text] of [
           ['proc/meminfo', 'MemTotal:  8388608 kB'],
@@ -70,7 +72,7 @@ describe('the options with which Node.js is started', () => {
           mkdirSync(dirname(join(directory, path)), { recursive: true })
           writeFileSync(join(directory, path), `${text}\n`)
         }
-        return /--max-old-space-size=(\d+)/.exec(optionsOf(26, 'normal', given).join(' '))?.[1]
+        return /--max-old-space-size=(\d+)/.exec(optionsOf(TRIED, 'normal', given).join(' '))?.[1]
       }
       assert.deepEqual(
         [
@@ -83,11 +85,29 @@ describe('the options with which Node.js is started', () => {
       )
     })
 
-  it('are passed only to the releases of Node.js with which they were tested', () => {
-    for (const major of TRIED) {
-      assert.ok(optionsOf(major).length > 0)
-      assert.ok(nodeOptions(major).length > 0)
-    }
+  it('passes options only to the releases of Node.js with which they were tested', () => {
+    assert.ok(optionsOf(TRIED).length > 0)
+    assert.ok(nodeOptions(TRIED).length > 0)
     assert.deepEqual([optionsOf(UNTRIED), nodeOptions(UNTRIED)], [[], []])
   })
+
+  for (const [release, isRefused] of [
+    ['20.19.0', true],
+    ['24.21.0', true],
+    ['26.3.1', true],
+    ['26.4.0', false],
+    ['26.30.0', false],
+    ['28.0.0', false],
+  ] as const)
+    it(`both programs and the library ${isRefused ? 'refuse' : 'accept'} release ${release}`, () => {
+      const pretend = `--import=data:text/javascript,Object.defineProperty(process.versions,'node',{value:'${release}'})`
+      const run = (...args: readonly string[]) =>
+        spawnSync(process.execPath, [pretend, ...args], { encoding: 'utf8' })
+      const results = [startWith(release), run('bin/monclave', '--version'), run('dist/library/monclave.js')]
+      for (const { status, stderr } of results)
+        assert.deepEqual(
+          [status, stderr.includes('Monclave needs Node.js 26.4 or newer')],
+          [Number(isRefused), isRefused],
+        )
+    })
 })

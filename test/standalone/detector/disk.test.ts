@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { afterDiskRound, afterSync, type Disk, FAST_DISK } from '../../../src/detector/disk.ts'
+import { afterDiskRound, afterSync, FAST_DISK } from '../../../src/detector/disk.ts'
 import type { PaceInputs } from '../../../src/detector/pace.ts'
 import { recentStalls } from '../../../src/detector/stall.ts'
 import { ROUND_MS } from '../../../src/detector/tuning.ts'
@@ -28,7 +28,7 @@ const diskAfter = ({
   isShared,
   pauseMs,
 }: Run): readonly number[] => {
-  let disk: Disk = FAST_DISK
+  let disk = FAST_DISK
   let [sinceMs, beganMs, hangCount] = [0, 0, 0]
   for (let nowMs = 10; nowMs <= forMs; nowMs += 10) {
     if (pauseMs !== undefined && nowMs > pauseMs[0] && nowMs < pauseMs[1]) continue

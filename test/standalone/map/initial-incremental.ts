@@ -1,4 +1,3 @@
-import type { Utime } from '../../../src/codec/type/utime.ts'
 import { osdMapBytes, osdMapCrc } from '../../../src/map/osd-map/codec.ts'
 import { emptyIncremental, type Incremental } from '../../../src/map/osd-map/incremental.ts'
 import { incrementalBytes } from '../../../src/map/osd-map/incremental-codec.ts'
@@ -11,7 +10,7 @@ import type { OsdMap } from '../../../src/map/osd-map/osd-map.ts'
  */
 export const initialIncremental = (
   map: OsdMap,
-  modified: Utime = map.modified,
+  modified = map.modified,
 ): { readonly incremental: Incremental; readonly bytes: Buffer; readonly fullBytes: Buffer } => {
   const fullBytes = osdMapBytes(map)
   const incremental = {

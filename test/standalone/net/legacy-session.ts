@@ -5,7 +5,7 @@
 import { connect, type Socket } from 'node:net'
 import * as E from 'fp-ts/lib/Either.js'
 import type { AuthClient } from '../../../src/auth/contract.ts'
-import { encodeLegacyAddr, entityAddr, type EntityAddr } from '../../../src/codec/type/entity-addr.ts'
+import { encodeLegacyAddr, entityAddr } from '../../../src/codec/type/entity-addr.ts'
 import { ENTITY_TYPE, encodeEntityName, type EntityName } from '../../../src/codec/type/entity-name.ts'
 import { toBytes } from '../../../src/codec/writer.ts'
 import { MAuthReply } from '../../../src/message/auth.ts'
@@ -24,7 +24,7 @@ const REPLY_BYTES = 26
 const SEQ_BYTES = 8
 const REPLY_SEQ = 13
 
-export const legacyBanner = (addr: EntityAddr = entityAddr('legacy', '0.0.0.0', 0, 4242)): Buffer =>
+export const legacyBanner = (addr = entityAddr('legacy', '0.0.0.0', 0, 4242)): Buffer =>
   toBytes((w) => {
     w.latin1('ceph v027')
     encodeLegacyAddr(w, addr)

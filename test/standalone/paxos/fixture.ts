@@ -57,7 +57,7 @@ export const term = (self: Rank, leader: Rank, quorum: readonly Rank[] = [A, B, 
 export const contextOf = (view: StoreView): PaxosContext => ({ log: paxosLog(view), options: PAXOS_OPTIONS })
 
 /** Runs one event on a state whose store is `view`. */
-export const step = (state: PaxosState, event: PaxosEvent, view: StoreView = StoreView.empty): PaxosStep =>
+export const step = (state: PaxosState, event: PaxosEvent, view = StoreView.empty): PaxosStep =>
   stepPaxos(state, event, contextOf(view))
 
 /** Runs events one after the other; the store sees every write. Effects are those of the last event. */

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { paxosLog } from '../../../src/paxos/state.ts'
 import { version, type Rank } from '../../../src/base/brand.ts'
-import { Cluster, type Node } from './cluster.ts'
+import { Cluster } from './cluster.ts'
 import { Random } from '../../../tools/harness/random.ts'
 
 const SEEDS = Number(process.env['PAXOS_SEEDS'] ?? 300)
@@ -37,7 +37,7 @@ const work = (cluster: Cluster, random: Random): void => {
     if (node.written > 0) choices.push(() => cluster.sync(node))
     if (node.state.mode === 'leader.active') choices.push(() => cluster.propose(node))
   }
-  if (random.chance(0.05)) choices.push(...up.map((node: Node) => () => cluster.renewLease(node)))
+  if (random.chance(0.05)) choices.push(...up.map((node) => () => cluster.renewLease(node)))
   if (random.chance(0.05)) cluster.now += random.below(6000)
   if (choices.length > 0) random.pick(choices)()
 }

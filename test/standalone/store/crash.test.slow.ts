@@ -22,13 +22,9 @@ describe('rocks-kv under SIGKILL', () => {
   // Kills the writer some time after its first acknowledgement; returns the last number that it acknowledged.
   const killedWriter = (first: number): Promise<number> =>
     new Promise((resolve, reject) => {
-      const child = spawn(
-        process.execPath,
-        ['test/standalone/store/crash-writer.ts', path, String(first)],
-        {
-          stdio: ['ignore', 'pipe', 'inherit'],
-        },
-      )
+      const child = spawn(process.execPath, ['test/standalone/store/crash-writer.ts', path, String(first)], {
+        stdio: ['ignore', 'pipe', 'inherit'],
+      })
       let output = ''
       child.stdout.on('data', (chunk: Buffer) => {
         if (output === '') setTimeout(() => child.kill('SIGKILL'), Math.random() * ALIVE_MS_MAX)

@@ -34,7 +34,14 @@ export class CephSide extends GatewaySide {
   constructor(ceph: CephRelease, port: number, options: Readonly<Record<string, string>>) {
     super()
     const [library, clock] = [join(this.directory, 'clock.so'), join(this.directory, 'clock')]
-    execFileSync(process.env['CC'] ?? 'cc', ['-std=c23', '-shared', '-fPIC', '-o', library, join(import.meta.dirname, 'clock.c')])
+    execFileSync(process.env['CC'] ?? 'cc', [
+      '-std=c23',
+      '-shared',
+      '-fPIC',
+      '-o',
+      library,
+      join(import.meta.dirname, 'clock.c'),
+    ])
     writeFileSync(clock, BigInt64Array.of(this.seconds))
     const stepped: CephPrograms = (program, args) =>
       ceph.programs('env', [`LD_PRELOAD=${library}`, `STEPPED_CLOCK=${clock}`, program, ...args])

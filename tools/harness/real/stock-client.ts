@@ -29,7 +29,7 @@ export const startStockClient = (): StockClient => {
   return {
     run: async (options, args, socket) => {
       child.stdin.write(`${JSON.stringify({ options, args, socket: socket ?? null })}\n`)
-      const reply: IteratorResult<string, undefined> = await replies.next()
+      const reply = await replies.next()
       if (reply.done === true) throw new Error(`the client exited at: ceph ${args.join(' ')}`)
       return JSON.parse(reply.value) as CommandResult
     },

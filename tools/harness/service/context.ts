@@ -5,7 +5,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import assert from 'node:assert/strict'
 import { ALLOW_ALL } from '../../../src/auth/cap/mon-cap.ts'
-import { type EntityAddr, entityAddr } from '../../../src/codec/type/entity-addr.ts'
+import { entityAddr } from '../../../src/codec/type/entity-addr.ts'
 import { Options } from '../../../src/config/options.ts'
 import type { Message } from '../../../src/message/message.ts'
 import {
@@ -33,7 +33,7 @@ import { ENTITY_TYPE, type EntityTypeName } from '../../../src/codec/type/entity
 import type { AuthIdentity } from '../../../src/auth/contract.ts'
 import { loneContext } from '../../../src/monitor/lone-context.ts'
 
-const ADDR: EntityAddr = entityAddr('msgr2', '127.0.0.1', 21600)
+const ADDR = entityAddr('msgr2', '127.0.0.1', 21600)
 export const FSID = '59b9cebe-caae-4653-9c65-c861d9e195dd'
 const START_MS = Date.UTC(2026, 10, 23)
 

@@ -5,7 +5,7 @@ import type { MgrMap } from '../../../src/map/mgr-map/mgr-map.ts'
 import type { MMgrBeacon } from '../../../src/message/mgr-beacon.ts'
 import type { ServiceEffect } from '../../../src/service/contract.ts'
 import { mgrService } from '../../../src/service/mgr/service.ts'
-import type { OsdmapPending } from '../../../src/service/osdmap/state.ts'
+import type { OsdmapPending, OsdmapState } from '../../../src/service/osdmap/state.ts'
 import type { CommandJson } from './command-of.ts'
 import { FSID, Harness, testOptions, testSession, loggedIn } from './context.ts'
 
@@ -41,7 +41,7 @@ export class ManagedCluster {
 
   constructor(options: Readonly<Record<string, string>> = {}) {
     // The mgr service reads only these fields of the osdmap service's state and pending value.
-    const osdmap = { map: { osds: [] } } as never
+    const osdmap = { map: { osds: [] } } as unknown as OsdmapState
     const pending = { inc: emptyIncremental(FSID, 7, { sec: 0, nsec: 0 }) } as OsdmapPending
     this.harness = Harness.created(mgrService, { options: testOptions(options) }, { osdmap })
     this.harness.otherPendings = { osdmap: pending }

@@ -18,7 +18,7 @@ export function* entriesFrom(
 }
 
 /** A store with the contents of `view`, empty by default. */
-export const memoryKv = (view: StoreView = StoreView.empty): Kv => {
+export const memoryKv = (view = StoreView.empty): Kv => {
   let current = view
   let isOpen = true
   const readCounts = { memory: 0, disk: 0 }

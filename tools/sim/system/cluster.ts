@@ -5,7 +5,6 @@
 import assert from 'node:assert/strict'
 import { expectDefined } from '../../../src/base/assert.ts'
 import { Memo } from '../../../src/base/memo.ts'
-import type { EntityName } from '../../../src/codec/type/entity-name.ts'
 import { UTIME_ZERO } from '../../../src/codec/type/utime.ts'
 import { initialMonMap, monInfo } from '../../../src/map/mon-map/edit.ts'
 import type { Stamp } from '../../../src/monitor/core/event.ts'
@@ -83,7 +82,7 @@ export class Cluster implements MonitorEnvironment {
   }
 
   /** A new program with one of the keys of `--mkfs`. */
-  client(name: EntityName = ADMIN): Client {
+  client(name = ADMIN): Client {
     return new Client(this, name, firstKeyOf(this.firstStore, name), ++this.clientCount)
   }
 

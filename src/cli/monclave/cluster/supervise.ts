@@ -159,11 +159,8 @@ export const supervise = async (supervision: SuperviseOptions): Promise<number> 
 const listenForStopSignals = (
   onRepeat: () => void,
 ): { readonly first: Promise<NodeJS.Signals>; readonly removeListeners: () => void } => {
-  let resolveFirst: (signal: NodeJS.Signals) => void = () => undefined
+  const { promise: first, resolve: resolveFirst } = Promise.withResolvers<NodeJS.Signals>()
   let firstSignalAtMs: number | undefined
-  const first = new Promise<NodeJS.Signals>((resolve) => {
-    resolveFirst = resolve
-  })
   const onSignal = (signal: NodeJS.Signals): void => {
     firstSignalAtMs ??= awakeMs()
     if (signal !== 'SIGHUP' && awakeMs() - firstSignalAtMs > SIGNAL_DEBOUNCE_MS) onRepeat()
@@ -205,7 +202,7 @@ const bringUp = async (supervision: SuperviseOptions, group: ProcessGroup): Prom
   let status = hasQuorum ? await fetchStatusText(cluster, group) : ''
   if (hasQuorum && (hasDaemons || pools.length + firstCommands.length > 0)) {
     const first = await runCommands(cluster, firstCommands)
-    const rest: E.Either<string, unknown> = E.isLeft(first) ? first : await bringUpRest()
+    const rest = E.isLeft(first) ? first : await bringUpRest()
     if (E.isLeft(rest)) missing = rest.left
     if (supervision.command === undefined) status = await fetchStatusText(cluster, group)
   }

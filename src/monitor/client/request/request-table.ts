@@ -65,9 +65,7 @@ export class RequestTable<K extends number | bigint, V extends { readonly reques
     const keys = new Map<number, (readonly [K, true])[]>()
     const bytes = new Map<number, number>()
     for (const [key, { request }] of entries) {
-      const sessionKeys = keys.get(request.session.id)
-      if (sessionKeys === undefined) keys.set(request.session.id, [[key, true]])
-      else sessionKeys.push([key, true])
+      keys.getOrInsert(request.session.id, []).push([key, true])
       for (const sum of sumsOf(request.session)) bytes.set(sum, (bytes.get(sum) ?? 0) + weightOf(request))
     }
     const sessions = Table.of([...keys].map(([id, sessionKeys]) => [id, Table.of(sessionKeys)] as const))

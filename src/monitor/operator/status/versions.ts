@@ -63,7 +63,7 @@ const groupByHost = (
   const hosts = new Map<string, string[]>()
   for (const [name, fields] of daemons) {
     const host = fields.get('hostname')
-    if (host !== undefined) hosts.set(host, [...(hosts.get(host) ?? []), name])
+    if (host !== undefined) hosts.getOrInsert(host, []).push(name)
   }
   return new Map(sortedEntries(hosts, byBytes))
 }

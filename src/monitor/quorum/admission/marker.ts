@@ -28,7 +28,7 @@ interface Abstention {
 export const abstentionOp = (reason: AbstentionReason, untilVersion?: bigint): Op =>
   put('mon_sync', KEY, Buffer.from(untilVersion === undefined ? reason : `${reason} ${untilVersion}`))
 
-export const END_ABSTENTION_OP: Op = erase('mon_sync', KEY)
+export const END_ABSTENTION_OP = erase('mon_sync', KEY)
 
 /** Marks a new store if its monmap has an epoch: that cluster exists, and this monitor may have voted in it with another store. */
 export const seedMarkerOp = ({ epoch }: MonMap): Op =>

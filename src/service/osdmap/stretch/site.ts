@@ -69,10 +69,10 @@ export const liveSites = ({ committed, monmap, quorum }: Context): ReadonlySet<s
 export const deadSites = (context: Context): ReadonlyMap<string, readonly string[]> => {
   const { committed, monmap } = context
   const live = liveSites(context)
-  const dead = new Map<string, readonly string[]>()
+  const dead = new Map<string, string[]>()
   for (const name of monmap.ranks) {
     const site = siteOfMon(committed.osdmap.map, monmap, name)
-    if (site !== undefined && !live.has(site)) dead.set(site, [...(dead.get(site) ?? []), name])
+    if (site !== undefined && !live.has(site)) dead.getOrInsert(site, []).push(name)
   }
   return dead
 }

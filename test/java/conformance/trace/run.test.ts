@@ -18,14 +18,10 @@ describe('the conformance check fails', () => {
     ['with a directory without traces', ['--no-graph', 'bin'], /bin has no events/],
   ] as const)
     it(when, () => {
-      const { status, stdout } = spawnSync(
-        process.execPath,
-        ['conformance/trace/main.ts', ...args],
-        {
-          encoding: 'utf8',
-          env: { PATH: '/nonexistent' },
-        },
-      )
+      const { status, stdout } = spawnSync(process.execPath, ['conformance/trace/main.ts', ...args], {
+        encoding: 'utf8',
+        env: { PATH: '/nonexistent' },
+      })
       assert.equal(status, 1, stdout)
       assert.match(stdout, why)
     })
@@ -43,10 +39,7 @@ describe('the conformance check fails', () => {
       const file = join(traces, 'b.trace.ndjson')
       writeFileSync(file, readFileSync(file, 'utf8').replace('"HandleLease"', '"HandleLeaseAck"'))
       const options = ['--no-graph', '--copies', '0', '--report', join(directory, 'report.html')]
-      assert.match(
-        run('conformance/trace/main.ts', ...options, traces),
-        /DOES NOT CONFORM/,
-      )
+      assert.match(run('conformance/trace/main.ts', ...options, traces), /DOES NOT CONFORM/)
       const summary = run('tools/ci/summary.mjs', 'sum', directory)
       assert.match(summary, /life: b#\d+ HandleLeaseAck: the oldest message .* is HandleLease$/m)
       assert.match(summary, /^2 passed, 1 failed/m)

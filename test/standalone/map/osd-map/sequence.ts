@@ -15,7 +15,7 @@ export const right = <A>(result: E.Either<DecodeError, A>): A => {
 }
 
 /** The map before the first epoch; the full map in the first incremental replaces all of it. */
-export const beforeFirstEpoch: OsdMap = emptyOsdMap({ ...defaultCrushMap(), tunables: TUNABLES_LEGACY })
+export const beforeFirstEpoch = emptyOsdMap({ ...defaultCrushMap(), tunables: TUNABLES_LEGACY })
 
 /** The map after all of `incrementals`. Each must encode again to the same bytes and produce its full_crc. */
 export const applyAll = (incrementals: readonly Buffer[]): OsdMap =>

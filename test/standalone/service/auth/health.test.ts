@@ -74,7 +74,7 @@ describe('health of the auth service', () => {
   it('reports whether one monitor or several allow insecure global_id reclaim', () => {
     const { context } = Harness.created(authService)
     const own = reclaimHealth(context)
-    const monmap = { ranks: ['a', 'b', 'c'] } as never
+    const monmap = { ranks: ['a', 'b', 'c'] }
     const summary = (ranks: readonly number[]): string | undefined =>
       quorumHealth(new Map(ranks.map((rank) => [rank, own])), monmap).get(
         'AUTH_INSECURE_GLOBAL_ID_RECLAIM_ALLOWED',

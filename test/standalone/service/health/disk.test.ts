@@ -59,7 +59,7 @@ describe('the disk of a monitor', () => {
         ...testContext({}, { disk, options }),
         self: { name, rank: 0, isLeader: false, addrs: [] },
       })
-    const monmap = { ranks: ['a', 'b', 'c'] } as never
+    const monmap = { ranks: ['a', 'b', 'c'] }
     const check = quorumHealth(
       new Map([
         [2, of('c')],

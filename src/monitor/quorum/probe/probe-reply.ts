@@ -45,7 +45,15 @@ export const handleProbeReply = (turn: Turn<'quorum'>, connection: number, m: MM
 const senderOf = (turn: Turn, m: MMonProbe, addrs: EntityAddrvec): Sender => {
   if (mustSync(turn, m)) return 'ahead'
   if (m.quorum.size > 0) return 'member'
-  return turn.state.monmap.mons.has(m.name) && canVote(turn, m.name, addrs) ? 'voter' : 'other'
+  return isVoter(turn, m.name, addrs) ? 'voter' : 'other'
+}
+
+/** Whether a reply of this monitor counts towards a majority. An uncommitted monmap learns its name from the reply. */
+export const isVoter = (turn: Turn, name: string, addrs: EntityAddrvec): boolean => {
+  const { monmap } = turn.state
+  return (
+    (monmap.epoch === 0 ? nameMon(monmap, name, addrs) : monmap).mons.has(name) && canVote(turn, name, addrs)
+  )
 }
 
 const recordReply = (turn: Turn<'quorum'>, connection: number, m: MMonProbe, sender: Sender): void => {

@@ -19,13 +19,14 @@ const isTimed = (session: string, kind: string): boolean =>
 
 /** Does what a manager does when it becomes active: it replaces `first` with a new session, subscribes, and sends a command. */
 export const startManager = async (first: Session, fsid: string): Promise<readonly string[]> => {
-  const ask = (session: Session) =>
-    session.ask({ _tag: 'MMonCommand', version: 0n, fsid, cmd: ['{"prefix":"fsid"}'], data: NOTHING })
-  await ask(first)
+  const ask = (session: Session, prefix: string) =>
+    session.ask({ _tag: 'MMonCommand', version: 0n, fsid, cmd: [JSON.stringify({ prefix })], data: NOTHING })
+  // This read waits for a quorum. Before that, our monitor postpones the subscriptions of a returning client, but answers `fsid`.
+  await ask(first, 'mon stat')
   await first.close()
   const session = new Session(first.monitor, first.identity, first.credentials)
   session.send(new ManagerStore().subscription())
-  await ask(session)
+  await ask(session, 'fsid')
   await session.close()
   return session.arrivals
 }

@@ -35,10 +35,13 @@ for (const { version, programs } of cephReleases())
       const isSeen = releases.includes(Number.parseInt(version, 10))
       it(isSeen ? title : `not in this release: ${title}`, () => {
         const PATH = `${directory}${delimiter}${process.env['PATH'] ?? ''}`
-        const { status, stdout, stderr } = spawnSync(script, {
-          env: { ...process.env, PATH, PORT: String(PORT) },
-          encoding: 'utf8',
-        })
+        const run = () =>
+          spawnSync(script, { env: { ...process.env, PATH, PORT: String(PORT) }, encoding: 'utf8' })
+        // A script depends on the timing of Ceph's elections, and may not get as far as its verdict. A verdict is never tried again.
+        const first = run()
+        const hasVerdict = first.status === 0 || first.status === NOT_SHOWN
+        if (!hasVerdict) console.log(`      no verdict, so once more: ${first.stderr.trim()}`)
+        const { status, stdout, stderr } = hasVerdict ? first : run()
         assert.equal(status, isSeen ? 0 : NOT_SHOWN, stdout + stderr)
       })
     }

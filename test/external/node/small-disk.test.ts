@@ -81,8 +81,10 @@ describe('a monitor with its own files on a small disk', function () {
     await ask('compact')
     await until('the compaction ends', () => finished() > before)
   }
-  const backUp = async (): Promise<string> =>
-    basename(/"path": "(.*)"/.exec(await ask('backup'))?.[1] ?? assert.fail('no backup'))
+  const backUp = async (): Promise<string> => {
+    const reply = await ask('backup')
+    return basename(/"path": "(.*)"/.exec(reply)?.[1] ?? assert.fail(`no backup: ${reply}`))
+  }
   /** Writes a file of another program. RocksDB allocates or frees a further 35 MiB for its log at any time. */
   const fillUntil = (freeMib: number): void => {
     const { bavail, bsize } = fs.statfsSync(at())

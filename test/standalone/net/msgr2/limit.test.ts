@@ -15,6 +15,7 @@ import {
   TRANSCRIPT_BYTES_MAX,
 } from '../../../../src/net/limit.ts'
 import type { WireFrame } from '../../../../src/net/msgr2/wire-frame.ts'
+import { liveBytes } from '../../../../tools/harness/live-bytes.ts'
 
 const queueOf = (...chunks: readonly Buffer[]): ByteQueue => {
   const queue = new ByteQueue()
@@ -50,13 +51,13 @@ describe('ByteQueue', () => {
     assert.deepEqual(queue.recorded(), [])
   })
 
-  it('does not keep an object for each byte when bytes arrive one by one', () => {
+  it('does not keep an object for each byte when bytes arrive one by one', async () => {
     const queue = new ByteQueue()
     const count = 1_000_000
-    const before = process.memoryUsage()
+    const before = await liveBytes()
     for (let i = 0; i < count; i++) queue.push(Buffer.from([i & 0xff]))
-    const after = process.memoryUsage()
-    assert.ok(after.heapUsed + after.arrayBuffers - before.heapUsed - before.arrayBuffers < 60 * count)
+    const kept = (await liveBytes()) - before
+    assert.ok(kept < 60 * count, `${kept} bytes`)
     const all = queue.take(count)
     for (let i = 0; i < count; i += 997) assert.equal(all[i], i & 0xff)
   })

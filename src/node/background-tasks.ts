@@ -37,6 +37,7 @@ export class BackgroundTasks {
 
   async run(task: BackgroundTask): Promise<void> {
     const { setup } = this
+    if (typeof task === 'object' || task === 'CompactStore') await this.reclaimer.makeRoom(this.options)
     if (typeof task === 'object') {
       this.isBackingUp = true
       const outcome = await backUp(setup, task, now())

@@ -1,6 +1,6 @@
 /**
  * Removes a monitor's own files from the file system of its store, as plan.ts decides, and remembers that for the health check. It checks
- * at every tick, and more often while the free space is near a limit.
+ * at every tick, before a backup or a manual compaction, and more often while the free space is near a limit.
  *
  * Differs (safe): A monitor removes its oldest backups, traces, recordings and crash reports when its store lacks the space to be
  * rewritten, and raises MON_FILES_REMOVED. Ceph keeps backups and crash reports, and its monitor exits when the disk is full.
@@ -43,7 +43,7 @@ export class Reclaimer {
   reclaimed: Reclaimed | undefined
   private readonly setup: ReclaimerSetup
   private removedAtMs = awakeMs()
-  private isChecking = false
+  private runningCheck: Promise<void> | undefined
   private timer: NodeJS.Timeout | undefined
   /** The calls of `stat` that have not returned. A second one for the same path would occupy another thread of libuv's pool. */
   private readonly pendingStats = new Set<string>()
@@ -67,16 +67,24 @@ export class Reclaimer {
     if (!isFarFromLimits(disk, options)) await this.check(options, false)
   }
 
-  /** Removes what must go, unless a check is running. Never rejects. */
-  async check(options: Options, isStarting: boolean): Promise<void> {
-    if (this.isChecking) return
-    this.isChecking = true
+  /** Resolves when what must go now is gone. A running check does not suffice: it may have measured the disk earlier. Never rejects. */
+  async makeRoom(options: Options): Promise<void> {
+    await this.runningCheck
+    await this.check(options, false)
+  }
+
+  /** Removes what must go, or joins the running check. Never rejects. */
+  check(options: Options, isStarting: boolean): Promise<void> {
+    return (this.runningCheck ??= this.runCheck(options, isStarting))
+  }
+
+  private async runCheck(options: Options, isStarting: boolean): Promise<void> {
     clearTimeout(this.timer)
     const slackBytes = await this.reclaim(options, isStarting).catch((error: unknown) => {
       this.report(options.string('mon_data'), error)
       return Infinity
     })
-    this.isChecking = false
+    this.runningCheck = undefined
     const ms = Math.max(slackBytes / FILLING_BYTES_PER_MS, INTERVAL_MS.min)
     if (!isStarting && ms < INTERVAL_MS.max)
       this.timer = setTimeout(() => void this.check(options, false), ms).unref()

@@ -126,6 +126,16 @@ describe('a monitor with its own files on a small disk', function () {
     assert.equal((await running.client.commandBytes('config-key get', { key: 'k71' })).length, MIB)
   })
 
+  it('removes the old files that must go before it decides whether a backup has room', async () => {
+    const reports = [await crashReport('mon.a', 1, 100), await crashReport('mon.a', 2, 0)]
+    const running = await start({ mon_backup_min_avail: 10 })
+    // The monitor learns of the shortage and of the command at the same time.
+    await running.pause('a')
+    fillUntil(0.08 * DISK_MIB)
+    const [made] = await Promise.all([backUp(), running.resume('a')])
+    assert.deepEqual([list('backups'), reports.map((path) => fs.existsSync(path))], [[made], [false, true]])
+  })
+
   it('removes its old files of each kind, keeps the newest and those of others, and warns until there is room', async () => {
     const reports = [
       await crashReport('mon.a', 1, 1),

@@ -48,7 +48,7 @@ export const BENCHMARKS: readonly Benchmark[] = [
       'Two clients of librados begin at each of three monitors, and set keys with pauses of 5 ms. A trial shows the longest time in ' +
       'which no write is acknowledged. It has a new quorum, and its fault lasts for 2 s, or until writes resume. The return of the ' +
       'failed monitor is part of the trial. "All killed and started" counts from the start of the processes. A pause of ceph-mon is ' +
-      'sometimes longer by its `mon_election_timeout`. etcd, in version 3.4.16, commits with a majority, and monitors with their whole quorum. etcd has ' +
+      'sometimes longer by its `mon_election_timeout`. etcd, in version 3.4.23, commits with a majority, and monitors with their whole quorum. etcd has ' +
       'its default timeouts; its clients use gRPC from Node.js, do not authenticate, and retry after 0.1 s, and its failed member does not return.',
   },
   {

@@ -130,7 +130,7 @@ describe('a monitor with its own files on a small disk', function () {
     const reports = [await crashReport('mon.a', 1, 100), await crashReport('mon.a', 2, 0)]
     const running = await start({ mon_backup_min_avail: 10 })
     // The monitor learns of the shortage and of the command at the same time.
-    await running.pause('a')
+    running.pause('a')
     fillUntil(0.08 * DISK_MIB)
     const [made] = await Promise.all([backUp(), running.resume('a')])
     assert.deepEqual([list('backups'), reports.map((path) => fs.existsSync(path))], [[made], [false, true]])

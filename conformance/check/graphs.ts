@@ -2,10 +2,8 @@
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
-import { stepPaxos } from '../../src/paxos/step.ts'
-import { ELECTION_MODELS, electionGraph } from '../graph/election/graph.ts'
-import { worldText } from '../graph/election/text.ts'
-import { type ElectionWorld, initialWorld, successors, type WorldBounds } from '../graph/election/world.ts'
+import { ELECTION_MODELS, electionCode, electionGraph } from '../graph/election/graph.ts'
+import type { WorldBounds } from '../graph/election/world.ts'
 import { generateChartFiles, ROOT } from '../graph/generate/chart.ts'
 import { type Code, firstDifference } from '../graph/first-difference.ts'
 import { edgeCountOf, type TextGraph } from '../graph/graph.ts'
@@ -19,11 +17,8 @@ import {
 } from '../graph/lease/graph.ts'
 import { membershipBounds, membershipGraph, SMALL_MODELS } from '../graph/membership/graph.ts'
 import { membershipCode } from '../graph/membership/world.ts'
-import { NVMEOF_MODELS, nvmeofGraph } from '../graph/nvmeof/graph.ts'
-import { initialNvmeofWorld, nvmeofSuccessors, nvmeofText } from '../graph/nvmeof/world.ts'
-import { PAXOS_MODELS, paxosGraph, paxosModel, type PaxosModel } from '../graph/paxos/graph.ts'
-import { paxosWorldText } from '../graph/paxos/text.ts'
-import { initialPaxosWorld, paxosSuccessors, type PaxosWorld } from '../graph/paxos/world.ts'
+import { NVMEOF_MODELS, nvmeofCode, nvmeofGraph } from '../graph/nvmeof/graph.ts'
+import { PAXOS_MODELS, paxosCode, paxosGraph, paxosModel, type PaxosModel } from '../graph/paxos/graph.ts'
 import type { Specification } from '../graph/places.ts'
 import { PRE_VOTE_MODELS, preVoteCode, preVoteGraph } from '../graph/pre-vote/graph.ts'
 import { recoverCode, recoverGraph } from '../graph/recover/world.ts'
@@ -58,24 +53,14 @@ const electionCheck = (name: string, title: string, ...models: readonly WorldBou
   name: `graph/election-${name}`,
   group,
   title: `src/election: ${title}`,
-  run: () =>
-    compare('MonElection', models, electionGraph, (bounds: WorldBounds) => ({
-      initial: initialWorld(bounds.size),
-      textOf: worldText,
-      successors: (world: ElectionWorld) => successors(world, bounds),
-    })),
+  run: () => compare('MonElection', models, electionGraph, electionCode),
 })
 
 const paxosCheck = (name: string, title: string, ...models: readonly PaxosModel[]): Check => ({
   name: `graph/paxos-${name}`,
   group,
   title: `src/paxos: ${title}`,
-  run: () =>
-    compare('MonPaxos', models, paxosGraph, (model: PaxosModel) => ({
-      initial: initialPaxosWorld(model.size),
-      textOf: paxosWorldText,
-      successors: (world: PaxosWorld) => paxosSuccessors(world, model, stepPaxos),
-    })),
+  run: () => compare('MonPaxos', models, paxosGraph, paxosCode),
 })
 
 const checkCharts = async (): Promise<CheckResult> => {
@@ -163,12 +148,7 @@ export const GRAPH_CHECKS: readonly Check[] = [
     group,
     title: 'src/service: NVMe-oF gateways, with two faults',
     isAlsoTest: true,
-    run: () =>
-      compare('MonNvmeof', [NVMEOF_MODELS.PAIR], nvmeofGraph, (bounds) => ({
-        initial: initialNvmeofWorld(bounds),
-        textOf: nvmeofText,
-        successors: nvmeofSuccessors,
-      })),
+    run: () => compare('MonNvmeof', [NVMEOF_MODELS.PAIR], nvmeofGraph, nvmeofCode),
   },
   {
     name: 'graph/pre-vote',

@@ -1,4 +1,10 @@
-/** Explores the code along TLC's state graph, and describes where the two first differ, and a shortest path to that. */
+/**
+ * Explores the code along TLC's state graph, and describes where the two first differ, and a path to that.
+ *
+ * The search is breadth first, and continues from only the first state of the code that has a given text. The code may have state that the
+ * text lacks, such as a table that an election has failed to reset. Seeded random walks follow, which merge no states.
+ */
+import { Random } from '../../tools/harness/random.ts'
 import { stepText, wrap } from '../tlc/steps.ts'
 import { expectDefined } from '../../src/base/assert.ts'
 import { ABSENT, changesBetween, differingNames, finestFieldsOf } from './fields.ts'
@@ -17,16 +23,28 @@ type Predecessors = ReadonlyMap<string, readonly [text: string, action: string] 
 
 type Edge = readonly [action: string, to: string]
 
+type Step = readonly [action: string, before: string, after: string]
+
+interface Path {
+  readonly title: string
+  readonly steps: readonly Step[]
+}
+
+type Move<World> = readonly [action: string, text: string, world: World]
+
 const FIELDS_SHOWN_MAX = 5
 const FRAMES_SHOWN_MAX = 4
+/** The number of states that the walks visit in each model, and the length at which a walk ends. */
+const WALKED_STATES = 1500
+const WALK_STEPS_MAX = 200
 
-const stepsTo = (text: string, predecessors: Predecessors): readonly string[] => {
-  const path: (readonly [action: string, before: string, after: string])[] = []
+const pathTo = (text: string, predecessors: Predecessors): Path => {
+  const steps: Step[] = []
   for (let at = text, from = predecessors.get(at); from !== undefined; from = predecessors.get(at)) {
-    path.unshift([from[1], from[0], at])
+    steps.unshift([from[1], from[0], at])
     at = from[0]
   }
-  return path.map(([action, before, after], at) => stepText(at + 1, action, changesBetween(before, after)))
+  return { title: 'The shortest path', steps }
 }
 
 const edgesOnlyIn = (edges: ReadonlySet<string>, others: ReadonlySet<string>): readonly Edge[] =>
@@ -71,25 +89,83 @@ const mismatchOf = (onlyCode: readonly Edge[], onlySpec: readonly Edge[]): Misma
   return { action, sides, reason: [`${action} has different results:`, ...shown] }
 }
 
-const pathLines = (steps: readonly string[]): readonly string[] =>
+const pathLines = ({ title, steps }: Path): readonly string[] =>
   steps.length === 0
     ? []
-    : ['', 'The shortest path, which the code and the specification both take:', ...steps]
+    : [
+        '',
+        `${title}, which the code and the specification both take:`,
+        ...steps.map(([action, before, after], at) =>
+          stepText(at + 1, action, changesBetween(before, after)),
+        ),
+      ]
 
 const mismatchText = (
   { action, reason, sides }: Mismatch,
   from: string,
-  steps: readonly string[],
+  path: Path,
   module?: Specification,
 ): string =>
   [
     ...[...reason, ...(module === undefined ? [] : placesOf(module, action))].flatMap(wrap),
-    ...pathLines(steps),
+    ...pathLines(path),
     ...sides.flatMap(([side, [name, to]]) => [
       `Only ${side} can then take this step:`,
-      stepText(steps.length + 1, name, changesBetween(from, to)),
+      stepText(path.steps.length + 1, name, changesBetween(from, to)),
     ]),
   ].join('\n')
+
+/** The moves of the code from `world`, if they are those of the specification. Otherwise, the description of the difference. */
+const agreedMoves = <World>(
+  code: Code<World>,
+  spec: TextGraph,
+  [text, world]: readonly [string, World],
+  path: () => Path,
+  module?: Specification,
+): readonly Move<World>[] | string => {
+  let moves: readonly Move<World>[]
+  try {
+    moves = code.successors(world).map(([{ action }, next]) => [action, code.textOf(next), next])
+  } catch (error) {
+    const frames = error instanceof Error ? (error.stack?.match(/\bsrc\/(?!base\/)[\w/.-]+:\d+/g) ?? []) : []
+    const reason = [
+      `The code fails: ${String(error)}`,
+      ...frames.slice(0, FRAMES_SHOWN_MAX).map((frame) => `  at ${frame}`),
+    ]
+    return [...reason.flatMap(wrap), ...pathLines(path())].join('\n')
+  }
+  const codeEdges = new Set(moves.map(([action, to]) => `${action}\t${to}`))
+  const specEdges = expectDefined(spec.get(text), 'the end of an edge of the specification')
+  if (codeEdges.size === specEdges.size && [...codeEdges].every((edge) => specEdges.has(edge))) return moves
+  const mismatch = mismatchOf(edgesOnlyIn(codeEdges, specEdges), edgesOnlyIn(specEdges, codeEdges))
+  return mismatchText(mismatch, text, path(), module)
+}
+
+/** Describes the first difference on random walks from the initial state, which must be one of `spec`; undefined when there is none. */
+export const differenceOnWalks = <World>(
+  code: Code<World>,
+  spec: TextGraph,
+  module?: Specification,
+): string | undefined => {
+  const random = new Random(1)
+  const initial = [code.textOf(code.initial), code.initial] as const
+  let [state, steps]: [readonly [string, World], readonly Step[]] = [initial, []]
+  for (let count = 0; count < WALKED_STATES; count++) {
+    const moves = agreedMoves(code, spec, state, () => ({ title: 'A random walk', steps }), module)
+    if (typeof moves === 'string') return moves
+    if (moves.length === 0 || steps.length === WALK_STEPS_MAX) {
+      ;[state, steps] = [initial, []]
+      continue
+    }
+    // The action is drawn first, so that one with many targets, such as an election, does not use up the model's bounds at once.
+    const [action, text, world] = random.pick(random.pick([...Map.groupBy(moves, ([name]) => name).values()]))
+    ;[state, steps] = [
+      [text, world],
+      [...steps, [action, state[0], text]],
+    ]
+  }
+  return undefined
+}
 
 /**
  * Describes the first difference; undefined when the code has exactly the states and edges of `spec`. With `module`, the description says
@@ -111,27 +187,8 @@ export const firstDifference = <World>(
   const frontier = new Map([[initial, code.initial]])
   for (const [text, world] of frontier) {
     frontier.delete(text)
-    let moves: readonly (readonly [action: string, text: string, world: World])[]
-    try {
-      moves = code.successors(world).map(([{ action }, next]) => [action, code.textOf(next), next])
-    } catch (error) {
-      const frames =
-        error instanceof Error ? (error.stack?.match(/\bsrc\/(?!base\/)[\w/.-]+:\d+/g) ?? []) : []
-      const reason = [
-        `The code fails: ${String(error)}`,
-        ...frames.slice(0, FRAMES_SHOWN_MAX).map((frame) => `  at ${frame}`),
-      ]
-      return [...reason.flatMap(wrap), ...pathLines(stepsTo(text, predecessors))].join('\n')
-    }
-    const codeEdges = new Set(moves.map(([action, to]) => `${action}\t${to}`))
-    const specEdges = expectDefined(spec.get(text), 'the end of an edge of the specification')
-    if (codeEdges.size !== specEdges.size || [...codeEdges].some((edge) => !specEdges.has(edge)))
-      return mismatchText(
-        mismatchOf(edgesOnlyIn(codeEdges, specEdges), edgesOnlyIn(specEdges, codeEdges)),
-        text,
-        stepsTo(text, predecessors),
-        module,
-      )
+    const moves = agreedMoves(code, spec, [text, world], () => pathTo(text, predecessors), module)
+    if (typeof moves === 'string') return moves
     for (const [action, to, next] of moves) {
       if (predecessors.has(to)) continue
       predecessors.set(to, [text, action])
@@ -139,6 +196,6 @@ export const firstDifference = <World>(
     }
   }
   return predecessors.size === spec.size
-    ? undefined
+    ? differenceOnWalks(code, spec, module)
     : `The code has ${predecessors.size} states, and the specification ${spec.size}.`
 }

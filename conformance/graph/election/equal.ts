@@ -6,12 +6,10 @@
  * The tests do this with smaller bounds. Memory: about 2 KB per state.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { electionGraph } from './graph.ts'
-import { worldText } from './text.ts'
-import { initialWorld, successors, type WorldBounds } from './world.ts'
-import { edgeCountOf, enumerate, graphDifference } from '../graph.ts'
-
-const NODES_MAX = 5_000_000
+import { electionCode, electionGraph } from './graph.ts'
+import type { WorldBounds } from './world.ts'
+import { firstDifference } from '../first-difference.ts'
+import { edgeCountOf } from '../graph.ts'
 
 const numericOption = (args: readonly string[], name: string, defaultValue: number): number => {
   const at = args.indexOf(name)
@@ -33,14 +31,9 @@ const main = async (args: readonly string[]): Promise<number> => {
     return 1
   }
   print(`the model checker: ${spec.right.size} states, ${edgeCountOf(spec.right)} edges`)
-  const code = enumerate(initialWorld(3), worldText, (world) => successors(world, bounds), NODES_MAX)
-  print(`the code:          ${code.size} states, ${edgeCountOf(code)} edges`)
-  const { onlyInLeft, onlyInRight } = graphDifference(code, spec.right)
-  for (const text of onlyInLeft) print(`only in the code:\n${text}`)
-  for (const text of onlyInRight) print(`only in the specification:\n${text}`)
-  const isEqual = onlyInLeft.length + onlyInRight.length === 0
-  print(isEqual ? 'the graphs are equal' : 'THE GRAPHS DIFFER')
-  return isEqual ? 0 : 1
+  const difference = firstDifference(electionCode(bounds), spec.right, 'MonElection')
+  print(difference ?? 'the graphs are equal')
+  return difference === undefined ? 0 : 1
 }
 
 process.exitCode = await main(process.argv.slice(2))

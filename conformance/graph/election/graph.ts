@@ -2,8 +2,9 @@
  * The state graph of spec/MonElection.tla under given bounds, found by the model checker.
  */
 import type * as E from 'fp-ts/lib/Either.js'
-import { specText } from './text.ts'
-import type { WorldBounds } from './world.ts'
+import { specText, worldText } from './text.ts'
+import { type ElectionWorld, initialWorld, successors, type WorldBounds } from './world.ts'
+import type { Code } from '../first-difference.ts'
 import type { TextGraph } from '../graph.ts'
 import { specGraph } from '../spec-graph.ts'
 
@@ -57,3 +58,9 @@ export const electionGraph = async (
     },
     directory,
   )
+
+export const electionCode = (bounds: WorldBounds): Code<ElectionWorld> => ({
+  initial: initialWorld(bounds.size),
+  textOf: worldText,
+  successors: (world) => successors(world, bounds),
+})

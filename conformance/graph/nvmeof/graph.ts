@@ -1,9 +1,16 @@
 /** The state graphs of spec/MonNvmeof.tla that are compared with the code, and their projection on the mode of one role. */
 import type * as E from 'fp-ts/lib/Either.js'
+import type { Code } from '../first-difference.ts'
 import type { TextGraph } from '../graph.ts'
 import { specGraph } from '../spec-graph.ts'
 import { nvmeofSpecText } from './text.ts'
-import type { NvmeofBounds } from './world.ts'
+import {
+  initialNvmeofWorld,
+  type NvmeofBounds,
+  nvmeofSuccessors,
+  nvmeofText,
+  type NvmeofWorld,
+} from './world.ts'
 
 const PAIR: NvmeofBounds = {
   size: 2,
@@ -54,3 +61,9 @@ export const roleTransitions = (graph: TextGraph, size: number): ReadonlySet<str
   }
   return transitions
 }
+
+export const nvmeofCode = (bounds: NvmeofBounds): Code<NvmeofWorld> => ({
+  initial: initialNvmeofWorld(bounds),
+  textOf: nvmeofText,
+  successors: nvmeofSuccessors,
+})

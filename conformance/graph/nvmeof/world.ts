@@ -52,7 +52,7 @@ interface Process {
   readonly staleEpoch: number
 }
 
-interface World {
+export interface NvmeofWorld {
   readonly bounds: NvmeofBounds
   readonly context: Context
   readonly pendings: GatewayPendings
@@ -60,7 +60,7 @@ interface World {
   readonly faults: number
 }
 
-const draftOf = ({ context, pendings }: World): GroupDraft => new GroupDraft(context, pendings, GROUP)
+const draftOf = ({ context, pendings }: NvmeofWorld): GroupDraft => new GroupDraft(context, pendings, GROUP)
 const memberOf = (draft: GroupDraft, n: number): Member => expectDefined(draft.member(`gw${n}`), `gw${n}`)
 
 const servedBy = (draft: GroupDraft, n: number): readonly number[] =>
@@ -68,13 +68,13 @@ const servedBy = (draft: GroupDraft, n: number): readonly number[] =>
     isServing(mode) ? [ana + 1] : [],
   )
 
-const withProcess = (world: World, n: number, change: Partial<Process>): World => ({
+const withProcess = (world: NvmeofWorld, n: number, change: Partial<Process>): NvmeofWorld => ({
   ...world,
   processes: world.processes.map((process) => (process.n === n ? { ...process, ...change } : process)),
 })
 
 /** Commits the pending values, ends all delays, and updates what each process can write for. */
-const commit = (world: World, pendings: GatewayPendings): World => {
+const commit = (world: NvmeofWorld, pendings: GatewayPendings): NvmeofWorld => {
   const { context } = world
   const [before, after] = [draftOf(world), draftOf({ ...world, pendings })]
   for (const member of after.members) {
@@ -103,14 +103,14 @@ const commit = (world: World, pendings: GatewayPendings): World => {
   }
 }
 
-const handle = (world: World, handler: (draft: GroupDraft) => void): World => {
+const handle = (world: NvmeofWorld, handler: (draft: GroupDraft) => void): NvmeofWorld => {
   const draft = draftOf(world)
   handler(draft)
   return commit(world, draft.finish())
 }
 
 /** By default the beacon is in order, and has the newest epochs. */
-const send = (world: World, n: number, changes: Partial<MNVMeofGwBeacon> = {}): World => {
+const send = (world: NvmeofWorld, n: number, changes: Partial<MNVMeofGwBeacon> = {}): NvmeofWorld => {
   const draft = draftOf(world)
   const { sequence, isOutOfOrder } = memberOf(draft, n).contact
   const mapEpoch = draft.nextEpoch - 1
@@ -128,7 +128,7 @@ const send = (world: World, n: number, changes: Partial<MNVMeofGwBeacon> = {}): 
   })
 }
 
-export const initialNvmeofWorld = (bounds: NvmeofBounds): World => {
+export const initialNvmeofWorld = (bounds: NvmeofBounds): NvmeofWorld => {
   const { context, pending } = freshGateways()
   const processes = Array.from({ length: bounds.size }, (_, at) => ({
     n: at + 1,
@@ -137,13 +137,13 @@ export const initialNvmeofWorld = (bounds: NvmeofBounds): World => {
     staleEpoch: 0,
   }))
   const pendings = { nvmeofgw: pending, osdmap: osdmapService.createPending(context) }
-  let world: World = { bounds, context, pendings, processes, faults: 0 }
+  let world: NvmeofWorld = { bounds, context, pendings, processes, faults: 0 }
   for (const { n } of processes) world = handle(world, (draft) => addGateway(draft, `gw${n}`))
   for (const { n } of processes) world = send(world, n)
   return world
 }
 
-export const nvmeofText = (world: World): string => {
+export const nvmeofText = (world: NvmeofWorld): string => {
   const draft = draftOf(world)
   const gateways = world.processes.map(({ n, isSilent, writes }) => {
     const { gateway, contact } = draft.member(`gw${n}`) ?? {}
@@ -160,7 +160,7 @@ export const nvmeofText = (world: World): string => {
   return gatewaysText(gateways, world.faults)
 }
 
-type Move = readonly [action: string, take: () => World, isFault?: boolean]
+type Move = readonly [action: string, take: () => NvmeofWorld, isFault?: boolean]
 
 const timeOut = (isPostponed: boolean) => (draft: GroupDraft, member: Member) => {
   if (isPostponed) postponeFailovers(draft)
@@ -168,7 +168,7 @@ const timeOut = (isPostponed: boolean) => (draft: GroupDraft, member: Member) =>
   checkBeacons(draft)
 }
 
-function* movesOf(world: World, { n, isSilent, staleEpoch }: Process): Generator<Move> {
+function* movesOf(world: NvmeofWorld, { n, isSilent, staleEpoch }: Process): Generator<Move> {
   const draft = draftOf(world)
   const member = draft.member(`gw${n}`)
   if (member === undefined) return
@@ -199,8 +199,8 @@ function* movesOf(world: World, { n, isSilent, staleEpoch }: Process): Generator
 }
 
 export const nvmeofSuccessors = (
-  world: World,
-): readonly (readonly [{ readonly action: string }, World])[] => {
+  world: NvmeofWorld,
+): readonly (readonly [{ readonly action: string }, NvmeofWorld])[] => {
   const { bounds, pendings, faults } = world
   const text = nvmeofText(world)
   const moves: readonly Move[] = [
@@ -217,7 +217,7 @@ export const nvmeofSuccessors = (
 }
 
 /** `OneWriter`. */
-export const hasOneWriter = ({ processes }: World): boolean => {
+export const hasOneWriter = ({ processes }: NvmeofWorld): boolean => {
   const all = processes.flatMap(({ writes }) => writes)
   return new Set(all).size === all.length
 }

@@ -2,9 +2,17 @@
  * The state graph of spec/MonPaxos.tla under given bounds, found by the model checker.
  */
 import type * as E from 'fp-ts/lib/Either.js'
+import { stepPaxos } from '../../../src/paxos/step.ts'
+import type { Code } from '../first-difference.ts'
 import type { TextGraph } from '../graph.ts'
-import { paxosSpecText } from './text.ts'
-import type { Election, PaxosBounds } from './world.ts'
+import { paxosSpecText, paxosWorldText } from './text.ts'
+import {
+  type Election,
+  initialPaxosWorld,
+  type PaxosBounds,
+  paxosSuccessors,
+  type PaxosWorld,
+} from './world.ts'
 import { specGraph } from '../spec-graph.ts'
 
 /** Model bounds, and the name of their schedule (the possible election results) in spec/MCMonPaxos.tla. */
@@ -103,3 +111,9 @@ export const paxosGraph = async (
     },
     directory,
   )
+
+export const paxosCode = (model: PaxosModel): Code<PaxosWorld> => ({
+  initial: initialPaxosWorld(model.size),
+  textOf: paxosWorldText,
+  successors: (world) => paxosSuccessors(world, model, stepPaxos),
+})

@@ -9,9 +9,10 @@ import * as E from 'fp-ts/lib/Either.js'
 import { readManifest } from '../../tlc/manifest.ts'
 import { asInt, asItems, asString, parseValue, type TlaValue } from '../../tlc/tla-value.ts'
 import { expectDefined } from '../../../src/base/assert.ts'
+import { type Code, differenceOnWalks } from '../first-difference.ts'
 import { edgeCountOf, enumerate, type GraphDifference, graphDifference } from '../graph.ts'
 import { quorumSpecText, quorumText } from './text.ts'
-import { initialQuorumWorld, type QuorumBounds, quorumSuccessors } from './world.ts'
+import { initialQuorumWorld, type QuorumBounds, quorumSuccessors, type QuorumWorld } from './world.ts'
 import { specGraph } from '../spec-graph.ts'
 
 const SMALL_STATES_MAX = 20_000
@@ -34,7 +35,10 @@ export const quorumBounds = (constants: Readonly<Record<string, string>>): Quoru
   }
 }
 
-/** Compares the two graphs of the model `name`. Errors: a message when the manifest has no such model, or when the model checker fails. */
+/**
+ * Compares the two graphs of the model `name`. Errors: a message when the manifest has no such model, when the model checker fails, or
+ * when equal graphs differ on a random walk.
+ */
 export const compareQuorum = async (
   name: string,
   print: (text: string) => void = () => undefined,
@@ -61,17 +65,18 @@ export const compareQuorum = async (
   if (E.isLeft(specResult)) return specResult
   print(`the model checker: ${specResult.right.size} states, ${edgeCountOf(specResult.right)} edges`)
   const bounds = quorumBounds(constants)
-  const codeGraph = enumerate(
-    initialQuorumWorld(bounds),
-    quorumText,
-    (world) => quorumSuccessors(world, bounds),
-    2 * specResult.right.size,
-  )
+  const code: Code<QuorumWorld> = {
+    initial: initialQuorumWorld(bounds),
+    textOf: quorumText,
+    successors: (world) => quorumSuccessors(world, bounds),
+  }
+  const codeGraph = enumerate(code.initial, code.textOf, code.successors, 2 * specResult.right.size)
   print(`the code:          ${codeGraph.size} states, ${edgeCountOf(codeGraph)} edges`)
-  return E.right({
-    ...graphDifference(specResult.right, codeGraph, 1),
-    counts: [codeGraph.size, edgeCountOf(codeGraph)],
-  })
+  const difference = graphDifference(specResult.right, codeGraph, 1)
+  const areEqual = difference.onlyInLeft.length + difference.onlyInRight.length === 0
+  const onWalk = areEqual ? differenceOnWalks(code, specResult.right) : undefined
+  if (onWalk !== undefined) return E.left(onWalk)
+  return E.right({ ...difference, counts: [codeGraph.size, edgeCountOf(codeGraph)] })
 }
 
 const isEqual = async (name: string): Promise<boolean> => {

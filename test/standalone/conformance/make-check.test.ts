@@ -169,6 +169,20 @@ describe('the first difference between the code and a state graph', () => {
     )
   })
 
+  it('is found in a state of the code that has the text of a correct one on a shorter path', () => {
+    const switchOf = (isStuckAfterUse: boolean): Code<{ isOn: boolean; wasOn: boolean }> => ({
+      initial: { isOn: false, wasOn: false },
+      textOf: ({ isOn }) => String(Number(isOn)),
+      successors: ({ isOn, wasOn }) =>
+        isStuckAfterUse && wasOn ? [] : [[{ action: 'Flip' }, { isOn: !isOn, wasOn: isOn }]],
+    })
+    const { initial, textOf, successors: next } = switchOf(false)
+    assert.match(
+      firstDifference(switchOf(true), enumerate(initial, textOf, next, 10)) ?? '',
+      /^Only the specification has a step Flip\..*A random walk.*2\. Flip.*3\. Flip/s,
+    )
+  })
+
   it('can be a step that the code lacks, or a failed assertion', () => {
     assert.match(
       differenceOf((n) => (n < 2 ? [n + 1] : [])),

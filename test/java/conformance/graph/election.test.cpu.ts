@@ -13,7 +13,8 @@ import {
   type ElectionStep,
 } from '../../../../conformance/graph/election/world.ts'
 import { worldText } from '../../../../conformance/graph/election/text.ts'
-import { ELECTION_MODELS, electionGraph } from '../../../../conformance/graph/election/graph.ts'
+import { ELECTION_MODELS, electionCode, electionGraph } from '../../../../conformance/graph/election/graph.ts'
+import { differenceOnWalks } from '../../../../conformance/graph/first-difference.ts'
 import {
   edgeCountOf,
   enumerate,
@@ -91,6 +92,7 @@ describe('the election and its specification', function () {
     equal(code.size, 75_643)
     equal(edgeCountOf(code), 314_888)
     deepEqual(graphDifference(code, spec.right), { onlyInLeft: [], onlyInRight: [] })
+    equal(differenceOnWalks(electionCode(BOUNDS), spec.right), undefined)
   })
 
   it('have the same states and edges', () => {
@@ -106,6 +108,17 @@ describe('the election and its specification', function () {
     deepEqual(graphDifference(code, disputed), { onlyInLeft: [], onlyInRight: [] })
     deepEqual(graphDifference(ours(PAIR), pair), { onlyInLeft: [], onlyInRight: [] })
     deepEqual(graphDifference(ours(DISALLOWED), disallowed), { onlyInLeft: [], onlyInRight: [] })
+  })
+
+  it('take the same steps on random walks', () => {
+    const models = [
+      [LONG, long],
+      [ALONE, alone],
+      [DISPUTED, disputed],
+      [PAIR, pair],
+      [DISALLOWED, disallowed],
+    ] as const
+    for (const [bounds, graph] of models) equal(differenceOnWalks(electionCode(bounds), graph), undefined)
   })
 
   it('differ when the code has a bug that the specification does not have', () => {

@@ -1,13 +1,8 @@
 /** The handlers of NVMe-oF gateways have the state graph of spec/MonNvmeof.tla. Needs Java. */
 import assert from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
-import { enumerate, graphDifference } from '../../../../conformance/graph/graph.ts'
-import { NVMEOF_MODELS, nvmeofGraph } from '../../../../conformance/graph/nvmeof/graph.ts'
-import {
-  initialNvmeofWorld,
-  nvmeofSuccessors,
-  nvmeofText,
-} from '../../../../conformance/graph/nvmeof/world.ts'
+import { firstDifference } from '../../../../conformance/graph/first-difference.ts'
+import { NVMEOF_MODELS, nvmeofCode, nvmeofGraph } from '../../../../conformance/graph/nvmeof/graph.ts'
 import { tla2toolsJar } from '../../../../conformance/tlc/fetch-tla2tools.ts'
 
 const { PAIR } = NVMEOF_MODELS
@@ -25,8 +20,7 @@ describe('the service of NVMe-oF gateways and its specification', function () {
       if (E.isLeft(await tla2toolsJar())) this.skip()
       const spec = await nvmeofGraph(bounds)
       assert.ok(E.isRight(spec), E.isLeft(spec) ? spec.left : '')
-      const code = enumerate(initialNvmeofWorld(bounds), nvmeofText, nvmeofSuccessors, 2 * spec.right.size)
-      assert.deepEqual(graphDifference(code, spec.right, 1), { onlyInLeft: [], onlyInRight: [] })
-      assert.equal(code.size, stateCount)
+      assert.equal(firstDifference(nvmeofCode(bounds), spec.right), undefined)
+      assert.equal(spec.right.size, stateCount)
     })
 })

@@ -6,6 +6,7 @@
 import { deepEqual, equal, ok } from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
 import { paxosTransitions } from '../../../../src/report/chart.ts'
+import { differenceOnWalks } from '../../../../conformance/graph/first-difference.ts'
 import {
   edgeCountOf,
   enumerate,
@@ -15,6 +16,7 @@ import {
 } from '../../../../conformance/graph/graph.ts'
 import {
   PAXOS_MODELS,
+  paxosCode,
   paxosGraph,
   paxosModel,
   type PaxosModel,
@@ -123,6 +125,7 @@ describe('Paxos and its specification', function () {
       const spec = await paxosGraph(model)
       ok(E.isRight(spec), E.isLeft(spec) ? spec.left : '')
       deepEqual(graphDifference(code, spec.right), NO_DIFFERENCE)
+      equal(differenceOnWalks(paxosCode(model), spec.right), undefined)
       for (const transition of paxosModeTransitions(spec.right, model.size)) found.add(transition)
     })
 

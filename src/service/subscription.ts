@@ -33,4 +33,6 @@ export interface Subscription {
   readonly cursor?: KeyCursor
   /** Only for `kv:`: replaces the size limit of a message in simulations. */
   readonly bytesMax?: number | undefined
+  /** The items after which a chunk of versions ends, if not STEP_ITEMS_MAX. */
+  readonly itemsMax?: number | undefined
 }

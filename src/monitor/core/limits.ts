@@ -1,4 +1,5 @@
 /** The limits of the core that a simulation may change. node/limits.ts relates them to those of the messenger and the store. */
+import { STEP_ITEMS_MAX } from '../../base/work.ts'
 import {
   BATCH_BYTES_MAX,
   CHUNK_BYTES_MAX,
@@ -25,6 +26,10 @@ export interface MonitorLimits {
   readonly keysBytesMax?: number
   /** The number of cached replies, if not the default of commit/reply-cache.ts. */
   readonly repliesMax?: number
+  /** The size at which a new set of evicted requests begins, if not the default of commit/reply-cache.ts. */
+  readonly evictedSetBytes?: number
+  /** The budget of a step, if not the default of base/work.ts. */
+  readonly stepItemsMax?: number
 }
 
 export const MONITOR_LIMITS: MonitorLimits = {
@@ -42,3 +47,7 @@ export const limitsOf = ({
 }: {
   readonly config: { readonly limits?: MonitorLimits }
 }): MonitorLimits => config.limits ?? MONITOR_LIMITS
+
+/** The number of items that one step processes before it leaves the rest to the scheduler. */
+export const stepItemsOf = (state: Parameters<typeof limitsOf>[0]): number =>
+  limitsOf(state).stepItemsMax ?? STEP_ITEMS_MAX

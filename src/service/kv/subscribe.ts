@@ -26,7 +26,7 @@ const LATER_BYTES_MAX = 2 << 20
 export const subscribeKv = (
   { committed, store }: Context,
   _session: Session,
-  { what, start, cursor, bytesMax = REPLY_BYTES_MAX }: Subscription,
+  { what, start, cursor, bytesMax = REPLY_BYTES_MAX, itemsMax = STEP_ITEMS_MAX }: Subscription,
 ): SubscriptionReply | undefined => {
   const { firstCommitted, lastCommitted } = committed.kv
   if (start > lastCommitted) return undefined
@@ -46,7 +46,7 @@ export const subscribeKv = (
     const { entries, items, rest } = readKeys(store, prefix, prefix, bytesMax)
     return reply(entries, lastCommitted, items, rest)
   }
-  const { changes, to, items } = readChangesBetween(store, prefix, [from, lastCommitted], STEP_ITEMS_MAX)
+  const { changes, to, items } = readChangesBetween(store, prefix, [from, lastCommitted], itemsMax)
   if (cursor === undefined || to < lastCommitted) return reply(changes, to, items, cursor?.key)
   const keys = readKeys(store, prefix, cursor.key, Math.min(bytesMax, LATER_BYTES_MAX))
   return reply(new Map([...changes, ...keys.entries]), to, items + keys.items, keys.rest)

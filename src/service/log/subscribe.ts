@@ -26,14 +26,14 @@ export const LOG_SUBSCRIPTIONS = new Map(
 export const subscribeLog = (
   context: Context,
   _session: Session,
-  { what, start }: Subscription,
+  { what, start, itemsMax = STEP_ITEMS_MAX }: Subscription,
 ): SubscriptionReply | undefined => {
   const { firstCommitted, lastCommitted } = context.committed.logm
   const level = levelOfName(what.slice(PREFIX.length))
   if (level === undefined || start > lastCommitted) return undefined
   const requested = start === 0n ? lastCommitted : start
   const from = requested < firstCommitted ? firstCommitted : requested
-  const { message, items } = sharedChunk(context, level, from)
+  const { message, items } = sharedChunk(context, level, from, itemsMax)
   const messageToSend =
     requested < from
       ? { ...message, entries: [skippedEntry(context, requested, from), ...message.entries] }
@@ -56,20 +56,25 @@ interface Chunk {
 /** Caches the last chunk read for each level, because after a commit all subscribers get the same message. */
 const lastChunks = memoize((_: LogState) => new Map<number, Chunk>(), 'inputs')
 
-const sharedChunk = (context: Context, level: number, from: bigint): Chunk => {
+const sharedChunk = (context: Context, level: number, from: bigint, itemsMax: number): Chunk => {
   const byLevel = lastChunks(context.committed.logm)
   const before = byLevel.get(level)
-  const chunk = before?.from === from ? before : readChunk(context, level, from)
+  const chunk = before?.from === from ? before : readChunk(context, level, from, itemsMax)
   byLevel.set(level, chunk)
   return chunk
 }
 
-/** Reads versions starting at `from`, and stops after the version in which the item count reaches STEP_ITEMS_MAX. */
-const readChunk = ({ committed, store, fsid }: Context, level: number, from: bigint): Chunk => {
+/** Reads versions starting at `from`, and stops after the version in which the item count reaches `itemsMax`. */
+const readChunk = (
+  { committed, store, fsid }: Context,
+  level: number,
+  from: bigint,
+  itemsMax: number,
+): Chunk => {
   const entries: LogEntry[] = []
   let items = 0
   let version = from === 0n ? 1n : from
-  for (; version <= committed.logm.lastCommitted && items < STEP_ITEMS_MAX; version++) {
+  for (; version <= committed.logm.lastCommitted && items < itemsMax; version++) {
     items++
     for (const entry of readLogValue(store, version).entries) {
       items += itemsInBytes(entry.msg.length + entry.channel.length + entry.name.id.length)

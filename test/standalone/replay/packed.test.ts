@@ -26,7 +26,10 @@ describe('the large parts of a snapshot', () => {
         text: `café ${version}`,
         data: Buffer.alloc(Number(n), 'x'),
       }))
-      memory = withStoredReplies(memory, replyOps(memory, version, replies, version === 8n ? 3 : undefined))
+      memory = withStoredReplies(
+        memory,
+        replyOps(memory, version, replies, version === 8n ? { repliesMax: 3 } : {}),
+      )
     }
     memory = ageReplyCache(memory, 5000)
     const [packed, pauses] = packedWithPauses(packReplies(memory))

@@ -7,10 +7,10 @@ import * as E from 'fp-ts/lib/Either.js'
 import { expectDefined } from '../../../base/assert.ts'
 import { EMPTY_FIFO, fifoItems, fifoPush, fifoTake } from '../../../base/fifo.ts'
 import { withoutEntry } from '../../../base/ordered.ts'
-import { STEP_ITEMS_MAX } from '../../../base/work.ts'
 import type { CommandReply, ServiceEffect } from '../../../service/contract.ts'
 import { replyEffect } from '../../../service/reply.ts'
 import type { JobOutcome } from '../../core/event.ts'
+import { stepItemsOf } from '../../core/limits.ts'
 import type { Turn } from '../../core/turn.ts'
 import { internalErrorReply, logInternalError } from './rollback.ts'
 import { isAwaited } from './job.ts'
@@ -46,7 +46,7 @@ export const enqueueReplies = (turn: Turn<'request'>, replies: readonly ServiceE
 }
 
 export const sendReplies = (turn: Turn<'request'>): void => {
-  const [replies, rest] = fifoTake(turn.state.repliesDue, STEP_ITEMS_MAX)
+  const [replies, rest] = fifoTake(turn.state.repliesDue, stepItemsOf(turn.state))
   turn.update({ repliesDue: rest.length === 0 ? EMPTY_FIFO : rest })
   runServiceEffects(turn, replies)
   if (rest.length > 0) turn.schedule('replies')

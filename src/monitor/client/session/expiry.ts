@@ -4,9 +4,9 @@
  *
  * Source: ceph src/mon/Monitor.cc Monitor::tick.
  */
-import { STEP_ITEMS_MAX } from '../../../base/work.ts'
 import type { ServiceStates } from '../../../service/contract.ts'
 import type { Refreshed } from '../../core/task.ts'
+import { stepItemsOf } from '../../core/limits.ts'
 import type { Turn } from '../../core/turn.ts'
 import { followEntity } from './key-change.ts'
 import { trimSession } from './session.ts'
@@ -31,7 +31,7 @@ export const expireSessions = (turn: Turn<'session'>): void => {
     const reason = whyExpired(turn, session) ?? (canMove ? moveReason : undefined) ?? quorumReason
     if (reason !== undefined) trimSession(turn, connection, reason)
     else if (!followEntity(turn, session)) continue
-    if (++count >= STEP_ITEMS_MAX) {
+    if (++count >= stepItemsOf(turn.state)) {
       turn.schedule('expiry')
       return
     }

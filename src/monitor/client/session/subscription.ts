@@ -9,7 +9,6 @@
 import { refusal, AUTH_ERRNO } from '../../../auth/refusal.ts'
 import { byBytes } from '../../../base/ordered.ts'
 import type { Table } from '../../../base/table.ts'
-import { STEP_ITEMS_MAX } from '../../../base/work.ts'
 import type { MMonSubscribe } from '../../../message/mon-subscribe.ts'
 import type { ServiceName } from '../../../service/contract.ts'
 import { subscriberFor, withMissedSubscriptions } from './key-change.ts'
@@ -17,6 +16,7 @@ import { MGR_DIGEST, sendMgrDigests } from './mgr-digest.ts'
 import { serveCommits, serveSubscriptions } from './send-queue.ts'
 import type { SessionState } from './state.ts'
 import { dueServices, ruleOf, storeSubscriptions, subscriptionsTo } from './subscribers.ts'
+import { stepItemsOf } from '../../core/limits.ts'
 import type { Turn } from '../../core/turn.ts'
 
 const SUBSCRIPTIONS_MAX = 64
@@ -104,7 +104,7 @@ export const pushUnsent = (turn: Turn<'session'>): void => {
     if (sessions === undefined) continue
     const checkedIds: number[] = []
     for (const connection of roundRobinKeys(sessions, next)) {
-      if (items >= STEP_ITEMS_MAX) break
+      if (items >= stepItemsOf(turn.state)) break
       checkedIds.push(connection)
       const names = subscriptionsTo(turn.state, connection, service)
       items += Math.max(1, serveSubscriptions(turn, connection, names))

@@ -24,9 +24,10 @@ export const takeUpdate = (
   const name = ruleOf(what)?.service
   if (session === undefined || subscription === undefined || name === undefined) return undefined
   const subscriber = session.identity.loginCaps === undefined ? session : subscriberFor(session, what)
-  const bytesMax = limitsOf(turn.state).keysBytesMax
+  const { keysBytesMax: bytesMax, stepItemsMax: itemsMax } = limitsOf(turn.state)
   const reply =
-    subscriber && SERVICES[name].subscribe?.(contextOf(turn), subscriber, { what, bytesMax, ...subscription })
+    subscriber &&
+    SERVICES[name].subscribe?.(contextOf(turn), subscriber, { what, bytesMax, itemsMax, ...subscription })
   if (reply === undefined) return undefined
   const subscriptions = new Map(session.subscriptions)
   // A full map does not count: an OSD may still need the epochs before it.

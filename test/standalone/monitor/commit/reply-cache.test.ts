@@ -35,7 +35,7 @@ class Leader {
       text: '',
       data,
     }))
-    const ops = replyOps(this.cache, ++this.version, replies, repliesMax)
+    const ops = replyOps(this.cache, ++this.version, replies, repliesMax === undefined ? {} : { repliesMax })
     this.store = this.store.apply(transactionOf(ops))
     this.cache = withStoredReplies(this.cache, ops, repliesMax)
   }

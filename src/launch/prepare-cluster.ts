@@ -11,6 +11,7 @@ import {
   findFreePortBase,
   PORT_MIN,
 } from './cluster-location.ts'
+import { lossProblemOfCluster } from './daemon/memstore.ts'
 import { type Commands, firstCommandsOf } from './first-commands.ts'
 import {
   createCluster,
@@ -123,6 +124,8 @@ const reuse = async (
     const remedy = `If it does not run in a terminal, stop it with: kill $(cat ${shellQuote(directory)}/mon.*.pid)`
     return E.left(runningAlready(directory, `mon.${running.name} replies`, remedy))
   }
+  const loss = await lossProblemOfCluster(cluster)
+  if (loss !== undefined) return E.left(loss)
   const portError = await checkPortsFree(cluster.monitors.flatMap(({ addrs }) => addrs.map(portOf)))
   if (portError !== undefined) return E.left(`${portError}; ${launcher.otherPortsHint}`)
   const formerDirectory = relocateCluster(cluster, launcher)

@@ -149,7 +149,7 @@ export const runCluster = async (
   const { files, release, request } = prepared
   const { inProcess = false, pools = [] } = options
   const isTemporary = prepared.temporary !== undefined
-  const group = new ProcessGroup(() => undefined)
+  const group = new ProcessGroup(() => undefined, undefined, { isTemporary })
   const setup = { cluster: files, group, isTemporary, inProcess }
   const members = files.monitors.map((monitor) => new Member(setup, monitor))
   // Only monitors in threads need a separate process to delete the directory; monitor processes delete it themselves.
@@ -249,7 +249,7 @@ class RunningCluster implements Cluster {
     if (!this.isDaemon(name)) return this.startMonitor(this.member(name))
     const { group, files } = this.parts
     if (group.isPaused(name)) await Promise.reject(new Error(`${name} is paused; resume it`))
-    group.start(name)
+    await unwrapTask(TE.fromEither(group.start(name)))
     const { awaitDaemon } = await import('../launch/daemon/daemon-control.ts')
     await unwrapTask(() => awaitDaemon(files, name, () => Promise.resolve(group.isRunning(name))))
   }

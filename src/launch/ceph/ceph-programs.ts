@@ -6,7 +6,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { RELEASE, releaseOfName } from '../../codec/type/release.ts'
 import { trySystemCall } from '../../node/os/system-error.ts'
 import { invocationOf } from './ceph-root.ts'
-import { runForOutput, startProcess } from '../process/child-process.ts'
+import { runForOutput, startDetached, startProcess } from '../process/child-process.ts'
 import { withoutOverrides } from '../environment.ts'
 import type { ClusterFiles } from '../local-cluster.ts'
 import type { DaemonKind, LocalDaemon } from '../daemon/local-daemons.ts'
@@ -66,10 +66,14 @@ export const startDaemon = (
   cluster: ClusterFiles,
   { kind, id, keyring, log }: LocalDaemon,
   options: readonly string[],
+  savesData = false,
 ): ChildProcess => {
   // Disable --err-to-stderr: stderr is redirected to the log, so errors would appear there twice.
   const commonArgs = ['-i', id, '-c', cluster.conf, '--keyring', keyring, '--default-err-to-stderr=false']
-  return startProgram(programs, [`ceph-${kind}`, ...commonArgs, ...options], log, { conf: cluster.conf })
+  return startProgram(programs, [`ceph-${kind}`, ...commonArgs, ...options], log, {
+    conf: cluster.conf,
+    savesData,
+  })
 }
 
 interface ProgramOptions {
@@ -80,23 +84,29 @@ interface ProgramOptions {
   readonly secretOptions?: readonly string[]
   /** Whether stdin and stdout are pipes. */
   readonly hasPipes?: boolean
+  /** Whether it is not killed when this process exits: ProcessGroup has it shut down instead. */
+  readonly savesData?: boolean
 }
 
 export const startProgram = (
   { root }: Pick<CephPrograms, 'root'>,
   commandLine: readonly string[],
   log: string,
-  { conf, cwd = '/', secretOptions = [], hasPipes = false }: ProgramOptions = {},
+  { conf, cwd = '/', secretOptions = [], hasPipes = false, savesData = false }: ProgramOptions = {},
 ): ChildProcess => {
   const fd = trySystemCall(() => openSync(log, 'a'))
   const { command, variables } = invocationOf(root, commandLine)
   const stream = hasPipes ? 'pipe' : 'ignore'
   const options = [withoutOverrides(process.env).CEPH_ARGS ?? [], secretOptions].flat().join(' ')
-  const child = startProcess(command, [stream, stream, E.isRight(fd) ? fd.right : 'ignore'], {
-    cwd,
-    // For the programs that a daemon starts, which would otherwise read /etc/ceph.
-    variables: { ...variables, CEPH_CONF: conf, CEPH_ARGS: options || undefined },
-  })
+  const child = (savesData ? startDetached : startProcess)(
+    command,
+    [stream, stream, E.isRight(fd) ? fd.right : 'ignore'],
+    {
+      cwd,
+      // For the programs that a daemon starts, which would otherwise read /etc/ceph.
+      variables: { ...variables, CEPH_CONF: conf, CEPH_ARGS: options || undefined },
+    },
+  )
   if (E.isRight(fd)) closeSync(fd.right)
   return child
 }

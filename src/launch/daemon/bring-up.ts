@@ -24,6 +24,7 @@ import {
   registerDaemon,
   configureForDaemons,
 } from './create-daemons.ts'
+import { forgetFailedStart, lossProblem } from './memstore.ts'
 import { restoreRatios } from './osd-faults.ts'
 import { isMemstore, type OsdStore } from './osd-store.ts'
 import { createPools } from './pools.ts'
@@ -83,14 +84,7 @@ export const bringUpDaemons = (
     if (mkfsResult !== undefined && E.isLeft(mkfsResult)) return mkfsResult
     const registration = await registerDaemon(cluster, daemon)
     if (E.isLeft(registration) || group.isStopping()) return registration
-    group.keep({
-      name: daemon.name,
-      log: daemon.log,
-      start: () => startDaemon(programs, cluster, daemon, runOptions(programs, daemon)),
-      needsShutdown: isMemstore(daemon),
-      wantsRestart: hasTriedRespawn,
-    })
-    return registration
+    return E.right(keepDaemon(context, plan, daemon))
   }
   const serveS3 = async (options: GatewayOptions): Promise<E.Either<string, void>> => {
     screen.setStatus('waiting for the S3 gateway, which needs active PGs')
@@ -123,6 +117,26 @@ export const bringUpDaemons = (
     const timer = setInterval(() => void reportWait(context, screen.status()), REPORT_INTERVAL_MS).unref()
     return group.unlessExited(bringUp).finally(() => clearInterval(timer))
   }
+}
+
+const keepDaemon = ({ cluster, group }: BringUpContext, plan: DaemonPlan, daemon: LocalDaemon): void => {
+  const { programs, daemons } = plan
+  const needsShutdown = isMemstore(daemon)
+  // A test may let an OSD crash, which then recovers from the others.
+  const mayLose = group.isTemporary && daemons.filter(({ kind }) => kind === 'osd').length > 1
+  group.keep({
+    name: daemon.name,
+    log: daemon.log,
+    start: () => {
+      const savesData = needsShutdown && !group.isTemporary
+      const child = startDaemon(programs, cluster, daemon, runOptions(programs, daemon), savesData)
+      if (needsShutdown) forgetFailedStart(daemon, child)
+      return child
+    },
+    needsShutdown,
+    restartProblem: () => (mayLose ? undefined : lossProblem([daemon])),
+    wantsRestart: hasTriedRespawn,
+  })
 }
 
 /** Says what the start waits for, and what the monitors find wrong. The status line is shown only on a terminal. */

@@ -13,6 +13,7 @@ import { startDaemon, type CephPrograms } from '../ceph/ceph-programs.ts'
 import { type Commands, moduleOptionCommand, muteCommand, runCommands } from '../first-commands.ts'
 import { type ClusterFiles, HOST } from '../local-cluster.ts'
 import type { DaemonKind, LocalDaemon } from './local-daemons.ts'
+import { pidFileOf } from './memstore.ts'
 import { hasStore, isMemstore, type OsdStore, SIZE_FILE, storeSizeOf } from './osd-store.ts'
 import { exitLogLines, type ProcessGroup } from '../process/process-group.ts'
 import { confValue } from '../setting/settings.ts'
@@ -93,7 +94,7 @@ const FOR_FAULTS = { 'osd-max-markdown-count': 1000, 'ms-inject-delay-type': 'cl
 /** Options for running a daemon, as opposed to creating it. */
 export const runOptions = ({ release }: CephPrograms, daemon: LocalDaemon): readonly string[] => {
   const bytes = storeSizeOf(daemon)
-  const memstore = { 'osd-fast-shutdown': 'false', 'memstore-device-bytes': bytes }
+  const memstore = { 'memstore-device-bytes': bytes }
   // The benchmark writes 400 MiB before the OSD boots. Source: ceph src/osd/OSD.cc maybe_override_max_osd_capacity_for_qos.
   const mclock = release >= RELEASE.quincy ? { 'osd-mclock-skip-benchmark': 'true' } : {}
   const defaults = {
@@ -106,6 +107,8 @@ export const runOptions = ({ release }: CephPrograms, daemon: LocalDaemon): read
   const entries = Object.entries<string | number | undefined>(defaults)
   return [
     '-f',
+    // Not defaults: the objects depend on them.
+    ...(isMemstore(daemon) ? ['--osd-fast-shutdown=false', `--pid-file=${pidFileOf(daemon)}`] : []),
     ...entries.flatMap(([name, value]) => (value === undefined ? [] : `--default-${name}=${value}`)),
   ]
 }

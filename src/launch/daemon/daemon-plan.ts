@@ -1,6 +1,6 @@
 /** Plans the daemons of a local cluster whose files exist. */
 import * as E from 'fp-ts/lib/Either.js'
-import { writeFileSync } from 'node:fs'
+import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { trySystemCall } from '../../node/os/system-error.ts'
 import type { DaemonPlan } from './bring-up.ts'
@@ -35,7 +35,12 @@ export const prepareDaemonPlan = (
   if (E.isLeft(saved)) return E.left(`${rootFile}: ${saved.left}`)
   const rgw = gateway ?? (hasGateway(cluster) ? {} : undefined)
   const daemons = plannedDaemons(cluster, { ...counts, rgw: rgw !== undefined })
-  return E.isLeft(daemons)
-    ? daemons
+  if (E.isLeft(daemons)) return daemons
+  // The directories record which daemons the cluster has, even if this start is interrupted.
+  const created = trySystemCall(() => {
+    for (const { directory } of daemons.right) mkdirSync(directory, { recursive: true, mode: 0o700 })
+  })
+  return E.isLeft(created)
+    ? E.left(`${cluster.directory}: ${created.left}`)
     : E.right({ programs: programs.right, daemons: daemons.right, store, rgw })
 }

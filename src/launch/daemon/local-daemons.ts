@@ -112,7 +112,8 @@ export const plannedIds = (names: readonly string[], counts: DaemonCounts): E.Ei
   }
   const mds = planned('mds', 0)
   const osd = planned('osd', mds.length > 0 || counts.rgw === true ? 1 : 0)
-  const mgr = planned('mgr', Math.min(osd.length, 1))
+  // A cluster that has OSDs but no manager was created so on purpose.
+  const mgr = planned('mgr', found('osd').length > 0 ? 0 : Math.min(osd.length, 1))
   if (mds.length > 0 && osd.length === 0) return E.left('metadata servers need at least one OSD')
   if (counts.rgw === true && osd.length === 0) return E.left('an S3 gateway needs at least one OSD')
   return E.right({ mgr, osd, mds })

@@ -88,11 +88,15 @@ export const runForOutput = (
 export const hasExited = (child: Child): boolean =>
   child.exitCode !== null || child.signalCode !== null || child.pid === undefined
 
-/** Stops a process and waits for it; a process that has not exited `timeoutMs` after SIGTERM is killed. */
-export const stopProcess = async (child: Child, timeoutMs = 10_000): Promise<void> => {
+/** Stops a process and waits for it; a process that has not exited `timeoutMs` after `signal` is killed. */
+export const stopProcess = async (
+  child: Child,
+  timeoutMs = 10_000,
+  signal: NodeJS.Signals = 'SIGTERM',
+): Promise<void> => {
   if (hasExited(child)) return
   const exited = new Promise((resolve) => void child.once('exit', resolve))
-  child.kill('SIGTERM')
+  child.kill(signal)
   const killTimer = setTimeout(() => child.kill('SIGKILL'), timeoutMs)
   await exited
   clearTimeout(killTimer)

@@ -6,6 +6,8 @@ import { closeSync, fstatSync, openSync, readSync } from 'node:fs'
 import * as E from 'fp-ts/lib/Either.js'
 import { trySystemCall } from '../../node/os/system-error.ts'
 import { hasExited, stopProcess, type Child } from './child-process.ts'
+import { SHUTDOWN_MS, SHUTDOWN_SIGNAL } from './process-tree.ts'
+import { shutDownOnExit } from './watchdog.ts'
 
 interface Member {
   /** The entity name, such as `mon.a`. */
@@ -19,6 +21,8 @@ interface Daemon extends Omit<Member, 'child'> {
   readonly start: () => Child
   /** Whether the daemon would lose its data by SIGKILL, so that `kill` shuts it down instead. */
   readonly needsShutdown?: boolean
+  /** Why the daemon must not be started again. */
+  readonly restartProblem?: () => string | undefined
   /** Whether the last lines of its log say that the daemon has exited in order to be started again. */
   readonly wantsRestart?: (logLines: readonly string[]) => boolean
 }
@@ -35,8 +39,6 @@ const STOP_ORDER = [
   ['mgr', 10_000],
   ['mon', 10_000],
 ] as const
-/** How long `kill` waits for an OSD that writes its data. */
-const SHUTDOWN_MS = 25_000
 /** Lines to show from the log of a process that has exited. */
 const EXIT_LOG_LINES = 5
 const TAIL_BYTES = 4 << 20
@@ -48,11 +50,15 @@ const ERROR_LINE = /^\d\S+ \S+ -1 /
 const CRASH_LINE = /FAILED ceph_assert|ceph_abort|terminate called|\*\*\* Caught signal/
 
 export class ProcessGroup {
+  /** Whether the cluster's data is deleted when it stops. */
+  readonly isTemporary: boolean
   private readonly print: (text: string) => void
   private readonly restartHint: (name: string) => string
   private members: readonly Member[] = []
   private readonly daemons = new Map<string, Daemon>()
   private readonly killed = new WeakSet<Child>()
+  /** For each process with data to save, the function that shuts it down. */
+  private readonly shutdowns = new WeakMap<Child, () => Promise<void>>()
   private readonly paused = new WeakSet<Child>()
   /** Takes the report of an unexpected exit while daemons are starting. */
   private onStartFailure: ((report: string) => void) | undefined
@@ -63,7 +69,12 @@ export class ProcessGroup {
   /** Resolves when `hasLostMonitors` becomes true. */
   readonly monitorsExited = this.noMonitors.promise
 
-  constructor(print: (text: string) => void, restartHint: (name: string) => string = () => '') {
+  constructor(
+    print: (text: string) => void,
+    restartHint: (name: string) => string = () => '',
+    { isTemporary = false } = {},
+  ) {
+    this.isTemporary = isTemporary
     this.print = print
     this.restartHint = restartHint
   }
@@ -118,7 +129,23 @@ export class ProcessGroup {
   /** Starts a daemon, and keeps it for `kill` and `start`. */
   keep(daemon: Daemon): void {
     this.daemons.set(daemon.name, daemon)
-    this.start(daemon.name)
+    if (!this.stopping) this.launch(daemon)
+  }
+
+  private launch(daemon: Daemon): void {
+    const child = daemon.start()
+    this.add({ ...daemon, child })
+    if (daemon.needsShutdown !== true || child.pid === undefined) return
+    const cancel = this.isTemporary ? () => undefined : shutDownOnExit(child.pid)
+    child.once('exit', cancel)
+    let stopped: Promise<void> | undefined
+    this.shutdowns.set(child, () => {
+      // A paused process cannot shut down.
+      child.kill('SIGCONT')
+      stopped ??= stopProcess(child, SHUTDOWN_MS, SHUTDOWN_SIGNAL)
+      cancel()
+      return stopped
+    })
   }
 
   get daemonNames(): readonly string[] {
@@ -133,11 +160,12 @@ export class ProcessGroup {
     return this.childOf(name) !== undefined
   }
 
-  /** Starts a daemon of `daemonNames` unless it runs. */
-  start(name: string): void {
+  /** Starts a daemon of `daemonNames` unless it runs. Errors: a message for the user. */
+  start(name: string): E.Either<string, void> {
     const daemon = this.daemons.get(name)
-    if (daemon !== undefined && !this.stopping && !this.isRunning(name))
-      this.add({ ...daemon, child: daemon.start() })
+    if (daemon === undefined || this.stopping || this.isRunning(name)) return E.right(undefined)
+    const problem = daemon.restartProblem?.()
+    return problem === undefined ? E.right(this.launch(daemon)) : E.left(problem)
   }
 
   isPaused(name: string): boolean {
@@ -167,11 +195,7 @@ export class ProcessGroup {
     const child = this.childOf(name)
     if (child === undefined) return
     this.killed.add(child)
-    const isShutdown = this.daemons.get(name)?.needsShutdown === true
-    // A paused process cannot shut down.
-    if (isShutdown) child.kill('SIGCONT')
-    else child.kill('SIGKILL')
-    await stopProcess(child, SHUTDOWN_MS)
+    await (this.shutdowns.get(child)?.() ?? stopProcess(child, SHUTDOWN_MS, 'SIGKILL'))
   }
 
   private track(member: Member): void {
@@ -189,12 +213,18 @@ export class ProcessGroup {
     this.stopping = true
     for (const name of this.daemons.keys()) this.childOf(name)?.kill('SIGCONT')
     for (const [kind, timeoutMs] of STOP_ORDER)
-      await Promise.all(this.running(kind).map(({ child }) => stopProcess(child, timeoutMs)))
+      await Promise.all(
+        this.running(kind).map(({ child }) => this.shutdowns.get(child)?.() ?? stopProcess(child, timeoutMs)),
+      )
   }
 
-  /** Kills all processes except those of `exceptKind`. Their exits are expected, so they are not reported. */
+  /**
+   * Kills all processes except those of `exceptKind`. Their exits are expected, so they are not reported. A daemon that has data to save is
+   * left for `stop`.
+   */
   killAll(exceptKind?: string): void {
-    for (const { child } of this.members.filter(({ name }) => kindOf(name) !== exceptKind)) {
+    for (const { name, child } of this.members) {
+      if (kindOf(name) === exceptKind || (this.shutdowns.has(child) && !this.isTemporary)) continue
       this.killed.add(child)
       child.kill('SIGKILL')
     }

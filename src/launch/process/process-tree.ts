@@ -65,6 +65,14 @@ export const signalTrees = (roots: readonly number[], signal: NodeJS.Signals): v
   for (const pid of tree) trySystemCall(() => process.kill(pid, signal))
 }
 
+/**
+ * Makes a daemon save its data and exit. It must be sent only once, because Ceph handles only the first signal of each kind, and the second
+ * kills. Others, such as systemd, send SIGTERM. Source: ceph src/global/signal_handler.cc register_async_signal_handler_oneshot.
+ */
+export const SHUTDOWN_SIGNAL = 'SIGINT'
+/** How long a daemon may take for that. */
+export const SHUTDOWN_MS = 120_000
+
 /** Has an id for each `monclave run` whose command has started a process. Unlike its ancestry, a process keeps it when its parent exits. */
 export const RUN_VARIABLE = 'MONCLAVE_RUN'
 

@@ -12,8 +12,8 @@ import { inPackage } from '../../node/package-path.ts'
 const PROGRAM = inPackage('dist/cli/watchdog-main.cjs')
 const SCRIPT = 'list=; while read -r line; do list=$line; done; [ -z "$list" ] || exec "$0" "$1" "$list"'
 
-/** A process id, the absolute path of a directory, or the id of a run. */
-type Entry = number | string | { readonly run: string }
+/** A process id, the absolute path of a directory, the id of a run, or the id of a process that must save its data. */
+type Entry = number | string | { readonly run: string } | { readonly shutdown: number }
 
 const cleanupEntries = new Set<Entry>()
 let watchdog: ChildProcess | undefined
@@ -57,6 +57,9 @@ const registerCleanup = (entry: Entry): (() => void) => {
 export const killOnExit = (child: ChildProcess): void => {
   if (child.pid !== undefined) child.once('exit', registerCleanup(child.pid))
 }
+
+/** Registers a daemon to be resumed and shut down if this process exits before the returned function is called. */
+export const shutDownOnExit = (pid: number): (() => void) => registerCleanup({ shutdown: pid })
 
 /** Registers the processes of a run to be killed if this process exits before the returned function is called. */
 export const killRunOnExit = (id: string): (() => void) => registerCleanup({ run: id })

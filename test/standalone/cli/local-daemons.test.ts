@@ -24,6 +24,7 @@ describe('the planned daemons of a cluster', () => {
     assert.equal(planned([], { osd: 2 }), 'x | 0 1 |')
     assert.equal(planned([], { mds: 1 }), 'x | 0 | a')
     assert.equal(planned([], { osd: 1, mgr: 0 }), '| 0 |')
+    assert.equal(planned(['osd.0'], { osd: 2 }), '| 0 1 |')
     assert.equal(planned([], { mds: 1, osd: 0 }), 'metadata servers need at least one OSD')
   })
 

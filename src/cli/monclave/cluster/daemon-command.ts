@@ -34,8 +34,10 @@ export const listenForControl = async ({ directory }: ClusterFiles, group: Proce
         return { code: -ERRNO.ENOENT, text, data: Buffer.alloc(0) }
       }
       if (prefix === 'kill') await group.kill(name)
-      if (prefix === 'start') group.start(name)
-      const signalled = prefix === 'pause' || prefix === 'resume' ? group[prefix](name) : E.right(undefined)
+      const signalled =
+        prefix === 'start' || prefix === 'pause' || prefix === 'resume'
+          ? group[prefix](name)
+          : E.right(undefined)
       if (E.isLeft(signalled)) return { code: -ERRNO.ENOENT, text: signalled.left, data: Buffer.alloc(0) }
       const state = group.isPaused(name) ? 'paused' : group.isRunning(name) ? 'running' : 'stopped'
       return { code: 0, text: '', data: Buffer.from(state) }

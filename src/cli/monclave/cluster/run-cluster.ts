@@ -30,6 +30,7 @@ interface RunOptions extends ClusterRequest, DaemonRequest {
   /** The directory for `monclave_recorder`; undefined for no recording. */
   readonly recorderDirectory: string | undefined
   readonly screen: Screen
+  readonly isTemporary: boolean
   readonly ancestors: SuperviseOptions['ancestors']
   readonly pools: SuperviseOptions['pools']
   readonly command: SuperviseOptions['command']

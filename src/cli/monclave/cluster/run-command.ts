@@ -115,7 +115,7 @@ const describeCommand = (): Command =>
     .addOption(
       new Option(
         '--osd-store <kind>',
-        'how new OSDs store data; memstore loses it at SIGKILL (default: bluestore)',
+        'how new OSDs store data; memstore saves it only at a shutdown (default: bluestore)',
       ).choices(['bluestore', 'memstore']),
     )
     .option(
@@ -188,6 +188,7 @@ const run = async (
     ancestors,
     directory,
     command: userCommand,
+    isTemporary: onFailure !== undefined,
     needsAll,
     onReady,
     onFailure: onFailure ?? (() => undefined),

@@ -55,6 +55,8 @@ const ORPHAN_GRACE_MS = 10_000
 /** What to run, and how. */
 export interface SuperviseOptions {
   readonly cluster: LocalCluster
+  /** Whether the cluster's data is deleted when it stops. */
+  readonly isTemporary: boolean
   readonly screen: Screen
   /** When `monclave run` began to start the cluster, as a value of `awakeMs()`. */
   readonly startedMs: number
@@ -90,6 +92,7 @@ export const supervise = async (supervision: SuperviseOptions): Promise<number> 
   const group = new ProcessGroup(
     screen.print,
     (name) => `To restart ${name}: monclave start ${name} --dir ${shellQuote(cluster.directory)}`,
+    supervision,
   )
   markRunning(cluster.directory)
   const control = listenForControl(cluster, group, screen.print)

@@ -1,0 +1,79 @@
+/** A kept cluster whose OSD has its objects in memory, and whose launcher or OSD ends in an unplanned way. */
+import assert from 'node:assert/strict'
+import { execFileSync, spawnSync } from 'node:child_process'
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { commandLineOfPid } from '../../../src/client/process-table.ts'
+import { startCluster } from '../../../src/library/monclave.ts'
+import { until } from '../../standalone/net/loopback.ts'
+import { haveCeph } from '../support/real-mon.ts'
+
+describe('a kept cluster with memstore', () => {
+  const folder = mkdtempSync(join(tmpdir(), 'memstore-'))
+  // Without monitors, an OSD waits for them for that long. A fast shutdown would not save the objects.
+  const options = { osd_mon_shutdown_timeout: 1, osd_fast_shutdown: true }
+  const settings = {
+    folder,
+    monitors: 1,
+    osds: 1,
+    managers: 0,
+    osdStore: 'memstore',
+    pools: ['p'],
+    options,
+  } as const
+  const rados = ['-c', join(folder, 'ceph.conf'), '-p', 'p']
+  const put = (name: string) => execFileSync('rados', [...rados, 'put', name, '/etc/passwd'])
+  const pidOf = (name: string): number => Number(readFileSync(join(folder, `${name}.pid`), 'utf8'))
+  const assertStored = async (name: string): Promise<void> => {
+    await using _ = await startCluster({ folder })
+    execFileSync('rados', [...rados, 'stat', name])
+  }
+
+  before(function () {
+    if (!haveCeph()) this.skip()
+  })
+  after(() => rmSync(folder, { recursive: true }))
+
+  it('keeps its objects if the program is killed while the OSD is paused', async () => {
+    const program = `
+      const cluster = await (await import('monclave')).startCluster(${JSON.stringify(settings)})
+      child_process.execFileSync('rados', [...${JSON.stringify(rados)}, 'put', 'first', '/etc/passwd'])
+      cluster.pause('osd.0')
+      process.kill(process.pid, 'SIGKILL')`
+    const { signal, stderr } = spawnSync(process.execPath, ['--input-type=module', '-e', program])
+    assert.equal(signal, 'SIGKILL', String(stderr))
+    await assertStored('first')
+  })
+
+  it('keeps them if monclave run is killed', async () => {
+    execFileSync('bin/monclave', ['run', '--detach', '--dir', folder])
+    put('second')
+    process.kill(pidOf('monclave'), 'SIGKILL')
+    await until(() => commandLineOfPid(pidOf('monclave')) === undefined, 'the end of the launcher')
+    await assertStored('second')
+  })
+
+  it('keeps them if the OSD is told to stop by several at once', async () => {
+    const cluster = await startCluster({ folder })
+    put('third')
+    cluster.pause('a')
+    process.kill(pidOf('osd.0'), 'SIGTERM')
+    await Promise.all([cluster.kill('osd.0'), cluster.stop()])
+    await assertStored('third')
+  })
+
+  it('refuses each start after the OSD was killed, until the remedy is followed', async () => {
+    const cluster = await startCluster({ folder })
+    const pid = pidOf('osd.0')
+    process.kill(pid, 'SIGKILL')
+    await cluster.kill('osd.0')
+    const refusal = /^osd\.0: objects are lost, because memstore[^]*: (rm .*)$/
+    const restart = await cluster.start('osd.0').then(String, ({ message }: Error) => message)
+    await cluster.stop()
+    assert.match(restart, refusal)
+    await assert.rejects(startCluster({ folder }), { message: refusal })
+    execFileSync('sh', ['-c', refusal.exec(restart)![1]!])
+    await assertStored('third')
+  })
+})

@@ -10,7 +10,6 @@ import { decodeFrom } from '../../codec/reader.ts'
 import { describeInjection, mergeInjected } from '../../map/mon-map/injection.ts'
 import { decodeMonMap, type MonMap, monMapBytes } from '../../map/mon-map/mon-map.ts'
 import { loadMonmap } from '../../monitor/start.ts'
-import { sharedMode } from '../../node/os/file-mode.ts'
 import { describeStoreError } from '../../store/kv.ts'
 import { erase, type Op, transactionOf } from '../../store/transaction.ts'
 import type { StoreView } from '../../store/view.ts'
@@ -40,7 +39,7 @@ export const extractMonMap = (store: StoreView, path: string): E.Either<string, 
     E.flatMap((map) =>
       E.mapLeft((why: string) => `error writing monmap to ${path}: ${why}`)(
         // The file is world-readable: the monmap has no secrets, and the user who edits it need not be the monitor's user.
-        writeOutput(path, monMapBytes(map), { mode: sharedMode(0o644) ?? 0o644 }),
+        writeOutput(path, monMapBytes(map), { mode: 0o644 }),
       ),
     ),
   )

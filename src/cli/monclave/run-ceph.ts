@@ -1,7 +1,9 @@
 /** The input and output of `monclave ceph` and `monclave daemon`. Source: ceph src/ceph.in main. */
 import * as E from 'fp-ts/lib/Either.js'
 import { spawnSync } from 'node:child_process'
-import { existsSync } from 'node:fs'
+import { existsSync, fstatSync, mkdtempSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { printable, textOf, wireBytes } from '../../base/text.ts'
 import { type CephArguments, parseWithCephArgs } from '../../client/ceph-arguments.ts'
 import {
@@ -15,7 +17,7 @@ import { watchLog } from '../../client/watch-log.ts'
 import { NEWEST_TESTED_RELEASE, printVersion, releaseInfoOf } from '../../map/release.ts'
 import { MONCLAVE_VERSION } from '../../node/version.ts'
 import { fileOfArgument, readLimited } from '../../node/os/read-file.ts'
-import { describeSystemError } from '../../node/os/system-error.ts'
+import { describeSystemError, trySystemCall } from '../../node/os/system-error.ts'
 import { outputProblem, writeOutput } from '../../node/os/write-output.ts'
 import { ERRNO } from '../../service/errno.ts'
 
@@ -34,12 +36,32 @@ const exitWith = async (code: number, err: string): Promise<number> => {
   return code
 }
 
+/** Returns why stdout has not taken all of `out`. A pipe or a file gets the reply's own bytes. */
+const writeStdout = async (out: Buffer): Promise<string | undefined> => {
+  const { fd, isTTY } = process.stdout
+  // For a file, the stream ignores a short write.
+  if (fstatSync(fd).isFile())
+    return E.toUnion(E.map(() => undefined)(trySystemCall(() => writeFileSync(fd, out))))
+  const error = await writeTo(process.stdout, isTTY ? wireBytes(printable(textOf(out))) : out)
+  return error && describeSystemError(error)
+}
+
+/** The last resort for a reply, which may be the only copy of a new key. Returns what has become of it. */
+const saveReply = (out: Buffer): string =>
+  E.match(
+    (why: string) => `nor can the reply be saved in ${tmpdir()}: ${why}`,
+    (path: string) => `the reply is in ${path}`,
+  )(
+    E.flatMap(
+      trySystemCall(() => join(mkdtempSync(join(tmpdir(), 'monclave-')), 'reply')),
+      (path) => E.map(() => path)(writeOutput(path, out)),
+    ),
+  )
+
 const print = async ({ code, err }: CommandOutput, out: Buffer): Promise<number> => {
   await exitWith(code, err)
-  // A pipe or a file gets the reply's own bytes.
-  const bytes = process.stdout.isTTY ? wireBytes(printable(textOf(out))) : out
-  const error = out.length === 0 ? undefined : await writeTo(process.stdout, bytes)
-  return error === undefined ? code : exitWith(1, `stdout: ${describeSystemError(error)}`)
+  const why = out.length === 0 ? undefined : await writeStdout(out)
+  return why === undefined ? code : exitWith(1, `stdout: ${why}; ${saveReply(out)}`)
 }
 
 const asLines = (out: Buffer): Buffer => Buffer.from(`${out.toString().trimEnd()}\n`)
@@ -98,31 +120,35 @@ const chown = (owner: string, path: string): string | undefined => {
   return status === 0 ? undefined : (error?.message ?? stderr.trim())
 }
 
+/** The replies that have no secret, and are meant for other users' programs. Any other new file is private. */
+const PUBLIC_REPLY = /^(?:config generate-minimal-conf|mon getmap|osd get(?:crush)?map)(?: |$)/
+
 /**
- * Checks the file first, so that no command runs whose reply would be lost.
+ * Checks the file first, so that no command runs in vain. A reply that the file does not take after all is printed.
  *
  * Differs (safe): If a command fails, `monclave ceph -o FILE` leaves the file as it was, and prints the reply. Ceph's client empties the file,
  * which may have had the only copy of a key.
  */
 const runToFile = async (
   path: string,
-  { inFile, outUser = '', outGroup = '' }: CephArguments,
+  { words, inFile, outUser = '', outGroup = '' }: CephArguments,
   run: () => Promise<CommandOutput>,
 ): Promise<number> => {
   const problem = outputProblem(path, inFile === undefined ? [] : [inFile === '-' ? '/dev/stdin' : inFile])
   if (problem !== undefined) return exitWith(1, `Can't open output file ${path}: ${problem}`)
   const owner = outGroup === '' ? outUser : `${outUser}:${outGroup}`
   const isNew = !existsSync(path)
+  const mode = PUBLIC_REPLY.test(words.join(' ')) ? { mode: 0o666 } : {}
   if (owner !== '') {
     // The reply keeps the owner of this file.
-    if (isNew) writeOutput(path, '')
+    if (isNew) writeOutput(path, '', mode)
     const why = chown(owner, path)
     if (why !== undefined) return exitWith(1, `Failed to change ownership of ${path} to ${owner}: ${why}`)
   }
   const output = await run()
   if (output.code !== 0) return print(output, output.out)
-  const written = writeOutput(path, output.out)
-  return E.isLeft(written)
-    ? exitWith(1, `Can't write output file ${path}: ${written.left}`)
-    : exitWith(0, output.err)
+  const written = writeOutput(path, output.out, mode)
+  if (E.isRight(written)) return exitWith(0, output.err)
+  const err = `Can't write output file ${path}: ${written.left}; the command has succeeded, and its reply follows on stdout`
+  return print({ ...output, code: 1, err: `${output.err}\n${err}`.trimStart() }, output.out)
 }

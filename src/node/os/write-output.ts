@@ -1,17 +1,20 @@
-/** Writes a file that the user has named as a program's output. What the file had before is lost only when the new content is complete. */
+/**
+ * Writes a file that the user has named as a program's output, once the content is complete. An existing file is written in place: a rename
+ * fails on a bind mount, and would lose the file's hard links, access control list and security label.
+ */
 import * as E from 'fp-ts/lib/Either.js'
-import { accessSync, constants, realpathSync, type Stats, statSync, writeFileSync } from 'node:fs'
+import * as fs from 'node:fs'
 import { dirname, resolve } from 'node:path'
-import { replaceFileSync } from './replace-file.ts'
+import { sharedMode } from './file-mode.ts'
 import { trySystemCall } from './system-error.ts'
 
 /** An output may have keys, or the names and addresses of a cluster. */
 const PRIVATE_MODE = 0o600
 
-const statOf = (path: string): Stats | undefined =>
-  E.getOrElseW(() => undefined)(trySystemCall(() => statSync(path)))
+const statOf = (path: string): fs.Stats | undefined =>
+  E.getOrElseW(() => undefined)(trySystemCall(() => fs.statSync(path)))
 
-/** A pipe, a device or a name such as /dev/stdout cannot be replaced. */
+/** A pipe, a device or a name such as /dev/stdout is appended to. */
 const isStream = (path: string): boolean =>
   statOf(path)?.isFile() === false || /^\/(?:dev\/(?:std|fd\/)|proc\/)/.test(resolve(path))
 
@@ -24,14 +27,44 @@ export const outputProblem = (path: string, inputs: readonly string[] = []): str
   }
   if (inputs.some(isSameFile)) return 'it is also an input, which would be lost; choose another file'
   if (existing?.isDirectory() === true) return '(21) Is a directory'
-  const access = trySystemCall(() => {
-    if (existing !== undefined) accessSync(path, constants.W_OK)
-    if (!isStream(path)) accessSync(dirname(existing ? realpathSync(path) : path), constants.W_OK)
-  })
+  const access = trySystemCall(() => fs.accessSync(existing ? path : dirname(path), fs.constants.W_OK))
   return E.isLeft(access) ? access.left : undefined
 }
 
-/** An existing file keeps its mode, and a new one gets `mode`. Errors: the reason, without the path. */
+const writeAt = (file: number, bytes: Uint8Array, from: number, to: number): void => {
+  for (let at = from; at < to;) at += fs.writeSync(file, bytes, at, to - at, at)
+}
+
+/** The part beyond the old end is written first, so that a full disk or a quota leaves the old content whole. */
+const overwrite = (file: number, bytes: Uint8Array): void => {
+  const { size } = fs.fstatSync(file)
+  try {
+    writeAt(file, bytes, size, bytes.length)
+  } catch (error) {
+    fs.ftruncateSync(file, size)
+    throw error
+  }
+  writeAt(file, bytes, 0, Math.min(size, bytes.length))
+  fs.ftruncateSync(file, bytes.length)
+  fs.fsyncSync(file)
+}
+
+const writeInPlace = (path: string, bytes: Uint8Array, mode: number): void => {
+  const isNew = statOf(path) === undefined
+  const shared = sharedMode(mode)
+  const file = fs.openSync(path, fs.constants.O_WRONLY | fs.constants.O_CREAT, mode)
+  try {
+    if (isNew && shared !== undefined) fs.fchmodSync(file, shared)
+    overwrite(file, bytes)
+  } catch (error) {
+    if (isNew) fs.rmSync(fs.realpathSync(path))
+    throw error
+  } finally {
+    fs.closeSync(file)
+  }
+}
+
+/** An existing file keeps its mode, and a new one gets `mode`, less the user's umask. Errors: the reason, without the path. */
 export const writeOutput = (
   path: string,
   content: string | Uint8Array,
@@ -41,7 +74,7 @@ export const writeOutput = (
   if (problem !== undefined) return E.left(problem)
   return trySystemCall(() =>
     isStream(path)
-      ? writeFileSync(path, content, { flag: 'a' })
-      : replaceFileSync(path, content, { mode: statOf(path) ? undefined : mode, flush: true }),
+      ? fs.writeFileSync(path, content, { flag: 'a' })
+      : writeInPlace(path, typeof content === 'string' ? Buffer.from(content) : content, mode),
   )
 }

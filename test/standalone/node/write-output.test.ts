@@ -30,6 +30,23 @@ describe('an output file', () => {
     )
   })
 
+  it('is written in place, whether it grows or shrinks, so that its other names and attributes stay', () => {
+    fs.writeFileSync(at('out'), 'old')
+    fs.linkSync(at('out'), at('link'))
+    for (const text of ['much longer', 'short', '']) {
+      assert.ok(E.isRight(writeOutput(at('out'), text)))
+      assert.equal(fs.readFileSync(at('link'), 'utf8'), text)
+    }
+  })
+
+  it('is not left behind if it is new, and only a part can be written', () => {
+    const { stdout } = inProcess(
+      'ulimit -f 4096',
+      'console.log(writeOutput(process.argv[1], Buffer.alloc(8 << 20)).left)',
+    )
+    assert.deepEqual([stdout.includes('File too large'), fs.readdirSync(directory)], [true, []])
+  })
+
   it('does not replace an input under another name', () => {
     fs.writeFileSync(at('in'), 'input')
     fs.symlinkSync('in', at('link'))

@@ -22,7 +22,7 @@ import type { EarlyPort } from '../../net/early-port.ts'
 import { startMonitor } from '../../node/runtime.ts'
 import type { MonitorSetup } from '../../node/setup.ts'
 import { reclaimBeforeStart } from '../../node/space/before-start.ts'
-import { makeDirectoryPrivate, isOpenToOthers } from '../../node/os/private-directory.ts'
+import { makeDirectoryPrivate, isOpenToOthers, isReachableByOthers } from '../../node/os/private-directory.ts'
 import { handleSignals } from '../../node/os/signals.ts'
 import { trySystemCall } from '../../node/os/system-error.ts'
 import { MONCLAVE_VERSION } from '../../node/version.ts'
@@ -114,7 +114,7 @@ const RESTART = 'again'
 const restrictDataDirectory = (directory: string, logger: Logger): void => {
   const { mode, openCount, problem } = makeDirectoryPrivate(directory)
   const oldModeText = `mon_data '${directory}' had mode 0${mode.toString(8)}`
-  if (isOpenToOthers(mode) && openCount > 0)
+  if (isOpenToOthers(mode) && openCount > 0 && isReachableByOthers(directory))
     logger.error(
       `${oldModeText}: other users of this machine may have read the keys in it; docs/keys.md says how to change them`,
     )

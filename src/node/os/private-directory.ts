@@ -12,8 +12,9 @@ import {
   openSync,
   readdirSync,
   realpathSync,
+  statSync,
 } from 'node:fs'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { trySystemCall } from './system-error.ts'
 
 interface RestrictedDirectory {
@@ -33,6 +34,21 @@ const OPEN_FLAGS = constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBL
 const NOTHING_RESTRICTED: RestrictedDirectory = { mode: 0, openCount: 0, problem: undefined }
 
 export const isOpenToOthers = (mode: number): boolean => (mode & GROUP_AND_OTHER_BITS) !== 0
+
+const [GROUP_SEARCH, OTHER_SEARCH] = [0o010, 0o001]
+
+/**
+ * Whether the parents of `directory` let other users reach it. The group of this process does not count: with Ceph's packages it has only the
+ * daemons' own user, and /var/lib/ceph has mode 0750.
+ */
+export const isReachableByOthers = (directory: string): boolean => {
+  const isOpen = (path: string): boolean => {
+    const { mode, gid } = statSync(path)
+    const admits = (mode & OTHER_SEARCH) !== 0 || ((mode & GROUP_SEARCH) !== 0 && gid !== process.getegid?.())
+    return admits && (dirname(path) === path || isOpen(dirname(path)))
+  }
+  return E.getOrElse(() => true)(trySystemCall(() => isOpen(dirname(realpathSync(directory)))))
+}
 
 /** Removes all permissions of group and others from an open file or directory. Other file types keep their mode. */
 export const makePrivate = (file: number): void => {

@@ -263,11 +263,10 @@ describe('our ceph-mon, compared with the real one', () => {
     [OURS, 'ours', 'ours runs on the other one after the real one'],
   ] as const)
     it(`${what}, in the background, and stops on SIGTERM`, async () => {
-      // Other users can read the directory that the real one makes; ours warns about this the first time.
-      const warning = program === OURS && data === 'real' ? /^-1 mon_data \S+ had mode 0755: .*\n$/ : /^$/
       const started = run(program, '-c', conf, '-i', 'a', '--mon-data', at(data))
       assert.equal(started.code, 0)
-      assert.match(started.text, warning)
+      // The real one's directory has mode 0755, but its parent is private.
+      assert.equal(started.text, '')
       assert.ok(existsSync(at('mon.a.pid')))
       try {
         await until('it leads', () => leads('a'))

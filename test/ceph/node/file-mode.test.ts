@@ -118,6 +118,7 @@ describe('the files of a monitor', () => {
     rmSync(data(), { recursive: true })
     mkfs('real')
     assert.ok(openIn(data()).length > 3)
+    chmodSync(at('.'), 0o755)
     const [line = '', ...more] = await started('022', [])
     assert.match(
       line,
@@ -161,5 +162,34 @@ describe('the files of a monitor', () => {
     })
     assert.deepEqual(files.map(modeOf), ['600', '640'])
     assert.match(readFileSync(files[0]!, 'utf8'), /key = /)
+  })
+
+  it('are readable by all if `monclave ceph -o` creates a ceph.conf', async () => {
+    await started('022', [], () => {
+      run('022', MONCLAVE, [
+        'ceph',
+        '-c',
+        cluster.conf,
+        'config',
+        'generate-minimal-conf',
+        '-o',
+        at('new.conf'),
+      ])
+    })
+    assert.equal(modeOf(at('new.conf')), '644')
+  })
+
+  it('never lose a reply of `monclave ceph` that its file or stdout does not take', async () => {
+    const ask = (tail: string) =>
+      spawnSync('sh', ['-c', `${MONCLAVE} ceph -c "$0" auth get client.admin ${tail}`, cluster.conf], {
+        encoding: 'utf8',
+        env: { ...process.env, TMPDIR: at('.') },
+      })
+    await started('022', [], () => {
+      const printed = ask('-o /dev/full')
+      assert.deepEqual([printed.status, printed.stdout.includes('key = ')], [1, true])
+      const [, saved = ''] = /the reply is in (.*)/.exec(ask('-o /dev/full >/dev/full').stderr) ?? []
+      assert.deepEqual([modeOf(saved), readFileSync(saved, 'utf8')], ['600', printed.stdout])
+    })
   })
 })

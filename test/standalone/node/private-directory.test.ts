@@ -11,7 +11,7 @@ import {
 } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { makeDirectoryPrivate } from '../../../src/node/os/private-directory.ts'
+import { isReachableByOthers, makeDirectoryPrivate } from '../../../src/node/os/private-directory.ts'
 import { linuxOnly } from '../../../tools/harness/linux-only.ts'
 
 const modeOf = (path: string): number => statSync(path).mode & 0o7777
@@ -40,6 +40,15 @@ describe('a directory with keys in it', () => {
   })
   afterEach(() => {
     rmSync(directory, { recursive: true })
+  })
+
+  it('is out of reach below any parent that admits only its owner and the group of this process', () => {
+    const reachable = (mode: number): boolean => {
+      chmodSync(directory, mode)
+      return isReachableByOthers(at('data', 'store.db'))
+    }
+    const isTemporaryOpen = isReachableByOthers(directory)
+    assert.deepEqual([0o700, 0o750, 0o754, 0o711].map(reachable), [false, false, false, isTemporaryOpen])
   })
 
   it('is made private with all its files, and its former mode is reported', () => {

@@ -3,23 +3,34 @@
  * turn off backups or the trash of pools. Ceph's options stay as tolerant as in Ceph, and the configuration database is not checked here.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { nearestName } from '../../base/nearest.ts'
+import { nameDistance, nearestName } from '../../base/nearest.ts'
 import type { LoadedOptions } from '../../client/load-options.ts'
 import type { MonArguments } from '../../client/mon-arguments.ts'
 import { parseOptionValue } from '../../config/option-value.ts'
-import { isMonitorSection, OWN_OPTIONS } from '../../config/option.ts'
+import { isMonitorSection, OPTIONS, OWN_OPTIONS } from '../../config/option.ts'
 import { whyUnusable } from '../../service/config/option-notice.ts'
 import { parseServedAddress } from '../../watch/access.ts'
 
-const OWN_NAME = /^(?:--)?(?:default[-_]|no[-_])?monclave/i
+const OWN_PREFIX = /^(?:monclave|mon[-_ ]?backup)/i
+/** The edit distance up to which a name with a mistyped prefix is taken for one of ours. */
+const TYPOS_MAX = 2
+
+/** Whether `text`, which no option is called, is meant as one of ours. Options of other programs and newer releases are not. */
+const isMeantAsOwn = (text: string): boolean => {
+  const name = text.replace(/^(?:--)?(?:default[-_]|no[-_])?/, '')
+  if (OWN_PREFIX.test(name)) return true
+  return !OPTIONS.has(name) && [...OWN_OPTIONS.keys()].some((own) => nameDistance(name, own) <= TYPOS_MAX)
+}
 
 const unknownName = (name: string): string =>
   `there is no option ${name}; the nearest is ${nearestName(name, OWN_OPTIONS.keys())}`
 
 const settingProblem = (name: string, text: string): string | undefined => {
   const option = OWN_OPTIONS.get(name)
-  if (option === undefined) return OWN_NAME.test(name) ? unknownName(name) : undefined
-  const value = parseOptionValue(option, text)
+  if (option === undefined) return isMeantAsOwn(name) ? unknownName(name) : undefined
+  // Ceph's parsers take an empty duration or size for 0, which turns things off.
+  const value =
+    text.trim() === '' && option.type !== 'str' ? E.left('it is empty') : parseOptionValue(option, text)
   return E.isLeft(value)
     ? `${name} cannot be '${text}' (${value.left}); give a valid ${option.type}, or remove the option`
     : undefined
@@ -46,7 +57,10 @@ export const ownOptionProblems = (args: MonArguments, loaded: LoadedOptions): re
   return [
     ...confProblems(loaded),
     ...[...args.defaults, ...args.settings].flatMap(([name, text]) => settingProblem(name, text) ?? []),
-    ...args.rest.filter((word) => OWN_NAME.test(word)).map((word) => unknownName(word.replace(/=.*/s, ''))),
+    ...args.rest
+      .map((word) => word.replace(/=.*/s, ''))
+      .filter(isMeantAsOwn)
+      .map(unknownName),
     ...[...OWN_OPTIONS.keys()].flatMap((name) => [
       ...(args.problems.some((text) => text.includes(`'${name}'`)) ? [`${name} needs a value`] : []),
       ...[whyUnusable(name, options.text(name)) ?? []].flat(),

@@ -44,14 +44,31 @@ export const listTraceFiles = async (
   return E.right(files)
 }
 
+const readTraceFile = (path: string): E.Either<string, Buffer> =>
+  E.mapLeft((problem: string) => `${path}: ${problem}`)(readLimited(path, 'dump'))
+
+/** Only a step has this key, and an effect does not. Within a string, its quotes would be escaped. */
+const STEP_KEY = Buffer.from('"machine":')
+
+/** Counts the steps in a file without parsing them. Errors: system errors, prefixed with the path. */
+export const countSteps = (path: string): E.Either<string, number> =>
+  E.map((bytes: Buffer) => {
+    let count = 0
+    for (let at = bytes.indexOf(STEP_KEY); at >= 0; count++) {
+      const end = bytes.indexOf('\n', at)
+      at = end < 0 ? end : bytes.indexOf(STEP_KEY, end)
+    }
+    return count
+  })(readTraceFile(path))
+
 /** Reads all steps in one file, and adds the file and line number of each to `origins`. Errors: system and parse errors, prefixed with the path. */
 export const readTraceWithOrigins = (
   path: string,
   origins: Map<TraceLine, string> | undefined,
 ): Promise<E.Either<string, readonly TraceLine[]>> =>
   Promise.resolve(
-    E.mapLeft((problem: string) => `${path}: ${problem}`)(
-      E.flatMap(readLimited(path, 'dump'), (bytes) =>
+    E.flatMap(readTraceFile(path), (bytes) =>
+      E.mapLeft((problem: string) => `${path}: ${problem}`)(
         parseTraceLines(bytes.toString(), (line, number) =>
           origins?.set(line, `${basename(path)}:${number}`),
         ),

@@ -16,7 +16,7 @@ import { packPage } from '../../report/pack-page.ts'
 import { parseVerdict, VERDICT_FILE, type Verdict } from '../../report/verdict.ts'
 import { effectsPathOf } from '../../trace/effect.ts'
 import type { TraceLine } from '../../trace/line.ts'
-import { readTraceWithOrigins, listTraces, rotationNumberOf } from './read-trace.ts'
+import { countSteps, readTraceWithOrigins, listTraces, rotationNumberOf } from './read-trace.ts'
 import { inCode } from '../../node/package-path.ts'
 
 /** The directory in which the build puts the page template and the TLA+ specification. */
@@ -51,10 +51,26 @@ const findTraceFiles = async (paths: readonly string[]): Promise<E.Either<string
   return E.right(files)
 }
 
+const TOO_MANY_EVENTS = `more than ${EVENTS_MAX} events: use fewer or shorter traces`
+
+/** Parsed events take a multiple of their files' size, so they are counted first. A pipe can be read only once, and is counted later. */
+const sizeProblem = (files: readonly string[]): string | undefined => {
+  let count = 0
+  for (const file of files.filter((path) => statSync(path, { throwIfNoEntry: false })?.isFile())) {
+    const steps = countSteps(file)
+    if (E.isLeft(steps)) return steps.left
+    count += steps.right
+    if (count > EVENTS_MAX) return TOO_MANY_EVENTS
+  }
+  return undefined
+}
+
 const readTraces = async (
   files: readonly string[],
   print: (text: string) => void,
 ): Promise<E.Either<string, Traces>> => {
+  const problem = sizeProblem(files)
+  if (problem !== undefined) return E.left(problem)
   const traces = new Map<string, readonly TraceLine[]>()
   const origins = new Map<TraceLine, string>()
   let count = 0
@@ -68,7 +84,7 @@ const readTraces = async (
     if (traces.has(first.node) && !isRotating)
       return E.left(`${file}: there is already a trace of mon.${first.node}`)
     count += lines.right.length
-    if (count > EVENTS_MAX) return E.left(`more than ${EVENTS_MAX} events: use fewer or shorter traces`)
+    if (count > EVENTS_MAX) return E.left(TOO_MANY_EVENTS)
     traces.set(first.node, [...(traces.get(first.node) ?? []), ...lines.right])
     print(`mon.${first.node}: ${lines.right.length} events`)
   }

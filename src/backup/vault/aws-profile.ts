@@ -9,11 +9,14 @@ import { homedir } from 'node:os'
 import { fileText } from '../../base/text.ts'
 import { readLimited } from '../../node/os/read-file.ts'
 
-/** Rewrites what AWS's command line accepts and the SDK skips: capitals, a colon, quotes, and blanks in a heading. */
+/** Quotes around one plain word, which mean nothing to a shell either. Any other value reaches the SDK as it is: it may be a command line. */
+const QUOTED_WORD = /^(["'])([\w+/=:.@-]*)\1$/
+
+/** Rewrites the spellings that AWS's command line accepts and the SDK skips: capitals, a colon, and blanks in a heading. */
 const forSdk = (text: string): string =>
   text
     .replace(/^([ \t]*\w+)[ \t]*[=:](?!\/)(.*)$/gm, (_, key: string, value: string) => {
-      return `${key.toLowerCase()} = ${value.trim().replace(/^(["'])(.*)\1$/, '$2')}`
+      return `${key.toLowerCase()} = ${value.trim().replace(QUOTED_WORD, '$2')}`
     })
     .replace(
       /^\[(.*)\]/gm,

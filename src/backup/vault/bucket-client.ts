@@ -1,12 +1,10 @@
 /** Configures Amazon's S3 client, which signs, paginates and retries requests, so that it also works with other vendors' servers. */
 import { S3Client, S3ServiceException } from '@aws-sdk/client-s3'
 import { StandardRetryStrategy } from '@smithy/core/retry'
-import { HttpProxyAgent } from 'http-proxy-agent'
 import { createHash } from 'node:crypto'
-import { createSecureContext } from 'node:tls'
-import { proxyFor } from '../../node/download/proxy.ts'
-import { TunnelAgent } from '../../node/download/tunnel-agent.ts'
-import { type BucketSettings, loadCredentials } from './bucket-settings.ts'
+import { handlerOptions } from './bucket-connection.ts'
+import { loadCredentials } from './bucket-credentials.ts'
+import type { BucketSettings } from './bucket-settings.ts'
 
 export interface RequestLimits {
   /** Limits the time until the reply begins, which includes sending the request's body, and each pause within the reply. */
@@ -38,17 +36,6 @@ class RetriesWithoutQuota extends StandardRetryStrategy {
   }
 }
 
-const createAgents = ({ endpoint, region, authorities }: BucketSettings, timeoutMs: number) => {
-  const proxy = proxyFor(new URL(endpoint ?? `https://s3.${region}.amazonaws.com`))
-  const tls =
-    authorities === undefined ? {} : { secureContext: createSecureContext({ ca: [...authorities] }) }
-  if (proxy === undefined) return { httpsAgent: tls }
-  // The constructor's options apply to the connection to the proxy, and the agent's `options` to the tunneled connection.
-  const httpsAgent = new TunnelAgent(proxy, { ...tls, timeout: timeoutMs })
-  Object.assign(httpsAgent.options, tls)
-  return { httpAgent: new HttpProxyAgent(proxy), httpsAgent }
-}
-
 /** Adds Content-MD5 to each uploaded object and part, which a bucket with Object Lock requires. */
 const addChecksums = (client: S3Client): void =>
   client.middlewareStack.add(
@@ -76,10 +63,10 @@ export const createClientFactory = (settings: BucketSettings, env: NodeJS.Proces
   const { endpoint, forcePathStyle } = settings
   let { region } = settings
   return ({ timeoutMs, attempts }: RequestLimits): S3Client => {
-    const agents = createAgents(settings, timeoutMs)
+    const server = new URL(endpoint ?? `https://s3.${region}.amazonaws.com`)
     const client = new S3Client({
       // If any of the next three options is omitted, the client may query a cloud's metadata service.
-      credentials: (caller) => loadCredentials(env, endpoint, caller),
+      credentials: () => loadCredentials(env, settings),
       region: () => Promise.resolve(region),
       defaultsMode: 'standard',
       ...(endpoint === undefined ? { ignoreConfiguredEndpointUrls: true } : { endpoint }),
@@ -92,12 +79,7 @@ export const createClientFactory = (settings: BucketSettings, env: NodeJS.Proces
       // For bodies of 2 MiB or more, the client would send `Expect: 100-continue`. http-proxy-agent 9.1.1 then writes the header twice,
       // and radosgw with rgw_print_continue = false does not reply to it.
       expectContinueHeader: false,
-      requestHandler: {
-        requestTimeout: timeoutMs,
-        throwOnRequestTimeout: true,
-        socketTimeout: timeoutMs,
-        ...agents,
-      },
+      requestHandler: handlerOptions(server, settings.authorities, timeoutMs),
     })
     addChecksums(client)
     // The client's own `followRegionRedirects` does not remember the region, and so would send each part twice.

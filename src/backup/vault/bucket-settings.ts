@@ -1,12 +1,9 @@
 /**
- * Reads a bucket's connection settings from the environment or, failing that, from the profile in the AWS configuration files. The SDK's
- * default credential chain is not used, because it falls back to a cloud's metadata service.
+ * Reads a bucket's connection settings from the environment or, failing that, from the profile in the AWS configuration files.
  * Source: @smithy/core getEndpointUrlConfig.
  */
-import { fromIni } from '@aws-sdk/credential-provider-ini'
 import { readFile } from 'node:fs/promises'
 import { rootCertificates } from 'node:tls'
-import { now } from '../../node/os/clock.ts'
 import { rethrowWithPrefix } from '../errors.ts'
 import { type Profile, readProfile } from './aws-profile.ts'
 
@@ -32,7 +29,7 @@ interface Setting {
   readonly source: string
 }
 
-const valueOf = (env: Environment, ...names: readonly string[]): string | undefined =>
+export const valueOf = (env: Environment, ...names: readonly string[]): string | undefined =>
   findVariable(env, ...names)?.value
 
 const findVariable = (env: Environment, ...names: readonly string[]): Setting | undefined =>
@@ -43,53 +40,28 @@ const settingOf = ({ init, sections }: Profile, key: string, section = init.prof
   return value === undefined ? undefined : { value, source: `${key} of the profile ${init.profile}` }
 }
 
-/**
- * The keys in the environment, or else those of the profile. Static keys are marked as expired, so that the SDK reloads them for each request:
- * another program may renew the session token. A role is assumed at `endpoint`, the bucket's own server, unless a variable names another.
- */
-export const loadCredentials = async (
-  env: Environment,
-  endpoint: string | undefined,
-  caller?: Parameters<ReturnType<typeof fromIni>>[0],
-) => {
-  const [accessKeyId, secretAccessKey, sessionToken] = [
-    'ACCESS_KEY_ID',
-    'SECRET_ACCESS_KEY',
-    'SESSION_TOKEN',
-  ].map((name) => valueOf(env, `AWS_${name}`))
-  const expiration = new Date(now())
-  if (accessKeyId !== undefined && secretAccessKey !== undefined)
-    return {
-      accessKeyId,
-      secretAccessKey,
-      ...(sessionToken === undefined ? {} : { sessionToken }),
-      expiration,
-    }
-  const { init, problems } = await readProfile(env)
-  const needed = `a bucket needs AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY in the environment, or keys under [${init.profile}] in ${init.filepath}`
-  if (accessKeyId !== undefined) throw new Error(needed)
-  const sts = valueOf(env, 'AWS_ENDPOINT_URL_STS') ?? endpoint
-  const region = valueOf(env, 'AWS_REGION', 'AWS_DEFAULT_REGION') ?? DEFAULT_REGION
-  const clientConfig = {
-    defaultsMode: 'standard',
-    region,
-    ...(sts === undefined ? {} : { endpoint: sts }),
-  } as const
-  const credentials = await fromIni({ ...init, clientConfig })(caller).catch(
-    rethrowWithPrefix([needed, ...problems].join('; ')),
-  )
-  return { expiration, ...credentials }
-}
-
 /** Variables that may be meant to name the server of S3. */
 const ENDPOINT_VARIABLE = /^(?:aws_?(?:s3_?)?|s3_?)end_?point(?:_?ur[il]s?)?(?:_s3)?$/i
 
-/** Undefined for Amazon, which is chosen only if nothing suggests another server. */
-const profileEndpoint = (env: Environment, profile: Profile): Setting | undefined => {
-  const ignored =
+const ignoresEndpoints = (env: Environment, profile: Profile): boolean =>
+  (
     findVariable(env, 'AWS_IGNORE_CONFIGURED_ENDPOINT_URLS') ??
     settingOf(profile, 'ignore_configured_endpoint_urls')
-  if (ignored?.value.toLowerCase() === 'true') return undefined
+  )?.value.toLowerCase() === 'true'
+
+/** The server at which a role is assumed, if one is configured. */
+export const tokenServiceOf = (env: Environment, profile: Profile): string | undefined => {
+  const services = `services.${settingOf(profile, 'services')?.value ?? ''}`
+  const general =
+    findVariable(env, 'AWS_ENDPOINT_URL') ??
+    settingOf(profile, 'sts.endpoint_url', services) ??
+    settingOf(profile, 'endpoint_url')
+  return valueOf(env, 'AWS_ENDPOINT_URL_STS') ?? (ignoresEndpoints(env, profile) ? undefined : general?.value)
+}
+
+/** Undefined for Amazon, which is chosen only if nothing suggests another server. */
+const profileEndpoint = (env: Environment, profile: Profile): Setting | undefined => {
+  if (ignoresEndpoints(env, profile)) return undefined
   const services = settingOf(profile, 'services')?.value
   if (services !== undefined && profile.sections[`services.${services}`] === undefined)
     throw new Error(
@@ -136,7 +108,7 @@ const readBundle = async ({ source, value }: Setting): Promise<string> => {
  * Returns the CA certificates to trust, or undefined for the default. An explicit list replaces the default, so the result also includes
  * Node.js's root certificates and NODE_EXTRA_CA_CERTS.
  */
-const loadCaCertificates = async (
+export const loadCaCertificates = async (
   env: Environment,
   profile: Profile,
 ): Promise<readonly string[] | undefined> => {

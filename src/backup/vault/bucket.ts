@@ -14,7 +14,8 @@ import {
 import { Upload } from '@aws-sdk/lib-storage'
 import { Readable } from 'node:stream'
 import { createClientFactory, type RequestLimits } from './bucket-client.ts'
-import { bucketSettings, loadCredentials } from './bucket-settings.ts'
+import { loadCredentials } from './bucket-credentials.ts'
+import { bucketSettings } from './bucket-settings.ts'
 import type { StorageBackend } from './storage.ts'
 
 const SMALL_BYTES_MAX = 2 ** 20
@@ -125,7 +126,7 @@ const reasonOf = (error: unknown): string => {
 export const openBucket = async (bucketUrl: string, env: NodeJS.ProcessEnv): Promise<StorageBackend> => {
   const settings = await bucketSettings(bucketUrl, env)
   const { bucket: Bucket, prefix } = settings
-  await loadCredentials(env, settings.endpoint)
+  await loadCredentials(env, settings)
   const createClient = createClientFactory(settings, env)
   const [client, uploader, downloader] = [
     createClient(SMALL_REQUEST),

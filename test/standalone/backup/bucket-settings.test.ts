@@ -1,14 +1,19 @@
 /** These tests send requests only to their own server. */
 import assert from 'node:assert/strict'
+import { once } from 'node:events'
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { createServer } from 'node:http'
+import { createServer, type RequestListener } from 'node:http'
+import { createServer as createTlsServer } from 'node:https'
 import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { text } from 'node:stream/consumers'
 import { rootCertificates } from 'node:tls'
-import { bucketSettings, loadCredentials } from '../../../src/backup/vault/bucket-settings.ts'
+import { loadCredentials } from '../../../src/backup/vault/bucket-credentials.ts'
+import { bucketSettings } from '../../../src/backup/vault/bucket-settings.ts'
 
 const CERTIFICATE = 'test/fixture/tls/localhost.crt'
+const AMAZON = { endpoint: undefined, region: 'us-east-1' }
 const CONFIG = `
 [default]
 region = first
@@ -107,30 +112,76 @@ describe('the settings of a bucket', () => {
   })
 
   it('take keys from the configuration file', async () => {
-    assert.equal((await loadCredentials({ HOME, AWS_PROFILE: 'plain' }, undefined)).accessKeyId, 'id')
+    assert.equal((await loadCredentials({ HOME, AWS_PROFILE: 'plain' }, AMAZON)).accessKeyId, 'id')
   })
 
   it('take keys from nowhere else if the profile has none', async () => {
     assert.equal(process.env['AWS_EC2_METADATA_DISABLED'], 'true')
-    await assert.rejects(loadCredentials({ HOME }, undefined), /needs AWS_ACCESS_KEY_ID .* under \[default\]/)
+    await assert.rejects(loadCredentials({ HOME }, AMAZON), /needs AWS_ACCESS_KEY_ID .* under \[default\]/)
     const half = { HOME, AWS_PROFILE: 'plain', AWS_ACCESS_KEY_ID: 'other' }
-    await assert.rejects(loadCredentials(half, undefined), /needs AWS_ACCESS_KEY_ID/)
+    await assert.rejects(loadCredentials(half, AMAZON), /needs AWS_ACCESS_KEY_ID/)
   })
 
-  it("assume a role at the bucket's own server", async () => {
-    const keys =
-      '<AccessKeyId>role</AccessKeyId><SecretAccessKey>s</SecretAccessKey><SessionToken>t</SessionToken>'
-    const reply = `<AssumeRoleResponse><AssumeRoleResult><Credentials>${keys}</Credentials></AssumeRoleResult></AssumeRoleResponse>`
-    const server = createServer((_request, response) => response.setHeader('connection', 'close').end(reply))
-    await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
-    const AWS_CONFIG_FILE = join(HOME, 'role')
+  it('leave the quotes in credential_process to the shell', async () => {
+    const program = join(HOME, 'my keys')
     writeFileSync(
-      AWS_CONFIG_FILE,
-      `${CONFIG}[profile vault]\nrole_arn = arn:aws:iam:::role/vault\nsource_profile = plain\n`,
+      program,
+      `#!/bin/sh\necho '{"Version": 1, "AccessKeyId": "'"$#$2"'", "SecretAccessKey": "s"}'`,
+      { mode: 0o700 },
     )
-    const endpoint = `http://127.0.0.1:${(server.address() as AddressInfo).port}`
-    const loaded = loadCredentials({ HOME, AWS_CONFIG_FILE, AWS_PROFILE: 'vault' }, endpoint)
-    assert.equal((await loaded.finally(() => server.close())).accessKeyId, 'role')
+    for (const [words, expected] of [
+      ['', '0'],
+      [' --item "a b"', '2a b'],
+    ]) {
+      const AWS_CONFIG_FILE = join(HOME, 'process')
+      writeFileSync(AWS_CONFIG_FILE, `[default]\ncredential_process = "${program}"${words}`)
+      assert.equal((await loadCredentials({ HOME, AWS_CONFIG_FILE }, AMAZON)).accessKeyId, expected)
+    }
+  })
+
+  describe('with a role', () => {
+    const ROLE = 'role_arn = arn:aws:iam:::role/vault'
+    const KEYS =
+      '<AccessKeyId>role</AccessKeyId><SecretAccessKey>s</SecretAccessKey><SessionToken>t</SessionToken>'
+    const NOWHERE = 'http://127.0.0.1:1'
+    const serve: RequestListener = (request, response) =>
+      void text(request).then((body) => {
+        const action = new URLSearchParams(body).get('Action') ?? ''
+        const reply = `<${action}Response><${action}Result><Credentials>${KEYS}</Credentials></${action}Result></${action}Response>`
+        if (request.url?.includes('silent') !== true) response.setHeader('connection', 'close').end(reply)
+      })
+    const tls = { cert: readFileSync(CERTIFICATE), key: readFileSync(CERTIFICATE.replace('.crt', '.key')) }
+    const servers = [createServer(serve), createTlsServer(tls, serve)]
+    const portOf = (index: number): number => (servers[index]?.address() as AddressInfo).port
+    const plain = (): string => `http://127.0.0.1:${portOf(0)}`
+    before(() => Promise.all(servers.map((server) => once(server.listen(0, '127.0.0.1'), 'listening'))))
+    after(() => servers.forEach((server) => server.close().closeAllConnections()))
+
+    const keyWith = async (lines: string, endpoint: string, timeoutMs?: number): Promise<string> => {
+      const AWS_CONFIG_FILE = join(HOME, 'role')
+      writeFileSync(AWS_CONFIG_FILE, `${CONFIG}[profile vault]\n${ROLE}\n${lines}\n`)
+      const env = { HOME, AWS_CONFIG_FILE, AWS_PROFILE: 'vault' }
+      return (await loadCredentials(env, { ...AMAZON, endpoint }, timeoutMs)).accessKeyId
+    }
+
+    for (const source of ['source_profile = plain', `web_identity_token_file = ${CERTIFICATE}`]) {
+      const name = source.replace(/ .*/, '')
+      it(`and ${name} ask the bucket's own server, or the token service of the profile`, async () => {
+        assert.equal(await keyWith(source, plain()), 'role')
+        const services = `services = mine\n[services mine]\nsts =\n  endpoint_url = ${plain()}`
+        assert.equal(await keyWith(`${source}\n${services}`, NOWHERE), 'role')
+      })
+
+      it(`and ${name} use the authority, the proxy and a timeout`, async () => {
+        const secure = `https://localhost:${portOf(1)}`
+        await assert.rejects(keyWith(source, secure), /self-signed/)
+        assert.equal(await keyWith(`${source}\nca_bundle = ${CERTIFICATE}`, secure), 'role')
+        await assert.rejects(keyWith(source, `${plain()}/silent`, 50), /timeout|timed out/i)
+        const saved = process.env
+        process.env = { AWS_EC2_METADATA_DISABLED: 'true', HTTP_PROXY: plain() }
+        assert.equal(await keyWith(source, NOWHERE).finally(() => (process.env = saved)), 'role')
+      })
+    }
   })
 
   it("add a profile's certificate authorities to those of Node.js", async () => {

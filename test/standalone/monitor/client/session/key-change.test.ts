@@ -16,6 +16,7 @@ import {
 import { toBytes } from '../../../../../src/codec/writer.ts'
 import { osdIsUp } from '../../../../../src/map/osd-map/osd-map.ts'
 import { authServerOf } from '../../../../../src/monitor/client/session/handshake.ts'
+import { beaconOf } from '../../../../../tools/harness/service/managers.ts'
 import { bootOf, peerOf } from '../../../../../tools/harness/service/osds.ts'
 import type { SimulatedClient } from '../../../../../tools/harness/simulated/simulated-client.ts'
 import { adminPeer } from '../../../../../tools/harness/simulated/simulated-peer.ts'
@@ -159,6 +160,38 @@ describe('an open session', () => {
     const daemon = quorum.client(1, { ...adminPeer(6000), identity })
     daemon.send({ _tag: 'MAuth', version: 0n, protocol: 2, payload, monmapEpoch: 0 })
     quorum.until(() => sameKey(stored().key, pendingKey), 30_000, 'the promotion of the pending key')
+  })
+
+  it('of the listed manager follows its pending key, unlike other sessions of the old key, and unlike after `auth rotate`', () => {
+    const entityName = { type: ENTITY_TYPE.mgr, id: 'x' }
+    logIn('allow profile mgr', entityName)
+    const proved = expectDefined(entryOf(quorum.mon(1).state.services.auth.keys.secrets, entityName), entity)
+    const caps = E.getOrElseW(() => assert.fail())(parseMonCap('allow profile mgr'))
+    const [manager, thief] = [71n, 72n].map((globalId) =>
+      quorum.client(1, {
+        ...adminPeer(Number(globalId)),
+        type: ENTITY_TYPE.mgr,
+        identity: { entityName, globalId, globalIdStatus: 'NEW_OK', caps, proved },
+      }),
+    )
+    const readKey = (): readonly boolean[] => {
+      manager?.send({ ...beaconOf('x', 71n), fsid: quorum.mon(0).state.monmap.fsid })
+      quorum.wait(3000)
+      return [manager, thief, client].map((one = client) => {
+        const tid = one.command({ prefix: 'auth get', entity })
+        quorum.wait(500)
+        return one.replies(tid)[0]?.result === 0
+      })
+    }
+    assert.deepEqual(readKey(), [true, true, true])
+    for (let round = 0; round < 2; round++) {
+      run('auth get-or-create-pending')
+      quorum.wait(500)
+      run('auth commit-pending')
+      assert.deepEqual(readKey(), [true, false, false])
+    }
+    run('auth rotate')
+    assert.deepEqual(readKey(), [false, false, false])
   })
 
   it('is closed when its key is back, however late, so that its client repeats what it has missed', () => {

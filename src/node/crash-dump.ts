@@ -124,3 +124,21 @@ export const reportCrash = async (
   )
   if (!(await isDoneWithin(written, WRITE_TIMEOUT_MS))) fail('its disk does not respond')
 }
+
+/** The most reports that one run of a monitor leaves for errors that it survives. A client can repeat its request without end. */
+const CAUGHT_REPORTS_MAX = 10
+
+/** Returns a function that calls `report` once for each place at which a caught internal error has arisen. */
+export const oncePerPlace = (report: (error: Error) => Promise<void>): ((stack: string) => void) => {
+  const places = new Set<string>()
+  return (stack) => {
+    const place = parseStackFrames(stack)
+      .map(({ location }) => location)
+      .join()
+    if (places.has(place) || places.size >= CAUGHT_REPORTS_MAX) return
+    places.add(place)
+    const error = Object.assign(new Error(stack.split('\n', 1).join()), { stack })
+    // The report includes the lines that the same step logs after this one.
+    queueMicrotask(() => void report(error))
+  }
+}

@@ -15,6 +15,7 @@ export const startStatusServer = async (
   { options, logger, kv }: MonitorSetup,
   state: () => MonitorState,
   poller: PeerPoller,
+  reportCaught: (stack: string) => void,
 ): Promise<Watch | undefined> => {
   const address = options.string('monclave_metrics_addr')
   if (address === '') return undefined
@@ -29,6 +30,7 @@ export const startStatusServer = async (
     storeReads: kv.readCounts,
     droppedLines,
     load: (miss) => void kv.load(miss, READ_AHEAD_BYTES)(),
+    reportCaught,
     warn: (text) => logger.log('mon', 0, `metrics and status page: ${text}`),
   })()
   if (E.isLeft(watch)) {

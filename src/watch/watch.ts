@@ -46,6 +46,8 @@ interface WatchOptions {
   readonly load: (miss: StoreMiss) => void
   /** Reports an error of the running server. */
   readonly warn: (text: string) => void
+  /** Leaves a crash report for an internal error. */
+  readonly reportCaught?: (stack: string) => void
 }
 
 /** The cached stream event with the OSD tree, and the parts of the osdmap from which it was built. */
@@ -177,8 +179,10 @@ export class Watch {
   /** A bug in the page must not end the monitor. */
   private publishOrWarn(): void {
     const published = E.tryCatch(() => this.publish(), E.toError)
-    if (E.isLeft(published))
-      this.options.warn(`internal error: ${published.left.stack ?? published.left.message}`)
+    if (E.isRight(published)) return
+    const stack = published.left.stack ?? published.left.message
+    this.options.warn(`internal error: ${stack}`)
+    this.options.reportCaught?.(stack)
   }
 
   private publish(): void {

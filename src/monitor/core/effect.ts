@@ -93,6 +93,8 @@ export type MonitorEffect =
       readonly text: LogText
       /** Set by `Turn.reach`. */
       readonly mark?: Mark
+      /** The stack of an internal error that was caught, for a crash report. Like the log, it is no part of a replay's digest. */
+      readonly stack?: string
     }
   | {
       readonly _tag: 'WriteClusterLog'

@@ -3,7 +3,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
 import { invariant } from '../../../src/base/assert.ts'
-import { writeCrash } from '../../../src/node/crash-dump.ts'
+import { oncePerPlace, writeCrash } from '../../../src/node/crash-dump.ts'
 
 const UUID = '59b9cebe-caae-4653-9c65-c861d9e195dd'
 
@@ -32,4 +32,13 @@ it('a crash is written in the form that ceph-crash posts', async () => {
   assert.match((meta['backtrace'] as readonly string[])[0] ?? '', /^\(invariant\) \[.*assert\.ts:\d+:\d+\]$/)
   // The manager's module computes a signature from what this matches.
   assert.match(String(meta['assert_msg']), /^.* thread .* time .*: .*\n/s)
+})
+
+it('a caught internal error is reported once for each place, and at most ten times', async () => {
+  const reported: string[] = []
+  const report = oncePerPlace(({ message }) => Promise.resolve(void reported.push(message)))
+  for (let line = 1; line <= 12; line++)
+    for (const value of ['first', 'again']) report(`RangeError: ${value}\n    at update (file.ts:${line}:1)`)
+  await Promise.resolve()
+  assert.deepEqual(reported, Array<string>(10).fill('RangeError: first'))
 })

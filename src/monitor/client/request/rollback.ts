@@ -1,7 +1,7 @@
 /**
  * Catches exceptions thrown by request handlers. An exception is an internal error, which elsewhere terminates the process. Terminating
  * here would let one client's request crash all monitors, one after the other, as the request is forwarded and resent. The monitor's state
- * is immutable, so a failed request is simply rolled back: its sender gets EIO, and the stack trace is logged.
+ * is immutable, so a failed request is simply rolled back: its sender gets EIO, and the stack trace is logged and left in a crash report.
  *
  * Exceptions in the handlers of messages between monitors are not caught: a monitor that violates an invariant of consensus must stop.
  */
@@ -60,7 +60,8 @@ export const logInternalError = (turn: Turn, what: string, error: unknown): void
     return
   }
   const stack = error instanceof Error ? (error.stack ?? error.message) : String(error)
-  for (const line of [`${what} internal error:`, ...stack.split('\n')]) turn.log(-1, line)
+  turn.emit({ _tag: 'Log', subsystem: 'mon', level: -1, text: `${what} internal error:`, stack })
+  for (const line of stack.split('\n')) turn.log(-1, line)
 }
 
 const isPeerMon = ({ session }: Request): boolean => session.sender.kind === 'mon' && !session.isRouted

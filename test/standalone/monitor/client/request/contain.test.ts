@@ -76,6 +76,8 @@ describe('a reply that cannot be formatted', () => {
       effects.flatMap((one) => (one._tag === 'AdminReply' ? one.code : [])),
       [-5],
     )
+    const stacks = effects.flatMap((one) => (one._tag === 'Log' ? (one.stack ?? []) : []))
+    assert.match(stacks.join(), /^AssertionError/, 'the stack for a crash report')
     monitor.handle(event)
     assert.match(monitor.errors.join('\n'), /'mon_status' internal error:\nAssertionError/)
   })

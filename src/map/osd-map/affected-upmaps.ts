@@ -39,9 +39,14 @@ const affectedTestOf = (
   return (pg, seed) => targetsOf(next, pg).some(isChanged) || inputsOf(seed).some(isChanged)
 }
 
-/** `inc` turns `old`, whose upmaps are valid, into `next`. */
-export function* affectedUpmaps(old: OsdMap, next: OsdMap, inc: Incremental): Work<ReadonlySet<PgKey>> {
+/** `inc` turns `old`, whose upmaps are valid, into `next`. Without `old`, nothing is known to be valid, and all upmaps are affected. */
+export function* affectedUpmaps(
+  old: OsdMap | undefined,
+  next: OsdMap,
+  inc: Incremental,
+): Work<ReadonlySet<PgKey>> {
   const tables = [next.pgUpmap, next.pgUpmapItems, next.pgUpmapPrimaries]
+  if (old === undefined) return new Set(tables.flatMap((table) => [...table.keys()]))
   const affected = new Set<PgKey>()
   if (tables.every(({ size }) => size === 0)) return affected
   const changedOsds = changedOsdsOf(old, next)
@@ -51,7 +56,7 @@ export function* affectedUpmaps(old: OsdMap, next: OsdMap, inc: Incremental): Wo
     for (const table of tables)
       for (const pg of table.keys()) {
         const { pool, seed } = pgOfKey(pg)
-        if (tests.get(pool)?.(pg, seed) === true) affected.add(pg)
+        if (!tests.has(pool) || tests.get(pool)?.(pg, seed) === true) affected.add(pg)
         yield 1
       }
   const { newPgUpmap, newPgUpmapItems, newPgUpmapPrimaries, oldPgUpmap, oldPgUpmapItems } = inc

@@ -13,8 +13,8 @@ import type { OsdMap, UpmapItems } from './osd-map.ts'
 import { mappedOsds } from './placement.ts'
 import type { Pool } from './pool.ts'
 
-/** Amends `inc`, which turns `old` into `next`, so that the resulting map has no invalid or redundant upmaps, new or existing. */
-export function* withCleanUpmaps(old: OsdMap, next: OsdMap, inc: Incremental): Work<Incremental> {
+/** Amends `inc`, which leads to `next`, so that the map has no invalid or redundant upmaps. For `old`, see `affectedUpmaps`. */
+export function* withCleanUpmaps(old: OsdMap | undefined, next: OsdMap, inc: Incremental): Work<Incremental> {
   const newPgUpmap = new Map(inc.newPgUpmap)
   const oldPgUpmap = new Set(inc.oldPgUpmap)
   const newPgUpmapItems = new Map(inc.newPgUpmapItems)
@@ -37,7 +37,11 @@ export function* withCleanUpmaps(old: OsdMap, next: OsdMap, inc: Incremental): W
  * Amends `inc` so that it removes obsolete pg_upmap_primary entries: CRUSH does not choose the OSD or already puts it first, or the
  * PG loses its other upmaps. If a PG with an upmap takes part in a merge, all upmap primaries of its pool are removed.
  */
-export function* withCleanPrimaries(old: OsdMap, next: OsdMap, inc: Incremental): Work<Incremental> {
+export function* withCleanPrimaries(
+  old: OsdMap | undefined,
+  next: OsdMap,
+  inc: Incremental,
+): Work<Incremental> {
   if (next.pgUpmapPrimaries.size === 0) return inc
   const newPgUpmapPrimaries = new Map(inc.newPgUpmapPrimaries)
   const oldPgUpmapPrimaries = new Set(inc.oldPgUpmapPrimaries)

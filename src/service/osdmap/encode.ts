@@ -63,11 +63,14 @@ export function* encodePending(context: Context, pending: OsdmapPending): StoreW
   const incWithPrimedTemps = context.options.bool('mon_osd_prime_pg_temp')
     ? yield* withPrimedTemps(map, requestedMap, incWithCleanTemps)
     : incWithCleanTemps
-  const incWithCleanUpmaps = yield* withCleanUpmaps(map, requestedMap, incWithPrimedTemps)
+  // Another leader, or this one as an older release, may have left invalid upmaps. A change of the monitors' release causes an election.
+  const isInherited = map.epoch === pending.leaderState.firstEpoch
+  const validMap = isInherited || map.requireOsdRelease !== requestedMap.requireOsdRelease ? undefined : map
+  const incWithCleanUpmaps = yield* withCleanUpmaps(validMap, requestedMap, incWithPrimedTemps)
   const stampedInc = stampChanges(
     map,
     context.release >= SINCE.cleanUpmapPrimaries
-      ? yield* withCleanPrimaries(map, requestedMap, incWithCleanUpmaps)
+      ? yield* withCleanPrimaries(validMap, requestedMap, incWithCleanUpmaps)
       : incWithCleanUpmaps,
   )
   yield passCost

@@ -136,4 +136,17 @@ describe('an upmap', () => {
       run(harness, 'osd pool set', { pool: 'p', var: variable, val: '1' })
     assert.ok(!isKept(harness))
   })
+
+  it("is checked in a leader's first epoch, whatever that epoch changes", () => {
+    const { harness, to } = withUpmap()
+    const { context, state } = harness
+    const map = { ...state.map, pgUpmapItems: new Map([[PG, [[to, to ^ 2] as const]]]) }
+    harness.context = { ...context, committed: { ...context.committed, osdmap: { ...state, map } } }
+    harness.keepsLeaderState = true
+    run(harness, 'osd set', { key: 'noout' })
+    assert.ok(isKept(harness), 'a later epoch checks only what it affects')
+    harness.keepsLeaderState = false
+    run(harness, 'osd unset', { key: 'noout' })
+    assert.ok(!isKept(harness))
+  })
 })

@@ -4,12 +4,14 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { parseSize } from '../../../config/parse-number.ts'
+import { SINCE } from '../../../map/release-rule.ts'
 import type { CommandReply, ServicePendings, Context } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
 import { failed } from '../../reply.ts'
 import { DEFAULT_PROFILE, profileNameOf } from './default-profile.ts'
 import { loadCommittedErasureCode, ensureErasureRule } from './erasure-rule.ts'
 import type { NewPoolRequest } from '../pool/new-pool.ts'
+import { poolsWithRule, trashNote } from '../pool/trash.ts'
 import type { OsdmapPending } from '../state.ts'
 
 export interface ErasurePoolSettings {
@@ -33,7 +35,14 @@ export const computeErasureSettings = (
   const ruleResult = ensureErasureRule(context, pendings, ruleName, profileName)
   if (E.isLeft(ruleResult)) return ruleResult
   if (ruleResult.right.existed !== 'committed') return E.left({ first: ruleResult.right.osdmap })
-  if (context.committed.osdmap.map.stretchMode.enabled)
+  const { map } = context.committed.osdmap
+  // The rule has kept its name if its pool went into the trash in an older release.
+  const note = trashNote(map, poolsWithRule(map, ruleResult.right.id))
+  if (note !== '' && rule === '' && context.release >= SINCE.ruleRemovedWithPool)
+    return E.left(
+      failed(ERRNO.EEXIST, `crush rule ${ruleName} exists, and may not fit profile ${profileName}${note}`),
+    )
+  if (map.stretchMode.enabled)
     return E.left(failed(ERRNO.EINVAL, 'prepare_pool_size: we are in stretch mode; cannot create EC pools!'))
   const erasureCode = loadCommittedErasureCode(context, profileName)
   if (E.isLeft(erasureCode)) return erasureCode

@@ -9,9 +9,12 @@ import { ERRNO, printErrno } from '../../errno.ts'
 import { failed } from '../../reply.ts'
 import type { Pool } from '../../../map/osd-map/pool.ts'
 import type { OsdmapPending } from '../state.ts'
+import { isInTrash, trashNote } from './trash.ts'
 
 // The PG limit assumes at least this many OSDs, even if the cluster has fewer so far.
 const OSDS_MIN = 3
+
+type PoolEntries = readonly (readonly [bigint, Pool])[]
 
 interface PoolShape {
   /** Undefined for a pool that does not exist yet. */
@@ -22,14 +25,21 @@ interface PoolShape {
 }
 
 /**
- * Refuses a pg_num and size that would put more than mon_max_pg_per_osd PGs on each OSD. Since release 18, only the OSDs and pools
- * of the same rule count.
+ * Refuses a pg_num and size that would put more than mon_max_pg_per_osd PGs on each OSD. Since release 17, only the OSDs and pools
+ * of the same rule count. The pools in the trash count too, since the OSDs have their PGs.
  *
- * Differs (accepts): in release 17, mon_max_pg_per_osd counts all OSDs and pools; Ceph counts by CRUSH rule since 17.2.6.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::check_pg_num.
  */
-export const checkPgNum = (context: Context, pool: PoolShape): CommandReply | undefined =>
-  context.release < SINCE.pgLimitByRule ? checkPgNumOverall(context, pool) : checkPgNumByRule(context, pool)
+export const checkPgNum = (context: Context, pool: PoolShape): CommandReply | undefined => {
+  const { map } = context.committed.osdmap
+  const check = context.release < SINCE.pgLimitByRule ? checkPgNumOverall : checkPgNumByRule
+  const refusal = check(context, [...map.pools], pool)
+  if (refusal === undefined) return undefined
+  const living = [...map.pools].filter(([id]) => !isInTrash(map, id))
+  if (check(context, living, pool) !== undefined) return refusal
+  const trashed = [...map.pools.keys()].filter((id) => isInTrash(map, id))
+  return { ...refusal, text: refusal.text + trashNote(map, trashed) }
+}
 
 /** Whether a new pool certainly stays within mon_max_pg_per_osd together with the pools of the pending proposal. */
 export const fitsWithPending = (context: Context, { inc }: OsdmapPending, pool: Pool): boolean => {
@@ -43,12 +53,13 @@ export const fitsWithPending = (context: Context, { inc }: OsdmapPending, pool: 
 
 const checkPgNumByRule = (
   { committed, options }: Context,
+  pools: PoolEntries,
   { id, pgNum, size, crushRule }: PoolShape,
 ): CommandReply | undefined => {
   const { map } = committed.osdmap
   const perOsdMax = options.int('mon_max_pg_per_osd')
   const osdCount = Math.max(devicesOfRule(map.crush, crushRule).size, OSDS_MIN)
-  const otherPgReplicas = [...map.pools]
+  const otherPgReplicas = pools
     .filter(([other, pool]) => other !== id && pool.crushRule === crushRule)
     .reduce((sum, [, pool]) => sum + pool.pgNumTarget * pool.size, 0)
   const totalPgReplicas = otherPgReplicas + pgNum * size
@@ -64,13 +75,14 @@ const checkPgNumByRule = (
 
 const checkPgNumOverall = (
   context: Context,
+  pools: PoolEntries,
   { id: pool, pgNum, size }: PoolShape,
 ): CommandReply | undefined => {
   const { map } = context.committed.osdmap
   const perOsdMax = context.options.int('mon_max_pg_per_osd')
   const osdCount = Math.max(countInOsds(map), OSDS_MIN)
   const max = perOsdMax * osdCount
-  const otherPgReplicas = [...map.pools]
+  const otherPgReplicas = pools
     .filter(([id]) => id !== pool)
     .reduce((sum, [, p]) => sum + p.pgNumTarget * p.size, 0)
   const totalPgReplicas = otherPgReplicas + pgNum * size

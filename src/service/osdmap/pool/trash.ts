@@ -5,11 +5,12 @@
  */
 import { withEntry } from '../../../base/ordered.ts'
 import type { StringMap } from '../../../codec/type/string-map.ts'
-import { AUTOSCALE_MODES, POOL_FLAG } from '../../../map/osd-map/constant.ts'
+import { AUTOSCALE_MODES, POOL_FLAG, POOL_TYPE } from '../../../map/osd-map/constant.ts'
+import type { OsdMap } from '../../../map/osd-map/osd-map.ts'
 import type { Pool } from '../../../map/osd-map/pool.ts'
 import { SINCE } from '../../../map/release-rule.ts'
 import type { Context } from '../../contract.ts'
-import { nextPool, withInc, withPool } from '../pending.ts'
+import { nextCrush, nextPool, withInc, withPool } from '../pending.ts'
 import type { OsdmapPending } from '../state.ts'
 import { latestNow } from '../../time.ts'
 
@@ -23,6 +24,61 @@ export const trashName = (id: bigint, name: string): string => `.trash.${id}.${n
 export const trashUntilMs = (id: bigint, name: string, pool: Pool): number | undefined => {
   const untilMs = Date.parse(pool.applicationMetadata.get(TRASH_APPLICATION)?.get('until') ?? '')
   return name.startsWith(trashName(id, '')) && !Number.isNaN(untilMs) ? untilMs : undefined
+}
+
+export const isInTrash = (map: OsdMap, id: bigint): boolean => {
+  const pool = map.pools.get(id)
+  return pool !== undefined && trashUntilMs(id, map.poolNames.get(id) ?? '', pool) !== undefined
+}
+
+/** What to append to a refusal that the pools `ids` cause; empty unless all of them are in the trash. */
+export const trashNote = (map: OsdMap, ids: readonly bigint[]): string =>
+  ids.length > 0 && ids.every((id) => isInTrash(map, id))
+    ? `; the cause is in the trash: ${ids.map((id) => `'${map.poolNames.get(id) ?? ''}'`).join(', ')}; removing such a pool again deletes it at once`
+    : ''
+
+export const poolsWithRule = ({ pools }: OsdMap, rule: number): readonly bigint[] =>
+  [...pools].flatMap(([id, pool]) => (pool.crushRule === rule ? [id] : []))
+
+/** Whether Ceph removes the pool's CRUSH rule with the pool, if no other pool uses it. */
+export const ownsRule = (release: number, { type }: Pool): boolean =>
+  release >= SINCE.ruleRemovedWithPool && type === POOL_TYPE.erasure
+
+const TRASH_PREFIX = /^\.trash\.\d+\./
+
+/** Renames a CRUSH rule, unless its new name is taken. */
+const withRuleRenamed = (
+  map: OsdMap,
+  pending: OsdmapPending,
+  ruleset: number,
+  rename: (name: string) => string,
+): OsdmapPending => {
+  const crush = nextCrush(map, pending)
+  const rule = crush.rules.findIndex((candidate) => candidate?.ruleset === ruleset)
+  const oldName = crush.ruleNames.get(rule)
+  if (oldName === undefined || [...crush.ruleNames.values()].includes(rename(oldName))) return pending
+  return { ...pending, crush: { ...crush, ruleNames: withEntry(crush.ruleNames, rule, rename(oldName)) } }
+}
+
+/**
+ * Frees the name of the rule that would have been removed with pool `id`, if only pools in the trash still use it. A new erasure-coded pool
+ * takes an existing rule of its name, whatever its profile says.
+ */
+export const withRuleInTrash = (context: Context, pending: OsdmapPending, id: bigint): OsdmapPending => {
+  const { map } = context.committed.osdmap
+  const pool = nextPool(context, pending, id)
+  const isUsed = [...new Map([...map.pools, ...pending.inc.newPools])].some(
+    ([other, { crushRule }]) =>
+      other !== id &&
+      crushRule === pool.crushRule &&
+      !pending.inc.oldPools.has(other) &&
+      !isInTrash(map, other),
+  )
+  return isUsed || !ownsRule(context.release, pool)
+    ? pending
+    : withRuleRenamed(map, pending, pool.crushRule, (name) =>
+        TRASH_PREFIX.test(name) ? name : trashName(id, name),
+      )
 }
 
 export const moveToTrash = (
@@ -48,7 +104,7 @@ export const moveToTrash = (
     pgAutoscaleMode: AUTOSCALE_MODES.indexOf('off'),
     applicationMetadata: new Map([[TRASH_APPLICATION, trashKeys], ...hiddenApplications]),
   }
-  return withInc(withPool(pending, id, trashedPool), {
+  return withInc(withRuleInTrash(context, withPool(pending, id, trashedPool), id), {
     newPoolNames: withEntry(pending.inc.newPoolNames, id, trashName(id, name)),
   })
 }
@@ -66,7 +122,9 @@ export const restoreFromTrash = (
   const poolApplications = [...pool.applicationMetadata].filter(
     ([application]) => application !== TRASH_APPLICATION,
   )
-  return withPool(pending, id, {
+  const { map } = context.committed.osdmap
+  const withRule = withRuleRenamed(map, pending, pool.crushRule, (rule) => rule.replace(TRASH_PREFIX, ''))
+  return withPool(withRule, id, {
     ...pool,
     flags: trashKeys.get('eio') === 'set' ? pool.flags & ~POOL_FLAG.EIO : pool.flags,
     pgAutoscaleMode: Number(trashKeys.get('pg_autoscale_mode')) & 0xff,

@@ -4,6 +4,7 @@ import { SINCE } from '../../../../map/release-rule.ts'
 import { serviceCommand } from '../../../command.ts'
 import { ERRNO } from '../../../errno.ts'
 import { replied, done, failed, prepared } from '../../../reply.ts'
+import { poolsWithRule, trashNote } from '../../pool/trash.ts'
 import { crushDraft, proposeCrush } from '../crush-change.ts'
 import { ruleIdOfName } from '../crush-rule-start.ts'
 
@@ -21,14 +22,15 @@ export const crushRuleRm = serviceCommand({
     const id = ruleIdOfName(draft, name)
     if (id === undefined) return prepared(request, { osdmap: pendings.osdmap }, missingReply)
     const ruleset = draft.rules[id]?.ruleset ?? id
-    if ([...map.pools.values()].some((pool) => pool.crushRule === ruleset))
+    const users = poolsWithRule(map, ruleset)
+    if (users.length > 0)
       return replied(
         request,
         failed(
           ERRNO.EBUSY,
           context.release < SINCE.ruleInUseText
-            ? `crush ruleset ${name} ${ruleset} is in use`
-            : `crush rule ${name} (${ruleset}) is in use`,
+            ? `crush ruleset ${name} ${ruleset} is in use${trashNote(map, users)}`
+            : `crush rule ${name} (${ruleset}) is in use${trashNote(map, users)}`,
         ),
       )
     draft.removeRule(id)

@@ -5,8 +5,9 @@ import { serviceCommand } from '../../../command.ts'
 import { ERRNO } from '../../../errno.ts'
 import { replied, done, failed, prepared } from '../../../reply.ts'
 import { withInc } from '../../pending.ts'
+import { trashNote } from '../../pool/trash.ts'
 
-const poolsUsingProfile = (pools: ReadonlyMap<bigint, Pool>, profile: string): readonly bigint[] =>
+export const poolsUsingProfile = (pools: ReadonlyMap<bigint, Pool>, profile: string): readonly bigint[] =>
   [...pools]
     .filter(
       ([, { type, erasureCodeProfile }]) => type === POOL_TYPE.erasure && erasureCodeProfile === profile,
@@ -21,11 +22,15 @@ export const erasureCodeProfileRm = serviceCommand({
   perms: 'rw',
   update: (context, pendings, request, { args: { name } }) => {
     const { map } = context.committed.osdmap
-    const poolNames = poolsUsingProfile(map.pools, name).map((id) => map.poolNames.get(id) ?? '')
+    const users = poolsUsingProfile(map.pools, name)
+    const poolNames = users.map((id) => map.poolNames.get(id) ?? '')
     if (poolNames.length > 0)
       return replied(
         request,
-        failed(ERRNO.EBUSY, `${poolNames.join(' ')} pool(s) are using the erasure code profile '${name}'`),
+        failed(
+          ERRNO.EBUSY,
+          `${poolNames.join(' ')} pool(s) are using the erasure code profile '${name}'${trashNote(map, users)}`,
+        ),
       )
     if (!map.erasureCodeProfiles.has(name))
       return replied(request, done(`erasure-code-profile ${name} does not exist`))

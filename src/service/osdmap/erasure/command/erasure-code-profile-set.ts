@@ -16,6 +16,8 @@ import { DEFAULT_PROFILE_OPTION } from '../default-profile.ts'
 import { parseProfilePairs, parseProfile } from '../erasure-profile.ts'
 import { printProfile, type Profile, ProfileReader } from '../profile-reader.ts'
 import { withInc } from '../../pending.ts'
+import { trashNote } from '../../pool/trash.ts'
+import { poolsUsingProfile } from './erasure-code-profile-rm.ts'
 
 const invalidProfile = (text: string): E.Either<CommandReply, never> => E.left(failed(ERRNO.EINVAL, text))
 
@@ -36,11 +38,19 @@ export const erasureCodeProfileSet = serviceCommand({
         : withValidatedCounts(context, normalized),
     )
     if (E.isLeft(profile)) return profile
-    const existing = context.committed.osdmap.map.erasureCodeProfiles.get(name)
+    const { map } = context.committed.osdmap
+    const existing = map.erasureCodeProfiles.get(name)
     if (existing !== undefined) {
       const existingProfile = normalizeProfile(context, existing, force)
       if (E.isLeft(existingProfile)) return existingProfile
       if (printProfile(existingProfile.right) === printProfile(profile.right)) return replied(request, done())
+      // The profile seems unused, but the OSDs would read the removed pool's shards by the new one.
+      const note = trashNote(map, poolsUsingProfile(map.pools, name))
+      if (note !== '')
+        return replied(
+          request,
+          failed(ERRNO.EBUSY, `will not override erasure code profile ${name}, which is in use${note}`),
+        )
       if (!force)
         return replied(
           request,

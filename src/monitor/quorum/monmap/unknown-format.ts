@@ -3,8 +3,8 @@
  * does not know, and a leader writes whole maps. Up to NEWEST_TESTED_RELEASE all formats are known; what newer daemons
  * add to their messages is dropped, as by Ceph's monitor of the cluster's release.
  *
- * Differs (refuses): A monitor does not join a cluster whose maps have fields that it does not know; Ceph's monitors check only
- *          the release and its features.
+ * Differs (refuses): A monitor does not join a cluster whose maps have fields that it does not know, and exits at the commit that
+ *          adds one; Ceph's monitors check only the release and its features.
  */
 import { hasUnknownFields } from '../../../codec/unknown-fields.ts'
 import { monFeatureBits } from '../../../map/mon-map/mon-feature.ts'

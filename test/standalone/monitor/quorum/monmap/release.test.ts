@@ -1,15 +1,38 @@
 /** A quorum of Monclave monitors moves to a newer release only when it is told to. */
 import assert from 'node:assert/strict'
 import { extractMonMap } from '../../../../../src/cli/ceph-mon/monmap-file.ts'
+import { CRC_SEED, crc32c } from '../../../../../src/codec/crc32c.ts'
 import { CRYPTO_TYPE } from '../../../../../src/codec/type/crypto-type.ts'
 import { RELEASE } from '../../../../../src/codec/type/release.ts'
 import { UPGRADED_CIPHERS } from '../../../../../src/map/mon-map/cipher-policy.ts'
 import { fsMapBytes } from '../../../../../src/map/fs-map/fs-map.ts'
 import { EMPTY_MON_MAP, type MonMap, monMapBytes } from '../../../../../src/map/mon-map/mon-map.ts'
-import { put, putU64, transactionOf } from '../../../../../src/store/transaction.ts'
+import { SERVICES } from '../../../../../src/service/registry.ts'
+import type { StoreWork } from '../../../../../src/store/long-range.ts'
+import { adminPeer } from '../../../../../tools/harness/simulated/simulated-peer.ts'
+import { type Op, put, putU64, transactionOf } from '../../../../../src/store/transaction.ts'
 import { StoreView } from '../../../../../src/store/view.ts'
 import { firstStore } from '../../../../../tools/harness/simulated/simulated-mon.ts'
 import { SimulatedQuorum } from '../../../../../tools/harness/simulated/simulated-quorum.ts'
+
+/** The length of a struct follows its two versions; a longer one has a field more. */
+const withField = (known: Buffer): Buffer => {
+  const longer = Buffer.concat([known, Buffer.alloc(1)])
+  longer.writeUInt32LE(known.readUInt32LE(2) + 1, 2)
+  return longer
+}
+
+/** An incremental osdmap with a field more in its first section, and its new checksum. */
+const withClientField = (known: Buffer): Buffer => {
+  const end = 12 + known.readUInt32LE(8)
+  const longer = Buffer.concat([known.subarray(0, 6), withField(known.subarray(6, end)), known.subarray(end)])
+  longer.writeUInt32LE(longer.length - 6, 2)
+  longer.writeUInt32LE(
+    crc32c(crc32c(CRC_SEED, longer.subarray(0, -8)), longer.subarray(-4)),
+    longer.length - 8,
+  )
+  return longer
+}
 
 describe('the release of a quorum', () => {
   const raise = (quorum: SimulatedQuorum, release: string, sure = true): ReturnType<typeof quorum.ask> =>
@@ -121,10 +144,7 @@ describe('the release of a quorum', () => {
     quorum.crash(2)
     const { state } = quorum.mon(2)
     const { lastCommitted, map } = state.services.mdsmap
-    const known = fsMapBytes(map)
-    // The length of a struct follows its two versions; a longer one has a field more.
-    const longer = Buffer.concat([known, Buffer.alloc(1)])
-    longer.writeUInt32LE(known.readUInt32LE(2) + 1, 2)
+    const longer = withField(fsMapBytes(map))
     const { store } = quorum.mon(0).state
     quorum.start(2, store.apply(transactionOf([put('mdsmap', lastCommitted.toString(), longer)])))
     assert.match(
@@ -133,10 +153,43 @@ describe('the release of a quorum', () => {
     )
   })
 
+  for (const [service, name, command, extend] of [
+    ['mdsmap', 'fsmap', { prefix: 'fs flag set', flag_name: 'enable_multiple', val: 'false' }, withField],
+    ['osdmap', 'osdmap', { prefix: 'osd set', key: 'noout' }, withClientField],
+  ] as const)
+    it(`of an invented release 22 is left at the commit that adds a field to the ${name}`, () => {
+      const quorum = formed(69, { minMonRelease: RELEASE.umbrella })
+      quorum.wait(5000)
+      for (const mon of quorum.mons)
+        mon.state = { ...mon.state, monmap: { ...mon.state.monmap, minMonRelease: RELEASE.umbrella + 1 } }
+      const { encodePending } = SERVICES[service]
+      const version = quorum.mon(0).state.services[service].lastCommitted + 1n
+      // The leader writes as one of that release would.
+      function* encodeNewer(...args: never[]): StoreWork<readonly Op[]> {
+        const encoded = (encodePending as (...rest: never[]) => readonly Op[] | StoreWork<readonly Op[]>)(
+          ...args,
+        )
+        const ops = 'next' in encoded ? yield* encoded : encoded
+        return ops.map((op) =>
+          op.type === 'put' && op.key === String(version) ? { ...op, value: extend(op.value) } : op,
+        )
+      }
+      Object.assign(SERVICES[service], { encodePending: encodeNewer })
+      try {
+        quorum.client(0, adminPeer(1)).command(command)
+        quorum.until(() => quorum.mons.every(({ exited }) => exited !== undefined), 1500)
+      } finally {
+        Object.assign(SERVICES[service], { encodePending })
+      }
+      for (const { exited = '' } of quorum.mons)
+        assert.match(
+          exited,
+          new RegExp(`release 22 has a field of the ${name} that this monitor does not know`),
+        )
+    })
+
   it('of 21 keeps a monmap with unknown fields from being extracted without them', () => {
-    const known = monMapBytes({ ...EMPTY_MON_MAP, epoch: 1, minMonRelease: RELEASE.umbrella })
-    const longer = Buffer.concat([known, Buffer.alloc(1)])
-    longer.writeUInt32LE(known.readUInt32LE(2) + 1, 2)
+    const longer = withField(monMapBytes({ ...EMPTY_MON_MAP, epoch: 1, minMonRelease: RELEASE.umbrella }))
     const store = StoreView.empty.apply(
       transactionOf([put('monmap', '1', longer), putU64('monmap', 'last_committed', 1n)]),
     )

@@ -38,30 +38,31 @@ const writeAt = (file: number, bytes: Uint8Array, from: number, to: number): voi
 /** The part beyond the old end is written first, so that a full disk or a quota leaves the old content whole. */
 const overwrite = (file: number, bytes: Uint8Array): void => {
   const { size } = fs.fstatSync(file)
+  let length = size
   try {
     writeAt(file, bytes, size, bytes.length)
-  } catch (error) {
-    fs.ftruncateSync(file, size)
-    throw error
+    writeAt(file, bytes, 0, Math.min(size, bytes.length))
+    length = bytes.length
+  } finally {
+    fs.ftruncateSync(file, length)
   }
-  writeAt(file, bytes, 0, Math.min(size, bytes.length))
-  fs.ftruncateSync(file, bytes.length)
   fs.fsyncSync(file)
 }
 
-const writeInPlace = (path: string, bytes: Uint8Array, mode: number): void => {
+const writeInPlace = (path: string, bytes: Uint8Array, mode: number): E.Either<string, void> => {
   const isNew = statOf(path) === undefined
   const shared = sharedMode(mode)
-  const file = fs.openSync(path, fs.constants.O_WRONLY | fs.constants.O_CREAT, mode)
-  try {
-    if (isNew && shared !== undefined) fs.fchmodSync(file, shared)
-    overwrite(file, bytes)
-  } catch (error) {
-    if (isNew) fs.rmSync(fs.realpathSync(path))
-    throw error
-  } finally {
-    fs.closeSync(file)
-  }
+  const written = trySystemCall(() => {
+    const file = fs.openSync(path, fs.constants.O_WRONLY | fs.constants.O_CREAT, mode)
+    try {
+      if (isNew && shared !== undefined) fs.fchmodSync(file, shared)
+      overwrite(file, bytes)
+    } finally {
+      fs.closeSync(file)
+    }
+  })
+  if (E.isLeft(written) && isNew) trySystemCall(() => fs.rmSync(fs.realpathSync(path)))
+  return written
 }
 
 /** An existing file keeps its mode, and a new one gets `mode`, less the user's umask. Errors: the reason, without the path. */
@@ -72,9 +73,7 @@ export const writeOutput = (
 ): E.Either<string, void> => {
   const problem = outputProblem(path, inputs)
   if (problem !== undefined) return E.left(problem)
-  return trySystemCall(() =>
-    isStream(path)
-      ? fs.writeFileSync(path, content, { flag: 'a' })
-      : writeInPlace(path, typeof content === 'string' ? Buffer.from(content) : content, mode),
-  )
+  return isStream(path)
+    ? trySystemCall(() => fs.writeFileSync(path, content, { flag: 'a' }))
+    : writeInPlace(path, typeof content === 'string' ? Buffer.from(content) : content, mode)
 }

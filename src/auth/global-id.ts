@@ -2,6 +2,8 @@
  * Global ids: the id that a client keeps across reconnects. Monitors assign ids independently: they share the
  * committed maximum, and each assigns only ids that equal its rank modulo the number of monitors.
  *
+ * Differs (safe): After a change of the monmap, a monitor continues from the committed `max_global_id`. Ceph's continues from its own last
+ * id, and so assigns ids that a monitor which had its present rank has assigned before.
  * Source: ceph src/mon/AuthMonitor.cc _assign_global_id, _should_increase_max_global_id.
  */
 
@@ -13,15 +15,25 @@ export interface GlobalIds {
   readonly lastAllocated: bigint
   /** The committed maximum: all assigned ids are below it. */
   readonly max: bigint
+  /** The epoch of the monmap whose ranks keep the ids above `lastAllocated` apart; absent until the first `withMonmap`. */
+  readonly monmapEpoch?: number
 }
 
 export const NO_GLOBAL_IDS: GlobalIds = { lastAllocated: 0n, max: 0n }
 
-/** Returns the state after a new maximum was committed. A monitor that just started continues from this maximum. */
+/** Returns the state after a new maximum was committed. The first maximum of a cluster is the point at which its ids begin. */
 export const withCommittedMax = (ids: GlobalIds, max: bigint): GlobalIds => ({
+  ...ids,
   lastAllocated: ids.lastAllocated === 0n ? max : ids.lastAllocated,
   max,
 })
+
+/**
+ * Returns the state of a monitor that has all that its quorum has committed. After a start or a change of the monmap it continues from the
+ * maximum, above all ids that any monitor has assigned. The stored maximum at the start would not do: a power failure may have undone it.
+ */
+export const withMonmap = (ids: GlobalIds, monmapEpoch: number): GlobalIds =>
+  ids.monmapEpoch === monmapEpoch ? ids : { lastAllocated: ids.max, max: ids.max, monmapEpoch }
 
 /**
  * Returns the next id, and the state after assigning it; undefined when no id is left below the maximum or this monitor is not

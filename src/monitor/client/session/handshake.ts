@@ -11,7 +11,7 @@ import {
   continueAuth,
   startAuth,
 } from '../../../auth/auth-server.ts'
-import { withCommittedMax } from '../../../auth/global-id.ts'
+import { withCommittedMax, withMonmap } from '../../../auth/global-id.ts'
 import type { EntityAddr } from '../../../codec/type/entity-addr.ts'
 import { ENTITY_TYPE } from '../../../codec/type/entity-name.ts'
 import { authOptions } from '../../../service/auth/auth-options.ts'
@@ -37,7 +37,10 @@ export const authServerOf = (state: MonitorState): AuthServer => ({
   globalIds: state.globalIds,
   // Global ids are assigned only in a quorum: the number of monitors and this monitor's rank keep them unique.
   // A monitor with an uncommitted move assigns none, because its clients would leave for the old addresses in its monmap.
-  monCount: state.quorum.ranks.length > 0 && !isMoving(state) ? state.monmap.ranks.length : 0,
+  monCount:
+    state.quorum.ranks.length > 0 && state.globalIds.monmapEpoch === state.monmap.epoch && !isMoving(state)
+      ? state.monmap.ranks.length
+      : 0,
   rank: state.rank,
 })
 
@@ -117,4 +120,10 @@ export const authEvent = (turn: Turn): AuthEvent => ({
 export const adoptMaxGlobalId = (turn: Turn<'session'>): void => {
   const { globalIds, services } = turn.state
   turn.update({ globalIds: withCommittedMax(globalIds, services.auth.maxGlobalId) })
+}
+
+/** Called whenever Paxos becomes active, and so has recovered all committed values. */
+export const resumeGlobalIds = (turn: Turn<'session'>): void => {
+  const globalIds = withMonmap(turn.state.globalIds, turn.state.monmap.epoch)
+  if (globalIds !== turn.state.globalIds) turn.update({ globalIds })
 }

@@ -34,17 +34,16 @@ export const isMonMissing = ({ quorum, monmap }: Context): boolean =>
   quorum.ranks.length < monmap.ranks.length
 
 /**
- * Returns the extra beacon grace for a daemon from which the quorum has had no beacon yet, and whose grace period is `graceMs`. Ceph's
+ * Returns the extra beacon grace, while a monitor is missing, for a daemon from which the quorum has had no beacon yet. Ceph's
  * monitors need 15 s by default to notice that one of them is lost and to elect a leader, and only then start the timeouts. A daemon that
  * is cut off with that monitor must not lose this time to a faster election. The extra grace is at most `graceMs`, so that short timeouts
  * stay short.
  *
  * Source: ceph src/mon/Paxos.cc Paxos::lease_ack_timeout, lease_timeout; src/mon/Elector.cc Elector::reset_timer.
  */
-export const extraElectionGraceMs = (context: Context, graceMs: number): number => {
-  const { options } = context
+export const extraElectionGraceMs = ({ options }: Context, graceMs: number): number => {
   const cephElectionMs =
     options.ms('mon_lease') * options.float('mon_lease_ack_timeout_factor') +
     options.ms('mon_election_timeout')
-  return isMonMissing(context) ? Math.min(graceMs, cephElectionMs) : 0
+  return Math.min(graceMs, cephElectionMs)
 }

@@ -28,3 +28,6 @@ export interface ServiceTimers {
 
 export const timerIfSet = (name: string, sinceMs: number | undefined): readonly Timer[] =>
   sinceMs === undefined ? [] : [[name, sinceMs]]
+
+/** Begins the name of a timer that the daemon's next beacon ends. */
+export const UNHEARD = 'unheard'

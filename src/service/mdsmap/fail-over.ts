@@ -29,9 +29,11 @@ export const mdsGrace = (context: Context): Grace => {
   const usualMs = 1000 * options.float('mds_beacon_grace')
   const longMs = Math.max(usualMs, options.ms('mds_beacon_mon_down_grace'))
   const stallMs = usualMs - 1000 * options.float('mds_beacon_interval')
+  const longestMs = longMs + extraElectionGraceMs(context, longMs)
+  const unheardMs = steadyMs - quorum.sinceMs < longMs ? longMs : usualMs
   return isMonMissing(context)
-    ? { heardMs: longMs, unheardMs: longMs + extraElectionGraceMs(context, longMs), stallMs }
-    : { heardMs: usualMs, unheardMs: steadyMs - quorum.sinceMs < longMs ? longMs : usualMs, stallMs }
+    ? { heardMs: longMs, unheardMs: longestMs, longestMs, stallMs }
+    : { heardMs: usualMs, unheardMs, longestMs, stallMs }
 }
 
 /** Marks daemons whose beacons have timed out as laggy, and removes them; one with a rank only if a standby can take over. */

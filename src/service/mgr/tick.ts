@@ -59,12 +59,12 @@ const RECONNECT_OPTIONS = [
 const mgrGrace = (context: Context): Grace => {
   const { options } = context
   const usualMs = options.ms('mon_mgr_beacon_grace')
-  const reconnectMs = isMonMissing(context)
-    ? RECONNECT_OPTIONS.reduce((sum, name) => sum + options.ms(name), 0)
-    : 0
+  const reconnectMs = RECONNECT_OPTIONS.reduce((sum, name) => sum + options.ms(name), 0)
+  const longestMs = Math.max(usualMs + extraElectionGraceMs(context, usualMs), reconnectMs)
   return {
     heardMs: usualMs,
-    unheardMs: Math.max(usualMs + extraElectionGraceMs(context, usualMs), reconnectMs),
+    unheardMs: isMonMissing(context) ? longestMs : usualMs,
+    longestMs,
     stallMs: usualMs - options.ms('mgr_tick_period'),
   }
 }

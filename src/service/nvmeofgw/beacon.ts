@@ -12,7 +12,15 @@ import type { MNVMeofGwBeacon } from '../../message/nvmeof-gw-beacon.ts'
 import type { MNVMeofGwMap } from '../../message/nvmeof-gw-map.ts'
 import type { Context, Request, ServiceEffect, UpdateResult } from '../contract.ts'
 import { rejectAsInvalid } from '../effects.ts'
-import { type GatewayPendings, GroupDraft, isAvailable, type Member, resultOf, update } from './draft.ts'
+import {
+  type GatewayPendings,
+  GroupDraft,
+  isAvailable,
+  type Member,
+  restartTimeout,
+  resultOf,
+  update,
+} from './draft.ts'
 import { failback } from './failback.ts'
 import { markDown, postponeFailovers, withdraw } from './failover.ts'
 import { isDeleting } from './membership.ts'
@@ -48,7 +56,7 @@ const handleRestart = (draft: GroupDraft, member: Member, m: MNVMeofGwBeacon, ad
   }
   update(member, { availability: 'created', ...(gateway.subsystems.length > 0 && { subsystems: [] }) })
   contact.unreleased = []
-  contact.heardMs = steadyMs
+  restartTimeout(draft, member)
   contact.isWatched = true
   contact.sequence = m.sequence ?? contact.sequence
   contact.isOutOfOrder &&= m.sequence === undefined
@@ -68,7 +76,7 @@ const handleOutOfOrder = (draft: GroupDraft, member: Member, m: MNVMeofGwBeacon)
   // The gateway will report the epoch of the reply, although it does not apply that map.
   member.contact.releaseEpoch = draft.nextEpoch
   if (!member.contact.isWatched) return
-  member.contact.heardMs = draft.context.steadyMs
+  restartTimeout(draft, member)
   member.contact.isWatched = false
   withdraw(draft, member)
 }
@@ -95,7 +103,7 @@ const handleReport = (
   const availability = applyReport(member, m, subsystems)
   if (availability === 'available' && !sameAddrvec(member.gateway.addrs, addrs)) draft.mustPublish = true
   setAddrs(draft, member, addrs)
-  contact.heardMs = draft.context.steadyMs
+  restartTimeout(draft, member)
   contact.isMapCurrent = m.mapEpoch === draft.nextEpoch - 1
   if (contact.isOutOfOrder && m.sequence !== undefined) {
     contact.isOutOfOrder = false

@@ -46,6 +46,11 @@ export const update = (member: Member, change: Partial<Gateway>): void => {
     member.gateway = { ...member.gateway, ...change }
 }
 
+export const restartTimeout = ({ context }: GroupDraft, { contact }: Member): void => {
+  contact.heardMs = context.steadyMs
+  contact.unheardSinceMs = undefined
+}
+
 export const newContact = ({ steadyMs }: Context): Contact => ({
   heardMs: steadyMs,
   isWatched: false,

@@ -6,7 +6,7 @@
  */
 import { byNumber } from '../../base/ordered.ts'
 import { type Gateway, namespacesOf, type Role } from '../../map/nvmeof-gw-map/gw-map.ts'
-import { type GroupDraft, isAvailable, type Member, newContact, update } from './draft.ts'
+import { type GroupDraft, isAvailable, type Member, restartTimeout, newContact, update } from './draft.ts'
 import { markDown, postponeFailovers, SHUTDOWN_MS } from './failover.ts'
 import { fence } from './fence.ts'
 
@@ -51,7 +51,7 @@ export const addGateway = (draft: GroupDraft, id: string): void => {
 /** Gives the ANA group and the settings of a deleted gateway to the gateway `id`, which may be the same. */
 export const replaceGateway = (draft: GroupDraft, deleted: Member, id: string): void => {
   update(deleted, { availability: 'created', hasStarted: true })
-  deleted.contact.heardMs = draft.context.steadyMs
+  restartTimeout(draft, deleted)
   if (id === deleted.id) return
   const roles = new Map([...deleted.gateway.roles].map(([ana, role]) => [ana, { ...role, timer: undefined }]))
   const successor = {

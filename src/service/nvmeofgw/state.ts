@@ -14,6 +14,8 @@ export const BEACON_COUNT_MASK = 0xffff
 export interface Contact {
   /** When the beacon timeout starts: at the last beacon, or later after an election. */
   readonly heardMs: number
+  /** If no beacon has arrived since an election: since when, without the time between the quorums. */
+  readonly unheardSinceMs?: number | undefined
   /** Whether the gateway has started or become available, and has not failed or withdrawn since. */
   readonly isWatched: boolean
   /** Whether its last beacon had the epoch that was then the newest. */

@@ -10,10 +10,10 @@
 import { isAtLeast } from '../../map/ceph-version.ts'
 import { configuredInfoOf } from '../../map/release.ts'
 import type { Context } from '../contract.ts'
-import { extraElectionGraceMs, extraMgrMdsGraceMs } from '../grace.ts'
+import { extraElectionGraceMs, extraMgrMdsGraceMs, isMonMissing } from '../grace.ts'
 import { earliestNow } from '../time.ts'
-import type { ServiceTimers, Timer } from '../timers.ts'
-import { changeGroups, GroupDraft, type Member } from './draft.ts'
+import { type ServiceTimers, type Timer, timerIfSet, UNHEARD } from '../timers.ts'
+import { changeGroups, GroupDraft, type Member, restartTimeout } from './draft.ts'
 import { finishFailback } from './failback.ts'
 import { markDown } from './failover.ts'
 import { isDown } from './fence.ts'
@@ -32,6 +32,9 @@ const isCreatedWatched = ({ release, options }: Context, { gateway }: Member): b
   gateway.addrs.length > 0 &&
   isAtLeast(configuredInfoOf(release, options).version, [20, 2, 5])
 
+const isWatched = (context: Context, member: Member): boolean =>
+  mustSendBeacons(member) || isCreatedWatched(context, member)
+
 /** `BeaconTimeout`. */
 export const checkBeacons = (draft: GroupDraft): void => {
   const { steadyMs, options, load } = draft.context
@@ -39,9 +42,9 @@ export const checkBeacons = (draft: GroupDraft): void => {
   const graceMs = options.ms('mon_nvmeofgw_beacon_grace') + extraMgrMdsGraceMs(load)
   draft.checkedMs = steadyMs
   for (const member of draft.members) {
-    if (hasPaused) member.contact.heardMs = Math.max(member.contact.heardMs, steadyMs)
+    if (hasPaused && member.contact.heardMs < steadyMs) restartTimeout(draft, member)
     if (steadyMs - member.contact.heardMs <= graceMs) continue
-    if (!mustSendBeacons(member) && !isCreatedWatched(draft.context, member)) continue
+    if (!isWatched(draft.context, member)) continue
     member.contact.isWatched = false
     markDown(draft, member)
   }
@@ -62,24 +65,36 @@ export const checkTimers = (draft: GroupDraft): void => {
         expireTimer(draft, member, ana)
 }
 
-const timerName = (key: string, member: Member): string => `nvmeofgw deleted ${key} ${member.id}`
+const deletedName = (key: string, member: Member): string => `nvmeofgw deleted ${key} ${member.id}`
 
-/** Hands over for how long gateways have been `deleting`. A new leader restarts the beacon timeouts, as in Ceph. */
+const unheardName = (key: string, member: Member): string => `${UNHEARD} nvmeofgw ${key} ${member.id}`
+
+/** Hands over for how long gateways have been `deleting`, or have not been heard; see ../beacon-timeout.ts. */
 export const gatewayTimers: ServiceTimers = {
   running: (context, pendings) =>
     [...pendings.nvmeofgw.map.groups].flatMap(([key, group]) =>
-      new GroupDraft(context, pendings, group).members
-        .filter(isDeleting)
-        .map((member): Timer => [timerName(key, member), member.contact.deletedMs]),
+      new GroupDraft(context, pendings, group).members.flatMap((member): readonly Timer[] => [
+        ...timerIfSet(deletedName(key, member), isDeleting(member) ? member.contact.deletedMs : undefined),
+        ...timerIfSet(
+          unheardName(key, member),
+          isWatched(context, member) ? member.contact.unheardSinceMs : undefined,
+        ),
+      ]),
     ),
   resume: (context, pendings, { sinceMs, isComplete }) => ({
     ...pendings,
     ...changeGroups(context, pendings, ({ members }, key) => {
       const { steadyMs, options } = context
+      const inherited = (name: string): number => (isComplete ? sinceMs.get(name) : undefined) ?? steadyMs
+      const extraMs = extraElectionGraceMs(context, options.ms('mon_nvmeofgw_beacon_grace'))
       for (const member of members) {
-        member.contact.heardMs =
-          steadyMs + extraElectionGraceMs(context, options.ms('mon_nvmeofgw_beacon_grace'))
-        member.contact.deletedMs = (isComplete ? sinceMs.get(timerName(key, member)) : undefined) ?? steadyMs
+        const { contact } = member
+        contact.unheardSinceMs = inherited(unheardName(key, member))
+        contact.heardMs = Math.min(
+          steadyMs + (isMonMissing(context) ? extraMs : 0),
+          contact.unheardSinceMs + extraMs,
+        )
+        contact.deletedMs = inherited(deletedName(key, member))
       }
     }),
   }),

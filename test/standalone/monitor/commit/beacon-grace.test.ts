@@ -118,7 +118,7 @@ describe('a silent metadata server', () => {
 
   it('gets mds_beacon_mon_down_grace again when the missing monitor returns', () => {
     const scene = new Scene('mds', B)
-    scene.pause(C, LONG - 2)
+    scene.pause(C, CEPH_ELECTION - 2)
     scene.assertRemovedAfter(LONG)
   })
 
@@ -144,3 +144,38 @@ describe('a silent manager', () => {
     scene.assertRemovedAfter(USUAL)
   })
 })
+
+for (const [type, longest] of [
+  ['mds', CEPH_ELECTION + LONG],
+  ['mgr', 2 * USUAL],
+] as const)
+  for (const [stalling, who] of [
+    [C, 'a peon'],
+    [A, 'the leader'],
+  ] as const)
+    describe(`while ${who} stalls every few seconds, a daemon of type ${type}`, () => {
+      const stall = (scene: Scene): void => {
+        scene.pause(stalling, 1)
+        scene.pass(4)
+      }
+
+      it('that is dead gets the longest grace of one election, and is then removed', () => {
+        const scene = new Scene(type, B)
+        const beganMs = scene.quorum.now
+        while (scene.isListed()) {
+          assert.ok(scene.quorum.now - beganMs < 3000 * longest, 'it is still listed')
+          stall(scene)
+        }
+        assert.ok(scene.quorum.now - beganMs >= 1000 * longest)
+      })
+
+      it('is kept if it is heard once just before an election', () => {
+        const scene = new Scene(type, B)
+        for (let round = 0; round < longest / 2; round++) {
+          stall(scene)
+          scene.beacon(SILENT, B)
+          scene.quorum.wait(50)
+        }
+        assert.ok(scene.isListed())
+      })
+    })

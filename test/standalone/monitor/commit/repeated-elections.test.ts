@@ -1,4 +1,4 @@
-/** The timers of the services end on time. Elections restart the beacon timeouts, and may delay the others, but end none early. */
+/** The timers of the services end on time. Elections may delay them, but end none early. */
 import assert from 'node:assert/strict'
 import { FEATURES_16 } from '../../../../src/codec/type/feature.ts'
 import { MDS_STATE } from '../../../../src/map/fs-map/mds-info.ts'
@@ -50,6 +50,12 @@ const restart = (quorum: SimulatedQuorum, indices: readonly number[], downMs = 1
 }
 
 type Fault = (quorum: SimulatedQuorum) => void
+
+const sendBeacon = (quorum: SimulatedQuorum, osd: number): void =>
+  void quorum.client(0, peerOf(osd)).send({
+    ...{ _tag: 'MOSDBeacon', version: BigInt(mapOf(quorum).epoch), pgs: [], minLastEpochClean: 0 },
+    ...{ reportIntervalSeconds: 1, lastPurgedSnapsScrub: { sec: 0, nsec: 0 } },
+  })
 
 const restartAll: Fault = (quorum) =>
   restart(
@@ -162,14 +168,14 @@ describe('the timers that a leader hands over', () => {
     quorum.until(() => !osdIsIn(mapOf(quorum), 0), 17_000)
   })
 
-  it('exclude the beacon timeouts of OSDs', () => {
-    const quorum = started({ mon_osd_report_timeout: '5', mon_osd_min_up_ratio: '0' })
-    for (let round = 0; round < 6; round++) {
+  it('include the beacon timeout of an OSD that no quorum has heard', () => {
+    const quorum = started({ mon_osd_report_timeout: '15', mon_osd_min_up_ratio: '0' })
+    const restartAndSendBeacon: Fault = () => {
       restartAll(quorum)
-      quorum.wait(4000)
+      sendBeacon(quorum, 1)
     }
-    assert.ok(osdIsUp(mapOf(quorum), 0))
-    quorum.until(() => !osdIsUp(mapOf(quorum), 0), 20_000)
+    assertEndsInTime(quorum, restartAndSendBeacon, () => !osdIsUp(mapOf(quorum), 0))
+    assert.ok(osdIsUp(mapOf(quorum), 1))
   })
 
   it('cost one commit a minute in a long term, and none once they have ended', () => {
@@ -181,6 +187,7 @@ describe('the timers that a leader hands over', () => {
     }
     quorum.ask(0, { prefix: 'config set', who: 'mon', name: 'mon_health_to_clog', value: 'false' })
     quorum.ask(0, { prefix: 'osd down', ids: ['0'] })
+    sendBeacon(quorum, 1)
     quorum.wait(240_000)
     assert.equal(commitsWithin(120_000), 2n)
     quorum.ask(0, { prefix: 'osd out', ids: ['0'] })

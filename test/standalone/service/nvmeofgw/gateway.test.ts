@@ -71,6 +71,20 @@ describe('two NVMe-oF gateways', () => {
     assert.deepEqual([served(side), checks(side)], ['1 | 2', []])
   })
 
+  it('fail over although a new leader comes every 4 s, and keep the gateway that is heard', async () => {
+    const { harness } = side
+    // The timers read only the pending value of this service.
+    const pendings = () => ({ nvmeofgw: harness.pending }) as ServicePendings
+    for (let term = 0; term < 5; term++) {
+      assert.equal(side.blocklist.length, term < 4 ? 0 : 1)
+      const sinceMs = new Map(gatewayTimers.running(harness.context, pendings()))
+      const inherited = { sinceMs, isRecent: true, isComplete: true }
+      harness.propose(gatewayTimers.resume(harness.context, pendings(), inherited).nvmeofgw)
+      await run(side, [2], 4)
+    }
+    assert.deepEqual([side.gateway(2).served, side.blocklist], [[1, 2], [gatewayClient(1)]])
+  })
+
   for (const anaGroupId of [1, 2])
     it(`blocklist a failed gateway's client whose only namespace is in ANA group ${anaGroupId}`, async () => {
       side.harness.message(beaconOf(1, { subsystems: [subsystemOf(1, 0, [anaGroupId])] }), gatewaySession(1))

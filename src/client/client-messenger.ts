@@ -1,13 +1,14 @@
 /** The messenger of a monitor client, with the client's identity. */
 import { randomBytes, randomInt } from 'node:crypto'
-import { entityClient, entityNoneClient } from '../auth/cephx/client.ts'
+import { entityClient, entityNoneClient, observed } from '../auth/cephx/client.ts'
+import type { ServiceTicket } from '../auth/cephx/service-ticket.ts'
 import { AUTH_METHOD, type AuthClient } from '../auth/contract.ts'
 import { expectDefined } from '../base/assert.ts'
 import { BLANK_ADDR, withNonce } from '../codec/type/entity-addr.ts'
 import { ENTITY_TYPE } from '../codec/type/entity-name.ts'
 import { NEWEST_TESTED_RELEASE, releaseInfoOf } from '../map/release.ts'
 import { Messenger } from '../net/messenger.ts'
-import type { NetEvent } from '../net/contract.ts'
+import type { AuthClientFor, NetEvent } from '../net/contract.ts'
 import { awakeMs, now } from '../node/os/clock.ts'
 import type { MonTarget } from './mon-target.ts'
 
@@ -17,23 +18,41 @@ const CONNECT_TIMEOUT_MS = 5000
 
 type Client = Pick<MonTarget, 'entityName' | 'key' | 'link'>
 
+/** A global id, and the ticket with which the client can claim it on another connection. */
+export interface ClientIdentity {
+  readonly globalId: bigint
+  readonly oldTicket: ServiceTicket | undefined
+}
+
+/** Asks for a new global id. */
+export const NEW_IDENTITY: ClientIdentity = { globalId: 0n, oldTicket: undefined }
+
 /** Returns the authentication of one connection: the client's first usable method, with the other as its fallback. */
-export const createAuthClient = ({ entityName, key, link: { methods, modes } }: Client): AuthClient => {
-  // Only a member of a quorum assigns a new global id, so a hunt never ends at a monitor that knows it cannot serve.
-  const credentials = { entityName, globalId: 0n, oldTicket: undefined, wantedServices: ENTITY_TYPE.auth }
+export const createAuthClient = (
+  { entityName, key, link: { methods, modes } }: Client,
+  claimed: ClientIdentity,
+  onLogin: (identity: ClientIdentity) => void,
+): AuthClient => {
+  const credentials = { entityName, ...claimed, wantedServices: ENTITY_TYPE.auth }
   const [first, fallback] = methods.flatMap((method) => {
     if (method === AUTH_METHOD.none) return [entityNoneClient(entityName, credentials.globalId, modes)]
     return key === undefined ? [] : [entityClient({ ...credentials, key }, modes, randomBytes(ENTROPY_BYTES))]
   })
-  return { ...expectDefined(first, 'a usable authentication method'), fallback }
+  return observed(
+    { ...expectDefined(first, 'a usable authentication method'), fallback },
+    ({ globalId, tickets }) => onLogin({ globalId, oldTicket: tickets?.get(ENTITY_TYPE.auth) }),
+  )
 }
 
-/** Creates a client's messenger; `onEvent` receives the events of its connections to monitors. */
-export const createClientMessenger = (client: Client, onEvent: (event: NetEvent) => void): Messenger =>
+/** Creates a client's messenger. It calls `authClientFor` while it connects; `onEvent` receives the events of its connections. */
+export const createClientMessenger = (
+  client: Client,
+  authClientFor: AuthClientFor,
+  onEvent: (event: NetEvent) => void,
+): Messenger =>
   new Messenger({
     entityType: ENTITY_TYPE.client,
     num: -1n,
-    // The nonce lets monitors recognize that a repeated request comes from the same client; see monitor/client/request/once.ts.
     addrs: [withNonce(BLANK_ADDR, randomInt(1, 2 ** 32))],
     // Monitors refuse a client that lacks a feature of their osdmap, and leave the newer fields out of the maps for an old one.
     featuresSupported: releaseInfoOf(NEWEST_TESTED_RELEASE).connectionFeatures,
@@ -41,7 +60,7 @@ export const createClientMessenger = (client: Client, onEvent: (event: NetEvent)
     clock: { awakeMs, now },
     random: { bytes: randomBytes },
     log: { debug: () => undefined, info: () => undefined, warn: () => undefined },
-    authClientFor: () => createAuthClient(client),
+    authClientFor,
     onEvent,
     // Monitors may be configured to send no data checksums.
     limits: {

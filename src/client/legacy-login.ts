@@ -24,28 +24,31 @@ const round = (protocol: number, payload: Buffer, next: LegacyLogin['next']): Le
 
 const FAILED = E.left('authentication failed: the reply of the monitor is invalid')
 
+const finish = (client: AuthClient, { globalId, payload }: MAuthReply): E.Either<string, undefined> =>
+  E.isLeft(client.done({ globalId, payload, mode: NO_CON_MODE })) ? FAILED : E.right(undefined)
+
 const prove = (client: AuthClient, challenge: Buffer): E.Either<string, LegacyLogin> => {
   const proof = client.more(challenge)
   if (E.isLeft(proof)) return FAILED
-  return E.right(
-    round(AUTH_METHOD.cephx, proof.right.payload, ({ globalId, payload }) =>
-      E.isLeft(proof.right.next.done({ globalId, payload, mode: NO_CON_MODE })) ? FAILED : E.right(undefined),
-    ),
-  )
+  return E.right(round(AUTH_METHOD.cephx, proof.right.payload, (reply) => finish(proof.right.next, reply)))
 }
 
 /** The monitor chooses between the methods of `client` and of its fallback. */
-export const startLegacyLogin = (entityName: EntityName, client: AuthClient): LegacyLogin => {
+export const startLegacyLogin = (
+  entityName: EntityName,
+  claimedId: bigint,
+  client: AuthClient,
+): LegacyLogin => {
   const clients = client.fallback === undefined ? [client] : [client, client.fallback]
   const hello = toBytes((w) => {
     w.u8(1)
     w.array(clients, (out, { request }) => out.u32(request.method))
     encodeEntityName(w, entityName)
-    w.u64(0n)
+    w.u64(claimedId)
   })
-  return round(0, hello, ({ protocol, payload }) => {
-    const chosen = clients.find(({ request }) => request.method === protocol)
+  return round(0, hello, (reply) => {
+    const chosen = clients.find(({ request }) => request.method === reply.protocol)
     if (chosen === undefined) return FAILED
-    return protocol === AUTH_METHOD.none ? E.right(undefined) : prove(chosen, payload)
+    return reply.protocol === AUTH_METHOD.none ? finish(chosen, reply) : prove(chosen, reply.payload)
   })
 }

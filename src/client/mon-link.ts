@@ -2,6 +2,10 @@
  * A client's connection to one monitor of the quorum. The client logs in at several monitors at once ("hunting"), keeps the first
  * that sends its monmap, and hunts again, among the monitors of that monmap too, when the connection is lost or silent.
  *
+ * A hunt asks for a new global id, which only a member of a quorum assigns, so it never ends at a monitor that knows it cannot serve. But
+ * monitors recognize a repeated request by the global id (monitor/client/request/once.ts). So if requests were unanswered when the
+ * connection was lost, the client logs in at the chosen monitor once more, and claims its earlier id.
+ *
  * A v1 address serves to fetch the monmap. The client stays there only if the monmap has no v2 address for that monitor.
  *
  * Differs (refuses): If ms_mon_client_mode allows only `secure`, Monclave's client sends no request over msgr v1, which cannot encrypt.
@@ -9,7 +13,7 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { randomInt } from 'node:crypto'
-import { CON_MODE } from '../auth/contract.ts'
+import { type AuthClient, CON_MODE } from '../auth/contract.ts'
 import { decodeFrom } from '../codec/reader.ts'
 import { ADDR_TYPE, type EntityAddr, printAddr, sameAddr, withType } from '../codec/type/entity-addr.ts'
 import { ENTITY_TYPE } from '../codec/type/entity-name.ts'
@@ -20,7 +24,12 @@ import type { ConnectionId, NetEvent } from '../net/contract.ts'
 import { LINK_RATE_MIN } from '../net/limit.ts'
 import type { Messenger } from '../net/messenger.ts'
 import { awakeMs } from '../node/os/clock.ts'
-import { createAuthClient, createClientMessenger } from './client-messenger.ts'
+import {
+  type ClientIdentity,
+  createAuthClient,
+  createClientMessenger,
+  NEW_IDENTITY,
+} from './client-messenger.ts'
 import { type LegacyLogin, startLegacyLogin } from './legacy-login.ts'
 import { type MonAddress, monAddressesOf, type MonTarget } from './mon-target.ts'
 
@@ -28,6 +37,8 @@ interface LinkHost {
   /** A monitor has accepted the client. It knows nothing of what was sent to earlier monitors. */
   readonly onConnected: (monmap: MonMap) => void
   readonly onLost: (why: string) => void
+  /** A monitor has refused the earlier global id, so it could not recognize the unanswered requests. */
+  readonly onIdentityLost: (why: string) => void
   /** Every known monitor has refused the connection or the key. The hunt continues. */
   readonly onRefused: () => void
   readonly onMessage: (message: Message, tid: bigint) => void
@@ -42,6 +53,8 @@ interface Connection {
   readonly addr: EntityAddr
   /** If this is the second attempt, with msgr v1: why the first has failed. */
   readonly msgr2Failure: string | undefined
+  /** What the client has claimed, and after its login what it has got. */
+  readonly auth: { readonly claimed: ClientIdentity; granted: ClientIdentity }
   /** Over msgr v1, until the client has logged in. */
   login: LegacyLogin | undefined
   readonly dialledAtMs: number
@@ -61,6 +74,7 @@ const REDIAL_FRACTION = 0.1
 const REFUSAL = /ECONNREFUSED|^authentication refused|^the peer requires features|^not used/
 /** Failures after which the monitor may still be reached with msgr v1. */
 const NO_MSGR2 = /ECONNREFUSED|EHOSTUNREACH|^the host has not replied/
+const IS_LOGIN_REFUSED = /^authentication refused/
 const IS_LEGACY_PORT = /^peer speaks the legacy protocol/
 
 const nameOf = ({ addr }: MonAddress): string => printAddr(addr)
@@ -87,6 +101,10 @@ export class MonLink {
   /** During a hunt, the attempts. Afterwards `active`, and at times the probe of `checkSilence`. */
   private readonly connections = new Map<ConnectionId, Connection>()
   private active: Connection | undefined
+  /** During a hunt: the identity under which the unanswered requests were sent. */
+  private identityToKeep: ClientIdentity | undefined
+  /** The authentication of the connection that is being dialled. */
+  private authClient: AuthClient | undefined
   private monmap: MonMap | undefined
   private silenceTimeoutMs = 0
   private huntBeganMs = awakeMs()
@@ -98,7 +116,11 @@ export class MonLink {
   constructor(target: MonTarget, host: LinkHost) {
     this.target = target
     this.host = host
-    this.messenger = createClientMessenger(target, (event) => this.onEvent(event))
+    this.messenger = createClientMessenger(
+      target,
+      () => this.authClient,
+      (event) => this.onEvent(event),
+    )
     this.keepalives = setInterval(() => this.sendKeepalives(), target.link.keepaliveMs).unref()
     this.hunt()
   }
@@ -160,15 +182,23 @@ export class MonLink {
     this.nextRound = { atMs, timer: setTimeout(() => this.hunt(), delayMs) }
   }
 
-  private dial(monitor: MonAddress, addr = monitor.addr, msgr2Failure?: string): void {
+  private dial(
+    monitor: MonAddress,
+    addr = monitor.addr,
+    msgr2Failure?: string,
+    claimed = NEW_IDENTITY,
+  ): void {
     const { messenger, target } = this
-    const login = isLegacy(addr) ? startLegacyLogin(target.entityName, createAuthClient(target)) : undefined
+    const auth = { claimed, granted: NEW_IDENTITY }
+    const client = createAuthClient(target, claimed, (identity) => (auth.granted = identity))
+    this.authClient = client
+    const login = isLegacy(addr) ? startLegacyLogin(target.entityName, claimed.globalId, client) : undefined
     const id =
       login === undefined
         ? messenger.connectTo({ type: ENTITY_TYPE.mon, addrs: [addr] })
         : messenger.connectToLegacyMon(addr)
     const times = { dialledAtMs: awakeMs(), lastReceivedMs: undefined, silentMs: 0 }
-    this.connections.set(id, { id, monitor, addr, msgr2Failure, login, ...times })
+    this.connections.set(id, { id, monitor, addr, msgr2Failure, auth, login, ...times })
     // The probe of `checkSilence` needs no monmap.
     if (this.active === undefined)
       messenger.send(id, encodeMessage(login?.request ?? { _tag: 'MMonGetMap' }, { tid: 0n }))
@@ -230,14 +260,20 @@ export class MonLink {
   }
 
   private onClosed(connection: Connection, reason: string): void {
-    const { id, monitor, msgr2Failure } = connection
-    const wasConnected = this.active !== undefined
+    const { id, monitor, msgr2Failure, auth } = connection
+    const { active } = this
+    const wasConnected = active !== undefined
     this.connections.delete(id)
     const alternative = this.legacyAlternative(connection, reason)
     if (alternative !== undefined) return void this.dial(monitor, alternative, reason)
     if (wasConnected) {
       this.keepOnly(undefined)
       this.huntBeganMs = awakeMs()
+      this.identityToKeep = this.host.bytesInFlight() > 0 ? active.auth.granted : undefined
+    } else if (auth.claimed === this.identityToKeep && IS_LOGIN_REFUSED.test(reason)) {
+      // The ticket's key has been rotated out, or the cluster was restored.
+      this.identityToKeep = undefined
+      this.host.onIdentityLost(reason)
     }
     this.failures.set(nameOf(monitor), NO_MSGR2.test(reason) ? (msgr2Failure ?? reason) : reason)
     this.huntWithin(this.backoffMs())
@@ -291,6 +327,11 @@ export class MonLink {
     if (this.active !== undefined) return
     const why = this.whyUnsuitable(connection.addr)
     if (why !== undefined) return void this.messenger.close(connection.id, `not used: ${why}`)
+    if (this.identityToKeep !== undefined && connection.auth.claimed !== this.identityToKeep) {
+      this.connections.delete(connection.id)
+      this.messenger.close(connection.id, 'the client claims its earlier global id')
+      return void this.dial(connection.monitor, connection.addr, undefined, this.identityToKeep)
+    }
     this.keepOnly(connection)
     // A login takes several round trips, so its duration is a generous timeout for one.
     this.silenceTimeoutMs = Math.max(this.target.link.silenceTimeoutMs, awakeMs() - connection.dialledAtMs)

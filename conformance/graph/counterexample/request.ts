@@ -13,7 +13,6 @@ import {
   formatValue,
   type TlaState,
 } from '../../tlc/tla-value.ts'
-import { withNonce } from '../../../src/codec/type/entity-addr.ts'
 import type { SimulatedClient } from '../../../tools/harness/simulated/simulated-client.ts'
 import { adminPeer } from '../../../tools/harness/simulated/simulated-peer.ts'
 import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
@@ -62,9 +61,7 @@ export const REQUEST: Adapter = {
     quorum.ask(0, { prefix: 'auth add', entity: 'client.x' })
     const copies = new Map<number, readonly SimulatedClient[]>()
     const arrive = (request: number, rank: number): void => {
-      const client = quorum.client(rank, {
-        addrs: adminPeer(0).addrs.map((addr) => withNonce(addr, 1 + request)),
-      })
+      const client = quorum.client(rank, adminPeer(1 + request))
       for (const fields of COMMANDS) client.command(fields)
       copies.set(request, [...(copies.get(request) ?? []), client])
       quorum.wait(20)

@@ -7,7 +7,7 @@ import { specGraph } from '../spec-graph.ts'
 export interface RequestModel {
   readonly monitors: readonly string[]
   readonly requests: readonly string[]
-  /** A client is recognized by its nonce, and a daemon by its global id. Each request has its own process, with the same name and tid. */
+  /** Each request has its own process, with the same name, nonce and tid. Only the global ids differ. */
   readonly sender: 'client' | 'daemon'
   readonly bounds: {
     /** 1, or at least MaxVersion. */

@@ -34,7 +34,8 @@ const PEER_RANK = 1
 const peerOf = (sender: RequestModel['sender'], number: number): Peer => {
   const admin = adminPeer(1 + number)
   const identity = expectDefined(admin.identity, 'an identity')
-  if (sender === 'client') return { ...admin, addrs: admin.addrs.map((addr) => withNonce(addr, 1 + number)) }
+  // Forked processes have the same nonce.
+  if (sender === 'client') return { ...admin, addrs: admin.addrs.map((addr) => withNonce(addr, 1)) }
   const type = ENTITY_TYPE.mgr
   return {
     ...admin,

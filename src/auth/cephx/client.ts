@@ -283,3 +283,22 @@ export const authorizerNoneClient = (
       w.u64(globalId)
     }),
   )
+
+/** Returns `client`, changed so that it passes the result of a successful handshake to `onDone`. */
+export const observed = (
+  client: AuthClient,
+  onDone: (secrets: AuthSecrets & Partial<EntitySecrets>) => void,
+): AuthClient => ({
+  ...client,
+  fallback: client.fallback && observed(client.fallback, onDone),
+  more: (payload) =>
+    E.map((round: { readonly payload: Buffer; readonly next: AuthClient }) => ({
+      ...round,
+      next: observed(round.next, onDone),
+    }))(client.more(payload)),
+  done: (frame) => {
+    const secrets = client.done(frame)
+    if (E.isRight(secrets)) onDone(secrets.right)
+    return secrets
+  },
+})

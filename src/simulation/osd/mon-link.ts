@@ -8,7 +8,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { randomBytes, randomInt } from 'node:crypto'
 import type { SecretLookup } from '../../auth/cephx/authorizer.ts'
-import { authorizerClient, entityClient } from '../../auth/cephx/client.ts'
+import { authorizerClient, entityClient, observed } from '../../auth/cephx/client.ts'
 import { type AuthClient, CON_MODE } from '../../auth/contract.ts'
 import { decodeResponseHeader } from '../../auth/cephx/protocol.ts'
 import { readSealedBlob, USAGE } from '../../auth/crypto.ts'
@@ -262,26 +262,12 @@ export class MonLink {
     const oldTicket = this.tickets.get(ENTITY_TYPE.auth)
     const credentials = { entityName, key, globalId, oldTicket, wantedServices: services }
     const modes = this.options.usesCrcMode === true ? [CON_MODE.crc] : [CON_MODE.secure, CON_MODE.crc]
-    const first = entityClient(credentials, modes, randomBytes(ENTROPY_BYTES))
-    return {
-      ...first,
-      more: (payload) =>
-        E.map(({ payload: proof, next }: { payload: Buffer; next: typeof first }) => ({
-          payload: proof,
-          next: {
-            ...next,
-            done: (frame: Parameters<typeof next.done>[0]) => {
-              const secrets = next.done(frame)
-              if (E.isRight(secrets) && attempt !== undefined) {
-                this.globalId = secrets.right.globalId
-                this.tickets = secrets.right.tickets
-                this.onAuthenticated(attempt)
-              }
-              return secrets
-            },
-          },
-        }))(first.more(payload)),
-    }
+    return observed(entityClient(credentials, modes, randomBytes(ENTROPY_BYTES)), (secrets) => {
+      if (attempt === undefined) return
+      this.globalId = secrets.globalId
+      this.tickets = secrets.tickets ?? new Map()
+      this.onAuthenticated(attempt)
+    })
   }
 
   private authorizer(service: number): AuthClient | undefined {

@@ -4,6 +4,7 @@ import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { createConnection, createServer, type Socket } from 'node:net'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { cephCommand } from '../../../src/client/ceph-command.ts'
 import { findFreePortBase } from '../../../src/launch/cluster-location.ts'
 import { type Cluster, connect, startCluster } from '../../../src/library/monclave.ts'
@@ -72,7 +73,8 @@ describe('a client behind a faulty link', () => {
 
   before(async () => {
     portBase = await findFreePortBase(2)
-    const options = { public_bind_addr: `v2:127.0.0.1:${portBase + 2}` }
+    const shortTickets = { auth_mon_ticket_ttl: '1', mon_tick_interval: '1' }
+    const options = { public_bind_addr: `v2:127.0.0.1:${portBase + 2}`, ...shortTickets }
     const starting = startCluster({ monitors: 1, folder: directory, portBase, options })
     // The link takes the address in the monmap, once the start has found that port free.
     await until(() => existsSync(join(directory, 'monmap')), 'the monmap')
@@ -95,6 +97,25 @@ describe('a client behind a faulty link', () => {
     let lost = 0
     breaks = () => lost === 0 && [...sockets].at(-1)!.bytesWritten > input.length && ++lost > 0
     assert.deepEqual([await run('osd', 'create'), lost, await run('osd', 'ls')], ['0', 1, '0'])
+  })
+
+  it('does not repeat a write whose reply is lost, if it cannot keep its global id', async () => {
+    await using client = await connect({ conf: cluster.conf })
+    const keysVersion = async (): Promise<number> =>
+      (JSON.parse((await client.commandBytes('report')).toString()) as { auth: { last_committed: number } })
+        .auth.last_committed
+    // The monitors keep three keys for tickets, so after four rotations none can read that of the client.
+    const first = await keysVersion()
+    while ((await keysVersion()) < first + 4) await sleep(200)
+    const socket = [...sockets].at(-1)!
+    const input = Buffer.alloc(10_000)
+    const sentBytes = socket.bytesWritten + input.length
+    breaks = () => !socket.destroyed && socket.bytesWritten > sentBytes
+    await assert.rejects(
+      client.commandBytes('osd create', {}, input),
+      /the request may have been executed; the client cannot repeat it under its earlier global id/,
+    )
+    assert.deepEqual(JSON.parse((await client.commandBytes('osd ls', { format: 'json' })).toString()), [0, 1])
   })
 
   it('completes a request that takes longer than the timeout of keepalives', async () => {

@@ -53,7 +53,7 @@ describe('the replay of a leader', () => {
   it('names the first step that an option changes, and continues with the next file', () => {
     const result = replayed(files, { options: new Map([['mon_config_key_max_entry_size', '11']]) })
     const number = stepOf('config-key set')
-    assert.match(told(result).join('\n'), new RegExp(`^${number} differs in its state, .*messages[^\\n]*$`))
+    assert.match(told(result).join('\n'), new RegExp(`^${number} differs in its writes$`))
     assert.notEqual(result.hash.replayed, result.hash.recorded)
     assert.equal(result.stepCount - result.replayedCount, STEPS_PER_FILE - 1 - (number % STEPS_PER_FILE))
   })

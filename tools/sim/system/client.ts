@@ -98,7 +98,6 @@ export class Client {
   private credentials: EntityCredentials
   private tid = 0n
 
-  /** `nonce` tells monitors that a repeated request comes from the same client. */
   constructor(around: MonitorEnvironment, entityName: EntityName, key: CryptoKey, nonce: number) {
     const { loop, network, random } = around
     const process = new Process(loop, new SimulatedMachine(CLIENT_MACHINE, 1, loop.now))

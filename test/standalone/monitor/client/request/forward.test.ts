@@ -102,14 +102,13 @@ describe('a write that a peon of Ceph sends again without a name', () => {
     assert.equal(read(GET), 'old')
   })
 
-  it('gets no remembered reply, which only the same name gets, even among keys with the same capabilities', () => {
+  it('runs each time that it comes with a name, because such a peon omits the global id', () => {
     const { quorum, forward, read } = clusterWith(KEYS)
     assert.equal(resultOf(forward(A, WRITE)), 0)
     quorum.ask(LEADER, { prefix: 'config-key set', key: 'k', val: 'newer' })
     assert.ok(isRedirect(forward(NAMELESS, WRITE)))
-    assert.equal(resultOf(forward(A, WRITE)), 0)
     assert.equal(read(GET), 'newer')
-    assert.equal(resultOf(forward({ ...A, name: 'client.b' }, WRITE)), 0)
+    assert.equal(resultOf(forward(A, WRITE)), 0)
     assert.equal(read(GET), 'old')
   })
 

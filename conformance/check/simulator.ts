@@ -1,6 +1,6 @@
 /** The checks of `make check` that run the fault simulator, with fixed seeds. */
 import { runWithFaults } from '../../tools/sim/fault-run.ts'
-import { FIVE_MONITOR_RUNS } from '../../tools/sim/five-monitors.ts'
+import { FIXED_RUNS } from '../../tools/sim/fixed-runs.ts'
 import { cellOf } from '../../tools/sim/sweep/cell.ts'
 import { outcomeOf, problemsOf } from '../../tools/sim/sweep/outcome.ts'
 import type { Check, CheckResult } from './contract.ts'
@@ -12,7 +12,7 @@ const group = {
 
 const simulate = async (): Promise<CheckResult> => {
   let replies = 0
-  for (const { kind, world, rounds } of FIVE_MONITOR_RUNS) {
+  for (const { kind, world, rounds } of FIXED_RUNS) {
     const summary = `"${kind}" fails with seed ${world.simulation.seed}`
     try {
       const run = await runWithFaults(world, rounds)
@@ -22,7 +22,7 @@ const simulate = async (): Promise<CheckResult> => {
       return { summary, failure: error instanceof Error ? error.message : String(error) }
     }
   }
-  return { summary: `${FIVE_MONITOR_RUNS.length} runs, ${replies.toLocaleString('en')} replies` }
+  return { summary: `${FIXED_RUNS.length} runs, ${replies.toLocaleString('en')} replies` }
 }
 
 export const SIMULATOR_CHECK: Check = {

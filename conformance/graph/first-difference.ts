@@ -35,7 +35,7 @@ type Move<World> = readonly [action: string, text: string, world: World]
 const FIELDS_SHOWN_MAX = 5
 const FRAMES_SHOWN_MAX = 4
 /** The number of states that the walks visit in each model, and the length at which a walk ends. */
-const WALKED_STATES = 1500
+const WALKED_STATES = 1000
 const WALK_STEPS_MAX = 200
 
 const pathTo = (text: string, predecessors: Predecessors): Path => {

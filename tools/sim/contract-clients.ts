@@ -90,7 +90,7 @@ export class ContractClients {
     for (const client of this.clients) {
       const ended = client.poll()
       if (ended !== undefined && !(isRead(ended.fields) && this.leases.hasOutlasted(ended.mon, ended.fromMs)))
-        this.history.push(ended)
+        this.history.push({ ...ended, isEvicted: this.cluster.isEvicted(Number.parseInt(ended.outcome, 10)) })
     }
     return this.clients.every(({ isIdle }) => isIdle)
   }

@@ -43,6 +43,8 @@ const OTHERS = [
   'too many bytes are not written yet',
   'a session with a peer monitor is reset',
   'a manager starts with its keys',
+  'a repeated request finds its reply evicted',
+  'several sets of evicted requests exist',
   'a read misses the cache',
   'a read blocks the process',
   'the block cache is full',
@@ -84,6 +86,7 @@ export class Coverage {
         if (state.waiters.size + state.routed.size >= requestsMax) this.reach('too many requests wait')
         if (state.sync.requester?.mode === 'applying')
           this.reach('a copy applies its values in several writes')
+        if (state.replies.evicted.size > 1) this.reach('several sets of evicted requests exist')
         if (event._tag === 'RemoteReset') this.reach('a session with a peer monitor is reset')
         for (const effect of effects)
           if (effect._tag === 'Log' && effect.mark !== undefined) this.reach(effect.mark)

@@ -22,6 +22,7 @@ import { LargeWrites } from './large-writes.ts'
 import { Manager } from './manager.ts'
 import { PatientClients } from './patient-clients.ts'
 import { Rules } from './rule/rules.ts'
+import { Subscribers } from './subscribers.ts'
 import type { Fields, Session } from './system/client.ts'
 import { Cluster } from './system/cluster.ts'
 import { mkfs } from './system/keys.ts'
@@ -61,6 +62,7 @@ export class FaultRun {
   readonly contract: ContractClients | undefined
   readonly large: LargeWrites
   private readonly manager: Manager | undefined
+  private readonly subscribers: Subscribers | undefined
   private nextKey = 1
   replies = 0
 
@@ -75,6 +77,8 @@ export class FaultRun {
     this.patient = new PatientClients(cluster, this.random, this.rules.leases)
     this.large = new LargeWrites(cluster, this.random)
     if (world.hasManager === true) this.manager = new Manager(cluster, new Random(simulation.seed * 389))
+    if (world.hasSubscribers === true)
+      this.subscribers = new Subscribers(cluster, new Random(simulation.seed * 521), world)
     this.contract =
       workload && new ContractClients(cluster, new Random(simulation.seed * 613), this.rules.leases, workload)
     this.watch(cluster.coverage.watcher(cluster.limits.unwrittenBytesMax))
@@ -220,6 +224,7 @@ export class FaultRun {
     this.patient.check()
     await this.contract?.check(`sim-${this.world.simulation.seed}`)
     for (const mon of this.members) mon.inspect(() => this.checkStore(mon))
+    await this.subscribers?.check(this)
   }
 
   /** Commands that were waiting may still add and move monitors, which are then started. */
@@ -278,6 +283,7 @@ export class FaultRun {
       this.patient.turn()
       this.contract?.turn()
       this.manager?.turn()
+      this.subscribers?.turn()
       this.collect()
     }
   }
@@ -323,7 +329,7 @@ export class FaultRun {
     this.writes = this.writes.filter(({ session, tid, key }) => {
       const reply = session.replyTo(tid)
       if (reply === undefined) return session.closed === undefined
-      assert.equal(reply.result, 0, reply.text)
+      this.cluster.assertExecuted(reply)
       this.acknowledged.push({ key, atMs: this.cluster.now })
       this.replies++
       return false

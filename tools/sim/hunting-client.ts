@@ -2,7 +2,6 @@
  * A client that writes twice per second and finds its monitor as librados does: it connects to three at once, keeps the first that
  * authenticates it, and stays there until the connection is closed.
  */
-import assert from 'node:assert/strict'
 import { PAUSE_MS } from './sweep/waits.ts'
 import type { Client, Session } from './system/client.ts'
 import type { Cluster } from './system/cluster.ts'
@@ -37,7 +36,7 @@ export class HuntingClient {
     if (isDue || isNewSession) this.session?.setKey('hunting', String(write.fromMs), write.tid)
     const reply = this.session?.replyTo(write.tid)
     if (reply === undefined) return
-    assert.equal(reply.result, 0, reply.text)
+    this.cluster.assertExecuted(reply)
     write.toMs = now
   }
 

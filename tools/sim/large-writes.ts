@@ -65,7 +65,8 @@ export class LargeWrites {
       const reply = session.replyTo(tid)
       // These clients send no keepalives, so their sockets stay open when a monitor's machine loses power.
       if (reply === undefined) return session.closed === undefined && session.mon.process === process
-      assert.equal(reply.result, fits ? 0 : -ERRNO.EFBIG, `config-key set ${key}: ${reply.text}`)
+      if (fits) this.cluster.assertExecuted(reply)
+      else assert.equal(reply.result, -ERRNO.EFBIG, `config-key set ${key}: ${reply.text}`)
       if (fits) this.acknowledged.add(key)
       return false
     })

@@ -1,8 +1,6 @@
 /**
  * Each seed makes some limits very small, so that a run of seconds reaches situations that production reaches once a year. A randomly
  * chosen limit is raised until the relations of src/node/limits.ts hold.
- *
- * The reply cache is not shrunk, because once it overflows, a repeated write may take effect twice.
  */
 import { violatedConstraint, LIMITS, type Limits } from '../../src/node/limits.ts'
 import type { Random } from '../harness/random.ts'
@@ -54,7 +52,32 @@ const KNOBS: readonly Knob[] = [
   knob('store', 'groupBytesMax', KIB / 4, 64 * KIB),
   knob('monitor', 'keysBytesMax', KIB / 4, 4 * KIB),
   [(limits, unwrittenBytesMax) => ({ ...limits, unwrittenBytesMax }), KIB, 64 * KIB],
+  knob('monitor', 'repliesMax', 1, 64),
+  knob('monitor', 'evictedSetBytes', 8, KIB),
+  knob('monitor', 'stepItemsMax', 1, 16),
 ]
+
+/** Ceph's timers, each with values on both sides of its default. Units: seconds, or a factor. */
+const TIMERS: Readonly<Record<string, readonly string[]>> = {
+  mon_lease: ['2', '10'],
+  mon_lease_ack_timeout_factor: ['1.5', '4'],
+  mon_accept_timeout_factor: ['1.5', '4'],
+  mon_election_timeout: ['3', '10'],
+  mon_probe_timeout: ['1', '5'],
+  mon_tick_interval: ['1', '10'],
+  paxos_propose_interval: ['0.1', '2'],
+  paxos_min_wait: ['0.001', '0.2'],
+  mon_timecheck_interval: ['2', '600'],
+  mon_scrub_interval: ['5', '30'],
+}
+
+/** Options that set each timer with this chance. */
+export const drawTimers = (random: Random, chance: number): Readonly<Record<string, string>> =>
+  Object.fromEntries(
+    Object.entries(TIMERS)
+      .filter(() => random.chance(chance))
+      .map(([name, values]) => [name, random.pick(values)]),
+  )
 
 /** Each limit is made small with this chance. A batch gets at least `batchBytesMin`. */
 export const drawLimits = (random: Random, chance: number, batchBytesMin = 0): Limits => {

@@ -100,7 +100,7 @@ export class PatientClients {
     if (sent === undefined) this.send(client, request)
     else if (reply !== undefined) {
       const value = op === 'write' ? request.value : reply.result === 0 ? reply.data.toString() : null
-      if (op === 'write') assert.equal(reply.result, 0, reply.text)
+      if (op === 'write') this.cluster.assertExecuted(reply)
       if (op === 'write' || !this.leases.hasOutlasted(sent.session.mon.index, sent.atMs))
         this.history.push(lineOf(request, value, now))
       patient.request = undefined

@@ -9,7 +9,7 @@ import { ALL_TOPICS, type Fields, OPTIONS, usesOsdmap } from '../harness/contrac
 import type { Workload } from './contract-clients.ts'
 import type { FaultName } from './fault.ts'
 import { LARGE_OPTIONS } from './large-writes.ts'
-import { drawLimits } from './limits.ts'
+import { drawLimits, drawTimers } from './limits.ts'
 import { stretchSetup } from './stretch-setup.ts'
 import type { ClusterOptions } from './system/options.ts'
 import { lasting, second } from './lasting-world.ts'
@@ -23,6 +23,8 @@ export interface World {
   readonly workload?: Workload
   /** Whether a manager checks the order of its messages; see manager.ts. */
   readonly hasManager?: boolean
+  /** Whether subscribers compare their copies with a new subscription at the end; see subscribers.ts. */
+  readonly hasSubscribers?: boolean
   /** Commands for the whole quorum, before the first fault. */
   readonly setup?: readonly Fields[]
   /** After the last round only a majority is healed, and it must serve. */
@@ -214,16 +216,21 @@ export const worldOf = (kind: WorldKind, seed: number): World => {
   const maps = random.pick(MAPS_PER_MESSAGE)
   // Faults follow each other within seconds, so the default would leave most of them to the longest timeout.
   const stalls = { monclave_probation_max: random.pick(['1', '3', '10']) }
+  const timers = drawTimers(random, random.pick([0, 0.3, 0.7]))
   const { simulation } = world
   return {
     ...world,
+    hasSubscribers: WITH_SUBSCRIBERS.includes(kind),
     simulation: {
       ...simulation,
       limits,
-      options: { ...LARGE_OPTIONS, ...maps, ...stalls, ...simulation.options },
+      options: { ...LARGE_OPTIONS, ...maps, ...stalls, ...timers, ...simulation.options },
     },
   }
 }
+
+/** These have one history of the store, so no copy goes back. */
+const WITH_SUBSCRIBERS: readonly WorldKind[] = ['plain', 'copy', 'cold', 'monmap', 'large', 'all', 'live']
 
 /** The limits of a subscription to the osdmap are options. */
 const MAPS_PER_MESSAGE: readonly Readonly<Record<string, string>>[] = [

@@ -32,7 +32,13 @@ const WORLDS: Readonly<Record<WorldKind, Runs>> = {
   monmap: { seeds: 3, reaches: ['a rank changes'] },
   cold: {
     seeds: 1,
-    reaches: ['a read misses the cache', 'a read blocks the process', 'a manager starts with its keys'],
+    reaches: [
+      'a read misses the cache',
+      'a read blocks the process',
+      'a manager starts with its keys',
+      'a repeated request finds its reply evicted',
+      'several sets of evicted requests exist',
+    ],
   },
   overlap: { seeds: 2, rounds: 6, reaches: ['a session with a peer monitor is reset'] },
   slow: { seeds: 1, reaches: [] },

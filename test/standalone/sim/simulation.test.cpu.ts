@@ -1,10 +1,10 @@
 /** The runs of the simulator in `make check`, as tests: for `make ci`, which runs them at low priority, and for `make mutants`. */
 import assert from 'node:assert/strict'
 import { runWithFaults } from '../../../tools/sim/fault-run.ts'
-import { FIVE_MONITOR_RUNS } from '../../../tools/sim/five-monitors.ts'
+import { FIXED_RUNS } from '../../../tools/sim/fixed-runs.ts'
 
-for (const { kind, world, rounds } of FIVE_MONITOR_RUNS)
-  describe(`five monitors under the faults of the world "${kind}"`, function () {
+for (const { kind, world, rounds } of FIXED_RUNS)
+  describe(`monitors under the faults of the world "${kind}"`, function () {
     this.timeout(0) // Bounded by steps, however busy the machine is.
     it(`keep every promise with seed ${world.simulation.seed}`, async () => {
       const { replies } = await runWithFaults(world, rounds)

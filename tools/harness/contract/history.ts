@@ -36,7 +36,7 @@ export const violationIn = (
     for (const operation of candidates) {
       if (++tries > TRIES_MAX) return false
       const [next, [expected = '']] = execute(monitor, [operation.fields])
-      if (expected === operation.outcome) {
+      if (expected === operation.outcome || operation.isEvicted === true) {
         order.push(operation)
         if (
           search(

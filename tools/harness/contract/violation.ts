@@ -8,6 +8,8 @@ export interface Operation {
   readonly toMs: number
   readonly outcome: string
   readonly sends?: number
+  /** The reply says only that the write was executed, so any outcome fits. */
+  readonly isEvicted?: boolean
 }
 
 export interface Violation {

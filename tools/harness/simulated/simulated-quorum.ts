@@ -104,7 +104,7 @@ export class SimulatedQuorum extends SimulatedNetwork {
       {
         handle: (event) => this.handle(mon, jobs, event),
         advance: (job, isOver) => this.onSlice(mon, () => jobs.advance(job, isOver)),
-        defer: (run) => this.afterInLife(mon, 0.1, run),
+        defer: (run) => this.afterInLife(mon, this.settings.deferMs ?? 0.1, run),
       },
       (event, run) => {
         this.onMiss(mon, event)
@@ -257,12 +257,10 @@ export class SimulatedQuorum extends SimulatedNetwork {
   ): MonitorState {
     const options = { ...this.settings.options, ...mon.options }
     const clocks = mon.machine?.startOfClocks(this.now) ?? { startedMs: this.now }
-    return monitorOf(mon.name, mon.index, store, {
-      ...this.settings,
-      options,
-      movedTo: mon.movedTo,
-      ...clocks,
-    })
+    const own = { options, movedTo: mon.movedTo, ...clocks }
+    const state = monitorOf(mon.name, mon.index, store, { ...this.settings, ...own })
+    const { limits } = this.settings
+    return limits === undefined ? state : { ...state, config: { ...state.config, limits } }
   }
 
   private run(mon: SimulatedMon, effect: MonitorEffect): void {

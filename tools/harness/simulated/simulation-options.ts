@@ -1,4 +1,5 @@
 import type { MonMap } from '../../../src/map/mon-map/mon-map.ts'
+import type { MonitorLimits } from '../../../src/monitor/core/limits.ts'
 import type { StoreView } from '../../../src/store/view.ts'
 
 /** Options of a simulated quorum; its seed decides everything else. */
@@ -14,8 +15,12 @@ export interface SimulationOptions {
   /** What mkfs has left, in place of a store with only a monmap. */
   readonly firstStore?: StoreView
   readonly options?: Readonly<Record<string, string>>
+  /** Those of production when left out. */
+  readonly limits?: MonitorLimits
   /** The longest write of each monitor's disk; drawn from the seed when left out. */
   readonly writeMsMax?: readonly number[]
+  /** How long work waits that a step has left to the scheduler. */
+  readonly deferMs?: number
   /** Fraction of the store reads that have to wait for the disk. */
   readonly missChance?: number
   /** Monitors whose addresses are in everyone's `mon_host`; none when left out. */

@@ -9,6 +9,7 @@ import { UTIME_ZERO } from '../../../src/codec/type/utime.ts'
 import { initialMonMap, monInfo } from '../../../src/map/mon-map/edit.ts'
 import type { Stamp } from '../../../src/monitor/core/event.ts'
 import { LIMITS, type Limits } from '../../../src/node/limits.ts'
+import { ERRNO } from '../../../src/service/errno.ts'
 import type { StoreView } from '../../../src/store/view.ts'
 import { Random } from '../../harness/random.ts'
 import { FSID } from '../../harness/service/context.ts'
@@ -135,7 +136,19 @@ export class Cluster implements MonitorEnvironment {
       .sort((a, b) => b.state.quorum.epoch - a.state.quorum.epoch)[0]
   }
 
-  /** Sends a command to a monitor, again on each new connection, and waits for the reply. */
+  /** Whether this result says that a write was executed, and that its reply was evicted. Only a shrunk reply cache overflows in a run. */
+  isEvicted(result: number): boolean {
+    const isEvicted = result === -ERRNO.ESTALE && this.limits.monitor.repliesMax !== undefined
+    if (isEvicted) this.coverage.reach('a repeated request finds its reply evicted')
+    return isEvicted
+  }
+
+  /** For a write that cannot fail. */
+  assertExecuted({ result, text }: CommandReply): void {
+    if (!this.isEvicted(result)) assert.equal(result, 0, text)
+  }
+
+  /** Sends a command to a monitor, again on each new connection, and waits for the reply. If that was evicted, runs the command again. */
   async ask(mon: Monitor, fields: Fields, ms = 60_000): Promise<CommandReply> {
     const [tid, endMs] = [this.admin.newTid(), this.now + ms]
     for (;;) {
@@ -144,7 +157,8 @@ export class Cluster implements MonitorEnvironment {
       const isOver = (): boolean => session.closed !== undefined || session.replies.has(tid)
       await this.until(isOver, endMs - this.now, `a reply of mon.${mon.name} to ${JSON.stringify(fields)}`)
       const reply = session.replyTo(tid)
-      if (reply !== undefined) return reply
+      if (reply !== undefined)
+        return this.isEvicted(reply.result) ? this.ask(mon, fields, endMs - this.now) : reply
       assert.ok(this.now < endMs, `mon.${mon.name} closes each connection: ${String(session.closed)}`)
       await this.wait(RECONNECT_MS)
     }

@@ -1,4 +1,4 @@
-/** The runs of the simulator in `make check`: fixed seeds with five monitors. test/standalone/sim/ has more, and `make sim` runs new ones. */
+/** The runs of the simulator in `make check`: fixed seeds, most with five monitors. `make sim` runs new ones. */
 import { type World, type WorldKind, worldOf } from './world.ts'
 
 const MONITORS = 5
@@ -21,6 +21,8 @@ const RUNS: readonly (readonly [kind: WorldKind, seeds: number, rounds: number])
   ['all', 1, 8],
 ]
 
-export const FIVE_MONITOR_RUNS = RUNS.flatMap(([kind, seeds, rounds]) =>
-  worldsOf(kind, seeds).map((world) => ({ kind, world, rounds })),
-)
+export const FIXED_RUNS: readonly { kind: WorldKind; world: World; rounds: number }[] = [
+  ...RUNS.flatMap(([kind, seeds, rounds]) => worldsOf(kind, seeds).map((world) => ({ kind, world, rounds }))),
+  // Three monitors, a manager, a budget of one item for each step, and a reply cache that overflows.
+  { kind: 'cold', world: worldOf('cold', 5), rounds: 6 },
+]

@@ -156,6 +156,7 @@ const operations = table(
       'on self-managed snapshots, such as those of RBD',
       `${needText(POOL_OP_NEEDS.unmanagedSnap)}, or permission to write the pool's objects`,
     ],
+    ['create a pool', needText(POOL_OP_NEEDS.create)],
     ['any other', needText(POOL_OP_NEEDS.any)],
   ],
 )

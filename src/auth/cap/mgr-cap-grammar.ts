@@ -56,7 +56,7 @@ const grant = map(
 
 const cap = grantList(grant)
 
-const PLAIN_PROFILES: readonly string[] = ['read-only', 'read-write', 'crash', 'osd', 'mds']
+const PLAIN_PROFILES: readonly string[] = ['read-only', 'read-write', 'crash', 'osd', 'mds', 'rgw']
 const RBD_PROFILES: readonly string[] = ['rbd', 'rbd-read-only']
 const RBD_KEYS: readonly string[] = ['pool', 'namespace']
 

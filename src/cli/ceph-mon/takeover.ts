@@ -6,10 +6,15 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { join } from 'node:path'
+import { parseMonCap } from '../../auth/cap/mon-cap-grammar.ts'
+import { isKnownProfile } from '../../auth/cap/mon-cap-profile.ts'
+import { capsText } from '../../auth/entity-auth.ts'
+import { printEntityName } from '../../codec/type/entity-name.ts'
 import type { Logger } from '../../node/log/logger.ts'
 import { STORE } from '../../node/store/new-store.ts'
 import { openKv } from '../../node/store/open-kv.ts'
 import { trySystemCall } from '../../node/os/system-error.ts'
+import { authService, updateFromPaxos } from '../../service/auth/service.ts'
 import type { Disk } from '../../store/disk.ts'
 import { isForeignStore } from '../../store/foreign-layout.ts'
 import { orReadError } from '../../store/read-error.ts'
@@ -28,6 +33,32 @@ const readAll = async (disk: Disk, logger: Logger): Promise<undefined> => {
   }
 }
 
+/** A line for each profile of the stored keys that grants nothing here. A newer point release of Ceph may have added it. */
+export const unknownProfileLines = (store: StoreView): readonly string[] => {
+  const users = new Map<string, Set<string>>()
+  for (const { name, auth } of updateFromPaxos({ store }, authService.initial).keys.secrets.values()) {
+    const bytes = auth.caps.get('mon')
+    const cap = parseMonCap((bytes && capsText(bytes)) ?? '')
+    for (const { profile } of E.isRight(cap) ? cap.right.grants : [])
+      if (profile !== undefined && !isKnownProfile(profile))
+        users.getOrInsert(profile, new Set()).add(printEntityName(name))
+  }
+  return [...users].map(
+    ([profile, names]) =>
+      `WARNING: the monitor profile '${profile}' is unknown, and grants nothing to ${[...names].join(', ')};` +
+      ' if these keys need it, spell its grants out with `ceph auth caps`, or go back to ceph-mon',
+  )
+}
+
+const checkForeignStore = async (disk: Disk, logger: Logger): Promise<StartProblem | undefined> => {
+  const store = StoreView.over(disk)
+  const refusal = checkStore(store)
+  if (refusal !== undefined) return refusal
+  await readAll(disk, logger)
+  for (const line of unknownProfileLines(store)) logger.error(line)
+  return undefined
+}
+
 /** Returns why the monitor must not take over the store of the data directory; undefined if it may, or has done so before. */
 export const checkTakeover = async (directory: string, logger: Logger): Promise<StartProblem | undefined> => {
   const path = join(directory, STORE)
@@ -37,7 +68,7 @@ export const checkTakeover = async (directory: string, logger: Logger): Promise<
   if (E.isLeft(kv)) return openProblem(kv.left, directory)
   const { disk, close } = kv.right
   return orReadError(
-    async () => checkStore(StoreView.over(disk)) ?? (await readAll(disk, logger)),
+    () => checkForeignStore(disk, logger),
     ({ message }) => ({
       ...problem(`${message}\nthe store has not been changed: recreate this monitor, or restore a backup`),
       isCrash: true,

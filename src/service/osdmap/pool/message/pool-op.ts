@@ -69,8 +69,9 @@ const isUnmanagedOp = (op: number): boolean =>
  * Permissions that an operation needs. Operations on unmanaged snapshots can be granted per pool by a command cap; a client that
  * may write the pool's objects needs no other permission for them.
  */
-export const POOL_OP_NEEDS: Readonly<Record<'unmanagedSnap' | 'any', RequiredCap>> = {
+export const POOL_OP_NEEDS: Readonly<Record<'unmanagedSnap' | 'create' | 'any', RequiredCap>> = {
   unmanagedSnap: { service: 'osd', perms: 'w', command: 'osd pool op unmanaged-snap' },
+  create: { service: 'osd', perms: 'w', command: 'osd pool create' },
   any: { service: 'osd', perms: 'w' },
 }
 
@@ -80,7 +81,8 @@ const isAllowed = (
   m: MPoolOp,
   poolName: string | undefined,
 ): boolean => {
-  if (!isUnmanagedOp(m.op)) return isSessionCapable(session, POOL_OP_NEEDS.any)
+  if (!isUnmanagedOp(m.op))
+    return isSessionCapable(session, m.op === POOL_OP.CREATE ? POOL_OP_NEEDS.create : POOL_OP_NEEDS.any)
   const args = new Map(poolName === undefined ? [] : [['poolname', poolName]])
   if (isSessionCapable(session, POOL_OP_NEEDS.unmanagedSnap, args)) return true
   const { entityName } = session.identity

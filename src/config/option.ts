@@ -1,11 +1,10 @@
 /**
  * The schema of Ceph's options: names, types, defaults and limits, without descriptions. options.json contains the schema of 16.2.15, and
- * newer-options.json the changes of later releases. Both are captured from running monitors; see tools/capture/option-table.ts and
- * newer-options.ts.
+ * newer-options.json the changes of later releases. Those of 18.2.7 and 20.2.4 are captured from running monitors too; see
+ * tools/capture/newer-options.ts, which also says where the others come from.
  */
 import { expectDefined } from '../base/assert.ts'
 import { memoizeByValue } from '../base/memo.ts'
-import { RELEASE } from '../codec/type/release.ts'
 import changes from './newer-options.json' with { type: 'json' }
 import table from './options.json' with { type: 'json' }
 import { BACKUP_OPTIONS, MONCLAVE_OPTIONS } from './own-option.ts'
@@ -46,6 +45,8 @@ export interface Option {
 interface SchemaChange {
   readonly gone: readonly string[]
   readonly rows: readonly Option[]
+  /** What point releases after the captured one have added. */
+  readonly later?: readonly Option[]
 }
 
 /** Options that Ceph's monitor uses and Monclave ignores; test/standalone/config/inventory.test.ts checks the list. */
@@ -61,6 +62,7 @@ const SCHEMA_CHANGES = Object.entries(changes as Readonly<Record<string, SchemaC
     release: Number(release),
     gone: change.gone,
     rows: change.rows.map(withIgnoredNote),
+    later: change.later ?? [],
   }),
 )
 
@@ -87,39 +89,20 @@ export const OPTIONS: ReadonlyMap<string, Option> = new Map([
   ...OWN_OPTIONS,
 ])
 
-/**
- * Options of release 20 that were backported to release 19 in versions 19.2.1 to 19.2.7. Source: ceph doc/releases/squid.rst and the pull
- * requests that it links to.
- */
-const BACKPORTED_TO_SQUID: ReadonlySet<string> = new Set([
-  'mon_fsmap_prune_threshold',
-  'mon_down_added_grace',
-  'mon_stretch_max_bucket_weight_delta',
-  'mon_auth_allow_insecure_key',
-  'mon_auth_emergency_allowed_ciphers',
-])
-
-/** Returns the schema changes up to `release`. The changes of release 17 were not recorded: its options are nearly those of release 18. */
-const schemaChangesUpTo = (release: number): readonly SchemaChange[] => {
-  const recordedRelease = release === RELEASE.quincy ? RELEASE.reef : release
-  return SCHEMA_CHANGES.filter(({ release: since }) => since <= recordedRelease)
-}
-
 /** The options that exist in a cluster of `release`, as defined in that release. */
 export const optionsForRelease = memoizeByValue((release: number): ReadonlyMap<string, Option> => {
   const table = new Map(PACIFIC_OPTIONS)
-  for (const change of schemaChangesUpTo(release)) {
+  for (const change of SCHEMA_CHANGES.filter(({ release: since }) => since <= release)) {
     for (const name of change.gone) table.delete(name)
     for (const row of change.rows) table.set(row.name, row)
   }
-  if (release === RELEASE.squid)
-    for (const row of SCHEMA_CHANGES.flatMap((change) => change.rows).filter(({ name }) =>
-      BACKPORTED_TO_SQUID.has(name),
-    ))
-      table.set(row.name, row)
   for (const [name, option] of OWN_OPTIONS) table.set(name, option)
   return table
 })
+
+/** An option that only a later point release of `release` has, or that has more values there. Daemons may run such a version. */
+export const laterOption = (release: number, name: string): Option | undefined =>
+  SCHEMA_CHANGES.find((change) => change.release === release)?.later.find((row) => row.name === name)
 
 /** Looks up the option `name`, and asserts that it exists. */
 export const optionNamed = (name: string): Option =>

@@ -1,10 +1,11 @@
 /**
  * Writes src/config/newer-options.json: the changes of later releases to the table of options.json.
  *
- *   node tools/capture/newer-options.ts 18=reef.json 20=tentacle.json > src/config/newer-options.json
+ *   node tools/capture/newer-options.ts 17=quincy.json 18=reef.json 18=later.json … > src/config/newer-options.json
  *
- * Each file is the output of option-table.ts for a monitor of that release. The table in the repository comes from ceph-mon
- * 18.2.7 and 20.2.4 (Debian 18.2.7+ds and 20.2.4+ds).
+ * Each file is the output of option-table.ts for a monitor of that release. A second file of a release is of a later point release, and
+ * gives the list `later`. In the repository, 18 and 20 come from ceph-mon 18.2.7 and 20.2.4 (Debian 18.2.7+ds and 20.2.4+ds). No monitor of
+ * 17.2.9, 18.2.8, 19.2.9, 20.2.6 or 21.2.2 was run: their tables are those two, with the differences of Ceph's src/common/options/*.yaml.in.
  */
 import { readFileSync } from 'node:fs'
 import type { Option } from '../../src/config/option.ts'
@@ -17,12 +18,16 @@ const facts = ({ tags: _tags, seeAlso: _seeAlso, observed: _observed, ...row }: 
   JSON.stringify(row)
 
 let before = new Map(rowsOf('src/config/options.json').map((row) => [row.name, facts(row)]))
-const releases = process.argv.slice(2).map((argument) => {
-  const [release = '', path = ''] = argument.split('=')
-  const now = new Map(rowsOf(path).map((row) => [row.name, facts(row)]))
-  const rows = [...now].flatMap(([name, row]) => (before.get(name) === row ? [] : [row]))
+const releases = Map.groupBy(process.argv.slice(2), (argument) => argument.replace(/=.*/s, ''))
+const entries = [...releases].map(([release, files]) => {
+  const [rows = [], laterRows] = files.map((argument) => rowsOf(argument.slice(release.length + 1)))
+  const now = new Map(rows.map((row) => [row.name, facts(row)]))
+  const changed = [...now].flatMap(([name, row]) => (before.get(name) === row ? [] : [row]))
   const gone = [...before.keys()].filter((name) => !now.has(name))
   before = now
-  return `"${release}":{"gone":${JSON.stringify(gone)},"rows":[\n${rows.join(',\n')}\n]}`
+  const choices = new Map(rows.map(({ name, enumValues = [] }) => [name, enumValues.join()]))
+  const added = laterRows?.filter(({ name, enumValues = [] }) => choices.get(name) !== enumValues.join())
+  const later = added === undefined ? '' : `,"later":[\n${added.map(facts).join(',\n')}\n]`
+  return `"${release}":{"gone":${JSON.stringify(gone)},"rows":[\n${changed.join(',\n')}\n]${later}}`
 })
-process.stdout.write(`{\n${releases.join(',\n')}\n}\n`)
+process.stdout.write(`{\n${entries.join(',\n')}\n}\n`)

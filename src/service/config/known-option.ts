@@ -6,7 +6,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import { recordedResult } from '../../auth/entropy.ts'
 import { parseOptionValue } from '../../config/option-value.ts'
-import { optionsForRelease, type Option, type OptionValue } from '../../config/option.ts'
+import { laterOption, optionsForRelease, type Option, type OptionValue } from '../../config/option.ts'
 import {
   MODULE_OPTION_LEVELS,
   MODULE_OPTION_TYPES,
@@ -27,6 +27,7 @@ const NON_RUNTIME_FLAGS = 0x4 | 0x8 | 0x10
 
 /** The option called `name`, undefined when neither Ceph nor a module has one. */
 export const findOption = (context: Context, name: string): Option | undefined =>
+  laterOption(context.release, name) ??
   optionsForRelease(context.release).get(name) ??
   findModuleOption(context.committed.mgr.map.availableModules, name)
 

@@ -112,6 +112,6 @@ describe('an option’s value', () => {
       else assert.deepEqual(again.right, normalized.get(option.name) ?? value, option.name)
     }
     // These defaults of Ceph violate their own limits.
-    assert.deepEqual(refused, ['bdev_type', 'rgw_rados_pool_recovery_priority'])
+    assert.deepEqual(refused, ['bdev_type', 'rgw_rados_pool_recovery_priority', 'crimson_reactor_backend'])
   })
 })

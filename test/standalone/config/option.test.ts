@@ -5,6 +5,7 @@ import changes from '../../../src/config/newer-options.json' with { type: 'json'
 import { defaultValue } from '../../../src/config/option-value.ts'
 import { OPTIONS, type Option, optionsForRelease } from '../../../src/config/option.ts'
 import table from '../../../src/config/options.json' with { type: 'json' }
+import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
 
 const keyof = <K extends string>(...keys: readonly K[]): t.KeyofC<Record<K, null>> =>
   t.keyof(Object.fromEntries(keys.map((key) => [key, null])) as Record<K, null>)
@@ -61,18 +62,25 @@ describe('the tables of options', () => {
     assert.doesNotThrow(() => [...OPTIONS.values()].map(defaultValue))
   })
 
-  it('give release 17 the options of 18, and release 19 also those that its later versions added', () => {
-    const names = (release: number): readonly string[] => [...optionsForRelease(release).keys()]
-    assert.deepEqual(names(17), names(18))
-    assert.deepEqual(
-      names(19).filter((name) => !optionsForRelease(18).has(name)),
-      [
-        'mon_down_added_grace',
-        'mon_stretch_max_bucket_weight_delta',
-        'mon_auth_allow_insecure_key',
-        'mon_auth_emergency_allowed_ciphers',
-        'mon_fsmap_prune_threshold',
-      ],
+  it('give each release its own options', () => {
+    const releasesWith = (name: string): readonly number[] =>
+      [16, 17, 18, 19, 20, 21].filter((release) => optionsForRelease(release).has(name))
+    assert.deepEqual(releasesWith('mon_debug_no_require_quincy'), [17, 18])
+    assert.deepEqual(releasesWith('mon_fsmap_prune_threshold'), [19, 20, 21])
+    assert.deepEqual(releasesWith('mon_warn_on_colocated_monitors'), [21])
+  })
+
+  it('let `config set` take an option of a later point release', () => {
+    const quorum = new SimulatedQuorum({ size: 1, seed: 1, options: { monclave_release: 'tentacle' } })
+    quorum.startAll()
+    const option = { who: 'client.rgw', name: 'rgw_crypt_sse_algorithm' }
+    const codes = ['aes-256-gcm', 'rot13'].map(
+      (value) => quorum.ask(0, { prefix: 'config set', ...option, value }).code,
+    )
+    assert.deepEqual(codes, [0, -22])
+    assert.equal(
+      quorum.ask(0, { prefix: 'config get', who: option.who, key: option.name }).data,
+      'aes-256-gcm\n',
     )
   })
 

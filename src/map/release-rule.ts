@@ -2,8 +2,7 @@
  * The behaviours of maps and services that depend on the cluster's release, each with the first release that has it. The commands
  * and arguments of a release are marked in their definitions instead; see service/release-range.ts.
  *
- * `make differential` checks releases 16, 18 and 20 against Ceph. An entry is listed under 17 or 19 only if Ceph's source or
- * change log of that release is known to contain the behaviour.
+ * The entries were compared with the source of 17.2.9, 18.2.7, 19.2.9 and 20.2.6. `make differential` checks releases 16, 18 and 20.
  */
 import { RELEASE } from '../codec/type/release.ts'
 
@@ -15,8 +14,6 @@ export const SINCE = {
   trimsPastDownOsds: RELEASE.quincy,
   /** Pools have the flag `eio`. */
   poolEioFlag: RELEASE.quincy,
-  /** A pool name that begins with a dot needs confirmation. */
-  reservedPoolNames: RELEASE.quincy,
   /** OSDs and require_osd_release may be at most two releases behind. */
   osdReleaseWindow: RELEASE.quincy,
   /** The osdmap has the flag `noautoscale`. */
@@ -31,24 +28,42 @@ export const SINCE = {
   pendingKeys: RELEASE.quincy,
   /** `versions` omits the types of daemon that the cluster lacks. */
   versionsWithoutEmpty: RELEASE.quincy,
+  /** The error message for a CRUSH rule that is in use uses the word `rule`, not `ruleset`. */
+  ruleInUseText: RELEASE.quincy,
+  /** An autoscaled pool starts with one PG. */
+  autoscaledFromOnePg: RELEASE.quincy,
+  /** mon_max_pg_per_osd counts the OSDs and pools of one CRUSH rule. */
+  pgLimitByRule: RELEASE.quincy,
+  /** The mgrmap always has flags, and `mgr dump` shows them. */
+  mgrFlags: RELEASE.quincy,
+  /** `mgr module ls` prints a table. */
+  moduleTable: RELEASE.quincy,
+  /** `auth` commands print no status message on success. */
+  quietAuthCommands: RELEASE.quincy,
+  /** The cluster log reports the activation of the standby that replaces an unresponsive manager. */
+  loggedPromotion: RELEASE.quincy,
+  /** `config dump` does not indent sections. */
+  flatConfigDump: RELEASE.quincy,
+  /** When a CRUSH rule does not match the pool's type, the error message includes the rule. */
+  ruleTypeText: RELEASE.quincy,
+  /** The structured output of `health` ends with one line break. */
+  healthEndsLine: RELEASE.quincy,
+  /** `fs authorize` takes the flag `*`. */
+  starFsFlag: RELEASE.quincy,
 
   // Reef
+  /** A pool name that begins with a dot needs confirmation. */
+  reservedPoolNames: RELEASE.reef,
   /** Write access to a namespace or prefix of all pools allows unmanaged snapshots. */
   namespaceSnaps: RELEASE.reef,
-  /** MDS capabilities may combine all restrictions, and `fs authorize` takes the flag `*`. */
+  /** MDS capabilities may combine all restrictions. */
   combinedMdsCaps: RELEASE.reef,
   /** `fs set down false` does not change a file system that is already up. */
   upKeepsMaxMds: RELEASE.reef,
   /** `osd dump` shows read balance scores, upmap primaries and `allow_crimson`. */
   readBalance: RELEASE.reef,
-  /** The error message for a CRUSH rule that is in use uses the word `rule`, not `ruleset`. */
-  ruleInUseText: RELEASE.reef,
   /** A repeated `osd crush rename-bucket` makes no new epoch. */
   quietRepeatedRename: RELEASE.reef,
-  /** An autoscaled pool starts with one PG. */
-  autoscaledFromOnePg: RELEASE.reef,
-  /** mon_max_pg_per_osd counts the OSDs and pools of one CRUSH rule. */
-  pgLimitByRule: RELEASE.reef,
   /** `osd primary-temp` no longer accepts -1. */
   rmPrimaryTemp: RELEASE.reef,
   /** All commands have the same errors for a bad PG id. */
@@ -63,52 +78,40 @@ export const SINCE = {
   mdsMapExtras: RELEASE.reef,
   /** Failing an MDS that is behind on trimming or has an oversized cache needs confirmation. */
   confirmedMdsFail: RELEASE.reef,
-  /** The mgrmap always has flags, and `mgr dump` shows them. */
-  mgrFlags: RELEASE.reef,
-  /** `mgr module ls` prints a table. */
-  moduleTable: RELEASE.reef,
-  /** `auth` commands print no status message on success. */
-  quietAuthCommands: RELEASE.reef,
-  /** The cluster log reports the activation of the standby that replaces an unresponsive manager. */
-  loggedPromotion: RELEASE.reef,
   /** `mon feature set` reports a feature that is set already. */
   repeatedFeatureText: RELEASE.reef,
-  /** `config dump` does not indent sections. */
-  flatConfigDump: RELEASE.reef,
   /** The tiebreaker ignores election proposals from a site that is down. */
   tiebreakerIgnoresLostSite: RELEASE.reef,
-  /** When a CRUSH rule does not match the pool's type, the error message includes the rule. */
-  ruleTypeText: RELEASE.reef,
-  /** The structured output of `health` ends with one line break. */
-  healthEndsLine: RELEASE.reef,
 
-  // Squid
+  // Squid. The first six are also in 18.2.8, but release 18 is that of 18.2.7, which its monitors report.
+  /** `fs rm` warns of snapshot schedules. */
+  snapScheduleWarning: RELEASE.squid,
   /** `node ls` omits destroyed OSDs. */
   nodesWithoutDestroyed: RELEASE.squid,
   /** Degraded objects do not change STORED and MAX AVAIL in `df`. */
   unscaledPoolUsage: RELEASE.squid,
+  /** Always-on modules can be disabled by force. */
+  forceDisabledModules: RELEASE.squid,
+  /** In stretch mode, a health check reports monitors with an unknown location. */
+  monLocationCheck: RELEASE.squid,
+  /** Pools show `is_stretch_pool`. */
+  stretchPoolField: RELEASE.squid,
   /** `fs rename` needs a file system that is offline and refuses clients. */
   offlineFsRename: RELEASE.squid,
   /** The default MDS compat set has the incompat features `minor log segments` and `quiesce subvolumes`. */
   newerMdsFormats: RELEASE.squid,
   /** Read balance scores have a type. */
   readBalanceTypes: RELEASE.squid,
-  /** The devices below all `take` steps of a rule have shares of one total. */
-  jointRuleWeights: RELEASE.squid,
   /** CRUSH has multi-step retry rules, and erasure code profiles can select them. */
   msrRules: RELEASE.squid,
   /** Changing max_mds during a health warning needs confirmation. */
   confirmedMaxMds: RELEASE.squid,
   /** The FSMap has a birth time, and file systems a quiesce leader. */
   btimeAndQuiesce: RELEASE.squid,
-  /** Always-on modules can be disabled by force. */
-  forceDisabledModules: RELEASE.squid,
   /** `fs authorize` adds to existing capabilities. */
   mergedFsCaps: RELEASE.squid,
   /** `fs authorize` with the flag `*` lets the client write objects. */
   starWritesObjects: RELEASE.squid,
-  /** In stretch mode, a health check reports monitors with an unknown location. */
-  monLocationCheck: RELEASE.squid,
   /** The health check MON_NETSPLIT exists. */
   netsplitCheck: RELEASE.squid,
   /** The election strategy cannot be changed in stretch mode. */
@@ -119,12 +122,24 @@ export const SINCE = {
   cleanUpmapPrimaries: RELEASE.squid,
   /** The weights of two sites may differ by mon_stretch_max_bucket_weight_delta. */
   stretchWeightDelta: RELEASE.squid,
-  /** Pools show `is_stretch_pool`. */
-  stretchPoolField: RELEASE.squid,
+  /** Removing a snapshot does not increment the pool's snap_seq. */
+  snapRemovalKeepsSeq: RELEASE.squid,
+  /** Pools have the option `read_ratio`. */
+  readRatio: RELEASE.squid,
+  /** `auth caps` and `fs authorize` print the capabilities. */
+  printedCaps: RELEASE.squid,
+  /** `mon feature set` prints features without the name of their type. */
+  bareMonFeatures: RELEASE.squid,
+  /** The cluster log omits the failures and updates of muted health checks. */
+  mutedHealthUnlogged: RELEASE.squid,
+  /** The health checks for key types run even without a cipher policy. */
+  cipherChecks: RELEASE.squid,
+  /** Erasure code profiles store their numbers of failure domains. */
+  storedDomainCounts: RELEASE.squid,
 
   // Tentacle
-  /** Removing a snapshot does not increment the pool's snap_seq. */
-  snapRemovalKeepsSeq: RELEASE.tentacle,
+  /** The devices below all `take` steps of a rule have shares of one total. */
+  jointRuleWeights: RELEASE.tentacle,
   /** An erasure code profile has at most 127 chunks, and with the plugin isa at most 32 coding chunks. */
   shardLimits: RELEASE.tentacle,
   /** In a clay profile, `d` must be greater than `k`, so the profile needs at least two coding chunks. */
@@ -139,26 +154,16 @@ export const SINCE = {
   pgTempAgainstActing: RELEASE.tentacle,
   /** Pools show `nonprimary_shards`. */
   nonprimaryShardsField: RELEASE.tentacle,
-  /** Pools have the option `read_ratio`. */
-  readRatio: RELEASE.tentacle,
   /** The availability of pools is tracked. */
   poolAvailability: RELEASE.tentacle,
   /** Deleting an erasure-coded pool also removes its CRUSH rule, if no other pool uses the rule. */
   ruleRemovedWithPool: RELEASE.tentacle,
-  /** Erasure code profiles store their numbers of failure domains, and jerasure has a default technique. */
-  newerProfileDefaults: RELEASE.tentacle,
-  /** `fs rm` warns of snapshot schedules. */
-  snapScheduleWarning: RELEASE.tentacle,
   /** There is a map of NVMe-oF gateways. */
   nvmeofMap: RELEASE.tentacle,
-  /** `auth caps` and `fs authorize` print the capabilities. */
-  printedCaps: RELEASE.tentacle,
-  /** `mon feature set` prints features without the name of their type. */
-  bareMonFeatures: RELEASE.tentacle,
   /** `versions` omits NVMe-oF gateways, whose version is not that of the cluster. */
   versionsWithoutNvmeof: RELEASE.tentacle,
-  /** The cluster log omits the failures and updates of muted health checks. */
-  mutedHealthUnlogged: RELEASE.tentacle,
-  /** The health checks for key types run even without a cipher policy. */
-  cipherChecks: RELEASE.tentacle,
+  /** The plugin jerasure has a default technique of its own. */
+  jerasureDefaults: RELEASE.tentacle,
+  /** `mds fail` and `fs fail` look only at the warnings of the daemons that they fail. */
+  failedMdsOnly: RELEASE.tentacle,
 } as const

@@ -153,10 +153,6 @@ export const DIFFERENCES: readonly Intended[] = [
     pattern: /^after mgr-beacon: mgr dump .standbys: ours \[\].*, with managers down/,
   },
   {
-    file: 'service/mdsmap/risky-fail.ts',
-    pattern: /^(mds|fs) fail: code 0, Ceph -1: .*MDS_TRIM.*, release 18/,
-  },
-  {
     file: 'service/osdmap/stretch/advance-state.ts',
     pattern:
       /^after (boot: .*recovering_stretch_mode: ours 0|(?!boot|osd force).*recovering_stretch_mode: ours 1)/,

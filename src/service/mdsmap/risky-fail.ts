@@ -2,8 +2,6 @@
  * Guards against failing a daemon whose replacement would be slow, because the successor must first read a long journal or fill a large
  * cache.
  *
- * Differs (accepts): `mds fail` and `fs fail` need `--yes-i-really-mean-it` only if a daemon that they fail reports MDS_TRIM or
- * MDS_CACHE_OVERSIZED. Ceph 18 needs it if any MDS does.
  * Source: ceph src/mon/FSCommands.cc FailHandler, src/mon/MDSMonitor.cc MDSMonitor::filesystem_command.
  */
 import { SINCE } from '../../map/release-rule.ts'
@@ -22,7 +20,7 @@ export const riskyFailRefusal = (
 ): Outcome | undefined => {
   if (isConfirmed || release < SINCE.confirmedMdsFail) return undefined
   const { health } = committed.mdsmap
-  const isAtRisk = [...gids].some((gid) =>
+  const isAtRisk = [...(release < SINCE.failedMdsOnly ? health.keys() : gids)].some((gid) =>
     (health.get(gid) ?? []).some(({ type }) => RISKY_METRICS.has(type)),
   )
   return isAtRisk

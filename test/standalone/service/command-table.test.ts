@@ -112,6 +112,7 @@ describe('the command table', () => {
       'auth get-or-create-pending',
       'fs lsflags',
       'fs rename',
+      'mgr set',
       'osd pool force-remove-snap',
     ])
     assert.deepEqual(since(RELEASE.squid), [

@@ -54,7 +54,7 @@ const letterProblem = (flags: string): string | undefined => {
 // Ceph 16.
 const flagsProblem = (flags: string, release: number): string | undefined => {
   if (release >= SINCE.starWritesObjects) return letterProblem(flags)
-  if (flags === '*' && release >= SINCE.combinedMdsCaps) return undefined
+  if (flags === '*' && release >= SINCE.starFsFlag) return undefined
   if (flags !== 'r' && !flags.startsWith('rw')) return "Permission flags must start with 'r' or 'rw'."
   const unknown = /[^ps]/.exec(flags.slice(2))
   return unknown === null ? undefined : `Unknown permission flag '${unknown[0]}'.`

@@ -22,7 +22,7 @@ const BOOLEAN_VALUES: ReadonlyMap<string, boolean> = new Map([
 
 export const mgrSet = serviceCommand({
   service: 'mgr',
-  since: RELEASE.reef,
+  since: RELEASE.quincy,
   signature: 'mgr set name=var,type=CephChoices,strings=down name=val,type=CephString',
   help: 'set mgr parameter <var> to <val>',
   module: 'mgr',

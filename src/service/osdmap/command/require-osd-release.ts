@@ -96,8 +96,9 @@ const checkClusterReady = (context: Context, release: number, isConfirmed: boole
 const checkReleaseWindow = (context: Context, release: number, isConfirmed: boolean): string | undefined => {
   const { map } = context.committed.osdmap
   if (release < oldestRequirableRelease(context)) return 'not supported for this release'
-  if (map.requireOsdRelease < oldestRequirableRelease(context) - 1 && !isConfirmed && countUpOsds(map) > 0)
-    return VERY_OLD_RELEASE_ERROR
+  // Release 20 alone has kept the limit of its predecessor.
+  const oldest = oldestRequirableRelease(context) - Number(context.release === RELEASE.tentacle)
+  if (map.requireOsdRelease < oldest && !isConfirmed && countUpOsds(map) > 0) return VERY_OLD_RELEASE_ERROR
   return checkClusterReady(context, release, isConfirmed)
 }
 

@@ -21,7 +21,7 @@ import { poolSetQuota } from './command/pool-set-quota.ts'
 import { poolSet } from './command/pool-set.ts'
 import { poolStretchSet } from './command/pool-stretch-set.ts'
 import { poolStretchShow } from './command/pool-stretch-show.ts'
-import { poolStretchUnset } from './command/pool-stretch-unset.ts'
+import { poolStretchUnset, poolStretchUnsetSquid } from './command/pool-stretch-unset.ts'
 
 export const POOL_COMMANDS: readonly ServiceCommand[] = [
   osdLspools,
@@ -45,6 +45,7 @@ export const POOL_COMMANDS: readonly ServiceCommand[] = [
   poolStretchShow,
   poolStretchSet,
   poolStretchUnset,
+  poolStretchUnsetSquid,
   poolAvailabilityStatus,
   poolClearAvailabilityStatus,
 ]

@@ -190,7 +190,7 @@ interface PgCounts {
   readonly pgpNum: number
 }
 
-/** The default pg_num of a new pool. Since release 18, an autoscaled pool starts with one PG. */
+/** The default pg_num of a new pool. Since release 17, an autoscaled pool starts with one PG. */
 const defaultPgNum = (context: Context, { autoscale_mode: mode }: NewPoolRequest): number =>
   context.release >= SINCE.autoscaledFromOnePg && autoscaleModeName(autoscaleMode(context, mode)) === 'on'
     ? 1

@@ -9,6 +9,7 @@ import { MDS_STATE } from '../../../../src/map/fs-map/mds-info.ts'
 import type { MdsMap } from '../../../../src/map/fs-map/mds-map.ts'
 import { storedHealth } from '../../../../src/service/health/gather.ts'
 import { Daemon } from './daemon.ts'
+import { riskyFailRefusal } from '../../../../src/service/mdsmap/risky-fail.ts'
 import { FsCluster } from './fs-cluster.ts'
 
 const { ACTIVE, BOOT, CREATING, REPLAY, STANDBY, STANDBY_REPLAY, STARTING, STOPPED } = MDS_STATE
@@ -100,6 +101,17 @@ describe('a file system of release 20', () => {
     assert.equal(cluster.command({ prefix: 'mds fail', role_or_gid: 'a' }).code, -1)
     cluster.ok({ prefix: 'mds fail', role_or_gid: 'a', ...confirmed })
     assert.equal(active.state, undefined)
+  })
+
+  it('lets another daemon fail without confirmation, unlike release 19', () => {
+    report(1)
+    const refusals = [RELEASE.squid, RELEASE.tentacle].map((release) =>
+      riskyFailRefusal({ ...cluster.context, release }, [999n], false),
+    )
+    assert.deepEqual(
+      refusals.map((refusal) => refusal !== undefined),
+      [true, false],
+    )
   })
 
   it('keeps max_mds when it is marked up although it is online', () => {

@@ -131,8 +131,8 @@ describe('a multi-step retry rule', () => {
 })
 
 describe('a rule', () => {
-  it('with two roots has one total weight from release 19 on', () => {
-    const totals = [RELEASE.reef, RELEASE.squid].map((release) => {
+  it('with two roots has one total weight from release 20 on', () => {
+    const totals = [RELEASE.squid, RELEASE.tentacle].map((release) => {
       const cluster = smallCluster(2, {}, release)
       const steps = [-2, -3].flatMap((host) => [step('take', host), step('choose_firstn', 1), step('emit')])
       setCrush(cluster, withRule(cluster, { steps }))

@@ -104,7 +104,7 @@ const buildRequestedProfile = (
   const plugin = givenFields.get('plugin')
   const isOtherPlugin = plugin !== undefined && plugin !== base.get('plugin')
   const pluginDefaults =
-    context.release >= SINCE.newerProfileDefaults && plugin === 'jerasure' ? JERASURE_DEFAULTS : []
+    context.release >= SINCE.jerasureDefaults && plugin === 'jerasure' ? JERASURE_DEFAULTS : []
   const profile = new Map([...(isOtherPlugin ? pluginDefaults : base), ...givenFields])
   const domain = profile.get('crush-failure-domain')
   if (domain !== undefined && ![...crush.typeNames.values()].includes(domain))
@@ -129,7 +129,7 @@ export const normalizeProfile = (
 }
 
 const withDomainCounts = ({ release }: Context, profile: Profile): Profile =>
-  release < SINCE.newerProfileDefaults
+  release < SINCE.storedDomainCounts
     ? profile
     : new Map([...profile, ...DOMAIN_COUNTS.map((name) => [name, profile.get(name) ?? '0'] as const)])
 

@@ -11,7 +11,7 @@ import { restoreFromTrash } from '../trash.ts'
 export const poolRename = serviceCommand({
   service: 'osdmap',
   signature:
-    'osd pool rename name=srcpool,type=CephPoolname name=destpool,type=CephPoolname name=yes_i_really_mean_it,type=CephBool,req=false,since=17',
+    'osd pool rename name=srcpool,type=CephPoolname name=destpool,type=CephPoolname name=yes_i_really_mean_it,type=CephBool,req=false,since=18',
   help: 'rename <srcpool> to <destpool>',
   module: 'osd',
   perms: 'rw',

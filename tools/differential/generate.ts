@@ -67,7 +67,7 @@ const frequency = (prefix: string, name: string): number => {
     : 50
 }
 
-const commandStep = ({ prefix, parameters }: Signature, dice: Dice, model: Model): Step => {
+export const commandStep = ({ prefix, parameters }: Signature, dice: Dice, model: Model): Step => {
   const args: Record<string, Value> = {}
   for (const parameter of parameters) {
     const name = parameter.get('name') ?? ''

@@ -26,6 +26,14 @@ import { bootOf } from '../osds.ts'
 import type { Sent } from './all-services.ts'
 import type { Process, RandomCluster } from './cluster.ts'
 
+/** What the senders know. */
+export type Scene = Pick<
+  RandomCluster,
+  'random' | 'state' | 'services' | 'process' | 'pg' | 'pgs' | 'nextNumber'
+> & {
+  readonly context: { readonly now: number }
+}
+
 export const sessionOf = ({ type, id, nonce }: Process): Session => {
   const addr = entityAddr('msgr2', '127.0.0.1', 6800, nonce)
   return testSession({ ...loggedIn(type, id), addrs: [addr], socketAddr: addr, features: FEATURES_20 })
@@ -35,13 +43,13 @@ const fromPeon = (message: Message): Sent => ({ message, session: testSession(lo
 
 /** `make` gets a random OSD, and the newest epoch. */
 const fromOsd =
-  (make: (cluster: RandomCluster, osd: Process, epoch: number, version: bigint) => Message) =>
-  (cluster: RandomCluster, osd = cluster.process('osd')): Sent => {
+  (make: (cluster: Scene, osd: Process, epoch: number, version: bigint) => Message) =>
+  (cluster: Scene, osd = cluster.process('osd')): Sent => {
     const { epoch } = cluster.state.map
     return { message: make(cluster, osd, epoch, BigInt(epoch)), session: sessionOf(osd) }
   }
 
-const osdOf = ({ state }: RandomCluster, { id }: Process) => state.map.osds[Number(id)] ?? NO_OSD
+const osdOf = ({ state }: Scene, { id }: Process) => state.map.osds[Number(id)] ?? NO_OSD
 
 const NEXT_MDS_STATE: ReadonlyMap<number, number> = new Map([
   [MDS_STATE.CREATING, MDS_STATE.ACTIVE],
@@ -53,7 +61,7 @@ const NEXT_MDS_STATE: ReadonlyMap<number, number> = new Map([
   [MDS_STATE.STOPPING, MDS_STATE.STOPPED],
 ])
 
-const mdsBeacon = (cluster: RandomCluster, mds = cluster.process('mds')): Sent => {
+const mdsBeacon = (cluster: Scene, mds = cluster.process('mds')): Sent => {
   const { map } = cluster.services.mdsmap
   const globalId = BigInt(mds.nonce)
   const current = daemonOf(map, globalId)?.state ?? MDS_STATE.BOOT
@@ -71,7 +79,7 @@ const mdsBeacon = (cluster: RandomCluster, mds = cluster.process('mds')): Sent =
   }
 }
 
-const healthChecks = ({ random }: RandomCluster) =>
+const healthChecks = ({ random }: Scene) =>
   new Map(
     random.chance(0.5) ? [] : [['TEST', { severity: HEALTH.WARN, summary: 'a test', detail: [], count: 1n }]],
   )
@@ -209,6 +217,6 @@ export const MESSAGES = {
       forceLoc: false,
     })
   },
-} satisfies { readonly [T in Message['_tag']]?: (cluster: RandomCluster, sender?: Process) => Sent }
+} satisfies { readonly [T in Message['_tag']]?: (cluster: Scene, sender?: Process) => Sent }
 
 export type SentTag = keyof typeof MESSAGES

@@ -83,6 +83,8 @@ const failWith = (text: string, code = 1): number => {
 }
 
 const checkArguments = (args: MonArguments, options: Options): string | undefined => {
+  if (args.rest.some((word) => /^--(?:list.backups|restore.backup|backup.version)\b/.test(word)))
+    return "Monclave's backups have a format of their own: use `monclave restore`; see docs/backup.md"
   if (args.rest.length > 0) return `too many arguments: [${args.rest.join(',')}]`
   if (args.forceSync && !args.yesIReallyMeanIt)
     return (

@@ -232,7 +232,7 @@ const connectionErrorOutput = async (why: string, args: CephArguments): Promise<
     : ''
   const err = `${why} (error connecting to the cluster)${remedy}`
   // Without a cluster, a command that no release has is invalid.
-  const [oldest, newest] = [parseBuiltIn(RELEASE.pacific, args), parseBuiltIn(RELEASE.tentacle, args)]
+  const [oldest, newest] = [parseBuiltIn(RELEASE.pacific, args), parseBuiltIn(RELEASE.umbrella, args)]
   return args.words[0] !== 'ping' && E.isLeft(oldest) && E.isLeft(newest)
     ? { ...oldest.left, err: `${err}\n${oldest.left.err}` }
     : errorOutput(err)

@@ -88,7 +88,7 @@ export const MONCLAVE_OPTIONS: readonly Option[] = [
     level: 'advanced',
     default: 'pacific',
     desc: 'The Ceph release of a new cluster. An older cluster rises to it once all monitors have this value and its OSDs allow it; that cannot be undone.',
-    enumValues: ['pacific', 'quincy', 'reef', 'squid', 'tentacle'],
+    enumValues: ['pacific', 'quincy', 'reef', 'squid', 'tentacle', 'umbrella'],
     runtime: true,
   },
   {

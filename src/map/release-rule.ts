@@ -2,7 +2,7 @@
  * The behaviours of maps and services that depend on the cluster's release, each with the first release that has it. The commands
  * and arguments of a release are marked in their definitions instead; see service/release-range.ts.
  *
- * The entries were compared with the source of 17.2.9, 18.2.7, 19.2.9 and 20.2.6. `make differential` checks releases 16, 18 and 20.
+ * The entries were compared with the source of 17.2.9, 18.2.7, 19.2.9, 20.2.6 and 21.2.2. `make differential` checks releases 16, 18 and 20.
  */
 import { RELEASE } from '../codec/type/release.ts'
 
@@ -166,4 +166,22 @@ export const SINCE = {
   jerasureDefaults: RELEASE.tentacle,
   /** `mds fail` and `fs fail` look only at the warnings of the daemons that they fail. */
   failedMdsOnly: RELEASE.tentacle,
+
+  // Umbrella
+  /** Pools have shard counts, a shard mapping, and the flags `split_reads` and `supports_omap`, once require_osd_release allows it. */
+  poolShardFields: RELEASE.umbrella,
+  /** A stripe unit of 0 selects one by the plugin. */
+  automaticStripeUnit: RELEASE.umbrella,
+  /** The PG counts of crimson's pools may rise, and its erasure-coded pools are optimized. */
+  crimsonSplits: RELEASE.umbrella,
+  /** An isa profile beyond the limits of reed_sol_van gets the technique cauchy. */
+  isaSwitchesToCauchy: RELEASE.umbrella,
+  /** A blaum_roth profile needs a prime w + 1, and health checks report that and deprecated plugins. */
+  profileChecks: RELEASE.umbrella,
+  /** The history of a PG has the times of its rebuilds. */
+  rebuildTimes: RELEASE.umbrella,
+  /** `mon enable_stretch_mode` finds the tiebreaker, and sets the election strategy. */
+  automaticTiebreaker: RELEASE.umbrella,
+  /** The JSON of `status` names the managers. */
+  managerNamesInStatus: RELEASE.umbrella,
 } as const

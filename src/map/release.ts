@@ -76,8 +76,8 @@ const RELEASES: readonly ReleaseInfo[] = [
   },
   {
     release: RELEASE.umbrella,
-    version: '21.2.0',
-    commit: 'b060042deb05d33e6cc358970cfb8221240bcf3e',
+    version: '21.2.2',
+    commit: '8d786039e2c281d4fabce0ca5097a5873a169fc7',
     build: 'stable - RelWithDebInfo',
     monFeatures: 0x1_8000_1fffn,
     connectionFeatures: FEATURES_21,
@@ -87,8 +87,8 @@ const RELEASES: readonly ReleaseInfo[] = [
 /** The newest release that Monclave can act as, in a cluster that other monitors have upgraded to it. */
 export const NEWEST_RELEASE = expectDefined(RELEASES.at(-1), 'a release')
 
-/** The newest release that a cluster can be created with or upgraded to: the newest that was tested with Ceph's own programs. */
-export const NEWEST_TESTED_RELEASE: number = RELEASE.tentacle
+/** The newest release that a cluster can be created with or upgraded to: its formats are tested with bytes that Ceph's monitor has written. */
+export const NEWEST_TESTED_RELEASE: number = RELEASE.umbrella
 
 /**
  * The release that a monitor acts as in a cluster of `release`: the same one, or the oldest that Monclave supports if the

@@ -21,6 +21,7 @@ const INCOMPAT: ReadonlyMap<bigint, string> = new Map([
   [15n, 'reef ondisk layout'],
   [16n, 'squid ondisk layout'],
   [17n, 'tentacle ondisk layout'],
+  [18n, 'umbrella ondisk layout'],
   [31n, 'cephx auth aes256k'],
   [32n, 'nvmeof beacon diff'],
 ])
@@ -33,6 +34,7 @@ const REQUIRED_MON_FEATURES: ReadonlyMap<bigint, bigint> = new Map([
   [15n, 1n << 9n],
   [16n, 1n << 10n],
   [17n, 1n << 11n],
+  [18n, 1n << 12n],
   [31n, 1n << 31n],
   [32n, 1n << 32n],
 ])

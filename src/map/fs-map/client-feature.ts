@@ -30,15 +30,17 @@ const CLIENT_FEATURES: readonly string[] = [
   'blockdiff',
 ]
 
-/** The features that monitors of a release support, as `fs feature ls` of 16.2.15, 18.2.7 and 20.2.4 lists them. */
+/** The last feature of the releases that lack some. */
+const LAST_FEATURES: ReadonlyMap<number, string> = new Map([
+  [RELEASE.pacific, '32bits_retry_fwd'],
+  [RELEASE.quincy, 'has_owner_uidgid'],
+  [RELEASE.reef, 'client_mds_auth_caps'],
+])
+
+/** The features that monitors of a release support, as `fs feature ls` of 16.2.15, 17.2.9, 18.2.7 and 19.2.9 lists them. */
 export const clientFeaturesForRelease = (release: number): readonly string[] => {
-  const last =
-    release < RELEASE.reef
-      ? '32bits_retry_fwd'
-      : release < RELEASE.tentacle
-        ? 'client_mds_auth_caps'
-        : 'blockdiff'
-  return CLIENT_FEATURES.slice(0, CLIENT_FEATURES.indexOf(last) + 1)
+  const last = LAST_FEATURES.get(Math.max(release, RELEASE.pacific))
+  return last === undefined ? CLIENT_FEATURES : CLIENT_FEATURES.slice(0, CLIENT_FEATURES.indexOf(last) + 1)
 }
 
 export const clientFeatureName = (bit: number): string => CLIENT_FEATURES[bit] ?? 'unknown'

@@ -132,6 +132,8 @@ export const POOL_FLAG = {
   BULK: 1n << 17n,
   CRIMSON: 1n << 18n,
   EC_OPTIMIZATIONS: 1n << 19n,
+  SPLIT_READS: 1n << 20n,
+  SUPPORTS_OMAP: 1n << 21n,
 } as const
 
 const poolFlagName = (name: string): string => (name === 'NODEEP_SCRUB' ? 'nodeep-scrub' : name.toLowerCase())

@@ -17,7 +17,7 @@ import { minCompatClient } from './min-compat-client.ts'
 import type { OsdInfo } from './osd-info.ts'
 import { osdIds, osdIsIn, osdIsUp, type OsdMap, osdOf } from './osd-map.ts'
 import type { Pool } from './pool.ts'
-import { printReadBalance, type ReadBalance, readBalances } from './read-balance.ts'
+import { printReadBalance, readBalances } from './read-balance.ts'
 
 /** Lines of `ceph osd dump` in a cluster of `release`, each ending in a newline. */
 export function* printOsdMap(map: OsdMap, release: number = RELEASE.pacific): Work<string> {
@@ -40,9 +40,7 @@ export const printPools = (map: OsdMap, release: number = RELEASE.pacific): stri
     .join('')
 
 const allPoolLines = (map: OsdMap, release: number): readonly string[] =>
-  sortedEntries(map.pools, byBigint).flatMap(([id, pool]) =>
-    poolLines(map, id, pool, readBalances(map, release).get(id)),
-  )
+  sortedEntries(map.pools, byBigint).flatMap(([id, pool]) => poolLines(map, id, pool, release))
 
 const headLines = (map: OsdMap): readonly string[] => {
   const { stretchMode } = map
@@ -77,16 +75,12 @@ const headLines = (map: OsdMap): readonly string[] => {
   ]
 }
 
-const poolLines = (
-  map: OsdMap,
-  id: bigint,
-  pool: Pool,
-  balance: ReadBalance | undefined,
-): readonly string[] => {
+const poolLines = (map: OsdMap, id: bigint, pool: Pool, release: number): readonly string[] => {
+  const balance = readBalances(map, release).get(id)
   const queue = map.removedSnapsQueue.get(id)
   const score = balance === undefined ? '' : printReadBalance(balance)
   return [
-    `pool ${id} '${map.poolNames.get(id) ?? '<unknown>'}' ${printPool(pool)}${score}`,
+    `pool ${id} '${map.poolNames.get(id) ?? '<unknown>'}' ${printPool(pool, release)}${score}`,
     ...sortedEntries(pool.snaps, byBigint).map(
       ([, snap]) => `\tsnap ${snap.snapId.toString(16)} '${snap.name}' ${printUtime(snap.stamp)}`,
     ),

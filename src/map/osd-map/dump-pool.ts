@@ -55,7 +55,7 @@ export const poolJson = (
   last_force_op_resend_preluminous: String(pool.lastForceOpResendPreluminous),
   auid: pool.auid,
   ...snapsJson(pool),
-  ...cachingJson(pool),
+  ...cachingJson(pool, release),
   stripe_width: pool.stripeWidth,
   expected_num_objects: pool.expectedNumObjects,
   fast_read: pool.fastRead,
@@ -96,7 +96,7 @@ const snapsJson = (pool: Pool): JsonRecord => ({
   write_tier: pool.writeTier,
 })
 
-const cachingJson = (pool: Pool): JsonRecord => ({
+const cachingJson = (pool: Pool, release: number): JsonRecord => ({
   cache_mode: cacheModeName(pool.cacheMode),
   target_max_bytes: pool.targetMaxBytes,
   target_max_objects: pool.targetMaxObjects,
@@ -106,6 +106,10 @@ const cachingJson = (pool: Pool): JsonRecord => ({
   cache_min_flush_age: pool.cacheMinFlushAgeSec,
   cache_min_evict_age: pool.cacheMinEvictAgeSec,
   erasure_code_profile: pool.erasureCodeProfile,
+  ...(release >= SINCE.poolShardFields && {
+    ec_data_shard_count: pool.dataShardCount ?? 0,
+    ec_coding_shard_count: pool.codingShardCount ?? 0,
+  }),
   hit_set_params: hitSetParamsJson(pool.hitSetParams),
   hit_set_period: pool.hitSetPeriodSec,
   hit_set_count: pool.hitSetCount,
@@ -146,7 +150,7 @@ const objectHashName = (hash: number): string =>
 const textIf = (condition: boolean, text: string): string => (condition ? ` ${text}` : '')
 
 /** Prints a pool's settings: the text after `pool 1 'name' ` in `ceph osd dump`. */
-export const printPool = (pool: Pool): string => {
+export const printPool = (pool: Pool, release: number): string => {
   const type = poolTypeName(pool.type)
   const resends = [
     pool.lastForceOpResend,
@@ -156,6 +160,10 @@ export const printPool = (pool: Pool): string => {
   const parts = [
     type,
     textIf(pool.type === POOL_TYPE.erasure, `profile ${pool.erasureCodeProfile}`),
+    textIf(
+      pool.type === POOL_TYPE.erasure && release >= SINCE.poolShardFields,
+      `ec_data_shard_count ${pool.dataShardCount ?? 0} ec_coding_shard_count ${pool.codingShardCount ?? 0}`,
+    ),
     ` size ${pool.size} min_size ${pool.minSize} crush_rule ${pool.crushRule}`,
     ` object_hash ${objectHashName(pool.objectHash)} pg_num ${pool.pgNum} pgp_num ${pool.pgpNum}`,
     textIf(pool.pgNumTarget !== pool.pgNum, `pg_num_target ${pool.pgNumTarget}`),

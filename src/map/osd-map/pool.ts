@@ -1,7 +1,7 @@
 /**
  * A pool (pg_pool_t): its PG counts, its size, its CRUSH rule, and all its other settings.
  *
- * Grammar: versioned 29/5, 30/5 for a stretch pool, 32/5 from release 20 on; the fields in the order of `decodePool`, and
+ * Grammar: versioned 29/5, 30/5 for a stretch pool, 32/5 in release 20, 33/5 in 21; the fields in the order of `decodePool`, and
  *          between them some constants that only old decoders use.
  * Source: ceph src/osd/osd_types.cc pg_pool_t::encode, decode. Versions before 29 (Nautilus) are refused.
  */
@@ -21,6 +21,7 @@ import { POOL_FLAG } from './constant.ts'
 import { decodeHitSetParams, encodeHitSetParams, type HitSetParams, NO_HIT_SET } from './hit-set-params.ts'
 import type { MapEncoding } from './map-encoding.ts'
 import { decodePgMergeMeta, encodePgMergeMeta, NO_PG_MERGE, type PgMergeMeta } from './pg-merge-meta.ts'
+import { decodePoolShards, encodePoolShards, type PoolShards } from './pool-shards.ts'
 import { decodePoolSnap, encodePoolSnap, type PoolSnap } from './pool-snap.ts'
 import {
   decodePoolOptions,
@@ -29,7 +30,7 @@ import {
   type PoolOptions,
 } from './pool-option.ts'
 
-export interface Pool {
+export interface Pool extends PoolShards {
   /** One of POOL_TYPE. */
   readonly type: number
   /** The number of replicas or shards. `minSize` is how many of them I/O requires. */
@@ -171,10 +172,11 @@ const VERSION_PRE_MIMIC = 26
 const FLAGS_SINCE_MIMIC = POOL_FLAG.SELFMANAGED_SNAPS | POOL_FLAG.POOL_SNAPS | POOL_FLAG.CREATING
 const VERSION_STRETCH = 30
 const VERSION_TENTACLE = 32
+const VERSION_UMBRELLA = 33
 const COMPAT = 5
 
 export const decodePool = (r: Reader): Pool =>
-  r.versioned(VERSION_TENTACLE, (structV) => {
+  r.versioned(VERSION_UMBRELLA, (structV) => {
     if (structV < VERSION_OLDEST) r.bad(`unsupported pg_pool_t version ${structV}`)
     const pool = decodeFields(r)
     const isStretch = structV > VERSION_STRETCH ? r.bool() : structV === VERSION_STRETCH
@@ -182,6 +184,7 @@ export const decodePool = (r: Reader): Pool =>
       ...pool,
       ...(isStretch ? decodeStretch(r) : {}),
       ...(structV >= VERSION_TENTACLE ? { nonprimaryShards: decodeShardSet(r) } : {}),
+      ...(structV >= VERSION_UMBRELLA ? decodePoolShards(r) : {}),
     }
   })
 
@@ -280,17 +283,22 @@ const decodeStretch = (r: Reader) => ({
   peeringCrushMandatoryMember: r.i32(),
 })
 
-export const encodePool = (w: Writer, pool: Pool, { hasNonprimaryShards }: MapEncoding): void => {
+export const encodePool = (
+  w: Writer,
+  pool: Pool,
+  { hasNonprimaryShards, hasShardCounts }: MapEncoding,
+): void => {
   const isStretch = isStretchPool(pool)
-  const version = isStretch ? VERSION_STRETCH : VERSION_OLDEST
-  w.versioned(hasNonprimaryShards ? VERSION_TENTACLE : version, COMPAT, () => {
-    encodeHead(w, pool)
+  const older = hasNonprimaryShards ? VERSION_TENTACLE : isStretch ? VERSION_STRETCH : VERSION_OLDEST
+  w.versioned(hasShardCounts ? VERSION_UMBRELLA : older, COMPAT, () => {
+    encodeHead(w, pool, hasShardCounts ? 0n : POOL_FLAG.SPLIT_READS)
     encodeCaching(w, pool)
     encodeSinceHammer(w, pool, encodePoolOptions)
     encodeSinceMimic(w, pool)
     if (hasNonprimaryShards) w.bool(isStretch)
     if (isStretch) encodeStretch(w, pool)
     if (hasNonprimaryShards) encodeShardSet(w, pool.nonprimaryShards)
+    if (hasShardCounts) encodePoolShards(w, pool)
   })
 }
 
@@ -304,12 +312,12 @@ const encodeStretch = (w: Writer, pool: Pool): void => {
 /** The encoding before Mimic (version 26), for peers with `needsPreNautilusMaps`. */
 export const encodeOldPool = (w: Writer, pool: Pool): void =>
   w.versioned(VERSION_PRE_MIMIC, COMPAT, () => {
-    encodeHead(w, { ...pool, flags: pool.flags & ~FLAGS_SINCE_MIMIC })
+    encodeHead(w, pool, FLAGS_SINCE_MIMIC | POOL_FLAG.SPLIT_READS)
     encodeCaching(w, pool)
     encodeSinceHammer(w, pool, encodeOldPoolOptions)
   })
 
-const encodeHead = (w: Writer, pool: Pool): void => {
+const encodeHead = (w: Writer, pool: Pool, hiddenFlags: bigint): void => {
   w.u8(pool.type)
   w.u8(pool.size)
   w.u8(pool.crushRule)
@@ -325,9 +333,8 @@ const encodeHead = (w: Writer, pool: Pool): void => {
   w.map(pool.snaps, byBigint, (out, id) => void out.u64(id), encodePoolSnap)
   encodeSnapIntervals(w, pool.removedSnaps)
   w.u64(pool.auid)
-  w.u64(pool.flags)
-  // crash_replay_interval, which is obsolete.
-  w.u32(0)
+  w.u64(pool.flags & ~hiddenFlags)
+  w.u32(0) // crash_replay_interval, which is obsolete
 }
 
 const encodeCaching = (w: Writer, pool: Pool): void => {

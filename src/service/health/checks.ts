@@ -4,7 +4,7 @@
  * Source: ceph src/mon/HealthMonitor.cc check_for_mon_down, check_for_clock_skew, check_if_msgr2_enabled,
  * check_mon_crush_loc_stretch_mode.
  */
-import { printAddrvec, msgr2Addr } from '../../codec/type/entity-addr.ts'
+import { ipOf, printAddrvec, msgr2Addr } from '../../codec/type/entity-addr.ts'
 import { printGeneral } from '../../base/json.ts'
 import { HEALTH, type HealthCheck, type HealthCheckMap } from '../../codec/type/health.ts'
 import { msOfUtime } from '../../codec/type/utime.ts'
@@ -15,6 +15,7 @@ import { SINCE } from '../../map/release-rule.ts'
 import type { Context } from '../contract.ts'
 import { restoredHealth } from '../osdmap/restored.ts'
 import { olderOsdmapCheck } from './older-osdmap.ts'
+import { profileHealth } from '../osdmap/erasure/profile-health.ts'
 
 type Check = readonly [code: string, check: HealthCheck]
 
@@ -24,6 +25,8 @@ export const leaderHealth = (context: Context, incompleteSinceMs = context.quoru
     ...clockSkewCheck(context),
     ...msgr2NotEnabledCheck(context),
     ...unknownLocationsCheck(context),
+    ...profileHealth(context),
+    ...colocatedCheck(context),
     ...olderOsdmapCheck(context),
     ...restoredHealth(context),
   ])
@@ -93,6 +96,23 @@ const unknownLocationsCheck = ({ monmap, committed, release }: Context): readonl
   const detail = unknownLocations.map((name) => `CRUSH location ${name} does not exist`)
   const summary = `${unknownLocations.length} monitor(s) have nonexistent CRUSH location`
   return [warningCheck('NONEXISTENT_MON_CRUSH_LOC_STRETCH_MODE', summary, detail, unknownLocations.length)]
+}
+
+const colocatedCheck = ({ monmap, options }: Context): readonly Check[] => {
+  if (!options.bool('mon_warn_on_colocated_monitors')) return []
+  const names = Map.groupBy([...monmap.mons.keys()].sort(byBytes), (name) => {
+    const addr = msgr2Addr(monmap.mons.get(name)?.publicAddrs ?? [])
+    return addr === undefined ? '' : ipOf(addr)
+  })
+  const shared = [...names].filter(([ip, mons]) => ip !== '' && mons.length > 1)
+  if (shared.length === 0) return []
+  const summary = shared.map(
+    ([ip, mons]) => `${mons.length} monitors (${mons.join()}) share the same ip = ${ip}\n`,
+  )
+  const detail = shared.flatMap(([, mons]) =>
+    mons.map((name) => `mon.${name} is on the same node as another monitor\n`),
+  )
+  return [warningCheck('MON_COLOCATED', summary.join(''), [detail.join('')], 1)]
 }
 
 const clockSkewCheck = ({ monmap, clocks }: Context): readonly Check[] => {

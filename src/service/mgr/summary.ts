@@ -1,15 +1,23 @@
 /** Summarizes the managers for `ceph status` and for the log of a new leader. Source: ceph src/mon/MgrMap.h MgrMap::print_summary. */
 import type { JsonRecord } from '../../base/json.ts'
-import { byBytes, sortedEntries } from '../../base/ordered.ts'
+import { byBigint, byBytes, sortedEntries } from '../../base/ordered.ts'
 import { printTimespan } from '../../base/timespan.ts'
-import { msOfUtime } from '../../codec/type/utime.ts'
+import { msOfUtime, printUtime } from '../../codec/type/utime.ts'
 import type { MgrMap } from '../../map/mgr-map/mgr-map.ts'
 import type { StringMap } from '../../codec/type/string-map.ts'
 import type { Context } from '../contract.ts'
+import { SINCE } from '../../map/release-rule.ts'
 
-export const mgrSummaryJson = (map: MgrMap): JsonRecord => ({
+export const mgrSummaryJson = (map: MgrMap, release: number): JsonRecord => ({
   available: map.available,
+  ...(release >= SINCE.managerNamesInStatus && {
+    active_name: map.activeName,
+    active_since: printUtime(map.activeChange),
+  }),
   num_standbys: map.standbys.size,
+  ...(release >= SINCE.managerNamesInStatus && {
+    standbys: sortedEntries(map.standbys, byBigint).map(([, { name }]) => name),
+  }),
   modules: [...map.modules].sort(byBytes),
   services: new Map(sortedEntries(map.services, byBytes)),
 })

@@ -7,12 +7,13 @@ import { nvmeGwDisable, nvmeGwEnable } from './command/enable.ts'
 import { nvmeGwListeners } from './command/listeners.ts'
 import { nvmeGwSetLocation } from './command/set-location.ts'
 import { nvmeGwSet } from './command/set.ts'
-import { nvmeGwShow } from './command/show.ts'
+import { nvmeGwShow, nvmeGwShowAll } from './command/show.ts'
 
 export const NVMEOFGW_COMMANDS: readonly ServiceCommand[] = [
   nvmeGwCreate,
   nvmeGwDelete,
   nvmeGwShow,
+  nvmeGwShowAll,
   nvmeGwListeners,
   nvmeGwEnable,
   nvmeGwDisable,

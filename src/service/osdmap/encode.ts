@@ -37,6 +37,7 @@ import { withCleanTemps, withPrimedTemps } from './pg/clean-temps.ts'
 import { withLaggyStatsReset } from './osd/laggy-reset.ts'
 import { cacheProposal, projectedMap } from './projected.ts'
 import { withFullPools } from './pool/pool-fullness.ts'
+import { withPoolsConverted } from './pool/pool-shard-fields.ts'
 import { purgedSnapOps } from './pool/snap-key.ts'
 import { pruneOps } from './prune.ts'
 import type { OsdmapPending } from './state.ts'
@@ -87,7 +88,7 @@ export function* encodePending(context: Context, pending: OsdmapPending): StoreW
     draftMap,
     withFullPools(draftMap, clearCreatingFlags(draftMap, creating, resendingInc)),
   )
-  const inc = { ...finalInc, encodeFeatures: mapFeaturesOf(draftMap.requireOsdRelease) }
+  const inc = inFormatOf(map, draftMap, finalInc)
   const next = projectedMap(map, inc)
   yield passCost
   const fullMapBuffer = osdMapBytes(next)
@@ -113,6 +114,11 @@ export function* encodePending(context: Context, pending: OsdmapPending): StoreW
     health,
   ])
 }
+
+const inFormatOf = (map: OsdMap, next: OsdMap, inc: Incremental): Incremental => ({
+  ...withPoolsConverted(map, next, inc),
+  encodeFeatures: mapFeaturesOf(next.requireOsdRelease),
+})
 
 function* withCrushBytes(inc: Incremental, { crush }: OsdmapPending, release: number): Work<Incremental> {
   if (crush === undefined) return inc

@@ -73,6 +73,8 @@ const PoolDump = record(
     peering_crush_bucket_barrier: U32,
     peering_crush_bucket_mandatory_member: I32,
     nonprimary_shards: t.string,
+    ec_data_shard_count: U32,
+    ec_coding_shard_count: U32,
   },
 )
 
@@ -223,6 +225,10 @@ const poolOf = (p: t.TypeOf<typeof PoolDump>): Pool => ({
   peeringCrushBucketTarget: p.peering_crush_bucket_target ?? 0,
   peeringCrushBucketBarrier: p.peering_crush_bucket_barrier ?? 0,
   peeringCrushMandatoryMember: p.peering_crush_bucket_mandatory_member ?? CRUSH_ITEM_NONE,
+  ...((p.ec_data_shard_count ?? 0) > 0 && {
+    dataShardCount: p.ec_data_shard_count ?? 0,
+    codingShardCount: p.ec_coding_shard_count ?? 0,
+  }),
   nonprimaryShards: [...(p.nonprimary_shards?.match(/\d{1,3}/g) ?? [])].reduce(
     (bits, shard) => bits | (1n << BigInt(shard)),
     0n,

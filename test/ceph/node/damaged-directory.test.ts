@@ -69,7 +69,7 @@ const DAMAGES: readonly Damage[] = [
   {
     what: 'the features of a newer release',
     apply: (data, { directory }) => {
-      const incompat = new Map([...SUPPORTED_COMPAT.incompat, [18n, 'umbrella ondisk layout'] as const])
+      const incompat = new Map([...SUPPORTED_COMPAT.incompat, [19n, 'future ondisk layout'] as const])
       const written = join(directory, 'feature_set')
       writeFileSync(
         written,
@@ -78,7 +78,7 @@ const DAMAGES: readonly Damage[] = [
       const set = ['set', 'monitor', 'feature_set', 'in', written]
       execFileSync('ceph-kvstore-tool', ['rocksdb', join(data, 'store.db'), ...set], { stdio: 'ignore' })
     },
-    says: /includes unsupported features: compat=\{\},rocompat=\{\},incompat=\{18=umbrella ondisk layout\}/,
+    says: /includes unsupported features: compat=\{\},rocompat=\{\},incompat=\{19=future ondisk layout\}/,
   },
   {
     what: 'a keyring of garbage',

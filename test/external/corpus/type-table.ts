@@ -122,12 +122,15 @@ const crushMap: TypeCodec = {
   },
 }
 
-const POOL_V_TENTACLE = 32
+const RELEASE_OF_POOL_VERSION = new Map([
+  [32, RELEASE.tentacle],
+  [33, RELEASE.umbrella],
+])
 const pool: TypeCodec = {
   value: (bytes) => decoded(decodePool, bytes),
   reencoded: (bytes) =>
     toBytes((w) => {
-      const release = bytes.readUInt8(0) >= POOL_V_TENTACLE ? RELEASE.tentacle : RELEASE.pacific
+      const release = RELEASE_OF_POOL_VERSION.get(bytes.readUInt8(0)) ?? RELEASE.pacific
       encodePool(w, decoded(decodePool, bytes), encodingOfFeatures(mapFeaturesOf(release)))
     }),
 }

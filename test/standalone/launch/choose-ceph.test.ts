@@ -53,7 +53,7 @@ describe('the choices of the launcher', () => {
   it('gives a new cluster the release of its daemons, with keys that older clients can use', async () => {
     assert.equal(await choose({}), 'tentacle aes')
     assert.equal(await choose({ cephRoot: rootOf('Development', 'squid') }), 'squid aes')
-    assert.match(await choose({ cephRoot: rootOf('22.2.0', 'future') }), /^tentacle aes .* of Ceph 22\.2\.0$/)
+    assert.match(await choose({ cephRoot: rootOf('22.2.0', 'future') }), /^umbrella aes .* of Ceph 22\.2\.0$/)
   })
 
   it('uses aes256k for a named release whose daemons have it', async () => {

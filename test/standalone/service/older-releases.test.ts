@@ -1,6 +1,7 @@
 /** Rules of releases 17 and 19, as the source of 17.2.9 and 19.2.9 has them. */
 import assert from 'node:assert/strict'
 import { RELEASE } from '../../../src/codec/type/release.ts'
+import { clientFeaturesForRelease } from '../../../src/map/fs-map/client-feature.ts'
 import { freshOsdmap } from '../../../tools/harness/service/transcript.ts'
 import { withOsdsUp } from '../../../tools/harness/service/osds.ts'
 
@@ -64,4 +65,11 @@ describe('release 19', () => {
     })
     assert.deepEqual(isVeryOld, [true, false])
   })
+})
+
+it('each release knows the features of its CephFS clients', () => {
+  assert.deepEqual(
+    [quincy, reef, squid].map((release) => clientFeaturesForRelease(release).at(-1)),
+    ['has_owner_uidgid', 'client_mds_auth_caps', 'blockdiff'],
+  )
 })

@@ -10,6 +10,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { AUTH_COMMANDS } from '../../../service/auth/commands.ts'
 import { CONFIG_COMMANDS } from '../../../service/config/commands.ts'
 import { RELEASE } from '../../../codec/type/release.ts'
+import { NEWEST_TESTED_RELEASE } from '../../../map/release.ts'
 import type { ServiceCommand } from '../../../service/command.ts'
 import { CommandRegistry } from '../../../service/command-registry.ts'
 import type { Command, CommandReply, ParsedCommand } from '../../../service/contract.ts'
@@ -98,7 +99,7 @@ export const ALL_COMMANDS: readonly KnownCommand[] = [
 const REGISTRY = new CommandRegistry(ALL_COMMANDS, ORDER)
 
 const nearestKnownRelease = (release: number): number =>
-  Math.min(Math.max(release, RELEASE.pacific), RELEASE.tentacle)
+  Math.min(Math.max(release, RELEASE.pacific), NEWEST_TESTED_RELEASE)
 
 /** The commands of a release in the order of Ceph's table, as clients, managers and peers see it. */
 export const monCommands = (release: number): readonly KnownCommand[] =>

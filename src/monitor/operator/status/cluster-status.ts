@@ -29,7 +29,7 @@ export const clusterStatusJson = (state: MonitorState, context: Context, session
     osdmap: osdMapSummaryJson(osdmap.map),
     pgmap: pgMapSummaryJson(mgrstat.digest),
     fsmap: fsMapSummaryJson(visibleFsMap(mdsmap.map, session), context.release),
-    mgrmap: mgrSummaryJson(mgr.map),
+    mgrmap: mgrSummaryJson(mgr.map, context.release),
     servicemap: serviceMapJson(mgrstat.serviceMap),
     progress_events: new Map<string, Json>(
       sortedEntries(mgrstat.progressEvents, byBytes).map(([id, event]) => [

@@ -5,10 +5,10 @@
  * `mon set-min-release`, a command that Ceph does not have, or by monclave_release. Ceph raises it once all monitors run a newer one.
  */
 import { NEWEST_RELEASE_FIELD } from '../../../codec/type/mon-metadata.ts'
-import { releaseName, releaseOfName, RELEASE } from '../../../codec/type/release.ts'
+import { releaseName, releaseOfName } from '../../../codec/type/release.ts'
 import { withRaisedRelease } from '../../../map/mon-map/edit.ts'
 import { MON_FEATURE } from '../../../map/mon-map/mon-feature.ts'
-import { configuredInfoOf } from '../../../map/release.ts'
+import { configuredInfoOf, NEWEST_TESTED_RELEASE } from '../../../map/release.ts'
 import { serviceCommand } from '../../command.ts'
 import type { Context } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
@@ -21,7 +21,7 @@ import { syncingMonitors, isFullQuorum, whyBlocked } from '../release.ts'
 export const monSetMinRelease = serviceCommand({
   service: 'monmap',
   signature:
-    'mon set-min-release name=release,type=CephChoices,strings=quincy|reef|squid|tentacle name=yes_i_really_mean_it,type=CephBool,req=false',
+    'mon set-min-release name=release,type=CephChoices,strings=quincy|reef|squid|tentacle|umbrella name=yes_i_really_mean_it,type=CephBool,req=false',
   help: 'raise the minimum monitor release of the cluster; this cannot be undone',
   module: 'mon',
   perms: 'rw',
@@ -31,11 +31,11 @@ export const monSetMinRelease = serviceCommand({
     request,
     { args: { release: name, yes_i_really_mean_it: isConfirmed = false } },
   ) => {
-    const release = releaseOfName(name, RELEASE.tentacle)
+    const release = releaseOfName(name, NEWEST_TESTED_RELEASE)
     if (release === undefined)
       return replied(
         request,
-        failed(ERRNO.EINVAL, `unknown release '${name}': choose quincy, reef, squid or tentacle`),
+        failed(ERRNO.EINVAL, `unknown release '${name}': choose quincy, reef, squid, tentacle or umbrella`),
       )
     if (release === context.release)
       return replied(request, done(`the cluster is already at release ${name}`))

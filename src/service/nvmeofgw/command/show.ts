@@ -5,12 +5,15 @@ import {
   type Gateway,
   type GatewayGroup,
   groupKey,
+  type GroupName,
   namespacesOf,
   type RoleMode,
 } from '../../../map/nvmeof-gw-map/gw-map.ts'
 import { serviceCommand } from '../../command.ts'
 import { prettyOutput } from '../../reply.ts'
 import { checkReadable, GROUP, READ } from '../group-command.ts'
+import { RELEASE } from '../../../codec/type/release.ts'
+import type { Context } from '../../contract.ts'
 
 const MODE_NAMES: Readonly<Record<RoleMode, string>> = {
   standby: 'STANDBY',
@@ -68,22 +71,41 @@ const groupJson = (group: GatewayGroup, timeOfDayMs: number): JsonRecord => {
   }
 }
 
+const showJson = ({ committed, now }: Context, { pool, group }: GroupName): JsonRecord => {
+  const { epoch, groups, features } = committed.nvmeofgw.map
+  const found = groups.get(groupKey({ pool, group }))
+  return {
+    epoch,
+    pool,
+    group,
+    beacon_diff_enabled: (features & BEACON_DIFF) !== 0n,
+    features: 'LB',
+    ...(found ? groupJson(found, now) : { 'num gws': 0 }),
+  }
+}
+
 export const nvmeGwShow = serviceCommand({
   ...READ,
   signature: `nvme-gw show ${GROUP}`,
   help: ' show nvmeof gateways within (pool, group)',
+  query: (context, _request, command) =>
+    checkReadable(context) ?? prettyOutput(command, showJson(context, command.args), 'common'),
+})
+
+export const nvmeGwShowAll = serviceCommand({
+  ...READ,
+  since: RELEASE.umbrella,
+  signature: 'nvme-gw show-all',
+  help: 'show the nvmeof gateways of all pools and groups',
   query: (context, _request, command) => {
-    const { epoch, groups, features } = context.committed.nvmeofgw.map
-    const { pool, group } = command.args
-    const found = groups.get(groupKey(command.args))
-    const json = {
-      epoch,
-      pool,
-      group,
-      beacon_diff_enabled: (features & BEACON_DIFF) !== 0n,
-      features: 'LB',
-      ...(found ? groupJson(found, context.now) : { 'num gws': 0 }),
-    }
-    return checkReadable(context) ?? prettyOutput(command, json, 'common')
+    const groups = [...context.committed.nvmeofgw.map.groups.values()]
+    return (
+      checkReadable(context) ??
+      prettyOutput(
+        command,
+        groups.map((group) => showJson(context, group)),
+        'gateways',
+      )
+    )
   },
 })

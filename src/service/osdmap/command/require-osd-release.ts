@@ -32,7 +32,7 @@ const CANNOT_LOWER_ERROR = 'require_osd_release cannot be lowered once it has be
 export const osdRequireOsdRelease = serviceCommand({
   service: 'osdmap',
   signature:
-    'osd require-osd-release name=release,type=CephChoices,strings=luminous|mimic|nautilus|octopus|pacific,until=16 name=release,type=CephChoices,strings=octopus|pacific|quincy|reef@18|squid@19|tentacle@20,since=17 name=yes_i_really_mean_it,type=CephBool,req=false',
+    'osd require-osd-release name=release,type=CephChoices,strings=luminous|mimic|nautilus|octopus|pacific,until=16 name=release,type=CephChoices,strings=octopus|pacific|quincy|reef@18|squid@19|tentacle@20|umbrella@21,since=17 name=yes_i_really_mean_it,type=CephBool,req=false',
   help: 'set the minimum allowed OSD release to participate in the cluster',
   module: 'osd',
   perms: 'rw',

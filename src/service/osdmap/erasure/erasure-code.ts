@@ -85,8 +85,10 @@ const loadFrom = (directory: string, requested: Profile, release: number): LoadR
     : plugin(new ProfileReader(requested), (profile) => loadFrom(directory, profile, release), release)
 }
 
-// The profile is read as in release 16, because later releases only refuse more profiles.
-const codeOfProfile = memoize((profile: Profile): LoadResult => loadFrom('', profile, RELEASE.pacific))
+// Releases up to 20 only refuse more profiles than 16 does. Release 21 accepts larger isa layers in an lrc profile.
+const codeOfProfile = memoize((profile: Profile): LoadResult =>
+  E.alt(() => loadFrom('', profile, RELEASE.umbrella))(loadFrom('', profile, RELEASE.pacific)),
+)
 
 /** The erasure code of a pool; undefined if its profile is missing or cannot be loaded. */
 export const erasureCodeOf = ({ erasureCodeProfiles }: OsdMap, pool: Pool): ErasureCode | undefined => {
@@ -110,14 +112,23 @@ export const dataChunksOf = ({ erasureCodeProfiles }: OsdMap, pool: Pool): numbe
 }
 
 /**
- * The shard of each data chunk. Chunks take the places of `D` in the profile's `mapping` first, and then its other places: with k = 2,
+ * The shard of each chunk, data chunks first. Chunks take the places of `D` in the profile's `mapping` first, and then its other places: with k = 2,
  * `D_D` gives shards 0 and 2. Source: ceph src/erasure-code/ErasureCode.cc ErasureCode::to_mapping.
  */
-export const dataShardsOf = ({ profile, dataChunks }: ErasureCode): readonly number[] => {
+export const shardsOf = ({ profile, dataChunks, codingChunks }: ErasureCode): readonly number[] => {
   const mapping = profile.get('mapping') ?? ''
   const places = Array.from({ length: mapping.length }, (_, place) => place)
   const shards = [...places.filter((i) => mapping[i] === 'D'), ...places.filter((i) => mapping[i] !== 'D')]
-  return Array.from({ length: dataChunks }, (_, chunk) => shards[chunk] ?? chunk)
+  return Array.from({ length: dataChunks + codingChunks }, (_, chunk) => shards[chunk] ?? chunk)
+}
+
+export const dataShardsOf = (code: ErasureCode): readonly number[] => shardsOf(code).slice(0, code.dataChunks)
+
+/** Whether a profile supports allow_ec_optimizations. Source: ceph src/erasure-code, the uses of FLAG_EC_PLUGIN_OPTIMIZED_SUPPORTED. */
+export const supportsOptimizations = (profile: Profile): boolean => {
+  const name = profile.get('plugin') ?? ''
+  const plugin = replacementPluginOf(name) ?? name
+  return plugin === 'isa' || (plugin === 'jerasure' && profile.get('technique') === 'reed_sol_van')
 }
 
 const noSuchPlugin = (directory: string, plugin: string): string => {

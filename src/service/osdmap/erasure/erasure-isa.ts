@@ -2,6 +2,7 @@
 import { SINCE } from '../../../map/release-rule.ts'
 import { ERRNO } from '../../errno.ts'
 import type { Plugin } from './erasure-code.ts'
+import type { Profile } from './profile-reader.ts'
 import { buildErasureCode, type NumericFields, type Technique } from './technique.ts'
 
 // The alignment of chunks: Ceph's EC_ISA_ADDRESS_ALIGNMENT.
@@ -54,8 +55,22 @@ const withCodingLimit = (technique: Technique): Technique => ({
       : technique.errors(numbers),
 })
 
+/** Ceph's notice, if `release` replaces the profile's technique reed_sol_van with cauchy; otherwise undefined. */
+export const cauchyNotice = (profile: Profile, release: number): string | undefined => {
+  const [k = 0, m = 0] = COMMON_TECHNIQUE.defaults.map(([name, text]) => Number(profile.get(name) ?? text))
+  const isVandermonde = (profile.get('technique') ?? 'reed_sol_van') === 'reed_sol_van'
+  if (release < SINCE.isaSwitchesToCauchy || !isVandermonde || k > VANDERMONDE_MAX.k) return undefined
+  const guarantee = 'to guarantee an MDS codec'
+  if (m > VANDERMONDE_MAX.m)
+    return `Vandermonde: m=${m} should be less than 5 ${guarantee}: switching to Cauchy technique`
+  return m === VANDERMONDE_MAX.m && k > VANDERMONDE_MAX.kWithFour
+    ? `Vandermonde: k=${k} should be less than 22 ${guarantee} with m=4: switching to Cauchy technique`
+    : undefined
+}
+
 export const isa: Plugin = (reader, _load, release) => {
-  const name = reader.profile.get('technique') ?? 'reed_sol_van'
+  const requested = reader.profile.get('technique') ?? 'reed_sol_van'
+  const name = cauchyNotice(reader.profile, release) === undefined ? requested : 'cauchy'
   reader.profile.set('technique', name)
   const technique = TECHNIQUES.get(name)
   if (technique !== undefined)

@@ -9,6 +9,8 @@ import type { CommandReply, ServicePendings, Context } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
 import { failed } from '../../reply.ts'
 import { DEFAULT_PROFILE, profileNameOf } from './default-profile.ts'
+import { supportsOptimizations } from './erasure-code.ts'
+import type { Profile } from './profile-reader.ts'
 import { loadCommittedErasureCode, ensureErasureRule } from './erasure-rule.ts'
 import type { NewPoolRequest } from '../pool/new-pool.ts'
 import { poolsWithRule, trashNote } from '../pool/trash.ts'
@@ -23,6 +25,15 @@ export interface ErasurePoolSettings {
 }
 
 const U32_MAX = 0xffffffff
+
+const STRIPE_UNIT_BYTES = { plain: 4096, optimized: 16_384 }
+
+const defaultStripeUnit = ({ options, release }: Context, profile: Profile): number => {
+  const configured = options.int('osd_pool_erasure_code_stripe_unit')
+  if (configured !== 0 || release < SINCE.automaticStripeUnit) return configured
+  const isOptimized = options.bool('osd_pool_default_flag_ec_optimizations') && supportsOptimizations(profile)
+  return isOptimized ? STRIPE_UNIT_BYTES.optimized : STRIPE_UNIT_BYTES.plain
+}
 
 /** Returns the pool's settings, an error reply, or `first`: a change that creates the pool's CRUSH rule and must be committed first. */
 export const computeErasureSettings = (
@@ -52,9 +63,7 @@ export const computeErasureSettings = (
   const stripeUnitText = profile.get('stripe_unit')
   const unit = stripeUnitText === undefined ? undefined : parseSize(stripeUnitText)
   const unitBytes =
-    unit !== undefined && E.isRight(unit)
-      ? Number(unit.right)
-      : context.options.int('osd_pool_erasure_code_stripe_unit')
+    unit !== undefined && E.isRight(unit) ? Number(unit.right) : defaultStripeUnit(context, profile)
   const stripeWidth = dataChunks * chunkBytes(unitBytes * dataChunks)
   if (!(stripeWidth >= 0 && stripeWidth <= U32_MAX))
     return E.left(failed(ERRNO.EINVAL, `stripe width ${stripeWidth} is not between 0 and ${U32_MAX}`))

@@ -18,6 +18,7 @@ import { failed } from '../../reply.ts'
 import type { ErasurePoolSettings } from '../erasure/erasure-pool.ts'
 import { withInc, withPool } from '../pending.ts'
 import { checkPgNum, checkRuleFits, defaultMinSize, defaultReplicatedRule } from './pool-check.ts'
+import { withShardFields } from './pool-shard-fields.ts'
 import type { OsdmapPending } from '../state.ts'
 import { stretchFields, stretchRule, stretchSize } from '../stretch/new-pool.ts'
 
@@ -53,7 +54,7 @@ export const withNewPool = (
   return withPool(
     withInc(pending, { newPoolMax: id, newPoolNames: withEntry(inc.newPoolNames, id, name) }),
     id,
-    { ...pool, lastChange: inc.epoch },
+    { ...withShardFields(context.committed.osdmap.map, pool), lastChange: inc.epoch },
   )
 }
 
@@ -280,7 +281,8 @@ const poolDefaults = (context: Context, bulk: boolean): Pool => {
       flag('osd_pool_default_flag_nopgchange', POOL_FLAG.NOPGCHANGE) |
       flag('osd_pool_default_flag_nosizechange', POOL_FLAG.NOSIZECHANGE) |
       (bulk ? POOL_FLAG.BULK : flag('osd_pool_default_flag_bulk', POOL_FLAG.BULK)) |
-      (isCrimson(context) ? POOL_FLAG.CRIMSON | POOL_FLAG.NOPGCHANGE : 0n) |
+      (isCrimson(context) ? POOL_FLAG.CRIMSON : 0n) |
+      (isCrimson(context) && context.release < SINCE.crimsonSplits ? POOL_FLAG.NOPGCHANGE : 0n) |
       POOL_FLAG.CREATING,
     useGmtHitset: options.bool('osd_pool_use_gmt_hitset'),
     cacheTargetDirtyRatioMicro: micro('osd_pool_default_cache_target_dirty_ratio'),

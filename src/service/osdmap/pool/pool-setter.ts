@@ -10,15 +10,15 @@ import { poolOptionKey } from '../../../map/osd-map/pool-option.ts'
 import { SINCE } from '../../../map/release-rule.ts'
 import type { CommandReply, Context } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
-import type { Profile } from '../erasure/profile-reader.ts'
 import { findNonBluestoreOsd } from './objectstore.ts'
 import { checkPgNum, checkRuleFits, defaultMinSize } from './pool-check.ts'
+import { withShardFields } from './pool-shard-fields.ts'
 import { TIER_SETTERS } from '../tier/pool-setter-tier.ts'
 import {
   type ErasureCode,
   loadErasureCode,
-  replacementPluginOf,
   dataShardsOf,
+  supportsOptimizations,
 } from '../erasure/erasure-code.ts'
 import {
   refuseInvalid,
@@ -143,7 +143,7 @@ const setPgNum: PoolSetter = (pool, input) => {
 // that PG must first become ready to merge.
 const setPgNumActual: PoolSetter = (pool, input) =>
   withInteger(input, (n) => {
-    if (hasFlag(pool, POOL_FLAG.CRIMSON)) return PG_NUM_IS_FIXED
+    if (hasFlag(pool, POOL_FLAG.CRIMSON) && hasFlag(pool, POOL_FLAG.NOPGCHANGE)) return PG_NUM_IS_FIXED
     if (n === pool.pgNum) return E.right(pool)
     const max = maxPoolPgNum(input)
     if (n < 0 || n > max) return pgNumRangeError(max)
@@ -220,7 +220,7 @@ const flagSetter =
 
 const setNoPgChange: PoolSetter = (pool, input) =>
   withBool(input, (isSet) =>
-    !isSet && hasFlag(pool, POOL_FLAG.CRIMSON)
+    !isSet && hasFlag(pool, POOL_FLAG.CRIMSON) && input.context.release < SINCE.crimsonSplits
       ? refuse(ERRNO.EINVAL, 'cannot clear FLAG_NOPGCHANGE on a crimson pool')
       : flagSetter(POOL_FLAG.NOPGCHANGE)(pool, input),
   )
@@ -254,18 +254,13 @@ const setAllowEcOverwrites: PoolSetter = (pool, input) => {
 
 const OPTIMIZED_CHUNK_BYTES = 4096
 
-// Whether a profile supports allow_ec_optimizations. Source: ceph src/erasure-code, the uses of FLAG_EC_PLUGIN_OPTIMIZED_SUPPORTED.
-const supportsOptimizations = (profile: Profile): boolean => {
-  const name = profile.get('plugin') ?? ''
-  const plugin = replacementPluginOf(name) ?? name
-  return plugin === 'isa' || (plugin === 'jerasure' && profile.get('technique') === 'reed_sol_van')
-}
-
 const setAllowEcOptimizations: PoolSetter = (pool, input) =>
   withBool(input, (isSet) => {
     if (pool.type !== POOL_TYPE.erasure)
       return refuseInvalid('allow_ec_optimizations can only be enabled for an erasure coded pool')
-    if (isSet) return withEcOptimizations(pool, input.context)
+    const { map } = input.context.committed.osdmap
+    if (isSet)
+      return E.map((next: Pool) => withShardFields(map, next))(withEcOptimizations(pool, input.context))
     return hasFlag(pool, POOL_FLAG.EC_OPTIMIZATIONS)
       ? refuseInvalid('allow_ec_optimizations cannot be disabled once enabled')
       : E.right({ ...pool })
@@ -295,12 +290,44 @@ const withEcOptimizations = (pool: Pool, context: Context): ReturnType<PoolSette
   return E.right({ ...pool, flags: pool.flags | POOL_FLAG.EC_OPTIMIZATIONS, nonprimaryShards })
 }
 
-/** Enables allow_ec_optimizations on a new pool, if that is the configured default and both the cluster and the pool support it. */
-export const withDefaultEcOptimizations = (pool: Pool, context: Context): Pool => {
-  if (!context.options.bool('osd_pool_default_flag_ec_optimizations')) return pool
-  const change = withEcOptimizations(pool, context)
-  return E.isRight(change) ? change.right : pool
+/** Enables allow_ec_optimizations on a new pool: always on crimson's, and on others if that is the default and they support it. */
+export const withDefaultEcOptimizations = (pool: Pool, context: Context): ReturnType<PoolSetter> => {
+  if (hasFlag(pool, POOL_FLAG.CRIMSON) && context.release >= SINCE.crimsonSplits)
+    return withEcOptimizations(pool, context)
+  if (!context.options.bool('osd_pool_default_flag_ec_optimizations')) return E.right(pool)
+  return E.alt(() => E.right<CommandReply, Pool>(pool))(withEcOptimizations(pool, context))
 }
+
+/** `set_pool_flags` and `unset_pool_flags`, which change any bits. */
+const rawFlagsSetter =
+  (isSet: boolean): PoolSetter =>
+  (pool, { sure, integer, context }) => {
+    if (!sure) return refuseInvalid('This is a development tool and should not be used in production.')
+    if (E.isLeft(integer)) return refuseInvalid('expecting integer value')
+    const isStored = context.committed.osdmap.map.requireOsdRelease >= SINCE.poolShardFields
+    const bits = BigInt.asUintN(64, integer.right) & ~(isStored ? 0n : POOL_FLAG.SPLIT_READS)
+    return E.right({ ...pool, flags: isSet ? pool.flags | bits : pool.flags & ~bits })
+  }
+
+/** From release 21 on, a PG count of crimson's pools may rise if crimson_allow_pg_split is set, and never falls. */
+const unlessCrimsonRefuses =
+  (field: 'pgNum' | 'pgNumTarget' | 'pgpNum' | 'pgpNumTarget', set: PoolSetter): PoolSetter =>
+  (pool, input) => {
+    const { context, name, integer } = input
+    const isLimited = hasFlag(pool, POOL_FLAG.CRIMSON) && context.release >= SINCE.crimsonSplits
+    if (!isLimited || hasFlag(pool, POOL_FLAG.NOPGCHANGE) || E.isLeft(integer)) return set(pool, input)
+    if (integer.right < pool[field])
+      return refuse(
+        ERRNO.ENOTSUP,
+        `crimson-osd does not support decreasing ${name}${field === 'pgNum' ? ' (shrinking)' : ''}`,
+      )
+    return integer.right > pool[field] && !context.options.bool('crimson_allow_pg_split')
+      ? refuse(
+          ERRNO.EPERM,
+          `crimson_allow_pg_split is false; ${name} increase denied${field === 'pgNumTarget' ? ' for crimson pool' : ''}`,
+        )
+      : set(pool, input)
+  }
 
 const setFastRead: PoolSetter = (pool, input) =>
   pool.type === POOL_TYPE.replicated
@@ -311,10 +338,10 @@ const setFastRead: PoolSetter = (pool, input) =>
 export const POOL_SETTERS: ReadonlyMap<string, PoolSetter> = new Map<string, PoolSetter>([
   ['size', setSize],
   ['min_size', setMinSize],
-  ['pg_num', setPgNum],
-  ['pg_num_actual', setPgNumActual],
-  ['pgp_num', whenPgpNumMayChange(setPgpNum)],
-  ['pgp_num_actual', whenPgpNumMayChange(setPgpNumActual)],
+  ['pg_num', unlessCrimsonRefuses('pgNumTarget', setPgNum)],
+  ['pg_num_actual', unlessCrimsonRefuses('pgNum', setPgNumActual)],
+  ['pgp_num', whenPgpNumMayChange(unlessCrimsonRefuses('pgpNumTarget', setPgpNum))],
+  ['pgp_num_actual', whenPgpNumMayChange(unlessCrimsonRefuses('pgpNum', setPgpNumActual))],
   ['pg_autoscale_mode', setAutoscaleMode],
   ['crush_rule', setCrushRule],
   ['nodelete', flagSetter(POOL_FLAG.NODELETE)],
@@ -329,5 +356,7 @@ export const POOL_SETTERS: ReadonlyMap<string, PoolSetter> = new Map<string, Poo
   ['allow_ec_overwrites', setAllowEcOverwrites],
   ['allow_ec_optimizations', setAllowEcOptimizations],
   ['fast_read', setFastRead],
+  ['set_pool_flags', rawFlagsSetter(true)],
+  ['unset_pool_flags', rawFlagsSetter(false)],
   ...TIER_SETTERS,
 ])

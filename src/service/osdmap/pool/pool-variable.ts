@@ -28,6 +28,13 @@ const VARIABLES_SINCE: ReadonlyMap<string, number> = new Map([
   ['read_ratio', SINCE.readRatio],
   ['pct_update_delay', RELEASE.tentacle],
   ['allow_ec_optimizations', RELEASE.tentacle],
+  ...[
+    'ec_data_shard_count',
+    'ec_coding_shard_count',
+    'supports_omap',
+    'set_pool_flags',
+    'unset_pool_flags',
+  ].map((name) => [name, SINCE.poolShardFields] as const),
 ])
 
 /** Whether pools have a variable of this name in a release. */

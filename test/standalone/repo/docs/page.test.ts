@@ -72,7 +72,7 @@ describe('the manual', () => {
 
 describe("the manual's list of health checks", () => {
   const OF_CEPH =
-    /^MON_(CLOCK_SKEW|DISK_BIG|DISK_CRIT|DISK_LOW|DOWN|LOCATION_NOT_SET|MSGR2_NOT_ENABLED|NETSPLIT)$/
+    /^MON_(CLOCK_SKEW|COLOCATED|DISK_BIG|DISK_CRIT|DISK_LOW|DOWN|LOCATION_NOT_SET|MSGR2_NOT_ENABLED|NETSPLIT)$/
 
   it("lists each health check about monitors that the services raise, except Ceph's own", () => {
     const raised = projectFiles()

@@ -10,6 +10,8 @@ import type { CommandReply, Context, ServiceEffect } from '../../../contract.ts'
 import { ERRNO } from '../../../errno.ts'
 import { replied, done, failed, prepared } from '../../../reply.ts'
 import { type ErasureCode, loadErasureCode, replacementPluginOf } from '../erasure-code.ts'
+import { cauchyNotice } from '../erasure-isa.ts'
+import { blaumRothRefusal } from '../profile-health.ts'
 import { mappingErrors } from '../erasure-jerasure.ts'
 import { DOMAIN_COUNTS } from '../erasure-rule.ts'
 import { DEFAULT_PROFILE_OPTION } from '../default-profile.ts'
@@ -32,6 +34,8 @@ export const erasureCodeProfileSet = serviceCommand({
     const { name, profile: pairs, force = false, yes_i_really_mean_it: isConfirmed = false } = args
     const requested = buildRequestedProfile(context, pairs)
     if (E.isLeft(requested)) return requested
+    const refusal = blaumRothRefusal(context.release, requested.right, force, isConfirmed)
+    if (refusal !== undefined) return replied(request, refusal)
     const profile = E.flatMap(normalizeProfile(context, requested.right, force), (normalized) =>
       isBlaumRothTooWide(normalized)
         ? invalidProfile(`blaum_roth: m=${normalized.get('m')} must be at most 2`)
@@ -70,7 +74,8 @@ export const erasureCodeProfileSet = serviceCommand({
         )
     }
     const osdmap = withInc(pendings.osdmap, { newErasureCodeProfiles: new Map([[name, profile.right]]) })
-    return prepared(request, { osdmap }, done(), { effects: oldPluginWarning(name, profile.right) })
+    const notice = profile.right.get('plugin') === 'isa' ? cauchyNotice(requested.right, context.release) : ''
+    return prepared(request, { osdmap }, done(notice), { effects: oldPluginWarning(name, profile.right) })
   },
 })
 

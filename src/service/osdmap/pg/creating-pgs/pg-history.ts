@@ -4,7 +4,8 @@
  * Grammar: versioned 10/4 { u32 epoch_created, u32 last_epoch_started, u32 last_epoch_clean, u32 last_epoch_split,
  *          u32 same_interval_since, u32 same_up_since, u32 same_primary_since, eversion, utime last scrub,
  *          eversion, utime last deep scrub, utime last clean scrub, u32 last_epoch_marked_full,
- *          u32 last_interval_started, u32 last_interval_clean, u32 epoch_pool_created, u64 prior_readable_until_ub }
+ *          u32 last_interval_started, u32 last_interval_clean, u32 epoch_pool_created, u64 prior_readable_until_ub };
+ *          version 11, of release 21, adds six times of 8 bytes
  * Source: ceph src/osd/osd_types.cc pg_history_t::encode. Versions before 10 (Octopus) are refused.
  */
 import type { Reader } from '../../../../codec/reader.ts'
@@ -14,8 +15,9 @@ import {
   type Eversion,
   EVERSION_ZERO,
 } from '../../../../codec/type/eversion.ts'
-import { decodeUtime, encodeUtime, type Utime } from '../../../../codec/type/utime.ts'
+import { decodeUtime, encodeUtime, type Utime, UTIME_ZERO } from '../../../../codec/type/utime.ts'
 import type { Writer } from '../../../../codec/writer.ts'
+import { SINCE } from '../../../../map/release-rule.ts'
 
 /** All fields of type `number` are epochs. */
 export interface PgHistory {
@@ -37,6 +39,8 @@ export interface PgHistory {
   readonly epochPoolCreated: number
   /** An upper bound on how long the prior interval stays readable, in nanoseconds. */
   readonly priorReadableUntilUb: bigint
+  /** Since release 21: when the PG was last degraded, clean and rebuilt. Only OSDs set them. */
+  readonly rebuildTimes?: readonly Utime[]
 }
 
 /** History of a PG that is created at `epoch`; pass 0 and the zero time for a PG whose history is unknown. */
@@ -61,9 +65,15 @@ export const newPgHistory = (epoch: number, stamp: Utime): PgHistory => ({
 })
 
 const VERSION = 10
+const VERSION_REBUILD_TIMES = 11
+const NO_REBUILD_TIMES: readonly Utime[] = Array.from({ length: 6 }, () => UTIME_ZERO)
+
+/** `history` in the format of `release`. */
+export const historyInRelease = (history: PgHistory, release: number): PgHistory =>
+  release < SINCE.rebuildTimes ? history : { rebuildTimes: NO_REBUILD_TIMES, ...history }
 
 export const decodePgHistory = (r: Reader): PgHistory =>
-  r.versioned(VERSION, (structV) => {
+  r.versioned(VERSION_REBUILD_TIMES, (structV) => {
     if (!r.failed && structV < VERSION) r.bad(`unsupported pg_history_t version ${structV}`)
     return {
       epochCreated: r.u32(),
@@ -83,11 +93,12 @@ export const decodePgHistory = (r: Reader): PgHistory =>
       lastIntervalClean: r.u32(),
       epochPoolCreated: r.u32(),
       priorReadableUntilUb: r.u64(),
+      ...(structV >= VERSION_REBUILD_TIMES && { rebuildTimes: NO_REBUILD_TIMES.map(() => decodeUtime(r)) }),
     }
   })
 
 export const encodePgHistory = (w: Writer, history: PgHistory): void =>
-  w.versioned(VERSION, 4, () => {
+  w.versioned(history.rebuildTimes === undefined ? VERSION : VERSION_REBUILD_TIMES, 4, () => {
     w.u32(history.epochCreated)
     w.u32(history.lastEpochStarted)
     w.u32(history.lastEpochClean)
@@ -105,4 +116,5 @@ export const encodePgHistory = (w: Writer, history: PgHistory): void =>
     w.u32(history.lastIntervalClean)
     w.u32(history.epochPoolCreated)
     w.u64(history.priorReadableUntilUb)
+    for (const time of history.rebuildTimes ?? []) encodeUtime(w, time)
   })

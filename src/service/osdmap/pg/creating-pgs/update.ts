@@ -22,7 +22,7 @@ import type { Context } from '../../../contract.ts'
 import { placementOf, type Placement } from '../../../../map/osd-map/placement.ts'
 import { type CreatingPg, type CreatingPgs, newCreatingPg, type QueuedPool } from './creating-pgs.ts'
 import { addPastInterval, type PgShard } from './past-intervals.ts'
-import { newPgHistory } from './pg-history.ts'
+import { historyInRelease, newPgHistory } from './pg-history.ts'
 
 interface CreatingPgsChange {
   readonly creating: CreatingPgs
@@ -42,7 +42,7 @@ export const updateCreatingPgs = (context: Context, change: CreatingPgsChange): 
     pgs: new Map([...afterScan.pgs].filter(([pg]) => pgExists(change.next, pg))),
   }
   const creatingMax = Math.max(1, context.options.int('mon_osd_max_creating_pgs'))
-  return updatePlacements(drainQueue(withExistingPgs, change.next, creatingMax), change)
+  return updatePlacements(drainQueue(withExistingPgs, change.next, creatingMax), change, context.release)
 }
 
 const pgExists = (map: OsdMap, pg: PgKey): boolean => {
@@ -111,14 +111,22 @@ export const withLateCreationsResent = (
   return { ...inc, newPools }
 }
 
-function* updatePlacements(creating: CreatingPgs, change: CreatingPgsChange): Work<CreatingPgs> {
+function* updatePlacements(
+  creating: CreatingPgs,
+  change: CreatingPgsChange,
+  release: number,
+): Work<CreatingPgs> {
   const pgs = new Map<PgKey, CreatingPg>()
   for (const [key, pg] of creating.pgs) {
     const placement = placementOf(change.next, key)
     pgs.set(
       key,
       pg.history.epochCreated === 0
-        ? { ...pg, ...placement, history: newPgHistory(pg.createEpoch, pg.createStamp) }
+        ? {
+            ...pg,
+            ...placement,
+            history: historyInRelease(newPgHistory(pg.createEpoch, pg.createStamp), release),
+          }
         : nextInterval(change, key, pg, placement),
     )
     yield 1

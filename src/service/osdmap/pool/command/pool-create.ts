@@ -74,14 +74,11 @@ const createErasure = (
       ? { _tag: 'RetryAfterCommit', pendings: { osdmap: left.first } }
       : replied(request, left)
   }
-  const pool = planErasure(context, args, counts.right, settings.right)
+  const pool = E.flatMap(planErasure(context, args, counts.right, settings.right), (planned) =>
+    withDefaultEcOptimizations(planned, context),
+  )
   if (E.isLeft(pool)) return pool
   if (!fitsWithPending(context, pendings.osdmap, pool.right)) return { _tag: 'RetryAfterCommit' }
-  const osdmap = withNewPool(
-    pendings.osdmap,
-    context,
-    args.pool,
-    withDefaultEcOptimizations(pool.right, context),
-  )
+  const osdmap = withNewPool(pendings.osdmap, context, args.pool, pool.right)
   return prepared(request, { osdmap }, done(`pool '${args.pool}' created`))
 }

@@ -109,7 +109,6 @@ const VARIABLES: readonly Variable[] = [
   crushRule,
   flagVariable('hashpspool', POOL_FLAG.HASHPSPOOL),
   flagVariable('allow_ec_overwrites', POOL_FLAG.EC_OVERWRITES, 'erasure'),
-  flagVariable('allow_ec_optimizations', POOL_FLAG.EC_OPTIMIZATIONS, 'erasure'),
   flagVariable('nodelete', POOL_FLAG.NODELETE),
   flagVariable('nopgchange', POOL_FLAG.NOPGCHANGE),
   flagVariable('nosizechange', POOL_FLAG.NOSIZECHANGE),
@@ -176,6 +175,14 @@ const VARIABLES: readonly Variable[] = [
   optionVariable('dedup_cdc_chunk_size'),
 ]
 
+const supportsOmap: Variable = {
+  name: 'supports_omap',
+  show: ({ type, flags }) => {
+    const isSupported = type === POOL_TYPE.replicated || (flags & POOL_FLAG.SUPPORTS_OMAP) !== 0n
+    return variableOutput('supports_omap', isSupported, String(isSupported))
+  },
+}
+
 /** The variables that `all` shows after VARIABLES. Release 16 prints them in a different order than later releases. */
 const lastVariables = (release: number): readonly Variable[] => {
   const [bulk, pgNumMax] = [flagVariable('bulk', POOL_FLAG.BULK), optionVariable('pg_num_max')]
@@ -186,6 +193,10 @@ const lastVariables = (release: number): readonly Variable[] => {
         bulk,
         pgNumMax,
         { ...optionVariable('read_ratio'), only: 'replicated' },
+        flagVariable('allow_ec_optimizations', POOL_FLAG.EC_OPTIMIZATIONS, 'erasure'),
+        integerVariable('ec_data_shard_count', (p) => p.dataShardCount ?? 0, 'erasure'),
+        integerVariable('ec_coding_shard_count', (p) => p.codingShardCount ?? 0, 'erasure'),
+        supportsOmap,
       ]
 }
 
@@ -198,7 +209,7 @@ const appliesToPool = (variable: Variable, pool: Pool): boolean =>
 export const poolGet = serviceCommand({
   service: 'osdmap',
   signature:
-    'osd pool get name=pool,type=CephPoolname name=var,type=CephChoices,strings=size|min_size|pg_num|pgp_num|crush_rule|hashpspool|nodelete|nopgchange|nosizechange|write_fadvise_dontneed|noscrub|nodeep-scrub|hit_set_type|hit_set_period|hit_set_count|hit_set_fpp|use_gmt_hitset|target_max_objects|target_max_bytes|cache_target_dirty_ratio|cache_target_dirty_high_ratio|cache_target_full_ratio|cache_min_flush_age|cache_min_evict_age|erasure_code_profile|min_read_recency_for_promote|all|min_write_recency_for_promote|fast_read|hit_set_grade_decay_rate|hit_set_search_last_n|scrub_min_interval|scrub_max_interval|deep_scrub_interval|recovery_priority|recovery_op_priority|scrub_priority|compression_mode|compression_algorithm|compression_required_ratio|compression_max_blob_size|compression_min_blob_size|csum_type|csum_min_block|csum_max_block|allow_ec_overwrites|fingerprint_algorithm|pg_autoscale_mode|pg_autoscale_bias|pg_num_min|pg_num_max|target_size_bytes|target_size_ratio|dedup_tier|dedup_chunk_algorithm|dedup_cdc_chunk_size|eio@17|bulk|read_ratio@19|pct_update_delay@20|allow_ec_optimizations@20',
+    'osd pool get name=pool,type=CephPoolname name=var,type=CephChoices,strings=size|min_size|pg_num|pgp_num|crush_rule|hashpspool|nodelete|nopgchange|nosizechange|write_fadvise_dontneed|noscrub|nodeep-scrub|hit_set_type|hit_set_period|hit_set_count|hit_set_fpp|use_gmt_hitset|target_max_objects|target_max_bytes|cache_target_dirty_ratio|cache_target_dirty_high_ratio|cache_target_full_ratio|cache_min_flush_age|cache_min_evict_age|erasure_code_profile|min_read_recency_for_promote|all|min_write_recency_for_promote|fast_read|hit_set_grade_decay_rate|hit_set_search_last_n|scrub_min_interval|scrub_max_interval|deep_scrub_interval|recovery_priority|recovery_op_priority|scrub_priority|compression_mode|compression_algorithm|compression_required_ratio|compression_max_blob_size|compression_min_blob_size|csum_type|csum_min_block|csum_max_block|allow_ec_overwrites|fingerprint_algorithm|pg_autoscale_mode|pg_autoscale_bias|pg_num_min|pg_num_max|target_size_bytes|target_size_ratio|dedup_tier|dedup_chunk_algorithm|dedup_cdc_chunk_size|eio@17|bulk|read_ratio@19|pct_update_delay@20|allow_ec_optimizations@20|ec_data_shard_count@21|ec_coding_shard_count@21|supports_omap@21',
   help: 'get pool parameter <var>',
   module: 'osd',
   perms: 'r',

@@ -59,11 +59,11 @@ describe('the release of a quorum', () => {
 
   it('is not raised to an unknown release, which librados does not check', () => {
     const quorum = formed(62)
-    for (const name of ['tentakel', 'umbrella']) {
+    for (const name of ['tentakel', 'vampire']) {
       const { code, text } = raise(quorum, name)
       assert.deepEqual(
         [code, text],
-        [-22, `unknown release '${name}': choose quincy, reef, squid or tentacle`],
+        [-22, `unknown release '${name}': choose quincy, reef, squid, tentacle or umbrella`],
       )
     }
   })
@@ -138,7 +138,7 @@ describe('the release of a quorum', () => {
     assert.deepEqual(releasesOf(quorum), [18, 18, 18])
   })
 
-  it('can be 21 if others have raised the quorum to it, unless its maps have unknown fields', () => {
+  it('can be 21, unless its maps have unknown fields', () => {
     const quorum = formed(68, { minMonRelease: RELEASE.umbrella })
     assert.equal(quorum.mon(2).state.monmap.persistentFeatures, 0x1_8000_1fffn)
     quorum.crash(2)

@@ -172,7 +172,11 @@ const choosePrograms = async (
   const saved = existsSync(rootFile) ? readFileSync(rootFile, 'utf8') : undefined
   // Other programs than before might not read the daemons' data.
   const hasRun = daemons.some((daemon) => existsSync(daemon.directory))
-  const fetched = wanted === undefined || (hasRun && saved === undefined) ? undefined : fetchedRoot(wanted)
+  // Until Debian has a release, its clusters get the newest daemons that can be fetched.
+  const fetched =
+    wanted === undefined || (hasRun && saved === undefined)
+      ? undefined
+      : fetchedRoot(Math.min(wanted, Math.max(...SUITES.keys())))
   // A cache may have moved.
   const root = cephRoot ?? (saved !== undefined && existsSync(saved) ? saved : (fetched ?? saved))
   if (daemons.length === 0) return { root, programs: undefined }

@@ -28,11 +28,16 @@ export const moduleOptionCommand = (name: string, value: string): readonly strin
 export const firstCommandsOf = (
   { release = '', keyType, settings }: ClusterSpec,
   isNew: boolean,
+  isCephMon: boolean,
 ): Commands => {
   const hasAesChecks = keyType === CRYPTO_TYPE.aes && (releaseOfName(release) ?? 0) >= RELEASE.tentacle
   const moduleOptions = [...new Map(settings)].filter(([name]) => isModuleOption(name))
   return [
     ...(isNew && hasAesChecks ? AES_CHECKS.map(muteCommand) : []),
+    // As Monclave's monitors do by themselves.
+    ...(isNew && isCephMon
+      ? [['config', 'set', 'mon', 'auth_allow_insecure_global_id_reclaim', 'false']]
+      : []),
     ...moduleOptions.map(([name, value]) => moduleOptionCommand(name, value)),
   ]
 }

@@ -31,6 +31,7 @@ import { parseEntityName } from '../codec/type/entity-name.ts'
 import { RELEASE, releaseOfName } from '../codec/type/release.ts'
 import { utimeOfMs } from '../codec/type/utime.ts'
 import { optionsForRelease } from '../config/option.ts'
+import type { CipherPolicy } from '../map/mon-map/cipher-policy.ts'
 import { initialMonMap, monInfo } from '../map/mon-map/edit.ts'
 import { decodeMonMap, monMapBytes } from '../map/mon-map/mon-map.ts'
 import { now } from '../node/os/clock.ts'
@@ -74,6 +75,8 @@ export interface ClusterSpec {
   readonly settings?: Settings
   /** Additional files for the cluster's directory, by name. */
   readonly files?: ReadonlyMap<string, Buffer>
+  /** The cipher policy of the first monmap. Monclave's monitors derive it from the keys; Ceph's would allow the older type. */
+  readonly ciphers?: CipherPolicy
 }
 
 export const MONITORS_MAX = 9
@@ -105,11 +108,17 @@ export const findCluster = (directory: string): E.Either<string, LocalCluster | 
   )(decodeFrom(decodeMonMap, bytes.right))
 }
 
-/** Options of `ceph-mon` with which a monitor of the cluster creates its data directory at its first start. */
-export const mkfsOptions = ({ monmap, directory }: LocalCluster): readonly string[] => {
+/** Options of `ceph-mon` that name the first maps. */
+export const mkfsSources = ({ monmap, directory }: LocalCluster): readonly string[] => {
   const osdmap = join(directory, FIRST_MAP_FILE)
-  return ['--monclave-mkfs', '--monmap', monmap, ...(existsSync(osdmap) ? ['--osdmap', osdmap] : [])]
+  return ['--monmap', monmap, ...(existsSync(osdmap) ? ['--osdmap', osdmap] : [])]
 }
+
+/** Options of `ceph-mon` with which a monitor of the cluster creates its data directory at its first start. */
+export const mkfsOptions = (cluster: LocalCluster): readonly string[] => [
+  '--monclave-mkfs',
+  ...mkfsSources(cluster),
+]
 
 /**
  * Options for the monitors that serve a command or the library, whether or not their data is kept. They change only the default, so that
@@ -156,6 +165,11 @@ export const monitorLogPaths = (directory: string, count: number): readonly stri
 export const portsOf = (count: number, port: number): readonly (readonly [v2: number, v1: number])[] =>
   Array.from({ length: count }, (_, i) => [port + i, port + count + i])
 
+export const addrsOf = ([v2, v1]: readonly [v2: number, v1: number]): EntityAddrvec => [
+  entityAddr('msgr2', HOST, v2),
+  entityAddr('legacy', HOST, v1),
+]
+
 /** Creates the files of a new cluster of `count` monitors on the ports from `port` on. Errors: a message for the user. */
 export const createCluster = (
   directory: string,
@@ -164,10 +178,9 @@ export const createCluster = (
   kind: ClusterSpec = { release: undefined, keyType: CRYPTO_TYPE.aes },
 ): E.Either<string, LocalCluster> => {
   const ports = portsOf(count, port)
-  const monitors = firstNames(count).map((name, i) => {
-    const [v2, v1] = expectDefined(ports[i], `ports of mon.${name}`)
-    return makeLocalMonitor(directory, name, [entityAddr('msgr2', HOST, v2), entityAddr('legacy', HOST, v1)])
-  })
+  const monitors = firstNames(count).map((name, i) =>
+    makeLocalMonitor(directory, name, addrsOf(expectDefined(ports[i], `ports of mon.${name}`))),
+  )
   const cluster = makeLocalCluster(directory, randomUUID(), monitors)
   const socketError = socketProblem(cluster)
   if (socketError !== undefined) return E.left(socketError)
@@ -239,7 +252,10 @@ export const relocateCluster = (
   )
 }
 
-const writeCluster = (cluster: LocalCluster, { release, keyType, settings, files }: ClusterSpec): void => {
+const writeCluster = (
+  cluster: LocalCluster,
+  { release, keyType, settings, files, ciphers }: ClusterSpec,
+): void => {
   const time = utimeOfMs(now())
   const infos = cluster.monitors.map(({ name, addrs }) => monInfo(name, addrs))
   mkdirSync(dirname(cluster.directory), { recursive: true })
@@ -255,7 +271,10 @@ const writeCluster = (cluster: LocalCluster, { release, keyType, settings, files
   for (const [name, bytes] of files ?? [])
     writeFileSync(join(cluster.directory, name), bytes, { mode: SECRET_MODE })
   // Written last: a directory with a monmap counts as a cluster.
-  writeFileSync(cluster.monmap, monMapBytes(initialMonMap(cluster.fsid, infos, time)))
+  writeFileSync(
+    cluster.monmap,
+    monMapBytes({ ...initialMonMap(cluster.fsid, infos, time), ...(ciphers && { ciphers }) }),
+  )
 }
 
 const releaseSetting = (release: string | undefined): readonly (readonly [string, string])[] =>

@@ -3,6 +3,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { shellQuote } from '../base/shell-quote.ts'
 import { launcherPidOf } from '../client/run-file.ts'
 import { portOf } from '../codec/type/entity-addr.ts'
+import { type CephMonitor, createCephMonitors, forCephMon } from './ceph/ceph-monitor.ts'
 import { claimDirectory } from './claim.ts'
 import {
   checkClusterLocation,
@@ -21,6 +22,9 @@ import {
   type ClusterSpec,
   type LocalCluster,
 } from './local-cluster.ts'
+import { isUnstartedCopy } from './control/launcher-socket.ts'
+import { isMoving, moveToFreePorts } from './move-ports.ts'
+import { addToList } from './remembered-list.ts'
 import { queryMonitorStatus } from './process/monitor-process.ts'
 import { saveSettings } from './setting/settings.ts'
 
@@ -33,6 +37,10 @@ export interface ClusterRequest {
   readonly port: number | undefined
   /** The properties of a new cluster; for an existing cluster only `settings` is used. */
   readonly kind: ClusterSpec
+  /** The pools that this start names, as NAME[:APPLICATION]. */
+  readonly pools: readonly string[]
+  /** Undefined for Monclave's monitors. */
+  readonly cephMon: CephMonitor | undefined
 }
 
 /** How the command line and the library differ. */
@@ -42,6 +50,8 @@ interface Launcher {
   /** What the user calls `monitors` and `port`. */
   readonly optionNames: string
   readonly otherPortsHint: string
+  /** The same for a cluster that exists. */
+  readonly movePortsHint: string
   readonly allowsCustomMonData: boolean
   readonly print: (text: string) => void
   /** Called before the files of a new cluster are created. */
@@ -78,10 +88,20 @@ export const prepareCluster = async (
   const files = E.isLeft(found)
     ? found
     : await (found.right === undefined ? create(request, launcher) : reuse(request, launcher, found.right))
-  const firstCommands = firstCommandsOf(request.kind, E.toUnion(found) === undefined)
-  if (E.isRight(files)) return E.right({ files: files.right, firstCommands, release })
+  const firstCommands = firstCommandsOf(
+    request.kind,
+    E.toUnion(found) === undefined,
+    request.cephMon !== undefined,
+  )
+  const listed = E.tap(files, (cluster) => addToList(cluster, 'pools', request.pools))
+  const { cephMon } = request
+  const ready =
+    E.isLeft(listed) || cephMon === undefined
+      ? listed
+      : E.as(await createCephMonitors(cephMon, listed.right), listed.right)
+  if (E.isRight(ready)) return E.right({ files: ready.right, firstCommands, release })
   release()
-  return files
+  return ready
 }
 
 const runningAlready = (directory: string, evidence: string, remedy: string): string =>
@@ -101,13 +121,14 @@ const create = async (
   launcher.onCreate?.(monitors)
   const portError = port === undefined ? undefined : await checkPortsFree(portsOf(monitors, port).flat())
   if (portError !== undefined) return E.left(`${portError}; ${launcher.otherPortsHint}`)
-  const created = createCluster(directory, monitors, port ?? (await findFreePortBase(monitors)), kind)
+  const spec = request.cephMon === undefined ? kind : forCephMon(kind)
+  const created = createCluster(directory, monitors, port ?? (await findFreePortBase(monitors)), spec)
   if (E.isRight(created)) launcher.print(`created a cluster of ${monitors} in ${directory}`)
   return created
 }
 
 const reuse = async (
-  { monitors, port, directory, kind }: ClusterRequest,
+  { monitors, port, directory, kind, cephMon }: ClusterRequest,
   launcher: Launcher,
   cluster: LocalCluster,
 ): Promise<E.Either<string, LocalCluster>> => {
@@ -118,6 +139,7 @@ const reuse = async (
       `${directory} already has a cluster of ${cluster.monitors.length} with ports from ${firstPort ?? 0}; ` +
         `start it without ${launcher.optionNames}, or create another in a different directory`,
     )
+  const isCopy = isUnstartedCopy(directory)
   const statuses = await Promise.all(cluster.monitors.map((monitor) => queryMonitorStatus(monitor)))
   const running = statuses.find((status) => status !== undefined)
   if (running !== undefined) {
@@ -127,12 +149,17 @@ const reuse = async (
   const loss = await lossProblemOfCluster(cluster)
   if (loss !== undefined) return E.left(loss)
   const portError = await checkPortsFree(cluster.monitors.flatMap(({ addrs }) => addrs.map(portOf)))
-  if (portError !== undefined) return E.left(`${portError}; ${launcher.otherPortsHint}`)
+  // The ports of a copy may be free only because its original is stopped.
+  const mayMove =
+    port === 0 || (isCopy && (port ?? launcher.defaultPort) === undefined && portError !== undefined)
+  const moves = (mayMove && (isCopy || portError !== undefined)) || isMoving(cluster)
+  if (portError !== undefined && !moves) return E.left(`${portError}; ${launcher.movePortsHint}`)
   const formerDirectory = relocateCluster(cluster, launcher)
   if (E.isLeft(formerDirectory)) return formerDirectory
   if (formerDirectory.right !== undefined)
     launcher.print(
-      `this cluster was moved from ${formerDirectory.right}; its ceph.conf now uses ${directory}`,
+      `this cluster was ${isCopy ? 'copied' : 'moved'} from ${formerDirectory.right}; its ceph.conf now uses ${directory}`,
     )
-  return E.as(saveSettings(cluster.conf, kind.settings ?? []), cluster)
+  const saved = saveSettings(cluster.conf, kind.settings ?? [])
+  return E.isRight(saved) && moves ? moveToFreePorts(cluster, cephMon) : E.as(saved, cluster)
 }

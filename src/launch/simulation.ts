@@ -20,6 +20,10 @@ const SECRET_BYTES = 32
 /** The initial backfill rate of each OSD: about what a hard disk achieves. */
 const BYTES_PER_SECOND = 100 << 20
 
+/** A copy of the plan as it was created, for a reset. */
+export const FIRST_PLAN_FILE = 'simulation.first.json'
+export const SIMULATION_PROCESS = 'osd.simulated'
+
 export const hasSimulation = (directory: string): boolean => existsSync(join(directory, PLAN_FILE))
 
 /** The files of a simulation, by name, for the directory of a new cluster. */
@@ -32,7 +36,7 @@ export const simulationFiles = (
   const osdsWithUuids = map.osds.map((osd, id) => (osdExists(map, id) ? { ...osd, uuid: randomUUID() } : osd))
   return new Map([
     [FIRST_MAP_FILE, osdMapBytes({ ...map, osds: osdsWithUuids })],
-    [PLAN_FILE, Buffer.from(JSON.stringify(plan))],
+    ...[PLAN_FILE, FIRST_PLAN_FILE].map((name) => [name, Buffer.from(JSON.stringify(plan))] as const),
   ])
 }
 
@@ -51,7 +55,7 @@ export const startSimulation = async (
   if (!hasSimulation(directory)) return E.right(undefined)
   const log = join(directory, 'simulation.log')
   const child = startProgram({ root: undefined }, [process.execPath, PROGRAM, directory], log)
-  group.add({ name: 'osd.simulated', log, child })
+  group.add({ name: SIMULATION_PROCESS, log, child })
   const disableOption = (name: string) =>
     runQuorumCommand(directory, ['config', 'set', 'mgr', name, 'false', '--force'])
   return (
@@ -67,6 +71,7 @@ const Status: t.Decoder<unknown, SimulationStatus> = t.type({
   pgs: t.number,
   servedPgs: t.number,
   movingPgs: t.number,
+  cleanEpoch: t.number,
   bytesPerSecond: t.number,
 })
 

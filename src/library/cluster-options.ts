@@ -1,7 +1,7 @@
 /** The options of `startCluster`, under the library's names and under those of the command line. */
 import * as E from 'fp-ts/lib/Either.js'
 import type { GatewayIdentity, GatewayOptions, GatewayUser } from '../launch/gateway/gateway-options.ts'
-import type { BaseClusterOptions } from './cluster.ts'
+import type { BaseClusterOptions } from './contract.ts'
 import { ofType, optionsProblem, type OptionTypes } from './option-names.ts'
 
 export interface ClusterOptions extends BaseClusterOptions {
@@ -43,7 +43,14 @@ const GATEWAY: OptionTypes<GatewayOptions> = {
   users: { ...ofType('array'), inner: USER },
 }
 const TYPES: OptionTypes<ClusterOptions> = {
-  ...{ monitors: NUMBER, options: ofType('object'), folder: TEXT, portBase: NUMBER, inProcess: FLAG },
+  ...{
+    monitors: NUMBER,
+    options: ofType('object'),
+    folder: TEXT,
+    portBase: NUMBER,
+    inProcess: FLAG,
+    cephMon: FLAG,
+  },
   ...{ release: ofType('string', 'number'), keyType: TEXT, cephRoot: TEXT, pools: ofType('array') },
   ...{ osds: NUMBER, osdStore: TEXT, osdSize: ofType('string', 'number') },
   ...{ managers: NUMBER, metadataServers: NUMBER, simulate: NUMBER, like: TEXT },

@@ -2,10 +2,11 @@
 import * as E from 'fp-ts/lib/Either.js'
 import * as TE from 'fp-ts/lib/TaskEither.js'
 import { expectDefined, invariant } from '../base/assert.ts'
+import { needsMonclave } from '../launch/ceph/ceph-monitor.ts'
 import { covers } from '../launch/gateway/certificates.ts'
 import type { DaemonRequest } from '../launch/daemon/daemon-plan.ts'
 import { clientVariables, gatewayAccess, portOf, REGION, tlsFile } from '../launch/gateway/gateway-client.ts'
-import type { GatewayOptions } from '../launch/gateway/gateway-options.ts'
+import { listenForControl } from '../launch/control/launcher.ts'
 import type { TemporaryDirectory } from '../launch/temporary-directory.ts'
 import type { LocalMonitor } from '../launch/local-cluster.ts'
 import { queryMonitorStatus } from '../launch/process/monitor-process.ts'
@@ -19,108 +20,8 @@ import { Member } from './member.ts'
 import { pollUntil, queryQuorum, type Quorum } from './quorum.ts'
 import { type SimulatedOsds, createSimulationClient } from './simulation.ts'
 import { trustAtPort } from './trust.ts'
-import type { SimulationOptions } from '../launch/simulated-kind.ts'
+import type { BaseClusterOptions, Cluster, S3Config } from './contract.ts'
 import { spawn, type ChildProcess } from 'node:child_process'
-
-/** Which of Ceph's own daemons to start; their programs must be installed, or fetched with `monclave fetch --ceph`. */
-export interface DaemonOptions extends SimulationOptions {
-  /** The Ceph release of a new cluster, such as `tentacle` or 20; by default that of its daemons. */
-  readonly release?: string | number
-  /** The type of a new cluster's keys; by default `aes256k` if `release` is `tentacle`. Clients older than 20.2.4 need `aes`. */
-  readonly keyType?: 'aes' | 'aes256k'
-  /** Number of OSDs. One manager is started with them. */
-  readonly osds?: number
-  /** How new OSDs store data; by default with BlueStore if the cluster has a `folder`, and otherwise in memory. */
-  readonly osdStore?: 'memstore' | 'bluestore'
-  /** The size of a new OSD, in bytes or as a text such as `5G`; by default 1G with memstore, and 10G with BlueStore. */
-  readonly osdSize?: number | string
-  readonly managers?: number
-  /** Number of metadata servers. One OSD and a file system called `cephfs` are created with them. */
-  readonly metadataServers?: number
-  /** Starts an S3 gateway with one user, and one OSD; `Cluster.env` and `Cluster.s3` have its endpoint and keys. */
-  readonly rgw?: boolean | GatewayOptions
-  /** Pools to create, each as `NAME` or `NAME:APPLICATION`. */
-  readonly pools?: readonly string[]
-  /** A root file system whose Ceph binaries are used instead of the locally installed ones. */
-  readonly cephRoot?: string
-}
-
-export interface BaseClusterOptions extends DaemonOptions {
-  /**
-   * Whether monitors are threads of this program instead of separate processes. Threads start sooner; `kill` shuts them down
-   * cleanly, and a monitor that runs out of memory crashes the program too.
-   */
-  readonly inProcess?: boolean
-}
-
-/** The configuration of an `S3Client`, `STSClient` or `IAMClient` of the AWS SDK for JavaScript. */
-export interface S3Config {
-  readonly endpoint: string
-  readonly region: string
-  readonly credentials: { readonly accessKeyId: string; readonly secretAccessKey: string }
-  readonly requestChecksumCalculation: 'WHEN_REQUIRED'
-  /** With TLS, `ca` is the certificate of the cluster's authority. */
-  readonly requestHandler: { readonly httpsAgent: { readonly ca?: string } }
-}
-
-export interface Cluster extends AsyncDisposable {
-  /** Path of the cluster's `ceph.conf`, which is all that clients need. */
-  readonly conf: string
-  /** Environment variables for the cluster's clients: `CEPH_CONF`, `CEPH_ARGS` and, with `rgw`, `AWS_ENDPOINT_URL` and others. */
-  readonly env: Readonly<Record<string, string>>
-  /** What the caller may not expect, such as an option of Ceph without effect. Those that begin with `warning:` are also printed, at once. */
-  readonly warnings: readonly string[]
-  /** How this process reaches the S3 gateway: Node.js reads the variable for certificate authorities only when it starts. */
-  readonly s3: () => S3Config
-  /**
-   * Makes this process's HTTPS clients trust the gateway's certificate, until the cluster stops. Connections to other servers are not
-   * affected. It does nothing without TLS.
-   */
-  readonly trustGateway: () => void
-  /** Path of the keyring for `client.admin` and `mon.`. */
-  readonly keyring: string
-  readonly fsid: string
-  /** The monitors' addresses, in the format of the option `mon_host`. */
-  readonly monHost: string
-  /** Names of the monitors: `a`, `b`, `c`. The methods also take `mon.a`. */
-  readonly monitors: readonly string[]
-  /** A client that has logged in as `client.admin`. */
-  readonly client: Client
-  readonly command: Client['command']
-  /**
-   * Kills a monitor, such as `a`, or a daemon, such as `osd.0` or `rgw`, with SIGKILL. A monitor in a thread and an OSD with memstore
-   * shut down cleanly instead.
-   */
-  readonly kill: (name: string) => Promise<void>
-  /**
-   * Starts a monitor or daemon that was killed; resolves when it serves. A monitor must be in a quorum for that, unless there is a
-   * partition or no majority.
-   */
-  readonly start: (name: string) => Promise<void>
-  /** Pauses a monitor or daemon with SIGSTOP, or blocks its thread; its connections stay open. Throws if it is not running. */
-  readonly pause: (name: string) => void
-  /** Resolves when a daemon serves again. An OSD must be up for that. */
-  readonly resume: (name: string) => Promise<void>
-  /** Delays each request of clients to an OSD, by `seconds` on average, until the delay is set to 0 or the OSD restarts. */
-  readonly slow: (osd: string, seconds: number) => Promise<void>
-  /** Makes the cluster full, or with `false` ends that. Resolves when all OSDs that are up have followed. */
-  readonly full: (isFull?: boolean) => Promise<void>
-  /** Waits until all PGs are active and clean; rejects after `seconds`, by default 120. */
-  readonly waitClean: (seconds?: number) => Promise<void>
-  /** Deletes all buckets with their objects, and creates those of `rgw.buckets` again. Users stay. */
-  readonly resetS3: () => Promise<void>
-  /** Partitions the network: monitors on different sides cannot reach each other. A monitor on no side reaches all others. */
-  readonly partition: (...sides: readonly (readonly string[])[]) => Promise<void>
-  readonly heal: () => Promise<void>
-  /** Waits until exactly these monitors form a quorum, by default all monitors; resolves with the quorum. */
-  readonly quorum: (members?: readonly string[]) => Promise<Quorum>
-  /** Elections and new maps from now on; begins with the current quorum and maps. */
-  readonly events: () => AsyncIterableIterator<ClusterEvent>
-  /** Controls the simulated OSDs of a cluster with `simulate` or `like`. */
-  readonly simulation: SimulatedOsds
-  /** Stops all processes; deletes the directory unless the caller has specified it. */
-  readonly stop: () => Promise<void>
-}
 
 export interface ClusterSetup extends PreparedCluster {
   readonly warnings: Cluster['warnings']
@@ -134,6 +35,8 @@ interface ClusterParts extends ClusterSetup {
   readonly group: ProcessGroup
   readonly members: readonly Member[]
   readonly client: Client
+  readonly reset: () => Promise<E.Either<string, void>>
+  readonly stopListening: () => Promise<unknown>
 }
 
 const loadOsdFaults = () => import('../launch/daemon/osd-faults.ts')
@@ -150,10 +53,10 @@ export const runCluster = async (
   const { inProcess = false, pools = [] } = options
   const isTemporary = prepared.temporary !== undefined
   const group = new ProcessGroup(() => undefined, undefined, { isTemporary })
-  const setup = { cluster: files, group, isTemporary, inProcess }
+  const setup = { cluster: files, group, isTemporary, inProcess, cephMon: request?.cephMon }
   const members = files.monitors.map((monitor) => new Member(setup, monitor))
-  // Only monitors in threads need a separate process to delete the directory; monitor processes delete it themselves.
-  if (inProcess && isTemporary)
+  // Monclave's monitor processes delete the directory themselves. Other monitors need a separate process for that.
+  if ((inProcess || setup.cephMon !== undefined) && isTemporary)
     void group.run({ name: 'directory', log: files.directory, child: removeOnExit(files.directory) })
   for (const member of members) member.start()
   const exitedMember = (): Member | undefined => members.find(({ isRunning }) => !isRunning)
@@ -177,13 +80,31 @@ export const runCluster = async (
     E.isLeft(client) || request === undefined
       ? client
       : await (await import('./daemons.ts')).bringUpRequestedDaemons(prepared, group, request, pools)
-  if (E.isRight(client) && E.isRight(daemonsStarted))
-    return E.right(new RunningCluster({ ...prepared, group, members, client: client.right }))
+  const reset = async (): Promise<E.Either<string, void>> => {
+    for (const member of members) member.forgetCutOff()
+    return (await import('../launch/control/reset.ts')).resetCluster(files, group)
+  }
+  const stop = () =>
+    E.left(`the cluster in ${files.directory} belongs to process ${process.pid}; stop it in that program`)
+  const listening = E.isLeft(daemonsStarted)
+    ? daemonsStarted
+    : await listenForControl(files.directory, { group, reset, stop })
+  if (E.isRight(client) && E.isRight(listening))
+    return E.right(
+      new RunningCluster({
+        ...prepared,
+        group,
+        members,
+        client: client.right,
+        reset,
+        stopListening: listening.right,
+      }),
+    )
   if (E.isRight(client)) await client.right.close()
   group.killAll()
   await group.stop()
   release()
-  return E.flatMap(daemonsStarted, () => E.left('not all parts of the cluster are running'))
+  return E.flatMap(listening, () => E.left('not all parts of the cluster are running'))
 }
 
 const readQuorum = (members: readonly Member[]): Promise<Quorum | undefined> =>
@@ -249,7 +170,7 @@ class RunningCluster implements Cluster {
     if (!this.isDaemon(name)) return this.startMonitor(this.member(name))
     const { group, files } = this.parts
     if (group.isPaused(name)) await Promise.reject(new Error(`${name} is paused; resume it`))
-    await unwrapTask(TE.fromEither(group.start(name)))
+    await unwrapTask(() => group.start(name))
     const { awaitDaemon } = await import('../launch/daemon/daemon-control.ts')
     await unwrapTask(() => awaitDaemon(files, name, () => Promise.resolve(group.isRunning(name))))
   }
@@ -298,10 +219,14 @@ class RunningCluster implements Cluster {
   readonly waitClean = (seconds?: number): Promise<void> =>
     unwrapTask(async () => (await loadOsdFaults()).waitClean(this.parts.files, seconds))
 
+  readonly reset = (): Promise<void> => unwrapTask(this.parts.reset)
+
   readonly resetS3 = (): Promise<void> =>
     unwrapTask(async () => (await import('../launch/gateway/gateway-buckets.ts')).resetS3(this.parts.files))
 
   readonly partition = async (...given: readonly (readonly string[])[]): Promise<void> => {
+    if (given.length > 0 && this.parts.request?.cephMon !== undefined)
+      await Promise.reject(new Error(needsMonclave('partition')))
     const sides = given.map((side) => side.map((name) => this.member(name, []).monitor.name))
     const results = await Promise.all(
       this.parts.members.map((member) => {
@@ -335,14 +260,13 @@ class RunningCluster implements Cluster {
     createEventStream(this.client, () => readQuorum(this.parts.members))
 
   readonly stop = async (): Promise<void> => {
-    const { client, group, members, temporary, release } = this.parts
+    const { client, group, temporary, release, stopListening } = this.parts
     this.endTrust?.()
     await client.close()
     // Kill all daemons except the monitors: after a clean shutdown, a monitor's process is reused by the next cluster.
     if (temporary !== undefined) group.killAll('mon')
-    // Resume paused monitors, which otherwise could not shut down.
-    for (const member of members) member.wake()
     await group.stop()
+    await stopListening()
     release()
     temporary?.remove()
   };
@@ -352,11 +276,15 @@ class RunningCluster implements Cluster {
   }
 
   private isDaemon(name: string): boolean {
-    return this.parts.group.daemonNames.includes(name)
+    return this.daemonNames.includes(name)
+  }
+
+  private get daemonNames(): readonly string[] {
+    return this.parts.group.daemonNames.filter((name) => !name.startsWith('mon.'))
   }
 
   /** `daemonNames` are the other names that the caller accepts. */
-  private member(name: string, daemonNames = this.parts.group.daemonNames): Member {
+  private member(name: string, daemonNames = this.daemonNames): Member {
     const member = this.parts.members.find(({ monitor }) =>
       [monitor.name, `mon.${monitor.name}`].includes(name),
     )

@@ -3,11 +3,14 @@ import * as E from 'fp-ts/lib/Either.js'
 import { resolve } from 'node:path'
 import { parseSize } from '../config/parse-number.ts'
 import { bringUpDaemons } from '../launch/daemon/bring-up.ts'
+import { usesCephMon } from '../launch/ceph/ceph-monitor.ts'
 import { chooseCeph } from '../launch/ceph/choose-ceph.ts'
 import { type DaemonRequest, prepareDaemonPlan } from '../launch/daemon/daemon-plan.ts'
 import { runCommands } from '../launch/first-commands.ts'
 import { gatewayAccess } from '../launch/gateway/gateway-client.ts'
 import { gatewayProblem } from '../launch/gateway/gateway-options.ts'
+import { existingDaemons } from '../launch/daemon/local-daemons.ts'
+import { chooseStore } from '../launch/daemon/osd-store.ts'
 import { createPools } from '../launch/daemon/pools.ts'
 import type { PreparedCluster } from '../launch/prepare-cluster.ts'
 import type { ProcessGroup } from '../launch/process/process-group.ts'
@@ -16,7 +19,8 @@ import { awakeMs } from '../node/os/clock.ts'
 import type { ClusterOptions } from './cluster-options.ts'
 
 const SILENT_SCREEN = { print: () => undefined, setStatus: () => undefined }
-const STORES: readonly string[] = ['memstore', 'bluestore']
+const STORE_BYTES = { memstore: 1n << 30n, bluestore: 10n << 30n }
+const STORES = Object.keys(STORE_BYTES)
 
 /** Checks the options before the cluster's files are created. Errors: a message for the user. */
 export const requestDaemons = async (
@@ -25,21 +29,29 @@ export const requestDaemons = async (
   settings: Settings,
 ): Promise<E.Either<string, DaemonRequest>> => {
   const { cephRoot = '', rgw = false, release, folder } = options
-  // Temporary directories are often on file systems without direct I/O. But memstore loses its objects unless it shuts down cleanly.
-  const { osdStore = folder === undefined ? 'memstore' : 'bluestore' } = options
-  const { osdSize = osdStore === 'memstore' ? '1G' : '10G' } = options
-  if (!STORES.includes(osdStore)) return E.left(`osdStore ${osdStore}: expected ${STORES.join(' or ')}`)
-  const bytes = parseSize(String(osdSize))
-  if (E.isLeft(bytes)) return E.left(`osdSize ${osdSize}: ${bytes.left}`)
+  const { osdStore, osdSize } = options
+  if (osdStore !== undefined && !STORES.includes(osdStore))
+    return E.left(`osdStore ${osdStore}: expected ${STORES.join(' or ')}`)
+  const bytes = osdSize === undefined ? E.right(undefined) : parseSize(String(osdSize))
+  if (E.isLeft(bytes)) return E.left(`osdSize ${osdSize ?? ''}: ${bytes.left}`)
+  const named = { kind: osdStore, bytes: bytes.right }
   const gateway = rgw === true ? {} : rgw || undefined
   const problem = gatewayProblem(gateway ?? {}, gatewayAccess({ directory })?.user)
   if (problem !== undefined) return E.left(problem)
   const { osds: osd, managers: mgr, metadataServers: mds } = options
   const daemons = { osd, mgr, mds, rgw: gateway !== undefined }
+  const isCephMon = usesCephMon(
+    directory,
+    options.cephMon,
+    settings,
+    options.inProcess === true ? ['inProcess'] : [],
+  )
+  if (E.isLeft(isCephMon)) return isCephMon
   const choice = await chooseCeph({
+    cephMon: isCephMon.right,
     ...{ directory, daemons, settings, simulation: options },
     hasPools: (options.pools ?? []).length > 0,
-    store: { kind: options.osdStore, bytes: options.osdSize === undefined ? undefined : bytes.right },
+    store: named,
     release: release?.toString(),
     keyType: options.keyType,
     cephRoot: cephRoot === '' ? undefined : resolve(cephRoot),
@@ -47,7 +59,10 @@ export const requestDaemons = async (
   if (E.isLeft(choice)) return choice
   const ceph = choice.right
   if (ceph.programs !== undefined && E.isLeft(ceph.programs)) return ceph.programs
-  return E.right({ daemons, ceph, gateway, store: { kind: osdStore, bytes: bytes.right } })
+  // Temporary directories are often on file systems without direct I/O. But memstore loses its objects unless it shuts down cleanly.
+  const kind = folder === undefined ? 'memstore' : 'bluestore'
+  const store = chooseStore(existingDaemons({ directory }), named, { kind, ...STORE_BYTES })
+  return E.right({ daemons, ceph, gateway, store, cephMon: isCephMon.right ? ceph : undefined })
 }
 
 /** Starts the requested daemons and creates the pools; resolves when all are ready. Errors: a message that says what is not ready. */

@@ -4,7 +4,6 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { queryAdminSocket } from '../admin/client.ts'
-import { hasExited, type Child } from '../launch/process/child-process.ts'
 import {
   mkfsOptions,
   FORGET_STALLS,
@@ -12,6 +11,8 @@ import {
   type LocalCluster,
   type LocalMonitor,
 } from '../launch/local-cluster.ts'
+import { type CephMonitor, startCephMonitor } from '../launch/ceph/ceph-monitor.ts'
+import type { Child } from '../launch/process/child-process.ts'
 import { MonitorThread } from '../launch/process/monitor-thread.ts'
 import type { ProcessGroup } from '../launch/process/process-group.ts'
 import { ReusedProcess } from '../launch/process/reused-process.ts'
@@ -25,24 +26,25 @@ interface MemberSetup {
   /** Whether the cluster's directory is deleted when this process exits, even by a crash. */
   readonly isTemporary: boolean
   readonly inProcess: boolean
+  readonly cephMon: CephMonitor | undefined
 }
 
 export class Member {
   readonly monitor: LocalMonitor
   private readonly setup: MemberSetup
-  private child: Child | undefined
-  private exited: Promise<boolean> = Promise.resolve(true)
-  private isPaused = false
+  /** Its name in the process group. */
+  private readonly entity: string
   /** Names of the monitors that this monitor is cut off from. */
   private cutOffPeers: readonly string[] = []
 
   constructor(setup: MemberSetup, monitor: LocalMonitor) {
     this.setup = setup
     this.monitor = monitor
+    this.entity = `mon.${monitor.name}`
   }
 
   get isRunning(): boolean {
-    return this.child !== undefined && !hasExited(this.child)
+    return this.setup.group.isRunning(this.entity)
   }
 
   get isCutOff(): boolean {
@@ -50,50 +52,50 @@ export class Member {
   }
 
   get canReply(): boolean {
-    return this.isRunning && !this.isPaused
+    return this.isRunning && !this.setup.group.isPaused(this.entity)
   }
 
   start(): void {
-    const { cluster, group, isTemporary, inProcess } = this.setup
+    const { cluster, group, isTemporary, inProcess, cephMon } = this.setup
     const { name, log } = this.monitor
     const options = [...OPTIONS, ...mkfsOptions(cluster)]
     const request = { name, directory: cluster.directory, isTemporary, log, options }
-    this.child = inProcess ? new MonitorThread(request) : new ReusedProcess(request)
-    this.isPaused = false
-    this.exited = group.run({ name: `mon.${name}`, log, child: this.child })
+    const start = (): Child => {
+      if (cephMon !== undefined) return startCephMonitor(cephMon, cluster, this.monitor, TEST_OPTIONS)
+      return inProcess ? new MonitorThread(request) : new ReusedProcess(request)
+    }
+    group.keep({ name: this.entity, log, start })
   }
 
-  async kill(): Promise<void> {
-    this.child?.kill('SIGKILL')
-    await this.exited
+  kill(): Promise<void> {
+    return this.setup.group.kill(this.entity)
   }
 
   pause(): void {
-    this.isPaused = true
-    this.child?.kill('SIGSTOP')
-  }
-
-  wake(): void {
-    if (this.isPaused) this.child?.kill('SIGCONT')
-    this.isPaused = false
+    this.setup.group.pause(this.entity)
   }
 
   /** Resumes the monitor and resends the list of peers that it is cut off from, which may have changed while it was paused. */
   resume(): Promise<E.Either<string, void>> {
-    this.wake()
+    this.setup.group.resume(this.entity)
     return this.cutOff(this.cutOffPeers)
   }
 
   /** Cuts the monitor off from `peers`. A paused or stopped monitor gets the command when it runs again. Errors: why the command failed. */
   async cutOff(peers: readonly string[]): Promise<E.Either<string, void>> {
     this.cutOffPeers = peers
-    if (!this.canReply) return E.right(undefined)
+    if (!this.canReply || this.setup.cephMon !== undefined) return E.right(undefined)
     const { adminSocket, name } = this.monitor
     const reply = await queryAdminSocket(adminSocket, { prefix: CUT_OFF, peers })()
     if (E.isLeft(reply))
       return E.left(`cannot reach the admin socket of mon.${name}: ${reply.left.cause.message}`)
     const text = reply.right.toString()
     return text === '' ? E.right(undefined) : E.left(`mon.${name}: ${text}`)
+  }
+
+  /** For a reset, which ends the partition itself. */
+  forgetCutOff(): void {
+    this.cutOffPeers = []
   }
 
   /** After a start, cuts the monitor off from the same monitors as before. */

@@ -6,7 +6,7 @@
 export { startCluster } from './start-cluster.ts'
 export { CommandError, connect } from './client.ts'
 export type { ClusterOptions } from './cluster-options.ts'
-export type { BaseClusterOptions, Cluster, DaemonOptions, S3Config } from './cluster.ts'
+export type { BaseClusterOptions, Cluster, DaemonOptions, S3Config } from './contract.ts'
 export type { GatewayIdentity, GatewayOptions, GatewayUser } from '../launch/gateway/gateway-options.ts'
 export type { ClusterEvent } from './cluster-event.ts'
 export type { Client, CommandArguments, ConnectOptions } from './client.ts'

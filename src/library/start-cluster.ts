@@ -11,13 +11,15 @@ import { isConflictWarning } from '../launch/setting/setting-conflict.ts'
 import { settingsProblem } from '../launch/setting/settings.ts'
 import { createTemporaryDirectory } from '../launch/temporary-directory.ts'
 import { hasRocksdb } from '../node/download/rocksdb-file.ts'
-import { runCluster, type Cluster, type ClusterSetup } from './cluster.ts'
+import { runCluster, type ClusterSetup } from './cluster.ts'
+import type { Cluster } from './contract.ts'
 import { type ClusterOptions, normalizeOptions } from './cluster-options.ts'
 
 const LAUNCHER = {
   defaultPort: undefined,
   optionNames: '`monitors` and `portBase`',
   otherPortsHint: 'choose others with `portBase`, for a new `folder`',
+  movePortsHint: '`portBase: 0` moves the cluster to free ports',
   allowsCustomMonData: true,
   print: () => undefined,
 }
@@ -99,10 +101,19 @@ const findOrCreateFiles = async (
   const { release, keyType = CRYPTO_TYPE.aes } = request.right?.ceph ?? {}
   const kind = await addSimulation(directory, { release, keyType, settings }, clusterOptions)
   if (E.isLeft(kind)) return kind
+  const cephMon = request.right?.cephMon
   const onCreate = (count: number): void => {
-    if (clusterOptions.folder === undefined) preloadMonitors(directory, count, clusterOptions)
+    if (clusterOptions.folder === undefined && cephMon === undefined)
+      preloadMonitors(directory, count, clusterOptions)
   }
-  const cluster = { directory, monitors, port: portBase, kind: kind.right }
+  const cluster = {
+    directory,
+    monitors,
+    port: portBase,
+    kind: kind.right,
+    cephMon,
+    pools: clusterOptions.pools ?? [],
+  }
   const warnings = request.right?.ceph.notes ?? []
   const prepared = await prepareCluster(cluster, { ...LAUNCHER, onCreate })
   return E.isLeft(prepared) ? prepared : E.right({ ...prepared.right, request: request.right, warnings })

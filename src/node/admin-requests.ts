@@ -5,7 +5,7 @@ import { listenAdminSocket, type AdminError, type AdminSocket } from '../admin/s
 import type { ParsedCommand } from '../service/contract.ts'
 import { structuredFormat } from '../service/format.ts'
 import { ERRNO, printErrno } from '../service/errno.ts'
-import { CUT_OFF } from './net/cut-off.ts'
+import { CUT_OFF, LIST_CUT_OFF } from './net/cut-off.ts'
 import type { UnstampedEvent } from './event-queue.ts'
 import { sharedMode } from './os/file-mode.ts'
 import { replyIntoFile } from './output-file.ts'
@@ -19,6 +19,7 @@ export class AdminRequests {
   private socket: AdminSocket | undefined
   private readonly pendingReplies = new Map<number, (reply: AdminReply) => void>()
   private nextId = 1
+  private cutOffPeers: unknown = []
 
   /**
    * Opens the admin socket. A failure is only logged, as the monitor works without the socket. `cutOff` handles `monclave cut off`, which
@@ -36,7 +37,13 @@ export class AdminRequests {
       path,
       mode: /^[0-7]+$/.test(mode) ? Number.parseInt(mode, 8) : sharedMode(SOCKET_MODE),
       onRequest: ({ prefix, format, args }) => {
-        if (prefix === CUT_OFF) return Promise.resolve(cutOff(args))
+        if (prefix === LIST_CUT_OFF)
+          return Promise.resolve({ code: 0, text: '', data: Buffer.from(JSON.stringify(this.cutOffPeers)) })
+        if (prefix === CUT_OFF) {
+          const reply = cutOff(args)
+          if (reply.code === 0) this.cutOffPeers = args.get('peers') ?? []
+          return Promise.resolve(reply)
+        }
         const run = (): Promise<AdminReply> =>
           new Promise((resolve) => {
             const id = this.nextId++

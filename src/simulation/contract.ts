@@ -17,6 +17,8 @@ export interface SimulationStatus {
   readonly servedPgs: number
   /** PGs that are backfilling or waiting for backfill. */
   readonly movingPgs: number
+  /** The newest osdmap epoch that the PGs have seen, if all of them are clean; otherwise 0. */
+  readonly cleanEpoch: number
   /** The backfill rate of each receiving OSD. */
   readonly bytesPerSecond: number
 }

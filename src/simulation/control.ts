@@ -35,6 +35,7 @@ const statusOf = (simulation: Simulation): SimulationStatus => {
     pgs,
     servedPgs: simulation.servedPgs ?? Math.max(1, pgs),
     movingPgs: table?.movingCount ?? 0,
+    cleanEpoch: table?.cleanEpoch ?? 0,
     bytesPerSecond: plan.bytesPerSecond,
   }
 }

@@ -99,6 +99,15 @@ export class PgTable {
     return this.moving.size
   }
 
+  /** The epoch of the table's osdmap if all PGs are clean; otherwise 0. */
+  get cleanEpoch(): number {
+    const clean = pgStateBit('clean')
+    return this.moving.size === 0 &&
+      this[Symbol.iterator]().every(({ peering }) => (peering.state & clean) !== 0)
+      ? this.map.epoch
+      : 0
+  }
+
   *[Symbol.iterator](): Generator<Pg> {
     for (const pgs of this.pools.values()) yield* pgs
   }

@@ -8,6 +8,7 @@ export const PROGRAMS: ReadonlyMap<string, string> = new Map([
     'cluster',
     'daily',
     'disaster',
+    'fixture',
     'library',
     'map',
     'page',

@@ -218,6 +218,7 @@ export const BENCHMARKS: readonly Benchmark[] = [
 /** The benchmarks without a table on the page. */
 export const OTHERS: readonly (readonly [name: string, subject: string])[] = [
   ['cluster', "the start of a cluster with Ceph's daemons"],
+  ['fixture', 'the start, the reset and the stop of a cluster for a test'],
   ['library', 'the start of monitors inside a test'],
   ['map', 'an osdmap epoch, with up to 10,000 OSDs'],
   ['store', 'a store of 1 GB'],

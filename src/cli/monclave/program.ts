@@ -8,6 +8,8 @@ import { shellQuote } from '../../base/shell-quote.ts'
 import { runsInItsDirectory, findCluster, type LocalCluster } from '../../launch/local-cluster.ts'
 import { directoryOf, directoryOption } from './cluster/cluster-directory.ts'
 import { daemonCommands } from './cluster/daemon-command.ts'
+import { envCommand } from './cluster/env-command.ts'
+import { foreignClusterProblem } from './cluster/foreign-cluster.ts'
 import { faultCommands } from './cluster/fault-commands.ts'
 import { fetchCommand } from './fetch-command.ts'
 import { newCommand } from './new-command.ts'
@@ -45,13 +47,14 @@ export const monclave = (finish: (code: number) => void): Command => {
   addLifecycle(program, finish)
   program
     .command('status')
-    .description('show the monitors, daemons, pools and addresses of a running cluster')
+    .description('show the monitors, daemons, faults, pools and addresses of a running cluster')
     .addOption(directoryOption())
     .action(async (_: unknown, command: Command) => {
       const cluster = findClusterOrReport(directoryOf(command))
       finish(cluster === undefined ? 1 : await showStatus(cluster, write))
     })
   addWaitAndStop(program, finish)
+  program.addCommand(envCommand(finish))
   for (const command of [daemonCommands, faultCommands].flatMap((create) => create(finish, writeError)))
     program.addCommand(command)
   for (const command of [whatifCommand, replayCommand]) program.addCommand(command(finish))
@@ -91,7 +94,9 @@ export const monclave = (finish: (code: number) => void): Command => {
     .passThroughOptions()
     .allowUnknownOption()
     .action(async (words: readonly string[]) => {
-      finish(await runCeph(words))
+      const problem = await foreignClusterProblem(words)
+      if (problem !== undefined) writeError(problem)
+      finish(problem === undefined ? await runCeph(words) : 1)
     })
   for (const command of program.commands) addLibraryNames(command)
   return program

@@ -23,7 +23,7 @@ export interface CephPrograms {
 /** Checks that the programs for the daemons of `kinds` can be run. Errors: a message that says what is missing and how to get it. */
 export const findPrograms = async (
   root: string | undefined,
-  kinds: readonly DaemonKind[],
+  kinds: readonly (DaemonKind | 'mon')[],
   withGateway = false,
 ): Promise<E.Either<string, CephPrograms>> => {
   const requiredPrograms = [...kinds.map((kind) => `ceph-${kind}`), ...(withGateway ? ['radosgw'] : [])]

@@ -16,6 +16,7 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { dirname, join } from 'node:path'
+import which from 'which'
 import { shellQuote } from '../../base/shell-quote.ts'
 import { trySystemCall } from '../../node/os/system-error.ts'
 import { runForOutput } from '../process/child-process.ts'
@@ -31,7 +32,7 @@ interface Invocation {
 
 const PROGRAM_DIRECTORIES = ['usr/local/bin', 'usr/bin', 'usr/sbin']
 const LOADS_PLUGINS =
-  /^(?:ceph-(?:osd|mgr|mds|(?:erasure-code|objectstore|bluestore|kvstore)-tool)|radosgw(?:-admin|-object-expirer)?)$/
+  /^(?:ceph-(?:mon|osd|mgr|mds|(?:erasure-code|objectstore|bluestore|kvstore)-tool)|radosgw(?:-admin|-object-expirer)?)$/
 /** Ceph's programs, except the monitor, which is this package's. */
 const TOOL = /^(?!ceph-mon$)(?:ceph|rados|rbd|(?:crush|monmap|osdmap)tool$)/
 const FIRST_LINE_BYTES = 64
@@ -103,10 +104,17 @@ export const pluginProblems = async (root: string): Promise<readonly string[]> =
   return results.filter(E.isLeft).map(({ left }) => left)
 }
 
+/** This package's `ceph-mon` is a script, which npm puts first in PATH. Without Ceph's, the result is a program that fails. */
+const installedPath = (program: string): string =>
+  program === 'ceph-mon'
+    ? (which.sync(program, { all: true, nothrow: true })?.find((path) => interpreterOf(path) === undefined) ??
+      'false')
+    : program
+
 /** How to run a command line with the program of `root`; without a root, with the one in PATH. */
 export const invocationOf = (root: string | undefined, commandLine: readonly string[]): Invocation => {
-  if (root === undefined) return { command: commandLine, variables: {} }
   const [program = '', ...args] = commandLine
+  if (root === undefined) return { command: [installedPath(program), ...args], variables: {} }
   const path = programInRoot(root, program) ?? join(root, 'usr/bin', program)
   const libraries = libraryDirectories(root)
   const loader = loaderOf(libraries)

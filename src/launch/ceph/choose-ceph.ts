@@ -35,6 +35,8 @@ export interface CephRequest {
   readonly hasPools?: boolean
   /** What the user has said about the stores of OSDs. */
   readonly store?: NamedStore
+  /** Whether the monitors are Ceph's too. */
+  readonly cephMon?: boolean
 }
 
 export interface CephChoice {
@@ -62,7 +64,7 @@ const NO_OSD_WARNING =
 
 /** Errors: a message for the user, if the request contradicts itself or the cluster. */
 export const chooseCeph = async (request: CephRequest): Promise<E.Either<string, CephChoice>> => {
-  const { directory, settings, simulation } = request
+  const { directory, settings, simulation, cephMon = false } = request
   const files = { directory, conf: join(directory, 'ceph.conf') }
   const isNew = !existsSync(join(directory, 'monmap'))
   const named = namedRelease(request)
@@ -87,6 +89,7 @@ export const chooseCeph = async (request: CephRequest): Promise<E.Either<string,
   const isAes256k = isNew ? keyType.right === CRYPTO_TYPE.aes256k : hasAes256kKeys(directory)
   const problem =
     releaseProblem(request, named.right, wanted) ??
+    (cephMon ? monitorProblem(programs, release) : undefined) ??
     (request.keyType !== undefined && isAes256k !== (keyType.right === CRYPTO_TYPE.aes256k)
       ? `the cluster in ${directory} keeps its keys, which are not of type ${request.keyType}; ${LEAVE_OUT}`
       : undefined) ??
@@ -97,7 +100,7 @@ export const chooseCeph = async (request: CephRequest): Promise<E.Either<string,
   if (problem !== undefined) return E.left(problem)
   const notes = [
     ...(!hasOsds && request.hasPools === true ? [NO_OSD_WARNING] : []),
-    ...settingWarnings(settings, { files, isNew, rgw, release, programs: found }),
+    ...settingWarnings(settings, { files, isNew, rgw, release, programs: found, cephMon }),
     ...conflictWarnings({
       valueOf: (name) => settingOf(settings, name) ?? confValue(files, name, 'osd'),
       osds,
@@ -124,6 +127,17 @@ export const chooseCeph = async (request: CephRequest): Promise<E.Either<string,
 }
 
 const LEAVE_OUT = 'leave that option out, or create another cluster in a different directory'
+
+/** Ceph's monitor has only its own release, and would upgrade the store of an older one. */
+const monitorProblem = (
+  programs: CephChoice['programs'],
+  release: number | undefined,
+): string | undefined => {
+  if (programs === undefined || E.isLeft(programs)) return programs?.left
+  return release === undefined || programs.right.release === release
+    ? undefined
+    : `the cluster's release is ${releaseName(release)}, but ceph-mon is of Ceph ${programs.right.version}; for that release: ${fetchHint(release)}`
+}
 
 /** Why the cluster cannot have the release that the user has named. */
 const releaseProblem = (
@@ -163,7 +177,7 @@ const supportedRelease = (programs: CephPrograms | undefined): number | undefine
     : Math.min(Math.max(programs.release, RELEASE.pacific), NEWEST_TESTED_RELEASE)
 
 const choosePrograms = async (
-  { directory, cephRoot }: CephRequest,
+  { directory, cephRoot, cephMon = false }: CephRequest,
   wanted: number | undefined,
   daemons: readonly LocalDaemon[],
   rgw: boolean,
@@ -171,7 +185,9 @@ const choosePrograms = async (
   const rootFile = join(directory, ROOT_FILE)
   const saved = existsSync(rootFile) ? readFileSync(rootFile, 'utf8') : undefined
   // Other programs than before might not read the daemons' data.
-  const hasRun = daemons.some((daemon) => existsSync(daemon.directory))
+  const hasRun =
+    daemons.some((daemon) => existsSync(daemon.directory)) ||
+    (cephMon && existsSync(join(directory, 'mon.a')))
   // Until Debian has a release, its clusters get the newest daemons that can be fetched.
   const fetched =
     wanted === undefined || (hasRun && saved === undefined)
@@ -179,8 +195,8 @@ const choosePrograms = async (
       : fetchedRoot(Math.min(wanted, Math.max(...SUITES.keys())))
   // A cache may have moved.
   const root = cephRoot ?? (saved !== undefined && existsSync(saved) ? saved : (fetched ?? saved))
-  if (daemons.length === 0) return { root, programs: undefined }
-  const kinds = [...new Set(daemons.map(({ kind }) => kind))]
+  const kinds = [...(cephMon ? (['mon'] as const) : []), ...new Set(daemons.map(({ kind }) => kind))]
+  if (kinds.length === 0) return { root, programs: undefined }
   const programs = await findPrograms(root, kinds, rgw)
   if (E.isRight(programs) || cephRoot !== undefined || (hasRun && root === undefined))
     return { root, programs }

@@ -13,6 +13,7 @@ import {
   type StartupStep,
   stepsOf,
 } from './cluster-state.ts'
+import { runCommands } from '../first-commands.ts'
 import { startGateway } from '../gateway/gateway.ts'
 import type { GatewayOptions } from '../gateway/gateway-options.ts'
 import { type ClusterFiles, HOST } from '../local-cluster.ts'
@@ -25,6 +26,8 @@ import {
   configureForDaemons,
 } from './create-daemons.ts'
 import { forgetFailedStart, lossProblem } from './memstore.ts'
+import { createFileSystem } from './file-system.ts'
+import { readOsdmap, upOsdsOf } from './osd-dump.ts'
 import { restoreRatios } from './osd-faults.ts'
 import { isMemstore, type OsdStore } from './osd-store.ts'
 import { createPools } from './pools.ts'
@@ -60,8 +63,6 @@ const WAIT_MS = 180_000
 /** How long to wait for health warnings to clear once all startup steps are done. After that, the cluster counts as ready anyway. */
 const WARNING_WAIT_MS = 30_000
 const REPORT_INTERVAL_MS = 20_000
-const FILE_SYSTEM = 'cephfs'
-const FILE_SYSTEM_PG_NUM = '16'
 
 const secondsSince = (startedMs: number): string => `${((awakeMs() - startedMs) / 1000).toFixed(1)} s`
 
@@ -77,14 +78,15 @@ export const bringUpDaemons = (
   const { cluster, group, screen } = context
   const { programs, daemons, store, pools = [], rgw } = plan
   const osds = daemons.filter(({ kind }) => kind === 'osd')
-  const hasKeptOsds = osds.some(isProvisioned)
+  const keptDaemons = daemons.filter(isProvisioned)
   const mkfsPromises = new Map(osds.map((osd) => [osd, createOsdStore(programs, cluster, group, osd, store)]))
   const start = async (daemon: LocalDaemon): Promise<E.Either<string, void>> => {
     const mkfsResult = await mkfsPromises.get(daemon)
     if (mkfsResult !== undefined && E.isLeft(mkfsResult)) return mkfsResult
     const registration = await registerDaemon(cluster, daemon)
     if (E.isLeft(registration) || group.isStopping()) return registration
-    return E.right(keepDaemon(context, plan, daemon))
+    keepDaemon(context, plan, daemon)
+    return registration
   }
   const serveS3 = async (options: GatewayOptions): Promise<E.Either<string, void>> => {
     screen.setStatus('waiting for the S3 gateway, which needs active PGs')
@@ -102,7 +104,7 @@ export const bringUpDaemons = (
     screen.setStatus('creating and starting the daemons')
     const configured = await configureForDaemons(cluster, programs, daemons)
     if (E.isLeft(configured)) return configured
-    const restored = hasKeptOsds ? await restoreRatios(cluster) : configured
+    const restored = await endLastRun(cluster, keptDaemons)
     if (E.isLeft(restored)) return restored
     const simulationResult = await startSimulation(cluster.directory, group, !daemons.some(isProvisioned))
     if (E.isLeft(simulationResult)) return simulationResult
@@ -134,7 +136,10 @@ const keepDaemon = ({ cluster, group }: BringUpContext, plan: DaemonPlan, daemon
       return child
     },
     needsShutdown,
-    restartProblem: () => (mayLose ? undefined : lossProblem([daemon])),
+    beforeRestart: () => {
+      const problem = mayLose ? undefined : lossProblem([daemon])
+      return Promise.resolve(problem === undefined ? E.right(undefined) : E.left(problem))
+    },
     wantsRestart: hasTriedRespawn,
   })
 }
@@ -151,20 +156,27 @@ const reportWait = async (
     )
 }
 
-/** Creates a file system for the metadata servers when the cluster has none. */
-const createFileSystem = async (
-  { directory }: ClusterFiles,
-  daemons: readonly LocalDaemon[],
-): Promise<E.Either<string, unknown>> => {
-  if (!daemons.some(({ kind }) => kind === 'mds')) return E.right(undefined)
-  const fileSystemList = await runQuorumCommand(directory, ['fs', 'ls'], { format: 'json' })
-  if (E.isLeft(fileSystemList) || fileSystemList.right.trim() !== '[]') return fileSystemList
-  const pools = [`${FILE_SYSTEM}.meta`, `${FILE_SYSTEM}.data`]
-  // The user may do in the file system what root may, such as change an owner, or write to a subvolume of the manager.
-  const permit = process.getuid?.() === 0 ? [] : [['config', 'set', 'client', 'client_permissions', 'false']]
-  const commands = [...permit, ...pools.map((pool) => ['osd', 'pool', 'create', pool, FILE_SYSTEM_PG_NUM])]
-  const results = await Promise.all(commands.map((words) => runQuorumCommand(directory, words)))
-  return results.find(E.isLeft) ?? runQuorumCommand(directory, ['fs', 'new', FILE_SYSTEM, ...pools])
+/**
+ * Takes the processes of the last run out of the maps, and undoes `full`. In a copy of a running cluster, the maps have the addresses of the
+ * original's daemons, which accept the copy's keys.
+ */
+const endLastRun = async (
+  cluster: ClusterFiles,
+  kept: readonly LocalDaemon[],
+): Promise<E.Either<string, void>> => {
+  if (kept.length === 0) return E.right(undefined)
+  // One after another, because a standby replaces the daemon before it. A refusal leaves the daemon until its successor has started.
+  for (const { kind, id } of kept)
+    if (kind !== 'osd') await runQuorumCommand(cluster.directory, [kind, 'fail', id])
+  if (!kept.some(({ kind }) => kind === 'osd')) return E.right(undefined)
+  const map = await readOsdmap(cluster)
+  if (E.isLeft(map)) return map
+  const up = upOsdsOf(map.right).filter((name) => kept.some((daemon) => daemon.name === name))
+  const down = await runCommands(
+    cluster,
+    up.length === 0 ? [] : [['osd', 'down', ...up, '--definitely-dead']],
+  )
+  return E.isLeft(down) ? down : restoreRatios(cluster, map.right)
 }
 
 /** The conditions under which a cluster counts as ready. */

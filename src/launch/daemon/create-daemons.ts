@@ -90,6 +90,8 @@ const readOrGenerateUuid = (osd: LocalDaemon): string =>
  * type `osd`, an OSD of 20.2.4 fails the assertion `delay_state->ready()` of ProtocolV2.cc when it reconnects after a pause.
  */
 const FOR_FAULTS = { 'osd-max-markdown-count': 1000, 'ms-inject-delay-type': 'client' }
+/** An OSD would wait for up to 5 s between the batches in which it deletes the objects of a removed pool. */
+const FOR_RESETS = Object.fromEntries(['hdd', 'ssd', 'hybrid'].map((type) => [`osd-delete-sleep-${type}`, 0]))
 
 /** Options for running a daemon, as opposed to creating it. */
 export const runOptions = ({ release }: CephPrograms, daemon: LocalDaemon): readonly string[] => {
@@ -100,7 +102,13 @@ export const runOptions = ({ release }: CephPrograms, daemon: LocalDaemon): read
   const defaults = {
     mgr: {},
     // An OSD would listen for other OSDs on all interfaces.
-    osd: { 'cluster-addr': HOST, ...FOR_FAULTS, ...mclock, ...(isMemstore(daemon) ? memstore : {}) },
+    osd: {
+      'cluster-addr': HOST,
+      ...FOR_FAULTS,
+      ...FOR_RESETS,
+      ...mclock,
+      ...(isMemstore(daemon) ? memstore : {}),
+    },
     // The root directory of a new file system belongs to the user.
     mds: { 'mds-root-ino-uid': process.getuid?.(), 'mds-root-ino-gid': process.getgid?.() },
   }[daemon.kind]

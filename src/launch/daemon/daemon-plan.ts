@@ -4,6 +4,7 @@ import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { trySystemCall } from '../../node/os/system-error.ts'
 import type { DaemonPlan } from './bring-up.ts'
+import type { CephMonitor } from '../ceph/ceph-monitor.ts'
 import { writeTools } from '../ceph/ceph-root.ts'
 import { type CephChoice, ROOT_FILE } from '../ceph/choose-ceph.ts'
 import type { OsdStore } from './osd-store.ts'
@@ -15,6 +16,8 @@ import { type DaemonCounts, plannedDaemons } from './local-daemons.ts'
 export interface DaemonRequest {
   readonly daemons: DaemonCounts
   readonly ceph: CephChoice
+  /** Undefined for Monclave's monitors. */
+  readonly cephMon: CephMonitor | undefined
   /** The object store of new OSDs. */
   readonly store: OsdStore
   /** Undefined: a gateway only if the cluster has had one. */

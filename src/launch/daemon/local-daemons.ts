@@ -84,7 +84,7 @@ export const plannedDaemons = (
 }
 
 /** The daemons that have a directory in `cluster`. */
-export const existingDaemons = ({ directory }: ClusterFiles): readonly LocalDaemon[] =>
+export const existingDaemons = ({ directory }: Pick<ClusterFiles, 'directory'>): readonly LocalDaemon[] =>
   START_ORDER.flatMap((kind) => KINDS[kind].ids.map((id) => makeLocalDaemon(directory, kind, id))).filter(
     (daemon) => existsSync(daemon.directory),
   )

@@ -4,79 +4,49 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import * as t from 'io-ts'
-import { join } from 'node:path'
-import { setTimeout as sleep } from 'node:timers/promises'
-import { queryAdminSocket } from '../../admin/client.ts'
-import { runQuorumCommand } from '../../client/ceph-command.ts'
-import { awakeMs } from '../../node/os/clock.ts'
 import { decodeJson } from '../../base/decode-json.ts'
+import { awaitGoal } from '../control/await-goal.ts'
 import { queryClusterState } from './cluster-state.ts'
 import { runCommands } from '../first-commands.ts'
 import type { ClusterFiles } from '../local-cluster.ts'
+import { hasSimulation, sendSimulationRequest } from '../simulation.ts'
 import { existingDaemons } from './local-daemons.ts'
+import { askDaemon, daemonOption, type OsdDump, RATIOS, readOsdmap, upOsdsOf } from './osd-dump.ts'
 
 export const WAIT_SECONDS = 120
-const POLL_MS = 200
-/** A paused OSD accepts the connection, and never replies. */
-const SOCKET_TIMEOUT_MS = 3000
 const SLOW_SECONDS_MAX = 60
+const [DELAY_MAX, DELAY_PROBABILITY] = ['ms_inject_delay_max', 'ms_inject_delay_probability']
 
 type Outcome = Promise<E.Either<string, void>>
 
-const OsdDump = t.type({
-  epoch: t.number,
-  nearfull_ratio: t.number,
-  backfillfull_ratio: t.number,
-  full_ratio: t.number,
-  pools: t.array(t.type({ pool: t.number, pg_num: t.number, size: t.number, flags_names: t.string })),
-  osds: t.array(t.type({ osd: t.number, up: t.number, state: t.array(t.string) })),
-  pg_temp: t.UnknownArray,
-})
-type OsdDump = t.TypeOf<typeof OsdDump>
-
 const OsdStatus = t.type({ state: t.string, newest_map: t.union([t.number, t.string]) })
 const PgStates = t.type({ pgs: t.array(t.type({ pg: t.string, currently: t.string })) })
-
-const readOsdmap = async ({ directory }: ClusterFiles): Promise<E.Either<string, OsdDump>> =>
-  E.flatMap(await runQuorumCommand(directory, ['osd', 'dump'], { format: 'json' }), (text) =>
-    E.fromNullable('the reply to osd dump cannot be decoded')(decodeJson(OsdDump, text)),
-  )
-
-const askOsd = async (cluster: ClusterFiles, name: string, request: Readonly<Record<string, unknown>>) => {
-  const socket = join(cluster.directory, `ceph-${name}.asok`)
-  const reply = await queryAdminSocket(socket, { format: 'json', ...request }, SOCKET_TIMEOUT_MS)()
-  return E.isRight(reply) ? reply.right.toString() : ''
-}
+const PgQuery = t.type({
+  epoch: t.number,
+  state: t.string,
+  info: t.type({ stats: t.type({ stat_sum: t.type({ num_objects: t.number }) }) }),
+})
 
 const osdNamesOf = (cluster: ClusterFiles): readonly string[] =>
   existingDaemons(cluster).flatMap(({ kind, name }) => (kind === 'osd' ? name : []))
 
-const upOsdsOf = ({ osds }: OsdDump): readonly string[] =>
-  osds.flatMap(({ osd, up }) => (up === 1 ? `osd.${osd}` : []))
-
 /** Polls until `obstacleOf` returns undefined. */
-const awaitOsdmap = async (
+const awaitOsdmap = (
   cluster: ClusterFiles,
-  goal: string,
+  failure: string,
   seconds: number,
   obstacleOf: (map: OsdDump) => Promise<string | undefined>,
-): Outcome => {
-  const deadlineMs = awakeMs() + 1000 * seconds
-  for (;;) {
+): Outcome =>
+  awaitGoal(failure, seconds, async () => {
     const map = await readOsdmap(cluster)
-    if (E.isLeft(map)) return map
-    const obstacle = await obstacleOf(map.right)
-    if (obstacle === undefined) return E.right(undefined)
-    if (awakeMs() >= deadlineMs) return E.left(`${goal} after ${seconds} s: ${obstacle}`)
-    await sleep(POLL_MS)
-  }
-}
+    return E.isLeft(map) ? map : E.right(await obstacleOf(map.right))
+  })
 
 /** Names an OSD that is not active with `map`. An idle OSD would fetch that map only seconds later. */
 const laggingOsd = async (cluster: ClusterFiles, map: OsdDump, names = upOsdsOf(map)) => {
   const obstacles = names.map(async (name) => {
-    await askOsd(cluster, name, { prefix: 'get_latest_osdmap' })
-    const status = decodeJson(OsdStatus, await askOsd(cluster, name, { prefix: 'status' }))
+    await askDaemon(cluster, name, { prefix: 'get_latest_osdmap' })
+    const status = decodeJson(OsdStatus, await askDaemon(cluster, name, { prefix: 'status' }))
     if (status === undefined) return `${name} does not reply`
     return status.state === 'active' && Number(status.newest_map) >= map.epoch
       ? undefined
@@ -104,17 +74,35 @@ export const slow = async (cluster: ClusterFiles, name: string, seconds: number)
     )
   if (typeof seconds !== 'number' || !(seconds >= 0 && seconds <= SLOW_SECONDS_MAX))
     return E.left(`the delay must be 0 to ${SLOW_SECONDS_MAX} seconds, not ${String(seconds)}`)
-  for (const [option, value] of Object.entries({ max: 2 * seconds, probability: Math.sign(seconds) })) {
-    const request = { prefix: 'config set', var: `ms_inject_delay_${option}`, val: [String(value)] }
-    if (!(await askOsd(cluster, name, request)).includes('success'))
+  for (const [option, value] of Object.entries({
+    [DELAY_MAX]: 2 * seconds,
+    [DELAY_PROBABILITY]: Math.sign(seconds),
+  })) {
+    const request = { prefix: 'config set', var: option, val: [String(value)] }
+    if (!(await askDaemon(cluster, name, request)).includes('success'))
       return E.left(`${name} does not reply; start or resume it first`)
   }
   return E.right(undefined)
 }
 
+/** The mean delay of an OSD in seconds; 0 also if it does not reply. */
+export const slownessOf = async (cluster: ClusterFiles, name: string): Promise<number> => {
+  const valueOf = async (option: string) => Number((await daemonOption(cluster, name, option)) ?? 0)
+  const [max, probability] = await Promise.all([valueOf(DELAY_MAX), valueOf(DELAY_PROBABILITY)])
+  return (max * probability) / 2
+}
+
+/** Unlike a delay of 0, this keeps the delay that ceph.conf may have. */
+export const endSlowness = async (cluster: ClusterFiles, name: string): Outcome => {
+  for (const option of [DELAY_PROBABILITY, DELAY_MAX])
+    await askDaemon(cluster, name, { prefix: 'config unset', var: option })
+  return (await daemonOption(cluster, name, DELAY_MAX)) === undefined
+    ? E.left(`${name} does not reply`)
+    : E.right(undefined)
+}
+
 /** A full cluster has its ratios divided by this. A power of two divides exactly, so nothing has to remember the former ratios. */
 const FULL_DIVISOR = 2 ** 40
-const RATIOS = ['nearfull', 'backfillfull', 'full'] as const
 
 const setRatios = (cluster: ClusterFiles, map: OsdDump, isFull: boolean): Outcome =>
   runCommands(
@@ -128,10 +116,7 @@ const setRatios = (cluster: ClusterFiles, map: OsdDump, isFull: boolean): Outcom
   )
 
 /** Undoes `full` when a cluster starts again: the osdmap has kept the ratios, and a gateway or an MDS cannot start without writes. */
-export const restoreRatios = async (cluster: ClusterFiles): Outcome => {
-  const map = await readOsdmap(cluster)
-  return E.isLeft(map) ? map : setRatios(cluster, map.right, false)
-}
+export const restoreRatios = (cluster: ClusterFiles, map: OsdDump): Outcome => setRatios(cluster, map, false)
 
 /** An OSD takes the largest of the three ratios for `full`. Source: ceph src/osd/OSD.cc OSDService::recalc_full_state. */
 export const full = async (cluster: ClusterFiles, isFull: boolean): Outcome => {
@@ -163,25 +148,93 @@ export const full = async (cluster: ClusterFiles, isFull: boolean): Outcome => {
 /** The states of a primary and of a replica that have nothing to recover. Source: ceph src/osd/PeeringState.h. */
 const AT_REST = ['Started/Primary/Active/Clean', 'Started/ReplicaActive/RepNotRecovering']
 
-const uncleanPgs = async (cluster: ClusterFiles, map: OsdDump): Promise<string | undefined> => {
-  const replies = await Promise.all(
-    upOsdsOf(map).map((name) => askOsd(cluster, name, { prefix: 'dump_pgstate_history' })),
-  )
-  const copies = new Map<string, number>()
-  for (const { pg, currently } of replies.flatMap((text) => decodeJson(PgStates, text)?.pgs ?? [])) {
+interface PgCopy {
+  readonly osd: string
+  readonly id: string
+  readonly state: string
+}
+
+const pgCopies = async (cluster: ClusterFiles, map: OsdDump): Promise<readonly PgCopy[]> => {
+  const copies = upOsdsOf(map).map(async (osd) => {
+    const reply = decodeJson(PgStates, await askDaemon(cluster, osd, { prefix: 'dump_pgstate_history' }))
     // The shards of an erasure-coded PG are called 1.0s2 and so on.
-    const id = pg.replace(/s\d+$/, '')
-    if (AT_REST.includes(currently)) copies.set(id, (copies.get(id) ?? 0) + 1)
-  }
+    return (reply?.pgs ?? []).map(({ pg, currently }) => ({
+      osd,
+      id: pg.replace(/s\d+$/, ''),
+      state: currently,
+    }))
+  })
+  return (await Promise.all(copies)).flat()
+}
+
+const uncleanPgs = (map: OsdDump, copies: readonly PgCopy[]): string | undefined => {
+  const atRest = Map.groupBy(
+    copies.filter(({ state }) => AT_REST.includes(state)),
+    ({ id }) => id,
+  )
   const pgs = map.pools.flatMap(({ pool, pg_num: length, size }) =>
-    Array.from({ length }, (_, seed) => (copies.get(`${pool}.${seed.toString(16)}`) ?? 0) >= size),
+    Array.from({ length }, (_, seed) => (atRest.get(`${pool}.${seed.toString(16)}`)?.length ?? 0) >= size),
   )
   const count = Math.max(pgs.filter((isClean) => !isClean).length, map.pg_temp.length)
   const down = map.osds.filter(({ up }) => up === 0).map(({ osd }) => `; osd.${osd} is down`)
   return count === 0 ? undefined : `${count} of ${pgs.length} are not${down.join('')}`
 }
 
-/** Waits until every PG is active and has all its copies, and a manager, if there is one, says so too. */
+const hasPool = ({ pools }: OsdDump, { id }: PgCopy): boolean =>
+  pools.some(({ pool }) => id.startsWith(`${pool}.`))
+
+const queryPg = async (cluster: ClusterFiles, primary: string, pgid: string) =>
+  decodeJson(PgQuery, await askDaemon(cluster, primary, { prefix: 'pg', cmd: 'query', pgid }))
+
+/** Whether each PG of a pool is clean and has no objects. */
+export const isEmptyPool = async (cluster: ClusterFiles, name: string): Promise<boolean> => {
+  const map = await readOsdmap(cluster)
+  const pool = E.isLeft(map) ? undefined : map.right.pools.find(({ pool_name: other }) => other === name)
+  if (E.isLeft(map) || pool === undefined) return false
+  const primaries = (await pgCopies(cluster, map.right)).filter(
+    ({ id, state }) => state === AT_REST[0] && id.startsWith(`${pool.pool}.`),
+  )
+  for (const { osd, id } of primaries)
+    if ((await queryPg(cluster, osd, id))?.info.stats.stat_sum.num_objects !== 0) return false
+  return primaries.length === pool.pg_num
+}
+
+/** Names a PG that is not clean with `map`: a PG takes a map some time after its OSD. */
+const laggingPg = async (cluster: ClusterFiles, map: OsdDump, copies: readonly PgCopy[]) => {
+  for (const { osd, id } of copies.filter((copy) => copy.state === AT_REST[0] && hasPool(map, copy))) {
+    const pg = await queryPg(cluster, osd, id)
+    if (pg === undefined || pg.epoch < map.epoch || !pg.state.includes('clean'))
+      return `PG ${id} is not clean in epoch ${map.epoch}`
+  }
+  return undefined
+}
+
+const realObstacle = async (cluster: ClusterFiles, map: OsdDump, awaitsDeletion = false) => {
+  const lagging = await laggingOsd(cluster, map)
+  if (lagging !== undefined) return lagging
+  const copies = await pgCopies(cluster, map)
+  const deleted = awaitsDeletion ? copies.find((copy) => !hasPool(map, copy)) : undefined
+  if (deleted !== undefined) return `${deleted.osd} is still deleting PG ${deleted.id}`
+  return uncleanPgs(map, copies) ?? laggingPg(cluster, map, copies)
+}
+
+const simulatedObstacle = async ({ directory }: ClusterFiles, { epoch }: OsdDump) => {
+  const status = await sendSimulationRequest(directory, { prefix: 'status' })
+  if (E.isLeft(status)) return status.left
+  const { cleanEpoch, movingPgs, pgs } = status.right
+  return cleanEpoch >= epoch
+    ? undefined
+    : `they are not in epoch ${epoch}; ${movingPgs} of ${pgs} have data to move`
+}
+
+/** Waits until the real OSDs have only clean PGs, have deleted those of removed pools, and no longer hold back writes as full. */
+export const awaitSettled = (cluster: ClusterFiles): Outcome =>
+  awaitOsdmap(cluster, 'not all PGs are clean', WAIT_SECONDS, async (map) => {
+    const pool = map.pools.find(({ flags_names: flags }) => flags.split(',').includes('full'))
+    return pool === undefined ? realObstacle(cluster, map, true) : `pool ${pool.pool_name} is full`
+  })
+
+/** Waits until, in the current epoch, every PG is active and has all its copies, and a manager, if there is one, says so too. */
 export const waitClean = async (cluster: ClusterFiles, seconds = WAIT_SECONDS): Outcome => {
   if (typeof seconds !== 'number' || !(seconds >= 0))
     return E.left(`the timeout must be a number of seconds, not ${String(seconds)}`)
@@ -189,10 +242,9 @@ export const waitClean = async (cluster: ClusterFiles, seconds = WAIT_SECONDS): 
   const hasOsds = osdNamesOf(cluster).length > 0
   if (!hasOsds && managers.length === 0)
     return E.left('the cluster has no OSDs, so its PGs never become clean')
+  const obstacleOf = hasSimulation(cluster.directory) ? simulatedObstacle : realObstacle
   return awaitOsdmap(cluster, 'not all PGs are clean', seconds, async (map) => {
-    const obstacle = hasOsds
-      ? ((await laggingOsd(cluster, map)) ?? (await uncleanPgs(cluster, map)))
-      : undefined
+    const obstacle = await obstacleOf(cluster, map)
     if (obstacle !== undefined || managers.length === 0) return obstacle
     const { pgs, ready } = (await queryClusterState(cluster.directory, managers)) ?? {}
     if (hasOsds && ready?.mgr === 0) return undefined

@@ -28,6 +28,19 @@ export const storeSizeOf = (osd: LocalDaemon): string | undefined => readOsdFile
 /** Whether the daemon is an OSD that writes its data to its directory only when it shuts down. */
 export const isMemstore = (daemon: LocalDaemon): boolean => readOsdFile(daemon, 'type') === 'memstore'
 
+/** The store for new OSDs: what the user has not named is as in the last OSD of `existing`, or else as in `byDefault`. */
+export const chooseStore = (
+  existing: readonly LocalDaemon[],
+  named: NamedStore,
+  byDefault: { readonly kind: OsdStore['kind'] } & Readonly<Record<OsdStore['kind'], bigint>>,
+): OsdStore => {
+  const last = existing.findLast((daemon) => daemon.kind === 'osd' && hasStore(daemon))
+  const keptKind = last && (isMemstore(last) ? 'memstore' : 'bluestore')
+  const kind = named.kind ?? keptKind ?? byDefault.kind
+  const keptSize = last !== undefined && kind === keptKind ? (storeSizeOf(last) ?? '') : ''
+  return { kind, bytes: named.bytes ?? (/^\d+$/.test(keptSize) ? BigInt(keptSize) : byDefault[kind]) }
+}
+
 /** Why no OSD among `daemons` would have the store that the user has chosen. */
 export const storeProblem = (daemons: readonly LocalDaemon[], named: NamedStore): string | undefined => {
   const osds = daemons.filter(({ kind }) => kind === 'osd')

@@ -38,6 +38,29 @@ export const gatewayDomains = ({ address = HOST, hostname }: GatewayAddress): re
   ]),
 ]
 
+/** The bucket that the gateway finds in a host name; empty if it takes the bucket from the path. */
+const bucketOfHost = (domains: readonly string[], host: string): string => {
+  const lower = host.toLowerCase()
+  const domain = domains.toSorted().find((one) => `.${lower}`.endsWith(`.${one.toLowerCase()}`))
+  return domain === undefined ? host : host.slice(0, Math.max(0, host.length - domain.length - 1))
+}
+
+/** Why a request to one of the host names that the gateway offers would reach another bucket than it names. */
+export const hostNameProblem = (options: GatewayAddress, buckets: readonly string[]): string | undefined => {
+  const domains = gatewayDomains({ hostname: options.hostname })
+  const hidden = domains.find((domain) => bucketOfHost(domains, domain) !== '')
+  if (hidden !== undefined)
+    return `with the host name ${options.hostname ?? ''}, the gateway would take ${hidden} for the bucket ${bucketOfHost(domains, hidden)}; choose another name`
+  for (const bucket of buckets) {
+    const host = domains
+      .map((domain) => `${bucket}.${domain}`)
+      .find((one) => bucketOfHost(domains, one) !== bucket)
+    if (host !== undefined)
+      return `the bucket ${bucket} needs another name: requests to ${host} would reach other buckets, because the gateway uses that host name itself`
+  }
+  return undefined
+}
+
 /** The addresses that a wildcard stands for at present. */
 export const wildcardAddresses = ({ address = HOST }: GatewayAddress): readonly string[] =>
   isWildcard(address)

@@ -1,5 +1,6 @@
 /** What a user can choose for the S3 gateway of a local cluster. */
 import { isIP } from 'node:net'
+import { hostNameProblem } from './gateway-address.ts'
 
 /** Who an S3 user is. */
 export interface GatewayIdentity {
@@ -101,6 +102,8 @@ export const gatewayProblem = (options: GatewayOptions, formerMainUser?: string)
   const bucket = buckets.find((name) => !BUCKET.test(name))
   if (bucket !== undefined)
     return `'${bucket}' is not the name of a bucket: use letters, digits, dots and hyphens`
+  const hostProblem = hostNameProblem(options, buckets)
+  if (hostProblem !== undefined) return hostProblem
   const mainId = mainUserId(options, formerMainUser)
   const identities = [{ ...options.mainUser, ...parseUserId(mainId) }, ...users]
   const problem = identities.map(identityProblem).find((text) => text !== undefined)

@@ -15,26 +15,20 @@ import { type CephPrograms, startProgram } from '../ceph/ceph-programs.ts'
 import { prepareTls } from './certificates.ts'
 import { checkPortsFree } from '../cluster-location.ts'
 import { awaitDaemon } from '../daemon/daemon-control.ts'
-import { gatewayDomains, listeningAddresses, withPort } from './gateway-address.ts'
+import { gatewayDomains, hostNameProblem, listeningAddresses, withPort } from './gateway-address.ts'
 import { createBuckets } from './gateway-buckets.ts'
 import { type GatewayAccess, gatewayAccess, portOf, tlsFile, writeClientFiles } from './gateway-client.ts'
 import { type GatewayOptions, type GatewayUser, parseUserId, userId } from './gateway-options.ts'
+import { createGatewayPools, dropWatches } from './gateway-pools.ts'
 import { askGateway } from './gateway-request.ts'
 import { type Admin, type SavedUser, saveDomains, saveIdentity, saveKeys } from './gateway-users.ts'
 import type { ClusterFiles } from '../local-cluster.ts'
 import { portProblemAt } from '../process/monitor-process.ts'
-import { createPools } from '../daemon/pools.ts'
+import { addToList, readList } from '../remembered-list.ts'
 import { exitLogLines, type ProcessGroup } from '../process/process-group.ts'
 
 const ENTITY = 'client.rgw'
 const CAPS = ['mon', 'allow rw', 'mgr', 'allow rw', 'osd', 'allow rwx']
-/**
- * Pools that are created in advance, as the gateway would create them one by one. `.rgw.root` is left to the gateway: newer releases refuse
- * a name with a leading dot in `osd pool create`.
- */
-const POOLS = ['log', 'control', 'meta', 'buckets.index', 'buckets.non-ec']
-/** This one has several PGs, so that the fault of one OSD hits only some objects. */
-const DATA_POOL = 'default.rgw.buckets.data:rgw'
 /**
  * The capabilities of the main user, by the release that has introduced them; an unknown one is an error.
  * Source: ceph src/rgw/rgw_common.cc RGWUserCaps::is_valid_cap_type.
@@ -58,6 +52,12 @@ const prepareGateway = async (
   const previous = gatewayAccess(cluster)
   const { port = 0, tls = previous?.url.startsWith('https:') === true } = options
   const { address = previous?.address, hostname = previous?.hostname } = options
+  const named = E.map((former: readonly string[]) => [
+    ...(hostname === previous?.hostname ? [] : former),
+    ...(options.buckets ?? []),
+  ])(readList(cluster, 'buckets'))
+  const nameProblem = E.isLeft(named) ? named.left : hostNameProblem({ hostname }, named.right)
+  if (nameProblem !== undefined) return E.left(nameProblem)
   const portError = port === 0 ? undefined : await checkPortsFree([port])
   if (portError !== undefined) return E.left(`the S3 gateway's ${portError}`)
   const addressError = address === undefined ? undefined : await portProblemAt(address, port)
@@ -65,11 +65,9 @@ const prepareGateway = async (
     return E.left(
       `the S3 gateway cannot listen at ${address ?? ''}: ${describeSystemError(addressError)}; choose another with --rgw-address (in the library: rgw.address)`,
     )
-  const pools = POOLS.map((pool) => `default.rgw.${pool}:rgw`)
   const [key, ...others] = await Promise.all([
     runQuorumCommand(cluster.directory, ['auth', 'get-or-create', ENTITY, ...CAPS]),
-    createPools(cluster, pools, 1),
-    createPools(cluster, [DATA_POOL]),
+    (previous === undefined ? createGatewayPools : dropWatches)(cluster),
     tls ? prepareTls(cluster, root, { address, hostname }, options.buckets) : E.right(undefined),
   ])
   if (E.isLeft(key)) return key
@@ -165,6 +163,7 @@ export const startGateway = async (
       name: 'rgw',
       log,
       start: () => startProgram(programs, command, log, { ...place, secretOptions }),
+      beforeRestart: () => dropWatches(cluster),
     })
   const results = await Promise.all([
     // No request before the key is saved, so that the gateway does not cache the user without it.
@@ -181,7 +180,10 @@ export const startGateway = async (
   const failure = results.find(E.isLeft)
   if (failure !== undefined) return failure
   await allowSessionTokens(access)
-  return E.as(await createBuckets(cluster, access, options.buckets ?? []), access)
+  const { buckets = [] } = options
+  return E.flatMap(await createBuckets(access, buckets), () =>
+    E.as(addToList(cluster, 'buckets', buckets), access),
+  )
 }
 
 const allowSessionTokens = async (access: GatewayAccess): Promise<void> => {

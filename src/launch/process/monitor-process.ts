@@ -6,7 +6,7 @@ import * as t from 'io-ts'
 import { queryAdminSocket } from '../../admin/client.ts'
 import { decodeJsonReply } from '../../base/decode-json.ts'
 import { listenAt } from '../../net/early-port.ts'
-import { startProcess } from './child-process.ts'
+import { runForOutput, startProcess } from './child-process.ts'
 import { withoutOverrides } from '../environment.ts'
 import type { LocalCluster, LocalMonitor } from '../local-cluster.ts'
 import { inPackage } from '../../node/package-path.ts'
@@ -42,6 +42,13 @@ export const startMonitorProcess = (
   })
   return child
 }
+
+/** Runs `ceph-mon` with options that make it change a stopped monitor's store, and exit. Errors: what it has printed. */
+export const runMonitorTool = (
+  cluster: LocalCluster,
+  { name }: LocalMonitor,
+  options: readonly string[],
+): Promise<E.Either<string, string>> => runForOutput([CEPH_MON, '-i', name, '-c', cluster.conf, ...options])
 
 /** Tries to listen on `port`, and returns the error; undefined when the port is free. */
 export const portProblemAt = async (host: string, port: number): Promise<Error | undefined> => {

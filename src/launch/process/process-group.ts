@@ -21,8 +21,8 @@ interface Daemon extends Omit<Member, 'child'> {
   readonly start: () => Child
   /** Whether the daemon would lose its data by SIGKILL, so that `kill` shuts it down instead. */
   readonly needsShutdown?: boolean
-  /** Why the daemon must not be started again. */
-  readonly restartProblem?: () => string | undefined
+  /** Runs before the daemon is started again. Errors: why it must not be. */
+  readonly beforeRestart?: () => Promise<E.Either<string, unknown>>
   /** Whether the last lines of its log say that the daemon has exited in order to be started again. */
   readonly wantsRestart?: (logLines: readonly string[]) => boolean
 }
@@ -101,7 +101,8 @@ export class ProcessGroup {
       if (this.stopping || this.killed.has(child)) return
       const lines = exitLogLines(log)
       const headline = `${name} has exited (${signal ?? `exit code ${code ?? ''}`}); from ${log}:`
-      if (this.daemons.get(name)?.wantsRestart?.(lines) === true && code !== null) this.start(name)
+      const daemon = this.daemons.get(name)
+      if (daemon?.wantsRestart?.(lines) === true && code !== null) this.launch(daemon)
       else this.reportExit(name, [headline, ...lines].join('\n  '))
     })
   }
@@ -129,10 +130,11 @@ export class ProcessGroup {
   /** Starts a daemon, and keeps it for `kill` and `start`. */
   keep(daemon: Daemon): void {
     this.daemons.set(daemon.name, daemon)
-    if (!this.stopping) this.launch(daemon)
+    this.launch(daemon)
   }
 
   private launch(daemon: Daemon): void {
+    if (this.stopping || this.isRunning(daemon.name)) return
     const child = daemon.start()
     this.add({ ...daemon, child })
     if (daemon.needsShutdown !== true || child.pid === undefined) return
@@ -161,11 +163,11 @@ export class ProcessGroup {
   }
 
   /** Starts a daemon of `daemonNames` unless it runs. Errors: a message for the user. */
-  start(name: string): E.Either<string, void> {
+  async start(name: string): Promise<E.Either<string, void>> {
     const daemon = this.daemons.get(name)
     if (daemon === undefined || this.stopping || this.isRunning(name)) return E.right(undefined)
-    const problem = daemon.restartProblem?.()
-    return problem === undefined ? E.right(this.launch(daemon)) : E.left(problem)
+    const prepared = daemon.beforeRestart === undefined ? E.right(undefined) : await daemon.beforeRestart()
+    return E.map(() => this.launch(daemon))(prepared)
   }
 
   isPaused(name: string): boolean {

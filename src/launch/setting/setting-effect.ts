@@ -10,6 +10,7 @@ interface Context {
   readonly files: ClusterFiles
   readonly isNew: boolean
   readonly rgw: boolean
+  readonly cephMon: boolean
   readonly release: number | undefined
   readonly programs: CephPrograms | undefined
 }
@@ -27,7 +28,8 @@ const whyIneffective = (name: string, value: string, context: Context): string |
     return 'the monitors listen only on 127.0.0.1, and so does the gateway without --rgw-address'
   if (name === 'daemonize' && !/^(?:false|0)$/.test(value)) return 'the daemons run in the foreground'
   if (name === 'osd_uuid' && programs !== undefined) return 'each OSD gets a UUID of its own'
-  if (IGNORED_OPTIONS.has(name) && ONLY_FOR_MONITORS.test(name)) return 'Monclave’s monitors ignore it'
+  if (!context.cephMon && IGNORED_OPTIONS.has(name) && ONLY_FOR_MONITORS.test(name))
+    return 'Monclave’s monitors ignore it'
   const isOnlyForNew = OPTIONS.get(name)?.flags?.includes('cluster_create') === true
   if (isOnlyForNew && !isNew && confValue(files, name) !== value)
     return `it is read only when a cluster is created, and ${files.directory} has one already`

@@ -15,6 +15,9 @@ import { ERRNO } from '../../service/errno.ts'
 
 export const CUT_OFF = 'monclave cut off'
 
+/** Asks for the names of the last such command, as JSON. */
+export const LIST_CUT_OFF = 'monclave list cut off'
+
 const Names = t.readonlyArray(t.string)
 
 /** Validates the request and passes the peers' addresses to `cut`. `options` are the monitor's startup options. */

@@ -69,7 +69,7 @@ describe('a kept cluster with memstore', () => {
     process.kill(pid, 'SIGKILL')
     await cluster.kill('osd.0')
     const refusal = /^osd\.0: objects are lost, because memstore[^]*: (rm .*)$/
-    const restart = await cluster.start('osd.0').then(String, ({ message }: Error) => message)
+    const restart = await cluster.start('osd.0').then(String, (error: unknown) => (error as Error).message)
     await cluster.stop()
     assert.match(restart, refusal)
     await assert.rejects(startCluster({ folder }), { message: refusal })

@@ -1,9 +1,10 @@
 /** Which cluster of `monclave run` a subcommand acts on. */
 import { type Command, Option } from 'commander'
-import { existsSync, readdirSync } from 'node:fs'
+import { existsSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { printable } from '../../../base/text.ts'
 import { DEFAULT_DIRECTORY } from '../../../client/ceph-command.ts'
+import { isLaunched } from '../../../launch/control/launcher-socket.ts'
 import type { ClusterFiles } from '../../../launch/local-cluster.ts'
 
 export const directoryOption = (): Option =>
@@ -12,10 +13,10 @@ export const directoryOption = (): Option =>
     `directory of the cluster (default: that of CEPH_CONF, or ${DEFAULT_DIRECTORY})`,
   )
 
-/** The cluster of `directoryOf`. Ends the program unless a monitor of it has its admin socket there, as in a running test cluster. */
-export const runningClusterOf = (command: Command): ClusterFiles => {
+/** The cluster of `directoryOf`. Ends the program unless a launcher runs it there. */
+export const runningClusterOf = async (command: Command): Promise<ClusterFiles> => {
   const directory = directoryOf(command)
-  return existsSync(directory) && readdirSync(directory).some((name) => /^ceph-mon\..*\.asok$/.test(name))
+  return (await isLaunched(directory))
     ? { directory, conf: join(directory, 'ceph.conf') }
     : command.error(printable(`no cluster of monclave run is running in ${directory}`))
 }

@@ -1,6 +1,7 @@
-/** The subcommands for the faults of OSDs and the reset of S3. They have the names of the library's methods. */
+/** The subcommands for the faults of OSDs, and the resets. They have the names of the library's methods. */
 import { Argument, Command } from 'commander'
 import * as E from 'fp-ts/lib/Either.js'
+import { askLauncher } from '../../../launch/control/launcher-socket.ts'
 import { resetS3 } from '../../../launch/gateway/gateway-buckets.ts'
 import type { ClusterFiles } from '../../../launch/local-cluster.ts'
 import { full, slow, WAIT_SECONDS, waitClean } from '../../../launch/daemon/osd-faults.ts'
@@ -11,13 +12,22 @@ const secondsOf = (command: Command, text: string): number =>
     ? Number(text)
     : command.error(`error: '${text}' is not a number of seconds`)
 
+/** Each step of a reset has a timeout of its own. */
+const RESET_TIMEOUT_MS = 900_000
+
+/** Asks for a daemon's state first, which fails soon if the launcher is a program that waits for this command. */
+const reset = async ({ directory }: ClusterFiles): Promise<E.Either<string, unknown>> => {
+  const state = await askLauncher(directory, { prefix: 'status', name: 'mon.a' })
+  return E.isLeft(state) ? state : askLauncher(directory, { prefix: 'reset' }, RESET_TIMEOUT_MS)
+}
+
 export const faultCommands = (finish: (code: number) => void, writeError: (text: string) => void) => {
   const running = (
     command: Command,
-    act: (cluster: ClusterFiles, self: Command) => Promise<E.Either<string, void>>,
+    act: (cluster: ClusterFiles, self: Command) => Promise<E.Either<string, unknown>>,
   ) =>
     command.addOption(directoryOption()).action(async () => {
-      const result = await act(runningClusterOf(command), command)
+      const result = await act(await runningClusterOf(command), command)
       if (E.isLeft(result)) writeError(result.left)
       finish(E.isLeft(result) ? 1 : 0)
     })
@@ -42,8 +52,17 @@ export const faultCommands = (finish: (code: number) => void, writeError: (text:
       (cluster, self) => waitClean(cluster, secondsOf(self, self.opts<{ timeout: string }>().timeout)),
     ),
     running(
+      new Command('reset')
+        .summary('end all faults, and delete all data')
+        .description(
+          'end all faults, start the daemons that have exited, and delete all pools, file systems and buckets. Those with ' +
+            'which the cluster has started are created again. Users, keys and options stay.',
+        ),
+      reset,
+    ),
+    running(
       new Command('reset-s3').description(
-        'delete all buckets with their objects, and create those of --rgw-bucket again',
+        'only delete all buckets with their objects, and create those of --rgw-bucket again',
       ),
       resetS3,
     ),

@@ -14,7 +14,9 @@ import {
   TEST_OPTIONS,
 } from '../../../launch/local-cluster.ts'
 import type { Screen } from '../../../launch/screen.ts'
-import { chooseStatusPages } from './status-pages.ts'
+import { startCephMonitor } from '../../../launch/ceph/ceph-monitor.ts'
+import { startMonitorProcess } from '../../../launch/process/monitor-process.ts'
+import { chooseStatusPages, type StatusPage } from './status-pages.ts'
 import { supervise, type SuperviseOptions } from './supervise.ts'
 import { type DaemonRequest, prepareDaemonPlan } from '../../../launch/daemon/daemon-plan.ts'
 import {
@@ -32,7 +34,6 @@ interface RunOptions extends ClusterRequest, DaemonRequest {
   readonly screen: Screen
   readonly isTemporary: boolean
   readonly ancestors: SuperviseOptions['ancestors']
-  readonly pools: SuperviseOptions['pools']
   readonly command: SuperviseOptions['command']
   readonly needsAll: SuperviseOptions['needsAll']
   readonly onReady: SuperviseOptions['onReady']
@@ -45,6 +46,7 @@ const LAUNCHER = {
   optionNames: '--monitors and --port (N and PORT of make)',
   otherPortsHint:
     'choose others: --port N --dir DIRECTORY (0 for free ones), or PORT=N DIR=DIRECTORY with make',
+  movePortsHint: '--port 0 (PORT=0 with make) moves the cluster to free ports',
   allowsCustomMonData: false,
 }
 
@@ -92,7 +94,19 @@ const runPrepared = async (
     screen.print(plan)
     return 1
   }
-  const pages = await chooseStatusPages(cluster)
+  const { cephMon } = options
+  const pages = cephMon === undefined ? await chooseStatusPages(cluster) : new Map<string, StatusPage>()
+  const testOptions = options.command === undefined ? [] : TEST_OPTIONS
+  const optionsOf = (name: string): readonly string[] => [
+    ...mkfsOptions(cluster),
+    FORGET_STALLS,
+    ...testOptions,
+    ...['--monclave-metrics-addr', pages.get(name)?.address ?? ''],
+    ...(traceDirectory === undefined
+      ? []
+      : ['--monclave-trace', join(traceDirectory, `${name}.trace.ndjson`)]),
+    ...(recorderDirectory === undefined ? [] : ['--monclave-recorder', recorderDirectory]),
+  ]
   return supervise({
     ...options,
     cluster,
@@ -100,15 +114,15 @@ const runPrepared = async (
     plan,
     firstCommands,
     statusPages: pages,
-    optionsOf: ({ name }) => [
-      ...mkfsOptions(cluster),
-      FORGET_STALLS,
-      ...(options.command === undefined ? [] : TEST_OPTIONS),
-      ...['--monclave-metrics-addr', pages.get(name)?.address ?? ''],
-      ...(traceDirectory === undefined
-        ? []
-        : ['--monclave-trace', join(traceDirectory, `${name}.trace.ndjson`)]),
-      ...(recorderDirectory === undefined ? [] : ['--monclave-recorder', recorderDirectory]),
-    ],
+    startMonitor: (monitor, onLine) =>
+      cephMon === undefined
+        ? startMonitorProcess(
+            cluster,
+            monitor,
+            onLine,
+            optionsOf(monitor.name),
+            pages.get(monitor.name)?.secretOptions,
+          )
+        : startCephMonitor(cephMon, cluster, monitor, testOptions),
   })
 }

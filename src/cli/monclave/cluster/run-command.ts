@@ -8,6 +8,7 @@ import { parseSize } from '../../../config/parse-number.ts'
 import { RELEASE_NAMES } from '../../../map/release.ts'
 import { createBackgroundScreen, runInBackground } from './background.ts'
 import { DEFAULT_DIRECTORY } from '../../../client/ceph-command.ts'
+import { usesCephMon } from '../../../launch/ceph/ceph-monitor.ts'
 import { chooseCeph } from '../../../launch/ceph/choose-ceph.ts'
 import { overrideWarnings } from '../../../launch/environment.ts'
 import {
@@ -18,7 +19,8 @@ import {
   withGatewayOptions,
 } from './gateway-arguments.ts'
 import { createTemporaryDirectory, KEPT_LOGS_MAX } from '../../../launch/temporary-directory.ts'
-import type { OsdStore } from '../../../launch/daemon/osd-store.ts'
+import { existingDaemons } from '../../../launch/daemon/local-daemons.ts'
+import { chooseStore, type OsdStore } from '../../../launch/daemon/osd-store.ts'
 import { poolsProblem } from '../../../launch/daemon/pools.ts'
 import { parseSettings } from '../../../launch/setting/settings.ts'
 import { withSimulation } from '../../../launch/simulated-kind.ts'
@@ -48,6 +50,7 @@ interface RunArguments extends GatewayArguments {
   readonly osdStore?: OsdStore['kind']
   readonly osdSize?: string
   readonly cephRoot?: string
+  readonly cephMon?: boolean
   readonly monclaveTrace?: string
   readonly monclaveRecorder?: string
   readonly detach?: boolean
@@ -69,24 +72,28 @@ export const runCommand = (finish: (code: number) => void): Command =>
     },
   )
 
+const DESCRIPTION =
+  'start a cluster on this machine and keep it running until Ctrl-C\n\n' +
+  'monclave run -- COMMAND... starts a cluster, runs the command with CEPH_CONF set, stops the cluster, and exits ' +
+  'with the command’s exit code. Without --dir, that cluster is temporary and uses free ports. After a failure its logs stay in TMPDIR, until ' +
+  `${KEPT_LOGS_MAX} later clusters have failed.\n\n` +
+  'SIGINT and SIGTERM are passed on to the command, which may clean up while the cluster still runs. A second signal, or ' +
+  'SIGKILL, kills the command and the cluster. Processes that the command leaves are stopped too. If a whole container is killed, a directory monclave-… stays in TMPDIR.\n\n' +
+  'Ceph’s programs are the first of these: those under --ceph-root, such as an unpacked container image; those with which the ' +
+  'cluster has run before; the fetched ones of --release; the installed ones; without --release, the newest fetched ones.\n\n' +
+  'The library’s names are accepted too: --folder, --port-base, --pools and --options.'
+
 const describeCommand = (): Command =>
   new Command('run')
     .summary('start a cluster on this machine, until Ctrl-C or beside a command')
-    .description(
-      'start a cluster on this machine and keep it running until Ctrl-C\n\n' +
-        'monclave run -- COMMAND... starts a cluster, runs the command with CEPH_CONF set, stops the cluster, and exits ' +
-        'with the command’s exit code. Without --dir, that cluster is temporary and uses free ports. After a failure its logs stay in TMPDIR, until ' +
-        `${KEPT_LOGS_MAX} later clusters have failed.\n\n` +
-        'SIGINT and SIGTERM are passed on to the command, which may clean up while the cluster still runs. A second signal, or ' +
-        'SIGKILL, kills the command and the cluster. Processes that the command leaves are stopped too. If a whole container is killed, a directory monclave-… stays in TMPDIR.\n\n' +
-        'Ceph’s programs are the first of these: those under --ceph-root, such as an unpacked container image; those with which the ' +
-        'cluster has run before; the fetched ones of --release; the installed ones; without --release, the newest fetched ones.\n\n' +
-        'The library’s names are accepted too: --folder, --port-base, --pools and --options.',
-    )
+    .description(DESCRIPTION)
     .argument('[command...]', 'a command to run beside the cluster, after --')
     .option('-d, --dir <directory>', 'directory of the cluster', DEFAULT_DIRECTORY)
     .option('-n, --monitors <number>', 'number of monitors of a new cluster (default: 3)')
-    .option('-p, --port <port>', 'first port of a new cluster, or 0 for free ports (default: 3300)')
+    .option(
+      '-p, --port <port>',
+      'first port of a new cluster, or 0 for free ports, also for a copy (default: 3300)',
+    )
     .option(
       '--release <name>',
       `Ceph release of a new cluster: ${RELEASE_NAMES.join(', ')}, or its number (default: that of its daemons; see monclave fetch)`,
@@ -125,6 +132,10 @@ const describeCommand = (): Command =>
     .option(
       '--ceph-root <directory>',
       'use the daemons and tools of the Ceph installed in this root directory (env: CEPH_ROOT)',
+    )
+    .option(
+      '--ceph-mon',
+      'create the cluster with the release’s own ceph-mon, as a control for Monclave’s monitor',
     )
     .option(
       '--monclave-trace <directory>',
@@ -208,7 +219,7 @@ const requestOf = async (
   needsAll: boolean,
   print: Screen['print'],
 ) => {
-  const { osdSize = OSD_SIZE_DEFAULT, osdStore = 'bluestore' } = args
+  const { osdSize = OSD_SIZE_DEFAULT } = args
   const size = parseSize(osdSize)
   if (E.isLeft(size)) return E.left(`--osd-size ${osdSize}: ${size.left}`)
   const { set = [], pool: pools = [], release, keyType } = args
@@ -228,7 +239,15 @@ const requestOf = async (
   }
   const simulation = { simulate: parseOptionalNumber(args.simulate), like: args.like }
   const cephRoot = toAbsolutePath(args.cephRoot ?? rootOfEnvironment(print))
+  const named = { kind: args.osdStore, bytes: args.osdSize === undefined ? undefined : size.right }
+  const features = [
+    ...(args.monclaveTrace ? ['--monclave-trace'] : []),
+    ...(args.monclaveRecorder ? ['--monclave-recorder'] : []),
+  ]
+  const isCephMon = usesCephMon(directory, args.cephMon, settings, features)
+  if (E.isLeft(isCephMon)) return isCephMon
   const choice = await chooseCeph({
+    cephMon: isCephMon.right,
     directory,
     release,
     keyType,
@@ -237,7 +256,7 @@ const requestOf = async (
     settings,
     simulation,
     hasPools: pools.length > 0,
-    store: { kind: args.osdStore, bytes: args.osdSize === undefined ? undefined : size.right },
+    store: named,
   })
   if (E.isLeft(choice)) return choice
   const ceph = choice.right
@@ -246,8 +265,20 @@ const requestOf = async (
   if (E.isLeft(kind)) return kind
   if (needsAll && ceph.programs !== undefined && E.isLeft(ceph.programs)) return ceph.programs
   for (const note of [...ceph.notes, ...overrideWarnings(process.env)]) print(note)
-  const store = { kind: osdStore, bytes: size.right }
-  return E.right({ kind: kind.right, pools, daemons, ceph, gateway, store })
+  const store = chooseStore(existingDaemons({ directory }), named, {
+    kind: 'bluestore',
+    bluestore: size.right,
+    memstore: size.right,
+  })
+  return E.right({
+    kind: kind.right,
+    pools,
+    daemons,
+    ceph,
+    gateway,
+    store,
+    cephMon: isCephMon.right ? ceph : undefined,
+  })
 }
 
 /** Ceph's own scripts use the same variable for their source tree. */

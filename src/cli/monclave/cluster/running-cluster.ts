@@ -1,12 +1,15 @@
 /** `monclave wait` and `monclave stop`, for a cluster that `monclave run` runs in the background or in another terminal. */
+import * as E from 'fp-ts/lib/Either.js'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { shellQuote } from '../../../base/shell-quote.ts'
 import { awakeMs } from '../../../node/os/clock.ts'
-import { readStartupProblem, launcherPidOf } from '../../../client/run-file.ts'
+import { readStartupProblem } from '../../../client/run-file.ts'
+import { askLauncher, isLaunched } from '../../../launch/control/launcher-socket.ts'
+import { SHUTDOWN_MS } from '../../../launch/process/process-tree.ts'
 
-const POLL_INTERVAL_MS = 100
-/** How long `monclave stop` waits. launch/process/process-group.ts allows each kind of daemon ten seconds to stop. */
-const STOP_TIMEOUT_MS = 60_000
+const POLL_INTERVAL_MS = 50
+/** How long `monclave stop` waits. launch/process/process-group.ts allows each kind of daemon ten seconds, and memstore more. */
+const STOP_TIMEOUT_MS = 60_000 + SHUTDOWN_MS
 
 type Print = (text: string) => void
 
@@ -15,13 +18,13 @@ export const awaitCluster = async (directory: string, seconds: number, print: Pr
   const deadlineMs = awakeMs() + seconds * 1000
   let wasRunning = false
   for (;;) {
-    const startupProblem = readStartupProblem(directory)
+    const isRunning = await isLaunched(directory)
+    const startupProblem = isRunning ? readStartupProblem(directory) : undefined
     if (startupProblem === '') return 0
     if (startupProblem !== undefined) {
       print(`the cluster in ${directory} is not complete: ${startupProblem}`)
       return 1
     }
-    const isRunning = launcherPidOf(directory) !== undefined
     if (wasRunning && !isRunning) {
       print(`the cluster in ${directory} has stopped`)
       return 1
@@ -39,19 +42,20 @@ export const awaitCluster = async (directory: string, seconds: number, print: Pr
   }
 }
 
-/** Stops the cluster and waits until its launcher has exited; returns the exit code. */
+/** Stops the cluster and waits until its launcher is done; returns the exit code. */
 export const stopCluster = async (directory: string, print: Print): Promise<number> => {
-  const launcherPid = launcherPidOf(directory)
-  if (launcherPid === undefined) {
+  if (!(await isLaunched(directory))) {
     print(`no cluster is running in ${directory}`)
     return 0
   }
-  process.kill(launcherPid, 'SIGTERM')
+  const reply = await askLauncher(directory, { prefix: 'stop' })
   const deadlineMs = awakeMs() + STOP_TIMEOUT_MS
-  while (launcherPidOf(directory) === launcherPid) {
-    if (awakeMs() >= deadlineMs) {
+  while (await isLaunched(directory)) {
+    if (E.isLeft(reply) || awakeMs() >= deadlineMs) {
       print(
-        `the cluster in ${directory} has not stopped after ${STOP_TIMEOUT_MS / 1000} s: process ${launcherPid}`,
+        E.isLeft(reply)
+          ? reply.left
+          : `the cluster in ${directory} has not stopped after ${STOP_TIMEOUT_MS / 1000} s`,
       )
       return 1
     }

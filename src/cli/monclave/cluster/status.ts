@@ -1,7 +1,8 @@
-/** `monclave status`: the monitors of a local cluster and, while it runs, its daemons, pools and addresses. */
+/** `monclave status`: the monitors of a local cluster and, while it runs, its daemons, faults, pools and addresses. */
+import * as E from 'fp-ts/lib/Either.js'
 import * as t from 'io-ts'
 import { describeSilence, queryAdminSocket } from '../../../admin/client.ts'
-import { decodeJsonReply } from '../../../base/decode-json.ts'
+import { decodeJson, decodeJsonReply } from '../../../base/decode-json.ts'
 import { printable } from '../../../base/text.ts'
 import { runQuorumCommand } from '../../../client/ceph-command.ts'
 import { daemonState } from '../../../launch/daemon/daemon-control.ts'
@@ -10,23 +11,47 @@ import type { LocalCluster, LocalMonitor } from '../../../launch/local-cluster.t
 import { existingDaemons } from '../../../launch/daemon/local-daemons.ts'
 import { queryMonitorStatus } from '../../../launch/process/monitor-process.ts'
 import { pageUrl } from '../../../watch/access.ts'
-import { isPaused } from './daemon-command.ts'
+import { askLauncher } from '../../../launch/control/launcher-socket.ts'
+import { mapFaults } from '../../../launch/control/map-faults.ts'
+import { askDaemon, OsdDump } from '../../../launch/daemon/osd-dump.ts'
+import { slownessOf } from '../../../launch/daemon/osd-faults.ts'
+import { LIST_CUT_OFF } from '../../../node/net/cut-off.ts'
+import { readPlan } from '../../../simulation/plan.ts'
 
 const TIMEOUT_S = 5
 const TIMEOUT_MS = 1000 * TIMEOUT_S
 
-const OsdDump = t.type({
-  osds: t.array(t.type({ osd: t.number, up: t.number, in: t.number, public_addr: t.string })),
-  pools: t.array(
-    t.type({
-      pool_name: t.string,
-      size: t.number,
-      pg_num: t.number,
-      erasure_code_profile: t.string,
-      application_metadata: t.UnknownRecord,
-    }),
-  ),
-})
+/** The launcher may be a program that waits for this command. */
+const LAUNCHER_TIMEOUT_MS = 2000
+
+/** A paused daemon would leave its admin socket without a reply. */
+const isPaused = async (directory: string, name: string): Promise<boolean> =>
+  E.toUnion(await askLauncher(directory, { prefix: 'status', name }, LAUNCHER_TIMEOUT_MS)) === 'paused'
+
+/** Those that the states of the daemons do not show. `osds` are the OSDs that reply. */
+const faultsOf = async (
+  cluster: LocalCluster,
+  monitors: readonly LocalMonitor[],
+  osds: readonly string[],
+  dump: OsdDump | undefined,
+): Promise<readonly string[]> => {
+  const partitions = monitors.map(async ({ name }) => {
+    const peers =
+      decodeJson(t.array(t.string), await askDaemon(cluster, `mon.${name}`, { prefix: LIST_CUT_OFF })) ?? []
+    return peers.length === 0 ? [] : [`mon.${name} is cut off from ${peers.join(', ')}`]
+  })
+  const delays = osds.map(async (name) => {
+    const seconds = await slownessOf(cluster, name)
+    return seconds > 0 ? [`${name} is slow, by ${seconds} s`] : []
+  })
+  const plan = readPlan(cluster.directory)
+  const stopped = E.isRight(plan) ? plan.right.osds.filter(({ isStopped }) => isStopped).length : 0
+  return [
+    ...(await Promise.all([...partitions, ...delays])).flat(),
+    ...(stopped > 0 ? [`${stopped} of the simulated OSDs ${stopped === 1 ? 'is' : 'are'} stopped`] : []),
+    ...(dump === undefined ? [] : mapFaults(cluster, dump).map(({ text }) => text)),
+  ]
+}
 
 const table = (cells: readonly (readonly string[])[]): readonly string[] => {
   const rows = cells.map((row) => row.map((text) => printable([text])))
@@ -89,7 +114,9 @@ const describeRest = async (
     ...Object.entries(services),
     ...pages.flat(),
   ]
-  return [daemonRows, poolRows, [...addresses, ['CEPH_CONF', cluster.conf]]].flatMap(table)
+  const osds = names.filter((name, i) => name.startsWith('osd.') && states[i] === 'active')
+  const faultRows = (await faultsOf(cluster, replying, osds, dump)).map((text) => ['fault', text])
+  return [daemonRows, faultRows, poolRows, [...addresses, ['CEPH_CONF', cluster.conf]]].flatMap(table)
 }
 
 /** Returns the exit code: 0 if there is a quorum. */

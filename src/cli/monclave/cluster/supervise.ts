@@ -17,17 +17,19 @@ import { createPools } from '../../../launch/daemon/pools.ts'
 import type { LocalCluster, LocalMonitor } from '../../../launch/local-cluster.ts'
 import {
   isIntactMember,
-  startMonitorProcess,
   queryMonitorStatus,
   type MonitorStatus,
 } from '../../../launch/process/monitor-process.ts'
-import { listenForControl } from './daemon-command.ts'
+import { listenForControl } from '../../../launch/control/launcher.ts'
+import { resetCluster } from '../../../launch/control/reset.ts'
+import type { Child } from '../../../launch/process/child-process.ts'
 import { awaitAncestorExit } from './parent.ts'
 import { ProcessGroup } from '../../../launch/process/process-group.ts'
 import {
   markStopped,
   markIncomplete,
   markReady,
+  readStartupProblem,
   markRunning,
   markStopping,
 } from '../../../client/run-file.ts'
@@ -67,8 +69,8 @@ export interface SuperviseOptions {
   readonly pools: readonly string[]
   /** By the monitor's name. */
   readonly statusPages: ReadonlyMap<string, StatusPage>
-  /** Options of `ceph-mon` for one monitor. */
-  readonly optionsOf: (monitor: LocalMonitor) => readonly string[]
+  /** `onLine` gets the monitor's errors. */
+  readonly startMonitor: (monitor: LocalMonitor, onLine: (line: string) => void) => Child
   /** The user's command. The cluster stops when the command exits or, without a command, when a signal arrives. */
   readonly command: readonly string[] | undefined
   /** Whether to stop, with exit code 1, when a part of the cluster does not come up: a script would not notice a mere message. */
@@ -88,23 +90,16 @@ export interface SuperviseOptions {
  * exit code: that of the user's command if one ran; otherwise 1 if all monitors exited or `needsAll` was not met, else 0.
  */
 export const supervise = async (supervision: SuperviseOptions): Promise<number> => {
-  const { cluster, screen, optionsOf, command } = supervision
+  const { cluster, screen, command } = supervision
   const group = new ProcessGroup(
     screen.print,
     (name) => `To restart ${name}: monclave start ${name} --dir ${shellQuote(cluster.directory)}`,
     supervision,
   )
   markRunning(cluster.directory)
-  const control = listenForControl(cluster, group, screen.print)
-  for (const monitor of cluster.monitors) {
-    const name = `mon.${monitor.name}`
-    const onLine = (line: string): void => {
-      if (!group.isStopping()) screen.print(`${name}: ${line}`)
-    }
-    const secretOptions = supervision.statusPages.get(monitor.name)?.secretOptions
-    const start = () => startMonitorProcess(cluster, monitor, onLine, optionsOf(monitor), secretOptions)
-    group.keep({ name, log: monitor.log, start })
-  }
+  const stopRequest = Promise.withResolvers<undefined>()
+  const control = acceptCommands(supervision, group, () => stopRequest.resolve(undefined))
+  startMonitors(supervision, group)
   let userCommand: UserCommand | undefined
   // A second signal kills all processes at once.
   const signals = listenForStopSignals(() => {
@@ -114,7 +109,13 @@ export const supervise = async (supervision: SuperviseOptions): Promise<number> 
   const watch = new AbortController()
   const orphaned = awaitAncestorExit(supervision.ancestors, watch.signal)
   void orphaned.then(() => setTimeout(() => userCommand?.kill(), ORPHAN_GRACE_MS).unref())
-  const stopTriggers = [group.monitorsExited, signals.first, awaitTerminalClose(watch.signal), orphaned]
+  const stopTriggers = [
+    group.monitorsExited,
+    signals.first,
+    stopRequest.promise,
+    awaitTerminalClose(watch.signal),
+    orphaned,
+  ]
   const stopped = Promise.race(stopTriggers).then((why) => (why === 'SIGINT' ? why : 'SIGTERM'))
   const startupError = await Promise.race([stopped.then(() => STOPPED), bringUp(supervision, group)])
   if (startupError === undefined) {
@@ -137,12 +138,13 @@ export const supervise = async (supervision: SuperviseOptions): Promise<number> 
   markStopping(cluster.directory)
   const isRunning = !group.hasLostMonitors
   if (isRunning && command === undefined) screen.print('\nstopping')
+  // Monitors stop quickly, and complete their traces. After a failure, the daemons complete their logs.
+  if (supervision.isTemporary && code === 0) group.killAll('mon')
   await group.stop()
-  await (
-    await control
-  )()
   signals.removeListeners()
   markStopped(cluster.directory)
+  const stopListening = await control
+  await stopListening()
   if (!isRunning) screen.print('every monitor has exited')
   const hasCommandFailed = userCommand !== undefined && code !== 0 && (!isInterrupted || !isRunning)
   const hasStartFailed = startupError !== undefined && (startupError !== STOPPED || !isRunning)
@@ -153,6 +155,35 @@ export const supervise = async (supervision: SuperviseOptions): Promise<number> 
     supervision.onFailure()
   }
   return code ?? (isRunning ? 0 : 1)
+}
+
+/** Returns the function that stops listening. */
+const acceptCommands = async (
+  { cluster, screen }: SuperviseOptions,
+  group: ProcessGroup,
+  stop: () => void,
+) => {
+  const listening = await listenForControl(cluster.directory, {
+    group,
+    stop: () => E.right(void stop()),
+    reset: async () =>
+      readStartupProblem(cluster.directory) === undefined
+        ? E.left('the cluster is not ready; wait for it with monclave wait')
+        : resetCluster(cluster, group),
+  })
+  if (E.isRight(listening)) return listening.right
+  screen.print(`monclave stop, reset and the commands for faults will not work: ${listening.left}`)
+  return () => Promise.resolve()
+}
+
+const startMonitors = ({ cluster, screen, startMonitor }: SuperviseOptions, group: ProcessGroup): void => {
+  for (const monitor of cluster.monitors) {
+    const name = `mon.${monitor.name}`
+    const onLine = (line: string): void => {
+      if (!group.isStopping()) screen.print(`${name}: ${line}`)
+    }
+    group.keep({ name, log: monitor.log, start: () => startMonitor(monitor, onLine) })
+  }
 }
 
 /**
@@ -230,8 +261,9 @@ To use it from another terminal:
   ${isInstalled('ceph') || 'PATH' in pathVariable(cluster, {}) ? 'ceph' : `${shellQuote(process.argv[1] ?? 'monclave')} ceph`} -s
 
 Its pools are protected from deletion by default; --set mon_allow_pool_delete=true allows it.
-
-To watch it in a browser, as each monitor sees it (metrics for Prometheus are at /metrics, with the same token):
+`)
+  if (pages.size > 0)
+    screen.print(`To watch it in a browser, as each monitor sees it (metrics for Prometheus are at /metrics, with the same token):
 
 ${[...pages].map(([name, { url }]) => `  mon.${name}  ${url}\n`).join('')}`)
 }

@@ -12,6 +12,7 @@ const RUN: Readonly<Record<string, Readonly<Record<string, number>>>> = {
     'docs/library.md': 6,
     'docs/faults.md': 3,
   },
+  'test/ceph/cli/workers.test.ts': { 'docs/testing.md': 1 },
   'test/ceph/cli/manual.test.ts': {
     'README.md': 1,
     'docs/architecture.md': 6,

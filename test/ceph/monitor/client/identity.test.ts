@@ -3,6 +3,7 @@ import assert from 'node:assert/strict'
 import { execFileSync, spawn } from 'node:child_process'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
+import { examplesIn } from '../../../../tools/docs/examples.ts'
 import { until } from '../../../../tools/harness/real/daemons.ts'
 import { CLIENT, Links, linkSettings } from '../../../../tools/harness/real/links.ts'
 import { wholeQuorum } from '../../../../tools/harness/real/mon-status.ts'
@@ -12,6 +13,7 @@ import { haveCeph } from '../../support/real-mon.ts'
 
 const PORT = firstPort(import.meta.filename)
 const NAMES = ['a', 'b', 'c']
+const MONCLAVE = join(import.meta.dirname, '../../../../bin/monclave')
 const PYTHON = '/usr/bin/python3'
 const CLIENT_SCRIPT = join(import.meta.dirname, 'identity-client.py')
 const SETTINGS = [
@@ -86,5 +88,34 @@ describe('the identity of a request of librados', () => {
     } finally {
       client.kill()
     }
+  })
+})
+
+describe("the change log's search for images that share a snapshot id", () => {
+  it('names just those', function () {
+    if (!haveCeph()) this.skip()
+    // Each data pool counts its own ids, which gives two images the same one without a fault of the monitors.
+    const images = `
+      for pool in POOL data; do ceph osd pool create $pool 1; done
+      rbd create --size 1 POOL/one; rbd create --size 1 --data-pool data POOL/two
+      for snap in one@a one@b one@c two@a; do rbd snap create POOL/$snap; done`
+    const script = `set -e; { ${images}; } >&2\n${examplesIn('CHANGELOG.md')[0]?.text}`
+    const options = [
+      '--monitors',
+      '1',
+      '--osds',
+      '1',
+      '--managers',
+      '0',
+      '--osd-store',
+      'memstore',
+      '--port',
+      '0',
+    ]
+    const output = execFileSync(MONCLAVE, ['run', ...options, '--', 'bash', '-c', script], {
+      encoding: 'utf8',
+      stdio: 'pipe',
+    })
+    assert.match(output, /^(\d+) one@\w\n\1 two@a\n$/)
   })
 })

@@ -32,6 +32,7 @@ const RUN: Readonly<Record<string, Readonly<Record<string, number>>>> = {
   'test/privileged/deploy/deploying.test.ts': { 'docs/deploying.md': 3 },
   'tools/cephadm/steps.ts': { 'docs/cephadm.md': 14 },
   'test/standalone/repo/docs/readme.test.ts': { 'README.md': 3 },
+  'test/ceph/monitor/client/identity.test.ts': { 'CHANGELOG.md': 1 },
   'test/java/repo/changing-paxos.test.ts': { 'docs/changing-paxos.md': 14 },
   'test/standalone/repo/docs/new-command.test.ts': { 'docs/new-command.md': 4 },
 }

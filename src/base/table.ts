@@ -44,6 +44,10 @@ export class Table<K extends number | bigint, V> implements ReadonlyMap<K, V> {
     return this.tree.maxKey()
   }
 
+  lastKeyBelow(limit: K): K | undefined {
+    return this.tree.nextLowerKey(limit)
+  }
+
   get(key: K): V | undefined {
     return this.tree.get(key)
   }

@@ -309,6 +309,7 @@ osd memory target = 1G
 mds cache memory limit = 1G
 mon data avail warn = 10
 monclave data avail enough = 10G
+monclave limit epochs = false
 mgr initial modules = iostat nfs
 rgw thread pool size = 32
 

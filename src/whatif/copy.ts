@@ -29,6 +29,7 @@ import type {
   ServiceEffect,
   ServicePendings,
 } from '../service/contract.ts'
+import { SERVICE_ORDER } from '../service/contract.ts'
 import { ERRNO } from '../service/errno.ts'
 import { completeReply } from '../service/long-reply.ts'
 import { encodePending } from '../service/osdmap/encode.ts'
@@ -41,7 +42,8 @@ import { advanceStretchState } from '../service/osdmap/stretch/advance-state.ts'
 import { enterHealthyMode, enterRecoveryMode } from '../service/osdmap/stretch/transition.ts'
 import { tick } from '../service/osdmap/tick.ts'
 import { INITIAL_SERVICES, SERVICES } from '../service/registry.ts'
-import { failed } from '../service/reply.ts'
+import { failed, replied } from '../service/reply.ts'
+import { NOTHING_PREPARED, type OpenProposal, runStep } from '../service/working.ts'
 import { senderFieldsOf, MON_IDENTITY, type Session } from '../service/sender.ts'
 import { finishWorkOn } from '../store/long-range.ts'
 import { erase, put, transactionOf } from '../store/transaction.ts'
@@ -249,13 +251,13 @@ const resolveCommand = (
 /** The copy of the cluster, and its uncommitted changes. */
 interface CopyWithPendings {
   readonly copy: Context
-  readonly pendings: ServicePendings | undefined
+  readonly open: OpenProposal | undefined
 }
 
 // Commits the pending osdmap. Changes to other services, such as the removal of cephx keys by `osd purge`, are dropped.
-const commitPendings = ({ copy, pendings }: CopyWithPendings): CopyWithPendings => ({
-  copy: pendings === undefined ? copy : commitEpoch(copy, pendings.osdmap),
-  pendings: undefined,
+const commitPendings = ({ copy, open }: CopyWithPendings): CopyWithPendings => ({
+  copy: open === undefined ? copy : commitEpoch(copy, open.pendings.osdmap),
+  open: undefined,
 })
 
 const findCommandReply = (effects: readonly ServiceEffect[]): CommandReply =>
@@ -277,12 +279,28 @@ const dispatch = (
 ): readonly [CopyWithPendings, CommandReply] => {
   const { copy } = leader
   const { definition, request, command } = resolved
-  const output = definition.query?.(copy, request, command)
-  if (output !== undefined) return [leader, finishWorkOn(copy.store, completeReply(output))]
-  const before = leader.pendings ?? createPendings(copy)
-  const update = expectDefined(definition.update, `an update of ${command.prefix}`)
-  const result = update(copy, before, request, command)
-  const next = { copy, pendings: { ...before, ...result.pendings } }
+  const before = leader.open ?? {
+    pendings: createPendings(copy),
+    dirty: new Set(),
+    working: NOTHING_PREPARED,
+  }
+  const step = runStep(copy, before, { service: 'osdmap', author: 'client' }, (context, pendings) => {
+    const output = definition.query?.(context, request, command)
+    if (output !== undefined) return replied(request, finishWorkOn(context.store, completeReply(output)))
+    return expectDefined(definition.update, `an update of ${command.prefix}`)(
+      context,
+      pendings,
+      request,
+      command,
+    )
+  })
+  if (typeof step !== 'object') return dispatch(commitPendings(leader), resolved, retries)
+  const { result, working } = step
+  const dirty = new Set([
+    ...before.dirty,
+    ...SERVICE_ORDER.filter((name) => result.pendings?.[name] !== undefined),
+  ])
+  const next = { copy, open: { pendings: { ...before.pendings, ...result.pendings }, dirty, working } }
   switch (result._tag) {
     case 'Replied':
       return [leader, findCommandReply(result.effects)]
@@ -311,7 +329,7 @@ export const withCommands = (
   input: Buffer = Buffer.alloc(0),
 ): StepResult & { readonly replies: readonly CommandReply[] } => {
   const replies: CommandReply[] = []
-  let leader: CopyWithPendings = { copy, pendings: undefined }
+  let leader: CopyWithPendings = { copy, open: undefined }
   let reply: CommandReply = { code: 0, text: '', data: Buffer.alloc(0) }
   for (const json of commands) {
     const resolved = resolveCommand(leader.copy, json, input)

@@ -6,7 +6,7 @@ import { inFile, type Mutant } from './mutant.ts'
 
 const paxos = inFile('monitor/commit/paxos.ts')
 const proposal = inFile('monitor/commit/proposal.ts')
-const conflict = inFile('monitor/commit/conflict.ts')
+const working = inFile('service/working.ts')
 const update = inFile('monitor/client/request/update.ts')
 const runtime = inFile('node/runtime.ts')
 const view = inFile('store/view.ts')
@@ -86,8 +86,8 @@ const LINEARIZABILITY: readonly Mutant[] = [
     '  turn.update({ unread: NO_CHANGES })\n',
     "  turn.update({ unread: NO_CHANGES })\n  if (turn.state.paxos.mode === 'peon.recovering' && before.kv.lastCommitted > 0n) return\n",
   ),
-  conflict('SameKeySharesProposal', 'keys.has(key))', 'keys.has(`${key} `))'),
-  conflict('OtherServicesNotTracked', 'lockedServices.length === 0', "!lockedServices.includes('kv')"),
+  working('PreparedKeysUnseen', 'store: workingStore(store, open),', 'store,'),
+  working('MonitorOptionKeepsProposalOpen', '? !working.isClosed && ', '? '),
   view(
     'UnflushedEraseIgnored',
     'if (written !== undefined) return written.value && unshare(written.value)',

@@ -27,10 +27,10 @@ export const PROMISES: readonly MutantKind[] = [
         'RestartForgets',
         'ResetEndsLease',
       ),
-      inFile('monitor/commit/conflict.ts')(
+      inFile('service/working.ts')(
         'ConflictIgnored',
-        'const key = keyOf(share)',
-        'if (groups.size > 0) return run(context, pendings)\n  const key = keyOf(share)',
+        'if (open.working === NOTHING_PREPARED) return context',
+        'if (open.dirty.size >= 0) return context',
       ),
     ],
   },

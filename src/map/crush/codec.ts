@@ -21,7 +21,7 @@ import {
   type CrushMap,
   type CrushRule,
   type CrushTunables,
-  maxDevicesOf,
+  usedDevicesOf,
   TUNABLES_LEGACY,
 } from './crush-map.ts'
 
@@ -60,7 +60,7 @@ const decodeFields = (r: Reader): CrushMap => {
   r.skipUnknown()
   return {
     // The encoded max_devices is ignored: as in Ceph, it is recomputed from the buckets and names.
-    maxDevices: [...itemNames.keys()].reduce((max, id) => Math.max(max, id + 1), maxDevicesOf(buckets)),
+    maxDevices: usedDevicesOf({ itemNames, buckets }),
     buckets,
     rules,
     typeNames,

@@ -189,3 +189,7 @@ export const maxDevicesOf = (buckets: CrushMap['buckets']): number => {
   for (const bucket of buckets) for (const item of bucket?.items ?? []) if (item >= max) max = item + 1
   return max
 }
+
+/** The `maxDevices` of a map once it is decoded: devices that were removed no longer count. */
+export const usedDevicesOf = ({ itemNames, buckets }: Pick<CrushMap, 'itemNames' | 'buckets'>): number =>
+  [...itemNames.keys()].reduce((max, id) => Math.max(max, id + 1), maxDevicesOf(buckets))

@@ -239,13 +239,15 @@ export const memoizeDecoder = <A>(decode: (bytes: Buffer) => A): ((bytes: Buffer
 
 const decodeCrushCached = memoizeDecoder((bytes) => decodeFrom(decodeCrushMap, bytes))
 
-// Applies the new CRUSH map. This step comes last, because it deletes the flags of device classes that no longer exist.
-const applyCrush = (map: OsdMap, inc: Incremental): E.Either<DecodeError, OsdMap> => {
-  if (inc.crush.length === 0) return E.right(map)
-  return E.map((crush: CrushMap) => ({
-    ...map,
-    crush,
-    crushVersion: map.requireOsdRelease >= RELEASE.luminous ? map.crushVersion + 1 : map.crushVersion,
-    deviceClassFlags: new Map([...map.deviceClassFlags].filter(([id]) => crush.classNames.has(id))),
-  }))(decodeCrushCached(inc.crush))
-}
+/** Replaces the CRUSH map. That comes last in an incremental, because it deletes the flags of device classes that no longer exist. */
+export const withNewCrush = (map: OsdMap, crush: CrushMap): OsdMap => ({
+  ...map,
+  crush,
+  crushVersion: map.requireOsdRelease >= RELEASE.luminous ? map.crushVersion + 1 : map.crushVersion,
+  deviceClassFlags: new Map([...map.deviceClassFlags].filter(([id]) => crush.classNames.has(id))),
+})
+
+const applyCrush = (map: OsdMap, inc: Incremental): E.Either<DecodeError, OsdMap> =>
+  inc.crush.length === 0
+    ? E.right(map)
+    : E.map((crush: CrushMap) => withNewCrush(map, crush))(decodeCrushCached(inc.crush))

@@ -207,6 +207,19 @@ const countsOf = (map: OsdMap): OsdCounts => {
   return counts
 }
 
+/** Saves counting all OSDs of `after` again, which differs from `before` only in the OSDs `ids`. */
+export const carryOsdCounts = (before: OsdMap, after: OsdMap, ids: readonly number[]): void => {
+  const counts = cachedCounts.get(before.osds)
+  if (counts === undefined) return
+  const gain = (holds: (map: OsdMap, osd: number) => boolean): number =>
+    ids.reduce((sum, id) => sum + Number(holds(after, id)) - Number(holds(before, id)), 0)
+  cachedCounts.set(after.osds, {
+    all: counts.all + gain(osdExists),
+    up: counts.up + gain(osdIsUp),
+    in: counts.in + gain(osdIsIn),
+  })
+}
+
 export const countOsds = (map: OsdMap): number => countsOf(map).all
 export const countUpOsds = (map: OsdMap): number => countsOf(map).up
 export const countInOsds = (map: OsdMap): number => countsOf(map).in

@@ -50,6 +50,7 @@ const differsInWaitConditions = (a: MonitorState, b: MonitorState): boolean =>
   a.proposal !== b.proposal ||
   a.pendings !== b.pendings ||
   a.services !== b.services ||
+  a.forwarding !== b.forwarding ||
   a.lateTick !== b.lateTick ||
   a.encodingJob !== b.encodingJob ||
   a.jobs !== b.jobs
@@ -70,7 +71,7 @@ export class Turn<O extends Owner = never> {
   readonly counterIncrements: CounterPath[] = []
   readonly samples: (readonly [AveragePath, number])[] = []
   /** The waiting request that this turn retries, with its position in the wait queue. */
-  woken: { readonly request: Request; readonly position: number } | undefined
+  woken: { readonly request: Request; readonly position: bigint } | undefined
   /** Valid for the configuration of `initialState`. */
   private readonly logLevelMax: number
   readonly now: number

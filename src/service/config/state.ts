@@ -22,7 +22,7 @@ export interface ConfigState extends Committed {
 
 /** A version holds the changes of one command, and a proposal may have several versions. */
 export interface ConfigPending {
-  /** The changes of all versions in the proposal. */
+  /** The changes of one step; the proposal has them in the kv service's pending value. */
   readonly changes: ConfigChanges
   readonly versionCount: number
 }

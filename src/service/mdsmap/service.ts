@@ -79,6 +79,7 @@ const encodePending = (context: Context, pending: MdsmapPending): readonly Op[] 
 
 export const mdsmapService: PaxosService<'mdsmap'> = {
   name: 'mdsmap',
+  workingState: (state, { map }) => ({ ...state, map }),
   initial: INITIAL_MDSMAP_STATE,
   reads: ['mdsmap'],
   updateFromPaxos,

@@ -135,6 +135,7 @@ const encodePending = (context: Context, pending: MgrPending): readonly Op[] => 
 
 export const mgrService: PaxosService<'mgr'> = {
   name: 'mgr',
+  workingState: (state, { map }) => ({ ...state, map }),
   initial: INITIAL_MGR_STATE,
   reads: ['mgr'],
   updateFromPaxos,

@@ -59,6 +59,7 @@ const mapToStore = ({ map, leaderState }: NvmeofgwPending): NvmeofGwMap => {
 
 export const nvmeofgwService: PaxosService<'nvmeofgw'> = {
   name: 'nvmeofgw',
+  workingState: (state, { map }) => ({ ...state, map }),
   initial: INITIAL_NVMEOFGW_STATE,
   reads: ['nvmeofgw'],
   updateFromPaxos,

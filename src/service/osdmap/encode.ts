@@ -172,7 +172,7 @@ const firstOctopusOps = (map: OsdMap, next: OsdMap): readonly Op[] =>
       ]
     : []
 
-const metadataOps = (pending: OsdmapPending): readonly Op[] => {
+export const metadataOps = (pending: OsdmapPending): readonly Op[] => {
   const entries = sortedEntries(pending.metadata, byNumber)
   const writtenEntries = entries.filter(([, bytes]) => bytes !== undefined)
   return [

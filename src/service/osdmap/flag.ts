@@ -36,8 +36,7 @@ export const changeFlag = (
   flag: number,
   isSet: boolean,
 ): UpdateResult => {
-  const { inc } = pendings.osdmap
-  const flags = inc.newFlags < 0 ? context.committed.osdmap.map.flags : inc.newFlags
+  const { flags } = context.committed.osdmap.map
   const osdmap = withInc(pendings.osdmap, { newFlags: isSet ? flags | flag : flags & ~flag })
   const text = `${osdMapFlagNames(flag).join(',')} is ${isSet ? 'set' : 'unset'}`
   return prepared(request, { osdmap }, done(text))

@@ -3,11 +3,9 @@
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_impl.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { withEntry, withoutEntry } from '../../base/ordered.ts'
 import { itemIdOfName } from '../../map/crush/location.ts'
 import { OSD_STATE } from '../../map/osd-map/constant.ts'
-import type { Incremental } from '../../map/osd-map/incremental.ts'
-import { osdExists, osdIds, type OsdMap } from '../../map/osd-map/osd-map.ts'
+import { osdExists, osdIds, osdOf, type OsdMap } from '../../map/osd-map/osd-map.ts'
 import type { Request, ServicePendings, UpdateResult, Context } from '../contract.ts'
 import { ERRNO } from '../errno.ts'
 import { replied, done, failed, prepared } from '../reply.ts'
@@ -67,42 +65,6 @@ const readTargets = (map: OsdMap, who: readonly string[]): Targets => {
   return { osds, items, classes, text }
 }
 
-// Sets or clears flags of one OSD. `newState` holds the bits to toggle, so it must omit bits that already have the target value.
-const withOsdFlags = (
-  map: OsdMap,
-  inc: Incremental,
-  osd: number,
-  flags: number,
-  isSet: boolean,
-): Incremental => {
-  const current = map.osds[osd]?.state ?? 0
-  const targetState = isSet ? current | flags : current & ~flags
-  const before = inc.newState.get(osd) ?? 0
-  const after = (before & ~flags) | ((targetState ^ current) & flags)
-  if (after === before) return inc
-  return {
-    ...inc,
-    newState: after === 0 ? withoutEntry(inc.newState, osd) : withEntry(inc.newState, osd, after),
-  }
-}
-
-// Sets or clears flags of CRUSH items or device classes. Flags of the committed map are kept even if an earlier command in the same epoch
-// removed them, as in Ceph.
-const withGroupFlags = (
-  old: ReadonlyMap<number, number>,
-  next: ReadonlyMap<number, number>,
-  ids: ReadonlySet<number>,
-  flags: number,
-  isSet: boolean,
-): ReadonlyMap<number, number> => {
-  let result = next
-  for (const id of ids) {
-    const currentFlags = (next.get(id) ?? 0) | (old.get(id) ?? 0)
-    result = withEntry(result, id, isSet ? currentFlags | flags : currentFlags & ~flags)
-  }
-  return result
-}
-
 /** Sets or unsets flags for the OSDs, CRUSH items and device classes listed in `who`. */
 export const changeFlags = (
   context: Context,
@@ -117,19 +79,21 @@ export const changeFlags = (
     return replied(request, failed(ERRNO.EINVAL, 'must specify at least one or more targets to set/unset'))
   const { osds, items, classes, text } = readTargets(map, who)
   if (osds.size + items.size + classes.size === 0) return replied(request, failed(ERRNO.EINVAL, text))
-  const before = pendings.osdmap.inc
-  const texts = [text]
-  let inc = before
-  for (const osd of osds) {
-    if (osdExists(map, osd)) inc = withOsdFlags(map, inc, osd, flags, isSet)
-    else texts.push(`osd.${osd} does not exist. `)
-  }
-  const reply = done(texts.join(''))
-  if (inc === before && items.size + classes.size === 0) return replied(request, reply)
+  const changed = (bits: number): number => (isSet ? bits | flags : bits & ~flags)
+  const missing = [...osds].filter((osd) => !osdExists(map, osd))
+  const reply = done(text + missing.map((osd) => `osd.${osd} does not exist. `).join(''))
+  // The incremental has the bits to toggle for an OSD, and the new flags for an item or a class.
+  const flips = [...osds].flatMap((osd) => {
+    const state = osdExists(map, osd) ? osdOf(map, osd).state : undefined
+    return state === undefined || state === changed(state) ? [] : [[osd, state ^ changed(state)] as const]
+  })
+  if (flips.length + items.size + classes.size === 0) return replied(request, reply)
+  const newFlags = (old: ReadonlyMap<number, number>, ids: ReadonlySet<number>) =>
+    new Map([...ids].map((id) => [id, changed(old.get(id) ?? 0)]))
   const osdmap = withInc(pendings.osdmap, {
-    newState: inc.newState,
-    newCrushNodeFlags: withGroupFlags(map.crushNodeFlags, inc.newCrushNodeFlags, items, flags, isSet),
-    newDeviceClassFlags: withGroupFlags(map.deviceClassFlags, inc.newDeviceClassFlags, classes, flags, isSet),
+    newState: new Map(flips),
+    newCrushNodeFlags: newFlags(map.crushNodeFlags, items),
+    newDeviceClassFlags: newFlags(map.deviceClassFlags, classes),
   })
   return prepared(request, { osdmap }, reply)
 }

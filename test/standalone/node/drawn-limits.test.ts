@@ -51,6 +51,7 @@ const EXEMPT: Readonly<Record<string, readonly string[]>> = {
     'osdmap-push.ts DOWN_OSDS_NOTIFIED_MAX',
     'backup.ts JOBS_MAX',
   ],
+  'it only delays requests, and the tests of the budget reach it': ['epoch-budget.ts SAVED_EPOCHS_MAX'],
   'it is small already': ['job.ts JOBS_MAX', 'cluster-log.ts WAITING_MESSAGES_MAX'],
   'it bounds jobs for long outputs, and refuses or delays a read beyond it': [
     'job.ts REQUESTS_PER_JOB_MAX JOINED_BYTES_MAX TELL_JOBS_MAX',

@@ -76,6 +76,10 @@ export class RequestTable<K extends number | bigint, V extends { readonly reques
     return this.parts.entries.lastKey
   }
 
+  lastKeyBelow(limit: K): K | undefined {
+    return this.parts.entries.lastKeyBelow(limit)
+  }
+
   /** Whether any request was forwarded by a peon. Only the first session is checked, because routed sessions have the lowest ids. */
   get hasRouted(): boolean {
     const [key] = this.parts.sessions.values().next().value?.keys() ?? []

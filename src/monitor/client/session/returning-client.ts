@@ -12,7 +12,7 @@ import type { Request } from '../../../service/contract.ts'
 import type { Turn } from '../../core/turn.ts'
 import { requestLeaseForRead } from '../../lease/lease.ts'
 import { isReadable } from '../request/may-read.ts'
-import { scheduleWaiters, waitInPlace } from '../request/waiter.ts'
+import { scheduleWaiters, wait } from '../request/waiter.ts'
 import type { SessionState } from './state.ts'
 import { handleSubscribe } from './subscription.ts'
 
@@ -47,7 +47,7 @@ export const waitsUntilCurrent = (turn: Turn<'session' | 'request'>, request: Re
   if (phase !== 'leader' && phase !== 'peon') {
     if (message._tag !== 'MMonSubscribe' || !startsWait(request)) return false
     storeCurrency(turn, session.id, confirmation)
-    waitInPlace(turn, until, { ...request, message: partOf(message, true) })
+    wait(turn, until, { ...request, message: partOf(message, true) })
     handleSubscribe(turn, session.id, partOf(message, false))
     return true
   }
@@ -55,9 +55,9 @@ export const waitsUntilCurrent = (turn: Turn<'session' | 'request'>, request: Re
   const isCurrent = isReadable(turn, until)
   const isLast = currency === undefined || waiters.countOfSession(session.id) === 0
   storeCurrency(turn, session.id, isCurrent && isLast ? 'confirmed' : confirmation)
-  // Waiters are woken oldest first.
+  // A session's waiters are woken oldest first.
   if (isCurrent && (isLast || turn.woken !== undefined)) return false
-  waitInPlace(turn, until, request)
+  wait(turn, until, request)
   if (isCurrent) scheduleWaiters(turn)
   return true
 }

@@ -7,7 +7,6 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { printGeneral } from '../../../base/json.ts'
-import { withEntry, withoutEntry } from '../../../base/ordered.ts'
 import { addrKey } from '../../../codec/type/addr-key.ts'
 import {
   ADDR_TYPE,
@@ -101,7 +100,7 @@ const changeBlocklist = (
   // OSDs before 16.2.11 ignore ranges, and would go on serving clients that are believed to be fenced.
   // Differs (accepts): `osd blocklist range rm` works while an OSD before 16.2.11 is up.
   const unsupported = target.right.isRange
-    ? whyUnsupported(context.committed.osdmap.map, pendings.osdmap.inc, FEATURE.RANGE_BLOCKLIST)
+    ? whyUnsupported(context.committed.osdmap.map, FEATURE.RANGE_BLOCKLIST)
     : undefined
   if (unsupported !== undefined) return replied(request, failed(ERRNO.ENOTSUP, unsupported))
   const seconds = expire ?? context.options.float('mon_osd_blocklist_default_expire')
@@ -114,15 +113,10 @@ const withEntryUntil = (
   pending: OsdmapPending,
   { addr, isRange }: BlocklistTarget,
   until: Utime,
-): OsdmapPending => {
-  if (!isRange) return withAddrsBlocklisted(pending, [addr], until)
-  const { newRangeBlocklist, oldRangeBlocklist } = pending.inc
-  const key = addrKey(addr)
-  return withInc(pending, {
-    newRangeBlocklist: withEntry(newRangeBlocklist, key, until),
-    oldRangeBlocklist: oldRangeBlocklist.filter((old) => old !== key),
-  })
-}
+): OsdmapPending =>
+  isRange
+    ? withInc(pending, { newRangeBlocklist: new Map([[addrKey(addr), until]]) })
+    : withAddrsBlocklisted(pending, [addr], until)
 
 const removeFromBlocklist = (
   context: Context,
@@ -131,18 +125,10 @@ const removeFromBlocklist = (
   { addr, isRange }: BlocklistTarget,
 ): UpdateResult => {
   const { map } = context.committed.osdmap
-  const { inc } = pendings.osdmap
   const key = addrKey(addr)
-  const isListed = (isRange ? map.rangeBlocklist : map.blocklist).has(key)
-  if (!isListed && !(isRange ? inc.newRangeBlocklist : inc.newBlocklist).has(key))
+  if (!(isRange ? map.rangeBlocklist : map.blocklist).has(key))
     return replied(request, done(`${printAddr(addr)} isn't blocklisted`))
-  const removal = isRange
-    ? isListed
-      ? { oldRangeBlocklist: [...inc.oldRangeBlocklist, key] }
-      : { newRangeBlocklist: withoutEntry(inc.newRangeBlocklist, key) }
-    : isListed
-      ? { oldBlocklist: [...inc.oldBlocklist, key] }
-      : { newBlocklist: withoutEntry(inc.newBlocklist, key) }
+  const removal = isRange ? { oldRangeBlocklist: [key] } : { oldBlocklist: [key] }
   const reply = done(`un-blocklisting ${printAddr(addr)}`)
   return prepared(request, { osdmap: withInc(pendings.osdmap, removal) }, reply)
 }

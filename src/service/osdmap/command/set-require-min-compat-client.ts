@@ -7,8 +7,7 @@ import { serviceCommand } from '../../command.ts'
 import type { Context } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
 import { replied, done, failed, prepared } from '../../reply.ts'
-import { nextCrush, withInc } from '../pending.ts'
-import { projectedMap } from '../projected.ts'
+import { withInc } from '../pending.ts'
 
 export const osdSetRequireMinCompatClient = serviceCommand({
   service: 'osdmap',
@@ -22,8 +21,7 @@ export const osdSetRequireMinCompatClient = serviceCommand({
     if (release === undefined)
       return replied(request, failed(ERRNO.EINVAL, `version ${version} is not recognized`))
     const { map } = context.committed.osdmap
-    const next = { ...projectedMap(map, pendings.osdmap.inc), crush: nextCrush(map, pendings.osdmap) }
-    const requiredRelease = minCompatClient(next)
+    const requiredRelease = minCompatClient(map)
     if (release < requiredRelease)
       return replied(
         request,

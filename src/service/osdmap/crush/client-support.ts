@@ -8,19 +8,14 @@ import { crushRequirement } from '../../../map/crush/requirement.ts'
 import { minCompatClient } from '../../../map/osd-map/min-compat-client.ts'
 import { RELEASE, releaseName } from '../../../codec/type/release.ts'
 import { osdFeaturesOf } from '../../../map/osd-map/used-features.ts'
-import type { CommandReply, Context, ServicePendings } from '../../contract.ts'
+import type { CommandReply, Context } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
 import { failed } from '../../reply.ts'
 import { whyUnsupported } from '../osd/osd-support.ts'
-import { projectedMap } from '../projected.ts'
 
 /** The error reply if the CRUSH map needs newer clients than require_min_compat_client allows, or newer OSDs; otherwise undefined. */
-export const checkClientCompat = (
-  { committed }: Context,
-  { osdmap: { inc } }: ServicePendings,
-  crush: CrushMap,
-): CommandReply | undefined => {
-  const next = { ...projectedMap(committed.osdmap.map, inc), crush }
+export const checkClientCompat = ({ committed }: Context, crush: CrushMap): CommandReply | undefined => {
+  const next = { ...committed.osdmap.map, crush }
   const minCompatSetting = next.requireMinCompatClient
   const requiredRelease = minCompatClient(next)
   if (minCompatSetting !== RELEASE.unknown && requiredRelease > minCompatSetting)
@@ -31,7 +26,7 @@ export const checkClientCompat = (
     )
   // Every OSD that can boot understands all of CRUSH but multi-step retry rules, which would lock an older OSD out.
   const unsupported = crushRequirement(crush).msrRules
-    ? whyUnsupported(committed.osdmap.map, inc, osdFeaturesOf(next))
+    ? whyUnsupported(committed.osdmap.map, osdFeaturesOf(next))
     : undefined
   return unsupported === undefined
     ? undefined

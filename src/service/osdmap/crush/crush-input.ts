@@ -33,7 +33,7 @@ export const checkCrushMap = (
     return failed(ERRNO.EINVAL, 'crush maps with ruleset != ruleid are no longer allowed')
   const ruleError = findPoolRuleFault(context.committed.osdmap.map, crush)
   return (
-    checkClientCompat(context, pendings, crush) ??
+    checkClientCompat(context, crush) ??
     (ruleError === undefined ? undefined : failed(ERRNO.EINVAL, ruleError)) ??
     runSmokeTest(context, crush) ??
     refuseUnstorable(crush)

@@ -28,16 +28,14 @@ export const ensureDefaultProfile = (
   name: string,
   normalize: (profile: Profile) => E.Either<CommandReply, Profile> = E.right,
 ): E.Either<CommandReply, Retry | undefined> => {
-  const { newErasureCodeProfiles } = pending.inc
   if (name !== DEFAULT_PROFILE || committed.osdmap.map.erasureCodeProfiles.has(name))
     return E.right(undefined)
-  if (newErasureCodeProfiles.has(name)) return E.right({ _tag: 'RetryAfterCommit' })
   const configuredProfile = parseProfile(options.string(DEFAULT_PROFILE_OPTION))
   if (E.isLeft(configuredProfile)) return E.left(failed(ERRNO.EINVAL, configuredProfile.left))
   const profile = normalize(configuredProfile.right)
   if (E.isLeft(profile)) return profile
   const osdmap = withInc(pending, {
-    newErasureCodeProfiles: new Map([...newErasureCodeProfiles, [name, profile.right]]),
+    newErasureCodeProfiles: new Map([[name, profile.right]]),
   })
   const text = `erasure code profile set ${name}=${printProfile(profile.right)}`
   const effects = [{ _tag: 'Log', level: 1, text } as const]

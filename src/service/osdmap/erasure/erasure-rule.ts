@@ -89,7 +89,7 @@ export const ensureErasureRule = (
     const rule = draft.rules[ruleId]
     const refusal =
       refuseUnstorable(draft) ??
-      (rule !== undefined && isMsrRule(rule) ? checkClientCompat(context, pendings, draft.done()) : undefined)
+      (rule !== undefined && isMsrRule(rule) ? checkClientCompat(context, draft.done()) : undefined)
     return refusal === undefined
       ? E.right({ id: ruleId, osdmap: withCrush(osdmap, draft), existed: undefined })
       : E.left(refusal)

@@ -116,10 +116,9 @@ const withChanges = (
   const weightEntries: [number, number][] = []
   const xinfoEntries: [number, OsdXinfo][] = []
   for (const [osd, { flips, weight, xinfo }] of changes) {
-    if (flips !== undefined) stateEntries.push([osd, (newState.get(osd) ?? 0) | flips])
+    if (flips !== undefined) stateEntries.push([osd, flips])
     if (weight !== undefined) weightEntries.push([osd, weight])
-    if (xinfo !== undefined)
-      xinfoEntries.push([osd, { ...(newXinfo.get(osd) ?? osdOf(map, osd).xinfo), ...xinfo }])
+    if (xinfo !== undefined) xinfoEntries.push([osd, { ...osdOf(map, osd).xinfo, ...xinfo }])
   }
   return withInc(pending, {
     newState: withEntries(newState, stateEntries),

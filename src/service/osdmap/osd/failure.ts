@@ -24,7 +24,6 @@ interface FailureCheck {
 export const checkFailure = (context: Context, pending: OsdmapPending, target: number): FailureCheck => {
   const { map } = context.committed.osdmap
   const { newState } = pending.inc
-  if (((newState.get(target) ?? 0) & OSD_STATE.UP) !== 0) return { markedDown: pending, effects: [] }
   const reports = [...(pending.leaderState.failures.get(target) ?? [])].filter(([osd]) => osdExists(map, osd))
   const level = context.options.string('mon_osd_reporter_subtree_level')
   const subtrees = new Set(reports.map(([osd]) => ancestorName(map.crush, osd, level) ?? `osd.${osd}`))

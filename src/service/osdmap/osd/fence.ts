@@ -15,11 +15,9 @@ export const withAddrsBlocklisted = (
   addrs: EntityAddrvec,
   until: Utime,
 ): OsdmapPending => {
-  const { newBlocklist, oldBlocklist } = pending.inc
+  const { newBlocklist } = pending.inc
   const keys = addrs.map((addr) => addrKey(withType(addr, 'any')))
   return withInc(pending, {
     newBlocklist: new Map([...newBlocklist, ...keys.map((key) => [key, until] as const)]),
-    // An entry that this epoch would remove is renewed instead.
-    oldBlocklist: oldBlocklist.filter((old) => !keys.includes(old)),
   })
 }

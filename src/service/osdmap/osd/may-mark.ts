@@ -2,19 +2,10 @@
  * Checks whether an OSD may be marked up, down, in or out, given noup, nodown, noin, noout and the minimum up and in ratios.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::can_mark_*; src/osd/OSDMap.cc OSDMap::is_noup and the similar functions.
  */
-import { Memo } from '../../../base/memo.ts'
 import type { OptionsView } from '../../../config/view.ts'
 import { locationMap, itemIdOfName } from '../../../map/crush/location.ts'
 import { OSD_STATE, OSDMAP_FLAG } from '../../../map/osd-map/constant.ts'
-import type { Incremental } from '../../../map/osd-map/incremental.ts'
-import {
-  countInOsds,
-  countOsds,
-  countUpOsds,
-  osdIsIn,
-  osdIsUp,
-  type OsdMap,
-} from '../../../map/osd-map/osd-map.ts'
+import { countInOsds, countOsds, countUpOsds, type OsdMap } from '../../../map/osd-map/osd-map.ts'
 
 type BlockingFlag = 'NOUP' | 'NODOWN' | 'NOIN' | 'NOOUT'
 
@@ -36,28 +27,6 @@ const hasBlockingFlag = (map: OsdMap, osd: number, flag: BlockingFlag): boolean 
 export const canMarkUp = (map: OsdMap, osd: number): boolean => !hasBlockingFlag(map, osd, 'NOUP')
 export const canMarkIn = (map: OsdMap, osd: number): boolean => !hasBlockingFlag(map, osd, 'NOIN')
 
-// The number of OSDs that each `newState` marks down. It is cached because, once no more OSDs may go down, every further failure report
-// counts the same pending states.
-const goingDownCache = new Memo<Incremental['newState'], number>()
-
-/** How many fewer OSDs will be up after `inc`. A caller that checks many OSDs calls this once, and adds the OSDs that it marks down. */
-export const countGoingDown = (map: OsdMap, { newState, newUpClient }: Incremental): number => {
-  const count =
-    goingDownCache.get(newState) ??
-    [...newState].filter(([id, bits]) => (bits & OSD_STATE.UP) !== 0 && osdIsUp(map, id)).length
-  goingDownCache.set(newState, count)
-  return count - newUpClient.size
-}
-
-/** How many fewer OSDs will be in after `inc`. */
-export const countGoingOut = (map: OsdMap, { newWeight }: Incremental): number => {
-  let count = 0
-  for (const [id, weight] of newWeight)
-    if (weight === 0 && osdIsIn(map, id)) count++
-    else if (weight !== 0 && !osdIsIn(map, id)) count--
-  return count
-}
-
 /** Ceph divides with single precision, so 7 of 10 OSDs are less than 0.7. */
 const meetsRatio = (map: OsdMap, count: number, ratio: number): boolean =>
   countOsds(map) > 0 && Math.fround(count / countOsds(map)) >= ratio
@@ -66,16 +35,6 @@ const meetsRatio = (map: OsdMap, count: number, ratio: number): boolean =>
 export const canMarkDown = (options: OptionsView, map: OsdMap, goingDown: number, osd: number): boolean =>
   !hasBlockingFlag(map, osd, 'NODOWN') &&
   meetsRatio(map, countUpOsds(map) - goingDown, options.float('mon_osd_min_up_ratio'))
-
-/** Like `canMarkDown`, given the OSDs that `inc` already marks down. They are counted exactly only if a cheap upper bound fails. */
-export const canMarkDownWithPending = (
-  options: OptionsView,
-  map: OsdMap,
-  inc: Incremental,
-  osd: number,
-): boolean =>
-  canMarkDown(options, map, inc.newState.size, osd) ||
-  canMarkDown(options, map, countGoingDown(map, inc), osd)
 
 /** Whether the cluster-wide `noout` is not set, and mon_osd_min_in_ratio is still met when `goingOut` OSDs go out. */
 export const canMarkAnyOut = (options: OptionsView, map: OsdMap, goingOut: number): boolean =>

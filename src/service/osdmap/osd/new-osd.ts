@@ -4,16 +4,9 @@ import { withEntry } from '../../../base/ordered.ts'
 import { setDeviceClass } from '../../../map/crush/class-edit.ts'
 import { OSD_STATE, OSD_WEIGHT_IN } from '../../../map/osd-map/constant.ts'
 import { osdExists, type OsdMap } from '../../../map/osd-map/osd-map.ts'
-import type {
-  Command,
-  CommandReply,
-  Context,
-  Request,
-  ServicePendings,
-  UpdateResult,
-} from '../../contract.ts'
+import type { Command, CommandReply, Context, ServicePendings } from '../../contract.ts'
 import { ERRNO } from '../../errno.ts'
-import { replied, failed } from '../../reply.ts'
+import { failed } from '../../reply.ts'
 import { crushDraft, withCrush } from '../crush/crush-change.ts'
 import { linesOrJson } from '../output.ts'
 import { withInc } from '../pending.ts'
@@ -28,14 +21,11 @@ const osdOfUuid = (map: OsdMap, uuid: string): number | undefined => {
 /** Checks whether an OSD can be created now. On success, returns its id if it already exists, and otherwise undefined. */
 export const checkNewOsd = (
   context: Context,
-  pendings: ServicePendings,
   uuid: string,
   id: number | undefined,
   isReplacement: boolean,
-): E.Either<CommandReply | 'RetryAfterCommit', number | undefined> => {
+): E.Either<CommandReply, number | undefined> => {
   const { map } = context.committed.osdmap
-  const { inc } = pendings.osdmap
-  if ([...inc.newUuid.values()].includes(uuid)) return E.left('RetryAfterCommit')
   const existing = osdOfUuid(map, uuid)
   if (existing !== undefined)
     return id !== undefined && id !== existing
@@ -48,18 +38,15 @@ export const checkNewOsd = (
     return E.left(
       failed(ERRNO.ERANGE, `cannot create osd.${id}: the id must be less than conf.mon_max_osd (${limit})`),
     )
-  if (inc.newState.has(id)) return E.left('RetryAfterCommit')
   return !isReplacement && osdExists(map, id)
     ? E.left(failed(ERRNO.EINVAL, `id ${id} already in use and does not match uuid ${uuid}`))
     : E.right(undefined)
 }
 
-/** The lowest id below the committed `max_osd` that is free in the map and in the pending change; else the latest `max_osd`. */
-export const freeOsdId = (map: OsdMap, pending: OsdmapPending): number => {
-  const { inc } = pending
-  for (const osd of map.osds.keys())
-    if (!osdExists(map, osd) && !inc.newUpClient.has(osd) && !inc.newWeight.has(osd)) return osd
-  return inc.newMaxOsd < 0 ? map.osds.length : inc.newMaxOsd
+/** The lowest id below `max_osd` that is free; else `max_osd`. */
+export const freeOsdId = (map: OsdMap): number => {
+  const osd = map.osds.findIndex((_, id) => !osdExists(map, id))
+  return osd < 0 ? map.osds.length : osd
 }
 
 /** Adds a new OSD to the pending change. Setting the weight creates the OSD; the state change only marks it as new. */
@@ -74,11 +61,10 @@ export const withNewOsd = (
   const pendingWithClass =
     deviceClass === '' ? pendings.osdmap : withClass(context, pendings, osd, deviceClass)
   const { inc } = pendingWithClass
-  const max = Math.max(map.osds.length, inc.newMaxOsd)
   return withInc(pendingWithClass, {
-    ...(max <= osd ? { newMaxOsd: osd + 1 } : {}),
+    ...(map.osds.length <= osd ? { newMaxOsd: osd + 1 } : {}),
     newWeight: withEntry(inc.newWeight, osd, OSD_WEIGHT_IN),
-    newState: withEntry(inc.newState, osd, (inc.newState.get(osd) ?? 0) | OSD_STATE.NEW),
+    newState: withEntry(inc.newState, osd, OSD_STATE.NEW),
     ...(uuid === undefined ? {} : { newUuid: withEntry(inc.newUuid, osd, uuid) }),
   })
 }
@@ -100,7 +86,3 @@ export const createdOsdReply = (command: Command, id: number): CommandReply =>
     () => ({ osdid: id }),
     () => id.toString(),
   )
-
-/** The result of a request that `checkNewOsd` refuses. */
-export const refuseNewOsd = (request: Request, refusal: CommandReply | 'RetryAfterCommit'): UpdateResult =>
-  refusal === 'RetryAfterCommit' ? { _tag: 'RetryAfterCommit' } : replied(request, refusal)

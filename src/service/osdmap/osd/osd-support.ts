@@ -1,14 +1,13 @@
 /** Whether the running OSDs understand a change. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::check_cluster_features. */
 import { hasFeature } from '../../../codec/type/feature.ts'
-import type { Incremental } from '../../../map/osd-map/incremental.ts'
 import { type OsdMap, osdIsUp } from '../../../map/osd-map/osd-map.ts'
 
-/** The message that names the OSDs without `features` that are up or boot with `inc`; undefined if there are none. */
-export const whyUnsupported = (map: OsdMap, inc: Incremental, features: bigint): string | undefined => {
+/** The message that names the OSDs without `features` that are up; undefined if there are none. */
+export const whyUnsupported = (map: OsdMap, features: bigint): string | undefined => {
   const names = map.osds.flatMap(({ xinfo }, osd) => {
-    const reported = (inc.newXinfo.get(osd) ?? xinfo).features
+    const reported = xinfo.features
     // The OSDs of a prepared map have reported no features.
-    const isRunning = reported !== 0n && (osdIsUp(map, osd) || inc.newUpClient.has(osd))
+    const isRunning = reported !== 0n && osdIsUp(map, osd)
     return isRunning && !hasFeature(reported, features) ? [`osd.${osd}`] : []
   })
   return names.length === 0 ? undefined : `features ${features} unsupported by: ${names.join(', ')}`

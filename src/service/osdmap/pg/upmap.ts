@@ -63,7 +63,7 @@ export const missingOsdError = (osd: number, warnings = ''): E.Either<CommandRep
 
 export const NO_VALID_ITEMS_ERROR = 'no valid upmap items(pairs) is specified'
 
-/** Creates the update handler of a command that changes a PG's upmap. The command waits while another change of that upmap is pending. */
+/** Creates the update handler of a command that changes a PG's upmap. */
 export const changeUpmap =
   <Args extends { readonly pgid: string }>(
     kind: UpmapKind,
@@ -76,8 +76,6 @@ export const changeUpmap =
     if (refusal !== undefined) return replied(request, refusal)
     const pg = readPg(context, args.pgid)
     if (E.isLeft(pg)) return pg
-    const { key } = pg.right
-    if (inc[`newPg${kind}`].has(key) || inc[`oldPg${kind}`].has(key)) return { _tag: 'RetryAfterCommit' }
     const result = change({ map, inc, pg: pg.right, args })
     if (E.isLeft(result)) return result
     const osdmap = withInc(pendings.osdmap, result.right.inc)

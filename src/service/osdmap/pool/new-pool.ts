@@ -40,7 +40,7 @@ export interface NewPoolRequest {
   readonly target_size_ratio?: number | undefined
 }
 
-/** `pending` with a new pool called `name`. If two clients create the same name in one epoch, only one pool is created. */
+/** `pending` with a new pool called `name`. */
 export const withNewPool = (
   pending: OsdmapPending,
   context: Context,
@@ -48,9 +48,7 @@ export const withNewPool = (
   pool: Pool,
 ): OsdmapPending => {
   const { inc } = pending
-  if ([...inc.newPoolNames.values()].includes(name)) return pending
-  const lastPoolId = inc.newPoolMax === -1n ? BigInt(context.committed.osdmap.map.poolMax) : inc.newPoolMax
-  const id = lastPoolId + 1n
+  const id = BigInt(context.committed.osdmap.map.poolMax) + 1n
   return withPool(
     withInc(pending, { newPoolMax: id, newPoolNames: withEntry(inc.newPoolNames, id, name) }),
     id,

@@ -8,7 +8,6 @@ import type { CommandReply, Context } from '../../contract.ts'
 import { ERRNO, printErrno } from '../../errno.ts'
 import { failed } from '../../reply.ts'
 import type { Pool } from '../../../map/osd-map/pool.ts'
-import type { OsdmapPending } from '../state.ts'
 import { isInTrash, trashNote } from './trash.ts'
 
 // The PG limit assumes at least this many OSDs, even if the cluster has fewer so far.
@@ -39,16 +38,6 @@ export const checkPgNum = (context: Context, pool: PoolShape): CommandReply | un
   if (check(context, living, pool) !== undefined) return refusal
   const trashed = [...map.pools.keys()].filter((id) => isInTrash(map, id))
   return { ...refusal, text: refusal.text + trashNote(map, trashed) }
-}
-
-/** Whether a new pool certainly stays within mon_max_pg_per_osd together with the pools of the pending proposal. */
-export const fitsWithPending = (context: Context, { inc }: OsdmapPending, pool: Pool): boolean => {
-  if (inc.newPoolNames.size === 0) return true
-  const pgReplicas = [pool, ...inc.newPools.values()].reduce(
-    (sum, newPool) => sum + newPool.pgNumTarget * newPool.size,
-    0,
-  )
-  return checkPgNum(context, { ...pool, id: undefined, pgNum: pgReplicas, size: 1 }) === undefined
 }
 
 const checkPgNumByRule = (

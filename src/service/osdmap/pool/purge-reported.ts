@@ -18,7 +18,6 @@ const SNAPS_MAX_DEFAULT = 100_000n
 
 /** `pending` with the snapshots that the manager's digest reports as purged; the same object when none is new. */
 export const withReportedPurges = (context: Context, pending: OsdmapPending): OsdmapPending => {
-  if (pending.inc.newPurgedSnaps.size > 0) return pending
   const { map } = context.committed.osdmap
   const limit = BigInt(context.options.int('mon_max_snap_prune_per_epoch')) || SNAPS_MAX_DEFAULT
   const purged = new Map<bigint, SnapIntervals>()

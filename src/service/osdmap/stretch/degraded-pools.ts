@@ -31,7 +31,6 @@ const corrected = ({ committed, options }: Context, pool: Pool): Pool => {
 export const correctDegradedPools = (context: Context, { osdmap }: ServicePendings): Transition => {
   let next = osdmap
   for (const id of context.committed.osdmap.map.pools.keys()) {
-    if (osdmap.inc.oldPools.has(id)) continue
     const before = nextPool(context, next, id)
     const pool = corrected(context, before)
     if (pool !== before) next = withPool(next, id, withOpsResent(pool, next.inc.epoch))

@@ -144,16 +144,12 @@ describe('the auth service', () => {
     assert.deepEqual(preparedBy(tick(low)).changes, raised)
   })
 
-  it('raises the global id limit when a peon asks, and only once for concurrent requests', () => {
+  it('raises the global id limit when a peon asks', () => {
     const harness = grown(2)
     const { maxGlobalId } = harness.state
     const ask = { _tag: 'MMonGlobalID', version: 0n, oldMaxId: maxGlobalId } as const
     harness.message(ask, testSession(loggedIn('mon', '')))
     assert.equal(harness.state.maxGlobalId, maxGlobalId + 10000n)
-    const request = { session: testSession(loggedIn('mon', '')), message: ask, tid: 0n, command: undefined }
-    const once = preparedBy(authService.prepareUpdate(harness.context, NO_PENDING, request))
-    const pendings = { auth: once } as unknown as ServicePendings
-    assert.equal(preparedBy(authService.prepareUpdate(harness.context, pendings, request)), once)
   })
 
   it('replies to MAuth with rotating service keys for an OSD, and refuses a client', () => {

@@ -21,9 +21,4 @@ describe('fencing a daemon', () => {
       keys.map((key) => [key, until]),
     )
   })
-
-  it('keeps an existing entry that the same change was about to remove', () => {
-    const inc = { ...emptyIncremental('', 2, until), oldBlocklist: keys }
-    assert.deepEqual(withAddrsBlocklisted(pendingOf(inc), [v2], until).inc.oldBlocklist, keys.slice(1))
-  })
 })

@@ -21,7 +21,7 @@ export const crushSetAllStrawBucketsToStraw2 = serviceCommand({
           contentOf(bucket),
           draft.tunables.strawCalcVersion,
         )
-    const refusal = checkClientCompat(context, pendings, draft.done())
+    const refusal = checkClientCompat(context, draft.done())
     return refusal === undefined ? proposeCrush(request, pendings, draft) : replied(request, refusal)
   },
 })

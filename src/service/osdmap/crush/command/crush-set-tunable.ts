@@ -19,7 +19,7 @@ export const crushSetTunable = serviceCommand({
       return replied(request, failed(ERRNO.EINVAL, `value must be 0 or 1; got ${value}`))
     const draft = crushDraft(context, pendings)
     draft.tunables = { ...draft.tunables, strawCalcVersion: value }
-    const refusal = checkClientCompat(context, pendings, draft.done())
+    const refusal = checkClientCompat(context, draft.done())
     if (refusal !== undefined) return replied(request, refusal)
     return proposeCrush(request, pendings, draft, `adjusted tunable ${tunable} to ${value}`)
   },

@@ -33,7 +33,7 @@ export const crushTunables = serviceCommand({
     const draft = crushDraft(context, pendings)
     const strawCalcVersion = STRAW_CALC_VERSIONS.get(profile) ?? draft.tunables.strawCalcVersion
     draft.tunables = { ...draft.tunables, ...tunables, strawCalcVersion }
-    const refusal = checkClientCompat(context, pendings, draft.done())
+    const refusal = checkClientCompat(context, draft.done())
     if (refusal !== undefined) return replied(request, refusal)
     return proposeCrush(request, pendings, draft, `adjusted tunables profile to ${profile}`)
   },

@@ -11,7 +11,7 @@ import { serviceCommand } from '../../../command.ts'
 import type { UpdateResult } from '../../../contract.ts'
 import { ERRNO } from '../../../errno.ts'
 import { replied, failed, prepared } from '../../../reply.ts'
-import { checkNewOsd, createdOsdReply, freeOsdId, refuseNewOsd, withNewOsd } from '../new-osd.ts'
+import { checkNewOsd, createdOsdReply, freeOsdId, withNewOsd } from '../new-osd.ts'
 
 export const osdCreate = serviceCommand({
   service: 'osdmap',
@@ -30,10 +30,10 @@ export const osdCreate = serviceCommand({
     const id = uuid === undefined ? undefined : requestedId
     if (id !== undefined && osdIsDestroyed(map, id))
       return refuse('ceph osd create has been deprecated. Please use ceph osd new instead.')
-    const existing = uuid === undefined ? E.right(undefined) : checkNewOsd(context, pendings, uuid, id, false)
-    if (E.isLeft(existing)) return refuseNewOsd(request, existing.left)
+    const existing = uuid === undefined ? E.right(undefined) : checkNewOsd(context, uuid, id, false)
+    if (E.isLeft(existing)) return existing
     if (existing.right !== undefined) return replied(request, createdOsdReply(command, existing.right))
-    const osd = id ?? freeOsdId(map, pendings.osdmap)
+    const osd = id ?? freeOsdId(map)
     return prepared(
       request,
       { osdmap: withNewOsd(context, pendings, osd, uuid) },

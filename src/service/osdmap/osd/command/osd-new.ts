@@ -13,7 +13,7 @@ import { ERRNO } from '../../../errno.ts'
 import { replied, failed, prepared } from '../../../reply.ts'
 import { withInc } from '../../pending.ts'
 import type { OsdmapPending } from '../../state.ts'
-import { checkNewOsd, createdOsdReply, freeOsdId, refuseNewOsd, withNewOsd } from '../new-osd.ts'
+import { checkNewOsd, createdOsdReply, freeOsdId, withNewOsd } from '../new-osd.ts'
 import { type OsdParams, readOsdParams } from '../osd-params.ts'
 import { addOsdSecrets, parseOsdSecrets } from '../osd-secret.ts'
 
@@ -51,8 +51,8 @@ const createOsd = (newOsd: NewOsdRequest, requestedId: number | undefined): Comm
   const { context, pendings, request, command, uuid, params } = newOsd
   const { map } = context.committed.osdmap
   const isReplacement = requestedId !== undefined && osdIsDestroyed(map, requestedId)
-  const existing = checkNewOsd(context, pendings, uuid, requestedId, isReplacement)
-  if (E.isLeft(existing)) return refuseNewOsd(request, existing.left)
+  const existing = checkNewOsd(context, uuid, requestedId, isReplacement)
+  if (E.isLeft(existing)) return existing
   if (
     existing.right === undefined &&
     requestedId !== undefined &&
@@ -60,7 +60,7 @@ const createOsd = (newOsd: NewOsdRequest, requestedId: number | undefined): Comm
     !isReplacement
   )
     return replied(request, failed(ERRNO.EINVAL, `OSD ${requestedId} has not yet been destroyed`))
-  const id = existing.right ?? requestedId ?? freeOsdId(map, pendings.osdmap)
+  const id = existing.right ?? requestedId ?? freeOsdId(map)
   const secrets = parseOsdSecrets(params)
   if (E.isLeft(secrets)) return secrets
   const keys =
@@ -91,7 +91,7 @@ const withReplacement = (
     ((state & OSD_STATE.UP) === 0 ? 0 : OSD_STATE.UP)
   const { newState, newUuid } = pending.inc
   return withInc(pending, {
-    newState: withEntry(newState, id, (newState.get(id) ?? 0) | flips),
+    newState: withEntry(newState, id, flips),
     newUuid: withEntry(newUuid, id, uuid),
   })
 }

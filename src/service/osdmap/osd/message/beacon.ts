@@ -1,5 +1,4 @@
 /** An OSD reports that it is alive. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::preprocess_beacon, prepare_beacon. */
-import { withEntry } from '../../../../base/ordered.ts'
 import { compareUtime } from '../../../../codec/type/utime.ts'
 import { osdIsUp, osdOf } from '../../../../map/osd-map/osd-map.ts'
 import { withBeacon } from '../../leader-state.ts'
@@ -28,12 +27,8 @@ export const osdBeacon: MessageHandler<MOSDBeacon> = {
     const { xinfo } = osdOf(map, osd)
     if (compareUtime(xinfo.lastPurgedSnapsScrub, m.lastPurgedSnapsScrub) >= 0)
       return { _tag: 'Replied', effects: noReplyEffects, pendings: { osdmap: pendingWithLeaderState } }
-    const { newXinfo } = pendingWithLeaderState.inc
     const osdmap = withInc(pendingWithLeaderState, {
-      newXinfo: withEntry(newXinfo, osd, {
-        ...(newXinfo.get(osd) ?? xinfo),
-        lastPurgedSnapsScrub: m.lastPurgedSnapsScrub,
-      }),
+      newXinfo: new Map([[osd, { ...xinfo, lastPurgedSnapsScrub: m.lastPurgedSnapsScrub }]]),
     })
     return { _tag: 'Prepared', pendings: { osdmap }, effects: noReplyEffects, afterCommit: [] }
   },

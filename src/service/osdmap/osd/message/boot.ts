@@ -175,7 +175,6 @@ const update = (context: Context, pendings: ServicePendings, request: Request, m
   if (osd >= map.osds.length) return rejectAsInvalid(request, `osd.${osd} boots, but was never created`)
   if (isSameBoot(map, osd, request, m)) return replyWithMaps(request, nextEpoch(m))
   if (osdIsUp(map, osd)) return markDownFirst(pending, osd)
-  if (pending.inc.newUpClient.has(osd)) return { _tag: 'RetryAfterCommit' }
   const pendingWithBoot = withBoot(context, pending, osd, request, m)
   const text = `osd.${osd} ${printAddrvec(request.session.addrs)} boot`
   return proposeWithMaps(request, { osdmap: pendingWithBoot }, nextEpoch(m), [], [clusterLog('info', text)])
@@ -183,14 +182,10 @@ const update = (context: Context, pendings: ServicePendings, request: Request, m
 
 // Marks the OSD down, because the map still lists its previous process as up. The boot message must be handled again after that
 // commit, because an OSD does not repeat it. Source: ceph src/osd/OSD.cc OSD::_send_boot.
-const markDownFirst = (pending: OsdmapPending, osd: number): UpdateResult => {
-  const { newState } = pending.inc
-  const flips = (newState.get(osd) ?? 0) | OSD_STATE.UP
-  return {
-    _tag: 'RetryAfterCommit',
-    pendings: { osdmap: withInc(pending, { newState: withEntry(newState, osd, flips) }) },
-  }
-}
+const markDownFirst = (pending: OsdmapPending, osd: number): UpdateResult => ({
+  _tag: 'RetryAfterCommit',
+  pendings: { osdmap: withInc(pending, { newState: new Map([[osd, OSD_STATE.UP]]) }) },
+})
 
 const withBoot = (
   context: Context,
@@ -206,8 +201,8 @@ const withBoot = (
   const { superblock } = m
   const isLost = superblock.newestMap === 0 && exists && osdRecord.info.upFrom > osdRecord.info.lostAt
   const lastCleanInterval = cleanInterval(osdRecord.info, superblock)
-  const xinfo = bootXinfo(context, inc.newXinfo.get(osd) ?? osdRecord.xinfo, m)
-  const isMarkedIn = shouldMarkIn(context, pending, osd)
+  const xinfo = bootXinfo(context, osdRecord.xinfo, m)
+  const isMarkedIn = shouldMarkIn(context, osd)
   const weight = xinfo.oldWeight > 0 ? xinfo.oldWeight : OSD_WEIGHT_IN
   return {
     ...withInc(pending, {
@@ -268,11 +263,10 @@ const bootXinfo = (context: Context, xinfo: OsdXinfo, m: MOSDBoot): OsdXinfo => 
   }
 }
 
-const shouldMarkIn = (context: Context, pending: OsdmapPending, osd: number): boolean => {
+const shouldMarkIn = (context: Context, osd: number): boolean => {
   const { map } = context.committed.osdmap
   const { options } = context
-  const committedState = osdExists(map, osd) ? osdOf(map, osd).state : OSD_STATE.NEW
-  const state = committedState ^ (pending.inc.newState.get(osd) ?? 0)
+  const state = osdExists(map, osd) ? osdOf(map, osd).state : OSD_STATE.NEW
   const isAutoIn =
     (options.bool('mon_osd_auto_mark_auto_out_in') && (state & OSD_STATE.AUTOOUT) !== 0) ||
     (options.bool('mon_osd_auto_mark_new_in') && (state & OSD_STATE.NEW) !== 0) ||

@@ -5,24 +5,29 @@
  * reporter fails. Ceph drops them at once, and the reporting OSDs never repeat them.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::preprocess_failure, prepare_failure, force_failure.
  */
-import { withEntry } from '../../../../base/ordered.ts'
 import { sameAddrvec } from '../../../../codec/type/entity-addr.ts'
 import { unpackAddrs } from '../../../../codec/type/packed-addrs.ts'
 import { printLocation } from '../../../../map/crush/location.ts'
 import { OSD_STATE } from '../../../../map/osd-map/constant.ts'
-import { osdIsDown, osdIsUp, osdOf } from '../../../../map/osd-map/osd-map.ts'
+import { NO_OSD, type OsdMap, osdIsDown, osdIsUp, osdOf } from '../../../../map/osd-map/osd-map.ts'
 import { type MOSDFailure, OSD_FAILURE } from '../../../../message/osd-failure.ts'
 import type { QueryResult, Request, ServicePendings, UpdateResult, Context } from '../../../contract.ts'
 import { clusterLog, ignoreRequest } from '../../../effects.ts'
 import { checkFailure } from '../failure.ts'
 import { withFailureReport, withoutFailureReport } from '../../leader-state.ts'
-import { canMarkDown, canMarkDownWithPending } from '../may-mark.ts'
+import { canMarkDown } from '../may-mark.ts'
 import { withInc, withLeaderState } from '../../pending.ts'
 import { type MessageHandler, NEEDS_UPDATE } from '../../../message-handler.ts'
 import { replyWithMaps, isKnownSender, isOwnFsid, osdOfRequest } from '../../message/sender.ts'
 import { failedSinceMs } from '../../timers.ts'
 
 const hasFlag = (m: MOSDFailure, flag: number): boolean => (m.flags & flag) !== 0
+
+/** Whether an earlier step of the open epoch has marked the OSD down, and none has marked it dead. */
+const isGoingDown = (map: OsdMap, osd: number): boolean => {
+  const { info, xinfo } = map.osds[osd] ?? NO_OSD
+  return info.downAt > map.epoch && xinfo.deadEpoch <= map.epoch
+}
 
 const query = (context: Context, request: Request, m: MOSDFailure): QueryResult => {
   const { map } = context.committed.osdmap
@@ -33,7 +38,10 @@ const query = (context: Context, request: Request, m: MOSDFailure): QueryResult 
   if (!isKnownSender(map, reporter, request) || (osdIsDown(map, reporter) && isFailed))
     return replyWithNewerMaps()
   const isStale =
-    !osdIsUp(map, m.targetOsd) ||
+    !(
+      osdIsUp(map, m.targetOsd) ||
+      (isFailed && hasFlag(m, OSD_FAILURE.IMMEDIATE) && isGoingDown(map, m.targetOsd))
+    ) ||
     !sameAddrvec(unpackAddrs(osdOf(map, m.targetOsd).clientAddrs), m.targetAddrs) ||
     osdOf(map, m.targetOsd).info.upFrom > m.epoch
   if (isStale) return m.epoch < map.epoch ? replyWithNewerMaps() : ignoreRequest(request)
@@ -60,8 +68,7 @@ const update = (
     }
   const { map } = context.committed.osdmap
   const mayMarkDown = canMarkDown(context.options, map, 0, target)
-  const isAllowed = (): boolean => canMarkDownWithPending(context.options, map, pendings.osdmap.inc, target)
-  if (mayMarkDown && hasFlag(m, OSD_FAILURE.IMMEDIATE) && isAllowed())
+  if (hasFlag(m, OSD_FAILURE.IMMEDIATE) && (mayMarkDown || isGoingDown(map, target)))
     return markDownImmediately(context, pendings, request, target, reporter)
   const sinceMs = failedSinceMs(context, leaderState, target, context.steadyMs - m.failedForSeconds * 1000)
   const pendingWithLeaderState = withLeaderState(
@@ -72,14 +79,10 @@ const update = (
   const { markedDown, effects } = mayMarkDown
     ? checkFailure(context, pendingWithLeaderState, target)
     : { markedDown: undefined, effects: [] }
-  return markedDown === undefined || !isAllowed()
+  return markedDown === undefined
     ? {
         _tag: 'Replied',
-        effects: [
-          report,
-          { _tag: 'HoldReport', request, target },
-          ...(markedDown === undefined ? effects : []),
-        ],
+        effects: [report, { _tag: 'HoldReport', request, target }, ...effects],
         pendings: { osdmap: pendingWithLeaderState },
       }
     : {
@@ -102,13 +105,11 @@ const markDownImmediately = (
 ): UpdateResult => {
   const { map } = context.committed.osdmap
   const { inc } = pendings.osdmap
-  const xinfo = inc.newXinfo.get(target) ?? osdOf(map, target).xinfo
+  const isUp = osdIsUp(map, target)
   const osdmap = withInc(pendings.osdmap, {
-    newState: withEntry(inc.newState, target, OSD_STATE.UP),
-    newXinfo: withEntry(inc.newXinfo, target, { ...xinfo, deadEpoch: inc.epoch }),
+    ...(isUp && { newState: new Map([[target, OSD_STATE.UP]]) }),
+    newXinfo: new Map([[target, { ...osdOf(map, target).xinfo, deadEpoch: inc.epoch }]]),
   })
-  // Each peer reports each refused connection. Source: ceph src/osd/OSD.cc OSD::ms_handle_refused.
-  const isLogged = ((inc.newState.get(target) ?? 0) & OSD_STATE.UP) !== 0
   const text = (): string =>
     `osd.${target} failed (${printLocation(map.crush, target)}) (connection refused reported by osd.${reporter})`
   return {
@@ -116,7 +117,7 @@ const markDownImmediately = (
     pendings: { osdmap },
     effects: [
       clusterLog('debug', `osd.${target} reported immediately failed by osd.${reporter}`),
-      ...(isLogged ? [] : [clusterLog('info', text())]),
+      ...(isUp ? [clusterLog('info', text())] : []),
       { _tag: 'NoReply', request },
     ],
     afterCommit: [],

@@ -2,7 +2,6 @@
  * MOSDFull: an OSD reports a change of its nearfull, backfillfull or full state.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::preprocess_full, prepare_full.
  */
-import { withEntry } from '../../../../base/ordered.ts'
 import { OSD_STATE } from '../../../../map/osd-map/constant.ts'
 import { osdExists, osdOf, osdIsUp } from '../../../../map/osd-map/osd-map.ts'
 import { ignoreRequest } from '../../../effects.ts'
@@ -28,12 +27,10 @@ export const osdFull: MessageHandler<MOSDFull> = {
   },
   update: (context, pendings, request, m) => {
     const osd = osdOfRequest(request)
-    const { newState } = pendings.osdmap.inc
     const { state } = osdOf(context.committed.osdmap.map, osd)
-    const flips =
-      ((newState.get(osd) ?? 0) & ~FULL_STATE_MASK) |
-      ((state & FULL_STATE_MASK) ^ (m.state & FULL_STATE_MASK))
-    const osdmap = withInc(pendings.osdmap, { newState: withEntry(newState, osd, flips) })
+    const osdmap = withInc(pendings.osdmap, {
+      newState: new Map([[osd, (state ^ m.state) & FULL_STATE_MASK]]),
+    })
     return proposeWithMaps(request, { osdmap }, Number(m.version))
   },
 }

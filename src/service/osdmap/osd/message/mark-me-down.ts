@@ -2,7 +2,6 @@
  * MOSDMarkMeDown and MOSDMarkMeDead: an OSD asks to be marked down when it shuts down, or dead when it is already down.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::preprocess_mark_me_down, prepare_mark_me_down.
  */
-import { withEntry } from '../../../../base/ordered.ts'
 import { sameAddrvec } from '../../../../codec/type/entity-addr.ts'
 import { unpackAddrs } from '../../../../codec/type/packed-addrs.ts'
 import { OSD_STATE } from '../../../../map/osd-map/constant.ts'
@@ -10,7 +9,7 @@ import { NO_OSD, osdIsDown, osdIsUp, osdOf, osdExists } from '../../../../map/os
 import type { MOSDMarkMeDown } from '../../../../message/osd-mark-me-down.ts'
 import type { Request, ServiceEffect } from '../../../contract.ts'
 import { clusterLog, ignoreRequest } from '../../../effects.ts'
-import { canMarkDown, canMarkDownWithPending } from '../may-mark.ts'
+import { canMarkDown } from '../may-mark.ts'
 import { withInc } from '../../pending.ts'
 import { type MessageHandler, NEEDS_UPDATE } from '../../../message-handler.ts'
 import { isOwnFsid, osdOfRequest, replyWithMaps } from '../../message/sender.ts'
@@ -34,22 +33,10 @@ export const osdMarkMeDown: MessageHandler<MOSDMarkMeDown> = {
   },
   update: (context, pendings, request, m) => {
     const { map } = context.committed.osdmap
-    if (osdIsDown(map, m.targetOsd)) return ignoreRequest(request)
-    const { inc } = pendings.osdmap
-    if (!canMarkDownWithPending(context.options, map, inc, m.targetOsd))
-      return { _tag: 'Replied', effects: ackEffects(request, m) }
     const { xinfo } = osdOf(map, m.targetOsd)
-    const deadChange = m.downAndDead
-      ? {
-          newXinfo: withEntry(inc.newXinfo, m.targetOsd, {
-            ...(inc.newXinfo.get(m.targetOsd) ?? xinfo),
-            deadEpoch: m.epoch,
-          }),
-        }
-      : {}
     const osdmap = withInc(pendings.osdmap, {
-      newState: withEntry(inc.newState, m.targetOsd, OSD_STATE.UP),
-      ...deadChange,
+      newState: new Map([[m.targetOsd, OSD_STATE.UP]]),
+      ...(m.downAndDead && { newXinfo: new Map([[m.targetOsd, { ...xinfo, deadEpoch: m.epoch }]]) }),
     })
     const text = `osd.${m.targetOsd} marked itself ${m.downAndDead ? 'down and dead' : 'down'}`
     return {
@@ -70,10 +57,9 @@ export const osdMarkMeDead: MessageHandler<MOSDMarkMeDead> = {
     return isDown ? NEEDS_UPDATE : replyWithMaps(request, m.epoch + 1)
   },
   update: (context, pendings, request, m) => {
-    const { inc } = pendings.osdmap
-    const xinfo = inc.newXinfo.get(m.targetOsd) ?? osdOf(context.committed.osdmap.map, m.targetOsd).xinfo
+    const { xinfo } = osdOf(context.committed.osdmap.map, m.targetOsd)
     const osdmap = withInc(pendings.osdmap, {
-      newXinfo: withEntry(inc.newXinfo, m.targetOsd, { ...xinfo, deadEpoch: m.epoch }),
+      newXinfo: new Map([[m.targetOsd, { ...xinfo, deadEpoch: m.epoch }]]),
     })
     return {
       _tag: 'Prepared',

@@ -50,11 +50,10 @@ export const osdPgTemp: MessageHandler<MOSDPGTemp> = {
     const { inc } = pendings.osdmap
     let { newPgTemp, newPrimaryTemp } = inc
     for (const [pg, osds] of possibleEntries(map, m)) {
-      if (inc.oldPools.has(pg.pool) || !map.pools.has(pg.pool)) continue
+      if (!map.pools.has(pg.pool)) continue
       const key = pgKey(pg)
       newPgTemp = withEntry(newPgTemp, key, pgTempOfActing(nextPool(context, pendings.osdmap, pg.pool), osds))
-      if (map.primaryTemp.has(key) || newPrimaryTemp.has(key))
-        newPrimaryTemp = withEntry(newPrimaryTemp, key, -1)
+      if (map.primaryTemp.has(key)) newPrimaryTemp = withEntry(newPrimaryTemp, key, -1)
     }
     const pendingWithTemps = withInc(pendings.osdmap, { newPgTemp, newPrimaryTemp })
     // Also advances the OSD's up_thru, which saves the OSD a separate request.

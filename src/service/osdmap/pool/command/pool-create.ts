@@ -16,7 +16,6 @@ import {
   requestedPoolType,
   withNewPool,
 } from '../new-pool.ts'
-import { fitsWithPending } from '../pool-check.ts'
 import { withDefaultEcOptimizations } from '../pool-setter.ts'
 import { lookUpPool, checkReservedName } from '../pool-name.ts'
 
@@ -45,7 +44,6 @@ export const poolCreate = serviceCommand({
     if (typeName === 'erasure') return createErasure(context, pendings, request, args)
     const pool = planNewPool(context, args)
     if (E.isLeft(pool)) return pool
-    if (!fitsWithPending(context, pendings.osdmap, pool.right)) return { _tag: 'RetryAfterCommit' }
     const osdmap = withNewPool(pendings.osdmap, context, name, pool.right)
     return prepared(request, { osdmap }, done(`pool '${name}' created`))
   },
@@ -78,7 +76,6 @@ const createErasure = (
     withDefaultEcOptimizations(planned, context),
   )
   if (E.isLeft(pool)) return pool
-  if (!fitsWithPending(context, pendings.osdmap, pool.right)) return { _tag: 'RetryAfterCommit' }
   const osdmap = withNewPool(pendings.osdmap, context, args.pool, pool.right)
   return prepared(request, { osdmap }, done(`pool '${args.pool}' created`))
 }

@@ -2,7 +2,7 @@
 import { withEntry } from '../../../../base/ordered.ts'
 import { poolIdOfName } from '../../../../map/osd-map/osd-map.ts'
 import { serviceCommand } from '../../../command.ts'
-import { ERRNO, printErrno } from '../../../errno.ts'
+import { ERRNO } from '../../../errno.ts'
 import { replied, done, failed, prepared } from '../../../reply.ts'
 import { withInc } from '../../pending.ts'
 import { checkReservedName } from '../pool-name.ts'
@@ -32,13 +32,6 @@ export const poolRename = serviceCommand({
     if (target !== undefined)
       return replied(request, failed(ERRNO.EEXIST, `pool '${destpool}' already exists`))
     const { inc } = pendings.osdmap
-    const isNameTaken = [...inc.newPoolNames].some(([id, name]) => name === destpool && id !== source)
-    const errno = inc.oldPools.has(source) ? ERRNO.ENOENT : isNameTaken ? ERRNO.EEXIST : undefined
-    if (errno !== undefined)
-      return replied(
-        request,
-        failed(errno, `failed to rename pool '${srcpool}' to '${destpool}': ${printErrno(errno)}`),
-      )
     const osdmap = withInc(restoreFromTrash(context, pendings.osdmap, source, srcpool), {
       newPoolNames: withEntry(inc.newPoolNames, source, destpool),
     })

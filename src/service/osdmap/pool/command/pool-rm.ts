@@ -32,7 +32,7 @@ export const poolRm = serviceCommand({
           : ''
       return prepared(request, { osdmap: removal.right }, done(`pool '${name}' removed${undoHint}`))
     }
-    return removal.left === 'RetryAfterCommit' ? { _tag: 'RetryAfterCommit' } : replied(request, removal.left)
+    return removal
   },
 })
 

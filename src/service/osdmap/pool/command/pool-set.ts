@@ -71,8 +71,8 @@ const withReorderedTemps = (
   pool: Pool,
 ): OsdmapPending => {
   const newPgTemp = new Map(pending.inc.newPgTemp)
-  for (const temps of [committed.osdmap.map.pgTemp, pending.inc.newPgTemp])
-    for (const [pg, osds] of temps) if (poolOfPgKey(pg) === id) newPgTemp.set(pg, pgTempOfActing(pool, osds))
+  for (const [pg, osds] of committed.osdmap.map.pgTemp)
+    if (poolOfPgKey(pg) === id) newPgTemp.set(pg, pgTempOfActing(pool, osds))
   return withInc(pending, { newPgTemp })
 }
 

@@ -7,7 +7,6 @@ import { capsText } from '../../../../auth/entity-auth.ts'
 import { capsOf } from '../../../../auth/key-server.ts'
 import { mayWritePool } from '../../../../auth/cap/osd-cap.ts'
 import { withEntry } from '../../../../base/ordered.ts'
-import { hasSnap, NO_SNAPS } from '../../../../codec/type/snap-intervals.ts'
 import { utimeOfMs } from '../../../../codec/type/utime.ts'
 import { toBytes } from '../../../../codec/writer.ts'
 import { isPoolInUse } from '../../../../map/fs-map/fs-map-query.ts'
@@ -28,7 +27,6 @@ import type {
 import { keysOf } from '../../../auth/keys.ts'
 import { ERRNO } from '../../../errno.ts'
 import { planNewPool, withNewPool } from '../new-pool.ts'
-import { fitsWithPending } from '../pool-check.ts'
 import { nextPool, withPool } from '../../pending.ts'
 import {
   addPoolSnap,
@@ -179,7 +177,6 @@ const createPool = (
   // The message cannot name an erasure code profile, so osd_pool_default_type does not apply.
   const newPool = planNewPool(context, { pool: m.name, pool_type: 'replicated', rule })
   if (E.isLeft(newPool)) return replyWithErrno(context, request, -newPool.left.code)
-  if (!fitsWithPending(context, pendings.osdmap, newPool.right)) return { _tag: 'RetryAfterCommit' }
   return proposeChange(context, request, {
     pending: withNewPool(pendings.osdmap, context, m.name, newPool.right),
   })
@@ -193,9 +190,7 @@ const deletePool = (
 ): UpdateResult => {
   const removal = removePool(context, pendings, BigInt(m.pool), false)
   if (E.isRight(removal)) return proposeChange(context, request, { pending: removal.right })
-  return removal.left === 'RetryAfterCommit'
-    ? { _tag: 'RetryAfterCommit' }
-    : replyWithErrno(context, request, -removal.left.code)
+  return replyWithErrno(context, request, -removal.left.code)
 }
 
 const changeSnaps = (context: Context, pending: OsdmapPending, m: MPoolOp): PoolOpChange | number => {
@@ -245,7 +240,6 @@ const removeUnmanagedSnap = (
 ): PoolOpChange | number => {
   if (!hasUnmanagedSnaps(pool)) return ERRNO.ENOTSUP
   const { inc } = pending
-  if (inc.oldPools.has(id) || hasSnap(inc.newRemovedSnaps.get(id) ?? NO_SNAPS, snap)) return { pending }
   if (pending.pseudoPurgedSnaps.get(id)?.has(snap) === true) return { pending }
   if (snap > pool.snapSeq) return ERRNO.ENOENT
   const updatedPool = afterSnapRemoval(pool, inc.epoch, release)

@@ -6,7 +6,6 @@
  *          that has pool snapshots. This monitor skips such ids and pools, and removes the others.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::preprocess_remove_snaps, prepare_remove_snaps.
  */
-import { hasSnap, NO_SNAPS } from '../../../../codec/type/snap-intervals.ts'
 import { FEATURE } from '../../../../codec/type/feature.ts'
 import { POOL_FLAG } from '../../../../map/osd-map/constant.ts'
 import type { MRemoveSnaps } from '../../../../message/remove-snaps.ts'
@@ -50,17 +49,15 @@ const withoutSnaps = (
   id: bigint,
   ids: readonly bigint[],
 ): OsdmapPending => {
-  const { newRemovedSnaps, oldPools, epoch } = pending.inc
+  const { epoch } = pending.inc
   const pool = nextPool(context, pending, id)
-  const newIds = ids.filter((snap) => !hasSnap(newRemovedSnaps.get(id) ?? NO_SNAPS, snap))
-  if (newIds.length === 0 || oldPools.has(id) || hasPoolSnaps(pool)) return pending
   const pendingWithPool = withPool(pending, id, {
     ...pool,
     flags: pool.flags | POOL_FLAG.SELFMANAGED_SNAPS,
-    snapSeq: newIds.reduce((max, snap) => (snap > max ? snap : max), pool.snapSeq),
+    snapSeq: ids.reduce((max, snap) => (snap > max ? snap : max), pool.snapSeq),
     snapEpoch: epoch,
   })
-  return withRemovedSnaps(pendingWithPool, id, newIds)
+  return withRemovedSnaps(pendingWithPool, id, ids)
 }
 
 export const removeSnaps: MessageHandler<MRemoveSnaps> = {

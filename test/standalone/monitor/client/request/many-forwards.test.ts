@@ -59,7 +59,8 @@ describe('a peon with thousands of requests for its leader', () => {
     quorum.stop(LEADER)
     const tids = write(REQUESTS)
     quorum.wait(100)
-    assert.equal(quorum.mon(PEON).state.routed.size, REQUESTS)
+    const { routed, waiters } = quorum.mon(PEON).state
+    assert.deepEqual([routed.size, waiters.size], [WINDOW, REQUESTS - WINDOW])
     const resumed = quorum.now
     quorum.resume(LEADER)
     expectAll(tids)

@@ -1,0 +1,78 @@
+/** The steps that share an osdmap epoch, checked after each of them. The rounds are those of search.ts. */
+import assert from 'node:assert/strict'
+import { isDeepStrictEqual } from 'node:util'
+import { crushMapBytes } from '../../../src/map/crush/codec.ts'
+import { withSizesOfRelease } from '../../../src/map/crush/rule-edit.ts'
+import { osdMapBytes } from '../../../src/map/osd-map/codec.ts'
+import type { Incremental } from '../../../src/map/osd-map/incremental.ts'
+import { countInOsds, countOsds, countUpOsds, type OsdMap } from '../../../src/map/osd-map/osd-map.ts'
+import { joining } from '../../../src/service/osdmap/join/join.ts'
+import { projectedMap } from '../../../src/service/osdmap/projected.ts'
+import { differences, differenceText } from '../../../tools/harness/service/random/differences.ts'
+import { Search } from './search.ts'
+
+const SEED = Number(process.env['SEED'] ?? 7)
+const ROUNDS = Number(process.env['ROUNDS'] ?? 150)
+
+/** Two fields describe only the last incremental, which for the working map is the last step. */
+const contentOf = (map: OsdMap) => ({
+  bytes: osdMapBytes({ ...map, epoch: 0, newRemovedSnaps: new Map(), newPurgedSnaps: new Map() }),
+  counts: [countOsds(map), countUpOsds(map), countInOsds(map)],
+})
+
+/** The index of pool names that Ceph's programs keep. Source: ceph src/osd/OSDMap.cc OSDMap::apply_incremental. */
+const nameIndexAfter = (
+  { poolNames }: OsdMap,
+  { newPoolNames, oldPools }: Incremental,
+): ReadonlyMap<string, bigint> => {
+  const names = new Map(poolNames)
+  const index = new Map([...poolNames].map(([id, name]) => [name, id]))
+  for (const [id, name] of [...newPoolNames].sort(([a], [b]) => Number(a - b))) {
+    index.delete(names.get(id) ?? '')
+    names.set(id, name)
+    index.set(name, id)
+  }
+  for (const id of oldPools) index.delete(names.get(id) ?? '')
+  return index
+}
+
+describe('the joined incremental of an epoch', () => {
+  const { join } = joining
+  after(() => Object.assign(joining, { join }))
+
+  it(`gives the working map byte for byte, in which Ceph finds each pool by its name, SEED=${SEED}`, () => {
+    const wrong: string[] = []
+    const counts = { shared: 0, refused: 0 }
+    const checkedJoin: typeof join = (context, working, step) => {
+      const joined = join(context, working, step)
+      const committed = context.committed.osdmap.map
+      if (working.state.map !== committed) counts[joined === undefined ? 'refused' : 'shared']++
+      if (joined === undefined) return undefined
+      const { inc, crush } = joined.pending
+      const atOnce = projectedMap(
+        committed,
+        crush === undefined
+          ? inc
+          : { ...inc, crush: crushMapBytes(withSizesOfRelease(crush, context.release)) },
+      )
+      try {
+        assert.ok(
+          isDeepStrictEqual(contentOf(atOnce), contentOf(joined.state.map)),
+          differences(atOnce, joined.state.map).map(differenceText).join(),
+        )
+        assert.deepEqual(
+          nameIndexAfter(committed, inc),
+          new Map([...atOnce.poolNames].map(([id, name]) => [name, id])),
+        )
+      } catch (error) {
+        // The monitor would catch it, as the internal error of a request.
+        wrong.push(`epoch ${inc.epoch}: ${String(error).slice(0, 600)}`)
+      }
+      return joined
+    }
+    Object.assign(joining, { join: checkedJoin })
+    assert.deepEqual([...new Search(SEED).violations(ROUNDS)], [])
+    assert.deepEqual(wrong.slice(0, 3), [])
+    assert.ok(counts.shared > ROUNDS / 3 && counts.refused > ROUNDS / 50, JSON.stringify(counts))
+  })
+})

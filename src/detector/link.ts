@@ -24,6 +24,8 @@ export interface Link<B extends Beat = Beat> {
   readonly stallBeganMs: number | undefined
   readonly isOwnStall?: boolean
   readonly stalls: Stalls
+  /** The ranks whose links to the peer were down although this one worked. Their reports say nothing about the peer. */
+  readonly brokenAt?: readonly number[]
 }
 
 export const NEW_LINK: Link<never> = {
@@ -65,20 +67,23 @@ interface Round {
   readonly diskStallMs: number
   /** Whether a majority of the monitors is silent. */
   readonly isCutOff: boolean
-  /** Whether the peer's timeout has expired at another monitor, so that earlier stalls of this link do not explain its silence. */
-  readonly isDownElsewhere: boolean
+  /** The other ranks at which the peer's timeout has expired. If that is new, earlier stalls of this link do not explain its silence. */
+  readonly downAt: readonly number[]
 }
 
 /** The link after a round in which a heartbeat was sent on it. */
 export const afterRound = <L extends Link>(clock: Clock, pace: Pace, link: L, round: Round): L => {
-  const { lengthMs, diskStallMs } = round
+  const { lengthMs, diskStallMs, downAt } = round
   const addedMs = link.silentMs === 0 ? Math.min(lengthMs, clock.nowMs - link.receivedMs) : lengthMs
   const silentMs = link.silentMs + addedMs
   const [stalledMs, limitMs] = [silentMs - ECHO_DUE_MS, thresholdMs(pace, link)]
+  if (link.silentMs === 0 && downAt.length + (link.brokenAt?.length ?? 0) > 0 && stalledMs <= limitMs)
+    return { ...link, silentMs, brokenAt: downAt }
   if (stalledMs <= limitMs) return { ...link, silentMs }
+  const isDownElsewhere = downAt.some((rank) => link.brokenAt?.includes(rank) !== true)
   const isOwnStall = link.stallBeganMs === undefined ? round.isCutOff : link.isOwnStall === true
   const stalls = isOwnStall ? link.stalls : withoutOwn(link.stalls)
-  const stallsMs = round.isDownElsewhere ? [] : [longestBeforeMs(clock, stalls, stalledMs), diskStallMs]
+  const stallsMs = isDownElsewhere ? [] : [longestBeforeMs(clock, stalls, stalledMs), diskStallMs]
   const status = stalledMs > timeoutMs(clock, pace, limitMs, stallsMs) ? 'down' : link.status
   return { ...link, silentMs, status, stallBeganMs: link.stallBeganMs ?? clock.nowMs - stalledMs, isOwnStall }
 }

@@ -7,7 +7,7 @@ import { clockAt, paceWith } from './inputs.ts'
 
 const START_MS = 100_000
 
-const ROUND = { lengthMs: ROUND_MS, diskStallMs: 0, isCutOff: false, isDownElsewhere: false }
+const ROUND = { lengthMs: ROUND_MS, diskStallMs: 0, isCutOff: false, downAt: [] }
 
 const announcing = (slackMs: number): Partial<Link> => ({
   status: 'up',

@@ -106,10 +106,10 @@ export const runHeartbeatRound = (turn: Turn<'peer'>): void => {
   for (const rank of ranks) {
     const link = linkTo(turn.state, rank)
     const diskStallMs = reports[rank]?.stalls[rank]?.longestMs ?? 0
-    const isDownElsewhere = reports.some(
-      (report, from) => from !== state.rank && report?.links[rank] === 'down',
+    const downAt = reports.flatMap((report, from) =>
+      from !== state.rank && report?.links[rank] === 'down' ? [from] : [],
     )
-    const round = { lengthMs: silenceMs, diskStallMs, isCutOff, isDownElsewhere }
+    const round = { lengthMs: silenceMs, diskStallMs, isCutOff, downAt }
     updateLink(turn, rank, expectsEcho ? afterRound(clock, pace, link, round) : afterIdleRound(clock, link))
   }
   if (ranks.some((rank) => isDown(linkTo(turn.state, rank)))) shortenVoteWait(turn)

@@ -32,4 +32,17 @@ describe('a quorum stays once it has adapted to a fault', () => {
       const ranks = await quorumAfter(3, { faults: [{ kind, mon: 2, ms: 2000 }], restarted: [0, 1, 2] })
       assert.equal(ranks, '012')
     })
+
+  for (const kind of ['flapping', 'pausing'] as const)
+    it(`with a ${kind} monitor that has also lost one link for good`, async () => {
+      const faults = [
+        { kind, mon: 0, ms: 2000 },
+        { kind: 'cut', mon: 0, peer: 2 },
+        { kind: 'cut', mon: 1, peer: 3 },
+        { kind: 'cut', mon: 1, peer: 4 },
+        { kind: 'cut', mon: 2, peer: 3 },
+        { kind: 'cut', mon: 3, peer: 4 },
+      ] as const
+      assert.equal(await quorumAfter(5, { faults }), '0134')
+    })
 })

@@ -25,7 +25,7 @@ import {
   registerDaemon,
   configureForDaemons,
 } from './create-daemons.ts'
-import { forgetFailedStart, lossProblem } from './memstore.ts'
+import { lossProblem, startMarked } from './memstore.ts'
 import { createFileSystem } from './file-system.ts'
 import { readOsdmap, upOsdsOf } from './osd-dump.ts'
 import { restoreRatios } from './osd-faults.ts'
@@ -126,15 +126,12 @@ const keepDaemon = ({ cluster, group }: BringUpContext, plan: DaemonPlan, daemon
   const needsShutdown = isMemstore(daemon)
   // A test may let an OSD crash, which then recovers from the others.
   const mayLose = group.isTemporary && daemons.filter(({ kind }) => kind === 'osd').length > 1
+  const start = () =>
+    startDaemon(programs, cluster, daemon, runOptions(programs, daemon), needsShutdown && !group.isTemporary)
   group.keep({
     name: daemon.name,
     log: daemon.log,
-    start: () => {
-      const savesData = needsShutdown && !group.isTemporary
-      const child = startDaemon(programs, cluster, daemon, runOptions(programs, daemon), savesData)
-      if (needsShutdown) forgetFailedStart(daemon, child)
-      return child
-    },
+    start: needsShutdown ? () => startMarked(daemon, start) : start,
     needsShutdown,
     beforeRestart: () => {
       const problem = mayLose ? undefined : lossProblem([daemon])

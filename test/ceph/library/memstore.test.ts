@@ -63,17 +63,19 @@ describe('a kept cluster with memstore', () => {
     await assertStored('third')
   })
 
-  it('refuses each start after the OSD was killed, until the remedy is followed', async () => {
-    const cluster = await startCluster({ folder })
-    const pid = pidOf('osd.0')
-    process.kill(pid, 'SIGKILL')
-    await cluster.kill('osd.0')
-    const refusal = /^osd\.0: objects are lost, because memstore[^]*: (rm .*)$/
-    const restart = await cluster.start('osd.0').then(String, (error: unknown) => (error as Error).message)
-    await cluster.stop()
-    assert.match(restart, refusal)
-    await assert.rejects(startCluster({ folder }), { message: refusal })
-    execFileSync('sh', ['-c', refusal.exec(restart)![1]!])
-    await assertStored('third')
-  })
+  for (const signal of ['SIGKILL', 'SIGABRT'])
+    it(`refuses each start after the OSD has ended by ${signal}, until the remedy is followed`, async () => {
+      const cluster = await startCluster({ folder })
+      const pid = pidOf('osd.0')
+      process.kill(pid, signal)
+      await until(() => commandLineOfPid(pid) === undefined, 'the end of the OSD', 120_000)
+      await cluster.kill('osd.0')
+      const refusal = /^osd\.0: objects are lost, because memstore[^]*: (rm .*)$/
+      const restart = await cluster.start('osd.0').then(String, (error: unknown) => (error as Error).message)
+      await cluster.stop()
+      assert.match(restart, refusal)
+      await assert.rejects(startCluster({ folder }), { message: refusal })
+      execFileSync('sh', ['-c', refusal.exec(restart)![1]!])
+      await assertStored('third')
+    })
 })

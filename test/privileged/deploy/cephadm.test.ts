@@ -47,6 +47,6 @@ describe('cephadm', () => {
         Object.keys(
           JSON.parse(machine!.ceph('mon', 'count-metadata', 'monclave_newest_release')) as object,
         ).join()
-      await until(() => releases() === (image === OURS ? 'tentacle' : 'unknown'), 'the new metadata', 20_000)
+      await until(() => releases() === (image === OURS ? 'umbrella' : 'unknown'), 'the new metadata', 20_000)
     })
 })

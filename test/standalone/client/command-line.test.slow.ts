@@ -62,7 +62,7 @@ describe('the programs of a local cluster', () => {
     for (const [line, expected] of [
       ['tell "mon.*" version -fjson', /^\n\{"version":"16/],
       ['ping "mon.*" --concise --connect-timeout 0', /^mon\.a\n\{[^]*"state": "leader"/],
-      ['--version', /^ceph version 20\./],
+      ['--version', /^ceph version 21\./],
       ['config-key set k -- -ofile && bin/monclave ceph -d "$0" config-key get k', /^-ofile/],
       ['tell osd.0 version', /only monitors, not osd\.0/],
       ['pg 2.1f query', /only monitors, not 2\.1f/],

@@ -176,7 +176,7 @@ describe('the commands for operators', () => {
     follow(REPLACE, 0)
     await quorumOf([true, false, false])
     const counts = JSON.parse(follow(REPLACE, 1)) as unknown
-    assert.deepEqual(counts, { tentacle: 1, unknown: 2 })
+    assert.deepEqual(counts, { umbrella: 1, unknown: 2 })
   })
 
   it('replace ours with the real one again', async () => {

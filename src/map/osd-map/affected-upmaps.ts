@@ -46,8 +46,15 @@ export function* affectedUpmaps(
   inc: Incremental,
 ): Work<ReadonlySet<PgKey>> {
   const tables = [next.pgUpmap, next.pgUpmapItems, next.pgUpmapPrimaries]
-  if (old === undefined) return new Set(tables.flatMap((table) => [...table.keys()]))
   const affected = new Set<PgKey>()
+  if (old === undefined) {
+    for (const table of tables)
+      for (const pg of table.keys()) {
+        affected.add(pg)
+        yield 1
+      }
+    return affected
+  }
   if (tables.every(({ size }) => size === 0)) return affected
   const changedOsds = changedOsdsOf(old, next)
   const poolIds = [...new Set([...old.pools.keys(), ...inc.newPools.keys()])]

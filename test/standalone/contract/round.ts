@@ -146,8 +146,13 @@ const contentDifferences = (
     .map(([id]) => `osdmap.pools.${id}.`)
   const isSameEpoch = ({ path, before, after }: Difference): boolean =>
     EPOCH.test(path) && isNew(before) && (isNew(after) || undone.some((pool) => path.startsWith(pool)))
+  // A refused connection also marks an OSD dead that the same epoch marks down; see service/osdmap/osd/message/failure.ts.
+  const isAlsoDead = ({ path, after }: Difference): boolean => path.endsWith('.deadEpoch') && isNew(after)
   return differences(contentsOf(serial), contentsOf(together))
-    .filter((difference) => !NOT_COMPARED.test(difference.path) && !isSameEpoch(difference))
+    .filter(
+      (difference) =>
+        !NOT_COMPARED.test(difference.path) && !isSameEpoch(difference) && !isAlsoDead(difference),
+    )
     .map(differenceText)
 }
 

@@ -177,7 +177,8 @@ export class Search implements Scene {
     }
   }
 
-  private round(actions: readonly Action[]): string | undefined {
+  /** Describes the round, unless it is linearizable. */
+  round(actions: readonly Action[]): string | undefined {
     const { monitor, stamp } = this
     // The actions wait for the commit of this write, and can then share a proposal.
     const busy = this.command({ prefix: 'log', logtext: ['busy'] })
@@ -232,7 +233,7 @@ export class Search implements Scene {
     return this.command({ prefix: POOL_OP_PREFIX, op, pool, name, snapId: this.pickName([1, 2, 3]) })
   }
 
-  private command(fields: Fields, input?: Buffer): Action {
+  command(fields: Fields, input?: Buffer): Action {
     return { _tag: 'Command', number: this.nextNumber(), fields, ...(input && { input }) }
   }
 

@@ -1,6 +1,7 @@
 /** `pg repeer <pgid>`: makes a PG peer again by briefly changing its acting set. */
 import * as E from 'fp-ts/lib/Either.js'
 import { withEntry } from '../../../../base/ordered.ts'
+import type { PgKey } from '../../../../codec/type/pg-key.ts'
 import { osdIds, osdIsUp } from '../../../../map/osd-map/osd-map.ts'
 import { placementOf } from '../../../../map/osd-map/placement.ts'
 import { fitToPoolSize } from '../../../../map/osd-map/shard-order.ts'
@@ -23,7 +24,11 @@ export const pgRepeer = serviceCommand({
     const pg = readPg(context, pgid, () => `pg '${pgid}' does not exist`)
     if (E.isLeft(pg)) return pg
     const replyTryAgain = (text: string): UpdateResult => replied(request, failed(ERRNO.EAGAIN, text))
-    const { acting, actingPrimary: primary } = placementOf(map, pg.right.key)
+    // A primary_temp whose OSD is down is removed only at the end of the open epoch, and a pg_temp with that OSD would be too.
+    const primaryTemp = osdIsUp(map, map.primaryTemp.get(pg.right.key) ?? -1)
+      ? map.primaryTemp
+      : new Map<PgKey, number>()
+    const { acting, actingPrimary: primary } = placementOf({ ...map, primaryTemp }, pg.right.key)
     if (primary < 0) return replyTryAgain('pg currently has no primary')
     const otherUpOsd = osdIds(map).find((osd) => osd !== primary && osdIsUp(map, osd))
     // A pg_temp with only the primary forces peering, after which the primary restores the acting set. If the acting set already has only

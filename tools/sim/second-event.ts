@@ -13,7 +13,7 @@
 import assert from 'node:assert/strict'
 import type { FaultRun } from './fault-run.ts'
 import { applyFault, type LastingFault } from './lasting-fault.ts'
-import { newOsd } from './osd.ts'
+import { newOsd } from './daemon.ts'
 import { DATA_SITES, siteOf } from './stretch-setup.ts'
 import type { Monitor } from './system/monitor.ts'
 import { isDisallowedLeader } from '../../src/map/mon-map/mon-map.ts'

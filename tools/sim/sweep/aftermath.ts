@@ -23,8 +23,11 @@ const write = async (cluster: Cluster, mon: Monitor): Promise<number> => {
   return cluster.now - fromMs
 }
 
-const healthOf = async (cluster: Cluster): Promise<string> =>
-  (await cluster.ask(cluster.mon(0), { prefix: 'health' })).data.toString().trim()
+/** The codes of all health checks, except those that the dead daemons explain. */
+const healthOf = async (cluster: Cluster): Promise<readonly string[]> => {
+  const { data } = await cluster.ask(cluster.mon(0), { prefix: 'health', detail: 'detail' })
+  return data.toString().match(/(?<=^\[\w+\] )(?!OSD_(\w+_)?DOWN|MGR_DOWN)\w+/gm) ?? []
+}
 
 /** Everything that decides how fast the next failover is, and what the operator sees. */
 export const conditionOf = async (cluster: Cluster): Promise<readonly string[]> => [
@@ -38,7 +41,7 @@ export const conditionOf = async (cluster: Cluster): Promise<readonly string[]> 
       `mon.${name} knows of the stalls ${JSON.stringify(stallsOf(state))}`,
     ]
   }),
-  `health is ${await healthOf(cluster)}`,
+  ...(await healthOf(cluster)).map((code) => `health has ${code}`),
 ]
 
 /** Returns what is wrong if `mon` hangs or dies now, and brings it back. */

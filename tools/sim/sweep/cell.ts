@@ -50,7 +50,7 @@ const VICTIMS = ['leader', 'peon'] as const
 const LARGE_PERIOD = 3
 const LARGE_TURNS = LAYOUTS.slice(1).flatMap((layout) => VICTIMS.map((victim) => ({ layout, victim })))
 
-export const CELLS: readonly Cell[] = [
+const GRID: readonly Cell[] = [
   ...SERIES.flatMap((series, row) =>
     valuesOf(series.kind).flatMap((value, column) =>
       [
@@ -71,6 +71,19 @@ export const CELLS: readonly Cell[] = [
   ),
 ]
 
+/** Whether the cell has the same results as another. */
+const isRedundant = ({ layout, victim, kind, gap, value }: Cell): boolean => {
+  if (layout !== 'three' || victim === 'all') return false
+  const column = valuesOf(kind).indexOf(value)
+  // No commit uses the link between two peons.
+  if (kind === 'link') return victim === 'peon' && column % 6 !== 0
+  // A commit waits for the leader as for a peon, so where the quorum recovers in each gap, the victims take turns.
+  if (gap === undefined || gap < 3) return false
+  return (column % 2 === 0) === (victim === (kind === 'pause' && gap === 3 ? 'leader' : 'peon'))
+}
+
+export const CELLS = GRID.filter((cell) => !isRedundant(cell))
+
 export const seriesTitle = ({ kind, gap }: Series): string =>
   gap === undefined ? kind : `${kind}, gap ${gap} s`
 
@@ -79,7 +92,7 @@ export const titleOf = (cell: Cell): string =>
   `${cell.layout}, ${cell.victim}: ${seriesTitle(cell)}: ${cell.value} ${cell.kind === 'loss' ? '%' : 's'}`
 
 export const cellOf = (title: string): Cell => {
-  const cell = CELLS.find((one) => titleOf(one) === title)
+  const cell = GRID.find((one) => titleOf(one) === title)
   if (cell === undefined) throw new Error(`the sweep has no cell '${title}'`)
   return cell
 }

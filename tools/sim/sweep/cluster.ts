@@ -5,6 +5,7 @@ import { stretchSetup } from '../stretch-setup.ts'
 import { Cluster } from '../system/cluster.ts'
 import { type Layout, sizeOf } from './cell.ts'
 import { CONTROL } from './control.ts'
+import { createOsds } from './deaths.ts'
 
 export type Program = 'ours' | 'control'
 
@@ -43,6 +44,7 @@ const create = async (layout: Layout, program: Program): Promise<Created> => {
     const { result, text } = await cluster.ask(cluster.mon(0), fields)
     assert.equal(result, 0, text)
   }
+  await createOsds(cluster)
   await cluster.wait(CREATION_MS)
   return { nowMs: cluster.now, stores: cluster.mons.map(({ disk }) => disk.current) }
 }

@@ -13,6 +13,7 @@ import { parseArgs } from 'node:util'
 import { leaveFigures } from '../../bench/figures.ts'
 import { countProblem, exitOnProblem, rowsProblem } from '../../bench/selection.ts'
 import { type Cell, CELLS, titleOf } from './cell.ts'
+import { printDeaths } from './deaths.ts'
 import { isWorse, type Outcome, outcomeOf, printOutcome, problemsOf } from './outcome.ts'
 import { printExperience } from './waits.ts'
 
@@ -62,8 +63,13 @@ const lead = async (): Promise<void> => {
     titleOf(cell),
     printExperience(ours),
     printExperience(control),
+    printDeaths(ours.deaths),
+    printDeaths(control.deaths),
   ])
-  if (cells.length === CELLS.length) leaveFigures('sweep', [[['cell', 'Monclave', 'control'], ...rows]])
+  if (cells.length === CELLS.length)
+    leaveFigures('sweep', [
+      [['cell', 'Monclave', 'control', 'daemons: Monclave', 'daemons: control'], ...rows],
+    ])
 }
 
 const settings = { seed: Number(options.seed), ...(options.log && { log: console.log }) }

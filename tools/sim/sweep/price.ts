@@ -24,6 +24,9 @@ const PRICES: readonly Price[] = [
   { kinds: ['outage', 'link'], from: 7, to: 12, gapMax: 3, longestMax: () => 3 },
 ]
 
+/** While elections repeat, a manager gets 45 s of quorum to find a monitor, and each election loses some of that time. */
+export const MANAGER_SECONDS = 55
+
 export const isKnownPrice = ({ kind, value, victim, gap = 0 }: Cell, { whole }: Experience): boolean =>
   victim !== 'all' &&
   PRICES.some(

@@ -1,4 +1,4 @@
-/** Runs the fault of one cell on a simulated cluster, while a client of a healthy peon writes. */
+/** Runs the fault of one cell on a simulated cluster, while a client of a healthy peon writes, and daemons die. */
 import { expectDefined } from '../../../src/base/assert.ts'
 import { HuntingClient } from '../hunting-client.ts'
 import type { Cluster } from '../system/cluster.ts'
@@ -6,13 +6,25 @@ import type { Monitor } from '../system/monitor.ts'
 import { type Cell, scheduleOf } from './cell.ts'
 import type { Program } from './cluster.ts'
 import { blockingSyncs } from './control.ts'
-import { type Experience, experienceIn } from './waits.ts'
+import { Daemons, type Deaths } from './deaths.ts'
+import { type Experience, experienceIn, secondsInWrites } from './waits.ts'
 
 const TURN_MS = 50
 /** The client writes for this time before the fault, so that heartbeats are frequent. */
 const LEAD_MS = 1000
 /** The longest wait for the last write, after the fault has healed. */
 const HEALING_MS = 60_000
+
+/** The OSD dies this long after the fault's lasting effect has begun. */
+const OSD_DEATH_MS = 250
+/** Only a fault of this length outlasts the grace of a manager. */
+const MANAGER_FAULT_MS = 50_000
+
+export interface Trial extends Experience {
+  readonly deaths: Deaths
+  /** The seconds that the client has spent in writes while the manager was dead. */
+  readonly withoutQuorum: number
+}
 
 export interface Roles {
   readonly victims: readonly Monitor[]
@@ -66,13 +78,20 @@ export const endure = async (
   cell: Cell,
   program: Program,
   roles: Roles,
-): Promise<Experience> => {
+): Promise<Trial> => {
   const schedule = scheduleOf(cell)
   const setFault = switchOf(cluster, cell, program, roles)
+  const withManagers = schedule.onsetMs + schedule.lastingMs >= MANAGER_FAULT_MS
+  const daemons = await Daemons.start(cluster, roles.healthy, withManagers)
   const client = new HuntingClient(cluster, roles.healthy)
-  const cancel = cluster.admin.process.scheduler.every(TURN_MS, () => client.turn())
+  const cancel = cluster.admin.process.scheduler.every(TURN_MS, () => {
+    client.turn()
+    daemons.turn()
+  })
   await cluster.wait(LEAD_MS + cluster.random.below(LEAD_MS))
   const beganMs = cluster.now
+  daemons.killManager()
+  cluster.loop.after(schedule.onsetMs + OSD_DEATH_MS, () => daemons.killOsd(program))
   for (let period = 0; period < schedule.periods; period++) {
     cluster.note('the fault begins')
     setFault(true)
@@ -81,8 +100,10 @@ export const endure = async (
     setFault(false)
     await cluster.wait(schedule.offMs)
   }
-  await cluster.waitFor(() => client.writes.at(-1)?.toMs !== Infinity, HEALING_MS)
+  await cluster.waitFor(() => client.writes.at(-1)?.toMs !== Infinity && daemons.isSettled, HEALING_MS)
   cancel()
   client.close()
-  return experienceIn(client.writes, schedule, beganMs, cluster.now)
+  const deaths = daemons.end()
+  const withoutQuorum = secondsInWrites(client.writes, beganMs, beganMs + 1000 * (deaths.manager ?? 0))
+  return { ...experienceIn(client.writes, schedule, beganMs, cluster.now), deaths, withoutQuorum }
 }

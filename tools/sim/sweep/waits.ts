@@ -18,17 +18,21 @@ interface Waits {
   readonly longest: number
 }
 
+const overlapMs = (write: Write, fromMs: number, toMs: number): number =>
+  Math.max(0, Math.min(write.toMs, toMs) - Math.max(write.fromMs, fromMs))
+
 export const waitsOf = (writes: readonly Write[], fromMs: number, toMs: number): Waits => {
-  const overlapMs = (write: Write): number =>
-    Math.max(0, Math.min(write.toMs, toMs) - Math.max(write.fromMs, fromMs))
   const blockedMs = writes
     .filter((write) => Math.min(write.toMs, toMs) - write.fromMs > BLOCKED_MS)
-    .reduce((sum, write) => sum + overlapMs(write), 0)
+    .reduce((sum, write) => sum + overlapMs(write, fromMs, toMs), 0)
   return {
     blocked: Math.round((100 * blockedMs) / (toMs - fromMs)),
-    longest: Math.round(Math.max(0, ...writes.map(overlapMs)) / 100) / 10,
+    longest: Math.round(Math.max(0, ...writes.map((write) => overlapMs(write, fromMs, toMs))) / 100) / 10,
   }
 }
+
+export const secondsInWrites = (writes: readonly Write[], fromMs: number, toMs: number): number =>
+  writes.reduce((sum, write) => sum + overlapMs(write, fromMs, toMs), 0) / 1000
 
 export interface Experience {
   /** While the fault has its lasting effect. */

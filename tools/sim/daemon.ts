@@ -1,4 +1,4 @@
-/** An OSD of a simulated cluster. It only boots. */
+/** The daemons of a simulated cluster. They only log in, and send what a test tells them to. */
 import assert from 'node:assert/strict'
 import { entryOf } from '../../src/auth/entity-auth.ts'
 import { parseKeyring } from '../../src/auth/keyring.ts'
@@ -11,19 +11,29 @@ import type { Cluster } from './system/cluster.ts'
 import type { Monitor } from './system/monitor.ts'
 
 /** Above those of `Cluster.client`. */
-const FIRST_NONCE = 100_000
+const FIRST_NONCE = { osd: 100_000, mgr: 200_000 }
 
-/** Gets the key of osd.`id` from `mon`, and returns the function with which that OSD asks a monitor to mark it up. */
-export const newOsd = async (cluster: Cluster, mon: Monitor, id: number): Promise<(at: Monitor) => void> => {
-  const name = { type: ENTITY_TYPE.osd, id: String(id) }
+/** Gets the key of the daemon from `mon`. A daemon has the same address in each cluster. */
+export const newDaemon = async (
+  cluster: Cluster,
+  mon: Monitor,
+  type: 'osd' | 'mgr',
+  id: number,
+): Promise<Client> => {
+  const name = { type: ENTITY_TYPE[type], id: String(id) }
   const { result, text, data } = await cluster.ask(mon, {
     prefix: 'auth get-or-create',
-    entity: `osd.${id}`,
-    caps: ['mon', 'allow profile osd'],
+    entity: `${type}.${id}`,
+    caps: ['mon', `allow profile ${type}`],
   })
   assert.equal(result, 0, text)
   const { key } = expectDefined(entryOf(getOrThrow(parseKeyring(data), JSON.stringify), name), 'its key')
-  const client = new Client(cluster, name, key, FIRST_NONCE + id)
+  return new Client(cluster, name, key, FIRST_NONCE[type] + id)
+}
+
+/** Returns the function with which osd.`id` asks a monitor to mark it up. */
+export const newOsd = async (cluster: Cluster, mon: Monitor, id: number): Promise<(at: Monitor) => void> => {
+  const client = await newDaemon(cluster, mon, 'osd', id)
   return (at) => {
     const version = BigInt(at.state.services.osdmap.map.epoch)
     client.at(at).send({ ...bootOf(id), version }, 0n)

@@ -59,6 +59,8 @@ export const runCluster = async (
   if ((inProcess || setup.cephMon !== undefined) && isTemporary)
     void group.run({ name: 'directory', log: files.directory, child: removeOnExit(files.directory) })
   for (const member of members) member.start()
+  const startDaemons =
+    request && (await import('./daemons.ts')).prepareRequestedDaemons(prepared, group, request, pools)
   const exitedMember = (): Member | undefined => members.find(({ isRunning }) => !isRunning)
   const [firstMonitor] = files.monitors
   // The other monitors are queried only after the first one reports a full quorum: each query delays a monitor that is starting.
@@ -76,10 +78,7 @@ export const runCluster = async (
         describeSystemError,
       )()
     : E.left(describeNoQuorum(exitedMember()?.monitor ?? files.monitors[0]))
-  const daemonsStarted =
-    E.isLeft(client) || request === undefined
-      ? client
-      : await (await import('./daemons.ts')).bringUpRequestedDaemons(prepared, group, request, pools)
+  const daemonsStarted = E.isLeft(client) || startDaemons === undefined ? client : await startDaemons()
   const reset = async (): Promise<E.Either<string, void>> => {
     for (const member of members) member.forgetCutOff()
     return (await import('../launch/control/reset.ts')).resetCluster(files, group)

@@ -1,5 +1,6 @@
 /** Chooses and starts the managers, OSDs, metadata servers and S3 gateway that `startCluster` is asked for. */
 import * as E from 'fp-ts/lib/Either.js'
+import * as TE from 'fp-ts/lib/TaskEither.js'
 import { resolve } from 'node:path'
 import { parseSize } from '../config/parse-number.ts'
 import { bringUpDaemons } from '../launch/daemon/bring-up.ts'
@@ -65,20 +66,25 @@ export const requestDaemons = async (
   return E.right({ daemons, ceph, gateway, store, cephMon: isCephMon.right ? ceph : undefined })
 }
 
-/** Starts the requested daemons and creates the pools; resolves when all are ready. Errors: a message that says what is not ready. */
-export const bringUpRequestedDaemons = async (
+/**
+ * Begins the work that needs no monitors. With a quorum, the returned function starts the requested daemons and creates the pools, and resolves
+ * when all are ready. Its errors: a message that says what is not ready.
+ */
+export const prepareRequestedDaemons = (
   { files: cluster, firstCommands }: PreparedCluster,
   group: ProcessGroup,
   request: DaemonRequest,
   pools: readonly string[],
-): Promise<E.Either<string, unknown>> => {
-  const first = await runCommands(cluster, firstCommands)
-  if (E.isLeft(first)) return first
+): TE.TaskEither<string, unknown> => {
   const plan = prepareDaemonPlan(request, cluster)
-  if (E.isLeft(plan)) return plan
-  if (plan.right === undefined) return createPools(cluster, pools)
-  return bringUpDaemons(
-    { cluster, group, screen: SILENT_SCREEN, startedMs: awakeMs() },
-    { ...plan.right, pools },
-  )()
+  if (E.isLeft(plan)) return TE.fromEither(plan)
+  const context = { cluster, group, screen: SILENT_SCREEN, startedMs: awakeMs() }
+  const bringUp =
+    plan.right === undefined
+      ? () => createPools(cluster, pools)
+      : bringUpDaemons(context, { ...plan.right, pools })
+  return async () => {
+    const first = await runCommands(cluster, firstCommands)
+    return E.isLeft(first) ? first : bringUp()
+  }
 }

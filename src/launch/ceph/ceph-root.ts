@@ -75,8 +75,9 @@ const pluginOptions = (root: string, libraries: readonly string[]): readonly str
 
 /** The command line of a root's dynamic loader; undefined if it has none. */
 const loaderOf = (libraries: readonly string[]): readonly string[] | undefined => {
-  const [loader] = libraries.flatMap((directory) =>
-    namesIn(directory).flatMap((name) => (name.startsWith('ld-linux') ? [join(directory, name)] : [])),
+  const [loader] = existing(
+    libraries,
+    process.arch === 'arm64' ? 'ld-linux-aarch64.so.1' : 'ld-linux-x86-64.so.2',
   )
   // An option instead of LD_LIBRARY_PATH, which the machine's own programs would inherit from a daemon.
   const libraryPath = [...existing(libraries, 'ceph'), ...libraries].join(':')

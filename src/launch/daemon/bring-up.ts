@@ -14,7 +14,7 @@ import {
   stepsOf,
 } from './cluster-state.ts'
 import { runCommands } from '../first-commands.ts'
-import { startGateway } from '../gateway/gateway.ts'
+import { beginTls, startGateway } from '../gateway/gateway.ts'
 import type { GatewayOptions } from '../gateway/gateway-options.ts'
 import { type ClusterFiles, HOST } from '../local-cluster.ts'
 import type { DaemonKind, LocalDaemon } from './local-daemons.ts'
@@ -67,7 +67,7 @@ const REPORT_INTERVAL_MS = 20_000
 const secondsSince = (startedMs: number): string => `${((awakeMs() - startedMs) / 1000).toFixed(1)} s`
 
 /**
- * Begins to create the OSDs' stores, which needs no monitors. Call the returned function once there is a quorum: it registers and starts
+ * Begins to create the OSDs' stores and the certificates, which needs no monitors. Call the returned function once there is a quorum: it registers and starts
  * the daemons, and waits for them. It fails with a message that says which step failed or which daemons are not ready.
  */
 export const bringUpDaemons = (
@@ -80,6 +80,7 @@ export const bringUpDaemons = (
   const osds = daemons.filter(({ kind }) => kind === 'osd')
   const keptDaemons = daemons.filter(isProvisioned)
   const mkfsPromises = new Map(osds.map((osd) => [osd, createOsdStore(programs, cluster, group, osd, store)]))
+  const tls = rgw && beginTls(programs, cluster, rgw)
   const start = async (daemon: LocalDaemon): Promise<E.Either<string, void>> => {
     const mkfsResult = await mkfsPromises.get(daemon)
     if (mkfsResult !== undefined && E.isLeft(mkfsResult)) return mkfsResult
@@ -90,7 +91,7 @@ export const bringUpDaemons = (
   }
   const serveS3 = async (options: GatewayOptions): Promise<E.Either<string, void>> => {
     screen.setStatus('waiting for the S3 gateway, which needs active PGs')
-    const access = await startGateway(programs, cluster, group, options)
+    const access = await startGateway(programs, cluster, group, options, tls)
     if (E.isLeft(access)) return access
     const { url, address = HOST, externalUrl = address } = access.right
     screen.print(`S3 at ${url} after ${secondsSince(context.startedMs)}`)

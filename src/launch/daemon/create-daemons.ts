@@ -100,7 +100,8 @@ export const runOptions = ({ release }: CephPrograms, daemon: LocalDaemon): read
   // The benchmark writes 400 MiB before the OSD boots. Source: ceph src/osd/OSD.cc maybe_override_max_osd_capacity_for_qos.
   const mclock = release >= RELEASE.quincy ? { 'osd-mclock-skip-benchmark': 'true' } : {}
   const defaults = {
-    mgr: {},
+    // The monitors learn the states of the PGs at these ticks, which are 2 s apart.
+    mgr: { 'mgr-tick-period': 1 },
     // An OSD would listen for other OSDs on all interfaces.
     osd: {
       'cluster-addr': HOST,
@@ -183,21 +184,14 @@ export const registerDaemon = async (
   daemon: LocalDaemon,
 ): Promise<E.Either<string, void>> => {
   if (isProvisioned(daemon)) return E.right(undefined)
-  if (daemon.kind === 'osd') {
-    const osdNewResult = await runQuorumCommand(cluster.directory, [
-      'osd',
-      'new',
-      readOrGenerateUuid(daemon),
-      daemon.id,
-    ])
-    if (E.isLeft(osdNewResult)) return osdNewResult
-  }
-  const key = await runQuorumCommand(cluster.directory, [
-    'auth',
-    'get-or-create',
-    daemon.name,
-    ...CAPS[daemon.kind],
+  const [entry, key] = await Promise.all([
+    runCommands(
+      cluster,
+      daemon.kind === 'osd' ? [['osd', 'new', readOrGenerateUuid(daemon), daemon.id]] : [],
+    ),
+    runQuorumCommand(cluster.directory, ['auth', 'get-or-create', daemon.name, ...CAPS[daemon.kind]]),
   ])
+  if (E.isLeft(entry)) return entry
   if (E.isLeft(key)) return key
   return trySystemCall(() => {
     mkdirSync(daemon.directory, { recursive: true, mode: DIRECTORY_MODE })

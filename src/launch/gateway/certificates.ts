@@ -85,30 +85,46 @@ export const covers = (path: string, host: string): boolean =>
         (isIP(host) === 0 ? certificate.checkHost(host) : certificate.checkIP(host)) !== undefined,
     )
 
+/** The parts of TLS, which are made side by side. Errors: a message for the user. */
+export interface TlsFiles {
+  /** What the gateway needs. */
+  readonly certificates: Promise<E.Either<string, void>>
+  /** What its clients need. Java takes long to list its authorities. */
+  readonly bundles: Promise<E.Either<string, void>>
+}
+
 /**
  * Creates the certificates unless they exist and cover the gateway's names, and a bundle of the cluster's authority and those that the user trusts already: the
- * variables that name the bundle replace a client's authorities. Errors: a message for the user.
+ * variables that name the bundle replace a client's authorities.
  */
-export const prepareTls = async (
+export const prepareTls = (
   cluster: ClusterFiles,
   root: string | undefined,
   address: GatewayAddress,
   buckets: readonly string[] = [],
-): Promise<E.Either<string, void>> => {
+): TlsFiles => {
   const authority = tlsFile(cluster, 'ca.pem')
   const isCurrent =
     existsSync(authority) && externalHosts(address).every((host) => covers(tlsFile(cluster, 'rgw.pem'), host))
-  const created = isCurrent ? E.right(undefined) : await createCertificates(cluster, root, address, buckets)
-  const system = SYSTEM_BUNDLES.flatMap(certificatesIn)
-  const named = [authority, ...TRUST_VARIABLES.flatMap((name) => process.env[name] ?? [])]
-  const all = new Set([...named.flatMap(certificatesIn), ...(system.length > 0 ? system : rootCertificates)])
-  const forJava = new Set([...all, ...certificatesOf(await javaAuthorities(process.env))])
-  return E.mapLeft((why: string) => `${join(authority, '..')}: ${why}`)(
-    E.flatMap(created, () =>
-      trySystemCall(() => {
-        writeFileSync(tlsFile(cluster, 'bundle.pem'), [...all, ''].join('\n'))
-        writeFileSync(tlsFile(cluster, JAVA_TRUST_STORE), encodeTrustStore([...forJava]))
-      }),
-    ),
+  const withPath = E.mapLeft((why: string) => `${join(authority, '..')}: ${why}`)
+  const certificates = isCurrent
+    ? Promise.resolve(E.right(undefined))
+    : createCertificates(cluster, root, address, buckets).then(withPath)
+  const writeBundles = (java: string): void => {
+    const system = SYSTEM_BUNDLES.flatMap(certificatesIn)
+    const named = [authority, ...TRUST_VARIABLES.flatMap((name) => process.env[name] ?? [])]
+    const all = new Set([
+      ...named.flatMap(certificatesIn),
+      ...(system.length > 0 ? system : rootCertificates),
+    ])
+    writeFileSync(tlsFile(cluster, 'bundle.pem'), [...all, ''].join('\n'))
+    writeFileSync(
+      tlsFile(cluster, JAVA_TRUST_STORE),
+      encodeTrustStore([...new Set([...all, ...certificatesOf(java)])]),
+    )
+  }
+  const bundles = Promise.all([certificates, javaAuthorities(process.env)]).then(([created, java]) =>
+    E.flatMap(created, () => withPath(trySystemCall(() => writeBundles(java)))),
   )
+  return { certificates, bundles }
 }

@@ -12,7 +12,7 @@ import { runQuorumCommand } from '../../client/ceph-command.ts'
 import { RELEASE } from '../../codec/type/release.ts'
 import { describeSystemError, trySystemCall } from '../../node/os/system-error.ts'
 import { type CephPrograms, startProgram } from '../ceph/ceph-programs.ts'
-import { prepareTls } from './certificates.ts'
+import { prepareTls, type TlsFiles } from './certificates.ts'
 import { checkPortsFree } from '../cluster-location.ts'
 import { awaitDaemon } from '../daemon/daemon-control.ts'
 import { gatewayDomains, hostNameProblem, listeningAddresses, withPort } from './gateway-address.ts'
@@ -43,20 +43,37 @@ const STS_KEY_LENGTH = 16
 
 const dataDirectory = ({ directory }: ClusterFiles): string => join(directory, 'rgw')
 
-/** Creates what the gateway needs, and returns its key. Errors: a message for the user. */
-const prepareGateway = async (
+/** What `options` leave open is as at the previous start. */
+const keptOptions = (cluster: ClusterFiles, options: GatewayOptions) => {
+  const previous = gatewayAccess(cluster)
+  const { tls = previous?.url.startsWith('https:') === true } = options
+  const { address = previous?.address, hostname = previous?.hostname } = options
+  return { previous, tls, address, hostname }
+}
+
+/** Begins to create the files for TLS, which needs no monitors; undefined without TLS. */
+export const beginTls = (
   { root }: CephPrograms,
   cluster: ClusterFiles,
   options: GatewayOptions,
+): TlsFiles | undefined => {
+  const { tls, address, hostname } = keptOptions(cluster, options)
+  return tls ? prepareTls(cluster, root, { address, hostname }, options.buckets) : undefined
+}
+
+/** Creates what the gateway needs, and returns its key. Errors: a message for the user. */
+const prepareGateway = async (
+  cluster: ClusterFiles,
+  options: GatewayOptions,
+  tls: TlsFiles | undefined,
 ): Promise<E.Either<string, string>> => {
-  const previous = gatewayAccess(cluster)
-  const { port = 0, tls = previous?.url.startsWith('https:') === true } = options
-  const { address = previous?.address, hostname = previous?.hostname } = options
-  const named = E.map((former: readonly string[]) => [
-    ...(hostname === previous?.hostname ? [] : former),
-    ...(options.buckets ?? []),
-  ])(readList(cluster, 'buckets'))
-  const nameProblem = E.isLeft(named) ? named.left : hostNameProblem({ hostname }, named.right)
+  const { previous, address, hostname } = keptOptions(cluster, options)
+  const { port = 0, buckets = [] } = options
+  // A bucket of an earlier start may not suit a new host name.
+  const former = hostname === previous?.hostname ? E.right([]) : readList(cluster, 'buckets')
+  const nameProblem = E.isLeft(former)
+    ? former.left
+    : hostNameProblem({ hostname }, [...former.right, ...buckets])
   if (nameProblem !== undefined) return E.left(nameProblem)
   const portError = port === 0 ? undefined : await checkPortsFree([port])
   if (portError !== undefined) return E.left(`the S3 gateway's ${portError}`)
@@ -68,7 +85,7 @@ const prepareGateway = async (
   const [key, ...others] = await Promise.all([
     runQuorumCommand(cluster.directory, ['auth', 'get-or-create', ENTITY, ...CAPS]),
     (previous === undefined ? createGatewayPools : dropWatches)(cluster),
-    tls ? prepareTls(cluster, root, { address, hostname }, options.buckets) : E.right(undefined),
+    tls?.certificates ?? E.right(undefined),
   ])
   if (E.isLeft(key)) return key
   const failure = others.find(E.isLeft)
@@ -115,10 +132,11 @@ export const startGateway = async (
   cluster: ClusterFiles,
   group: ProcessGroup,
   options: GatewayOptions,
+  tls: TlsFiles | undefined,
 ): Promise<E.Either<string, GatewayAccess>> => {
   const log = join(cluster.directory, `${ENTITY}.log`)
   const mayHaveUser = gatewayAccess(cluster) !== undefined
-  const key = await prepareGateway(programs, cluster, options)
+  const key = await prepareGateway(cluster, options, tls)
   if (E.isLeft(key)) return key
   const access = expectDefined(gatewayAccess(cluster), 'the address of the gateway')
   const identity = ['-n', ENTITY, '-c', cluster.conf, '--keyring', join(dataDirectory(cluster), 'keyring')]
@@ -171,6 +189,7 @@ export const startGateway = async (
       () => completeUser(mainUser, savedMainUser),
       () => () => awaitDaemon(cluster, 'rgw', () => Promise.resolve(group.isRunning('rgw'))),
     )(),
+    tls?.bundles ?? E.right(undefined),
     // For the status page: without a manager, the monitors have no other way to know the address.
     runQuorumCommand(cluster.directory, ['config', 'set', ENTITY, 'rgw_frontends', frontend]),
     ...(options.users ?? []).map(async (user) =>

@@ -53,6 +53,8 @@ export const javaAuthorities = async (env: NodeJS.ProcessEnv): Promise<string> =
   if (store === undefined) return ''
   const list = [
     join(home, 'bin/keytool'),
+    // Saves a third of the CPU time of such a short run.
+    ...['-J-XX:+IgnoreUnrecognizedVMOptions', '-J-XX:TieredStopAtLevel=1'],
     '-list',
     '-rfc',
     '-keystore',

@@ -88,11 +88,9 @@ describe('a whole cluster that one command starts', function () {
     assert.equal(rados('get', 'object', '-'), readFileSync(conf(), 'utf8'))
     assert.equal(file(), 'hello')
     process.kill(Number(readFileSync(join(directory, 'cluster', 'osd.2.pid'), 'utf8')), 'SIGABRT')
-    await until(
-      () => /osd\.2 has exited \(SIGABRT\); from .*:\n .*Caught signal/.test(said),
-      'the report',
-      END_MS_MAX,
-    )
+    await until(() => said.includes('osd.2 has exited'), 'the report', END_MS_MAX)
+    // The report begins with the errors that the OSD has logged just before its crash, if there are any.
+    assert.match(said, /osd\.2 has exited \(SIGABRT\); from .*:\n(?: .* -1 .*\n){0,2} .*Caught signal/)
     assert.match(rados('ls'), /^object$/m)
   })
 

@@ -39,7 +39,7 @@ import { startUserCommand, type UserCommand } from './user-command.ts'
 
 const QUORUM_WAIT_MS = 60_000
 const STATUS_WAIT_MS = 10_000
-const POLL_MS = 100
+const POLL_MS = 25
 /** The signals that stop the cluster. Repeating one kills all processes at once. */
 const STOP_SIGNALS = ['SIGINT', 'SIGTERM'] as const
 /**

@@ -199,11 +199,12 @@ export const startGateway = async (
   const failure = results.find(E.isLeft)
   if (failure !== undefined) return failure
   await allowSessionTokens(access)
-  const { buckets = [] } = options
-  return E.flatMap(await createBuckets(access, buckets), () =>
-    E.as(addToList(cluster, 'buckets', buckets), access),
-  )
+  return E.as(await addBuckets(cluster, access, options), access)
 }
+
+/** Creates the buckets, and remembers them for a reset. */
+const addBuckets = async (cluster: ClusterFiles, access: GatewayAccess, { buckets = [] }: GatewayOptions) =>
+  E.flatMap(await createBuckets(access, buckets), () => addToList(cluster, 'buckets', buckets))
 
 const allowSessionTokens = async (access: GatewayAccess): Promise<void> => {
   const statement = { Effect: 'Allow', Action: 'sts:GetSessionToken', Resource: '*' }

@@ -77,8 +77,8 @@ const isRedundant = ({ layout, victim, kind, gap, value }: Cell): boolean => {
   const column = valuesOf(kind).indexOf(value)
   // No commit uses the link between two peons.
   if (kind === 'link') return victim === 'peon' && column % 6 !== 0
-  // A commit waits for the leader as for a peon, so where the quorum recovers in each gap, the victims take turns.
-  if (gap === undefined || gap < 3) return false
+  // The victims take turns where their role makes no difference: the quorum recovers in each gap, or the fault outlasts its timeouts.
+  if (kind === 'loss' || !((gap ?? 0) >= 3 || value >= 12 || (gap !== undefined && value < 1))) return false
   return (column % 2 === 0) === (victim === (kind === 'pause' && gap === 3 ? 'leader' : 'peon'))
 }
 

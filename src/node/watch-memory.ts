@@ -3,7 +3,7 @@ import { getHeapStatistics } from 'node:v8'
 import * as E from 'fp-ts/lib/Either.js'
 import { describeStoreError } from '../store/kv.ts'
 import type { UnstampedEvent } from './event-queue.ts'
-import { CHECK_INTERVAL_MS, exitReason, loadOf, MemoryPolicy, type MemorySample } from './memory-policy.ts'
+import { CHECK_INTERVAL_MS, exitReason, MemoryPolicy, type MemorySample } from './memory-policy.ts'
 import { cgroupLimitBytes } from './os/cgroup-limit.ts'
 import { privateBytes, startCollection, trimAllocator } from './os/process-memory.ts'
 import type { MonitorSetup } from './setup.ts'
@@ -23,11 +23,6 @@ const heapUse = (): Pick<MemorySample, 'heapBytes' | 'heapLimitBytes'> => {
 }
 
 const limitOrInfinity = (bytes: number): number => (bytes > 0 ? bytes : Infinity)
-
-const cpuTimeMs = (): number => {
-  const { user, system } = process.cpuUsage()
-  return (user + system) / 1000
-}
 
 /** Releases memory once, at the operator's request. */
 export const releaseMemory = async ({ kv, logger }: MonitorSetup): Promise<void> => {
@@ -53,15 +48,11 @@ export const watchMemory = (
   }
   // Each action runs only once at a time: if the disk hangs, more calls would occupy all threads of libuv's pool.
   const running = new Set<keyof typeof tasks>()
-  let [checks, cgroupBytes, usedMs] = [0, Infinity, cpuTimeMs()]
-  let loop = performance.eventLoopUtilization()
+  let [checks, cgroupBytes] = [0, Infinity]
   const timer = setInterval(() => {
     if (checks++ % CGROUP_CHECKS === 0) cgroupBytes = limitOrInfinity(cgroupLimitBytes())
-    const [beforeMs, { shortage }] = [usedMs, policy]
-    usedMs = cpuTimeMs()
-    const load = loadOf(usedMs - beforeMs, performance.eventLoopUtilization(loop))
-    loop = performance.eventLoopUtilization()
-    const sample = { bytes: privateBytes(), load, optionBytes, cgroupBytes, ...heapUse() }
+    const { shortage } = policy
+    const sample = { bytes: privateBytes(), optionBytes, cgroupBytes, ...heapUse() }
     for (const action of policy.check(sample))
       if (action === 'Exit') exit(exitReason(sample))
       else if (!running.has(action)) {

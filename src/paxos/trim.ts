@@ -1,6 +1,6 @@
 /** Trimming old versions: the leader adds their removal to a proposal, so that every monitor trims the same ones. */
 import { version } from '../base/brand.ts'
-import { erase, putU64, type Op } from '../store/transaction.ts'
+import { compact, erase, putU64, type Op } from '../store/transaction.ts'
 import { PAXOS_PREFIX, type PaxosOptions, type PaxosState } from './state.ts'
 
 /** Returns whether there are enough old versions to trim. Source: ceph src/mon/Paxos.h Paxos::should_trim. */
@@ -12,8 +12,8 @@ export const shouldTrim = ({ stored }: PaxosState, options: PaxosOptions): boole
  *
  * At most one proposal at a time may carry them: call this again only after that proposal is committed or abandoned.
  *
- * Result: erases first … end − 1, sets `first_committed` to end = min(last − versionsMin, first + trimMax), and has
- *         every store compact the range (always: mon_compact_on_trim, on by default in Ceph, is ignored).
+ * Result: erases first … end − 1, sets `first_committed` to end = min(last − versionsMin, first + trimMax), and with
+ *         mon_compact_on_trim allows every store to compact.
  * Source: ceph src/mon/Paxos.cc Paxos::trim; `Trim` in spec/MonSync.tla.
  */
 export const trimOps = (state: PaxosState, options: PaxosOptions): readonly Op[] => {
@@ -24,10 +24,9 @@ export const trimOps = (state: PaxosState, options: PaxosOptions): readonly Op[]
   if (first >= end) return []
   const eraseOps: Op[] = []
   for (let v = first; v < end; v = version(v + 1n)) eraseOps.push(erase(PAXOS_PREFIX, v.toString()))
-  const key = (first - 1n).toString()
   return [
     ...eraseOps,
     putU64(PAXOS_PREFIX, 'first_committed', end),
-    { type: 'compact', prefix: PAXOS_PREFIX, key, endKey: end.toString() },
+    ...(options.compactsOnTrim ? [compact(PAXOS_PREFIX, `${first - 1n}`, `${end}`)] : []),
   ]
 }

@@ -270,7 +270,12 @@ export class Tape {
       all,
       ({ key }) => key,
     ))
-      yield { key, value: () => this.readAndRecordValue(key, () => value()) }
+      // A value that is recorded outlives the cursor.
+      yield {
+        key,
+        value: (access) =>
+          this.readAndRecordValue(key, () => value(this.current === undefined ? access : 'copy')),
+      }
   }
 
   private *recordListing<A>(listing: Listing, items: Iterable<A>, keyOf: (item: A) => string): Generator<A> {

@@ -16,13 +16,9 @@ export class StorePerfCounters {
   /** Writes without and with an fsync. One write may contain several transactions. */
   readonly submit = new LatencyCounter()
   readonly submitSync = new LatencyCounter()
-  /** Finished compactions, of the whole store or of a range. */
+  /** Finished compactions. */
   readonly compaction = new LatencyCounter()
-  wholeCompactions = 0
-  rangeCompactions = 0
+  startedCompactions = 0
   runningCompactions = 0
   lastCompactionMs = 0
-  /** Ranges that wait to be compacted, and requests that were merged with a waiting one. */
-  waitingRanges = 0
-  mergedRanges = 0
 }

@@ -16,7 +16,7 @@ const OP_TYPE = { put: 1, erase: 2, compact: 3, eraseRange: 4 } as const
 export type Op =
   | { readonly type: 'put'; readonly prefix: string; readonly key: string; readonly value: Buffer }
   | { readonly type: 'erase'; readonly prefix: string; readonly key: string }
-  /** Compacts the whole prefix, or the range from `key` to `endKey`. The stored data does not change. */
+  /** Allows a compaction (compactions.ts); Ceph's monitors compact the range, or the whole prefix. The stored data does not change. */
   | { readonly type: 'compact'; readonly prefix: string; readonly key: string; readonly endKey: string }
   /** Erases key ≤ k < endKey. */
   | { readonly type: 'eraseRange'; readonly prefix: string; readonly key: string; readonly endKey: string }
@@ -40,6 +40,13 @@ export const putU64 = (prefix: string, key: string, n: bigint): Op => put(prefix
 export const erase = (prefix: string, key: string): Op => ({ type: 'erase', prefix, key })
 export const eraseRange = (prefix: string, key: string, endKey: string): Op => ({
   type: 'eraseRange',
+  prefix,
+  key,
+  endKey,
+})
+
+export const compact = (prefix: string, key: string, endKey: string): Op => ({
+  type: 'compact',
   prefix,
   key,
   endKey,

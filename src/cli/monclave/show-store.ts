@@ -60,7 +60,7 @@ const listPrefixes = (disk: Disk): Lines => {
   for (const { key, value } of disk.entries('')) {
     const [prefix] = splitKey(key)
     const [keys, bytes] = sums.get(prefix) ?? [0, 0]
-    sums.set(prefix, [keys + 1, bytes + value().length])
+    sums.set(prefix, [keys + 1, bytes + value('borrow').length])
   }
   return E.right([row(['keys', 'bytes'], 'prefix'), ...[...sums].map(([prefix, sum]) => row(sum, prefix))])
 }
@@ -70,7 +70,7 @@ const listKeys = (disk: Disk, prefix: string): Lines => {
   const first = combinedKey(prefix, '')
   for (const { key, value } of disk.entries(first)) {
     if (!key.startsWith(first)) break
-    sizes.push([key.slice(first.length), value().length])
+    sizes.push([key.slice(first.length), value('borrow').length])
   }
   if (sizes.length === 0) return E.left(`the store has no prefix ${prefix}; leave it out to list them`)
   sizes.sort((a, b) => byNumbersIn.compare(a[0], b[0]))

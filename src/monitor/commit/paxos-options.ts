@@ -15,4 +15,5 @@ export const paxosOptions = (options: OptionsView, leaseInfo: Buffer = NO_LEASE_
   versionsMin: BigInt(options.int('paxos_min')),
   trimMin: BigInt(options.int('paxos_trim_min')),
   trimMax: BigInt(options.int('paxos_trim_max')),
+  compactsOnTrim: options.bool('mon_compact_on_trim'),
 })

@@ -3,11 +3,8 @@ import { readFileSync } from 'node:fs'
 import { cachedPath, cacheDirectories } from './cache-directory.ts'
 import type { Artifact, ByteRange } from './download.ts'
 
-/**
- * The RocksDB version to download. SST files of format_version 6, the default of RocksDB 9, need at least 8.6. Source: rocksdb HISTORY.md,
- * 9.0.0.
- */
-export const VERSION = '8.11.4'
+/** The RocksDB version to download. The monitors of every served release of Ceph must be able to open what it writes. */
+export const VERSION = '11.14.0'
 export const JAR: Artifact = { group: 'org.rocksdb', name: 'rocksdbjni', version: VERSION }
 
 /** A file that is stored deflated in a jar; the hash is that of the inflated file. */
@@ -22,45 +19,45 @@ export const LIBRARY_VARIABLE_HINT = 'MONCLAVE_ROCKSDB=FILE'
 export const FILES: Readonly<Record<string, JarFile>> = {
   'linux-x64': {
     name: 'librocksdbjni-linux64.so',
-    offset: 16_015_171,
-    length: 5_097_654,
-    sha256: '017d24664871a22c544c6bc8f73a30befb61c94d5cbec546bdc47076b753e77f',
+    offset: 79_802_834,
+    length: 7_023_161,
+    sha256: '0d14658d8e552cdf0e271a00615d884040df71740a40e7dc08c4681507f1e237',
   },
   'linux-x64-musl': {
     name: 'librocksdbjni-linux64-musl.so',
-    offset: 10_890_927,
-    length: 5_124_174,
-    sha256: '49938b51a1ea3f8b454e766f72a5109b193472213d51328da8baacec181db1b7',
+    offset: 72_650_353,
+    length: 7_152_427,
+    sha256: '74d417dd83c65712f015a8f5c3e1a4ba80d3ba018067debcb6faf033fa7989aa',
   },
   'linux-arm64': {
     name: 'librocksdbjni-linux-aarch64.so',
-    offset: 39_827_770,
-    length: 4_991_106,
-    sha256: '42062500de675f7a7511abbe93e8e44b86eb5790bb567058611c621210753df8',
+    offset: 6_961_298,
+    length: 6_374_536,
+    sha256: 'e7fa9d959543481d8744bf1c1dbff3941d8e0d4db95714473e0fd12259c5a243',
   },
   'linux-arm64-musl': {
     name: 'librocksdbjni-linux-aarch64-musl.so',
-    offset: 44_818_957,
-    length: 4_877_487,
-    sha256: '439eaca8fafd58bc07dc807c6746a26fb2a16b8a8a2e0bbf5ed014ec0493c980',
+    offset: 334_463,
+    length: 6_626_775,
+    sha256: '5e31e5cee91b4e55155bd144f1d622fc8f18515bd83ef2a45eba792c2bb714a4',
   },
   'darwin-x64': {
     name: 'librocksdbjni-osx-x86_64.jnilib',
-    offset: 24_577_257,
-    length: 4_013_949,
-    sha256: '76b199fb8872cbd51525131bffdf2e0ef4baa755c337683ac6ae7cba2af7865b',
+    offset: 91_464_924,
+    length: 5_166_279,
+    sha256: '67f8cdc5cc8c330cfbb2af887bffd3796b08206114bad4532824046eada07e59',
   },
   'darwin-arm64': {
     name: 'librocksdbjni-osx-arm64.jnilib',
-    offset: 21_112_901,
-    length: 3_464_279,
-    sha256: '1df88f521423e7d8924632079bdb22c9fb127e1589c2402e011b140c5290bbb9',
+    offset: 86_826_055,
+    length: 4_638_808,
+    sha256: '727a86f77d4810bed6800480fc34fa78e7e097eca0ad8f672e9fbaa3a6965b99',
   },
   'win32-x64': {
     name: 'librocksdbjni-win64.dll',
-    offset: 65_129_703,
-    length: 3_336_130,
-    sha256: 'd47441b173ae118eea167d806e705798ac04e41fcc2053276999fb385acd4382',
+    offset: 96_631_256,
+    length: 4_554_822,
+    sha256: '537c9b8950a091b6e9b34615a4de00ab3b05ac8c6e5ba79d22cdcf802fdda69c',
   },
 }
 

@@ -1,7 +1,9 @@
 /**
- * Encodes pending lines as the operations of a proposal. From release 17 on each line has its own key, the summary is
- * written only at intervals, and the oldest lines of a channel are erased when it has more than mon_log_max.
+ * Encodes pending lines as the operations of a proposal. The summary is written only at intervals. From release 17 on each line has
+ * its own key, and the oldest lines of a channel are erased when it has more than mon_log_max.
  *
+ * Differs: Ceph 16 writes the summary, about 18 kB, with every version. Its monitors read sparse summaries too; one that restarts appends
+ *   the lines since the last summary to its log file again.
  * Source: ceph src/mon/LogMonitor.cc LogMonitor::encode_pending, encode_full, should_stash_full.
  */
 import { fifoItems } from '../../base/fifo.ts'
@@ -20,19 +22,16 @@ import { logValueBytes } from './value.ts'
 
 export const encodePending = (context: Context, pending: LogPending): readonly Op[] => {
   const entries = fifoItems(pending.entries)
-  return context.release >= SINCE.logByChannel
-    ? encodeLines(context, entries)
-    : encodeWithSummary(context, entries)
+  const encode = context.release >= SINCE.logByChannel ? encodeLines : encodeVersion
+  return [...(isSummaryDue(context) ? summaryOps(context) : []), ...encode(context, entries)]
 }
 
 // Sorts the lines of all senders by time; lines with the same time stay in the order of arrival.
 const sortByTime = (entries: readonly LogEntry[]): readonly LogEntry[] =>
   [...entries].sort((a, b) => compareUtime(a.stamp, b.stamp))
 
-const encodeWithSummary = (context: Context, entries: readonly LogEntry[]): readonly Op[] => [
-  ...summaryOps(context),
-  ...putVersion(context, 'logm', nextVersion(context), logValueBytes({ entries: sortByTime(entries) })),
-]
+const encodeVersion = (context: Context, entries: readonly LogEntry[]): readonly Op[] =>
+  putVersion(context, 'logm', nextVersion(context), logValueBytes({ entries: sortByTime(entries) }))
 
 const nextVersion = ({ committed }: Context): bigint => committed.logm.lastCommitted + 1n
 
@@ -65,7 +64,6 @@ const encodeLines = (context: Context, entries: readonly LogEntry[]): readonly O
   })
   const { keptFrom, ops } = pruneChannels(context)
   return [
-    ...(isSummaryDue(context) ? summaryOps(context) : []),
     ...lineOps,
     ...ops,
     ...putVersion(context, 'logm', nextVersion(context), logValueBytes({ entries: lines, keptFrom })),

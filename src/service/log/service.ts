@@ -2,7 +2,7 @@
  * LogMonitor: the cluster log. Daemons and monitors send lines, every monitor writes them to its file, and clients can
  * read the newest lines of each channel.
  *
- * Keys: logm/N = lines of version N; logm/full_N = summary of version N, which goes into the same proposal as N + 1;
+ * Keys: logm/N = lines of version N; logm/full_N = summary of version N, for some N, written together with N + 1;
  *       logm/full_latest; from release 17 on logm/CHANNEL/NUMBER, see line.ts.
  * Limits: mon_log_max_summary lines per channel in the summary, mon_max_log_epochs versions, mon_log_max lines per channel.
  * Source: ceph src/mon/LogMonitor.cc.
@@ -31,9 +31,11 @@ const createInitial = (context: Context): LogPending =>
     channel: context.release >= SINCE.logByChannel ? 'cluster' : '',
   })
 
-const trimTo = ({ committed, options }: Context): bigint => {
-  const versionsKept = BigInt(options.int('mon_max_log_epochs'))
-  return committed.logm.lastCommitted > versionsKept ? committed.logm.lastCommitted - versionsKept : 0n
+/** A start replays the versions after the last summary, so these stay, whatever mon_max_log_epochs says. */
+const trimTo = ({ committed, options, store }: Context): bigint => {
+  const oldest = committed.logm.lastCommitted - BigInt(options.int('mon_max_log_epochs'))
+  const summarized = store.u64('logm', 'full_latest')
+  return oldest < 0n ? 0n : oldest < summarized ? oldest : summarized
 }
 
 export const logService: PaxosService<'logm'> = {

@@ -1,14 +1,8 @@
 import assert from 'node:assert/strict'
-import {
-  loadOf,
-  type MemoryAction,
-  MemoryPolicy,
-  type MemorySample,
-} from '../../../src/node/memory-policy.ts'
+import { type MemoryAction, MemoryPolicy, type MemorySample } from '../../../src/node/memory-policy.ts'
 
-const BUSY: MemorySample = {
+const SAMPLE: MemorySample = {
   bytes: 100,
-  load: 0.5,
   optionBytes: Infinity,
   cgroupBytes: Infinity,
   heapBytes: 10,
@@ -20,25 +14,14 @@ describe('the memory policy', () => {
   beforeEach(() => (policy = new MemoryPolicy()))
 
   const count = (action: MemoryAction, checks: number, changes: Partial<MemorySample>): number =>
-    Array.from({ length: checks }, () => policy.check({ ...BUSY, ...changes })).filter((all) =>
+    Array.from({ length: checks }, () => policy.check({ ...SAMPLE, ...changes })).filter((all) =>
       all.includes(action),
     ).length
 
-  it('does not collect garbage while the monitor is busy; releases memory once when it is idle, and again only after it has grown', () => {
+  it('only trims the allocator, once a minute, while no limit is near', () => {
     assert.equal(count('Trim', 600, {}), 10)
-    assert.equal(count('DropCaches', 600, {}), 2)
-    assert.equal(count('Collect', 1000, {}), 0)
-    assert.equal(count('DropCaches', 1000, { load: 0 }), 1)
-    assert.equal(count('DropCaches', 1000, { load: 0, bytes: 120 }), 0)
-    assert.equal(count('DropCaches', 1000, { load: 0, bytes: 130 }), 1)
-  })
-
-  it('does not take a monitor for idle that uses little CPU time because it gets no more', () => {
-    const collections = (idle: number, active: number): number =>
-      count('Collect', 100, { load: loadOf(15, { idle, active }) })
-    assert.equal(collections(749, 251), 0, 'its event loop is busy')
-    assert.equal(collections(1186, 15), 0, 'its check is late')
-    assert.equal(collections(900, 300), 3)
+    assert.equal(count('Collect', 1000, { bytes: 790, cgroupBytes: 1000 }), 0)
+    assert.equal(count('DropCaches', 1000, { bytes: 1 << 30 }), 0)
   })
 
   it('reports no shortage if releasing memory helps', () => {

@@ -1,36 +1,68 @@
 import assert from 'node:assert/strict'
-import { setImmediate } from 'node:timers/promises'
-import { Compactions, type KeyRange } from '../../../src/store/compactions.ts'
+import * as E from 'fp-ts/lib/Either.js'
+import { Compactions, DEAD_BYTES_FREE } from '../../../src/store/compactions.ts'
+import { compact, erase, eraseRange } from '../../../src/store/transaction.ts'
 
-const TOOK_MS = 10
+const MIB = 1 << 20
+const TRIM_END = compact('p', '0', '1')
 
-const range = (from: string, until: string): KeyRange => [Buffer.from(from), Buffer.from(until)]
+/** A database with 100 MiB of live data, in which each erased key or range takes one more MiB. */
+const storeOf = () => {
+  const db = { tableBytes: 100 * MIB, compactions: 0, measurements: 0 }
+  const answer =
+    <A>(run: () => A) =>
+    () =>
+      Promise.resolve(E.right(run()))
+  const compactions = new Compactions({
+    liveTableBytes: () => answer(() => db.tableBytes),
+    tableBytesIn: (ranges) =>
+      answer(() => {
+        db.measurements += 1
+        db.tableBytes += ranges.length * MIB
+        return ranges.length * MIB
+      }),
+    compact: () =>
+      answer(() => {
+        db.compactions += 1
+        db.tableBytes = 100 * MIB
+      }),
+  })
+  return { db, compactions }
+}
 
-describe('compactions that transactions ask for', () => {
-  it('take at most a tenth of the time; pending ones of the same prefix are merged into one', async () => {
-    const made: string[] = []
-    let now = 0
-    const measures = { waitingRanges: 0, mergedRanges: 0 }
-    const compactions = new Compactions(
-      (keys) => {
-        made.push(keys.join(' to '))
-        now += TOOK_MS
-        return Promise.resolve()
-      },
-      () => now,
-      measures,
-    )
-    compactions.request('p', range('1', '19'))
-    compactions.request('p', range('4', '49'))
-    await setImmediate()
-    now += 9 * TOOK_MS - 1
-    compactions.request('q', range('5', '6'))
-    assert.deepEqual(made, ['1 to 19'])
-    assert.deepEqual(measures, { waitingRanges: 2, mergedRanges: 0 })
-    now += 1
-    compactions.request('p', range('2', '29'))
-    await setImmediate()
-    assert.deepEqual(made.slice(1), ['2 to 49', '5 to 6'])
-    assert.deepEqual(measures, { waitingRanges: 0, mergedRanges: 1 })
+const erasures = (count: number) => Array.from({ length: count }, (_, key) => erase('p', `${key}`))
+const ENOUGH = 100 + DEAD_BYTES_FREE / MIB
+
+describe('the compaction of a store', () => {
+  it('happens at the trim after which the dead bytes exceed the live ones by the free amount, each time', async () => {
+    const { db, compactions } = storeOf()
+    for (const round of [0, 1]) {
+      await compactions.written([...erasures(ENOUGH - 1), TRIM_END])
+      assert.equal(db.compactions, round)
+      await compactions.written([...erasures(1), TRIM_END])
+      assert.equal(db.compactions, round + 1)
+    }
+  })
+
+  it('counts keys that were erased without a trim, but waits for a trim', async () => {
+    const { db, compactions } = storeOf()
+    for (const op of erasures(1000)) await compactions.written([op])
+    assert.deepEqual([db.compactions, db.measurements], [0, 3])
+    await compactions.written([TRIM_END])
+    assert.equal(db.compactions, 1)
+  })
+
+  it('measures an erased range before anything is written into it', async () => {
+    const { db, compactions } = storeOf()
+    await compactions.written([eraseRange('p', '', 'z')])
+    assert.equal(db.measurements, 1)
+  })
+
+  it("counts from zero after an operator's compaction", async () => {
+    const { db, compactions } = storeOf()
+    await compactions.written([...erasures(ENOUGH - 1), TRIM_END])
+    await compactions.compact()
+    await compactions.written([...erasures(ENOUGH - 1), TRIM_END])
+    assert.equal(db.compactions, 1)
   })
 })

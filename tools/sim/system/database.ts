@@ -115,6 +115,8 @@ export class SimulatedDatabase implements Database {
 
   readonly liveTableBytes: Database['liveTableBytes'] = () => () => Promise.resolve(E.right(0))
 
+  readonly tableBytesIn: Database['tableBytesIn'] = () => () => Promise.resolve(E.right(0))
+
   readonly dropCaches: Database['dropCaches'] = () =>
     this.later(0, () => {
       this.cache.clear()

@@ -178,7 +178,7 @@ export class Monitor {
   private async boot(process: Process): Promise<void> {
     const { limits, random, coverage } = this.around
     const db = new SimulatedDatabase({ disk: this.disk, process, random, coverage, limits: limits.store })
-    const kv = createKv(db, `mon.${this.name}`, { ...process.clock, ...process.scheduler }, limits.store)
+    const kv = createKv(db, `mon.${this.name}`, process.scheduler, limits.store)
     this.store = { db, kv }
     const store = StoreView.over(kv.disk)
     const { options, addrs, movedFrom, hosts, metadata } = this.state.config

@@ -7,7 +7,7 @@ import {
   type ServicePendings,
 } from '../../../service/contract.ts'
 import { SERVICES } from '../../../service/registry.ts'
-import { erase, putU64, type Op } from '../../../store/transaction.ts'
+import { compact, erase, putU64, type Op } from '../../../store/transaction.ts'
 import { contextOf } from '../../core/context.ts'
 import type { Turn } from '../../core/turn.ts'
 
@@ -43,6 +43,9 @@ const serviceTrimOps = <N extends ServiceName>(
   }
   return [
     ...ops,
+    ...(context.options.bool('mon_compact_on_trim')
+      ? ['', 'full_'].map((start) => compact(name, `${start}${firstCommitted - 1n}`, `${start}${to}`))
+      : []),
     ...(service.trimExtra?.(context, firstCommitted, to) ?? []),
     putU64(name, 'first_committed', to),
   ]

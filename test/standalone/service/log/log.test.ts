@@ -1,4 +1,7 @@
 import assert from 'node:assert/strict'
+import { updateFromPaxos } from '../../../../src/service/log/refresh.ts'
+import { logService } from '../../../../src/service/log/service.ts'
+import { INITIAL_LOG_STATE } from '../../../../src/service/log/state.ts'
 import { CLOG, type LogEntry } from '../../../../src/codec/type/log-entry.ts'
 import type { Message } from '../../../../src/message/message.ts'
 import type { MLog } from '../../../../src/message/log.ts'
@@ -118,16 +121,17 @@ describe('the summary of the log', () => {
     ])
   })
 
-  it('is stashed one version late', () => {
+  it('is stored every mon_log_full_interval versions, one version late, and no later version is trimmed', () => {
     const monitor = new SmallMonitor('logm', FSID)
-    monitor.message(mlog(entry(1)))
-    const { store } = monitor.context
-    assert.deepEqual(
-      [...store.range('logm')].map(([key]) => key),
-      ['1', '2', 'first_committed', 'full_0', 'full_1', 'full_latest', 'last_committed'],
-    )
-    assert.deepEqual([store.u64('logm', 'full_latest'), store.u64('logm', 'last_committed')], [1n, 2n])
-    assert.equal(store.get('logm', 'full_0')?.length, 26)
+    for (let seq = 1; seq <= 110; seq++) monitor.message(mlog(entry(seq)))
+    const { store, committed, options } = monitor.context
+    assert.deepEqual([...store.keys('logm', 'full_')], ['full_102', 'full_51', 'full_latest'])
+    assert.deepEqual(updateFromPaxos(monitor.context, INITIAL_LOG_STATE).summary, committed.logm.summary)
+    const keepsOne = {
+      ...options,
+      int: (name: string) => (name === 'mon_max_log_epochs' ? 1 : assert.fail(name)),
+    }
+    assert.equal(logService.trimTo?.({ ...monitor.context, options: keepsOne }, undefined), 102n)
   })
 })
 

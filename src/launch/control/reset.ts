@@ -165,6 +165,20 @@ const awaitFileSystem: Step = (cluster, group) =>
     ),
   )
 
+/**
+ * Waits for the OSDs, and lets the monitors trim the osdmaps from before. They would wait for beacons that cover every pool, which come
+ * less often than resets, and only with a manager. Source: ceph src/mon/OSDMonitor.cc get_trim_to; src/osd/OSD.cc collect_pg_stats.
+ */
+const settleOsds: Step = async (cluster, group) => {
+  if (namesOf(group, 'osd').length === 0) return DONE
+  const map = await readOsdmap(cluster)
+  if (E.isLeft(map)) return map
+  const settled = await awaitSettled(cluster)
+  if (E.isLeft(settled)) return settled
+  const request = { prefix: 'config set', var: 'mon_osd_force_trim_to', val: [String(map.right.epoch)] }
+  return E.right(await Promise.all(namesOf(group, 'mon').map((name) => askDaemon(cluster, name, request))))
+}
+
 /** The daemons keep their logs open, and append to them. */
 const rotateLogs: Step = ({ directory }) =>
   Promise.resolve(
@@ -192,7 +206,7 @@ const STEPS: readonly Step[] = [
   removeData,
   resetSimulation,
   createFirstPools,
-  (cluster, group) => (namesOf(group, 'osd').length === 0 ? Promise.resolve(DONE) : awaitSettled(cluster)),
+  settleOsds,
   startAll('mds'),
   startAll('rgw'),
   resetBuckets,

@@ -13,7 +13,7 @@ const SEED = process.env['MONCLAVE_SEED'] ?? '1'
 /** The first rounds together write more than the OSD holds. The later ones write just more than the gateway deletes at once. */
 const [LARGE_ROUNDS, LARGE_BYTES, SMALL_BYTES] = [20, 55e6, 5e6]
 /** Caches, histories and logs fill up to their limits, in MB. These bounds do not depend on the number of rounds. */
-const MB_MAX = { stored: 100, files: 400, launcher: 1000, 'mon.a': 500, 'osd.0': 1500, rgw: 700 }
+const MB_MAX = { stored: 30, files: 400, launcher: 1000, 'mon.a': 500, 'osd.0': 1500, rgw: 700 }
 
 const FAULTS: readonly ((cluster: Cluster) => unknown)[] = [
   ...['a', 'osd.0', 'rgw'].flatMap((name) => [
@@ -51,6 +51,8 @@ describe('a cluster with an OSD of 1 GB', function () {
 
   it(`lasts for ${ROUNDS} rounds of a write, a fault and a reset, with the seed ${SEED}`, async function () {
     if (!haveCeph()) this.skip()
+    // Short histories, so that a few rounds show that they are trimmed.
+    const options = { mon_min_osdmap_epochs: 20, paxos_service_trim_min: 10, mon_tick_interval: 1 }
     const rgw = { buckets: ['data'] }
     await using cluster = await startCluster({
       monitors: 1,
@@ -58,6 +60,7 @@ describe('a cluster with an OSD of 1 GB', function () {
       osdStore: 'bluestore',
       osdSize: '1G',
       rgw,
+      options,
     })
     const s3 = new S3(cluster.s3())
     const bytes = randomBytes(LARGE_BYTES)
@@ -79,5 +82,7 @@ describe('a cluster with an OSD of 1 GB', function () {
       for (const name of Object.keys(sizes) as (keyof typeof sizes)[])
         assert.ok(sizes[name] < MB_MAX[name], name)
     }
+    const { oldest, newest } = await cluster.client.getVersion('osdmap')
+    assert.ok(newest - oldest < 80, `the monitor has the osdmaps ${oldest} to ${newest}`)
   })
 })

@@ -5,13 +5,20 @@
  * Source: `Restore` in spec/MonRestore.tla.
  */
 import * as E from 'fp-ts/lib/Either.js'
+import { expectDefined } from '../base/assert.ts'
 import { applyIncremental } from '../map/osd-map/apply.ts'
-import { osdMapBytes, osdMapChecksum, osdMapCrc, osdMapOf } from '../map/osd-map/codec.ts'
+import { osdMapBytes, osdMapChecksum, osdMapCrc, packedOsdMapOf } from '../map/osd-map/codec.ts'
 import { fullCrcOf, incrementalOf } from '../map/osd-map/incremental-codec.ts'
 import type { OsdMap } from '../map/osd-map/osd-map.ts'
+import { manifestOp } from '../service/osdmap/manifest.ts'
 import { HELD_OSD_PREFIX, markedOsds } from '../service/osdmap/restored.ts'
 import { erase, type Op, put, putU64 } from '../store/transaction.ts'
 import type { StoreView } from '../store/view.ts'
+import type { PrintLine } from './errors.ts'
+
+/** The defaults of mon_min_osdmap_epochs and mon_osdmap_full_prune_interval. */
+const [UNPRUNED_EPOCHS, PRUNE_INTERVAL] = [500, 10]
+export const EPOCHS_PER_PROGRESS_LINE = 1000
 
 /** The osdmaps of one source: a store, a vault or an OSD. */
 export interface OsdmapSource {
@@ -23,6 +30,8 @@ export interface OsdmapSource {
   readonly last: number
   readonly full: (epoch: number) => Buffer | undefined
   readonly incremental: (epoch: number) => Buffer | undefined
+  /** The history of this source alone, if it is known. Its epochs are not checked again. */
+  readonly checked?: History
 }
 
 /** Returns an OsdmapSource that reads from a monitor's store. */
@@ -60,31 +69,40 @@ export const conflictingEpoch = (a: OsdmapSource, b: OsdmapSource): number | und
   return crcA === undefined || crcB === undefined || crcA === crcB ? undefined : epoch
 }
 
-interface OsdmapEpoch {
-  readonly map: OsdMap
-  readonly full: Buffer | undefined
-  readonly incremental: Buffer | undefined
-}
+const findIn = (
+  sources: readonly OsdmapSource[],
+  kind: 'full' | 'incremental',
+  epoch: number,
+): Buffer | undefined =>
+  sources.reduce<Buffer | undefined>((found, source) => found ?? source[kind](epoch), undefined)
 
-const applyVerified = (map: OsdMap, bytes: Buffer): OsdMap | undefined => {
+const applyBytes = (map: OsdMap, bytes: Buffer): OsdMap | undefined => {
   const inc = incrementalOf(bytes)
   if (E.isLeft(inc) || inc.right.epoch !== map.epoch + 1) return undefined
-  const next = applyIncremental(map, inc.right)
-  return E.isRight(next) && osdMapChecksum(next.right) === fullCrcOf(bytes) ? next.right : undefined
+  return E.getOrElseW(() => undefined)(applyIncremental(map, inc.right))
 }
 
-/** Yields consecutive epochs, beginning at `start`, as long as each resulting map has the checksum that its incremental specifies. */
-function* walkEpochs(sources: readonly OsdmapSource[], start: number): Generator<OsdmapEpoch> {
-  let map: OsdMap | undefined
-  for (let epoch = start; ; epoch++) {
-    const find = (kind: 'full' | 'incremental'): Buffer | undefined =>
-      sources.reduce<Buffer | undefined>((found, source) => found ?? source[kind](epoch), undefined)
-    const incremental = find('incremental')
-    map = map && incremental && applyVerified(map, incremental)
-    const full = map === undefined ? find('full') : undefined
-    map ??= full && E.getOrElseW(() => undefined)(osdMapOf(full))
-    if (map?.epoch !== epoch) return
-    yield { map, full, incremental }
+const fullMapIn = (sources: readonly OsdmapSource[], epoch: number): OsdMap | undefined => {
+  const bytes = findIn(sources, 'full', epoch)
+  const map = bytes && E.getOrElseW(() => undefined)(packedOsdMapOf(bytes))
+  return map?.epoch === epoch ? map : undefined
+}
+
+type Walked = Pick<History, 'newest' | 'fromFull'>
+
+/** Follows the epochs after `start`, as long as an incremental gives a map with the checksum that it specifies, or a full map exists. */
+const walkEpochs = (sources: readonly OsdmapSource[], start: Walked, say: PrintLine): Walked => {
+  const fromFull = new Set(start.fromFull)
+  for (let map = start.newest, epoch = map.epoch + 1; ; epoch++) {
+    const incremental = findIn(sources, 'incremental', epoch)
+    const applied = incremental && applyBytes(map, incremental)
+    const isRight = incremental && applied && osdMapChecksum(applied) === fullCrcOf(incremental)
+    const next = isRight === true ? applied : fullMapIn(sources, epoch)
+    if (next === undefined) return { newest: map, fromFull }
+    if (isRight !== true) fromFull.add(epoch)
+    if ((epoch - start.newest.epoch) % EPOCHS_PER_PROGRESS_LINE === 0)
+      say(`osdmaps checked up to epoch ${epoch}`)
+    map = next
   }
 }
 
@@ -94,6 +112,8 @@ export interface History {
   /** The store already contains the epochs from `first` to `lastKeptEpoch`; undefined if none of the store's osdmaps is kept. */
   readonly lastKeptEpoch: number | undefined
   readonly newest: OsdMap
+  /** The epochs that come from a full map. Each of the others is the result of its incremental. */
+  readonly fromFull: ReadonlySet<number>
   /** Whether the history contains every epoch that an OSD may need. */
   readonly isWhole: boolean
 }
@@ -105,6 +125,7 @@ export interface History {
 export const buildOsdmapHistory = (
   sources: readonly OsdmapSource[],
   stored?: { readonly first: number; readonly last: number },
+  say: PrintLine = () => undefined,
 ): History => {
   const neededFrom = Math.max(1, ...sources.map((source) => source.neededFrom))
   const last = Math.max(...sources.map((source) => source.last))
@@ -119,34 +140,62 @@ export const buildOsdmapHistory = (
   for (const { first, lastKeptEpoch } of candidates) {
     // The best history so far already covers this start epoch, so this candidate would reach no further.
     if (best !== undefined && first <= best.newest.epoch) continue
-    for (const { map } of walkEpochs(sources, lastKeptEpoch ?? first))
-      best = { sources, first, lastKeptEpoch, newest: map, isWhole: first <= neededFrom }
-    if (best?.newest.epoch === last) break
+    const checked = sources[0]?.checked
+    const epoch = lastKeptEpoch ?? first
+    const known = checked?.first === epoch ? checked : undefined
+    const newest = known?.newest ?? fullMapIn(sources, epoch)
+    if (newest === undefined) continue
+    const walked = walkEpochs(sources, { newest, fromFull: known?.fromFull ?? new Set([epoch]) }, say)
+    best = { sources, first, lastKeptEpoch, ...walked, isWhole: first <= neededFrom }
+    if (best.newest.epoch === last) break
   }
   if (best === undefined) throw new Error('there is no osdmap that can be read')
   return best
 }
 
+/**
+ * A history that is written anew is pruned as a monitor prunes: only these epochs, and those after the last one, get a full map. That
+ * saves nine tenths of the bytes, while the cluster is down.
+ */
+const pinnedEpochsOf = ({ first, lastKeptEpoch, newest, fromFull }: History): readonly number[] => {
+  const intervals = Math.floor((newest.epoch - UNPRUNED_EPOCHS - first) / PRUNE_INTERVAL)
+  // A pruned map must follow from the incrementals.
+  if (lastKeptEpoch !== undefined || intervals < 1 || [...fromFull].some((epoch) => epoch > first)) return []
+  return Array.from({ length: intervals + 1 }, (_, index) => first + index * PRUNE_INTERVAL)
+}
+
 /** Yields the operations that write the missing osdmaps to the store, one epoch at a time, because the total may be gigabytes. */
-export function* epochOps({ sources, first, lastKeptEpoch }: History): Generator<readonly Op[]> {
-  for (const { map, full, incremental } of walkEpochs(sources, lastKeptEpoch ?? first)) {
-    const key = String(map.epoch)
-    if (map.epoch !== lastKeptEpoch)
-      yield [
-        put('osdmap', `full_${key}`, full ?? osdMapBytes(map)),
-        incremental === undefined ? erase('osdmap', key) : put('osdmap', key, incremental),
-      ]
+export function* epochOps(history: History): Generator<readonly Op[]> {
+  const { sources, first, lastKeptEpoch, newest, fromFull } = history
+  const lastPinned = pinnedEpochsOf(history).at(-1) ?? 0
+  let map: OsdMap | undefined
+  for (let epoch = lastKeptEpoch ?? first; epoch <= newest.epoch; epoch++) {
+    const incremental = findIn(sources, 'incremental', epoch)
+    const full = fromFull.has(epoch) ? findIn(sources, 'full', epoch) : undefined
+    map = expectDefined(
+      full ? fullMapIn(sources, epoch) : map && incremental && applyBytes(map, incremental),
+      `osdmap ${epoch}, which has been checked`,
+    )
+    if (epoch === lastKeptEpoch) continue
+    const isPruned = epoch < lastPinned && (epoch - first) % PRUNE_INTERVAL !== 0
+    yield [
+      isPruned ? erase('osdmap', `full_${epoch}`) : put('osdmap', `full_${epoch}`, full ?? osdMapBytes(map)),
+      incremental === undefined ? erase('osdmap', `${epoch}`) : put('osdmap', `${epoch}`, incremental),
+    ]
   }
 }
 
 /** Returns the operations that set the store's range of osdmap epochs to that of the history, and erase the maps outside the range. */
-export const epochRangeOps = (store: StoreView, { first, lastKeptEpoch, newest }: History): readonly Op[] => [
-  ...[...store.keys('osdmap')].flatMap((key) => {
-    const epoch = Number(key.replace('full_', ''))
-    return epoch < first || epoch > newest.epoch ? [erase('osdmap', key)] : []
-  }),
-  ...(lastKeptEpoch === undefined ? [erase('osdmap', 'osdmap_manifest')] : []),
-  putU64('osdmap', 'first_committed', BigInt(first)),
-  putU64('osdmap', 'last_committed', BigInt(newest.epoch)),
-  putU64('osdmap', 'full_latest', BigInt(newest.epoch)),
-]
+export const epochRangeOps = (store: StoreView, history: History): readonly Op[] => {
+  const { first, lastKeptEpoch, newest } = history
+  return [
+    ...[...store.keys('osdmap')].flatMap((key) => {
+      const epoch = Number(key.replace('full_', ''))
+      return epoch < first || epoch > newest.epoch ? [erase('osdmap', key)] : []
+    }),
+    ...(lastKeptEpoch === undefined ? [manifestOp(pinnedEpochsOf(history).map(BigInt))] : []),
+    putU64('osdmap', 'first_committed', BigInt(first)),
+    putU64('osdmap', 'last_committed', BigInt(newest.epoch)),
+    putU64('osdmap', 'full_latest', BigInt(newest.epoch)),
+  ]
+}

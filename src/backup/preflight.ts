@@ -149,7 +149,7 @@ export const examineCluster = async (
   const osds = [...survey.replies]
   for (const directory of request.osd ?? [])
     osds.push(await readStoppedOsd(scope, directory, monmap.fsid, say))
-  const history = joinHistories(origin, osds, request.acceptLoss)
+  const history = joinHistories(origin, osds, request.acceptLoss, say)
   const osdWithNewerMap = osds.find(({ last }) => last > history.newest.epoch)
   if (osdWithNewerMap !== undefined && !request.acceptLoss)
     throw new Error(
@@ -172,6 +172,7 @@ export const joinHistories = (
   { name, store, osdmaps }: Omit<OriginStore, 'contents'>,
   osds: readonly OsdmapSource[],
   acceptLoss: boolean,
+  say?: PrintLine,
 ): History => {
   const conflictWith = (a: OsdmapSource): string | undefined =>
     osds.flatMap((b) => {
@@ -185,7 +186,7 @@ export const joinHistories = (
     )
   const originMaps = osdmaps ?? osdmapSourceOf(store, name)
   const conflict = conflictWith(originMaps)
-  if (conflict !== undefined && acceptLoss) return buildOsdmapHistory(osds)
+  if (conflict !== undefined && acceptLoss) return buildOsdmapHistory(osds, undefined, say)
   if (conflict !== undefined)
     throw new Error(
       `${conflict}, so they belong to different timelines. To use only the maps of the OSDs, add --accept-loss`,
@@ -194,7 +195,7 @@ export const joinHistories = (
     first: Number(store.u64('osdmap', 'first_committed')),
     last: Number(store.u64('osdmap', 'last_committed')),
   }
-  return buildOsdmapHistory([originMaps, ...osds], osdmaps === undefined ? storedRange : undefined)
+  return buildOsdmapHistory([originMaps, ...osds], osdmaps === undefined ? storedRange : undefined, say)
 }
 
 const osdsWithData = (map: OsdMap): readonly number[] =>

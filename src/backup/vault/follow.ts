@@ -185,7 +185,11 @@ export class Follower {
       lastProgressAtMs = awakeMs()
       this.options.say(`copying the store: ${count} keys, now in ${ops.at(-1)?.prefix ?? ''}`)
     }
-    const version = await readStore(link, undefined, { entries, commit: (ops) => commits.push(ops) })
+    const version = await readStore(link, undefined, {
+      entries,
+      commit: (ops) => commits.push(ops),
+      nextNeeded: (position) => replica.nextNeeded(position),
+    })
     if (version === undefined) throw new Error('it has aborted the store sync')
     for (const ops of commits) replica.applyOps(ops)
     this.heartbeat = { atMs: -Infinity }

@@ -128,7 +128,7 @@ const readChainState = async (reader: ChainReader, chain: Chain, say: PrintLine)
     if (count % OBJECTS_PER_PROGRESS_LINE === 0) say(`${count} of ${chain.objects.length} objects read`)
   })
   const osdmaps = osdmapSourceOf(replica.store, 'the vault')
-  const history = buildOsdmapHistory([osdmaps])
+  const history = buildOsdmapHistory([osdmaps], undefined, say)
   const { epoch } = history.newest
   if (epoch < osdmaps.last)
     say(`the osdmaps after ${epoch} cannot be rebuilt from the journal; the OSDs have these osdmaps`)
@@ -141,5 +141,5 @@ const readChainState = async (reader: ChainReader, chain: Chain, say: PrintLine)
     putU64('monitor', 'joined', 1n),
     putU64(PAXOS_PREFIX, 'last_committed', mark.version),
   ]
-  return { store: replica.store.apply(transactionOf(ops)), osdmaps, mark }
+  return { store: replica.store.apply(transactionOf(ops)), osdmaps: { ...osdmaps, checked: history }, mark }
 }

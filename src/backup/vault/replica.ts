@@ -33,11 +33,19 @@ const versionOf = ({ prefix, key }: Op): number | undefined => {
 export const isJournaled = ({ type, prefix, key }: Op): boolean =>
   JOURNALED_PREFIXES.has(prefix) || (prefix === 'osdmap' && type === 'put' && /^\d+$/.test(key))
 
+export type StorePosition = readonly [prefix: string, key: string]
+
+/** A text that sorts before `key`, and after every smaller key of ASCII letters and digits. */
+const justBefore = (key: string): string =>
+  `${key.slice(0, -1)}${String.fromCharCode(key.charCodeAt(key.length - 1) - 1)}~`
+
 export class Replica {
   store = StoreView.empty
   private readonly newest = new Map<string, { readonly version: number; readonly key: string }>()
   /** Epochs of the full osdmaps. */
   private readonly fulls = new Set<number>()
+  /** The lowest and the highest epoch of which an incremental has been received. */
+  private readonly incrementals = { first: Infinity, last: 0 }
 
   /** Applies the operations that pass the filter. */
   applyOps(ops: readonly Op[]): void {
@@ -51,6 +59,25 @@ export class Replica {
     )
   }
 
+  /**
+   * During a store sync that has reached `position`: the position after which the replica needs keys again. All incremental osdmaps sort
+   * before the full ones. A full map that becomes the oldest or the newest meanwhile is part of a commit.
+   */
+  nextNeeded(position: StorePosition): StorePosition {
+    const [prefix, key] = position
+    const from = (next: string): StorePosition => (next > key ? [prefix, next] : position)
+    if (prefix !== 'osdmap')
+      return prefix === '' || JOURNALED_PREFIXES.has(prefix) || BASE_ONLY_PREFIXES.has(prefix)
+        ? position
+        : from('~')
+    if (!/^full_\d/.test(key)) return position
+    const { first, last } = this.incrementals
+    if (first > last) return position
+    // The oldest epoch of a restored store may lack its incremental.
+    const needed = [first - 1, first, last, 'latest'].map((name) => `full_${name}`).sort()
+    return from(justBefore(needed.find((name) => name > key) ?? key))
+  }
+
   /** Returns the operations that recreate the replica in an empty store. */
   ops(): readonly Op[] {
     return [...this.store.after(undefined)].map((entry) => put(...entry))
@@ -62,6 +89,10 @@ export class Replica {
       const [, epoch] = /^full_(\d+)$/.exec(key) ?? []
       if (epoch !== undefined && type === 'put') this.fulls.add(Number(epoch))
       if (epoch !== undefined && type === 'erase') this.fulls.delete(Number(epoch))
+      if (type === 'put' && /^\d+$/.test(key)) {
+        this.incrementals.first = Math.min(this.incrementals.first, Number(key))
+        this.incrementals.last = Math.max(this.incrementals.last, Number(key))
+      }
       return epoch !== undefined || /^(?:\d+|first_committed)$/.test(key) ? [op] : []
     }
     const version = versionOf(op)

@@ -14,6 +14,8 @@ import { renewalOps } from '../../../src/backup/renew.ts'
 import { Replica } from '../../../src/backup/vault/replica.ts'
 import { expectDefined } from '../../../src/base/assert.ts'
 import { osdIsUp } from '../../../src/map/osd-map/osd-map.ts'
+import { pinnedEpochs } from '../../../src/service/osdmap/manifest.ts'
+import { fullMapBytes } from '../../../src/service/osdmap/version.ts'
 import { erase, put, putU64, transactionOf } from '../../../src/store/transaction.ts'
 import type { StoreView } from '../../../src/store/view.ts'
 import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
@@ -123,6 +125,27 @@ describe('after a restore', () => {
     assert.ok(history.isWhole)
     restore(history)
     assert.deepEqual(epochsIn(store()), epochsIn(end.apply(transactionOf(trim))))
+  })
+
+  it('a long history is pruned, and the monitor rebuilds each of its maps', () => {
+    for (let round = 0; round < 270; round++)
+      for (const prefix of ['osd set', 'osd unset']) ok(prefix, { key: 'noout' })
+    const [long, last] = [store(), map().epoch]
+    const vault = {
+      ...osdmapSourceOf(long, 'the vault'),
+      starts: [1],
+      full: (epoch: number) => (epoch === 1 ? long.get('osdmap', 'full_1') : undefined),
+    }
+    const checked = buildOsdmapHistory([vault])
+    let reads = 0
+    const incremental = (epoch: number) => ((reads += 1), vault.incremental(epoch))
+    const history = buildOsdmapHistory([{ ...vault, incremental, checked }])
+    assert.deepEqual([history.newest.epoch, reads], [last, 1])
+    restore(history)
+    assert.deepEqual(pinnedEpochs(store()), [1n, 11n, 21n, 31n, 41n])
+    assert.equal([...store().keys('osdmap', 'full_')].length, [...long.keys('osdmap', 'full_')].length - 36)
+    for (let epoch = 1; epoch <= last; epoch++)
+      assert.deepEqual(fullMapBytes(store(), epoch), long.get('osdmap', `full_${epoch}`), `epoch ${epoch}`)
   })
 
   it('an OSD from before a gap gets no maps and stays down until it is released (GapIgnored)', () => {

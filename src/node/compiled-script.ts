@@ -1,7 +1,7 @@
 /**
  * Loads a CommonJS script together with its V8 code cache from earlier runs, so that the script is not compiled again at startup.
  *
- * The compiled code is in a file beside the script, one for each V8 version and set of flags:
+ * The compiled code is in a file beside the script, one for each V8 version, set of flags and use of the script:
  *
  *   checksum  u32; crc32c of the code, the script and the build of Node.js. It is checked first, because V8 aborts on damaged code.
  *   runs      u32; number of successive processes that have added to the code
@@ -34,14 +34,15 @@ const PRIVATE_FILE_MODE = 0o600
 const WRITABLE_BY_OTHERS = constants.S_IWGRP | constants.S_IWOTH
 const ROOT_UID = 0
 
-const codePathOf = (path: string): string => `${path}.${cachedDataVersionTag()}`
+const codePathOf = (path: string, use: string | undefined): string =>
+  `${path}.${cachedDataVersionTag()}${use === undefined ? '' : `.${use}`}`
 
 /**
  * Returns the name of the file in a user's cache. The name contains a hash of the script's path, because all installations share that
  * cache. An in-place upgrade keeps the path, and so overwrites the file.
  */
-const userCacheNameOf = (path: string): string =>
-  `${crc32c(CRC_SEED, Buffer.from(path)).toString(16)}-${basename(codePathOf(path))}`
+const userCacheNameOf = (path: string, codePath: string): string =>
+  `${crc32c(CRC_SEED, Buffer.from(path)).toString(16)}-${basename(codePath)}`
 
 const isWritable = (directory: string): boolean =>
   E.isRight(E.tryCatch(() => accessSync(directory, constants.W_OK), String))
@@ -51,6 +52,11 @@ let pendingSave: (() => void) | undefined
 /** Saves the code that this process has compiled, unless that is already done. */
 export const saveCompiledCode = (): void => {
   pendingSave?.()
+  pendingSave = undefined
+}
+
+/** Leaves the saved code as it is. */
+export const discardCompiledCode = (): void => {
   pendingSave = undefined
 }
 
@@ -64,13 +70,14 @@ export const saveCodeWhenQuiet = (): void => {
   process.once('exit', saveCompiledCode)
 }
 
-/** Runs the script at `path`; returns its exports. */
-export const runScript = (path: string): unknown => {
+/** Runs the script at `path`; returns its exports. Each `use`, a word, has its own file of compiled code. */
+export const runScript = (path: string, use?: string): unknown => {
+  const codePath = codePathOf(path, use)
   const bytes = readFileSync(path)
   const canWriteBesideScript = isWritable(dirname(path))
   const cached =
-    (canWriteBesideScript ? undefined : readCodeFromUserCache(path, bytes)) ??
-    readCodeBesideScript(path, bytes)
+    (canWriteBesideScript ? undefined : readCodeFromUserCache(path, codePath, bytes)) ??
+    readCodeBesideScript(path, codePath, bytes)
   // Decode as latin1, which halves the string's memory. This is safe because the script has non-ASCII characters only in comments.
   const source = `(function (exports, require, module, __filename, __dirname) {${bytes.toString('latin1')}\n})`
   const script = new Script(source, {
@@ -80,13 +87,16 @@ export const runScript = (path: string): unknown => {
   const isCompiled = cached !== undefined && script.cachedDataRejected !== true
   const runs = isCompiled ? cached.runs : 0
   pendingSave =
-    runs < RUNS_MAX ? () => saveCode(path, canWriteBesideScript, bytes, script, runs + 1) : undefined
+    runs < RUNS_MAX
+      ? () => saveCode(path, codePath, canWriteBesideScript, bytes, script, runs + 1)
+      : undefined
   const run = script.runInThisContext() as (...scope: readonly unknown[]) => void
   const module: { exports: unknown } = { exports: {} }
   run(module.exports, createRequire(path), module, path, dirname(path))
-  // Root saves the code immediately: with `--setuser`, the process has dropped its privileges by the time it is idle, and root must not run
+  // Root saves a monitor's code immediately: with `--setuser`, the process has dropped its privileges by the time it is idle, and root must not run
   // code saved by another user.
-  if (!isCompiled && process.geteuid?.() === ROOT_UID) saveCode(path, canWriteBesideScript, bytes, script, 0)
+  if (use === undefined && !isCompiled && process.geteuid?.() === ROOT_UID)
+    saveCode(path, codePath, canWriteBesideScript, bytes, script, 0)
   return module.exports
 }
 
@@ -116,17 +126,16 @@ const readCachedCode = (codePath: string, script: Buffer): CachedCode | undefine
   }
 }
 
-const readCodeFromUserCache = (path: string, script: Buffer): CachedCode | undefined => {
-  const codePath = cachedPath(cacheDirectories('code'), userCacheNameOf(path))
-  return codePath === undefined ? undefined : readCachedCode(codePath, script)
+const readCodeFromUserCache = (path: string, codePath: string, script: Buffer): CachedCode | undefined => {
+  const found = cachedPath(cacheDirectories('code'), userCacheNameOf(path, codePath))
+  return found === undefined ? undefined : readCachedCode(found, script)
 }
 
 /**
  * Reads the compiled code next to the script. The file is ignored if its owner is neither the script's owner nor a trusted user, or if it
  * is writable by more users than the script.
  */
-const readCodeBesideScript = (path: string, script: Buffer): CachedCode | undefined => {
-  const codePath = codePathOf(path)
+const readCodeBesideScript = (path: string, codePath: string, script: Buffer): CachedCode | undefined => {
   const [codeStat, scriptStat] = [E.tryCatch(() => statSync(codePath), String), statSync(path)]
   if (E.isLeft(codeStat)) return undefined
   const { uid, mode } = codeStat.right
@@ -169,6 +178,7 @@ const userCacheDirectory = (): string | undefined =>
 /** Saves the compiled code next to the script or in the user's cache. Errors are ignored: they only make the next startup slower. */
 const saveCode = (
   path: string,
+  codePath: string,
   canWriteBesideScript: boolean,
   bytes: Buffer,
   script: Script,
@@ -176,8 +186,8 @@ const saveCode = (
 ): void => {
   E.tryCatch(() => {
     const directory = canWriteBesideScript ? undefined : userCacheDirectory()
-    if (canWriteBesideScript) writeCode(codePathOf(path), statSync(path).mode, bytes, script, runs)
+    if (canWriteBesideScript) writeCode(codePath, statSync(path).mode, bytes, script, runs)
     else if (directory !== undefined)
-      writeCode(join(directory, userCacheNameOf(path)), PRIVATE_FILE_MODE, bytes, script, runs)
+      writeCode(join(directory, userCacheNameOf(path, codePath)), PRIVATE_FILE_MODE, bytes, script, runs)
   }, String)
 }

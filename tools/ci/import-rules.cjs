@@ -203,7 +203,7 @@ module.exports = {
     {
       name: 'src-stands-alone',
       severity: 'error',
-      comment: 'conformance/cli/monclave-main.ts adds the checkers to the program.',
+      comment: 'conformance/cli/monclave.ts adds the checkers to the program.',
       from: { path: '^src/' },
       to: { path: '^(conformance|spec|tools)/' },
     },

@@ -64,6 +64,17 @@ describe('the compiled code of a script', () => {
     assert.equal(reply(), 'script.cjs2')
   })
 
+  it('has a file for each use, which no number of other runs keeps from growing', () => {
+    write('3')
+    const sizeAfter = (use: string, run: (isPrime: (n: number) => boolean) => unknown): number => {
+      run((runScript(path, use) as { readonly isPrime: (n: number) => boolean }).isPrime)
+      saveCompiledCode()
+      return statSync(`${codePaths()[0]!}.${use}`).size
+    }
+    const idle = Array.from({ length: 6 }, () => sizeAfter('help', () => undefined))
+    assert.ok(sizeAfter('prime', (isPrime) => isPrime(91)) > Math.max(...idle))
+  })
+
   for (const [other, property, value] of [
     ['release', 'version', 'v20.0.0'],
     ['build', 'execPath', import.meta.filename],

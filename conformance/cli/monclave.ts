@@ -1,0 +1,7 @@
+/** The program of `bin/monclave`, which is built as one script; src/cli/monclave-main.ts runs it. */
+import { buildFullProgram } from './program.ts'
+
+export const main = (): Promise<unknown> =>
+  buildFullProgram((code) => {
+    process.exitCode = code
+  }).parseAsync(process.argv)

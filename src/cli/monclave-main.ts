@@ -1,0 +1,16 @@
+/** The entry point of `bin/monclave`. Each command has its own compiled code, because each runs other parts of the program. */
+import { discardCompiledCode, runScript, saveCodeWhenQuiet } from '../node/compiled-script.ts'
+import { inPackage } from '../node/package-path.ts'
+
+const command = /^[a-z][a-z-]*$/.exec(process.argv[2] ?? '')?.[0] ?? 'help'
+
+// A command that fails has run little of its code, and a mistyped one must leave no file.
+process.once('exit', (code) => {
+  if (code !== 0) discardCompiledCode()
+})
+const { main } = runScript(inPackage('dist/cli/monclave.cjs'), command) as {
+  readonly main: () => Promise<unknown>
+}
+saveCodeWhenQuiet()
+
+export const finished = main()

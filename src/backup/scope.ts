@@ -5,7 +5,7 @@
 import { closeSync, rmSync } from 'node:fs'
 import { openKv } from '../node/store/open-kv.ts'
 import { describeStoreError, type Kv } from '../store/kv.ts'
-import type { OpenOptions } from '../store/rocks-db.ts'
+import type { OpenOptions } from '../store/rocks-open.ts'
 import { getOrThrow } from './errors.ts'
 import { tryLock } from '../node/backup/files.ts'
 

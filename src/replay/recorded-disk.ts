@@ -51,8 +51,10 @@ export class RecordedDisk implements Disk {
     for (const read of this.reads)
       if (read.of === 'failure' && read.key === key) throwReadFailure(key, read.why)
     const [prefix, name] = splitKey(key)
-    // Older recordings lack the reads of timers, and of the first version of an unchanged service; see `restoreState`.
-    const isKnown = this.knownKeys.has(key) || prefix === TIMER_PREFIX || name === 'first_committed'
+    // Older recordings lack the reads of timers, of the first version of an unchanged service (see `restoreState`), and of the
+    // log's last summary.
+    const isKnown =
+      this.knownKeys.has(key) || prefix === TIMER_PREFIX || ['first_committed', 'full_latest'].includes(name)
     return isKnown ? this.values.get(prefix, name) : throwReadFailure(key, 'missed')
   }
 

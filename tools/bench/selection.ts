@@ -6,6 +6,7 @@ const EXIT_USAGE = 2
 export const PROGRAMS: ReadonlyMap<string, string> = new Map([
   ...[
     'cluster',
+    'costs',
     'daily',
     'disaster',
     'fixture',

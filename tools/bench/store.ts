@@ -8,6 +8,7 @@
  */
 import { execFileSync } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
@@ -23,8 +24,9 @@ import {
   type QuorumCluster,
   waitForQuorum,
 } from '../harness/real/quorum-cluster.ts'
+import { cpuWhenQuiet } from './daily/cpu-time.ts'
 import { leaveFigures } from './figures.ts'
-import { IMPLEMENTATIONS, printTable, residentOf, TITLES } from './report.ts'
+import { IMPLEMENTATIONS, pidOf, printTable, residentOf, TITLES } from './report.ts'
 import { right } from '../harness/store/right.ts'
 import { exitOnProblem, onlyProblem } from './selection.ts'
 
@@ -40,6 +42,8 @@ const KEYS_PER_COMMIT = 20
 /** How long the copy of one GB may take. */
 const SYNC_MS_MAX = 300_000
 const POLL_MS = 10
+/** A scrub logs each part, but not its end. */
+const SCRUB_SILENCE_MS = 3000
 
 // A new monitor copies the whole store when the first versions of Paxos are deleted, which happens after 255 writes.
 const SETTINGS = ['paxos min = 5', 'paxos max join drift = 4']
@@ -120,6 +124,21 @@ const syncMs = async (cluster: QuorumCluster, implementation: Implementation): P
   return performance.now() - began
 }
 
+const cpuMs = async (cluster: QuorumCluster, names = ['a', 'b']): Promise<number> => {
+  const times = await Promise.all(names.map((name) => cpuWhenQuiet(pidOf(cluster, name))))
+  return times.reduce((sum, { ms }) => sum + ms, 0)
+}
+
+const scrubCpuMs = async (cluster: QuorumCluster): Promise<number> => {
+  const parts = (): number =>
+    readFileSync(join(cluster.directory, 'ceph.log'), 'utf8').split('scrub ok on').length - 1
+  const before = await cpuMs(cluster)
+  cluster.ok(['mon', 'scrub'])
+  for (let seen = -1; seen !== parts(); await sleep(SCRUB_SILENCE_MS)) seen = parts()
+  if (parts() === 0) throw new Error('the scrub has logged no result')
+  return (await cpuMs(cluster)) - before
+}
+
 exitOnProblem(onlyProblem(options.only, IMPLEMENTATIONS))
 
 const measure = async (implementation: Implementation, port: number): Promise<readonly string[]> => {
@@ -144,8 +163,12 @@ const measure = async (implementation: Implementation, port: number): Promise<re
     result(getAll(cluster))
     result(residentOf(cluster, 'a'))
     say('copy to an empty monitor')
+    const beforeSyncMs = await cpuMs(cluster, ['a'])
     result(seconds(await syncMs(cluster, implementation)))
     result(['a', 'b'].map((name) => residentOf(cluster, name)).join(', '))
+    result(seconds((await cpuMs(cluster)) - beforeSyncMs))
+    say('scrub')
+    result(seconds(await scrubCpuMs(cluster)))
     await checkCopy(cluster)
     return results
   } finally {
@@ -165,6 +188,8 @@ const columns: (readonly string[])[] = [
     'memory after every key was read',
     'full copy to an empty monitor that joins',
     'memory after the copy, provider and requester',
+    'CPU time of the copy, both monitors',
+    'CPU time of a scrub, both monitors',
   ],
 ]
 for (const name of IMPLEMENTATIONS)

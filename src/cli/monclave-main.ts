@@ -13,4 +13,10 @@ const { main } = runScript(inPackage('dist/cli/monclave.cjs'), command) as {
 }
 saveCodeWhenQuiet()
 
-export const finished = main()
+const failUnfinished = (): void => {
+  process.stderr.write('monclave: the command has ended before it was finished\n')
+  process.exitCode = 1
+}
+// Node.js exits with 0 when a pending promise is all that remains.
+process.once('beforeExit', failUnfinished)
+void main().then(() => process.off('beforeExit', failUnfinished))

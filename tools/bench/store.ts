@@ -134,7 +134,10 @@ const scrubCpuMs = async (cluster: QuorumCluster): Promise<number> => {
     readFileSync(join(cluster.directory, 'ceph.log'), 'utf8').split('scrub ok on').length - 1
   const before = await cpuMs(cluster)
   cluster.ok(['mon', 'scrub'])
-  for (let seen = -1; seen !== parts(); await sleep(SCRUB_SILENCE_MS)) seen = parts()
+  for (let seen = -1; seen !== parts();) {
+    seen = parts()
+    await sleep(SCRUB_SILENCE_MS)
+  }
   if (parts() === 0) throw new Error('the scrub has logged no result')
   return (await cpuMs(cluster)) - before
 }

@@ -6,8 +6,7 @@ import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { transformSync } from 'esbuild'
 
-describe('the built command line', function () {
-  this.timeout(60_000)
+describe('the built command line', () => {
   let directory = ''
   const run = (...args: readonly string[]) =>
     spawnSync(join(directory, 'bin/monclave'), args, { encoding: 'utf8' })

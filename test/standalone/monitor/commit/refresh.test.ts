@@ -26,7 +26,14 @@ const commandsOf = (n: number): readonly Readonly<Record<string, unknown>>[] => 
 ]
 
 /** Fields that describe the history of the state rather than its content. */
-const HISTORY = new Set(['previousMap', 'previousVersion', 'isReread', 'inactiveSinceMs', 'rotatedMs'])
+const HISTORY = new Set([
+  'fresh',
+  'previousMap',
+  'previousVersion',
+  'isReread',
+  'inactiveSinceMs',
+  'rotatedMs',
+])
 
 const plain = (value: unknown): unknown => {
   if (typeof value === 'function') return undefined

@@ -15,24 +15,13 @@ import type { Request } from '../../service/contract.ts'
 import { TIMER_MARGIN_MS } from '../../service/timeout-tick.ts'
 import type { Op } from '../../store/transaction.ts'
 import type { Turn } from '../core/turn.ts'
+import { NO_EPOCH_STEPS, type Payer, PAYERS } from './epoch-accounts.ts'
 
 const SAVED_BYTES = 20 * 1024 * 1024
 const SAVED_EPOCHS_MIN = 10
 const SAVED_EPOCHS_MAX = 500
 /** An epoch with this many changes from OSDs is free. It may have ended at the limit of a batch, and Ceph would have taken the rest too. */
 const FULL_EPOCH_STEPS = 500
-
-export type Payer = 'client' | 'osd'
-const PAYERS: readonly Payer[] = ['client', 'osd']
-
-/** When an account is full again, and when it next has an epoch, on the `steadyMs` clock. */
-export type EpochAccounts = Readonly<Record<Payer, { readonly fullMs: number; readonly dueMs: number }>>
-/** How many requests of each account have changed the open epoch. */
-export type EpochSteps = Readonly<Record<Payer, number>>
-
-const FULL = { fullMs: -Infinity, dueMs: -Infinity }
-export const FULL_ACCOUNTS: EpochAccounts = { client: FULL, osd: FULL }
-export const NO_EPOCH_STEPS: EpochSteps = { client: 0, osd: 0 }
 
 export const payerOf = ({ session }: Request): Payer => (session.sender.kind === 'osd' ? 'osd' : 'client')
 

@@ -32,8 +32,7 @@ import { KV_PREFIX } from '../../service/kv/state.ts'
 import type { Op } from '../../store/transaction.ts'
 import { messageOf, getOrThrow } from '../errors.ts'
 import { AbandonedTimelineError, type ChainWriter } from './chain.ts'
-import { Replica } from './replica.ts'
-import { readStore, requireQuorum } from './source.ts'
+import { copyStore, readStore, requireQuorum } from './source.ts'
 import { BufferedReplica, WriteQueue } from './write-queue.ts'
 
 const POLL_MS = 400
@@ -175,23 +174,14 @@ export class Follower {
       if ((await readStore(link, copy.version, { commit, entries: () => undefined })) !== undefined)
         return copy
     }
-    const replica = new Replica()
-    const commits: (readonly Op[])[] = []
     let [count, lastProgressAtMs] = [0, awakeMs()]
     const entries = (ops: readonly Op[]): void => {
-      replica.applyOps(ops)
       count += ops.length
       if (awakeMs() - lastProgressAtMs < PROGRESS_MS) return
       lastProgressAtMs = awakeMs()
       this.options.say(`copying the store: ${count} keys, now in ${ops.at(-1)?.prefix ?? ''}`)
     }
-    const version = await readStore(link, undefined, {
-      entries,
-      commit: (ops) => commits.push(ops),
-      nextNeeded: (position) => replica.nextNeeded(position),
-    })
-    if (version === undefined) throw new Error('it has aborted the store sync')
-    for (const ops of commits) replica.applyOps(ops)
+    const { replica, version } = await copyStore(link, entries)
     this.heartbeat = { atMs: -Infinity }
     return (this.copy = new BufferedReplica(replica, version))
   }

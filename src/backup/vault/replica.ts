@@ -1,4 +1,5 @@
 /** A filtered replica of a monitor's store: without the cluster log, Paxos values, and the old versions under LATEST_ONLY_PREFIXES. */
+import { u64Of } from '../../store/key.ts'
 import { erase, type Op, put, transactionOf } from '../../store/transaction.ts'
 import { StoreView } from '../../store/view.ts'
 
@@ -46,6 +47,7 @@ export class Replica {
   private readonly fulls = new Set<number>()
   /** The lowest and the highest epoch of which an incremental has been received. */
   private readonly incrementals = { first: Infinity, last: 0 }
+  private lastEpoch: number | undefined
 
   /** Applies the operations that pass the filter. */
   applyOps(ops: readonly Op[]): void {
@@ -78,6 +80,11 @@ export class Replica {
     return from(justBefore(needed.find((name) => name > key) ?? key))
   }
 
+  /** False if `nextNeeded` has skipped the newest osdmap, because that has no incremental. A restore can leave such a store. */
+  hasNewestOsdmap(): boolean {
+    return this.lastEpoch === undefined || this.fulls.has(this.lastEpoch)
+  }
+
   /** Returns the operations that recreate the replica in an empty store. */
   ops(): readonly Op[] {
     return [...this.store.after(undefined)].map((entry) => put(...entry))
@@ -89,6 +96,7 @@ export class Replica {
       const [, epoch] = /^full_(\d+)$/.exec(key) ?? []
       if (epoch !== undefined && type === 'put') this.fulls.add(Number(epoch))
       if (epoch !== undefined && type === 'erase') this.fulls.delete(Number(epoch))
+      if (op.type === 'put' && key === 'last_committed') this.lastEpoch = Number(u64Of(op.value))
       if (type === 'put' && /^\d+$/.test(key)) {
         this.incrementals.first = Math.min(this.incrementals.first, Number(key))
         this.incrementals.last = Math.max(this.incrementals.last, Number(key))

@@ -3,10 +3,10 @@ import assert from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
 import { buildOsdmapHistory, osdmapSourceOf } from '../../../src/backup/history.ts'
 import { Replica } from '../../../src/backup/vault/replica.ts'
-import { readStore } from '../../../src/backup/vault/source.ts'
+import { copyStore } from '../../../src/backup/vault/source.ts'
 import type { PeerLink } from '../../../src/client/peer-link.ts'
 import { decodeMessage } from '../../../src/message/message.ts'
-import { type Op, put } from '../../../src/store/transaction.ts'
+import { erase, put, transactionOf } from '../../../src/store/transaction.ts'
 import { monPeer } from '../../../tools/harness/simulated/simulated-peer.ts'
 import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
 
@@ -25,8 +25,7 @@ const started = (): SimulatedQuorum => {
 
 /** Copies the store, and runs `meanwhile` before each request. Returns the number of full osdmaps that were sent. */
 const copy = async (quorum: SimulatedQuorum, meanwhile: (request: number) => void) => {
-  const [vault, replica] = [quorum.client(0, monPeer(7)), new Replica()]
-  const commits: (readonly Op[])[] = []
+  const vault = quorum.client(0, monPeer(7))
   let [requests, fulls] = [0, 0]
   const link: Pick<PeerLink, 'ask'> = {
     ask: (raw, _ms, pick) => {
@@ -36,16 +35,9 @@ const copy = async (quorum: SimulatedQuorum, meanwhile: (request: number) => voi
       return Promise.resolve(E.right(pick(vault.all('MMonSync').at(-1)!)!))
     },
   }
-  const version = await readStore(link, undefined, {
-    entries: (ops) => {
-      fulls += ops.filter(({ prefix, key }) => prefix === 'osdmap' && key.startsWith('full_')).length
-      replica.applyOps(ops)
-    },
-    commit: (ops) => commits.push(ops),
-    nextNeeded: (position) => replica.nextNeeded(position),
+  const { replica } = await copyStore(link, (ops) => {
+    fulls += ops.filter(({ prefix, key }) => prefix === 'osdmap' && key.startsWith('full_')).length
   })
-  assert.notEqual(version, undefined)
-  for (const ops of commits) replica.applyOps(ops)
   return { replica, requests, fulls }
 }
 
@@ -63,6 +55,18 @@ describe("a vault's first copy", () => {
     const { replica, fulls } = await copy(quorum, () => undefined)
     assertComplete(quorum, replica)
     assert.ok(fulls < 30, `${fulls} full osdmaps`)
+  })
+
+  it('has the newest osdmap although a restore has left that without an incremental', async () => {
+    const quorum = started()
+    const { store, services } = quorum.mon(0).state
+    const { epoch } = services.osdmap.map
+    const lost = Array.from({ length: 15 }, (_, back) => erase('osdmap', `${epoch - back}`))
+    quorum.crash(0)
+    quorum.start(0, store.apply(transactionOf(lost)))
+    quorum.until(() => quorum.isQuorum(0))
+    const { replica } = await copy(quorum, () => undefined)
+    assert.ok(replica.store.has('osdmap', `full_${epoch}`))
   })
 
   it('is complete if the osdmaps are trimmed and extended at any time during it', async () => {

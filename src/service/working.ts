@@ -27,6 +27,8 @@ import { metadataOps } from './osdmap/encode.ts'
 import { SERVICES } from './registry.ts'
 
 export interface Working {
+  /** Whether it is the committed state. */
+  readonly isEmpty: boolean
   /** The services that differ from their committed state. */
   readonly services: Partial<ServiceStates>
   /** The services without `joining` that a client has changed. */
@@ -35,7 +37,7 @@ export interface Working {
   readonly isClosed: boolean
 }
 
-export const NOTHING_PREPARED: Working = { services: {}, taken: [], isClosed: false }
+export const NOTHING_PREPARED: Working = { isEmpty: true, services: {}, taken: [], isClosed: false }
 
 export interface OpenProposal {
   readonly pendings: ServicePendings
@@ -96,7 +98,7 @@ const workingStore = (base: StoreView, { pendings, working }: OpenProposal): Sto
 
 /** The context of a step of `service`, given that of the committed state. */
 const workingContext = (context: Context, open: OpenProposal, service: ServiceName): Context => {
-  if (open.working === NOTHING_PREPARED) return context
+  if (open.working.isEmpty) return context
   const { committed, store } = context
   const own = isExclusive(service) ? { [service]: committed[service] } : undefined
   return {
@@ -186,9 +188,9 @@ const joinStep = (
       return undefined
   const joined = { ...result, pendings: draft.pendings }
   if (changed.every(([name]) => name === 'logm')) return { result: joined, working }
-  const store = (
-    working === NOTHING_PREPARED ? context.store : workingStore(context.store, open)
-  ).withUnwritten(storeOps(step))
+  const store = (working.isEmpty ? context.store : workingStore(context.store, open)).withUnwritten(
+    storeOps(step),
+  )
   const options = [...(step.kv?.changes.keys() ?? [])].filter((key) => key.startsWith(CONFIG_PREFIX))
   if (options.length > 0) {
     const config = draft.services.config ?? context.committed.config
@@ -199,6 +201,7 @@ const joinStep = (
   }
   const taken = author === 'client' ? changed.map(([name]) => name).filter(isExclusive) : []
   const next = {
+    isEmpty: false,
     services: draft.services,
     taken: [...working.taken, ...taken],
     isClosed:
@@ -222,7 +225,7 @@ export const runStep = (
   run: (context: Context, pendings: ServicePendings, isCommitted: boolean) => UpdateResult | undefined,
 ): Step | 'NoRoom' | undefined => {
   if (!mayJoin(open, service, author)) return 'NoRoom'
-  const isCommitted = open.working === NOTHING_PREPARED
+  const isCommitted = open.working.isEmpty
   const pendings = freshPendings(open.pendings)
   const result = run(workingContext(context, open, service), pendings, isCommitted)
   if (result === undefined) return undefined

@@ -29,7 +29,7 @@ export const PROMISES: readonly MutantKind[] = [
       ),
       inFile('service/working.ts')(
         'ConflictIgnored',
-        'if (open.working === NOTHING_PREPARED) return context',
+        'if (open.working.isEmpty) return context',
         'if (open.dirty.size >= 0) return context',
       ),
     ],

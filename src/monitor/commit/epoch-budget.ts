@@ -15,7 +15,7 @@ import type { Request } from '../../service/contract.ts'
 import { TIMER_MARGIN_MS } from '../../service/timeout-tick.ts'
 import type { Op } from '../../store/transaction.ts'
 import type { Turn } from '../core/turn.ts'
-import { NO_EPOCH_STEPS, type Payer, PAYERS } from './epoch-accounts.ts'
+import { type Payer, PAYERS } from './epoch-accounts.ts'
 
 const SAVED_BYTES = 20 * 1024 * 1024
 const SAVED_EPOCHS_MIN = 10
@@ -37,7 +37,7 @@ export const countEpochStep = (turn: Turn<'commit'>, payer: Payer): void => {
 export const chargeEpoch = (turn: Turn<'commit'>, ops: readonly Op[]): void => {
   const { steadyMs } = turn
   const { config, services, epochSteps } = turn.state
-  if (epochSteps === NO_EPOCH_STEPS || !config.options.bool('monclave_limit_epochs')) return
+  if (epochSteps.client + epochSteps.osd === 0 || !config.options.bool('monclave_limit_epochs')) return
   const key = `full_${services.osdmap.map.epoch + 1}`
   const full = ops.find((op) => op.prefix === 'osdmap' && op.key === key)
   const fitting = Math.floor(SAVED_BYTES / (full?.type === 'put' ? full.value.length : 1))

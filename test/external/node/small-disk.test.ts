@@ -148,6 +148,8 @@ describe('a monitor with its own files on a small disk', function () {
     await running.start('a')
     await until('two files', () => list('recording').length === 2 && list('mon', 'trace').length === 2)
     fs.writeFileSync(at('recording', 'b.00000001.recording'), '')
+    // The first write makes RocksDB allocate its log, which must not happen while the disk is being filled.
+    await running.client.commandBytes('config-key set', { key: 'first', val: '1' })
     fillUntil(20)
     await untilHealth(running, /has removed 1 backup, 1 trace file, 1 recording file, 1 crash report to/)
     assert.deepEqual(

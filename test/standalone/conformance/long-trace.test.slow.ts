@@ -37,7 +37,7 @@ describe('check-traces', () => {
   before(() => {
     const traced = new TracedQuorum(1, FULL)
     traced.dieCopying(3)
-    traced.write(120)
+    traced.write(140)
     perNode = traced.lines()
     leader = expectDefined(perNode[0], 'the lines of the leader')
     assert.ok(leader.length > 1500, `${leader.length} lines are not several windows`)

@@ -59,6 +59,7 @@ export const REQUEST: Adapter = {
     for (const mon of RANKS.map((rank) => quorum.mon(rank)))
       mon.state = { ...mon.state, config: { ...mon.state.config, limits } }
     quorum.ask(0, { prefix: 'auth add', entity: 'client.x' })
+    const setupReplies = quorum.leader()?.state.replies.byId.size ?? 0
     const copies = new Map<number, readonly SimulatedClient[]>()
     const arrive = (request: number, rank: number): void => {
       const client = quorum.client(rank, adminPeer(1 + request))
@@ -90,7 +91,7 @@ export const REQUEST: Adapter = {
     if (!isEvicting)
       assert.equal(
         replies.byId.size,
-        copies.size * COMMANDS.length,
+        setupReplies + copies.size * COMMANDS.length,
         'KeepsContract: a reply without a commit',
       )
     for (const [first] of copies.values())

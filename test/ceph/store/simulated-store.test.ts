@@ -67,7 +67,8 @@ describe('real monitors on the disks of simulated ones', () => {
   it('have every acknowledged write after crashes, trims and store syncs', async () => {
     const world = worldOf('copy', 1)
     const run = await runWithFaults(
-      { ...world, simulation: { ...world.simulation, size: 3, firstStore } },
+      // The subscribers need an OSD's key, which this store lacks.
+      { ...world, hasSubscribers: false, simulation: { ...world.simulation, size: 3, firstStore } },
       15,
     )
     assert.ok(run.cluster.log.some((line) => line.includes('store sync finished')))

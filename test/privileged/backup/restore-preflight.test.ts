@@ -258,7 +258,7 @@ describe('monclave restore', () => {
     // The footer ends with the format version and a magic number of 8 bytes.
     bytes.writeUInt32LE(99, bytes.length - 12)
     fs.writeFileSync(table, bytes)
-    assert.match(restore(1, backup), /format_version: 99.*MONCLAVE_ROCKSDB=FILE/)
+    assert.match(restore(1, backup), /format_version:? 99.*MONCLAVE_ROCKSDB=FILE/)
   })
 
   it('refuses a copied data directory whose log is damaged, and dates it by its contents', async () => {

@@ -9,8 +9,8 @@ const ROUND = {
 }
 
 describe('the leader of three monitors', () => {
-  it('needs one round of Paxos for a write, and decodes each message and the value once', () => {
-    assert.deepEqual(costOf('write'), { ...ROUND, events: 5, decodes: 4, 'store reads': 6 })
+  it('needs one round of Paxos for a write, and decodes each message, the value and the remembered reply once', () => {
+    assert.deepEqual(costOf('write'), { ...ROUND, events: 5, decodes: 5, 'store reads': 6 })
   })
 
   it('serves a read from memory', () => {
@@ -26,7 +26,7 @@ describe('the leader of three monitors', () => {
   })
 
   it('needs one round for an osdmap epoch', () => {
-    assert.deepEqual(costOf('epoch'), { ...ROUND, events: 6, decodes: 8, 'store reads': 53 })
+    assert.deepEqual(costOf('epoch'), { ...ROUND, events: 6, decodes: 9, 'store reads': 53 })
   })
 
   it('sends each LEASE as a separate message under Ceph’s lease rule', () => {

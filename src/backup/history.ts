@@ -6,6 +6,8 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { expectDefined } from '../base/assert.ts'
+import { optionNamed } from '../config/option.ts'
+import { defaultValue } from '../config/option-value.ts'
 import { applyIncremental } from '../map/osd-map/apply.ts'
 import { osdMapBytes, osdMapChecksum, osdMapCrc, packedOsdMapOf } from '../map/osd-map/codec.ts'
 import { fullCrcOf, incrementalOf } from '../map/osd-map/incremental-codec.ts'
@@ -16,8 +18,8 @@ import { erase, type Op, put, putU64 } from '../store/transaction.ts'
 import type { StoreView } from '../store/view.ts'
 import type { PrintLine } from './errors.ts'
 
-/** The defaults of mon_min_osdmap_epochs and mon_osdmap_full_prune_interval. */
-const [UNPRUNED_EPOCHS, PRUNE_INTERVAL] = [500, 10]
+const UNPRUNED_EPOCHS = Number(defaultValue(optionNamed('mon_min_osdmap_epochs')))
+const PRUNE_INTERVAL = Number(defaultValue(optionNamed('mon_osdmap_full_prune_interval')))
 export const EPOCHS_PER_PROGRESS_LINE = 1000
 
 /** The osdmaps of one source: a store, a vault or an OSD. */

@@ -1,13 +1,13 @@
 /**
- * `make bench ARGS="--rows costs"`: what a monitor costs its disk, what a vault costs the network, and the start of the command line.
- * Each row has a new monitor.
+ * `make bench ARGS="--rows costs"`: what a monitor costs its disk, what a vault costs the network, how long a restore takes, and the
+ * start of the command line. Each row has new monitors.
  *
  *   [--only ours|real] [--rows REGEXP]
  */
 import { execFileSync, spawn } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
-import { readdirSync, readFileSync, statSync } from 'node:fs'
+import { readdirSync, readFileSync, rmSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -16,9 +16,12 @@ import * as E from 'fp-ts/lib/Either.js'
 import { queryAdminSocket } from '../../src/admin/client.ts'
 import { makeKey } from '../../src/backup/vault/vault.ts'
 import { type CommandArguments, connect } from '../../src/library/client.ts'
+import { awakeMs } from '../../src/node/os/clock.ts'
 import { wholeQuorum } from '../harness/real/mon-status.ts'
 import { type Implementation, type QuorumCluster, startQuorum } from '../harness/real/quorum-cluster.ts'
-import { type Cell, IMPLEMENTATIONS, pidOf, printComparison, type Row } from './report.ts'
+import { leaveFigures } from './figures.ts'
+import { DAEMON_SETTINGS, withDaemons } from './real-daemons.ts'
+import { type Cell, cpuMsOf, IMPLEMENTATIONS, pidOf, printComparison, type Row } from './report.ts'
 import { exitOnProblem, onlyProblem, rowsProblem } from './selection.ts'
 
 const PORT = 22_750
@@ -28,7 +31,9 @@ const TIMEOUT_MS = 120_000
 /** For RocksDB's compactions to end. */
 const SETTLE_MS = 3000
 const WEAR = { keys: 500, randomBytesPerKey: 45_000, linesUntilTrims: 800, lines: 1500 } as const
-const HISTORY = { osds: 2000, epochs: 200 } as const
+const HISTORY = { osds: 2000, copiedEpochs: 200, restoredEpochs: 10_000 } as const
+const QUIET = { daemons: { osd: 4, mgr: 2, mds: 2 }, warmUpSeconds: 180, seconds: 120 } as const
+const DAY_SECONDS = 86_400
 /** The first runs save compiled code. */
 const RUNS = { first: 4, measured: 10 } as const
 /** Source: proc_pid_stat(5), cutime and cstime, counted from the field after the name. */
@@ -79,29 +84,40 @@ const diskWear = async (cluster: QuorumCluster): Promise<Cell> => {
   return { text: megabytes(bytes), figure: bytes }
 }
 
-const copyToVault = async ({ directory, conf }: QuorumCluster): Promise<void> => {
+/** Runs a vault until it has written its base, and `meanwhile` has ended. */
+const copyToVault = async (
+  { directory, conf }: QuorumCluster,
+  meanwhile?: () => Promise<void>,
+): Promise<void> => {
   const recipient = await makeKey(join(directory, 'vault.key'))
   const args = ['--recipient', recipient, '--keyring', join(directory, 'keyring'), '--conf', conf]
   const vault = spawn(MONCLAVE, ['vault', 'run', join(directory, 'vault'), ...args], {
     stdio: ['ignore', 'pipe', 'inherit'],
-    timeout: TIMEOUT_MS,
   })
   const ended = once(vault, 'exit')
   try {
-    for await (const line of createInterface(vault.stdout)) if (line.includes('wrote the base')) return
-    throw new Error('the vault has ended without a base')
+    for await (const line of createInterface({
+      input: vault.stdout,
+      signal: AbortSignal.timeout(TIMEOUT_MS),
+    }))
+      if (line.includes('wrote the base')) return await meanwhile?.()
+    throw new Error('the vault has written no base')
   } finally {
     vault.kill('SIGKILL')
     await ended
   }
 }
 
-const firstCopy = async (cluster: QuorumCluster): Promise<Cell> => {
+const makeEpochs = async (cluster: QuorumCluster, count: number): Promise<void> => {
   await repeat(cluster, 1, 'osd setmaxosd', () => ({ newmax: HISTORY.osds }))
-  await repeat(cluster, HISTORY.epochs, 'osd blocklist', (i) => ({
-    blocklistop: 'add',
-    addr: `127.9.0.1:0/${i + 1}`,
+  await repeat(cluster, count, 'osd blocklist', (i) => ({
+    blocklistop: i % 2 === 0 ? 'add' : 'rm',
+    addr: '127.9.0.1:0/1',
   }))
+}
+
+const firstCopy = async (cluster: QuorumCluster): Promise<Cell> => {
+  await makeEpochs(cluster, HISTORY.copiedEpochs)
   await compact(cluster)
   const store = join(cluster.dataDirectory('a'), 'store.db')
   const tables = readdirSync(store).filter((name) => name.endsWith('.sst'))
@@ -111,6 +127,32 @@ const firstCopy = async (cluster: QuorumCluster): Promise<Cell> => {
   const bytes = ioOf(cluster, 'wchar') - before
   return { text: `${megabytes(bytes)} of ${megabytes(stored)}`, figure: bytes }
 }
+
+const restoreTime = async (cluster: QuorumCluster): Promise<Cell> => {
+  const { directory, conf } = cluster
+  await copyToVault(cluster, () => makeEpochs(cluster, HISTORY.restoredEpochs).then(() => sleep(SETTLE_MS)))
+  cluster.kill('a')
+  rmSync(cluster.dataDirectory('a'), { recursive: true })
+  const vault = [join(directory, 'vault'), '--key', join(directory, 'vault.key')]
+  const startedMs = awakeMs()
+  execFileSync(MONCLAVE, ['restore', '-c', conf, '-i', 'a', '--yes', '--accept-loss', ...vault])
+  const seconds = (awakeMs() - startedMs) / 1000
+  cluster.start('a')
+  // The first epoch and the last one that was made.
+  for (const epoch of [1, HISTORY.restoredEpochs]) cluster.ok(['osd', 'getmap', String(epoch)])
+  return { text: `${seconds.toFixed(1)} s`, figure: seconds }
+}
+
+const quietCosts = (cluster: QuorumCluster): Promise<Cell> =>
+  withDaemons(cluster, QUIET.daemons, { say: () => undefined, startedMs: awakeMs() }, async () => {
+    const cpuMs = (): number => cluster.names.reduce((sum, name) => sum + cpuMsOf(cluster, name), 0)
+    await sleep(1000 * QUIET.warmUpSeconds)
+    const before = { ms: cpuMs(), bytes: ioOf(cluster, 'write_bytes') }
+    await sleep(1000 * QUIET.seconds)
+    const msPerSecond = (cpuMs() - before.ms) / QUIET.seconds
+    const dayBytes = ((ioOf(cluster, 'write_bytes') - before.bytes) * DAY_SECONDS) / QUIET.seconds
+    return { text: `${msPerSecond.toFixed(0)} ms/s, ${(dayBytes / 1e9).toFixed(1)} GB`, figure: msPerSecond }
+  })
 
 const childrenCpuMs = (): number =>
   readFileSync('/proc/self/stat', 'utf8')
@@ -133,6 +175,8 @@ const statusCpu = ({ conf }: QuorumCluster, implementation: Implementation): Cel
 
 interface Cost extends Omit<Row, 'measure'> {
   readonly isOursOnly?: true
+  readonly monitors?: number
+  readonly settings?: readonly string[]
   readonly measure: (cluster: QuorumCluster, implementation: Implementation) => Cell | Promise<Cell>
 }
 
@@ -142,6 +186,20 @@ const COSTS: readonly Cost[] = [
     title: "bytes read by a vault's first copy, 200 epochs of 2,000 OSDs",
     isOursOnly: true,
     measure: firstCopy,
+  },
+  {
+    title: 'restore of 10,000 epochs of 2,000 OSDs from a vault',
+    target: '60 s',
+    isOursOnly: true,
+    settings: [...SETTINGS, 'mon debug block osdmap trim = true'],
+    measure: restoreTime,
+  },
+  {
+    title: "beside 8 quiet daemons: CPU time of 3 monitors, and the leader's writes in a day",
+    target: '50 ms/s',
+    monitors: 3,
+    settings: DAEMON_SETTINGS,
+    measure: quietCosts,
   },
   { title: "CPU time of `monclave ceph -s`, and of Ceph's client", target: '200 ms', measure: statusCpu },
 ]
@@ -159,9 +217,13 @@ exitOnProblem(
 
 const cellOf = async (cost: Cost, implementation: Implementation): Promise<Cell | undefined> => {
   if (cost.isOursOnly && implementation !== 'ours') return undefined
-  const cluster = startQuorum(PORT, [implementation], SETTINGS)
+  const cluster = startQuorum(
+    PORT,
+    Array.from({ length: cost.monitors ?? 1 }, () => implementation),
+    cost.settings ?? SETTINGS,
+  )
   try {
-    await wholeQuorum(cluster.adminSocket, ['a'], TIMEOUT_MS)
+    await wholeQuorum(cluster.adminSocket, cluster.names, TIMEOUT_MS)
     const cell = await cost.measure(cluster, implementation)
     process.stderr.write(`${implementation}: ${cost.title}: ${cell.text}\n`)
     return cell
@@ -174,4 +236,5 @@ const rows = COSTS.filter(({ title }) => new RegExp(options.rows).test(title))
 const columns = new Map<Implementation, readonly (Cell | undefined)[]>()
 for (const name of IMPLEMENTATIONS.filter((one) => (options.only ?? one) === one))
   columns.set(name, await Array.fromAsync(rows, (cost) => cellOf(cost, name)))
-printComparison('Costs', rows, columns)
+const table = printComparison('costs', rows, columns)
+if (options.only === undefined && options.rows === '') leaveFigures('costs', [table])

@@ -78,7 +78,10 @@ const measure = async (implementation: Implementation): Promise<readonly CpuTime
 
 const cellOf = (turns: readonly CpuTime[]): Cell => {
   const { ms, mappingMs } = medianBy(turns, (time) => time.ms)
-  return { text: `${ms.toFixed(0)} ms${mappingMs < 1 ? '' : ` (+ ${mappingMs.toFixed(0)} ms)`}`, figure: ms }
+  return {
+    text: `${ms.toFixed(0)} ms${mappingMs < 1 ? '' : ` (+ ${mappingMs.toFixed(0)} ms)`}`,
+    figure: ms + mappingMs,
+  }
 }
 
 try {

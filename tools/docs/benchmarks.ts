@@ -142,7 +142,7 @@ export const BENCHMARKS: readonly Benchmark[] = [
       'copies of one generated store, with 41,000 PGs, 8,000 upmaps, 5,000 entities, 20,000 config keys and 10,000 blocklist ' +
       'entries. Each operation runs once in each of five new processes, so Monclave also pays for compiling its code. In parentheses ' +
       'is the further time of the threads in which ceph-mon maps all PGs and checks all upmaps after an epoch. The last column ' +
-      "leaves that out, although Monclave's time includes its own check of the upmaps.",
+      "counts it, because Ceph's client waits for these threads.",
   },
   {
     name: 'lasting',

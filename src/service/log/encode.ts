@@ -3,8 +3,7 @@
  * its own key, and the oldest lines of a channel are erased when it has more than mon_log_max.
  *
  * Differs (output): In release 16 too, the summary of the cluster log is stored only at intervals. Ceph 16 writes it, about 18 kB, with
- *   every version. Its monitors read such a store; one that restarts appends
- *   the lines since the last summary to its log file again.
+ *   every version. Its monitors read such a store; one that restarts appends the lines since the last summary to its log file again.
  * Source: ceph src/mon/LogMonitor.cc LogMonitor::encode_pending, encode_full, should_stash_full.
  */
 import { fifoItems } from '../../base/fifo.ts'

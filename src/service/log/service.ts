@@ -35,7 +35,8 @@ const createInitial = (context: Context): LogPending =>
 const trimTo = ({ committed, options, store }: Context): bigint => {
   const oldest = committed.logm.lastCommitted - BigInt(options.int('mon_max_log_epochs'))
   const summarized = store.u64('logm', 'full_latest')
-  return oldest < 0n ? 0n : oldest < summarized ? oldest : summarized
+  if (oldest < 0n) return 0n
+  return oldest < summarized ? oldest : summarized
 }
 
 export const logService: PaxosService<'logm'> = {

@@ -36,7 +36,9 @@ export const PROOFS: Readonly<Record<string, { modules: readonly string[]; bugs:
   },
 }
 
-const withoutComments = (text: string): string => text.replace(/\(\*[^]*?\*\)|\\\*.*/g, ' ')
+/** Keeps the columns, because they delimit TLA+'s bulleted lists. */
+const withoutComments = (text: string): string =>
+  text.replace(/\(\*[^]*?\*\)|\\\*.*/g, (comment) => comment.replace(/./g, ' '))
 
 /** The modules of `spec/proof/` except TLC's models. */
 const proofModules = (): readonly string[] =>
@@ -78,10 +80,12 @@ export const findUnproved = (text: string): readonly string[] => {
   ]
 }
 
+const hashOf = (text: string): string =>
+  createHash('sha256').update(withoutComments(text).replace(/\s*\n/g, '\n')).digest('hex')
+
+/** A comment or an empty line changes no hash, so it needs no new run of the prover. */
 export const hashesOf = (sources: Sources): Readonly<Record<string, string>> =>
-  Object.fromEntries(
-    [...sources].map(([path, text]) => [path, createHash('sha256').update(text).digest('hex')]),
-  )
+  Object.fromEntries([...sources].map(([path, text]) => [path, hashOf(text)]))
 
 /** Finds a model of a specification among `sources` in which the bug `id` must violate a property that a theorem states. */
 export const findRefutingModel = (

@@ -91,7 +91,7 @@ docs: install ### generate the reference of the library's functions and types in
 	typedoc --tsconfig tools/build/tsconfig.types.json --out .cache/docs --readme docs/library.md --name Monclave \
 	  --excludePrivate --excludeExternals --disableSources --treatWarningsAsErrors --logLevel Warn \
 	  --intentionallyNotExported BucketBase --intentionallyNotExported SnapInterval \
-	  src/library/monclave.ts src/library/map.ts
+	  src/toolkit/library/monclave.ts src/toolkit/library/map.ts
 
 recording: build ### record the terminal sessions at the top of README.md
 	node tools/docs/recording/record.ts

@@ -1,6 +1,25 @@
 import eslint from '@eslint/js'
 import regexp from 'eslint-plugin-regexp'
+import { relative } from 'node:path'
 import tseslint from 'typescript-eslint'
+import { importedPath, specifierOf } from '#tools/build/import-path.ts'
+
+const importForm = {
+  meta: { fixable: 'code' },
+  create: (context) => ({
+    ':matches(ImportDeclaration, ImportExpression, ExportNamedDeclaration, ExportAllDeclaration) > Literal.source[value=/^[.#]/]':
+      (node) => {
+        const importer = relative(import.meta.dirname, context.filename)
+        const right = specifierOf(importer, importedPath(importer, node.value))
+        if (right !== node.value)
+          context.report({
+            node,
+            message: `Write this import as '${right}'.`,
+            fix: (fixer) => fixer.replaceText(node, `'${right}'`),
+          })
+      },
+  }),
+}
 
 const banned = (object, property, message) => ({ object, property, message })
 
@@ -40,7 +59,9 @@ export default tseslint.config(
   {
     languageOptions: { parserOptions: { projectService: true, tsconfigRootDir: import.meta.dirname } },
     linterOptions: { reportUnusedDisableDirectives: 'error' },
+    plugins: { monclave: { rules: { 'import-form': importForm } } },
     rules: {
+      'monclave/import-form': 'error',
       '@typescript-eslint/switch-exhaustiveness-check': [
         'error',
         { considerDefaultExhaustiveForUnions: true },
@@ -65,8 +86,8 @@ export default tseslint.config(
       'max-lines': ['error', { max: 400, skipBlankLines: false, skipComments: false }],
       'no-restricted-properties': [
         'error',
-        banned('Date', 'now', 'Use the time in the event; only src/node/ reads a clock.'),
-        banned('Math', 'random', 'Use the random bytes in the event; only src/node/ creates them.'),
+        banned('Date', 'now', 'Use the time in the event; only src/io/os/clock.ts reads a clock.'),
+        banned('Math', 'random', 'Use the random bytes in the event; only src/daemon/ creates them.'),
       ],
     },
   },
@@ -82,20 +103,20 @@ export default tseslint.config(
     },
   },
   {
-    files: ['src/{auth,base,codec,config,election,map,message,monitor,paxos,service}/**'],
+    files: ['src/{base,ceph,consensus,service,monitor}/**'],
     rules: { 'no-restricted-syntax': ['error', SPREAD, TIME_OF_DAY, MODULE_STATE] },
   },
   {
     // Ceph's leases end at a time of day, and backups and the trash outlast the process.
     files: [
-      'src/paxos/lease.ts',
+      'src/consensus/paxos/lease.ts',
       'src/{monitor/operator/backup,service/health}/backup.ts',
-      'src/{backup,node/backup}/**',
+      'src/{daemon,toolkit}/backup/**',
       'src/service/osdmap/pool/remove-pool.ts',
     ],
     rules: { 'no-restricted-syntax': ['error', SPREAD, MODULE_STATE] },
   },
-  { files: ['src/node/os/clock.ts'], rules: { 'no-restricted-properties': 'off' } },
+  { files: ['src/io/os/clock.ts'], rules: { 'no-restricted-properties': 'off' } },
   {
     files: ['test/**', 'tools/**', 'conformance/**'],
     ignores: ['conformance/{cli,ceph-log}/*'],

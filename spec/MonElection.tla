@@ -1,6 +1,6 @@
 ---------------------------- MODULE MonElection ----------------------------
 (***************************************************************************)
-(* Leader election between Ceph monitors, as src/election implements it.   *)
+(* Leader election between Ceph monitors, as in src/consensus/election.    *)
 (*                                                                         *)
 (* A monitor is identified by its rank. Each monitor has a score for every *)
 (* monitor. The best candidate that reaches a majority leads; if scores    *)

@@ -1,7 +1,7 @@
 ----------------------------- MODULE MonPaxos ------------------------------
 (***************************************************************************)
-(* Paxos between Ceph monitors, one value at a time, as src/paxos          *)
-(* implements it.                                                          *)
+(* Paxos between Ceph monitors, one value at a time, as implemented in     *)
+(* src/consensus/paxos.                                                    *)
 (*                                                                         *)
 (* A leader collects the values that an earlier quorum may have committed. *)
 (* Then it proposes a value, and commits it when every member of its       *)

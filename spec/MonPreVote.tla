@@ -1,7 +1,8 @@
 ----------------------------- MODULE MonPreVote -----------------------------
 (***************************************************************************)
-(* The pre-vote (src/pre-vote, src/monitor/detection): which monitors take *)
-(* part in elections while links or disks fail, and which may lead.        *)
+(* The pre-vote: which monitors take part in elections while links or      *)
+(* disks fail, and which may lead.                                         *)
+(* Code: src/consensus/pre-vote, src/monitor/detection.                    *)
 (* Each monitor that reaches a majority offers a plan, and each supports   *)
 (* the best offer that it hears. This specification is about liveness;     *)
 (* safety is that of MonElection.                                          *)
@@ -70,7 +71,7 @@ Partners(m) == IF IsLeader(m) THEN mon[m].quorum ELSE {mon[m].leader}
 With(value, F(_)) == CHOOSE result \in { F(v) : v \in {value} } : TRUE
 
 -----------------------------------------------------------------------------
-(* Plans: src/pre-vote *)
+(* Plans: src/consensus/pre-vote *)
 
 IsSamePlan(a, b) == a.members = b.members /\ a.barred = b.barred
 LeavesOut(plan, m) == plan.members # {} /\ m \notin plan.members

@@ -1,8 +1,8 @@
 --------------------------- MODULE TraceMonProcess --------------------------
 (***************************************************************************)
 (* Judges a trace of real monitors: their steps by TraceMonElection and    *)
-(* TraceMonPaxos, and what their processes then did (src/trace/effect.ts)  *)
-(* by the same steps.                                                      *)
+(* TraceMonPaxos, and what their processes then did by the same steps      *)
+(* (src/consensus/trace/effect.ts).                                        *)
 (*                                                                         *)
 (* The outputs of each step, as the specification computes them, are       *)
 (* appended to the monitor's queue `asked`. A Write must be the oldest     *)

@@ -2,7 +2,7 @@
  * One step of a Ceph monitor, in the form of a trace line. A log shows only some fields of a trace line, and some fields several
  * times, so the step keeps each logged value (a `Fact`) with its position in the log.
  */
-import type { TraceLine } from '../../src/trace/line.ts'
+import type { TraceLine } from '#consensus/trace/line.ts'
 import type { Entry, LinePosition } from './entry.ts'
 
 /**

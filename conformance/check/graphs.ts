@@ -4,8 +4,8 @@ import { join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
 import { ELECTION_MODELS, electionCode, electionGraph } from '../graph/election/graph.ts'
 import type { WorldBounds } from '../graph/election/world.ts'
-import { generateChartFiles, ROOT } from '../graph/generate/chart.ts'
 import { type Code, firstDifference } from '../graph/first-difference.ts'
+import { generateChartFiles, ROOT } from '../graph/generate/chart.ts'
 import { edgeCountOf, type TextGraph } from '../graph/graph.ts'
 import {
   LEASE_MODELS,
@@ -52,14 +52,14 @@ const compare = async <Model, World>(
 const electionCheck = (name: string, title: string, ...models: readonly WorldBounds[]): Check => ({
   name: `graph/election-${name}`,
   group,
-  title: `src/election: ${title}`,
+  title: `src/consensus/election: ${title}`,
   run: () => compare('MonElection', models, electionGraph, electionCode),
 })
 
 const paxosCheck = (name: string, title: string, ...models: readonly PaxosModel[]): Check => ({
   name: `graph/paxos-${name}`,
   group,
-  title: `src/paxos: ${title}`,
+  title: `src/consensus/paxos: ${title}`,
   run: () => compare('MonPaxos', models, paxosGraph, paxosCode),
 })
 
@@ -140,7 +140,7 @@ export const GRAPH_CHECKS: readonly Check[] = [
   {
     name: 'graph/recover',
     group,
-    title: 'src/monitor, src/backup: the verdict of recover',
+    title: 'src/monitor, src/toolkit/backup: the verdict of recover',
     run: () => compare('MonRecover', [{ maxCrashes: 0 }], recoverGraph, recoverCode),
   },
   {
@@ -153,7 +153,7 @@ export const GRAPH_CHECKS: readonly Check[] = [
   {
     name: 'graph/pre-vote',
     group,
-    title: 'src/pre-vote: broken links and hung disks',
+    title: 'src/consensus/pre-vote: broken links and hung disks',
     isAlsoTest: true,
     run: () => compare('MonPreVote', Object.values(PRE_VOTE_MODELS), preVoteGraph, preVoteCode),
   },

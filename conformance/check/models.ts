@@ -1,10 +1,10 @@
 /** The models of `make check`: small ones that must hold, and ones with a bug that TLC must find. `make spec` has all. */
 import * as E from 'fp-ts/lib/Either.js'
+import { expectDefined } from '#base/assert.ts'
 import { writeCounterexamplePage } from '../tlc/counterexample-page.ts'
 import { readManifest } from '../tlc/manifest.ts'
 import { findMismatches, tlcOptionsOf } from '../tlc/model-run.ts'
 import { runTlc } from '../tlc/tlc.ts'
-import { expectDefined } from '../../src/base/assert.ts'
 import type { Check, CheckResult, Group } from './contract.ts'
 
 /** Maps model names in spec/manifest.json to their titles in the result table. */

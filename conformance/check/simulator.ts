@@ -1,8 +1,8 @@
 /** The checks of `make check` that run the fault simulator, with fixed seeds. */
-import { runWithFaults } from '../../tools/sim/fault-run.ts'
-import { FIXED_RUNS } from '../../tools/sim/fixed-runs.ts'
-import { cellOf } from '../../tools/sim/sweep/cell.ts'
-import { outcomeOf, problemsOf } from '../../tools/sim/sweep/outcome.ts'
+import { runWithFaults } from '#tools/sim/fault-run.ts'
+import { FIXED_RUNS } from '#tools/sim/fixed-runs.ts'
+import { cellOf } from '#tools/sim/sweep/cell.ts'
+import { outcomeOf, problemsOf } from '#tools/sim/sweep/outcome.ts'
 import type { Check, CheckResult } from './contract.ts'
 
 const group = {

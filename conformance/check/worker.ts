@@ -1,5 +1,5 @@
 /** A child process of main.ts: it receives the index of a check in CHECKS, runs the check, and sends its result. */
-import { expectDefined } from '../../src/base/assert.ts'
+import { expectDefined } from '#base/assert.ts'
 import { CHECKS } from './checks.ts'
 import type { CheckResult } from './contract.ts'
 

@@ -4,9 +4,9 @@
  * The checker runs the production handlers and not TLC, so the build can include it.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { checkSteps, type LogVerdict, type RefusedStep } from '../ceph-log/model/check.ts'
 import { Converter } from '../ceph-log/convert.ts'
 import { parseMicroseconds, positionText } from '../ceph-log/entry.ts'
+import { checkSteps, type LogVerdict, type RefusedStep } from '../ceph-log/model/check.ts'
 import { combineSurveys, type LoggedQuorum } from '../ceph-log/survey.ts'
 import { EXIT, progressReporter } from './check-result.ts'
 import { catchReadError } from './read-lines.ts'

@@ -4,16 +4,15 @@
  */
 import { basename, resolve } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
-import { listTraceFiles } from '../../src/cli/monclave/read-trace.ts'
-import { inputsBeside } from '../../src/cli/monclave/write-report.ts'
-import { outputProblem } from '../../src/node/os/write-output.ts'
+import { outputProblem } from '#io/os/write-output.ts'
+import { listTraceFiles } from '#toolkit/cli/read-trace.ts'
+import { inputsBeside } from '#toolkit/cli/write-report.ts'
 import { tla2toolsJar } from '../tlc/fetch-tla2tools.ts'
 import { type Entry, isGap, isStep } from '../trace/entry.ts'
 import { judge } from '../trace/judge.ts'
 import type { Counts } from '../trace/translate.ts'
 import { CLOCK_ERROR_MS, countsText, countText, EXIT, progressReporter } from './check-result.ts'
 import { type Clock, msOf } from './clocks.ts'
-import { VerdictPage } from './verdict-page.ts'
 import { catchReadError } from './read-lines.ts'
 import { type Refusal, replayTraces } from './replay-traces.ts'
 import { RESTART, TraceReader } from './trace-reader.ts'
@@ -25,6 +24,7 @@ import {
   type Survey,
   surveyTraces,
 } from './trace-survey.ts'
+import { VerdictPage } from './verdict-page.ts'
 
 export interface TraceOptions {
   readonly tlc?: boolean

@@ -5,7 +5,7 @@
  * for these, and the peon's shows 512, the peon's clock is 498 to 502 ms ahead. If different rounds contradict each other, a clock has
  * drifted or was set, and the whole range counts as error.
  */
-import type { TracedTime } from '../../src/trace/effect.ts'
+import type { TracedTime } from '#consensus/trace/effect.ts'
 import type { EffectLine } from '../trace/effect/read.ts'
 import { Recent } from '../trace/entry.ts'
 

@@ -1,4 +1,4 @@
-/** The program of `bin/monclave`, which is built as one script; src/cli/monclave-main.ts runs it. */
+/** The program of `bin/monclave`, which is built as one script; src/toolkit/cli/monclave-main.ts runs it. */
 import { buildFullProgram } from './program.ts'
 
 export const main = (): Promise<unknown> =>

@@ -1,7 +1,7 @@
-/** The whole `monclave` program: the commands of src/cli, and those that check logs and traces against the specification. */
+/** The whole `monclave` program: the commands of src/daemon/start, and those that check logs and traces against the specification. */
 import { type Command, InvalidArgumentError } from 'commander'
 import * as E from 'fp-ts/lib/Either.js'
-import { monclave, writeError, write } from '../../src/cli/monclave/program.ts'
+import { monclave, writeError, write } from '#toolkit/cli/program.ts'
 import type { CheckOptions } from './check-logs.ts'
 import { CLOCK_ERROR_MS, EXIT } from './check-result.ts'
 import type { TraceOptions } from './check-traces.ts'

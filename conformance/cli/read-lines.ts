@@ -3,10 +3,10 @@ import { createReadStream } from 'node:fs'
 import { open } from 'node:fs/promises'
 import { pipeline } from 'node:stream'
 import { TextDecoder } from 'node:util'
-import { encodingOf } from '../../src/base/text.ts'
+import { encodingOf } from '#base/text.ts'
 import { createGunzip } from 'node:zlib'
 import * as E from 'fp-ts/lib/Either.js'
-import { describeSystemError } from '../../src/node/os/system-error.ts'
+import { describeSystemError } from '#io/os/system-error.ts'
 
 /** The maximum line length. The rest of a longer line is dropped, so that a file without newlines is not held in memory. */
 const LINE_CHARS_MAX = 16 * 1024 * 1024

@@ -2,13 +2,13 @@
  * `monclave check-traces` without TLC: replays the steps of a quorum through this build's handlers, and checks the rules of membership. The
  * files are streamed three times: for the election, to find the proposals that trim, and for Paxos.
  */
+import type { TraceLine } from '#consensus/trace/line.ts'
 import { electionAdapter, electionLines } from '../graph/election/adapter.ts'
-import { longWalk, type LongReport } from '../trace/long-walk.ts'
+import { paxosAdapter } from '../graph/paxos/adapter.ts'
 import { trimsOf, type Trims } from '../graph/paxos/trims.ts'
 import type { Trim } from '../graph/paxos/value.ts'
-import { paxosAdapter } from '../graph/paxos/adapter.ts'
-import type { TraceLine } from '../../src/trace/line.ts'
 import { isStep } from '../trace/entry.ts'
+import { longWalk, type LongReport } from '../trace/long-walk.ts'
 import { EXIT, progressReporter } from './check-result.ts'
 import type { MonitorSurvey } from './trace-survey.ts'
 

@@ -1,9 +1,9 @@
 /** Reads the files of one monitor as a stream of steps and effects, and marks where lines are missing. */
 import { existsSync, statSync } from 'node:fs'
 import * as E from 'fp-ts/lib/Either.js'
-import { rotationNumberOf } from '../../src/cli/monclave/read-trace.ts'
-import { effectsPathOf } from '../../src/trace/effect.ts'
-import { TraceLine } from '../../src/trace/line.ts'
+import { effectsPathOf } from '#consensus/trace/effect.ts'
+import { TraceLine } from '#consensus/trace/line.ts'
+import { rotationNumberOf } from '#toolkit/cli/read-trace.ts'
 import { interleave } from '../trace/effect/interleave.ts'
 import { EffectLine } from '../trace/effect/read.ts'
 import { type Entry, type Gap, isStep } from '../trace/entry.ts'

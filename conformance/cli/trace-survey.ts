@@ -1,5 +1,5 @@
 /** The first pass of `check-traces`: finds out which period the traces cover, what they lack, and how the clocks differ. */
-import type { TraceLine } from '../../src/trace/line.ts'
+import type { TraceLine } from '#consensus/trace/line.ts'
 import { type Entry, isGap, isStep } from '../trace/entry.ts'
 import { items } from '../trace/tla.ts'
 import { Clocks, msOf } from './clocks.ts'

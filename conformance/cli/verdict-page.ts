@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os'
 import { basename, join, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import * as E from 'fp-ts/lib/Either.js'
-import { writePage } from '../../src/cli/monclave/write-report.ts'
-import type { Check, Conclusion, Verdict } from '../../src/report/verdict.ts'
+import { writePage } from '#toolkit/cli/write-report.ts'
+import type { Check, Conclusion, Verdict } from '#toolkit/report/verdict.ts'
 import { type Entry, isStep } from '../trace/entry.ts'
 
 /** At least this many of each monitor, which is more than a window of TLC has. */

@@ -4,8 +4,8 @@ import { cp, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
-import type { TextGraph } from './graph.ts'
 import { SPEC } from '../tlc/manifest.ts'
+import type { TextGraph } from './graph.ts'
 
 const MODULE = /\.(tla|cfg)$/
 

@@ -4,9 +4,9 @@
  * The search is breadth first, and continues from only the first state of the code that has a given text. The code may have state that the
  * text lacks, such as a table that an election has failed to reset. Seeded random walks follow, which merge no states.
  */
-import { Random } from '../../tools/harness/random.ts'
+import { expectDefined } from '#base/assert.ts'
+import { Random } from '#tools/harness/random.ts'
 import { stepText, wrap } from '../tlc/steps.ts'
-import { expectDefined } from '../../src/base/assert.ts'
 import { ABSENT, changesBetween, differingNames, finestFieldsOf } from './fields.ts'
 import type { TextGraph } from './graph.ts'
 import { placesOf, type Specification } from './places.ts'

@@ -3,7 +3,7 @@
  *
  * Nodes are compared by their canonical text, edges by action and both ends. Nothing is sampled.
  */
-import { expectDefined } from '../../src/base/assert.ts'
+import { expectDefined } from '#base/assert.ts'
 import type { StateGraph } from '../tlc/dot.ts'
 
 /** The text of each node → its outgoing edges. An edge is the action, a tab, and the text of the target node. */

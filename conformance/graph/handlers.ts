@@ -1,15 +1,15 @@
 /** Runs a monitor's production handlers and their tasks outside `step`, for models that supply the failure detector and the election. */
 import * as E from 'fp-ts/lib/Either.js'
-import { invariant } from '../../src/base/assert.ts'
-import { decodeMessage, encodeMessage, type Message } from '../../src/message/message.ts'
-import type { MonitorEffect } from '../../src/monitor/core/effect.ts'
-import type { Stamp } from '../../src/monitor/core/event.ts'
-import type { MonitorState, Owner } from '../../src/monitor/core/state.ts'
-import type { Task } from '../../src/monitor/core/task.ts'
-import { Turn } from '../../src/monitor/core/turn.ts'
-import { handleEvent, runTask } from '../../src/monitor/step.ts'
-import type { UnstampedEvent } from '../../src/node/event-queue.ts'
-import { stampAt } from '../../tools/harness/simulated/stamp.ts'
+import { invariant } from '#base/assert.ts'
+import { decodeMessage, encodeMessage, type Message } from '#ceph/message/message.ts'
+import type { UnstampedEvent } from '#daemon/event-queue.ts'
+import type { MonitorEffect } from '#monitor/core/effect.ts'
+import type { Stamp } from '#monitor/core/event.ts'
+import type { MonitorState, Owner } from '#monitor/core/state.ts'
+import type { Task } from '#monitor/core/task.ts'
+import { Turn } from '#monitor/core/turn.ts'
+import { handleEvent, runTask } from '#monitor/step.ts'
+import { stampAt } from '#tools/harness/simulated/stamp.ts'
 
 /** No handler formats a log line. */
 export const STAMP: Stamp = { ...stampAt(Date.UTC(2027, 0)), logLevelMax: -1 }

@@ -4,7 +4,7 @@
  */
 import { hash } from 'node:crypto'
 import * as E from 'fp-ts/lib/Either.js'
-import { expectDefined } from '../../src/base/assert.ts'
+import { expectDefined } from '#base/assert.ts'
 import { readStateGraph, type StateGraph } from '../tlc/dot.ts'
 import { stateChanges } from '../tlc/steps.ts'
 import { formatState } from '../tlc/tla-value.ts'

@@ -7,15 +7,15 @@ const ROOT = join(import.meta.dirname, '../..')
 
 /** For each specification that is compared with the code: where the actions are that no `Source:` comment names. */
 export const MAIN_FILES = {
-  MonElection: ['src/election/handler.ts', 'src/election/guard.ts'],
-  MonPaxos: ['src/paxos/term.ts', 'src/paxos/step.ts'],
-  MonPreVote: ['src/pre-vote/plan.ts', 'src/pre-vote/machine.ts'],
+  MonElection: ['src/consensus/election/handler.ts', 'src/consensus/election/guard.ts'],
+  MonPaxos: ['src/consensus/paxos/term.ts', 'src/consensus/paxos/step.ts'],
+  MonPreVote: ['src/consensus/pre-vote/plan.ts', 'src/consensus/pre-vote/machine.ts'],
   MonLease: ['src/monitor/lease/lease.ts'],
   MonRead: ['src/monitor/lease/confirm.ts'],
   MonMembership: ['src/monitor/quorum/admission/'],
   MonSync: ['src/monitor/commit/sync/requester.ts', 'src/monitor/commit/sync/provider.ts'],
   MonRequest: ['src/monitor/client/request/once.ts', 'src/monitor/client/request/forward.ts'],
-  MonRecover: ['src/backup/recover/verdict.ts'],
+  MonRecover: ['src/toolkit/backup/recover/verdict.ts'],
   MonNvmeof: ['src/service/nvmeofgw/'],
 } as const
 

@@ -4,7 +4,7 @@
  */
 import { createReadStream } from 'node:fs'
 import { createInterface } from 'node:readline'
-import { invariant, expectDefined } from '../../src/base/assert.ts'
+import { invariant, expectDefined } from '#base/assert.ts'
 import { parseState, type TlaState } from './tla-value.ts'
 
 /** A directed graph whose nodes are numbered from 0 in the order in which TLC found them. */

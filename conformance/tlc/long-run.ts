@@ -19,8 +19,8 @@ import { tla2toolsJar } from './fetch-tla2tools.ts'
 import { type Model, readManifest, SPEC } from './manifest.ts'
 import { modelHash } from './model-hash.ts'
 import { findMismatches } from './model-run.ts'
-import { parseTlcOutput } from './tlc-output.ts'
 import { overrideConfig, tlcArguments } from './tlc.ts'
+import { parseTlcOutput } from './tlc-output.ts'
 
 /** The models to check if none is specified. Neither has been run to completion. */
 const DEFAULT_MODELS = ['MonSync-widest', 'MonQuorum-wide']

@@ -9,7 +9,7 @@
  *   record   = "[" name "|->" value { "," name "|->" value } "]"
  *   function = "(" value ":>" value { "@@" value ":>" value } ")"
  */
-import { invariant, expectDefined } from '../../src/base/assert.ts'
+import { invariant, expectDefined } from '#base/assert.ts'
 
 export type TlaValue =
   | { readonly _tag: 'Int'; readonly value: number }

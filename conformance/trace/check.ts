@@ -1,11 +1,11 @@
 /**
  * Checks that corrupted copies of a trace are rejected, and sums up the results of many traces.
  */
+import { expectDefined } from '#base/assert.ts'
+import type { TraceLine } from '#consensus/trace/line.ts'
+import { Random } from '#tools/harness/random.ts'
 import { corrupt, CORRUPTION_KINDS, type CorruptionKind } from './corrupt.ts'
-import { expectDefined } from '../../src/base/assert.ts'
 import { whyStillValid } from './still-valid.ts'
-import { Random } from '../../tools/harness/random.ts'
-import type { TraceLine } from '../../src/trace/line.ts'
 import { walk, type Adapter, type WalkReport } from './walk.ts'
 
 /** The result of checking corrupted copies. */

@@ -1,6 +1,6 @@
 /**
  * A real quorum that writes traces: three processes that use sockets and keep their stores on disk. The cluster is made by
- * src/launch/, because tools/harness/real/quorum-cluster.ts needs Ceph's programs and `make check` must run without them.
+ * src/toolkit/launch/, because tools/harness/real/quorum-cluster.ts needs Ceph's programs and `make check` must run without them.
  */
 import { execFile, spawn, type ChildProcess } from 'node:child_process'
 import { once } from 'node:events'
@@ -11,14 +11,14 @@ import { basename, join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { promisify } from 'node:util'
 import * as E from 'fp-ts/lib/Either.js'
-import { expectDefined } from '../../src/base/assert.ts'
-import { mkfsOptions, type LocalCluster, type LocalMonitor } from '../../src/launch/local-cluster.ts'
-import { cephCommand } from '../../src/client/ceph-command.ts'
-import { stopProcess } from '../../src/launch/process/child-process.ts'
-import { portProblem, isIntactMember, queryMonitorStatus } from '../../src/launch/process/monitor-process.ts'
-import { listenAt } from '../../src/net/early-port.ts'
-import { effectsPathOf } from '../../src/trace/effect.ts'
-import { lastLines } from '../../tools/harness/real/process-end.ts'
+import { expectDefined } from '#base/assert.ts'
+import { effectsPathOf } from '#consensus/trace/effect.ts'
+import { listenAt } from '#io/net/early-port.ts'
+import { cephCommand } from '#toolkit/client/ceph-command.ts'
+import { mkfsOptions, type LocalCluster, type LocalMonitor } from '#toolkit/launch/local-cluster.ts'
+import { stopProcess } from '#toolkit/launch/process/child-process.ts'
+import { portProblem, isIntactMember, queryMonitorStatus } from '#toolkit/launch/process/monitor-process.ts'
+import { lastLines } from '#tools/harness/real/process-end.ts'
 
 const execFileAsync = promisify(execFile)
 

@@ -3,9 +3,9 @@
  *
  * Lines are renumbered after the corruption, so that only the model can detect it.
  */
-import { expectDefined } from '../../src/base/assert.ts'
-import type { Random } from '../../tools/harness/random.ts'
-import type { TraceLine } from '../../src/trace/line.ts'
+import { expectDefined } from '#base/assert.ts'
+import type { TraceLine } from '#consensus/trace/line.ts'
+import type { Random } from '#tools/harness/random.ts'
 
 export type CorruptionKind = 'drop' | 'duplicate' | 'swap' | 'alter' | 'forge'
 

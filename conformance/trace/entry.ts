@@ -1,5 +1,5 @@
 /** What TLC judges: the steps and effects of a monitor in their order, with a mark wherever some are missing. */
-import type { TraceLine } from '../../src/trace/line.ts'
+import type { TraceLine } from '#consensus/trace/line.ts'
 import type { EffectLine } from './effect/read.ts'
 
 /** A checkpoint or the start of a process follows. With `ofEffects`, the steps go on, and only their effects are missing. */

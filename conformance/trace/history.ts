@@ -1,6 +1,6 @@
 /** What the entries so far have shown of the cluster, as far as their order and their translation for TLC depend on it. */
-import type { TraceLine } from '../../src/trace/line.ts'
-import { indexesByRank, UNTRACED } from '../../src/trace/ranks.ts'
+import type { TraceLine } from '#consensus/trace/line.ts'
+import { indexesByRank, UNTRACED } from '#consensus/trace/ranks.ts'
 import { Recent } from './entry.ts'
 import { type Tla, tlaValues } from './tla.ts'
 

@@ -4,7 +4,7 @@
  * Each window ends with a sentinel line that stops `walk`. Otherwise `walk` would treat the end of a window as the end of the trace,
  * and would assume lost messages in order to continue with the other monitors.
  */
-import type { TraceLine } from '../../src/trace/line.ts'
+import type { TraceLine } from '#consensus/trace/line.ts'
 import { walk, type Adapter, type LineResult, type WalkReport } from './walk.ts'
 
 /** A monitor's lines, in chunks of any size. */

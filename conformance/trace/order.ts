@@ -6,7 +6,7 @@
  * When all monitors wait, a cause is in no trace. If it may be in a gap, the earliest such entry is taken with its cause assumed: for
  * example, the leader's HandleAccept from a peon whose trace begins later. Otherwise the earliest entry is taken, and TLC refuses it.
  */
-import { expectDefined } from '../../src/base/assert.ts'
+import { expectDefined } from '#base/assert.ts'
 import type { Entry, Streams, Wait } from './entry.ts'
 import { Translator, type Window } from './translate.ts'
 

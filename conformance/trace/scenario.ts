@@ -12,8 +12,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import * as E from 'fp-ts/lib/Either.js'
-import { expectDefined } from '../../src/base/assert.ts'
-import { createCluster, type LocalMonitor, portsOf } from '../../src/launch/local-cluster.ts'
+import { expectDefined } from '#base/assert.ts'
+import { createCluster, type LocalMonitor, portsOf } from '#toolkit/launch/local-cluster.ts'
 import { freePort, Quorum, type RealRun, SLOW_SYNC, tracePathOf } from './cluster.ts'
 
 const SIZE = 3

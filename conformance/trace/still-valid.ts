@@ -1,8 +1,8 @@
 /**
  * Recognizes corrupted copies that are still valid traces. The checker is right to accept them, and the summary gives the reason.
  */
+import type { TraceLine } from '#consensus/trace/line.ts'
 import type { Corruption } from './corrupt.ts'
-import type { TraceLine } from '../../src/trace/line.ts'
 
 const jsonText = (value: unknown): string => JSON.stringify(value)
 

@@ -6,9 +6,9 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { dirname, join, resolve } from 'node:path'
 import { promisify } from 'node:util'
-import { TRACE_SUFFIX } from '../../src/trace/effect.ts'
-import { VERDICT_FILE, type Check, type Conclusion, type Verdict } from '../../src/report/verdict.ts'
-import type { TraceLine } from '../../src/trace/line.ts'
+import { TRACE_SUFFIX } from '#consensus/trace/effect.ts'
+import type { TraceLine } from '#consensus/trace/line.ts'
+import { VERDICT_FILE, type Check, type Conclusion, type Verdict } from '#toolkit/report/verdict.ts'
 import type { WalkReport } from './walk.ts'
 
 /** The traces of one run, and the results of their checks. */

@@ -10,9 +10,9 @@
  * Verdicts: `conforms`; `violates`, with the lines accepted so far and what each monitor could have done instead; `outOfModel`,
  * when the trace has a step that the model does not cover. `outOfModel` never counts as a pass.
  */
-import { expectDefined } from '../../src/base/assert.ts'
-import type { Successor } from '../../src/report/page-data.ts'
-import type { TraceLine } from '../../src/trace/line.ts'
+import { expectDefined } from '#base/assert.ts'
+import type { TraceLine } from '#consensus/trace/line.ts'
+import type { Successor } from '#toolkit/report/page-data.ts'
 
 /** The result of applying a line to a world: the worlds to which the line leads, or why the line is impossible. */
 export type LineResult<World> =

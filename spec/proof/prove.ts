@@ -12,9 +12,9 @@ import { availableParallelism } from 'node:os'
 import { basename, join } from 'node:path'
 import { parseArgs } from 'node:util'
 import * as E from 'fp-ts/lib/Either.js'
-import { readManifest } from '../../conformance/tlc/manifest.ts'
-import { findMismatches, tlcOptionsOf } from '../../conformance/tlc/model-run.ts'
-import { runTlc } from '../../conformance/tlc/tlc.ts'
+import { readManifest } from '#conformance/tlc/manifest.ts'
+import { findMismatches, tlcOptionsOf } from '#conformance/tlc/model-run.ts'
+import { runTlc } from '#conformance/tlc/tlc.ts'
 import { writeAcceptance } from './accepted.ts'
 import {
   hashesOf,

@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto'
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
-import type { Model } from '../../conformance/tlc/manifest.ts'
+import type { Model } from '#conformance/tlc/manifest.ts'
 
 /** The source text of each module, by its path relative to `spec/`. */
 export type Sources = ReadonlyMap<string, string>

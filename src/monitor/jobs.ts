@@ -5,9 +5,9 @@
  * time slices that need not be recorded for a replay.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import type { ReadOf } from '../base/work.ts'
-import type { StoreWork } from '../store/long-range.ts'
-import type { StoreView } from '../store/view.ts'
+import type { ReadOf } from '#base/work.ts'
+import type { StoreWork } from '#ceph/store/long-range.ts'
+import type { StoreView } from '#ceph/store/view.ts'
 import type { MonitorEffect } from './core/effect.ts'
 import type { JobOutcome, MonitorEvent, Stamp } from './core/event.ts'
 import type { Runnable } from './core/run-queue.ts'

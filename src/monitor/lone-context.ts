@@ -1,8 +1,8 @@
 /** For programs that drive services without a monitor: the context of a leader that has no peers, no sessions and an empty store. */
-import type { Options } from '../config/options.ts'
-import { EMPTY_MON_MAP } from '../map/mon-map/mon-map.ts'
-import type { Context } from '../service/contract.ts'
-import { StoreView } from '../store/view.ts'
+import type { Options } from '#ceph/config/options.ts'
+import { EMPTY_MON_MAP } from '#ceph/map/mon-map/mon-map.ts'
+import { StoreView } from '#ceph/store/view.ts'
+import type { Context } from '#service/contract.ts'
 import { contextOf } from './core/context.ts'
 import { Turn } from './core/turn.ts'
 import { initialMonitor } from './start.ts'

@@ -5,7 +5,7 @@
 # election votes again in that election, even for a worse candidate, which never happens in other epochs.
 #
 # Model: MonElection-mutant-FirstEpochNotStored
-# Monclave: src/election/handler.ts
+# Monclave: src/consensus/election/handler.ts
 # Seen in: 16 18 20
 source "$(dirname "$0")/cluster.bash"
 

@@ -5,7 +5,7 @@
 # from an earlier leader. The write is idempotent, so the stores are equivalent; but Paxos has chosen two values for one version.
 #
 # Model: MonPaxos-mutant-FirstValueTwice
-# Monclave: src/paxos/begin.ts
+# Monclave: src/consensus/paxos/begin.ts
 # Seen in: 16 18 20
 source "$(dirname "$0")/cluster.bash"
 

@@ -4,7 +4,7 @@
 # When the command swaps the OSDs of two hosts, the hosts' CRUSH weights are updated, but their weights in the balancer's weight
 # set keep the old values until some weight is changed. Data placement uses the weight set.
 #
-# Monclave: src/map/crush/swap.ts
+# Monclave: src/ceph/map/crush/swap.ts
 # Seen in: 16 18 20
 source "$(dirname "$0")/cluster.bash"
 

@@ -1,8 +1,8 @@
 /** The gateways of two-gateways-write.sh. */
-import { LiveGroup } from '../../tools/differential/gateway/live-group.ts'
-import { systemPrograms } from '../../tools/harness/real/ceph-release.ts'
-import { monmapMaker, startQuorum } from '../../tools/harness/real/quorum-cluster.ts'
-import { gatewayClient } from '../../tools/harness/service/gateways.ts'
+import { LiveGroup } from '#tools/differential/gateway/live-group.ts'
+import { systemPrograms } from '#tools/harness/real/ceph-release.ts'
+import { monmapMaker, startQuorum } from '#tools/harness/real/quorum-cluster.ts'
+import { gatewayClient } from '#tools/harness/service/gateways.ts'
 
 const cluster = startQuorum(
   Number(process.argv[2]),

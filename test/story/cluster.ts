@@ -3,25 +3,25 @@
  *
  * Simpler than a real cluster in three things: a write is on disk at once, monitors do not probe (a story's `elect` says
  * that they have found each other), and time passes only when the story says so. The other two Paxos
- * clusters in memory, test/standalone/paxos/cluster.ts and conformance/graph/paxos/world.ts, lose writes in a crash but run no elections.
+ * clusters in memory, test/standalone/consensus/paxos/cluster.ts and conformance/graph/paxos/world.ts, lose writes in a crash but run no elections.
  */
+import { invariant, expectDefined } from '#base/assert.ts'
+import { epoch, rank, type Rank } from '#base/brand.ts'
+import { putU64, transactionOf, type Op } from '#ceph/store/transaction.ts'
+import { StoreView } from '#ceph/store/view.ts'
 import {
   messageEvent as electionMessageEvent,
   outgoingItemsOf,
   type ElectionMessage,
-} from '../../conformance/graph/election/world.ts'
-import { invariant, expectDefined } from '../../src/base/assert.ts'
-import { epoch, rank, type Rank } from '../../src/base/brand.ts'
-import type { ElectionEvent } from '../../src/election/event.ts'
-import { equalScores, type Scores } from '../../src/election/scores.ts'
-import type { ElectionState } from '../../src/election/state.ts'
-import { downElection, electionStep } from '../../src/election/step.ts'
-import { messageEvent, timerEvent, type PaxosEvent, type PaxosTimer } from '../../src/paxos/event.ts'
-import type { PaxosMessage } from '../../src/paxos/message.ts'
-import { loadPaxos, PAXOS_OPTIONS, paxosLog, type PaxosState } from '../../src/paxos/state.ts'
-import { stepPaxos } from '../../src/paxos/step.ts'
-import { putU64, transactionOf, type Op } from '../../src/store/transaction.ts'
-import { StoreView } from '../../src/store/view.ts'
+} from '#conformance/graph/election/world.ts'
+import type { ElectionEvent } from '#consensus/election/event.ts'
+import { equalScores, type Scores } from '#consensus/election/scores.ts'
+import type { ElectionState } from '#consensus/election/state.ts'
+import { downElection, electionStep } from '#consensus/election/step.ts'
+import { messageEvent, timerEvent, type PaxosEvent, type PaxosTimer } from '#consensus/paxos/event.ts'
+import type { PaxosMessage } from '#consensus/paxos/message.ts'
+import { loadPaxos, PAXOS_OPTIONS, paxosLog, type PaxosState } from '#consensus/paxos/state.ts'
+import { stepPaxos } from '#consensus/paxos/step.ts'
 import { changeText, messageText } from './text.ts'
 
 export interface Monitor {

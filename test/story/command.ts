@@ -1,7 +1,7 @@
 /** The commands of a story; README.md beside this file explains them. */
-import { invariant, expectDefined } from '../../src/base/assert.ts'
-import { isProposable } from '../../src/paxos/readable.ts'
-import { value } from '../standalone/paxos/fixture.ts'
+import { invariant, expectDefined } from '#base/assert.ts'
+import { isProposable } from '#consensus/paxos/readable.ts'
+import { value } from '../standalone/consensus/paxos/fixture.ts'
 import type { Monitor, Sent, StoryCluster } from './cluster.ts'
 import { operationOf, statusText } from './text.ts'
 

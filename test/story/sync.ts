@@ -1,15 +1,15 @@
 /** The commands of a story about a store sync. It runs in the world that is compared with spec/MonSync.tla. */
-import { SYNC_MODELS } from '../../conformance/graph/sync/graph.ts'
+import { expectDefined } from '#base/assert.ts'
+import { SYNC_OP } from '#ceph/message/mon-sync.ts'
+import { SYNC_MODELS } from '#conformance/graph/sync/graph.ts'
 import {
   firstOf,
   initialSyncWorld,
   type Reply,
   syncSuccessors,
   type SyncWorld,
-} from '../../conformance/graph/sync/world.ts'
-import { expectDefined } from '../../src/base/assert.ts'
-import { SYNC_OP } from '../../src/message/mon-sync.ts'
-import { isSyncIncomplete } from '../../src/monitor/commit/sync/drop.ts'
+} from '#conformance/graph/sync/world.ts'
+import { isSyncIncomplete } from '#monitor/commit/sync/drop.ts'
 
 const replyText = (m: Reply): string =>
   m._tag === 'MMonProbe'

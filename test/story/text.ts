@@ -1,10 +1,10 @@
 /** How a story shows monitors and messages: the fields of their states, by the names that the code has for them. */
-import { msOfUtime } from '../../src/codec/type/utime.ts'
-import { PAXOS_OP } from '../../src/message/mon-paxos.ts'
-import type { PaxosMessage } from '../../src/paxos/message.ts'
-import { isReadable } from '../../src/paxos/readable.ts'
-import { PAXOS_PREFIX } from '../../src/paxos/state.ts'
-import { acceptedTransaction } from '../../src/paxos/value.ts'
+import { msOfUtime } from '#ceph/codec/type/utime.ts'
+import { PAXOS_OP } from '#ceph/message/mon-paxos.ts'
+import type { PaxosMessage } from '#consensus/paxos/message.ts'
+import { isReadable } from '#consensus/paxos/readable.ts'
+import { PAXOS_PREFIX } from '#consensus/paxos/state.ts'
+import { acceptedTransaction } from '#consensus/paxos/value.ts'
 import type { Monitor, Sent, StoryCluster } from './cluster.ts'
 
 /** The text from which `propose` made the value. */

@@ -6,7 +6,7 @@
  *   node tools/bench/cluster.ts [--only ours|real] [--osds 3] [--managers 2] [--metadata-servers 2]
  */
 import { parseArgs } from 'node:util'
-import { awakeMs } from '../../src/node/os/clock.ts'
+import { awakeMs } from '#io/os/clock.ts'
 import { type Implementation, startQuorum } from '../harness/real/quorum-cluster.ts'
 import { DAEMON_SETTINGS, withDaemons } from './real-daemons.ts'
 import { IMPLEMENTATIONS, printTable, TITLES } from './report.ts'

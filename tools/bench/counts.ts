@@ -5,13 +5,13 @@
 import { spawnSync } from 'node:child_process'
 import { readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
+import { median } from '../harness/median.ts'
 import {
   type Implementation,
   type QuorumCluster,
   startQuorum,
   waitForQuorum,
 } from '../harness/real/quorum-cluster.ts'
-import { median } from '../harness/median.ts'
 import { costOf } from '../harness/simulated/cost.ts'
 import { PUBLISHED_TURNS_MIN } from './contender.ts'
 import type { Table } from './figures.ts'

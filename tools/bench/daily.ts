@@ -6,10 +6,10 @@
  */
 import { cpSync, rmSync } from 'node:fs'
 import { parseArgs } from 'node:util'
-import { connect } from '../../src/library/client.ts'
+import { connect } from '#toolkit/library/client.ts'
+import { medianBy } from '../harness/median.ts'
 import { wholeQuorum } from '../harness/real/mon-status.ts'
 import type { Implementation } from '../harness/real/quorum-cluster.ts'
-import { medianBy } from '../harness/median.ts'
 import { PUBLISHED_TURNS_MIN, takeTurns } from './contender.ts'
 import { type CpuTime, cpuWhenQuiet } from './daily/cpu-time.ts'
 import { OPERATIONS } from './daily/operations.ts'

@@ -3,8 +3,8 @@
  * have exited. The first cluster of a program needs new processes or threads; each later one reuses those of the one
  * before.
  */
-import { awakeMs } from '../../src/node/os/clock.ts'
-import { startCluster } from '../../src/library/monclave.ts'
+import { awakeMs } from '#io/os/clock.ts'
+import { startCluster } from '#toolkit/library/monclave.ts'
 import { median } from '../harness/median.ts'
 
 const ROUNDS = 7

@@ -13,8 +13,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { parseArgs } from 'node:util'
-import { startBrowser } from '../harness/real/browser.ts'
 import { writeLongTrace } from '../harness/long-trace.ts'
+import { startBrowser } from '../harness/real/browser.ts'
 
 const MONCLAVE = join(import.meta.dirname, '..', '..', 'bin', 'monclave')
 

@@ -1,10 +1,10 @@
 /** Starts Ceph's own daemons beside a quorum of the benchmarks, with the code of the launcher. */
 import * as E from 'fp-ts/lib/Either.js'
-import { findPrograms } from '../../src/launch/ceph/ceph-programs.ts'
-import { bringUpDaemons } from '../../src/launch/daemon/bring-up.ts'
-import { plannedDaemons } from '../../src/launch/daemon/local-daemons.ts'
-import { ProcessGroup } from '../../src/launch/process/process-group.ts'
-import { awakeMs } from '../../src/node/os/clock.ts'
+import { awakeMs } from '#io/os/clock.ts'
+import { findPrograms } from '#toolkit/launch/ceph/ceph-programs.ts'
+import { bringUpDaemons } from '#toolkit/launch/daemon/bring-up.ts'
+import { plannedDaemons } from '#toolkit/launch/daemon/local-daemons.ts'
+import { ProcessGroup } from '#toolkit/launch/process/process-group.ts'
 import { type QuorumCluster, waitForQuorum } from '../harness/real/quorum-cluster.ts'
 
 /** The lines of ceph.conf that these daemons need. */

@@ -1,5 +1,5 @@
 /** Combines several runs of a measurement into one result. On a busy machine, single times differ by a quarter. */
-import { expectDefined } from '../../src/base/assert.ts'
+import { expectDefined } from '#base/assert.ts'
 import { medianBy } from '../harness/median.ts'
 import type { Outcome } from './endure.ts'
 import type { Cell } from './report.ts'

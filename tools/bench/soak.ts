@@ -19,9 +19,9 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { parseArgs, promisify } from 'node:util'
 import * as E from 'fp-ts/lib/Either.js'
 import * as t from 'io-ts'
-import { queryAdminSocket } from '../../src/admin/client.ts'
-import { expectDefined } from '../../src/base/assert.ts'
-import { DiskMeter } from '../../src/node/os/disk-usage.ts'
+import { expectDefined } from '#base/assert.ts'
+import { queryAdminSocket } from '#io/admin/client.ts'
+import { DiskMeter } from '#io/os/disk-usage.ts'
 import { monStatus } from '../harness/real/mon-status.ts'
 import {
   type Implementation,

@@ -1,9 +1,10 @@
 /** The messages that the daemons and clients of `make bench ARGS="--rows steps"` send. */
-import { ENTITY_TYPE } from '../../src/codec/type/entity-name.ts'
-import { CLOG } from '../../src/codec/type/log-entry.ts'
-import { utimeOfMs } from '../../src/codec/type/utime.ts'
-import { countInOsds, countUpOsds } from '../../src/map/osd-map/osd-map.ts'
-import type { Message } from '../../src/message/message.ts'
+import { ENTITY_TYPE } from '#ceph/codec/type/entity-name.ts'
+import { CLOG } from '#ceph/codec/type/log-entry.ts'
+import { utimeOfMs } from '#ceph/codec/type/utime.ts'
+import { countInOsds, countUpOsds } from '#ceph/map/osd-map/osd-map.ts'
+import type { Message } from '#ceph/message/message.ts'
+import { FSID } from '../harness/service/context.ts'
 import {
   bootAt,
   classCommand,
@@ -11,7 +12,6 @@ import {
   pgsOf,
   placeCommand,
 } from '../harness/simulated/large-cluster.ts'
-import { FSID } from '../harness/service/context.ts'
 import { type Cluster, FEATURES, OSDS, TIMEOUT_S } from './step-cluster.ts'
 
 export const command = (fields: Readonly<Record<string, unknown>>): Message => ({

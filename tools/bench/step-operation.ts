@@ -1,7 +1,7 @@
 /** Operator commands that affect a whole large cluster: the last rows of `make bench ARGS="--rows steps"`. */
-import { expectDefined } from '../../src/base/assert.ts'
-import { crushMapBytes } from '../../src/map/crush/codec.ts'
-import { OSD_WEIGHT_IN } from '../../src/map/osd-map/constant.ts'
+import { expectDefined } from '#base/assert.ts'
+import { crushMapBytes } from '#ceph/map/crush/codec.ts'
+import { OSD_WEIGHT_IN } from '#ceph/map/osd-map/constant.ts'
 import { OSDS_PER_HOST, RACK_OSDS } from '../harness/simulated/large-cluster.ts'
 import { CLIENTS, type Cluster, FIRST_CLIENT, keyOf, OSDS, PGS } from './step-cluster.ts'
 import { beacon, carryOut, command, type Fields, subscribe } from './step-messages.ts'

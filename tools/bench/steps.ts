@@ -6,19 +6,16 @@
  *   node tools/bench/steps.ts [--osds 10000] [--pgs 262144] [--clients 5000] [--upmaps 20000] [--pools 200]
  *     [--release pacific] [--only silent,boots] [--top 3] [--profile]
  */
-import { expectDefined } from '../../src/base/assert.ts'
-import { countInOsds, countUpOsds } from '../../src/map/osd-map/osd-map.ts'
-import { OSD_FAILURE } from '../../src/message/osd-failure.ts'
-import { monCommands } from '../../src/monitor/client/command/registry.ts'
-import { pinnedEpochs } from '../../src/service/osdmap/manifest.ts'
+import { expectDefined } from '#base/assert.ts'
+import { countInOsds, countUpOsds } from '#ceph/map/osd-map/osd-map.ts'
+import { OSD_FAILURE } from '#ceph/message/osd-failure.ts'
+import { monCommands } from '#monitor/client/command/registry.ts'
+import { pinnedEpochs } from '#service/osdmap/manifest.ts'
 import { aligned } from '../harness/aligned.ts'
 import { FSID } from '../harness/service/context.ts'
 import { clientAddrsOf, placeCommand } from '../harness/simulated/large-cluster.ts'
 import { leaveFigures } from './figures.ts'
-import { allDown, beacon, bootAll, command, logLine, makeHealthy, subscribe, told } from './step-messages.ts'
-import { OPERATIONS } from './step-operation.ts'
-import { profiled, watchCollections } from './step-profile.ts'
-import { ROUTINES } from './step-routine.ts'
+import { exitOnProblem, onlyProblem } from './selection.ts'
 import {
   CLIENTS,
   Cluster,
@@ -33,7 +30,10 @@ import {
   Steps,
   TIMEOUT_S,
 } from './step-cluster.ts'
-import { exitOnProblem, onlyProblem } from './selection.ts'
+import { allDown, beacon, bootAll, command, logLine, makeHealthy, subscribe, told } from './step-messages.ts'
+import { OPERATIONS } from './step-operation.ts'
+import { profiled, watchCollections } from './step-profile.ts'
+import { ROUTINES } from './step-routine.ts'
 
 const MOVED_OSDS = 96
 const LAST = `osd.${OSDS - 1}`

@@ -14,20 +14,20 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
 import * as E from 'fp-ts/lib/Either.js'
 import * as t from 'io-ts'
-import { queryAdminSocket } from '../../src/admin/client.ts'
-import { openKv } from '../../src/node/store/open-kv.ts'
-import { put, transactionOf } from '../../src/store/transaction.ts'
-import { StoreView } from '../../src/store/view.ts'
+import { put, transactionOf } from '#ceph/store/transaction.ts'
+import { StoreView } from '#ceph/store/view.ts'
+import { openKv } from '#daemon/store/open-kv.ts'
+import { queryAdminSocket } from '#io/admin/client.ts'
 import {
   type Implementation,
   makeQuorum,
   type QuorumCluster,
   waitForQuorum,
 } from '../harness/real/quorum-cluster.ts'
+import { right } from '../harness/store/right.ts'
 import { cpuWhenQuiet } from './daily/cpu-time.ts'
 import { leaveFigures } from './figures.ts'
 import { IMPLEMENTATIONS, pidOf, printTable, residentOf, TITLES } from './report.ts'
-import { right } from '../harness/store/right.ts'
 import { exitOnProblem, onlyProblem } from './selection.ts'
 
 const Latencies = t.type({ p50Ms: t.number, p99Ms: t.number, maxMs: t.number })

@@ -9,8 +9,8 @@
 import { spawnSync } from 'node:child_process'
 import { createReadStream, existsSync, mkdirSync, renameSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { startCluster } from '../../src/library/monclave.ts'
-import { TRACE_SUFFIX } from '../../src/trace/effect.ts'
+import { TRACE_SUFFIX } from '#consensus/trace/effect.ts'
+import { startCluster } from '#toolkit/library/monclave.ts'
 
 const EVENTS_PER_KILL = 100_000
 const CLIENTS = 2

@@ -1,7 +1,7 @@
 /** What the monitors of a quorum use of the machine. It is measured in the same way for both kinds of monitors. */
 import { readFileSync, writeFileSync } from 'node:fs'
 import * as E from 'fp-ts/lib/Either.js'
-import { queryAdminSocket } from '../../src/admin/client.ts'
+import { queryAdminSocket } from '#io/admin/client.ts'
 import type { QuorumCluster } from '../harness/real/quorum-cluster.ts'
 import { cpuMsOf, pidOf } from './report.ts'
 

@@ -7,9 +7,9 @@
  * before the next round.
  */
 import { parseArgs } from 'node:util'
+import { median } from '../harness/median.ts'
 import { startBrowser } from '../harness/real/browser.ts'
 import { startQuorum, waitForQuorum } from '../harness/real/quorum-cluster.ts'
-import { median } from '../harness/median.ts'
 
 const PORT = 22_700
 const PAGE_PORT = PORT + 10

@@ -6,6 +6,7 @@
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
 import ts from 'typescript'
+import { importedPath, relativeSpecifier } from './import-path.ts'
 
 const OUT = 'dist/types'
 /** The declaration files of the package's exports. */
@@ -29,13 +30,17 @@ if (errors.length > 0) fail(errors)
 const host = { ...ts.createCompilerHost(options), jsDocParsingMode: ts.JSDocParsingMode.ParseNone }
 const program = ts.createProgram(fileNames, options, host)
 
-/** The whole text of the declaration file `path`. */
+/** The whole text of the declaration file `path`. Its imports are relative, because the package has no src/ for those with `#`. */
 const compile = (path) => {
   const source = program.getSourceFile(join(options.rootDir, relative(OUT, path)).replace(/\.d\.ts$/, '.ts'))
   if (source === undefined) throw new Error(`${path} has no source file`)
   let text = ''
   const { diagnostics } = program.emit(source, (_, written) => (text = written), undefined, true)
-  return diagnostics.length > 0 ? fail(diagnostics) : text
+  if (diagnostics.length > 0) fail(diagnostics)
+  const importer = join('src', relative(OUT, path))
+  return text.replace(/(?<=(?:from |import\()['"])#[^'"]+/g, (from) =>
+    relativeSpecifier(importer, importedPath(importer, from)),
+  )
 }
 
 /** The declarations and imports of a module, by their names in that module. */

@@ -1,4 +1,4 @@
-/** Names the commit that dist/ is built from, for src/node/version.ts. */
+/** Names the commit that dist/ is built from, for src/io/version.ts. */
 import { spawnSync } from 'node:child_process'
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 

@@ -12,12 +12,12 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { writeFileSync } from 'node:fs'
-import { queryAdminSocket } from '../../src/admin/client.ts'
-import { Reader } from '../../src/codec/reader.ts'
-import { decodeCommandTable, decodeMonCommand, type MonCommand } from '../../src/codec/type/mon-command.ts'
-import { ELECTION_OP } from '../../src/message/mon-election.ts'
-import { decodeMessage } from '../../src/message/message.ts'
-import { openKv } from '../../src/node/store/open-kv.ts'
+import { Reader } from '#ceph/codec/reader.ts'
+import { decodeCommandTable, decodeMonCommand, type MonCommand } from '#ceph/codec/type/mon-command.ts'
+import { decodeMessage } from '#ceph/message/message.ts'
+import { ELECTION_OP } from '#ceph/message/mon-election.ts'
+import { openKv } from '#daemon/store/open-kv.ts'
+import { queryAdminSocket } from '#io/admin/client.ts'
 import { recordedMessages, wireDirectory } from '../harness/recorded-messages.ts'
 import { entriesOf } from '../harness/store/entries.ts'
 

@@ -1,5 +1,5 @@
 /**
- * Writes src/whatif/module-commands.json: the commands of the manager's modules, and whether they only read.
+ * Writes src/toolkit/whatif/module-commands.json: the commands of the manager's modules, and whether they only read.
  *
  *   monclave run --release tentacle --managers 1 --set mgr_disabled_modules= -- node tools/capture/module-commands.ts
  *
@@ -7,8 +7,8 @@
  */
 import { writeFileSync } from 'node:fs'
 import * as t from 'io-ts'
-import { invariant } from '../../src/base/assert.ts'
-import { connect } from '../../src/library/monclave.ts'
+import { invariant } from '#base/assert.ts'
+import { connect } from '#toolkit/library/monclave.ts'
 
 const Descriptions = t.record(
   t.string,
@@ -26,6 +26,6 @@ const rows = Object.values(descriptions)
   .map(({ sig, perm }) => [sig.filter((word) => t.string.is(word) && word !== '--').join(' '), perm] as const)
   .sort(([a], [b]) => (a < b ? -1 : 1))
 writeFileSync(
-  'src/whatif/module-commands.json',
+  'src/toolkit/whatif/module-commands.json',
   `${JSON.stringify(Object.fromEntries(rows), undefined, 2)}\n`,
 )

@@ -1,7 +1,7 @@
 /**
- * Writes src/config/options.json: the facts about every option of a running ceph-mon, without its descriptions.
+ * Writes src/ceph/config/options.json: the facts about every option of a running ceph-mon, without its descriptions.
  *
- *   node tools/capture/option-table.ts /path/to/ceph-mon.a.asok > src/config/options.json
+ *   node tools/capture/option-table.ts /path/to/ceph-mon.a.asok > src/ceph/config/options.json
  *
  * The table in the repository comes from ceph-mon 16.2.15 (Debian 16.2.15+ds). `config help` lists all options except the
  * debug levels of subsystems; those come from `config show` of a monitor that sets none of them. Ceph reveals whether an
@@ -9,7 +9,7 @@
  */
 import { pipe } from 'fp-ts/lib/function.js'
 import * as TE from 'fp-ts/lib/TaskEither.js'
-import { queryAdminSocket } from '../../src/admin/client.ts'
+import { queryAdminSocket } from '#io/admin/client.ts'
 
 const [socket = ''] = process.argv.slice(2)
 

@@ -2,7 +2,7 @@
 import { copyFileSync, cpSync, globSync, mkdtempSync, readFileSync, realpathSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
-import { expectDefined } from '../../src/base/assert.ts'
+import { expectDefined } from '#base/assert.ts'
 import { IMAGE_STORE, podman, run, ULIMITS, useStorage } from './podman.ts'
 
 const HERE = join(import.meta.dirname, 'image')

@@ -1,94 +1,25 @@
-/**
- * Checks the directory rules of src/README.md: which directory may import which, no cycles, and no use of the operating system in
- * pure directories.
- */
-const PURE = [
-  'base',
-  'codec',
-  'message',
-  'map',
-  'auth',
-  'config',
-  'pre-vote',
-  'detector',
-  'election',
-  'paxos',
-  'service',
-  'monitor',
-  'trace',
-  'report',
-  'replay',
-  'whatif',
-]
-const PURE_PATHS = [
-  `^src/(${PURE.join('|')})/`,
-  '^src/store/(changes|disk|key|long-range|transaction|read-error|view)[.]ts$',
-]
+/** Checks the rules of src/README.md: the order of the folders, no cycles, and no use of the operating system in pure code. */
 
-// What each directory may import besides itself and base/; node/ and the directories after it may import all of these.
+/** Each imports only those before it. */
+const FOLDERS = ['base', 'ceph', 'consensus', 'service', 'monitor', 'io', 'daemon', 'toolkit']
+
+const PURE_PATHS = '^src/(base|ceph|consensus|service|monitor|daemon/replay|toolkit/(report|whatif))/'
+
+/** Finer rules: what a directory may import besides itself and base/. */
 const MAY_IMPORT = {
-  base: [],
-  codec: [],
-  map: ['codec'],
-  auth: ['codec'],
-  message: ['codec', 'map', 'auth'],
-  store: ['codec'],
-  config: ['codec/type'],
-  'pre-vote': [],
-  detector: ['pre-vote/plan[.]ts'],
-  election: ['trace/record[.]ts'],
-  paxos: ['store/(key|transaction|view)[.]ts', 'codec', 'message/mon-paxos[.]ts', 'trace/record[.]ts'],
-  service: [
-    'codec',
-    'message',
-    'map',
-    'auth',
-    'store/(changes|key|long-range|transaction|view)[.]ts',
-    'config',
+  'ceph/codec': [],
+  'consensus/pre-vote': [],
+  'consensus/trace': [],
+  'consensus/detector': ['consensus/pre-vote/plan[.]ts'],
+  'consensus/election': ['consensus/trace/record[.]ts'],
+  'consensus/paxos': [
+    'ceph/codec',
+    'ceph/message/mon-paxos[.]ts',
+    'ceph/store/(key|transaction|view)[.]ts',
+    'consensus/trace/record[.]ts',
   ],
-  monitor: [
-    'codec',
-    'message',
-    'map',
-    'auth',
-    'store/(changes|key|long-range|transaction|read-error|view)[.]ts',
-    'config',
-    'pre-vote',
-    'detector',
-    'election',
-    'paxos',
-    'service',
-    'trace/record[.]ts',
-    'net/contract[.]ts',
-  ],
-  net: ['codec', 'auth/contract[.]ts', 'message/raw[.]ts'],
-  trace: [],
-  report: ['trace'],
-  replay: [
-    'codec',
-    'message',
-    'map',
-    'auth',
-    'store/(disk|key|transaction|read-error|view)[.]ts',
-    'config',
-    'detector/tuning[.]ts',
-    'paxos',
-    'service',
-    'monitor',
-  ],
-  whatif: [
-    'codec',
-    'map',
-    'store/(long-range|transaction|view)[.]ts',
-    'config',
-    'service',
-    'monitor/(client/command/registry|lone-context)[.]ts',
-  ],
-  admin: ['service/errno[.]ts'],
-  watch: ['codec', 'message', 'map', 'auth/refusal[.]ts', 'service', 'monitor', 'store/(kv|read-error)[.]ts'],
+  service: ['ceph'],
 }
-
-const TOOLS = 'launch|library|simulation|whatif|backup|report'
 
 // tools/build/build.mjs bundles these into dist/, so they are not installed with the package.
 const BUNDLED = [
@@ -146,6 +77,13 @@ module.exports = {
       from: { orphan: true, path: '^src/', pathNot: ['[.]json$', '/contract[.]ts$', '[.]d[.]ts$'] },
       to: {},
     },
+    ...FOLDERS.slice(0, -1).map((folder, at) => ({
+      name: `${folder}-imports-no-later-folder`,
+      severity: 'error',
+      comment: `src/README.md: the order of the folders is ${FOLDERS.join(', ')}.`,
+      from: { path: `^src/${folder}/` },
+      to: { path: `^src/(${FOLDERS.slice(at + 1).join('|')})/` },
+    })),
     ...Object.entries(MAY_IMPORT).map(directoryRule),
     ...[
       ['detection/peer', 'lease|quorum|detection/heartbeat'],
@@ -173,32 +111,11 @@ module.exports = {
       from: { path: '^src/monitor/commit/[^/]+$' },
       to: { path: '^src/monitor/(client/(request|command)|commit/leader)/' },
     },
-    ...[
-      ['node', 'client|simulation|launch|cli|backup'],
-      ['backup', 'cli'],
-      ['client', 'simulation|launch|cli|backup'],
-      ['simulation', 'launch|cli'],
-      ['launch', 'cli'],
-      ['library', 'cli'],
-    ].map(([directory, later]) => ({
-      name: `${directory}-imports`,
-      severity: 'error',
-      from: { path: `^src/${directory}/` },
-      to: { path: `^src/(${later})/` },
-    })),
     {
-      name: 'daemon-imports-no-tools',
+      name: 'pure-imports-only-pure',
       severity: 'error',
-      comment: 'src/README.md: code that both need belongs in a directory of the daemon.',
-      from: { path: '^src/', pathNot: `^src/(${TOOLS}|cli)/` },
-      to: { path: `^src/(${TOOLS}|cli)/` },
-    },
-    {
-      name: 'ceph-mon-reaches-no-tools',
-      severity: 'error',
-      comment: 'cli/ has the entry points of both programs, so the rule above does not cover it.',
-      from: { path: '^src/cli/ceph-mon(-main)?[.]ts$' },
-      to: { path: `^src/(${TOOLS})/`, reachable: true },
+      from: { path: PURE_PATHS },
+      to: { path: '^src/', pathNot: PURE_PATHS },
     },
     {
       name: 'src-stands-alone',
@@ -232,8 +149,8 @@ module.exports = {
       severity: 'error',
       comment:
         'library/ is for other programs. Code that the monitor also needs belongs in another directory.',
-      from: { path: '^src/', pathNot: '^src/library/' },
-      to: { path: '^src/library/' },
+      from: { path: '^src/', pathNot: '^src/toolkit/library/' },
+      to: { path: '^src/toolkit/library/' },
     },
     {
       name: 'pure-directories-see-no-system',
@@ -249,13 +166,13 @@ module.exports = {
     {
       name: 'sockets-only-in-net',
       severity: 'error',
-      from: { path: PURE_PATHS, pathNot: '^src/(codec/type/entity-addr|auth/cap/cap-network)[.]ts$' },
+      from: { path: PURE_PATHS, pathNot: '^src/ceph/(codec/type/entity-addr|auth/cap/cap-network)[.]ts$' },
       to: { dependencyTypes: ['core'], path: '^(node:)?net$' },
     },
     {
       name: 'crypto-only-in-auth',
       severity: 'error',
-      from: { path: PURE_PATHS, pathNot: '^src/auth/' },
+      from: { path: PURE_PATHS, pathNot: '^src/ceph/auth/' },
       to: { dependencyTypes: ['core'], path: '^(node:)?crypto$' },
     },
     {

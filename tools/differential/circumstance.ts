@@ -1,5 +1,5 @@
 /** Describes the states on which some patterns of intended.ts depend. */
-import { MDS_STATE } from '../../src/map/fs-map/mds-info.ts'
+import { MDS_STATE } from '#ceph/map/fs-map/mds-info.ts'
 import type { CrushDump, FsDump, Model, Step } from './step.ts'
 
 const isInverted = ({ buckets }: CrushDump): boolean =>

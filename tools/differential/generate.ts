@@ -1,7 +1,7 @@
 /** Seeded steps from the command table of a release. Each is chosen with the cluster's state after the one before. */
-import { COMMAND_FLAG } from '../../src/codec/type/mon-command.ts'
-import { monCommands } from '../../src/monitor/client/command/registry.ts'
-import { parseSignature, type Signature } from '../../src/service/command-signature.ts'
+import { COMMAND_FLAG } from '#ceph/codec/type/mon-command.ts'
+import { monCommands } from '#monitor/client/command/registry.ts'
+import { parseSignature, type Signature } from '#service/command/command-signature.ts'
 import { Random } from '../harness/random.ts'
 import {
   mdsStep,

@@ -15,8 +15,8 @@ export const REFUSALS: readonly Intended[] = [
   },
   { file: 'service/osdmap/osd/command/osd-in.ts', pattern: /^(osd in|fs compat): access denied/ },
   { file: 'service/mgr/command/set.ts', pattern: /^mgr set: .* is not true or false/ },
-  { file: 'map/crush/swap.ts', pattern: /^osd crush swap-bucket: failed to swap/ },
-  { file: 'auth/cap/mon-cap-profile.ts', pattern: /^osd bl.cklist: access denied.*"client.as-rbd/ },
+  { file: 'ceph/map/crush/swap.ts', pattern: /^osd crush swap-bucket: failed to swap/ },
+  { file: 'ceph/auth/cap/mon-cap-profile.ts', pattern: /^osd bl.cklist: access denied.*"client.as-rbd/ },
   { file: 'service/osdmap/pg/command/osd-pg-temp.ts', pattern: /^osd pg-temp: .* needs an osd for each/ },
   {
     file: 'service/osdmap/pool/command/pool-stretch-set.ts',
@@ -60,9 +60,12 @@ export const REWORDINGS: readonly Intended[] = [
     pattern: /(; )?this needs a later release than \w+: see '[^']*'/g,
   },
   { file: 'service/osdmap/stretch/transition.ts', pattern: /(?<=stretch mode) has no effect: .*/g },
-  { file: 'service/reply.ts', pattern: /load: \w+ | ?\[buffer:\d\]/g },
+  { file: 'service/command/reply.ts', pattern: /load: \w+ | ?\[buffer:\d\]/g },
   { file: 'service/mdsmap/beacon.ts', pattern: /(?<=MDS health message cleared \(mds\.)[^)]+/g },
-  { file: 'config/parse-number.ts', pattern: /(?<=strict_iecstrtoll: )(unit prefix not|illegal prefix).*/g },
+  {
+    file: 'ceph/config/parse-number.ts',
+    pattern: /(?<=strict_iecstrtoll: )(unit prefix not|illegal prefix).*/g,
+  },
 ]
 
 /** Matched with `kind: detail step` of a difference. */
@@ -86,14 +89,14 @@ export const DIFFERENCES: readonly Intended[] = [
     file: 'service/osdmap/pool/command/pool-set.ts',
     pattern: /^osd pool set: code -?\d+, Ceph -1: .*unset nopgchange.*"var":"pg_num_actual"/,
   },
-  { file: 'service/reply.ts', pattern: /^[^:]*: error text: .*, Ceph "(\(\d+\) [A-Z][a-z ]+)?",/ },
+  { file: 'service/command/reply.ts', pattern: /^[^:]*: error text: .*, Ceph "(\(\d+\) [A-Z][a-z ]+)?",/ },
   {
-    file: 'service/reply.ts',
+    file: 'service/command/reply.ts',
     pattern: /^osd force-create-pg: text: ours "pg \S+ (now creating, ok)", Ceph "pg {2}\1"/,
   },
-  { file: 'service/reply.ts', pattern: /^osd pool (rm|delete): text: ours "(.+)", Ceph "\2\2"/ },
+  { file: 'service/command/reply.ts', pattern: /^osd pool (rm|delete): text: ours "(.+)", Ceph "\2\2"/ },
   {
-    file: 'service/reply.ts',
+    file: 'service/command/reply.ts',
     pattern: /^(config set|\w+ injectargs): error text: .*, Ceph ".*(stoull|bad lexical cast)/,
   },
   {
@@ -102,7 +105,7 @@ export const DIFFERENCES: readonly Intended[] = [
       /^fs authorize: error text: ours "(Permission flags|mds capability parse|Unknown permission flag).*, Ceph "(Permission |mds capability parse|Unknown permission flag)/,
   },
   {
-    file: 'config/option-rule.ts',
+    file: 'ceph/config/option-rule.ts',
     pattern: /^\w+ injectargs: (text|\S+ output): .*, Ceph .*Parse error setting rbd_default_(data_)?pool /,
   },
   { file: 'service/mgr/fail-over.ts', pattern: /^log of ours: .* Activating manager daemon .*, release 16/ },
@@ -135,7 +138,7 @@ export const DIFFERENCES: readonly Intended[] = [
     pattern: /^log of ours: .* audit .*"prefix":"(osd in|fs compat)"/,
   },
   {
-    file: 'config/parse-number.ts',
+    file: 'ceph/config/parse-number.ts',
     pattern:
       /^config set: (code 0, Ceph -22|error text): .*(bad lexical cast|is below minimum).*, release 16 .*"name":"(cephsqlite_lock_renewal|immutable_object_cache_qos_schedule)/,
   },
@@ -171,7 +174,7 @@ export const DIFFERENCES: readonly Intended[] = [
     pattern: /^osd crush rule ls-by-class: code 0, Ceph -2: .*, with a renamed bucket/,
   },
   {
-    file: 'map/osd-map/clean-upmaps.ts',
+    file: 'ceph/map/osd-map/clean-upmaps.ts',
     pattern: /^after osd pg-upmap-items: osd dump .pg_upmap_items: .*"id":\[\d,(\d),\1,\d\]/,
   },
   { file: 'service/mdsmap/tick.ts', pattern: /: fs dump .*, with a follower instead of a replacement/ },
@@ -187,14 +190,14 @@ export const DIFFERENCES: readonly Intended[] = [
     file: 'service/osdmap/stretch/peering-bucket.ts',
     pattern: /^after .*osd dump .pools.*bucket_mandatory_member: ours -?\d+, Ceph -\d/,
   },
-  { file: 'election/guard.ts', pattern: /, after Ceph gave up a running site/ },
+  { file: 'consensus/election/guard.ts', pattern: /, after Ceph gave up a running site/ },
   {
     file: 'service/osdmap/stretch/advance-state.ts',
     pattern: / Ceph: OSDMonitor.*name_exists\((bucket|remaining_site)_name/,
   },
   { file: 'service/mdsmap/rank-state.ts', pattern: /no reply from Ceph: FSMap::stop/ },
   {
-    file: 'map/osd-map/read-balance.ts',
+    file: 'ceph/map/osd-map/read-balance.ts',
     pattern: /osd (dump|tree\S*): no reply from Ceph: .*\(o < max_osd\)/,
   },
   {
@@ -202,7 +205,7 @@ export const DIFFERENCES: readonly Intended[] = [
     pattern: /^after (?!osd set-\w*full)[^:]*: osd dump .\w*full_ratio: ours 0,/,
   },
   {
-    file: 'map/crush/remove.ts',
+    file: 'ceph/map/crush/remove.ts',
     pattern:
       /^after osd purge-\w+: osd crush dump .(devices...class: ours nothing|buckets: .*, of an unlinked OSD)/,
   },
@@ -212,7 +215,7 @@ export const DIFFERENCES: readonly Intended[] = [
   },
   { file: 'service/config/command/get.ts', pattern: /^config get .*, with a class for osd.0.*"who":"osd"/ },
   {
-    file: 'map/fs-map/fs-map-query.ts',
+    file: 'ceph/map/fs-map/fs-map-query.ts',
     pattern:
       /(checks.FS_WITH_FAILED_MDS|^after fs set: fs dump \S*(standbys|mdsmap.(compat|up|failed|info))).*, with a newer standby.*, release 16/,
   },
@@ -261,7 +264,7 @@ export const DIFFERENCES: readonly Intended[] = [
       /^fs [^:]*: code (-2|0), Ceph -1: ours "(File ?system .*(not found|does not exist)|filesystem .* does not exist).*"client.fs"/,
   },
   {
-    file: 'map/osd-map/read-balance.ts',
+    file: 'ceph/map/osd-map/read-balance.ts',
     pattern: /read_balance: .*, Ceph .*(PG OSD legs|primary_affinity_weighted":null)/,
   },
   {
@@ -284,7 +287,7 @@ export const DIFFERENCES: readonly Intended[] = [
       /^fs authorize: code 0, Ceph -22: ours "updated|^after fs authorize: .*\.caps\.mds: .*Ceph nothing/,
   },
   {
-    file: 'map/crush/weight-set.ts',
+    file: 'ceph/map/crush/weight-set.ts',
     pattern: /^after osd (?!crush (weight-set|swap))[^:]*: osd crush dump .choose_args/,
   },
   {
@@ -292,11 +295,11 @@ export const DIFFERENCES: readonly Intended[] = [
     pattern: /checks.OSD_\w+_DOWN.*(inverted hierarchy|an OSD in several buckets)/,
   },
   {
-    file: 'map/crush/weight-set.ts',
+    file: 'ceph/map/crush/weight-set.ts',
     pattern: /^osd crush weight-set reweight(-compat)?: code -2, Ceph 0: ours "item -?\d+ not found/,
   },
   {
-    file: 'map/crush/weight-set.ts',
+    file: 'ceph/map/crush/weight-set.ts',
     pattern: /^after osd crush weight-set reweight\S* osd crush dump .choose_args.*, with a straw bucket/,
   },
   { file: 'service/osdmap/health-down.ts', pattern: /no reply from Ceph: .*num_down_in_osds/ },
@@ -306,9 +309,9 @@ export const DIFFERENCES: readonly Intended[] = [
     pattern:
       /^fs authorize( : ours "", Ceph .*root_squash|: (text: ours "no update|\S+ output: ours "",).*, with root_squash)/,
   },
-  { file: 'map/crush/swap.ts', pattern: /^after osd crush swap-bucket: osd crush dump .choose_args/ },
+  { file: 'ceph/map/crush/swap.ts', pattern: /^after osd crush swap-bucket: osd crush dump .choose_args/ },
   {
-    file: 'map/crush/remove.ts',
+    file: 'ceph/map/crush/remove.ts',
     pattern:
       /^(after )?osd crush (rm|remove): (code -39, Ceph 0|osd crush dump|text: .*does not appear in that position).*"name":"(?!osd)\w+","ancestor"/,
   },
@@ -322,7 +325,7 @@ export const DIFFERENCES: readonly Intended[] = [
       /^after mds rm: (osd dump .(blocklist|\w*full_ratio: .*Ceph 0,)|fs dump \S*last_failure_osd_epoch)/,
   },
   {
-    file: 'auth/cap/mon-cap-profile.ts',
+    file: 'ceph/auth/cap/mon-cap-profile.ts',
     pattern:
       /^(after )?config rm: (code -?\d+, Ceph -13|config dump).*, release 16 .*"name":"osd_(max_backfills|recovery_max_active|mclock_scheduler).*"client.as-osd"/,
   },

@@ -1,5 +1,5 @@
 /** Steps that are requests of librados other than commands. */
-import type { Message } from '../../src/message/message.ts'
+import type { Message } from '#ceph/message/message.ts'
 import type { Step } from './step.ts'
 
 /** By the prefix of the step. */

@@ -1,10 +1,10 @@
 /** The step `osd-report`: OSD `id`, if it is up, sends the message `what`. */
-import { expectDefined } from '../../src/base/assert.ts'
-import type { EntityAddrvec } from '../../src/codec/type/entity-addr.ts'
-import { ENTITY_TYPE } from '../../src/codec/type/entity-name.ts'
-import type { PgId } from '../../src/codec/type/pg.ts'
-import { utimeOfMs } from '../../src/codec/type/utime.ts'
-import type { Message } from '../../src/message/message.ts'
+import { expectDefined } from '#base/assert.ts'
+import type { EntityAddrvec } from '#ceph/codec/type/entity-addr.ts'
+import { ENTITY_TYPE } from '#ceph/codec/type/entity-name.ts'
+import type { PgId } from '#ceph/codec/type/pg.ts'
+import { utimeOfMs } from '#ceph/codec/type/utime.ts'
+import type { Message } from '#ceph/message/message.ts'
 import type { Step } from './step.ts'
 
 interface Reporter {

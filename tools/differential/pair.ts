@@ -1,6 +1,7 @@
 /** Sends each step to our monitors and to Ceph's, and compares the replies and the resulting state. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { optionsForRelease } from '../../src/config/option.ts'
+import { optionNameOf } from '#ceph/config/conf-file.ts'
+import { optionsForRelease } from '#ceph/config/option.ts'
 import type { CephRelease } from '../harness/real/ceph-release.ts'
 import type { MonitorProgram } from '../harness/real/quorum-cluster.ts'
 import { circumstances, isUnlinked, remappings } from './circumstance.ts'
@@ -14,7 +15,6 @@ import { compareOrder, MANAGER_START } from './order.ts'
 import { NO_REPLY, type Reply } from './session.ts'
 import { commandText, SETTINGS, Side, TOLD } from './side.ts'
 import { CLIENTS, type CrushDump, type FsDump, type Model, type OsdDump, type Step } from './step.ts'
-import { optionNameOf } from '../../src/config/conf-file.ts'
 
 export interface Setting {
   readonly ceph: CephRelease

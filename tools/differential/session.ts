@@ -1,14 +1,14 @@
 /** One connection to a monitor, as a client or daemon of a given release. It repeats no request. */
 import * as E from 'fp-ts/lib/Either.js'
 import { randomBytes } from 'node:crypto'
-import type { EntityCredentials } from '../../src/auth/cephx/client.ts'
-import { CON_MODE } from '../../src/auth/contract.ts'
-import type { CryptoKey } from '../../src/auth/crypto-key.ts'
-import { BLANK_ADDR, type EntityAddrvec, withNonce } from '../../src/codec/type/entity-addr.ts'
-import { ENTITY_TYPE, type EntityName } from '../../src/codec/type/entity-name.ts'
-import { decodeMessage, encodeMessage, type Message } from '../../src/message/message.ts'
-import type { ConnectionId, NetEvent } from '../../src/net/contract.ts'
-import { Messenger } from '../../src/net/messenger.ts'
+import type { EntityCredentials } from '#ceph/auth/cephx/client.ts'
+import { CON_MODE } from '#ceph/auth/contract.ts'
+import type { CryptoKey } from '#ceph/auth/crypto-key.ts'
+import { BLANK_ADDR, type EntityAddrvec, withNonce } from '#ceph/codec/type/entity-addr.ts'
+import { ENTITY_TYPE, type EntityName } from '#ceph/codec/type/entity-name.ts'
+import type { ConnectionId, NetEvent } from '#ceph/message/connection.ts'
+import { decodeMessage, encodeMessage, type Message } from '#ceph/message/message.ts'
+import { Messenger } from '#io/net/messenger.ts'
 import { rememberingTicket } from '../harness/remembering-ticket.ts'
 
 export interface Identity {

@@ -1,6 +1,6 @@
 /** The clients and daemons that follow the maps of one cluster. Their subscriptions stay open, so a missing update shows too. */
-import { expectDefined } from '../../src/base/assert.ts'
-import type { Message } from '../../src/message/message.ts'
+import { expectDefined } from '#base/assert.ts'
+import type { Message } from '#ceph/message/message.ts'
 import { type Feed, FEEDS } from './feed.ts'
 import type { Session } from './session.ts'
 import { Timeline } from './timeline.ts'

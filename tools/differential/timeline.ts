@@ -5,8 +5,8 @@
  * created the epochs 20 and 21 in one cluster and 18 in the other, then a pool's `lastChange` of 21 and 18 both become `step 7`.
  * Zero stays zero, and a value that step 7 has left alone keeps its earlier step.
  */
-import { type EntityAddr, printAddr } from '../../src/codec/type/entity-addr.ts'
-import { msOfUtime, type Utime } from '../../src/codec/type/utime.ts'
+import { type EntityAddr, printAddr } from '#ceph/codec/type/entity-addr.ts'
+import { msOfUtime, type Utime } from '#ceph/codec/type/utime.ts'
 import { VOLATILE_TEXT } from './mask.ts'
 
 /** For each counter, such as `osdmap`, the names of the fields that hold its values. */

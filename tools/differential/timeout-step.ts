@@ -7,7 +7,7 @@
  */
 import assert from 'node:assert/strict'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { expectDefined } from '../../src/base/assert.ts'
+import { expectDefined } from '#base/assert.ts'
 import type { Reply } from './session.ts'
 import type { Step } from './step.ts'
 

@@ -1,5 +1,5 @@
 /** Values for the arguments of commands: mostly valid ones, from a few shared names. */
-import type { Parameter } from '../../src/service/command-signature.ts'
+import type { Parameter } from '#service/command/command-signature.ts'
 import { type Model, uuidOf, type Value } from './step.ts'
 
 export interface Dice {

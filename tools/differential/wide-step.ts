@@ -1,6 +1,6 @@
 /** Steps that only `--wide` has: commands to a single monitor, options and erasure code profiles at their own limits, and restarts. */
-import { type Option, optionsForRelease } from '../../src/config/option.ts'
-import { OPTION_RULES } from '../../src/config/option-rule.ts'
+import { type Option, optionsForRelease } from '#ceph/config/option.ts'
+import { OPTION_RULES } from '#ceph/config/option-rule.ts'
 import { ruledProfile } from './erasure-values.ts'
 import type { Step } from './step.ts'
 import type { Dice } from './values.ts'

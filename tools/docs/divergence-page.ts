@@ -14,29 +14,29 @@ export const EFFECTS = new Map([
 
 /** The sections of the page, by paths below src/. What an operator can notice comes first; a note is in the first that matches. */
 const SUBJECTS: readonly (readonly [title: string, paths: RegExp])[] = [
-  ['Health and status', /^(service\/(health|mgrstat)|monitor\/operator\/status|map\/pg-map-digest)\//],
+  ['Health and status', /^(service\/(health|mgrstat)|monitor\/operator\/status|ceph\/map\/pg-map-digest)\//],
   ['Pools, erasure codes and cache tiers', /^service\/osdmap\/(pool|erasure|tier)\//],
-  ['CRUSH', /^(map|service\/osdmap)\/crush\//],
+  ['CRUSH', /^(ceph\/map|service\/osdmap)\/crush\//],
   ['Stretch mode', /stretch/],
-  ['OSDs, PGs and the osdmap', /^(service\/osdmap|map\/osd-map)\//],
-  ['File systems', /^(service\/mdsmap|map\/fs-map)\//],
+  ['OSDs, PGs and the osdmap', /^(service\/osdmap|ceph\/map\/osd-map)\//],
+  ['File systems', /^(service\/mdsmap|ceph\/map\/fs-map)\//],
   ['Managers and gateways', /^(service\/(mgr|nvmeofgw)|monitor\/client\/mgr-client)\//],
-  ['Keys and capabilities', /^(service\/)?auth\//],
-  ['Options and config-key', /^(config|service\/(config|kv)|monitor\/operator\/option)\//],
-  ['Logs', /^(service|monitor\/operator|node)\/log\//],
+  ['Keys and capabilities', /^(service|ceph)\/auth\//],
+  ['Options and config-key', /^(ceph\/config|service\/(config|kv)|monitor\/operator\/option)\//],
+  ['Logs', /^(service|monitor\/operator|daemon)\/log\//],
   [
     'Commands in general, tell and the admin socket',
-    /^(service\/[^/]+$|monitor\/(client\/command|operator\/tell)\/|client\/|base\/|admin\/)/,
+    /^(service\/([^/]+$|command\/|message\/|proposal\/)|monitor\/(client\/command|operator\/tell)\/|toolkit\/client\/|base\/|io\/admin\/)/,
   ],
   [
     'Starting a monitor, its disk and its backups',
-    /^(cli|node|store|backup|monitor\/(operator\/backup|commit\/scrub))\//,
+    /^(daemon|io\/(rocksdb|os|download)|ceph\/store|toolkit\/(cli|backup)|monitor\/(operator\/backup|commit\/scrub))\//,
   ],
   [
     'The monmap, elections and the quorum',
-    /^(service\/monmap|map\/mon-map|election|monitor\/(quorum|commit\/sync|lease))\//,
+    /^(service\/monmap|ceph\/map\/mon-map|consensus\/election|monitor\/(quorum|commit\/sync|lease))\//,
   ],
-  ['Sessions, requests and the network', /^(net|message|monitor\/client\/(session|request))\//],
+  ['Sessions, requests and the network', /^(io\/net|ceph\/message|monitor\/client\/(session|request))\//],
   ['Paxos and other internals', /./],
 ]
 
@@ -98,7 +98,7 @@ export const divergencePage = (): string => `# Differences from Ceph's monitor
 This page lists the intended differences, by subject and by effect. Others probably remain; please report them. The largest differences
 are also explained elsewhere: [leases, failure detection and the pre-vote](../leases.md), [abstention](../guarantees.md#faults-of-a-store), and
 [health checks](../troubleshooting.md#health-checks) such as \`MON_LINK_FAULT\`.
-[releases.md](features.md#differences-within-a-release) covers point releases. \`make pages\` generates this page from
+[features.md](features.md#differences-within-a-release) covers point releases. \`make pages\` generates this page from
 comments in the source.
 
 ${SUBJECTS.map(([title]) => section(title)).join('\n\n')}

@@ -1,7 +1,7 @@
 /** Generates docs/reference/figures.md and the README's benchmark table from the last results, docs/figures.json. */
 import * as E from 'fp-ts/lib/Either.js'
 import { readFileSync } from 'node:fs'
-import { expectDefined } from '../../src/base/assert.ts'
+import { expectDefined } from '#base/assert.ts'
 import { Figures, type Table } from '../bench/figures.ts'
 import {
   bench,

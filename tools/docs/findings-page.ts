@@ -1,7 +1,7 @@
 /** Generates docs/reference/findings.md from the comments with which the scripts in test/findings/ begin. */
 import assert from 'node:assert/strict'
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
-import manifest from '../../spec/manifest.json' with { type: 'json' }
+import manifest from '#spec/manifest.json' with { type: 'json' }
 
 const DIRECTORY = 'test/findings'
 

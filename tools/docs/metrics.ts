@@ -1,6 +1,6 @@
 /** Generates the table of metrics for docs/reference/metrics.md, from the definitions that the monitor uses. */
-import { RECORDED_METRICS } from '../../src/watch/metrics.ts'
-import { READINGS } from '../../src/watch/readings.ts'
+import { RECORDED_METRICS } from '#daemon/watch/metrics.ts'
+import { READINGS } from '#daemon/watch/readings.ts'
 import { code, table } from './markdown.ts'
 
 export const metricsTable = (): string => {

@@ -1,5 +1,5 @@
 /** Tables of the specifications' models for docs/reference/models.md, from the manifest. */
-import manifest from '../../spec/manifest.json' with { type: 'json' }
+import manifest from '#spec/manifest.json' with { type: 'json' }
 import { code, table } from './markdown.ts'
 
 const SPECIFICATIONS = [

@@ -1,5 +1,5 @@
 /** Generates the table of Monclave's own options for docs/reference/options.md, from the table that the monitor uses. */
-import { OPTIONS, type Option } from '../../src/config/option.ts'
+import { OPTIONS, type Option } from '#ceph/config/option.ts'
 import { code, table } from './markdown.ts'
 
 const valuesOf = ({ type, enumValues, min, max }: Option): string => {

@@ -1,12 +1,12 @@
 /** The tables of docs/reference/protocol.md: frames, messages and limits, from the files that read and write them. */
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { expectDefined } from '../../src/base/assert.ts'
-import { MESSAGE_TABLE } from '../../src/message/table.ts'
-import * as PAXOS_LIMITS from '../../src/monitor/commit/limit.ts'
-import * as LIMITS from '../../src/net/limit.ts'
-import { TAG } from '../../src/net/msgr2/frame.ts'
-import { memoryBounds } from '../../src/node/limits.ts'
+import { expectDefined } from '#base/assert.ts'
+import { MESSAGE_TABLE } from '#ceph/message/table.ts'
+import { memoryBounds } from '#daemon/limits.ts'
+import * as LIMITS from '#io/net/limit.ts'
+import { TAG } from '#io/net/msgr2/frame.ts'
+import * as PAXOS_LIMITS from '#monitor/commit/limit.ts'
 import { testOptions } from '../harness/service/context.ts'
 import { code, table } from './markdown.ts'
 
@@ -87,15 +87,15 @@ const GRAMMARS = {
 
 export const grammars = (): string => {
   const texts = Object.entries(GRAMMARS).map(([file, title]) =>
-    grammarOf(`src/net/msgr2/${file}.ts`).replace(/^Grammar(?: of the header)?/gm, title),
+    grammarOf(`src/io/net/msgr2/${file}.ts`).replace(/^Grammar(?: of the header)?/gm, title),
   )
   return `\`\`\`text\n${texts.join('\n\n')}\n\`\`\``
 }
 
 // ── messages ──
 
-const messageTexts = readdirSync('src/message')
-  .map((file) => readFileSync(join('src/message', file), 'utf8'))
+const messageTexts = readdirSync('src/ceph/message')
+  .map((file) => readFileSync(join('src/ceph/message', file), 'utf8'))
   .join('\n')
 
 export const messages = (): string =>
@@ -137,7 +137,7 @@ export const memory = (): string => {
 }
 
 export const limits = (): string => {
-  const text = ['src/net/limit.ts', 'src/monitor/commit/limit.ts']
+  const text = ['src/io/net/limit.ts', 'src/monitor/commit/limit.ts']
     .map((path) => readFileSync(path, 'utf8'))
     .join('')
   const rows = Object.entries({ ...LIMITS, ...PAXOS_LIMITS }).map(([name, value]) => {

@@ -3,10 +3,10 @@
  * each line the tests that show it.
  */
 import { basename } from 'node:path'
-import { RELEASE } from '../../src/codec/type/release.ts'
-import options from '../../src/config/options.json' with { type: 'json' }
-import { monCommands } from '../../src/monitor/client/command/registry.ts'
-import { tellCommands } from '../../src/monitor/operator/tell/commands.ts'
+import { RELEASE } from '#ceph/codec/type/release.ts'
+import options from '#ceph/config/options.json' with { type: 'json' }
+import { monCommands } from '#monitor/client/command/registry.ts'
+import { tellCommands } from '#monitor/operator/tell/commands.ts'
 import { table } from './markdown.ts'
 
 /** The number of Ceph's commands; `mon set-min-release` is Monclave's own. */

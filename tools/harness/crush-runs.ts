@@ -1,6 +1,6 @@
 /** Counts how often CRUSH is run on `crush`: each run reads its tunables, and a cached placement does not. */
-import type { CrushMap } from '../../src/map/crush/crush-map.ts'
-import { crushChunks } from '../../src/map/osd-map/codec.ts'
+import type { CrushMap } from '#ceph/map/crush/crush-map.ts'
+import { crushChunks } from '#ceph/map/osd-map/codec.ts'
 
 export const crushRuns = (crush: CrushMap, run: () => void): number => {
   // Its encoding reads them too, once.

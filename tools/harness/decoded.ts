@@ -1,8 +1,8 @@
 /** Decoding in tests: the value, or a failed assertion that describes what was wrong with the bytes. */
 import assert from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
-import { describeDecodeError } from '../../src/codec/error.ts'
-import { decodeWhole, type Reader } from '../../src/codec/reader.ts'
+import { describeDecodeError } from '#ceph/codec/error.ts'
+import { decodeWhole, type Reader } from '#ceph/codec/reader.ts'
 
 /** Decodes all of `bytes`; unread bytes are an error. */
 export const decoded = <A>(decode: (r: Reader) => A, bytes: Buffer): A => {

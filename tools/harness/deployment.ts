@@ -1,6 +1,6 @@
 /** What the procedures of procedures.ts need from a cluster. */
-import type { EntityAddrvec } from '../../src/codec/type/entity-addr.ts'
-import type { MonMap } from '../../src/map/mon-map/mon-map.ts'
+import type { EntityAddrvec } from '#ceph/codec/type/entity-addr.ts'
+import type { MonMap } from '#ceph/map/mon-map/mon-map.ts'
 
 export type Names = readonly string[]
 

@@ -7,11 +7,11 @@
  */
 import assert from 'node:assert/strict'
 import { isDeepStrictEqual } from 'node:util'
-import { expectDefined } from '../../src/base/assert.ts'
-import { type EntityAddrvec, msgr2Addr, printAddr } from '../../src/codec/type/entity-addr.ts'
-import { addMon, monInfo, moveMons, removeMon } from '../../src/map/mon-map/edit.ts'
-import type { MonMap } from '../../src/map/mon-map/mon-map.ts'
-import { minQuorum } from '../../src/map/mon-map/rank.ts'
+import { expectDefined } from '#base/assert.ts'
+import { type EntityAddrvec, msgr2Addr, printAddr } from '#ceph/codec/type/entity-addr.ts'
+import { addMon, monInfo, moveMons, removeMon } from '#ceph/map/mon-map/edit.ts'
+import type { MonMap } from '#ceph/map/mon-map/mon-map.ts'
+import { minQuorum } from '#ceph/map/mon-map/rank.ts'
 import { type Deployment, MACHINE_NAMES, type MonitorView, type Names, OFFLINE_TOOLS } from './deployment.ts'
 import type { Random } from './random.ts'
 

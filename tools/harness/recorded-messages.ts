@@ -4,7 +4,7 @@
  */
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import type { RawMessage } from '../../src/message/raw.ts'
+import type { RawMessage } from '#ceph/message/raw.ts'
 
 export interface RecordedMessage {
   readonly stream: string

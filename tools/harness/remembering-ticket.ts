@@ -1,8 +1,8 @@
 /** A cephx login that keeps what a client needs to reclaim its global id in its next session. */
 import * as E from 'fp-ts/lib/Either.js'
-import { entityClient, type EntityCredentials } from '../../src/auth/cephx/client.ts'
-import type { AuthClient } from '../../src/auth/contract.ts'
-import { ENTITY_TYPE } from '../../src/codec/type/entity-name.ts'
+import { entityClient, type EntityCredentials } from '#ceph/auth/cephx/client.ts'
+import type { AuthClient } from '#ceph/auth/contract.ts'
+import { ENTITY_TYPE } from '#ceph/codec/type/entity-name.ts'
 
 export const rememberingTicket = (
   credentials: EntityCredentials,

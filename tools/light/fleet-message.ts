@@ -1,5 +1,5 @@
 /** The messages between a test and the processes that run its light daemons. */
-import type { MOSDMap } from '../../src/message/osd-map.ts'
+import type { MOSDMap } from '#ceph/message/osd-map.ts'
 
 export interface FleetPlan {
   readonly monitors: readonly string[]

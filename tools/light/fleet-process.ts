@@ -1,13 +1,13 @@
 /** A process with many light daemons. usage: fleet-process.ts PLAN, in JSON; see fleet-message.ts. */
-import { parseAddrvec } from '../../src/codec/type/entity-addr.ts'
+import { parseAddrvec } from '#ceph/codec/type/entity-addr.ts'
+import { OSDS_PER_HOST } from '#toolkit/simulation/osd/osd-boot.ts'
+import { emptyDisk } from '#toolkit/simulation/osd/osd-state.ts'
+import { SharedMaps } from '#toolkit/simulation/osd/shared-maps.ts'
+import { SimulatedOsd } from '#toolkit/simulation/osd/simulated-osd.ts'
 import type { FleetOrder, FleetPlan, FleetReport } from './fleet-message.ts'
-import { LIGHT_CLIENT, lightKey, osdUuid } from './light-cluster.ts'
 import { LightClient } from './light-client.ts'
+import { LIGHT_CLIENT, lightKey, osdUuid } from './light-cluster.ts'
 import { LightManager } from './light-manager.ts'
-import { SimulatedOsd } from '../../src/simulation/osd/simulated-osd.ts'
-import { OSDS_PER_HOST } from '../../src/simulation/osd/osd-boot.ts'
-import { emptyDisk } from '../../src/simulation/osd/osd-state.ts'
-import { SharedMaps } from '../../src/simulation/osd/shared-maps.ts'
 
 const REPORT_MS = 200
 /** Longer than any grace, so that the monitor believes the reports at once. */

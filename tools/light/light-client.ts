@@ -2,10 +2,10 @@
  * A client that does what librados does when a program opens a cluster: it logs in, fetches the maps, and asks for the newest
  * epoch, which only a monitor in a quorum provides. It repeats that request in every new session.
  */
-import type { EntityAddrvec } from '../../src/codec/type/entity-addr.ts'
-import { ENTITY_TYPE } from '../../src/codec/type/entity-name.ts'
-import type { CryptoKey } from '../../src/auth/crypto-key.ts'
-import { MonLink } from '../../src/simulation/osd/mon-link.ts'
+import type { CryptoKey } from '#ceph/auth/crypto-key.ts'
+import type { EntityAddrvec } from '#ceph/codec/type/entity-addr.ts'
+import { ENTITY_TYPE } from '#ceph/codec/type/entity-name.ts'
+import { MonLink } from '#toolkit/simulation/osd/mon-link.ts'
 
 export class LightClient {
   private readonly id: string

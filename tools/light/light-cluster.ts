@@ -10,12 +10,13 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
-import { AES_KEY_BYTES, type CryptoKey, printCryptoKey } from '../../src/auth/crypto-key.ts'
-import { CRYPTO_TYPE } from '../../src/codec/type/crypto-type.ts'
-import { FEATURES_16 } from '../../src/codec/type/feature.ts'
-import { UTIME_ZERO } from '../../src/codec/type/utime.ts'
-import { osdMapBytes, osdMapOf } from '../../src/map/osd-map/codec.ts'
-import { OSD_STATE, OSD_WEIGHT_IN } from '../../src/map/osd-map/constant.ts'
+import { AES_KEY_BYTES, type CryptoKey, printCryptoKey } from '#ceph/auth/crypto-key.ts'
+import { CRYPTO_TYPE } from '#ceph/codec/type/crypto-type.ts'
+import { FEATURES_16 } from '#ceph/codec/type/feature.ts'
+import { UTIME_ZERO } from '#ceph/codec/type/utime.ts'
+import { osdMapBytes, osdMapOf } from '#ceph/map/osd-map/codec.ts'
+import { OSD_STATE, OSD_WEIGHT_IN } from '#ceph/map/osd-map/constant.ts'
+import { hostOf } from '#toolkit/simulation/osd/osd-boot.ts'
 import {
   type Implementation,
   makeQuorum,
@@ -23,7 +24,6 @@ import {
   type QuorumCluster,
   waitForQuorum,
 } from '../harness/real/quorum-cluster.ts'
-import { hostOf } from '../../src/simulation/osd/osd-boot.ts'
 import { POOL_SETTINGS, withPools } from './light-pools.ts'
 
 const digest = (text: string): Buffer => createHash('sha256').update(text).digest()

@@ -7,16 +7,16 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { randomInt } from 'node:crypto'
-import { expectDefined, invariant } from '../../src/base/assert.ts'
-import { entityAddr, type EntityAddrvec } from '../../src/codec/type/entity-addr.ts'
-import { ENTITY_TYPE } from '../../src/codec/type/entity-name.ts'
-import { FEATURES_16 } from '../../src/codec/type/feature.ts'
-import type { MgrMap } from '../../src/map/mgr-map/mgr-map.ts'
-import type { Message } from '../../src/message/message.ts'
+import { expectDefined, invariant } from '#base/assert.ts'
+import { entityAddr, type EntityAddrvec } from '#ceph/codec/type/entity-addr.ts'
+import { ENTITY_TYPE } from '#ceph/codec/type/entity-name.ts'
+import { FEATURES_16 } from '#ceph/codec/type/feature.ts'
+import type { MgrMap } from '#ceph/map/mgr-map/mgr-map.ts'
+import type { Message } from '#ceph/message/message.ts'
+import { MonLink } from '#toolkit/simulation/osd/mon-link.ts'
 import { LIGHT_MANAGER, lightKey } from './light-cluster.ts'
 import { MANAGER_MODULES, MANAGER_SUBSCRIPTIONS, managerReport } from './manager-message.ts'
 import { managerServer } from './manager-server.ts'
-import { MonLink } from '../../src/simulation/osd/mon-link.ts'
 
 export interface LightManagerOptions {
   readonly monitors: readonly EntityAddrvec[]

@@ -6,13 +6,13 @@
  * their ids. So they may create only one PG at a time, and the first pool has a PG without OSDs, which is never finished. The price is
  * that they trim no osdmaps.
  */
-import { type PgKey, pgKey } from '../../src/codec/type/pg-key.ts'
-import { CRUSH_ITEM_NONE, type CrushMap, RULE_OP } from '../../src/map/crush/crush-map.ts'
-import { CrushDraft } from '../../src/map/crush/draft.ts'
-import { POOL_FLAG, POOL_TYPE } from '../../src/map/osd-map/constant.ts'
-import type { OsdMap, UpmapItems } from '../../src/map/osd-map/osd-map.ts'
-import { mappedOsds } from '../../src/map/osd-map/placement.ts'
-import { EMPTY_POOL, type Pool } from '../../src/map/osd-map/pool.ts'
+import { type PgKey, pgKey } from '#ceph/codec/type/pg-key.ts'
+import { CRUSH_ITEM_NONE, type CrushMap, RULE_OP } from '#ceph/map/crush/crush-map.ts'
+import { CrushDraft } from '#ceph/map/crush/draft.ts'
+import { POOL_FLAG, POOL_TYPE } from '#ceph/map/osd-map/constant.ts'
+import type { OsdMap, UpmapItems } from '#ceph/map/osd-map/osd-map.ts'
+import { mappedOsds } from '#ceph/map/osd-map/placement.ts'
+import { EMPTY_POOL, type Pool } from '#ceph/map/osd-map/pool.ts'
 
 /** Lines of ceph.conf that such a map needs. */
 export const POOL_SETTINGS = ['mon osd max creating pgs = 1']

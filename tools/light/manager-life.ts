@@ -1,7 +1,7 @@
 /** What a light manager has in common with a real one, whose modules have sessions and commands of their own. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { expectDefined } from '../../src/base/assert.ts'
-import { encodeMessage, type Message } from '../../src/message/message.ts'
+import { expectDefined } from '#base/assert.ts'
+import { encodeMessage, type Message } from '#ceph/message/message.ts'
 import { until } from '../harness/real/daemons.ts'
 import type { QuorumCluster } from '../harness/real/quorum-cluster.ts'
 import { textOf } from './osd-life.ts'

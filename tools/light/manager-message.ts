@@ -1,12 +1,12 @@
 /** The messages that a light manager sends to the monitors, with the sizes of a real manager's. */
-import { toBytes } from '../../src/codec/writer.ts'
-import type { ModuleInfo, ModuleOption } from '../../src/map/mgr-map/module-info.ts'
+import { toBytes } from '#ceph/codec/writer.ts'
+import type { ModuleInfo, ModuleOption } from '#ceph/map/mgr-map/module-info.ts'
 import {
   EMPTY_PG_MAP_DIGEST,
   encodePgMapDigest,
   type PgMapDigest,
-} from '../../src/map/pg-map-digest/pg-map-digest.ts'
-import type { MMonMgrReport } from '../../src/message/mon-mgr-report.ts'
+} from '#ceph/map/pg-map-digest/pg-map-digest.ts'
+import type { MMonMgrReport } from '#ceph/message/mon-mgr-report.ts'
 
 /** Those of the active manager, besides the maps that every daemon has. */
 export const MANAGER_SUBSCRIPTIONS = [

@@ -1,15 +1,15 @@
 /** The light manager's side of its sessions with monitors: it logs them in, asks for reports, and discards these. */
 import * as E from 'fp-ts/lib/Either.js'
 import { randomBytes } from 'node:crypto'
-import { openAuthorizer } from '../../src/auth/cephx/authorizer.ts'
-import { encodeServerChallenge } from '../../src/auth/cephx/protocol.ts'
-import { seal, USAGE } from '../../src/auth/crypto.ts'
-import { Reader } from '../../src/codec/reader.ts'
-import { decodeMessage, encodeMessage } from '../../src/message/message.ts'
-import type { MMgrConfigure } from '../../src/message/mgr-configure.ts'
-import type { ConnectionId, NetEvent } from '../../src/net/contract.ts'
-import type { MonLink } from '../../src/simulation/osd/mon-link.ts'
-import { serveClient } from '../../src/simulation/osd/serve-client.ts'
+import { openAuthorizer } from '#ceph/auth/cephx/authorizer.ts'
+import { encodeServerChallenge } from '#ceph/auth/cephx/protocol.ts'
+import { seal, USAGE } from '#ceph/auth/crypto.ts'
+import { Reader } from '#ceph/codec/reader.ts'
+import type { ConnectionId, NetEvent } from '#ceph/message/connection.ts'
+import { decodeMessage, encodeMessage } from '#ceph/message/message.ts'
+import type { MMgrConfigure } from '#ceph/message/mgr-configure.ts'
+import type { MonLink } from '#toolkit/simulation/osd/mon-link.ts'
+import { serveClient } from '#toolkit/simulation/osd/serve-client.ts'
 
 /** Source: ceph mgr_stats_period, mgr_stats_threshold. The queries are an empty map for OSDs, and none for file systems. */
 const CONFIGURE: MMgrConfigure = {

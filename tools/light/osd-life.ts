@@ -3,7 +3,7 @@
  * differs from run to run.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { Message } from '../../src/message/message.ts'
+import type { Message } from '#ceph/message/message.ts'
 import { linkSettings } from '../harness/real/links.ts'
 import type { QuorumCluster } from '../harness/real/quorum-cluster.ts'
 import type { Recording } from './recording.ts'

@@ -4,7 +4,7 @@ import { once } from 'node:events'
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import type { Message } from '../../src/message/message.ts'
+import type { Message } from '#ceph/message/message.ts'
 import { sentMessages } from './sent-messages.ts'
 
 export class Recording {

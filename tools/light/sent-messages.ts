@@ -1,10 +1,10 @@
 /** Reads the recorded bytes of a connection in crc mode: who has connected, and what it has sent. */
 import assert from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
-import { Reader } from '../../src/codec/reader.ts'
-import { decodeEntityName, printEntityName } from '../../src/codec/type/entity-name.ts'
-import { decodeMessage, type Message } from '../../src/message/message.ts'
-import { FrameReader } from '../../src/net/msgr2/frame-reader.ts'
+import { Reader } from '#ceph/codec/reader.ts'
+import { decodeEntityName, printEntityName } from '#ceph/codec/type/entity-name.ts'
+import { decodeMessage, type Message } from '#ceph/message/message.ts'
+import { FrameReader } from '#io/net/msgr2/frame-reader.ts'
 
 export interface SentMessages {
   /** `osd.0`; empty when the connection was closed before. */

@@ -6,10 +6,10 @@ import { inFile, type Mutant } from './mutant.ts'
 
 const paxos = inFile('monitor/commit/paxos.ts')
 const proposal = inFile('monitor/commit/proposal.ts')
-const working = inFile('service/working.ts')
+const working = inFile('service/proposal/working.ts')
 const update = inFile('monitor/client/request/update.ts')
-const runtime = inFile('node/runtime.ts')
-const view = inFile('store/view.ts')
+const runtime = inFile('daemon/runtime.ts')
+const view = inFile('ceph/store/view.ts')
 
 const DURABILITY: readonly Mutant[] = [
   paxos(
@@ -22,13 +22,13 @@ const DURABILITY: readonly Mutant[] = [
     'if (effect.overtakes === true) transmit()',
     "if (effect.overtakes === true || (effect.message._tag === 'MMonPaxos' && effect.message.leaseTimestamp.sec > 0)) transmit()",
   ),
-  inFile('node/net/mon-sender.ts')(
+  inFile('daemon/net/mon-sender.ts')(
     'EarlierWriteReleases',
     'this.deferredSends.push({ after, send, isProbe })',
     'this.deferredSends.push({ after: this.pending[0]?.write ?? after, send, isProbe })',
   ),
   paxos('VersionKeysOmitted', 'op.value === accepted.value && ', ''),
-  inFile('store/rocks-kv.ts')(
+  inFile('io/rocksdb/rocks-kv.ts')(
     'GroupIsReversed',
     'const ops = group.flatMap(',
     'const ops = [...group].reverse().flatMap(',
@@ -38,7 +38,7 @@ const DURABILITY: readonly Mutant[] = [
     "if (E.isLeft(result)) {\n        // The store's",
     "if (E.isLeft(result) && result.left._tag !== 'StoreFailed') {\n        // The store's",
   ),
-  inFile('node/store/open-checked-kv.ts')(
+  inFile('daemon/store/open-checked-kv.ts')(
     'DamageNotMarked',
     "transactionOf([abstentionOp('damaged')])",
     "transactionOf([abstentionOp('damaged')].slice(1))",
@@ -146,7 +146,7 @@ const PROGRESS: readonly Mutant[] = [
     '[]',
     'liveness',
   ),
-  inFile('node/event-queue.ts')('LaneDropsEvents', 'waiting.shift()', 'waiting.length = 0', 'liveness'),
+  inFile('daemon/event-queue.ts')('LaneDropsEvents', 'waiting.shift()', 'waiting.length = 0', 'liveness'),
   inFile('monitor/step.ts')(
     'SlowPeonStays',
     '  watchDisk(turn)\n',

@@ -14,9 +14,9 @@ const ALL = /^/
 export const AREAS: readonly Area[] = [
   {
     title: 'capabilities',
-    files: /^auth\/cap\//,
+    files: /^ceph\/auth\/cap\//,
     checks: [
-      [ALL, ['test/standalone/auth/{*cap*,posix-regex}.test.ts']],
+      [ALL, ['test/standalone/ceph/auth/{*cap*,posix-regex}.test.ts']],
       [
         ALL,
         ['test/standalone/monitor/client/session/access.test.ts', 'test/standalone/service/auth/*.test.ts'],
@@ -25,11 +25,11 @@ export const AREAS: readonly Area[] = [
   },
   {
     title: 'consensus',
-    files: /^(?:paxos|election|monitor\/lease)\//,
+    files: /^(?:consensus\/(?:paxos|election)|monitor\/lease)\//,
     checks: [
-      [/^paxos/, ['test/standalone/paxos/*.test*.ts']],
-      [/^election/, ['test/standalone/election/*.test.ts']],
-      [/^(?:paxos|election)/, ['test/standalone/conformance/*.test{,.slow}.ts']],
+      [/^consensus\/paxos/, ['test/standalone/consensus/paxos/*.test*.ts']],
+      [/^consensus\/election/, ['test/standalone/consensus/election/*.test.ts']],
+      [/^consensus/, ['test/standalone/conformance/*.test{,.slow}.ts']],
       [/^monitor/, ['test/standalone/monitor/{lease,detection/slow}/*.test*.ts']],
       [
         ALL,
@@ -59,9 +59,9 @@ export const AREAS: readonly Area[] = [
   },
   {
     title: 'backup',
-    files: /^(?:monitor\/operator\/|node\/)?backup\//,
+    files: /^(?:monitor\/operator|daemon|toolkit)\/backup\//,
     checks: [
-      [/^(backup|node)/, ['test/standalone/backup/*.test.ts']],
+      [/^(?:toolkit|daemon)/, ['test/standalone/toolkit/backup/*.test.ts']],
       [/^monitor/, ['test/standalone/monitor/operator/backup/backup.test.ts']],
     ],
   },

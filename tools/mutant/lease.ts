@@ -44,8 +44,8 @@ export const LEASES: MutantKind = {
       'return turn.bootMs < readUntilMs ? 0 : Infinity',
       'return readUntilMs > 0 ? 0 : Infinity',
     ),
-    inFile('paxos/begin.ts')('AcceptedReads', '      leaseExpireMs: 0,\n', ''),
-    inFile('paxos/readable.ts')(
+    inFile('consensus/paxos/begin.ts')('AcceptedReads', '      leaseExpireMs: 0,\n', ''),
+    inFile('consensus/paxos/readable.ts')(
       'ReadsWhileOfferedAgain',
       "    case 'electing':\n    case 'leader.recovering':\n    case 'leader.updating-previous':\n",
       "    case 'leader.updating-previous':\n      return now === 0\n    case 'electing':\n    case 'leader.recovering':\n",

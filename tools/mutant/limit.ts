@@ -29,7 +29,7 @@ export const LIMITS: MutantKind = {
 export const DISASTERS: MutantKind = {
   title: 'disasters',
   checks: [
-    ['test/standalone/backup/stretch.test.ts'],
+    ['test/standalone/toolkit/backup/stretch.test.ts'],
     ['test/standalone/monitor/quorum/left-quorum.test.ts'],
     world('disaster'),
   ],
@@ -40,7 +40,7 @@ export const DISASTERS: MutantKind = {
       '',
       'liveness',
     ),
-    inFile('map/mon-map/edit.ts')(
+    inFile('ceph/map/mon-map/edit.ts')(
       'TiebreakerLeads',
       'map.stretchModeEnabled && mon.name === map.tiebreakerMon',
       'false',

@@ -7,7 +7,7 @@ const inLink = (file: string, name: string, from: string, to: string): Mutant =>
 export const LINKS: MutantKind = {
   title: 'links',
   checks: [
-    ['test/standalone/detector'],
+    ['test/standalone/consensus/detector'],
     ['test/standalone/monitor/detection/slow/disk.test.cpu.ts'],
     ['test/standalone/monitor/detection/link/stall.test.cpu.ts'],
     ['test/standalone/monitor/detection/link/partition.test.ts'],
@@ -19,18 +19,18 @@ export const LINKS: MutantKind = {
   ],
   mutants: [
     inLink('monitor/detection/peer/gate', 'NobodyIsBarred', 'settledPlanOf(state)?.barred ?? []', '[]'),
-    inLink('detector/stall', 'TimeoutNeverGrows', 'STALL.factor * longestStallMs', '0'),
-    inLink('detector/pace', 'CommonLagIsIgnored', 'majorityLagMs - COMMON_LAG.minMs', '0'),
-    inLink('detector/disk', 'StallsAreIgnored', 'waitedMs >= timeoutMs(', '0 >= timeoutMs('),
+    inLink('consensus/detector/stall', 'TimeoutNeverGrows', 'STALL.factor * longestStallMs', '0'),
+    inLink('consensus/detector/pace', 'CommonLagIsIgnored', 'majorityLagMs - COMMON_LAG.minMs', '0'),
+    inLink('consensus/detector/disk', 'StallsAreIgnored', 'waitedMs >= timeoutMs(', '0 >= timeoutMs('),
     inLink(
-      'detector/link',
+      'consensus/detector/link',
       'SilenceIsCountedInRounds',
       'link.silentMs + addedMs',
       'link.silentMs + ROUND_MS',
     ),
-    inLink('detector/link', 'RestartIsAStall', 'hasRestarted || (', 'false || ('),
+    inLink('consensus/detector/link', 'RestartIsAStall', 'hasRestarted || (', 'false || ('),
     inLink(
-      'detector/commit',
+      'consensus/detector/commit',
       'DistanceIsLate',
       '(transferMs > 0 ? ROUND_TRIPS : 2) * accept.distanceMs',
       '0',

@@ -1,5 +1,5 @@
 /** For each promise of docs/guarantees.md: its tests, and bugs that these tests alone must find. */
-import { expectDefined } from '../../src/base/assert.ts'
+import { expectDefined } from '#base/assert.ts'
 import { ANYWHERE } from './anywhere.ts'
 import { KINDS } from './kinds.ts'
 import { type Check, inFile, type Mutant, type MutantKind } from './mutant.ts'
@@ -27,7 +27,7 @@ export const PROMISES: readonly MutantKind[] = [
         'RestartForgets',
         'ResetEndsLease',
       ),
-      inFile('service/working.ts')(
+      inFile('service/proposal/working.ts')(
         'ConflictIgnored',
         'if (open.working.isEmpty) return context',
         'if (open.dirty.size >= 0) return context',
@@ -69,7 +69,11 @@ export const PROMISES: readonly MutantKind[] = [
         "lateTick: 'none',\n    prepared: Table.empty(),",
         "lateTick: 'none',",
       ),
-      inFile('service/trimmed.ts')('TrimOverlooked', '=== state.firstCommitted', '>= state.firstCommitted'),
+      inFile('service/proposal/trimmed.ts')(
+        'TrimOverlooked',
+        '=== state.firstCommitted',
+        '>= state.firstCommitted',
+      ),
       inFile('service/auth/encode.ts')(
         'LaterStashMislabelled',
         "putFull('auth', lastCommitted, full)",
@@ -120,15 +124,15 @@ export const SIMULATIONS: Check = ['test/standalone/sim/simulation.test.cpu.ts']
 export const UNIT_TESTS: Readonly<Record<string, Check>> = {
   'Whole monitors: syncs, requests, sessions, access': ['test/standalone/monitor'],
   'Election, Paxos, pre-vote and failure detector': [
-    'test/standalone/election',
-    'test/standalone/paxos',
-    'test/standalone/pre-vote',
-    'test/standalone/detector',
+    'test/standalone/consensus/election',
+    'test/standalone/consensus/paxos',
+    'test/standalone/consensus/pre-vote',
+    'test/standalone/consensus/detector',
   ],
-  'The store, its write-ahead log, and the shell': ['test/standalone/store', 'test/standalone/node'],
-  'The messenger, cephx and capabilities': ['test/standalone/net', 'test/standalone/auth'],
+  'The store, its write-ahead log, and the shell': ['test/standalone/io/rocksdb', 'test/standalone/daemon'],
+  'The messenger, cephx and capabilities': ['test/standalone/io/net', 'test/standalone/ceph/auth'],
   'Services, and their trims': ['test/standalone/service'],
-  'Backups, restore and recover': ['test/standalone/backup'],
+  'Backups, restore and recover': ['test/standalone/toolkit/backup'],
 }
 
 /** All these tests, and the bugs that measure them. */

@@ -64,15 +64,15 @@ export const MONMAPS: MutantKind = {
   ],
 }
 
-const last = inFile('paxos/last.ts')
-const commit = inFile('paxos/commit.ts')
-const collect = inFile('paxos/collect.ts')
-const handler = inFile('election/handler.ts')
+const last = inFile('consensus/paxos/last.ts')
+const commit = inFile('consensus/paxos/commit.ts')
+const collect = inFile('consensus/paxos/collect.ts')
+const handler = inFile('consensus/election/handler.ts')
 
 export const CONSENSUS: MutantKind = {
   title: 'election and Paxos',
   checks: [
-    ['test/standalone/paxos/*.test*.ts', 'test/standalone/election/step.test.ts'],
+    ['test/standalone/consensus/paxos/*.test*.ts', 'test/standalone/consensus/election/step.test.ts'],
     world('plain'),
     ['test/java/conformance/graph/paxos.test.cpu.ts'],
     ['test/java/conformance/graph/election.test.cpu.ts'],
@@ -97,12 +97,12 @@ export const CONSENSUS: MutantKind = {
       'leaderLastCommitted > stored.lastCommitted',
       'leaderLastCommitted !== stored.lastCommitted',
     ),
-    inFile('paxos/lease.ts')(
+    inFile('consensus/paxos/lease.ts')(
       'LeaseForAnotherVersion',
       'message.lastCommitted !== lastCommitted || isStaleLease',
       'false',
     ),
-    inFile('paxos/lease.ts')('RepeatedLeaseCounts', ' || isStaleLease', ''),
+    inFile('consensus/paxos/lease.ts')('RepeatedLeaseCounts', ' || isStaleLease', ''),
     handler('RestartForgetsEpoch', 'initialEpoch(event.persistedEpoch)', 'initialEpoch(epoch(0))'),
     handler(
       'VotesOutliveEpoch',

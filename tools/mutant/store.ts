@@ -5,8 +5,8 @@ const drop = inFile('monitor/commit/sync/drop.ts')
 const requester = inFile('monitor/commit/sync/requester.ts')
 const provider = inFile('monitor/commit/sync/provider.ts')
 const choice = inFile('monitor/commit/sync/choice.ts')
-const runtime = inFile('node/runtime.ts')
-const rocksKv = inFile('store/rocks-kv.ts')
+const runtime = inFile('daemon/runtime.ts')
+const rocksKv = inFile('io/rocksdb/rocks-kv.ts')
 
 const unsynced = (name: string, mode: string): Mutant =>
   inFile('monitor/commit/paxos.ts')(
@@ -46,13 +46,17 @@ export const SYNCS: MutantKind = {
       '!writes.some(({ write }) => write === lease.noteWrite)',
       'true',
     ),
-    inFile('paxos/begin.ts')(
+    inFile('consensus/paxos/begin.ts')(
       'AcceptNotSynced',
       'accepted), durable: true, then: undefined',
       'accepted), durable: false, then: undefined',
     ),
-    inFile('paxos/begin.ts')('BeginNotSynced', '        durable: true,\n', '        durable: false,\n'),
-    inFile('paxos/collect.ts')(
+    inFile('consensus/paxos/begin.ts')(
+      'BeginNotSynced',
+      '        durable: true,\n',
+      '        durable: false,\n',
+    ),
+    inFile('consensus/paxos/collect.ts')(
       'PromiseNotSynced',
       '          durable: true,\n',
       '          durable: false,\n',
@@ -74,15 +78,15 @@ export const SYNCS: MutantKind = {
       'paxos.stored)],\n    { durable: false },',
     ),
     drop('EndOfCopyNotSynced', 'eraseOps, { durable: true })', 'eraseOps, { durable: false })'),
-    inFile('node/net/mon-sender.ts')('SentBeforeSync', 'holds: durable', 'holds: false'),
-    inFile('node/net/mon-sender.ts')('SentAfterFirstSync', 'this.pending.findLast(', 'this.pending.find('),
+    inFile('daemon/net/mon-sender.ts')('SentBeforeSync', 'holds: durable', 'holds: false'),
+    inFile('daemon/net/mon-sender.ts')('SentAfterFirstSync', 'this.pending.findLast(', 'this.pending.find('),
     rocksKv(
       'GroupSyncsIfAllAsk',
       'group.some((queued) => queued.sync)',
       'group.every((queued) => queued.sync)',
     ),
     rocksKv('GroupSyncsIfLastAsks', 'group.some((queued) => queued.sync)', 'group.at(-1)?.sync === true'),
-    inFile('store/rocks-db.ts')(
+    inFile('io/rocksdb/rocks-db.ts')(
       'NeverSynced',
       'sync ? library.syncedWrite : library.plainWrite',
       'library.plainWrite',
@@ -159,15 +163,15 @@ export const COPIES: MutantKind = {
   ],
 }
 
-const small = inFile('store/small-values.ts')
-const names = inFile('store/key-names.ts')
-const view = inFile('store/view.ts')
+const small = inFile('io/rocksdb/small-values.ts')
+const names = inFile('io/rocksdb/key-names.ts')
+const view = inFile('ceph/store/view.ts')
 
 export const CACHES: MutantKind = {
   title: 'caches',
   checks: [
-    ['test/standalone/store/caches.test.slow.ts'],
-    ['test/standalone/store/memory-kv.test.ts'],
+    ['test/standalone/io/rocksdb/caches.test.slow.ts'],
+    ['test/standalone/io/rocksdb/memory-kv.test.ts'],
     ['test/standalone/monitor/core/busy-tick.test.cpu.ts'],
   ],
   mutants: [
@@ -193,7 +197,7 @@ export const CACHES: MutantKind = {
       "else if (op.type === 'eraseRange') names.deleteRange",
       "else if (op.type === 'eraseRange' && Boolean(0)) names.deleteRange",
     ),
-    inFile('store/rocks-disk.ts')(
+    inFile('io/rocksdb/rocks-disk.ts')(
       'MissIsAbsence',
       'else if (isIncomplete(found.left)) readCounts.disk += 1',
       'else return E.right(undefined as A)',

@@ -14,9 +14,9 @@ arch=$(node -p process.arch)
 node=$(tools/ci/fetch-node $NODE_VERSION)
 bin/monclave fetch
 rocksdb=$(node --input-type=module -e "
-  import { cachedPath, cacheDirectories } from './src/node/download/cache-directory.ts'
-  import { FILES, cacheNameOf, platformName } from './src/node/download/rocksdb-file.ts'
-  import { sha256Of } from './src/node/download/download.ts'
+  import { cachedPath, cacheDirectories } from './src/io/download/cache-directory.ts'
+  import { FILES, cacheNameOf, platformName } from './src/io/download/rocksdb-file.ts'
+  import { sha256Of } from './src/io/download/download.ts'
   import { readFileSync } from 'node:fs'
   const file = FILES[platformName()]
   const path = cachedPath(cacheDirectories('rocksdb'), cacheNameOf(file))

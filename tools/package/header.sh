@@ -42,7 +42,7 @@ if [ "${1-}" = --unpack ]; then
 fi
 
 # Succeeds when only this user and root can change the given paths, which have no links, and the directories above the first.
-# Otherwise $monclave_foreign is one that another user can change. src/node/download/trusted-path.ts explains the rule.
+# Otherwise $monclave_foreign is one that another user can change. src/io/download/trusted-path.ts explains the rule.
 monclave_user=$(id -u) && monclave_owner_of_all=$(stat -c %u /) || exit
 if [ "$(id -g)" = "$monclave_user" ]; then monclave_group=$monclave_user; else monclave_group=; fi
 is_trusted() {

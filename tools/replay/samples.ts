@@ -3,7 +3,7 @@ import { execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { Reader } from '../../src/codec/reader.ts'
+import { Reader } from '#ceph/codec/reader.ts'
 
 /** With these, Node.js lists its compiled and interpreted functions in `jit-PID.dump` in its working directory. */
 export const NODE_OPTIONS = '--perf-prof --interpreted-frames-native-stack'
@@ -15,14 +15,14 @@ const SCRIPT = 'ceph-mon.cjs'
 /** The calls into and out of the recorder; see `filesByLine`. */
 export const CROSSINGS = [
   {
-    from: 'src/node/runtime.ts',
+    from: 'src/daemon/runtime.ts',
     call: /recorder \?\? this\.jobs\)\.step\(/,
-    to: 'src/node/trace/recorder.ts',
+    to: 'src/daemon/trace/recorder.ts',
   },
-  { from: 'src/replay/tape.ts', call: /= this\.jobs\.step\(/, to: 'src/monitor/jobs.ts' },
+  { from: 'src/daemon/replay/tape.ts', call: /= this\.jobs\.step\(/, to: 'src/monitor/jobs.ts' },
 ] as const
 
-/** `file` is the source of a JavaScript function, such as `src/replay/tape.ts`, and empty for other code. */
+/** `file` is the source of a JavaScript function, such as `src/daemon/replay/tape.ts`, and empty for other code. */
 export interface Frame {
   readonly name: string
   readonly file: string

@@ -15,11 +15,11 @@ export type Kind = 'recorder' | 'garbage' | 'rest' | 'full' | 'compiler'
 /** The samples of one stretch of time. */
 export type Counts = Record<Kind, number>
 
-const RECORDER = /^src\/(?:replay\/|node\/trace\/recorder)/
+const RECORDER = /^src\/daemon\/(?:replay\/|trace\/recorder)/
 /** The functions of these files also call the monitor's own work: its step, reads of the store, and tapped computations. */
-const CALLERS = ['src/replay/tape.ts', 'src/node/trace/recorder.ts']
+const CALLERS = ['src/daemon/replay/tape.ts', 'src/daemon/trace/recorder.ts']
 /** Not the tables, whose sizes the recorder asks for. */
-const MONITOR = /^src\/(?:monitor|store|auth|service|paxos|election)\/(?!.*-table\.ts)/
+const MONITOR = /^src\/(?:monitor|service|consensus|ceph\/(?:store|auth)|io\/rocksdb)\/(?!.*-table\.ts)/
 const FULL = /v8::internal::.*(?:MarkCompact|(?:Concurrent|Incremental)Marking|MarkingVisitor|::Sweeper::)/
 const YOUNG = /v8::internal::.*(?:CollectGarbage|Scaveng|ArrayBufferSweeper)/
 /** The second: libc's `write` has no frame pointer, which hides its caller in the thread pool. */
@@ -40,7 +40,9 @@ export const kindOf = (stack: readonly Frame[]): Kind => {
 
 /** Whether the recorder was writing down the state with which a file begins. */
 export const isSnapshot = (stack: readonly Frame[]): boolean =>
-  stack.some(({ name, file }) => file === 'src/replay/snapshot.ts' || /\baddSnapshotChunk\b/.test(name))
+  stack.some(
+    ({ name, file }) => file === 'src/daemon/replay/snapshot.ts' || /\baddSnapshotChunk\b/.test(name),
+  )
 
 /** Units: percent of the time of the monitor that does not record. `error` is half the width of the 95 % confidence interval. */
 export interface Figure {

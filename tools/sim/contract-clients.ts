@@ -1,6 +1,6 @@
 /** The clients that check spec/MonContract.tla in a random run: conflicting commands, a steady writer and a subscriber. */
 import assert from 'node:assert/strict'
-import type { Message } from '../../src/message/message.ts'
+import type { Message } from '#ceph/message/message.ts'
 import { assertLinearizable } from '../harness/contract/history.ts'
 import type { Operation } from '../harness/contract/violation.ts'
 import { CLIENTS, isRead, readsOf, roundsOf, type Topic } from '../harness/contract/workload.ts'

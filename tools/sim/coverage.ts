@@ -2,11 +2,11 @@
  * The limits and rare branches that a run has reached. A simulation that finds nothing shows little unless it has reached them, so
  * `make sim` lists those that none of its runs has reached. They include the monitor's own marks.
  */
-import { PAXOS_OP } from '../../src/message/mon-paxos.ts'
-import { PROBE_OP } from '../../src/message/mon-probe.ts'
-import { SYNC_OP } from '../../src/message/mon-sync.ts'
-import { limitsOf } from '../../src/monitor/core/limits.ts'
-import { type Mark, MARKS } from '../../src/monitor/core/marks.ts'
+import { PAXOS_OP } from '#ceph/message/mon-paxos.ts'
+import { PROBE_OP } from '#ceph/message/mon-probe.ts'
+import { SYNC_OP } from '#ceph/message/mon-sync.ts'
+import { limitsOf } from '#monitor/core/limits.ts'
+import { type Mark, MARKS } from '#monitor/core/marks.ts'
 import type { Watcher } from './system/monitor.ts'
 
 /** Those that a line of a monitor's log shows. */

@@ -1,18 +1,18 @@
 /** The faults that can happen to a simulated cluster, and the actions of its operator. */
 import assert from 'node:assert/strict'
-import { expectDefined } from '../../src/base/assert.ts'
-import { rank as toRank } from '../../src/base/brand.ts'
-import { printAddr, printAddrvec, sameAddrvec } from '../../src/codec/type/entity-addr.ts'
+import { expectDefined } from '#base/assert.ts'
+import { rank as toRank } from '#base/brand.ts'
+import { printAddr, printAddrvec, sameAddrvec } from '#ceph/codec/type/entity-addr.ts'
 import { addrsOf } from '../harness/simulated/simulated-peer.ts'
 import type { FaultRun } from './fault-run.ts'
+import { drawTrial, endure } from './lasting-fault.ts'
 import { loseAll, loseMajority } from './operator.ts'
 import { performProcedure } from './procedure.ts'
+import { secondEvent } from './second-event.ts'
 import { OF_STORES } from './store-fault.ts'
 import { OSD } from './system/keys.ts'
 import type { Monitor } from './system/monitor.ts'
 import { secondPlace } from './world.ts'
-import { drawTrial, endure } from './lasting-fault.ts'
-import { secondEvent } from './second-event.ts'
 
 /** `victim` is a random monitor of the newest monmap. */
 type Fault = (run: FaultRun, victim: Monitor) => void | Promise<void>

@@ -1,8 +1,8 @@
 /** Clients that write values up to the limits and beyond. A value that fits must be committed, and one that does not gets `EFBIG`. */
 import assert from 'node:assert/strict'
-import { KV_PREFIX } from '../../src/service/kv/state.ts'
-import { ERRNO } from '../../src/service/errno.ts'
-import type { StoreView } from '../../src/store/view.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import type { StoreView } from '#ceph/store/view.ts'
+import { KV_PREFIX } from '#service/kv/state.ts'
 import type { Random } from '../harness/random.ts'
 import type { Client, Session } from './system/client.ts'
 import type { Cluster } from './system/cluster.ts'

@@ -3,9 +3,9 @@
  * one election, and clients may wait for the share of the time that `LIMITS` gives.
  */
 import assert from 'node:assert/strict'
-import { minQuorum } from '../../src/map/mon-map/rank.ts'
-import { stallsOf } from '../../src/monitor/detection/peer/stalls.ts'
-import { isEligible } from '../../src/monitor/detection/peer/support.ts'
+import { minQuorum } from '#ceph/map/mon-map/rank.ts'
+import { stallsOf } from '#monitor/detection/peer/stalls.ts'
+import { isEligible } from '#monitor/detection/peer/support.ts'
 import { HuntingClient } from './hunting-client.ts'
 import type { Cluster } from './system/cluster.ts'
 

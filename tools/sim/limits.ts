@@ -1,8 +1,8 @@
 /**
  * Each seed makes some limits very small, so that a run of seconds reaches situations that production reaches once a year. A randomly
- * chosen limit is raised until the relations of src/node/limits.ts hold.
+ * chosen limit is raised until the relations of src/daemon/limits.ts hold.
  */
-import { violatedConstraint, LIMITS, type Limits } from '../../src/node/limits.ts'
+import { violatedConstraint, LIMITS, type Limits } from '#daemon/limits.ts'
 import type { Random } from '../harness/random.ts'
 
 const KIB = 1024

@@ -3,8 +3,8 @@
  * messages that docs/reference/protocol.md lists.
  */
 import assert from 'node:assert/strict'
-import type { Message } from '../../src/message/message.ts'
-import type { MonitorState } from '../../src/monitor/core/state.ts'
+import type { Message } from '#ceph/message/message.ts'
+import type { MonitorState } from '#monitor/core/state.ts'
 import type { Random } from '../harness/random.ts'
 import { ManagerStore, MODULE_KEYS } from '../harness/simulated/manager-store.ts'
 import type { Client, Session } from './system/client.ts'

@@ -11,14 +11,14 @@
  * - `RolledBackWritesAreKept`: if all other stores are rolled back, the next quorum has what the faulty monitor has committed.
  */
 import assert from 'node:assert/strict'
+import { isDisallowedLeader } from '#ceph/map/mon-map/mon-map.ts'
+import { put, transactionOf } from '#ceph/store/transaction.ts'
+import { StoreView } from '#ceph/store/view.ts'
+import { newOsd } from './daemon.ts'
 import type { FaultRun } from './fault-run.ts'
 import { applyFault, type LastingFault } from './lasting-fault.ts'
-import { newOsd } from './daemon.ts'
 import { DATA_SITES, siteOf } from './stretch-setup.ts'
 import type { Monitor } from './system/monitor.ts'
-import { isDisallowedLeader } from '../../src/map/mon-map/mon-map.ts'
-import { put, transactionOf } from '../../src/store/transaction.ts'
-import { StoreView } from '../../src/store/view.ts'
 
 /**
  * The time that each rule allows. Over a faulty link, TCP's retransmissions can take many seconds. A slow monitor's store sync in

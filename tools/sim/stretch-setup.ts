@@ -1,6 +1,6 @@
 /** The commands that put a simulated cluster into stretch mode. */
+import type { MonitorState } from '#monitor/core/state.ts'
 import type { Fields } from '../harness/contract/workload.ts'
-import type { MonitorState } from '../../src/monitor/core/state.ts'
 
 /** The site of osd.0, and that of osd.1. */
 export const DATA_SITES: readonly string[] = ['s0', 's1']

@@ -2,17 +2,17 @@
  * The worlds of random runs. A kind of world focuses on one subject, and its seed chooses the rest: a run with a few kinds of faults
  * goes deeper than one with all of them. In `all` and `live` the seed chooses from everything.
  */
-import { ELECTION_STRATEGY } from '../../src/map/mon-map/mon-map.ts'
-import { STORE_LIMITS } from '../../src/store/limit.ts'
-import { Random } from '../harness/random.ts'
+import { ELECTION_STRATEGY } from '#ceph/map/mon-map/mon-map.ts'
+import { STORE_LIMITS } from '#io/rocksdb/limit.ts'
 import { ALL_TOPICS, type Fields, OPTIONS, usesOsdmap } from '../harness/contract/workload.ts'
+import { Random } from '../harness/random.ts'
 import type { Workload } from './contract-clients.ts'
 import type { FaultName } from './fault.ts'
 import { LARGE_OPTIONS } from './large-writes.ts'
+import { lasting, second } from './lasting-world.ts'
 import { drawLimits, drawTimers } from './limits.ts'
 import { stretchSetup } from './stretch-setup.ts'
 import type { ClusterOptions } from './system/options.ts'
-import { lasting, second } from './lasting-world.ts'
 
 export interface World {
   readonly simulation: ClusterOptions

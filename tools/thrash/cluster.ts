@@ -1,8 +1,8 @@
 /** Creates the cluster of a layout: each monitor on its own host, and Ceph's own OSDs, manager and metadata servers. */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { expectDefined } from '../../src/base/assert.ts'
-import { type Client, connect } from '../../src/library/client.ts'
+import { expectDefined } from '#base/assert.ts'
+import { type Client, connect } from '#toolkit/library/client.ts'
 import { type CephRelease, runProgram } from '../harness/real/ceph-release.ts'
 import { DAEMON_SETTINGS, Daemons } from '../harness/real/daemons.ts'
 import { wholeQuorum } from '../harness/real/mon-status.ts'

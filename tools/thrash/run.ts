@@ -6,7 +6,7 @@
  */
 import { execFileSync } from 'node:child_process'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { expectDefined } from '../../src/base/assert.ts'
+import { expectDefined } from '#base/assert.ts'
 import { Random } from '../harness/random.ts'
 import { createNetwork } from '../harness/real/network.ts'
 import { createCluster } from './cluster.ts'

@@ -2,17 +2,17 @@
 import { cpSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
-import { expectDefined } from '../../src/base/assert.ts'
-import { entityAddr } from '../../src/codec/type/entity-addr.ts'
+import { expectDefined } from '#base/assert.ts'
+import { entityAddr } from '#ceph/codec/type/entity-addr.ts'
+import { decodeMonMap, monMapBytes } from '#ceph/map/mon-map/mon-map.ts'
 import {
   createCluster,
   type LocalCluster,
   type LocalMonitor,
   mkfsOptions,
   FORGET_STALLS,
-} from '../../src/launch/local-cluster.ts'
-import { type Client, connect } from '../../src/library/client.ts'
-import { decodeMonMap, monMapBytes } from '../../src/map/mon-map/mon-map.ts'
+} from '#toolkit/launch/local-cluster.ts'
+import { type Client, connect } from '#toolkit/library/client.ts'
 import { decoded } from '../harness/decoded.ts'
 import { wholeQuorum } from '../harness/real/mon-status.ts'
 import { createNetwork, ipOf, onHost } from '../harness/real/network.ts'

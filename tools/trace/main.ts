@@ -9,7 +9,7 @@ import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Command, InvalidArgumentError } from 'commander'
-import type { Client } from '../../src/library/client.ts'
+import type { Client } from '#toolkit/library/client.ts'
 import { dropPackets, ISOLATED, passPackets } from '../harness/real/network.ts'
 import { Machines, NAMES } from './machines.ts'
 

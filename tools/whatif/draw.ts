@@ -1,6 +1,6 @@
 /** Draws the trials of verdicts.ts: a state of the cluster, and steps from routine work, from known hazards or from the command table. */
-import { monCommands } from '../../src/monitor/client/command/registry.ts'
-import { type Parameter, parseSignature } from '../../src/service/command-signature.ts'
+import { monCommands } from '#monitor/client/command/registry.ts'
+import { type Parameter, parseSignature } from '#service/command/command-signature.ts'
 import type { Random } from '../harness/random.ts'
 import { HOSTS, OSDS, POOLS } from './cluster.ts'
 

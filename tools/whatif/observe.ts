@@ -3,7 +3,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { runAdminSocketCommand, runQuorumCommand } from '../../src/client/ceph-command.ts'
+import { runAdminSocketCommand, runQuorumCommand } from '#toolkit/client/ceph-command.ts'
 import type { JudgedCluster } from './cluster.ts'
 
 export interface ReportedPg {

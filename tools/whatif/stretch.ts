@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
 import { resolve } from 'node:path'
-import { findFreePortBase } from '../../src/launch/cluster-location.ts'
+import { findFreePortBase } from '#toolkit/launch/cluster-location.ts'
 import type { Random } from '../harness/random.ts'
 import type { CephRelease } from '../harness/real/ceph-release.ts'
 import { TrialCluster } from './trial-cluster.ts'

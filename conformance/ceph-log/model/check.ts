@@ -12,12 +12,12 @@
  * - A store that is empty after a restart counts as a new store.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { expectDefined } from '../../../src/base/assert.ts'
+import { expectDefined } from '#base/assert.ts'
+import { longWalk, type LongReport, type Chunks } from '#conformance/trace/long-walk.ts'
+import type { Adapter, LineResult } from '#conformance/trace/walk.ts'
 import { parseMicroseconds } from '../entry.ts'
 import { LoggedStep } from '../step.ts'
 import type { LoggedQuorum } from '../survey.ts'
-import { longWalk, type LongReport, type Chunks } from '../../trace/long-walk.ts'
-import type { Adapter, LineResult } from '../../trace/walk.ts'
 import { LoggedElection } from './election.ts'
 import { refusal, type AssumptionCounts, type Refusal } from './finding.ts'
 import { LoggedPaxos } from './paxos.ts'

@@ -6,15 +6,15 @@
  *
  * Source: ceph src/mon/ElectionLogic.cc; Monitor.cc bootstrap, start_election.
  */
-import { epoch, rank } from '../../../src/base/brand.ts'
+import { epoch, rank } from '#base/brand.ts'
+import { messageEvent, type ElectionMessage } from '#conformance/graph/election/world.ts'
+import { itemAt } from '#conformance/graph/paxos/traced.ts'
+import type { ElectionEvent } from '#consensus/election/event.ts'
+import { equalScores } from '#consensus/election/scores.ts'
+import type { ElectionState } from '#consensus/election/state.ts'
+import { downElection, electionStep } from '#consensus/election/step.ts'
+import { toTraceOutputs, projectElection } from '#consensus/election/trace.ts'
 import type { LoggedStep } from '../step.ts'
-import type { ElectionEvent } from '../../../src/election/event.ts'
-import { equalScores } from '../../../src/election/scores.ts'
-import type { ElectionState } from '../../../src/election/state.ts'
-import { downElection, electionStep } from '../../../src/election/step.ts'
-import { toTraceOutputs, projectElection } from '../../../src/election/trace.ts'
-import { messageEvent, type ElectionMessage } from '../../graph/election/world.ts'
-import { itemAt } from '../../graph/paxos/traced.ts'
 import {
   findContradiction,
   LogGaps,

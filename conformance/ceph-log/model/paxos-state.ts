@@ -2,10 +2,10 @@
  * Reconstructs the Paxos state of a Ceph monitor from its log. A part of the state that is still unknown is filled in from the first
  * step that shows it.
  */
-import { epoch, proposalNumber, rank, version, type Version } from '../../../src/base/brand.ts'
+import { epoch, proposalNumber, rank, version, type Version } from '#base/brand.ts'
+import { StoreView } from '#ceph/store/view.ts'
+import { loadPaxos, type PaxosState, type PersistentState } from '#consensus/paxos/state.ts'
 import type { LoggedStep } from '../step.ts'
-import { loadPaxos, type PaxosState, type PersistentState } from '../../../src/paxos/state.ts'
-import { StoreView } from '../../../src/store/view.ts'
 
 /** The parts of a state that may be unknown. */
 export type UnknownParts = ReadonlySet<'firstCommitted' | 'lastPn' | 'acceptedPn' | 'accepted'>

@@ -7,20 +7,20 @@
  *
  * Source: ceph src/mon/Paxos.cc begin, collect, leader_init; Monitor.cc sync_start.
  */
-import { epoch, proposalNumber, rank, version, type Version } from '../../../src/base/brand.ts'
+import { epoch, proposalNumber, rank, version, type Version } from '#base/brand.ts'
+import { utimeOfMs } from '#ceph/codec/type/utime.ts'
+import { PAXOS_OP } from '#ceph/message/mon-paxos.ts'
+import { NOW_MS, localEvent } from '#conformance/graph/paxos/event.ts'
+import { itemAt } from '#conformance/graph/paxos/traced.ts'
+import type { PaxosEffect, PaxosStep } from '#consensus/paxos/effect.ts'
+import { messageEvent, type PaxosEvent } from '#consensus/paxos/event.ts'
+import { checkPaxosState } from '#consensus/paxos/invariant.ts'
+import { paxosMessage, type PaxosMessage } from '#consensus/paxos/message.ts'
+import { PAXOS_OPTIONS, type PaxosState } from '#consensus/paxos/state.ts'
+import { stepPaxos } from '#consensus/paxos/step.ts'
+import { toTraceOutputs } from '#consensus/paxos/trace.ts'
 import { positionText, type LinePosition } from '../entry.ts'
 import type { LoggedStep } from '../step.ts'
-import { utimeOfMs } from '../../../src/codec/type/utime.ts'
-import { PAXOS_OP } from '../../../src/message/mon-paxos.ts'
-import type { PaxosEffect, PaxosStep } from '../../../src/paxos/effect.ts'
-import { messageEvent, type PaxosEvent } from '../../../src/paxos/event.ts'
-import { checkPaxosState } from '../../../src/paxos/invariant.ts'
-import { paxosMessage, type PaxosMessage } from '../../../src/paxos/message.ts'
-import { PAXOS_OPTIONS, type PaxosState } from '../../../src/paxos/state.ts'
-import { stepPaxos } from '../../../src/paxos/step.ts'
-import { toTraceOutputs } from '../../../src/paxos/trace.ts'
-import { NOW_MS, localEvent } from '../../graph/paxos/event.ts'
-import { itemAt } from '../../graph/paxos/traced.ts'
 import {
   findContradiction,
   LogGaps,

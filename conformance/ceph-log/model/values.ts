@@ -2,8 +2,8 @@
  * Placeholders for Paxos values, of which a log shows only the length. A value is called foreign when no log shows its proposal, so
  * that it is unknown which versions the value trims.
  */
-import { version, type Version } from '../../../src/base/brand.ts'
-import { proposedValue } from '../../graph/paxos/value.ts'
+import { version, type Version } from '#base/brand.ts'
+import { proposedValue } from '#conformance/graph/paxos/value.ts'
 
 /** How many of the last versions are remembered; older ones are foreign. Ceph keeps at most 1,000 by default. */
 const VERSIONS_KEPT = 20_000n

@@ -1,8 +1,8 @@
 /** Checks variants of the manifest's models, each with one bound raised by one, because a bound that is too small can hide violations. */
 import * as E from 'fp-ts/lib/Either.js'
-import type { Model } from '../../tlc/manifest.ts'
-import { findMismatches, tlcOptionsOf } from '../../tlc/model-run.ts'
-import { runTlc, type TlcOptions, type TlcRun } from '../../tlc/tlc.ts'
+import type { Model } from '#conformance/tlc/manifest.ts'
+import { findMismatches, tlcOptionsOf } from '#conformance/tlc/model-run.ts'
+import { runTlc, type TlcOptions, type TlcRun } from '#conformance/tlc/tlc.ts'
 import { constantsOf } from '../counterexample/file.ts'
 
 /**

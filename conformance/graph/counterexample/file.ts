@@ -3,8 +3,8 @@ import { createHash } from 'node:crypto'
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import * as t from 'io-ts'
-import { type Model, SPEC } from '../../tlc/manifest.ts'
-import { modelHash } from '../../tlc/model-hash.ts'
+import { type Model, SPEC } from '#conformance/tlc/manifest.ts'
+import { modelHash } from '#conformance/tlc/model-hash.ts'
 
 const Counterexample = t.intersection([
   t.type({

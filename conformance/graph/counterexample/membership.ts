@@ -4,19 +4,19 @@
  * in the middle of one has its own test in test/standalone/monitor/quorum/admission/.
  */
 import assert from 'node:assert/strict'
-import { asInt, asItems, asRecord, byRank, formatValue, type TlaValue } from '../../tlc/tla-value.ts'
-import { expectDefined } from '../../../src/base/assert.ts'
-import { printAddr } from '../../../src/codec/type/entity-addr.ts'
-import type { StoreView } from '../../../src/store/view.ts'
-import { monPeer } from '../../../tools/harness/simulated/simulated-peer.ts'
-import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
+import { expectDefined } from '#base/assert.ts'
+import { printAddr } from '#ceph/codec/type/entity-addr.ts'
+import type { StoreView } from '#ceph/store/view.ts'
+import { asInt, asItems, asRecord, byRank, formatValue, type TlaValue } from '#conformance/tlc/tla-value.ts'
+import { monPeer } from '#tools/harness/simulated/simulated-peer.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
 import {
   crashedStore,
   damaged,
   forcedToSync,
   injected,
   recreated,
-} from '../../../tools/harness/simulated/store-fault.ts'
+} from '#tools/harness/simulated/store-fault.ts'
 import { constantsOf } from './file.ts'
 import { type Adapter, replayActions } from './replay.ts'
 

@@ -3,12 +3,12 @@
  * monitor has made the same progress as in the specification.
  */
 import assert from 'node:assert/strict'
-import { asInt, asItems, asRecord, asString, byRank, formatValue } from '../../tlc/tla-value.ts'
-import { acceptedOps } from '../../../src/backup/recover/recover.ts'
-import { type PeerStatus, recoveryRefusal } from '../../../src/backup/recover/verdict.ts'
-import { readQuorumLoss } from '../../../src/monitor/quorum/lost-majority.ts'
-import type { SimulatedMon } from '../../../tools/harness/simulated/simulated-mon.ts'
-import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
+import { asInt, asItems, asRecord, asString, byRank, formatValue } from '#conformance/tlc/tla-value.ts'
+import { readQuorumLoss } from '#monitor/quorum/lost-majority.ts'
+import { acceptedOps } from '#toolkit/backup/recover/recover.ts'
+import { type PeerStatus, recoveryRefusal } from '#toolkit/backup/recover/verdict.ts'
+import type { SimulatedMon } from '#tools/harness/simulated/simulated-mon.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
 import { type Adapter, replayActions } from './replay.ts'
 
 const KEY = 'the value'

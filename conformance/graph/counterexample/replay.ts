@@ -1,7 +1,7 @@
 /** Replays a counterexample on production code. */
 import assert from 'node:assert/strict'
-import type { Model } from '../../tlc/manifest.ts'
-import type { TlaState } from '../../tlc/tla-value.ts'
+import type { Model } from '#conformance/tlc/manifest.ts'
+import type { TlaState } from '#conformance/tlc/tla-value.ts'
 import { type Counterexample, digest } from './file.ts'
 
 export type Adapter = {

@@ -4,6 +4,7 @@
  * quorum leads.
  */
 import assert from 'node:assert/strict'
+import { ERRNO } from '#ceph/errno.ts'
 import {
   asBool,
   asFunction,
@@ -12,13 +13,12 @@ import {
   asRecord,
   formatValue,
   type TlaState,
-} from '../../tlc/tla-value.ts'
-import type { SimulatedClient } from '../../../tools/harness/simulated/simulated-client.ts'
-import { adminPeer } from '../../../tools/harness/simulated/simulated-peer.ts'
-import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
+} from '#conformance/tlc/tla-value.ts'
+import { MONITOR_LIMITS } from '#monitor/core/limits.ts'
+import type { SimulatedClient } from '#tools/harness/simulated/simulated-client.ts'
+import { adminPeer } from '#tools/harness/simulated/simulated-peer.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
 import { type Adapter, replayActions } from './replay.ts'
-import { MONITOR_LIMITS } from '../../../src/monitor/core/limits.ts'
-import { ERRNO } from '../../../src/service/errno.ts'
 
 const RANKS = [0, 1, 2]
 const COMMANDS = [

@@ -2,14 +2,17 @@
  * The election's adapter for the trace checker (trace/walk.ts): finds the cluster states (worlds) to which a trace line can lead.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { expectDefined } from '../../../src/base/assert.ts'
-import { toTraceArgs, toTraceOutputs, projectElection } from '../../../src/election/trace.ts'
-import type { ElectionState } from '../../../src/election/state.ts'
-import { electionStep } from '../../../src/election/step.ts'
-import type { Successor } from '../../../src/report/page-data.ts'
-import { UNTRACED } from '../../../src/trace/ranks.ts'
+import { expectDefined } from '#base/assert.ts'
+import type { Adapter, LineResult } from '#conformance/trace/walk.ts'
+import type { ElectionState } from '#consensus/election/state.ts'
+import { electionStep } from '#consensus/election/step.ts'
+import { toTraceArgs, toTraceOutputs, projectElection } from '#consensus/election/trace.ts'
+import type { TraceLine } from '#consensus/trace/line.ts'
+import { UNTRACED } from '#consensus/trace/ranks.ts'
+import type { Successor } from '#toolkit/report/page-data.ts'
 import { DAMAGE_NOT_TRACED, startsDamaged } from '../membership/rules.ts'
 import { indexedStep, rankedEvent, type Ranks, ranksOf } from './ranks.ts'
+import { worldText } from './text.ts'
 import {
   jsonText,
   isReceive,
@@ -23,7 +26,6 @@ import {
   worldsAfterCrash,
   type TracedWorld,
 } from './untraced.ts'
-import { worldText } from './text.ts'
 import {
   applyMove,
   eventOf,
@@ -33,8 +35,6 @@ import {
   type ElectionStep,
   type ElectionWorld,
 } from './world.ts'
-import type { TraceLine } from '../../../src/trace/line.ts'
-import type { Adapter, LineResult } from '../../trace/walk.ts'
 
 /** Every action that a trace of the election can hold. */
 export const ELECTION_ACTIONS: readonly string[] = [

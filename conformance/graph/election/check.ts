@@ -2,9 +2,6 @@
  * Checks the election lines of simulated and real traces against the production handlers, and cross-checks every step within the
  * model's bounds against TLC's state graph.
  */
-import { electionMachine } from '../../../src/election/machine.ts'
-import { electionTransitions } from '../../../src/report/chart.ts'
-import type { Check } from '../../../src/report/verdict.ts'
 import {
   checkCorruptions,
   isCorruptionDetected,
@@ -15,17 +12,20 @@ import {
   withTrace,
   type Outcome,
   type Totals,
-} from '../../trace/check.ts'
-import { electionAdapter, ELECTION_ACTIONS, electionLines } from './adapter.ts'
-import type { TracedWorld } from './untraced.ts'
-import type { ElectionWorld, WorldBounds } from './world.ts'
+} from '#conformance/trace/check.ts'
+import { toCheck, type CheckedTrace } from '#conformance/trace/verdict.ts'
+import { walk, type Adapter } from '#conformance/trace/walk.ts'
+import { electionMachine } from '#consensus/election/machine.ts'
+import { parseTraceLines, type TraceLine } from '#consensus/trace/line.ts'
+import { electionTransitions } from '#toolkit/report/chart.ts'
+import type { Check } from '#toolkit/report/verdict.ts'
 import type { TextGraph } from '../graph.ts'
+import { electionAdapter, ELECTION_ACTIONS, electionLines } from './adapter.ts'
 import { graphChecker } from './graph-check.ts'
 import { type Ranks, ranksOf } from './ranks.ts'
 import { NAMES, simulate } from './simulate.ts'
-import { parseTraceLines, type TraceLine } from '../../../src/trace/line.ts'
-import { toCheck, type CheckedTrace } from '../../trace/verdict.ts'
-import { walk, type Adapter } from '../../trace/walk.ts'
+import type { TracedWorld } from './untraced.ts'
+import type { ElectionWorld, WorldBounds } from './world.ts'
 import * as E from 'fp-ts/lib/Either.js'
 
 /** The bounds of the TLC graph that is used for the cross-check. */

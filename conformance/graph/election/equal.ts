@@ -6,10 +6,10 @@
  * The tests do this with smaller bounds. Memory: about 2 KB per state.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { electionCode, electionGraph } from './graph.ts'
-import type { WorldBounds } from './world.ts'
 import { firstDifference } from '../first-difference.ts'
 import { edgeCountOf } from '../graph.ts'
+import { electionCode, electionGraph } from './graph.ts'
+import type { WorldBounds } from './world.ts'
 
 const numericOption = (args: readonly string[], name: string, defaultValue: number): number => {
   const at = args.indexOf(name)

@@ -4,10 +4,10 @@
  * The trace checker uses the production handlers; this check uses only TLC's graph. If a step begins in a state of the graph (after
  * its epochs are lowered, see rebase.ts), it must be an edge of the graph. Steps beyond the graph's bounds are counted but not checked.
  */
-import { epochBaseOf, lowerEpochs } from './rebase.ts'
-import type { ElectionWorld, WorldBounds } from './world.ts'
-import { worldText } from './text.ts'
 import type { TextGraph } from '../graph.ts'
+import { epochBaseOf, lowerEpochs } from './rebase.ts'
+import { worldText } from './text.ts'
+import type { ElectionWorld, WorldBounds } from './world.ts'
 
 export interface GraphCheckResult {
   /** The number of steps that are edges of the graph. */

@@ -2,11 +2,11 @@
  * The state graph of spec/MonElection.tla under given bounds, found by the model checker.
  */
 import type * as E from 'fp-ts/lib/Either.js'
-import { specText, worldText } from './text.ts'
-import { type ElectionWorld, initialWorld, successors, type WorldBounds } from './world.ts'
 import type { Code } from '../first-difference.ts'
 import type { TextGraph } from '../graph.ts'
 import { specGraph } from '../spec-graph.ts'
+import { specText, worldText } from './text.ts'
+import { type ElectionWorld, initialWorld, successors, type WorldBounds } from './world.ts'
 
 /** Three elections, with fewer messages in flight. */
 const LONG: WorldBounds = { size: 3, maxEpoch: 6, maxQueue: 1, maxWrites: 1, maxFaults: 1 }

@@ -1,7 +1,6 @@
 /** Translates the election's steps into the lines of spec/TraceMonElection.tla. */
-import type { TraceLine } from '../../../src/trace/line.ts'
-import type { Wait } from '../../trace/entry.ts'
-import type { History } from '../../trace/history.ts'
+import type { Wait } from '#conformance/trace/entry.ts'
+import type { History } from '#conformance/trace/history.ts'
 import {
   type Fields,
   items,
@@ -11,7 +10,8 @@ import {
   tlaSet,
   tlaString,
   tlaTuple,
-} from '../../trace/tla.ts'
+} from '#conformance/trace/tla.ts'
+import type { TraceLine } from '#consensus/trace/line.ts'
 
 /** The messages of this many epochs are remembered. An older one is assumed to have been sent. */
 const EPOCHS_KEPT = 200

@@ -2,12 +2,12 @@
  * Lets the election's model follow changes of the monmap. The model keeps monitors and queues by the index of their trace, which is
  * constant; the handlers and the trace lines use ranks.
  */
-import { rank, type Rank } from '../../../src/base/brand.ts'
-import type { ElectionEffect } from '../../../src/election/effect.ts'
-import type { ElectionEvent } from '../../../src/election/event.ts'
-import type { TraceLine } from '../../../src/trace/line.ts'
-import { indexesByRank, UNTRACED } from '../../../src/trace/ranks.ts'
-import { expectDefined } from '../../../src/base/assert.ts'
+import { expectDefined } from '#base/assert.ts'
+import { rank, type Rank } from '#base/brand.ts'
+import type { ElectionEffect } from '#consensus/election/effect.ts'
+import type { ElectionEvent } from '#consensus/election/event.ts'
+import type { TraceLine } from '#consensus/trace/line.ts'
+import { indexesByRank, UNTRACED } from '#consensus/trace/ranks.ts'
 import type { ElectionStep } from './world.ts'
 
 /** The place of a line's monitor in its monmap. */

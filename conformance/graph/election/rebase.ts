@@ -6,7 +6,7 @@
  * world with a 0 is not changed. test/standalone/conformance/rebase.test.cpu.ts checks this on worlds within the model's bounds and on
  * worlds far beyond them.
  */
-import { epoch } from '../../../src/base/brand.ts'
+import { epoch } from '#base/brand.ts'
 import type { ElectionWorld } from './world.ts'
 
 const epochsOf = (world: ElectionWorld): readonly number[] => [

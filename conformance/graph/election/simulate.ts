@@ -3,10 +3,12 @@
  * event, one file per monitor, nothing about crashes and lost messages. The same seed gives the same lines on every
  * machine.
  */
-import { expectDefined } from '../../../src/base/assert.ts'
-import { electionStep } from '../../../src/election/step.ts'
-import { electionTraceStep } from '../../../src/election/trace.ts'
-import { traceLine } from '../../../src/trace/record.ts'
+import { expectDefined } from '#base/assert.ts'
+import { equalScores, type Scores } from '#consensus/election/scores.ts'
+import { electionStep } from '#consensus/election/step.ts'
+import { electionTraceStep } from '#consensus/election/trace.ts'
+import { traceLine } from '#consensus/trace/record.ts'
+import { Random } from '#tools/harness/random.ts'
 import {
   applyMove,
   eventOf,
@@ -17,8 +19,6 @@ import {
   type ElectionStep,
   type ElectionWorld,
 } from './world.ts'
-import { equalScores, type Scores } from '../../../src/election/scores.ts'
-import { Random } from '../../../tools/harness/random.ts'
 
 /** Names of the monitors, in the order of their ranks. */
 export const NAMES = ['a', 'b', 'c', 'd', 'e'] as const

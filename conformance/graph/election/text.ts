@@ -5,12 +5,20 @@
  *         queues that are not empty, then the fault count. Scores are listed when they are not 0. States are compared by these texts.
  *         spec/counterexample/ stores their digests: after changing the format, see conformance/graph/generate/main.ts.
  */
-import { invariant } from '../../../src/base/assert.ts'
-import { byNumber } from '../../../src/base/ordered.ts'
-import type { ElectionState } from '../../../src/election/state.ts'
-import { asFunction, asInt, asItems, asRecord, asString, byRank, type TlaValue } from '../../tlc/tla-value.ts'
-import type { ElectionMessage, ElectionWorld, Outgoing } from './world.ts'
+import { invariant } from '#base/assert.ts'
+import { byNumber } from '#base/ordered.ts'
+import {
+  asFunction,
+  asInt,
+  asItems,
+  asRecord,
+  asString,
+  byRank,
+  type TlaValue,
+} from '#conformance/tlc/tla-value.ts'
+import type { ElectionState } from '#consensus/election/state.ts'
 import { specTextOf } from '../spec-text.ts'
+import type { ElectionMessage, ElectionWorld, Outgoing } from './world.ts'
 
 /** The state of one monitor in the spec. */
 export interface MonitorFields {

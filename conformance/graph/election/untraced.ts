@@ -3,10 +3,10 @@
  * restart, with or without its pending writes on disk; and the loss of messages on a connection, if one of its ends has crashed or got
  * another monmap since a message last arrived on it.
  */
-import { expectDefined } from '../../../src/base/assert.ts'
-import { withEntry, withoutEntry } from '../../../src/base/ordered.ts'
-import { equalScores, type Scores } from '../../../src/election/scores.ts'
-import type { TraceLine } from '../../../src/trace/line.ts'
+import { expectDefined } from '#base/assert.ts'
+import { withEntry, withoutEntry } from '#base/ordered.ts'
+import { equalScores, type Scores } from '#consensus/election/scores.ts'
+import type { TraceLine } from '#consensus/trace/line.ts'
 import type { Ranks } from './ranks.ts'
 import { applyMove, type ElectionMessage, type ElectionWorld } from './world.ts'
 

@@ -6,13 +6,13 @@
  * a world has the same canonical text as the spec's state. So the graph of worlds can be compared with TLC's state graph, and a trace
  * can be checked against either.
  */
-import { epoch, rank, type Epoch, type Rank } from '../../../src/base/brand.ts'
-import type { ElectionEffect } from '../../../src/election/effect.ts'
-import type { ElectionEvent } from '../../../src/election/event.ts'
-import { equalScores, MAY_NOT_LEAD, type Scores } from '../../../src/election/scores.ts'
-import type { ElectionState, PeerInfo } from '../../../src/election/state.ts'
-import { downElection, electionStep } from '../../../src/election/step.ts'
-import { invariant, expectDefined, unreachable } from '../../../src/base/assert.ts'
+import { invariant, expectDefined, unreachable } from '#base/assert.ts'
+import { epoch, rank, type Epoch, type Rank } from '#base/brand.ts'
+import type { ElectionEffect } from '#consensus/election/effect.ts'
+import type { ElectionEvent } from '#consensus/election/event.ts'
+import { equalScores, MAY_NOT_LEAD, type Scores } from '#consensus/election/scores.ts'
+import type { ElectionState, PeerInfo } from '#consensus/election/state.ts'
+import { downElection, electionStep } from '#consensus/election/step.ts'
 
 /** The part of a message that the spec models. */
 export interface ElectionMessage {

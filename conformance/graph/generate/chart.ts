@@ -7,13 +7,13 @@ import { ELECTION_MODELS, electionGraph } from '../election/graph.ts'
 import type { TextGraph } from '../graph.ts'
 import { NVMEOF_MODELS, nvmeofGraph, roleTransitions } from '../nvmeof/graph.ts'
 import { PAXOS_MODELS, paxosGraph } from '../paxos/graph.ts'
+import { PRE_VOTE_MODELS, preVoteGraph } from '../pre-vote/graph.ts'
 import {
   electionModeTransitions,
   NON_EVENT_ACTIONS,
   paxosModeTransitions,
   preVoteModeTransitions,
 } from '../projection.ts'
-import { PRE_VOTE_MODELS, preVoteGraph } from '../pre-vote/graph.ts'
 import { SYNC_MODELS, syncGraph, syncModeTransitions } from '../sync/graph.ts'
 
 export const ROOT = join(import.meta.dirname, '../../..')
@@ -25,9 +25,9 @@ interface Transition {
 }
 
 const DIRECTORIES = {
-  Election: 'election',
-  Paxos: 'paxos',
-  PreVote: 'pre-vote',
+  Election: 'consensus/election',
+  Paxos: 'consensus/paxos',
+  PreVote: 'consensus/pre-vote',
   Phase: 'monitor/quorum',
   Sync: 'monitor/commit/sync',
   Nvmeof: 'service/nvmeofgw',

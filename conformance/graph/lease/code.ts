@@ -5,16 +5,22 @@
  *         with Ceph's lease protocol, a Tick is half of the time for which Ceph's timers stay in force, and outlasts every strict lease.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { expectDefined } from '../../../src/base/assert.ts'
-import { type Epoch, epoch as toEpoch, rank as toRank, version } from '../../../src/base/brand.ts'
-import { decodeFrom } from '../../../src/codec/reader.ts'
-import { entityAddr } from '../../../src/codec/type/entity-addr.ts'
-import { decodeLeaseInfo, type LeaseInfo } from '../../../src/codec/type/lease-info.ts'
-import { UTIME_ZERO } from '../../../src/codec/type/utime.ts'
-import { Options } from '../../../src/config/options.ts'
-import { initialMonMap, monInfo } from '../../../src/map/mon-map/edit.ts'
-import { addrsOfRank, rankOfAddrs } from '../../../src/map/mon-map/rank.ts'
-import { type MMonPaxos, PAXOS_OP } from '../../../src/message/mon-paxos.ts'
+import { expectDefined } from '#base/assert.ts'
+import { type Epoch, epoch as toEpoch, rank as toRank, version } from '#base/brand.ts'
+import { decodeFrom } from '#ceph/codec/reader.ts'
+import { entityAddr } from '#ceph/codec/type/entity-addr.ts'
+import { decodeLeaseInfo, type LeaseInfo } from '#ceph/codec/type/lease-info.ts'
+import { UTIME_ZERO } from '#ceph/codec/type/utime.ts'
+import { Options } from '#ceph/config/options.ts'
+import { initialMonMap, monInfo } from '#ceph/map/mon-map/edit.ts'
+import { addrsOfRank, rankOfAddrs } from '#ceph/map/mon-map/rank.ts'
+import { type MMonPaxos, PAXOS_OP } from '#ceph/message/mon-paxos.ts'
+import { putU64, transactionBytes, transactionOf } from '#ceph/store/transaction.ts'
+import { StoreView } from '#ceph/store/view.ts'
+import { handleBegin } from '#consensus/paxos/begin.ts'
+import { paxosMessage } from '#consensus/paxos/message.ts'
+import type { MonitorState } from '#monitor/core/state.ts'
+import { Turn } from '#monitor/core/turn.ts'
 import {
   askForLease,
   beginLeases,
@@ -26,19 +32,13 @@ import {
   startLeases,
   handleLeaseInfo,
   voteLeaseInfo,
-} from '../../../src/monitor/lease/lease.ts'
-import { supportsStrictLeases } from '../../../src/monitor/lease/option.ts'
-import { holdAccept, holdWritten } from '../../../src/monitor/lease/reader.ts'
-import { grantedUntilMs, LEASE_MS_MAX } from '../../../src/monitor/lease/rule.ts'
-import { type LeaseState, NO_LEASES } from '../../../src/monitor/lease/state.ts'
-import { shortenVoteWait } from '../../../src/monitor/quorum/election/vote-wait.ts'
-import { initialMonitor } from '../../../src/monitor/start.ts'
-import type { MonitorState } from '../../../src/monitor/core/state.ts'
-import { Turn } from '../../../src/monitor/core/turn.ts'
-import { handleBegin } from '../../../src/paxos/begin.ts'
-import { paxosMessage } from '../../../src/paxos/message.ts'
-import { putU64, transactionBytes, transactionOf } from '../../../src/store/transaction.ts'
-import { StoreView } from '../../../src/store/view.ts'
+} from '#monitor/lease/lease.ts'
+import { supportsStrictLeases } from '#monitor/lease/option.ts'
+import { holdAccept, holdWritten } from '#monitor/lease/reader.ts'
+import { grantedUntilMs, LEASE_MS_MAX } from '#monitor/lease/rule.ts'
+import { type LeaseState, NO_LEASES } from '#monitor/lease/state.ts'
+import { shortenVoteWait } from '#monitor/quorum/election/vote-wait.ts'
+import { initialMonitor } from '#monitor/start.ts'
 import type { SpecMonitor } from './text.ts'
 
 /** With this unit, the longest possible lease, for which a restarted monitor waits, has length 2. */

@@ -2,18 +2,19 @@
  * Implements spec/MonRead.tla with the production code for confirmed reads in place of its rules. The other actions come from world.ts. A
  * "world" is the state of a model cluster.
  */
-import { asInt, asItems, asRecord, asString, byRank, type TlaValue } from '../../tlc/tla-value.ts'
-import { expectDefined } from '../../../src/base/assert.ts'
-import { type PeerMessage, decodePeerMessage } from '../../../src/codec/type/peer-message.ts'
-import { rankOfAddrs } from '../../../src/map/mon-map/rank.ts'
+import { expectDefined } from '#base/assert.ts'
+import { type PeerMessage, decodePeerMessage } from '#ceph/codec/type/peer-message.ts'
+import { rankOfAddrs } from '#ceph/map/mon-map/rank.ts'
+import { asInt, asItems, asRecord, asString, byRank, type TlaValue } from '#conformance/tlc/tla-value.ts'
+import type { Turn } from '#monitor/core/turn.ts'
 import {
   askConfirmation,
   isConfirmed,
   nextConfirmation,
   takeConfirm,
   takeConfirmed,
-} from '../../../src/monitor/lease/confirm.ts'
-import type { Turn } from '../../../src/monitor/core/turn.ts'
+} from '#monitor/lease/confirm.ts'
+import { specTextOf, variablesWhere } from '../spec-text.ts'
 import { epochOf, learnRule, createLeaseTurn } from './code.ts'
 import { leaseSpecText, leaseText, rankOf } from './text.ts'
 import {
@@ -25,7 +26,6 @@ import {
   movesOf,
   specStateOf,
 } from './world.ts'
-import { specTextOf, variablesWhere } from '../spec-text.ts'
 
 export interface ReadBounds extends LeaseBounds {
   readonly reader: number

@@ -8,7 +8,7 @@ import {
   byRank,
   formatValue,
   type TlaValue,
-} from '../../tlc/tla-value.ts'
+} from '#conformance/tlc/tla-value.ts'
 import { specTextOf } from '../spec-text.ts'
 
 /** One monitor's variables, with the field names of the specification. Monitors are identified by rank. */

@@ -5,7 +5,8 @@
  * elections and commits as single steps, and the length of Ceph's leases. A world is one state of the whole cluster, and a move is a
  * step between worlds. As in the specification, `l` is the rank of a leader, `p` of a peon, and `m` of any monitor.
  */
-import { expectDefined } from '../../../src/base/assert.ts'
+import { expectDefined } from '#base/assert.ts'
+import type { MMonPaxos } from '#ceph/message/mon-paxos.ts'
 import {
   requestLease,
   countVotes,
@@ -24,7 +25,6 @@ import {
   grantedTicks,
 } from './code.ts'
 import type { SpecLeaseState, SpecMessage, SpecMonitor } from './text.ts'
-import type { MMonPaxos } from '../../../src/message/mon-paxos.ts'
 
 /** The specification's CephLength; see the units of code.ts. */
 const CEPH_LENGTH = 2

@@ -1,11 +1,11 @@
 /** Corrupts the trace of a cluster's life against each rule of membership. Both checkers must reject each copy, at a changed line. */
-import type { TraceLine } from '../../../src/trace/line.ts'
+import type { Outcome } from '#conformance/trace/check.ts'
+import { runOf } from '#conformance/trace/effect/tlc-check.ts'
+import { judgeCopies, judgementText } from '#conformance/trace/judge.ts'
+import { walk } from '#conformance/trace/walk.ts'
+import type { TraceLine } from '#consensus/trace/line.ts'
 import { paxosAdapter } from '../paxos/adapter.ts'
-import { runOf } from '../../trace/effect/tlc-check.ts'
-import { judgeCopies, judgementText } from '../../trace/judge.ts'
 import { trimsOf } from '../paxos/trims.ts'
-import type { Outcome } from '../../trace/check.ts'
-import { walk } from '../../trace/walk.ts'
 import { isTermStart, isVote, termOf } from './rules.ts'
 
 type Lines = readonly TraceLine[]

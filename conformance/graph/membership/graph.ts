@@ -6,9 +6,9 @@
  * MODEL is one of SMALL_MODELS, which the tests compare, or a model of the manifest. The default is `MonMembership`.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { readManifest } from '../../tlc/manifest.ts'
-import { asInt, asItems, asString, parseValue, type TlaValue } from '../../tlc/tla-value.ts'
-import { expectDefined } from '../../../src/base/assert.ts'
+import { expectDefined } from '#base/assert.ts'
+import { readManifest } from '#conformance/tlc/manifest.ts'
+import { asInt, asItems, asString, parseValue, type TlaValue } from '#conformance/tlc/tla-value.ts'
 import { constantsOf } from '../counterexample/file.ts'
 import { firstDifference } from '../first-difference.ts'
 import { edgeCountOf, type TextGraph } from '../graph.ts'

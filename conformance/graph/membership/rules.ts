@@ -5,9 +5,9 @@
  * A quorum is judged by the state of each member when that member begins the term, so the order of the monitors' lines does not matter.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { withEntry, withoutEntry } from '../../../src/base/ordered.ts'
-import type { PersistentState } from '../../../src/paxos/state.ts'
-import type { TraceLine } from '../../../src/trace/line.ts'
+import { withEntry, withoutEntry } from '#base/ordered.ts'
+import type { PersistentState } from '#consensus/paxos/state.ts'
+import type { TraceLine } from '#consensus/trace/line.ts'
 
 interface Member {
   /** The monitor must abstain while its log is shorter than this. */

@@ -1,11 +1,11 @@
 /** The store syncs of spec/MonMembership.tla, with the production requester and provider. */
-import { expectDefined } from '../../../src/base/assert.ts'
-import { type MMonSync, SYNC_OP } from '../../../src/message/mon-sync.ts'
-import type { MonitorState } from '../../../src/monitor/core/state.ts'
-import { handleGetChunk, handleGetCookie } from '../../../src/monitor/commit/sync/provider.ts'
-import { handleSyncReply, resetRequester, syncStart } from '../../../src/monitor/commit/sync/requester.ts'
-import { PAXOS_PREFIX } from '../../../src/paxos/state.ts'
-import { erase, putU64, transactionOf } from '../../../src/store/transaction.ts'
+import { expectDefined } from '#base/assert.ts'
+import { type MMonSync, SYNC_OP } from '#ceph/message/mon-sync.ts'
+import { erase, putU64, transactionOf } from '#ceph/store/transaction.ts'
+import { PAXOS_PREFIX } from '#consensus/paxos/state.ts'
+import { handleGetChunk, handleGetCookie } from '#monitor/commit/sync/provider.ts'
+import { handleSyncReply, resetRequester, syncStart } from '#monitor/commit/sync/requester.ts'
+import type { MonitorState } from '#monitor/core/state.ts'
 import { indexOf, memoized, outside, run } from './monitor.ts'
 
 type Pair = readonly [requester: MonitorState, provider: MonitorState]

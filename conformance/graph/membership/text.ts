@@ -1,12 +1,12 @@
 /** One canonical text for a state of spec/MonMembership.tla, from TLC and from the code. */
-import { asInt, asItems, asRecord, byRank, type TlaState, type TlaValue } from '../../tlc/tla-value.ts'
-import { sameAddrvec } from '../../../src/codec/type/entity-addr.ts'
-import { abstentionOf } from '../../../src/monitor/quorum/admission/marker.ts'
-import type { MonitorState } from '../../../src/monitor/core/state.ts'
+import { sameAddrvec } from '#ceph/codec/type/entity-addr.ts'
+import { asInt, asItems, asRecord, byRank, type TlaState, type TlaValue } from '#conformance/tlc/tla-value.ts'
+import type { MonitorState } from '#monitor/core/state.ts'
+import { abstentionOf } from '#monitor/quorum/admission/marker.ts'
 import { decodeValueNumber, logOf } from '../paxos/value.ts'
+import { type SpecText, specTextOf } from '../spec-text.ts'
 import { membersOf, memoized } from './monitor.ts'
 import { valueNumber, valueText } from './value.ts'
-import { type SpecText, specTextOf } from '../spec-text.ts'
 
 const NOBODY = -1
 

@@ -15,14 +15,14 @@
  * - It lets the peons catch up before `JoinAsNew`.
  * - It ignores the marker of a full sync while the store has no version yet.
  */
-import { expectDefined } from '../../../src/base/assert.ts'
-import { type MonMap, monMapBytes } from '../../../src/map/mon-map/mon-map.ts'
-import { abstentionOf, END_ABSTENTION_OP } from '../../../src/monitor/quorum/admission/marker.ts'
-import type { MonitorState } from '../../../src/monitor/core/state.ts'
-import { storedMonmap } from '../../../src/service/monmap/stored-map.ts'
-import { put, transactionOf } from '../../../src/store/transaction.ts'
-import type { StoreView } from '../../../src/store/view.ts'
-import { damaged, recreated } from '../../../tools/harness/simulated/store-fault.ts'
+import { expectDefined } from '#base/assert.ts'
+import { type MonMap, monMapBytes } from '#ceph/map/mon-map/mon-map.ts'
+import { put, transactionOf } from '#ceph/store/transaction.ts'
+import type { StoreView } from '#ceph/store/view.ts'
+import type { MonitorState } from '#monitor/core/state.ts'
+import { abstentionOf, END_ABSTENTION_OP } from '#monitor/quorum/admission/marker.ts'
+import { storedMonmap } from '#service/monmap/stored-map.ts'
+import { damaged, recreated } from '#tools/harness/simulated/store-fault.ts'
 import type { Code } from '../first-difference.ts'
 import { indexOf, membersOf, memoized, monmapOf, started } from './monitor.ts'
 import { admits, joinAsNew, takeMonmap } from './probe.ts'

@@ -1,5 +1,5 @@
 /** The canonical text of a state of spec/MonNvmeof.tla: a line for each gateway, which begins with its modes, and the number of faults. */
-import { asBool, asInt, asItems, asRecord, asString } from '../../tlc/tla-value.ts'
+import { asBool, asInt, asItems, asRecord, asString } from '#conformance/tlc/tla-value.ts'
 import { specTextOf } from '../spec-text.ts'
 
 const FLAGS = ['hasClients', 'isWatched', 'isMapCurrent', 'isOutOfOrder', 'isSilent'] as const

@@ -2,13 +2,13 @@
  * The actions of spec/MonNvmeof.tla, taken by the production handlers. This file has only their environment: the gateways' processes,
  * commits, and the moments at which timers expire. The clock stands still.
  */
-import { expectDefined } from '../../../src/base/assert.ts'
-import { addrOfKey } from '../../../src/codec/type/addr-key.ts'
-import { printAddrNoType } from '../../../src/codec/type/entity-addr.ts'
-import { isServing } from '../../../src/map/nvmeof-gw-map/gw-map.ts'
-import type { MNVMeofGwBeacon } from '../../../src/message/nvmeof-gw-beacon.ts'
-import type { Context } from '../../../src/service/contract.ts'
-import { prepareBeacon } from '../../../src/service/nvmeofgw/beacon.ts'
+import { expectDefined } from '#base/assert.ts'
+import { addrOfKey } from '#ceph/codec/type/addr-key.ts'
+import { printAddrNoType } from '#ceph/codec/type/entity-addr.ts'
+import { isServing } from '#ceph/map/nvmeof-gw-map/gw-map.ts'
+import type { MNVMeofGwBeacon } from '#ceph/message/nvmeof-gw-beacon.ts'
+import type { Context } from '#service/contract.ts'
+import { prepareBeacon } from '#service/nvmeofgw/beacon.ts'
 import {
   anaGroupsIn,
   type GatewayPendings,
@@ -17,25 +17,20 @@ import {
   type Member,
   modeOf,
   update,
-} from '../../../src/service/nvmeofgw/draft.ts'
-import { postponeFailovers } from '../../../src/service/nvmeofgw/failover.ts'
-import { isDown } from '../../../src/service/nvmeofgw/fence.ts'
-import {
-  addGateway,
-  deleteGateway,
-  isDeleting,
-  removeGateway,
-} from '../../../src/service/nvmeofgw/membership.ts'
-import { assignAnaGroup } from '../../../src/service/nvmeofgw/tick.ts'
-import { checkBeacons, expireTimer } from '../../../src/service/nvmeofgw/timeout.ts'
-import { osdmapService } from '../../../src/service/osdmap/service.ts'
+} from '#service/nvmeofgw/draft.ts'
+import { postponeFailovers } from '#service/nvmeofgw/failover.ts'
+import { isDown } from '#service/nvmeofgw/fence.ts'
+import { addGateway, deleteGateway, isDeleting, removeGateway } from '#service/nvmeofgw/membership.ts'
+import { assignAnaGroup } from '#service/nvmeofgw/tick.ts'
+import { checkBeacons, expireTimer } from '#service/nvmeofgw/timeout.ts'
+import { osdmapService } from '#service/osdmap/service.ts'
 import {
   beaconOf,
   freshGateways,
   gatewayClient,
   gatewaySession,
   GROUP,
-} from '../../../tools/harness/service/gateways.ts'
+} from '#tools/harness/service/gateways.ts'
 import { gatewaysText } from './text.ts'
 
 export interface NvmeofBounds {

@@ -10,20 +10,16 @@
  * Before the check, trims.ts finds the proposed values that are trim transactions, from the versions that each value's commit deleted.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { expectDefined } from '../../../src/base/assert.ts'
-import { rank } from '../../../src/base/brand.ts'
-import type { PaxosStep } from '../../../src/paxos/effect.ts'
-import { messageEvent, type PaxosEvent } from '../../../src/paxos/event.ts'
-import { PAXOS_OPTIONS, paxosLog } from '../../../src/paxos/state.ts'
-import { stepPaxos } from '../../../src/paxos/step.ts'
-import { toTraceArgs, toTraceOutputs, projectPaxos, valueFingerprint } from '../../../src/paxos/trace.ts'
-import { applyStoreDropped, applyStoreReplaced } from './store-sync.ts'
-import { NOW_MS, localEvent, TIMER_OF } from './event.ts'
-import { isTrim, NO_TRIMS, type Trims } from './trims.ts'
-import { paxosNext } from './next.ts'
-import { proposedValue } from './value.ts'
-import type { TraceLine } from '../../../src/trace/line.ts'
-import { indexesByRank, UNTRACED } from '../../../src/trace/ranks.ts'
+import { expectDefined } from '#base/assert.ts'
+import { rank } from '#base/brand.ts'
+import type { Adapter, LineResult } from '#conformance/trace/walk.ts'
+import type { PaxosStep } from '#consensus/paxos/effect.ts'
+import { messageEvent, type PaxosEvent } from '#consensus/paxos/event.ts'
+import { PAXOS_OPTIONS, paxosLog } from '#consensus/paxos/state.ts'
+import { stepPaxos } from '#consensus/paxos/step.ts'
+import { toTraceArgs, toTraceOutputs, projectPaxos, valueFingerprint } from '#consensus/paxos/trace.ts'
+import type { TraceLine } from '#consensus/trace/line.ts'
+import { indexesByRank, UNTRACED } from '#consensus/trace/ranks.ts'
 import {
   DAMAGE_NOT_TRACED,
   isTermStart,
@@ -31,6 +27,9 @@ import {
   membershipAfter,
   startsDamaged,
 } from '../membership/rules.ts'
+import { NOW_MS, localEvent, TIMER_OF } from './event.ts'
+import { paxosNext } from './next.ts'
+import { applyStoreDropped, applyStoreReplaced } from './store-sync.ts'
 import {
   contradictsLog,
   itemAt,
@@ -47,8 +46,9 @@ import {
   type TracedMonitor,
   type TracedPaxos,
 } from './traced.ts'
+import { isTrim, NO_TRIMS, type Trims } from './trims.ts'
 import { matchNames, unify, type Comparison } from './unify.ts'
-import type { Adapter, LineResult } from '../../trace/walk.ts'
+import { proposedValue } from './value.ts'
 
 /** Every action that a trace of Paxos can hold. */
 export const PAXOS_ACTIONS: readonly string[] = [

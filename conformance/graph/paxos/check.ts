@@ -1,9 +1,6 @@
 /**
  * Checks the Paxos lines of real traces against the production handlers.
  */
-import { paxosMachine } from '../../../src/paxos/machine.ts'
-import { paxosTransitions } from '../../../src/report/chart.ts'
-import type { Check } from '../../../src/report/verdict.ts'
 import {
   checkCorruptions,
   isCorruptionDetected,
@@ -14,12 +11,15 @@ import {
   withTrace,
   type Outcome,
   type Totals,
-} from '../../trace/check.ts'
+} from '#conformance/trace/check.ts'
+import { toCheck } from '#conformance/trace/verdict.ts'
+import { walk } from '#conformance/trace/walk.ts'
+import { paxosMachine } from '#consensus/paxos/machine.ts'
+import type { TraceLine } from '#consensus/trace/line.ts'
+import { paxosTransitions } from '#toolkit/report/chart.ts'
+import type { Check } from '#toolkit/report/verdict.ts'
 import { PAXOS_ACTIONS, paxosAdapter } from './adapter.ts'
 import { trimsOf } from './trims.ts'
-import type { TraceLine } from '../../../src/trace/line.ts'
-import { toCheck } from '../../trace/verdict.ts'
-import { walk } from '../../trace/walk.ts'
 
 export class PaxosCheck {
   private totals: Totals = NO_TOTALS

@@ -1,9 +1,9 @@
 /** Builds the local Paxos events of a monitor (timers, completed writes, the start and end of a term) from trace lines. */
-import { epoch, rank, version } from '../../../src/base/brand.ts'
-import { timerEvent, type PaxosEvent, type PaxosTimer } from '../../../src/paxos/event.ts'
-import type { PaxosState } from '../../../src/paxos/state.ts'
-import { armedTimers } from '../../../src/paxos/timer.ts'
-import type { TraceLine } from '../../../src/trace/line.ts'
+import { epoch, rank, version } from '#base/brand.ts'
+import { timerEvent, type PaxosEvent, type PaxosTimer } from '#consensus/paxos/event.ts'
+import type { PaxosState } from '#consensus/paxos/state.ts'
+import { armedTimers } from '#consensus/paxos/timer.ts'
+import type { TraceLine } from '#consensus/trace/line.ts'
 
 /** All events have this time, so a lease never expires by the clock, only through a timer event. */
 export const NOW_MS = 1

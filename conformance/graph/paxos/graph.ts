@@ -2,9 +2,10 @@
  * The state graph of spec/MonPaxos.tla under given bounds, found by the model checker.
  */
 import type * as E from 'fp-ts/lib/Either.js'
-import { stepPaxos } from '../../../src/paxos/step.ts'
+import { stepPaxos } from '#consensus/paxos/step.ts'
 import type { Code } from '../first-difference.ts'
 import type { TextGraph } from '../graph.ts'
+import { specGraph } from '../spec-graph.ts'
 import { paxosSpecText, paxosWorldText } from './text.ts'
 import {
   type Election,
@@ -13,7 +14,6 @@ import {
   paxosSuccessors,
   type PaxosWorld,
 } from './world.ts'
-import { specGraph } from '../spec-graph.ts'
 
 /** Model bounds, and the name of their schedule (the possible election results) in spec/MCMonPaxos.tla. */
 export interface PaxosModel extends PaxosBounds {
@@ -106,7 +106,7 @@ export const paxosGraph = async (
       module: 'MCMonPaxos',
       constants: paxosConstants(model),
       textOf: paxosSpecText,
-      textFiles: ['paxos/text.ts', 'paxos/value.ts'],
+      textFiles: ['paxos/text.ts', 'consensus/paxos/value.ts'],
       isSmall: true,
     },
     directory,

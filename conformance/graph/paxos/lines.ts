@@ -2,10 +2,8 @@
  * Translates the steps of Paxos into the lines of spec/TraceMonPaxos.tla. Ranks change with the monmap, so they are replaced by the
  * monitors' indexes. A line has only the fields of the state that its step has changed.
  */
-import type { TraceLine } from '../../../src/trace/line.ts'
-import { isTermStart, mayJoinAsNew, reportsAbstention } from '../membership/rules.ts'
-import type { Wait } from '../../trace/entry.ts'
-import type { History } from '../../trace/history.ts'
+import type { Wait } from '#conformance/trace/entry.ts'
+import type { History } from '#conformance/trace/history.ts'
 import {
   type Fields,
   fieldsOf,
@@ -19,7 +17,9 @@ import {
   tlaString,
   tlaTuple,
   tlaValues,
-} from '../../trace/tla.ts'
+} from '#conformance/trace/tla.ts'
+import type { TraceLine } from '#consensus/trace/line.ts'
+import { isTermStart, mayJoinAsNew, reportsAbstention } from '../membership/rules.ts'
 import { TIMER_OF } from './event.ts'
 
 const NO_RANK = -1

@@ -2,17 +2,17 @@
  * Lists the Paxos steps that a monitor can take next, to explain why the trace checker has refused a line.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { rank, version } from '../../../src/base/brand.ts'
-import { messageEvent, timerEvent, type PaxosEvent } from '../../../src/paxos/event.ts'
-import { expectsEvent } from '../../../src/paxos/machine.ts'
-import { PAXOS_OPTIONS, paxosLog } from '../../../src/paxos/state.ts'
-import { stepPaxos } from '../../../src/paxos/step.ts'
-import { armedTimers } from '../../../src/paxos/timer.ts'
-import { toTraceArgs, toTraceOutputs, projectPaxos } from '../../../src/paxos/trace.ts'
-import type { Successor } from '../../../src/report/page-data.ts'
+import { rank, version } from '#base/brand.ts'
+import { messageEvent, timerEvent, type PaxosEvent } from '#consensus/paxos/event.ts'
+import { expectsEvent } from '#consensus/paxos/machine.ts'
+import { PAXOS_OPTIONS, paxosLog } from '#consensus/paxos/state.ts'
+import { stepPaxos } from '#consensus/paxos/step.ts'
+import { armedTimers } from '#consensus/paxos/timer.ts'
+import { toTraceArgs, toTraceOutputs, projectPaxos } from '#consensus/paxos/trace.ts'
+import type { Successor } from '#toolkit/report/page-data.ts'
 import { NOW_MS } from './event.ts'
-import { proposedValue } from './value.ts'
 import { itemAt, nextValueNumber, type TracedPaxos } from './traced.ts'
+import { proposedValue } from './value.ts'
 
 /** Returns the events that deliver the oldest message from each peer in the monitor's term. */
 const deliveryEvents = (world: TracedPaxos, node: number): readonly PaxosEvent[] => {

@@ -6,14 +6,14 @@
  *
  * Source: ceph src/mon/Monitor.cc sync_start, handle_sync_chunk, sync_finish; src/monitor/commit/sync.
  */
-import { dropOps } from '../../../src/monitor/commit/sync/drop.ts'
-import { loadPaxos, PAXOS_PREFIX } from '../../../src/paxos/state.ts'
-import { projectPaxos } from '../../../src/paxos/trace.ts'
-import { put, putU64, type Op } from '../../../src/store/transaction.ts'
-import type { TraceLine } from '../../../src/trace/line.ts'
+import { put, putU64, type Op } from '#ceph/store/transaction.ts'
+import type { LineResult } from '#conformance/trace/walk.ts'
+import { loadPaxos, PAXOS_PREFIX } from '#consensus/paxos/state.ts'
+import { projectPaxos } from '#consensus/paxos/trace.ts'
+import type { TraceLine } from '#consensus/trace/line.ts'
+import { dropOps } from '#monitor/commit/sync/drop.ts'
 import { itemAt, withItem, withWrite, type TracedMonitor, type TracedPaxos } from './traced.ts'
 import { unify, type Names, type Comparison } from './unify.ts'
-import type { LineResult } from '../../trace/walk.ts'
 
 const compareStates = (
   names: Names,

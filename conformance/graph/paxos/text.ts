@@ -5,18 +5,26 @@
  *         disk | outbox`, then the queues that are not empty, then the counters and the history variables. Two states
  *         have equal texts exactly when they are equal.
  */
-import { expectDefined } from '../../../src/base/assert.ts'
-import { byNumber } from '../../../src/base/ordered.ts'
-import { PAXOS_OP } from '../../../src/message/mon-paxos.ts'
-import type { PaxosMessage } from '../../../src/paxos/message.ts'
-import { loadPaxos, type PaxosState, type PersistentState } from '../../../src/paxos/state.ts'
-import { u64Of } from '../../../src/store/key.ts'
-import type { Op } from '../../../src/store/transaction.ts'
-import type { StoreView } from '../../../src/store/view.ts'
-import { asBool, asInt, asItems, asRecord, asString, byRank, type TlaValue } from '../../tlc/tla-value.ts'
+import { expectDefined } from '#base/assert.ts'
+import { byNumber } from '#base/ordered.ts'
+import { PAXOS_OP } from '#ceph/message/mon-paxos.ts'
+import { u64Of } from '#ceph/store/key.ts'
+import type { Op } from '#ceph/store/transaction.ts'
+import type { StoreView } from '#ceph/store/view.ts'
+import {
+  asBool,
+  asInt,
+  asItems,
+  asRecord,
+  asString,
+  byRank,
+  type TlaValue,
+} from '#conformance/tlc/tla-value.ts'
+import type { PaxosMessage } from '#consensus/paxos/message.ts'
+import { loadPaxos, type PaxosState, type PersistentState } from '#consensus/paxos/state.ts'
+import { specTextOf } from '../spec-text.ts'
 import { logOf, decodeValueNumber, extractValueNumbers, firstKeptVersionOf } from './value.ts'
 import { hasLease, type Outgoing, type PaxosWorld } from './world.ts'
-import { specTextOf } from '../spec-text.ts'
 
 const list = (items: readonly (number | string)[]): string => items.join(',')
 const set = (items: readonly number[]): string => `{${list([...items].sort(byNumber))}}`

@@ -5,14 +5,14 @@
  * After a crash, the store has every write that is known to be durable, and any number of the writes after those. A write
  * is known to be durable when a message that waited for it has arrived, or when the trace shows its completion.
  */
-import { expectDefined } from '../../../src/base/assert.ts'
-import { version, type Version } from '../../../src/base/brand.ts'
-import { BTree } from '../../../src/base/btree.ts'
-import type { PaxosMessage } from '../../../src/paxos/message.ts'
-import { loadPaxos, PAXOS_PREFIX, type PaxosState } from '../../../src/paxos/state.ts'
-import { acceptedTransaction, firstCommittedAfter } from '../../../src/paxos/value.ts'
-import { transactionOf, type Op } from '../../../src/store/transaction.ts'
-import { StoreView } from '../../../src/store/view.ts'
+import { expectDefined } from '#base/assert.ts'
+import { version, type Version } from '#base/brand.ts'
+import { BTree } from '#base/btree.ts'
+import { transactionOf, type Op } from '#ceph/store/transaction.ts'
+import { StoreView } from '#ceph/store/view.ts'
+import type { PaxosMessage } from '#consensus/paxos/message.ts'
+import { loadPaxos, PAXOS_PREFIX, type PaxosState } from '#consensus/paxos/state.ts'
+import { acceptedTransaction, firstCommittedAfter } from '#consensus/paxos/value.ts'
 import { type Membership, NO_MEMBERSHIP } from '../membership/rules.ts'
 import { NO_NAMES, withoutName, type Names, type SharedMap } from './unify.ts'
 

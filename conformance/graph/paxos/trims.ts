@@ -2,9 +2,9 @@
  * Finds the values that trim versions, and which versions they trim. A trace identifies values but omits their content.
  * However, a leader's line shows which versions were deleted when it committed a value.
  */
-import { version } from '../../../src/base/brand.ts'
+import { version } from '#base/brand.ts'
+import type { TraceLine } from '#consensus/trace/line.ts'
 import type { Trim } from './value.ts'
-import type { TraceLine } from '../../../src/trace/line.ts'
 
 /** Maps the name of a trimming value in the trace to the versions that it trims. */
 export type Trims = ReadonlyMap<string, Trim>

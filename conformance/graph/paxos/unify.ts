@@ -5,7 +5,7 @@
  * placeholders. So a name in the trace is matched to one name in the model when it first appears, and stays matched.
  */
 
-import { BTree } from '../../../src/base/btree.ts'
+import { BTree } from '#base/btree.ts'
 
 /** A persistent map: a modified copy shares almost all memory, so that a step costs the same in a trace of any length. */
 export type SharedMap<Key, Value> = InstanceType<typeof BTree<Key, Value>>

@@ -1,20 +1,13 @@
 /**
  * Paxos values for the models, and the part of a store that the spec models. As in the spec, each value is identified by a number.
  */
-import { expectDefined } from '../../../src/base/assert.ts'
-import { version, type Version } from '../../../src/base/brand.ts'
-import { PAXOS_PREFIX, type PersistentState } from '../../../src/paxos/state.ts'
-import { acceptedTransaction } from '../../../src/paxos/value.ts'
-import { encodeStoredU64, u64Of } from '../../../src/store/key.ts'
-import {
-  erase,
-  put,
-  putU64,
-  transactionBytes,
-  transactionOf,
-  type Op,
-} from '../../../src/store/transaction.ts'
-import type { StoreView } from '../../../src/store/view.ts'
+import { expectDefined } from '#base/assert.ts'
+import { version, type Version } from '#base/brand.ts'
+import { encodeStoredU64, u64Of } from '#ceph/store/key.ts'
+import { erase, put, putU64, transactionBytes, transactionOf, type Op } from '#ceph/store/transaction.ts'
+import type { StoreView } from '#ceph/store/view.ts'
+import { PAXOS_PREFIX, type PersistentState } from '#consensus/paxos/state.ts'
+import { acceptedTransaction } from '#consensus/paxos/value.ts'
 
 const PREFIX = 'spec'
 

@@ -5,28 +5,28 @@
  * with `stepPaxos` in place of its handlers: moves have the names of the spec's actions, the bounds are the spec's constants, and a
  * world has the same canonical text (text.ts) as the spec's state. So the graph of worlds can be compared with TLC's state graph.
  *
- * Unlike the mutable clusters of test/standalone/paxos/cluster.ts and test/story/cluster.ts, a world has no clock and no other state that
+ * Unlike the mutable clusters of test/standalone/consensus/paxos/cluster.ts and test/story/cluster.ts, a world has no clock and no other state that
  * the spec lacks.
  */
-import { invariant, expectDefined } from '../../../src/base/assert.ts'
-import { epoch, rank, version } from '../../../src/base/brand.ts'
-import type { PaxosEffect, PaxosStep, StoreEffect } from '../../../src/paxos/effect.ts'
+import { invariant, expectDefined } from '#base/assert.ts'
+import { epoch, rank, version } from '#base/brand.ts'
+import { PAXOS_OP } from '#ceph/message/mon-paxos.ts'
+import { transactionOf } from '#ceph/store/transaction.ts'
+import { StoreView } from '#ceph/store/view.ts'
+import type { PaxosEffect, PaxosStep, StoreEffect } from '#consensus/paxos/effect.ts'
 import {
   messageEvent,
   timerEvent,
   type PaxosEvent,
   type PaxosTimer,
   type Term,
-} from '../../../src/paxos/event.ts'
-import { expectsEvent } from '../../../src/paxos/machine.ts'
-import { PAXOS_OP } from '../../../src/message/mon-paxos.ts'
-import type { PaxosMessage } from '../../../src/paxos/message.ts'
-import { isReadable } from '../../../src/paxos/readable.ts'
-import { loadPaxos, PAXOS_OPTIONS, paxosLog, type PaxosState } from '../../../src/paxos/state.ts'
-import type { stepPaxos } from '../../../src/paxos/step.ts'
-import { armedTimers } from '../../../src/paxos/timer.ts'
-import { transactionOf } from '../../../src/store/transaction.ts'
-import { StoreView } from '../../../src/store/view.ts'
+} from '#consensus/paxos/event.ts'
+import { expectsEvent } from '#consensus/paxos/machine.ts'
+import type { PaxosMessage } from '#consensus/paxos/message.ts'
+import { isReadable } from '#consensus/paxos/readable.ts'
+import { loadPaxos, PAXOS_OPTIONS, paxosLog, type PaxosState } from '#consensus/paxos/state.ts'
+import type { stepPaxos } from '#consensus/paxos/step.ts'
+import { armedTimers } from '#consensus/paxos/timer.ts'
 import { logOf, proposedValue } from './value.ts'
 
 /** A write, or a message that waits for a write. */

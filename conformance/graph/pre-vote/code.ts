@@ -1,8 +1,8 @@
 /**
- * The pre-vote's actions and guards in spec/MonPreVote.tla, computed by the production functions of src/pre-vote. What connects those
+ * The pre-vote's actions and guards in spec/MonPreVote.tla, computed by the production functions of src/consensus/pre-vote. What connects those
  * functions here is a model of src/monitor/detection/peer and heartbeat, which do not run.
  */
-import { reviewMode } from '../../../src/pre-vote/machine.ts'
+import { reviewMode } from '#consensus/pre-vote/machine.ts'
 import {
   bestOffer,
   excludes,
@@ -13,7 +13,7 @@ import {
   type Plan,
   replaces,
   type Reports,
-} from '../../../src/pre-vote/plan.ts'
+} from '#consensus/pre-vote/plan.ts'
 import {
   heardBy,
   hears,

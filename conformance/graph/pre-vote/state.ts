@@ -1,8 +1,16 @@
 /** The variables of spec/MonPreVote.tla, and their canonical text. */
-import { asBool, asInt, asItems, asRecord, asString, byRank, type TlaValue } from '../../tlc/tla-value.ts'
-import { expectDefined } from '../../../src/base/assert.ts'
-import type { PreVoteMode } from '../../../src/pre-vote/machine.ts'
-import { type Plan, type Report, type Sites } from '../../../src/pre-vote/plan.ts'
+import { expectDefined } from '#base/assert.ts'
+import {
+  asBool,
+  asInt,
+  asItems,
+  asRecord,
+  asString,
+  byRank,
+  type TlaValue,
+} from '#conformance/tlc/tla-value.ts'
+import type { PreVoteMode } from '#consensus/pre-vote/machine.ts'
+import { type Plan, type Report, type Sites } from '#consensus/pre-vote/plan.ts'
 import { specTextOf } from '../spec-text.ts'
 
 export interface PreVoteBounds {

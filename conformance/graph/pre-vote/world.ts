@@ -1,7 +1,7 @@
 /** The network and the abstract election of spec/MonPreVote.tla, around the pre-vote of code.ts. */
-import { rank as toRank } from '../../../src/base/brand.ts'
-import { MAY_NOT_LEAD, prefers, type Scores } from '../../../src/election/scores.ts'
-import { excludes } from '../../../src/pre-vote/plan.ts'
+import { rank as toRank } from '#base/brand.ts'
+import { MAY_NOT_LEAD, prefers, type Scores } from '#consensus/election/scores.ts'
+import { excludes } from '#consensus/pre-vote/plan.ts'
 import { accepts, barredOf, dueStep, mayCall } from './code.ts'
 import {
   hears,

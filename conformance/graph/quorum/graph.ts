@@ -6,14 +6,14 @@
  * The tests do this for the small models. The default is `MonQuorum`, which needs some minutes and 1 GB in the temporary directory.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { readManifest } from '../../tlc/manifest.ts'
-import { asInt, asItems, asString, parseValue, type TlaValue } from '../../tlc/tla-value.ts'
-import { expectDefined } from '../../../src/base/assert.ts'
+import { expectDefined } from '#base/assert.ts'
+import { readManifest } from '#conformance/tlc/manifest.ts'
+import { asInt, asItems, asString, parseValue, type TlaValue } from '#conformance/tlc/tla-value.ts'
 import { type Code, differenceOnWalks } from '../first-difference.ts'
 import { edgeCountOf, enumerate, type GraphDifference, graphDifference } from '../graph.ts'
+import { specGraph } from '../spec-graph.ts'
 import { quorumSpecText, quorumText } from './text.ts'
 import { initialQuorumWorld, type QuorumBounds, quorumSuccessors, type QuorumWorld } from './world.ts'
-import { specGraph } from '../spec-graph.ts'
 
 const SMALL_STATES_MAX = 20_000
 
@@ -59,7 +59,7 @@ export const compareQuorum = async (
     module: 'MCMonQuorum',
     constants,
     textOf: quorumSpecText,
-    textFiles: ['quorum/text.ts', 'election/text.ts', 'paxos/text.ts', 'paxos/value.ts'],
+    textFiles: ['quorum/text.ts', 'election/text.ts', 'paxos/text.ts', 'consensus/paxos/value.ts'],
     isSmall: distinct <= SMALL_STATES_MAX,
   })
   if (E.isLeft(specResult)) return specResult

@@ -5,17 +5,13 @@
  *         election/text.ts and paxos/text.ts; then the messages in transit, the fault count and the committed values.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { expectDefined } from '../../../src/base/assert.ts'
-import { decodeFrom } from '../../../src/codec/reader.ts'
-import { decodeLeaseInfo, type LeaseInfo } from '../../../src/codec/type/lease-info.ts'
-import { PAXOS_OP } from '../../../src/message/mon-paxos.ts'
-import { NO_LEASES } from '../../../src/monitor/lease/state.ts'
-import { ELECTION_OP } from '../../../src/message/mon-election.ts'
-import { PROBE_OP } from '../../../src/message/mon-probe.ts'
-import { isPaxosMessage, type PaxosMessage } from '../../../src/paxos/message.ts'
-import { DOWN_ELECTION } from '../../../src/election/machine.ts'
-import { loadPaxos } from '../../../src/paxos/state.ts'
-import { u64Of } from '../../../src/store/key.ts'
+import { expectDefined } from '#base/assert.ts'
+import { decodeFrom } from '#ceph/codec/reader.ts'
+import { decodeLeaseInfo, type LeaseInfo } from '#ceph/codec/type/lease-info.ts'
+import { ELECTION_OP } from '#ceph/message/mon-election.ts'
+import { PAXOS_OP } from '#ceph/message/mon-paxos.ts'
+import { PROBE_OP } from '#ceph/message/mon-probe.ts'
+import { u64Of } from '#ceph/store/key.ts'
 import {
   asBool,
   asInt,
@@ -25,12 +21,16 @@ import {
   byRank,
   type TlaState,
   type TlaValue,
-} from '../../tlc/tla-value.ts'
+} from '#conformance/tlc/tla-value.ts'
+import { DOWN_ELECTION } from '#consensus/election/machine.ts'
+import { isPaxosMessage, type PaxosMessage } from '#consensus/paxos/message.ts'
+import { loadPaxos } from '#consensus/paxos/state.ts'
+import { NO_LEASES } from '#monitor/lease/state.ts'
 import { implElectionText, specElectionText } from '../election/text.ts'
 import { implFormatters, specFormatters } from '../paxos/text.ts'
+import { specTextOf } from '../spec-text.ts'
 import { isWrite, type Monitor, type SentMessage, type Write } from './code.ts'
 import type { QuorumWorld } from './world.ts'
-import { specTextOf } from '../spec-text.ts'
 
 const formatSet = (items: Iterable<number | string>): string => `{${[...items].sort().join()}}`
 

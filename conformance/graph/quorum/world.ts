@@ -3,8 +3,8 @@
  * network and the faults. A timer can fire only if the code has started it. A world is one state of the whole cluster, and a move is a
  * step between worlds.
  */
-import { expectDefined } from '../../../src/base/assert.ts'
-import { PROBE_OP } from '../../../src/message/mon-probe.ts'
+import { expectDefined } from '#base/assert.ts'
+import { PROBE_OP } from '#ceph/message/mon-probe.ts'
 import { logOf } from '../paxos/value.ts'
 import {
   crashOutcomes,

@@ -3,32 +3,28 @@
  * the verdict of `monclave recover` without `--accept-loss`. This file supplies the pings, and the times at which they are sent.
  */
 import type * as E from 'fp-ts/lib/Either.js'
-import { acceptedOps } from '../../../src/backup/recover/recover.ts'
-import { type PeerStatus, recoveryRefusal } from '../../../src/backup/recover/verdict.ts'
-import { expectDefined } from '../../../src/base/assert.ts'
-import { trackerBytes } from '../../../src/codec/type/connection-tracker.ts'
-import { utimeOfMs } from '../../../src/codec/type/utime.ts'
-import { MON_PING_OP } from '../../../src/message/mon-ping.ts'
-import type { MonitorState } from '../../../src/monitor/core/state.ts'
-import {
-  readQuorumLoss,
-  recordPingReply,
-  recordQuorumLoss,
-} from '../../../src/monitor/quorum/lost-majority.ts'
-import { loadPaxos, PAXOS_PREFIX } from '../../../src/paxos/state.ts'
-import { stepPaxos } from '../../../src/paxos/step.ts'
-import { transactionOf } from '../../../src/store/transaction.ts'
-import { firstStore, monitorOf } from '../../../tools/harness/simulated/simulated-mon.ts'
-import { monPeer } from '../../../tools/harness/simulated/simulated-peer.ts'
+import { expectDefined } from '#base/assert.ts'
+import { trackerBytes } from '#ceph/codec/type/connection-tracker.ts'
+import { utimeOfMs } from '#ceph/codec/type/utime.ts'
+import { MON_PING_OP } from '#ceph/message/mon-ping.ts'
+import { transactionOf } from '#ceph/store/transaction.ts'
+import { loadPaxos, PAXOS_PREFIX } from '#consensus/paxos/state.ts'
+import { stepPaxos } from '#consensus/paxos/step.ts'
+import type { MonitorState } from '#monitor/core/state.ts'
+import { readQuorumLoss, recordPingReply, recordQuorumLoss } from '#monitor/quorum/lost-majority.ts'
+import { acceptedOps } from '#toolkit/backup/recover/recover.ts'
+import { type PeerStatus, recoveryRefusal } from '#toolkit/backup/recover/verdict.ts'
+import { firstStore, monitorOf } from '#tools/harness/simulated/simulated-mon.ts'
+import { monPeer } from '#tools/harness/simulated/simulated-peer.ts'
 import type { Code } from '../first-difference.ts'
 import type { TextGraph } from '../graph.ts'
 import { runHandler, STAMP } from '../handlers.ts'
-import { specStateText, variablesText } from '../plain.ts'
-import { specGraph } from '../spec-graph.ts'
 import { paxosModel } from '../paxos/graph.ts'
 import { paxosSpecText, paxosWorldText } from '../paxos/text.ts'
 import { logOf } from '../paxos/value.ts'
 import { initialPaxosWorld, paxosSuccessors, type PaxosWorld } from '../paxos/world.ts'
+import { specStateText, variablesText } from '../plain.ts'
+import { specGraph } from '../spec-graph.ts'
 import { specTextOf, variablesWhere } from '../spec-text.ts'
 
 export interface RecoverModel {
@@ -50,7 +46,7 @@ export const recoverGraph = ({ maxCrashes }: RecoverModel): Promise<E.Either<str
     module: 'MCMonRecover',
     constants: { MaxCrashes: String(maxCrashes) },
     textOf: recoverSpecText,
-    textFiles: ['recover/world.ts', 'plain.ts', 'paxos/text.ts', 'paxos/value.ts'],
+    textFiles: ['recover/world.ts', 'plain.ts', 'paxos/text.ts', 'consensus/paxos/value.ts'],
     isSmall: true,
     invariant: 'NothingLost',
   })

@@ -2,8 +2,8 @@
  * Implements spec/MonRequest.tla with the monitors of monitor.ts, which decide whether a request gets its stored reply, waits or is
  * prepared. This file supplies the clients, the elections and the agreement on values.
  */
-import { expectDefined } from '../../../src/base/assert.ts'
-import type { MonitorState } from '../../../src/monitor/core/state.ts'
+import { expectDefined } from '#base/assert.ts'
+import type { MonitorState } from '#monitor/core/state.ts'
 import type { Code } from '../first-difference.ts'
 import { plainText, variablesText } from '../plain.ts'
 import type { RequestModel } from './graph.ts'

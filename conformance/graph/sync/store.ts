@@ -1,10 +1,10 @@
 /** The stores of spec/MonSync.tla as real stores. */
-import { expectDefined } from '../../../src/base/assert.ts'
-import { isSyncIncomplete } from '../../../src/monitor/commit/sync/drop.ts'
-import { PAXOS_PREFIX } from '../../../src/paxos/state.ts'
-import { decodeTransaction, erase, type Op, put, putU64 } from '../../../src/store/transaction.ts'
-import type { StoreView } from '../../../src/store/view.ts'
-import { decoded } from '../../../tools/harness/decoded.ts'
+import { expectDefined } from '#base/assert.ts'
+import { decodeTransaction, erase, type Op, put, putU64 } from '#ceph/store/transaction.ts'
+import type { StoreView } from '#ceph/store/view.ts'
+import { PAXOS_PREFIX } from '#consensus/paxos/state.ts'
+import { isSyncIncomplete } from '#monitor/commit/sync/drop.ts'
+import { decoded } from '#tools/harness/decoded.ts'
 import type { SyncModel } from './graph.ts'
 
 /** A full sync copies this prefix before that of Paxos, and no service reads it when it loads. */

@@ -2,14 +2,10 @@
  * Implements spec/MonSync.tla with two production monitors: a provides, and b probes and syncs. Their messages take the
  * production dispatch. This file supplies the provider's commits, the disk and the faults.
  */
-import { expectDefined, invariant } from '../../../src/base/assert.ts'
-import { sameAddrvec } from '../../../src/codec/type/entity-addr.ts'
-import { type MMonProbe, PROBE_OP } from '../../../src/message/mon-probe.ts'
-import { type MMonSync, SYNC_OP } from '../../../src/message/mon-sync.ts'
-import { resetRequester, syncStart } from '../../../src/monitor/commit/sync/requester.ts'
-import { MONITOR_LIMITS } from '../../../src/monitor/core/limits.ts'
-import type { MonitorState } from '../../../src/monitor/core/state.ts'
-import { loadPaxos, PAXOS_PREFIX } from '../../../src/paxos/state.ts'
+import { expectDefined, invariant } from '#base/assert.ts'
+import { sameAddrvec } from '#ceph/codec/type/entity-addr.ts'
+import { type MMonProbe, PROBE_OP } from '#ceph/message/mon-probe.ts'
+import { type MMonSync, SYNC_OP } from '#ceph/message/mon-sync.ts'
 import {
   decodeTransaction,
   erase,
@@ -18,11 +14,15 @@ import {
   putU64,
   transactionBytes,
   transactionOf,
-} from '../../../src/store/transaction.ts'
-import { StoreView } from '../../../src/store/view.ts'
-import { decoded } from '../../../tools/harness/decoded.ts'
-import { firstStore, monitorOf } from '../../../tools/harness/simulated/simulated-mon.ts'
-import { addrsOf, monPeer } from '../../../tools/harness/simulated/simulated-peer.ts'
+} from '#ceph/store/transaction.ts'
+import { StoreView } from '#ceph/store/view.ts'
+import { loadPaxos, PAXOS_PREFIX } from '#consensus/paxos/state.ts'
+import { resetRequester, syncStart } from '#monitor/commit/sync/requester.ts'
+import { MONITOR_LIMITS } from '#monitor/core/limits.ts'
+import type { MonitorState } from '#monitor/core/state.ts'
+import { decoded } from '#tools/harness/decoded.ts'
+import { firstStore, monitorOf } from '#tools/harness/simulated/simulated-mon.ts'
+import { addrsOf, monPeer } from '#tools/harness/simulated/simulated-peer.ts'
 import { type Act, arrival, happens, runHandler, type Sent, STAMP } from '../handlers.ts'
 import type { SyncModel } from './graph.ts'
 import { isSound, NONE, opsOf, PROMISES, upTo, type Value } from './store.ts'

@@ -2,6 +2,7 @@
  * Translates requests, replies and the commits of clients' writes into lines of spec/TraceMonProcess.tla. What earlier lines have shown of
  * the same write or service is looked up here, so that TLC's state need not hold it.
  */
+import { ERRNO } from '#ceph/errno.ts'
 import { Recent, type Wait } from '../entry.ts'
 import { type History, VERSIONS_KEPT } from '../history.ts'
 import {
@@ -14,7 +15,6 @@ import {
   tlaSet,
   tlaString,
 } from '../tla.ts'
-import { ERRNO } from '../../../src/service/errno.ts'
 import type { EffectLine } from './read.ts'
 
 /** As many as a monitor's cache of replies holds. */

@@ -2,8 +2,8 @@
  * Puts the steps and the effects of a monitor, which are in two files, into one order. An effect says how many steps precede it. Those of
  * earlier releases do not, and are placed as early as possible: after the step that has asked for them.
  */
-import type { TraceLine } from '../../../src/trace/line.ts'
-import { beginsCommit, committedIn, writtenNumbers } from '../../graph/paxos/lines.ts'
+import { beginsCommit, committedIn, writtenNumbers } from '#conformance/graph/paxos/lines.ts'
+import type { TraceLine } from '#consensus/trace/line.ts'
 import type { Entry } from '../entry.ts'
 import { type Fields, fieldsOf } from '../tla.ts'
 import type { EffectLine } from './read.ts'

@@ -2,8 +2,8 @@
 import { readFile } from 'node:fs/promises'
 import * as E from 'fp-ts/lib/Either.js'
 import * as t from 'io-ts'
-import { describeSystemError } from '../../../src/node/os/system-error.ts'
-import { effectsPathOf } from '../../../src/trace/effect.ts'
+import { effectsPathOf } from '#consensus/trace/effect.ts'
+import { describeSystemError } from '#io/os/system-error.ts'
 
 /** The fields that are needed here; spec/TraceMonProcess.tla interprets the others. */
 export const EffectLine = t.intersection([

@@ -3,7 +3,7 @@
  * named by its kind and field, such as `Send ACCEPT: pn`. All steps of a machine compare their states alike, so these are one kind.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { expectDefined } from '../../../src/base/assert.ts'
+import { expectDefined } from '#base/assert.ts'
 import { type Entry, isGap, isStep } from '../entry.ts'
 import { windowsOf } from '../order.ts'
 import { fieldsOf, items } from '../tla.ts'

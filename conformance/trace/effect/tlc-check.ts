@@ -1,5 +1,5 @@
 /** Lets TLC judge the steps and effects of a whole run that is in memory. */
-import type { TraceLine } from '../../../src/trace/line.ts'
+import type { TraceLine } from '#consensus/trace/line.ts'
 import type { Entry } from '../entry.ts'
 import { judge, type Judgement, judgementText } from '../judge.ts'
 import { interleave } from './interleave.ts'

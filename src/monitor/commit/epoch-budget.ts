@@ -11,9 +11,9 @@
  * every paxos_propose_interval, of which Ceph makes one for both.
  * Source: ceph src/mon/PaxosService.cc PaxosService::should_propose.
  */
-import type { Request } from '../../service/contract.ts'
-import { TIMER_MARGIN_MS } from '../../service/timeout-tick.ts'
-import type { Op } from '../../store/transaction.ts'
+import type { Op } from '#ceph/store/transaction.ts'
+import type { Request } from '#service/contract.ts'
+import { TIMER_MARGIN_MS } from '#service/message/timeout-tick.ts'
 import type { Turn } from '../core/turn.ts'
 import { type Payer, PAYERS } from './epoch-accounts.ts'
 

@@ -1,4 +1,4 @@
-/** Size limits for the Paxos data that monitors exchange. node/limits.ts relates them to the messenger's limits. */
+/** Size limits for the Paxos data that monitors exchange. daemon/limits.ts relates them to the messenger's limits. */
 
 /**
  * The maximum total size of the requests in one proposal; a larger request gets its own proposal. The Paxos value can be twice this size,

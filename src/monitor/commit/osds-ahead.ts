@@ -11,10 +11,11 @@
  *          commits no new osdmap. Ceph does not notice such OSDs.
  * Source: ceph src/osd/OSD.cc OSD::handle_osd_map, OSD::ms_handle_connect, which sends an epoch in each new session.
  */
-import { osdExists } from '../../map/osd-map/osd-map.ts'
-import type { Request, ServicePendings } from '../../service/contract.ts'
-import { olderOsdmapSummary, type OsdsAhead } from '../../service/health/older-osdmap.ts'
-import { withChanges } from '../../service/kv/state.ts'
+import { osdExists } from '#ceph/map/osd-map/osd-map.ts'
+import type { Request, ServicePendings } from '#service/contract.ts'
+import { olderOsdmapSummary, type OsdsAhead } from '#service/health/older-osdmap.ts'
+import { withChanges } from '#service/kv/state.ts'
+import { osdOfRequest } from '#service/osdmap/message/sender.ts'
 import {
   acceptedOsds,
   UNCONFIRMED_OSD_PREFIX,
@@ -22,10 +23,9 @@ import {
   hasRestoreMarker,
   UNCONFIRMED_OSDMAP_TEXT,
   UNCONFIRMED_KEY,
-} from '../../service/osdmap/restored.ts'
+} from '#service/osdmap/restored.ts'
 import type { MonitorState } from '../core/state.ts'
 import type { Turn } from '../core/turn.ts'
-import { osdOfRequest } from '../../service/osdmap/message/sender.ts'
 
 /** Records that an OSD has a newer map. The request must be one that only this OSD can send. */
 export const recordNewerOsdmap = (turn: Turn<'request'>, request: Request, epoch: bigint): void => {

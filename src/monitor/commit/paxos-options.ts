@@ -1,6 +1,6 @@
 /** Converts the monitor's options to PaxosOptions. */
-import type { OptionsView } from '../../config/view.ts'
-import type { PaxosOptions } from '../../paxos/state.ts'
+import type { OptionsView } from '#ceph/config/view.ts'
+import type { PaxosOptions } from '#consensus/paxos/state.ts'
 
 const NO_LEASE_INFO = Buffer.alloc(0)
 

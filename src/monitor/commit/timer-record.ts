@@ -4,9 +4,9 @@
  * Keys: monclave_timer/services and monclave_timer/scrub, in JSON.
  */
 import type * as t from 'io-ts'
-import { put } from '../../store/transaction.ts'
+import { decodeJson } from '#base/decode-json.ts'
+import { put } from '#ceph/store/transaction.ts'
 import type { Turn } from '../core/turn.ts'
-import { decodeJson } from '../../base/decode-json.ts'
 
 export const TIMER_PREFIX = 'monclave_timer'
 

@@ -4,15 +4,15 @@
  * is on disk, unless `overtakes` is set. Messages to clients are not held back: they report committed values, which every quorum member
  * already has on its disk.
  */
-import type { AuthIdentity, AuthReply } from '../../auth/contract.ts'
-import type { EntityAddrvec } from '../../codec/type/entity-addr.ts'
-import type { LogEntry } from '../../codec/type/log-entry.ts'
-import type { Message } from '../../message/message.ts'
-import type { StoreWork } from '../../store/long-range.ts'
-import type { Transaction } from '../../store/transaction.ts'
+import type { AuthIdentity, AuthReply } from '#ceph/auth/contract.ts'
+import type { EntityAddrvec } from '#ceph/codec/type/entity-addr.ts'
+import type { LogEntry } from '#ceph/codec/type/log-entry.ts'
+import type { Message } from '#ceph/message/message.ts'
+import type { StoreWork } from '#ceph/store/long-range.ts'
+import type { Transaction } from '#ceph/store/transaction.ts'
+import type { TraceStep } from '#consensus/trace/record.ts'
 import type { BackupRequest } from '../operator/backup/state.ts'
 import type { TimerName } from './event.ts'
-import type { TraceStep } from '../../trace/record.ts'
 import type { Mark } from './marks.ts'
 import type { Runnable } from './run-queue.ts'
 

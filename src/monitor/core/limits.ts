@@ -1,5 +1,5 @@
-/** The limits of the core that a simulation may change. node/limits.ts relates them to those of the messenger and the store. */
-import { STEP_ITEMS_MAX } from '../../base/work.ts'
+/** The limits of the core that a simulation may change. daemon/limits.ts relates them to those of the messenger and the store. */
+import { STEP_ITEMS_MAX } from '#base/work.ts'
 import {
   BATCH_BYTES_MAX,
   CHUNK_BYTES_MAX,

@@ -1,7 +1,7 @@
 /** The addresses at which peers are reached: those of the monmap, unless a monitor has moved (quorum/monmap/move.ts). */
-import { type EntityAddrvec, sameAddrvec } from '../../codec/type/entity-addr.ts'
-import { moveMons } from '../../map/mon-map/edit.ts'
-import type { MonMap } from '../../map/mon-map/mon-map.ts'
+import { type EntityAddrvec, sameAddrvec } from '#ceph/codec/type/entity-addr.ts'
+import { moveMons } from '#ceph/map/mon-map/edit.ts'
+import type { MonMap } from '#ceph/map/mon-map/mon-map.ts'
 import type { MonitorState } from './state.ts'
 
 const NO_MOVES: ReadonlyMap<string, EntityAddrvec> = new Map()

@@ -2,14 +2,14 @@
  * Sends PeerMessages, which are Monclave's own messages in the padding of a ping. They do not depend on the store, so they do not wait
  * for the disk.
  */
-import { trackerBytes } from '../../codec/type/connection-tracker.ts'
-import { isBlankIp } from '../../codec/type/entity-addr.ts'
-import { type PeerMessage, encodePeerMessage } from '../../codec/type/peer-message.ts'
-import { UTIME_ZERO } from '../../codec/type/utime.ts'
-import { addrsOfRank } from '../../map/mon-map/rank.ts'
-import { MON_PING_OP } from '../../message/mon-ping.ts'
-import type { Turn } from './turn.ts'
+import { trackerBytes } from '#ceph/codec/type/connection-tracker.ts'
+import { isBlankIp } from '#ceph/codec/type/entity-addr.ts'
+import { type PeerMessage, encodePeerMessage } from '#ceph/codec/type/peer-message.ts'
+import { UTIME_ZERO } from '#ceph/codec/type/utime.ts'
+import { addrsOfRank } from '#ceph/map/mon-map/rank.ts'
+import { MON_PING_OP } from '#ceph/message/mon-ping.ts'
 import { effectiveMonmap } from './peer-address.ts'
+import type { Turn } from './turn.ts'
 
 /**
  * Sends a PeerMessage to the monitor with `rank`. A peer that cannot decode it sends an ordinary ping reply. That reply has no timestamp,

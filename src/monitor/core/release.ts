@@ -2,10 +2,9 @@
  * The release that this monitor acts as: its cluster's. Tools and managers parse its version, and a mixed quorum compares
  * it, so it is the version of Ceph whose behaviour is implemented.
  */
-import { NEWEST_RELEASE_FIELD } from '../../codec/type/mon-metadata.ts'
-import { byBytes, sortedEntries } from '../../base/ordered.ts'
-import { releaseName } from '../../codec/type/release.ts'
-import type { PeerInfo } from '../../election/state.ts'
+import { byBytes, sortedEntries } from '#base/ordered.ts'
+import { NEWEST_RELEASE_FIELD } from '#ceph/codec/type/mon-metadata.ts'
+import { releaseName } from '#ceph/codec/type/release.ts'
 import {
   configuredInfoOf,
   NEWEST_TESTED_RELEASE,
@@ -13,7 +12,8 @@ import {
   offeredRelease,
   printVersion,
   type ReleaseInfo,
-} from '../../map/release.ts'
+} from '#ceph/map/release.ts'
+import type { PeerInfo } from '#consensus/election/state.ts'
 import type { MonitorState } from './state.ts'
 
 export const ownRelease = ({ monmap, config }: Pick<MonitorState, 'monmap' | 'config'>): ReleaseInfo => ({

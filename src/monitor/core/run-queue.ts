@@ -1,6 +1,6 @@
 /**
  * Work that a step leaves to later steps. The core emits Yield for a queue or a job, and the runtime delivers Resume: at once, or after
- * other events if the time slice is over (node/event-queue.ts). A queue keeps its position in the state, and each Resume handles one chunk
+ * other events if the time slice is over (daemon/event-queue.ts). A queue keeps its position in the state, and each Resume handles one chunk
  * of it. A job is a generator, which jobs.ts keeps outside the state.
  */
 

@@ -2,16 +2,16 @@
  * Follow-up work of an event, done within the same turn. To avoid circular calls and changes to each other's state, the parts of the
  * monitor defer tasks, which `step` runs in order until none is left.
  */
-import type { Refusal } from '../../auth/refusal.ts'
-import type { EntityAddr, EntityAddrvec } from '../../codec/type/entity-addr.ts'
-import type { EntityName } from '../../codec/type/entity-name.ts'
-import type { LoseElection, WinElection } from '../../election/effect.ts'
-import type { ElectionEvent } from '../../election/event.ts'
-import type { PaxosEvent, ProposalId } from '../../paxos/event.ts'
-import type { StoreAction } from '../../paxos/trace.ts'
-import type { LogLevel, Request, ServiceEffect, ServiceName, ServiceStates } from '../../service/contract.ts'
-import type { Changes } from '../../store/changes.ts'
-import type { Op } from '../../store/transaction.ts'
+import type { Refusal } from '#ceph/auth/refusal.ts'
+import type { EntityAddr, EntityAddrvec } from '#ceph/codec/type/entity-addr.ts'
+import type { EntityName } from '#ceph/codec/type/entity-name.ts'
+import type { Changes } from '#ceph/store/changes.ts'
+import type { Op } from '#ceph/store/transaction.ts'
+import type { LoseElection, WinElection } from '#consensus/election/effect.ts'
+import type { ElectionEvent } from '#consensus/election/event.ts'
+import type { PaxosEvent, ProposalId } from '#consensus/paxos/event.ts'
+import type { StoreAction } from '#consensus/paxos/trace.ts'
+import type { LogLevel, Request, ServiceEffect, ServiceName, ServiceStates } from '#service/contract.ts'
 
 /** Why a proposal failed: the encoding threw an error, or its result exceeds VALUE_BYTES_MAX. */
 export type ProposalFailure = { readonly error: unknown } | { readonly valueBytes: number }

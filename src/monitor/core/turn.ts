@@ -5,21 +5,21 @@
  * Its type parameter lists the parts of the state that may be changed: `Turn<'session'>` may change only the part that session/ owns, and a
  * plain `Turn` nothing. Code that needs to change another owner's part defers a task; see task.ts and order.ts.
  */
-import type { StoreWork } from '../../store/long-range.ts'
-import { catchMiss } from '../../store/read-error.ts'
-import type { Runnable } from './run-queue.ts'
-import { instantOf } from './steady-clock.ts'
-import { append } from '../../base/append.ts'
-import { transactionOf, type Op, type Transaction } from '../../store/transaction.ts'
-import type { Message } from '../../message/message.ts'
-import type { LogLevel, Request } from '../../service/contract.ts'
+import { append } from '#base/append.ts'
+import type { Message } from '#ceph/message/message.ts'
+import type { StoreWork } from '#ceph/store/long-range.ts'
+import { catchMiss } from '#ceph/store/read-error.ts'
+import { transactionOf, type Op, type Transaction } from '#ceph/store/transaction.ts'
+import type { LogLevel, Request } from '#service/contract.ts'
+import type { AveragePath, CounterPath } from '../operator/tell/counter-table.ts'
 import { copyOfState } from './copy-state.ts'
 import type { LogSubsystem, LogText, MonitorEffect } from './effect.ts'
 import type { MonitorEvent, Stamp } from './event.ts'
 import type { Mark } from './marks.ts'
+import type { Runnable } from './run-queue.ts'
 import type { MonitorState, Owned, Owner, WriteCompletion } from './state.ts'
+import { instantOf } from './steady-clock.ts'
 import type { ClusterLogTask, Task } from './task.ts'
-import type { AveragePath, CounterPath } from '../operator/tell/counter-table.ts'
 
 type FieldOf<O extends Owner> = O extends Owner ? keyof Owned[O] & keyof MonitorState : never
 

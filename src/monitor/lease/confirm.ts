@@ -5,9 +5,9 @@
  *
  * Source: spec/MonRead.tla; docs/leases.md.
  */
-import { invariant } from '../../base/assert.ts'
-import { withEntry } from '../../base/ordered.ts'
-import { minQuorum } from '../../map/mon-map/rank.ts'
+import { invariant } from '#base/assert.ts'
+import { withEntry } from '#base/ordered.ts'
+import { minQuorum } from '#ceph/map/mon-map/rank.ts'
 import { sendPeerMessage } from '../core/peer-message.ts'
 import type { MonitorState } from '../core/state.ts'
 import type { Turn } from '../core/turn.ts'

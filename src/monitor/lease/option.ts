@@ -1,6 +1,6 @@
 /** The lease options, as this monitor applies them. Units: milliseconds. */
-import { optionNamed } from '../../config/option.ts'
-import type { Options } from '../../config/options.ts'
+import { optionNamed } from '#ceph/config/option.ts'
+import type { Options } from '#ceph/config/options.ts'
 import type { Turn } from '../core/turn.ts'
 import { LEASE_MS_MAX } from './rule.ts'
 

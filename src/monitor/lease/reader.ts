@@ -5,9 +5,9 @@
  *
  * Source: `MayAccept` in spec/MonLease.tla.
  */
-import type { Rank } from '../../base/brand.ts'
-import type { ProposalId } from '../../paxos/event.ts'
-import type { PaxosMessage } from '../../paxos/message.ts'
+import type { Rank } from '#base/brand.ts'
+import type { ProposalId } from '#consensus/paxos/event.ts'
+import type { PaxosMessage } from '#consensus/paxos/message.ts'
 import type { Turn } from '../core/turn.ts'
 import { NOTHING_HELD } from './state.ts'
 

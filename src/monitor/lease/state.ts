@@ -4,9 +4,9 @@
  * Units:  milliseconds on two monotonic clocks. How long this monitor may read is measured by `bootMs`, which continues while
  *         the machine sleeps. How long it waits for other monitors to stop reading is measured by `awakeMs`, which does not.
  */
-import type { Epoch, Rank } from '../../base/brand.ts'
-import type { ProposalId } from '../../paxos/event.ts'
-import type { PaxosMessage } from '../../paxos/message.ts'
+import type { Epoch, Rank } from '#base/brand.ts'
+import type { ProposalId } from '#consensus/paxos/event.ts'
+import type { PaxosMessage } from '#consensus/paxos/message.ts'
 
 /** A LEASE or its acknowledgement: the number, when it was sent, and how long the lease is. */
 export interface SentLease {

@@ -1,6 +1,6 @@
 /** `strict_lease_epoch` in the store: the monitor's last quorum up to that election epoch has used the strict lease protocol. */
-import type { Epoch } from '../../base/brand.ts'
-import { type Op, putU64 } from '../../store/transaction.ts'
+import type { Epoch } from '#base/brand.ts'
+import { type Op, putU64 } from '#ceph/store/transaction.ts'
 import type { MonitorState } from '../core/state.ts'
 import { supportsStrictLeases } from './option.ts'
 

@@ -3,10 +3,10 @@
  * ceph-mon fills in its own. Monclave can act as any release, so it uses the newest release for which the store has evidence.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { RELEASE } from '../../codec/type/release.ts'
-import type { MonMap } from '../../map/mon-map/mon-map.ts'
-import { packedOsdMapOf } from '../../map/osd-map/codec.ts'
-import type { StoreView } from '../../store/view.ts'
+import { RELEASE } from '#ceph/codec/type/release.ts'
+import type { MonMap } from '#ceph/map/mon-map/mon-map.ts'
+import { packedOsdMapOf } from '#ceph/map/osd-map/codec.ts'
+import type { StoreView } from '#ceph/store/view.ts'
 
 /**
  * Returns `monmap` with the inferred release, for a store without a committed monmap. A new monitor has no osdmap, so its map is unchanged.

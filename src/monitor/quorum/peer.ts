@@ -1,9 +1,9 @@
 /** Sends messages to peer monitors, and converts between their ranks and addresses. */
-import { isBlankIp, type EntityAddrvec } from '../../codec/type/entity-addr.ts'
-import { addrsOfRank, rankOfAddrs } from '../../map/mon-map/rank.ts'
-import type { Message } from '../../message/message.ts'
-import type { Turn } from '../core/turn.ts'
+import { isBlankIp, type EntityAddrvec } from '#ceph/codec/type/entity-addr.ts'
+import { addrsOfRank, rankOfAddrs } from '#ceph/map/mon-map/rank.ts'
+import type { Message } from '#ceph/message/message.ts'
 import { effectiveMonmap } from '../core/peer-address.ts'
+import type { Turn } from '../core/turn.ts'
 
 /** Sends to the monitor of `rank`; does nothing when the monmap has no such rank, or no address for it yet. */
 export const sendToRank = (turn: Turn, rank: number, message: Message, tid = 0n): void => {

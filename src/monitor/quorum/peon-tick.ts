@@ -4,13 +4,13 @@
  *
  * Source: ceph src/mon/HealthMonitor.cc check_member_health, src/mon/AuthMonitor.cc AuthMonitor::tick.
  */
-import { shouldIncreaseMax } from '../../auth/global-id.ts'
-import { sameChecks } from '../../service/health/codec.ts'
-import { memberHealth } from '../../service/health/member.ts'
-import { NO_HEALTH_CHECKS } from '../../codec/type/health.ts'
-import { sendToRank } from './peer.ts'
-import type { Turn } from '../core/turn.ts'
+import { shouldIncreaseMax } from '#ceph/auth/global-id.ts'
+import { NO_HEALTH_CHECKS } from '#ceph/codec/type/health.ts'
+import { sameChecks } from '#service/health/codec.ts'
+import { memberHealth } from '#service/health/member.ts'
 import { contextOf } from '../core/context.ts'
+import type { Turn } from '../core/turn.ts'
+import { sendToRank } from './peer.ts'
 
 export const tickPeon = (turn: Turn): void => {
   const { phase, quorum, rank, services, globalIds, usedPendingKeys } = turn.state

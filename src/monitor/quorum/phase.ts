@@ -10,11 +10,11 @@
  * Source: ceph src/mon/Monitor.h STATE_*.
  */
 import { setup } from 'xstate'
-import { invariant, expectDefined } from '../../base/assert.ts'
-import { drive, machineTypes } from '../../base/drive.ts'
+import { invariant, expectDefined } from '#base/assert.ts'
+import { drive, machineTypes } from '#base/drive.ts'
 import type { Turn } from '../core/turn.ts'
-import { PHASE_TRANSITIONS, type PhaseAction } from './transitions.ts'
 import type { Phase } from './state.ts'
+import { PHASE_TRANSITIONS, type PhaseAction } from './transitions.ts'
 
 /** The names of events and effects that bring a monitor into another phase. */
 export type PhaseEvent = PhaseAction | 'SyncStart'

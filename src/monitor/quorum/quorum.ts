@@ -3,14 +3,14 @@
  *
  * Source: ceph src/mon/Monitor.cc win_election, lose_election, finish_election, _reset.
  */
-import type { LoseElection, WinElection } from '../../election/effect.ts'
-import type { QuorumView } from '../../service/contract.ts'
+import type { LoseElection, WinElection } from '#consensus/election/effect.ts'
+import type { QuorumView } from '#service/contract.ts'
 import { ownMetadata } from '../core/release.ts'
 import type { Turn } from '../core/turn.ts'
-import { recordQuorumLoss } from './lost-majority.ts'
-import { enterPhase } from './phase.ts'
 import { abstains } from './admission/marker.ts'
 import { updateAdmission } from './admission/update.ts'
+import { recordQuorumLoss } from './lost-majority.ts'
+import { enterPhase } from './phase.ts'
 
 export const NO_QUORUM: QuorumView = {
   ranks: [],

@@ -2,9 +2,9 @@
  * A monitor's standing says whether it takes part in a quorum, and if not, what it waits for. It is derived from the phase,
  * the pre-vote, the monmap and the store, so that no handler has to combine these itself.
  */
-import { invariant } from '../../base/assert.ts'
-import { sameEntries } from '../../base/ordered.ts'
-import { isBlankIp } from '../../codec/type/entity-addr.ts'
+import { invariant } from '#base/assert.ts'
+import { sameEntries } from '#base/ordered.ts'
+import { isBlankIp } from '#ceph/codec/type/entity-addr.ts'
 import type { MonitorState } from '../core/state.ts'
 import { isWithdrawn } from '../detection/peer/access.ts'
 import { mayCall } from '../detection/peer/gate.ts'

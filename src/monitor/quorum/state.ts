@@ -1,13 +1,13 @@
 /** The quorum state: this monitor's phase and rank, its peers, and the election. */
-import type { EntityAddrvec } from '../../codec/type/entity-addr.ts'
-import type { ElectionState } from '../../election/state.ts'
-import type { ConnectionTracker } from '../../codec/type/connection-tracker.ts'
-import type { MonCommand } from '../../codec/type/mon-command.ts'
-import type { MonMap } from '../../map/mon-map/mon-map.ts'
-import type { QuorumView } from '../../service/contract.ts'
-import type { OtherQuorum } from '../../service/health/split.ts'
-import type { TimecheckState } from './clock/timecheck-state.ts'
+import type { ConnectionTracker } from '#ceph/codec/type/connection-tracker.ts'
+import type { EntityAddrvec } from '#ceph/codec/type/entity-addr.ts'
+import type { MonCommand } from '#ceph/codec/type/mon-command.ts'
+import type { MonMap } from '#ceph/map/mon-map/mon-map.ts'
+import type { ElectionState } from '#consensus/election/state.ts'
+import type { QuorumView } from '#service/contract.ts'
+import type { OtherQuorum } from '#service/health/split.ts'
 import type { AdmissionState } from './admission/state.ts'
+import type { TimecheckState } from './clock/timecheck-state.ts'
 import type { PHASE_TRANSITIONS } from './transitions.ts'
 
 /** The phases have the names of Ceph's monitor states, as `mon_status` shows them. */

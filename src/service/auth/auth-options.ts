@@ -3,11 +3,11 @@
  *
  * Differs (accepts): `auth_supported` takes effect in every release. Ceph 20.2.4 no longer has that option.
  */
-import { parseAuthMethods, parseConModes, type AuthOptions } from '../../auth/options.ts'
-import { memoize } from '../../base/memo.ts'
-import { CRYPTO_TYPE, parseCryptoTypes } from '../../codec/type/crypto-type.ts'
-import type { OptionsView } from '../../config/view.ts'
-import type { CipherPolicy } from '../../map/mon-map/cipher-policy.ts'
+import { memoize } from '#base/memo.ts'
+import { parseAuthMethods, parseConModes, type AuthOptions } from '#ceph/auth/options.ts'
+import { CRYPTO_TYPE, parseCryptoTypes } from '#ceph/codec/type/crypto-type.ts'
+import type { OptionsView } from '#ceph/config/view.ts'
+import type { CipherPolicy } from '#ceph/map/mon-map/cipher-policy.ts'
 import type { Context } from '../contract.ts'
 import { ciphersOf } from '../monmap/ciphers.ts'
 

@@ -3,19 +3,19 @@
  *
  * Source: ceph src/mon/AuthMonitor.cc AuthMonitor::check_health (20).
  */
-import type { RotatingByService } from '../../auth/key-server-data.ts'
-import type { RotatingSecrets } from '../../auth/rotating-secrets.ts'
-import { byNumber, sortedEntries } from '../../base/ordered.ts'
-import { cryptoTypeName } from '../../codec/type/crypto-type.ts'
-import { ENTITY_TYPE, entityTypeName } from '../../codec/type/entity-name.ts'
+import { byNumber, sortedEntries } from '#base/ordered.ts'
+import type { RotatingByService } from '#ceph/auth/key-server-data.ts'
+import type { RotatingSecrets } from '#ceph/auth/rotating-secrets.ts'
+import { cryptoTypeName } from '#ceph/codec/type/crypto-type.ts'
+import { ENTITY_TYPE, entityTypeName } from '#ceph/codec/type/entity-name.ts'
 import {
   HEALTH,
   type HealthCheck,
   type HealthCheckMap,
   type HealthSeverity,
-} from '../../codec/type/health.ts'
-import type { OptionsView } from '../../config/view.ts'
-import type { CipherPolicy } from '../../map/mon-map/cipher-policy.ts'
+} from '#ceph/codec/type/health.ts'
+import type { OptionsView } from '#ceph/config/view.ts'
+import type { CipherPolicy } from '#ceph/map/mon-map/cipher-policy.ts'
 import { isWeak, type KeyFindings } from './key-findings.ts'
 
 type HealthCheckEntry = readonly [code: string, HealthCheck]

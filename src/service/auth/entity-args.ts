@@ -6,13 +6,13 @@
  * that the caller's own capability was checked against. Ceph 20 validates and stores the first.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { capsSyntaxError } from '../../auth/cap/caps-syntax.ts'
-import type { CapsMap } from '../../auth/entity-auth.ts'
-import { type EntityName, parseEntityName } from '../../codec/type/entity-name.ts'
-import { SINCE } from '../../map/release-rule.ts'
+import { capsSyntaxError } from '#ceph/auth/cap/caps-syntax.ts'
+import type { CapsMap } from '#ceph/auth/entity-auth.ts'
+import { type EntityName, parseEntityName } from '#ceph/codec/type/entity-name.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { SINCE } from '#ceph/map/release-rule.ts'
+import { failed } from '../command/reply.ts'
 import type { CommandReply, Context, Output } from '../contract.ts'
-import { ERRNO } from '../errno.ts'
-import { failed } from '../reply.ts'
 import { capsOfPairs } from './keys.ts'
 
 /** Parses the entity name `text` and passes it to `run`, which receives undefined if the command specifies no entity. */

@@ -3,13 +3,13 @@
  *
  * Source: ceph src/mon/AuthMonitor.cc exists_and_matches_entity.
  */
-import { type CryptoKey, sameKey } from '../../auth/crypto-key.ts'
-import type { CapsMap, EntityAuth } from '../../auth/entity-auth.ts'
-import { byBytes, sortedEntries } from '../../base/ordered.ts'
-import { type EntityName, printEntityName } from '../../codec/type/entity-name.ts'
+import { byBytes, sortedEntries } from '#base/ordered.ts'
+import { type CryptoKey, sameKey } from '#ceph/auth/crypto-key.ts'
+import type { CapsMap, EntityAuth } from '#ceph/auth/entity-auth.ts'
+import { type EntityName, printEntityName } from '#ceph/codec/type/entity-name.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { done, failed } from '../command/reply.ts'
 import type { CommandReply } from '../contract.ts'
-import { ERRNO } from '../errno.ts'
-import { done, failed } from '../reply.ts'
 
 export interface RequestedEntity {
   /** Undefined if any key is acceptable. */

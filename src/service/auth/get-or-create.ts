@@ -6,19 +6,19 @@
  * commands early, without the key.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import type { CapsMap, KeyEntry } from '../../auth/entity-auth.ts'
-import { authOf } from '../../auth/key-server.ts'
-import { printEntityName } from '../../codec/type/entity-name.ts'
-import { isSessionCapable } from '../access.ts'
+import type { CapsMap, KeyEntry } from '#ceph/auth/entity-auth.ts'
+import { authOf } from '#ceph/auth/key-server.ts'
+import { printEntityName } from '#ceph/codec/type/entity-name.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import type { CommandUpdate } from '../command/command.ts'
+import { replied, failed, prepared } from '../command/reply.ts'
 import type { CommandReply, Request, ServicePendings, Context } from '../contract.ts'
-import { ERRNO } from '../errno.ts'
-import { replied, failed, prepared } from '../reply.ts'
+import { isSessionCapable } from '../message/access.ts'
 import { validateCaps, type EntityArgs, parseEntityChange } from './entity-args.ts'
 import { differingCap } from './entity-match.ts'
 import { newKeyType } from './key-type.ts'
 import { generateEntityKey, keysOf } from './keys.ts'
 import { withEntity } from './state.ts'
-import type { CommandUpdate } from '../command.ts'
 
 /** Runs `auth get-or-create[-key]`; `print` builds the reply from the entity. */
 export const getOrCreate = (

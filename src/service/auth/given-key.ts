@@ -3,12 +3,12 @@
  * such key makes a whole keyring unreadable for them.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { type CryptoKey, parseCryptoKey } from '../../auth/crypto-key.ts'
-import type { KeyMap } from '../../auth/entity-auth.ts'
-import { parseKeyringWork } from '../../auth/keyring.ts'
-import type { Work } from '../../base/work.ts'
-import { CRYPTO_TYPE } from '../../codec/type/crypto-type.ts'
-import { printEntityName } from '../../codec/type/entity-name.ts'
+import type { Work } from '#base/work.ts'
+import { type CryptoKey, parseCryptoKey } from '#ceph/auth/crypto-key.ts'
+import type { KeyMap } from '#ceph/auth/entity-auth.ts'
+import { parseKeyringWork } from '#ceph/auth/keyring.ts'
+import { CRYPTO_TYPE } from '#ceph/codec/type/crypto-type.ts'
+import { printEntityName } from '#ceph/codec/type/entity-name.ts'
 import type { Context } from '../contract.ts'
 import { ciphersOf } from '../monmap/ciphers.ts'
 

@@ -3,16 +3,16 @@
  *
  * Source: ceph src/mon/AuthMonitor.cc encode_pending; src/mon/HealthMonitor.cc check_member_health.
  */
-import { applyKeyServerIncrementals } from '../../auth/key-server-data.ts'
-import type { Work } from '../../base/work.ts'
-import { printAddrvec } from '../../codec/type/entity-addr.ts'
-import { HEALTH, type HealthCheck, type HealthCheckMap, NO_HEALTH_CHECKS } from '../../codec/type/health.ts'
+import type { Work } from '#base/work.ts'
+import { applyKeyServerIncrementals } from '#ceph/auth/key-server-data.ts'
+import { printAddrvec } from '#ceph/codec/type/entity-addr.ts'
+import { HEALTH, type HealthCheck, type HealthCheckMap, NO_HEALTH_CHECKS } from '#ceph/codec/type/health.ts'
 import type { Context } from '../contract.ts'
+import { printSender } from '../message/sender.ts'
 import { ciphersOf } from '../monmap/ciphers.ts'
 import { cipherHealth } from './cipher-health.ts'
 import { computeFindings, type KeyFindings } from './key-findings.ts'
 import { type AuthPending, keyChanges } from './state.ts'
-import { printSender } from '../sender.ts'
 
 /** Computes the key health checks that apply once `pending` is committed. */
 export function* authHealth(context: Context, pending: AuthPending): Work<HealthCheckMap> {

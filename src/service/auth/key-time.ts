@@ -1,9 +1,9 @@
 /** The time by which keys rotate and tickets are issued. Unlike an expiry, neither can wait until the monitors' clocks agree again. */
-import type { RotatingByService } from '../../auth/key-server-data.ts'
-import { currentExpiration } from '../../auth/rotating-secrets.ts'
-import { msOfUtime, type Utime, utimeOfMs } from '../../codec/type/utime.ts'
+import type { RotatingByService } from '#ceph/auth/key-server-data.ts'
+import { currentExpiration } from '#ceph/auth/rotating-secrets.ts'
+import { msOfUtime, type Utime, utimeOfMs } from '#ceph/codec/type/utime.ts'
 import type { Context } from '../contract.ts'
-import { earliestNow, latestNow, type WallClock } from '../time.ts'
+import { earliestNow, latestNow, type WallClock } from '../proposal/time.ts'
 import type { AuthState } from './state.ts'
 
 /** Records which services have other rotating keys in `after` than in `before`. */

@@ -5,11 +5,11 @@
  * Source: ceph src/mon/AuthMonitor.cc AuthMonitor::get_cipher_type (20).
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { CRYPTO_TYPE, cryptoTypeName, cryptoTypeOfName } from '../../codec/type/crypto-type.ts'
+import { CRYPTO_TYPE, cryptoTypeName, cryptoTypeOfName } from '#ceph/codec/type/crypto-type.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { failed } from '../command/reply.ts'
 import type { CommandReply, Context } from '../contract.ts'
-import { ERRNO } from '../errno.ts'
 import { NO_CIPHERS } from '../monmap/ciphers.ts'
-import { failed } from '../reply.ts'
 
 const PREFERRED = 'preferred'
 

@@ -1,5 +1,7 @@
 /** Lookup and output of keys, for commands. */
-import { type CryptoKey, generateKey, printCryptoKey } from '../../auth/crypto-key.ts'
+import type { Json } from '#base/json.ts'
+import { byBytes, sortedEntries } from '#base/ordered.ts'
+import { type CryptoKey, generateKey, printCryptoKey } from '#ceph/auth/crypto-key.ts'
 import {
   capsBytes,
   type CapsMap,
@@ -8,16 +10,14 @@ import {
   type KeyEntry,
   keyMapOf,
   pendingKeyOf,
-} from '../../auth/entity-auth.ts'
-import type { KeyServer } from '../../auth/key-server.ts'
-import { printKeyring } from '../../auth/keyring.ts'
-import type { Json } from '../../base/json.ts'
-import { byBytes, sortedEntries } from '../../base/ordered.ts'
-import { type EntityName, printEntityName } from '../../codec/type/entity-name.ts'
-import { utimeOfMs } from '../../codec/type/utime.ts'
-import { SINCE } from '../../map/release-rule.ts'
+} from '#ceph/auth/entity-auth.ts'
+import type { KeyServer } from '#ceph/auth/key-server.ts'
+import { printKeyring } from '#ceph/auth/keyring.ts'
+import { type EntityName, printEntityName } from '#ceph/codec/type/entity-name.ts'
+import { utimeOfMs } from '#ceph/codec/type/utime.ts'
+import { SINCE } from '#ceph/map/release-rule.ts'
+import { formatted } from '../command/reply.ts'
 import type { Command, CommandReply, Context } from '../contract.ts'
-import { formatted } from '../reply.ts'
 
 /** The committed keys, with the monitor's own keyring as a fallback. */
 export const keysOf = (context: Context): KeyServer => ({

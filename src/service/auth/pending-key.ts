@@ -6,16 +6,16 @@
  * refuses them then.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import type { EntityAuth, KeyEntry } from '../../auth/entity-auth.ts'
-import { authOf } from '../../auth/key-server.ts'
-import { printEntityName } from '../../codec/type/entity-name.ts'
+import type { EntityAuth, KeyEntry } from '#ceph/auth/entity-auth.ts'
+import { authOf } from '#ceph/auth/key-server.ts'
+import { printEntityName } from '#ceph/codec/type/entity-name.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import type { CommandUpdate } from '../command/command.ts'
+import { replied, failed, prepared } from '../command/reply.ts'
 import type { CommandReply, Context, Request, ServicePendings } from '../contract.ts'
-import { ERRNO } from '../errno.ts'
-import { replied, failed, prepared } from '../reply.ts'
 import { parseEntityArg } from './entity-args.ts'
 import { keysOf } from './keys.ts'
 import { withEntity } from './state.ts'
-import type { CommandUpdate } from '../command.ts'
 
 /** The reply, and the updated entity if the command changes it. */
 interface PendingKeyUpdate {

@@ -7,10 +7,10 @@
  * Source: ceph src/mon/AuthMonitor.cc upgrade_format, _upgrade_format_to_dumpling. 16.2.15 and 20.2.4 make none of the later
  *         upgrades on a rebuilt store: they add neither bootstrap keys nor manager capabilities.
  */
-import { capsBytes, capsText, type KeyEntry } from '../../auth/entity-auth.ts'
-import { addEntity, type KeyServerIncremental } from '../../auth/key-server-data.ts'
-import type { Work } from '../../base/work.ts'
-import { ENTITY_TYPE, entityTypeName } from '../../codec/type/entity-name.ts'
+import type { Work } from '#base/work.ts'
+import { capsBytes, capsText, type KeyEntry } from '#ceph/auth/entity-auth.ts'
+import { addEntity, type KeyServerIncremental } from '#ceph/auth/key-server-data.ts'
+import { ENTITY_TYPE, entityTypeName } from '#ceph/codec/type/entity-name.ts'
 import type { Context } from '../contract.ts'
 import { type AuthPending, withChanges, withKeyChanges } from './state.ts'
 

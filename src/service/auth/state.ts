@@ -1,9 +1,9 @@
 /** Committed state and pending change of the auth service. */
-import type { AuthChange } from '../../auth/auth-incremental.ts'
-import { type AuthVersion, NO_AUTH_VERSION } from '../../auth/auth-version.ts'
-import type { KeyEntry } from '../../auth/entity-auth.ts'
-import { addEntity, type KeyServerIncremental } from '../../auth/key-server-data.ts'
-import type { Committed } from '../committed.ts'
+import type { AuthChange } from '#ceph/auth/auth-incremental.ts'
+import { type AuthVersion, NO_AUTH_VERSION } from '#ceph/auth/auth-version.ts'
+import type { KeyEntry } from '#ceph/auth/entity-auth.ts'
+import { addEntity, type KeyServerIncremental } from '#ceph/auth/key-server-data.ts'
+import type { Committed } from '../proposal/committed.ts'
 
 /** All keys and max_global_id, at version `lastCommitted`. */
 export interface AuthState extends Committed, AuthVersion {

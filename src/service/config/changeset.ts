@@ -4,11 +4,11 @@
  * Keys: config-history/N/ = utime, string description; config-history/N/-KEY = old value; /+KEY = new value.
  * Source: ceph src/mon/ConfigMonitor.cc ConfigMonitor::encode_pending_to_kvmon, load_changeset.
  */
-import { textOf, wireBytes } from '../../base/text.ts'
-import { Reader } from '../../codec/reader.ts'
-import { decodeUtime, encodeUtime, type Utime, UTIME_ZERO } from '../../codec/type/utime.ts'
-import { toBytes } from '../../codec/writer.ts'
-import { forEachInRange, type StoreWork } from '../../store/long-range.ts'
+import { textOf, wireBytes } from '#base/text.ts'
+import { Reader } from '#ceph/codec/reader.ts'
+import { decodeUtime, encodeUtime, type Utime, UTIME_ZERO } from '#ceph/codec/type/utime.ts'
+import { toBytes } from '#ceph/codec/writer.ts'
+import { forEachInRange, type StoreWork } from '#ceph/store/long-range.ts'
 import { keysFrom } from '../kv/keys.ts'
 import type { KvChanges } from '../kv/state.ts'
 import { CONFIG_PREFIX, HISTORY_PREFIX } from './load.ts'

@@ -1,5 +1,5 @@
 /** Commands of the configuration database, in Ceph's order. */
-import type { ServiceCommand } from '../command.ts'
+import type { ServiceCommand } from '../command/command.ts'
 import { configAssimilateConf } from './command/assimilate-conf.ts'
 import { configDump } from './command/dump.ts'
 import { configGenerateMinimalConf } from './command/generate-minimal-conf.ts'

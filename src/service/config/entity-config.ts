@@ -4,15 +4,15 @@
  *
  * Source: ceph src/mon/ConfigMap.cc ConfigMap::generate_entity_map, MaskedOption::get_precision.
  */
-import { byBytes } from '../../base/ordered.ts'
+import { byBytes } from '#base/ordered.ts'
 import {
   ENTITY_TYPE,
   entityTypeName,
   printEntityName,
   type EntityName,
-} from '../../codec/type/entity-name.ts'
-import type { CrushMap } from '../../map/crush/crush-map.ts'
-import { itemIdOfName, locationMap } from '../../map/crush/location.ts'
+} from '#ceph/codec/type/entity-name.ts'
+import type { CrushMap } from '#ceph/map/crush/crush-map.ts'
+import { itemIdOfName, locationMap } from '#ceph/map/crush/location.ts'
 import type { Context } from '../contract.ts'
 import type { ConfigMap, MaskedValue, OptionMask, Section } from './config-map.ts'
 

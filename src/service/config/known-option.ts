@@ -4,15 +4,15 @@
  * Source: ceph src/common/options.h Option; src/mon/MgrMonitor.cc MgrMonitor::find_module_option, update_from_paxos.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { recordedResult } from '../../auth/entropy.ts'
-import { parseOptionValue } from '../../config/option-value.ts'
-import { laterOption, optionsForRelease, type Option, type OptionValue } from '../../config/option.ts'
+import { recordedResult } from '#ceph/auth/entropy.ts'
+import { laterOption, optionsForRelease, type Option, type OptionValue } from '#ceph/config/option.ts'
+import { parseOptionValue } from '#ceph/config/option-value.ts'
 import {
   MODULE_OPTION_LEVELS,
   MODULE_OPTION_TYPES,
   type ModuleInfo,
   type ModuleOption,
-} from '../../map/mgr-map/module-info.ts'
+} from '#ceph/map/mgr-map/module-info.ts'
 import type { Context } from '../contract.ts'
 
 const FLAGS: readonly (readonly [bit: number, name: string])[] = [

@@ -5,11 +5,11 @@
  * Differs (refuses): changing an option that decides who may log in, such as auth_client_required, needs the capability to change
  * keys (`allow service auth rwx`). In Ceph, write access to the configuration is enough.
  */
-import { LOGIN_OPTIONS } from '../../config/guarded-option.ts'
-import { isSessionCapable } from '../access.ts'
+import { LOGIN_OPTIONS } from '#ceph/config/guarded-option.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { failed } from '../command/reply.ts'
 import type { CommandReply, RequiredCap, Session } from '../contract.ts'
-import { ERRNO } from '../errno.ts'
-import { failed } from '../reply.ts'
+import { isSessionCapable } from '../message/access.ts'
 import { splitConfigKey } from './config-map.ts'
 import { CONFIG_PREFIX } from './load.ts'
 

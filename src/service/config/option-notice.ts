@@ -5,20 +5,20 @@
  * Differs (refuses): `config set` refuses a list of connection modes or authentication methods in which none is usable. Ceph stores
  *          it, and may then refuse every login.
  */
-import { parseAuthMethods, parseConModes } from '../../auth/options.ts'
-import { splitOptionList } from '../../base/text.ts'
-import { parseCryptoTypes } from '../../codec/type/crypto-type.ts'
-import { RELEASE, releaseOfName } from '../../codec/type/release.ts'
-import { MONITOR_PATH_OPTIONS, PATH_OPTION_HINT } from '../../config/guarded-option.ts'
+import { splitOptionList } from '#base/text.ts'
+import { parseAuthMethods, parseConModes } from '#ceph/auth/options.ts'
+import { parseCryptoTypes } from '#ceph/codec/type/crypto-type.ts'
+import { RELEASE, releaseOfName } from '#ceph/codec/type/release.ts'
+import { MONITOR_PATH_OPTIONS, PATH_OPTION_HINT } from '#ceph/config/guarded-option.ts'
 import {
   IGNORED_OPTIONS,
   isMonitorSection,
   OPTIONS,
   optionsForRelease,
   OWN_OPTIONS,
-} from '../../config/option.ts'
-import { APPLIED_STARTUP_OPTIONS } from '../../config/options.ts'
-import { parseVersion } from '../../map/ceph-version.ts'
+} from '#ceph/config/option.ts'
+import { APPLIED_STARTUP_OPTIONS } from '#ceph/config/options.ts'
+import { parseVersion } from '#ceph/map/ceph-version.ts'
 import { channelValuesOf, FACILITIES, SEVERITY_BY_NAME } from '../log/channel-setting.ts'
 import { NEW_POLICY_NOTICE } from '../monmap/ciphers.ts'
 

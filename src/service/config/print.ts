@@ -1,7 +1,7 @@
 /** Formats values of the configuration database as a table and as JSON. Source: ceph src/mon/ConfigMap.cc OptionMask::dump. */
-import type { JsonRecord } from '../../base/json.ts'
-import { type Column, printTableWork } from '../../base/text-table.ts'
-import { mapItems, type Work } from '../../base/work.ts'
+import type { JsonRecord } from '#base/json.ts'
+import { type Column, printTableWork } from '#base/text-table.ts'
+import { mapItems, type Work } from '#base/work.ts'
 import type { Context } from '../contract.ts'
 import { printMask, type MaskedValue, type OptionMask } from './config-map.ts'
 import { findOption, isRuntime, unknownOption } from './known-option.ts'

@@ -1,5 +1,5 @@
 /** Committed state and pending change of the config service. */
-import type { Committed } from '../committed.ts'
+import type { Committed } from '../proposal/committed.ts'
 import { EMPTY_CONFIG_MAP, type ConfigMap } from './config-map.ts'
 
 /** Maps a key below `config/` (`osd/class:ssd/NAME`) to its new value, or to undefined for a removal. */

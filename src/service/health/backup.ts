@@ -3,9 +3,9 @@
  *
  * Differs (output): A monitor whose scheduled backups fail or are late raises a health warning. Ceph 21 only counts failures.
  */
-import { HEALTH, type HealthCheck } from '../../codec/type/health.ts'
+import { HEALTH, type HealthCheck } from '#ceph/codec/type/health.ts'
 import type { Context } from '../contract.ts'
-import { ownNow } from '../time.ts'
+import { ownNow } from '../proposal/time.ts'
 
 /** The status of a monitor's own backups; times in ms since 1970. */
 export interface BackupHealth {

@@ -4,18 +4,18 @@
  * Source: ceph src/mon/HealthMonitor.cc check_for_mon_down, check_for_clock_skew, check_if_msgr2_enabled,
  * check_mon_crush_loc_stretch_mode.
  */
-import { ipOf, printAddrvec, msgr2Addr } from '../../codec/type/entity-addr.ts'
-import { printGeneral } from '../../base/json.ts'
-import { HEALTH, type HealthCheck, type HealthCheckMap } from '../../codec/type/health.ts'
-import { msOfUtime } from '../../codec/type/utime.ts'
-import { byBytes, sortedEntries } from '../../base/ordered.ts'
-import { itemIdOfName } from '../../map/crush/location.ts'
-import { addrsOfRank } from '../../map/mon-map/rank.ts'
-import { SINCE } from '../../map/release-rule.ts'
+import { printGeneral } from '#base/json.ts'
+import { byBytes, sortedEntries } from '#base/ordered.ts'
+import { ipOf, printAddrvec, msgr2Addr } from '#ceph/codec/type/entity-addr.ts'
+import { HEALTH, type HealthCheck, type HealthCheckMap } from '#ceph/codec/type/health.ts'
+import { msOfUtime } from '#ceph/codec/type/utime.ts'
+import { itemIdOfName } from '#ceph/map/crush/location.ts'
+import { addrsOfRank } from '#ceph/map/mon-map/rank.ts'
+import { SINCE } from '#ceph/map/release-rule.ts'
 import type { Context } from '../contract.ts'
+import { profileHealth } from '../osdmap/erasure/profile-health.ts'
 import { restoredHealth } from '../osdmap/restored.ts'
 import { olderOsdmapCheck } from './older-osdmap.ts'
-import { profileHealth } from '../osdmap/erasure/profile-health.ts'
 
 type Check = readonly [code: string, check: HealthCheck]
 

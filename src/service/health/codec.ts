@@ -5,9 +5,8 @@
  *          mutes = map string → health_mute_t
  * Source: ceph src/mon/HealthMonitor.cc encode_pending.
  */
-import { byBytes, byNumber } from '../../base/ordered.ts'
-import type { Reader } from '../../codec/reader.ts'
-import { toBytes, type Writer } from '../../codec/writer.ts'
+import { byBytes, byNumber } from '#base/ordered.ts'
+import type { Reader } from '#ceph/codec/reader.ts'
 import {
   decodeHealthCheckMap,
   decodeHealthMute,
@@ -15,7 +14,8 @@ import {
   encodeHealthMute,
   type HealthCheckMap,
   type HealthMute,
-} from '../../codec/type/health.ts'
+} from '#ceph/codec/type/health.ts'
+import { toBytes, type Writer } from '#ceph/codec/writer.ts'
 
 export const decodeQuorumChecks = (r: Reader): ReadonlyMap<number, HealthCheckMap> =>
   r.map((k) => k.i32(), decodeHealthCheckMap)

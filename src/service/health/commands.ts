@@ -1,5 +1,5 @@
 /** Commands of the health service, in Ceph's order; `health` itself is a command of the monitor. */
-import type { ServiceCommand } from '../command.ts'
+import type { ServiceCommand } from '../command/command.ts'
 import { healthMute } from './command/mute.ts'
 import { healthUnmute } from './command/unmute.ts'
 

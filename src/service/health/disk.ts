@@ -3,15 +3,15 @@
  *
  * Source: ceph src/mon/HealthMonitor.cc HealthMonitor::check_member_health; src/common/util.cc get_fs_stats.
  */
-import { printBytes } from '../../base/si-units.ts'
-import { HEALTH, type HealthCheck, type HealthSeverity } from '../../codec/type/health.ts'
-import type { Options } from '../../config/options.ts'
+import { printBytes } from '#base/si-units.ts'
+import { HEALTH, type HealthCheck, type HealthSeverity } from '#ceph/codec/type/health.ts'
+import type { Options } from '#ceph/config/options.ts'
 import type { Context } from '../contract.ts'
 
 const OWN_FILE_KINDS = ['backup', 'trace file', 'recording file', 'crash report'] as const
 export type OwnFileKind = (typeof OWN_FILE_KINDS)[number]
 
-/** What a monitor has recently given up to leave room for its store; node/space/ decides that. */
+/** What a monitor has recently given up to leave room for its store; daemon/space/ decides that. */
 export interface Reclaimed {
   /** The numbers of removed files. */
   readonly counts: Partial<Record<OwnFileKind, number>>

@@ -4,8 +4,8 @@
  * Differs (timing): for the warning OSD_FILESTORE, Filestore OSDs are counted every five minutes. Ceph counts them for each new osdmap.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::check_for_filestore_osds; 18.2.7 has the check, 20.2.4 does not.
  */
-import { HEALTH, type HealthCheck, type HealthCheckMap } from '../../codec/type/health.ts'
-import { RELEASE } from '../../codec/type/release.ts'
+import { HEALTH, type HealthCheck, type HealthCheckMap } from '#ceph/codec/type/health.ts'
+import { RELEASE } from '#ceph/codec/type/release.ts'
 import type { Context } from '../contract.ts'
 import { storedHealth } from './gather.ts'
 

@@ -5,10 +5,10 @@
  * Source: ceph src/mon/HealthMonitor.cc gather_all_health_checks.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { memoize } from '../../base/memo.ts'
-import { decodeFrom } from '../../codec/reader.ts'
-import { decodeHealthCheckMap, type HealthCheckMap, NO_HEALTH_CHECKS } from '../../codec/type/health.ts'
-import type { StoreView } from '../../store/view.ts'
+import { memoize } from '#base/memo.ts'
+import { decodeFrom } from '#ceph/codec/reader.ts'
+import { decodeHealthCheckMap, type HealthCheckMap, NO_HEALTH_CHECKS } from '#ceph/codec/type/health.ts'
+import type { StoreView } from '#ceph/store/view.ts'
 import { SERVICE_ORDER, type ServiceName, type Context } from '../contract.ts'
 import { type Health, mergeHealth } from './status.ts'
 

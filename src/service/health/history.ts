@@ -1,8 +1,8 @@
 /** MON_HISTORY_DIFFERS: running monitors with this cluster's fsid and key are refused; see monitor/quorum/admission/refusal.ts. */
-import { type EntityAddrvec, printAddrvec } from '../../codec/type/entity-addr.ts'
-import { HEALTH, type HealthCheck } from '../../codec/type/health.ts'
-import type { OptionsView } from '../../config/view.ts'
-import { monOfAddrs } from '../../map/mon-map/rank.ts'
+import { type EntityAddrvec, printAddrvec } from '#ceph/codec/type/entity-addr.ts'
+import { HEALTH, type HealthCheck } from '#ceph/codec/type/health.ts'
+import type { OptionsView } from '#ceph/config/view.ts'
+import { monOfAddrs } from '#ceph/map/mon-map/rank.ts'
 import type { Context } from '../contract.ts'
 
 export interface RefusedPeer {

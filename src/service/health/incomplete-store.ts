@@ -1,5 +1,5 @@
 /** MON_STORE_INCOMPLETE: running monitors that hold no copy of the cluster's data. */
-import { HEALTH, type HealthCheck } from '../../codec/type/health.ts'
+import { HEALTH, type HealthCheck } from '#ceph/codec/type/health.ts'
 
 export interface IncompleteStore {
   readonly name: string

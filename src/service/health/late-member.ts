@@ -1,6 +1,6 @@
 /** Members of the quorum that delay its commits. They appear in MON_DISK_SLOW if their disk is the cause, and else in MON_LINK_FAULT. */
 
-/** See `Delay` in detector/commit.ts. */
+/** See `Delay` in consensus/detector/commit.ts. */
 export interface LateMember {
   readonly name: string
   readonly cause: 'disk' | 'process' | 'link' | 'unknown'

@@ -1,6 +1,6 @@
 /** MON_LINK_FAULT: links between running monitors that are down, and links or processes that keep stalling or delaying commits. */
-import { byBytes } from '../../base/ordered.ts'
-import { HEALTH, type HealthCheck } from '../../codec/type/health.ts'
+import { byBytes } from '#base/ordered.ts'
+import { HEALTH, type HealthCheck } from '#ceph/codec/type/health.ts'
 import { describeLateMember } from './late-member.ts'
 import type { PeerFaults } from './peer-findings.ts'
 import { describeStall } from './stall.ts'

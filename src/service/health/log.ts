@@ -3,7 +3,7 @@
  *
  * Source: ceph src/mon/Monitor.cc Monitor::log_health, tick, do_health_to_clog.
  */
-import { HEALTH, type HealthCheckMap } from '../../codec/type/health.ts'
+import { HEALTH, type HealthCheckMap } from '#ceph/codec/type/health.ts'
 import type { LogLevel } from '../contract.ts'
 import { type Health, overallHealth, printHealth, printHealthDetail } from './status.ts'
 

@@ -3,9 +3,9 @@
  *
  * Source: ceph src/mon/HealthMonitor.cc check_member_health, encode_pending.
  */
-import { byBytes, byNumber, sortedEntries } from '../../base/ordered.ts'
-import { HEALTH, type HealthCheck, type HealthCheckMap } from '../../codec/type/health.ts'
-import type { MonMap } from '../../map/mon-map/mon-map.ts'
+import { byBytes, byNumber, sortedEntries } from '#base/ordered.ts'
+import { HEALTH, type HealthCheck, type HealthCheckMap } from '#ceph/codec/type/health.ts'
+import type { MonMap } from '#ceph/map/mon-map/mon-map.ts'
 import { reclaimHealth } from '../auth/health.ts'
 import type { Context } from '../contract.ts'
 import { backupHealth } from './backup.ts'

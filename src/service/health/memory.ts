@@ -1,11 +1,11 @@
 /**
- * The MON_MEMORY_LOW health check; node/memory-policy.ts decides when there is a shortage.
+ * The MON_MEMORY_LOW health check; daemon/memory-policy.ts decides when there is a shortage.
  *
  * Differs (output): a monitor that is near its memory limit raises MON_MEMORY_LOW, and the quorum throttles clients; Ceph has no
  *          such check.
  */
-import { printBytes } from '../../base/si-units.ts'
-import { HEALTH, type HealthCheck } from '../../codec/type/health.ts'
+import { printBytes } from '#base/si-units.ts'
+import { HEALTH, type HealthCheck } from '#ceph/codec/type/health.ts'
 import type { Context } from '../contract.ts'
 import type { HealthState } from './state.ts'
 

@@ -4,9 +4,9 @@
  *
  * Source: ceph src/mon/HealthMonitor.cc HealthMonitor::check_mutes.
  */
-import { withEntry, withoutEntry } from '../../base/ordered.ts'
-import { compareUtime, printUtime, utimeOfMs } from '../../codec/type/utime.ts'
-import type { HealthCheck, HealthCheckMap, HealthMute } from '../../codec/type/health.ts'
+import { withEntry, withoutEntry } from '#base/ordered.ts'
+import type { HealthCheck, HealthCheckMap, HealthMute } from '#ceph/codec/type/health.ts'
+import { compareUtime, printUtime, utimeOfMs } from '#ceph/codec/type/utime.ts'
 
 export type Mutes = ReadonlyMap<string, HealthMute>
 

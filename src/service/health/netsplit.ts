@@ -4,10 +4,10 @@
  *
  * Source: ceph src/mon/HealthMonitor.cc HealthMonitor::check_netsplit; recorded from 20.2.4.
  */
-import { byBytes } from '../../base/ordered.ts'
-import { HEALTH, type HealthCheck } from '../../codec/type/health.ts'
-import { ELECTION_STRATEGY } from '../../map/mon-map/mon-map.ts'
-import { SINCE } from '../../map/release-rule.ts'
+import { byBytes } from '#base/ordered.ts'
+import { HEALTH, type HealthCheck } from '#ceph/codec/type/health.ts'
+import { ELECTION_STRATEGY } from '#ceph/map/mon-map/mon-map.ts'
+import { SINCE } from '#ceph/map/release-rule.ts'
 import type { Context } from '../contract.ts'
 
 /** Maps `RANK-RANK` (lower rank first) to the time when the two monitors were first seen disconnected, on the `steadyMs` clock. */

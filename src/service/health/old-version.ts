@@ -7,11 +7,11 @@
  * daemon of the same release count as old.
  * Source: ceph src/mon/HealthMonitor.cc HealthMonitor::check_for_older_version.
  */
-import { HEALTH, type HealthCheck } from '../../codec/type/health.ts'
-import { NEWEST_RELEASE_FIELD } from '../../codec/type/mon-metadata.ts'
-import { releaseInfoOf } from '../../map/release.ts'
-import { osdIsUp } from '../../map/osd-map/osd-map.ts'
-import { allDaemons } from '../../map/fs-map/fs-map-query.ts'
+import { HEALTH, type HealthCheck } from '#ceph/codec/type/health.ts'
+import { NEWEST_RELEASE_FIELD } from '#ceph/codec/type/mon-metadata.ts'
+import { allDaemons } from '#ceph/map/fs-map/fs-map-query.ts'
+import { osdIsUp } from '#ceph/map/osd-map/osd-map.ts'
+import { releaseInfoOf } from '#ceph/map/release.ts'
 import type { Context } from '../contract.ts'
 import { storedMetadata } from '../osdmap/osd/metadata.ts'
 import { warnsOfFilestore } from './filestore.ts'

@@ -1,6 +1,6 @@
 /** The health check for OSDs that have a newer osdmap than the monitors; monitor/commit/osds-ahead.ts finds such OSDs. */
-import { byNumber, sortedEntries } from '../../base/ordered.ts'
-import { HEALTH, type HealthCheck } from '../../codec/type/health.ts'
+import { byNumber, sortedEntries } from '#base/ordered.ts'
+import { HEALTH, type HealthCheck } from '#ceph/codec/type/health.ts'
 import type { Context } from '../contract.ts'
 
 /** Maps the id of each OSD that is ahead of the monitors to its osdmap epoch. */

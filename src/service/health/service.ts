@@ -6,16 +6,17 @@
  * Source: ceph src/mon/HealthMonitor.cc.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { withEntry, withoutEntry } from '../../base/ordered.ts'
-import { decodeFrom, type Reader } from '../../codec/reader.ts'
-import { toBytes } from '../../codec/writer.ts'
+import { withEntry, withoutEntry } from '#base/ordered.ts'
+import { decodeFrom, type Reader } from '#ceph/codec/reader.ts'
 import {
   decodeHealthCheckMap,
   encodeHealthCheckMap,
   type HealthCheckMap,
   NO_HEALTH_CHECKS,
-} from '../../codec/type/health.ts'
-import { put, type Op } from '../../store/transaction.ts'
+} from '#ceph/codec/type/health.ts'
+import { toBytes } from '#ceph/codec/writer.ts'
+import type { MMonHealthChecks } from '#ceph/message/mon-health-checks.ts'
+import { put, type Op } from '#ceph/store/transaction.ts'
 import type {
   PaxosService,
   Request,
@@ -24,29 +25,28 @@ import type {
   UpdateResult,
   Context,
 } from '../contract.ts'
-import { clusterLog, ignoreRequest } from '../effects.ts'
-import { putHealth, putLastCommitted } from '../encode.ts'
+import { dispatchMessages } from '../message/message-handler.ts'
+import { movedHealth } from '../monmap/moved.ts'
+import { checkUntrimmedMaps } from '../osdmap/untrimmed.ts'
+import { clusterLog, ignoreRequest } from '../proposal/effects.ts'
+import { putHealth, putLastCommitted } from '../proposal/encode.ts'
+import { earliestNow } from '../proposal/time.ts'
 import { leaderHealth, updateIncompleteSince } from './checks.ts'
 import { decodeMutes, decodeQuorumChecks, encodeMutes, encodeQuorumChecks, sameChecks } from './codec.ts'
 import { filestoreHealth, filestoreCountOf } from './filestore.ts'
 import { gatherHealth } from './gather.ts'
+import { historyHealth } from './history.ts'
+import { incompleteStoreHealth } from './incomplete-store.ts'
+import { linkHealth } from './link.ts'
 import { memberHealth, quorumHealth } from './member.ts'
 import { checkMutes } from './mutes.ts'
 import { netsplitHealth, updateNetsplits } from './netsplit.ts'
 import { oldVersionHealth, UNCHECKED_VERSIONS } from './old-version.ts'
-import { movedHealth } from '../monmap/moved.ts'
-import { checkUntrimmedMaps } from '../osdmap/untrimmed.ts'
+import { slowDiskHealth } from './slow-disk.ts'
+import { splitHealth } from './split.ts'
 import { INITIAL_HEALTH_STATE, type HealthPending, type HealthState } from './state.ts'
 import { mergeHealth } from './status.ts'
-import { slowDiskHealth } from './slow-disk.ts'
-import { historyHealth } from './history.ts'
-import { splitHealth } from './split.ts'
 import { vaultHealth } from './vault.ts'
-import { dispatchMessages } from '../message-handler.ts'
-import type { MMonHealthChecks } from '../../message/mon-health-checks.ts'
-import { earliestNow } from '../time.ts'
-import { linkHealth } from './link.ts'
-import { incompleteStoreHealth } from './incomplete-store.ts'
 
 const readHealthKey = <A>(context: Context, key: string, decode: (r: Reader) => A, fallback: A): A => {
   const bytes = context.store.get('health', key)

@@ -1,6 +1,6 @@
 /** MON_DISK_SLOW: monitors whose disks hang, keep stalling, or delay the commits of the others. */
-import { byBytes, sortedEntries } from '../../base/ordered.ts'
-import { HEALTH, type HealthCheck } from '../../codec/type/health.ts'
+import { byBytes, sortedEntries } from '#base/ordered.ts'
+import { HEALTH, type HealthCheck } from '#ceph/codec/type/health.ts'
 import { describeLateMember } from './late-member.ts'
 import type { PeerFaults } from './peer-findings.ts'
 import { describeStall } from './stall.ts'

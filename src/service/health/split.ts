@@ -7,11 +7,11 @@
  *
  * Keys: mon_config_key/monclave/split/NAME = when and where that monitor was heard.
  */
-import { HEALTH, type HealthCheck } from '../../codec/type/health.ts'
+import { shellQuote } from '#base/shell-quote.ts'
+import { oneLine } from '#base/text.ts'
+import { printAddrvec } from '#ceph/codec/type/entity-addr.ts'
+import { HEALTH, type HealthCheck } from '#ceph/codec/type/health.ts'
 import type { Context, ServicePendings, UpdateResult } from '../contract.ts'
-import { shellQuote } from '../../base/shell-quote.ts'
-import { oneLine } from '../../base/text.ts'
-import { printAddrvec } from '../../codec/type/entity-addr.ts'
 import { KV_PREFIX, withChanges } from '../kv/state.ts'
 import { isRecent } from './history.ts'
 

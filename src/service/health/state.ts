@@ -1,6 +1,6 @@
 /** Committed state and pending change of the health service. */
-import { type HealthCheckMap, type HealthMute, NO_HEALTH_CHECKS } from '../../codec/type/health.ts'
-import type { Committed } from '../committed.ts'
+import { type HealthCheckMap, type HealthMute, NO_HEALTH_CHECKS } from '#ceph/codec/type/health.ts'
+import type { Committed } from '../proposal/committed.ts'
 import type { Netsplits } from './netsplit.ts'
 import type { Versions } from './old-version.ts'
 

@@ -3,18 +3,18 @@
  *
  * Source: ceph src/mon/HealthMonitor.cc get_health_status; src/mon/health_check.h.
  */
-import { formatJson, type Json, type JsonRecord, preformattedJson } from '../../base/json.ts'
-import { memoize } from '../../base/memo.ts'
-import { byBytes, sortedEntries } from '../../base/ordered.ts'
-import { printTimespan } from '../../base/timespan.ts'
-import { msOfUtime, printUtime } from '../../codec/type/utime.ts'
+import { formatJson, type Json, type JsonRecord, preformattedJson } from '#base/json.ts'
+import { memoize } from '#base/memo.ts'
+import { byBytes, sortedEntries } from '#base/ordered.ts'
+import { printTimespan } from '#base/timespan.ts'
 import {
   HEALTH,
   type HealthCheck,
   type HealthCheckMap,
   type HealthMute,
   healthStatusName,
-} from '../../codec/type/health.ts'
+} from '#ceph/codec/type/health.ts'
+import { msOfUtime, printUtime } from '#ceph/codec/type/utime.ts'
 
 /** Merges checks with the same code: the result has the worst severity, the sum of the counts and all details. */
 export const mergeHealth = (maps: Iterable<HealthCheckMap>): HealthCheckMap => {

@@ -1,5 +1,5 @@
 /** The grace periods of MON_DOWN, MON_NETSPLIT and DAEMON_OLD_VERSION, which outlast an election. */
-import { type ServiceTimers, type Timer, timerIfSet } from '../timers.ts'
+import { type ServiceTimers, type Timer, timerIfSet } from '../message/timers.ts'
 
 const INCOMPLETE = 'incomplete quorum'
 const MIXED = 'mixed versions'

@@ -1,7 +1,7 @@
 /** MON_VAULT_LATE: a vault (`monclave vault run`) has not reported within HEARTBEAT_TIMEOUT_MS that it is up to date. */
-import { shellQuote } from '../../base/shell-quote.ts'
-import { oneLine } from '../../base/text.ts'
-import { HEALTH, type HealthCheck } from '../../codec/type/health.ts'
+import { shellQuote } from '#base/shell-quote.ts'
+import { oneLine } from '#base/text.ts'
+import { HEALTH, type HealthCheck } from '#ceph/codec/type/health.ts'
 import type { Context } from '../contract.ts'
 import { KV_PREFIX } from '../kv/state.ts'
 

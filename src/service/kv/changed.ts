@@ -1,9 +1,9 @@
 /** Reads the changes that a range of versions made to the config-key store. */
 import * as E from 'fp-ts/lib/Either.js'
-import { invariant } from '../../base/assert.ts'
-import { itemsInBytes } from '../../base/work.ts'
-import { decodeWhole } from '../../codec/reader.ts'
-import type { StoreView } from '../../store/view.ts'
+import { invariant } from '#base/assert.ts'
+import { itemsInBytes } from '#base/work.ts'
+import { decodeWhole } from '#ceph/codec/reader.ts'
+import type { StoreView } from '#ceph/store/view.ts'
 import { decodeDelta } from './delta.ts'
 import type { KvChanges } from './state.ts'
 

@@ -1,5 +1,5 @@
 /** Commands of the config-key store, in Ceph's order. */
-import type { ServiceCommand } from '../command.ts'
+import type { ServiceCommand } from '../command/command.ts'
 import { configKeyDump } from './command/dump.ts'
 import { configKeyExists } from './command/exists.ts'
 import { configKeyGet } from './command/get.ts'

@@ -3,9 +3,9 @@
  *
  * Grammar: map string → optional blob. Source: ceph src/mon/KVMonitor.cc KVMonitor::encode_pending.
  */
-import { byBytes } from '../../base/ordered.ts'
-import type { Reader } from '../../codec/reader.ts'
-import { toBytes } from '../../codec/writer.ts'
+import { byBytes } from '#base/ordered.ts'
+import type { Reader } from '#ceph/codec/reader.ts'
+import { toBytes } from '#ceph/codec/writer.ts'
 import type { KvChanges } from './state.ts'
 
 export const deltaBytes = (changes: KvChanges): Buffer =>

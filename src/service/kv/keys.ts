@@ -1,12 +1,12 @@
 /** Reads and prints the config-key entries of the store. */
-import type { StoreView } from '../../store/view.ts'
+import type { Json } from '#base/json.ts'
+import type { Work } from '#base/work.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import type { StoreView } from '#ceph/store/view.ts'
+import { joinOutput } from '../command/long-reply.ts'
+import { failed, structuredChunks } from '../command/reply.ts'
 import type { CommandReply, Command } from '../contract.ts'
-import { ERRNO } from '../errno.ts'
-import { joinOutput } from '../long-reply.ts'
-import { failed, structuredChunks } from '../reply.ts'
 import { KV_PREFIX } from './state.ts'
-import type { Json } from '../../base/json.ts'
-import type { Work } from '../../base/work.ts'
 
 /** The error for a `config-key set` or `rm` without the `key` argument; an empty key is valid. */
 export const MISSING_KEY_ERROR = failed(ERRNO.EINVAL, 'must specify a key')

@@ -1,6 +1,6 @@
 /** Committed state and pending change of the kv service. */
-import { withAll } from '../../base/ordered.ts'
-import type { Committed } from '../committed.ts'
+import { withAll } from '#base/ordered.ts'
+import type { Committed } from '../proposal/committed.ts'
 
 /** The store prefix of the config-keys, which differs from the service's name. */
 export const KV_PREFIX = 'mon_config_key'

@@ -7,8 +7,8 @@
  * Source: ceph src/mon/KVMonitor.cc KVMonitor::maybe_send_update; src/mgr/Mgr.cc Mgr::ms_dispatch2, which applies each message
  *         as it comes.
  */
-import { itemsInBytes, STEP_ITEMS_MAX } from '../../base/work.ts'
-import type { StoreView } from '../../store/view.ts'
+import { itemsInBytes, STEP_ITEMS_MAX } from '#base/work.ts'
+import type { StoreView } from '#ceph/store/view.ts'
 import type { Context, KeyCursor, Session, Subscription, SubscriptionReply } from '../contract.ts'
 import { readChangesBetween } from './changed.ts'
 import { keysFrom, REPLY_BYTES_MAX, replyBytesOf } from './keys.ts'

@@ -5,8 +5,8 @@
  *          channels, and writes no cluster log.
  * Source: ceph src/mon/LogMonitor.cc LogMonitor::update_log_channels; src/common/str_map.cc get_conf_str_map_helper.
  */
-import { memoize } from '../../base/memo.ts'
-import type { OptionsView } from '../../config/view.ts'
+import { memoize } from '#base/memo.ts'
+import type { OptionsView } from '#ceph/config/view.ts'
 import type { LogLevel } from '../contract.ts'
 
 const DEFAULT_CHANNEL = 'default'

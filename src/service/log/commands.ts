@@ -1,5 +1,5 @@
 /** Commands of the cluster log, in Ceph's order. */
-import type { ServiceCommand } from '../command.ts'
+import type { ServiceCommand } from '../command/command.ts'
 import { logLast } from './command/last.ts'
 import { log } from './command/log.ts'
 

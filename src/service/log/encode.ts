@@ -6,15 +6,15 @@
  *   every version. Its monitors read such a store; one that restarts appends the lines since the last summary to its log file again.
  * Source: ceph src/mon/LogMonitor.cc LogMonitor::encode_pending, encode_full, should_stash_full.
  */
-import { fifoItems } from '../../base/fifo.ts'
-import { byBytes, sortedEntries } from '../../base/ordered.ts'
-import { encodeLogEntry, encodeLogSummary, type LogEntry } from '../../codec/type/log-entry.ts'
-import { compareUtime } from '../../codec/type/utime.ts'
-import { toBytes } from '../../codec/writer.ts'
-import { SINCE } from '../../map/release-rule.ts'
-import { erase, put, type Op } from '../../store/transaction.ts'
+import { fifoItems } from '#base/fifo.ts'
+import { byBytes, sortedEntries } from '#base/ordered.ts'
+import { encodeLogEntry, encodeLogSummary, type LogEntry } from '#ceph/codec/type/log-entry.ts'
+import { compareUtime } from '#ceph/codec/type/utime.ts'
+import { toBytes } from '#ceph/codec/writer.ts'
+import { SINCE } from '#ceph/map/release-rule.ts'
+import { erase, put, type Op } from '#ceph/store/transaction.ts'
 import type { Context } from '../contract.ts'
-import { putFull, putNoHealth, putVersion } from '../encode.ts'
+import { putFull, putNoHealth, putVersion } from '../proposal/encode.ts'
 import { lineKey } from './line.ts'
 import type { LogPending } from './state.ts'
 import { NO_LINES } from './summary.ts'

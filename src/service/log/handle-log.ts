@@ -6,11 +6,11 @@
  * entity are dropped.
  * Source:  ceph src/mon/LogMonitor.cc LogMonitor::preprocess_log, prepare_log, _updated_log.
  */
-import { entityNameKey } from '../../codec/type/entity-name.ts'
-import type { LogEntry } from '../../codec/type/log-entry.ts'
-import type { MLog } from '../../message/log.ts'
+import { entityNameKey } from '#ceph/codec/type/entity-name.ts'
+import type { LogEntry } from '#ceph/codec/type/log-entry.ts'
+import type { MLog } from '#ceph/message/log.ts'
 import type { QueryResult, Request, ServicePendings, UpdateResult, Context } from '../contract.ts'
-import { ignoreRequest } from '../effects.ts'
+import { ignoreRequest } from '../proposal/effects.ts'
 import { LEVEL_NAMES } from './level.ts'
 import { withLogEntry } from './state.ts'
 import { entryKey, entryKeys } from './summary.ts'

@@ -1,5 +1,5 @@
 /** Names of the cluster log's levels. Source: ceph src/common/LogEntry.cc LogEntry::str_to_level, operator<<. */
-import { CLOG } from '../../codec/type/log-entry.ts'
+import { CLOG } from '#ceph/codec/type/log-entry.ts'
 import type { LogLevel } from '../contract.ts'
 
 const LEVELS: ReadonlyMap<string, number> = new Map([

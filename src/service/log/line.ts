@@ -5,10 +5,10 @@
  * Source: ceph src/mon/LogMonitor.cc LogMonitor::generate_logentry_key, encode_pending, preprocess_command.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { invariant } from '../../base/assert.ts'
-import { decodeWhole } from '../../codec/reader.ts'
-import { decodeLogEntry, type LogBounds, type LogEntry } from '../../codec/type/log-entry.ts'
-import { forEachInRange, type StoreWork } from '../../store/long-range.ts'
+import { invariant } from '#base/assert.ts'
+import { decodeWhole } from '#ceph/codec/reader.ts'
+import { decodeLogEntry, type LogBounds, type LogEntry } from '#ceph/codec/type/log-entry.ts'
+import { forEachInRange, type StoreWork } from '#ceph/store/long-range.ts'
 
 const DIGITS = 8
 

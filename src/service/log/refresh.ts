@@ -5,9 +5,9 @@
  * Source: ceph src/mon/LogMonitor.cc LogMonitor::update_from_paxos.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { invariant } from '../../base/assert.ts'
-import { decodeWhole } from '../../codec/reader.ts'
-import { decodeLogSummary, type LogEntry, type LogSummary } from '../../codec/type/log-entry.ts'
+import { invariant } from '#base/assert.ts'
+import { decodeWhole } from '#ceph/codec/reader.ts'
+import { decodeLogSummary, type LogEntry, type LogSummary } from '#ceph/codec/type/log-entry.ts'
 import type { ServiceEffect, Context } from '../contract.ts'
 import type { LogState } from './state.ts'
 import { entryKey, entryKeys, withVersion } from './summary.ts'

@@ -7,17 +7,17 @@
  * Limits: mon_log_max_summary lines per channel in the summary, mon_max_log_epochs versions, mon_log_max lines per channel.
  * Source: ceph src/mon/LogMonitor.cc.
  */
-import { utimeOfMs } from '../../codec/type/utime.ts'
-import { ENTITY_TYPE } from '../../codec/type/entity-name.ts'
-import { CLOG } from '../../codec/type/log-entry.ts'
-import { SINCE } from '../../map/release-rule.ts'
+import { ENTITY_TYPE } from '#ceph/codec/type/entity-name.ts'
+import { CLOG } from '#ceph/codec/type/log-entry.ts'
+import { utimeOfMs } from '#ceph/codec/type/utime.ts'
+import { SINCE } from '#ceph/map/release-rule.ts'
 import type { PaxosService, Context } from '../contract.ts'
+import { dispatchMessages } from '../message/message-handler.ts'
 import { encodePending } from './encode.ts'
 import { preprocessLog, prepareLog } from './handle-log.ts'
 import { updateFromPaxos, writeCommittedLines } from './refresh.ts'
 import { INITIAL_LOG_STATE, type LogPending, NO_LOG_PENDING, withLogEntry } from './state.ts'
 import { LOG_SUBSCRIPTIONS, subscribeLog } from './subscribe.ts'
-import { dispatchMessages } from '../message-handler.ts'
 
 const createInitial = (context: Context): LogPending =>
   withLogEntry(NO_LOG_PENDING, {

@@ -1,8 +1,8 @@
 /** Committed state and pending change of the log service. */
-import { EMPTY_FIFO, type Fifo, fifoPush } from '../../base/fifo.ts'
-import { withEntry } from '../../base/ordered.ts'
-import { EMPTY_LOG_SUMMARY, type LogEntry, type LogSummary } from '../../codec/type/log-entry.ts'
-import type { Committed } from '../committed.ts'
+import { EMPTY_FIFO, type Fifo, fifoPush } from '#base/fifo.ts'
+import { withEntry } from '#base/ordered.ts'
+import { EMPTY_LOG_SUMMARY, type LogEntry, type LogSummary } from '#ceph/codec/type/log-entry.ts'
+import type { Committed } from '../proposal/committed.ts'
 import { entryKey } from './summary.ts'
 
 export interface LogState extends Committed {

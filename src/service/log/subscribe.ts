@@ -6,13 +6,13 @@
  * Source: ceph src/mon/LogMonitor.cc LogMonitor::check_sub, _create_sub_incremental; src/librados/RadosClient.cc handle_log, which
  *         takes each message with a newer version.
  */
-import { memoize } from '../../base/memo.ts'
-import { itemsInBytes, STEP_ITEMS_MAX } from '../../base/work.ts'
-import { utimeOfMs } from '../../codec/type/utime.ts'
-import { CLOG, type LogEntry } from '../../codec/type/log-entry.ts'
-import type { MLog } from '../../message/log.ts'
-import { READ_MON } from '../access.ts'
+import { memoize } from '#base/memo.ts'
+import { itemsInBytes, STEP_ITEMS_MAX } from '#base/work.ts'
+import { CLOG, type LogEntry } from '#ceph/codec/type/log-entry.ts'
+import { utimeOfMs } from '#ceph/codec/type/utime.ts'
+import type { MLog } from '#ceph/message/log.ts'
 import type { Session, Subscription, SubscriptionReply, Context } from '../contract.ts'
+import { READ_MON } from '../message/access.ts'
 import { levelOfName } from './level.ts'
 import type { LogState } from './state.ts'
 import { readLogValue } from './value.ts'

@@ -4,9 +4,9 @@
  *
  * Source: ceph src/common/LogEntry.h LogSummary; src/mon/LogMonitor.cc LogMonitor::update_from_paxos.
  */
-import { lastItems } from '../../base/ordered.ts'
-import { memoize } from '../../base/memo.ts'
-import type { LogBounds, LogEntry, LogEntryKey, LogIndex, LogSummary } from '../../codec/type/log-entry.ts'
+import { memoize } from '#base/memo.ts'
+import { lastItems } from '#base/ordered.ts'
+import type { LogBounds, LogEntry, LogEntryKey, LogIndex, LogSummary } from '#ceph/codec/type/log-entry.ts'
 import type { LogValue } from './value.ts'
 
 /** Returns a key that identifies a line, for detecting duplicates: sender, time and sequence number, as in Ceph's LogEntryKey. */

@@ -6,12 +6,12 @@
  * Source:  ceph src/mon/LogMonitor.cc LogMonitor::encode_pending.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { invariant } from '../../base/assert.ts'
-import { byBytes } from '../../base/ordered.ts'
-import { decodeWhole, type Reader } from '../../codec/reader.ts'
-import { toBytes, type Writer } from '../../codec/writer.ts'
-import { decodeLogEntry, encodeLogEntry, type LogEntry } from '../../codec/type/log-entry.ts'
-import type { StoreView } from '../../store/view.ts'
+import { invariant } from '#base/assert.ts'
+import { byBytes } from '#base/ordered.ts'
+import { decodeWhole, type Reader } from '#ceph/codec/reader.ts'
+import { decodeLogEntry, encodeLogEntry, type LogEntry } from '#ceph/codec/type/log-entry.ts'
+import { toBytes, type Writer } from '#ceph/codec/writer.ts'
+import type { StoreView } from '#ceph/store/view.ts'
 
 const VALUE_V = 1
 const VALUE_V_INDEXED = 2

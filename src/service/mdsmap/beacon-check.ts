@@ -5,20 +5,20 @@
  *         health metrics and compat set.
  * Differs (refuses): an invalid MDS beacon, such as one in the name of another MDS, is logged and ignored.
  */
-import { oneLine } from '../../base/text.ts'
-import { portOf } from '../../codec/type/entity-addr.ts'
-import { encodeCompatSet } from '../../codec/type/compat-set.ts'
-import type { MdsHealth } from '../../codec/type/mds-health.ts'
-import { toBytes } from '../../codec/writer.ts'
-import type { FsMap } from '../../map/fs-map/fs-map.ts'
-import { daemonOf } from '../../map/fs-map/fs-map-query.ts'
-import { MDS_STATE } from '../../map/fs-map/mds-info.ts'
-import { HEALTH } from '../../codec/type/health.ts'
-import type { MMDSBeacon } from '../../message/mds-beacon.ts'
+import { oneLine } from '#base/text.ts'
+import { encodeCompatSet } from '#ceph/codec/type/compat-set.ts'
+import { portOf } from '#ceph/codec/type/entity-addr.ts'
+import { HEALTH } from '#ceph/codec/type/health.ts'
+import type { MdsHealth } from '#ceph/codec/type/mds-health.ts'
+import { toBytes } from '#ceph/codec/writer.ts'
+import type { FsMap } from '#ceph/map/fs-map/fs-map.ts'
+import { daemonOf } from '#ceph/map/fs-map/fs-map-query.ts'
+import { MDS_STATE } from '#ceph/map/fs-map/mds-info.ts'
+import type { MMDSBeacon } from '#ceph/message/mds-beacon.ts'
 import type { Session, Context } from '../contract.ts'
-import { type Cut, fitting, fittingEntries, noteIfFewer } from '../cut.ts'
+import { type Cut, fitting, fittingEntries, noteIfFewer } from '../message/cut.ts'
+import { daemonNameOf } from '../message/sender.ts'
 import { mdsHealthBytes } from './reports.ts'
-import { daemonNameOf } from '../sender.ts'
 
 const NAME_CHARS_MAX = 255
 const DAEMONS_MAX = 1024

@@ -6,39 +6,39 @@
  * A requested state is considered only if the daemon has seen the latest map of its file system.
  * Source: ceph src/mon/MDSMonitor.cc MDSMonitor::preprocess_beacon, prepare_beacon, _updated.
  */
-import { withEntry } from '../../base/ordered.ts'
-import { EMPTY_COMPAT_SET, encodeCompatSet } from '../../codec/type/compat-set.ts'
-import { printAddrvec } from '../../codec/type/entity-addr.ts'
-import { UTIME_ZERO } from '../../codec/type/utime.ts'
-import { toBytes } from '../../codec/writer.ts'
-import { FEATURES_16 } from '../../codec/type/feature.ts'
-import { withInlineData } from '../../map/fs-map/compat.ts'
-import type { FsMap } from '../../map/fs-map/fs-map.ts'
-import { withDaemon, withStandby } from '../../map/fs-map/fs-map-change.ts'
+import { withEntry } from '#base/ordered.ts'
+import { EMPTY_COMPAT_SET, encodeCompatSet } from '#ceph/codec/type/compat-set.ts'
+import { printAddrvec } from '#ceph/codec/type/entity-addr.ts'
+import { FEATURES_16 } from '#ceph/codec/type/feature.ts'
+import { UTIME_ZERO } from '#ceph/codec/type/utime.ts'
+import { toBytes } from '#ceph/codec/writer.ts'
+import { withInlineData } from '#ceph/map/fs-map/compat.ts'
+import type { FsMap } from '#ceph/map/fs-map/fs-map.ts'
+import { withDaemon, withStandby } from '#ceph/map/fs-map/fs-map-change.ts'
 import {
   allDaemons,
   daemonOf,
   findFilesystemByName,
   filesystemOfDaemon,
-} from '../../map/fs-map/fs-map-query.ts'
+} from '#ceph/map/fs-map/fs-map-query.ts'
 import {
   EMPTY_MDS_INFO,
   FSCID_NONE,
   MDS_STATE,
   type MdsInfo,
   mdsStateName,
-} from '../../map/fs-map/mds-info.ts'
-import { EMPTY_MDS_MAP } from '../../map/fs-map/mds-map.ts'
-import { isLaggy } from '../../map/fs-map/mds-map-query.ts'
-import type { MMDSBeacon } from '../../message/mds-beacon.ts'
-import { withBeacon } from '../beacon-timeout.ts'
+} from '#ceph/map/fs-map/mds-info.ts'
+import { EMPTY_MDS_MAP } from '#ceph/map/fs-map/mds-map.ts'
+import { isLaggy } from '#ceph/map/fs-map/mds-map-query.ts'
+import type { MMDSBeacon } from '#ceph/message/mds-beacon.ts'
 import type { Request, ServiceEffect, ServicePendings, UpdateResult, Context } from '../contract.ts'
-import { clusterLog, ignoreRequest, rejectAsInvalid, withLeftOut } from '../effects.ts'
+import { withBeacon } from '../message/beacon-timeout.ts'
+import { clusterLog, ignoreRequest, rejectAsInvalid, withLeftOut } from '../proposal/effects.ts'
 import { beaconError, cutBeacon } from './beacon-check.ts'
-import { withDaemonFailed, withDaemonsFailed } from './remove-daemon.ts'
 import { withFsMap } from './fs-command.ts'
 import { changedPendings } from './outcome.ts'
 import { changeState, type StateChange } from './rank-state.ts'
+import { withDaemonFailed, withDaemonsFailed } from './remove-daemon.ts'
 import { mdsHealthBytes } from './reports.ts'
 import { mdsMapMessage } from './subscribe.ts'
 

@@ -1,7 +1,7 @@
 /** Formats compat sets as JSON and as text. Source: ceph src/include/CompatSet.h. */
-import type { JsonRecord } from '../../base/json.ts'
-import { byBigint, sortedEntries } from '../../base/ordered.ts'
-import { type CompatFeatures, compatMask, type CompatSet } from '../../codec/type/compat-set.ts'
+import type { JsonRecord } from '#base/json.ts'
+import { byBigint, sortedEntries } from '#base/ordered.ts'
+import { type CompatFeatures, compatMask, type CompatSet } from '#ceph/codec/type/compat-set.ts'
 
 const featuresJson = (set: CompatFeatures): JsonRecord =>
   Object.fromEntries(sortedEntries(set, byBigint).map(([id, name]) => [`feature_${id}`, name]))

@@ -4,12 +4,12 @@
  * Source: ceph src/mds/FSMap.cc FSMap::parse_role; src/mon/MDSMonitor.cc MDSMonitor::gid_from_arg.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { parseInteger } from '../../config/parse-number.ts'
-import type { Filesystem, FsMap } from '../../map/fs-map/fs-map.ts'
-import { findDaemonByName, daemonOf, findFilesystemByName } from '../../map/fs-map/fs-map-query.ts'
-import type { MdsInfo } from '../../map/fs-map/mds-info.ts'
-import { daemonOfRank } from '../../map/fs-map/mds-map-query.ts'
-import { ERRNO } from '../errno.ts'
+import { parseInteger } from '#ceph/config/parse-number.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import type { Filesystem, FsMap } from '#ceph/map/fs-map/fs-map.ts'
+import { findDaemonByName, daemonOf, findFilesystemByName } from '#ceph/map/fs-map/fs-map-query.ts'
+import type { MdsInfo } from '#ceph/map/fs-map/mds-info.ts'
+import { daemonOfRank } from '#ceph/map/fs-map/mds-map-query.ts'
 import { type Outcome, refuse } from './outcome.ts'
 
 interface Role {

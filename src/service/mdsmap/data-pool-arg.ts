@@ -1,9 +1,9 @@
 /** Resolves the pool argument of `fs add_data_pool` and `fs rm_data_pool`: first as a name, then as an id. */
 import * as E from 'fp-ts/lib/Either.js'
-import { parseInteger } from '../../config/parse-number.ts'
-import { poolIdOfName } from '../../map/osd-map/osd-map.ts'
+import { parseInteger } from '#ceph/config/parse-number.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { poolIdOfName } from '#ceph/map/osd-map/osd-map.ts'
 import type { Context } from '../contract.ts'
-import { ERRNO } from '../errno.ts'
 import { type Outcome, refuse } from './outcome.ts'
 
 export const resolveDataPool = ({ committed }: Context, text: string): E.Either<Outcome, bigint> => {

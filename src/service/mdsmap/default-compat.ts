@@ -3,9 +3,9 @@
  *
  * Source: ceph src/mon/MDSMonitor.cc MDSMonitor::filesystem_command.
  */
-import { withoutEntry } from '../../base/ordered.ts'
-import type { DaemonChange } from './daemon-command.ts'
+import { withoutEntry } from '#base/ordered.ts'
 import { printCompat } from './compat-text.ts'
+import type { DaemonChange } from './daemon-command.ts'
 import { withFsMap } from './fs-command.ts'
 import { propose, type Outcome, noChange } from './outcome.ts'
 

@@ -4,19 +4,19 @@
  * No daemon is replaced unless some daemon sent a beacon recently: if all are silent, the fault is probably in this monitor.
  * Source: ceph src/mon/MDSMonitor.cc MDSMonitor::tick, drop_mds, maybe_promote_standby.
  */
-import { byBigint, byNumber } from '../../base/ordered.ts'
-import { utimeOfMs } from '../../codec/type/utime.ts'
-import type { Filesystem } from '../../map/fs-map/fs-map.ts'
-import { assignRank, withDaemon } from '../../map/fs-map/fs-map-change.ts'
-import { daemonOf, filesystemOfDaemon, replacementFor } from '../../map/fs-map/fs-map-query.ts'
-import { MDS_STATE, type MdsInfo } from '../../map/fs-map/mds-info.ts'
-import { isFrozen, isJoinable, isLaggy } from '../../map/fs-map/mds-map-query.ts'
+import { byBigint, byNumber } from '#base/ordered.ts'
+import { utimeOfMs } from '#ceph/codec/type/utime.ts'
+import type { Filesystem } from '#ceph/map/fs-map/fs-map.ts'
+import { assignRank, withDaemon } from '#ceph/map/fs-map/fs-map-change.ts'
+import { daemonOf, filesystemOfDaemon, replacementFor } from '#ceph/map/fs-map/fs-map-query.ts'
+import { MDS_STATE, type MdsInfo } from '#ceph/map/fs-map/mds-info.ts'
+import { isFrozen, isJoinable, isLaggy } from '#ceph/map/fs-map/mds-map-query.ts'
 import type { Context } from '../contract.ts'
-import { deadlinesOf, type Grace } from '../beacon-timeout.ts'
-import { extraElectionGraceMs, isMonMissing } from '../grace.ts'
-import { withDaemonFailed } from './remove-daemon.ts'
+import { deadlinesOf, type Grace } from '../message/beacon-timeout.ts'
+import { extraElectionGraceMs, isMonMissing } from '../message/grace.ts'
 import { withFsMap } from './fs-command.ts'
 import { pendingFsMap, foldFilesystems, withLogLine, type TickProgress, type TickStep } from './progress.ts'
+import { withDaemonFailed } from './remove-daemon.ts'
 
 /**
  * The grace period is mds_beacon_mon_down_grace while a monitor is missing, and while the quorum is younger than that.

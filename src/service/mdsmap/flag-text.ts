@@ -3,9 +3,9 @@
  *
  * Source: ceph src/mds/MDSMap.cc dump_flags_state, print_flags.
  */
-import { MDSMAP_FLAG } from '../../map/fs-map/mds-map.ts'
+import { MDSMAP_FLAG } from '#ceph/map/fs-map/mds-map.ts'
 import * as E from 'fp-ts/lib/Either.js'
-import { parseInteger } from '../../config/parse-number.ts'
+import { parseInteger } from '#ceph/config/parse-number.ts'
 
 /** Maps each flag's name to whether it is set. */
 export const flagsState = (flags: number): Readonly<Record<string, boolean>> => {

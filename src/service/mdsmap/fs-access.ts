@@ -6,10 +6,10 @@
  * client waits forever.
  * Source: ceph src/mds/FSMap.h FSMap::filter; src/mon/Session.h get_allowed_fs_names, fs_name_capable.
  */
-import { CAP_BITS } from '../../auth/cap/cap-grammar.ts'
-import { allowedFsNames, isFsNameCapable } from '../../auth/cap/mon-cap.ts'
-import type { FsMap } from '../../map/fs-map/fs-map.ts'
-import { FSCID_NONE } from '../../map/fs-map/mds-info.ts'
+import { CAP_BITS } from '#ceph/auth/cap/cap-grammar.ts'
+import { allowedFsNames, isFsNameCapable } from '#ceph/auth/cap/mon-cap.ts'
+import type { FsMap } from '#ceph/map/fs-map/fs-map.ts'
+import { FSCID_NONE } from '#ceph/map/fs-map/mds-info.ts'
 import type { Session } from '../contract.ts'
 
 /** Returns the map without the file systems that the session's capabilities do not list, and without their daemons. */

@@ -6,14 +6,14 @@
  * MDS. When such a client specifies a standby daemon, this monitor replies with EPERM, and Ceph treats the daemon as nonexistent.
  * Source: ceph src/mon/FSCommands.cc FileSystemCommandHandler::is_op_allowed.
  */
-import type { Filesystem, FsMap } from '../../map/fs-map/fs-map.ts'
-import { withMdsMap } from '../../map/fs-map/fs-map-change.ts'
-import { findFilesystemByName } from '../../map/fs-map/fs-map-query.ts'
-import type { MdsMap } from '../../map/fs-map/mds-map.ts'
-import type { ArgsOf } from '../command-args.ts'
-import type { CommandSource, ServiceCommand } from '../command.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import type { Filesystem, FsMap } from '#ceph/map/fs-map/fs-map.ts'
+import { withMdsMap } from '#ceph/map/fs-map/fs-map-change.ts'
+import { findFilesystemByName } from '#ceph/map/fs-map/fs-map-query.ts'
+import type { MdsMap } from '#ceph/map/fs-map/mds-map.ts'
+import type { CommandSource, ServiceCommand } from '../command/command.ts'
+import type { ArgsOf } from '../command/command-args.ts'
 import type { Command, ServicePendings, Session, Context } from '../contract.ts'
-import { ERRNO } from '../errno.ts'
 import { mayChangeFilesystem, visibleFsMap } from './fs-access.ts'
 import { toUpdateResult, type Outcome, refuse } from './outcome.ts'
 

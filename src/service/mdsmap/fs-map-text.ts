@@ -1,10 +1,10 @@
 /** Formats the FSMap and its file systems as JSON and as text. Source: ceph src/mds/FSMap.cc dump, print. */
-import type { Json, JsonRecord } from '../../base/json.ts'
-import { byBigint, byBytes, sortedEntries } from '../../base/ordered.ts'
-import { printUtimeColon, UTIME_ZERO } from '../../codec/type/utime.ts'
-import type { Filesystem, FsMap } from '../../map/fs-map/fs-map.ts'
-import type { MirrorInfo } from '../../map/fs-map/mirror-info.ts'
-import { SINCE } from '../../map/release-rule.ts'
+import type { Json, JsonRecord } from '#base/json.ts'
+import { byBigint, byBytes, sortedEntries } from '#base/ordered.ts'
+import { printUtimeColon, UTIME_ZERO } from '#ceph/codec/type/utime.ts'
+import type { Filesystem, FsMap } from '#ceph/map/fs-map/fs-map.ts'
+import type { MirrorInfo } from '#ceph/map/fs-map/mirror-info.ts'
+import { SINCE } from '#ceph/map/release-rule.ts'
 import { compatJson, printCompat } from './compat-text.ts'
 import { mdsInfoJson, mdsMapJson, printMdsInfo, printMdsMap } from './mds-map-text.ts'
 

@@ -4,7 +4,7 @@
  * Differs (refuses): `fs new` and `fs rename` accept only names of up to 128 letters, digits, `-`, `_` and `.`. Ceph leaves the check to
  * the client, and accepts any name from a client that does not check it.
  */
-import { ERRNO } from '../errno.ts'
+import { ERRNO } from '#ceph/errno.ts'
 import { type Outcome, refuse } from './outcome.ts'
 
 const NAME_CHARS_MAX = 128

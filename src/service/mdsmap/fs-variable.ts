@@ -5,20 +5,20 @@
  * Source: ceph src/mon/FSCommands.cc SetHandler.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { ENTITY_TYPE } from '../../codec/type/entity-name.ts'
-import { parseInteger } from '../../config/parse-number.ts'
-import type { Filesystem } from '../../map/fs-map/fs-map.ts'
-import { MDS_STATE } from '../../map/fs-map/mds-info.ts'
-import { MDSMAP_FLAG, type MdsMap, type MdsMapExtras, DEFAULT_MDS_EXTRAS } from '../../map/fs-map/mds-map.ts'
-import { hasFlag } from '../../map/fs-map/mds-map-query.ts'
-import { RELEASE, releaseOfName } from '../../codec/type/release.ts'
-import { SINCE } from '../../map/release-rule.ts'
-import { ERRNO } from '../errno.ts'
-import { withDaemonsFailed } from './remove-daemon.ts'
+import { ENTITY_TYPE } from '#ceph/codec/type/entity-name.ts'
+import { RELEASE, releaseOfName } from '#ceph/codec/type/release.ts'
+import { parseInteger } from '#ceph/config/parse-number.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import type { Filesystem } from '#ceph/map/fs-map/fs-map.ts'
+import { MDS_STATE } from '#ceph/map/fs-map/mds-info.ts'
+import { MDSMAP_FLAG, type MdsMap, type MdsMapExtras, DEFAULT_MDS_EXTRAS } from '#ceph/map/fs-map/mds-map.ts'
+import { hasFlag } from '#ceph/map/fs-map/mds-map-query.ts'
+import { SINCE } from '#ceph/map/release-rule.ts'
+import type { Session } from '../message/sender.ts'
+import { parseBool } from './flag-text.ts'
 import { type FsCommandInput, withMdsFields } from './fs-command.ts'
 import { propose, type Outcome, refuse, noChange } from './outcome.ts'
-import { parseBool } from './flag-text.ts'
-import type { Session } from '../sender.ts'
+import { withDaemonsFailed } from './remove-daemon.ts'
 
 interface VariableInput extends FsCommandInput {
   readonly fs: Filesystem

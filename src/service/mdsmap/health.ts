@@ -4,17 +4,17 @@
  * Source: ceph src/mds/FSMap.cc FSMap::get_health_checks; src/mds/MDSMap.cc MDSMap::get_health_checks;
  *         src/mon/MDSMonitor.cc MDSMonitor::encode_pending, for the placeholders of a summary.
  */
-import { byNumber } from '../../base/ordered.ts'
-import type { Filesystem, FsMap } from '../../map/fs-map/fs-map.ts'
-import { replacementFor } from '../../map/fs-map/fs-map-query.ts'
-import { MDSMAP_FLAG } from '../../map/fs-map/mds-map.ts'
-import { hasFlag, isDegraded, missingStandbys } from '../../map/fs-map/mds-map-query.ts'
+import { byNumber } from '#base/ordered.ts'
 import {
   HEALTH,
   type HealthCheck,
   type HealthCheckMap,
   type HealthSeverity,
-} from '../../codec/type/health.ts'
+} from '#ceph/codec/type/health.ts'
+import type { Filesystem, FsMap } from '#ceph/map/fs-map/fs-map.ts'
+import { replacementFor } from '#ceph/map/fs-map/fs-map-query.ts'
+import { MDSMAP_FLAG } from '#ceph/map/fs-map/mds-map.ts'
+import { hasFlag, isDegraded, missingStandbys } from '#ceph/map/fs-map/mds-map-query.ts'
 
 /** One detail line of a health check; findings with the same code are merged into one check. */
 export interface Finding {

@@ -4,15 +4,15 @@
  * The report names a rank for about 100 s after it has stopped, and the MDS exports only to ranks that the map lists for it.
  * Source: ceph src/mon/MDSMonitor.cc preprocess_offload_targets, prepare_offload_targets.
  */
-import { withDaemon } from '../../map/fs-map/fs-map-change.ts'
-import { daemonOf, filesystemOfDaemon } from '../../map/fs-map/fs-map-query.ts'
+import { withDaemon } from '#ceph/map/fs-map/fs-map-change.ts'
+import { daemonOf, filesystemOfDaemon } from '#ceph/map/fs-map/fs-map-query.ts'
+import type { MMDSLoadTargets } from '#ceph/message/mds-load-targets.ts'
 import type { Context, Request, ServiceEffect, ServicePendings, UpdateResult } from '../contract.ts'
-import { rejectAsInvalid } from '../effects.ts'
+import { daemonNameOf } from '../message/sender.ts'
+import { rejectAsInvalid } from '../proposal/effects.ts'
 import { withFsMap } from './fs-command.ts'
 import { MAX_MDS } from './fs-variable.ts'
 import { changedPendings } from './outcome.ts'
-import { daemonNameOf } from '../sender.ts'
-import type { MMDSLoadTargets } from '../../message/mds-load-targets.ts'
 
 export const prepareLoadTargets = (
   _context: Context,

@@ -4,21 +4,21 @@
  * Differs (output): `fs get` and `fs dump` sort the members of `qdb_cluster`; Ceph lists them in the order of a hash table.
  * Source: ceph src/mds/MDSMap.cc dump, print.
  */
-import type { JsonRecord } from '../../base/json.ts'
-import { byBigint, byNumber, sortedEntries } from '../../base/ordered.ts'
-import { legacyAddr, printAddrNoType, printAddrvec } from '../../codec/type/entity-addr.ts'
-import { addrvecJson } from '../../codec/type/entity-addr-json.ts'
-import { printUtime } from '../../codec/type/utime.ts'
-import { clientFeaturesJson, printClientFeatures } from '../../map/fs-map/client-feature.ts'
-import { FSCID_NONE, type MdsInfo, mdsStateName } from '../../map/fs-map/mds-info.ts'
+import type { JsonRecord } from '#base/json.ts'
+import { byBigint, byNumber, sortedEntries } from '#base/ordered.ts'
+import { legacyAddr, printAddrNoType, printAddrvec } from '#ceph/codec/type/entity-addr.ts'
+import { addrvecJson } from '#ceph/codec/type/entity-addr-json.ts'
+import { printUtime } from '#ceph/codec/type/utime.ts'
+import { clientFeaturesJson, printClientFeatures } from '#ceph/map/fs-map/client-feature.ts'
+import { FSCID_NONE, type MdsInfo, mdsStateName } from '#ceph/map/fs-map/mds-info.ts'
 import {
   type MdsMap,
   type MdsMapExtras,
   DEFAULT_MDS_EXTRAS,
   type QuiesceDb,
-} from '../../map/fs-map/mds-map.ts'
-import { isFrozen, isLaggy } from '../../map/fs-map/mds-map-query.ts'
-import { SINCE } from '../../map/release-rule.ts'
+} from '#ceph/map/fs-map/mds-map.ts'
+import { isFrozen, isLaggy } from '#ceph/map/fs-map/mds-map-query.ts'
+import { SINCE } from '#ceph/map/release-rule.ts'
 import { compatJson, printCompat, printCompatMasks } from './compat-text.ts'
 import { flagsState, printFlags } from './flag-text.ts'
 

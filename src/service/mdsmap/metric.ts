@@ -1,7 +1,7 @@
 /** Converts MDS health metrics to health check entries. Source: ceph src/messages/MMDSBeacon.h mds_metric_name, mds_metric_summary. */
-import { allDaemons } from '../../map/fs-map/fs-map-query.ts'
-import type { FsMap } from '../../map/fs-map/fs-map.ts'
-import { byBytes, sortedEntries } from '../../base/ordered.ts'
+import { byBytes, sortedEntries } from '#base/ordered.ts'
+import type { FsMap } from '#ceph/map/fs-map/fs-map.ts'
+import { allDaemons } from '#ceph/map/fs-map/fs-map-query.ts'
 import type { Finding } from './health.ts'
 import type { MdsReports } from './state.ts'
 

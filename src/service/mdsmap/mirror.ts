@@ -1,8 +1,8 @@
 /** Shared by the `fs mirror` commands. Source: ceph src/mon/FSCommands.cc MirrorHandlerEnable and the other MirrorHandler classes. */
-import type { Filesystem } from '../../map/fs-map/fs-map.ts'
-import { withFilesystem } from '../../map/fs-map/fs-map-change.ts'
-import type { MirrorInfo } from '../../map/fs-map/mirror-info.ts'
-import { ERRNO } from '../errno.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import type { Filesystem } from '#ceph/map/fs-map/fs-map.ts'
+import { withFilesystem } from '#ceph/map/fs-map/fs-map-change.ts'
+import type { MirrorInfo } from '#ceph/map/fs-map/mirror-info.ts'
 import { type FsCommandInput, withFsMap } from './fs-command.ts'
 import { propose, type Outcome, refuse } from './outcome.ts'
 

@@ -4,10 +4,10 @@
  *
  * Source: ceph src/mon/MDSMonitor.cc MDSMonitor::prepare_command.
  */
+import type { ERRNO } from '#ceph/errno.ts'
+import { replyEffect, done, failed } from '../command/reply.ts'
 import type { CommandReply, Request, ServicePendings, UpdateResult } from '../contract.ts'
-import { clusterLog } from '../effects.ts'
-import type { ERRNO } from '../errno.ts'
-import { replyEffect, done, failed } from '../reply.ts'
+import { clusterLog } from '../proposal/effects.ts'
 
 export interface Outcome {
   readonly reply: CommandReply

@@ -3,15 +3,15 @@
  *
  * Source: ceph src/mon/FSCommands.cc FileSystemCommandHandler::_check_pool, FsNewHandler; the advice about the bulk flag follows 16.2.15.
  */
-import { expectDefined } from '../../base/assert.ts'
-import { withEntry } from '../../base/ordered.ts'
-import { cacheModeName, POOL_FLAG, POOL_TYPE } from '../../map/osd-map/constant.ts'
-import type { OsdMap } from '../../map/osd-map/osd-map.ts'
-import type { Pool } from '../../map/osd-map/pool.ts'
-import { poolOptionKey, type PoolOptionValue } from '../../map/osd-map/pool-option.ts'
-import { SINCE } from '../../map/release-rule.ts'
+import { expectDefined } from '#base/assert.ts'
+import { withEntry } from '#base/ordered.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { cacheModeName, POOL_FLAG, POOL_TYPE } from '#ceph/map/osd-map/constant.ts'
+import type { OsdMap } from '#ceph/map/osd-map/osd-map.ts'
+import type { Pool } from '#ceph/map/osd-map/pool.ts'
+import { poolOptionKey, type PoolOptionValue } from '#ceph/map/osd-map/pool-option.ts'
+import { SINCE } from '#ceph/map/release-rule.ts'
 import type { ServicePendings, Context } from '../contract.ts'
-import { ERRNO } from '../errno.ts'
 import { nextPool, withPool } from '../osdmap/pending.ts'
 import { type Outcome, refuse } from './outcome.ts'
 

@@ -1,7 +1,7 @@
 /** The state that the steps of the MDS tick accumulate: the pending values and the cluster log lines. */
-import type { Filesystem, FsMap } from '../../map/fs-map/fs-map.ts'
+import type { Filesystem, FsMap } from '#ceph/map/fs-map/fs-map.ts'
 import type { Context, ServiceEffect, ServicePendings } from '../contract.ts'
-import { clusterLog } from '../effects.ts'
+import { clusterLog } from '../proposal/effects.ts'
 
 export interface TickProgress {
   readonly pendings: ServicePendings

@@ -4,7 +4,7 @@
  *
  * Source: ceph src/mon/MDSMonitor.cc MDSMonitor::prepare_beacon; src/mds/FSMap.cc FSMap::damaged.
  */
-import { expectDefined } from '../../base/assert.ts'
+import { expectDefined } from '#base/assert.ts'
 import {
   withDaemon,
   withDamagedRank,
@@ -12,15 +12,15 @@ import {
   withMdsMap,
   withoutItem,
   withStoppedRank,
-} from '../../map/fs-map/fs-map-change.ts'
-import { filesystemOfDaemon } from '../../map/fs-map/fs-map-query.ts'
-import { MDS_RANK_NONE, MDS_STATE, type MdsInfo } from '../../map/fs-map/mds-info.ts'
-import { standbyReplayOf, daemonOfRank } from '../../map/fs-map/mds-map-query.ts'
-import type { MMDSBeacon } from '../../message/mds-beacon.ts'
+} from '#ceph/map/fs-map/fs-map-change.ts'
+import { filesystemOfDaemon } from '#ceph/map/fs-map/fs-map-query.ts'
+import { MDS_RANK_NONE, MDS_STATE, type MdsInfo } from '#ceph/map/fs-map/mds-info.ts'
+import { standbyReplayOf, daemonOfRank } from '#ceph/map/fs-map/mds-map-query.ts'
+import type { MMDSBeacon } from '#ceph/message/mds-beacon.ts'
 import type { ServicePendings, Context } from '../contract.ts'
 import { withAddrsBlocklisted } from '../osdmap/osd/fence.ts'
-import { blocklistExpiryOf, withDaemonFailed } from './remove-daemon.ts'
 import { withFsMap } from './fs-command.ts'
+import { blocklistExpiryOf, withDaemonFailed } from './remove-daemon.ts'
 import { isValidTransition } from './transition.ts'
 
 export type StateChange =

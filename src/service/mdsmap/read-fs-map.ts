@@ -6,10 +6,10 @@
  * Source: ceph src/mds/MDSMap.cc MDSMap::decode.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import type { DecodeError } from '../../codec/error.ts'
-import { decodeFrom } from '../../codec/reader.ts'
-import { withInlineData } from '../../map/fs-map/compat.ts'
-import { decodeFsMap, type FsMap } from '../../map/fs-map/fs-map.ts'
+import type { DecodeError } from '#ceph/codec/error.ts'
+import { decodeFrom } from '#ceph/codec/reader.ts'
+import { withInlineData } from '#ceph/map/fs-map/compat.ts'
+import { decodeFsMap, type FsMap } from '#ceph/map/fs-map/fs-map.ts'
 
 export const readFsMap = (bytes: Buffer): E.Either<DecodeError, FsMap> =>
   E.map((map: FsMap) => ({

@@ -1,5 +1,5 @@
 /** Renames a file system, and updates its pools' application tags. */
-import type { Filesystem } from '../../map/fs-map/fs-map.ts'
+import type { Filesystem } from '#ceph/map/fs-map/fs-map.ts'
 import type { Context, ServicePendings } from '../contract.ts'
 import { withMdsFields } from './fs-command.ts'
 import { withPoolTagged } from './pool-use.ts'

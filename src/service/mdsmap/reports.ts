@@ -7,14 +7,14 @@
  * Source: ceph src/mon/MDSMonitor.cc encode_pending, load_health, update_metadata, remove_from_metadata.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { byBigint, sameEntries, sortedEntries } from '../../base/ordered.ts'
-import { decodeFrom } from '../../codec/reader.ts'
-import { decodeStringMap, encodeStringMap } from '../../codec/type/string-map.ts'
-import { toBytes } from '../../codec/writer.ts'
-import type { FsMap } from '../../map/fs-map/fs-map.ts'
-import { decodeMdsHealth, encodeMdsHealth, type MdsHealth } from '../../codec/type/mds-health.ts'
-import { erase, type Op, put } from '../../store/transaction.ts'
-import type { StoreView } from '../../store/view.ts'
+import { byBigint, sameEntries, sortedEntries } from '#base/ordered.ts'
+import { decodeFrom } from '#ceph/codec/reader.ts'
+import { decodeMdsHealth, encodeMdsHealth, type MdsHealth } from '#ceph/codec/type/mds-health.ts'
+import { decodeStringMap, encodeStringMap } from '#ceph/codec/type/string-map.ts'
+import { toBytes } from '#ceph/codec/writer.ts'
+import type { FsMap } from '#ceph/map/fs-map/fs-map.ts'
+import { erase, type Op, put } from '#ceph/store/transaction.ts'
+import type { StoreView } from '#ceph/store/view.ts'
 import type { MdsReports } from './state.ts'
 
 const HEALTH_PREFIX = 'mds_health'

@@ -4,9 +4,9 @@
  *
  * Source: ceph src/mon/FSCommands.cc FailHandler, src/mon/MDSMonitor.cc MDSMonitor::filesystem_command.
  */
-import { SINCE } from '../../map/release-rule.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { SINCE } from '#ceph/map/release-rule.ts'
 import type { Context } from '../contract.ts'
-import { ERRNO } from '../errno.ts'
 import { type Outcome, refuse } from './outcome.ts'
 
 // The metric types of MDS_TRIM and MDS_CACHE_OVERSIZED in a beacon.

@@ -5,12 +5,14 @@
  * Source: ceph src/mon/MDSMonitor.cc.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { invariant } from '../../base/assert.ts'
-import { defaultCompatOf } from '../../map/fs-map/compat.ts'
-import { type Filesystem, fsMapBytes } from '../../map/fs-map/fs-map.ts'
-import type { Op } from '../../store/transaction.ts'
+import { invariant } from '#base/assert.ts'
+import { defaultCompatOf } from '#ceph/map/fs-map/compat.ts'
+import { type Filesystem, fsMapBytes } from '#ceph/map/fs-map/fs-map.ts'
+import type { Op } from '#ceph/store/transaction.ts'
 import type { PaxosService, Context } from '../contract.ts'
-import { putHealth, putVersion } from '../encode.ts'
+import { dispatchMessages } from '../message/message-handler.ts'
+import { putHealth, putVersion } from '../proposal/encode.ts'
+import { withFirstCommitted } from '../proposal/trimmed.ts'
 import { prepareBeacon } from './beacon.ts'
 import { fsHealth } from './health.ts'
 import { prepareLoadTargets } from './load-targets.ts'
@@ -27,8 +29,6 @@ import {
 import { subscribeFsMap } from './subscribe.ts'
 import { mdsSummary } from './summary.ts'
 import { tick } from './tick.ts'
-import { dispatchMessages } from '../message-handler.ts'
-import { withFirstCommitted } from '../trimmed.ts'
 
 const updateFromPaxos = ({ store }: Context, state: MdsmapState): MdsmapState => {
   const lastCommitted = store.u64('mdsmap', 'last_committed')

@@ -3,12 +3,12 @@
  *
  * Source: ceph src/mon/MDSMonitor.cc MDSMonitor::encode_pending, assign_quiesce_db_leader.
  */
-import { byNumber, sortedEntries } from '../../base/ordered.ts'
-import { utimeOfMs } from '../../codec/type/utime.ts'
-import type { Filesystem, FsMap } from '../../map/fs-map/fs-map.ts'
-import { MDS_STATE } from '../../map/fs-map/mds-info.ts'
-import { type MdsMap, DEFAULT_MDS_EXTRAS, type QuiesceDb } from '../../map/fs-map/mds-map.ts'
-import { SINCE } from '../../map/release-rule.ts'
+import { byNumber, sortedEntries } from '#base/ordered.ts'
+import { utimeOfMs } from '#ceph/codec/type/utime.ts'
+import type { Filesystem, FsMap } from '#ceph/map/fs-map/fs-map.ts'
+import { MDS_STATE } from '#ceph/map/fs-map/mds-info.ts'
+import { type MdsMap, DEFAULT_MDS_EXTRAS, type QuiesceDb } from '#ceph/map/fs-map/mds-map.ts'
+import { SINCE } from '#ceph/map/release-rule.ts'
 import type { Context } from '../contract.ts'
 
 /** Sets the FSMap's `btime`, and `modified` and the release-specific fields of each file system that changed in this epoch. */

@@ -1,9 +1,9 @@
 /** Committed state and pending change of the mdsmap service. */
-import type { StringMap } from '../../codec/type/string-map.ts'
-import { INITIAL_FS_MAP, type FsMap } from '../../map/fs-map/fs-map.ts'
-import type { MdsHealth } from '../../codec/type/mds-health.ts'
-import type { BeaconState } from '../beacon-timeout.ts'
-import type { Committed } from '../committed.ts'
+import type { MdsHealth } from '#ceph/codec/type/mds-health.ts'
+import type { StringMap } from '#ceph/codec/type/string-map.ts'
+import { INITIAL_FS_MAP, type FsMap } from '#ceph/map/fs-map/fs-map.ts'
+import type { BeaconState } from '../message/beacon-timeout.ts'
+import type { Committed } from '../proposal/committed.ts'
 
 /** The daemons' reports about themselves, by global id. */
 export interface MdsReports {

@@ -6,12 +6,12 @@
  * Source: ceph src/mon/MDSMonitor.cc MDSMonitor::check_sub.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { sameAddrvec } from '../../codec/type/entity-addr.ts'
-import { parseInteger } from '../../config/parse-number.ts'
-import { type FsMap, fsMapBytes } from '../../map/fs-map/fs-map.ts'
-import { allDaemons, filesystemOfDaemon } from '../../map/fs-map/fs-map-query.ts'
-import { EMPTY_MDS_MAP, type MdsMap, mdsMapBytesFor } from '../../map/fs-map/mds-map.ts'
-import type { Message } from '../../message/message.ts'
+import { sameAddrvec } from '#ceph/codec/type/entity-addr.ts'
+import { parseInteger } from '#ceph/config/parse-number.ts'
+import { type FsMap, fsMapBytes } from '#ceph/map/fs-map/fs-map.ts'
+import { allDaemons, filesystemOfDaemon } from '#ceph/map/fs-map/fs-map-query.ts'
+import { EMPTY_MDS_MAP, type MdsMap, mdsMapBytesFor } from '#ceph/map/fs-map/mds-map.ts'
+import type { Message } from '#ceph/message/message.ts'
 import type { Session, Subscription, SubscriptionReply, Context } from '../contract.ts'
 import { visibleFsMap } from './fs-access.ts'
 

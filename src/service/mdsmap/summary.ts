@@ -3,13 +3,13 @@
  *
  * Source: ceph src/mds/FSMap.cc print_summary, print_daemon_summary, print_fs_summary.
  */
-import { type Json, JsonFields } from '../../base/json.ts'
-import { byBytes, byNumber, sortedEntries } from '../../base/ordered.ts'
-import { printUtimeColon, UTIME_ZERO } from '../../codec/type/utime.ts'
-import type { Filesystem, FsMap } from '../../map/fs-map/fs-map.ts'
-import { MDS_STATE, type MdsInfo, mdsStateName } from '../../map/fs-map/mds-info.ts'
-import { countInState, isDegraded, isLaggy } from '../../map/fs-map/mds-map-query.ts'
-import { SINCE } from '../../map/release-rule.ts'
+import { type Json, JsonFields } from '#base/json.ts'
+import { byBytes, byNumber, sortedEntries } from '#base/ordered.ts'
+import { printUtimeColon, UTIME_ZERO } from '#ceph/codec/type/utime.ts'
+import type { Filesystem, FsMap } from '#ceph/map/fs-map/fs-map.ts'
+import { MDS_STATE, type MdsInfo, mdsStateName } from '#ceph/map/fs-map/mds-info.ts'
+import { countInState, isDegraded, isLaggy } from '#ceph/map/fs-map/mds-map-query.ts'
+import { SINCE } from '#ceph/map/release-rule.ts'
 
 /** With more file systems than this, the summary counts them instead of listing them. */
 const FILESYSTEMS_NAMED_MAX = 3

@@ -5,7 +5,7 @@
  * ranks, and later versions let an active MDS begin to stop by itself.
  * Source: ceph src/mds/MDSMap.cc MDSMap::state_transition_valid; the state diagram in src/mds/MDSMap.h.
  */
-import { MDS_STATE } from '../../map/fs-map/mds-info.ts'
+import { MDS_STATE } from '#ceph/map/fs-map/mds-info.ts'
 
 const NEXT_STATES: ReadonlyMap<number, readonly number[]> = new Map<number, readonly number[]>([
   [MDS_STATE.CREATING, [MDS_STATE.ACTIVE]],

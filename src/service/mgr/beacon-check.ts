@@ -4,17 +4,17 @@
  * Limits: NAME_CHARS_MAX characters per name, CLIENTS_MAX RADOS clients, BYTES_MAX for each stored part.
  * Differs (refuses): an invalid manager beacon, such as one in the name of another manager, is logged and ignored.
  */
-import { memoize } from '../../base/memo.ts'
-import { oneLine } from '../../base/text.ts'
-import { toBytes } from '../../codec/writer.ts'
-import type { MgrMap } from '../../map/mgr-map/mgr-map.ts'
-import { encodeModuleInfo, type ModuleInfo } from '../../map/mgr-map/module-info.ts'
-import { encodeMonCommand, type MonCommand } from '../../codec/type/mon-command.ts'
-import type { MMgrBeacon } from '../../message/mgr-beacon.ts'
-import { parseSignature } from '../command-signature.ts'
+import { memoize } from '#base/memo.ts'
+import { oneLine } from '#base/text.ts'
+import { encodeMonCommand, type MonCommand } from '#ceph/codec/type/mon-command.ts'
+import { toBytes } from '#ceph/codec/writer.ts'
+import type { MgrMap } from '#ceph/map/mgr-map/mgr-map.ts'
+import { encodeModuleInfo, type ModuleInfo } from '#ceph/map/mgr-map/module-info.ts'
+import type { MMgrBeacon } from '#ceph/message/mgr-beacon.ts'
+import { parseSignature } from '../command/command-signature.ts'
 import type { Session, Context } from '../contract.ts'
-import { type Cut, fitting, fittingEntries, noteIfFewer } from '../cut.ts'
-import { daemonNameOf } from '../sender.ts'
+import { type Cut, fitting, fittingEntries, noteIfFewer } from '../message/cut.ts'
+import { daemonNameOf } from '../message/sender.ts'
 
 const NAME_CHARS_MAX = 255
 const ERROR_CHARS_MAX = 1024

@@ -5,10 +5,10 @@
  *
  * Source: ceph src/mgr/MgrCommands.h, src/mon/MgrMonitor.cc create_initial.
  */
-import type { MonCommand } from '../../codec/type/mon-command.ts'
-import { RELEASE } from '../../codec/type/release.ts'
-import { signatureAt } from '../command-signature.ts'
-import { isInReleaseRange } from '../release-range.ts'
+import type { MonCommand } from '#ceph/codec/type/mon-command.ts'
+import { RELEASE } from '#ceph/codec/type/release.ts'
+import { signatureAt } from '../command/command-signature.ts'
+import { isInReleaseRange } from '../command/release-range.ts'
 import table from './command-table.json' with { type: 'json' }
 
 interface Row {

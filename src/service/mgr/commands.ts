@@ -1,5 +1,5 @@
 /** Commands about the managers, in Ceph's order. */
-import type { ServiceCommand } from '../command.ts'
+import type { ServiceCommand } from '../command/command.ts'
 import { mgrCountMetadata } from './command/count-metadata.ts'
 import { mgrDump } from './command/dump.ts'
 import { mgrFail } from './command/fail.ts'

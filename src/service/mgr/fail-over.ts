@@ -4,15 +4,15 @@
  *
  * Source: ceph src/mon/MgrMonitor.cc drop_active, drop_standby, promote_standby.
  */
-import { expectDefined } from '../../base/assert.ts'
-import { withEntry, withoutEntry } from '../../base/ordered.ts'
-import { addSeconds, utimeOfMs } from '../../codec/type/utime.ts'
-import { isMgrDown, type MgrMap } from '../../map/mgr-map/mgr-map.ts'
+import { expectDefined } from '#base/assert.ts'
+import { withEntry, withoutEntry } from '#base/ordered.ts'
+import { addSeconds, utimeOfMs } from '#ceph/codec/type/utime.ts'
+import { isMgrDown, type MgrMap } from '#ceph/map/mgr-map/mgr-map.ts'
 import type { ServiceEffect, ServicePendings, Context } from '../contract.ts'
-import { clusterLog } from '../effects.ts'
 import { withAddrsBlocklisted } from '../osdmap/osd/fence.ts'
+import { clusterLog } from '../proposal/effects.ts'
+import { latestNow } from '../proposal/time.ts'
 import type { MgrPending } from './state.ts'
-import { latestNow } from '../time.ts'
 
 /** The pending values that a failover changes: a new osdmap is proposed together with the mgrmap. */
 export type FailoverPendings = Pick<ServicePendings, 'mgr' | 'osdmap'>

@@ -5,9 +5,9 @@
  * proposes a new epoch at every tick from then on.
  * Source: ceph src/mon/MgrMonitor.cc MgrMonitor::should_warn_about_mgr_down, encode_pending, tick.
  */
-import { msOfUtime } from '../../codec/type/utime.ts'
-import { HEALTH, type HealthCheckMap, NO_HEALTH_CHECKS } from '../../codec/type/health.ts'
-import { countOsds } from '../../map/osd-map/osd-map.ts'
+import { HEALTH, type HealthCheckMap, NO_HEALTH_CHECKS } from '#ceph/codec/type/health.ts'
+import { msOfUtime } from '#ceph/codec/type/utime.ts'
+import { countOsds } from '#ceph/map/osd-map/osd-map.ts'
 import type { Context } from '../contract.ts'
 import type { MgrPending } from './state.ts'
 

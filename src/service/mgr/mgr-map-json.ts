@@ -1,17 +1,17 @@
 /** The mgrmap as `mgr dump` shows it. Source: ceph src/mon/MgrMap.h MgrMap::dump. */
-import { type JsonRecord, JsonSections } from '../../base/json.ts'
-import { byBytes, byNumber, sortedEntries } from '../../base/ordered.ts'
-import { addrvecJson, legacyAddrText } from '../../codec/type/entity-addr-json.ts'
-import { printUtime } from '../../codec/type/utime.ts'
-import type { MgrMap } from '../../map/mgr-map/mgr-map.ts'
+import { type JsonRecord, JsonSections } from '#base/json.ts'
+import { byBytes, byNumber, sortedEntries } from '#base/ordered.ts'
+import { addrvecJson, legacyAddrText } from '#ceph/codec/type/entity-addr-json.ts'
+import { releaseName } from '#ceph/codec/type/release.ts'
+import { printUtime } from '#ceph/codec/type/utime.ts'
+import type { MgrMap } from '#ceph/map/mgr-map/mgr-map.ts'
 import {
   MODULE_OPTION_LEVELS,
   MODULE_OPTION_TYPES,
   type ModuleInfo,
   type ModuleOption,
-} from '../../map/mgr-map/module-info.ts'
-import { releaseName } from '../../codec/type/release.ts'
-import { SINCE } from '../../map/release-rule.ts'
+} from '#ceph/map/mgr-map/module-info.ts'
+import { SINCE } from '#ceph/map/release-rule.ts'
 
 const optionJson = (option: ModuleOption): JsonRecord => ({
   name: option.name,

@@ -1,6 +1,6 @@
 /** Reads and changes the modules that the next active manager loads. Source: ceph src/mon/MgrMap.h always_on_modules. */
-import type { MgrMap } from '../../map/mgr-map/mgr-map.ts'
-import { RELEASE } from '../../codec/type/release.ts'
+import { RELEASE } from '#ceph/codec/type/release.ts'
+import type { MgrMap } from '#ceph/map/mgr-map/mgr-map.ts'
 import type { ServicePendings } from '../contract.ts'
 
 export const alwaysOnModules = ({ alwaysOnModules: byRelease }: MgrMap): ReadonlySet<string> =>

@@ -6,32 +6,32 @@
  * Source: ceph src/mon/MgrMonitor.cc.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { invariant } from '../../base/assert.ts'
-import { byBytes, sortedEntries } from '../../base/ordered.ts'
-import { decodeFrom } from '../../codec/reader.ts'
-import { decodeStringMap, encodeStringMap } from '../../codec/type/string-map.ts'
-import { toBytes } from '../../codec/writer.ts'
-import { decodeMgrMap, initialMgrMap, mgrMapBytes, withReleaseDefaults } from '../../map/mgr-map/mgr-map.ts'
+import { invariant } from '#base/assert.ts'
+import { byBytes, sortedEntries } from '#base/ordered.ts'
+import { decodeFrom } from '#ceph/codec/reader.ts'
 import {
   COMMAND_FLAG,
   decodeMonCommand,
   encodeMonCommand,
   type MonCommand,
-} from '../../codec/type/mon-command.ts'
-import { erase, put, putU64, type Op } from '../../store/transaction.ts'
-import type { StoreView } from '../../store/view.ts'
-import { mgrCommands } from './command-table.ts'
-import { READ_MON } from '../access.ts'
+} from '#ceph/codec/type/mon-command.ts'
+import { decodeStringMap, encodeStringMap } from '#ceph/codec/type/string-map.ts'
+import { toBytes } from '#ceph/codec/writer.ts'
+import { decodeMgrMap, initialMgrMap, mgrMapBytes, withReleaseDefaults } from '#ceph/map/mgr-map/mgr-map.ts'
+import { erase, put, putU64, type Op } from '#ceph/store/transaction.ts'
+import type { StoreView } from '#ceph/store/view.ts'
 import type { PaxosService, Context } from '../contract.ts'
-import { putHealth, putVersion } from '../encode.ts'
+import { READ_MON } from '../message/access.ts'
+import type { BeaconState } from '../message/beacon-timeout.ts'
+import { dispatchMessages } from '../message/message-handler.ts'
+import { putHealth, putVersion } from '../proposal/encode.ts'
+import { withFirstCommitted } from '../proposal/trimmed.ts'
 import { prepareBeacon } from './beacon.ts'
+import { mgrCommands } from './command-table.ts'
 import { mgrHealth } from './health.ts'
-import type { BeaconState } from '../beacon-timeout.ts'
 import { INITIAL_MGR_STATE, type MgrPending, type MgrState } from './state.ts'
 import { printMgrSummary } from './summary.ts'
 import { onActive, tick } from './tick.ts'
-import { dispatchMessages } from '../message-handler.ts'
-import { withFirstCommitted } from '../trimmed.ts'
 
 const COMMAND_DESCS = 'mgr_command_descs'
 const METADATA_PREFIX = 'mgr_metadata'

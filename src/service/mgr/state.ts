@@ -1,9 +1,9 @@
 /** Committed state and pending change of the mgr service. */
-import type { StringMap } from '../../codec/type/string-map.ts'
-import { EMPTY_MGR_MAP, type MgrMap } from '../../map/mgr-map/mgr-map.ts'
-import type { MonCommand } from '../../codec/type/mon-command.ts'
-import type { BeaconState } from '../beacon-timeout.ts'
-import type { Committed } from '../committed.ts'
+import type { MonCommand } from '#ceph/codec/type/mon-command.ts'
+import type { StringMap } from '#ceph/codec/type/string-map.ts'
+import { EMPTY_MGR_MAP, type MgrMap } from '#ceph/map/mgr-map/mgr-map.ts'
+import type { BeaconState } from '../message/beacon-timeout.ts'
+import type { Committed } from '../proposal/committed.ts'
 import { MGR_COMMAND_TABLE } from './command-table.ts'
 
 export interface MgrState extends Committed {

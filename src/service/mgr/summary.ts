@@ -1,12 +1,12 @@
 /** Summarizes the managers for `ceph status` and for the log of a new leader. Source: ceph src/mon/MgrMap.h MgrMap::print_summary. */
-import type { JsonRecord } from '../../base/json.ts'
-import { byBigint, byBytes, sortedEntries } from '../../base/ordered.ts'
-import { printTimespan } from '../../base/timespan.ts'
-import { msOfUtime, printUtime } from '../../codec/type/utime.ts'
-import type { MgrMap } from '../../map/mgr-map/mgr-map.ts'
-import type { StringMap } from '../../codec/type/string-map.ts'
+import type { JsonRecord } from '#base/json.ts'
+import { byBigint, byBytes, sortedEntries } from '#base/ordered.ts'
+import { printTimespan } from '#base/timespan.ts'
+import type { StringMap } from '#ceph/codec/type/string-map.ts'
+import { msOfUtime, printUtime } from '#ceph/codec/type/utime.ts'
+import type { MgrMap } from '#ceph/map/mgr-map/mgr-map.ts'
+import { SINCE } from '#ceph/map/release-rule.ts'
 import type { Context } from '../contract.ts'
-import { SINCE } from '../../map/release-rule.ts'
 
 export const mgrSummaryJson = (map: MgrMap, release: number): JsonRecord => ({
   available: map.available,

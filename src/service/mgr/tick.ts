@@ -3,12 +3,14 @@
  *
  * Source: ceph src/mon/MgrMonitor.cc MgrMonitor::tick, on_active; options mon_mgr_beacon_grace, mgr_tick_period.
  */
-import { sortedEntries, byNumber, byBytes } from '../../base/ordered.ts'
-import { alwaysOnModulesOf, type MgrMap } from '../../map/mgr-map/mgr-map.ts'
-import { SINCE } from '../../map/release-rule.ts'
-import { storedHealth } from '../health/gather.ts'
+import { sortedEntries, byNumber, byBytes } from '#base/ordered.ts'
+import { alwaysOnModulesOf, type MgrMap } from '#ceph/map/mgr-map/mgr-map.ts'
+import { SINCE } from '#ceph/map/release-rule.ts'
 import type { ServiceEffect, ServicePendings, UpdateResult, Context } from '../contract.ts'
-import { clusterLog } from '../effects.ts'
+import { storedHealth } from '../health/gather.ts'
+import { beaconsAtTick, deadlinesOf, type Grace, tickForBeacons } from '../message/beacon-timeout.ts'
+import { extraElectionGraceMs, isMonMissing } from '../message/grace.ts'
+import { clusterLog } from '../proposal/effects.ts'
 import {
   dropActive,
   dropStandby,
@@ -17,10 +19,8 @@ import {
   promotionLog,
   withMap,
 } from './fail-over.ts'
-import { extraElectionGraceMs, isMonMissing } from '../grace.ts'
 import { mgrHealth } from './health.ts'
 import type { MgrPending } from './state.ts'
-import { beaconsAtTick, deadlinesOf, type Grace, tickForBeacons } from '../beacon-timeout.ts'
 
 export const tick = (context: Context, pendings: ServicePendings): UpdateResult => {
   const grace = mgrGrace(context)

@@ -7,10 +7,10 @@
  * Differs (timing): the availability of pools is updated with each manager report, whatever pool_availability_update_interval says.
  * Source: ceph src/mon/MgrStatMonitor.cc MgrStatMonitor::calc_pool_availability.
  */
-import type { PoolAvailabilities, PoolAvailability } from '../../codec/type/pool-availability.ts'
-import { addSeconds, msOfUtime, type Utime, utimeOfMs } from '../../codec/type/utime.ts'
-import type { OsdMap } from '../../map/osd-map/osd-map.ts'
-import type { PgMapDigest } from '../../map/pg-map-digest/pg-map-digest.ts'
+import type { PoolAvailabilities, PoolAvailability } from '#ceph/codec/type/pool-availability.ts'
+import { addSeconds, msOfUtime, type Utime, utimeOfMs } from '#ceph/codec/type/utime.ts'
+import type { OsdMap } from '#ceph/map/osd-map/osd-map.ts'
+import type { PgMapDigest } from '#ceph/map/pg-map-digest/pg-map-digest.ts'
 import type { Context } from '../contract.ts'
 
 export const TRACKING_OPTION = 'enable_availability_tracking'

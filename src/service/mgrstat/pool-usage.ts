@@ -5,13 +5,13 @@
  * Source: ceph src/mon/PGMap.cc dump_object_stat_sum, get_statfs; src/osd/osd_types.h pool_stat_t; src/osd/OSDMap.cc
  * pool_raw_used_rate.
  */
-import { POOL_TYPE } from '../../map/osd-map/constant.ts'
-import type { OsdMap } from '../../map/osd-map/osd-map.ts'
-import { ruleOfPool } from '../../map/osd-map/placement.ts'
-import type { Pool } from '../../map/osd-map/pool.ts'
-import type { PgMapDigest } from '../../map/pg-map-digest/pg-map-digest.ts'
-import type { PoolStat } from '../../map/pg-map-digest/pool-stat.ts'
-import { SINCE } from '../../map/release-rule.ts'
+import { POOL_TYPE } from '#ceph/map/osd-map/constant.ts'
+import type { OsdMap } from '#ceph/map/osd-map/osd-map.ts'
+import { ruleOfPool } from '#ceph/map/osd-map/placement.ts'
+import type { Pool } from '#ceph/map/osd-map/pool.ts'
+import type { PgMapDigest } from '#ceph/map/pg-map-digest/pg-map-digest.ts'
+import type { PoolStat } from '#ceph/map/pg-map-digest/pool-stat.ts'
+import { SINCE } from '#ceph/map/release-rule.ts'
 
 /** The usage of one pool. Sizes are in bytes. */
 export interface PoolUsage {

@@ -4,10 +4,10 @@
  * Source: ceph src/mon/PGMap.cc recovery_summary, recovery_rate_summary, client_io_rate_summary,
  * cache_io_rate_summary.
  */
-import { type Json, jsonFloat, type JsonRecord } from '../../base/json.ts'
-import { printBytes, printCount } from '../../base/si-units.ts'
-import type { ObjectStatSum } from '../../map/pg-map-digest/object-stat-sum.ts'
-import type { PgMapDigest } from '../../map/pg-map-digest/pg-map-digest.ts'
+import { type Json, jsonFloat, type JsonRecord } from '#base/json.ts'
+import { printBytes, printCount } from '#base/si-units.ts'
+import type { ObjectStatSum } from '#ceph/map/pg-map-digest/object-stat-sum.ts'
+import type { PgMapDigest } from '#ceph/map/pg-map-digest/pg-map-digest.ts'
 
 interface ObjectProblem {
   readonly kind: 'degraded' | 'misplaced' | 'unfound'

@@ -7,24 +7,24 @@
  * Source: ceph src/mon/MgrStatMonitor.cc preprocess_report, prepare_report.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { decodeFrom } from '../../codec/reader.ts'
-import { toBytes } from '../../codec/writer.ts'
-import { oneLine } from '../../base/text.ts'
-import { encodeHealthCheckMap, type HealthCheckMap } from '../../codec/type/health.ts'
+import { oneLine } from '#base/text.ts'
+import { decodeFrom } from '#ceph/codec/reader.ts'
+import { encodeHealthCheckMap, type HealthCheckMap } from '#ceph/codec/type/health.ts'
+import { toBytes } from '#ceph/codec/writer.ts'
 import {
   decodePgMapDigest,
   encodePgMapDigest,
   type PgMapDigest,
-} from '../../map/pg-map-digest/pg-map-digest.ts'
-import { SINCE } from '../../map/release-rule.ts'
-import { decodeServiceMap, type ServiceMap } from '../../map/service-map.ts'
-import type { MMonMgrReport } from '../../message/mon-mgr-report.ts'
+} from '#ceph/map/pg-map-digest/pg-map-digest.ts'
+import { SINCE } from '#ceph/map/release-rule.ts'
+import { decodeServiceMap, type ServiceMap } from '#ceph/map/service-map.ts'
+import type { MMonMgrReport } from '#ceph/message/mon-mgr-report.ts'
 import type { QueryResult, Request, ServicePendings, UpdateResult, Context } from '../contract.ts'
-import { type Cut, fitting, noteIfFewer, textBytes } from '../cut.ts'
-import { ignoreRequest, withLeftOut } from '../effects.ts'
+import { type Cut, fitting, noteIfFewer, textBytes } from '../message/cut.ts'
+import { daemonNameOf } from '../message/sender.ts'
+import { ignoreRequest, withLeftOut } from '../proposal/effects.ts'
 import { updateAvailability } from './pool-availability.ts'
 import type { MgrstatPending } from './state.ts'
-import { daemonNameOf } from '../sender.ts'
 
 /** The size limits of a report's parts. A cluster of 10,000 OSDs and 1,000 pools has a digest of less than 2 MiB. */
 export const BYTES_MAX = { digest: 1 << 24, services: 1 << 24, health: 1 << 20, progress: 1 << 20 } as const

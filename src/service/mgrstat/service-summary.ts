@@ -3,11 +3,11 @@
  *
  * Source: ceph src/mgr/ServiceMap.cc Service::get_summary, get_task_summary, dump; src/mon/Monitor.cc get_cluster_status.
  */
-import type { Json, JsonRecord } from '../../base/json.ts'
-import { byBytes, sortedEntries } from '../../base/ordered.ts'
-import { legacyAddrText } from '../../codec/type/entity-addr-json.ts'
-import { printUtime } from '../../codec/type/utime.ts'
-import type { Service, ServiceDaemon, ServiceMap } from '../../map/service-map.ts'
+import type { Json, JsonRecord } from '#base/json.ts'
+import { byBytes, sortedEntries } from '#base/ordered.ts'
+import { legacyAddrText } from '#ceph/codec/type/entity-addr-json.ts'
+import { printUtime } from '#ceph/codec/type/utime.ts'
+import type { Service, ServiceDaemon, ServiceMap } from '#ceph/map/service-map.ts'
 
 /** Ceph's core entity types, which `ceph status` does not list from the service map. */
 const CEPH_DAEMONS: ReadonlySet<string> = new Set(['osd', 'client', 'mon', 'mds', 'mgr'])

@@ -1,10 +1,10 @@
 /** Committed state and pending change of the mgrstat service. */
-import type { HealthCheckMap } from '../../codec/type/health.ts'
-import { EMPTY_PG_MAP_DIGEST, type PgMapDigest } from '../../map/pg-map-digest/pg-map-digest.ts'
-import type { PoolAvailabilities } from '../../codec/type/pool-availability.ts'
-import type { ProgressEvents } from '../../codec/type/progress-event.ts'
-import { EMPTY_SERVICE_MAP, type ServiceMap } from '../../map/service-map.ts'
-import type { Committed } from '../committed.ts'
+import type { HealthCheckMap } from '#ceph/codec/type/health.ts'
+import type { PoolAvailabilities } from '#ceph/codec/type/pool-availability.ts'
+import type { ProgressEvents } from '#ceph/codec/type/progress-event.ts'
+import { EMPTY_PG_MAP_DIGEST, type PgMapDigest } from '#ceph/map/pg-map-digest/pg-map-digest.ts'
+import { EMPTY_SERVICE_MAP, type ServiceMap } from '#ceph/map/service-map.ts'
+import type { Committed } from '../proposal/committed.ts'
 
 export interface MgrstatState extends Committed {
   readonly digest: PgMapDigest

@@ -1,10 +1,10 @@
 /** The `data:` part of `ceph status`. Source: ceph src/mon/PGMap.cc PGMapDigest::print_summary. */
-import { jsonFloat, type JsonRecord } from '../../base/json.ts'
-import { printBytes, printCount } from '../../base/si-units.ts'
-import type { PgMapDigest } from '../../map/pg-map-digest/pg-map-digest.ts'
-import { usedRaw } from '../../map/pg-map-digest/store-statfs.ts'
+import { jsonFloat, type JsonRecord } from '#base/json.ts'
+import { printBytes, printCount } from '#base/si-units.ts'
+import type { PgMapDigest } from '#ceph/map/pg-map-digest/pg-map-digest.ts'
+import { pgStateName } from '#ceph/map/pg-map-digest/pg-state.ts'
+import { usedRaw } from '#ceph/map/pg-map-digest/store-statfs.ts'
 import { objectProblemsJson, printObjectProblems, printRates, ratesJson } from './rates.ts'
-import { pgStateName } from '../../map/pg-map-digest/pg-state.ts'
 
 /** PG states and their PG counts, the largest count first. */
 const statesByCount = (digest: PgMapDigest): readonly (readonly [state: bigint, count: number])[] =>

@@ -5,19 +5,19 @@
  * mon_auth_emergency_allowed_ciphers is set; it names the other clients that it excludes. `mon set auth_service_cipher aes256k` is refused
  * while an OSD is older than release 19.
  */
-import { entryOf, type KeyEntry } from '../../auth/entity-auth.ts'
-import { MON_ENTITY } from '../../auth/key-server.ts'
-import { abbreviated } from '../../base/abbreviated.ts'
-import type { Work } from '../../base/work.ts'
-import { CRYPTO_TYPE } from '../../codec/type/crypto-type.ts'
-import { ENTITY_TYPE, type EntityName, printEntityName } from '../../codec/type/entity-name.ts'
-import { RELEASE } from '../../codec/type/release.ts'
-import type { CipherPolicy } from '../../map/mon-map/cipher-policy.ts'
+import { abbreviated } from '#base/abbreviated.ts'
+import type { Work } from '#base/work.ts'
+import { entryOf, type KeyEntry } from '#ceph/auth/entity-auth.ts'
+import { MON_ENTITY } from '#ceph/auth/key-server.ts'
+import { CRYPTO_TYPE } from '#ceph/codec/type/crypto-type.ts'
+import { ENTITY_TYPE, type EntityName, printEntityName } from '#ceph/codec/type/entity-name.ts'
+import { RELEASE } from '#ceph/codec/type/release.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import type { CipherPolicy } from '#ceph/map/mon-map/cipher-policy.ts'
+import { done, failed } from '../command/reply.ts'
 import type { CommandReply, Context, Session } from '../contract.ts'
-import { ERRNO } from '../errno.ts'
+import { printSender } from '../message/sender.ts'
 import { osdReleases, printOsdReleases } from '../osdmap/osd/release.ts'
-import { done, failed } from '../reply.ts'
-import { printSender } from '../sender.ts'
 
 function* allKeys({ committed, monKeyring }: Context): Generator<KeyEntry> {
   const { secrets } = committed.auth.keys

@@ -1,10 +1,10 @@
 /** The cluster's cephx cipher policy. */
-import { entryOf } from '../../auth/entity-auth.ts'
-import { MON_ENTITY } from '../../auth/key-server.ts'
-import { CRYPTO_TYPE } from '../../codec/type/crypto-type.ts'
-import { type CipherPolicy, NEW_CIPHERS, UPGRADED_CIPHERS } from '../../map/mon-map/cipher-policy.ts'
-import { MON_FEATURE } from '../../map/mon-map/mon-feature.ts'
-import { configuredInfoOf } from '../../map/release.ts'
+import { entryOf } from '#ceph/auth/entity-auth.ts'
+import { MON_ENTITY } from '#ceph/auth/key-server.ts'
+import { CRYPTO_TYPE } from '#ceph/codec/type/crypto-type.ts'
+import { type CipherPolicy, NEW_CIPHERS, UPGRADED_CIPHERS } from '#ceph/map/mon-map/cipher-policy.ts'
+import { MON_FEATURE } from '#ceph/map/mon-map/mon-feature.ts'
+import { configuredInfoOf } from '#ceph/map/release.ts'
 import type { Context } from '../contract.ts'
 
 /**

@@ -2,10 +2,10 @@
  * Shared by `mon add disallowed_leader` and `mon rm disallowed_leader`.
  * Source: ceph src/mon/MonmapMonitor.cc MonmapMonitor::prepare_command.
  */
-import { ELECTION_STRATEGY, type MonMap } from '../../map/mon-map/mon-map.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { ELECTION_STRATEGY, type MonMap } from '#ceph/map/mon-map/mon-map.ts'
+import { failed } from '../command/reply.ts'
 import type { CommandReply } from '../contract.ts'
-import { ERRNO } from '../errno.ts'
-import { failed } from '../reply.ts'
 
 /** Returns an error reply if mon.`name` cannot be allowed or disallowed as leader; otherwise undefined. */
 export const leaderProblem = (map: MonMap, name: string): CommandReply | undefined => {

@@ -1,7 +1,7 @@
 /** Health checks that need only the monmap. Source: ceph src/mon/MonMap.cc MonMap::check_health. */
-import { byBytes, sortedEntries } from '../../base/ordered.ts'
-import { HEALTH, type HealthCheckMap, NO_HEALTH_CHECKS } from '../../codec/type/health.ts'
-import type { MonMap } from '../../map/mon-map/mon-map.ts'
+import { byBytes, sortedEntries } from '#base/ordered.ts'
+import { HEALTH, type HealthCheckMap, NO_HEALTH_CHECKS } from '#ceph/codec/type/health.ts'
+import type { MonMap } from '#ceph/map/mon-map/mon-map.ts'
 
 export const checkMonMapHealth = ({ stretchModeEnabled, mons }: MonMap): HealthCheckMap => {
   if (!stretchModeEnabled) return NO_HEALTH_CHECKS

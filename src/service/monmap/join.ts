@@ -4,15 +4,15 @@
  *
  * Source: ceph src/mon/MonmapMonitor.cc MonmapMonitor::preprocess_join, prepare_join.
  */
-import { sameEntries } from '../../base/ordered.ts'
-import { isBlankIp, printAddrvec, sameAddr } from '../../codec/type/entity-addr.ts'
-import { utimeOfMs, type Utime } from '../../codec/type/utime.ts'
-import { addMon, monInfo, removeMon } from '../../map/mon-map/edit.ts'
-import type { MonMap } from '../../map/mon-map/mon-map.ts'
-import { monOfAddrs } from '../../map/mon-map/rank.ts'
-import type { MMonJoin } from '../../message/mon-join.ts'
+import { sameEntries } from '#base/ordered.ts'
+import { isBlankIp, printAddrvec, sameAddr } from '#ceph/codec/type/entity-addr.ts'
+import { utimeOfMs, type Utime } from '#ceph/codec/type/utime.ts'
+import { addMon, monInfo, removeMon } from '#ceph/map/mon-map/edit.ts'
+import type { MonMap } from '#ceph/map/mon-map/mon-map.ts'
+import { monOfAddrs } from '#ceph/map/mon-map/rank.ts'
+import type { MMonJoin } from '#ceph/message/mon-join.ts'
 import type { QueryResult, Request, ServicePendings, UpdateResult, Context } from '../contract.ts'
-import { clusterLog, ignoreRequest } from '../effects.ts'
+import { clusterLog, ignoreRequest } from '../proposal/effects.ts'
 import { withMonmap } from './change.ts'
 import { memberProblem } from './stretch.ts'
 

@@ -4,9 +4,9 @@
  *
  * Source: ceph doc/releases/squid.rst, tentacle.rst.
  */
-import { NEWEST_RELEASE_FIELD } from '../../codec/type/mon-metadata.ts'
-import { RELEASE, releaseOfName } from '../../codec/type/release.ts'
-import { pointFeaturesOfRelease, pointFeaturesOfVersion } from '../../map/ceph-version.ts'
+import { NEWEST_RELEASE_FIELD } from '#ceph/codec/type/mon-metadata.ts'
+import { RELEASE, releaseOfName } from '#ceph/codec/type/release.ts'
+import { pointFeaturesOfRelease, pointFeaturesOfVersion } from '#ceph/map/ceph-version.ts'
 import type { Context } from '../contract.ts'
 import { isFullQuorum } from './release.ts'
 

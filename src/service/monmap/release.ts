@@ -6,12 +6,12 @@
  * boot.
  * Source: ceph src/mon/MonmapMonitor.cc MonmapMonitor::apply_mon_features.
  */
-import { RELEASE, releaseName } from '../../codec/type/release.ts'
-import { withRaisedRelease } from '../../map/mon-map/edit.ts'
-import { offeredMonFeatures, offeredRelease } from '../../map/release.ts'
+import { RELEASE, releaseName } from '#ceph/codec/type/release.ts'
+import { withRaisedRelease } from '#ceph/map/mon-map/edit.ts'
+import { offeredMonFeatures, offeredRelease } from '#ceph/map/release.ts'
 import type { Context, ServicePendings, UpdateResult } from '../contract.ts'
-import { clusterLog } from '../effects.ts'
 import { whyOsdsBlock } from '../osdmap/osd/release.ts'
+import { clusterLog } from '../proposal/effects.ts'
 import { withMonmap } from './change.ts'
 
 /** Whether all monitors are in the quorum, so that raising the release cannot lock out an absent monitor. */

@@ -1,7 +1,7 @@
 /** Committed state and pending change of the monmap service. */
-import { type MonMap, EMPTY_MON_MAP } from '../../map/mon-map/mon-map.ts'
-import type { MonMetadata } from '../../codec/type/mon-metadata.ts'
-import type { Committed } from '../committed.ts'
+import type { MonMetadata } from '#ceph/codec/type/mon-metadata.ts'
+import { type MonMap, EMPTY_MON_MAP } from '#ceph/map/mon-map/mon-map.ts'
+import type { Committed } from '../proposal/committed.ts'
 
 export interface MonmapState extends Committed {
   readonly map: MonMap

@@ -1,12 +1,12 @@
 /** Reads the monmap of any stored epoch. Source: ceph src/mon/MonmapMonitor.cc preprocess_command. */
 import * as E from 'fp-ts/lib/Either.js'
-import { type DecodeError, describeDecodeError } from '../../codec/error.ts'
-import { decodeFrom } from '../../codec/reader.ts'
-import { decodeMonMap, type MonMap } from '../../map/mon-map/mon-map.ts'
-import type { StoreView } from '../../store/view.ts'
+import { type DecodeError, describeDecodeError } from '#ceph/codec/error.ts'
+import { decodeFrom } from '#ceph/codec/reader.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { decodeMonMap, type MonMap } from '#ceph/map/mon-map/mon-map.ts'
+import type { StoreView } from '#ceph/store/view.ts'
+import { failed } from '../command/reply.ts'
 import type { CommandReply, Context } from '../contract.ts'
-import { ERRNO } from '../errno.ts'
-import { failed } from '../reply.ts'
 
 const readMonmap = (store: StoreView, epoch: number): E.Either<CommandReply, MonMap> => {
   const bytes = store.get('monmap', String(epoch))

@@ -3,12 +3,12 @@
  *
  * Source: ceph src/mon/MonmapMonitor.cc MonmapMonitor::try_enable_stretch_mode.
  */
-import { byBytes } from '../../base/ordered.ts'
-import { ELECTION_STRATEGY, type MonMap } from '../../map/mon-map/mon-map.ts'
+import { byBytes } from '#base/ordered.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { ELECTION_STRATEGY, type MonMap } from '#ceph/map/mon-map/mon-map.ts'
+import { failed } from '../command/reply.ts'
 import type { CommandReply, Context } from '../contract.ts'
-import { ERRNO } from '../errno.ts'
 import { dividingBucketTypeOf } from '../osdmap/stretch/site.ts'
-import { failed } from '../reply.ts'
 
 const refuse = (text: string): CommandReply => failed(ERRNO.EINVAL, text)
 

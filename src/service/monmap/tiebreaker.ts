@@ -6,11 +6,11 @@
  * Source: ceph src/mon/MonmapMonitor.cc MonmapMonitor::validate_and_enable_stretch_mode.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { byBytes } from '../../base/ordered.ts'
+import { byBytes } from '#base/ordered.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { failed } from '../command/reply.ts'
 import type { CommandReply, Context } from '../contract.ts'
-import { ERRNO } from '../errno.ts'
 import { bucketsOfType } from '../osdmap/stretch/enable.ts'
-import { failed } from '../reply.ts'
 
 const refuse = (text: string): E.Either<CommandReply, never> => E.left(failed(ERRNO.EINVAL, text))
 

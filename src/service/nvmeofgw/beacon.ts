@@ -5,13 +5,13 @@
  *
  * Source: `Restart`, `Beacon` and `OutOfOrder` in spec/MonNvmeof.tla; ceph src/mon/NVMeofGwMon.cc NVMeofGwMon::prepare_beacon.
  */
-import { BLANK_ADDR, type EntityAddrvec, sameAddrvec } from '../../codec/type/entity-addr.ts'
-import type { Subsystem } from '../../codec/type/nvmeof-subsystem.ts'
-import { groupKey } from '../../map/nvmeof-gw-map/gw-map.ts'
-import type { MNVMeofGwBeacon } from '../../message/nvmeof-gw-beacon.ts'
-import type { MNVMeofGwMap } from '../../message/nvmeof-gw-map.ts'
+import { BLANK_ADDR, type EntityAddrvec, sameAddrvec } from '#ceph/codec/type/entity-addr.ts'
+import type { Subsystem } from '#ceph/codec/type/nvmeof-subsystem.ts'
+import { groupKey } from '#ceph/map/nvmeof-gw-map/gw-map.ts'
+import type { MNVMeofGwBeacon } from '#ceph/message/nvmeof-gw-beacon.ts'
+import type { MNVMeofGwMap } from '#ceph/message/nvmeof-gw-map.ts'
 import type { Context, Request, ServiceEffect, UpdateResult } from '../contract.ts'
-import { rejectAsInvalid } from '../effects.ts'
+import { rejectAsInvalid } from '../proposal/effects.ts'
 import {
   type GatewayPendings,
   GroupDraft,

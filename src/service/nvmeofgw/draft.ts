@@ -5,7 +5,7 @@
  * Differs (output): The epoch of a group of NVMe-oF gateways grows by one for each commit that concerns them. In Ceph it may grow by more,
  * and for changes of other groups.
  */
-import { byBytes, sameEntries, sortedEntries, withEntry, withoutEntry } from '../../base/ordered.ts'
+import { byBytes, sameEntries, sortedEntries, withEntry, withoutEntry } from '#base/ordered.ts'
 import {
   type Gateway,
   type GatewayGroup,
@@ -13,9 +13,9 @@ import {
   type GroupName,
   isServing,
   type RoleMode,
-} from '../../map/nvmeof-gw-map/gw-map.ts'
+} from '#ceph/map/nvmeof-gw-map/gw-map.ts'
 import type { Context, ServiceEffect, ServicePendings, UpdateResult } from '../contract.ts'
-import { latestNow } from '../time.ts'
+import { latestNow } from '../proposal/time.ts'
 import { stepRole } from './machine.ts'
 import { BEACON_COUNT_MASK, type Contact } from './state.ts'
 import type { NvmeofAction } from './transitions.ts'

@@ -6,8 +6,8 @@
  * Source: `Failback` and `FailbackTimeout` in spec/MonNvmeof.tla; ceph src/mon/NVMeofGwMap.cc find_failback_gw, fsm_handle_to_expired,
  * check_relocate_ana_groups.
  */
-import { byBytes, sortedEntries } from '../../base/ordered.ts'
-import { isServing } from '../../map/nvmeof-gw-map/gw-map.ts'
+import { byBytes, sortedEntries } from '#base/ordered.ts'
+import { isServing } from '#ceph/map/nvmeof-gw-map/gw-map.ts'
 import { anaGroupsIn, type GroupDraft, isAvailable, isBusy, type Member, modeOf } from './draft.ts'
 import { exclude } from './fence.ts'
 

@@ -1,9 +1,9 @@
 /** What the `nvme-gw` commands have in common. Source: ceph src/mon/NVMeofGwMon.cc preprocess_command, prepare_command. */
-import { RELEASE } from '../../codec/type/release.ts'
-import type { GroupName } from '../../map/nvmeof-gw-map/gw-map.ts'
+import { RELEASE } from '#ceph/codec/type/release.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import type { GroupName } from '#ceph/map/nvmeof-gw-map/gw-map.ts'
+import { failed, replyEffect } from '../command/reply.ts'
 import type { Command, CommandReply, Context, Request, ServicePendings, UpdateResult } from '../contract.ts'
-import { ERRNO } from '../errno.ts'
-import { failed, replyEffect } from '../reply.ts'
 import { GroupDraft, resultOf } from './draft.ts'
 import { UNREADABLE } from './support.ts'
 

@@ -4,9 +4,9 @@
  * Differs (timing): NVMEOF_GATEWAY_DELETING is raised when mon_nvmeofgw_delete_grace has passed; Ceph waits for the map's next change.
  * Source: ceph src/mon/NVMeofGwMap.cc NVMeofGwMap::get_health_checks.
  */
-import { HEALTH, type HealthCheckMap } from '../../codec/type/health.ts'
-import { sortedGroups } from '../../map/nvmeof-gw-map/codec.ts'
-import { groupKey } from '../../map/nvmeof-gw-map/gw-map.ts'
+import { HEALTH, type HealthCheckMap } from '#ceph/codec/type/health.ts'
+import { sortedGroups } from '#ceph/map/nvmeof-gw-map/codec.ts'
+import { groupKey } from '#ceph/map/nvmeof-gw-map/gw-map.ts'
 import type { Context } from '../contract.ts'
 import { storedHealth } from '../health/gather.ts'
 import type { NvmeofgwPending } from './state.ts'

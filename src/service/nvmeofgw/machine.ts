@@ -10,8 +10,8 @@
  * | ownerWaitFailback | no     | it gets the ANA group when the other gateway has stopped serving it            |
  */
 import { setup } from 'xstate'
-import { drive, machineTypes } from '../../base/drive.ts'
-import type { Role, RoleMode } from '../../map/nvmeof-gw-map/gw-map.ts'
+import { drive, machineTypes } from '#base/drive.ts'
+import type { Role, RoleMode } from '#ceph/map/nvmeof-gw-map/gw-map.ts'
 import { NVMEOF_TRANSITIONS, type NvmeofAction } from './transitions.ts'
 
 /** Source: ceph src/mon/NVMeofGwMap.cc set_failover_gw_for_ANA_group, find_failback_gw. */

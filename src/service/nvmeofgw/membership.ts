@@ -4,8 +4,8 @@
  *
  * Source: `Delete` and `Remove` in spec/MonNvmeof.tla; ceph src/mon/NVMeofGwMap.cc cfg_add_gw, cfg_delete_gw, track_deleting_gws.
  */
-import { byNumber } from '../../base/ordered.ts'
-import { type Gateway, namespacesOf, type Role } from '../../map/nvmeof-gw-map/gw-map.ts'
+import { byNumber } from '#base/ordered.ts'
+import { type Gateway, namespacesOf, type Role } from '#ceph/map/nvmeof-gw-map/gw-map.ts'
 import { type GroupDraft, isAvailable, type Member, restartTimeout, newContact, update } from './draft.ts'
 import { markDown, postponeFailovers, SHUTDOWN_MS } from './failover.ts'
 import { fence } from './fence.ts'

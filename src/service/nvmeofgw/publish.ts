@@ -3,18 +3,18 @@
  *
  * Source: ceph src/mon/NVMeofGwMon.cc check_sub; src/mon/NVMeofGwMap.cc to_gmap.
  */
-import { memoize } from '../../base/memo.ts'
-import { byBytes } from '../../base/ordered.ts'
-import { type EntityAddrvec, printAddrvec } from '../../codec/type/entity-addr.ts'
-import { FEATURE, hasFeature } from '../../codec/type/feature.ts'
+import { memoize } from '#base/memo.ts'
+import { byBytes } from '#base/ordered.ts'
+import { type EntityAddrvec, printAddrvec } from '#ceph/codec/type/entity-addr.ts'
+import { FEATURE, hasFeature } from '#ceph/codec/type/feature.ts'
 import {
   ANA_GROUPS_MAX,
   type Gateway,
   type GatewayGroup,
   isServing,
   type NvmeofGwMap,
-} from '../../map/nvmeof-gw-map/gw-map.ts'
-import type { GatewayView, MNVMeofGwMap } from '../../message/nvmeof-gw-map.ts'
+} from '#ceph/map/nvmeof-gw-map/gw-map.ts'
+import type { GatewayView, MNVMeofGwMap } from '#ceph/message/nvmeof-gw-map.ts'
 import type { Context, Session, Subscription, SubscriptionReply } from '../contract.ts'
 import { modeOf } from './draft.ts'
 

@@ -5,13 +5,13 @@
  * gateway's subsystems are limited to 4,096 and 1 MiB. Ceph checks neither.
  * Source: ceph src/mon/NVMeofGwMon.cc NVMeofGwMon::apply_beacon.
  */
-import { printAddrNoType } from '../../codec/type/entity-addr.ts'
-import { encodeSubsystem, type Subsystem } from '../../codec/type/nvmeof-subsystem.ts'
-import { toBytes } from '../../codec/writer.ts'
-import { type Gateway, namespacesOf } from '../../map/nvmeof-gw-map/gw-map.ts'
-import type { MNVMeofGwBeacon } from '../../message/nvmeof-gw-beacon.ts'
-import { isSessionCapable } from '../access.ts'
+import { printAddrNoType } from '#ceph/codec/type/entity-addr.ts'
+import { encodeSubsystem, type Subsystem } from '#ceph/codec/type/nvmeof-subsystem.ts'
+import { toBytes } from '#ceph/codec/writer.ts'
+import { type Gateway, namespacesOf } from '#ceph/map/nvmeof-gw-map/gw-map.ts'
+import type { MNVMeofGwBeacon } from '#ceph/message/nvmeof-gw-beacon.ts'
 import type { RequiredCap, Session } from '../contract.ts'
+import { isSessionCapable } from '../message/access.ts'
 import { type Member, update } from './draft.ts'
 import { clientsOf } from './fence.ts'
 

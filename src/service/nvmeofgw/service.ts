@@ -1,5 +1,5 @@
 /**
- * NVMeofGwMon: which NVMe-oF gateway serves which ANA group, in clusters of release 20. map/nvmeof-gw-map/gw-map.ts explains the terms.
+ * NVMeofGwMon: which NVMe-oF gateway serves which ANA group, in clusters of release 20. ceph/map/nvmeof-gw-map/gw-map.ts explains the terms.
  *
  * spec/MonNvmeof.tla specifies the service, and the handlers' comments name its actions. Beacons (beacon.ts), ticks (tick.ts) and commands
  * work on a draft of one group (draft.ts), and change roles only through the generated statechart (machine.ts).
@@ -8,14 +8,14 @@
  * Source:  ceph src/mon/NVMeofGwMon.cc.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { decodeWhole } from '../../codec/reader.ts'
-import { decodeNvmeofGwMap, nvmeofGwMapBytes } from '../../map/nvmeof-gw-map/codec.ts'
-import { EMPTY_NVMEOF_GW_MAP, type NvmeofGwMap } from '../../map/nvmeof-gw-map/gw-map.ts'
-import { READ_MON } from '../access.ts'
+import { decodeWhole } from '#ceph/codec/reader.ts'
+import { decodeNvmeofGwMap, nvmeofGwMapBytes } from '#ceph/map/nvmeof-gw-map/codec.ts'
+import { EMPTY_NVMEOF_GW_MAP, type NvmeofGwMap } from '#ceph/map/nvmeof-gw-map/gw-map.ts'
 import type { Context, PaxosService } from '../contract.ts'
-import { putHealth, putVersion } from '../encode.ts'
-import { dispatchMessages } from '../message-handler.ts'
-import { withFirstCommitted } from '../trimmed.ts'
+import { READ_MON } from '../message/access.ts'
+import { dispatchMessages } from '../message/message-handler.ts'
+import { putHealth, putVersion } from '../proposal/encode.ts'
+import { withFirstCommitted } from '../proposal/trimmed.ts'
 import { prepareBeacon } from './beacon.ts'
 import { gatewayHealth } from './health.ts'
 import { subscribe } from './publish.ts'

@@ -1,6 +1,6 @@
 /** Committed state and pending change of the nvmeofgw service. */
-import { EMPTY_NVMEOF_GW_MAP, type NvmeofGwMap } from '../../map/nvmeof-gw-map/gw-map.ts'
-import type { Committed } from '../committed.ts'
+import { EMPTY_NVMEOF_GW_MAP, type NvmeofGwMap } from '#ceph/map/nvmeof-gw-map/gw-map.ts'
+import type { Committed } from '../proposal/committed.ts'
 
 export interface NvmeofgwState extends Committed {
   readonly map: NvmeofGwMap

@@ -1,6 +1,6 @@
 /** What the monitors of a quorum with different versions support. */
-import { NEWEST_RELEASE_FIELD } from '../../codec/type/mon-metadata.ts'
-import { MON_FEATURE } from '../../map/mon-map/mon-feature.ts'
+import { NEWEST_RELEASE_FIELD } from '#ceph/codec/type/mon-metadata.ts'
+import { MON_FEATURE } from '#ceph/map/mon-map/mon-feature.ts'
 import type { Context, ServiceStates } from '../contract.ts'
 
 export const UNREADABLE = 'the map of NVMe-oF gateways has a format that this monitor does not know'

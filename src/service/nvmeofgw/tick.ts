@@ -3,7 +3,7 @@
  *
  * Source: ceph src/mon/NVMeofGwMon.cc NVMeofGwMon::tick; src/mon/NVMeofGwMap.cc handle_abandoned_ana_groups.
  */
-import { BEACON_DIFF, type NvmeofGwMap } from '../../map/nvmeof-gw-map/gw-map.ts'
+import { BEACON_DIFF, type NvmeofGwMap } from '#ceph/map/nvmeof-gw-map/gw-map.ts'
 import type { Context, ServicePendings, UpdateResult } from '../contract.ts'
 import { changeGroups, type GroupDraft, isAvailable, type Member, resultOf } from './draft.ts'
 import { failback, isInDisaster, recoverLocation } from './failback.ts'

@@ -7,12 +7,12 @@
  * tick, as it does in Ceph.
  * Source: ceph src/mon/NVMeofGwMon.cc check_beacon_timeout; src/mon/NVMeofGwMap.cc update_active_timers; pull request 70319.
  */
-import { isAtLeast } from '../../map/ceph-version.ts'
-import { configuredInfoOf } from '../../map/release.ts'
+import { isAtLeast } from '#ceph/map/ceph-version.ts'
+import { configuredInfoOf } from '#ceph/map/release.ts'
 import type { Context } from '../contract.ts'
-import { extraElectionGraceMs, extraMgrMdsGraceMs, isMonMissing } from '../grace.ts'
-import { earliestNow } from '../time.ts'
-import { type ServiceTimers, type Timer, timerIfSet, UNHEARD } from '../timers.ts'
+import { extraElectionGraceMs, extraMgrMdsGraceMs, isMonMissing } from '../message/grace.ts'
+import { type ServiceTimers, type Timer, timerIfSet, UNHEARD } from '../message/timers.ts'
+import { earliestNow } from '../proposal/time.ts'
 import { changeGroups, GroupDraft, type Member, restartTimeout } from './draft.ts'
 import { finishFailback } from './failback.ts'
 import { markDown } from './failover.ts'

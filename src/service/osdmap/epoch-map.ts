@@ -1,13 +1,13 @@
 /** Loads the osdmap epoch that a command requests, and caches command replies per map. */
-import { expectDefined } from '../../base/assert.ts'
-import { memoize } from '../../base/memo.ts'
-import { osdMapBytes } from '../../map/osd-map/codec.ts'
-import type { OsdMap } from '../../map/osd-map/osd-map.ts'
-import type { StoreWork } from '../../store/long-range.ts'
+import { expectDefined } from '#base/assert.ts'
+import { memoize } from '#base/memo.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { osdMapBytes } from '#ceph/map/osd-map/codec.ts'
+import type { OsdMap } from '#ceph/map/osd-map/osd-map.ts'
+import type { StoreWork } from '#ceph/store/long-range.ts'
+import { completeReply, longReply } from '../command/long-reply.ts'
+import { failed } from '../command/reply.ts'
 import type { Command, CommandReply, Context, Output } from '../contract.ts'
-import { ERRNO } from '../errno.ts'
-import { completeReply, longReply } from '../long-reply.ts'
-import { failed } from '../reply.ts'
 import { fullMapBytes, rebuildMap, type StoredMap, readStoredMap } from './version.ts'
 
 /** Maximum number of cached replies per map. */

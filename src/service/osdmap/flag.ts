@@ -1,8 +1,8 @@
 /** The cluster-wide osdmap flags. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_set_flag, prepare_unset_flag. */
-import { OSDMAP_FLAG, osdMapFlagNames } from '../../map/osd-map/constant.ts'
-import { SINCE } from '../../map/release-rule.ts'
+import { OSDMAP_FLAG, osdMapFlagNames } from '#ceph/map/osd-map/constant.ts'
+import { SINCE } from '#ceph/map/release-rule.ts'
+import { done, prepared } from '../command/reply.ts'
 import type { Context, Request, ServicePendings, UpdateResult } from '../contract.ts'
-import { done, prepared } from '../reply.ts'
 import { withInc } from './pending.ts'
 
 export const PAUSE_FLAGS = OSDMAP_FLAG.PAUSERD | OSDMAP_FLAG.PAUSEWR

@@ -5,9 +5,9 @@
  * other changes.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_impl.
  */
-import { printGeneral } from '../../base/json.ts'
+import { printGeneral } from '#base/json.ts'
+import { done, prepared } from '../command/reply.ts'
 import type { Request, ServicePendings, UpdateResult } from '../contract.ts'
-import { done, prepared } from '../reply.ts'
 import { withInc } from './pending.ts'
 
 /** Sets the incremental's `field` to `ratio`. The command's `prefix` is only echoed in the reply. */

@@ -3,12 +3,12 @@
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_impl.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { itemIdOfName } from '../../map/crush/location.ts'
-import { OSD_STATE } from '../../map/osd-map/constant.ts'
-import { osdExists, osdIds, osdOf, type OsdMap } from '../../map/osd-map/osd-map.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { itemIdOfName } from '#ceph/map/crush/location.ts'
+import { OSD_STATE } from '#ceph/map/osd-map/constant.ts'
+import { osdExists, osdIds, osdOf, type OsdMap } from '#ceph/map/osd-map/osd-map.ts'
+import { replied, done, failed, prepared } from '../command/reply.ts'
 import type { Request, ServicePendings, UpdateResult, Context } from '../contract.ts'
-import { ERRNO } from '../errno.ts'
-import { replied, done, failed, prepared } from '../reply.ts'
 import { readOsdId } from './osd/osd-id.ts'
 import { withInc } from './pending.ts'
 

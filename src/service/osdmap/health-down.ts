@@ -7,11 +7,11 @@
  *          down OSD, and can then abort.
  * Source: ceph src/osd/OSDMap.cc OSDMap::check_health, subtree_type_is_down.
  */
-import { HEALTH, type HealthCheck } from '../../codec/type/health.ts'
-import { bucketOf, type CrushMap } from '../../map/crush/crush-map.ts'
-import { maxTypeOf, parentOf, printLocation, typeOfItem } from '../../map/crush/location.ts'
-import { OSD_STATE } from '../../map/osd-map/constant.ts'
-import { osdExists, osdIsDown, osdIsIn, osdIsOut, type OsdMap, osdOf } from '../../map/osd-map/osd-map.ts'
+import { HEALTH, type HealthCheck } from '#ceph/codec/type/health.ts'
+import { bucketOf, type CrushMap } from '#ceph/map/crush/crush-map.ts'
+import { maxTypeOf, parentOf, printLocation, typeOfItem } from '#ceph/map/crush/location.ts'
+import { OSD_STATE } from '#ceph/map/osd-map/constant.ts'
+import { osdExists, osdIsDown, osdIsIn, osdIsOut, type OsdMap, osdOf } from '#ceph/map/osd-map/osd-map.ts'
 
 type Check = readonly [code: string, check: HealthCheck]
 

@@ -3,17 +3,17 @@
  *
  * Source: ceph src/osd/OSDMap.cc OSDMap::check_health.
  */
-import { printGeneral } from '../../base/json.ts'
-import { byBigint, byNumber, sortedEntries } from '../../base/ordered.ts'
-import type { OptionsView } from '../../config/view.ts'
+import { printGeneral } from '#base/json.ts'
+import { byBigint, byNumber, sortedEntries } from '#base/ordered.ts'
 import {
   HEALTH,
   type HealthCheck,
   type HealthCheckMap,
   type HealthSeverity,
-} from '../../codec/type/health.ts'
-import { bucketOf } from '../../map/crush/crush-map.ts'
-import { minRequiredVersion } from '../../map/crush/requirement.ts'
+} from '#ceph/codec/type/health.ts'
+import type { OptionsView } from '#ceph/config/view.ts'
+import { bucketOf } from '#ceph/map/crush/crush-map.ts'
+import { minRequiredVersion } from '#ceph/map/crush/requirement.ts'
 import {
   cacheModeName,
   OSD_STATE,
@@ -21,9 +21,9 @@ import {
   osdMapFlagNames,
   osdStateNames,
   POOL_FLAG,
-} from '../../map/osd-map/constant.ts'
-import type { OsdMap } from '../../map/osd-map/osd-map.ts'
-import type { Pool } from '../../map/osd-map/pool.ts'
+} from '#ceph/map/osd-map/constant.ts'
+import type { OsdMap } from '#ceph/map/osd-map/osd-map.ts'
+import type { Pool } from '#ceph/map/osd-map/pool.ts'
 import { checkDownOsds } from './health-down.ts'
 
 type Check = readonly [code: string, check: HealthCheck]

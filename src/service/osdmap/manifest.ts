@@ -6,11 +6,11 @@
  * Source: ceph src/mon/OSDMonitor.h osdmap_manifest_t.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { invariant } from '../../base/assert.ts'
-import { decodeWhole, type Reader } from '../../codec/reader.ts'
-import { toBytes } from '../../codec/writer.ts'
-import { erase, put, type Op } from '../../store/transaction.ts'
-import type { StoreView } from '../../store/view.ts'
+import { invariant } from '#base/assert.ts'
+import { decodeWhole, type Reader } from '#ceph/codec/reader.ts'
+import { toBytes } from '#ceph/codec/writer.ts'
+import { erase, put, type Op } from '#ceph/store/transaction.ts'
+import type { StoreView } from '#ceph/store/view.ts'
 
 /** Pinned epochs, ascending; empty when no full map is pruned. */
 export type PinnedEpochs = readonly bigint[]

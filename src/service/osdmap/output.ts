@@ -1,7 +1,7 @@
 /** Command outputs with the same line breaks as Ceph's. */
-import type { Json } from '../../base/json.ts'
+import type { Json } from '#base/json.ts'
+import { formatted, jsonOutput, lines, output, structured, wantsJson } from '../command/reply.ts'
 import type { Command, CommandReply } from '../contract.ts'
-import { formatted, jsonOutput, lines, output, structured, wantsJson } from '../reply.ts'
 
 /** Replies with JSON or plain text, without empty lines and with a final newline. */
 export const linesOutput = (command: Command, json: () => Json, plain: () => string): CommandReply =>

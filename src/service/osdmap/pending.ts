@@ -3,14 +3,14 @@
  *
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::create_pending.
  */
-import { expectDefined } from '../../base/assert.ts'
-import { withEntry } from '../../base/ordered.ts'
-import { UTIME_ZERO } from '../../codec/type/utime.ts'
-import type { OptionsView } from '../../config/view.ts'
-import type { CrushMap } from '../../map/crush/crush-map.ts'
-import { emptyIncremental, type Incremental } from '../../map/osd-map/incremental.ts'
-import type { OsdMap } from '../../map/osd-map/osd-map.ts'
-import type { Pool } from '../../map/osd-map/pool.ts'
+import { expectDefined } from '#base/assert.ts'
+import { withEntry } from '#base/ordered.ts'
+import { UTIME_ZERO } from '#ceph/codec/type/utime.ts'
+import type { OptionsView } from '#ceph/config/view.ts'
+import type { CrushMap } from '#ceph/map/crush/crush-map.ts'
+import { emptyIncremental, type Incremental } from '#ceph/map/osd-map/incremental.ts'
+import type { OsdMap } from '#ceph/map/osd-map/osd-map.ts'
+import type { Pool } from '#ceph/map/osd-map/pool.ts'
 import type { Context } from '../contract.ts'
 import {
   type RetainedLeaderState,

@@ -1,13 +1,13 @@
 /** Computes the map that results from a pending incremental. */
 import * as E from 'fp-ts/lib/Either.js'
-import { invariant } from '../../base/assert.ts'
-import { Memo } from '../../base/memo.ts'
-import { applyIncremental, memoizeDecoder } from '../../map/osd-map/apply.ts'
-import { packedOsdMapOf } from '../../map/osd-map/codec.ts'
-import { withPackedOverrides } from '../../map/osd-map/pg-overrides.ts'
-import type { Incremental } from '../../map/osd-map/incremental.ts'
-import { incrementalBytes } from '../../map/osd-map/incremental-codec.ts'
-import type { OsdMap } from '../../map/osd-map/osd-map.ts'
+import { invariant } from '#base/assert.ts'
+import { Memo } from '#base/memo.ts'
+import { applyIncremental, memoizeDecoder } from '#ceph/map/osd-map/apply.ts'
+import { packedOsdMapOf } from '#ceph/map/osd-map/codec.ts'
+import type { Incremental } from '#ceph/map/osd-map/incremental.ts'
+import { incrementalBytes } from '#ceph/map/osd-map/incremental-codec.ts'
+import type { OsdMap } from '#ceph/map/osd-map/osd-map.ts'
+import { withPackedOverrides } from '#ceph/map/osd-map/pg-overrides.ts'
 
 /** The fields that make up nearly all of a large map. Encodings and placements are cached by the identity of these objects. */
 type LargeParts = Pick<

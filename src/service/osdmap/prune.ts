@@ -4,8 +4,8 @@
  *
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::should_prune, _prune_sanitize_options, do_prune.
  */
-import { invariant } from '../../base/assert.ts'
-import { erase, type Op } from '../../store/transaction.ts'
+import { invariant } from '#base/assert.ts'
+import { erase, type Op } from '#ceph/store/transaction.ts'
 import type { Context } from '../contract.ts'
 import { manifestOp, pinnedEpochs, type PinnedEpochs } from './manifest.ts'
 

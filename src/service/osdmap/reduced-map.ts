@@ -5,11 +5,11 @@
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::reencode_full_map, reencode_incremental_map.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { invariant } from '../../base/assert.ts'
-import { osdMapBytes, packedOsdMapOf } from '../../map/osd-map/codec.ts'
-import { fullCrcOf, incrementalBytes, incrementalOf } from '../../map/osd-map/incremental-codec.ts'
-import { mapFeaturesOf } from '../../map/osd-map/map-encoding.ts'
-import type { OsdMap } from '../../map/osd-map/osd-map.ts'
+import { invariant } from '#base/assert.ts'
+import { osdMapBytes, packedOsdMapOf } from '#ceph/map/osd-map/codec.ts'
+import { fullCrcOf, incrementalBytes, incrementalOf } from '#ceph/map/osd-map/incremental-codec.ts'
+import { mapFeaturesOf } from '#ceph/map/osd-map/map-encoding.ts'
+import type { OsdMap } from '#ceph/map/osd-map/osd-map.ts'
 
 /**
  * Re-encodes a full map without the features `missingFeatures`, if it uses any. Unchanged parts are shared with `similarMap`; see

@@ -13,14 +13,14 @@
  *
  * Source: spec/MonRestore.tla; ceph src/osd/OSD.cc OSD::_preboot, OSD::handle_osd_map.
  */
-import { splitOptionList } from '../../base/text.ts'
-import { HEALTH, type HealthCheck } from '../../codec/type/health.ts'
-import type { OptionsView } from '../../config/view.ts'
-import { osdExists, osdIsDestroyed, osdOf } from '../../map/osd-map/osd-map.ts'
-import type { StoreView } from '../../store/view.ts'
-import type { Committed } from '../committed.ts'
+import { splitOptionList } from '#base/text.ts'
+import { HEALTH, type HealthCheck } from '#ceph/codec/type/health.ts'
+import type { OptionsView } from '#ceph/config/view.ts'
+import { osdExists, osdIsDestroyed, osdOf } from '#ceph/map/osd-map/osd-map.ts'
+import type { StoreView } from '#ceph/store/view.ts'
 import type { Context, ServicePendings, Session, UpdateResult } from '../contract.ts'
 import { KV_PREFIX, withChanges } from '../kv/state.ts'
+import type { Committed } from '../proposal/committed.ts'
 import { parseOsdId } from './osd/osd-id.ts'
 
 export const UNCONFIRMED_KEY = 'monclave/unconfirmed'

@@ -3,14 +3,14 @@
  *
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::check_osdmap_sub, send_incremental, build_incremental.
  */
-import { expectDefined } from '../../base/assert.ts'
-import { memoize } from '../../base/memo.ts'
-import { itemsInBytes } from '../../base/work.ts'
-import { needsPreNautilusMaps } from '../../codec/type/feature.ts'
-import { missingMapFeatures } from '../../map/osd-map/map-encoding.ts'
-import { oldOsdMapBytes } from '../../map/osd-map/old-codec.ts'
-import { type OsdMap, osdIsUp } from '../../map/osd-map/osd-map.ts'
-import type { MOSDMap } from '../../message/osd-map.ts'
+import { expectDefined } from '#base/assert.ts'
+import { memoize } from '#base/memo.ts'
+import { itemsInBytes } from '#base/work.ts'
+import { needsPreNautilusMaps } from '#ceph/codec/type/feature.ts'
+import { missingMapFeatures } from '#ceph/map/osd-map/map-encoding.ts'
+import { oldOsdMapBytes } from '#ceph/map/osd-map/old-codec.ts'
+import { type OsdMap, osdIsUp } from '#ceph/map/osd-map/osd-map.ts'
+import type { MOSDMap } from '#ceph/message/osd-map.ts'
 import type { Session, Subscription, SubscriptionReply, Context } from '../contract.ts'
 import { reencodeFullMap, reencodeIncremental } from './reduced-map.ts'
 import { areMapsWithheld } from './restored.ts'

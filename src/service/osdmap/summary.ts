@@ -1,9 +1,9 @@
 /** Summary of the osdmap for `osd stat` and `status`. Source: ceph src/osd/OSDMap.cc OSDMap::print_summary. */
-import type { JsonRecord } from '../../base/json.ts'
-import { printTimespan } from '../../base/timespan.ts'
-import { msOfUtime, type Utime } from '../../codec/type/utime.ts'
-import { osdMapFlagNames, OSDMAP_SEMIHIDDEN_FLAGS } from '../../map/osd-map/constant.ts'
-import { countInOsds, countOsds, countUpOsds, type OsdMap } from '../../map/osd-map/osd-map.ts'
+import type { JsonRecord } from '#base/json.ts'
+import { printTimespan } from '#base/timespan.ts'
+import { msOfUtime, type Utime } from '#ceph/codec/type/utime.ts'
+import { osdMapFlagNames, OSDMAP_SEMIHIDDEN_FLAGS } from '#ceph/map/osd-map/constant.ts'
+import { countInOsds, countOsds, countUpOsds, type OsdMap } from '#ceph/map/osd-map/osd-map.ts'
 
 export const osdMapSummaryJson = (map: OsdMap): JsonRecord => ({
   epoch: map.epoch,

@@ -1,6 +1,6 @@
 /** Trimming of old osdmaps. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::get_trim_to, encode_trim_extra. */
-import { expectDefined } from '../../base/assert.ts'
-import { put, type Op } from '../../store/transaction.ts'
+import { expectDefined } from '#base/assert.ts'
+import { put, type Op } from '#ceph/store/transaction.ts'
 import type { Context } from '../contract.ts'
 import { minLastEpochClean } from './leader-state.ts'
 import { manifestOp, pinnedEpochs } from './manifest.ts'

@@ -4,10 +4,10 @@
  *
  * Differs (output): The health check `MON_OSDMAP_NOT_TRIMMED` reports why old osdmaps are kept; Ceph's `MON_DISK_BIG` gives no cause.
  */
-import { byBigint, sortedEntries } from '../../base/ordered.ts'
-import { HEALTH, type HealthCheck } from '../../codec/type/health.ts'
-import { poolOfPgKey } from '../../codec/type/pg-key.ts'
-import { osdIds, osdIsIn, osdIsUp, type OsdMap, osdOf } from '../../map/osd-map/osd-map.ts'
+import { byBigint, sortedEntries } from '#base/ordered.ts'
+import { HEALTH, type HealthCheck } from '#ceph/codec/type/health.ts'
+import { poolOfPgKey } from '#ceph/codec/type/pg-key.ts'
+import { osdIds, osdIsIn, osdIsUp, type OsdMap, osdOf } from '#ceph/map/osd-map/osd-map.ts'
 import type { Context } from '../contract.ts'
 import { countUnreported, lowestCleanEpoch } from './clean-epochs.ts'
 import { type OsdLeaderState, minLastEpochClean } from './leader-state.ts'

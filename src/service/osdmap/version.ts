@@ -1,11 +1,11 @@
 /** Encoded maps of past epochs. */
 import * as E from 'fp-ts/lib/Either.js'
-import { invariant, expectDefined } from '../../base/assert.ts'
-import { finishWork, itemsInBytes, type Work } from '../../base/work.ts'
-import { osdMapBytes, packedOsdMapOf } from '../../map/osd-map/codec.ts'
-import { incrementalOf } from '../../map/osd-map/incremental-codec.ts'
-import type { OsdMap } from '../../map/osd-map/osd-map.ts'
-import type { StoreView } from '../../store/view.ts'
+import { invariant, expectDefined } from '#base/assert.ts'
+import { finishWork, itemsInBytes, type Work } from '#base/work.ts'
+import { osdMapBytes, packedOsdMapOf } from '#ceph/map/osd-map/codec.ts'
+import { incrementalOf } from '#ceph/map/osd-map/incremental-codec.ts'
+import type { OsdMap } from '#ceph/map/osd-map/osd-map.ts'
+import type { StoreView } from '#ceph/store/view.ts'
 import { pinnedEpochs } from './manifest.ts'
 import { projectedMap } from './projected.ts'
 

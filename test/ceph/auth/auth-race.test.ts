@@ -6,13 +6,13 @@ import assert from 'node:assert/strict'
 import { spawn, type ChildProcess } from 'node:child_process'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
-import { firstPort } from '../support/ports.ts'
 import {
   type Implementation,
   type QuorumCluster,
   startQuorum,
   waitForQuorum,
-} from '../../../tools/harness/real/quorum-cluster.ts'
+} from '#tools/harness/real/quorum-cluster.ts'
+import { firstPort } from '../support/ports.ts'
 import { haveCeph } from '../support/real-mon.ts'
 
 const PORT = firstPort(import.meta.filename)

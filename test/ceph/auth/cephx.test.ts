@@ -6,15 +6,11 @@ import assert from 'node:assert/strict'
 import { appendFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { until } from '../../standalone/net/loopback.ts'
+import { until } from '#test/standalone/io/net/loopback.ts'
+import { type QuorumCluster, startQuorum, waitForQuorum } from '#tools/harness/real/quorum-cluster.ts'
+import { type CommandResult, startStockClient, type StockClient } from '#tools/harness/real/stock-client.ts'
 import { firstPort } from '../support/ports.ts'
-import { type QuorumCluster, startQuorum, waitForQuorum } from '../../../tools/harness/real/quorum-cluster.ts'
 import { haveCeph } from '../support/real-mon.ts'
-import {
-  type CommandResult,
-  startStockClient,
-  type StockClient,
-} from '../../../tools/harness/real/stock-client.ts'
 
 const PORT = firstPort(import.meta.filename)
 const TICKET_TTL = ['auth mon ticket ttl = 12', 'auth service ticket ttl = 12']

@@ -10,13 +10,13 @@ import { mkdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { promisify } from 'node:util'
-import { firstPort } from '../support/ports.ts'
 import {
   type Implementation,
   type QuorumCluster,
   startQuorum,
   waitForQuorum,
-} from '../../../tools/harness/real/quorum-cluster.ts'
+} from '#tools/harness/real/quorum-cluster.ts'
+import { firstPort } from '../support/ports.ts'
 import { haveCeph } from '../support/real-mon.ts'
 
 const PORT = firstPort(import.meta.filename)

@@ -9,30 +9,20 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import * as E from 'fp-ts/lib/Either.js'
-import { monAuthorizerClient } from '../../../src/auth/cephx/client.ts'
-import { CON_MODE } from '../../../src/auth/contract.ts'
-import { entryOf } from '../../../src/auth/entity-auth.ts'
-import { MON_ENTITY } from '../../../src/auth/key-server.ts'
-import { parseKeyring } from '../../../src/auth/keyring.ts'
-import { expectDefined } from '../../../src/base/assert.ts'
-import { ENTITY_TYPE } from '../../../src/codec/type/entity-name.ts'
-import { encodeBanner, OUR_BANNER } from '../../../src/net/msgr2/banner.ts'
-import { until } from '../../standalone/net/loopback.ts'
-import { frameBytesOf, loopbackAddr } from '../../standalone/net/raw-session.ts'
+import { expectDefined } from '#base/assert.ts'
+import { monAuthorizerClient } from '#ceph/auth/cephx/client.ts'
+import { CON_MODE } from '#ceph/auth/contract.ts'
+import { entryOf } from '#ceph/auth/entity-auth.ts'
+import { MON_ENTITY } from '#ceph/auth/key-server.ts'
+import { parseKeyring } from '#ceph/auth/keyring.ts'
+import { ENTITY_TYPE } from '#ceph/codec/type/entity-name.ts'
+import { encodeBanner, OUR_BANNER } from '#io/net/msgr2/banner.ts'
+import { until } from '#test/standalone/io/net/loopback.ts'
+import { frameBytesOf, loopbackAddr } from '#test/standalone/io/net/raw-session.ts'
+import { type Implementation, type QuorumCluster, startQuorum } from '#tools/harness/real/quorum-cluster.ts'
+import { Dialogue, partsOf, type Recorder, replay, startRecorder } from '#tools/harness/real/replay.ts'
 import { firstPort } from '../support/ports.ts'
-import {
-  type Implementation,
-  type QuorumCluster,
-  startQuorum,
-} from '../../../tools/harness/real/quorum-cluster.ts'
 import { haveCeph } from '../support/real-mon.ts'
-import {
-  Dialogue,
-  partsOf,
-  type Recorder,
-  replay,
-  startRecorder,
-} from '../../../tools/harness/real/replay.ts'
 import { SessionClient } from './session-client.ts'
 
 const PORT = firstPort(import.meta.filename)

@@ -11,16 +11,16 @@ import { spawnSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { type CephRelease, cephReleases } from '../../../tools/harness/real/ceph-release.ts'
-import { Daemons, until } from '../../../tools/harness/real/daemons.ts'
-import { MONCLAVE, startVault, type Vault } from '../support/disaster-tools.ts'
-import { firstPort } from '../support/ports.ts'
+import { type CephRelease, cephReleases } from '#tools/harness/real/ceph-release.ts'
+import { Daemons, until } from '#tools/harness/real/daemons.ts'
 import {
   monmapMaker,
   type QuorumCluster,
   startQuorum,
   waitForQuorum,
-} from '../../../tools/harness/real/quorum-cluster.ts'
+} from '#tools/harness/real/quorum-cluster.ts'
+import { MONCLAVE, startVault, type Vault } from '../support/disaster-tools.ts'
+import { firstPort } from '../support/ports.ts'
 import { haveCeph } from '../support/real-mon.ts'
 import { WORKING_SETTINGS } from '../support/working-cluster.ts'
 

@@ -5,10 +5,10 @@
 import assert from 'node:assert/strict'
 import { cpSync, mkdirSync, readdirSync, renameSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { until } from '../../../tools/harness/real/daemons.ts'
+import { until } from '#tools/harness/real/daemons.ts'
+import { type QuorumCluster, startQuorum, waitForQuorum } from '#tools/harness/real/quorum-cluster.ts'
 import { monclave, startVault, type Vault } from '../support/disaster-tools.ts'
 import { firstPort } from '../support/ports.ts'
-import { type QuorumCluster, startQuorum, waitForQuorum } from '../../../tools/harness/real/quorum-cluster.ts'
 import { haveCeph } from '../support/real-mon.ts'
 
 const SETTINGS = [

@@ -17,9 +17,9 @@ import {
 } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { queryAdminSocket } from '../../../src/admin/client.ts'
-import { openKv } from '../../../src/node/store/open-kv.ts'
-import { entriesOf } from '../../../tools/harness/store/entries.ts'
+import { openKv } from '#daemon/store/open-kv.ts'
+import { queryAdminSocket } from '#io/admin/client.ts'
+import { entriesOf } from '#tools/harness/store/entries.ts'
 import { firstPort } from '../support/ports.ts'
 import { haveCeph } from '../support/real-mon.ts'
 

@@ -4,8 +4,8 @@ import { spawnSync } from 'node:child_process'
 import { existsSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
-import { commandsOf, type Example, examplesIn, patternOf } from '../../../tools/docs/examples.ts'
-import { until } from '../../../tools/harness/real/daemons.ts'
+import { commandsOf, type Example, examplesIn, patternOf } from '#tools/docs/examples.ts'
+import { until } from '#tools/harness/real/daemons.ts'
 import { haveCeph } from '../support/real-mon.ts'
 
 const COMMAND_MS_MAX = 240_000

@@ -4,7 +4,7 @@ import { execFileSync, spawnSync } from 'node:child_process'
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { type QuorumCluster, startQuorum } from '../../../tools/harness/real/quorum-cluster.ts'
+import { type QuorumCluster, startQuorum } from '#tools/harness/real/quorum-cluster.ts'
 import { firstPort } from '../support/ports.ts'
 import { haveCeph } from '../support/real-mon.ts'
 

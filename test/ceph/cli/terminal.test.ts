@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process'
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
-import { until } from '../../standalone/net/loopback.ts'
+import { until } from '#test/standalone/io/net/loopback.ts'
 import { firstPort } from '../support/ports.ts'
 import { haveCeph } from '../support/real-mon.ts'
 

@@ -4,7 +4,7 @@ import { spawnSync } from 'node:child_process'
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
-import { examplesIn } from '../../../tools/docs/examples.ts'
+import { examplesIn } from '#tools/docs/examples.ts'
 import { haveCeph } from '../support/real-mon.ts'
 
 /** Each test finds the bucket empty, and leaves an object and a fault. */

@@ -2,17 +2,17 @@
 import assert from 'node:assert/strict'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { parseCephArguments } from '../../../src/client/ceph-arguments.ts'
-import { cephCommand } from '../../../src/client/ceph-command.ts'
-import { unwrapTask } from '../../../src/library/client.ts'
+import { parseCephArguments } from '#toolkit/client/ceph-arguments.ts'
+import { cephCommand } from '#toolkit/client/ceph-command.ts'
+import { unwrapTask } from '#toolkit/library/client.ts'
+import { until } from '#tools/harness/real/daemons.ts'
 import {
   LEGACY_PORT_OFFSET,
   type Protocols,
   type QuorumCluster,
   startQuorum,
-} from '../../../tools/harness/real/quorum-cluster.ts'
+} from '#tools/harness/real/quorum-cluster.ts'
 import { startVault } from '../support/disaster-tools.ts'
-import { until } from '../../../tools/harness/real/daemons.ts'
 import { firstPort } from '../support/ports.ts'
 import { haveCeph } from '../support/real-mon.ts'
 

@@ -14,8 +14,8 @@ import {
   cephReleases,
   runProgram,
   systemPrograms,
-} from '../../../tools/harness/real/ceph-release.ts'
-import { until } from '../../../tools/harness/real/daemons.ts'
+} from '#tools/harness/real/ceph-release.ts'
+import { until } from '#tools/harness/real/daemons.ts'
 import { firstPort } from '../support/ports.ts'
 import { haveCeph } from '../support/real-mon.ts'
 

@@ -7,11 +7,11 @@ import { type ChildProcess, execFileSync, spawn, spawnSync } from 'node:child_pr
 import { mkdirSync, openSync, readFileSync, rmSync, statSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { commandsOf, examplesIn, patternOf } from '../../../tools/docs/examples.ts'
-import { type Daemons, until } from '../../../tools/harness/real/daemons.ts'
+import { commandsOf, examplesIn, patternOf } from '#tools/docs/examples.ts'
+import { type Daemons, until } from '#tools/harness/real/daemons.ts'
+import { type QuorumCluster, startQuorum, waitForQuorum } from '#tools/harness/real/quorum-cluster.ts'
 import { judgeTimes } from '../support/disaster-tools.ts'
 import { firstPort } from '../support/ports.ts'
-import { type QuorumCluster, startQuorum, waitForQuorum } from '../../../tools/harness/real/quorum-cluster.ts'
 import { haveCeph } from '../support/real-mon.ts'
 import {
   instancesOf,

@@ -6,11 +6,11 @@ import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
 import { resolve } from 'node:path'
-import { recordLog } from '../../standalone/ceph-log/recorded.ts'
-import { cephReleases } from '../../../tools/harness/real/ceph-release.ts'
-import { logFiles, makeLoggedQuorum, runLoggedQuorum } from './logged-quorum.ts'
+import { recordLog } from '#test/standalone/ceph-log/recorded.ts'
+import { cephReleases } from '#tools/harness/real/ceph-release.ts'
+import { waitForQuorum, type QuorumCluster } from '#tools/harness/real/quorum-cluster.ts'
 import { firstPort } from '../support/ports.ts'
-import { waitForQuorum, type QuorumCluster } from '../../../tools/harness/real/quorum-cluster.ts'
+import { logFiles, makeLoggedQuorum, runLoggedQuorum } from './logged-quorum.ts'
 
 const PORT = firstPort(import.meta.filename)
 const MONCLAVE = resolve(import.meta.dirname, '../../../bin/monclave')

@@ -1,13 +1,13 @@
 /** Tests changing the election strategy by command, in a quorum of one monitor of ours and two of Debian's packages. */
 import assert from 'node:assert/strict'
-import { until } from '../../../tools/harness/real/daemons.ts'
-import { firstPort } from '../support/ports.ts'
+import { until } from '#tools/harness/real/daemons.ts'
 import {
   damageInLog,
   makeQuorum,
   type QuorumCluster,
   waitForQuorum,
-} from '../../../tools/harness/real/quorum-cluster.ts'
+} from '#tools/harness/real/quorum-cluster.ts'
+import { firstPort } from '../support/ports.ts'
 
 const PORT = firstPort(import.meta.filename)
 

@@ -4,8 +4,8 @@ import { spawnSync } from 'node:child_process'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { delimiter, join } from 'node:path'
-import { FINDINGS } from '../../../tools/docs/findings-page.ts'
-import { cephReleases } from '../../../tools/harness/real/ceph-release.ts'
+import { FINDINGS } from '#tools/docs/findings-page.ts'
+import { cephReleases } from '#tools/harness/real/ceph-release.ts'
 import { firstPort } from '../support/ports.ts'
 
 const PORT = firstPort(import.meta.filename)

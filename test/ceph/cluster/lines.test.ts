@@ -4,16 +4,16 @@
  * the same too.
  */
 import assert from 'node:assert/strict'
-import { RELEASE } from '../../../src/codec/type/release.ts'
-import { monCommands } from '../../../src/monitor/client/command/registry.ts'
-import { tellCommands } from '../../../src/monitor/operator/tell/commands.ts'
-import { parseSignature } from '../../../src/service/command-signature.ts'
-import { LINE_GROUPS, type Line } from './line-list.ts'
-import { type LineReply, type LineFormat, type LinesClient, startLinesClient } from './lines-client.ts'
+import { RELEASE } from '#ceph/codec/type/release.ts'
+import { monCommands } from '#monitor/client/command/registry.ts'
+import { tellCommands } from '#monitor/operator/tell/commands.ts'
+import { parseSignature } from '#service/command/command-signature.ts'
+import { type QuorumCluster, startQuorum, waitForQuorum } from '#tools/harness/real/quorum-cluster.ts'
 import { normalised, shapeOf } from '../support/normalise.ts'
 import { firstPort } from '../support/ports.ts'
-import { type QuorumCluster, startQuorum, waitForQuorum } from '../../../tools/harness/real/quorum-cluster.ts'
 import { haveCeph } from '../support/real-mon.ts'
+import { LINE_GROUPS, type Line } from './line-list.ts'
+import { type LineReply, type LineFormat, type LinesClient, startLinesClient } from './lines-client.ts'
 
 const OURS_PORT = firstPort(import.meta.filename)
 const REAL_PORT = OURS_PORT + 10

@@ -1,9 +1,9 @@
 /** Three of Ceph's own monitors that log their elections and Paxos while they are killed, fall behind and copy stores. */
 import { join } from 'node:path'
-import type { CephRelease } from '../../../tools/harness/real/ceph-release.ts'
-import { until } from '../../../tools/harness/real/daemons.ts'
-import { wholeQuorum } from '../../../tools/harness/real/mon-status.ts'
-import { makeQuorum, monmapMaker, type QuorumCluster } from '../../../tools/harness/real/quorum-cluster.ts'
+import type { CephRelease } from '#tools/harness/real/ceph-release.ts'
+import { until } from '#tools/harness/real/daemons.ts'
+import { wholeQuorum } from '#tools/harness/real/mon-status.ts'
+import { makeQuorum, monmapMaker, type QuorumCluster } from '#tools/harness/real/quorum-cluster.ts'
 
 const SETTINGS = [
   '[mon]',

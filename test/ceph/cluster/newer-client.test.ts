@@ -1,9 +1,9 @@
 /** Our client and the monitors of each release of Ceph, whose maps have the newest encodings and, from release 19 on, an MSR rule. */
 import assert from 'node:assert/strict'
-import { cephCommand } from '../../../src/client/ceph-command.ts'
-import { connect } from '../../../src/library/monclave.ts'
-import { cephReleases } from '../../../tools/harness/real/ceph-release.ts'
-import { monmapMaker, startQuorum } from '../../../tools/harness/real/quorum-cluster.ts'
+import { cephCommand } from '#toolkit/client/ceph-command.ts'
+import { connect } from '#toolkit/library/monclave.ts'
+import { cephReleases } from '#tools/harness/real/ceph-release.ts'
+import { monmapMaker, startQuorum } from '#tools/harness/real/quorum-cluster.ts'
 import { firstPort } from '../support/ports.ts'
 
 const MSR_PROFILE =

@@ -6,27 +6,27 @@ import assert from 'node:assert/strict'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { formatJson } from '../../../src/base/json.ts'
-import { finishWork } from '../../../src/base/work.ts'
-import { RELEASE } from '../../../src/codec/type/release.ts'
-import { crushMapBytes } from '../../../src/map/crush/codec.ts'
+import { formatJson } from '#base/json.ts'
+import { finishWork } from '#base/work.ts'
+import { RELEASE } from '#ceph/codec/type/release.ts'
+import { crushMapBytes } from '#ceph/map/crush/codec.ts'
 import {
   type CrushMap,
   MSR_RULE_TYPE,
   RULE_OP,
   TUNABLES_JEWEL,
   WEIGHT_ONE,
-} from '../../../src/map/crush/crush-map.ts'
-import { doRule } from '../../../src/map/crush/do-rule.ts'
-import { osdMapBytes } from '../../../src/map/osd-map/codec.ts'
-import { OSD_STATE } from '../../../src/map/osd-map/constant.ts'
-import { osdMapDump } from '../../../src/map/osd-map/dump.ts'
-import type { OsdMap } from '../../../src/map/osd-map/osd-map.ts'
-import { poolOptionKey } from '../../../src/map/osd-map/pool-option.ts'
-import { randomCrushMap } from '../../standalone/map/crush/random-map.ts'
-import { randomOsdMap } from '../../standalone/map/osd-map/random-map.ts'
-import { Random } from '../../../tools/harness/random.ts'
-import { type CephRelease, cephReleases, runProgram } from '../../../tools/harness/real/ceph-release.ts'
+} from '#ceph/map/crush/crush-map.ts'
+import { doRule } from '#ceph/map/crush/do-rule.ts'
+import { osdMapBytes } from '#ceph/map/osd-map/codec.ts'
+import { OSD_STATE } from '#ceph/map/osd-map/constant.ts'
+import { osdMapDump } from '#ceph/map/osd-map/dump.ts'
+import type { OsdMap } from '#ceph/map/osd-map/osd-map.ts'
+import { poolOptionKey } from '#ceph/map/osd-map/pool-option.ts'
+import { randomCrushMap } from '#test/standalone/ceph/map/crush/random-map.ts'
+import { randomOsdMap } from '#test/standalone/ceph/map/osd-map/random-map.ts'
+import { Random } from '#tools/harness/random.ts'
+import { type CephRelease, cephReleases, runProgram } from '#tools/harness/real/ceph-release.ts'
 import { haveCeph } from '../support/real-mon.ts'
 
 const INPUTS = 500

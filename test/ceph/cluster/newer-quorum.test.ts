@@ -4,13 +4,9 @@
  */
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
-import {
-  type CephRelease,
-  cephReleases,
-  NEWER_SUITES,
-  runProgram,
-} from '../../../tools/harness/real/ceph-release.ts'
-import { until } from '../../../tools/harness/real/daemons.ts'
+import { nightlyIf } from '#tools/harness/nightly.ts'
+import { type CephRelease, cephReleases, NEWER_SUITES, runProgram } from '#tools/harness/real/ceph-release.ts'
+import { until } from '#tools/harness/real/daemons.ts'
 import {
   damageInLog,
   makeQuorum,
@@ -18,10 +14,9 @@ import {
   type MonitorProgram,
   type QuorumCluster,
   waitForQuorum,
-} from '../../../tools/harness/real/quorum-cluster.ts'
+} from '#tools/harness/real/quorum-cluster.ts'
 import { firstPort } from '../support/ports.ts'
 import { haveCeph } from '../support/real-mon.ts'
-import { nightlyIf } from '../../../tools/harness/nightly.ts'
 
 const PORT = firstPort(import.meta.filename)
 const PORTS = 10

@@ -3,10 +3,10 @@
  * requires decides which OSDs may boot, and the cluster log must explain why the others may not.
  */
 import assert from 'node:assert/strict'
-import { type CephRelease, cephReleases } from '../../../tools/harness/real/ceph-release.ts'
-import { DAEMON_SETTINGS, Daemons, until } from '../../../tools/harness/real/daemons.ts'
+import { type CephRelease, cephReleases } from '#tools/harness/real/ceph-release.ts'
+import { DAEMON_SETTINGS, Daemons, until } from '#tools/harness/real/daemons.ts'
+import { type QuorumCluster, startQuorum, waitForQuorum } from '#tools/harness/real/quorum-cluster.ts'
 import { firstPort } from '../support/ports.ts'
-import { type QuorumCluster, startQuorum, waitForQuorum } from '../../../tools/harness/real/quorum-cluster.ts'
 import { haveCeph } from '../support/real-mon.ts'
 
 const PORT = firstPort(import.meta.filename)

@@ -1,7 +1,7 @@
 /** Real OSDs and an MDS survive random monitor commands. */
 import assert from 'node:assert/strict'
-import { runWithDaemons } from '../../../tools/differential/with-daemons.ts'
-import { cephReleases } from '../../../tools/harness/real/ceph-release.ts'
+import { runWithDaemons } from '#tools/differential/with-daemons.ts'
+import { cephReleases } from '#tools/harness/real/ceph-release.ts'
 import { firstPort } from '../support/ports.ts'
 
 for (const ceph of cephReleases())

@@ -2,12 +2,12 @@
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { until } from '../../../tools/harness/real/daemons.ts'
+import { staleReads } from '#tools/harness/contract/register-history.ts'
+import { until } from '#tools/harness/real/daemons.ts'
+import { type QuorumCluster, startQuorum, waitForQuorum } from '#tools/harness/real/quorum-cluster.ts'
 import { judgeTimes, monclave, ROUNDS } from '../support/disaster-tools.ts'
-import { staleReads } from '../../../tools/harness/contract/register-history.ts'
 import { KillClient } from '../support/kill-client.ts'
 import { firstPort } from '../support/ports.ts'
-import { type QuorumCluster, startQuorum, waitForQuorum } from '../../../tools/harness/real/quorum-cluster.ts'
 import { haveCeph } from '../support/real-mon.ts'
 
 const PORT = firstPort(import.meta.filename)

@@ -3,19 +3,14 @@
  */
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
-import { type CephRelease, runProgram } from '../../../tools/harness/real/ceph-release.ts'
-import {
-  DAEMON_SETTINGS,
-  type DaemonKind,
-  Daemons,
-  until as untilSeen,
-} from '../../../tools/harness/real/daemons.ts'
+import { type CephRelease, runProgram } from '#tools/harness/real/ceph-release.ts'
+import { DAEMON_SETTINGS, type DaemonKind, Daemons, until as untilSeen } from '#tools/harness/real/daemons.ts'
 import {
   monmapMaker,
   type QuorumCluster,
   startQuorum,
   waitForQuorum,
-} from '../../../tools/harness/real/quorum-cluster.ts'
+} from '#tools/harness/real/quorum-cluster.ts'
 
 const SETTINGS = [
   ...DAEMON_SETTINGS,

@@ -2,7 +2,7 @@
  * Tests whole clusters with a quorum of ours: one with daemons of the oldest and the newest release, and one with the
  * newest only.
  */
-import { cephReleases } from '../../../tools/harness/real/ceph-release.ts'
+import { cephReleases } from '#tools/harness/real/ceph-release.ts'
 import { firstPort } from '../support/ports.ts'
 import { haveCeph } from '../support/real-mon.ts'
 import { wholeCluster } from './release-cluster.ts'

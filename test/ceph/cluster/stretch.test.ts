@@ -3,11 +3,11 @@
  */
 import assert from 'node:assert/strict'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { type Implementation, makeQuorum, waitForQuorum } from '#tools/harness/real/quorum-cluster.ts'
+import { type CommandResult, startStockClient } from '#tools/harness/real/stock-client.ts'
 import { MonProcesses } from '../support/mon-process.ts'
 import { firstPort } from '../support/ports.ts'
-import { type Implementation, makeQuorum, waitForQuorum } from '../../../tools/harness/real/quorum-cluster.ts'
 import { haveCeph } from '../support/real-mon.ts'
-import { type CommandResult, startStockClient } from '../../../tools/harness/real/stock-client.ts'
 
 const PORT = firstPort(import.meta.filename)
 const SETTINGS = [

@@ -8,15 +8,15 @@ import {
   cephReleases,
   runProgram,
   systemPrograms,
-} from '../../../tools/harness/real/ceph-release.ts'
-import { DAEMON_SETTINGS, Daemons, until } from '../../../tools/harness/real/daemons.ts'
-import { firstPort } from '../support/ports.ts'
+} from '#tools/harness/real/ceph-release.ts'
+import { DAEMON_SETTINGS, Daemons, until } from '#tools/harness/real/daemons.ts'
 import {
   type MonitorProgram,
   type QuorumCluster,
   startQuorum,
   waitForQuorum,
-} from '../../../tools/harness/real/quorum-cluster.ts'
+} from '#tools/harness/real/quorum-cluster.ts'
+import { firstPort } from '../support/ports.ts'
 import { haveCeph } from '../support/real-mon.ts'
 
 const PORT = firstPort(import.meta.filename)

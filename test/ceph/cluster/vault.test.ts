@@ -3,10 +3,10 @@ import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { cpSync, readdirSync, rmSync, truncateSync } from 'node:fs'
 import { join } from 'node:path'
-import { DAEMON_SETTINGS, Daemons, until } from '../../../tools/harness/real/daemons.ts'
+import { DAEMON_SETTINGS, Daemons, until } from '#tools/harness/real/daemons.ts'
+import { type QuorumCluster, startQuorum, waitForQuorum } from '#tools/harness/real/quorum-cluster.ts'
 import { monclave, startVault, type Vault } from '../support/disaster-tools.ts'
 import { firstPort } from '../support/ports.ts'
-import { type QuorumCluster, startQuorum, waitForQuorum } from '../../../tools/harness/real/quorum-cluster.ts'
 import { haveCeph } from '../support/real-mon.ts'
 
 const PORT = firstPort(import.meta.filename)

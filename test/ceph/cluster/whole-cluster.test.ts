@@ -8,7 +8,7 @@ import { once } from 'node:events'
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
-import { until } from '../../standalone/net/loopback.ts'
+import { until } from '#test/standalone/io/net/loopback.ts'
 import { firstPort } from '../support/ports.ts'
 import { haveCeph } from '../support/real-mon.ts'
 

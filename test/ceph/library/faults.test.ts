@@ -5,8 +5,8 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { S3 } from '@aws-sdk/client-s3'
-import type { Cluster } from '../../../src/library/monclave.ts'
-import { startCluster } from '../../../src/library/start-cluster.ts'
+import type { Cluster } from '#toolkit/library/monclave.ts'
+import { startCluster } from '#toolkit/library/start-cluster.ts'
 
 describe('the faults of a test cluster', () => {
   let cluster: Cluster

@@ -4,9 +4,9 @@ import { execFileSync, spawnSync } from 'node:child_process'
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { commandLineOfPid } from '../../../src/client/process-table.ts'
-import { startCluster } from '../../../src/library/monclave.ts'
-import { until } from '../../standalone/net/loopback.ts'
+import { until } from '#test/standalone/io/net/loopback.ts'
+import { commandLineOfPid } from '#toolkit/client/process-table.ts'
+import { startCluster } from '#toolkit/library/monclave.ts'
 import { haveCeph } from '../support/real-mon.ts'
 
 describe('a kept cluster with memstore', () => {

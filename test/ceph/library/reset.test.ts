@@ -5,7 +5,7 @@ import { appendFileSync, statSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { promisify } from 'node:util'
 import { S3 } from '@aws-sdk/client-s3'
-import { type Cluster, startCluster } from '../../../src/library/monclave.ts'
+import { type Cluster, startCluster } from '#toolkit/library/monclave.ts'
 import { haveCeph } from '../support/real-mon.ts'
 
 const run = async (cluster: Cluster, program: string, ...args: readonly string[]): Promise<string> =>

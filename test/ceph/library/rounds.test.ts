@@ -5,7 +5,7 @@ import { createHash, randomBytes } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { S3 } from '@aws-sdk/client-s3'
-import { type Cluster, startCluster } from '../../../src/library/monclave.ts'
+import { type Cluster, startCluster } from '#toolkit/library/monclave.ts'
 import { haveCeph } from '../support/real-mon.ts'
 
 const ROUNDS = Number(process.env['MONCLAVE_ROUNDS'] ?? 20)

@@ -1,9 +1,9 @@
 /** What a hostile peer sends before it has authenticated, and the log message with which the monitor drops it. */
-import { crc32c } from '../../../src/codec/crc32c.ts'
-import { ENTITY_TYPE } from '../../../src/codec/type/entity-name.ts'
-import { encodeBanner, OUR_BANNER } from '../../../src/net/msgr2/banner.ts'
-import { TAG, type Frame } from '../../../src/net/msgr2/frame.ts'
-import { frameBytesOf, loopbackAddr, wireBytesOf } from '../../standalone/net/raw-session.ts'
+import { crc32c } from '#ceph/codec/crc32c.ts'
+import { ENTITY_TYPE } from '#ceph/codec/type/entity-name.ts'
+import { encodeBanner, OUR_BANNER } from '#io/net/msgr2/banner.ts'
+import { TAG, type Frame } from '#io/net/msgr2/frame.ts'
+import { frameBytesOf, loopbackAddr, wireBytesOf } from '#test/standalone/io/net/raw-session.ts'
 
 export const BANNER = encodeBanner(OUR_BANNER)
 export const hello = frameBytesOf({

@@ -8,42 +8,37 @@ import { randomBytes } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { connect, type Socket } from 'node:net'
 import { join } from 'node:path'
-import { entityClient } from '../../../src/auth/cephx/client.ts'
-import { CON_MODE, type AuthClient } from '../../../src/auth/contract.ts'
-import { parseCryptoKey, type CryptoKey } from '../../../src/auth/crypto-key.ts'
-import { expectDefined } from '../../../src/base/assert.ts'
-import { ENTITY_TYPE } from '../../../src/codec/type/entity-name.ts'
-import { encodeMessage } from '../../../src/message/message.ts'
-import type { RawMessage } from '../../../src/message/raw.ts'
-import {
-  UNSENT_BYTES_MAX,
-  FRONT_BYTES_MAX,
-  HANDSHAKES_MAX,
-  READY_TIMEOUT_MS,
-} from '../../../src/net/limit.ts'
-import { TAG } from '../../../src/net/msgr2/frame.ts'
-import { HOSTILE_TEXTS, hostileCommand, MON_SIGNATURES } from '../../standalone/fuzz/hostile-json.ts'
-import { mutate } from '../../standalone/fuzz/runs.ts'
-import { fixtures } from '../../standalone/message/fixture.ts'
+import { expectDefined } from '#base/assert.ts'
+import { entityClient } from '#ceph/auth/cephx/client.ts'
+import { CON_MODE, type AuthClient } from '#ceph/auth/contract.ts'
+import { parseCryptoKey, type CryptoKey } from '#ceph/auth/crypto-key.ts'
+import { ENTITY_TYPE } from '#ceph/codec/type/entity-name.ts'
+import { encodeMessage } from '#ceph/message/message.ts'
+import type { RawMessage } from '#ceph/message/raw.ts'
+import { UNSENT_BYTES_MAX, FRONT_BYTES_MAX, HANDSHAKES_MAX, READY_TIMEOUT_MS } from '#io/net/limit.ts'
+import { TAG } from '#io/net/msgr2/frame.ts'
+import { fixtures } from '#test/standalone/ceph/message/fixture.ts'
+import { HOSTILE_TEXTS, hostileCommand, MON_SIGNATURES } from '#test/standalone/fuzz/hostile-json.ts'
+import { mutate } from '#test/standalone/fuzz/runs.ts'
+import { until } from '#test/standalone/io/net/loopback.ts'
+import { recorded } from '#test/standalone/io/net/msgr1/recorded.ts'
 import {
   closedByPeer,
   frameBytesOf,
   messageBytesOf,
   openRawSession,
   wireBytesOf,
-} from '../../standalone/net/raw-session.ts'
-import { until } from '../../standalone/net/loopback.ts'
-import { recorded } from '../../standalone/net/msgr1/recorded.ts'
-import { Random } from '../../../tools/harness/random.ts'
-import { BANNER, BEFORE_LOGIN, crcOf, hello, preamble } from './hostile-frames.ts'
-import { firstPort } from '../support/ports.ts'
+} from '#test/standalone/io/net/raw-session.ts'
+import { Random } from '#tools/harness/random.ts'
 import {
   LEGACY_PORT_OFFSET,
   startQuorum,
   waitForQuorum,
   type QuorumCluster,
-} from '../../../tools/harness/real/quorum-cluster.ts'
+} from '#tools/harness/real/quorum-cluster.ts'
+import { firstPort } from '../support/ports.ts'
 import { haveCeph } from '../support/real-mon.ts'
+import { BANNER, BEFORE_LOGIN, crcOf, hello, preamble } from './hostile-frames.ts'
 
 const PORT = firstPort(import.meta.filename)
 /** How much a monitor may grow after its start: BUFFERED_BYTES_MAX, one message being decoded, and uncollected garbage. */

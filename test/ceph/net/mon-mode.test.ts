@@ -5,14 +5,14 @@
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import * as E from 'fp-ts/lib/Either.js'
-import { queryAdminSocket } from '../../../src/admin/client.ts'
+import { queryAdminSocket } from '#io/admin/client.ts'
 import {
   type Implementation,
   makeQuorum,
   type QuorumCluster,
   startQuorum,
   waitForQuorum,
-} from '../../../tools/harness/real/quorum-cluster.ts'
+} from '#tools/harness/real/quorum-cluster.ts'
 import { firstPort } from '../support/ports.ts'
 import { haveCeph } from '../support/real-mon.ts'
 

@@ -6,8 +6,8 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
-import { startCluster } from '../../../src/library/monclave.ts'
-import { assertDirectoryReplays } from '../../../tools/replay/chaos.ts'
+import { startCluster } from '#toolkit/library/monclave.ts'
+import { assertDirectoryReplays } from '#tools/replay/chaos.ts'
 import { haveCeph } from '../support/real-mon.ts'
 
 const RECORDER_BYTES = 16 << 20

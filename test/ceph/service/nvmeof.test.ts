@@ -1,16 +1,16 @@
 /** Simulated NVMe-oF gateways in a quorum of Ceph 20's monitor and ours. gw2 is connected to mon.a, and gw1 to mon.b. */
 import assert from 'node:assert/strict'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { compareGateways } from '../../../tools/differential/gateway/compare.ts'
-import { LiveGroup } from '../../../tools/differential/gateway/live-group.ts'
-import { cephReleases } from '../../../tools/harness/real/ceph-release.ts'
+import { compareGateways } from '#tools/differential/gateway/compare.ts'
+import { LiveGroup } from '#tools/differential/gateway/live-group.ts'
+import { cephReleases } from '#tools/harness/real/ceph-release.ts'
 import {
   damageInLog,
   monmapMaker,
   type QuorumCluster,
   startQuorum,
-} from '../../../tools/harness/real/quorum-cluster.ts'
-import { gatewayClient, GROUP } from '../../../tools/harness/service/gateways.ts'
+} from '#tools/harness/real/quorum-cluster.ts'
+import { gatewayClient, GROUP } from '#tools/harness/service/gateways.ts'
 import { firstPort } from '../support/ports.ts'
 
 const PORT = firstPort(import.meta.filename)

@@ -3,11 +3,11 @@
  * thousands.
  */
 import assert from 'node:assert/strict'
-import { endure, FIRST_START, POWER_FAILURE, type Scene } from '../../../tools/bench/endure.ts'
-import { Fleet } from '../../../tools/light/fleet.ts'
-import { startLightCluster } from '../../../tools/light/light-cluster.ts'
+import { endure, FIRST_START, POWER_FAILURE, type Scene } from '#tools/bench/endure.ts'
+import type { QuorumCluster } from '#tools/harness/real/quorum-cluster.ts'
+import { Fleet } from '#tools/light/fleet.ts'
+import { startLightCluster } from '#tools/light/light-cluster.ts'
 import { firstPort } from '../support/ports.ts'
-import type { QuorumCluster } from '../../../tools/harness/real/quorum-cluster.ts'
 import { haveCeph } from '../support/real-mon.ts'
 
 const PORT = firstPort(import.meta.filename)

@@ -1,8 +1,8 @@
 /** Simulated OSDs with Ceph's own manager and client. */
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
-import { type Cluster, startCluster } from '../../../src/library/monclave.ts'
-import { until } from '../../../tools/harness/real/daemons.ts'
+import { type Cluster, startCluster } from '#toolkit/library/monclave.ts'
+import { until } from '#tools/harness/real/daemons.ts'
 import { haveCeph } from '../support/real-mon.ts'
 
 /** So short that the last test needs keys that did not exist at the start. */

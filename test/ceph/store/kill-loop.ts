@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict'
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { Random } from '../../../tools/harness/random.ts'
+import type { Random } from '#tools/harness/random.ts'
 import type { MonProcesses } from '../support/mon-process.ts'
 
 /** All monitors must be in one quorum within this time after the last one was started. */

@@ -9,27 +9,18 @@
 import assert from 'node:assert/strict'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { Random } from '../../../tools/harness/random.ts'
+import { inventedReads, type Line, refusals, staleReads } from '#tools/harness/contract/register-history.ts'
+import { Random } from '#tools/harness/random.ts'
+import { type Implementation, makeQuorum, type QuorumCluster } from '#tools/harness/real/quorum-cluster.ts'
 import { checkMade, checkWrites } from '../support/acknowledged.ts'
 import { skipAfterFailure } from '../support/first-failure.ts'
-import {
-  inventedReads,
-  type Line,
-  refusals,
-  staleReads,
-} from '../../../tools/harness/contract/register-history.ts'
 import { KillClient } from '../support/kill-client.ts'
-import { KillLoop } from './kill-loop.ts'
-import { type Copy, type Doomed, KilledCopy } from './killed-copy.ts'
 import { MonProcesses } from '../support/mon-process.ts'
 import { firstPort } from '../support/ports.ts'
-import {
-  type Implementation,
-  makeQuorum,
-  type QuorumCluster,
-} from '../../../tools/harness/real/quorum-cluster.ts'
 import { haveCeph } from '../support/real-mon.ts'
 import { compareStores } from '../support/store-agreement.ts'
+import { KillLoop } from './kill-loop.ts'
+import { type Copy, type Doomed, KilledCopy } from './killed-copy.ts'
 
 const seconds = Number(process.env['KILL_SECONDS'] ?? 0)
 const seed = Number(process.env['KILL_SEED'] ?? Date.now() % 1_000_000)

@@ -5,10 +5,10 @@ import { execFileSync } from 'node:child_process'
 import { cpSync, mkdtempSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { StoreView } from '../../../src/store/view.ts'
-import type { Random } from '../../../tools/harness/random.ts'
+import type { StoreView } from '#ceph/store/view.ts'
+import type { Random } from '#tools/harness/random.ts'
+import type { QuorumCluster } from '#tools/harness/real/quorum-cluster.ts'
 import type { MonProcesses } from '../support/mon-process.ts'
-import type { QuorumCluster } from '../../../tools/harness/real/quorum-cluster.ts'
 import { readStore } from '../support/store-agreement.ts'
 
 /**

@@ -7,21 +7,12 @@ import { spawnSync } from 'node:child_process'
 import { cpSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { inventedReads, type Line, refusals, staleReads } from '#tools/harness/contract/register-history.ts'
+import { type Implementation, makeQuorum, type QuorumCluster } from '#tools/harness/real/quorum-cluster.ts'
 import { skipAfterFailure } from '../support/first-failure.ts'
-import {
-  inventedReads,
-  type Line,
-  refusals,
-  staleReads,
-} from '../../../tools/harness/contract/register-history.ts'
 import { KillClient } from '../support/kill-client.ts'
 import { MonProcesses } from '../support/mon-process.ts'
 import { firstPort } from '../support/ports.ts'
-import {
-  type Implementation,
-  makeQuorum,
-  type QuorumCluster,
-} from '../../../tools/harness/real/quorum-cluster.ts'
 import { haveCeph } from '../support/real-mon.ts'
 import { readStore } from '../support/store-agreement.ts'
 

@@ -7,19 +7,15 @@ import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import * as E from 'fp-ts/lib/Either.js'
-import { osdMapCrc, osdMapOf } from '../../../src/map/osd-map/codec.ts'
-import { fullCrcOf } from '../../../src/map/osd-map/incremental-codec.ts'
-import { pinnedEpochs } from '../../../src/service/osdmap/manifest.ts'
-import type { StoreView } from '../../../src/store/view.ts'
-import type { CommandJson } from '../../../tools/harness/service/command-of.ts'
+import { osdMapCrc, osdMapOf } from '#ceph/map/osd-map/codec.ts'
+import { fullCrcOf } from '#ceph/map/osd-map/incremental-codec.ts'
+import type { StoreView } from '#ceph/store/view.ts'
+import { pinnedEpochs } from '#service/osdmap/manifest.ts'
+import { type Implementation, makeQuorum, type QuorumCluster } from '#tools/harness/real/quorum-cluster.ts'
+import type { CommandJson } from '#tools/harness/service/command-of.ts'
 import { skipAfterFailure } from '../support/first-failure.ts'
 import { MonProcesses } from '../support/mon-process.ts'
 import { firstPort } from '../support/ports.ts'
-import {
-  type Implementation,
-  makeQuorum,
-  type QuorumCluster,
-} from '../../../tools/harness/real/quorum-cluster.ts'
 import { haveCeph } from '../support/real-mon.ts'
 import { readStore } from '../support/store-agreement.ts'
 

@@ -4,17 +4,17 @@
  */
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
-import { openKv } from '../../../src/node/store/open-kv.ts'
-import { erase, put, transactionOf } from '../../../src/store/transaction.ts'
-import type { StoreView } from '../../../src/store/view.ts'
-import { runWithFaults } from '../../../tools/sim/fault-run.ts'
-import { Cluster } from '../../../tools/sim/system/cluster.ts'
-import { worldOf } from '../../../tools/sim/world.ts'
-import { copyOf } from '../../../tools/harness/store/entries.ts'
+import { erase, put, transactionOf } from '#ceph/store/transaction.ts'
+import type { StoreView } from '#ceph/store/view.ts'
+import { openKv } from '#daemon/store/open-kv.ts'
+import { makeQuorum, type QuorumCluster, waitForQuorum } from '#tools/harness/real/quorum-cluster.ts'
+import { copyOf } from '#tools/harness/store/entries.ts'
+import { right } from '#tools/harness/store/right.ts'
+import { runWithFaults } from '#tools/sim/fault-run.ts'
+import { Cluster } from '#tools/sim/system/cluster.ts'
+import { worldOf } from '#tools/sim/world.ts'
 import { firstPort } from '../support/ports.ts'
-import { makeQuorum, type QuorumCluster, waitForQuorum } from '../../../tools/harness/real/quorum-cluster.ts'
 import { haveCeph } from '../support/real-mon.ts'
-import { right } from '../../../tools/harness/store/right.ts'
 
 const PORT = firstPort(import.meta.filename)
 

@@ -5,8 +5,8 @@ import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
+import { type QuorumCluster, startQuorum, waitForQuorum } from '#tools/harness/real/quorum-cluster.ts'
 import { firstPort } from '../support/ports.ts'
-import { type QuorumCluster, startQuorum, waitForQuorum } from '../../../tools/harness/real/quorum-cluster.ts'
 import { haveCeph } from '../support/real-mon.ts'
 
 /** Far longer than a command takes otherwise. A slow machine cannot make this test fail. */

@@ -1,13 +1,8 @@
 /** Checks that every monitor of a quorum has every write that was acknowledged to the clients of kill-client.py. */
 import assert from 'node:assert/strict'
-import {
-  inventedReads,
-  type Line,
-  makesOf,
-  staleReads,
-} from '../../../tools/harness/contract/register-history.ts'
+import { inventedReads, type Line, makesOf, staleReads } from '#tools/harness/contract/register-history.ts'
+import type { QuorumCluster } from '#tools/harness/real/quorum-cluster.ts'
 import { monotonicSeconds } from './kill-client.ts'
-import type { QuorumCluster } from '../../../tools/harness/real/quorum-cluster.ts'
 
 /** Reads each key from each monitor: it must have the last acknowledged value, or one whose write was under way then. */
 export const checkWrites = async (cluster: QuorumCluster, history: readonly Line[]): Promise<void> => {

@@ -3,9 +3,9 @@ import assert from 'node:assert/strict'
 import { spawn, spawnSync } from 'node:child_process'
 import { openSync, readFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
-import { until } from '../../../tools/harness/real/daemons.ts'
-import type { QuorumCluster } from '../../../tools/harness/real/quorum-cluster.ts'
-import { median } from '../../../tools/harness/median.ts'
+import { median } from '#tools/harness/median.ts'
+import { until } from '#tools/harness/real/daemons.ts'
+import type { QuorumCluster } from '#tools/harness/real/quorum-cluster.ts'
 
 export const MONCLAVE = resolve(import.meta.dirname, '../../../bin/monclave')
 /** With the keys of the gateway's user in data.test.ts. */

@@ -5,7 +5,7 @@ import { once } from 'node:events'
 import { readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
-import { parseHistory, type Line } from '../../../tools/harness/contract/register-history.ts'
+import { parseHistory, type Line } from '#tools/harness/contract/register-history.ts'
 
 interface Ended {
   /** Requests that never got a reply. */

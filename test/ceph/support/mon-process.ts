@@ -6,8 +6,8 @@ import { spawn, type ChildProcess } from 'node:child_process'
 import { once } from 'node:events'
 import { closeSync, openSync } from 'node:fs'
 import { join } from 'node:path'
-import { leaderOfAll, monStatus, type MonStatus } from '../../../tools/harness/real/mon-status.ts'
-import type { Implementation, QuorumCluster } from '../../../tools/harness/real/quorum-cluster.ts'
+import { leaderOfAll, monStatus, type MonStatus } from '#tools/harness/real/mon-status.ts'
+import type { Implementation, QuorumCluster } from '#tools/harness/real/quorum-cluster.ts'
 
 export class MonProcesses {
   private readonly cluster: QuorumCluster

@@ -2,11 +2,11 @@
 import { execFileSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { expectDefined } from '../../../src/base/assert.ts'
-import type { EntityAddrvec } from '../../../src/codec/type/entity-addr.ts'
-import { decodeMonMap } from '../../../src/map/mon-map/mon-map.ts'
-import { decoded } from '../../../tools/harness/decoded.ts'
-import type { QuorumCluster } from '../../../tools/harness/real/quorum-cluster.ts'
+import { expectDefined } from '#base/assert.ts'
+import type { EntityAddrvec } from '#ceph/codec/type/entity-addr.ts'
+import { decodeMonMap } from '#ceph/map/mon-map/mon-map.ts'
+import { decoded } from '#tools/harness/decoded.ts'
+import type { QuorumCluster } from '#tools/harness/real/quorum-cluster.ts'
 
 export interface RealMon extends QuorumCluster {
   readonly addrs: EntityAddrvec

@@ -2,13 +2,13 @@
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
-import { decodeFrom } from '../../../src/codec/reader.ts'
-import { SYNC_PREFIXES } from '../../../src/monitor/commit/sync/state.ts'
-import { openKv } from '../../../src/node/store/open-kv.ts'
-import { decodeTransaction, transactionOf } from '../../../src/store/transaction.ts'
-import type { StoreView } from '../../../src/store/view.ts'
-import { copyOf } from '../../../tools/harness/store/entries.ts'
-import type { QuorumCluster } from '../../../tools/harness/real/quorum-cluster.ts'
+import { decodeFrom } from '#ceph/codec/reader.ts'
+import { decodeTransaction, transactionOf } from '#ceph/store/transaction.ts'
+import type { StoreView } from '#ceph/store/view.ts'
+import { openKv } from '#daemon/store/open-kv.ts'
+import { SYNC_PREFIXES } from '#monitor/commit/sync/state.ts'
+import type { QuorumCluster } from '#tools/harness/real/quorum-cluster.ts'
+import { copyOf } from '#tools/harness/store/entries.ts'
 
 /** Opens the store in `path` as a monitor does, and returns its contents. */
 export const readStore = async (path: string): Promise<StoreView> => {

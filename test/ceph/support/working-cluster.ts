@@ -5,8 +5,8 @@ import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import * as E from 'fp-ts/lib/Either.js'
 import * as t from 'io-ts'
-import { DAEMON_SETTINGS, type DaemonKind, Daemons, until } from '../../../tools/harness/real/daemons.ts'
-import type { QuorumCluster } from '../../../tools/harness/real/quorum-cluster.ts'
+import { DAEMON_SETTINGS, type DaemonKind, Daemons, until } from '#tools/harness/real/daemons.ts'
+import type { QuorumCluster } from '#tools/harness/real/quorum-cluster.ts'
 
 export const WORKING_SETTINGS: readonly string[] = [
   ...DAEMON_SETTINGS,

@@ -1,17 +1,17 @@
 /** Tests the status page of a monitor in a browser, also while the leader of its quorum is killed. */
 import assert from 'node:assert/strict'
 import type { Browser, Page } from 'playwright-core'
-import { barriers } from '../support/axe.ts'
-import { haveBrowser, startBrowser } from '../../../tools/harness/real/browser.ts'
-import { Links, linkSettings } from '../../../tools/harness/real/links.ts'
-import { wholeQuorum } from '../../../tools/harness/real/mon-status.ts'
-import { firstPort } from '../support/ports.ts'
+import { haveBrowser, startBrowser } from '#tools/harness/real/browser.ts'
+import { Links, linkSettings } from '#tools/harness/real/links.ts'
+import { wholeQuorum } from '#tools/harness/real/mon-status.ts'
 import {
   makeQuorum,
   startQuorum,
   waitForQuorum,
   type QuorumCluster,
-} from '../../../tools/harness/real/quorum-cluster.ts'
+} from '#tools/harness/real/quorum-cluster.ts'
+import { barriers } from '../support/axe.ts'
+import { firstPort } from '../support/ports.ts'
 import { haveCeph } from '../support/real-mon.ts'
 
 const PORT = firstPort(import.meta.filename)

@@ -1,32 +1,32 @@
 import assert from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
-import { finishWork } from '../../../src/base/work.ts'
-import { decodeWhole, type Reader } from '../../../src/codec/reader.ts'
-import { toBytes, type Writer } from '../../../src/codec/writer.ts'
-import { decodeEntityName, encodeEntityName } from '../../../src/codec/type/entity-name.ts'
-import { decodeAuthIncremental, encodeAuthIncremental } from '../../../src/auth/auth-incremental.ts'
+import { finishWork } from '#base/work.ts'
+import { decodeAuthIncremental, encodeAuthIncremental } from '#ceph/auth/auth-incremental.ts'
+import { decodeMonCap, encodeMonCap } from '#ceph/auth/cap/mon-cap.ts'
 import {
   decodeAuthCapsInfo,
   decodeAuthTicket,
   encodeAuthCapsInfo,
   encodeAuthTicket,
-} from '../../../src/auth/cephx/auth-ticket.ts'
-import * as cephx from '../../../src/auth/cephx/protocol.ts'
-import { decodeCryptoKey, encodeCryptoKey } from '../../../src/auth/crypto-key.ts'
-import { decodeEntityAuth, encodeEntityAuth } from '../../../src/auth/entity-auth.ts'
+} from '#ceph/auth/cephx/auth-ticket.ts'
+import * as cephx from '#ceph/auth/cephx/protocol.ts'
+import { decodeCryptoKey, encodeCryptoKey } from '#ceph/auth/crypto-key.ts'
+import { decodeEntityAuth, encodeEntityAuth } from '#ceph/auth/entity-auth.ts'
 import {
   decodeKeyServerData,
   decodeKeyServerIncremental,
   encodeKeyServerIncremental,
   writeKeyServerData,
-} from '../../../src/auth/key-server-data.ts'
-import { decodeMonCap, encodeMonCap } from '../../../src/auth/cap/mon-cap.ts'
+} from '#ceph/auth/key-server-data.ts'
 import {
   decodeExpiringCryptoKey,
   decodeRotatingSecrets,
   encodeExpiringCryptoKey,
   encodeRotatingSecrets,
-} from '../../../src/auth/rotating-secrets.ts'
+} from '#ceph/auth/rotating-secrets.ts'
+import { decodeWhole, type Reader } from '#ceph/codec/reader.ts'
+import { decodeEntityName, encodeEntityName } from '#ceph/codec/type/entity-name.ts'
+import { toBytes, type Writer } from '#ceph/codec/writer.ts'
 import { available, blobsOf } from './blobs.ts'
 
 type Reencode = (bytes: Buffer) => E.Either<unknown, Buffer>

@@ -1,9 +1,9 @@
 import * as E from 'fp-ts/lib/Either.js'
 import assert from 'node:assert/strict'
 import { createHash } from 'node:crypto'
-import { decodeMessage } from '../../../src/message/message.ts'
-import { recordedMessages, wireDirectory } from '../../../tools/harness/recorded-messages.ts'
-import { RECORDED_SHA256 } from '../../standalone/service/recorded-descriptions.ts'
+import { decodeMessage } from '#ceph/message/message.ts'
+import { RECORDED_SHA256 } from '#test/standalone/service/recorded-descriptions.ts'
+import { recordedMessages, wireDirectory } from '#tools/harness/recorded-messages.ts'
 
 describe('command descriptions', () => {
   it('equal the recorded replies', function () {

@@ -1,20 +1,14 @@
 import * as E from 'fp-ts/lib/Either.js'
 import assert from 'node:assert/strict'
-import { decodeFrom, decodeWhole } from '../../../src/codec/reader.ts'
-import { toBytes } from '../../../src/codec/writer.ts'
-import { decodeLogSummary, encodeLogSummary } from '../../../src/codec/type/log-entry.ts'
-import { decodeMessage } from '../../../src/message/message.ts'
-import { decodeDelta, deltaBytes } from '../../../src/service/kv/delta.ts'
-import { logValueBytes, readLogValue } from '../../../src/service/log/value.ts'
-import {
-  decodeTransaction,
-  put,
-  transactionOf,
-  type Op,
-  type Transaction,
-} from '../../../src/store/transaction.ts'
-import { StoreView } from '../../../src/store/view.ts'
-import { recordedMessages, wireDirectory } from '../../../tools/harness/recorded-messages.ts'
+import { decodeFrom, decodeWhole } from '#ceph/codec/reader.ts'
+import { decodeLogSummary, encodeLogSummary } from '#ceph/codec/type/log-entry.ts'
+import { toBytes } from '#ceph/codec/writer.ts'
+import { decodeMessage } from '#ceph/message/message.ts'
+import { decodeTransaction, put, transactionOf, type Op, type Transaction } from '#ceph/store/transaction.ts'
+import { StoreView } from '#ceph/store/view.ts'
+import { decodeDelta, deltaBytes } from '#service/kv/delta.ts'
+import { logValueBytes, readLogValue } from '#service/log/value.ts'
+import { recordedMessages, wireDirectory } from '#tools/harness/recorded-messages.ts'
 
 /** Every Paxos value that monitors of 16.2.15 sent each other in the recorded streams. */
 const recordedValues = (directory: string): readonly Transaction[] =>

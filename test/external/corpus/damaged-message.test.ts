@@ -1,10 +1,10 @@
 import * as E from 'fp-ts/lib/Either.js'
 import * as fc from 'fast-check'
 import assert from 'node:assert/strict'
-import { decodeMessage, encodeMessage } from '../../../src/message/message.ts'
-import type { RawMessage } from '../../../src/message/raw.ts'
-import { fixtures } from '../../standalone/message/fixture.ts'
-import { recordedMessages, wireDirectory } from '../../../tools/harness/recorded-messages.ts'
+import { decodeMessage, encodeMessage } from '#ceph/message/message.ts'
+import type { RawMessage } from '#ceph/message/raw.ts'
+import { fixtures } from '#test/standalone/ceph/message/fixture.ts'
+import { recordedMessages, wireDirectory } from '#tools/harness/recorded-messages.ts'
 
 const FLIPS_PER_MESSAGE = 48
 const CUTS_PER_MESSAGE = 48

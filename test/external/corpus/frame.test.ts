@@ -1,19 +1,19 @@
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
-import { crcFramer } from '../../../src/net/msgr2/crc-framing.ts'
-import { encodeBanner } from '../../../src/net/msgr2/banner.ts'
-import { encodeFrame } from '../../../src/net/msgr2/frame.ts'
-import type { Outgoing } from '../../../src/net/outgoing.ts'
-import { fastestGcm, joined } from '../../standalone/net/msgr2/outgoing.ts'
-import { secureFramer, transcriptSignature } from '../../../src/net/msgr2/secure.ts'
+import { encodeBanner } from '#io/net/msgr2/banner.ts'
+import { crcFramer } from '#io/net/msgr2/crc-framing.ts'
+import { encodeFrame } from '#io/net/msgr2/frame.ts'
+import { secureFramer, transcriptSignature } from '#io/net/msgr2/secure.ts'
+import type { Outgoing } from '#io/net/outgoing.ts'
+import { fastestGcm, joined } from '#test/standalone/io/net/msgr2/outgoing.ts'
 import {
   readStreamDirectory,
   readWireStream,
   wireStreamNames,
   type StreamSide,
   type WireStream,
-} from '../../standalone/net/wire-stream.ts'
+} from '#test/standalone/io/net/wire-stream.ts'
 
 const STREAMS_MIN = 26
 const FIXTURES = join(import.meta.dirname, '../../fixture/msgr2')

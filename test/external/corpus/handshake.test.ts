@@ -2,12 +2,9 @@ import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
-import { expectDefined } from '../../../src/base/assert.ts'
-import { decodeFrom, Reader } from '../../../src/codec/reader.ts'
-import { ENTITY_TYPE } from '../../../src/codec/type/entity-name.ts'
-import { toBytes } from '../../../src/codec/writer.ts'
-import { buildAuthorizer, openAuthorizer, writeAuthorizeReply } from '../../../src/auth/cephx/authorizer.ts'
-import { authorizerClient, entityClient } from '../../../src/auth/cephx/client.ts'
+import { expectDefined } from '#base/assert.ts'
+import { buildAuthorizer, openAuthorizer, writeAuthorizeReply } from '#ceph/auth/cephx/authorizer.ts'
+import { authorizerClient, entityClient } from '#ceph/auth/cephx/client.ts'
 import {
   AUTHENTICATE_VERSION,
   decodeAuthenticate,
@@ -17,19 +14,22 @@ import {
   encodeServerChallenge,
   encodeServiceTicketInfo,
   SECRET_ID_SHARED,
-} from '../../../src/auth/cephx/protocol.ts'
-import { AUTH_METHOD, CON_MODE } from '../../../src/auth/contract.ts'
-import { calcClientServerChallenge, readSealedBlob, seal, unseal, USAGE } from '../../../src/auth/crypto.ts'
-import { openTicketBlob } from '../../../src/auth/cephx/service-ticket.ts'
-import { transcriptSignature } from '../../../src/net/msgr2/secure.ts'
-import { readWireStream, wireStreamNames } from '../../standalone/net/wire-stream.ts'
+} from '#ceph/auth/cephx/protocol.ts'
+import { openTicketBlob } from '#ceph/auth/cephx/service-ticket.ts'
+import { AUTH_METHOD, CON_MODE } from '#ceph/auth/contract.ts'
+import { calcClientServerChallenge, readSealedBlob, seal, unseal, USAGE } from '#ceph/auth/crypto.ts'
+import { decodeFrom, Reader } from '#ceph/codec/reader.ts'
+import { ENTITY_TYPE } from '#ceph/codec/type/entity-name.ts'
+import { toBytes } from '#ceph/codec/writer.ts'
+import { transcriptSignature } from '#io/net/msgr2/secure.ts'
 import {
   CAPTURED_CLIENTS,
   CAPTURED_MONS,
   capturedHandshake,
   type Handshake,
   handshakeOf,
-} from '../../standalone/auth/handshake.ts'
+} from '#test/standalone/ceph/auth/handshake.ts'
+import { readWireStream, wireStreamNames } from '#test/standalone/io/net/wire-stream.ts'
 
 const ANY_ENTROPY = Buffer.alloc(32, 7)
 

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
-import { expectDefined } from '../../../src/base/assert.ts'
-import { type MgrMap, mgrMapBytes } from '../../../src/map/mgr-map/mgr-map.ts'
-import { decodeMessage, type Message } from '../../../src/message/message.ts'
-import { recordedMessages, wireDirectory } from '../../../tools/harness/recorded-messages.ts'
-import { FSID } from '../../../tools/harness/service/context.ts'
-import { ManagedCluster } from '../../../tools/harness/service/managers.ts'
+import { expectDefined } from '#base/assert.ts'
+import { type MgrMap, mgrMapBytes } from '#ceph/map/mgr-map/mgr-map.ts'
+import { decodeMessage, type Message } from '#ceph/message/message.ts'
+import { recordedMessages, wireDirectory } from '#tools/harness/recorded-messages.ts'
+import { FSID } from '#tools/harness/service/context.ts'
+import { ManagedCluster } from '#tools/harness/service/managers.ts'
 
 describe('recorded beacons of a manager of 16.2.15', () => {
   let messages: readonly Message[]

@@ -1,14 +1,10 @@
 import * as E from 'fp-ts/lib/Either.js'
 import assert from 'node:assert/strict'
-import { describeDecodeError } from '../../../src/codec/error.ts'
-import { decodeMessage, encodeMessage, type Message } from '../../../src/message/message.ts'
-import type { RawMessage } from '../../../src/message/raw.ts'
-import { rewriteFixtures } from '../../standalone/message/fixture.ts'
-import {
-  recordedMessages,
-  wireDirectory,
-  type RecordedMessage,
-} from '../../../tools/harness/recorded-messages.ts'
+import { describeDecodeError } from '#ceph/codec/error.ts'
+import { decodeMessage, encodeMessage, type Message } from '#ceph/message/message.ts'
+import type { RawMessage } from '#ceph/message/raw.ts'
+import { rewriteFixtures } from '#test/standalone/ceph/message/fixture.ts'
+import { recordedMessages, wireDirectory, type RecordedMessage } from '#tools/harness/recorded-messages.ts'
 
 const decoded = (raw: RawMessage): Message => {
   const result = decodeMessage(raw)

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict'
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { formatJson } from '../../../src/base/json.ts'
-import { finishWork } from '../../../src/base/work.ts'
-import { osdMapBytes } from '../../../src/map/osd-map/codec.ts'
-import { osdMapDump } from '../../../src/map/osd-map/dump.ts'
-import { applyAll } from '../../standalone/map/osd-map/sequence.ts'
+import { formatJson } from '#base/json.ts'
+import { finishWork } from '#base/work.ts'
+import { osdMapBytes } from '#ceph/map/osd-map/codec.ts'
+import { osdMapDump } from '#ceph/map/osd-map/dump.ts'
+import { applyAll } from '#test/standalone/ceph/map/osd-map/sequence.ts'
 
 const SEQUENCES = { 'osdmap-sequence': 77, 'osdmap-sequence-2': 39 } as const
 

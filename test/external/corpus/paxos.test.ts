@@ -4,10 +4,10 @@
 import assert from 'node:assert/strict'
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { rank } from '../../../src/base/brand.ts'
-import { PAXOS_OP } from '../../../src/message/mon-paxos.ts'
-import type { PaxosMessage } from '../../../src/paxos/message.ts'
-import { Cluster } from '../../standalone/paxos/cluster.ts'
+import { rank } from '#base/brand.ts'
+import { PAXOS_OP } from '#ceph/message/mon-paxos.ts'
+import type { PaxosMessage } from '#consensus/paxos/message.ts'
+import { Cluster } from '#test/standalone/consensus/paxos/cluster.ts'
 
 /** One message: operation and its fields as numbers. */
 interface Line {

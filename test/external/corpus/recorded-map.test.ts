@@ -4,25 +4,25 @@
  */
 import assert from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
-import type { Reader } from '../../../src/codec/reader.ts'
-import { toBytes, type Writer } from '../../../src/codec/writer.ts'
-import { decodeFsMap, encodeFsMap, type FsMap } from '../../../src/map/fs-map/fs-map.ts'
-import { MDS_STATE } from '../../../src/map/fs-map/mds-info.ts'
-import { decodeMdsMap, encodeMdsMap, type MdsMap } from '../../../src/map/fs-map/mds-map.ts'
-import type { MgrMap } from '../../../src/map/mgr-map/mgr-map.ts'
-import { decodeMonMap, encodeMonMap } from '../../../src/map/mon-map/mon-map.ts'
-import { osdMapBytes, osdMapOf } from '../../../src/map/osd-map/codec.ts'
-import { fullCrcOf, incrementalBytes, incrementalOf } from '../../../src/map/osd-map/incremental-codec.ts'
+import type { Reader } from '#ceph/codec/reader.ts'
+import { toBytes, type Writer } from '#ceph/codec/writer.ts'
+import { decodeFsMap, encodeFsMap, type FsMap } from '#ceph/map/fs-map/fs-map.ts'
+import { MDS_STATE } from '#ceph/map/fs-map/mds-info.ts'
+import { decodeMdsMap, encodeMdsMap, type MdsMap } from '#ceph/map/fs-map/mds-map.ts'
+import type { MgrMap } from '#ceph/map/mgr-map/mgr-map.ts'
+import { decodeMonMap, encodeMonMap } from '#ceph/map/mon-map/mon-map.ts'
+import { osdMapBytes, osdMapOf } from '#ceph/map/osd-map/codec.ts'
+import { fullCrcOf, incrementalBytes, incrementalOf } from '#ceph/map/osd-map/incremental-codec.ts'
 import {
   decodePgMapDigest,
   encodePgMapDigest,
   type PgMapDigest,
-} from '../../../src/map/pg-map-digest/pg-map-digest.ts'
-import { decodeServiceMap, encodeServiceMap } from '../../../src/map/service-map.ts'
-import { decodeMessage, type Message } from '../../../src/message/message.ts'
-import { decoded } from '../../../tools/harness/decoded.ts'
-import { right } from '../../standalone/map/osd-map/sequence.ts'
-import { recordedMessages, wireDirectory } from '../../../tools/harness/recorded-messages.ts'
+} from '#ceph/map/pg-map-digest/pg-map-digest.ts'
+import { decodeServiceMap, encodeServiceMap } from '#ceph/map/service-map.ts'
+import { decodeMessage, type Message } from '#ceph/message/message.ts'
+import { right } from '#test/standalone/ceph/map/osd-map/sequence.ts'
+import { decoded } from '#tools/harness/decoded.ts'
+import { recordedMessages, wireDirectory } from '#tools/harness/recorded-messages.ts'
 
 const reencoded = <A>(
   what: string,

@@ -5,8 +5,8 @@
 import assert from 'node:assert/strict'
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { osdMapBytes } from '../../../src/map/osd-map/codec.ts'
-import { applyAll } from '../../standalone/map/osd-map/sequence.ts'
+import { osdMapBytes } from '#ceph/map/osd-map/codec.ts'
+import { applyAll } from '#test/standalone/ceph/map/osd-map/sequence.ts'
 import { FOREIGN_TYPES, TYPES } from './type-table.ts'
 
 /** Types that other tests cover. */
@@ -21,7 +21,7 @@ const ELSEWHERE: ReadonlyMap<string, string> = new Map([
     'KeyServerData',
     'MonCap',
     'RotatingSecrets',
-  ].map((type) => [type, 'test/standalone/auth'] as const),
+  ].map((type) => [type, 'test/standalone/ceph/auth'] as const),
   ['FSMapUser', 'the message MFSMapUser'],
 ])
 

@@ -18,10 +18,10 @@ import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
-import { proxyRoutes, SNAPSHOT } from '../../../src/launch/ceph/debian-archive.ts'
-import keys from '../../../src/launch/ceph/debian-keys.json' with { type: 'json' }
-import { fetchedRoot } from '../../../src/launch/ceph/fetched-ceph.ts'
-import { until } from '../../standalone/net/loopback.ts'
+import { until } from '#test/standalone/io/net/loopback.ts'
+import { proxyRoutes, SNAPSHOT } from '#toolkit/launch/ceph/debian-archive.ts'
+import keys from '#toolkit/launch/ceph/debian-keys.json' with { type: 'json' }
+import { fetchedRoot } from '#toolkit/launch/ceph/fetched-ceph.ts'
 
 /** CI fetches the other releases into the machine's cache, where every user finds them. */
 const RELEASE = 16

@@ -4,7 +4,7 @@ import { execFile, spawnSync } from 'node:child_process'
 import { chmodSync, chownSync, mkdtempSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { promisify } from 'node:util'
-import { examplesIn } from '../../../tools/docs/examples.ts'
+import { examplesIn } from '#tools/docs/examples.ts'
 
 export const run = promisify(execFile)
 

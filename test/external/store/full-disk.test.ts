@@ -4,11 +4,12 @@ import { spawnSync } from 'node:child_process'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { openKv } from '../../../src/node/store/open-kv.ts'
-import { describeStoreError, type Kv, type StoreError } from '../../../src/store/kv.ts'
-import { put, transactionOf } from '../../../src/store/transaction.ts'
-import { entriesOf } from '../../../tools/harness/store/entries.ts'
-import { right } from '../../../tools/harness/store/right.ts'
+import { describeStoreError, type StoreError } from '#ceph/store/store-error.ts'
+import { put, transactionOf } from '#ceph/store/transaction.ts'
+import { openKv } from '#daemon/store/open-kv.ts'
+import type { Kv } from '#io/rocksdb/kv.ts'
+import { entriesOf } from '#tools/harness/store/entries.ts'
+import { right } from '#tools/harness/store/right.ts'
 
 const DISK_MB = 8
 const DISK_MB_LATER = 64

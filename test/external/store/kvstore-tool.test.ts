@@ -3,9 +3,9 @@ import { spawnSync } from 'node:child_process'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { openKv } from '../../../src/node/store/open-kv.ts'
-import { put, transactionOf } from '../../../src/store/transaction.ts'
-import { right } from '../../../tools/harness/store/right.ts'
+import { put, transactionOf } from '#ceph/store/transaction.ts'
+import { openKv } from '#daemon/store/open-kv.ts'
+import { right } from '#tools/harness/store/right.ts'
 
 describe('rocks-kv', () => {
   const path = mkdtempSync(join(tmpdir(), 'kvstore-tool-'))

@@ -7,12 +7,12 @@ import { spawnSync } from 'node:child_process'
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
-import { expectDefined } from '../../../src/base/assert.ts'
-import { openKv } from '../../../src/node/store/open-kv.ts'
-import { Random } from '../../../tools/harness/random.ts'
-import { entriesAfter } from '../../standalone/store/crash-key.ts'
-import { entriesOf } from '../../../tools/harness/store/entries.ts'
-import { right } from '../../../tools/harness/store/right.ts'
+import { expectDefined } from '#base/assert.ts'
+import { openKv } from '#daemon/store/open-kv.ts'
+import { entriesAfter } from '#test/standalone/io/rocksdb/crash-key.ts'
+import { Random } from '#tools/harness/random.ts'
+import { entriesOf } from '#tools/harness/store/entries.ts'
+import { right } from '#tools/harness/store/right.ts'
 
 const TRANSACTIONS = 60
 
@@ -63,7 +63,7 @@ describe('a store after a power failure', () => {
     if (spawnSync('strace', ['-V']).status !== 0) this.skip()
     const writer = [
       process.execPath,
-      'test/standalone/store/crash-writer.ts',
+      'test/standalone/io/rocksdb/crash-writer.ts',
       path,
       '1',
       String(TRANSACTIONS),

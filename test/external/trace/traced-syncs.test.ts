@@ -6,8 +6,8 @@ import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import * as E from 'fp-ts/lib/Either.js'
-import { freePort, Quorum } from '../../../conformance/trace/cluster.ts'
-import { createCluster, portsOf } from '../../../src/launch/local-cluster.ts'
+import { freePort, Quorum } from '#conformance/trace/cluster.ts'
+import { createCluster, portsOf } from '#toolkit/launch/local-cluster.ts'
 
 const WRITES = 5
 

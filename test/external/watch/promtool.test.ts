@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
-import { getOrThrow } from '../../../src/backup/errors.ts'
-import { Watch } from '../../../src/watch/watch.ts'
-import { WatchedQuorum } from '../../standalone/watch/watched-quorum.ts'
+import { Watch } from '#daemon/watch/watch.ts'
+import { WatchedQuorum } from '#test/standalone/daemon/watch/watched-quorum.ts'
+import { getOrThrow } from '#toolkit/backup/errors.ts'
 
 const metrics = async (): Promise<string> => {
   const quorum = new WatchedQuorum()

@@ -13,8 +13,8 @@ import {
 } from 'node:fs'
 import { join, resolve } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
-import { tla2toolsJar } from '../../../conformance/tlc/fetch-tla2tools.ts'
-import { commandsOf, examplesIn, patternOf, type ShownCommand } from '../../../tools/docs/examples.ts'
+import { tla2toolsJar } from '#conformance/tlc/fetch-tla2tools.ts'
+import { commandsOf, examplesIn, patternOf, type ShownCommand } from '#tools/docs/examples.ts'
 
 const PAGE = 'docs/changing-paxos.md'
 const COPIED = [

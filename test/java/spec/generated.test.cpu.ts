@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import * as E from 'fp-ts/lib/Either.js'
-import { generateChartFiles } from '../../../conformance/graph/generate/chart.ts'
-import { tla2toolsJar } from '../../../conformance/tlc/fetch-tla2tools.ts'
+import { generateChartFiles } from '#conformance/graph/generate/chart.ts'
+import { tla2toolsJar } from '#conformance/tlc/fetch-tla2tools.ts'
 
 describe('the generated statecharts', function () {
   this.timeout(0) // Bounded by states or steps, however busy the machine is.

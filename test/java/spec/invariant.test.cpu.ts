@@ -1,8 +1,8 @@
 /** TLC checks the invariants of the proofs in every reachable state of small models. That needs no TLAPS. */
 import assert from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
-import { tla2toolsJar } from '../../../conformance/tlc/fetch-tla2tools.ts'
-import { runTlc, type TlcOptions, type TlcRun } from '../../../conformance/tlc/tlc.ts'
+import { tla2toolsJar } from '#conformance/tlc/fetch-tla2tools.ts'
+import { runTlc, type TlcOptions, type TlcRun } from '#conformance/tlc/tlc.ts'
 
 const check = async (options: TlcOptions): Promise<TlcRun> => {
   const run = await runTlc({

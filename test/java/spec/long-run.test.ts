@@ -5,8 +5,8 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
-import { tla2toolsJar } from '../../../conformance/tlc/fetch-tla2tools.ts'
-import manifest from '../../../spec/manifest.json' with { type: 'json' }
+import { tla2toolsJar } from '#conformance/tlc/fetch-tla2tools.ts'
+import manifest from '#spec/manifest.json' with { type: 'json' }
 
 describe('a long run of a model @nightly', function () {
   this.timeout(0) // Bounded by states or steps, however busy the machine is.

@@ -8,20 +8,20 @@ import { once } from 'node:events'
 import fs from 'node:fs'
 import { createServer } from 'node:net'
 import { dirname, join } from 'node:path'
-import { readStoreContents } from '../../../src/backup/contents.ts'
-import { getOrThrow } from '../../../src/backup/errors.ts'
-import { readManifest, sha256Of } from '../../../src/node/backup/manifest.ts'
-import { inScope } from '../../../src/backup/scope.ts'
-import { printAddrvec } from '../../../src/codec/type/entity-addr.ts'
-import { KV_PREFIX } from '../../../src/service/kv/state.ts'
-import { put, transactionOf } from '../../../src/store/transaction.ts'
-import { StoreView } from '../../../src/store/view.ts'
-import { OLD_FSID, OLD_PORT, unpackOld } from '../../standalone/backup/fixture.ts'
-import { until } from '../../../tools/harness/real/daemons.ts'
-import { MONCLAVE, monclave } from '../../ceph/support/disaster-tools.ts'
+import { printAddrvec } from '#ceph/codec/type/entity-addr.ts'
+import { put, transactionOf } from '#ceph/store/transaction.ts'
+import { StoreView } from '#ceph/store/view.ts'
+import { readManifest, sha256Of } from '#daemon/backup/manifest.ts'
+import { KV_PREFIX } from '#service/kv/state.ts'
+import { MONCLAVE, monclave } from '#test/ceph/support/disaster-tools.ts'
+import { firstPort } from '#test/ceph/support/ports.ts'
+import { OLD_FSID, OLD_PORT, unpackOld } from '#test/standalone/toolkit/backup/fixture.ts'
+import { readStoreContents } from '#toolkit/backup/contents.ts'
+import { getOrThrow } from '#toolkit/backup/errors.ts'
+import { inScope } from '#toolkit/backup/scope.ts'
+import { until } from '#tools/harness/real/daemons.ts'
+import { right } from '#tools/harness/store/right.ts'
 import { haveNamespaces } from '../namespaces.ts'
-import { firstPort } from '../../ceph/support/ports.ts'
-import { right } from '../../../tools/harness/store/right.ts'
 
 const PORT = firstPort(import.meta.filename)
 const OTHER = '11111111-2222-4333-8444-555555555555'
@@ -299,7 +299,7 @@ describe('monclave restore', () => {
 
   it('has sources that are durable too: backups and vault objects are fsynced in the same way', function () {
     if (spawnSync('strace', ['-V']).status !== 0) this.skip()
-    const writer = join(import.meta.dirname, '../../standalone/backup/write-once.ts')
+    const writer = join(import.meta.dirname, '../../standalone/toolkit/backup/write-once.ts')
     const calls = syncsOf(at('calls'), [process.execPath, writer, backup, at('new')])
     for (const name of ['backups/a-1970-01-01T00-00-00.000Z', 'vault/object'])
       assertDurable(calls, at(`new/${name}`))

@@ -4,15 +4,15 @@ import { execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { until } from '../../../tools/harness/real/daemons.ts'
-import { judgeTimes, ROUNDS } from '../../ceph/support/disaster-tools.ts'
-import { startQuorum, waitForQuorum } from '../../../tools/harness/real/quorum-cluster.ts'
+import { judgeTimes, ROUNDS } from '#test/ceph/support/disaster-tools.ts'
 import {
   instancesOf,
   startDaemons,
   startWriters,
   WORKING_SETTINGS,
-} from '../../ceph/support/working-cluster.ts'
+} from '#test/ceph/support/working-cluster.ts'
+import { until } from '#tools/harness/real/daemons.ts'
+import { startQuorum, waitForQuorum } from '#tools/harness/real/quorum-cluster.ts'
 
 const PORT = 3300
 const FIRST = '127.0.0.1'

@@ -4,7 +4,7 @@ import { spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
-import { haveCeph } from '../../ceph/support/real-mon.ts'
+import { haveCeph } from '#test/ceph/support/real-mon.ts'
 
 /** A network of its own, without privileges; all its programs end with it. */
 const ALONE = ['--map-root-user', '--net', '--pid', '--fork', '--kill-child', '--mount-proc']

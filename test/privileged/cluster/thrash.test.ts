@@ -1,7 +1,7 @@
 /** One round of `make thrash`. The nightly workflow runs it for an hour. */
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
-import { unmetNeed } from '../../../tools/thrash/needs.ts'
+import { unmetNeed } from '#tools/thrash/needs.ts'
 
 const TIMEOUT_MS = 900_000
 

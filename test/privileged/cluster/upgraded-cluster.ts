@@ -5,15 +5,11 @@ import { once } from 'node:events'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { expectDefined } from '../../../src/base/assert.ts'
-import { type CephRelease, cephReleases, runProgram } from '../../../tools/harness/real/ceph-release.ts'
-import { DAEMON_SETTINGS, type DaemonKind, Daemons } from '../../../tools/harness/real/daemons.ts'
-import { wholeQuorum } from '../../../tools/harness/real/mon-status.ts'
-import {
-  type MonitorProgram,
-  type QuorumCluster,
-  startQuorum,
-} from '../../../tools/harness/real/quorum-cluster.ts'
+import { expectDefined } from '#base/assert.ts'
+import { type CephRelease, cephReleases, runProgram } from '#tools/harness/real/ceph-release.ts'
+import { DAEMON_SETTINGS, type DaemonKind, Daemons } from '#tools/harness/real/daemons.ts'
+import { wholeQuorum } from '#tools/harness/real/mon-status.ts'
+import { type MonitorProgram, type QuorumCluster, startQuorum } from '#tools/harness/real/quorum-cluster.ts'
 
 const WAIT_MS = 300_000
 export const STEP_MS = 4 * WAIT_MS

@@ -1,9 +1,9 @@
 /** The program cephadm of release 16 deploys, removes and upgrades monitors. `make check-cephadm` tests releases 18 and 20. */
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
-import { until } from '../../standalone/net/loopback.ts'
-import { CephadmMachine, OURS, REAL } from './cephadm-machine.ts'
+import { until } from '#test/standalone/io/net/loopback.ts'
 import { haveNamespaces } from '../namespaces.ts'
+import { CephadmMachine, OURS, REAL } from './cephadm-machine.ts'
 
 describe('cephadm', () => {
   let machine: CephadmMachine | undefined

@@ -14,8 +14,8 @@ import {
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { createInterface } from 'node:readline'
-import { examplesIn } from '../../../tools/docs/examples.ts'
-import { until } from '../../standalone/net/loopback.ts'
+import { until } from '#test/standalone/io/net/loopback.ts'
+import { examplesIn } from '#tools/docs/examples.ts'
 
 const BIN = resolve('bin')
 const DEPLOY = resolve('docs/deploy')

@@ -8,11 +8,11 @@ import { once } from 'node:events'
 import { existsSync, readFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
-import { expectDefined } from '../../../src/base/assert.ts'
-import { cachedPath, cacheDirectories } from '../../../src/node/download/cache-directory.ts'
-import { FILES, cacheNameOf, platformName } from '../../../src/node/download/rocksdb-file.ts'
-import { rocksdbLibrary } from '../../../src/node/download/rocksdb.ts'
-import { until } from '../../standalone/net/loopback.ts'
+import { expectDefined } from '#base/assert.ts'
+import { cachedPath, cacheDirectories } from '#io/download/cache-directory.ts'
+import { rocksdbLibrary } from '#io/download/rocksdb.ts'
+import { FILES, cacheNameOf, platformName } from '#io/download/rocksdb-file.ts'
+import { until } from '#test/standalone/io/net/loopback.ts'
 
 const PROJECT = resolve('.')
 const ROOT = resolve('.cache/systemd-root')

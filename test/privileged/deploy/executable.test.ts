@@ -4,8 +4,8 @@ import { execFileSync, spawnSync } from 'node:child_process'
 import { chmodSync, copyFileSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { haveCeph } from '#test/ceph/support/real-mon.ts'
 import { haveNamespaces } from '../namespaces.ts'
-import { haveCeph } from '../../ceph/support/real-mon.ts'
 
 const NAMESPACES = ['--mount', '--net', '--pid', '--mount-proc', '--fork', '--kill-child']
 

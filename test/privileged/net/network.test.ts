@@ -9,7 +9,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { leaderOfAll, wholeQuorum } from '../../../tools/harness/real/mon-status.ts'
+import { leaderOfAll, wholeQuorum } from '#tools/harness/real/mon-status.ts'
 
 const BIN = resolve(import.meta.dirname, '../../../bin')
 const NAMES = ['a', 'b', 'c']

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { unreachable } from '../../../src/base/assert.ts'
+import { unreachable } from '#base/assert.ts'
 
 describe('an assertion', () => {
   it('names the tag of an unreachable case, but none of its fields', () => {

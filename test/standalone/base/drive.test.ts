@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { assign, initialTransition, raise, setup, transition } from 'xstate'
-import { drive, machineTypes, type EffectOf } from '../../../src/base/drive.ts'
+import { drive, machineTypes, type EffectOf } from '#base/drive.ts'
 
 type Event =
   | { readonly type: 'CoinInserted'; readonly cents: number }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import * as fc from 'fast-check'
-import { formatJson, jsonFixed, jsonFloat, type Json, printGeneral } from '../../../src/base/json.ts'
+import { formatJson, jsonFixed, jsonFloat, type Json, printGeneral } from '#base/json.ts'
 
 describe('formatJson', () => {
   it('prints compact text without spaces, in the order given', () => {

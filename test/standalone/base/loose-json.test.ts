@@ -1,6 +1,6 @@
 import * as E from 'fp-ts/lib/Either.js'
 import assert from 'node:assert/strict'
-import { readJson, strictJson } from '../../../src/base/loose-json.ts'
+import { readJson, strictJson } from '#base/loose-json.ts'
 
 describe('JSON as Ceph reads it', () => {
   it('may have surplus commas after an element, and text after the value', () => {

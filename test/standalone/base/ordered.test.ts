@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
-import { byBytes, byteOrderKey, withAll } from '../../../src/base/ordered.ts'
-import { SharedMap } from '../../../src/base/shared-map.ts'
-import { wireBytes } from '../../../src/base/text.ts'
+import { byBytes, byteOrderKey, withAll } from '#base/ordered.ts'
+import { SharedMap } from '#base/shared-map.ts'
+import { wireBytes } from '#base/text.ts'
 
 describe('the byte order of text', () => {
   // '\udcff' is the byte 0xff, which is no UTF-8.

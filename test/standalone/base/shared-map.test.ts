@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
-import { withEntries, withEntry, withoutEntry } from '../../../src/base/ordered.ts'
-import { formatJson } from '../../../src/base/json.ts'
-import { Random } from '../../../tools/harness/random.ts'
+import { formatJson } from '#base/json.ts'
+import { withEntries, withEntry, withoutEntry } from '#base/ordered.ts'
+import { Random } from '#tools/harness/random.ts'
 
 const SIZE = 300
 

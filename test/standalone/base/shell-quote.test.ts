@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
-import { shellQuote } from '../../../src/base/shell-quote.ts'
+import { shellQuote } from '#base/shell-quote.ts'
 
 describe('an argument that is quoted for a shell', () => {
   it('reaches the program unchanged', () => {

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { printBytes, printCount } from '../../../src/base/si-units.ts'
+import { printBytes, printCount } from '#base/si-units.ts'
 
 describe('numbers with units', () => {
   it('have up to two decimals, as long as number and unit fit into seven characters', () => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import * as fc from 'fast-check'
-import { Table } from '../../../src/base/table.ts'
+import { Table } from '#base/table.ts'
 
 const change = fc.tuple(fc.integer({ min: 0, max: 60 }), fc.option(fc.integer()))
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import * as fc from 'fast-check'
-import { oneLine, textOf, wireBytes } from '../../../src/base/text.ts'
+import { oneLine, textOf, wireBytes } from '#base/text.ts'
 
 describe('text on the wire', () => {
   it('is decoded as UTF-8 where its bytes are valid UTF-8', () => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
-import { parseTimespan, printTimespan } from '../../../src/base/timespan.ts'
+import { parseTimespan, printTimespan } from '#base/timespan.ts'
 
 describe('a span of time', () => {
   it('is parsed as a sum of counts with units; a count without a unit is in seconds', () => {

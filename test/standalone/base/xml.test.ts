@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
-import { jsonFixed, JsonSections } from '../../../src/base/json.ts'
-import { xmlChunks } from '../../../src/base/xml.ts'
+import { jsonFixed, JsonSections } from '#base/json.ts'
+import { xmlChunks } from '#base/xml.ts'
 
 const NAMES = {
   root: 'all',

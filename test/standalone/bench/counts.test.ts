@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { callsPerCommand } from '../../../tools/bench/counts.ts'
+import { callsPerCommand } from '#tools/bench/counts.ts'
 
 describe('the counts of system calls', () => {
   it("are those of strace's summary, per command", () => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
-import { cellOfTurns, waitingShare } from '../../../tools/bench/lasting/waiting.ts'
+import { cellOfTurns, waitingShare } from '#tools/bench/lasting/waiting.ts'
 
 describe('the benchmark of lasting faults', () => {
   const steady = [900, 1300, 1700, 2100, 2500, 2900]

@@ -1,9 +1,9 @@
 /** How the benchmark of I/O pauses chooses sessions and reads its trials. */
 import assert from 'node:assert/strict'
-import { drawSessions } from '../../../tools/bench/pause/sessions.ts'
-import { entriesDuring, pauseText, timelineText } from '../../../tools/bench/pause/trial.ts'
-import { Random } from '../../../tools/harness/random.ts'
-import { STRETCH } from '../../../tools/thrash/layout.ts'
+import { drawSessions } from '#tools/bench/pause/sessions.ts'
+import { entriesDuring, pauseText, timelineText } from '#tools/bench/pause/trial.ts'
+import { Random } from '#tools/harness/random.ts'
+import { STRETCH } from '#tools/thrash/layout.ts'
 
 const entry = (second: string, text: string): string =>
   `1970-01-01T00:00:${second}000+0000 mon.b (mon.1) 7 : cluster [INF] ${text}\n`

@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict'
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { pauseRows } from '../../../tools/bench/pause/table.ts'
-import { chooseProgram, onlyProblem, PROGRAMS, rowsProblem } from '../../../tools/bench/selection.ts'
+import { pauseRows } from '#tools/bench/pause/table.ts'
+import { chooseProgram, onlyProblem, PROGRAMS, rowsProblem } from '#tools/bench/selection.ts'
 
 describe('a selection of benchmarks', () => {
   it('is an error if it selects nothing', () => {

@@ -1,6 +1,6 @@
 /** `monclave check-logs` on recorded logs of Ceph's own monitors, and on copies that are truncated or changed. */
 import assert from 'node:assert/strict'
-import { EXIT } from '../../../conformance/cli/check-result.ts'
+import { EXIT } from '#conformance/cli/check-result.ts'
 import { checked, checkedFiles } from './checked.ts'
 import { recordedFiles, recordedLines, recordedVersions } from './recorded.ts'
 

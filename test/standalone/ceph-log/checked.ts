@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
-import { checkLogs, type CheckOptions } from '../../../conformance/cli/check-logs.ts'
+import { checkLogs, type CheckOptions } from '#conformance/cli/check-logs.ts'
 
 export interface Checked {
   /** Undefined when the input is refused. */

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
-import { Clocks } from '../../../conformance/cli/clocks.ts'
-import { tracedTime } from '../../../src/trace/effect.ts'
+import { Clocks } from '#conformance/cli/clocks.ts'
+import { tracedTime } from '#consensus/trace/effect.ts'
 
 /** Each round is the leader, the peon, and their clocks at BEGIN, ACCEPT and the commit. */
 const clocksOf = (...rounds: (readonly [string, string, number, number, number])[]): Clocks => {

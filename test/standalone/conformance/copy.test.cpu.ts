@@ -1,12 +1,12 @@
 /** Traces of quorums in which monitors copy stores, and crash during the copy. */
 import { equal, ok } from 'node:assert/strict'
-import { expectDefined } from '../../../src/base/assert.ts'
-import { putU64, transactionOf } from '../../../src/store/transaction.ts'
-import { electionAdapter, electionLines } from '../../../conformance/graph/election/adapter.ts'
-import { paxosAdapter } from '../../../conformance/graph/paxos/adapter.ts'
-import { trimsOf } from '../../../conformance/graph/paxos/trims.ts'
-import type { TraceLine } from '../../../src/trace/line.ts'
-import { walk } from '../../../conformance/trace/walk.ts'
+import { expectDefined } from '#base/assert.ts'
+import { putU64, transactionOf } from '#ceph/store/transaction.ts'
+import { electionAdapter, electionLines } from '#conformance/graph/election/adapter.ts'
+import { paxosAdapter } from '#conformance/graph/paxos/adapter.ts'
+import { trimsOf } from '#conformance/graph/paxos/trims.ts'
+import { walk } from '#conformance/trace/walk.ts'
+import type { TraceLine } from '#consensus/trace/line.ts'
 import { FULL, NAMES, RECENT, TracedQuorum, VICTIM } from './traced-quorum.ts'
 
 const rankOf = new Map(NAMES.map((name, at) => [name, at]))

@@ -4,10 +4,10 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
-import { EXIT } from '../../../conformance/cli/check-result.ts'
-import { checkTraces } from '../../../conformance/cli/check-traces.ts'
-import { isTermStart, isVote } from '../../../conformance/graph/membership/rules.ts'
-import { parseTraceLines, type TraceLine } from '../../../src/trace/line.ts'
+import { EXIT } from '#conformance/cli/check-result.ts'
+import { checkTraces } from '#conformance/cli/check-traces.ts'
+import { isTermStart, isVote } from '#conformance/graph/membership/rules.ts'
+import { parseTraceLines, type TraceLine } from '#consensus/trace/line.ts'
 
 type Lines = readonly TraceLine[]
 

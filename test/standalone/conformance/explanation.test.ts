@@ -1,11 +1,11 @@
 /** What a developer is shown after a change of a specification. */
 import assert from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
-import { changesBetween } from '../../../conformance/graph/fields.ts'
-import { counterexamplePage } from '../../../conformance/tlc/counterexample-page.ts'
-import { counterexampleText } from '../../../conformance/tlc/steps.ts'
-import { withCount } from '../../../conformance/tlc/update-count.ts'
-import { explainRefusal } from '../../../conformance/trace/difference.ts'
+import { changesBetween } from '#conformance/graph/fields.ts'
+import { counterexamplePage } from '#conformance/tlc/counterexample-page.ts'
+import { counterexampleText } from '#conformance/tlc/steps.ts'
+import { withCount } from '#conformance/tlc/update-count.ts'
+import { explainRefusal } from '#conformance/trace/difference.ts'
 
 describe('a refusal by TLC', () => {
   it('names the field that differs as the trace does, with both values', () => {

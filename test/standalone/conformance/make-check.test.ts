@@ -2,24 +2,24 @@
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
 import { existsSync, readFileSync } from 'node:fs'
-import { CHECKS, jobsOf, selectChecks } from '../../../conformance/check/checks.ts'
-import { MUST_FAIL, MUST_HOLD } from '../../../conformance/check/models.ts'
-import { progressText, reportText } from '../../../conformance/check/table.ts'
-import { type Code, firstDifference } from '../../../conformance/graph/first-difference.ts'
-import { initialWorld, successors } from '../../../conformance/graph/election/world.ts'
-import { worldText } from '../../../conformance/graph/election/text.ts'
-import { ELECTION_MODELS } from '../../../conformance/graph/election/graph.ts'
-import { PAXOS_MODELS } from '../../../conformance/graph/paxos/graph.ts'
-import { paxosWorldText } from '../../../conformance/graph/paxos/text.ts'
-import { initialPaxosWorld, paxosSuccessors } from '../../../conformance/graph/paxos/world.ts'
-import { stepPaxos } from '../../../src/paxos/step.ts'
-import { LEASE_MODELS, leaseCode, READ_MODELS, readCode } from '../../../conformance/graph/lease/graph.ts'
-import { variablesText } from '../../../conformance/graph/plain.ts'
-import { MAIN_FILES, placesOf } from '../../../conformance/graph/places.ts'
-import { fieldsOf, finestFieldsOf } from '../../../conformance/graph/fields.ts'
-import { enumerate } from '../../../conformance/graph/graph.ts'
-import manifest from '../../../spec/manifest.json' with { type: 'json' }
-import { COLUMNS_MAX, counterexampleText } from '../../../conformance/tlc/steps.ts'
+import { CHECKS, jobsOf, selectChecks } from '#conformance/check/checks.ts'
+import { MUST_FAIL, MUST_HOLD } from '#conformance/check/models.ts'
+import { progressText, reportText } from '#conformance/check/table.ts'
+import { ELECTION_MODELS } from '#conformance/graph/election/graph.ts'
+import { worldText } from '#conformance/graph/election/text.ts'
+import { initialWorld, successors } from '#conformance/graph/election/world.ts'
+import { fieldsOf, finestFieldsOf } from '#conformance/graph/fields.ts'
+import { type Code, firstDifference } from '#conformance/graph/first-difference.ts'
+import { enumerate } from '#conformance/graph/graph.ts'
+import { LEASE_MODELS, leaseCode, READ_MODELS, readCode } from '#conformance/graph/lease/graph.ts'
+import { PAXOS_MODELS } from '#conformance/graph/paxos/graph.ts'
+import { paxosWorldText } from '#conformance/graph/paxos/text.ts'
+import { initialPaxosWorld, paxosSuccessors } from '#conformance/graph/paxos/world.ts'
+import { MAIN_FILES, placesOf } from '#conformance/graph/places.ts'
+import { variablesText } from '#conformance/graph/plain.ts'
+import { COLUMNS_MAX, counterexampleText } from '#conformance/tlc/steps.ts'
+import { stepPaxos } from '#consensus/paxos/step.ts'
+import manifest from '#spec/manifest.json' with { type: 'json' }
 
 const specificationsOf = (models: readonly { readonly name: string }[]): readonly string[] =>
   [...new Set(models.map(({ name }) => name.replace(/-.*/, '')))].sort()
@@ -248,13 +248,13 @@ describe('the places of a difference', () => {
     const [spec = '', handler] = placesOf('MonPaxos', 'HandleBegin')
     const line = Number(/ spec\/MonPaxos\.tla:(\d+)$/.exec(spec)?.[1])
     assert.match(readFileSync('spec/MonPaxos.tla', 'utf8').split('\n')[line - 1] ?? '', /^HandleBegin\(/)
-    assert.match(handler ?? '', /handler: +src\/paxos\/begin\.ts$/)
+    assert.match(handler ?? '', /handler: +src\/consensus\/paxos\/begin\.ts$/)
   })
 
   it('are otherwise the main files of the specification, which exist', () => {
     assert.match(
       placesOf('MonElection', 'ReceiveAck').join('\n'),
-      /MonElection\.tla:\d+\n.*src\/election\/handler\.ts/,
+      /MonElection\.tla:\d+\n.*src\/consensus\/election\/handler\.ts/,
     )
     assert.deepEqual(
       Object.values(MAIN_FILES)

@@ -1,4 +1,7 @@
 import { deepEqual, equal, ok } from 'node:assert/strict'
+import { epochBaseOf, lowerEpochs } from '#conformance/graph/election/rebase.ts'
+import { simulate } from '#conformance/graph/election/simulate.ts'
+import { worldText } from '#conformance/graph/election/text.ts'
 import {
   movesOf,
   applyMove,
@@ -6,11 +9,8 @@ import {
   successors,
   type ElectionWorld,
   type WorldBounds,
-} from '../../../conformance/graph/election/world.ts'
-import { worldText } from '../../../conformance/graph/election/text.ts'
-import { epochBaseOf, lowerEpochs } from '../../../conformance/graph/election/rebase.ts'
-import { simulate } from '../../../conformance/graph/election/simulate.ts'
-import { equalScores } from '../../../src/election/scores.ts'
+} from '#conformance/graph/election/world.ts'
+import { equalScores } from '#consensus/election/scores.ts'
 
 /** The possible steps of a world: each action and its resulting world, with epochs lowered by `base`. */
 const behaviour = (world: ElectionWorld, base: number): readonly string[] =>

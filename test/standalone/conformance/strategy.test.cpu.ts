@@ -1,7 +1,7 @@
 /** Elections by connectivity between whole monitors follow the specification. */
 import { equal, ok } from 'node:assert/strict'
-import { electionAdapter, electionLines } from '../../../conformance/graph/election/adapter.ts'
-import { walk } from '../../../conformance/trace/walk.ts'
+import { electionAdapter, electionLines } from '#conformance/graph/election/adapter.ts'
+import { walk } from '#conformance/trace/walk.ts'
 import { NAMES, TracedQuorum } from './traced-quorum.ts'
 
 describe('traces of elections by connectivity', () => {

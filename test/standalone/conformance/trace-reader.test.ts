@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { TraceReader } from '../../../conformance/cli/trace-reader.ts'
+import { TraceReader } from '#conformance/cli/trace-reader.ts'
 
 const step = (n: number): object => ({
   n,

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
-import { Clocks } from '../../../conformance/cli/clocks.ts'
-import { TraceReader } from '../../../conformance/cli/trace-reader.ts'
-import { hasDisjointPeers, MonitorSurvey } from '../../../conformance/cli/trace-survey.ts'
+import { Clocks } from '#conformance/cli/clocks.ts'
+import { TraceReader } from '#conformance/cli/trace-reader.ts'
+import { hasDisjointPeers, MonitorSurvey } from '#conformance/cli/trace-survey.ts'
 
 /** `members` has one letter for each monitor of its quorums. */
 const traced = (name: string, members: string, fromMs: number, untilMs: number): MonitorSurvey =>

@@ -1,10 +1,10 @@
 /** A simulated quorum of three that writes traces, and in which a monitor dies while it copies a store. */
 import { ok } from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
-import { traceLine } from '../../../src/trace/record.ts'
-import { parseTraceLines, type TraceLine } from '../../../src/trace/line.ts'
-import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
-import { recreated } from '../../../tools/harness/simulated/store-fault.ts'
+import { parseTraceLines, type TraceLine } from '#consensus/trace/line.ts'
+import { traceLine } from '#consensus/trace/record.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
+import { recreated } from '#tools/harness/simulated/store-fault.ts'
 
 export const NAMES = ['a', 'b', 'c']
 /** Index of the monitor that copies. */

@@ -1,5 +1,5 @@
 import { deepEqual, equal } from 'node:assert/strict'
-import { NO_NAMES, unify, type Comparison } from '../../../conformance/graph/paxos/unify.ts'
+import { NO_NAMES, unify, type Comparison } from '#conformance/graph/paxos/unify.ts'
 
 const NOTHING: Comparison = { names: NO_NAMES, problems: [], fieldCount: 0 }
 

@@ -4,7 +4,7 @@ import {
   inventedReads,
   type Line,
   staleReads,
-} from '../../../tools/harness/contract/register-history.ts'
+} from '#tools/harness/contract/register-history.ts'
 
 const write = (value: string, from: number, to: number): Line => ({
   ...{ op: 'write', key: 'k', value, from, to, code: 0, text: '' },

@@ -1,14 +1,14 @@
 /** The steps that share an osdmap epoch, checked after each of them. The rounds are those of search.ts. */
 import assert from 'node:assert/strict'
 import { isDeepStrictEqual } from 'node:util'
-import { crushMapBytes } from '../../../src/map/crush/codec.ts'
-import { withSizesOfRelease } from '../../../src/map/crush/rule-edit.ts'
-import { osdMapBytes } from '../../../src/map/osd-map/codec.ts'
-import type { Incremental } from '../../../src/map/osd-map/incremental.ts'
-import { countInOsds, countOsds, countUpOsds, type OsdMap } from '../../../src/map/osd-map/osd-map.ts'
-import { joining } from '../../../src/service/osdmap/join/join.ts'
-import { projectedMap } from '../../../src/service/osdmap/projected.ts'
-import { differences, differenceText } from '../../../tools/harness/service/random/differences.ts'
+import { crushMapBytes } from '#ceph/map/crush/codec.ts'
+import { withSizesOfRelease } from '#ceph/map/crush/rule-edit.ts'
+import { osdMapBytes } from '#ceph/map/osd-map/codec.ts'
+import type { Incremental } from '#ceph/map/osd-map/incremental.ts'
+import { countInOsds, countOsds, countUpOsds, type OsdMap } from '#ceph/map/osd-map/osd-map.ts'
+import { joining } from '#service/osdmap/join/join.ts'
+import { projectedMap } from '#service/osdmap/projected.ts'
+import { differences, differenceText } from '#tools/harness/service/random/differences.ts'
 import { Search } from './search.ts'
 
 const SEED = Number(process.env['SEED'] ?? 7)

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import * as fc from 'fast-check'
-import { inventedReads, type Line } from '../../../tools/harness/contract/register-history.ts'
-import { conflicts } from '../../../tools/harness/contract/linearizable.ts'
+import { conflicts } from '#tools/harness/contract/linearizable.ts'
+import { inventedReads, type Line } from '#tools/harness/contract/register-history.ts'
 
 const write = (value: string, from: number, to: number): Line => ({
   ...{ op: 'write', key: 'k', value, from, to, code: 0, text: '' },

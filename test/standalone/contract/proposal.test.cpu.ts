@@ -1,11 +1,11 @@
 /** Commands that arrive together, and could share a proposal, give the results of some serial order. */
 import assert from 'node:assert/strict'
-import { Random } from '../../../tools/harness/random.ts'
-import { assertLinearizable } from '../../../tools/harness/contract/history.ts'
-import { assertReferences } from '../../../tools/harness/contract/reference.ts'
-import { execute, singleMonitor } from '../../../tools/harness/contract/single-monitor.ts'
-import type { Operation } from '../../../tools/harness/contract/violation.ts'
-import { ALL_TOPICS, roundsOf, type Topic, TOPICS } from '../../../tools/harness/contract/workload.ts'
+import { assertLinearizable } from '#tools/harness/contract/history.ts'
+import { assertReferences } from '#tools/harness/contract/reference.ts'
+import { execute, singleMonitor } from '#tools/harness/contract/single-monitor.ts'
+import type { Operation } from '#tools/harness/contract/violation.ts'
+import { ALL_TOPICS, roundsOf, type Topic, TOPICS } from '#tools/harness/contract/workload.ts'
+import { Random } from '#tools/harness/random.ts'
 
 const ROUNDS = 200
 const SEED = Number(process.env['SEED'] ?? 1)

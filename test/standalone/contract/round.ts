@@ -3,25 +3,21 @@
  * time in some order, gives the same replies and ends with the same contents.
  */
 import assert from 'node:assert/strict'
-import { sameAddrvec } from '../../../src/codec/type/entity-addr.ts'
-import { unpackAddrs } from '../../../src/codec/type/packed-addrs.ts'
-import { osdIsUp, osdOf } from '../../../src/map/osd-map/osd-map.ts'
-import { encodeMessage, type Message } from '../../../src/message/message.ts'
-import type { Stamp } from '../../../src/monitor/core/event.ts'
-import type { MonitorState } from '../../../src/monitor/core/state.ts'
-import type { Peer } from '../../../src/net/contract.ts'
-import type { UnstampedEvent } from '../../../src/node/event-queue.ts'
-import { KV_PREFIX } from '../../../src/service/kv/state.ts'
-import { messageOf, outcomeIn } from '../../../tools/harness/contract/message.ts'
-import { assertReferences } from '../../../tools/harness/contract/reference.ts'
-import type { Fields } from '../../../tools/harness/contract/workload.ts'
-import {
-  type Difference,
-  differences,
-  differenceText,
-} from '../../../tools/harness/service/random/differences.ts'
-import { runUntilIdle } from '../../../tools/harness/simulated/run-until-idle.ts'
-import { adminPeer } from '../../../tools/harness/simulated/simulated-peer.ts'
+import { sameAddrvec } from '#ceph/codec/type/entity-addr.ts'
+import { unpackAddrs } from '#ceph/codec/type/packed-addrs.ts'
+import { osdIsUp, osdOf } from '#ceph/map/osd-map/osd-map.ts'
+import type { Peer } from '#ceph/message/connection.ts'
+import { encodeMessage, type Message } from '#ceph/message/message.ts'
+import type { UnstampedEvent } from '#daemon/event-queue.ts'
+import type { Stamp } from '#monitor/core/event.ts'
+import type { MonitorState } from '#monitor/core/state.ts'
+import { KV_PREFIX } from '#service/kv/state.ts'
+import { messageOf, outcomeIn } from '#tools/harness/contract/message.ts'
+import { assertReferences } from '#tools/harness/contract/reference.ts'
+import type { Fields } from '#tools/harness/contract/workload.ts'
+import { type Difference, differences, differenceText } from '#tools/harness/service/random/differences.ts'
+import { runUntilIdle } from '#tools/harness/simulated/run-until-idle.ts'
+import { adminPeer } from '#tools/harness/simulated/simulated-peer.ts'
 
 /** Added to the number of a request, this gives one that no other has. */
 const FIRST_STEPS = 2 ** 30

@@ -1,22 +1,22 @@
 /** After each burst of writes, the copy of each subscriber equals a new subscription at a monitor that has just read its store. */
 import assert from 'node:assert/strict'
-import { MONITOR_LIMITS } from '../../../src/monitor/core/limits.ts'
-import type { Peer } from '../../../src/net/contract.ts'
-import { ruleOf, SUBSCRIPTION_RULES } from '../../../src/monitor/client/session/subscribers.ts'
-import { messageOf } from '../../../tools/harness/contract/message.ts'
+import type { Peer } from '#ceph/message/connection.ts'
+import { ruleOf, SUBSCRIPTION_RULES } from '#monitor/client/session/subscribers.ts'
+import { MONITOR_LIMITS } from '#monitor/core/limits.ts'
+import { messageOf } from '#tools/harness/contract/message.ts'
 import {
   OF_ADMIN,
   OF_OSD,
   SubscriberCopy,
   subscribedWrites,
   unrelatedOption,
-} from '../../../tools/harness/contract/subscriber.ts'
-import { type Fields, OPTIONS, SETUP } from '../../../tools/harness/contract/workload.ts'
-import { Random } from '../../../tools/harness/random.ts'
-import { peerOf } from '../../../tools/harness/service/osds.ts'
-import type { SimulatedClient } from '../../../tools/harness/simulated/simulated-client.ts'
-import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
-import type { SimulationOptions } from '../../../tools/harness/simulated/simulation-options.ts'
+} from '#tools/harness/contract/subscriber.ts'
+import { type Fields, OPTIONS, SETUP } from '#tools/harness/contract/workload.ts'
+import { Random } from '#tools/harness/random.ts'
+import { peerOf } from '#tools/harness/service/osds.ts'
+import type { SimulatedClient } from '#tools/harness/simulated/simulated-client.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
+import type { SimulationOptions } from '#tools/harness/simulated/simulation-options.ts'
 
 const SEED = Number(process.env['SEED'] ?? 1)
 const BURSTS = 24

@@ -1,10 +1,10 @@
 /** How `make differential` compares the maps of two clusters whose epochs have different numbers. */
 import assert from 'node:assert/strict'
-import { mismatches } from '../../../tools/differential/compare.ts'
-import { ReceivedComparison } from '../../../tools/differential/compare-received.ts'
-import { masked } from '../../../tools/differential/compare-text.ts'
-import type { Received } from '../../../tools/differential/subscribers.ts'
-import { Timeline } from '../../../tools/differential/timeline.ts'
+import { mismatches } from '#tools/differential/compare.ts'
+import { ReceivedComparison } from '#tools/differential/compare-received.ts'
+import { masked } from '#tools/differential/compare-text.ts'
+import type { Received } from '#tools/differential/subscribers.ts'
+import { Timeline } from '#tools/differential/timeline.ts'
 
 /** An osdmap's epoch, and an epoch in it. */
 type Epochs = readonly [epoch: number, upThru: number]

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
-import { compareOrder, MANAGER_START } from '../../../tools/differential/order.ts'
-import { REPLY } from '../../../tools/differential/session.ts'
+import { compareOrder, MANAGER_START } from '#tools/differential/order.ts'
+import { REPLY } from '#tools/differential/session.ts'
 
 const kindsOf = (session: string, ours: readonly string[], real: readonly string[]): readonly string[] =>
   compareOrder(new Map([[session, ours]]), new Map([[session, real]])).map(({ kind }) => kind)

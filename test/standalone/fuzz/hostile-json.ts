@@ -1,8 +1,8 @@
 /** Commands as no client would write them: known prefixes whose arguments are of the wrong type, size or kind. */
-import { ALL_COMMANDS } from '../../../src/monitor/client/command/registry.ts'
-import { TELL_COMMANDS } from '../../../src/monitor/operator/tell/commands.ts'
-import { parseSignature, type Parameter, type Signature } from '../../../src/service/command-signature.ts'
-import type { Random } from '../../../tools/harness/random.ts'
+import { ALL_COMMANDS } from '#monitor/client/command/registry.ts'
+import { TELL_COMMANDS } from '#monitor/operator/tell/commands.ts'
+import { parseSignature, type Parameter, type Signature } from '#service/command/command-signature.ts'
+import type { Random } from '#tools/harness/random.ts'
 
 const signaturesOf = (table: readonly { readonly signature: string }[]): readonly Signature[] =>
   table.map(({ signature }) => parseSignature(signature))

@@ -2,18 +2,18 @@
  * A monitor, alone in its quorum, whose disk writes complete at once. Everything that a message causes, up to the committed maps and the
  * encoded replies, happens before `handle` returns. Its state is a value, so a test can restore it at no cost.
  */
-import type { AuthIdentity } from '../../../src/auth/contract.ts'
-import { decodeMessage, encodeMessage, type Message } from '../../../src/message/message.ts'
-import type { RawMessage } from '../../../src/message/raw.ts'
-import { type MonitorEffect, printLogText } from '../../../src/monitor/core/effect.ts'
-import type { TimerName } from '../../../src/monitor/core/event.ts'
-import type { MonitorState } from '../../../src/monitor/core/state.ts'
-import type { Peer } from '../../../src/net/contract.ts'
-import type { UnstampedEvent } from '../../../src/node/event-queue.ts'
-import { printLogEntry } from '../../../src/service/log/print.ts'
-import { runUntilIdle } from '../../../tools/harness/simulated/run-until-idle.ts'
-import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
-import { stampAt } from '../../../tools/harness/simulated/stamp.ts'
+import type { AuthIdentity } from '#ceph/auth/contract.ts'
+import type { Peer } from '#ceph/message/connection.ts'
+import { decodeMessage, encodeMessage, type Message } from '#ceph/message/message.ts'
+import type { RawMessage } from '#ceph/message/raw.ts'
+import type { UnstampedEvent } from '#daemon/event-queue.ts'
+import { type MonitorEffect, printLogText } from '#monitor/core/effect.ts'
+import type { TimerName } from '#monitor/core/event.ts'
+import type { MonitorState } from '#monitor/core/state.ts'
+import { printLogEntry } from '#service/log/print.ts'
+import { runUntilIdle } from '#tools/harness/simulated/run-until-idle.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
+import { stampAt } from '#tools/harness/simulated/stamp.ts'
 
 /** Timers that fire at once. The others repeat, and never fire. */
 const IMMEDIATE: ReadonlySet<TimerName> = new Set(['propose', 'log'])

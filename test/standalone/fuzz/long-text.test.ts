@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict'
-import { parseKeyring } from '../../../src/auth/keyring.ts'
-import { checkMdsCap } from '../../../src/auth/cap/mds-cap-grammar.ts'
-import { checkMgrCap } from '../../../src/auth/cap/mgr-cap-grammar.ts'
-import { parseMonCap } from '../../../src/auth/cap/mon-cap-grammar.ts'
-import { checkOsdCap } from '../../../src/auth/cap/osd-cap-grammar.ts'
-import { parseTimespan } from '../../../src/base/timespan.ts'
-import { parseConfFile } from '../../../src/config/conf-file.ts'
-import { growth } from '../../../tools/harness/cpu-time.ts'
+import { parseTimespan } from '#base/timespan.ts'
+import { checkMdsCap } from '#ceph/auth/cap/mds-cap-grammar.ts'
+import { checkMgrCap } from '#ceph/auth/cap/mgr-cap-grammar.ts'
+import { parseMonCap } from '#ceph/auth/cap/mon-cap-grammar.ts'
+import { checkOsdCap } from '#ceph/auth/cap/osd-cap-grammar.ts'
+import { parseKeyring } from '#ceph/auth/keyring.ts'
+import { parseConfFile } from '#ceph/config/conf-file.ts'
+import { growth } from '#tools/harness/cpu-time.ts'
 
 const LENGTH = 100_000
 const PARTS_COUNT = 100

@@ -4,7 +4,7 @@
  *
  *   MONCLAVE_FUZZ_FACTOR=100 MONCLAVE_FUZZ_SEED=7 npx mocha --timeout 0 test/standalone/fuzz/*.test.ts
  */
-import { Random } from '../../../tools/harness/random.ts'
+import { Random } from '#tools/harness/random.ts'
 
 export const FUZZ_FACTOR = Number(process.env['MONCLAVE_FUZZ_FACTOR'] ?? 1)
 export const FUZZ_SEED = Number(process.env['MONCLAVE_FUZZ_SEED'] ?? 1)

@@ -1,7 +1,7 @@
 /** Tests that the files and TLA+ operators that comments cite exist, so that a rename cannot leave a stale reference. */
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
-import { projectFiles } from '../../../tools/harness/project-files.ts'
+import { projectFiles } from '#tools/harness/project-files.ts'
 
 const files = projectFiles()
 

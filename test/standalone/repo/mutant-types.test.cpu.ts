@@ -3,8 +3,8 @@ import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { resolve } from 'node:path'
 import ts from 'typescript'
-import { KINDS } from '../../../tools/mutant/kinds.ts'
-import { PROMISES, WHOLE_CHECK } from '../../../tools/mutant/promise.ts'
+import { KINDS } from '#tools/mutant/kinds.ts'
+import { PROMISES, WHOLE_CHECK } from '#tools/mutant/promise.ts'
 import tsconfig from '../../../tsconfig.json' with { type: 'json' }
 
 describe('the bugs of `make mutants`', () => {

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict'
 import { existsSync, readFileSync } from 'node:fs'
-import manifest from '../../../spec/manifest.json' with { type: 'json' }
-import finders from '../../../tools/mutant/finder.json' with { type: 'json' }
-import { KINDS } from '../../../tools/mutant/kinds.ts'
-import { PROMISES, WHOLE_CHECK } from '../../../tools/mutant/promise.ts'
+import manifest from '#spec/manifest.json' with { type: 'json' }
+import finders from '#tools/mutant/finder.json' with { type: 'json' }
+import { KINDS } from '#tools/mutant/kinds.ts'
+import { PROMISES, WHOLE_CHECK } from '#tools/mutant/promise.ts'
 
 const mutants = [...new Set([...KINDS, ...PROMISES, WHOLE_CHECK].flatMap((kind) => kind.mutants))]
 

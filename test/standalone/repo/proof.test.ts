@@ -2,16 +2,10 @@ import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import * as E from 'fp-ts/lib/Either.js'
-import { readManifest } from '../../../conformance/tlc/manifest.ts'
-import { readAcceptance } from '../../../spec/proof/accepted.ts'
-import {
-  findRefutingModel,
-  hashesOf,
-  PROOFS,
-  readSources,
-  findUnproved,
-} from '../../../spec/proof/sources.ts'
-import { unanimousSolver } from '../../../spec/proof/tlapm.ts'
+import { readManifest } from '#conformance/tlc/manifest.ts'
+import { readAcceptance } from '#spec/proof/accepted.ts'
+import { findRefutingModel, hashesOf, PROOFS, readSources, findUnproved } from '#spec/proof/sources.ts'
+import { unanimousSolver } from '#spec/proof/tlapm.ts'
 
 const sources = readSources()
 

@@ -3,8 +3,8 @@ import assert from 'node:assert/strict'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { isChosen } from '../../../tools/qa/case.ts'
-import { savedResults, saveResult, verdictOf } from '../../../tools/qa/results.ts'
+import { isChosen } from '#tools/qa/case.ts'
+import { savedResults, saveResult, verdictOf } from '#tools/qa/results.ts'
 
 describe('make qa', () => {
   it('chooses the cases whose whole name matches one of the patterns', () => {

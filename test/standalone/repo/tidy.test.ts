@@ -1,8 +1,8 @@
 /** Style rules that no linter checks: sizes, names of files, and banned calls with what to use instead. */
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
+import { projectFiles } from '#tools/harness/project-files.ts'
 import MOCHA from '../../../.mocharc.json' with { type: 'json' }
-import { projectFiles } from '../../../tools/harness/project-files.ts'
 
 const FILE_LINES_MAX = 400
 
@@ -20,21 +20,26 @@ interface Ban {
   readonly allowed: RegExp
 }
 
-const SHELL = /^src\/(node|net|admin|cli|library)\//
+const SHELL = /^src\/(io|daemon(?!\/replay|\/watch)|toolkit\/(cli|library))\//
 const BANS: readonly Ban[] = [
   {
     pattern: /\bsetTimeout\(|\bsetInterval\(/,
-    instead: 'node/timer.ts, or the scheduler of net/system.ts',
+    instead: 'daemon/timer.ts, or the scheduler of io/net/system.ts',
     // The store's adapter batches writes, and repeats calls that koffi refuses.
     allowed:
-      /^src\/(node|net\/system\.ts|admin|watch|cli|client|simulation|launch|library|store\/(rocks-kv|rocksdb-call)\.ts)\b/,
+      /^src\/(io\/(os|download|admin|net\/system\.ts|rocksdb\/(rocks-kv|rocksdb-call)\.ts)|daemon(?!\/replay)|toolkit\/(cli|client|simulation|launch|library))\b/,
   },
   { pattern: /\bsetImmediate\(|\bqueueMicrotask\(/, instead: 'an effect', allowed: SHELL },
-  { pattern: /\bnew Date\(\)/, instead: 'the `now` of the event', allowed: /^src\/(node|cli)\// },
+  {
+    pattern: /\bnew Date\(\)/,
+    instead: 'the `now` of the event',
+    allowed: /^src\/(io\/os|daemon(?!\/replay|\/watch)|toolkit\/cli)\//,
+  },
   {
     pattern: /\bprocess\.(env|argv|exit|hrtime|pid)\b/,
     instead: 'a parameter',
-    allowed: /^src\/(node|cli|client|launch|library|backup)\//,
+    allowed:
+      /^src\/(io\/(os|download)|daemon(?!\/replay|\/watch)|toolkit\/(cli|client|launch|library|backup))\//,
   },
   {
     pattern: /\bthrow\s/,
@@ -43,9 +48,9 @@ const BANS: readonly Ban[] = [
     // A job passes on what its work has thrown. Backups, vaults and downloads reject promises, as their libraries do.
     // The recorder passes on the errors of reads that it notes.
     allowed:
-      /^src\/(base\/assert|store\/(read-error|long-range)|replay\/tape|library\/map|node\/download\/proxy|(node\/)?backup\/[\w/-]+)\.ts$/,
+      /^src\/(base\/assert|ceph\/store\/(read-error|long-range)|daemon\/replay\/tape|toolkit\/library\/map|io\/download\/proxy|(daemon|toolkit)\/backup\/[\w/-]+)\.ts$/,
   },
-  { pattern: /\bkoffi\.(load|config)\(/, instead: 'store/ffi.ts', allowed: /^src\/store\/ffi\.ts$/ },
+  { pattern: /\bkoffi\.(load|config)\(/, instead: 'io/os/ffi.ts', allowed: /^src\/io\/os\/ffi\.ts$/ },
   { pattern: /\bas any\b|: any\b|<any>/, instead: '`unknown` and a type guard', allowed: /^$/ },
   { pattern: /@ts-(ignore|nocheck|expect-error)/, instead: 'the correct type', allowed: /^$/ },
   { pattern: /\b(TODO|FIXME|XXX)\b/, instead: 'finished code', allowed: /^$/ },

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
-import { dirname, join } from 'node:path'
-import { projectFiles } from '../../../tools/harness/project-files.ts'
+import { importedPath } from '#tools/build/import-path.ts'
+import { projectFiles } from '#tools/harness/project-files.ts'
 
-const IMPORT = /(?:import|export)\s+(?:type\s+)?(\*\s+as\s+\w+|\{[^}]*\})\s+from\s+'(\.[^']+)'/g
-const DYNAMIC_IMPORT = /\bimport\('(\.[^']+)'\)/g
+const IMPORT = /(?:import|export)\s+(?:type\s+)?(\*\s+as\s+\w+|\{[^}]*\})\s+from\s+'([.#][^']+)'/g
+const DYNAMIC_IMPORT = /\bimport\('([.#][^']+)'\)/g
 const EXPORT = /^export (?:async )?(?:const|function\*?|class|interface|type) (\w+)/gm
 
 const files = projectFiles().filter((path) => /^(src|test|conformance|spec|tools)\/.*\.ts$/.test(path))
@@ -15,7 +15,7 @@ const usedBySource = new Set<string>()
 for (const [path, text] of texts) {
   const use = (file: string, name: string): void => {
     for (const uses of /^(src|conformance\/(cli|ceph-log))\//.test(path) ? [used, usedBySource] : [used])
-      uses.add(`${join(dirname(path), file)} ${name}`)
+      uses.add(`${importedPath(path, file)} ${name}`)
   }
   for (const [, what = '', file = ''] of text.matchAll(IMPORT))
     if (what.startsWith('*')) use(file, '*')
@@ -51,7 +51,7 @@ describe('every export of a module of src', () => {
 
   it('is used by the program or offered by the library, not only by tests', () => {
     const forTests = [...texts]
-      .filter(([path]) => /^src\/(?!library\/map)/.test(path) && !usedBySource.has(`${path} *`))
+      .filter(([path]) => /^src\/(?!toolkit\/library\/map)/.test(path) && !usedBySource.has(`${path} *`))
       .flatMap(([path, text]) =>
         [...text.matchAll(EXPORT)]
           .map(([, name = '']) => name)

@@ -1,16 +1,16 @@
 import assert from 'node:assert/strict'
 import { createHash } from 'node:crypto'
-import { formatJson } from '../../../src/base/json.ts'
-import type { MonCommand } from '../../../src/codec/type/mon-command.ts'
-import { RELEASE } from '../../../src/codec/type/release.ts'
-import { monCommands } from '../../../src/monitor/client/command/registry.ts'
-import { commandDescriptions, tellDescriptions, tellHelp } from '../../../src/service/command-descriptions.ts'
-import { parseSignature, prefixOf } from '../../../src/service/command-signature.ts'
-import { TELL_COMMANDS, tellCommands } from '../../../src/monitor/operator/tell/commands.ts'
-import { MGR_COMMAND_TABLE, mgrCommands } from '../../../src/service/mgr/command-table.ts'
-import { commandProblem } from '../../../src/service/validate-command.ts'
-import table20 from '../../fixture/service/command-table-20.json' with { type: 'json' }
-import table from '../../fixture/service/command-table.json' with { type: 'json' }
+import { formatJson } from '#base/json.ts'
+import type { MonCommand } from '#ceph/codec/type/mon-command.ts'
+import { RELEASE } from '#ceph/codec/type/release.ts'
+import { monCommands } from '#monitor/client/command/registry.ts'
+import { TELL_COMMANDS, tellCommands } from '#monitor/operator/tell/commands.ts'
+import { commandDescriptions, tellDescriptions, tellHelp } from '#service/command/command-descriptions.ts'
+import { parseSignature, prefixOf } from '#service/command/command-signature.ts'
+import { commandProblem } from '#service/command/validate-command.ts'
+import { MGR_COMMAND_TABLE, mgrCommands } from '#service/mgr/command-table.ts'
+import table20 from '#test/fixture/service/command-table-20.json' with { type: 'json' }
+import table from '#test/fixture/service/command-table.json' with { type: 'json' }
 import { RECORDED_BYTES, RECORDED_SHA256 } from './recorded-descriptions.ts'
 
 const isCephs = ({ signature }: MonCommand): boolean => !signature.startsWith('mon set-min-release ')

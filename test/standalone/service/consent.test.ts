@@ -1,13 +1,13 @@
 import * as E from 'fp-ts/lib/Either.js'
 import assert from 'node:assert/strict'
-import { RELEASE } from '../../../src/codec/type/release.ts'
-import { monCommands } from '../../../src/monitor/client/command/registry.ts'
-import { TELL_COMMANDS } from '../../../src/monitor/operator/tell/commands.ts'
-import { decodeArguments } from '../../../src/service/command-args.ts'
-import { parseSignature, type Parameter } from '../../../src/service/command-signature.ts'
-import type { CommandReply } from '../../../src/service/contract.ts'
-import { ERRNO } from '../../../src/service/errno.ts'
-import { failed } from '../../../src/service/reply.ts'
+import { RELEASE } from '#ceph/codec/type/release.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { monCommands } from '#monitor/client/command/registry.ts'
+import { TELL_COMMANDS } from '#monitor/operator/tell/commands.ts'
+import { decodeArguments } from '#service/command/command-args.ts'
+import { parseSignature, type Parameter } from '#service/command/command-signature.ts'
+import { failed } from '#service/command/reply.ts'
+import type { CommandReply } from '#service/contract.ts'
 
 const isFlag = (parameter: Parameter): boolean =>
   parameter.get('type') === 'CephBool' || parameter.get('strings')?.startsWith('--') === true

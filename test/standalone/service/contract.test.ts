@@ -1,18 +1,13 @@
 /** What every PaxosService promises; see src/service/contract.ts. */
 import assert from 'node:assert/strict'
-import { Turn } from '../../../src/monitor/core/turn.ts'
-import { contextOf } from '../../../src/monitor/core/context.ts'
-import {
-  SERVICE_ORDER,
-  type ServiceName,
-  type ServiceStates,
-  type Context,
-} from '../../../src/service/contract.ts'
-import { SERVICES } from '../../../src/service/registry.ts'
-import { NO_CHANGES } from '../../../src/store/changes.ts'
-import { SimulatedQuorum } from '../../../tools/harness/simulated/simulated-quorum.ts'
-import { assertAsInStore } from '../../../tools/harness/service/from-scratch.ts'
-import { stampAt } from '../../../tools/harness/simulated/stamp.ts'
+import { NO_CHANGES } from '#ceph/store/changes.ts'
+import { contextOf } from '#monitor/core/context.ts'
+import { Turn } from '#monitor/core/turn.ts'
+import { SERVICE_ORDER, type ServiceName, type ServiceStates, type Context } from '#service/contract.ts'
+import { SERVICES } from '#service/registry.ts'
+import { assertAsInStore } from '#tools/harness/service/from-scratch.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
+import { stampAt } from '#tools/harness/simulated/stamp.ts'
 
 const updated = <N extends ServiceName>(
   context: Context,

@@ -3,14 +3,14 @@
  * and tells its successor to wait for that osdmap. What the daemons have reported is recorded here, and not read from the monitor's maps.
  */
 import assert from 'node:assert/strict'
-import { type EntityAddr, entityAddr, printAddr, withType } from '../../../src/codec/type/entity-addr.ts'
-import { MDS_STATE } from '../../../src/map/fs-map/mds-info.ts'
-import type { MMgrBeacon } from '../../../src/message/mgr-beacon.ts'
-import type { ServiceStates } from '../../../src/service/contract.ts'
-import type { CommandJson } from '../../../tools/harness/service/command-of.ts'
-import { beaconOf } from '../../../tools/harness/service/managers.ts'
-import { RandomCluster } from '../../../tools/harness/service/random/cluster.ts'
-import { MESSAGES, sessionOf } from '../../../tools/harness/service/random/messages.ts'
+import { type EntityAddr, entityAddr, printAddr, withType } from '#ceph/codec/type/entity-addr.ts'
+import { MDS_STATE } from '#ceph/map/fs-map/mds-info.ts'
+import type { MMgrBeacon } from '#ceph/message/mgr-beacon.ts'
+import type { ServiceStates } from '#service/contract.ts'
+import type { CommandJson } from '#tools/harness/service/command-of.ts'
+import { beaconOf } from '#tools/harness/service/managers.ts'
+import { RandomCluster } from '#tools/harness/service/random/cluster.ts'
+import { MESSAGES, sessionOf } from '#tools/harness/service/random/messages.ts'
 
 const SEEDS = 4 * Number(process.env['MONCLAVE_FUZZ_FACTOR'] ?? 1)
 const STEPS = 600

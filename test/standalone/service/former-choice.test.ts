@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
-import { RELEASE } from '../../../src/codec/type/release.ts'
-import { commandOf } from '../../../tools/harness/service/command-of.ts'
+import { RELEASE } from '#ceph/codec/type/release.ts'
+import { commandOf } from '#tools/harness/service/command-of.ts'
 
 const read = (prefix: string, name: string, value: unknown): unknown => {
   const found = commandOf({ prefix, [name]: value }, undefined, RELEASE.tentacle)

@@ -1,9 +1,9 @@
 /** Rules of releases 17 and 19, as the source of 17.2.9 and 19.2.9 has them. */
 import assert from 'node:assert/strict'
-import { RELEASE } from '../../../src/codec/type/release.ts'
-import { clientFeaturesForRelease } from '../../../src/map/fs-map/client-feature.ts'
-import { freshOsdmap } from '../../../tools/harness/service/transcript.ts'
-import { withOsdsUp } from '../../../tools/harness/service/osds.ts'
+import { RELEASE } from '#ceph/codec/type/release.ts'
+import { clientFeaturesForRelease } from '#ceph/map/fs-map/client-feature.ts'
+import { withOsdsUp } from '#tools/harness/service/osds.ts'
+import { freshOsdmap } from '#tools/harness/service/transcript.ts'
 
 const { quincy, reef, squid, tentacle } = RELEASE
 

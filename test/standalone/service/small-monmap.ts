@@ -1,7 +1,7 @@
 /** A monmap of one monitor, as the transcripts' cluster had it. */
-import { entityAddr } from '../../../src/codec/type/entity-addr.ts'
-import { EMPTY_MON_MAP, type MonMap } from '../../../src/map/mon-map/mon-map.ts'
-import { RELEASE } from '../../../src/codec/type/release.ts'
+import { entityAddr } from '#ceph/codec/type/entity-addr.ts'
+import { RELEASE } from '#ceph/codec/type/release.ts'
+import { EMPTY_MON_MAP, type MonMap } from '#ceph/map/mon-map/mon-map.ts'
 
 export const monMapOf = (fsid: string): MonMap => ({
   ...EMPTY_MON_MAP,

@@ -3,8 +3,8 @@
  * the client's nonce differ from run to run and are not compared.
  */
 import { readFileSync } from 'node:fs'
-import type { CommandReply } from '../../../src/service/contract.ts'
-import type { CommandJson } from '../../../tools/harness/service/command-of.ts'
+import type { CommandReply } from '#service/contract.ts'
+import type { CommandJson } from '#tools/harness/service/command-of.ts'
 
 export interface Step {
   readonly cmd: CommandJson

@@ -1,7 +1,7 @@
 /** Store syncs with one key per chunk, over a slow network and onto a slow disk, while clients write: every timer fires during a copy. */
 import assert from 'node:assert/strict'
-import { FaultRun } from '../../../tools/sim/fault-run.ts'
-import type { Monitor } from '../../../tools/sim/system/monitor.ts'
+import { FaultRun } from '#tools/sim/fault-run.ts'
+import type { Monitor } from '#tools/sim/system/monitor.ts'
 
 const TIMEOUT_S = 2
 const OPTIONS = {

@@ -1,8 +1,8 @@
 /** Monitors on one machine also listen on former ports, which must not keep one of them from returning to its own. */
 import assert from 'node:assert/strict'
-import { sameAddrvec } from '../../../src/codec/type/entity-addr.ts'
-import { FaultRun } from '../../../tools/sim/fault-run.ts'
-import { FAULTS } from '../../../tools/sim/fault.ts'
+import { sameAddrvec } from '#ceph/codec/type/entity-addr.ts'
+import { FAULTS } from '#tools/sim/fault.ts'
+import { FaultRun } from '#tools/sim/fault-run.ts'
 
 describe('a monitor that has moved to another port', () => {
   it('can move back while the other monitors of its machine run', async () => {

@@ -4,10 +4,10 @@
  * new seeds.
  */
 import assert from 'node:assert/strict'
-import { nightlyIf } from '../../../tools/harness/nightly.ts'
-import type { Point } from '../../../tools/sim/coverage.ts'
-import { runWithFaults } from '../../../tools/sim/fault-run.ts'
-import { WORLD_KINDS, type WorldKind, worldOf } from '../../../tools/sim/world.ts'
+import { nightlyIf } from '#tools/harness/nightly.ts'
+import type { Point } from '#tools/sim/coverage.ts'
+import { runWithFaults } from '#tools/sim/fault-run.ts'
+import { WORLD_KINDS, type WorldKind, worldOf } from '#tools/sim/world.ts'
 
 const ROUNDS = 20
 /**

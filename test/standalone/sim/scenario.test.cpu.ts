@@ -1,13 +1,13 @@
 /** Short runs of one fault each, for the limits and branches that the few seeds of random-fault.test.ts may not reach. */
 import assert from 'node:assert/strict'
-import { Random } from '../../../tools/harness/random.ts'
-import type { Point } from '../../../tools/sim/coverage.ts'
-import { runWithFaults, FaultRun } from '../../../tools/sim/fault-run.ts'
-import type { FaultName } from '../../../tools/sim/fault.ts'
-import { LARGE_OPTIONS } from '../../../tools/sim/large-writes.ts'
-import { drawLimits } from '../../../tools/sim/limits.ts'
-import { stretchSetup } from '../../../tools/sim/stretch-setup.ts'
-import { type World, worldOf } from '../../../tools/sim/world.ts'
+import { Random } from '#tools/harness/random.ts'
+import type { Point } from '#tools/sim/coverage.ts'
+import type { FaultName } from '#tools/sim/fault.ts'
+import { runWithFaults, FaultRun } from '#tools/sim/fault-run.ts'
+import { LARGE_OPTIONS } from '#tools/sim/large-writes.ts'
+import { drawLimits } from '#tools/sim/limits.ts'
+import { stretchSetup } from '#tools/sim/stretch-setup.ts'
+import { type World, worldOf } from '#tools/sim/world.ts'
 
 /** Seeds are tried until the points are reached, so a change of the code that shifts a run does not fail the test. */
 const SEEDS_MAX = 12

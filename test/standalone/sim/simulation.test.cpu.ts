@@ -1,7 +1,7 @@
 /** The runs of the simulator in `make check`, as tests: for `make ci`, which runs them at low priority, and for `make mutants`. */
 import assert from 'node:assert/strict'
-import { runWithFaults } from '../../../tools/sim/fault-run.ts'
-import { FIXED_RUNS } from '../../../tools/sim/fixed-runs.ts'
+import { runWithFaults } from '#tools/sim/fault-run.ts'
+import { FIXED_RUNS } from '#tools/sim/fixed-runs.ts'
 
 for (const { kind, world, rounds } of FIXED_RUNS)
   describe(`monitors under the faults of the world "${kind}"`, function () {

@@ -1,11 +1,11 @@
 /** The timeouts of a store sync: a slow link or a slow disk must not end it, and a lost provider must. */
 import assert from 'node:assert/strict'
-import { expectDefined } from '../../../src/base/assert.ts'
-import { sameAddrvec } from '../../../src/codec/type/entity-addr.ts'
-import { LIMITS } from '../../../src/node/limits.ts'
-import { LARGE_OPTIONS } from '../../../tools/sim/large-writes.ts'
-import { Cluster } from '../../../tools/sim/system/cluster.ts'
-import type { Monitor } from '../../../tools/sim/system/monitor.ts'
+import { expectDefined } from '#base/assert.ts'
+import { sameAddrvec } from '#ceph/codec/type/entity-addr.ts'
+import { LIMITS } from '#daemon/limits.ts'
+import { LARGE_OPTIONS } from '#tools/sim/large-writes.ts'
+import { Cluster } from '#tools/sim/system/cluster.ts'
+import type { Monitor } from '#tools/sim/system/monitor.ts'
 
 /** With these two, a link carries about 70 kB per second. */
 const WINDOW_BYTES = 64 << 10

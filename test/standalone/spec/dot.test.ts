@@ -2,8 +2,8 @@ import { deepEqual } from 'node:assert/strict'
 import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { readStateGraph } from '../../../conformance/tlc/dot.ts'
-import { formatState } from '../../../conformance/tlc/tla-value.ts'
+import { readStateGraph } from '#conformance/tlc/dot.ts'
+import { formatState } from '#conformance/tlc/tla-value.ts'
 
 // Two states, as TLC 2.18 writes them (`Inc`) and as later releases do (`Inc(1)`); the last edge appears twice.
 const dump = (label: string): string => `strict digraph DiskGraph {

@@ -4,11 +4,11 @@
 import { deepEqual, ok } from 'node:assert/strict'
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { ELECTION_ACTIONS } from '../../../conformance/graph/election/adapter.ts'
-import { PAXOS_ACTIONS } from '../../../conformance/graph/paxos/adapter.ts'
-import { actionsOf } from '../../../conformance/graph/generate/chart.ts'
-import { electionMachine } from '../../../src/election/machine.ts'
-import { paxosMachine } from '../../../src/paxos/machine.ts'
+import { ELECTION_ACTIONS } from '#conformance/graph/election/adapter.ts'
+import { actionsOf } from '#conformance/graph/generate/chart.ts'
+import { PAXOS_ACTIONS } from '#conformance/graph/paxos/adapter.ts'
+import { electionMachine } from '#consensus/election/machine.ts'
+import { paxosMachine } from '#consensus/paxos/machine.ts'
 
 const ROOT = join(import.meta.dirname, '../../..')
 const read = (...path: readonly string[]): string => readFileSync(join(ROOT, ...path), 'utf8')

@@ -7,7 +7,7 @@ import {
   formatValue,
   parseState,
   parseValue,
-} from '../../../conformance/tlc/tla-value.ts'
+} from '#conformance/tlc/tla-value.ts'
 
 describe('TLA+ values', () => {
   it('of every type that TLC prints can be parsed', () => {

@@ -1,9 +1,9 @@
 import { deepEqual, equal, match, ok } from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
-import { readManifest } from '../../../conformance/tlc/manifest.ts'
-import { findMismatches } from '../../../conformance/tlc/model-run.ts'
-import { overrideConfig } from '../../../conformance/tlc/tlc.ts'
-import { parseTlcOutput } from '../../../conformance/tlc/tlc-output.ts'
+import { readManifest } from '#conformance/tlc/manifest.ts'
+import { findMismatches } from '#conformance/tlc/model-run.ts'
+import { overrideConfig } from '#conformance/tlc/tlc.ts'
+import { parseTlcOutput } from '#conformance/tlc/tlc-output.ts'
 
 const message = (code: number, severity: number, text: string): string =>
   `@!@!@STARTMSG ${code}:${severity} @!@!@\n${text}\n@!@!@ENDMSG ${code} @!@!@\n`

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
-import { Random } from '../../../tools/harness/random.ts'
-import { DAEMON_FAULTS, MONITOR_FAULTS, SITE_FAULT } from '../../../tools/thrash/faults.ts'
-import { LAYOUTS } from '../../../tools/thrash/layout.ts'
-import { schedule } from '../../../tools/thrash/schedule.ts'
+import { Random } from '#tools/harness/random.ts'
+import { DAEMON_FAULTS, MONITOR_FAULTS, SITE_FAULT } from '#tools/thrash/faults.ts'
+import { LAYOUTS } from '#tools/thrash/layout.ts'
+import { schedule } from '#tools/thrash/schedule.ts'
 
 const rounds = (seed: number, length: number) =>
   LAYOUTS.flatMap((layout) => {

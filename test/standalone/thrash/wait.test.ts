@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { HANG_MS, WAIT_MS, waitForRequests } from '../../../tools/thrash/wait.ts'
+import { HANG_MS, WAIT_MS, waitForRequests } from '#tools/thrash/wait.ts'
 
 /** One request completes at `doneMs`, while others come and go. The PGs become active at `activeMs`. `remedies` gets their times. */
 const judge = (doneMs: number, activeMs: number, remedies: number[] = []): Promise<void> => {

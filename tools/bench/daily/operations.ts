@@ -1,7 +1,7 @@
 /** The operations of a large cluster that cost a monitor most. Each runs once in a new process, as a rare command does. */
-import type { Client, CommandArguments } from '../../../src/library/client.ts'
-import { hostOf } from '../../../src/simulation/osd/osd-boot.ts'
-import { osdUuid } from '../../light/light-cluster.ts'
+import type { Client, CommandArguments } from '#toolkit/library/client.ts'
+import { hostOf } from '#toolkit/simulation/osd/osd-boot.ts'
+import { osdUuid } from '#tools/light/light-cluster.ts'
 import { DOWN_OSDS } from './store.ts'
 
 interface Operation {

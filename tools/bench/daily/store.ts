@@ -1,11 +1,11 @@
 /** Generates the store of a large cluster in use: pools with upmaps, OSDs that have booted, keys, options and a blocklist. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { type CommandArguments, connect } from '../../../src/library/client.ts'
-import type { QuorumCluster } from '../../harness/real/quorum-cluster.ts'
-import { Fleet } from '../../light/fleet.ts'
-import { startLightCluster } from '../../light/light-cluster.ts'
-import { forEachConcurrently } from '../isolated.ts'
+import { type CommandArguments, connect } from '#toolkit/library/client.ts'
+import type { QuorumCluster } from '#tools/harness/real/quorum-cluster.ts'
+import { Fleet } from '#tools/light/fleet.ts'
+import { startLightCluster } from '#tools/light/light-cluster.ts'
 import { until } from '../failover.ts'
+import { forEachConcurrently } from '../isolated.ts'
 
 const PER_OSD = { keys: 10, clients: 1.5, options: 1, blocked: 5 } as const
 /** The last OSDs are down, so that they can be purged. */

@@ -4,12 +4,12 @@
  */
 import { spawn } from 'node:child_process'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { expectDefined } from '../../../src/base/assert.ts'
-import { leaderOfAll, wholeQuorum } from '../../harness/real/mon-status.ts'
-import { createNetwork, dropPackets, ipOf, onHost, passPackets } from '../../harness/real/network.ts'
-import { makeQuorum } from '../../harness/real/quorum-cluster.ts'
-import { type Cell, cellOf, scheduleOf } from '../../sim/sweep/cell.ts'
-import { experienceIn, PAUSE_MS, printExperience } from '../../sim/sweep/waits.ts'
+import { expectDefined } from '#base/assert.ts'
+import { leaderOfAll, wholeQuorum } from '#tools/harness/real/mon-status.ts'
+import { createNetwork, dropPackets, ipOf, onHost, passPackets } from '#tools/harness/real/network.ts'
+import { makeQuorum } from '#tools/harness/real/quorum-cluster.ts'
+import { type Cell, cellOf, scheduleOf } from '#tools/sim/sweep/cell.ts'
+import { experienceIn, PAUSE_MS, printExperience } from '#tools/sim/sweep/waits.ts'
 import { monotonicMs, Writers } from '../writers.ts'
 import { slowSyncs } from './fault.ts'
 

@@ -1,8 +1,8 @@
 /** The control of `make sweep` is only a model. This table compares it with ceph-mon in some of the sweep's cells. */
 import { join } from 'node:path'
-import { cellOf } from '../../sim/sweep/cell.ts'
-import { experienceOf } from '../../sim/sweep/outcome.ts'
-import { printExperience } from '../../sim/sweep/waits.ts'
+import { cellOf } from '#tools/sim/sweep/cell.ts'
+import { experienceOf } from '#tools/sim/sweep/outcome.ts'
+import { printExperience } from '#tools/sim/sweep/waits.ts'
 import { leaveFigures } from '../figures.ts'
 import { checkNeeds, forEachConcurrently, runIsolated } from '../isolated.ts'
 import { printTable, TITLES } from '../report.ts'

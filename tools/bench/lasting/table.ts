@@ -2,9 +2,9 @@
 import { join } from 'node:path'
 import { PUBLISHED_TURNS_MIN } from '../contender.ts'
 import { leaveFigures, type Table } from '../figures.ts'
+import { checkNeeds, forEachConcurrently, type Need, NETWORK_NEEDS, runIsolated } from '../isolated.ts'
 import { printTable } from '../report.ts'
 import { LASTING_FAULTS } from './fault.ts'
-import { checkNeeds, forEachConcurrently, type Need, NETWORK_NEEDS, runIsolated } from '../isolated.ts'
 import { type Program, PROGRAMS } from './program.ts'
 import { cellOfTurns } from './waiting.ts'
 

@@ -1,5 +1,5 @@
 /** The share of time that clients wait. */
-import { median } from '../../harness/median.ts'
+import { median } from '#tools/harness/median.ts'
 
 /** A client's pause between a reply and its next write. */
 export const PAUSE_MS = 200

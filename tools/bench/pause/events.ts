@@ -1,7 +1,7 @@
 /** The events whose pauses are measured: the rows of the table. */
-import { expectDefined } from '../../../src/base/assert.ts'
-import { type Layout, LOCAL, OSDS, STRETCH } from '../../thrash/layout.ts'
-import type { Roles } from '../../thrash/observe.ts'
+import { expectDefined } from '#base/assert.ts'
+import { type Layout, LOCAL, OSDS, STRETCH } from '#tools/thrash/layout.ts'
+import type { Roles } from '#tools/thrash/observe.ts'
 
 export interface Scene extends Roles {
   /** An OSD that is the primary of a PG. */

@@ -1,6 +1,6 @@
 /** The result of one trial, with the cluster log during its longest write. */
 import * as t from 'io-ts'
-import { median } from '../../harness/median.ts'
+import { median } from '#tools/harness/median.ts'
 import type { Write } from './writer.ts'
 
 export const Trial = t.type({

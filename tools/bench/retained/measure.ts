@@ -4,7 +4,7 @@
  * Caches that fill, and tables that double, grow in some thirds of that range; a leak grows in all three. So the least growth of a third
  * is the `lasting` one, from which a year's total is computed.
  */
-import { expectDefined } from '../../../src/base/assert.ts'
+import { expectDefined } from '#base/assert.ts'
 import { eachMeasure, type ProbedQuorum, type Sample } from './probed-quorum.ts'
 import type { Running, Work } from './work.ts'
 

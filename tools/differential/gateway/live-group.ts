@@ -1,11 +1,11 @@
 /** Two simulated NVMe-oF gateways of a running cluster, in real time. They send beacons only when they are told to. */
 import assert from 'node:assert/strict'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { expectDefined } from '../../../src/base/assert.ts'
-import type { MNVMeofGwBeacon } from '../../../src/message/nvmeof-gw-beacon.ts'
-import type { QuorumCluster } from '../../harness/real/quorum-cluster.ts'
-import { GROUP } from '../../harness/service/gateways.ts'
-import { SimulatedGateway } from '../../harness/simulated/simulated-gateway.ts'
+import { expectDefined } from '#base/assert.ts'
+import type { MNVMeofGwBeacon } from '#ceph/message/nvmeof-gw-beacon.ts'
+import type { QuorumCluster } from '#tools/harness/real/quorum-cluster.ts'
+import { GROUP } from '#tools/harness/service/gateways.ts'
+import { SimulatedGateway } from '#tools/harness/simulated/simulated-gateway.ts'
 import { Link } from './link.ts'
 
 const TIMEOUT_MS = 120_000

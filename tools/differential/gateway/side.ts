@@ -1,9 +1,9 @@
 /** A monitor with simulated NVMe-oF gateways, whose clock only steps advance. */
-import { expectDefined } from '../../../src/base/assert.ts'
-import type { MNVMeofGwBeacon } from '../../../src/message/nvmeof-gw-beacon.ts'
-import type { MNVMeofGwMap } from '../../../src/message/nvmeof-gw-map.ts'
-import type { CommandReply } from '../../../src/service/contract.ts'
-import { SimulatedGateway } from '../../harness/simulated/simulated-gateway.ts'
+import { expectDefined } from '#base/assert.ts'
+import type { MNVMeofGwBeacon } from '#ceph/message/nvmeof-gw-beacon.ts'
+import type { MNVMeofGwMap } from '#ceph/message/nvmeof-gw-map.ts'
+import type { CommandReply } from '#service/contract.ts'
+import { SimulatedGateway } from '#tools/harness/simulated/simulated-gateway.ts'
 import type { GatewayStep } from './step.ts'
 
 /** The default of mon_tick_interval. */

@@ -1,8 +1,8 @@
 /** Random steps of a group of NVMe-oF gateways and of its operator. */
-import type { Subsystem } from '../../../src/codec/type/nvmeof-subsystem.ts'
-import type { Random } from '../../harness/random.ts'
-import { GROUP, subsystemOf } from '../../harness/service/gateways.ts'
-import type { SimulatedGateway } from '../../harness/simulated/simulated-gateway.ts'
+import type { Subsystem } from '#ceph/codec/type/nvmeof-subsystem.ts'
+import type { Random } from '#tools/harness/random.ts'
+import { GROUP, subsystemOf } from '#tools/harness/service/gateways.ts'
+import type { SimulatedGateway } from '#tools/harness/simulated/simulated-gateway.ts'
 
 export type GatewayStep =
   | { readonly _tag: 'Command'; readonly fields: Readonly<Record<string, string>> }

@@ -3,13 +3,13 @@
  * must begin and end equally often, and within a tick of the other cluster. A change lies between two polls, so a busy machine widens the
  * tolerance instead of causing differences.
  */
-import { optionsForRelease } from '../../../src/config/option.ts'
-import type { CephRelease } from '../../harness/real/ceph-release.ts'
-import type { MonitorProgram } from '../../harness/real/quorum-cluster.ts'
+import { optionNameOf } from '#ceph/config/conf-file.ts'
+import { optionsForRelease } from '#ceph/config/option.ts'
+import type { CephRelease } from '#tools/harness/real/ceph-release.ts'
+import type { MonitorProgram } from '#tools/harness/real/quorum-cluster.ts'
 import { SETTINGS, Side } from '../side.ts'
 import { type Change, Observed } from './observed.ts'
 import { type Scenario, SHORT_TIMEOUTS, TICK_S } from './scenario.ts'
-import { optionNameOf } from '../../../src/config/conf-file.ts'
 
 type Changes = ReadonlyMap<string, readonly Change[]>
 

@@ -8,7 +8,7 @@
  */
 import assert from 'node:assert/strict'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { expectDefined } from '../../../src/base/assert.ts'
+import { expectDefined } from '#base/assert.ts'
 import { Session } from '../session.ts'
 import type { Side } from '../side.ts'
 import type { FsDump, MgrDump, OsdDump, Step } from '../step.ts'

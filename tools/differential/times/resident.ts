@@ -4,7 +4,7 @@
  *
  * Source: ceph src/mon/MonClient.cc MonClient::_reopen_session; src/osd/OSD.cc OSD::ms_handle_connect.
  */
-import type { Message } from '../../../src/message/message.ts'
+import type { Message } from '#ceph/message/message.ts'
 import { Session } from '../session.ts'
 
 const SUBSCRIBE: Message = {

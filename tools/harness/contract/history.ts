@@ -7,8 +7,8 @@
 import assert from 'node:assert/strict'
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { resolve } from 'node:path'
-import { drawViolation, printViolation, type Operation, type Violation } from './violation.ts'
 import { execute, type SingleMonitor, singleMonitor } from './single-monitor.ts'
+import { drawViolation, printViolation, type Operation, type Violation } from './violation.ts'
 import { isRead, readsOf, type Topic } from './workload.ts'
 
 /** Executions without coming further, after which the history has failed as undecided. */

@@ -1,5 +1,5 @@
 /** The requests of a workload as messages, and replies as text without times, epochs and random keys. */
-import type { Message } from '../../../src/message/message.ts'
+import type { Message } from '#ceph/message/message.ts'
 import { FSID } from '../service/context.ts'
 import { type Fields, isRead, POOL_OP_PREFIX } from './workload.ts'
 

@@ -1,8 +1,8 @@
 /** Checks that committed maps refer only to things that exist. */
 import assert from 'node:assert/strict'
-import { pgOfKey } from '../../../src/codec/type/pg-key.ts'
-import type { MonitorState } from '../../../src/monitor/core/state.ts'
-import type { ServiceStates } from '../../../src/service/contract.ts'
+import { pgOfKey } from '#ceph/codec/type/pg-key.ts'
+import type { MonitorState } from '#monitor/core/state.ts'
+import type { ServiceStates } from '#service/contract.ts'
 
 function* danglingIn({
   osdmap: { map },

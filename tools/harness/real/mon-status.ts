@@ -5,7 +5,7 @@ import * as E from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
 import * as J from 'fp-ts/lib/Json.js'
 import * as t from 'io-ts'
-import { queryAdminSocket } from '../../../src/admin/client.ts'
+import { queryAdminSocket } from '#io/admin/client.ts'
 
 const MonStatus = t.intersection([
   t.type({ state: t.string, quorum: t.array(t.number), election_epoch: t.number }),

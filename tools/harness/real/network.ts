@@ -1,7 +1,7 @@
 /** A network namespace for each member of a cluster, with a bridge between them. Clients are on the bridge, and reach every member. */
 import { execFileSync } from 'node:child_process'
 import { networkInterfaces } from 'node:os'
-import { invariant } from '../../../src/base/assert.ts'
+import { invariant } from '#base/assert.ts'
 
 /** Arguments of `unshare`. The command has no route to other machines, and its processes and networks end with it. */
 export const ISOLATED = ['--net', '--mount', '--pid', '--kill-child', '--mount-proc']

@@ -1,6 +1,6 @@
 /**
  * A quorum on loopback for tests: each monitor is ours or Debian's own, started and stopped as scripts do it, with
- * v2-only addresses unless a test asks for others. All files are in one temporary directory. Unlike src/launch/,
+ * v2-only addresses unless a test asks for others. All files are in one temporary directory. Unlike src/toolkit/launch/,
  * it makes the keyring and the monmap with Ceph's own tools, and runs the monitors as daemons.
  *
  * `-m ADDRESS` does not make the stock client use that monitor: it reads the monmap there and then connects to any
@@ -12,7 +12,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { decodeMonMap, monMapBytes } from '../../../src/map/mon-map/mon-map.ts'
+import { decodeMonMap, monMapBytes } from '#ceph/map/mon-map/mon-map.ts'
 import { decoded } from '../decoded.ts'
 import { type CephPrograms, type CephRelease, systemPrograms } from './ceph-release.ts'
 import { hasEnded, lastLines, waitForEnd } from './process-end.ts'

@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict'
 import { connect, createServer, type Socket } from 'node:net'
 import * as E from 'fp-ts/lib/Either.js'
-import { FrameReader } from '../../../src/net/msgr2/frame-reader.ts'
-import type { Frame } from '../../../src/net/msgr2/frame.ts'
+import type { Frame } from '#io/net/msgr2/frame.ts'
+import { FrameReader } from '#io/net/msgr2/frame-reader.ts'
 
 export interface Recorder {
   /** The bytes that each connection has sent to the monitor so far, in the order in which the connections were opened. */

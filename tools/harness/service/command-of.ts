@@ -1,11 +1,11 @@
 /** Commands as a service receives them, for tests without a monitor. */
 import * as E from 'fp-ts/lib/Either.js'
 import assert from 'node:assert/strict'
-import { RELEASE } from '../../../src/codec/type/release.ts'
-import { findKnownCommand, withArguments } from '../../../src/monitor/client/command/registry.ts'
-import type { ServiceCommand } from '../../../src/service/command.ts'
-import type { Command, CommandReply, ParsedCommand } from '../../../src/service/contract.ts'
-import type { Format } from '../../../src/service/format.ts'
+import { RELEASE } from '#ceph/codec/type/release.ts'
+import { findKnownCommand, withArguments } from '#monitor/client/command/registry.ts'
+import type { ServiceCommand } from '#service/command/command.ts'
+import type { Format } from '#service/command/format.ts'
+import type { Command, CommandReply, ParsedCommand } from '#service/contract.ts'
 
 /** A command as clients write it: its prefix, perhaps a format, and its arguments. */
 export type CommandJson = Readonly<Record<string, unknown>>

@@ -1,5 +1,7 @@
 /** Runs at once the work that a service would leave to a job. */
-import type { Op } from '../../../src/store/transaction.ts'
+import { finishWorkOn } from '#ceph/store/long-range.ts'
+import type { Op } from '#ceph/store/transaction.ts'
+import { completeReply } from '#service/command/long-reply.ts'
 import type {
   CommandReply,
   Context,
@@ -7,9 +9,7 @@ import type {
   PaxosService,
   ServiceName,
   ServicePendings,
-} from '../../../src/service/contract.ts'
-import { completeReply } from '../../../src/service/long-reply.ts'
-import { finishWorkOn } from '../../../src/store/long-range.ts'
+} from '#service/contract.ts'
 
 export const replyOf = ({ store }: Pick<Context, 'store'>, reply: Output): CommandReply =>
   finishWorkOn(store, completeReply(reply))

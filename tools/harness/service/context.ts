@@ -4,10 +4,16 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import assert from 'node:assert/strict'
-import { ALLOW_ALL } from '../../../src/auth/cap/mon-cap.ts'
-import { entityAddr } from '../../../src/codec/type/entity-addr.ts'
-import { Options } from '../../../src/config/options.ts'
-import type { Message } from '../../../src/message/message.ts'
+import { ALLOW_ALL } from '#ceph/auth/cap/mon-cap.ts'
+import type { AuthIdentity } from '#ceph/auth/contract.ts'
+import { entityAddr } from '#ceph/codec/type/entity-addr.ts'
+import { ENTITY_TYPE, type EntityTypeName } from '#ceph/codec/type/entity-name.ts'
+import { RELEASE } from '#ceph/codec/type/release.ts'
+import { Options } from '#ceph/config/options.ts'
+import type { Message } from '#ceph/message/message.ts'
+import { NO_CHANGES, withChanges } from '#ceph/store/changes.ts'
+import { transactionOf, type Op } from '#ceph/store/transaction.ts'
+import { loneContext } from '#monitor/lone-context.ts'
 import {
   type CommandReply,
   type Context,
@@ -21,17 +27,11 @@ import {
   type Session,
   type SubscriptionReply,
   type UpdateResult,
-} from '../../../src/service/contract.ts'
-import { SERVICES } from '../../../src/service/registry.ts'
-import { RELEASE } from '../../../src/codec/type/release.ts'
-import { transactionOf, type Op } from '../../../src/store/transaction.ts'
-import { NO_CHANGES, withChanges } from '../../../src/store/changes.ts'
+} from '#service/contract.ts'
+import { senderFieldsOf } from '#service/message/sender.ts'
+import { SERVICES } from '#service/registry.ts'
 import { type CommandJson, commandOf } from './command-of.ts'
 import { pendingOps, replyOf } from './completed.ts'
-import { senderFieldsOf } from '../../../src/service/sender.ts'
-import { ENTITY_TYPE, type EntityTypeName } from '../../../src/codec/type/entity-name.ts'
-import type { AuthIdentity } from '../../../src/auth/contract.ts'
-import { loneContext } from '../../../src/monitor/lone-context.ts'
 
 const ADDR = entityAddr('msgr2', '127.0.0.1', 21600)
 export const FSID = '59b9cebe-caae-4653-9c65-c861d9e195dd'

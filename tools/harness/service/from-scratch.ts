@@ -8,8 +8,8 @@ import {
   type ServiceName,
   type ServiceStates,
   type ServicePendings,
-} from '../../../src/service/contract.ts'
-import { SERVICES } from '../../../src/service/registry.ts'
+} from '#service/contract.ts'
+import { SERVICES } from '#service/registry.ts'
 
 /** State that a monitor remembers from earlier and that is not in the store. */
 const REMEMBERED: { readonly [N in ServiceName]?: Partial<ServiceStates[N]> } = {

@@ -1,11 +1,11 @@
 /** The leader's mgr service with managers that send beacons; what it proposes is committed at once. */
-import { entityAddr } from '../../../src/codec/type/entity-addr.ts'
-import { emptyIncremental } from '../../../src/map/osd-map/incremental.ts'
-import type { MgrMap } from '../../../src/map/mgr-map/mgr-map.ts'
-import type { MMgrBeacon } from '../../../src/message/mgr-beacon.ts'
-import type { ServiceEffect } from '../../../src/service/contract.ts'
-import { mgrService } from '../../../src/service/mgr/service.ts'
-import type { OsdmapPending, OsdmapState } from '../../../src/service/osdmap/state.ts'
+import { entityAddr } from '#ceph/codec/type/entity-addr.ts'
+import type { MgrMap } from '#ceph/map/mgr-map/mgr-map.ts'
+import { emptyIncremental } from '#ceph/map/osd-map/incremental.ts'
+import type { MMgrBeacon } from '#ceph/message/mgr-beacon.ts'
+import type { ServiceEffect } from '#service/contract.ts'
+import { mgrService } from '#service/mgr/service.ts'
+import type { OsdmapPending, OsdmapState } from '#service/osdmap/state.ts'
 import type { CommandJson } from './command-of.ts'
 import { FSID, Harness, testOptions, testSession, loggedIn } from './context.ts'
 

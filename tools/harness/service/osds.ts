@@ -1,11 +1,11 @@
 /** OSDs as a test of the osdmap service sees them: their addresses, sessions and boots. */
-import { type EntityAddr, entityAddr } from '../../../src/codec/type/entity-addr.ts'
-import { UTIME_ZERO } from '../../../src/codec/type/utime.ts'
-import type { MOSDBoot } from '../../../src/message/osd-boot.ts'
-import type { Session } from '../../../src/service/contract.ts'
+import { type EntityAddr, entityAddr } from '#ceph/codec/type/entity-addr.ts'
+import { ENTITY_TYPE } from '#ceph/codec/type/entity-name.ts'
+import { UTIME_ZERO } from '#ceph/codec/type/utime.ts'
+import type { MOSDBoot } from '#ceph/message/osd-boot.ts'
+import type { Session } from '#service/contract.ts'
 import { FSID, type Harness, testSession, loggedIn } from './context.ts'
 import { freshOsdmap } from './transcript.ts'
-import { ENTITY_TYPE } from '../../../src/codec/type/entity-name.ts'
 
 export const UUID = '9120b76e-31a3-47a8-a66e-f6e5ebc852b5'
 

@@ -6,13 +6,13 @@
  */
 import { readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
-import { textOf } from '../../../src/base/text.ts'
-import type { Context } from '../../../src/service/contract.ts'
-import { INITIAL_FS_MAP } from '../../../src/map/fs-map/fs-map.ts'
-import { osdmapService } from '../../../src/service/osdmap/service.ts'
-import { INITIAL_AUTH_STATE } from '../../../src/service/auth/state.ts'
-import { EMPTY_MDS_LEADER_STATE, NO_REPORTS } from '../../../src/service/mdsmap/state.ts'
-import { INITIAL_MGRSTAT_STATE } from '../../../src/service/mgrstat/state.ts'
+import { textOf } from '#base/text.ts'
+import { INITIAL_FS_MAP } from '#ceph/map/fs-map/fs-map.ts'
+import { INITIAL_AUTH_STATE } from '#service/auth/state.ts'
+import type { Context } from '#service/contract.ts'
+import { EMPTY_MDS_LEADER_STATE, NO_REPORTS } from '#service/mdsmap/state.ts'
+import { INITIAL_MGRSTAT_STATE } from '#service/mgrstat/state.ts'
+import { osdmapService } from '#service/osdmap/service.ts'
 import { Harness, testOptions } from './context.ts'
 
 interface Exchange {

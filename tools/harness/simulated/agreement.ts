@@ -1,7 +1,7 @@
 /** Invariants across all monitors, checked after every step. */
 import assert from 'node:assert/strict'
-import type { MonitorState } from '../../../src/monitor/core/state.ts'
-import { SERVICE_ORDER } from '../../../src/service/contract.ts'
+import type { MonitorState } from '#monitor/core/state.ts'
+import { SERVICE_ORDER } from '#service/contract.ts'
 
 export class Agreement {
   /** Paxos version → the value that was first seen committed. */

@@ -1,11 +1,11 @@
 /** Counts what the leader of a simulated quorum of three does for one command of its own client. */
 import { mock } from 'node:test'
-import { Reader } from '../../../src/codec/reader.ts'
-import { encodeMessage } from '../../../src/message/message.ts'
-import type { RawMessage } from '../../../src/message/raw.ts'
-import { MESSAGE_FLAGS, messageSegments } from '../../../src/net/msgr2/message-frame.ts'
-import { partsRevision1 } from '../../../src/net/msgr2/secure.ts'
-import { StoreView } from '../../../src/store/view.ts'
+import { Reader } from '#ceph/codec/reader.ts'
+import { encodeMessage } from '#ceph/message/message.ts'
+import type { RawMessage } from '#ceph/message/raw.ts'
+import { StoreView } from '#ceph/store/view.ts'
+import { MESSAGE_FLAGS, messageSegments } from '#io/net/msgr2/message-frame.ts'
+import { partsRevision1 } from '#io/net/msgr2/secure.ts'
 import { SimulatedQuorum } from './simulated-quorum.ts'
 
 const NOTHING = {

@@ -2,19 +2,13 @@
  * Stands in for a ceph-mon, or for a version of Monclave before 0.3.0. Such a monitor neither sends nor reads heartbeats and StoreInfo, so it
  * has no pre-vote, compares no histories, and takes every peer's store for intact.
  */
-import { decodePeerMessage } from '../../../src/codec/type/peer-message.ts'
-import type { Message } from '../../../src/message/message.ts'
-import { HISTORY_KEY } from '../../../src/monitor/quorum/admission/history.ts'
-import type { step } from '../../../src/monitor/step.ts'
-import { PAXOS_PREFIX } from '../../../src/paxos/state.ts'
-import {
-  decodeTransaction,
-  erase,
-  put,
-  transactionBytes,
-  transactionOf,
-} from '../../../src/store/transaction.ts'
-import type { StoreView } from '../../../src/store/view.ts'
+import { decodePeerMessage } from '#ceph/codec/type/peer-message.ts'
+import type { Message } from '#ceph/message/message.ts'
+import { decodeTransaction, erase, put, transactionBytes, transactionOf } from '#ceph/store/transaction.ts'
+import type { StoreView } from '#ceph/store/view.ts'
+import { PAXOS_PREFIX } from '#consensus/paxos/state.ts'
+import { HISTORY_KEY } from '#monitor/quorum/admission/history.ts'
+import type { step } from '#monitor/step.ts'
 import { decoded } from '../decoded.ts'
 
 const withoutAdditions = (message: Message): Message => {

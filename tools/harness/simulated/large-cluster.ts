@@ -1,23 +1,23 @@
 /** The osdmap of a large cluster, and its daemons and clients as peers of a simulated monitor. */
-import { entityAddr } from '../../../src/codec/type/entity-addr.ts'
-import { ENTITY_TYPE } from '../../../src/codec/type/entity-name.ts'
-import { FEATURES_16 } from '../../../src/codec/type/feature.ts'
-import { type PackedAddrs, packAddrs, unpackAddrs } from '../../../src/codec/type/packed-addrs.ts'
+import { entityAddr } from '#ceph/codec/type/entity-addr.ts'
+import { ENTITY_TYPE } from '#ceph/codec/type/entity-name.ts'
+import { FEATURES_16 } from '#ceph/codec/type/feature.ts'
+import { type PackedAddrs, packAddrs, unpackAddrs } from '#ceph/codec/type/packed-addrs.ts'
 import {
   type CrushBucket,
   CRUSH_HASH_RJENKINS1,
   type CrushMap,
   WEIGHT_ONE,
-} from '../../../src/map/crush/crush-map.ts'
-import { defaultCrushMap } from '../../../src/map/crush/default-map.ts'
-import { CrushDraft } from '../../../src/map/crush/draft.ts'
-import { rebuildShadows } from '../../../src/map/crush/shadow.ts'
-import { OSD_STATE, OSD_WEIGHT_IN, POOL_TYPE } from '../../../src/map/osd-map/constant.ts'
-import { emptyOsdMap, NO_OSD, osdOf, type Osd, type OsdMap } from '../../../src/map/osd-map/osd-map.ts'
-import { EMPTY_POOL, type Pool } from '../../../src/map/osd-map/pool.ts'
-import type { Peer } from '../../../src/net/contract.ts'
+} from '#ceph/map/crush/crush-map.ts'
+import { defaultCrushMap } from '#ceph/map/crush/default-map.ts'
+import { CrushDraft } from '#ceph/map/crush/draft.ts'
+import { rebuildShadows } from '#ceph/map/crush/shadow.ts'
+import { OSD_STATE, OSD_WEIGHT_IN, POOL_TYPE } from '#ceph/map/osd-map/constant.ts'
+import { emptyOsdMap, NO_OSD, osdOf, type Osd, type OsdMap } from '#ceph/map/osd-map/osd-map.ts'
+import { EMPTY_POOL, type Pool } from '#ceph/map/osd-map/pool.ts'
+import type { Peer } from '#ceph/message/connection.ts'
+import type { MOSDBoot } from '#ceph/message/osd-boot.ts'
 import { bootOf } from '../service/osds.ts'
-import type { MOSDBoot } from '../../../src/message/osd-boot.ts'
 import { adminPeer } from './simulated-peer.ts'
 
 export const OSDS_PER_HOST = 8

@@ -3,7 +3,7 @@
  *
  * Source: ceph src/mgr/Mgr.cc Mgr::init, Mgr::ms_dispatch2; src/mon/MonSub.cc MonSub::got.
  */
-import type { Message } from '../../../src/message/message.ts'
+import type { Message } from '#ceph/message/message.ts'
 
 export const MODULE_KEYS = 'mgr/'
 

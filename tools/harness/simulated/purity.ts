@@ -4,13 +4,13 @@
  */
 import assert from 'node:assert/strict'
 import { types } from 'node:util'
-import { BTree } from '../../../src/base/btree.ts'
-import { Memo } from '../../../src/base/memo.ts'
-import { Options } from '../../../src/config/options.ts'
-import { printLogText } from '../../../src/monitor/core/effect.ts'
-import type { MonitorEvent } from '../../../src/monitor/core/event.ts'
-import type { MonitorState } from '../../../src/monitor/core/state.ts'
-import { step } from '../../../src/monitor/step.ts'
+import { BTree } from '#base/btree.ts'
+import { Memo } from '#base/memo.ts'
+import { Options } from '#ceph/config/options.ts'
+import { printLogText } from '#monitor/core/effect.ts'
+import type { MonitorEvent } from '#monitor/core/event.ts'
+import type { MonitorState } from '#monitor/core/state.ts'
+import { step } from '#monitor/step.ts'
 
 /** The contents of an object, without its caches and its layout in memory. */
 const partsOf = (value: object): readonly (readonly [string, unknown])[] => {

@@ -1,10 +1,10 @@
 /** Drives one whole monitor without a network, a disk or a scheduler: writes and jobs complete at once. */
 import assert from 'node:assert/strict'
-import type { MonitorEffect } from '../../../src/monitor/core/effect.ts'
-import type { Stamp } from '../../../src/monitor/core/event.ts'
-import { Jobs } from '../../../src/monitor/jobs.ts'
-import type { MonitorState } from '../../../src/monitor/core/state.ts'
-import type { UnstampedEvent } from '../../../src/node/event-queue.ts'
+import type { UnstampedEvent } from '#daemon/event-queue.ts'
+import type { MonitorEffect } from '#monitor/core/effect.ts'
+import type { Stamp } from '#monitor/core/event.ts'
+import type { MonitorState } from '#monitor/core/state.ts'
+import { Jobs } from '#monitor/jobs.ts'
 
 /** For each of the given events. */
 const STEPS_MAX = 1000

@@ -1,5 +1,5 @@
 /** A client of one simulated monitor: what it sends, and what it has been sent. */
-import type { Message } from '../../../src/message/message.ts'
+import type { Message } from '#ceph/message/message.ts'
 
 type Tag = Message['_tag']
 type Of<T extends Tag> = Extract<Message, { readonly _tag: T }>

@@ -3,12 +3,12 @@
  * writes durable too; of the writes after it, a crash keeps none, or a random prefix. A write that is torn counts as
  * lost, as RocksDB's checksums make it: test/external/store/power-failure.test.ts.
  */
-import { expectDefined } from '../../../src/base/assert.ts'
-import { memoryKv } from '../store/memory-kv.ts'
-import type { Transaction } from '../../../src/store/transaction.ts'
-import { StoreView } from '../../../src/store/view.ts'
+import { expectDefined } from '#base/assert.ts'
+import type { Transaction } from '#ceph/store/transaction.ts'
+import { StoreView } from '#ceph/store/view.ts'
 import type { Random } from '../random.ts'
 import { faultyDisk } from '../store/faulty-disk.ts'
+import { memoryKv } from '../store/memory-kv.ts'
 
 export interface DiskWrite {
   readonly write: number

@@ -5,10 +5,10 @@
  */
 import assert from 'node:assert/strict'
 import { isDeepStrictEqual } from 'node:util'
-import type { Subsystem } from '../../../src/codec/type/nvmeof-subsystem.ts'
-import { BEACON_DIFF } from '../../../src/map/nvmeof-gw-map/gw-map.ts'
-import type { MNVMeofGwBeacon } from '../../../src/message/nvmeof-gw-beacon.ts'
-import type { GatewayView, MNVMeofGwMap } from '../../../src/message/nvmeof-gw-map.ts'
+import type { Subsystem } from '#ceph/codec/type/nvmeof-subsystem.ts'
+import { BEACON_DIFF } from '#ceph/map/nvmeof-gw-map/gw-map.ts'
+import type { MNVMeofGwBeacon } from '#ceph/message/nvmeof-gw-beacon.ts'
+import type { GatewayView, MNVMeofGwMap } from '#ceph/message/nvmeof-gw-map.ts'
 import { beaconOf, subsystemOf } from '../service/gateways.ts'
 
 export class SimulatedGateway {

@@ -1,10 +1,10 @@
 /** The peer at the other end of a simulated connection. */
-import { ALLOW_ALL } from '../../../src/auth/cap/mon-cap.ts'
-import { expectDefined } from '../../../src/base/assert.ts'
-import { entityAddr, type EntityAddrvec } from '../../../src/codec/type/entity-addr.ts'
-import { ENTITY_TYPE } from '../../../src/codec/type/entity-name.ts'
-import { FEATURES_16 } from '../../../src/codec/type/feature.ts'
-import type { Peer } from '../../../src/net/contract.ts'
+import { expectDefined } from '#base/assert.ts'
+import { ALLOW_ALL } from '#ceph/auth/cap/mon-cap.ts'
+import { entityAddr, type EntityAddrvec } from '#ceph/codec/type/entity-addr.ts'
+import { ENTITY_TYPE } from '#ceph/codec/type/entity-name.ts'
+import { FEATURES_16 } from '#ceph/codec/type/feature.ts'
+import type { Peer } from '#ceph/message/connection.ts'
 
 const FIRST_PORT = 6800
 

@@ -9,19 +9,19 @@
  */
 import assert from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
-import { expectDefined } from '../../../src/base/assert.ts'
-import { sameAddrvec } from '../../../src/codec/type/entity-addr.ts'
-import { decodeMessage, encodeMessage } from '../../../src/message/message.ts'
-import { type MonitorEffect, printLogText } from '../../../src/monitor/core/effect.ts'
-import type { Stamp } from '../../../src/monitor/core/event.ts'
-import { Jobs } from '../../../src/monitor/jobs.ts'
-import type { Mark } from '../../../src/monitor/core/marks.ts'
-import { ownRelease } from '../../../src/monitor/core/release.ts'
-import type { MonitorState } from '../../../src/monitor/core/state.ts'
-import type { Peer } from '../../../src/net/contract.ts'
-import type { UnstampedEvent } from '../../../src/node/event-queue.ts'
-import { MonSender } from '../../../src/node/net/mon-sender.ts'
-import type { StoreView } from '../../../src/store/view.ts'
+import { expectDefined } from '#base/assert.ts'
+import { sameAddrvec } from '#ceph/codec/type/entity-addr.ts'
+import type { Peer } from '#ceph/message/connection.ts'
+import { decodeMessage, encodeMessage } from '#ceph/message/message.ts'
+import type { StoreView } from '#ceph/store/view.ts'
+import type { UnstampedEvent } from '#daemon/event-queue.ts'
+import { MonSender } from '#daemon/net/mon-sender.ts'
+import { type MonitorEffect, printLogText } from '#monitor/core/effect.ts'
+import type { Stamp } from '#monitor/core/event.ts'
+import type { Mark } from '#monitor/core/marks.ts'
+import { ownRelease } from '#monitor/core/release.ts'
+import type { MonitorState } from '#monitor/core/state.ts'
+import { Jobs } from '#monitor/jobs.ts'
 import { Agreement } from './agreement.ts'
 import { asEarlierVersion } from './earlier-version.ts'
 import { sampledStep } from './purity.ts'
@@ -41,9 +41,9 @@ import {
   stoppedMon,
   type SimulatedMon,
 } from './simulated-mon.ts'
-import type { SimulationOptions } from './simulation-options.ts'
 import { SimulatedNetwork, START_MS } from './simulated-network.ts'
 import { adminPeer } from './simulated-peer.ts'
+import type { SimulationOptions } from './simulation-options.ts'
 
 const LOG_LINES_MAX = 2000
 /** The longest time that a write takes, on a good disk and on a bad one. */

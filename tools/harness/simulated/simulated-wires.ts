@@ -2,7 +2,7 @@
  * Messages in flight between monitors, by their indices: a queue for each direction of each pair. A cut wire delays its
  * messages, as a lossless session does.
  */
-import type { RawMessage } from '../../../src/message/raw.ts'
+import type { RawMessage } from '#ceph/message/raw.ts'
 
 interface Wire {
   readonly from: number

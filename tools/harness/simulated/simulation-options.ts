@@ -1,6 +1,6 @@
-import type { MonMap } from '../../../src/map/mon-map/mon-map.ts'
-import type { MonitorLimits } from '../../../src/monitor/core/limits.ts'
-import type { StoreView } from '../../../src/store/view.ts'
+import type { MonMap } from '#ceph/map/mon-map/mon-map.ts'
+import type { StoreView } from '#ceph/store/view.ts'
+import type { MonitorLimits } from '#monitor/core/limits.ts'
 
 /** Options of a simulated quorum; its seed decides everything else. */
 export interface SimulationOptions {

@@ -1,4 +1,4 @@
-import type { Stamp } from '../../../src/monitor/core/event.ts'
+import type { Stamp } from '#monitor/core/event.ts'
 
 /** The stamp of a test's event: the same time on every clock, and no randomness. */
 export const stampAt = (now: number): Stamp => ({

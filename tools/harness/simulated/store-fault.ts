@@ -1,11 +1,11 @@
 /** Faults of stores in a SimulatedQuorum. Each returns the store to start a monitor with. */
-import { injectOps } from '../../../src/cli/ceph-mon/monmap-file.ts'
-import { initialMonMap, monInfo } from '../../../src/map/mon-map/edit.ts'
-import type { MonMap } from '../../../src/map/mon-map/mon-map.ts'
-import { abstentionOp } from '../../../src/monitor/quorum/admission/marker.ts'
-import { seedMonMapOps } from '../../../src/node/store/new-store.ts'
-import { putU64, transactionOf } from '../../../src/store/transaction.ts'
-import { StoreView } from '../../../src/store/view.ts'
+import { initialMonMap, monInfo } from '#ceph/map/mon-map/edit.ts'
+import type { MonMap } from '#ceph/map/mon-map/mon-map.ts'
+import { putU64, transactionOf } from '#ceph/store/transaction.ts'
+import { StoreView } from '#ceph/store/view.ts'
+import { injectOps } from '#daemon/start/monmap-file.ts'
+import { seedMonMapOps } from '#daemon/store/new-store.ts'
+import { abstentionOp } from '#monitor/quorum/admission/marker.ts'
 import { addrsOf } from './simulated-peer.ts'
 import type { SimulatedQuorum } from './simulated-quorum.ts'
 

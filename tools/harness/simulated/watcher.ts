@@ -1,6 +1,6 @@
-import type { Message } from '../../../src/message/message.ts'
-import type { MonitorEffect } from '../../../src/monitor/core/effect.ts'
-import type { MonitorState } from '../../../src/monitor/core/state.ts'
+import type { Message } from '#ceph/message/message.ts'
+import type { MonitorEffect } from '#monitor/core/effect.ts'
+import type { MonitorState } from '#monitor/core/state.ts'
 import type { SimulatedMon } from './simulated-mon.ts'
 
 /** Observes simulated monitors, and throws when they violate an invariant. */

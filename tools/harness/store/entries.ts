@@ -1,7 +1,7 @@
-import { splitKey } from '../../../src/store/key.ts'
-import type { Kv } from '../../../src/store/kv.ts'
-import { put, transactionOf } from '../../../src/store/transaction.ts'
-import { StoreView } from '../../../src/store/view.ts'
+import { splitKey } from '#ceph/store/key.ts'
+import { put, transactionOf } from '#ceph/store/transaction.ts'
+import { StoreView } from '#ceph/store/view.ts'
+import type { Kv } from '#io/rocksdb/kv.ts'
 
 /** All entries of a store, as combined keys in byte order. */
 export const entriesOf = ({ disk }: Kv): readonly (readonly [key: string, value: Buffer])[] =>

@@ -1,9 +1,9 @@
 /** A disk whose reads miss or fail. */
 import * as E from 'fp-ts/lib/Either.js'
-import { expectDefined } from '../../../src/base/assert.ts'
-import type { Disk } from '../../../src/store/disk.ts'
-import type { StoreError } from '../../../src/store/kv.ts'
-import { catchMiss, mustRead, type StoreMiss } from '../../../src/store/read-error.ts'
+import { expectDefined } from '#base/assert.ts'
+import type { Disk } from '#ceph/store/disk.ts'
+import { catchMiss, mustRead, type StoreMiss } from '#ceph/store/read-error.ts'
+import type { StoreError } from '#ceph/store/store-error.ts'
 
 /** `disk`, except that a read fails or misses when `faultOf` returns a fault for it. */
 export const faultyDisk = (

@@ -1,10 +1,11 @@
 /** A store that lives as long as its process: for tests and simulations. */
 import * as E from 'fp-ts/lib/Either.js'
-import { combinedKey, splitKey } from '../../../src/store/key.ts'
-import type { Kv, StoreError } from '../../../src/store/kv.ts'
-import { StorePerfCounters } from '../../../src/store/store-measures.ts'
-import { mustRead } from '../../../src/store/read-error.ts'
-import { StoreView } from '../../../src/store/view.ts'
+import { combinedKey, splitKey } from '#ceph/store/key.ts'
+import { mustRead } from '#ceph/store/read-error.ts'
+import type { StoreError } from '#ceph/store/store-error.ts'
+import { StoreView } from '#ceph/store/view.ts'
+import type { Kv } from '#io/rocksdb/kv.ts'
+import { StorePerfCounters } from '#io/rocksdb/store-measures.ts'
 
 /** Combined keys with their values, from the first key that is not below `from`. */
 export function* entriesFrom(

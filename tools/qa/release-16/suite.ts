@@ -2,7 +2,7 @@
 import { chmodSync, existsSync, mkdirSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
-import type { Implementation } from '../../harness/real/quorum-cluster.ts'
+import type { Implementation } from '#tools/harness/real/quorum-cluster.ts'
 import { casesIn, type QaCase } from '../case.ts'
 import { type Launch, notInstalled, type Suite } from '../suite.ts'
 

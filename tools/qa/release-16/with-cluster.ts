@@ -4,8 +4,8 @@
  *   node tools/qa/release-16/with-cluster.ts ours|real COMMAND...
  */
 import { spawnSync } from 'node:child_process'
-import { DAEMON_SETTINGS, Daemons, until } from '../../harness/real/daemons.ts'
-import { type Implementation, startQuorum, waitForQuorum } from '../../harness/real/quorum-cluster.ts'
+import { DAEMON_SETTINGS, Daemons, until } from '#tools/harness/real/daemons.ts'
+import { type Implementation, startQuorum, waitForQuorum } from '#tools/harness/real/quorum-cluster.ts'
 
 const PORT = 40_000
 const STANDBYS = ['a', 'b', 'c']

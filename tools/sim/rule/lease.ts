@@ -3,14 +3,14 @@
  * longer than what backs it, long before a client could see a stale read.
  */
 import assert from 'node:assert/strict'
-import { isReadable } from '../../../src/monitor/client/request/may-read.ts'
-import { usesFastTimeouts } from '../../../src/monitor/lease/option.ts'
-import type { MonitorState } from '../../../src/monitor/core/state.ts'
-import { Turn } from '../../../src/monitor/core/turn.ts'
-import type { Message } from '../../../src/message/message.ts'
-import { ELECTION_OP } from '../../../src/message/mon-election.ts'
-import { PAXOS_OP } from '../../../src/message/mon-paxos.ts'
-import type { MonitorEffect } from '../../../src/monitor/core/effect.ts'
+import type { Message } from '#ceph/message/message.ts'
+import { ELECTION_OP } from '#ceph/message/mon-election.ts'
+import { PAXOS_OP } from '#ceph/message/mon-paxos.ts'
+import { isReadable } from '#monitor/client/request/may-read.ts'
+import type { MonitorEffect } from '#monitor/core/effect.ts'
+import type { MonitorState } from '#monitor/core/state.ts'
+import { Turn } from '#monitor/core/turn.ts'
+import { usesFastTimeouts } from '#monitor/lease/option.ts'
 import type { Cluster } from '../system/cluster.ts'
 import type { Monitor, Watcher } from '../system/monitor.ts'
 

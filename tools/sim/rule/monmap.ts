@@ -4,13 +4,13 @@
  */
 import assert from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
-import { monMapBytes } from '../../../src/map/mon-map/mon-map.ts'
-import { rankOfAddrs } from '../../../src/map/mon-map/rank.ts'
-import type { Message } from '../../../src/message/message.ts'
-import type { MonitorEffect } from '../../../src/monitor/core/effect.ts'
-import { effectiveMonmap } from '../../../src/monitor/core/peer-address.ts'
-import { loadMonmap } from '../../../src/monitor/start.ts'
-import type { MonitorState } from '../../../src/monitor/core/state.ts'
+import { monMapBytes } from '#ceph/map/mon-map/mon-map.ts'
+import { rankOfAddrs } from '#ceph/map/mon-map/rank.ts'
+import type { Message } from '#ceph/message/message.ts'
+import type { MonitorEffect } from '#monitor/core/effect.ts'
+import { effectiveMonmap } from '#monitor/core/peer-address.ts'
+import type { MonitorState } from '#monitor/core/state.ts'
+import { loadMonmap } from '#monitor/start.ts'
 import type { Monitor, Watcher } from '../system/monitor.ts'
 
 const TERM_MESSAGES: ReadonlySet<Message['_tag']> = new Set([

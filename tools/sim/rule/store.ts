@@ -6,15 +6,15 @@
  * Source: spec/MCMonSync.tla WholeOrMarked, NothingAccepted, PromiseStays.
  */
 import assert from 'node:assert/strict'
-import { expectDefined } from '../../../src/base/assert.ts'
-import { type MMonSync, SYNC_OP } from '../../../src/message/mon-sync.ts'
-import type { MonitorEffect } from '../../../src/monitor/core/effect.ts'
-import type { MonitorState } from '../../../src/monitor/core/state.ts'
-import { isSyncIncomplete } from '../../../src/monitor/commit/sync/drop.ts'
-import { decodeTransaction } from '../../../src/store/transaction.ts'
-import { StoreView } from '../../../src/store/view.ts'
-import { decoded } from '../../harness/decoded.ts'
-import type { Agreement } from '../../harness/simulated/agreement.ts'
+import { expectDefined } from '#base/assert.ts'
+import { type MMonSync, SYNC_OP } from '#ceph/message/mon-sync.ts'
+import { decodeTransaction } from '#ceph/store/transaction.ts'
+import { StoreView } from '#ceph/store/view.ts'
+import { isSyncIncomplete } from '#monitor/commit/sync/drop.ts'
+import type { MonitorEffect } from '#monitor/core/effect.ts'
+import type { MonitorState } from '#monitor/core/state.ts'
+import { decoded } from '#tools/harness/decoded.ts'
+import type { Agreement } from '#tools/harness/simulated/agreement.ts'
 import type { Monitor, Watcher } from '../system/monitor.ts'
 
 /** Prefixes that each monitor has for itself, or that a copy leaves out. All others are compared, also future ones. */

@@ -1,6 +1,6 @@
 /** Checks that monitors do not reply to each other's probes and votes endlessly. Such a run would never finish, and so prove nothing. */
 import assert from 'node:assert/strict'
-import type { Message } from '../../../src/message/message.ts'
+import type { Message } from '#ceph/message/message.ts'
 import type { Cluster } from '../system/cluster.ts'
 import type { Monitor, Watcher } from '../system/monitor.ts'
 

@@ -1,8 +1,8 @@
 /** What must hold for our monitors once a fault has healed. Ceph's remember nothing of it, so there is no control. */
-import { expectDefined } from '../../../src/base/assert.ts'
-import { STARVATION } from '../../../src/detector/tuning.ts'
-import { stallsOf } from '../../../src/monitor/detection/peer/stalls.ts'
-import { whyPreVoteIsOff } from '../../../src/monitor/detection/peer/support.ts'
+import { expectDefined } from '#base/assert.ts'
+import { STARVATION } from '#consensus/detector/tuning.ts'
+import { stallsOf } from '#monitor/detection/peer/stalls.ts'
+import { whyPreVoteIsOff } from '#monitor/detection/peer/support.ts'
 import type { Cluster } from '../system/cluster.ts'
 import type { Monitor } from '../system/monitor.ts'
 import type { Cell } from './cell.ts'

@@ -1,6 +1,6 @@
 /** The simulated clusters of the sweep. Each layout is created once, and its stores are the start of all its cells. */
 import assert from 'node:assert/strict'
-import type { StoreView } from '../../../src/store/view.ts'
+import type { StoreView } from '#ceph/store/view.ts'
 import { stretchSetup } from '../stretch-setup.ts'
 import { Cluster } from '../system/cluster.ts'
 import { type Layout, sizeOf } from './cell.ts'

@@ -2,8 +2,8 @@
  * The control: our monitor as a model of ceph-mon. It has Ceph's leases and timers, and neither heartbeats nor the pre-vote. The benchmark
  * of lasting faults compares it with the real one.
  */
-import { step } from '../../../src/monitor/step.ts'
-import { asEarlierVersion } from '../../harness/simulated/earlier-version.ts'
+import { step } from '#monitor/step.ts'
+import { asEarlierVersion } from '#tools/harness/simulated/earlier-version.ts'
 import type { Monitor, Watcher } from '../system/monitor.ts'
 import type { ClusterOptions } from '../system/options.ts'
 

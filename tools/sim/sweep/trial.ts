@@ -1,5 +1,5 @@
 /** Runs the fault of one cell on a simulated cluster, while a client of a healthy peon writes, and daemons die. */
-import { expectDefined } from '../../../src/base/assert.ts'
+import { expectDefined } from '#base/assert.ts'
 import { HuntingClient } from '../hunting-client.ts'
 import type { Cluster } from '../system/cluster.ts'
 import type { Monitor } from '../system/monitor.ts'

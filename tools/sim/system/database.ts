@@ -1,16 +1,16 @@
 /**
- * RocksDB as the store's cache sees it (src/store/rocks-kv.ts), on a simulated disk. Recently written data is in the memtable, and recently
+ * RocksDB as the store's cache sees it (src/io/rocksdb/rocks-kv.ts), on a simulated disk. Recently written data is in the memtable, and recently
  * read data in the block cache. Any other read takes time: in the background, or by blocking the process.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { textOf, wireBytes } from '../../../src/base/text.ts'
-import { combinedKey, splitKey } from '../../../src/store/key.ts'
-import type { StoreLimits } from '../../../src/store/limit.ts'
-import type { BatchOp, Database } from '../../../src/store/rocks-db.ts'
-import { StorePerfCounters } from '../../../src/store/store-measures.ts'
-import { erase, eraseRange, type Op, put, transactionOf } from '../../../src/store/transaction.ts'
-import type { Random } from '../../harness/random.ts'
-import { entriesFrom } from '../../harness/store/memory-kv.ts'
+import { textOf, wireBytes } from '#base/text.ts'
+import { combinedKey, splitKey } from '#ceph/store/key.ts'
+import { erase, eraseRange, type Op, put, transactionOf } from '#ceph/store/transaction.ts'
+import type { StoreLimits } from '#io/rocksdb/limit.ts'
+import type { BatchOp, Database } from '#io/rocksdb/rocks-db.ts'
+import { StorePerfCounters } from '#io/rocksdb/store-measures.ts'
+import type { Random } from '#tools/harness/random.ts'
+import { entriesFrom } from '#tools/harness/store/memory-kv.ts'
 import type { Coverage } from '../coverage.ts'
 import type { Disk } from './disk.ts'
 import type { Process } from './process.ts'

@@ -2,9 +2,9 @@
  * The disk of a simulated machine. A synced write makes all earlier writes durable too; of the writes after it, a power failure keeps
  * none, or a random prefix. A torn write counts as lost, as RocksDB's checksums make it: test/external/store/power-failure.test.ts.
  */
-import type { Transaction } from '../../../src/store/transaction.ts'
-import type { StoreView } from '../../../src/store/view.ts'
-import type { Random } from '../../harness/random.ts'
+import type { Transaction } from '#ceph/store/transaction.ts'
+import type { StoreView } from '#ceph/store/view.ts'
+import type { Random } from '#tools/harness/random.ts'
 
 export class Disk {
   /** The longest time that a write takes, and a read that misses the cache. */

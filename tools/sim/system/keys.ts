@@ -1,16 +1,16 @@
 /** The keys of a simulated cluster, and the store that `ceph-mon --mkfs` creates with them. */
-import { expectDefined } from '../../../src/base/assert.ts'
-import { type CryptoKey, generateKey } from '../../../src/auth/crypto-key.ts'
-import { capsMapOf, entryOf, type KeyEntry, keyMapOf } from '../../../src/auth/entity-auth.ts'
-import { MON_ENTITY } from '../../../src/auth/key-server.ts'
-import { parseKeyring, printKeyring } from '../../../src/auth/keyring.ts'
-import { getOrThrow } from '../../../src/backup/errors.ts'
-import { identityOps, seedMonMapOps } from '../../../src/node/store/new-store.ts'
-import { ENTITY_TYPE, type EntityName, printEntityName } from '../../../src/codec/type/entity-name.ts'
-import { UTIME_ZERO } from '../../../src/codec/type/utime.ts'
-import { type MonMap } from '../../../src/map/mon-map/mon-map.ts'
-import { put, transactionOf } from '../../../src/store/transaction.ts'
-import { StoreView } from '../../../src/store/view.ts'
+import { expectDefined } from '#base/assert.ts'
+import { type CryptoKey, generateKey } from '#ceph/auth/crypto-key.ts'
+import { capsMapOf, entryOf, type KeyEntry, keyMapOf } from '#ceph/auth/entity-auth.ts'
+import { MON_ENTITY } from '#ceph/auth/key-server.ts'
+import { parseKeyring, printKeyring } from '#ceph/auth/keyring.ts'
+import { ENTITY_TYPE, type EntityName, printEntityName } from '#ceph/codec/type/entity-name.ts'
+import { UTIME_ZERO } from '#ceph/codec/type/utime.ts'
+import { type MonMap } from '#ceph/map/mon-map/mon-map.ts'
+import { put, transactionOf } from '#ceph/store/transaction.ts'
+import { StoreView } from '#ceph/store/view.ts'
+import { identityOps, seedMonMapOps } from '#daemon/store/new-store.ts'
+import { getOrThrow } from '#toolkit/backup/errors.ts'
 
 export const ADMIN: EntityName = { type: ENTITY_TYPE.client, id: 'admin' }
 export const OSD: EntityName = { type: ENTITY_TYPE.osd, id: '0' }

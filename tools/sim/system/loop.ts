@@ -2,7 +2,7 @@
  * The event loop of a whole simulation, in virtual time. Each callback runs in a turn of Node's own loop, so the promises and ticks
  * that it causes have all run before the next one, and nothing that depends on real time decides an order.
  */
-import type { Cancel } from '../../../src/net/system.ts'
+import type { Cancel } from '#io/net/system.ts'
 
 interface Planned {
   readonly atMs: number

@@ -1,8 +1,8 @@
 /** Simulated TCP between machines, which are identified by their numbers: latency, bandwidth, partitions, firewalls and power failures. */
 import * as E from 'fp-ts/lib/Either.js'
-import { KERNEL_UNSENT_BYTES_MAX } from '../../../src/net/limit.ts'
-import type { Network, Server, Socket } from '../../../src/net/system.ts'
-import type { Random } from '../../harness/random.ts'
+import { KERNEL_UNSENT_BYTES_MAX } from '#io/net/limit.ts'
+import type { Network, Server, Socket } from '#io/net/system.ts'
+import type { Random } from '#tools/harness/random.ts'
 import type { Loop } from './loop.ts'
 import type { Process } from './process.ts'
 import { type Route, SimulatedSocket, systemError } from './socket.ts'

@@ -1,7 +1,7 @@
-import type { MonMap } from '../../../src/map/mon-map/mon-map.ts'
-import type { step } from '../../../src/monitor/step.ts'
-import type { Limits } from '../../../src/node/limits.ts'
-import type { StoreView } from '../../../src/store/view.ts'
+import type { MonMap } from '#ceph/map/mon-map/mon-map.ts'
+import type { StoreView } from '#ceph/store/view.ts'
+import type { Limits } from '#daemon/limits.ts'
+import type { step } from '#monitor/step.ts'
 
 /** Options of a simulated cluster; its seed decides everything else. */
 export interface ClusterOptions {

@@ -1,7 +1,7 @@
 /** One simulated process: its clocks and timers. Its callbacks wait while it is stopped or blocked, and never run after it has exited. */
-import type { Cancel, Scheduler } from '../../../src/net/system.ts'
-import type { System } from '../../../src/node/system.ts'
-import type { SimulatedMachine } from '../../harness/simulated/simulated-machine.ts'
+import type { System } from '#daemon/system.ts'
+import type { Cancel, Scheduler } from '#io/net/system.ts'
+import type { SimulatedMachine } from '#tools/harness/simulated/simulated-machine.ts'
 import type { Loop } from './loop.ts'
 
 /** Code takes no simulated time, except this much for each reading of the monotonic clock. So time slices end. */

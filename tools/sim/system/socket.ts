@@ -3,8 +3,8 @@
  * them is sent and not yet read, so a reader that pauses slows its writer.
  */
 import { Duplex } from 'node:stream'
-import type { Socket } from '../../../src/net/system.ts'
-import type { Random } from '../../harness/random.ts'
+import type { Socket } from '#io/net/system.ts'
+import type { Random } from '#tools/harness/random.ts'
 import type { Process } from './process.ts'
 
 /** Node.js reads at most this much at a time. */

@@ -1,10 +1,10 @@
 /** Command tables (this monitor's, the leader's, the manager's), and how to find a prefix in one. */
-import { memoize } from '../../../base/memo.ts'
-import { encodeCommandTable, type MonCommand } from '../../../codec/type/mon-command.ts'
-import { toBytes } from '../../../codec/writer.ts'
-import type { ServiceCommand } from '../../../service/command.ts'
-import { parseSignature } from '../../../service/command-signature.ts'
-import type { ParsedCommand } from '../../../service/contract.ts'
+import { memoize } from '#base/memo.ts'
+import { encodeCommandTable, type MonCommand } from '#ceph/codec/type/mon-command.ts'
+import { toBytes } from '#ceph/codec/writer.ts'
+import type { ServiceCommand } from '#service/command/command.ts'
+import { parseSignature } from '#service/command/command-signature.ts'
+import type { ParsedCommand } from '#service/contract.ts'
 
 type Table = readonly (MonCommand & Pick<ServiceCommand, 'undeclared'>)[]
 

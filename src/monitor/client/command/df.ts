@@ -1,6 +1,6 @@
 /** `df [detail]`: cluster and per-pool space usage. Source: ceph src/mon/MgrStatMonitor.h dump_cluster_stats. */
-import { dfJson, printDf } from '../../../service/mgrstat/df.ts'
-import { jsonOutput, output, streamed, wantsJson } from '../../../service/reply.ts'
+import { jsonOutput, output, streamed, wantsJson } from '#service/command/reply.ts'
+import { dfJson, printDf } from '#service/mgrstat/df.ts'
 import { monitorCommand } from './monitor-command.ts'
 
 export const df = monitorCommand({

@@ -1,6 +1,6 @@
 /** `features`: the number of clients and daemons with each set of features, over all monitors of the quorum. */
-import { prettyOutput } from '../../../service/reply.ts'
-import { featureMapJson } from '../../operator/status/mon-status.ts'
+import { featureMapJson } from '#monitor/operator/status/mon-status.ts'
+import { prettyOutput } from '#service/command/reply.ts'
 import { monitorCommand } from './monitor-command.ts'
 
 export const features = monitorCommand({

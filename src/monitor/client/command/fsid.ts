@@ -1,5 +1,5 @@
 /** `fsid`: the cluster's id. */
-import { formatted } from '../../../service/reply.ts'
+import { formatted } from '#service/command/reply.ts'
 import { monitorCommand } from './monitor-command.ts'
 
 export const fsid = monitorCommand({

@@ -1,8 +1,8 @@
 /** `health [detail]`: the cluster's health checks. Source: ceph src/mon/HealthMonitor.cc HealthMonitor::get_health_status. */
-import { SINCE } from '../../../map/release-rule.ts'
-import { healthOf } from '../../../service/health/gather.ts'
-import { healthJson, printHealth, printHealthDetail } from '../../../service/health/status.ts'
-import { formatted, streamed, wantsJson } from '../../../service/reply.ts'
+import { SINCE } from '#ceph/map/release-rule.ts'
+import { formatted, streamed, wantsJson } from '#service/command/reply.ts'
+import { healthOf } from '#service/health/gather.ts'
+import { healthJson, printHealth, printHealthDetail } from '#service/health/status.ts'
 import { monitorCommand } from './monitor-command.ts'
 
 export const health = monitorCommand({

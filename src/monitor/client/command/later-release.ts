@@ -6,14 +6,14 @@
  * Differs (output): the refusal of a command, option or value of a later release has Ceph's error code and words, followed by the way to
  * raise the release.
  */
-import { releaseName, releaseOfName } from '../../../codec/type/release.ts'
-import { optionsForRelease } from '../../../config/option.ts'
-import { NEWEST_TESTED_RELEASE } from '../../../map/release.ts'
-import { parseSignature } from '../../../service/command-signature.ts'
-import type { CommandReply, ParsedCommand } from '../../../service/contract.ts'
-import { ERRNO } from '../../../service/errno.ts'
+import { releaseName, releaseOfName } from '#ceph/codec/type/release.ts'
+import { optionNameOf } from '#ceph/config/conf-file.ts'
+import { optionsForRelease } from '#ceph/config/option.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { NEWEST_TESTED_RELEASE } from '#ceph/map/release.ts'
+import { parseSignature } from '#service/command/command-signature.ts'
+import type { CommandReply, ParsedCommand } from '#service/contract.ts'
 import { findKnownCommand } from './registry.ts'
-import { optionNameOf } from '../../../config/conf-file.ts'
 
 /** The argument that names a release, for commands whose signatures do not list its choices. */
 const releaseArgumentOf = ({ prefix, fields }: ParsedCommand): unknown => {

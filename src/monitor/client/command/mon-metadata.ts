@@ -1,8 +1,8 @@
 /** `mon metadata [name]`: the metadata that monitors report about themselves and their hosts. */
-import { byBytes, sortedEntries } from '../../../base/ordered.ts'
-import { ERRNO } from '../../../service/errno.ts'
-import { failed, prettyOutput, streamed } from '../../../service/reply.ts'
-import { monMetadataJson, monMetadataOf } from '../../operator/status/versions.ts'
+import { byBytes, sortedEntries } from '#base/ordered.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { monMetadataJson, monMetadataOf } from '#monitor/operator/status/versions.ts'
+import { failed, prettyOutput, streamed } from '#service/command/reply.ts'
 import { monitorCommand } from './monitor-command.ts'
 
 export const monMetadata = monitorCommand({

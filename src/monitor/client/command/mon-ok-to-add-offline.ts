@@ -1,7 +1,7 @@
 /** `mon ok-to-add-offline`: whether there would still be a quorum with one more monitor that is not running. */
-import { ERRNO } from '../../../service/errno.ts'
-import { done, failed } from '../../../service/reply.ts'
-import { minQuorum } from '../../../map/mon-map/rank.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { minQuorum } from '#ceph/map/mon-map/rank.ts'
+import { done, failed } from '#service/command/reply.ts'
 import { monitorCommand } from './monitor-command.ts'
 
 export const monOkToAddOffline = monitorCommand({

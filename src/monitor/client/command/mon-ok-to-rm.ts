@@ -1,7 +1,7 @@
 /** `mon ok-to-rm <name>`: whether there would still be a quorum without that monitor. */
-import { ERRNO } from '../../../service/errno.ts'
-import { done, failed } from '../../../service/reply.ts'
-import { minQuorum } from '../../../map/mon-map/rank.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { minQuorum } from '#ceph/map/mon-map/rank.ts'
+import { done, failed } from '#service/command/reply.ts'
 import { monitorCommand } from './monitor-command.ts'
 
 export const monOkToRm = monitorCommand({

@@ -1,9 +1,9 @@
 /** `mon ok-to-stop <name>…`: whether the other monitors would still have a quorum. */
-import { RELEASE } from '../../../codec/type/release.ts'
-import { ERRNO } from '../../../service/errno.ts'
-import { done, failed } from '../../../service/reply.ts'
-import { quorumNames } from '../../operator/status/mon-status.ts'
-import { minQuorum } from '../../../map/mon-map/rank.ts'
+import { RELEASE } from '#ceph/codec/type/release.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { minQuorum } from '#ceph/map/mon-map/rank.ts'
+import { quorumNames } from '#monitor/operator/status/mon-status.ts'
+import { done, failed } from '#service/command/reply.ts'
 import { monitorCommand } from './monitor-command.ts'
 
 export const monOkToStop = monitorCommand({

@@ -1,6 +1,6 @@
 /** `mon scrub`: the leader compares its store with those of its peons. The result appears in the cluster log. */
-import { ERRNO } from '../../../service/errno.ts'
-import { done, failed } from '../../../service/reply.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { done, failed } from '#service/command/reply.ts'
 import { monitorCommand } from './monitor-command.ts'
 
 export const monScrub = monitorCommand({

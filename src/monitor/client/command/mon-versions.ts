@@ -1,6 +1,6 @@
 /** `mon versions`: how many monitors run each release. */
-import { prettyOutput, streamed } from '../../../service/reply.ts'
-import { countMons } from '../../operator/status/versions.ts'
+import { countMons } from '#monitor/operator/status/versions.ts'
+import { prettyOutput, streamed } from '#service/command/reply.ts'
 import { monitorCommand } from './monitor-command.ts'
 
 export const monVersions = monitorCommand({

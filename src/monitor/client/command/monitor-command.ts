@@ -1,13 +1,13 @@
 /** A command that the monitor handles itself, from its own state and without a service. */
-import type { MonCommand } from '../../../codec/type/mon-command.ts'
-import type { ArgsOf } from '../../../service/command-args.ts'
-import type { Command, Output, Context, Session } from '../../../service/contract.ts'
-import type { ReleaseRange } from '../../../service/release-range.ts'
-import type { MonitorState } from '../../core/state.ts'
-import type { Task } from '../../core/task.ts'
+import type { MonCommand } from '#ceph/codec/type/mon-command.ts'
+import type { MonitorState } from '#monitor/core/state.ts'
+import type { Task } from '#monitor/core/task.ts'
+import type { ArgsOf } from '#service/command/command-args.ts'
+import type { ReleaseRange } from '#service/command/release-range.ts'
+import type { Command, Output, Context, Session } from '#service/contract.ts'
 
 interface Definition<S extends string> extends Omit<MonCommand, 'signature' | 'flags'>, ReleaseRange {
-  /** Literal words, then parameters; see service/command-signature.ts. */
+  /** Literal words, then parameters; see service/command/command-signature.ts. */
   readonly signature: S
   readonly flags?: bigint
   /** If set, a peon forwards the command to the leader, because only the leader has the data of all monitors. */
@@ -22,7 +22,7 @@ interface Definition<S extends string> extends Omit<MonCommand, 'signature' | 'f
   readonly task?: Task
 }
 
-/** A definition with its argument types erased, for the registry; compare ServiceCommand in service/command.ts. */
+/** A definition with its argument types erased, for the registry; compare ServiceCommand in service/command/command.ts. */
 export interface MonitorCommand extends MonCommand, ReleaseRange {
   readonly service?: undefined
   readonly isLeaderOnly?: true

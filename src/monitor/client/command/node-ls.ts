@@ -1,9 +1,9 @@
 /** `node ls [type]`: lists the hosts and the daemons on each host. */
-import type { CommandReply, Context, ParsedCommand } from '../../../service/contract.ts'
-import { longReply, streamedOutput } from '../../../service/long-reply.ts'
-import { done } from '../../../service/reply.ts'
-import type { StoreWork } from '../../../store/long-range.ts'
-import { nodesJson } from '../../operator/status/versions.ts'
+import type { StoreWork } from '#ceph/store/long-range.ts'
+import { nodesJson } from '#monitor/operator/status/versions.ts'
+import { longReply, streamedOutput } from '#service/command/long-reply.ts'
+import { done } from '#service/command/reply.ts'
+import type { CommandReply, Context, ParsedCommand } from '#service/contract.ts'
 import { monitorCommand } from './monitor-command.ts'
 
 function* nodesReply(context: Context, command: ParsedCommand, type: string): StoreWork<CommandReply> {

@@ -3,7 +3,7 @@
  *
  * Source: ceph src/mon/Monitor.cc Monitor::handle_command, which also returns no output in the JSON formats.
  */
-import { output, wantsJson } from '../../../service/reply.ts'
+import { output, wantsJson } from '#service/command/reply.ts'
 import { monitorCommand } from './monitor-command.ts'
 
 export const osdLastStatSeq = monitorCommand({

@@ -6,17 +6,17 @@
  * most. Ceph needs only a quorum of the new release.
  * Source: ceph src/pybind/mgr/cephadm/upgrade.py _rotate_mgr_mon_auth_keys.
  */
-import { releaseName } from '../../../codec/type/release.ts'
-import { MON_FEATURE } from '../../../map/mon-map/mon-feature.ts'
-import { offeredMonFeatures, offeredRelease } from '../../../map/release.ts'
-import type { CommandReply, ParsedCommand } from '../../../service/contract.ts'
-import { ERRNO } from '../../../service/errno.ts'
-import { repeatsFirstPolicy } from '../../../service/monmap/command/set-cipher.ts'
-import { isRisePending } from '../../../service/monmap/release.ts'
-import { done, failed } from '../../../service/reply.ts'
-import { contextOf, releaseOf } from '../../core/context.ts'
-import type { MonitorState } from '../../core/state.ts'
-import type { Turn } from '../../core/turn.ts'
+import { releaseName } from '#ceph/codec/type/release.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { MON_FEATURE } from '#ceph/map/mon-map/mon-feature.ts'
+import { offeredMonFeatures, offeredRelease } from '#ceph/map/release.ts'
+import { contextOf, releaseOf } from '#monitor/core/context.ts'
+import type { MonitorState } from '#monitor/core/state.ts'
+import type { Turn } from '#monitor/core/turn.ts'
+import { done, failed } from '#service/command/reply.ts'
+import type { CommandReply, ParsedCommand } from '#service/contract.ts'
+import { repeatsFirstPolicy } from '#service/monmap/command/set-cipher.ts'
+import { isRisePending } from '#service/monmap/release.ts'
 import { countKnownParts } from './later-release.ts'
 
 /** For how long after an election commands wait for the monitors outside the quorum. They are refused at the next commit after that. */

@@ -1,6 +1,6 @@
 /** `quorum_status`: the leader, the members of the quorum, and the monmap. */
-import { jsonOutput, streamed } from '../../../service/reply.ts'
-import { quorumStatusJson } from '../../operator/status/mon-status.ts'
+import { quorumStatusJson } from '#monitor/operator/status/mon-status.ts'
+import { jsonOutput, streamed } from '#service/command/reply.ts'
 import { monitorCommand } from './monitor-command.ts'
 
 export const quorumStatus = monitorCommand({

@@ -1,6 +1,6 @@
 /** `status`: a one-page summary of the cluster's state. Source: ceph src/mon/Monitor.cc Monitor::get_cluster_status. */
-import { jsonOutput, output, streamed, wantsJson } from '../../../service/reply.ts'
-import { clusterStatusJson, printClusterStatus } from '../../operator/status/cluster-status.ts'
+import { clusterStatusJson, printClusterStatus } from '#monitor/operator/status/cluster-status.ts'
+import { jsonOutput, output, streamed, wantsJson } from '#service/command/reply.ts'
 import { monitorCommand } from './monitor-command.ts'
 
 export const status = monitorCommand({

@@ -3,9 +3,9 @@
  *
  * Source: ceph src/mon/Monitor.cc Monitor::handle_command.
  */
-import { type Json, jsonFloat } from '../../../base/json.ts'
-import { byNumber, sortedEntries } from '../../../base/ordered.ts'
-import { prettyOutput } from '../../../service/reply.ts'
+import { type Json, jsonFloat } from '#base/json.ts'
+import { byNumber, sortedEntries } from '#base/ordered.ts'
+import { prettyOutput } from '#service/command/reply.ts'
 import { monitorCommand } from './monitor-command.ts'
 
 export const timeSyncStatus = monitorCommand({

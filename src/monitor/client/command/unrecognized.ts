@@ -4,11 +4,11 @@
  *
  * Source: ceph src/mon/MonCommands.h; src/mon/Monitor.cc Monitor::handle_command.
  */
-import { COMMAND_FLAG } from '../../../codec/type/mon-command.ts'
-import { RELEASE } from '../../../codec/type/release.ts'
-import { ERRNO } from '../../../service/errno.ts'
-import type { ReleaseRange } from '../../../service/release-range.ts'
-import { failed } from '../../../service/reply.ts'
+import { COMMAND_FLAG } from '#ceph/codec/type/mon-command.ts'
+import { RELEASE } from '#ceph/codec/type/release.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import type { ReleaseRange } from '#service/command/release-range.ts'
+import { failed } from '#service/command/reply.ts'
 import { type MonitorCommand, monitorCommand } from './monitor-command.ts'
 
 const tellOnlyCommand = (

@@ -1,8 +1,8 @@
 /** `version`: the release of this monitor. */
-import { COMMAND_FLAG } from '../../../codec/type/mon-command.ts'
-import { formatted, streamed } from '../../../service/reply.ts'
-import { printVersion } from '../../../map/release.ts'
-import { ownRelease } from '../../core/release.ts'
+import { COMMAND_FLAG } from '#ceph/codec/type/mon-command.ts'
+import { printVersion } from '#ceph/map/release.ts'
+import { ownRelease } from '#monitor/core/release.ts'
+import { formatted, streamed } from '#service/command/reply.ts'
 import { monitorCommand } from './monitor-command.ts'
 
 export const version = monitorCommand({

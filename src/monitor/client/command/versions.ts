@@ -1,6 +1,6 @@
 /** `versions`: how many daemons of each kind run each release. */
-import { longReply, longStructured } from '../../../service/long-reply.ts'
-import { versionsJson } from '../../operator/status/versions.ts'
+import { versionsJson } from '#monitor/operator/status/versions.ts'
+import { longReply, longStructured } from '#service/command/long-reply.ts'
 import { monitorCommand } from './monitor-command.ts'
 
 export const versions = monitorCommand({

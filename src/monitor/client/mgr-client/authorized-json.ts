@@ -8,9 +8,9 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import * as t from 'io-ts'
-import { invariant } from '../../../base/assert.ts'
-import { strictJson } from '../../../base/loose-json.ts'
-import type { ParsedCommand } from '../../../service/contract.ts'
+import { invariant } from '#base/assert.ts'
+import { strictJson } from '#base/loose-json.ts'
+import type { ParsedCommand } from '#service/contract.ts'
 
 const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g
 

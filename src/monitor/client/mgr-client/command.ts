@@ -9,18 +9,18 @@
  *          disconnected clients.
  * Source: ceph src/mon/Monitor.cc Monitor::handle_command, C_MgrProxyCommand; src/mgr/MgrClient.cc start_command.
  */
-import { isFullFor, type SharedLimit } from '../../../base/shared-limit.ts'
-import type { Options } from '../../../config/options.ts'
-import { UUID_ZERO } from '../../../codec/type/uuid.ts'
-import { FEATURE, hasFeature } from '../../../codec/type/feature.ts'
-import type { MMonCommand } from '../../../message/mon-command.ts'
-import type { CommandReply, ParsedCommand, Request } from '../../../service/contract.ts'
-import { ERRNO } from '../../../service/errno.ts'
-import { failed } from '../../../service/reply.ts'
-import { runOrRollBack } from '../request/rollback.ts'
+import { isFullFor, type SharedLimit } from '#base/shared-limit.ts'
+import { FEATURE, hasFeature } from '#ceph/codec/type/feature.ts'
+import { UUID_ZERO } from '#ceph/codec/type/uuid.ts'
+import type { Options } from '#ceph/config/options.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import type { MMonCommand } from '#ceph/message/mon-command.ts'
+import type { Turn } from '#monitor/core/turn.ts'
+import { failed } from '#service/command/reply.ts'
+import type { CommandReply, ParsedCommand, Request } from '#service/contract.ts'
 import { bytesOf, keyOf } from '../request/request-table.ts'
+import { runOrRollBack } from '../request/rollback.ts'
 import { reply } from '../request/service-effect.ts'
-import type { Turn } from '../../core/turn.ts'
 import { authorizedJson } from './authorized-json.ts'
 import type { MgrCommand } from './state.ts'
 

@@ -8,19 +8,19 @@
  * Source: ceph src/mgr/MgrClient.cc _send_open, _send_report; src/common/config.cc md_config_t::get_config_bl,
  *         get_defaults_bl; src/mon/Monitor.cc Monitor::get_health_metrics.
  */
-import { memoize } from '../../../base/memo.ts'
-import { byBytes, byNumber } from '../../../base/ordered.ts'
-import { encodeStringMap } from '../../../codec/type/string-map.ts'
-import { toBytes } from '../../../codec/writer.ts'
-import { LEVELS, type Options } from '../../../config/options.ts'
-import { type DaemonHealthMetric, HEALTH_METRIC } from '../../../codec/type/daemon-health-metric.ts'
-import type { MMgrOpen } from '../../../message/mgr-open.ts'
-import type { MMgrReport } from '../../../message/mgr-report.ts'
-import { ownConfig } from '../../../service/config/entity-config.ts'
-import { optionsOf } from '../../core/context.ts'
-import { writeCounterValue } from '../../operator/tell/counter-type.ts'
-import { countersOf } from '../../operator/tell/perf-counter.ts'
-import type { MonitorState } from '../../core/state.ts'
+import { memoize } from '#base/memo.ts'
+import { byBytes, byNumber } from '#base/ordered.ts'
+import { type DaemonHealthMetric, HEALTH_METRIC } from '#ceph/codec/type/daemon-health-metric.ts'
+import { encodeStringMap } from '#ceph/codec/type/string-map.ts'
+import { toBytes } from '#ceph/codec/writer.ts'
+import { LEVELS, type Options } from '#ceph/config/options.ts'
+import type { MMgrOpen } from '#ceph/message/mgr-open.ts'
+import type { MMgrReport } from '#ceph/message/mgr-report.ts'
+import { optionsOf } from '#monitor/core/context.ts'
+import type { MonitorState } from '#monitor/core/state.ts'
+import { writeCounterValue } from '#monitor/operator/tell/counter-type.ts'
+import { countersOf } from '#monitor/operator/tell/perf-counter.ts'
+import { ownConfig } from '#service/config/entity-config.ts'
 import type { MgrSession } from './state.ts'
 
 const NO_BYTES = Buffer.alloc(0)

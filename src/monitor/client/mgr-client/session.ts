@@ -6,12 +6,12 @@
  * Limits: one connection, opened at most once per mgr_connect_retry_interval; reports at least every REPORT_MS_MAX.
  * Source: ceph src/mgr/MgrClient.cc reconnect, handle_mgr_map, handle_mgr_configure, ms_handle_reset.
  */
-import { type EntityAddrvec, printAddrvec, sameAddrvec } from '../../../codec/type/entity-addr.ts'
-import type { Message } from '../../../message/message.ts'
-import { MESSAGE_RULES } from '../../../service/message-access.ts'
-import { ownMetadata, ownRelease } from '../../core/release.ts'
+import { type EntityAddrvec, printAddrvec, sameAddrvec } from '#ceph/codec/type/entity-addr.ts'
+import type { Message } from '#ceph/message/message.ts'
+import { ownMetadata, ownRelease } from '#monitor/core/release.ts'
+import type { Turn } from '#monitor/core/turn.ts'
+import { MESSAGE_RULES } from '#service/message/message-access.ts'
 import { readOrLog } from '../request/rollback.ts'
-import type { Turn } from '../../core/turn.ts'
 import { handleCommandReply, resendCommands } from './command.ts'
 import { configBytes, openingMessage, buildMgrReport } from './report.ts'
 import type { MgrSession } from './state.ts'

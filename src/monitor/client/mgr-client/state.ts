@@ -3,9 +3,9 @@
  *
  * Source: ceph src/mgr/MgrClient.h.
  */
-import type { EntityAddrvec } from '../../../codec/type/entity-addr.ts'
-import type { MMonCommand } from '../../../message/mon-command.ts'
-import type { Request } from '../../../service/contract.ts'
+import type { EntityAddrvec } from '#ceph/codec/type/entity-addr.ts'
+import type { MMonCommand } from '#ceph/message/mon-command.ts'
+import type { Request } from '#service/contract.ts'
 import { RequestTable } from '../request/request-table.ts'
 
 export interface MgrSession {

@@ -3,7 +3,7 @@
  * name when it forwards a request again after an election. Everything else in the MForward is only claimed by the sender, and many
  * entities have the same caps. So the leader does not guess the name: it makes the sender repeat the request.
  *
- * Ceph's clients and daemons repeat most messages only in a new session (service/message-resend.ts), which they open when their monitor
+ * Ceph's clients and daemons repeat most messages only in a new session (service/message/message-resend.ts), which they open when their monitor
  * is missing from a monmap that they receive. So the reply is a redirect: the current monmap without that peon. The next monitor sends
  * the complete monmap, and handles the repeated request under the sender's name. Monclave's own clients repeat the request at once.
  *
@@ -11,19 +11,19 @@
  *          This monitor instead makes the sender connect to another monitor and repeat the request there.
  * Source: ceph src/mon/Monitor.cc Monitor::resend_routed_requests; src/mon/MonClient.cc MonClient::handle_monmap.
  */
-import { ALLOW_ALL, type MonCap } from '../../../auth/cap/mon-cap.ts'
-import { MON_ENTITY } from '../../../auth/key-server.ts'
-import { expectDefined } from '../../../base/assert.ts'
-import { ENTITY_TYPE } from '../../../codec/type/entity-name.ts'
-import { FEATURE, hasFeature } from '../../../codec/type/feature.ts'
-import { removeMon } from '../../../map/mon-map/edit.ts'
-import { monMapBytesFor } from '../../../map/mon-map/mon-map.ts'
-import type { MForward } from '../../../message/forward.ts'
-import type { Request, ServiceEffect } from '../../../service/contract.ts'
-import { isResentInNewSession } from '../../../service/message-resend.ts'
-import { claimOf, senderFieldsOf, NO_NAME, type Session } from '../../../service/sender.ts'
-import { rankOfConnection } from '../../quorum/peer.ts'
-import type { Turn } from '../../core/turn.ts'
+import { expectDefined } from '#base/assert.ts'
+import { ALLOW_ALL, type MonCap } from '#ceph/auth/cap/mon-cap.ts'
+import { MON_ENTITY } from '#ceph/auth/key-server.ts'
+import { ENTITY_TYPE } from '#ceph/codec/type/entity-name.ts'
+import { FEATURE, hasFeature } from '#ceph/codec/type/feature.ts'
+import { removeMon } from '#ceph/map/mon-map/edit.ts'
+import { monMapBytesFor } from '#ceph/map/mon-map/mon-map.ts'
+import type { MForward } from '#ceph/message/forward.ts'
+import type { Turn } from '#monitor/core/turn.ts'
+import { rankOfConnection } from '#monitor/quorum/peer.ts'
+import type { Request, ServiceEffect } from '#service/contract.ts'
+import { isResentInNewSession } from '#service/message/message-resend.ts'
+import { claimOf, senderFieldsOf, NO_NAME, type Session } from '#service/message/sender.ts'
 import { runServiceEffects } from './service-effect.ts'
 
 export const forwardedSender = (

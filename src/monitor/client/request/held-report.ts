@@ -6,9 +6,9 @@
  * Limits: `FAILURE_REPORTS_MAX` reports of REPORT_BYTES_MAX each; reports beyond these limits still count, but are lost in an election.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_failure; src/osd/OSD.cc OSD::send_failures.
  */
-import type { Request } from '../../../service/contract.ts'
-import { osdOfRequest } from '../../../service/osdmap/message/sender.ts'
-import type { Turn } from '../../core/turn.ts'
+import type { Turn } from '#monitor/core/turn.ts'
+import type { Request } from '#service/contract.ts'
+import { osdOfRequest } from '#service/osdmap/message/sender.ts'
 import { bytesOf } from './request-table.ts'
 
 export const FAILURE_REPORTS_MAX = 50_000

@@ -1,7 +1,7 @@
 /** Requests that get their reply when a value is committed. */
-import { fifoItems } from '../../../base/fifo.ts'
-import type { Request, ServiceEffect } from '../../../service/contract.ts'
-import type { CommitState } from '../../commit/state.ts'
+import { fifoItems } from '#base/fifo.ts'
+import type { CommitState } from '#monitor/commit/state.ts'
+import type { Request, ServiceEffect } from '#service/contract.ts'
 import type { RequestState } from './state.ts'
 
 /** Returns the requests that `effects` refer to, each once, in order. */

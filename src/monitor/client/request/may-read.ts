@@ -3,11 +3,11 @@
  *
  * Source: ceph src/mon/PaxosService.h PaxosService::is_readable; `CanRead` in spec/MonLease.tla; `MayReply` in spec/MonRead.tla.
  */
-import { isReadable as paxosReadable } from '../../../paxos/readable.ts'
-import type { Request, ServiceName } from '../../../service/contract.ts'
-import { isConfirmed, requestConfirmation } from '../../lease/confirm.ts'
-import { readClockMs, requestLeaseForRead } from '../../lease/lease.ts'
-import type { Turn } from '../../core/turn.ts'
+import { isReadable as paxosReadable } from '#consensus/paxos/readable.ts'
+import type { Turn } from '#monitor/core/turn.ts'
+import { isConfirmed, requestConfirmation } from '#monitor/lease/confirm.ts'
+import { readClockMs, requestLeaseForRead } from '#monitor/lease/lease.ts'
+import type { Request, ServiceName } from '#service/contract.ts'
 import { wait } from './waiter.ts'
 import type { Readable } from './waiter-table.ts'
 

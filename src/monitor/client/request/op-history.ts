@@ -5,13 +5,13 @@
  * Limits: the first list keeps mon_op_history_size requests for mon_op_history_duration; the second keeps mon_op_history_slow_op_size.
  * Source: ceph src/common/TrackedOp.cc OpHistory.
  */
-import { lastItems } from '../../../base/ordered.ts'
-import { BLANK_ADDR, printAddr } from '../../../codec/type/entity-addr.ts'
-import { printEntityNumber } from '../../../codec/type/entity-name.ts'
-import type { Request } from '../../../service/contract.ts'
-import { describeRequest, truncateForAudit } from '../../operator/log/audit.ts'
-import type { Turn } from '../../core/turn.ts'
-import { claimToShow } from '../../../service/sender.ts'
+import { lastItems } from '#base/ordered.ts'
+import { BLANK_ADDR, printAddr } from '#ceph/codec/type/entity-addr.ts'
+import { printEntityNumber } from '#ceph/codec/type/entity-name.ts'
+import type { Turn } from '#monitor/core/turn.ts'
+import { describeRequest, truncateForAudit } from '#monitor/operator/log/audit.ts'
+import type { Request } from '#service/contract.ts'
+import { claimToShow } from '#service/message/sender.ts'
 import type { Op, DoneOp, OpHistory } from './state.ts'
 
 export const NO_OP_HISTORY: OpHistory = { longest: [], slow: [] }

@@ -1,13 +1,13 @@
 /** Dispatches PeerMessages. Each is a message between Monclave monitors that is carried in the padding of an MMonPing. */
-import { decodePeerMessage } from '../../../codec/type/peer-message.ts'
-import type { MMonPing } from '../../../message/mon-ping.ts'
-import { takeConfirm, takeConfirmed } from '../../lease/confirm.ts'
-import { rankOfConnection } from '../../quorum/peer.ts'
-import { handleChunkRequest } from '../../commit/sync/back-pressure.ts'
+import { decodePeerMessage } from '#ceph/codec/type/peer-message.ts'
+import type { MMonPing } from '#ceph/message/mon-ping.ts'
+import { handleChunkRequest } from '#monitor/commit/sync/back-pressure.ts'
+import type { Turn } from '#monitor/core/turn.ts'
+import { handleRejected } from '#monitor/detection/heartbeat/pre-vote.ts'
+import { handleHeartbeat } from '#monitor/detection/heartbeat/receive.ts'
+import { takeConfirm, takeConfirmed } from '#monitor/lease/confirm.ts'
+import { rankOfConnection } from '#monitor/quorum/peer.ts'
 import { handleAbandoned } from './route.ts'
-import type { Turn } from '../../core/turn.ts'
-import { handleHeartbeat } from '../../detection/heartbeat/receive.ts'
-import { handleRejected } from '../../detection/heartbeat/pre-vote.ts'
 
 /** Handles the PeerMessage in `m`. Returns false for an ordinary ping. */
 export const handlePeerMessage = (

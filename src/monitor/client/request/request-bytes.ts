@@ -11,10 +11,10 @@
  * Differs (refuses): While the leader has more requests of a key than its peons admit, it refuses a client's forwarded command with `EAGAIN`,
  * and makes a daemon repeat its request at another monitor. Ceph's leader has no limit.
  */
-import { isFullFor, type SharedLimit } from '../../../base/shared-limit.ts'
-import type { Session } from '../../../service/contract.ts'
-import { limitsOf } from '../../core/limits.ts'
-import type { MonitorState } from '../../core/state.ts'
+import { isFullFor, type SharedLimit } from '#base/shared-limit.ts'
+import { limitsOf } from '#monitor/core/limits.ts'
+import type { MonitorState } from '#monitor/core/state.ts'
+import type { Session } from '#service/contract.ts'
 import { isSendQueueFull } from '../session/send-queue.ts'
 import { limitOptionOf, type LimitOption, ROUTED_OVERHEAD_BYTES } from './request-table.ts'
 

@@ -2,9 +2,9 @@
  * A table of pending requests in the order of their keys: requests that wait on this monitor, or that were forwarded to the leader or the
  * manager. The table maintains their size, in total and for each cephx key, and an index by session, so that no change needs a scan.
  */
-import { keyIdOf } from '../../../base/shared-limit.ts'
-import { Table } from '../../../base/table.ts'
-import type { Request, Session } from '../../../service/contract.ts'
+import { keyIdOf } from '#base/shared-limit.ts'
+import { Table } from '#base/table.ts'
+import type { Request, Session } from '#service/contract.ts'
 
 /** The options that limit the memory of requests: one for clients, one for daemons. */
 export type LimitOption = 'mon_client_bytes' | 'mon_daemon_bytes'

@@ -5,13 +5,13 @@
  *
  * Exceptions in the handlers of messages between monitors are not caught: a monitor that violates an invariant of consensus must stop.
  */
-import type { Request, ServiceEffect } from '../../../service/contract.ts'
-import { ERRNO } from '../../../service/errno.ts'
-import { replyEffect, failed } from '../../../service/reply.ts'
-import { rethrowMiss, ReadError } from '../../../store/read-error.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { rethrowMiss, ReadError } from '#ceph/store/read-error.ts'
+import type { Turn } from '#monitor/core/turn.ts'
+import { replyEffect, failed } from '#service/command/reply.ts'
+import type { Request, ServiceEffect } from '#service/contract.ts'
+import { printSender } from '#service/message/sender.ts'
 import { runServiceEffects } from './service-effect.ts'
-import type { Turn } from '../../core/turn.ts'
-import { printSender } from '../../../service/sender.ts'
 
 /** Runs `handle`, the handler of `request`, and undoes its changes when it throws. */
 export const runOrRollBack = (turn: Turn<'request'>, request: Request, handle: () => void): void => {

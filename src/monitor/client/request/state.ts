@@ -1,8 +1,8 @@
 /** The state of pending requests, which either wait on this monitor or were forwarded to the leader. */
-import type { Fifo } from '../../../base/fifo.ts'
-import type { Table } from '../../../base/table.ts'
-import type { Request, ServiceEffect } from '../../../service/contract.ts'
-import type { OsdsAhead } from '../../../service/health/older-osdmap.ts'
+import type { Fifo } from '#base/fifo.ts'
+import type { Table } from '#base/table.ts'
+import type { Request, ServiceEffect } from '#service/contract.ts'
+import type { OsdsAhead } from '#service/health/older-osdmap.ts'
 import type { RequestTable } from './request-table.ts'
 import type { JobKind, WaiterTable } from './waiter-table.ts'
 

@@ -4,15 +4,15 @@
  *
  * Source: ceph src/mon/Monitor.cc Monitor::tick.
  */
-import type { ServiceStates } from '../../../service/contract.ts'
-import type { Refreshed } from '../../core/task.ts'
-import { stepItemsOf } from '../../core/limits.ts'
-import type { Turn } from '../../core/turn.ts'
+import { stepItemsOf } from '#monitor/core/limits.ts'
+import type { Refreshed } from '#monitor/core/task.ts'
+import type { Turn } from '#monitor/core/turn.ts'
+import { whyClientsMove } from '#monitor/detection/peer/client.ts'
+import type { ServiceStates } from '#service/contract.ts'
 import { followEntity } from './key-change.ts'
 import { trimSession } from './session.ts'
 import { isAtOtherSite, OTHER_SITE } from './site.ts'
 import type { SessionState } from './state.ts'
-import { whyClientsMove } from '../../detection/peer/client.ts'
 
 // Sessions are closed after this many mon_lease periods outside the quorum. By then an existing quorum could have readmitted this monitor.
 const TIMEOUT_LEASES = 2

@@ -10,18 +10,18 @@ import {
   type AuthStep,
   continueAuth,
   startAuth,
-} from '../../../auth/auth-server.ts'
-import { withCommittedMax, withMonmap } from '../../../auth/global-id.ts'
-import type { EntityAddr } from '../../../codec/type/entity-addr.ts'
-import { ENTITY_TYPE } from '../../../codec/type/entity-name.ts'
-import { authOptions } from '../../../service/auth/auth-options.ts'
-import type { MonitorEvent } from '../../core/event.ts'
-import { isMoving } from '../../quorum/monmap/move.ts'
-import type { MonitorState } from '../../core/state.ts'
-import type { Turn } from '../../core/turn.ts'
-import { wallClockOf } from '../../quorum/clock/majority-time.ts'
-import { ticketTimeMs } from '../../../service/auth/key-time.ts'
-import { handshakeDelayMs } from '../../detection/peer/client.ts'
+} from '#ceph/auth/auth-server.ts'
+import { withCommittedMax, withMonmap } from '#ceph/auth/global-id.ts'
+import type { EntityAddr } from '#ceph/codec/type/entity-addr.ts'
+import { ENTITY_TYPE } from '#ceph/codec/type/entity-name.ts'
+import type { MonitorEvent } from '#monitor/core/event.ts'
+import type { MonitorState } from '#monitor/core/state.ts'
+import type { Turn } from '#monitor/core/turn.ts'
+import { handshakeDelayMs } from '#monitor/detection/peer/client.ts'
+import { wallClockOf } from '#monitor/quorum/clock/majority-time.ts'
+import { isMoving } from '#monitor/quorum/monmap/move.ts'
+import { authOptions } from '#service/auth/auth-options.ts'
+import { ticketTimeMs } from '#service/auth/key-time.ts'
 
 const AUTH_ATTEMPTS_MAX = 4096
 

@@ -8,14 +8,14 @@
  *          ids; this monitor does not.
  * Source: ceph src/mon/Monitor.cc _ms_dispatch, dispatch_op; src/mon/AuthMonitor.cc prep_auth.
  */
-import { continueLogin, startLogin } from '../../../auth/legacy-login.ts'
-import { monMapBytesFor } from '../../../map/mon-map/mon-map.ts'
-import { MAuth } from '../../../message/auth.ts'
-import { MPing } from '../../../message/ping.ts'
-import type { MonitorEvent } from '../../core/event.ts'
+import { continueLogin, startLogin } from '#ceph/auth/legacy-login.ts'
+import { monMapBytesFor } from '#ceph/map/mon-map/mon-map.ts'
+import { MAuth } from '#ceph/message/auth.ts'
+import { MPing } from '#ceph/message/ping.ts'
+import type { MonitorEvent } from '#monitor/core/event.ts'
+import type { Turn } from '#monitor/core/turn.ts'
+import { pingReport } from '#monitor/operator/tell/tell.ts'
 import { readOrLog } from '../request/rollback.ts'
-import { pingReport } from '../../operator/tell/tell.ts'
-import type { Turn } from '../../core/turn.ts'
 import { authEvent, storeAuthStep, authServerOf, whyNoHandshake } from './handshake.ts'
 
 const PONG_INTERVAL_MS = 1000

@@ -4,19 +4,19 @@
  *
  * Source: ceph src/mon/MgrMonitor.cc send_digests, check_sub, post_paxos_update; option mon_mgr_digest_period.
  */
-import { formatJson } from '../../../base/json.ts'
-import { wireBytes } from '../../../base/text.ts'
-import { SERVICE_ORDER } from '../../../service/contract.ts'
-import { healthDetailText } from '../../../service/health/status.ts'
-import { healthOf } from '../../../service/health/gather.ts'
-import { type Changes, hasChangedKey } from '../../../store/changes.ts'
+import { formatJson } from '#base/json.ts'
+import { wireBytes } from '#base/text.ts'
+import { type Changes, hasChangedKey } from '#ceph/store/changes.ts'
+import { contextOf } from '#monitor/core/context.ts'
+import type { Turn } from '#monitor/core/turn.ts'
+import { monStatusJson } from '#monitor/operator/status/mon-status.ts'
+import { SERVICE_ORDER } from '#service/contract.ts'
+import { healthOf } from '#service/health/gather.ts'
+import { healthDetailText } from '#service/health/status.ts'
 import { readOrLog } from '../request/rollback.ts'
 import { sendInOrder } from './send-queue.ts'
 import type { DigestHealth } from './state.ts'
-import { monStatusJson } from '../../operator/status/mon-status.ts'
 import { storeSubscriptions } from './subscribers.ts'
-import type { Turn } from '../../core/turn.ts'
-import { contextOf } from '../../core/context.ts'
 
 export const MGR_DIGEST = 'mgrdigest'
 

@@ -1,11 +1,11 @@
 /** Sends each new osdmap to an OSD outside its subscription, so that it shares the map with other OSDs. */
-import { publicBytes } from '../../../auth/entropy.ts'
-import type { OsdMap } from '../../../map/osd-map/osd-map.ts'
-import { isKnownSender, isUpAtSender } from '../../../service/osdmap/message/sender.ts'
+import { publicBytes } from '#ceph/auth/entropy.ts'
+import type { OsdMap } from '#ceph/map/osd-map/osd-map.ts'
+import type { Turn } from '#monitor/core/turn.ts'
+import { isKnownSender, isUpAtSender } from '#service/osdmap/message/sender.ts'
 import { sendInOrder } from './send-queue.ts'
 import type { SessionState } from './state.ts'
 import { osdmapsFrom } from './update.ts'
-import type { Turn } from '../../core/turn.ts'
 
 /** The maximum number of down OSDs that are sent a new map. The other OSDs get the map from them through heartbeats. */
 export const DOWN_OSDS_NOTIFIED_MAX = 16

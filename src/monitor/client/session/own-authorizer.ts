@@ -8,15 +8,15 @@ import {
   authorizerNoneClient,
   monAuthorizerClient,
   serviceAuthorizerClient,
-} from '../../../auth/cephx/client.ts'
-import { AUTH_METHOD, type AuthClient } from '../../../auth/contract.ts'
-import { entryOf } from '../../../auth/entity-auth.ts'
-import { entropyU64 } from '../../../auth/entropy.ts'
-import { MON_ENTITY, monKeyOf } from '../../../auth/key-server.ts'
-import { ENTITY_TYPE } from '../../../codec/type/entity-name.ts'
-import { authOptions } from '../../../service/auth/auth-options.ts'
-import type { Stamp } from '../../core/event.ts'
-import type { MonitorState } from '../../core/state.ts'
+} from '#ceph/auth/cephx/client.ts'
+import { AUTH_METHOD, type AuthClient } from '#ceph/auth/contract.ts'
+import { entryOf } from '#ceph/auth/entity-auth.ts'
+import { entropyU64 } from '#ceph/auth/entropy.ts'
+import { MON_ENTITY, monKeyOf } from '#ceph/auth/key-server.ts'
+import { ENTITY_TYPE } from '#ceph/codec/type/entity-name.ts'
+import type { Stamp } from '#monitor/core/event.ts'
+import type { MonitorState } from '#monitor/core/state.ts'
+import { authOptions } from '#service/auth/auth-options.ts'
 
 /**
  * Creates the authorizer for an outgoing connection. Returns undefined for peer types other than mon and mgr, and if the key is missing.

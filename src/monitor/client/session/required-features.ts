@@ -4,11 +4,11 @@
  *
  * Source: ceph src/ceph_mon.cc main (messenger policies); src/mon/OSDMonitor.cc OSDMonitor::update_msgr_features.
  */
-import { ENTITY_TYPE } from '../../../codec/type/entity-name.ts'
-import { FEATURE } from '../../../codec/type/feature.ts'
-import type { OsdMap } from '../../../map/osd-map/osd-map.ts'
-import { clientFeaturesOf, osdFeaturesOf } from '../../../map/osd-map/used-features.ts'
-import type { MonitorState } from '../../core/state.ts'
+import { ENTITY_TYPE } from '#ceph/codec/type/entity-name.ts'
+import { FEATURE } from '#ceph/codec/type/feature.ts'
+import type { OsdMap } from '#ceph/map/osd-map/osd-map.ts'
+import { clientFeaturesOf, osdFeaturesOf } from '#ceph/map/osd-map/used-features.ts'
+import type { MonitorState } from '#monitor/core/state.ts'
 
 const mapFeaturesFor = (map: OsdMap, peerType: number): bigint => {
   if (map.epoch === 0 || peerType === ENTITY_TYPE.mgr) return 0n

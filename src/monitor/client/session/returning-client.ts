@@ -7,10 +7,10 @@
  *
  * Source: ceph src/mon/MonClient.cc MonClient::handle_config; src/nvmeof/NVMeofGwMonitorClient.cc handle_nvmeof_gw_map.
  */
-import type { MMonSubscribe } from '../../../message/mon-subscribe.ts'
-import type { Request } from '../../../service/contract.ts'
-import type { Turn } from '../../core/turn.ts'
-import { requestLeaseForRead } from '../../lease/lease.ts'
+import type { MMonSubscribe } from '#ceph/message/mon-subscribe.ts'
+import type { Turn } from '#monitor/core/turn.ts'
+import { requestLeaseForRead } from '#monitor/lease/lease.ts'
+import type { Request } from '#service/contract.ts'
 import { isReadable } from '../request/may-read.ts'
 import { scheduleWaiters, wait } from '../request/waiter.ts'
 import type { SessionState } from './state.ts'

@@ -5,16 +5,16 @@
  *
  * Limits: SESSIONS_MAX sessions.
  */
-import { expectDefined } from '../../../base/assert.ts'
-import { withEntry, withoutEntry } from '../../../base/ordered.ts'
-import { ENTITY_TYPE } from '../../../codec/type/entity-name.ts'
-import { countSession, type FeatureMap } from '../../../codec/type/feature-map.ts'
-import type { Peer } from '../../../net/contract.ts'
+import { expectDefined } from '#base/assert.ts'
+import { withEntry, withoutEntry } from '#base/ordered.ts'
+import { ENTITY_TYPE } from '#ceph/codec/type/entity-name.ts'
+import { countSession, type FeatureMap } from '#ceph/codec/type/feature-map.ts'
+import type { Peer } from '#ceph/message/connection.ts'
+import type { Turn } from '#monitor/core/turn.ts'
+import { claimToShow, senderFieldsOf, MON_IDENTITY } from '#service/message/sender.ts'
 import type { SessionState } from './state.ts'
 import { dropSubscriptions } from './subscribers.ts'
 import { recordUsedKey } from './used-key.ts'
-import type { Turn } from '../../core/turn.ts'
-import { claimToShow, senderFieldsOf, MON_IDENTITY } from '../../../service/sender.ts'
 
 /** Beyond this many sessions, new ones are refused. */
 export const SESSIONS_MAX = 20_000

@@ -1,7 +1,7 @@
 /** In stretch mode OSDs use the monitors of their own site; other monitors disconnect them. */
-import type { Session } from '../../../service/contract.ts'
-import { mayServeOsd } from '../../../service/osdmap/stretch/site.ts'
-import type { Turn } from '../../core/turn.ts'
+import type { Turn } from '#monitor/core/turn.ts'
+import type { Session } from '#service/contract.ts'
+import { mayServeOsd } from '#service/osdmap/stretch/site.ts'
 import { trimSession } from './session.ts'
 
 export const OTHER_SITE = 'the OSD must use a monitor of its own site'

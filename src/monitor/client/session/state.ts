@@ -1,14 +1,14 @@
 /** The connected peers, their caps and their subscriptions. */
-import type { AuthAttempt } from '../../../auth/auth-server.ts'
-import type { AuthIdentity } from '../../../auth/contract.ts'
-import type { GlobalIds } from '../../../auth/global-id.ts'
-import type { UsedKeys } from '../../../auth/used-key.ts'
-import type { Fifo } from '../../../base/fifo.ts'
-import type { Table } from '../../../base/table.ts'
-import type { EntityAddrvec } from '../../../codec/type/entity-addr.ts'
-import type { FeatureMap } from '../../../codec/type/feature-map.ts'
-import type { Message } from '../../../message/message.ts'
-import type { RequiredCap, Session, Subscription, ServiceName } from '../../../service/contract.ts'
+import type { Fifo } from '#base/fifo.ts'
+import type { Table } from '#base/table.ts'
+import type { AuthAttempt } from '#ceph/auth/auth-server.ts'
+import type { AuthIdentity } from '#ceph/auth/contract.ts'
+import type { GlobalIds } from '#ceph/auth/global-id.ts'
+import type { UsedKeys } from '#ceph/auth/used-key.ts'
+import type { EntityAddrvec } from '#ceph/codec/type/entity-addr.ts'
+import type { FeatureMap } from '#ceph/codec/type/feature-map.ts'
+import type { Message } from '#ceph/message/message.ts'
+import type { RequiredCap, Session, Subscription, ServiceName } from '#service/contract.ts'
 
 /** For each service, the sessions that have any subscription to it. */
 type Subscribers = { readonly [N in ServiceName]?: Table<number, true> }

@@ -2,14 +2,14 @@
  * The subscriptions of each session, and the subscribers of each service, so that a commit checks only the sessions that
  * wait for it.
  */
-import { EMPTY_FIFO, fifoItems } from '../../../base/fifo.ts'
-import { byBytes } from '../../../base/ordered.ts'
-import { Table } from '../../../base/table.ts'
-import { type RequiredCap, SERVICE_ORDER, type ServiceName } from '../../../service/contract.ts'
-import { SERVICES } from '../../../service/registry.ts'
+import { EMPTY_FIFO, fifoItems } from '#base/fifo.ts'
+import { byBytes } from '#base/ordered.ts'
+import { Table } from '#base/table.ts'
+import type { MonitorState } from '#monitor/core/state.ts'
+import type { Turn } from '#monitor/core/turn.ts'
+import { type RequiredCap, SERVICE_ORDER, type ServiceName } from '#service/contract.ts'
+import { SERVICES } from '#service/registry.ts'
 import type { Output, SendQueue, SendQueues, SessionState, SubscriberBacklog } from './state.ts'
-import type { MonitorState } from '../../core/state.ts'
-import type { Turn } from '../../core/turn.ts'
 
 /** A subscription as its service declares it. */
 interface SubscriptionRule {

@@ -6,18 +6,18 @@
  * Limits: SUBSCRIPTIONS_MAX subscriptions of a session, NAME_CHARS_MAX characters of a name.
  * Source: ceph src/mon/Monitor.cc Monitor::handle_subscribe; check_sub of each service.
  */
-import { refusal, AUTH_ERRNO } from '../../../auth/refusal.ts'
-import { byBytes } from '../../../base/ordered.ts'
-import type { Table } from '../../../base/table.ts'
-import type { MMonSubscribe } from '../../../message/mon-subscribe.ts'
-import type { ServiceName } from '../../../service/contract.ts'
+import { byBytes } from '#base/ordered.ts'
+import type { Table } from '#base/table.ts'
+import { refusal, AUTH_ERRNO } from '#ceph/auth/refusal.ts'
+import type { MMonSubscribe } from '#ceph/message/mon-subscribe.ts'
+import { stepItemsOf } from '#monitor/core/limits.ts'
+import type { Turn } from '#monitor/core/turn.ts'
+import type { ServiceName } from '#service/contract.ts'
 import { subscriberFor, withMissedSubscriptions } from './key-change.ts'
 import { MGR_DIGEST, sendMgrDigests } from './mgr-digest.ts'
 import { serveCommits, serveSubscriptions } from './send-queue.ts'
 import type { SessionState } from './state.ts'
 import { dueServices, ruleOf, storeSubscriptions, subscriptionsTo } from './subscribers.ts'
-import { stepItemsOf } from '../../core/limits.ts'
-import type { Turn } from '../../core/turn.ts'
 
 const SUBSCRIPTIONS_MAX = 64
 /** The maximum length of a subscription's name and of a client's host name. */

@@ -3,12 +3,12 @@
  *
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::send_incremental; check_sub of each service.
  */
-import type { Message } from '../../../message/message.ts'
-import type { SubscriptionReply } from '../../../service/contract.ts'
-import { SERVICES } from '../../../service/registry.ts'
-import { contextOf } from '../../core/context.ts'
-import { limitsOf } from '../../core/limits.ts'
-import type { Turn } from '../../core/turn.ts'
+import type { Message } from '#ceph/message/message.ts'
+import { contextOf } from '#monitor/core/context.ts'
+import { limitsOf } from '#monitor/core/limits.ts'
+import type { Turn } from '#monitor/core/turn.ts'
+import type { SubscriptionReply } from '#service/contract.ts'
+import { SERVICES } from '#service/registry.ts'
 import { subscriberFor } from './key-change.ts'
 import type { SessionState } from './state.ts'
 import { ruleOf, storeSubscriptions } from './subscribers.ts'

@@ -1,7 +1,7 @@
 /** Records a pending key that an entity has used to log in here; the key is reported to the leader at the next tick. */
-import { filterPendingKeys, indexUsedKeys } from '../../../auth/used-key.ts'
-import type { AuthIdentity } from '../../../auth/contract.ts'
-import type { Turn } from '../../core/turn.ts'
+import type { AuthIdentity } from '#ceph/auth/contract.ts'
+import { filterPendingKeys, indexUsedKeys } from '#ceph/auth/used-key.ts'
+import type { Turn } from '#monitor/core/turn.ts'
 
 export const recordUsedKey = (turn: Turn<'session'>, { entityName: name, proved }: AuthIdentity): void => {
   const { services, usedPendingKeys } = turn.state

@@ -1,15 +1,10 @@
 /** Trims old versions of services from the store, by a proposal. */
-import type { OptionsView } from '../../../config/view.ts'
-import {
-  SERVICE_ORDER,
-  type Context,
-  type ServiceName,
-  type ServicePendings,
-} from '../../../service/contract.ts'
-import { SERVICES } from '../../../service/registry.ts'
-import { compact, erase, putU64, type Op } from '../../../store/transaction.ts'
-import { contextOf } from '../../core/context.ts'
-import type { Turn } from '../../core/turn.ts'
+import type { OptionsView } from '#ceph/config/view.ts'
+import { compact, erase, putU64, type Op } from '#ceph/store/transaction.ts'
+import { contextOf } from '#monitor/core/context.ts'
+import type { Turn } from '#monitor/core/turn.ts'
+import { SERVICE_ORDER, type Context, type ServiceName, type ServicePendings } from '#service/contract.ts'
+import { SERVICES } from '#service/registry.ts'
 
 /**
  * Erases old versions of services that have enough of them to be worth a trim.

@@ -4,9 +4,9 @@
  * Differs (timing): An election neither restarts mon_scrub_interval nor ends a scrub: the next leader continues.
  */
 import * as t from 'io-ts'
+import type { Turn } from '#monitor/core/turn.ts'
+import { wallClockOf } from '#monitor/quorum/clock/majority-time.ts'
 import { readTimerRecord, writeTimerRecord } from '../timer-record.ts'
-import { wallClockOf } from '../../quorum/clock/majority-time.ts'
-import type { Turn } from '../../core/turn.ts'
 import type { ScrubPosition } from './state.ts'
 
 const RECORD = {

@@ -1,5 +1,5 @@
 /** The state of a scrub: the chunk of the store that is being compared, or read from the disk. */
-import type { MMonScrub, ScrubResult } from '../../../message/mon-scrub.ts'
+import type { MMonScrub, ScrubResult } from '#ceph/message/mon-scrub.ts'
 
 /** A position in the store: the last key that was compared; both empty for the beginning. */
 export type ScrubPosition = readonly [prefix: string, key: string]

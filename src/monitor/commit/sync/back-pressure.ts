@@ -7,16 +7,16 @@
  * When the requests stop, as after the last chunk, the pause doubles with each commit: few versions are added until the
  * monitor has loaded its store and called an election.
  */
-import { printAddrvec } from '../../../codec/type/entity-addr.ts'
-import { isDown } from '../../../detector/link.ts'
-import { addrsOfRank } from '../../../map/mon-map/rank.ts'
-import { effectiveMonmap } from '../../core/peer-address.ts'
-import { sendPeerMessage } from '../../core/peer-message.ts'
-import { rankOfConnection } from '../../quorum/peer.ts'
-import type { Turn } from '../../core/turn.ts'
+import { printAddrvec } from '#ceph/codec/type/entity-addr.ts'
+import { addrsOfRank } from '#ceph/map/mon-map/rank.ts'
+import { isDown } from '#consensus/detector/link.ts'
+import { effectiveMonmap } from '#monitor/core/peer-address.ts'
+import { sendPeerMessage } from '#monitor/core/peer-message.ts'
+import type { Turn } from '#monitor/core/turn.ts'
+import { linkTo } from '#monitor/detection/peer/access.ts'
+import { isEnabled } from '#monitor/detection/peer/support.ts'
+import { rankOfConnection } from '#monitor/quorum/peer.ts'
 import type { SyncState } from './state.ts'
-import { isEnabled } from '../../detection/peer/support.ts'
-import { linkTo } from '../../detection/peer/access.ts'
 
 /** The bounds of the pause between proposals. The maximum is Ceph's default paxos_propose_interval. */
 const PAUSE_MS = { min: 10, max: 1000 }

@@ -3,11 +3,11 @@
  *
  * Source: `HandleProbeReply` in spec/MonSync.tla; ceph src/mon/Monitor.cc handle_probe_reply.
  */
-import type { EntityAddrvec } from '../../../codec/type/entity-addr.ts'
-import type { MMonProbe } from '../../../message/mon-probe.ts'
-import type { Turn } from '../../core/turn.ts'
-import { needsEveryVersion } from '../../quorum/admission/abstention.ts'
-import { enterPhase } from '../../quorum/phase.ts'
+import type { EntityAddrvec } from '#ceph/codec/type/entity-addr.ts'
+import type { MMonProbe } from '#ceph/message/mon-probe.ts'
+import type { Turn } from '#monitor/core/turn.ts'
+import { needsEveryVersion } from '#monitor/quorum/admission/abstention.ts'
+import { enterPhase } from '#monitor/quorum/phase.ts'
 import { lacksTooManyBytes } from './missing-values.ts'
 
 /** A provider refuses to send the values after a version that it has trimmed, even if it has the next one. */

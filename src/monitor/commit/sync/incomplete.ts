@@ -1,7 +1,7 @@
 /** The running monitors outside the quorum whose store is empty, or in a full sync. Each announces that in its heartbeats. */
-import type { IncompleteStore } from '../../../service/health/incomplete-store.ts'
-import type { MonitorState } from '../../core/state.ts'
-import { linkTo } from '../../detection/peer/access.ts'
+import type { MonitorState } from '#monitor/core/state.ts'
+import { linkTo } from '#monitor/detection/peer/access.ts'
+import type { IncompleteStore } from '#service/health/incomplete-store.ts'
 
 /** The time since this monitor left the quorum or started; undefined if its store is complete. A full sync keeps the version at 0. */
 export const incompleteMsOf = (

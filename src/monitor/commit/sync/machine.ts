@@ -5,9 +5,9 @@
  * Source: spec/MonSync.tla.
  */
 import { setup } from 'xstate'
-import { invariant } from '../../../base/assert.ts'
-import { drive, machineTypes } from '../../../base/drive.ts'
-import { memoizeByValue } from '../../../base/memo.ts'
+import { invariant } from '#base/assert.ts'
+import { drive, machineTypes } from '#base/drive.ts'
+import { memoizeByValue } from '#base/memo.ts'
 import { SYNC_TRANSITIONS, type SyncAction } from './transitions.ts'
 
 type Role = 'requester' | 'provider'

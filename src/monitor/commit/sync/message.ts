@@ -1,5 +1,5 @@
 /** Creates the messages of a store sync, most of which use only a few fields. */
-import type { MMonSync } from '../../../message/mon-sync.ts'
+import type { MMonSync } from '#ceph/message/mon-sync.ts'
 
 const NO_BYTES = Buffer.alloc(0)
 

@@ -11,11 +11,11 @@
  * Source: `HandleProbeReply` in spec/MonSync.tla, where any missing version starts a sync; ceph src/mon/Monitor.cc handle_probe,
  *         handle_probe_probe, handle_probe_reply; src/messages/MMonProbe.h.
  */
-import type { MMonProbe } from '../../../message/mon-probe.ts'
-import { PAXOS_PREFIX } from '../../../paxos/state.ts'
-import { limitsOf } from '../../core/limits.ts'
-import { isCephMon } from '../../detection/peer/support.ts'
-import type { Turn } from '../../core/turn.ts'
+import type { MMonProbe } from '#ceph/message/mon-probe.ts'
+import { PAXOS_PREFIX } from '#consensus/paxos/state.ts'
+import { limitsOf } from '#monitor/core/limits.ts'
+import type { Turn } from '#monitor/core/turn.ts'
+import { isCephMon } from '#monitor/detection/peer/support.ts'
 import { paxosValues } from './values.ts'
 
 /** The flag in a probe reply's `requiredFeatures` that tells the prober to sync first. */

@@ -10,16 +10,16 @@
  * first. Ceph's monitors send it all values in one message.
  * Source: `Bootstrap` in spec/MonPaxos.tla; ceph src/mon/Monitor.cc handle_probe_probe, which bootstraps at such a probe.
  */
-import { withEntry } from '../../../base/ordered.ts'
-import { monMapBytes } from '../../../map/mon-map/mon-map.ts'
-import { type MMonPaxos, PAXOS_OP } from '../../../message/mon-paxos.ts'
-import { type MMonProbe, PROBE_OP } from '../../../message/mon-probe.ts'
-import { PAXOS_PREFIX } from '../../../paxos/state.ts'
-import { limitsOf } from '../../core/limits.ts'
-import { rankOfConnection } from '../../quorum/peer.ts'
-import { probeMessage } from '../../quorum/probe/probe.ts'
-import { isCephMon } from '../../detection/peer/support.ts'
-import type { Turn } from '../../core/turn.ts'
+import { withEntry } from '#base/ordered.ts'
+import { monMapBytes } from '#ceph/map/mon-map/mon-map.ts'
+import { type MMonPaxos, PAXOS_OP } from '#ceph/message/mon-paxos.ts'
+import { type MMonProbe, PROBE_OP } from '#ceph/message/mon-probe.ts'
+import { PAXOS_PREFIX } from '#consensus/paxos/state.ts'
+import { limitsOf } from '#monitor/core/limits.ts'
+import type { Turn } from '#monitor/core/turn.ts'
+import { isCephMon } from '#monitor/detection/peer/support.ts'
+import { rankOfConnection } from '#monitor/quorum/peer.ts'
+import { probeMessage } from '#monitor/quorum/probe/probe.ts'
 import { isWithinDrift, lacksSeveralVersions } from './missing-values.ts'
 
 /** Makes the sender of `m` probe again if it is too far behind. Returns true in that case, and `m` must not be passed to Paxos. */

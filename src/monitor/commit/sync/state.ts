@@ -1,6 +1,6 @@
 /** The state of store syncs between monitors, as requester and as provider. */
-import type { EntityAddrvec } from '../../../codec/type/entity-addr.ts'
-import { eraseRange, type Op } from '../../../store/transaction.ts'
+import type { EntityAddrvec } from '#ceph/codec/type/entity-addr.ts'
+import { eraseRange, type Op } from '#ceph/store/transaction.ts'
 
 export interface SyncState {
   /** Set while this monitor syncs its store from a peer. */

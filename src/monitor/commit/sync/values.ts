@@ -1,8 +1,8 @@
 /**
  * Reads Paxos values with range scans, which use read-ahead. With point lookups, each cache miss would restart the step.
  */
-import { PAXOS_PREFIX } from '../../../paxos/state.ts'
-import type { StoreView } from '../../../store/view.ts'
+import type { StoreView } from '#ceph/store/view.ts'
+import { PAXOS_PREFIX } from '#consensus/paxos/state.ts'
 
 /**
  * Yields the values of the versions `from` to `to`, stopping at the first gap. Keys are decimal, so only keys of equal length sort

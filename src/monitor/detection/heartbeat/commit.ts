@@ -1,10 +1,10 @@
-/** The leader times its commits (detector/commit.ts), so that health can name a member that delays them. */
-import { type Accept, afterCommit, NO_COMMITS } from '../../../detector/commit.ts'
-import { DELAY_EXPIRY_MS } from '../../../detector/tuning.ts'
-import { minQuorum } from '../../../map/mon-map/rank.ts'
-import type { MonitorState } from '../../core/state.ts'
-import type { Task } from '../../core/task.ts'
-import type { Turn } from '../../core/turn.ts'
+/** The leader times its commits (consensus/detector/commit.ts), so that health can name a member that delays them. */
+import { minQuorum } from '#ceph/map/mon-map/rank.ts'
+import { type Accept, afterCommit, NO_COMMITS } from '#consensus/detector/commit.ts'
+import { DELAY_EXPIRY_MS } from '#consensus/detector/tuning.ts'
+import type { MonitorState } from '#monitor/core/state.ts'
+import type { Task } from '#monitor/core/task.ts'
+import type { Turn } from '#monitor/core/turn.ts'
 import { linkTo, updatePeers } from '../peer/access.ts'
 
 const acceptOf = (state: MonitorState, rank: number, ms: number): Accept => {

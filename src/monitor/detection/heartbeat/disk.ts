@@ -1,7 +1,7 @@
-/** Watches this monitor's disk (detector/disk.ts). Its report announces the stalls, and whether the disk hangs. */
-import { afterDiskRound, afterSync } from '../../../detector/disk.ts'
-import type { MonitorState } from '../../core/state.ts'
-import type { Turn } from '../../core/turn.ts'
+/** Watches this monitor's disk (consensus/detector/disk.ts). Its report announces the stalls, and whether the disk hangs. */
+import { afterDiskRound, afterSync } from '#consensus/detector/disk.ts'
+import type { MonitorState } from '#monitor/core/state.ts'
+import type { Turn } from '#monitor/core/turn.ts'
 import { clockOf, updatePeers } from '../peer/access.ts'
 import { reviewPace } from '../peer/pace.ts'
 import { seenByAll } from '../peer/stalls.ts'

@@ -1,21 +1,22 @@
 /**
- * The rounds of the failure detector; src/detector/README.md explains its terms. In each round, and whenever news arrives (receive.ts), a
+ * The rounds of the failure detector; src/consensus/detector/README.md explains its terms. In each round, and whenever news arrives (receive.ts), a
  * monitor renews its report and acts on it: it follows the pre-vote, and ends a quorum whose leader or peon is gone.
  *
  * For example, a peon hangs. After a second without its echo, the leader marks the link as down and calls an election, which does not
  * wait for that peon. Ceph's monitors notice the same after two lease periods; their timeouts remain as a backstop.
  */
-import { isSameReport, type LinkReport } from '../../../codec/type/heartbeat.ts'
-import { afterIdleRound, afterRound, isDown, isSilent, type Link } from '../../../detector/link.ts'
-import { afterLateness, NO_LOAD } from '../../../detector/load.ts'
-import { minQuorum } from '../../../map/mon-map/rank.ts'
-import { describeLink, type LinkStatus } from '../../../service/health/link.ts'
-import { usesFastTimeouts } from '../../lease/option.ts'
+import { isSameReport, type LinkReport } from '#ceph/codec/type/heartbeat.ts'
+import { minQuorum } from '#ceph/map/mon-map/rank.ts'
+import { afterIdleRound, afterRound, isDown, isSilent, type Link } from '#consensus/detector/link.ts'
+import { afterLateness, NO_LOAD } from '#consensus/detector/load.ts'
+import type { Turn } from '#monitor/core/turn.ts'
+import { usesFastTimeouts } from '#monitor/lease/option.ts'
+import { shortenVoteWait } from '#monitor/quorum/election/vote-wait.ts'
+import { describeLink, type LinkStatus } from '#service/health/link.ts'
+import { clockOf, linkTo, peerRanks, updateLink, updatePeers } from '../peer/access.ts'
 import { moveClients } from '../peer/client.ts'
-import { isEnabled, isListedByName, reportsOf } from '../peer/support.ts'
-import { shortenVoteWait } from '../../quorum/election/vote-wait.ts'
 import { reviewPace } from '../peer/pace.ts'
-import type { Turn } from '../../core/turn.ts'
+import { isEnabled, isListedByName, reportsOf } from '../peer/support.ts'
 import { applyPlan, countPreVoteRound } from './pre-vote.ts'
 import { nextReport } from './report.ts'
 import {
@@ -29,7 +30,6 @@ import {
   watchedRanks,
 } from './round.ts'
 import { sendReport } from './send.ts'
-import { clockOf, linkTo, peerRanks, updateLink, updatePeers } from '../peer/access.ts'
 
 const logLinks = (turn: Turn, { names, links }: LinkReport, last: LinkReport | undefined): void => {
   const known = (status: Link['status'] = 'up'): LinkStatus['status'] =>

@@ -3,14 +3,14 @@
  * heartbeat says for how many rounds its sender stays fast, and the receiver follows. So one write at a peon makes all monitors send five
  * heartbeats a second, and ACTIVE_ROUNDS later they are back at one every three seconds.
  */
-import { isDown, isSilent } from '../../../detector/link.ts'
-import { ACTIVE_ROUNDS, IDLE_ROUND_MS, LEADER_WAIT_MS } from '../../../detector/tuning.ts'
+import { isDown, isSilent } from '#consensus/detector/link.ts'
+import { ACTIVE_ROUNDS, IDLE_ROUND_MS, LEADER_WAIT_MS } from '#consensus/detector/tuning.ts'
+import type { MonitorState } from '#monitor/core/state.ts'
+import type { Turn } from '#monitor/core/turn.ts'
+import { linkTo, peerRanks, updatePeers } from '../peer/access.ts'
 import { isOverloaded, shedsWork } from '../peer/pace.ts'
 import { programOf } from '../peer/support.ts'
-import type { MonitorState } from '../../core/state.ts'
-import type { Turn } from '../../core/turn.ts'
 import { preferredLeaders } from './pre-vote.ts'
-import { linkTo, peerRanks, updatePeers } from '../peer/access.ts'
 
 export const hasPeers = ({ rank, monmap }: MonitorState): boolean => rank >= 0 && monmap.ranks.length > 1
 

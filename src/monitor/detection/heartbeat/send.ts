@@ -1,11 +1,11 @@
 /** Sends heartbeats. Each echoes the receiver's last one, which measures the link, and carries this monitor's report. */
-import { HEARTBEAT_PROTOCOL } from '../../../codec/type/heartbeat.ts'
-import { isStarved } from '../../../detector/load.ts'
-import { sendPeerMessage } from '../../core/peer-message.ts'
-import type { Turn } from '../../core/turn.ts'
-import { incompleteMsOf } from '../../commit/sync/incomplete.ts'
-import { watchedRanks } from './round.ts'
+import { HEARTBEAT_PROTOCOL } from '#ceph/codec/type/heartbeat.ts'
+import { isStarved } from '#consensus/detector/load.ts'
+import { incompleteMsOf } from '#monitor/commit/sync/incomplete.ts'
+import { sendPeerMessage } from '#monitor/core/peer-message.ts'
+import type { Turn } from '#monitor/core/turn.ts'
 import { linkTo, updateLink, updatePeers } from '../peer/access.ts'
+import { watchedRanks } from './round.ts'
 
 export const sendHeartbeat = (turn: Turn<'peer'>, rank: number): void => {
   const { peers, config } = turn.state

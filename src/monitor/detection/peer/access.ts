@@ -1,8 +1,8 @@
 /** Reads and updates the state of state.ts within that of the monitor. */
-import { isDown, NEW_LINK } from '../../../detector/link.ts'
-import type { Clock } from '../../../detector/stall.ts'
-import type { MonitorState } from '../../core/state.ts'
-import type { Turn } from '../../core/turn.ts'
+import { isDown, NEW_LINK } from '#consensus/detector/link.ts'
+import type { Clock } from '#consensus/detector/stall.ts'
+import type { MonitorState } from '#monitor/core/state.ts'
+import type { Turn } from '#monitor/core/turn.ts'
 import type { PeerLink, PeerState } from './state.ts'
 
 const NO_LINK: PeerLink = { ...NEW_LINK, isUnsupported: false, sentMs: -Infinity }

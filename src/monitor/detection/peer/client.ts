@@ -5,13 +5,13 @@
  * Source: ceph src/mon/MonClient.cc MonClient::_add_conns, handle_auth_done; src/osd/OSD.cc OSD::ms_handle_connect, which repeats the
  *         OSD's reports in the new session.
  */
-import { invariant } from '../../../base/assert.ts'
-import { HANDSHAKE_DELAY, MOVE_CLIENTS_MS, MOVE_CLIENTS_ROUNDS } from '../../../detector/tuning.ts'
-import { minQuorum } from '../../../map/mon-map/rank.ts'
-import type { MonitorState } from '../../core/state.ts'
-import type { Turn } from '../../core/turn.ts'
-import { otherQuorumOf } from './gate.ts'
+import { invariant } from '#base/assert.ts'
+import { minQuorum } from '#ceph/map/mon-map/rank.ts'
+import { HANDSHAKE_DELAY, MOVE_CLIENTS_MS, MOVE_CLIENTS_ROUNDS } from '#consensus/detector/tuning.ts'
+import type { MonitorState } from '#monitor/core/state.ts'
+import type { Turn } from '#monitor/core/turn.ts'
 import { isWithdrawn, linkTo, peerRanks, updatePeers } from './access.ts'
+import { otherQuorumOf } from './gate.ts'
 
 /** Whether so many peers are silent that this monitor reaches no majority. They may have a quorum, unlike peers that refuse connections. */
 const isCutOff = (state: MonitorState): boolean => {

@@ -1,8 +1,8 @@
 /** The faults that this monitor knows of, for health, metrics and `mon_status`. */
-import type { LinkStatus } from '../../../service/health/link.ts'
-import type { LateMember } from '../../../service/health/late-member.ts'
-import type { PeerFaults } from '../../../service/health/peer-findings.ts'
-import type { MonitorState } from '../../core/state.ts'
+import type { MonitorState } from '#monitor/core/state.ts'
+import type { LateMember } from '#service/health/late-member.ts'
+import type { LinkStatus } from '#service/health/link.ts'
+import type { PeerFaults } from '#service/health/peer-findings.ts'
 import { hungDisksOf, stallsOf } from './stalls.ts'
 import { isEnabled, reportsOf } from './support.ts'
 

@@ -5,12 +5,12 @@
  * Differs (timing): A monitor outside a working quorum calls an election only if it would join, and a monitor that does not reach all
  * members of the best majority does not lead, with any election strategy. Ceph's repeat elections while the fault lasts.
  */
-import { isDown } from '../../../detector/link.ts'
-import { excludes, isSamePlan, mayJoin, type Plan } from '../../../pre-vote/plan.ts'
-import type { MonitorState } from '../../core/state.ts'
-import type { Turn } from '../../core/turn.ts'
-import { hasSameRanks, isInEffect, reportsOf } from './support.ts'
+import { isDown } from '#consensus/detector/link.ts'
+import { excludes, isSamePlan, mayJoin, type Plan } from '#consensus/pre-vote/plan.ts'
+import type { MonitorState } from '#monitor/core/state.ts'
+import type { Turn } from '#monitor/core/turn.ts'
 import { isWithdrawn, linkTo, peerRanks } from './access.ts'
+import { hasSameRanks, isInEffect, reportsOf } from './support.ts'
 
 /** The best offer that this monitor has heard. */
 export const planOf = (state: MonitorState): Plan | null => {

@@ -1,9 +1,9 @@
 /** Combines the stalls in all reports, to find the monitor or link that has caused them. */
-import type { LinkReport } from '../../../codec/type/heartbeat.ts'
-import { allowsVote, type RecentStalls, timeoutMs } from '../../../detector/stall.ts'
-import type { Reports } from '../../../pre-vote/plan.ts'
-import type { Stall } from '../../../service/health/stall.ts'
-import type { MonitorState } from '../../core/state.ts'
+import type { LinkReport } from '#ceph/codec/type/heartbeat.ts'
+import { allowsVote, type RecentStalls, timeoutMs } from '#consensus/detector/stall.ts'
+import type { Reports } from '#consensus/pre-vote/plan.ts'
+import type { MonitorState } from '#monitor/core/state.ts'
+import type { Stall } from '#service/health/stall.ts'
 import { clockOf } from './access.ts'
 import { reportsOf } from './support.ts'
 

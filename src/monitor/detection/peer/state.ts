@@ -1,11 +1,11 @@
-/** What this monitor knows of its peers and of its own health (src/detector/), and its part in the pre-vote. Times are `awakeMs`. */
-import type { Heartbeat, LinkReport } from '../../../codec/type/heartbeat.ts'
-import { type Commits, NO_COMMITS } from '../../../detector/commit.ts'
-import { type Disk, FAST_DISK } from '../../../detector/disk.ts'
-import type { Link } from '../../../detector/link.ts'
-import { type Load, NO_LOAD } from '../../../detector/load.ts'
-import { FIRST_PACE, type Pace } from '../../../detector/pace.ts'
-import type { PreVoteMode } from '../../../pre-vote/machine.ts'
+/** What this monitor knows of its peers and of its own health (src/consensus/detector/), and its part in the pre-vote. Times are `awakeMs`. */
+import type { Heartbeat, LinkReport } from '#ceph/codec/type/heartbeat.ts'
+import { type Commits, NO_COMMITS } from '#consensus/detector/commit.ts'
+import { type Disk, FAST_DISK } from '#consensus/detector/disk.ts'
+import type { Link } from '#consensus/detector/link.ts'
+import { type Load, NO_LOAD } from '#consensus/detector/load.ts'
+import { FIRST_PACE, type Pace } from '#consensus/detector/pace.ts'
+import type { PreVoteMode } from '#consensus/pre-vote/machine.ts'
 
 export type PeerLink = Link<Heartbeat> & {
   /** Whether the peer has replied to a heartbeat as to an ordinary ping, because it has another version of the protocol. */
@@ -21,7 +21,7 @@ export interface PeerState {
   readonly roundDueMs: number
   readonly load: Load
   readonly pace: Pace
-  /** When this monitor last got a new monmap; see `isReconnecting` in detector/link.ts. */
+  /** When this monitor last got a new monmap; see `isReconnecting` in consensus/detector/link.ts. */
   readonly monmapChangedMs: number
   readonly disk: Disk
   /** Whether the timers `disk` and `report` are running. */

@@ -1,13 +1,13 @@
 /** Which program each peer runs, whether the pre-vote is on, and the reports that count in it. */
-import { sameStrings } from '../../../base/ordered.ts'
-import type { LinkReport } from '../../../codec/type/heartbeat.ts'
-import { ELECTION_STRATEGY, isDisallowedLeader } from '../../../map/mon-map/mon-map.ts'
-import type { Reports } from '../../../pre-vote/plan.ts'
-import { wasCephMon } from '../../core/release.ts'
-import { shedsWork } from './pace.ts'
-import type { MonitorState } from '../../core/state.ts'
-import { acceptedMoves } from '../../core/peer-address.ts'
+import { sameStrings } from '#base/ordered.ts'
+import type { LinkReport } from '#ceph/codec/type/heartbeat.ts'
+import { ELECTION_STRATEGY, isDisallowedLeader } from '#ceph/map/mon-map/mon-map.ts'
+import type { Reports } from '#consensus/pre-vote/plan.ts'
+import { acceptedMoves } from '#monitor/core/peer-address.ts'
+import { wasCephMon } from '#monitor/core/release.ts'
+import type { MonitorState } from '#monitor/core/state.ts'
 import { linkTo, peerRanks } from './access.ts'
+import { shedsWork } from './pace.ts'
 
 /**
  * The program that a peer runs; `other` is a version of Monclave that does not know this one's heartbeats. What the peer has sent counts

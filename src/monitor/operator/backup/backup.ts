@@ -1,6 +1,6 @@
 /**
  * Creates backups of this monitor's data directory and removes old ones, by schedule and on command, one at a time. The runtime does the
- * work (src/node/backup/).
+ * work (src/daemon/backup/).
  *
  * Differs (output): The commands `backup` and `backup_cleanup` reply when the work is done, with the backup's directory or the
  * reason for a failure. Ceph 21 replies at once.
@@ -8,15 +8,15 @@
  * until the disk is full.
  * Source: ceph src/mon/MonitorBackup.cc of release 21.
  */
-import { formatJson } from '../../../base/json.ts'
-import type { CommandReply } from '../../../service/contract.ts'
-import { ERRNO } from '../../../service/errno.ts'
-import type { DiskUsage } from '../../../service/health/disk.ts'
-import { failed, output } from '../../../service/reply.ts'
-import { optionsOf } from '../../core/context.ts'
-import { runServiceEffects } from '../../client/request/service-effect.ts'
-import type { MonitorState } from '../../core/state.ts'
-import type { Turn } from '../../core/turn.ts'
+import { formatJson } from '#base/json.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { runServiceEffects } from '#monitor/client/request/service-effect.ts'
+import { optionsOf } from '#monitor/core/context.ts'
+import type { MonitorState } from '#monitor/core/state.ts'
+import type { Turn } from '#monitor/core/turn.ts'
+import { failed, output } from '#service/command/reply.ts'
+import type { CommandReply } from '#service/contract.ts'
+import type { DiskUsage } from '#service/health/disk.ts'
 import type { Requester, BackupJob, BackupRequest, BackupOutcome, BackupState, BackupWork } from './state.ts'
 
 /** The maximum number of queued jobs, including the running job. */

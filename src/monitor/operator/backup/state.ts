@@ -1,6 +1,6 @@
 /** Backups of this monitor's data directory: the queued jobs, and the results of the last ones. */
-import type { Request } from '../../../service/contract.ts'
-import type { BackupHealth } from '../../../service/health/backup.ts'
+import type { Request } from '#service/contract.ts'
+import type { BackupHealth } from '#service/health/backup.ts'
 
 /** The recipient of the reply to a long-running command. */
 export type Requester =

@@ -6,12 +6,12 @@
  * Limits: AUDIT_TEXT_MAX characters of a command.
  * Source: ceph src/mon/Monitor.cc Monitor::handle_command.
  */
-import { RELEASE } from '../../../codec/type/release.ts'
-import { printAddrvec } from '../../../codec/type/entity-addr.ts'
-import { printEntityName, printEntityNumber } from '../../../codec/type/entity-name.ts'
-import type { Command, ParsedCommand, Request } from '../../../service/contract.ts'
+import { printAddrvec } from '#ceph/codec/type/entity-addr.ts'
+import { printEntityName, printEntityNumber } from '#ceph/codec/type/entity-name.ts'
+import { RELEASE } from '#ceph/codec/type/release.ts'
+import type { Command, ParsedCommand, Request } from '#service/contract.ts'
+import { claimToShow } from '#service/message/sender.ts'
 import { isSecretCommand, mayHoldSecret } from './secret-argument.ts'
-import { claimToShow } from '../../../service/sender.ts'
 
 const AUDIT_TEXT_MAX = 4096
 

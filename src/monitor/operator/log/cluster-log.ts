@@ -6,18 +6,18 @@
  *         One MLog per interval, with at most mon_client_max_log_entries_per_message lines; at most WAITING_MESSAGES_MAX wait.
  * Source: ceph src/common/LogClient.cc; option mon_client_log_interval.
  */
-import { fifoPush, fifoTake } from '../../../base/fifo.ts'
-import { ENTITY_TYPE } from '../../../codec/type/entity-name.ts'
-import { utimeOfMs } from '../../../codec/type/utime.ts'
-import type { LogEntry } from '../../../codec/type/log-entry.ts'
-import { BLANK_ADDR } from '../../../codec/type/entity-addr.ts'
-import type { Request, Session } from '../../../service/contract.ts'
-import { channelSetting } from '../../../service/log/channel-setting.ts'
-import { levelLabelOf } from '../../../service/log/level.ts'
-import type { MonitorState } from '../../core/state.ts'
-import type { ClusterLogTask } from '../../core/task.ts'
-import type { Turn } from '../../core/turn.ts'
-import { senderFieldsOf, MON_IDENTITY } from '../../../service/sender.ts'
+import { fifoPush, fifoTake } from '#base/fifo.ts'
+import { BLANK_ADDR } from '#ceph/codec/type/entity-addr.ts'
+import { ENTITY_TYPE } from '#ceph/codec/type/entity-name.ts'
+import type { LogEntry } from '#ceph/codec/type/log-entry.ts'
+import { utimeOfMs } from '#ceph/codec/type/utime.ts'
+import type { MonitorState } from '#monitor/core/state.ts'
+import type { ClusterLogTask } from '#monitor/core/task.ts'
+import type { Turn } from '#monitor/core/turn.ts'
+import type { Request, Session } from '#service/contract.ts'
+import { channelSetting } from '#service/log/channel-setting.ts'
+import { levelLabelOf } from '#service/log/level.ts'
+import { senderFieldsOf, MON_IDENTITY } from '#service/message/sender.ts'
 
 const LOG_QUEUE_MAX = 20_000
 /**

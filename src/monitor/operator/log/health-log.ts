@@ -5,8 +5,13 @@
  * Source: ceph src/mon/Monitor.cc Monitor::log_health, do_health_to_clog, health_interval_start; options
  *         mon_health_to_clog, mon_health_to_clog_interval, mon_health_log_update_period.
  */
-import { SINCE } from '../../../map/release-rule.ts'
-import { storedHealth, gatherHealth, healthOf } from '../../../service/health/gather.ts'
+import { SINCE } from '#ceph/map/release-rule.ts'
+import { type Op, transactionOf } from '#ceph/store/transaction.ts'
+import type { StoreView } from '#ceph/store/view.ts'
+import { optionsOf, contextOf, releaseOf } from '#monitor/core/context.ts'
+import type { Turn } from '#monitor/core/turn.ts'
+import { SERVICE_ORDER } from '#service/contract.ts'
+import { storedHealth, gatherHealth, healthOf } from '#service/health/gather.ts'
 import {
   HEALTHY_AGAIN,
   type HealthLogUpdate,
@@ -15,12 +20,7 @@ import {
   type LogLine,
   logOverall,
   type LogTime,
-} from '../../../service/health/log.ts'
-import { SERVICE_ORDER } from '../../../service/contract.ts'
-import { type Op, transactionOf } from '../../../store/transaction.ts'
-import type { StoreView } from '../../../store/view.ts'
-import type { Turn } from '../../core/turn.ts'
-import { optionsOf, contextOf, releaseOf } from '../../core/context.ts'
+} from '#service/health/log.ts'
 import type { HealthLogState } from './state.ts'
 
 export const NO_HEALTH_LOG: HealthLogState = { checks: new Map(), overall: undefined }

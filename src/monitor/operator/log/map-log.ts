@@ -3,10 +3,10 @@
  *
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::on_active and the same method of the other services.
  */
-import type { ServiceName } from '../../../service/contract.ts'
-import { SERVICES } from '../../../service/registry.ts'
-import type { Turn } from '../../core/turn.ts'
-import { contextOf } from '../../core/context.ts'
+import { contextOf } from '#monitor/core/context.ts'
+import type { Turn } from '#monitor/core/turn.ts'
+import type { ServiceName } from '#service/contract.ts'
+import { SERVICES } from '#service/registry.ts'
 
 export const logMaps = (turn: Turn, services: Iterable<ServiceName>): void => {
   const context = contextOf(turn)

@@ -7,12 +7,12 @@
  * Differs (output): Ceph writes a line or more to its log for every refused login or request, at level 0; this monitor limits the lines of
  * each kind per minute.
  */
-import type { RefusalKind } from '../../../auth/refusal.ts'
-import { oneLine } from '../../../base/text.ts'
-import { printAddr } from '../../../codec/type/entity-addr.ts'
-import { printEntityName } from '../../../codec/type/entity-name.ts'
-import type { Task } from '../../core/task.ts'
-import type { Turn } from '../../core/turn.ts'
+import { oneLine } from '#base/text.ts'
+import type { RefusalKind } from '#ceph/auth/refusal.ts'
+import { printAddr } from '#ceph/codec/type/entity-addr.ts'
+import { printEntityName } from '#ceph/codec/type/entity-name.ts'
+import type { Task } from '#monitor/core/task.ts'
+import type { Turn } from '#monitor/core/turn.ts'
 import type { RefusalLogState } from './state.ts'
 
 export const REFUSAL_LINES_MAX = 10

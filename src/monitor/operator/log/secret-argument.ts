@@ -9,10 +9,10 @@
  *          before it checks whether the command exists; this monitor never logs the text of a command that may hold a secret.
  * Source: ceph src/mon/Monitor.cc Monitor::handle_command.
  */
-import type { ParsedCommand } from '../../../service/contract.ts'
-import { MGR_COMMAND_TABLE } from '../../../service/mgr/command-table.ts'
-import { hasArgument } from '../../client/command/command-table.ts'
-import { ALL_COMMANDS } from '../../client/command/registry.ts'
+import { hasArgument } from '#monitor/client/command/command-table.ts'
+import { ALL_COMMANDS } from '#monitor/client/command/registry.ts'
+import type { ParsedCommand } from '#service/contract.ts'
+import { MGR_COMMAND_TABLE } from '#service/mgr/command-table.ts'
 
 /** Command prefix → the kind of secret that the command takes. */
 const SECRET_COMMANDS: ReadonlyMap<string, string> = new Map([

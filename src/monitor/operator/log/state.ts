@@ -1,8 +1,8 @@
 /** Lines queued for the cluster log, and the rate-limiting state of the health and refusal logs. */
-import type { Fifo } from '../../../base/fifo.ts'
-import type { LogEntry } from '../../../codec/type/log-entry.ts'
-import type { RefusalKind } from '../../../auth/refusal.ts'
-import type { LoggedChecks } from '../../../service/health/log.ts'
+import type { Fifo } from '#base/fifo.ts'
+import type { RefusalKind } from '#ceph/auth/refusal.ts'
+import type { LogEntry } from '#ceph/codec/type/log-entry.ts'
+import type { LoggedChecks } from '#service/health/log.ts'
 
 export interface HealthLogState {
   readonly checks: LoggedChecks

@@ -2,18 +2,18 @@
  * Records a trace if `monclave_trace` or `monclave_tracing` is set: one line per step of the election and of Paxos. Each line is emitted
  * before the step's effects, so that it is written before the step's messages are sent.
  */
-import type { ElectionEffect } from '../../../election/effect.ts'
-import type { ElectionEvent } from '../../../election/event.ts'
-import type { ElectionState } from '../../../election/state.ts'
-import { electionDropStep, electionTraceStep } from '../../../election/trace.ts'
-import type { PaxosEffect } from '../../../paxos/effect.ts'
-import type { PaxosEvent } from '../../../paxos/event.ts'
-import type { PaxosState } from '../../../paxos/state.ts'
-import { paxosTraceStep, storeStep, type StoreAction } from '../../../paxos/trace.ts'
-import type { TraceStep } from '../../../trace/record.ts'
-import { abstentionOf } from '../../quorum/admission/marker.ts'
-import type { MonitorState } from '../../core/state.ts'
-import type { Turn } from '../../core/turn.ts'
+import type { ElectionEffect } from '#consensus/election/effect.ts'
+import type { ElectionEvent } from '#consensus/election/event.ts'
+import type { ElectionState } from '#consensus/election/state.ts'
+import { electionDropStep, electionTraceStep } from '#consensus/election/trace.ts'
+import type { PaxosEffect } from '#consensus/paxos/effect.ts'
+import type { PaxosEvent } from '#consensus/paxos/event.ts'
+import type { PaxosState } from '#consensus/paxos/state.ts'
+import { paxosTraceStep, storeStep, type StoreAction } from '#consensus/paxos/trace.ts'
+import type { TraceStep } from '#consensus/trace/record.ts'
+import type { MonitorState } from '#monitor/core/state.ts'
+import type { Turn } from '#monitor/core/turn.ts'
+import { abstentionOf } from '#monitor/quorum/admission/marker.ts'
 
 const isTraced = ({ config }: MonitorState): boolean =>
   config.trace || config.options.bool('monclave_tracing')

@@ -1,8 +1,8 @@
 /** Applies new option values, and restarts the timers that depend on a changed option. */
-import type { Options } from '../../../config/options.ts'
+import type { Options } from '#ceph/config/options.ts'
+import { scheduleScrub } from '#monitor/commit/scrub/scrub.ts'
+import type { Turn } from '#monitor/core/turn.ts'
 import { scheduleOverallHealth } from '../log/health-log.ts'
-import { scheduleScrub } from '../../commit/scrub/scrub.ts'
-import type { Turn } from '../../core/turn.ts'
 
 export const adoptOptions = (turn: Turn<'option'>, options: Options): void => {
   const { config, phase, scrub } = turn.state

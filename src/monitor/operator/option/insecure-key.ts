@@ -7,9 +7,9 @@
  * Source: ceph src/mon/AuthMonitor.cc AuthMonitor::check_health (20).
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { invariant } from '../../../base/assert.ts'
-import { CRYPTO_TYPE } from '../../../codec/type/crypto-type.ts'
-import type { Turn } from '../../core/turn.ts'
+import { invariant } from '#base/assert.ts'
+import { CRYPTO_TYPE } from '#ceph/codec/type/crypto-type.ts'
+import type { Turn } from '#monitor/core/turn.ts'
 import { adoptOptions } from './adopt-options.ts'
 
 export const updateInsecureKeyDefault = (turn: Turn<'option'>): void => {

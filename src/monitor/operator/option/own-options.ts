@@ -5,19 +5,15 @@
  * Differs (refuses): Ceph also reads options whose values are paths from the configuration database; this monitor ignores them there.
  * Source: ceph src/mon/ConfigMonitor.cc ConfigMonitor::load_config; src/common/config.cc md_config_t::set_mon_vals.
  */
-import { MONITOR_PATH_OPTIONS, PATH_OPTION_HINT } from '../../../config/guarded-option.ts'
-import { IGNORED_OPTIONS } from '../../../config/option.ts'
-import type { OptionError } from '../../../config/options.ts'
-import type { ServiceStates } from '../../../service/contract.ts'
-import { ownConfig } from '../../../service/config/entity-config.ts'
-import {
-  isReadFromDatabase,
-  locksEverybodyOut,
-  storedOptionNotice,
-} from '../../../service/config/option-notice.ts'
-import { optionsOf, releaseOf } from '../../core/context.ts'
+import { MONITOR_PATH_OPTIONS, PATH_OPTION_HINT } from '#ceph/config/guarded-option.ts'
+import { IGNORED_OPTIONS } from '#ceph/config/option.ts'
+import type { OptionError } from '#ceph/config/options.ts'
+import { optionsOf, releaseOf } from '#monitor/core/context.ts'
+import type { Turn } from '#monitor/core/turn.ts'
+import { ownConfig } from '#service/config/entity-config.ts'
+import { isReadFromDatabase, locksEverybodyOut, storedOptionNotice } from '#service/config/option-notice.ts'
+import type { ServiceStates } from '#service/contract.ts'
 import { adoptOptions } from './adopt-options.ts'
-import type { Turn } from '../../core/turn.ts'
 
 // Describes an error without the value, which may be a password that was meant for another option.
 const describeOptionError = (error: OptionError): string =>

@@ -1,11 +1,11 @@
 /** Formats a session for the `sessions` command. Source: ceph src/mon/Session.h MonSession::dump. */
-import type { JsonRecord } from '../../../base/json.ts'
-import { addrJson, addrvecJson } from '../../../codec/type/entity-addr-json.ts'
-import { entityTypeName, printEntityName, printEntityNumber } from '../../../codec/type/entity-name.ts'
-import { releaseOfFeatures } from '../../../codec/type/feature.ts'
-import { releaseName } from '../../../codec/type/release.ts'
-import type { SessionState } from '../../client/session/state.ts'
-import { claimToShow } from '../../../service/sender.ts'
+import type { JsonRecord } from '#base/json.ts'
+import { addrJson, addrvecJson } from '#ceph/codec/type/entity-addr-json.ts'
+import { entityTypeName, printEntityName, printEntityNumber } from '#ceph/codec/type/entity-name.ts'
+import { releaseOfFeatures } from '#ceph/codec/type/feature.ts'
+import { releaseName } from '#ceph/codec/type/release.ts'
+import type { SessionState } from '#monitor/client/session/state.ts'
+import { claimToShow } from '#service/message/sender.ts'
 
 export const sessionJson = (session: SessionState, clusterRelease: number): JsonRecord => ({
   name: printEntityNumber(claimToShow(session.claimed)),

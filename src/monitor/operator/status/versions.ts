@@ -1,16 +1,16 @@
 /** `versions`, `node ls`, `mon metadata`, and counts of metadata values. Source: ceph src/mon/Monitor.cc handle_command. */
-import type { Json } from '../../../base/json.ts'
-import { byBytes, sortedEntries } from '../../../base/ordered.ts'
-import { allDaemons } from '../../../map/fs-map/fs-map-query.ts'
-import { OSD_STATE } from '../../../map/osd-map/constant.ts'
-import { osdOf } from '../../../map/osd-map/osd-map.ts'
-import { SINCE } from '../../../map/release-rule.ts'
-import type { Context } from '../../../service/contract.ts'
-import { countMetadata } from '../../../service/count-metadata.ts'
-import { hasMdsMetadata } from '../../../service/mdsmap/reports.ts'
-import { otherServices } from '../../../service/mgrstat/service-summary.ts'
-import { countOsdMetadata, metadataOfOsds } from '../../../service/osdmap/osd/metadata.ts'
-import type { StoreWork } from '../../../store/long-range.ts'
+import type { Json } from '#base/json.ts'
+import { byBytes, sortedEntries } from '#base/ordered.ts'
+import { allDaemons } from '#ceph/map/fs-map/fs-map-query.ts'
+import { OSD_STATE } from '#ceph/map/osd-map/constant.ts'
+import { osdOf } from '#ceph/map/osd-map/osd-map.ts'
+import { SINCE } from '#ceph/map/release-rule.ts'
+import type { StoreWork } from '#ceph/store/long-range.ts'
+import { countMetadata } from '#service/command/count-metadata.ts'
+import type { Context } from '#service/contract.ts'
+import { hasMdsMetadata } from '#service/mdsmap/reports.ts'
+import { otherServices } from '#service/mgrstat/service-summary.ts'
+import { countOsdMetadata, metadataOfOsds } from '#service/osdmap/osd/metadata.ts'
 
 export const monMetadataOf = (
   context: Context,

@@ -3,7 +3,7 @@
  *
  * Source: ceph src/mon/Monitor.cc Monitor::do_admin_command.
  */
-import type { ParsedCommand } from '../../../service/contract.ts'
+import type { ParsedCommand } from '#service/contract.ts'
 import { truncateForAudit } from '../log/audit.ts'
 
 /** Returns the line to log before the command runs, and a function for the line to log afterwards. */

@@ -4,11 +4,11 @@
  *
  * Source: ceph src/mon/Monitor.cc Monitor::preinit (l_cluster_*), src/mon/MgrStatMonitor.cc MgrStatMonitor::update_logger.
  */
-import { COUNTER_KIND, COUNTER_UNIT } from '../../../codec/type/perf-counter-type.ts'
-import { countInOsds, countOsds, countUpOsds, type OsdMap } from '../../../map/osd-map/osd-map.ts'
-import type { PgMapDigest } from '../../../map/pg-map-digest/pg-map-digest.ts'
-import { usedRaw } from '../../../map/pg-map-digest/store-statfs.ts'
-import type { MonitorState } from '../../core/state.ts'
+import { COUNTER_KIND, COUNTER_UNIT } from '#ceph/codec/type/perf-counter-type.ts'
+import { countInOsds, countOsds, countUpOsds, type OsdMap } from '#ceph/map/osd-map/osd-map.ts'
+import type { PgMapDigest } from '#ceph/map/pg-map-digest/pg-map-digest.ts'
+import { usedRaw } from '#ceph/map/pg-map-digest/store-statfs.ts'
+import type { MonitorState } from '#monitor/core/state.ts'
 import type { PerfCounter } from './perf-counter.ts'
 
 const { bytes, none } = COUNTER_UNIT

@@ -6,11 +6,11 @@
  *          `rocksdb reset cache default` are about Ceph's own block cache, and Monclave uses that of RocksDB.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { CommandRegistry } from '../../../service/command-registry.ts'
-import type { Command, CommandReply, ParsedCommand } from '../../../service/contract.ts'
-import { ERRNO } from '../../../service/errno.ts'
-import { failed } from '../../../service/reply.ts'
-import { commandProblem } from '../../../service/validate-command.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { CommandRegistry } from '#service/command/command-registry.ts'
+import { failed } from '#service/command/reply.ts'
+import { commandProblem } from '#service/command/validate-command.ts'
+import type { Command, CommandReply, ParsedCommand } from '#service/contract.ts'
 import { abort, assert } from './command/abort.ts'
 import { addBootstrapPeerHint } from './command/add-bootstrap-peer-hint.ts'
 import { addBootstrapPeerHintv } from './command/add-bootstrap-peer-hintv.ts'

@@ -1,12 +1,12 @@
 /**
  * The counters that are updated while the monitor runs, with Ceph's names, descriptions and order. The core counts
- * its own work (turn.ts); the runtime measures what happens outside the core (node/measurements.ts).
+ * its own work (turn.ts); the runtime measures what happens outside the core (daemon/measurements.ts).
  *
  * Source: ceph src/mon/Monitor.cc Monitor::preinit; src/mon/Paxos.cc Paxos::init_logger; src/msg/async/Stack.h Worker;
  *         src/kv/RocksDBStore.cc RocksDBStore::create_and_open; src/common/PriorityCache.cc; src/common/TrackedOp.cc.
  */
-import { COUNTER_PRIORITY, COUNTER_UNIT } from '../../../codec/type/perf-counter-type.ts'
-import { RELEASE } from '../../../codec/type/release.ts'
+import { COUNTER_PRIORITY, COUNTER_UNIT } from '#ceph/codec/type/perf-counter-type.ts'
+import { RELEASE } from '#ceph/codec/type/release.ts'
 import { count, duration, gauge, latency, size, type CounterType } from './counter-type.ts'
 
 const { interesting } = COUNTER_PRIORITY

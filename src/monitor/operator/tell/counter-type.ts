@@ -4,10 +4,10 @@
  * Units:  times are in ms here, in seconds with nine decimals in JSON, and in ns in reports to the manager.
  * Source: ceph src/common/perf_counters.cc PerfCounters::dump_formatted_generic; src/mgr/MgrClient.cc MgrClient::_send_report.
  */
-import { jsonFixed, type Json } from '../../../base/json.ts'
-import { COUNTER_KIND, COUNTER_PRIORITY, COUNTER_UNIT } from '../../../codec/type/perf-counter-type.ts'
-import type { Writer } from '../../../codec/writer.ts'
-import type { ReleaseRange } from '../../../service/release-range.ts'
+import { jsonFixed, type Json } from '#base/json.ts'
+import { COUNTER_KIND, COUNTER_PRIORITY, COUNTER_UNIT } from '#ceph/codec/type/perf-counter-type.ts'
+import type { Writer } from '#ceph/codec/writer.ts'
+import type { ReleaseRange } from '#service/command/release-range.ts'
 
 export interface Average {
   readonly count: number

@@ -3,7 +3,7 @@
  *
  * Source: ceph src/common/config.cc md_config_t::injectargs.
  */
-import { findSetting, type Setting } from '../../../config/argument.ts'
+import { findSetting, type Setting } from '#ceph/config/argument.ts'
 
 interface InjectedSetting extends Setting {
   /** The argument that contains the option's name, as it was typed. */

@@ -3,8 +3,8 @@
  *
  * Source: ceph src/include/mempool.h DEFINE_MEMORY_POOLS_HELPER.
  */
-import { RELEASE } from '../../../codec/type/release.ts'
-import { isInReleaseRange, type ReleaseRange } from '../../../service/release-range.ts'
+import { RELEASE } from '#ceph/codec/type/release.ts'
+import { isInReleaseRange, type ReleaseRange } from '#service/command/release-range.ts'
 
 const { quincy, reef, tentacle } = RELEASE
 const untilQuincy = { until: quincy } as const

@@ -3,10 +3,10 @@
  *
  * Source: ceph src/common/TrackedOp.cc TrackedOp::dump; src/mon/MonOpRequest.h _dump.
  */
-import { type Instant, timeOfDayMs } from '../../core/steady-clock.ts'
-import { type JsonNumber, type JsonRecord, jsonFloat } from '../../../base/json.ts'
-import { printUtime, utimeOfMs } from '../../../codec/type/utime.ts'
-import type { DoneOp, Op } from '../../client/request/state.ts'
+import { type JsonNumber, type JsonRecord, jsonFloat } from '#base/json.ts'
+import { printUtime, utimeOfMs } from '#ceph/codec/type/utime.ts'
+import type { DoneOp, Op } from '#monitor/client/request/state.ts'
+import { type Instant, timeOfDayMs } from '#monitor/core/steady-clock.ts'
 
 const secondsJson = (ms: number): JsonNumber => jsonFloat(ms / 1000)
 

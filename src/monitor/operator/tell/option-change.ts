@@ -6,17 +6,17 @@
  * mon_enable_op_tracker.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { type Json, JsonNumber } from '../../../base/json.ts'
-import { RELEASE } from '../../../codec/type/release.ts'
-import type { Setting } from '../../../config/argument.ts'
-import { type OptionError, type Options } from '../../../config/options.ts'
-import { optionNamed, optionsForRelease } from '../../../config/option.ts'
-import { optionsOfRelease, withStartupValues } from '../../../config/release-defaults.ts'
-import type { CommandReply, ParsedCommand } from '../../../service/contract.ts'
-import { ERRNO } from '../../../service/errno.ts'
-import { failed } from '../../../service/reply.ts'
-import { optionsOf, releaseOf } from '../../core/context.ts'
-import type { MonitorState } from '../../core/state.ts'
+import { type Json, JsonNumber } from '#base/json.ts'
+import { RELEASE } from '#ceph/codec/type/release.ts'
+import type { Setting } from '#ceph/config/argument.ts'
+import { optionNamed, optionsForRelease } from '#ceph/config/option.ts'
+import { type OptionError, type Options } from '#ceph/config/options.ts'
+import { optionsOfRelease, withStartupValues } from '#ceph/config/release-defaults.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { optionsOf, releaseOf } from '#monitor/core/context.ts'
+import type { MonitorState } from '#monitor/core/state.ts'
+import { failed } from '#service/command/reply.ts'
+import type { CommandReply, ParsedCommand } from '#service/contract.ts'
 
 const NOT_OBSERVED = '(not observed, change may require restart) '
 

@@ -3,11 +3,11 @@
  *
  * Source: ceph src/mon/Paxos.cc, the uses of `logger`.
  */
-import { PAXOS_OP } from '../../../message/mon-paxos.ts'
-import type { PaxosEffect, StoreEffect } from '../../../paxos/effect.ts'
-import type { PaxosEvent } from '../../../paxos/event.ts'
-import type { PaxosMessage } from '../../../paxos/message.ts'
-import type { Turn } from '../../core/turn.ts'
+import { PAXOS_OP } from '#ceph/message/mon-paxos.ts'
+import type { PaxosEffect, StoreEffect } from '#consensus/paxos/effect.ts'
+import type { PaxosEvent } from '#consensus/paxos/event.ts'
+import type { PaxosMessage } from '#consensus/paxos/message.ts'
+import type { Turn } from '#monitor/core/turn.ts'
 import type { AveragePath, CounterPath } from './counter-table.ts'
 
 const COUNTER_OF_EVENT: { readonly [T in PaxosEvent['_tag']]?: CounterPath } = {

@@ -4,13 +4,13 @@
  * Limits: EXTRA_PROBE_PEERS_MAX peers.
  * Source: ceph src/mon/Monitor.cc Monitor::_add_bootstrap_peer_hint.
  */
-import { withEntry } from '../../../base/ordered.ts'
-import { compareAddr, type EntityAddrvec, printAddrvec } from '../../../codec/type/entity-addr.ts'
-import type { CommandReply } from '../../../service/contract.ts'
-import { ERRNO } from '../../../service/errno.ts'
-import { failed, output } from '../../../service/reply.ts'
-import { EXTRA_PROBE_PEERS_MAX } from '../../quorum/probe/probe-message.ts'
-import type { Turn } from '../../core/turn.ts'
+import { withEntry } from '#base/ordered.ts'
+import { compareAddr, type EntityAddrvec, printAddrvec } from '#ceph/codec/type/entity-addr.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import type { Turn } from '#monitor/core/turn.ts'
+import { EXTRA_PROBE_PEERS_MAX } from '#monitor/quorum/probe/probe-message.ts'
+import { failed, output } from '#service/command/reply.ts'
+import type { CommandReply } from '#service/contract.ts'
 
 /** Returns the reply for a hint that is ignored because this monitor is in a quorum; otherwise undefined. */
 export const ignoredHintReply = ({ state }: Turn): CommandReply | undefined =>

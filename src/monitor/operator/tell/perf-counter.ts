@@ -16,16 +16,16 @@
  * Ceph 20.2.5 for the sizes of the data directory and the store.
  * Source: ceph src/common/perf_counters.cc.
  */
-import { byBytes } from '../../../base/ordered.ts'
-import { COUNTER_KIND, type PerfCounterType } from '../../../codec/type/perf-counter-type.ts'
-import { isInReleaseRange, type ReleaseRange } from '../../../service/release-range.ts'
-import { releaseOf } from '../../core/context.ts'
-import type { MonitorState } from '../../core/state.ts'
-import type { Turn } from '../../core/turn.ts'
+import { byBytes } from '#base/ordered.ts'
+import { COUNTER_KIND, type PerfCounterType } from '#ceph/codec/type/perf-counter-type.ts'
+import { releaseOf } from '#monitor/core/context.ts'
+import type { MonitorState } from '#monitor/core/state.ts'
+import type { Turn } from '#monitor/core/turn.ts'
+import { isInReleaseRange, type ReleaseRange } from '#service/command/release-range.ts'
 import { COUNTER_TABLE, type AveragePath, type CounterPath } from './counter-table.ts'
 import type { CounterValue } from './counter-type.ts'
-import { STATE_COUNTERS } from './state-counter.ts'
 import { averageOf, counterOf, type CounterValues } from './counter-values.ts'
+import { STATE_COUNTERS } from './state-counter.ts'
 
 export interface PerfCounter extends PerfCounterType, ReleaseRange {
   /** The labels of the counter's group; only `counter dump` shows groups with labels. */

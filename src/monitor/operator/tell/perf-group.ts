@@ -2,8 +2,8 @@
  * Counters as the admin socket shows them: by group, then by name. Source: ceph src/common/perf_counters.cc
  * PerfCountersCollectionImpl::dump_formatted_generic.
  */
-import type { Json } from '../../../base/json.ts'
-import type { MonitorState } from '../../core/state.ts'
+import type { Json } from '#base/json.ts'
+import type { MonitorState } from '#monitor/core/state.ts'
 import { counterValueJson } from './counter-type.ts'
 import { countersOf, splitPath, type PerfCounter } from './perf-counter.ts'
 

@@ -4,9 +4,9 @@
  * Source: ceph src/mon/Monitor.cc Monitor::preinit; src/common/Throttle.cc Throttle::Throttle; src/common/ceph_context.cc
  *         CephContext::_enable_perf_counter, _refresh_perf_values.
  */
-import { pendingBytes } from '../../client/request/request-bytes.ts'
-import type { LimitOption } from '../../client/request/request-table.ts'
-import type { MonitorState } from '../../core/state.ts'
+import { pendingBytes } from '#monitor/client/request/request-bytes.ts'
+import type { LimitOption } from '#monitor/client/request/request-table.ts'
+import type { MonitorState } from '#monitor/core/state.ts'
 import { CLUSTER_COUNTERS } from './cluster-counter.ts'
 import { duration, gauge } from './counter-type.ts'
 import { MEMPOOLS } from './mempool.ts'

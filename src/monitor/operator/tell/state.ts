@@ -1,5 +1,5 @@
 /** The commands that wait for a snapshot of the messenger, which only the runtime can take. */
-import type { ParsedCommand } from '../../../service/contract.ts'
+import type { ParsedCommand } from '#service/contract.ts'
 import type { Requester } from '../backup/state.ts'
 
 export interface MessengerQuery {

@@ -2,12 +2,12 @@
  * The definition of a command to a single monitor, sent with `ceph tell` or over the admin socket. Clients of `ceph tell` need `rwx` caps
  * on `mon`. `commands.ts` lists all commands.
  */
-import type { MonCommand } from '../../../codec/type/mon-command.ts'
-import type { ArgsOf } from '../../../service/command-args.ts'
-import type { Command, Output, LogLevel } from '../../../service/contract.ts'
-import type { ReleaseRange } from '../../../service/release-range.ts'
+import type { MonCommand } from '#ceph/codec/type/mon-command.ts'
+import type { Turn } from '#monitor/core/turn.ts'
+import type { ArgsOf } from '#service/command/command-args.ts'
+import type { ReleaseRange } from '#service/command/release-range.ts'
+import type { Command, Output, LogLevel } from '#service/contract.ts'
 import type { BackupWork } from '../backup/state.ts'
-import type { Turn } from '../../core/turn.ts'
 import type { MessengerQuery } from './state.ts'
 
 /** The parts of the monitor's state that tell commands may change, named by their owners; see turn.ts. */
@@ -18,7 +18,7 @@ export type TellTurn = Turn<TellOwner>
 export type TellOutcome = Output | { readonly after: BackupWork | MessengerQuery }
 
 interface Definition<S extends string> extends ReleaseRange {
-  /** Literal words, then parameters; see service/command-signature.ts. */
+  /** Literal words, then parameters; see service/command/command-signature.ts. */
   readonly signature: S
   /** Empty for commands that `help` does not list. */
   readonly help: string

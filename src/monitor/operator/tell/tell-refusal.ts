@@ -3,12 +3,12 @@
  * monitor's own user can open: it may not change an option whose value is a path, and changing an option that controls who may log in
  * requires the right to change keys.
  */
-import { MONITOR_PATH_OPTIONS, PATH_OPTION_HINT } from '../../../config/guarded-option.ts'
-import { OPTIONS, IGNORED_OPTIONS } from '../../../config/option.ts'
-import { refuseLoginOptions } from '../../../service/config/login-option.ts'
-import type { Command, CommandReply, Session } from '../../../service/contract.ts'
-import { ERRNO, printErrno } from '../../../service/errno.ts'
-import { failed } from '../../../service/reply.ts'
+import { MONITOR_PATH_OPTIONS, PATH_OPTION_HINT } from '#ceph/config/guarded-option.ts'
+import { OPTIONS, IGNORED_OPTIONS } from '#ceph/config/option.ts'
+import { ERRNO, printErrno } from '#ceph/errno.ts'
+import { failed } from '#service/command/reply.ts'
+import { refuseLoginOptions } from '#service/config/login-option.ts'
+import type { Command, CommandReply, Session } from '#service/contract.ts'
 import type { TellCommand } from './tell-command.ts'
 
 export const whyTellRefused = (

@@ -1,15 +1,15 @@
 /** Explains, in the log and in `mon_status`, that there is no quorum because monitors abstain or are refused. */
-import { shellQuote } from '../../../base/shell-quote.ts'
-import { printAddrvec } from '../../../codec/type/entity-addr.ts'
-import { minQuorum, monOfAddrs } from '../../../map/mon-map/rank.ts'
-import { isRecent } from '../../../service/health/history.ts'
-import type { Turn } from '../../core/turn.ts'
+import { shellQuote } from '#base/shell-quote.ts'
+import { printAddrvec } from '#ceph/codec/type/entity-addr.ts'
+import { minQuorum, monOfAddrs } from '#ceph/map/mon-map/rank.ts'
+import type { Turn } from '#monitor/core/turn.ts'
+import { isRecent } from '#service/health/history.ts'
+import { abstentionOfMember, hasEnoughIntact } from './intact.ts'
 import { describeAbstention } from './marker.ts'
 import { isOutvoted } from './refusal.ts'
 import { refusalsByPeers } from './refused-by.ts'
 import type { Blocked } from './state.ts'
 import { infoOf } from './store-info.ts'
-import { abstentionOfMember, hasEnoughIntact } from './intact.ts'
 import { updateAdmission } from './update.ts'
 
 const printNames = (names: readonly string[]): string => names.map((name) => `mon.${name}`).join(', ')

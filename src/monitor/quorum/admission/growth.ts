@@ -7,13 +7,13 @@
  *
  * Source: `MinIntact` in spec/MonMembership.tla.
  */
-import { printAddrvec } from '../../../codec/type/entity-addr.ts'
-import { msOfUtime } from '../../../codec/type/utime.ts'
-import type { MonMap } from '../../../map/mon-map/mon-map.ts'
-import { minQuorum, monOfAddrs } from '../../../map/mon-map/rank.ts'
-import { storedMonmap } from '../../../service/monmap/stored-map.ts'
-import type { StoreView } from '../../../store/view.ts'
-import type { MonitorState } from '../../core/state.ts'
+import { printAddrvec } from '#ceph/codec/type/entity-addr.ts'
+import { msOfUtime } from '#ceph/codec/type/utime.ts'
+import type { MonMap } from '#ceph/map/mon-map/mon-map.ts'
+import { minQuorum, monOfAddrs } from '#ceph/map/mon-map/rank.ts'
+import type { StoreView } from '#ceph/store/view.ts'
+import type { MonitorState } from '#monitor/core/state.ts'
+import { storedMonmap } from '#service/monmap/stored-map.ts'
 import { isInjected } from '../monmap/injected-monmap.ts'
 import { readCommittedHistory } from './history.ts'
 

@@ -6,10 +6,10 @@
  * monmap's monitors have intact stores. Ceph's votes at once, which loses an acknowledged write if the only other member lacks it too.
  * Source: `HasEnoughIntact` and `ProposalNumber` in spec/MonMembership.tla.
  */
-import { type MMonPaxos, PAXOS_OP } from '../../../message/mon-paxos.ts'
-import { isDownForAll, reportsOf } from '../../detection/peer/support.ts'
-import type { MonitorState } from '../../core/state.ts'
-import type { Turn } from '../../core/turn.ts'
+import { type MMonPaxos, PAXOS_OP } from '#ceph/message/mon-paxos.ts'
+import type { MonitorState } from '#monitor/core/state.ts'
+import type { Turn } from '#monitor/core/turn.ts'
+import { isDownForAll, reportsOf } from '#monitor/detection/peer/support.ts'
 import { rankOfConnection } from '../peer.ts'
 import { compareHistories } from './history.ts'
 import { abstentionOf } from './marker.ts'

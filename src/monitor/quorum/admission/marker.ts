@@ -4,10 +4,10 @@
  * Keys: mon_sync/abstention = the reason as text; for `syncing`, followed by a space and the version from which on nothing is missing.
  * Source: `needs` in spec/MonMembership.tla.
  */
-import type { MonMap } from '../../../map/mon-map/mon-map.ts'
-import { erase, type Op, put } from '../../../store/transaction.ts'
-import type { StoreView } from '../../../store/view.ts'
-import type { MonitorState } from '../../core/state.ts'
+import type { MonMap } from '#ceph/map/mon-map/mon-map.ts'
+import { erase, type Op, put } from '#ceph/store/transaction.ts'
+import type { StoreView } from '#ceph/store/view.ts'
+import type { MonitorState } from '#monitor/core/state.ts'
 
 const KEY = 'abstention'
 

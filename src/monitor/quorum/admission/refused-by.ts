@@ -1,9 +1,9 @@
 /** The peers that do not admit this monitor, and their reasons, which blocked.ts reports. */
-import { withoutEntry } from '../../../base/ordered.ts'
-import { type EntityAddrvec, printAddrvec } from '../../../codec/type/entity-addr.ts'
-import type { NetEvent } from '../../../net/contract.ts'
-import { isRecent } from '../../../service/health/history.ts'
-import type { Turn } from '../../core/turn.ts'
+import { withoutEntry } from '#base/ordered.ts'
+import { type EntityAddrvec, printAddrvec } from '#ceph/codec/type/entity-addr.ts'
+import type { NetEvent } from '#ceph/message/connection.ts'
+import type { Turn } from '#monitor/core/turn.ts'
+import { isRecent } from '#service/health/history.ts'
 import type { RefusalByPeer } from './state.ts'
 import { updateAdmission } from './update.ts'
 

@@ -1,7 +1,7 @@
 /** What this monitor knows about the stores of its peers, which decides whom it admits to a quorum. */
-import type { EntityAddrvec } from '../../../codec/type/entity-addr.ts'
-import type { StoreInfo } from '../../../codec/type/store-info.ts'
-import type { RefusedPeers } from '../../../service/health/history.ts'
+import type { EntityAddrvec } from '#ceph/codec/type/entity-addr.ts'
+import type { StoreInfo } from '#ceph/codec/type/store-info.ts'
+import type { RefusedPeers } from '#service/health/history.ts'
 
 interface PeerStore {
   /** Undefined for a peer that reports nothing. Its store is presumed to be intact. */

@@ -1,8 +1,8 @@
 /** This monitor's StoreInfo, and those that its peers have sent. */
-import type { StoreInfo, WithStoreInfo } from '../../../codec/type/store-info.ts'
-import { PAXOS_PREFIX } from '../../../paxos/state.ts'
-import type { MonitorState } from '../../core/state.ts'
-import type { Turn } from '../../core/turn.ts'
+import type { StoreInfo, WithStoreInfo } from '#ceph/codec/type/store-info.ts'
+import { PAXOS_PREFIX } from '#consensus/paxos/state.ts'
+import type { MonitorState } from '#monitor/core/state.ts'
+import type { Turn } from '#monitor/core/turn.ts'
 import { rankOfConnection } from '../peer.ts'
 import { minIntactAfterGrowth } from './growth.ts'
 import { NO_HISTORY, readHistory } from './history.ts'

@@ -1,5 +1,5 @@
 /** Updates the state of state.ts within that of the monitor. */
-import type { Turn } from '../../core/turn.ts'
+import type { Turn } from '#monitor/core/turn.ts'
 import type { AdmissionState } from './state.ts'
 
 export const updateAdmission = (turn: Turn<'quorum'>, patch: Partial<AdmissionState>): void =>

@@ -5,11 +5,11 @@
  * Differs (safe): Blocklist entries, rotating keys, tickets, health mutes and the timestamps of maps follow the time that a majority of the
  * monitors agrees with. In Ceph, a wrong clock at the leader ends blocklist entries and locks clients out of the OSDs.
  */
-import { byNumber } from '../../../base/ordered.ts'
-import type { WallClock } from '../../../service/time.ts'
-import type { Turn } from '../../core/turn.ts'
+import { byNumber } from '#base/ordered.ts'
+import { minQuorum } from '#ceph/map/mon-map/rank.ts'
+import type { Turn } from '#monitor/core/turn.ts'
+import type { WallClock } from '#service/proposal/time.ts'
 import type { OffsetRange } from './timecheck-state.ts'
-import { minQuorum } from '../../../map/mon-map/rank.ts'
 
 /** Clocks agree if they differ by no more than this. */
 const AGREEMENT_MS = 1000

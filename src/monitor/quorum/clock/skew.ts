@@ -1,6 +1,6 @@
 /** The clock skew between monitors above which a warning is raised. */
-import type { Options } from '../../../config/options.ts'
-import type { LeaseState } from '../../lease/state.ts'
+import type { Options } from '#ceph/config/options.ts'
+import type { LeaseState } from '#monitor/lease/state.ts'
 
 /**
  * The skew that is allowed under the strict lease protocol, as a fraction of auth_service_ticket_ttl. Tickets are renewed, and their keys

@@ -6,15 +6,15 @@
  *
  * Source: ceph src/mon/Monitor.cc timecheck_start … handle_timecheck; the options mon_timecheck_*.
  */
-import { steppedMs } from '../../core/steady-clock.ts'
-import { msOfUtime, utimeOfMs, UTIME_ZERO } from '../../../codec/type/utime.ts'
-import { type MTimeCheck2, TIME_CHECK_OP } from '../../../message/time-check.ts'
-import { describeSkew } from '../../../service/health/checks.ts'
+import { msOfUtime, utimeOfMs, UTIME_ZERO } from '#ceph/codec/type/utime.ts'
+import { type MTimeCheck2, TIME_CHECK_OP } from '#ceph/message/time-check.ts'
+import { steppedMs } from '#monitor/core/steady-clock.ts'
+import type { Turn } from '#monitor/core/turn.ts'
+import { describeSkew } from '#service/health/checks.ts'
 import { rankOfConnection, sendToRank } from '../peer.ts'
+import { majorityRange, ownOffsetMs } from './majority-time.ts'
 import { allowedSkew } from './skew.ts'
 import { NO_TIMECHECK } from './timecheck-state.ts'
-import type { Turn } from '../../core/turn.ts'
-import { majorityRange, ownOffsetMs } from './majority-time.ts'
 
 const TIMEOUT_ROUNDS = 3
 const LATENCY_WEIGHT_OLD = 0.8

@@ -5,8 +5,8 @@
  * half-life. A report is identified by the election epoch in which it was created and a version within that epoch.
  * Source: ceph src/mon/ConnectionTracker.cc.
  */
-import { withEntry } from '../../../base/ordered.ts'
-import type { ConnectionReport, ConnectionTracker } from '../../../codec/type/connection-tracker.ts'
+import { withEntry } from '#base/ordered.ts'
+import type { ConnectionReport, ConnectionTracker } from '#ceph/codec/type/connection-tracker.ts'
 
 const emptyReport = (rank: number): ConnectionReport => ({
   rank,

@@ -5,21 +5,21 @@
  *         reset_stable_tracker.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { decodeFrom } from '../../../codec/reader.ts'
+import { decodeFrom } from '#ceph/codec/reader.ts'
 import {
   decodeConnectionTracker,
   trackerBytes,
   type ConnectionTracker,
-} from '../../../codec/type/connection-tracker.ts'
-import { MAY_NOT_LEAD, type Scores } from '../../../election/scores.ts'
-import { ELECTION_STRATEGY } from '../../../map/mon-map/mon-map.ts'
-import { SINCE } from '../../../map/release-rule.ts'
-import type { MMonElection } from '../../../message/mon-election.ts'
-import type { Turn } from '../../core/turn.ts'
+} from '#ceph/codec/type/connection-tracker.ts'
+import { ELECTION_STRATEGY } from '#ceph/map/mon-map/mon-map.ts'
+import { SINCE } from '#ceph/map/release-rule.ts'
+import type { MMonElection } from '#ceph/message/mon-election.ts'
+import { MAY_NOT_LEAD, type Scores } from '#consensus/election/scores.ts'
+import type { Turn } from '#monitor/core/turn.ts'
+import { barredRanks, planOf } from '#monitor/detection/peer/gate.ts'
+import { isEligible } from '#monitor/detection/peer/support.ts'
 import { receivePeerReport, withinRanks } from './connection-tracker.ts'
 import { electionScores, keepsLeader } from './strategy.ts'
-import { barredRanks, planOf } from '../../detection/peer/gate.ts'
-import { isEligible } from '../../detection/peer/support.ts'
 
 /** A peer's reports on connections between monitors of the monmap; undefined when they cannot be decoded. */
 const peerTracker = (turn: Turn, from: number, bytes: Buffer): ConnectionTracker | undefined => {

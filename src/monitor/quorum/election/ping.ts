@@ -6,19 +6,19 @@
  * do not use the scores, and pings are most of the work of an idle monitor.
  * Source: ceph src/mon/Elector.cc begin_peer_ping, ping_check, handle_ping; src/mon/ConnectionTracker.cc.
  */
-import { trackerBytes } from '../../../codec/type/connection-tracker.ts'
-import { utimeOfMs } from '../../../codec/type/utime.ts'
-import { MON_FEATURE } from '../../../map/mon-map/mon-feature.ts'
-import { ELECTION_STRATEGY } from '../../../map/mon-map/mon-map.ts'
-import { type MMonPing, MON_PING_OP } from '../../../message/mon-ping.ts'
-import { put } from '../../../store/transaction.ts'
-import { isLive, newConnectionTracker, reportDead, reportLive, withEpoch } from './connection-tracker.ts'
+import { trackerBytes } from '#ceph/codec/type/connection-tracker.ts'
+import { utimeOfMs } from '#ceph/codec/type/utime.ts'
+import { MON_FEATURE } from '#ceph/map/mon-map/mon-feature.ts'
+import { ELECTION_STRATEGY } from '#ceph/map/mon-map/mon-map.ts'
+import { type MMonPing, MON_PING_OP } from '#ceph/message/mon-ping.ts'
+import { put } from '#ceph/store/transaction.ts'
+import type { MonitorState } from '#monitor/core/state.ts'
+import type { Turn } from '#monitor/core/turn.ts'
+import { shedsWork } from '#monitor/detection/peer/pace.ts'
 import { rankOfConnection, sendToRank } from '../peer.ts'
-import { learnScores } from './peer-scores.ts'
 import { NO_PINGS } from '../state.ts'
-import { shedsWork } from '../../detection/peer/pace.ts'
-import type { MonitorState } from '../../core/state.ts'
-import type { Turn } from '../../core/turn.ts'
+import { isLive, newConnectionTracker, reportDead, reportLive, withEpoch } from './connection-tracker.ts'
+import { learnScores } from './peer-scores.ts'
 
 /**
  * Resets the scores when the monmap changes the ranks, because scores are indexed by rank.

@@ -3,9 +3,9 @@
  *
  * Source: ceph src/mon/ElectionLogic.cc connectivity_election_score; src/mon/Monitor.cc set_elector_disallowed_leaders.
  */
-import type { ConnectionTracker } from '../../../codec/type/connection-tracker.ts'
-import { equalScores, MAY_NOT_LEAD, type Scores } from '../../../election/scores.ts'
-import { ELECTION_STRATEGY, isDisallowedLeader, type MonMap } from '../../../map/mon-map/mon-map.ts'
+import type { ConnectionTracker } from '#ceph/codec/type/connection-tracker.ts'
+import { ELECTION_STRATEGY, isDisallowedLeader, type MonMap } from '#ceph/map/mon-map/mon-map.ts'
+import { equalScores, MAY_NOT_LEAD, type Scores } from '#consensus/election/scores.ts'
 import { totalScore } from './connection-tracker.ts'
 
 /** The score of each rank of the map, according to `tracker`. */

@@ -7,13 +7,13 @@
  * - The candidate has just started, and the missing monitor is connected. The voters' stores may have been rolled back, and then only that
  *   monitor has the last writes.
  */
-import { VOTE_WAIT_MS } from '../../../detector/tuning.ts'
-import { usesFastTimeouts } from '../../lease/option.ts'
-import { isLeftOut } from '../../detection/peer/gate.ts'
-import { hasStalled } from '../../detection/peer/stalls.ts'
-import type { Turn } from '../../core/turn.ts'
+import { VOTE_WAIT_MS } from '#consensus/detector/tuning.ts'
+import type { Turn } from '#monitor/core/turn.ts'
+import { isAway, updatePeers } from '#monitor/detection/peer/access.ts'
+import { isLeftOut } from '#monitor/detection/peer/gate.ts'
+import { hasStalled } from '#monitor/detection/peer/stalls.ts'
+import { usesFastTimeouts } from '#monitor/lease/option.ts'
 import { votersHaveEnoughIntact } from '../admission/intact.ts'
-import { isAway, updatePeers } from '../../detection/peer/access.ts'
 
 /** Makes the next election wait for the vote of a monitor that is outside the quorum and may be slow. */
 export const recordLateVoter = (turn: Turn<'peer'>, rank: number): void => {

@@ -1,9 +1,9 @@
 /** The first committed monmap, which adds an epoch and a date to the monmap with which the first quorum was formed. */
-import type { MonMap } from '../../../map/mon-map/mon-map.ts'
-import { haveSameVoters } from '../../../map/mon-map/rank.ts'
-import { UNNAMED_PREFIX } from '../../../map/mon-map/seed.ts'
-import { ownRelease } from '../../core/release.ts'
-import type { Turn } from '../../core/turn.ts'
+import type { MonMap } from '#ceph/map/mon-map/mon-map.ts'
+import { haveSameVoters } from '#ceph/map/mon-map/rank.ts'
+import { UNNAMED_PREFIX } from '#ceph/map/mon-map/seed.ts'
+import { ownRelease } from '#monitor/core/release.ts'
+import type { Turn } from '#monitor/core/turn.ts'
 
 /**
  * Whether the monmap is the first committed one and has the same monitors as `before`, so that no new election is needed.

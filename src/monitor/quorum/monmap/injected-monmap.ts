@@ -5,15 +5,15 @@
  * Keys: monmap/latest = u64 epoch, blob MonMap. `--inject-monmap` of either program writes it, and Ceph's monitors never read it.
  * Source: `Inject` and `CommitInjected` in spec/MonMembership.tla; ceph src/ceph_mon.cc main.
  */
-import { toBytes } from '../../../codec/writer.ts'
-import { type MonMap, monMapBytes } from '../../../map/mon-map/mon-map.ts'
-import { haveSameVoters } from '../../../map/mon-map/rank.ts'
-import { storedMonmap } from '../../../service/monmap/stored-map.ts'
-import { withChanges } from '../../../store/changes.ts'
-import { erase, type Op, put, putU64 } from '../../../store/transaction.ts'
-import type { StoreView } from '../../../store/view.ts'
-import type { MonitorState } from '../../core/state.ts'
-import type { Turn } from '../../core/turn.ts'
+import { toBytes } from '#ceph/codec/writer.ts'
+import { type MonMap, monMapBytes } from '#ceph/map/mon-map/mon-map.ts'
+import { haveSameVoters } from '#ceph/map/mon-map/rank.ts'
+import { withChanges } from '#ceph/store/changes.ts'
+import { erase, type Op, put, putU64 } from '#ceph/store/transaction.ts'
+import type { StoreView } from '#ceph/store/view.ts'
+import type { MonitorState } from '#monitor/core/state.ts'
+import type { Turn } from '#monitor/core/turn.ts'
+import { storedMonmap } from '#service/monmap/stored-map.ts'
 
 /** The epoch and the length that precede the monmap in monmap/latest. */
 const LATEST_HEADER_BYTES = 12

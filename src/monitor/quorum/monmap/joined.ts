@@ -1,6 +1,6 @@
 /** Tracks whether this monitor is in the monmap. Source: ceph src/mon/MonmapMonitor.cc MonmapMonitor::update_from_paxos. */
-import { putU64 } from '../../../store/transaction.ts'
-import type { Turn } from '../../core/turn.ts'
+import { putU64 } from '#ceph/store/transaction.ts'
+import type { Turn } from '#monitor/core/turn.ts'
 import { abstains } from '../admission/marker.ts'
 import { enterPhase } from '../phase.ts'
 

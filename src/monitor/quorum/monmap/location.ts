@@ -3,11 +3,11 @@
  *
  * Source: ceph src/mon/Monitor.cc Monitor::finish_election.
  */
-import { sameEntries } from '../../../base/ordered.ts'
-import type { MMonJoin } from '../../../message/mon-join.ts'
-import type { MonitorState } from '../../core/state.ts'
-import type { Turn } from '../../core/turn.ts'
-import { selfSession } from '../../operator/log/cluster-log.ts'
+import { sameEntries } from '#base/ordered.ts'
+import type { MMonJoin } from '#ceph/message/mon-join.ts'
+import type { MonitorState } from '#monitor/core/state.ts'
+import type { Turn } from '#monitor/core/turn.ts'
+import { selfSession } from '#monitor/operator/log/cluster-log.ts'
 import { sendToRank } from '../peer.ts'
 
 export const joinMessage = ({ config, newLocation }: MonitorState): MMonJoin => ({

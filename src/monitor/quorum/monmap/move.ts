@@ -1,5 +1,5 @@
 /**
- * Handles moved monitors, whose hosts' addresses differ from those in the monmap; cli/ceph-mon/new-address.ts decides when a monitor has moved. Such
+ * Handles moved monitors, whose hosts' addresses differ from those in the monmap; daemon/start/new-address.ts decides when a monitor has moved. Such
  * a monitor announces the move in each probe. Its peers reach it at the new addresses until the leader has committed them
  * (service/monmap/moved.ts). Names and ranks stay, so majorities are unchanged, and the election and Paxos are not affected.
  *
@@ -11,16 +11,16 @@
  * Differs (safe): If the addresses of all monitors' hosts have changed, the monitors find each other through `mon_host` and update the
  * monmap themselves. Ceph's monitors do not start in that situation.
  */
-import { withEntry } from '../../../base/ordered.ts'
-import { type EntityAddrvec, printAddrvec, sameAddrvec } from '../../../codec/type/entity-addr.ts'
-import { monOfAddrs } from '../../../map/mon-map/rank.ts'
-import type { MMonProbe } from '../../../message/mon-probe.ts'
-import { previousAddrs, colocatedPreviousAddrs } from '../../../service/monmap/moved.ts'
-import { isUncommitted } from '../../core/peer-address.ts'
-import type { MonitorConfig, MonitorState } from '../../core/state.ts'
-import type { Turn } from '../../core/turn.ts'
-import type { Move } from '../state.ts'
+import { withEntry } from '#base/ordered.ts'
+import { type EntityAddrvec, printAddrvec, sameAddrvec } from '#ceph/codec/type/entity-addr.ts'
+import { monOfAddrs } from '#ceph/map/mon-map/rank.ts'
+import type { MMonProbe } from '#ceph/message/mon-probe.ts'
+import { isUncommitted } from '#monitor/core/peer-address.ts'
+import type { MonitorConfig, MonitorState } from '#monitor/core/state.ts'
+import type { Turn } from '#monitor/core/turn.ts'
+import { previousAddrs, colocatedPreviousAddrs } from '#service/monmap/moved.ts'
 import { wallClockOf } from '../clock/majority-time.ts'
+import type { Move } from '../state.ts'
 
 /**
  * The marker that announces a move in a probe's otherwise empty monmap field. Source: ceph src/mon/Monitor.cc handle_probe_probe ignores

@@ -1,9 +1,9 @@
 /** Stores the feature set that a program must support to open this store: all persistent features of the monmap. */
-import { encodeCompatSet } from '../../../codec/type/compat-set.ts'
-import { compatOfMonFeatures } from '../../../codec/type/mon-compat.ts'
-import { toBytes } from '../../../codec/writer.ts'
-import { put } from '../../../store/transaction.ts'
-import type { Turn } from '../../core/turn.ts'
+import { encodeCompatSet } from '#ceph/codec/type/compat-set.ts'
+import { compatOfMonFeatures } from '#ceph/codec/type/mon-compat.ts'
+import { toBytes } from '#ceph/codec/writer.ts'
+import { put } from '#ceph/store/transaction.ts'
+import type { Turn } from '#monitor/core/turn.ts'
 
 export const writeStoreFeatures = (turn: Turn): void => {
   const { monmap, store } = turn.state

@@ -6,12 +6,12 @@
  * Differs (refuses): A monitor does not join a cluster whose maps have fields that it does not know, and exits at the commit that
  *          adds one; Ceph's monitors check only the release and its features.
  */
-import { RELEASE } from '../../../codec/type/release.ts'
-import { hasUnknownFields } from '../../../codec/unknown-fields.ts'
-import { monFeatureBits } from '../../../map/mon-map/mon-feature.ts'
-import type { MonMap } from '../../../map/mon-map/mon-map.ts'
-import { NEWEST_RELEASE } from '../../../map/release.ts'
-import type { MonitorState } from '../../core/state.ts'
+import { RELEASE } from '#ceph/codec/type/release.ts'
+import { hasUnknownFields } from '#ceph/codec/unknown-fields.ts'
+import { monFeatureBits } from '#ceph/map/mon-map/mon-feature.ts'
+import type { MonMap } from '#ceph/map/mon-map/mon-map.ts'
+import { NEWEST_RELEASE } from '#ceph/map/release.ts'
+import type { MonitorState } from '#monitor/core/state.ts'
 
 /** The newest release whose formats are all known. A later point release of a newer one, or its successor, may still add a field. */
 const SETTLED_RELEASE = RELEASE.tentacle

@@ -3,18 +3,18 @@
  *
  * Source: ceph src/mon/Monitor.cc Monitor::bootstrap.
  */
-import { printAddrvec, sameAddr, sameAddrvec, type EntityAddrvec } from '../../../codec/type/entity-addr.ts'
-import { monOfAddrs } from '../../../map/mon-map/rank.ts'
-import { PROBE_OP, type MMonProbe } from '../../../message/mon-probe.ts'
-import { storedMonmap } from '../../../service/monmap/stored-map.ts'
-import { ownRelease } from '../../core/release.ts'
-import type { Turn } from '../../core/turn.ts'
-import { isMoving, MOVED_MARKER } from '../monmap/move.ts'
-import { effectiveMonmap } from '../../core/peer-address.ts'
-import { sendToAddrs, sendToRank } from '../peer.ts'
+import { printAddrvec, sameAddr, sameAddrvec, type EntityAddrvec } from '#ceph/codec/type/entity-addr.ts'
+import { monOfAddrs } from '#ceph/map/mon-map/rank.ts'
+import { PROBE_OP, type MMonProbe } from '#ceph/message/mon-probe.ts'
+import { effectiveMonmap } from '#monitor/core/peer-address.ts'
+import { ownRelease } from '#monitor/core/release.ts'
+import type { Turn } from '#monitor/core/turn.ts'
+import { storedMonmap } from '#service/monmap/stored-map.ts'
 import { readHistory } from '../admission/history.ts'
 import { abstains } from '../admission/marker.ts'
 import { storeInfoOf } from '../admission/store-info.ts'
+import { isMoving, MOVED_MARKER } from '../monmap/move.ts'
+import { sendToAddrs, sendToRank } from '../peer.ts'
 
 const NO_BYTES = Buffer.alloc(0)
 

@@ -1,9 +1,9 @@
 /** `auth clear-pending <entity>`: discards the entity's pending key. */
-import { pendingKeyOf } from '../../../auth/entity-auth.ts'
-import { NO_KEY } from '../../../auth/crypto-key.ts'
-import { RELEASE } from '../../../codec/type/release.ts'
-import { serviceCommand } from '../../command.ts'
-import { done } from '../../reply.ts'
+import { NO_KEY } from '#ceph/auth/crypto-key.ts'
+import { pendingKeyOf } from '#ceph/auth/entity-auth.ts'
+import { RELEASE } from '#ceph/codec/type/release.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { done } from '#service/command/reply.ts'
 import { changePendingKey } from '../pending-key.ts'
 
 export const authClearPending = serviceCommand({

@@ -1,8 +1,8 @@
 /** `auth commit-pending <entity>`: promotes the entity's pending key without waiting for its first use. */
-import { pendingKeyOf, withPendingKeyPromoted } from '../../../auth/entity-auth.ts'
-import { RELEASE } from '../../../codec/type/release.ts'
-import { serviceCommand } from '../../command.ts'
-import { done } from '../../reply.ts'
+import { pendingKeyOf, withPendingKeyPromoted } from '#ceph/auth/entity-auth.ts'
+import { RELEASE } from '#ceph/codec/type/release.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { done } from '#service/command/reply.ts'
 import { changePendingKey } from '../pending-key.ts'
 
 export const authCommitPending = serviceCommand({

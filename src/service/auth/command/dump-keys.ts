@@ -3,20 +3,20 @@
  *
  * Source: ceph src/auth/cephx/CephxKeyServer.cc KeyServerData::dump (20).
  */
-import type { KeyEntry } from '../../../auth/entity-auth.ts'
-import { type CryptoKey, NO_KEY } from '../../../auth/crypto-key.ts'
-import { entriesInOrder } from '../../../auth/key-server-data.ts'
-import type { RotatingSecrets } from '../../../auth/rotating-secrets.ts'
-import type { Json } from '../../../base/json.ts'
-import { byBigint, byBytes, byNumber, sortedEntries } from '../../../base/ordered.ts'
-import { textOf } from '../../../base/text.ts'
-import { cryptoTypeName } from '../../../codec/type/crypto-type.ts'
-import { type EntityName, entityTypeName } from '../../../codec/type/entity-name.ts'
-import { RELEASE } from '../../../codec/type/release.ts'
-import { printUtime } from '../../../codec/type/utime.ts'
-import { serviceCommand } from '../../command.ts'
-import { ERRNO } from '../../errno.ts'
-import { failed, jsonOutput, streamed, wantsJson } from '../../reply.ts'
+import type { Json } from '#base/json.ts'
+import { byBigint, byBytes, byNumber, sortedEntries } from '#base/ordered.ts'
+import { textOf } from '#base/text.ts'
+import { type CryptoKey, NO_KEY } from '#ceph/auth/crypto-key.ts'
+import type { KeyEntry } from '#ceph/auth/entity-auth.ts'
+import { entriesInOrder } from '#ceph/auth/key-server-data.ts'
+import type { RotatingSecrets } from '#ceph/auth/rotating-secrets.ts'
+import { cryptoTypeName } from '#ceph/codec/type/crypto-type.ts'
+import { type EntityName, entityTypeName } from '#ceph/codec/type/entity-name.ts'
+import { RELEASE } from '#ceph/codec/type/release.ts'
+import { printUtime } from '#ceph/codec/type/utime.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { failed, jsonOutput, streamed, wantsJson } from '#service/command/reply.ts'
 
 const nameJson = ({ type, id }: EntityName): Json => ({ type, type_str: entityTypeName(type), id })
 

@@ -1,10 +1,10 @@
 /** `auth get-key`, `print-key`, `print_key`: prints only the key of an entity. */
-import { printCryptoKey } from '../../../auth/crypto-key.ts'
-import { authOf } from '../../../auth/key-server.ts'
-import { printEntityName } from '../../../codec/type/entity-name.ts'
-import { serviceCommand } from '../../command.ts'
-import { ERRNO } from '../../errno.ts'
-import { failed, formatted } from '../../reply.ts'
+import { printCryptoKey } from '#ceph/auth/crypto-key.ts'
+import { authOf } from '#ceph/auth/key-server.ts'
+import { printEntityName } from '#ceph/codec/type/entity-name.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { failed, formatted } from '#service/command/reply.ts'
 import { queryEntity } from '../entity-args.ts'
 import { keyJson, keysOf } from '../keys.ts'
 

@@ -1,7 +1,7 @@
 /** `auth get-or-create-key <entity> [<service> <caps>…]`: creates the entity if it is missing, and prints only its key. */
-import { printCryptoKey } from '../../../auth/crypto-key.ts'
-import { serviceCommand } from '../../command.ts'
-import { formatted } from '../../reply.ts'
+import { printCryptoKey } from '#ceph/auth/crypto-key.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { formatted } from '#service/command/reply.ts'
 import { getOrCreate } from '../get-or-create.ts'
 import { keyJson } from '../keys.ts'
 

@@ -1,9 +1,9 @@
 /** `auth get-or-create-pending <entity>`: prints the entity's key and its pending key, which is created if it is missing. */
 import * as E from 'fp-ts/lib/Either.js'
-import { type KeyEntry, pendingKeyOf } from '../../../auth/entity-auth.ts'
-import { RELEASE } from '../../../codec/type/release.ts'
-import { serviceCommand } from '../../command.ts'
-import type { Command, CommandReply } from '../../contract.ts'
+import { type KeyEntry, pendingKeyOf } from '#ceph/auth/entity-auth.ts'
+import { RELEASE } from '#ceph/codec/type/release.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import type { Command, CommandReply } from '#service/contract.ts'
 import { newKeyType } from '../key-type.ts'
 import { generateEntityKey, printEntity } from '../keys.ts'
 import { changePendingKey } from '../pending-key.ts'

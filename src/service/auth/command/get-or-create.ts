@@ -1,5 +1,5 @@
 /** `auth get-or-create <entity> [<service> <caps>…]`: creates the entity if it is missing, and prints its keyring (in JSON, with caps). */
-import { serviceCommand } from '../../command.ts'
+import { serviceCommand } from '#service/command/command.ts'
 import { getOrCreate } from '../get-or-create.ts'
 import { printEntity } from '../keys.ts'
 

@@ -1,9 +1,9 @@
 /** `auth get <entity>`: prints an entity as a keyring. The monitor's own keyring is searched too. */
-import { authOf } from '../../../auth/key-server.ts'
-import { printEntityName } from '../../../codec/type/entity-name.ts'
-import { serviceCommand } from '../../command.ts'
-import { ERRNO } from '../../errno.ts'
-import { failed } from '../../reply.ts'
+import { authOf } from '#ceph/auth/key-server.ts'
+import { printEntityName } from '#ceph/codec/type/entity-name.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { failed } from '#service/command/reply.ts'
 import { queryEntity } from '../entity-args.ts'
 import { keysOf, printEntityWithCaps, legacyStatusText } from '../keys.ts'
 

@@ -5,11 +5,11 @@
  * that one and then fails. For an empty keyring the reply is sent at once; Ceph waits for the next commit.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { addEntity, entriesInOrder } from '../../../auth/key-server-data.ts'
-import { serviceCommand } from '../../command.ts'
-import { ERRNO } from '../../errno.ts'
-import { CHANGES_MAX, tooManyChangesError, updateAfterLoading } from '../../long-input.ts'
-import { replied, done, failed, prepared } from '../../reply.ts'
+import { addEntity, entriesInOrder } from '#ceph/auth/key-server-data.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { CHANGES_MAX, tooManyChangesError, updateAfterLoading } from '#service/command/long-input.ts'
+import { replied, done, failed, prepared } from '#service/command/reply.ts'
 import { parseClientKeyring } from '../given-key.ts'
 import { legacyStatusText } from '../keys.ts'
 import { withKeyChanges } from '../state.ts'

@@ -5,16 +5,16 @@
  * The auth service keeps its keys: clients use its tickets to prove that they own their global ids.
  * Source: ceph src/mon/AuthMonitor.cc prepare_command; src/auth/cephx/CephxKeyServer.cc prepare_rotating_update (20).
  */
-import { expectDefined } from '../../../base/assert.ts'
-import { rotateServices } from '../../../auth/key-server.ts'
-import { ENTITY_TYPE } from '../../../codec/type/entity-name.ts'
-import { RELEASE } from '../../../codec/type/release.ts'
-import { utimeOfMs } from '../../../codec/type/utime.ts'
-import { serviceCommand } from '../../command.ts'
-import { changeMonmap } from '../../monmap/change.ts'
-import { ERRNO } from '../../errno.ts'
-import { ciphersOf, NO_CIPHERS } from '../../monmap/ciphers.ts'
-import { replied, done, failed } from '../../reply.ts'
+import { expectDefined } from '#base/assert.ts'
+import { rotateServices } from '#ceph/auth/key-server.ts'
+import { ENTITY_TYPE } from '#ceph/codec/type/entity-name.ts'
+import { RELEASE } from '#ceph/codec/type/release.ts'
+import { utimeOfMs } from '#ceph/codec/type/utime.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { replied, done, failed } from '#service/command/reply.ts'
+import { changeMonmap } from '#service/monmap/change.ts'
+import { ciphersOf, NO_CIPHERS } from '#service/monmap/ciphers.ts'
 import { authOptions } from '../auth-options.ts'
 import { withKeyChanges } from '../state.ts'
 

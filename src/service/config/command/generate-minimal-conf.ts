@@ -3,17 +3,17 @@
  *
  * Source: ceph src/mon/ConfigMonitor.cc preprocess_command; src/mon/ConfigMap.cc Section::get_minimal_conf.
  */
-import { byBytes, sortedEntries } from '../../../base/ordered.ts'
+import { byBytes, sortedEntries } from '#base/ordered.ts'
 import {
   ADDR_TYPE,
   portOf,
   printAddrNoType,
   printAddrvec,
   type EntityAddrvec,
-} from '../../../codec/type/entity-addr.ts'
-import { MON_PORT } from '../../../map/mon-map/mon-map.ts'
-import { serviceCommand } from '../../command.ts'
-import { output } from '../../reply.ts'
+} from '#ceph/codec/type/entity-addr.ts'
+import { MON_PORT } from '#ceph/map/mon-map/mon-map.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { output } from '#service/command/reply.ts'
 import { type Section, printMask } from '../config-map.ts'
 
 // Options that clients need before they can request options from a monitor.

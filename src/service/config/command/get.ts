@@ -1,17 +1,17 @@
 /** `config get <who> [name]`. Source: ceph src/mon/ConfigMonitor.cc ConfigMonitor::preprocess_command. */
-import { finishWork } from '../../../base/work.ts'
-import { parseEntityName, ENTITY_TYPE, type EntityName } from '../../../codec/type/entity-name.ts'
-import { defaultValue, printOptionValue } from '../../../config/option-value.ts'
-import { type Option } from '../../../config/option.ts'
-import { serviceCommand } from '../../command.ts'
-import type { CommandReply, Context } from '../../contract.ts'
-import { ERRNO } from '../../errno.ts'
-import { failed, formatted, output } from '../../reply.ts'
+import { finishWork } from '#base/work.ts'
+import { parseEntityName, ENTITY_TYPE, type EntityName } from '#ceph/codec/type/entity-name.ts'
+import { optionNameOf } from '#ceph/config/conf-file.ts'
+import { type Option } from '#ceph/config/option.ts'
+import { defaultValue, printOptionValue } from '#ceph/config/option-value.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { failed, formatted, output } from '#service/command/reply.ts'
+import type { CommandReply, Context } from '#service/contract.ts'
 import { entityConfig, type EntityValue, NO_LOCATION, entityLocationOf } from '../entity-config.ts'
 import { findOption, hasFlag, isRuntime, unknownOption } from '../known-option.ts'
 import { maskJson, printValues } from '../print.ts'
 import { specialOptionError } from './set.ts'
-import { optionNameOf } from '../../../config/conf-file.ts'
 
 export const configGet = serviceCommand({
   service: 'config',

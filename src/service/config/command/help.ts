@@ -4,14 +4,14 @@
  * Differs (output): `config help` has empty descriptions for Ceph's own options.
  * Source: ceph src/common/options.cc Option::dump, Option::print.
  */
-import { type Option } from '../../../config/option.ts'
-import type { Json, JsonRecord } from '../../../base/json.ts'
-import { defaultValue, optionValueJson, printOptionValue } from '../../../config/option-value.ts'
-import { serviceCommand } from '../../command.ts'
-import { ERRNO } from '../../errno.ts'
-import { failed, formatted } from '../../reply.ts'
+import type { Json, JsonRecord } from '#base/json.ts'
+import { optionNameOf } from '#ceph/config/conf-file.ts'
+import { type Option } from '#ceph/config/option.ts'
+import { defaultValue, optionValueJson, printOptionValue } from '#ceph/config/option-value.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { failed, formatted } from '#service/command/reply.ts'
 import { findOption, isRuntime } from '../known-option.ts'
-import { optionNameOf } from '../../../config/conf-file.ts'
 
 export const configHelp = serviceCommand({
   service: 'config',

@@ -1,11 +1,11 @@
 /** `config log [num]`. Source: ceph src/mon/ConfigMonitor.cc; src/mon/ConfigMap.cc ConfigChangeSet::dump, print. */
-import type { JsonRecord } from '../../../base/json.ts'
-import { mapWorkResult } from '../../../base/work.ts'
-import { printUtime } from '../../../codec/type/utime.ts'
-import type { StoreWork } from '../../../store/long-range.ts'
-import { serviceCommand } from '../../command.ts'
-import type { Context } from '../../contract.ts'
-import { longFormatted } from '../../long-reply.ts'
+import type { JsonRecord } from '#base/json.ts'
+import { mapWorkResult } from '#base/work.ts'
+import { printUtime } from '#ceph/codec/type/utime.ts'
+import type { StoreWork } from '#ceph/store/long-range.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { longFormatted } from '#service/command/long-reply.ts'
+import type { Context } from '#service/contract.ts'
 import { loadChangesets, type Changeset } from '../changeset.ts'
 
 const NUM_DEFAULT = 10

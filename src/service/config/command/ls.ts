@@ -1,7 +1,7 @@
 /** `config ls`: lists the names of all options. Source: ceph src/mon/ConfigMonitor.cc ConfigMonitor::preprocess_command. */
-import { optionsForRelease } from '../../../config/option.ts'
-import { serviceCommand } from '../../command.ts'
-import { formatted } from '../../reply.ts'
+import { optionsForRelease } from '#ceph/config/option.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { formatted } from '#service/command/reply.ts'
 import { moduleOptionNames } from '../known-option.ts'
 
 export const configLs = serviceCommand({

@@ -3,11 +3,11 @@
  *
  * Source: ceph src/mon/ConfigMonitor.cc prepare_command.
  */
-import { finishWorkOn, type StoreWork } from '../../../store/long-range.ts'
-import { serviceCommand } from '../../command.ts'
-import { ERRNO } from '../../errno.ts'
-import { updateAfterLoading } from '../../long-input.ts'
-import { replied, done, failed } from '../../reply.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { finishWorkOn, type StoreWork } from '#ceph/store/long-range.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { updateAfterLoading } from '#service/command/long-input.ts'
+import { replied, done, failed } from '#service/command/reply.ts'
 import { loadChangeset } from '../changeset.ts'
 import { prepareChanges } from '../prepare.ts'
 import type { ConfigChanges } from '../state.ts'

@@ -1,6 +1,7 @@
 /** `config rm <who> <name>`. Source: ceph src/mon/ConfigMonitor.cc ConfigMonitor::prepare_command. */
-import { serviceCommand } from '../../command.ts'
-import { replied, done } from '../../reply.ts'
+import { optionNameOf } from '#ceph/config/conf-file.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { replied, done } from '#service/command/reply.ts'
 import {
   configKey,
   type ConfigMap,
@@ -12,7 +13,6 @@ import {
 } from '../config-map.ts'
 import { prepareChanges } from '../prepare.ts'
 import { unrecognizedTargetError } from './set.ts'
-import { optionNameOf } from '../../../config/conf-file.ts'
 
 const hasValue = (map: ConfigMap, { section, mask }: ConfigTarget, name: string): boolean =>
   sectionNamed(map, section).some((one) => one.name === name && printMask(one.mask) === printMask(mask))

@@ -1,15 +1,15 @@
 /** `config set <who> <name> <value> [--force]`. Source: ceph src/mon/ConfigMonitor.cc ConfigMonitor::prepare_command. */
 import * as E from 'fp-ts/lib/Either.js'
-import { OUT_OF_RANGE, printOptionValue } from '../../../config/option-value.ts'
-import { serviceCommand } from '../../command.ts'
-import type { CommandReply, Context } from '../../contract.ts'
-import { ERRNO } from '../../errno.ts'
-import { replied, done, failed } from '../../reply.ts'
+import { optionNameOf } from '#ceph/config/conf-file.ts'
+import { OUT_OF_RANGE, printOptionValue } from '#ceph/config/option-value.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { replied, done, failed } from '#service/command/reply.ts'
+import type { CommandReply, Context } from '#service/contract.ts'
 import { configKey, parseTrimmedTarget } from '../config-map.ts'
 import { findOption, hasFlag, parseStoredValue } from '../known-option.ts'
 import { locksEverybodyOut, storedOptionNotice, whyNotStored, whyUnusable } from '../option-notice.ts'
 import { prepareChanges } from '../prepare.ts'
-import { optionNameOf } from '../../../config/conf-file.ts'
 
 export const configSet = serviceCommand({
   service: 'config',

@@ -1,11 +1,11 @@
 /** `health mute <code> [<time to live>] [--sticky]`. Source: ceph src/mon/HealthMonitor.cc prepare_command. */
 import * as E from 'fp-ts/lib/Either.js'
-import { withEntry } from '../../../base/ordered.ts'
-import { parseTimespan } from '../../../base/timespan.ts'
-import { addSeconds, UTIME_ZERO, utimeOfMs } from '../../../codec/type/utime.ts'
-import { serviceCommand } from '../../command.ts'
-import { ERRNO } from '../../errno.ts'
-import { replied, done, failed, prepared } from '../../reply.ts'
+import { withEntry } from '#base/ordered.ts'
+import { parseTimespan } from '#base/timespan.ts'
+import { addSeconds, UTIME_ZERO, utimeOfMs } from '#ceph/codec/type/utime.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { replied, done, failed, prepared } from '#service/command/reply.ts'
 import { gatherHealth } from '../gather.ts'
 
 export const healthMute = serviceCommand({

@@ -1,7 +1,7 @@
 /** `health unmute [<code>]`: removes one mute, or all mutes. Source: ceph src/mon/HealthMonitor.cc prepare_command. */
-import { withoutEntry } from '../../../base/ordered.ts'
-import { serviceCommand } from '../../command.ts'
-import { done, prepared } from '../../reply.ts'
+import { withoutEntry } from '#base/ordered.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { done, prepared } from '#service/command/reply.ts'
 
 export const healthUnmute = serviceCommand({
   service: 'health',

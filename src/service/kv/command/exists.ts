@@ -1,7 +1,7 @@
 /** `config-key exists <key>`. Source: ceph src/mon/KVMonitor.cc KVMonitor::preprocess_command. */
-import { serviceCommand } from '../../command.ts'
-import { ERRNO } from '../../errno.ts'
-import { done, failed } from '../../reply.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { done, failed } from '#service/command/reply.ts'
 import { KV_PREFIX } from '../state.ts'
 
 export const configKeyExists = serviceCommand({

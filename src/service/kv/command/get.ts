@@ -1,7 +1,7 @@
 /** `config-key get <key>`. Source: ceph src/mon/KVMonitor.cc KVMonitor::preprocess_command. */
-import { serviceCommand } from '../../command.ts'
-import { ERRNO } from '../../errno.ts'
-import { failed, output } from '../../reply.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { failed, output } from '#service/command/reply.ts'
 import { KV_PREFIX } from '../state.ts'
 
 export const configKeyGet = serviceCommand({

@@ -1,7 +1,7 @@
 /** `config-key ls`, `config-key list`. Source: ceph src/mon/KVMonitor.cc KVMonitor::preprocess_command. */
-import { COMMAND_FLAG } from '../../../codec/type/mon-command.ts'
-import { serviceCommand } from '../../command.ts'
-import { longReply } from '../../long-reply.ts'
+import { COMMAND_FLAG } from '#ceph/codec/type/mon-command.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { longReply } from '#service/command/long-reply.ts'
 import { listOutput } from '../keys.ts'
 import { KV_PREFIX } from '../state.ts'
 

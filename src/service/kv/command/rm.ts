@@ -1,8 +1,8 @@
 /** `config-key rm <key>`, `config-key del <key>`. Source: ceph src/mon/KVMonitor.cc KVMonitor::prepare_command. */
-import { COMMAND_FLAG } from '../../../codec/type/mon-command.ts'
-import { serviceCommand } from '../../command.ts'
-import { refuseStoreKey } from '../../config/login-option.ts'
-import { replied, done, prepared } from '../../reply.ts'
+import { COMMAND_FLAG } from '#ceph/codec/type/mon-command.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { replied, done, prepared } from '#service/command/reply.ts'
+import { refuseStoreKey } from '#service/config/login-option.ts'
 import { MISSING_KEY_ERROR } from '../keys.ts'
 import { withChanges } from '../state.ts'
 

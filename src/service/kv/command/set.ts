@@ -2,12 +2,12 @@
  * `config-key set <key> [value]`, with the value from the command's input when it is not given.
  * Source: ceph src/mon/KVMonitor.cc KVMonitor::prepare_command.
  */
-import { wireBytes } from '../../../base/text.ts'
-import { COMMAND_FLAG } from '../../../codec/type/mon-command.ts'
-import { serviceCommand } from '../../command.ts'
-import { refuseStoreKey } from '../../config/login-option.ts'
-import { ERRNO } from '../../errno.ts'
-import { replied, done, failed, prepared } from '../../reply.ts'
+import { wireBytes } from '#base/text.ts'
+import { COMMAND_FLAG } from '#ceph/codec/type/mon-command.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { replied, done, failed, prepared } from '#service/command/reply.ts'
+import { refuseStoreKey } from '#service/config/login-option.ts'
 import { MISSING_KEY_ERROR } from '../keys.ts'
 import { withChanges } from '../state.ts'
 

@@ -7,13 +7,13 @@
  * after each restart.
  * Source: ceph src/mon/LogMonitor.cc LogMonitor::prepare_command.
  */
-import { utimeOfMs } from '../../../codec/type/utime.ts'
-import { CLOG } from '../../../codec/type/log-entry.ts'
-import { serviceCommand } from '../../command.ts'
-import { done, prepared } from '../../reply.ts'
+import { CLOG } from '#ceph/codec/type/log-entry.ts'
+import { utimeOfMs } from '#ceph/codec/type/utime.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { done, prepared } from '#service/command/reply.ts'
+import { claimToShow, NO_NAME } from '#service/message/sender.ts'
 import { levelOfName } from '../level.ts'
 import { withLogEntry } from '../state.ts'
-import { claimToShow, NO_NAME } from '../../sender.ts'
 
 export const log = serviceCommand({
   service: 'logm',

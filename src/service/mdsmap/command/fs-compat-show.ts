@@ -3,10 +3,10 @@
  *
  * Source: ceph src/mon/MDSMonitor.cc MDSMonitor::preprocess_command.
  */
-import { findFilesystemByName } from '../../../map/fs-map/fs-map-query.ts'
-import { serviceCommand } from '../../command.ts'
-import { ERRNO } from '../../errno.ts'
-import { failed, formatted, streamed } from '../../reply.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { findFilesystemByName } from '#ceph/map/fs-map/fs-map-query.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { failed, formatted, streamed } from '#service/command/reply.ts'
 import { compatJson, printCompat } from '../compat-text.ts'
 import { visibleFsMap } from '../fs-access.ts'
 

@@ -4,9 +4,9 @@
  * Source: ceph src/mon/FSCommands.cc CompatSetHandler.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { withEntry, withoutEntry } from '../../../base/ordered.ts'
-import type { CompatFeatures } from '../../../codec/type/compat-set.ts'
-import { ERRNO } from '../../errno.ts'
+import { withEntry, withoutEntry } from '#base/ordered.ts'
+import type { CompatFeatures } from '#ceph/codec/type/compat-set.ts'
+import { ERRNO } from '#ceph/errno.ts'
 import { filesystemCommand, withMdsFields } from '../fs-command.ts'
 import { propose, type Outcome, refuse } from '../outcome.ts'
 

@@ -6,11 +6,11 @@
  * Source: ceph src/mon/MDSMonitor.cc MDSMonitor::preprocess_command; src/mds/FSMap.cc dump, print.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import type { FsMap } from '../../../map/fs-map/fs-map.ts'
-import { serviceCommand } from '../../command.ts'
-import type { Context } from '../../contract.ts'
-import { ERRNO } from '../../errno.ts'
-import { failed, formatted, streamed } from '../../reply.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import type { FsMap } from '#ceph/map/fs-map/fs-map.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { failed, formatted, streamed } from '#service/command/reply.ts'
+import type { Context } from '#service/contract.ts'
 import { visibleFsMap } from '../fs-access.ts'
 import { fsMapJson, printFsMap } from '../fs-map-text.ts'
 import { readFsMap } from '../read-fs-map.ts'

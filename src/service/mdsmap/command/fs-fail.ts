@@ -2,10 +2,10 @@
  * `fs fail NAME`: blocklists all daemons of the file system; no daemon may replace them until the file system is
  * joinable again. Source: ceph src/mon/FSCommands.cc FailHandler.
  */
-import { MDSMAP_FLAG } from '../../../map/fs-map/mds-map.ts'
-import { withDaemonsFailed } from '../remove-daemon.ts'
+import { MDSMAP_FLAG } from '#ceph/map/fs-map/mds-map.ts'
 import { filesystemCommand, withMdsFields } from '../fs-command.ts'
 import { propose } from '../outcome.ts'
+import { withDaemonsFailed } from '../remove-daemon.ts'
 import { riskyFailRefusal } from '../risky-fail.ts'
 
 export const fsFail = filesystemCommand({

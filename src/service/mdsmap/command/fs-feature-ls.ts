@@ -3,9 +3,9 @@
  *
  * Source: ceph src/mon/MDSMonitor.cc MDSMonitor::preprocess_command.
  */
-import { clientFeaturesForRelease } from '../../../map/fs-map/client-feature.ts'
-import { serviceCommand } from '../../command.ts'
-import { formatted, streamed } from '../../reply.ts'
+import { clientFeaturesForRelease } from '#ceph/map/fs-map/client-feature.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { formatted, streamed } from '#service/command/reply.ts'
 
 export const fsFeatureLs = serviceCommand({
   service: 'mdsmap',

@@ -1,11 +1,11 @@
 /** `fs flag set FLAG VALUE`: sets a flag that applies to all file systems. Source: ceph src/mon/FSCommands.cc FlagSetHandler. */
 import * as E from 'fp-ts/lib/Either.js'
-import { serviceCommand } from '../../command.ts'
-import type { ServicePendings } from '../../contract.ts'
-import { ERRNO } from '../../errno.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import type { ServicePendings } from '#service/contract.ts'
+import { parseBool } from '../flag-text.ts'
 import { withFsMap } from '../fs-command.ts'
 import { propose, toUpdateResult, type Outcome, refuse } from '../outcome.ts'
-import { parseBool } from '../flag-text.ts'
 
 export const fsFlagSet = serviceCommand({
   service: 'mdsmap',

@@ -1,6 +1,6 @@
 /** `fs ls`. Source: ceph src/mon/MDSMonitor.cc MDSMonitor::preprocess_command. */
-import { serviceCommand } from '../../command.ts'
-import { formatted, streamed } from '../../reply.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { formatted, streamed } from '#service/command/reply.ts'
 import { visibleFsMap } from '../fs-access.ts'
 
 export const fsLs = serviceCommand({

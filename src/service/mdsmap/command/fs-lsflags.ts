@@ -1,9 +1,9 @@
 /** `fs lsflags`. Source: ceph src/mon/MDSMonitor.cc MDSMonitor::preprocess_command. */
-import { RELEASE } from '../../../codec/type/release.ts'
-import { findFilesystemByName } from '../../../map/fs-map/fs-map-query.ts'
-import { serviceCommand } from '../../command.ts'
-import { ERRNO } from '../../errno.ts'
-import { failed, formatted, streamed } from '../../reply.ts'
+import { RELEASE } from '#ceph/codec/type/release.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { findFilesystemByName } from '#ceph/map/fs-map/fs-map-query.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { failed, formatted, streamed } from '#service/command/reply.ts'
 import { flagsState, printFlags } from '../flag-text.ts'
 import { visibleFsMap } from '../fs-access.ts'
 

@@ -1,5 +1,5 @@
 /** `fs mirror disable NAME`: disables mirroring and removes all peers. Source: ceph src/mon/FSCommands.cc MirrorHandlerDisable. */
-import { NO_MIRROR } from '../../../map/fs-map/mirror-info.ts'
+import { NO_MIRROR } from '#ceph/map/fs-map/mirror-info.ts'
 import { filesystemCommand } from '../fs-command.ts'
 import { withMirror } from '../mirror.ts'
 import { noChange } from '../outcome.ts'

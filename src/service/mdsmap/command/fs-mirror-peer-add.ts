@@ -4,7 +4,7 @@
  * Limits: PEERS_MAX peers per file system, TEXT_CHARS_MAX characters in each of a peer's names.
  * Source: ceph src/mon/FSCommands.cc MirrorHandlerAddPeer.
  */
-import { ERRNO } from '../../errno.ts'
+import { ERRNO } from '#ceph/errno.ts'
 import { filesystemCommand } from '../fs-command.ts'
 import { notMirroredError, withMirror } from '../mirror.ts'
 import { refuse, noChange } from '../outcome.ts'

@@ -3,14 +3,14 @@
  *
  * Source: ceph src/mon/FSCommands.cc RenameFilesystemHandler.
  */
-import { RELEASE } from '../../../codec/type/release.ts'
-import { findFilesystemByName } from '../../../map/fs-map/fs-map-query.ts'
-import { MDSMAP_FLAG } from '../../../map/fs-map/mds-map.ts'
-import { hasFlag } from '../../../map/fs-map/mds-map-query.ts'
-import { SINCE } from '../../../map/release-rule.ts'
-import type { ArgsOf } from '../../command-args.ts'
-import { serviceCommand } from '../../command.ts'
-import { ERRNO } from '../../errno.ts'
+import { RELEASE } from '#ceph/codec/type/release.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { findFilesystemByName } from '#ceph/map/fs-map/fs-map-query.ts'
+import { MDSMAP_FLAG } from '#ceph/map/fs-map/mds-map.ts'
+import { hasFlag } from '#ceph/map/fs-map/mds-map-query.ts'
+import { SINCE } from '#ceph/map/release-rule.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import type { ArgsOf } from '#service/command/command-args.ts'
 import { mayChangeFilesystem, visibleFsMap } from '../fs-access.ts'
 import type { FsCommandInput } from '../fs-command.ts'
 import { fsNameRefusal } from '../fs-name.ts'

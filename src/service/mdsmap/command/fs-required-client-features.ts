@@ -1,13 +1,13 @@
 /** `fs required_client_features NAME add|rm FEATURE`. Source: ceph src/mon/FSCommands.cc RequiredClientFeaturesHandler. */
 import * as E from 'fp-ts/lib/Either.js'
-import { parseInteger } from '../../../config/parse-number.ts'
+import { parseInteger } from '#ceph/config/parse-number.ts'
+import { ERRNO } from '#ceph/errno.ts'
 import {
   clientFeatureName,
   clientFeaturesForRelease,
   clientFeatureOfName,
-} from '../../../map/fs-map/client-feature.ts'
-import { withItem, withoutItem } from '../../../map/fs-map/fs-map-change.ts'
-import { ERRNO } from '../../errno.ts'
+} from '#ceph/map/fs-map/client-feature.ts'
+import { withItem, withoutItem } from '#ceph/map/fs-map/fs-map-change.ts'
 import { filesystemCommand, withMdsFields } from '../fs-command.ts'
 import { propose, type Outcome, refuse, noChange } from '../outcome.ts'
 

@@ -5,16 +5,16 @@
  * subscribers miss the map, and clears the compat set, so incompatible daemons may join.
  * Source: ceph src/mon/FSCommands.cc ResetFilesystemHandler.
  */
-import { utimeOfMs } from '../../../codec/type/utime.ts'
-import type { Filesystem } from '../../../map/fs-map/fs-map.ts'
-import { withFilesystem } from '../../../map/fs-map/fs-map-change.ts'
-import { EMPTY_MDS_MAP } from '../../../map/fs-map/mds-map.ts'
-import { NO_MIRROR } from '../../../map/fs-map/mirror-info.ts'
-import type { Context } from '../../contract.ts'
-import { ERRNO } from '../../errno.ts'
-import { withDaemonsFailed } from '../remove-daemon.ts'
+import { utimeOfMs } from '#ceph/codec/type/utime.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import type { Filesystem } from '#ceph/map/fs-map/fs-map.ts'
+import { withFilesystem } from '#ceph/map/fs-map/fs-map-change.ts'
+import { EMPTY_MDS_MAP } from '#ceph/map/fs-map/mds-map.ts'
+import { NO_MIRROR } from '#ceph/map/fs-map/mirror-info.ts'
+import type { Context } from '#service/contract.ts'
 import { filesystemCommand, withFsMap } from '../fs-command.ts'
 import { propose, refuse } from '../outcome.ts'
+import { withDaemonsFailed } from '../remove-daemon.ts'
 
 export const fsReset = filesystemCommand({
   signature: 'fs reset name=fs_name,type=CephString name=yes_i_really_mean_it,type=CephBool,req=false',

@@ -1,6 +1,6 @@
 /** `fs rm_data_pool NAME POOL`. Source: ceph src/mon/FSCommands.cc RemoveDataPoolHandler. */
 import * as E from 'fp-ts/lib/Either.js'
-import { ERRNO } from '../../errno.ts'
+import { ERRNO } from '#ceph/errno.ts'
 import { resolveDataPool } from '../data-pool-arg.ts'
 import { filesystemCommand, withMdsFields } from '../fs-command.ts'
 import { propose, refuse, noChange } from '../outcome.ts'

@@ -1,10 +1,10 @@
 /** `fs rm NAME`; a missing file system is not an error. Source: ceph src/mon/FSCommands.cc RemoveFilesystemHandler. */
-import { withoutFilesystem } from '../../../map/fs-map/fs-map-change.ts'
-import { SINCE } from '../../../map/release-rule.ts'
-import { ERRNO } from '../../errno.ts'
-import { withDaemonsFailed } from '../remove-daemon.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { withoutFilesystem } from '#ceph/map/fs-map/fs-map-change.ts'
+import { SINCE } from '#ceph/map/release-rule.ts'
 import { filesystemCommand, withFsMap } from '../fs-command.ts'
 import { propose, refuse, noChange } from '../outcome.ts'
+import { withDaemonsFailed } from '../remove-daemon.ts'
 
 const SNAP_SCHEDULE_NOTE =
   'If there are active snapshot schedules associated with this file-system, you might see EIO errors in the mgr logs or' +

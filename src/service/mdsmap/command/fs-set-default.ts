@@ -3,7 +3,7 @@
  *
  * Source: ceph src/mon/FSCommands.cc SetDefaultHandler.
  */
-import { COMMAND_FLAG } from '../../../codec/type/mon-command.ts'
+import { COMMAND_FLAG } from '#ceph/codec/type/mon-command.ts'
 import { filesystemCommand, withFsMap } from '../fs-command.ts'
 import { propose } from '../outcome.ts'
 

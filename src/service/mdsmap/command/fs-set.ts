@@ -1,5 +1,5 @@
 /** `fs set NAME VARIABLE VALUE`. Source: ceph src/mon/FSCommands.cc SetHandler. */
-import { ERRNO } from '../../errno.ts'
+import { ERRNO } from '#ceph/errno.ts'
 import { filesystemCommand } from '../fs-command.ts'
 import { setVariable } from '../fs-variable.ts'
 import { refuse } from '../outcome.ts'

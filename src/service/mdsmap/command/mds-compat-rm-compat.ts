@@ -1,5 +1,5 @@
 /** `mds compat rm_compat FEATURE`. */
-import { COMMAND_FLAG } from '../../../codec/type/mon-command.ts'
+import { COMMAND_FLAG } from '#ceph/codec/type/mon-command.ts'
 import { daemonCommand } from '../daemon-command.ts'
 import { withoutDefaultFeature } from '../default-compat.ts'
 

@@ -3,9 +3,9 @@
  *
  * Source: ceph src/mon/MDSMonitor.cc MDSMonitor::preprocess_command.
  */
-import { COMMAND_FLAG } from '../../../codec/type/mon-command.ts'
-import { serviceCommand } from '../../command.ts'
-import { formatted, streamed } from '../../reply.ts'
+import { COMMAND_FLAG } from '#ceph/codec/type/mon-command.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { formatted, streamed } from '#service/command/reply.ts'
 import { compatJson, printCompat } from '../compat-text.ts'
 
 export const mdsCompatShow = serviceCommand({

@@ -3,9 +3,9 @@
  *
  * Source: ceph src/mon/MDSMonitor.cc MDSMonitor::count_metadata.
  */
-import { serviceCommand } from '../../command.ts'
-import { countMetadata } from '../../count-metadata.ts'
-import { prettyOutput, streamed } from '../../reply.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { countMetadata } from '#service/command/count-metadata.ts'
+import { prettyOutput, streamed } from '#service/command/reply.ts'
 
 export const mdsCountMetadata = serviceCommand({
   service: 'mdsmap',

@@ -4,12 +4,12 @@
  * Source: ceph src/mon/MDSMonitor.cc MDSMonitor::filesystem_command.
  */
 import * as E from 'fp-ts/lib/Either.js'
+import { printSender } from '#service/message/sender.ts'
 import { daemonOfArg } from '../daemon-arg.ts'
 import { daemonCommand, mayChangeDaemon, PERMISSION_DENIED } from '../daemon-command.ts'
-import { withDaemonFailed } from '../remove-daemon.ts'
 import { propose, noChange } from '../outcome.ts'
+import { withDaemonFailed } from '../remove-daemon.ts'
 import { riskyFailRefusal } from '../risky-fail.ts'
-import { printSender } from '../../sender.ts'
 
 export const mdsFail = daemonCommand({
   signature:

@@ -4,15 +4,15 @@
  * Source: ceph src/mon/MDSMonitor.cc MDSMonitor::filesystem_command.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { withDaemon } from '../../../map/fs-map/fs-map-change.ts'
-import { MDS_FROZEN } from '../../../map/fs-map/mds-map-query.ts'
-import { COMMAND_FLAG } from '../../../codec/type/mon-command.ts'
-import { ERRNO } from '../../errno.ts'
+import { COMMAND_FLAG } from '#ceph/codec/type/mon-command.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { withDaemon } from '#ceph/map/fs-map/fs-map-change.ts'
+import { MDS_FROZEN } from '#ceph/map/fs-map/mds-map-query.ts'
 import { daemonOfArg } from '../daemon-arg.ts'
 import { daemonCommand, mayChangeDaemon, PERMISSION_DENIED } from '../daemon-command.ts'
+import { parseBool } from '../flag-text.ts'
 import { withFsMap } from '../fs-command.ts'
 import { propose, refuse } from '../outcome.ts'
-import { parseBool } from '../flag-text.ts'
 
 export const mdsFreeze = daemonCommand({
   signature: 'mds freeze name=role_or_gid,type=CephString name=val,type=CephString',

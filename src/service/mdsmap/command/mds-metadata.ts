@@ -4,12 +4,12 @@
  * Source: ceph src/mon/MDSMonitor.cc MDSMonitor::dump_metadata.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import type { Json } from '../../../base/json.ts'
-import { byBytes, sortedEntries } from '../../../base/ordered.ts'
-import { allDaemons } from '../../../map/fs-map/fs-map-query.ts'
-import { serviceCommand } from '../../command.ts'
-import { ERRNO } from '../../errno.ts'
-import { failed, prettyOutput, streamed } from '../../reply.ts'
+import type { Json } from '#base/json.ts'
+import { byBytes, sortedEntries } from '#base/ordered.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { allDaemons } from '#ceph/map/fs-map/fs-map-query.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { failed, prettyOutput, streamed } from '#service/command/reply.ts'
 import { daemonOfArg } from '../daemon-arg.ts'
 import { visibleFsMap } from '../fs-access.ts'
 

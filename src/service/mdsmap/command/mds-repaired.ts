@@ -4,7 +4,7 @@
  * Source: ceph src/mon/MDSMonitor.cc MDSMonitor::filesystem_command.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { withItem, withoutItem } from '../../../map/fs-map/fs-map-change.ts'
+import { withItem, withoutItem } from '#ceph/map/fs-map/fs-map-change.ts'
 import { parseRole } from '../daemon-arg.ts'
 import { daemonCommand, PERMISSION_DENIED } from '../daemon-command.ts'
 import { mayChangeFilesystem } from '../fs-access.ts'

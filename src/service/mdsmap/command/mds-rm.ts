@@ -4,11 +4,11 @@
  * Differs (output): `mds rm` blocklists a daemon that is creating or starting its rank; Ceph does not.
  * Source: ceph src/mon/MDSMonitor.cc MDSMonitor::filesystem_command.
  */
-import { daemonOf } from '../../../map/fs-map/fs-map-query.ts'
-import { ERRNO } from '../../errno.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { daemonOf } from '#ceph/map/fs-map/fs-map-query.ts'
 import { daemonCommand, mayChangeDaemon, PERMISSION_DENIED } from '../daemon-command.ts'
-import { withDaemonFailed } from '../remove-daemon.ts'
 import { propose, refuse, noChange } from '../outcome.ts'
+import { withDaemonFailed } from '../remove-daemon.ts'
 
 export const mdsRm = daemonCommand({
   signature: 'mds rm name=gid,type=CephInt,range=0',

@@ -4,9 +4,9 @@
  * Source: ceph src/mon/MDSMonitor.cc MDSMonitor::filesystem_command.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { withoutItem } from '../../../map/fs-map/fs-map-change.ts'
-import { COMMAND_FLAG } from '../../../codec/type/mon-command.ts'
-import { ERRNO } from '../../errno.ts'
+import { COMMAND_FLAG } from '#ceph/codec/type/mon-command.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { withoutItem } from '#ceph/map/fs-map/fs-map-change.ts'
 import { parseRole } from '../daemon-arg.ts'
 import { daemonCommand, PERMISSION_DENIED } from '../daemon-command.ts'
 import { mayChangeFilesystem } from '../fs-access.ts'

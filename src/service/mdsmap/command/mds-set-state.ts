@@ -5,11 +5,11 @@
  * accepts even states that crash its monitors.
  * Source: ceph src/mon/MDSMonitor.cc MDSMonitor::filesystem_command.
  */
-import { withDaemon } from '../../../map/fs-map/fs-map-change.ts'
-import { daemonOf } from '../../../map/fs-map/fs-map-query.ts'
-import { MDS_RANK_NONE, MDS_STATE, mdsStateName } from '../../../map/fs-map/mds-info.ts'
-import { COMMAND_FLAG } from '../../../codec/type/mon-command.ts'
-import { ERRNO } from '../../errno.ts'
+import { COMMAND_FLAG } from '#ceph/codec/type/mon-command.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { withDaemon } from '#ceph/map/fs-map/fs-map-change.ts'
+import { daemonOf } from '#ceph/map/fs-map/fs-map-query.ts'
+import { MDS_RANK_NONE, MDS_STATE, mdsStateName } from '#ceph/map/fs-map/mds-info.ts'
 import { daemonCommand, mayChangeDaemon, PERMISSION_DENIED } from '../daemon-command.ts'
 import { withFsMap } from '../fs-command.ts'
 import { propose, refuse, noChange } from '../outcome.ts'

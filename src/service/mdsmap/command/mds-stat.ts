@@ -1,7 +1,7 @@
 /** `mds stat`. Source: ceph src/mon/MDSMonitor.cc preprocess_command, dump_info. */
-import { COMMAND_FLAG } from '../../../codec/type/mon-command.ts'
-import { serviceCommand } from '../../command.ts'
-import { formatted, streamed } from '../../reply.ts'
+import { COMMAND_FLAG } from '#ceph/codec/type/mon-command.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { formatted, streamed } from '#service/command/reply.ts'
 import { visibleFsMap } from '../fs-access.ts'
 import { fsMapJson } from '../fs-map-text.ts'
 import { mdsSummary } from '../summary.ts'

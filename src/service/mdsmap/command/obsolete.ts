@@ -1,7 +1,7 @@
 /** Obsolete commands. Up to Pacific they appear in the command descriptions, but they are never executed. */
-import { COMMAND_FLAG } from '../../../codec/type/mon-command.ts'
-import { RELEASE } from '../../../codec/type/release.ts'
-import { serviceCommand, type ServiceCommand } from '../../command.ts'
+import { COMMAND_FLAG } from '#ceph/codec/type/mon-command.ts'
+import { RELEASE } from '#ceph/codec/type/release.ts'
+import { serviceCommand, type ServiceCommand } from '#service/command/command.ts'
 
 const obsoleteCommand = (signature: string, help: string, perms: 'r' | 'rw'): ServiceCommand =>
   serviceCommand({

@@ -2,9 +2,9 @@
  * `mgr count-metadata PROPERTY`: counts the managers for each value of a metadata property. Source: ceph src/mon/MgrMonitor.cc
  * count_metadata.
  */
-import { serviceCommand } from '../../command.ts'
-import { countMetadata } from '../../count-metadata.ts'
-import { prettyOutput } from '../../reply.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { countMetadata } from '#service/command/count-metadata.ts'
+import { prettyOutput } from '#service/command/reply.ts'
 import { daemonMetadata } from '../summary.ts'
 
 export const mgrCountMetadata = serviceCommand({

@@ -1,11 +1,11 @@
 /** `mgr dump [epoch]`. Source: ceph src/mon/MgrMonitor.cc preprocess_command, src/mon/MgrMap.h dump. */
 import * as E from 'fp-ts/lib/Either.js'
-import { decodeFrom } from '../../../codec/reader.ts'
-import { decodeMgrMap, type MgrMap } from '../../../map/mgr-map/mgr-map.ts'
-import { serviceCommand } from '../../command.ts'
-import type { Context } from '../../contract.ts'
-import { ERRNO } from '../../errno.ts'
-import { failed, prettyOutput } from '../../reply.ts'
+import { decodeFrom } from '#ceph/codec/reader.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { decodeMgrMap, type MgrMap } from '#ceph/map/mgr-map/mgr-map.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { failed, prettyOutput } from '#service/command/reply.ts'
+import type { Context } from '#service/contract.ts'
 import { mgrMapJson } from '../mgr-map-json.ts'
 
 export const mgrDump = serviceCommand({

@@ -4,9 +4,9 @@
  *
  * Source: ceph src/mon/MgrMonitor.cc MgrMonitor::prepare_command.
  */
-import { serviceCommand } from '../../command.ts'
-import type { Context } from '../../contract.ts'
-import { done, prepared } from '../../reply.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { done, prepared } from '#service/command/reply.ts'
+import type { Context } from '#service/contract.ts'
 import { dropActive, dropStandby, type FailoverPendings, promoteStandby, promotionLog } from '../fail-over.ts'
 
 export const mgrFail = serviceCommand({

@@ -1,10 +1,10 @@
 /** `mgr metadata [who]`. Source: ceph src/mon/MgrMonitor.cc preprocess_command. */
-import type { Json } from '../../../base/json.ts'
-import { byBytes, sortedEntries } from '../../../base/ordered.ts'
-import type { StringMap } from '../../../codec/type/string-map.ts'
-import { serviceCommand } from '../../command.ts'
-import { ERRNO } from '../../errno.ts'
-import { failed, prettyOutput } from '../../reply.ts'
+import type { Json } from '#base/json.ts'
+import { byBytes, sortedEntries } from '#base/ordered.ts'
+import type { StringMap } from '#ceph/codec/type/string-map.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { failed, prettyOutput } from '#service/command/reply.ts'
 import { daemonMetadata } from '../summary.ts'
 
 export const mgrMetadata = serviceCommand({

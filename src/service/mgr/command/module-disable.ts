@@ -3,10 +3,10 @@
  *
  * Source: ceph src/mon/MgrMonitor.cc MgrMonitor::prepare_command.
  */
-import { SINCE } from '../../../map/release-rule.ts'
-import { serviceCommand } from '../../command.ts'
-import { ERRNO } from '../../errno.ts'
-import { replied, done, failed, prepared } from '../../reply.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { SINCE } from '#ceph/map/release-rule.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { replied, done, failed, prepared } from '#service/command/reply.ts'
 import { alwaysOnModules, withModules } from '../modules.ts'
 
 export const mgrModuleDisable = serviceCommand({

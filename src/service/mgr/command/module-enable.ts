@@ -3,11 +3,11 @@
  *
  * Source: ceph src/mon/MgrMonitor.cc MgrMonitor::prepare_command; src/mon/MgrMap.h all_support_module, can_run_module.
  */
-import type { MgrMap } from '../../../map/mgr-map/mgr-map.ts'
-import { serviceCommand } from '../../command.ts'
-import type { CommandReply } from '../../contract.ts'
-import { ERRNO } from '../../errno.ts'
-import { replied, done, failed, prepared } from '../../reply.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import type { MgrMap } from '#ceph/map/mgr-map/mgr-map.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { replied, done, failed, prepared } from '#service/command/reply.ts'
+import type { CommandReply } from '#service/contract.ts'
 import { withMap } from '../fail-over.ts'
 import { alwaysOnModules } from '../modules.ts'
 

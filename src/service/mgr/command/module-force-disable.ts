@@ -5,11 +5,11 @@
  * Differs (accepts): `mgr module force disable` also disables a module that was enabled before it became always on. Ceph refuses that, and
  * also refuses `mgr module disable`.
  */
-import { RELEASE } from '../../../codec/type/release.ts'
-import { NO_MGR_CONTROL } from '../../../map/mgr-map/mgr-map.ts'
-import { serviceCommand } from '../../command.ts'
-import { ERRNO } from '../../errno.ts'
-import { replied, done, failed, prepared } from '../../reply.ts'
+import { RELEASE } from '#ceph/codec/type/release.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { NO_MGR_CONTROL } from '#ceph/map/mgr-map/mgr-map.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { replied, done, failed, prepared } from '#service/command/reply.ts'
 import { withMap } from '../fail-over.ts'
 import { alwaysOnModules } from '../modules.ts'
 

@@ -1,9 +1,9 @@
 /** `mgr module ls`. Source: ceph src/mon/MgrMonitor.cc preprocess_command. */
-import { byBytes } from '../../../base/ordered.ts'
-import { printTable } from '../../../base/text-table.ts'
-import { SINCE } from '../../../map/release-rule.ts'
-import { serviceCommand } from '../../command.ts'
-import { output, prettyOutput, wantsJson } from '../../reply.ts'
+import { byBytes } from '#base/ordered.ts'
+import { printTable } from '#base/text-table.ts'
+import { SINCE } from '#ceph/map/release-rule.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { output, prettyOutput, wantsJson } from '#service/command/reply.ts'
 import { moduleJson } from '../mgr-map-json.ts'
 import { alwaysOnModules } from '../modules.ts'
 

@@ -1,7 +1,7 @@
 /** `mgr services`: prints the addresses of the services that modules offer. Source: ceph src/mon/MgrMonitor.cc preprocess_command. */
-import { byBytes, sortedEntries } from '../../../base/ordered.ts'
-import { serviceCommand } from '../../command.ts'
-import { prettyOutput } from '../../reply.ts'
+import { byBytes, sortedEntries } from '#base/ordered.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { prettyOutput } from '#service/command/reply.ts'
 
 export const mgrServices = serviceCommand({
   service: 'mgr',

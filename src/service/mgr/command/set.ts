@@ -4,11 +4,11 @@
  * Differs (safe): `mgr set down` refuses an invalid value; Ceph never replies.
  * Source: ceph src/mon/MgrMonitor.cc MgrMonitor::prepare_command.
  */
-import { RELEASE } from '../../../codec/type/release.ts'
-import { MGR_FLAG, NO_MGR_CONTROL } from '../../../map/mgr-map/mgr-map.ts'
-import { serviceCommand } from '../../command.ts'
-import { ERRNO } from '../../errno.ts'
-import { replied, done, failed, prepared } from '../../reply.ts'
+import { RELEASE } from '#ceph/codec/type/release.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { MGR_FLAG, NO_MGR_CONTROL } from '#ceph/map/mgr-map/mgr-map.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { replied, done, failed, prepared } from '#service/command/reply.ts'
 import { dropActive, promoteStandby, promotionLog, withMap } from '../fail-over.ts'
 
 const BOOLEAN_VALUES: ReadonlyMap<string, boolean> = new Map([

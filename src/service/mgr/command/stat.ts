@@ -1,6 +1,6 @@
 /** `mgr stat`. Source: ceph src/mon/MgrMonitor.cc preprocess_command. */
-import { serviceCommand } from '../../command.ts'
-import { prettyOutput } from '../../reply.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { prettyOutput } from '#service/command/reply.ts'
 
 export const mgrStat = serviceCommand({
   service: 'mgr',

@@ -1,7 +1,7 @@
 /** `mon add disallowed_leader <name>`. Source: ceph src/mon/MonmapMonitor.cc MonmapMonitor::prepare_command. */
-import { serviceCommand } from '../../command.ts'
-import { ERRNO } from '../../errno.ts'
-import { replied, done, failed } from '../../reply.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { replied, done, failed } from '#service/command/reply.ts'
 import { changeMonmap } from '../change.ts'
 import { leaderProblem } from '../disallowed-leader.ts'
 

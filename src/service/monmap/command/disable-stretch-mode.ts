@@ -5,11 +5,11 @@
  * Differs (output): `mon disable_stretch_mode` asks for confirmation in other words than Ceph, and warns that data may move.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { RELEASE } from '../../../codec/type/release.ts'
-import { serviceCommand } from '../../command.ts'
-import { ERRNO } from '../../errno.ts'
-import { withStretchModeDisabled } from '../../osdmap/stretch/disable.ts'
-import { replied, done, failed, prepared } from '../../reply.ts'
+import { RELEASE } from '#ceph/codec/type/release.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { replied, done, failed, prepared } from '#service/command/reply.ts'
+import { withStretchModeDisabled } from '#service/osdmap/stretch/disable.ts'
 import { withMonmap } from '../change.ts'
 
 export const monDisableStretchMode = serviceCommand({

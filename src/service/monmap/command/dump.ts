@@ -1,9 +1,9 @@
 /** `mon dump [<epoch>]`. Source: ceph src/mon/MonmapMonitor.cc preprocess_command. */
 import * as E from 'fp-ts/lib/Either.js'
-import type { JsonRecord } from '../../../base/json.ts'
-import { monMapJson, printMonMap } from '../../../map/mon-map/print.ts'
-import { serviceCommand } from '../../command.ts'
-import { formatted, streamed } from '../../reply.ts'
+import type { JsonRecord } from '#base/json.ts'
+import { monMapJson, printMonMap } from '#ceph/map/mon-map/print.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { formatted, streamed } from '#service/command/reply.ts'
 import { monmapOfEpoch } from '../stored-map.ts'
 
 export const monDump = serviceCommand({

@@ -2,14 +2,14 @@
  * `mon enable-msgr2`: monitors that listen only on the legacy port get the msgr2 port too.
  * Source: ceph src/mon/MonmapMonitor.cc MonmapMonitor::prepare_command.
  */
-import { ADDR_TYPE, type EntityAddrvec, portOf, withPort, withType } from '../../../codec/type/entity-addr.ts'
-import { RELEASE } from '../../../codec/type/release.ts'
-import { replaceMon, requiredMonFeatures } from '../../../map/mon-map/edit.ts'
-import { MON_FEATURE } from '../../../map/mon-map/mon-feature.ts'
-import { type MonInfo, MON_PORT } from '../../../map/mon-map/mon-map.ts'
-import { serviceCommand } from '../../command.ts'
-import { ERRNO } from '../../errno.ts'
-import { replied, done, failed } from '../../reply.ts'
+import { ADDR_TYPE, type EntityAddrvec, portOf, withPort, withType } from '#ceph/codec/type/entity-addr.ts'
+import { RELEASE } from '#ceph/codec/type/release.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { replaceMon, requiredMonFeatures } from '#ceph/map/mon-map/edit.ts'
+import { MON_FEATURE } from '#ceph/map/mon-map/mon-feature.ts'
+import { type MonInfo, MON_PORT } from '#ceph/map/mon-map/mon-map.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { replied, done, failed } from '#service/command/reply.ts'
 import { changeMonmap } from '../change.ts'
 
 export const monEnableMsgr2 = serviceCommand({

@@ -1,15 +1,15 @@
 /** `mon enable_stretch_mode`. Source: ceph src/mon/MonmapMonitor.cc MonmapMonitor::prepare_command. */
 import * as E from 'fp-ts/lib/Either.js'
-import { serviceCommand } from '../../command.ts'
-import { ERRNO } from '../../errno.ts'
-import { ruleIdOfName } from '../../osdmap/crush/crush-rule-start.ts'
-import { checkStretchablePools, withStretchModeEnabled } from '../../osdmap/stretch/enable.ts'
-import { splitSiteWarning } from '../../osdmap/stretch/peering-bucket.ts'
-import { replied, done, failed, prepared } from '../../reply.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { ELECTION_STRATEGY } from '#ceph/map/mon-map/mon-map.ts'
+import { SINCE } from '#ceph/map/release-rule.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { replied, done, failed, prepared } from '#service/command/reply.ts'
+import { ruleIdOfName } from '#service/osdmap/crush/crush-rule-start.ts'
+import { checkStretchablePools, withStretchModeEnabled } from '#service/osdmap/stretch/enable.ts'
+import { splitSiteWarning } from '#service/osdmap/stretch/peering-bucket.ts'
 import { noLeaderProblem, withMonmap } from '../change.ts'
 import { siteProblem, withTiebreaker } from '../stretch.ts'
-import { ELECTION_STRATEGY } from '../../../map/mon-map/mon-map.ts'
-import { SINCE } from '../../../map/release-rule.ts'
 import { chooseTiebreaker } from '../tiebreaker.ts'
 
 export const monEnableStretchMode = serviceCommand({

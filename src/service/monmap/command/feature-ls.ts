@@ -1,9 +1,9 @@
 /** `mon feature ls`. Source: ceph src/mon/MonmapMonitor.cc preprocess_command. */
-import { requiredMonFeatures } from '../../../map/mon-map/edit.ts'
-import { monFeatureBits, monFeatureNames, monFeatureNameWithValue } from '../../../map/mon-map/mon-feature.ts'
-import { configuredInfoOf } from '../../../map/release.ts'
-import { serviceCommand } from '../../command.ts'
-import { formatted, streamed } from '../../reply.ts'
+import { requiredMonFeatures } from '#ceph/map/mon-map/edit.ts'
+import { monFeatureBits, monFeatureNames, monFeatureNameWithValue } from '#ceph/map/mon-map/mon-feature.ts'
+import { configuredInfoOf } from '#ceph/map/release.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { formatted, streamed } from '#service/command/reply.ts'
 
 export const monFeatureLs = serviceCommand({
   service: 'monmap',

@@ -1,8 +1,8 @@
 /** `mon getmap [<epoch>]`: returns the encoded monmap. Source: ceph src/mon/MonmapMonitor.cc preprocess_command. */
 import * as E from 'fp-ts/lib/Either.js'
-import { monMapBytes } from '../../../map/mon-map/mon-map.ts'
-import { serviceCommand } from '../../command.ts'
-import { output } from '../../reply.ts'
+import { monMapBytes } from '#ceph/map/mon-map/mon-map.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { output } from '#service/command/reply.ts'
 import { monmapOfEpoch } from '../stored-map.ts'
 
 export const monGetmap = serviceCommand({

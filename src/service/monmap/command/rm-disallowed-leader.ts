@@ -1,6 +1,6 @@
 /** `mon rm disallowed_leader <name>`. Source: ceph src/mon/MonmapMonitor.cc MonmapMonitor::prepare_command. */
-import { serviceCommand } from '../../command.ts'
-import { replied, done } from '../../reply.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { replied, done } from '#service/command/reply.ts'
 import { changeMonmap } from '../change.ts'
 import { leaderProblem } from '../disallowed-leader.ts'
 

@@ -3,12 +3,12 @@
  *
  * Differs (output): `mon rm` replies with the removed monitor's addresses and the number of monitors that remain; Ceph's reply is empty.
  */
-import { printAddrvec } from '../../../codec/type/entity-addr.ts'
-import { removeMon } from '../../../map/mon-map/edit.ts'
-import { COMMAND_FLAG } from '../../../codec/type/mon-command.ts'
-import { serviceCommand } from '../../command.ts'
-import { ERRNO } from '../../errno.ts'
-import { replied, done, failed } from '../../reply.ts'
+import { printAddrvec } from '#ceph/codec/type/entity-addr.ts'
+import { COMMAND_FLAG } from '#ceph/codec/type/mon-command.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { removeMon } from '#ceph/map/mon-map/edit.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { replied, done, failed } from '#service/command/reply.ts'
 import { changeMonmap } from '../change.ts'
 
 export const monRm = serviceCommand({

@@ -3,11 +3,11 @@
  *
  * Source: ceph src/mon/MonmapMonitor.cc MonmapMonitor::prepare_command.
  */
-import { parseAddrvec, portOf, printAddr, withNonce } from '../../../codec/type/entity-addr.ts'
-import { replaceMon } from '../../../map/mon-map/edit.ts'
-import { serviceCommand } from '../../command.ts'
-import { ERRNO } from '../../errno.ts'
-import { replied, done, failed } from '../../reply.ts'
+import { parseAddrvec, portOf, printAddr, withNonce } from '#ceph/codec/type/entity-addr.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { replaceMon } from '#ceph/map/mon-map/edit.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { replied, done, failed } from '#service/command/reply.ts'
 import { changeMonmap } from '../change.ts'
 
 export const monSetAddrs = serviceCommand({

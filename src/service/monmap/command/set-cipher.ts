@@ -3,14 +3,14 @@
  *
  * Source: ceph src/mon/MonmapMonitor.cc MonmapMonitor::prepare_command (20).
  */
-import { parseCryptoTypes } from '../../../codec/type/crypto-type.ts'
-import { RELEASE } from '../../../codec/type/release.ts'
-import { type CipherPolicy, UPGRADED_CIPHERS } from '../../../map/mon-map/cipher-policy.ts'
-import { serviceCommand } from '../../command.ts'
-import type { ParsedCommand } from '../../contract.ts'
-import { ERRNO, printErrno } from '../../errno.ts'
-import { updateAfterLoading } from '../../long-input.ts'
-import { replied, failed, done } from '../../reply.ts'
+import { parseCryptoTypes } from '#ceph/codec/type/crypto-type.ts'
+import { RELEASE } from '#ceph/codec/type/release.ts'
+import { ERRNO, printErrno } from '#ceph/errno.ts'
+import { type CipherPolicy, UPGRADED_CIPHERS } from '#ceph/map/mon-map/cipher-policy.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { updateAfterLoading } from '#service/command/long-input.ts'
+import { replied, failed, done } from '#service/command/reply.ts'
+import type { ParsedCommand } from '#service/contract.ts'
 import { changeMonmap } from '../change.ts'
 import { checkCipherChange } from '../cipher-lock-out.ts'
 import { ciphersOf, NO_CIPHERS } from '../ciphers.ts'

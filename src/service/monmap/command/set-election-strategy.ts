@@ -3,11 +3,11 @@
  * Source: ceph src/mon/MonmapMonitor.cc MonmapMonitor::prepare_command.
  * Differs (accepts): in stretch mode, `mon set election_strategy connectivity` succeeds and changes nothing. Ceph 20 replies with EINVAL.
  */
-import { ELECTION_STRATEGY } from '../../../map/mon-map/mon-map.ts'
-import { SINCE } from '../../../map/release-rule.ts'
-import { serviceCommand } from '../../command.ts'
-import { ERRNO } from '../../errno.ts'
-import { replied, done, failed } from '../../reply.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { ELECTION_STRATEGY } from '#ceph/map/mon-map/mon-map.ts'
+import { SINCE } from '#ceph/map/release-rule.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { replied, done, failed } from '#service/command/reply.ts'
 import { changeMonmap } from '../change.ts'
 
 const STRATEGIES: ReadonlyMap<string, number> = new Map(Object.entries(ELECTION_STRATEGY))

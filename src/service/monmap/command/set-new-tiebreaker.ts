@@ -1,9 +1,9 @@
 /** `mon set_new_tiebreaker <name>`. Source: ceph src/mon/MonmapMonitor.cc MonmapMonitor::prepare_command. */
-import { byBytes } from '../../../base/ordered.ts'
-import { serviceCommand } from '../../command.ts'
-import type { CommandReply, Context } from '../../contract.ts'
-import { ERRNO } from '../../errno.ts'
-import { replied, done, failed } from '../../reply.ts'
+import { byBytes } from '#base/ordered.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { replied, done, failed } from '#service/command/reply.ts'
+import type { CommandReply, Context } from '#service/contract.ts'
 import { changeMonmap } from '../change.ts'
 import { withTiebreaker } from '../stretch.ts'
 

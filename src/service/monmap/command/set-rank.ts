@@ -1,8 +1,8 @@
 /** `mon set-rank`. Source: ceph src/mon/MonmapMonitor.cc MonmapMonitor::prepare_command. */
-import { withMonAtRank } from '../../../map/mon-map/edit.ts'
-import { serviceCommand } from '../../command.ts'
-import { ERRNO } from '../../errno.ts'
-import { replied, done, failed } from '../../reply.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { withMonAtRank } from '#ceph/map/mon-map/edit.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { replied, done, failed } from '#service/command/reply.ts'
 import { changeMonmap } from '../change.ts'
 
 export const monSetRank = serviceCommand({

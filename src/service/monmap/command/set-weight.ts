@@ -1,8 +1,8 @@
 /** `mon set-weight`. Source: ceph src/mon/MonmapMonitor.cc MonmapMonitor::prepare_command. */
-import { replaceMon } from '../../../map/mon-map/edit.ts'
-import { serviceCommand } from '../../command.ts'
-import { ERRNO } from '../../errno.ts'
-import { replied, done, failed } from '../../reply.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { replaceMon } from '#ceph/map/mon-map/edit.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { replied, done, failed } from '#service/command/reply.ts'
 import { changeMonmap } from '../change.ts'
 
 // Differs (refuses): `mon set-weight` refuses a weight outside the range 0 to 65535; Ceph keeps the lowest 16 bits of the weight.

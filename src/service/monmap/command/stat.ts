@@ -1,7 +1,7 @@
 /** `mon stat`. Source: ceph src/mon/MonmapMonitor.cc preprocess_command. */
-import { monMapSummaryJson, printMonMapSummary } from '../../../map/mon-map/print.ts'
-import { serviceCommand } from '../../command.ts'
-import { formatted, streamed } from '../../reply.ts'
+import { monMapSummaryJson, printMonMapSummary } from '#ceph/map/mon-map/print.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { formatted, streamed } from '#service/command/reply.ts'
 
 export const monStat = serviceCommand({
   service: 'monmap',

@@ -1,8 +1,8 @@
 /** `nvme-gw create <id> <pool> <group>`. As in Ceph, the pool is only a name, and need not exist. */
-import { ANA_GROUPS_MAX } from '../../../map/nvmeof-gw-map/gw-map.ts'
-import { serviceCommand } from '../../command.ts'
-import { ERRNO } from '../../errno.ts'
-import { done, failed } from '../../reply.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { ANA_GROUPS_MAX } from '#ceph/map/nvmeof-gw-map/gw-map.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { done, failed } from '#service/command/reply.ts'
 import { changeGroup, GATEWAY, WRITE } from '../group-command.ts'
 import { addGateway, isDeleting, replaceGateway } from '../membership.ts'
 

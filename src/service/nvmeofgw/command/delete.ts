@@ -1,6 +1,6 @@
 /** `nvme-gw delete <id> <pool> <group>`. It also succeeds if there is no such gateway. */
-import { serviceCommand } from '../../command.ts'
-import { done } from '../../reply.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { done } from '#service/command/reply.ts'
 import { changeGroup, GATEWAY, WRITE } from '../group-command.ts'
 import { deleteGateway } from '../membership.ts'
 

@@ -1,7 +1,7 @@
 /** `nvme-gw disaster-set|disaster-clear <pool> <group> <location>`. Between the two, no ANA group moves to the location. */
-import { serviceCommand } from '../../command.ts'
-import { ERRNO } from '../../errno.ts'
-import { done, failed } from '../../reply.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { done, failed } from '#service/command/reply.ts'
 import { isAvailable, modeOf } from '../draft.ts'
 import { changeGroup, GROUP, UNSUPPORTED, WRITE } from '../group-command.ts'
 import { quorumHasBeaconDiff } from '../support.ts'

@@ -1,7 +1,7 @@
 /** `nvme-gw enable|disable <id> <pool> <group>`. A gateway that is disabled restarts, and then stays `created`. */
-import { serviceCommand } from '../../command.ts'
-import type { CommandReply } from '../../contract.ts'
-import { done } from '../../reply.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { done } from '#service/command/reply.ts'
+import type { CommandReply } from '#service/contract.ts'
 import { type GroupDraft, isAvailable, update } from '../draft.ts'
 import { markDown, postponeFailovers, SHUTDOWN_MS } from '../failover.ts'
 import { changeGroup, GATEWAY, INVALID, WRITE } from '../group-command.ts'

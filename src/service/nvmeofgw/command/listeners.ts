@@ -1,9 +1,9 @@
 /** `nvme-gw listeners <pool> <group>`: where hosts can connect to each subsystem. */
-import type { Json } from '../../../base/json.ts'
-import { byBytes, sortedEntries } from '../../../base/ordered.ts'
-import { type GatewayGroup, groupKey } from '../../../map/nvmeof-gw-map/gw-map.ts'
-import { serviceCommand } from '../../command.ts'
-import { prettyOutput } from '../../reply.ts'
+import type { Json } from '#base/json.ts'
+import { byBytes, sortedEntries } from '#base/ordered.ts'
+import { type GatewayGroup, groupKey } from '#ceph/map/nvmeof-gw-map/gw-map.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { prettyOutput } from '#service/command/reply.ts'
 import { checkReadable, GROUP, READ } from '../group-command.ts'
 
 const listenersJson = ({ gateways }: GatewayGroup): Json => {

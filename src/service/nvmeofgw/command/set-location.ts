@@ -1,7 +1,7 @@
 /** `nvme-gw set-location <id> <pool> <group> <location>`. Failovers prefer gateways of the same location. */
-import { serviceCommand } from '../../command.ts'
-import { ERRNO } from '../../errno.ts'
-import { done, failed } from '../../reply.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { done, failed } from '#service/command/reply.ts'
 import { update } from '../draft.ts'
 import { changeGroup, GATEWAY, INVALID, WRITE } from '../group-command.ts'
 import { leaveLocation } from '../membership.ts'

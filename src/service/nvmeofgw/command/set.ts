@@ -1,7 +1,7 @@
 /** `nvme-gw set beacon-diff enable|disable`. As in Ceph, another value gets a message, but no error code. */
-import { BEACON_DIFF } from '../../../map/nvmeof-gw-map/gw-map.ts'
-import { serviceCommand } from '../../command.ts'
-import { done, prepared, replied } from '../../reply.ts'
+import { BEACON_DIFF } from '#ceph/map/nvmeof-gw-map/gw-map.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { done, prepared, replied } from '#service/command/reply.ts'
 import { UNSUPPORTED, WRITE } from '../group-command.ts'
 import { quorumHasBeaconDiff } from '../support.ts'
 

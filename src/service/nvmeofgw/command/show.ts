@@ -1,5 +1,6 @@
 /** `nvme-gw show <pool> <group>`. The gateways read this output to balance their namespaces. */
-import type { JsonRecord } from '../../../base/json.ts'
+import type { JsonRecord } from '#base/json.ts'
+import { RELEASE } from '#ceph/codec/type/release.ts'
 import {
   BEACON_DIFF,
   type Gateway,
@@ -8,12 +9,11 @@ import {
   type GroupName,
   namespacesOf,
   type RoleMode,
-} from '../../../map/nvmeof-gw-map/gw-map.ts'
-import { serviceCommand } from '../../command.ts'
-import { prettyOutput } from '../../reply.ts'
+} from '#ceph/map/nvmeof-gw-map/gw-map.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { prettyOutput } from '#service/command/reply.ts'
+import type { Context } from '#service/contract.ts'
 import { checkReadable, GROUP, READ } from '../group-command.ts'
-import { RELEASE } from '../../../codec/type/release.ts'
-import type { Context } from '../../contract.ts'
 
 const MODE_NAMES: Readonly<Record<RoleMode, string>> = {
   standby: 'STANDBY',

@@ -1,9 +1,9 @@
 /** `osd blocklist clear`. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_impl. */
-import { sortedEntries } from '../../../base/ordered.ts'
-import { byAddrKey } from '../../../codec/type/addr-key.ts'
-import { COMMAND_FLAG } from '../../../codec/type/mon-command.ts'
-import { serviceCommand } from '../../command.ts'
-import { done, prepared } from '../../reply.ts'
+import { sortedEntries } from '#base/ordered.ts'
+import { byAddrKey } from '#ceph/codec/type/addr-key.ts'
+import { COMMAND_FLAG } from '#ceph/codec/type/mon-command.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { done, prepared } from '#service/command/reply.ts'
 import { withInc } from '../pending.ts'
 
 export const blocklistClear = serviceCommand({

@@ -2,17 +2,17 @@
  * `osd blocklist ls`: JSON output has a second list, for ranges.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::preprocess_command.
  */
-import type { Json } from '../../../base/json.ts'
-import { sortedEntries } from '../../../base/ordered.ts'
-import { mapWorkResult, mapItems, type Work } from '../../../base/work.ts'
-import { type AddrKey, addrOfKey, byAddrKey } from '../../../codec/type/addr-key.ts'
-import { printAddr, printAddrNoType } from '../../../codec/type/entity-addr.ts'
-import { printUtime, type Utime } from '../../../codec/type/utime.ts'
-import { COMMAND_FLAG } from '../../../codec/type/mon-command.ts'
-import { serviceCommand } from '../../command.ts'
-import type { Command, CommandReply } from '../../contract.ts'
-import { longReply, joinOutput, withText } from '../../long-reply.ts'
-import { output, structuredChunks, wantsJson } from '../../reply.ts'
+import type { Json } from '#base/json.ts'
+import { sortedEntries } from '#base/ordered.ts'
+import { mapWorkResult, mapItems, type Work } from '#base/work.ts'
+import { type AddrKey, addrOfKey, byAddrKey } from '#ceph/codec/type/addr-key.ts'
+import { printAddr, printAddrNoType } from '#ceph/codec/type/entity-addr.ts'
+import { COMMAND_FLAG } from '#ceph/codec/type/mon-command.ts'
+import { printUtime, type Utime } from '#ceph/codec/type/utime.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { longReply, joinOutput, withText } from '#service/command/long-reply.ts'
+import { output, structuredChunks, wantsJson } from '#service/command/reply.ts'
+import type { Command, CommandReply } from '#service/contract.ts'
 
 type Entries = readonly (readonly [AddrKey, until: Utime])[]
 

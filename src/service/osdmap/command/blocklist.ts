@@ -6,8 +6,8 @@
  * has.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { printGeneral } from '../../../base/json.ts'
-import { addrKey } from '../../../codec/type/addr-key.ts'
+import { printGeneral } from '#base/json.ts'
+import { addrKey } from '#ceph/codec/type/addr-key.ts'
 import {
   ADDR_TYPE,
   type EntityAddr,
@@ -16,19 +16,19 @@ import {
   portOf,
   printAddr,
   withType,
-} from '../../../codec/type/entity-addr.ts'
-import { FEATURE } from '../../../codec/type/feature.ts'
-import { addSeconds, printUtime, type Utime, utimeOfMs } from '../../../codec/type/utime.ts'
-import { COMMAND_FLAG } from '../../../codec/type/mon-command.ts'
-import { serviceCommand } from '../../command.ts'
-import type { Request, ServicePendings, UpdateResult, Context } from '../../contract.ts'
-import { ERRNO } from '../../errno.ts'
-import { replied, done, failed, prepared } from '../../reply.ts'
+} from '#ceph/codec/type/entity-addr.ts'
+import { FEATURE } from '#ceph/codec/type/feature.ts'
+import { COMMAND_FLAG } from '#ceph/codec/type/mon-command.ts'
+import { addSeconds, printUtime, type Utime, utimeOfMs } from '#ceph/codec/type/utime.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { replied, done, failed, prepared } from '#service/command/reply.ts'
+import type { Request, ServicePendings, UpdateResult, Context } from '#service/contract.ts'
+import { latestNow } from '#service/proposal/time.ts'
 import { withAddrsBlocklisted } from '../osd/fence.ts'
 import { whyUnsupported } from '../osd/osd-support.ts'
 import { withInc } from '../pending.ts'
 import type { OsdmapPending } from '../state.ts'
-import { latestNow } from '../../time.ts'
 
 export const blocklist = serviceCommand({
   service: 'osdmap',

@@ -1,8 +1,8 @@
 /** `osd dump [<epoch>]`: the whole osdmap. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::preprocess_command. */
-import { osdMapDump } from '../../../map/osd-map/dump.ts'
-import { printOsdMap } from '../../../map/osd-map/dump-plain.ts'
-import { serviceCommand } from '../../command.ts'
-import { longLines } from '../../long-reply.ts'
+import { osdMapDump } from '#ceph/map/osd-map/dump.ts'
+import { printOsdMap } from '#ceph/map/osd-map/dump-plain.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { longLines } from '#service/command/long-reply.ts'
 import { cacheReplyPerMap, withMapOfEpoch } from '../epoch-map.ts'
 
 export const osdDump = serviceCommand({

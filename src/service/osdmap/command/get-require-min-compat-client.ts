@@ -1,7 +1,7 @@
 /** `osd get-require-min-compat-client`. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::preprocess_command. */
-import { releaseName } from '../../../codec/type/release.ts'
-import { serviceCommand } from '../../command.ts'
-import { output } from '../../reply.ts'
+import { releaseName } from '#ceph/codec/type/release.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { output } from '#service/command/reply.ts'
 
 export const osdGetRequireMinCompatClient = serviceCommand({
   service: 'osdmap',

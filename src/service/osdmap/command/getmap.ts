@@ -1,6 +1,6 @@
 /** `osd getmap [<epoch>]`: the encoded osdmap. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::preprocess_command. */
-import { serviceCommand } from '../../command.ts'
-import { output } from '../../reply.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { output } from '#service/command/reply.ts'
 import { withMapOfEpoch } from '../epoch-map.ts'
 
 export const osdGetmap = serviceCommand({

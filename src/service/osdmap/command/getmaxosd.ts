@@ -2,7 +2,7 @@
  * `osd getmaxosd`: max_osd, the number of OSD ids that the map has room for.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::preprocess_command.
  */
-import { serviceCommand } from '../../command.ts'
+import { serviceCommand } from '#service/command/command.ts'
 import { linesOrJson } from '../output.ts'
 
 export const osdGetmaxosd = serviceCommand({

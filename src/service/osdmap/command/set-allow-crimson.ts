@@ -3,10 +3,10 @@
  *
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_impl.
  */
-import { RELEASE } from '../../../codec/type/release.ts'
-import { serviceCommand } from '../../command.ts'
-import { ERRNO } from '../../errno.ts'
-import { done, failed, prepared, replied } from '../../reply.ts'
+import { RELEASE } from '#ceph/codec/type/release.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { done, failed, prepared, replied } from '#service/command/reply.ts'
 import { withInc } from '../pending.ts'
 
 export const osdSetAllowCrimson = serviceCommand({

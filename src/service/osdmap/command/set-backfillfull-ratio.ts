@@ -1,5 +1,5 @@
 /** `osd set-backfillfull-ratio <ratio>`. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_impl. */
-import { serviceCommand } from '../../command.ts'
+import { serviceCommand } from '#service/command/command.ts'
 import { setRatio } from '../full-ratio.ts'
 
 export const osdSetBackfillfullRatio = serviceCommand({

@@ -1,12 +1,12 @@
 /** `osd set-require-min-compat-client <release>`. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_impl. */
-import { ENTITY_TYPE } from '../../../codec/type/entity-name.ts'
-import { releaseOfFeatures, featuresOfRelease } from '../../../codec/type/feature.ts'
-import { minCompatClient } from '../../../map/osd-map/min-compat-client.ts'
-import { releaseName, releaseOfName } from '../../../codec/type/release.ts'
-import { serviceCommand } from '../../command.ts'
-import type { Context } from '../../contract.ts'
-import { ERRNO } from '../../errno.ts'
-import { replied, done, failed, prepared } from '../../reply.ts'
+import { ENTITY_TYPE } from '#ceph/codec/type/entity-name.ts'
+import { releaseOfFeatures, featuresOfRelease } from '#ceph/codec/type/feature.ts'
+import { releaseName, releaseOfName } from '#ceph/codec/type/release.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { minCompatClient } from '#ceph/map/osd-map/min-compat-client.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { replied, done, failed, prepared } from '#service/command/reply.ts'
+import type { Context } from '#service/contract.ts'
 import { withInc } from '../pending.ts'
 
 export const osdSetRequireMinCompatClient = serviceCommand({

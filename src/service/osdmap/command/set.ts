@@ -1,12 +1,12 @@
 /** `osd set <flag>`. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_impl. */
-import { FEATURE } from '../../../codec/type/feature.ts'
-import { OSDMAP_FLAG } from '../../../map/osd-map/constant.ts'
-import { countUpOsds } from '../../../map/osd-map/osd-map.ts'
-import { upOsdFeatures } from '../../../map/osd-map/up-features.ts'
-import { serviceCommand } from '../../command.ts'
-import type { Context, Request, ServicePendings, UpdateResult } from '../../contract.ts'
-import { ERRNO } from '../../errno.ts'
-import { replied, failed } from '../../reply.ts'
+import { FEATURE } from '#ceph/codec/type/feature.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { OSDMAP_FLAG } from '#ceph/map/osd-map/constant.ts'
+import { countUpOsds } from '#ceph/map/osd-map/osd-map.ts'
+import { upOsdFeatures } from '#ceph/map/osd-map/up-features.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { replied, failed } from '#service/command/reply.ts'
+import type { Context, Request, ServicePendings, UpdateResult } from '#service/contract.ts'
 import { changeFlag, flagOfName } from '../flag.ts'
 
 export const osdSet = serviceCommand({

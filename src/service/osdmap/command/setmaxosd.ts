@@ -1,8 +1,8 @@
 /** `osd setmaxosd <n>`. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_impl. */
-import { osdExists } from '../../../map/osd-map/osd-map.ts'
-import { serviceCommand } from '../../command.ts'
-import { ERRNO } from '../../errno.ts'
-import { replied, done, failed, prepared } from '../../reply.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { osdExists } from '#ceph/map/osd-map/osd-map.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { replied, done, failed, prepared } from '#service/command/reply.ts'
 import { withInc } from '../pending.ts'
 
 export const osdSetmaxosd = serviceCommand({

@@ -1,5 +1,5 @@
 /** `osd stat`: the OSD counts and flags of the osdmap. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::preprocess_command. */
-import { serviceCommand } from '../../command.ts'
+import { serviceCommand } from '#service/command/command.ts'
 import { linesOrJson } from '../output.ts'
 import { osdMapSummaryJson, printOsdMapSummary } from '../summary.ts'
 

@@ -1,5 +1,5 @@
 /** `osd unpause`: resumes client reads and writes. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_impl. */
-import { serviceCommand } from '../../command.ts'
+import { serviceCommand } from '#service/command/command.ts'
 import { changeFlag, PAUSE_FLAGS } from '../flag.ts'
 
 export const osdUnpause = serviceCommand({

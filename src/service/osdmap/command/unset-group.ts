@@ -3,9 +3,9 @@
  *
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_impl.
  */
-import { COMMAND_FLAG } from '../../../codec/type/mon-command.ts'
-import { OSD_STATE } from '../../../map/osd-map/constant.ts'
-import { serviceCommand } from '../../command.ts'
+import { COMMAND_FLAG } from '#ceph/codec/type/mon-command.ts'
+import { OSD_STATE } from '#ceph/map/osd-map/constant.ts'
+import { serviceCommand } from '#service/command/command.ts'
 import { changeFlags, changeNamedFlags } from '../group-flag.ts'
 
 export const osdUnsetGroup = serviceCommand({

@@ -4,14 +4,14 @@
  * Units: 32-bit floats, as in Ceph.
  * Source: ceph src/osd/OSDMap.cc OSDMap::summarize_mapping_stats.
  */
-import { jsonFloat, printGeneral } from '../../../base/json.ts'
-import { mapWorkResult, type Work } from '../../../base/work.ts'
-import { pgKey } from '../../../codec/type/pg-key.ts'
-import { osdIds, osdIsIn, osdIsUp, type OsdMap } from '../../../map/osd-map/osd-map.ts'
-import { placementOf } from '../../../map/osd-map/placement.ts'
-import { serviceCommand } from '../../command.ts'
-import { longReply } from '../../long-reply.ts'
-import { formatted, output } from '../../reply.ts'
+import { jsonFloat, printGeneral } from '#base/json.ts'
+import { mapWorkResult, type Work } from '#base/work.ts'
+import { pgKey } from '#ceph/codec/type/pg-key.ts'
+import { osdIds, osdIsIn, osdIsUp, type OsdMap } from '#ceph/map/osd-map/osd-map.ts'
+import { placementOf } from '#ceph/map/osd-map/placement.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { longReply } from '#service/command/long-reply.ts'
+import { formatted, output } from '#service/command/reply.ts'
 import { cacheReplyPerMap } from '../epoch-map.ts'
 
 export const osdUtilization = serviceCommand({

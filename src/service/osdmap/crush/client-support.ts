@@ -3,14 +3,14 @@
  *
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::validate_crush_against_features.
  */
-import type { CrushMap } from '../../../map/crush/crush-map.ts'
-import { crushRequirement } from '../../../map/crush/requirement.ts'
-import { minCompatClient } from '../../../map/osd-map/min-compat-client.ts'
-import { RELEASE, releaseName } from '../../../codec/type/release.ts'
-import { osdFeaturesOf } from '../../../map/osd-map/used-features.ts'
-import type { CommandReply, Context } from '../../contract.ts'
-import { ERRNO } from '../../errno.ts'
-import { failed } from '../../reply.ts'
+import { RELEASE, releaseName } from '#ceph/codec/type/release.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import type { CrushMap } from '#ceph/map/crush/crush-map.ts'
+import { crushRequirement } from '#ceph/map/crush/requirement.ts'
+import { minCompatClient } from '#ceph/map/osd-map/min-compat-client.ts'
+import { osdFeaturesOf } from '#ceph/map/osd-map/used-features.ts'
+import { failed } from '#service/command/reply.ts'
+import type { CommandReply, Context } from '#service/contract.ts'
 import { whyUnsupported } from '../osd/osd-support.ts'
 
 /** The error reply if the CRUSH map needs newer clients than require_min_compat_client allows, or newer OSDs; otherwise undefined. */

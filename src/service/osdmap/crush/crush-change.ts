@@ -1,11 +1,11 @@
 /** Shared code of the commands that change the CRUSH map. */
 import * as E from 'fp-ts/lib/Either.js'
-import type { CrushMap } from '../../../map/crush/crush-map.ts'
-import { CrushDraft, type CrushEditError } from '../../../map/crush/draft.ts'
-import { findEncodingError } from '../../../map/crush/storable.ts'
-import type { CommandReply, Request, ServicePendings, UpdateResult, Context } from '../../contract.ts'
-import { ERRNO, printErrno } from '../../errno.ts'
-import { replied, done, failed, prepared } from '../../reply.ts'
+import { ERRNO, printErrno } from '#ceph/errno.ts'
+import type { CrushMap } from '#ceph/map/crush/crush-map.ts'
+import { CrushDraft, type CrushEditError } from '#ceph/map/crush/draft.ts'
+import { findEncodingError } from '#ceph/map/crush/storable.ts'
+import { replied, done, failed, prepared } from '#service/command/reply.ts'
+import type { CommandReply, Request, ServicePendings, UpdateResult, Context } from '#service/contract.ts'
 import { nextCrush } from '../pending.ts'
 import type { OsdmapPending } from '../state.ts'
 

@@ -1,12 +1,12 @@
 /** Arguments of commands that create simple rules. Source: ceph src/crush/CrushWrapper.cc CrushWrapper::add_simple_rule_at. */
 import * as E from 'fp-ts/lib/Either.js'
-import { classIdOfName } from '../../../map/crush/class-edit.ts'
-import type { CrushMap } from '../../../map/crush/crush-map.ts'
-import type { CrushDraft } from '../../../map/crush/draft.ts'
-import { hasRoomForRule } from '../../../map/crush/rule-edit.ts'
-import type { CommandReply } from '../../contract.ts'
-import { ERRNO } from '../../errno.ts'
-import { failed } from '../../reply.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { classIdOfName } from '#ceph/map/crush/class-edit.ts'
+import type { CrushMap } from '#ceph/map/crush/crush-map.ts'
+import type { CrushDraft } from '#ceph/map/crush/draft.ts'
+import { hasRoomForRule } from '#ceph/map/crush/rule-edit.ts'
+import { failed } from '#service/command/reply.ts'
+import type { CommandReply } from '#service/contract.ts'
 
 /** Id of the rule called `name`. */
 export const ruleIdOfName = (map: Pick<CrushMap, 'ruleNames'>, name: string): number | undefined =>

@@ -1,7 +1,7 @@
 /** Parses the list of OSDs in a device class command. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_impl. */
 import * as E from 'fp-ts/lib/Either.js'
-import { osdExists, osdIds } from '../../../map/osd-map/osd-map.ts'
-import type { Context } from '../../contract.ts'
+import { osdExists, osdIds } from '#ceph/map/osd-map/osd-map.ts'
+import type { Context } from '#service/contract.ts'
 import { isEveryOsd, readOsdId } from '../osd/osd-id.ts'
 
 interface ListedOsds {

@@ -3,14 +3,14 @@
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_impl.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { printGeneral } from '../../../base/json.ts'
-import type { CrushDraft, CrushEditError } from '../../../map/crush/draft.ts'
-import { type CrushLocation, parseLocation, printCrushLocation } from '../../../map/crush/edit.ts'
-import { storedWeight } from '../../../map/crush/reweight.ts'
-import { osdExists } from '../../../map/osd-map/osd-map.ts'
-import type { Command, Context, Request, ServicePendings, UpdateResult } from '../../contract.ts'
-import { ERRNO } from '../../errno.ts'
-import { replied, done, failed } from '../../reply.ts'
+import { printGeneral } from '#base/json.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import type { CrushDraft, CrushEditError } from '#ceph/map/crush/draft.ts'
+import { type CrushLocation, parseLocation, printCrushLocation } from '#ceph/map/crush/edit.ts'
+import { storedWeight } from '#ceph/map/crush/reweight.ts'
+import { osdExists } from '#ceph/map/osd-map/osd-map.ts'
+import { replied, done, failed } from '#service/command/reply.ts'
+import type { Command, Context, Request, ServicePendings, UpdateResult } from '#service/contract.ts'
 import { crushDraft, crushFailure, proposeCrush } from './crush-change.ts'
 
 interface PlaceArgs {

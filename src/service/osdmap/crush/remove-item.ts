@@ -3,11 +3,11 @@
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_impl.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { withEntry } from '../../../base/ordered.ts'
-import { removeItem, removeItemUnder } from '../../../map/crush/remove.ts'
-import type { Command, Context, Request, ServicePendings, UpdateResult } from '../../contract.ts'
-import { ERRNO } from '../../errno.ts'
-import { replied, done, failed, prepared } from '../../reply.ts'
+import { withEntry } from '#base/ordered.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { removeItem, removeItemUnder } from '#ceph/map/crush/remove.ts'
+import { replied, done, failed, prepared } from '#service/command/reply.ts'
+import type { Command, Context, Request, ServicePendings, UpdateResult } from '#service/contract.ts'
 import { withInc } from '../pending.ts'
 import { crushDraft, crushFailure, withCrush } from './crush-change.ts'
 

@@ -1,13 +1,13 @@
 /** Shared by `osd crush rule create-simple` and `create-replicated`. Source: ceph src/mon/OSDMonitor.cc prepare_command_impl. */
 import * as E from 'fp-ts/lib/Either.js'
-import { addSimpleRule, ANY_SIZE } from '../../../map/crush/rule-edit.ts'
-import { POOL_TYPE } from '../../../map/osd-map/constant.ts'
-import { SINCE } from '../../../map/release-rule.ts'
-import type { Command, Context, Request, ServicePendings } from '../../contract.ts'
-import { replied, done, prepared } from '../../reply.ts'
+import { addSimpleRule, ANY_SIZE } from '#ceph/map/crush/rule-edit.ts'
+import { POOL_TYPE } from '#ceph/map/osd-map/constant.ts'
+import { SINCE } from '#ceph/map/release-rule.ts'
+import type { CommandUpdate } from '#service/command/command.ts'
+import { replied, done, prepared } from '#service/command/reply.ts'
+import type { Command, Context, Request, ServicePendings } from '#service/contract.ts'
 import { crushDraft, proposeCrush } from './crush-change.ts'
 import { ruleIdOfName, type RuleArgs, parseRulePlacement } from './crush-rule-start.ts'
-import type { CommandUpdate } from '../../command.ts'
 
 /** Adds the rule unless a rule with that name exists. */
 export const addReplicatedRule = (

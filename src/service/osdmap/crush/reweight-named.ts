@@ -1,9 +1,9 @@
 /** `osd crush reweight` and `reweight-subtree`. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_impl. */
-import { printGeneral } from '../../../base/json.ts'
-import { reweightItem, reweightSubtree, storedWeight } from '../../../map/crush/reweight.ts'
-import type { Command, Context, Request, ServicePendings, UpdateResult } from '../../contract.ts'
-import { ERRNO } from '../../errno.ts'
-import { replied, failed } from '../../reply.ts'
+import { printGeneral } from '#base/json.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { reweightItem, reweightSubtree, storedWeight } from '#ceph/map/crush/reweight.ts'
+import { replied, failed } from '#service/command/reply.ts'
+import type { Command, Context, Request, ServicePendings, UpdateResult } from '#service/contract.ts'
 import { crushDraft, proposeEdit } from './crush-change.ts'
 
 interface ReweightArgs {

@@ -2,9 +2,9 @@
  * Columns and cells that the tables of `osd tree` and `osd crush tree` share. Source: ceph src/osd/OSDMap.cc
  * OSDMap::print_tree.
  */
-import type { Column } from '../../../base/text-table.ts'
-import { bucketOf, type CrushMap } from '../../../map/crush/crush-map.ts'
-import { classOfItem, printWeight, type TreeItem } from '../../../map/crush/tree.ts'
+import type { Column } from '#base/text-table.ts'
+import { bucketOf, type CrushMap } from '#ceph/map/crush/crush-map.ts'
+import { classOfItem, printWeight, type TreeItem } from '#ceph/map/crush/tree.ts'
 
 export const treeColumn = (heading: string): Column => ({ heading, align: 'right', headingAlign: 'left' })
 

@@ -1,12 +1,12 @@
 /** Shared code of the commands that change weight sets. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_impl. */
 import * as E from 'fp-ts/lib/Either.js'
-import type { ChooseArg } from '../../../map/crush/crush-map.ts'
-import type { CrushDraft } from '../../../map/crush/draft.ts'
-import { createWeightSet, positionsOf, setWeightsInSet } from '../../../map/crush/weight-set.ts'
-import { poolIdOfName } from '../../../map/osd-map/osd-map.ts'
-import type { CommandReply, Context, Request, ServicePendings, UpdateResult } from '../../contract.ts'
-import { ERRNO } from '../../errno.ts'
-import { replied, done, failed } from '../../reply.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import type { ChooseArg } from '#ceph/map/crush/crush-map.ts'
+import type { CrushDraft } from '#ceph/map/crush/draft.ts'
+import { createWeightSet, positionsOf, setWeightsInSet } from '#ceph/map/crush/weight-set.ts'
+import { poolIdOfName } from '#ceph/map/osd-map/osd-map.ts'
+import { replied, done, failed } from '#service/command/reply.ts'
+import type { CommandReply, Context, Request, ServicePendings, UpdateResult } from '#service/contract.ts'
 import { crushDraft, proposeCrush } from './crush-change.ts'
 
 /** Id of the pool called `name`, which is also the id of its weight set. */

@@ -1,8 +1,8 @@
 /** The erasure code profile of pools and rules that do not specify one. */
 import * as E from 'fp-ts/lib/Either.js'
-import type { CommandReply, Context, UpdateResult } from '../../contract.ts'
-import { ERRNO } from '../../errno.ts'
-import { failed } from '../../reply.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { failed } from '#service/command/reply.ts'
+import type { CommandReply, Context, UpdateResult } from '#service/contract.ts'
 import { withInc } from '../pending.ts'
 import type { OsdmapPending } from '../state.ts'
 import { parseProfile } from './erasure-profile.ts'

@@ -4,7 +4,7 @@
  * Source: ceph src/erasure-code/clay/ErasureCodeClay.cc.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { SINCE } from '../../../map/release-rule.ts'
+import { SINCE } from '#ceph/map/release-rule.ts'
 import type { ErasureCode, Plugin } from './erasure-code.ts'
 import { chunkCountErrors, type Profile, type ProfileReader } from './profile-reader.ts'
 

@@ -1,6 +1,6 @@
 /** The isa plugin. Source: ceph src/erasure-code/isa/ErasureCodeIsa.cc, ErasureCodePluginIsa.cc. */
-import { SINCE } from '../../../map/release-rule.ts'
-import { ERRNO } from '../../errno.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { SINCE } from '#ceph/map/release-rule.ts'
 import type { Plugin } from './erasure-code.ts'
 import type { Profile } from './profile-reader.ts'
 import { buildErasureCode, type NumericFields, type Technique } from './technique.ts'

@@ -3,7 +3,7 @@
  *
  * Source: ceph src/erasure-code/jerasure/ErasureCodeJerasure.cc, ErasureCodeJerasure.h, ErasureCodePluginJerasure.cc.
  */
-import { ERRNO } from '../../errno.ts'
+import { ERRNO } from '#ceph/errno.ts'
 import type { Plugin } from './erasure-code.ts'
 import { buildErasureCode, type NumericFields, type Technique } from './technique.ts'
 

@@ -7,12 +7,12 @@
  * Source: ceph src/erasure-code/lrc/ErasureCodeLrc.cc.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { SINCE } from '../../../map/release-rule.ts'
-import type { CommandReply } from '../../contract.ts'
-import { ERRNO } from '../../errno.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { SINCE } from '#ceph/map/release-rule.ts'
+import type { CommandReply } from '#service/contract.ts'
 import type { ErasureCode, Plugin, RuleStep } from './erasure-code.ts'
-import { parseLayers, type Layer } from './lrc-layer.ts'
 import { LRC_ERROR } from './lrc-error.ts'
+import { parseLayers, type Layer } from './lrc-layer.ts'
 import { parseRuleSteps } from './lrc-rule-step.ts'
 import { CHUNKS_MAX, printProfile, type ProfileReader } from './profile-reader.ts'
 

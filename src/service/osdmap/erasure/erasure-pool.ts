@@ -3,18 +3,18 @@
  * Source: ceph src/mon/OSDMonitor.cc prepare_pool_size, prepare_pool_stripe_width.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { parseSize } from '../../../config/parse-number.ts'
-import { SINCE } from '../../../map/release-rule.ts'
-import type { CommandReply, ServicePendings, Context } from '../../contract.ts'
-import { ERRNO } from '../../errno.ts'
-import { failed } from '../../reply.ts'
-import { DEFAULT_PROFILE, profileNameOf } from './default-profile.ts'
-import { supportsOptimizations } from './erasure-code.ts'
-import type { Profile } from './profile-reader.ts'
-import { loadCommittedErasureCode, ensureErasureRule } from './erasure-rule.ts'
+import { parseSize } from '#ceph/config/parse-number.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { SINCE } from '#ceph/map/release-rule.ts'
+import { failed } from '#service/command/reply.ts'
+import type { CommandReply, ServicePendings, Context } from '#service/contract.ts'
 import type { NewPoolRequest } from '../pool/new-pool.ts'
 import { poolsWithRule, trashNote } from '../pool/trash.ts'
 import type { OsdmapPending } from '../state.ts'
+import { DEFAULT_PROFILE, profileNameOf } from './default-profile.ts'
+import { supportsOptimizations } from './erasure-code.ts'
+import { loadCommittedErasureCode, ensureErasureRule } from './erasure-rule.ts'
+import type { Profile } from './profile-reader.ts'
 
 export interface ErasurePoolSettings {
   readonly profileName: string

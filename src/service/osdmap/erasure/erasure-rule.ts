@@ -5,9 +5,10 @@
  * src/erasure-code/ErasureCode.cc ErasureCode::create_rule; lrc/ErasureCodeLrc.cc ErasureCodeLrc::create_rule.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { classIdOfName } from '../../../map/crush/class-edit.ts'
-import { isMsrRule } from '../../../map/crush/crush-map.ts'
-import type { CrushDraft } from '../../../map/crush/draft.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { classIdOfName } from '#ceph/map/crush/class-edit.ts'
+import { isMsrRule } from '#ceph/map/crush/crush-map.ts'
+import type { CrushDraft } from '#ceph/map/crush/draft.ts'
 import {
   addMultiStepRule,
   addSimpleRule,
@@ -15,23 +16,22 @@ import {
   ANY_SIZE,
   INDEP_SIZE_MIN,
   type RuleSizes,
-} from '../../../map/crush/rule-edit.ts'
-import { POOL_TYPE } from '../../../map/osd-map/constant.ts'
-import { SINCE } from '../../../map/release-rule.ts'
-import type { CommandReply, ServicePendings, Context } from '../../contract.ts'
-import { ERRNO } from '../../errno.ts'
-import { failed } from '../../reply.ts'
-import { crushDraft, EMPTY_NAME_REPLY, refuseUnstorable, withCrush } from '../crush/crush-change.ts'
+} from '#ceph/map/crush/rule-edit.ts'
+import { POOL_TYPE } from '#ceph/map/osd-map/constant.ts'
+import { SINCE } from '#ceph/map/release-rule.ts'
+import { failed } from '#service/command/reply.ts'
+import type { CommandReply, ServicePendings, Context } from '#service/contract.ts'
 import { checkClientCompat } from '../crush/client-support.ts'
+import { crushDraft, EMPTY_NAME_REPLY, refuseUnstorable, withCrush } from '../crush/crush-change.ts'
 import {
   refuseMoreRules,
   ruleIdOfName,
   type RulePlacement,
   parseRulePlacement,
 } from '../crush/crush-rule-start.ts'
+import type { OsdmapPending } from '../state.ts'
 import { type ErasureCode, loadErasureCode } from './erasure-code.ts'
 import { printProfile } from './profile-reader.ts'
-import type { OsdmapPending } from '../state.ts'
 
 /** Loads the erasure code for the committed profile `profileName`. */
 export const loadCommittedErasureCode = (

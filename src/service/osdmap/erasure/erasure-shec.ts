@@ -4,8 +4,8 @@
  * Source: ceph src/erasure-code/shec/ErasureCodeShec.cc, ErasureCodePluginShec.cc.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { parseInteger } from '../../../config/parse-number.ts'
-import { ERRNO } from '../../errno.ts'
+import { parseInteger } from '#ceph/config/parse-number.ts'
+import { ERRNO } from '#ceph/errno.ts'
 import type { Plugin } from './erasure-code.ts'
 import type { Profile } from './profile-reader.ts'
 

@@ -4,8 +4,8 @@
  * Source: ceph src/erasure-code/lrc/ErasureCodeLrc.cc layers_description, layers_parse, layers_init.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import type { CommandReply } from '../../contract.ts'
-import { ERRNO } from '../../errno.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import type { CommandReply } from '#service/contract.ts'
 import { isObject, parseProfileObject, parseProfile } from './erasure-profile.ts'
 import { LRC_ERROR } from './lrc-error.ts'
 import { printProfile, type Profile, type ProfileReader } from './profile-reader.ts'

@@ -4,7 +4,7 @@
  * Source: ceph src/erasure-code/lrc/ErasureCodeLrc.cc parse_rule, parse_rule_step.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import type { CommandReply } from '../../contract.ts'
+import type { CommandReply } from '#service/contract.ts'
 import type { RuleStep } from './erasure-code.ts'
 import { LRC_ERROR } from './lrc-error.ts'
 import { parseArrayField } from './lrc-layer.ts'

@@ -2,12 +2,12 @@
  * The profiles that release 21 warns of.
  * Source: ceph src/mon/HealthMonitor.cc check_erasure_code_profiles; src/mon/OSDMonitor.cc prepare_command_impl.
  */
-import { byBytes, sortedEntries } from '../../../base/ordered.ts'
-import { HEALTH, type HealthCheck } from '../../../codec/type/health.ts'
-import { SINCE } from '../../../map/release-rule.ts'
-import type { CommandReply, Context } from '../../contract.ts'
-import { ERRNO } from '../../errno.ts'
-import { failed } from '../../reply.ts'
+import { byBytes, sortedEntries } from '#base/ordered.ts'
+import { HEALTH, type HealthCheck } from '#ceph/codec/type/health.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { SINCE } from '#ceph/map/release-rule.ts'
+import { failed } from '#service/command/reply.ts'
+import type { CommandReply, Context } from '#service/contract.ts'
 import { replacementPluginOf } from './erasure-code.ts'
 import { printProfile, type Profile } from './profile-reader.ts'
 

@@ -5,11 +5,11 @@
  * Source: ceph src/erasure-code/ErasureCode.cc ErasureCode::to_int, to_string, to_bool, init.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { append } from '../../../base/append.ts'
-import { parseInteger } from '../../../config/parse-number.ts'
-import type { CommandReply } from '../../contract.ts'
-import { ERRNO, printErrno } from '../../errno.ts'
-import { failed } from '../../reply.ts'
+import { append } from '#base/append.ts'
+import { parseInteger } from '#ceph/config/parse-number.ts'
+import { ERRNO, printErrno } from '#ceph/errno.ts'
+import { failed } from '#service/command/reply.ts'
+import type { CommandReply } from '#service/contract.ts'
 
 export type Profile = ReadonlyMap<string, string>
 

@@ -6,7 +6,7 @@
  * Source: ceph src/json_spirit/json_spirit_reader_template.h, json_spirit_writer_template.h.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { byBytes, sortedEntries } from '../../../base/ordered.ts'
+import { byBytes, sortedEntries } from '#base/ordered.ts'
 
 /** A parsed JSON value. An integer is a bigint; a number with a decimal point is a number. */
 export type SpiritJson =

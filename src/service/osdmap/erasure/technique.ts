@@ -1,6 +1,6 @@
 /** Shared code of the plugins jerasure and isa, which offer several techniques with a few numeric fields each. */
 import * as E from 'fp-ts/lib/Either.js'
-import type { CommandReply } from '../../contract.ts'
+import type { CommandReply } from '#service/contract.ts'
 import type { ErasureCode } from './erasure-code.ts'
 import { chunkCountErrors, type ProfileReader } from './profile-reader.ts'
 

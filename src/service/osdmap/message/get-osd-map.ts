@@ -1,6 +1,6 @@
-import type { MessageHandler } from '../../message-handler.ts'
+import type { MMonGetOSDMap } from '#ceph/message/mon-get-osd-map.ts'
+import type { MessageHandler } from '#service/message/message-handler.ts'
 import { mapsOfRanges } from '../subscribe.ts'
-import type { MMonGetOSDMap } from '../../../message/mon-get-osd-map.ts'
 
 /** An OSD requests ranges of maps. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::preprocess_get_osdmap. */
 export const getOsdMap: MessageHandler<MMonGetOSDMap> = {

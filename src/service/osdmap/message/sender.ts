@@ -1,11 +1,11 @@
 /** Helpers for OSD messages: identify the sender, check its addresses against the osdmap, and reply with maps. */
-import { invariant } from '../../../base/assert.ts'
-import { type EntityAddrvec, legacyAddr, sameAddr, sameAddrvec } from '../../../codec/type/entity-addr.ts'
-import { unpackAddrs } from '../../../codec/type/packed-addrs.ts'
-import { osdExists, osdIsUp, osdOf, type OsdMap } from '../../../map/osd-map/osd-map.ts'
-import type { QueryResult, Request, ServiceEffect, UpdateResult, Context } from '../../contract.ts'
+import { invariant } from '#base/assert.ts'
+import { type EntityAddrvec, legacyAddr, sameAddr, sameAddrvec } from '#ceph/codec/type/entity-addr.ts'
+import { unpackAddrs } from '#ceph/codec/type/packed-addrs.ts'
+import { osdExists, osdIsUp, osdOf, type OsdMap } from '#ceph/map/osd-map/osd-map.ts'
+import type { QueryResult, Request, ServiceEffect, UpdateResult, Context } from '#service/contract.ts'
 
-/** Returns the sender's OSD id. Only for message types that service/message-access.ts restricts to OSDs. */
+/** Returns the sender's OSD id. Only for message types that service/message/message-access.ts restricts to OSDs. */
 export const osdOfRequest = ({ session: { sender } }: Pick<Request, 'session'>): number => {
   invariant(sender.kind === 'osd', 'the sender is not an OSD')
   return sender.id

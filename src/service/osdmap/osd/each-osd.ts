@@ -3,9 +3,11 @@
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_impl.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { withEntries, withEntry } from '../../../base/ordered.ts'
-import type { OsdXinfo } from '../../../map/osd-map/osd-info.ts'
-import { osdExists, osdIds, osdOf, type OsdMap } from '../../../map/osd-map/osd-map.ts'
+import { withEntries, withEntry } from '#base/ordered.ts'
+import { ERRNO, printErrno } from '#ceph/errno.ts'
+import type { OsdXinfo } from '#ceph/map/osd-map/osd-info.ts'
+import { osdExists, osdIds, osdOf, type OsdMap } from '#ceph/map/osd-map/osd-map.ts'
+import { replied, prepared } from '#service/command/reply.ts'
 import type {
   Command,
   CommandReply,
@@ -14,10 +16,8 @@ import type {
   ServiceEffect,
   ServicePendings,
   UpdateResult,
-} from '../../contract.ts'
-import { clusterLog } from '../../effects.ts'
-import { ERRNO, printErrno } from '../../errno.ts'
-import { replied, prepared } from '../../reply.ts'
+} from '#service/contract.ts'
+import { clusterLog } from '#service/proposal/effects.ts'
 import { withInc } from '../pending.ts'
 import type { OsdmapPending } from '../state.ts'
 import { isEveryOsd, readOsdId } from './osd-id.ts'

@@ -3,14 +3,14 @@
  * mon_osd_reporter_subtree_level must report that it has been unresponsive for the grace period.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::check_failure, get_grace_time.
  */
-import { withEntry } from '../../../base/ordered.ts'
-import { ancestorName, printLocation } from '../../../map/crush/location.ts'
-import { OSD_STATE } from '../../../map/osd-map/constant.ts'
-import type { OsdXinfo } from '../../../map/osd-map/osd-info.ts'
-import { osdExists, osdOf } from '../../../map/osd-map/osd-map.ts'
-import type { ServiceEffect, Context } from '../../contract.ts'
-import { clusterLog } from '../../effects.ts'
-import { tickAtEarliest } from '../../timeout-tick.ts'
+import { withEntry } from '#base/ordered.ts'
+import { ancestorName, printLocation } from '#ceph/map/crush/location.ts'
+import { OSD_STATE } from '#ceph/map/osd-map/constant.ts'
+import type { OsdXinfo } from '#ceph/map/osd-map/osd-info.ts'
+import { osdExists, osdOf } from '#ceph/map/osd-map/osd-map.ts'
+import type { ServiceEffect, Context } from '#service/contract.ts'
+import { tickAtEarliest } from '#service/message/timeout-tick.ts'
+import { clusterLog } from '#service/proposal/effects.ts'
 import { withInc } from '../pending.ts'
 import type { OsdmapPending } from '../state.ts'
 

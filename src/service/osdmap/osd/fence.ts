@@ -4,9 +4,9 @@
  *
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::blocklist.
  */
-import { addrKey } from '../../../codec/type/addr-key.ts'
-import { type EntityAddrvec, withType } from '../../../codec/type/entity-addr.ts'
-import type { Utime } from '../../../codec/type/utime.ts'
+import { addrKey } from '#ceph/codec/type/addr-key.ts'
+import { type EntityAddrvec, withType } from '#ceph/codec/type/entity-addr.ts'
+import type { Utime } from '#ceph/codec/type/utime.ts'
 import { withInc } from '../pending.ts'
 import type { OsdmapPending } from '../state.ts'
 

@@ -4,12 +4,12 @@
  *
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::encode_pending, get_grace_interval_threshold, set_default_laggy_params.
  */
-import { withEntries } from '../../../base/ordered.ts'
-import type { OptionsView } from '../../../config/view.ts'
-import { OSD_STATE } from '../../../map/osd-map/constant.ts'
-import type { Incremental } from '../../../map/osd-map/incremental.ts'
-import type { OsdXinfo } from '../../../map/osd-map/osd-info.ts'
-import { osdIsUp, osdOf, type OsdMap } from '../../../map/osd-map/osd-map.ts'
+import { withEntries } from '#base/ordered.ts'
+import type { OptionsView } from '#ceph/config/view.ts'
+import { OSD_STATE } from '#ceph/map/osd-map/constant.ts'
+import type { Incremental } from '#ceph/map/osd-map/incremental.ts'
+import type { OsdXinfo } from '#ceph/map/osd-map/osd-info.ts'
+import { osdIsUp, osdOf, type OsdMap } from '#ceph/map/osd-map/osd-map.ts'
 
 /** After this many times mon_osd_laggy_halflife without a failure, an OSD is no longer considered laggy. */
 const LAGGY_RESET_HALF_LIVES = 48

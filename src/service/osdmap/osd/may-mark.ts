@@ -2,10 +2,10 @@
  * Checks whether an OSD may be marked up, down, in or out, given noup, nodown, noin, noout and the minimum up and in ratios.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::can_mark_*; src/osd/OSDMap.cc OSDMap::is_noup and the similar functions.
  */
-import type { OptionsView } from '../../../config/view.ts'
-import { locationMap, itemIdOfName } from '../../../map/crush/location.ts'
-import { OSD_STATE, OSDMAP_FLAG } from '../../../map/osd-map/constant.ts'
-import { countInOsds, countOsds, countUpOsds, type OsdMap } from '../../../map/osd-map/osd-map.ts'
+import type { OptionsView } from '#ceph/config/view.ts'
+import { locationMap, itemIdOfName } from '#ceph/map/crush/location.ts'
+import { OSD_STATE, OSDMAP_FLAG } from '#ceph/map/osd-map/constant.ts'
+import { countInOsds, countOsds, countUpOsds, type OsdMap } from '#ceph/map/osd-map/osd-map.ts'
 
 type BlockingFlag = 'NOUP' | 'NODOWN' | 'NOIN' | 'NOOUT'
 

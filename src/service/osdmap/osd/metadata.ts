@@ -6,16 +6,16 @@
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::load_metadata.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import type { Json } from '../../../base/json.ts'
-import { byBytes, sortedEntries } from '../../../base/ordered.ts'
-import { mapWorkResult, mapItems } from '../../../base/work.ts'
-import { decodeFrom, Reader } from '../../../codec/reader.ts'
-import { releaseOfName } from '../../../codec/type/release.ts'
-import { decodeStringMap, type StringMap } from '../../../codec/type/string-map.ts'
-import { osdIds, osdIsUp } from '../../../map/osd-map/osd-map.ts'
-import { forEachInRange, type StoreWork } from '../../../store/long-range.ts'
-import type { Context } from '../../contract.ts'
-import { countMetadata } from '../../count-metadata.ts'
+import type { Json } from '#base/json.ts'
+import { byBytes, sortedEntries } from '#base/ordered.ts'
+import { mapWorkResult, mapItems } from '#base/work.ts'
+import { decodeFrom, Reader } from '#ceph/codec/reader.ts'
+import { releaseOfName } from '#ceph/codec/type/release.ts'
+import { decodeStringMap, type StringMap } from '#ceph/codec/type/string-map.ts'
+import { osdIds, osdIsUp } from '#ceph/map/osd-map/osd-map.ts'
+import { forEachInRange, type StoreWork } from '#ceph/store/long-range.ts'
+import { countMetadata } from '#service/command/count-metadata.ts'
+import type { Context } from '#service/contract.ts'
 
 export const METADATA_PREFIX = 'osd_metadata'
 const NO_FIELDS: StringMap = new Map()

@@ -1,6 +1,6 @@
 /** OSD ids in command arguments. Source: ceph src/common/cmdparse.cc parse_osd_id. */
 import * as E from 'fp-ts/lib/Either.js'
-import { parseInteger } from '../../../config/parse-number.ts'
+import { parseInteger } from '#ceph/config/parse-number.ts'
 
 /** Parses `3` or `osd.3`. On failure, returns Ceph's error message. */
 export const readOsdId = (text: string): E.Either<string, number> => {

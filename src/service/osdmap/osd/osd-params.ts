@@ -8,11 +8,11 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import * as t from 'io-ts'
-import { readJson } from '../../../base/loose-json.ts'
-import { fileText } from '../../../base/text.ts'
-import type { CommandReply } from '../../contract.ts'
-import { ERRNO } from '../../errno.ts'
-import { failed } from '../../reply.ts'
+import { readJson } from '#base/loose-json.ts'
+import { fileText } from '#base/text.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { failed } from '#service/command/reply.ts'
+import type { CommandReply } from '#service/contract.ts'
 
 const Params = t.record(t.string, t.string)
 export type OsdParams = t.TypeOf<typeof Params>

@@ -1,6 +1,6 @@
 /** Whether the running OSDs understand a change. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::check_cluster_features. */
-import { hasFeature } from '../../../codec/type/feature.ts'
-import { type OsdMap, osdIsUp } from '../../../map/osd-map/osd-map.ts'
+import { hasFeature } from '#ceph/codec/type/feature.ts'
+import { type OsdMap, osdIsUp } from '#ceph/map/osd-map/osd-map.ts'
 
 /** The message that names the OSDs without `features` that are up; undefined if there are none. */
 export const whyUnsupported = (map: OsdMap, features: bigint): string | undefined => {

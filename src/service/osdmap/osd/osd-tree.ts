@@ -2,19 +2,20 @@
  * Shared by `osd tree` and `osd tree-from`: prints the CRUSH hierarchy with each OSD's status, optionally filtered by OSD state.
  * Source: ceph src/osd/OSDMap.cc OSDMap::print_tree, src/mon/OSDMonitor.cc OSDMonitor::preprocess_command.
  */
-import { type Json, jsonFloat } from '../../../base/json.ts'
-import { printTableWork } from '../../../base/text-table.ts'
-import { mapItems, type Work } from '../../../base/work.ts'
-import { itemIdOfName } from '../../../map/crush/location.ts'
+import { type Json, jsonFloat } from '#base/json.ts'
+import { printTableWork } from '#base/text-table.ts'
+import { mapItems, type Work } from '#base/work.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { itemIdOfName } from '#ceph/map/crush/location.ts'
 import {
   crushTree,
   printWeight,
   type TreeItem,
   treeItemChildren,
   treeItemFields,
-} from '../../../map/crush/tree.ts'
-import { PRIMARY_AFFINITY_DEFAULT } from '../../../map/osd-map/constant.ts'
-import { weightFraction } from '../../../map/osd-map/dump.ts'
+} from '#ceph/map/crush/tree.ts'
+import { PRIMARY_AFFINITY_DEFAULT } from '#ceph/map/osd-map/constant.ts'
+import { weightFraction } from '#ceph/map/osd-map/dump.ts'
 import {
   osdExists,
   osdIds,
@@ -25,11 +26,10 @@ import {
   osdIsUp,
   osdStatus,
   type OsdMap,
-} from '../../../map/osd-map/osd-map.ts'
-import type { Command, CommandReply, Context, Output } from '../../contract.ts'
-import { ERRNO } from '../../errno.ts'
-import { longLines } from '../../long-reply.ts'
-import { failed } from '../../reply.ts'
+} from '#ceph/map/osd-map/osd-map.ts'
+import { longLines } from '#service/command/long-reply.ts'
+import { failed } from '#service/command/reply.ts'
+import type { Command, CommandReply, Context, Output } from '#service/contract.ts'
 import {
   ITEM_COLUMNS,
   itemCells,

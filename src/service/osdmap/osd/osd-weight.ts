@@ -1,8 +1,8 @@
 /** Validates OSD weights and primary affinities in 16.16 fixed point: 1.0 is OSD_WEIGHT_IN, or PRIMARY_AFFINITY_DEFAULT. */
-import { osdExists } from '../../../map/osd-map/osd-map.ts'
-import type { CommandReply, Context } from '../../contract.ts'
-import { ERRNO } from '../../errno.ts'
-import { failed } from '../../reply.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { osdExists } from '#ceph/map/osd-map/osd-map.ts'
+import { failed } from '#service/command/reply.ts'
+import type { CommandReply, Context } from '#service/contract.ts'
 
 // Whether a weight is non-negative and fits a C int. In Ceph, a larger weight becomes negative.
 export const isStorableWeight = (fixedPointWeight: number): boolean =>

@@ -5,12 +5,12 @@
  *
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::preprocess_boot; src/pybind/mgr/cephadm/upgrade.py _check_target_version.
  */
-import { abbreviated } from '../../../base/abbreviated.ts'
-import { memoize } from '../../../base/memo.ts'
-import { FEATURE, type FeatureName, hasFeature } from '../../../codec/type/feature.ts'
-import { RELEASE, releaseName } from '../../../codec/type/release.ts'
-import { osdIds, osdIsDestroyed, osdOf, type OsdMap } from '../../../map/osd-map/osd-map.ts'
-import { SINCE } from '../../../map/release-rule.ts'
+import { abbreviated } from '#base/abbreviated.ts'
+import { memoize } from '#base/memo.ts'
+import { FEATURE, type FeatureName, hasFeature } from '#ceph/codec/type/feature.ts'
+import { RELEASE, releaseName } from '#ceph/codec/type/release.ts'
+import { osdIds, osdIsDestroyed, osdOf, type OsdMap } from '#ceph/map/osd-map/osd-map.ts'
+import { SINCE } from '#ceph/map/release-rule.ts'
 
 /** The feature that all OSDs have from a release on, oldest first. */
 export const SERVER_FEATURES: ReadonlyMap<number, FeatureName> = new Map([

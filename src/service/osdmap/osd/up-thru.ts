@@ -1,7 +1,7 @@
 /** Raises an OSD's up_thru in the pending incremental. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::update_up_thru. */
-import { withEntry } from '../../../base/ordered.ts'
-import { osdOf } from '../../../map/osd-map/osd-map.ts'
-import type { Context } from '../../contract.ts'
+import { withEntry } from '#base/ordered.ts'
+import { osdOf } from '#ceph/map/osd-map/osd-map.ts'
+import type { Context } from '#service/contract.ts'
 import { withInc } from '../pending.ts'
 import type { OsdmapPending } from '../state.ts'
 

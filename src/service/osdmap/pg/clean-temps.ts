@@ -5,21 +5,21 @@
  * Differs (safe): enabling `allow_ec_optimizations` removes a pg_temp with fewer OSDs than the pool has shards. Ceph's monitor crashes.
  * Source: ceph src/osd/OSDMap.cc OSDMap::clean_temps; src/mon/OSDMonitor.cc OSDMonitor::prime_pg_temp.
  */
-import { sameNumbers } from '../../../base/ordered.ts'
-import type { Work } from '../../../base/work.ts'
-import { type PgKey, pgOfKey, poolOfPgKey } from '../../../codec/type/pg-key.ts'
-import { CRUSH_ITEM_NONE } from '../../../map/crush/crush-map.ts'
-import { PRIMARY_AFFINITY_DEFAULT } from '../../../map/osd-map/constant.ts'
-import type { Incremental } from '../../../map/osd-map/incremental.ts'
-import { osdIsUp, type OsdMap } from '../../../map/osd-map/osd-map.ts'
-import { mappedOsds, placementOf, type Placement } from '../../../map/osd-map/placement.ts'
-import type { Pool } from '../../../map/osd-map/pool.ts'
+import { sameNumbers } from '#base/ordered.ts'
+import type { Work } from '#base/work.ts'
+import { type PgKey, pgOfKey, poolOfPgKey } from '#ceph/codec/type/pg-key.ts'
+import { CRUSH_ITEM_NONE } from '#ceph/map/crush/crush-map.ts'
+import { PRIMARY_AFFINITY_DEFAULT } from '#ceph/map/osd-map/constant.ts'
+import type { Incremental } from '#ceph/map/osd-map/incremental.ts'
+import { osdIsUp, type OsdMap } from '#ceph/map/osd-map/osd-map.ts'
+import { mappedOsds, placementOf, type Placement } from '#ceph/map/osd-map/placement.ts'
+import type { Pool } from '#ceph/map/osd-map/pool.ts'
 import {
   actingOfPgTemp,
   hasEcOptimizations,
   mayBePrimary,
   pgTempOfActing,
-} from '../../../map/osd-map/shard-order.ts'
+} from '#ceph/map/osd-map/shard-order.ts'
 
 type TempMappingAction = 'keep' | 'clear' | 'forget'
 

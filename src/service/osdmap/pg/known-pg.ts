@@ -1,11 +1,11 @@
 /** PG ids in command arguments. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_impl. */
 import * as E from 'fp-ts/lib/Either.js'
-import { parsePgKey, type PgKey, pgOfKey, printPgKey } from '../../../codec/type/pg-key.ts'
-import type { Pool } from '../../../map/osd-map/pool.ts'
-import { SINCE } from '../../../map/release-rule.ts'
-import type { CommandReply, Context } from '../../contract.ts'
-import { ERRNO } from '../../errno.ts'
-import { failed } from '../../reply.ts'
+import { parsePgKey, type PgKey, pgOfKey, printPgKey } from '#ceph/codec/type/pg-key.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import type { Pool } from '#ceph/map/osd-map/pool.ts'
+import { SINCE } from '#ceph/map/release-rule.ts'
+import { failed } from '#service/command/reply.ts'
+import type { CommandReply, Context } from '#service/contract.ts'
 
 /** A PG of the map. */
 export interface KnownPg {

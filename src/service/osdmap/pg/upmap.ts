@@ -4,15 +4,15 @@
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_impl.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import type { Incremental } from '../../../map/osd-map/incremental.ts'
-import type { OsdMap } from '../../../map/osd-map/osd-map.ts'
-import { RELEASE, releaseName } from '../../../codec/type/release.ts'
-import type { Command, CommandReply, Context, Request, ServicePendings } from '../../contract.ts'
-import { ERRNO } from '../../errno.ts'
-import { replied, done, failed, prepared } from '../../reply.ts'
+import { RELEASE, releaseName } from '#ceph/codec/type/release.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import type { Incremental } from '#ceph/map/osd-map/incremental.ts'
+import type { OsdMap } from '#ceph/map/osd-map/osd-map.ts'
+import type { CommandUpdate } from '#service/command/command.ts'
+import { replied, done, failed, prepared } from '#service/command/reply.ts'
+import type { Command, CommandReply, Context, Request, ServicePendings } from '#service/contract.ts'
 import { withInc } from '../pending.ts'
 import { type KnownPg, readPg } from './known-pg.ts'
-import type { CommandUpdate } from '../../command.ts'
 
 type UpmapKind = 'Upmap' | 'UpmapItems' | 'UpmapPrimaries'
 

@@ -5,13 +5,13 @@
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::_command_pool_application.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import type { Pool } from '../../../map/osd-map/pool.ts'
-import type { CommandReply, Context, Request, ServicePendings } from '../../contract.ts'
-import { ERRNO } from '../../errno.ts'
-import { done, failed, prepared } from '../../reply.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import type { Pool } from '#ceph/map/osd-map/pool.ts'
+import type { CommandUpdate } from '#service/command/command.ts'
+import { done, failed, prepared } from '#service/command/reply.ts'
+import type { CommandReply, Context, Request, ServicePendings } from '#service/contract.ts'
 import { nextPool, withPool } from '../pending.ts'
 import { lookUpPool } from './pool-name.ts'
-import type { CommandUpdate } from '../../command.ts'
 
 export const APPLICATIONS_MAX = 4
 export const KEYS_MAX = 64

@@ -4,10 +4,10 @@
  *
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::is_pool_currently_all_bluestore.
  */
-import { pgKey } from '../../../codec/type/pg-key.ts'
-import { placementOf } from '../../../map/osd-map/placement.ts'
-import type { Pool } from '../../../map/osd-map/pool.ts'
-import type { Context } from '../../contract.ts'
+import { pgKey } from '#ceph/codec/type/pg-key.ts'
+import { placementOf } from '#ceph/map/osd-map/placement.ts'
+import type { Pool } from '#ceph/map/osd-map/pool.ts'
+import type { Context } from '#service/contract.ts'
 import { metadataOfOsd } from '../osd/metadata.ts'
 
 // The number of PGs that are checked. Other OSDs could join the pool later in any case, so checking a few PGs is as good as checking all.

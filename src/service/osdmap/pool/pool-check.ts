@@ -1,13 +1,13 @@
 /** Checks for both creating and changing a pool. */
-import type { OptionsView } from '../../../config/view.ts'
-import { poolTypeOfRule } from '../../../map/crush/crush-map.ts'
-import { devicesOfRule } from '../../../map/crush/location.ts'
-import { countInOsds } from '../../../map/osd-map/osd-map.ts'
-import { SINCE } from '../../../map/release-rule.ts'
-import type { CommandReply, Context } from '../../contract.ts'
-import { ERRNO, printErrno } from '../../errno.ts'
-import { failed } from '../../reply.ts'
-import type { Pool } from '../../../map/osd-map/pool.ts'
+import type { OptionsView } from '#ceph/config/view.ts'
+import { ERRNO, printErrno } from '#ceph/errno.ts'
+import { poolTypeOfRule } from '#ceph/map/crush/crush-map.ts'
+import { devicesOfRule } from '#ceph/map/crush/location.ts'
+import { countInOsds } from '#ceph/map/osd-map/osd-map.ts'
+import type { Pool } from '#ceph/map/osd-map/pool.ts'
+import { SINCE } from '#ceph/map/release-rule.ts'
+import { failed } from '#service/command/reply.ts'
+import type { CommandReply, Context } from '#service/contract.ts'
 import { isInTrash, trashNote } from './trash.ts'
 
 // The PG limit assumes at least this many OSDs, even if the cluster has fewer so far.

@@ -2,11 +2,11 @@
  * A pool is as full as the fullest OSD that its CRUSH rule may choose, so that clients stop writing to it in time.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::encode_pending; src/osd/OSDMap.cc OSDMap::get_full_pools.
  */
-import { devicesOfRule } from '../../../map/crush/location.ts'
-import { OSD_STATE, POOL_FLAG } from '../../../map/osd-map/constant.ts'
-import type { Incremental } from '../../../map/osd-map/incremental.ts'
-import { osdIds, osdIsIn, osdIsUp, osdOf, type OsdMap } from '../../../map/osd-map/osd-map.ts'
-import type { Pool } from '../../../map/osd-map/pool.ts'
+import { devicesOfRule } from '#ceph/map/crush/location.ts'
+import { OSD_STATE, POOL_FLAG } from '#ceph/map/osd-map/constant.ts'
+import type { Incremental } from '#ceph/map/osd-map/incremental.ts'
+import { osdIds, osdIsIn, osdIsUp, osdOf, type OsdMap } from '#ceph/map/osd-map/osd-map.ts'
+import type { Pool } from '#ceph/map/osd-map/pool.ts'
 
 /** Each full state of an OSD with the matching pool flag, fullest first. */
 const FULLNESS_LEVELS = [

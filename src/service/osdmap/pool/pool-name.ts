@@ -1,12 +1,12 @@
 /** Pool names in command arguments. */
 import * as E from 'fp-ts/lib/Either.js'
-import { expectDefined } from '../../../base/assert.ts'
-import { type OsdMap, poolIdOfName } from '../../../map/osd-map/osd-map.ts'
-import type { Pool } from '../../../map/osd-map/pool.ts'
-import { SINCE } from '../../../map/release-rule.ts'
-import type { CommandReply } from '../../contract.ts'
-import { ERRNO } from '../../errno.ts'
-import { done, failed } from '../../reply.ts'
+import { expectDefined } from '#base/assert.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { type OsdMap, poolIdOfName } from '#ceph/map/osd-map/osd-map.ts'
+import type { Pool } from '#ceph/map/osd-map/pool.ts'
+import { SINCE } from '#ceph/map/release-rule.ts'
+import { done, failed } from '#service/command/reply.ts'
+import type { CommandReply } from '#service/contract.ts'
 
 export interface NamedPool {
   readonly id: bigint

@@ -2,11 +2,11 @@
  * Pools that reach their quota are marked full until their usage drops below the quota.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::update_pools_status.
  */
-import { byBigint, sortedEntries } from '../../../base/ordered.ts'
-import { printBytes } from '../../../base/si-units.ts'
-import { POOL_FLAG } from '../../../map/osd-map/constant.ts'
-import type { Pool } from '../../../map/osd-map/pool.ts'
-import type { LogLevel, Context } from '../../contract.ts'
+import { byBigint, sortedEntries } from '#base/ordered.ts'
+import { printBytes } from '#base/si-units.ts'
+import { POOL_FLAG } from '#ceph/map/osd-map/constant.ts'
+import type { Pool } from '#ceph/map/osd-map/pool.ts'
+import type { LogLevel, Context } from '#service/contract.ts'
 import { nextPool, withPool } from '../pending.ts'
 import type { OsdmapPending } from '../state.ts'
 

@@ -3,13 +3,13 @@
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_pool_set.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { withEntry, withoutEntry } from '../../../base/ordered.ts'
-import { poolIdOfName } from '../../../map/osd-map/osd-map.ts'
-import { POOL_TYPE } from '../../../map/osd-map/constant.ts'
-import type { Pool } from '../../../map/osd-map/pool.ts'
-import { POOL_OPTIONS, type PoolOptionValue, csumTypeOfName } from '../../../map/osd-map/pool-option.ts'
-import type { CommandReply } from '../../contract.ts'
-import { ERRNO } from '../../errno.ts'
+import { withEntry, withoutEntry } from '#base/ordered.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { POOL_TYPE } from '#ceph/map/osd-map/constant.ts'
+import { poolIdOfName } from '#ceph/map/osd-map/osd-map.ts'
+import type { Pool } from '#ceph/map/osd-map/pool.ts'
+import { POOL_OPTIONS, type PoolOptionValue, csumTypeOfName } from '#ceph/map/osd-map/pool-option.ts'
+import type { CommandReply } from '#service/contract.ts'
 import { refuseInvalid, type PoolChange, type PoolVariableInput, refuse } from './pool-variable.ts'
 import { PRIORITY_MAX } from './recovery-priority.ts'
 

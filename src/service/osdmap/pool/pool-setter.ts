@@ -3,23 +3,23 @@
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_pool_set.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { RELEASE } from '../../../codec/type/release.ts'
-import { AUTOSCALE_MODES, cacheModeName, POOL_FLAG, POOL_TYPE } from '../../../map/osd-map/constant.ts'
-import type { Pool } from '../../../map/osd-map/pool.ts'
-import { poolOptionKey } from '../../../map/osd-map/pool-option.ts'
-import { SINCE } from '../../../map/release-rule.ts'
-import type { CommandReply, Context } from '../../contract.ts'
-import { ERRNO } from '../../errno.ts'
-import { findNonBluestoreOsd } from './objectstore.ts'
-import { checkPgNum, checkRuleFits, defaultMinSize } from './pool-check.ts'
-import { withShardFields } from './pool-shard-fields.ts'
-import { TIER_SETTERS } from '../tier/pool-setter-tier.ts'
+import { RELEASE } from '#ceph/codec/type/release.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { AUTOSCALE_MODES, cacheModeName, POOL_FLAG, POOL_TYPE } from '#ceph/map/osd-map/constant.ts'
+import type { Pool } from '#ceph/map/osd-map/pool.ts'
+import { poolOptionKey } from '#ceph/map/osd-map/pool-option.ts'
+import { SINCE } from '#ceph/map/release-rule.ts'
+import type { CommandReply, Context } from '#service/contract.ts'
 import {
   type ErasureCode,
   loadErasureCode,
   dataShardsOf,
   supportsOptimizations,
 } from '../erasure/erasure-code.ts'
+import { TIER_SETTERS } from '../tier/pool-setter-tier.ts'
+import { findNonBluestoreOsd } from './objectstore.ts'
+import { checkPgNum, checkRuleFits, defaultMinSize } from './pool-check.ts'
+import { withShardFields } from './pool-shard-fields.ts'
 import {
   refuseInvalid,
   type PoolSetter,

@@ -3,12 +3,12 @@
  *
  * Source: ceph src/mon/OSDMonitor.cc encode_pending, prepare_new_pool, enable_pool_ec_optimizations, maybe_enable_pool_split_ops.
  */
-import { POOL_FLAG, POOL_TYPE } from '../../../map/osd-map/constant.ts'
-import type { Incremental } from '../../../map/osd-map/incremental.ts'
-import type { OsdMap } from '../../../map/osd-map/osd-map.ts'
-import type { Pool } from '../../../map/osd-map/pool.ts'
-import { hasEcOptimizations } from '../../../map/osd-map/shard-order.ts'
-import { SINCE } from '../../../map/release-rule.ts'
+import { POOL_FLAG, POOL_TYPE } from '#ceph/map/osd-map/constant.ts'
+import type { Incremental } from '#ceph/map/osd-map/incremental.ts'
+import type { OsdMap } from '#ceph/map/osd-map/osd-map.ts'
+import type { Pool } from '#ceph/map/osd-map/pool.ts'
+import { hasEcOptimizations } from '#ceph/map/osd-map/shard-order.ts'
+import { SINCE } from '#ceph/map/release-rule.ts'
 import { erasureCodeOf, shardsOf } from '../erasure/erasure-code.ts'
 
 const isCrimson = ({ flags }: Pool): boolean => (flags & POOL_FLAG.CRIMSON) !== 0n

@@ -2,11 +2,11 @@
  * Snapshots of a pool. A pool has either named pool snapshots or unmanaged (self-managed) snapshots; never both.
  * Source: ceph src/osd/osd_types.cc pg_pool_t::add_snap, add_unmanaged_snap, remove_snap, remove_unmanaged_snap.
  */
-import { withEntry, withoutEntry } from '../../../base/ordered.ts'
-import type { Utime } from '../../../codec/type/utime.ts'
-import { POOL_FLAG } from '../../../map/osd-map/constant.ts'
-import type { Pool } from '../../../map/osd-map/pool.ts'
-import { SINCE } from '../../../map/release-rule.ts'
+import { withEntry, withoutEntry } from '#base/ordered.ts'
+import type { Utime } from '#ceph/codec/type/utime.ts'
+import { POOL_FLAG } from '#ceph/map/osd-map/constant.ts'
+import type { Pool } from '#ceph/map/osd-map/pool.ts'
+import { SINCE } from '#ceph/map/release-rule.ts'
 
 export const hasPoolSnaps = (pool: Pool): boolean => (pool.flags & POOL_FLAG.POOL_SNAPS) !== 0n
 export const hasUnmanagedSnaps = (pool: Pool): boolean => (pool.flags & POOL_FLAG.SELFMANAGED_SNAPS) !== 0n

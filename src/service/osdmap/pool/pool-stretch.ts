@@ -1,11 +1,11 @@
 /** CRUSH rule and sizes of a pool in the arguments of `osd pool stretch set` and `unset`. */
 import * as E from 'fp-ts/lib/Either.js'
-import { type CrushMap, poolTypeOfRule } from '../../../map/crush/crush-map.ts'
-import { POOL_TYPE } from '../../../map/osd-map/constant.ts'
-import type { Pool } from '../../../map/osd-map/pool.ts'
-import type { CommandReply } from '../../contract.ts'
-import { ERRNO } from '../../errno.ts'
-import { failed } from '../../reply.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { type CrushMap, poolTypeOfRule } from '#ceph/map/crush/crush-map.ts'
+import { POOL_TYPE } from '#ceph/map/osd-map/constant.ts'
+import type { Pool } from '#ceph/map/osd-map/pool.ts'
+import { failed } from '#service/command/reply.ts'
+import type { CommandReply } from '#service/contract.ts'
 import { ruleIdOfName } from '../crush/crush-rule-start.ts'
 
 const SIZE_MAX = 10

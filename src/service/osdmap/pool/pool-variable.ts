@@ -1,12 +1,12 @@
 /** Shared code for setting pool variables. */
 import * as E from 'fp-ts/lib/Either.js'
-import { RELEASE } from '../../../codec/type/release.ts'
-import { parseFloatValue, parseInteger, parseSi, parseSize } from '../../../config/parse-number.ts'
-import type { Pool } from '../../../map/osd-map/pool.ts'
-import { SINCE } from '../../../map/release-rule.ts'
-import type { CommandReply, Context } from '../../contract.ts'
-import { ERRNO } from '../../errno.ts'
-import { failed } from '../../reply.ts'
+import { RELEASE } from '#ceph/codec/type/release.ts'
+import { parseFloatValue, parseInteger, parseSi, parseSize } from '#ceph/config/parse-number.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import type { Pool } from '#ceph/map/osd-map/pool.ts'
+import { SINCE } from '#ceph/map/release-rule.ts'
+import { failed } from '#service/command/reply.ts'
+import type { CommandReply, Context } from '#service/contract.ts'
 
 /** The value given for a pool variable, parsed as each of the types that variables have. */
 export interface PoolVariableInput {

@@ -2,17 +2,12 @@
  * Snapshots that OSDs have purged are removed from the map and recorded in the store.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::try_prune_purged_snaps.
  */
-import { byBigint, sortedEntries } from '../../../base/ordered.ts'
-import {
-  countSnaps,
-  type SnapIntervals,
-  subtractSnaps,
-  NO_SNAPS,
-} from '../../../codec/type/snap-intervals.ts'
-import type { Context } from '../../contract.ts'
+import { byBigint, sortedEntries } from '#base/ordered.ts'
+import { countSnaps, type SnapIntervals, subtractSnaps, NO_SNAPS } from '#ceph/codec/type/snap-intervals.ts'
+import type { Context } from '#service/contract.ts'
 import { withInc } from '../pending.ts'
-import { purgedRangeOf } from './snap-key.ts'
 import type { OsdmapPending } from '../state.ts'
+import { purgedRangeOf } from './snap-key.ts'
 
 const SNAPS_MAX_DEFAULT = 100_000n
 

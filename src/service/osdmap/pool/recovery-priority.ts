@@ -2,11 +2,11 @@
  * Rescales pool recovery priorities that were set when any number was allowed. OSDs expect -10 to 10.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::convert_pool_priorities.
  */
-import { expectDefined } from '../../../base/assert.ts'
-import { withEntry, withoutEntry } from '../../../base/ordered.ts'
-import type { Pool } from '../../../map/osd-map/pool.ts'
-import { poolOptionKey } from '../../../map/osd-map/pool-option.ts'
-import type { Context, ServicePendings, UpdateResult } from '../../contract.ts'
+import { expectDefined } from '#base/assert.ts'
+import { withEntry, withoutEntry } from '#base/ordered.ts'
+import type { Pool } from '#ceph/map/osd-map/pool.ts'
+import { poolOptionKey } from '#ceph/map/osd-map/pool-option.ts'
+import type { Context, ServicePendings, UpdateResult } from '#service/contract.ts'
 import { nextPool, withPool } from '../pending.ts'
 
 export const PRIORITY_MAX = 10

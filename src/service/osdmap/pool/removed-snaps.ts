@@ -1,10 +1,10 @@
 /** Removed snapshots: listed in the map for OSDs at first, and in the store once they are purged. */
-import { withEntry } from '../../../base/ordered.ts'
-import { hasSnap, NO_SNAPS, unionSnaps } from '../../../codec/type/snap-intervals.ts'
-import type { Context } from '../../contract.ts'
+import { withEntry } from '#base/ordered.ts'
+import { hasSnap, NO_SNAPS, unionSnaps } from '#ceph/codec/type/snap-intervals.ts'
+import type { Context } from '#service/contract.ts'
 import { withInc } from '../pending.ts'
-import { purgedRangeOf } from './snap-key.ts'
 import type { OsdmapPending } from '../state.ts'
+import { purgedRangeOf } from './snap-key.ts'
 
 /** Whether a snapshot is queued for removal or already purged. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::_is_removed_snap. */
 export const isRemovedSnap = (context: Context, pool: bigint, snap: bigint): boolean =>

@@ -8,15 +8,15 @@
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::lookup_purged_snap, insert_purged_snap_update.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { byBigint, sortedEntries } from '../../../base/ordered.ts'
-import { decodeFrom } from '../../../codec/reader.ts'
-import type { SnapIntervals } from '../../../codec/type/snap-intervals.ts'
-import { toBytes } from '../../../codec/writer.ts'
-import { decodePoolSnaps, encodePoolSnaps } from '../../../map/osd-map/field-codec.ts'
-import type { Incremental } from '../../../map/osd-map/incremental.ts'
-import { erase, put, type Op } from '../../../store/transaction.ts'
-import type { StoreView } from '../../../store/view.ts'
-import type { Context } from '../../contract.ts'
+import { byBigint, sortedEntries } from '#base/ordered.ts'
+import { decodeFrom } from '#ceph/codec/reader.ts'
+import type { SnapIntervals } from '#ceph/codec/type/snap-intervals.ts'
+import { toBytes } from '#ceph/codec/writer.ts'
+import { decodePoolSnaps, encodePoolSnaps } from '#ceph/map/osd-map/field-codec.ts'
+import type { Incremental } from '#ceph/map/osd-map/incremental.ts'
+import { erase, put, type Op } from '#ceph/store/transaction.ts'
+import type { StoreView } from '#ceph/store/view.ts'
+import type { Context } from '#service/contract.ts'
 
 const SNAP_PREFIX = 'osd_snap'
 

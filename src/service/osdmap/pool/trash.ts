@@ -3,16 +3,16 @@
  * trash stays in the map under another name, and `osd pool rename` restores it. Everything needed to restore it is stored in the pool's
  * application `trash`, which Ceph's monitors preserve like any other application.
  */
-import { withEntry } from '../../../base/ordered.ts'
-import type { StringMap } from '../../../codec/type/string-map.ts'
-import { AUTOSCALE_MODES, POOL_FLAG, POOL_TYPE } from '../../../map/osd-map/constant.ts'
-import type { OsdMap } from '../../../map/osd-map/osd-map.ts'
-import type { Pool } from '../../../map/osd-map/pool.ts'
-import { SINCE } from '../../../map/release-rule.ts'
-import type { Context } from '../../contract.ts'
+import { withEntry } from '#base/ordered.ts'
+import type { StringMap } from '#ceph/codec/type/string-map.ts'
+import { AUTOSCALE_MODES, POOL_FLAG, POOL_TYPE } from '#ceph/map/osd-map/constant.ts'
+import type { OsdMap } from '#ceph/map/osd-map/osd-map.ts'
+import type { Pool } from '#ceph/map/osd-map/pool.ts'
+import { SINCE } from '#ceph/map/release-rule.ts'
+import type { Context } from '#service/contract.ts'
+import { latestNow } from '#service/proposal/time.ts'
 import { nextCrush, nextPool, withInc, withPool } from '../pending.ts'
 import type { OsdmapPending } from '../state.ts'
-import { latestNow } from '../../time.ts'
 
 const TRASH_APPLICATION = 'trash'
 /** Prefixed to the names of the pool's own applications, so that the managers of those applications ignore the pool. */

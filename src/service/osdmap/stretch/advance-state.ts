@@ -11,9 +11,9 @@
  * Source: ceph src/mon/Monitor.cc Monitor::maybe_go_degraded_stretch_mode, src/mon/OSDMonitor.cc
  * OSDMonitor::update_from_paxos, try_end_recovery_stretch_mode.
  */
-import { devicesUnder, itemIdOfName } from '../../../map/crush/location.ts'
-import { osdIds, osdIsDown, osdIsUp } from '../../../map/osd-map/osd-map.ts'
-import type { Context, ServicePendings, UpdateResult } from '../../contract.ts'
+import { devicesUnder, itemIdOfName } from '#ceph/map/crush/location.ts'
+import { osdIds, osdIsDown, osdIsUp } from '#ceph/map/osd-map/osd-map.ts'
+import type { Context, ServicePendings, UpdateResult } from '#service/contract.ts'
 import { correctDegradedPools } from './degraded-pools.ts'
 import { deadSites, liveSites, siteOfMon, siteOfOsd, sitesWithoutMons } from './site.ts'
 import { enterDegradedMode, enterHealthyMode, enterRecoveryMode, type Transition } from './transition.ts'

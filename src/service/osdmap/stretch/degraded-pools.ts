@@ -2,9 +2,9 @@
  * Corrects the pools in degraded stretch mode, so that their PGs can peer now and when the lost site is back. A pool needs that after a
  * change of its CRUSH rule, or if Ceph's monitor has led when the site was lost or the pool was created.
  */
-import { CRUSH_ITEM_NONE } from '../../../map/crush/crush-map.ts'
-import { isStretchPool, type Pool, withOpsResent } from '../../../map/osd-map/pool.ts'
-import type { Context, ServicePendings } from '../../contract.ts'
+import { CRUSH_ITEM_NONE } from '#ceph/map/crush/crush-map.ts'
+import { isStretchPool, type Pool, withOpsResent } from '#ceph/map/osd-map/pool.ts'
+import type { Context, ServicePendings } from '#service/contract.ts'
 import { nextPool, withPool } from '../pending.ts'
 import { mandatoryMember, siteOfBucket } from './peering-bucket.ts'
 import type { Transition } from './transition.ts'

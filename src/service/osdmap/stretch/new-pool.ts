@@ -4,14 +4,14 @@
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_pool_size, get_replicated_stretch_crush_rule, prepare_new_pool.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { byNumber, sortedEntries } from '../../../base/ordered.ts'
-import { CRUSH_ITEM_NONE } from '../../../map/crush/crush-map.ts'
-import { POOL_TYPE } from '../../../map/osd-map/constant.ts'
-import type { OsdMap } from '../../../map/osd-map/osd-map.ts'
-import { isStretchPool, type Pool } from '../../../map/osd-map/pool.ts'
-import type { CommandReply, Context } from '../../contract.ts'
-import { ERRNO } from '../../errno.ts'
-import { failed } from '../../reply.ts'
+import { byNumber, sortedEntries } from '#base/ordered.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { CRUSH_ITEM_NONE } from '#ceph/map/crush/crush-map.ts'
+import { POOL_TYPE } from '#ceph/map/osd-map/constant.ts'
+import type { OsdMap } from '#ceph/map/osd-map/osd-map.ts'
+import { isStretchPool, type Pool } from '#ceph/map/osd-map/pool.ts'
+import { failed } from '#service/command/reply.ts'
+import type { CommandReply, Context } from '#service/contract.ts'
 
 /** The CRUSH rule for a new pool; undefined when no pool is stretched. */
 export const stretchRule = ({ pools }: OsdMap): number | undefined => {

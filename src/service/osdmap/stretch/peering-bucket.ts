@@ -4,9 +4,9 @@
  *
  * Source: ceph src/osd/osd_types.cc pg_pool_t::stretch_set_can_peer; src/crush/CrushWrapper.cc CrushWrapper::get_parent_of_type.
  */
-import { bucketOf, CRUSH_ITEM_NONE, type CrushMap, RULE_OP } from '../../../map/crush/crush-map.ts'
-import type { OsdMap } from '../../../map/osd-map/osd-map.ts'
-import { isStretchPool, type Pool } from '../../../map/osd-map/pool.ts'
+import { bucketOf, CRUSH_ITEM_NONE, type CrushMap, RULE_OP } from '#ceph/map/crush/crush-map.ts'
+import type { OsdMap } from '#ceph/map/osd-map/osd-map.ts'
+import { isStretchPool, type Pool } from '#ceph/map/osd-map/pool.ts'
 
 type StretchRule = Pick<Pool, 'crushRule' | 'peeringCrushBucketBarrier'>
 

@@ -1,14 +1,8 @@
 /** Sites of a stretched cluster: buckets of one CRUSH type, each with monitors and OSDs. */
-import {
-  devicesUnder,
-  isShadowItem,
-  itemIdOfName,
-  parentOf,
-  typeOfItem,
-} from '../../../map/crush/location.ts'
-import type { MonMap } from '../../../map/mon-map/mon-map.ts'
-import type { OsdMap } from '../../../map/osd-map/osd-map.ts'
-import type { Context } from '../../contract.ts'
+import { devicesUnder, isShadowItem, itemIdOfName, parentOf, typeOfItem } from '#ceph/map/crush/location.ts'
+import type { MonMap } from '#ceph/map/mon-map/mon-map.ts'
+import type { OsdMap } from '#ceph/map/osd-map/osd-map.ts'
+import type { Context } from '#service/contract.ts'
 
 /** Name of the bucket type that divides the cluster, such as `datacenter`. */
 export const dividingBucketTypeOf = ({ crush, stretchMode }: OsdMap): string =>

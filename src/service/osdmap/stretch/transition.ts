@@ -5,13 +5,13 @@
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::trigger_degraded_stretch_mode, trigger_recovery_stretch_mode,
  * trigger_healthy_stretch_mode; src/mon/MonmapMonitor.cc functions of the same names.
  */
-import { CRUSH_ITEM_NONE } from '../../../map/crush/crush-map.ts'
-import type { MonMap } from '../../../map/mon-map/mon-map.ts'
-import type { StretchMode } from '../../../map/osd-map/osd-map.ts'
-import { isStretchPool, type Pool, withOpsResent } from '../../../map/osd-map/pool.ts'
-import type { Context, Request, ServicePendings, UpdateResult } from '../../contract.ts'
-import type { MonmapPending } from '../../monmap/state.ts'
-import { replied, done, prepared } from '../../reply.ts'
+import { CRUSH_ITEM_NONE } from '#ceph/map/crush/crush-map.ts'
+import type { MonMap } from '#ceph/map/mon-map/mon-map.ts'
+import type { StretchMode } from '#ceph/map/osd-map/osd-map.ts'
+import { isStretchPool, type Pool, withOpsResent } from '#ceph/map/osd-map/pool.ts'
+import { replied, done, prepared } from '#service/command/reply.ts'
+import type { Context, Request, ServicePendings, UpdateResult } from '#service/contract.ts'
+import type { MonmapPending } from '#service/monmap/state.ts'
 import { nextPool, withInc, withPool } from '../pending.ts'
 import type { OsdmapPending } from '../state.ts'
 import { mandatoryMember } from './peering-bucket.ts'

@@ -3,9 +3,9 @@
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_pool_set.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import type { HitSetParams } from '../../../map/osd-map/hit-set-params.ts'
-import type { Pool } from '../../../map/osd-map/pool.ts'
-import { ERRNO, printErrno } from '../../errno.ts'
+import { ERRNO, printErrno } from '#ceph/errno.ts'
+import type { HitSetParams } from '#ceph/map/osd-map/hit-set-params.ts'
+import type { Pool } from '#ceph/map/osd-map/pool.ts'
 import {
   refuseInvalid,
   type PoolChange,

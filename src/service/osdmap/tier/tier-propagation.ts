@@ -5,11 +5,11 @@
  * commands that are refused or change nothing.
  * Source: ceph src/osd/OSDMap.cc OSDMap::Incremental::propagate_base_properties_to_tiers.
  */
-import { expectDefined } from '../../../base/assert.ts'
-import { POOL_FLAG } from '../../../map/osd-map/constant.ts'
-import type { Incremental } from '../../../map/osd-map/incremental.ts'
-import type { OsdMap } from '../../../map/osd-map/osd-map.ts'
-import type { Pool } from '../../../map/osd-map/pool.ts'
+import { expectDefined } from '#base/assert.ts'
+import { POOL_FLAG } from '#ceph/map/osd-map/constant.ts'
+import type { Incremental } from '#ceph/map/osd-map/incremental.ts'
+import type { OsdMap } from '#ceph/map/osd-map/osd-map.ts'
+import type { Pool } from '#ceph/map/osd-map/pool.ts'
 
 const SNAP_FLAGS = POOL_FLAG.SELFMANAGED_SNAPS | POOL_FLAG.POOL_SNAPS
 

@@ -4,14 +4,14 @@
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::_check_become_tier, _check_remove_tier.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { isPoolInUse } from '../../../map/fs-map/fs-map-query.ts'
-import { CACHE_MODES, POOL_FLAG, POOL_TYPE } from '../../../map/osd-map/constant.ts'
-import type { OsdMap } from '../../../map/osd-map/osd-map.ts'
-import type { CommandReply, Request, ServicePendings, UpdateResult, Context } from '../../contract.ts'
-import { ERRNO } from '../../errno.ts'
-import { done, failed } from '../../reply.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { isPoolInUse } from '#ceph/map/fs-map/fs-map-query.ts'
+import { CACHE_MODES, POOL_FLAG, POOL_TYPE } from '#ceph/map/osd-map/constant.ts'
+import type { OsdMap } from '#ceph/map/osd-map/osd-map.ts'
+import type { CommandUpdate } from '#service/command/command.ts'
+import { done, failed } from '#service/command/reply.ts'
+import type { CommandReply, Request, ServicePendings, UpdateResult, Context } from '#service/contract.ts'
 import { type NamedPool, lookUpPool } from '../pool/pool-name.ts'
-import type { CommandUpdate } from '../../command.ts'
 
 /** Number of a cache mode; undefined for an unknown name. */
 export const cacheModeNumber = (name: string): number | undefined => {

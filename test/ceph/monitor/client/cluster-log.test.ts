@@ -9,19 +9,11 @@
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { normalised } from '../../support/normalise.ts'
-import { firstPort } from '../../support/ports.ts'
-import {
-  type QuorumCluster,
-  startQuorum,
-  waitForQuorum,
-} from '../../../../tools/harness/real/quorum-cluster.ts'
-import { haveCeph } from '../../support/real-mon.ts'
-import {
-  type CommandResult,
-  startStockClient,
-  type StockClient,
-} from '../../../../tools/harness/real/stock-client.ts'
+import { normalised } from '#test/ceph/support/normalise.ts'
+import { firstPort } from '#test/ceph/support/ports.ts'
+import { haveCeph } from '#test/ceph/support/real-mon.ts'
+import { type QuorumCluster, startQuorum, waitForQuorum } from '#tools/harness/real/quorum-cluster.ts'
+import { type CommandResult, startStockClient, type StockClient } from '#tools/harness/real/stock-client.ts'
 
 const OURS_PORT = firstPort(import.meta.filename)
 const REAL_PORT = OURS_PORT + 10

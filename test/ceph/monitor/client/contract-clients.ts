@@ -4,11 +4,11 @@ import { spawn } from 'node:child_process'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import * as t from 'io-ts'
-import { targetOfArguments } from '../../../../src/client/ceph-command.ts'
-import { MonSession } from '../../../../src/client/mon-session.ts'
-import { connect, unwrapTask } from '../../../../src/library/client.ts'
-import { CLIENTS, type Fields } from '../../../../tools/harness/contract/workload.ts'
-import { until } from '../../../standalone/net/loopback.ts'
+import { until } from '#test/standalone/io/net/loopback.ts'
+import { targetOfArguments } from '#toolkit/client/ceph-command.ts'
+import { MonSession } from '#toolkit/client/mon-session.ts'
+import { connect, unwrapTask } from '#toolkit/library/client.ts'
+import { CLIENTS, type Fields } from '#tools/harness/contract/workload.ts'
 
 const Replies = t.array(
   t.type({ fromMs: t.number, toMs: t.number, code: t.number, text: t.string, data: t.string }),

@@ -3,26 +3,20 @@
  * have to copy stores. CONTRACT_FAULTS is the number of faults, CONTRACT_SEED chooses them and the commands.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { expectDefined } from '../../../../src/base/assert.ts'
-import { assertLinearizable } from '../../../../tools/harness/contract/history.ts'
-import { outcomeOf } from '../../../../tools/harness/contract/message.ts'
-import type { Operation } from '../../../../tools/harness/contract/violation.ts'
-import {
-  ALL_TOPICS,
-  type Fields,
-  OPTIONS,
-  readsOf,
-  roundsOf,
-} from '../../../../tools/harness/contract/workload.ts'
-import { nightlyIf } from '../../../../tools/harness/nightly.ts'
-import { Random } from '../../../../tools/harness/random.ts'
-import { FAULTS } from '../../../../tools/harness/real/faults.ts'
-import { Links, linkSettings } from '../../../../tools/harness/real/links.ts'
-import { wholeQuorum } from '../../../../tools/harness/real/mon-status.ts'
+import { expectDefined } from '#base/assert.ts'
+import { firstPort } from '#test/ceph/support/ports.ts'
+import { haveCeph } from '#test/ceph/support/real-mon.ts'
+import { assertLinearizable } from '#tools/harness/contract/history.ts'
+import { outcomeOf } from '#tools/harness/contract/message.ts'
+import type { Operation } from '#tools/harness/contract/violation.ts'
+import { ALL_TOPICS, type Fields, OPTIONS, readsOf, roundsOf } from '#tools/harness/contract/workload.ts'
+import { nightlyIf } from '#tools/harness/nightly.ts'
+import { Random } from '#tools/harness/random.ts'
+import { FAULTS } from '#tools/harness/real/faults.ts'
+import { Links, linkSettings } from '#tools/harness/real/links.ts'
+import { wholeQuorum } from '#tools/harness/real/mon-status.ts'
+import { makeQuorum } from '#tools/harness/real/quorum-cluster.ts'
 import { type Clients, libradosClients, ownClients } from './contract-clients.ts'
-import { firstPort } from '../../support/ports.ts'
-import { makeQuorum } from '../../../../tools/harness/real/quorum-cluster.ts'
-import { haveCeph } from '../../support/real-mon.ts'
 
 const SEED = Number(process.env['CONTRACT_SEED'] ?? 1)
 const FAULT_COUNT = Number(process.env['CONTRACT_FAULTS'] ?? 5)

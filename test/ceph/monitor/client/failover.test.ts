@@ -6,14 +6,10 @@ import assert from 'node:assert/strict'
 import { execFileSync, spawnSync } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { firstPort } from '../../support/ports.ts'
-import {
-  type QuorumCluster,
-  startQuorum,
-  waitForQuorum,
-} from '../../../../tools/harness/real/quorum-cluster.ts'
-import { until } from '../../../../tools/harness/real/daemons.ts'
-import { haveCeph } from '../../support/real-mon.ts'
+import { firstPort } from '#test/ceph/support/ports.ts'
+import { haveCeph } from '#test/ceph/support/real-mon.ts'
+import { until } from '#tools/harness/real/daemons.ts'
+import { type QuorumCluster, startQuorum, waitForQuorum } from '#tools/harness/real/quorum-cluster.ts'
 
 const PORT = firstPort(import.meta.filename)
 const SETTINGS = [

@@ -12,27 +12,18 @@
  */
 import assert from 'node:assert/strict'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { Random } from '../../../../tools/harness/random.ts'
-import { checkWrites } from '../../support/acknowledged.ts'
-import { FAULTS, longestGap, type Scene } from '../../../../tools/harness/real/faults.ts'
-import { skipAfterFailure } from '../../support/first-failure.ts'
-import {
-  inventedReads,
-  type Line,
-  refusals,
-  staleReads,
-} from '../../../../tools/harness/contract/register-history.ts'
-import { conflicts } from '../../../../tools/harness/contract/linearizable.ts'
-import { KillClient, monotonicSeconds } from '../../support/kill-client.ts'
-import { Links, linkSettings } from '../../../../tools/harness/real/links.ts'
-import { wholeQuorum } from '../../../../tools/harness/real/mon-status.ts'
-import { firstPort } from '../../support/ports.ts'
-import {
-  type Implementation,
-  makeQuorum,
-  type QuorumCluster,
-} from '../../../../tools/harness/real/quorum-cluster.ts'
-import { haveCeph } from '../../support/real-mon.ts'
+import { checkWrites } from '#test/ceph/support/acknowledged.ts'
+import { skipAfterFailure } from '#test/ceph/support/first-failure.ts'
+import { KillClient, monotonicSeconds } from '#test/ceph/support/kill-client.ts'
+import { firstPort } from '#test/ceph/support/ports.ts'
+import { haveCeph } from '#test/ceph/support/real-mon.ts'
+import { conflicts } from '#tools/harness/contract/linearizable.ts'
+import { inventedReads, type Line, refusals, staleReads } from '#tools/harness/contract/register-history.ts'
+import { Random } from '#tools/harness/random.ts'
+import { FAULTS, longestGap, type Scene } from '#tools/harness/real/faults.ts'
+import { Links, linkSettings } from '#tools/harness/real/links.ts'
+import { wholeQuorum } from '#tools/harness/real/mon-status.ts'
+import { type Implementation, makeQuorum, type QuorumCluster } from '#tools/harness/real/quorum-cluster.ts'
 
 const seconds = Number(process.env['CHAOS_SECONDS'] ?? 45)
 const seed = Number(process.env['CHAOS_SEED'] ?? Date.now() % 1_000_000)

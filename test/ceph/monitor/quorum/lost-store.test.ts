@@ -5,15 +5,15 @@ import * as fs from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import * as E from 'fp-ts/lib/Either.js'
-import { queryAdminSocket } from '../../../../src/admin/client.ts'
+import { queryAdminSocket } from '#io/admin/client.ts'
+import { firstPort } from '#test/ceph/support/ports.ts'
+import { haveCeph } from '#test/ceph/support/real-mon.ts'
 import {
   type Implementation,
   type QuorumCluster,
   startQuorum,
   waitForQuorum,
-} from '../../../../tools/harness/real/quorum-cluster.ts'
-import { firstPort } from '../../support/ports.ts'
-import { haveCeph } from '../../support/real-mon.ts'
+} from '#tools/harness/real/quorum-cluster.ts'
 
 const SETTINGS = ['mon lease = 2', 'mon election timeout = 2', '[client]', 'admin socket =']
 const WAIT_MS = 60_000

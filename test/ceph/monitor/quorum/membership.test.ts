@@ -2,15 +2,15 @@
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { MonProcesses } from '../../support/mon-process.ts'
-import { firstPort } from '../../support/ports.ts'
+import { MonProcesses } from '#test/ceph/support/mon-process.ts'
+import { firstPort } from '#test/ceph/support/ports.ts'
+import { haveCeph } from '#test/ceph/support/real-mon.ts'
 import {
   damageInLog,
   makeQuorum,
   type QuorumCluster,
   waitForQuorum,
-} from '../../../../tools/harness/real/quorum-cluster.ts'
-import { haveCeph } from '../../support/real-mon.ts'
+} from '#tools/harness/real/quorum-cluster.ts'
 
 const PORT = firstPort(import.meta.filename)
 

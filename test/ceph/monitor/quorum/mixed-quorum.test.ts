@@ -3,13 +3,14 @@ import { execFileSync } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { entityClient } from '../../../../src/auth/cephx/client.ts'
-import { parseCryptoKey } from '../../../../src/auth/crypto-key.ts'
-import { expectDefined } from '../../../../src/base/assert.ts'
-import { ENTITY_TYPE } from '../../../../src/codec/type/entity-name.ts'
-import { MONITOR_LIMITS } from '../../../../src/monitor/core/limits.ts'
-import { LegacySession } from '../../../standalone/net/legacy-session.ts'
-import { until } from '../../../../tools/harness/real/daemons.ts'
+import { expectDefined } from '#base/assert.ts'
+import { entityClient } from '#ceph/auth/cephx/client.ts'
+import { parseCryptoKey } from '#ceph/auth/crypto-key.ts'
+import { ENTITY_TYPE } from '#ceph/codec/type/entity-name.ts'
+import { MONITOR_LIMITS } from '#monitor/core/limits.ts'
+import { firstPort } from '#test/ceph/support/ports.ts'
+import { LegacySession } from '#test/standalone/io/net/legacy-session.ts'
+import { until } from '#tools/harness/real/daemons.ts'
 import {
   damageInLog,
   type Implementation,
@@ -17,8 +18,7 @@ import {
   makeQuorum,
   type QuorumCluster,
   waitForQuorum,
-} from '../../../../tools/harness/real/quorum-cluster.ts'
-import { firstPort } from '../../support/ports.ts'
+} from '#tools/harness/real/quorum-cluster.ts'
 
 const PORT = firstPort(import.meta.filename)
 

@@ -9,9 +9,9 @@ import { randomUUID } from 'node:crypto'
 import { chmodSync, mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
-import { examplesIn } from '../../../../tools/docs/examples.ts'
-import { firstPort } from '../../support/ports.ts'
-import { haveCeph } from '../../support/real-mon.ts'
+import { firstPort } from '#test/ceph/support/ports.ts'
+import { haveCeph } from '#test/ceph/support/real-mon.ts'
+import { examplesIn } from '#tools/docs/examples.ts'
 
 const PORT = firstPort(import.meta.filename)
 const PAGES = ['docs/operating.md', 'docs/migrating.md', 'docs/disasters.md']

@@ -6,19 +6,11 @@
  * compares the monmap with its own encoding, and probes again for ever.
  */
 import assert from 'node:assert/strict'
-import {
-  type CephRelease,
-  cephReleases,
-  systemPrograms,
-} from '../../../../tools/harness/real/ceph-release.ts'
-import { until } from '../../../../tools/harness/real/daemons.ts'
-import { firstPort } from '../../support/ports.ts'
-import {
-  type QuorumCluster,
-  startQuorum,
-  waitForQuorum,
-} from '../../../../tools/harness/real/quorum-cluster.ts'
-import { haveCeph } from '../../support/real-mon.ts'
+import { firstPort } from '#test/ceph/support/ports.ts'
+import { haveCeph } from '#test/ceph/support/real-mon.ts'
+import { type CephRelease, cephReleases, systemPrograms } from '#tools/harness/real/ceph-release.ts'
+import { until } from '#tools/harness/real/daemons.ts'
+import { type QuorumCluster, startQuorum, waitForQuorum } from '#tools/harness/real/quorum-cluster.ts'
 
 const PORT = firstPort(import.meta.filename)
 

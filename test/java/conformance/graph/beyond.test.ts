@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
-import { generateBehaviours, replayBehaviour } from '../../../../conformance/graph/beyond/behaviour.ts'
-import { checkRaisedModel, raisedModels } from '../../../../conformance/graph/beyond/raised.ts'
-import { type Model, readManifest } from '../../../../conformance/tlc/manifest.ts'
-import { tlcOptionsOf } from '../../../../conformance/tlc/model-run.ts'
-import { runTlc } from '../../../../conformance/tlc/tlc.ts'
-import { tla2toolsJar } from '../../../../conformance/tlc/fetch-tla2tools.ts'
-import { getOrThrow } from '../../../../src/backup/errors.ts'
+import { generateBehaviours, replayBehaviour } from '#conformance/graph/beyond/behaviour.ts'
+import { checkRaisedModel, raisedModels } from '#conformance/graph/beyond/raised.ts'
+import { tla2toolsJar } from '#conformance/tlc/fetch-tla2tools.ts'
+import { type Model, readManifest } from '#conformance/tlc/manifest.ts'
+import { tlcOptionsOf } from '#conformance/tlc/model-run.ts'
+import { runTlc } from '#conformance/tlc/tlc.ts'
+import { getOrThrow } from '#toolkit/backup/errors.ts'
 
 describe('`make beyond-bounds`', () => {
   let raised: readonly Model[] = []

@@ -1,9 +1,9 @@
 /** The counterexample of each must-fail model, on the production code. Needs no Java. */
 import assert from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
-import { ADAPTERS } from '../../../../conformance/graph/counterexample/adapter.ts'
-import { readCounterexamples, sourceHashOf } from '../../../../conformance/graph/counterexample/file.ts'
-import { readManifest } from '../../../../conformance/tlc/manifest.ts'
+import { ADAPTERS } from '#conformance/graph/counterexample/adapter.ts'
+import { readCounterexamples, sourceHashOf } from '#conformance/graph/counterexample/file.ts'
+import { readManifest } from '#conformance/tlc/manifest.ts'
 
 const manifest = await readManifest()
 assert.ok(E.isRight(manifest))

@@ -6,28 +6,23 @@
 import { deepEqual, equal, ok } from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
 import { createMachine, type AnyStateMachine } from 'xstate'
+import { expectDefined } from '#base/assert.ts'
+import { graphOfChangedSpec } from '#conformance/graph/changed-spec.ts'
+import { ELECTION_MODELS, electionCode, electionGraph } from '#conformance/graph/election/graph.ts'
+import { worldText } from '#conformance/graph/election/text.ts'
 import {
   type WorldBounds,
   initialWorld,
   successors,
   type ElectionStep,
-} from '../../../../conformance/graph/election/world.ts'
-import { worldText } from '../../../../conformance/graph/election/text.ts'
-import { ELECTION_MODELS, electionCode, electionGraph } from '../../../../conformance/graph/election/graph.ts'
-import { differenceOnWalks } from '../../../../conformance/graph/first-difference.ts'
-import {
-  edgeCountOf,
-  enumerate,
-  graphDifference,
-  type TextGraph,
-} from '../../../../conformance/graph/graph.ts'
-import { transitionDifference, electionModeTransitions } from '../../../../conformance/graph/projection.ts'
-import { electionTransitions } from '../../../../src/report/chart.ts'
-import { electionMachine } from '../../../../src/election/machine.ts'
-import { electionStep } from '../../../../src/election/step.ts'
-import { graphOfChangedSpec } from '../../../../conformance/graph/changed-spec.ts'
-import { expectDefined } from '../../../../src/base/assert.ts'
-import { tla2toolsJar } from '../../../../conformance/tlc/fetch-tla2tools.ts'
+} from '#conformance/graph/election/world.ts'
+import { differenceOnWalks } from '#conformance/graph/first-difference.ts'
+import { edgeCountOf, enumerate, graphDifference, type TextGraph } from '#conformance/graph/graph.ts'
+import { transitionDifference, electionModeTransitions } from '#conformance/graph/projection.ts'
+import { tla2toolsJar } from '#conformance/tlc/fetch-tla2tools.ts'
+import { electionMachine } from '#consensus/election/machine.ts'
+import { electionStep } from '#consensus/election/step.ts'
+import { electionTransitions } from '#toolkit/report/chart.ts'
 
 const BOUNDS: WorldBounds = { size: 3, maxEpoch: 4, maxQueue: 2, maxWrites: 1, maxFaults: 1 }
 const { LONG, ALONE, TINY, DISALLOWED, DISPUTED, PAIR } = ELECTION_MODELS

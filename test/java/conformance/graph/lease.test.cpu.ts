@@ -1,8 +1,8 @@
 /** The production code of leases and reads has the same graph of states as its specifications. Needs Java and the model checker's jar. */
 import assert from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
-import { type Code, firstDifference } from '../../../../conformance/graph/first-difference.ts'
-import { edgeCountOf, type TextGraph } from '../../../../conformance/graph/graph.ts'
+import { type Code, firstDifference } from '#conformance/graph/first-difference.ts'
+import { edgeCountOf, type TextGraph } from '#conformance/graph/graph.ts'
 import {
   LEASE_MODELS,
   leaseCode,
@@ -13,9 +13,9 @@ import {
   READ_MODELS,
   readCode,
   readGraph,
-} from '../../../../conformance/graph/lease/graph.ts'
-import type { LeaseBounds } from '../../../../conformance/graph/lease/world.ts'
-import { tla2toolsJar } from '../../../../conformance/tlc/fetch-tla2tools.ts'
+} from '#conformance/graph/lease/graph.ts'
+import type { LeaseBounds } from '#conformance/graph/lease/world.ts'
+import { tla2toolsJar } from '#conformance/tlc/fetch-tla2tools.ts'
 
 const CHANGING: LeaseBounds = {
   ...LOST,

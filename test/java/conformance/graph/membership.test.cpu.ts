@@ -1,14 +1,10 @@
 /** The production code and spec/MonMembership.tla have the same graph of states. Needs Java and the model checker's jar. */
 import assert from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
-import { firstDifference } from '../../../../conformance/graph/first-difference.ts'
-import {
-  membershipBounds,
-  membershipGraph,
-  SMALL_MODELS,
-} from '../../../../conformance/graph/membership/graph.ts'
-import { membershipCode } from '../../../../conformance/graph/membership/world.ts'
-import { tla2toolsJar } from '../../../../conformance/tlc/fetch-tla2tools.ts'
+import { firstDifference } from '#conformance/graph/first-difference.ts'
+import { membershipBounds, membershipGraph, SMALL_MODELS } from '#conformance/graph/membership/graph.ts'
+import { membershipCode } from '#conformance/graph/membership/world.ts'
+import { tla2toolsJar } from '#conformance/tlc/fetch-tla2tools.ts'
 
 const differenceIn = async (constants: Readonly<Record<string, string>>): Promise<string> => {
   const graph = await membershipGraph(constants)

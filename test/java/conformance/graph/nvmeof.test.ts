@@ -1,9 +1,9 @@
 /** The handlers of NVMe-oF gateways have the state graph of spec/MonNvmeof.tla. Needs Java. */
 import assert from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
-import { firstDifference } from '../../../../conformance/graph/first-difference.ts'
-import { NVMEOF_MODELS, nvmeofCode, nvmeofGraph } from '../../../../conformance/graph/nvmeof/graph.ts'
-import { tla2toolsJar } from '../../../../conformance/tlc/fetch-tla2tools.ts'
+import { firstDifference } from '#conformance/graph/first-difference.ts'
+import { NVMEOF_MODELS, nvmeofCode, nvmeofGraph } from '#conformance/graph/nvmeof/graph.ts'
+import { tla2toolsJar } from '#conformance/tlc/fetch-tla2tools.ts'
 
 const { PAIR } = NVMEOF_MODELS
 const MODELS = [

@@ -5,33 +5,29 @@
  */
 import { deepEqual, equal, ok } from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
-import { paxosTransitions } from '../../../../src/report/chart.ts'
-import { differenceOnWalks } from '../../../../conformance/graph/first-difference.ts'
+import { graphOfChangedSpec } from '#conformance/graph/changed-spec.ts'
+import { differenceOnWalks } from '#conformance/graph/first-difference.ts'
 import {
   edgeCountOf,
   enumerate,
   graphDifference,
   type GraphDifference,
   type TextGraph,
-} from '../../../../conformance/graph/graph.ts'
+} from '#conformance/graph/graph.ts'
 import {
   PAXOS_MODELS,
   paxosCode,
   paxosGraph,
   paxosModel,
   type PaxosModel,
-} from '../../../../conformance/graph/paxos/graph.ts'
-import { paxosWorldText } from '../../../../conformance/graph/paxos/text.ts'
-import {
-  initialPaxosWorld,
-  paxosSuccessors,
-  type StepPaxos,
-} from '../../../../conformance/graph/paxos/world.ts'
-import { transitionDifference, paxosModeTransitions } from '../../../../conformance/graph/projection.ts'
-import { expectsEvent, paxosMachine } from '../../../../src/paxos/machine.ts'
-import { stepPaxos } from '../../../../src/paxos/step.ts'
-import { graphOfChangedSpec } from '../../../../conformance/graph/changed-spec.ts'
-import { tla2toolsJar } from '../../../../conformance/tlc/fetch-tla2tools.ts'
+} from '#conformance/graph/paxos/graph.ts'
+import { paxosWorldText } from '#conformance/graph/paxos/text.ts'
+import { initialPaxosWorld, paxosSuccessors, type StepPaxos } from '#conformance/graph/paxos/world.ts'
+import { transitionDifference, paxosModeTransitions } from '#conformance/graph/projection.ts'
+import { tla2toolsJar } from '#conformance/tlc/fetch-tla2tools.ts'
+import { expectsEvent, paxosMachine } from '#consensus/paxos/machine.ts'
+import { stepPaxos } from '#consensus/paxos/step.ts'
+import { paxosTransitions } from '#toolkit/report/chart.ts'
 
 const NODES_MAX = 400_000
 

@@ -1,10 +1,10 @@
 /** Needs Java. */
 import assert from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
-import { firstDifference } from '../../../../conformance/graph/first-difference.ts'
-import { PRE_VOTE_MODELS, preVoteCode, preVoteGraph } from '../../../../conformance/graph/pre-vote/graph.ts'
-import type { PreVoteBounds } from '../../../../conformance/graph/pre-vote/state.ts'
-import { tla2toolsJar } from '../../../../conformance/tlc/fetch-tla2tools.ts'
+import { firstDifference } from '#conformance/graph/first-difference.ts'
+import { PRE_VOTE_MODELS, preVoteCode, preVoteGraph } from '#conformance/graph/pre-vote/graph.ts'
+import type { PreVoteBounds } from '#conformance/graph/pre-vote/state.ts'
+import { tla2toolsJar } from '#conformance/tlc/fetch-tla2tools.ts'
 
 const { BROKEN, CHANGING, HUNG } = PRE_VOTE_MODELS
 

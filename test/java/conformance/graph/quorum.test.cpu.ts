@@ -4,9 +4,9 @@
  */
 import assert from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
-import { compareQuorum } from '../../../../conformance/graph/quorum/graph.ts'
-import { tla2toolsJar } from '../../../../conformance/tlc/fetch-tla2tools.ts'
-import { nightlyIf } from '../../../../tools/harness/nightly.ts'
+import { compareQuorum } from '#conformance/graph/quorum/graph.ts'
+import { tla2toolsJar } from '#conformance/tlc/fetch-tla2tools.ts'
+import { nightlyIf } from '#tools/harness/nightly.ts'
 
 /** The numbers of states and of edges. The manifest may count more states, which differ only in history variables. */
 const MODELS = {

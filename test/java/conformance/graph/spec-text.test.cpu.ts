@@ -4,29 +4,23 @@ import { cp, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
-import { specText as electionText } from '../../../../conformance/graph/election/text.ts'
-import { readSpecText } from '../../../../conformance/graph/lease/read-world.ts'
-import { leaseSpecText } from '../../../../conformance/graph/lease/text.ts'
-import { specText as membershipText } from '../../../../conformance/graph/membership/text.ts'
-import { nvmeofSpecText } from '../../../../conformance/graph/nvmeof/text.ts'
-import { paxosGraph, paxosModel } from '../../../../conformance/graph/paxos/graph.ts'
-import { paxosSpecText } from '../../../../conformance/graph/paxos/text.ts'
-import { specStateText } from '../../../../conformance/graph/plain.ts'
-import { preVoteSpecText } from '../../../../conformance/graph/pre-vote/state.ts'
-import { quorumSpecText } from '../../../../conformance/graph/quorum/text.ts'
-import { recoverSpecText } from '../../../../conformance/graph/recover/world.ts'
-import { specGraph } from '../../../../conformance/graph/spec-graph.ts'
-import {
-  isHidden,
-  mapRecords,
-  NotCompared,
-  type SpecText,
-  specTextOf,
-} from '../../../../conformance/graph/spec-text.ts'
-import { tla2toolsJar } from '../../../../conformance/tlc/fetch-tla2tools.ts'
-import { SPEC } from '../../../../conformance/tlc/manifest.ts'
-import { asInt, parseState, type TlaState, type TlaValue } from '../../../../conformance/tlc/tla-value.ts'
-import { runTlc } from '../../../../conformance/tlc/tlc.ts'
+import { specText as electionText } from '#conformance/graph/election/text.ts'
+import { readSpecText } from '#conformance/graph/lease/read-world.ts'
+import { leaseSpecText } from '#conformance/graph/lease/text.ts'
+import { specText as membershipText } from '#conformance/graph/membership/text.ts'
+import { nvmeofSpecText } from '#conformance/graph/nvmeof/text.ts'
+import { paxosGraph, paxosModel } from '#conformance/graph/paxos/graph.ts'
+import { paxosSpecText } from '#conformance/graph/paxos/text.ts'
+import { specStateText } from '#conformance/graph/plain.ts'
+import { preVoteSpecText } from '#conformance/graph/pre-vote/state.ts'
+import { quorumSpecText } from '#conformance/graph/quorum/text.ts'
+import { recoverSpecText } from '#conformance/graph/recover/world.ts'
+import { specGraph } from '#conformance/graph/spec-graph.ts'
+import { isHidden, mapRecords, NotCompared, type SpecText, specTextOf } from '#conformance/graph/spec-text.ts'
+import { tla2toolsJar } from '#conformance/tlc/fetch-tla2tools.ts'
+import { SPEC } from '#conformance/tlc/manifest.ts'
+import { asInt, parseState, type TlaState, type TlaValue } from '#conformance/tlc/tla-value.ts'
+import { runTlc } from '#conformance/tlc/tlc.ts'
 
 const COMPARISONS: Readonly<Record<string, readonly [SpecText, constants?: Record<string, string>]>> = {
   MCMonElection: [electionText],

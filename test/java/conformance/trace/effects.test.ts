@@ -5,27 +5,18 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:f
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
-import {
-  isAccept,
-  withChangedLines,
-  withoutSyncBefore,
-} from '../../../../conformance/trace/effect/corrupt.ts'
-import { type EffectLine, type Effects, readEffects } from '../../../../conformance/trace/effect/read.ts'
-import {
-  checkEffects,
-  requireComplete,
-  type Run,
-  runOf,
-} from '../../../../conformance/trace/effect/tlc-check.ts'
-import { tla2toolsJar } from '../../../../conformance/tlc/fetch-tla2tools.ts'
-import { runRealQuorum } from '../../../../conformance/trace/scenario.ts'
-import { type Entry, isGap, isStep } from '../../../../conformance/trace/entry.ts'
-import { judge, judgeCopies, type Judgement, judgementText } from '../../../../conformance/trace/judge.ts'
-import { fieldsOf, items } from '../../../../conformance/trace/tla.ts'
-import type { TraceLine } from '../../../../src/trace/line.ts'
-import { listTraces, readTrace } from '../../../../src/cli/monclave/read-trace.ts'
-import { UNSYNCED } from '../../../../tools/mutant/store.ts'
-import { makeCopy } from '../../../../tools/mutant/run-check.ts'
+import { tla2toolsJar } from '#conformance/tlc/fetch-tla2tools.ts'
+import { isAccept, withChangedLines, withoutSyncBefore } from '#conformance/trace/effect/corrupt.ts'
+import { type EffectLine, type Effects, readEffects } from '#conformance/trace/effect/read.ts'
+import { checkEffects, requireComplete, type Run, runOf } from '#conformance/trace/effect/tlc-check.ts'
+import { type Entry, isGap, isStep } from '#conformance/trace/entry.ts'
+import { judge, judgeCopies, type Judgement, judgementText } from '#conformance/trace/judge.ts'
+import { runRealQuorum } from '#conformance/trace/scenario.ts'
+import { fieldsOf, items } from '#conformance/trace/tla.ts'
+import type { TraceLine } from '#consensus/trace/line.ts'
+import { listTraces, readTrace } from '#toolkit/cli/read-trace.ts'
+import { makeCopy } from '#tools/mutant/run-check.ts'
+import { UNSYNCED } from '#tools/mutant/store.ts'
 
 const LIFE = 'traces/life'
 

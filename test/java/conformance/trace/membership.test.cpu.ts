@@ -1,16 +1,16 @@
 /** Traces in which ranks change, a store is lost and a monitor is removed. `make conformance` has those of real processes. */
 import { deepEqual, equal, match } from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
-import { electionAdapter, electionLines } from '../../../../conformance/graph/election/adapter.ts'
-import { paxosAdapter } from '../../../../conformance/graph/paxos/adapter.ts'
-import { runOf } from '../../../../conformance/trace/effect/tlc-check.ts'
-import { judgeCopies, judgementText } from '../../../../conformance/trace/judge.ts'
-import { trimsOf } from '../../../../conformance/graph/paxos/trims.ts'
-import { walk, type WalkReport } from '../../../../conformance/trace/walk.ts'
-import { tla2toolsJar } from '../../../../conformance/tlc/fetch-tla2tools.ts'
-import { matchMessages } from '../../../../src/report/match-messages.ts'
-import type { TraceLine } from '../../../../src/trace/line.ts'
-import { FULL, NAMES, TracedQuorum } from '../../../standalone/conformance/traced-quorum.ts'
+import { electionAdapter, electionLines } from '#conformance/graph/election/adapter.ts'
+import { paxosAdapter } from '#conformance/graph/paxos/adapter.ts'
+import { trimsOf } from '#conformance/graph/paxos/trims.ts'
+import { tla2toolsJar } from '#conformance/tlc/fetch-tla2tools.ts'
+import { runOf } from '#conformance/trace/effect/tlc-check.ts'
+import { judgeCopies, judgementText } from '#conformance/trace/judge.ts'
+import { walk, type WalkReport } from '#conformance/trace/walk.ts'
+import type { TraceLine } from '#consensus/trace/line.ts'
+import { FULL, NAMES, TracedQuorum } from '#test/standalone/conformance/traced-quorum.ts'
+import { matchMessages } from '#toolkit/report/match-messages.ts'
 
 type PerNode = readonly (readonly TraceLine[])[]
 

@@ -2,12 +2,12 @@
 import { deepEqual, equal, match, ok } from 'node:assert/strict'
 import { join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
-import { runOf } from '../../../../conformance/trace/effect/tlc-check.ts'
-import { judgeCopies, judgementText } from '../../../../conformance/trace/judge.ts'
-import { readTrace } from '../../../../src/cli/monclave/read-trace.ts'
-import type { TraceLine } from '../../../../src/trace/line.ts'
-import { tla2toolsJar } from '../../../../conformance/tlc/fetch-tla2tools.ts'
-import { FULL, TracedQuorum } from '../../../standalone/conformance/traced-quorum.ts'
+import { tla2toolsJar } from '#conformance/tlc/fetch-tla2tools.ts'
+import { runOf } from '#conformance/trace/effect/tlc-check.ts'
+import { judgeCopies, judgementText } from '#conformance/trace/judge.ts'
+import type { TraceLine } from '#consensus/trace/line.ts'
+import { FULL, TracedQuorum } from '#test/standalone/conformance/traced-quorum.ts'
+import { readTrace } from '#toolkit/cli/read-trace.ts'
 
 const DIRECTORY = join(import.meta.dirname, '../../../fixture/trace/without-effects')
 const NAMES = ['a', 'b', 'c']

@@ -3,8 +3,8 @@ import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { gunzipSync } from 'node:zlib'
 import * as E from 'fp-ts/lib/Either.js'
-import { sweep } from '../../../../conformance/trace/effect/sweep.ts'
-import type { Entry } from '../../../../conformance/trace/entry.ts'
+import { sweep } from '#conformance/trace/effect/sweep.ts'
+import type { Entry } from '#conformance/trace/entry.ts'
 import { EXPLANATIONS } from './sweep-explanations.ts'
 
 describe('a trace with one corrupted field @nightly', function () {

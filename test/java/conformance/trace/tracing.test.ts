@@ -6,9 +6,9 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import * as E from 'fp-ts/lib/Either.js'
-import { EXIT } from '../../../../conformance/cli/check-result.ts'
-import { tla2toolsJar } from '../../../../conformance/tlc/fetch-tla2tools.ts'
-import { startCluster } from '../../../../src/library/monclave.ts'
+import { EXIT } from '#conformance/cli/check-result.ts'
+import { tla2toolsJar } from '#conformance/tlc/fetch-tla2tools.ts'
+import { startCluster } from '#toolkit/library/monclave.ts'
 
 const SECOND_FILE = 'b.00000002.trace.ndjson'
 

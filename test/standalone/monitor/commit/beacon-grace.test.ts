@@ -1,13 +1,13 @@
 /** A silent metadata server or manager is kept as long as Ceph's monitors would keep it, whichever monitor had its beacons. */
 import assert from 'node:assert/strict'
-import { ENTITY_TYPE } from '../../../../src/codec/type/entity-name.ts'
-import { FEATURES_16 } from '../../../../src/codec/type/feature.ts'
-import { MDS_STATE } from '../../../../src/map/fs-map/mds-info.ts'
-import { loggedIn } from '../../../../tools/harness/service/context.ts'
-import { beaconOf } from '../../../../tools/harness/service/managers.ts'
-import { addrOf } from '../../../../tools/harness/service/osds.ts'
-import { SimulatedQuorum } from '../../../../tools/harness/simulated/simulated-quorum.ts'
-import { bootBeacon } from '../../service/mdsmap/daemon.ts'
+import { ENTITY_TYPE } from '#ceph/codec/type/entity-name.ts'
+import { FEATURES_16 } from '#ceph/codec/type/feature.ts'
+import { MDS_STATE } from '#ceph/map/fs-map/mds-info.ts'
+import { bootBeacon } from '#test/standalone/service/mdsmap/daemon.ts'
+import { loggedIn } from '#tools/harness/service/context.ts'
+import { beaconOf } from '#tools/harness/service/managers.ts'
+import { addrOf } from '#tools/harness/service/osds.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
 
 const [A, B, C] = [0, 1, 2]
 const [SILENT, WITNESS] = [7n, 8n]

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { mock } from 'node:test'
-import { CrushDraft } from '../../../../src/map/crush/draft.ts'
-import { largeMap, placeCommand } from '../../../../tools/harness/simulated/large-cluster.ts'
-import { SimulatedQuorum } from '../../../../tools/harness/simulated/simulated-quorum.ts'
+import { CrushDraft } from '#ceph/map/crush/draft.ts'
+import { largeMap, placeCommand } from '#tools/harness/simulated/large-cluster.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
 import { startWithMap } from '../core/start-with-map.ts'
 
 const OSDS = 320

@@ -1,11 +1,11 @@
 /** A burst of osdmap changes is committed at once, and a sustained load gets Ceph's pace. */
 import assert from 'node:assert/strict'
-import { osdMapBytes } from '../../../../src/map/osd-map/codec.ts'
-import { osdIsUp } from '../../../../src/map/osd-map/osd-map.ts'
-import { OSD_FAILURE } from '../../../../src/message/osd-failure.ts'
-import { backlogOf } from '../../../../src/monitor/detection/peer/pace.ts'
-import { clientAddrsOf, largeMap, osdPeer } from '../../../../tools/harness/simulated/large-cluster.ts'
-import { SimulatedQuorum } from '../../../../tools/harness/simulated/simulated-quorum.ts'
+import { osdMapBytes } from '#ceph/map/osd-map/codec.ts'
+import { osdIsUp } from '#ceph/map/osd-map/osd-map.ts'
+import { OSD_FAILURE } from '#ceph/message/osd-failure.ts'
+import { backlogOf } from '#monitor/detection/peer/pace.ts'
+import { clientAddrsOf, largeMap, osdPeer } from '#tools/harness/simulated/large-cluster.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
 import { startWithMap } from '../core/start-with-map.ts'
 
 /** So long that an account gains next to nothing during a burst. */

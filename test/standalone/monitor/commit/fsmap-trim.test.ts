@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { SimulatedQuorum } from '../../../../tools/harness/simulated/simulated-quorum.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
 
 describe('mon_mds_force_trim_to', () => {
   for (const [forced, kept] of [

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { SimulatedQuorum } from '../../../../tools/harness/simulated/simulated-quorum.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
 
 const CLIENTS = 1200
 /** WORK_MAX in src/monitor/core/turn.ts, and some messages that concern no client. */

@@ -1,20 +1,15 @@
 import assert from 'node:assert/strict'
-import { PAXOS_OP } from '../../../../src/message/mon-paxos.ts'
-import { PROBE_OP } from '../../../../src/message/mon-probe.ts'
-import { SYNC_OP } from '../../../../src/message/mon-sync.ts'
-import {
-  BATCH_BYTES_MAX,
-  CHUNK_BYTES_MAX,
-  SHARE_BYTES_MAX,
-  VALUE_BYTES_MAX,
-} from '../../../../src/monitor/commit/limit.ts'
-import { newProbe } from '../../../../src/monitor/quorum/probe/probe.ts'
-import { lastVersionFor } from '../../../../src/monitor/commit/sync/missing-values.ts'
-import { handleGetChunk, handleGetCookie } from '../../../../src/monitor/commit/sync/provider.ts'
-import { Turn } from '../../../../src/monitor/core/turn.ts'
-import { ERRNO } from '../../../../src/service/errno.ts'
-import { put, transactionOf } from '../../../../src/store/transaction.ts'
-import { SimulatedQuorum } from '../../../../tools/harness/simulated/simulated-quorum.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { PAXOS_OP } from '#ceph/message/mon-paxos.ts'
+import { PROBE_OP } from '#ceph/message/mon-probe.ts'
+import { SYNC_OP } from '#ceph/message/mon-sync.ts'
+import { put, transactionOf } from '#ceph/store/transaction.ts'
+import { BATCH_BYTES_MAX, CHUNK_BYTES_MAX, SHARE_BYTES_MAX, VALUE_BYTES_MAX } from '#monitor/commit/limit.ts'
+import { lastVersionFor } from '#monitor/commit/sync/missing-values.ts'
+import { handleGetChunk, handleGetCookie } from '#monitor/commit/sync/provider.ts'
+import { Turn } from '#monitor/core/turn.ts'
+import { newProbe } from '#monitor/quorum/probe/probe.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
 
 const MIB = 1 << 20
 

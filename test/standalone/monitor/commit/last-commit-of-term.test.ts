@@ -1,9 +1,9 @@
 /** The commit of a monmap with other ranks ends the term, whose ranks then denote other monitors. */
 import assert from 'node:assert/strict'
-import { sameAddrvec } from '../../../../src/codec/type/entity-addr.ts'
-import { utimeOfMs } from '../../../../src/codec/type/utime.ts'
-import { PAXOS_OP } from '../../../../src/message/mon-paxos.ts'
-import { SimulatedQuorum } from '../../../../tools/harness/simulated/simulated-quorum.ts'
+import { sameAddrvec } from '#ceph/codec/type/entity-addr.ts'
+import { utimeOfMs } from '#ceph/codec/type/utime.ts'
+import { PAXOS_OP } from '#ceph/message/mon-paxos.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
 
 const COMMITS = ['a>b COMMIT', 'a>c COMMIT']
 

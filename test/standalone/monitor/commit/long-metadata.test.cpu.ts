@@ -1,14 +1,14 @@
 /** Commands that show the metadata of all OSDs. The tests count the entries that a step reads from the disk. */
 import assert from 'node:assert/strict'
-import { STEP_ITEMS_MAX } from '../../../../src/base/work.ts'
-import { encodeStringMap } from '../../../../src/codec/type/string-map.ts'
-import { toBytes } from '../../../../src/codec/writer.ts'
-import { osdIsUp } from '../../../../src/map/osd-map/osd-map.ts'
-import { ERRNO } from '../../../../src/service/errno.ts'
-import { combinedKey } from '../../../../src/store/key.ts'
-import { put } from '../../../../src/store/transaction.ts'
-import { bootAt, largeMap, osdPeer } from '../../../../tools/harness/simulated/large-cluster.ts'
-import { SimulatedQuorum } from '../../../../tools/harness/simulated/simulated-quorum.ts'
+import { STEP_ITEMS_MAX } from '#base/work.ts'
+import { encodeStringMap } from '#ceph/codec/type/string-map.ts'
+import { toBytes } from '#ceph/codec/writer.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { osdIsUp } from '#ceph/map/osd-map/osd-map.ts'
+import { combinedKey } from '#ceph/store/key.ts'
+import { put } from '#ceph/store/transaction.ts'
+import { bootAt, largeMap, osdPeer } from '#tools/harness/simulated/large-cluster.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
 import { startWithMap } from '../core/start-with-map.ts'
 
 const OSDS = 4000

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict'
-import { printCryptoKey } from '../../../../src/auth/crypto-key.ts'
-import { Memo } from '../../../../src/base/memo.ts'
-import { RELEASE } from '../../../../src/codec/type/release.ts'
-import { ERRNO } from '../../../../src/service/errno.ts'
-import { storedHealth } from '../../../../src/service/health/gather.ts'
-import { put, transactionOf } from '../../../../src/store/transaction.ts'
-import { lightKey } from '../../../../tools/light/light-cluster.ts'
-import { firstStore } from '../../../../tools/harness/simulated/simulated-mon.ts'
-import { SimulatedQuorum } from '../../../../tools/harness/simulated/simulated-quorum.ts'
+import { Memo } from '#base/memo.ts'
+import { printCryptoKey } from '#ceph/auth/crypto-key.ts'
+import { RELEASE } from '#ceph/codec/type/release.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { put, transactionOf } from '#ceph/store/transaction.ts'
+import { storedHealth } from '#service/health/gather.ts'
+import { firstStore } from '#tools/harness/simulated/simulated-mon.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
+import { lightKey } from '#tools/light/light-cluster.ts'
 
 const KEYS = 5000
 const KEY = printCryptoKey(lightKey('a'))

@@ -1,13 +1,13 @@
 /** The tests count how often the devices of a CRUSH bucket are listed. */
 import assert from 'node:assert/strict'
-import { OSD_STATE, POOL_FLAG } from '../../../../src/map/osd-map/constant.ts'
-import { emptyIncremental } from '../../../../src/map/osd-map/incremental.ts'
-import type { OsdMap } from '../../../../src/map/osd-map/osd-map.ts'
-import { RELEASE } from '../../../../src/codec/type/release.ts'
-import { checkPgNum } from '../../../../src/service/osdmap/pool/pool-check.ts'
-import { withFullPools } from '../../../../src/service/osdmap/pool/pool-fullness.ts'
-import { freshOsdmap } from '../../../../tools/harness/service/transcript.ts'
-import { largeMap, withSmallPools } from '../../../../tools/harness/simulated/large-cluster.ts'
+import { RELEASE } from '#ceph/codec/type/release.ts'
+import { OSD_STATE, POOL_FLAG } from '#ceph/map/osd-map/constant.ts'
+import { emptyIncremental } from '#ceph/map/osd-map/incremental.ts'
+import type { OsdMap } from '#ceph/map/osd-map/osd-map.ts'
+import { checkPgNum } from '#service/osdmap/pool/pool-check.ts'
+import { withFullPools } from '#service/osdmap/pool/pool-fullness.ts'
+import { freshOsdmap } from '#tools/harness/service/transcript.ts'
+import { largeMap, withSmallPools } from '#tools/harness/simulated/large-cluster.ts'
 
 const [OSDS, POOLS] = [64, 100]
 

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
-import { epoch, proposalNumber, rank } from '../../../../src/base/brand.ts'
-import { PAXOS_OP } from '../../../../src/message/mon-paxos.ts'
-import { packEffects, sendPaxos, unpackMessage } from '../../../../src/monitor/commit/packing.ts'
-import { isPaxosMessage, paxosMessage, type PaxosMessage } from '../../../../src/paxos/message.ts'
-import { SimulatedQuorum } from '../../../../tools/harness/simulated/simulated-quorum.ts'
-import { Turn } from '../../../../src/monitor/core/turn.ts'
+import { epoch, proposalNumber, rank } from '#base/brand.ts'
+import { PAXOS_OP } from '#ceph/message/mon-paxos.ts'
+import { isPaxosMessage, paxosMessage, type PaxosMessage } from '#consensus/paxos/message.ts'
+import { packEffects, sendPaxos, unpackMessage } from '#monitor/commit/packing.ts'
+import { Turn } from '#monitor/core/turn.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
 
 /** A LEASE and its COMMIT have the same values in these. */
 const SHARED = ['_tag', 'op', 'epoch', 'lastCommitted', 'sentTimestamp']

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
-import { sameAddrvec } from '../../../../src/codec/type/entity-addr.ts'
-import { PAXOS_OP } from '../../../../src/message/mon-paxos.ts'
-import { SimulatedQuorum } from '../../../../tools/harness/simulated/simulated-quorum.ts'
+import { sameAddrvec } from '#ceph/codec/type/entity-addr.ts'
+import { PAXOS_OP } from '#ceph/message/mon-paxos.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
 
 const started = (): SimulatedQuorum => {
   const quorum = new SimulatedQuorum({ size: 3, seed: 2 })

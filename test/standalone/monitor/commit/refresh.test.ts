@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
-import { isMap } from '../../../../src/base/shared-map.ts'
-import { contextOf } from '../../../../src/monitor/core/context.ts'
-import { Turn } from '../../../../src/monitor/core/turn.ts'
-import { type Context, SERVICE_ORDER, type ServiceName } from '../../../../src/service/contract.ts'
-import { SERVICES } from '../../../../src/service/registry.ts'
-import { SimulatedQuorum } from '../../../../tools/harness/simulated/simulated-quorum.ts'
+import { isMap } from '#base/shared-map.ts'
+import { contextOf } from '#monitor/core/context.ts'
+import { Turn } from '#monitor/core/turn.ts'
+import { type Context, SERVICE_ORDER, type ServiceName } from '#service/contract.ts'
+import { SERVICES } from '#service/registry.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
 
 const commandsOf = (n: number): readonly Readonly<Record<string, unknown>>[] => [
   { prefix: 'config-key set', key: `k${n % 3}`, val: `${n}` },

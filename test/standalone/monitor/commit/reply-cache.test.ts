@@ -1,4 +1,7 @@
 import assert from 'node:assert/strict'
+import { fingerprint } from '#ceph/auth/fingerprint.ts'
+import { transactionOf } from '#ceph/store/transaction.ts'
+import { StoreView } from '#ceph/store/view.ts'
 import {
   ageReplyCache,
   isEvicted,
@@ -9,10 +12,7 @@ import {
   loadReplies,
   withRepliesAfter,
   withStoredReplies,
-} from '../../../../src/monitor/commit/reply-cache.ts'
-import { fingerprint } from '../../../../src/auth/fingerprint.ts'
-import { transactionOf } from '../../../../src/store/transaction.ts'
-import { StoreView } from '../../../../src/store/view.ts'
+} from '#monitor/commit/reply-cache.ts'
 
 const idOf = (n: number): bigint => fingerprint([`${n}`])
 const isKnown = (cache: ReplyCache, n: number): boolean =>

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
-import { combinedKey } from '../../../../src/store/key.ts'
-import { SimulatedQuorum } from '../../../../tools/harness/simulated/simulated-quorum.ts'
+import { combinedKey } from '#ceph/store/key.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
 
 const busyQuorum = (missChance: number): SimulatedQuorum => {
   const quorum = new SimulatedQuorum({ size: 3, seed: 3, writeMsMax: [60, 60, 60], missChance })

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { costOf } from '../../../../tools/harness/simulated/cost.ts'
+import { costOf } from '#tools/harness/simulated/cost.ts'
 
 const ROUND = {
   'frames in': 3,

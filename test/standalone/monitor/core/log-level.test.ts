@@ -1,12 +1,12 @@
 /** The shell passes each step the highest log level that is written, so that the step can omit the other lines. */
 import assert from 'node:assert/strict'
-import { expectDefined } from '../../../../src/base/assert.ts'
-import type { MonitorEffect } from '../../../../src/monitor/core/effect.ts'
-import { step } from '../../../../src/monitor/step.ts'
-import { Turn } from '../../../../src/monitor/core/turn.ts'
-import { computeDigest, stateHashOf } from '../../../../src/replay/digest.ts'
-import { type Life, livesOf } from '../../../../tools/replay/recording.ts'
-import { SimulatedQuorum } from '../../../../tools/harness/simulated/simulated-quorum.ts'
+import { expectDefined } from '#base/assert.ts'
+import { computeDigest, stateHashOf } from '#daemon/replay/digest.ts'
+import type { MonitorEffect } from '#monitor/core/effect.ts'
+import { Turn } from '#monitor/core/turn.ts'
+import { step } from '#monitor/step.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
+import { type Life, livesOf } from '#tools/replay/recording.ts'
 
 const lifeWithWrite = (): Life => {
   const quorum = new SimulatedQuorum({ size: 1, seed: 1 })

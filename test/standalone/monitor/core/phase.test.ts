@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
-import { nextPhase, type PhaseEvent } from '../../../../src/monitor/quorum/phase.ts'
-import type { Phase } from '../../../../src/monitor/quorum/state.ts'
+import { nextPhase, type PhaseEvent } from '#monitor/quorum/phase.ts'
+import type { Phase } from '#monitor/quorum/state.ts'
 
 const EVENTS = ['Bootstrap', 'SyncStart', 'JoinElection', 'WinElection', 'LoseElection', 'Shutdown'] as const
 

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
-import { memoize } from '../../../../src/base/memo.ts'
-import { lazyWork } from '../../../../src/base/work.ts'
-import { step } from '../../../../src/monitor/step.ts'
-import { largeMap } from '../../../../tools/harness/simulated/large-cluster.ts'
-import { assertPure } from '../../../../tools/harness/simulated/purity.ts'
-import { SimulatedQuorum } from '../../../../tools/harness/simulated/simulated-quorum.ts'
+import { memoize } from '#base/memo.ts'
+import { lazyWork } from '#base/work.ts'
+import { step } from '#monitor/step.ts'
+import { largeMap } from '#tools/harness/simulated/large-cluster.ts'
+import { assertPure } from '#tools/harness/simulated/purity.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
 import { startWithMap } from './start-with-map.ts'
 
 describe('a step that is run twice', () => {

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict'
-import { encodeMessage } from '../../../../src/message/message.ts'
-import { MON_PING_OP, type MMonPing } from '../../../../src/message/mon-ping.ts'
-import { linkTo } from '../../../../src/monitor/detection/peer/access.ts'
-import { step } from '../../../../src/monitor/step.ts'
-import { SimulatedQuorum } from '../../../../tools/harness/simulated/simulated-quorum.ts'
+import { encodeMessage } from '#ceph/message/message.ts'
+import { MON_PING_OP, type MMonPing } from '#ceph/message/mon-ping.ts'
+import { linkTo } from '#monitor/detection/peer/access.ts'
+import { step } from '#monitor/step.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
 
 /** Gives mon.a a heartbeat of mon.b with other fields. Returns whether it has recorded that, and whether it has replied as to a ping. */
 const receive = (fields: object): readonly boolean[] => {

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { SimulatedQuorum } from '../../../../tools/harness/simulated/simulated-quorum.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
 
 describe('an idle quorum', () => {
   it('replaces a silent leader within 4.7 s, whenever its last heartbeat was', () => {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
-import { encodeMessage } from '../../../../src/message/message.ts'
-import type { MMonPing } from '../../../../src/message/mon-ping.ts'
-import { SimulatedQuorum } from '../../../../tools/harness/simulated/simulated-quorum.ts'
+import { encodeMessage } from '#ceph/message/message.ts'
+import type { MMonPing } from '#ceph/message/mon-ping.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
 
 /** As JSON, in which 1e999 is read as Infinity. */
 const ODD_NUMBERS = ['-1', '0', '1', '2', '0.5', '99', '1e300', '1e999', '-1e999']

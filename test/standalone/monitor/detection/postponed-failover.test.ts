@@ -1,9 +1,9 @@
 /** What postpones a failover, and what must not. */
 import assert from 'node:assert/strict'
-import { whyPreVoteIsOff } from '../../../../src/monitor/detection/peer/support.ts'
-import { QUEUED_REQUESTS_MAX } from '../../../../src/service/grace.ts'
-import { beaconOf } from '../../../../tools/harness/service/managers.ts'
-import { managerPeer, SimulatedManagers } from '../../../../tools/harness/simulated/simulated-manager.ts'
+import { whyPreVoteIsOff } from '#monitor/detection/peer/support.ts'
+import { QUEUED_REQUESTS_MAX } from '#service/message/grace.ts'
+import { beaconOf } from '#tools/harness/service/managers.ts'
+import { managerPeer, SimulatedManagers } from '#tools/harness/simulated/simulated-manager.ts'
 import { commandMs, newQuorum, settled } from './slow/load.ts'
 
 describe('a peon that hangs', () => {

@@ -1,6 +1,6 @@
 /** Ceph's timers in the configuration change how long a failover takes, but not the lease protocol. */
 import assert from 'node:assert/strict'
-import { SimulatedQuorum } from '../../../../tools/harness/simulated/simulated-quorum.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
 
 const quorumWith = (name: string, value: string): SimulatedQuorum => {
   const quorum = new SimulatedQuorum({ size: 3, seed: 1, options: { [name]: value } })

@@ -1,15 +1,15 @@
 /** A read without a lease needs a majority of the monmap: a majority of the quorum need not overlap a newer quorum. */
 import assert from 'node:assert/strict'
-import { runHandler } from '../../../../conformance/graph/handlers.ts'
-import type { MonitorState } from '../../../../src/monitor/core/state.ts'
+import { runHandler } from '#conformance/graph/handlers.ts'
+import type { MonitorState } from '#monitor/core/state.ts'
 import {
   askConfirmation,
   isConfirmed,
   nextConfirmation,
   takeConfirm,
   takeConfirmed,
-} from '../../../../src/monitor/lease/confirm.ts'
-import { SimulatedQuorum } from '../../../../tools/harness/simulated/simulated-quorum.ts'
+} from '#monitor/lease/confirm.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
 
 const leaderOf = (size: number, members: readonly number[]): MonitorState => {
   const quorum = new SimulatedQuorum({ size, seed: 1 })

@@ -1,13 +1,13 @@
 /** How long writes stop when a quorum with strict leases loses a monitor, and that no monitor serves outdated reads. */
 import assert from 'node:assert/strict'
-import { expectDefined } from '../../../../src/base/assert.ts'
-import { sameAddrvec } from '../../../../src/codec/type/entity-addr.ts'
-import { UTIME_ZERO } from '../../../../src/codec/type/utime.ts'
-import { encodeMessage } from '../../../../src/message/message.ts'
-import { PAXOS_OP, type MMonPaxos } from '../../../../src/message/mon-paxos.ts'
-import { QUEUED_REQUESTS_MAX } from '../../../../src/service/grace.ts'
-import { osdPeer } from '../../../../tools/harness/simulated/large-cluster.ts'
-import { SimulatedQuorum } from '../../../../tools/harness/simulated/simulated-quorum.ts'
+import { expectDefined } from '#base/assert.ts'
+import { sameAddrvec } from '#ceph/codec/type/entity-addr.ts'
+import { UTIME_ZERO } from '#ceph/codec/type/utime.ts'
+import { encodeMessage } from '#ceph/message/message.ts'
+import { PAXOS_OP, type MMonPaxos } from '#ceph/message/mon-paxos.ts'
+import { QUEUED_REQUESTS_MAX } from '#service/message/grace.ts'
+import { osdPeer } from '#tools/harness/simulated/large-cluster.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
 
 const STRICT = { monclave_strict_lease: 'true' }
 

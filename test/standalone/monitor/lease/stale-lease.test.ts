@@ -1,9 +1,9 @@
 /** An acknowledgement from a peon that has left the quorum would let a deposed leader extend its lease. */
 import assert from 'node:assert/strict'
-import { expectDefined } from '../../../../src/base/assert.ts'
-import { encodeMessage } from '../../../../src/message/message.ts'
-import { type MMonPaxos, PAXOS_OP } from '../../../../src/message/mon-paxos.ts'
-import { SimulatedQuorum } from '../../../../tools/harness/simulated/simulated-quorum.ts'
+import { expectDefined } from '#base/assert.ts'
+import { encodeMessage } from '#ceph/message/message.ts'
+import { type MMonPaxos, PAXOS_OP } from '#ceph/message/mon-paxos.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
 
 describe('a peon that has joined a newer quorum', () => {
   it('acknowledges the leases of its new leader, but no delayed lease of its former leader', () => {

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
-import { decodeFrom } from '../../../../src/codec/reader.ts'
-import { decodeLeaseInfo } from '../../../../src/codec/type/lease-info.ts'
-import { voteLeaseInfo } from '../../../../src/monitor/lease/lease.ts'
-import { usesFastTimeouts } from '../../../../src/monitor/lease/option.ts'
-import { Turn } from '../../../../src/monitor/core/turn.ts'
-import { SimulatedQuorum } from '../../../../tools/harness/simulated/simulated-quorum.ts'
+import { decodeFrom } from '#ceph/codec/reader.ts'
+import { decodeLeaseInfo } from '#ceph/codec/type/lease-info.ts'
+import { Turn } from '#monitor/core/turn.ts'
+import { voteLeaseInfo } from '#monitor/lease/lease.ts'
+import { usesFastTimeouts } from '#monitor/lease/option.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
 
 describe("the vote with which a peon leaves a quorum under Ceph's lease rule", () => {
   it("asks its candidate to use Ceph's timeouts", () => {

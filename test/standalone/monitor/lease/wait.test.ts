@@ -1,6 +1,6 @@
 /** The proof of leases has exact arithmetic, and `waitMs` has floating-point numbers. */
 import assert from 'node:assert/strict'
-import { LEASE_MS_MAX, waitMs } from '../../../../src/monitor/lease/rule.ts'
+import { LEASE_MS_MAX, waitMs } from '#monitor/lease/rule.ts'
 
 describe('the wait for a lease', () => {
   it('satisfies IsLongEnough of spec/proof/LeaseAssumptions.tla for each length and each drift up to 20 %', () => {

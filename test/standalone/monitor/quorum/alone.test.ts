@@ -1,7 +1,7 @@
 /** Tests a cluster with a single monitor. */
 import assert from 'node:assert/strict'
-import { firstStore } from '../../../../tools/harness/simulated/simulated-mon.ts'
-import { SimulatedQuorum } from '../../../../tools/harness/simulated/simulated-quorum.ts'
+import { firstStore } from '#tools/harness/simulated/simulated-mon.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
 
 describe('a monitor that is alone in its first monmap', () => {
   const knowingEachOther = (): SimulatedQuorum => {

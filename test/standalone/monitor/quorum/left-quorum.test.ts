@@ -1,12 +1,12 @@
 /** What `monclave recover` reads to distinguish the survivor of the last quorum from a monitor that had left before. */
 import assert from 'node:assert/strict'
-import { acceptedOps } from '../../../../src/backup/recover/recover.ts'
-import { type PeerStatus, recoveryRefusal } from '../../../../src/backup/recover/verdict.ts'
-import { readQuorumLoss } from '../../../../src/monitor/quorum/lost-majority.ts'
-import { erase, putU64, transactionOf } from '../../../../src/store/transaction.ts'
-import type { StoreView } from '../../../../src/store/view.ts'
-import { SimulatedQuorum } from '../../../../tools/harness/simulated/simulated-quorum.ts'
-import { isWithdrawn } from '../../../../src/monitor/detection/peer/access.ts'
+import { erase, putU64, transactionOf } from '#ceph/store/transaction.ts'
+import type { StoreView } from '#ceph/store/view.ts'
+import { isWithdrawn } from '#monitor/detection/peer/access.ts'
+import { readQuorumLoss } from '#monitor/quorum/lost-majority.ts'
+import { acceptedOps } from '#toolkit/backup/recover/recover.ts'
+import { type PeerStatus, recoveryRefusal } from '#toolkit/backup/recover/verdict.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
 
 describe('a monitor that has lost its quorum', () => {
   it('counts as a survivor of the last quorum, until it learns that the others have formed a new one', () => {

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
-import { growth } from '../../../../tools/harness/cpu-time.ts'
-import { featuresOfRelease } from '../../../../src/codec/type/feature.ts'
-import { RELEASE } from '../../../../src/codec/type/release.ts'
-import { SESSIONS_MAX } from '../../../../src/monitor/client/session/session.ts'
-import type { SimulatedMon } from '../../../../tools/harness/simulated/simulated-mon.ts'
-import { SimulatedQuorum } from '../../../../tools/harness/simulated/simulated-quorum.ts'
+import { featuresOfRelease } from '#ceph/codec/type/feature.ts'
+import { RELEASE } from '#ceph/codec/type/release.ts'
+import { SESSIONS_MAX } from '#monitor/client/session/session.ts'
+import { growth } from '#tools/harness/cpu-time.ts'
+import type { SimulatedMon } from '#tools/harness/simulated/simulated-mon.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
 
 const formed = (seed: number, options: Readonly<Record<string, string>> = {}, size = 3): SimulatedQuorum => {
   const quorum = new SimulatedQuorum({ size, seed, options })

@@ -1,7 +1,7 @@
 /** Without a monmap, `--mkfs` knows the other monitors only by their addresses in `mon_host`. */
 import assert from 'node:assert/strict'
-import { firstStore } from '../../../../tools/harness/simulated/simulated-mon.ts'
-import { SimulatedQuorum } from '../../../../tools/harness/simulated/simulated-quorum.ts'
+import { firstStore } from '#tools/harness/simulated/simulated-mon.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
 
 describe('monitors that know each other only by address', () => {
   for (const size of [3, 5])

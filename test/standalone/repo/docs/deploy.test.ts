@@ -4,8 +4,8 @@ import { spawnSync } from 'node:child_process'
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { MON_PORT } from '../../../../src/map/mon-map/mon-map.ts'
-import { NEWEST_TESTED_RELEASE } from '../../../../src/map/release.ts'
+import { MON_PORT } from '#ceph/map/mon-map/mon-map.ts'
+import { NEWEST_TESTED_RELEASE } from '#ceph/map/release.ts'
 
 const textOf = (name: string): string => readFileSync(join('docs/deploy', name), 'utf8')
 const found = (text: string, pattern: RegExp): readonly string[] =>

@@ -1,7 +1,7 @@
 /** Lists, for each block of code in the manual, the test that runs it, or the reason why none can. */
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
-import { examplesIn, writtenPages } from '../../../../tools/docs/examples.ts'
+import { examplesIn, writtenPages } from '#tools/docs/examples.ts'
 
 /** How many examples of each page a test runs. It takes their text from the page. */
 const RUN: Readonly<Record<string, Readonly<Record<string, number>>>> = {

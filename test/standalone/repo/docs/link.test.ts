@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { dirname, join, normalize } from 'node:path'
-import { projectFiles } from '../../../../tools/harness/project-files.ts'
+import { projectFiles } from '#tools/harness/project-files.ts'
 
 const files = projectFiles()
 const pages = files.filter((path) => path.endsWith('.md') && !path.startsWith('test/fixture/'))

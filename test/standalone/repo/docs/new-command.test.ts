@@ -31,7 +31,7 @@ describe(PAGE, () => {
   })
 
   it('adds a command that passes its test', () => {
-    for (const directory of ['src', 'test/standalone', 'tools/harness'])
+    for (const directory of ['package.json', 'src', 'test/standalone', 'tools/harness'])
       cpSync(directory, join(copy, directory), { recursive: true })
     const steps = [...readFileSync(PAGE, 'utf8').matchAll(STEP)]
     assert.equal(steps.length, 4)

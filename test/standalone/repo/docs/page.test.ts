@@ -1,26 +1,20 @@
 import assert from 'node:assert/strict'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { format, resolveConfig } from 'prettier'
+import { buildFullProgram } from '#conformance/cli/program.ts'
+import { accessPage } from '#tools/docs/access-page.ts'
+import { divergencePage, EFFECTS, NOTES } from '#tools/docs/divergence-page.ts'
+import { figureLines, figuresChart, figuresPage, heatMap, timelineChart } from '#tools/docs/figures-page.ts'
+import { findingsPage } from '#tools/docs/findings-page.ts'
+import { withParts } from '#tools/docs/markdown.ts'
+import { metricsTable } from '#tools/docs/metrics.ts'
+import { modelList, models } from '#tools/docs/models.ts'
+import { ownOptions } from '#tools/docs/own-options.ts'
+import { frames, grammars, limits, memory, messages } from '#tools/docs/protocol-parts.ts'
+import { subcommandsPage } from '#tools/docs/subcommands-page.ts'
+import { worksTable } from '#tools/docs/works.ts'
+import { projectFiles } from '#tools/harness/project-files.ts'
 import PACKAGE from '../../../../package.json' with { type: 'json' }
-import { accessPage } from '../../../../tools/docs/access-page.ts'
-import { divergencePage, EFFECTS, NOTES } from '../../../../tools/docs/divergence-page.ts'
-import {
-  figureLines,
-  figuresChart,
-  figuresPage,
-  heatMap,
-  timelineChart,
-} from '../../../../tools/docs/figures-page.ts'
-import { findingsPage } from '../../../../tools/docs/findings-page.ts'
-import { withParts } from '../../../../tools/docs/markdown.ts'
-import { metricsTable } from '../../../../tools/docs/metrics.ts'
-import { modelList, models } from '../../../../tools/docs/models.ts'
-import { ownOptions } from '../../../../tools/docs/own-options.ts'
-import { frames, grammars, limits, memory, messages } from '../../../../tools/docs/protocol-parts.ts'
-import { subcommandsPage } from '../../../../tools/docs/subcommands-page.ts'
-import { worksTable } from '../../../../tools/docs/works.ts'
-import { projectFiles } from '../../../../tools/harness/project-files.ts'
-import { buildFullProgram } from '../../../../conformance/cli/program.ts'
 
 /** Pages of which only parts are generated. */
 const PARTS: Readonly<Record<string, Readonly<Record<string, () => string>>>> = {

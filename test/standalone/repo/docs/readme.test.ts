@@ -1,9 +1,9 @@
 /** What the README quotes from the source, and the warning through which operators reach their pages. */
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
-import { GRAPH_CHECKS } from '../../../../conformance/check/graphs.ts'
-import { TRACE_CHECKS } from '../../../../conformance/check/trace.ts'
-import { examplesIn } from '../../../../tools/docs/examples.ts'
+import { GRAPH_CHECKS } from '#conformance/check/graphs.ts'
+import { TRACE_CHECKS } from '#conformance/check/trace.ts'
+import { examplesIn } from '#tools/docs/examples.ts'
 
 const linesOf = (text: string): readonly string[] => text.trim().split(/\s*\n\s*/)
 
@@ -11,7 +11,10 @@ const quoted = (language: string): readonly string[] =>
   linesOf(examplesIn('README.md').find((example) => example.language === language)?.text ?? 'no example')
 
 describe('the README', () => {
-  for (const [language, path] of Object.entries({ tla: 'spec/MonPaxos.tla', ts: 'src/paxos/commit.ts' }))
+  for (const [language, path] of Object.entries({
+    tla: 'spec/MonPaxos.tla',
+    ts: 'src/consensus/paxos/commit.ts',
+  }))
     it(`quotes ${path} as it is`, () => {
       assert.ok(linesOf(readFileSync(path, 'utf8')).join('\n').includes(quoted(language).join('\n')))
     })

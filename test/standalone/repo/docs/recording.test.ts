@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
-import { TerminalScreen } from '../../../../tools/docs/recording/screen.ts'
-import { recordingSvg } from '../../../../tools/docs/recording/svg.ts'
+import { TerminalScreen } from '#tools/docs/recording/screen.ts'
+import { recordingSvg } from '#tools/docs/recording/svg.ts'
 
 const screenOf = (...pieces: readonly (readonly [at: number, text: string])[]): TerminalScreen => {
   const screen = new TerminalScreen(10)

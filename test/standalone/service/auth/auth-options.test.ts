@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
-import { AUTH_METHOD } from '../../../../src/auth/contract.ts'
-import { authOptions } from '../../../../src/service/auth/auth-options.ts'
-import { testOptions } from '../../../../tools/harness/service/context.ts'
+import { AUTH_METHOD } from '#ceph/auth/contract.ts'
+import { authOptions } from '#service/auth/auth-options.ts'
+import { testOptions } from '#tools/harness/service/context.ts'
 
 describe('the methods of authentication', () => {
   const methods = (settings: Record<string, string>): readonly (readonly number[])[] => {

@@ -1,11 +1,11 @@
 /** `fs authorize` for entities that exist, in a cluster of release 20; the replies are those of 20.2.4 unless a comment notes otherwise. */
 import assert from 'node:assert/strict'
-import { RELEASE } from '../../../../src/codec/type/release.ts'
-import { INITIAL_FS_MAP } from '../../../../src/map/fs-map/fs-map.ts'
-import { EMPTY_MDS_MAP } from '../../../../src/map/fs-map/mds-map.ts'
-import { INITIAL_MDSMAP_STATE } from '../../../../src/service/mdsmap/state.ts'
-import { authService } from '../../../../src/service/auth/service.ts'
-import { Harness } from '../../../../tools/harness/service/context.ts'
+import { RELEASE } from '#ceph/codec/type/release.ts'
+import { INITIAL_FS_MAP } from '#ceph/map/fs-map/fs-map.ts'
+import { EMPTY_MDS_MAP } from '#ceph/map/fs-map/mds-map.ts'
+import { authService } from '#service/auth/service.ts'
+import { INITIAL_MDSMAP_STATE } from '#service/mdsmap/state.ts'
+import { Harness } from '#tools/harness/service/context.ts'
 
 const mirrorInfo = undefined as never
 const filesystem = (fscid: number, fsName: string) =>

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict'
 import { mock } from 'node:test'
-import { finishWork } from '../../../../src/base/work.ts'
-import { HEALTH } from '../../../../src/codec/type/health.ts'
-import { authHealth, reclaimHealth } from '../../../../src/service/auth/health.ts'
-import { authService } from '../../../../src/service/auth/service.ts'
-import { quorumHealth } from '../../../../src/service/health/member.ts'
-import { Harness, testOptions, testSession } from '../../../../tools/harness/service/context.ts'
+import { finishWork } from '#base/work.ts'
+import { HEALTH } from '#ceph/codec/type/health.ts'
+import { authHealth, reclaimHealth } from '#service/auth/health.ts'
+import { authService } from '#service/auth/service.ts'
+import { quorumHealth } from '#service/health/member.ts'
+import { Harness, testOptions, testSession } from '#tools/harness/service/context.ts'
 
 const NOTHING = { changes: [] }
 

@@ -1,14 +1,14 @@
 /** Pending keys: entities have them from 17.2.6 on, and nothing that the leader writes may lose one. */
 import assert from 'node:assert/strict'
-import { pendingKeyOf } from '../../../../src/auth/entity-auth.ts'
-import { expectDefined } from '../../../../src/base/assert.ts'
-import { entityNameKey, parseEntityName } from '../../../../src/codec/type/entity-name.ts'
-import { RELEASE } from '../../../../src/codec/type/release.ts'
-import { authService } from '../../../../src/service/auth/service.ts'
-import { putFull } from '../../../../src/service/encode.ts'
-import { putU64, transactionOf } from '../../../../src/store/transaction.ts'
-import { StoreView } from '../../../../src/store/view.ts'
-import { Harness } from '../../../../tools/harness/service/context.ts'
+import { expectDefined } from '#base/assert.ts'
+import { pendingKeyOf } from '#ceph/auth/entity-auth.ts'
+import { entityNameKey, parseEntityName } from '#ceph/codec/type/entity-name.ts'
+import { RELEASE } from '#ceph/codec/type/release.ts'
+import { putU64, transactionOf } from '#ceph/store/transaction.ts'
+import { StoreView } from '#ceph/store/view.ts'
+import { authService } from '#service/auth/service.ts'
+import { putFull } from '#service/proposal/encode.ts'
+import { Harness } from '#tools/harness/service/context.ts'
 
 const NAME = entityNameKey(expectDefined(parseEntityName('client.q1'), 'a name'))
 

@@ -1,24 +1,20 @@
 /** What the auth service replies and writes in a cluster of release 20; texts and numbers are those of 20.2.4. */
 import assert from 'node:assert/strict'
-import { pendingKeyOf } from '../../../../src/auth/entity-auth.ts'
-import { indexUsedKeys } from '../../../../src/auth/used-key.ts'
-import { expectDefined } from '../../../../src/base/assert.ts'
-import { finishWork } from '../../../../src/base/work.ts'
-import { CRYPTO_TYPE } from '../../../../src/codec/type/crypto-type.ts'
-import { ENTITY_TYPE, entityNameKey, parseEntityName } from '../../../../src/codec/type/entity-name.ts'
-import { RELEASE } from '../../../../src/codec/type/release.ts'
-import {
-  type CipherPolicy,
-  NEW_CIPHERS,
-  UPGRADED_CIPHERS,
-} from '../../../../src/map/mon-map/cipher-policy.ts'
-import { EMPTY_MON_MAP, type MonMap } from '../../../../src/map/mon-map/mon-map.ts'
-import { authOptions } from '../../../../src/service/auth/auth-options.ts'
-import { authHealth } from '../../../../src/service/auth/health.ts'
-import { authService } from '../../../../src/service/auth/service.ts'
-import { monmapService } from '../../../../src/service/monmap/service.ts'
-import { INITIAL_MONMAP_STATE } from '../../../../src/service/monmap/state.ts'
-import { Harness, testOptions, testSession, loggedIn } from '../../../../tools/harness/service/context.ts'
+import { expectDefined } from '#base/assert.ts'
+import { finishWork } from '#base/work.ts'
+import { pendingKeyOf } from '#ceph/auth/entity-auth.ts'
+import { indexUsedKeys } from '#ceph/auth/used-key.ts'
+import { CRYPTO_TYPE } from '#ceph/codec/type/crypto-type.ts'
+import { ENTITY_TYPE, entityNameKey, parseEntityName } from '#ceph/codec/type/entity-name.ts'
+import { RELEASE } from '#ceph/codec/type/release.ts'
+import { type CipherPolicy, NEW_CIPHERS, UPGRADED_CIPHERS } from '#ceph/map/mon-map/cipher-policy.ts'
+import { EMPTY_MON_MAP, type MonMap } from '#ceph/map/mon-map/mon-map.ts'
+import { authOptions } from '#service/auth/auth-options.ts'
+import { authHealth } from '#service/auth/health.ts'
+import { authService } from '#service/auth/service.ts'
+import { monmapService } from '#service/monmap/service.ts'
+import { INITIAL_MONMAP_STATE } from '#service/monmap/state.ts'
+import { Harness, testOptions, testSession, loggedIn } from '#tools/harness/service/context.ts'
 
 const { aes, aes256k } = CRYPTO_TYPE
 

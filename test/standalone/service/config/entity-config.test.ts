@@ -1,20 +1,20 @@
 import assert from 'node:assert/strict'
-import { parseEntityName } from '../../../../src/codec/type/entity-name.ts'
-import type { CrushBucket, CrushMap } from '../../../../src/map/crush/crush-map.ts'
-import { defaultCrushMap } from '../../../../src/map/crush/default-map.ts'
-import { emptyOsdMap } from '../../../../src/map/osd-map/osd-map.ts'
+import { parseEntityName } from '#ceph/codec/type/entity-name.ts'
+import type { CrushBucket, CrushMap } from '#ceph/map/crush/crush-map.ts'
+import { defaultCrushMap } from '#ceph/map/crush/default-map.ts'
+import { emptyOsdMap } from '#ceph/map/osd-map/osd-map.ts'
 import {
   configKey,
   buildConfigMap,
   parseTarget,
   splitConfigKey,
   type ConfigMap,
-} from '../../../../src/service/config/config-map.ts'
-import { entityConfig, entityLocationOf } from '../../../../src/service/config/entity-config.ts'
-import { INITIAL_CONFIG_STATE } from '../../../../src/service/config/state.ts'
-import { subscribeConfig } from '../../../../src/service/config/subscribe.ts'
-import { INITIAL_OSDMAP_STATE } from '../../../../src/service/osdmap/state.ts'
-import { testContext, testSession, loggedIn } from '../../../../tools/harness/service/context.ts'
+} from '#service/config/config-map.ts'
+import { entityConfig, entityLocationOf } from '#service/config/entity-config.ts'
+import { INITIAL_CONFIG_STATE } from '#service/config/state.ts'
+import { subscribeConfig } from '#service/config/subscribe.ts'
+import { INITIAL_OSDMAP_STATE } from '#service/osdmap/state.ts'
+import { testContext, testSession, loggedIn } from '#tools/harness/service/context.ts'
 
 const bucket = (id: number, type: number, items: readonly number[]): CrushBucket => ({
   id,

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
-import { parseMonCap } from '../../../../src/auth/cap/mon-cap-grammar.ts'
-import type { Session } from '../../../../src/service/contract.ts'
-import type { CommandJson } from '../../../../tools/harness/service/command-of.ts'
+import { parseMonCap } from '#ceph/auth/cap/mon-cap-grammar.ts'
+import type { Session } from '#service/contract.ts'
+import type { CommandJson } from '#tools/harness/service/command-of.ts'
 import { SESSION, SmallMonitor } from '../small-monitor.ts'
 
 const FSID = '01234567-89ab-cdef-0123-456789abcdef'

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict'
-import type { ModuleOption } from '../../../../src/map/mgr-map/module-info.ts'
-import type { Context } from '../../../../src/service/contract.ts'
-import { optionJson } from '../../../../src/service/config/command/help.ts'
-import { findOption } from '../../../../src/service/config/known-option.ts'
-import { moduleOption } from '../../../../tools/light/manager-message.ts'
+import type { ModuleOption } from '#ceph/map/mgr-map/module-info.ts'
+import { optionJson } from '#service/config/command/help.ts'
+import { findOption } from '#service/config/known-option.ts'
+import type { Context } from '#service/contract.ts'
+import { moduleOption } from '#tools/light/manager-message.ts'
 
 const INT = 1
 

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict'
-import { utimeOfMs } from '../../../../src/codec/type/utime.ts'
-import { addMon, monInfo } from '../../../../src/map/mon-map/edit.ts'
-import { EMPTY_MON_MAP, type MonMap } from '../../../../src/map/mon-map/mon-map.ts'
-import { leaderHealth } from '../../../../src/service/health/checks.ts'
-import { testContext } from '../../../../tools/harness/service/context.ts'
+import { utimeOfMs } from '#ceph/codec/type/utime.ts'
+import { addMon, monInfo } from '#ceph/map/mon-map/edit.ts'
+import { EMPTY_MON_MAP, type MonMap } from '#ceph/map/mon-map/mon-map.ts'
+import { leaderHealth } from '#service/health/checks.ts'
+import { testContext } from '#tools/harness/service/context.ts'
 
 const CREATED_MS = Date.UTC(2026, 0, 1)
 

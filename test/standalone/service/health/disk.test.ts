@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
-import { HEALTH } from '../../../../src/codec/type/health.ts'
-import { diskHealth, type DiskUsage } from '../../../../src/service/health/disk.ts'
-import { memberHealth, quorumHealth } from '../../../../src/service/health/member.ts'
-import { testOptions, testContext } from '../../../../tools/harness/service/context.ts'
+import { HEALTH } from '#ceph/codec/type/health.ts'
+import { diskHealth, type DiskUsage } from '#service/health/disk.ts'
+import { memberHealth, quorumHealth } from '#service/health/member.ts'
+import { testOptions, testContext } from '#tools/harness/service/context.ts'
 
 const GIB = 2 ** 30
 

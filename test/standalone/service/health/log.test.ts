@@ -1,17 +1,12 @@
 import assert from 'node:assert/strict'
-import {
-  HEALTH,
-  type HealthCheck,
-  type HealthCheckMap,
-  NO_HEALTH_CHECKS,
-} from '../../../../src/codec/type/health.ts'
+import { HEALTH, type HealthCheck, type HealthCheckMap, NO_HEALTH_CHECKS } from '#ceph/codec/type/health.ts'
 import {
   type HealthLogUpdate,
   type LoggedChecks,
   logChange,
   logDelayed,
   logOverall,
-} from '../../../../src/service/health/log.ts'
+} from '#service/health/log.ts'
 
 const PERIOD_MS = 5000
 

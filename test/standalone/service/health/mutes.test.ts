@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
-import { HEALTH, type HealthCheckMap, type HealthMute } from '../../../../src/codec/type/health.ts'
-import { checkMutes, type Mutes } from '../../../../src/service/health/mutes.ts'
+import { HEALTH, type HealthCheckMap, type HealthMute } from '#ceph/codec/type/health.ts'
+import { checkMutes, type Mutes } from '#service/health/mutes.ts'
 
 const NOW = 1_800_000_000_000
 const CODE = 'OSD_DOWN'

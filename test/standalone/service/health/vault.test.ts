@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
-import { authService } from '../../../../src/service/auth/service.ts'
-import { vaultHealth } from '../../../../src/service/health/vault.ts'
-import { KV_PREFIX } from '../../../../src/service/kv/state.ts'
-import { put, transactionOf } from '../../../../src/store/transaction.ts'
-import { StoreView } from '../../../../src/store/view.ts'
-import { Harness } from '../../../../tools/harness/service/context.ts'
+import { put, transactionOf } from '#ceph/store/transaction.ts'
+import { StoreView } from '#ceph/store/view.ts'
+import { authService } from '#service/auth/service.ts'
+import { vaultHealth } from '#service/health/vault.ts'
+import { KV_PREFIX } from '#service/kv/state.ts'
+import { Harness } from '#tools/harness/service/context.ts'
 
 const TIME = '2026-01-01T00:00:00.000Z'
 

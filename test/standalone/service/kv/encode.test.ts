@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
-import { kvService } from '../../../../src/service/kv/service.ts'
-import { pendingOps } from '../../../../tools/harness/service/completed.ts'
+import { kvService } from '#service/kv/service.ts'
+import { pendingOps } from '#tools/harness/service/completed.ts'
 import { SmallMonitor } from '../small-monitor.ts'
 
 const FSID = '01234567-89ab-cdef-0123-456789abcdef'

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
-import { ERRNO } from '../../../../src/service/errno.ts'
-import { REPLY_BYTES_MAX } from '../../../../src/service/kv/keys.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { REPLY_BYTES_MAX } from '#service/kv/keys.ts'
 import { SmallMonitor } from '../small-monitor.ts'
 
 const FSID = '01234567-89ab-cdef-0123-456789abcdef'

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { STEP_ITEMS_MAX } from '../../../../src/base/work.ts'
+import { STEP_ITEMS_MAX } from '#base/work.ts'
 import { SmallMonitor } from '../small-monitor.ts'
 
 const FSID = '01234567-89ab-cdef-0123-456789abcdef'

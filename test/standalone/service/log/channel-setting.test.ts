@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
-import { Options } from '../../../../src/config/options.ts'
-import { channelSetting, isLevelWritten } from '../../../../src/service/log/channel-setting.ts'
+import { Options } from '#ceph/config/options.ts'
+import { channelSetting, isLevelWritten } from '#service/log/channel-setting.ts'
 
 const DEFAULTS = Options.of({ cluster: 'ceph', type: 'mon', id: 'a', host: 'h', pid: 1 })
 const OPTION = 'mon_cluster_log_file'

@@ -1,13 +1,13 @@
 /** The log from release 17 on: each line has a key of its own. */
 import assert from 'node:assert/strict'
-import { CLOG, type LogEntry } from '../../../../src/codec/type/log-entry.ts'
-import { RELEASE } from '../../../../src/codec/type/release.ts'
-import { logService } from '../../../../src/service/log/service.ts'
-import { logValueBytes, readLogValue } from '../../../../src/service/log/value.ts'
-import { put, transactionOf } from '../../../../src/store/transaction.ts'
-import { StoreView } from '../../../../src/store/view.ts'
-import { fixture } from '../../../fixture/fixture.ts'
-import { FSID, Harness, testOptions } from '../../../../tools/harness/service/context.ts'
+import { CLOG, type LogEntry } from '#ceph/codec/type/log-entry.ts'
+import { RELEASE } from '#ceph/codec/type/release.ts'
+import { put, transactionOf } from '#ceph/store/transaction.ts'
+import { StoreView } from '#ceph/store/view.ts'
+import { logService } from '#service/log/service.ts'
+import { logValueBytes, readLogValue } from '#service/log/value.ts'
+import { fixture } from '#test/fixture/fixture.ts'
+import { FSID, Harness, testOptions } from '#tools/harness/service/context.ts'
 
 const entry = (seq: number, channel = 'cluster', prio: number = CLOG.info): LogEntry => ({
   ...{ name: { type: 8, id: 'admin' }, rank: { type: 8, num: 4100n }, addrs: [], seq: BigInt(seq) },

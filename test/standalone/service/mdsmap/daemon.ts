@@ -1,11 +1,11 @@
 /** A metadata server as the monitor sees it: it sends beacons and receives maps. */
-import { entityAddr } from '../../../../src/codec/type/entity-addr.ts'
-import { MDS_COMPAT_DEFAULT, withInlineData } from '../../../../src/map/fs-map/compat.ts'
-import { daemonOf, filesystemOfDaemon } from '../../../../src/map/fs-map/fs-map-query.ts'
-import { MDS_STATE, type MdsInfo } from '../../../../src/map/fs-map/mds-info.ts'
-import type { MMDSBeacon } from '../../../../src/message/mds-beacon.ts'
-import type { ServiceEffect, Session } from '../../../../src/service/contract.ts'
-import { FSID, testSession, loggedIn } from '../../../../tools/harness/service/context.ts'
+import { entityAddr } from '#ceph/codec/type/entity-addr.ts'
+import { MDS_COMPAT_DEFAULT, withInlineData } from '#ceph/map/fs-map/compat.ts'
+import { daemonOf, filesystemOfDaemon } from '#ceph/map/fs-map/fs-map-query.ts'
+import { MDS_STATE, type MdsInfo } from '#ceph/map/fs-map/mds-info.ts'
+import type { MMDSBeacon } from '#ceph/message/mds-beacon.ts'
+import type { ServiceEffect, Session } from '#service/contract.ts'
+import { FSID, testSession, loggedIn } from '#tools/harness/service/context.ts'
 import type { FsCluster } from './fs-cluster.ts'
 
 export const bootBeacon = (name: string, globalId: bigint): MMDSBeacon => ({

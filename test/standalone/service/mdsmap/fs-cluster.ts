@@ -1,12 +1,12 @@
 /** The mdsmap and osdmap services in one `Harness`, with shortcuts for tests of file systems. */
 import assert from 'node:assert/strict'
-import type { FsMap } from '../../../../src/map/fs-map/fs-map.ts'
-import { INITIAL_AUTH_STATE } from '../../../../src/service/auth/state.ts'
-import { mdsmapService } from '../../../../src/service/mdsmap/service.ts'
-import { INITIAL_MGRSTAT_STATE } from '../../../../src/service/mgrstat/state.ts'
-import { INITIAL_MONMAP_STATE } from '../../../../src/service/monmap/state.ts'
+import type { FsMap } from '#ceph/map/fs-map/fs-map.ts'
+import { INITIAL_AUTH_STATE } from '#service/auth/state.ts'
+import { mdsmapService } from '#service/mdsmap/service.ts'
+import { INITIAL_MGRSTAT_STATE } from '#service/mgrstat/state.ts'
+import { INITIAL_MONMAP_STATE } from '#service/monmap/state.ts'
+import { FSID, Harness, testOptions, testContext } from '#tools/harness/service/context.ts'
 import { monMapOf } from '../small-monmap.ts'
-import { FSID, Harness, testOptions, testContext } from '../../../../tools/harness/service/context.ts'
 
 export class FsCluster extends Harness<'mdsmap'> {
   constructor(options: Readonly<Record<string, string>> = {}) {

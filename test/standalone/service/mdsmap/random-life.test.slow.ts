@@ -3,10 +3,10 @@
  * monitors abort when it is not.
  */
 import assert from 'node:assert/strict'
-import { isWriteableBy } from '../../../../src/codec/type/compat-set.ts'
-import type { Filesystem, FsMap } from '../../../../src/map/fs-map/fs-map.ts'
-import { FSCID_NONE, MDS_RANK_NONE, MDS_STATE } from '../../../../src/map/fs-map/mds-info.ts'
-import { Random } from '../../../../tools/harness/random.ts'
+import { isWriteableBy } from '#ceph/codec/type/compat-set.ts'
+import type { Filesystem, FsMap } from '#ceph/map/fs-map/fs-map.ts'
+import { FSCID_NONE, MDS_RANK_NONE, MDS_STATE } from '#ceph/map/fs-map/mds-info.ts'
+import { Random } from '#tools/harness/random.ts'
 import { Daemon } from './daemon.ts'
 import { FsCluster } from './fs-cluster.ts'
 

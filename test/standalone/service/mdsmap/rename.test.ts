@@ -1,7 +1,7 @@
 /** File systems that change their names. */
 import assert from 'node:assert/strict'
-import { RELEASE } from '../../../../src/codec/type/release.ts'
-import { findFilesystemByName } from '../../../../src/map/fs-map/fs-map-query.ts'
+import { RELEASE } from '#ceph/codec/type/release.ts'
+import { findFilesystemByName } from '#ceph/map/fs-map/fs-map-query.ts'
 import { FsCluster } from './fs-cluster.ts'
 
 const SURE = { yes_i_really_mean_it: true }

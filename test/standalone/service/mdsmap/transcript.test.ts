@@ -4,8 +4,8 @@
  */
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
-import { ENTITY_TYPE } from '../../../../src/codec/type/entity-name.ts'
-import { testSession } from '../../../../tools/harness/service/context.ts'
+import { ENTITY_TYPE } from '#ceph/codec/type/entity-name.ts'
+import { testSession } from '#tools/harness/service/context.ts'
 import { FsCluster } from './fs-cluster.ts'
 
 interface Exchange {

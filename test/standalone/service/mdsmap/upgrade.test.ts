@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
-import { RELEASE } from '../../../../src/codec/type/release.ts'
-import { defaultCompatOf, withInlineData } from '../../../../src/map/fs-map/compat.ts'
-import { MDS_STATE } from '../../../../src/map/fs-map/mds-info.ts'
+import { RELEASE } from '#ceph/codec/type/release.ts'
+import { defaultCompatOf, withInlineData } from '#ceph/map/fs-map/compat.ts'
+import { MDS_STATE } from '#ceph/map/fs-map/mds-info.ts'
 import { Daemon } from './daemon.ts'
 import { FsCluster } from './fs-cluster.ts'
 

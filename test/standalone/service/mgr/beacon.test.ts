@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict'
-import { addrKey } from '../../../../src/codec/type/addr-key.ts'
-import { entityAddr } from '../../../../src/codec/type/entity-addr.ts'
-import { MGR_FLAG } from '../../../../src/map/mgr-map/mgr-map.ts'
-import type { MMgrBeacon } from '../../../../src/message/mgr-beacon.ts'
-import { BYTES_MAX, CLIENTS_MAX } from '../../../../src/service/mgr/beacon-check.ts'
-import { MGR_COMMAND_TABLE } from '../../../../src/service/mgr/command-table.ts'
-import { beaconOf, ManagedCluster, startedOf } from '../../../../tools/harness/service/managers.ts'
+import { addrKey } from '#ceph/codec/type/addr-key.ts'
+import { entityAddr } from '#ceph/codec/type/entity-addr.ts'
+import { MGR_FLAG } from '#ceph/map/mgr-map/mgr-map.ts'
+import type { MMgrBeacon } from '#ceph/message/mgr-beacon.ts'
+import { BYTES_MAX, CLIENTS_MAX } from '#service/mgr/beacon-check.ts'
+import { MGR_COMMAND_TABLE } from '#service/mgr/command-table.ts'
+import { beaconOf, ManagedCluster, startedOf } from '#tools/harness/service/managers.ts'
 
 const names = ({ map }: ManagedCluster): readonly string[] => [
   map.activeName,

@@ -1,9 +1,9 @@
 /** Managers and modules that an operator disables. */
 import assert from 'node:assert/strict'
-import { RELEASE } from '../../../../src/codec/type/release.ts'
-import { goodCommand } from '../../../../tools/harness/service/command-of.ts'
-import { testSession } from '../../../../tools/harness/service/context.ts'
-import { beaconOf, ManagedCluster, startedOf } from '../../../../tools/harness/service/managers.ts'
+import { RELEASE } from '#ceph/codec/type/release.ts'
+import { goodCommand } from '#tools/harness/service/command-of.ts'
+import { testSession } from '#tools/harness/service/context.ts'
+import { beaconOf, ManagedCluster, startedOf } from '#tools/harness/service/managers.ts'
 
 const tentacle = (): ManagedCluster => {
   const cluster = new ManagedCluster()

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict'
-import { HEALTH } from '../../../../src/codec/type/health.ts'
-import { OSD_STATE } from '../../../../src/map/osd-map/constant.ts'
-import { mgrService } from '../../../../src/service/mgr/service.ts'
-import { mgrHealth } from '../../../../src/service/mgr/health.ts'
-import { Harness, testOptions } from '../../../../tools/harness/service/context.ts'
+import { HEALTH } from '#ceph/codec/type/health.ts'
+import { OSD_STATE } from '#ceph/map/osd-map/constant.ts'
+import { mgrHealth } from '#service/mgr/health.ts'
+import { mgrService } from '#service/mgr/service.ts'
+import { Harness, testOptions } from '#tools/harness/service/context.ts'
 
 const START_SEC = Date.UTC(2026, 10, 23) / 1000
 const GRACE_SEC = 120

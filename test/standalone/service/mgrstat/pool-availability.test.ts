@@ -1,20 +1,14 @@
 /** How long pools were available, as `osd pool availability-status` shows it after reports of a manager. */
 import assert from 'node:assert/strict'
-import { RELEASE } from '../../../../src/codec/type/release.ts'
-import { utimeOfMs } from '../../../../src/codec/type/utime.ts'
-import { toBytes } from '../../../../src/codec/writer.ts'
-import { initialOsdMap } from '../../../../src/map/osd-map/initial.ts'
-import { EMPTY_POOL } from '../../../../src/map/osd-map/pool.ts'
-import { EMPTY_PG_MAP_DIGEST, encodePgMapDigest } from '../../../../src/map/pg-map-digest/pg-map-digest.ts'
-import { mgrstatService } from '../../../../src/service/mgrstat/service.ts'
-import { osdmapService } from '../../../../src/service/osdmap/service.ts'
-import {
-  FSID,
-  Harness,
-  testOptions,
-  testSession,
-  loggedIn,
-} from '../../../../tools/harness/service/context.ts'
+import { RELEASE } from '#ceph/codec/type/release.ts'
+import { utimeOfMs } from '#ceph/codec/type/utime.ts'
+import { toBytes } from '#ceph/codec/writer.ts'
+import { initialOsdMap } from '#ceph/map/osd-map/initial.ts'
+import { EMPTY_POOL } from '#ceph/map/osd-map/pool.ts'
+import { EMPTY_PG_MAP_DIGEST, encodePgMapDigest } from '#ceph/map/pg-map-digest/pg-map-digest.ts'
+import { mgrstatService } from '#service/mgrstat/service.ts'
+import { osdmapService } from '#service/osdmap/service.ts'
+import { FSID, Harness, testOptions, testSession, loggedIn } from '#tools/harness/service/context.ts'
 
 const ON = testOptions({ enable_availability_tracking: 'true' })
 const OFF = testOptions()

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict'
-import { entityAddr } from '../../../../src/codec/type/entity-addr.ts'
-import { NO_OBJECTS, type ObjectStatSum } from '../../../../src/map/pg-map-digest/object-stat-sum.ts'
-import { EMPTY_PG_MAP_DIGEST, type PgMapDigest } from '../../../../src/map/pg-map-digest/pg-map-digest.ts'
-import { NO_POOL_STAT } from '../../../../src/map/pg-map-digest/pool-stat.ts'
-import type { ServiceDaemon, ServiceMap } from '../../../../src/map/service-map.ts'
-import { printServices, printTasks } from '../../../../src/service/mgrstat/service-summary.ts'
-import { pgMapSummaryJson, printPgMapSummary } from '../../../../src/service/mgrstat/summary.ts'
+import { entityAddr } from '#ceph/codec/type/entity-addr.ts'
+import { NO_OBJECTS, type ObjectStatSum } from '#ceph/map/pg-map-digest/object-stat-sum.ts'
+import { EMPTY_PG_MAP_DIGEST, type PgMapDigest } from '#ceph/map/pg-map-digest/pg-map-digest.ts'
+import { NO_POOL_STAT } from '#ceph/map/pg-map-digest/pool-stat.ts'
+import type { ServiceDaemon, ServiceMap } from '#ceph/map/service-map.ts'
+import { printServices, printTasks } from '#service/mgrstat/service-summary.ts'
+import { pgMapSummaryJson, printPgMapSummary } from '#service/mgrstat/summary.ts'
 
 const digestOf = (sum: Partial<ObjectStatSum>, delta: Partial<ObjectStatSum>): PgMapDigest => ({
   ...EMPTY_PG_MAP_DIGEST,

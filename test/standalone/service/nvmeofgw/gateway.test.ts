@@ -1,27 +1,27 @@
 /** Simulated gateways with the service in memory. */
 import * as E from 'fp-ts/lib/Either.js'
 import assert from 'node:assert/strict'
-import { parseMonCap } from '../../../../src/auth/cap/mon-cap-grammar.ts'
-import { encodeSubsystem } from '../../../../src/codec/type/nvmeof-subsystem.ts'
-import { toBytes } from '../../../../src/codec/writer.ts'
-import { ANA_GROUPS_MAX } from '../../../../src/map/nvmeof-gw-map/gw-map.ts'
-import { decodeMessage, encodeMessage } from '../../../../src/message/message.ts'
-import type { ServicePendings } from '../../../../src/service/contract.ts'
-import { storedHealth } from '../../../../src/service/health/gather.ts'
-import { SUBSYSTEMS_BYTES_MAX, SUBSYSTEMS_MAX } from '../../../../src/service/nvmeofgw/report.ts'
-import { gatewayTimers } from '../../../../src/service/nvmeofgw/timeout.ts'
-import { put, putU64 } from '../../../../src/store/transaction.ts'
-import { OurSide } from '../../../../tools/differential/gateway/our-side.ts'
-import { drawSteps, gatewayCommand } from '../../../../tools/differential/gateway/step.ts'
-import { Random } from '../../../../tools/harness/random.ts'
-import { testOptions } from '../../../../tools/harness/service/context.ts'
+import { parseMonCap } from '#ceph/auth/cap/mon-cap-grammar.ts'
+import { encodeSubsystem } from '#ceph/codec/type/nvmeof-subsystem.ts'
+import { toBytes } from '#ceph/codec/writer.ts'
+import { ANA_GROUPS_MAX } from '#ceph/map/nvmeof-gw-map/gw-map.ts'
+import { decodeMessage, encodeMessage } from '#ceph/message/message.ts'
+import { put, putU64 } from '#ceph/store/transaction.ts'
+import type { ServicePendings } from '#service/contract.ts'
+import { storedHealth } from '#service/health/gather.ts'
+import { SUBSYSTEMS_BYTES_MAX, SUBSYSTEMS_MAX } from '#service/nvmeofgw/report.ts'
+import { gatewayTimers } from '#service/nvmeofgw/timeout.ts'
+import { OurSide } from '#tools/differential/gateway/our-side.ts'
+import { drawSteps, gatewayCommand } from '#tools/differential/gateway/step.ts'
+import { Random } from '#tools/harness/random.ts'
+import { testOptions } from '#tools/harness/service/context.ts'
 import {
   beaconOf,
   gatewayClient,
   gatewaySession,
   GROUP,
   subsystemOf,
-} from '../../../../tools/harness/service/gateways.ts'
+} from '#tools/harness/service/gateways.ts'
 
 /** Each of these gateways sends a beacon every second. */
 const run = async (side: OurSide, numbers: readonly number[], seconds: number): Promise<void> => {

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { freshOsdmap } from '../../../../tools/harness/service/transcript.ts'
+import { freshOsdmap } from '#tools/harness/service/transcript.ts'
 
 describe('osd tier add-cache', () => {
   it('treats a negative size as the largest size, as Ceph does', () => {

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
-import { osdMapBytes } from '../../../../src/map/osd-map/codec.ts'
-import { updateFromPaxos } from '../../../../src/service/osdmap/refresh.ts'
-import { erase, transactionOf } from '../../../../src/store/transaction.ts'
-import { SimulatedQuorum } from '../../../../tools/harness/simulated/simulated-quorum.ts'
+import { osdMapBytes } from '#ceph/map/osd-map/codec.ts'
+import { erase, transactionOf } from '#ceph/store/transaction.ts'
+import { updateFromPaxos } from '#service/osdmap/refresh.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
 
 describe('a monitor whose osdmap is behind its store', () => {
   for (const [behind, source, unread] of [

@@ -1,12 +1,12 @@
 /** The primary OSD of a placement group, chosen by the operator. */
 import assert from 'node:assert/strict'
-import { FEATURES_20 } from '../../../../src/codec/type/feature.ts'
-import { pgKey } from '../../../../src/codec/type/pg-key.ts'
-import { RELEASE } from '../../../../src/codec/type/release.ts'
-import { placementOf } from '../../../../src/map/osd-map/placement.ts'
-import type { Harness } from '../../../../tools/harness/service/context.ts'
-import { bootOf, sessionOf } from '../../../../tools/harness/service/osds.ts'
-import { freshOsdmap } from '../../../../tools/harness/service/transcript.ts'
+import { FEATURES_20 } from '#ceph/codec/type/feature.ts'
+import { pgKey } from '#ceph/codec/type/pg-key.ts'
+import { RELEASE } from '#ceph/codec/type/release.ts'
+import { placementOf } from '#ceph/map/osd-map/placement.ts'
+import type { Harness } from '#tools/harness/service/context.ts'
+import { bootOf, sessionOf } from '#tools/harness/service/osds.ts'
+import { freshOsdmap } from '#tools/harness/service/transcript.ts'
 
 const OSDS = [0, 1, 2]
 const PG = pgKey({ pool: 1n, seed: 0 })

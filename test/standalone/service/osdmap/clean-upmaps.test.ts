@@ -1,13 +1,13 @@
 /** An upmap entry is kept only while the pool's rule allows it and it changes the placement. */
 import assert from 'node:assert/strict'
-import { finishWork } from '../../../../src/base/work.ts'
-import { withCleanUpmaps } from '../../../../src/map/osd-map/clean-upmaps.ts'
-import { emptyIncremental } from '../../../../src/map/osd-map/incremental.ts'
-import { Random } from '../../../../tools/harness/random.ts'
-import { pgKey } from '../../../../src/codec/type/pg-key.ts'
-import { placementOf } from '../../../../src/map/osd-map/placement.ts'
-import type { Harness } from '../../../../tools/harness/service/context.ts'
-import { sessionOf, withOsdsUp } from '../../../../tools/harness/service/osds.ts'
+import { finishWork } from '#base/work.ts'
+import { pgKey } from '#ceph/codec/type/pg-key.ts'
+import { withCleanUpmaps } from '#ceph/map/osd-map/clean-upmaps.ts'
+import { emptyIncremental } from '#ceph/map/osd-map/incremental.ts'
+import { placementOf } from '#ceph/map/osd-map/placement.ts'
+import { Random } from '#tools/harness/random.ts'
+import type { Harness } from '#tools/harness/service/context.ts'
+import { sessionOf, withOsdsUp } from '#tools/harness/service/osds.ts'
 
 const PG = pgKey({ pool: 1n, seed: 1 })
 const HOSTS = ['h0', 'h0', 'h1', 'h1']

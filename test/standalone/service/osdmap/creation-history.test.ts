@@ -1,7 +1,7 @@
 /** The history that OSDs get with a PG that they must create. */
 import assert from 'node:assert/strict'
-import { pgKey } from '../../../../src/codec/type/pg-key.ts'
-import { sessionOf } from '../../../../tools/harness/service/osds.ts'
+import { pgKey } from '#ceph/codec/type/pg-key.ts'
+import { sessionOf } from '#tools/harness/service/osds.ts'
 import { type Cluster, must, smallCluster } from './small-cluster.ts'
 
 const pgOf = ({ state }: Cluster) => state.creatingPgs.pgs.get(pgKey({ pool: 1n, seed: 0 }))!

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict'
-import { defaultCrushMap } from '../../../../src/map/crush/default-map.ts'
-import { POOL_TYPE } from '../../../../src/map/osd-map/constant.ts'
-import { emptyOsdMap } from '../../../../src/map/osd-map/osd-map.ts'
-import { EMPTY_POOL } from '../../../../src/map/osd-map/pool.ts'
-import { dataChunksOf } from '../../../../src/service/osdmap/erasure/erasure-code.ts'
+import { defaultCrushMap } from '#ceph/map/crush/default-map.ts'
+import { POOL_TYPE } from '#ceph/map/osd-map/constant.ts'
+import { emptyOsdMap } from '#ceph/map/osd-map/osd-map.ts'
+import { EMPTY_POOL } from '#ceph/map/osd-map/pool.ts'
+import { dataChunksOf } from '#service/osdmap/erasure/erasure-code.ts'
 
 const CASES: readonly (readonly [what: string, profile: Record<string, string>, chunks: number])[] = [
   ['k of jerasure', { plugin: 'jerasure', k: '3', m: '2' }, 3],

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
-import { pluginLines } from '../../../../src/cli/ceph-mon/run-monitor.ts'
-import { testOptions } from '../../../../tools/harness/service/context.ts'
-import { freshOsdmap } from '../../../../tools/harness/service/transcript.ts'
+import { pluginLines } from '#daemon/start/run-monitor.ts'
+import { testOptions } from '#tools/harness/service/context.ts'
+import { freshOsdmap } from '#tools/harness/service/transcript.ts'
 
 const OPTION = 'osd_pool_default_erasure_code_profile'
 const harnessWith = (profile: string) => freshOsdmap({ options: testOptions({ [OPTION]: profile }) })

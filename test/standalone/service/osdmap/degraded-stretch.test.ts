@@ -1,12 +1,12 @@
 /** The pools of a stretch cluster that has lost a site, judged by the model of peering that `whatif` uses. */
 import assert from 'node:assert/strict'
-import { crushMapBytes } from '../../../../src/map/crush/codec.ts'
-import { CRUSH_ITEM_NONE, RULE_OP } from '../../../../src/map/crush/crush-map.ts'
-import { itemIdOfName } from '../../../../src/map/crush/location.ts'
-import type { Pool } from '../../../../src/map/osd-map/pool.ts'
-import { storedHealth } from '../../../../src/service/health/gather.ts'
-import { withPool } from '../../../../src/service/osdmap/pending.ts'
-import { conditionOf } from '../../../../src/whatif/availability.ts'
+import { crushMapBytes } from '#ceph/map/crush/codec.ts'
+import { CRUSH_ITEM_NONE, RULE_OP } from '#ceph/map/crush/crush-map.ts'
+import { itemIdOfName } from '#ceph/map/crush/location.ts'
+import type { Pool } from '#ceph/map/osd-map/pool.ts'
+import { storedHealth } from '#service/health/gather.ts'
+import { withPool } from '#service/osdmap/pending.ts'
+import { conditionOf } from '#toolkit/whatif/availability.ts'
 import { BEFORE, EAST, ENABLE, goDown, poolOf, stretch, twoSites, useQuorum, WEST } from './two-sites.ts'
 
 type Cluster = ReturnType<typeof twoSites>

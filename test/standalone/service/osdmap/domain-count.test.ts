@@ -1,7 +1,7 @@
 /** The texts are those of ceph-mon 20.2.4. */
 import assert from 'node:assert/strict'
-import { ERRNO } from '../../../../src/service/errno.ts'
-import { SimulatedQuorum } from '../../../../tools/harness/simulated/simulated-quorum.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
 
 const [DOMAINS, IN_EACH] = ['crush-num-failure-domains', 'crush-osds-per-failure-domain']
 

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { freshOsdmap } from '../../../../tools/harness/service/transcript.ts'
+import { freshOsdmap } from '#tools/harness/service/transcript.ts'
 
 describe('an empty name in the CRUSH map', () => {
   // Decoders of a table of names take an empty name for the upper half of a 64-bit key.

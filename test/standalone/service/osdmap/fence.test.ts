@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict'
-import { addrKey } from '../../../../src/codec/type/addr-key.ts'
-import { entityAddr } from '../../../../src/codec/type/entity-addr.ts'
-import { emptyIncremental, type Incremental } from '../../../../src/map/osd-map/incremental.ts'
-import { withAddrsBlocklisted } from '../../../../src/service/osdmap/osd/fence.ts'
-import type { OsdmapPending } from '../../../../src/service/osdmap/state.ts'
+import { addrKey } from '#ceph/codec/type/addr-key.ts'
+import { entityAddr } from '#ceph/codec/type/entity-addr.ts'
+import { emptyIncremental, type Incremental } from '#ceph/map/osd-map/incremental.ts'
+import { withAddrsBlocklisted } from '#service/osdmap/osd/fence.ts'
+import type { OsdmapPending } from '#service/osdmap/state.ts'
 
 // `fence` reads only the incremental.
 const pendingOf = (inc: Incremental): OsdmapPending => ({ inc }) as unknown as OsdmapPending

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
-import { pgKey } from '../../../../src/codec/type/pg-key.ts'
-import { POOL_FLAG } from '../../../../src/map/osd-map/constant.ts'
-import type { Harness } from '../../../../tools/harness/service/context.ts'
-import { sessionOf, withOsdsUp } from '../../../../tools/harness/service/osds.ts'
+import { pgKey } from '#ceph/codec/type/pg-key.ts'
+import { POOL_FLAG } from '#ceph/map/osd-map/constant.ts'
+import type { Harness } from '#tools/harness/service/context.ts'
+import { sessionOf, withOsdsUp } from '#tools/harness/service/osds.ts'
 
 const POOL = 1n
 const FORCE = { prefix: 'osd force-create-pg', pgid: '1.1', yes_i_really_mean_it: true }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
-import { RELEASE } from '../../../../src/codec/type/release.ts'
-import { freshOsdmap } from '../../../../tools/harness/service/transcript.ts'
+import { RELEASE } from '#ceph/codec/type/release.ts'
+import { freshOsdmap } from '#tools/harness/service/transcript.ts'
 
 describe('osd pool force-remove-snap', () => {
   it('queues the snapshots of a range for trimming, unless it is a dry run', () => {

@@ -1,8 +1,8 @@
 /** How a full OSD changes the flags of its pools, which clients obey. */
 import assert from 'node:assert/strict'
-import { OSD_STATE, poolFlagNames } from '../../../../src/map/osd-map/constant.ts'
-import { type Harness, testOptions } from '../../../../tools/harness/service/context.ts'
-import { sessionOf, withOsdsUp } from '../../../../tools/harness/service/osds.ts'
+import { OSD_STATE, poolFlagNames } from '#ceph/map/osd-map/constant.ts'
+import { type Harness, testOptions } from '#tools/harness/service/context.ts'
+import { sessionOf, withOsdsUp } from '#tools/harness/service/osds.ts'
 
 const report = (harness: Harness<'osdmap'>, osd: number, state: number): void => {
   harness.message({ _tag: 'MOSDFull', version: 1n, mapEpoch: 1, state }, sessionOf(osd))

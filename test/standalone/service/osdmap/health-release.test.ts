@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
-import type { OsdMap } from '../../../../src/map/osd-map/osd-map.ts'
-import { checkReleaseHealth } from '../../../../src/service/osdmap/health-release.ts'
-import { largeMap } from '../../../../tools/harness/simulated/large-cluster.ts'
-import { testContext } from '../../../../tools/harness/service/context.ts'
+import type { OsdMap } from '#ceph/map/osd-map/osd-map.ts'
+import { checkReleaseHealth } from '#service/osdmap/health-release.ts'
+import { testContext } from '#tools/harness/service/context.ts'
+import { largeMap } from '#tools/harness/simulated/large-cluster.ts'
 
 const RACK = 3
 

@@ -1,9 +1,9 @@
 /** A message that no correct OSD can send is refused with a reason, and changes nothing. */
 import assert from 'node:assert/strict'
-import { OSD_STATE } from '../../../../src/map/osd-map/constant.ts'
-import { osdOf } from '../../../../src/map/osd-map/osd-map.ts'
-import type { Message } from '../../../../src/message/message.ts'
-import { bootOf, sessionOf, withOsdsUp } from '../../../../tools/harness/service/osds.ts'
+import { OSD_STATE } from '#ceph/map/osd-map/constant.ts'
+import { osdOf } from '#ceph/map/osd-map/osd-map.ts'
+import type { Message } from '#ceph/message/message.ts'
+import { bootOf, sessionOf, withOsdsUp } from '#tools/harness/service/osds.ts'
 
 const NO_POOL = { pool: 1n << 40n, seed: 0 }
 

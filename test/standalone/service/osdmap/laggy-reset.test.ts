@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
-import { osdOf } from '../../../../src/map/osd-map/osd-map.ts'
-import type { Harness } from '../../../../tools/harness/service/context.ts'
-import { bootOf, sessionOf, withOsdsUp } from '../../../../tools/harness/service/osds.ts'
+import { osdOf } from '#ceph/map/osd-map/osd-map.ts'
+import type { Harness } from '#tools/harness/service/context.ts'
+import { bootOf, sessionOf, withOsdsUp } from '#tools/harness/service/osds.ts'
 
 const HOUR_MS = 3_600_000
 

@@ -3,19 +3,13 @@
  * those of copied maps included.
  */
 import assert from 'node:assert/strict'
-import type { Message } from '../../../../src/message/message.ts'
-import { OSD_FAILURE } from '../../../../src/message/osd-failure.ts'
-import type { Request, ServicePendings, Session } from '../../../../src/service/contract.ts'
-import { osdmapService } from '../../../../src/service/osdmap/service.ts'
-import {
-  bootAt,
-  clientAddrsOf,
-  largeMap,
-  osdPeer,
-  pgsOf,
-} from '../../../../tools/harness/simulated/large-cluster.ts'
-import { type Harness, testSession, loggedIn } from '../../../../tools/harness/service/context.ts'
-import { freshOsdmap } from '../../../../tools/harness/service/transcript.ts'
+import type { Message } from '#ceph/message/message.ts'
+import { OSD_FAILURE } from '#ceph/message/osd-failure.ts'
+import type { Request, ServicePendings, Session } from '#service/contract.ts'
+import { osdmapService } from '#service/osdmap/service.ts'
+import { type Harness, testSession, loggedIn } from '#tools/harness/service/context.ts'
+import { freshOsdmap } from '#tools/harness/service/transcript.ts'
+import { bootAt, clientAddrsOf, largeMap, osdPeer, pgsOf } from '#tools/harness/simulated/large-cluster.ts'
 
 const FEW = 100
 const TIMES = 8

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { freshOsdmap } from '../../../../tools/harness/service/transcript.ts'
+import { freshOsdmap } from '#tools/harness/service/transcript.ts'
 
 const RULES_MAX = 256
 

@@ -1,10 +1,10 @@
 /** pg_num goes down by one placement group at a time, when the PG is ready; impossible merges change nothing. */
 import assert from 'node:assert/strict'
-import type { Pool } from '../../../../src/map/osd-map/pool.ts'
-import type { MOSDPGReadyToMerge } from '../../../../src/message/osd-pg-ready-to-merge.ts'
-import type { Harness } from '../../../../tools/harness/service/context.ts'
-import { bootOf, peerOf, sessionOf, withOsdsUp } from '../../../../tools/harness/service/osds.ts'
-import { SimulatedQuorum } from '../../../../tools/harness/simulated/simulated-quorum.ts'
+import type { Pool } from '#ceph/map/osd-map/pool.ts'
+import type { MOSDPGReadyToMerge } from '#ceph/message/osd-pg-ready-to-merge.ts'
+import type { Harness } from '#tools/harness/service/context.ts'
+import { bootOf, peerOf, sessionOf, withOsdsUp } from '#tools/harness/service/osds.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
 
 const POOL = 1n
 

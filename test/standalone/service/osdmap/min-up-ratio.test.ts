@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict'
-import { unpackAddrs } from '../../../../src/codec/type/packed-addrs.ts'
-import { countUpOsds, osdIsUp, type OsdMap, osdOf } from '../../../../src/map/osd-map/osd-map.ts'
-import { OSD_FAILURE } from '../../../../src/message/osd-failure.ts'
-import type { Message } from '../../../../src/message/message.ts'
-import type { ServicePendings } from '../../../../src/service/contract.ts'
-import { NOTHING_PREPARED, type OpenProposal, runStep } from '../../../../src/service/working.ts'
-import { osdmapService } from '../../../../src/service/osdmap/service.ts'
-import { FSID } from '../../../../tools/harness/service/context.ts'
-import { sessionOf, withOsdsUp } from '../../../../tools/harness/service/osds.ts'
+import { unpackAddrs } from '#ceph/codec/type/packed-addrs.ts'
+import { countUpOsds, osdIsUp, type OsdMap, osdOf } from '#ceph/map/osd-map/osd-map.ts'
+import type { Message } from '#ceph/message/message.ts'
+import { OSD_FAILURE } from '#ceph/message/osd-failure.ts'
+import type { ServicePendings } from '#service/contract.ts'
+import { osdmapService } from '#service/osdmap/service.ts'
+import { NOTHING_PREPARED, type OpenProposal, runStep } from '#service/proposal/working.ts'
+import { FSID } from '#tools/harness/service/context.ts'
+import { sessionOf, withOsdsUp } from '#tools/harness/service/osds.ts'
 
 const OSDS = 10
 /** With eight of ten OSDs down, the share that is up is below mon_osd_min_up_ratio, 0.3. */

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { freshOsdmap } from '../../../../tools/harness/service/transcript.ts'
+import { freshOsdmap } from '#tools/harness/service/transcript.ts'
 
 describe('sizes among the options of a pool', () => {
   // As with ceph-mon 16.2.15.

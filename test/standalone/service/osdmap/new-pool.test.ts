@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict'
-import { pgKey } from '../../../../src/codec/type/pg-key.ts'
-import { RELEASE } from '../../../../src/codec/type/release.ts'
-import { POOL_TYPE } from '../../../../src/map/osd-map/constant.ts'
-import { POOL_OP } from '../../../../src/message/pool-op.ts'
-import { ERRNO } from '../../../../src/service/errno.ts'
+import { pgKey } from '#ceph/codec/type/pg-key.ts'
+import { RELEASE } from '#ceph/codec/type/release.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { POOL_TYPE } from '#ceph/map/osd-map/constant.ts'
+import { POOL_OP } from '#ceph/message/pool-op.ts'
 import { firstPool, must, poolOp, smallCluster } from './small-cluster.ts'
 
 const RULE = { name: 'racks', root: 'default', type: 'rack' }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
-import type { CommandReply } from '../../../../src/service/contract.ts'
-import { bootOf, sessionOf } from '../../../../tools/harness/service/osds.ts'
-import { freshOsdmap } from '../../../../tools/harness/service/transcript.ts'
+import type { CommandReply } from '#service/contract.ts'
+import { bootOf, sessionOf } from '#tools/harness/service/osds.ts'
+import { freshOsdmap } from '#tools/harness/service/transcript.ts'
 
 const IDS = [0, 1, 2]
 

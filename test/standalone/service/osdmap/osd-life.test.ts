@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict'
-import { unpackAddrs } from '../../../../src/codec/type/packed-addrs.ts'
-import { OSD_STATE } from '../../../../src/map/osd-map/constant.ts'
-import { osdExists, osdIsDown, osdIsIn, osdIsUp, osdOf } from '../../../../src/map/osd-map/osd-map.ts'
-import { OSD_FAILURE } from '../../../../src/message/osd-failure.ts'
-import { FSID, type Harness } from '../../../../tools/harness/service/context.ts'
-import { addrOf, bootOf, sessionOf, UUID, withOsdsUp } from '../../../../tools/harness/service/osds.ts'
-import { freshOsdmap } from '../../../../tools/harness/service/transcript.ts'
+import { unpackAddrs } from '#ceph/codec/type/packed-addrs.ts'
+import { OSD_STATE } from '#ceph/map/osd-map/constant.ts'
+import { osdExists, osdIsDown, osdIsIn, osdIsUp, osdOf } from '#ceph/map/osd-map/osd-map.ts'
+import { OSD_FAILURE } from '#ceph/message/osd-failure.ts'
+import { FSID, type Harness } from '#tools/harness/service/context.ts'
+import { addrOf, bootOf, sessionOf, UUID, withOsdsUp } from '#tools/harness/service/osds.ts'
+import { freshOsdmap } from '#tools/harness/service/transcript.ts'
 
 const mapOf = (harness: Harness<'osdmap'>) => harness.state.map
 

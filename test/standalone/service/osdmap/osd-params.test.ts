@@ -1,7 +1,7 @@
 import * as E from 'fp-ts/lib/Either.js'
 import assert from 'node:assert/strict'
-import { ERRNO } from '../../../../src/service/errno.ts'
-import { readOsdParams } from '../../../../src/service/osdmap/osd/osd-params.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { readOsdParams } from '#service/osdmap/osd/osd-params.ts'
 
 const KEY = 'AQBDgAxkAAAAABAAu2XZlqkBhmtSRAlRzOTAgQ=='
 const JSON_TEXT = `{"cephx_secret": "${KEY}", "crush_device_class": "ssd"}`

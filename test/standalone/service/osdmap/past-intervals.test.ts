@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict'
-import { toBytes } from '../../../../src/codec/writer.ts'
+import { toBytes } from '#ceph/codec/writer.ts'
 import {
   addPastInterval,
   decodePastIntervals,
   encodePastIntervals,
   NO_PAST_INTERVALS,
-} from '../../../../src/service/osdmap/pg/creating-pgs/past-intervals.ts'
-import { decoded } from '../../../../tools/harness/decoded.ts'
+} from '#service/osdmap/pg/creating-pgs/past-intervals.ts'
+import { decoded } from '#tools/harness/decoded.ts'
 
 describe('past intervals of a PG', () => {
   it('encode each OSD as a versioned pg_shard_t, as real OSDs require', () => {

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict'
 import { mock } from 'node:test'
-import { pgKey } from '../../../../src/codec/type/pg-key.ts'
-import { osdMapBytes } from '../../../../src/map/osd-map/codec.ts'
-import { placementOf } from '../../../../src/map/osd-map/placement.ts'
-import { put, transactionOf } from '../../../../src/store/transaction.ts'
-import { largeMap, osdPeer } from '../../../../tools/harness/simulated/large-cluster.ts'
-import type { SimulatedClient } from '../../../../tools/harness/simulated/simulated-client.ts'
-import { firstStore } from '../../../../tools/harness/simulated/simulated-mon.ts'
-import { SimulatedQuorum } from '../../../../tools/harness/simulated/simulated-quorum.ts'
+import { pgKey } from '#ceph/codec/type/pg-key.ts'
+import { osdMapBytes } from '#ceph/map/osd-map/codec.ts'
+import { placementOf } from '#ceph/map/osd-map/placement.ts'
+import { put, transactionOf } from '#ceph/store/transaction.ts'
+import { largeMap, osdPeer } from '#tools/harness/simulated/large-cluster.ts'
+import type { SimulatedClient } from '#tools/harness/simulated/simulated-client.ts'
+import { firstStore } from '#tools/harness/simulated/simulated-mon.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
 
 const [OSDS, GROUPS] = [64, 256]
 

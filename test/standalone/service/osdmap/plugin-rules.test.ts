@@ -1,6 +1,6 @@
 /** The texts are those of ceph-mon 18.2 and 20.2.4. */
 import assert from 'node:assert/strict'
-import { SimulatedQuorum } from '../../../../tools/harness/simulated/simulated-quorum.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
 
 const RULES = {
   reef: [

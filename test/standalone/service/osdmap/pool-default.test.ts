@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
-import { RELEASE } from '../../../../src/codec/type/release.ts'
-import { POOL_FLAG } from '../../../../src/map/osd-map/constant.ts'
-import { osdmapService } from '../../../../src/service/osdmap/service.ts'
-import { Harness, testOptions } from '../../../../tools/harness/service/context.ts'
+import { RELEASE } from '#ceph/codec/type/release.ts'
+import { POOL_FLAG } from '#ceph/map/osd-map/constant.ts'
+import { osdmapService } from '#service/osdmap/service.ts'
+import { Harness, testOptions } from '#tools/harness/service/context.ts'
 
 const SETTINGS = { osd_pool_default_flag_bulk: 'true', osd_pool_default_flag_ec_optimizations: 'true' }
 

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict'
-import { INITIAL_FS_MAP } from '../../../../src/map/fs-map/fs-map.ts'
-import { EMPTY_MDS_MAP } from '../../../../src/map/fs-map/mds-map.ts'
-import { POOL_OP } from '../../../../src/message/pool-op.ts'
-import { EMPTY_MDS_LEADER_STATE, NO_REPORTS } from '../../../../src/service/mdsmap/state.ts'
-import { freshOsdmap } from '../../../../tools/harness/service/transcript.ts'
+import { INITIAL_FS_MAP } from '#ceph/map/fs-map/fs-map.ts'
+import { EMPTY_MDS_MAP } from '#ceph/map/fs-map/mds-map.ts'
+import { POOL_OP } from '#ceph/message/pool-op.ts'
+import { EMPTY_MDS_LEADER_STATE, NO_REPORTS } from '#service/mdsmap/state.ts'
+import { freshOsdmap } from '#tools/harness/service/transcript.ts'
 import { poolOp } from './small-cluster.ts'
 
 const withFileSystem = (

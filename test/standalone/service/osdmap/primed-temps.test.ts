@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict'
-import { pgKey } from '../../../../src/codec/type/pg-key.ts'
-import { osdIsUp } from '../../../../src/map/osd-map/osd-map.ts'
-import { placementOf } from '../../../../src/map/osd-map/placement.ts'
-import { testOptions } from '../../../../tools/harness/service/context.ts'
-import { bootOf, sessionOf, withOsdsUp } from '../../../../tools/harness/service/osds.ts'
+import { pgKey } from '#ceph/codec/type/pg-key.ts'
+import { osdIsUp } from '#ceph/map/osd-map/osd-map.ts'
+import { placementOf } from '#ceph/map/osd-map/placement.ts'
+import { testOptions } from '#tools/harness/service/context.ts'
+import { bootOf, sessionOf, withOsdsUp } from '#tools/harness/service/osds.ts'
 
 const PG = pgKey({ pool: 1n, seed: 0 })
 const TEMP = [1, 2, 3]

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
-import { pinnedEpochs } from '../../../../src/service/osdmap/manifest.ts'
-import { pinnedAfterTrim } from '../../../../src/service/osdmap/prune.ts'
-import { fullMapBytes } from '../../../../src/service/osdmap/version.ts'
-import { trimCount } from '../../../../src/monitor/commit/leader/trim.ts'
-import { type Harness, testOptions } from '../../../../tools/harness/service/context.ts'
-import { freshOsdmap } from '../../../../tools/harness/service/transcript.ts'
+import { trimCount } from '#monitor/commit/leader/trim.ts'
+import { pinnedEpochs } from '#service/osdmap/manifest.ts'
+import { pinnedAfterTrim } from '#service/osdmap/prune.ts'
+import { fullMapBytes } from '#service/osdmap/version.ts'
+import { type Harness, testOptions } from '#tools/harness/service/context.ts'
+import { freshOsdmap } from '#tools/harness/service/transcript.ts'
 
 const OPTIONS = {
   mon_min_osdmap_epochs: '5',

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict'
 import * as fc from 'fast-check'
-import { UTIME_ZERO } from '../../../../src/codec/type/utime.ts'
-import { emptyIncremental } from '../../../../src/map/osd-map/incremental.ts'
-import { purgedRangeOf, purgedSnapOps } from '../../../../src/service/osdmap/pool/snap-key.ts'
-import { transactionOf } from '../../../../src/store/transaction.ts'
-import { StoreView } from '../../../../src/store/view.ts'
-import { testContext } from '../../../../tools/harness/service/context.ts'
+import { UTIME_ZERO } from '#ceph/codec/type/utime.ts'
+import { emptyIncremental } from '#ceph/map/osd-map/incremental.ts'
+import { transactionOf } from '#ceph/store/transaction.ts'
+import { StoreView } from '#ceph/store/view.ts'
+import { purgedRangeOf, purgedSnapOps } from '#service/osdmap/pool/snap-key.ts'
+import { testContext } from '#tools/harness/service/context.ts'
 
 const POOL = 1n
 const SNAPS = Array.from({ length: 12 }, (_, at) => BigInt(at + 1))

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
-import { poolOptionKey } from '../../../../src/map/osd-map/pool-option.ts'
-import { testOptions } from '../../../../tools/harness/service/context.ts'
-import { freshOsdmap } from '../../../../tools/harness/service/transcript.ts'
+import { poolOptionKey } from '#ceph/map/osd-map/pool-option.ts'
+import { testOptions } from '#tools/harness/service/context.ts'
+import { freshOsdmap } from '#tools/harness/service/transcript.ts'
 
 const KEY = poolOptionKey('recovery_priority') ?? -1
 

@@ -1,23 +1,17 @@
 /** OSDs of one release in a cluster of another. */
 import * as E from 'fp-ts/lib/Either.js'
 import assert from 'node:assert/strict'
-import {
-  FEATURES_16,
-  FEATURES_17,
-  FEATURES_18,
-  FEATURES_19,
-  FEATURES_20,
-} from '../../../../src/codec/type/feature.ts'
-import { RELEASE } from '../../../../src/codec/type/release.ts'
-import { osdMapOf } from '../../../../src/map/osd-map/codec.ts'
-import { incrementalOf } from '../../../../src/map/osd-map/incremental-codec.ts'
-import { osdIsUp } from '../../../../src/map/osd-map/osd-map.ts'
-import type { MOSDMap } from '../../../../src/message/osd-map.ts'
-import { osdmapService } from '../../../../src/service/osdmap/service.ts'
-import { FSID, type Harness, testSession } from '../../../../tools/harness/service/context.ts'
+import { FEATURES_16, FEATURES_17, FEATURES_18, FEATURES_19, FEATURES_20 } from '#ceph/codec/type/feature.ts'
+import { RELEASE } from '#ceph/codec/type/release.ts'
+import { osdMapOf } from '#ceph/map/osd-map/codec.ts'
+import { incrementalOf } from '#ceph/map/osd-map/incremental-codec.ts'
+import { osdIsUp } from '#ceph/map/osd-map/osd-map.ts'
+import type { MOSDMap } from '#ceph/message/osd-map.ts'
+import { osdmapService } from '#service/osdmap/service.ts'
+import { FSID, type Harness, testSession } from '#tools/harness/service/context.ts'
+import { bootOf, sessionOf } from '#tools/harness/service/osds.ts'
+import { freshOsdmap } from '#tools/harness/service/transcript.ts'
 import { monMapOf } from '../small-monmap.ts'
-import { bootOf, sessionOf } from '../../../../tools/harness/service/osds.ts'
-import { freshOsdmap } from '../../../../tools/harness/service/transcript.ts'
 
 const TENTACLE = { release: RELEASE.tentacle, monmap: { ...monMapOf(FSID), minMonRelease: RELEASE.tentacle } }
 

@@ -1,10 +1,10 @@
 /** Snapshots that a metadata server removes, and what OSDs that missed maps learn of purged ones. */
 import assert from 'node:assert/strict'
-import { POOL_FLAG } from '../../../../src/map/osd-map/constant.ts'
-import type { MRemoveSnaps } from '../../../../src/message/remove-snaps.ts'
-import { INITIAL_MGRSTAT_STATE } from '../../../../src/service/mgrstat/state.ts'
-import { type Harness, testOptions } from '../../../../tools/harness/service/context.ts'
-import { sessionOf, withOsdsUp } from '../../../../tools/harness/service/osds.ts'
+import { POOL_FLAG } from '#ceph/map/osd-map/constant.ts'
+import type { MRemoveSnaps } from '#ceph/message/remove-snaps.ts'
+import { INITIAL_MGRSTAT_STATE } from '#service/mgrstat/state.ts'
+import { type Harness, testOptions } from '#tools/harness/service/context.ts'
+import { sessionOf, withOsdsUp } from '#tools/harness/service/osds.ts'
 
 const removal = (pool: number, ...ids: readonly bigint[]): MRemoveSnaps => ({
   _tag: 'MRemoveSnaps',

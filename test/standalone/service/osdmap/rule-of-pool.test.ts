@@ -1,9 +1,9 @@
 /** A real monitor of 20.2.4 removes a pool's CRUSH rule with the pool, one of 18.2.7 does not. */
 import assert from 'node:assert/strict'
-import { RELEASE } from '../../../../src/codec/type/release.ts'
-import { FSID } from '../../../../tools/harness/service/context.ts'
+import { RELEASE } from '#ceph/codec/type/release.ts'
+import { FSID } from '#tools/harness/service/context.ts'
+import { freshOsdmap } from '#tools/harness/service/transcript.ts'
 import { monMapOf } from '../small-monmap.ts'
-import { freshOsdmap } from '../../../../tools/harness/service/transcript.ts'
 
 /** The CRUSH rules that are left after each of the pools has been removed. */
 const rulesAfter = (release: number, pools: readonly string[]): readonly string[] => {

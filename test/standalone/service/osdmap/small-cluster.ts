@@ -1,15 +1,15 @@
 /** The osdmap service of a given release, with OSDs that are up, each in a host of its own. */
 import assert from 'node:assert/strict'
-import { expectDefined } from '../../../../src/base/assert.ts'
-import { FEATURES_20 } from '../../../../src/codec/type/feature.ts'
-import { RELEASE } from '../../../../src/codec/type/release.ts'
-import type { Pool } from '../../../../src/map/osd-map/pool.ts'
-import type { MPoolOp } from '../../../../src/message/pool-op.ts'
-import type { CommandReply } from '../../../../src/service/contract.ts'
-import type { CommandJson } from '../../../../tools/harness/service/command-of.ts'
-import { FSID, type Harness, testOptions } from '../../../../tools/harness/service/context.ts'
-import { bootOf, sessionOf } from '../../../../tools/harness/service/osds.ts'
-import { freshOsdmap } from '../../../../tools/harness/service/transcript.ts'
+import { expectDefined } from '#base/assert.ts'
+import { FEATURES_20 } from '#ceph/codec/type/feature.ts'
+import { RELEASE } from '#ceph/codec/type/release.ts'
+import type { Pool } from '#ceph/map/osd-map/pool.ts'
+import type { MPoolOp } from '#ceph/message/pool-op.ts'
+import type { CommandReply } from '#service/contract.ts'
+import type { CommandJson } from '#tools/harness/service/command-of.ts'
+import { FSID, type Harness, testOptions } from '#tools/harness/service/context.ts'
+import { bootOf, sessionOf } from '#tools/harness/service/osds.ts'
+import { freshOsdmap } from '#tools/harness/service/transcript.ts'
 
 export type Cluster = Harness<'osdmap'>
 

@@ -1,9 +1,9 @@
 /** Rules of release 20 that point releases of 19 have too. */
 import assert from 'node:assert/strict'
-import { pgKey } from '../../../../src/codec/type/pg-key.ts'
-import { RELEASE } from '../../../../src/codec/type/release.ts'
-import { placementOf } from '../../../../src/map/osd-map/placement.ts'
-import { withInc } from '../../../../src/service/osdmap/pending.ts'
+import { pgKey } from '#ceph/codec/type/pg-key.ts'
+import { RELEASE } from '#ceph/codec/type/release.ts'
+import { placementOf } from '#ceph/map/osd-map/placement.ts'
+import { withInc } from '#service/osdmap/pending.ts'
 import { firstPool, must, smallCluster } from './small-cluster.ts'
 
 describe('release 19', () => {

@@ -1,10 +1,10 @@
 /** The timers and reports about failed OSDs, while a flag or a ratio keeps them from having an effect. */
 import assert from 'node:assert/strict'
-import { unpackAddrs } from '../../../../src/codec/type/packed-addrs.ts'
-import { osdIsIn, osdIsUp, osdOf } from '../../../../src/map/osd-map/osd-map.ts'
-import { OSD_FAILURE } from '../../../../src/message/osd-failure.ts'
-import { FSID, type Harness, testOptions } from '../../../../tools/harness/service/context.ts'
-import { bootOf, sessionOf, withOsdsUp } from '../../../../tools/harness/service/osds.ts'
+import { unpackAddrs } from '#ceph/codec/type/packed-addrs.ts'
+import { osdIsIn, osdIsUp, osdOf } from '#ceph/map/osd-map/osd-map.ts'
+import { OSD_FAILURE } from '#ceph/message/osd-failure.ts'
+import { FSID, type Harness, testOptions } from '#tools/harness/service/context.ts'
+import { bootOf, sessionOf, withOsdsUp } from '#tools/harness/service/osds.ts'
 
 type Cluster = Harness<'osdmap'>
 type Command = Parameters<Cluster['command']>[0]

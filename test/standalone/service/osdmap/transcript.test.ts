@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { playTranscript } from '../../../../tools/harness/service/transcript.ts'
+import { playTranscript } from '#tools/harness/service/transcript.ts'
 
 describe('the osdmap service', () => {
   const transcripts = [

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
-import { RELEASE } from '../../../../src/codec/type/release.ts'
-import { testOptions } from '../../../../tools/harness/service/context.ts'
-import { freshOsdmap } from '../../../../tools/harness/service/transcript.ts'
+import { RELEASE } from '#ceph/codec/type/release.ts'
+import { testOptions } from '#tools/harness/service/context.ts'
+import { freshOsdmap } from '#tools/harness/service/transcript.ts'
 
 describe('the trash for pools', () => {
   const KEPT = '.trash.1.photos'

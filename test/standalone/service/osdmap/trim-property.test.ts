@@ -1,13 +1,13 @@
 /** No trim of osdmaps passes what a PG or an OSD still needs, whichever beacons arrive while pools and OSDs change. */
 import assert from 'node:assert/strict'
 import * as fc from 'fast-check'
-import { RELEASE } from '../../../../src/codec/type/release.ts'
-import { UTIME_ZERO } from '../../../../src/codec/type/utime.ts'
-import { osdIsIn, osdIsUp } from '../../../../src/map/osd-map/osd-map.ts'
-import { withInc } from '../../../../src/service/osdmap/pending.ts'
-import { SERVICES } from '../../../../src/service/registry.ts'
-import { testOptions } from '../../../../tools/harness/service/context.ts'
-import { sessionOf, withOsdsUp } from '../../../../tools/harness/service/osds.ts'
+import { RELEASE } from '#ceph/codec/type/release.ts'
+import { UTIME_ZERO } from '#ceph/codec/type/utime.ts'
+import { osdIsIn, osdIsUp } from '#ceph/map/osd-map/osd-map.ts'
+import { withInc } from '#service/osdmap/pending.ts'
+import { SERVICES } from '#service/registry.ts'
+import { testOptions } from '#tools/harness/service/context.ts'
+import { sessionOf, withOsdsUp } from '#tools/harness/service/osds.ts'
 
 const OSDS = 3
 const EPOCHS_MIN = 2

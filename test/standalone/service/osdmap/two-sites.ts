@@ -1,13 +1,13 @@
 /** A cluster over two sites, with a tiebreaker at a third. */
 import assert from 'node:assert/strict'
-import { addMon, monInfo } from '../../../../src/map/mon-map/edit.ts'
-import { ELECTION_STRATEGY, EMPTY_MON_MAP, type MonMap } from '../../../../src/map/mon-map/mon-map.ts'
-import type { StretchMode } from '../../../../src/map/osd-map/osd-map.ts'
-import type { CommandReply, ServicePendings } from '../../../../src/service/contract.ts'
-import { goodCommand } from '../../../../tools/harness/service/command-of.ts'
-import { type Harness, testSession } from '../../../../tools/harness/service/context.ts'
-import { bootOf, sessionOf } from '../../../../tools/harness/service/osds.ts'
-import { freshOsdmap } from '../../../../tools/harness/service/transcript.ts'
+import { addMon, monInfo } from '#ceph/map/mon-map/edit.ts'
+import { ELECTION_STRATEGY, EMPTY_MON_MAP, type MonMap } from '#ceph/map/mon-map/mon-map.ts'
+import type { StretchMode } from '#ceph/map/osd-map/osd-map.ts'
+import type { CommandReply, ServicePendings } from '#service/contract.ts'
+import { goodCommand } from '#tools/harness/service/command-of.ts'
+import { type Harness, testSession } from '#tools/harness/service/context.ts'
+import { bootOf, sessionOf } from '#tools/harness/service/osds.ts'
+import { freshOsdmap } from '#tools/harness/service/transcript.ts'
 
 export const SITES = { a: 'east', b: 'west', c: 'third' } as const
 export const EAST = 0

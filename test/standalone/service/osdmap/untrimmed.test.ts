@@ -1,22 +1,15 @@
 import assert from 'node:assert/strict'
-import { pgKey } from '../../../../src/codec/type/pg-key.ts'
-import { OSD_STATE, OSD_WEIGHT_IN } from '../../../../src/map/osd-map/constant.ts'
-import { NO_OSD } from '../../../../src/map/osd-map/osd-map.ts'
-import type { Context } from '../../../../src/service/contract.ts'
-import {
-  newOsdLeaderState,
-  withBeacon,
-  type OsdLeaderState,
-} from '../../../../src/service/osdmap/leader-state.ts'
-import {
-  newCreatingPg,
-  NO_CREATING_PGS,
-} from '../../../../src/service/osdmap/pg/creating-pgs/creating-pgs.ts'
-import { INITIAL_OSDMAP_STATE, type OsdmapState } from '../../../../src/service/osdmap/state.ts'
-import { checkUntrimmedMaps } from '../../../../src/service/osdmap/untrimmed.ts'
-import { largeMap } from '../../../../tools/harness/simulated/large-cluster.ts'
-import { testContext } from '../../../../tools/harness/service/context.ts'
-import { createPending, withRetainedLeaderState } from '../../../../src/service/osdmap/pending.ts'
+import { pgKey } from '#ceph/codec/type/pg-key.ts'
+import { OSD_STATE, OSD_WEIGHT_IN } from '#ceph/map/osd-map/constant.ts'
+import { NO_OSD } from '#ceph/map/osd-map/osd-map.ts'
+import type { Context } from '#service/contract.ts'
+import { newOsdLeaderState, withBeacon, type OsdLeaderState } from '#service/osdmap/leader-state.ts'
+import { createPending, withRetainedLeaderState } from '#service/osdmap/pending.ts'
+import { newCreatingPg, NO_CREATING_PGS } from '#service/osdmap/pg/creating-pgs/creating-pgs.ts'
+import { INITIAL_OSDMAP_STATE, type OsdmapState } from '#service/osdmap/state.ts'
+import { checkUntrimmedMaps } from '#service/osdmap/untrimmed.ts'
+import { testContext } from '#tools/harness/service/context.ts'
+import { largeMap } from '#tools/harness/simulated/large-cluster.ts'
 
 const NOW = Date.UTC(2026, 0, 2)
 const LAST = 5000

@@ -1,12 +1,12 @@
 /** Input that the stock client or a real OSD does not send. */
 import assert from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
-import { encodeStringMap } from '../../../../src/codec/type/string-map.ts'
-import { toBytes } from '../../../../src/codec/writer.ts'
-import { ERRNO } from '../../../../src/service/errno.ts'
-import { readSpiritJson } from '../../../../src/service/osdmap/erasure/spirit-json.ts'
-import { put } from '../../../../src/store/transaction.ts'
-import { withOsdsUp } from '../../../../tools/harness/service/osds.ts'
+import { encodeStringMap } from '#ceph/codec/type/string-map.ts'
+import { toBytes } from '#ceph/codec/writer.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { put } from '#ceph/store/transaction.ts'
+import { readSpiritJson } from '#service/osdmap/erasure/spirit-json.ts'
+import { withOsdsUp } from '#tools/harness/service/osds.ts'
 
 describe('the osdmap service', () => {
   it('does not take a property of Object.prototype for a state in `osd tree`', () => {

@@ -1,9 +1,9 @@
 import * as E from 'fp-ts/lib/Either.js'
 import assert from 'node:assert/strict'
-import { osdMapOf } from '../../../../src/map/osd-map/codec.ts'
-import type { OsdMap } from '../../../../src/map/osd-map/osd-map.ts'
-import { fixture } from '../../../fixture/fixture.ts'
-import { freshOsdmap } from '../../../../tools/harness/service/transcript.ts'
+import { osdMapOf } from '#ceph/map/osd-map/codec.ts'
+import type { OsdMap } from '#ceph/map/osd-map/osd-map.ts'
+import { fixture } from '#test/fixture/fixture.ts'
+import { freshOsdmap } from '#tools/harness/service/transcript.ts'
 
 describe('osd utilization', () => {
   const recorded = osdMapOf(fixture('service/osdmap/three-osds.osdmap'))

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict'
-import { Options } from '../../../../src/config/options.ts'
-import * as TUNING from '../../../../src/detector/tuning.ts'
-import { BACKOFF_MS_MAX, CONNECT_TIMEOUT_MS, READY_TIMEOUT_MS } from '../../../../src/net/limit.ts'
-import { CELLS, LAYOUTS, SECONDS, seriesTitle } from '../../../../tools/sim/sweep/cell.ts'
-import { waitsOf } from '../../../../tools/sim/sweep/waits.ts'
+import { Options } from '#ceph/config/options.ts'
+import * as TUNING from '#consensus/detector/tuning.ts'
+import { BACKOFF_MS_MAX, CONNECT_TIMEOUT_MS, READY_TIMEOUT_MS } from '#io/net/limit.ts'
+import { CELLS, LAYOUTS, SECONDS, seriesTitle } from '#tools/sim/sweep/cell.ts'
+import { waitsOf } from '#tools/sim/sweep/waits.ts'
 
 describe('the sweep', () => {
   it('has a value between any two timeouts, and beyond all', () => {

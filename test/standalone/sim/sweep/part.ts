@@ -1,7 +1,7 @@
 /** The cells of `make sweep` as tests, in one part for each share of CI's rotation. */
 import assert from 'node:assert/strict'
-import { CELLS, titleOf } from '../../../../tools/sim/sweep/cell.ts'
-import { outcomeOf, problemsOf } from '../../../../tools/sim/sweep/outcome.ts'
+import { CELLS, titleOf } from '#tools/sim/sweep/cell.ts'
+import { outcomeOf, problemsOf } from '#tools/sim/sweep/outcome.ts'
 
 const PARTS = 4
 

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { outcomeOf } from '../../../../tools/sim/sweep/outcome.ts'
+import { outcomeOf } from '#tools/sim/sweep/outcome.ts'
 
 describe('in stretch mode', () => {
   it("a monitor returns at once after a pause, although a slow disk has lowered its leader's score", async () => {

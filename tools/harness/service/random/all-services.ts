@@ -1,20 +1,15 @@
 /** All services of a leader in one `Harness`. */
-import { expectDefined } from '../../../../src/base/assert.ts'
-import { RELEASE } from '../../../../src/codec/type/release.ts'
-import { UTIME_ZERO } from '../../../../src/codec/type/utime.ts'
-import { initialMonMap, monInfo } from '../../../../src/map/mon-map/edit.ts'
-import type { Message } from '../../../../src/message/message.ts'
-import {
-  SERVICE_ORDER,
-  type ServiceName,
-  type ServiceStates,
-  type Session,
-} from '../../../../src/service/contract.ts'
-import { MESSAGE_RULES } from '../../../../src/service/message-access.ts'
-import { INITIAL_SERVICES, SERVICES } from '../../../../src/service/registry.ts'
-import type { Op } from '../../../../src/store/transaction.ts'
-import type { StoreView } from '../../../../src/store/view.ts'
-import { addrsOf } from '../../simulated/simulated-peer.ts'
+import { expectDefined } from '#base/assert.ts'
+import { RELEASE } from '#ceph/codec/type/release.ts'
+import { UTIME_ZERO } from '#ceph/codec/type/utime.ts'
+import { initialMonMap, monInfo } from '#ceph/map/mon-map/edit.ts'
+import type { Message } from '#ceph/message/message.ts'
+import type { Op } from '#ceph/store/transaction.ts'
+import type { StoreView } from '#ceph/store/view.ts'
+import { SERVICE_ORDER, type ServiceName, type ServiceStates, type Session } from '#service/contract.ts'
+import { MESSAGE_RULES } from '#service/message/message-access.ts'
+import { INITIAL_SERVICES, SERVICES } from '#service/registry.ts'
+import { addrsOf } from '#tools/harness/simulated/simulated-peer.ts'
 import { FSID, Harness, testContext, testOptions } from '../context.ts'
 
 export interface Sent {

@@ -6,9 +6,9 @@
  * then.
  * Source: ceph src/common/ceph_context.cc CephContext::_do_command.
  */
-import { invariant } from '../../../../base/assert.ts'
-import { ERRNO } from '../../../../service/errno.ts'
-import { failed } from '../../../../service/reply.ts'
+import { invariant } from '#base/assert.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { failed } from '#service/command/reply.ts'
 import { tellCommand } from '../tell-command.ts'
 
 export const abort = tellCommand({

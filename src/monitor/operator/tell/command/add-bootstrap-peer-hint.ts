@@ -10,9 +10,9 @@ import {
   portOf,
   withPort,
   withType,
-} from '../../../../codec/type/entity-addr.ts'
-import { MON_PORT } from '../../../../map/mon-map/mon-map.ts'
-import { output } from '../../../../service/reply.ts'
+} from '#ceph/codec/type/entity-addr.ts'
+import { MON_PORT } from '#ceph/map/mon-map/mon-map.ts'
+import { output } from '#service/command/reply.ts'
 import { addPeerHint, ignoredHintReply } from '../peer-hint.ts'
 import { tellCommand } from '../tell-command.ts'
 

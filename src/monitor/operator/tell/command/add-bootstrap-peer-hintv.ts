@@ -1,6 +1,6 @@
 /** `add_bootstrap_peer_hintv ADDRS`. Source: ceph src/mon/Monitor.cc Monitor::_add_bootstrap_peer_hint. */
-import { parseAddrvec } from '../../../../codec/type/entity-addr.ts'
-import { output } from '../../../../service/reply.ts'
+import { parseAddrvec } from '#ceph/codec/type/entity-addr.ts'
+import { output } from '#service/command/reply.ts'
 import { addPeerHint, ignoredHintReply } from '../peer-hint.ts'
 import { tellCommand } from '../tell-command.ts'
 

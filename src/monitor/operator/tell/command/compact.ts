@@ -2,7 +2,7 @@
  * `compact`: starts a RocksDB compaction, which frees the space of erased keys. The reply is sent before the compaction is done, as in
  * Ceph.
  */
-import { output } from '../../../../service/reply.ts'
+import { output } from '#service/command/reply.ts'
 import { tellCommand } from '../tell-command.ts'
 
 export const compact = tellCommand({

@@ -2,7 +2,7 @@
  * `config diff get OPTION`: shows all options that differ from their defaults, whichever OPTION is given, as in Ceph.
  * Source: ceph src/common/ceph_context.cc CephContext::_do_command.
  */
-import { prettyOutput } from '../../../../service/reply.ts'
+import { prettyOutput } from '#service/command/reply.ts'
 import { configDiffJson } from '../option-change.ts'
 import { tellCommand } from '../tell-command.ts'
 

@@ -1,5 +1,5 @@
 /** `config diff`: options that differ from their defaults. */
-import { prettyOutput } from '../../../../service/reply.ts'
+import { prettyOutput } from '#service/command/reply.ts'
 import { configDiffJson } from '../option-change.ts'
 import { tellCommand } from '../tell-command.ts'
 

@@ -1,8 +1,8 @@
 /** `config get OPTION`: the option's effective value on this monitor. */
-import { OPTIONS } from '../../../../config/option.ts'
-import { ERRNO, printErrno } from '../../../../service/errno.ts'
-import { failed, prettyOutput } from '../../../../service/reply.ts'
-import { optionsOf } from '../../../core/context.ts'
+import { OPTIONS } from '#ceph/config/option.ts'
+import { ERRNO, printErrno } from '#ceph/errno.ts'
+import { optionsOf } from '#monitor/core/context.ts'
+import { failed, prettyOutput } from '#service/command/reply.ts'
 import { tellCommand } from '../tell-command.ts'
 
 export const configGet = tellCommand({

@@ -1,9 +1,9 @@
 /** `config help [option]`: one option, or all of them. */
-import { optionsForRelease } from '../../../../config/option.ts'
-import { optionJson } from '../../../../service/config/command/help.ts'
-import { ERRNO } from '../../../../service/errno.ts'
-import { failed, prettyOutput } from '../../../../service/reply.ts'
-import { ownRelease } from '../../../core/release.ts'
+import { optionsForRelease } from '#ceph/config/option.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { ownRelease } from '#monitor/core/release.ts'
+import { failed, prettyOutput } from '#service/command/reply.ts'
+import { optionJson } from '#service/config/command/help.ts'
 import { tellCommand } from '../tell-command.ts'
 
 export const configHelp = tellCommand({

@@ -1,9 +1,9 @@
 /** `config set OPTION VALUE…`: changes an option of this monitor until its next start. */
 import * as E from 'fp-ts/lib/Either.js'
-import { optionNotice } from '../../../../service/config/option-notice.ts'
-import { printErrno } from '../../../../service/errno.ts'
-import { prettyOutput } from '../../../../service/reply.ts'
-import { adoptOptions } from '../../option/adopt-options.ts'
+import { printErrno } from '#ceph/errno.ts'
+import { adoptOptions } from '#monitor/operator/option/adopt-options.ts'
+import { prettyOutput } from '#service/command/reply.ts'
+import { optionNotice } from '#service/config/option-notice.ts'
 import { changeText, errnoOf, optionErrorReply, withChange } from '../option-change.ts'
 import { tellCommand } from '../tell-command.ts'
 

@@ -1,7 +1,7 @@
 /** `config show`: all options of this monitor. */
-import { prettyOutput } from '../../../../service/reply.ts'
-import { optionsOf } from '../../../core/context.ts'
-import { ownRelease } from '../../../core/release.ts'
+import { optionsOf } from '#monitor/core/context.ts'
+import { ownRelease } from '#monitor/core/release.ts'
+import { prettyOutput } from '#service/command/reply.ts'
 import { tellCommand } from '../tell-command.ts'
 
 export const configShow = tellCommand({

@@ -1,8 +1,8 @@
 /** `config unset OPTION`: undoes a change by `config set` or `injectargs`. */
-import { OPTIONS } from '../../../../config/option.ts'
-import { ERRNO, printErrno } from '../../../../service/errno.ts'
-import { failed, prettyOutput } from '../../../../service/reply.ts'
-import { adoptOptions } from '../../option/adopt-options.ts'
+import { OPTIONS } from '#ceph/config/option.ts'
+import { ERRNO, printErrno } from '#ceph/errno.ts'
+import { adoptOptions } from '#monitor/operator/option/adopt-options.ts'
+import { failed, prettyOutput } from '#service/command/reply.ts'
 import { changeText } from '../option-change.ts'
 import { tellCommand } from '../tell-command.ts'
 

@@ -3,12 +3,12 @@
  *
  * Source: ceph src/mon/ConnectionTracker.cc ConnectionTracker::dump, ConnectionReport::dump.
  */
-import { type Json, jsonFloat, JsonSections } from '../../../../base/json.ts'
-import { byNumber, sortedEntries } from '../../../../base/ordered.ts'
-import type { ConnectionReport } from '../../../../codec/type/connection-tracker.ts'
-import { RELEASE } from '../../../../codec/type/release.ts'
-import { prettyOutput } from '../../../../service/reply.ts'
-import { releaseOf } from '../../../core/context.ts'
+import { type Json, jsonFloat, JsonSections } from '#base/json.ts'
+import { byNumber, sortedEntries } from '#base/ordered.ts'
+import type { ConnectionReport } from '#ceph/codec/type/connection-tracker.ts'
+import { RELEASE } from '#ceph/codec/type/release.ts'
+import { releaseOf } from '#monitor/core/context.ts'
+import { prettyOutput } from '#service/command/reply.ts'
 import { tellCommand } from '../tell-command.ts'
 
 export const connectionScoresDump = tellCommand({

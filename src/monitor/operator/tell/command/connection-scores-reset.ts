@@ -1,6 +1,6 @@
 /** `connection scores reset`: clears the peers' scores. Source: ceph src/mon/Elector.cc Elector::notify_clear_peer_state. */
-import { withoutScores } from '../../../quorum/election/connection-tracker.ts'
-import { done } from '../../../../service/reply.ts'
+import { withoutScores } from '#monitor/quorum/election/connection-tracker.ts'
+import { done } from '#service/command/reply.ts'
 import { tellCommand } from '../tell-command.ts'
 
 export const connectionScoresReset = tellCommand({

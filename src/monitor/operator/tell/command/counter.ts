@@ -3,8 +3,8 @@
  *
  * Source: ceph src/common/perf_counters.cc PerfCountersCollectionImpl::dump_formatted_generic of release 18.
  */
-import { RELEASE } from '../../../../codec/type/release.ts'
-import { prettyOutput } from '../../../../service/reply.ts'
+import { RELEASE } from '#ceph/codec/type/release.ts'
+import { prettyOutput } from '#service/command/reply.ts'
 import { labelledGroups, valueRenderer } from '../perf-group.ts'
 import { tellCommand } from '../tell-command.ts'
 import { counterSchemaJson } from './perf-schema.ts'

@@ -6,13 +6,13 @@
  * Differs (accepts): with mon_enable_op_tracker off, `ops` and the `dump_historic` commands succeed without a list. Ceph 20 replies with
  * EINVAL.
  */
-import { RELEASE } from '../../../../codec/type/release.ts'
-import type { Command, CommandReply } from '../../../../service/contract.ts'
-import { done, prettyOutput } from '../../../../service/reply.ts'
-import { durationMsOf, recentOps } from '../../../client/request/op-history.ts'
+import { RELEASE } from '#ceph/codec/type/release.ts'
+import { durationMsOf, recentOps } from '#monitor/client/request/op-history.ts'
+import type { DoneOp } from '#monitor/client/request/state.ts'
+import { done, prettyOutput } from '#service/command/reply.ts'
+import type { Command, CommandReply } from '#service/contract.ts'
 import { doneOpJson } from '../op-json.ts'
 import { tellCommand, type TellTurn } from '../tell-command.ts'
-import type { DoneOp } from '../../../client/request/state.ts'
 
 type Order = (a: DoneOp, b: DoneOp) => number
 

@@ -5,7 +5,7 @@
  *          so only when tracking is off.
  * Source: ceph src/common/TrackedOp.cc OpHistory::dump_slow_ops; src/mon/Monitor.cc Monitor::do_admin_command.
  */
-import { done, prettyOutput } from '../../../../service/reply.ts'
+import { done, prettyOutput } from '#service/command/reply.ts'
 import { doneOpJson } from '../op-json.ts'
 import { tellCommand } from '../tell-command.ts'
 import { TRACKING_DISABLED_TEXT } from './dump-historic-ops.ts'

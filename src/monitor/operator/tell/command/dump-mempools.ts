@@ -1,6 +1,6 @@
 /** `dump_mempools`: the memory pools, all of them empty. Source: ceph src/common/mempool.cc mempool::dump. */
-import { prettyOutput } from '../../../../service/reply.ts'
-import { releaseOf } from '../../../core/context.ts'
+import { releaseOf } from '#monitor/core/context.ts'
+import { prettyOutput } from '#service/command/reply.ts'
 import { mempoolsOf } from '../mempool.ts'
 import { tellCommand } from '../tell-command.ts'
 

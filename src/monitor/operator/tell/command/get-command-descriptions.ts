@@ -3,9 +3,9 @@
  *
  * Source: ceph src/common/admin_socket.cc GetdescsHook.
  */
-import { tellDescriptions } from '../../../../service/command-descriptions.ts'
-import { prettyOutput } from '../../../../service/reply.ts'
-import { releaseOf } from '../../../core/context.ts'
+import { releaseOf } from '#monitor/core/context.ts'
+import { tellDescriptions } from '#service/command/command-descriptions.ts'
+import { prettyOutput } from '#service/command/reply.ts'
 import { type TellCommand, tellCommand } from '../tell-command.ts'
 
 /** Creates the command. The callback `commands` returns all commands of a release, including this one. */

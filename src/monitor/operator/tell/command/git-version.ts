@@ -1,6 +1,6 @@
 /** `git_version`: the git commit of the Ceph release that this monitor emulates. */
-import { prettyOutput } from '../../../../service/reply.ts'
-import { ownRelease } from '../../../core/release.ts'
+import { ownRelease } from '#monitor/core/release.ts'
+import { prettyOutput } from '#service/command/reply.ts'
 import { tellCommand } from '../tell-command.ts'
 
 export const gitVersion = tellCommand({

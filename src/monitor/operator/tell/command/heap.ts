@@ -2,8 +2,8 @@
  * `heap …`: commands to tcmalloc, which this program does not use. Only `heap release` has a counterpart: it empties the store's caches,
  * and returns unused memory to the system. Source: ceph src/mon/Monitor.cc Monitor::do_admin_command.
  */
-import { ERRNO } from '../../../../service/errno.ts'
-import { failed, output } from '../../../../service/reply.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { failed, output } from '#service/command/reply.ts'
 import { tellCommand } from '../tell-command.ts'
 
 export const heap = tellCommand({

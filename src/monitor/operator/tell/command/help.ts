@@ -1,7 +1,7 @@
 /** `help`: the commands that have a help text. */
-import { tellHelp } from '../../../../service/command-descriptions.ts'
-import { prettyOutput } from '../../../../service/reply.ts'
-import { releaseOf } from '../../../core/context.ts'
+import { releaseOf } from '#monitor/core/context.ts'
+import { tellHelp } from '#service/command/command-descriptions.ts'
+import { prettyOutput } from '#service/command/reply.ts'
 import { type TellCommand, tellCommand } from '../tell-command.ts'
 
 /** Creates the command. The callback `commands` returns all commands of a release, including this one. */

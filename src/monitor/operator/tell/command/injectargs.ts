@@ -7,11 +7,11 @@
  * Source: ceph src/common/config.cc md_config_t::injectargs.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import type { OptionError } from '../../../../config/options.ts'
-import { optionNotice } from '../../../../service/config/option-notice.ts'
-import { ERRNO } from '../../../../service/errno.ts'
-import { failed, prettyOutput } from '../../../../service/reply.ts'
-import { adoptOptions } from '../../option/adopt-options.ts'
+import type { OptionError } from '#ceph/config/options.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { adoptOptions } from '#monitor/operator/option/adopt-options.ts'
+import { failed, prettyOutput } from '#service/command/reply.ts'
+import { optionNotice } from '#service/config/option-notice.ts'
 import { parseInjected } from '../injection.ts'
 import { changeText, optionErrorReply, withChange } from '../option-change.ts'
 import { tellCommand } from '../tell-command.ts'

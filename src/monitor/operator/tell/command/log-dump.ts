@@ -1,5 +1,5 @@
 /** `log dump`: writes the in-memory log to the monitor's own log, including the lines that were gathered but not written. */
-import { prettyOutput } from '../../../../service/reply.ts'
+import { prettyOutput } from '#service/command/reply.ts'
 import { tellCommand } from '../tell-command.ts'
 
 export const logDump = tellCommand({

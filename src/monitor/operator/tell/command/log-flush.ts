@@ -1,7 +1,7 @@
 /**
  * `log flush`: needs no action. A line's write begins when it is logged, and the admin socket replies only after that write has finished.
  */
-import { prettyOutput } from '../../../../service/reply.ts'
+import { prettyOutput } from '#service/command/reply.ts'
 import { tellCommand } from '../tell-command.ts'
 
 export const logFlush = tellCommand({

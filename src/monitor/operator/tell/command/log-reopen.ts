@@ -1,5 +1,5 @@
 /** `log reopen`: reopens the log file after log rotation, as SIGHUP does. */
-import { prettyOutput } from '../../../../service/reply.ts'
+import { prettyOutput } from '#service/command/reply.ts'
 import { tellCommand } from '../tell-command.ts'
 
 export const logReopen = tellCommand({

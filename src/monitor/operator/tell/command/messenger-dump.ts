@@ -5,17 +5,17 @@
  *          `last_active_ago`. All peers are under `connections`, where Ceph has most clients under `anon_conns`.
  * Source: ceph src/msg/async/AsyncMessenger.cc AsyncMessenger::dump, AsyncConnection.cc AsyncConnection::dump of release 20.
  */
-import { type Json, JsonNumber, type JsonRecord } from '../../../../base/json.ts'
-import { printTimespan } from '../../../../base/timespan.ts'
-import { mapItems, type Work } from '../../../../base/work.ts'
-import { addrJson, addrvecJson } from '../../../../codec/type/entity-addr-json.ts'
-import { entityTypeName } from '../../../../codec/type/entity-name.ts'
-import { RELEASE } from '../../../../codec/type/release.ts'
-import type { ConnectionReport, MessengerReport, SocketReport } from '../../../../net/contract.ts'
-import { ERRNO } from '../../../../service/errno.ts'
-import { failed, prettyOutput } from '../../../../service/reply.ts'
-import { claimToShow } from '../../../../service/sender.ts'
-import type { MonitorState } from '../../../core/state.ts'
+import { type Json, JsonNumber, type JsonRecord } from '#base/json.ts'
+import { printTimespan } from '#base/timespan.ts'
+import { mapItems, type Work } from '#base/work.ts'
+import { addrJson, addrvecJson } from '#ceph/codec/type/entity-addr-json.ts'
+import { entityTypeName } from '#ceph/codec/type/entity-name.ts'
+import { RELEASE } from '#ceph/codec/type/release.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import type { ConnectionReport, MessengerReport, SocketReport } from '#ceph/message/connection.ts'
+import type { MonitorState } from '#monitor/core/state.ts'
+import { failed, prettyOutput } from '#service/command/reply.ts'
+import { claimToShow } from '#service/message/sender.ts'
 import type { MessengerQuery } from '../state.ts'
 import { tellCommand } from '../tell-command.ts'
 

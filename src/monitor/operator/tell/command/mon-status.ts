@@ -1,6 +1,6 @@
 /** `mon_status`: this monitor's state, and its view of the quorum and the monmap. */
-import { prettyOutput } from '../../../../service/reply.ts'
-import { monStatusJson } from '../../status/mon-status.ts'
+import { monStatusJson } from '#monitor/operator/status/mon-status.ts'
+import { prettyOutput } from '#service/command/reply.ts'
 import { tellCommand } from '../tell-command.ts'
 
 export const monStatus = tellCommand({

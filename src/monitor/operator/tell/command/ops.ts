@@ -1,8 +1,8 @@
 /** `ops`, or `dump_ops_in_flight`: requests that have no reply yet. */
-import { mapWorkResult } from '../../../../base/work.ts'
-import { RELEASE } from '../../../../codec/type/release.ts'
-import { longReply, longStructured } from '../../../../service/long-reply.ts'
-import { done } from '../../../../service/reply.ts'
+import { mapWorkResult } from '#base/work.ts'
+import { RELEASE } from '#ceph/codec/type/release.ts'
+import { longReply, longStructured } from '#service/command/long-reply.ts'
+import { done } from '#service/command/reply.ts'
 import { opsInFlight } from '../ops-in-flight.ts'
 import { tellCommand } from '../tell-command.ts'
 

@@ -1,5 +1,5 @@
 /** `perf dump [group [counter]]`: the values of the monitor's counters. */
-import { prettyOutput } from '../../../../service/reply.ts'
+import { prettyOutput } from '#service/command/reply.ts'
 import { perfGroups, valueRenderer } from '../perf-group.ts'
 import { tellCommand } from '../tell-command.ts'
 

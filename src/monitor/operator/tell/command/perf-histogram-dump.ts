@@ -1,5 +1,5 @@
 /** `perf histogram dump [group [counter]]`: every group is empty, as no counter is a histogram. */
-import { prettyOutput } from '../../../../service/reply.ts'
+import { prettyOutput } from '#service/command/reply.ts'
 import { perfGroups } from '../perf-group.ts'
 import { tellCommand } from '../tell-command.ts'
 

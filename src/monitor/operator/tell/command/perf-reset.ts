@@ -3,7 +3,7 @@
  *
  * Source: ceph src/common/perf_counters.cc PerfCountersCollectionImpl::reset.
  */
-import { prettyOutput } from '../../../../service/reply.ts'
+import { prettyOutput } from '#service/command/reply.ts'
 import { resetCounters } from '../perf-counter.ts'
 import { tellCommand } from '../tell-command.ts'
 

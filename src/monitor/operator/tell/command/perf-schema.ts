@@ -1,7 +1,7 @@
 /** `perf schema`: descriptions of the counters. */
-import type { Json } from '../../../../base/json.ts'
-import { COUNTER_KIND, COUNTER_UNIT } from '../../../../codec/type/perf-counter-type.ts'
-import { prettyOutput } from '../../../../service/reply.ts'
+import type { Json } from '#base/json.ts'
+import { COUNTER_KIND, COUNTER_UNIT } from '#ceph/codec/type/perf-counter-type.ts'
+import { prettyOutput } from '#service/command/reply.ts'
 import type { PerfCounter } from '../perf-counter.ts'
 import { perfGroups } from '../perf-group.ts'
 import { tellCommand } from '../tell-command.ts'

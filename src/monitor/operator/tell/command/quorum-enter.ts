@@ -1,5 +1,5 @@
 /** `quorum enter`: takes part in elections again. Source: ceph src/mon/Monitor.cc Monitor::do_admin_command. */
-import { output } from '../../../../service/reply.ts'
+import { output } from '#service/command/reply.ts'
 import { tellCommand } from '../tell-command.ts'
 
 export const quorumEnter = tellCommand({

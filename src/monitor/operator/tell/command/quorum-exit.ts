@@ -4,7 +4,7 @@
  *
  * Source: ceph src/mon/Monitor.cc Monitor::do_admin_command.
  */
-import { output } from '../../../../service/reply.ts'
+import { output } from '#service/command/reply.ts'
 import { tellCommand } from '../tell-command.ts'
 
 export const quorumExit = tellCommand({

@@ -1,8 +1,8 @@
 /** `sessions`: the connected peers. */
-import { mapItems } from '../../../../base/work.ts'
-import { longReply, longStructured } from '../../../../service/long-reply.ts'
-import { releaseOf } from '../../../core/context.ts'
-import { sessionJson } from '../../status/session-json.ts'
+import { mapItems } from '#base/work.ts'
+import { releaseOf } from '#monitor/core/context.ts'
+import { sessionJson } from '#monitor/operator/status/session-json.ts'
+import { longReply, longStructured } from '#service/command/long-reply.ts'
 import { tellCommand } from '../tell-command.ts'
 
 export const sessions = tellCommand({

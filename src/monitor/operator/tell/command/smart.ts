@@ -5,7 +5,7 @@
  *          object.
  * Source: ceph src/mon/Monitor.cc Monitor::do_admin_command.
  */
-import { output } from '../../../../service/reply.ts'
+import { output } from '#service/command/reply.ts'
 import { tellCommand } from '../tell-command.ts'
 
 export const smart = tellCommand({

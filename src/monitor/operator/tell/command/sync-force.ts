@@ -1,8 +1,8 @@
 /** `sync_force --yes-i-really-mean-it`: forces a full store sync at the next start. Source: ceph src/mon/Monitor.cc Monitor::sync_force. */
-import { isFlagGiven } from '../../../../service/consent.ts'
-import { ERRNO } from '../../../../service/errno.ts'
-import { failed, prettyOutput } from '../../../../service/reply.ts'
-import { forceSyncAtNextStart } from '../../../commit/sync/drop.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { forceSyncAtNextStart } from '#monitor/commit/sync/drop.ts'
+import { isFlagGiven } from '#service/command/consent.ts'
+import { failed, prettyOutput } from '#service/command/reply.ts'
 import { tellCommand } from '../tell-command.ts'
 
 export const syncForce = tellCommand({

@@ -1,7 +1,7 @@
 /** `version`: the Ceph version and release that this monitor emulates. */
-import { prettyOutput } from '../../../../service/reply.ts'
-import { releaseName } from '../../../../codec/type/release.ts'
-import { ownRelease } from '../../../core/release.ts'
+import { releaseName } from '#ceph/codec/type/release.ts'
+import { ownRelease } from '#monitor/core/release.ts'
+import { prettyOutput } from '#service/command/reply.ts'
 import { tellCommand } from '../tell-command.ts'
 
 export const version = tellCommand({

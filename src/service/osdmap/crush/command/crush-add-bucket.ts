@@ -1,15 +1,10 @@
 /** `osd crush add-bucket <name> <type> [<location>…]`. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_impl. */
 import * as E from 'fp-ts/lib/Either.js'
-import {
-  isValidCrushName,
-  moveBucket,
-  parseLocation,
-  printCrushLocation,
-} from '../../../../map/crush/edit.ts'
-import { serviceCommand } from '../../../command.ts'
-import type { UpdateResult } from '../../../contract.ts'
-import { ERRNO } from '../../../errno.ts'
-import { replied, done, failed } from '../../../reply.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { isValidCrushName, moveBucket, parseLocation, printCrushLocation } from '#ceph/map/crush/edit.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { replied, done, failed } from '#service/command/reply.ts'
+import type { UpdateResult } from '#service/contract.ts'
 import { crushDraft, crushFailure, proposeCrush } from '../crush-change.ts'
 
 export const crushAddBucket = serviceCommand({

@@ -1,7 +1,7 @@
 /** `osd crush add <osd> <weight> <location>…`: like `osd crush set`, but also for an OSD that is in no bucket yet. */
 import * as E from 'fp-ts/lib/Either.js'
-import { insertItem, updateItem, weightAt } from '../../../../map/crush/edit.ts'
-import { serviceCommand } from '../../../command.ts'
+import { insertItem, updateItem, weightAt } from '#ceph/map/crush/edit.ts'
+import { serviceCommand } from '#service/command/command.ts'
 import { createPlaceHandler, finishPlacementEdit } from '../place-osd.ts'
 
 export const crushAdd = serviceCommand({

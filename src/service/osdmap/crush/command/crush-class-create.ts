@@ -1,7 +1,7 @@
 /** `osd crush class create <class>`. */
-import { classIdOfName, createClass } from '../../../../map/crush/class-edit.ts'
-import { serviceCommand } from '../../../command.ts'
-import { replied, done } from '../../../reply.ts'
+import { classIdOfName, createClass } from '#ceph/map/crush/class-edit.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { replied, done } from '#service/command/reply.ts'
 import { crushDraft, proposeCrush } from '../crush-change.ts'
 
 export const crushClassCreate = serviceCommand({

@@ -1,7 +1,7 @@
 /** `osd crush class ls-osd <class>`: lists the OSD ids in a device class. */
-import { classOfItem } from '../../../../map/crush/tree.ts'
-import { serviceCommand } from '../../../command.ts'
-import { linesOrJson } from '../../output.ts'
+import { classOfItem } from '#ceph/map/crush/tree.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { linesOrJson } from '#service/osdmap/output.ts'
 
 export const crushClassLsOsd = serviceCommand({
   service: 'osdmap',

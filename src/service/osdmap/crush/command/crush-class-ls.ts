@@ -1,7 +1,7 @@
 /** `osd crush class ls`: lists the device class names, sorted by class id. */
-import { byNumber, sortedEntries } from '../../../../base/ordered.ts'
-import { serviceCommand } from '../../../command.ts'
-import { alwaysJson } from '../../output.ts'
+import { byNumber, sortedEntries } from '#base/ordered.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { alwaysJson } from '#service/osdmap/output.ts'
 
 export const crushClassLs = serviceCommand({
   service: 'osdmap',

@@ -1,8 +1,8 @@
 /** `osd crush class rename <srcname> <dstname>`. */
-import { classIdOfName, renameClass } from '../../../../map/crush/class-edit.ts'
-import { serviceCommand } from '../../../command.ts'
-import { ERRNO, printErrno } from '../../../errno.ts'
-import { replied, done, failed } from '../../../reply.ts'
+import { ERRNO, printErrno } from '#ceph/errno.ts'
+import { classIdOfName, renameClass } from '#ceph/map/crush/class-edit.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { replied, done, failed } from '#service/command/reply.ts'
 import { crushDraft, proposeCrush } from '../crush-change.ts'
 
 export const crushClassRename = serviceCommand({

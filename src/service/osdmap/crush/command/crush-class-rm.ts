@@ -1,11 +1,11 @@
 /** `osd crush class rm <class>`: refused while a rule or an erasure code profile uses the class. */
-import { classIdOfName, removeDeviceClass } from '../../../../map/crush/class-edit.ts'
-import { RULE_OP } from '../../../../map/crush/crush-map.ts'
-import type { CrushDraft } from '../../../../map/crush/draft.ts'
-import { serviceCommand } from '../../../command.ts'
-import type { UpdateResult } from '../../../contract.ts'
-import { ERRNO } from '../../../errno.ts'
-import { replied, done, failed } from '../../../reply.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { classIdOfName, removeDeviceClass } from '#ceph/map/crush/class-edit.ts'
+import { RULE_OP } from '#ceph/map/crush/crush-map.ts'
+import type { CrushDraft } from '#ceph/map/crush/draft.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { replied, done, failed } from '#service/command/reply.ts'
+import type { UpdateResult } from '#service/contract.ts'
 import { crushDraft, proposeCrush } from '../crush-change.ts'
 
 export const crushClassRm = serviceCommand({

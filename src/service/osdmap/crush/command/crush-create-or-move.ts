@@ -1,18 +1,18 @@
 /** `osd crush create-or-move <osd> <weight> <location>…`: sent by OSDs when they start. An OSD that moves keeps its weight. */
 import * as E from 'fp-ts/lib/Either.js'
-import { printGeneral } from '../../../../base/json.ts'
-import { byNumber, sortedEntries } from '../../../../base/ordered.ts'
-import type { CrushMap } from '../../../../map/crush/crush-map.ts'
+import { printGeneral } from '#base/json.ts'
+import { byNumber, sortedEntries } from '#base/ordered.ts'
+import type { CrushMap } from '#ceph/map/crush/crush-map.ts'
 import {
   createOrMoveItem,
   type CrushLocation,
   parseLocation,
   printCrushLocation,
-} from '../../../../map/crush/edit.ts'
-import { parentOf } from '../../../../map/crush/location.ts'
-import { osdExists } from '../../../../map/osd-map/osd-map.ts'
-import { serviceCommand } from '../../../command.ts'
-import { replied, done } from '../../../reply.ts'
+} from '#ceph/map/crush/edit.ts'
+import { parentOf } from '#ceph/map/crush/location.ts'
+import { osdExists } from '#ceph/map/osd-map/osd-map.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { replied, done } from '#service/command/reply.ts'
 import { crushFailure, proposeCrush } from '../crush-change.ts'
 import { createPlaceHandler } from '../place-osd.ts'
 

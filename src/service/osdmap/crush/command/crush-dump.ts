@@ -1,7 +1,7 @@
 /** `osd crush dump`: the whole CRUSH map as JSON. */
-import { crushMapJson } from '../../../../map/crush/dump.ts'
-import { serviceCommand } from '../../../command.ts'
-import { longReply, longStructured } from '../../../long-reply.ts'
+import { crushMapJson } from '#ceph/map/crush/dump.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { longReply, longStructured } from '#service/command/long-reply.ts'
 
 export const crushDump = serviceCommand({
   service: 'osdmap',

@@ -1,10 +1,10 @@
 /** `osd crush get-device-class <id>…`. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::preprocess_command. */
-import { classOfItem } from '../../../../map/crush/tree.ts'
-import { serviceCommand } from '../../../command.ts'
-import { ERRNO } from '../../../errno.ts'
-import { failed } from '../../../reply.ts'
-import { parseOsdId } from '../../osd/osd-id.ts'
-import { linesOrJson } from '../../output.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { classOfItem } from '#ceph/map/crush/tree.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { failed } from '#service/command/reply.ts'
+import { parseOsdId } from '#service/osdmap/osd/osd-id.ts'
+import { linesOrJson } from '#service/osdmap/output.ts'
 
 export const crushGetDeviceClass = serviceCommand({
   service: 'osdmap',

@@ -1,7 +1,7 @@
 /** `osd crush get-tunable straw_calc_version`. */
-import { serviceCommand } from '../../../command.ts'
-import { ERRNO, printErrno } from '../../../errno.ts'
-import { failed, formatted } from '../../../reply.ts'
+import { ERRNO, printErrno } from '#ceph/errno.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { failed, formatted } from '#service/command/reply.ts'
 
 export const crushGetTunable = serviceCommand({
   service: 'osdmap',

@@ -1,8 +1,8 @@
 /** `osd crush link <name> <location>…`: adds a bucket at one more location. */
 import * as E from 'fp-ts/lib/Either.js'
-import { linkBucket, parseLocation, printCrushLocation, weightAt } from '../../../../map/crush/edit.ts'
-import { serviceCommand } from '../../../command.ts'
-import { replied, done } from '../../../reply.ts'
+import { linkBucket, parseLocation, printCrushLocation, weightAt } from '#ceph/map/crush/edit.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { replied, done } from '#service/command/reply.ts'
 import { crushDraft, crushFailure, missingItemReply, proposeCrush } from '../crush-change.ts'
 
 export const crushLink = serviceCommand({

@@ -1,10 +1,10 @@
 /** `osd crush ls <node>`: names of the items in a bucket. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::preprocess_command. */
-import { bucketOf } from '../../../../map/crush/crush-map.ts'
-import { itemIdOfName } from '../../../../map/crush/location.ts'
-import { serviceCommand } from '../../../command.ts'
-import { ERRNO } from '../../../errno.ts'
-import { failed } from '../../../reply.ts'
-import { namesOutput } from '../../output.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { bucketOf } from '#ceph/map/crush/crush-map.ts'
+import { itemIdOfName } from '#ceph/map/crush/location.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { failed } from '#service/command/reply.ts'
+import { namesOutput } from '#service/osdmap/output.ts'
 
 export const crushLs = serviceCommand({
   service: 'osdmap',

@@ -1,15 +1,15 @@
 /** `osd crush move <name> <location>…`: moves a device, or a bucket with its contents. */
 import type * as E from 'fp-ts/lib/Either.js'
-import type { CrushEditError } from '../../../../map/crush/draft.ts'
+import type { CrushEditError } from '#ceph/map/crush/draft.ts'
 import {
   createOrMoveItem,
   moveBucket,
   parseLocation,
   printCrushLocation,
   weightAt,
-} from '../../../../map/crush/edit.ts'
-import { serviceCommand } from '../../../command.ts'
-import { replied, done } from '../../../reply.ts'
+} from '#ceph/map/crush/edit.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { replied, done } from '#service/command/reply.ts'
 import { crushDraft, missingItemReply, proposeEdit } from '../crush-change.ts'
 
 export const crushMove = serviceCommand({

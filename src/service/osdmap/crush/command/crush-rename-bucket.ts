@@ -5,12 +5,12 @@
  * OSDs then no longer match their monitors' location, and the loss of a site aborts the leader.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::crush_rename_bucket, check_for_dead_crush_zones.
  */
-import { isValidCrushName } from '../../../../map/crush/edit.ts'
-import { SINCE } from '../../../../map/release-rule.ts'
-import { serviceCommand } from '../../../command.ts'
-import { ERRNO } from '../../../errno.ts'
-import { replied, done, failed, prepared } from '../../../reply.ts'
-import { monsAtSite } from '../../stretch/site.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { isValidCrushName } from '#ceph/map/crush/edit.ts'
+import { SINCE } from '#ceph/map/release-rule.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { replied, done, failed, prepared } from '#service/command/reply.ts'
+import { monsAtSite } from '#service/osdmap/stretch/site.ts'
 import { crushDraft, proposeCrush } from '../crush-change.ts'
 
 export const crushRenameBucket = serviceCommand({

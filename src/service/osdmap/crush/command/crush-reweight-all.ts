@@ -1,6 +1,6 @@
 /** `osd crush reweight-all`: sets the weight of every bucket to the sum of its items' weights. */
-import { reweightAll } from '../../../../map/crush/reweight.ts'
-import { serviceCommand } from '../../../command.ts'
+import { reweightAll } from '#ceph/map/crush/reweight.ts'
+import { serviceCommand } from '#service/command/command.ts'
 import { crushDraft, proposeCrush } from '../crush-change.ts'
 
 export const crushReweightAll = serviceCommand({

@@ -1,5 +1,5 @@
 /** `osd crush reweight-subtree <bucket> <weight>`: sets the weight of every device below the bucket. */
-import { serviceCommand } from '../../../command.ts'
+import { serviceCommand } from '#service/command/command.ts'
 import { createReweightHandler } from '../reweight-named.ts'
 
 export const crushReweightSubtree = serviceCommand({

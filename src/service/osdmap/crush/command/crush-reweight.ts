@@ -1,5 +1,5 @@
 /** `osd crush reweight <device> <weight>`. */
-import { serviceCommand } from '../../../command.ts'
+import { serviceCommand } from '#service/command/command.ts'
 import { createReweightHandler } from '../reweight-named.ts'
 
 export const crushReweight = serviceCommand({

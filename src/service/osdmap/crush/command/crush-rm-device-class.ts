@@ -1,8 +1,8 @@
 /** `osd crush rm-device-class <id>…`. */
-import { removeDeviceClass } from '../../../../map/crush/class-edit.ts'
-import { serviceCommand } from '../../../command.ts'
-import { ERRNO } from '../../../errno.ts'
-import { replied, failed } from '../../../reply.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { removeDeviceClass } from '#ceph/map/crush/class-edit.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { replied, failed } from '#service/command/reply.ts'
 import { crushDraft, proposeCrush } from '../crush-change.ts'
 import { parseOsdList, printOsds } from '../listed-osds.ts'
 

@@ -1,6 +1,6 @@
 /** `osd crush rm <name> [<ancestor>]`, and `remove`, its old name. */
-import { COMMAND_FLAG } from '../../../../codec/type/mon-command.ts'
-import { serviceCommand } from '../../../command.ts'
+import { COMMAND_FLAG } from '#ceph/codec/type/mon-command.ts'
+import { serviceCommand } from '#service/command/command.ts'
 import { createRemoveHandler } from '../remove-item.ts'
 
 export const crushRm = serviceCommand({

@@ -1,10 +1,10 @@
 /** `osd crush rule create-erasure <name> [<profile>]`. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_impl. */
 import * as E from 'fp-ts/lib/Either.js'
-import { serviceCommand } from '../../../command.ts'
-import { replied, done, prepared } from '../../../reply.ts'
-import { normalizeProfile } from '../../erasure/command/erasure-code-profile-set.ts'
-import { ensureDefaultProfile, profileNameOf } from '../../erasure/default-profile.ts'
-import { ensureErasureRule } from '../../erasure/erasure-rule.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { replied, done, prepared } from '#service/command/reply.ts'
+import { normalizeProfile } from '#service/osdmap/erasure/command/erasure-code-profile-set.ts'
+import { ensureDefaultProfile, profileNameOf } from '#service/osdmap/erasure/default-profile.ts'
+import { ensureErasureRule } from '#service/osdmap/erasure/erasure-rule.ts'
 
 export const crushRuleCreateErasure = serviceCommand({
   service: 'osdmap',

@@ -1,5 +1,5 @@
 /** `osd crush rule create-replicated <name> <root> <type> [<class>]`. */
-import { serviceCommand } from '../../../command.ts'
+import { serviceCommand } from '#service/command/command.ts'
 import { addReplicatedRule } from '../replicated-rule.ts'
 
 export const crushRuleCreateReplicated = serviceCommand({

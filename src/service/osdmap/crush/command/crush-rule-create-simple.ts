@@ -1,5 +1,5 @@
 /** `osd crush rule create-simple <name> <root> <type> [firstn|indep]`. */
-import { serviceCommand } from '../../../command.ts'
+import { serviceCommand } from '#service/command/command.ts'
 import { addReplicatedRule } from '../replicated-rule.ts'
 
 export const crushRuleCreateSimple = serviceCommand({

@@ -1,9 +1,9 @@
 /** `osd crush rule dump [<name>]`. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::preprocess_command. */
-import { crushRuleJson, crushRulesJson } from '../../../../map/crush/dump.ts'
-import { serviceCommand } from '../../../command.ts'
-import { ERRNO } from '../../../errno.ts'
-import { failed } from '../../../reply.ts'
-import { alwaysJson } from '../../output.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { crushRuleJson, crushRulesJson } from '#ceph/map/crush/dump.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { failed } from '#service/command/reply.ts'
+import { alwaysJson } from '#service/osdmap/output.ts'
 import { ruleIdOfName } from '../crush-rule-start.ts'
 
 export const crushRuleDump = serviceCommand({

@@ -1,9 +1,9 @@
 /** `osd crush rule ls-by-class <class>`. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::preprocess_command. */
-import { type CrushMap, RULE_OP } from '../../../../map/crush/crush-map.ts'
-import { serviceCommand } from '../../../command.ts'
-import { ERRNO } from '../../../errno.ts'
-import { failed } from '../../../reply.ts'
-import { namesOutput } from '../../output.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { type CrushMap, RULE_OP } from '#ceph/map/crush/crush-map.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { failed } from '#service/command/reply.ts'
+import { namesOutput } from '#service/osdmap/output.ts'
 
 // Differs (accepts): `osd crush rule ls-by-class` works after the root of a rule with a class was renamed; Ceph replies with ENOENT.
 export const crushRuleLsByClass = serviceCommand({

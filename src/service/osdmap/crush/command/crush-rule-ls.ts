@@ -1,7 +1,7 @@
 /** `osd crush rule ls`, and `rule list`, its old name. */
-import { COMMAND_FLAG } from '../../../../codec/type/mon-command.ts'
-import { serviceCommand } from '../../../command.ts'
-import { namesOutput } from '../../output.ts'
+import { COMMAND_FLAG } from '#ceph/codec/type/mon-command.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { namesOutput } from '#service/osdmap/output.ts'
 
 export const crushRuleLs = serviceCommand({
   service: 'osdmap',

@@ -1,7 +1,7 @@
 /** `osd crush rule rename <srcname> <dstname>`. */
-import { serviceCommand } from '../../../command.ts'
-import { ERRNO } from '../../../errno.ts'
-import { replied, done, failed } from '../../../reply.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { replied, done, failed } from '#service/command/reply.ts'
 import { crushDraft, proposeCrush } from '../crush-change.ts'
 import { ruleIdOfName } from '../crush-rule-start.ts'
 

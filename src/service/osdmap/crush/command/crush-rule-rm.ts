@@ -1,10 +1,10 @@
 /** `osd crush rule rm <name>`: refused while a pool uses the rule. */
-import { rebuildShadows } from '../../../../map/crush/shadow.ts'
-import { SINCE } from '../../../../map/release-rule.ts'
-import { serviceCommand } from '../../../command.ts'
-import { ERRNO } from '../../../errno.ts'
-import { replied, done, failed, prepared } from '../../../reply.ts'
-import { poolsWithRule, trashNote } from '../../pool/trash.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { rebuildShadows } from '#ceph/map/crush/shadow.ts'
+import { SINCE } from '#ceph/map/release-rule.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { replied, done, failed, prepared } from '#service/command/reply.ts'
+import { poolsWithRule, trashNote } from '#service/osdmap/pool/trash.ts'
 import { crushDraft, proposeCrush } from '../crush-change.ts'
 import { ruleIdOfName } from '../crush-rule-start.ts'
 

@@ -1,9 +1,9 @@
 /** `osd crush set-all-straw-buckets-to-straw2`: the items keep their weights. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_impl. */
-import { buildBucket, contentOf } from '../../../../map/crush/bucket.ts'
-import { serviceCommand } from '../../../command.ts'
-import { replied } from '../../../reply.ts'
-import { crushDraft, proposeCrush } from '../crush-change.ts'
+import { buildBucket, contentOf } from '#ceph/map/crush/bucket.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { replied } from '#service/command/reply.ts'
 import { checkClientCompat } from '../client-support.ts'
+import { crushDraft, proposeCrush } from '../crush-change.ts'
 
 export const crushSetAllStrawBucketsToStraw2 = serviceCommand({
   service: 'osdmap',

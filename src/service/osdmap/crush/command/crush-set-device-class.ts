@@ -7,11 +7,11 @@
  * unchanged CRUSH map again.
  * Source: ceph src/osd/OSD.cc OSD::update_crush_device_class.
  */
-import { setDeviceClass } from '../../../../map/crush/class-edit.ts'
-import type { CrushDraft } from '../../../../map/crush/draft.ts'
-import { serviceCommand } from '../../../command.ts'
-import { ERRNO } from '../../../errno.ts'
-import { replied, done, failed } from '../../../reply.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { setDeviceClass } from '#ceph/map/crush/class-edit.ts'
+import type { CrushDraft } from '#ceph/map/crush/draft.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { replied, done, failed } from '#service/command/reply.ts'
 import { crushDraft, proposeCrush } from '../crush-change.ts'
 import { parseOsdList, printOsds } from '../listed-osds.ts'
 

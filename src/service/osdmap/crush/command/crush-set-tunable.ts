@@ -1,7 +1,7 @@
 /** `osd crush set-tunable straw_calc_version <0|1>`. */
-import { serviceCommand } from '../../../command.ts'
-import { ERRNO } from '../../../errno.ts'
-import { replied, failed } from '../../../reply.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { replied, failed } from '#service/command/reply.ts'
 import { checkClientCompat } from '../client-support.ts'
 import { crushDraft, proposeCrush } from '../crush-change.ts'
 

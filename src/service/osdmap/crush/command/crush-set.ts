@@ -1,8 +1,8 @@
 /** `osd crush set <osd> <weight> <location>…`: sets the weight and location of an OSD that is in the CRUSH map. */
-import { updateItem } from '../../../../map/crush/edit.ts'
-import { serviceCommand } from '../../../command.ts'
-import { ERRNO } from '../../../errno.ts'
-import { replied, failed } from '../../../reply.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { updateItem } from '#ceph/map/crush/edit.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { replied, failed } from '#service/command/reply.ts'
 import { describePlacementEdit, createPlaceHandler, finishPlacementEdit } from '../place-osd.ts'
 
 export const crushSet = serviceCommand({

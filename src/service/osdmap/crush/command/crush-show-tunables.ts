@@ -1,7 +1,7 @@
 /** `osd crush show-tunables`: all tunables, the profile that they match, and the client features that the map requires. */
-import { crushTunablesJson } from '../../../../map/crush/dump.ts'
-import { serviceCommand } from '../../../command.ts'
-import { alwaysJson } from '../../output.ts'
+import { crushTunablesJson } from '#ceph/map/crush/dump.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { alwaysJson } from '#service/osdmap/output.ts'
 
 export const crushShowTunables = serviceCommand({
   service: 'osdmap',

@@ -3,12 +3,12 @@
  * OSDMonitor::prepare_command_impl.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { swapBuckets } from '../../../../map/crush/swap.ts'
-import type { CrushDraft } from '../../../../map/crush/draft.ts'
-import { serviceCommand } from '../../../command.ts'
-import type { UpdateResult } from '../../../contract.ts'
-import { ERRNO, printErrno } from '../../../errno.ts'
-import { replied, failed } from '../../../reply.ts'
+import { ERRNO, printErrno } from '#ceph/errno.ts'
+import type { CrushDraft } from '#ceph/map/crush/draft.ts'
+import { swapBuckets } from '#ceph/map/crush/swap.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { replied, failed } from '#service/command/reply.ts'
+import type { UpdateResult } from '#service/contract.ts'
 import { crushDraft, crushFailure, proposeCrush } from '../crush-change.ts'
 
 const OVERRIDE_HINT = 'pass --yes-i-really-mean-it to proceed anyway'

@@ -1,9 +1,9 @@
 /** `osd crush tree [--show-shadow]`: buckets and devices with their weights. Source: ceph src/crush/CrushWrapper.cc dump_tree. */
-import type { Json } from '../../../../base/json.ts'
-import { byBigint, sortedEntries } from '../../../../base/ordered.ts'
-import { printTableWork } from '../../../../base/text-table.ts'
-import { mapWorkResult, mapItems } from '../../../../base/work.ts'
-import type { CrushMap } from '../../../../map/crush/crush-map.ts'
+import type { Json } from '#base/json.ts'
+import { byBigint, sortedEntries } from '#base/ordered.ts'
+import { printTableWork } from '#base/text-table.ts'
+import { mapWorkResult, mapItems } from '#base/work.ts'
+import type { CrushMap } from '#ceph/map/crush/crush-map.ts'
 import {
   crushTree as treeOf,
   printWeight,
@@ -12,9 +12,9 @@ import {
   treeItemFields,
   weightSetName,
   weightSetsOf,
-} from '../../../../map/crush/tree.ts'
-import { serviceCommand } from '../../../command.ts'
-import { longFormatted } from '../../../long-reply.ts'
+} from '#ceph/map/crush/tree.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { longFormatted } from '#service/command/long-reply.ts'
 import { ITEM_COLUMNS, itemCells, itemName, NAME_COLUMN, strayItems, treeColumn } from '../tree-table.ts'
 
 export const crushTree = serviceCommand({

@@ -1,8 +1,8 @@
 /** `osd crush tunables <profile>`: applies a tunables profile. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_impl. */
-import { TUNABLES_PROFILES } from '../../../../map/crush/requirement.ts'
-import { serviceCommand } from '../../../command.ts'
-import { ERRNO } from '../../../errno.ts'
-import { replied, failed } from '../../../reply.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { TUNABLES_PROFILES } from '#ceph/map/crush/requirement.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { replied, failed } from '#service/command/reply.ts'
 import { checkClientCompat } from '../client-support.ts'
 import { crushDraft, proposeCrush } from '../crush-change.ts'
 

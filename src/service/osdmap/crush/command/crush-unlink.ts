@@ -1,5 +1,5 @@
 /** `osd crush unlink <name> [<ancestor>]`. */
-import { serviceCommand } from '../../../command.ts'
+import { serviceCommand } from '#service/command/command.ts'
 import { createRemoveHandler } from '../remove-item.ts'
 
 export const crushUnlink = serviceCommand({

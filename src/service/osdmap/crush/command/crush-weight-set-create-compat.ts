@@ -1,7 +1,7 @@
 /** `osd crush weight-set create-compat`: creates the compat weight set, which applies to all pools without a per-pool weight set. */
-import { DEFAULT_CHOOSE_ARGS } from '../../../../map/crush/crush-map.ts'
-import { serviceCommand } from '../../../command.ts'
-import { replied } from '../../../reply.ts'
+import { DEFAULT_CHOOSE_ARGS } from '#ceph/map/crush/crush-map.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { replied } from '#service/command/reply.ts'
 import { crushDraft } from '../crush-change.ts'
 import { checkWeightSetSupport, proposeWeightSet } from '../weight-set.ts'
 

@@ -1,9 +1,9 @@
 /** `osd crush weight-set create <pool> <flat|positional>`: positional sets have a weight for each replica position. */
 import * as E from 'fp-ts/lib/Either.js'
-import { RELEASE, releaseName } from '../../../../codec/type/release.ts'
-import { serviceCommand } from '../../../command.ts'
-import { ERRNO } from '../../../errno.ts'
-import { replied, failed } from '../../../reply.ts'
+import { RELEASE, releaseName } from '#ceph/codec/type/release.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { replied, failed } from '#service/command/reply.ts'
 import { crushDraft } from '../crush-change.ts'
 import { checkWeightSetSupport, resolveWeightSetPool, proposeWeightSet } from '../weight-set.ts'
 

@@ -1,7 +1,7 @@
 /** `osd crush weight-set dump`. */
-import { chooseArgsJson } from '../../../../map/crush/dump.ts'
-import { serviceCommand } from '../../../command.ts'
-import { alwaysJson } from '../../output.ts'
+import { chooseArgsJson } from '#ceph/map/crush/dump.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { alwaysJson } from '#service/osdmap/output.ts'
 
 export const crushWeightSetDump = serviceCommand({
   service: 'osdmap',

@@ -1,8 +1,8 @@
 /** `osd crush weight-set ls`: lists the pools that have a per-pool weight set, and `(compat)` if the compat weight set exists. */
-import { byBigint, sortedEntries } from '../../../../base/ordered.ts'
-import { weightSetName } from '../../../../map/crush/tree.ts'
-import { serviceCommand } from '../../../command.ts'
-import { namesOutput } from '../../output.ts'
+import { byBigint, sortedEntries } from '#base/ordered.ts'
+import { weightSetName } from '#ceph/map/crush/tree.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { namesOutput } from '#service/osdmap/output.ts'
 
 export const crushWeightSetLs = serviceCommand({
   service: 'osdmap',

@@ -1,8 +1,8 @@
 /** `osd crush weight-set reweight-compat <item> <weight>`: used by the balancer in crush-compat mode. */
-import { DEFAULT_CHOOSE_ARGS } from '../../../../map/crush/crush-map.ts'
-import { serviceCommand } from '../../../command.ts'
-import { ERRNO } from '../../../errno.ts'
-import { replied, failed } from '../../../reply.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { DEFAULT_CHOOSE_ARGS } from '#ceph/map/crush/crush-map.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { replied, failed } from '#service/command/reply.ts'
 import { crushDraft } from '../crush-change.ts'
 import { reweightInSet } from '../weight-set.ts'
 

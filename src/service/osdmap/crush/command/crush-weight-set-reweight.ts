@@ -1,9 +1,9 @@
 /** `osd crush weight-set reweight <pool> <item> <weight>…`: takes one weight for each position of the weight set. */
 import * as E from 'fp-ts/lib/Either.js'
-import { positionsOf } from '../../../../map/crush/weight-set.ts'
-import { serviceCommand } from '../../../command.ts'
-import { ERRNO } from '../../../errno.ts'
-import { replied, failed } from '../../../reply.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { positionsOf } from '#ceph/map/crush/weight-set.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { replied, failed } from '#service/command/reply.ts'
 import { crushDraft } from '../crush-change.ts'
 import { resolveWeightSetPool, reweightInSet } from '../weight-set.ts'
 

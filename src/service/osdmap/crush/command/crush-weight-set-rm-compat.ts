@@ -1,6 +1,6 @@
 /** `osd crush weight-set rm-compat`. */
-import { DEFAULT_CHOOSE_ARGS } from '../../../../map/crush/crush-map.ts'
-import { serviceCommand } from '../../../command.ts'
+import { DEFAULT_CHOOSE_ARGS } from '#ceph/map/crush/crush-map.ts'
+import { serviceCommand } from '#service/command/command.ts'
 import { removeWeightSet } from '../weight-set.ts'
 
 export const crushWeightSetRmCompat = serviceCommand({

@@ -1,7 +1,7 @@
 /** `osd crush weight-set rm <pool>`. */
 import * as E from 'fp-ts/lib/Either.js'
-import { serviceCommand } from '../../../command.ts'
-import { replied } from '../../../reply.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { replied } from '#service/command/reply.ts'
 import { resolveWeightSetPool, removeWeightSet } from '../weight-set.ts'
 
 export const crushWeightSetRm = serviceCommand({

@@ -1,11 +1,11 @@
 /** `osd getcrushmap [<epoch>]`: the encoded CRUSH map. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::preprocess_command. */
-import { toBytes } from '../../../../codec/writer.ts'
-import { encodeCrushMap } from '../../../../map/crush/codec.ts'
-import { withSizesOfRelease } from '../../../../map/crush/rule-edit.ts'
-import { SINCE } from '../../../../map/release-rule.ts'
-import { serviceCommand } from '../../../command.ts'
-import { output } from '../../../reply.ts'
-import { withMapOfEpoch } from '../../epoch-map.ts'
+import { toBytes } from '#ceph/codec/writer.ts'
+import { encodeCrushMap } from '#ceph/map/crush/codec.ts'
+import { withSizesOfRelease } from '#ceph/map/crush/rule-edit.ts'
+import { SINCE } from '#ceph/map/release-rule.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { output } from '#service/command/reply.ts'
+import { withMapOfEpoch } from '#service/osdmap/epoch-map.ts'
 
 export const osdGetcrushmap = serviceCommand({
   service: 'osdmap',

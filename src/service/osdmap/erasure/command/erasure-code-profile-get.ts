@@ -1,9 +1,9 @@
 /** `osd erasure-code-profile get`. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::preprocess_command. */
-import { byBytes, sortedEntries } from '../../../../base/ordered.ts'
-import { serviceCommand } from '../../../command.ts'
-import { ERRNO } from '../../../errno.ts'
-import { failed } from '../../../reply.ts'
-import { formatWithSuffix } from '../../output.ts'
+import { byBytes, sortedEntries } from '#base/ordered.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { failed } from '#service/command/reply.ts'
+import { formatWithSuffix } from '#service/osdmap/output.ts'
 
 export const erasureCodeProfileGet = serviceCommand({
   service: 'osdmap',

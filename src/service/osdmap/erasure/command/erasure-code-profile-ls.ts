@@ -1,7 +1,7 @@
 /** `osd erasure-code-profile ls`. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::preprocess_command. */
-import { byBytes } from '../../../../base/ordered.ts'
-import { serviceCommand } from '../../../command.ts'
-import { formatWithSuffix } from '../../output.ts'
+import { byBytes } from '#base/ordered.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { formatWithSuffix } from '#service/osdmap/output.ts'
 
 export const erasureCodeProfileLs = serviceCommand({
   service: 'osdmap',

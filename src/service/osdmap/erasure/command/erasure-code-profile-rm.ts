@@ -1,11 +1,11 @@
 /** `osd erasure-code-profile rm`. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_impl. */
-import { POOL_TYPE } from '../../../../map/osd-map/constant.ts'
-import type { Pool } from '../../../../map/osd-map/pool.ts'
-import { serviceCommand } from '../../../command.ts'
-import { ERRNO } from '../../../errno.ts'
-import { replied, done, failed, prepared } from '../../../reply.ts'
-import { withInc } from '../../pending.ts'
-import { trashNote } from '../../pool/trash.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { POOL_TYPE } from '#ceph/map/osd-map/constant.ts'
+import type { Pool } from '#ceph/map/osd-map/pool.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { replied, done, failed, prepared } from '#service/command/reply.ts'
+import { withInc } from '#service/osdmap/pending.ts'
+import { trashNote } from '#service/osdmap/pool/trash.ts'
 
 export const poolsUsingProfile = (pools: ReadonlyMap<bigint, Pool>, profile: string): readonly bigint[] =>
   [...pools]

@@ -1,6 +1,6 @@
 /** `osd count-metadata <property>`: the number of up OSDs for each value of the property. */
-import { serviceCommand } from '../../../command.ts'
-import { longReply, longStructured } from '../../../long-reply.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { longReply, longStructured } from '#service/command/long-reply.ts'
 import { countOsdMetadata } from '../metadata.ts'
 
 export const osdCountMetadata = serviceCommand({

@@ -4,13 +4,13 @@
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_osd_create.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { isUuid, UUID_ZERO } from '../../../../codec/type/uuid.ts'
-import { osdIsDestroyed } from '../../../../map/osd-map/osd-map.ts'
-import { COMMAND_FLAG } from '../../../../codec/type/mon-command.ts'
-import { serviceCommand } from '../../../command.ts'
-import type { UpdateResult } from '../../../contract.ts'
-import { ERRNO } from '../../../errno.ts'
-import { replied, failed, prepared } from '../../../reply.ts'
+import { COMMAND_FLAG } from '#ceph/codec/type/mon-command.ts'
+import { isUuid, UUID_ZERO } from '#ceph/codec/type/uuid.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { osdIsDestroyed } from '#ceph/map/osd-map/osd-map.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { replied, failed, prepared } from '#service/command/reply.ts'
+import type { UpdateResult } from '#service/contract.ts'
 import { checkNewOsd, createdOsdReply, freeOsdId, withNewOsd } from '../new-osd.ts'
 
 export const osdCreate = serviceCommand({

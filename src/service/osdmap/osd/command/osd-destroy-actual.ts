@@ -1,8 +1,8 @@
 /** `osd destroy-actual <id>`: sent by the manager after `osd destroy`. */
-import { COMMAND_FLAG } from '../../../../codec/type/mon-command.ts'
-import { osdIsDestroyed } from '../../../../map/osd-map/osd-map.ts'
-import { serviceCommand } from '../../../command.ts'
-import { replied, done, prepared } from '../../../reply.ts'
+import { COMMAND_FLAG } from '#ceph/codec/type/mon-command.ts'
+import { osdIsDestroyed } from '#ceph/map/osd-map/osd-map.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { replied, done, prepared } from '#service/command/reply.ts'
 import { destroyOsd, NO_OSD_ID, checkOsdRemoval } from '../remove-osd.ts'
 
 export const osdDestroyActual = serviceCommand({

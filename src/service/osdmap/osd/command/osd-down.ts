@@ -1,7 +1,7 @@
 /** `osd down <id>… [--definitely-dead]`. */
-import { OSD_STATE } from '../../../../map/osd-map/constant.ts'
-import { osdIsUp } from '../../../../map/osd-map/osd-map.ts'
-import { serviceCommand } from '../../../command.ts'
+import { OSD_STATE } from '#ceph/map/osd-map/constant.ts'
+import { osdIsUp } from '#ceph/map/osd-map/osd-map.ts'
+import { serviceCommand } from '#service/command/command.ts'
 import { forEachOsd } from '../each-osd.ts'
 
 interface Args {

@@ -1,13 +1,13 @@
 /** `osd find <id>`: addresses of an OSD and its CRUSH location. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::preprocess_command. */
-import type { Json } from '../../../../base/json.ts'
-import { addrvecJson } from '../../../../codec/type/entity-addr-json.ts'
-import { unpackAddrs } from '../../../../codec/type/packed-addrs.ts'
-import { locationMap } from '../../../../map/crush/location.ts'
-import { osdExists, osdOf } from '../../../../map/osd-map/osd-map.ts'
-import { serviceCommand } from '../../../command.ts'
-import { ERRNO } from '../../../errno.ts'
-import { failed } from '../../../reply.ts'
-import { alwaysJson } from '../../output.ts'
+import type { Json } from '#base/json.ts'
+import { addrvecJson } from '#ceph/codec/type/entity-addr-json.ts'
+import { unpackAddrs } from '#ceph/codec/type/packed-addrs.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { locationMap } from '#ceph/map/crush/location.ts'
+import { osdExists, osdOf } from '#ceph/map/osd-map/osd-map.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { failed } from '#service/command/reply.ts'
+import { alwaysJson } from '#service/osdmap/output.ts'
 import { metadataOfOsd } from '../metadata.ts'
 
 const CONTAINER_FIELDS = ['pod_name', 'pod_namespace', 'container_name'] as const

@@ -1,7 +1,7 @@
 /** `osd in <id>…`: marks OSDs in, with the weight that each had before it was marked out (old_weight), or else 1.0. */
-import { OSD_WEIGHT_IN } from '../../../../map/osd-map/constant.ts'
-import { osdIds, osdIsIn, osdIsOut, osdOf } from '../../../../map/osd-map/osd-map.ts'
-import { serviceCommand } from '../../../command.ts'
+import { OSD_WEIGHT_IN } from '#ceph/map/osd-map/constant.ts'
+import { osdIds, osdIsIn, osdIsOut, osdOf } from '#ceph/map/osd-map/osd-map.ts'
+import { serviceCommand } from '#service/command/command.ts'
 import { forEachOsd } from '../each-osd.ts'
 
 // Differs (refuses): `osd in` and `fs compat` need write permission, and are logged as writes in the audit log; Ceph

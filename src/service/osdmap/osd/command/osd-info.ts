@@ -1,13 +1,13 @@
 /** `osd info [<id>]`. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::preprocess_command. */
-import { mapItems } from '../../../../base/work.ts'
-import { osdJson } from '../../../../map/osd-map/dump.ts'
-import { printOsd, printOsds } from '../../../../map/osd-map/dump-plain.ts'
-import { osdExists, osdIds } from '../../../../map/osd-map/osd-map.ts'
-import { serviceCommand } from '../../../command.ts'
-import { ERRNO } from '../../../errno.ts'
-import { longLines } from '../../../long-reply.ts'
-import { failed } from '../../../reply.ts'
-import { linesOutput } from '../../output.ts'
+import { mapItems } from '#base/work.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { osdJson } from '#ceph/map/osd-map/dump.ts'
+import { printOsd, printOsds } from '#ceph/map/osd-map/dump-plain.ts'
+import { osdExists, osdIds } from '#ceph/map/osd-map/osd-map.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { longLines } from '#service/command/long-reply.ts'
+import { failed } from '#service/command/reply.ts'
+import { linesOutput } from '#service/osdmap/output.ts'
 
 export const osdInfo = serviceCommand({
   service: 'osdmap',

@@ -1,10 +1,10 @@
 /** `osd lost <id>`: marks an OSD lost, so that PGs stop waiting for data that only this OSD holds. */
-import { withEntry } from '../../../../base/ordered.ts'
-import { osdExists, osdIsUp, osdOf } from '../../../../map/osd-map/osd-map.ts'
-import { serviceCommand } from '../../../command.ts'
-import { ERRNO } from '../../../errno.ts'
-import { replied, done, failed, prepared } from '../../../reply.ts'
-import { withInc } from '../../pending.ts'
+import { withEntry } from '#base/ordered.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { osdExists, osdIsUp, osdOf } from '#ceph/map/osd-map/osd-map.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { replied, done, failed, prepared } from '#service/command/reply.ts'
+import { withInc } from '#service/osdmap/pending.ts'
 import { missingOsdReply } from '../osd-weight.ts'
 
 const CONFIRMATION_TEXT =

@@ -3,13 +3,13 @@
  *
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::preprocess_command.
  */
-import { devicesUnder, itemIdOfName } from '../../../../map/crush/location.ts'
-import { osdExists } from '../../../../map/osd-map/osd-map.ts'
-import { serviceCommand } from '../../../command.ts'
-import { ERRNO } from '../../../errno.ts'
-import { failed } from '../../../reply.ts'
-import { withMapOfEpoch } from '../../epoch-map.ts'
-import { linesOutput } from '../../output.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { devicesUnder, itemIdOfName } from '#ceph/map/crush/location.ts'
+import { osdExists } from '#ceph/map/osd-map/osd-map.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { failed } from '#service/command/reply.ts'
+import { withMapOfEpoch } from '#service/osdmap/epoch-map.ts'
+import { linesOutput } from '#service/osdmap/output.ts'
 
 export const osdLsTree = serviceCommand({
   service: 'osdmap',

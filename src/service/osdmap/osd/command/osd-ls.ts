@@ -3,11 +3,11 @@
  *
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::preprocess_command.
  */
-import { lazyWork } from '../../../../base/work.ts'
-import { osdIds } from '../../../../map/osd-map/osd-map.ts'
-import { serviceCommand } from '../../../command.ts'
-import { longLines } from '../../../long-reply.ts'
-import { withMapOfEpoch } from '../../epoch-map.ts'
+import { lazyWork } from '#base/work.ts'
+import { osdIds } from '#ceph/map/osd-map/osd-map.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { longLines } from '#service/command/long-reply.ts'
+import { withMapOfEpoch } from '#service/osdmap/epoch-map.ts'
 
 export const osdLs = serviceCommand({
   service: 'osdmap',

@@ -2,12 +2,12 @@
  * `osd metadata [<id>]`: metadata that one OSD, or all, sent when they booted.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::preprocess_command.
  */
-import { osdExists } from '../../../../map/osd-map/osd-map.ts'
-import { serviceCommand } from '../../../command.ts'
-import { ERRNO } from '../../../errno.ts'
-import { longReply, longStructured } from '../../../long-reply.ts'
-import { failed } from '../../../reply.ts'
-import { alwaysJson } from '../../output.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { osdExists } from '#ceph/map/osd-map/osd-map.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { longReply, longStructured } from '#service/command/long-reply.ts'
+import { failed } from '#service/command/reply.ts'
+import { alwaysJson } from '#service/osdmap/output.ts'
 import { metadataOfOsd, osdMetadataJson, osdMetadataList } from '../metadata.ts'
 
 export const osdMetadata = serviceCommand({

@@ -1,11 +1,11 @@
 /** `osd numa-status`: which NUMA node serves each OSD's network and storage. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::preprocess_command. */
-import type { Json } from '../../../../base/json.ts'
-import { type Column, printTableWork } from '../../../../base/text-table.ts'
-import { mapItems } from '../../../../base/work.ts'
-import type { StringMap } from '../../../../codec/type/string-map.ts'
-import type { StoreWork } from '../../../../store/long-range.ts'
-import { serviceCommand } from '../../../command.ts'
-import { longFormatted } from '../../../long-reply.ts'
+import type { Json } from '#base/json.ts'
+import { type Column, printTableWork } from '#base/text-table.ts'
+import { mapItems } from '#base/work.ts'
+import type { StringMap } from '#ceph/codec/type/string-map.ts'
+import type { StoreWork } from '#ceph/store/long-range.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { longFormatted } from '#service/command/long-reply.ts'
 import { metadataOfOsds } from '../metadata.ts'
 
 export const osdNumaStatus = serviceCommand({

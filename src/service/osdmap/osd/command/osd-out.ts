@@ -1,9 +1,9 @@
 /** `osd out <id>…`: marks OSDs out, and saves each weight as old_weight, which `osd in` restores. */
-import { OSD_WEIGHT_OUT } from '../../../../map/osd-map/constant.ts'
-import { osdIsOut, osdIsUp, osdOf } from '../../../../map/osd-map/osd-map.ts'
-import { serviceCommand } from '../../../command.ts'
+import { OSD_WEIGHT_OUT } from '#ceph/map/osd-map/constant.ts'
+import { osdIsOut, osdIsUp, osdOf } from '#ceph/map/osd-map/osd-map.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { printSender } from '#service/message/sender.ts'
 import { forEachOsd } from '../each-osd.ts'
-import { printSender } from '../../../sender.ts'
 
 export const osdOut = serviceCommand({
   service: 'osdmap',

@@ -1,10 +1,10 @@
 /** `osd primary-affinity <id> <weight>`: sets how likely an OSD is to be chosen as the primary of its PGs. */
-import { printGeneral } from '../../../../base/json.ts'
-import { withEntry } from '../../../../base/ordered.ts'
-import { PRIMARY_AFFINITY_DEFAULT } from '../../../../map/osd-map/constant.ts'
-import { serviceCommand } from '../../../command.ts'
-import { replied, done, prepared } from '../../../reply.ts'
-import { withInc } from '../../pending.ts'
+import { printGeneral } from '#base/json.ts'
+import { withEntry } from '#base/ordered.ts'
+import { PRIMARY_AFFINITY_DEFAULT } from '#ceph/map/osd-map/constant.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { replied, done, prepared } from '#service/command/reply.ts'
+import { withInc } from '#service/osdmap/pending.ts'
 import { checkOsdWeight } from '../osd-weight.ts'
 
 export const osdPrimaryAffinity = serviceCommand({

@@ -1,7 +1,7 @@
 /** `osd purge-actual <id>`: sent by the manager after `osd purge`. */
-import { COMMAND_FLAG } from '../../../../codec/type/mon-command.ts'
-import { serviceCommand } from '../../../command.ts'
-import { replied } from '../../../reply.ts'
+import { COMMAND_FLAG } from '#ceph/codec/type/mon-command.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { replied } from '#service/command/reply.ts'
 import { NO_OSD_ID, purgeOsd, checkOsdRemoval } from '../remove-osd.ts'
 
 export const osdPurgeActual = serviceCommand({

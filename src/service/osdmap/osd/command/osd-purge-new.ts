@@ -1,9 +1,9 @@
 /** `osd purge-new <id>`: removes an OSD that has never booted. */
-import { OSD_STATE } from '../../../../map/osd-map/constant.ts'
-import { osdOf } from '../../../../map/osd-map/osd-map.ts'
-import { serviceCommand } from '../../../command.ts'
-import { ERRNO } from '../../../errno.ts'
-import { replied, failed } from '../../../reply.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { OSD_STATE } from '#ceph/map/osd-map/constant.ts'
+import { osdOf } from '#ceph/map/osd-map/osd-map.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { replied, failed } from '#service/command/reply.ts'
 import { NO_OSD_ID, purgeOsd, checkOsdRemoval } from '../remove-osd.ts'
 
 export const osdPurgeNew = serviceCommand({

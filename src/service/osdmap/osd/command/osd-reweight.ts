@@ -1,8 +1,8 @@
 /** `osd reweight <id> <weight>`: sets an OSD's override weight, from 0 (out) to 1. The CRUSH weight does not change. */
-import { printGeneral } from '../../../../base/json.ts'
-import { OSD_WEIGHT_IN } from '../../../../map/osd-map/constant.ts'
-import { serviceCommand } from '../../../command.ts'
-import { replied, done, prepared } from '../../../reply.ts'
+import { printGeneral } from '#base/json.ts'
+import { OSD_WEIGHT_IN } from '#ceph/map/osd-map/constant.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { replied, done, prepared } from '#service/command/reply.ts'
 import { withWeight } from '../each-osd.ts'
 import { checkOsdWeight } from '../osd-weight.ts'
 

@@ -3,11 +3,11 @@
  * parse_reweights.
  */
 import * as t from 'io-ts'
-import { osdExists, type OsdMap } from '../../../../map/osd-map/osd-map.ts'
-import { serviceCommand } from '../../../command.ts'
-import { ERRNO } from '../../../errno.ts'
-import { replied, done, failed, prepared } from '../../../reply.ts'
-import { withInc } from '../../pending.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { osdExists, type OsdMap } from '#ceph/map/osd-map/osd-map.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { replied, done, failed, prepared } from '#service/command/reply.ts'
+import { withInc } from '#service/osdmap/pending.ts'
 import { isStorableWeight } from '../osd-weight.ts'
 
 export const osdReweightn = serviceCommand({

@@ -1,8 +1,8 @@
 /** `osd rm <id>…`: removes OSDs that are down. */
-import { osdIsUp } from '../../../../map/osd-map/osd-map.ts'
-import { COMMAND_FLAG } from '../../../../codec/type/mon-command.ts'
-import { serviceCommand } from '../../../command.ts'
-import { ERRNO } from '../../../errno.ts'
+import { COMMAND_FLAG } from '#ceph/codec/type/mon-command.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { osdIsUp } from '#ceph/map/osd-map/osd-map.ts'
+import { serviceCommand } from '#service/command/command.ts'
 import { forEachOsd } from '../each-osd.ts'
 import { withoutOsd } from '../remove-osd.ts'
 

@@ -1,7 +1,7 @@
 /** `osd stop <id>…`: marks OSDs down and sets their STOP bit; the daemons exit when they see the new map. */
-import { OSD_STATE } from '../../../../map/osd-map/constant.ts'
-import { osdIsDown, osdOf } from '../../../../map/osd-map/osd-map.ts'
-import { serviceCommand } from '../../../command.ts'
+import { OSD_STATE } from '#ceph/map/osd-map/constant.ts'
+import { osdIsDown, osdOf } from '#ceph/map/osd-map/osd-map.ts'
+import { serviceCommand } from '#service/command/command.ts'
 import { forEachOsd } from '../each-osd.ts'
 
 export const osdStop = serviceCommand({

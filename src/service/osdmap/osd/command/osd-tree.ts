@@ -1,5 +1,5 @@
 /** `osd tree [<epoch>] [<states>…]`. */
-import { serviceCommand } from '../../../command.ts'
+import { serviceCommand } from '#service/command/command.ts'
 import { treeReply } from '../osd-tree.ts'
 
 export const osdTree = serviceCommand({

@@ -1,6 +1,6 @@
 /** `osd versions`: the number of up OSDs that run each version. */
-import { serviceCommand } from '../../../command.ts'
-import { longReply, longStructured } from '../../../long-reply.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { longReply, longStructured } from '#service/command/long-reply.ts'
 import { countOsdMetadata } from '../metadata.ts'
 
 export const osdVersions = serviceCommand({

@@ -1,12 +1,12 @@
 /** An OSD reports that it is alive. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::preprocess_beacon, prepare_beacon. */
-import { compareUtime } from '../../../../codec/type/utime.ts'
-import { osdIsUp, osdOf } from '../../../../map/osd-map/osd-map.ts'
-import { withBeacon } from '../../leader-state.ts'
-import { withInc, withLeaderState } from '../../pending.ts'
-import type { MessageHandler } from '../../../message-handler.ts'
-import { replyWithMaps, isUpAtSender, osdOfRequest } from '../../message/sender.ts'
-import { ignoreRequest } from '../../../effects.ts'
-import type { MOSDBeacon } from '../../../../message/osd-beacon.ts'
+import { compareUtime } from '#ceph/codec/type/utime.ts'
+import { osdIsUp, osdOf } from '#ceph/map/osd-map/osd-map.ts'
+import type { MOSDBeacon } from '#ceph/message/osd-beacon.ts'
+import type { MessageHandler } from '#service/message/message-handler.ts'
+import { withBeacon } from '#service/osdmap/leader-state.ts'
+import { replyWithMaps, isUpAtSender, osdOfRequest } from '#service/osdmap/message/sender.ts'
+import { withInc, withLeaderState } from '#service/osdmap/pending.ts'
+import { ignoreRequest } from '#service/proposal/effects.ts'
 
 export const osdBeacon: MessageHandler<MOSDBeacon> = {
   update: (context, pendings, request, m) => {

@@ -7,29 +7,22 @@
  * can newer OSDs that have been up before. Ceph refuses them, and the release cannot be lowered.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::preprocess_boot, prepare_boot.
  */
-import { withEntry } from '../../../../base/ordered.ts'
-import { isBlankAddr, printAddrvec } from '../../../../codec/type/entity-addr.ts'
-import { packAddrs, unpackAddrs } from '../../../../codec/type/packed-addrs.ts'
-import { encodeStringMap } from '../../../../codec/type/string-map.ts'
-import { UUID_ZERO } from '../../../../codec/type/uuid.ts'
-import { toBytes } from '../../../../codec/writer.ts'
-import { FEATURE, type FeatureName, hasFeature } from '../../../../codec/type/feature.ts'
-import { OSD_STATE, OSD_WEIGHT_IN, OSDMAP_FLAG } from '../../../../map/osd-map/constant.ts'
-import type { OsdXinfo } from '../../../../map/osd-map/osd-info.ts'
-import { NO_OSD, osdExists, osdIsUp, osdOf, type OsdMap } from '../../../../map/osd-map/osd-map.ts'
-import { RELEASE, releaseName } from '../../../../codec/type/release.ts'
-import { SINCE } from '../../../../map/release-rule.ts'
-import type { MOSDBoot } from '../../../../message/osd-boot.ts'
-import type { QueryResult, Request, ServicePendings, UpdateResult, Context } from '../../../contract.ts'
-import { clusterLog, ignoreRequest, rejectAsInvalid } from '../../../effects.ts'
-import { withChanges } from '../../../kv/state.ts'
-import { canMarkIn, canMarkUp } from '../may-mark.ts'
-import { releaseOfMetadata } from '../metadata.ts'
-import { OLDER_RELEASES_MAX, SERVER_FEATURES } from '../release.ts'
-import { withInc } from '../../pending.ts'
-import { forkOf, HELD_OSD_PREFIX, hasRestoreMarker } from '../../restored.ts'
-import type { OsdmapPending } from '../../state.ts'
-import { type MessageHandler, NEEDS_UPDATE } from '../../../message-handler.ts'
+import { withEntry } from '#base/ordered.ts'
+import { isBlankAddr, printAddrvec } from '#ceph/codec/type/entity-addr.ts'
+import { FEATURE, type FeatureName, hasFeature } from '#ceph/codec/type/feature.ts'
+import { packAddrs, unpackAddrs } from '#ceph/codec/type/packed-addrs.ts'
+import { RELEASE, releaseName } from '#ceph/codec/type/release.ts'
+import { encodeStringMap } from '#ceph/codec/type/string-map.ts'
+import { UUID_ZERO } from '#ceph/codec/type/uuid.ts'
+import { toBytes } from '#ceph/codec/writer.ts'
+import { OSD_STATE, OSD_WEIGHT_IN, OSDMAP_FLAG } from '#ceph/map/osd-map/constant.ts'
+import type { OsdXinfo } from '#ceph/map/osd-map/osd-info.ts'
+import { NO_OSD, osdExists, osdIsUp, osdOf, type OsdMap } from '#ceph/map/osd-map/osd-map.ts'
+import { SINCE } from '#ceph/map/release-rule.ts'
+import type { MOSDBoot } from '#ceph/message/osd-boot.ts'
+import type { QueryResult, Request, ServicePendings, UpdateResult, Context } from '#service/contract.ts'
+import { withChanges } from '#service/kv/state.ts'
+import { type MessageHandler, NEEDS_UPDATE } from '#service/message/message-handler.ts'
 import {
   replyWithMaps,
   isKnownSender,
@@ -37,7 +30,14 @@ import {
   osdOfRequest,
   proposeWithMaps,
   sameLegacyAddrs,
-} from '../../message/sender.ts'
+} from '#service/osdmap/message/sender.ts'
+import { withInc } from '#service/osdmap/pending.ts'
+import { forkOf, HELD_OSD_PREFIX, hasRestoreMarker } from '#service/osdmap/restored.ts'
+import type { OsdmapPending } from '#service/osdmap/state.ts'
+import { clusterLog, ignoreRequest, rejectAsInvalid } from '#service/proposal/effects.ts'
+import { canMarkIn, canMarkUp } from '../may-mark.ts'
+import { releaseOfMetadata } from '../metadata.ts'
+import { OLDER_RELEASES_MAX, SERVER_FEATURES } from '../release.ts'
 
 const REQUIRED_FEATURES: readonly FeatureName[] = [
   'SERVER_LUMINOUS',

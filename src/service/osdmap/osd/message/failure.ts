@@ -5,21 +5,21 @@
  * reporter fails. Ceph drops them at once, and the reporting OSDs never repeat them.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::preprocess_failure, prepare_failure, force_failure.
  */
-import { sameAddrvec } from '../../../../codec/type/entity-addr.ts'
-import { unpackAddrs } from '../../../../codec/type/packed-addrs.ts'
-import { printLocation } from '../../../../map/crush/location.ts'
-import { OSD_STATE } from '../../../../map/osd-map/constant.ts'
-import { NO_OSD, type OsdMap, osdIsDown, osdIsUp, osdOf } from '../../../../map/osd-map/osd-map.ts'
-import { type MOSDFailure, OSD_FAILURE } from '../../../../message/osd-failure.ts'
-import type { QueryResult, Request, ServicePendings, UpdateResult, Context } from '../../../contract.ts'
-import { clusterLog, ignoreRequest } from '../../../effects.ts'
+import { sameAddrvec } from '#ceph/codec/type/entity-addr.ts'
+import { unpackAddrs } from '#ceph/codec/type/packed-addrs.ts'
+import { printLocation } from '#ceph/map/crush/location.ts'
+import { OSD_STATE } from '#ceph/map/osd-map/constant.ts'
+import { NO_OSD, type OsdMap, osdIsDown, osdIsUp, osdOf } from '#ceph/map/osd-map/osd-map.ts'
+import { type MOSDFailure, OSD_FAILURE } from '#ceph/message/osd-failure.ts'
+import type { QueryResult, Request, ServicePendings, UpdateResult, Context } from '#service/contract.ts'
+import { type MessageHandler, NEEDS_UPDATE } from '#service/message/message-handler.ts'
+import { withFailureReport, withoutFailureReport } from '#service/osdmap/leader-state.ts'
+import { replyWithMaps, isKnownSender, isOwnFsid, osdOfRequest } from '#service/osdmap/message/sender.ts'
+import { withInc, withLeaderState } from '#service/osdmap/pending.ts'
+import { failedSinceMs } from '#service/osdmap/timers.ts'
+import { clusterLog, ignoreRequest } from '#service/proposal/effects.ts'
 import { checkFailure } from '../failure.ts'
-import { withFailureReport, withoutFailureReport } from '../../leader-state.ts'
 import { canMarkDown } from '../may-mark.ts'
-import { withInc, withLeaderState } from '../../pending.ts'
-import { type MessageHandler, NEEDS_UPDATE } from '../../../message-handler.ts'
-import { replyWithMaps, isKnownSender, isOwnFsid, osdOfRequest } from '../../message/sender.ts'
-import { failedSinceMs } from '../../timers.ts'
 
 const hasFlag = (m: MOSDFailure, flag: number): boolean => (m.flags & flag) !== 0
 

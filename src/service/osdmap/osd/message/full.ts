@@ -2,13 +2,18 @@
  * MOSDFull: an OSD reports a change of its nearfull, backfillfull or full state.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::preprocess_full, prepare_full.
  */
-import { OSD_STATE } from '../../../../map/osd-map/constant.ts'
-import { osdExists, osdOf, osdIsUp } from '../../../../map/osd-map/osd-map.ts'
-import { ignoreRequest } from '../../../effects.ts'
-import { withInc } from '../../pending.ts'
-import { type MessageHandler, NEEDS_UPDATE } from '../../../message-handler.ts'
-import { replyWithMaps, isKnownSender, osdOfRequest, proposeWithMaps } from '../../message/sender.ts'
-import type { MOSDFull } from '../../../../message/osd-full.ts'
+import { OSD_STATE } from '#ceph/map/osd-map/constant.ts'
+import { osdExists, osdOf, osdIsUp } from '#ceph/map/osd-map/osd-map.ts'
+import type { MOSDFull } from '#ceph/message/osd-full.ts'
+import { type MessageHandler, NEEDS_UPDATE } from '#service/message/message-handler.ts'
+import {
+  replyWithMaps,
+  isKnownSender,
+  osdOfRequest,
+  proposeWithMaps,
+} from '#service/osdmap/message/sender.ts'
+import { withInc } from '#service/osdmap/pending.ts'
+import { ignoreRequest } from '#service/proposal/effects.ts'
 
 const FULL_STATE_MASK = OSD_STATE.NEARFULL | OSD_STATE.BACKFILLFULL | OSD_STATE.FULL
 

@@ -2,18 +2,18 @@
  * MOSDMarkMeDown and MOSDMarkMeDead: an OSD asks to be marked down when it shuts down, or dead when it is already down.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::preprocess_mark_me_down, prepare_mark_me_down.
  */
-import { sameAddrvec } from '../../../../codec/type/entity-addr.ts'
-import { unpackAddrs } from '../../../../codec/type/packed-addrs.ts'
-import { OSD_STATE } from '../../../../map/osd-map/constant.ts'
-import { NO_OSD, osdIsDown, osdIsUp, osdOf, osdExists } from '../../../../map/osd-map/osd-map.ts'
-import type { MOSDMarkMeDown } from '../../../../message/osd-mark-me-down.ts'
-import type { Request, ServiceEffect } from '../../../contract.ts'
-import { clusterLog, ignoreRequest } from '../../../effects.ts'
+import { sameAddrvec } from '#ceph/codec/type/entity-addr.ts'
+import { unpackAddrs } from '#ceph/codec/type/packed-addrs.ts'
+import { OSD_STATE } from '#ceph/map/osd-map/constant.ts'
+import { NO_OSD, osdIsDown, osdIsUp, osdOf, osdExists } from '#ceph/map/osd-map/osd-map.ts'
+import type { MOSDMarkMeDead } from '#ceph/message/osd-mark-me-dead.ts'
+import type { MOSDMarkMeDown } from '#ceph/message/osd-mark-me-down.ts'
+import type { Request, ServiceEffect } from '#service/contract.ts'
+import { type MessageHandler, NEEDS_UPDATE } from '#service/message/message-handler.ts'
+import { isOwnFsid, osdOfRequest, replyWithMaps } from '#service/osdmap/message/sender.ts'
+import { withInc } from '#service/osdmap/pending.ts'
+import { clusterLog, ignoreRequest } from '#service/proposal/effects.ts'
 import { canMarkDown } from '../may-mark.ts'
-import { withInc } from '../../pending.ts'
-import { type MessageHandler, NEEDS_UPDATE } from '../../../message-handler.ts'
-import { isOwnFsid, osdOfRequest, replyWithMaps } from '../../message/sender.ts'
-import type { MOSDMarkMeDead } from '../../../../message/osd-mark-me-dead.ts'
 
 // Returns the effects that acknowledge the message, if requested. The ack echoes the message, with its version and flags cleared.
 const ackEffects = (request: Request, m: MOSDMarkMeDown): readonly ServiceEffect[] =>

@@ -3,14 +3,14 @@
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_impl.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { withEntry } from '../../../../base/ordered.ts'
-import { poolOfPgKey } from '../../../../codec/type/pg-key.ts'
-import { utimeOfMs } from '../../../../codec/type/utime.ts'
-import { POOL_FLAG } from '../../../../map/osd-map/constant.ts'
-import { serviceCommand } from '../../../command.ts'
-import { ERRNO } from '../../../errno.ts'
-import { replied, done, failed, prepared } from '../../../reply.ts'
-import { nextPool, withPool } from '../../pending.ts'
+import { withEntry } from '#base/ordered.ts'
+import { poolOfPgKey } from '#ceph/codec/type/pg-key.ts'
+import { utimeOfMs } from '#ceph/codec/type/utime.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { POOL_FLAG } from '#ceph/map/osd-map/constant.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { replied, done, failed, prepared } from '#service/command/reply.ts'
+import { nextPool, withPool } from '#service/osdmap/pending.ts'
 import { newCreatingPg } from '../creating-pgs/creating-pgs.ts'
 import { readPg } from '../known-pg.ts'
 

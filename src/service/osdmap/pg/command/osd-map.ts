@@ -2,15 +2,15 @@
  * `osd map <pool> <object> [<nspace>]`: prints an object's PG, with its up and acting sets.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::preprocess_command.
  */
-import { pgKey, printPgKey } from '../../../../codec/type/pg-key.ts'
-import { CRUSH_ITEM_NONE } from '../../../../map/crush/crush-map.ts'
-import { poolIdOfName } from '../../../../map/osd-map/osd-map.ts'
-import { objectHash, placementOf, stableMod } from '../../../../map/osd-map/placement.ts'
-import { EMPTY_POOL } from '../../../../map/osd-map/pool.ts'
-import { serviceCommand } from '../../../command.ts'
-import { ERRNO } from '../../../errno.ts'
-import { failed } from '../../../reply.ts'
-import { linesOrJson } from '../../output.ts'
+import { pgKey, printPgKey } from '#ceph/codec/type/pg-key.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { CRUSH_ITEM_NONE } from '#ceph/map/crush/crush-map.ts'
+import { poolIdOfName } from '#ceph/map/osd-map/osd-map.ts'
+import { objectHash, placementOf, stableMod } from '#ceph/map/osd-map/placement.ts'
+import { EMPTY_POOL } from '#ceph/map/osd-map/pool.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { failed } from '#service/command/reply.ts'
+import { linesOrJson } from '#service/osdmap/output.ts'
 
 const printOsds = (osds: readonly number[]): string =>
   osds.map((osd) => (osd === CRUSH_ITEM_NONE ? 'NONE' : osd)).join(',')

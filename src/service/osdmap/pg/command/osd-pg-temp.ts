@@ -1,13 +1,13 @@
 /** `osd pg-temp <pgid> [<id>…]`: temporarily maps a PG to other OSDs; without ids, removes the mapping. */
 import * as E from 'fp-ts/lib/Either.js'
-import { withEntry } from '../../../../base/ordered.ts'
-import { RELEASE } from '../../../../codec/type/release.ts'
-import { osdExists } from '../../../../map/osd-map/osd-map.ts'
-import { hasEcOptimizations } from '../../../../map/osd-map/shard-order.ts'
-import { serviceCommand, type ServiceCommand } from '../../../command.ts'
-import { ERRNO } from '../../../errno.ts'
-import { replied, done, failed, prepared } from '../../../reply.ts'
-import { withInc } from '../../pending.ts'
+import { withEntry } from '#base/ordered.ts'
+import { RELEASE } from '#ceph/codec/type/release.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { osdExists } from '#ceph/map/osd-map/osd-map.ts'
+import { hasEcOptimizations } from '#ceph/map/osd-map/shard-order.ts'
+import { serviceCommand, type ServiceCommand } from '#service/command/command.ts'
+import { replied, done, failed, prepared } from '#service/command/reply.ts'
+import { withInc } from '#service/osdmap/pending.ts'
 import { readPg, osdCountError } from '../known-pg.ts'
 
 export const osdPgTemp = serviceCommand({

@@ -1,9 +1,9 @@
 /** `osd pg-upmap-items <pgid> (<from> <to>)…`: replaces some of the OSDs that CRUSH chooses. */
 import * as E from 'fp-ts/lib/Either.js'
-import { withEntry } from '../../../../base/ordered.ts'
-import { CRUSH_ITEM_NONE } from '../../../../map/crush/crush-map.ts'
-import { osdExists } from '../../../../map/osd-map/osd-map.ts'
-import { serviceCommand } from '../../../command.ts'
+import { withEntry } from '#base/ordered.ts'
+import { CRUSH_ITEM_NONE } from '#ceph/map/crush/crush-map.ts'
+import { osdExists } from '#ceph/map/osd-map/osd-map.ts'
+import { serviceCommand } from '#service/command/command.ts'
 import { missingOsdError, changeUpmap, invalidUpmap, NO_VALID_ITEMS_ERROR, type UpmapArgs } from '../upmap.ts'
 
 export const osdPgUpmapItems = serviceCommand({

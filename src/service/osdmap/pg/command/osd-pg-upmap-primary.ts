@@ -3,14 +3,14 @@
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_impl.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { expectDefined } from '../../../../base/assert.ts'
-import { withEntry } from '../../../../base/ordered.ts'
-import { RELEASE } from '../../../../codec/type/release.ts'
-import { allowsOsds } from '../../../../map/crush/verify-upmap.ts'
-import { POOL_TYPE } from '../../../../map/osd-map/constant.ts'
-import { osdExists } from '../../../../map/osd-map/osd-map.ts'
-import { placementOf } from '../../../../map/osd-map/placement.ts'
-import { serviceCommand } from '../../../command.ts'
+import { expectDefined } from '#base/assert.ts'
+import { withEntry } from '#base/ordered.ts'
+import { RELEASE } from '#ceph/codec/type/release.ts'
+import { allowsOsds } from '#ceph/map/crush/verify-upmap.ts'
+import { POOL_TYPE } from '#ceph/map/osd-map/constant.ts'
+import { osdExists } from '#ceph/map/osd-map/osd-map.ts'
+import { placementOf } from '#ceph/map/osd-map/placement.ts'
+import { serviceCommand } from '#service/command/command.ts'
 import { missingOsdError, changeUpmap, invalidUpmap } from '../upmap.ts'
 
 interface Args {

@@ -1,9 +1,9 @@
 /** `osd pg-upmap <pgid> <id>…`: overrides a PG's whole CRUSH mapping. */
 import * as E from 'fp-ts/lib/Either.js'
-import { withEntry } from '../../../../base/ordered.ts'
-import { CRUSH_ITEM_NONE } from '../../../../map/crush/crush-map.ts'
-import { osdExists } from '../../../../map/osd-map/osd-map.ts'
-import { serviceCommand } from '../../../command.ts'
+import { withEntry } from '#base/ordered.ts'
+import { CRUSH_ITEM_NONE } from '#ceph/map/crush/crush-map.ts'
+import { osdExists } from '#ceph/map/osd-map/osd-map.ts'
+import { serviceCommand } from '#service/command/command.ts'
 import { osdCountError } from '../known-pg.ts'
 import { missingOsdError, changeUpmap, invalidUpmap, NO_VALID_ITEMS_ERROR, type UpmapArgs } from '../upmap.ts'
 

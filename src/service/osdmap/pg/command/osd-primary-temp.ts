@@ -1,13 +1,13 @@
 /** `osd primary-temp <pgid> <id>`: temporarily sets another primary for a PG; before release 18, -1 removes the mapping. */
 import * as E from 'fp-ts/lib/Either.js'
-import { withEntry } from '../../../../base/ordered.ts'
-import { osdExists } from '../../../../map/osd-map/osd-map.ts'
-import { RELEASE, releaseName } from '../../../../codec/type/release.ts'
-import { SINCE } from '../../../../map/release-rule.ts'
-import { serviceCommand, type ServiceCommand } from '../../../command.ts'
-import { ERRNO } from '../../../errno.ts'
-import { replied, done, failed, prepared } from '../../../reply.ts'
-import { withInc } from '../../pending.ts'
+import { withEntry } from '#base/ordered.ts'
+import { RELEASE, releaseName } from '#ceph/codec/type/release.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { osdExists } from '#ceph/map/osd-map/osd-map.ts'
+import { SINCE } from '#ceph/map/release-rule.ts'
+import { serviceCommand, type ServiceCommand } from '#service/command/command.ts'
+import { replied, done, failed, prepared } from '#service/command/reply.ts'
+import { withInc } from '#service/osdmap/pending.ts'
 import { readPg } from '../known-pg.ts'
 
 export const osdPrimaryTemp = serviceCommand({

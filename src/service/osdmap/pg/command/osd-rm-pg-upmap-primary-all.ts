@@ -6,12 +6,12 @@
  * Source: ceph pull request 69272, src/mon/MonCommands.h.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { type PgKey, poolOfPgKey } from '../../../../codec/type/pg-key.ts'
-import { RELEASE } from '../../../../codec/type/release.ts'
-import { serviceCommand } from '../../../command.ts'
-import { replied, done, prepared } from '../../../reply.ts'
-import { withInc } from '../../pending.ts'
-import { lookUpPool } from '../../pool/pool-name.ts'
+import { type PgKey, poolOfPgKey } from '#ceph/codec/type/pg-key.ts'
+import { RELEASE } from '#ceph/codec/type/release.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { replied, done, prepared } from '#service/command/reply.ts'
+import { withInc } from '#service/osdmap/pending.ts'
+import { lookUpPool } from '#service/osdmap/pool/pool-name.ts'
 import { checkUpmapSupport } from '../upmap.ts'
 
 export const osdRmPgUpmapPrimaryAll = serviceCommand({

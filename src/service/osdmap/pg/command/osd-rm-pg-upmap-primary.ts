@@ -1,8 +1,8 @@
 /** `osd rm-pg-upmap-primary <pgid>`. */
 import * as E from 'fp-ts/lib/Either.js'
-import { RELEASE } from '../../../../codec/type/release.ts'
-import { POOL_TYPE } from '../../../../map/osd-map/constant.ts'
-import { serviceCommand } from '../../../command.ts'
+import { RELEASE } from '#ceph/codec/type/release.ts'
+import { POOL_TYPE } from '#ceph/map/osd-map/constant.ts'
+import { serviceCommand } from '#service/command/command.ts'
 import { changeUpmap, invalidUpmap } from '../upmap.ts'
 
 export const osdRmPgUpmapPrimary = serviceCommand({

@@ -1,6 +1,6 @@
 /** `osd rm-pg-upmap <pgid>`. */
 import * as E from 'fp-ts/lib/Either.js'
-import { serviceCommand } from '../../../command.ts'
+import { serviceCommand } from '#service/command/command.ts'
 import { changeUpmap } from '../upmap.ts'
 
 export const osdRmPgUpmap = serviceCommand({

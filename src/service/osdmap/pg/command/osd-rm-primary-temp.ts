@@ -1,10 +1,10 @@
 /** `osd rm-primary-temp <pgid>`: removes the mapping that `osd primary-temp` set. */
 import * as E from 'fp-ts/lib/Either.js'
-import { withEntry } from '../../../../base/ordered.ts'
-import { RELEASE } from '../../../../codec/type/release.ts'
-import { serviceCommand } from '../../../command.ts'
-import { done, prepared } from '../../../reply.ts'
-import { withInc } from '../../pending.ts'
+import { withEntry } from '#base/ordered.ts'
+import { RELEASE } from '#ceph/codec/type/release.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { done, prepared } from '#service/command/reply.ts'
+import { withInc } from '#service/osdmap/pending.ts'
 import { readPg } from '../known-pg.ts'
 
 // Differs (accepts): `osd rm-primary-temp` works even if require_min_compat_client is older than firefly.

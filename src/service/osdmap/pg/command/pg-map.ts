@@ -1,11 +1,11 @@
 /** `pg map <pgid>`: prints a PG's up and acting sets. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::preprocess_command. */
-import { parsePgKey, pgKey, pgOfKey, printPgKey } from '../../../../codec/type/pg-key.ts'
-import { placementOf, stableMod } from '../../../../map/osd-map/placement.ts'
-import { SINCE } from '../../../../map/release-rule.ts'
-import { serviceCommand } from '../../../command.ts'
-import { ERRNO } from '../../../errno.ts'
-import { failed } from '../../../reply.ts'
-import { linesOrJson } from '../../output.ts'
+import { parsePgKey, pgKey, pgOfKey, printPgKey } from '#ceph/codec/type/pg-key.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { placementOf, stableMod } from '#ceph/map/osd-map/placement.ts'
+import { SINCE } from '#ceph/map/release-rule.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { failed } from '#service/command/reply.ts'
+import { linesOrJson } from '#service/osdmap/output.ts'
 
 export const pgMap = serviceCommand({
   service: 'osdmap',

@@ -8,12 +8,12 @@
  *          pg_history_t, PastIntervals }
  * Source: ceph src/mon/CreatingPGs.h. Version 2 (before Octopus) is refused.
  */
-import { byBigint } from '../../../../base/ordered.ts'
-import type { Reader } from '../../../../codec/reader.ts'
-import { markIfSkipped } from '../../../../codec/unknown-fields.ts'
-import { byPgKey, decodePgKey, encodePgKey, type PgKey, poolOfPgKey } from '../../../../codec/type/pg-key.ts'
-import { decodeUtime, encodeUtime, type Utime, UTIME_ZERO } from '../../../../codec/type/utime.ts'
-import type { Writer } from '../../../../codec/writer.ts'
+import { byBigint } from '#base/ordered.ts'
+import type { Reader } from '#ceph/codec/reader.ts'
+import { byPgKey, decodePgKey, encodePgKey, type PgKey, poolOfPgKey } from '#ceph/codec/type/pg-key.ts'
+import { decodeUtime, encodeUtime, type Utime, UTIME_ZERO } from '#ceph/codec/type/utime.ts'
+import { markIfSkipped } from '#ceph/codec/unknown-fields.ts'
+import type { Writer } from '#ceph/codec/writer.ts'
 import {
   decodePastIntervals,
   encodePastIntervals,

@@ -7,8 +7,8 @@
  *          shard = versioned 1/1 { i32 osd, i8 shard }
  * Source: ceph src/osd/osd_types.cc PastIntervals::encode, pi_compact_rep, pg_shard_t::encode.
  */
-import type { Reader } from '../../../../codec/reader.ts'
-import type { Writer } from '../../../../codec/writer.ts'
+import type { Reader } from '#ceph/codec/reader.ts'
+import type { Writer } from '#ceph/codec/writer.ts'
 
 export interface PgShard {
   readonly osd: number

@@ -8,16 +8,11 @@
  *          version 11, of release 21, adds six times of 8 bytes
  * Source: ceph src/osd/osd_types.cc pg_history_t::encode. Versions before 10 (Octopus) are refused.
  */
-import type { Reader } from '../../../../codec/reader.ts'
-import {
-  decodeEversion,
-  encodeEversion,
-  type Eversion,
-  EVERSION_ZERO,
-} from '../../../../codec/type/eversion.ts'
-import { decodeUtime, encodeUtime, type Utime, UTIME_ZERO } from '../../../../codec/type/utime.ts'
-import type { Writer } from '../../../../codec/writer.ts'
-import { SINCE } from '../../../../map/release-rule.ts'
+import type { Reader } from '#ceph/codec/reader.ts'
+import { decodeEversion, encodeEversion, type Eversion, EVERSION_ZERO } from '#ceph/codec/type/eversion.ts'
+import { decodeUtime, encodeUtime, type Utime, UTIME_ZERO } from '#ceph/codec/type/utime.ts'
+import type { Writer } from '#ceph/codec/writer.ts'
+import { SINCE } from '#ceph/map/release-rule.ts'
 
 /** All fields of type `number` are epochs. */
 export interface PgHistory {

@@ -1,11 +1,11 @@
 /** An OSD reports that it has created a PG. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_pg_created. */
-import { withEntry } from '../../../../base/ordered.ts'
-import { printPgId } from '../../../../codec/type/pg.ts'
-import { pgKey } from '../../../../codec/type/pg-key.ts'
-import { ignoreRequest, rejectAsInvalid } from '../../../effects.ts'
-import type { MessageHandler } from '../../../message-handler.ts'
-import { isUpAtSender, osdOfRequest } from '../../message/sender.ts'
-import type { MOSDPGCreated } from '../../../../message/osd-pg-created.ts'
+import { withEntry } from '#base/ordered.ts'
+import { printPgId } from '#ceph/codec/type/pg.ts'
+import { pgKey } from '#ceph/codec/type/pg-key.ts'
+import type { MOSDPGCreated } from '#ceph/message/osd-pg-created.ts'
+import type { MessageHandler } from '#service/message/message-handler.ts'
+import { isUpAtSender, osdOfRequest } from '#service/osdmap/message/sender.ts'
+import { ignoreRequest, rejectAsInvalid } from '#service/proposal/effects.ts'
 
 export const osdPgCreated: MessageHandler<MOSDPGCreated> = {
   update: (context, pendings, request, m) => {

@@ -2,19 +2,19 @@
  * A primary requests a pg_temp mapping: a temporary acting set for its PG.
  * Source: ceph src/mon/OSDMonitor.cc preprocess_pgtemp, prepare_pgtemp.
  */
-import { withEntry, sameNumbers } from '../../../../base/ordered.ts'
-import { pgKey } from '../../../../codec/type/pg-key.ts'
-import { CRUSH_ITEM_NONE } from '../../../../map/crush/crush-map.ts'
-import type { OsdMap } from '../../../../map/osd-map/osd-map.ts'
-import { placementOf } from '../../../../map/osd-map/placement.ts'
-import { pgTempOfActing } from '../../../../map/osd-map/shard-order.ts'
-import { SINCE } from '../../../../map/release-rule.ts'
-import type { MOSDPGTemp } from '../../../../message/osd-pg-temp.ts'
-import { ignoreRequest } from '../../../effects.ts'
-import { nextPool, withInc } from '../../pending.ts'
-import { withUpThru } from '../../osd/up-thru.ts'
-import { type MessageHandler, NEEDS_UPDATE } from '../../../message-handler.ts'
-import { replyWithMaps, isUpAtSender, osdOfRequest, proposeWithMaps } from '../../message/sender.ts'
+import { withEntry, sameNumbers } from '#base/ordered.ts'
+import { pgKey } from '#ceph/codec/type/pg-key.ts'
+import { CRUSH_ITEM_NONE } from '#ceph/map/crush/crush-map.ts'
+import type { OsdMap } from '#ceph/map/osd-map/osd-map.ts'
+import { placementOf } from '#ceph/map/osd-map/placement.ts'
+import { pgTempOfActing } from '#ceph/map/osd-map/shard-order.ts'
+import { SINCE } from '#ceph/map/release-rule.ts'
+import type { MOSDPGTemp } from '#ceph/message/osd-pg-temp.ts'
+import { type MessageHandler, NEEDS_UPDATE } from '#service/message/message-handler.ts'
+import { replyWithMaps, isUpAtSender, osdOfRequest, proposeWithMaps } from '#service/osdmap/message/sender.ts'
+import { withUpThru } from '#service/osdmap/osd/up-thru.ts'
+import { nextPool, withInc } from '#service/osdmap/pending.ts'
+import { ignoreRequest } from '#service/proposal/effects.ts'
 
 type PgTempEntry = MOSDPGTemp['pgTemp'][number]
 

@@ -1,8 +1,8 @@
 /** `osd lspools`: ids and names. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::preprocess_command. */
-import { byBigint, sortedEntries } from '../../../../base/ordered.ts'
-import { COMMAND_FLAG } from '../../../../codec/type/mon-command.ts'
-import { serviceCommand } from '../../../command.ts'
-import { linesOutput } from '../../output.ts'
+import { byBigint, sortedEntries } from '#base/ordered.ts'
+import { COMMAND_FLAG } from '#ceph/codec/type/mon-command.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { linesOutput } from '#service/osdmap/output.ts'
 
 export const osdLspools = serviceCommand({
   service: 'osdmap',

@@ -1,9 +1,9 @@
 /** `osd pool application disable`. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::_command_pool_application. */
 import * as E from 'fp-ts/lib/Either.js'
-import { withoutEntry } from '../../../../base/ordered.ts'
-import { serviceCommand } from '../../../command.ts'
-import { ERRNO } from '../../../errno.ts'
-import { done } from '../../../reply.ts'
+import { withoutEntry } from '#base/ordered.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { done } from '#service/command/reply.ts'
 import { changeApplications, notEnabledText, refuseApplication } from '../application.ts'
 
 export const poolApplicationDisable = serviceCommand({

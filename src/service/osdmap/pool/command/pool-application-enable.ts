@@ -1,9 +1,9 @@
 /** `osd pool application enable`. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::_command_pool_application. */
 import * as E from 'fp-ts/lib/Either.js'
-import { withEntry } from '../../../../base/ordered.ts'
-import type { StringMap } from '../../../../codec/type/string-map.ts'
-import { serviceCommand } from '../../../command.ts'
-import { ERRNO } from '../../../errno.ts'
+import { withEntry } from '#base/ordered.ts'
+import type { StringMap } from '#ceph/codec/type/string-map.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { serviceCommand } from '#service/command/command.ts'
 import {
   APPLICATIONS_MAX,
   changeApplications,

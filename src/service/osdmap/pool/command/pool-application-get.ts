@@ -1,14 +1,14 @@
 /** `osd pool application get`. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::preprocess_command. */
 import * as E from 'fp-ts/lib/Either.js'
-import type { Json } from '../../../../base/json.ts'
-import { byBigint, byBytes, sortedEntries } from '../../../../base/ordered.ts'
-import type { StringMap } from '../../../../codec/type/string-map.ts'
-import type { OsdMap } from '../../../../map/osd-map/osd-map.ts'
-import type { Pool } from '../../../../map/osd-map/pool.ts'
-import { serviceCommand } from '../../../command.ts'
-import { ERRNO } from '../../../errno.ts'
-import { failed, output } from '../../../reply.ts'
-import { alwaysJson } from '../../output.ts'
+import type { Json } from '#base/json.ts'
+import { byBigint, byBytes, sortedEntries } from '#base/ordered.ts'
+import type { StringMap } from '#ceph/codec/type/string-map.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import type { OsdMap } from '#ceph/map/osd-map/osd-map.ts'
+import type { Pool } from '#ceph/map/osd-map/pool.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { failed, output } from '#service/command/reply.ts'
+import { alwaysJson } from '#service/osdmap/output.ts'
 import { lookUpPool } from '../pool-name.ts'
 
 export const poolApplicationGet = serviceCommand({

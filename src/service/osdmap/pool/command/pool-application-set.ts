@@ -1,8 +1,8 @@
 /** `osd pool application set`. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::_command_pool_application. */
 import * as E from 'fp-ts/lib/Either.js'
-import { withEntry } from '../../../../base/ordered.ts'
-import { serviceCommand } from '../../../command.ts'
-import { ERRNO } from '../../../errno.ts'
+import { withEntry } from '#base/ordered.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { serviceCommand } from '#service/command/command.ts'
 import {
   changeApplications,
   KEYS_MAX,

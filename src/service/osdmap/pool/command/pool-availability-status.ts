@@ -5,16 +5,16 @@
  * Differs (output): a pool with downtime and less than a second of uptime per failure has the availability score 0; Ceph shows 1.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::preprocess_command.
  */
-import { jsonFloat, type JsonRecord, printGeneral } from '../../../../base/json.ts'
-import { byBigint, sortedEntries } from '../../../../base/ordered.ts'
-import { type Column, printTable } from '../../../../base/text-table.ts'
-import { printTimespan } from '../../../../base/timespan.ts'
-import type { PoolAvailability } from '../../../../codec/type/pool-availability.ts'
-import { RELEASE } from '../../../../codec/type/release.ts'
-import { serviceCommand } from '../../../command.ts'
-import { ERRNO } from '../../../errno.ts'
-import { TRACKING_OPTION } from '../../../mgrstat/pool-availability.ts'
-import { failed, formatted } from '../../../reply.ts'
+import { jsonFloat, type JsonRecord, printGeneral } from '#base/json.ts'
+import { byBigint, sortedEntries } from '#base/ordered.ts'
+import { type Column, printTable } from '#base/text-table.ts'
+import { printTimespan } from '#base/timespan.ts'
+import type { PoolAvailability } from '#ceph/codec/type/pool-availability.ts'
+import { RELEASE } from '#ceph/codec/type/release.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { failed, formatted } from '#service/command/reply.ts'
+import { TRACKING_OPTION } from '#service/mgrstat/pool-availability.ts'
 
 export const poolAvailabilityStatus = serviceCommand({
   service: 'osdmap',

@@ -3,12 +3,12 @@
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::preprocess_command.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { withEntry } from '../../../../base/ordered.ts'
-import { RELEASE } from '../../../../codec/type/release.ts'
-import { serviceCommand } from '../../../command.ts'
-import { ERRNO } from '../../../errno.ts'
-import { TRACKING_OPTION, initialAvailability } from '../../../mgrstat/pool-availability.ts'
-import { replied, done, failed, prepared } from '../../../reply.ts'
+import { withEntry } from '#base/ordered.ts'
+import { RELEASE } from '#ceph/codec/type/release.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { replied, done, failed, prepared } from '#service/command/reply.ts'
+import { TRACKING_OPTION, initialAvailability } from '#service/mgrstat/pool-availability.ts'
 import { lookUpPool } from '../pool-name.ts'
 
 export const poolClearAvailabilityStatus = serviceCommand({

@@ -1,12 +1,12 @@
 /** `osd pool create`. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_impl. */
 import * as E from 'fp-ts/lib/Either.js'
-import { poolTypeName } from '../../../../map/osd-map/constant.ts'
-import { serviceCommand, type CommandUpdate } from '../../../command.ts'
-import type { Context, Request, ServicePendings } from '../../../contract.ts'
-import { ERRNO } from '../../../errno.ts'
-import { replied, done, failed, prepared } from '../../../reply.ts'
-import { ensureDefaultProfile, profileNameOf } from '../../erasure/default-profile.ts'
-import { computeErasureSettings } from '../../erasure/erasure-pool.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { poolTypeName } from '#ceph/map/osd-map/constant.ts'
+import { serviceCommand, type CommandUpdate } from '#service/command/command.ts'
+import { replied, done, failed, prepared } from '#service/command/reply.ts'
+import type { Context, Request, ServicePendings } from '#service/contract.ts'
+import { ensureDefaultProfile, profileNameOf } from '#service/osdmap/erasure/default-profile.ts'
+import { computeErasureSettings } from '#service/osdmap/erasure/erasure-pool.ts'
 import {
   type NewPoolRequest,
   checkRuleExists,
@@ -16,8 +16,8 @@ import {
   requestedPoolType,
   withNewPool,
 } from '../new-pool.ts'
-import { withDefaultEcOptimizations } from '../pool-setter.ts'
 import { lookUpPool, checkReservedName } from '../pool-name.ts'
+import { withDefaultEcOptimizations } from '../pool-setter.ts'
 
 // Differs (accepts): `osd pool create` ignores the field `fast_read`, which Ceph reads although its signature lacks it; use
 // `osd pool set`. It always stores `pg_num_max`, which Ceph 20 drops while require_osd_release is before quincy.

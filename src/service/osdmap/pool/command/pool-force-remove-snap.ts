@@ -6,11 +6,11 @@
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_impl.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { RELEASE } from '../../../../codec/type/release.ts'
-import { serviceCommand } from '../../../command.ts'
-import { ERRNO } from '../../../errno.ts'
-import { replied, done, failed, prepared } from '../../../reply.ts'
-import { nextPool, withPool } from '../../pending.ts'
+import { RELEASE } from '#ceph/codec/type/release.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { replied, done, failed, prepared } from '#service/command/reply.ts'
+import { nextPool, withPool } from '#service/osdmap/pending.ts'
 import { lookUpPool } from '../pool-name.ts'
 import { hasPoolSnaps, hasUnmanagedSnaps } from '../pool-snap.ts'
 import { withRemovedSnaps } from '../removed-snaps.ts'

@@ -1,10 +1,10 @@
 /** `osd pool get-quota`. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::preprocess_command. */
 import * as E from 'fp-ts/lib/Either.js'
-import { printBytes, printCount } from '../../../../base/si-units.ts'
-import { serviceCommand } from '../../../command.ts'
-import { ERRNO } from '../../../errno.ts'
-import { failed } from '../../../reply.ts'
-import { formatWithSuffix } from '../../output.ts'
+import { printBytes, printCount } from '#base/si-units.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { failed } from '#service/command/reply.ts'
+import { formatWithSuffix } from '#service/osdmap/output.ts'
 import { lookUpPool } from '../pool-name.ts'
 
 export const poolGetQuota = serviceCommand({

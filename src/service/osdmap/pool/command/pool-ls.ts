@@ -1,10 +1,10 @@
 /** `osd pool ls [detail]`. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::preprocess_command, src/osd/OSDMap.cc print_pools. */
-import { byBigint, sortedEntries } from '../../../../base/ordered.ts'
-import { printPools } from '../../../../map/osd-map/dump-plain.ts'
-import { poolJson } from '../../../../map/osd-map/dump-pool.ts'
-import { readBalances } from '../../../../map/osd-map/read-balance.ts'
-import { serviceCommand } from '../../../command.ts'
-import { formatted } from '../../../reply.ts'
+import { byBigint, sortedEntries } from '#base/ordered.ts'
+import { printPools } from '#ceph/map/osd-map/dump-plain.ts'
+import { poolJson } from '#ceph/map/osd-map/dump-pool.ts'
+import { readBalances } from '#ceph/map/osd-map/read-balance.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { formatted } from '#service/command/reply.ts'
 
 export const poolLs = serviceCommand({
   service: 'osdmap',

@@ -1,11 +1,11 @@
 /** `osd pool mksnap`. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_impl. */
 import * as E from 'fp-ts/lib/Either.js'
-import { utimeOfMs } from '../../../../codec/type/utime.ts'
-import { isPoolInUse } from '../../../../map/fs-map/fs-map-query.ts'
-import { serviceCommand } from '../../../command.ts'
-import { ERRNO } from '../../../errno.ts'
-import { replied, done, failed, prepared } from '../../../reply.ts'
-import { nextPool, withPool } from '../../pending.ts'
+import { utimeOfMs } from '#ceph/codec/type/utime.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { isPoolInUse } from '#ceph/map/fs-map/fs-map-query.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { replied, done, failed, prepared } from '#service/command/reply.ts'
+import { nextPool, withPool } from '#service/osdmap/pending.ts'
 import { lookUpPool } from '../pool-name.ts'
 import { addPoolSnap, hasUnmanagedSnaps, snapIdOfName } from '../pool-snap.ts'
 

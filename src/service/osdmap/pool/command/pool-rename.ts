@@ -1,10 +1,10 @@
 /** `osd pool rename`. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::_prepare_rename_pool. */
-import { withEntry } from '../../../../base/ordered.ts'
-import { poolIdOfName } from '../../../../map/osd-map/osd-map.ts'
-import { serviceCommand } from '../../../command.ts'
-import { ERRNO } from '../../../errno.ts'
-import { replied, done, failed, prepared } from '../../../reply.ts'
-import { withInc } from '../../pending.ts'
+import { withEntry } from '#base/ordered.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { poolIdOfName } from '#ceph/map/osd-map/osd-map.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { replied, done, failed, prepared } from '#service/command/reply.ts'
+import { withInc } from '#service/osdmap/pending.ts'
 import { checkReservedName } from '../pool-name.ts'
 import { restoreFromTrash } from '../trash.ts'
 

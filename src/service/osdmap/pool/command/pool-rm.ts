@@ -1,11 +1,11 @@
 /** `osd pool rm`, `osd pool delete`. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_impl. */
 import * as E from 'fp-ts/lib/Either.js'
-import { shellQuote } from '../../../../base/shell-quote.ts'
-import { COMMAND_FLAG } from '../../../../codec/type/mon-command.ts'
-import { poolIdOfName } from '../../../../map/osd-map/osd-map.ts'
-import { serviceCommand } from '../../../command.ts'
-import { ERRNO } from '../../../errno.ts'
-import { replied, done, failed, prepared } from '../../../reply.ts'
+import { shellQuote } from '#base/shell-quote.ts'
+import { COMMAND_FLAG } from '#ceph/codec/type/mon-command.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { poolIdOfName } from '#ceph/map/osd-map/osd-map.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { replied, done, failed, prepared } from '#service/command/reply.ts'
 import { removePool } from '../remove-pool.ts'
 import { trashName } from '../trash.ts'
 

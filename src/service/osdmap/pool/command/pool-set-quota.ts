@@ -1,11 +1,11 @@
 /** `osd pool set-quota`. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_impl. */
 import * as E from 'fp-ts/lib/Either.js'
-import { parseSi, parseSize } from '../../../../config/parse-number.ts'
-import { SINCE } from '../../../../map/release-rule.ts'
-import { serviceCommand } from '../../../command.ts'
-import { ERRNO } from '../../../errno.ts'
-import { replied, done, failed, prepared } from '../../../reply.ts'
-import { nextPool, withPool } from '../../pending.ts'
+import { parseSi, parseSize } from '#ceph/config/parse-number.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { SINCE } from '#ceph/map/release-rule.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { replied, done, failed, prepared } from '#service/command/reply.ts'
+import { nextPool, withPool } from '#service/osdmap/pending.ts'
 import { lookUpPool } from '../pool-name.ts'
 
 export const poolSetQuota = serviceCommand({

@@ -7,12 +7,12 @@
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_pool_stretch_set.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { RELEASE } from '../../../../codec/type/release.ts'
-import { serviceCommand } from '../../../command.ts'
-import { ERRNO } from '../../../errno.ts'
-import { replied, done, failed, prepared } from '../../../reply.ts'
-import { nextPool, withPool } from '../../pending.ts'
-import { bucketsOfType } from '../../stretch/enable.ts'
+import { RELEASE } from '#ceph/codec/type/release.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { replied, done, failed, prepared } from '#service/command/reply.ts'
+import { nextPool, withPool } from '#service/osdmap/pending.ts'
+import { bucketsOfType } from '#service/osdmap/stretch/enable.ts'
 import { lookUpPool } from '../pool-name.ts'
 import { readStretchArgs } from '../pool-stretch.ts'
 

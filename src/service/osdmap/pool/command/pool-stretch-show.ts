@@ -1,10 +1,10 @@
 /** `osd pool stretch show`. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::preprocess_command. */
 import * as E from 'fp-ts/lib/Either.js'
-import { RELEASE } from '../../../../codec/type/release.ts'
-import { isStretchPool } from '../../../../map/osd-map/pool.ts'
-import { serviceCommand } from '../../../command.ts'
-import { ERRNO } from '../../../errno.ts'
-import { failed, formatted } from '../../../reply.ts'
+import { RELEASE } from '#ceph/codec/type/release.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { isStretchPool } from '#ceph/map/osd-map/pool.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { failed, formatted } from '#service/command/reply.ts'
 import { lookUpPool } from '../pool-name.ts'
 
 export const poolStretchShow = serviceCommand({

@@ -6,11 +6,11 @@
  * cover a future epoch, whose snapshots the OSD then never gets. Monclave does neither.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::preprocess_get_purged_snaps; src/osd/OSD.cc OSD::_get_purged_snaps.
  */
-import type { SnapIntervals } from '../../../../codec/type/snap-intervals.ts'
-import type { MMonGetPurgedSnaps } from '../../../../message/mon-get-purged-snaps.ts'
-import type { Context } from '../../../contract.ts'
+import type { SnapIntervals } from '#ceph/codec/type/snap-intervals.ts'
+import type { MMonGetPurgedSnaps } from '#ceph/message/mon-get-purged-snaps.ts'
+import type { Context } from '#service/contract.ts'
+import type { MessageHandler } from '#service/message/message-handler.ts'
 import { purgedEpochs } from '../snap-key.ts'
-import type { MessageHandler } from '../../../message-handler.ts'
 
 const BYTES_MAX = 1 << 20
 

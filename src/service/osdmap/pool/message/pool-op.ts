@@ -3,18 +3,19 @@
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::preprocess_pool_op, prepare_pool_op, enforce_pool_op_caps.
  */
 import * as E from 'fp-ts/lib/Either.js'
-import { capsText } from '../../../../auth/entity-auth.ts'
-import { capsOf } from '../../../../auth/key-server.ts'
-import { mayWritePool } from '../../../../auth/cap/osd-cap.ts'
-import { withEntry } from '../../../../base/ordered.ts'
-import { utimeOfMs } from '../../../../codec/type/utime.ts'
-import { toBytes } from '../../../../codec/writer.ts'
-import { isPoolInUse } from '../../../../map/fs-map/fs-map-query.ts'
-import { poolIdOfName } from '../../../../map/osd-map/osd-map.ts'
-import type { Pool } from '../../../../map/osd-map/pool.ts'
-import { SINCE } from '../../../../map/release-rule.ts'
-import { type MPoolOp, POOL_OP } from '../../../../message/pool-op.ts'
-import { isSessionCapable } from '../../../access.ts'
+import { withEntry } from '#base/ordered.ts'
+import { mayWritePool } from '#ceph/auth/cap/osd-cap.ts'
+import { capsText } from '#ceph/auth/entity-auth.ts'
+import { capsOf } from '#ceph/auth/key-server.ts'
+import { utimeOfMs } from '#ceph/codec/type/utime.ts'
+import { toBytes } from '#ceph/codec/writer.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { isPoolInUse } from '#ceph/map/fs-map/fs-map-query.ts'
+import { poolIdOfName } from '#ceph/map/osd-map/osd-map.ts'
+import type { Pool } from '#ceph/map/osd-map/pool.ts'
+import { SINCE } from '#ceph/map/release-rule.ts'
+import { type MPoolOp, POOL_OP } from '#ceph/message/pool-op.ts'
+import { keysOf } from '#service/auth/keys.ts'
 import type {
   RequiredCap,
   QueryResult,
@@ -23,11 +24,12 @@ import type {
   ServicePendings,
   UpdateResult,
   Context,
-} from '../../../contract.ts'
-import { keysOf } from '../../../auth/keys.ts'
-import { ERRNO } from '../../../errno.ts'
+} from '#service/contract.ts'
+import { isSessionCapable } from '#service/message/access.ts'
+import { type MessageHandler, NEEDS_UPDATE } from '#service/message/message-handler.ts'
+import { nextPool, withPool } from '#service/osdmap/pending.ts'
+import type { OsdmapPending } from '#service/osdmap/state.ts'
 import { planNewPool, withNewPool } from '../new-pool.ts'
-import { nextPool, withPool } from '../../pending.ts'
 import {
   addPoolSnap,
   addUnmanagedSnap,
@@ -39,8 +41,6 @@ import {
 } from '../pool-snap.ts'
 import { removePool } from '../remove-pool.ts'
 import { isRemovedSnap, withRemovedSnaps } from '../removed-snaps.ts'
-import type { OsdmapPending } from '../../state.ts'
-import { type MessageHandler, NEEDS_UPDATE } from '../../../message-handler.ts'
 
 const replyEffect = (
   context: Context,

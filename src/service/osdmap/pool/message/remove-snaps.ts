@@ -6,15 +6,15 @@
  *          that has pool snapshots. This monitor skips such ids and pools, and removes the others.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::preprocess_remove_snaps, prepare_remove_snaps.
  */
-import { FEATURE } from '../../../../codec/type/feature.ts'
-import { POOL_FLAG } from '../../../../map/osd-map/constant.ts'
-import type { MRemoveSnaps } from '../../../../message/remove-snaps.ts'
-import type { Request, ServiceEffect, Context } from '../../../contract.ts'
-import { nextPool, withPool } from '../../pending.ts'
+import { FEATURE } from '#ceph/codec/type/feature.ts'
+import { POOL_FLAG } from '#ceph/map/osd-map/constant.ts'
+import type { MRemoveSnaps } from '#ceph/message/remove-snaps.ts'
+import type { Request, ServiceEffect, Context } from '#service/contract.ts'
+import { type MessageHandler, NEEDS_UPDATE } from '#service/message/message-handler.ts'
+import { nextPool, withPool } from '#service/osdmap/pending.ts'
+import type { OsdmapPending } from '#service/osdmap/state.ts'
 import { hasPoolSnaps } from '../pool-snap.ts'
 import { isRemovedSnap, withRemovedSnaps } from '../removed-snaps.ts'
-import type { OsdmapPending } from '../../state.ts'
-import { type MessageHandler, NEEDS_UPDATE } from '../../../message-handler.ts'
 
 const SNAP_ID_MAX = 1n << 63n
 

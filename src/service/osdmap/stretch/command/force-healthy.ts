@@ -1,7 +1,7 @@
 /** `osd force_healthy_stretch_mode`: PGs require both sites again, even if they have not recovered. */
-import { serviceCommand } from '../../../command.ts'
-import { ERRNO } from '../../../errno.ts'
-import { replied, failed } from '../../../reply.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { replied, failed } from '#service/command/reply.ts'
 import { transitionReply, enterHealthyMode, whyNotHealthy } from '../transition.ts'
 
 const CONFIRMATION_TEXT =

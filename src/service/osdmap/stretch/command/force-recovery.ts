@@ -1,7 +1,7 @@
 /** `osd force_recovery_stretch_mode`: PGs recover onto the site that was lost. */
-import { serviceCommand } from '../../../command.ts'
-import { ERRNO } from '../../../errno.ts'
-import { replied, failed } from '../../../reply.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { replied, failed } from '#service/command/reply.ts'
 import { transitionReply, enterRecoveryMode, whyNoRecovery } from '../transition.ts'
 
 const CONFIRMATION_TEXT =

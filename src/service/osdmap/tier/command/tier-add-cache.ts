@@ -2,12 +2,12 @@
  * `osd tier add-cache`: adds a tier and sets its mode, overlay and size.
  * Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_impl.
  */
-import { type Pool, withOpsResent } from '../../../../map/osd-map/pool.ts'
-import { serviceCommand } from '../../../command.ts'
-import type { Context } from '../../../contract.ts'
-import { ERRNO } from '../../../errno.ts'
-import { replied, done, failed, prepared } from '../../../reply.ts'
-import { nextPool, withPool } from '../../pending.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { type Pool, withOpsResent } from '#ceph/map/osd-map/pool.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { replied, done, failed, prepared } from '#service/command/reply.ts'
+import type { Context } from '#service/contract.ts'
+import { nextPool, withPool } from '#service/osdmap/pending.ts'
 import { hitSetParams } from '../pool-setter-tier.ts'
 import { checkBecomeTier, cacheModeNumber, countObjects, withPools } from '../tier.ts'
 

@@ -1,12 +1,12 @@
 /** `osd tier add`. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_impl. */
-import { POOL_TYPE } from '../../../../map/osd-map/constant.ts'
-import { serviceCommand } from '../../../command.ts'
-import type { CommandReply, Context } from '../../../contract.ts'
-import { ERRNO } from '../../../errno.ts'
-import { replied, done, failed, prepared } from '../../../reply.ts'
-import { nextPool, withPool } from '../../pending.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { POOL_TYPE } from '#ceph/map/osd-map/constant.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { replied, done, failed, prepared } from '#service/command/reply.ts'
+import type { CommandReply, Context } from '#service/contract.ts'
+import { nextPool, withPool } from '#service/osdmap/pending.ts'
+import type { NamedPool } from '#service/osdmap/pool/pool-name.ts'
 import { checkBecomeTier, tierAddedText, countObjects, withPools } from '../tier.ts'
-import type { NamedPool } from '../../pool/pool-name.ts'
 
 const FORCE_FLAG = '--force-nonempty'
 

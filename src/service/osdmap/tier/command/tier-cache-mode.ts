@@ -1,11 +1,11 @@
 /** `osd tier cache-mode`. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_impl. */
-import { CACHE_MODES, cacheModeName, POOL_FLAG } from '../../../../map/osd-map/constant.ts'
-import { serviceCommand } from '../../../command.ts'
-import type { CommandReply, Context } from '../../../contract.ts'
-import { ERRNO } from '../../../errno.ts'
-import { replied, done, failed, prepared } from '../../../reply.ts'
-import { nextPool, withPool } from '../../pending.ts'
-import type { NamedPool } from '../../pool/pool-name.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { CACHE_MODES, cacheModeName, POOL_FLAG } from '#ceph/map/osd-map/constant.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { replied, done, failed, prepared } from '#service/command/reply.ts'
+import type { CommandReply, Context } from '#service/contract.ts'
+import { nextPool, withPool } from '#service/osdmap/pending.ts'
+import type { NamedPool } from '#service/osdmap/pool/pool-name.ts'
 import { cacheModeNumber, withPools } from '../tier.ts'
 
 type Mode = (typeof CACHE_MODES)[number]

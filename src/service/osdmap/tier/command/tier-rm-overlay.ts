@@ -1,9 +1,9 @@
 /** `osd tier rm-overlay`, `remove-overlay`. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_impl. */
-import { withOpsResent } from '../../../../map/osd-map/pool.ts'
-import { COMMAND_FLAG } from '../../../../codec/type/mon-command.ts'
-import { serviceCommand } from '../../../command.ts'
-import { replied, done, prepared } from '../../../reply.ts'
-import { nextPool, withPool } from '../../pending.ts'
+import { COMMAND_FLAG } from '#ceph/codec/type/mon-command.ts'
+import { withOpsResent } from '#ceph/map/osd-map/pool.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { replied, done, prepared } from '#service/command/reply.ts'
+import { nextPool, withPool } from '#service/osdmap/pending.ts'
 import { checkRemoveTier, withPools } from '../tier.ts'
 
 export const tierRmOverlay = serviceCommand({

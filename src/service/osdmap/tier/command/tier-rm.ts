@@ -1,12 +1,12 @@
 /** `osd tier remove`, `osd tier rm`. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_impl. */
-import { POOL_FLAG } from '../../../../map/osd-map/constant.ts'
-import { NO_HIT_SET } from '../../../../map/osd-map/hit-set-params.ts'
-import type { Pool } from '../../../../map/osd-map/pool.ts'
-import { COMMAND_FLAG } from '../../../../codec/type/mon-command.ts'
-import { serviceCommand } from '../../../command.ts'
-import { ERRNO } from '../../../errno.ts'
-import { replied, done, failed, prepared } from '../../../reply.ts'
-import { nextPool, withPool } from '../../pending.ts'
+import { COMMAND_FLAG } from '#ceph/codec/type/mon-command.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { POOL_FLAG } from '#ceph/map/osd-map/constant.ts'
+import { NO_HIT_SET } from '#ceph/map/osd-map/hit-set-params.ts'
+import type { Pool } from '#ceph/map/osd-map/pool.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { replied, done, failed, prepared } from '#service/command/reply.ts'
+import { nextPool, withPool } from '#service/osdmap/pending.ts'
 import { checkRemoveTier, withPools } from '../tier.ts'
 
 export const tierRm = serviceCommand({

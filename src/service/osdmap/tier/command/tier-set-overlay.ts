@@ -1,11 +1,11 @@
 /** `osd tier set-overlay`. Source: ceph src/mon/OSDMonitor.cc OSDMonitor::prepare_command_impl. */
-import { withOpsResent } from '../../../../map/osd-map/pool.ts'
-import { serviceCommand } from '../../../command.ts'
-import type { CommandReply } from '../../../contract.ts'
-import { ERRNO } from '../../../errno.ts'
-import { replied, done, failed, prepared } from '../../../reply.ts'
-import { nextPool, withPool } from '../../pending.ts'
-import type { NamedPool } from '../../pool/pool-name.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { withOpsResent } from '#ceph/map/osd-map/pool.ts'
+import { serviceCommand } from '#service/command/command.ts'
+import { replied, done, failed, prepared } from '#service/command/reply.ts'
+import type { CommandReply } from '#service/contract.ts'
+import { nextPool, withPool } from '#service/osdmap/pending.ts'
+import type { NamedPool } from '#service/osdmap/pool/pool-name.ts'
 import { withPools } from '../tier.ts'
 
 export const tierSetOverlay = serviceCommand({

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
-import ANSWERS from '../../../../fixture/service/argument-answers.json' with { type: 'json' }
-import { SimulatedQuorum } from '../../../../../tools/harness/simulated/simulated-quorum.ts'
+import ANSWERS from '#test/fixture/service/argument-answers.json' with { type: 'json' }
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
 
 const KEY = 'AQBDgAxkAAAAABAAu2XZlqkBhmtSRAlRzOTAgQ=='
 const utf16 = (text: string): Buffer => Buffer.from(`\ufeff${text}`, 'utf16le')

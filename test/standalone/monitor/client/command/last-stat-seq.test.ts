@@ -1,14 +1,14 @@
 import * as E from 'fp-ts/lib/Either.js'
 import assert from 'node:assert/strict'
-import { osdLastStatSeq } from '../../../../../src/monitor/client/command/osd-last-stat-seq.ts'
-import { expectDefined } from '../../../../../src/base/assert.ts'
-import { RELEASE } from '../../../../../src/codec/type/release.ts'
-import { findKnownCommand, withArguments } from '../../../../../src/monitor/client/command/registry.ts'
-import { EMPTY_PG_MAP_DIGEST } from '../../../../../src/map/pg-map-digest/pg-map-digest.ts'
-import { INITIAL_MGRSTAT_STATE } from '../../../../../src/service/mgrstat/state.ts'
-import { parsedCommand } from '../../../../../tools/harness/service/command-of.ts'
-import { replyOf } from '../../../../../tools/harness/service/completed.ts'
-import { testContext, testSession } from '../../../../../tools/harness/service/context.ts'
+import { expectDefined } from '#base/assert.ts'
+import { RELEASE } from '#ceph/codec/type/release.ts'
+import { EMPTY_PG_MAP_DIGEST } from '#ceph/map/pg-map-digest/pg-map-digest.ts'
+import { osdLastStatSeq } from '#monitor/client/command/osd-last-stat-seq.ts'
+import { findKnownCommand, withArguments } from '#monitor/client/command/registry.ts'
+import { INITIAL_MGRSTAT_STATE } from '#service/mgrstat/state.ts'
+import { parsedCommand } from '#tools/harness/service/command-of.ts'
+import { replyOf } from '#tools/harness/service/completed.ts'
+import { testContext, testSession } from '#tools/harness/service/context.ts'
 
 describe('osd last-stat-seq', () => {
   const digest = { ...EMPTY_PG_MAP_DIGEST, osdLastSeq: [7n, 4_294_967_299n] }

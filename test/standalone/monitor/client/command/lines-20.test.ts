@@ -4,7 +4,7 @@
  * for the commands listed here. The recorded cluster had a manager, two metadata servers and three OSDs; ours has only OSDs.
  */
 import assert from 'node:assert/strict'
-import recorded from '../../../../fixture/service/lines-20.json' with { type: 'json' }
+import recorded from '#test/fixture/service/lines-20.json' with { type: 'json' }
 import { type Reply, LineCluster } from './lines-20.ts'
 
 interface Recorded {

@@ -1,12 +1,12 @@
 /** Command lines as operators type them, and the replies of a simulated cluster's monitors. */
 import * as E from 'fp-ts/lib/Either.js'
-import { expectDefined } from '../../../../../src/base/assert.ts'
-import { commandOfArgv } from '../../../../../src/service/command-argv.ts'
-import { FEATURES_20 } from '../../../../../src/codec/type/feature.ts'
-import { RELEASE } from '../../../../../src/codec/type/release.ts'
-import { monCommands } from '../../../../../src/monitor/client/command/registry.ts'
-import { bootOf, peerOf } from '../../../../../tools/harness/service/osds.ts'
-import { SimulatedQuorum } from '../../../../../tools/harness/simulated/simulated-quorum.ts'
+import { expectDefined } from '#base/assert.ts'
+import { FEATURES_20 } from '#ceph/codec/type/feature.ts'
+import { RELEASE } from '#ceph/codec/type/release.ts'
+import { monCommands } from '#monitor/client/command/registry.ts'
+import { commandOfArgv } from '#service/command/command-argv.ts'
+import { bootOf, peerOf } from '#tools/harness/service/osds.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
 
 export interface Reply {
   /** 0, a negative errno, or `invalid` for a line that matches no command of the release. */

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
-import { formatJson } from '../../../../../src/base/json.ts'
-import { SimulatedQuorum } from '../../../../../tools/harness/simulated/simulated-quorum.ts'
+import { formatJson } from '#base/json.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
 
 describe('a floating-point number', () => {
   it('is in `ceph status -f json` while a recovery is under way', () => {

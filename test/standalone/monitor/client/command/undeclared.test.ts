@@ -1,12 +1,12 @@
 /** Arguments that Ceph's programs send although the command's signature, in the cluster's release, does not declare them. */
 import assert from 'node:assert/strict'
-import { RELEASE } from '../../../../../src/codec/type/release.ts'
-import { FEATURES_20 } from '../../../../../src/codec/type/feature.ts'
-import { printPgKey } from '../../../../../src/codec/type/pg-key.ts'
-import { osdIsUp } from '../../../../../src/map/osd-map/osd-map.ts'
-import { ERRNO } from '../../../../../src/service/errno.ts'
-import { bootOf, peerOf } from '../../../../../tools/harness/service/osds.ts'
-import { SimulatedQuorum } from '../../../../../tools/harness/simulated/simulated-quorum.ts'
+import { FEATURES_20 } from '#ceph/codec/type/feature.ts'
+import { printPgKey } from '#ceph/codec/type/pg-key.ts'
+import { RELEASE } from '#ceph/codec/type/release.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { osdIsUp } from '#ceph/map/osd-map/osd-map.ts'
+import { bootOf, peerOf } from '#tools/harness/service/osds.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
 
 describe('in a cluster of release 18, a command', () => {
   let quorum: SimulatedQuorum

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
-import { FEATURE, FEATURES_16 } from '../../../../../src/codec/type/feature.ts'
-import { ERRNO } from '../../../../../src/service/errno.ts'
-import type { SimulatedClient } from '../../../../../tools/harness/simulated/simulated-client.ts'
-import { SimulatedQuorum } from '../../../../../tools/harness/simulated/simulated-quorum.ts'
+import { FEATURE, FEATURES_16 } from '#ceph/codec/type/feature.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import type { SimulatedClient } from '#tools/harness/simulated/simulated-client.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
 
 describe('a command for a single monitor', () => {
   const quorum = new SimulatedQuorum({ size: 3, seed: 1 })

@@ -1,22 +1,22 @@
 /** The monitor as a client of the active manager. */
 import assert from 'node:assert/strict'
-import { expectDefined } from '../../../../../src/base/assert.ts'
-import { byBytes } from '../../../../../src/base/ordered.ts'
-import { COUNTER_KIND } from '../../../../../src/codec/type/perf-counter-type.ts'
-import { UUID_ZERO } from '../../../../../src/codec/type/uuid.ts'
-import { Reader } from '../../../../../src/codec/reader.ts'
-import type { Message } from '../../../../../src/message/message.ts'
-import type { MMgrReport } from '../../../../../src/message/mgr-report.ts'
+import { expectDefined } from '#base/assert.ts'
+import { byBytes } from '#base/ordered.ts'
+import { Reader } from '#ceph/codec/reader.ts'
+import { COUNTER_KIND } from '#ceph/codec/type/perf-counter-type.ts'
+import { UUID_ZERO } from '#ceph/codec/type/uuid.ts'
+import type { Message } from '#ceph/message/message.ts'
+import type { MMgrReport } from '#ceph/message/mgr-report.ts'
 import {
   COMMAND_TIMEOUT_MS,
   COMMANDS_MAX,
   OUTPUT_BYTES_MAX,
   SENDS_MAX,
-} from '../../../../../src/monitor/client/mgr-client/command.ts'
-import { FSID } from '../../../../../tools/harness/service/context.ts'
-import type { SimulatedClient } from '../../../../../tools/harness/simulated/simulated-client.ts'
-import { SimulatedManagers } from '../../../../../tools/harness/simulated/simulated-manager.ts'
-import { SimulatedQuorum } from '../../../../../tools/harness/simulated/simulated-quorum.ts'
+} from '#monitor/client/mgr-client/command.ts'
+import { FSID } from '#tools/harness/service/context.ts'
+import type { SimulatedClient } from '#tools/harness/simulated/simulated-client.ts'
+import { SimulatedManagers } from '#tools/harness/simulated/simulated-manager.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
 
 const EIO = -5
 const EAGAIN = -11

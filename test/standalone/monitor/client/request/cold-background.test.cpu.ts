@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
-import { combinedKey } from '../../../../../src/store/key.ts'
-import { assertReplays, livesOf, Recording } from '../../../../../tools/replay/recording.ts'
+import { combinedKey } from '#ceph/store/key.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
+import { assertReplays, livesOf, Recording } from '#tools/replay/recording.ts'
 import { COLD_SETTINGS, evict } from './cold-keys.ts'
-import { SimulatedQuorum } from '../../../../../tools/harness/simulated/simulated-quorum.ts'
 
 const KEYS = Array.from({ length: 150 }, (_, i) => `cold${i}`)
 

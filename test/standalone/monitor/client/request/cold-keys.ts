@@ -1,6 +1,6 @@
 /** Simulated monitors with data that is not in memory. */
-import type { UnstampedEvent } from '../../../../../src/node/event-queue.ts'
-import type { SimulatedQuorum } from '../../../../../tools/harness/simulated/simulated-quorum.ts'
+import type { UnstampedEvent } from '#daemon/event-queue.ts'
+import type { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
 
 /** Disks that take up to 60 ms, and whose reads miss only where a test says so. */
 export const COLD_SETTINGS = { size: 3, seed: 1, writeMsMax: [60, 60, 60], missChance: Number.MIN_VALUE }

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict'
-import { expectDefined } from '../../../../../src/base/assert.ts'
-import { combinedKey } from '../../../../../src/store/key.ts'
-import { assertReplays, livesOf, Recording } from '../../../../../tools/replay/recording.ts'
+import { expectDefined } from '#base/assert.ts'
+import { combinedKey } from '#ceph/store/key.ts'
+import { startWithMap } from '#test/standalone/monitor/core/start-with-map.ts'
+import { bootAt, largeMap, osdPeer } from '#tools/harness/simulated/large-cluster.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
+import { assertReplays, livesOf, Recording } from '#tools/replay/recording.ts'
 import { COLD_SETTINGS, evict } from './cold-keys.ts'
-import { bootAt, largeMap, osdPeer } from '../../../../../tools/harness/simulated/large-cluster.ts'
-import { SimulatedQuorum } from '../../../../../tools/harness/simulated/simulated-quorum.ts'
-import { startWithMap } from '../../core/start-with-map.ts'
 
 const KEYS = Array.from({ length: 300 }, (_, i) => `cold${i}`)
 

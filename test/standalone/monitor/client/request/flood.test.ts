@@ -1,28 +1,24 @@
 /**
  * A weak key floods each place where requests wait in the core, while an administrator is served. docs/reference/protocol.md lists the
  * places. The others are flooded in sent-once.test.ts (failure reports), send-order.test.ts (send queues),
- * test/standalone/node/event-queue.test.ts (the disk) and test/standalone/net/back-pressure.test.ts (sockets).
+ * test/standalone/daemon/event-queue.test.ts (the disk) and test/standalone/io/net/back-pressure.test.ts (sockets).
  */
 import assert from 'node:assert/strict'
-import { parseMonCap } from '../../../../../src/auth/cap/mon-cap-grammar.ts'
-import { ENTITY_TYPE } from '../../../../../src/codec/type/entity-name.ts'
-import { defaultsOfVersion } from '../../../../../src/map/release.ts'
-import { POOL_OP } from '../../../../../src/message/pool-op.ts'
-import { COMMANDS_MAX } from '../../../../../src/monitor/client/mgr-client/command.ts'
-import { JOBS_MAX } from '../../../../../src/monitor/client/request/job.ts'
-import {
-  mustWait,
-  pendingBytes,
-  REQUEST_BYTES_MAX,
-} from '../../../../../src/monitor/client/request/request-bytes.ts'
-import { DEBUG_QUEUE_MAX, SELF_SESSION } from '../../../../../src/monitor/operator/log/cluster-log.ts'
-import { FRAME_BYTES_MAX } from '../../../../../src/net/limit.ts'
-import { ERRNO } from '../../../../../src/service/errno.ts'
-import { largeMap } from '../../../../../tools/harness/simulated/large-cluster.ts'
-import type { SimulatedClient } from '../../../../../tools/harness/simulated/simulated-client.ts'
-import { managerPeer } from '../../../../../tools/harness/simulated/simulated-manager.ts'
-import { SimulatedQuorum } from '../../../../../tools/harness/simulated/simulated-quorum.ts'
-import { startWithMap } from '../../core/start-with-map.ts'
+import { parseMonCap } from '#ceph/auth/cap/mon-cap-grammar.ts'
+import { ENTITY_TYPE } from '#ceph/codec/type/entity-name.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { defaultsOfVersion } from '#ceph/map/release.ts'
+import { POOL_OP } from '#ceph/message/pool-op.ts'
+import { FRAME_BYTES_MAX } from '#io/net/limit.ts'
+import { COMMANDS_MAX } from '#monitor/client/mgr-client/command.ts'
+import { JOBS_MAX } from '#monitor/client/request/job.ts'
+import { mustWait, pendingBytes, REQUEST_BYTES_MAX } from '#monitor/client/request/request-bytes.ts'
+import { DEBUG_QUEUE_MAX, SELF_SESSION } from '#monitor/operator/log/cluster-log.ts'
+import { startWithMap } from '#test/standalone/monitor/core/start-with-map.ts'
+import { largeMap } from '#tools/harness/simulated/large-cluster.ts'
+import type { SimulatedClient } from '#tools/harness/simulated/simulated-client.ts'
+import { managerPeer } from '#tools/harness/simulated/simulated-manager.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
 
 const [LEADER, PEON, LAST] = [0, 1, 2]
 const LIMIT = 1 << 20

@@ -3,8 +3,8 @@
  * to the leader: it must not take effect after the client has written something else.
  */
 import assert from 'node:assert/strict'
-import { SimulatedQuorum } from '../../../../../tools/harness/simulated/simulated-quorum.ts'
-import { variantIf } from '../../../../../tools/harness/variant.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
+import { variantIf } from '#tools/harness/variant.ts'
 
 const SEEDS = [1, 2, 3, 4, 5]
 const set = (val: string) => ({ prefix: 'config-key set', key: 'k', val })

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
-import { expectDefined } from '../../../../../src/base/assert.ts'
-import { encodeMessage } from '../../../../../src/message/message.ts'
-import type { MRoute } from '../../../../../src/message/route.ts'
-import { SimulatedQuorum } from '../../../../../tools/harness/simulated/simulated-quorum.ts'
+import { expectDefined } from '#base/assert.ts'
+import { encodeMessage } from '#ceph/message/message.ts'
+import type { MRoute } from '#ceph/message/route.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
 
 describe('replies that a deposed leader has routed to a peon before the peon restarted', () => {
   it('reach no client of the new process, however late they arrive', () => {

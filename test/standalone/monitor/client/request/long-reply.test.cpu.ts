@@ -1,25 +1,20 @@
 import assert from 'node:assert/strict'
-import {
-  JOBS_MAX,
-  JOINED_BYTES_MAX,
-  restartJobs,
-  TELL_JOBS_MAX,
-} from '../../../../../src/monitor/client/request/job.ts'
-import { Turn } from '../../../../../src/monitor/core/turn.ts'
-import { finishWorkOn } from '../../../../../src/store/long-range.ts'
-import { StoreView } from '../../../../../src/store/view.ts'
-import { formatJson } from '../../../../../src/base/json.ts'
-import { finishWork, mapItems } from '../../../../../src/base/work.ts'
-import { osdMapDump } from '../../../../../src/map/osd-map/dump.ts'
-import { encodeMessage } from '../../../../../src/message/message.ts'
-import { UNSENT_BYTES_MAX } from '../../../../../src/net/limit.ts'
-import { ERRNO } from '../../../../../src/service/errno.ts'
-import { longStructured, OUTPUT_BYTES_MAX } from '../../../../../src/service/long-reply.ts'
-import { put, transactionOf } from '../../../../../src/store/transaction.ts'
-import { largeMap } from '../../../../../tools/harness/simulated/large-cluster.ts'
-import { firstStore } from '../../../../../tools/harness/simulated/simulated-mon.ts'
-import { SimulatedQuorum } from '../../../../../tools/harness/simulated/simulated-quorum.ts'
-import { startWithMap } from '../../core/start-with-map.ts'
+import { formatJson } from '#base/json.ts'
+import { finishWork, mapItems } from '#base/work.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { osdMapDump } from '#ceph/map/osd-map/dump.ts'
+import { encodeMessage } from '#ceph/message/message.ts'
+import { finishWorkOn } from '#ceph/store/long-range.ts'
+import { put, transactionOf } from '#ceph/store/transaction.ts'
+import { StoreView } from '#ceph/store/view.ts'
+import { UNSENT_BYTES_MAX } from '#io/net/limit.ts'
+import { JOBS_MAX, JOINED_BYTES_MAX, restartJobs, TELL_JOBS_MAX } from '#monitor/client/request/job.ts'
+import { Turn } from '#monitor/core/turn.ts'
+import { longStructured, OUTPUT_BYTES_MAX } from '#service/command/long-reply.ts'
+import { startWithMap } from '#test/standalone/monitor/core/start-with-map.ts'
+import { largeMap } from '#tools/harness/simulated/large-cluster.ts'
+import { firstStore } from '#tools/harness/simulated/simulated-mon.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
 
 const clusterOf = (osds: number): SimulatedQuorum => {
   const quorum = new SimulatedQuorum({ size: 1, seed: 1 })

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
-import { encodeMessage, type Message } from '../../../../../src/message/message.ts'
-import { FSID } from '../../../../../tools/harness/service/context.ts'
-import { SimulatedQuorum } from '../../../../../tools/harness/simulated/simulated-quorum.ts'
+import { encodeMessage, type Message } from '#ceph/message/message.ts'
+import { FSID } from '#tools/harness/service/context.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
 
 const REQUESTS = 1300
 

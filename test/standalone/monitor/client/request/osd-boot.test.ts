@@ -1,11 +1,11 @@
 /** An OSD sends its boot message once, and then waits until the map has it up. */
 import assert from 'node:assert/strict'
-import { entityAddr } from '../../../../../src/codec/type/entity-addr.ts'
-import { unpackAddrs } from '../../../../../src/codec/type/packed-addrs.ts'
-import { osdIsUp, osdOf } from '../../../../../src/map/osd-map/osd-map.ts'
-import { bootOf, peerOf } from '../../../../../tools/harness/service/osds.ts'
-import type { SimulatedClient } from '../../../../../tools/harness/simulated/simulated-client.ts'
-import { SimulatedQuorum } from '../../../../../tools/harness/simulated/simulated-quorum.ts'
+import { entityAddr } from '#ceph/codec/type/entity-addr.ts'
+import { unpackAddrs } from '#ceph/codec/type/packed-addrs.ts'
+import { osdIsUp, osdOf } from '#ceph/map/osd-map/osd-map.ts'
+import { bootOf, peerOf } from '#tools/harness/service/osds.ts'
+import type { SimulatedClient } from '#tools/harness/simulated/simulated-client.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
 
 const LEADER = 0
 const PEON = 2

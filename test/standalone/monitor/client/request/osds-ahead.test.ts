@@ -3,10 +3,10 @@
  * is newer than theirs, and delete the pools that it lacks.
  */
 import assert from 'node:assert/strict'
-import type { MOSDBeacon } from '../../../../../src/message/osd-beacon.ts'
-import { FSID } from '../../../../../tools/harness/service/context.ts'
-import { bootOf, peerOf } from '../../../../../tools/harness/service/osds.ts'
-import { SimulatedQuorum } from '../../../../../tools/harness/simulated/simulated-quorum.ts'
+import type { MOSDBeacon } from '#ceph/message/osd-beacon.ts'
+import { FSID } from '#tools/harness/service/context.ts'
+import { bootOf, peerOf } from '#tools/harness/service/osds.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
 
 const LEADER = 0
 const NEWER = 1000n

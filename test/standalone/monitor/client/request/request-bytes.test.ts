@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict'
-import { MONITOR_LIMITS } from '../../../../../src/monitor/core/limits.ts'
-import { mustWait } from '../../../../../src/monitor/client/request/request-bytes.ts'
-import { WaiterTable } from '../../../../../src/monitor/client/request/waiter-table.ts'
-import { adminPeer } from '../../../../../tools/harness/simulated/simulated-peer.ts'
-import { SimulatedQuorum } from '../../../../../tools/harness/simulated/simulated-quorum.ts'
+import { mustWait } from '#monitor/client/request/request-bytes.ts'
+import { WaiterTable } from '#monitor/client/request/waiter-table.ts'
+import { MONITOR_LIMITS } from '#monitor/core/limits.ts'
+import { adminPeer } from '#tools/harness/simulated/simulated-peer.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
 
 const LIMIT = 1_000_000
 

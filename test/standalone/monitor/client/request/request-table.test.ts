@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
-import { RequestTable } from '../../../../../src/monitor/client/request/request-table.ts'
-import type { Request } from '../../../../../src/service/contract.ts'
-import { testSession, loggedIn } from '../../../../../tools/harness/service/context.ts'
-import { senderFieldsOf } from '../../../../../src/service/sender.ts'
+import { RequestTable } from '#monitor/client/request/request-table.ts'
+import type { Request } from '#service/contract.ts'
+import { senderFieldsOf } from '#service/message/sender.ts'
+import { testSession, loggedIn } from '#tools/harness/service/context.ts'
 
 const EMPTY = Buffer.alloc(0)
 

@@ -1,17 +1,17 @@
 /** Messages that an OSD sends once: an election must not undo them. */
 import assert from 'node:assert/strict'
-import { osdIsUp } from '../../../../../src/map/osd-map/osd-map.ts'
-import { OSD_FAILURE } from '../../../../../src/message/osd-failure.ts'
+import { osdIsUp } from '#ceph/map/osd-map/osd-map.ts'
+import { OSD_FAILURE } from '#ceph/message/osd-failure.ts'
 import {
   FAILURE_REPORTS_MAX,
   keepFailureReport,
   REPORT_BYTES_MAX,
-} from '../../../../../src/monitor/client/request/held-report.ts'
-import { Turn } from '../../../../../src/monitor/core/turn.ts'
-import { FSID } from '../../../../../tools/harness/service/context.ts'
-import { addrOf, bootOf, peerOf } from '../../../../../tools/harness/service/osds.ts'
-import type { SimulatedClient } from '../../../../../tools/harness/simulated/simulated-client.ts'
-import { SimulatedQuorum } from '../../../../../tools/harness/simulated/simulated-quorum.ts'
+} from '#monitor/client/request/held-report.ts'
+import { Turn } from '#monitor/core/turn.ts'
+import { FSID } from '#tools/harness/service/context.ts'
+import { addrOf, bootOf, peerOf } from '#tools/harness/service/osds.ts'
+import type { SimulatedClient } from '#tools/harness/simulated/simulated-client.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
 
 const LEADER = 0
 const PEON = 2

@@ -1,12 +1,12 @@
 /** No daemon waits behind the commands of clients, and no key behind the backlog of another. */
 import assert from 'node:assert/strict'
-import { ENTITY_TYPE } from '../../../../../src/codec/type/entity-name.ts'
-import { osdIsUp } from '../../../../../src/map/osd-map/osd-map.ts'
-import { MONITOR_LIMITS } from '../../../../../src/monitor/core/limits.ts'
-import { clientAddrsOf, largeMap, osdPeer } from '../../../../../tools/harness/simulated/large-cluster.ts'
-import { adminPeer } from '../../../../../tools/harness/simulated/simulated-peer.ts'
-import { SimulatedQuorum } from '../../../../../tools/harness/simulated/simulated-quorum.ts'
-import { startWithMap } from '../../core/start-with-map.ts'
+import { ENTITY_TYPE } from '#ceph/codec/type/entity-name.ts'
+import { osdIsUp } from '#ceph/map/osd-map/osd-map.ts'
+import { MONITOR_LIMITS } from '#monitor/core/limits.ts'
+import { startWithMap } from '#test/standalone/monitor/core/start-with-map.ts'
+import { clientAddrsOf, largeMap, osdPeer } from '#tools/harness/simulated/large-cluster.ts'
+import { adminPeer } from '#tools/harness/simulated/simulated-peer.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
 
 const COMMANDS = 300
 

@@ -1,17 +1,17 @@
 /** Tests what a session may do, depending on the capability of the key with which it has authenticated. */
 import assert from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
-import { parseMonCap } from '../../../../../src/auth/cap/mon-cap-grammar.ts'
-import { expectDefined } from '../../../../../src/base/assert.ts'
-import { type EntityName, ENTITY_TYPE, parseEntityName } from '../../../../../src/codec/type/entity-name.ts'
-import { CLOG, type LogEntry } from '../../../../../src/codec/type/log-entry.ts'
-import { POOL_OP } from '../../../../../src/message/pool-op.ts'
-import type { Message } from '../../../../../src/message/message.ts'
-import { FSID } from '../../../../../tools/harness/service/context.ts'
-import type { SimulatedClient } from '../../../../../tools/harness/simulated/simulated-client.ts'
-import { adminPeer } from '../../../../../tools/harness/simulated/simulated-peer.ts'
-import { printLogText } from '../../../../../src/monitor/core/effect.ts'
-import { SimulatedQuorum } from '../../../../../tools/harness/simulated/simulated-quorum.ts'
+import { expectDefined } from '#base/assert.ts'
+import { parseMonCap } from '#ceph/auth/cap/mon-cap-grammar.ts'
+import { type EntityName, ENTITY_TYPE, parseEntityName } from '#ceph/codec/type/entity-name.ts'
+import { CLOG, type LogEntry } from '#ceph/codec/type/log-entry.ts'
+import type { Message } from '#ceph/message/message.ts'
+import { POOL_OP } from '#ceph/message/pool-op.ts'
+import { printLogText } from '#monitor/core/effect.ts'
+import { FSID } from '#tools/harness/service/context.ts'
+import type { SimulatedClient } from '#tools/harness/simulated/simulated-client.ts'
+import { adminPeer } from '#tools/harness/simulated/simulated-peer.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
 
 const EACCES = -13
 

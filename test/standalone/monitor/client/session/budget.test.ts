@@ -4,11 +4,11 @@
  */
 import * as fc from 'fast-check'
 import assert from 'node:assert/strict'
-import { STEP_ITEMS_MAX } from '../../../../../src/base/work.ts'
-import type { Message } from '../../../../../src/message/message.ts'
-import { MONITOR_LIMITS } from '../../../../../src/monitor/core/limits.ts'
-import type { SimulatedClient } from '../../../../../tools/harness/simulated/simulated-client.ts'
-import { SimulatedQuorum } from '../../../../../tools/harness/simulated/simulated-quorum.ts'
+import { STEP_ITEMS_MAX } from '#base/work.ts'
+import type { Message } from '#ceph/message/message.ts'
+import { MONITOR_LIMITS } from '#monitor/core/limits.ts'
+import type { SimulatedClient } from '#tools/harness/simulated/simulated-client.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
 
 /** Prefix → the number of its keys. The subscriptions of other services sort before and after them. */
 const KEY_COUNTS = new Map([

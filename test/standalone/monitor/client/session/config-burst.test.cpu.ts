@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
 import { mock } from 'node:test'
-import { encodeMessage } from '../../../../../src/message/message.ts'
-import { JOBS_MAX } from '../../../../../src/monitor/client/request/job.ts'
-import { StoreView } from '../../../../../src/store/view.ts'
-import { FSID } from '../../../../../tools/harness/service/context.ts'
-import { SimulatedQuorum } from '../../../../../tools/harness/simulated/simulated-quorum.ts'
+import { encodeMessage } from '#ceph/message/message.ts'
+import { StoreView } from '#ceph/store/view.ts'
+import { JOBS_MAX } from '#monitor/client/request/job.ts'
+import { FSID } from '#tools/harness/service/context.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
 
 const NAME = 'osd_max_backfills'
 const set = (osd: number, value: number) => ({

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
-import { STEP_ITEMS_MAX } from '../../../../../src/base/work.ts'
-import { SimulatedQuorum } from '../../../../../tools/harness/simulated/simulated-quorum.ts'
+import { STEP_ITEMS_MAX } from '#base/work.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
 
 const CLIENTS = 1000
 

@@ -1,8 +1,8 @@
 /** No global id is assigned twice, whatever happens to the monitors between the logins. */
 import assert from 'node:assert/strict'
-import { assignGlobalId } from '../../../../../src/auth/global-id.ts'
-import { authServerOf } from '../../../../../src/monitor/client/session/handshake.ts'
-import { SimulatedQuorum } from '../../../../../tools/harness/simulated/simulated-quorum.ts'
+import { assignGlobalId } from '#ceph/auth/global-id.ts'
+import { authServerOf } from '#monitor/client/session/handshake.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
 
 type Change = (quorum: SimulatedQuorum) => void
 

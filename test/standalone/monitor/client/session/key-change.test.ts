@@ -1,28 +1,28 @@
 /** Open sessions, while the key or the capability of their entity changes. */
 import * as E from 'fp-ts/lib/Either.js'
 import assert from 'node:assert/strict'
-import { parseMonCap } from '../../../../../src/auth/cap/mon-cap-grammar.ts'
-import { CEPHX_GET_AUTH_SESSION_KEY, encodeAuthenticate } from '../../../../../src/auth/cephx/protocol.ts'
-import { calcClientServerChallenge } from '../../../../../src/auth/crypto.ts'
-import { sameKey } from '../../../../../src/auth/crypto-key.ts'
-import { entryOf } from '../../../../../src/auth/entity-auth.ts'
-import { expectDefined } from '../../../../../src/base/assert.ts'
+import { expectDefined } from '#base/assert.ts'
+import { parseMonCap } from '#ceph/auth/cap/mon-cap-grammar.ts'
+import { CEPHX_GET_AUTH_SESSION_KEY, encodeAuthenticate } from '#ceph/auth/cephx/protocol.ts'
+import { calcClientServerChallenge } from '#ceph/auth/crypto.ts'
+import { sameKey } from '#ceph/auth/crypto-key.ts'
+import { entryOf } from '#ceph/auth/entity-auth.ts'
 import {
   ENTITY_TYPE,
   type EntityName,
   parseEntityName,
   printEntityName,
-} from '../../../../../src/codec/type/entity-name.ts'
-import { toBytes } from '../../../../../src/codec/writer.ts'
-import { osdIsUp } from '../../../../../src/map/osd-map/osd-map.ts'
-import { authServerOf } from '../../../../../src/monitor/client/session/handshake.ts'
-import { beaconOf } from '../../../../../tools/harness/service/managers.ts'
-import { bootOf, peerOf } from '../../../../../tools/harness/service/osds.ts'
-import type { SimulatedClient } from '../../../../../tools/harness/simulated/simulated-client.ts'
-import { adminPeer } from '../../../../../tools/harness/simulated/simulated-peer.ts'
-import { SimulatedQuorum } from '../../../../../tools/harness/simulated/simulated-quorum.ts'
-import { authenticate, credentialsOf } from '../../../auth/cluster.ts'
-import { doneReply } from '../../../auth/handshake.ts'
+} from '#ceph/codec/type/entity-name.ts'
+import { toBytes } from '#ceph/codec/writer.ts'
+import { osdIsUp } from '#ceph/map/osd-map/osd-map.ts'
+import { authServerOf } from '#monitor/client/session/handshake.ts'
+import { authenticate, credentialsOf } from '#test/standalone/ceph/auth/cluster.ts'
+import { doneReply } from '#test/standalone/ceph/auth/handshake.ts'
+import { beaconOf } from '#tools/harness/service/managers.ts'
+import { bootOf, peerOf } from '#tools/harness/service/osds.ts'
+import type { SimulatedClient } from '#tools/harness/simulated/simulated-client.ts'
+import { adminPeer } from '#tools/harness/simulated/simulated-peer.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
 
 const TICKET_TTL_MS = 30_000
 const CLOSED = 'it has missed what it may have again'

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
-import { gatherHealth } from '../../../../../src/service/health/gather.ts'
-import type { SimulatedClient } from '../../../../../tools/harness/simulated/simulated-client.ts'
-import { SimulatedQuorum } from '../../../../../tools/harness/simulated/simulated-quorum.ts'
+import { gatherHealth } from '#service/health/gather.ts'
+import type { SimulatedClient } from '#tools/harness/simulated/simulated-client.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
 
 const DIGEST_MS = 5000
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
-import { osdIsUp } from '../../../../../src/map/osd-map/osd-map.ts'
-import { DOWN_OSDS_NOTIFIED_MAX } from '../../../../../src/monitor/client/session/osdmap-push.ts'
-import { addrOf, bootOf, peerOf } from '../../../../../tools/harness/service/osds.ts'
-import { SimulatedQuorum } from '../../../../../tools/harness/simulated/simulated-quorum.ts'
+import { osdIsUp } from '#ceph/map/osd-map/osd-map.ts'
+import { DOWN_OSDS_NOTIFIED_MAX } from '#monitor/client/session/osdmap-push.ts'
+import { addrOf, bootOf, peerOf } from '#tools/harness/service/osds.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
 
 /** A quorum with OSDs that are up, all connected to its leader. */
 const withOsds = (count: number) => {

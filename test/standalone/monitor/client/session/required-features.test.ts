@@ -1,10 +1,10 @@
 /** The expected values are those in the SERVER_IDENT of ceph-mon 20.2.4, and in its log, after the same commands. */
 import assert from 'node:assert/strict'
-import { ENTITY_TYPE } from '../../../../../src/codec/type/entity-name.ts'
-import { pgKey } from '../../../../../src/codec/type/pg-key.ts'
-import { RELEASE } from '../../../../../src/codec/type/release.ts'
-import { requiredFeaturesOf } from '../../../../../src/monitor/client/session/required-features.ts'
-import { SimulatedQuorum } from '../../../../../tools/harness/simulated/simulated-quorum.ts'
+import { ENTITY_TYPE } from '#ceph/codec/type/entity-name.ts'
+import { pgKey } from '#ceph/codec/type/pg-key.ts'
+import { RELEASE } from '#ceph/codec/type/release.ts'
+import { requiredFeaturesOf } from '#monitor/client/session/required-features.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
 
 const PG = pgKey({ pool: 1n, seed: 0 })
 const REALLY = { yes_i_really_mean_it: true, yes_i_really_really_mean_it: true }

@@ -1,9 +1,9 @@
 /** A subscription from version 0 does not say what its client has, so a monitor that may be behind must not serve it. */
 import assert from 'node:assert/strict'
-import { expectDefined } from '../../../../../src/base/assert.ts'
-import { SUBSCRIPTION_RULES } from '../../../../../src/monitor/client/session/subscribers.ts'
-import { adminPeer } from '../../../../../tools/harness/simulated/simulated-peer.ts'
-import { SimulatedQuorum } from '../../../../../tools/harness/simulated/simulated-quorum.ts'
+import { expectDefined } from '#base/assert.ts'
+import { SUBSCRIPTION_RULES } from '#monitor/client/session/subscribers.ts'
+import { adminPeer } from '#tools/harness/simulated/simulated-peer.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
 
 describe('a monitor without a quorum', () => {
   const names = SUBSCRIPTION_RULES.map(({ name }) => name).filter((name) => !name.startsWith('log-'))

@@ -4,7 +4,8 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 import assert from 'node:assert/strict'
-import { buildAuthorizer } from '../../../../../src/auth/cephx/authorizer.ts'
+import { expectDefined } from '#base/assert.ts'
+import { buildAuthorizer } from '#ceph/auth/cephx/authorizer.ts'
 import {
   CEPHX_GET_AUTH_SESSION_KEY,
   CEPHX_GET_PRINCIPAL_SESSION_KEY,
@@ -12,27 +13,26 @@ import {
   decodeResponseHeader,
   encodeAuthenticate,
   encodeServiceTicketRequest,
-} from '../../../../../src/auth/cephx/protocol.ts'
-import { readTicketReply } from '../../../../../src/auth/cephx/service-ticket.ts'
-import { calcClientServerChallenge, readSealedBlob, USAGE } from '../../../../../src/auth/crypto.ts'
-import { entryOf } from '../../../../../src/auth/entity-auth.ts'
-import { decodeRotatingSecrets } from '../../../../../src/auth/rotating-secrets.ts'
-import { expectDefined } from '../../../../../src/base/assert.ts'
-import { Reader } from '../../../../../src/codec/reader.ts'
-import { ENTITY_TYPE, parseEntityName } from '../../../../../src/codec/type/entity-name.ts'
-import { toBytes } from '../../../../../src/codec/writer.ts'
-import { decodeMessage, encodeMessage, type Message } from '../../../../../src/message/message.ts'
-import { ALL_COMMANDS } from '../../../../../src/monitor/client/command/registry.ts'
-import { authServerOf } from '../../../../../src/monitor/client/session/handshake.ts'
-import { SUBSCRIPTION_RULES } from '../../../../../src/monitor/client/session/subscribers.ts'
-import { prefixOf } from '../../../../../src/service/command-signature.ts'
-import { FSID } from '../../../../../tools/harness/service/context.ts'
-import { addrOf, bootOf } from '../../../../../tools/harness/service/osds.ts'
-import { adminPeer } from '../../../../../tools/harness/simulated/simulated-peer.ts'
-import { authenticate, credentialsOf } from '../../../auth/cluster.ts'
-import { doneReply } from '../../../auth/handshake.ts'
-import { LoneMonitor, type Sent } from '../../../fuzz/lone-monitor.ts'
-import { fixtures } from '../../../message/fixture.ts'
+} from '#ceph/auth/cephx/protocol.ts'
+import { readTicketReply } from '#ceph/auth/cephx/service-ticket.ts'
+import { calcClientServerChallenge, readSealedBlob, USAGE } from '#ceph/auth/crypto.ts'
+import { entryOf } from '#ceph/auth/entity-auth.ts'
+import { decodeRotatingSecrets } from '#ceph/auth/rotating-secrets.ts'
+import { Reader } from '#ceph/codec/reader.ts'
+import { ENTITY_TYPE, parseEntityName } from '#ceph/codec/type/entity-name.ts'
+import { toBytes } from '#ceph/codec/writer.ts'
+import { decodeMessage, encodeMessage, type Message } from '#ceph/message/message.ts'
+import { ALL_COMMANDS } from '#monitor/client/command/registry.ts'
+import { authServerOf } from '#monitor/client/session/handshake.ts'
+import { SUBSCRIPTION_RULES } from '#monitor/client/session/subscribers.ts'
+import { prefixOf } from '#service/command/command-signature.ts'
+import { authenticate, credentialsOf } from '#test/standalone/ceph/auth/cluster.ts'
+import { doneReply } from '#test/standalone/ceph/auth/handshake.ts'
+import { fixtures } from '#test/standalone/ceph/message/fixture.ts'
+import { LoneMonitor, type Sent } from '#test/standalone/fuzz/lone-monitor.ts'
+import { FSID } from '#tools/harness/service/context.ts'
+import { addrOf, bootOf } from '#tools/harness/service/osds.ts'
+import { adminPeer } from '#tools/harness/simulated/simulated-peer.ts'
 
 type Command = Readonly<Record<string, unknown>>
 

@@ -1,25 +1,25 @@
 /** The orders of messages that docs/reference/protocol.md lists, when updates need the disk or several steps. */
 import assert from 'node:assert/strict'
-import { expectDefined } from '../../../../../src/base/assert.ts'
-import { STEP_ITEMS_MAX } from '../../../../../src/base/work.ts'
-import { encodeMessage, type Message } from '../../../../../src/message/message.ts'
-import { mustWait } from '../../../../../src/monitor/client/request/request-bytes.ts'
+import { expectDefined } from '#base/assert.ts'
+import { STEP_ITEMS_MAX } from '#base/work.ts'
+import { encodeMessage, type Message } from '#ceph/message/message.ts'
+import { combinedKey } from '#ceph/store/key.ts'
+import { mustWait } from '#monitor/client/request/request-bytes.ts'
 import {
   SEND_QUEUE_BYTES_MAX,
   SEND_QUEUE_KEY_PAUSE_BYTES,
   SEND_QUEUE_PAUSE_BYTES,
   sendInOrder,
-} from '../../../../../src/monitor/client/session/send-queue.ts'
-import { MONITOR_LIMITS } from '../../../../../src/monitor/core/limits.ts'
-import { Turn } from '../../../../../src/monitor/core/turn.ts'
-import { combinedKey } from '../../../../../src/store/key.ts'
-import { beaconOf, startedOf } from '../../../../../tools/harness/service/managers.ts'
-import { addrOf, bootOf, peerOf } from '../../../../../tools/harness/service/osds.ts'
-import { ManagerStore } from '../../../../../tools/harness/simulated/manager-store.ts'
-import type { SimulatedClient } from '../../../../../tools/harness/simulated/simulated-client.ts'
-import { managerPeer } from '../../../../../tools/harness/simulated/simulated-manager.ts'
-import { adminPeer } from '../../../../../tools/harness/simulated/simulated-peer.ts'
-import { SimulatedQuorum } from '../../../../../tools/harness/simulated/simulated-quorum.ts'
+} from '#monitor/client/session/send-queue.ts'
+import { MONITOR_LIMITS } from '#monitor/core/limits.ts'
+import { Turn } from '#monitor/core/turn.ts'
+import { beaconOf, startedOf } from '#tools/harness/service/managers.ts'
+import { addrOf, bootOf, peerOf } from '#tools/harness/service/osds.ts'
+import { ManagerStore } from '#tools/harness/simulated/manager-store.ts'
+import type { SimulatedClient } from '#tools/harness/simulated/simulated-client.ts'
+import { managerPeer } from '#tools/harness/simulated/simulated-manager.ts'
+import { adminPeer } from '#tools/harness/simulated/simulated-peer.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
 import { COLD_SETTINGS, evict } from '../request/cold-keys.ts'
 
 const KEYS = Array.from({ length: 20 }, (_, i) => `mgr/m/${String(i).padStart(2, '0')}`)

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict'
-import { FEATURES_18 } from '../../../../../src/codec/type/feature.ts'
-import { osdIsUp } from '../../../../../src/map/osd-map/osd-map.ts'
-import { addrOf, bootOf, peerOf } from '../../../../../tools/harness/service/osds.ts'
-import type { SimulatedClient } from '../../../../../tools/harness/simulated/simulated-client.ts'
-import { SimulatedQuorum } from '../../../../../tools/harness/simulated/simulated-quorum.ts'
+import { FEATURES_18 } from '#ceph/codec/type/feature.ts'
+import { osdIsUp } from '#ceph/map/osd-map/osd-map.ts'
+import { addrOf, bootOf, peerOf } from '#tools/harness/service/osds.ts'
+import type { SimulatedClient } from '#tools/harness/simulated/simulated-client.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
 
 const SITES = ['east', 'west', 'third'] as const
 

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict'
 import { mock } from 'node:test'
-import { ENTITY_TYPE } from '../../../../../src/codec/type/entity-name.ts'
-import { CLOG } from '../../../../../src/codec/type/log-entry.ts'
-import { utimeOfMs } from '../../../../../src/codec/type/utime.ts'
-import { Writer } from '../../../../../src/codec/writer.ts'
-import { encodeMessage, type Message } from '../../../../../src/message/message.ts'
-import { FSID } from '../../../../../tools/harness/service/context.ts'
-import type { SimulatedClient } from '../../../../../tools/harness/simulated/simulated-client.ts'
-import { SimulatedQuorum } from '../../../../../tools/harness/simulated/simulated-quorum.ts'
+import { ENTITY_TYPE } from '#ceph/codec/type/entity-name.ts'
+import { CLOG } from '#ceph/codec/type/log-entry.ts'
+import { utimeOfMs } from '#ceph/codec/type/utime.ts'
+import { Writer } from '#ceph/codec/writer.ts'
+import { encodeMessage, type Message } from '#ceph/message/message.ts'
+import { FSID } from '#tools/harness/service/context.ts'
+import type { SimulatedClient } from '#tools/harness/simulated/simulated-client.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
 
 const LINES = 1000
 const SETTLE_MS = 3000

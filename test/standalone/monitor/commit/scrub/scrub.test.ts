@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
-import type { MMonScrub } from '../../../../../src/message/mon-scrub.ts'
-import { ERRNO } from '../../../../../src/service/errno.ts'
-import { put } from '../../../../../src/store/transaction.ts'
-import { Turn } from '../../../../../src/monitor/core/turn.ts'
-import { SimulatedQuorum } from '../../../../../tools/harness/simulated/simulated-quorum.ts'
-import { stampAt } from '../../../../../tools/harness/simulated/stamp.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import type { MMonScrub } from '#ceph/message/mon-scrub.ts'
+import { put } from '#ceph/store/transaction.ts'
+import { Turn } from '#monitor/core/turn.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
+import { stampAt } from '#tools/harness/simulated/stamp.ts'
 
 const formed = (size: number, options: Readonly<Record<string, string>> = {}): SimulatedQuorum => {
   const quorum = new SimulatedQuorum({ size, seed: 7, options })

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
-import { decodeFrom } from '../../../../../src/codec/reader.ts'
-import { sameAddrvec } from '../../../../../src/codec/type/entity-addr.ts'
-import { type MMonSync, SYNC_OP } from '../../../../../src/message/mon-sync.ts'
-import { decodeTransaction, erase, putU64, transactionOf } from '../../../../../src/store/transaction.ts'
-import { SimulatedQuorum } from '../../../../../tools/harness/simulated/simulated-quorum.ts'
+import { decodeFrom } from '#ceph/codec/reader.ts'
+import { sameAddrvec } from '#ceph/codec/type/entity-addr.ts'
+import { type MMonSync, SYNC_OP } from '#ceph/message/mon-sync.ts'
+import { decodeTransaction, erase, putU64, transactionOf } from '#ceph/store/transaction.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
 
 /** Few versions are kept and chunks are small, so that a copy is soon needed and takes several steps. */
 const OPTIONS = {

@@ -1,7 +1,7 @@
 /** Lasting faults on the simulated TCP of tools/sim. */
 import assert from 'node:assert/strict'
-import { endure, type Trial } from '../../../../../tools/sim/lasting-fault.ts'
-import { Cluster } from '../../../../../tools/sim/system/cluster.ts'
+import { endure, type Trial } from '#tools/sim/lasting-fault.ts'
+import { Cluster } from '#tools/sim/system/cluster.ts'
 
 /** Asserts that the quorum stays, and returns its ranks. */
 const quorumAfter = async (size: number, trial: Trial) => {

@@ -1,9 +1,9 @@
 /** A monitor that the pre-vote leaves out for its links probes and syncs like any other monitor outside the quorum. */
 import assert from 'node:assert/strict'
-import { isWithdrawn } from '../../../../../src/monitor/detection/peer/access.ts'
-import { handshakeDelayMs } from '../../../../../src/monitor/detection/peer/client.ts'
-import { ERRNO } from '../../../../../src/service/errno.ts'
-import type { SimulatedQuorum } from '../../../../../tools/harness/simulated/simulated-quorum.ts'
+import { ERRNO } from '#ceph/errno.ts'
+import { isWithdrawn } from '#monitor/detection/peer/access.ts'
+import { handshakeDelayMs } from '#monitor/detection/peer/client.ts'
+import type { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
 import { isWhole, newQuorum, settled, writes } from '../slow/load.ts'
 import { assertStays, cut, health, metric } from './scenario.ts'
 

@@ -1,7 +1,7 @@
 /** Partial partitions that last. */
 import assert from 'node:assert/strict'
-import { ELECTION_STRATEGY } from '../../../../../src/map/mon-map/mon-map.ts'
-import { whyPreVoteIsOff } from '../../../../../src/monitor/detection/peer/support.ts'
+import { ELECTION_STRATEGY } from '#ceph/map/mon-map/mon-map.ts'
+import { whyPreVoteIsOff } from '#monitor/detection/peer/support.ts'
 import { isWhole, newQuorum, settled, writes } from '../slow/load.ts'
 import { assertStays, cut, describeQuorum, health, STAR, write } from './scenario.ts'
 

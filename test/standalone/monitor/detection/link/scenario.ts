@@ -1,10 +1,10 @@
 /** Steps that the tests of faulty links share. */
 import assert from 'node:assert/strict'
-import type { JsonRecord } from '../../../../../src/base/json.ts'
-import { instantOf } from '../../../../../src/monitor/core/steady-clock.ts'
-import { monStatusJson } from '../../../../../src/monitor/operator/status/mon-status.ts'
-import { type ReadingInput, READINGS } from '../../../../../src/watch/readings.ts'
-import type { SimulatedQuorum } from '../../../../../tools/harness/simulated/simulated-quorum.ts'
+import type { JsonRecord } from '#base/json.ts'
+import { type ReadingInput, READINGS } from '#daemon/watch/readings.ts'
+import { instantOf } from '#monitor/core/steady-clock.ts'
+import { monStatusJson } from '#monitor/operator/status/mon-status.ts'
+import type { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
 import { writes } from '../slow/load.ts'
 
 export const STAR = '01 02 03 12 13 23'

@@ -1,6 +1,6 @@
 /** Monitors that work only part of the time. */
 import assert from 'node:assert/strict'
-import type { SimulatedQuorum } from '../../../../../tools/harness/simulated/simulated-quorum.ts'
+import type { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
 import { commandMs, electionsDuring, isWhole, newQuorum, settled } from '../slow/load.ts'
 import { assertStays, describeQuorum, health, metric, monStatus, write } from './scenario.ts'
 

@@ -1,8 +1,8 @@
 /** Monitors that get only 1 to 2 % of a core. */
 import assert from 'node:assert/strict'
-import { shedsWork } from '../../../../../src/monitor/detection/peer/pace.ts'
-import { whyPreVoteIsOff } from '../../../../../src/monitor/detection/peer/support.ts'
-import { SimulatedQuorum } from '../../../../../tools/harness/simulated/simulated-quorum.ts'
+import { shedsWork } from '#monitor/detection/peer/pace.ts'
+import { whyPreVoteIsOff } from '#monitor/detection/peer/support.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
 import { assertStays, metric, monStatus } from '../link/scenario.ts'
 import { commandMs, settled, writes } from './load.ts'
 

@@ -1,6 +1,6 @@
 /** Monitors whose disks take seconds for an fsync, or hang. */
 import assert from 'node:assert/strict'
-import type { SimulatedQuorum } from '../../../../../tools/harness/simulated/simulated-quorum.ts'
+import type { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
 import { assertStays, monStatus } from '../link/scenario.ts'
 import { electionsDuring, isWhole, newQuorum, settled, writes } from './load.ts'
 

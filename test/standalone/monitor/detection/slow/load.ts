@@ -1,7 +1,7 @@
 /** A simulated quorum with default options, and a client that writes to it. */
 import assert from 'node:assert/strict'
-import { SimulatedQuorum } from '../../../../../tools/harness/simulated/simulated-quorum.ts'
-import type { SimulationOptions } from '../../../../../tools/harness/simulated/simulation-options.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
+import type { SimulationOptions } from '#tools/harness/simulated/simulation-options.ts'
 
 export const newQuorum = (size: number, rest: Partial<SimulationOptions> = {}): SimulatedQuorum =>
   new SimulatedQuorum({ size, seed: 1, writeMsMax: Array.from({ length: size }, () => 1), ...rest })

@@ -1,7 +1,7 @@
 /** Members that make every commit slower, but do not stall. */
 import assert from 'node:assert/strict'
-import { monStatusJson } from '../../../../../src/monitor/operator/status/mon-status.ts'
-import type { SimulatedQuorum } from '../../../../../tools/harness/simulated/simulated-quorum.ts'
+import { monStatusJson } from '#monitor/operator/status/mon-status.ts'
+import type { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
 import { assertStays, health, metric } from '../link/scenario.ts'
 import { newQuorum, settled, writes } from './load.ts'
 

@@ -1,12 +1,12 @@
 /** Tests how much a store sync slows the quorum that provides it. */
 import assert from 'node:assert/strict'
-import { encodeMessage } from '../../../../../src/message/message.ts'
-import { type MMonSync, SYNC_OP } from '../../../../../src/message/mon-sync.ts'
-import { step } from '../../../../../src/monitor/step.ts'
-import { StoreView } from '../../../../../src/store/view.ts'
-import { faultyDisk } from '../../../../../tools/harness/store/faulty-disk.ts'
-import { memoryKv } from '../../../../../tools/harness/store/memory-kv.ts'
-import { monPeer } from '../../../../../tools/harness/simulated/simulated-peer.ts'
+import { encodeMessage } from '#ceph/message/message.ts'
+import { type MMonSync, SYNC_OP } from '#ceph/message/mon-sync.ts'
+import { StoreView } from '#ceph/store/view.ts'
+import { step } from '#monitor/step.ts'
+import { monPeer } from '#tools/harness/simulated/simulated-peer.ts'
+import { faultyDisk } from '#tools/harness/store/faulty-disk.ts'
+import { memoryKv } from '#tools/harness/store/memory-kv.ts'
 import { newQuorum, settled, writes } from './load.ts'
 
 const request = (op: number, cookie: bigint): MMonSync => ({

@@ -1,22 +1,18 @@
 /** Tests when a monitor creates backups, how it replies to backup commands, and what it reports when a backup fails. */
 import assert from 'node:assert/strict'
-import { EMPTY_MON_MAP } from '../../../../../src/map/mon-map/mon-map.ts'
+import { EMPTY_MON_MAP } from '#ceph/map/mon-map/mon-map.ts'
+import type { MonitorState } from '#monitor/core/state.ts'
+import { Turn } from '#monitor/core/turn.ts'
 import {
   handleBackupEnded,
   handleDiskMeasured,
   requestBackup,
   scheduleBackups,
-} from '../../../../../src/monitor/operator/backup/backup.ts'
-import {
-  type BackupOutcome,
-  type BackupState,
-  NO_BACKUPS,
-} from '../../../../../src/monitor/operator/backup/state.ts'
-import type { MonitorState } from '../../../../../src/monitor/core/state.ts'
-import { Turn } from '../../../../../src/monitor/core/turn.ts'
-import { backupHealth } from '../../../../../src/service/health/backup.ts'
-import { testContext, testOptions } from '../../../../../tools/harness/service/context.ts'
-import { stampAt } from '../../../../../tools/harness/simulated/stamp.ts'
+} from '#monitor/operator/backup/backup.ts'
+import { type BackupOutcome, type BackupState, NO_BACKUPS } from '#monitor/operator/backup/state.ts'
+import { backupHealth } from '#service/health/backup.ts'
+import { testContext, testOptions } from '#tools/harness/service/context.ts'
+import { stampAt } from '#tools/harness/simulated/stamp.ts'
 
 const HOUR = 3_600_000
 const START = Date.UTC(2026, 11, 21, 12)

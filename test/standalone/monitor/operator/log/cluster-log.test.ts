@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
-import { fifoItems } from '../../../../../src/base/fifo.ts'
-import { SimulatedQuorum } from '../../../../../tools/harness/simulated/simulated-quorum.ts'
+import { fifoItems } from '#base/fifo.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
 
 describe("a monitor's own lines for the cluster log", () => {
   it('record who has changed something, even during a flood of reads', () => {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
-import { expectDefined } from '../../../../../src/base/assert.ts'
-import { fifoItems } from '../../../../../src/base/fifo.ts'
-import { SimulatedQuorum } from '../../../../../tools/harness/simulated/simulated-quorum.ts'
+import { expectDefined } from '#base/assert.ts'
+import { fifoItems } from '#base/fifo.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
 
 describe('health in the cluster log', () => {
   it('does not return to the old state when a tick comes before a change is committed', () => {

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
-import { ENTITY_TYPE } from '../../../../../src/codec/type/entity-name.ts'
-import { CLOG } from '../../../../../src/codec/type/log-entry.ts'
-import { utimeOfMs } from '../../../../../src/codec/type/utime.ts'
-import { SimulatedQuorum } from '../../../../../tools/harness/simulated/simulated-quorum.ts'
+import { ENTITY_TYPE } from '#ceph/codec/type/entity-name.ts'
+import { CLOG } from '#ceph/codec/type/log-entry.ts'
+import { utimeOfMs } from '#ceph/codec/type/utime.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
 
 const LINES = 6000
 

@@ -1,11 +1,11 @@
 /** No log contains a secret from the text, the input or the reply of a command, whatever the command's name. */
 import assert from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
-import { parseMonCap } from '../../../../../src/auth/cap/mon-cap-grammar.ts'
-import { encodeMessage } from '../../../../../src/message/message.ts'
-import { LoneMonitor } from '../../../fuzz/lone-monitor.ts'
-import { FSID } from '../../../../../tools/harness/service/context.ts'
-import { adminPeer } from '../../../../../tools/harness/simulated/simulated-peer.ts'
+import { parseMonCap } from '#ceph/auth/cap/mon-cap-grammar.ts'
+import { encodeMessage } from '#ceph/message/message.ts'
+import { LoneMonitor } from '#test/standalone/fuzz/lone-monitor.ts'
+import { FSID } from '#tools/harness/service/context.ts'
+import { adminPeer } from '#tools/harness/simulated/simulated-peer.ts'
 
 const SECRET = 'AQBNkgNr1NgxNBAA8utvm3oz719xHkFgaDzKuw=='
 const KEYRING = `[client.one]\n\tkey = ${SECRET}\n\tcaps mon = "allow r"\n`

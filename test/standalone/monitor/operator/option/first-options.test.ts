@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
-import { configService } from '../../../../../src/service/config/service.ts'
-import { SERVICE_ORDER, type ServicePendings } from '../../../../../src/service/contract.ts'
-import { kvService } from '../../../../../src/service/kv/service.ts'
-import { logService } from '../../../../../src/service/log/service.ts'
-import { testContext } from '../../../../../tools/harness/service/context.ts'
-import { SimulatedQuorum } from '../../../../../tools/harness/simulated/simulated-quorum.ts'
+import { configService } from '#service/config/service.ts'
+import { SERVICE_ORDER, type ServicePendings } from '#service/contract.ts'
+import { kvService } from '#service/kv/service.ts'
+import { logService } from '#service/log/service.ts'
+import { testContext } from '#tools/harness/service/context.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
 
 const OPTION = 'auth_allow_insecure_global_id_reclaim'
 const KEY = `config/mon/${OPTION}`

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
-import { expectDefined } from '../../../../../src/base/assert.ts'
-import { parseMonCap } from '../../../../../src/auth/cap/mon-cap-grammar.ts'
-import { FSID } from '../../../../../tools/harness/service/context.ts'
-import { adminPeer } from '../../../../../tools/harness/simulated/simulated-peer.ts'
-import { SimulatedQuorum } from '../../../../../tools/harness/simulated/simulated-quorum.ts'
+import { expectDefined } from '#base/assert.ts'
+import { parseMonCap } from '#ceph/auth/cap/mon-cap-grammar.ts'
+import { FSID } from '#tools/harness/service/context.ts'
+import { adminPeer } from '#tools/harness/simulated/simulated-peer.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
 
 const OPTION = 'mon_cluster_log_file'
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
-import { isAnyLowOnMemory } from '../../../../../src/service/health/memory.ts'
-import { SimulatedQuorum } from '../../../../../tools/harness/simulated/simulated-quorum.ts'
+import { isAnyLowOnMemory } from '#service/health/memory.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
 
 describe('a monitor that is low on memory', () => {
   for (const end of ['it has enough again', 'it is down'])

@@ -1,15 +1,15 @@
 /** Runs commands to one monitor, with only the part of its state that they read. */
 import * as E from 'fp-ts/lib/Either.js'
 import assert from 'node:assert/strict'
-import { type Stamp } from '../../../../../src/monitor/core/event.ts'
-import { RELEASE } from '../../../../../src/codec/type/release.ts'
-import type { MonitorState } from '../../../../../src/monitor/core/state.ts'
-import { findTell } from '../../../../../src/monitor/operator/tell/commands.ts'
-import type { TellTurn } from '../../../../../src/monitor/operator/tell/tell-command.ts'
-import { Turn } from '../../../../../src/monitor/core/turn.ts'
-import { parsedCommand } from '../../../../../tools/harness/service/command-of.ts'
-import { replyOf } from '../../../../../tools/harness/service/completed.ts'
-import { stampAt } from '../../../../../tools/harness/simulated/stamp.ts'
+import { RELEASE } from '#ceph/codec/type/release.ts'
+import { type Stamp } from '#monitor/core/event.ts'
+import type { MonitorState } from '#monitor/core/state.ts'
+import { Turn } from '#monitor/core/turn.ts'
+import { findTell } from '#monitor/operator/tell/commands.ts'
+import type { TellTurn } from '#monitor/operator/tell/tell-command.ts'
+import { parsedCommand } from '#tools/harness/service/command-of.ts'
+import { replyOf } from '#tools/harness/service/completed.ts'
+import { stampAt } from '#tools/harness/simulated/stamp.ts'
 
 export const turnOf = (state: object, at: number | Stamp = 0): TellTurn =>
   new Turn({ config: {}, ...state } as MonitorState, typeof at === 'number' ? stampAt(at) : at)

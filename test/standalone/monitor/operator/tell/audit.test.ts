@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import * as E from 'fp-ts/lib/Either.js'
-import { auditLines } from '../../../../../src/monitor/operator/tell/audit.ts'
-import { parseCommand } from '../../../../../src/service/command-parse.ts'
+import { auditLines } from '#monitor/operator/tell/audit.ts'
+import { parseCommand } from '#service/command/command-parse.ts'
 
 const auditOf = (command: Readonly<Record<string, unknown>>): ReturnType<typeof auditLines> => {
   const parsed = parseCommand([JSON.stringify(command)], Buffer.alloc(0))

@@ -1,14 +1,11 @@
 /** The replies are those of a ceph-mon 16.2.15. */
 import assert from 'node:assert/strict'
-import { RELEASE } from '../../../../../src/codec/type/release.ts'
-import {
-  newConnectionTracker,
-  reportDead,
-} from '../../../../../src/monitor/quorum/election/connection-tracker.ts'
-import { messengerDump } from '../../../../../src/monitor/operator/tell/command/messenger-dump.ts'
-import { tellCommands } from '../../../../../src/monitor/operator/tell/commands.ts'
-import table from '../../../../fixture/service/tell-command-table.json' with { type: 'json' }
-import { testOptions } from '../../../../../tools/harness/service/context.ts'
+import { RELEASE } from '#ceph/codec/type/release.ts'
+import { messengerDump } from '#monitor/operator/tell/command/messenger-dump.ts'
+import { tellCommands } from '#monitor/operator/tell/commands.ts'
+import { newConnectionTracker, reportDead } from '#monitor/quorum/election/connection-tracker.ts'
+import table from '#test/fixture/service/tell-command-table.json' with { type: 'json' }
+import { testOptions } from '#tools/harness/service/context.ts'
 import { ask, orderedBy, turnOf } from './ask.ts'
 
 const OPTIONS = { config: { options: testOptions() } }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
-import { RELEASE } from '../../../../../src/codec/type/release.ts'
-import { Options } from '../../../../../src/config/options.ts'
-import type { TellTurn } from '../../../../../src/monitor/operator/tell/tell-command.ts'
+import { RELEASE } from '#ceph/codec/type/release.ts'
+import { Options } from '#ceph/config/options.ts'
+import type { TellTurn } from '#monitor/operator/tell/tell-command.ts'
 import { ask, type Said, turnOf } from './ask.ts'
 
 // These commands read only the monitor's options and release.

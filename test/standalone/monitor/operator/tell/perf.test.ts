@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict'
-import { releaseName } from '../../../../../src/codec/type/release.ts'
-import type { MonitorState } from '../../../../../src/monitor/core/state.ts'
-import { INITIAL_COUNTERS } from '../../../../../src/monitor/operator/tell/counter-values.ts'
-import { fixture } from '../../../../fixture/fixture.ts'
-import { SimulatedQuorum } from '../../../../../tools/harness/simulated/simulated-quorum.ts'
+import { releaseName } from '#ceph/codec/type/release.ts'
+import type { MonitorState } from '#monitor/core/state.ts'
+import { INITIAL_COUNTERS } from '#monitor/operator/tell/counter-values.ts'
+import { fixture } from '#test/fixture/fixture.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
 import { ask as answerOf, turnOf } from './ask.ts'
 
 const PG_ACTIVE_CLEAN = 6n

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
-import { parsedCommand } from '../../../../../tools/harness/service/command-of.ts'
-import { SimulatedQuorum } from '../../../../../tools/harness/simulated/simulated-quorum.ts'
+import { parsedCommand } from '#tools/harness/service/command-of.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
 import { ask, turnOf } from './ask.ts'
 
 const tell = (quorum: SimulatedQuorum, index: number, prefix: string, args: object = {}): void =>

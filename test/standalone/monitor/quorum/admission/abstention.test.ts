@@ -1,19 +1,19 @@
 import assert from 'node:assert/strict'
-import { printAddr } from '../../../../../src/codec/type/entity-addr.ts'
-import { PAXOS_OP } from '../../../../../src/message/mon-paxos.ts'
-import { abstains } from '../../../../../src/monitor/quorum/admission/marker.ts'
-import type { StoreView } from '../../../../../src/store/view.ts'
-import { withoutHistory } from '../../../../../tools/harness/simulated/earlier-version.ts'
-import { firstStore } from '../../../../../tools/harness/simulated/simulated-mon.ts'
-import { SimulatedQuorum } from '../../../../../tools/harness/simulated/simulated-quorum.ts'
+import { printAddr } from '#ceph/codec/type/entity-addr.ts'
+import { PAXOS_OP } from '#ceph/message/mon-paxos.ts'
+import type { StoreView } from '#ceph/store/view.ts'
+import { abstains } from '#monitor/quorum/admission/marker.ts'
+import { withoutHistory } from '#tools/harness/simulated/earlier-version.ts'
+import { firstStore } from '#tools/harness/simulated/simulated-mon.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
 import {
   crashedStore,
   damaged,
   forcedToSync,
   injected,
   recreated,
-} from '../../../../../tools/harness/simulated/store-fault.ts'
-import { variantIf } from '../../../../../tools/harness/variant.ts'
+} from '#tools/harness/simulated/store-fault.ts'
+import { variantIf } from '#tools/harness/variant.ts'
 import { A, assertNoQuorum, B, C, D, E, form, founded, linesWith, read, TRIMMING, write } from './scenario.ts'
 
 const LOSSES: Readonly<

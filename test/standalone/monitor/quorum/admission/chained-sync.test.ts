@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict'
-import { expectDefined } from '../../../../../src/base/assert.ts'
-import { SYNC_OP } from '../../../../../src/message/mon-sync.ts'
-import { abstains } from '../../../../../src/monitor/quorum/admission/marker.ts'
-import { isSyncIncomplete } from '../../../../../src/monitor/commit/sync/drop.ts'
-import { RETRY_DELAY_MS } from '../../../../../src/monitor/commit/sync/requester.ts'
-import { erase, transactionOf } from '../../../../../src/store/transaction.ts'
-import { crashedStore } from '../../../../../tools/harness/simulated/store-fault.ts'
+import { expectDefined } from '#base/assert.ts'
+import { SYNC_OP } from '#ceph/message/mon-sync.ts'
+import { erase, transactionOf } from '#ceph/store/transaction.ts'
+import { isSyncIncomplete } from '#monitor/commit/sync/drop.ts'
+import { RETRY_DELAY_MS } from '#monitor/commit/sync/requester.ts'
+import { abstains } from '#monitor/quorum/admission/marker.ts'
+import { crashedStore } from '#tools/harness/simulated/store-fault.ts'
 import { A, B, C, D, E, form, founded, linesWith, read, TRIMMING, write } from './scenario.ts'
 
 describe('a full sync whose provider has emptied its own store', () => {

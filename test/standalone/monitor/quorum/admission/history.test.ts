@@ -1,20 +1,20 @@
 import assert from 'node:assert/strict'
+import { putU64, transactionOf } from '#ceph/store/transaction.ts'
+import { StoreView } from '#ceph/store/view.ts'
 import {
   beginTermOp,
   compareHistories,
   HISTORY_KEY,
   readHistory,
   TERMS_MAX,
-} from '../../../../../src/monitor/quorum/admission/history.ts'
-import { putU64, transactionOf } from '../../../../../src/store/transaction.ts'
-import { StoreView } from '../../../../../src/store/view.ts'
-import { SimulatedQuorum } from '../../../../../tools/harness/simulated/simulated-quorum.ts'
-import { crashedStore, injected, recreated } from '../../../../../tools/harness/simulated/store-fault.ts'
+} from '#monitor/quorum/admission/history.ts'
+import { REFUSED_PEERS_MAX } from '#monitor/quorum/admission/refusal.ts'
+import { storeInfoOf } from '#monitor/quorum/admission/store-info.ts'
+import { newProbe } from '#monitor/quorum/probe/probe.ts'
+import { monPeer } from '#tools/harness/simulated/simulated-peer.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
+import { crashedStore, injected, recreated } from '#tools/harness/simulated/store-fault.ts'
 import { A, B, C, D, E, form, founded, linesWith, read, TRIMMING, write } from './scenario.ts'
-import { REFUSED_PEERS_MAX } from '../../../../../src/monitor/quorum/admission/refusal.ts'
-import { storeInfoOf } from '../../../../../src/monitor/quorum/admission/store-info.ts'
-import { newProbe } from '../../../../../src/monitor/quorum/probe/probe.ts'
-import { monPeer } from '../../../../../tools/harness/simulated/simulated-peer.ts'
 
 /** Commits one version in each of these terms; 0 continues the last term. */
 const withTerms = (store: StoreView, ...ids: readonly number[]): StoreView =>

@@ -1,10 +1,10 @@
 /** A monitor that its peers do not admit says why. */
 import assert from 'node:assert/strict'
-import { AUTH_METHOD, CON_MODE } from '../../../../../src/auth/contract.ts'
-import { ENTITY_TYPE } from '../../../../../src/codec/type/entity-name.ts'
-import { addrsOfRank } from '../../../../../src/map/mon-map/rank.ts'
-import { SimulatedQuorum } from '../../../../../tools/harness/simulated/simulated-quorum.ts'
-import { listeningPeer, testPeer, until } from '../../../net/loopback.ts'
+import { AUTH_METHOD, CON_MODE } from '#ceph/auth/contract.ts'
+import { ENTITY_TYPE } from '#ceph/codec/type/entity-name.ts'
+import { addrsOfRank } from '#ceph/map/mon-map/rank.ts'
+import { listeningPeer, testPeer, until } from '#test/standalone/io/net/loopback.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
 
 describe('a handshake with a monitor', () => {
   const { none, cephx } = AUTH_METHOD

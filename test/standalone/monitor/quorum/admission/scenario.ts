@@ -1,8 +1,8 @@
 /** Steps that the tests of admission share. */
 import assert from 'node:assert/strict'
-import { abstains } from '../../../../../src/monitor/quorum/admission/marker.ts'
-import { SimulatedQuorum } from '../../../../../tools/harness/simulated/simulated-quorum.ts'
-import type { SimulationOptions } from '../../../../../tools/harness/simulated/simulation-options.ts'
+import { abstains } from '#monitor/quorum/admission/marker.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
+import type { SimulationOptions } from '#tools/harness/simulated/simulation-options.ts'
 
 export const [A, B, C, D, E] = [0, 1, 2, 3, 4] as const
 

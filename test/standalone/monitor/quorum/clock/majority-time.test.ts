@@ -1,13 +1,13 @@
 /** What expires follows the clocks of a majority. */
 import assert from 'node:assert/strict'
-import { currentSecret } from '../../../../../src/auth/rotating-secrets.ts'
-import { ENTITY_TYPE } from '../../../../../src/codec/type/entity-name.ts'
-import { msOfUtime, utimeOfMs } from '../../../../../src/codec/type/utime.ts'
-import { majorityRange } from '../../../../../src/monitor/quorum/clock/majority-time.ts'
-import { authEvent } from '../../../../../src/monitor/client/session/handshake.ts'
-import { Turn } from '../../../../../src/monitor/core/turn.ts'
-import { SimulatedQuorum } from '../../../../../tools/harness/simulated/simulated-quorum.ts'
-import { variantIf } from '../../../../../tools/harness/variant.ts'
+import { currentSecret } from '#ceph/auth/rotating-secrets.ts'
+import { ENTITY_TYPE } from '#ceph/codec/type/entity-name.ts'
+import { msOfUtime, utimeOfMs } from '#ceph/codec/type/utime.ts'
+import { authEvent } from '#monitor/client/session/handshake.ts'
+import { Turn } from '#monitor/core/turn.ts'
+import { majorityRange } from '#monitor/quorum/clock/majority-time.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
+import { variantIf } from '#tools/harness/variant.ts'
 
 const YEAR_MS = 365 * 86_400_000
 const TTL_SECONDS = 60

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
-import { allowedSkew } from '../../../../../src/monitor/quorum/clock/skew.ts'
-import { testOptions } from '../../../../../tools/harness/service/context.ts'
+import { allowedSkew } from '#monitor/quorum/clock/skew.ts'
+import { testOptions } from '#tools/harness/service/context.ts'
 
 describe('a clock skew', () => {
   it('is reported from 0.05 s on under Ceph’s lease rule, and otherwise only when tickets are at risk', () => {

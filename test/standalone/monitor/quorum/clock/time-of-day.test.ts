@@ -1,6 +1,6 @@
 /** Tests a wall clock that is wrong, or is stepped while a monitor runs. */
 import assert from 'node:assert/strict'
-import { SimulatedQuorum } from '../../../../../tools/harness/simulated/simulated-quorum.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
 
 const HOUR_MS = 3_600_000
 

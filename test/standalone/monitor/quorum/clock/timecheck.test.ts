@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { SimulatedQuorum } from '../../../../../tools/harness/simulated/simulated-quorum.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
 
 describe('the comparison of clocks', () => {
   it('restarts in each quorum, also on a peon that has seen later rounds of an earlier one', () => {

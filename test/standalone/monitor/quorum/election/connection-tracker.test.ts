@@ -1,7 +1,7 @@
 /** Scores of connections, with numbers from Ceph's own tests and from its formula. */
 import assert from 'node:assert/strict'
-import type { ConnectionTracker } from '../../../../../src/codec/type/connection-tracker.ts'
-import { EMPTY_MON_MAP, ELECTION_STRATEGY, type MonMap } from '../../../../../src/map/mon-map/mon-map.ts'
+import type { ConnectionTracker } from '#ceph/codec/type/connection-tracker.ts'
+import { EMPTY_MON_MAP, ELECTION_STRATEGY, type MonMap } from '#ceph/map/mon-map/mon-map.ts'
 import {
   isLive,
   newConnectionTracker,
@@ -11,8 +11,8 @@ import {
   totalScore,
   withEpoch,
   withinRanks,
-} from '../../../../../src/monitor/quorum/election/connection-tracker.ts'
-import { electionScores, keepsLeader } from '../../../../../src/monitor/quorum/election/strategy.ts'
+} from '#monitor/quorum/election/connection-tracker.ts'
+import { electionScores, keepsLeader } from '#monitor/quorum/election/strategy.ts'
 
 /** The half-life in Ceph's election test, in pings. */
 const HALF_LIFE = 5

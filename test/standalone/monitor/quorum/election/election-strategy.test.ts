@@ -1,8 +1,8 @@
 /** Which monitor leads under each strategy: whole monitors with real scores, on simulated connections. */
 import assert from 'node:assert/strict'
-import { expectDefined } from '../../../../../src/base/assert.ts'
-import { totalScore } from '../../../../../src/monitor/quorum/election/connection-tracker.ts'
-import { SimulatedQuorum } from '../../../../../tools/harness/simulated/simulated-quorum.ts'
+import { expectDefined } from '#base/assert.ts'
+import { totalScore } from '#monitor/quorum/election/connection-tracker.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
 
 const SEEDS = [1, 2]
 /** Long enough for several elections, leases and pings. */

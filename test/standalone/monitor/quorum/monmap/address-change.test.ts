@@ -1,10 +1,10 @@
 /** Monitors whose addresses in the monmap change. */
 import assert from 'node:assert/strict'
-import { monInfo, replaceMon } from '../../../../../src/map/mon-map/edit.ts'
-import { monMapBytes } from '../../../../../src/map/mon-map/mon-map.ts'
-import { put, transactionOf } from '../../../../../src/store/transaction.ts'
-import { addrsOf } from '../../../../../tools/harness/simulated/simulated-peer.ts'
-import { SimulatedQuorum } from '../../../../../tools/harness/simulated/simulated-quorum.ts'
+import { monInfo, replaceMon } from '#ceph/map/mon-map/edit.ts'
+import { monMapBytes } from '#ceph/map/mon-map/mon-map.ts'
+import { put, transactionOf } from '#ceph/store/transaction.ts'
+import { addrsOf } from '#tools/harness/simulated/simulated-peer.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
 
 const formed = (seed: number): SimulatedQuorum => {
   const quorum = new SimulatedQuorum({ size: 3, seed })

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { SimulatedQuorum } from '../../../../../tools/harness/simulated/simulated-quorum.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
 
 describe('the location of --set-crush-location', () => {
   for (const names of [['a'], ['a', 'b', 'c']])

@@ -1,9 +1,9 @@
 /** Tests which monmap a monitor adopts if it has never been in a quorum. */
 import assert from 'node:assert/strict'
-import { monMapBytes, type MonMap } from '../../../../../src/map/mon-map/mon-map.ts'
-import { put, transactionOf } from '../../../../../src/store/transaction.ts'
-import { StoreView } from '../../../../../src/store/view.ts'
-import { SimulatedQuorum } from '../../../../../tools/harness/simulated/simulated-quorum.ts'
+import { monMapBytes, type MonMap } from '#ceph/map/mon-map/mon-map.ts'
+import { put, transactionOf } from '#ceph/store/transaction.ts'
+import { StoreView } from '#ceph/store/view.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
 
 /** Monitor c has missed a monmap, and is cut off from a and b. Monitor d, which is not started, would reach all three. */
 const withOneBehind = (): SimulatedQuorum => {

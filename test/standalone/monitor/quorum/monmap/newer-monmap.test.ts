@@ -1,10 +1,10 @@
 /** What a monitor does when it learns of a newer monmap from a peer instead of a commit. */
 import assert from 'node:assert/strict'
-import { expectDefined } from '../../../../../src/base/assert.ts'
-import { type MonMap, monMapBytes } from '../../../../../src/map/mon-map/mon-map.ts'
-import { encodeMessage } from '../../../../../src/message/message.ts'
-import { ELECTION_OP, type MMonElection } from '../../../../../src/message/mon-election.ts'
-import { SimulatedQuorum } from '../../../../../tools/harness/simulated/simulated-quorum.ts'
+import { expectDefined } from '#base/assert.ts'
+import { type MonMap, monMapBytes } from '#ceph/map/mon-map/mon-map.ts'
+import { encodeMessage } from '#ceph/message/message.ts'
+import { ELECTION_OP, type MMonElection } from '#ceph/message/mon-election.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
 
 /** Sends mon.b a proposal from mon.a with the next monmap, and returns mon.b's state after that step. */
 const proposeWith = (change: (monmap: MonMap) => Partial<MonMap>) => {

@@ -1,29 +1,23 @@
 /** A store that `ceph-monstore-tool rebuild` has built from the OSDs: it has keys and osdmaps, and a monmap without a release. */
 import assert from 'node:assert/strict'
-import { toAuthIncremental } from '../../../../../src/auth/auth-incremental.ts'
-import { encodeAuthIncrementalsWork } from '../../../../../src/auth/auth-version.ts'
-import { generateKey } from '../../../../../src/auth/crypto-key.ts'
-import { capsMapOf, capsText, entryOf } from '../../../../../src/auth/entity-auth.ts'
-import { assignGlobalId } from '../../../../../src/auth/global-id.ts'
-import { addEntity, type RotatingByService } from '../../../../../src/auth/key-server-data.ts'
-import { expectDefined } from '../../../../../src/base/assert.ts'
-import { finishWork } from '../../../../../src/base/work.ts'
-import { ENTITY_TYPE, type EntityName, printEntityName } from '../../../../../src/codec/type/entity-name.ts'
-import { RELEASE } from '../../../../../src/codec/type/release.ts'
-import { UTIME_ZERO } from '../../../../../src/codec/type/utime.ts'
-import { NEW_CIPHERS } from '../../../../../src/map/mon-map/cipher-policy.ts'
-import type { MonMap } from '../../../../../src/map/mon-map/mon-map.ts'
-import {
-  type Op,
-  put,
-  putU64,
-  transactionBytes,
-  transactionOf,
-} from '../../../../../src/store/transaction.ts'
-import { firstStore } from '../../../../../tools/harness/simulated/simulated-mon.ts'
-import { SimulatedQuorum } from '../../../../../tools/harness/simulated/simulated-quorum.ts'
-import type { StoreView } from '../../../../../src/store/view.ts'
-import { recreated } from '../../../../../tools/harness/simulated/store-fault.ts'
+import { expectDefined } from '#base/assert.ts'
+import { finishWork } from '#base/work.ts'
+import { toAuthIncremental } from '#ceph/auth/auth-incremental.ts'
+import { encodeAuthIncrementalsWork } from '#ceph/auth/auth-version.ts'
+import { generateKey } from '#ceph/auth/crypto-key.ts'
+import { capsMapOf, capsText, entryOf } from '#ceph/auth/entity-auth.ts'
+import { assignGlobalId } from '#ceph/auth/global-id.ts'
+import { addEntity, type RotatingByService } from '#ceph/auth/key-server-data.ts'
+import { ENTITY_TYPE, type EntityName, printEntityName } from '#ceph/codec/type/entity-name.ts'
+import { RELEASE } from '#ceph/codec/type/release.ts'
+import { UTIME_ZERO } from '#ceph/codec/type/utime.ts'
+import { NEW_CIPHERS } from '#ceph/map/mon-map/cipher-policy.ts'
+import type { MonMap } from '#ceph/map/mon-map/mon-map.ts'
+import { type Op, put, putU64, transactionBytes, transactionOf } from '#ceph/store/transaction.ts'
+import type { StoreView } from '#ceph/store/view.ts'
+import { firstStore } from '#tools/harness/simulated/simulated-mon.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
+import { recreated } from '#tools/harness/simulated/store-fault.ts'
 import { form } from '../admission/scenario.ts'
 
 const KEYS: readonly (readonly [name: EntityName, given: string, expected: string])[] = [

@@ -1,11 +1,11 @@
 /** What a quorum of release 20 does differently from Ceph 16.2.7. Source: ceph 20.2.4 src/mon/Monitor.cc, MonmapMonitor.cc. */
 import assert from 'node:assert/strict'
-import { contextOf } from '../../../../../src/monitor/core/context.ts'
-import { printClusterStatus } from '../../../../../src/monitor/operator/status/cluster-status.ts'
-import { monmapService } from '../../../../../src/service/monmap/service.ts'
-import { testSession, Harness } from '../../../../../tools/harness/service/context.ts'
-import { SimulatedQuorum } from '../../../../../tools/harness/simulated/simulated-quorum.ts'
-import { ask, orderedBy, turnOf } from '../../operator/tell/ask.ts'
+import { contextOf } from '#monitor/core/context.ts'
+import { printClusterStatus } from '#monitor/operator/status/cluster-status.ts'
+import { monmapService } from '#service/monmap/service.ts'
+import { ask, orderedBy, turnOf } from '#test/standalone/monitor/operator/tell/ask.ts'
+import { testSession, Harness } from '#tools/harness/service/context.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
 
 describe('a quorum of release 20', () => {
   let quorum: SimulatedQuorum

@@ -1,8 +1,8 @@
 /** A quorum that rises from release 20 to 21. */
 import assert from 'node:assert/strict'
-import { RELEASE } from '../../../../../src/codec/type/release.ts'
-import { ELECTION_STRATEGY } from '../../../../../src/map/mon-map/mon-map.ts'
-import { SimulatedQuorum } from '../../../../../tools/harness/simulated/simulated-quorum.ts'
+import { RELEASE } from '#ceph/codec/type/release.ts'
+import { ELECTION_STRATEGY } from '#ceph/map/mon-map/mon-map.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
 
 const SURE = { yes_i_really_mean_it: true }
 

@@ -1,13 +1,13 @@
 /** No way to raise the release or to change the cipher policy locks a daemon out, and each refusal names the next step. */
 import assert from 'node:assert/strict'
-import { abbreviated, LISTED_MAX } from '../../../../../src/base/abbreviated.ts'
-import { releaseName } from '../../../../../src/codec/type/release.ts'
-import { MON_FEATURE } from '../../../../../src/map/mon-map/mon-feature.ts'
-import { RISE_WAIT_MS } from '../../../../../src/monitor/client/command/pending-rise.ts'
-import { osdIsUp } from '../../../../../src/map/osd-map/osd-map.ts'
-import { defaultsOfVersion, releaseInfoOf } from '../../../../../src/map/release.ts'
-import { bootOf, peerOf } from '../../../../../tools/harness/service/osds.ts'
-import { SimulatedQuorum } from '../../../../../tools/harness/simulated/simulated-quorum.ts'
+import { abbreviated, LISTED_MAX } from '#base/abbreviated.ts'
+import { releaseName } from '#ceph/codec/type/release.ts'
+import { MON_FEATURE } from '#ceph/map/mon-map/mon-feature.ts'
+import { osdIsUp } from '#ceph/map/osd-map/osd-map.ts'
+import { defaultsOfVersion, releaseInfoOf } from '#ceph/map/release.ts'
+import { RISE_WAIT_MS } from '#monitor/client/command/pending-rise.ts'
+import { bootOf, peerOf } from '#tools/harness/service/osds.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
 
 let quorum: SimulatedQuorum
 

@@ -1,7 +1,7 @@
 /** What the stores of a cluster contain when it is upgraded from one release to the next. */
 import assert from 'node:assert/strict'
-import { releaseOfName } from '../../../../../src/codec/type/release.ts'
-import { SimulatedQuorum } from '../../../../../tools/harness/simulated/simulated-quorum.ts'
+import { releaseOfName } from '#ceph/codec/type/release.ts'
+import { SimulatedQuorum } from '#tools/harness/simulated/simulated-quorum.ts'
 
 const SERVICES_16 = ['auth', 'mdsmap', 'mgr', 'mgrstat', 'monmap', 'osdmap']
 

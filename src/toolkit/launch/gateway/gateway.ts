@@ -1,0 +1,217 @@
+/** Runs radosgw in a local cluster, and creates its users and buckets. */
+import * as E from 'fp-ts/lib/Either.js'
+import * as TE from 'fp-ts/lib/TaskEither.js'
+import type { ChildProcess } from 'node:child_process'
+import { createHash } from 'node:crypto'
+import { mkdirSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { text } from 'node:stream/consumers'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { expectDefined } from '#base/assert.ts'
+import { RELEASE } from '#ceph/codec/type/release.ts'
+import { describeSystemError, trySystemCall } from '#io/os/system-error.ts'
+import { runQuorumCommand } from '#toolkit/client/ceph-command.ts'
+import { type CephPrograms, startProgram } from '../ceph/ceph-programs.ts'
+import { checkPortsFree } from '../cluster-location.ts'
+import { awaitDaemon } from '../daemon/daemon-control.ts'
+import type { ClusterFiles } from '../local-cluster.ts'
+import { portProblemAt } from '../process/monitor-process.ts'
+import { exitLogLines, type ProcessGroup } from '../process/process-group.ts'
+import { addToList, readList } from '../remembered-list.ts'
+import { prepareTls, type TlsFiles } from './certificates.ts'
+import { gatewayDomains, hostNameProblem, listeningAddresses, withPort } from './gateway-address.ts'
+import { createBuckets } from './gateway-buckets.ts'
+import { type GatewayAccess, gatewayAccess, portOf, tlsFile, writeClientFiles } from './gateway-client.ts'
+import { type GatewayOptions, type GatewayUser, parseUserId, userId } from './gateway-options.ts'
+import { createGatewayPools, dropWatches } from './gateway-pools.ts'
+import { askGateway } from './gateway-request.ts'
+import { type Admin, type SavedUser, saveDomains, saveIdentity, saveKeys } from './gateway-users.ts'
+
+const ENTITY = 'client.rgw'
+const CAPS = ['mon', 'allow rw', 'mgr', 'allow rw', 'osd', 'allow rwx']
+/**
+ * The capabilities of the main user, by the release that has introduced them; an unknown one is an error.
+ * Source: ceph src/rgw/rgw_common.cc RGWUserCaps::is_valid_cap_type.
+ */
+const USER_CAPS = [
+  [RELEASE.pacific, 'users buckets metadata usage zone roles user-policy oidc-provider'],
+  [RELEASE.reef, 'info ratelimit'],
+  [RELEASE.tentacle, 'accounts'],
+] as const
+const WAIT_MS = 180_000
+const STS_KEY_LENGTH = 16
+
+const dataDirectory = ({ directory }: ClusterFiles): string => join(directory, 'rgw')
+
+/** What `options` leave open is as at the previous start. */
+const keptOptions = (cluster: ClusterFiles, options: GatewayOptions) => {
+  const previous = gatewayAccess(cluster)
+  const { tls = previous?.url.startsWith('https:') === true } = options
+  const { address = previous?.address, hostname = previous?.hostname } = options
+  return { previous, tls, address, hostname }
+}
+
+/** Begins to create the files for TLS, which needs no monitors; undefined without TLS. */
+export const beginTls = (
+  { root }: CephPrograms,
+  cluster: ClusterFiles,
+  options: GatewayOptions,
+): TlsFiles | undefined => {
+  const { tls, address, hostname } = keptOptions(cluster, options)
+  return tls ? prepareTls(cluster, root, { address, hostname }, options.buckets) : undefined
+}
+
+/** Creates what the gateway needs, and returns its key. Errors: a message for the user. */
+const prepareGateway = async (
+  cluster: ClusterFiles,
+  options: GatewayOptions,
+  tls: TlsFiles | undefined,
+): Promise<E.Either<string, string>> => {
+  const { previous, address, hostname } = keptOptions(cluster, options)
+  const { port = 0, buckets = [] } = options
+  // A bucket of an earlier start may not suit a new host name.
+  const former = hostname === previous?.hostname ? E.right([]) : readList(cluster, 'buckets')
+  const nameProblem = E.isLeft(former)
+    ? former.left
+    : hostNameProblem({ hostname }, [...former.right, ...buckets])
+  if (nameProblem !== undefined) return E.left(nameProblem)
+  const portError = port === 0 ? undefined : await checkPortsFree([port])
+  if (portError !== undefined) return E.left(`the S3 gateway's ${portError}`)
+  const addressError = address === undefined ? undefined : await portProblemAt(address, port)
+  if (addressError !== undefined)
+    return E.left(
+      `the S3 gateway cannot listen at ${address ?? ''}: ${describeSystemError(addressError)}; choose another with --rgw-address (in the library: rgw.address)`,
+    )
+  const [key, ...others] = await Promise.all([
+    runQuorumCommand(cluster.directory, ['auth', 'get-or-create', ENTITY, ...CAPS]),
+    (previous === undefined ? createGatewayPools : dropWatches)(cluster),
+    tls?.certificates ?? E.right(undefined),
+  ])
+  if (E.isLeft(key)) return key
+  const failure = others.find(E.isLeft)
+  if (failure !== undefined) return failure
+  const writeResult = trySystemCall(() => {
+    mkdirSync(dataDirectory(cluster), { recursive: true })
+    writeFileSync(join(dataDirectory(cluster), 'keyring'), key.right, { mode: 0o600 })
+  })
+  if (E.isLeft(writeResult)) return E.left(`${dataDirectory(cluster)}: ${writeResult.left}`)
+  return E.as(await writeClientFiles(cluster, options), key.right)
+}
+
+const frontendOf = (access: GatewayAccess): string => {
+  const endpoints = listeningAddresses(access).map((address) => withPort(address, portOf(access)))
+  if (access.ca === undefined) return `beast ${endpoints.map((one) => `endpoint=${one}`).join(' ')}`
+  // The option is split at blanks, which the directory's path may have. The gateway runs in that directory.
+  const file = (name: string): string => tlsFile({ directory: '.' }, name)
+  return `beast ${endpoints.map((one) => `ssl_endpoint=${one}`).join(' ')} ssl_certificate=${file('rgw.pem')} ssl_private_key=${file('rgw.key')}`
+}
+
+/** Returns the output of a process that has succeeded in time. */
+const outputOf = async (
+  group: ProcessGroup,
+  log: string,
+  child: ChildProcess,
+  input: string,
+): Promise<string | undefined> => {
+  // The exit code tells if the process has not read its input.
+  child.stdin?.on('error', () => undefined).end(input)
+  const finished = Promise.all([
+    group.run({ name: 'rgw.admin', log, child }),
+    child.stdout === null ? '' : text(child.stdout),
+  ])
+  const [hasSucceeded, output] = await Promise.race([
+    finished,
+    sleep(WAIT_MS, [false, ''] as const, { ref: false }),
+  ])
+  return hasSucceeded ? output : undefined
+}
+
+/** Starts the gateway, and returns once it serves requests. The OSDs may still be starting. Errors: a message for the user. */
+export const startGateway = async (
+  programs: CephPrograms,
+  cluster: ClusterFiles,
+  group: ProcessGroup,
+  options: GatewayOptions,
+  tls: TlsFiles | undefined,
+): Promise<E.Either<string, GatewayAccess>> => {
+  const log = join(cluster.directory, `${ENTITY}.log`)
+  const mayHaveUser = gatewayAccess(cluster) !== undefined
+  const key = await prepareGateway(cluster, options, tls)
+  if (E.isLeft(key)) return key
+  const access = expectDefined(gatewayAccess(cluster), 'the address of the gateway')
+  const identity = ['-n', ENTITY, '-c', cluster.conf, '--keyring', join(dataDirectory(cluster), 'keyring')]
+  const place = { conf: cluster.conf, cwd: cluster.directory }
+  const admin: Admin = (args, input = '') =>
+    outputOf(
+      group,
+      log,
+      startProgram(programs, ['radosgw-admin', ...args, ...identity], log, { ...place, hasPipes: true }),
+      input,
+    )
+  const caps = USER_CAPS.flatMap(([release, names]) => (release <= programs.release ? names.split(' ') : []))
+  const completeUser = async (user: GatewayUser, saved: SavedUser | undefined) =>
+    saved !== undefined && (await saveKeys(admin, user, saved))
+      ? E.right(undefined)
+      : E.left(
+          [`the S3 user ${userId(user)} cannot be created; from ${log}:`, ...exitLogLines(log)].join('\n  '),
+        )
+  const mainCaps = [...caps.map((cap) => `${cap}=*`), options.mainUser?.caps ?? ''].join(';')
+  const mainUser = { ...options.mainUser, ...access, ...parseUserId(access.user), caps: mainCaps }
+  // radosgw-admin must finish once before the gateway starts, since both would create the default zone.
+  const savedMainUser = await saveIdentity(admin, mainUser, mayHaveUser)
+  const domains = gatewayDomains(access)
+  const takesList = programs.release >= RELEASE.tentacle
+  if (savedMainUser !== undefined && !takesList && !(await saveDomains(admin, domains)))
+    return E.left([`the gateway's host names cannot be set; from ${log}:`, ...exitLogLines(log)].join('\n  '))
+  const frontend = frontendOf(access)
+  const stsKey = createHash('sha256').update(key.right).digest('hex').slice(0, STS_KEY_LENGTH)
+  const command = [
+    ...['radosgw', '-f', `--default-rgw-data=${dataDirectory(cluster)}`, '--rgw-frontends', frontend],
+    '--default-rgw-s3-auth-use-sts=true',
+    ...(takesList ? [`--default-rgw-dns-name=${domains.join()}`] : []),
+    // Ceph's defaults for other clients. The gateway's own allow only cephx and secure mode, which the cluster may have turned off.
+    // Source: ceph src/rgw/rgw_main.cc main.
+    ...['--default-ms-mon-client-mode=secure crc', '--default-auth-client-required=cephx, none'],
+    // SSE-C also without TLS: the keys are those of a test.
+    ...['--default-rgw-crypt-require-ssl=false', ...identity],
+  ]
+  const secretOptions = [`--default-rgw-sts-key=${stsKey}`]
+  if (savedMainUser !== undefined)
+    group.keep({
+      name: 'rgw',
+      log,
+      start: () => startProgram(programs, command, log, { ...place, secretOptions }),
+      beforeRestart: () => dropWatches(cluster),
+    })
+  const results = await Promise.all([
+    // No request before the key is saved, so that the gateway does not cache the user without it.
+    TE.flatMap(
+      () => completeUser(mainUser, savedMainUser),
+      () => () => awaitDaemon(cluster, 'rgw', () => Promise.resolve(group.isRunning('rgw'))),
+    )(),
+    tls?.bundles ?? E.right(undefined),
+    // For the status page: without a manager, the monitors have no other way to know the address.
+    runQuorumCommand(cluster.directory, ['config', 'set', ENTITY, 'rgw_frontends', frontend]),
+    ...(options.users ?? []).map(async (user) =>
+      completeUser(user, await saveIdentity(admin, user, mayHaveUser)),
+    ),
+  ])
+  const failure = results.find(E.isLeft)
+  if (failure !== undefined) return failure
+  await allowSessionTokens(access)
+  return E.as(await addBuckets(cluster, access, options), access)
+}
+
+/** Creates the buckets, and remembers them for a reset. */
+const addBuckets = async (cluster: ClusterFiles, access: GatewayAccess, { buckets = [] }: GatewayOptions) =>
+  E.flatMap(await createBuckets(access, buckets), () => addToList(cluster, 'buckets', buckets))
+
+const allowSessionTokens = async (access: GatewayAccess): Promise<void> => {
+  const statement = { Effect: 'Allow', Action: 'sts:GetSessionToken', Resource: '*' }
+  const policy = {
+    ...{ Action: 'PutUserPolicy', UserName: access.user, PolicyName: 'monclave-sts' },
+    PolicyDocument: JSON.stringify({ Version: '2012-10-17', Statement: [statement] }),
+  }
+  // A refusal is no reason to stop: the user may have turned IAM off. Source: ceph doc/radosgw/STSLite.rst.
+  await askGateway(access, 'POST', '/', policy)
+}

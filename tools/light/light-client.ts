@@ -5,13 +5,13 @@
 import type { CryptoKey } from '#ceph/auth/crypto-key.ts'
 import type { EntityAddrvec } from '#ceph/codec/type/entity-addr.ts'
 import { ENTITY_TYPE } from '#ceph/codec/type/entity-name.ts'
-import { MonLink } from '#toolkit/simulation/osd/mon-link.ts'
+import { DaemonSession } from '#toolkit/simulation/osd/daemon-session.ts'
 
 export class LightClient {
   private readonly id: string
   private readonly key: CryptoKey
   private readonly monitors: readonly EntityAddrvec[]
-  private link: MonLink | undefined
+  private link: DaemonSession | undefined
   private hasMap = false
   private hasReply = false
 
@@ -30,7 +30,7 @@ export class LightClient {
     this.hasMap = false
     const entityName = { type: ENTITY_TYPE.client, id: this.id }
     const services = ENTITY_TYPE.mon | ENTITY_TYPE.osd | ENTITY_TYPE.mgr
-    const link = new MonLink(
+    const link = new DaemonSession(
       { monitors: this.monitors, credentials: { entityName, key: this.key, services } },
       {
         opened: () => {

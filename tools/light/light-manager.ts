@@ -13,7 +13,7 @@ import { ENTITY_TYPE } from '#ceph/codec/type/entity-name.ts'
 import { FEATURES_16 } from '#ceph/codec/type/feature.ts'
 import type { MgrMap } from '#ceph/map/mgr-map/mgr-map.ts'
 import type { Message } from '#ceph/message/message.ts'
-import { MonLink } from '#toolkit/simulation/osd/mon-link.ts'
+import { DaemonSession } from '#toolkit/simulation/osd/daemon-session.ts'
 import { LIGHT_MANAGER, lightKey } from './light-cluster.ts'
 import { MANAGER_MODULES, MANAGER_SUBSCRIPTIONS, managerReport } from './manager-message.ts'
 import { managerServer } from './manager-server.ts'
@@ -31,7 +31,7 @@ const SERVICES = ENTITY_TYPE.mon | ENTITY_TYPE.osd | ENTITY_TYPE.mds | ENTITY_TY
 
 export class LightManager {
   private readonly options: LightManagerOptions
-  private link: MonLink | undefined
+  private link: DaemonSession | undefined
   private timer: NodeJS.Timeout | undefined
   private phase: 'standby' | 'reading' | 'serving' | 'available' = 'standby'
 
@@ -50,7 +50,7 @@ export class LightManager {
     const credentials = { entityName, key: lightKey(LIGHT_MANAGER), services: SERVICES }
     const self = { num: -1n, addrs: [entityAddr('msgr2', '127.0.0.1', 0, randomInt(1, 2 ** 32))] }
     const serve = managerServer()
-    const link: MonLink = new MonLink(
+    const link: DaemonSession = new DaemonSession(
       { monitors, credentials, usesCrcMode, self, listens: true },
       {
         opened: () => undefined,
@@ -80,7 +80,7 @@ export class LightManager {
     await link.command('{"prefix": "fsid"}')
   }
 
-  private receive(link: MonLink, message: Message): void {
+  private receive(link: DaemonSession, message: Message): void {
     const { subscriptions } = link
     if (message._tag === 'MMonMap' && this.timer === undefined) {
       this.timer = setInterval(() => this.tick(link), TICK_MS)
@@ -95,7 +95,7 @@ export class LightManager {
     }
   }
 
-  private follow(link: MonLink, { activeGid, available }: MgrMap): void {
+  private follow(link: DaemonSession, { activeGid, available }: MgrMap): void {
     if (activeGid !== link.globalId) {
       if (this.phase === 'standby') return
       this.kill()
@@ -104,7 +104,7 @@ export class LightManager {
     else if (available) this.phase = 'available'
   }
 
-  private async activate(link: MonLink): Promise<void> {
+  private async activate(link: DaemonSession): Promise<void> {
     this.phase = 'reading'
     for (const what of MANAGER_SUBSCRIPTIONS) link.subscriptions.want(what, 0n, false)
     link.renewSubscriptions()
@@ -114,7 +114,7 @@ export class LightManager {
     this.tick(link)
   }
 
-  private tick(link: MonLink): void {
+  private tick(link: DaemonSession): void {
     const available = this.phase === 'serving' || this.phase === 'available'
     const { globalId: gid, fsid } = link
     link.send({

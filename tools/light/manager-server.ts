@@ -8,7 +8,7 @@ import { Reader } from '#ceph/codec/reader.ts'
 import type { ConnectionId, NetEvent } from '#ceph/message/connection.ts'
 import { decodeMessage, encodeMessage } from '#ceph/message/message.ts'
 import type { MMgrConfigure } from '#ceph/message/mgr-configure.ts'
-import type { MonLink } from '#toolkit/simulation/osd/mon-link.ts'
+import type { DaemonSession } from '#toolkit/simulation/osd/daemon-session.ts'
 import { serveClient } from '#toolkit/simulation/osd/serve-client.ts'
 
 /** Source: ceph mgr_stats_period, mgr_stats_threshold. The queries are an empty map for OSDs, and none for file systems. */
@@ -23,7 +23,7 @@ const ENTROPY_BYTES = 32
 const CHALLENGE = 1n
 
 /** Returns the handler for the events of one link's messenger. */
-export const managerServer = (): ((link: MonLink, event: NetEvent) => void) => {
+export const managerServer = (): ((link: DaemonSession, event: NetEvent) => void) => {
   const challenged = new Map<ConnectionId, Extract<NetEvent, { _tag: 'AuthRequestReceived' }>>()
   return (link, event) => {
     if (event._tag === 'AuthRequestReceived') {

@@ -16,31 +16,36 @@ const ENTROPY_BYTES = 32
 /** Long enough for two retransmissions of a SYN. Other monitors are tried meanwhile. */
 const CONNECT_TIMEOUT_MS = 5000
 
-type Client = Pick<MonTarget, 'entityName' | 'key' | 'link'>
+type Client = Pick<MonTarget, 'entityName' | 'key' | 'link' | 'services'>
 
-/** A global id, and the ticket with which the client can claim it on another connection. */
+/** A global id and its tickets, by service. With that of the service `auth`, the client can claim the id on another connection. */
 export interface ClientIdentity {
   readonly globalId: bigint
-  readonly oldTicket: ServiceTicket | undefined
+  readonly tickets: ReadonlyMap<number, ServiceTicket>
 }
 
 /** Asks for a new global id. */
-export const NEW_IDENTITY: ClientIdentity = { globalId: 0n, oldTicket: undefined }
+export const NEW_IDENTITY: ClientIdentity = { globalId: 0n, tickets: new Map() }
 
 /** Returns the authentication of one connection: the client's first usable method, with the other as its fallback. */
 export const createAuthClient = (
-  { entityName, key, link: { methods, modes } }: Client,
+  { entityName, key, services = ENTITY_TYPE.auth, link: { methods, modes } }: Client,
   claimed: ClientIdentity,
   onLogin: (identity: ClientIdentity) => void,
 ): AuthClient => {
-  const credentials = { entityName, ...claimed, wantedServices: ENTITY_TYPE.auth }
+  const credentials = {
+    entityName,
+    globalId: claimed.globalId,
+    oldTicket: claimed.tickets.get(ENTITY_TYPE.auth),
+    wantedServices: services,
+  }
   const [first, fallback] = methods.flatMap((method) => {
     if (method === AUTH_METHOD.none) return [entityNoneClient(entityName, credentials.globalId, modes)]
     return key === undefined ? [] : [entityClient({ ...credentials, key }, modes, randomBytes(ENTROPY_BYTES))]
   })
   return observed(
     { ...expectDefined(first, 'a usable authentication method'), fallback },
-    ({ globalId, tickets }) => onLogin({ globalId, oldTicket: tickets?.get(ENTITY_TYPE.auth) }),
+    ({ globalId, tickets = new Map() }) => onLogin({ globalId, tickets }),
   )
 }
 

@@ -74,7 +74,12 @@ export class MonSession {
       }
     })
     this.link = new MonLink(target, {
-      onConnected: (monmap) => this.resume(monmap),
+      onConnected: (monmap) => {
+        const what = new Map([['monmap', { start: BigInt(monmap.epoch + 1), onetime: false }]])
+        if (target.isPinned !== true)
+          this.link.send(encodeMessage({ _tag: 'MMonSubscribe', what, hostname: '' }, { tid: 0n }))
+        this.resume(monmap)
+      },
       onLost: (why) => {
         if (target.isPinned === true) void this.close(why)
       },
@@ -90,6 +95,7 @@ export class MonSession {
       onMessage: (message, tid) => this.receive(message, tid),
       bytesInFlight: () => this.sentBytes,
     })
+    this.link.open()
   }
 
   /** The monmap at the time of the last login. */

@@ -35,6 +35,8 @@ export interface MonTarget extends Timeouts, ClientKey {
   /** Whether the session ends when no monitor listens any more, instead of waiting for one to return. */
   readonly endsWithCluster?: boolean
   readonly entityName: EntityName
+  /** Bits of ENTITY_TYPE: the services for which tickets are requested. By default only `auth`. */
+  readonly services?: number
   readonly link: LinkOptions
 }
 

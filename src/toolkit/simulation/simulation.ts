@@ -12,7 +12,7 @@ import { type OsdMap, osdExists, osdIsDestroyed, osdIsUp, osdOf } from '#ceph/ma
 import { NEWEST_RELEASE } from '#ceph/map/release.ts'
 import type { Message } from '#ceph/message/message.ts'
 import { awakeMs } from '#io/os/clock.ts'
-import { MonLink } from './osd/mon-link.ts'
+import { DaemonSession } from './osd/daemon-session.ts'
 import { emptyDisk } from './osd/osd-state.ts'
 import { isNoUp } from './osd/osd-step.ts'
 import { SharedMaps } from './osd/shared-maps.ts'
@@ -46,7 +46,7 @@ export class Simulation {
   private readonly maps = new SharedMaps()
   private readonly osds = new Map<number, SimulatedOsd>()
   private readonly reporter = new Reporter(this.osds)
-  private readonly link: MonLink
+  private readonly link: DaemonSession
   private manager: MgrMap | undefined
   private lastTickAtMs = awakeMs()
   private isMarkingDown = false
@@ -55,7 +55,7 @@ export class Simulation {
     this.setup = setup
     this.plan = plan
     const credentials = { ...setup.admin, services: ENTITY_TYPE.auth }
-    this.link = new MonLink(
+    this.link = new DaemonSession(
       { monitors: setup.monitors, credentials, features: NEWEST_RELEASE.connectionFeatures },
       { opened: () => undefined, received: (message) => this.receive(message) },
     )

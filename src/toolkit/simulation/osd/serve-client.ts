@@ -18,7 +18,7 @@ import { ERRNO } from '#ceph/errno.ts'
 import type { NetEvent } from '#ceph/message/connection.ts'
 import { decodeMessage, encodeMessage } from '#ceph/message/message.ts'
 import type { RawMessage } from '#ceph/message/raw.ts'
-import type { MonLink } from './mon-link.ts'
+import type { DaemonSession } from './daemon-session.ts'
 
 const OP = {
   type: 42,
@@ -38,7 +38,7 @@ const CONNECTION_SECRET_BYTES = 64
 const ENTROPY_BYTES = 32
 const EMPTY_BUFFER = Buffer.alloc(0)
 
-export const serveClient = (link: MonLink, event: NetEvent): void => {
+export const serveClient = (link: DaemonSession, event: NetEvent): void => {
   if (event._tag === 'AuthRequestReceived') link.messenger.authReply(event.attempt, authReply(link, event))
   if (event._tag !== 'MessageReceived') return
   const reply = event.message.type === OP.type ? opReply(event.message) : commandReply(event.message)
@@ -50,7 +50,7 @@ export const serveClient = (link: MonLink, event: NetEvent): void => {
  * gets an error.
  */
 const authReply = (
-  { secretOf }: MonLink,
+  { secretOf }: DaemonSession,
   { method, modes, payload }: Extract<NetEvent, { _tag: 'AuthRequestReceived' }>,
 ): AuthReply => {
   const allowedModes: readonly number[] = [CON_MODE.crc, CON_MODE.secure]

@@ -20,7 +20,7 @@ import type { MOSDMap } from '#ceph/message/osd-map.ts'
 import type { RawMessage } from '#ceph/message/raw.ts'
 import { awakeMs, now } from '#io/os/clock.ts'
 import { afterIdle } from './idle-timer.ts'
-import { MonLink } from './mon-link.ts'
+import { DaemonSession } from './daemon-session.ts'
 import { addrsOf, hostOf } from './osd-boot.ts'
 import type { OsdDevice, OsdDisk, OsdEffect, OsdEvent, OsdPhase, OsdState } from './osd-state.ts'
 import { startOsd, stepOsd } from './osd-step.ts'
@@ -68,7 +68,7 @@ export class SimulatedOsd {
   private disk: OsdDisk
   private readonly options: SimulatedOsdOptions
   private state: OsdState | undefined
-  private link: MonLink | undefined
+  private link: DaemonSession | undefined
   private manager: { readonly gid: bigint; readonly connection: ConnectionId } | undefined
   private timer: NodeJS.Timeout | undefined
   private cancelStart = (): void => undefined
@@ -109,7 +109,7 @@ export class SimulatedOsd {
     const modeOption = usesCrcMode === undefined ? {} : { usesCrcMode }
     let hasConfig = false
     let hasMonMap = false
-    const link = new MonLink(
+    const link = new DaemonSession(
       { monitors, credentials: this.credentials(ENTITY_TYPE.auth), ...modeOption },
       {
         opened: () => {
@@ -215,7 +215,7 @@ export class SimulatedOsd {
     const state = startOsd(settings, this.disk, newestMap === 0 ? undefined : maps.at(newestMap))
     this.state = state
     let hasKeys = false
-    const link: MonLink = new MonLink(
+    const link: DaemonSession = new DaemonSession(
       {
         ...(member && { listens: true, features: releaseInfoOf(member.device.release).connectionFeatures }),
         monitors,
@@ -253,7 +253,7 @@ export class SimulatedOsd {
   }
 
   /** Source: ceph OSD::update_crush_device_class, update_crush_location. */
-  private async enterCrushMap(link: MonLink): Promise<void> {
+  private async enterCrushMap(link: DaemonSession): Promise<void> {
     const { id } = this
     if (this.options.member !== undefined) return void this.finishInit(link, ['osd_pg_creates'])
     await link.command(`{"prefix": "osd crush set-device-class", "class": "hdd", "ids": ["${id}"]}`)
@@ -264,7 +264,7 @@ export class SimulatedOsd {
     if (this.link === link) this.finishInit(link, ['osd_pg_creates', 'mgrmap'])
   }
 
-  private finishInit(link: MonLink, subscriptions: readonly string[]): void {
+  private finishInit(link: DaemonSession, subscriptions: readonly string[]): void {
     for (const what of subscriptions) link.subscriptions.want(what, 0n, false)
     link.renewSubscriptions()
     this.step({ _tag: 'Initialized' })
@@ -337,7 +337,7 @@ export class SimulatedOsd {
 
   // Source: ceph OSD::osdmap_subscribe.
   private subscribeOsdMap(
-    link: MonLink,
+    link: DaemonSession,
     { epoch, force }: { readonly epoch: number; readonly force: boolean },
   ): void {
     if (this.subscribedEpoch >= epoch && !force) return

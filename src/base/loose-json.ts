@@ -6,6 +6,18 @@
  */
 import * as E from 'fp-ts/lib/Either.js'
 
+/** What a syntax error lacks. */
+export type Expected = 'value' | 'element' | 'name' | 'colon' | ']' | '}'
+
+const EXPECTED: Readonly<Record<Expected, string>> = {
+  value: 'a value',
+  element: 'a value',
+  name: 'a name in double quotes',
+  colon: "':'",
+  ']': "',' or ']'",
+  '}': "',' or '}'",
+}
+
 /** A syntax error; line and column are 1-based. */
 interface JsonSyntaxError {
   readonly line: number
@@ -24,11 +36,26 @@ const CLOSING_BRACKET = { '{': '}', '[': ']' } as const
 
 /** Rewrites `text` as standard JSON; valid numbers keep their spelling. */
 export const strictJson = (text: string): E.Either<JsonSyntaxError, string> =>
-  isStrict(text) ? E.right(text) : rewriteAsStrictJson(text)
+  isStrict(text)
+    ? E.right(text)
+    : E.bimap(
+        ({ at, expected }: TokenError) => ({
+          ...positionOf(text, at),
+          what: `${EXPECTED[expected]} is expected`,
+        }),
+        (tokens: readonly string[]) => tokens.map(toStrictScalar).join(''),
+      )(jsonTokens(text))
 
-const rewriteAsStrictJson = (text: string): E.Either<JsonSyntaxError, string> => {
-  const syntaxError = (at: number, what: string): E.Either<JsonSyntaxError, never> =>
-    E.left({ ...positionOf(text, at), what })
+interface TokenError {
+  /** The index in the text. */
+  readonly at: number
+  readonly expected: Expected
+}
+
+/** The tokens of the value at the start of `text`, as they are spelled, without surplus commas. Deeper values than `depthMax` are errors. */
+export const jsonTokens = (text: string, depthMax = Infinity): E.Either<TokenError, readonly string[]> => {
+  const syntaxError = (at: number, expected: Expected): E.Either<TokenError, never> =>
+    E.left({ at, expected })
   const out: string[] = []
   const openBrackets: Bracket[] = []
   let at = skipBlanks(text, 0)
@@ -37,8 +64,9 @@ const rewriteAsStrictJson = (text: string): E.Either<JsonSyntaxError, string> =>
     const innermostBracket = openBrackets.at(-1)
     if (expecting === 'value') {
       const value = char === '{' || char === '[' ? char : scalarAt(text, at)
-      if (value === undefined) return syntaxError(at, 'a value is expected')
-      out.push(toStrictScalar(value))
+      if (value === undefined || openBrackets.length > depthMax)
+        return syntaxError(at, innermostBracket === '[' ? 'element' : 'value')
+      out.push(value)
       at += value.length
       if (value === '{' || value === '[') openBrackets.push(value)
       expecting = value === '{' || value === '[' ? 'first' : 'comma'
@@ -51,19 +79,18 @@ const rewriteAsStrictJson = (text: string): E.Either<JsonSyntaxError, string> =>
       at++
       expecting = 'next'
     } else {
-      if (expecting === 'comma')
-        return syntaxError(at, `',' or '${CLOSING_BRACKET[innermostBracket ?? '{']}' is expected`)
+      if (expecting === 'comma') return syntaxError(at, CLOSING_BRACKET[innermostBracket ?? '{'])
       if (expecting === 'next') out.push(',')
       expecting = 'value'
       if (innermostBracket === '[') continue
       const name = tokenAt(STRING, text, at)
-      if (name === undefined) return syntaxError(at, 'a name in double quotes is expected')
+      if (name === undefined) return syntaxError(at, 'name')
       const colon = skipBlanks(text, at + name.length)
-      if (text.charAt(colon) !== ':') return syntaxError(colon, "':' is expected")
-      out.push(toStrictScalar(name), ':')
+      if (text.charAt(colon) !== ':') return syntaxError(colon, 'colon')
+      out.push(name, ':')
       at = colon + 1
     }
-    if (openBrackets.length === 0) return E.right(out.join(''))
+    if (openBrackets.length === 0) return E.right(out)
   }
 }
 
@@ -83,8 +110,7 @@ const scalarAt = (text: string, at: number): string | undefined =>
   tokenAt(STRING, text, at) ?? tokenAt(NUMBER, text, at) ?? tokenAt(KEYWORD, text, at)
 
 const toStrictScalar = (token: string): string => {
-  if (token.startsWith('"'))
-    return isStrict(token) ? token : JSON.stringify(unescapeString(token.slice(1, -1)))
+  if (token.startsWith('"')) return isStrict(token) ? token : JSON.stringify(unquoteString(token))
   return /^[+.\d-]/.test(token) && !isStrict(token) ? toStrictNumber(token) : token
 }
 
@@ -117,11 +143,12 @@ const ESCAPED_CHARS: Readonly<Record<string, string>> = {
   '"': '"',
 }
 
-// Replaces escape sequences with their characters; an unknown escape sequence is dropped.
-const unescapeString = (text: string): string =>
-  text.replace(ESCAPE, (_all, byte?: string, unit?: string, char?: string) => {
-    const code = byte ?? unit
-    return code === undefined ? (ESCAPED_CHARS[char ?? ''] ?? '') : String.fromCharCode(parseInt(code, 16))
+/** Replaces escape sequences with their characters, and drops unknown ones. `ofUnit` converts the character of a `\uXXXX`. */
+export const unquoteString = (token: string, ofUnit = (char: string): string => char): string =>
+  token.slice(1, -1).replace(ESCAPE, (_all, byte?: string, unit?: string, char?: string) => {
+    if (char !== undefined) return ESCAPED_CHARS[char] ?? ''
+    const decoded = String.fromCharCode(parseInt(byte ?? unit ?? '', 16))
+    return unit === undefined ? decoded : ofUnit(decoded)
   })
 
 const positionOf = (text: string, at: number): { readonly line: number; readonly column: number } => {

@@ -3,8 +3,7 @@
  * `latestValue` of LEASE and LEASE_ACK, and `sharing` of an election's ACK. Ceph's monitors ignore it.
  *
  * Grammar: LeaseInfo = versioned 2/1 { u32 lease number, u32 last acknowledged, u32 time left, u32 lease length,
- *          u32 time of Ceph's timers, u32 time to next lease, bool wanted, bool true }
- *          Version 0.6.0 packs a LEASE into a COMMIT only for a voter that sends the last field.
+ *          u32 time of Ceph's timers, u32 unused, bool wanted }
  */
 import type { Reader } from '../reader.ts'
 import type { Writer } from '../writer.ts'
@@ -22,8 +21,6 @@ export interface LeaseInfo {
   readonly leftMs: number
   /** In a LEASE that requests an acknowledgement: length of the lease, which the receiver must wait out if it follows another leader. */
   readonly lengthMs: number
-  /** In a LEASE that requests an acknowledgement: time until the next such LEASE. */
-  readonly nextMs: number
   /** In a LEASE_ACK: the sender needs the lease to serve reads. */
   readonly isWanted: boolean
   /** For how much longer Ceph's timers apply, because a monitor that uses Ceph's lease protocol was in the quorum recently. */
@@ -31,15 +28,17 @@ export interface LeaseInfo {
 }
 
 export const decodeLeaseInfo = (r: Reader): LeaseInfo =>
-  r.versioned(2, () => ({
-    number: r.u32(),
-    lastAckedNumber: r.u32(),
-    leftMs: r.u32(),
-    lengthMs: r.u32(),
-    cautionMs: r.u32(),
-    nextMs: r.u32(),
-    isWanted: r.bool(),
-  }))
+  r.versioned(2, () => {
+    const info = {
+      number: r.u32(),
+      lastAckedNumber: r.u32(),
+      leftMs: r.u32(),
+      lengthMs: r.u32(),
+      cautionMs: r.u32(),
+    }
+    r.u32()
+    return { ...info, isWanted: r.bool() }
+  })
 
 export const encodeLeaseInfo = (w: Writer, info: LeaseInfo): void =>
   w.versioned(2, 1, () => {
@@ -48,7 +47,6 @@ export const encodeLeaseInfo = (w: Writer, info: LeaseInfo): void =>
     w.u32(info.leftMs)
     w.u32(info.lengthMs)
     w.u32(info.cautionMs)
-    w.u32(info.nextMs)
+    w.u32(0)
     w.bool(info.isWanted)
-    w.bool(true)
   })

@@ -17,7 +17,7 @@ jobs:
       - uses: actions/setup-node@v7
         with:
           node-version: 26
-      - uses: actions/setup-java@v5
+      - uses: actions/setup-java@v6
         with:
           distribution: temurin
           java-version: 25
@@ -62,7 +62,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: 26.4.0
+          node-version: 26.15.0
       - run: make test
 
   # The tests and checks of `make ci`: up to an hour.
@@ -78,11 +78,15 @@ jobs:
       options: --init --privileged
     timeout-minutes: 60
     steps:
-      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git libatomic1 make default-jre-headless iproute2 nftables
+      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git libatomic1 make iproute2 nftables
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
           node-version: 26
+      - uses: actions/setup-java@v6
+        with:
+          distribution: temurin
+          java-version: 25
       - uses: actions/cache@v6
         with:
           path: /var/cache/monclave

@@ -33,6 +33,10 @@ jobs:
       - uses: actions/setup-node@v7
         with:
           node-version: 26
+      - uses: actions/setup-java@v6
+        with:
+          distribution: temurin
+          java-version: 25
       - uses: actions/checkout@v7
         with:
           repository: ceph/ceph-object-corpus

@@ -16,11 +16,15 @@ jobs:
     container: debian:bookworm
     timeout-minutes: 350
     steps:
-      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git libatomic1 make default-jre-headless zstd
+      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git libatomic1 make zstd
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
           node-version: 26
+      - uses: actions/setup-java@v6
+        with:
+          distribution: temurin
+          java-version: 25
       - uses: actions/cache@v6
         with:
           path: /var/cache/monclave

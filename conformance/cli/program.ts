@@ -48,7 +48,7 @@ export const buildFullProgram = (finish: (code: number) => void): Command => {
     .summary('check the traces of Monclave’s monitors against the specification')
     .description(
       'check the traces of Monclave’s monitors against the specification\n\n' +
-        'The model checker TLC needs Java 11 or newer, and is downloaded unless TLA2TOOLS_JAR names it.\n' +
+        'The model checker TLC needs Java 25 or newer, and is downloaded unless TLA2TOOLS_JAR names it.\n' +
         'Exit code: 0 if the traces conform, 1 if they do not, 2 if they or a part of them cannot be checked.',
     )
     .argument('<directory>', 'contains the files of all monitors')

@@ -28,6 +28,7 @@ const BUNDLED = [
   '@aws-sdk/credential-provider-ini',
   '@aws-sdk/lib-storage',
   '@aws-sdk/nested-clients',
+  '@prometheus-io/client',
   '@smithy/core',
   '@smithy/node-http-handler',
   'http-proxy-agent',
@@ -37,11 +38,9 @@ const BUNDLED = [
   'fp-ts',
   'io-ts',
   'leven',
-  'prom-client',
   'proxy-from-env',
   'sorted-btree',
   'which',
-  'write-file-atomic',
   'xstate',
 ]
 

@@ -6,7 +6,8 @@ CEPH_PROGRAMS=(ceph ceph-mon ceph-osd ceph-mgr ceph-mds ceph-fuse radosgw ceph-a
 CEPH_PACKAGES=(ceph-mon ceph-common ceph-osd ceph-mgr ceph-mds ceph-fuse radosgw ceph-base python3-rados python3-pytest python3-pytest-xdist python3-boto3)
 # Debian suites with newer releases of Ceph, 18.2 and 20.2, which are tested too if available.
 NEWER_SUITES=(trixie forky)
-JAVA_MAJOR_MIN=11
+JAVA_MAJOR_MIN=25
+JAVA_PACKAGE=openjdk-$JAVA_MAJOR_MIN-jre-headless
 # A browser for the status page, promtool for the metrics, systemd-analyze for the units of services, which name /bin/kill.
 WATCH_PROGRAMS=(chromium-headless-shell promtool systemd-analyze /bin/kill)
 WATCH_PACKAGES=(chromium-headless-shell prometheus systemd procps)

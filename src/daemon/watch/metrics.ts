@@ -5,7 +5,7 @@
  * Names follow https://prometheus.io/docs/practices/naming: seconds and bytes, `_total` for counters.
  */
 import { monitorEventLoopDelay } from 'node:perf_hooks'
-import { Counter, Gauge, Histogram, Registry, type OpenMetricsContentType } from 'prom-client'
+import { Counter, Gauge, Histogram, Registry, type OpenMetricsContentType } from '@prometheus-io/client'
 import type { ReadCounts } from '#io/rocksdb/kv.ts'
 import type { MonitorState } from '#monitor/core/state.ts'
 import type { History } from './history.ts'

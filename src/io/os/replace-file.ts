@@ -1,11 +1,10 @@
 /**
- * Atomic replacement of a file: a reader sees the old content or the whole new one. A symbolic link is followed, and an existing file keeps
- * its owner. Both functions throw system errors.
- *
- * The content is written in `tmpfileCreated`, because write-file-atomic 8 ignores a short write, and would install half a file on a full disk.
+ * Atomic replacement of a file: a reader sees the old content or the whole new one. A symbolic link is followed, and root leaves an existing
+ * file to its owner. Both functions throw system errors, and then leave no temporary file.
  */
-import { promises as fs, writeFileSync } from 'node:fs'
-import writeFileAtomic from 'write-file-atomic'
+import { randomInt } from 'node:crypto'
+import * as fs from 'node:fs'
+import { unlessMissing } from './system-error.ts'
 
 interface ReplaceOptions {
   /** By default, an existing file keeps its mode. */
@@ -14,26 +13,50 @@ interface ReplaceOptions {
   readonly flush?: boolean
 }
 
+const temporaryOf = (path: string): string => `${path}.${randomInt(2 ** 32)}`
+
+/** Only root may give a file to another user, and others only to their own groups. */
+const mayChown = ({ uid, gid }: fs.Stats): boolean =>
+  process.geteuid?.() === 0 || (process.geteuid?.() === uid && process.getgroups?.().includes(gid) === true)
+
 export const replaceFileSync = (
   path: string,
   content: string | Uint8Array,
-  { mode, flush = false }: ReplaceOptions = {},
-): void =>
-  writeFileAtomic.sync(path, '', {
-    mode,
-    fsync: flush,
-    tmpfileCreated: (temporary) => writeFileSync(temporary, content),
-  })
+  options: ReplaceOptions = {},
+): void => {
+  const old = fs.statSync(path, { throwIfNoEntry: false })
+  const target = old === undefined ? path : fs.realpathSync(path)
+  const { mode = old?.mode, flush = false } = options
+  const temporary = temporaryOf(target)
+  try {
+    fs.writeFileSync(temporary, content, { flag: 'wx', mode, flush })
+    if (old !== undefined && mayChown(old)) fs.chownSync(temporary, old.uid, old.gid)
+    if (mode !== undefined) fs.chmodSync(temporary, mode)
+    fs.renameSync(temporary, target)
+  } catch (error) {
+    fs.rmSync(temporary, { force: true })
+    throw error
+  }
+}
 
 /** For a running monitor, which must not wait for a disk. */
-export const replaceFile = (
+export const replaceFile = async (
   path: string,
   content: string | Uint8Array,
-  { mode, flush = false }: ReplaceOptions = {},
-): Promise<void> =>
-  writeFileAtomic(path, '', {
-    mode,
-    fsync: flush,
-    // eslint-disable-next-line @typescript-eslint/no-misused-promises -- the library awaits the result, although its types do not say so
-    tmpfileCreated: (temporary) => fs.writeFile(temporary, content),
-  })
+  options: ReplaceOptions = {},
+): Promise<void> => {
+  const { stat, realpath, writeFile, chown, chmod, rename, rm } = fs.promises
+  const old = await unlessMissing(stat(path))
+  const target = old === undefined ? path : await realpath(path)
+  const { mode = old?.mode, flush = false } = options
+  const temporary = temporaryOf(target)
+  try {
+    await writeFile(temporary, content, { flag: 'wx', mode, flush })
+    if (old !== undefined && mayChown(old)) await chown(temporary, old.uid, old.gid)
+    if (mode !== undefined) await chmod(temporary, mode)
+    await rename(temporary, target)
+  } catch (error) {
+    await rm(temporary, { force: true })
+    throw error
+  }
+}

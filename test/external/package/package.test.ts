@@ -198,7 +198,7 @@ describe('the package', function () {
 
   it('depends only on packages with native code; the others are bundled, with their licenses', () => {
     const installed = readdirSync(join(project, 'node_modules')).filter((name) => !name.startsWith('.'))
-    assert.deepEqual(installed.sort(), ['@koromix', '@node-rs', 'koffi', 'monclave'])
+    assert.deepEqual(installed.sort(), ['@koromix', 'koffi', 'monclave'])
     assert.match(
       readFileSync(join(project, 'node_modules/monclave/dist/licenses.txt'), 'utf8'),
       /^fp-ts \S+ \(MIT\)$[^]*GNU LESSER GENERAL PUBLIC LICENSE/m,

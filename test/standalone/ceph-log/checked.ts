@@ -1,5 +1,5 @@
 /** Runs `monclave check-logs` on lines, in this process. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempDisposableSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
@@ -25,16 +25,13 @@ export const checked = async (
   logs: readonly (readonly string[])[],
   options: CheckOptions = {},
 ): Promise<Checked> => {
-  const directory = mkdtempSync(join(tmpdir(), 'check-logs-'))
-  try {
-    const files = logs.map((lines, at) => {
-      const file = join(directory, `${at}.log`)
-      writeFileSync(file, `${lines.join('\n')}\n`)
-      return file
-    })
-    const { code, text } = await checkedFiles(files, options)
-    return { code, text: text.replaceAll(`${directory}/`, '') }
-  } finally {
-    rmSync(directory, { recursive: true })
-  }
+  using temporary = mkdtempDisposableSync(join(tmpdir(), 'check-logs-'))
+  const directory = temporary.path
+  const files = logs.map((lines, at) => {
+    const file = join(directory, `${at}.log`)
+    writeFileSync(file, `${lines.join('\n')}\n`)
+    return file
+  })
+  const { code, text } = await checkedFiles(files, options)
+  return { code, text: text.replaceAll(`${directory}/`, '') }
 }

@@ -1,6 +1,6 @@
 /** `monclave check-traces` on changed copies of the recorded life: missing evidence is never "conforms". */
 import assert from 'node:assert/strict'
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempDisposableSync, readFileSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
@@ -12,21 +12,18 @@ import { parseTraceLines, type TraceLine } from '#consensus/trace/line.ts'
 type Lines = readonly TraceLine[]
 
 const check = async (change: (lines: Lines) => Lines): Promise<readonly [number, string]> => {
-  const directory = mkdtempSync(join(tmpdir(), 'evidence-'))
-  try {
-    for (const file of ['a', 'b', 'c', 'd', 'e'].map((name) => `${name}.trace.ndjson`)) {
-      const lines = parseTraceLines(readFileSync(join('traces/life', file), 'utf8'))
-      assert.ok(E.isRight(lines))
-      let n = 0
-      const renumbered = change(lines.right).map((line) => ({ ...line, n: (n = line.n === 0 ? 0 : n + 1) }))
-      writeFileSync(join(directory, file), renumbered.map((line) => `${JSON.stringify(line)}\n`).join(''))
-    }
-    const said: string[] = []
-    const code = await checkTraces(directory, (text) => said.push(text), { tlc: false })
-    return [E.isRight(code) ? code.right : assert.fail(code.left), said.join('\n')]
-  } finally {
-    rmSync(directory, { recursive: true })
+  using temporary = mkdtempDisposableSync(join(tmpdir(), 'evidence-'))
+  const directory = temporary.path
+  for (const file of ['a', 'b', 'c', 'd', 'e'].map((name) => `${name}.trace.ndjson`)) {
+    const lines = parseTraceLines(readFileSync(join('traces/life', file), 'utf8'))
+    assert.ok(E.isRight(lines))
+    let n = 0
+    const renumbered = change(lines.right).map((line) => ({ ...line, n: (n = line.n === 0 ? 0 : n + 1) }))
+    writeFileSync(join(directory, file), renumbered.map((line) => `${JSON.stringify(line)}\n`).join(''))
   }
+  const said: string[] = []
+  const code = await checkTraces(directory, (text) => said.push(text), { tlc: false })
+  return [E.isRight(code) ? code.right : assert.fail(code.left), said.join('\n')]
 }
 
 const each =

@@ -1,6 +1,6 @@
 /** `monclave check-traces`, which reads traces in windows and forgets old values. */
 import assert from 'node:assert/strict'
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempDisposableSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
@@ -19,19 +19,16 @@ describe('check-traces', () => {
   const checked = async (
     ofLeader: readonly unknown[],
   ): Promise<readonly [code: number | undefined, text: string]> => {
-    const directory = mkdtempSync(join(tmpdir(), 'check-traces-'))
-    try {
-      for (const [at, lines] of [ofLeader, ...perNode.slice(1)].entries())
-        writeFileSync(
-          join(directory, `${NAMES[at] ?? ''}.trace.ndjson`),
-          lines.map((line) => `${JSON.stringify(line)}\n`).join(''),
-        )
-      const said: string[] = []
-      const code = await checkTraces(directory, (text) => said.push(text), { tlc: false })
-      return E.isLeft(code) ? [undefined, code.left] : [code.right, said.join('\n')]
-    } finally {
-      rmSync(directory, { recursive: true })
-    }
+    using temporary = mkdtempDisposableSync(join(tmpdir(), 'check-traces-'))
+    const directory = temporary.path
+    for (const [at, lines] of [ofLeader, ...perNode.slice(1)].entries())
+      writeFileSync(
+        join(directory, `${NAMES[at] ?? ''}.trace.ndjson`),
+        lines.map((line) => `${JSON.stringify(line)}\n`).join(''),
+      )
+    const said: string[] = []
+    const code = await checkTraces(directory, (text) => said.push(text), { tlc: false })
+    return E.isLeft(code) ? [undefined, code.left] : [code.right, said.join('\n')]
   }
 
   before(() => {

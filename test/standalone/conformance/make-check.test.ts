@@ -52,7 +52,7 @@ describe('make check', () => {
     })
     assert.match(
       stdout,
-      /no 'java' on the PATH\. Debian: apt-get install default-jre-headless.*\nNOT CHECKED\n$/,
+      /no 'java' on the PATH\. Debian 13: apt-get install openjdk-25-jre-headless.*\nNOT CHECKED\n$/,
     )
     assert.equal(status, 1)
   })

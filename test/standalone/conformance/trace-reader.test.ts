@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempDisposableSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { TraceReader } from '#conformance/cli/trace-reader.ts'
@@ -29,23 +29,20 @@ type Files = Readonly<Record<string, readonly object[]>>
 
 /** Every file ends with a part of a line, as if copied from a running monitor. */
 const read = async (files: Files, sinceMs = 0): Promise<string> => {
-  const directory = mkdtempSync(join(tmpdir(), 'trace-reader-'))
-  try {
-    const pathOf = (name: string): string =>
-      join(directory, `a.${name.replace(/^\d$/, '0000000$&.trace')}.ndjson`)
-    for (const [name, lines] of Object.entries(files))
-      writeFileSync(
-        pathOf(name),
-        `${lines.map((line) => `${JSON.stringify({ node: 'a', ...line })}\n`).join('')}{"no`,
-      )
-    const reader = await new TraceReader('a', Object.keys(files).map(pathOf)).since(sinceMs)
-    const texts: string[] = []
-    for await (const entry of reader.entries())
-      texts.push(entry.action === 'Gap' ? `(${reader.origins.get(entry) ?? 'no effects'})` : entry.action)
-    return texts.join(' ').replace(/\/\S+0(\d)\.trace\.ndjson/, '$1')
-  } finally {
-    rmSync(directory, { recursive: true })
-  }
+  using temporary = mkdtempDisposableSync(join(tmpdir(), 'trace-reader-'))
+  const directory = temporary.path
+  const pathOf = (name: string): string =>
+    join(directory, `a.${name.replace(/^\d$/, '0000000$&.trace')}.ndjson`)
+  for (const [name, lines] of Object.entries(files))
+    writeFileSync(
+      pathOf(name),
+      `${lines.map((line) => `${JSON.stringify({ node: 'a', ...line })}\n`).join('')}{"no`,
+    )
+  const reader = await new TraceReader('a', Object.keys(files).map(pathOf)).since(sinceMs)
+  const texts: string[] = []
+  for await (const entry of reader.entries())
+    texts.push(entry.action === 'Gap' ? `(${reader.origins.get(entry) ?? 'no effects'})` : entry.action)
+  return texts.join(' ').replace(/\/\S+0(\d)\.trace\.ndjson/, '$1')
 }
 
 describe('the reader of traces', () => {

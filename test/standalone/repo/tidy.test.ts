@@ -48,7 +48,7 @@ const BANS: readonly Ban[] = [
     // A job passes on what its work has thrown. Backups, vaults and downloads reject promises, as their libraries do.
     // The recorder passes on the errors of reads that it notes.
     allowed:
-      /^src\/(base\/assert|ceph\/store\/(read-error|long-range)|daemon\/replay\/tape|toolkit\/library\/map|io\/download\/proxy|(daemon|toolkit)\/backup\/[\w/-]+)\.ts$/,
+      /^src\/(base\/assert|ceph\/store\/(read-error|long-range)|daemon\/replay\/tape|toolkit\/library\/map|io\/(download\/proxy|os\/replace-file)|(daemon|toolkit)\/backup\/[\w/-]+)\.ts$/,
   },
   { pattern: /\bkoffi\.(load|config)\(/, instead: 'io/os/ffi.ts', allowed: /^src\/io\/os\/ffi\.ts$/ },
   { pattern: /\bas any\b|: any\b|<any>/, instead: '`unknown` and a type guard', allowed: /^$/ },

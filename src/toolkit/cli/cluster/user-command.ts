@@ -1,9 +1,9 @@
 /** The command that `monclave run -- COMMAND` runs beside its cluster. */
 import { spawn } from 'node:child_process'
 import { randomUUID } from 'node:crypto'
-import { constants } from 'node:os'
 import { isInstalled } from '#toolkit/launch/ceph/ceph-programs.ts'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { convertProcessSignalToExitCode } from 'node:util'
 import { awakeMs } from '#io/os/clock.ts'
 import { describeSystemError } from '#io/os/system-error.ts'
 import { PYTHON } from '#toolkit/launch/ceph/ceph-root.ts'
@@ -29,7 +29,6 @@ export interface UserCommand {
 // The exit codes that shells use.
 const EXIT_NOT_FOUND = 127
 const EXIT_CANNOT_EXECUTE = 126
-const EXIT_SIGNAL_BASE = 128
 
 /** How long the processes that a command has left may take to end by themselves, as `tee` does, and then after SIGTERM. */
 const LEFTOVER_WAIT_MS = 1000
@@ -98,7 +97,7 @@ export const startUserCommand = (
       resolve(error.code === 'ENOENT' || isHidden ? EXIT_NOT_FOUND : EXIT_CANNOT_EXECUTE)
     })
     child.once('exit', (code, signal) => {
-      resolve(code ?? EXIT_SIGNAL_BASE + (signal === null ? 0 : constants.signals[signal]))
+      resolve(code ?? convertProcessSignalToExitCode(signal ?? 'SIGKILL'))
     })
   })
   const signalAll = (signal: NodeJS.Signals): void => {

@@ -1,7 +1,7 @@
 /** TLC judges the effects of real processes: the recorded life in traces/, changed copies of it, and builds with a bug. */
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { cpSync, mkdtempDisposableSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import * as E from 'fp-ts/lib/Either.js'
@@ -176,17 +176,14 @@ describe('TLC, given the effects of real monitors', function () {
   })
 
   it('is not run on a file that lacks a line, or without a file', async () => {
-    const directory = mkdtempSync(join(tmpdir(), 'effects-'))
+    using temporary = mkdtempDisposableSync(join(tmpdir(), 'effects-'))
+    const directory = temporary.path
     const file = join(directory, 'b.effects.ndjson')
-    try {
-      cpSync(LIFE, directory, { recursive: true })
-      writeFileSync(file, readFileSync(file, 'utf8').split('\n').toSpliced(5, 1).join('\n'))
-      assert.deepEqual(await effectsIn(directory), E.left(`${file}:6: lines are missing before this one`))
-      rmSync(file)
-      assert.ok(E.isLeft(await effectsIn(directory)))
-    } finally {
-      rmSync(directory, { recursive: true })
-    }
+    cpSync(LIFE, directory, { recursive: true })
+    writeFileSync(file, readFileSync(file, 'utf8').split('\n').toSpliced(5, 1).join('\n'))
+    assert.deepEqual(await effectsIn(directory), E.left(`${file}:6: lines are missing before this one`))
+    rmSync(file)
+    assert.ok(E.isLeft(await effectsIn(directory)))
   })
 
   // The fsync of another write may happen to cover the first values.

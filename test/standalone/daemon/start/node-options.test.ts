@@ -94,8 +94,9 @@ describe('the start of Node.js', () => {
   for (const [release, isRefused] of [
     ['20.19.0', true],
     ['24.21.0', true],
-    ['26.3.1', true],
-    ['26.4.0', false],
+    ['26.4.0', true],
+    ['26.14.1', true],
+    ['26.15.0', false],
     ['26.30.0', false],
     ['28.0.0', false],
   ] as const)
@@ -106,7 +107,7 @@ describe('the start of Node.js', () => {
       const results = [startWith(release), run('bin/monclave', '--version'), run('dist/library/monclave.js')]
       for (const { status, stderr } of results)
         assert.deepEqual(
-          [status, stderr.includes('Monclave needs Node.js 26.4 or newer')],
+          [status, stderr.includes('Monclave needs Node.js 26.15 or newer')],
           [Number(isRefused), isRefused],
         )
     })

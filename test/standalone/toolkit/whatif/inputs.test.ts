@@ -1,7 +1,7 @@
 /** The files that `--from` and `--like` take, compared with binary dumps of the same moment. */
 import * as E from 'fp-ts/lib/Either.js'
 import assert from 'node:assert/strict'
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempDisposableSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { gunzipSync } from 'node:zlib'
@@ -31,20 +31,17 @@ const read = (
   files: Readonly<Record<string, string | Buffer>>,
   asDirectory = false,
 ): E.Either<string, Snapshot> => {
-  const directory = mkdtempSync(join(tmpdir(), 'inputs-'))
-  try {
-    for (const [name, content] of Object.entries(files)) {
-      mkdirSync(dirname(join(directory, name)), { recursive: true })
-      writeFileSync(join(directory, name), content)
-    }
-    const result = E.flatMap(
-      readInputs(asDirectory ? [directory] : Object.keys(files).map((name) => join(directory, name))),
-      (found) => decodeInputs(found),
-    )
-    return E.mapLeft((why: string) => why.replaceAll(`${directory}/`, ''))(result)
-  } finally {
-    rmSync(directory, { recursive: true })
+  using temporary = mkdtempDisposableSync(join(tmpdir(), 'inputs-'))
+  const directory = temporary.path
+  for (const [name, content] of Object.entries(files)) {
+    mkdirSync(dirname(join(directory, name)), { recursive: true })
+    writeFileSync(join(directory, name), content)
   }
+  const result = E.flatMap(
+    readInputs(asDirectory ? [directory] : Object.keys(files).map((name) => join(directory, name))),
+    (found) => decodeInputs(found),
+  )
+  return E.mapLeft((why: string) => why.replaceAll(`${directory}/`, ''))(result)
 }
 
 /** The saved map with the struct versions of release 13: those for old kernels, plus a pool's creation time and two tables of snapshots. */

@@ -1,4 +1,4 @@
-/** The whole `monclave` program: the commands of src/daemon/start, and those that check logs and traces against the specification. */
+/** The whole `monclave` program: the commands of src/toolkit/cli, and those that check logs and traces against the specification. */
 import { type Command, InvalidArgumentError } from 'commander'
 import * as E from 'fp-ts/lib/Either.js'
 import { monclave, writeError, write } from '#toolkit/cli/program.ts'

@@ -10,6 +10,17 @@ is_nightly() { [ "${TIER:-}" = nightly ]; }
 # Mocha's options for the tests of this tier: see tools/harness/nightly.ts.
 if is_nightly; then tier=(); else tier=(--grep=@nightly --invert); fi
 
+# The commit selects one of eight shares of the long tests, so that successive commits cover all of them; SHARE selects it by hand.
+shares=8
+commit=$(git rev-parse HEAD 2>/dev/null) || commit=0
+share=${SHARE:-$((16#${commit:0:7} % shares + 1))}
+[[ $share == [1-$shares] ]] || { echo "SHARE is '$share': use a number from 1 to $shares" >&2; exit 2; }
+
+# half PATTERN DIRECTORY...: prints every other file whose path matches; odd and even shares complete each other. Nightly, it prints all.
+half() {
+  find "${@:2}" -name '*.test*.ts' | grep -E "$1" | LC_ALL=C sort | if is_nightly; then cat; else awk "NR % 2 == $share % 2"; fi
+}
+
 step() {
   local name=$1 began=$SECONDS log=$results/$1.log
   shift

@@ -54,7 +54,8 @@ export const isLocalName = (hostHeader: string): boolean => {
 export const hasToken = (token: string, authorization: string, url = ''): boolean => {
   const [, scheme = '', value = ''] = /^(\S+) (.*)$/.exec(authorization) ?? []
   const password = scheme.toLowerCase() === 'basic' ? passwordOf(value) : value
-  const inUrl = new URLSearchParams(url.replace(/^[^?]*/, '')).get('token') ?? ''
+  // People append a token as it is, and one in base64 may have a `+`, which a form would read as a blank.
+  const inUrl = new URLSearchParams(url.replace(/^[^?]*/, '').replaceAll('+', '%2B')).get('token') ?? ''
   return [password, inUrl].some((given) => timingSafeEqual(digest(given), digest(token)))
 }
 

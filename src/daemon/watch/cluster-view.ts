@@ -11,9 +11,10 @@ import type { ClusterView } from './page-data.ts'
 
 const ROWS_MAX = 100
 
+/** One item more than is shown, which tells that a list is cut. */
 const first = <T>(items: Iterable<T>): readonly T[] => {
   const taken: T[] = []
-  for (const item of items) if (taken.push(item) === ROWS_MAX) break
+  for (const item of items) if (taken.push(item) > ROWS_MAX) break
   return taken
 }
 
@@ -43,29 +44,33 @@ export const buildClusterView = (services: ServiceStates): ClusterView => {
   const [mgrmap, fsmap, osdmap] = [services.mgr.map, services.mdsmap.map, services.osdmap.map]
   const manager = { name: `mgr.${mgrmap.activeName}`, address: addressOf(mgrmap.activeAddrs) }
   const servers = first(fsmap.filesystems.values()).flatMap(({ mdsMap }) => first(mdsMap.mdsInfo.values()))
-  return {
-    daemons: first([
-      ...(mgrmap.activeGid === 0n ? [] : [{ ...manager, state: mgrmap.available ? 'active' : 'starting' }]),
-      ...first(mgrmap.services).map(([name, address]) => ({ name, state: 'module', address })),
-      ...gateways(services),
-      ...first(mgrmap.standbys.values()).map(({ name }) => ({
-        name: `mgr.${name}`,
-        state: 'standby',
-        address: '',
-      })),
-      ...[...servers, ...first(fsmap.standbyDaemons.values())].map(({ name, state, addrs }) => ({
-        name: `mds.${name}`,
-        state: mdsStateName(state),
-        address: addressOf(addrs),
-      })),
-    ]),
-    poolCount: osdmap.pools.size,
-    pools: first(osdmap.pools).map(([id, { type, size, pgNum, applicationMetadata }]) => ({
-      name: osdmap.poolNames.get(id) ?? '',
-      type: poolTypeName(type),
-      size,
-      pgs: pgNum,
-      applications: [...applicationMetadata.keys()],
+  const daemons = [
+    ...(mgrmap.activeGid === 0n ? [] : [{ ...manager, state: mgrmap.available ? 'active' : 'starting' }]),
+    ...first(mgrmap.services).map(([name, address]) => ({ name, state: 'module', address })),
+    ...gateways(services),
+    ...first(mgrmap.standbys.values()).map(({ name }) => ({
+      name: `mgr.${name}`,
+      state: 'standby',
+      address: '',
     })),
+    ...[...servers, ...first(fsmap.standbyDaemons.values())].map(({ name, state, addrs }) => ({
+      name: `mds.${name}`,
+      state: mdsStateName(state),
+      address: addressOf(addrs),
+    })),
+  ]
+  return {
+    daemons: daemons.slice(0, ROWS_MAX),
+    hasMoreDaemons: daemons.length > ROWS_MAX,
+    poolCount: osdmap.pools.size,
+    pools: first(osdmap.pools)
+      .slice(0, ROWS_MAX)
+      .map(([id, { type, size, pgNum, applicationMetadata }]) => ({
+        name: osdmap.poolNames.get(id) ?? '',
+        type: poolTypeName(type),
+        size,
+        pgs: pgNum,
+        applications: [...applicationMetadata.keys()],
+      })),
   }
 }

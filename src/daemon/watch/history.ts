@@ -15,16 +15,21 @@ import { PAXOS_OP } from '#ceph/message/mon-paxos.ts'
 import type { MonitorEvent } from '#monitor/core/event.ts'
 import type { MonitorState } from '#monitor/core/state.ts'
 import { instantOf } from '#monitor/core/steady-clock.ts'
+import { roundLengthMs } from '#monitor/detection/heartbeat/round.ts'
 import { SERVICE_ORDER } from '#service/contract.ts'
 import { levelLabelOf } from '#service/log/level.ts'
+import { ELECTIONS_MAX, mergeElections, PROPOSALS_MAX } from './merge-reports.ts'
 import type { LogLine } from './page-data.ts'
 import type { Election, Proposal } from './peer-report.ts'
 
-export const ELECTIONS_MAX = 20
-export const PROPOSALS_MAX = 50
 const LINES_MAX = 100
 /** The only log channel that is recorded. The audit channel reveals who ran which command, so it is left to the log file. */
 const CHANNEL = 'cluster'
+
+/** A monitor has hung if it takes no step for this much longer than a round of heartbeats. */
+const HANG_MS_MIN = 1000
+/** A monitor that leaves its quorum this soon after a hang has in effect left it when the hang began. Ceph's timers take 10 s. */
+const HANG_NOTICED_MS = 12_000
 
 const GAP_TEXT = '… this monitor may have missed lines here; `ceph log last` has them'
 
@@ -40,8 +45,11 @@ export interface Step {
 /** Why a monitor left its quorum. */
 type QuorumLossCause = Pick<Election, 'why' | 'isHearsay'>
 
-interface Departure extends QuorumLossCause {
+interface Departure extends QuorumLossCause, Instant {
   readonly isSinceStart: boolean
+}
+
+interface Instant {
   /** By the monotonic clock. */
   readonly sinceMs: number
   readonly atMs: number
@@ -68,6 +76,9 @@ export class History {
   abandonedCount = 0
   /** When and why this monitor last left a quorum, or started; undefined until the first step. */
   private lastDeparture: Departure | undefined
+  private lastStep: Instant | undefined
+  /** The last hang, until a proposal that began after it has shown that the quorum still works. */
+  private hang: { readonly start: Instant; readonly endMs: number } | undefined
   private inProgress: ProposalInProgress | undefined
 
   /** When this monitor last left a quorum, or started; undefined until the first step. */
@@ -77,12 +88,26 @@ export class History {
 
   /** Records a step. Returns the proposal that was committed in this step, if any. */
   follow(step: Step): Proposal | undefined {
+    this.recordHang(step)
     if (step.before === step.after) return undefined
     this.recordQuorumChange(step)
     const proposal = this.trackProposal(step)
     this.recordLogLines(step)
     this.countRefusedLogins(step)
     return proposal
+  }
+
+  /** Merges a peer's elections into the own ones, so that what it has seen outlasts its restart. */
+  adopt(elections: readonly Election[]): void {
+    this.elections = mergeElections([this.elections, elections]).toReversed()
+  }
+
+  private recordHang({ before, event }: Step): void {
+    const { lastStep } = this
+    const quietMs = roundLengthMs(before, before.peers.roundsLeft) + HANG_MS_MIN
+    if (lastStep !== undefined && event.awakeMs - lastStep.sinceMs > quietMs)
+      this.hang = { start: lastStep, endMs: event.awakeMs }
+    this.lastStep = { sinceMs: event.awakeMs, atMs: event.now }
   }
 
   private recordQuorumChange(step: Step): void {
@@ -95,13 +120,13 @@ export class History {
       atMs: event.now,
     }
     if (before.quorum === after.quorum) return
-    if (before.quorum.ranks.length > 0)
-      this.lastDeparture = {
-        ...quorumLossCause(step),
-        isSinceStart: false,
-        sinceMs: event.awakeMs,
-        atMs: event.now,
-      }
+    if (before.quorum.ranks.length > 0) {
+      const { hang } = this
+      const hasHung = hang !== undefined && event.awakeMs - hang.endMs < HANG_NOTICED_MS
+      const left = hasHung ? hang.start : { sinceMs: event.awakeMs, atMs: event.now }
+      this.lastDeparture = { ...quorumLossCause(step), isSinceStart: false, ...left }
+    }
+    this.hang = undefined
     const { ranks, epoch, leader } = after.quorum
     if (ranks.length === 0) return
     const nameOf = (rank: number): string => after.monmap.ranks[rank] ?? `rank ${rank}`
@@ -155,6 +180,7 @@ export class History {
   private endProposal({ before, after, event, endedAwakeMs }: Step): Proposal | undefined {
     if (this.inProgress === undefined) return undefined
     const { sinceMs, bytes, queueMs, diskMs, peersMs } = this.inProgress
+    if (sinceMs > (this.hang?.endMs ?? 0) + HANG_MS_MIN) this.hang = undefined
     const changedServices = SERVICE_ORDER.filter(
       (name) => after.services[name].lastCommitted > before.services[name].lastCommitted,
     )

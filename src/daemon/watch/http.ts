@@ -144,6 +144,10 @@ const refuse = (
   response.end(`${why}\n`)
 }
 
+const TOKEN_REFUSAL = `the token is missing or wrong
+It is the value of monclave_metrics_token. Enter it as the password, with any user name, or append ?token=TOKEN to the address.
+For a cluster of monclave run, monclave status prints the whole address.`
+
 const handleRequest = async (
   { token, documents, stream }: HttpOptions,
   readers: Set<ServerResponse>,
@@ -156,7 +160,7 @@ const handleRequest = async (
   }
   if (token !== '' && !hasToken(token, headers.authorization ?? '', url)) {
     const challenge = { 'WWW-Authenticate': 'Basic realm="monclave, password: monclave_metrics_token"' }
-    refuse(response, 401, 'the token is missing or wrong', challenge)
+    refuse(response, 401, TOKEN_REFUSAL, challenge)
     return
   }
   if (isCrossSite(headers)) {

@@ -1,7 +1,9 @@
 /** Merges what several monitors report about the same events. */
 import { byNumber } from '#base/ordered.ts'
-import { ELECTIONS_MAX, PROPOSALS_MAX } from './history.ts'
 import type { Election, Proposal } from './peer-report.ts'
+
+export const ELECTIONS_MAX = 20
+export const PROPOSALS_MAX = 50
 
 /** Groups the items of all reports by `numberOf`, the highest first; within a group the items keep the order of the reports. */
 const groupByNumber = <A>(

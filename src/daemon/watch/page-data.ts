@@ -20,6 +20,7 @@ export interface LogLine {
 
 export interface ClusterView {
   readonly daemons: readonly { readonly name: string; readonly state: string; readonly address: string }[]
+  readonly hasMoreDaemons: boolean
   readonly poolCount: number
   readonly pools: readonly {
     readonly name: string

@@ -1,6 +1,6 @@
 /**
- * Keeps a monitor's history, reports it to peer monitors on request, and polls them for their reports while somebody reads
- * this monitor's status page. The poller runs outside the monitor's state machine, and its requests cause no commits.
+ * Keeps a monitor's history, reports it to peer monitors on request, and polls them for their reports after an election, and while
+ * somebody reads this monitor's status page. The poller runs outside the monitor's state machine, and its requests cause no commits.
  *
  * The request is an MCommand, as with `ceph tell`, over the connection that two monitors already have.
  * Only monitors get a reply. Ceph's own monitors are not polled: they would log an unknown command.
@@ -126,8 +126,10 @@ export class PeerPoller {
 
   private onReply(name: string, tid: bigint, data: Buffer): void {
     if (this.peers.get(name)?.pendingRequest?.tid !== tid) return
+    const report = parsePeerReport(data)
+    this.history.adopt(report?.elections ?? [])
     this.peers.set(name, {
-      report: parsePeerReport(data),
+      report,
       lastReplyMs: this.options.awakeMs(),
       pendingRequest: undefined,
     })

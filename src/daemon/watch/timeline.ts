@@ -14,7 +14,7 @@ export const Election = t.readonly(
     why: t.string,
     /** True if another monitor called the election. `why` then only names that monitor, whose own report has the cause. */
     isHearsay: t.boolean,
-    /** How long this monitor was out of quorum. */
+    /** How long this monitor was out of quorum, or hung before that. */
     tookMs: t.number,
     /** True if `tookMs` counts from the monitor's start, so that the outage may have been longer. Earlier versions omit it. */
     isSinceStart: t.union([t.boolean, t.undefined]),

@@ -3,7 +3,7 @@
  * and never takes part in one.
  *
  * Limits: the event stream is updated every VIEW_MS, and also SOON_MS after a commit or a change of quorum or peer reachability.
- *         Without readers, no event is built and no peer is polled.
+ *         Without readers, no event is built, and peers are polled only once after each election.
  */
 import * as E from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
@@ -67,6 +67,7 @@ export class Watch {
   private osds: OsdTreeEvent | undefined
   /** The OSD tree that was last sent to the readers. */
   private sentOsds: OsdTreeEvent | undefined
+  private hasNewQuorum = false
   private readonly pollTimer: NodeJS.Timeout
   private publishTimer: NodeJS.Timeout | undefined
 
@@ -84,7 +85,11 @@ export class Watch {
       droppedLines,
       longSteps,
     })
-    this.pollTimer = setInterval(() => this.pollPeers(), VIEW_MS)
+    this.pollTimer = setInterval(() => {
+      if (this.hasNewQuorum) poller.poll()
+      this.hasNewQuorum = false
+      this.pollPeers()
+    }, VIEW_MS)
   }
 
   /** Starts the HTTP server. Errors: a message for the operator. */
@@ -137,6 +142,7 @@ export class Watch {
   /** Called after each step, with the proposal that was committed in it, if any. */
   onStep({ before, after }: Step, proposal: Proposal | undefined): void {
     if (proposal !== undefined) this.metrics.observe(proposal)
+    this.hasNewQuorum ||= before.quorum !== after.quorum && after.quorum.ranks.length > 0
     const hasAwayChanged = (name: string): boolean => isAway(before.peers, name) !== isAway(after.peers, name)
     if (
       before.quorum !== after.quorum ||

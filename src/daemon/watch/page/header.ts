@@ -42,10 +42,16 @@ const setAdvice = (advice: readonly string[]): void =>
 
 const brokenWords = ({ monitors }: View, tree: OsdTree | undefined): string => {
   const outside = monitors.filter(({ role }) => role === 'outside').map(({ name }) => `mon.${name}`)
-  // An OSD may be in several buckets.
-  const down = [
-    ...new Set(tree?.rows.flatMap((one) => ('state' in one && one.state === 'down' ? [one.name] : []))),
-  ]
+  const buckets: string[] = []
+  // By name, because an OSD may be in several buckets.
+  const places = new Map<string, string>()
+  for (const one of tree?.rows ?? []) {
+    buckets.length = one.depth
+    if (!('state' in one)) buckets.push(one.name)
+    else if (one.state === 'down' && !places.has(one.name))
+      places.set(one.name, [one.name, ...buckets.slice(-1)].join(' on '))
+  }
+  const down = [...places.values()]
   const more = down.length > NAMES_SHOWN_MAX ? ` and ${down.length - NAMES_SHOWN_MAX} more` : ''
   return [
     ...(outside.length === 0 ? [] : [`Out of quorum: ${outside.join(', ')}`]),

@@ -12,7 +12,7 @@ const RETRY_MS = 2000
 const STREAM = `/events${location.search}`
 const SILENT = 'does not reply'
 const REFUSALS: Readonly<Record<number, string>> = {
-  401: 'refuses this page’s token',
+  401: 'refuses this page’s token: open the page again with the current one',
   503: 'has too many readers',
 }
 

@@ -8,6 +8,10 @@ const HEIGHT = 390
 /** More monitors get smaller circles, and no labels, which their neighbours would cover. */
 const LABELLED_MAX = 5
 
+/** A circle has room for this many characters of a name. */
+const NAME_CHARS_MAX = 6
+const SMALL_NAME_CHARS_MAX = 10
+
 type Point = readonly [x: number, y: number]
 
 interface Circle extends Pick<MonitorView, 'name' | 'role'> {
@@ -26,6 +30,10 @@ const centreOf = (index: number, count: number): Point => {
 
 const drawCircle = ({ name, role, hasLease, label, radius, centre: [x, y] }: Circle): Element => {
   const more = role === 'leader' ? ' on-leader' : ''
+  // Host names usually differ at their end.
+  const short = name.replace(/\..*/, '')
+  const shownName = short.length > SMALL_NAME_CHARS_MAX ? `…${short.slice(1 - SMALL_NAME_CHARS_MAX)}` : short
+  const size = shownName.length > NAME_CHARS_MAX ? ' long' : ''
   // The label faces away from the other monitors, whose links would cross it.
   const labelY = y < HEIGHT / 2 ? y - radius - 14 : y + radius + 26
   return svg(
@@ -33,7 +41,8 @@ const drawCircle = ({ name, role, hasLease, label, radius, centre: [x, y] }: Cir
     {},
     svg('circle', { class: `node ${role}`, cx: x, cy: y, r: radius }),
     ...(hasLease ? [svg('circle', { class: 'lease', cx: x, cy: y, r: radius + 8 })] : []),
-    svg('text', { class: `name${more}`, x, y: y - 2 }, name),
+    svg('title', {}, `mon.${name}`),
+    svg('text', { class: `name${size}${more}`, x, y: y - 2 }, shownName),
     svg('text', { class: `small${more}`, x, y: y + 18 }, role),
     svg('text', { class: 'small label', x, y: labelY }, label),
   )

@@ -43,9 +43,14 @@ const showMonitors = ({ monitors, self }: View): void =>
     monitors.map((one) => ({ ...one, leaseMs: Math.sign(one.leaseMs) })),
     (one) =>
       row(
-        html('th', { scope: 'row' }, `mon.${one.name}`),
+        html('th', { scope: 'row', class: 'wraps' }, `mon.${one.name}`),
         cell(roleWords(one), one.role === 'outside' || one.isAway ? 'bad' : ''),
-        html('td', {}, html('span', { class: 'address' }, one.address), one.host && ` on\u00a0${one.host}`),
+        html(
+          'td',
+          { class: 'wraps' },
+          html('span', { class: 'address' }, one.address),
+          one.host && ` on\u00a0${one.host}`,
+        ),
         cell(one.version, 'wide'),
         cell(one.leaseMs > 0 ? 'held' : one.name === self.name ? 'none' : '–', 'number wide'),
         cell(duration(one.commitMs), 'number wide'),
@@ -57,19 +62,20 @@ const showMonitors = ({ monitors, self }: View): void =>
 
 const drawElection = (one: Election): HTMLElement =>
   row(
-    cell(timeOf(one.atMs), 'time'),
-    cell(`mon.${one.leader}`),
+    cell(timeOf(one.atMs - one.tookMs), 'time'),
+    cell(`mon.${one.leader}`, 'wraps'),
     cell(one.members.map((name) => `mon.${name}`).join(', '), 'wide'),
-    cell(one.why),
+    cell(one.why, 'wraps'),
     html(
       'td',
       { class: 'number' },
       duration(one.tookMs),
-      one.isSinceStart === true ? html('div', { class: 'quiet' }, 'from its start') : '',
+      one.isSinceStart === true ? html('div', { class: 'quiet' }, 'or longer') : '',
     ),
   )
 
-const showCluster = ({ daemons, pools, poolCount }: View['cluster']): void => {
+const showCluster = ({ daemons, hasMoreDaemons, pools, poolCount }: View['cluster']): void => {
+  setText('daemons-title', hasMoreDaemons ? `Daemons (first ${daemons.length})` : 'Daemons')
   setRows(
     'daemons',
     daemons,
@@ -116,7 +122,8 @@ export const showTables = (view: View): void => {
     3,
   )
   const counts = Object.entries(sessions.byType).map(([type, count]) => `${count} ${type}`)
-  setText('session-counts', counts.join(', ') || 'None')
+  const cut = sessions.shown.length < sessions.count ? `; the first ${sessions.shown.length} are listed` : ''
+  setText('session-counts', (counts.join(', ') || 'None') + cut)
   setRows(
     'sessions',
     sessions.shown,

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import type { Message } from '#ceph/message/message.ts'
+import { History } from '#daemon/watch/history.ts'
 import { mergeElections } from '#daemon/watch/merge-reports.ts'
 import { parsePeerReport, peerReportOf } from '#daemon/watch/peer-report.ts'
 import { WatchedQuorum } from './watched-quorum.ts'
@@ -154,6 +155,51 @@ describe('the view of a monitor', () => {
     assert.deepEqual(mergeElections([[restarted], [survivor]]), [survivor])
     assert.deepEqual(mergeElections([[survivor], [restarted]]), [survivor])
     assert.deepEqual(mergeElections([[restarted]]), [restarted])
+  })
+
+  for (const [fault, hung] of [
+    ['both peons hang', [1, 2]],
+    ['one peon hangs after the other has crashed', [1]],
+  ] as const)
+    it(`gives an outage its whole length when ${fault}`, () => {
+      const quorum = new WatchedQuorum()
+      if (hung.length === 1) {
+        quorum.crash(2)
+        quorum.until(() => quorum.isQuorum(0, 1))
+        quorum.wait(1000)
+      }
+      for (const index of hung) quorum.stop(index)
+      quorum.wait(45_000)
+      for (const index of hung) quorum.resume(index)
+      quorum.until(() => quorum.isQuorum(0, ...hung))
+      quorum.wait(5000)
+      quorum.poller(1).poll()
+      const longestMs = Math.max(...quorum.view(1).elections.map(({ tookMs }) => tookMs))
+      assert.ok(longestMs > 38_000 && longestMs < 50_000, `${longestMs} ms`)
+    })
+
+  it('counts no outage while one peon hangs', () => {
+    const quorum = new WatchedQuorum()
+    quorum.stop(2)
+    quorum.wait(45_000)
+    quorum.resume(2)
+    quorum.until(() => quorum.isQuorum(0, 1, 2))
+    quorum.wait(5000)
+    quorum.poller(2).poll()
+    const [rejoined] = quorum.view(2).elections
+    assert.ok(rejoined !== undefined && rejoined.members.length === 3 && rejoined.tookMs < 2000)
+  })
+
+  it('keeps an outage that only a peer has seen, when that peer forgets it', () => {
+    const election = { atMs: 0, epoch: 8, leader: 'a', members: ['a', 'c'], isHearsay: false, why: '' }
+    const history = new History()
+    history.adopt([{ ...election, tookMs: 500, isSinceStart: true }])
+    history.adopt([{ ...election, tookMs: 169_000, isSinceStart: false }])
+    history.adopt([])
+    assert.deepEqual(
+      history.elections.map(({ tookMs }) => tookMs),
+      [169_000],
+    )
   })
 
   it('has the lines that were logged while its monitor was down, or marks the gap', () => {

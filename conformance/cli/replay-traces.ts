@@ -18,13 +18,19 @@ type Lines = readonly TraceLine[]
 
 async function* stepsOf(
   { reader }: MonitorSurvey,
-  select = (lines: Lines): Lines => lines,
+  adapt = (line: TraceLine): Lines => [line],
 ): AsyncGenerator<Lines> {
   const lines: TraceLine[] = []
-  for await (const entry of reader.entries(false))
-    if (isStep(entry) && entry.action !== 'Checkpoint' && lines.push(entry) === CHUNK_LINES)
-      yield select(lines.splice(0))
-  yield select(lines)
+  for await (const entry of reader.entries(false)) {
+    if (!isStep(entry) || entry.action === 'Checkpoint') continue
+    const origin = reader.origins.get(entry)
+    for (const line of adapt(entry)) {
+      if (origin !== undefined) reader.origins.set(line, origin)
+      lines.push(line)
+    }
+    if (lines.length >= CHUNK_LINES) yield lines.splice(0)
+  }
+  yield lines
 }
 
 const collectTrims = async (monitors: readonly MonitorSurvey[]): Promise<Trims> => {
@@ -79,7 +85,7 @@ export const replayTraces = async (
       () =>
         longWalk(
           electionAdapter(rankOf),
-          monitors.map((monitor) => stepsOf(monitor, (lines) => electionLines(lines, rankOf))),
+          monitors.map((monitor) => stepsOf(monitor, (line) => electionLines([line], rankOf))),
         ),
     ],
     [

@@ -40,6 +40,15 @@ const withEpoch = (epoch: number, names: string): ((lines: Lines) => Lines) =>
   )
 
 describe('check-traces', () => {
+  it('names the file and the line of a refused election step', async () => {
+    const isVictory = ({ node, action }: TraceLine): boolean => node === 'b' && action === 'ReceiveVictory'
+    const [code, said] = await check(
+      each((line) => (isVictory(line) ? { ...line, after: { ...line.after, epoch: 1000 } } : line)),
+    )
+    assert.equal(code, EXIT.violates)
+    assert.match(said, /b\.trace\.ndjson:\d+: mon\.b, .*ReceiveVictory: .*epoch.*1000/)
+  })
+
   for (const [what, change, code, reason] of [
     [
       'does not check traces without Paxos',

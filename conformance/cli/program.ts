@@ -1,6 +1,7 @@
 /** The whole `monclave` program: the commands of src/toolkit/cli, and those that check logs and traces against the specification. */
 import { type Command, InvalidArgumentError } from 'commander'
 import * as E from 'fp-ts/lib/Either.js'
+import { expectDefined } from '#base/assert.ts'
 import { monclave, writeError, write } from '#toolkit/cli/program.ts'
 import type { CheckOptions } from './check-logs.ts'
 import { CLOCK_ERROR_MS, EXIT } from './check-result.ts'
@@ -22,6 +23,29 @@ const exitCodeOf = (result: E.Either<string, number>): number => {
   if (E.isRight(result)) return result.right
   writeError(result.left)
   return EXIT.notChecked
+}
+
+/** The headings of `monclave --help`, with their commands. */
+const GROUPS = {
+  'A cluster on this machine:': 'run status top wait env reset reset-s3 stop fetch',
+  'Its faults:': 'kill start pause resume slow full wait-clean simulate',
+  'Any cluster:': 'ceph daemon whatif new store vault recover restore',
+  'Traces, logs and recordings:': 'report check-traces check-logs replay',
+}
+
+const groupCommands = (program: Command): void => {
+  const groups = Object.entries(GROUPS).flatMap(([heading, names]) =>
+    names.split(' ').map((name) => [name, heading] as const),
+  )
+  const commands = groups.map(([name, heading]) =>
+    expectDefined(
+      program.commands.find((one) => one.name() === name),
+      `the command ${name}`,
+    ).helpGroup(heading),
+  )
+  // Commander lists commands in the order of this array, which it declares as read-only.
+  ;(program.commands as Command[]).sort((a, b) => commands.indexOf(a) - commands.indexOf(b))
+  program.helpCommand(true).configureHelp({ subcommandTerm: (command) => command.name() })
 }
 
 /** Builds the program. Each command passes its exit code to `finish`. */
@@ -72,5 +96,6 @@ export const buildFullProgram = (finish: (code: number) => void): Command => {
       const { checkTraces } = await import('./check-traces.ts')
       finish(exitCodeOf(await checkTraces(directory, write, options)))
     })
+  groupCommands(program)
   return program
 }

@@ -93,7 +93,8 @@ export const monclave = (finish: (code: number) => void): Command => {
     .helpOption(false)
     .passThroughOptions()
     .allowUnknownOption()
-    .action(async (words: readonly string[]) => {
+    .action(async (words: readonly string[], _: unknown, command: Command) => {
+      if (words.every((word) => word === '-h' || word === '--help')) write(command.helpInformation())
       const problem = await foreignClusterProblem(words)
       if (problem !== undefined) writeError(problem)
       finish(problem === undefined ? await runCeph(words) : 1)

@@ -5,10 +5,8 @@ import { finishCommand } from '../errors.ts'
 import type * as Vault from './vault.ts'
 
 const RUN_SUMMARY = 'follow the monitors, Monclave’s or Ceph’s, and write their changes to the vault'
-const BUCKET_HELP = `The settings of a bucket come from the environment, or else from the profile in
-~/.aws/config and ~/.aws/credentials. A profile may have keys, a role or another source
-of credentials; nothing else is tried. Amazon is not chosen if the profile or one
-of these files is missing or unreadable, or seems to name a server in another way.
+const BUCKET_HELP = `The settings of a bucket come from the environment, or else from the profile in ~/.aws/config and ~/.aws/credentials. A profile may have keys, a role or another source of credentials; nothing else is tried. Amazon is not chosen if the profile or one of these files is missing or unreadable, or seems to name a server in another way.
+
   profile      AWS_PROFILE, AWS_CONFIG_FILE, AWS_SHARED_CREDENTIALS_FILE
   keys         AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_SESSION_TOKEN
   server       AWS_ENDPOINT_URL_S3, AWS_ENDPOINT_URL (default: Amazon),

@@ -260,7 +260,7 @@ To use it from another terminal:
   ${shellCommands(cluster).join('\n  ')}${hasGateway(cluster) ? `\n  . ${shellQuote(gatewayFile(cluster))}` : ''}
   ${isInstalled('ceph') || 'PATH' in pathVariable(cluster, {}) ? 'ceph' : `${shellQuote(process.argv[1] ?? 'monclave')} ceph`} -s
 
-Its pools are protected from deletion by default; --set mon_allow_pool_delete=true allows it.
+Its pools are protected from deletion by default. To allow it: ceph config set mon mon_allow_pool_delete true
 `)
   if (pages.size > 0)
     screen.print(`To watch it in a browser, as each monitor sees it (metrics for Prometheus are at /metrics, with the same token):

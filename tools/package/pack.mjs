@@ -41,6 +41,20 @@ export const addressFields = (address) => {
   }
 }
 
+/**
+ * The page at `path`, without links to files that `isPacked` denies: they lead to `repository` if there is one, and otherwise become text.
+ */
+export const withLivingLinks = (text, path, isPacked, repository) =>
+  text.replace(
+    /(!?)\[([^\]]*)\]\((?![a-z]+:|#)([^)#\s]+)(#[^)\s]*)?\)/g,
+    (link, image, label, target, anchor = '') => {
+      const file = join(dirname(path), target)
+      if (isPacked(file)) return link
+      if (repository === undefined) return image === '' ? label : ''
+      return `${image}[${label}](${repository}/${image === '' ? 'blob' : 'raw'}/HEAD/${file}${anchor})`
+    },
+  )
+
 const git = (...args) => {
   try {
     return execFileSync('git', args, { encoding: 'utf8', stdio: ['ignore', 'pipe', 'ignore'] }).trim()
@@ -69,9 +83,17 @@ const pack = () => {
   // A copy, so that this checkout's package.json stays as it is.
   const copy = mkdtempSync(join(tmpdir(), 'monclave-package-'))
   try {
-    for (const { path } of npmPack('.', '--dry-run').files) {
+    const paths = npmPack('.', '--dry-run').files.map(({ path }) => path)
+    const isPacked = (file) => paths.some((path) => `${path}/`.startsWith(file.replace(/\/?$/, '/')))
+    const repository = fields?.homepage.replace(/#.*/, '')
+    for (const path of paths) {
       mkdirSync(join(copy, dirname(path)), { recursive: true })
-      copyFileSync(path, join(copy, path))
+      if (!path.endsWith('.md')) copyFileSync(path, join(copy, path))
+      else
+        writeFileSync(
+          join(copy, path),
+          withLivingLinks(readFileSync(path, 'utf8'), path, isPacked, repository),
+        )
     }
     const source = JSON.parse(readFileSync('package.json', 'utf8'))
     // What serves to build the package has no use in it, and npm warns of scripts.
@@ -79,6 +101,7 @@ const pack = () => {
       name,
       version,
       description,
+      imports: _sources,
       scripts: _scripts,
       devDependencies: _compilers,
       prettier: _style,

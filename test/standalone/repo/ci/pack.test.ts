@@ -57,3 +57,25 @@ describe('the package’s address', () => {
     )
   })
 })
+
+describe('a page in the package', () => {
+  it('links to the repository, or not at all, where a file is not packed', async () => {
+    // A script has no types.
+    const { withLivingLinks } = (await import(pathToFileURL(resolve('tools/package/pack.mjs')).href)) as {
+      readonly withLivingLinks: (
+        text: string,
+        path: string,
+        isPacked: (file: string) => boolean,
+        repository?: string,
+      ) => string
+    }
+    const page = '[a](a.md#x) [b](../src/b.ts) ![c](c.png) [d](#d) [e](https://e.org/)'
+    const packed = (repository?: string): string =>
+      withLivingLinks(page, 'docs/page.md', (file) => file === 'docs/a.md', repository)
+    assert.equal(packed(), '[a](a.md#x) b  [d](#d) [e](https://e.org/)')
+    assert.equal(
+      packed('https://r.org/m'),
+      '[a](a.md#x) [b](https://r.org/m/blob/HEAD/src/b.ts) ![c](https://r.org/m/raw/HEAD/docs/c.png) [d](#d) [e](https://e.org/)',
+    )
+  })
+})

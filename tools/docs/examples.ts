@@ -58,3 +58,9 @@ export const patternOf = (shown: string): RegExp =>
       .replace(/ {2,}/g, ' +')
       .replaceAll('…', '.*'),
   )
+
+/** Whether `printed` has the lines `shown` and no others. A line `…` stands for any number of lines. */
+export const isWholeOutput = (shown: readonly string[], printed: string): boolean => {
+  const lines = shown.map((line) => (line === '…' ? '(?:.*\\n)*?' : ` *${patternOf(line).source}\\n`))
+  return new RegExp(`^${lines.join('')}$`).test(printed.replace(/(?<=.)$/, '\n'))
+}

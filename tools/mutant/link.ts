@@ -1,4 +1,4 @@
-/** Bugs with which a lost minority stops the others, or a healthy monitor is left out. */
+/** Bugs with which an unresponsive minority stops the others, or a healthy monitor is left out. */
 import { inFile, type Mutant, type MutantKind, world } from './mutant.ts'
 
 const inLink = (file: string, name: string, from: string, to: string): Mutant =>

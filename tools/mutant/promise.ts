@@ -108,7 +108,7 @@ export const PROMISES: readonly MutantKind[] = [
     mutants: known('ForwardNotRepeated', 'ProbesWaitForAll'),
   },
   {
-    title: 'A lost minority does not stop the majority',
+    title: 'An unresponsive minority does not stop the majority',
     checks: [
       ['test/standalone/monitor/detection/link/partition.test.ts'],
       ['test/standalone/monitor/detection/slow/disk.test.cpu.ts'],

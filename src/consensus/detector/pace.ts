@@ -1,5 +1,5 @@
 /**
- * The pace: every timeout of the detector that depends on load. When monitors are busy, one that is late is probably not lost, and an
+ * The pace: every timeout of the detector that depends on load. When monitors are busy, one that is late is probably alive, and an
  * election would only add to the work. No pace lets a peer be silent for longer than Ceph does.
  */
 import {

@@ -63,7 +63,7 @@ export const recentStalls = (clock: Clock, stalls: Stalls): RecentStalls => {
 export const longestBeforeMs = (clock: Clock, stalls: Stalls, stalledMs: number): number =>
   recentStalls({ ...clock, nowMs: clock.nowMs - stalledMs }, stalls).longestMs
 
-/** How long something may stand still before it is lost, if anything over `thresholdMs` is a stall. It has a longest stall for each cause. */
+/** How long something may stand still before it is unresponsive, if anything over `thresholdMs` is a stall. It has a longest stall for each cause. */
 export const timeoutMs = (
   clock: Clock,
   pace: Pace,

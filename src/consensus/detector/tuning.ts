@@ -86,7 +86,7 @@ export const STALL = {
 // Tests: test/standalone/monitor/detection/link/partition.test.ts, test/standalone/monitor/lease/failover.test.ts
 
 /**
- * A plan is settled after a majority has supported it for this many rounds. Monitors notice a lost peer up to two rounds apart, and until
+ * A plan is settled after a majority has supported it for this many rounds. Monitors notice an unresponsive peer up to two rounds apart, and until
  * then the last to notice offers a plan in which the others are barred.
  */
 export const SETTLE_ROUNDS = { usual: 2, withBarred: 3 }

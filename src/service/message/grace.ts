@@ -35,7 +35,7 @@ export const isMonMissing = ({ quorum, monmap }: Context): boolean =>
 
 /**
  * Returns the extra beacon grace, while a monitor is missing, for a daemon from which the quorum has had no beacon yet. Ceph's
- * monitors need 15 s by default to notice that one of them is lost and to elect a leader, and only then start the timeouts. A daemon that
+ * monitors need 15 s by default to notice that one of them is unresponsive and to elect a leader, and only then start the timeouts. A daemon that
  * is cut off with that monitor must not lose this time to a faster election. The extra grace is at most `graceMs`, so that short timeouts
  * stay short.
  *

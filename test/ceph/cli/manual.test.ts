@@ -4,7 +4,7 @@ import { spawnSync } from 'node:child_process'
 import { existsSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
-import { commandsOf, type Example, examplesIn, patternOf } from '#tools/docs/examples.ts'
+import { commandsOf, type Example, examplesIn, isWholeOutput, patternOf } from '#tools/docs/examples.ts'
 import { until } from '#tools/harness/real/daemons.ts'
 import { haveCeph } from '../support/real-mon.ts'
 
@@ -67,15 +67,19 @@ describe('the examples of the manual', () => {
 
   it('start a cluster, as the README says', () => {
     const [first] = examplesIn('README.md')
-    // `make check` and `make test` are steps of CI by themselves, and a build would disturb the tests that run beside this one.
-    assert.match(first?.text ?? '', /^make run .*\nmake check .*\nmake test .*\n$/)
+    // The other targets are steps of CI by themselves, and a build would disturb the tests that run beside this one.
+    assert.match(first?.text ?? '', /^make run .*\nmake check .*\nmake conformance .*\nmake test .*\n$/)
     shell(`make -C '${resolve('.')}' -o build run DIR="$PWD/cluster" PORT=0 >log 2>&1 & monclave wait`)
     assert.match(shell('monclave ceph osd pool create rbd'), /pool 'rbd' created/)
   })
 
   it('show the layers at work, and a store without its secrets', () => {
     shell('monclave run --port 0 --detach')
-    for (const example of examplesIn('docs/architecture.md')) follow(example)
+    for (const { line, output } of examplesIn('docs/architecture.md').flatMap(commandsOf)) {
+      const printed = shell(line)
+      assert.ok(isWholeOutput(output, printed), `${line}\n${printed}`)
+    }
+    assert.doesNotMatch(shell('monclave ceph config dump'), /debug_|paxos_|monclave_/)
     shell('monclave ceph config-key set last_committed hidden')
     for (const words of ['auth 1', 'paxos 1', 'mon_config_key last_committed'])
       assert.match(

@@ -15,7 +15,7 @@ const RUN: Readonly<Record<string, Readonly<Record<string, number>>>> = {
   'test/ceph/cli/workers.test.ts': { 'docs/testing.md': 1 },
   'test/ceph/cli/manual.test.ts': {
     'README.md': 1,
-    'docs/architecture.md': 6,
+    'docs/architecture.md': 10,
     'docs/simulated-osds.md': 2,
     'docs/whatif.md': 4,
     'docs/keys.md': 4,

@@ -71,11 +71,11 @@ describe('a page in the package', () => {
     }
     const page = '[a](a.md#x) [b](../src/b.ts) ![c](c.png) [d](#d) [e](https://e.org/)'
     const packed = (repository?: string): string =>
-      withLivingLinks(page, 'docs/page.md', (file) => file === 'docs/a.md', repository)
+      withLivingLinks(page, 'manual/page.md', (file) => file === 'manual/a.md', repository)
     assert.equal(packed(), '[a](a.md#x) b  [d](#d) [e](https://e.org/)')
     assert.equal(
       packed('https://r.org/m'),
-      '[a](a.md#x) [b](https://r.org/m/blob/HEAD/src/b.ts) ![c](https://r.org/m/raw/HEAD/docs/c.png) [d](#d) [e](https://e.org/)',
+      '[a](a.md#x) [b](https://r.org/m/blob/HEAD/src/b.ts) ![c](https://r.org/m/raw/HEAD/manual/c.png) [d](#d) [e](https://e.org/)',
     )
   })
 })

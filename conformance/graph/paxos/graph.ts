@@ -106,7 +106,7 @@ export const paxosGraph = async (
       module: 'MCMonPaxos',
       constants: paxosConstants(model),
       textOf: paxosSpecText,
-      textFiles: ['paxos/text.ts', 'consensus/paxos/value.ts'],
+      textFiles: ['paxos/text.ts', 'paxos/value.ts'],
       isSmall: true,
     },
     directory,

@@ -59,7 +59,7 @@ export const compareQuorum = async (
     module: 'MCMonQuorum',
     constants,
     textOf: quorumSpecText,
-    textFiles: ['quorum/text.ts', 'election/text.ts', 'paxos/text.ts', 'consensus/paxos/value.ts'],
+    textFiles: ['quorum/text.ts', 'election/text.ts', 'paxos/text.ts', 'paxos/value.ts'],
     isSmall: distinct <= SMALL_STATES_MAX,
   })
   if (E.isLeft(specResult)) return specResult

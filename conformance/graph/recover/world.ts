@@ -46,7 +46,7 @@ export const recoverGraph = ({ maxCrashes }: RecoverModel): Promise<E.Either<str
     module: 'MCMonRecover',
     constants: { MaxCrashes: String(maxCrashes) },
     textOf: recoverSpecText,
-    textFiles: ['recover/world.ts', 'plain.ts', 'paxos/text.ts', 'consensus/paxos/value.ts'],
+    textFiles: ['recover/world.ts', 'plain.ts', 'paxos/text.ts', 'paxos/value.ts'],
     isSmall: true,
     invariant: 'NothingLost',
   })

@@ -303,7 +303,10 @@ export class DaemonSession {
   private tick(): void {
     if (this.queuedMessages.length > QUEUED_MAX) this.restartQueue()
     if (!this.isConnected) return
-    if (compareUtime(utimeOfMs(now()), this.renewAt) < 0) return this.requestRotatingKeys()
+    if (compareUtime(utimeOfMs(now()), this.renewAt) < 0) {
+      this.requestRotatingKeys()
+      return
+    }
     this.needsRotatingKeys = this.isService
     this.reopen()
   }

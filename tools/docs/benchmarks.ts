@@ -218,6 +218,7 @@ export const BENCHMARKS: readonly Benchmark[] = [
 /** The benchmarks without a table on the page. */
 export const OTHERS: readonly (readonly [name: string, subject: string])[] = [
   ['cluster', "the start of a cluster with Ceph's daemons"],
+  ['costs', 'bytes written to disk, a vault’s first copy, a restore, CPU time beside daemons'],
   ['fixture', 'the start, the reset and the stop of a cluster for a test'],
   ['library', 'the start of monitors inside a test'],
   ['map', 'an osdmap epoch, with up to 10,000 OSDs'],

@@ -64,7 +64,7 @@ const drawElection = (one: Election): HTMLElement =>
   row(
     cell(timeOf(one.atMs - one.tookMs), 'time'),
     cell(`mon.${one.leader}`, 'wraps'),
-    cell(one.members.map((name) => `mon.${name}`).join(', '), 'wide'),
+    cell(one.members.map((name) => `mon.${name}`).join(', '), 'wide wraps'),
     cell(one.why, 'wraps'),
     html(
       'td',
